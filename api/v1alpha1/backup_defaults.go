@@ -23,11 +23,13 @@ func (b *BackupSpec) Effective() BackupSpec {
 	if b == nil {
 		return BackupSpec{Mode: BackupExternal}
 	}
+
 	e := *b.DeepCopy()
 	e.Mode = cmp.Or(e.Mode, BackupManaged)
 	if e.Mode != BackupManaged {
 		return BackupSpec{Mode: e.Mode, ExcludedDatabases: e.ExcludedDatabases}
 	}
+
 	e.FullSchedule = cmp.Or(e.FullSchedule, DefaultFullSchedule)
 	e.DifferentialSchedule = cmp.Or(e.DifferentialSchedule, DefaultDifferentialSchedule)
 	e.LogIntervalSeconds = cmp.Or(e.LogIntervalSeconds, DefaultLogIntervalSeconds)
@@ -37,5 +39,6 @@ func (b *BackupSpec) Effective() BackupSpec {
 	t.Schedule = cmp.Or(t.Schedule, DefaultRestoreTestSchedule)
 	t.MaxSize = cmp.Or(t.MaxSize, new(resource.MustParse(DefaultRestoreTestMaxSize)))
 	t.TimeoutSeconds = cmp.Or(t.TimeoutSeconds, DefaultRestoreTestTimeoutSeconds)
+
 	return e
 }

@@ -21,6 +21,7 @@ func (s *StoreSpec) Location() backup.Location {
 	case s.Azure != nil:
 		return backup.Location{Azure: &backup.Azure{ContainerURL: s.Azure.ContainerURL, Prefix: s.Azure.Prefix}}
 	}
+
 	return backup.Location{}
 }
 
@@ -36,9 +37,11 @@ func (s *StoreSpec) References() (secret *SecretReference, ca *ConfigMapKeyRefer
 		secret = s.Azure.CredentialsSecretRef
 		ca = s.Azure.CAConfigMapRef
 	}
+
 	if ca != nil {
 		ca = &ConfigMapKeyReference{Name: ca.Name, Key: cmp.Or(ca.Key, DefaultCAKey)}
 	}
+
 	return secret, ca
 }
 
@@ -53,6 +56,7 @@ func (b *BackupSpec) Policy(zone string) *backup.Policy {
 	if b == nil {
 		return nil
 	}
+
 	e := b.Effective()
 	p := &backup.Policy{Mode: backup.Mode(e.Mode), Excluded: e.ExcludedDatabases}
 	if b.Managed() {
@@ -66,5 +70,6 @@ func (b *BackupSpec) Policy(zone string) *backup.Policy {
 		p.MaxLogsPerDay = e.MaxLogBackupsPerDay
 		p.RetentionDays = e.RetentionDays
 	}
+
 	return p
 }

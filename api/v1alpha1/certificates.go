@@ -73,6 +73,7 @@ func (s *CertificatesStatus) Since() time.Time {
 	if s == nil || s.RequestedAt == nil {
 		return time.Time{}
 	}
+
 	return s.RequestedAt.UTC()
 }
 

@@ -16,5 +16,6 @@ func (g *SQLServerAvailabilityGroup) Contained() string {
 	if g == nil || !g.Spec.Contained {
 		return ""
 	}
+
 	return g.TSQLName()
 }

@@ -140,6 +140,7 @@ func (d *SQLServerDatabase) DatabaseName() string {
 	if d.Spec.Name != "" {
 		return d.Spec.Name
 	}
+
 	return d.Name
 }
 

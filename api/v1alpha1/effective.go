@@ -21,6 +21,7 @@ func (g *SQLServerAvailabilityGroup) ReplicaNames() []string {
 	for i := range names {
 		names[i] = g.ReplicaName(i)
 	}
+
 	return names
 }
 
@@ -32,6 +33,7 @@ func (i *SQLServerInstance) ServiceName() string {
 	if i.Spec.Service.Name != "" {
 		return i.Spec.Service.Name
 	}
+
 	return i.Name + "-client"
 }
 
@@ -45,8 +47,10 @@ func HostName(replica string) string {
 	if len(replica) <= MaxHostName {
 		return replica
 	}
+
 	sum := sha256.Sum256([]byte(replica))
 	const digits = 6
+
 	return strings.TrimRight(replica[:MaxHostName-digits-1], "-") + "-" + hex.EncodeToString(sum[:])[:digits]
 }
 
@@ -55,6 +59,7 @@ func (g *SQLServerAvailabilityGroup) TSQLName() string {
 	if g.Spec.AGName != "" {
 		return g.Spec.AGName
 	}
+
 	return strings.ReplaceAll(g.Name, "-", "_")
 }
 
@@ -63,6 +68,7 @@ func (g *SQLServerAvailabilityGroup) ListenerName() string {
 	if g.Spec.Listener.Name != "" {
 		return g.Spec.Listener.Name
 	}
+
 	return g.Name + "-rw"
 }
 
@@ -71,6 +77,7 @@ func (g *SQLServerAvailabilityGroup) ReadOnlyListenerName() string {
 	if g.Spec.ReadOnlyListener.Name != "" {
 		return g.Spec.ReadOnlyListener.Name
 	}
+
 	return g.Name + "-ro"
 }
 
@@ -85,6 +92,7 @@ func (s *ServerSpec) SAPasswordSecret(owner string) (name, key string) {
 	if s.SAPasswordSecretRef != nil {
 		return s.SAPasswordSecretRef.Name, s.SAPasswordSecretRef.Key
 	}
+
 	return DefaultSAPasswordSecretName(owner), SAPasswordKey
 }
 
@@ -97,6 +105,7 @@ func (s *ServerSpec) MemoryLimitMB() int64 {
 	if !ok {
 		return 0
 	}
+
 	return ServerMemoryMB(limit.Value())
 }
 
@@ -123,11 +132,13 @@ func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 	case handover != nil && !*handover && !g.AutomaticFailoverEnabled():
 		return "preStopFailover and automaticFailover are off"
 	}
+
 	for i, r := range g.Replicas() {
 		if g.ReplicaName(i) != primary && synchronous(r) && r.FailoverMode != FailoverManual {
 			return ""
 		}
 	}
+
 	return "no other replica has availabilityMode SynchronousCommit and failoverMode Automatic"
 }
 
@@ -139,6 +150,7 @@ func (g *SQLServerAvailabilityGroup) SynchronousReplica(primary string) string {
 			return g.ReplicaName(i)
 		}
 	}
+
 	return ""
 }
 
@@ -179,6 +191,7 @@ func (s TimingSpec) Effective() Timing {
 		t.M = 2 * time.Second
 	case TimingBalanced, "":
 	}
+
 	set := func(d *time.Duration, v *int32, unit time.Duration) {
 		if v != nil {
 			*d = time.Duration(*v) * unit
@@ -189,9 +202,11 @@ func (s TimingSpec) Effective() Timing {
 	set(&t.Q, s.StatementSeconds, time.Second)
 	set(&t.L, s.LeaseSeconds, time.Second)
 	set(&t.M, s.MarginMilliseconds, time.Millisecond)
+
 	if t.Call >= t.Renew {
 		t.Call = t.Renew * 3 / 4
 	}
+
 	return t
 }
 
@@ -210,5 +225,6 @@ func (t Timing) Validate() error {
 		return fmt.Errorf("timing: marginMilliseconds (%s) must be at least 4%% of authoritySeconds, "+
 			"statementSeconds and leaseSeconds together (%s)", t.M, t.A+t.Q+t.L)
 	}
+
 	return nil
 }

@@ -47,6 +47,7 @@ func (s *ServerSpec) EncryptedDatabases() []string {
 	if s.Encryption == nil {
 		return nil
 	}
+
 	return s.Encryption.Databases
 }
 
@@ -55,6 +56,7 @@ func (s *ServerSpec) EncryptionSecret() string {
 	if s.Encryption == nil || s.Encryption.CertificateSecretRef == nil {
 		return ""
 	}
+
 	return s.Encryption.CertificateSecretRef.Name
 }
 

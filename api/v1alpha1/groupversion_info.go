@@ -21,5 +21,6 @@ func AddToScheme(s *runtime.Scheme) error {
 		&SQLServerLogin{}, &SQLServerLoginList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
+
 	return nil
 }

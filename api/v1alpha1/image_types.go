@@ -28,6 +28,7 @@ func (g *SQLServerAvailabilityGroup) ManualMajorVersion() bool {
 func (g *SQLServerAvailabilityGroup) NeedsEverySecondary() bool {
 	rule := g.Status.CommitRule
 	fixed := g.Spec.Durability == DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil
+
 	return fixed && rule != nil && rule.K > 0 && int(rule.K) >= len(rule.Set)-1
 }
 
@@ -50,6 +51,7 @@ func (s *ImageStatus) AcceptedOr(image string) string {
 	if s == nil {
 		return image
 	}
+
 	return cmp.Or(s.Accepted, image)
 }
 

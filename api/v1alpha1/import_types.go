@@ -225,6 +225,7 @@ func (f *DatabaseImportFrom) CertificateSecret() string {
 	if f.CertificateSecretRef == nil {
 		return ""
 	}
+
 	return f.CertificateSecretRef.Name
 }
 
@@ -249,6 +250,7 @@ func (d *SQLServerDatabase) Import() *DatabaseImportStatus {
 	if d.Status.Restore == nil {
 		return nil
 	}
+
 	return d.Status.Restore.Import
 }
 

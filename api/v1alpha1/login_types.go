@@ -152,6 +152,7 @@ func (l *SQLServerLogin) LoginName() string {
 	if l.Spec.Name != "" {
 		return l.Spec.Name
 	}
+
 	return l.Name
 }
 
@@ -160,6 +161,7 @@ func (l *SQLServerLogin) ConnectionSecretName() string {
 	if l.Spec.Connection.SecretName != "" {
 		return l.Spec.Connection.SecretName
 	}
+
 	return l.Name + "-connection"
 }
 
@@ -168,6 +170,7 @@ func (l *SQLServerLogin) PasswordSecret() (name, key string, ours bool) {
 	if r := l.Spec.PasswordSecretRef; r != nil {
 		return r.Name, r.Key, false
 	}
+
 	return l.Name + "-password", "password", true
 }
 

@@ -39,5 +39,6 @@ func ParseLostVolume(annotations map[string]string) *LostVolume {
 	if err := json.Unmarshal([]byte(annotations[AnnotationLost]), &l); err != nil || l.Cause == "" {
 		return nil
 	}
+
 	return &l
 }

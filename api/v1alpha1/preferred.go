@@ -6,5 +6,6 @@ func (s *SQLServerAvailabilityGroupSpec) Preference() (replicas []string, field 
 	if s.PreferredPrimary != "" {
 		return []string{s.PreferredPrimary}, "preferredPrimary"
 	}
+
 	return s.PreferredPrimaries, "preferredPrimaries"
 }

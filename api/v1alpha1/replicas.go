@@ -77,6 +77,7 @@ func (g *SQLServerAvailabilityGroup) ScaleDownConsent() ScaleDownConsent {
 		c.Generation > g.Generation {
 		return ScaleDownConsent{}
 	}
+
 	return c
 }
 
@@ -85,6 +86,7 @@ func (g *SQLServerAvailabilityGroup) KnownReplicas() []KnownReplica {
 	if g.Status.Memory == nil {
 		return nil
 	}
+
 	return g.Status.Memory.Replicas
 }
 
@@ -97,6 +99,7 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 	if g.Reordered() != "" {
 		list = nil
 	}
+
 	for _, k := range known[min(len(list), len(known)):] {
 		list = append(list, AGReplicaSpec{
 			Name:              k.DisplayName,
@@ -105,6 +108,7 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 			ReadableSecondary: k.ReadableSecondary,
 		})
 	}
+
 	return list
 }
 
@@ -118,6 +122,7 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 			(r.Name != "" || witness(known[i].AvailabilityMode) == witness(r.AvailabilityMode)) {
 			continue
 		}
+
 		for j, k := range known {
 			switch {
 			case j == i:
@@ -132,6 +137,7 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -144,9 +150,11 @@ func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	if ordinal < len(g.Spec.Replicas) || ordinal >= len(known) || g.Reordered() != "" {
 		return false
 	}
+
 	if g.Spec.ScaleDown == ScaleDownAllowed {
 		return true
 	}
+
 	return g.ScaleDownConsent().covers(known, ordinal)
 }
 

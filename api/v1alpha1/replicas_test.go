@@ -19,8 +19,10 @@ func entries(list string) (out []v1alpha1.AGReplicaSpec) {
 		default:
 			r.Name = name
 		}
+
 		out = append(out, r)
 	}
+
 	return out
 }
 
@@ -90,11 +92,13 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 			g.UID = "u"
 			g.Generation = 7
 			g.Annotations = map[string]string{v1alpha1.AnnotationScaleDown: c.consent}
+
 			g.Spec.Replicas = entries(c.spec)
 			g.Status.Memory = &v1alpha1.MemoryStatus{}
 			if c.allowed {
 				g.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
 			}
+
 			for _, r := range entries(c.recorded) {
 				g.Status.Memory.Replicas = append(g.Status.Memory.Replicas, v1alpha1.KnownReplica{
 					DisplayName:      r.Name,
@@ -102,12 +106,14 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 					Generation:       5,
 				})
 			}
+
 			leaving := ""
 			for i := range g.ReplicaNames() {
 				if g.Leaves(i) {
 					leaving += fmt.Sprint(i)
 				}
 			}
+
 			if got := g.Replicas(); fmt.Sprint(got) != fmt.Sprint(entries(c.want)) ||
 				leaving != c.leaving ||
 				(g.Reordered() != "") != c.reordered {
@@ -120,6 +126,7 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 func TestVolumesOf_KnowsAReplicaThatTheSpecNoLongerLists(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	g.Name, g.Spec.Replicas = "g", entries("a")
 	g.Status.Memory = &v1alpha1.MemoryStatus{Replicas: make([]v1alpha1.KnownReplica, 2)}
 	if got := g.VolumesOf("g-1"); len(got) != 1 {

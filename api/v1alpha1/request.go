@@ -83,13 +83,16 @@ func ParseRequest(text string) (*Request, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	var r Request
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
 		return nil, fmt.Errorf("annotation %s is not a request document: %w", AnnotationRequest, err)
 	}
+
 	if r.ID == "" || r.Kind == "" {
 		return nil, fmt.Errorf("annotation %s needs the fields id and kind", AnnotationRequest)
 	}
+
 	return &r, nil
 }
 
@@ -99,6 +102,7 @@ func (r Request) String() string {
 	if err != nil { // a struct of strings and numbers always marshals
 		return ""
 	}
+
 	return string(b)
 }
 
@@ -115,10 +119,12 @@ func ParseFenced(text string) ([]FencedReplica, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	var f []FencedReplica
 	if err := json.Unmarshal([]byte(text), &f); err != nil {
 		return nil, fmt.Errorf("annotation %s is not a list of fenced replicas: %w", AnnotationFenced, err)
 	}
+
 	return f, nil
 }
 
@@ -138,8 +144,10 @@ func Paused(annotations map[string]string) (PauseNote, bool) {
 	if annotations[AnnotationPaused] != "true" {
 		return n, false
 	}
+
 	if err := json.Unmarshal([]byte(annotations[AnnotationPauseNote]), &n); err != nil {
 		return PauseNote{}, true
 	}
+
 	return n, true
 }

@@ -93,6 +93,7 @@ type DatabaseRestoreStatus struct {
 func (d *SQLServerDatabase) RestoreAsked() bool {
 	want := d.Spec.RestoreFrom
 	r := d.Status.Restore
+
 	return want != nil && (r == nil || r.Request == nil || *r.Request != *want)
 }
 

@@ -91,6 +91,7 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	if s == nil {
 		return nil
 	}
+
 	return slices.Concat(s.Databases, s.MoreDatabases)
 }
 
@@ -192,6 +193,8 @@ func (i *SQLServerInstance) IsRestoreTest() bool {
 	if i == nil {
 		return false
 	}
+
 	owner := metav1.GetControllerOfNoCopy(i)
+
 	return owner != nil && owner.APIVersion == GroupVersion.String() && owner.Name == i.Labels[LabelRestoreTestOf]
 }

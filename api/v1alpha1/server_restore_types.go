@@ -156,6 +156,7 @@ func Restoring(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
 	if s == nil {
 		return from != nil
 	}
+
 	return s.Phase == ServerRestorePending || s.Phase == ServerRestoreRunning
 }
 

@@ -30,5 +30,6 @@ func (s *ServerSpec) AuthoritySecretName() string {
 	if s.TLS == nil {
 		return ""
 	}
+
 	return s.TLS.AuthoritySecretName
 }

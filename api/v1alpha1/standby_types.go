@@ -62,6 +62,7 @@ func Following(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
 	if s != nil && s.Standby != nil {
 		return Restoring(from, s) && !s.Standby.Opened
 	}
+
 	return Restoring(from, s) && from != nil && from.Follow
 }
 
@@ -98,10 +99,12 @@ func Closed(annotations map[string]string) *Closure {
 	if text == "" {
 		return nil
 	}
+
 	var c Closure
 	if json.Unmarshal([]byte(text), &c) != nil || c.ID == "" {
 		return &Closure{ID: "unknown", Stage: ClosureHandedOver}
 	}
+
 	return &c
 }
 
@@ -116,5 +119,6 @@ func (s *ServerRestoreStatus) Lacking() int32 {
 	if s == nil {
 		return 0
 	}
+
 	return max(s.TotalDatabases-s.RestoredDatabases, 0)
 }

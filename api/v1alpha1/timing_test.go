@@ -10,6 +10,7 @@ import (
 // under an old name two servers would write. New numbers get a new profile.
 func TestTimingProfiles_AreFrozen(t *testing.T) {
 	t.Parallel()
+
 	ms := func(renew, call, a, q, l, m int64) Timing {
 		d := func(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 		return Timing{Renew: d(renew), Call: d(call), A: d(a), Q: d(q), L: d(l), M: d(m)}

@@ -82,6 +82,7 @@ func (k VolumeKind) MountPath() string {
 	if k == VolumeData {
 		return DirData
 	}
+
 	return DirVolumes + "/" + string(k)
 }
 
@@ -90,6 +91,7 @@ func (k VolumeKind) SizeField() string {
 	if k == VolumeData {
 		return "spec.storage.dataVolumeSize"
 	}
+
 	return "spec.storage.volumes." + string(k) + ".size"
 }
 
@@ -98,6 +100,7 @@ func (k VolumeKind) MaxSizeField() string {
 	if k == VolumeData {
 		return "spec.storage.growth.maxSize"
 	}
+
 	return "spec.storage.volumes." + string(k) + ".maxSize"
 }
 
@@ -106,6 +109,7 @@ func (k VolumeKind) SizeFlag() string {
 	if k == VolumeData {
 		return "storage"
 	}
+
 	return string(k) + "-storage"
 }
 
@@ -129,6 +133,7 @@ func (v *VolumesSpec) Of(kind VolumeKind) *VolumeSpec {
 	if v == nil {
 		return nil
 	}
+
 	return map[VolumeKind]*VolumeSpec{VolumeLog: v.Log, VolumeTempDB: v.TempDB, VolumeBackup: v.Backup}[kind]
 }
 
@@ -138,9 +143,11 @@ func (s *StorageSpec) AllVolumes() []Volume {
 	if data.Size.IsZero() {
 		data.Size = resource.MustParse("10Gi")
 	}
+
 	if s.Growth != nil {
 		data.MaxSize = s.Growth.MaxSize
 	}
+
 	all := []Volume{data}
 	for _, kind := range VolumeKinds() {
 		if v := s.Volumes.Of(kind); v != nil {
@@ -152,6 +159,7 @@ func (s *StorageSpec) AllVolumes() []Volume {
 			})
 		}
 	}
+
 	return all
 }
 
@@ -160,6 +168,7 @@ func (s *StorageSpec) VolumeFor(kind VolumeKind) VolumeKind {
 	if s.Volumes.Of(kind) == nil {
 		return VolumeData
 	}
+
 	return kind
 }
 
@@ -169,5 +178,6 @@ func (g *SQLServerAvailabilityGroup) VolumesOf(replica string) []Volume {
 	if i := slices.Index(g.ReplicaNames(), replica); i >= 0 && g.Replicas()[i].AvailabilityMode == ConfigurationOnly {
 		return all[:1]
 	}
+
 	return all
 }

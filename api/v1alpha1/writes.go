@@ -27,5 +27,6 @@ func (s *SQLServerAvailabilityGroupStatus) OngoingOutage() *Outage {
 	if len(s.Outages) == 0 || s.Outages[0].EndedAt != nil {
 		return nil
 	}
+
 	return &s.Outages[0]
 }

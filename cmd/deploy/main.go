@@ -34,6 +34,7 @@ func run() int {
 			home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
 			o.Args, o.Logins, o.Compile = args, deploy.Logins(os.Getenv, home), deploy.GoBuild(dir, ldflags)
 			o.Architectures = strings.Fields(strings.ReplaceAll(architectures, ",", " "))
+
 			return deploy.Run(cmd.Context(), o)
 		},
 	}
@@ -47,5 +48,6 @@ func run() int {
 	fl.StringVar(&ldflags, "ldflags", "", "Linker flags of the binaries")
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+
 	return int(cli.Execute(ctx, cmd, o.Streams, os.Args[1:]))
 }

@@ -31,6 +31,7 @@ func main() {
 
 func run(args []string) error {
 	streams, _, _, _ := iostreams.Test()
+
 	root := cli.NewRoot("kubectl-mssql", streams)
 	switch {
 	case len(args) == 2 && args[0] == "embedded":
@@ -40,6 +41,7 @@ func run(args []string) error {
 		if err != nil {
 			return err
 		}
+
 		return errors.Join(writeManifests(), replace("docs/reference/cli", docgen.Markdown(root)),
 			replace("deploy/rbac", roles),
 			os.WriteFile("docs/reference/permissions.md", []byte(docgen.Permissions(root)), 0o644))
@@ -48,18 +50,21 @@ func run(args []string) error {
 		if err != nil {
 			return fmt.Errorf("the release's time: %w", err)
 		}
+
 		return replace(args[1], docgen.Man(root, "kubectl-mssql "+args[2], released.UTC().Format("2006-01-02")))
 	case len(args) == 2 && args[0] == "completions":
 		scripts, err := docgen.Completions(root)
 		if err != nil {
 			return err
 		}
+
 		return replace(args[1], scripts)
 	case len(args) == 2 && args[0] == "package":
 		return errors.Join(archive(args[1]), writeInstall(args[1]))
 	case len(args) == 2 && args[0] == "scenario":
 		return extractScenario(args[1], os.Stdout)
 	}
+
 	return errors.New(usage)
 }
 
@@ -68,10 +73,12 @@ func replace(dir string, files map[string]string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	old, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
+
 	for _, e := range old {
 		if _, stays := files[e.Name()]; !stays && !e.IsDir() {
 			if err := os.Remove(filepath.Join(dir, e.Name())); err != nil {
@@ -79,10 +86,12 @@ func replace(dir string, files map[string]string) error {
 			}
 		}
 	}
+
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }

@@ -15,13 +15,16 @@ func writeManifests() error {
 	if err := writeInstall("deploy"); err != nil {
 		return err
 	}
+
 	if err := writeChart("deploy/chart"); err != nil {
 		return err
 	}
+
 	page, err := apidoc.Markdown()
 	if err != nil {
 		return err
 	}
+
 	return os.WriteFile("docs/reference/api.md", []byte(page), 0o644)
 }
 
@@ -30,10 +33,12 @@ func writeInstall(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	text, err := manifests.YAML(objects)
 	if err != nil {
 		return err
 	}
+
 	return os.WriteFile(filepath.Join(dir, "install.yaml"), text, 0o644)
 }
 
@@ -43,18 +48,22 @@ func writeChart(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
+
 	for name, text := range files {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return err
 		}
+
 		if err := os.WriteFile(path, text, 0o644); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -64,17 +73,21 @@ func archive(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	older, err := filepath.Glob(filepath.Join(dir, chart.Name+"-*.tgz"))
 	if err != nil {
 		return err
 	}
+
 	for _, path := range older {
 		if err := os.Remove(path); err != nil {
 			return err
 		}
 	}
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	return os.WriteFile(filepath.Join(dir, chart.Name+"-"+version.Get().Version+".tgz"), b, 0o644)
 }

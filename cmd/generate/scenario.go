@@ -22,20 +22,26 @@ func extractScenario(file string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = f.Close() }()
+
 	text, err := findScenario(f)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+
 	c, err := scenario.Parse(text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+
 	text, err = scenario.Format(c)
 	if err != nil {
 		return err
 	}
+
 	_, err = out.Write(text)
+
 	return err
 }
 
@@ -44,15 +50,18 @@ func findScenario(f io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r := tar.NewReader(z)
 	for {
 		h, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			return nil, errors.New("it holds no decision/scenario.txt: the servers could not be looked at")
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		if path.Base(path.Dir(h.Name)) == "decision" && path.Base(h.Name) == "scenario.txt" {
 			return io.ReadAll(io.LimitReader(r, largest))
 		}

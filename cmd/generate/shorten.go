@@ -23,10 +23,12 @@ func shortenCRDs(from, to string) error {
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return err
 	}
+
 	paths, err := filepath.Glob(filepath.Join(from, "*.yaml"))
 	if err != nil {
 		return err
 	}
+
 	for _, path := range paths {
 		if err := shortenFile(
 			path, filepath.Join(to, filepath.Base(path)), scheme.KnownTypes(v1alpha1.GroupVersion),
@@ -34,6 +36,7 @@ func shortenCRDs(from, to string) error {
 			return fmt.Errorf("%s: %w", path, err)
 		}
 	}
+
 	return nil
 }
 
@@ -42,22 +45,27 @@ func shortenFile(from, to string, kinds map[string]reflect.Type) error {
 	if err != nil {
 		return err
 	}
+
 	var crd map[string]any
 	if err := yaml.Unmarshal(text, &crd); err != nil {
 		return err
 	}
+
 	kind, _, _ := unstructured.NestedString(crd, "spec", "names", "kind")
 	if kinds[kind] == nil {
 		return fmt.Errorf("the kind %q has no Go type", kind)
 	}
+
 	versions, _ := child(crd, "spec")["versions"].([]any)
 	for _, v := range versions {
 		version, _ := v.(map[string]any)
 		shorten(child(child(version, "schema"), "openAPIV3Schema"), kinds[kind])
 	}
+
 	if text, err = yaml.Marshal(crd); err != nil {
 		return err
 	}
+
 	return os.WriteFile(to, append([]byte("---\n"), text...), 0o644)
 }
 
@@ -79,6 +87,7 @@ func shorten(schema map[string]any, typ reflect.Type) {
 func shortenFields(schema map[string]any, typ reflect.Type) {
 	for i := range typ.NumField() {
 		f := typ.Field(i)
+
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		field := child(child(schema, "properties"), name)
 		switch {
@@ -88,6 +97,7 @@ func shortenFields(schema map[string]any, typ reflect.Type) {
 			if text, ok := field["description"].(string); ok {
 				field["description"] = firstSentence(text)
 			}
+
 			undescribeBelow(field)
 		default:
 			shorten(field, f.Type)
@@ -100,6 +110,7 @@ func undescribeBelow(schema map[string]any) {
 	for name := range child(schema, "properties") {
 		below = append(below, child(child(schema, "properties"), name))
 	}
+
 	for _, s := range below {
 		if s != nil {
 			delete(s, "description")
@@ -115,6 +126,7 @@ func firstSentence(text string) string {
 			return strings.Join(words[:i+1], " ")
 		}
 	}
+
 	return strings.Join(words, " ")
 }
 

@@ -22,10 +22,12 @@ func TestShorten_ChangesOnlyDescriptionsInsideKubernetesTypes(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(text), &schema); err != nil {
 			t.Fatal(err)
 		}
+
 		return schema
 	}
 	got := parse(`A source, e.g. a\nfield. More.`, "description: Deep,")
 	shorten(got, reflect.TypeFor[spec]())
+
 	if d := cmp.Diff(parse("A source, e.g. a field.", ""), got); d != "" {
 		t.Errorf("(-want +got)\n%s", d)
 	}

@@ -29,12 +29,14 @@ func run() int {
 	// matters themselves. The operator sets its own logger.
 	klog.SetLogger(logr.Discard())
 	streams := iostreams.System()
+
 	root := cli.NewRoot(os.Args[0], streams)
 	args := cli.Args(os.Args)
 	if len(args) > 1 && args[0] == "instance" && args[1] == "run" { // its memory counts against SQL Server's limit
 		root.ResetCommands()
 		ui.DropTableCache()
 	}
+
 	std := genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}
 	root.AddCommand(instance.NewCommand(std), controller.NewCommand(std, cluster.PodDialer))
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -44,5 +46,6 @@ func run() int {
 		<-ctx.Done()
 		stop()
 	}()
+
 	return int(cli.Execute(ctx, root, streams, args))
 }

@@ -42,9 +42,11 @@ func (l Location) Host() string {
 	case l.Azure != nil:
 		address = l.Azure.ContainerURL
 	}
+
 	if u, err := url.Parse(address); err == nil && u.Host != "" {
 		return u.Host
 	}
+
 	return "the backup store"
 }
 
@@ -52,6 +54,7 @@ func (l Location) Host() string {
 func (l Location) Digest() string {
 	text, _ := json.Marshal(l) // a struct of strings always marshals
 	sum := sha256.Sum256(text)
+
 	return hex.EncodeToString(sum[:6])
 }
 

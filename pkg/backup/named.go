@@ -23,6 +23,7 @@ func CheckName(name string) error {
 			"the name of a backup must be up to 63 of a-z, 0-9, '-' and '.', such as before-migration, got %.70q", name,
 		)
 	}
+
 	return nil
 }
 

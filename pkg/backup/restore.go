@@ -44,6 +44,7 @@ func (o Obstacle) String() string {
 	if o.Remedy == "" {
 		return o.Message
 	}
+
 	return o.Message + "; " + o.Remedy
 }
 

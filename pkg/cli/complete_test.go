@@ -31,17 +31,21 @@ func tab(t *testing.T, a *clitest.API, words ...string) (string, time.Duration) 
 		Color:  iostreams.ColorNever,
 	})
 	path := a.Kubeconfig(t, t.TempDir(), "prod")
+
 	last := len(words) - 1
 	args := append(append(append([]string{}, words[:last]...), "--kubeconfig", path), words[last])
 	if strings.HasSuffix(strings.Join(words[:last], " "), "--context") ||
 		(last > 0 && strings.HasPrefix(words[last-1], "-")) {
 		args = append(append(append([]string{}, words[:last-1]...), "--kubeconfig", path), words[last-1:]...)
 	}
+
 	root.SetArgs(cli.Args(append([]string{"kubectl_complete-mssql"}, args...)))
 	start := time.Now()
+
 	if err := root.ExecuteContext(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	return out.String(), time.Since(start)
 }
 
@@ -77,6 +81,7 @@ func demo(t *testing.T) *clitest.API {
 	zero := int64(0)
 	far := int64(42)
 	fresh := 0.1
+
 	b, err := json.Marshal(managerapi.Report{
 		Replica:            "demo-0",
 		Server:             "running",
@@ -90,12 +95,15 @@ func demo(t *testing.T) *clitest.API {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathReport, string(b))
+
 	return a
 }
 
 func TestCompletion_OfEachWord(t *testing.T) {
 	t.Parallel()
+
 	a := demo(t)
 	for _, tt := range []struct {
 		name  string
@@ -166,10 +174,12 @@ func TestCompletion_OfEachWord(t *testing.T) {
 			t.Parallel()
 			out, _ := tab(t, a, tt.words...)
 			lines := strings.Split(strings.TrimRight(out, "\n"), "\n")
+
 			got := lines[:len(lines)-1]
 			if strings.Join(got, "\n") != strings.Join(tt.want, "\n") {
 				t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(tt.want, "\n"))
 			}
+
 			if !strings.HasPrefix(lines[len(lines)-1], ":") {
 				t.Errorf("no directive: %q", out)
 			}
@@ -182,10 +192,12 @@ func TestCompletion_SaysWhyItHasNoAnswer(t *testing.T) {
 	a := demo(t)
 	a.Forbid("list", "sqlserveravailabilitygroups")
 	a.Forbid("list", "sqlserverinstances")
+
 	if out, _ := tab(t, a, "status", ""); !strings.Contains(out,
 		"_activeHelp_ no names: you are not allowed to list them") {
 		t.Errorf("got %q", out)
 	}
+
 	if out, _ := tab(t, demo(t), "logs", "nobody", ""); !strings.Contains(out, "_activeHelp_ no names: ") {
 		t.Errorf("got %q", out)
 	}
@@ -195,6 +207,7 @@ func TestCompletion_WaitsTwoSecondsAtMost(t *testing.T) {
 	t.Parallel()
 	a := demo(t)
 	a.Together("sqlserveravailabilitygroups", 1000) // never answers
+
 	out, took := tab(t, a, "history", "")
 	if !strings.Contains(out, "_activeHelp_ no names: no response from the cluster within 2s") || took < time.Second {
 		t.Errorf("after %s: %q", took, out)
@@ -214,17 +227,21 @@ func TestEveryVerbCompletesItsNames(t *testing.T) {
 		for _, x := range c.Commands() {
 			walk(x)
 		}
+
 		if strings.Contains(c.Use, " NAME") || strings.Contains(c.Use, "[NAME") {
 			if c.HasParent() && c.Parent().Name() == "create" {
 				return
 			}
+
 			seen++
+
 			if c.ValidArgsFunction == nil {
 				t.Errorf("%s completes nothing", c.CommandPath())
 			}
 		}
 	}
 	walk(root)
+
 	if seen < 5 {
 		t.Fatalf("only %d verbs take a name", seen)
 	}

@@ -22,34 +22,43 @@ func Args(argv []string) []string {
 	if len(argv) == 0 {
 		return nil
 	}
+
 	if strings.HasPrefix(filepath.Base(argv[0]), "kubectl_complete-") {
 		return append([]string{cobra.ShellCompRequestCmd}, argv[1:]...)
 	}
+
 	return argv[1:]
 }
 
 // Execute runs the tree, prints an error with its hint, and gives the exit code.
 func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, args []string) exit.Code {
 	root.SetArgs(args)
+
 	err := root.ExecuteContext(ctx)
 	if err == nil {
 		return exit.OK
 	}
+
 	code := exit.Of(err)
 	if code == exit.Unexpected && strings.HasPrefix(err.Error(), "unknown command") {
 		code = exit.Usage
 	}
+
 	if exit.IsSilent(err) {
 		return code
 	}
+
 	label := iostreams.Paint(s.ColorErr(), iostreams.StyleRed, "error:")
 	fmt.Fprintf(s.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
+
 	if hint := hintOf(err); hint != "" {
 		fmt.Fprintf(s.ErrOut, "hint:  %s\n", iostreams.EscapeText(hint))
 	}
+
 	if number := exit.Explained(err); number != "" {
 		fmt.Fprintf(s.ErrOut, "hint:  %s explain %s\n", root.DisplayName(), number)
 	}
+
 	return code
 }
 
@@ -57,6 +66,7 @@ func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, a
 // answer how to find out which one was asked.
 func hintOf(err error) string {
 	var e *exit.Error
+
 	var unanswered *url.Error
 	var broken *net.OpError
 	switch {
@@ -68,5 +78,6 @@ func hintOf(err error) string {
 	case (errors.As(err, &broken) || errors.Is(err, io.ErrUnexpectedEOF)) && !errors.Is(err, context.Canceled):
 		return "the connection to the API server broke in the middle of its answer: run the command again"
 	}
+
 	return ""
 }

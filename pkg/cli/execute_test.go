@@ -18,6 +18,7 @@ import (
 // Whatever breaks between the plugin and the API server, the person reads that it was that.
 func TestHintNamesTheAPIServerForABrokenConnection(t *testing.T) {
 	t.Parallel()
+
 	reset := &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}
 	for name, tt := range map[string]struct {
 		err  error
@@ -33,6 +34,7 @@ func TestHintNamesTheAPIServerForABrokenConnection(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if got := hintOf(tt.err); (got != "") != (tt.want != "") || !strings.Contains(got, tt.want) {
 				t.Errorf("hint: %q, want one with %q", got, tt.want)
 			}
@@ -43,10 +45,12 @@ func TestHintNamesTheAPIServerForABrokenConnection(t *testing.T) {
 func TestHelpForAnUnknownVerbIsWrongUsage(t *testing.T) {
 	t.Parallel()
 	s, _, _, _ := iostreams.Test()
+
 	code := Execute(t.Context(), NewRoot("kubectl-mssql", s), s, []string{"help", "nosuchverb"})
 	if code != exit.Usage {
 		t.Errorf("exit code %d, want %d", code, exit.Usage)
 	}
+
 	released.Check(t, "help", func(_ *testing.T, r *released.Release) {
 		if code != exit.OK {
 			r.Broken("an unknown verb exits with 0", fmt.Sprint("it exits with ", code))

@@ -19,6 +19,7 @@ func TestHints_AreWrittenByTheProgram(t *testing.T) {
 	allowed := regexp.MustCompile(`^\s*//|AppName:| explain |Factory\.Name\(\)\); err`)
 	// Help texts.
 	others := []string{"clitest", "cmd/completion", "cmd/explain", "factory"}
+
 	files := 0
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
 		switch {
@@ -29,13 +30,16 @@ func TestHints_AreWrittenByTheProgram(t *testing.T) {
 		case d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 			return nil
 		}
+
 		text, err := os.ReadFile(path)
 		files++
+
 		for i, line := range strings.Split(string(text), "\n") {
 			if own.MatchString(line) && !allowed.MatchString(line) {
 				t.Errorf("%s:%d: %s", path, i+1, strings.TrimSpace(line))
 			}
 		}
+
 		return err
 	})
 	if err != nil || files < 50 {

@@ -87,11 +87,13 @@ Every verb works in the namespace of the current context unless you set -n.`,
 			if len(args) == 0 {
 				return nil
 			}
+
 			hint := arguments.DidYouMean(cmd, args[0]) + "%s --help lists the verbs"
 			if args[0] == "connect" { // three things that people may mean by it
 				hint = "%[1]s sql NAME for a session, %[1]s port-forward NAME for a local port, " +
 					"%[1]s connection-string NAME for an application"
 			}
+
 			return exit.Errorf(exit.Usage, fmt.Sprintf(hint, name), "unknown verb %q", args[0])
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -104,9 +106,11 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && e.GetSpecifiedName() == "dry-run" {
 			return exit.With(exit.Usage, "use --dry-run=client or --dry-run=server", err)
 		}
+
 		if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok && e.GetFlag().Name == "dry-run" {
 			return exit.Errorf(exit.Usage, "use --dry-run alone", "--dry-run of %s takes no value", cmd.CommandPath())
 		}
+
 		return exit.With(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), err)
 	})
 	color := string(s.Color)
@@ -122,6 +126,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		before := cmd.PersistentPreRunE
 		cmd.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 			silence(s)
+
 			switch m := iostreams.ColorMode(color); m {
 			case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
 				s.Color = m
@@ -129,16 +134,20 @@ Every verb works in the namespace of the current context unless you set -n.`,
 				return exit.Errorf(exit.Usage, "use auto, always or never",
 					"--color must be auto, always or never, got %q", color)
 			}
+
 			if before != nil {
 				if err := before(c, args); err != nil {
 					return err
 				}
 			}
+
 			if writes(group, c) {
 				return installation.CheckSkew(c.Context(), f, s)
 			}
+
 			return nil
 		}
+
 		return cmd
 	}
 	root.AddGroup(
@@ -194,6 +203,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	root.SetHelpCommandGroupID(groupShell)
 	help.AddTo(root, s, shared)
 	argumentsAreUsage(root)
+
 	return root
 }
 
@@ -204,10 +214,13 @@ func writes(group string, c *cobra.Command) bool {
 	case groupOperator, groupSee, groupData, groupShell:
 		return false
 	}
+
 	if c.Name() == "list" { // a list within a group of writing verbs
 		return false
 	}
+
 	dry := c.Flag("dry-run")
+
 	return c.Runnable() && (dry == nil || dry.Value.String() == "" || dry.Value.String() == "false")
 }
 
@@ -221,13 +234,16 @@ func argumentsAreUsage(cmd *cobra.Command) {
 			if err == nil || errors.As(err, &coded) {
 				return err
 			}
+
 			hint := fmt.Sprintf("see %s --help", c.CommandPath())
 			if len(args) > 0 {
 				hint = arguments.DidYouMean(c, args[0]) + hint
 			}
+
 			return exit.With(exit.Usage, hint, err)
 		}
 	}
+
 	for _, c := range cmd.Commands() {
 		argumentsAreUsage(c)
 	}
@@ -239,8 +255,10 @@ func DisplayName(argv0 string) string {
 	if rest, ok := strings.CutPrefix(base, "kubectl-"); ok {
 		return "kubectl " + strings.ReplaceAll(rest, "_", "-")
 	}
+
 	if strings.HasPrefix(base, "kubectl_complete-") {
 		return "kubectl mssql"
 	}
+
 	return base
 }

@@ -15,5 +15,6 @@ func silence(s *iostreams.IOStreams) {
 	if !s.Process {
 		return
 	}
+
 	log.SetLogger(logr.Discard())
 }

@@ -30,25 +30,32 @@ const (
 func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Logger) error {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = askAPILimit
+
 	client, err := discovery.NewDiscoveryClientForConfig(cfg)
 	if err != nil {
 		return fmt.Errorf("reach the API server: %w", err)
 	}
+
 	if _, err = client.ServerVersion(); err == nil {
 		return nil
 	}
+
 	log.Info("waiting for the API server", "error", err.Error())
+
 	stop, err := sayAlive(ctx, address, "the API server does not respond")
 	if err != nil {
 		return err
 	}
+
 	defer stop()
+
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(askAPIEvery): //nolint:forbidigo // before there is anything whose clock could be injected
 		}
+
 		if _, err := client.ServerVersion(); err == nil {
 			return nil
 		}
@@ -60,10 +67,12 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	if address == "" || address == "0" {
 		return func() {}, nil
 	}
+
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes: %w", err)
 	}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
@@ -75,6 +84,7 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 		defer close(done)
 		_ = srv.Serve(l) // returns after Close
 	}()
+
 	return func() {
 		_ = srv.Close()
 		<-done
@@ -88,8 +98,10 @@ func again() error {
 	if err != nil {
 		return fmt.Errorf("restart: %w", err)
 	}
+
 	if err := syscall.Exec(program, os.Args, os.Environ()); err != nil {
 		return fmt.Errorf("restart: %w", err)
 	}
+
 	return nil
 }

@@ -52,6 +52,7 @@ func newBackupLab(t *testing.T) *backupLab {
 		backup.KeySecretAccessKey: "first-key\n",
 	})
 	l.restart()
+
 	return l
 }
 
@@ -68,14 +69,17 @@ func (l *backupLab) restart() {
 				s.Archive = p.Archive
 				s.NeedsNewArchive = p.Archive == l.contested
 			}
+
 			if i == 0 {
 				s.Databases, s.Until = 1, l.clock.Now()
 			}
+
 			report.Snapshot.Replicas[i].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Archive: s}
 			if l.adjust != nil {
 				l.adjust(&report.Snapshot.Replicas[i])
 			}
 		}
+
 		return report, nil
 	}})
 	l.r.Clock = l.clock
@@ -100,6 +104,7 @@ func (a apiServer) backupPolicy(t *testing.T, ns string) *backup.Policy {
 
 func (a apiServer) managerConfig(t *testing.T, ns string) config.Config {
 	t.Helper()
+
 	var m corev1.ConfigMap
 	if err := a.cli.Get(t.Context(), client.ObjectKey{
 		Namespace: ns,
@@ -107,10 +112,12 @@ func (a apiServer) managerConfig(t *testing.T, ns string) config.Config {
 	}, &m); err != nil {
 		t.Fatal(err)
 	}
+
 	c, err := config.Parse([]byte(m.Data[config.Key]))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return c
 }
 
@@ -118,9 +125,11 @@ func (l *backupLab) policy() *backup.Policy { return l.backupPolicy(l.t, l.ns) }
 
 func (l *backupLab) credentials() (c backup.Credentials) {
 	l.t.Helper()
+
 	if err := json.Unmarshal(l.secret(l.t, l.ns, "shop-backup").Data[backup.CredentialsFile], &c); err != nil {
 		l.t.Fatal(err)
 	}
+
 	return c
 }
 
@@ -130,6 +139,7 @@ func (l *backupLab) revision() string {
 
 func (l *backupLab) expect(kind, reason, says string) {
 	l.t.Helper()
+
 	if c := l.condition(l.t, l.ns, kind); c.Reason != reason || !strings.Contains(c.Message, says) {
 		l.t.Errorf("%s: got %s: %s\nwant %s: %s", kind, c.Reason, c.Message, reason, says)
 	}
@@ -141,25 +151,31 @@ func (l *backupLab) count(event string) int {
 
 func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 	t.Parallel()
+
 	l := newBackupLab(t)
 	if l.policy() != nil || l.revision() != "" || l.secret(t, l.ns, "shop-recovery") != nil {
 		t.Fatal("a group without spec.backup has something of it")
 	}
+
 	l.change(withStore)
 	p := l.policy()
+
 	key := l.secret(t, l.ns, "shop-recovery")
 	identity, err := age.ParseX25519Identity(string(key.Data[v1alpha1.RecoveryKeyPrivate]))
 	if err != nil || p.Recipient != identity.Recipient().String() || len(key.OwnerReferences) > 0 {
 		t.Errorf("the recovery key: %v, recipient %s, owners %v", err, p.Recipient, key.OwnerReferences)
 	}
+
 	if c := l.credentials(); p.LogIntervalSeconds != 300 ||
 		c.SecretAccessKey != "first-key" ||
 		c.For.S3.Bucket != "sql" {
 		t.Errorf("%+v, %v", p, c)
 	}
+
 	l.expect(v1alpha1.ConditionBackupsHealthy, v1alpha1.ReasonAsExpected, "no backup to Amazon S3 is overdue")
 	l.writes.take()
 	l.settle()
+
 	if sent := l.writes.take(); len(sent) > 0 {
 		t.Errorf("written at rest: %v", sent)
 	}
@@ -168,29 +184,36 @@ func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 	l.patch(t, l.secret(t, l.ns, "keys"), `{"stringData":{"AWS_SECRET_ACCESS_KEY":"second-key"}}`)
 	l.change(`{"spec":{"backup":{"fullSchedule":"0 25 * * *","retentionDays":7}}}`)
 	l.expect(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec, "spec.backup.fullSchedule")
+
 	if l.policy().RetentionDays != 30 || l.credentials().SecretAccessKey != "second-key" || l.revision() == before {
 		t.Errorf("the last valid policy must stay and get the new key: %+v", l.policy())
 	}
 
 	l.change(`{"spec":{"backup":null}}`)
+
 	if l.policy() != nil || l.secret(t, l.ns, "shop-backup") != nil || l.secret(t, l.ns, "shop-recovery") == nil {
 		t.Error("the policy and the credentials must go, and the recovery key must stay")
 	}
+
 	l.deleteSecret(t, l.ns, "shop-recovery")
 	l.change(withStore)
+
 	if now := l.policy(); now.Archive != p.Archive ||
 		now.Recipient == p.Recipient ||
 		l.count("Warning RecoveryKeyReplaced") != 1 {
 		t.Errorf("%+v\n%q", now, l.events.all())
 	}
+
 	if l.count(v1alpha1.EventPodReplaced)+l.count("-key") > 0 {
 		t.Errorf("a pod was replaced, or an event has a key: %q", l.events.all())
 	}
+
 	l.expect(v1alpha1.ConditionRollingChange, v1alpha1.ReasonRolloutComplete, "")
 }
 
 func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	keys := map[string]string{backup.KeyAccessKeyID: "id", backup.KeySecretAccessKey: "key"}
 	for says, c := range map[string]struct{ s3, more, secret string }{
@@ -207,6 +230,7 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 		if c.secret != "" {
 			a.createSecret(t, ns, c.secret, keys)
 		}
+
 		for _, o := range []client.Object{
 			&corev1.ConfigMap{
 				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "ca"},
@@ -220,22 +244,27 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		r, _ := instanceReconciler(a.cli, a.cli)
 		pass(t, r, ns, "shop", 2)
+
 		conditions := a.instance(t, ns, "shop").Status.Conditions
 		if got := status.FindCondition(conditions,
 			v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonInvalidSpec ||
 			!strings.Contains(got.Message, says) {
 			t.Errorf("%s: got %s: %s", says, got.Reason, got.Message)
 		}
+
 		if len(a.pods(t, ns)) != 1 ||
 			a.backupPolicy(t, ns) != nil ||
 			status.FindCondition(conditions, v1alpha1.ConditionBackupsHealthy).Status != metav1.ConditionFalse {
 			t.Errorf("%s: want a pod, no policy, and backups that are not healthy", says)
 		}
+
 		if c.secret != "" && len(a.secret(t, ns, c.secret).Data) != len(keys) {
 			t.Errorf("%s: the user's Secret was changed", says)
 		}
+
 		if strings.HasPrefix(c.more, "recoveryPublicKey") && a.secret(t, ns, "shop-recovery") != nil {
 			t.Error("a recovery key was created although the spec names one")
 		}
@@ -250,15 +279,18 @@ func TestAConflictStartsOneNewArchiveThatThePVCsRemember(t *testing.T) {
 	l.contested = first
 	l.settle()
 	l.settle()
+
 	second := l.policy().Archive
 	if second == first || l.count("Warning ArchiveStarted") != 1 {
 		t.Fatalf("%s, %s: %q", first, second, l.events.all())
 	}
+
 	// Only the PVCs are left, as when the group is recreated.
 	if err := l.cli.Status().Patch(t.Context(), l.group(t, l.ns, "shop"),
 		client.RawPatch("application/merge-patch+json", []byte(`{"status":{"backup":null}}`))); err != nil {
 		t.Fatal(err)
 	}
+
 	l.patch(
 		t,
 		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: v1alpha1.ConfigMapName("shop")}},
@@ -266,10 +298,12 @@ func TestAConflictStartsOneNewArchiveThatThePVCsRemember(t *testing.T) {
 	)
 	l.restart()
 	l.settle()
+
 	if s := l.group(t, l.ns, "shop").Status.Backup; s.Archive != second ||
 		!slices.Equal(s.EarlierArchives, []string{first}) {
 		t.Errorf("%+v", s)
 	}
+
 	l.expect(v1alpha1.ConditionBackupsHealthy, v1alpha1.ReasonBackupConflict, second)
 	l.clock.Step(25 * time.Hour)
 	l.settle()
@@ -282,7 +316,9 @@ func (l *backupLab) configWithoutPolicy() string {
 	if err != nil {
 		l.t.Fatal(err)
 	}
+
 	quoted, _ := json.Marshal(text)
+
 	return string(quoted)
 }
 
@@ -291,9 +327,11 @@ func TestNoManagerIsToldAnArchiveThatNoPVCRecords(t *testing.T) {
 	l := newBackupLab(t)
 	l.r.Client.Client = claimsRefused{l.r.Client.Client}
 	l.change(withStore)
+
 	if p := l.policy(); p != nil {
 		t.Errorf("the instance managers have archive %s", p.Archive)
 	}
+
 	l.expect(v1alpha1.ConditionBackupsHealthy, v1alpha1.ReasonBackupsFailing, "PVC "+desired.DataClaimName("shop-0"))
 }
 
@@ -303,6 +341,7 @@ func (c claimsRefused) Patch(ctx context.Context, o client.Object, p client.Patc
 	if _, claim := o.(*corev1.PersistentVolumeClaim); claim {
 		return context.DeadlineExceeded
 	}
+
 	return c.Client.Patch(ctx, o, p, opts...)
 }
 
@@ -322,6 +361,7 @@ func TestABackupRequestSurvivesARestartAndYieldsToAFailover(t *testing.T) {
 	l := newBackupLab(t)
 	expect := func(id, result string) {
 		t.Helper()
+
 		if last := l.group(t, l.ns, "shop").Status.LastRequest; last == nil || last.ID != id || last.Result != result {
 			t.Fatalf("got %+v, want %s %s", last, id, result)
 		}
@@ -347,17 +387,21 @@ func TestABackupRequestSurvivesARestartAndYieldsToAFailover(t *testing.T) {
 
 	l.restart()
 	var sent atomic.Int32
+
 	l.r.Phases.Backups.Tasks = taskFunc(func(_ context.Context, task ag.Task) (ag.TaskAnswer, error) {
 		if sent.Add(1); task.ID != "backup/b2/4" || task.Epoch != 4 || task.Kind != ag.TaskBackup {
 			t.Errorf("%+v", task)
 		}
+
 		return ag.TaskAnswer{State: ag.TaskDone}, nil
 	})
 	for range 3 {
 		l.settle()
 		l.r.Phases.Backups.Wait()
 	}
+
 	expect("b2", v1alpha1.RequestDone)
+
 	if sent.Load() != 1 || l.count("Normal BackedUp") != 1 {
 		t.Errorf("%d tasks; %q", sent.Load(), l.events.all())
 	}
@@ -365,6 +409,7 @@ func TestABackupRequestSurvivesARestartAndYieldsToAFailover(t *testing.T) {
 
 func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	if err := a.cli.Create(t.Context(), object(t,
@@ -372,6 +417,7 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 			"{bucket: sql}}}}", ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "shop", 2)
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
@@ -391,6 +437,7 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	pass(t, r, ns, "shop", 1)
 	r.Phases.Backups.Wait()
 	pass(t, r, ns, "shop", 1)
+
 	s := a.instance(t, ns, "shop").Status
 	if s.LastRequest.Result != v1alpha1.RequestDone || s.Backup.Archive != archive ||
 		status.FindCondition(s.Conditions, v1alpha1.ConditionBackupsHealthy).Status != metav1.ConditionTrue {

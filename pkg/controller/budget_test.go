@@ -30,13 +30,16 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	must := func(stay int, when string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
+
 		var b policyv1.PodDisruptionBudget
 		if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "shop"}, &b); err != nil {
 			t.Fatal(err)
 		}
+
 		if b.Spec.MinAvailable.IntValue() != stay {
 			t.Errorf("%s: %s pods must stay, want %d", when, b.Spec.MinAvailable, stay)
 		}
+
 		if why := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; strings.Contains(why,
 			"until shop-2 can take over, for at most 10m") != (stay == 3) {
 			t.Errorf("%s: the budget says %q", when, why)
@@ -47,10 +50,12 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	second.Remote.Connected = false
 	clock.Step(time.Hour)
 	must(3, "a replica was evicted an hour ago")
+
 	node := a.node(t, "boot-1", true)
 	for i := range 3 {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
+
 	second.Remote.Connected = true
 	second.Remote.Databases[0].Sync = ag.SyncSynchronizing
 	clock.Step(placement.HoldLimit - time.Second)

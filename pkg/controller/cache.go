@@ -25,6 +25,7 @@ func NewScheme() (*runtime.Scheme, error) {
 			return nil, fmt.Errorf("build the scheme: %w", err)
 		}
 	}
+
 	return s, nil
 }
 
@@ -48,12 +49,14 @@ func cacheOptions(namespaces []string) cache.Options {
 	} {
 		o.ByObject[obj] = ours
 	}
+
 	if len(namespaces) > 0 {
 		o.DefaultNamespaces = map[string]cache.Config{}
 		for _, ns := range namespaces {
 			o.DefaultNamespaces[ns] = cache.Config{}
 		}
 	}
+
 	return o
 }
 
@@ -64,6 +67,7 @@ func slimNode(o any) (any, error) {
 	if !ok {
 		return o, nil
 	}
+
 	slim := &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: n.Name, UID: n.UID, ResourceVersion: n.ResourceVersion, Labels: n.Labels},
 		Spec:       corev1.NodeSpec{Taints: n.Spec.Taints, Unschedulable: n.Spec.Unschedulable},
@@ -75,5 +79,6 @@ func slimNode(o any) (any, error) {
 			slim.Status.Conditions = append(slim.Status.Conditions, c)
 		}
 	}
+
 	return slim, nil
 }

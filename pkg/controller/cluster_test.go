@@ -24,17 +24,20 @@ func extract(list client.ObjectList) ([]client.Object, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var out []client.Object
 	for _, i := range items {
 		if o, ok := i.(client.Object); ok {
 			out = append(out, o)
 		}
 	}
+
 	return out, nil
 }
 
 func (a apiServer) storageClass(t *testing.T, expand bool) string {
 	t.Helper()
+
 	c := &storagev1.StorageClass{
 		ObjectMeta:           metav1.ObjectMeta{GenerateName: "class-"},
 		Provisioner:          "example.com/none",
@@ -43,17 +46,21 @@ func (a apiServer) storageClass(t *testing.T, expand bool) string {
 	if err := a.cli.Create(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
+
 	return c.Name
 }
 
 // bind does what a provisioner and the volume controller do.
 func (a apiServer) bind(t *testing.T, ns, name string) {
 	t.Helper()
+
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, claim); err != nil {
 		t.Fatal(err)
 	}
+
 	size := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+
 	volume := &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{GenerateName: "volume-"},
 		Spec: corev1.PersistentVolumeSpec{
@@ -75,13 +82,16 @@ func (a apiServer) bind(t *testing.T, ns, name string) {
 	if err := a.cli.Create(t.Context(), volume); err != nil {
 		t.Fatal(err)
 	}
+
 	before := claim.DeepCopy()
 	claim.Spec.VolumeName = volume.Name
 	if err := a.cli.Patch(t.Context(), claim, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
+
 	before = claim.DeepCopy()
 	claim.Status.Phase = corev1.ClaimBound
+
 	claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size.String())}
 	claim.Status.AccessModes = claim.Spec.AccessModes
 	if err := a.cli.Status().Patch(t.Context(), claim, client.MergeFrom(before)); err != nil {

@@ -18,13 +18,16 @@ func clusterDomain(text string) string {
 		if len(fields) < 4 || fields[0] != "search" {
 			continue
 		}
+
 		names := slices.Clone(fields[1:4])
 		for i := range names {
 			names[i] = strings.TrimSuffix(names[i], ".")
 		}
+
 		if names[1] == "svc."+names[2] && strings.HasSuffix(names[0], "."+names[1]) {
 			return names[2]
 		}
 	}
+
 	return desired.DefaultDomain
 }

@@ -4,6 +4,7 @@ import "testing"
 
 func TestTheClustersDomainIsReadFromTheSearchList(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		"": "cluster.local",
 		"search ops.svc.cluster.local svc.cluster.local cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n":       "cluster.local",

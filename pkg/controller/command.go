@@ -29,6 +29,7 @@ func NewCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.
 		},
 	}
 	cmd.AddCommand(newRunCommand(streams, forward))
+
 	return cmd
 }
 
@@ -48,28 +49,36 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 			if err := o.Validate(); err != nil {
 				return err
 			}
+
 			if err := state.NoticeDeadAPIServer(); err != nil {
 				return err
 			}
+
 			limitMemory(os.Getenv, os.ReadFile, debug.SetMemoryLimit)
 			_ = timerslack.Relax() // a failure only costs processor time
+
 			stop, err := profiles.Serve(cmd.Context())
 			if err != nil {
 				return err
 			}
+
 			defer stop()
+
 			cfg, err := ctrl.GetConfig()
 			if err != nil {
 				return fmt.Errorf("find the cluster: %w", err)
 			}
+
 			err = Run(cmd.Context(), cfg, o, streams.ErrOut)
 			if errors.Is(err, ErrLeadershipLost) || errors.Is(err, ErrNamespacesChanged) {
 				return errors.Join(err, again())
 			}
+
 			return err
 		},
 	}
 	o.AddFlags(cmd.Flags())
 	profiles.AddTo(cmd.Flags())
+
 	return cmd
 }

@@ -17,32 +17,39 @@ import (
 
 func object(t *testing.T, text, namespace string) *unstructured.Unstructured {
 	t.Helper()
+
 	u := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(text), &u.Object); err != nil {
 		t.Fatal(err)
 	}
+
 	if u.GetAPIVersion() == "" {
 		u.SetAPIVersion("kubectl-mssql.io/v1alpha1")
 	}
+
 	if namespace != "" {
 		u.SetNamespace(namespace)
 	}
+
 	return u
 }
 
 func TestSamplesAreAccepted(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	files, err := filepath.Glob("../../deploy/samples/*.yaml")
 	if err != nil || len(files) < 3 {
 		t.Fatalf("%v, %v", files, err)
 	}
+
 	for _, f := range files {
 		text, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		u := object(t, string(text), ns)
 		if err := a.cli.Create(t.Context(), u, client.DryRunAll, client.FieldValidation("Strict")); err != nil {
 			t.Errorf("%s: %v", f, err)
@@ -71,6 +78,7 @@ func TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause(t *testing.T) {
 	group := func(spec string) string {
 		return "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", " + spec + "}\n"
 	}
+
 	login := func(spec string) string {
 		return "kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, " + spec + "}"
 	}
@@ -445,6 +453,7 @@ func TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause(t *testing.T) {
 		if c.want == "" && err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if c.want != "" && !contains(err, c.want) {
 			t.Errorf("%s: %v\nwant %q", name, err, c.want)
 		}
@@ -468,6 +477,7 @@ spec:
 	l := object(t,
 		"kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete}", ns)
 	d := object(t, "kind: SQLServerDatabase\nmetadata: {name: orders}\nspec: {serverRef: {name: shop}}", ns)
+
 	r := object(t,
 		"kind: SQLServerDatabase\nmetadata: {name: copy}\nspec: {serverRef: {name: shop}, restoreFrom: "+
 			"{database: orders}}", ns)
@@ -479,6 +489,7 @@ spec:
 			t.Fatal(err)
 		}
 	}
+
 	for name, c := range map[string]struct {
 		obj         *unstructured.Unstructured
 		patch, want string
@@ -575,6 +586,7 @@ spec:
 		if c.want == "" && err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if c.want != "" && !contains(err, c.want) {
 			t.Errorf("%s: %v\nwant %q", name, err, c.want)
 		}
@@ -583,25 +595,31 @@ spec:
 
 func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	h, err := rest.HTTPClientFor(a.cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	read, err := kube.PublishedSchema(a.cfg, h)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "the published schema", func(ctx context.Context) (bool, string) {
 		text, err := read(ctx)
 		if err != nil {
 			return false, err.Error()
 		}
+
 		missing, err := kube.MissingByKind(text)
 		if err != nil {
 			return false, err.Error()
 		}
+
 		fields, known := missing["SQLServerAvailabilityGroup"]
+
 		return known && len(fields) == 0, strings.Join(fields, ", ")
 	})
 }

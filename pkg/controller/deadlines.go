@@ -22,10 +22,12 @@ const (
 func limited(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = limit
+
 	h, err := rest.HTTPClientFor(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}
+
 	return h, nil
 }
 
@@ -43,6 +45,7 @@ func limitReads(mgr ctrl.Manager) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	reader, err := client.New(mgr.GetConfig(), client.Options{
 		HTTPClient: h,
 		Scheme:     mgr.GetScheme(),
@@ -51,5 +54,6 @@ func limitReads(mgr ctrl.Manager) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}
+
 	return limitedManager{Manager: mgr, reader: reader}, nil
 }

@@ -23,17 +23,21 @@ func TestReadsAndWritesOfTheControllerHaveADeadline(t *testing.T) {
 			return next.RoundTrip(r)
 		})
 	})
+
 	mgr, err := NewManager(cfg, Options{MetricsAddress: "0", HealthAddress: "0"})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"}}
 	if err := mgr.GetClient().Create(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := mgr.GetAPIReader().Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 		t.Fatal(err)
 	}
+
 	for method, want := range map[string]string{http.MethodGet: "5s", http.MethodPost: "15s"} {
 		if got, _ := timeouts.Load(method); got != want {
 			t.Errorf("%s has the deadline %q, want %s", method, got, want)

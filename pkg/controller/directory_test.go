@@ -24,9 +24,11 @@ const (
 
 func (a apiServer) setKeytab(t *testing.T, ns string, file []byte) {
 	t.Helper()
+
 	if a.secret(t, ns, "keytab") != nil {
 		a.deleteSecret(t, ns, "keytab")
 	}
+
 	if err := a.cli.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "keytab"},
 		Data:       map[string][]byte{"file": file},
@@ -41,6 +43,7 @@ func (a apiServer) replacesAPod(t *testing.T, ns string) bool {
 
 func (a apiServer) directorySays(t *testing.T, ns string, want metav1.ConditionStatus, text string) {
 	t.Helper()
+
 	if got := a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured); got.Status != want ||
 		!strings.Contains(got.Message, text) {
 		t.Errorf("want %q, got %+v", text, got)
@@ -53,6 +56,7 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 	ns := a.namespace(t)
 	name := "MSSQLSvc/shop-rw." + ns + ".svc:1433"
 	a.setKeytab(t, ns, keytabs.Usable(t, name, 2))
+
 	r, _ := a.running(t, ns, inDomain+", tls: {dnsNames: [sql.corp.test, '*.corp.test']}")
 	st := a.group(t, ns, "shop").Status.ActiveDirectory
 	if !desired.MountsDirectory(a.pod(t, ns, "shop-0")) ||
@@ -62,6 +66,7 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 		st.MissingServicePrincipals[len(st.MissingServicePrincipals)-1] != "MSSQLSvc/sql.corp.test:1433" {
 		t.Fatalf("%+v", st)
 	}
+
 	good := keytabs.Usable(t, name, 3)
 	for _, step := range []struct {
 		do     func()
@@ -99,15 +104,18 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 		step.do()
 		pass(t, r, ns, "shop", replaceLimit)
 		a.directorySays(t, ns, step.status, step.says)
+
 		if !bytes.Equal(a.secret(t, ns, keytabCopy).Data[directory.FileKeytab], good) || a.replacesAPod(t, ns) {
 			t.Fatalf("%s: the pods have another keytab, or one is replaced", step.says)
 		}
 	}
 
 	a.deleteSecret(t, ns, keytabCopy)
+
 	if pass(t, r, ns, "shop", replaceLimit); a.replacesAPod(t, ns) {
 		t.Fatal("a pod with one of the last copies of the keytab is replaced")
 	}
+
 	a.patch(
 		t,
 		a.group(
@@ -116,6 +124,7 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 		`{"spec":{"activeDirectory":{"domainControllers":["dc.corp.test"],"keytabSecretRef":{"name":"keytab","key":"file"}}}}`,
 	)
 	pass(t, r, ns, "shop", replaceLimit)
+
 	if !strings.Contains(string(a.secret(t, ns, keytabCopy).Data[directory.FileKrb5]), "kdc = dc.corp.test") ||
 		!a.replacesAPod(t, ns) {
 		t.Error("a new domain controller does not reach the pods")
@@ -137,6 +146,7 @@ func TestDirectory_TheShortNameReachesThePodsWithoutARestart(t *testing.T) {
 	if got := domain.AccountName(); got != `HEAD\sqluser` {
 		t.Errorf("the pods look up %s", got)
 	}
+
 	if a.replacesAPod(t, ns) {
 		t.Error("a pod is replaced")
 	}
@@ -161,6 +171,7 @@ func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	a.createSecret(t, ns, keytabCopy, map[string]string{directory.FileDomain: `{"account":"mine"}`})
 	a.setKeytab(t, ns, keytabs.Usable(t, "MSSQLSvc/a:1433", 2))
 	pass(t, r, ns, "shop", replaceLimit)
+
 	if a.directorySays(t, ns, metav1.ConditionFalse, "delete or rename"); len(a.secret(t, ns, keytabCopy).Data) != 1 ||
 		a.replacesAPod(t, ns) {
 		t.Fatal("a user's Secret has got the keytab, or a pod is replaced")
@@ -171,6 +182,7 @@ func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	a.directorySays(t, ns, metav1.ConditionTrue, "key version 2")
 	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":null}}`)
 	pass(t, r, ns, "shop", 1)
+
 	if a.secret(t, ns, keytabCopy) != nil ||
 		a.group(t, ns, "shop").Status.ActiveDirectory != nil ||
 		a.condition(t, ns, v1alpha1.ConditionDirectoryConfigured).Status == metav1.ConditionTrue {
@@ -182,6 +194,7 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	login := func(spec string) client.Object {
 		return object(t, "kind: SQLServerLogin\nmetadata: {name: x}\nspec: {serverRef: {name: shop}, "+spec+"}", ns)
 	}
@@ -202,22 +215,28 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", spec, err, refusal)
 		}
 	}
+
 	// The name cannot change, and so fixes the type.
 	w := login(`type: Windows, name: 'CORP\ann'`)
 	w.SetName("y")
+
 	if err := a.cli.Create(t.Context(), w); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := a.cli.Patch(t.Context(), w, client.RawPatch(
 		"application/merge-patch+json", []byte(`{"spec":{"type":null}}`),
 	)); !contains(err, "neither can change") {
 		t.Error(err)
 	}
+
 	l := login("name: web")
 	if err := a.cli.Create(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
+
 	a.patch(t, l, `{"spec":{"type":"SQL"}}`)
+
 	if err := a.cli.Patch(t.Context(), l, client.RawPatch(
 		"application/merge-patch+json", []byte(`{"spec":{"type":"Windows"}}`),
 	)); !contains(err, "neither can change") {

@@ -10,10 +10,12 @@ import (
 
 func TestTheReferenceNamesEveryFlag(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../docs/internals/controller.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := string(b)
 	o := Options{}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -34,11 +36,13 @@ func TestOptionsThatCannotWorkAreRefusedTogether(t *testing.T) {
 	o.LogFormat = "xml"
 	o.Namespaces = []string{"a", " "}
 	o.RestInterval = 0
+
 	err := o.Validate()
 	if !contains(err, "--rest-interval", "--operator-image", "--operator-image-pull-policy", "--log-level",
 		"--log-format", "--leader-election-namespace", "--watch-namespaces") {
 		t.Errorf("%v", err)
 	}
+
 	good := DefaultOptions(func(k string) string {
 		return map[string]string{"OPERATOR_IMAGE": "x", "POD_NAMESPACE": "y"}[k]
 	})

@@ -25,14 +25,17 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 	if !o.LeaderElect {
 		return ctrl.NewManager(cfg, options)
 	}
+
 	host, err := os.Hostname()
 	if err != nil {
 		return nil, fmt.Errorf("read the host name for the leader Lease: %w", err)
 	}
+
 	leases, err := coordination.NewForConfig(rest.AddUserAgent(rest.CopyConfig(cfg), "leader-election"))
 	if err != nil {
 		return nil, err
 	}
+
 	stored := &resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: o.LeaderNamespace, Name: leaderLock},
 		Client:     leases,
@@ -46,12 +49,15 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 	options.BaseContext = lock.Context
 	options.RetryPeriod, options.RenewDeadline = ptr.To(leader.RetryPeriod), ptr.To(leader.GiveUpAfter)
 	options.LeaseDuration = ptr.To(leader.GiveUpAfter + leader.Duration) // the lock stores leader.Duration in its place
+
 	mgr, err := ctrl.NewManager(cfg, options)
 	if err != nil {
 		return nil, err
 	}
+
 	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(
 		stored.Identity(),
 	) //nolint:staticcheck // the lock takes no other recorder
+
 	return mgr, mgr.Add(lock)
 }

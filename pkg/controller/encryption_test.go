@@ -32,6 +32,7 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 	l := &encryptionLab{backupLab: newBackupLab(t), expires: time.Now().AddDate(10, 0, 0)}
 	l.adjust = func(r *ag.Replica) {
 		c := l.managerConfig(t, l.ns)
+
 		m := &r.Manager
 		newest := l.copied
 		if r.Name == "shop-0" && c.Encryption != nil {
@@ -41,6 +42,7 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 				Pending:   l.pending,
 			}
 		}
+
 		m.Keys = &ag.Keys{
 			Held:   strings.Fields(newest),
 			Newest: ag.NewestCertificate{Thumbprint: newest, Expires: l.expires},
@@ -56,6 +58,7 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 				Unsaved:     l.unsaved,
 			}
 		}
+
 		switch r.Name {
 		case l.down:
 			*m = ag.Manager{Reach: ag.ReachTimeout}
@@ -64,15 +67,18 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 			m.Keys = nil
 		}
 	}
+
 	return l
 }
 
 // is runs passes until the condition is as given, and status and instance managers have the certificate.
 func (l *encryptionLab) is(certificate, reason, says string) {
 	l.t.Helper()
+
 	for range 6 {
 		l.clock.Step(20 * time.Second)
 		pass(l.t, l.r, l.ns, "shop", 1)
+
 		approved := cmp.Or(l.group(l.t, l.ns, "shop").Status.Encryption, &v1alpha1.EncryptionStatus{}).Certificate
 		c := l.condition(l.t, l.ns, v1alpha1.ConditionEncrypted)
 		if approved == certificate &&
@@ -82,6 +88,7 @@ func (l *encryptionLab) is(certificate, reason, says string) {
 			return
 		}
 	}
+
 	l.expect(v1alpha1.ConditionEncrypted, reason, says)
 	l.t.Fatalf("the instance managers may use %q, want %q",
 		l.managerConfig(l.t, l.ns).Encryption.Certificate, certificate)
@@ -127,12 +134,15 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	l.pending = []ag.PendingDatabase{{Name: "app", Why: "is being encrypted (40%)"}}
 	l.plain = 2
 	l.is("AA", v1alpha1.ReasonEncrypting, "database app is being encrypted (40%)")
+
 	if got := l.managerConfig(t, l.ns).Encryption.Databases; len(got) != 1 || got[0] != "*" {
 		t.Errorf("the pods are to encrypt %q", got)
 	}
+
 	if p := l.policy(); !p.Encrypt || p.Encryptor != "AA" || l.revision() == revision {
 		t.Errorf("the pods do not get the certificate for backups at once: %+v", p)
 	}
+
 	l.pending = nil
 	l.is("AA", v1alpha1.ReasonEncrypting, "first encrypted full backup of 2 databases")
 	l.plain = 0
@@ -157,30 +167,38 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	l.is("BB", v1alpha1.ReasonEncrypting, "its turn")
 	l.pending = nil
 	l.is("BB", v1alpha1.ReasonAsExpected, "0xBB")
+
 	if now := l.group(t, l.ns, "shop").Status.Encryption.Since; since == nil || !since.Equal(now) {
 		t.Errorf("the rotation has moved the start of encryption from %v to %v", since, now)
 	}
+
 	l.pending = []ag.PendingDatabase{{Name: "new", Why: "waits for its turn"}}
 	l.is("BB", v1alpha1.ReasonEncrypting, "database new")
+
 	if now := l.group(t, l.ns, "shop").Status.Encryption.Since; !since.Equal(now) {
 		t.Errorf("its backups are encrypted without TDE too, but the start has moved from %v to %v", since, now)
 	}
+
 	l.pending = nil
 	l.plain = 1
 	l.is("BB", v1alpha1.ReasonEncrypting, "first encrypted full backup")
+
 	if now := l.group(t, l.ns, "shop").Status.Encryption.Since; now != nil {
 		t.Errorf("all is said to be encrypted since %v", now)
 	}
+
 	l.plain = 0
 
 	// A new recovery key is not saved yet. What runs continues, without an all-clear.
 	if err := l.cli.Delete(t.Context(), l.secret(t, l.ns, "shop-recovery")); err != nil {
 		t.Fatal(err)
 	}
+
 	l.is("BB", v1alpha1.ReasonRecoveryKeyNotSaved, "")
 
 	l.change(`{"spec":{"encryption":null,"backup":{"encryption":null}}}`)
 	l.settle()
+
 	s := l.group(t, l.ns, "shop").Status
 	if c := l.managerConfig(t, l.ns); c.Encryption != nil ||
 		c.Backup.Encryptor != "" ||
@@ -197,19 +215,24 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 		if task.Certificate.Password != "right-password" && task.Certificate.Prove {
 			return ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "the password does not fit"}}, nil
 		}
+
 		l.newest = task.Certificate.Thumbprint()
 		l.copied = l.newest
 		l.saved = l.newest
+
 		return ag.TaskAnswer{State: ag.TaskDone}, nil
 	})
 	put := func(certificate, password string) string {
 		data := certfiles.SecretData(t, certificate)
 		data[v1alpha1.ImportPasswordKey] = []byte(password + "\n")
+
 		patch, err := json.Marshal(map[string]any{"data": data})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		l.patch(t, l.secret(t, l.ns, "tde"), string(patch))
+
 		return ag.CertificateTask{Certificate: data[v1alpha1.ImportCertificateKey]}.Thumbprint()
 	}
 	l.change(`{"spec":{"encryption":{"databases":["app"],"certificateSecretRef":{"name":"tde"}}}}`)
@@ -218,9 +241,11 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "must have the keys")
 	first := put("first", "right-password")
 	l.is(first, v1alpha1.ReasonAsExpected, "")
+
 	if p := l.managerConfig(t, l.ns).Encryption; p.Brought != first || l.revision() == "" {
 		t.Errorf("without a store, the pods do not get the policy at once: %+v", p)
 	}
+
 	put("first", "wrong-password") // the servers have this certificate, but the user's copy is useless
 	l.is(first, v1alpha1.ReasonEncryptionBlocked, "the password does not fit")
 	put("first", "right-password")
@@ -242,6 +267,7 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	l.change(`{"spec":{"backup":{"encryption":true}}}`)
 	l.is(expired, v1alpha1.ReasonEncryptionBlocked, "is valid only until")
 	status, err := json.Marshal(l.group(t, l.ns, "shop").Status)
+
 	const pvkInBase64 = "HvG1s"
 	shown := string(status) + strings.Join(l.events.all(), "")
 	if p := l.policy(); p.Encryptor != "" ||

@@ -29,6 +29,7 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *pace.Pacer) 
 	if o.PortForward {
 		dial = o.Forward(mgr.GetConfig())
 	}
+
 	return wiring.New(wiring.Options{
 		Client:       mgr.GetClient(),
 		Reader:       mgr.GetAPIReader(),
@@ -63,6 +64,7 @@ func logDone(log logr.Logger, d agops.Done) {
 		log.Info("failed: "+d.What, "error", d.Err.Error())
 		return
 	}
+
 	log.Info(d.What)
 }
 
@@ -71,15 +73,19 @@ func versions(s agops.Servers) standalone.VersionFunc {
 	return func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error) {
 		ctx, cancel := context.WithTimeout(ctx, versionLimit)
 		defer cancel()
+
 		conn, err := s.Connect(ctx, key, pod, address)
 		if err != nil {
 			return "", fmt.Errorf("ask %s for its version: %w", pod, err)
 		}
+
 		defer func() { _ = conn.Close() }()
+
 		results, err := conn.Query(ctx, tsql.ProductVersion())
 		if err != nil {
 			return "", fmt.Errorf("ask %s for its version: %w", pod, err)
 		}
+
 		for _, r := range results {
 			for _, row := range r.All() {
 				if v := row.Text("product_version"); v != "" {
@@ -87,6 +93,7 @@ func versions(s agops.Servers) standalone.VersionFunc {
 				}
 			}
 		}
+
 		return "", fmt.Errorf("ask %s for its version: the response is empty", pod)
 	}
 }

@@ -57,6 +57,7 @@ var startAPIServer = sync.OnceValues(func() (apiServer, error) {
 	if err := apiserver.Start(env); err != nil {
 		return apiServer{}, err
 	}
+
 	sharedEnvironment = env
 
 	// The long run shows that no test depends on the cache.
@@ -103,10 +104,12 @@ func needAPIServer(t *testing.T) apiServer {
 // namespace makes one for this test.
 func (a apiServer) namespace(t *testing.T) string {
 	t.Helper()
+
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
 	if err := a.cli.Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
+
 	return ns.Name
 }
 
@@ -118,15 +121,18 @@ func eventually(t *testing.T, what string, check func(context.Context) (bool, st
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
+
 	last := ""
 	for {
 		ok, why := check(ctx)
 		if ok {
 			return
 		}
+
 		if ctx.Err() == nil {
 			last = why
 		}
+
 		select {
 		case <-ctx.Done():
 			t.Fatalf("%s: not within %s; last: %s", what, limit, last)
@@ -141,5 +147,6 @@ func contains(err error, words ...string) bool {
 			return false
 		}
 	}
+
 	return true
 }

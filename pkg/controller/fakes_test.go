@@ -43,12 +43,15 @@ func (e *fakeEngine) Step(_ context.Context, key ag.Key) (agops.Report, error) {
 	if e.steps == nil {
 		e.steps = map[ag.Key]int{}
 	}
+
 	e.steps[key]++
 	answer := e.answer
 	e.mu.Unlock()
+
 	if answer != nil {
 		return answer(key)
 	}
+
 	return agops.Report{Next: 100 * time.Millisecond}, nil
 }
 
@@ -57,6 +60,7 @@ func (e *fakeEngine) Forget(string) {}
 func (e *fakeEngine) count(namespace, name string) int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	return e.steps[ag.Key{Namespace: namespace, Name: name}]
 }
 
@@ -75,6 +79,7 @@ func (r *recorder) Eventf(_, _ runtime.Object, kind, reason, _, note string, arg
 func (r *recorder) all() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	return append([]string(nil), r.lines...)
 }
 
@@ -95,6 +100,7 @@ func groupReconciler(cli client.Client, live client.Reader, engine group.Engine)
 		OperatorPullPolicy: corev1.PullIfNotPresent,
 		ClusterDomain:      desired.DefaultDomain,
 	}
+
 	return &group.Reconciler{Client: c, Phases: phases.New(c, settings), Engine: engine}, rec
 }
 
@@ -104,26 +110,32 @@ func (a apiServer) cached(t *testing.T, ns string) client.Client {
 	t.Helper()
 	o := cacheOptions([]string{ns})
 	o.Scheme = a.cli.Scheme()
+
 	reader, err := cache.New(a.cfg, o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	done := make(chan error, 1)
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { done <- reader.Start(ctx) }()
 	t.Cleanup(func() {
 		cancel()
+
 		if err := <-done; err != nil {
 			t.Errorf("the cache ended with: %v", err)
 		}
 	})
+
 	if !reader.WaitForCacheSync(ctx) {
 		t.Fatal("the cache was not filled")
 	}
+
 	cli, err := client.New(a.cfg, client.Options{Scheme: a.cli.Scheme(), Cache: &client.CacheOptions{Reader: reader}})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return cli
 }
 
@@ -139,9 +151,11 @@ func requestFor(namespace, name string) ctrl.Request {
 // createGroup makes a group of three, and its Secret unless password is empty.
 func (a apiServer) createGroup(t *testing.T, ns, name, password string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	if password != "" {
 		a.createSecret(t, ns, "sa", map[string]string{"SA_PASSWORD": password})
 	}
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	g.Spec.AcceptEula = "Y"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
@@ -154,10 +168,12 @@ func (a apiServer) createGroup(t *testing.T, ns, name, password string) *v1alpha
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	spec, ok := m["spec"].(map[string]any)
 	if !ok {
 		t.Fatal("no spec")
 	}
+
 	u := object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: "+name+"}\n", ns)
 	u.Object["spec"] = map[string]any{
 		"acceptEula":          "Y",
@@ -167,20 +183,24 @@ func (a apiServer) createGroup(t *testing.T, ns, name, password string) *v1alpha
 	if err := a.cli.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
+
 	return a.group(t, ns, name)
 }
 
 func (a apiServer) group(t *testing.T, ns, name string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	return g
 }
 
 func (a apiServer) createSecret(t *testing.T, ns, name string, data map[string]string) {
 	t.Helper()
+
 	if err := a.cli.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
 		StringData: data,
@@ -192,26 +212,33 @@ func (a apiServer) createSecret(t *testing.T, ns, name string, data map[string]s
 // node makes a Ready node, as a kubelet would.
 func (a apiServer) node(t *testing.T, bootID string, ready bool) string {
 	t.Helper()
+
 	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{GenerateName: "node-"}}
 	if err := a.cli.Create(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
+
 	a.nodeStatus(t, n.Name, bootID, ready)
+
 	return n.Name
 }
 
 func (a apiServer) nodeStatus(t *testing.T, name, bootID string, ready bool) {
 	t.Helper()
+
 	n := &corev1.Node{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Name: name}, n); err != nil {
 		t.Fatal(err)
 	}
+
 	before := n.DeepCopy()
 	n.Status.NodeInfo.BootID = bootID
+
 	status := corev1.ConditionFalse
 	if ready {
 		status = corev1.ConditionTrue
 	}
+
 	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status}}
 	if err := a.cli.Status().Patch(t.Context(), n, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
@@ -221,11 +248,13 @@ func (a apiServer) nodeStatus(t *testing.T, name, bootID string, ready bool) {
 // run gives a pod to a node and reports it running and ready, as scheduler and kubelet would.
 func (a apiServer) run(t *testing.T, ns, name, node string) {
 	t.Helper()
+
 	pod := &corev1.Pod{}
 	key := types.NamespacedName{Namespace: ns, Name: name}
 	if err := a.cli.Get(t.Context(), key, pod); err != nil {
 		t.Fatal(err)
 	}
+
 	if pod.Spec.NodeName == "" {
 		b := &corev1.Binding{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
@@ -234,10 +263,12 @@ func (a apiServer) run(t *testing.T, ns, name, node string) {
 		if err := a.cli.SubResource("binding").Create(t.Context(), pod, b); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := a.cli.Get(t.Context(), key, pod); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	a.podStatus(t, pod, func(s *corev1.PodStatus) {
 		s.Phase = corev1.PodRunning
 		s.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
@@ -255,6 +286,7 @@ func (a apiServer) podStatus(t *testing.T, pod *corev1.Pod, change func(*corev1.
 	t.Helper()
 	before := pod.DeepCopy()
 	change(&pod.Status)
+
 	if err := a.cli.Status().Patch(t.Context(), pod, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
@@ -263,10 +295,12 @@ func (a apiServer) podStatus(t *testing.T, pod *corev1.Pod, change func(*corev1.
 // end reports all containers of a pod terminated, as a kubelet does before it removes the pod.
 func (a apiServer) end(t *testing.T, ns, name string) {
 	t.Helper()
+
 	pod := &corev1.Pod{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, pod); err != nil {
 		t.Fatal(err)
 	}
+
 	a.podStatus(t, pod, func(s *corev1.PodStatus) {
 		s.Phase = corev1.PodSucceeded
 		s.Conditions = nil
@@ -282,6 +316,7 @@ func (a apiServer) end(t *testing.T, ns, name string) {
 // deletePod starts a graceful deletion, or deletes at once.
 func (a apiServer) deletePod(t *testing.T, ns, name string, grace int64) {
 	t.Helper()
+
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	if err := a.cli.Delete(t.Context(), pod, client.GracePeriodSeconds(grace)); err != nil {
 		t.Fatal(err)
@@ -290,10 +325,12 @@ func (a apiServer) deletePod(t *testing.T, ns, name string, grace int64) {
 
 func (a apiServer) pods(t *testing.T, ns string) []corev1.Pod {
 	t.Helper()
+
 	var list corev1.PodList
 	if err := a.cli.List(t.Context(), &list, client.InNamespace(ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	return list.Items
 }
 
@@ -307,8 +344,10 @@ func (a apiServer) publish(t *testing.T, ns, name string) {
 func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 	t.Helper()
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-rw-1"}}
+
 	_, err := controllerutil.CreateOrUpdate(t.Context(), a.cli, slice, func() error {
 		slice.Labels = map[string]string{discoveryv1.LabelServiceName: "shop-rw"}
+
 		slice.AddressType = discoveryv1.AddressTypeIPv4
 		slice.Endpoints = nil
 		for _, name := range pods {
@@ -317,6 +356,7 @@ func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 				TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name},
 			})
 		}
+
 		return nil
 	})
 	if err != nil {
@@ -334,5 +374,6 @@ func threeInStep() status.GroupFacts {
 func statusOf(f status.GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
 	s := *f.Group.Status.DeepCopy()
 	f.Fill(&s)
+
 	return s
 }

@@ -31,6 +31,7 @@ func shownElsewhere() map[string][2]string {
 	further := [2]string{".", "TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased"}
 	grows := [2]string{".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota"}
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
+
 	return map[string][2]string{
 		"storage.dataVolumeSize": {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
 		"storage.growth.maxSize": {
@@ -118,6 +119,7 @@ type made func(t *testing.T, spec, before map[string]any, live bool) map[string]
 // shows what the field does.
 func TestEveryFieldHasAnEffect(t *testing.T) {
 	t.Parallel()
+
 	for kind, of := range map[string]made{
 		"SQLServerAvailabilityGroup": madeOfGroup,
 		"SQLServerInstance":          madeOfInstance,
@@ -138,6 +140,7 @@ func everyFieldHasAnEffect(t *testing.T, kind string, of made) {
 	two := fieldSample(t, "two")
 	maps.DeleteFunc(one, known) // the samples are for both kinds
 	maps.DeleteFunc(two, known)
+
 	elsewhere := shownElsewhere()
 	for _, f := range fieldsOf(schema, nil, false) {
 		name := strings.Join(f.path, ".")
@@ -145,29 +148,36 @@ func everyFieldHasAnEffect(t *testing.T, kind string, of made) {
 		if name == "durability" { // a fixed number of secondaries decides instead
 			unstructured.RemoveNestedField(before, "requiredSynchronizedSecondariesToCommit")
 		}
+
 		if strings.HasPrefix(name, "backup.store.azure.") { // a store has only one member
 			unstructured.RemoveNestedField(before, "backup", "store", "s3")
 		}
+
 		if f.path[0] == "sources" { // TestImport_ReadsOnlyADeclaredSource_AndActsOnce in package database shows these
 			continue
 		}
+
 		if f.path[0] == "restoreFrom" { // TestEveryFieldOfRestoreFromReachesTheInstanceManager shows these
 			continue
 		}
+
 		old, has := valueAt(before, f.path)
 		value, other := valueAt(two, f.path)
 		if !has || !other || fmt.Sprint(old) == fmt.Sprint(value) {
 			t.Errorf("%s: give it a value in testdata/fields-one.yaml, and another one in fields-two.yaml", name)
 			continue
 		}
+
 		after := runtime.DeepCopyJSON(before)
 		setAt(after, f.path, value)
 		created := !maps.Equal(of(t, before, before, false), of(t, after, before, false))
 		live := f.immutable || !maps.Equal(of(t, before, before, true), of(t, after, before, true))
+
 		key := name
 		if _, own := elsewhere[kind+" "+name]; own {
 			key = kind + " " + name
 		}
+
 		test, listed := elsewhere[key]
 		switch {
 		case listed && created && live:
@@ -179,15 +189,19 @@ func everyFieldHasAnEffect(t *testing.T, kind string, of made) {
 		case !listed && !live:
 			t.Errorf("%s has no effect when it is changed later, and no condition says so", name)
 		}
+
 		delete(elsewhere, key)
 	}
+
 	for name := range elsewhere {
 		if of, rest, ok := strings.Cut(name, " "); ok {
 			if of != kind {
 				continue
 			}
+
 			name = rest
 		}
+
 		if properties[strings.Split(name, ".")[0]] != nil {
 			t.Errorf("there is no field %s", name)
 		}
@@ -199,10 +213,12 @@ type texts map[string]string
 
 func (x texts) add(t *testing.T, name string, v any) {
 	t.Helper()
+
 	b, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	x[name] = string(b)
 }
 
@@ -210,6 +226,7 @@ func (x texts) add(t *testing.T, name string, v any) {
 func startedWith(sc, before *scope.Scope) {
 	for _, name := range sc.Server.Replicas {
 		pod := before.Server.Pod(name, desired.PodOptions{ConfigDigest: before.ConfigDigest})
+
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		sc.Pods[name] = pod
 		if pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(name) {
@@ -224,23 +241,31 @@ func (x texts) objects(t *testing.T, sc *scope.Scope, live bool) {
 	s := sc.Server
 	x.add(t, "services", s.Services())
 	x.add(t, "rights", []any{s.Role(), s.RoleBinding(), s.ServiceAccount(), s.PodDisruptionBudget()})
+
 	if err := sc.UseBackup(scope.Backup{Policy: s.Spec.Backup.Policy(s.Spec.Timezone)}); err != nil {
 		t.Fatal(err)
 	}
+
 	keys, ca := s.Spec.Backup.Store.References()
 	x.add(t, "what opens the store", []any{keys, ca})
+
 	settings, err := config.Parse([]byte(sc.Config))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	x.add(t, "settings that managers read again", []any{settings.ServerObjects, settings.Backup})
 	x.add(t, "options of sp_configure", settings.ServerSettings)
+
 	if live {
 		return
 	}
+
 	x.add(t, "settings", settings)
+
 	for _, name := range s.Replicas {
 		x.add(t, name, []any{s.Pod(name, desired.PodOptions{ConfigDigest: sc.ConfigDigest}), s.DataClaim(name)})
+
 		for _, v := range s.Volumes(name)[1:] {
 			x.add(t, v.Kind.ClaimName(name), s.Claim(name, v))
 		}
@@ -252,10 +277,12 @@ func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[st
 	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerInstance, *scope.Scope) {
 		i := &v1alpha1.SQLServerInstance{}
 		fill(t, i, spec)
+
 		sc := scope.New(desired.For(i), i)
 		if err := scope.LoadInstanceConfig(i, sc); err != nil || len(sc.Problems) > 0 {
 			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
+
 		return i, sc
 	}
 	i, sc := scopeOf(spec)
@@ -265,6 +292,7 @@ func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[st
 	status.InstanceFacts{Instance: i, Scope: sc, Now: statustest.Now}.Fill(&i.Status)
 	out.add(t, "status", i.Status)
 	out.objects(t, sc, live)
+
 	return out
 }
 
@@ -273,30 +301,36 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, ag.Policy) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		fill(t, g, spec)
+
 		g.Status.InitializationComplete = true
 		sc := scope.New(desired.For(g), g)
 		if err := scope.LoadGroupConfig(g, sc); err != nil || len(sc.Problems) > 0 {
 			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
+
 		p, err := state.Policy(g)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return g, sc, p
 	}
 	f := threeInStep()
 	f.Group, f.Scope, f.Report.Policy = scopeOf(spec)
 	_, old, was := scopeOf(before)
 	startedWith(f.Scope, old)
+
 	for i, now := range f.Report.Policy.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
 		r.Mode = now.Mode
 		r.Auto = now.Auto
 		r.Readable = now.Readable
 	}
+
 	primary := &f.Report.Snapshot.Replicas[0]
 	holder := f.Report.Authority.Holder
 	primary.Pod = ag.Pod{Exists: true, UID: holder.PodUID}
+
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
 	primary.Local.UserDatabases = []ag.UserDatabase{
 		{Name: "orders", State: ag.DatabaseOnline, Grouped: true},
@@ -309,11 +343,13 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 			Readable: r.Readable,
 		})
 	}
+
 	out := texts{}
 	out.add(t, "status", statusOf(f))
 	out.add(t, "statements", (&agops.Setup{}).Plan(
 		f.Report.Policy, f.Report.Memory, f.Report.Snapshot, f.Report.Authority, nil, f.Now,
 	).Report)
 	out.objects(t, f.Scope, live)
+
 	return out
 }

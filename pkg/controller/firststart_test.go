@@ -16,6 +16,7 @@ import (
 func TestAChangeOfTheSpecDoesNotInterruptAFirstStart(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	groups, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	instances, _ := instanceReconciler(a.cli, a.cli)
 	for kind, c := range map[string]struct {
@@ -29,11 +30,13 @@ func TestAChangeOfTheSpecDoesNotInterruptAFirstStart(t *testing.T) {
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
+
 			ns := a.namespace(t)
 			u := object(t, "kind: "+kind+"\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", "+c.spec+"}", ns)
 			if err := a.cli.Create(t.Context(), u); err != nil {
 				t.Fatal(err)
 			}
+
 			pass(t, c.r, ns, "db", 1)
 			first := a.pod(t, ns, "db-0")
 			started := func(ago time.Duration) {
@@ -49,16 +52,21 @@ func TestAChangeOfTheSpecDoesNotInterruptAFirstStart(t *testing.T) {
 				})
 			}
 			started(0)
+
 			if err := a.cli.Patch(t.Context(), u,
 				client.RawPatch(types.MergePatchType, []byte(`{"spec":{"timezone":"Europe/Rome"}}`))); err != nil {
 				t.Fatal(err)
 			}
+
 			pass(t, c.r, ns, "db", 1)
+
 			if p := a.pod(t, ns, "db-0"); p == nil || p.UID != first.UID {
 				t.Fatal("the pod was replaced while its server copied its system databases")
 			}
+
 			started(time.Hour)
 			pass(t, c.r, ns, "db", 1)
+
 			if p := a.pod(t, ns, "db-0"); p != nil && p.UID == first.UID {
 				t.Error("a pod that does not get ready keeps its old settings")
 			}

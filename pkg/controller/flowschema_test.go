@@ -14,15 +14,18 @@ import (
 // The documentation has a FlowSchema that administrators apply as it stands.
 func TestTheFlowSchemaOfTheDocumentationNamesOurAccounts(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../docs/reference/limitations.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, after, found := strings.Cut(string(b), "```yaml\n")
 	text, _, closed := strings.Cut(after, "```")
 	if !found || !closed {
 		t.Fatal("there is no manifest")
 	}
+
 	for _, account := range []string{
 		"{namespace: " + manifests.DefaultNamespace + ", name: " + manifests.Name + "}",
 		"name: " + v1alpha1.ServiceAccountName("demo") + "}",
@@ -31,6 +34,7 @@ func TestTheFlowSchemaOfTheDocumentationNamesOurAccounts(t *testing.T) {
 			t.Errorf("it does not name %s", account)
 		}
 	}
+
 	a := needAPIServer(t)
 	if err := a.cli.Create(
 		t.Context(), object(t, text, ""), client.DryRunAll, client.FieldValidation("Strict"),

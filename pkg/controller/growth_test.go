@@ -30,6 +30,7 @@ func (c *claimPatches) Patch(
 	if text, err := patch.Data(obj); err == nil && strings.Contains(string(text), `"requests":{"storage"`) {
 		c.count++
 	}
+
 	return c.Client.Patch(ctx, obj, patch, opts...)
 }
 
@@ -44,6 +45,7 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 		&corev1.Service{
 			Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}},
 		}, "exceeded quota")
+
 	u := object(t,
 		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: "+
 			"10Gi, growth: {maxSize: 20Gi}, "+
@@ -51,6 +53,7 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 	if err := a.cli.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
+
 	limit := func(size string) error {
 		return a.cli.Patch(t.Context(), u,
 			client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"growth":{"maxSize":"`+size+`"}}}}`)))
@@ -58,6 +61,7 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 	if err := limit("9Gi"); !contains(err, "growth.maxSize must be at least dataVolumeSize") {
 		t.Errorf("a limit below the size: %v", err)
 	}
+
 	patches := &claimPatches{Client: a.cli}
 	r, _ := instanceReconciler(patches, a.cli)
 	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
@@ -74,18 +78,22 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 	a.bind(t, ns, "data-db-0")
 	a.bind(t, ns, "log-db-0")
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
+
 	pod := &corev1.Pod{}
 	if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "db-0"}, pod); err != nil {
 		t.Fatal(err)
 	}
+
 	a.podStatus(t, pod, func(s *corev1.PodStatus) { s.PodIP = "127.0.0.1" })
 	expect := func(attempts int, requested, reason, text string) {
 		t.Helper()
 		pass(t, r, ns, "db", 3)
+
 		i := &v1alpha1.SQLServerInstance{}
 		if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "db"}, i); err != nil {
 			t.Fatal(err)
 		}
+
 		c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStoragePressure)
 		if patches.count != attempts ||
 			i.Status.Volume.Requested != requested ||
@@ -93,6 +101,7 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 			!strings.Contains(c.Message, text) {
 			t.Fatalf("%d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
 		}
+
 		if log := i.Status.Volumes[0]; i.Spec.Storage.DataVolumeSize.String() != "10Gi" ||
 			log.Requested != "10Gi" ||
 			*log.UsedPercent != 20 {
@@ -100,8 +109,10 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 		}
 	}
 	expect(1, "10Gi", v1alpha1.ReasonExpansionUnsupported, "exceeded quota")
+
 	if err := limit("12Gi"); err != nil {
 		t.Fatal(err)
 	}
+
 	expect(2, "12Gi", v1alpha1.ReasonVolumeFilling, "it is being expanded to 12Gi")
 }

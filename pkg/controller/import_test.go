@@ -10,6 +10,7 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	const database = "kind: SQLServerDatabase\nmetadata: {name: sales}\nspec: {serverRef: {name: shop}, importFrom: "
 	const instance = "kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", sources: "
 	for text, want := range map[string]string{
@@ -28,10 +29,12 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 			t.Errorf("%s: %v\nwant %q", text, err, want)
 		}
 	}
+
 	d := object(t, database+"{source: old}}", ns)
 	if err := a.cli.Create(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
+
 	for change, allowed := range map[string]bool{
 		`null`:                                  true,
 		`{"follow":false,"path":""}`:            true,

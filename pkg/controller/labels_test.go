@@ -18,6 +18,7 @@ import (
 
 func TestAClaimThatAUserCreatedIsLabeledAndAForeignPodIsNamed(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	for _, o := range []client.Object{
@@ -43,18 +44,22 @@ func TestAClaimThatAUserCreatedIsLabeledAndAForeignPodIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, _ := groupReconciler(a.cached(t, ns), a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 2)
+
 	if l := a.claim(t, ns, "data-shop-0").Labels; l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy ||
 		l[v1alpha1.LabelReplica] != "shop-0" ||
 		l[v1alpha1.LabelInstance] != "an-application" {
 		t.Errorf("labels of the PVC: %v", l)
 	}
+
 	if c := a.condition(t, ns, v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonNameTaken ||
 		!strings.Contains(c.Message, "shop-1") {
 		t.Errorf("%+v", c)
 	}
+
 	if l := a.pod(t, ns, "shop-1").Labels; len(l) > 0 {
 		t.Errorf("the foreign pod was labeled: %v", l)
 	}
@@ -65,6 +70,7 @@ func TestALabelThatWasRemovedFromAPodComesBack(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	first, _ := a.running(t, ns, "")
+
 	r, _ := groupReconciler(a.cached(t, ns), a.cli, first.Engine)
 	before := a.pod(t, ns, "shop-0")
 	for _, label := range []string{
@@ -74,6 +80,7 @@ func TestALabelThatWasRemovedFromAPodComesBack(t *testing.T) {
 		eventually(t, label+" is back", func(context.Context) (bool, string) {
 			pass(t, r, ns, "shop", 1)
 			pod := a.pod(t, ns, "shop-0")
+
 			return pod.UID == before.UID && pod.Labels[label] == before.Labels[label], fmt.Sprint(pod.Labels)
 		})
 	}
@@ -90,15 +97,18 @@ func TestAGroupIsNotAvailableWhileItsWriteServiceCannotReachThePrimary(t *testin
 	expect := func(when string, want metav1.ConditionStatus, words string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
+
 		s := a.group(t, ns, "shop").Status
 		for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
 			if c := status.FindCondition(s.Conditions, kind); c.Status != want || !strings.Contains(c.Message, words) {
 				t.Errorf("%s: %+v", when, c)
 			}
 		}
+
 		if s.PrimaryReplica != "shop-0" || (s.Phase == v1alpha1.PhaseHealthy) == (words != "") {
 			t.Errorf("%s: primary %q, phase %s", when, s.PrimaryReplica, s.Phase)
 		}
+
 		version := a.group(t, ns, "shop").ResourceVersion
 		if pass(t, r, ns, "shop", 1); a.group(t, ns, "shop").ResourceVersion != version {
 			t.Errorf("%s: the status is written again", when)
@@ -119,25 +129,30 @@ func TestAGroupIsNotAvailableWhileItsWriteServiceCannotReachThePrimary(t *testin
 func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	i := object(t, goodInstance, ns)
 	if err := a.cli.Create(t.Context(), i); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "shop", 1)
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
 	a.patch(t, a.pod(t, ns, "shop-0"), `{"metadata":{"labels":{"`+v1alpha1.LabelComponent+`":null}}}`)
+
 	for _, c := range []struct{ paused, reason string }{
 		{paused: "true", reason: v1alpha1.ReasonServiceLeadsElsewhere},
 		{paused: "false", reason: v1alpha1.ReasonAsExpected},
 	} {
 		a.patch(t, i, `{"metadata":{"annotations":{"`+v1alpha1.AnnotationPaused+`":"`+c.paused+`"}}}`)
 		pass(t, r, ns, "shop", 1)
+
 		got := &v1alpha1.SQLServerInstance{}
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), got); err != nil {
 			t.Fatal(err)
 		}
+
 		if available := status.FindCondition(
 			got.Status.Conditions, v1alpha1.ConditionAvailable,
 		); available.Reason != c.reason {
@@ -148,6 +163,7 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 
 func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 	t.Parallel()
+
 	for recent, want := range map[bool]string{true: "FailingOver NoPrimary", false: "Degraded ServiceLeadsElsewhere"} {
 		f := threeInStep()
 		f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "not yet"), Recent: recent}
@@ -158,6 +174,7 @@ func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 			},
 		}
 		f.Fill(s)
+
 		c := status.FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 		if got := string(s.Phase) + " " + c.Reason; got != want || c.Status != metav1.ConditionFalse {
 			t.Errorf("recent %t: %s, Available is %s", recent, got, c.Status)

@@ -29,6 +29,7 @@ func (l lockWrites) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
+
 	return l.RoundTripper.RoundTrip(r)
 }
 
@@ -53,6 +54,7 @@ func TestLeader_IsElectedThroughASlowAPIServer(t *testing.T) {
 		case <-ctx.Done():
 		case <-time.After(3 * time.Second):
 		}
+
 		return ctx.Err()
 	})
 	a.createGroup(t, ns, "shop", goodPassword)
@@ -72,7 +74,9 @@ func TestLeader_WithoutRenewalsOnlyTheEngineGoesOn(t *testing.T) {
 		if since == nil {
 			return nil
 		}
+
 		expired.Store(time.Since(*since) > 7*time.Second)
+
 		return errors.New("etcdserver: request timed out")
 	})
 	a.createGroup(t, ns, "shop", goodPassword)
@@ -91,13 +95,16 @@ func TestLeader_WithoutRenewalsOnlyTheEngineGoesOn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	from := engine.count(ns, "shop")
 	eventually(t, "more steps", func(context.Context) (bool, string) {
 		return engine.count(ns, "shop") >= from+20, "too few"
 	})
+
 	if n := len(a.pods(t, ns)); n != 3 {
 		t.Errorf("%d pods: some were created without the leader Lease", n)
 	}
+
 	failingSince.Store(nil)
 	eventually(t, "the pods of the new servers", func(context.Context) (bool, string) {
 		n := len(a.pods(t, ns))

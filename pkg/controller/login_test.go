@@ -26,18 +26,22 @@ import (
 // asOperator is a client with the rights that an installation gives the operator, and no others.
 func (a apiServer) asOperator(t *testing.T) client.Client {
 	t.Helper()
+
 	objects, err := manifests.Render(manifests.Default())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		if u.GetKind() != "ClusterRole" {
 			continue
 		}
+
 		if err := a.cli.Create(t.Context(), u); err != nil && !apierrors.IsAlreadyExists(err) {
 			t.Fatal(err)
 		}
 	}
+
 	err = a.cli.Create(t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "operator"},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: manifests.Name},
@@ -46,12 +50,15 @@ func (a apiServer) asOperator(t *testing.T) client.Client {
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		t.Fatal(err)
 	}
+
 	cfg := rest.CopyConfig(a.cfg)
 	cfg.Impersonate = rest.ImpersonationConfig{UserName: "operator"}
+
 	c, err := client.New(cfg, client.Options{Scheme: a.cli.Scheme()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return c
 }
 
@@ -77,6 +84,7 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-0"},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mssql", Image: "x"}}},
 	}
+
 	ca := &corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-ca"},
 		Data:       map[string]string{"ca.crt": "the CA"},
@@ -89,11 +97,13 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	pod.Status.PodIP = "10.0.0.1"
 	pod.Status.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
 	if err := a.cli.Status().Update(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
+
 	operator := a.asOperator(t)
 	r := &login.Reconciler{
 		Client:      operator,
@@ -106,6 +116,7 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	key := client.ObjectKey{Namespace: ns, Name: "web"}
 	pass := func() {
 		t.Helper()
+
 		for range 3 {
 			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key}); err != nil {
 				t.Fatal(err)
@@ -114,15 +125,18 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	}
 	password := func(name string) string {
 		t.Helper()
+
 		s := &corev1.Secret{}
 		if err := a.cli.Get(
 			t.Context(), client.ObjectKey{Namespace: ns, Name: name}, s,
 		); client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)
 		}
+
 		return string(s.Data["password"])
 	}
 	pass()
+
 	first := password("web-connection")
 	got := &v1alpha1.SQLServerLogin{}
 	if err := a.cli.Get(t.Context(), key, got); err != nil ||
@@ -138,19 +152,25 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	if err := a.cli.Update(t.Context(), got); err != nil {
 		t.Fatal(err)
 	}
+
 	pass()
+
 	for _, name := range []string{"web-connection", "web-password"} {
 		if now := password(name); now == first || len(now) != 32 {
 			t.Errorf("%s: the password has changed: %t", name, now != first)
 		}
 	}
+
 	if err := a.cli.Delete(t.Context(), got); err != nil {
 		t.Fatal(err)
 	}
+
 	pass()
+
 	if err := a.cli.Get(t.Context(), key, got); !apierrors.IsNotFound(err) {
 		t.Errorf("the object is still there: %v", err)
 	}
+
 	if password("web-connection") != "" || password("web-password") != "" {
 		t.Error("its Secrets are still there")
 	}

@@ -22,43 +22,54 @@ import (
 // running is a group "shop" of three that has worked, with shop-0 as its primary. spec has further fields.
 func (a apiServer) running(t *testing.T, ns, spec string) (*group.Reconciler, *recorder) {
 	t.Helper()
+
 	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: " +
 		"[{}, {}, {}], " + spec + "}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{
 		answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil },
 	})
 	pass(t, r, ns, "shop", 1)
+
 	node := a.node(t, "boot-1", true)
 	for i := range 3 {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
+
 	a.publish(t, ns, "shop-0")
+
 	if err := a.cli.Status().Patch(t.Context(), a.group(t, ns, "shop"),
 		client.RawPatch(types.MergePatchType, []byte(`{"status":{"initializationComplete":true}}`))); err != nil {
 		t.Fatal(err)
 	}
+
 	pass(t, r, ns, "shop", 2)
+
 	return r, rec
 }
 
 // secret is nil when there is none.
 func (a apiServer) secret(t *testing.T, ns, name string) *corev1.Secret {
 	t.Helper()
+
 	s := &corev1.Secret{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, s); err != nil {
 		if client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)
 		}
+
 		return nil
 	}
+
 	return s
 }
 
 func (a apiServer) deleteSecret(t *testing.T, ns, name string) {
 	t.Helper()
+
 	if err := a.cli.Delete(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
 	}); err != nil {
@@ -68,6 +79,7 @@ func (a apiServer) deleteSecret(t *testing.T, ns, name string) {
 
 func (a apiServer) patch(t *testing.T, o client.Object, text string) {
 	t.Helper()
+
 	if err := a.cli.Patch(t.Context(), o, client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
 		t.Fatal(err)
 	}
@@ -86,6 +98,7 @@ func startsWithout(pod *corev1.Pod, secret string) bool {
 
 func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	const own = "saPasswordSecretRef: {name: mine, key: SA_PASSWORD}"
 	for name, c := range map[string]struct {
@@ -100,6 +113,7 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
 			a.createSecret(t, ns, "mine", map[string]string{"SA_PASSWORD": goodPassword})
+
 			r, _ := a.running(t, ns, c.spec)
 			old := a.pod(t, ns, "shop-0")
 			if c.reason == v1alpha1.ReasonSecretMissing {
@@ -107,10 +121,13 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 			} else {
 				a.patch(t, a.secret(t, ns, c.secret), `{"data":null}`)
 			}
+
 			pass(t, r, ns, "shop", 2)
+
 			if s := a.secret(t, ns, c.secret); s != nil && len(s.Data) > 0 {
 				t.Fatal("the Secret has a new password, which the instance managers give to sa")
 			}
+
 			if got := a.condition(t, ns, v1alpha1.ConditionConfigured); got.Reason != c.reason ||
 				!strings.Contains(got.Message, "keeps its password") ||
 				!strings.Contains(got.Message, c.secret) {
@@ -128,17 +145,21 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 				}
 			})
 			pass(t, r, ns, "shop", 1)
+
 			if a.pod(t, ns, "shop-0").DeletionTimestamp == nil {
 				t.Fatal("a pod that cannot start without the Secret is not replaced")
 			}
+
 			a.end(t, ns, "shop-0")
 			pass(t, r, ns, "shop", 1)
 			a.deletePod(t, ns, "shop-0", 0)
 			pass(t, r, ns, "shop", 2)
+
 			pod := a.pod(t, ns, "shop-0")
 			if pod == nil || pod.DeletionTimestamp != nil || !startsWithout(pod, c.secret) {
 				t.Fatalf("no pod that starts without the Secret: %v", pod)
 			}
+
 			if was, is := old.Annotations[v1alpha1.AnnotationDigest],
 				pod.Annotations[v1alpha1.AnnotationDigest]; was != is {
 				t.Errorf("the digest was %s and is %s", was, is)
@@ -150,11 +171,14 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 			} else {
 				a.createSecret(t, ns, c.secret, map[string]string{"SA_PASSWORD": goodPassword})
 			}
+
 			a.run(t, ns, "shop-0", old.Spec.NodeName)
 			pass(t, r, ns, "shop", 2)
+
 			if got := a.condition(t, ns, v1alpha1.ConditionConfigured); got.Status != metav1.ConditionTrue {
 				t.Errorf("%+v", got)
 			}
+
 			for _, p := range a.pods(t, ns) {
 				if p.DeletionTimestamp != nil {
 					t.Errorf("%s is replaced", p.Name)
@@ -172,11 +196,13 @@ func TestNoRolloutBeginsWithoutTheSecretOfSA(t *testing.T) {
 	r, _ := a.running(t, ns, "")
 	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"saPasswordSecretRef":{"name":"typo","key":"SA_PASSWORD"}}}`)
 	pass(t, r, ns, "shop", 2)
+
 	for _, p := range a.pods(t, ns) {
 		if p.DeletionTimestamp != nil {
 			t.Errorf("%s is replaced", p.Name)
 		}
 	}
+
 	if got := a.condition(t, ns, v1alpha1.ConditionRollingChange); got.Reason != v1alpha1.ReasonRolloutWaits ||
 		!strings.Contains(got.Message, "typo") {
 		t.Errorf("%+v", got)
@@ -185,6 +211,7 @@ func TestNoRolloutBeginsWithoutTheSecretOfSA(t *testing.T) {
 
 func TestAResourceThatIsCreatedAgainOverItsVolumeGetsNoNewPassword(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	for name, bound := range map[string]bool{
 		"a server has used the volume": true,
@@ -198,20 +225,26 @@ func TestAResourceThatIsCreatedAgainOverItsVolumeGetsNoNewPassword(t *testing.T)
 			r, _ := instanceReconciler(a.cli, a.cli)
 			create := func() {
 				t.Helper()
+
 				if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 					t.Fatal(err)
 				}
+
 				pass(t, r, ns, "db", 2)
 			}
 			create()
+
 			if bound {
 				a.bind(t, ns, "data-db-0")
 			}
+
 			if err := a.cli.Delete(t.Context(), object(t, text, ns)); err != nil {
 				t.Fatal(err)
 			}
+
 			a.deleteSecret(t, ns, "db-sa")
 			create()
+
 			if generated := a.secret(t, ns, "db-sa") != nil; generated == bound {
 				t.Errorf("a password was generated: %t", generated)
 			}
@@ -223,9 +256,11 @@ func TestTheOperatorsOwnSecretsDoNotComeBackInSilence(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	r, rec := a.running(t, ns, "")
 	warned := func(rec *recorder, words string) {
 		t.Helper()
+
 		if !slices.ContainsFunc(rec.all(), func(l string) bool {
 			return strings.HasPrefix(l, "Warning SecretRecreated") && strings.Contains(l, words)
 		}) {
@@ -235,13 +270,16 @@ func TestTheOperatorsOwnSecretsDoNotComeBackInSilence(t *testing.T) {
 	if told := strings.Join(rec.all(), "\n"); strings.Contains(told, "SecretRecreated") {
 		t.Errorf("a new group was told: %s", told)
 	}
+
 	password := string(a.secret(t, ns, "shop-operator").Data["password"])
 	a.deleteSecret(t, ns, "shop-operator")
 	a.deleteSecret(t, ns, "shop-ca")
 	pass(t, r, ns, "shop", 1)
+
 	if string(a.secret(t, ns, "shop-operator").Data["password"]) != password {
 		t.Error("the operator's password has changed")
 	}
+
 	warned(rec, "previous password")
 	warned(rec, "new certificate authority")
 

@@ -17,6 +17,7 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	ns := a.namespace(t)
 	must := func(err error) {
 		t.Helper()
+
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,6 +42,7 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	must(a.cli.Update(t.Context(), i))
 	pass(t, r, ns, "db", 2)
 	must(a.cli.Get(t.Context(), instanceKey, i))
+
 	if pod := a.pod(t, ns, "db-0"); pod == nil ||
 		pod.DeletionTimestamp != nil ||
 		i.Status.Phase != v1alpha1.PhaseRunning {
@@ -53,9 +55,11 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	must(a.cli.Update(t.Context(), claim))
 	pass(t, r, ns, "db", 2)
 	must(a.cli.Get(t.Context(), instanceKey, i))
+
 	if err := a.cli.Get(t.Context(), claimKey, claim); !apierrors.IsNotFound(err) || a.pod(t, ns, "db-0") != nil {
 		t.Errorf("it has a PVC or a pod again: %v", err)
 	}
+
 	if i.Status.Phase != v1alpha1.PhaseFailed ||
 		!strings.Contains(i.Status.Reason, "does not start the instance on an empty volume") {
 		t.Errorf("%s: %s", i.Status.Phase, i.Status.Reason)

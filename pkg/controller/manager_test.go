@@ -49,25 +49,31 @@ func startControllerThen(
 	o.severalInProcess = true
 	o.OperatorImage = "example.com/operator:1"
 	o.OperatorPullPolicy = "IfNotPresent"
+
 	mgr, err := NewManager(cfg, o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m, err := metrics.New(prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var pacer *pace.Pacer
 	if e, ok := engine.(*restingEngine); ok {
 		pacer = &pace.Pacer{Rest: e, Metrics: m}
 		e.pacer = pacer
 	}
+
 	if err := setup(mgr, o, clock.RealClock{}, m, engine, pacer, servers{}); err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- mgr.Start(ctx) }()
+
 	if synced != nil {
 		go func() {
 			if _, err := mgr.GetCache().GetInformer(ctx, &corev1.Pod{}); err == nil &&
@@ -76,18 +82,22 @@ func startControllerThen(
 			}
 		}()
 	}
+
 	stopped := false
 	stop = func() {
 		if stopped {
 			return
 		}
+
 		stopped = true
 		cancel()
+
 		if err := <-done; err != nil && !errors.Is(err, context.Canceled) {
 			t.Errorf("the controller ended with: %v", err)
 		}
 	}
 	t.Cleanup(stop)
+
 	return stop
 }
 
@@ -98,6 +108,7 @@ func (a apiServer) runAll(t *testing.T, ns, node string) {
 		n := len(a.pods(t, ns))
 		return n == 3, fmt.Sprintf("%d pods", n)
 	})
+
 	for _, p := range a.pods(t, ns) {
 		a.run(t, ns, p.Name, node)
 	}
@@ -106,11 +117,13 @@ func (a apiServer) runAll(t *testing.T, ns, node string) {
 func TestTwoControllersAtOnceDoNotDisturbEachOtherAndComeToRest(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	engine := &fakeEngine{}
 	for range 2 {
 		startController(t, a.cfg, Options{Namespaces: []string{ns}}, engine)
 	}
+
 	a.createGroup(t, ns, "shop", goodPassword)
 	a.runAll(t, ns, a.node(t, "boot-1", true))
 	eventually(t, "all replicas ready", func(context.Context) (bool, string) {
@@ -128,6 +141,7 @@ func TestTwoControllersAtOnceDoNotDisturbEachOtherAndComeToRest(t *testing.T) {
 	passes(10)
 	before := a.versions(t, ns)
 	passes(20)
+
 	if diff := cmp.Diff(before, a.versions(t, ns)); diff != "" {
 		t.Errorf("written at rest (-before +after):\n%s", diff)
 	}
@@ -146,7 +160,9 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 		if err := a.cli.Get(ctx, types.NamespacedName{Namespace: ns, Name: "data-shop-2"}, claim); err != nil {
 			return false, err.Error()
 		}
+
 		l, err := workload.ParseLastPod(claim)
+
 		return err == nil && l.Node == node && l.BootID == "boot-1", fmt.Sprintf("%+v", l)
 	})
 	// A pod that its kubelet removes in order, and one object of each kind that somebody deletes.
@@ -158,6 +174,7 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 		p := a.pod(t, ns, "shop-2")
 		return p != nil && p.UID != old && workload.PinnedTo(p) == "", fmt.Sprint(p != nil)
 	})
+
 	for _, o := range []client.Object{
 		&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "shop-rw"}},
 		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "shop-config"}},
@@ -165,9 +182,11 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "shop-1-tls"}},
 	} {
 		o.SetNamespace(ns)
+
 		if err := a.cli.Delete(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
+
 		eventually(t, o.GetName()+" is back", func(ctx context.Context) (bool, string) {
 			err := a.cli.Get(ctx, client.ObjectKeyFromObject(o), o)
 			return err == nil && o.GetDeletionTimestamp() == nil, fmt.Sprint(err)
@@ -179,14 +198,17 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 	t.Helper()
 	name := "controller-" + o.Namespace
+
 	user, err := sharedEnvironment.AddUser(envtest.User{Name: name, Groups: []string{"system:authenticated"}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	subject := []rbacv1.Subject{{Kind: rbacv1.UserKind, APIGroup: rbacv1.GroupName, Name: name}}
 	for _, u := range objects {
 		var obj client.Object
@@ -202,9 +224,11 @@ func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 		default:
 			continue
 		}
+
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, obj); err != nil {
 			t.Fatal(err)
 		}
+
 		// Several installations in one API server: cluster-wide names are made unique.
 		suffix := "-" + o.Namespace
 		switch b := obj.(type) {
@@ -217,6 +241,7 @@ func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 		case *rbacv1.RoleBinding:
 			b.Subjects = subject
 		}
+
 		if err := a.cli.Create(t.Context(), obj); err != nil {
 			t.Fatal(err)
 		}
@@ -243,7 +268,9 @@ func TestAPodThatEndsWhileTheLeadershipChangesHandsHasEndedAllTheSame(t *testing
 		if err := a.cli.Get(ctx, types.NamespacedName{Namespace: ns, Name: "data-shop-2"}, claim); err != nil {
 			return false, err.Error()
 		}
+
 		l, err := workload.ParseLastPod(claim)
+
 		return err == nil && l.BootID == "boot-1", fmt.Sprintf("%+v", l)
 	})
 	// The second one waits for the leadership; the first one ends when its caches are filled.
@@ -263,6 +290,7 @@ func TestAPodThatEndsWhileTheLeadershipChangesHandsHasEndedAllTheSame(t *testing
 
 func TestPodsAreAdmittedWhereTheNamespaceIsRestricted(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := &corev1.Namespace{
 		ObjectMeta: metav1.ObjectMeta{
@@ -273,9 +301,11 @@ func TestPodsAreAdmittedWhereTheNamespaceIsRestricted(t *testing.T) {
 	if err := a.cli.Create(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
+
 	a.createGroup(t, ns.Name, "shop", goodPassword)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns.Name, "shop", 1)
+
 	if n := len(a.pods(t, ns.Name)); n != 3 {
 		t.Errorf("%d pods: %s", n, a.group(t, ns.Name, "shop").Status.Reason)
 	}
@@ -299,29 +329,37 @@ func TestTheRightsOfAnInstallationAreEnough(t *testing.T) {
 	}, engine)
 	a.createGroup(t, other, "shop", goodPassword)
 	a.createGroup(t, watched, "shop", goodPassword)
+
 	if err := a.cli.Create(t.Context(),
 		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", watched)); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "group and instance are there, and nothing is wrong", func(ctx context.Context) (bool, string) {
 		g := a.group(t, watched, "shop")
 		i := &v1alpha1.SQLServerInstance{}
 		if err := a.cli.Get(ctx, types.NamespacedName{Namespace: watched, Name: "db"}, i); err != nil {
 			return false, err.Error()
 		}
+
 		ok := len(a.pods(t, watched)) == 4 &&
 			g.Status.Phase == v1alpha1.PhaseStarting &&
 			i.Status.Phase == v1alpha1.PhaseStarting
+
 		return ok, fmt.Sprintf("%s: %s; %s: %s", g.Status.Phase, g.Status.Reason, i.Status.Phase, i.Status.Reason)
 	})
+
 	if pods := a.pods(t, other); len(pods) != 0 {
 		t.Errorf("%d pods in a namespace that is not watched", len(pods))
 	}
+
 	stop()
+
 	lease := &coordinationv1.Lease{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: system, Name: leaderLock}, lease); err != nil {
 		t.Fatal(err)
 	}
+
 	if h := lease.Spec.HolderIdentity; h != nil && *h != "" {
 		t.Errorf("the leadership was not given up on exit: %s", *h)
 	}
@@ -335,6 +373,7 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 	a.createGroup2(t, ns, "bank")
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	for _, name := range []string{"shop-primary", "bank-primary"} {
 		if err := a.cli.Create(t.Context(), &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
@@ -342,21 +381,27 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	cfg := rest.CopyConfig(a.cfg)
 	cfg.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + ns + ":shop-mssql"}
+
 	pod, err := client.New(cfg, client.Options{Scheme: a.cli.Scheme()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lease := func(name string) *coordinationv1.Lease {
 		l := &coordinationv1.Lease{}
 		if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, l); err != nil {
 			t.Fatal(err)
 		}
+
 		now := metav1.NowMicro()
 		l.Spec.RenewTime = &now
+
 		return l
 	}
+
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: ns, Name: name} }
 	g := a.group(t, ns, "shop")
 	for what, c := range map[string]struct {
@@ -401,6 +446,7 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 
 func (a apiServer) createGroup2(t *testing.T, ns, name string) {
 	t.Helper()
+
 	if err := a.cli.Create(t.Context(), object(t,
 		"kind: SQLServerAvailabilityGroup\nmetadata: {name: "+name+"}\nspec: {acceptEula: \"Y\", replicas: [{}]}",
 		ns)); err != nil {

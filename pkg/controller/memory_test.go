@@ -4,6 +4,7 @@ import "testing"
 
 func TestLimitMemory_FollowsTheContainerUnlessAPersonHasSetALimit(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		env, file string
 		want      int64
@@ -18,6 +19,7 @@ func TestLimitMemory_FollowsTheContainerUnlessAPersonHasSetALimit(t *testing.T) 
 			func(string) ([]byte, error) { return []byte(c.file), nil },
 			func(n int64) int64 { got = n; return 0 },
 		)
+
 		if got != c.want {
 			t.Errorf("GOMEMLIMIT %q, memory.max %q: limit %d, want %d", c.env, c.file, got, c.want)
 		}

@@ -46,6 +46,7 @@ func (s *lossScene) List(ctx context.Context, list client.ObjectList, o ...clien
 	if all, ok := list.(*corev1.NodeList); ok {
 		all.Items = slices.DeleteFunc(all.Items, func(n corev1.Node) bool { return !slices.Contains(s.nodes, n.Name) })
 	}
+
 	return err
 }
 
@@ -53,11 +54,13 @@ func (s *lossScene) Get(ctx context.Context, key client.ObjectKey, obj client.Ob
 	if _, ok := obj.(*storagev1.VolumeAttachment); ok && s.refusal != nil {
 		return s.refusal
 	}
+
 	return s.Client.Get(ctx, key, obj, o...)
 }
 
 func (s *lossScene) must(err error) {
 	s.t.Helper()
+
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -86,6 +89,7 @@ func newLossScene(t *testing.T) *lossScene {
 		Provisioner: "example.com",
 	}))
 	s.vouch(true)
+
 	for i := range 3 {
 		s.nodes = append(s.nodes, a.node(t, "boot", true))
 		s.patch(
@@ -94,12 +98,14 @@ func newLossScene(t *testing.T) *lossScene {
 			`{"metadata":{"labels":{"kubernetes.io/arch":"amd64"}}}`,
 		) // its taint stays, or the groups of other tests would see a free node
 	}
+
 	s.must(s.Create(t.Context(), object(t, `kind: SQLServerInstance
 metadata: {name: db}
 spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Move, afterSeconds: 30}, storage: {storageClassName: `+s.class+`, volumes: {log: {size: 1Gi}}}}`,
 		s.ns)))
 	s.restartController()
 	s.after(0)
+
 	for _, name := range []string{"data-db-0", "log-db-0"} {
 		a.bind(t, s.ns, name)
 		var claim corev1.PersistentVolumeClaim
@@ -116,11 +122,13 @@ spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Mo
 		s.must(s.Status().Update(t.Context(), va))
 		s.attachments = append(s.attachments, va)
 	}
+
 	a.run(t, s.ns, "db-0", s.nodes[0])
 	a.podStatus(t, s.pod(), func(p *corev1.PodStatus) { p.PodIP = "127.0.0.1" })
 	s.old = s.pod().UID
 	s.after(0)
 	s.says(v1alpha1.ConditionMoveReady, "moves to another")
+
 	return s
 }
 
@@ -131,6 +139,7 @@ func (s *lossScene) restartController() {
 		if s.silent {
 			return ag.Manager{}, context.DeadlineExceeded
 		}
+
 		return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: p.UID}, nil
 	}
 }
@@ -138,6 +147,7 @@ func (s *lossScene) restartController() {
 // after runs a pass now and every 15 seconds for that time.
 func (s *lossScene) after(seconds int) {
 	s.t.Helper()
+
 	for pass(s.t, s.r, s.ns, "db", 1); seconds > 0; seconds -= 15 {
 		s.clock.Step(15 * time.Second)
 		pass(s.t, s.r, s.ns, "db", 1)
@@ -178,6 +188,7 @@ func (s *lossScene) pod() *corev1.Pod { return s.a.pod(s.t, s.ns, "db-0") }
 
 func (s *lossScene) has(want string) {
 	s.t.Helper()
+
 	got := "a free pod"
 	switch p := s.pod(); {
 	case p == nil:
@@ -189,6 +200,7 @@ func (s *lossScene) has(want string) {
 	case strings.Contains(p.Spec.Affinity.String(), "NotIn,Values:["+s.nodes[0]+"]"):
 		got = "a pod that avoids the old node"
 	}
+
 	if got != want {
 		s.t.Fatalf("the instance has %s, want %s: %s", got, want, s.a.instance(s.t, s.ns, "db").Status.Reason)
 	}
@@ -196,6 +208,7 @@ func (s *lossScene) has(want string) {
 
 func (s *lossScene) says(condition, text string) {
 	s.t.Helper()
+
 	if c := status.FindCondition(
 		s.a.instance(s.t, s.ns, "db").Status.Conditions, condition,
 	); !strings.Contains(c.Message, text) {

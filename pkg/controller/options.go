@@ -75,6 +75,7 @@ func DefaultOptions(getenv func(string) string) Options {
 			o.Identity = host
 		}
 	}
+
 	return o
 }
 
@@ -110,37 +111,45 @@ func (o *Options) Validate() error {
 			"--operator-image is empty: the pods need this program's image; set the flag or %s", envOperatorImage,
 		))
 	}
+
 	switch corev1.PullPolicy(o.OperatorPullPolicy) {
 	case corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
 	default:
 		errs = append(errs, fmt.Errorf("--operator-image-pull-policy is %q; it must be Always, IfNotPresent or Never",
 			o.OperatorPullPolicy))
 	}
+
 	if _, err := logLevel(o.LogLevel); err != nil {
 		errs = append(errs, err)
 	}
+
 	if o.LogFormat != "json" && o.LogFormat != "text" {
 		errs = append(errs, fmt.Errorf("--log-format is %q; it must be json or text", o.LogFormat))
 	}
+
 	if o.RestInterval < noRest || o.RestInterval > longestRest {
 		errs = append(errs,
 			fmt.Errorf("--rest-interval is %s; it must be between %s and %s", o.RestInterval, noRest, longestRest))
 	}
+
 	if o.LeaderElect && o.LeaderNamespace == "" {
 		errs = append(errs, errors.New("--leader-election-namespace is empty: set the flag or POD_NAMESPACE, "+
 			"or turn leader election off with --leader-elect=false"))
 	}
+
 	for _, ns := range o.Namespaces {
 		if strings.TrimSpace(ns) == "" {
 			errs = append(errs, errors.New("--watch-namespaces contains an empty name"))
 			break
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
 func (o *Options) namespaces() []string {
 	ns := slices.Clone(o.Namespaces)
 	slices.Sort(ns)
+
 	return slices.Compact(ns)
 }

@@ -38,6 +38,7 @@ const goodPassword = "Very-Str0ng-Passw0rd"
 // versions lists everything in a namespace with its version: what a write changes.
 func (a apiServer) versions(t *testing.T, ns string) map[string]string {
 	t.Helper()
+
 	out := map[string]string{}
 	for _, list := range []client.ObjectList{
 		&corev1.PodList{},
@@ -54,17 +55,21 @@ func (a apiServer) versions(t *testing.T, ns string) map[string]string {
 		if err := a.cli.List(t.Context(), list, client.InNamespace(ns)); err != nil {
 			t.Fatal(err)
 		}
+
 		items, err := extract(list)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, o := range items {
 			if strings.HasPrefix(o.GetName(), "kube-root-ca") || o.GetName() == "default" {
 				continue
 			}
+
 			out[fmt.Sprintf("%T %s", o, o.GetName())] = o.GetResourceVersion()
 		}
 	}
+
 	return out
 }
 
@@ -73,7 +78,9 @@ func names(versions map[string]string) []string {
 	for n := range versions {
 		out = append(out, n)
 	}
+
 	slices.Sort(out)
+
 	return out
 }
 
@@ -82,6 +89,7 @@ func pass(t *testing.T, r interface {
 }, ns, name string, times int,
 ) {
 	t.Helper()
+
 	for range times {
 		if _, err := r.Reconcile(t.Context(), requestFor(ns, name)); err != nil {
 			t.Fatal(err)
@@ -96,11 +104,14 @@ func TestAGroupGetsItsObjectsAndAtRestNothingIsWritten(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	node := a.node(t, "boot-1", true)
 	for i := range 3 {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
+
 	pass(t, r, ns, "shop", 3)
+
 	want := []string{
 		"*v1.ConfigMap shop-ca", "*v1.ConfigMap shop-config",
 		"*v1.PersistentVolumeClaim data-shop-0", "*v1.PersistentVolumeClaim data-shop-1",
@@ -116,14 +127,18 @@ func TestAGroupGetsItsObjectsAndAtRestNothingIsWritten(t *testing.T) {
 	if diff := cmp.Diff(want, names(before)); diff != "" {
 		t.Errorf("objects (-want +got):\n%s", diff)
 	}
+
 	told := len(rec.all())
 	pass(t, r, ns, "shop", 5)
+
 	if diff := cmp.Diff(before, a.versions(t, ns)); diff != "" {
 		t.Errorf("written at rest (-before +after):\n%s", diff)
 	}
+
 	if now := rec.all(); len(now) != told {
 		t.Errorf("told at rest: %q", now[told:])
 	}
+
 	g := a.group(t, ns, "shop")
 	if g.Status.ReadyReplicas != "3/3" ||
 		g.Status.Phase != v1alpha1.PhaseBootstrapping ||
@@ -139,20 +154,25 @@ func TestWhatSomebodyElseChangesIsSetBackAndTheirOwnFieldsStay(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	svc := &corev1.Service{}
 	key := types.NamespacedName{Namespace: ns, Name: "shop-rw"}
 	if err := a.cli.Get(t.Context(), key, svc); err != nil {
 		t.Fatal(err)
 	}
+
 	svc.Spec.Selector[v1alpha1.LabelRole] = v1alpha1.RoleSecondary
 	svc.Annotations["cloud.example.com/id"] = "42"
 	if err := a.cli.Update(t.Context(), svc); err != nil {
 		t.Fatal(err)
 	}
+
 	pass(t, r, ns, "shop", 1)
+
 	if err := a.cli.Get(t.Context(), key, svc); err != nil {
 		t.Fatal(err)
 	}
+
 	if svc.Spec.Selector[v1alpha1.LabelRole] != v1alpha1.RolePrimary ||
 		svc.Annotations["cloud.example.com/id"] != "42" {
 		t.Errorf("%v %v", svc.Spec.Selector, svc.Annotations)
@@ -161,6 +181,7 @@ func TestWhatSomebodyElseChangesIsSetBackAndTheirOwnFieldsStay(t *testing.T) {
 
 func TestAnObjectOfSomebodyElseIsNotTakenOver(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	for name, foreign := range map[string]client.Object{
 		"shop-rw": &corev1.Service{
@@ -177,27 +198,34 @@ func TestAnObjectOfSomebodyElseIsNotTakenOver(t *testing.T) {
 			ns := a.namespace(t)
 			foreign.SetNamespace(ns)
 			foreign.SetName(name)
+
 			if err := a.cli.Create(t.Context(), foreign); err != nil {
 				t.Fatal(err)
 			}
+
 			a.createGroup(t, ns, "shop", goodPassword)
 			cli := a.cached(t, ns)
 			r, _ := groupReconciler(cli, a.cli, &fakeEngine{})
 			eventually(t, "the name is reported as taken", func(context.Context) (bool, string) {
 				pass(t, r, ns, "shop", 1)
 				c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+
 				return c.Reason == v1alpha1.ReasonNameTaken && strings.Contains(c.Message, name), fmt.Sprintf("%+v", c)
 			})
+
 			if pods := a.pods(t, ns); len(pods) > 0 {
 				t.Errorf("%d pods were made without an object that they need", len(pods))
 			}
+
 			live, ok := foreign.DeepCopyObject().(client.Object)
 			if !ok {
 				t.Fatalf("%T", foreign)
 			}
+
 			if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(foreign), live); err != nil {
 				t.Fatal(err)
 			}
+
 			if live.GetResourceVersion() != foreign.GetResourceVersion() {
 				t.Errorf("the object was changed: %+v", live)
 			}
@@ -207,6 +235,7 @@ func TestAnObjectOfSomebodyElseIsNotTakenOver(t *testing.T) {
 
 func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	for name, c := range map[string]struct {
 		secret map[string]string
@@ -221,11 +250,14 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
 			a.createGroup(t, ns, "shop", "")
+
 			if c.secret != nil {
 				a.createSecret(t, ns, "sa", c.secret)
 			}
+
 			r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{})
 			pass(t, r, ns, "shop", 3)
+
 			g := a.group(t, ns, "shop")
 			cond := status.FindCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
 			if cond.Status != metav1.ConditionFalse ||
@@ -233,15 +265,18 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 				g.Status.Phase != v1alpha1.PhasePending {
 				t.Errorf("%+v, phase %s", cond, g.Status.Phase)
 			}
+
 			if pods := a.pods(t, ns); len(pods) != 0 {
 				t.Errorf("%d pods", len(pods))
 			}
+
 			warnings := slices.DeleteFunc(rec.all(), func(l string) bool {
 				return !strings.HasPrefix(l, "Warning "+c.reason)
 			})
 			if len(warnings) != 1 {
 				t.Errorf("told %d times: %q", len(warnings), rec.all())
 			}
+
 			// The way back.
 			if c.secret == nil {
 				a.createSecret(t, ns, "sa", map[string]string{"SA_PASSWORD": goodPassword})
@@ -253,10 +288,13 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			pass(t, r, ns, "shop", 1)
+
 			if pods := a.pods(t, ns); len(pods) != 3 {
 				t.Errorf("%d pods after the remedy", len(pods))
 			}
+
 			if cond := status.FindCondition(
 				a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured,
 			); cond.Status != metav1.ConditionTrue {
@@ -274,18 +312,22 @@ func TestALostSecretDoesNotTouchRunningPods(t *testing.T) {
 	engine := &fakeEngine{}
 	r, _ := groupReconciler(a.cli, a.cli, engine)
 	pass(t, r, ns, "shop", 1)
+
 	before := a.pods(t, ns)
 	if err := a.cli.Delete(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "sa"},
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	steps := engine.count(ns, "shop")
 	pass(t, r, ns, "shop", 2)
+
 	after := a.pods(t, ns)
 	if len(after) != 3 || after[0].UID != before[0].UID {
 		t.Errorf("%d pods", len(after))
 	}
+
 	if engine.count(ns, "shop") != steps+2 {
 		t.Error("the servers were not looked at while the Secret was missing")
 	}
@@ -300,11 +342,14 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		a.createGroup(t, ns, "shop", goodPassword)
 		r, _ = groupReconciler(a.cli, a.cli, &fakeEngine{})
 		pass(t, r, ns, "shop", 1)
+
 		node = a.node(t, "boot-1", true)
 		for i := range 3 {
 			a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 		}
+
 		pass(t, r, ns, "shop", 2)
+
 		return ns, node, r, a.pod(t, ns, "shop-1").UID
 	}
 	t.Run("removed by its kubelet", func(t *testing.T) {
@@ -312,17 +357,21 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		ns, _, r, old := start(t)
 		a.deletePod(t, ns, "shop-1", 30)
 		pass(t, r, ns, "shop", 1)
+
 		if p := a.pod(t, ns, "shop-1"); p == nil || p.UID != old {
 			t.Fatal("a pod that is still ending was replaced")
 		}
+
 		a.end(t, ns, "shop-1")
 		pass(t, r, ns, "shop", 1)
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 1)
+
 		p := a.pod(t, ns, "shop-1")
 		if p == nil || p.UID == old {
 			t.Fatal("not made anew")
 		}
+
 		if workload.PinnedTo(p) != "" {
 			t.Errorf("pinned to %s", workload.PinnedTo(p))
 		}
@@ -332,6 +381,7 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		ns, node, r, old := start(t)
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 1)
+
 		p := a.pod(t, ns, "shop-1")
 		if p == nil || p.UID == old || workload.PinnedTo(p) != node {
 			t.Errorf("%v", p)
@@ -343,15 +393,19 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		a.nodeStatus(t, node, "boot-1", false)
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 3)
+
 		if p := a.pod(t, ns, "shop-1"); p != nil {
 			t.Fatal("a second pod on a volume that may be in use")
 		}
+
 		c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 		if c.Reason != v1alpha1.ReasonEndNotProven || !strings.Contains(c.Message, node) {
 			t.Errorf("%+v", c)
 		}
+
 		a.nodeStatus(t, node, "boot-2", false)
 		pass(t, r, ns, "shop", 1)
+
 		if p := a.pod(t, ns, "shop-1"); p == nil || p.UID == old || workload.PinnedTo(p) != "" {
 			t.Errorf("%v", p)
 		}
@@ -362,13 +416,16 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		a.nodeStatus(t, node, "boot-1", false)
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 1)
+
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "data-shop-1"}}
 		patch := client.RawPatch(types.MergePatchType,
 			[]byte(`{"metadata":{"annotations":{"`+v1alpha1.AnnotationLastPod+`":null}}}`))
 		if err := a.cli.Patch(t.Context(), claim, patch); err != nil {
 			t.Fatal(err)
 		}
+
 		pass(t, r, ns, "shop", 1)
+
 		if a.pod(t, ns, "shop-1") == nil {
 			t.Error("not made anew")
 		}
@@ -376,28 +433,36 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 	t.Run("a pod whose claim is being deleted waits", func(t *testing.T) {
 		t.Parallel()
 		ns, _, r, _ := start(t)
+
 		claim := &corev1.PersistentVolumeClaim{}
 		key := types.NamespacedName{Namespace: ns, Name: "data-shop-1"}
 		if err := a.cli.Get(t.Context(), key, claim); err != nil {
 			t.Fatal(err)
 		}
+
 		claim.Finalizers = []string{"example.com/slow"}
 		if err := errors.Join(a.cli.Update(t.Context(), claim), a.cli.Delete(t.Context(), claim)); err != nil {
 			t.Fatal(err)
 		}
+
 		a.deletePod(t, ns, "shop-1", 0)
 		pass(t, r, ns, "shop", 2)
+
 		if a.pod(t, ns, "shop-1") != nil {
 			t.Error("a pod was made on a claim that goes away")
 		}
+
 		if err := a.cli.Get(t.Context(), key, claim); err != nil {
 			t.Fatal(err)
 		}
+
 		claim.Finalizers = nil
 		if err := a.cli.Update(t.Context(), claim); err != nil {
 			t.Fatal(err)
 		}
+
 		pass(t, r, ns, "shop", 1)
+
 		if a.pod(t, ns, "shop-1") == nil {
 			t.Error("no pod on the new claim")
 		}
@@ -406,6 +471,7 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 
 func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	olderBoot := func(n *corev1.Node) { n.Status.NodeInfo.BootID = "boot-0" }
 	for name, c := range map[string]struct {
@@ -441,21 +507,25 @@ func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 					if n, ok := obj.(*corev1.Node); ok && behind {
 						c.old(n)
 					}
+
 					return err
 				},
 			})
 			r, _ := groupReconciler(cached, a.cli, &fakeEngine{})
 			pass(t, r, ns, "shop", 1)
+
 			node := a.node(t, "boot-1", true)
 			for i := range 3 {
 				a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 			}
+
 			behind = c.whileAlive
 			pass(t, r, ns, "shop", 2)
 			behind = !c.whileAlive
 			a.nodeStatus(t, node, "boot-1", false)
 			a.deletePod(t, ns, "shop-1", 0)
 			pass(t, r, ns, "shop", 2)
+
 			if p := a.pod(t, ns, "shop-1"); p != nil {
 				t.Error("a second pod was made while the first may still use the volume")
 			}
@@ -476,10 +546,12 @@ func TestTheServiceOfARenamedListenerGoesWhenTheNewOneIsThere(t *testing.T) {
 			Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 		}
 	}
+
 	ours := &corev1.Service{}
 	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "shop-rw"}, ours); err != nil {
 		t.Fatal(err)
 	}
+
 	// A user's own, copied from ours with its labels, and one that has the new name.
 	taken := service("taken", nil)
 	for _, s := range []*corev1.Service{service("copy", ours.Labels), taken} {
@@ -487,21 +559,27 @@ func TestTheServiceOfARenamedListenerGoesWhenTheNewOneIsThere(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	rename := func(name string, want ...string) {
 		t.Helper()
+
 		patch := fmt.Appendf(nil, `{"spec":{"listener":{"name":%q}}}`, name)
 		if err := a.cli.Patch(t.Context(), g, client.RawPatch(types.MergePatchType, patch)); err != nil {
 			t.Fatal(err)
 		}
+
 		pass(t, r, ns, "shop", 1)
+
 		var list corev1.ServiceList
 		if err := a.cli.List(t.Context(), &list, client.InNamespace(ns)); err != nil {
 			t.Fatal(err)
 		}
+
 		var got []string
 		for _, s := range list.Items {
 			got = append(got, s.Name)
 		}
+
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("Services after the listener was named %s (-want +got):\n%s", name, diff)
 		}
@@ -522,6 +600,7 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 			name := fmt.Sprintf("shop-%d", i)
 			rep.Snapshot.Replicas = append(rep.Snapshot.Replicas, ag.Replica{Name: name, Readable: wanted})
 		}
+
 		rep.Snapshot.Replicas[0].Local = ag.Local{
 			Reach: ag.ReachOK,
 			Role:  ag.RolePrimary,
@@ -531,19 +610,23 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 				{Server: "shop-2", Readable: open},
 			},
 		}
+
 		return rep, nil
 	}})
 	pass(t, r, ns, "shop", 1)
+
 	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary, ""} {
 		p := a.pod(t, ns, fmt.Sprintf("shop-%d", i))
 		before := p.DeepCopy()
 		if role != "" {
 			p.Labels[v1alpha1.LabelRole] = role
 		}
+
 		if err := a.cli.Patch(t.Context(), p, client.MergeFrom(before)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for _, c := range []struct {
 		name         string
 		wanted, open bool
@@ -556,6 +639,7 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 	} {
 		wanted, open = c.wanted, c.open
 		pass(t, r, ns, "shop", 1)
+
 		for i, want := range []string{"", c.label, ""} {
 			if got := a.pod(t, ns, fmt.Sprintf("shop-%d", i)).Labels[v1alpha1.LabelReadable]; got != want {
 				t.Errorf("%s: shop-%d has the label readable=%q, want %q", c.name, i, got, want)
@@ -568,15 +652,18 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	class := a.storageClass(t, false)
 	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: " +
 		"100Gi, storageClassName: " + class + "}}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "db", 1)
 	a.bind(t, ns, "data-db-0")
+
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}
 	for _, c := range []struct{ size, reason, text string }{
 		{size: "10Gi", reason: v1alpha1.ReasonResizeComplete, text: "PVC data-db-0 keeps its size of 100Gi"},
@@ -586,18 +673,23 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 		if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, patch)); err != nil {
 			t.Fatal(err)
 		}
+
 		pass(t, r, ns, "db", 1)
+
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), i); err != nil {
 			t.Fatal(err)
 		}
+
 		cond := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
 		if cond.Status != metav1.ConditionFalse || cond.Reason != c.reason || !strings.Contains(cond.Message, c.text) {
 			t.Errorf("%s: %+v", c.size, cond)
 		}
+
 		claim := &corev1.PersistentVolumeClaim{}
 		if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "data-db-0"}, claim); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := claim.Spec.Resources.Requests.Storage().String(); got != "100Gi" {
 			t.Errorf("%s: the PVC requests %s", c.size, got)
 		}
@@ -607,13 +699,16 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 func (a apiServer) pod(t *testing.T, ns, name string) *corev1.Pod {
 	t.Helper()
 	p := &corev1.Pod{}
+
 	err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, p)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return p
 }
 
@@ -629,14 +724,18 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 			if *writes >= n {
 				return errDead
 			}
+
 			*writes++
+
 			return nil
 		}
+
 		return interceptor.NewClient(a.cli, interceptor.Funcs{
 			Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 				if err := die(); err != nil {
 					return err
 				}
+
 				return c.Create(ctx, o, opts...)
 			},
 			Patch: func(
@@ -649,6 +748,7 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 				if err := die(); err != nil {
 					return err
 				}
+
 				return c.Patch(ctx, o, p, opts...)
 			},
 			Apply: func(
@@ -660,6 +760,7 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 				if err := die(); err != nil {
 					return err
 				}
+
 				return c.Apply(ctx, o, opts...)
 			},
 			SubResourcePatch: func(
@@ -673,6 +774,7 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 				if err := die(); err != nil {
 					return err
 				}
+
 				return c.SubResource(sub).Patch(ctx, o, p, opts...)
 			},
 		})
@@ -683,22 +785,27 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 	all := 0
 	r, _ := groupReconciler(mortal(1000, &all), a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	want = names(a.versions(t, ns))
 	if all < 20 {
 		t.Fatalf("only %d writes in a first pass", all)
 	}
+
 	// A usual run takes every third write, and not always the same ones.
 	step := long.Pick(3, 1)
 	for n := rand.IntN(step); n < all; n += step {
 		ns := a.namespace(t)
 		a.createGroup(t, ns, "shop", goodPassword)
 		done := 0
+
 		dying, _ := groupReconciler(mortal(n, &done), a.cli, &fakeEngine{})
 		if _, err := dying.Reconcile(t.Context(), requestFor(ns, "shop")); err == nil {
 			t.Errorf("write %d: the end of the process went unnoticed", n)
 		}
+
 		next, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 		pass(t, next, ns, "shop", 2)
+
 		if diff := cmp.Diff(want, names(a.versions(t, ns))); diff != "" {
 			t.Errorf("after an end before write %d (-want +got):\n%s", n, diff)
 		}
@@ -707,22 +814,27 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 
 func TestAnInstanceComesUp(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	if err := a.cli.Create(t.Context(), object(t,
 		"kind: SQLServerInstance\nmetadata: {name: mssql-standalone}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, rec := instanceReconciler(a.cli, a.cli)
 	r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.4195.2", nil }
 	registry := prometheus.NewRegistry()
+
 	m, err := metrics.New(registry)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r.Metrics = m
 	measured := func(available float64) {
 		t.Helper()
+
 		families, err := registry.Gather()
 		families = slices.DeleteFunc(families, ofAllGroups)
 		if err != nil ||
@@ -730,24 +842,29 @@ func TestAnInstanceComesUp(t *testing.T) {
 			!strings.HasSuffix(families[0].GetName(), "_certificate_expiry_timestamp_seconds") {
 			t.Fatalf("%v, want the metrics of certificates and of conditions: %v", err, families)
 		}
+
 		for _, one := range families[1].GetMetric() {
 			if one.GetLabel()[0].GetValue() == v1alpha1.ConditionAvailable && one.GetGauge().GetValue() == available {
 				return
 			}
 		}
+
 		t.Errorf("Available is not %v in %v", available, families)
 	}
 	pass(t, r, ns, "mssql-standalone", 2)
 	measured(0)
+
 	pod := a.pod(t, ns, "mssql-standalone-0")
 	if pod == nil || len(pod.Spec.Hostname) > v1alpha1.MaxHostName {
 		t.Fatalf("%v", pod)
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	key := types.NamespacedName{Namespace: ns, Name: "mssql-standalone"}
 	if err := a.cli.Get(t.Context(), key, i); err != nil || i.Status.Phase != v1alpha1.PhaseStarting {
 		t.Errorf("%s %v", i.Status.Phase, err)
 	}
+
 	a.run(t, ns, pod.Name, a.node(t, "boot-1", true))
 	running := a.pod(t, ns, pod.Name)
 	a.podStatus(t, running, func(s *corev1.PodStatus) {
@@ -755,21 +872,26 @@ func TestAnInstanceComesUp(t *testing.T) {
 		s.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
 	})
 	pass(t, r, ns, "mssql-standalone", 2)
+
 	if err := a.cli.Get(t.Context(), key, i); err != nil {
 		t.Fatal(err)
 	}
+
 	if i.Status.Phase != v1alpha1.PhaseRunning ||
 		i.Status.Version != "16.0.4195.2" ||
 		i.Status.Endpoint != "mssql-standalone-client."+ns+".svc:1433" {
 		t.Errorf("%+v", i.Status)
 	}
+
 	if c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionAvailable); c.Status != metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
+
 	measured(1)
 	before := a.versions(t, ns)
 	told := len(rec.all())
 	pass(t, r, ns, "mssql-standalone", 3)
+
 	if diff := cmp.Diff(before, a.versions(t, ns)); diff != "" || len(rec.all()) != told {
 		t.Errorf("written at rest:\n%s\n%q", diff, rec.all()[told:])
 	}
@@ -779,16 +901,20 @@ func TestAPausedResourceIsLookedAtAndNotChanged(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	g := a.createGroup(t, ns, "shop", goodPassword)
 	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 	if err := a.cli.Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 2)
+
 	if n := names(a.versions(t, ns)); len(n) != 2 {
 		t.Errorf("made while paused: %q", n)
 	}
+
 	if g := a.group(t, ns, "shop"); g.Status.Phase != v1alpha1.PhasePaused {
 		t.Errorf("phase %s", g.Status.Phase)
 	}
@@ -796,6 +922,7 @@ func TestAPausedResourceIsLookedAtAndNotChanged(t *testing.T) {
 
 func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	for name, c := range map[string]struct {
 		allow  bool
@@ -819,28 +946,35 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
+
 			class := a.storageClass(t, c.allow)
 			text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: " +
 				"{storageClassName: " + class + "}}"
 			if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 				t.Fatal(err)
 			}
+
 			r, _ := instanceReconciler(a.cli, a.cli)
 			pass(t, r, ns, "db", 1)
 			a.bind(t, ns, "data-db-0")
+
 			i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}
 			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType,
 				[]byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))); err != nil {
 				t.Fatal(err)
 			}
+
 			pass(t, r, ns, "db", 1)
+
 			if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), i); err != nil {
 				t.Fatal(err)
 			}
+
 			cond := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
 			if cond.Status != c.status || cond.Reason != c.reason {
 				t.Errorf("%+v", cond)
 			}
+
 			claim := &corev1.PersistentVolumeClaim{}
 			if err := a.cli.Get(t.Context(), types.NamespacedName{
 				Namespace: ns,
@@ -848,31 +982,39 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 			}, claim); err != nil {
 				t.Fatal(err)
 			}
+
 			if got := claim.Spec.Resources.Requests.Storage().String(); got != c.size {
 				t.Errorf("the claim asks for %s", got)
 			}
+
 			volume := &corev1.PersistentVolume{}
 			if err := a.cli.Get(t.Context(), types.NamespacedName{Name: claim.Spec.VolumeName}, volume); err != nil {
 				t.Fatal(err)
 			}
+
 			if volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
 				t.Errorf("reclaim policy %s", volume.Spec.PersistentVolumeReclaimPolicy)
 			}
+
 			if !c.allow {
 				return
 			}
+
 			// 20Gi was a typo, and the storage will never have as much.
 			if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType,
 				[]byte(`{"spec":{"storage":{"dataVolumeSize":"12Gi"}}}`))); err != nil {
 				t.Fatal(err)
 			}
+
 			pass(t, r, ns, "db", 1)
+
 			if err := a.cli.Get(t.Context(), types.NamespacedName{
 				Namespace: ns,
 				Name:      "data-db-0",
 			}, claim); err != nil {
 				t.Fatal(err)
 			}
+
 			if got := claim.Spec.Resources.Requests.Storage().String(); got != "12Gi" {
 				t.Errorf("after the correction the claim asks for %s", got)
 			}
@@ -891,13 +1033,16 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 		answer: func(ag.Key) (agops.Report, error) { return report, nil },
 	})
 	pass(t, r, ns, "shop", 2)
+
 	before := a.group(t, ns, "shop").Status
 	if got := before.ReplicaStatuses[2].FailoverRefusal; !strings.Contains(got, "it does not respond") {
 		t.Fatalf("the refusal is %q", got)
 	}
+
 	report.Conflict = true
 	report.Decision = ag.Decision{}
 	pass(t, r, ns, "shop", 1)
+
 	if diff := cmp.Diff(before, a.group(t, ns, "shop").Status); diff != "" {
 		t.Error(diff)
 	}
@@ -907,17 +1052,20 @@ func TestAvailableIsWithdrawnDuringAPass(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
 	ns := a.namespace(t)
+
 	g := a.createGroup(t, ns, "shop", "")
 	g.Status = statusOf(threeInStep())
 	if err := a.cli.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	doubt := ag.Writes{State: ag.WritesSlow, Why: "commits are waiting"}
 	if err := group.WithdrawAvailable(
 		t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	s := a.group(t, ns, "shop").Status
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
 		if c := status.FindCondition(s.Conditions, kind); c.Status != metav1.ConditionUnknown ||

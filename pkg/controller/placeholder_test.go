@@ -96,6 +96,7 @@ func TestKarpenter_IsAskedForANodeWhenTheLostOneWasTheOnlyOne(t *testing.T) {
 	for _, node := range s.nodes[1:] {
 		s.patch(&corev1.Node{}, node, `{"spec":{"unschedulable":true}}`)
 	}
+
 	s.after(30)
 	s.placeholders(0)
 

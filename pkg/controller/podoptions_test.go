@@ -26,6 +26,7 @@ type runningInstance struct {
 
 func startInstance(t *testing.T) runningInstance {
 	t.Helper()
+
 	a := needAPIServer(t)
 	x := runningInstance{apiServer: a, t: t, ns: a.namespace(t)}
 	if err := a.cli.Create(t.Context(), object(t,
@@ -33,17 +34,20 @@ func startInstance(t *testing.T) runningInstance {
 			"{limits: {memory: 2Gi}}}", x.ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	x.r, _ = instanceReconciler(a.cli, a.cli)
 	x.r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.1.1", nil }
 	x.pass()
 	a.run(t, x.ns, "db-0", a.node(t, "boot-1", true))
 	a.podStatus(t, &a.pods(t, x.ns)[0], func(s *corev1.PodStatus) { s.PodIP = "10.0.0.1" })
 	x.pass()
+
 	return x
 }
 
 func (x runningInstance) get(name string, o client.Object) {
 	x.t.Helper()
+
 	if err := x.cli.Get(x.t.Context(), client.ObjectKey{Namespace: x.ns, Name: name}, o); err != nil {
 		x.t.Fatal(err)
 	}
@@ -54,6 +58,7 @@ func (x runningInstance) pass() v1alpha1.SQLServerInstanceStatus {
 	pass(x.t, x.r, x.ns, "db", 1)
 	i := &v1alpha1.SQLServerInstance{}
 	x.get("db", i)
+
 	return i.Status
 }
 
@@ -62,9 +67,11 @@ func (x runningInstance) patch(text string) v1alpha1.SQLServerInstanceStatus {
 	x.t.Helper()
 	i := &v1alpha1.SQLServerInstance{}
 	x.get("db", i)
+
 	if err := x.cli.Patch(x.t.Context(), i, client.RawPatch(types.MergePatchType, []byte(text))); err != nil {
 		x.t.Fatal(err)
 	}
+
 	return x.pass()
 }
 
@@ -74,6 +81,7 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	t.Parallel()
 	x := startInstance(t)
 	x.createSecret(t, x.ns, "license", map[string]string{"pid": "AAAAA-BBBBB-CCCCC-DDDDD-EEEE"})
+
 	for _, c := range []struct{ field, value, reason, says string }{
 		{
 			field:  "envFrom",
@@ -110,6 +118,7 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 			x.stopped() {
 			t.Fatalf("%s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
 		}
+
 		x.patch(`{"spec":{"` + c.field + `":null}}`)
 	}
 
@@ -123,22 +132,27 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	}, "failed quota")
 	q := &corev1.ResourceQuota{}
 	x.get("team", q)
+
 	q.Status.Used = full
 	if err := x.cli.Status().Update(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "the quota is full", func(ctx context.Context) (bool, string) {
 		probe := &corev1.Pod{Spec: x.pods(t, x.ns)[0].Spec}
 		probe.Namespace = x.ns
 		probe.Name = "probe"
 		probe.Spec.NodeName = ""
+
 		return contains(x.cli.Create(ctx, probe, client.DryRunAll), "exceeded quota"), "a second pod is accepted"
 	})
+
 	s := x.patch(`{"spec":{"resources":{"limits":{"memory":"3Gi"}}}}`)
 	if got := status.FindCondition(s.Conditions,
 		v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonPodRefused || x.stopped() {
 		t.Fatalf("beyond the quota: stopped %v, %+v", x.stopped(), got)
 	}
+
 	s = x.patch(`{"spec":{"resources":{"limits":{"memory":"2Gi"}},"timezone":"UTC"}}`)
 	if !x.stopped() {
 		t.Errorf("a pod of the same size is not replaced: %+v", s.Conditions)
@@ -148,24 +162,29 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 func TestPodOptions_AccountAndOpenShiftRestartNothing(t *testing.T) {
 	t.Parallel()
 	x := startInstance(t)
+
 	ns := &corev1.Namespace{}
 	ns.Name = x.ns
 	if err := x.cli.Patch(t.Context(), ns, client.RawPatch(types.MergePatchType,
 		[]byte(`{"metadata":{"annotations":{"openshift.io/sa.scc.uid-range":"1000680000/10000"}}}`))); err != nil {
 		t.Fatal(err)
 	}
+
 	s := x.patch(`{"spec":{"serviceAccount":{"annotations":{"eks.amazonaws.com/role-arn":"a"},"labels":{"team":"a"}}}}`)
 	account := &corev1.ServiceAccount{}
 	x.get("db-mssql", account)
+
 	told := status.FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
 	if account.Annotations["eks.amazonaws.com/role-arn"] != "a" ||
 		account.Labels["team"] != "a" ||
 		!strings.Contains(told, "kubectl mssql restart db") {
 		t.Errorf("account %v; told %q", account.ObjectMeta, told)
 	}
+
 	s = x.patch(`{"spec":{"serviceAccount":null}}`)
 	account = &corev1.ServiceAccount{}
 	x.get("db-mssql", account)
+
 	told = status.FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
 	if account.Annotations["eks.amazonaws.com/role-arn"] != "" ||
 		account.Labels["team"] != "" ||
@@ -173,9 +192,11 @@ func TestPodOptions_AccountAndOpenShiftRestartNothing(t *testing.T) {
 		x.stopped() {
 		t.Errorf("account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
 	}
+
 	x.end(t, x.ns, "db-0")
 	x.pass()
 	x.pass()
+
 	if c := x.pods(t, x.ns)[0].Spec.SecurityContext; c.RunAsUser != nil || c.FSGroup != nil {
 		t.Errorf("the next pod names a user or a group: %v", c)
 	}
@@ -187,6 +208,7 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	secret := func() (password, previous string) {
 		s := &corev1.Secret{}
 		x.get("db-operator", s)
+
 		return string(s.Data["password"]), string(s.Data["previous"])
 	}
 	request := func(id string) v1alpha1.SQLServerInstanceStatus {
@@ -202,6 +224,7 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	}
 	refused := func(id, says, keeps string) {
 		t.Helper()
+
 		last := request(id).LastRequest
 		if now, _ := secret(); last.Result != v1alpha1.RequestRefused ||
 			!strings.Contains(last.Message, says) ||
@@ -224,16 +247,19 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 		len(s.PasswordRotation.WaitingFor) != 1 {
 		t.Fatalf("%+v, %+v", s.LastRequest, s.PasswordRotation)
 	}
+
 	refused("two", "has not reached db-0", second)
 
 	// A controller that was killed before it wrote the status finds the request unanswered.
 	i := &v1alpha1.SQLServerInstance{}
 	x.get("db", i)
+
 	i.Status.LastRequest = nil
 	i.Status.PasswordRotation = nil
 	if err := x.cli.Status().Update(t.Context(), i); err != nil {
 		t.Fatal(err)
 	}
+
 	s = request("one")
 	if now, previous := secret(); now != second ||
 		previous != first ||

@@ -25,12 +25,14 @@ func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 	long.Only(t, "it installs a second kube-apiserver")
 	apiserver.Require(t) // for its etcd
 	clients.Program(t, "micromamba", "micromamba")
+
 	root := filepath.Join(t.TempDir(), "conda-forge")
 	install := exec.CommandContext(t.Context(), "micromamba", "create", "--yes", "--quiet", "--prefix", root,
 		"--override-channels", "--channel", "conda-forge", "kubernetes-server=1.30.3")
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+
 	scheme, err := NewScheme()
 	if err != nil {
 		t.Fatal(err)
@@ -46,8 +48,10 @@ func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a := apiServer{cfg: env.Config, cli: cli}
 	podRulesHold(t, a)
+
 	samples, _ := filepath.Glob("../../deploy/samples/*.yaml")
 	ns := a.namespace(t)
 	for _, file := range samples {
@@ -55,6 +59,7 @@ func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 		if err == nil {
 			err = cli.Create(t.Context(), object(t, string(text), ns), client.DryRunAll)
 		}
+
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 		}
@@ -91,6 +96,7 @@ func podRulesHold(t *testing.T, a apiServer) {
 	refusals[`mssqlConf: {network.privilegedadaccount: a}`] = ""
 	refusals[inDomain+
 		`, additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: /etc/krb5.conf}]`] = "the operator writes it"
+
 	refusals[strings.Replace(inDomain, "CORP.TEST", "corp.test", 1)] = "activeDirectory.realm"
 	refusals[strings.Replace(inDomain, "sqluser", `"a\nb"`, 1)] = "activeDirectory.account"
 	for _, field := range []string{"podSecurityContext", "securityContext"} {
@@ -101,8 +107,10 @@ func podRulesHold(t *testing.T, a apiServer) {
 		} {
 			refusals[field+": {"+value+"}"] = privileges
 		}
+
 		refusals[field+`: {runAsUser: 1000680000, runAsGroup: 0, seLinuxOptions: {level: "s0:c1"}}`] = ""
 	}
+
 	for path, refusal := range map[string]string{
 		"/var/opt/mssql":             overlap,
 		"/var/opt/mssql/data":        overlap,
@@ -120,6 +128,7 @@ func podRulesHold(t *testing.T, a apiServer) {
 		refusals[`additionalVolumes: [{name: a, emptyDir: {}}], additionalVolumeMounts: [{name: a, mountPath: "`+path+
 			`"}]`] = refusal
 	}
+
 	ns := a.namespace(t)
 	for spec, refusal := range refusals {
 		g := object(t,

@@ -10,6 +10,7 @@ import (
 
 func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	if err := a.cli.Create(t.Context(), object(t,
@@ -17,6 +18,7 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 		ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
@@ -34,11 +36,14 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 	running := a.pod(t, ns, "shop-0")
 	failing := a.pod(t, ns, "shop-1")
 	pass(t, r, ns, "shop", 1)
+
 	if p := a.pod(t, ns, "shop-1"); p == nil || p.UID != failing.UID {
 		t.Fatal("replaced without a change")
 	}
+
 	a.change(t, ns, "shop", `{"imagePullSecrets":[{"name":"mirror"}]}`)
 	pass(t, r, ns, "shop", 2)
+
 	p := a.pod(t, ns, "shop-1")
 	if p == nil ||
 		p.UID == failing.UID ||
@@ -46,11 +51,14 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 		p.Spec.ImagePullSecrets[0].Name != "mirror" {
 		t.Fatalf("not replaced by a pod with the pull secret: %+v", p)
 	}
+
 	noImage()
 	pass(t, r, ns, "shop", 1)
+
 	if again := a.pod(t, ns, "shop-1"); again == nil || again.UID != p.UID {
 		t.Error("replaced again, although nothing has changed since")
 	}
+
 	if p := a.pod(t, ns, "shop-0"); p == nil || p.UID != running.UID {
 		t.Error("a running pod was replaced")
 	}

@@ -22,6 +22,7 @@ import (
 // quota makes a quota, and waits until the API server refuses probe for it.
 func (a apiServer) quota(t *testing.T, ns string, hard corev1.ResourceList, probe client.Object, refusal string) {
 	t.Helper()
+
 	q := &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "team"},
 		Spec:       corev1.ResourceQuotaSpec{Hard: hard},
@@ -29,17 +30,21 @@ func (a apiServer) quota(t *testing.T, ns string, hard corev1.ResourceList, prob
 	if err := a.cli.Create(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
+
 	q.Status = corev1.ResourceQuotaStatus{Hard: hard, Used: corev1.ResourceList{}}
 	for name := range hard {
 		q.Status.Used[name] = resource.MustParse("0")
 	}
+
 	if err := a.cli.Status().Update(t.Context(), q); err != nil {
 		t.Fatal(err)
 	}
+
 	probe.SetNamespace(ns)
 	probe.SetName("probe")
 	eventually(t, "the quota is in force", func(ctx context.Context) (bool, string) {
 		o, ok := probe.DeepCopyObject().(client.Object)
+
 		return ok &&
 			contains(a.cli.Create(ctx, o, client.DryRunAll), refusal), "the API server accepts what the quota forbids"
 	})
@@ -66,14 +71,17 @@ func TestAQuotaOnLimitsSaysWhatToSetAndThenTakesThePods(t *testing.T) {
 	a.change(t, ns, "shop", `{"resources":{"requests":{"cpu":"250m"},"limits":{"memory":"2Gi"}}}`)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if !strings.Contains(c.Message, "must specify limits.cpu for: ") ||
 		!strings.Contains(c.Message, "mssql") ||
 		!strings.HasSuffix(c.Message, "Set it in spec.resources, for example spec.resources.limits.cpu") {
 		t.Errorf("people read %q", c.Message)
 	}
+
 	a.change(t, ns, "shop", `{"resources":{"limits":{"cpu":"2"}}}`)
 	pass(t, r, ns, "shop", 1)
+
 	if pods := a.pods(t, ns); len(pods) != 3 {
 		t.Errorf("%d pods: %+v", len(pods),
 			status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured))
@@ -92,28 +100,35 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 		&corev1.Service{
 			Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, Ports: []corev1.ServicePort{{Port: 1433}}},
 		}, "exceeded quota")
+
 	u := object(t,
 		"kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {dataVolumeSize: "+
 			"10Gi, storageClassName: "+a.storageClass(t, true)+"}}", ns)
 	if err := a.cli.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "db", 1)
 	a.bind(t, ns, "data-db-0")
+
 	change := `{"spec":{"storage":{"dataVolumeSize":"20Gi"},"service":{"serviceType":"LoadBalancer"}}}`
 	if err := a.cli.Patch(t.Context(), u, client.RawPatch(types.MergePatchType, []byte(change))); err != nil {
 		t.Fatal(err)
 	}
+
 	a.deletePod(t, ns, "db-0", 0)
 	pass(t, r, ns, "db", 1)
+
 	if len(a.pods(t, ns)) != 1 {
 		t.Error("the evicted server does not return")
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "db"}, i); err != nil {
 		t.Fatal(err)
 	}
+
 	for condition, want := range map[string]string{
 		v1alpha1.ConditionStorageResizing: "PVC data-db-0 cannot grow from 10Gi to 20Gi: ",
 		v1alpha1.ConditionConfigured:      "Kubernetes rejects the settings of Service db-client",
@@ -123,6 +138,7 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 			t.Errorf("%s: %q", condition, c.Message)
 		}
 	}
+
 	if v := i.Status.Volume; v == nil || v.Requested != "10Gi" {
 		t.Errorf("the status says of the volume %+v", v)
 	}
@@ -131,6 +147,7 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 // Policies of a namespace answer with the code that their author chose, often with none.
 func TestThePolicyOfANamespaceIsAProblemForAPerson(t *testing.T) {
 	t.Parallel()
+
 	denied := &apierrors.StatusError{
 		ErrStatus: metav1.Status{
 			Code:    400,

@@ -63,26 +63,32 @@ func startReading(t *testing.T) *readingGroup {
 	g.r, _ = groupReconciler(watched, a.cli, engine)
 	g.r.Clock = g.clock
 	pass(t, g.r, g.ns, "shop", 1)
+
 	node := a.node(t, "boot-1", true)
 	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary, v1alpha1.RoleSecondary} {
 		name := fmt.Sprintf("shop-%d", i)
 		a.run(t, g.ns, name, node)
 		p := a.pod(t, g.ns, name)
+
 		before := p.DeepCopy()
 		p.Labels[v1alpha1.LabelRole] = role
 		if role == v1alpha1.RoleSecondary {
 			p.Labels[v1alpha1.LabelReadable] = "true"
 		}
+
 		if err := a.cli.Patch(t.Context(), p, client.MergeFrom(before)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	g.clock.Step(readers.ReturnsAfter) // they were not ready in the first pass
+
 	return g
 }
 
 func (g *readingGroup) report() agops.Report {
 	rep := agops.Report{Next: time.Second}
+
 	primary := ag.Replica{Name: "shop-0", Readable: true, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}
 	rep.Snapshot.Replicas = []ag.Replica{primary}
 	for _, name := range []string{"shop-1", "shop-2"} {
@@ -93,6 +99,7 @@ func (g *readingGroup) report() agops.Report {
 			Remote:   &ag.Remote{Connected: true, Databases: []ag.Database{d}},
 		})
 	}
+
 	return rep
 }
 
@@ -101,17 +108,21 @@ func (g *readingGroup) readers(t *testing.T) string {
 	t.Helper()
 	svc := g.service(t, g.ns, "shop-ro")
 	var pods corev1.PodList
+
 	err := g.cli.List(t.Context(), &pods, client.InNamespace(g.ns), client.MatchingLabelsSelector{
 		Selector: labels.SelectorFromSet(svc.Spec.Selector),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, p := range pods.Items {
 		names = append(names, p.Name)
 	}
+
 	slices.Sort(names)
+
 	return strings.Join(names, " ")
 }
 
@@ -120,9 +131,11 @@ func TestTheReadOnlyServiceLeavesOutWhoDoesNotFollowAndIsNeverEmpty(t *testing.T
 	g := startReading(t)
 	g.change(t, g.ns, "shop", `{"readOnlyListener":{"fallback":"Primary"}}`)
 	pass(t, g.r, g.ns, "shop", 1)
+
 	if got := g.readers(t); got != "shop-1 shop-2" {
 		t.Fatalf("readers go to %q", got)
 	}
+
 	g.served = func() {
 		if g.readers(t) == "" {
 			t.Error("the Service was empty for a moment")
@@ -139,11 +152,14 @@ func TestTheReadOnlyServiceLeavesOutWhoDoesNotFollowAndIsNeverEmpty(t *testing.T
 		{stale: nil, after: readers.ReturnsAfter, want: "shop-1 shop-2"},
 	} {
 		clear(g.stale)
+
 		for _, s := range c.stale {
 			g.stale[s] = true
 		}
+
 		g.clock.Step(c.after)
 		pass(t, g.r, g.ns, "shop", 1)
+
 		if got := g.readers(t); got != c.want {
 			t.Errorf("stale %v, %s later: readers go to %q, want %q", c.stale, c.after, got, c.want)
 		}
@@ -156,11 +172,13 @@ func TestAnUpgradedOperatorKeepsTheReaders(t *testing.T) {
 	g.restartOperator()
 	// As release 0.1.0 left it: the Service selects by role and readable, and no pod has the new label.
 	svc := g.service(t, g.ns, "shop-ro")
+
 	released := desired.For(g.group(t, g.ns, "shop")).ReleasedReaders()
 	svc.Spec.Selector = released
 	if err := g.cli.Update(t.Context(), svc); err != nil {
 		t.Fatal(err)
 	}
+
 	check := func(when string) {
 		if got := g.readers(t); got != "shop-1 shop-2" {
 			t.Errorf("%s: readers go to %q", when, got)
@@ -170,15 +188,19 @@ func TestAnUpgradedOperatorKeepsTheReaders(t *testing.T) {
 	uid := g.pod(t, g.ns, "shop-1").UID
 	pass(t, g.r, g.ns, "shop", 2)
 	check("with the first labels")
+
 	if got := g.service(t, g.ns, "shop-ro").Spec.Selector; !maps.Equal(got, released) {
 		t.Errorf("the Service selects by the new label before Kubernetes knows it: %v", got)
 	}
+
 	g.clock.Step(readers.LabelsSettle)
 	pass(t, g.r, g.ns, "shop", 1)
 	check("in the end")
+
 	if got := g.service(t, g.ns, "shop-ro").Spec.Selector; got[v1alpha1.LabelServesReads] != "true" {
 		t.Errorf("the Service still selects by %v", got)
 	}
+
 	if g.pod(t, g.ns, "shop-1").UID != uid {
 		t.Error("a pod was replaced")
 	}
@@ -192,6 +214,7 @@ func TestANewOperatorLetsASecondaryWaitBeforeItReturns(t *testing.T) {
 	pass(t, g.r, g.ns, "shop", 1)
 	clear(g.stale)
 	g.restartOperator()
+
 	for _, c := range []struct {
 		after time.Duration
 		want  string
@@ -202,6 +225,7 @@ func TestANewOperatorLetsASecondaryWaitBeforeItReturns(t *testing.T) {
 	} {
 		g.clock.Step(c.after)
 		pass(t, g.r, g.ns, "shop", 1)
+
 		if got := g.readers(t); got != c.want {
 			t.Errorf("%s later: readers go to %q, want %q", c.after, got, c.want)
 		}
@@ -213,11 +237,14 @@ func TestTheReadOnlyServiceCanBeTurnedOff(t *testing.T) {
 	g := startReading(t)
 	g.change(t, g.ns, "shop", `{"readOnlyListener":{"enabled":false}}`)
 	pass(t, g.r, g.ns, "shop", 1)
+
 	if g.service(t, g.ns, "shop-ro") != nil {
 		t.Error("the Service is still there")
 	}
+
 	g.change(t, g.ns, "shop", `{"readOnlyListener":{"enabled":true}}`)
 	pass(t, g.r, g.ns, "shop", 1)
+
 	if g.service(t, g.ns, "shop-ro") == nil {
 		t.Error("the Service does not return")
 	}

@@ -52,6 +52,7 @@ func (w *writeLog) take() []string {
 	defer w.mu.Unlock()
 	sent := w.sent
 	w.sent = nil
+
 	return sent
 }
 
@@ -66,19 +67,23 @@ func (a apiServer) logged(t *testing.T) (client.Client, *writeLog) {
 				w.sent = append(w.sent, r.Method+" "+r.URL.Path)
 				w.mu.Unlock()
 			}
+
 			return next.RoundTrip(r)
 		})
 	})
+
 	cli, err := client.New(cfg, client.Options{Scheme: a.cli.Scheme()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return cli, w
 }
 
 func TestAtRestNoRequestWrites(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	first, _ := a.running(t, ns,
 		"listener: {serviceType: NodePort, annotations: {a: b}}, additionalServices: [{name: outside, role: "+
@@ -93,6 +98,7 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) {
 		s.PodIP = "127.0.0.1"
 		s.PodIPs = []corev1.PodIP{{IP: "127.0.0.1"}}
@@ -117,8 +123,10 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 			Recorder:    rec,
 			NewPassword: secrets.NewPassword,
 		}, ns, "web", 3)
+
 		return append(writes.take(), rec.all()...)
 	}
+
 	work := strings.Join(round(), "\n")
 	for _, want := range []string{
 		"sqlserverinstances/db/status", "sqlserverdatabases/orders/status", "sqlserverlogins/web/status",
@@ -127,9 +135,11 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 			t.Errorf("no request for %s was counted in:\n%s", want, work)
 		}
 	}
+
 	if a.secret(t, ns, "web-connection") == nil {
 		t.Error("the login is not ready")
 	}
+
 	if sent := round(); len(sent) > 0 {
 		t.Errorf("%d writes and events at rest:\n%s", len(sent), strings.Join(sent, "\n"))
 	}
@@ -146,6 +156,7 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 	role := &rbacv1.Role{}
 	read := func() {
 		t.Helper()
+
 		for name, o := range map[string]client.Object{"shop-rw": svc, "shop-mssql": role} {
 			if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, o); err != nil {
 				t.Fatal(err)
@@ -153,6 +164,7 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 		}
 	}
 	read()
+
 	for _, c := range []struct {
 		name   string
 		object client.Object
@@ -197,15 +209,18 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 		svc.Annotations = nil
 		svc.Spec.Selector = nil
 		read()
+
 		if !c.holds() {
 			t.Errorf("%s: %+v %+v", c.name, svc, role.Rules)
 		}
+
 		applies := 0
 		for _, line := range writes.take() {
 			if strings.Contains(line, "/services/") || strings.Contains(line, "/roles/") {
 				applies++
 			}
 		}
+
 		if applies != 1 {
 			t.Errorf("%s: %d applies, want 1", c.name, applies)
 		}
@@ -227,13 +242,16 @@ func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 			http.Error(w, "the webhook is in force", http.StatusTeapot)
 			return
 		}
+
 		h.asked.Add(1)
 		defer h.ended.Add(1)
+
 		select {
 		case <-release:
 		case <-r.Context().Done():
 		}
 	}))
+
 	config := &registrationv1.ValidatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: ns},
 		Webhooks: []registrationv1.ValidatingWebhook{{
@@ -262,6 +280,7 @@ func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 	if err := a.cli.Create(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		close(release)
 		server.Close()
@@ -270,8 +289,10 @@ func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 		err := a.cli.Create(ctx, &corev1.ConfigMap{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "probe"},
 		}, client.DryRunAll)
+
 		return contains(err, "hangs.example.com"), fmt.Sprint(err)
 	})
+
 	return h
 }
 
@@ -298,13 +319,16 @@ func (f *failingOver) step(ag.Key) (agops.Report, error) {
 			StartedAt: statustest.Now,
 			Deadline:  statustest.Now.Add(time.Minute),
 		}
+
 		return r, nil
 	}
+
 	return healthyReport("shop-1"), nil
 }
 
 func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	const change = `{"spec":{"listener":{"annotations":{"new":"x"}}}}`
 	for name, c := range map[string]struct {
@@ -333,9 +357,11 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 			eventually(t, "the webhook holds what is to be applied", func(context.Context) (bool, string) {
 				return webhook.asked.Load() >= c.applies, "no request"
 			})
+
 			if asked := webhook.asked.Load(); c.applies == 0 && asked > 0 {
 				t.Errorf("%d applies had begun before the kill", asked)
 			}
+
 			servers.killed.Store(true) // the failover itself causes an apply: the budget holds evictions
 			eventually(t, "the status names the new primary", func(context.Context) (bool, string) {
 				return a.group(t, ns, "shop").Status.PrimaryReplica == "shop-1",
@@ -347,6 +373,7 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 				t.Errorf("the primary was replaced in %d steps, after %d applies had begun and %d had ended",
 					failoverSteps, asked, ended)
 			}
+
 			g := a.group(t, ns, "shop")
 			if configured := status.FindCondition(g.Status.Conditions, "Configured"); c.applies > 0 &&
 				configured.ObservedGeneration == g.Generation &&
@@ -372,19 +399,23 @@ func TestAServiceThatCannotBeAppliedDelaysNoStepAndKeepsNoPodAway(t *testing.T) 
 			if u, ok := o.(interface{ GetKind() string }); ok && u.GetKind() == "Service" {
 				return errors.New("failed calling webhook")
 			}
+
 			return c.Apply(ctx, o, opts...)
 		},
 	})
 	r, _ := groupReconciler(failing, a.cli, first.Engine)
 	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"listener":{"annotations":{"new":"x"}}}}`)
 	a.deletePod(t, ns, "shop-1", 0)
+
 	result, err := r.Reconcile(t.Context(), requestFor(ns, "shop"))
 	if next := healthyReport("shop-0").Next; err != nil || result.RequeueAfter <= 0 || result.RequeueAfter > next {
 		t.Errorf("the next step is due in %s; got %+v, %v", next, result, err)
 	}
+
 	if a.pod(t, ns, "shop-1") == nil {
 		t.Error("the lost pod was not created again")
 	}
+
 	if c := a.condition(t, ns, "Configured"); !strings.Contains(c.Message, "failed calling webhook") {
 		t.Errorf("%+v", c)
 	}

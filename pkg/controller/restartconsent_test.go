@@ -52,9 +52,11 @@ func wantRefusalForFiles(t *testing.T, answer *v1alpha1.LastRequestStatus, id st
 	if answer == nil || answer.ID != id || answer.Result != v1alpha1.RequestRefused {
 		t.Fatalf("request %s is not refused: %+v", id, answer)
 	}
+
 	if answer.Reason != v1alpha1.ReasonFilesOutsideVolumes {
 		t.Errorf("the reason is %s", answer.Reason)
 	}
+
 	if !strings.Contains(answer.Message, strayFile) {
 		t.Errorf("the message does not name the file: %s", answer.Message)
 	}
@@ -64,6 +66,7 @@ func TestRestartOfAnInstance_LosesFilesOnlyWithAConsent(t *testing.T) {
 	t.Parallel()
 
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	manifest := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}"
 	if err := a.cli.Create(t.Context(), object(t, manifest, ns)); err != nil {
@@ -142,6 +145,7 @@ func TestRestartOfAGroup_LosesFilesOnlyWithAConsent(t *testing.T) {
 				for i := range report.Snapshot.Replicas {
 					report.Snapshot.Replicas[i].Manager.Reach = ag.ReachOK
 				}
+
 				report.Snapshot.Find("shop-1").Manager.StrayFiles = []string{strayFile}
 
 				return report, nil
@@ -152,6 +156,7 @@ func TestRestartOfAGroup_LosesFilesOnlyWithAConsent(t *testing.T) {
 			for i := range 3 {
 				a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 			}
+
 			a.publish(t, ns, "shop-0")
 			pass(t, r, ns, "shop", 2)
 
@@ -160,6 +165,7 @@ func TestRestartOfAGroup_LosesFilesOnlyWithAConsent(t *testing.T) {
 			pass(t, r, ns, "shop", 3)
 
 			a.wantStopping(t, ns, c.stops...)
+
 			if len(c.stops) == 0 {
 				wantRefusalForFiles(t, a.group(t, ns, "shop").Status.LastRequest, "r1")
 			}

@@ -59,6 +59,7 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 	instances, events := instanceReconciler(a.cli, a.cli)
 	l.object = &v1alpha1.SQLServerInstance{}
 	l.server = instances
+
 	l.events = events
 	l.restore = &serverrestore.Reconciler{Client: instances.Client, Tasks: l}
 	if kind == desired.KindGroup {
@@ -66,13 +67,17 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 		spec = spec + ", replicas: [{}, {}]"
 		l.server, _ = groupReconciler(a.cli, a.cli, &fakeEngine{})
 	}
+
 	a.createSecret(t, l.ns, "key", map[string]string{"key": l.key})
+
 	if err := a.cli.Create(t.Context(), object(
 		t, fmt.Sprintf("kind: %s\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", %s}", kind, spec), l.ns,
 	)); err != nil {
 		t.Fatal(err)
 	}
+
 	l.step()
+
 	node := a.node(t, "boot-1", true)
 	for _, pod := range a.pods(t, l.ns) {
 		a.run(t, l.ns, pod.Name, node)
@@ -81,6 +86,7 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 			s.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
 		})
 	}
+
 	return l
 }
 
@@ -90,20 +96,24 @@ func (l *restoreLab) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod,
 		l.t.Errorf("the task %s was sent during the restore", t.Kind)
 		return ag.TaskAnswer{}, errors.New("refused")
 	}
+
 	name := replica + " " + string(t.Recover.Step)
 	l.tasks[name] = *t.Recover
 	if r, ok := l.reports[name]; ok {
 		return ag.TaskAnswer{State: ag.TaskRunning, Recovery: &r}, nil
 	}
+
 	return ag.TaskAnswer{}, errors.New("connection refused")
 }
 
 func (l *restoreLab) step() {
 	l.t.Helper()
 	reflect.ValueOf(l.object).Elem().SetZero()
+
 	if _, err := l.restore.Pass(l.t.Context(), client.ObjectKey{Namespace: l.ns, Name: "shop"}, l.object); err != nil {
 		l.t.Fatal(err)
 	}
+
 	pass(l.t, l.server, l.ns, "shop", 2)
 }
 
@@ -112,6 +122,7 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 	l.t.Helper()
 	l.step()
 	var conditions []metav1.Condition
+
 	var service corev1.Service
 	var text []byte
 	if _, ok := l.object.(*v1alpha1.SQLServerInstance); ok {
@@ -125,15 +136,18 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 			l.t.Errorf("the engine's policy: %+v, %v", p, err)
 		}
 	}
+
 	c := status.FindCondition(conditions, v1alpha1.ConditionRestored)
 	for _, want := range append(says, "") {
 		if c.Reason != reason || !strings.Contains(c.Message, want) || (c.Status == metav1.ConditionTrue) != open {
 			l.t.Fatalf("got %s %s: %s\nwant %s: %s", c.Status, c.Reason, c.Message, reason, want)
 		}
 	}
+
 	if err := l.cli.Get(l.t.Context(), client.ObjectKey{Namespace: l.ns, Name: service.Name}, &service); err != nil {
 		l.t.Fatal(err)
 	}
+
 	ready := status.FindCondition(conditions, v1alpha1.ConditionReady)
 	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open ||
 		(l.backupPolicy(l.t, l.ns) != nil) != open ||
@@ -141,6 +155,7 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v",
 			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
 	}
+
 	if strings.Contains(string(text)+strings.Join(l.events.all(), ""), l.key) {
 		l.t.Error("the recovery key is in the status or in an event")
 	}
@@ -164,6 +179,7 @@ func restoring(stage backup.RecoveryStage, states ...backup.DatabaseState) backu
 			r.Restored++
 		}
 	}
+
 	return r
 }
 
@@ -190,13 +206,16 @@ func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	l.reports["shop-0 restore"] = restoring(backup.RecoveryRestoring, backup.DatabaseRestoring, backup.DatabaseWaiting)
 	l.expect(false, v1alpha1.ReasonRestoringServer,
 		"restoring 2 databases from archive shop-k3v9x2 to 2026-12-17T14:00:00Z")
+
 	if phase := l.instance(t, l.ns, "shop").Status.Phase; phase != v1alpha1.PhaseRestoring {
 		t.Errorf("the phase is %s", phase)
 	}
+
 	if err := l.cli.Create(t.Context(),
 		object(t, "kind: SQLServerLogin\nmetadata: {name: web}\nspec: {serverRef: {name: shop}}", l.ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	pass(t, &login.Reconciler{
 		Client:      l.cli,
 		Live:        l.cli,
@@ -212,6 +231,7 @@ func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	l.reports["shop-0 finish"] = restoring(backup.RecoveryDone, backup.DatabaseFailed, backup.DatabaseRestored)
 	l.expect(true, v1alpha1.ReasonServerRestored, "restored 1 database", "but not db0")
 	clear(l.tasks)
+
 	if l.step(); len(l.tasks) > 0 || l.instance(t, l.ns, "shop").Status.Phase != v1alpha1.PhaseRunning {
 		t.Errorf("after the end: tasks %v, %+v", l.tasks, l.instance(t, l.ns, "shop").Status)
 	}
@@ -223,6 +243,7 @@ func TestAGroupIsRestoredOnlyIfNoReplicaHasData(t *testing.T) {
 	l.expect(false, v1alpha1.ReasonRestoringServer, "shop-1")
 	l.reports["shop-1 check"] = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	l.expect(true, v1alpha1.ReasonRestoreSkipped, "the volume of shop-1 has data already")
+
 	if _, sent := l.tasks["shop-0 restore"]; sent {
 		t.Error("the restore was started")
 	}
@@ -239,6 +260,7 @@ func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 	l.expect(true, v1alpha1.ReasonServerRestored)
 	l.reports["shop-0 finish"] = restoring(backup.RecoveryDone, backup.DatabaseRestored)
 	l.expect(true, v1alpha1.ReasonServerRestored)
+
 	s := l.group(t, l.ns, "shop").Status
 	if s.Restore.Phase != v1alpha1.ServerRestoreDone ||
 		l.tasks["shop-0 finish"].Key != "" ||
@@ -259,6 +281,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 	l.patch(t, l.instance(t, l.ns, "shop"),
 		`{"metadata":{"annotations":{"`+v1alpha1.AnnotationIgnoreArchive+`":"shop-newer1"}}}`)
 	l.step()
+
 	got := l.tasks["shop-0 restore"]
 	want := backup.Recovery{
 		Server:         "prod/shop",
@@ -273,6 +296,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 		got.Own.For.S3.Bucket != "own" {
 		t.Errorf("%+v", got)
 	}
+
 	for _, c := range [][2]string{
 		{`{"server":"other"}`, "restoreFrom is immutable"},
 		{`null`, ""},
@@ -284,6 +308,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", c[0], err, c[1])
 		}
 	}
+
 	err := l.cli.Create(t.Context(), object(t,
 		"kind: SQLServerInstance\nmetadata: {name: other}\nspec: {acceptEula: \"Y\", restoreFrom: {store: {s3: "+
 			"{bucket: sql}}}}", l.ns))
@@ -297,6 +322,7 @@ func TestTheNameOfABackupReachesTheInstanceManager(t *testing.T) {
 	l := newRestoreLab(t, desired.KindInstance,
 		`restoreFrom: {store: {s3: {bucket: sql}}, server: shop, pointInTime: "backup:old"}`)
 	l.step()
+
 	if got := l.tasks["shop-0 restore"].From; got.Backup != "old" || !got.At.Equal(backup.NoMoment()) {
 		t.Errorf("%+v", got)
 	}

@@ -56,12 +56,15 @@ func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) err
 	if err != nil {
 		return err
 	}
+
 	log := newLogger(errOut, level, o.LogFormat)
 	ctrl.SetLogger(log)
 	klog.SetLogger(log)
+
 	if err := awaitAPI(ctx, cfg, o.HealthAddress, log); err != nil {
 		return kube.IgnoreCanceled(ctx, err)
 	}
+
 	return whileServed(ctx, cfg, o, log, namespacesAgain, func(ctx context.Context, o Options) error {
 		return runManager(ctx, cfg, o, log)
 	})
@@ -72,15 +75,19 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	if err != nil {
 		return err
 	}
+
 	if err := Setup(mgr, o, clock.RealClock{}); err != nil {
 		return err
 	}
+
 	v := version.Get()
 	log.Info("starting", "version", v.Version, "commit", v.Commit, "identity", o.Identity, "namespaces", o.namespaces())
+
 	err = mgr.Start(ctx)
 	if err == nil {
 		return nil
 	}
+
 	select {
 	case <-mgr.Elected():
 		// controller-runtime has no error value for lost leadership, but an elected manager stops for no other reason.
@@ -90,6 +97,7 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 		}
 	default:
 	}
+
 	return fmt.Errorf("run the controller: %w", err)
 }
 
@@ -100,14 +108,17 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = clientQPS
 	cfg.Burst = clientBurst
 	cfg.UserAgent = "kubectl-mssql-controller/" + version.Get().Version
+
 	writer, err := limited(cfg, writeLimit)
 	if err != nil {
 		return nil, err
 	}
+
 	mgr, err := electedManager(cfg, o, ctrl.Options{
 		Scheme: scheme,
 		Cache:  cacheOptions(o.namespaces()),
@@ -122,6 +133,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, fmt.Errorf("set up the controller: %w", err)
 	}
+
 	return limitReads(mgr)
 }
 
@@ -131,23 +143,29 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	if err != nil {
 		return fmt.Errorf("register the metrics: %w", err)
 	}
+
 	pacer := &pace.Pacer{Metrics: m}
+
 	system := newSystem(mgr, o, clk, pacer)
 	pacer.Rest = system.Rest
 	if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		<-ctx.Done()
 		system.Close()
+
 		return nil
 	})); err != nil {
 		return err
 	}
+
 	alarm := leasewatch.Alarm{Unattended: pacer.Unattended, Live: mgr.GetAPIReader(), Wake: pacer.WakeOverdue}
 	if err := mgr.Add(leasewatch.New(mgr.GetCache(), system.Engine, clk, mgr.Elected(), alarm)); err != nil {
 		return err
 	}
+
 	if err := setupObjects(mgr, system.Tasks, clk, pacer.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
+
 	return setup(mgr, o, clk, m, system.Engine, pacer, servers{
 		version:  versions(system.Servers),
 		manager:  system.Observer.Managers.Status,
@@ -184,14 +202,17 @@ func setup(
 	if err := c.Register(mgr); err != nil {
 		return err
 	}
+
 	runner := phases.New(c, podSettings(o))
 	runner.Backups.Tasks = reach.tasks
 	runner.Encryption.Tasks = reach.tasks
 	runner.Password.Has = reach.password
+
 	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Pace: pacer}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
+
 	instances := &standalone.Reconciler{
 		Client:  c,
 		Phases:  runner,
@@ -202,9 +223,11 @@ func setup(
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}
+
 	if err := (&serverrestore.Reconciler{Client: c, Tasks: reach.tasks}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of restores: %w", err)
 	}
+
 	class := manifests.RestoreTestClass(cmp.Or(o.LeaderNamespace, manifests.DefaultNamespace))
 	if err := (&restoretest.Reconciler{
 		Client:        c,
@@ -214,15 +237,18 @@ func setup(
 	}).SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of restore tests: %w", err)
 	}
+
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return err
 	}
+
 	return mgr.AddReadyzCheck("ping", healthz.Ping)
 }
 
 // podSettings returns the settings of this process that pods and certificates depend on.
 func podSettings(o Options) phases.Settings {
 	resolv, _ := os.ReadFile(resolvConf) // without the file, the default domain applies
+
 	return phases.Settings{
 		OperatorImage:      o.OperatorImage,
 		OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
@@ -241,6 +267,7 @@ func logLevel(s string) (slog.Level, error) {
 	case "debug":
 		return slog.LevelDebug, nil
 	}
+
 	return 0, fmt.Errorf("--log-level is %q; it must be error, warn, info or debug", s)
 }
 
@@ -250,5 +277,6 @@ func newLogger(w io.Writer, level slog.Level, format string) logr.Logger {
 	if format == "text" {
 		return logr.FromSlogHandler(slog.NewTextHandler(w, o))
 	}
+
 	return logr.FromSlogHandler(slog.NewJSONHandler(w, o))
 }

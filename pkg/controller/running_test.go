@@ -49,11 +49,14 @@ func newRolling(t *testing.T) *rolling {
 	})
 	w.r.Clock = w.clock
 	w.passes()
+
 	for i := range 3 {
 		w.run(t, w.ns, fmt.Sprintf("shop-%d", i), w.nodeName)
 	}
+
 	w.publish(t, w.ns, "shop-0")
 	w.passes()
+
 	return w
 }
 
@@ -61,11 +64,13 @@ func (w *rolling) passes() { pass(w.t, w.r, w.ns, "shop", 2) }
 
 func (w *rolling) patch(text string) {
 	w.t.Helper()
+
 	if err := w.cli.Patch(
 		w.t.Context(), w.group(w.t, w.ns, "shop"), client.RawPatch(types.MergePatchType, []byte(text)),
 	); err != nil {
 		w.t.Fatal(err)
 	}
+
 	w.passes()
 }
 
@@ -81,15 +86,18 @@ func (w *rolling) restart(name string) {
 	w.end(w.t, w.ns, name)
 	w.passes()
 	w.deletePod(w.t, w.ns, name, 0)
+
 	if w.passes(); w.pod(w.t, w.ns, name) == nil {
 		w.t.Fatalf("%s does not come back", name)
 	}
+
 	w.run(w.t, w.ns, name, w.nodeName)
 	w.passes()
 }
 
 func (w *rolling) wantPaused(want bool) {
 	w.t.Helper()
+
 	g := w.group(w.t, w.ns, "shop")
 	if policy, err := state.Policy(g); err != nil ||
 		policy.Paused != want ||
@@ -100,6 +108,7 @@ func (w *rolling) wantPaused(want bool) {
 
 func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 	t.Parallel()
+
 	for name, then := range map[string]func(*rolling){
 		"it comes back": func(w *rolling) {
 			r := w.report.Snapshot.Find("shop-2")
@@ -121,6 +130,7 @@ func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 			w.wantPaused(false)
 			then(w)
 			w.passes()
+
 			if w.wantPaused(true); w.stopping("shop-1") {
 				t.Error("the rollout has continued")
 			}
@@ -131,13 +141,16 @@ func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 	t.Parallel()
 	type database = v1alpha1.SQLServerDatabase
+
 	for name, then := range map[string]func(*rolling, *database){
 		"it fails": func(w *rolling, d *database) {
 			d.Status.Init.Phase = v1alpha1.InitFailed
 			if err := w.cli.Status().Update(w.t.Context(), d); err != nil {
 				w.t.Fatal(err)
 			}
+
 			w.passes()
+
 			if c := status.FindCondition(
 				w.group(w.t, w.ns, "shop").Status.Conditions, v1alpha1.ConditionDatabasesJoined,
 			); c.Reason != v1alpha1.ReasonInitFailed {
@@ -146,6 +159,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 		},
 		"the primary fails": func(w *rolling, _ *database) {
 			w.end(w.t, w.ns, "shop-0")
+
 			w.report = healthyReport("shop-1")
 			if pass(w.t, w.r, w.ns, "shop", 1); w.group(w.t, w.ns, "shop").Status.PrimaryReplica != "shop-1" {
 				w.t.Error("the failover is held up")
@@ -153,9 +167,11 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 		},
 		"it takes too long": func(w *rolling, _ *database) {
 			w.clock.Step(2 * time.Hour) // which the rollout may have spent on other work
+
 			if w.passes(); w.stopping("shop-0") {
 				w.t.Error("the script is interrupted early")
 			}
+
 			w.clock.Step(5 * time.Hour)
 		},
 		"an answer is lost": func(w *rolling, d *database) {
@@ -163,6 +179,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				if w.passes(); w.stopping("shop-0") {
 					w.t.Fatal("the script is interrupted")
 				}
+
 				d.Status.Conditions[0].Reason = reason
 				if err := w.cli.Status().Update(w.t.Context(), d); err != nil {
 					w.t.Fatal(err)
@@ -176,11 +193,13 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newRolling(t)
+
 			d := &database{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "erp"}}
 			d.Spec.ServerRef.Name = "shop"
 			if err := w.cli.Create(t.Context(), d); err != nil {
 				t.Fatal(err)
 			}
+
 			d.Status.Init = &v1alpha1.DatabaseInitStatus{ID: "run", Phase: v1alpha1.InitRunning, Replica: "shop-0"}
 			d.Status.Conditions = []metav1.Condition{{
 				Type:               "Ready",
@@ -191,23 +210,28 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 			if err := w.cli.Status().Update(t.Context(), d); err != nil {
 				t.Fatal(err)
 			}
+
 			w.report.Snapshot.Find("shop-0").Local.UserDatabases = []ag.UserDatabase{{Name: "erp"}}
 			w.patch(moreMemory)
 			w.restart("shop-2")
 			w.restart("shop-1")
 			w.passes()
+
 			s := w.group(t, w.ns, "shop").Status
 			if s.OutsideDatabases[0].Reason != v1alpha1.ReasonJoining {
 				t.Errorf("%+v", s.OutsideDatabases)
 			}
+
 			says := status.FindCondition(s.Conditions, v1alpha1.ConditionRollingChange).Message
 			if w.stopping("shop-0") ||
 				!strings.Contains(says, "init scripts of database erp") ||
 				!strings.Contains(says, "restart shop shop-0 -n "+w.ns) {
 				t.Fatalf("it does not wait: %s", says)
 			}
+
 			old := w.pod(t, w.ns, "shop-0").UID
 			then(w, d)
+
 			if w.passes(); !w.stopping("shop-0") && w.pod(t, w.ns, "shop-0").UID == old {
 				t.Error("it still waits")
 			}
@@ -217,12 +241,14 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 
 func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.T) {
 	t.Parallel()
+
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	if err := a.cli.Create(t.Context(),
 		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}", ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	r, _ := instanceReconciler(a.cli, a.cli)
 	var login, lost error
 	manager := ag.Manager{Archive: &backup.Summary{Running: &backup.Progress{Database: "erp"}}}
@@ -235,14 +261,17 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 		s.PodIPs = nil
 	})
 	pass(t, r, ns, "db", 2)
+
 	if err := a.cli.Patch(
 		t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(moreMemory)),
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	wants := func(stopping bool, text string) {
 		t.Helper()
 		pass(t, r, ns, "db", 2)
+
 		says := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange).Message
 		if (a.pod(t, ns, "db-0").DeletionTimestamp != nil) != stopping || !strings.Contains(says, text) {
 			t.Fatalf("%q lacks %q, or the pod is not as it says", says, text)

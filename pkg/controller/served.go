@@ -33,10 +33,12 @@ func whileServed(
 	if len(o.Namespaces) == 0 {
 		return run(ctx, o)
 	}
+
 	cli, err := plainClient(cfg)
 	if err != nil {
 		return err
 	}
+
 	watch := namespaces.Watch{Client: cli, Names: o.namespaces(), Every: every, Log: log}
 	o.Namespaces = watch.Served(ctx)
 	ctx, cancel := context.WithCancel(ctx)
@@ -46,16 +48,20 @@ func whileServed(
 		defer cancel()
 		changed <- watch.Changes(ctx, o.Namespaces)
 	}()
+
 	if len(o.Namespaces) > 0 {
 		err = run(ctx, o)
 	} else { // a cache would treat an empty list as all namespaces
 		err = idle(ctx, o.HealthAddress)
 	}
+
 	cancel()
+
 	if <-changed {
 		log.Info("restarting", "why", ErrNamespacesChanged.Error())
 		return errors.Join(ErrNamespacesChanged, err)
 	}
+
 	return err
 }
 
@@ -65,8 +71,10 @@ func idle(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
+
 	defer stop()
 	<-ctx.Done()
+
 	return nil
 }
 
@@ -75,13 +83,16 @@ func plainClient(cfg *rest.Config) (client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = clientQPS
 	cfg.Burst = clientBurst
 	cfg.Timeout = writeLimit
+
 	cli, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)
 	}
+
 	return cli, nil
 }

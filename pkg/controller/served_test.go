@@ -34,15 +34,18 @@ func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
 			func(ctx context.Context, o Options) error {
 				s.started <- o
 				<-ctx.Done()
+
 				return nil
 			})
 	}()
+
 	return s
 }
 
 func (s serving) restarts(t *testing.T) {
 	t.Helper()
 	eventually(t, "the process restarts", func(context.Context) (bool, string) { return len(s.ended) > 0, "it runs" })
+
 	if err := <-s.ended; !errors.Is(err, ErrNamespacesChanged) {
 		t.Fatal(err)
 	}
@@ -53,10 +56,12 @@ func (s serving) serves(t *testing.T, want ...string) Options {
 	eventually(t, "the controller starts", func(context.Context) (bool, string) {
 		return len(s.started) > 0, "it has not"
 	})
+
 	o := <-s.started
 	if slices.Sort(want); !slices.Equal(o.Namespaces, want) {
 		t.Fatalf("it serves %v, want %v", o.Namespaces, want)
 	}
+
 	return o
 }
 
@@ -70,11 +75,13 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	install := manifests.Default()
 	install.Namespace = a.namespace(t)
 	install.WatchNamespaces = all
+
 	cfg := a.userWith(t, install)
 	operator, err := plainClient(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	allowed := func(ns string, want bool) {
 		t.Helper()
 		eventually(t, "the API server follows the Role in "+ns, func(ctx context.Context) (bool, string) {
@@ -85,6 +92,7 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	for _, ns := range all {
 		allowed(ns, true)
 	}
+
 	a.createGroup(t, stays, "shop", goodPassword)
 	first := serve(t, cfg, all...)
 	first.serves(t, all...)
@@ -103,21 +111,27 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 			if err := errors.Join(a.cli.Create(t.Context(), o), a.cli.Delete(t.Context(), o)); err != nil {
 				t.Fatal(err)
 			}
+
 			held[ns] = append(held[ns], o)
 		}
+
 		var list rbacv1.RoleList
 		if err := a.cli.List(t.Context(), &list, client.InNamespace(ns)); err != nil || len(list.Items) != 1 {
 			t.Fatal(err, list.Items)
 		}
+
 		roles[ns] = &list.Items[0]
 		if err := a.cli.Delete(t.Context(), roles[ns]); err != nil {
 			t.Fatal(err)
 		}
+
 		allowed(ns, false)
 	}
+
 	if err := a.cli.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: deleted}}); err != nil {
 		t.Fatal(err)
 	}
+
 	first.restarts(t)
 
 	second := serve(t, cfg, all...)
@@ -126,11 +140,13 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	eventually(t, "the group in the other namespace is looked at", func(context.Context) (bool, string) {
 		return engine.count(stays, "shop") > 0, "no step"
 	})
+
 	for _, o := range held[deleted] {
 		eventually(t, "nothing holds the namespace", func(ctx context.Context) (bool, string) {
 			return apierrors.IsNotFound(a.cli.Get(ctx, client.ObjectKeyFromObject(o), o)), fmt.Sprint(o.GetFinalizers())
 		})
 	}
+
 	for _, o := range held[revoked] {
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			t.Errorf("an object whose server is still there was let go: %v", err)
@@ -142,12 +158,15 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	eventually(t, "more steps", func(context.Context) (bool, string) {
 		return engine.count(stays, "shop") > 5, "too few"
 	})
+
 	roles[revoked].ResourceVersion = ""
 	roles[revoked].UID = ""
 	if err := a.cli.Create(t.Context(), roles[revoked]); err != nil {
 		t.Fatal(err)
 	}
+
 	second.restarts(t)
+
 	select {
 	case o := <-none.started:
 		if len(o.Namespaces) == 0 {
@@ -155,5 +174,6 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 		}
 	default:
 	}
+
 	serve(t, cfg, all...).serves(t, stays, revoked)
 }

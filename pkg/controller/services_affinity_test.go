@@ -19,6 +19,7 @@ func TestALoadBalancerForReadersHasNoAffinityUnlessAUserSetsIt(t *testing.T) {
 		t.Helper()
 		a.change(t, ns, "shop", spec)
 		pass(t, r, ns, "shop", 1)
+
 		if got := a.service(t, ns, service).Spec.SessionAffinity; got != want {
 			t.Errorf("after %s the affinity of %s is %s, want %s", spec, service, got, want)
 		}
@@ -30,9 +31,11 @@ func TestALoadBalancerForReadersHasNoAffinityUnlessAUserSetsIt(t *testing.T) {
 		"reads",
 		corev1.ServiceAffinityNone,
 	)
+
 	sticky := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"sessionAffinity":"ClientIP"}}`))
 	if err := a.cli.Patch(t.Context(), a.service(t, ns, "shop-ro"), sticky); err != nil {
 		t.Fatal(err)
 	}
+
 	after(`{"readOnlyListener":{"labels":{"team":"sales"}}}`, "shop-ro", corev1.ServiceAffinityClientIP)
 }

@@ -19,19 +19,23 @@ import (
 func (a apiServer) service(t *testing.T, ns, name string) *corev1.Service {
 	t.Helper()
 	svc := &corev1.Service{}
+
 	err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: name}, svc)
 	if client.IgnoreNotFound(err) != nil {
 		t.Fatal(err)
 	}
+
 	if err != nil {
 		return nil
 	}
+
 	return svc
 }
 
 // change patches the spec of a group as a person would.
 func (a apiServer) change(t *testing.T, ns, name, spec string) {
 	t.Helper()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
 	if err := a.cli.Patch(t.Context(), g,
 		client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
@@ -53,6 +57,7 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 	)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	svc := a.service(t, ns, "shop-rw")
 	s := svc.Spec
 	if svc.Labels["team"] != "sales" ||
@@ -64,9 +69,11 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 		s.Ports[0].NodePort == 0 {
 		t.Errorf("labels %v, %+v", svc.Labels, s)
 	}
+
 	// Back to the inside of the cluster: what only a load balancer has is gone, and said to have no effect.
 	a.change(t, ns, "shop", `{"listener":{"serviceType":"ClusterIP"}}`)
 	pass(t, r, ns, "shop", 1)
+
 	s = a.service(t, ns, "shop-rw").Spec
 	if s.Type != corev1.ServiceTypeClusterIP ||
 		s.Ports[0].NodePort != 0 ||
@@ -74,6 +81,7 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 		len(s.LoadBalancerSourceRanges) != 0 {
 		t.Errorf("%+v", s)
 	}
+
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored)
 	if !strings.Contains(c.Message, "externalTrafficPolicy, loadBalancerSourceRanges, loadBalancerClass") {
 		t.Errorf("%+v", c)
@@ -90,18 +98,22 @@ func TestWhatTheSpecLeavesOutOfAServiceStaysAsOthersSetIt(t *testing.T) {
 	pass(t, r, ns, "shop", 1)
 	svc := a.service(t, ns, "shop-rw")
 	chosen := svc.Spec.Ports[0].NodePort
+
 	svc.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyLocal
 	svc.Labels["cost-center"] = "7"
 	if err := a.cli.Update(t.Context(), svc); err != nil {
 		t.Fatal(err)
 	}
+
 	// A change of another field applies the whole Service again.
 	a.change(t, ns, "shop", `{"listener":{"annotations":{"a":"b"}}}`)
 	pass(t, r, ns, "shop", 1)
+
 	svc = a.service(t, ns, "shop-rw")
 	if svc.Annotations["a"] != "b" {
 		t.Fatalf("it was not applied: %v", svc.Annotations)
 	}
+
 	if svc.Spec.Ports[0].NodePort != chosen ||
 		svc.Spec.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal ||
 		svc.Labels["cost-center"] != "7" {
@@ -117,17 +129,21 @@ func TestSettingsThatKubernetesRejectsKeepNoPodFromBeingCreated(t *testing.T) {
 	a.change(t, ns, "shop", `{"listener":{"serviceType":"LoadBalancer","loadBalancerSourceRanges":["10.0.0.0/99"]}}`)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonInvalidSpec ||
 		!strings.Contains(c.Message, "shop-rw") ||
 		!strings.Contains(c.Message, "10.0.0.0/99") {
 		t.Errorf("%+v", c)
 	}
+
 	if n := len(a.pods(t, ns)); n != 3 {
 		t.Errorf("%d pods", n)
 	}
+
 	a.change(t, ns, "shop", `{"listener":{"loadBalancerSourceRanges":["10.0.0.0/9"]}}`)
 	pass(t, r, ns, "shop", 1)
+
 	if a.service(t, ns, "shop-rw") == nil {
 		t.Error("there is no Service after the correction")
 	}
@@ -136,6 +152,7 @@ func TestSettingsThatKubernetesRejectsKeepNoPodFromBeingCreated(t *testing.T) {
 // lead writes the slice of a Service, as Kubernetes' controller does.
 func (a apiServer) lead(t *testing.T, ns, service, pod string) {
 	t.Helper()
+
 	slice := &discoveryv1.EndpointSlice{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: ns,
@@ -163,11 +180,14 @@ func TestARenamedListenerKeepsItsOldServiceUntilTheNewOneLeadsSomewhere(t *testi
 	a.lead(t, ns, "shop-rw", "shop-0")
 	a.change(t, ns, "shop", `{"listener":{"name":"sql"}}`)
 	pass(t, r, ns, "shop", 2)
+
 	if a.service(t, ns, "sql") == nil || a.service(t, ns, "shop-rw") == nil {
 		t.Fatal("the new Service is missing, or the old one is gone before clients can use the new one")
 	}
+
 	a.lead(t, ns, "sql", "shop-0")
 	pass(t, r, ns, "shop", 1)
+
 	if a.service(t, ns, "shop-rw") != nil {
 		t.Error("the old Service stays")
 	}
@@ -176,6 +196,7 @@ func TestARenamedListenerKeepsItsOldServiceUntilTheNewOneLeadsSomewhere(t *testi
 func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
+
 	ns := a.namespace(t)
 	theirs := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "theirs"},
@@ -184,6 +205,7 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	if err := a.cli.Create(t.Context(), theirs); err != nil {
 		t.Fatal(err)
 	}
+
 	a.createGroup(t, ns, "shop", goodPassword)
 	a.change(
 		t,
@@ -193,13 +215,16 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	if n := len(a.pods(t, ns)); n != 3 {
 		t.Errorf("%d pods: a name that is taken must not keep them from being created", n)
 	}
+
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonNameTaken || !strings.Contains(c.Message, "theirs") {
 		t.Errorf("%+v", c)
 	}
+
 	for name, like := range map[string]string{"writes": "shop-rw", "reads": "shop-ro"} {
 		got := a.service(t, ns, name)
 		want := a.service(t, ns, like)
@@ -209,14 +234,18 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 			t.Errorf("%s does not lead where %s leads: %+v", name, like, got)
 		}
 	}
+
 	if got := a.service(t, ns, "all").Spec.Selector; len(got) != 2 {
 		t.Errorf("role Any selects by %v", got)
 	}
+
 	if got := a.service(t, ns, "reads").Spec.Ports[0].Port; got != 1500 {
 		t.Errorf("port %d", got)
 	}
+
 	a.change(t, ns, "shop", `{"additionalServices":[{"name":"reads","role":"Secondary"}]}`)
 	pass(t, r, ns, "shop", 1)
+
 	for name, stays := range map[string]bool{
 		"writes":  false,
 		"all":     false,

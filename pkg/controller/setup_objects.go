@@ -51,10 +51,12 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 				return setupLater(ctx, mgr, clk, kind, r.SetupWithManager)
 			}))
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	return (&login.Monitoring{
 		Client: mgr.GetClient(),
 		Live:   mgr.GetAPIReader(),
@@ -69,6 +71,7 @@ func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) er
 	); err != nil {
 		return err
 	}
+
 	return setup(mgr)
 }
 
@@ -86,12 +89,15 @@ func setupLater(
 			return nil
 		case <-clk.After(definitionAgain):
 		}
+
 		if _, err := mgr.GetRESTMapper().RESTMapping(
 			v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version,
 		); err != nil {
 			continue // the CRD is still missing, or the API server does not respond
 		}
+
 		mgr.GetLogger().Info("the CRD is there", "kind", kind)
+
 		return setup(mgr)
 	}
 }

@@ -28,6 +28,7 @@ func (g *growingAPI) RESTMapping(gk schema.GroupKind, _ ...string) (*meta.RESTMa
 	if g.asked++; g.asked < 3 {
 		return nil, &meta.NoKindMatchError{GroupKind: gk}
 	}
+
 	return &meta.RESTMapping{}, nil
 }
 
@@ -38,6 +39,7 @@ func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api := &growingAPI{}
 		began := time.Now()
+
 		calls := 0
 		setup := func(ctrl.Manager) error { calls++; return nil }
 		if err := setupLater(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
@@ -45,8 +47,10 @@ func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 			time.Since(began) != 3*definitionAgain {
 			t.Errorf("%v after %s, set up %d times", err, time.Since(began), calls)
 		}
+
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
+
 		if err := setupLater(ended, &growingAPI{}, clock.RealClock{}, "SQLServerLogin", setup); err != nil ||
 			calls != 1 {
 			t.Errorf("at the end of the operator: %v, set up %d times", err, calls)

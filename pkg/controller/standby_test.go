@@ -39,12 +39,14 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	l.expect(false, v1alpha1.ReasonStandby)
 	before := shop()
 	l.step()
+
 	if s := shop(); s.ResourceVersion != before.ResourceVersion ||
 		s.Status.Phase != v1alpha1.PhaseStandby ||
 		!l.tasks["shop-0 restore"].From.Follow ||
 		status.FindCondition(s.Status.Conditions, v1alpha1.ConditionReady).Status != metav1.ConditionTrue {
 		t.Errorf("at rest, after version %s: %+v", before.ResourceVersion, s)
 	}
+
 	if err := remove(); !contains(err, "cannot be removed from a standby") {
 		t.Errorf("before the cutover: %v", err)
 	}
@@ -56,12 +58,14 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 		q.Kind = v1alpha1.RequestCutover
 		l.annotate(v1alpha1.AnnotationRequest, q.String())
 		l.step()
+
 		if last := shop().Status.LastRequest; l.tasks["shop-0 restore"].Cutover != nil ||
 			last.ID != q.ID ||
 			last.Result != v1alpha1.RequestRefused {
 			t.Errorf("%s: %+v", q.ID, last)
 		}
 	}
+
 	q := v1alpha1.Request{
 		ID:      "own",
 		Kind:    v1alpha1.RequestCutover,
@@ -69,6 +73,7 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	}
 	l.annotate(v1alpha1.AnnotationRequest, q.String())
 	l.step()
+
 	if got := l.tasks["shop-0 restore"].Cutover; !reflect.DeepEqual(got, &backup.Cutover{
 		ID:      "own",
 		Closure: "c",
@@ -83,6 +88,7 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	report.Standby.NeedsConsent = true
 	report.Standby.Waiting = "hr would stay behind"
 	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "hr would stay behind")
+
 	if got := l.tasks["shop-0 restore"].Cutover; !got.WithoutUnlisted {
 		t.Errorf("the task lacks the consent: %+v", got)
 	}
@@ -92,6 +98,7 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	report.Standby.Opened = true
 	l.reports["shop-0 restore"] = report
 	l.expect(true, v1alpha1.ReasonServerRestored)
+
 	if err := remove(); err != nil || shop().Status.LastRequest.Result != v1alpha1.RequestDone {
 		t.Errorf("after the cutover: %v, %+v", err, shop().Status.LastRequest)
 	}
@@ -99,6 +106,7 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	for _, text := range []string{v1alpha1.Closure{ID: "c", Stage: v1alpha1.ClosureFinal}.String(), ""} {
 		l.annotate(v1alpha1.AnnotationClosed, text)
 		l.step()
+
 		var service corev1.Service
 		err := l.cli.Get(t.Context(), client.ObjectKey{Namespace: l.ns, Name: before.ServiceName()}, &service)
 		if closed := text != ""; err != nil ||

@@ -22,11 +22,14 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 	ns := a.namespace(t)
 	cfg := rest.CopyConfig(a.cfg)
 	cfg.QPS = -1
+
 	quick, err := client.New(cfg, client.Options{Mapper: a.cli.RESTMapper()})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	starts := []string{"profile: Fast", "", "profile: Tolerant", "leaseSeconds: 20", "renewSeconds: 3"}
+
 	var changes []string
 	for _, profile := range []string{"Fast", "Balanced", "Tolerant"} {
 		for _, values := range []string{
@@ -46,12 +49,15 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 			changes = append(changes, "profile: "+profile+", "+values)
 		}
 	}
+
 	parse := func(text string) (v1alpha1.Timing, string) {
 		s := v1alpha1.TimingSpec{Profile: v1alpha1.TimingBalanced}
 		if err := yaml.UnmarshalStrict([]byte("{"+text+"}"), &s); err != nil {
 			t.Fatal(err)
 		}
+
 		value, _ := json.Marshal(s)
+
 		return s.Effective(), string(value)
 	}
 	for i, start := range starts {
@@ -64,9 +70,11 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 		if err := a.cli.Create(t.Context(), g); err != nil {
 			t.Fatal(err)
 		}
+
 		old, stored := parse(start)
 		try := func(change, patch string) {
 			next, value := parse(change)
+
 			want := value == stored ||
 				(next.A >= old.A && next.Q >= old.Q && next.L >= old.L && next.M >= old.M && next.Validate() == nil &&
 					next.M <= 10*time.Second)
@@ -84,6 +92,7 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 			_, value := parse(change)
 			try(change, `[{"op":"replace","path":"/spec/automaticFailover/timing","value":`+value+`}]`)
 		}
+
 		try("", `[{"op":"remove","path":"/spec/automaticFailover"}]`)
 	}
 }
@@ -104,6 +113,7 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 				m.Timing = ag.Timing(v1alpha1.TimingSpec{Profile: profile}.Effective())
 			}
 		}
+
 		return report, nil
 	}})
 	pass(t, r, ns, "shop", 1)
@@ -112,6 +122,7 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 	expect := func(replaced string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 3)
+
 		for _, pod := range a.pods(t, ns) {
 			if ends := pod.DeletionTimestamp != nil; ends != (pod.Name == replaced) {
 				t.Fatalf("%s is replaced: %t", pod.Name, ends)
@@ -119,10 +130,12 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 		}
 	}
 	expect("")
+
 	patch := client.RawPatch("application/merge-patch+json",
 		[]byte(`{"spec":{"automaticFailover":{"timing":{"profile":"Tolerant"}}}}`))
 	if err := a.cli.Patch(t.Context(), a.group(t, ns, "shop"), patch); err != nil {
 		t.Fatal(err)
 	}
+
 	expect("shop-0")
 }

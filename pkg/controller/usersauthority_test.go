@@ -29,6 +29,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	says := func(condition, reason, words string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
+
 		if c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, condition); c.Reason != reason ||
 			!strings.Contains(c.Message, words) {
 			t.Errorf("want %s with %q: %+v", reason, words, c)
@@ -36,6 +37,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	}
 	must := func(err error) {
 		t.Helper()
+
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,12 +46,14 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 		t.Helper()
 		cert, err := certs.ParseCertificate(a.secretData(t, ns, "shop-0-tls")[key])
 		must(err)
+
 		return cert
 	}
 	trusted := func(ca *authorities.Authority) bool {
 		t.Helper()
 		var m corev1.ConfigMap
 		must(a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "shop-ca"}, &m))
+
 		return strings.Contains(m.Data["ca.crt"], string(ca.Data(t)["tls.crt"])) &&
 			bytes.Contains(a.secretData(t, ns, "shop-ca")["ca.crt"], ca.Data(t)["tls.crt"])
 	}
@@ -71,6 +75,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	must(a.cli.Create(t.Context(), secret))
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec,
 		"kubectl label secret company kubectl-mssql.io/usable=authority --overwrite -n "+ns)
+
 	if n := len(a.pods(t, ns)); n > 0 {
 		t.Errorf("%d servers start without the authority", n)
 	}
@@ -80,18 +85,22 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonInvalidSpec, "lack sql.example.com")
 	says(v1alpha1.ConditionCertificatesCurrent, v1alpha1.ReasonCertificateExpires,
 		"Put a renewed CA into Secret company")
+
 	first := served("tls.crt")
 	if first.CheckSignatureFrom(ca.Cert) != nil || !trusted(root) || !trusted(ca) || len(a.pods(t, ns)) != 3 ||
 		slices.ContainsFunc(first.DNSNames, func(name string) bool { return !strings.Contains(name, "."+ns+".svc") }) {
 		t.Errorf("issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
 	}
+
 	if own := served("ca.crt"); served("manager.crt").CheckSignatureFrom(own) != nil ||
 		own.Equal(ca.Cert) ||
 		bytes.Count(a.secretData(t, ns, "shop-0-tls")["ca.crt"], []byte("BEGIN")) != 1 {
 		t.Error("the instance managers trust the company's CA")
 	}
+
 	var all corev1.SecretList
 	must(a.cli.List(t.Context(), &all, client.InNamespace(ns)))
+
 	for _, s := range all.Items {
 		for key, value := range s.Data {
 			if s.Name != "company" && bytes.Contains(value, secret.Data["tls.key"]) {
@@ -104,6 +113,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	secret.Data = authorities.New(t, "sql", root, ca.Key, nil).Data(t)
 	must(a.cli.Update(t.Context(), secret))
 	pass(t, r, ns, "shop", 1)
+
 	g := a.group(t, ns, "shop")
 	if !slices.ContainsFunc(g.Status.Certificates.Expiries, func(e v1alpha1.CertificateExpiry) bool {
 		return e.Kind == v1alpha1.CertificateServerAuthority && e.Expires.After(ca.Cert.NotAfter)
@@ -119,6 +129,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	pass(t, r, ns, "shop", 1)
 	pool := x509.NewCertPool()
 	pool.AppendCertsFromPEM(a.secretData(t, ns, "shop-ca")["ca.crt"])
+
 	if _, err := old.Verify(x509.VerifyOptions{Roots: pool}); err != nil || !trusted(next) || a.outdated(t, ns) != 3 {
 		t.Errorf("%d outdated pods; the running servers: %v", a.outdated(t, ns), err)
 	}
@@ -131,6 +142,7 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 
 	must(a.cli.Delete(t.Context(), secret))
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonSecretMissing, "company")
+
 	if !served("tls.crt").Equal(last) || !trusted(next) {
 		t.Error("the loss of the Secret has changed the certificates")
 	}
@@ -143,6 +155,7 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
+
 	for _, c := range []struct {
 		change, service string
 		affinity        corev1.ServiceAffinity
@@ -208,16 +221,19 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 	} {
 		a.change(t, ns, "shop", c.change)
 		pass(t, r, ns, "shop", 1)
+
 		var svc corev1.Service
 		if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: c.service}, &svc); err != nil {
 			t.Fatal(err)
 		}
+
 		conditions := a.group(t, ns, "shop").Status.Conditions
 		told := status.FindCondition(conditions, v1alpha1.ConditionSettingsIgnored).Message
 		if configured := status.FindCondition(conditions,
 			v1alpha1.ConditionConfigured); configured.Status != metav1.ConditionTrue {
 			told += configured.Message
 		}
+
 		if svc.Spec.SessionAffinity != c.affinity ||
 			svc.Spec.HealthCheckNodePort != c.port ||
 			!strings.Contains(told, c.says) ||

@@ -33,6 +33,7 @@ type restingEngine struct {
 func (e *restingEngine) Passed(*agops.Report) resting.Verdict {
 	e.rests.Add(1)
 	e.glancing.Store(true)
+
 	return resting.Verdict{For: time.Hour}
 }
 
@@ -50,13 +51,16 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	g := a.group(t, ns, "shop")
 	for i := range g.Status.Conditions { // it has been quiet for longer than this test can take
 		g.Status.Conditions[i].LastTransitionTime = metav1.NewTime(time.Now().Add(-24 * time.Hour))
 	}
+
 	if err := a.cli.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	engine := &restingEngine{
 		fakeEngine: fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }},
 	}
@@ -70,6 +74,7 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 		})
 	}
 	rests("the first rest", 0)
+
 	for what, wake := range map[string]func(){
 		"a glance":       func() { engine.pacer.Wake(ag.Key{Namespace: ns, Name: "shop"}, resting.Changed) },
 		"a wrong status": func() { patchStatus(`{"status":{"readyReplicas":"0/3"}}`) },
@@ -79,6 +84,7 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 		wake()
 		rests("a pass after "+what, before)
 	}
+
 	eventually(t, "the status is corrected", func(context.Context) (bool, string) {
 		ready := a.group(t, ns, "shop").Status.ReadyReplicas
 		return ready == "3/3", ready
@@ -87,11 +93,13 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 	if n := engine.rests.Load(); n > 12 {
 		t.Errorf("the group began to rest %d times", n)
 	}
+
 	if err := a.cli.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop"},
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "the glances end with the group", func(context.Context) (bool, string) {
 		return !engine.glancing.Load(), ""
 	})

@@ -43,6 +43,7 @@ func newWindowed(t *testing.T) *windowed {
 		t:         t,
 		opens:     time.Date(time.Now().Year()+1, time.April, 1, 3, 0, 0, 0, time.UTC),
 	}
+
 	w.ns, w.nodeName, w.clock = w.namespace(t), w.node(t, "boot-1", true),
 		clocktesting.NewFakeClock(w.opens.Add(-20*aDay))
 	spec := `{acceptEula: "Y", restartWindow: {schedule: "0 3 1 * *"}, storage: {storageClassName: ` +
@@ -51,6 +52,7 @@ func newWindowed(t *testing.T) *windowed {
 		object(t, "kind: SQLServerInstance\nmetadata: {name: db}\nspec: "+spec, w.ns)); err != nil {
 		t.Fatal(err)
 	}
+
 	w.r, _ = instanceReconciler(w.cli, w.cli)
 	w.r.Clock = w.clock
 	w.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return w.manager, nil }
@@ -65,11 +67,13 @@ func newWindowed(t *testing.T) *windowed {
 	})
 	w.manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: string(pod.UID), StartedAgo: time.Hour}
 	w.wants(v1alpha1.ReasonRolloutComplete)
+
 	return w
 }
 
 func (w *windowed) patch(text string) {
 	w.t.Helper()
+
 	if err := w.cli.Patch(
 		w.t.Context(), w.instance(w.t, w.ns, "db"), client.RawPatch(types.MergePatchType, []byte(text)),
 	); err != nil {
@@ -85,11 +89,13 @@ func (w *windowed) condition(kind string) metav1.Condition {
 func (w *windowed) wants(reason string, texts ...string) {
 	w.t.Helper()
 	pass(w.t, w.r, w.ns, "db", 2)
+
 	c := w.condition(v1alpha1.ConditionRollingChange)
 	stopping := w.pod(w.t, w.ns, "db-0").DeletionTimestamp != nil
 	if c.Reason != reason || stopping != (reason == v1alpha1.ReasonRolloutInProgress) {
 		w.t.Fatalf("want %s; the pod stops: %t, %+v", reason, stopping, c)
 	}
+
 	for _, text := range texts {
 		if !strings.Contains(c.Message, text) {
 			w.t.Errorf("%q lacks %q", c.Message, text)
@@ -100,11 +106,13 @@ func (w *windowed) wants(reason string, texts ...string) {
 // rests checks that a pass writes nothing, and returns the time until the next one.
 func (w *windowed) rests() time.Duration {
 	w.t.Helper()
+
 	before := w.instance(w.t, w.ns, "db").ResourceVersion
 	result, err := w.r.Reconcile(w.t.Context(), requestFor(w.ns, "db"))
 	if err != nil || w.instance(w.t, w.ns, "db").ResourceVersion != before {
 		w.t.Errorf("the pass has written, or failed: %v", err)
 	}
+
 	return result.RequeueAfter
 }
 
@@ -115,17 +123,23 @@ func TestWindow_AChangeWaitsUntilItOpens(t *testing.T) {
 	w.patch(moreMemory)
 	w.wants(v1alpha1.ReasonRestartScheduled, "not applied yet", humanize.RFC3339(w.opens),
 		"kubectl mssql restart db -n "+w.ns)
+
 	if c := w.condition(v1alpha1.ConditionProblemFound); c.Status == metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
+
 	w.clock.Step(aDay)
+
 	if again := w.rests(); again != idle {
 		t.Errorf("the next pass is due in %s, and without a change in %s", again, idle)
 	}
+
 	w.clock.SetTime(w.opens.Add(-3 * time.Second))
+
 	if again := w.rests(); again != 3*time.Second {
 		t.Errorf("3s before the window, the next pass is due in %s", again)
 	}
+
 	w.clock.SetTime(w.opens)
 	w.wants(v1alpha1.ReasonRolloutInProgress)
 	w.clock.Step(2 * time.Hour) // the new pod does not wait for the next window
@@ -135,6 +149,7 @@ func TestWindow_AChangeWaitsUntilItOpens(t *testing.T) {
 
 func TestWindow_WhatDoesNotWait(t *testing.T) {
 	t.Parallel()
+
 	for name, then := range map[string]func(*windowed){
 		"a request": func(w *windowed) {
 			w.patch(`{"metadata":{"annotations":{"kubectl-mssql.io/request":"{\"id\":\"r1\",\"kind\":\"restart\"}"}}}`)
@@ -183,10 +198,12 @@ func TestWindow_ThatNeverOpensRestartsNothing(t *testing.T) {
 	w := newWindowed(t)
 	w.patch(`{"spec":{"restartWindow":{"schedule":"0 3 31 4 *"}}}`)
 	w.wants(v1alpha1.ReasonRolloutComplete)
+
 	if c := w.condition(v1alpha1.ConditionConfigured); c.Reason != v1alpha1.ReasonInvalidSpec ||
 		!strings.Contains(c.Message, "spec.restartWindow never opens") {
 		t.Errorf("%+v", c)
 	}
+
 	w.patch(moreMemory)
 	w.wants(v1alpha1.ReasonRolloutWaits, "spec.restartWindow is invalid", "restart db")
 	w.manager.ServesUntil = w.clock.Now().Add(aDay)
@@ -212,9 +229,11 @@ func TestWindow_RunningWorkCostsOneWindowAtMost(t *testing.T) {
 		"window closes at "+humanize.RFC3339(w.opens.Add(time.Hour)))
 	w.clock.Step(7 * time.Hour)
 	w.wants(v1alpha1.ReasonRestartScheduled, humanize.RFC3339(next))
+
 	if again := w.rests(); again != idle {
 		t.Errorf("the next pass is due in %s, and without a change in %s", again, idle)
 	}
+
 	w.clock.SetTime(next)
 	w.wants(v1alpha1.ReasonRolloutWaits, humanize.RFC3339(next.Add(30*time.Minute))+" at the latest")
 	w.clock.Step(30 * time.Minute)
@@ -226,10 +245,12 @@ func TestWindow_AVolumeThatNeedsARemountWaitsUntilItIsAlmostFull(t *testing.T) {
 	w := newWindowed(t)
 	w.patch(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`)
 	w.wants(v1alpha1.ReasonRolloutComplete)
+
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := w.cli.Get(t.Context(), types.NamespacedName{Namespace: w.ns, Name: "data-db-0"}, claim); err != nil {
 		t.Fatal(err)
 	}
+
 	claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
 		Type:               corev1.PersistentVolumeClaimFileSystemResizePending,
 		Status:             corev1.ConditionTrue,
@@ -238,11 +259,14 @@ func TestWindow_AVolumeThatNeedsARemountWaitsUntilItIsAlmostFull(t *testing.T) {
 	if err := w.cli.Status().Update(t.Context(), claim); err != nil {
 		t.Fatal(err)
 	}
+
 	w.wants(v1alpha1.ReasonRestartScheduled, "mounted again")
+
 	if c := w.condition(v1alpha1.ConditionProgressing); c.Status != metav1.ConditionFalse ||
 		w.condition(v1alpha1.ConditionStorageResizing).Reason != v1alpha1.ReasonRestartScheduled {
 		t.Errorf("%+v", c)
 	}
+
 	w.manager.Volumes = []ag.VolumeUse{{Kind: "data", TotalBytes: 10 << 30, UsedBytes: 10 << 30}}
 	w.wants(v1alpha1.ReasonRolloutInProgress)
 }
@@ -256,6 +280,7 @@ func TestWindow_AFailedPassDoesNotAnnounceARestart(t *testing.T) {
 	sc := scope.New(desired.For(i), i)
 	sc.Pods["db-0"], sc.Outdated = w.pod(t, w.ns, "db-0"), []string{"db-0"}
 	status.InstanceFacts{Instance: i, Scope: sc, Err: context.DeadlineExceeded, Now: w.clock.Now()}.Fill(&i.Status)
+
 	if c := status.FindCondition(
 		i.Status.Conditions, v1alpha1.ConditionRollingChange,
 	); c.Reason != v1alpha1.ReasonRestartScheduled {

@@ -33,27 +33,34 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 			if s.admins != 0 {
 				t.Error("the administrator connection is taken although the port answers")
 			}
+
 			s.busy = true
 		})
 		b.run(5 * time.Minute)
+
 		if k := b.killed(); k != nil {
 			t.Fatalf("killed: %v", k)
 		}
+
 		b.sql.with(func(s *benchServer) {
 			if gap := longestGap(s.renewals, time.Now()); gap > 5*time.Second {
 				t.Errorf("longest gap between renewals of the write lease %s", gap)
 			}
+
 			if s.admin {
 				t.Error("the administrator connection is kept: people need it now")
 			}
+
 			s.admin = true // one of them takes it
 		})
 		b.run(8 * time.Second)
 		b.sql.with(func(s *benchServer) { s.admin = false })
 		b.run(time.Minute)
+
 		if k := b.killed(); k != nil {
 			t.Fatalf("killed after a person had used the administrator connection: %v", k)
 		}
+
 		b.sql.with(func(s *benchServer) { s.busy = false })
 		b.m.EnterLogin(t.Context(), nil) // the login check gets through again
 		b.run(5 * time.Second)
@@ -67,6 +74,7 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 			if s.admins != used {
 				t.Error("the administrator connection is used although the port answers")
 			}
+
 			if gap := longestGap(s.renewals, time.Now()); gap > 5*time.Second {
 				t.Errorf("longest gap between renewals of the write lease %s", gap)
 			}
@@ -77,6 +85,7 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 // What does not help against load must not keep a server alive either.
 func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 	t.Parallel()
+
 	for name, harm := range map[string]func(s *benchServer){
 		"it answers nowhere": func(s *benchServer) { s.frozen = true },
 		"its write lease cannot be renewed over the administrator connection": func(s *benchServer) {
@@ -97,6 +106,7 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 			t.Parallel()
 			withOwnLogin(t, func(t *testing.T, b *bench) {
 				b.sql.with(harm)
+
 				began := time.Now()
 				for b.killed() == nil {
 					if b.run(time.Second); time.Since(began) > 40*time.Second {
@@ -130,6 +140,7 @@ func TestAdmin_ASecondaryLeavesTheConnectionToPeople(t *testing.T) {
 // A logon trigger, or a limit of connections, refuses new logins on a server that works for everybody who is in.
 func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 	t.Parallel()
+
 	for name, refusal := range map[string]*ag.Error{
 		"a logon trigger": {
 			Kind:    ag.ErrMsg,
@@ -149,9 +160,11 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 		survives := func(t *testing.T, b *bench) {
 			t.Helper()
 			b.run(5 * time.Minute)
+
 			if k := b.killed(); k != nil {
 				t.Errorf("killed: %v", k)
 			}
+
 			b.sql.with(func(s *benchServer) {
 				if gap := longestGap(s.renewals, time.Now()); len(s.renewals) == 0 || gap > 5*time.Second {
 					t.Errorf("%d renewals of the write lease, longest gap %s", len(s.renewals), gap)
@@ -172,6 +185,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 				if err := b.m.Login.Put(volume.Login{Password: "Own-1234"}); err != nil {
 					t.Fatal(err)
 				}
+
 				refuse(b)
 			}, survives)
 		})
@@ -184,6 +198,7 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.m.EnterLogin(t.Context(), nil)
 		b.run(time.Minute)
+
 		for _, tt := range []struct {
 			err   error
 			ready bool
@@ -200,6 +215,7 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 			},
 		} {
 			b.m.EnterLogin(t.Context(), tt.err)
+
 			if err := monitor.Ready(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
 				t.Errorf("after %v: ready says %v", tt.err, err)
 			}

@@ -18,6 +18,7 @@ import (
 // askAside asks the bench's manager as another replica's would, until the answer is final.
 func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
+
 	for begin := time.Now(); time.Since(begin) < commitrule.AsidePatience; b.run(commitrule.AsideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
 			ID:    "step-aside/x",
@@ -29,15 +30,18 @@ func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if a.State != ag.TaskRunning {
 			return a
 		}
 	}
+
 	return ag.TaskAnswer{State: ag.TaskRunning}
 }
 
 func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name string
 		sync []string
@@ -57,9 +61,11 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 					}
 				})
 				b.run(10 * time.Second)
+
 				if a := askAside(t, b, "ag1-1"); a.State != tt.want {
 					t.Fatalf("got %s (%v)", a.State, a.Error)
 				}
+
 				b.sql.with(func(s *benchServer) {
 					if s.k != tt.k || b.api.record().Rule.K > s.k {
 						t.Errorf("k is %d, recorded %d", s.k, b.api.record().Rule.K)
@@ -81,10 +87,12 @@ func TestStepAside_IsRefusedWhereCommitsNeedTheReplica(t *testing.T) {
 	inBenchWith(t, func(b *bench) { b.m.Config.Commit.Required = true }, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
 		b.run(10 * time.Second)
+
 		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused ||
 			!strings.Contains(a.Error.Message, "1 secondaries") {
 			t.Errorf("got %s (%v)", a.State, a.Error)
 		}
+
 		b.sql.with(func(s *benchServer) {
 			if s.k != 1 {
 				t.Errorf("k is %d", s.k)
@@ -107,11 +115,13 @@ func asSecondary(b *bench) {
 // stop runs the plan of a stop until the server is to be stopped.
 func stop(t *testing.T, b *bench) {
 	t.Helper()
+
 	next := (&Loops{m: b.m}).Stop()
 	for begin := time.Now(); ; b.run(stopTick) {
 		if step, _ := next(); step == lease.StopServer {
 			return
 		}
+
 		if time.Since(begin) > 2*commitrule.AsidePatience {
 			t.Fatal("the server is not stopped")
 		}
@@ -123,20 +133,24 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 	inBenchWith(t, asSecondary, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		stop(t, b)
+
 		if want := []string{
 			"step-aside of ag1-1", "step-aside of ag1-1", "step-aside of ag1-1",
 		}; !slices.Equal(b.peers.tasks, want) {
 			t.Errorf("asked for %q", b.peers.tasks)
 		}
+
 		b.run(time.Minute)
 		b.sql.with(func(s *benchServer) {
 			if !s.suspended || s.done[len(s.done)-1] != "suspended: true" {
 				t.Fatalf("its copy is not suspended before the stop: %q", s.done)
 			}
 		})
+
 		if got := b.m.status().Suspended; !slices.Equal(got, []string{"db"}) {
 			t.Errorf("status names %q", got)
 		}
+
 		restart(b)
 		b.run(20 * time.Second)
 		b.sql.with(func(s *benchServer) {
@@ -144,6 +158,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 				t.Errorf("its copy is not resumed: %q", s.done)
 			}
 		})
+
 		if got := b.m.Objects.Get().Suspended; len(got) > 0 {
 			t.Errorf("%q are still remembered", got)
 		}
@@ -195,14 +210,19 @@ func TestStepAside_EndsWhenTheReplicaStaysSynchronized(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
 		b.run(10 * time.Second)
+
 		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {
 			t.Fatalf("got %s (%v)", a.State, a.Error)
 		}
+
 		b.run(10 * time.Second)
+
 		if k := b.api.record().Rule.K; k != 0 {
 			t.Errorf("within the session timeout the recorded k is %d, want 0", k)
 		}
+
 		b.run(10 * time.Second)
+
 		if k := b.api.record().Rule.K; k != 1 {
 			t.Errorf("after 20 s the recorded k is %d, want 1", k)
 		}
@@ -212,6 +232,7 @@ func TestStepAside_EndsWhenTheReplicaStaysSynchronized(t *testing.T) {
 // A group whose recorded k is 0 cannot fail over, so a replica counts again as soon as it is back from its stop.
 func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name string
 		// meanwhile happens while the replica is away.
@@ -231,6 +252,7 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 				if err != nil {
 					b.t.Fatal(err)
 				}
+
 				b.t.Cleanup(done)
 				b.run(4 * time.Second) // the keeper sees again that the replica is down
 			},
@@ -245,14 +267,17 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 				}
 				synchronized(true)
 				b.run(10 * time.Second)
+
 				if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {
 					t.Fatalf("got %s (%v)", a.State, a.Error)
 				}
+
 				synchronized(false)
 				b.run(11 * time.Second)
 				tt.meanwhile(b)
 				synchronized(true)
 				b.run(10 * time.Second)
+
 				if k := b.api.record().Rule.K; k != tt.k {
 					t.Errorf("10 s after its return the recorded k is %d, want %d", k, tt.k)
 				}

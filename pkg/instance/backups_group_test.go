@@ -23,6 +23,7 @@ func (p managerPeers) BackupFacts(ctx context.Context, peer managerapi.Peer) (ma
 	if err != nil {
 		return managerapi.BackupFacts{}, err
 	}
+
 	return handler{m}.BackupFacts(ctx)
 }
 
@@ -45,6 +46,7 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 		var loops sync.WaitGroup
 		t.Cleanup(func() { cancel(); loops.Wait() })
 		g.declared(0, "orders")
+
 		for _, m := range g.managers {
 			m.site.Ports = spool.Ports{
 				Disk:        spool.Directory(t.TempDir()),
@@ -57,6 +59,7 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 			loops.Go(func() { m.backups.Rounds(ctx) })
 			loops.Go(func() { m.backups.TaskRounds(ctx) })
 		}
+
 		defer loops.Wait() // before the spools are removed
 		defer cancel()
 		restorable := func(i int, after time.Time) {
@@ -81,16 +84,20 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 			if err != nil || a.Error != nil {
 				t.Fatalf("%+v, %v", a.Error, err)
 			}
+
 			return a.State == ag.TaskDone
 		})
+
 		a, err := archive.Open(ctx, bucket, policy.Archive)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		plan, err := a.Plan(ctx, archive.Request{Database: "orders", At: written})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		first := plan.Steps[0].Set
 		last := plan.Steps[len(plan.Steps)-1].Set
 		if first.Epoch != 1 || last.Epoch > 2 || last.PreviousEpoch != last.Epoch-1 || last.Kind != chain.Log {

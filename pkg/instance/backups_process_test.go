@@ -27,13 +27,16 @@ import (
 // The real process takes backups over TDS, and its real child uploads them over S3.
 func TestRun_BacksUpToAStore(t *testing.T) {
 	t.Parallel()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	bucket := s3mem.New()
 	if err := bucket.CreateBucket("sql"); err != nil {
 		t.Fatal(err)
 	}
+
 	s3 := httptest.NewServer(gofakes3.New(bucket).Server())
 	t.Cleanup(s3.Close)
 	place := backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: s3.URL, Region: "us-east-1"}}
@@ -50,6 +53,7 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	cfg := standalone(t)
 	cfg.Port = int32(node.Port) //nolint:gosec // a port
 	cfg.Backup = &backup.Policy{
@@ -71,33 +75,41 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		defer answer.Body.Close()
 		body, _ := io.ReadAll(answer.Body)
+
 		return body
 	}
 	eventually(t, "the first full backup is in the store", func() bool {
 		var report managerapi.Report
+
 		return json.Unmarshal(fetch(managerapi.PathReport), &report) == nil &&
 			report.Backups != nil &&
 			!report.Backups.Until.IsZero()
 	})
+
 	var timeline backup.Timeline
 	if err := json.Unmarshal(fetch(managerapi.PathBackups), &timeline); err != nil ||
 		!slices.ContainsFunc(timeline.Databases, func(d backup.DatabaseTimeline) bool { return d.Name == "orders" }) {
 		t.Errorf("%+v, %v", timeline, err)
 	}
+
 	if metrics := string(fetch("/metrics")); !strings.Contains(metrics,
 		`mssql_backup_restorable_timestamp_seconds{database="orders"} 1.`) {
 		t.Error(metrics)
 	}
+
 	remote, err := cloud.Open(place, credentials)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a, err := archive.Open(t.Context(), remote, "db-test01")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	plan, err := a.Plan(t.Context(), archive.Request{Database: "orders"})
 	if err != nil ||
 		plan.Steps[0].Set.Zone != "Europe/Berlin" ||
@@ -105,6 +117,7 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 		time.Since(plan.Until).Abs() > 30*time.Minute {
 		t.Errorf("%+v, %v", plan, err)
 	}
+
 	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil ||
 		r.ended() != 0 ||
 		r.logs.has(credentials.SecretAccessKey) {

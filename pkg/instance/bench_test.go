@@ -87,6 +87,7 @@ func newBench(t *testing.T, dir string) *bench {
 	t.Helper()
 	b := newBenchOf(t, dir)
 	b.t = t
+
 	return b
 }
 
@@ -123,20 +124,25 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		if err := b.sql.wait(ctx, false); err != nil {
 			return nil, err
 		}
+
 		var refusal error
 		b.sql.with(func(s *benchServer) { refusal = s.refuses })
+
 		if refusal != nil {
 			return nil, refusal
 		}
+
 		return &benchConn{server: b.sql}, nil
 	}
 	server.DialDAC = func(ctx context.Context, user, _ string) (mssql.Conn, error) {
 		if err := b.sql.wait(ctx, true); err != nil {
 			return nil, err
 		}
+
 		if user != local.ManagerLogin {
 			return nil, &ag.Error{Kind: ag.ErrLogin, Message: "only sysadmin"}
 		}
+
 		taken := false
 		b.sql.with(func(s *benchServer) {
 			taken = s.admin
@@ -145,6 +151,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 				s.admins = s.admins + 1
 			}
 		})
+
 		if taken {
 			return nil, &ag.Error{
 				Kind:    ag.ErrMsg,
@@ -153,9 +160,11 @@ func newBenchOf(t testing.TB, dir string) *bench {
 				Message: "a dedicated administrator connection already exists",
 			}
 		}
+
 		return &benchConn{server: b.sql, admin: true}, nil
 	}
 	b.assemble(server)
+
 	return b
 }
 
@@ -246,6 +255,7 @@ func (s *benchServer) settle() {
 			s.k = a.k
 			s.done = append(s.done, fmt.Sprintf("alter k=%d", a.k))
 		}
+
 		return due
 	})
 	if s.lease && !s.fresh && s.role == ag.RolePrimary && s.resolves && !time.Now().Before(s.leaseUntil) {
@@ -267,9 +277,11 @@ func (s *benchServer) wait(ctx context.Context, admin bool) error {
 		s.mu.Lock()
 		frozen := s.frozen || (s.busy && !admin)
 		s.mu.Unlock()
+
 		if !frozen {
 			return nil
 		}
+
 		if !local.Sleep(ctx, 10*time.Millisecond) {
 			return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 		}
@@ -285,6 +297,7 @@ func (c *benchConn) Close() error {
 	if c.admin {
 		c.server.with(func(s *benchServer) { s.admin = false })
 	}
+
 	return nil
 }
 
@@ -303,19 +316,23 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 	if err := c.server.wait(ctx, c.admin); err != nil {
 		return nil, err
 	}
+
 	s := c.server
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.settle()
+
 	if m := untilText.FindStringSubmatch(batch); m != nil {
 		until, err := time.Parse("2006-01-02T15:04:05.0000000", m[1])
 		if err != nil {
 			return nil, err
 		}
+
 		if !time.Now().UTC().Add(s.ahead).Before(until) {
 			return []mssql.Result{{Columns: []string{tsql.RefusedColumn}, Rows: [][]any{{tsql.RefusedExpired}}}}, nil
 		}
 	}
+
 	switch {
 	case batch == tsql.ManagerState(s.group):
 		return s.stateResults()[:tsql.ManagerStateSets], nil
@@ -329,6 +346,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 				return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 			}
 		}
+
 		return results, nil
 	case leaseText.MatchString(batch) && c.admin && s.adminRenewal != nil:
 		return nil, s.adminRenewal
@@ -339,6 +357,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		if err != nil {
 			return nil, err
 		}
+
 		s.altered = append(s.altered, lateAlter{at: time.Now().Add(s.slow), k: int32(k)})
 		if slow := s.slow; slow > 0 {
 			s.mu.Unlock()
@@ -348,14 +367,18 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 				return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 			}
 		}
+
 		s.settle()
+
 		return nil, nil
 	case strings.Contains(batch, "OFFLINE"):
 		if !s.stuck {
 			s.role = ag.RoleResolving
 		}
+
 		s.done = append(s.done, "offline")
 		s.offlines = append(s.offlines, time.Now())
+
 		return nil, nil
 	case batch == tsql.Backlog():
 		return make([]mssql.Result, tsql.BacklogSets), s.backlogErr
@@ -425,12 +448,14 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 	case batch == tsql.SuspendDatabase("db"), batch == tsql.ResumeDatabase("db"):
 		s.suspended = batch == tsql.SuspendDatabase("db")
 		s.done = append(s.done, fmt.Sprintf("suspended: %t", s.suspended))
+
 		return nil, nil
 	case batch == tsql.OwnCopies(s.group):
 		sync := int64(2)
 		if s.suspended {
 			sync = 0
 		}
+
 		return []mssql.Result{{
 			Columns: []string{"database_name", "is_suspended", "synchronization_state"},
 			Rows:    [][]any{{"db", s.suspended, sync}},
@@ -440,7 +465,9 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 			s.sync[s.idle] = true
 			s.idle = ""
 		}
+
 		s.done = append(s.done, "checkpoint")
+
 		return nil, nil
 	case batch == tsql.Diagnostics() && s.cut:
 		s.cut = false
@@ -448,6 +475,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 	case batch == tsql.Diagnostics():
 		return []mssql.Result{instancetest.DiagnosticsResult(s.bad)}, nil
 	}
+
 	return nil, fmt.Errorf("the bench does not know this batch: %s", batch)
 }
 
@@ -460,10 +488,12 @@ func (s *benchServer) renew(seconds string) error {
 			Message: "no lease",
 		}
 	}
+
 	n, err := strconv.Atoi(seconds)
 	if err != nil {
 		return err
 	}
+
 	until := time.Now().Add(time.Duration(n) * time.Second)
 	if !s.fresh && s.leaseUntil.After(until) {
 		return &ag.Error{
@@ -473,9 +503,11 @@ func (s *benchServer) renew(seconds string) error {
 			Message: "it lasts longer",
 		}
 	}
+
 	s.leaseUntil = until
 	s.fresh = false
 	s.renewals = append(s.renewals, time.Now())
+
 	return nil
 }
 
@@ -484,6 +516,7 @@ func (s *benchServer) stateResults() []mssql.Result {
 	if s.lease && !s.fresh {
 		ticks = max(0, int64(time.Until(s.leaseUntil)/cmp.Or(s.unit, time.Millisecond)))
 	}
+
 	group := mssql.Result{
 		Columns: []string{
 			"group_id", "sequence_number", "required_to_commit", "role", "lease_ticks", "commit_pending_seconds",
@@ -491,6 +524,7 @@ func (s *benchServer) stateResults() []mssql.Result {
 		},
 	}
 	replicas := mssql.Result{Columns: []string{"replica_server_name", "availability_mode"}}
+
 	links := mssql.Result{Columns: []string{"replica_server_name", "connected_state"}}
 	copies := mssql.Result{
 		Columns: []string{
@@ -515,15 +549,18 @@ func (s *benchServer) stateResults() []mssql.Result {
 				state = 2
 				connected = 1
 			}
+
 			if name == s.idle {
 				state = 1
 				connected = 1
 			}
+
 			replicas.Rows = append(replicas.Rows, []any{strings.ToUpper(name), int64(1)})
 			links.Rows = append(links.Rows, []any{strings.ToUpper(name), connected})
 			copies.Rows = append(copies.Rows, []any{strings.ToUpper(name), "db", name == "ag1-0", state, int64(0)})
 		}
 	}
+
 	return []mssql.Result{
 		{Columns: []string{tsql.ServerTimeColumn}, Rows: [][]any{{time.Now().UTC().Add(s.ahead)}}},
 		group,
@@ -555,6 +592,7 @@ var errDown = errors.New("connection refused")
 func newBenchAPI(cfg config.Config, a ag.Authority) *benchAPI {
 	api := &benchAPI{cfg: cfg, version: 100}
 	api.put(a)
+
 	return api
 }
 
@@ -562,15 +600,18 @@ func newBenchAPI(cfg config.Config, a ag.Authority) *benchAPI {
 func (a *benchAPI) put(next ag.Authority) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	l := &coordinationv1.Lease{}
 	if a.lease != nil {
 		l = a.lease.DeepCopy()
 	}
+
 	l.Name = a.cfg.Lease
 	l.Namespace = a.cfg.Namespace
 	if err := state.Encode(l, next, a.cfg.Timing.L.Duration); err != nil {
 		panic(err)
 	}
+
 	a.version++
 	l.ResourceVersion = strconv.Itoa(a.version)
 	a.lease = l
@@ -587,6 +628,7 @@ func (a *benchAPI) record() ag.Authority {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r, _ := state.Decode(a.lease, a.cfg.UID)
+
 	return r
 }
 
@@ -602,12 +644,15 @@ func (a *benchAPI) answer(ctx context.Context) error {
 	down := a.down
 	delay := a.delay
 	a.mu.Unlock()
+
 	if down {
 		return errDown
 	}
+
 	if !local.Sleep(ctx, delay) {
 		return ctx.Err()
 	}
+
 	return nil
 }
 
@@ -615,12 +660,15 @@ func (a *benchAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	if err := a.answer(ctx); err != nil {
 		return nil, err
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	a.reads++
 	if a.lease == nil {
 		return nil, nil
 	}
+
 	return a.lease.DeepCopy(), nil
 }
 
@@ -630,19 +678,23 @@ func (a *benchAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*c
 		a.mu.Unlock()
 		return nil, errDown
 	}
+
 	if a.lease == nil || a.lease.ResourceVersion != l.ResourceVersion {
 		a.mu.Unlock()
 		return nil, apierrors.NewConflict(schema.GroupResource{Resource: "leases"}, l.Name, errors.New("changed"))
 	}
+
 	a.version++
 	out := l.DeepCopy()
 	out.ResourceVersion = strconv.Itoa(a.version)
 	a.lease = out
 	a.renewals = append(a.renewals, time.Now())
 	a.mu.Unlock()
+
 	if err := a.answer(ctx); err != nil {
 		return nil, err // carried out, and the answer is lost
 	}
+
 	return out.DeepCopy(), nil
 }
 
@@ -650,14 +702,18 @@ func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 	if a.before != nil {
 		a.before()
 	}
+
 	if err := a.answer(ctx); err != nil {
 		return ag.Authority{}, err
 	}
+
 	if !state.SameButRenewed(before, a.record()) {
 		return ag.Authority{}, state.ErrSwapLost
 	}
+
 	a.put(next)
 	a.with(func(a *benchAPI) { a.swaps = append(a.swaps, next.Rule) })
+
 	return a.record(), nil
 }
 
@@ -665,8 +721,10 @@ func (a *benchAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	if err := a.answer(ctx); err != nil {
 		return nil, err
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	return map[string]string{v1alpha1.AnnotationFenced: a.fenced}, nil
 }
 
@@ -692,6 +750,7 @@ func (p *benchPeers) Failsafe(
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.asked++
+
 	return managerapi.FailsafeAnswer{Granted: p.answer[peer.Name], Reason: "as the test wants"}, nil
 }
 
@@ -699,12 +758,14 @@ func (p *benchPeers) Tell(_ context.Context, _ managerapi.Peer, s managerapi.See
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.told = append(p.told, s)
+
 	return nil
 }
 
 func (p *benchPeers) Databases(context.Context, managerapi.Peer) (ag.DatabaseRecord, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	return p.databases, p.databasesErr
 }
 
@@ -719,16 +780,19 @@ func (p *benchPeers) BackupFacts(context.Context, managerapi.Peer) (managerapi.B
 func (p *benchPeers) Task(_ context.Context, peer managerapi.Peer, t ag.Task) (ag.TaskAnswer, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.tasks = append(p.tasks, string(t.Kind)+" of "+peer.Name)
 	if len(p.tasks) < 3 {
 		return ag.TaskAnswer{State: ag.TaskRunning}, nil
 	}
+
 	return p.task, nil
 }
 
 func (p *benchPeers) say(yes bool, names ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	for _, n := range names {
 		p.answer[n] = yes
 	}

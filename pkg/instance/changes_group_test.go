@@ -24,10 +24,12 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 		var rounds sync.WaitGroup
 		defer rounds.Wait()
 		defer cancel()
+
 		for _, m := range g.managers {
 			m.changes = changes.New(m.Server, m.status)
 			rounds.Go(func() { m.changes.Rounds(ctx) })
 		}
+
 		for _, c := range []struct {
 			on    int
 			batch string
@@ -45,11 +47,13 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 						return false
 					}
 				}
+
 				return true
 			}
 			g.until("the number rests", func() bool {
 				status := h.Status(ctx)
 				before = status.Glance()
+
 				return quiet()
 			})
 			g.run(c.on, c.batch)

@@ -21,6 +21,7 @@ func (m *manager) assembleClosing(saver *serverbackup.Saver) {
 // followClosure passes on the resource's annotation, and stores it for a start while the API server does not respond.
 func (m *manager) followClosure(annotations map[string]string) {
 	m.closer.Set(v1alpha1.Closed(annotations))
+
 	if text := annotations[v1alpha1.AnnotationClosed]; text != m.stateFile.Get().Closed {
 		_, err := m.stateFile.Update(func(p *volume.State) { p.Closed = text })
 		m.LogOnce("store the closure", err)
@@ -33,5 +34,6 @@ func (m *manager) saveSet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	return m.saver.Save(ctx, own)
 }

@@ -37,6 +37,7 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 		newReceiveCommand(streams),
 	)
 	cmd.AddCommand(newWaitCommand())
+
 	return cmd
 }
 
@@ -63,23 +64,30 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 			if os.Getenv("GOMEMLIMIT") == "" {
 				debug.SetMemoryLimit(memoryLimit)
 			}
+
 			if os.Getenv("GOGC") == "" {
 				debug.SetGCPercent(gcPercent)
 			}
+
 			if profiles.String() == "" {
 				runtime.MemProfileRate = 0
 			}
+
 			if err := state.NoticeDeadAPIServer(); err != nil {
 				return err
 			}
+
 			stop, err := profiles.Serve(cmd.Context())
 			if err != nil {
 				return err
 			}
+
 			defer stop()
+
 			for _, kind := range volumes {
 				o.Volumes = append(o.Volumes, v1alpha1.VolumeKind(kind))
 			}
+
 			return Run(cmd.Context(), o, streams)
 		},
 	}
@@ -103,6 +111,7 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	f.StringVar(&o.Kubeconfig, "kubeconfig", o.Kubeconfig,
 		"Kubeconfig for the API server; the pod's ServiceAccount if empty")
 	profiles.AddTo(f)
+
 	return cmd
 }
 
@@ -130,6 +139,7 @@ func newProbeCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&program, "sqlservr", program, "Program file of SQL Server")
 	cmd.Flags().StringVar(&file, "message-file", file, "File for the termination message")
+
 	return cmd
 }
 

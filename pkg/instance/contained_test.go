@@ -25,11 +25,13 @@ import (
 // startContained starts two servers whose managers expect a contained group.
 func startContained(t *testing.T, s *storetest.Memory, policy *backup.Policy) *newServers {
 	t.Helper()
+
 	return startNewServers(t, s, 2, policy, func(b *bench) {
 		o := &b.m.Options
 		b.m.Config.Contained, o.MachineKeyDir = true, t.TempDir()
 		write(t, filepath.Join(o.MachineKeyDir, "key"), "the machine key")
 		write(t, filepath.Join(o.MachineKeyDir, "password"), "Inside;Passw0rd")
+
 		if err := volume.InstallMachineKey(*o, b.m.Config); err != nil {
 			t.Fatal(err)
 		}
@@ -39,9 +41,11 @@ func startContained(t *testing.T, s *storetest.Memory, policy *backup.Policy) *n
 func (n *newServers) makeContained() {
 	n.t.Helper()
 	n.cluster.MakeGroup(n.t, simserver.Group{Options: "CONTAINED, CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"})
+
 	for i := range n.managers {
 		n.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
+
 	n.leads(0)
 }
 
@@ -60,13 +64,17 @@ func (n *newServers) inside(i int, batch string) (value string) {
 		if err != nil {
 			return err
 		}
+
 		defer func() { _ = c.Close() }()
+
 		results, err := c.Query(n.t.Context(), batch)
 		if len(results) > 0 && len(results[0].Rows) > 0 {
 			value = fmt.Sprint(results[0].Rows[0][0])
 		}
+
 		return err
 	})
+
 	return value
 }
 
@@ -78,7 +86,9 @@ func (n *newServers) reads(i int, login string, password ag.Password) {
 		if err != nil {
 			return err
 		}
+
 		defer func() { _ = c.Close() }()
+
 		return c.Exec(n.t.Context(), "SELECT COUNT(*) FROM dbo.t")
 	})
 }
@@ -99,11 +109,14 @@ func (n *newServers) webLogin(i int, password ag.Password) (a ag.TaskAnswer) {
 				Databases:  []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 			},
 		})
+
 		return a.State == ag.TaskDone || a.State == ag.TaskFailed
 	})
+
 	if a.State != ag.TaskDone || len(a.Login.Behind)+len(a.Login.Missing) > 0 {
 		n.t.Fatalf("%+v: %v", a.Login, a.Error)
 	}
+
 	return a
 }
 
@@ -157,10 +170,12 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		old.leads(1)
 		old.reads(1, "web", webPassword)
 		old.reads(1, "clerk", "Clerk;Passw0rd")
+
 		if job, stranger := old.inside(1, jobEnabled), old.inside(1, "SELECT SUSER_ID(N'stranger')"); job != "1" ||
 			stranger != "<nil>" {
 			t.Errorf("after the failover the job is %q, and a login without a user is %q", job, stranger)
 		}
+
 		old.until("the database has its owner again", func() bool {
 			return old.inside(1, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'orders'") == "clerk"
 		})
@@ -168,12 +183,14 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		old.run(1, "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'")
 		old.inside(1, "ALTER LOGIN clerk WITH DEFAULT_DATABASE = orders")
 		old.webLogin(1, webPassword)
+
 		for _, name := range []string{"orders", "ag1_master", "ag1_msdb"} {
 			old.works("a backup of "+name, func() error {
 				_, err := m.backups.BackUp(t.Context(), name, chain.Full, true)
 				return err
 			})
 		}
+
 		old.until("a restore test takes orders alone", func() bool {
 			found, _ := m.backups.Testable()
 			return len(found) == 1 && found[0].Name == "orders"
@@ -191,13 +208,16 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		if r.Total != 1 || !n.managers[0].recoverer.AwaitsLogins() {
 			t.Fatalf("%+v", r)
 		}
+
 		n.restart() // the recovery key is gone from memory
 		n.makeContained()
 		n.until("the logins are inside", func() bool { return !n.managers[0].recoverer.AwaitsLogins() })
 		n.declared(0, "orders")
+
 		if got := n.webLogin(0, "New;Passw0rd").Login.SID; got != sid {
 			t.Errorf("the object has got SID %s instead of %s", got, sid)
 		}
+
 		r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 		n.reads(0, "web", "New;Passw0rd")
 		n.reads(0, "clerk", "Clerk;Passw0rd")
@@ -205,11 +225,13 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 			jobEnabled: "",
 			"SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1",
 		})
+
 		job := n.inside(0, jobEnabled)
 		home := n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
 		if job != "1" || home != "orders" || strings.Contains(strings.Join(r.Notes, "\n"), "is not restored") {
 			t.Errorf("the job is %q, the default database %q: %q", job, home, r.Notes)
 		}
+
 		if _, err := os.Stat(n.managers[0].site.Disk.Path("recovery/inside.json")); !os.IsNotExist(err) {
 			t.Errorf("hashes and jobs stay in a file: %v", err)
 		}

@@ -31,6 +31,7 @@ func startLargeDatabase(t *testing.T, replicas int) *storeGroup {
 		return err
 	})
 	g.synchronized(0)
+
 	return g
 }
 
@@ -74,6 +75,7 @@ func (g *storeGroup) survives(stop func() []int) {
 		return !slices.ContainsFunc(g.managers, func(m *manager) bool { return len(m.Objects.Get().Restores) > 0 })
 	})
 	g.failover(0, 1)
+
 	has := g.values(1, "orders")
 	for _, v := range append(acknowledged, 1) {
 		if !slices.Contains(has, v) {
@@ -88,9 +90,11 @@ func TestCopies_ALargeDatabaseJoinsFromTheStore(t *testing.T) {
 		g := startLargeDatabase(t, 2)
 		stop := g.write("orders")
 		g.join(nil)
+
 		if n := g.seedings(0); n != "0" {
 			t.Errorf("it was seeded %s times", n)
 		}
+
 		g.survives(stop)
 	})
 }
@@ -102,6 +106,7 @@ func (g *storeGroup) beforeAdd(f func() error) {
 		if strings.Contains(batch, "ADD DATABASE [orders]") && !called.Swap(true) {
 			return f()
 		}
+
 		return nil
 	}
 	g.intercept.Store(&intercept)
@@ -116,12 +121,15 @@ func TestCopies_ALateLogBackupIsAppliedToo(t *testing.T) {
 		g.beforeAdd(func() error {
 			_ = g.try(0, "INSERT INTO orders.dbo.t VALUES (2)")
 			_, err := g.managers[0].backups.BackUpLog(context.Background(), "orders", false)
+
 			return err
 		})
 		g.join(nil)
+
 		if n := g.seedings(0); n != "0" {
 			t.Errorf("it was seeded %s times", n)
 		}
+
 		g.survives(stop)
 	})
 }
@@ -156,10 +164,12 @@ func TestCopies_TheFailoverIsNotDelayed(t *testing.T) {
 		g.until("the new primary has dropped its copy", func() bool {
 			return len(g.managers[1].Objects.Get().Restores) == 0
 		})
+
 		if a := g.declare(1, ag.DatabaseTask{Name: "orders"}); a.Error == nil ||
 			!strings.HasPrefix(a.Error.Message, ag.ReasonDropped) {
 			t.Fatalf("got %+v, %v", a, a.Error)
 		}
+
 		g.slow(1, "0")
 		g.slow(2, "0")
 		g.bringBack(0)
@@ -167,9 +177,11 @@ func TestCopies_TheFailoverIsNotDelayed(t *testing.T) {
 		g.primary.Store(0)
 		g.follow(2)
 		g.join(nil)
+
 		if n := g.seedings(0); n != "0" {
 			t.Errorf("it was seeded %s times", n)
 		}
+
 		g.survives(stop)
 	})
 }
@@ -182,12 +194,15 @@ func TestCopies_OtherwiseAPersonMustAgree(t *testing.T) {
 		g.run(1, "CREATE DATABASE orders")
 		g.until("it asks for consent", func() bool {
 			a := g.declare(0, ag.DatabaseTask{Name: "orders"})
+
 			return strings.HasPrefix(a.Error.Message, ag.ReasonJoinNeedsConsent) &&
 				strings.Contains(a.Error.Message, "ag1-1 already has a database orders")
 		})
+
 		if g.ask(1, "SELECT state FROM sys.databases WHERE name = 'orders'") != "0" {
 			t.Error("the secondary's own database was touched")
 		}
+
 		for name, policy := range map[string]*backup.Policy{
 			"none":     nil,
 			"external": {Mode: backup.ModeExternal},
@@ -219,11 +234,14 @@ func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 			if a.State == ag.TaskDone {
 				t.Fatal("it has joined")
 			}
+
 			if strings.Contains(a.Error.Message, "no backups are taken until they can be encrypted") {
 				return nil
 			}
+
 			return a.Error
 		})
+
 		if i := slices.IndexFunc(g.store.Keys(), func(key string) bool {
 			return strings.Contains(key, "/catalog/")
 		}); i >= 0 {
@@ -234,6 +252,7 @@ func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 
 func TestCopies_NotWithOlderManagers(t *testing.T) {
 	t.Parallel()
+
 	policy := func() *backup.Policy { return &backup.Policy{Mode: backup.ModeManaged} }
 	if storeseed.New(newBench(t, t.TempDir()).m.Server, storeseed.Deps{Policy: policy}).Usable(t.Context(), "orders") {
 		t.Error("the store is used")
@@ -252,9 +271,11 @@ func TestCopies_ContinueAfterARestartOfTheSecondary(t *testing.T) {
 		g.bringBack(1)
 		g.slow(1, "0")
 		g.join(nil)
+
 		if n := g.seedings(0); n != "0" {
 			t.Errorf("it was seeded %s times", n)
 		}
+
 		g.survives(stop)
 	})
 }

@@ -26,6 +26,7 @@ func (c slowCopies) Query(ctx context.Context, batch string) ([]mssql.Result, er
 			return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 		}
 	}
+
 	return c.Conn.Query(ctx, batch)
 }
 
@@ -39,6 +40,7 @@ func TestCopies_AServerWithManyDatabasesGetsTheTimeToTell(t *testing.T) {
 		}
 	}, func(t *testing.T, b *bench) {
 		b.run(3 * time.Minute)
+
 		if c := b.m.View.Snapshot().Copies; len(c.Copies) == 0 {
 			t.Error("nothing is known of the copies")
 		}

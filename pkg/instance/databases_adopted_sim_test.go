@@ -15,10 +15,12 @@ import (
 // waits asks for a database that must wait for a person.
 func (g *databaseGroup) waits(i int, d ag.DatabaseTask, reason, says string) {
 	g.t.Helper()
+
 	a := g.declare(i, d)
 	if a.Error == nil {
 		g.t.Fatalf("%+v is done", d)
 	}
+
 	if got, text := ag.PersonNeeded(a.Error.Message); got != reason || !strings.Contains(text, says) {
 		g.t.Errorf("%+v: got %q, want %s and %q", d, a.Error.Message, reason, says)
 	}
@@ -33,6 +35,7 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 			"CREATE LOGIN [eve]"+password,
 			"USE alt; CREATE USER [ann]; CREATE USER [bob]; CREATE USER [eve]; CREATE USER [signer] WITHOUT LOGIN",
 			"DROP LOGIN [ann]", "DROP LOGIN [bob]", "CREATE LOGIN [bob]"+password)
+
 		a := g.declare(0, ag.DatabaseTask{Name: "alt"})
 		if a.State != ag.TaskDone ||
 			len(a.Differences) != 2 ||
@@ -40,7 +43,9 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 			!strings.HasPrefix(a.Differences[1], "user bob has another SID than login bob") {
 			t.Fatalf("got %+v", a)
 		}
+
 		g.run(0, "USE alt; DROP USER [ann]; ALTER USER [bob] WITH LOGIN = [bob]")
+
 		a = g.declare(0, ag.DatabaseTask{Name: "alt"})
 		if a.State != ag.TaskDone || a.Differences != nil {
 			t.Errorf("after the repair: %+v", a)
@@ -57,7 +62,9 @@ func TestDatabases_NoSpellingReachesASystemDatabase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		defer c.Close()
+
 		for batch, rows := range map[string]int{
 			"SELECT name FROM sys.databases WHERE database_id = DB_ID(N'ｍsdb')": 1,
 			tsql.SpelledName("ｍsdb"):   0,
@@ -78,6 +85,7 @@ func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 		g := startDatabaseGroup(t, 2, true)
 		missing := func(want ...ag.MissingDatabase) {
 			t.Helper()
+
 			if got := g.managers[0].status().Missing; !slices.Equal(got, want) {
 				t.Errorf("the manager reports %+v, want %+v", got, want)
 			}
@@ -85,9 +93,11 @@ func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 		// Its object has seen it on the servers that the group had before.
 		g.waits(0, ag.DatabaseTask{Name: "t", Seen: true}, ag.ReasonHistoryUnknown, "the server is probably new")
 		missing(ag.MissingDatabase{Name: "t", Reason: ag.ReasonHistoryUnknown})
+
 		if a := g.declare(0, ag.DatabaseTask{Name: "t", Seen: true, Agreed: true}); a.State != ag.TaskDone {
 			t.Fatalf("a person asks for it: %+v", a.Error)
 		}
+
 		missing()
 		g.synchronized(0)
 

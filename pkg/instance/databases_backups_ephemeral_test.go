@@ -19,7 +19,9 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 		if !slices.Contains(config.DefaultOptions().Ephemeral, "/tmp") {
 			t.Error("a backup in /tmp counts")
 		}
+
 		scratch := filepath.Join(t.TempDir(), "tmp")
+
 		g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Options.Ephemeral = []string{scratch} })
 		m := g.managers[0]
 		for database, dir := range map[string]string{
@@ -30,12 +32,15 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 			if err := os.MkdirAll(dir, 0o700); err != nil {
 				t.Fatal(err)
 			}
+
 			g.run(0, "CREATE DATABASE "+tsql.Ident(database),
 				"BACKUP DATABASE "+tsql.Ident(database)+" TO DISK = "+tsql.Literal(dir+"/full.bak"))
 		}
+
 		session := m.NewSession()
 		defer session.Close()
 		m.databases.ReadBackups(t.Context(), session)
+
 		if h := m.status().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
 			t.Errorf("got %+v", h)
 		}

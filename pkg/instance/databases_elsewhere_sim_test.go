@@ -22,16 +22,19 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 		refused := func(d ag.DatabaseTask, reason string, says ...string) {
 			t.Helper()
 			a := g.declare(1, d)
+
 			got := ""
 			text := ""
 			if a.Error != nil {
 				got, text = ag.PersonNeeded(a.Error.Message)
 			}
+
 			for _, s := range says {
 				if got != reason || !strings.Contains(text, s) {
 					t.Fatalf("%+v: got %+v, want %s and %q", d, a.Error, reason, s)
 				}
 			}
+
 			if n := g.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'"+d.Name+"'"); n != "0" {
 				t.Fatalf("an empty database %s was created", d.Name)
 			}
@@ -41,15 +44,18 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 			refused(ag.DatabaseTask{Name: "CRM", Agreed: agreed}, ag.ReasonOnAnotherReplica,
 				"ag1-0 has a database crm", "--to ag1-0", "database add", "DROP DATABASE [crm]", "MODIFY NAME")
 		}
+
 		g.failover(1, 0)
 		// whose manager learns a moment later that it is the primary
 		g.works("adding it on its own replica", func() error {
 			if a := g.declare(0, ag.DatabaseTask{Name: "CRM"}); a.Error != nil {
 				return a.Error
 			}
+
 			return nil
 		})
 		g.synchronized(0)
+
 		if n := g.ask(0, "SELECT COUNT(*) FROM crm.dbo.t"); n != "1" {
 			t.Errorf("it has %s rows", n)
 		}
@@ -64,23 +70,28 @@ func TestDatabases_OneIsCreatedWhenEveryReplicaHasAnswered(t *testing.T) {
 		g.declared(0, "first")
 		g.synchronized(0)
 		g.cluster.Nodes[2].Kill()
+
 		a := g.declare(0, ag.DatabaseTask{Name: "orders"})
 		if a.Error == nil ||
 			!strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") ||
 			!strings.Contains(a.Error.Message, "database add") {
 			t.Fatalf("got %+v", a)
 		}
+
 		a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true})
 		if a.State != ag.TaskDone {
 			t.Errorf("a person asks for it: %+v", a.Error)
 		}
+
 		if err := g.cluster.Nodes[2].Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		g.works("creating a database without being asked twice", func() error {
 			if a := g.declare(0, ag.DatabaseTask{Name: "billing"}); a.Error != nil {
 				return a.Error
 			}
+
 			return nil
 		})
 	})
@@ -100,9 +111,11 @@ func TestDatabases_WhoTookTheLogThatACopyNeeds(t *testing.T) {
 			if a.Error != nil {
 				text = a.Error.Message
 			}
+
 			if !strings.Contains(text, "backed up by ") || !strings.Contains(text, " on ag1-0 at 2") {
 				return errors.New("got " + text)
 			}
+
 			return nil
 		})
 	})
@@ -118,6 +131,7 @@ func TestDatabases_AnotherCollationIsTold(t *testing.T) {
 		}); a.State != ag.TaskDone || a.Differences != nil {
 			t.Fatalf("created with its collation: %+v", a)
 		}
+
 		a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_CI_AS"})
 		if a.State != ag.TaskDone ||
 			len(a.Differences) != 1 ||

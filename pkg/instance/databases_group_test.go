@@ -45,6 +45,7 @@ func (p managerPeers) manager(name string) (*manager, error) {
 	if i < 0 || p.g.cluster.Nodes[i].Server() == nil {
 		return nil, errors.New("connection refused")
 	}
+
 	return p.g.managers[i], nil
 }
 
@@ -53,6 +54,7 @@ func (p managerPeers) Databases(ctx context.Context, peer managerapi.Peer) (ag.D
 	if err != nil {
 		return ag.DatabaseRecord{}, err
 	}
+
 	return handler{m}.Databases(ctx), nil
 }
 
@@ -65,6 +67,7 @@ func (p managerPeers) Database(
 	if err != nil {
 		return ag.PeerDatabase{}, err
 	}
+
 	return handler{m}.Database(ctx, r)
 }
 
@@ -87,24 +90,31 @@ func startServers(t *testing.T, count int) *simserver.Cluster {
 // the configuration of a manager, because its loops read them without a lock.
 func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func(*bench)) *databaseGroup {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	g := &databaseGroup{t: t, prepare: prepare}
 	g.cluster = startServers(t, replicas)
+
 	options := "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"
 	if !leases {
 		options = "CLUSTER_TYPE = NONE"
 	}
+
 	g.cluster.MakeGroup(t, simserver.Group{Options: options})
+
 	for i := range g.cluster.Nodes {
 		m := g.manage(i)
 		if !leases {
 			m.Config.Lease = ""
 			m.Config.External = false
 		}
+
 		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range g.managers {
@@ -112,13 +122,16 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 		if leases {
 			loops = append(loops, m.guard.LeaseRounds, m.keeper.KeepRounds)
 		}
+
 		if m.takesBackups() {
 			loops = append(loops, m.backups.Rounds, m.restorer.Rounds, m.supplier.Rounds)
 		}
+
 		for _, loop := range loops {
 			rounds.Go(func() { loop(ctx) })
 		}
 	}
+
 	t.Cleanup(func() {
 		cancel()
 		rounds.Wait()
@@ -128,6 +141,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 		}
 	})
 	g.until("the record is complete", func() bool { return g.managers[0].databases.Record().Complete })
+
 	return g
 }
 
@@ -148,23 +162,29 @@ func (g *databaseGroup) manage(i int) *manager {
 	m.Peers = managerPeers{benchPeers: b.peers, g: g}
 	m.Starts.Store(1)
 	write(g.t, m.Options.SAPasswordFile, simserver.SAPassword)
+
 	if g.api == nil {
 		g.api = b.api
 		g.api.put(g.record(m, 1))
 	}
+
 	b.api = g.api
 	for _, change := range g.prepare {
 		change(b)
 	}
+
 	b.assemble(m.Server)
 	m = b.m
+
 	g.managers = append(g.managers, m)
 	c, err := m.KeepOwnLogin(g.t.Context())
 	if err != nil {
 		g.t.Fatal(err)
 	}
+
 	_ = c.Close()
 	g.run(i, tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "M4ster;Key{}")...)
+
 	return m
 }
 
@@ -180,12 +200,14 @@ func (g *databaseGroup) record(m *manager, epoch int64) ag.Authority {
 	for _, r := range m.Config.Replicas {
 		a.Rule.Set = append(a.Rule.Set, ag.Member{Replica: r.Name})
 	}
+
 	return a
 }
 
 // run sends batches as a person would who is a member of sysadmin. It is not sa, who may be disabled.
 func (g *databaseGroup) run(i int, batches ...string) {
 	g.t.Helper()
+
 	for _, b := range batches {
 		if err := g.try(i, b); err != nil {
 			g.t.Fatalf("%v in %s", err, b)
@@ -203,24 +225,30 @@ func (g *databaseGroup) query(i int, batch string) ([]mssql.Result, error) {
 
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
+
 	c, err := g.managers[i].DialSysadmin(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return c.Query(ctx, batch)
 }
 
 // ask gives the first column of the first row, or nothing.
 func (g *databaseGroup) ask(i int, query string) string {
 	g.t.Helper()
+
 	results, err := g.query(i, query)
 	if err != nil || len(results) == 0 {
 		g.t.Fatalf("%v in %s", err, query)
 	}
+
 	if len(results[0].Rows) == 0 {
 		return ""
 	}
+
 	return fmt.Sprint(results[0].Rows[0][0])
 }
 
@@ -228,6 +256,7 @@ func (g *databaseGroup) until(what string, ok func() bool) {
 	g.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 90*time.Second)
 	defer cancel()
+
 	if err := simserver.Poll(ctx, what, func(context.Context) (bool, error) { return ok(), nil }); err != nil {
 		g.t.Fatal(err)
 	}
@@ -238,6 +267,7 @@ func (g *databaseGroup) works(what string, try func() error) {
 	g.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 90*time.Second)
 	defer cancel()
+
 	if err := simserver.Poll(ctx, what+" works", func(context.Context) (bool, error) {
 		err := try()
 		return err == nil, err
@@ -267,13 +297,16 @@ func (g *databaseGroup) declare(i int, d ag.DatabaseTask) ag.TaskAnswer {
 		if a, err = (handler{g.managers[i]}).Task(g.t.Context(), t); err != nil {
 			g.t.Fatal(err)
 		}
+
 		return a.State != ag.TaskRunning && a.State != ag.TaskRefused
 	})
+
 	return a
 }
 
 func (g *databaseGroup) declared(i int, names ...string) {
 	g.t.Helper()
+
 	for _, name := range names {
 		if a := g.declare(i, ag.DatabaseTask{Name: name}); a.State != ag.TaskDone {
 			g.t.Fatalf("%s: %+v", name, a)
@@ -287,6 +320,7 @@ func (g *databaseGroup) synchronized(primary int) {
 	databases := g.ask(primary, "SELECT COUNT(*) FROM sys.availability_databases_cluster")
 	g.until("all are synchronized", func() bool {
 		n, err := strconv.Atoi(databases)
+
 		return err == nil &&
 			g.ask(primary,
 				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") ==
@@ -301,8 +335,10 @@ func (g *databaseGroup) failover(from, to int) {
 	g.until("the next primary knows the record", func() bool {
 		a := g.managers[from].databases.Record()
 		b := g.managers[to].databases.Record()
+
 		return slices.Equal(a.Databases, b.Databases)
 	})
+
 	if g.managers[0].Config.External {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 		g.api.put(g.promotion(to))
@@ -313,16 +349,20 @@ func (g *databaseGroup) failover(from, to int) {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)")
 		g.run(to, "ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 	}
+
 	g.until("the new primary", func() bool {
 		return g.ask(to,
 			"SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1") == "PRIMARY"
 	})
+
 	if g.managers[0].Config.External {
 		g.until("the old one follows", func() bool {
 			return g.try(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") == nil
 		})
+
 		return
 	}
+
 	g.works("resuming the copies that FORCE has suspended", func() error {
 		results, err := g.query(to,
 			"SELECT r.replica_server_name, d.name FROM sys.dm_hadr_database_replica_states AS s JOIN "+
@@ -332,10 +372,12 @@ func (g *databaseGroup) failover(from, to int) {
 		if err != nil || len(results[0].Rows) == 0 {
 			return err
 		}
+
 		row := results[0].Row(0)
 		i := slices.IndexFunc(g.cluster.Nodes, func(n *simserver.Node) bool {
 			return strings.EqualFold(n.Name, row.Text("replica_server_name"))
 		})
+
 		return errors.Join(g.try(i, tsql.ResumeHeldDatabase(row.Text("name"))), errors.New("a copy was suspended"))
 	})
 }
@@ -343,20 +385,25 @@ func (g *databaseGroup) failover(from, to int) {
 // promotion is the record that the controller writes before it promotes a replica.
 func (g *databaseGroup) promotion(to int) ag.Authority {
 	g.t.Helper()
+
 	results, err := g.query(to,
 		"SELECT DB_NAME(database_id) AS name, CONVERT(nvarchar(40), last_hardened_lsn) AS lsn FROM "+
 			"sys.dm_hadr_database_replica_states WHERE is_local = 1")
 	if err != nil {
 		g.t.Fatal(err)
 	}
+
 	a := g.record(g.managers[to], g.epoch()+1)
+
 	start := ag.TermStart{Epoch: a.Epoch, Previous: a.Epoch - 1}
 	for _, row := range results[0].All() {
 		start.Positions += ag.Position(row.Text("name"), row.Text("lsn"))
 	}
+
 	a.Notes = &ag.Notes{
 		Succession: ag.Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Starts: []ag.TermStart{start}},
 	}
+
 	return a
 }
 
@@ -366,6 +413,8 @@ func (g *databaseGroup) application(i int, user, password, batch string) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return mssql.ExecGuarded(g.t.Context(), c, batch)
 }

@@ -18,6 +18,7 @@ func TestDatabases_TheOwnerIsNotSetWhereATriggerWouldRunAsSysadmin(t *testing.T)
 		for i := range g.managers {
 			g.run(i, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10")
 		}
+
 		g.declared(0, "shop", "stock")
 		g.synchronized(0)
 		give := tsql.OwnDatabase("shop", "ann")
@@ -44,9 +45,11 @@ func TestDatabases_TheOwnerIsNotSetWhereATriggerWouldRunAsSysadmin(t *testing.T)
 		g.until("the new primary has dealt with the settings", func() bool {
 			return told() || strings.HasPrefix(settings(), "ann")
 		})
+
 		if got := settings(); strings.HasPrefix(got, "ann") || !strings.HasSuffix(got, " 0") {
 			t.Fatalf("owner and TRUSTWORTHY are %q", got)
 		}
+
 		g.until("a trigger for another event holds nothing back", func() bool {
 			return g.ask(1, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'stock'") == "ann"
 		})

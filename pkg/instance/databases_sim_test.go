@@ -24,6 +24,7 @@ import (
 // The owner's code, with EXECUTE AS and chains into another database, works wherever the primary is.
 func TestDatabases_TheOwnersCodeWorksAfterEveryFailover(t *testing.T) {
 	t.Parallel()
+
 	for name, leases := range map[string]bool{"EXTERNAL": true, "NONE": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -34,6 +35,7 @@ func TestDatabases_TheOwnersCodeWorksAfterEveryFailover(t *testing.T) {
 						"CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10",
 						"CREATE LOGIN [web] WITH PASSWORD = N'Web;Passw0rd', SID = 0x1102030405060708090A0B0C0D0E0F10")
 				}
+
 				g.declared(0, "shop", "stock")
 				g.run(0, "ALTER AUTHORIZATION ON DATABASE::shop TO [ann]",
 					"ALTER AUTHORIZATION ON DATABASE::stock TO [ann]",
@@ -44,14 +46,17 @@ func TestDatabases_TheOwnersCodeWorksAfterEveryFailover(t *testing.T) {
 					"USE shop; EXEC (N'CREATE PROCEDURE owned WITH EXECUTE AS OWNER AS SELECT COUNT(*) "+
 						"FROM stock.dbo.t')",
 					"USE shop; EXEC (N'CREATE PROCEDURE chained AS SELECT COUNT(*) FROM stock.dbo.t')")
+
 				const code = "USE shop; EXEC owned; EXEC chained"
 				if err := g.application(0, "web", "Web;Passw0rd", code); err != nil {
 					t.Fatalf("before any failover: %v", err)
 				}
+
 				g.until("the settings are recorded", func() bool {
 					r := g.managers[0].databases.Record().Databases
 					return len(r) == 2 && r[0].Chaining && r[1].Chaining && (r[0].Trustworthy || r[1].Trustworthy)
 				})
+
 				for _, move := range [][2]int{{0, 1}, {1, 2}, {2, 0}} {
 					g.failover(move[0], move[1])
 					g.works("the owner's code on the new primary", func() error {
@@ -81,11 +86,13 @@ func TestDatabases_ALiveOneJoinsWithoutAFailedRead(t *testing.T) {
 		reads := 0
 		go func() {
 			defer close(failed)
+
 			for ctx.Err() == nil {
 				if err := g.try(0, "USE live; SELECT v FROM t"); err != nil {
 					failed <- err
 					return
 				}
+
 				reads++
 			}
 		}()
@@ -93,9 +100,11 @@ func TestDatabases_ALiveOneJoinsWithoutAFailedRead(t *testing.T) {
 		g.declared(0, "live")
 		took := time.Since(began)
 		stop()
+
 		if err := <-failed; err != nil || reads < 10 || took < 3*time.Second {
 			t.Errorf("after %d reads in %s: %v", reads, took, err)
 		}
+
 		g.until("commits wait again", func() bool { return required() == "1" })
 	})
 }
@@ -107,19 +116,23 @@ func TestDatabases_JoinWhileSAIsDisabledAndRenamed(t *testing.T) {
 		for i := range g.managers {
 			g.run(i, "ALTER LOGIN [sa] WITH NAME = [boss]; ALTER LOGIN [boss] DISABLE")
 		}
+
 		g.declared(0, "orders")
 		g.failover(0, 1)
 		g.declared(1, "billing")
 		g.synchronized(1)
+
 		for i := range g.managers {
 			if n := g.ask(i,
 				"SELECT COUNT(*) FROM sys.databases WHERE database_id > 4 AND owner_sid = 0x01"); n != "2" {
 				t.Errorf("on ag1-%d %s databases belong to it", i, n)
 			}
 		}
+
 		if a := g.declare(1, ag.DatabaseTask{Name: "billing", Delete: true}); a.State != ag.TaskDone {
 			t.Fatalf("%+v", a)
 		}
+
 		g.until("the copy of the deleted database is dropped too", func() bool {
 			return g.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4") == "1"
 		})
@@ -130,22 +143,26 @@ func TestDatabases_JoinWhileSAIsDisabledAndRenamed(t *testing.T) {
 // operator is never in the way (3104), and never puts an empty database in its place.
 func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 	t.Parallel()
+
 	for seed := range long.Pick[uint64](1, 2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				g := startDatabaseGroup(t, 2, true)
 				folder := t.TempDir()
+
 				backup := func(name string) string { return "DISK = N'" + folder + "/" + name + ".bak'" }
 				for _, name := range []string{"orders", "another"} { // two histories of one content
 					g.run(0, "CREATE DATABASE ["+name+"]",
 						"USE ["+name+"]; CREATE TABLE t (v int); INSERT INTO t VALUES (1)",
 						"BACKUP DATABASE ["+name+"] TO "+backup(name))
 				}
+
 				g.run(0, "DROP DATABASE [another]")
 				g.declared(0, "orders")
 				stop := g.keepDeclared("orders")
 				defer stop()
+
 				p := person{
 					g:       g,
 					r:       rand.New(rand.NewPCG(seed, 5)),
@@ -156,15 +173,20 @@ func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 				for range 60 {
 					p.act()
 				}
+
 				stop()
+
 				if !p.exists {
 					p.restore()
 				}
+
 				if a := g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone &&
 					!p.grouped {
 					t.Errorf("the person asks for it in the end: %+v", a)
 				}
+
 				g.synchronized(0)
+
 				if p.restored < 3 || p.added < 3 {
 					t.Errorf("too little has happened: %d times restored, %d times added", p.restored, p.added)
 				}
@@ -191,6 +213,7 @@ func (g *databaseGroup) keepDeclared(name string) (stop func()) {
 			}
 		}
 	})
+
 	return func() { cancel(); asking.Wait() }
 }
 
@@ -206,6 +229,7 @@ type person struct {
 func (p *person) act() {
 	p.g.t.Helper()
 	local.Sleep(context.Background(), time.Duration(p.r.IntN(300))*time.Millisecond)
+
 	switch {
 	case p.grouped:
 		p.g.run(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]")
@@ -224,18 +248,22 @@ func (p *person) act() {
 		p.grouped = true
 		p.added++
 	}
+
 	if !p.exists {
 		if n := p.g.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE name = N'orders'"); n != "0" {
 			p.g.t.Fatal("another database has taken the place of the one that was dropped")
 		}
+
 		return
 	}
+
 	var results []mssql.Result
 	// after the person's own ADD it is closed until it has a copy
 	p.g.works("reading the database", func() (err error) {
 		results, err = p.g.query(0, "SELECT v FROM orders.dbo.t")
 		return err
 	})
+
 	if len(results[0].Rows) != 1 {
 		p.g.t.Fatal("the database is empty")
 	}
@@ -258,6 +286,7 @@ func (p *person) free(batch string) {
 		if e := mssql.AsError(err); e.Has(3104) {
 			p.g.t.Fatalf("the operator has added the database again: %v in %s", err, batch)
 		}
+
 		return err
 	})
 }
@@ -269,6 +298,7 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 		if testing.Short() {
 			t.Skip("starts servers")
 		}
+
 		g := &databaseGroup{t: t, cluster: startServers(t, 1)}
 		m := g.manage(0)
 		m.Config.Group = ""
@@ -286,11 +316,13 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 		wants := func(what string, d ag.DatabaseTask, reason, databases string) {
 			t.Helper()
 			d.Name = name
+
 			a := g.declare(0, d)
 			got := ""
 			if a.Error != nil {
 				got, _ = ag.PersonNeeded(a.Error.Message)
 			}
+
 			if got != reason || (a.State == ag.TaskDone) != (reason == "") || count() != databases {
 				t.Errorf("%s: %+v, and there are %s databases", what, a, count())
 			}
@@ -311,6 +343,7 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		if testing.Short() {
 			t.Skip("starts a server")
 		}
+
 		g := &databaseGroup{t: t, cluster: startServers(t, 1)}
 		m := g.manage(0)
 		m.Config.Group = ""
@@ -323,12 +356,14 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		var rounds sync.WaitGroup
 		rounds.Go(func() { m.databases.SurveyRounds(t.Context()) })
 		t.Cleanup(rounds.Wait)
+
 		read := func(context.Context) (bool, error) { return !m.status().StatesUnread, nil }
 		if err := wait.PollUntilContextTimeout(
 			t.Context(), 50*time.Millisecond, 30*time.Second, true, read,
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		got, count := m.status().NotOnline, (&bench{t: t, m: m}).gauge("mssql_databases_unusable")
 		if len(got) != 1 || got[0] != (ag.NotOnline{Name: "shop", State: ag.DatabaseSuspect}) || count != 1 {
 			t.Errorf("reported %v, counted %v", got, count)

@@ -48,18 +48,21 @@ func (c databaseConn) Query(ctx context.Context, batch string) ([]mssql.Result, 
 	if results, known := c.s.answer(batch); known {
 		return results, nil
 	}
+
 	return c.Conn.Query(ctx, batch)
 }
 
 func (s *databaseServer) answer(batch string) (results []mssql.Result, known bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	switch {
 	case batch == tsql.UserDatabases():
 		rows := [][]any{{"orders", "F1", s.grouped, s.owner, s.trusted, false}}
 		if s.restored {
 			rows = append(rows, []any{"orders_2025", "F1", false, s.owner, false, false})
 		}
+
 		return []mssql.Result{
 			mssqltest.Table([]string{"name", "family", "grouped", "owner_sid", "trustworthy", "chaining"}, rows...),
 		}, true
@@ -83,13 +86,16 @@ func (s *databaseServer) answer(batch string) (results []mssql.Result, known boo
 	default:
 		return nil, false
 	}
+
 	s.done = append(s.done, batch)
+
 	return nil, true
 }
 
 func (s *databaseServer) did() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return slices.Clone(s.done)
 }
 
@@ -127,15 +133,18 @@ func inDatabaseRounds(
 // gauge reads a metric without labels; −1 when it is absent.
 func (b *bench) gauge(name string) float64 {
 	b.t.Helper()
+
 	families, err := b.m.monitor.Registry.Gather()
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	for _, f := range families {
 		if f.GetName() == name {
 			return f.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
+
 	return -1
 }
 
@@ -155,29 +164,36 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 		}
 	}, func(b *bench) {
 		b.run(time.Minute)
+
 		if want := []string{
 			tsql.OwnDatabase("orders", "ann"),
 			tsql.SetTrustworthy("orders", true),
 		}; !slices.Equal(s.did(), want) {
 			b.t.Errorf("did %q", s.did())
 		}
+
 		r := b.m.databases.Record()
 		if !r.Complete || r.Epoch != 5 || r.Databases[0].Epoch != 5 || r.Databases[0].Owner != "aa" {
 			b.t.Errorf("recorded %+v", r)
 		}
+
 		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
+
 		if n := b.gauge("mssql_databases_not_joined"); n != 0 {
 			b.t.Errorf("not joined: %v", n)
 		}
+
 		s.mu.Lock()
 		s.grouped = false
 		s.mu.Unlock()
 		b.run(time.Minute)
+
 		if n := b.gauge("mssql_databases_not_joined"); n != 1 {
 			b.t.Errorf("not joined after it was taken out: %v", n)
 		}
+
 		if got := b.m.status().Removed; !slices.Equal(got, []string{"orders"}) {
 			b.t.Errorf("taken out by a person: %q", got)
 		}
@@ -205,10 +221,13 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 		s.trusted = true // a person does that on the new primary
 		s.mu.Unlock()
 		b.run(5 * time.Minute)
+
 		if did := s.did(); len(did) > 0 {
 			b.t.Errorf("did %q", did)
 		}
+
 		b.run(databases.OwnerPatience)
+
 		if r := b.m.databases.Record().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
 			b.t.Errorf("the next primary would not get the present settings: %+v", r)
 		}
@@ -232,6 +251,7 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 		}
 	}, func(b *bench) {
 		b.run(time.Minute + databases.OwnerPatience)
+
 		if did := s.did(); len(did) > 0 {
 			b.t.Errorf("did %q", did)
 		}
@@ -243,6 +263,7 @@ func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()
 	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogRounds, func(*bench) {}, func(b *bench) {
 		b.run(databases.LogsEvery + time.Second)
+
 		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
@@ -264,12 +285,15 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 		}
 	}, func(b *bench) {
 		b.run(time.Minute)
+
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); !f.Joined || !f.Complete {
 			b.t.Errorf("it would create crm again as primary: %+v", f)
 		}
+
 		if n := b.gauge("mssql_databases_not_joined"); n != -1 {
 			b.t.Errorf("a secondary counts %v databases that are not joined", n)
 		}
+
 		if did := s.did(); len(did) == 0 || !strings.Contains(did[0], "DROP DATABASE [orders]") {
 			b.t.Errorf("the copy that was left is still there: %q", did)
 		} else if strings.Contains(strings.Join(did, ""), "orders_2025") {
@@ -283,15 +307,18 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	s := &databaseServer{}
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
+
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
 			objectsync.Wish{}, f,
 		) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
+
 		b.peers.mu.Lock()
 		b.peers.databasesErr = &managerapi.StatusError{Status: 404} // release 0.1.0
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
+
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
 			objectsync.Wish{}, f,
 		) != objectsync.StepCreate {
@@ -304,26 +331,34 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
+
 		k := func() (k int32) { b.sql.with(func(s *benchServer) { k = s.k }); return k }
 		done, err := b.m.keeper.WithoutSecondaries(t.Context())
 		if err != nil || k() != 0 {
 			t.Fatalf("k is %d, %v", k(), err)
 		}
+
 		b.run(3 * commitrule.AsideFor)
+
 		if k() != 0 || b.api.record().Rule.K != 0 {
 			t.Errorf("k is %d before the database has joined", k())
 		}
+
 		other, err := b.m.keeper.WithoutSecondaries(t.Context()) // joins beside it
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		done()
 		b.run(commitrule.AsideFor)
+
 		if k() != 0 {
 			t.Errorf("k is %d while another database still joins", k())
 		}
+
 		other()
 		b.run(30 * time.Second)
+
 		if k() != 1 {
 			t.Errorf("k is %d afterwards", k())
 		}

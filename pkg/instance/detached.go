@@ -16,13 +16,17 @@ import (
 func (m *manager) watchVolume(ctx context.Context) {
 	for pause := time.Duration(0); local.Sleep(ctx, pause); {
 		pause = time.Minute
+
 		if !m.CurrentConfig().Moves {
 			continue
 		}
+
 		pause = 5 * time.Second
+
 		if err := volume.Detached(m.Options); err != nil {
 			m.volumeGone <- exit.Errorf(exit.Volume,
 				"sqlservr was killed: the data volume cannot be written, and may be detached from this node: %v", err)
+
 			return
 		}
 	}

@@ -20,36 +20,46 @@ import (
 // acted on all the same.
 func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	t.Parallel()
+
 	dir := filepath.Join(t.TempDir(), "state")
 	if err := os.Mkdir(dir, 0o770); err != nil {
 		t.Fatal(err)
 	}
+
 	b := newBench(t, dir)
 	ctx := context.Background()
 	seal := managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"}
 	remove(t, dir)
+
 	if a, err := (handler{b.m}).Seal(ctx, seal); err == nil || a.Sealed {
 		t.Errorf("a seal was promised without a disk: %+v, %v", a, err)
 	}
+
 	if got := b.m.status().SealedEpoch; got != 0 {
 		t.Errorf("sealed epoch %d", got)
 	}
+
 	if err := (handler{b.m}).Seen(ctx, managerapi.Seen{AGUID: b.m.Config.UID, Epoch: 6, Rule: 4}); err == nil {
 		t.Error("the disk's failure was not told")
 	}
+
 	if got := b.m.guard.State().Persisted.Epoch; got != 6 {
 		t.Errorf("epoch %d: what was heard is not acted on", got)
 	}
+
 	if err := os.Mkdir(dir, 0o770); err != nil {
 		t.Fatal(err)
 	}
+
 	if a, err := (handler{b.m}).Seal(ctx, seal); err != nil || !a.Sealed {
 		t.Fatalf("got %+v, %v", a, err)
 	}
+
 	again, err := volume.OpenState(dir, b.m.Config.UID)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p := again.Get().Authority
 	if p.Seal == nil || p.Seal.Epoch != 9 || p.Epoch != 6 || p.Rule != 4 {
 		t.Errorf("on the disk: %+v", p)
@@ -58,6 +68,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 
 func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 	t.Parallel()
+
 	asker := ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 	tests := []struct {
 		name   string
@@ -153,10 +164,12 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 			r := managerapi.FailsafeRequest{AGUID: b.m.Config.UID, GroupID: "group-1", Epoch: 5, Holder: asker}
 			tt.change(b, &reading, &r)
 			b.m.View.Saw(reading)
+
 			a, err := (handler{b.m}).Failsafe(context.Background(), r)
 			if err != nil || a.Granted != tt.want || !strings.Contains(a.Reason, tt.reason) {
 				t.Errorf("got %+v, %v", a, err)
 			}
+
 			ago := b.m.status().LastFailsafeAgo
 			if answered := ago >= 0 && ago < time.Minute; answered != tt.want {
 				t.Errorf("status says that it was last answered %s ago", ago)

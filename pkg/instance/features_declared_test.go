@@ -20,6 +20,7 @@ func (s *featureStory) checkContained() {
 	const clerks = "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'clerk'"
 
 	s.expectColumn(s.primary, s.database, clerks, "1")
+
 	if outside := s.ask(s.primary, clerks); outside != "0" {
 		s.t.Errorf("%s logins clerk are outside the group", outside)
 	}
@@ -72,6 +73,7 @@ func (s *featureStory) approveCertificate() {
 	if s.backups.Encrypt {
 		s.backups.Encryptor = s.encryption.Certificate
 	}
+
 	s.applyPolicies()
 }
 
@@ -81,6 +83,7 @@ func (s *featureStory) checkTDE() {
 
 	s.await("encrypting "+s.database, func() error {
 		encryptor := s.manager().encryptor
+
 		report := encryptor.Status()
 		isCurrent := report != nil && report.Policy == s.encryption.Digest()
 		if !isCurrent || len(report.Pending) > 0 || !encryptor.Encrypted(s.database) {
@@ -146,9 +149,11 @@ func (s *featureStory) declareMasterKey() {
 	}
 
 	storePassword()
+
 	for _, batch := range encryptCard { // the simulator creates no certificate inside a contained group
 		s.run(s.primary, "USE "+s.database+"; "+batch)
 	}
+
 	s.duties = append(s.duties, storePassword)
 
 	s.habits = append(s.habits, func(old *oldServer) {

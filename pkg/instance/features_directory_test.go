@@ -31,6 +31,7 @@ func (fakeDomain) LookUp(_ context.Context, name string) (sid []byte, kind strin
 	if name != windowsAccount {
 		return nil, ""
 	}
+
 	sid, _ = hex.DecodeString(windowsSID)
 
 	return sid, "U"
@@ -100,6 +101,7 @@ func (s *featureStory) checkWindowsLogin() {
 			defer db.Close()
 
 			var login string
+
 			var rows int
 			err := db.QueryRowContext(s.t.Context(), "SELECT SUSER_SNAME(), COUNT(*) FROM dbo.t").Scan(&login, &rows)
 			if err == nil && (login != windowsAccount || rows != len(s.rows)) {

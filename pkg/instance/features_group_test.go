@@ -130,6 +130,7 @@ func (g *featureGroup) startLoops() {
 	g.stop = func() {
 		cancel()
 		running.Wait()
+
 		for _, m := range g.managers {
 			_ = m.guard.Flush()
 		}
@@ -170,6 +171,7 @@ func (g *featureGroup) createAvailabilityGroup() {
 	}
 
 	g.cluster.MakeGroup(g.t, simserver.Group{Options: options})
+
 	for i := range g.managers {
 		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
@@ -235,6 +237,7 @@ func (g *featureGroup) finish(replica int, task ag.Task, afterEach ...func(ag.Ta
 	g.await("the task "+task.ID, func() (err error) {
 		answer, err = handler{m}.Task(g.t.Context(), task)
 		g.must(err)
+
 		for _, see := range afterEach {
 			see(answer)
 		}
@@ -242,6 +245,7 @@ func (g *featureGroup) finish(replica int, task ag.Task, afterEach ...func(ag.Ta
 		if answer.State == ag.TaskDone {
 			return nil
 		}
+
 		text, _ := json.Marshal(answer)
 
 		return fmt.Errorf("the answer is %s", text)
@@ -259,6 +263,7 @@ func (g *featureGroup) column(replica int, database, query string) (values []str
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = c.Close() }()
 
 	if err := c.Exec(ctx, "USE "+tsql.Ident(database)); err != nil {

@@ -96,9 +96,11 @@ func (s *featureStory) cutOver() {
 	s.run(0, "DROP LOGIN [ag1-1_login]")
 	s.createAvailabilityGroup()
 	s.until("the group has its logins", func() bool { return !s.manager().recoverer.AwaitsLogins() })
+
 	for _, name := range s.manager().recoverer.ToJoin() {
 		s.join(ag.DatabaseTask{Name: name})
 	}
+
 	s.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 
 	// The new resource has an archive of its own, and has approved no certificate yet.
@@ -107,6 +109,7 @@ func (s *featureStory) cutOver() {
 	if s.encryption != nil {
 		s.encryption.Certificate = ""
 	}
+
 	s.applyPolicies()
 	s.reconcile()
 }
@@ -133,6 +136,7 @@ func startOldServer(t *testing.T) *oldServer {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = session.Close() })
 
 	old := &oldServer{t: t, session: session, dir: t.TempDir()}

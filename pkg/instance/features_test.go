@@ -110,6 +110,7 @@ func TestCI_EachPairOfFeaturesWorks(t *testing.T) {
 func tryPair(t *testing.T, above, below feature) {
 	for _, order := range [][2]feature{{above, below}, {below, above}} {
 		first := order[0]
+
 		second := order[1]
 		if second.atCreation {
 			continue
@@ -140,6 +141,7 @@ func (s *featureStory) proveTogether(all ...feature) {
 		for _, f := range all {
 			f.check(s)
 		}
+
 		s.checkRows(s.primary, s.database)
 	}
 

@@ -29,20 +29,25 @@ const (
 func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
+
 	annotations, err := m.api.Annotations(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	m.followClosure(annotations)
+
 	orders, err := v1alpha1.ParseFenced(annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range orders {
 		if orders[i].Replica == m.Identity.Pod {
 			return &orders[i], nil
 		}
 	}
+
 	return nil, nil
 }
 
@@ -53,12 +58,15 @@ func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 	if m.api == nil {
 		return nil
 	}
+
 	order, err := m.readFence(ctx)
 	if err != nil {
 		m.LogOnce("fenced", fmt.Errorf("read whether this replica is fenced: %w", err))
 		return known
 	}
+
 	m.rememberFence(order)
+
 	return order
 }
 
@@ -66,6 +74,7 @@ func (m *manager) rememberFence(order *fenceOrder) {
 	if reflect.DeepEqual(m.stateFile.Get().Fenced, order) {
 		return
 	}
+
 	if _, err := m.stateFile.Update(func(p *volume.State) { p.Fenced = order }); err != nil {
 		m.LogOnce("store the fence", err)
 	}
@@ -76,6 +85,7 @@ func (m *manager) fencePause() time.Duration {
 	if m.closer.InProgress() {
 		return fenceInterval / 10
 	}
+
 	return fenceInterval
 }
 
@@ -86,10 +96,13 @@ func (m *manager) fenceLoop(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
+
 		m.LogOnce("fenced", err)
+
 		if err != nil {
 			continue // keep the last known state
 		}
+
 		m.rememberFence(order)
 		drain(m.fences)
 		m.fences <- order
@@ -108,6 +121,7 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, orde
 		v.LocalProblem = "this replica is fenced"
 	})
 	m.Log.Info("Replica stays fenced", "by", order.By, "reason", order.Reason)
+
 	for {
 		select {
 		case <-ctx.Done():

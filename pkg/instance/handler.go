@@ -21,6 +21,7 @@ func (h handler) Status(context.Context) ag.Manager {
 	s := h.m.status()
 	s.Change = number.Change
 	s.MeasuredAgo = number.MeasuredAgo
+
 	return s
 }
 
@@ -39,14 +40,17 @@ func (m *manager) status() ag.Manager {
 	s.ServesUntil = m.ServesUntil()
 	s.Server = string(v.Phase)
 	s.Problems = v.Problems
+
 	s.CutOffFrom = v.CutOffFrom
 	s.Reaches = v.Reaches
 	if v.OwnLoginProblem != "" && m.Config.Group == "" {
 		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
 	}
+
 	if v.Alive && m.keeper.SteppingAside() {
 		s.Server = ag.ServerStopping
 	}
+
 	s.Suspended = m.Objects.Get().Suspended
 	s.Removed = v.Removed
 	s.UnsavedLogs = v.UnsavedLogs
@@ -63,25 +67,30 @@ func (m *manager) status() ag.Manager {
 	s.StrayFiles = v.StrayFiles
 	s.HealthCheckOff = v.HealthCheckOff
 	s.Archive, s.Uploading = m.backups.Summary(), m.uploads.Uploading()
+
 	s.Seeds, s.Rebuilds = m.backups.Seeds(), m.supplier.Rebuilds()
 	s.Volumes = m.meter.Volumes()
 	for i, v := range s.Volumes {
 		s.Volumes[i].AwaitedBytes = m.site.Awaited(v.Kind)
 	}
+
 	s.Restores, s.Recovered = m.Objects.Get().Apart(), m.recoverer.ToJoin()
 	s.Problems = append(slices.Clip(s.Problems), v.OwnersHeld...)
 	s.Problems = append(s.Problems, m.copier.InsideProblems()...)
 	released, hindered := m.mounts.Status()
+
 	s.ReleasedVolumes = released
 	s.Problems = append(s.Problems, hindered...)
 	if m.Config.Group != "" {
 		s.Objects = m.copier.Status(m.Clock.Now(), v.OwnLoginProblem)
 	}
+
 	if v.DiagnosticsKnown {
 		d := v.Diagnostics
 		d.Ago = now - v.DiagnosticsAt
 		s.Diagnostics = &d
 	}
+
 	return s
 }
 
@@ -91,6 +100,7 @@ func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.S
 	if err != nil {
 		return managerapi.SealAnswer{}, err
 	}
+
 	return managerapi.SealAnswer{Sealed: answer.OK, Reason: answer.Why, Manager: h.m.status()}, nil
 }
 
@@ -106,6 +116,7 @@ func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.g
 func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	record := h.m.databases.Record()
 	record.Wanted = h.m.supplier.Wanted()
+
 	return record
 }
 
@@ -114,11 +125,13 @@ func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag
 	if r.Joins {
 		h.m.supplier.Joins(r.Name)
 	}
+
 	d, err := h.m.databases.Describe(ctx, r.Name)
 	d.Keys = h.m.keys.Status()
 	if h.m.takesBackups() {
 		d.Copy = h.m.supplier.State(r.Name)
 	}
+
 	return d, err
 }
 

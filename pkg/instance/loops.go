@@ -32,6 +32,7 @@ func (m *manager) loops(grouped bool) []loop {
 	const always, awaited, detached = true, true, false
 	leased := m.HasLease()
 	spooled := m.takesBackups()
+
 	return []loop{
 		{name: "write lease", run: m.guard.WriteLeaseRounds, when: grouped, awaited: awaited, set: simulated},
 		{name: "Lease", run: m.guard.LeaseRounds, when: leased, awaited: awaited, set: simulated},

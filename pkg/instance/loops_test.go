@@ -10,12 +10,14 @@ import (
 func TestLoops_ThoseThatAreNotSimulatedAreDocumented(t *testing.T) {
 	t.Parallel()
 	const page = "docs/contributing/simulation.md"
+
 	want := "The simulation does not run these loops of `pkg/instance/loops.go`:\n\n"
 	for _, l := range newBench(t, t.TempDir()).m.loops(true) {
 		if l.set != simulated {
 			want += "- " + l.name + "\n"
 		}
 	}
+
 	if !strings.Contains(textOf(t, "../../"+page), want+"\n") {
 		t.Errorf("%s must say:\n%s", page, want)
 	}

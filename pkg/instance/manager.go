@@ -201,11 +201,13 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.stats = statistics.New(server)
 	m.monitor.Registry.MustRegister(m.stats)
 	m.monitor.Rebuilds = m.supplier.Rebuilds
+
 	m.backups.Joining = m.supplier.Joining
 	m.monitor.Closing = m.closer.Report
 	if out.glanced {
 		m.changes = changes.New(server, m.status)
 	}
+
 	return m
 }
 

@@ -25,15 +25,18 @@ func (g *databaseGroup) masterKey(i int, t ag.MasterKeyTask) ag.TaskAnswer {
 
 func (g *databaseGroup) keyed(i int, t ag.MasterKeyTask) *ag.MasterKeyReport {
 	g.t.Helper()
+
 	a := g.masterKey(i, t)
 	if a.State != ag.TaskDone {
 		g.t.Fatalf("replica %d: %s: %v", i, a.State, a.Error)
 	}
+
 	return a.MasterKey
 }
 
 func (g *databaseGroup) notKeyed(i int, t ag.MasterKeyTask, says string) {
 	g.t.Helper()
+
 	if a := g.masterKey(i, t); a.Error == nil ||
 		!strings.Contains(a.Error.Error(), says) ||
 		strings.Contains(a.Error.Error(), string(t.Password)) {
@@ -56,6 +59,7 @@ func TestMasterKey_AColumnIsDecryptedAfterAFailover(t *testing.T) {
 				"CREATE TABLE dbo.cards (number varbinary(1000))",
 			"USE orders; INSERT dbo.cards VALUES (ENCRYPTBYCERT(CERT_ID('cards'), '4111'))")
 		g.notKeyed(0, ag.MasterKeyTask{Database: "orders", Password: anotherPassword}, "does not open the master key")
+
 		seen := g.declare(0, ag.DatabaseTask{Group: "ag1", Name: "orders", Keyed: true}).MasterKey
 		if again := g.keyed(0, want); *again != *first ||
 			seen == nil ||
@@ -100,18 +104,22 @@ func TestMasterKey_NoTriggerRunsBesideThePassword(t *testing.T) {
 		g.notKeyed(0, want, "has a DDL trigger for CREATE_MASTER_KEY")
 		g.run(0, "ALTER DATABASE orders SET TRUSTWORTHY ON")
 		g.notKeyed(0, want, ag.ReasonDatabaseUnsafe)
+
 		if runs := g.ask(0, "SELECT COUNT(*) FROM orders.dbo.noted"); runs != "0" || g.ask(0, storedPasswords) != "0" {
 			t.Errorf("the trigger has run %s times, and %s passwords are stored", runs, g.ask(0, storedPasswords))
 		}
 
 		g.run(0, "USE orders; CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key;Passw''0rd'")
+
 		before := g.keyed(0, want)
 		if runs := g.ask(0, "SELECT COUNT(*) FROM orders.dbo.noted"); runs != "1" {
 			t.Errorf("the trigger has run %s times, want once, for the person's statement", runs)
 		}
+
 		g.run(0, "WAITFOR DELAY '00:00:00.010'",
 			"USE orders; ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = '"+string(anotherPassword)+"'")
 		g.notKeyed(0, want, "does not open the master key")
+
 		want.Password = anotherPassword
 		if after := g.keyed(0, want); *after == *before || g.ask(0, storedPasswords) != "2" {
 			t.Errorf("after a new password the key is %+v, with %s passwords", after, g.ask(0, storedPasswords))
@@ -129,9 +137,11 @@ func TestMasterKey_OpensInAContainedGroup(t *testing.T) {
 		want := ag.MasterKeyTask{Database: "orders", Password: keyPassword}
 		outside := g.keyed(0, want)
 		g.declared(0, "orders")
+
 		if joined := g.keyed(0, want); outside.Grouped || !joined.Grouped {
 			t.Errorf("the key was %+v, and is %+v", outside, joined)
 		}
+
 		g.run(0, "USE orders; CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'")
 	})
 }

@@ -32,6 +32,7 @@ func (n *newServers) monitoring(i int, epoch int64, t ag.LoginTask) {
 			Epoch: epoch,
 			Login: &t,
 		})
+
 		return a.State == ag.TaskDone
 	})
 }
@@ -43,7 +44,9 @@ func (n *newServers) watches(dial local.DialFunc, batch string) {
 		if err != nil {
 			return err
 		}
+
 		defer c.Close()
+
 		return c.Exec(n.t.Context(), batch)
 	})
 }
@@ -58,6 +61,7 @@ func TestMonitoringLogin_IsOnBothSidesOfAContainedGroup(t *testing.T) {
 		n.failover(0, 1)
 		n.leads(1)
 		n.watches(n.managers[1].DialContained, seeState)
+
 		if n.monitoring(1, n.epoch(), ag.LoginTask{Delete: true}); n.inside(1, countMonitoring) != "0" {
 			t.Error("the login stays inside")
 		}

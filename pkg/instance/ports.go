@@ -74,6 +74,7 @@ func NewLoops(p Ports) (*Loops, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
 	server.Run = ag.Run{
 		Replica: p.Identity.Pod,
@@ -85,11 +86,13 @@ func NewLoops(p Ports) (*Loops, error) {
 	server.Clock = clockFunc(p.Clock)
 	server.Dial = p.Dial
 	server.Peers = p.Peers
+
 	server.Omit = p.Omit
 	server.Delay = p.Delay
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		return nil, err
 	}
+
 	first := firstState(server, files.State)
 	first.Omit = p.Omit
 	if p.Before != nil && p.Omit.Has("R3") {
@@ -97,6 +100,7 @@ func NewLoops(p Ports) (*Loops, error) {
 		first.Proof = old.Proof
 		first.GrantedEpoch = old.GrantedEpoch
 	}
+
 	m := assemble(server, files.State, first, outside{
 		api:     authority.ControlPlaneWithClient(p.API, p.Config),
 		reach:   p.Reach,
@@ -106,6 +110,7 @@ func NewLoops(p Ports) (*Loops, error) {
 	})
 	m.View.Reset(nil)
 	m.Starts.Add(1)
+
 	return &Loops{m: m}, nil
 }
 
@@ -117,6 +122,7 @@ func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
 func (l *Loops) Stop() func() (lease.StopStep, string) {
 	began := l.m.Clock.Now().Mono
 	var stopping time.Duration
+
 	return func() (lease.StopStep, string) {
 		step, why := lease.PlanStop(l.m.stopInput(began, stopping, true))
 		switch step {
@@ -132,6 +138,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 			}
 		case lease.StopKill, lease.StopExit:
 		}
+
 		return step, why
 	}
 }
@@ -156,6 +163,7 @@ func (l *Loops) of(set loopSet) (rounds []func(context.Context)) {
 			rounds = append(rounds, row.run)
 		}
 	}
+
 	return rounds
 }
 
@@ -177,6 +185,7 @@ type lockedHandler struct{ handler }
 func (h lockedHandler) Status(ctx context.Context) ag.Manager {
 	s := h.handler.Status(ctx)
 	s.HasVolumeLock = true
+
 	return s
 }
 

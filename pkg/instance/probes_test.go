@@ -13,10 +13,12 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(30 * time.Second)
+
 		families, err := b.m.monitor.Registry.Gather()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got := map[string]float64{}
 		for _, f := range families {
 			for _, m := range f.GetMetric() {
@@ -24,11 +26,13 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 				for _, l := range m.GetLabel() {
 					name += " " + l.GetValue()
 				}
+
 				if m.GetGauge() != nil {
 					got[name] = m.GetGauge().GetValue()
 				}
 			}
 		}
+
 		for name, want := range map[string]float64{
 			"mssql_lease_holder":                      1,
 			"mssql_lease_epoch":                       5,
@@ -47,6 +51,7 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 				t.Errorf("%s is %v (there: %t), want %v", name, v, ok, want)
 			}
 		}
+
 		for _, name := range []string{
 			"mssql_database_synchronized db ag1-2", "mssql_database_lag_seconds db ag1-0",
 			"mssql_database_lag_seconds db ag1-1",
@@ -55,19 +60,24 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 				t.Errorf("%s is %v: what is not known must be absent", name, v)
 			}
 		}
+
 		if r := got["mssql_write_lease_remaining_seconds"]; r < 10 || r > 15 {
 			t.Errorf("remaining write lease %v s", r)
 		}
+
 		if age := got["mssql_lease_proof_age_seconds"]; age < 0 || age > 3 {
 			t.Errorf("proof is %v s old", age)
 		}
+
 		// A server that does not answer any more: its last numbers are not shown for ever.
 		b.sql.with(func(s *benchServer) { s.frozen = true })
 		b.run(monitor.CopiesAge + monitor.CopiesInterval)
+
 		families, err = b.m.monitor.Registry.Gather()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, f := range families {
 			if f.GetName() == "mssql_database_synchronized" {
 				t.Error("an old reading is still shown")

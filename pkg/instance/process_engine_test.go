@@ -25,28 +25,35 @@ func fakeEngine() int {
 	); err != nil {
 		return 1
 	}
+
 	fmt.Println("ready")
 	<-time.After(2 * time.Minute)
+
 	return 1
 }
 
 func startEngine() error {
 	cmd := exec.Command(os.Args[0]) //nolint:gosec // the test binary itself
 	cmd.Env = append(os.Environ(), serverMode+"="+engineMode)
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
 	}
+
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	_, err = bufio.NewReader(out).ReadString('\n')
+
 	return err
 }
 
 // The end of the container counts as proof that the server cannot write (R8).
 func TestRun_WaitsForEveryProcessOfTheServer(t *testing.T) {
 	t.Parallel()
+
 	for _, kind := range []string{"crash", "run", "stubborn"} {
 		t.Run(kind, func(t *testing.T) {
 			cfg := standalone(t)
@@ -54,11 +61,14 @@ func TestRun_WaitsForEveryProcessOfTheServer(t *testing.T) {
 			dir, o := prepareRun(t, cfg)
 			r := startRun(t, dir, o, kind+":"+engineMode, "db-0")
 			eventually(t, "both processes run", func() bool { return r.out.has("sqlservr: started") })
+
 			group := r.started().PID
 			if kind != "crash" {
 				r.signal(syscall.SIGTERM)
 			}
+
 			r.ended()
+
 			if err := syscall.Kill(-group, 0); !errors.Is(err, syscall.ESRCH) {
 				t.Error("a process of the server outlived its manager")
 			}

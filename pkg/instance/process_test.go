@@ -53,14 +53,18 @@ func TestMain(m *testing.M) {
 		if os.Args[1] == cmd.Name() { // its child for transfers
 			cmd.SetArgs(os.Args[2:])
 		}
+
 		cmd.SilenceUsage = true
 		cmd.SilenceErrors = true
+
 		err := cmd.Execute()
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
+
 		os.Exit(exit.CodeOf(err))
 	}
+
 	os.Exit(m.Run())
 }
 
@@ -78,17 +82,21 @@ func fakeServer(mode string) int {
 		"openFiles": strings.TrimSpace(string(files)),
 		"coreFile":  strings.TrimSpace(string(core)),
 	}
+
 	b, err := json.Marshal(started)
 	if err == nil {
 		err = os.WriteFile("started.new", b, 0o600)
 	}
+
 	if err == nil {
 		err = os.Rename("started.new", "started.json")
 	}
+
 	if err != nil {
 		fmt.Println(err)
 		return 1
 	}
+
 	kind, arg, _ := strings.Cut(mode, ":")
 	if arg == engineMode {
 		if err := startEngine(); err != nil {
@@ -96,7 +104,9 @@ func fakeServer(mode string) int {
 			return 1
 		}
 	}
+
 	fmt.Println("sqlservr: started")
+
 	switch kind {
 	case "exit":
 		code, _ := strconv.Atoi(arg)
@@ -113,13 +123,16 @@ func fakeServer(mode string) int {
 		if err == nil {
 			err = os.WriteFile("orphan", out, 0o600)
 		}
+
 		if err != nil {
 			fmt.Println(err)
 			return 1
 		}
 	}
+
 	for sig := range signals {
 		fmt.Println("sqlservr: got", sig)
+
 		switch {
 		case sig == syscall.SIGTERM && kind == "stubborn":
 		case sig == syscall.SIGTERM && kind == "stop-exit":
@@ -129,6 +142,7 @@ func fakeServer(mode string) int {
 			return 0
 		}
 	}
+
 	return 1
 }
 
@@ -158,6 +172,7 @@ func (b *lineBuffer) add(line string) {
 func (b *lineBuffer) all() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	return append([]string(nil), b.lines...)
 }
 
@@ -167,6 +182,7 @@ func (b *lineBuffer) has(part string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -188,14 +204,17 @@ func prepareRun(t *testing.T, cfg config.Config) (string, config.Options) {
 	o.TLSDir = filepath.Join(dir, "tls")
 	o.ProbeAddress = "127.0.0.1:0"
 	o.ManagerAddress = "127.0.0.1:0"
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := cfg.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, err := range []error{
 		os.MkdirAll(o.DataDir, 0o770), os.MkdirAll(o.TLSDir, 0o770), os.Symlink(self, o.Program),
 		os.WriteFile(o.ConfigFile, []byte(text), 0o600),
@@ -206,6 +225,7 @@ func prepareRun(t *testing.T, cfg config.Config) (string, config.Options) {
 			t.Fatal(err)
 		}
 	}
+
 	return dir, o
 }
 
@@ -217,25 +237,31 @@ func standalone(t *testing.T) config.Config {
 	i.UID = "uid-db"
 	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Port = "Y", "Developer", freePort(t)
 	i.Spec.TerminationGracePeriodSeconds = 30
+
 	return config.ForInstance(i, 0)
 }
 
 func freePort(t *testing.T) int32 {
 	t.Helper()
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = l.Close() }()
+
 	return int32(l.Addr().(*net.TCPAddr).Port)
 }
 
 func startRun(t *testing.T, dir string, o config.Options, mode string, pod string) *managerRun {
 	t.Helper()
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := &managerRun{t: t, dir: dir, o: o, logs: &lineBuffer{}, out: &lineBuffer{}, done: make(chan struct{})}
 	args := []string{
 		"run", "--config", o.ConfigFile, "--data-dir", o.DataDir, "--sqlservr", o.Program,
@@ -246,6 +272,7 @@ func startRun(t *testing.T, dir string, o config.Options, mode string, pod strin
 	if o.Kubeconfig != "" {
 		args = append(args, "--kubeconfig", o.Kubeconfig)
 	}
+
 	// As container runtimes do it today.
 	r.cmd = exec.Command(
 		"/bin/sh",
@@ -255,17 +282,21 @@ func startRun(t *testing.T, dir string, o config.Options, mode string, pod strin
 	r.cmd.Env = append(os.Environ(), asManager+"=1", serverMode+"="+mode,
 		"POD_NAME="+pod, "POD_NAMESPACE=prod", "POD_UID=pod-uid-1", "MSSQL_SA_PASSWORD=must-not-be-inherited",
 		"TZ=Europe/Berlin")
+
 	stdout, err := r.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stderr, err := r.cmd.StderrPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := r.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	var readers sync.WaitGroup
 	collect := func(from io.Reader, to *lineBuffer) {
 		s := bufio.NewScanner(from)
@@ -288,10 +319,12 @@ func startRun(t *testing.T, dir string, o config.Options, mode string, pod strin
 			r.killAll()
 			<-r.done
 		}
+
 		if t.Failed() {
 			t.Logf("manager's log:\n%s\noutput:\n%s", strings.Join(r.logs.all(), "\n"), strings.Join(r.out.all(), "\n"))
 		}
 	})
+
 	return r
 }
 
@@ -317,6 +350,7 @@ type startedServer struct {
 func (r *managerRun) tryStarted() (startedServer, bool) {
 	var s startedServer
 	b, err := os.ReadFile(filepath.Join(r.o.DataDir, "started.json"))
+
 	return s, err == nil && json.Unmarshal(b, &s) == nil
 }
 
@@ -327,19 +361,23 @@ func (r *managerRun) started() startedServer {
 	eventually(r.t, "the server starts", func() bool {
 		var ok bool
 		s, ok = r.tryStarted()
+
 		return ok
 	})
+
 	return s
 }
 
 // ended waits for the manager's end and returns its exit code.
 func (r *managerRun) ended() int {
 	r.t.Helper()
+
 	select {
 	case <-r.done:
 	case <-time.After(30 * time.Second):
 		r.t.Fatal("the manager did not end")
 	}
+
 	return r.code
 }
 
@@ -357,8 +395,10 @@ func (r *managerRun) address(key string) string {
 				}
 			}
 		}
+
 		return false
 	})
+
 	return address
 }
 
@@ -366,15 +406,19 @@ func (r *managerRun) address(key string) string {
 func (r *managerRun) get(path string) (int, string) {
 	r.t.Helper()
 	client := &http.Client{Timeout: 5 * time.Second}
+
 	resp, err := client.Get("http://" + r.address("probes") + path)
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	return resp.StatusCode, string(b)
 }
 
@@ -384,6 +428,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	defer deadline.Stop()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
+
 	for !ok() {
 		select {
 		case <-deadline.C:
@@ -395,6 +440,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 
 func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name, mode string
 		act        func(*managerRun)
@@ -441,10 +487,12 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			cfg := standalone(t)
 			if tt.want == exit.StopKill {
 				cfg.StopTimeout.Duration = 500 * time.Millisecond
 			}
+
 			dir, o := prepareRun(t, cfg)
 			r := startRun(t, dir, o, tt.mode, "db-0")
 			if tt.act != nil {
@@ -452,9 +500,11 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 				eventually(t, "the server is ready for signals", func() bool { return r.out.has("sqlservr: started") })
 				tt.act(r)
 			}
+
 			if got := r.ended(); got != tt.want {
 				t.Errorf("exit code %d, want %d", got, tt.want)
 			}
+
 			if s := r.started(); syscall.Kill(s.PID, 0) == nil {
 				t.Error("the server outlived its manager")
 			}
@@ -464,6 +514,7 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 
 func (r *managerRun) signal(sig syscall.Signal) {
 	r.t.Helper()
+
 	if err := r.cmd.Process.Signal(sig); err != nil {
 		r.t.Fatal(err)
 	}
@@ -477,9 +528,11 @@ func TestRun_PassesOtherSignalsAndOutputOn(t *testing.T) {
 	r.signal(syscall.SIGUSR1)
 	eventually(t, "the server gets SIGUSR1", func() bool { return r.out.has("sqlservr: got user defined signal 1") })
 	r.signal(syscall.SIGTERM)
+
 	if got := r.ended(); got != 0 {
 		t.Errorf("exit code %d", got)
 	}
+
 	if !r.out.has("sqlservr: got terminated") {
 		t.Error("the server was not told to stop")
 	}
@@ -495,7 +548,9 @@ func TestRun_CollectsOrphans(t *testing.T) {
 		if err != nil {
 			return false
 		}
+
 		pid, err = strconv.Atoi(strings.TrimSpace(string(b)))
+
 		return err == nil
 	})
 	eventually(t, "the orphan is gone, not a zombie", func() bool {
@@ -503,6 +558,7 @@ func TestRun_CollectsOrphans(t *testing.T) {
 		return os.IsNotExist(err)
 	})
 	r.signal(syscall.SIGTERM)
+
 	if got := r.ended(); got != 0 {
 		t.Errorf("exit code %d", got)
 	}
@@ -513,30 +569,38 @@ func TestRun_TheVolumeIsLockedAsLongAsTheServerLives(t *testing.T) {
 	dir, o := prepareRun(t, standalone(t))
 	r := startRun(t, dir, o, "run", "db-0")
 	server := r.started()
+
 	locked := func() bool {
 		f, err := os.OpenFile(filepath.Join(o.StateDir(), volume.LockFileName), os.O_RDWR, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		defer func() { _ = f.Close() }()
+
 		return unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil
 	}
 	if !locked() {
 		t.Fatal("nobody holds the lock")
 	}
+
 	// The manager dies without a word; outside a container its server lives on.
 	if err := r.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := waitGone(r.cmd.Process.Pid); err != nil {
 		t.Fatal(err)
 	}
+
 	if !locked() {
 		t.Error("the lock went with the manager although its server lives")
 	}
+
 	if err := syscall.Kill(server.PID, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+
 	eventually(t, "the lock goes with the server", func() bool { return !locked() })
 }
 
@@ -544,16 +608,20 @@ func TestRun_TheVolumeIsLockedAsLongAsTheServerLives(t *testing.T) {
 func waitGone(pid int) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
+
 	for range 3000 {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		if err != nil {
 			return nil
 		}
+
 		if i := bytes.LastIndexByte(b, ')'); i >= 0 && len(b) > i+2 && b[i+2] == 'Z' {
 			return nil
 		}
+
 		<-tick.C
 	}
+
 	return fmt.Errorf("process %d is still there", pid)
 }
 
@@ -562,6 +630,7 @@ func TestRun_SecretsAreWhereTheyBelong(t *testing.T) {
 	dir, o := prepareRun(t, standalone(t))
 	r := startRun(t, dir, o, "run", "db-0")
 	first := r.started()
+
 	wantSA := "MSSQL_SA_PASSWORD=" + testSAPassword
 	env := strings.Join(first.Env, "\n")
 	for _, want := range []string{wantSA, "ACCEPT_EULA=Y", "MSSQL_PID=Developer", "TZ=Europe/Berlin"} {
@@ -569,29 +638,37 @@ func TestRun_SecretsAreWhereTheyBelong(t *testing.T) {
 			t.Errorf("first start lacks %q", want)
 		}
 	}
+
 	for _, process := range []int{r.cmd.Process.Pid, first.PID} {
 		cmdline, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", process))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if holdsPassword(cmdline) {
 			t.Errorf("a password is an argument: %q", cmdline)
 		}
 	}
+
 	manager, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", r.cmd.Process.Pid))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if holdsPassword(manager) {
 		t.Error("a password is in the manager's environment")
 	}
+
 	if strings.Contains(env, testOperatorPassword) || strings.Contains(env, "must-not-be-inherited") {
 		t.Error("the server's environment holds a password that is not its own")
 	}
+
 	r.signal(syscall.SIGTERM)
+
 	if got := r.ended(); got != 0 {
 		t.Fatalf("exit code %d", got)
 	}
+
 	// Now there is a master, and sa has logged in once.
 	for _, err := range []error{
 		os.MkdirAll(filepath.Join(o.DataDir, "data"), 0o770),
@@ -603,12 +680,15 @@ func TestRun_SecretsAreWhereTheyBelong(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	again := startRun(t, dir, o, "run", "db-0")
 	if env := strings.Join(again.started().Env, "\n"); strings.Contains(env, "PASSWORD") {
 		t.Errorf("a later start passes a password")
 	}
+
 	again.signal(syscall.SIGTERM)
 	again.ended()
+
 	for _, run := range []*managerRun{r, again} {
 		for _, line := range append(run.logs.all(), run.out.all()...) {
 			if strings.Contains(line, testSAPassword) || strings.Contains(line, testOperatorPassword) {
@@ -627,20 +707,25 @@ func TestRun_ProbesOfAServerThatAcceptsNoLogins(t *testing.T) {
 	dir, o := prepareRun(t, standalone(t))
 	r := startRun(t, dir, o, "run", "db-0")
 	r.started()
+
 	if code, body := r.get("/live"); code != http.StatusOK {
 		t.Errorf("/live: %d %s: a server that only does not accept logins must not be restarted", code, body)
 	}
+
 	if code, body := r.get("/startup"); code != http.StatusOK {
 		t.Errorf("/startup: %d %s: the kubelet would end a first start, or the scripts of an upgrade, that take long",
 			code, body)
 	}
+
 	if code, body := r.get("/ready"); code != http.StatusServiceUnavailable || body == "" {
 		t.Errorf("/ready: %d %q", code, body)
 	}
+
 	if code, body := r.get("/metrics"); code != http.StatusOK ||
 		!strings.Contains(body, `mssql_instance_phase{phase="starting"} 1`) {
 		t.Errorf("/metrics: %d %s", code, body)
 	}
+
 	if code, _ := r.get("/other"); code != http.StatusNotFound {
 		t.Errorf("/other: %d", code)
 	}
@@ -648,6 +733,7 @@ func TestRun_ProbesOfAServerThatAcceptsNoLogins(t *testing.T) {
 
 func TestRun_SaysWhyItCannotStart(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name  string
 		spoil func(t *testing.T, o config.Options)
@@ -700,10 +786,12 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 			t.Parallel()
 			dir, o := prepareRun(t, standalone(t))
 			tt.spoil(t, o)
+
 			r := startRun(t, dir, o, "run", "db-0")
 			if got := r.ended(); got != tt.code {
 				t.Errorf("exit code %d, want %d", got, tt.code)
 			}
+
 			if !r.logs.has(tt.want) {
 				t.Errorf("the log does not say %q", tt.want)
 			}
@@ -713,6 +801,7 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 
 func remove(t *testing.T, path string) {
 	t.Helper()
+
 	if err := os.RemoveAll(path); err != nil {
 		t.Fatal(err)
 	}
@@ -720,6 +809,7 @@ func remove(t *testing.T, path string) {
 
 func write(t *testing.T, path, content string) {
 	t.Helper()
+
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -732,14 +822,17 @@ func TestRun_WritesConfAndCertificatesBeforeTheServerStarts(t *testing.T) {
 	write(t, filepath.Join(o.TLSDir, "tls.key"), "key")
 	r := startRun(t, dir, o, "run", "db-0")
 	r.started()
+
 	conf, err := os.ReadFile(filepath.Join(o.DataDir, "mssql.conf"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	key := filepath.Join(o.DataDir, "tls", "tls.key")
 	if !strings.Contains(string(conf), "tlskey = "+key+"\n") {
 		t.Errorf("mssql.conf: %s", conf)
 	}
+
 	info, err := os.Stat(key)
 	if err != nil || info.Mode().Perm() != 0o400 {
 		t.Errorf("the key has mode %v, %v", info.Mode(), err)

@@ -27,12 +27,15 @@ func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOS
 	if err != nil {
 		return err
 	}
+
 	sqlservr.DemoteSelf()
 	syscall.Umask(0o002)
 	signal.Ignore(syscall.SIGPIPE) // after a broken connection, what has arrived must still be recorded
+
 	if pipe, ok := streams.In.(*os.File); ok {
 		_, _ = unix.FcntlInt(pipe.Fd(), unix.F_SETPIPE_SZ, upload.PieceBytes) // only saves switches between processes
 	}
+
 	r := uploads.Receiver{
 		Disk:   spool.OnDataVolume(o),
 		Volume: v1alpha1.VolumeData,
@@ -43,10 +46,12 @@ func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOS
 		split := spool.NewSplit(o)
 		wanted := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
 		split.SetLeaving(!wanted)
+
 		r.Disk = split
 		if wanted {
 			r.Volume = v1alpha1.VolumeBackup
 		}
 	}
+
 	return r.Serve(ctx, streams.In, streams.Out)
 }

@@ -50,9 +50,11 @@ func startNewServers(
 	prepare ...func(*bench),
 ) *newServers {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	n := &newServers{store: s, databaseGroup: &databaseGroup{t: t}}
 	n.prepare = []func(*bench){func(b *bench) {
 		b.m.Config.Backup = policy
@@ -60,15 +62,19 @@ func startNewServers(
 			b.m.Config.Group = ""
 			b.m.Config.Lease = ""
 		}
+
 		b.spool = n.ports(b.m, policy)
 	}}
+
 	n.prepare = append(n.prepare, prepare...)
 	n.cluster = startServers(t, replicas)
 	for i := range replicas {
 		n.manage(i)
 	}
+
 	n.start()
 	t.Cleanup(func() { n.stop() })
+
 	return n
 }
 
@@ -97,16 +103,20 @@ func (n *newServers) start() {
 		if m.HasLease() {
 			loops = append(loops, m.guard.WriteLeaseRounds, m.guard.LeaseRounds, m.keeper.KeepRounds)
 		}
+
 		if m.Config.Contained {
 			loops = append(loops, m.databases.RecordRounds, m.copier.InsideRounds)
 		}
+
 		for _, loop := range loops {
 			rounds.Go(func() { loop(ctx) })
 		}
 	}
+
 	n.stop = func() {
 		cancel()
 		rounds.Wait()
+
 		for _, m := range n.managers {
 			_ = m.guard.Flush()
 		}
@@ -141,8 +151,10 @@ func (n *newServers) recover(i int, t ag.RecoverTask, stages ...backup.RecoveryS
 			Recover: &t,
 		})
 		r = *a.Recovery
+
 		return slices.Contains(stages, r.Stage) || (len(stages) == 0 && len(r.Obstacles) > 0)
 	})
+
 	return r
 }
 
@@ -155,13 +167,16 @@ func (n *newServers) login(t ag.LoginTask) (a ag.TaskAnswer) {
 			AGUID: n.managers[0].Config.UID,
 			Login: &t,
 		})
+
 		return a.State != ag.TaskRunning
 	})
+
 	return a
 }
 
 func (n *newServers) expect(answers map[string]string) {
 	n.t.Helper()
+
 	for query, want := range answers {
 		if got := n.ask(0, query); got != want {
 			n.t.Errorf("%s: got %q, want %q", query, got, want)
@@ -198,9 +213,11 @@ func loseServer(t *testing.T) lostServer {
 	}
 	n := startNewServers(t, storetest.New(), 1, policy)
 	defer func() { n.stop() }()
+
 	m := n.managers[0]
 	for _, name := range []string{"orders", "stock", "gone", "cache"} {
 		n.run(0, "CREATE DATABASE "+name, tsql.SetRecoveryFull(name), "CREATE TABLE "+name+".dbo.t (v int)")
+
 		if name != "cache" {
 			n.works("a full backup", func() error {
 				_, err := m.backups.BackUp(t.Context(), name, chain.Full, false)
@@ -208,6 +225,7 @@ func loseServer(t *testing.T) lostServer {
 			})
 		}
 	}
+
 	n.run(0, "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", "DROP DATABASE gone",
 		"EXEC (N'USE stock; EXEC sys.sp_cdc_enable_db')",
 		"EXEC sp_configure N'contained database authentication', 1; RECONFIGURE",
@@ -236,6 +254,7 @@ func loseServer(t *testing.T) lostServer {
 				},
 			},
 		}, "ann]e", nil).Text(), tsql.EnableJob("invoices", true))
+
 	web := n.login(ag.LoginTask{
 		Name:       "web",
 		Password:   webPassword,
@@ -245,14 +264,18 @@ func loseServer(t *testing.T) lostServer {
 	if web.State != ag.TaskDone {
 		t.Fatal(web.Error)
 	}
+
 	n.run(0, "INSERT INTO orders.dbo.t VALUES (1)", "INSERT INTO stock.dbo.t VALUES (1), (2)")
 	local.Sleep(t.Context(), 10*time.Millisecond) // more than the resolution of the times in a log
+
 	for _, name := range []string{"orders", "stock"} {
 		n.works("a log backup", func() error { _, err := m.backups.BackUpLog(t.Context(), name, false); return err })
 	}
+
 	n.until("the scheduler has saved a set", func() bool { return slices.ContainsFunc(n.store.Keys(), isSet) })
 	n.stop()
 	saveNow(t, m, n.store)
+
 	return lostServer{store: n.store, key: ag.Password(key.String()), sid: web.Login.SID, lostAt: time.Now()}
 }
 
@@ -261,6 +284,7 @@ func isSet(key string) bool { return strings.Contains(key, "/server/") }
 // saveNow writes the set that the next log interval would bring, and checks that an unchanged server writes none.
 func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 	t.Helper()
+
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
 		Epoch:    func() int64 { return 0 },
 		ObjectOf: m.copier.ObjectOf,
@@ -270,10 +294,12 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 	if err == nil {
 		err = saver.Save(t.Context(), own)
 	}
+
 	before := s.Requests()
 	if err != nil || saver.Save(t.Context(), own) != nil || s.Requests() != before {
 		t.Fatalf("%v; requests at rest: %+v after %+v", err, s.Requests(), before)
 	}
+
 	for _, key := range slices.DeleteFunc(s.Keys(), func(key string) bool { return !isSet(key) }) {
 		text, _ := s.Peek(key)
 		for _, secret := range []string{"in the job", `"hash`, "kubectl_mssql", `"sa"`} {
@@ -286,6 +312,7 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 
 func TestRecovery(t *testing.T) {
 	t.Parallel()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
@@ -331,6 +358,7 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	n.until("the manager asks for a larger volume", func() bool {
 		r := n.recover(0, lost.task(), backup.RecoveryPlanning)
 		volumes := m.status().Volumes
+
 		return strings.Contains(r.Step, "expand the volume") && len(volumes) > 0 && volumes[0].AwaitedBytes > 1<<30
 	})
 	space.Store(&spool.Space{Total: 4 << 30, Free: 3 << 30})
@@ -340,17 +368,21 @@ func volumeGrows(t *testing.T, lost lostServer) {
 
 func namedComesBack(t *testing.T, lost lostServer) {
 	t.Helper()
+
 	a, err := archive.Open(t.Context(), lost.store, lostArchive)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p, err := a.Plan(t.Context(), archive.Request{Database: "stock"})
 	if err == nil {
 		err = a.PutNamed(t.Context(), "old", "r1", time.Now().Add(time.Hour), []chain.Set{p.Steps[0].Set})
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	n := startNewServers(t, lost.store, 1, nil)
 	task := lost.task()
 	task.From.Backup, task.From.At = "old", backup.NoMoment()
@@ -366,14 +398,17 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	n := startNewServers(t, lost.store, 1, nil)
 	task := lost.task()
 	other, _ := age.GenerateX25519Identity()
+
 	task.Key = ag.Password(other.String())
 	if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleKey ||
 		n.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4") != "0" {
 		t.Fatalf("with a wrong key: %+v", r)
 	}
+
 	task.Key = lost.key
 	n.recover(0, task, backup.RecoveryRestoring)
 	n.restart()
+
 	r := n.recover(0, task, backup.RecoveryDone)
 	if r.Restored != 2 ||
 		r.Total != 2 ||
@@ -384,6 +419,7 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 		!strings.Contains(r.Notes[2], "stock has change data capture") {
 		t.Errorf("%+v", r)
 	}
+
 	n.expect(map[string]string{
 		"SELECT COUNT(*) FROM stock.dbo.t": "2",
 		jobEnabled:                         "0",
@@ -397,9 +433,11 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 		"SELECT COUNT(*) FROM sys.messages WHERE message_id = 50001":                                     "1",
 		"SELECT COUNT(*) FROM sys.databases WHERE name IN (N'gone', N'cache') OR state_desc <> 'ONLINE'": "0",
 	})
+
 	if err := n.application(0, "web", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil {
 		t.Errorf("the application cannot read with its old password: %v", err)
 	}
+
 	record, _ := os.ReadFile(n.managers[0].site.Disk.Path("recovery/record.json"))
 	if !json.Valid(record) ||
 		strings.Contains(string(record), "AGE-SECRET") ||
@@ -415,6 +453,7 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	}); a.State != ag.TaskFailed {
 		t.Errorf("another object has taken the login over: %+v", a)
 	}
+
 	if a := n.login(ag.LoginTask{
 		Name:       "web",
 		Password:   "New;Passw0rd",
@@ -422,6 +461,7 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	}); a.State != ag.TaskDone || a.Login.SID != lost.sid {
 		t.Fatalf("%+v, %v", a, a.Error)
 	}
+
 	if err := n.application(0, "web", "New;Passw0rd", "SELECT COUNT(*) FROM orders.dbo.t"); err != nil {
 		t.Errorf("the application cannot read with its new password: %v", err)
 	}
@@ -437,14 +477,17 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 
 func failedDatabase(t *testing.T, lost lostServer) {
 	t.Helper()
+
 	for _, key := range lost.store.Keys() {
 		if data, _ := lost.store.Peek(key); strings.Contains(key, "/data/orders-") && strings.HasSuffix(key, ".bak") {
 			lost.store.Poke(key, make([]byte, len(data)))
 		}
 	}
+
 	n := startNewServers(t, lost.store, 1, nil)
 	task := lost.task()
 	task.Key = ""
+
 	r := n.recover(0, task, backup.RecoveryIncomplete)
 	if d := r.Databases[0]; r.Restored != 1 ||
 		d.Name != "orders" ||
@@ -452,14 +495,17 @@ func failedDatabase(t *testing.T, lost lostServer) {
 		d.Message == "" {
 		t.Errorf("%+v", r)
 	}
+
 	if !strings.Contains(strings.Join(r.Notes, "\n"), "random passwords, so set new ones: ann]e, web") ||
 		n.application(0, "web", webPassword, "SELECT 1") == nil {
 		t.Errorf("without the key, no old password may work: %q", r.Notes)
 	}
+
 	n.expect(map[string]string{
 		"SELECT SUSER_SNAME(0x" + lost.sid + ")":                         "web",
 		"SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'invoices'": "0",
 	})
+
 	if a := n.login(ag.LoginTask{
 		Name:       "web",
 		Password:   webPassword,
@@ -468,6 +514,7 @@ func failedDatabase(t *testing.T, lost lostServer) {
 	}); a.State != ag.TaskDone {
 		t.Errorf("an object that has outlived the server does not set its password again: %v", a.Error)
 	}
+
 	if a := n.login(ag.LoginTask{
 		Name:       "web",
 		Password:   "Other;Passw0rd",
@@ -476,11 +523,14 @@ func failedDatabase(t *testing.T, lost lostServer) {
 	}); a.State != ag.TaskFailed {
 		t.Error("a password that was set after the restore is overwritten")
 	}
+
 	n.restart()
+
 	r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 	if r.Databases[0].State != backup.DatabaseFailed {
 		t.Errorf("%+v", r)
 	}
+
 	for _, name := range []string{"orders", "cache"} {
 		n.waits(0, ag.DatabaseTask{Name: name}, ag.ReasonDropped, "No empty one takes its place")
 	}
@@ -494,25 +544,31 @@ func failedDatabase(t *testing.T, lost lostServer) {
 func groupComesBack(t *testing.T, lost lostServer) {
 	t.Helper()
 	n := startNewServers(t, lost.store, 2, nil)
+
 	task := lost.task()
 	task.EnableJobs = true
 	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 ||
 		!slices.Equal(n.managers[0].status().Recovered, []string{"orders", "stock"}) {
 		t.Fatalf("%+v; to join: %q", r, n.managers[0].status().Recovered)
 	}
+
 	if r := n.recover(0, task, backup.RecoveryJoining); !strings.Contains(strings.Join(r.Notes, "\n"),
 		"on the other replicas: EXEC sp_configure") {
 		t.Errorf("the notes do not say what a contained database needs: %q", r.Notes)
 	}
+
 	task.Step = ag.RecoverCertificates
 	if r := n.recover(1, task, backup.RecoveryDone); len(r.Notes) > 0 ||
 		n.ask(1, "SELECT COUNT(*) FROM sys.certificates WHERE name = N'tde'") != "1" {
 		t.Errorf("%+v", r)
 	}
+
 	n.cluster.MakeGroup(t, simserver.Group{Options: "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"})
+
 	for i := range n.managers {
 		n.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
+
 	n.until("the first replica holds the Lease as the primary", func() bool {
 		return n.managers[0].View.Snapshot().Local.Role == ag.RolePrimary && n.managers[0].guard.Holds()
 	})
@@ -520,6 +576,7 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	n.expect(map[string]string{jobEnabled: "0"})
 	n.declared(0, "stock")
 	n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
+
 	if n.expect(map[string]string{jobEnabled: "1"}); len(n.managers[0].status().Recovered) > 0 {
 		t.Error("databases are still to join")
 	}
@@ -551,6 +608,7 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 					return s != nil && s.Databases == 1 && s.Waiting == 0 && s.Until.After(now)
 				})
 			})
+
 			return slices.ContainsFunc(old.store.Keys(), func(key string) bool {
 				text, _ := old.store.Peek(key)
 				return isSet(key) && strings.Contains(string(text), `"late"`)
@@ -574,6 +632,7 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 			Key:  ag.Password(key.String()),
 		}, backup.RecoveryDone)
 		n.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "2"})
+
 		if err := n.application(0, "late", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil ||
 			len(r.Notes) > 0 {
 			t.Errorf("%v; %+v", err, r)
@@ -583,10 +642,12 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 
 func clone(t *testing.T, from *storetest.Memory) *storetest.Memory {
 	t.Helper()
+
 	to := storetest.New()
 	for _, key := range from.Keys() {
 		data, _ := from.Peek(key)
 		to.Poke(key, data)
 	}
+
 	return to
 }

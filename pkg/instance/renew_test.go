@@ -27,8 +27,10 @@ func longestGap(times []time.Time, end time.Time) time.Duration {
 		if i+1 < len(times) {
 			next = times[i+1]
 		}
+
 		gap = max(gap, next.Sub(times[i]))
 	}
+
 	return gap
 }
 
@@ -45,23 +47,29 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 			if gap := longestGap(s.renewals, time.Now()); len(s.renewals) < 100 || gap > 2500*time.Millisecond {
 				t.Errorf("%d renewals of the write lease, longest gap %s", len(s.renewals), gap)
 			}
+
 			if s.role != ag.RolePrimary {
 				t.Errorf("role %s", s.role)
 			}
 		})
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
+
 		if got := b.m.stateFile.Get().Authority.Epoch; got != 5 {
 			t.Errorf("persisted epoch %d, want 5", got)
 		}
+
 		s := b.m.status()
 		if s.GrantedAgo < 4*time.Minute || s.HighestEpoch != 5 || s.HighestRule != 3 || s.LastFailsafeAgo >= 0 {
 			t.Errorf("status %+v", s)
 		}
+
 		synctest.Wait()
 		b.peers.mu.Lock()
 		defer b.peers.mu.Unlock()
+
 		if len(b.peers.told) != 2 || b.peers.asked != 0 {
 			t.Errorf("told %d others of the epoch, asked %d", len(b.peers.told), b.peers.asked)
 		}
@@ -70,6 +78,7 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 
 func TestRenewal_SomebodyWhoDoesNotHoldItRenewsNothing(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name   string
 		change func(b *bench)
@@ -127,6 +136,7 @@ func TestRenewal_SomebodyWhoDoesNotHoldItRenewsNothing(t *testing.T) {
 // A nominee renews the Lease; its server's write lease only from the phase on in which it is promoted.
 func TestRenewal_ATargetOfAnOperationRenewsWhateverItsRole(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		phase       ag.OperationPhase
 		least, most int
@@ -171,13 +181,16 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 			if last := s.renewals[len(s.renewals)-1]; last.Sub(taken) > 2500*time.Millisecond {
 				t.Errorf("the write lease was renewed %s after the grant was taken", last.Sub(taken))
 			}
+
 			if s.role != ag.RoleResolving {
 				t.Errorf("role %s: a server whose lease has ended stops writing by itself", s.role)
 			}
 		})
+
 		if got := b.m.stateFile.Get().Authority.Epoch; got != 6 {
 			t.Errorf("persisted epoch %d, want 6", got)
 		}
+
 		if b.m.status().GrantedAgo != 0 {
 			t.Error("it still says that it was granted")
 		}
@@ -211,25 +224,31 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		// The server misses its answers while it is promoted.
 		b.sql.with(func(s *benchServer) { s.frozen = true })
 		b.run(5 * time.Second)
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed while it was promoted: %v", k)
 		}
+
 		b.sql.with(func(s *benchServer) {
 			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.Timing().L)
 		})
 		b.run(20 * time.Second)
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
+
 		b.api.with(func(a *benchAPI) {
 			for _, r := range a.renewals {
 				if r.After(granted) {
 					if d := r.Sub(granted); d > b.m.Timing().Renew+time.Second {
 						t.Errorf("the first renewal came %s after the grant", d)
 					}
+
 					return
 				}
 			}
+
 			t.Error("the Lease was never renewed after the grant")
 		})
 	})
@@ -240,6 +259,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 // the server gives up its role with its write lease.
 func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 	t.Parallel()
+
 	for name, resolves := range map[string]bool{
 		"a server that stays PRIMARY":   false,
 		"a server that turns RESOLVING": true,
@@ -258,23 +278,29 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 					if age := last.Sub(lastProof); age > timing.A {
 						t.Errorf("the write lease was renewed on a proof that was %s old", age)
 					}
+
 					if s.role != ag.RoleResolving {
 						t.Errorf("the server is %s", s.role)
 					}
+
 					if end := s.leaseUntil.Sub(lastProof); end > timing.D()-timing.M {
 						t.Errorf("the server could write until %s after the last proof, more than %s",
 							end, timing.D()-timing.M)
 					}
+
 					if resolves {
 						return
 					}
+
 					if len(s.offlines) != 1 {
 						t.Fatalf("OFFLINE was sent %d times", len(s.offlines))
 					}
+
 					if after := s.offlines[0].Sub(lastProof); after < timing.A+timing.L || after > timing.D()-timing.M {
 						t.Errorf("OFFLINE was sent %s after the last proof", after)
 					}
 				})
+
 				if k := b.killed(); k != nil {
 					t.Errorf("killed although the server fenced itself: %v", k)
 				}
@@ -285,6 +311,7 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 
 func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name  string
 		yes   []string
@@ -314,11 +341,14 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 						t.Errorf("still PRIMARY: %t, want %t", got, tt.serve)
 					}
 				})
+
 				if k := b.killed(); k != nil {
 					t.Errorf("killed: %v", k)
 				}
+
 				b.api.with(func(a *benchAPI) { a.down = false })
 				b.run(10 * time.Second)
+
 				if tt.serve && time.Since(b.api.renewals[len(b.api.renewals)-1]) > 3*time.Second {
 					t.Error("the Lease is not renewed after the outage")
 				}
@@ -329,6 +359,7 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 
 func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name string
 		harm func(b *bench)
@@ -358,6 +389,7 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 					if a.lease == nil && a.reads == 0 {
 						t.Error("it stopped looking")
 					}
+
 					if last := a.renewals[len(a.renewals)-1]; last.After(harmed.Add(2500 * time.Millisecond)) {
 						t.Error("a Lease that proves nothing was renewed")
 					}
@@ -371,12 +403,14 @@ func TestRenewal_SurvivesAShortOutageAndSlowAnswers(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
+
 		for range 10 { // ten outages of 5 s, no peer helps
 			b.api.with(func(a *benchAPI) { a.down = true })
 			b.run(5 * time.Second)
 			b.api.with(func(a *benchAPI) { a.down = false })
 			b.run(15 * time.Second)
 		}
+
 		b.api.with(func(a *benchAPI) { a.delay = 1400 * time.Millisecond })
 		b.run(time.Minute)
 		// Updates are carried out, but their answers come after the time-out, for a while.
@@ -386,6 +420,7 @@ func TestRenewal_SurvivesAShortOutageAndSlowAnswers(t *testing.T) {
 			b.api.with(func(a *benchAPI) { a.delay = 0 })
 			b.run(10 * time.Second)
 		}
+
 		b.sql.with(func(s *benchServer) {
 			if s.role != ag.RolePrimary || slices.Contains(s.done, "lease expired") {
 				t.Errorf("role %s, %v", s.role, s.done)
@@ -406,9 +441,11 @@ func TestRenewal_GoesOnWhileTheStatesOfDatabasesTakeLong(t *testing.T) {
 				t.Errorf("longest gap between renewals of the write lease %s", gap)
 			}
 		})
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
+
 		// The commit rule waits for the answer, and is kept all the same.
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
 		b.run(5 * time.Minute)
@@ -433,32 +470,39 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 		b.m.Config.Timing.Q = q
 		read := func() (local.State, bool) {
 			t.Helper()
+
 			reading, err := s.Read(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			known, err := r.Await(t.Context(), &reading)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			return reading, known
 		}
 		b.sql.with(func(s *benchServer) {
 			s.k = 0
 			s.telling = 10 * time.Second
 		})
+
 		if _, known := read(); known {
 			t.Error("an answer is known before it came")
 		}
+
 		b.sql.with(func(s *benchServer) {
 			s.k = 1
 			s.sync = map[string]bool{}
 			s.telling = 0
 		})
 		b.run(time.Minute)
+
 		if reading, known := read(); known {
 			t.Errorf("with k in force since, an answer of before counts: %q", reading.Synchronized)
 		}
+
 		if reading, known := read(); !known || len(reading.Synchronized) != 1 { // the primary itself
 			t.Errorf("the next answer: known %t, %q", known, reading.Synchronized)
 		}
@@ -476,11 +520,13 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 				stalls.Add(1)
 				time.Sleep(25 * time.Second)
 			}
+
 			return nil
 		}, b.m.Config.UID)
 		if err != nil {
 			b.t.Fatal(err)
 		}
+
 		b.file = files.State
 		b.assemble(b.m.Server)
 	}, func(t *testing.T, b *bench) {
@@ -490,9 +536,11 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 		b.run(10 * time.Second)
 		b.api.change(func(a *ag.Authority) { a.Rule.Number++ })
 		b.run(time.Minute)
+
 		if n := stalls.Load(); n != 2 {
 			t.Errorf("%d writes for two changes", n)
 		}
+
 		b.api.with(func(a *benchAPI) {
 			if gap := longestGap(a.renewals, time.Now()); gap > 2500*time.Millisecond {
 				t.Errorf("longest gap between renewals of the Lease %s", gap)
@@ -503,9 +551,11 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 				t.Errorf("longest gap between renewals of the write lease %s, %d times OFFLINE", gap, len(s.offlines))
 			}
 		})
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
+
 		if got, want := b.m.stateFile.Get().Authority.Rule, b.api.record().Rule.Number; got != want {
 			t.Errorf("the disk has rule number %d, not %d", got, want)
 		}
@@ -518,21 +568,27 @@ func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 		b.run(10 * time.Second)
 		b.sql.with(func(s *benchServer) { s.stuck = true })
 		b.api.with(func(a *benchAPI) { a.down = true })
+
 		lastProof := b.api.renewals[len(b.api.renewals)-1]
 		var killedAt time.Time
 		for killedAt.IsZero() && time.Since(lastProof) < 2*time.Minute {
 			b.run(100 * time.Millisecond)
+
 			if k := b.killed(); k != nil {
 				killedAt = time.Now()
+
 				if k.Code != exit.LeaseKill {
 					t.Errorf("exit code %d", k.Code)
 				}
 			}
 		}
+
 		timing := b.m.Timing()
+
 		if killedAt.IsZero() {
 			t.Fatal("it was not killed")
 		}
+
 		if after := killedAt.Sub(lastProof); after > timing.D() {
 			t.Errorf("killed %s after the last proof", after)
 		}
@@ -541,6 +597,7 @@ func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 
 func TestKill_AFrozenPrimary(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name     string
 		failures int32
@@ -558,15 +615,18 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 			}, func(t *testing.T, b *bench) {
 				b.run(20 * time.Second)
 				b.sql.with(func(s *benchServer) { s.frozen = true })
+
 				frozen := time.Now()
 				var k *exit.Error
 				for k == nil && time.Since(frozen) < 5*time.Minute {
 					b.run(100 * time.Millisecond)
 					k = b.killed()
 				}
+
 				if k == nil || k.Code != tt.code {
 					t.Fatalf("killed: %v", k)
 				}
+
 				if took := time.Since(frozen); took > 40*time.Second {
 					t.Errorf("it took %s", took)
 				}
@@ -589,6 +649,7 @@ func TestKill_AHolderThatFrozeBeforeItsRoleWasSeen(t *testing.T) {
 			s.frozen = true
 		})
 		b.run(time.Minute)
+
 		if k := b.killed(); k == nil {
 			t.Error("it was not killed")
 		}
@@ -597,6 +658,7 @@ func TestKill_AHolderThatFrozeBeforeItsRoleWasSeen(t *testing.T) {
 
 func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name string
 		role ag.Role
@@ -613,14 +675,18 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 					s.bad = true
 				})
 				b.run(15 * time.Second) // one answer
+
 				if k := b.killed(); k != nil {
 					t.Errorf("killed after the first bad answer: %v", k)
 				}
+
 				b.run(time.Minute)
+
 				k := b.killed()
 				if got := k != nil && k.Code == exit.HealthKill; got != tt.kill {
 					t.Errorf("killed: %v", k)
 				}
+
 				if d := b.m.status().Diagnostics; d == nil || d.System != 3 || d.Failures < 2 {
 					t.Errorf("status says %+v", d)
 				}
@@ -645,13 +711,16 @@ func killsOnlyWithout(t *testing.T, key string) {
 	t.Helper()
 	write := func(t *testing.T, b *bench, set bool) {
 		t.Helper()
+
 		text, err := b.m.Config.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if set {
 			text = strings.Replace(text, "{", `{"`+key+`": true,`, 1)
 		}
+
 		if err := os.WriteFile(b.m.Options.ConfigFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -663,14 +732,18 @@ func killsOnlyWithout(t *testing.T, key string) {
 		write(t, b, true) // while the manager runs
 		b.sql.with(func(s *benchServer) { s.bad = true })
 		b.run(2 * time.Minute)
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed with %s: %v", key, k)
 		}
+
 		if got := b.m.status(); got.HealthCheckOff != (key == "healthCheckOff") || got.Diagnostics.Failures < 2 {
 			t.Errorf("the status says off: %v, and %+v", got.HealthCheckOff, got.Diagnostics)
 		}
+
 		write(t, b, false)
 		b.run(time.Minute)
+
 		if k := b.killed(); k == nil || k.Code != exit.HealthKill {
 			t.Errorf("without it: %v", k)
 		}
@@ -679,6 +752,7 @@ func killsOnlyWithout(t *testing.T, key string) {
 
 func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 	t.Parallel()
+
 	for _, unit := range []time.Duration{time.Millisecond, time.Microsecond, 100} {
 		t.Run("a jump forward is survived when the remaining lease is in order, unit "+unit.String(),
 			func(t *testing.T) {
@@ -687,9 +761,11 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 					b.run(10 * time.Second)
 					b.clock.JumpBy(30 * time.Second)
 					b.run(time.Minute)
+
 					if k := b.killed(); k != nil {
 						t.Errorf("killed: %v", k)
 					}
+
 					b.sql.with(func(s *benchServer) {
 						if s.role != ag.RolePrimary {
 							t.Errorf("role %s", s.role)
@@ -697,6 +773,7 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 					})
 				})
 			})
+
 		for name, after := range map[string]time.Duration{"at once": 0, "later": 10 * time.Second} {
 			t.Run("a lease that grew by a jump back is ended by a kill (R6), "+name+", unit "+unit.String(),
 				func(t *testing.T) {
@@ -706,6 +783,7 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 						b.clock.JumpBy(-time.Hour)
 						b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
 						b.run(5 * time.Second)
+
 						if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
 							t.Errorf("killed: %v", k)
 						}
@@ -725,6 +803,7 @@ func TestRenewal_ALeaseThatBeginsWithItsFirstRenewalIsBegun(t *testing.T) {
 				t.Errorf("%d renewals in ten seconds", len(s.renewals))
 			}
 		})
+
 		if b.m.View.Snapshot().NoWriteLease {
 			t.Error("the group is said to have no write lease")
 		}
@@ -736,12 +815,15 @@ func TestRenewal_AGroupWithoutAWriteLeaseIsSaidSo(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.lease = false })
 		b.run(2 * time.Minute)
+
 		if !b.m.View.Snapshot().NoWriteLease {
 			t.Error("it is not known")
 		}
+
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
+
 		b.api.with(func(a *benchAPI) {
 			if len(a.renewals) < 50 {
 				t.Errorf("the Lease was renewed %d times", len(a.renewals))
@@ -759,38 +841,49 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 			return k, b.api.record().Rule.K
 		}
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
+
 		lost := time.Now()
 		for {
 			b.run(50 * time.Millisecond)
+
 			k, recorded := order()
 			if k < recorded {
 				t.Fatalf("k is %d, recorded %d", k, recorded)
 			}
+
 			if k == 0 {
 				break
 			}
+
 			if time.Since(lost) > 2*time.Minute {
 				t.Fatal("k was not lowered")
 			}
 		}
+
 		if after := time.Since(lost); after < b.m.Config.Commit.RelaxAfter.Duration {
 			t.Errorf("lowered after %s", after)
 		}
+
 		b.sql.with(func(s *benchServer) { s.sync["ag1-1"] = true })
+
 		back := time.Now()
 		for {
 			b.run(50 * time.Millisecond)
+
 			k, recorded := order()
 			if recorded > k {
 				t.Fatalf("k is %d, recorded %d", k, recorded)
 			}
+
 			if recorded == 1 {
 				break
 			}
+
 			if time.Since(back) > time.Minute {
 				t.Fatal("k was not raised")
 			}
 		}
+
 		if got := b.m.stateFile.Get().Authority.Rule; got != b.api.record().Rule.Number {
 			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().Rule.Number)
 		}
@@ -805,6 +898,7 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 			s.sync = map[string]bool{}
 			s.slow = 40 * time.Second
 		})
+
 		sent := func() (is bool) {
 			b.sql.with(func(s *benchServer) { is = len(s.altered) > 0 })
 			return is
@@ -814,11 +908,13 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 				t.Fatal("k was not lowered")
 			}
 		}
+
 		b.run(20 * time.Second)
 		b.sql.with(func(s *benchServer) {
 			s.sync["ag1-1"] = true
 			s.slow = 0
 		})
+
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); b.run(50 * time.Millisecond) {
 			recorded := b.api.record().Rule.K
 			b.sql.with(func(s *benchServer) {
@@ -827,6 +923,7 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 				}
 			})
 		}
+
 		if recorded := b.api.record().Rule.K; recorded != 1 {
 			t.Errorf("recorded k is %d a minute after a secondary is back", recorded)
 		}
@@ -841,6 +938,7 @@ func TestKeeper_WakesADatabaseWithoutWrites(t *testing.T) {
 			if slices.Contains(s.done, "checkpoint") {
 				t.Error("CHECKPOINT although all copies are SYNCHRONIZED")
 			}
+
 			s.sync["ag1-1"] = false
 			s.idle = "ag1-1"
 		})
@@ -894,6 +992,7 @@ func TestKeeper_LowersNothingWithoutTheRecord(t *testing.T) {
 
 func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name    string
 		proof   bool
@@ -917,6 +1016,7 @@ func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 						t.Errorf("offline: %t", got)
 					}
 				})
+
 				if !tt.offline && !b.m.View.Snapshot().CommitPending {
 					t.Error("the condition is not shown")
 				}

@@ -51,6 +51,7 @@ func (c interceptedConn) Query(ctx context.Context, batch string) ([]mssql.Resul
 			return nil, err
 		}
 	}
+
 	return c.Conn.Query(ctx, batch)
 }
 
@@ -58,15 +59,18 @@ func startStoreGroup(t *testing.T, replicas int) *storeGroup {
 	t.Helper()
 	g := &storeGroup{}
 	g.databaseGroup = startDatabaseGroup(t, replicas, true, g.withStore())
+
 	return g
 }
 
 // startStoreInstance starts one server without a group.
 func startStoreInstance(t *testing.T) *storeGroup {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	g := &storeGroup{}
 	alone := func(b *bench) {
 		b.m.Config.Group = ""
@@ -74,12 +78,15 @@ func startStoreInstance(t *testing.T) *storeGroup {
 		b.m.Config.External = false
 	}
 	g.databaseGroup = &databaseGroup{t: t, cluster: startServers(t, 1), prepare: []func(*bench){g.withStore(), alone}}
+
 	m := g.manage(0)
 	var rounds sync.WaitGroup
 	for _, loop := range []func(context.Context){m.taskRounds, m.backups.Rounds, m.restorer.Rounds} {
 		rounds.Go(func() { loop(t.Context()) })
 	}
+
 	t.Cleanup(rounds.Wait)
+
 	return g
 }
 
@@ -94,6 +101,7 @@ func (g *storeGroup) withStore() func(*bench) {
 		LogIntervalSeconds: 3600,
 		RetentionDays:      30,
 	}
+
 	return func(b *bench) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
@@ -108,6 +116,7 @@ func (g *storeGroup) withStore() func(*bench) {
 			if err != nil {
 				return nil, err
 			}
+
 			return interceptedConn{Conn: c, g: g}, nil
 		}
 	}
@@ -137,9 +146,11 @@ func (g *storeGroup) follow(i int) {
 
 func (g *storeGroup) bringBack(i int) {
 	g.t.Helper()
+
 	if err := g.cluster.Nodes[i].Start(); err != nil {
 		g.t.Fatal(err)
 	}
+
 	g.follow(i)
 }
 
@@ -153,8 +164,10 @@ func (g *storeGroup) values(i int, name string) (all []int) {
 				all = append(all, int(row.Int("v")))
 			}
 		}
+
 		return err
 	})
+
 	return all
 }
 
@@ -177,9 +190,11 @@ func (g *storeGroup) write(name string) (stop func() []int) {
 	stop = func() []int {
 		cancel()
 		client.Wait()
+
 		return acknowledged
 	}
 	g.t.Cleanup(func() { stop() })
+
 	return stop
 }
 
@@ -202,10 +217,12 @@ func startReplacement(t *testing.T, replicas int, outside bool) *replacement {
 func replacementOn(g *storeGroup, outside bool) *replacement {
 	t := g.t
 	t.Helper()
+
 	r := &replacement{storeGroup: g, stops: make([]func(), len(g.managers))}
 	if a := r.declare(0, ag.DatabaseTask{Name: "orders", Outside: outside}); a.State != ag.TaskDone {
 		t.Fatal(a.Error)
 	}
+
 	r.run(0, tsql.SetRecoveryFull("orders"), "CREATE TABLE orders.dbo.t (v int)",
 		"CREATE LOGIN web WITH PASSWORD = 'Secret-1234'", tsql.OwnDatabase("orders", "web"))
 	r.works("a full backup", func() error {
@@ -215,10 +232,12 @@ func replacementOn(g *storeGroup, outside bool) *replacement {
 	r.synchronized(0)
 	at := r.insert(1)
 	r.withBoth = r.insert(2)
+
 	plan, err := r.managers[0].restorer.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: at})
 	if err != nil || plan.Replaces == nil || plan.Replaces.InGroup == outside {
 		t.Fatalf("%+v, %v", plan, err)
 	}
+
 	r.task = ag.ReplaceTask{
 		Identity: "r1",
 		Source:   backup.Source{Database: "orders", At: at},
@@ -229,6 +248,7 @@ func replacementOn(g *storeGroup, outside bool) *replacement {
 		r.restart(i)
 		t.Cleanup(func() { r.stops[i]() })
 	}
+
 	return r
 }
 
@@ -238,6 +258,7 @@ func (r *replacement) insert(v int) time.Time {
 	r.run(r.at(), fmt.Sprintf("INSERT INTO orders.dbo.t VALUES (%d)", v))
 	local.Sleep(r.t.Context(), tick)
 	defer local.Sleep(r.t.Context(), tick)
+
 	return time.Now().Truncate(time.Millisecond)
 }
 
@@ -246,6 +267,7 @@ func (r *replacement) restart(i int) {
 	if r.stops[i] != nil {
 		r.stops[i]()
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	replacer := r.managers[i].newReplacer()
@@ -271,14 +293,18 @@ func (r *replacement) drive(stop func(ag.TaskAnswer) bool) (a ag.TaskAnswer) {
 			step = a.Step
 			r.t.Log(m.Identity.Pod, step)
 		}
+
 		if a.State != ag.TaskRunning || (stop != nil && stop(a)) {
 			return true
 		}
+
 		if a.Replace != nil && a.Replace.Needs != "" && !r.task.Allowed.Includes(a.Replace.Needs) {
 			r.task.Allowed = a.Replace.Needs
 		}
+
 		return false
 	})
+
 	return a
 }
 
@@ -295,7 +321,9 @@ func (r *replacement) cut(text string, instead ...string) {
 		if !strings.Contains(batch, text) || !strings.Contains(batch, "THROW") {
 			return nil
 		}
+
 		reached.Store(true)
+
 		return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 	}
 	r.intercept.Store(&f)
@@ -312,6 +340,7 @@ func (r *replacement) databases(i int) (names []string) {
 			names = append(names, row.Text("name"))
 		}
 	}
+
 	return names
 }
 
@@ -319,30 +348,38 @@ func (r *replacement) databases(i int) (names []string) {
 // or in the new one.
 func (r *replacement) succeeds(stop func() []int) {
 	r.t.Helper()
+
 	if a := r.drive(nil); a.State != ag.TaskDone || a.Replace.Canceled {
 		r.t.Fatalf("%+v: %v", a, a.Error)
 	}
+
 	acknowledged := stop()
+
 	now := r.values(r.at(), "orders")
 	if !slices.Contains(now, 1) || slices.Contains(now, 2) {
 		r.t.Errorf("the new database has %v", now)
 	}
+
 	if got := r.ask(r.at(),
 		"SELECT MAX(name) FROM sys.databases WHERE database_id > 4 AND is_broker_enabled = 1"); got != "orders" {
 		r.t.Errorf("Service Broker is on in %q", got)
 	}
+
 	if r.cluster.Nodes[0].Server() == nil {
 		return
 	}
+
 	kept := r.values(0, r.task.KeptName())
 	for _, v := range append(acknowledged, 2) {
 		if slices.Contains(now, v) == slices.Contains(kept, v) {
 			r.t.Errorf("row %d is in both databases or in none", v)
 		}
 	}
+
 	if err := r.try(0, "INSERT INTO "+r.task.KeptName()+".dbo.t VALUES (0)"); err == nil {
 		r.t.Error("the old database accepts writes")
 	}
+
 	if got := r.databases(0); !slices.Equal(got, []string{"orders", r.task.KeptName()}) {
 		r.t.Errorf("the primary has %v", got)
 	}
@@ -360,11 +397,14 @@ func (r *replacement) hadAt(at time.Time) []int {
 			Outcome:  ag.RestoreBeside,
 			Source:   backup.Source{Database: "orders", At: at},
 		})
+
 		return a.State != ag.TaskRunning
 	})
+
 	if a.State != ag.TaskDone {
 		r.t.Fatal(a.Error)
 	}
+
 	return slices.DeleteFunc(r.values(r.at(), name), func(v int) bool { return v >= 100 })
 }
 
@@ -376,9 +416,11 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 		r.drive(needs(ag.ReplaceSwap))
 		beforeSwap := r.insert(3)
 		r.drive(needs(ag.ReplaceOpen))
+
 		if err := r.try(0, "INSERT INTO orders.dbo.t VALUES (0)"); err == nil {
 			t.Error("the new database accepts writes outside the group")
 		}
+
 		r.task.Cancel = true // too late
 
 		// The moment lies before the first full backup under the database's own name.
@@ -386,6 +428,7 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 			if strings.Contains(batch, "AS synchronized") {
 				return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 			}
+
 			return nil
 		}
 		r.intercept.Store(&hold)
@@ -398,10 +441,12 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 		if owner := r.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = 'orders'"); owner != "web" {
 			t.Errorf("it belongs to %s", owner)
 		}
+
 		if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) ||
 			len(got.Running) > 0 {
 			t.Errorf("left alone: %+v", got)
 		}
+
 		last := r.insert(5)
 		for at, want := range map[time.Time][]int{
 			r.withBoth: {1, 2},
@@ -412,19 +457,24 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 			if _, err := r.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
 				t.Fatal(err)
 			}
+
 			if got := r.hadAt(at); !slices.Equal(got, want) {
 				t.Errorf("restored %v, want %v", got, want)
 			}
 		}
+
 		r.task.Identity = "the same request again"
 		r.task.At = time.Now().Add(time.Hour)
+
 		r.task.Allowed = ""
 		r.task.Cancel = false
 		if a := r.drive(nil); a.State != ag.TaskFailed {
 			t.Errorf("got %+v", a)
 		}
+
 		want := r.values(0, "orders")
 		r.failover(0, 1)
+
 		if got := r.values(1, "orders"); !slices.Equal(got, want) {
 			t.Errorf("the next primary has %v, want %v", got, want)
 		}
@@ -433,6 +483,7 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 
 func TestReplace_OutsideAGroup(t *testing.T) {
 	t.Parallel()
+
 	for name, start := range map[string]func(*testing.T) *storeGroup{
 		"instance": startStoreInstance,
 		"beside the group": func(t *testing.T) *storeGroup {
@@ -445,6 +496,7 @@ func TestReplace_OutsideAGroup(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := replacementOn(start(t), true)
 				r.succeeds(r.write("orders"))
+
 				last := r.insert(3)
 				if before, after := r.hadAt(r.withBoth), r.hadAt(last); !slices.Equal(before, []int{1, 2}) ||
 					!slices.Equal(after, []int{1, 3}) {
@@ -468,10 +520,13 @@ func TestReplace_ChangesNothingBeforeTheSwap(t *testing.T) {
 			r.task = good
 			r.task.Identity = name
 			spoil()
+
 			if a := r.drive(nil); a.State != ag.TaskFailed && !a.Replace.Canceled {
 				t.Errorf("%s: %+v", name, a)
 			}
+
 			r.synchronized(0)
+
 			if got, rows := r.databases(0), r.values(0, "orders"); !slices.Equal(got, []string{"orders"}) ||
 				!slices.Equal(rows, []int{1, 2}) {
 				t.Errorf("%s: databases %v, rows %v", name, got, rows)
@@ -513,11 +568,13 @@ var interruptions = []struct {
 
 func TestReplace_ContinuesAfterARestartAtEachStep(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range interruptions {
 		t.Run(x.name, func(t *testing.T) {
 			if x.name != "removed" {
 				long.Only(t, "each case starts a group")
 			}
+
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				r := startReplacement(t, 2, false)
@@ -533,11 +590,13 @@ func TestReplace_ContinuesAfterARestartAtEachStep(t *testing.T) {
 
 func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range interruptions {
 		t.Run(x.name, func(t *testing.T) {
 			if x.name != "swapped" {
 				long.Only(t, "each case starts a group")
 			}
+
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				r := startReplacement(t, 3, false)
@@ -548,6 +607,7 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
+
 				backedUp := time.Now()
 				// A new primary dates its term back, and backups from after that date do not count until
 				// it has taken one.
@@ -556,24 +616,29 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 						return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second
 					})
 				}
+
 				x.reach(r)
 				r.losePrimary()
 				r.succeeds(stop)
+
 				keeper := 1
 				want := []string{"orders"}
 				if x.swapped {
 					keeper = 0
 					want = []string{r.task.KeptName()}
 				}
+
 				r.bringBack(0)
 				r.restart(0)
 				r.until("the former primary has removed what it had restored", func() bool {
 					n := r.managers[0].Objects.Get().Replacements
 					return len(n) == 0 || !n[0].Ended.IsZero()
 				})
+
 				if got := r.databases(0); !slices.Contains(got, want[0]) || slices.Contains(got, r.task.StagedName()) {
 					t.Errorf("the former primary has %v", got)
 				}
+
 				if kept := r.values(keeper, r.task.KeptName()); !slices.Contains(kept, 2) {
 					t.Errorf("the old database has %v", kept)
 				}
@@ -589,16 +654,19 @@ func TestReplace_ADatabaseThatMayHaveCommitsIsNotRestoredAgain(t *testing.T) {
 		r := startReplacement(t, 3, false)
 		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "INSERT INTO orders.dbo.t VALUES (3)")
 		r.losePrimary()
+
 		if a := r.drive(nil); a.State != ag.TaskFailed ||
 			!strings.Contains(a.Error.Message, "not restored again") ||
 			len(r.databases(1)) > 0 {
 			t.Errorf("got %+v, %v", a, a.Error)
 		}
+
 		r.bringBack(0)
 		r.restart(0)
 		r.until("the former primary has ended", func() bool {
 			return !r.managers[0].Objects.Get().Replacements[0].Ended.IsZero()
 		})
+
 		if got := r.values(0, "orders"); !slices.Equal(got, []int{1, 3}) {
 			t.Errorf("the former primary has %v", got)
 		}
@@ -616,6 +684,7 @@ func TestReplace_TheNextPrimaryFinishesOneThatHasJoined(t *testing.T) {
 		r.insert(3)
 		r.losePrimary()
 		r.succeeds(func() []int { return nil })
+
 		if got := r.values(1, "orders"); !slices.Equal(got, []int{1, 3}) {
 			t.Errorf("it has %v", got)
 		}
@@ -633,6 +702,7 @@ func TestReplace_NoReplicaIsPromotedWhileItIsSeeded(t *testing.T) {
 			return r.try(0, "INSERT INTO orders.dbo.t VALUES (3)")
 		})
 		r.cluster.Nodes[0].Kill()
+
 		if err := r.try(1, promote); err == nil || !mssql.AsError(err).Has(41142) {
 			t.Errorf("the promotion of a replica without the database: %v", err)
 		}

@@ -74,6 +74,7 @@ func TestReplace_AScanThatBeginsJustBeforeTheSwapChangesNothing(t *testing.T) {
 			if strings.Contains(batch, "MODIFY NAME") && !begun.Swap(true) {
 				return r.try(0, suspendedScan("orders"))
 			}
+
 			return nil
 		}))
 
@@ -96,6 +97,7 @@ func TestReplace_AScanOfTheOldDatabaseDoesNotKeepTheNewOneFromItsName(t *testing
 			"ALTER DATABASE orders MODIFY NAME = "+tsql.Ident(kept))
 		r.restart(0)
 		r.awaitsScanOf(kept)
+
 		if rows := r.values(0, "orders"); len(rows) != 1 {
 			t.Errorf("orders has the rows %v", rows)
 		}
@@ -117,9 +119,11 @@ func TestReplace_ACancellationWaitsForAScanOfTheNewDatabase(t *testing.T) {
 		r.awaitsScanOf(r.task.StagedName())
 
 		r.run(0, tsql.ResumeEncryptionManually(r.task.StagedName()))
+
 		if a := r.drive(nil); !a.Replace.Canceled {
 			t.Errorf("it is not canceled: %+v", a)
 		}
+
 		if got := r.databases(0); len(got) != 1 {
 			t.Errorf("the server has %q", got)
 		}

@@ -20,10 +20,12 @@ func askReport(t *testing.T, b *bench) managerapi.Report {
 	t.Helper()
 	w := httptest.NewRecorder()
 	b.m.monitor.ServeReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
+
 	var r managerapi.Report
 	if err := json.Unmarshal(w.Body.Bytes(), &r); err != nil {
 		t.Fatal(err)
 	}
+
 	return r
 }
 
@@ -31,10 +33,12 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second) // no reading of the loop's own yet
+
 		r := askReport(t, b)
 		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > monitor.CopiesFresh.Seconds() {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
+
 		if r.Role != ag.RolePrimary ||
 			!r.Holder ||
 			r.Epoch != 5 ||
@@ -42,16 +46,20 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 			*r.RequiredToCommit != 1 {
 			t.Errorf("got %+v", r)
 		}
+
 		if lag, known := r.Lag("ag1-1"); known {
 			t.Errorf("lag of ag1-1: %d s, though one of its copies is suspended", lag)
 		}
+
 		if _, known := r.Lag("ag1-2"); known {
 			t.Error("a lag that the server did not tell is known")
 		}
+
 		three := int64(3 << 10)
 		two := int64(2 << 10)
 		seven := int64(7)
 		none := int64(0)
+
 		want := []managerapi.Copy{{
 			Replica:       "ag1-1",
 			Database:      "db",
@@ -73,9 +81,11 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		if diff := cmp.Diff(want, r.CopiesOf("ag1-1")); diff != "" {
 			t.Error(diff)
 		}
+
 		if c := r.CopiesOf("ag1-2")[0]; c.SendQueue != nil || c.RedoQueue != nil || c.LagSeconds != nil {
 			t.Errorf("a value that was not measured has a number: %+v", c)
 		}
+
 		if len(r.Seeding) != 1 ||
 			r.Seeding[0].Attempts != 2 ||
 			r.Seeding[0].TransferredBytes == nil ||
@@ -93,6 +103,7 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 			v.Accepted = false
 			v.LoginProblem = "still recovering"
 		})
+
 		r := askReport(t, b)
 		if r.MeasuredAgoSeconds != nil || r.MeasureProblem != "still recovering" || len(r.Copies) != 0 {
 			t.Errorf("got %+v", r)
@@ -109,9 +120,11 @@ func TestBacklog_AFailedReadingDoesNotEndARecovery(t *testing.T) {
 			v.Backlog = &ag.Backlog{Open: &ag.OpenTransactions{}, Work: []ag.Work{{Advancing: true}}}
 		})
 		b.run(monitor.CopiesInterval)
+
 		if got := b.m.status().Backlog; !got.Advancing() || got.Open != nil {
 			t.Errorf("after one failure: %+v", got)
 		}
+
 		if b.run(ag.WorkPatience); b.m.status().Backlog != nil {
 			t.Error("the last reading does not expire")
 		}

@@ -46,6 +46,7 @@ func restoreGroup(t *testing.T) *databaseGroup {
 		return err
 	})
 	g.run(0, "INSERT INTO orders.dbo.t VALUES (1)")
+
 	return g
 }
 
@@ -69,9 +70,11 @@ func (g *databaseGroup) restore(source, name string, outcome ag.RestoreOutcome) 
 		a, _ = handler{g.managers[0]}.Task(g.t.Context(), t)
 		return a.State != ag.TaskRunning
 	})
+
 	if a.State != ag.TaskDone || len(a.Restore.Notes) > 0 {
 		g.t.Fatalf("%s: %s, %v, %+v", name, a.State, a.Error, a.Restore)
 	}
+
 	return g.ask(0, "SELECT COUNT(*) FROM "+name+".dbo.t")
 }
 
@@ -85,12 +88,15 @@ func (g *databaseGroup) protected(name, rows string) {
 		if err != nil {
 			return err
 		}
+
 		p, err := g.managers[0].restorer.Plan(g.t.Context(), managerapi.PlanQuery{Database: name, At: set.End})
 		if len(p.Obstacles) > 0 || p.LogFirst {
 			err = fmt.Errorf("%+v after %+v", p, set)
 		}
+
 		return err
 	})
+
 	if got := g.restore(name, name+"_proof", ag.RestoreBeside); got != rows {
 		g.t.Errorf("the backups of %s have %s rows, want %s", name, got, rows)
 	}
@@ -106,6 +112,7 @@ func TestRestore_TurnsAutoCloseOff(t *testing.T) {
 			return err
 		})
 		g.restore("idle", "idle_copy", ag.RestoreBeside)
+
 		if closing := g.ask(0, "SELECT MAX(name) FROM sys.databases WHERE is_auto_close_on = 1"); closing != "idle" {
 			t.Errorf("%q has AUTO_CLOSE, want only the original", closing)
 		}
@@ -120,26 +127,34 @@ func TestRestore_ADroppedDatabaseComesBackAndIsProtectedAgain(t *testing.T) {
 		g.until("the settings are recorded", func() bool {
 			return g.managers[0].databases.Record().Databases[0].Trustworthy
 		})
+
 		if _, err := g.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
 			t.Fatal(err)
 		}
+
 		g.run(0, tsql.RemoveDatabase("ag1", "orders"), "DROP DATABASE orders")
 		printed := func(want string) string {
 			t.Helper()
+
 			a := g.declare(0, ag.DatabaseTask{Name: "orders", Seen: true})
 			if a.Error == nil || !strings.Contains(a.Error.Message, want) {
 				t.Fatalf("got %+v, %v; want %q", a, a.Error, want)
 			}
+
 			_, after, _ := strings.Cut(a.Error.Message, want)
+
 			return after
 		}
 		printed("kubectl mssql restore ag1 --database orders")
+
 		if rows := g.restore("orders", "orders", ag.RestoreOrdinary); rows != "1" {
 			t.Errorf("it has %s rows", rows)
 		}
+
 		g.run(1, strings.Trim(printed("kubectl mssql sql ag1 -n prod --replica ag1-1 -Q "), "'"))
 		g.declared(0, "orders")
 		g.protected("orders", "2")
+
 		if g.managers[0].databases.Record().Databases[0].Trustworthy {
 			t.Error("the next primary makes it TRUSTWORTHY again")
 		}
@@ -153,16 +168,19 @@ func TestRestore_ACopyIsLeftAloneUntilAPersonAddsIt(t *testing.T) {
 		if rows := g.restore("orders", "copy", ag.RestoreBeside); rows != "1" {
 			t.Errorf("it has %s rows, so the log was not backed up first", rows)
 		}
+
 		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone ||
 			!a.Beside ||
 			!slices.Equal(g.managers[0].status().Restores.Beside, []string{"copy"}) {
 			t.Errorf("got %+v, and the status %+v", a, g.managers[0].status().Restores)
 		}
+
 		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone ||
 			a.Beside ||
 			g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
 			t.Fatalf("got %+v, %v", a, a.Error)
 		}
+
 		g.protected("copy", "2")
 	})
 }

@@ -50,35 +50,45 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 		&slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
 	// The group may write what this process and sqlservr create, so that a pod with another user ID can use the volume.
 	syscall.Umask(0o002)
+
 	cfg, err := config.Load(o.ConfigFile)
 	if err != nil {
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
+
 	if err := sqlservr.LeaveNoCoreFiles(); err != nil {
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
+
 	id, err := config.IdentityFromEnv(os.Getenv)
 	if err != nil {
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
+
 	signals := make(chan os.Signal, 16)
 	signal.Notify(
 		signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2,
 	)
 	defer signal.Stop(signals)
+
 	m, err := newManager(ctx, o, cfg, id, log.With("replica", id.Pod))
 	if err != nil {
 		return err
 	}
+
 	var flushOut, flushErr func()
 	if m.stdout, flushOut, err = sqlservr.Output(o, asFile(streams.Out, os.Stdout)); err != nil {
 		return err
 	}
+
 	defer flushOut()
+
 	if m.stderr, flushErr, err = sqlservr.Output(o, asFile(streams.ErrOut, os.Stderr)); err != nil {
 		return err
 	}
+
 	defer flushErr()
+
 	return m.main(ctx, signals)
 }
 
@@ -87,6 +97,7 @@ func inUTC(_ []string, a slog.Attr) slog.Attr {
 	if a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
 		a.Value = slog.TimeValue(a.Value.Time().UTC())
 	}
+
 	return a
 }
 
@@ -95,6 +106,7 @@ func asFile(w io.Writer, otherwise *os.File) *os.File {
 	if f, ok := w.(*os.File); ok {
 		return f
 	}
+
 	return otherwise
 }
 
@@ -109,29 +121,36 @@ func newManager(
 	if err := volume.Check(o); err != nil {
 		return nil, err
 	}
+
 	lock, err := volume.Lock(ctx, o, lockPatience, lockEvery)
 	if err != nil {
 		return nil, err
 	}
+
 	files, err := volume.Open(o.StateDir(), cfg.UID, log)
 	if err != nil {
 		return nil, err
 	}
+
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		log.Warn("Cannot count this run", "err", err.Error()) // for example, the volume is full
 	}
+
 	nonce, err := newNonce()
 	if err != nil {
 		return nil, err
 	}
+
 	server := local.NewServer(o, cfg, id, files, log)
 	server.Run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()}
 	server.Clock, server.Dial = local.SystemClock{}, server.Loopback(cfg.Port)
 	server.AlignPauses()
+
 	server.DialContained = server.LoopbackTo(cfg.Port, cfg.Containment().Master())
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
 		server.DialDAC = server.Loopback(o.AdminPort)
 	}
+
 	client := &managerapi.Client{
 		Credentials: o.Credentials(),
 		Dial:        (&local.CachingDialer{}).Dial,
@@ -144,12 +163,15 @@ func newManager(
 		removeFile: os.Remove,
 		glanced:    true,
 	}
+
 	reaper := sqlservr.NewReaper()
 	reaper.Until = server.Until
 	if err := reaper.RelaxTimers(); err != nil {
 		log.Debug("The instance manager takes more CPU than it must", "err", err.Error())
 	}
+
 	transfers := newTransfers(reaper)
+
 	out.spool, out.mounts = useVolumes(server, transfers)
 	if api, err := authority.NewControlPlane(o.Kubeconfig, cfg); err == nil {
 		out.api = api
@@ -158,16 +180,20 @@ func newManager(
 	} else {
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
+
 	m := assemble(server, files.State, firstState(server, files.State), out)
+
 	environ, ignored := sqlservr.WithEnvFrom(os.Environ())
 	if len(ignored) > 0 {
 		log.Info("Variables of envFrom are ignored, because the operator or additionalEnvVars sets them",
 			"names", ignored)
 	}
+
 	m.reaper = reaper
 	m.transfers = transfers
 	m.lock = lock
 	m.environ = environ
+
 	return m, nil
 }
 
@@ -176,6 +202,7 @@ func newNonce() (string, error) {
 	if _, err := rand.Read(b); err != nil {
 		return "", fmt.Errorf("name this run: %w", err)
 	}
+
 	return hex.EncodeToString(b), nil
 }
 
@@ -185,6 +212,7 @@ func bootID() string {
 	if err != nil {
 		return ""
 	}
+
 	return string(trimLine(b))
 }
 
@@ -192,6 +220,7 @@ func trimLine(b []byte) []byte {
 	for len(b) > 0 && (b[len(b)-1] == '\n' || b[len(b)-1] == '\r') {
 		b = b[:len(b)-1]
 	}
+
 	return b
 }
 
@@ -200,16 +229,20 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	if err := sqlservr.BecomeSubreaper(); err != nil {
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
+
 	var listener net.ListenConfig
+
 	probes, err := listener.Listen(ctx, "tcp", m.Options.ProbeAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for probes: %w", err)
 	}
+
 	managers, err := listener.Listen(ctx, "tcp", m.Options.ManagerAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w",
 			errors.Join(err, probes.Close()))
 	}
+
 	loops, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer m.transfers.Close()
@@ -236,6 +269,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 			m.Log.Error("The operator and other instance managers are no longer served", "err", err.Error())
 		}
 	})
+
 	for _, l := range m.loops(m.Config.Group != "") {
 		if l.when && l.awaited {
 			wg.Go(func() { l.run(loops) })
@@ -243,6 +277,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 			go l.run(loops)
 		}
 	}
+
 	err = m.supervise(ctx, signals)
 	switch code := exit.CodeOf(err); {
 	case err == nil:
@@ -250,5 +285,6 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	default:
 		m.Log.Error("Instance manager exits", "exitCode", code, "err", err.Error())
 	}
+
 	return err
 }

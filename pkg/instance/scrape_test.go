@@ -32,10 +32,12 @@ import (
 
 func scrape(t *testing.T, g prometheus.Gatherer) monitoring.Metrics {
 	t.Helper()
+
 	families, err := g.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	found := monitoring.Metrics{}
 	for _, f := range families {
 		found[f.GetName()] = nil
@@ -43,6 +45,7 @@ func scrape(t *testing.T, g prometheus.Gatherer) monitoring.Metrics {
 			found[f.GetName()] = append(found[f.GetName()], l.GetName())
 		}
 	}
+
 	return found
 }
 
@@ -50,10 +53,12 @@ func scrape(t *testing.T, g prometheus.Gatherer) monitoring.Metrics {
 func scrapeController(t *testing.T) monitoring.Metrics {
 	t.Helper()
 	registry, key, now := prometheus.NewRegistry(), types.NamespacedName{Namespace: "prod", Name: "ag1"}, metav1.Now()
+
 	m, err := metrics.New(registry)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	status := &v1alpha1.SQLServerAvailabilityGroupStatus{PrimaryReplica: "ag1-0"}
 	status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	status.Certificates = &v1alpha1.CertificatesStatus{Expiries: []v1alpha1.CertificateExpiry{{Expires: now}}}
@@ -67,6 +72,7 @@ func scrapeController(t *testing.T) monitoring.Metrics {
 	m.ObserveRestoreTests("", key, &v1alpha1.RestoreTestStatus{
 		Last: &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSucceeded, CompletedAt: now},
 	}, time.Hour)
+
 	return scrape(t, registry)
 }
 
@@ -95,13 +101,16 @@ func startScraped(t *testing.T) *manager {
 	}
 	var loops sync.WaitGroup
 	t.Cleanup(loops.Wait)
+
 	for _, loop := range []func(context.Context){
 		m.backups.Rounds, m.stats.Rounds, m.meter.Rounds, m.monitor.QueueRounds,
 	} {
 		loops.Go(func() { loop(t.Context()) })
 	}
+
 	// A request for the report reads the queues at once.
 	m.monitor.ServeReport(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, managerapi.PathReport, nil))
+
 	return m
 }
 
@@ -123,24 +132,29 @@ func TestScrape_HasEveryMetricAndLabelOfAlertsAndPanels(t *testing.T) {
 				all[name] = append(all[name], label)
 			}
 		}
+
 		controller := scrapeController(t)
 		maps.Copy(all, controller)
 		queries := monitoring.Render(t).Queries(t)
 		lacks := []string{}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
+
 		if simserver.Poll(ctx, "the scrape is complete", func(context.Context) (bool, error) {
 			maps.Copy(all, scrape(t, registry))
+
 			lacks = nil
 			for _, q := range queries {
 				for _, what := range all.Lacks(q) {
 					lacks = append(lacks, q.Where+" lacks the "+what)
 				}
 			}
+
 			return len(lacks) == 0, nil
 		}) != nil {
 			t.Error(strings.Join(lacks, "\n"))
 		}
+
 		if clashes := append(scrape(t, registry).Clashes(), controller.Clashes("namespace")...); len(clashes) > 0 {
 			t.Errorf("these clash with the labels of the scrape: %q", clashes)
 		}

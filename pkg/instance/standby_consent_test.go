@@ -107,9 +107,11 @@ func TestCutover_LeavesADatabaseBehindOnlyWithAConsent(t *testing.T) {
 				if got.Opened {
 					t.Fatal("the standby has opened without hr")
 				}
+
 				if got.Request != "" {
 					t.Error("the standby has accepted the request, so a plugin would close the source")
 				}
+
 				if !strings.Contains(got.Waiting, "--without hr") {
 					t.Errorf("the command is missing in %q", got.Waiting)
 				}

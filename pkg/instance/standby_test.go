@@ -46,6 +46,7 @@ func startPair(t *testing.T, databases ...string) *pair {
 		RetentionDays:      30,
 		Recipient:          key.Recipient().String(),
 	}
+
 	p := &pair{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
 	p.task = ag.RecoverTask{
 		Step:  ag.RecoverRestore,
@@ -56,11 +57,13 @@ func startPair(t *testing.T, databases ...string) *pair {
 	for _, name := range databases {
 		p.create(name)
 	}
+
 	p.save()
 	p.standby = startNewServers(t, p.source.store, 1, nil)
 	p.until("the standby follows", func(r backup.RecoveryReport) bool {
 		return r.Standby.State == backup.StandbyFollowing
 	})
+
 	return p
 }
 
@@ -83,6 +86,7 @@ func (p *pair) write(name string) (set chain.Set) {
 		set, err = p.source.managers[0].backups.BackUpLog(p.Context(), name, false)
 		return err
 	})
+
 	return set
 }
 
@@ -104,6 +108,7 @@ func (p *pair) until(what string, ok func(backup.RecoveryReport) bool) (r backup
 		r = *p.standby.managers[0].recoverer.Ask(p.task).Recovery
 		return r.Standby != nil && ok(r)
 	})
+
 	return r
 }
 
@@ -112,12 +117,14 @@ func (p *pair) look(what string, ok func(backup.RecoveryReport) bool) backup.Rec
 	p.Helper()
 	p.looks++
 	p.task.Cutover = &backup.Cutover{ID: strconv.Itoa(p.looks), Closure: "closure-1", Hold: true}
+
 	return p.until(what, ok)
 }
 
 func (p *pair) open(c backup.Cutover) backup.RecoveryReport {
 	p.Helper()
 	c.ID, p.task.Cutover = "open", &c
+
 	return p.until("the standby is open", func(r backup.RecoveryReport) bool { return r.Stage == backup.RecoveryDone })
 }
 
@@ -147,19 +154,23 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		})
 		p.standby.restart()
 		p.standby.run(0, "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'0'")
+
 		if r := p.look("the standby has that log", reaches(interrupted)); strings.Contains(
 			strings.Join(r.Notes, "\n"), "started again",
 		) {
 			t.Errorf("an interrupted log is no reason to start again: %q", r.Notes)
 		}
+
 		p.until("the standby has the source's databases", func(r backup.RecoveryReport) bool {
 			return r.Restored == 2 &&
 				!slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool { return d.Name == "old" })
 		})
+
 		if r := p.standby.recover(0,
 			ag.RecoverTask{Step: ag.RecoverFinish}); r.Obstacles[0].Reason != backup.ObstacleVolume {
 			t.Errorf("without spec.restoreFrom: %+v", r)
 		}
+
 		p.standby.expect(map[string]string{userDatabases: "2", userDatabases + " AND state_desc = 'RESTORING'": "2"})
 		p.source.run(0, "DROP LOGIN early", "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'",
 			"INSERT INTO notes.dbo.t VALUES (1)")
@@ -174,6 +185,7 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var acknowledged atomic.Int64
 		var running sync.WaitGroup
 		ctx, cancel := context.WithCancel(t.Context())
@@ -181,6 +193,7 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		defer cancel()
 		running.Go(func() {
 			defer func() { _ = c.Close() }()
+
 			for c.Exec(ctx, fmt.Sprintf("WAITFOR DELAY '00:00:00.010'; INSERT INTO orders.dbo.t VALUES (%d)",
 				acknowledged.Load()+1)) == nil {
 				acknowledged.Add(1)
@@ -194,14 +207,17 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		}); r.Standby.Opened {
 			t.Fatal("the standby has opened while the source takes writes")
 		}
+
 		m := p.source.managers[0]
 		running.Go(func() { m.closer.Rounds(ctx) })
 		m.followClosure(map[string]string{
 			v1alpha1.AnnotationClosed: v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}.String(),
 		})
+
 		if r := p.open(backup.Cutover{Closure: "closure-1"}); r.Standby.Closure != "closure-1" || r.Restored != 2 {
 			t.Errorf("%+v", r)
 		}
+
 		p.standby.expect(map[string]string{
 			fmt.Sprintf("SELECT COUNT(*) FROM orders.dbo.t WHERE v BETWEEN 1 AND %d", acknowledged.Load()): strconv.FormatInt(
 				acknowledged.Load(),
@@ -212,9 +228,11 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 			"SELECT COUNT(*) FROM notes.dbo.t":                                 "1",
 			"SELECT COUNT(*) FROM sys.server_principals WHERE name = N'early'": "0",
 		})
+
 		if err := p.standby.application(0, "late", webPassword, "SELECT 1"); err != nil {
 			t.Errorf("the newest login: %v", err)
 		}
+
 		if next := assemble(
 			m.Server, m.stateFile, firstState(m.Server, m.stateFile), outside{},
 		); !next.closer.InProgress() {
@@ -230,12 +248,14 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		p.look("the standby has the new log", reaches(p.write("orders")))
 		p.task.Cutover = nil
 		p.standby.stop()
+
 		lost := p.write("orders")
 		for _, key := range p.source.store.Keys() {
 			if strings.Contains(key, "_"+lost.ID+"_") {
 				p.source.store.Remove(key)
 			}
 		}
+
 		p.write("orders")
 		p.standby.restart()
 		p.until("the standby names the gap", func(r backup.RecoveryReport) bool {
@@ -246,6 +266,7 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		p.full("orders")
 		p.source.run(0, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'")
 		p.save()
+
 		if r := p.look("the standby has started again", reaches(p.write("orders"))); !strings.Contains(
 			strings.Join(r.Notes, "\n"), "orders started again from a full backup",
 		) {
@@ -254,18 +275,23 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 
 		p.source.run(0, "INSERT INTO orders.dbo.t VALUES (5)")
 		p.source.stop()
+
 		for _, key := range p.source.store.Keys() {
 			p.source.store.Remove(key)
 		}
+
 		p.task.Cutover = nil
 		p.standby.restart()
 		p.until("the standby misses the store", func(r backup.RecoveryReport) bool {
 			return r.Standby.State == backup.StandbyBehind && r.Restored == 2
 		})
+
 		if r := p.open(backup.Cutover{AllowDataLoss: true, Without: []string{"stock"}}); r.Standby.Closure != "" {
 			t.Errorf("%+v", r.Standby)
 		}
+
 		p.standby.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "4", userDatabases: "1"})
+
 		if err := p.standby.application(0, "late", webPassword, "SELECT 1"); err != nil ||
 			len(p.source.store.Keys()) > 0 {
 			t.Errorf("the login: %v; objects that the standby has written: %q", err, p.source.store.Keys())

@@ -15,13 +15,16 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(time.Second)
+
 		s := b.m.status()
 		if s.Version != version.Get().Version || s.Level != ag.ManagerLevel || s.BootID != "boot-0" {
 			t.Errorf("got version %q, level %d, boot ID %q", s.Version, s.Level, s.BootID)
 		}
+
 		if want := b.m.Config.Timing.AG(); s.Timing != want || want.L == 0 {
 			t.Errorf("got timing %+v, runs with %+v", s.Timing, want)
 		}
+
 		if r := askReport(t, b); r.Version != s.Version || r.Level != s.Level {
 			t.Errorf("the report says version %q, level %d", r.Version, r.Level)
 		}
@@ -30,12 +33,15 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 
 func TestStatus_ReportsThatTheManagerHasNoLogin(t *testing.T) {
 	t.Parallel()
+
 	m := newBench(t, t.TempDir()).m
 	if o := m.status().Objects; o != nil {
 		t.Errorf("without a problem: %+v", o)
 	}
+
 	const problem = "ManagerLoginFailed: sa is disabled"
 	m.View.Update(func(v *local.View) { v.OwnLoginProblem = problem })
+
 	if o := m.status().Objects; o == nil || o.Problem != problem {
 		t.Errorf("got %+v", o)
 	}

@@ -23,6 +23,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 	op := func(phase ag.OperationPhase, from, target string) *ag.Operation {
 		return &ag.Operation{ID: "1", Kind: ag.OperationHandover, Phase: phase, From: from, Target: target}
 	}
+
 	tests := []struct {
 		name   string
 		role   ag.Role
@@ -119,13 +120,16 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				b.sql.with(func(s *benchServer) { s.role = tt.role })
 				b.api.change(func(a *ag.Authority) { tt.change(a, b) })
 				b.run(10 * time.Second)
+
 				step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true))
 				if step != tt.want {
 					t.Errorf("got %s (%s), want %s", step, why, tt.want)
 				}
+
 				b.peers.task = task.Refused("it is not the primary")
 				b.m.keeper.BeginAside(t.Context())
 				b.run(time.Second)
+
 				if step, why := lease.PlanStop(b.m.stopInput(
 					b.clock.Now().Mono-time.Minute, 0, true,
 				)); step != lease.StopServer {
@@ -140,6 +144,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 // reads the one every two seconds and the other too, in whatever order.
 func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 	t.Parallel()
+
 	for offset := time.Duration(0); offset < 2*time.Second; offset += 100 * time.Millisecond {
 		inBench(t, func(t *testing.T, b *bench) {
 			b.run(10*time.Second + offset)
@@ -153,9 +158,11 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 				}
 			})
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleResolving })
+
 			began := b.clock.Now().Mono
 			for range 60 {
 				b.run(50 * time.Millisecond)
+
 				if step, why := lease.PlanStop(b.m.stopInput(began, 0, true)); step != lease.StopWait {
 					t.Fatalf("offset %s: %s (%s)", offset, step, why)
 				}
@@ -167,6 +174,7 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 // SQL Server waits for running statements when it is told to stop, and a batch may commit until then.
 func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		prepare func(b *bench)
 		killed  bool
@@ -203,15 +211,18 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 			inBenchWith(t, tt.prepare, func(t *testing.T, b *bench) {
 				b.run(30 * time.Second)
 				b.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
+
 				lastProof := time.Now()
 				if n := len(b.api.renewals); n > 0 {
 					lastProof = b.api.renewals[n-1]
 				}
+
 				var k *exit.Error
 				for k == nil && time.Since(lastProof) < 2*time.Minute {
 					b.run(100 * time.Millisecond)
 					k = b.killed()
 				}
+
 				timing := b.m.Timing()
 				switch after := time.Since(lastProof); {
 				case !tt.killed && k != nil:
@@ -236,9 +247,11 @@ func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 		if err = errors.Join(err, os.WriteFile(b.m.Options.ConfigFile, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
+
 		b.m.Config.Replicas = b.m.Config.Replicas[:1]
 	}, func(t *testing.T, b *bench) {
 		b.run(5 * time.Second)
+
 		if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true)); step != lease.StopWait {
 			t.Errorf("got %s (%s)", step, why)
 		}

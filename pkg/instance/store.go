@@ -32,9 +32,11 @@ func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *
 		deps.Spool = spool.NewSplit(server.Options)
 		ports.Disk = deps.Spool
 	}
+
 	ports.Measure = spool.Measure(server.Options, deps.Spool)
 	keeper := mounts.New(server, deps)
 	server.AtStart = keeper.AtStart
+
 	return ports, keeper
 }
 
@@ -42,6 +44,7 @@ func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *
 func spoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
 	last := server.Config.Backup
 	var mu sync.Mutex
+
 	return spool.Ports{
 		Disk:        spool.OnDataVolume(server.Options),
 		Credentials: spool.CredentialsIn(server.Options.BackupDir),
@@ -52,14 +55,17 @@ func spoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports {
 			if now, err := server.LoadConfig(); err == nil {
 				last = now.Backup
 			}
+
 			if last == nil {
 				return nil
 			}
+
 			// The logs have the times of the running server, which keeps its zone until the pod restarts.
 			p := *last
 			if _, err := cron.Zone(os.Getenv("TZ")); err == nil {
 				p.Zone = os.Getenv("TZ")
 			}
+
 			return &p
 		},
 		Connect: func(place backup.Location, credentials backup.Credentials) (spool.Remote, error) {

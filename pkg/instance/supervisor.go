@@ -27,10 +27,12 @@ func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error
 			m.stayFenced(ctx, signals, order)
 			return nil
 		}
+
 		next, err := m.serve(ctx, signals)
 		if !errors.Is(err, errServeAgain) {
 			return err
 		}
+
 		order = next
 	}
 }
@@ -45,25 +47,31 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 	if err != nil {
 		return nil, err
 	}
+
 	for {
 		select {
 		case <-c.Ended:
 			m.sweep(c)
 			m.Log.Error("SQL Server exited", "how", c.Describe())
+
 			if m.resetsSA {
 				// Some versions of SQL Server exit after they reset the password, with or without an error.
 				return nil, errServeAgain
 			}
+
 			if code := c.ExitCode(); code != 0 {
 				return nil, exit.Errorf(code, "%s", sqlservr.ExitText(c))
 			}
+
 			return nil, nil
 		case sig := <-signals:
 			if !isStop(sig) {
 				m.passOn(c, sig)
 				continue
 			}
+
 			m.Log.Info("Stop was requested", "signal", sig.String())
+
 			return nil, m.stop(ctx, c, signals, true)
 		case <-ctx.Done():
 			return nil, m.stop(context.WithoutCancel(ctx), c, signals, false)
@@ -71,15 +79,19 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 			if order == nil {
 				continue
 			}
+
 			m.Log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
+
 			if err := m.stop(ctx, c, signals, true); err != nil {
 				return nil, err
 			}
+
 			return order, errServeAgain
 		case <-m.RestartRequests():
 			if err := m.stop(ctx, c, signals, false); err != nil {
 				return nil, err
 			}
+
 			return nil, errServeAgain
 		case e := <-m.kills:
 			return nil, m.killServer(c, e)
@@ -106,56 +118,70 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	if err := volume.CheckOthers(m.Options, m.Config, m.Identity.Pod); err != nil {
 		return nil, err
 	}
+
 	if err := m.checkVersion(); err != nil {
 		return nil, err
 	}
+
 	start, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
 		return nil, err
 	}
+
 	cfg := start.Config
 	kind := start.Kind
 	problems := start.Problems
+
 	argv := []string{m.Options.Program}
 	m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA
 	if m.resetsSA {
 		argv = append(argv, "--reset-sa-password")
 		m.hasResetSA = true
 	}
+
 	password := ""
 	if kind == sqlservr.StartFirst || m.resetsSA {
 		if password, err = m.FirstSAPassword(); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
+
 		if err := local.CheckPolicy(password); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 	}
+
 	if err := volume.InstallMachineKey(m.Options, cfg); err != nil {
 		return nil, err
 	}
+
 	paths, err := sqlservr.InstallTLS(m.Options)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := sqlservr.InstallConf(m.Options, cfg, paths); err != nil {
 		return nil, err
 	}
+
 	if m.stateFile.Damaged != "" {
 		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; "+
 			"a BACKUP … TO DISK may have overwritten it. "+
 			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.Damaged))
 	}
+
 	// Discard kill and restart requests that were meant for the previous process.
 	drain(m.kills)
 	drain(m.RestartRequests())
 	m.keeper.ResetAside()
 	m.BeginStart(problems, paths.Cert)
+
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
+
 	defer func() { _ = stdin.Close() }()
+
 	c, err := m.reaper.Start(argv, sqlservr.Environment(start.Environ, cfg, password), m.Options.DataDir,
 		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
 	if err != nil {
@@ -163,11 +189,14 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 			v.Phase = local.PhaseStopped
 			v.Alive = false
 		})
+
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
+
 	m.Log.Info(
 		"SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems,
 	)
+
 	return c, nil
 }
 
@@ -192,6 +221,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 	told := ""
 	tick := time.NewTicker(stopTick)
 	defer tick.Stop()
+
 	for {
 		in := m.stopInput(began, stopping, handover)
 		step, why := lease.PlanStop(in)
@@ -199,6 +229,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 			m.Log.Info("Next step of the stop", "step", string(step), "why", why)
 			told = why
 		}
+
 		switch step {
 		case lease.StopWait:
 			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
@@ -208,6 +239,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 			if stopping == 0 {
 				stopping = max(m.Clock.Now().Mono, began+1)
 				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping }) // authority ends here
+
 				if err := c.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 					m.Log.Error("Cannot send SIGTERM", "err", err.Error())
 				}
@@ -217,13 +249,16 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 				m.Config.StopTimeout.Duration))
 		case lease.StopExit:
 		}
+
 		select {
 		case <-c.Ended:
 			m.sweep(c)
 			m.Log.Info("SQL Server has stopped", "how", c.Describe())
+
 			if code := c.ExitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
 				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.Describe())
 			}
+
 			return nil
 		case e := <-m.kills:
 			return m.killServer(c, e)
@@ -250,13 +285,16 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		SinceSignal: now - began,
 		StopMax:     m.Config.StopTimeout.Duration,
 	}
+
 	in.Server.Running = true // the caller detects the exit through Process.Ended
 	in.Aside = m.keeper.NeedsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
 	}
+
 	if m.HasLease() {
 		s := m.guard.State()
+
 		in.Holder = s.Record != nil && s.Record.Holder.Same(s.Self)
 		in.APIAway = now - v.APIOK
 		switch {
@@ -271,11 +309,13 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 			in.Server.Role = ag.RolePrimary
 		}
 	}
+
 	for _, r := range m.Replicas() {
 		if r.Mode == ag.ModeSynchronous && r.Name != m.Identity.Pod {
 			in.Targets++
 		}
 	}
+
 	return in
 }
 
@@ -296,12 +336,14 @@ func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	m.Log.Error("Killing SQL Server", "why", why.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 	c.Kill()
+
 	if m.awaitExit(c) {
 		m.View.Update(func(v *local.View) {
 			v.Phase = local.PhaseStopped
 			v.Alive = false
 		})
 	}
+
 	return why
 }
 
@@ -320,5 +362,6 @@ func (m *manager) awaitExit(c *sqlservr.Process) bool {
 	if !exited {
 		m.Log.Error("SQL Server is still running", "pid", c.PID)
 	}
+
 	return exited
 }

@@ -111,6 +111,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 			if t.Restore.Import != nil {
 				return m.importer.Ask(*t.Restore)
 			}
+
 			return m.restorer.Ask(*t.Restore)
 		},
 	},
@@ -128,9 +129,11 @@ func (h handler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
 	if why := h.m.refuseTask(t); why != "" {
 		return task.Refused("%s", why), nil
 	}
+
 	if ask := taskKinds[t.Kind].ask; ask != nil {
 		return ask(ctx, h.m, t), nil
 	}
+
 	return h.m.tasks.Ask(t), nil
 }
 
@@ -151,6 +154,7 @@ func (m *manager) refuseTask(t ag.Task) string {
 	case m.HasLease() && kind.needsLease != nil && kind.needsLease(t) && s.GrantedEpoch != t.Epoch:
 		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.Identity.Pod)
 	}
+
 	return ""
 }
 
@@ -160,6 +164,7 @@ func (m *manager) taskRounds(ctx context.Context) {
 		m.Log.Info("Task was started", "task", t.ID)
 		answer := task.Finished(taskKinds[t.Kind].queued(ctx, m, t, progress))
 		m.Log.Info("Task has ended", "task", t.ID, "state", string(answer.State), "err", answer.Error)
+
 		return answer
 	})
 }
@@ -171,6 +176,7 @@ func (m *manager) installCertificate(ctx context.Context, t ag.CertificateTask) 
 		if err != nil || m.Config.Group == "" {
 			return err
 		}
+
 		return m.keys.Keep(ctx, c, thumbprint)
 	})
 }
@@ -186,15 +192,19 @@ func (m *manager) databaseTask(
 	if err == nil && t.Object {
 		scripts, err = m.scripts.Adopt(ctx, t.Name)
 	}
+
 	if err == nil {
 		answer, err = m.databases.Join(ctx, t, progress)
 	}
+
 	if t.Keyed {
 		// without a report the operator sends the task that tells the error
 		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name)
 	}
+
 	answer.Beside = beside
 	answer.Init = scripts
+
 	return answer, err
 }
 
@@ -203,24 +213,31 @@ func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func
 	if why := volume.OtherMachineKey(m.Options, m.Config, m.Identity.Pod); why != "" {
 		return &ag.Error{Kind: ag.ErrPerson, Message: why}
 	}
+
 	if !t.Create {
 		m.copier.AwaitLogins(ctx, progress)
 	}
+
 	c, owner, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if m.takesBackups() && owner != "" {
 		wait, err := m.supplier.Rebuild(ctx, c, t.FromStore)
 		if err != nil {
 			return err
 		}
+
 		t.NoSeeding = t.NoSeeding || wait
 	}
+
 	err = agops.MakeMember(ctx, c, clock.RealClock{}, t, m.Timing().Q, owner, func(step string) { progress(step, 0) })
 	if err == nil && t.Create {
 		err = m.databases.BeginRecord()
 	}
+
 	return err
 }

@@ -29,12 +29,14 @@ func (n *newcomer) Close() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.closed = true
+
 	return nil
 }
 
 func (n *newcomer) isClosed() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	return n.closed
 }
 
@@ -53,10 +55,12 @@ func (n *newcomer) Exec(ctx context.Context, batch string) error {
 func (n *newcomer) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	for _, verb := range []string{"JOIN WITH", "ALTER AUTHORIZATION", "GRANT CREATE ANY DATABASE"} {
 		if !strings.Contains(batch, verb) {
 			continue
 		}
+
 		if verb == "JOIN WITH" && time.Now().Before(n.linked) {
 			return nil, &ag.Error{
 				Kind:    ag.ErrMsg,
@@ -65,8 +69,10 @@ func (n *newcomer) Query(_ context.Context, batch string) ([]mssql.Result, error
 				Message: "not active",
 			}
 		}
+
 		n.done = append(n.done, verb)
 	}
+
 	return nil, nil
 }
 
@@ -92,6 +98,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 			if user == local.SALogin {
 				return server, nil
 			}
+
 			return usual(ctx, user, password)
 		}
 	}, func(t *testing.T, b *bench) {
@@ -101,21 +108,26 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 		defer wg.Wait()
 		defer cancel()
 		b.run(5 * time.Second)
+
 		if err := b.m.databases.BeginRecord(); err != nil {
 			t.Fatal(err)
 		}
+
 		scenario(b)
 	})
 }
 
 func (b *bench) ask(task ag.Task) ag.TaskAnswer {
 	b.t.Helper()
+
 	task.AGUID = b.m.Config.UID
 	a, err := handler{b.m}.Task(b.t.Context(), task)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	b.run(0)
+
 	return a
 }
 
@@ -124,19 +136,25 @@ func TestTask_JoinsAsSoonAsThePrimaryIsLinked(t *testing.T) {
 	n := &newcomer{}
 	inTasks(t, n, func(b *bench) {
 		n.linkedFrom(time.Now().Add(2 * time.Minute))
+
 		for range 115 {
 			if a := b.ask(joinTask()); a.State != ag.TaskRunning {
 				b.t.Fatalf("answered %+v before there was a link", a)
 			}
+
 			b.run(time.Second)
 		}
+
 		if a := b.ask(joinTask()); !strings.Contains(a.Step, "waiting for a connection to the primary") {
 			b.t.Errorf("step %q does not say what is waited for", a.Step)
 		}
+
 		b.run(10 * time.Second)
+
 		if a := b.ask(joinTask()); a.State != ag.TaskDone || !n.isClosed() {
 			b.t.Fatalf("answered %+v, session closed: %t", a, n.isClosed())
 		}
+
 		if want := []string{
 			"JOIN WITH",
 			"ALTER AUTHORIZATION",
@@ -154,16 +172,21 @@ func TestTask_EndsWhenNobodyAsksAnyMore(t *testing.T) {
 		n.linkedFrom(time.Now().Add(time.Hour))
 		b.ask(joinTask())
 		b.run(task.IdleTimeout - time.Second)
+
 		if n.isClosed() {
 			b.t.Fatal("the task ended too early")
 		}
+
 		b.run(2 * time.Second)
+
 		if !n.isClosed() {
 			b.t.Fatal("the task goes on although nobody asks for it")
 		}
+
 		if a := b.ask(joinTask()); a.State != ag.TaskFailed {
 			b.t.Errorf("answered %+v", a)
 		}
+
 		if a := b.ask(joinTask()); a.State != ag.TaskRunning {
 			b.t.Errorf("asked again it answered %+v", a)
 		}
@@ -183,10 +206,12 @@ func TestTask_IsRefusedWhereItDoesNotConcernThisRun(t *testing.T) {
 		} {
 			task := joinTask()
 			change(&task)
+
 			if a := b.ask(task); a.State != ag.TaskRefused || a.Error == nil || a.Error.Message == "" {
 				b.t.Errorf("%s: answered %+v", name, a)
 			}
 		}
+
 		other := joinTask()
 		other.AGUID = "another"
 		if a, err := (handler{b.m}).Task(b.t.Context(), other); err != nil || a.State != ag.TaskRefused {
@@ -216,6 +241,7 @@ func (p *primary) without() {
 			n++
 		}
 	}
+
 	switch p.most = max(p.most, n); {
 	case n == 0:
 		p.since = time.Time{}
@@ -242,19 +268,23 @@ func (p *primary) Exec(ctx context.Context, batch string) error {
 func (p *primary) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	name := ""
 	for _, n := range []string{"orders", "crm", "late"} {
 		if strings.Contains(batch, "["+n+"]") || strings.Contains(batch, "N'"+n+"'") {
 			name = n
 		}
 	}
+
 	defer p.without()
+
 	switch {
 	case strings.Contains(batch, "AS synchronized"):
 		copies := int64(0)
 		if p.copied[name] {
 			copies = 1
 		}
+
 		return []mssql.Result{
 			mssqltest.Table([]string{"secondaries", "synchronized", "copied_bytes", "total_bytes", "grouped"}, []any{
 				int64(1),
@@ -269,6 +299,7 @@ func (p *primary) Query(_ context.Context, batch string) ([]mssql.Result, error)
 		if slices.Contains(p.names, name) {
 			r.Rows = append(r.Rows, []any{name, int64(0), int64(1), p.grouped[name], true, true})
 		}
+
 		return []mssql.Result{r}, nil
 	case strings.Contains(batch, "CREATE DATABASE"):
 		p.names = append(p.names, name)
@@ -278,6 +309,7 @@ func (p *primary) Query(_ context.Context, batch string) ([]mssql.Result, error)
 		delete(p.grouped, name)
 		p.removed = append(p.removed, name)
 	}
+
 	return nil, nil
 }
 
@@ -302,12 +334,14 @@ func TestTask_DatabasesJoinTwoAtATimeAndEachQuestionGetsItsAnswer(t *testing.T) 
 				if _, ok := ended[name]; ok {
 					continue
 				}
+
 				if a := b.ask(databaseTask(name)); a.State != ag.TaskRunning {
 					ended[name] = a
 				} else if strings.HasPrefix(a.Step, "copying") && a.Percent != 25 {
 					b.t.Errorf("answered %+v", a)
 				}
 			}
+
 			b.run(time.Second)
 			p.with(func(p *primary) {
 				p.copied["crm"] = second > 20 // the first one gets no copy
@@ -315,16 +349,19 @@ func TestTask_DatabasesJoinTwoAtATimeAndEachQuestionGetsItsAnswer(t *testing.T) 
 				p.without()
 			})
 		}
+
 		if a := ended["orders"]; a.State != ag.TaskFailed ||
 			!strings.Contains(a.Error.Message, "taken out again") ||
 			!slices.Equal(p.removed, []string{"orders"}) {
 			b.t.Errorf("without a copy in time: %+v, removed %q", a, p.removed)
 		}
+
 		for _, name := range []string{"crm", "late"} {
 			if a := ended[name]; a.State != ag.TaskDone || !p.grouped[name] {
 				b.t.Errorf("%s with a copy in time: %+v", name, a)
 			}
 		}
+
 		if p.most != 2 || p.worst > 31*time.Second {
 			b.t.Errorf("%d joined at a time, and nobody could be promoted for %s", p.most, p.worst)
 		}
@@ -339,6 +376,7 @@ func TestTask_LargeDatabasesThatPeopleAddHoldUpNoOthers(t *testing.T) {
 		large := func(name string) ag.TaskAnswer {
 			task := databaseTask(name)
 			task.Database.Agreed = true
+
 			return b.ask(task)
 		}
 		for range 60 {
@@ -347,13 +385,16 @@ func TestTask_LargeDatabasesThatPeopleAddHoldUpNoOthers(t *testing.T) {
 					b.t.Fatalf("%s without a copy: %+v", name, a)
 				}
 			}
+
 			if a := b.ask(databaseTask("late")); a.State == ag.TaskDone {
 				return
 			} else if a.State != ag.TaskRunning {
 				b.t.Fatalf("answered %+v", a)
 			}
+
 			b.run(time.Second)
 		}
+
 		b.t.Error("a small database waits for the large ones")
 	})
 }
@@ -363,10 +404,12 @@ func TestTask_OneDatabaseHasOneTask(t *testing.T) {
 	p := &primary{grouped: map[string]bool{}, copied: map[string]bool{}}
 	inTasks(t, p, func(b *bench) {
 		b.ask(databaseTask("orders"))
+
 		again := databaseTask("ORDERS")
 		if a := b.ask(again); !strings.HasPrefix(a.Step, "waiting for an earlier task") {
 			b.t.Errorf("another task for it begins: %+v", a)
 		}
+
 		if a := b.ask(joinTask()); !strings.HasPrefix(a.Step, "waiting for an earlier task") {
 			b.t.Errorf("a task of another kind begins: %+v", a)
 		}
@@ -381,6 +424,7 @@ func TestTask_ADatabaseIsMadeOnlyWhereTheLeaseIsHeld(t *testing.T) {
 		if a := b.ask(task); a.State != ag.TaskRefused {
 			b.t.Errorf("answered %+v", a)
 		}
+
 		task.Database.Copy = true
 		if a := b.ask(task); a.State != ag.TaskRunning {
 			b.t.Errorf("a secondary answered %+v", a)
@@ -393,6 +437,7 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, t.TempDir())
 	create := joinTask()
+
 	database := databaseTask("orders")
 	create.Member.Create = true
 	for _, task := range []ag.Task{create, database} {
@@ -401,6 +446,7 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 			t.Errorf("%s begins before the grant is known", task.ID)
 		}
 	}
+
 	b.m.Config.Lease = ""
 	b.m.Config.External = false
 	for _, task := range []ag.Task{create, database} {
@@ -419,12 +465,15 @@ func TestTask_LoginsAndComparisonsReachTheCopier(t *testing.T) {
 		if a := b.ask(login); a.State != ag.TaskRefused {
 			b.t.Errorf("a server that does not hold this grant answered %+v", a)
 		}
+
 		n.linkedFrom(time.Now().Add(time.Hour))
 		b.ask(joinTask())
+
 		login.Epoch = 5
 		if a := b.ask(login); a.State != ag.TaskRunning || a.Step != ag.StepBeginning {
 			b.t.Errorf("the login does not begin beside another task: %+v", a)
 		}
+
 		if a := b.ask(ag.Task{ID: "objects", Kind: ag.TaskObjects, Epoch: 5}); a.State != ag.TaskDone {
 			b.t.Errorf("a comparison without copying answered %+v", a)
 		}

@@ -21,11 +21,13 @@ func (m *manager) checkVersion() error {
 	if last := m.stateFile.Get().Server; p.Fingerprint == last.Fingerprint {
 		return nil
 	}
+
 	var err error
 	if p.Version, err = m.reaper.Version(m.Options.Program, m.environ); err != nil {
 		m.Log.Warn("Version of SQL Server is not checked", "err", err.Error())
 		return nil
 	}
+
 	return m.admit(p)
 }
 
@@ -37,9 +39,11 @@ func (m *manager) admit(p volume.Program) error {
 		group := m.Identity.Pod[:max(0, strings.LastIndex(m.Identity.Pod, "-"))]
 		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, group).Reinit(m.Identity.Pod)
 	}
+
 	if err := m.stateFile.Get().Server.Admits(p, remedy); err != nil {
 		return err
 	}
+
 	responded := func() {
 		if m.stateFile.Get().Server != p {
 			_, err := m.stateFile.Update(func(s *volume.State) { s.Server = p })
@@ -47,6 +51,7 @@ func (m *manager) admit(p volume.Program) error {
 		}
 	}
 	m.Responded.Store(&responded)
+
 	return nil
 }
 
@@ -60,8 +65,10 @@ func Probe(program, file string) error {
 		version = config.NoServer
 		err = nil
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return os.WriteFile(file, []byte(version), 0o600)
 }

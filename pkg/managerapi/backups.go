@@ -35,6 +35,7 @@ type ForeignBackups struct {
 func (c *Client) BackupFacts(ctx context.Context, peer Peer) (BackupFacts, error) {
 	var f BackupFacts
 	err := c.call(ctx, peer, http.MethodGet, PathBackupFacts, nil, &f)
+
 	return f, err
 }
 
@@ -42,6 +43,7 @@ func (s *Server) backupFacts(w http.ResponseWriter, r *http.Request) {
 	if s.speaker(w, r) == "" {
 		return
 	}
+
 	if facts, err := s.Handler.BackupFacts(r.Context()); err != nil {
 		refuse(w, http.StatusInternalServerError, err)
 	} else {

@@ -51,8 +51,10 @@ func (c *Client) Status(ctx context.Context, peer Peer) (ag.Manager, error) {
 	if err := c.get(ctx, peer, question{target: PathStatus}, &m); err != nil {
 		return ag.Manager{Reach: reachOf(err), Error: err.Error()}, err
 	}
+
 	m.Reach = ag.ReachOK
 	m.Error = ""
+
 	return m, nil
 }
 
@@ -60,6 +62,7 @@ func (c *Client) Status(ctx context.Context, peer Peer) (ag.Manager, error) {
 func (c *Client) Seal(ctx context.Context, peer Peer, r SealRequest) (SealAnswer, error) {
 	var a SealAnswer
 	err := c.call(ctx, peer, http.MethodPost, PathSeal, r, &a)
+
 	return a, err
 }
 
@@ -67,6 +70,7 @@ func (c *Client) Seal(ctx context.Context, peer Peer, r SealRequest) (SealAnswer
 func (c *Client) Failsafe(ctx context.Context, peer Peer, r FailsafeRequest) (FailsafeAnswer, error) {
 	var a FailsafeAnswer
 	err := c.call(ctx, peer, http.MethodPost, PathFailsafe, r, &a)
+
 	return a, err
 }
 
@@ -79,6 +83,7 @@ func (c *Client) Tell(ctx context.Context, peer Peer, s Seen) error {
 func (c *Client) Task(ctx context.Context, peer Peer, t ag.Task) (ag.TaskAnswer, error) {
 	var a ag.TaskAnswer
 	err := c.call(ctx, peer, http.MethodPost, PathTask, t, &a)
+
 	return a, err
 }
 
@@ -86,6 +91,7 @@ func (c *Client) Task(ctx context.Context, peer Peer, t ag.Task) (ag.TaskAnswer,
 func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, error) {
 	var r ag.DatabaseRecord
 	err := c.get(ctx, peer, question{target: PathDatabases}, &r)
+
 	return r, err
 }
 
@@ -93,6 +99,7 @@ func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, e
 func (c *Client) Database(ctx context.Context, peer Peer, r DatabaseRequest) (ag.PeerDatabase, error) {
 	var d ag.PeerDatabase
 	err := c.call(ctx, peer, http.MethodPost, PathDatabase, r, &d)
+
 	return d, err
 }
 
@@ -105,6 +112,7 @@ func asking(peer Peer, path string, err error) error {
 	if err != nil {
 		return fmt.Errorf("ask the instance manager of %s (%s): %w", peer.Name, path, err)
 	}
+
 	return nil
 }
 
@@ -116,10 +124,12 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 			return err
 		}
 	}
+
 	req, err := http.NewRequestWithContext(ctx, method, "https://"+peer.Name+path, bytes.NewReader(payload))
 	if err != nil {
 		return err
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set(levelHeader, strconv.Itoa(int(ag.ManagerLevel)))
 	transport := &http.Transport{
@@ -128,16 +138,20 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 		DialTLSContext:    c.dialer(peer),
 	}
 	defer transport.CloseIdleConnections()
+
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
 		c.Kept.forget(peer) // a kept connection must not hide that new ones fail
 		return err
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	b, err := readAll(resp.Body)
 	if err != nil {
 		return err
 	}
+
 	return reply{status: resp.StatusCode, body: b}.decode(into)
 }
 
@@ -147,11 +161,14 @@ func (r reply) decode(into any) error {
 		if json.Unmarshal(r.body, &no) != nil || no.Error == "" {
 			no.Error = "no reason given"
 		}
+
 		return &StatusError{Status: r.status, Message: no.Error}
 	}
+
 	if err := json.Unmarshal(r.body, into); err != nil {
 		return fmt.Errorf("read the response: %w", err)
 	}
+
 	return nil
 }
 
@@ -162,6 +179,7 @@ func (c *Client) dialer(peer Peer) func(context.Context, string, string) (net.Co
 		if err != nil {
 			return nil, err
 		}
+
 		return conn, nil
 	}
 }
@@ -171,25 +189,30 @@ func (c *Client) dialTLS(ctx context.Context, network string, peer Peer) (*tls.C
 	if err != nil {
 		return nil, err
 	}
+
 	dial := c.Dial
 	if dial == nil {
 		dial = (&net.Dialer{}).DialContext
 	}
+
 	raw, err := dial(ctx, network, peer.Address)
 	if err != nil {
 		return nil, err
 	}
+
 	conn := tls.Client(raw, cfg)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		_ = raw.Close()
 		return nil, err
 	}
+
 	return conn, nil
 }
 
 // reachOf sorts a failure for the snapshot.
 func reachOf(err error) ag.Reach {
 	var status *StatusError
+
 	var op *net.OpError
 	var timeout interface{ Timeout() bool }
 	switch {
@@ -200,5 +223,6 @@ func reachOf(err error) ag.Reach {
 	case errors.As(err, &op) && op.Op == "dial":
 		return ag.ReachRefused
 	}
+
 	return ag.ReachError
 }

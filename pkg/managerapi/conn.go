@@ -44,10 +44,12 @@ func (c *Client) get(ctx context.Context, peer Peer, q question, into any) error
 	if c.Kept == nil {
 		return c.call(ctx, peer, http.MethodGet, q.target, nil, into)
 	}
+
 	r, err := c.askKept(ctx, peer, q)
 	if err == nil {
 		err = r.decode(into)
 	}
+
 	return asking(peer, q.target, err)
 }
 
@@ -56,25 +58,31 @@ func (c *Client) askKept(ctx context.Context, peer Peer, q question) (reply, err
 	if err := ctx.Err(); err != nil {
 		return reply{}, err
 	}
+
 	m, err := c.Credentials.Load()
 	if err != nil {
 		return reply{}, err
 	}
+
 	if kept := c.Kept.take(peer, m.Roots); kept != nil {
 		patience := kept.patience
 		if q.held {
 			patience = 0
 		}
+
 		r, err := c.askOn(ctx, peer, kept, q, patience)
 		if err == nil || q.held || ctx.Err() != nil {
 			return r, err
 		}
 	}
+
 	began := time.Now()
+
 	fresh, err := c.dialTLS(ctx, "tcp", peer)
 	if err != nil {
 		return reply{}, err
 	}
+
 	return c.askOn(ctx, peer, newConn(fresh, m.Roots, began), q, 0)
 }
 
@@ -91,9 +99,11 @@ func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, pat
 		on.close()
 		c.Kept.forget(peer)
 	}
+
 	if ctx.Err() != nil {
 		err = ctx.Err()
 	}
+
 	return reply{}, err
 }
 
@@ -104,6 +114,7 @@ func (k *Kept) finish(peer Peer, c *conn) {
 		c.close()
 		return
 	}
+
 	k.put(peer, c)
 }
 
@@ -128,6 +139,7 @@ func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
 	if expiry := c.ConnectionState().PeerCertificates[0].NotAfter; expiry.Before(until) {
 		until = expiry
 	}
+
 	return &conn{
 		tls:      c,
 		reader:   bufio.NewReaderSize(c, 512),
@@ -148,29 +160,36 @@ func (c *conn) ask(ctx context.Context, peer Peer, target string, patience time.
 	if patience > 0 {
 		first = time.Now().Add(patience)
 	}
+
 	if err := c.tls.SetDeadline(first); err != nil {
 		return reply{}, err
 	}
+
 	stop := context.AfterFunc(ctx, func() { _ = c.tls.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
+
 	request := "GET " + target + " HTTP/1.1\r\nHost: " + peer.Name + "\r\n" + levelHeader + ": " +
 		strconv.Itoa(int(ag.ManagerLevel)) + "\r\n\r\n"
 	if _, err := io.WriteString(c.tls, request); err != nil {
 		return reply{}, err
 	}
+
 	if _, err := c.reader.Peek(1); errors.Is(err, os.ErrDeadlineExceeded) {
 		return reply{}, errUnanswered
 	} else if err != nil {
 		return reply{}, err
 	}
+
 	if patience > 0 {
 		// This can undo the interruption by a context that has ended.
 		if err := errors.Join(c.tls.SetDeadline(time.Time{}), ctx.Err()); err != nil {
 			return reply{}, err
 		}
 	}
+
 	r, err := c.read()
 	c.spent = c.spent || !stop() // the interruption may still come, and hit the next request
+
 	return r, err
 }
 
@@ -179,11 +198,14 @@ func (c *conn) read() (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+
 	c.spent = resp.Close
 	body, err := readAll(resp.Body)
 	if err != nil {
 		c.close() // or closing the body reads the rest of it
 	}
+
 	_ = resp.Body.Close()
+
 	return reply{status: resp.StatusCode, body: body}, err
 }

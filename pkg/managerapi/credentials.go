@@ -35,14 +35,17 @@ func (f Files) Load() (Material, error) {
 	if err != nil {
 		return Material{}, fmt.Errorf("read the instance manager's certificate %s: %w", f.Cert, err)
 	}
+
 	pem, err := os.ReadFile(f.CA)
 	if err != nil {
 		return Material{}, fmt.Errorf("read the certificate authority: %w", err)
 	}
+
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(pem) {
 		return Material{}, fmt.Errorf("read the certificate authority: %s holds no certificate", f.CA)
 	}
+
 	return Material{Certificate: cert, Roots: roots}, nil
 }
 
@@ -55,6 +58,7 @@ func serverConfig(creds Credentials) *tls.Config {
 			if err != nil {
 				return nil, err
 			}
+
 			return &tls.Config{
 				MinVersion:   tls.VersionTLS13,
 				Certificates: []tls.Certificate{m.Certificate},
@@ -71,6 +75,7 @@ func clientConfig(creds Credentials, peer string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{m.Certificate},
@@ -87,10 +92,12 @@ func verifyPeer(s tls.ConnectionState, roots *x509.CertPool, peer string) error 
 	if len(s.PeerCertificates) == 0 {
 		return errors.New("the instance manager sent no certificate")
 	}
+
 	intermediates := x509.NewCertPool()
 	for _, c := range s.PeerCertificates[1:] {
 		intermediates.AddCert(c)
 	}
+
 	leaf := s.PeerCertificates[0]
 	if _, err := leaf.Verify(x509.VerifyOptions{
 		Roots:         roots,
@@ -99,8 +106,10 @@ func verifyPeer(s tls.ConnectionState, roots *x509.CertPool, peer string) error 
 	}); err != nil {
 		return fmt.Errorf("verify the instance manager's certificate: %w", err)
 	}
+
 	if leaf.Subject.CommonName != peer {
 		return fmt.Errorf("the address belongs to %q, not to %q", leaf.Subject.CommonName, peer)
 	}
+
 	return nil
 }

@@ -25,6 +25,7 @@ func (c *Client) Glance(ctx context.Context, peer Peer, change int64) (ag.Glance
 		target: PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
 		held:   true,
 	}, &g)
+
 	return g, err
 }
 
@@ -33,16 +34,19 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request) {
 	if s.speaker(w, r) == "" {
 		return
 	}
+
 	query := r.URL.Query()
 	if !query.Has(changeParameter) {
 		answer(w, legible(s.Handler.Status(r.Context())))
 		return
 	}
+
 	change, err := strconv.ParseInt(query.Get(changeParameter), 10, 64)
 	if err != nil {
 		refuse(w, http.StatusBadRequest, errors.New("status: change is not a number"))
 		return
 	}
+
 	answer(w, s.Handler.Glance(r.Context(), change))
 }
 
@@ -93,6 +97,7 @@ func (c *Counter) Now() ag.Glance {
 func (c *Counter) look() (_ ag.Glance, news <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return ag.Glance{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measured}, c.news
 }
 
@@ -101,17 +106,20 @@ func (c *Counter) look() (_ ag.Glance, news <-chan struct{}) {
 func (c *Counter) Wait(ctx context.Context, change int64) ag.Glance {
 	for began := c.now(); ; {
 		g, news := c.look()
+
 		held := c.now() - began
 		wait := min(ag.GlanceHold-held, ag.GlanceStale-g.MeasuredAgo)
 		if g.Change != change || wait <= 0 || held-g.MeasuredAgo >= ag.GlanceHold/2 || ctx.Err() != nil {
 			return g
 		}
+
 		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
 		case <-news:
 		case <-ctx.Done():
 		}
+
 		timer.Stop()
 	}
 }

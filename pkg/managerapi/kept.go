@@ -30,30 +30,38 @@ type Kept struct {
 func (k *Kept) take(peer Peer, roots *x509.CertPool) *conn {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	for list := k.idle[peer]; len(list) > 0; {
 		c := list[len(list)-1]
 		list = slices.Delete(list, len(list)-1, len(list))
 		k.idle[peer] = list
+
 		if c.usable(time.Now()) && (c.roots == roots || c.roots.Equal(roots)) {
 			c.roots = roots
 			return c
 		}
+
 		c.close()
 	}
+
 	return nil
 }
 
 func (k *Kept) put(peer Peer, c *conn) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if k.closed || c.spent || len(k.idle[peer]) >= keptPerPod {
 		c.close()
 		return
 	}
+
 	if k.idle == nil {
 		k.idle = map[Peer][]*conn{}
 	}
+
 	c.used = time.Now()
+
 	k.idle[peer] = append(k.idle[peer], c)
 	if k.sweeper == nil {
 		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
@@ -65,6 +73,7 @@ func (k *Kept) forget(peer Peer) {
 	if k == nil {
 		return
 	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.closeIf(peer, func(*conn) bool { return true })
@@ -74,10 +83,12 @@ func (k *Kept) forget(peer Peer) {
 func (k *Kept) sweep() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	now := time.Now()
 	for peer := range k.idle {
 		k.closeIf(peer, func(c *conn) bool { return !c.usable(now) })
 	}
+
 	k.sweeper = nil
 	if len(k.idle) > 0 {
 		k.sweeper = time.AfterFunc(keptIdle, k.sweep)
@@ -89,13 +100,16 @@ func (k *Kept) closeIf(peer Peer, done func(*conn) bool) {
 		if !done(c) {
 			return false
 		}
+
 		c.close()
+
 		return true
 	})
 	if len(list) == 0 {
 		delete(k.idle, peer)
 		return
 	}
+
 	k.idle[peer] = list
 }
 
@@ -103,10 +117,12 @@ func (k *Kept) closeIf(peer Peer, done func(*conn) bool) {
 func (k *Kept) Close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	k.closed = true
 	for peer := range k.idle {
 		k.closeIf(peer, func(*conn) bool { return true })
 	}
+
 	if k.sweeper != nil {
 		k.sweeper.Stop()
 	}

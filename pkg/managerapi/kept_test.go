@@ -53,6 +53,7 @@ func (p *pipe) Write(b []byte) (int, error) {
 	if p.silent.Load() {
 		return len(b), nil
 	}
+
 	return p.Conn.Write(b)
 }
 
@@ -77,10 +78,12 @@ func (l *link) dial(context.Context, string, string) (net.Conn, error) {
 	if l.refusing.Load() {
 		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
 	}
+
 	near, far := net.Pipe()
 	p := &pipe{Conn: near, far: far}
 	l.pipes = append(l.pipes, p)
 	l.accepted <- far
+
 	return p, nil
 }
 
@@ -129,6 +132,7 @@ func (l *link) status(reach ag.Reach, took time.Duration, connections int) {
 	l.t.Helper()
 	ctx, cancel := context.WithTimeout(l.t.Context(), 1900*time.Millisecond)
 	defer cancel()
+
 	began := time.Now()
 	m, err := l.client.Status(ctx, l.peer)
 	if m.Reach != reach || time.Since(began) != took || len(l.pipes) != connections {
@@ -142,6 +146,7 @@ func (l *link) glance(ctx context.Context, change int64) (ag.Glance, time.Durati
 	defer cancel()
 	began := time.Now()
 	g, err := l.client.Glance(ctx, l.peer, change)
+
 	return g, time.Since(began), err
 }
 
@@ -151,10 +156,12 @@ func TestKept_OneConnectionServesAPodForTenMinutesAtMost(t *testing.T) {
 			l.status(ag.ReachOK, 0, 1)
 			time.Sleep(66 * time.Second)
 		}
+
 		for range 3 {
 			_, _ = l.client.Status(t.Context(), l.peer)
 			time.Sleep(50 * time.Second)
 		}
+
 		l.status(ag.ReachOK, 0, 2)
 		l.peer.PodUID = "u2"
 		l.status(ag.ReachOK, 0, 3)
@@ -165,6 +172,7 @@ func TestKept_ClosesConnectionsThatAreNoLongerUsed(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
 		l.status(ag.ReachOK, 0, 1)
 		time.Sleep(4 * time.Minute)
+
 		if !l.pipes[0].closed.Load() {
 			t.Error("the connection is still open")
 		}
@@ -189,6 +197,7 @@ func TestKept_DoesNotHideThatNewConnectionsFail(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
 		l.status(ag.ReachOK, 0, 1)
 		l.refusing.Store(true)
+
 		if _, err := l.client.Seal(t.Context(), l.peer, managerapi.SealRequest{
 			AGUID:   "uid-1",
 			Epoch:   8,
@@ -196,6 +205,7 @@ func TestKept_DoesNotHideThatNewConnectionsFail(t *testing.T) {
 		}); err == nil {
 			t.Fatal("a seal was sent on a kept connection")
 		}
+
 		l.status(ag.ReachRefused, 0, 1)
 	})
 }
@@ -214,6 +224,7 @@ func TestGlance_IsHeldUntilSomethingChanges(t *testing.T) {
 		before := l.counter.Now()
 		expect := func(what string, change int64, unchanged bool, after time.Duration) {
 			t.Helper()
+
 			g, took, err := l.glance(t.Context(), change)
 			before.Change = change
 			if err != nil || g.Unchanged(before) != unchanged || took != after {
@@ -227,6 +238,7 @@ func TestGlance_IsHeldUntilSomethingChanges(t *testing.T) {
 		l.stuck.Store(true) // the last reading was half a second ago
 		expect("a reading is late", 2, true, 2*time.Second)
 		expect("the reading is stale", 2, false, 450*time.Millisecond)
+
 		if len(l.pipes) != 1 {
 			t.Errorf("%d connections, want 1", len(l.pipes))
 		}
@@ -236,12 +248,15 @@ func TestGlance_IsHeldUntilSomethingChanges(t *testing.T) {
 func TestGlance_FallsInStepWithTheReadings(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
 		time.Sleep(700 * time.Millisecond)
+
 		for _, want := range []time.Duration{1300 * time.Millisecond, 2 * time.Second} {
 			if g, took, err := l.glance(t.Context(), 1); err != nil || g.Change != 1 || took != want {
 				t.Errorf("got %+v, %v after %s, want no change after %s", g, err, took, want)
 			}
 		}
+
 		time.Sleep(1500 * time.Millisecond)
+
 		if _, took, err := l.glance(t.Context(), 1); err != nil || took != ag.GlanceHold {
 			t.Errorf("got %v after %s: a reading in the first half must not end the hold", err, took)
 		}
@@ -253,11 +268,14 @@ func TestGlance_FailsWithItsConnection(t *testing.T) {
 		l.status(ag.ReachOK, 0, 1)
 		first := l.pipes[0]
 		time.AfterFunc(time.Second, func() { _ = first.far.Close() })
+
 		if _, took, err := l.glance(t.Context(), 1); err == nil || took != time.Second {
 			t.Errorf("closed: got %v after %s, want an error after 1s", err, took)
 		}
+
 		l.status(ag.ReachOK, 0, 2)
 		l.pipes[1].silent.Store(true)
+
 		if _, took, err := l.glance(t.Context(), 1); !errors.Is(err, context.DeadlineExceeded) ||
 			took != ag.GlanceTimeout {
 			t.Errorf("silent: got %v after %s, want a timeout after %s", err, took, ag.GlanceTimeout)
@@ -269,9 +287,11 @@ func TestGlance_CanceledCostsNoConnection(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, cancel)
+
 		if _, took, err := l.glance(ctx, 1); !errors.Is(err, context.Canceled) || took != time.Second {
 			t.Fatalf("got %v after %s, want the cancellation after 1s", err, took)
 		}
+
 		time.Sleep(ag.GlanceHold)
 		l.status(ag.ReachOK, 0, 1)
 	})

@@ -18,9 +18,11 @@ func legible(m ag.Manager) ag.Manager {
 	if m.Objects == nil || len(m.Objects.Problem) <= mostProblem {
 		return m
 	}
+
 	objects := *m.Objects
 	objects.Problem = strings.ToValidUTF8(objects.Problem[:mostProblem], "") + " …"
 	m.Objects = &objects
+
 	return m
 }
 
@@ -32,15 +34,19 @@ func fewProblems(s *backup.Summary) *backup.Summary {
 	if s == nil {
 		return nil
 	}
+
 	size := 0
 	for i, p := range s.Problems {
 		text, _ := json.Marshal(p) // cannot fail
+
 		size += len(text)
 		if size > mostBackupProblems && i > 0 {
 			short := *s
 			short.Problems, short.MoreProblems = s.Problems[:i], s.MoreProblems+len(s.Problems)-i
+
 			return &short
 		}
 	}
+
 	return s
 }

@@ -18,19 +18,23 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 		1000)
 	own := ag.Manager{Nonce: "n", Objects: &ag.ServerObjects{Logins: 3, Problem: long}}
 	told := legible(own)
+
 	text, err := json.Marshal(SealAnswer{Sealed: true, Manager: told})
 	if err != nil || len(text) > 1<<16 {
 		t.Errorf("%d bytes, %v", len(text), err)
 	}
+
 	if p := told.Objects.Problem; !strings.HasPrefix(p, long[:1000]) ||
 		!utf8.ValidString(p) ||
 		told.Objects.Logins != 3 ||
 		told.Nonce != "n" {
 		t.Errorf("what is told: %+v", told.Objects)
 	}
+
 	if own.Objects.Problem != long {
 		t.Error("the manager's own text was changed")
 	}
+
 	if short := (ag.Manager{Objects: &ag.ServerObjects{Problem: "x"}}); legible(short).Objects != short.Objects {
 		t.Error("a short text is changed")
 	}
@@ -46,6 +50,7 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 			MoreProblems: 5,
 		},
 	}
+
 	told := legible(own).Archive
 	text, err := json.Marshal(told)
 	if n := len(told.Problems); err != nil ||
@@ -54,6 +59,7 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 		n+told.MoreProblems != backup.MaxProblems+5 {
 		t.Errorf("%d bytes with %d problems and %d more, %v", len(text), n, told.MoreProblems, err)
 	}
+
 	if len(own.Archive.Problems) != backup.MaxProblems {
 		t.Error("the manager's own summary was changed")
 	}

@@ -46,23 +46,28 @@ func newAuthority(t *testing.T) *authority {
 		BasicConstraintsValid: true,
 		KeyUsage:              x509.KeyUsageCertSign,
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return &authority{t: t, cert: cert, key: key}
 }
 
 func newKey(t *testing.T) *ecdsa.PrivateKey {
 	t.Helper()
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return key
 }
 
@@ -77,12 +82,15 @@ func (a *authority) material(name string) managerapi.Material {
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
 	if err != nil {
 		a.t.Fatal(err)
 	}
+
 	roots := x509.NewCertPool()
 	roots.AddCert(a.cert)
+
 	return managerapi.Material{
 		Certificate: tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key},
 		Roots:       roots,
@@ -105,6 +113,7 @@ func (fakeManager) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (ma
 	if r.Epoch < 7 {
 		return managerapi.FailsafeAnswer{Reason: "epoch below the seal"}, nil
 	}
+
 	return managerapi.FailsafeAnswer{Granted: true, Nonce: "n1"}, nil
 }
 
@@ -119,6 +128,7 @@ func (fakeManager) Databases(context.Context) ag.DatabaseRecord {
 	for i := range 500 {
 		r.Databases = append(r.Databases, ag.RecordedDatabase{Name: strings.Repeat("数", 128), Family: strconv.Itoa(i)})
 	}
+
 	return r
 }
 
@@ -139,10 +149,12 @@ func (fakeManager) Database(_ context.Context, r managerapi.DatabaseRequest) (ag
 // serve starts a manager called ag-0 and returns how to reach it.
 func serve(t *testing.T, a *authority) managerapi.Peer {
 	t.Helper()
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	s := &managerapi.Server{
@@ -154,10 +166,12 @@ func serve(t *testing.T, a *authority) managerapi.Peer {
 	go func() { done <- s.Serve(ctx, l) }()
 	t.Cleanup(func() {
 		cancel()
+
 		if err := <-done; err != nil {
 			t.Errorf("Serve: %v", err)
 		}
 	})
+
 	return managerapi.Peer{Name: "ag-0", Address: l.Addr().String()}
 }
 
@@ -174,6 +188,7 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 		_, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: "g", Epoch: 8, Version: "1"})
 		return err
 	}
+
 	failsafe := func(c *managerapi.Client) error {
 		_, err := c.Failsafe(ctx, peer, managerapi.FailsafeRequest{AGUID: "g", Epoch: 8, Holder: run1})
 		return err
@@ -250,6 +265,7 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			err := tt.call(&managerapi.Client{Credentials: tt.who})
 			switch {
 			case tt.want == "" && err != nil:
@@ -272,19 +288,23 @@ func TestTask_IsForTheControllerAlone(t *testing.T) {
 		Member: &ag.MemberTask{Group: "ag", Replica: ag.ConfiguredReplica{Server: "ag-0"}},
 	}
 	as := func(name string) *managerapi.Client { return &managerapi.Client{Credentials: a.material(name)} }
+
 	answer, err := as(managerapi.ControllerName).Task(t.Context(), peer, task)
 	if err != nil || answer.State != ag.TaskRunning || answer.Step != "1" {
 		t.Errorf("the controller: %+v, %v", answer, err)
 	}
+
 	if _, err := as("ag-1").Task(t.Context(), peer, task); err == nil ||
 		!strings.Contains(err.Error(), "only kubectl-mssql-controller") {
 		t.Errorf("a replica: %v", err)
 	}
+
 	export := ag.Task{ID: "2", Kind: ag.TaskExportCertificate, AGUID: "g", Export: &ag.ExportTask{Thumbprint: "AA"}}
 	if _, err := as("ag-1").Task(t.Context(), peer, export); err == nil ||
 		!strings.Contains(err.Error(), "only kubectl-mssql-controller") {
 		t.Errorf("a replica asks for a key: %v", err)
 	}
+
 	task.Member = nil
 	if _, err := as(managerapi.ControllerName).Task(t.Context(), peer, task); err == nil ||
 		!strings.Contains(err.Error(), "member.group") {
@@ -308,11 +328,14 @@ func TestTask_ARestoreCanCarryTheCertificatesOfAStore(t *testing.T) {
 			Database:    "orders",
 		},
 	}
+
 	task := ag.Task{ID: "1", Kind: ag.TaskRestore, AGUID: "g", Restore: restore}
 	if _, err := c.Task(t.Context(), peer, task); err != nil {
 		t.Error(err)
 	}
+
 	restore.Outcome = "Replace"
+
 	if _, err := c.Task(t.Context(), peer, task); err == nil || !strings.Contains(err.Error(), "restore.outcome") {
 		t.Errorf("with an outcome of a later release: %v", err)
 	}
@@ -325,10 +348,12 @@ func TestClient_RefusesAManagerOfAnotherName(t *testing.T) {
 	peer.Name = "ag-1" // its address now belongs to ag-0, as after a reused pod IP
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
+
 	m, err := (&managerapi.Client{Credentials: a.material("ag-0")}).Status(ctx, peer)
 	if err == nil || !strings.Contains(err.Error(), `belongs to "ag-0", not to "ag-1"`) {
 		t.Fatalf("got %v", err)
 	}
+
 	if m.Reach != ag.ReachError || m.Error == "" {
 		t.Errorf("the snapshot's value does not tell the failure: %+v", m)
 	}
@@ -338,16 +363,21 @@ func TestClient_TellsHowTheAttemptEnded(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
 	client := &managerapi.Client{Credentials: a.material(managerapi.ControllerName)}
+
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // accepts in the kernel, never answers
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = silent.Close() })
+
 	closed, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = closed.Close()
+
 	tests := []struct {
 		name    string
 		address string
@@ -371,6 +401,7 @@ func TestClient_TellsHowTheAttemptEnded(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), tt.within)
 			defer cancel()
+
 			m, err := client.Status(ctx, managerapi.Peer{Name: "ag-0", Address: tt.address})
 			if err == nil || m.Reach != tt.want {
 				t.Errorf("got reach %q (%v), want %q", m.Reach, err, tt.want)
@@ -385,10 +416,12 @@ func TestStatus_IsWhatTheManagerSays(t *testing.T) {
 	peer := serve(t, a)
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
+
 	got, err := (&managerapi.Client{Credentials: a.material(managerapi.ControllerName)}).Status(ctx, peer)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := fakeManager{}.Status(ctx)
 	want.Reach = ag.ReachOK
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -399,6 +432,7 @@ func TestStatus_IsWhatTheManagerSays(t *testing.T) {
 func TestFiles_TakeEffectWhenTheyChange(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
+
 	files := managerapi.Files{
 		Cert: filepath.Join(dir, "manager.crt"),
 		Key:  filepath.Join(dir, "manager.key"),
@@ -407,21 +441,26 @@ func TestFiles_TakeEffectWhenTheyChange(t *testing.T) {
 	a := newAuthority(t)
 	for _, name := range []string{"ag-0", "ag-1"} {
 		writeFiles(t, files, a, a.material(name))
+
 		m, err := files.Load()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		leaf, err := x509.ParseCertificate(m.Certificate.Certificate[0])
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if leaf.Subject.CommonName != name {
 			t.Errorf("loaded %q, want %q", leaf.Subject.CommonName, name)
 		}
 	}
+
 	if err := os.WriteFile(files.CA, []byte("not PEM"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := files.Load(); err == nil || !strings.Contains(err.Error(), "holds no certificate") {
 		t.Errorf("a broken authority: got %v", err)
 	}
@@ -429,10 +468,12 @@ func TestFiles_TakeEffectWhenTheyChange(t *testing.T) {
 
 func writeFiles(t *testing.T, f managerapi.Files, a *authority, m managerapi.Material) {
 	t.Helper()
+
 	key, err := x509.MarshalPKCS8PrivateKey(m.Certificate.PrivateKey)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for path, block := range map[string]*pem.Block{
 		f.Cert: {Type: "CERTIFICATE", Bytes: m.Certificate.Certificate[0]},
 		f.Key:  {Type: "PRIVATE KEY", Bytes: key},
@@ -448,6 +489,7 @@ func (fakeManager) Objects(_ context.Context, replica string, r managerapi.Objec
 	if r.Revision == "new" {
 		return nil, nil
 	}
+
 	return []byte(replica + " has " + r.Revision), nil
 }
 
@@ -455,19 +497,23 @@ func (fakeManager) Objects(_ context.Context, replica string, r managerapi.Objec
 func TestObjects_AreForReplicasOnly(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
+
 	peer := serve(t, a)
 	as := func(name string) *managerapi.Follower {
 		f := &managerapi.Follower{Client: &managerapi.Client{Credentials: a.material(name)}}
 		t.Cleanup(f.Close)
+
 		return f
 	}
 	if list, err := as(managerapi.ControllerName).Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil ||
 		list != nil {
 		t.Errorf("the controller got %q", list)
 	}
+
 	if list, err := as("stranger").Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil || list != nil {
 		t.Errorf("a stranger got %q", list)
 	}
+
 	for _, name := range []string{"ag-1", "ag-2"} { // the second was added after the manager's start
 		replica := as(name)
 		for revision, want := range map[string]string{"old": name + " has old", "new": ""} {
@@ -484,11 +530,13 @@ func TestObjects_AreForReplicasOnly(t *testing.T) {
 func TestBackupFacts_AreForTheGroupOnly(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
+
 	peer := serve(t, a)
 	facts, err := (&managerapi.Client{Credentials: a.material("ag-1")}).BackupFacts(t.Context(), peer)
 	if err != nil || len(facts.Foreign) != 1 || facts.Foreign[0].Name != "orders" || facts.Foreign[0].Count != 3 {
 		t.Errorf("a replica: %+v, %v", facts, err)
 	}
+
 	if _, err := (&managerapi.Client{Credentials: a.material("stranger")}).BackupFacts(t.Context(), peer); err == nil {
 		t.Error("a stranger got an answer")
 	}

@@ -34,15 +34,18 @@ func (s *Server) objects(w http.ResponseWriter, r *http.Request) {
 	if who == "" {
 		return
 	}
+
 	if who == ControllerName {
 		refuse(w, http.StatusForbidden, errors.New("only replicas of the group may ask for its server objects"))
 		return
 	}
+
 	epoch, err := strconv.ParseInt(r.URL.Query().Get("epoch"), 10, 64)
 	if err != nil {
 		refuse(w, http.StatusBadRequest, errors.New("objects: epoch is not a number"))
 		return
 	}
+
 	list, err := s.Handler.Objects(r.Context(), who, ObjectsRequest{
 		Epoch:    epoch,
 		Revision: r.URL.Query().Get("revision"),
@@ -80,11 +83,13 @@ func (f *Follower) Objects(ctx context.Context, peer Peer, r ObjectsRequest) (li
 		f.Close()
 		f.peer, f.transport = peer, &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.dialer(peer)}
 	}
+
 	list, err = f.ask(ctx, peer, r)
 	if err != nil {
 		f.Close()
 		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, PathObjects, err)
 	}
+
 	return list, nil
 }
 
@@ -93,17 +98,21 @@ func (f *Follower) ask(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte
 	if r.Fresh {
 		query.Set("fresh", "true")
 	}
+
 	req, err := http.NewRequestWithContext(
 		ctx, http.MethodGet, "https://"+peer.Name+PathObjects+"?"+query.Encode(), http.NoBody,
 	)
 	if err != nil {
 		return nil, err
 	}
+
 	resp, err := f.transport.RoundTrip(req)
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxObjects+1))
 	switch {
 	case err != nil:
@@ -115,9 +124,11 @@ func (f *Follower) ask(ctx context.Context, peer Peer, r ObjectsRequest) ([]byte
 	case resp.StatusCode == http.StatusOK:
 		return b, nil
 	}
+
 	var no refusal
 	if json.Unmarshal(bytes.TrimSpace(b), &no) != nil || no.Error == "" {
 		no.Error = "no reason given"
 	}
+
 	return nil, &StatusError{Status: resp.StatusCode, Message: no.Error}
 }

@@ -18,11 +18,13 @@ func TestStepAside_IsRefusedUnderAnOperatorOfRelease010(t *testing.T) {
 	peer := serve(t, a)
 	aside := func(want ag.TaskState) {
 		t.Helper()
+
 		answer, err := (&managerapi.Client{Credentials: a.material("ag-1")}).Task(t.Context(), peer,
 			ag.Task{ID: "1", Kind: ag.TaskStepAside, AGUID: "g", Aside: &ag.AsideTask{Replica: "ag-1"}})
 		if err != nil || answer.State != want {
 			t.Fatalf("got %+v, %v; want %s", answer, err, want)
 		}
+
 		if want == ag.TaskRefused &&
 			(answer.Error == nil || !strings.Contains(answer.Error.Message, "next pod of ag-1")) {
 			t.Errorf("the reason is %v", answer.Error)
@@ -37,17 +39,21 @@ func TestStepAside_IsRefusedUnderAnOperatorOfRelease010(t *testing.T) {
 			InsecureSkipVerify: true, //nolint:gosec // the test's own server
 		},
 	}}
+
 	request, err := http.NewRequestWithContext(
 		t.Context(), http.MethodGet, "https://"+peer.Address+managerapi.PathStatus, http.NoBody,
 	)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	request.Header.Set("Content-Type", "application/json")
+
 	response, err := released.Do(request)
 	if err != nil || response.StatusCode != http.StatusOK {
 		t.Fatalf("the operator of release 0.1.0: %v, %v", response, err)
 	}
+
 	_ = response.Body.Close()
 	aside(ag.TaskRefused)
 
@@ -56,5 +62,6 @@ func TestStepAside_IsRefusedUnderAnOperatorOfRelease010(t *testing.T) {
 	}).Status(t.Context(), peer); err != nil {
 		t.Fatal(err)
 	}
+
 	aside(ag.TaskRunning) // the operator is upgraded again
 }

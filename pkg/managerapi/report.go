@@ -124,8 +124,10 @@ func (r Report) Lag(replica string) (seconds int64, known bool) {
 		if c.LagSeconds != nil {
 			d.LagSeconds = *c.LagSeconds
 		}
+
 		copies = append(copies, d)
 	}
+
 	return ag.WorstLag(copies)
 }
 
@@ -137,8 +139,10 @@ func (r Report) Outage(target string) ag.Outage {
 		if c.RedoQueue != nil {
 			d.RedoQueueKB = *c.RedoQueue >> 10
 		}
+
 		copies = append(copies, d)
 	}
+
 	return ag.EstimateOutage(target, copies, r.Backlog)
 }
 
@@ -150,5 +154,6 @@ func (r Report) CopiesOf(replica string) []Copy {
 			out = append(out, c)
 		}
 	}
+
 	return out
 }

@@ -26,9 +26,11 @@ func (q PlanQuery) Values() url.Values {
 	if q.Backup != "" {
 		v.Set("backup", q.Backup)
 	}
+
 	if !q.At.IsZero() {
 		v.Set("at", q.At.UTC().Format(time.RFC3339Nano))
 	}
+
 	return v
 }
 
@@ -41,12 +43,14 @@ func ParsePlanQuery(v url.Values) (PlanQuery, error) {
 	if q.Database == "" || max(len(q.Archive), len(q.Database), len(q.Name), len(q.Backup)) > mostName {
 		return q, errors.New("expected a database, and names of at most 128 characters")
 	}
+
 	if at := v.Get("at"); at != "" {
 		var err error
 		if q.At, err = time.Parse(time.RFC3339, at); err != nil {
 			return q, fmt.Errorf("expected a time in RFC 3339, got %.40q", at)
 		}
 	}
+
 	return q, nil
 }
 
@@ -68,6 +72,7 @@ func validateRestore(t *ag.RestoreTask) error {
 	case t.Source.Store != nil && t.Source.Archive == "":
 		return errors.New("task: restore.source.archive is required with a store")
 	}
+
 	return nil
 }
 
@@ -82,5 +87,6 @@ func validateRecover(t *ag.RecoverTask) error {
 	case t.Store == nil || (t.From.Archive == "") == (t.From.Server == ""):
 		return errors.New("task: recover.store and one of recover.from.archive and recover.from.server are required")
 	}
+
 	return nil
 }

@@ -73,10 +73,12 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	}
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()
+
 	err := srv.Serve(tls.NewListener(l, serverConfig(s.Credentials)))
 	if errors.Is(err, http.ErrServerClosed) && ctx.Err() != nil {
 		return nil
 	}
+
 	return fmt.Errorf("serve the instance manager's API: %w", err)
 }
 
@@ -98,14 +100,18 @@ func (s *Server) mux() *http.ServeMux {
 		if who == "" {
 			return
 		}
+
 		if who != ControllerName {
 			refuse(w, http.StatusForbidden,
 				fmt.Errorf("only %s can stop the support for a primary, not %s", ControllerName, who))
+
 			return
 		}
+
 		serve(w, r, func(ctx context.Context, q SealRequest) (SealAnswer, error) {
 			a, err := s.Handler.Seal(ctx, q)
 			a.Manager = legible(a.Manager)
+
 			return a, err
 		})
 	})
@@ -114,12 +120,14 @@ func (s *Server) mux() *http.ServeMux {
 		if who == "" {
 			return
 		}
+
 		serve(w, r, func(ctx context.Context, q FailsafeRequest) (FailsafeAnswer, error) {
 			if who != q.Holder.Replica {
 				return FailsafeAnswer{}, forbidden(
 					fmt.Sprintf("%s is not allowed to ask for %s", who, q.Holder.Replica),
 				)
 			}
+
 			return s.Handler.Failsafe(ctx, q)
 		})
 	})
@@ -127,6 +135,7 @@ func (s *Server) mux() *http.ServeMux {
 		if s.speaker(w, r) == "" {
 			return
 		}
+
 		serve(w, r, func(ctx context.Context, q Seen) (struct{}, error) {
 			return struct{}{}, s.Handler.Seen(ctx, q)
 		})
@@ -138,18 +147,22 @@ func (s *Server) mux() *http.ServeMux {
 		if who == "" {
 			return
 		}
+
 		serve(w, r, func(ctx context.Context, q taskRequest) (ag.TaskAnswer, error) {
 			if who != ControllerName && (q.Kind != ag.TaskStepAside || who != q.Aside.Replica) {
 				return ag.TaskAnswer{}, forbidden(
 					fmt.Sprintf("only %s is allowed to ask for %s, not %s", ControllerName, q.Kind, who),
 				)
 			}
+
 			if who != ControllerName && s.olderPods.Load() {
 				return staySynchronous(who), nil
 			}
+
 			return s.Handler.Task(ctx, ag.Task(q))
 		})
 	})
+
 	return mux
 }
 
@@ -159,15 +172,19 @@ func (s *Server) speaker(w http.ResponseWriter, r *http.Request) string {
 		refuse(w, http.StatusForbidden, errors.New("a client certificate is required"))
 		return ""
 	}
+
 	name := r.TLS.PeerCertificates[0].Subject.CommonName
 	if name == ControllerName {
 		s.note(r)
 		return name
 	}
+
 	if s.isReplica(name) {
 		return name
 	}
+
 	refuse(w, http.StatusForbidden, fmt.Errorf("%q is neither the controller nor a replica", name))
+
 	return ""
 }
 
@@ -175,6 +192,7 @@ func (s *Server) speaker(w http.ResponseWriter, r *http.Request) string {
 // is of the group's own authority, which signs for replicas that exist.
 func (s *Server) isReplica(name string) bool {
 	resource, ordinal := splitOrdinal(name)
+
 	return slices.ContainsFunc(s.Replicas, func(known string) bool {
 		of, _ := splitOrdinal(known)
 		return name == known || (ordinal && of == resource)
@@ -186,7 +204,9 @@ func splitOrdinal(replica string) (resource string, ok bool) {
 	if i < 0 {
 		return replica, false
 	}
+
 	_, err := strconv.ParseUint(replica[i+1:], 10, 16)
+
 	return replica[:i], err == nil
 }
 
@@ -199,19 +219,23 @@ func serve[Q interface{ Validate() error }, A any](w http.ResponseWriter, r *htt
 	handle func(context.Context, Q) (A, error),
 ) {
 	var q Q
+
 	limit := int64(maxBody)
 	if r.URL.Path == PathTask {
 		limit = maxTask
 	}
+
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, limit))
 	if err := dec.Decode(&q); err != nil {
 		refuse(w, http.StatusBadRequest, fmt.Errorf("read the request: %w", err))
 		return
 	}
+
 	if err := q.Validate(); err != nil {
 		refuse(w, http.StatusBadRequest, err)
 		return
 	}
+
 	a, err := handle(r.Context(), q)
 	var no forbidden
 	switch {
@@ -241,8 +265,10 @@ func readAll(r io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if len(b) > maxRecord {
 		return nil, fmt.Errorf("the response is longer than %d bytes", maxRecord)
 	}
+
 	return b, nil
 }

@@ -107,6 +107,7 @@ func (r DatabaseRequest) Validate() error {
 	if r.Name == "" {
 		return fmt.Errorf("database: name is required")
 	}
+
 	return nil
 }
 
@@ -120,6 +121,7 @@ func (r SealRequest) Validate() error {
 	case r.Version == "":
 		return fmt.Errorf("seal: version is empty: a seal names the Lease version on which its swap is made")
 	}
+
 	return nil
 }
 
@@ -133,6 +135,7 @@ func (r FailsafeRequest) Validate() error {
 	case r.Holder.Zero() || r.Holder.Replica == "":
 		return fmt.Errorf("failsafe: holder does not identify a server")
 	}
+
 	return nil
 }
 
@@ -141,6 +144,7 @@ func (s Seen) Validate() error {
 	if s.AGUID == "" || s.Epoch < 0 || s.Rule < 0 {
 		return fmt.Errorf("seen: agUID, epoch and rule are required")
 	}
+
 	return nil
 }
 
@@ -155,15 +159,19 @@ func (t taskRequest) Validate() error {
 	if t.ID == "" || t.Kind == "" || t.AGUID == "" {
 		return fmt.Errorf("task: id, kind and agUID are required")
 	}
+
 	if t.Kind == ag.TaskMember && (t.Member == nil || t.Member.Group == "" || t.Member.Replica.Server == "") {
 		return fmt.Errorf("task: member.group and member.replica.server are required")
 	}
+
 	if t.Kind == ag.TaskDatabase && (t.Database == nil || t.Database.Name == "") {
 		return fmt.Errorf("task: database.name is required")
 	}
+
 	if t.Kind == ag.TaskDatabase && !collation.MatchString(t.Database.Collation) {
 		return fmt.Errorf("task: database.collation %q is not the name of a collation", t.Database.Collation)
 	}
+
 	if (t.Kind == ag.TaskInit || t.Kind == ag.TaskInitWithKey) &&
 		(t.Init == nil ||
 			t.Init.Run == "" ||
@@ -174,43 +182,55 @@ func (t taskRequest) Validate() error {
 			"task: init.run and database.name are required, and database.collation must be the name of a collation",
 		)
 	}
+
 	if k := t.MasterKey; t.Kind == ag.TaskMasterKey && (k == nil || k.Database == "" || k.Password == "") {
 		return fmt.Errorf("task: masterKey.database and masterKey.password are required")
 	}
+
 	if (t.Kind == ag.TaskLogin || t.Kind == ag.TaskWindowsLogin) && (t.Login == nil || t.Login.Name == "") {
 		return fmt.Errorf("task: login.name is required")
 	}
+
 	if l := t.Login; t.Kind == ag.TaskMonitoringLogin &&
 		(l == nil || (!l.Delete && (l.Name == "" || l.Password == ""))) {
 		return fmt.Errorf("task: login.delete, or login.name and login.password are required")
 	}
+
 	if c := t.Certificate; t.Kind == ag.TaskCertificate &&
 		(c == nil || len(c.Certificate) == 0 || len(c.PrivateKey) == 0) {
 		return fmt.Errorf("task: certificate.certificate and certificate.privateKey are required")
 	}
+
 	if t.Kind == ag.TaskExportCertificate && (t.Export == nil || t.Export.Thumbprint == "") {
 		return fmt.Errorf("task: export.thumbprint is required")
 	}
+
 	if t.Kind == ag.TaskRestore {
 		return validateRestore(t.Restore)
 	}
+
 	if r := t.Replace; t.Kind == ag.TaskReplace &&
 		(r == nil || r.Identity == "" || r.Source.Database == "" || r.Source.Store != nil || r.Live.GUID == "") {
 		return fmt.Errorf(
 			"task: replace needs identity, source.database and live.guid, and reads only the server's own store",
 		)
 	}
+
 	if t.Kind == ag.TaskRecover {
 		return validateRecover(t.Recover)
 	}
+
 	if t.Kind == ag.TaskProof && (t.Proof == nil || (t.Proof.Step != ag.ProofList && t.Proof.Marker == "")) {
 		return fmt.Errorf("task: proof.step and proof.marker are required")
 	}
+
 	if t.Kind == ag.TaskReconnect && (t.Reconnect == nil || t.Reconnect.Endpoint == "") {
 		return fmt.Errorf("task: reconnect.endpoint is required")
 	}
+
 	if t.Kind == ag.TaskStepAside && (t.Aside == nil || t.Aside.Replica == "") {
 		return fmt.Errorf("task: aside.replica is required")
 	}
+
 	return nil
 }

@@ -82,6 +82,7 @@ func standbyBehind() string {
 	behind := func(series string) string {
 		return "time() - max by (namespace, name) (" + ofServer(series) + ") > 300"
 	}
+
 	return behind(synced) + " or " + behind("max_over_time("+synced+"[1d])") + ` and on (namespace, name) (` +
 		`label_replace(kubectl_mssql_controller_group_condition` + unfinished +
 		`, "name", "$1", "group", "(.+)") == 0` +
@@ -104,6 +105,7 @@ func queueGrows() string {
 	of := func(queue string) string {
 		return fmt.Sprintf("(%[1]s > 2 ^ 30 and deriv(%[1]s[30m]) > 0)", "mssql_database_"+queue+"_queue_bytes")
 	}
+
 	return "max without (container, endpoint, instance, job, pod) (" + of("send") + " or " + of("redo") + ")"
 }
 
@@ -121,6 +123,7 @@ func alerts(o Options) []alert {
 	logs := "kubectl logs -n {{ $labels.namespace }} {{ $labels.pod }}"
 	controllers := `{job="` + o.Namespace + "/" + Name + `"}`
 	managers := `{job="` + o.Namespace + "/" + Name + `-instances"}`
+
 	return []alert{
 		{
 			name:     "MSSQLFailoverBlocked",
@@ -314,6 +317,7 @@ func rules(o Options) *unstructured.Unstructured {
 			},
 		})
 	}
+
 	return monitoringObject(o, "PrometheusRule", Name, map[string]any{
 		"groups": []any{map[string]any{"name": "kubectl-mssql", "rules": list}},
 	})

@@ -35,6 +35,7 @@ func volumeFull() alert {
 func volumeFilling() alert {
 	expr := volumeUsed() + " / " + volumeBytes("size") + " > 0.5 and predict_linear(" + volumeUsed() +
 		"[6h:5m], 24 * 3600) > " + volumeBytes("size")
+
 	return volumeAlert("MSSQLVolumeFilling", expr, "1h", "warning",
 		", and full within 24 hours at the rate of the last 6")
 }
@@ -45,6 +46,7 @@ func logHeld() alert {
 	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
 	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
+
 	return alert{
 		name:     "MSSQLLogHeld",
 		expr:     "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5",

@@ -63,26 +63,33 @@ func Apply(
 			if err := waitEstablished(ctx, c, objects); err != nil {
 				return done, err
 			}
+
 			crdsPending = false
 		}
+
 		crdsPending = crdsPending || isCRD
+
 		a, err := applyOne(ctx, c, u, o)
 		if err != nil {
 			return done, err
 		}
+
 		done = append(done, a)
 		if o.Report != nil {
 			o.Report(a)
 		}
 	}
+
 	if crdsPending && !o.DryRun {
 		return done, waitEstablished(ctx, c, objects)
 	}
+
 	return done, nil
 }
 
 func applyOne(ctx context.Context, c client.Client, u *unstructured.Unstructured, o ApplyOptions) (Applied, error) {
 	what := Describe(u)
+
 	before := &unstructured.Unstructured{Object: map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind()}}
 	err := c.Get(ctx, client.ObjectKeyFromObject(u), before)
 	if apierrors.IsNotFound(err) {
@@ -90,20 +97,25 @@ func applyOne(ctx context.Context, c client.Client, u *unstructured.Unstructured
 	} else if err != nil {
 		return Applied{}, fmt.Errorf("read %s: %w", what, err)
 	}
+
 	opts := []client.ApplyOption{client.FieldOwner(FieldManager)}
 	if o.ForceConflicts {
 		opts = append(opts, client.ForceOwnership)
 	}
+
 	if o.DryRun {
 		opts = append(opts, client.DryRunAll)
 	}
+
 	sent := u.DeepCopy()
 	if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(sent), opts...); err != nil {
 		if o.DryRun && apierrors.IsNotFound(err) { // its namespace is not there yet
 			return Applied{Object: u, Result: Created}, nil
 		}
+
 		return Applied{}, fmt.Errorf("apply %s: %w", what, err)
 	}
+
 	result := Configured
 	switch {
 	case before == nil:
@@ -111,6 +123,7 @@ func applyOne(ctx context.Context, c client.Client, u *unstructured.Unstructured
 	case same(before, sent, o.DryRun):
 		result = Unchanged
 	}
+
 	return Applied{Object: sent, Before: before, Result: result}, nil
 }
 
@@ -120,6 +133,7 @@ func same(before, after *unstructured.Unstructured, dryRun bool) bool {
 	if !dryRun {
 		return after.GetResourceVersion() == before.GetResourceVersion()
 	}
+
 	return equality.Semantic.DeepEqual(Bare(before).Object, Bare(after).Object)
 }
 
@@ -132,14 +146,18 @@ func Bare(u *unstructured.Unstructured) *unstructured.Unstructured {
 	} {
 		unstructured.RemoveNestedField(c.Object, "metadata", field)
 	}
+
 	unstructured.RemoveNestedField(c.Object, "metadata", "annotations", "deployment.kubernetes.io/revision")
 	unstructured.RemoveNestedField(
 		c.Object, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration",
 	)
+
 	if len(c.GetAnnotations()) == 0 {
 		unstructured.RemoveNestedField(c.Object, "metadata", "annotations")
 	}
+
 	unstructured.RemoveNestedField(c.Object, "status")
+
 	return c
 }
 
@@ -156,20 +174,25 @@ func Conflicts(err error) []Conflict {
 	if !errors.As(err, &status) || status.Status().Details == nil {
 		return nil
 	}
+
 	var out []Conflict
 	for _, cause := range status.Status().Details.Causes {
 		if cause.Type != metav1.CauseTypeFieldManagerConflict {
 			continue
 		}
+
 		manager := cause.Message
 		if m := managerName.FindStringSubmatch(cause.Message); m != nil {
 			manager = m[1]
 		}
+
 		out = append(out, Conflict{Manager: manager, Field: strings.TrimPrefix(cause.Field, ".")})
 	}
+
 	slices.SortFunc(out, func(a, b Conflict) int {
 		return strings.Compare(a.Manager+"\x00"+a.Field, b.Manager+"\x00"+b.Field)
 	})
+
 	return slices.Compact(out)
 }
 
@@ -178,6 +201,7 @@ func Describe(u *unstructured.Unstructured) string {
 	if u.GetNamespace() != "" {
 		return fmt.Sprintf("%s %s/%s", u.GetKind(), u.GetNamespace(), u.GetName())
 	}
+
 	return fmt.Sprintf("%s %s", u.GetKind(), u.GetName())
 }
 
@@ -186,18 +210,21 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 		if u.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
+
 		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, time.Minute, true,
 			func(ctx context.Context) (bool, error) {
 				var crd apiextensionsv1.CustomResourceDefinition
 				if err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd); err != nil {
 					return false, client.IgnoreNotFound(err)
 				}
+
 				return Established(&crd), nil
 			})
 		if err != nil {
 			return fmt.Errorf("wait until the API server serves %s: %w", u.GetName(), err)
 		}
 	}
+
 	return nil
 }
 
@@ -208,6 +235,7 @@ func Established(crd *apiextensionsv1.CustomResourceDefinition) bool {
 			return cond.Status == apiextensionsv1.ConditionTrue
 		}
 	}
+
 	return false
 }
 

@@ -28,5 +28,6 @@ func dashboardMaps(o Options) []runtime.Object {
 			Data:       map[string]string{"kubectl-mssql-" + d.Name + ".json": d.JSON},
 		})
 	}
+
 	return out
 }

@@ -33,6 +33,7 @@ func monitoring(o Options) []*unstructured.Unstructured {
 	for k, v := range selector() {
 		controllers[k] = v
 	}
+
 	controller := monitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
 		"port":     "metrics",
 		"path":     "/metrics",
@@ -59,6 +60,7 @@ func monitoring(o Options) []*unstructured.Unstructured {
 	})
 	spec, _ := instances.Object["spec"].(map[string]any)
 	spec["namespaceSelector"] = watchedSelector(o)
+
 	return []*unstructured.Unstructured{controller, instances, rules(o)}
 }
 
@@ -67,10 +69,12 @@ func watchedSelector(o Options) map[string]any {
 	if len(o.WatchNamespaces) == 0 {
 		return map[string]any{"any": true}
 	}
+
 	var names []any
 	for _, ns := range o.watched() {
 		names = append(names, ns)
 	}
+
 	return map[string]any{"matchNames": names}
 }
 
@@ -89,6 +93,7 @@ func monitoringObject(o Options, kind, name string, spec map[string]any) *unstru
 	u.SetName(name)
 	u.SetNamespace(o.Namespace)
 	u.SetLabels(owned(o))
+
 	return u
 }
 

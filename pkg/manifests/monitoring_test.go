@@ -15,44 +15,54 @@ func monitored(t *testing.T) []*unstructured.Unstructured {
 	t.Helper()
 	o := Default()
 	o.Monitoring = true
+
 	return mustRender(t, o)
 }
 
 func TestMonitoring_IsThereOnlyWhenItIsAskedFor(t *testing.T) {
 	t.Parallel()
+
 	for _, u := range mustRender(t, Default()) {
 		if u.GroupVersionKind().Group == monitoringGroup || IsDashboard(u) {
 			t.Errorf("%s is rendered unasked", Describe(u))
 		}
 	}
+
 	objects := monitored(t)
 	for _, name := range []string{Name, Name + "-instances"} {
 		find(t, objects, "PodMonitor", name)
 	}
+
 	find(t, objects, "PrometheusRule", Name)
 }
 
 func TestMonitoring_AlertsUseMetricsOfTheReference(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	reference := string(b)
+
 	metric := regexp.MustCompile(`(?:kubectl_)?mssql_[a-z_]+`)
 	seen := 0
 	for _, a := range alerts(Default()) {
 		for _, name := range metric.FindAllString(a.expr, -1) {
 			seen++
+
 			if short := strings.TrimPrefix(name,
 				"kubectl_mssql_controller_"); !strings.Contains(reference, "`"+short+"`") {
 				t.Errorf("%s: the reference names no metric %s", a.name, short)
 			}
 		}
+
 		if a.summary == "" || !strings.Contains(a.look, "kubectl ") {
 			t.Errorf("%s says %q and %q", a.name, a.summary, a.look)
 		}
 	}
+
 	if seen < 8 {
 		t.Errorf("only %d metrics were seen", seen)
 	}
@@ -60,15 +70,18 @@ func TestMonitoring_AlertsUseMetricsOfTheReference(t *testing.T) {
 
 func TestMonitoring_ReachesInstanceManagersByEitherFamilyOfAddresses(t *testing.T) {
 	t.Parallel()
+
 	u := find(t, monitored(t), "PodMonitor", Name+"-instances")
 	endpoints, _, err := unstructured.NestedSlice(u.Object, "spec", "podMetricsEndpoints")
 	if err != nil || len(endpoints) != 1 {
 		t.Fatalf("%v, %d endpoints", err, len(endpoints))
 	}
+
 	list, _, err := unstructured.NestedSlice(endpoints[0].(map[string]any), "relabelings")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for ip, want := range map[string]string{"10.1.2.3": "10.1.2.3:8080", "fd00::7": "[fd00::7]:8080"} {
 		got := ip + ":1433"
 		for _, r := range list {
@@ -78,6 +91,7 @@ func TestMonitoring_ReachesInstanceManagersByEitherFamilyOfAddresses(t *testing.
 				got = re.ReplaceAllString(ip, rule["replacement"].(string))
 			}
 		}
+
 		if got != want {
 			t.Errorf("%s is asked at %s, want %s", ip, got, want)
 		}
@@ -89,6 +103,7 @@ func TestMonitoring_ScrapesOnlyTheWatchedNamespaces(t *testing.T) {
 	o := Default()
 	o.Monitoring = true
 	o.WatchNamespaces = []string{"sales", "crm"}
+
 	got, _, _ := unstructured.NestedMap(
 		find(t, mustRender(t, o), "PodMonitor", Name+"-instances").Object, "spec", "namespaceSelector",
 	)
@@ -106,6 +121,7 @@ func TestMonitoring_TakesPatches(t *testing.T) {
 		"{apiVersion: " + monitoringAPI + ", kind: PrometheusRule, metadata: {name: " + Name +
 			", labels: {release: main}}}",
 	}
+
 	got := find(t, mustRender(t, o), "PrometheusRule", Name)
 	want := rules(o)
 	if l := got.GetLabels(); l["release"] != "main" ||

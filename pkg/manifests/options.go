@@ -92,6 +92,7 @@ func ImageVersion(image string) string {
 	if i <= strings.LastIndex(image, "/") {
 		return ""
 	}
+
 	return buildSuffix.ReplaceAllString(strings.TrimPrefix(image[i+1:], "v"), "")
 }
 
@@ -99,6 +100,7 @@ func ImageVersion(image string) string {
 func (o *Options) watched() []string {
 	ns := slices.Clone(o.WatchNamespaces)
 	slices.Sort(ns)
+
 	return slices.Compact(ns)
 }
 
@@ -108,5 +110,6 @@ func (o *Options) clusterName(base string) string {
 	if o.Namespace == DefaultNamespace {
 		return base
 	}
+
 	return base + "-" + cmp.Or(o.Namespace, DefaultNamespace)
 }

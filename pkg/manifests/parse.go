@@ -18,20 +18,25 @@ func Parse(text []byte) ([]*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var objects []*unstructured.Unstructured
 	for i, d := range docs {
 		u := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal(d, &u.Object); err != nil {
 			return nil, fmt.Errorf("read manifest %d: %w", i+1, err)
 		}
+
 		if len(u.Object) == 0 {
 			continue
 		}
+
 		if u.GetKind() == "" || u.GetAPIVersion() == "" || u.GetName() == "" {
 			return nil, fmt.Errorf("read manifest %d: apiVersion, kind or metadata.name is missing", i+1)
 		}
+
 		objects = append(objects, u)
 	}
+
 	return objects, nil
 }
 
@@ -43,9 +48,11 @@ func splitYAML(text []byte) ([][]byte, error) {
 		if errors.Is(err, io.EOF) {
 			return docs, nil
 		}
+
 		if err != nil {
 			return nil, fmt.Errorf("read manifests: %w", err)
 		}
+
 		docs = append(docs, d)
 	}
 }

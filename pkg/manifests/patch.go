@@ -20,17 +20,20 @@ func applyPatches(objects []*unstructured.Unstructured, patches []string) error 
 	if len(patches) == 0 {
 		return nil
 	}
+
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme} {
 		if err := add(scheme); err != nil {
 			return fmt.Errorf("register kinds: %w", err)
 		}
 	}
+
 	for i, text := range patches {
 		if err := applyPatch(scheme, objects, text); err != nil {
 			return fmt.Errorf("patch %d: %w", i+1, err)
 		}
 	}
+
 	return nil
 }
 
@@ -39,19 +42,24 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 	if err := yaml.Unmarshal([]byte(text), &patch.Object); err != nil {
 		return fmt.Errorf("it is not a YAML object: %w", err)
 	}
+
 	if patch.GetKind() == "" || patch.GetAPIVersion() == "" || patch.GetName() == "" {
 		return fmt.Errorf("apiVersion, kind and metadata.name of the object to change are required")
 	}
+
 	for _, u := range objects {
 		if u.GroupVersionKind() != patch.GroupVersionKind() || u.GetName() != patch.GetName() ||
 			(patch.GetNamespace() != "" && patch.GetNamespace() != u.GetNamespace()) {
 			continue
 		}
+
 		if u.GroupVersionKind().Group == monitoringGroup {
 			return mergeJSON(u, patch)
 		}
+
 		return mergePatch(scheme, u, patch)
 	}
+
 	return fmt.Errorf("the installation has no %s %s", patch.GetKind(), patch.GetName())
 }
 
@@ -59,11 +67,13 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 // replaces that of the object.
 func mergeJSON(u, patch *unstructured.Unstructured) error {
 	before, errBefore := json.Marshal(u.Object)
+
 	change, errChange := json.Marshal(patch.Object)
 	after, err := jsonpatch.MergePatch(before, change)
 	if err := cmp.Or(errBefore, errChange, err); err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	return u.UnmarshalJSON(after)
 }
 
@@ -72,34 +82,43 @@ func mergePatch(scheme *runtime.Scheme, u, patch *unstructured.Unstructured) err
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	before, err := json.Marshal(u.Object)
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	change, err := json.Marshal(patch.Object)
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	after, err := strategicpatch.StrategicMergePatch(before, change, typed)
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	var out map[string]any
 	if err := json.Unmarshal(after, &out); err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	// A misspelt field would be refused by the API server, or dropped: say it here.
 	checked, err := scheme.New(u.GroupVersionKind())
 	if err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	if err := validate(after, out, checked); err != nil {
 		return fmt.Errorf("patch %s: the result is not a valid %s: %w", Describe(u), u.GetKind(), err)
 	}
+
 	if err := checkContainers(u.Object, out); err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(u), err)
 	}
+
 	u.Object = out
+
 	return nil
 }
 
@@ -108,24 +127,30 @@ func SplitPatches(text []byte) ([]string, error) {
 	if err := checkSpaces(string(text)); err != nil {
 		return nil, err
 	}
+
 	docs, err := splitYAML(text)
 	if err != nil {
 		return nil, err
 	}
+
 	out := make([]string, 0, len(docs))
 	for _, d := range docs {
 		u := map[string]any{}
 		if err := yaml.Unmarshal(d, &u); err != nil {
 			return nil, fmt.Errorf("read the patches: %w", err)
 		}
+
 		if len(u) == 0 {
 			continue
 		}
+
 		normal, err := yaml.Marshal(u)
 		if err != nil {
 			return nil, fmt.Errorf("read the patches: %w", err)
 		}
+
 		out = append(out, string(normal))
 	}
+
 	return out, nil
 }

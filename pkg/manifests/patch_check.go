@@ -22,8 +22,10 @@ func validate(text []byte, fields map[string]any, typed runtime.Object) error {
 		case e.Value == "string" && (want == "bool" || strings.HasPrefix(want, "int")):
 			advice = "; write the value without quotes"
 		}
+
 		return fmt.Errorf("%s must be of type %s, got a %s%s", e.Field, e.Type, e.Value, advice)
 	}
+
 	return runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(fields, typed, true)
 }
 
@@ -34,14 +36,17 @@ func checkContainers(before, after map[string]any) error {
 			if image, _ := c["image"].(string); image != "" {
 				continue
 			}
+
 			var names []string
 			for _, had := range containersOf(before, "containers") {
 				names = append(names, fmt.Sprint(had["name"]))
 			}
+
 			return fmt.Errorf("container %q in %s has no image; to change an existing container, use its name: %s",
 				c["name"], list, strings.Join(names, ", "))
 		}
 	}
+
 	return nil
 }
 
@@ -52,6 +57,7 @@ func containersOf(object map[string]any, list string) (all []map[string]any) {
 			all = append(all, c)
 		}
 	}
+
 	return all
 }
 
@@ -68,5 +74,6 @@ func checkSpaces(text string) error {
 			)
 		}
 	}
+
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 func TestPatch_AMistakeIsNamed(t *testing.T) {
 	t.Parallel()
+
 	const (
 		object = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: kubectl-mssql-controller\nspec:\n"
 		pod    = "  template:\n    spec:\n"
@@ -31,6 +32,7 @@ func TestPatch_AMistakeIsNamed(t *testing.T) {
 		if o.Patches, err = manifests.SplitPatches([]byte(object + spec)); err == nil {
 			_, err = manifests.Render(o)
 		}
+
 		if (err == nil) != (says == "") || (err != nil && !strings.Contains(err.Error(), says)) {
 			t.Errorf("%q: got %v, want %q", spec, err, says)
 		}

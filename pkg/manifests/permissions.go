@@ -28,5 +28,6 @@ func exported(rules []rule) []Permission {
 	for _, r := range rules {
 		out = append(out, Permission{Why: r.why, Groups: r.groups, Resources: r.resources, Verbs: r.verbs})
 	}
+
 	return out
 }

@@ -200,12 +200,14 @@ func userRoles(o Options) []runtime.Object {
 	role := func(name string, labels map[string]string, rule rbacv1.PolicyRule) runtime.Object {
 		all := owned(o)
 		maps.Copy(all, labels)
+
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
 			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: all},
 			Rules:      []rbacv1.PolicyRule{rule},
 		}
 	}
+
 	return []runtime.Object{
 		// A user who may edit a namespace may declare databases and logins on its servers.
 		role(v1alpha1.ManagedBy+"-databases", map[string]string{
@@ -232,5 +234,6 @@ func policyRules(rules []rule) []rbacv1.PolicyRule {
 	for _, r := range rules {
 		out = append(out, rbacv1.PolicyRule{APIGroups: r.groups, Resources: r.resources, Verbs: r.verbs})
 	}
+
 	return out
 }

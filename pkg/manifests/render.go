@@ -38,45 +38,58 @@ func Render(o Options) ([]*unstructured.Unstructured, error) {
 	if o.Namespace == "" || o.Image == "" {
 		return nil, fmt.Errorf("render the installation: namespace and image must not be empty")
 	}
+
 	if o.Replicas < 1 {
 		return nil, fmt.Errorf("render the installation: replicas is %d, it must be at least 1", o.Replicas)
 	}
+
 	crds, err := CRDs()
 	if err != nil {
 		return nil, err
 	}
+
 	ns, err := toUnstructured(namespace(o))
 	if err != nil {
 		return nil, err
 	}
+
 	objects := append([]*unstructured.Unstructured{ns}, crds...)
+
 	settings, err := settingsObject(o)
 	if err != nil {
 		return nil, err
 	}
+
 	rest := []runtime.Object{settings, serviceAccount(o)}
 	rest = append(rest, roles(o)...)
+
 	rest = append(rest, userRoles(o)...)
 	rest = append(rest, restoreTestClass(o), priorityQuota(o), deployment(o), podDisruptionBudget(o))
 	if o.NetworkPolicy {
 		rest = append(rest, networkPolicy(o))
 	}
+
 	if o.Monitoring {
 		rest = append(rest, dashboardMaps(o)...)
 	}
+
 	for _, obj := range rest {
 		u, err := toUnstructured(obj)
 		if err != nil {
 			return nil, err
 		}
+
 		objects = append(objects, u)
 	}
+
 	if o.Monitoring {
 		objects = append(objects, monitoring(o)...)
 	}
+
 	if err := applyPatches(objects, o.Patches); err != nil {
 		return nil, fmt.Errorf("render the installation: %w", err)
 	}
+
 	return objects, nil
 }
 
@@ -86,17 +99,21 @@ var crdsAsJSON = sync.OnceValues(func() ([][]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the embedded CRDs: %w", err)
 	}
+
 	var texts [][]byte
 	for _, e := range entries {
 		text, err := crdFiles.ReadFile("crd/" + e.Name())
 		if err != nil {
 			return nil, fmt.Errorf("read the embedded CRD %s: %w", e.Name(), err)
 		}
+
 		if text, err = yaml.YAMLToJSON(text); err != nil {
 			return nil, fmt.Errorf("parse the embedded CRD %s: %w", e.Name(), err)
 		}
+
 		texts = append(texts, text)
 	}
+
 	return texts, nil
 })
 
@@ -106,20 +123,24 @@ func CRDs() ([]*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var crds []*unstructured.Unstructured
 	for _, text := range texts {
 		u := &unstructured.Unstructured{}
 		if err := json.Unmarshal(text, &u.Object); err != nil {
 			return nil, fmt.Errorf("decode an embedded CRD: %w", err)
 		}
+
 		labels := u.GetLabels()
 		if labels == nil {
 			labels = map[string]string{}
 		}
+
 		labels[LabelPart] = LabelPartValue
 		u.SetLabels(labels)
 		crds = append(crds, u)
 	}
+
 	return crds, nil
 }
 
@@ -127,14 +148,17 @@ func CRDs() ([]*unstructured.Unstructured, error) {
 func YAML(objects []*unstructured.Unstructured) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString(Header)
+
 	for _, u := range objects {
 		text, err := yaml.Marshal(u.Object)
 		if err != nil {
 			return nil, fmt.Errorf("write %s %s: %w", u.GetKind(), u.GetName(), err)
 		}
+
 		b.WriteString("---\n")
 		b.Write(text)
 	}
+
 	return b.Bytes(), nil
 }
 
@@ -143,10 +167,12 @@ func toUnstructured(obj runtime.Object) (*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, fmt.Errorf("convert %T: %w", obj, err)
 	}
+
 	u := &unstructured.Unstructured{Object: m}
 	unstructured.RemoveNestedField(u.Object, "status")
 	unstructured.RemoveNestedField(u.Object, "metadata", "creationTimestamp")
 	unstructured.RemoveNestedField(u.Object, "spec", "template", "metadata", "creationTimestamp")
+
 	return u, nil
 }
 
@@ -167,6 +193,7 @@ func selector() map[string]string {
 func owned(o Options) map[string]string {
 	l := labels()
 	l[LabelInstallation] = o.Namespace
+
 	return l
 }
 
@@ -178,6 +205,7 @@ func namespace(o Options) *corev1.Namespace {
 	l := labels()
 	// The operator's own pods need nothing that the restricted level forbids.
 	l["pod-security.kubernetes.io/enforce"] = "restricted"
+
 	return &corev1.Namespace{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
 		ObjectMeta: metav1.ObjectMeta{Name: o.Namespace, Labels: l},
@@ -212,6 +240,7 @@ func roles(o Options) []runtime.Object {
 	}
 	role := func(ns, name string, rules []rule) []runtime.Object {
 		meta := metav1.ObjectMeta{Name: name, Namespace: ns, Labels: owned(o)}
+
 		return []runtime.Object{
 			&rbacv1.Role{
 				TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "Role"},
@@ -226,14 +255,17 @@ func roles(o Options) []runtime.Object {
 			},
 		}
 	}
+
 	out := role(o.Namespace, Name+"-leader", ownRules())
 	out = append(out, clusterRole(Name+"-cluster", clusterRules()), clusterBinding(Name+"-cluster"))
 	if len(o.WatchNamespaces) == 0 {
 		return append(out, clusterRole(Name, namespacedRules()), clusterBinding(Name))
 	}
+
 	for _, ns := range o.watched() {
 		out = append(out, role(ns, o.clusterName(Name), namespacedRules())...)
 	}
+
 	return out
 }
 
@@ -262,13 +294,16 @@ func deployment(o Options) *appsv1.Deployment {
 	if o.ImagePullPolicy != "" {
 		args = append(args, "--operator-image-pull-policy="+string(o.ImagePullPolicy))
 	}
+
 	if len(o.WatchNamespaces) > 0 {
 		args = append(args, "--watch-namespaces="+strings.Join(o.watched(), ","))
 	}
+
 	var pullSecrets []corev1.LocalObjectReference
 	for _, s := range o.ImagePullSecrets {
 		pullSecrets = append(pullSecrets, corev1.LocalObjectReference{Name: s})
 	}
+
 	probe := func(path string) *corev1.Probe {
 		return &corev1.Probe{
 			ProbeHandler: corev1.ProbeHandler{
@@ -279,6 +314,7 @@ func deployment(o Options) *appsv1.Deployment {
 			FailureThreshold: 3,
 		}
 	}
+
 	return &appsv1.Deployment{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
 		ObjectMeta: objectMeta(o, Name),
@@ -348,6 +384,7 @@ func deployment(o Options) *appsv1.Deployment {
 
 func podDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 	one := intstr.FromInt32(1)
+
 	return &policyv1.PodDisruptionBudget{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
 		ObjectMeta: objectMeta(o, Name),
@@ -366,6 +403,7 @@ func networkPolicy(o Options) *networkingv1.NetworkPolicy {
 		p := intstr.FromString(name)
 		return networkingv1.NetworkPolicyPort{Protocol: &tcp, Port: &p}
 	}
+
 	return &networkingv1.NetworkPolicy{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
 		ObjectMeta: objectMeta(o, Name),

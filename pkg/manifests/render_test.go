@@ -15,23 +15,28 @@ import (
 
 func mustRender(t *testing.T, o Options) []*unstructured.Unstructured {
 	t.Helper()
+
 	objects, err := Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return objects
 }
 
 func TestRender_DefaultsAreWhatDeployHolds(t *testing.T) {
 	t.Parallel()
+
 	got, err := YAML(mustRender(t, Default()))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want, err := os.ReadFile("../../deploy/install.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !bytes.Equal(got, want) {
 		t.Errorf("deploy/install.yaml is not what Render gives; run make generate\n%s",
 			cmp.Diff(string(want), string(got)))
@@ -41,16 +46,19 @@ func TestRender_DefaultsAreWhatDeployHolds(t *testing.T) {
 func TestRender_WatchedNamespacesGetRolesAndTheClusterRoleGoes(t *testing.T) {
 	t.Parallel()
 	o := Default()
+
 	o.WatchNamespaces = []string{"b", "a", "a"}
 	var roles []string
 	for _, u := range mustRender(t, o) {
 		if u.GetKind() == "Role" && u.GetName() == Name {
 			roles = append(roles, u.GetNamespace())
 		}
+
 		if u.GetKind() == "ClusterRole" && u.GetName() == Name {
 			t.Error("a ClusterRole over Secrets and pods is left although only namespaces are watched")
 		}
 	}
+
 	if diff := cmp.Diff([]string{"a", "b"}, roles); diff != "" {
 		t.Error(diff)
 	}
@@ -59,6 +67,7 @@ func TestRender_WatchedNamespacesGetRolesAndTheClusterRoleGoes(t *testing.T) {
 // A cluster can limit the system's priority classes to namespaces with a quota for them; GKE does.
 func TestRender_APriorityClassThatAClusterLimitsHasItsQuota(t *testing.T) {
 	t.Parallel()
+
 	covered := false
 	for _, u := range mustRender(t, Default()) {
 		switch u.GetKind() {
@@ -67,6 +76,7 @@ func TestRender_APriorityClassThatAClusterLimitsHasItsQuota(t *testing.T) {
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &q); err != nil {
 				t.Fatal(err)
 			}
+
 			room := q.Spec.Hard[corev1.ResourcePods]
 			want := []corev1.ScopedResourceSelectorRequirement{{
 				ScopeName: corev1.ResourceQuotaScopePriorityClass,
@@ -83,9 +93,11 @@ func TestRender_APriorityClassThatAClusterLimitsHasItsQuota(t *testing.T) {
 			if class != "system-cluster-critical" || !covered {
 				t.Errorf("priority class %q, a quota for it before the Deployment: %t", class, covered)
 			}
+
 			return
 		}
 	}
+
 	t.Error("there is no Deployment")
 }
 
@@ -104,6 +116,7 @@ func TestRender_RolesForPeopleAndForServiceBinding(t *testing.T) {
 			resources: []string{"sqlserverlogins"},
 		},
 	}
+
 	o := Default()
 	o.WatchNamespaces = []string{"a"}
 	for _, u := range mustRender(t, o) {
@@ -111,15 +124,19 @@ func TestRender_RolesForPeopleAndForServiceBinding(t *testing.T) {
 		if !ok {
 			continue
 		}
+
 		delete(want, u.GetName())
+
 		var role rbacv1.ClusterRole
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &role); err != nil {
 			t.Fatal(err)
 		}
+
 		if role.Labels[x.label] != "true" || len(role.Rules) != 1 || !cmp.Equal(role.Rules[0].Resources, x.resources) {
 			t.Errorf("%s has the labels %v and the rules %+v", role.Name, role.Labels, role.Rules)
 		}
 	}
+
 	if len(want) > 0 {
 		t.Errorf("missing: %v", want)
 	}
@@ -127,6 +144,7 @@ func TestRender_RolesForPeopleAndForServiceBinding(t *testing.T) {
 
 func TestRender_RefusesWhatCannotRun(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*Options){
 		"no namespace":  func(o *Options) { o.Namespace = "" },
 		"no image":      func(o *Options) { o.Image = "" },
@@ -134,6 +152,7 @@ func TestRender_RefusesWhatCannotRun(t *testing.T) {
 	} {
 		o := Default()
 		change(&o)
+
 		if _, err := Render(o); err == nil {
 			t.Errorf("%s was accepted", name)
 		}
@@ -142,11 +161,13 @@ func TestRender_RefusesWhatCannotRun(t *testing.T) {
 
 func TestRender_NeverAsksForExecOrVolumeDeletion(t *testing.T) {
 	t.Parallel()
+
 	for _, r := range append(namespacedRules(), clusterRules()...) {
 		for _, res := range r.resources {
 			if res == "pods/exec" {
 				t.Error("pods/exec is asked for")
 			}
+
 			if strings.HasPrefix(res, "persistentvolume") {
 				for _, v := range r.verbs {
 					if v == "delete" || v == "deletecollection" {
@@ -155,6 +176,7 @@ func TestRender_NeverAsksForExecOrVolumeDeletion(t *testing.T) {
 				}
 			}
 		}
+
 		if r.why == "" {
 			t.Errorf("a rule over %v has no reason", r.resources)
 		}

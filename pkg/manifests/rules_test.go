@@ -18,28 +18,34 @@ import (
 
 func read(t *testing.T, file string) string {
 	t.Helper()
+
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Error(err)
 	}
+
 	return string(text)
 }
 
 func TestAlerts_PassTheirCasesInPromtool(t *testing.T) {
 	t.Parallel()
+
 	if testing.Short() {
 		t.Skip("runs promtool")
 	}
+
 	program := clients.Program(t, "promtool", "prometheus")
 
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/alerts")); err != nil {
 		t.Fatal(err)
 	}
+
 	cases, _ := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if err := os.WriteFile(filepath.Join(dir, "rules.yaml"), monitoring.Render(t).RuleFile(t), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	promtool := exec.CommandContext(t.Context(), program, append([]string{"test", "rules"}, cases...)...)
 	promtool.Env = append(os.Environ(), "GOGC=400", "TMPDIR="+t.TempDir())
 	if out, err := promtool.CombinedOutput(); err != nil {
@@ -58,6 +64,7 @@ type expectation struct {
 
 func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 	t.Parallel()
+
 	for _, r := range monitoring.Render(t).Rules(t) {
 		var file struct {
 			Tests []struct {
@@ -67,10 +74,12 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(read(t, "testdata/alerts/"+r.Alert+".yaml")), &file); err != nil {
 			t.Fatal(err)
 		}
+
 		wait, err := time.ParseDuration(r.For)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		firing := false
 		silent := false
 		for _, test := range file.Tests {
@@ -83,6 +92,7 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 				}
 			}
 		}
+
 		if !firing || !silent {
 			t.Errorf("%s, %s: has a firing case: %t; has a silent one after %s: %t",
 				r.Alert, r.Labels["severity"], firing, r.For, silent)
@@ -92,16 +102,19 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 
 func TestAlerts_EachHasARunbookAndARowInTheReference(t *testing.T) {
 	t.Parallel()
+
 	reference := strings.Split(read(t, "../../docs/reference/alerts.md"), "\n")
 	unused, _ := filepath.Glob("../../docs/runbooks/MSSQL*.md")
 	for _, r := range monitoring.Render(t).Rules(t) {
 		_, path, _ := strings.Cut(r.Annotations["runbook_url"], "/blob/main/")
 		unused = slices.DeleteFunc(unused, func(page string) bool { return page == "../../"+path })
+
 		if !regexp.MustCompile(
 			`(?s)^# ` + r.Alert + "\n.+\n## Check\n.*kubectl .+\n## Fix\n.",
 		).MatchString(read(t, "../../"+path)) {
 			t.Errorf("%s needs the title %s, the meaning, and the sections Check and Fix", path, r.Alert)
 		}
+
 		wait := strings.NewReplacer("m", " min", "h", " h").Replace(r.For)
 		if !slices.ContainsFunc(reference, func(row string) bool {
 			return strings.HasPrefix(row,
@@ -110,6 +123,7 @@ func TestAlerts_EachHasARunbookAndARowInTheReference(t *testing.T) {
 			t.Errorf("docs/reference/alerts.md has no row for %s, %s after %s", r.Alert, r.Labels["severity"], wait)
 		}
 	}
+
 	if len(unused) > 0 {
 		t.Errorf("no alert leads to %s", unused)
 	}
@@ -117,6 +131,7 @@ func TestAlerts_EachHasARunbookAndARowInTheReference(t *testing.T) {
 
 func TestDashboards_AreComplete(t *testing.T) {
 	t.Parallel()
+
 	var uids []string
 	for _, d := range monitoring.Render(t).Dashboards(t) {
 		uids = append(uids, d.UID)
@@ -124,10 +139,12 @@ func TestDashboards_AreComplete(t *testing.T) {
 		for _, v := range d.Templating.List {
 			defined = append(defined, v.Name)
 		}
+
 		for _, p := range d.Panels {
 			if p.Type == "row" {
 				continue
 			}
+
 			if p.Description == "" ||
 				p.FieldConfig.Defaults.Unit == "" ||
 				p.Datasource.UID != "${datasource}" ||
@@ -136,6 +153,7 @@ func TestDashboards_AreComplete(t *testing.T) {
 				t.Errorf("%s: a panel needs a description, a unit, the chosen data source, "+
 					"a query and room in its line: %+v", d.Title, p)
 			}
+
 			for _, q := range p.Targets {
 				for _, m := range regexp.MustCompile(`\$(\w+)`).FindAllStringSubmatch(q.Expr, -1) {
 					if !slices.Contains(defined, m[1]) {
@@ -145,6 +163,7 @@ func TestDashboards_AreComplete(t *testing.T) {
 			}
 		}
 	}
+
 	// Users' links depend on these.
 	if want := []string{"kubectl-mssql-groups", "kubectl-mssql-server"}; !slices.Equal(uids, want) {
 		t.Errorf("the UIDs are %q, want %q", uids, want)
@@ -153,6 +172,7 @@ func TestDashboards_AreComplete(t *testing.T) {
 
 func TestLacks_FindsWhatAQueryMisspells(t *testing.T) {
 	t.Parallel()
+
 	m := monitoring.Metrics{"mssql_a": {"db"}, "mssql_b": nil}
 	for q, want := range map[monitoring.Query]string{
 		{Expr: `max by (db, name) (label_replace(rate(mssql_a{db="x"}[5m]), "name", "$1", "pod", "(.+)")) or on (pod) mssql_b > 0`, Template: "{{db}}"}: "",

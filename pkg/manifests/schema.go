@@ -15,6 +15,7 @@ func SchemaOf(crd *unstructured.Unstructured, version string) map[string]any {
 			return schema
 		}
 	}
+
 	return nil
 }
 
@@ -24,6 +25,7 @@ func SchemaOf(crd *unstructured.Unstructured, version string) map[string]any {
 func MissingFields(own, served map[string]any) []string {
 	missing := missingFields("", own, served)
 	slices.Sort(missing)
+
 	return missing
 }
 
@@ -31,7 +33,9 @@ func missingFields(path string, own, served map[string]any) []string {
 	if keeps, _ := served["x-kubernetes-preserve-unknown-fields"].(bool); keeps {
 		return nil
 	}
+
 	var missing []string
+
 	mine, _ := own["properties"].(map[string]any)
 	theirs, _ := served["properties"].(map[string]any)
 	for name, schema := range mine {
@@ -39,15 +43,18 @@ func missingFields(path string, own, served map[string]any) []string {
 		if path != "" {
 			below = path + "." + name
 		}
+
 		other, there := theirs[name].(map[string]any)
 		if !there {
 			missing = append(missing, below)
 			continue
 		}
+
 		if schema, ok := schema.(map[string]any); ok {
 			missing = append(missing, missingFields(below, schema, other)...)
 		}
 	}
+
 	for _, of := range []string{"items", "additionalProperties"} {
 		element, ok := own[of].(map[string]any)
 		other, there := served[of].(map[string]any)
@@ -55,5 +62,6 @@ func missingFields(path string, own, served map[string]any) []string {
 			missing = append(missing, missingFields(path, element, other)...)
 		}
 	}
+
 	return missing
 }

@@ -51,6 +51,7 @@ func settingsObject(o Options) (*corev1.ConfigMap, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write the settings of the installation: %w", err)
 	}
+
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: objectMeta(o, SettingsName),
@@ -71,15 +72,19 @@ func ReadSettings(cm *corev1.ConfigMap) (Settings, error) {
 			return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is %q, not a number",
 				cm.Namespace, cm.Name, requestAPIKey, text)
 		}
+
 		s.RequestAPI = n
 	}
+
 	text, ok := cm.Data[settingsKey]
 	if !ok {
 		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is missing", cm.Namespace, cm.Name, settingsKey)
 	}
+
 	if err := yaml.UnmarshalStrict([]byte(text), &s.Options); err != nil {
 		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s was written by another version or edited: %w",
 			cm.Namespace, cm.Name, settingsKey, err)
 	}
+
 	return s, nil
 }

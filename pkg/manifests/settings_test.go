@@ -12,12 +12,15 @@ import (
 
 func find(t *testing.T, objects []*unstructured.Unstructured, kind, name string) *unstructured.Unstructured {
 	t.Helper()
+
 	for _, u := range objects {
 		if u.GetKind() == kind && u.GetName() == name {
 			return u
 		}
 	}
+
 	t.Fatalf("there is no %s %s", kind, name)
+
 	return nil
 }
 
@@ -39,6 +42,7 @@ func TestSettings_BringEveryOptionBack(t *testing.T) {
 	}}
 	o.NetworkPolicy = true
 	o.Monitoring = true
+
 	o.Patches = []string{"apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: " + Name + "\n"}
 	var cm corev1.ConfigMap
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
@@ -46,13 +50,16 @@ func TestSettings_BringEveryOptionBack(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := ReadSettings(&cm)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(o, s.Options); diff != "" {
 		t.Error(diff)
 	}
+
 	if s.RequestAPI != RequestAPI || s.Version == "" {
 		t.Errorf("version %q, request API %d", s.Version, s.RequestAPI)
 	}
@@ -60,6 +67,7 @@ func TestSettings_BringEveryOptionBack(t *testing.T) {
 
 func TestSettings_OfAnotherHandAreRefused(t *testing.T) {
 	t.Parallel()
+
 	for name, data := range map[string]map[string]string{
 		"no settings":              {"version": "1.0.0"},
 		"an unknown field":         {settingsKey: "namespace: a\nfuture: true\n"},
@@ -86,15 +94,18 @@ spec:
       - name: controller
         resources: {limits: {memory: 1Gi}}
 `}
+
 	u := find(t, mustRender(t, o), "Deployment", Name)
 	containers, _, _ := unstructured.NestedSlice(u.Object, "spec", "template", "spec", "containers")
 	if len(containers) != 1 {
 		t.Fatalf("the list of containers was replaced, not merged: %v", containers)
 	}
+
 	c := containers[0].(map[string]any) //nolint:forcetypeassert // a test
 	if got, _, _ := unstructured.NestedString(c, "resources", "limits", "memory"); got != "1Gi" {
 		t.Errorf("memory limit %q", got)
 	}
+
 	if c["image"] != o.Image {
 		t.Errorf("the image was lost: %v", c["image"])
 	}
@@ -102,6 +113,7 @@ spec:
 
 func TestRender_RefusesPatchesThatMeetNothing(t *testing.T) {
 	t.Parallel()
+
 	for name, patch := range map[string]string{
 		"another name": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: other}\n",
 		"another namespace": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: kubectl-mssql-controller, " +
@@ -128,10 +140,12 @@ func TestRender_TwoInstallationsShareNothingButDefinitions(t *testing.T) {
 	a.WatchNamespaces = []string{"x"}
 	b.WatchNamespaces = []string{"x"}
 	b.Namespace = "second"
+
 	seen := map[string]bool{}
 	for _, u := range mustRender(t, a) {
 		seen[Describe(u)] = true
 	}
+
 	for _, u := range mustRender(t, b) {
 		if u.GetKind() != "CustomResourceDefinition" && seen[Describe(u)] {
 			t.Errorf("both have %s: one installation would overwrite the other", Describe(u))
@@ -142,6 +156,7 @@ func TestRender_TwoInstallationsShareNothingButDefinitions(t *testing.T) {
 func TestRender_EverythingOfOneInstallationCarriesItsLabel(t *testing.T) {
 	t.Parallel()
 	o := Default()
+
 	o.WatchNamespaces = []string{"x"}
 	o.NetworkPolicy = true
 	for _, u := range mustRender(t, o) {
@@ -161,6 +176,7 @@ func TestRender_EverythingOfOneInstallationCarriesItsLabel(t *testing.T) {
 
 func TestSetRegistry_KeepsNameTagAndDigest(t *testing.T) {
 	t.Parallel()
+
 	for image, want := range map[string]string{
 		"ghcr.io/kubectl-mssql/kubectl-mssql:0.1.0": "mirror.example.com/m/kubectl-mssql:0.1.0",
 		"kubectl-mssql:0.1.0":                       "mirror.example.com/m/kubectl-mssql:0.1.0",
@@ -168,6 +184,7 @@ func TestSetRegistry_KeepsNameTagAndDigest(t *testing.T) {
 	} {
 		o := Options{Image: image}
 		o.SetRegistry("mirror.example.com/m/")
+
 		if o.Image != want {
 			t.Errorf("%s: %s", image, o.Image)
 		}
@@ -176,6 +193,7 @@ func TestSetRegistry_KeepsNameTagAndDigest(t *testing.T) {
 
 func TestImageVersion_IsTheTagOnly(t *testing.T) {
 	t.Parallel()
+
 	for image, want := range map[string]string{
 		"a/b:1.2.3":       "1.2.3",
 		"a/b:v1.2.3":      "1.2.3",
@@ -193,19 +211,23 @@ func TestImageVersion_IsTheTagOnly(t *testing.T) {
 
 func TestParse_ReadsWhatYAMLWrites(t *testing.T) {
 	t.Parallel()
+
 	objects := mustRender(t, Default())
 	text, err := YAML(objects)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	back, err := Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	again, err := YAML(back)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(string(text), string(again)); diff != "" {
 		t.Error(diff)
 	}

@@ -9,10 +9,12 @@ import (
 // kubectl apply stores a copy of the object in an annotation, and annotations are limited to 256 KiB.
 func TestCRDs_FitIntoKubectlApply(t *testing.T) {
 	t.Parallel()
+
 	entries, err := crdFiles.ReadDir("crd")
 	if err != nil || len(entries) == 0 {
 		t.Fatalf("%d CRDs: %v", len(entries), err)
 	}
+
 	for _, e := range entries {
 		text, err := crdFiles.ReadFile("crd/" + e.Name())
 		if err != nil || len(text) >= 256<<10 {
@@ -24,6 +26,7 @@ func TestCRDs_FitIntoKubectlApply(t *testing.T) {
 // The copy in the annotation is larger than the file, because it is quoted.
 func TestDashboards_FitIntoKubectlApply(t *testing.T) {
 	t.Parallel()
+
 	for _, d := range dashboards.All() {
 		if len(d.JSON) >= 128<<10 {
 			t.Errorf("%s has %d KiB, and must stay under 128", d.Name, len(d.JSON)>>10)

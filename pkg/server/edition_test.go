@@ -11,6 +11,7 @@ import (
 
 func TestBeyondEdition(t *testing.T) {
 	t.Parallel()
+
 	limits := func(cpu, memory string) corev1.ResourceRequirements {
 		return corev1.ResourceRequirements{
 			Limits: corev1.ResourceList{

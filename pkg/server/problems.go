@@ -206,14 +206,17 @@ func unavailable(v View, c *metav1.Condition) bool {
 	}, v.Status().Phase) {
 		return c.Reason == v1alpha1.ReasonClosedForCutover
 	}
+
 	starting := append([]string{
 		v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized,
 	}, restoreInOrder...)
+
 	return isFalse(starting...)(v, c) || c.Reason == v1alpha1.ReasonCommitsSlow
 }
 
 func noSuccessor(v View, c *metav1.Condition) bool {
 	_, paused := v1alpha1.Paused(v.Meta().Annotations)
+
 	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) &&
 		!paused &&
 		len(v.ReplicaNames()) > 1 &&
@@ -236,6 +239,7 @@ func (v View) Problems() []Problem {
 		if c == nil || !row.bad(v, c) || slices.ContainsFunc(all, func(p Problem) bool { return p.covers(c) }) {
 			continue
 		}
+
 		p := Problem{
 			Condition: c.Type,
 			Reason:    cmp.Or(c.Reason, row.fallback),
@@ -247,23 +251,28 @@ func (v View) Problems() []Problem {
 			p.Reason = "NotFailoverReady"
 			p.Message = "if the primary fails now, writes stop: " + c.Message
 		}
+
 		all = append(all, p)
 	}
+
 	if v.ForeignKeytab() {
 		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
 		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
 			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
 		all = append(all, Problem{Reason: "ServicePrincipalMissing", Message: text, Topic: "service principal names"})
 	}
+
 	return append(all, v.differentBuilds()...)
 }
 
 // ForeignKeytab reports whether the keytab has service principal names, and none of them leads to this server.
 func (v View) ForeignKeytab() bool {
 	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
+
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
+
 		return service == v.Meta().Name ||
 			strings.HasPrefix(service, v.Meta().Name+"-") ||
 			slices.Contains(cmp.Or(v.ServerSpec().TLS, &v1alpha1.TLSSpec{}).DNSNames, host)
@@ -277,6 +286,7 @@ func (p Problem) covers(c *metav1.Condition) bool {
 			(p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
 		return true
 	}
+
 	return p.Message == c.Message
 }
 
@@ -285,6 +295,7 @@ func (v View) UnavailableDatabases() []v1alpha1.UnavailableDatabase {
 	if v.Instance != nil {
 		return v.Instance.Status.UnavailableDatabases
 	}
+
 	return v.Group.Status.UnavailableDatabases
 }
 
@@ -297,6 +308,7 @@ func (v View) databaseProblems() (all []Problem) {
 			all = append(all, Problem{Reason: d.Reason, Message: d.Message(), Topic: "database states"})
 		}
 	}
+
 	return all
 }
 
@@ -307,17 +319,21 @@ func (v View) differentBuilds() []Problem {
 		!meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionRollingChange) {
 		return nil
 	}
+
 	var others []string
 	for _, r := range v.Group.Status.ReplicaStatuses {
 		if r.Version != "" && r.Version != s.Version {
 			others = append(others, r.Name+" runs "+r.Version)
 		}
 	}
+
 	if len(others) == 0 {
 		return nil
 	}
+
 	text := "the primary runs SQL Server " + s.Version + ", but " + strings.Join(others, ", ") +
 		". Set spec.image to a tag that does not move"
+
 	return []Problem{{Reason: "DifferentBuilds", Message: text, Topic: "builds"}}
 }
 
@@ -330,11 +346,13 @@ func (v View) NoteProblems(now time.Time) {
 			names = append(names, p.Reason)
 		}
 	}
+
 	list := v.StatusFields().Conditions
 	if len(names) == 0 {
 		meta.RemoveStatusCondition(list, v1alpha1.ConditionProblemFound)
 		return
 	}
+
 	meta.SetStatusCondition(list, metav1.Condition{
 		Type:               v1alpha1.ConditionProblemFound,
 		Status:             metav1.ConditionTrue,

@@ -18,6 +18,7 @@ func Unanswered(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1alpha1
 	if q != nil && last != nil && last.ID == q.ID && last.Result != v1alpha1.RequestRunning {
 		return nil
 	}
+
 	return q
 }
 
@@ -27,6 +28,7 @@ func (v View) Pending() *v1alpha1.Request {
 	if g := v.Group; q != nil && g != nil && g.Status.Memory != nil && g.Status.Memory.HandledRequest == q.ID {
 		return nil
 	}
+
 	return q
 }
 
@@ -35,5 +37,6 @@ func (v View) Answer(id string) *v1alpha1.LastRequestStatus {
 	if last := v.Status().LastRequest; last != nil && last.ID == id {
 		return last
 	}
+
 	return nil
 }

@@ -26,6 +26,7 @@ type Object interface {
 func Of(o runtime.Object) (v View) {
 	v.Group, _ = o.(*v1alpha1.SQLServerAvailabilityGroup)
 	v.Instance, _ = o.(*v1alpha1.SQLServerInstance)
+
 	return v
 }
 
@@ -34,6 +35,7 @@ func (v View) Object() Object {
 	if v.Instance != nil {
 		return v.Instance
 	}
+
 	return v.Group
 }
 
@@ -45,6 +47,7 @@ func (v View) Meta() *metav1.ObjectMeta {
 	if v.Instance != nil {
 		return &v.Instance.ObjectMeta
 	}
+
 	return &v.Group.ObjectMeta
 }
 
@@ -53,6 +56,7 @@ func (v View) ServerSpec() *v1alpha1.ServerSpec {
 	if v.Instance != nil {
 		return &v.Instance.Spec.ServerSpec
 	}
+
 	return &v.Group.Spec.ServerSpec
 }
 
@@ -61,6 +65,7 @@ func (v View) ReplicaNames() []string {
 	if v.Instance != nil {
 		return []string{v.Instance.ReplicaName()}
 	}
+
 	return v.Group.ReplicaNames()
 }
 
@@ -69,9 +74,11 @@ func (v View) Grant() (primary string, epoch int64) {
 	if v.Instance != nil {
 		return v.Instance.ReplicaName(), 0
 	}
+
 	if a := v.Group.Status.Authority; a != nil {
 		epoch = a.Epoch
 	}
+
 	return v.Group.Status.PrimaryReplica, epoch
 }
 
@@ -102,6 +109,7 @@ type Status struct {
 func (v View) Status() Status {
 	if v.Instance != nil {
 		s := &v.Instance.Status
+
 		return Status{
 			ObservedGeneration: s.ObservedGeneration,
 			Phase:              s.Phase,
@@ -120,7 +128,9 @@ func (v View) Status() Status {
 			Encryption:         s.Encryption,
 		}
 	}
+
 	s := &v.Group.Status
+
 	return Status{
 		ObservedGeneration: s.ObservedGeneration,
 		Phase:              s.Phase,
@@ -156,6 +166,7 @@ type StatusFields struct {
 func (v View) StatusFields() StatusFields {
 	if v.Instance != nil {
 		s := &v.Instance.Status
+
 		return StatusFields{
 			Restore:          &s.Restore,
 			RestoreTest:      &s.RestoreTest,
@@ -167,7 +178,9 @@ func (v View) StatusFields() StatusFields {
 			ActiveDirectory:  &s.ActiveDirectory,
 		}
 	}
+
 	s := &v.Group.Status
+
 	return StatusFields{
 		Restore:          &s.Restore,
 		RestoreTest:      &s.RestoreTest,

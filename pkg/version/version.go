@@ -41,6 +41,7 @@ func read() Info {
 	if bi, ok := debug.ReadBuildInfo(); ok && i.Commit == "" {
 		i.fill(bi)
 	}
+
 	return i
 }
 
@@ -59,6 +60,7 @@ func (i *Info) fill(bi *debug.BuildInfo) {
 			return
 		}
 	}
+
 	if m := pseudo.FindStringSubmatch(bi.Main.Version); m != nil {
 		i.Commit = m[1]
 	} else if m := release.FindStringSubmatch(bi.Main.Version); m != nil {

@@ -7,6 +7,7 @@ import (
 
 func TestABuildKnowsItsVersionHoweverItWasMade(t *testing.T) {
 	t.Parallel()
+
 	checkout := []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}}
 	for name, c := range map[string]struct {
 		module          string
@@ -43,6 +44,7 @@ func TestABuildKnowsItsVersionHoweverItWasMade(t *testing.T) {
 	} {
 		i := Info{Version: "0.0.0"}
 		i.fill(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings})
+
 		if i.Version != c.version || i.Commit != c.commit {
 			t.Errorf("%s: version %q, commit %q", name, i.Version, i.Commit)
 		}

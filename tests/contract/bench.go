@@ -59,6 +59,7 @@ func (b *Bench) Must(what string, err error) {
 	if errors.Is(err, ErrNotHere) {
 		panic(stuck{why: err.Error(), notHere: true})
 	}
+
 	if err != nil {
 		b.Stop("%s: %v", what, err)
 	}
@@ -96,12 +97,14 @@ func (r Reply) String() string {
 	case r.Err.Number == 0:
 		return r.Err.Message
 	}
+
 	var all []string
 	for _, n := range r.Err.All {
 		if s := strconv.Itoa(int(n)); len(all) == 0 || all[len(all)-1] != s {
 			all = append(all, s)
 		}
 	}
+
 	return "error " + strings.Join(all, ", ")
 }
 
@@ -127,12 +130,14 @@ func (l *line) DialContext(ctx context.Context, network, address string) (net.Co
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.conn = c
+
 	return c, err
 }
 
 func (l *line) cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.conn != nil {
 		_ = l.conn.Close()
 	}
@@ -140,6 +145,7 @@ func (l *line) cut() {
 
 func (b *Bench) dial(ctx context.Context, i int, user, password string) (*Session, error) {
 	l := &line{}
+
 	c, err := (&mssql.Dialer{Net: l, AppName: "contract"}).Dial(ctx, b.Servers[i].Address(), mssql.Login{
 		User:     user,
 		Password: func(context.Context) (string, error) { return password, nil },
@@ -147,6 +153,7 @@ func (b *Bench) dial(ctx context.Context, i int, user, password string) (*Sessio
 	if err != nil {
 		return nil, err
 	}
+
 	return &Session{conn: c, ctx: b.ctx, line: l, patience: b.longer(patience)}, nil
 }
 
@@ -156,16 +163,20 @@ func (b *Bench) Login(i int, user, password string) (*Session, Reply) {
 	if err != nil {
 		return nil, Reply{Err: mssql.AsError(err)}
 	}
+
 	b.open = append(b.open, s)
+
 	return s, Reply{}
 }
 
 // hangUp ends what a claim has left open, once its context is over.
 func (b *Bench) hangUp() {
 	b.behind.Wait()
+
 	for _, s := range b.open {
 		s.Close()
 	}
+
 	b.open = nil
 }
 
@@ -175,6 +186,7 @@ func (b *Bench) SA(i int) *Session {
 	if !r.OK() {
 		b.Stop("log in to server %d as sa: %v", i, r.Err)
 	}
+
 	return s
 }
 
@@ -187,6 +199,7 @@ func (s *Session) Close() {
 			s.line.cut()
 			return
 		}
+
 		_ = s.conn.Close()
 	})
 }
@@ -198,15 +211,18 @@ func (s *Session) Try(batches ...string) Reply { return s.TryFor(s.patience, bat
 func (s *Session) TryFor(d time.Duration, batches ...string) Reply {
 	ctx, cancel := context.WithTimeout(s.ctx, d)
 	defer cancel()
+
 	var r Reply
 	for _, batch := range batches {
 		results, err := s.conn.Query(ctx, batch)
+
 		r.Results = append(r.Results, results...)
 		s.refused = err != nil
 		if err != nil {
 			r.Err = mssql.AsError(err)
 			return r
 		}
+
 		for _, x := range results {
 			if len(x.Columns) == 1 && x.Columns[0] == tsql.RefusedColumn {
 				r.Err = &ag.Error{Kind: ag.ErrGuard, Message: "the batch's own guard stopped it"}
@@ -214,6 +230,7 @@ func (s *Session) TryFor(d time.Duration, batches ...string) Reply {
 			}
 		}
 	}
+
 	return r
 }
 
@@ -228,11 +245,14 @@ func (b *Bench) standing(i int) (*Session, Reply) {
 		s.ctx = b.ctx // it outlives a claim
 		return s, Reply{}
 	}
+
 	s, err := b.dial(b.ctx, i, "sa", saPassword)
 	if err != nil {
 		return nil, Reply{Err: mssql.AsError(err)}
 	}
+
 	b.eyes[i] = s
+
 	return s, Reply{}
 }
 
@@ -242,11 +262,13 @@ func (b *Bench) Try(i int, batches ...string) Reply {
 	if !r.OK() {
 		return r
 	}
+
 	r = s.Try(batches...)
 	if !r.OK() {
 		s.Close()
 		delete(b.eyes, i)
 	}
+
 	return r
 }
 
@@ -256,7 +278,9 @@ func (b *Bench) As(i int, user, password string, batches ...string) Reply {
 	if !r.OK() {
 		return r
 	}
+
 	defer s.Close()
+
 	return s.Try(batches...)
 }
 
@@ -280,9 +304,11 @@ func (b *Bench) look(i int, query string) (string, error) {
 	if !r.OK() {
 		return "", r.Err
 	}
+
 	if len(r.Results) == 0 || len(r.Results[0].Rows) == 0 {
 		return none, nil
 	}
+
 	switch v := r.Results[0].Rows[0][0].(type) {
 	case nil:
 		return "NULL", nil
@@ -292,6 +318,7 @@ func (b *Bench) look(i int, query string) (string, error) {
 		if v {
 			return "1", nil
 		}
+
 		return "0", nil
 	default:
 		return fmt.Sprint(v), nil
@@ -307,6 +334,7 @@ func (b *Bench) Get(i int, query string) string {
 	if err != nil {
 		b.Stop("server %d: %v in %q", i, err, firstLine(query))
 	}
+
 	return v
 }
 
@@ -322,6 +350,7 @@ func (b *Bench) Number(i int, query string) int64 {
 	if err != nil {
 		return -1
 	}
+
 	return n
 }
 
@@ -334,10 +363,12 @@ func (b *Bench) Soon(d time.Duration, is func() bool) bool {
 	defer end.Stop()
 	tick := time.NewTicker(pause)
 	defer tick.Stop()
+
 	for {
 		if is() {
 			return true
 		}
+
 		select {
 		case <-end.C:
 			return false
@@ -352,6 +383,7 @@ func (b *Bench) Soon(d time.Duration, is func() bool) bool {
 func (b *Bench) Until(what string, is func() bool) {
 	b.waiting = ", waiting for this: " + what
 	defer func() { b.waiting = "" }()
+
 	if !b.Soon(3*patience, is) {
 		b.Stop("it did not come to this: %s", what)
 	}
@@ -395,34 +427,44 @@ func (b *Bench) Make(g Group) *AG {
 	if a.n == 0 {
 		a.n = len(b.Servers)
 	}
+
 	b.Do(0, tsql.CreateGroup(tsql.Group{
 		Name:     a.Name,
 		External: !g.None,
 		Lease:    g.Lease,
 		First:    b.Replica(0, ag.ModeSynchronous),
 	}, time.Time{}))
+
 	if g.Lease > 0 {
 		defer a.renewing()()
 	}
+
 	a.owned(0)
+
 	for i := 1; i < a.n; i++ {
 		mode := ag.ModeSynchronous
 		if g.Mode != nil {
 			mode = g.Mode(i)
 		}
+
 		b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, !g.None, b.Replica(i, mode)))
 		a.Join(i, !g.None)
+
 		if mode != ag.ModeConfigurationOnly {
 			a.owned(i)
 		}
 	}
+
 	for range g.Databases {
 		a.AddDatabase()
 	}
+
 	a.InStep()
+
 	if g.K > 0 {
 		b.Do(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, g.K))
 	}
+
 	return a
 }
 
@@ -444,6 +486,7 @@ func (a *AG) renewing() (stop func()) {
 		defer close(ended)
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-end:
@@ -455,6 +498,7 @@ func (a *AG) renewing() (stop func()) {
 			}
 		}
 	})
+
 	return func() { close(end); <-ended }
 }
 
@@ -471,6 +515,7 @@ func (a *AG) Join(i int, external bool) {
 		if role == "RESOLVING" {
 			a.Seat(i)
 		}
+
 		return role != "RESOLVING" && role != none && role != ""
 	})
 }
@@ -494,6 +539,7 @@ func (b *Bench) NewDatabase(i int) string {
 		tsql.BackupToNull(name),
 		"CREATE TABLE "+tsql.Ident(name)+".dbo.t (v int)",
 	)
+
 	return name
 }
 
@@ -502,6 +548,7 @@ func (a *AG) AddDatabase() string {
 	name := a.b.NewDatabase(0)
 	a.b.Do(0, tsql.AddDatabase(a.Name, name))
 	a.Databases = append(a.Databases, name)
+
 	return name
 }
 
@@ -510,6 +557,7 @@ func (a *AG) InStep() {
 	if len(a.Databases) == 0 {
 		return
 	}
+
 	behind := "SELECT COUNT(*) FROM sys.availability_replicas r JOIN sys.availability_groups g ON g.group_id = " +
 		"r.group_id JOIN sys.availability_databases_cluster d ON d.group_id = g.group_id" +
 		" LEFT JOIN sys.dm_hadr_database_replica_states s ON s.replica_id = r.replica_id AND s.group_database_id = " +
@@ -521,9 +569,11 @@ func (a *AG) InStep() {
 		if a.b.Peek(p, behind) == "0" {
 			return true
 		}
+
 		for _, d := range a.Databases {
 			a.b.Alone(p, tsql.Checkpoint(d))
 		}
+
 		return false
 	})
 }
@@ -563,6 +613,7 @@ func (a *AG) Lease(i int) int64 {
 	if err != nil {
 		return -1
 	}
+
 	return n
 }
 
@@ -580,8 +631,10 @@ func (a *AG) Primary() int {
 				p = i
 			}
 		}
+
 		return p >= 0
 	})
+
 	return p
 }
 
@@ -616,6 +669,7 @@ func (a *AG) InsertFor(i int, d time.Duration) Reply {
 		return Reply{Err: mssql.AsError(err)}
 	}
 	defer s.Close()
+
 	return s.TryFor(a.b.longer(d), a.insert())
 }
 
@@ -638,6 +692,7 @@ func (b *Bench) prepare() {
 	for i, s := range b.Servers {
 		b.Up(i)
 		b.Do(i, tsql.OperatorLogin(productLogin, productPassword, "M4ster;Key{}")...)
+
 		now, express := time.Now(), b.Get(i, "SELECT CONVERT(int, SERVERPROPERTY('EngineEdition'))") == "4"
 		r := b.As(i, productLogin, productPassword,
 			tsql.CreateCertificate(certificate(i), s.Name(), now.AddDate(0, 0, -2), now.AddDate(10, 0, 0)),
@@ -651,13 +706,16 @@ func (b *Bench) prepare() {
 		if !r.OK() {
 			b.Stop("make the endpoint: %v", r.Err)
 		}
+
 		public = append(public, r.Results[len(r.Results)-1].Row(0).Bytes(tsql.ExportedColumn))
 	}
+
 	for i := range b.Servers {
 		for j := range b.Servers {
 			if i == j {
 				continue
 			}
+
 			if r := b.As(i, productLogin, productPassword,
 				tsql.TrustCertificate(certificate(j), public[j], "mirroring")); !r.OK() {
 				b.Stop("trust a peer: %v", r.Err)
@@ -676,17 +734,20 @@ func (b *Bench) tidy(ctx context.Context) (err error) {
 	b.ctx = ctx
 	defer b.hangUp()
 	b.closeEyes()
+
 	for i, s := range b.Servers {
 		for j := range i {
 			if err := b.site.Heal(ctx, i, j); err != nil && !errors.Is(err, ErrNotHere) {
 				return err
 			}
 		}
+
 		_ = s.Thaw(ctx) // refused by a server that does not run
 		if err := s.Start(ctx); err != nil {
 			return err
 		}
 	}
+
 	const groups = "SELECT MIN(name) FROM sys.availability_groups"
 	const databases = "SELECT MIN(name) FROM sys.databases WHERE database_id > 4"
 	for i := len(b.Servers) - 1; i >= 0; i-- {
@@ -696,6 +757,7 @@ func (b *Bench) tidy(ctx context.Context) (err error) {
 			if g != "NULL" && g != "" {
 				b.Try(i, tsql.DropGroup(g))
 			}
+
 			return g == "NULL"
 		})
 		b.Until("the databases are gone", func() bool {
@@ -703,10 +765,12 @@ func (b *Bench) tidy(ctx context.Context) (err error) {
 			if d != "NULL" && d != "" {
 				b.Try(i, "DROP DATABASE "+tsql.Ident(d))
 			}
+
 			return d == "NULL"
 		})
 		b.Do(i, tsql.StartEndpoint("mirroring"))
 	}
+
 	return nil
 }
 

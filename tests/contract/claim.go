@@ -70,6 +70,7 @@ func either(holds bool, format string, args ...any) Answer {
 	if holds {
 		v = Holds
 	}
+
 	return Answer{Verdict: v, Seen: fmt.Sprintf(format, args...)}
 }
 
@@ -87,6 +88,7 @@ func (c *Claim) ask(ctx context.Context, b *Bench) (a Answer) {
 	if within == 0 {
 		within = 2 * time.Minute
 	}
+
 	within = b.longer(within)
 	ctx, cancel := context.WithTimeout(ctx, within)
 	b.ctx = ctx
@@ -97,21 +99,25 @@ func (c *Claim) ask(ctx context.Context, b *Bench) (a Answer) {
 		if p == nil {
 			return
 		}
+
 		s, ok := p.(stuck)
 		if !ok {
 			panic(p)
 		}
+
 		a = Answer{Verdict: Undecided, Seen: strings.Join(strings.Fields(s.why), " ")}
 		if s.notHere {
 			a.Verdict = NotHere
 		}
 	}()
+
 	a = c.Try(b)
 	if a.Verdict == Reading && !c.knows(a.Reading) {
 		a.Verdict = Undecided
 		a.Seen = strings.TrimSpace(a.Reading + " " + a.Seen)
 		a.Reading = ""
 	}
+
 	return a
 }
 
@@ -121,6 +127,7 @@ func (c *Claim) knows(reading string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 

@@ -29,6 +29,7 @@ func backups() []Claim {
 			Try: func(b *Bench) Answer {
 				d := b.blank()
 				b.Do(0, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
+
 				return refused(b.Try(0, tsql.BackupLog(d, b.file(0, d+".trn"))), 4208)
 			},
 		},
@@ -46,6 +47,7 @@ func backups() []Claim {
 				insert := "INSERT INTO " + d + ".dbo.wide VALUES (REPLICATE(CONVERT(varchar(max), 'x'), 1048576))"
 				changed := after(insert, insert)
 				rises, falls := changed >= first+200, after(tsql.BackupToNull(d)) < changed-100
+
 				return either(rises && falls, "rises: %t; falls: %t", rises, falls)
 			},
 		},
@@ -58,6 +60,7 @@ func backups() []Claim {
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH COPY_ONLY")
 				log := b.Try(0, tsql.BackupLog(d, b.file(0, d+".trn")))
 				diff := b.Try(0, tsql.BackupDifferential(d, b.file(0, d+".dif")))
+
 				return either(log.Has(4214) && diff.Has(3035), "log: %v; differential: %v", log, diff)
 			},
 		},
@@ -70,9 +73,11 @@ func backups() []Claim {
 				a := b.Make(Group{Replicas: 1})
 				d := b.blank()
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH COPY_ONLY")
+
 				if r := b.Try(0, tsql.AddDatabase(a.Name, d)); !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "accepted")
 			},
 		},
@@ -84,6 +89,7 @@ func backups() []Claim {
 			To:      16,
 			Try: func(b *Bench) Answer {
 				full, copyOnly, log, diff := b.onSecondary()
+
 				return either(full.Has(3059) && copyOnly.OK() && log.OK() && diff.Has(3059),
 					"full: %v; COPY_ONLY: %v; log: %v; differential: %v", full, copyOnly, log, diff)
 			},
@@ -96,6 +102,7 @@ func backups() []Claim {
 			From:    17,
 			Try: func(b *Bench) Answer {
 				full, copyOnly, log, diff := b.onSecondary()
+
 				return either(full.OK() && copyOnly.OK() && log.OK() && diff.OK(),
 					"full: %v; COPY_ONLY: %v; log: %v; differential: %v", full, copyOnly, log, diff)
 			},
@@ -109,6 +116,7 @@ func backups() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Until("the copy stands still", func() bool { return a.Copy(1, 1, "synchronization_state") == "0" })
+
 				return refused(b.Try(1, "BACKUP DATABASE "+a.Databases[0]+" TO DISK = N'NUL' WITH COPY_ONLY"), 3062)
 			},
 		},
@@ -122,15 +130,19 @@ func backups() []Claim {
 				d := b.NewDatabase(0)
 				f := b.file(0, d+".bak")
 				b.Do(0, tsql.BackupFull(d, f))
+
 				r := b.Try(0, "RESTORE HEADERONLY FROM DISK = "+tsql.Literal(f))
 				if !r.OK() {
 					return either(false, "%v", r)
 				}
+
 				want := 56
 				if strings.HasPrefix(b.Get(0, tsql.ProductVersion()), "16.") {
 					want = 59
 				}
+
 				n := len(r.Results[0].Columns)
+
 				return either(n == want, "%d columns", n)
 			},
 		},
@@ -141,6 +153,7 @@ func backups() []Claim {
 			Try: func(b *Bench) Answer {
 				r := b.chain(1)
 				b.Do(0, r.full("RECOVERY"))
+
 				return refused(b.Try(0, r.log(0, "NORECOVERY")), 3117)
 			},
 		},
@@ -154,6 +167,7 @@ func backups() []Claim {
 				gap := b.Try(0, r.log(1, "NORECOVERY"))
 				b.Do(0, r.log(0, "NORECOVERY"), r.log(1, "NORECOVERY"))
 				old := b.Try(0, r.log(0, "NORECOVERY"))
+
 				return either(gap.Has(4305) && old.Has(4326), "gap: %v; old: %v", gap, old)
 			},
 		},
@@ -177,6 +191,7 @@ func backups() []Claim {
 				between := b.state(0, r.to)
 				b.Do(0, r.log(2, stop), "RESTORE DATABASE "+r.to+" WITH RECOVERY")
 				rows := b.Get(0, "SELECT COUNT(*) FROM "+r.to+".dbo.t")
+
 				return either(between == "RESTORING" && rows == "3", "%s, then %s of 4 rows", between, rows)
 			},
 		},
@@ -207,6 +222,7 @@ func backups() []Claim {
 				count := b.Get(0,
 					"SELECT COUNT(*) FROM msdb.dbo.backupset WHERE type = 'L' AND database_name = N'"+d+"'")
 				one := begin == end && lsn(0, "first_lsn") == next
+
 				return either(one && count == "2",
 					"each begins where the last one ends: %t; in the primary's msdb: %s of 3", one, count)
 			},
@@ -224,6 +240,7 @@ func backups() []Claim {
 				over := b.Try(0, "RESTORE DATABASE "+d+" FROM DISK = "+tsql.Literal(f)+" WITH REPLACE")
 				drop := b.Try(0, "DROP DATABASE "+d)
 				simple := b.Try(0, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
+
 				return either(over.Has(3104) && drop.Has(3752) && simple.Has(1468), "RESTORE: %v; DROP: %v; SIMPLE: %v",
 					over, drop, simple)
 			},
@@ -251,6 +268,7 @@ func backups() []Claim {
 					b.Do(0, tsql.AddDatabase(a.Name, d))
 					return reads("yes", "%v; sa: accepted", r)
 				}
+
 				return reads("no", "accepted")
 			},
 		},
@@ -262,6 +280,7 @@ func logins() []Claim {
 	login := func(b *Bench, options string) string {
 		u := b.Unique("person")
 		b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'"+options)
+
 		return u
 	}
 	hashOf := func(u string) string {
@@ -272,8 +291,10 @@ func logins() []Claim {
 		if !strings.HasPrefix(h, "0x") {
 			b.Stop("sa sees no password hash")
 		}
+
 		return h
 	}
+
 	return []Claim{
 		{
 			ID:      "logins-stay",
@@ -285,6 +306,7 @@ func logins() []Claim {
 				if r := b.As(0, u, productPassword, "SELECT 1"); !r.OK() {
 					return either(false, "where it was made: %v", r)
 				}
+
 				return refused(b.As(1, u, productPassword, "SELECT 1"), 18456)
 			},
 		},
@@ -297,6 +319,7 @@ func logins() []Claim {
 				b.Do(0, "ALTER LOGIN "+u+" DISABLE")
 				right := b.As(0, u, productPassword, "SELECT 1")
 				wrong := b.As(0, u, "wrong", "SELECT 1")
+
 				return either(right.Has(18470) && wrong.Has(18456), "right: %v; wrong: %v", right, wrong)
 			},
 		},
@@ -309,7 +332,9 @@ func logins() []Claim {
 				for range 30 {
 					b.As(0, u, "wrong", "SELECT 1")
 				}
+
 				r := b.As(0, u, productPassword, "SELECT 1")
+
 				return either(r.OK(), "%v", r)
 			},
 		},
@@ -320,11 +345,14 @@ func logins() []Claim {
 			Try: func(b *Bench) Answer {
 				u := login(b, "")
 				b.Do(0, "GRANT VIEW ANY DEFINITION TO "+u)
+
 				r := b.As(0, u, productPassword, hashOf(productLogin))
 				if !r.OK() || len(r.Results[0].Rows) != 1 {
 					return either(false, "%v", r)
 				}
+
 				v := r.Results[0].Rows[0][0]
+
 				return either(v == nil, "%s", map[bool]string{true: "NULL", false: "a hash"}[v == nil])
 			},
 		},
@@ -337,6 +365,7 @@ func logins() []Claim {
 				set := "ALTER LOGIN " + u + " WITH PASSWORD = " + hash(b, u) + " HASHED"
 				on := b.Try(0, set)
 				off := b.Try(0, set+", CHECK_POLICY = OFF")
+
 				return either(on.Has(33020) && off.OK(), "ON: %v; OFF: %v", on, off)
 			},
 		},
@@ -355,6 +384,7 @@ func logins() []Claim {
 				if r.OK() {
 					return reads("yes", "%v", r)
 				}
+
 				return reads("no", "%v", r)
 			},
 		},
@@ -371,6 +401,7 @@ func logins() []Claim {
 				there := b.As(0, u, changed, "SELECT 1")
 				old := b.As(1, u, productPassword, "SELECT 1")
 				other := b.As(1, u, changed, "SELECT 1")
+
 				return either(there.OK() && old.OK() && other.Has(18456), "elsewhere the old one: %v; the new one: %v",
 					old, other)
 			},
@@ -400,6 +431,7 @@ func logins() []Claim {
 				case r.Has(15021):
 					return reads("no", "%v", r)
 				}
+
 				return reads("", "%v", r)
 			},
 		},
@@ -427,10 +459,12 @@ func logins() []Claim {
 				b.Configure(0, "passwordpolicy", "passwordhistorylength = 1", "passwordminimumage = 1")
 				b.Up(0)
 				u := login(b, ", CHECK_POLICY = ON")
+
 				r := b.Try(0, "ALTER LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				if r.OK() {
 					return reads("yes", "the same one again: %v", r)
 				}
+
 				return reads("no", "the same one again: %v", r)
 			},
 		},
@@ -448,12 +482,15 @@ func logins() []Claim {
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'",
 					"ALTER SERVER ROLE sysadmin ADD MEMBER "+u)
 				b.Until("the catalog shows the group", func() bool { return a.Role(1) != none })
+
 				if r := b.As(1, u, productPassword, tsql.GrantCreateAnyDatabase(a.Name)); !r.OK() {
 					b.Stop("GRANT: %v", r)
 				}
+
 				d := a.AddDatabase()
 				a.InStep()
 				owner := b.Get(1, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = "+tsql.Literal(d))
+
 				return either(owner == u, "%s", strings.TrimRight(owner, "0123456789"))
 			},
 		},
@@ -471,6 +508,7 @@ func createWithNewHash(b *Bench) string {
 func (b *Bench) blank() string {
 	d := b.Unique("db")
 	b.Do(0, "CREATE DATABASE "+d, tsql.SetRecoveryFull(d))
+
 	return d
 }
 
@@ -485,6 +523,7 @@ func (b *Bench) onSecondary() (full, copyOnly, log, diff Reply) {
 	take := func(what, options string) Reply {
 		return b.Try(1, fmt.Sprintf("BACKUP %s %s TO DISK = N'NUL'%s", what, d, options))
 	}
+
 	return take("DATABASE", ""), take("DATABASE", " WITH COPY_ONLY"), take("LOG", ""),
 		take("DATABASE", " WITH DIFFERENTIAL")
 }
@@ -499,14 +538,17 @@ func (b *Bench) chain(logs int) restoring {
 	d := b.NewDatabase(0)
 	r := restoring{b: b, from: d, to: b.Unique("db"), base: b.file(0, d)}
 	b.Do(0, tsql.BackupFull(d, r.base+".bak"))
+
 	for i := range logs {
 		b.Do(0, "INSERT INTO "+d+".dbo.t (v) VALUES (1)", tsql.BackupLog(d, fmt.Sprintf("%s-%d.trn", r.base, i)))
 	}
+
 	return r
 }
 
 func (r restoring) full(recovery string) string {
 	data := strings.TrimSuffix(r.base, "/"+r.from)
+
 	return fmt.Sprintf("RESTORE DATABASE %s FROM DISK = N'%s.bak' WITH %s, MOVE N'%s' TO N'%s/%s.mdf', "+
 		"MOVE N'%s_log' TO N'%s/%s_log.ldf'",
 		r.to, r.base, recovery, r.from, data, r.to, r.from, data, r.to)

@@ -12,13 +12,17 @@ import (
 // failOver kills the primary and makes server 1 the next one.
 func (a *AG) failOver(force bool) {
 	a.b.Must("kill", a.b.Servers[0].Kill(a.b.ctx))
+
 	if r := a.Failover(1, force); !r.OK() {
 		a.b.Stop("the failover: %v", r)
 	}
+
 	a.Becomes(1, "PRIMARY")
+
 	if force {
 		a.b.Try(1, tsql.ResumeDatabase(a.Databases[0]))
 	}
+
 	a.Writes(1)
 }
 
@@ -29,10 +33,12 @@ func (b *Bench) longBackup(d string) <-chan Reply {
 			"INSERT INTO "+d+".dbo.pages (v) SELECT TOP (60000) 'x' FROM sys.all_columns a CROSS JOIN "+
 				"sys.all_columns b", "BACKUP LOG "+d+" TO DISK = N'NUL'")
 	}
+
 	answer := b.background(0, b.longer(time.Minute),
 		"BACKUP DATABASE "+d+" TO DISK = N'"+b.file(0, d+".bak")+
 			"' WITH CHECKSUM, BUFFERCOUNT = 1, MAXTRANSFERSIZE = 65536")
 	b.Until("the backup runs", func() bool { return b.backingUp() != "" })
+
 	return answer
 }
 
@@ -64,9 +70,11 @@ func branches() []Claim {
 				a := b.Make(Group{Databases: 1})
 				before := b.recoveryStatus(0, a.Databases[0], "recovery_fork_guid")
 				a.failOver(false)
+
 				if b.recoveryStatus(1, a.Databases[0], "recovery_fork_guid") == before {
 					return reads("no", "")
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -90,9 +98,11 @@ func branches() []Claim {
 				b.Do(1, tsql.BackupLog(d, r.base+"-0.trn"))
 				point := b.newest(1, d, "fork_point_lsn") != "NULL"
 				b.Do(1, r.full("NORECOVERY"))
+
 				if x := b.Try(1, r.log(0, "RECOVERY")); !x.OK() {
 					return reads("no", "%v; fork point: %t", x, point)
 				}
+
 				return reads("yes", "fork point: %t", point)
 			},
 		},
@@ -118,12 +128,14 @@ func branches() []Claim {
 				before := end(0)
 				a.Writes(0)
 				a.failOver(false)
+
 				switch at := block(a.Copy(1, 1, "recovery_lsn")); {
 				case at < before:
 					return reads("before both", "")
 				case at > end(1):
 					return reads("after both", "")
 				}
+
 				return reads("between their ends", "")
 			},
 		},
@@ -143,6 +155,7 @@ func branches() []Claim {
 				b.Do(1, tsql.Offline(tsql.Guard{Group: a.Name}))
 				hardened := a.Copy(1, 1, "last_hardened_lsn")
 				a.failOver(true)
+
 				switch point := b.recoveryStatus(1, a.Databases[0], "fork_point_lsn"); {
 				case hardened == "NULL" || hardened == "" || point == "NULL":
 					return reads("", "an LSN is missing")
@@ -151,6 +164,7 @@ func branches() []Claim {
 				case block(hardened) < block(point):
 					return reads("its last one", "")
 				}
+
 				return reads("", "it lies above the fork point")
 			},
 		},
@@ -166,6 +180,7 @@ func branches() []Claim {
 				a.Writes(0)
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+".trn")))
 				end := b.newest(0, d, "last_lsn")
+
 				return either(!b.Soon(2*time.Second, func() bool {
 					return b.recoveryStatus(1, d, "last_log_backup_lsn") == end
 				}), "")
@@ -188,6 +203,7 @@ func branches() []Claim {
 				a.failOver(false)
 				b.Do(1, tsql.BackupLog(d, b.file(1, d+".trn")))
 				base, touch := b.dataFile(1, d, "differential_base_guid") == full, b.newest(1, d, "first_lsn") == end
+
 				return either(base && touch, "base: %t; log: %t", base, touch)
 			},
 		},
@@ -211,6 +227,7 @@ func branches() []Claim {
 				for try := 0; try < 20 && log.OK() && b.backingUp() != ""; try++ {
 					log = b.Try(1, "BACKUP LOG "+d+" TO DISK = N'NUL'")
 				}
+
 				switch r := <-full; {
 				case !r.OK():
 					return reads("", "the full backup: %v", r)
@@ -219,6 +236,7 @@ func branches() []Claim {
 				case beside:
 					return reads("it runs", "")
 				}
+
 				return reads("it waits", "")
 			},
 		},
@@ -238,6 +256,7 @@ func branches() []Claim {
 					"SELECT COUNT(*) FROM msdb.dbo.backupset WHERE type = 'D' AND database_name = N'"+d+"'")
 				kept, verify := b.dataFile(0, d, "differential_base_guid") == base, b.Try(0,
 					"RESTORE VERIFYONLY FROM DISK = N'"+b.file(0, d+".bak")+"'")
+
 				return either(rows == 1 && kept && !verify.OK(), "new rows: %d; base kept: %t; VERIFYONLY: %v",
 					rows-1, kept, verify)
 			},
@@ -262,12 +281,15 @@ func branches() []Claim {
 					early = b.Try(1, join)
 					return !early.Has(41148)
 				})
+
 				if early.OK() {
 					return either(false, "it joins without a log backup")
 				}
+
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+"-0.trn")))
 				b.Carry(0, 1, d+"-0.trn")
 				late := b.Try(1, r.log(0, "NORECOVERY"), join)
+
 				return either(early.Has(1478) && late.OK(), "%v, then %v", early, late)
 			},
 		},

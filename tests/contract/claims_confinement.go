@@ -16,6 +16,7 @@ func (b *Bench) noting() (database string, noted func() string) {
 			"(IS_SRVROLEMEMBER(N'sysadmin'))"); !r.OK() {
 		b.Stop("create the trigger: %v", r)
 	}
+
 	return d, func() string {
 		return b.Get(0, "SELECT CONCAT(COUNT(*), N' runs, ', SUM(sysadmin), N' as sysadmin') FROM "+d+".dbo.noted")
 	}
@@ -24,6 +25,7 @@ func (b *Bench) noting() (database string, noted func() string) {
 // confinement is what the statements inside the databases of users rely on, and what quoting does.
 func confinement() []Claim {
 	const asOwner = "EXECUTE AS USER = N'dbo' WITH NO REVERT"
+
 	return []Claim{
 		{
 			ID: "trigger-as-caller",
@@ -34,6 +36,7 @@ func confinement() []Claim {
 				d, noted := b.noting()
 				r := b.Alone(0, tsql.Open(d), "CREATE USER "+b.person(0, ""))
 				listed := b.Get(0, "SELECT COUNT(*) FROM "+d+".sys.triggers WHERE parent_class = 0 AND is_disabled = 0")
+
 				return either(r.OK() && noted() == "1 runs, 1 as sysadmin" && listed == "1", "%v; %s; %s listed", r,
 					noted(), listed)
 			},
@@ -49,6 +52,7 @@ func confinement() []Claim {
 				other := b.person(0, "")
 				r := b.Alone(0, tsql.Open(d), asOwner, "CREATE USER "+u+" FOR LOGIN "+u,
 					"ALTER ROLE db_owner ADD MEMBER "+u, "ALTER USER "+u+" WITH LOGIN = "+other)
+
 				return either(r.OK() && noted() == "3 runs, 0 as sysadmin", "%v; %s", r, noted())
 			},
 		},
@@ -61,6 +65,7 @@ func confinement() []Claim {
 				d, noted := b.noting()
 				b.Do(0, tsql.SetTrustworthy(d, true))
 				r := b.Alone(0, tsql.Open(d), asOwner, "CREATE USER "+b.person(0, ""))
+
 				return either(r.OK() && noted() == "1 runs, 1 as sysadmin", "%v; %s", r, noted())
 			},
 		},
@@ -91,6 +96,7 @@ func confinement() []Claim {
 				for _, text := range []string{"a\\\nb", "a\\\r\nb", "a\\\\\n\nb", "a\\\\\r\n\r\nb", "a\\\rb"} {
 					got = append(got, b.Get(0, "SELECT N'"+text+"'"))
 				}
+
 				return either(strings.Join(got, "|") == "ab|ab|a\\\nb|a\\\r\nb|a\\\rb", "%q", got)
 			},
 		},

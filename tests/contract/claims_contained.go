@@ -14,6 +14,7 @@ import (
 // insideFacts are claims about what sessions inside a contained group see and may do.
 func insideFacts() []Claim {
 	const source = "field guide 2, 16.3"
+
 	return []Claim{
 		{
 			ID: "contained-views",
@@ -30,6 +31,7 @@ func insideFacts() []Claim {
 					"s.session_id = @@SPID AND g.is_contained = 1))"
 				inside, r := b.Enter(0, a.AddDatabase(), "sa", saPassword, query)
 				outside := b.Get(0, query)
+
 				return either(inside == "4 1" && outside == "8 0", "%v; databases and groups inside: %s; outside: %s",
 					r, inside, outside)
 			},
@@ -48,6 +50,7 @@ func insideFacts() []Claim {
 				sid := "SELECT CONVERT(varchar(100), SUSER_SID(N'" + admin + "'), 1)"
 				seen, first := b.Enter(0, a.inside(), admin, productPassword, sid)
 				_, second := b.Enter(0, a.inside(), other, productPassword, "SELECT 1")
+
 				return either(first.OK() && seen == b.Get(0, sid) && second.Has(18456), "the member: %v; another: %v",
 					first, second)
 			},
@@ -69,6 +72,7 @@ func insideFacts() []Claim {
 						accepted = append(accepted, strings.Join(strings.Fields(batch)[:2], " "))
 					}
 				}
+
 				return either(len(accepted) == 0, "not refused: %d %s", len(accepted), strings.Join(accepted, ", "))
 			},
 		},
@@ -93,18 +97,23 @@ func insideFacts() []Claim {
 				u := b.Unique("person")
 				both := []string{a.inside(), a.Name + "_msdb"}
 				a.inner(0, newLogin(u)+"; EXEC msdb.dbo.sp_add_job @job_name = N'j'")
+
 				for _, d := range both {
 					b.Do(0, fmt.Sprintf("BACKUP DATABASE %s TO DISK = N'%[1]s.bak' WITH INIT", d))
 				}
+
 				a.inner(0, "DROP LOGIN "+u+"; EXEC msdb.dbo.sp_delete_job @job_name = N'j'")
 				b.Do(0, tsql.DropGroup(a.Name))
+
 				for _, d := range both {
 					b.Do(0, fmt.Sprintf("RESTORE DATABASE %s FROM DISK = N'%[1]s.bak' WITH REPLACE", d))
 				}
+
 				b.Do(0, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				_, login := b.Enter(0, a.inside(), u, productPassword, "SELECT 1")
 				jobs, _ := b.Enter(0, a.inside(), "sa", saPassword,
 					"SELECT COUNT(*) FROM msdb.dbo.sysjobs WHERE name = N'j'")
+
 				return either(login.OK() && jobs == "1", "the login: %v; jobs: %s", login, jobs)
 			},
 		},
@@ -117,8 +126,10 @@ func insideQuestions() []Claim {
 		if r.OK() {
 			return reads("yes", "")
 		}
+
 		return reads("no", "%v", r)
 	}
+
 	return []Claim{
 		{
 			ID: "contained-use",
@@ -135,6 +146,7 @@ func insideQuestions() []Claim {
 				u := b.Unique("person")
 				d := b.NewDatabase(0)
 				b.Do(0, newLogin(u), tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;", tsql.AddDatabase(a.Name, d))
+
 				return yesIfOK(b.As(0, u, productPassword, "USE "+d))
 			},
 		},
@@ -153,6 +165,7 @@ func insideQuestions() []Claim {
 				b.Do(0, tsql.DropGroup(a.Name), newLogin(u), "ALTER SERVER ROLE sysadmin ADD MEMBER "+u,
 					a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				_, r := b.Enter(0, a.inside(), u, productPassword, "SELECT 1")
+
 				return yesIfOK(r)
 			},
 		},
@@ -175,9 +188,11 @@ func insideQuestions() []Claim {
 					r = b.Try(1, tsql.Join(a.Name, true))
 					return r.OK() || r.Has(47126)
 				})
+
 				if !r.OK() && !r.Has(47126) {
 					b.Stop("join the group: %v", r)
 				}
+
 				return yesIfOK(r)
 			},
 		},

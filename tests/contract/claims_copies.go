@@ -26,11 +26,13 @@ func copies() []Claim {
 				if r := a.Seat(1); !r.OK() {
 					b.Stop("SET (ROLE = SECONDARY): %v", r)
 				}
+
 				failed := b.Soon(10*time.Second, func() bool {
 					const query = "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding WHERE current_state = N'FAILED'"
 					return b.Peek(0, query) != "0" || b.Peek(1, query) != "0"
 				})
 				again := b.Soon(patience, func() bool { return a.has(1, d) })
+
 				return either(failed && again, "fails: %t; a copy in the end: %t", failed, again)
 			},
 		},
@@ -49,6 +51,7 @@ func copies() []Claim {
 					return b.Peek(0,
 						"SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE end_time_utc IS NULL") == "0"
 				})
+
 				return either(ended && !a.has(1, d), "ends: %t; a copy: %t", ended, a.has(1, d))
 			},
 		},
@@ -72,22 +75,29 @@ func copies() []Claim {
 				a.owned(2)
 				a.streams(2, d)
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
 				b.Until("the third replica follows", func() bool {
 					if a.Seen(1, 2, "connected_state") == "1" {
 						return true
 					}
+
 					a.Seat(2)
+
 					return false
 				})
+
 				if b.Soon(25*time.Second, func() bool { return a.has(2, d) }) {
 					return reads("yes, it begins again", "")
 				}
+
 				b.Do(1, tsql.RetrySeeding(a.Name, b.Servers[2].Name())...)
 				b.Until("the copy is there", func() bool { return a.has(2, d) })
+
 				return reads("not before SEEDING_MODE changes", "")
 			},
 		},
@@ -125,13 +135,16 @@ func copies() []Claim {
 			Readings: []Choice{{Reading: "the server's", Setting: ""}, {Reading: "UTC", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1})
+
 				if local := b.Number(0, "SELECT DATEDIFF(minute, GETUTCDATE(), GETDATE())"); local < 500 {
 					b.Stop("the server does not know its time zone: it is %d minutes before UTC", local)
 				}
+
 				if b.Number(0,
 					"SELECT DATEDIFF(minute, GETUTCDATE(), MAX(start_time)) FROM sys.dm_hadr_automatic_seeding") > 500 {
 					return reads("the server's", "")
 				}
+
 				return reads("UTC", "")
 			},
 		},
@@ -145,6 +158,7 @@ func copies() []Claim {
 				// An earlier attempt may have failed.
 				const query = "SELECT MIN(current_state) FROM sys.dm_hadr_automatic_seeding WHERE " +
 					"completion_time IS NOT NULL"
+
 				return either(b.Soon(patience, func() bool {
 					return b.Get(0, query) == "COMPLETED"
 				}), "%s", b.Get(0, query))
@@ -162,6 +176,7 @@ func copies() []Claim {
 				before := b.Try(0, tsql.AddDatabase(a.Name, d))
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+".trn")))
 				after := b.Try(0, tsql.AddDatabase(a.Name, d))
+
 				return either(before.Has(1475) && after.OK(), "before: %v; after it: %v", before, after)
 			},
 		},
@@ -175,6 +190,7 @@ func copies() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				said, r := b.Says(1, "ALTER DATABASE "+a.Databases[0]+" SET HADR AVAILABILITY GROUP = "+a.Name)
 				_, n := said.find(41145)
+
 				return either(r.OK() && n == 1, "%v, messages 41145: %d", r, n)
 			},
 		},
@@ -193,16 +209,21 @@ func copies() []Claim {
 				b.Do(0, tsql.AddDatabase(a.Name, d))
 				a.Databases = []string{d}
 				a.InStep()
+
 				asOwner := tsql.Open(d) + "\nEXECUTE AS USER = N'dbo';\nREVERT;"
 				if r := b.Alone(0, asOwner); !r.OK() {
 					b.Stop("on the first primary: %v", r)
 				}
+
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Writes(1)
 				r := b.Alone(1, asOwner)
+
 				return either(r.Has(15517) || r.Has(33009), "%v", r)
 			},
 		},
@@ -220,12 +241,15 @@ func copies() []Claim {
 				d := a.Databases[0]
 				b.Do(0, tsql.RemoveReplica(a.Name, b.Servers[1].Name()))
 				b.Do(1, tsql.DropGroup(a.Name))
+
 				for range 2 {
 					a.Writes(0)
 					b.Do(0, "BACKUP LOG "+tsql.Ident(d)+" TO DISK = N'NUL'")
 				}
+
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
 				a.Join(1, true)
+
 				r := b.Try(1, tsql.JoinCopy(a.Name, d))
 				switch {
 				case r.Has(1412) || r.Has(1478):
@@ -234,6 +258,7 @@ func copies() []Claim {
 					!b.Soon(10*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }):
 					return reads("it belongs to the group, and does not follow", "")
 				}
+
 				return reads("", "%v", r)
 			},
 		},
@@ -252,9 +277,11 @@ func copies() []Claim {
 				b.Do(0, "CREATE DATABASE "+d+" ON (NAME = data, FILENAME = '"+b.file(0, d+".mdf")+"', SIZE = 2GB)",
 					"CREATE TABLE "+d+".dbo.t (v int)",
 					tsql.SetRecoveryFull(d), tsql.BackupToNull(d), tsql.AddDatabase(a.Name, d))
+
 				a.Databases = append(a.Databases, d)
 				if !b.Soon(time.Minute, func() bool {
 					b.Alone(0, "INSERT INTO "+d+".dbo.t VALUES (1)", "BACKUP LOG "+d+" TO DISK = N'NUL'")
+
 					return b.Number(0,
 						"SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding s JOIN sys.databases d ON "+
 							"d.group_database_id = s.ag_db_id"+
@@ -262,9 +289,11 @@ func copies() []Claim {
 				}) {
 					b.Stop("the seeding does not end")
 				}
+
 				if b.Soon(5*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }) {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -280,6 +309,7 @@ func copies() []Claim {
 				var r Reply
 				b.Soon(5*time.Second, func() bool { r = a.Insert(0); return !r.OK() })
 				other := b.Alone(0, "INSERT INTO "+a.Databases[1]+".dbo.t (v) VALUES (1)")
+
 				return either(r.Has(988) && other.OK(), "%v; the other database: %v", r, other)
 			},
 		},
@@ -300,6 +330,7 @@ func (a *AG) Large() string {
 		),
 		tsql.SetRecoveryFull(name), tsql.BackupToNull(name), tsql.AddDatabase(a.Name, name))
 	a.Databases = append(a.Databases, name)
+
 	return name
 }
 
@@ -307,6 +338,7 @@ func (a *AG) Large() string {
 func (a *AG) Seeding(i int) string {
 	name := a.Large()
 	a.streams(i, name)
+
 	return name
 }
 
@@ -317,8 +349,10 @@ func (a *AG) streams(i int, name string) {
 		query := "SELECT COUNT(*) FROM sys.dm_hadr_physical_seeding_stats WHERE local_database_name = " +
 			tsql.Literal(name)
 		runs = a.b.Number(0, query) > 0 && a.b.Number(i, query) > 0
+
 		return runs || a.has(i, name)
 	})
+
 	if !runs {
 		a.b.Must("see a seeding", fmt.Errorf("%w: the copy is made too fast", ErrNotHere))
 	}

@@ -13,6 +13,7 @@ import (
 // withoutDomain are the claims about Windows logins that need no domain controller.
 func withoutDomain() []Claim {
 	const nobody = `NOWHERE\nobody`
+
 	return []Claim{
 		{
 			ID: "account-sid",
@@ -25,6 +26,7 @@ func withoutDomain() []Claim {
 					"SELECT CONCAT(CONVERT(varchar(200), SUSER_SID(N'sa', 0), 2), '/', "+
 						"CONVERT(varchar(200), SUSER_SID("+
 						tsql.Literal(nobody)+", 0), 2))")
+
 				return either(found == "01/", "found: %s", found)
 			},
 		},
@@ -50,6 +52,7 @@ func withoutDomain() []Claim {
 					"SELECT CONVERT(varchar(200), SUSER_SID("+tsql.Literal(u)+"), 2)"))
 				b.Must("reading the SID", err)
 				names := b.sortedNames(tsql.OwnedBy(sid))
+
 				return either(slices.Equal(names, []string{"database " + d, "job j"}), "owned: %d", len(names))
 			},
 		},
@@ -62,6 +65,7 @@ func withoutDomain() []Claim {
 				_, trusted := b.NewDatabase(0), b.NewDatabase(0)
 				b.Do(0, "ALTER DATABASE "+tsql.Ident(trusted)+" SET TRUSTWORTHY ON")
 				names := b.sortedNames(tsql.PowerfulDatabases())
+
 				return either(slices.Equal(names, slices.Sorted(slices.Values([]string{
 					"master", "model", "msdb", "tempdb", trusted,
 				}))), "databases: %d", len(names))
@@ -80,6 +84,7 @@ func withoutDomain() []Claim {
 				b.Up(0)
 				u := b.Unique("web")
 				r := b.Try(0, newLogin(u), tsql.ServerLogins())
+
 				return either(r.OK(), "%v", r)
 			},
 		},
@@ -92,9 +97,12 @@ func (b *Bench) sortedNames(query string) (names []string) {
 	if !r.OK() {
 		b.Stop("%s: %v", firstLine(query), r)
 	}
+
 	for _, row := range r.Results[0].All() {
 		names = append(names, row.Text("name"))
 	}
+
 	slices.Sort(names)
+
 	return names
 }

@@ -17,6 +17,7 @@ func editions() []Claim {
 	express := []string{"MSSQL_PID=Express"}
 	standard := []string{"MSSQL_PID=Standard"}
 	withWitness := []string{"MSSQL_PID=Standard", "2:MSSQL_PID=Express"}
+
 	return []Claim{
 		{
 			ID:     "express-new-database",
@@ -31,10 +32,12 @@ func editions() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
+
 				options := b.Get(0, "SELECT recovery_model_desc FROM sys.databases WHERE name = N'fresh'")
 				if b.Get(0, "SELECT is_auto_close_on FROM sys.databases WHERE name = N'fresh'") == "1" {
 					options = "AUTO_CLOSE, " + options
 				}
+
 				return reads(options, "")
 			},
 		},
@@ -48,10 +51,12 @@ func editions() []Claim {
 			Unsimulated: "Express has no limit",
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
+
 				r := b.Try(0, "ALTER DATABASE fresh MODIFY FILE (NAME = fresh, SIZE = 51GB)")
 				if !r.Has(1827) {
 					return reads("", "%v", r)
 				}
+
 				return reads(regexp.MustCompile(`\d+ MB`).FindString(r.Err.Message), "%v", r)
 			},
 		},
@@ -73,23 +78,29 @@ func editions() []Claim {
 					if _, plain := b.createBasic(""); !plain.OK() {
 						b.Stop("a basic group without a lease: %v", plain)
 					}
+
 					return reads("no, it is refused", "CREATE: %v", r)
 				}
+
 				b.Until("the catalog shows the group", func() bool { return a.Role(0) == "PRIMARY" })
+
 				r = a.Renew(0, 2*buildLease)
 				if !r.OK() {
 					return reads("no, it is refused", "renewal: %v", r)
 				}
+
 				stop := a.renewing()
 				a.fillBasic()
 				a.Writes(0)
 				stop()
+
 				if !b.Soon(3*buildLease, func() bool {
 					r = a.InsertFor(0, 5*time.Second)
 					return !r.OK() && !r.Silent()
 				}) {
 					return reads("no, writes continue", "")
 				}
+
 				return reads("yes", "%v", r)
 			},
 		},
@@ -109,18 +120,23 @@ func editions() []Claim {
 				if !r.OK() {
 					return reads("no, it is refused", "CREATE: %v", r)
 				}
+
 				b.Until("JOIN is decided", func() bool {
 					r = b.Try(2, tsql.Join(a.Name, true))
 					return r.OK() || !r.Err.NotReadyYet()
 				})
+
 				if !r.OK() {
 					return reads("no, it is refused", "JOIN: %v", r)
 				}
+
 				before := a.Sequence(0)
 				a.fillBasic()
+
 				if !b.Soon(patience, func() bool { return a.Sequence(2) > before && a.Sequence(2) == a.Sequence(0) }) {
 					return reads("no, it stays behind", "")
 				}
+
 				return reads("yes", "%s", b.Get(2, "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition'))"))
 			},
 		},
@@ -138,6 +154,7 @@ func editions() []Claim {
 				if !r.OK() {
 					b.Stop("CREATE: %v", r)
 				}
+
 				a.fillBasic()
 				before := a.Sequence(0)
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -148,6 +165,7 @@ func editions() []Claim {
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Must("start", b.Servers[1].Start(b.ctx))
 				b.Until("the secondary is back", func() bool { return a.Role(1) != "" && a.Role(1) != none })
+
 				told := b.Soon(3*time.Second, func() bool { return a.Sequence(1) == a.Sequence(2) })
 				switch r = a.Failover(1, false); {
 				case r.Has(41142):
@@ -155,6 +173,7 @@ func editions() []Claim {
 				case r.OK():
 					return reads("no", "accepted; it has the witness's sequence number: %t", told)
 				}
+
 				return reads("", "%v", r)
 			},
 		},
@@ -171,9 +190,11 @@ func (b *Bench) createBasic(options string) (*AG, Reply) {
 		if i == 2 {
 			mode = string(ag.ModeConfigurationOnly)
 		}
+
 		replicas = append(replicas, fmt.Sprintf("%s WITH (ENDPOINT_URL = %s, AVAILABILITY_MODE = %s)",
 			tsql.Literal(s.Name()), tsql.Literal(s.URL()), mode))
 	}
+
 	return a, b.Try(0, fmt.Sprintf(
 		"CREATE AVAILABILITY GROUP %s WITH (BASIC, CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON%s) FOR REPLICA ON %s",
 		a.Name, options, strings.Join(replicas, ", "),
@@ -185,6 +206,7 @@ func (a *AG) fillBasic() {
 	if a.n > 2 && a.Role(2) == none {
 		a.enter(2, true)
 	}
+
 	a.Join(1, true)
 	a.owned(0)
 	a.owned(1)

@@ -19,6 +19,7 @@ const (
 func (b *Bench) newCertificate() string {
 	name := b.Unique("tde")
 	b.Do(0, "CREATE CERTIFICATE "+tsql.Ident(name)+" WITH SUBJECT = 'TDE'")
+
 	return name
 }
 
@@ -54,8 +55,10 @@ func (b *Bench) exportCertificate(certificate string) (public, private []byte) {
 	read := func(value string) []byte {
 		x, err := hex.DecodeString(b.Get(0, "SELECT CONVERT(varchar(max), "+value+", 2)"))
 		b.Must("reading the certificate", err)
+
 		return x
 	}
+
 	return read("CERTENCODED(CERT_ID(" + tsql.Literal(certificate) + "))"), read(privateKeyOf(certificate))
 }
 
@@ -82,6 +85,7 @@ func encryption() []Claim {
 					"SELECT MAX(k.encryption_state) FROM sys.dm_database_encryption_keys AS k JOIN sys.certificates "+
 						"AS c ON c.thumbprint = k.encryptor_thumbprint"+
 						" WHERE c.name = "+tsql.Literal(c)+" AND k.database_id = DB_ID("+tsql.Literal(d)+")")
+
 				return either(state == "1", "encryption_state %s", state)
 			},
 		},
@@ -97,6 +101,7 @@ func encryption() []Claim {
 				taken := b.copyCertificate(c, c)
 				free := b.copyCertificate(c, c+"_1")
 				again := b.copyCertificate(c, c+"_2")
+
 				return either(taken.Has(15232) && free.OK() && again.Has(15232),
 					"name taken: %v; free: %v; thumbprint taken: %v", taken, free, again)
 			},
@@ -115,6 +120,7 @@ func encryption() []Claim {
 				first := prove(keyPassword)
 				again := prove(keyPassword)
 				wrong := prove("Wrong;Passw0rd")
+
 				return either(first.OK() && again.OK() && !wrong.OK(), "first: %v; again: %v; wrong password: %v",
 					first, again, wrong)
 			},
@@ -134,6 +140,7 @@ func encryption() []Claim {
 				}
 				before := exports()
 				b.Do(0, withPassword(tsql.ProtectByMasterKeyManually(c)))
+
 				return either(!before && exports(), "exported before: %t; after: %t", before, exports())
 			},
 		},
@@ -159,6 +166,7 @@ func encryption() []Claim {
 				copied := b.copyCertificate(c, c)
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Replica(1, "").Server)...)
 				a.InStep()
+
 				return either(failed && copied.OK(), "the primary shows a failed seeding: %t; the certificate: %v",
 					failed, copied)
 			},
@@ -177,13 +185,16 @@ func encryption() []Claim {
 				b.turnOnTDE(a.Databases[0], old)
 				b.Do(0, inDatabase(a.Databases[0],
 					"ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(next)))
+
 				if !b.Soon(patience, func() bool { return a.Copy(1, 1, "is_suspended") == "1" }) {
 					return either(false, "the copy is not suspended")
 				}
+
 				reason := a.Copy(1, 1, "suspend_reason")
 				b.copyCertificate(next, next)
 				b.Do(1, "ALTER DATABASE "+tsql.Ident(a.Databases[0])+" SET HADR RESUME")
 				a.InStep()
+
 				return either(reason == "2" || reason == "4", "suspend_reason %s", reason)
 			},
 		},
@@ -211,6 +222,7 @@ func encryption() []Claim {
 					"SELECT COUNT(*) FROM sys.master_key_passwords AS p JOIN sys.database_recovery_status AS r ON "+
 						"r.family_guid = p.family_guid WHERE r.database_id = DB_ID("+tsql.Literal(d)+")")
 				after := b.Try(1, use)
+
 				return either(shown == "1" && before.Has(15581) && stored == "1" && after.OK(),
 					"shown: %s; before: %v; passwords: %s; after: %v", shown, before, stored, after)
 			},
@@ -226,6 +238,7 @@ func encryption() []Claim {
 					inDatabase(a.Databases[0], "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
 				a.InStep()
 				r := b.Try(1, withPassword(tsql.StoreMasterKeyPasswordManually(a.Databases[0])))
+
 				return either(r.OK(), "%v", r)
 			},
 		},

@@ -10,6 +10,7 @@ import (
 func (b *Bench) encryptionCertificate() (name, thumbprint string) {
 	name = b.Unique("encryption")
 	b.Do(0, tsql.CreateEncryptionCertificate(name))
+
 	return name, b.Get(0,
 		"SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = "+tsql.Literal(name))
 }
@@ -26,6 +27,7 @@ func (b *Bench) asEncryptionLogin(database, certificate, statement string) Reply
 	r := b.As(0, tsql.EncryptionLogin, keyPassword, tsql.Open(database), statement)
 	b.Until("the login is dropped", func() bool { return b.Try(0, tsql.DropEncryptionLogin()).OK() })
 	asOwner(tsql.DismissEncryptionLogin().ConfinedText())
+
 	return r
 }
 
@@ -37,6 +39,7 @@ func (b *Bench) encryptionKey(database, columns string) string {
 // declaredEncryption are claims about the statements for spec.encryption and spec.backup.encryption.
 func declaredEncryption() []Claim {
 	const keyPages = "Microsoft, CREATE and ALTER DATABASE ENCRYPTION KEY"
+
 	return []Claim{
 		{
 			ID: "tde-least-rights",
@@ -48,18 +51,21 @@ func declaredEncryption() []Claim {
 				first, _ := b.encryptionCertificate()
 				second, thumbprint := b.encryptionCertificate()
 				unseen := b.asEncryptionLogin(d, second, tsql.CreateEncryptionKey(first))
+
 				created := b.asEncryptionLogin(d, first, tsql.CreateEncryptionKey(first))
 				on := b.asEncryptionLogin(d, first, tsql.TurnEncryptionOn(d))
 				if unseen.OK() || !created.OK() || !on.OK() {
 					return either(false, "with another certificate: %v; the key: %v; encryption: %v",
 						unseen, created, on)
 				}
+
 				b.Until("the scan ends", func() bool { return b.encryptionKey(d, "encryption_state") == "3" })
 				changed := b.asEncryptionLogin(d, second, tsql.ChangeEncryptionCertificate(second))
 				b.Do(0, tsql.EncryptionStates(), tsql.EncryptorOf(d), tsql.HasEncryptionUser(d))
 				shown := b.encryptionKey(d,
 					"CONCAT(LEFT(encryptor_type, 11), CONVERT(varchar(40), encryptor_thumbprint, 2))") == "CERTIFICATE"+
 					thumbprint
+
 				return either(changed.OK() && shown, "the change: %v; the view shows the new certificate: %t",
 					changed, shown)
 			},
@@ -77,6 +83,7 @@ func declaredEncryption() []Claim {
 				r := b.asEncryptionLogin(d, c, tsql.CreateEncryptionKey(c))
 				noted := b.Get(0,
 					"SELECT CONCAT(COUNT(*), N' runs, ', SUM(sysadmin), N' as sysadmin') FROM "+d+".dbo.noted")
+
 				return either(trigger.OK() && r.OK() && noted == "1 runs, 0 as sysadmin", "%v; %s", r, noted)
 			},
 		},
@@ -113,6 +120,7 @@ func declaredEncryption() []Claim {
 				third := change()
 				b.Do(0, logBackup)
 				after := change()
+
 				return either(first.OK() && second.OK() && (third.OK() || third.Has(33122)) && after.OK(),
 					"second: %v; third: %v; after the log backup: %v", second, third, after)
 			},
@@ -126,6 +134,7 @@ func declaredEncryption() []Claim {
 				c := b.newCertificate()
 				b.Do(0, "ALTER DATABASE "+tsql.Ident(d)+" SET READ_ONLY")
 				r := b.Alone(0, tsql.Open(d), tsql.CreateEncryptionKey(c))
+
 				return either(r.Has(33118) || r.Has(3906), "%v", r)
 			},
 		},
@@ -154,6 +163,7 @@ func declaredEncryption() []Claim {
 				taken := take(valid)
 				recorded := b.Get(0,
 					"SELECT COUNT(*) FROM msdb.dbo.backupset WHERE encryptor_thumbprint = 0x"+thumbprint)
+
 				return either(taken.OK() && recorded == "1" && late.Has(3096), "valid: %v, with %s rows; expired: %v",
 					taken, recorded, late)
 			},
@@ -185,11 +195,13 @@ func tryRestrictionsOfAScan(b *Bench) Answer {
 	alter := "ALTER DATABASE " + tsql.Ident(database) + " SET "
 	b.Do(0, inDatabase(database, tsql.CreateEncryptionKey(b.newCertificate())),
 		tsql.TurnEncryptionOn(database)+"\n"+alter+"ENCRYPTION SUSPEND")
+
 	if scans := b.Try(0, tsql.UnfinishedScan(database)); len(scans.Results) == 0 || len(scans.Results[0].Rows) == 0 {
 		b.Stop("suspend the scan before it ends: %v", scans)
 	}
 
 	readOnly := b.Try(0, alter+"READ_ONLY")
+
 	offline := b.Try(0, alter+"OFFLINE")
 	dropped := b.Try(0, tsql.DropManually(database))
 	if !dropped.OK() {

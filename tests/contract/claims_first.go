@@ -28,11 +28,14 @@ func first() []Claim {
 					Lease:    15 * time.Second,
 					First:    b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{})
+
 				r := b.As(0, productLogin, productPassword, create)
 				if r.OK() {
 					return reads("yes", "%v", r)
 				}
+
 				b.Do(0, create)
+
 				return reads("only a sysadmin", "%v; sa: accepted", r)
 			},
 		},
@@ -53,10 +56,13 @@ func first() []Claim {
 					r = b.As(1, productLogin, productPassword, tsql.Join(a.Name, true))
 					return r.OK() || !r.Err.NotReadyYet()
 				})
+
 				if r.OK() {
 					return reads("yes", "%v", r)
 				}
+
 				a.Join(1, true)
+
 				return reads("only a sysadmin", "%v; sa: accepted", r)
 			},
 		},
@@ -71,6 +77,7 @@ func first() []Claim {
 					Lease:    10 * time.Second,
 					First:    b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
+
 				return either(r.OK(), "%v", r)
 			},
 		},
@@ -90,6 +97,7 @@ func first() []Claim {
 				if r := a.Renew(0, lease); !r.OK() {
 					b.Stop("renew: %v", r)
 				}
+
 				left := a.Lease(0)
 				for _, u := range []struct {
 					name string
@@ -104,6 +112,7 @@ func first() []Claim {
 						return reads(u.name, "up to %d after a renewal of 100 s", full)
 					}
 				}
+
 				return reads("", "%d after a renewal of 100 s", left)
 			},
 		},
@@ -125,10 +134,12 @@ func first() []Claim {
 					return !r.OK() && !r.Silent()
 				})
 				b.Soon(2*time.Second, func() bool { return a.Role(0) != "PRIMARY" })
+
 				role := a.Role(0)
 				if role == "PRIMARY" {
 					return reads("still PRIMARY, its databases are closed", "%v", r)
 				}
+
 				return reads(role, "%v", a.Insert(0))
 			},
 		},
@@ -147,12 +158,14 @@ func first() []Claim {
 				if r := s.Try(tsql.Open(a.Databases[0]), a.insert()); !r.OK() {
 					b.Stop("the old session: %v", r)
 				}
+
 				b.Until("new sessions are refused", func() bool { return !a.Insert(0).OK() })
 				var r Reply
 				// It may end a moment after new ones are refused.
 				if b.Soon(3*time.Second, func() bool { r = s.TryFor(5*time.Second, a.insert()); return !r.OK() }) {
 					return reads("no", "a new session and the old one are refused")
 				}
+
 				return reads("yes", "%v for 3 s after new sessions were refused", r)
 			},
 		},
@@ -171,14 +184,17 @@ func first() []Claim {
 				if r := s.Try(tsql.Open(a.Databases[0]), "BEGIN TRANSACTION", a.insert()); !r.OK() {
 					b.Stop("the transaction: %v", r)
 				}
+
 				b.Until("new sessions are refused", func() bool {
 					r := a.InsertFor(0, time.Second) // one that waits for the transaction's locks gets no answer
 					return !r.OK() && !r.Silent()
 				})
 				b.Soon(time.Second, func() bool { return false }) // old ones may end a moment later
+
 				if r := s.TryFor(5*time.Second, "COMMIT"); !r.OK() {
 					return reads("no", "")
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -191,10 +207,12 @@ func first() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.Insert(0).OK() })
+
 				r := a.Renew(0, time.Minute)
 				if b.Soon(5*time.Second, func() bool { return a.Insert(0).OK() }) {
 					return reads("yes", "renewal: %v, then writes: accepted", r)
 				}
+
 				return reads("no", "renewal: %v, then writes: %v", r, a.Insert(0))
 			},
 		},
@@ -211,26 +229,34 @@ func first() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				const lease = 25 * time.Second
+
 				a := b.Make(Group{Lease: lease, Databases: 1})
 				for _, i := range []int{1, 2} {
 					b.Must("freeze", b.Servers[i].Freeze(b.ctx))
 				}
+
 				change := b.background(0, patience, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 1))
 				b.Until("a change of the configuration is pending", func() bool {
 					return a.Own(0, "current_configuration_commit_start_time_utc") != "NULL"
 				})
+
 				r := b.SA(0).TryFor(2*time.Second, tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, 4*lease))
 				if r.OK() {
 					return reads("renewals do not wait", "%v while a change of the configuration was pending", r)
 				}
+
 				before := a.Lease(0)
+
 				for _, i := range []int{1, 2} {
 					b.Must("thaw", b.Servers[i].Thaw(b.ctx))
 				}
+
 				<-change
+
 				if b.Soon(3*time.Second, func() bool { return a.Lease(0) > before }) {
 					return reads("yes, it takes effect late", "%v; longer once the change was committed", r)
 				}
+
 				return reads("it waits and is dropped with its client", "%v; not longer later", r)
 			},
 		},
@@ -249,16 +275,20 @@ func first() []Claim {
 				if r := a.Insert(0); !r.OK() {
 					b.Stop("write: %v", r)
 				}
+
 				a.InStep()
+
 				if r := a.Offline(0); !r.OK() {
 					b.Stop("OFFLINE: %v", r)
 				}
+
 				a.Becomes(0, "RESOLVING")
 				own := func(i int) string { return a.Copy(i, i, "last_hardened_lsn") }
 				// The row may be late: equal at last is equal.
 				if b.Soon(2*time.Second, func() bool { return own(0) == own(1) }) {
 					return reads("no, equal", "")
 				}
+
 				return reads("yes", "the old primary's own position is another one than the target's")
 			},
 		},
@@ -275,10 +305,13 @@ func first() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
 				b.Until("the primary sees it", func() bool { return a.Copy(0, 1, "synchronization_state") == "0" })
+
 				if r := a.Insert(0); !r.OK() {
 					b.Stop("write without that copy: %v", r)
 				}
+
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, false); r.OK() {
 					return reads("no", "%v", r)
 				} else if r.Has(41142) {
@@ -299,11 +332,13 @@ func first() []Claim {
 				second := a.AddDatabase()
 				b.Until("the other secondary has it", func() bool {
 					b.Alone(0, tsql.Checkpoint(second))
+
 					return b.Peek(2,
 						"SELECT state_desc FROM sys.databases WHERE replica_id IS NOT NULL AND name = "+
 							tsql.Literal(second)) == "ONLINE"
 				})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				return refused(a.Failover(1, false), 41142)
 			},
 		},
@@ -335,14 +370,17 @@ func first() []Claim {
 func promised(b *Bench, first func(*AG) Reply) Answer {
 	a := b.Make(Group{Databases: 1})
 	b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 	if r := first(a); !r.OK() {
 		b.Stop("on the secondary: %v", r)
 	}
+
 	r := a.Failover(1, false)
 	if r.OK() {
 		a.Becomes(1, "PRIMARY")
 		return reads("yes", "%v", r)
 	}
+
 	return reads("no", "%v", r)
 }
 
@@ -351,6 +389,7 @@ func (b *Bench) background(i int, d time.Duration, batch string) <-chan Reply {
 	s := b.SA(i)
 	answer := make(chan Reply, 1)
 	b.behind.Go(func() { answer <- s.TryFor(d, batch) })
+
 	return answer
 }
 

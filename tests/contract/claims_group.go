@@ -31,6 +31,7 @@ func groups() []Claim {
 				b.Until("the secondary is connected", func() bool { return a.Seen(0, 1, "connected_state") == "1" })
 				own := a.Seen(0, 0, "synchronization_health_desc")
 				other := a.Seen(0, 1, "synchronization_health_desc")
+
 				return either(own == "NOT_HEALTHY" && other == "NOT_HEALTHY", "%s, %s", own, other)
 			},
 		},
@@ -42,6 +43,7 @@ func groups() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				r := b.Try(1, failover(a.Name))
+
 				return either(r.Has(47104) && a.Role(0) == "PRIMARY" && a.Role(1) == "SECONDARY", "%v", r)
 			},
 		},
@@ -59,6 +61,7 @@ func groups() []Claim {
 				_, err = db.ExecContext(b.ctx, failover(a.Name))
 				var e driver.Error
 				_, _ = db.ExecContext(b.ctx, "SELECT 1") // the driver has read the whole answer before it sends this
+
 				return either(errors.As(err, &e) && e.Number == 47104, "error %d", e.Number)
 			},
 		},
@@ -76,6 +79,7 @@ func groups() []Claim {
 				b.Do(0, "DROP DATABASE "+tsql.Ident(d))
 				var name string
 				err = db.QueryRowContext(b.ctx, "SELECT DB_NAME()").Scan(&name)
+
 				return either(err != nil, "refused: %t", err != nil)
 			},
 		},
@@ -99,16 +103,20 @@ func groups() []Claim {
 				if r := a.Insert(0); !r.OK() {
 					b.Stop("write: %v", r)
 				}
+
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Until("the copy is not SYNCHRONIZED", func() bool {
 					return a.Copy(1, 1, "synchronization_state") != "2"
 				})
+
 				r := a.Failover(1, false)
 				if !r.OK() {
 					return either(false, "%v", r)
 				}
+
 				a.Writes(1)
 				rows := b.Get(1, "SELECT COUNT(*) FROM "+tsql.Ident(a.Databases[0])+".dbo.t")
+
 				return either(rows == "2", "accepted, no row is missing")
 			},
 		},
@@ -129,9 +137,11 @@ func groups() []Claim {
 					role = a.Role(0)
 					return role != "NULL" && role != "" && role != none
 				})
+
 				if role == "RESOLVING" {
 					return reads("RESOLVING, its databases are closed", "%v", a.Insert(0))
 				}
+
 				return reads(role, "")
 			},
 		},
@@ -145,6 +155,7 @@ func groups() []Claim {
 				b.Restart(0)
 				a.Becomes(0, "RESOLVING")
 				left := a.Own(0, "write_lease_remaining_ticks")
+
 				return either(left == "NULL", "%s", left)
 			},
 		},
@@ -162,10 +173,13 @@ func groups() []Claim {
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
+
 				if b.Soon(5*time.Second, func() bool { return a.Role(0) != "PRIMARY" }) {
 					return reads("it steps down by itself", "")
 				}
+
 				return reads("it keeps calling itself PRIMARY", "for 5 s")
 			},
 		},
@@ -199,9 +213,11 @@ func groups() []Claim {
 				if !r.Has(47116) {
 					b.Stop("%v", r)
 				}
+
 				if len(r.Err.All) == 1 {
 					return reads("alone", "%v", r)
 				}
+
 				return reads("with a second one", "%v", r)
 			},
 		},
@@ -215,15 +231,18 @@ func groups() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
+
 				done := b.background(0, patience, tsql.RemoveReplica(a.Name, b.Servers[2].Name()))
 				pending := b.Soon(10*time.Second, func() bool {
 					return a.Own(0, "current_configuration_commit_start_time_utc") != "NULL"
 				})
+
 				select {
 				case r := <-done:
 					return either(false, "%v", r)
 				default:
 				}
+
 				return either(pending, "it waits")
 			},
 		},
@@ -241,13 +260,16 @@ func groups() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
+
 				b.Until("the primary notices", func() bool {
 					return a.Seen(0, 1, "connected_state") == "0" && a.Seen(0, 2, "connected_state") == "0"
 				})
+
 				r := b.SA(0).TryFor(5*time.Second, a.insert())
 				if r.Silent() {
 					return reads("commits wait", "%v for 5 s", r)
 				}
+
 				return reads("the database is closed", "%v", r)
 			},
 		},
@@ -263,6 +285,7 @@ func groups() []Claim {
 				r := b.SA(0).TryFor(patience, a.insert())
 				took := time.Since(begin)
 				gone := b.Soon(5*time.Second, func() bool { return a.Seen(0, 1, "connected_state") == "0" })
+
 				return either(
 					r.OK() && gone && took > 5*time.Second && took < 20*time.Second,
 					"%v after %s",
@@ -282,6 +305,7 @@ func groups() []Claim {
 				b.Until("the primary sees it", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
 				b.Do(1, tsql.StartEndpoint("mirroring"))
 				back := b.Soon(patience, func() bool { return a.Seen(0, 1, "connected_state") == "1" })
+
 				return either(back, "disconnected, then connected again")
 			},
 		},
@@ -297,6 +321,7 @@ func groups() []Claim {
 				third := a.Seen(0, 2, "connected_state")
 				b.Must("heal", b.site.Heal(b.ctx, 0, 1))
 				back := b.Soon(patience, func() bool { return a.Seen(0, 1, "connected_state") == "1" })
+
 				return either(back && third == "1",
 					"disconnected, then connected again; the third replica stayed connected")
 			},
@@ -310,6 +335,7 @@ func groups() []Claim {
 				a := b.Make(Group{Replicas: 1})
 				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
+
 				return refused(b.Try(0, tsql.AddDatabase(a.Name, d)), 1465)
 			},
 		},
@@ -322,6 +348,7 @@ func groups() []Claim {
 				a := b.Make(Group{Replicas: 1})
 				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, tsql.SetRecoveryFull(d))
+
 				return refused(b.Try(0, tsql.AddDatabase(a.Name, d)), 1475)
 			},
 		},
@@ -335,6 +362,7 @@ func groups() []Claim {
 				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, tsql.SetRecoveryFull(d), tsql.BackupToNull(d))
 				r := b.Try(0, tsql.AddDatabase(a.Name, d))
+
 				return either(r.OK(), "%v", r)
 			},
 		},
@@ -356,20 +384,26 @@ func groups() []Claim {
 					r := b.Try(1, "EXEC sp_readerrorlog 0, 1, N'has not been granted permission to create databases'")
 					return r.OK() && len(r.Results) > 0 && len(r.Results[0].Rows) > 0
 				})
+
 				has := func() bool {
 					return b.Peek(1, "SELECT COUNT(*) FROM sys.databases WHERE name = "+tsql.Literal(d)) == "1"
 				}
 				if has() {
 					return reads("", "there is a copy without the right")
 				}
+
 				b.Do(1, tsql.GrantCreateAnyDatabase(a.Name))
+
 				if b.Soon(15*time.Second, has) {
 					return reads("yes", "no copy before, one after it")
 				}
+
 				b.Do(0, tsql.RetrySeeding(a.Name, b.Servers[1].Name())...)
+
 				if b.Soon(patience, has) {
 					return reads("no, SEEDING_MODE has to change too", "")
 				}
+
 				return reads("", "no copy even after MANUAL and AUTOMATIC")
 			},
 		},
@@ -380,6 +414,7 @@ func groups() []Claim {
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
+
 				return refused(
 					b.Try(0, withoutGuard(
 						tsql.CreateGroup(tsql.Group{
@@ -413,9 +448,11 @@ func groups() []Claim {
 				begin := time.Now()
 				r := b.Try(0, tsql.Diagnostics())
 				took := time.Since(begin)
+
 				if !r.OK() || len(r.Results) == 0 {
 					return either(false, "%v", r)
 				}
+
 				var system []string
 				group := false
 				for _, row := range r.Results[0].All() {
@@ -425,7 +462,9 @@ func groups() []Claim {
 						system = append(system, strings.ToLower(row.Text("component_name")))
 					}
 				}
+
 				slices.Sort(system)
+
 				return either(group && len(system) == 5 && took < 15*time.Second, "%s and the group, after %s",
 					strings.Join(system, ", "), about(took, 5*time.Second))
 			},
@@ -440,6 +479,7 @@ func groups() []Claim {
 				_, err := (&mssql.Dialer{LoginTimeout: 2 * time.Second}).Dial(b.ctx, b.Servers[0].Address(),
 					mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return saPassword, nil }})
 				kind := mssql.AsError(err).Kind
+
 				return either(err != nil && kind == ag.ErrTimeout, "%s", kind)
 			},
 		},
@@ -453,13 +493,16 @@ func groups() []Claim {
 				b.Make(Group{Replicas: 1})
 				u := b.Unique("reader")
 				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", "GRANT VIEW SERVER STATE TO "+u)
+
 				r := b.As(0, u, productPassword,
 					"SELECT (SELECT COUNT(*) FROM sys.availability_groups) AS g, "+
 						"(SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states WHERE role = 1) AS r")
 				if !r.OK() {
 					return either(false, "%v", r)
 				}
+
 				row := r.Results[0].Row(0)
+
 				return either(row.Int("g") == 0 && row.Int("r") == 1, "groups: %d, primary replicas: %d",
 					row.Int("g"), row.Int("r"))
 			},
@@ -472,20 +515,25 @@ func groups() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, true); !r.OK() {
 					return either(false, "%v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
 				b.Until("the third replica follows", func() bool {
 					if a.Seen(1, 2, "connected_state") == "1" && a.Copy(2, 2, "is_suspended") == "1" {
 						return true
 					}
+
 					a.Seat(2)
+
 					return false
 				})
 				reason := a.Copy(2, 2, "suspend_reason")
 				b.Do(2, tsql.ResumeDatabase(a.Databases[0]))
 				resumed := b.Soon(patience, func() bool { return a.Copy(2, 2, "is_suspended") == "0" })
+
 				return either(resumed, "suspended with reason %s, then resumed", reason)
 			},
 		},
@@ -499,16 +547,19 @@ func groups() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
+
 				db := b.pool(0, "master") // left open: see Session.Close
 				c, err := db.Conn(b.ctx)
 				b.Must("take a connection", err)
 				short, cancel := context.WithTimeout(b.ctx, 2*time.Second)
 				defer cancel()
 				begin := time.Now()
+
 				_, err = c.ExecContext(short, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 1))
 				if err == nil || short.Err() == nil {
 					b.Stop("the statement does not wait: %v", err)
 				}
+
 				// The driver waits 5 s for the confirmation.
 				return either(
 					time.Since(begin) < 6*time.Second && errors.Is(err, context.DeadlineExceeded), "confirmed",
@@ -531,6 +582,7 @@ func (b *Bench) pool(i int, database string) *sql.DB {
 	db, err := sql.Open("sqlserver", u.String())
 	b.Must("open a pool", err)
 	db.SetMaxOpenConns(1)
+
 	return db
 }
 

@@ -31,8 +31,10 @@ func images() []Claim {
 	basic := func(b *Bench) string {
 		first := b.Replica(0, ag.ModeSynchronous)
 		first.Readable = false
+
 		return tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, First: first}, time.Time{})
 	}
+
 	return []Claim{
 		{
 			ID:     "first-logins",
@@ -45,8 +47,10 @@ func images() []Claim {
 				in := b.Soon(3*patience, func() bool {
 					r := b.Try(0, "SELECT 1")
 					refused = refused || r.Has(18456)
+
 					return r.OK()
 				})
+
 				return either(refused && in, "18456 at first: %t; accepted in the end: %t", refused, in)
 			},
 		},
@@ -65,15 +69,19 @@ func images() []Claim {
 					if r.OK() {
 						b.Stop("the first start was over too soon")
 					}
+
 					files, _ := s.Files(b.ctx, "data") // there is no such folder at first
+
 					return r.Has(18456) && slices.Contains(files, "master.mdf")
 				})
 				b.Must("kill", s.Kill(b.ctx))
 				b.Must("start", s.Start(b.ctx))
+
 				var r Reply
 				if b.Soon(25*time.Second, func() bool { r = b.Try(0, "SELECT 1"); return r.OK() }) {
 					return reads("yes", "")
 				}
+
 				return reads("no", "%v", r)
 			},
 		},
@@ -95,6 +103,7 @@ func images() []Claim {
 				known := b.Get(0, "SELECT COUNT(*) FROM sys.databases WHERE name = N'"+d+"'")
 				files, err := b.Servers[0].Files(b.ctx, "log")
 				b.Must("list files", err)
+
 				return either(known == "0" && slices.Contains(files, "master.mdf"), "databases of before: %s", known)
 			},
 		},
@@ -140,9 +149,11 @@ func images() []Claim {
 				b.Until("the old suites are taken", func() bool {
 					return login(tls.TLS_RSA_WITH_AES_256_GCM_SHA384, tls.TLS_RSA_WITH_AES_128_GCM_SHA256).OK()
 				})
+
 				if login().OK() {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -161,9 +172,11 @@ func images() []Claim {
 				}
 				in := false
 				b.Until("somebody gets in", func() bool { in = b.Peek(0, "SELECT 1") == "1"; return in || strict() })
+
 				if in {
 					return reads("no", "TDS 8: %t", strict())
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -182,10 +195,12 @@ func images() []Claim {
 						name = b.Peek(0, "SELECT @@SERVERNAME")
 						return name != ""
 					})
+
 					if name == "NULL" {
 						return reads("yes", "")
 					}
 				}
+
 				return reads("no", "in three starts")
 			},
 		},
@@ -204,12 +219,14 @@ func images() []Claim {
 				begin := time.Now()
 				b.Must("start", b.Servers[0].Start(b.ctx))
 				b.Up(0)
+
 				switch took := time.Since(begin); {
 				case took < 20*time.Second:
 					return reads("under 20 s", "")
 				case took < time.Minute:
 					return reads("up to a minute", "")
 				}
+
 				return reads("longer", "")
 			},
 		},
@@ -222,6 +239,7 @@ func images() []Claim {
 			Readings: []Choice{{Reading: "35221", Setting: ""}, {Reading: "47105", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Up(0)
+
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
 					Name:     "ag",
 					External: true,
@@ -233,6 +251,7 @@ func images() []Claim {
 				case r.Has(47105):
 					return reads("47105", "")
 				}
+
 				return reads("", "%v", r)
 			},
 		},
@@ -246,6 +265,7 @@ func images() []Claim {
 				if r := b.Try(0, basic(b)); !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -266,6 +286,7 @@ func images() []Claim {
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, second))
 				a.Join(1, true)
 				r := b.Try(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 1))
+
 				return either(!r.OK() && !r.Silent(), "%v", r)
 			},
 		},
@@ -293,9 +314,11 @@ func images() []Claim {
 				b.Up(0)
 				before := edition(b)
 				b.Replace(0, false, "MSSQL_PID=Developer")
+
 				if edition(b) != before {
 					return reads("yes, from the next start", "%s, then %s", before, edition(b))
 				}
+
 				return reads("no", "%s", before)
 			},
 		},
@@ -307,6 +330,7 @@ func (b *Bench) presents(commonName string) Answer {
 	root, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	b.Must("make a key", err)
 	b.encrypt(root, commonName)
+
 	issuer := ""
 	if !b.Soon(patience, func() bool {
 		_, r := b.Knock(0, "SELECT 1", func(c *msdsn.Config) {
@@ -315,13 +339,16 @@ func (b *Bench) presents(commonName string) Answer {
 				return nil
 			}
 		})
+
 		return r.OK()
 	}) {
 		return reads("no, it does not start", "")
 	}
+
 	if issuer == authority {
 		return reads("yes", "")
 	}
+
 	return reads("no, it makes one of its own", "")
 }
 
@@ -352,12 +379,14 @@ func (b *Bench) encrypt(root crypto.Signer, commonName string, settings ...strin
 	b.Must("sign the certificate", err)
 	private, err := x509.MarshalPKCS8PrivateKey(leaf)
 	b.Must("write the key", err)
+
 	for name, block := range map[string]*pem.Block{
 		"tls.pem": {Type: "CERTIFICATE", Bytes: certificate},
 		"tls.key": {Type: "PRIVATE KEY", Bytes: private},
 	} {
 		b.Must("give the server "+name, b.Servers[0].Write(b.ctx, "data/"+name, pem.EncodeToMemory(block)))
 	}
+
 	b.Configure(0, "network", append(settings, "tlscert = "+b.file(0, "tls.pem"), "tlskey = "+b.file(0, "tls.key"))...)
 }
 
@@ -370,33 +399,42 @@ func versions() []Claim {
 			if a.Role(1) == "RESOLVING" {
 				a.Seat(1)
 			}
+
 			return a.Role(1) == "SECONDARY" && a.Seen(0, 1, "connected_state") == "1"
 		})
 		a.InStep()
+
 		return a
 	}
 	promote := func(a *AG) {
 		if r := a.Offline(0); !r.OK() {
 			a.b.Stop("OFFLINE: %v", r)
 		}
+
 		a.Becomes(0, "RESOLVING")
+
 		if r := a.Failover(1, false); !r.OK() {
 			a.b.Stop("FAILOVER to the newer server: %v", r)
 		}
+
 		a.Writes(1)
 	}
 	upgrade := func(b *Bench, user, password string) bool {
 		b.Must("replace the server", b.Servers[0].Replace(b.ctx, true))
+
 		seen := false
 		if !b.Soon(3*patience, func() bool {
 			r := b.As(0, user, password, "SELECT 1")
 			seen = seen || r.Has(18401)
+
 			return r.OK()
 		}) {
 			b.Stop("the new server takes no logins")
 		}
+
 		return seen
 	}
+
 	return []Claim{
 		{
 			ID:     "upgrade-scripts",
@@ -423,6 +461,7 @@ func versions() []Claim {
 				if upgrade(b, "sa", saPassword) {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -441,6 +480,7 @@ func versions() []Claim {
 				before := b.Try(1, read)
 				promote(a)
 				after := b.Try(1, read)
+
 				return either(!before.OK() && !before.Silent() && after.OK(), "before: %v; after it: %v", before, after)
 			},
 		},
@@ -459,6 +499,7 @@ func versions() []Claim {
 				a.Seat(0)
 				follows := b.Soon(10*time.Second, func() bool { return a.Copy(1, 0, "synchronization_state") == "2" })
 				r := a.Failover(0, false)
+
 				return either(!follows && r.Has(41191), "synchronized: %t; FAILOVER: %v", follows, r)
 			},
 		},

@@ -16,6 +16,7 @@ func (b *Bench) headers(file string, n int) []mssql.Row {
 	if !r.OK() || len(r.Results[0].Rows) != n {
 		b.Stop("expected %d headers in %s: %v", n, file, r)
 	}
+
 	return r.Results[0].All()
 }
 
@@ -23,6 +24,7 @@ func (b *Bench) headers(file string, n int) []mssql.Row {
 func (r restoring) backupFile(suffix string) []byte {
 	content, err := r.b.Servers[0].Read(r.b.ctx, "data/"+r.from+suffix)
 	r.b.Must("read the backup", err)
+
 	return content
 }
 
@@ -39,6 +41,7 @@ func statedSize(option string) func(*Bench) Answer {
 		stated, _ := strconv.ParseInt(row.Text("CompressedBackupSize"), 10, 64)
 		stated, size := max(stated, row.Int("CompressedBackupSize")), int64(len(r.backupFile(".bak")))
 		near := size >= stated-stated/10-64<<10 && size <= stated+256<<10
+
 		return either(near, "near the size of the file: %t", near)
 	}
 }
@@ -46,6 +49,7 @@ func statedSize(option string) func(*Bench) Answer {
 // imports are claims about backup files that come without manifests.
 func imports() []Claim {
 	const header = documented + "*RESTORE HEADERONLY*"
+
 	return []Claim{
 		{
 			ID:     "stated-size-compressed",
@@ -71,11 +75,13 @@ func imports() []Claim {
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				r.cut(".bak", min(len(r.backupFile(".bak"))/2, 1<<20))
+
 				file := r.base + ".bak"
 				if !b.Try(0, tsql.MediaLabel(file), tsql.MediaHeaders(file, 1)).OK() ||
 					b.headers(file, 1)[0].Null("BackupFinishDate") {
 					return reads("no", "")
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -93,6 +99,7 @@ func imports() []Claim {
 				guid := func(row mssql.Row) string { return row.Text("BackupSetGUID") }
 				same := guid(one[1]) == guid(two[1]) && guid(one[0]) != guid(one[1]) && two[1].Int("Position") == 2
 				chosen := b.Try(0, tsql.VerifyBackup(both, 2))
+
 				return either(same && chosen.OK(), "same GUIDs: %t; the second set: %v", same, chosen)
 			},
 		},
@@ -106,6 +113,7 @@ func imports() []Claim {
 					"BACKUP LOG "+r.from+" TO DISK = N'"+r.base+".trn' WITH FORMAT, NO_CHECKSUM")
 				r.cut(".trn", len(r.backupFile(".trn"))*3/4)
 				reply := b.Try(0, tsql.VerifyBackup([]string{r.base + ".trn"}, 1))
+
 				return either(!reply.OK() && !reply.Silent(), "%v", reply)
 			},
 		},
@@ -117,6 +125,7 @@ func imports() []Claim {
 				r := b.chain(2)
 				b.Do(0, tsql.BackupDifferential(r.from, r.base+".dif"), r.full("NORECOVERY"), r.log(0, "NORECOVERY"))
 				reply := b.Try(0, "RESTORE DATABASE "+r.to+" FROM DISK = N'"+r.base+".dif' WITH RECOVERY")
+
 				return either(reply.OK(), "%v", reply)
 			},
 		},
@@ -140,6 +149,7 @@ func imports() []Claim {
 					r.log(1, "RECOVERY"),
 					tsql.OpenImported(r.to, true),
 				)
+
 				return either(marked && state == "RESTORING" && reply.OK(), "marked: %t; state: %s; restore: %v",
 					marked, state, reply)
 			},

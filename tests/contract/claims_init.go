@@ -26,6 +26,7 @@ func temporaryOwners() []Claim {
 				)
 				owner := b.Get(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'"+db+"'")
 				b.Do(0, "DROP DATABASE "+db, "DROP LOGIN "+login)
+
 				return either(owner == login, "the owner is %s", owner)
 			},
 		},
@@ -41,6 +42,7 @@ func temporaryOwners() []Claim {
 					"USE "+db+"; EXEC (N'CREATE TRIGGER t ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS "+
 						"ROLLBACK'); USE master", give)
 				enabled := b.Get(0, "SELECT COUNT(*) FROM "+db+".sys.triggers WHERE is_disabled = 0")
+
 				return either(enabled == "0", "%s triggers are enabled", enabled)
 			},
 		},

@@ -18,6 +18,7 @@ const (
 func (b *Bench) person(i int, options string) string {
 	u := b.Unique("person")
 	b.Do(i, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'"+options)
+
 	return u
 }
 
@@ -27,6 +28,7 @@ func accounts() []Claim {
 	sidOf := func(b *Bench, i int, u string) string {
 		return b.Get(i, "SELECT CONVERT(varchar(200), sid, 1) FROM sys.sql_logins WHERE name = N'"+u+"'")
 	}
+
 	return []Claim{
 		{
 			ID:     "login-exists",
@@ -38,6 +40,7 @@ func accounts() []Claim {
 				const password = " WITH PASSWORD = N'" + productPassword + "'"
 				name := b.Try(0, "CREATE LOGIN "+u+password)
 				same := b.Try(0, "CREATE LOGIN "+b.Unique("person")+password+", SID = "+sid)
+
 				return either(name.Has(15025) && same.Has(15433), "name: %v; SID: %v", name, same)
 			},
 		},
@@ -51,6 +54,7 @@ func accounts() []Claim {
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				one := sidOf(b, 0, u)
 				other := sidOf(b, 1, u)
+
 				return either(len(one) == len(sid) && one != other, "16 bytes: %t; differ: %t",
 					len(one) == len(sid), one != other)
 			},
@@ -65,6 +69,7 @@ func accounts() []Claim {
 					"BEGIN TRANSACTION; CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+
 						"'; GRANT VIEW SERVER STATE TO "+u+"; ALTER SERVER ROLE dbcreator ADD MEMBER "+u+"; ROLLBACK")
 				n := b.Get(0, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'"+u+"'")
+
 				return either(n == "0", "%s left", n)
 			},
 		},
@@ -85,6 +90,7 @@ func accounts() []Claim {
 				b.Do(0,
 					"CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+
 						"' MUST_CHANGE, CHECK_EXPIRATION = ON, CHECK_POLICY = ON")
+
 				return refused(b.As(0, u, productPassword, "SELECT 1"), 18488)
 			},
 		},
@@ -97,6 +103,7 @@ func accounts() []Claim {
 				if _, r := b.Login(0, u, productPassword); !r.OK() {
 					b.Stop("log in: %v", r)
 				}
+
 				return refused(b.Try(0, "DROP LOGIN "+u), 15434)
 			},
 		},
@@ -108,6 +115,7 @@ func accounts() []Claim {
 				u := b.person(0, "")
 				d := b.NewDatabase(0)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
+
 				return refused(b.Try(0, "DROP LOGIN "+u), 15174)
 			},
 		},
@@ -122,10 +130,12 @@ func accounts() []Claim {
 				if !r.OK() {
 					b.Stop("log in: %v", r)
 				}
+
 				r = b.Try(0, "ALTER LOGIN "+u+" WITH NAME = "+b.Unique("person"))
 				if !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "the session: %v", s.Try("SELECT 1"))
 			},
 		},
@@ -140,9 +150,11 @@ func accounts() []Claim {
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				b.Do(0, "ALTER LOGIN "+u+" DISABLE")
+
 				if r := b.Alone(0, "EXECUTE AS LOGIN = N'"+u+"'; SELECT SUSER_SNAME(); REVERT"); !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "accepted")
 			},
 		},
@@ -159,6 +171,7 @@ func accounts() []Claim {
 					if !r.OK() {
 						b.Stop("ask for the right: %v", r)
 					}
+
 					return r.Results[0].Rows[0][0]
 				}
 				b.Do(0, "CREATE SERVER ROLE "+role,
@@ -167,6 +180,7 @@ func accounts() []Claim {
 				b.Do(0, "DENY VIEW SERVER STATE TO "+role)
 				after := may()
 				b.Do(0, "ALTER SERVER ROLE "+role+" DROP MEMBER "+u, "DROP SERVER ROLE "+role)
+
 				return either(before == int64(1) && after == int64(0), "before: %v; after: %v", before, after)
 			},
 		},
@@ -183,6 +197,7 @@ func accounts() []Claim {
 				orphan := enter()
 				b.Do(0, "USE "+d+"; ALTER USER "+u+" WITH LOGIN = "+u+"; USE master")
 				mended := enter()
+
 				return either(orphan.Has(916) && mended.OK(), "before: %v; after: %v", orphan, mended)
 			},
 		},
@@ -201,11 +216,14 @@ func accounts() []Claim {
 				before := enter(0)
 				a.InStep()
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Writes(1)
 				after := enter(1)
+
 				return either(before.OK() && after.Has(916), "on the first primary: %v; on the next: %v", before, after)
 			},
 		},
@@ -219,6 +237,7 @@ func accounts() []Claim {
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
 				r := b.Alone(0, "USE "+d, "CREATE USER "+u+" FOR LOGIN "+u)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO sa")
+
 				return refused(r, 15063)
 			},
 		},
@@ -248,6 +267,7 @@ func owners() []Claim {
 				}
 				before := flags(r.from)
 				after := flags(r.to)
+
 				return either(before == "1 1" && after == "0 0", "before: %s; the copy: %s", before, after)
 			},
 		},
@@ -264,6 +284,7 @@ func owners() []Claim {
 				if r := b.Try(0, "ALTER DATABASE "+a.Databases[0]+" SET TRUSTWORTHY ON"); !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "accepted")
 			},
 		},
@@ -282,6 +303,7 @@ func owners() []Claim {
 				before := call()
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+r.to+" TO sa")
 				after := call()
+
 				return either(
 					(before.Has(33009) || before.Has(15517)) && after.OK(), "before: %v; after: %v", before, after,
 				)
@@ -301,6 +323,7 @@ func owners() []Claim {
 				var joining Reply
 				closed := b.Soon(5*time.Second, func() bool { joining = read(d); return joining.Has(988) })
 				other := read(a.Databases[0])
+
 				return either(closed && other.OK(), "it: %v; another one: %v", joining, other)
 			},
 		},
@@ -320,6 +343,7 @@ func owners() []Claim {
 				begun := take(" WITH INIT")
 				formatted := take(" WITH FORMAT")
 				no := func(r Reply) bool { return r.Has(3241) || r.Has(3242) }
+
 				return either(no(plain) && no(begun) && formatted.OK(), "plain: %v; INIT: %v; FORMAT: %v",
 					plain, begun, formatted)
 			},
@@ -334,6 +358,7 @@ func jobs() []Claim {
 		b.Do(0, "EXEC msdb.dbo.sp_add_job @job_name = N'"+j+"'",
 			"EXEC msdb.dbo.sp_add_jobstep @job_name = N'"+j+
 				"', @step_name = N's', @database_name = N'master', @command = N'"+command+"'")
+
 		return j
 	}
 	runs := func(b *Bench, j string) string {
@@ -342,6 +367,7 @@ func jobs() []Claim {
 				"h.step_id = 0 AND h.run_status = 1 AND j.name = N'"+j+"'")
 	}
 	agent := []string{"MSSQL_AGENT_ENABLED=true"}
+
 	return []Claim{
 		{
 			ID:     "job-needs-server",
@@ -358,6 +384,7 @@ func jobs() []Claim {
 				early := b.Soon(12*time.Second, func() bool { return runs(b, j) != "0" })
 				b.Do(0, "EXEC msdb.dbo.sp_add_jobserver @job_name = N'"+j+"'")
 				late := b.Soon(time.Minute, func() bool { return runs(b, j) != "0" })
+
 				return either(!early && late, "before: %t; after: %t", early, late)
 			},
 		},
@@ -379,8 +406,10 @@ func jobs() []Claim {
 					if !started.OK() || started.Results == nil {
 						started = b.Try(0, "EXEC msdb.dbo.sp_start_job N'"+j+"'; SELECT 1")
 					}
+
 					return runs(b, j) != "0"
 				})
+
 				return either(!alone && ran, "by itself: %t; started: %t", alone, ran)
 			},
 		},
@@ -394,6 +423,7 @@ func jobs() []Claim {
 				b.Do(0, "EXEC msdb.dbo.sp_update_job @job_name = N'"+j+"', @owner_login_name = N'"+u+"'")
 				r := b.Try(0, "DROP LOGIN "+u)
 				b.Do(0, "EXEC msdb.dbo.sp_delete_job @job_name = N'"+j+"'")
+
 				return refused(r, 15170)
 			},
 		},
@@ -406,6 +436,7 @@ func jobs() []Claim {
 				b.Do(0, "EXEC sp_addmessage 50123, 16, N'known'")
 				known := b.Try(0, "RAISERROR (50123, 16, 1)")
 				b.Do(0, "EXEC sp_dropmessage 50123")
+
 				return either(unknown.Has(18054) && known.Has(50123), "without: %v; with it: %v",
 					unknown, strings.TrimSpace(known.String()))
 			},

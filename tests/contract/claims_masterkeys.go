@@ -12,6 +12,7 @@ func (b *Bench) asOwnerOf(i int, database string, batches ...tsql.InDatabase) Re
 	for _, x := range batches {
 		texts = append(texts, x.ConfinedText())
 	}
+
 	return b.Alone(i, texts...)
 }
 
@@ -25,6 +26,7 @@ func (b *Bench) keyDate(database string) string {
 // masterKeys are claims about the master keys that databases declare.
 func masterKeys() []Claim {
 	create := tsql.CreateDatabaseMasterKey(keyPassword)
+
 	return []Claim{
 		{
 			ID: "master-key-confined",
@@ -36,6 +38,7 @@ func masterKeys() []Claim {
 				created := b.asOwnerOf(0, d, create, create)
 				right := b.Alone(0, tsql.ProveMasterKeyPassword(d, keyPassword).Text())
 				wrong := b.Alone(0, tsql.ProveMasterKeyPassword(d, "Another;Passw0rd").Text())
+
 				return either(created.OK() && right.OK() && wrong.Has(15313), "right: %v; wrong: %v", right, wrong)
 			},
 		},
@@ -52,6 +55,7 @@ func masterKeys() []Claim {
 				b.Do(0, inDatabase(d, "CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+tsql.Literal(keyPassword)))
 				b.Alone(0, tsql.ProveMasterKeyPassword(d, keyPassword).Text())
 				runs := b.Get(0, "SELECT COUNT(*) FROM "+tsql.Ident(d)+".dbo.noted")
+
 				return either(made.OK() && guarded.Has(tsql.MsgKeyTrigger) && runs == "1", "%v; guarded: %v; %s runs",
 					made, guarded, runs)
 			},
@@ -72,6 +76,7 @@ func masterKeys() []Claim {
 					"WAITFOR DELAY '00:00:00.020'",
 					inDatabase(d, "ALTER MASTER KEY REGENERATE WITH ENCRYPTION BY PASSWORD = 'Another;Passw0rd'"),
 				)
+
 				return either(none == "none" && first != none && b.keyDate(d) != first, "listed: %t; changed: %t",
 					first != none, b.keyDate(d) != first)
 			},
@@ -88,6 +93,7 @@ func masterKeys() []Claim {
 				first := b.Alone(0, store)
 				again := b.Alone(0, store)
 				other := b.Alone(0, tsql.StoreMasterKeyPassword(d, "Another;Passw0rd").Text())
+
 				return either(first.OK() && again.Has(15594) && other.OK(), "first: %v; again: %v; another: %v",
 					first, again, other)
 			},
@@ -113,6 +119,7 @@ func masterKeys() []Claim {
 				read := b.Alone(1, tsql.Open(d),
 					"IF NOT EXISTS (SELECT 1 FROM dbo.cards WHERE CONVERT(varchar(20), "+
 						"DECRYPTBYCERT(CERT_ID('cards'), number)) = '4111') THROW 51000, 'not decrypted', 1")
+
 				return either(written.OK() && stored.OK() && read.OK(), "written: %v; stored: %v; read: %v",
 					written, stored, read)
 			},

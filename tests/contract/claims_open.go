@@ -22,8 +22,10 @@ func commits() []Claim {
 		if b.Soon(commitTime, func() bool { return b.SA(i).TryFor(time.Until(end), a.insert()).OK() }) {
 			return "yes"
 		}
+
 		return "no"
 	}
+
 	return []Claim{
 		{
 			ID:      "isolated-primary",
@@ -38,6 +40,7 @@ func commits() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("cut", b.site.Cut(b.ctx, 0, 1))
 				b.Must("cut", b.site.Cut(b.ctx, 0, 2))
+
 				return reads(acked(b, a, 0), "")
 			},
 		},
@@ -54,6 +57,7 @@ func commits() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				b.Must("kill", b.Servers[2].Kill(b.ctx))
+
 				return reads(acked(b, a, 0), "")
 			},
 		},
@@ -69,6 +73,7 @@ func commits() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
+
 				return reads(acked(b, a, 0), "")
 			},
 		},
@@ -85,9 +90,11 @@ func commits() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Must("kill", b.Servers[2].Kill(b.ctx))
+
 				if r := a.Failover(1, false); !r.OK() {
 					return reads("no", "FAILOVER: %v", r)
 				}
+
 				return reads(acked(b, a, 1), "")
 			},
 		},
@@ -104,6 +111,7 @@ func commits() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
 				answer := acked(b, a, 0)
+
 				return reads(answer, "a change of the configuration is pending: %t",
 					a.Own(0, "current_configuration_commit_start_time_utc") != "NULL")
 			},
@@ -120,13 +128,17 @@ func commits() []Claim {
 				var longest time.Duration
 				b.Until("the primary notices", func() bool {
 					begin := time.Now()
+
 					if r := a.InsertFor(0, patience); !r.OK() {
 						b.Stop("write: %v", r)
 					}
+
 					longest = max(longest, time.Since(begin))
+
 					return a.Seen(0, 1, "connected_state") == "0"
 				})
 				b.Must("stop", <-stopped)
+
 				return either(longest > 5*time.Second, "%s", about(longest, 5*time.Second))
 			},
 		},
@@ -141,15 +153,19 @@ func commits() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("freeze", b.Servers[i].Freeze(b.ctx))
 				}
+
 				r := a.InsertFor(0, patience)
+
 				for _, i := range []int{1, 2} {
 					b.Must("thaw", b.Servers[i].Thaw(b.ctx))
 				}
+
 				rows := ""
 				b.Until("the database is open again", func() bool {
 					rows = b.Peek(0, "SELECT COUNT(*) FROM "+a.Databases[0]+".dbo.t")
 					return rows != ""
 				})
+
 				return either(!r.OK() && !r.Silent() && rows == "1", "%v; rows: %s", r, rows)
 			},
 		},
@@ -171,9 +187,11 @@ func commits() []Claim {
 						"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
 				})
 				b.Do(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 2))
+
 				if r := <-commit; !r.OK() {
 					return reads("yes", "the commit: %v", r)
 				}
+
 				return reads("no", "the commit: accepted")
 			},
 		},
@@ -190,10 +208,12 @@ func commits() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1, K: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				b.Until("the primary notices", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
+
 				r := b.SA(0).TryFor(commitTime, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 0))
 				if r.OK() && b.Soon(5*time.Second, func() bool { return a.Insert(0).OK() }) {
 					return reads("yes", "%v, then writes: accepted", r)
 				}
+
 				return reads("no", "%v", r)
 			},
 		},
@@ -212,6 +232,7 @@ func commits() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("freeze", b.Servers[i].Freeze(b.ctx))
 				}
+
 				over := time.Now().Add(buildLease)
 				commit := b.background(0, commitTime, a.insert())
 				b.Until("the commit waits", func() bool {
@@ -219,14 +240,18 @@ func commits() []Claim {
 						"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT'") != "0"
 				})
 				b.Must("freeze", b.Servers[0].Freeze(b.ctx))
+
 				for _, i := range []int{1, 2} {
 					b.Must("thaw", b.Servers[i].Thaw(b.ctx))
 				}
+
 				b.Until("the lease is over", func() bool { return time.Now().After(over.Add(time.Second)) })
 				b.Must("thaw", b.Servers[0].Thaw(b.ctx))
+
 				if r := <-commit; !r.OK() {
 					return reads("no", "")
 				}
+
 				return reads("yes", "the commit: accepted")
 			},
 		},
@@ -250,6 +275,7 @@ func roles() []Claim {
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
 				a.enter(1, true)
 				b.Soon(5*time.Second, func() bool { return a.Role(1) == "SECONDARY" })
+
 				return reads(a.Role(1), "")
 			},
 		},
@@ -266,6 +292,7 @@ func roles() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				b.Soon(12*time.Second, func() bool { return a.Role(1) != "SECONDARY" })
+
 				return reads(a.Role(1), "after the session time-out")
 			},
 		},
@@ -285,8 +312,10 @@ func roles() []Claim {
 				}) {
 					return reads("yes", "")
 				}
+
 				r := a.Seat(2)
 				b.Until("it follows", func() bool { return a.Seen(1, 2, "connected_state") == "1" })
+
 				return reads("not before SET (ROLE = SECONDARY)", "%v", r)
 			},
 		},
@@ -305,18 +334,23 @@ func roles() []Claim {
 				if r := a.Offline(0); !r.OK() {
 					b.Stop("OFFLINE: %v", r)
 				}
+
 				a.Becomes(0, "RESOLVING")
 				begin := time.Now()
+
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Writes(1)
+
 				switch took := time.Since(begin); {
 				case took < 5*time.Second:
 					return reads("under 5 s", "")
 				case took < 15*time.Second:
 					return reads("up to 15 s", "")
 				}
+
 				return reads("longer", "")
 			},
 		},
@@ -335,13 +369,16 @@ func roles() []Claim {
 				b.Must("start", b.Servers[0].Start(b.ctx))
 				b.Up(0)
 				a.Becomes(0, "RESOLVING")
+
 				r := a.Seat(0)
 				if b.Soon(2*time.Second, func() bool { return a.Role(0) == "SECONDARY" }) {
 					return reads("no", "")
 				}
+
 				if !r.Has(41104) {
 					return reads("", "%v", r)
 				}
+
 				last := time.Now()
 				if b.Soon(60*time.Second, func() bool {
 					if time.Since(last) > 3*time.Second {
@@ -349,15 +386,19 @@ func roles() []Claim {
 						a.Seat(0)
 						last = time.Now()
 					}
+
 					return a.Role(0) == "SECONDARY"
 				}) {
 					return reads("yes, until it was repeated", "")
 				}
+
 				for _, i := range []int{0, 1} {
 					b.Do(i, tsql.StopEndpoint("mirroring"), tsql.StartEndpoint("mirroring"))
 				}
+
 				a.Seat(0)
 				a.Becomes(0, "SECONDARY")
+
 				return reads("yes, until both endpoints were restarted", "")
 			},
 		},
@@ -377,17 +418,21 @@ func roles() []Claim {
 				if r := a.Offline(1); !r.OK() {
 					b.Stop("OFFLINE: %v", r)
 				}
+
 				a.Becomes(1, "RESOLVING")
 				a.Seat(1)
 				a.Becomes(1, "SECONDARY")
 				a.InStep()
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := b.SA(1).TryFor(time.Second, tsql.Failover(tsql.Guard{Group: a.Name}, false)); !r.Silent() {
 					return reads("it does not wait", "%v", r)
 				}
+
 				if b.Soon(10*time.Second, func() bool { return a.Role(1) == "PRIMARY" }) {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -404,10 +449,13 @@ func roles() []Claim {
 				a := b.Make(Group{Databases: 1})
 				before := a.Sequence(0)
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Writes(1)
+
 				switch after := a.Sequence(1); {
 				case after>>32 > before>>32:
 					return reads("its high word rises", "by %d", after>>32-before>>32)
@@ -434,9 +482,11 @@ func roles() []Claim {
 					Lease:    3 * time.Second,
 					First:    b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
+
 				if b.Soon(6*time.Second, func() bool { return a.Lease(0) == 0 }) {
 					return reads("yes", "nothing remains after its time")
 				}
+
 				return reads("no, from the first renewal", "something remains after its time")
 			},
 		},
@@ -478,6 +528,7 @@ func roles() []Claim {
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				b.Must("kill", b.Servers[2].Kill(b.ctx))
 				r := a.Offline(0)
+
 				return either(
 					r.OK() && b.Soon(10*time.Second, func() bool { return a.Role(0) == "RESOLVING" }), "%v", r,
 				)
@@ -493,6 +544,7 @@ func roles() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.DropGroup(a.Name))
 				w := a.Insert(0)
+
 				return either(
 					w.OK() && a.Role(0) == "PRIMARY" && a.Seen(0, 2, "connected_state") != none, "writes: %v", w,
 				)
@@ -507,10 +559,12 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.Leave(tsql.Guard{Group: a.Name}))
+
 				if left := b.Get(2, tsql.Left(a.Name)); left != "0" {
 					return reads("later", "JOIN meanwhile: %v",
 						b.Try(2, withoutGuard(tsql.Join(a.Name, true), "ALTER AVAILABILITY")))
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -522,6 +576,7 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
+
 				return refused(b.Try(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 1)), 19407)
 			},
 		},
@@ -537,9 +592,11 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
+
 				if b.Soon(15*time.Second, func() bool { return a.Role(0) != "PRIMARY" }) {
 					return reads("yes", "%s", a.Role(0))
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -554,9 +611,11 @@ func roles() []Claim {
 				b.Until("nothing remains", func() bool { return a.Lease(0) <= 0 })
 				begin := time.Now()
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
+
 				if time.Since(begin) < 3*time.Second {
 					return reads("under 3 s", "")
 				}
+
 				return reads("longer", "")
 			},
 		},
@@ -570,32 +629,38 @@ func roles() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				other := b.Unique("other")
 				now := time.Now()
+
 				r := b.As(1, productLogin, productPassword,
 					tsql.CreateCertificate(other, other, now.AddDate(0, 0, -2), now.AddDate(1, 0, 0)),
 					tsql.ExportCertificate(other))
 				if !r.OK() {
 					b.Stop("make a certificate: %v", r)
 				}
+
 				public := r.Results[len(r.Results)-1].Row(0).Bytes(tsql.ExportedColumn)
 				if r := b.As(
 					0, productLogin, productPassword, tsql.TrustCertificate(other, public, "mirroring"),
 				); !r.OK() {
 					b.Stop("trust it: %v", r)
 				}
+
 				links := func() int {
 					r := b.Try(0, "EXEC sp_readerrorlog 0, 1, N'successfully established'")
 					if !r.OK() || len(r.Results) == 0 {
 						b.Stop("read the error log: %v", r)
 					}
+
 					return len(r.Results[0].Rows)
 				}
 				before := links()
 				b.Do(1, tsql.SetEndpointCertificate("mirroring", other))
 				defer func() { b.Try(1, tsql.SetEndpointCertificate("mirroring", certificateOf(b.Servers[1]))) }()
+
 				if b.Soon(10*time.Second, func() bool { return links() > before }) {
 					b.Until("the replica is connected", func() bool { return a.Seen(0, 1, "connected_state") == "1" })
 					return reads("yes, they are recreated", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -612,6 +677,7 @@ func roles() []Claim {
 				)); !r.OK() {
 					return reads("no", "%v", r)
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -622,6 +688,7 @@ func roles() []Claim {
 			Unsimulated: "any text is taken",
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
+
 				return refused(
 					b.Try(0, fmt.Sprintf("ALTER AVAILABILITY GROUP %s MODIFY REPLICA ON N'%s' WITH (PRIMARY_ROLE "+
 						"(READ_WRITE_ROUTING_URL = N'none'))", a.Name, b.Servers[0].Name())),
@@ -642,6 +709,7 @@ func roles() []Claim {
 				case r.Err != nil && r.Err.Number >= 41100 && r.Err.Number < 41200:
 					return reads("41100 to 41199", "%v", r)
 				}
+
 				return reads("", "%v", r)
 			},
 		},
@@ -659,6 +727,7 @@ func roles() []Claim {
 					"CREATE AVAILABILITY",
 				)
 				r := b.Try(0, "IF 1 = 1\nBEGIN\n"+create+"\nEND")
+
 				return either(r.OK(), "%v", r)
 			},
 		},
@@ -676,6 +745,7 @@ func roles() []Claim {
 				}
 				long := create(65)
 				short := create(64)
+
 				return either(long.Has(19544) && short.OK(), "65: %v; 64: %v", long, short)
 			},
 		},
@@ -692,6 +762,7 @@ func roles() []Claim {
 					refused := !b.Soon(8*time.Second, l.connected)
 					l.restart(certificateOf(b.Servers[1]))
 					b.Until("a valid certificate ends that", l.connected)
+
 					return either(stays && refused, "stays: %t; refused after the restart: %t", stays, refused)
 				})
 			},
@@ -708,9 +779,11 @@ func roles() []Claim {
 					b.Must("cut", b.site.Cut(b.ctx, 0, 1))
 					b.Until("the link is down", func() bool { return !l.connected() })
 					b.Must("heal", b.site.Heal(b.ctx, 0, 1))
+
 					if b.Soon(15*time.Second, l.connected) {
 						return reads("yes", "")
 					}
+
 					return reads("no", "")
 				})
 			},
@@ -732,14 +805,17 @@ func roles() []Claim {
 				b.Soon(10*time.Second, func() bool { return false })
 				b.Must("start", b.Servers[1].Start(b.ctx))
 				b.Up(1)
+
 				if b.Soon(10*time.Second, func() bool {
 					if a.Role(1) == "RESOLVING" {
 						a.Seat(1)
 					}
+
 					return a.Seen(0, 1, "connected_state") == "1"
 				}) {
 					return reads("yes", "")
 				}
+
 				return reads("no, the primary pauses before it dials again", "")
 			},
 		},
@@ -760,16 +836,20 @@ func roles() []Claim {
 						b.Try(0, tsql.GrantConnect("mirroring", certificateOf(b.Servers[i])))
 					}
 				}()
+
 				for _, i := range peers {
 					b.Do(0, fmt.Sprintf("DENY CONNECT ON ENDPOINT::mirroring TO %s",
 						tsql.Ident(certificateOf(b.Servers[i]))))
 				}
+
 				b.Do(0, tsql.StopEndpoint("mirroring"))
 				b.Until("the links are down", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
 				b.Do(0, tsql.StartEndpoint("mirroring"))
+
 				if b.Soon(15*time.Second, func() bool { return a.Seen(0, 1, "connected_state") == "1" }) {
 					return reads("that of the owner of its certificate", "the login was denied and the peer connects")
 				}
+
 				return reads("that of the login made from it", "")
 			},
 		},
@@ -790,16 +870,19 @@ func (b *Bench) outdated(look func(outdatedLink) Answer) Answer {
 	// Expiry dates are literals.
 	end := b.Get(1, "SELECT CONVERT(varchar(30), DATEADD(second, 12, GETUTCDATE()), 120)")
 	over := func() bool { return b.Get(1, "SELECT CONVERT(varchar(30), GETUTCDATE(), 120)") > end }
+
 	r := b.As(1, productLogin, productPassword,
 		"CREATE CERTIFICATE "+l.certificate+" WITH SUBJECT = 'short', EXPIRY_DATE = '"+end+"'",
 		tsql.ExportCertificate(l.certificate))
 	if !r.OK() {
 		b.Stop("make a certificate that ends soon: %v", r)
 	}
+
 	public := r.Results[len(r.Results)-1].Row(0).Bytes(tsql.ExportedColumn)
 	if r := b.As(0, productLogin, productPassword, tsql.TrustCertificate(l.certificate, public, "mirroring")); !r.OK() {
 		b.Stop("trust it: %v", r)
 	}
+
 	l.connected = func() bool { return a.Seen(0, 1, "connected_state") == "1" }
 	l.restart = func(certificate string) {
 		b.Do(1, tsql.SetEndpointCertificate("mirroring", certificate), tsql.StopEndpoint("mirroring"))
@@ -809,10 +892,13 @@ func (b *Bench) outdated(look func(outdatedLink) Answer) Answer {
 	defer func() { b.Try(1, tsql.SetEndpointCertificate("mirroring", certificateOf(b.Servers[1]))) }()
 	l.restart(l.certificate)
 	b.Until("it connects with that certificate", l.connected)
+
 	if over() {
 		b.Stop("the certificate ended before the link was up")
 	}
+
 	b.Until("the certificate is over", over)
+
 	return look(l)
 }
 
@@ -820,9 +906,12 @@ func (b *Bench) outdated(look func(outdatedLink) Answer) Answer {
 func (b *Bench) promoted() *AG {
 	a := b.Make(Group{Databases: 1})
 	b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 	if r := a.Failover(1, false); !r.OK() {
 		b.Stop("FAILOVER: %v", r)
 	}
+
 	a.Becomes(1, "PRIMARY")
+
 	return a
 }

@@ -20,10 +20,12 @@ func (b *Bench) option(name string) string {
 func (b *Bench) withAdvanced(options ...string) (undo func()) {
 	const show = "show advanced options"
 	b.Do(0, tsql.Configure(show, 1), tsql.Reconfigure())
+
 	return func() {
 		for _, name := range append(options, show) {
 			b.Try(0, tsql.Configure(name, 0))
 		}
+
 		b.Try(0, tsql.Reconfigure())
 	}
 }
@@ -31,6 +33,7 @@ func (b *Bench) withAdvanced(options ...string) (undo func()) {
 // options are the claims behind spec.serverSettings.
 func options() []Claim {
 	const dop, interval, fill = "max degree of parallelism", "recovery interval (min)", "fill factor (%)"
+
 	return []Claim{
 		{
 			ID: "options-advanced",
@@ -40,6 +43,7 @@ func options() []Claim {
 			Try: func(b *Bench) Answer {
 				listed := b.option(dop)
 				r := b.Try(0, tsql.Configure(dop, 1))
+
 				return either(listed != none && r.Has(15123), "%s", r)
 			},
 		},
@@ -52,6 +56,7 @@ func options() []Claim {
 				defer b.withAdvanced()()
 				low := b.Try(0, tsql.Configure("max worker threads", 5))
 				automatic := b.Try(0, tsql.Configure("max worker threads", 0))
+
 				return either(low.Has(15129) && automatic.OK(), "%s; %s", low, automatic)
 			},
 		},
@@ -73,6 +78,7 @@ func options() []Claim {
 				held := b.option(dop) + ", " + b.option(interval)
 				b.Do(0, tsql.Configure(interval, 0), tsql.Reconfigure())
 				got := fmt.Sprintf("%s, then %s", held, b.option(dop))
+
 				return either(r.Has(5807) && got == "1 0, 61 0, then 1 1", "%s; %s", r, got)
 			},
 		},
@@ -88,6 +94,7 @@ func options() []Claim {
 				after := b.option(fill)
 				undo()
 				b.Restart(0)
+
 				return either(before == "80 0" && after == "80 80", "%s, then %s", before, after)
 			},
 		},
@@ -98,6 +105,7 @@ func options() []Claim {
 			Try: func(b *Bench) Answer {
 				defer b.withAdvanced("xp_cmdshell")()
 				r := b.Try(0, tsql.Configure("xp_cmdshell", 1))
+
 				return either(r.Has(15392), "%s", r)
 			},
 		},

@@ -21,6 +21,7 @@ func restores() []Claim {
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, tsql.BackupToNull(r.from), tsql.BackupDifferential(r.from, r.base+".dif"), r.full("NORECOVERY"))
+
 				return refused(
 					b.Try(0, fmt.Sprintf("RESTORE DATABASE %s FROM DISK = N'%s.dif' WITH NORECOVERY", r.to, r.base)),
 					3136,
@@ -37,6 +38,7 @@ func restores() []Claim {
 				// Nothing is dialed: there is no credential to do it with.
 				said, r := b.Says(0, "BACKUP DATABASE "+b.NewDatabase(0)+" TO URL = N's3://127.0.0.1:9/none/none.bak'")
 				text, _ := said.find(3201)
+
 				return either(strings.Contains(text, "50("), "%v; error 50: %t", r, strings.Contains(text, "50("))
 			},
 		},
@@ -48,6 +50,7 @@ func restores() []Claim {
 				said, r := b.Says(0, "BACKUP DATABASE "+b.NewDatabase(0)+" TO DISK = N'NUL' WITH STATS = 10")
 				_, progress := said.find(3211)
 				_, end := said.find(3014)
+
 				return either(r.OK() && progress > 1 && end == 1, "%v; progress: %t; end: %t",
 					r, progress > 1, end == 1)
 			},
@@ -59,6 +62,7 @@ func restores() []Claim {
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				early := b.Get(0, "SELECT CONVERT(varchar(23), DATEADD(hour, -1, GETDATE()), 126)")
+
 				return refused(b.Try(0, r.full("NORECOVERY, STOPAT = '"+early+"'")), 4338)
 			},
 		},
@@ -89,6 +93,7 @@ func restores() []Claim {
 					r.log(0, "NORECOVERY, STOPAT = '"+at+"'"),
 					"RESTORE DATABASE "+r.to+" WITH RECOVERY",
 				)
+
 				switch rows := b.Get(0, "SELECT COUNT(*) FROM "+r.to+".dbo.t"); rows {
 				case "2":
 					return reads("that of the server that restores", "")
@@ -117,6 +122,7 @@ func restores() []Claim {
 					r.full("NORECOVERY"),
 					r.log(0, "RECOVERY"),
 				)
+
 				return reads(
 					b.Get(0,
 						"SELECT CASE WHEN is_broker_enabled = 1 THEN 'yes' ELSE 'no' END FROM "+
@@ -134,6 +140,7 @@ func restores() []Claim {
 				b.Do(0, tsql.EnableBroker(r.from), r.full("RECOVERY"))
 				answer := refused(b.Try(0, tsql.EnableBroker(r.to)), 9772)
 				b.Do(0, "ALTER DATABASE "+r.from+" SET DISABLE_BROKER WITH ROLLBACK IMMEDIATE", tsql.EnableBroker(r.to))
+
 				return answer
 			},
 		},
@@ -155,13 +162,16 @@ func restores() []Claim {
 				b.Carry(0, 1, d+".bak")
 				b.Carry(0, 1, d+"-0.trn")
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, true); !r.OK() {
 					b.Stop("FORCE: %v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
 				b.Try(1, tsql.ResumeDatabase(d))
 				a.Writes(1)
 				b.Do(1, tsql.BackupLog(d, b.file(1, d+"-1.trn")), r.full("NORECOVERY"), r.log(1, "NORECOVERY"))
+
 				return refused(b.Try(1, r.log(0, "NORECOVERY")), 4330)
 			},
 		},
@@ -179,6 +189,7 @@ func restores() []Claim {
 				b.Do(1, tsql.BackupFull(d, b.file(1, d+".bak")))
 				b.Carry(1, 0, d+".bak")
 				r := restoring{b: b, from: d, to: d, base: b.file(0, d)}
+
 				return refused(b.Try(0, r.full("RECOVERY")), 3169)
 			},
 		},
@@ -199,12 +210,15 @@ func restores() []Claim {
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL'", "INSERT INTO "+d+".dbo.t (v) VALUES (1)")
 				base := func() string { return b.dataFile(0, d, "differential_base_guid") }
 				own := base()
+
 				if r := b.Try(1, "BACKUP DATABASE "+d+" TO DISK = N'NUL'"); !r.OK() {
 					b.Stop("a full backup on the secondary: %v", r)
 				}
+
 				// the primary can hear of it after the client does, or never
 				b.Soon(patience/4, func() bool { return base() != own })
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH DIFFERENTIAL")
+
 				newest := func(i int, column, kind string) string {
 					return b.Get(i,
 						"SELECT TOP 1 CONVERT(varchar(36), "+column+
@@ -217,6 +231,7 @@ func restores() []Claim {
 				case newest(0, "backup_set_uuid", "D"):
 					return reads("on the last one of the same server", "")
 				}
+
 				return reads("", "on neither")
 			},
 		},
@@ -235,6 +250,7 @@ func restores() []Claim {
 				case r.Has(155):
 					b.Stop("the option is not known: %v", r)
 				}
+
 				return reads("no", "%v", r)
 			},
 		},
@@ -247,11 +263,13 @@ func restores() []Claim {
 				r := b.chain(0)
 				b.Do(0, r.full("RECOVERY"))
 				other := r
+
 				other.to = b.Unique("db")
 				again := strings.ReplaceAll(other.full("RECOVERY"), "/"+other.to, "/"+strings.ToUpper(r.to))
 				if x := b.Try(0, again); !x.OK() {
 					return reads("no", "%v for a second database whose files differ in case only", x)
 				}
+
 				return reads("yes", "two databases have files that differ in case only")
 			},
 		},

@@ -15,6 +15,7 @@ import (
 // listener at 0.0.0.0 could serve.
 func routing() []Claim {
 	const source = "the test setup of MaterializeInc/tiberius, under CLUSTER_TYPE = NONE"
+
 	return []Claim{
 		{
 			ID:      "routing-needs-listener",
@@ -25,6 +26,7 @@ func routing() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				a.route(0, 1)
 				at := a.reader(0)
+
 				return either(at == b.Servers[0].Name(), "it reached %s", at)
 			},
 		},
@@ -50,11 +52,13 @@ func routing() []Claim {
 				address := func() string {
 					return b.Get(1, "SELECT local_net_address FROM sys.dm_exec_connections WHERE session_id = @@SPID")
 				}
+
 				before := address()
 				answer := wildcardListener(b, func() { b.Move(1) })
 				if answer.Reading == "yes" && address() == before {
 					b.Must("move", fmt.Errorf("%w: the server has kept its address", ErrNotHere))
 				}
+
 				return answer
 			},
 		},
@@ -78,6 +82,7 @@ func wildcardListener(b *Bench, between func()) Answer {
 			" ADD LISTENER N'readers' (WITH IP ((N'0.0.0.0', N'255.255.255.0')), PORT = 1433)"); !r.OK() {
 		return reads("no", "ADD LISTENER: %v", r)
 	}
+
 	routes := func(from, to int) bool {
 		a.route(from, to)
 		return b.Soon(10*time.Second, func() bool { return a.reader(from) == b.Servers[to].Name() })
@@ -87,27 +92,36 @@ func wildcardListener(b *Bench, between func()) Answer {
 			if a.Role(i) == "RESOLVING" {
 				a.Seat(i)
 			}
+
 			return a.Role(i) == "SECONDARY" && a.Seen(1-i, i, "connected_state") == "1"
 		})
 		a.InStep()
 	}
+
 	if !routes(0, 1) {
 		return reads("no", "readers are not routed")
 	}
+
 	between()
 	seat(1)
+
 	if r := a.Offline(0); !r.OK() {
 		b.Stop("OFFLINE: %v", r)
 	}
+
 	a.Becomes(0, "RESOLVING")
+
 	if r := a.Failover(1, false); !r.OK() {
 		b.Stop("FAILOVER: %v", r)
 	}
+
 	a.Becomes(1, "PRIMARY")
 	seat(0)
+
 	if !routes(1, 0) {
 		return reads("only on the first primary", "")
 	}
+
 	return reads("yes", "")
 }
 
@@ -129,5 +143,6 @@ func (a *AG) reader(i int) string {
 		c.Database = a.Databases[0]
 		c.ReadOnlyIntent = true
 	})
+
 	return name
 }

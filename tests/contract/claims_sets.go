@@ -38,6 +38,7 @@ func (b *Bench) moment() string {
 	b.Until("time has passed", func() bool { return b.Get(0, clock) > last })
 	at := b.Get(0, clock)
 	b.Until("time has passed", func() bool { return b.Get(0, clock) > at })
+
 	return at
 }
 
@@ -55,6 +56,7 @@ func sets() []Claim {
 				b.Do(0, tsql.BackupLog(r.from, r.base+"-1.trn"))
 				touch, shown := b.newest(0, r.from, "first_lsn") == last, b.recoveryStatus(0, r.from,
 					"last_log_backup_lsn") == b.newest(0, r.from, "last_lsn")
+
 				return either(touch && shown, "they touch: %t; the view agrees: %t", touch, shown)
 			},
 		},
@@ -70,6 +72,7 @@ func sets() []Claim {
 					tsql.BackupDifferential(r.from, r.base+".dif"))
 				file, set := b.dataFile(0, r.from, "differential_base_guid") == full,
 					b.newest(0, r.from, "differential_base_guid") == full
+
 				return either(file && set, "file: %t; differential: %t", file, set)
 			},
 		},
@@ -82,6 +85,7 @@ func sets() []Claim {
 				n := b.Number(0,
 					"SELECT SUM(DATEPART(millisecond, backup_start_date) + DATEPART(millisecond, "+
 						"backup_finish_date)) FROM msdb.dbo.backupset WHERE database_name = N'"+r.from+"'")
+
 				return either(n == 0, "fractions: %t", n != 0)
 			},
 		},
@@ -96,6 +100,7 @@ func sets() []Claim {
 				before := b.Get(0, end)
 				b.Do(0, "INSERT INTO "+d+".dbo.t (v) VALUES (1)")
 				parts, moved := strings.Count(before, ":")+1, b.Get(0, end) != before
+
 				return either(parts == 3 && moved, "%d parts; moved: %t", parts, moved)
 			},
 		},
@@ -113,6 +118,7 @@ func sets() []Claim {
 				b.Must("cut it", b.Servers[0].Write(b.ctx, name, content[:len(content)/2]))
 				header := b.Try(0, "RESTORE HEADERONLY FROM DISK = N'"+r.base+".bak'")
 				restore := b.Try(0, r.full("RECOVERY"))
+
 				return either(restore.Has(3203), "header: %v; restore: %v", header, restore)
 			},
 		},
@@ -128,6 +134,7 @@ func sets() []Claim {
 				b.Restart(0)
 				lsn := b.dataFile(0, r.to, "redo_start_lsn") == b.newest(0, r.from, "last_lsn")
 				fork := b.dataFile(0, r.to, "redo_start_fork_guid") == b.newest(0, r.from, "last_recovery_fork_guid")
+
 				return either(lsn && fork, "LSN: %t; fork: %t", lsn, fork)
 			},
 		},
@@ -145,6 +152,7 @@ func sets() []Claim {
 				family := same("family_guid")
 				database := same("database_guid")
 				fork := same("recovery_fork_guid")
+
 				return either(family && !database && !fork, "same family: %t, database: %t, fork: %t",
 					family, database, fork)
 			},
@@ -161,11 +169,13 @@ func sets() []Claim {
 					b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)")
 					at[i] = "NORECOVERY, STOPAT = '" + b.moment() + "'"
 				}
+
 				b.Do(0, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)",
 					tsql.BackupLog(r.from, r.base+"-0.trn"), r.full("NORECOVERY"), r.log(0, at[1]), r.log(0, at[2]))
 				back := b.Try(0, r.log(0, at[0]))
 				b.Do(0, "RESTORE DATABASE "+r.to+" WITH RECOVERY")
 				rows := b.Number(0, "SELECT COUNT(*) FROM "+r.to+".dbo.t")
+
 				return either(back.Has(4335) && rows == 3, "earlier: %v; %d of 4 rows", back, rows)
 			},
 		},
@@ -180,6 +190,7 @@ func sets() []Claim {
 				said, reply := b.Says(0, r.log(0, "RECOVERY, STOPAT = '2999-01-01'"))
 				_, n := said.find(4322)
 				state := b.state(0, r.to)
+
 				return either(reply.OK() && n == 1 && state == "RESTORING", "%v; 4322: %t; %s", reply, n == 1, state)
 			},
 		},
@@ -194,6 +205,7 @@ func sets() []Claim {
 				before := b.Get(0, recent)
 				b.Do(0, tsql.CheckDatabase(r.from, true), tsql.CheckProgress(), tsql.LastChecks())
 				after := b.Get(0, recent)
+
 				return either(before == "no" && after == "yes", "recent before: %s; after: %s", before, after)
 			},
 		},
@@ -209,6 +221,7 @@ func sets() []Claim {
 					"SELECT CONVERT(nvarchar(10), value) FROM "+r.to+
 						".sys.extended_properties WHERE class = 0 AND name = N'marker'")
 				said, check := b.Says(0, fmt.Sprintf("DBCC CHECKDB (N'%s') WITH NO_INFOMSGS, ALL_ERRORMSGS", r.to))
+
 				return either(value == "7" && check.OK() && len(said) == 0, "value %s; CHECKDB: %v with %d messages",
 					value, check, len(said))
 			},
@@ -227,9 +240,11 @@ func sets() []Claim {
 				b.Carry(0, 1, r.from+".bak")
 				r.base = b.file(1, r.from)
 				b.Do(1, r.full("RECOVERY"))
+
 				if b.Number(1, "SELECT COUNT(*) FROM msdb.dbo.backupset WHERE database_name = N'"+r.from+"'") > 0 {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},

@@ -26,6 +26,7 @@ func contained() []Claim {
 				seen, r := b.Enter(0, a.inside(), "sa", saPassword,
 					"SELECT CONCAT(DB_NAME(), N' ', DB_ID(), N' ', (SELECT physical_database_name FROM sys.databases "+
 						"WHERE database_id = DB_ID()))")
+
 				return either(seen == "master 1 "+a.inside(), "%v; %s", r, strings.ReplaceAll(seen, a.Name, "GROUP"))
 			},
 		},
@@ -45,6 +46,7 @@ func contained() []Claim {
 					return r.OK()
 				})
 				outside := b.Get(1, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'"+u+"'")
+
 				return either(r.OK() && outside == "0", "inside: %v; outside: %s", r, outside)
 			},
 		},
@@ -62,6 +64,7 @@ func contained() []Claim {
 				_, before := b.Enter(0, d, u, productPassword, "SELECT 1")
 				b.Do(0, tsql.AddDatabase(a.Name, d))
 				_, after := b.Enter(0, d, u, productPassword, "SELECT 1")
+
 				return either(before.OK() && !after.OK() && !after.Silent(), "before: %v; after it: %v", before, after)
 			},
 		},
@@ -76,6 +79,7 @@ func contained() []Claim {
 				b.Do(0, tsql.DropGroup(a.Name))
 				plain := b.Try(0, a.create("CONTAINED"))
 				reuse := b.Try(0, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
+
 				return either(plain.Has(47142) && reuse.OK(), "%v; with it: %v", plain, reuse)
 			},
 		},
@@ -99,6 +103,7 @@ func contained() []Claim {
 					_, r = b.Enter(1, a.inside(), u, productPassword, "EXEC msdb.dbo.sp_start_job @job_name = N'j'")
 					return !r.Has(18456) && !r.Has(14262)
 				})
+
 				return refused(r, 47149)
 			},
 		},
@@ -113,6 +118,7 @@ func contained() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				b.contained(1)
+
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
 					Name:     b.Unique("ag"),
 					External: true,
@@ -121,6 +127,7 @@ func contained() []Claim {
 				if r.OK() {
 					return reads("yes", "")
 				}
+
 				return reads("no", "%v", r)
 			},
 		},
@@ -133,19 +140,23 @@ func (b *Bench) contained(replicas int) *AG {
 	if r := b.Try(0, a.create("CONTAINED")); !r.OK() {
 		b.Stop("make a contained group: %v", r)
 	}
+
 	for i := 1; i < replicas; i++ {
 		b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(i, ag.ModeSynchronous)))
 		a.Join(i, true)
 		a.owned(i)
 	}
+
 	a.Databases = []string{a.inside()}
 	a.InStep()
+
 	return a
 }
 
 // create is the product's statement with more options.
 func (a *AG) create(options string) string {
 	group := tsql.Group{Name: a.Name, External: true, First: a.b.Replica(0, ag.ModeSynchronous)}
+
 	return strings.Replace(
 		withoutGuard(tsql.CreateGroup(group, time.Time{}), "CREATE AVAILABILITY"), "WITH (", "WITH ("+options+", ", 1,
 	)
@@ -176,6 +187,7 @@ func distributed() []Claim {
 				if b.span(1).linked() {
 					return reads("yes", "")
 				}
+
 				return reads("no", "the copy is never SYNCHRONIZED")
 			},
 		},
@@ -188,6 +200,7 @@ func distributed() []Claim {
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
 				r := b.Alone(s.far, key, failover(s.name))
+
 				return either(!r.OK() && !r.Silent(), "%v", r)
 			},
 		},
@@ -202,18 +215,23 @@ func distributed() []Claim {
 				s := b.spanning(1)
 				b.Do(0, "ALTER AVAILABILITY GROUP "+s.name+" SET (ROLE = SECONDARY)")
 				written := int64(0)
+
 				shut := b.Soon(10*time.Second, func() bool {
 					if !s.a.Insert(0).OK() {
 						return true
 					}
+
 					written++ // the role changes after the answer
+
 					return false
 				}) && !s.a.Insert(s.far).OK()
 				if r := b.Alone(s.far, key, s.force()); !r.OK() {
 					return either(false, "FORCE: %v", r)
 				}
+
 				s.a.Writes(s.far)
 				lost := written + 1 - b.Number(s.far, "SELECT COUNT(*) FROM "+s.a.Databases[0]+".dbo.t")
+
 				return either(shut && lost == 0 && !s.a.Insert(0).OK(), "closed between: %t; rows lost: %d", shut, lost)
 			},
 		},
@@ -227,6 +245,7 @@ func distributed() []Claim {
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
 				b.Do(0, "ALTER AVAILABILITY GROUP "+s.name+" SET (ROLE = SECONDARY)")
+
 				switch r := b.Alone(s.far, s.force()); {
 				case r.OK():
 					return reads("no", "")
@@ -247,6 +266,7 @@ func distributed() []Claim {
 				s := b.spanning(1)
 				near := b.Get(0, s.behind("1 = 1"))
 				far := b.Get(s.far, s.behind("1 = 1"))
+
 				return either(near == "1" && far == "0", "rows there: %s; on the other side: %s", near, far)
 			},
 		},
@@ -262,11 +282,14 @@ func distributed() []Claim {
 				if r := s.a.Offline(0); !r.OK() {
 					b.Stop("OFFLINE: %v", r)
 				}
+
 				if r := s.a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				s.a.Becomes(1, "PRIMARY")
 				s.a.Seat(0)
+
 				s.near = 1
 				for _, i := range []int{s.near, s.far} {
 					b.Do(i, fmt.Sprintf(
@@ -274,7 +297,9 @@ func distributed() []Claim {
 						s.name, s.a.Name, b.Servers[s.near].URL(),
 					))
 				}
+
 				s.a.Writes(s.near)
+
 				return either(s.linked(), "SYNCHRONIZED again")
 			},
 		},
@@ -303,14 +328,17 @@ func (b *Bench) span(replicas int) *span {
 		return fmt.Sprintf("N'%s' WITH (LISTENER_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, "+
 			"FAILOVER_MODE = MANUAL, SEEDING_MODE = AUTOMATIC)", group, b.Servers[i].URL())
 	}
+
 	members := " AVAILABILITY GROUP ON " + member(s.a.Name, 0) + ", " + member(s.other, s.far)
 	if r := b.Try(0, "CREATE AVAILABILITY GROUP "+s.name+" WITH (DISTRIBUTED)"+members); !r.OK() {
 		b.Stop("make a distributed group: %v", r)
 	}
+
 	if r := b.Try(s.far, "ALTER AVAILABILITY GROUP "+s.name+" JOIN"+members,
 		tsql.GrantCreateAnyDatabase(s.other)); !r.OK() {
 		b.Stop("join it: %v", r)
 	}
+
 	return s
 }
 
@@ -320,6 +348,7 @@ func (b *Bench) spanning(replicas int) *span {
 	if !s.linked() {
 		b.Stop("the two groups are not linked")
 	}
+
 	return s
 }
 
@@ -333,6 +362,7 @@ func (s *span) behind(where string) string {
 // linked waits until the second group's copy is SYNCHRONIZED. An idle database needs log for that.
 func (s *span) linked() bool {
 	b := s.a.b
+
 	return b.Soon(patience, func() bool {
 		b.Alone(s.near, tsql.Checkpoint(s.a.Databases[0]))
 		return b.Peek(s.near, s.behind("s.synchronization_state = 2")) == "1"

@@ -24,13 +24,18 @@ func suspensions() []Claim {
 					if a.Role(1) == "SECONDARY" {
 						return true
 					}
+
 					a.Seat(1)
+
 					return false
 				})
+
 				if !b.Soon(patience, suspended) {
 					return either(false, "the copy is not suspended after the restart")
 				}
+
 				after := a.Copy(1, 1, "suspend_reason")
+
 				return either(before == "0" && after == "5", "reason %s before the restart, %s after it", before, after)
 			},
 		},

@@ -22,6 +22,7 @@ func views() []Claim {
 				where := " FROM sys.availability_groups WHERE name = " + tsql.Literal(a.Name)
 				n := b.Get(0, "SELECT cluster_type"+where)
 				text := b.Get(0, "SELECT cluster_type_desc"+where)
+
 				return either(n == "2" && text == "external", "%s, %s", n, text)
 			},
 		},
@@ -35,6 +36,7 @@ func views() []Claim {
 				got := b.Get(0,
 					"SELECT CONCAT(failover_mode, N' ', seeding_mode, N' ', availability_mode, N' ', "+
 						"secondary_role_allow_connections) FROM sys.availability_replicas")
+
 				return either(got == "2 0 1 2", "%s", got)
 			},
 		},
@@ -46,6 +48,7 @@ func views() []Claim {
 				b.Make(Group{Replicas: 1})
 				readers := b.Get(0, "SELECT secondary_role_allow_connections_desc FROM sys.availability_replicas")
 				endpoint := b.Get(0, "SELECT state_desc FROM sys.database_mirroring_endpoints")
+
 				return either(readers == "ALL" && endpoint == "STARTED", "%s, %s", readers, endpoint)
 			},
 		},
@@ -62,6 +65,7 @@ func views() []Claim {
 				if v := b.Make(Group{Databases: 1}).Seen(1, 0, "role_desc"); v != "NULL" && v != none {
 					return reads("yes", "%s", v)
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -89,6 +93,7 @@ func views() []Claim {
 					got = b.Get(1, "SELECT primary_replica FROM sys.dm_hadr_availability_group_states")
 					return got == "NULL" || got == ""
 				})
+
 				return either(gone, "%s", got)
 			},
 		},
@@ -105,6 +110,7 @@ func views() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(0)
 				a.Becomes(0, "RESOLVING")
+
 				return reads(b.state(0, a.Databases[0]), "")
 			},
 		},
@@ -124,11 +130,14 @@ func views() []Claim {
 				b.Until("the database is ONLINE", func() bool {
 					s := b.state(1, a.Databases[0])
 					pending = pending || s == "RECOVERY_PENDING"
+
 					return s == "ONLINE"
 				})
+
 				if pending {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -147,6 +156,7 @@ func views() []Claim {
 				b.Until("the copy has left", func() bool {
 					return b.Peek(1, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
 				})
+
 				return reads(b.state(1, a.Databases[0]), "%v", b.Alone(1, a.insert()))
 			},
 		},
@@ -157,6 +167,7 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				found := b.Get(0, tsql.SpelledName(strings.ToUpper(d)))
+
 				return either(found == d, "%s",
 					map[bool]string{true: "found in other letters", false: found}[found == d])
 			},
@@ -176,12 +187,14 @@ func views() []Claim {
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
 				b.Until("the primary sees it", func() bool { return a.Copy(0, 1, "is_suspended") == "1" })
 				a.Writes(0)
+
 				if b.Soon(3*time.Second, func() bool {
 					v := a.Copy(0, 1, "secondary_lag_seconds")
 					return v != "0" && v != "NULL"
 				}) {
 					return reads("it grows", "")
 				}
+
 				return reads(a.Copy(0, 1, "secondary_lag_seconds"), "")
 			},
 		},
@@ -196,6 +209,7 @@ func views() []Claim {
 				b.Until("the primary sees it", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
 				send := a.Copy(0, 1, "log_send_queue_size")
 				redo := a.Copy(0, 1, "redo_queue_size")
+
 				return either(send == "NULL" && redo == "NULL", "%s, %s", send, redo)
 			},
 		},
@@ -214,9 +228,11 @@ func views() []Claim {
 				b.Until("the primary sees it", func() bool { return a.Copy(0, 1, "is_suspended") == "1" })
 				behind := a.Copy(1, 1, "last_hardened_lsn")
 				a.Writes(0)
+
 				if b.Soon(3*time.Second, func() bool { return a.Copy(0, 0, "last_hardened_lsn") != behind }) {
 					return reads("yes", "")
 				}
+
 				return reads("no, it is that of the slowest", "")
 			},
 		},
@@ -232,10 +248,12 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				a.Writes(1)
+
 				open := "SELECT MIN(current_state) FROM sys.dm_hadr_automatic_seeding WHERE completion_time IS NULL"
 				if b.Soon(10*time.Second, func() bool { return b.Get(1, open) == "NULL" }) {
 					return reads("no", "")
 				}
+
 				return reads("yes", "%s", b.Get(1, open))
 			},
 		},
@@ -250,9 +268,11 @@ func views() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1, None: true})
+
 				if b.Get(0, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_cluster_states") == "0" {
 					return reads("no", "")
 				}
+
 				return reads("yes", "")
 			},
 		},
@@ -268,9 +288,11 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Failover(1, true); !r.OK() {
 					b.Stop("FORCE: %v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
 				own := func() bool { return a.Copy(2, 2, "is_suspended") == "1" }
 				b.Until("the copy is held back", func() bool {
@@ -278,11 +300,14 @@ func views() []Claim {
 						a.Seat(2)
 						return false
 					}
+
 					return own() || a.Copy(1, 2, "is_suspended") == "1"
 				})
+
 				if b.Soon(3*time.Second, own) {
 					return reads("their own", "")
 				}
+
 				return reads("only the new primary", "")
 			},
 		},
@@ -313,12 +338,16 @@ func views() []Claim {
 						a.Seat(2)
 						return false
 					}
+
 					state := a.Copy(1, 2, "synchronization_state")
+
 					return suspended() || state == "1" || state == "2"
 				})
+
 				if b.Soon(3*time.Second, suspended) {
 					return reads("yes", "")
 				}
+
 				return reads("no, it follows", "")
 			},
 		},
@@ -334,6 +363,7 @@ func views() []Claim {
 				second := a.fork(1)
 				a.move(1, 2, true)
 				third := a.fork(2)
+
 				return either(len(first) == len(third) && first == second && second != third,
 					"changed by FAILOVER: %t, by FORCE: %t", first != second, second != third)
 			},
@@ -347,18 +377,24 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
+
 				if r := a.Offline(2); !r.OK() {
 					b.Stop("OFFLINE: %v", r)
 				}
+
 				a.Becomes(2, "RESOLVING")
+
 				before := a.Sequence(2)
 				if r := a.Failover(1, false); !r.OK() {
 					b.Stop("FAILOVER: %v", r)
 				}
+
 				a.Becomes(1, "PRIMARY")
+
 				if b.Soon(5*time.Second, func() bool { return a.Sequence(2) > before }) {
 					return reads("yes", "")
 				}
+
 				return reads("no", "")
 			},
 		},
@@ -378,12 +414,16 @@ func views() []Claim {
 					if a.Role(1) == "RESOLVING" {
 						a.Seat(1)
 					}
+
 					return a.Role(1) == "SECONDARY" && a.Seen(0, 1, "connected_state") == "1"
 				})
+
 				if b.Soon(10*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }) {
 					return reads("yes", "")
 				}
+
 				a.InStep()
+
 				return reads("not before something is written", "")
 			},
 		},
@@ -398,10 +438,12 @@ func views() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
+
 				r := b.Try(0, tsql.AddDatabase(a.Name, b.NewDatabase(0)))
 				if r.Has(988) {
 					return reads("error 988", "")
 				}
+
 				return reads(r.String(), "")
 			},
 		},
@@ -422,6 +464,7 @@ func views() []Claim {
 				b.Do(0, tsql.StartEndpoint("mirroring"))
 				passes := r.Err != nil && r.Err.NotReadyYet()
 				a.Join(1, true)
+
 				return either(passes, "%v, then accepted", r)
 			},
 		},
@@ -436,6 +479,7 @@ func views() []Claim {
 					tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, time.Minute)+"\nCREATE LOGIN "+u+
 						" WITH PASSWORD = N'"+productPassword+"';")
 				went := b.Get(0, "SELECT COUNT(*) FROM sys.server_principals WHERE name = "+tsql.Literal(u)) == "1"
+
 				return either(r.Has(47116) && went, "%v; the next statement was carried out", r)
 			},
 		},
@@ -454,6 +498,7 @@ func views() []Claim {
 					return b.Peek(0, query) != "0" || b.Peek(1, query) != "0"
 				})
 				left := b.Get(1, "SELECT COUNT(*) FROM "+d+".dbo.mine")
+
 				return either(failed && left == "0", "the seeding failed, the database is there")
 			},
 		},
@@ -466,6 +511,7 @@ func views() []Claim {
 				a := b.Make(Group{Replicas: 2, Databases: 1, None: true})
 				b.Restart(0)
 				back := b.Soon(20*time.Second, func() bool { return a.Role(0) == "PRIMARY" })
+
 				return either(back, "%s", a.Role(0))
 			},
 		},
@@ -481,6 +527,7 @@ func views() []Claim {
 				has := func(names []string, name string) bool {
 					return strings.Contains(" "+strings.Join(names, " ")+" ", " "+name+" ")
 				}
+
 				return either(has(data, "master.mdf") && has(logs, "errorlog"), "data/master.mdf, log/errorlog")
 			},
 		},
@@ -497,16 +544,20 @@ func (a *AG) move(from, to int, force bool) {
 	if r := a.Offline(from); !r.OK() {
 		a.b.Stop("OFFLINE: %v", r)
 	}
+
 	a.Becomes(from, "RESOLVING")
+
 	if r := a.Failover(to, force); !r.OK() {
 		a.b.Stop("the promotion: %v", r)
 	}
+
 	a.Becomes(to, "PRIMARY")
 }
 
 // fork is the recovery fork of the first database on a primary, once that accepts writes.
 func (a *AG) fork(i int) string {
 	a.Writes(i)
+
 	return a.b.Peek(i,
 		"SELECT CONVERT(nvarchar(36), recovery_fork_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID("+
 			tsql.Literal(a.Databases[0])+")")

@@ -35,11 +35,13 @@ func (c command) pass(ctx context.Context, input []byte, args ...string) ([]byte
 	cmd := exec.CommandContext(ctx, c.name, append(c.args[:len(c.args):len(c.args)], args...)...)
 	var out, errs bytes.Buffer
 	cmd.Stdin = bytes.NewReader(input)
+
 	cmd.Stdout = &out
 	cmd.Stderr = &errs
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("%s %s: %w: %s", c.name, args[0], err, strings.TrimSpace(errs.String()))
 	}
+
 	return out.Bytes(), nil
 }
 
@@ -68,12 +70,15 @@ func NewContainers(engine, image string) (Lab, error) {
 			engine = "podman"
 		}
 	}
+
 	l := &containers{command: command{name: engine}, image: image, prefix: fmt.Sprintf("contract-%d", os.Getpid())}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	if _, err := l.run(ctx, "info"); err != nil {
 		return nil, fmt.Errorf("no container engine answers: %w", err)
 	}
+
 	return l, nil
 }
 
@@ -91,6 +96,7 @@ func (l *containers) Start(ctx context.Context, n int, env ...string) (Site, err
 		_, err := l.run(ctx, args...)
 		return err
 	}
+
 	fail := func(err error) (Site, error) {
 		return nil, errors.Join(err, site.Close(context.WithoutCancel(ctx)))
 	}
@@ -110,15 +116,18 @@ func (l *containers) Start(ctx context.Context, n int, env ...string) (Site, err
 		if err := network(c.network); err != nil {
 			return fail(err)
 		}
+
 		site.containers = append(site.containers, c)
 		if err := c.launch(ctx, "--volume", strings.TrimSuffix(volume, "/")); err != nil {
 			return fail(err)
 		}
+
 		for j := range i {
 			pair := site.pair(i, j)
 			if err := network(pair); err != nil {
 				return fail(err)
 			}
+
 			for _, k := range []int{i, j} {
 				site.containers[k].pairs = append(site.containers[k].pairs, pair)
 				if err := site.containers[k].join(ctx, pair); err != nil {
@@ -127,6 +136,7 @@ func (l *containers) Start(ctx context.Context, n int, env ...string) (Site, err
 			}
 		}
 	}
+
 	return site, nil
 }
 
@@ -149,6 +159,7 @@ func (c *container) EndpointPort() int32 { return endpointPort }
 func (c *container) Address() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return c.address
 }
 
@@ -160,9 +171,11 @@ func (c *container) launch(ctx context.Context, volume ...string) error {
 	for _, e := range c.env {
 		args = append(args, "--env", e)
 	}
+
 	if _, err := c.run(ctx, append(args, c.image)...); err != nil {
 		return err
 	}
+
 	return c.look(ctx)
 }
 
@@ -178,9 +191,11 @@ func (c *container) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.address, _, _ = strings.Cut(out, "\n")
+
 	return nil
 }
 
@@ -193,6 +208,7 @@ func (c *container) Start(ctx context.Context) error {
 	if err := c.do(ctx, "start"); err != nil {
 		return err
 	}
+
 	return c.look(ctx)
 }
 
@@ -225,23 +241,29 @@ func (c *container) Replace(ctx context.Context, next bool, env ...string) error
 		if err != nil {
 			return err
 		}
+
 		c.image = image
 	}
+
 	if err := c.Stop(ctx); err != nil {
 		return err
 	}
+
 	c.env = append(c.env, env...)
 	old := c.id
+
 	c.replaced = append(c.replaced, old)
 	c.id = fmt.Sprintf("%s-%d", c.network, len(c.replaced))
 	if err := c.launch(ctx, "--volumes-from", old); err != nil {
 		return err
 	}
+
 	for _, n := range c.pairs {
 		if err := c.join(ctx, n); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -251,10 +273,12 @@ func nextImage(image string) (string, error) {
 	if !strings.Contains(image, "/") {
 		return "", fmt.Errorf("%w: %s comes from no registry", ErrNotHere, image)
 	}
+
 	name, tag, _ := strings.Cut(image, ":20")
 	if version := after["20"+strings.TrimSuffix(tag, "-latest")]; version != "" {
 		return name + ":" + version + "-latest", nil
 	}
+
 	return "", fmt.Errorf("%w: it does not know what comes after %s", ErrNotHere, image)
 }
 
@@ -272,6 +296,7 @@ func (s *containerSite) Servers() []Server {
 	for _, c := range s.containers {
 		out = append(out, c)
 	}
+
 	return out
 }
 
@@ -282,11 +307,13 @@ func (s *containerSite) pair(i, j int) string {
 // Move replaces a container by one whose clients come through a new network.
 func (s *containerSite) Move(ctx context.Context, i int) error {
 	c := s.containers[i]
+
 	c.network += "-moved"
 	s.networks = append(s.networks, c.network)
 	if _, err := s.run(ctx, "network", "create", c.network); err != nil {
 		return err
 	}
+
 	return c.Replace(ctx, false)
 }
 
@@ -294,23 +321,29 @@ func (s *containerSite) Move(ctx context.Context, i int) error {
 func (s *containerSite) Cut(ctx context.Context, i, j int) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	pair := s.pair(i, j)
 	if s.cuts[pair] {
 		return nil
 	}
+
 	_, err := s.run(ctx, "network", "disconnect", "--force", pair, s.containers[max(i, j)].id)
 	s.cuts[pair] = err == nil
+
 	return err
 }
 
 func (s *containerSite) Heal(ctx context.Context, i, j int) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	pair := s.pair(i, j)
 	if !s.cuts[pair] {
 		return nil
 	}
+
 	delete(s.cuts, pair)
+
 	return s.containers[max(i, j)].join(ctx, pair)
 }
 
@@ -323,9 +356,11 @@ func (s *containerSite) Close(ctx context.Context) error {
 			errs = append(errs, err)
 		}
 	}
+
 	for _, n := range s.networks {
 		_, err := s.run(ctx, "network", "rm", n)
 		errs = append(errs, err)
 	}
+
 	return errors.Join(errs...)
 }

@@ -27,6 +27,7 @@ var shared = sync.OnceValues(func() (*Runner, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return NewRunner(lab), nil
 })
 
@@ -34,14 +35,18 @@ var started bool
 
 func runner(t *testing.T) *Runner {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	started = true
+
 	r, err := shared()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return r
 }
 
@@ -52,6 +57,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+
 	code := m.Run()
 	if started {
 		if r, err := shared(); err == nil {
@@ -61,6 +67,7 @@ func TestMain(m *testing.M) {
 			}
 		}
 	}
+
 	os.Exit(code)
 }
 
@@ -72,10 +79,12 @@ func untilStopped(t *testing.T) context.Context {
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-min(tidyTime, time.Until(deadline)/2)))
 		t.Cleanup(stop)
 	}
+
 	if os.Getenv("SQLSERVER_IMAGE") != "" { // containers and pods do not get the terminal's signals
 		ctx, stop = signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 		context.AfterFunc(ctx, stop)
 	}
+
 	return ctx
 }
 
@@ -83,54 +92,69 @@ func untilStopped(t *testing.T) context.Context {
 func TestContract(t *testing.T) {
 	r := runner(t)
 	t.Parallel()
+
 	ctx := untilStopped(t)
 	subject, err := r.Subject(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Log(subject.Name())
+
 	defaults, err := readings.Of(readings.Seen(), subject.Major())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	result := &Result{Subject: subject, Image: os.Getenv("SQLSERVER_IMAGE")}
 	t.Cleanup(func() { save(t, result) }) // after the last claim
+
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			t.Run(c.ID, func(t *testing.T) {
 				if !c.applies(subject.Major()) {
 					t.Skip("it is about another version")
 				}
+
 				if r.lab.Sites() > 1 {
 					t.Parallel() // else in order: what matters most comes first
 				}
+
 				a, err := r.Ask(ctx, &c)
 				if subject.Simulated && c.Unsimulated == "" && a.Verdict == Undecided {
 					t.Logf("%s; asked again, as the servers were not ready in time", a.Seen)
 					a, err = r.Ask(ctx, &c)
 				}
+
 				if ctx.Err() != nil {
 					t.Fatalf("no answer, because the run was stopped: %v", errors.Join(context.Cause(ctx), err))
 				}
+
 				if err != nil {
 					t.Error(err)
 				}
+
 				t.Logf("%s: %s: %s; %s", c.Says, a.Verdict, a.Reading, a.Seen)
 				result.Note(c.ID, a)
+
 				if dir := os.Getenv("CONTRACT_ANSWERS"); dir != "" {
 					if err := result.Save(dir); err != nil {
 						t.Error(err)
 					}
 				}
+
 				if subject.Simulated && c.Unsimulated != "" {
 					if a.Verdict == Holds || a.Verdict == Reading {
 						t.Errorf("the simulator no longer lacks this (%s): take the note away", c.Unsimulated)
 					}
+
 					return
 				}
+
 				if a.Verdict == Differs || (a.Verdict == Undecided && (subject.Simulated || !c.question())) {
 					t.Fail()
 				}
+
 				if subject.Simulated && c.question() && os.Getenv("LAB") == "" {
 					if want := c.Readings[assumed(&c, defaults)].Reading; a.Reading != want {
 						t.Errorf("the simulator's default is %q", want)
@@ -150,15 +174,18 @@ func assumed(c *Claim, defaults engine.Readings) int {
 			return i
 		}
 	}
+
 	return 0
 }
 
 // save writes the document where make contract wants it. A run of single claims changes no page.
 func save(t *testing.T, r *Result) {
 	t.Helper()
+
 	if os.Getenv("CONTRACT_WRITE") != "1" {
 		return
 	}
+
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			if _, tried := r.Answers[c.ID]; !tried && c.applies(r.Major()) {
@@ -167,10 +194,12 @@ func save(t *testing.T, r *Result) {
 			}
 		}
 	}
+
 	if r.Simulated && r.Image != "" {
 		t.Log("nothing is written: what the simulator does is told by its processes")
 		return
 	}
+
 	if err := Publish("../..", Topics(), r); err != nil {
 		t.Fatal(err)
 	}
@@ -180,35 +209,44 @@ func save(t *testing.T, r *Result) {
 // differently finds out nothing.
 func TestQuestions_TellReadingsApart(t *testing.T) {
 	long.Only(t, "it tries every question again under each other reading")
+
 	if os.Getenv("LAB") != "" || os.Getenv("SQLSERVER_IMAGE") != "" {
 		t.Skip("only the simulator's processes can be told how to behave")
 	}
+
 	r := runner(t)
 	t.Parallel()
+
 	subject, err := r.Subject(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defaults, err := readings.Of(readings.Seen(), subject.Major())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			for i, choice := range c.Readings {
 				if i == assumed(&c, defaults) || choice.Setting == "" {
 					continue
 				}
+
 				t.Run(c.ID+"/"+choice.Setting, func(t *testing.T) {
 					t.Parallel()
+
 					a, err := r.Ask(t.Context(), &c, choice.Setting)
 					if a.Verdict == Undecided {
 						t.Logf("%s; asked again, as the servers were not ready in time", a.Seen)
 						a, err = r.Ask(t.Context(), &c, choice.Setting)
 					}
+
 					if err != nil {
 						t.Fatal(err)
 					}
+
 					if a.Verdict != Reading || a.Reading != choice.Reading {
 						t.Errorf("%s: got %s %q (%s), want %q", c.Says, a.Verdict, a.Reading, a.Seen, choice.Reading)
 					}
@@ -221,11 +259,14 @@ func TestQuestions_TellReadingsApart(t *testing.T) {
 // TestGroups_AreMadeUnderEachReading: else no claim about groups is decided on a server that behaves so.
 func TestGroups_AreMadeUnderEachReading(t *testing.T) {
 	long.Only(t, "it makes a group under each reading")
+
 	if os.Getenv("LAB") != "" || os.Getenv("SQLSERVER_IMAGE") != "" {
 		t.Skip("only the simulator's processes can be told how to behave")
 	}
+
 	r := runner(t)
 	t.Parallel()
+
 	settings := map[string]bool{"": true}
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
@@ -233,9 +274,11 @@ func TestGroups_AreMadeUnderEachReading(t *testing.T) {
 				if settings[choice.Setting] {
 					continue
 				}
+
 				settings[choice.Setting] = true
 				t.Run(choice.Setting, func(t *testing.T) {
 					t.Parallel()
+
 					a, err := r.Ask(t.Context(), &Claim{
 						Servers: 2,
 						Try: func(b *Bench) Answer {

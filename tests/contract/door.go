@@ -52,18 +52,22 @@ func (b *Bench) Knock(i int, query string, way func(*msdsn.Config)) (string, Rep
 	stop := context.AfterFunc(ctx, l.cut)
 	defer stop()
 	defer l.cut()
+
 	var v sql.NullString
 	if err := db.QueryRowContext(ctx, query).Scan(&v); err != nil && !errors.Is(err, sql.ErrNoRows) {
 		var e driver.Error
 		if !errors.As(err, &e) {
 			return "", Reply{Err: &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}}
 		}
+
 		refusal := &ag.Error{Kind: ag.ErrMsg, Number: e.Number, Message: e.Message}
 		for _, x := range e.All {
 			refusal.All = append(refusal.All, x.Number)
 		}
+
 		return "", Reply{Err: refusal}
 	}
+
 	return v.String, Reply{}
 }
 
@@ -98,6 +102,7 @@ func (n notices) find(number int32) (text string, count int) {
 			}
 		}
 	}
+
 	return text, count
 }
 
@@ -108,12 +113,15 @@ func (b *Bench) Says(i int, batch string) (notices, Reply) {
 	if !ok {
 		b.Stop("sessions of %T have no messages", s.conn)
 	}
+
 	ctx, cancel := context.WithTimeout(b.ctx, s.patience)
 	defer cancel()
+
 	var n notices
 	if err := stream.Stream(ctx, batch, &n); err != nil {
 		return n, Reply{Err: mssql.AsError(err)}
 	}
+
 	return n, Reply{}
 }
 
@@ -133,6 +141,7 @@ func (b *Bench) Move(i int) {
 		b.Replace(i, false)
 		return
 	}
+
 	b.Must("move the server", site.Move(b.ctx, i))
 	b.Up(i)
 }
@@ -143,6 +152,7 @@ func (b *Bench) Configure(i int, section string, settings ...string) {
 	for _, s := range settings {
 		text += s + "\n"
 	}
+
 	b.Must("write mssql.conf", b.Servers[i].Write(b.ctx, "mssql.conf", []byte(text)))
 	b.Must("stop", b.Servers[i].Stop(b.ctx))
 	b.Must("start", b.Servers[i].Start(b.ctx))

@@ -78,6 +78,7 @@ func serverEnv(i int, extra []string) []string {
 			env = append(slices.DeleteFunc(env, func(old string) bool { return strings.HasPrefix(old, name+"=") }), e)
 		}
 	}
+
 	return env
 }
 
@@ -91,13 +92,16 @@ func LabFromEnv() (Lab, error) {
 			lab = "docker"
 		}
 	}
+
 	if lab != "sim" && image == "" {
 		return nil, fmt.Errorf("LAB=%s needs SQLSERVER_IMAGE, such as mcr.microsoft.com/mssql/server:2025-latest", lab)
 	}
+
 	if lab != "sim" && os.Getenv("ACCEPT_EULA") != "Y" {
 		return nil, fmt.Errorf("%s starts only if you accept Microsoft's license terms "+
 			"(https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", image)
 	}
+
 	switch lab {
 	case "sim":
 		return NewProcesses(os.Getenv("CONTRACT_VERSION"))
@@ -106,5 +110,6 @@ func LabFromEnv() (Lab, error) {
 	case "cluster":
 		return NewPods(image, os.Getenv("CONTRACT_NAMESPACE"))
 	}
+
 	return nil, fmt.Errorf("LAB=%s is none of %s", lab, strings.Join([]string{"sim", "docker", "cluster"}, ", "))
 }

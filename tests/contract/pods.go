@@ -28,6 +28,7 @@ func NewPods(image, namespace string) (Lab, error) {
 	if namespace == "" {
 		namespace = "contract"
 	}
+
 	l := &pods{
 		command:   command{name: "kubectl", args: []string{"--namespace", namespace}},
 		image:     image,
@@ -35,11 +36,13 @@ func NewPods(image, namespace string) (Lab, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	if _, err := l.run(ctx, "get", "namespace", namespace); err != nil {
 		if _, err := l.run(ctx, "create", "namespace", namespace); err != nil {
 			return nil, err
 		}
 	}
+
 	return l, nil
 }
 
@@ -90,6 +93,7 @@ func (l *pods) Start(ctx context.Context, n int, env ...string) (Site, error) {
 	l.sites++
 	site := &podSite{command: l.command, name: fmt.Sprintf("contract-%d-%d", os.Getpid(), l.sites)}
 	l.mu.Unlock()
+
 	var manifest strings.Builder
 	for i := range n {
 		var variables []string
@@ -97,6 +101,7 @@ func (l *pods) Start(ctx context.Context, n int, env ...string) (Site, error) {
 			name, value, _ := strings.Cut(e, "=")
 			variables = append(variables, fmt.Sprintf("{name: %s, value: %q}", name, value))
 		}
+
 		p := &pod{
 			command: l.command,
 			image:   l.image,
@@ -107,24 +112,30 @@ func (l *pods) Start(ctx context.Context, n int, env ...string) (Site, error) {
 		site.pods = append(site.pods, p)
 		fmt.Fprintf(&manifest, podManifest, p.id, site.name, p.name, l.image, loop, strings.Join(variables, ", "))
 	}
+
 	fmt.Fprintf(&manifest, podService, site.name)
+
 	fail := func(err error) (Site, error) {
 		return nil, errors.Join(err, site.Close(context.WithoutCancel(ctx)))
 	}
 	if _, err := l.give(ctx, manifest.String(), "apply", "--filename", "-"); err != nil {
 		return fail(err)
 	}
+
 	for _, p := range site.pods {
 		if _, err := l.run(ctx, "wait", "--for=condition=Ready", "--timeout=600s", "pod/"+p.id); err != nil {
 			return fail(err)
 		}
+
 		free, err := ports.Free(1)
 		if err != nil {
 			return fail(err)
 		}
+
 		p.port = free[0]
 		p.forward()
 	}
+
 	return site, nil
 }
 
@@ -150,6 +161,7 @@ func (p *pod) forward() {
 		defer close(p.stopped)
 		tick := time.NewTicker(200 * time.Millisecond)
 		defer tick.Stop()
+
 		for ctx.Err() == nil {
 			_, _ = p.run(ctx, "port-forward", "--address=127.0.0.1", "pod/"+p.id, strconv.Itoa(p.port)+":1433")
 			select {
@@ -174,6 +186,7 @@ func each(action string) string {
 func (p *pod) end(ctx context.Context, signal string) error {
 	_, err := p.shell(ctx, "touch /var/opt/mssql/.down; "+each("kill -CONT $pid; kill -"+signal+" $pid")+
 		"; while ("+each("echo $pid")+") | grep -q .; do sleep 0.1; done")
+
 	return err
 }
 
@@ -207,6 +220,7 @@ func (p *pod) Read(ctx context.Context, name string) ([]byte, error) {
 func (p *pod) Write(ctx context.Context, name string, content []byte) error {
 	_, err := p.pass(ctx, content,
 		append([]string{"exec", "--stdin", p.id, "--container=mssql", "--"}, write(name)...)...)
+
 	return err
 }
 
@@ -215,13 +229,16 @@ func (p *pod) Replace(ctx context.Context, next bool, env ...string) error {
 	if !next || len(env) > 0 {
 		return ErrNotHere
 	}
+
 	image, err := nextImage(p.image)
 	if err != nil {
 		return err
 	}
+
 	if err := p.Stop(ctx); err != nil {
 		return err
 	}
+
 	for _, args := range [][]string{
 		{"set", "image", "pod/" + p.id, "mssql=" + image},
 		{"wait", "--for=jsonpath={.status.containerStatuses[0].restartCount}=1", "--timeout=600s", "pod/" + p.id},
@@ -231,7 +248,9 @@ func (p *pod) Replace(ctx context.Context, next bool, env ...string) error {
 			return err
 		}
 	}
+
 	p.image = image
+
 	return p.Start(ctx)
 }
 
@@ -246,6 +265,7 @@ func (s *podSite) Servers() []Server {
 	for _, p := range s.pods {
 		out = append(out, p)
 	}
+
 	return out
 }
 
@@ -260,6 +280,8 @@ func (s *podSite) Close(ctx context.Context) error {
 			<-p.stopped
 		}
 	}
+
 	_, err := s.run(ctx, "delete", "pod,service", "--selector", "contract-site="+s.name, "--wait=false")
+
 	return err
 }

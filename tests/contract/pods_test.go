@@ -27,35 +27,44 @@ func TestPods_AreWhatKubernetesTakes(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "kubectl"), []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+
 	lab, err := NewPods("example.com/mssql:1", "")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	site, err := lab.Start(t.Context(), 3, "MSSQL_PID=Developer")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := site.Close(t.Context()); err != nil {
 		t.Error(err)
 	}
+
 	text, err := os.ReadFile(filepath.Join(dir, "manifest"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	objects := strings.Split(string(text), "---\n")
 	if len(objects) != 4 {
 		t.Fatalf("%d objects, want three pods and their service", len(objects))
 	}
+
 	var service corev1.Service
 	if err := yaml.UnmarshalStrict([]byte(objects[3]), &service); err != nil {
 		t.Fatal(err)
 	}
+
 	for i, s := range site.Servers() {
 		var p corev1.Pod
 		if err := yaml.UnmarshalStrict([]byte(objects[i]), &p); err != nil {
 			t.Fatal(err)
 		}
+
 		c := p.Spec.Containers[0]
 		if p.Spec.Hostname != s.Name() ||
 			s.URL() != "TCP://"+p.Spec.Hostname+"."+p.Spec.Subdomain+":5022" ||
@@ -63,16 +72,19 @@ func TestPods_AreWhatKubernetesTakes(t *testing.T) {
 			service.Spec.Selector["contract-site"] != p.Labels["contract-site"] {
 			t.Errorf("peers do not find %s: %+v", s.URL(), p.Spec)
 		}
+
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_SA_PASSWORD", Value: saPassword}) ||
 			!slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_PID", Value: "Developer"}) {
 			t.Errorf("environment %+v", c.Env)
 		}
+
 		if out, err := exec.CommandContext(
 			t.Context(), "/bin/sh", "-n", "-c", c.Command[2],
 		).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v %s", c.Command[2], err, out)
 		}
 	}
+
 	for _, action := range []string{"kill -STOP $pid", "kill -CONT $pid; kill -KILL $pid"} {
 		// read, not run
 		if out, err := exec.CommandContext(
@@ -88,34 +100,43 @@ func TestPods_SteerServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	for _, program := range []string{"socat", "pgrep"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("%s is missing: nothing stands in for kubectl", program)
 		}
 	}
+
 	sim, err := NewProcesses("")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = sim.Close() }()
+
 	free, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	tools, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
 	t.Setenv("KUBECTL_DIR", t.TempDir())
 	t.Setenv("KUBECTL_PORT", strconv.Itoa(free[0]))
 	t.Setenv("KUBECTL_PASSWORD", saPassword)
 	t.Setenv("KUBECTL_SQLSERVR", sim.(*processes).program)
+
 	lab, err := NewPods("any/image:2022-latest", "")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := NewRunner(lab)
+
 	a, err := r.Ask(t.Context(), &Claim{
 		Env: []string{"MSSQL_PID=Developer"},
 		Try: func(b *Bench) Answer {
@@ -139,6 +160,7 @@ func TestPods_SteerServers(t *testing.T) {
 			files, err := s.Files(b.ctx, "data")
 			b.Must("list files", err)
 			kept := string(note) == " as it is\n" && b.Get(0, "SELECT COUNT(*) FROM "+d+".dbo.t") == "0"
+
 			return either(!frozen && !down && kept && slices.Contains(files, "master.mdf"),
 				"answers while frozen: %t, killed: %t; kept: %t %v", frozen, down, kept, files)
 		},
@@ -146,6 +168,7 @@ func TestPods_SteerServers(t *testing.T) {
 	if err != nil || a.Verdict != Holds {
 		t.Errorf("%v %+v", err, a)
 	}
+
 	if err := r.Close(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -155,9 +178,11 @@ func TestPods_SteerServers(t *testing.T) {
 func (b *Bench) SA0(within time.Duration) bool {
 	ctx, cancel := context.WithTimeout(b.ctx, within)
 	defer cancel()
+
 	s, err := b.dial(ctx, 0, "sa", saPassword)
 	if err == nil {
 		s.Close()
 	}
+
 	return err == nil
 }

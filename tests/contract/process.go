@@ -33,20 +33,24 @@ func NewProcesses(version string) (Lab, error) {
 	if version == "" {
 		version = "2022"
 	}
+
 	dir, err := os.MkdirTemp("", "contract-")
 	if err != nil {
 		return nil, err
 	}
+
 	p := &processes{dir: dir, program: filepath.Join(dir, "sqlservr"), version: version}
 	if err := programs.Build(context.Background(), "tests/mssqlsim/cmd/sqlservr", p.program); err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
+
 	// What it cannot start with is said here, and not by every claim that waits for it.
 	ask := exec.Command(p.program, "--version")
 	ask.Env = append(os.Environ(), "MSSQLSIM_ROOT="+dir, "MSSQLSIM_VERSION="+version)
 	if out, err := ask.CombinedOutput(); err != nil {
 		return nil, errors.Join(fmt.Errorf("the simulator of version %s: %w\n%s", version, err, out), p.Close())
 	}
+
 	return p, nil
 }
 
@@ -60,11 +64,13 @@ func (p *processes) Start(ctx context.Context, n int, env ...string) (Site, erro
 	site := &processSite{cuts: map[[2]int]bool{}}
 	dir := filepath.Join(p.dir, strconv.Itoa(p.sites))
 	p.mu.Unlock()
+
 	for i := range n {
 		free, err := ports.Free(2)
 		if err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}
+
 		s := &process{
 			program:  p.program,
 			name:     fmt.Sprintf("sql-%d", i),
@@ -90,16 +96,19 @@ func (p *processes) Start(ctx context.Context, n int, env ...string) (Site, erro
 		if err := os.MkdirAll(s.dir, 0o750); err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}
+
 		site.processes = append(site.processes, s)
 		r, err := newRelay(site, i)
 		if err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}
+
 		s.relay = r
 		if err := s.Start(ctx); err != nil {
 			return nil, errors.Join(err, site.Close(ctx))
 		}
 	}
+
 	return site, nil
 }
 
@@ -122,21 +131,26 @@ func (s *process) EndpointPort() int32 { return int32(s.endpoint) }
 func (s *process) Start(context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.cmd != nil {
 		return nil
 	}
+
 	out, err := os.OpenFile(filepath.Join(s.dir, "output"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
+
 	defer out.Close()
 	cmd := exec.Command(s.program)
 	cmd.Env = s.env
+
 	cmd.Stdout = out
 	cmd.Stderr = out
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	ended := make(chan struct{})
 	s.cmd = cmd
 	s.ended = ended
@@ -144,20 +158,24 @@ func (s *process) Start(context.Context) error {
 		_ = cmd.Wait()
 		close(ended)
 	}()
+
 	return nil
 }
 
 func (s *process) signal(signals ...syscall.Signal) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.cmd == nil {
 		return errors.New("the server does not run")
 	}
+
 	for _, n := range signals {
 		if err := s.cmd.Process.Signal(n); err != nil && !errors.Is(err, os.ErrProcessDone) {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -166,20 +184,25 @@ func (s *process) end(ctx context.Context, signals ...syscall.Signal) error {
 	ended := s.ended
 	running := s.cmd != nil
 	s.mu.Unlock()
+
 	if !running {
 		return nil
 	}
+
 	if err := s.signal(signals...); err != nil {
 		return err
 	}
+
 	select {
 	case <-ended:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	s.mu.Lock()
 	s.cmd = nil
 	s.mu.Unlock()
+
 	return nil
 }
 
@@ -196,6 +219,7 @@ func (s *process) Files(_ context.Context, dir string) ([]string, error) {
 	for _, e := range entries {
 		names = append(names, e.Name())
 	}
+
 	return names, err
 }
 
@@ -215,22 +239,28 @@ func (s *process) Replace(ctx context.Context, next bool, env ...string) error {
 		if version == "" {
 			return fmt.Errorf("%w: it knows no version after %s", ErrNotHere, s.version)
 		}
+
 		s.version = version
 		env = append(env[:len(env):len(env)], "MSSQLSIM_VERSION="+version)
 	}
+
 	if err := s.Stop(ctx); err != nil {
 		return err
 	}
+
 	s.env = append(s.env, env...)
+
 	return s.Start(ctx)
 }
 
 func (s *process) pid() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.cmd == nil {
 		return 0
 	}
+
 	return s.cmd.Process.Pid
 }
 
@@ -245,12 +275,14 @@ func (s *processSite) Servers() []Server {
 	for _, p := range s.processes {
 		out = append(out, p)
 	}
+
 	return out
 }
 
 func (s *processSite) isCut(i, j int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return s.cuts[[2]int{min(i, j), max(i, j)}]
 }
 
@@ -266,7 +298,9 @@ func (s *processSite) Cut(_ context.Context, i, j int) error {
 	if _, err := os.Stat("/proc/net/tcp"); err != nil {
 		return fmt.Errorf("%w: it needs /proc to know who connects", ErrNotHere)
 	}
+
 	s.set(i, j, true)
+
 	return nil
 }
 
@@ -282,8 +316,10 @@ func (s *processSite) Close(ctx context.Context) error {
 		if p.relay != nil {
 			p.relay.close()
 		}
+
 		errs = append(errs, os.RemoveAll(p.dir))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -310,6 +346,7 @@ func newRelay(site *processSite, index int) (*relay, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r := &relay{site: site, index: index, listener: l, conns: map[*relayed]struct{}{}}
 	r.open.L = &r.mu
 	go func() {
@@ -318,9 +355,11 @@ func newRelay(site *processSite, index int) (*relay, error) {
 			if err != nil {
 				return
 			}
+
 			go r.serve(c)
 		}
 	}()
+
 	return r, nil
 }
 
@@ -330,17 +369,21 @@ func (r *relay) serve(in net.Conn) {
 		in.Close() // nobody could cut it; the peer dials again
 		return
 	}
+
 	r.mu.Lock()
 	r.conns[c] = struct{}{}
 	r.mu.Unlock()
 	defer r.drop(c)
+
 	if !r.pass(c) {
 		return
 	}
+
 	out, err := net.DialTimeout("tcp", "127.0.0.1:"+strconv.Itoa(r.site.processes[r.index].endpoint), 5*time.Second)
 	if err != nil {
 		return
 	}
+
 	r.mu.Lock()
 	c.out = out
 	r.mu.Unlock()
@@ -355,9 +398,11 @@ func (r *relay) copy(c *relayed, to io.Writer, from io.Reader) {
 	buffer := make([]byte, 32<<10)
 	for {
 		n, err := from.Read(buffer)
+
 		if !r.pass(c) {
 			return
 		}
+
 		if _, failed := to.Write(buffer[:n]); err != nil || failed != nil {
 			return
 		}
@@ -368,10 +413,12 @@ func (r *relay) copy(c *relayed, to io.Writer, from io.Reader) {
 func (r *relay) pass(c *relayed) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for !c.closed && r.site.isCut(c.from, r.index) {
 		c.hadToCut = true
 		r.open.Wait()
 	}
+
 	return !c.closed && !c.hadToCut
 }
 
@@ -381,9 +428,11 @@ func (r *relay) drop(c *relayed) {
 	c.closed = true
 	delete(r.conns, c)
 	c.in.Close()
+
 	if c.out != nil {
 		c.out.Close()
 	}
+
 	r.open.Broadcast()
 }
 
@@ -398,13 +447,16 @@ func (r *relay) close() {
 	r.listener.Close()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for c := range r.conns {
 		c.closed = true
 		c.in.Close()
+
 		if c.out != nil {
 			c.out.Close()
 		}
 	}
+
 	r.open.Broadcast()
 }
 
@@ -414,6 +466,7 @@ func (r *relay) dialer(c net.Conn) int {
 	if !ok {
 		return -1
 	}
+
 	// The list of sockets is read in pieces, and may lack one while others come and go.
 	inode := ""
 	for range 5 {
@@ -422,6 +475,7 @@ func (r *relay) dialer(c net.Conn) int {
 			break
 		}
 	}
+
 	for i, s := range r.site.processes {
 		dir := fmt.Sprintf("/proc/%d/fd", s.pid())
 		fds, _ := os.ReadDir(dir)
@@ -431,6 +485,7 @@ func (r *relay) dialer(c net.Conn) int {
 			}
 		}
 	}
+
 	return -1
 }
 
@@ -443,5 +498,6 @@ func socketInode(port int) string {
 			return f[9]
 		}
 	}
+
 	return ""
 }

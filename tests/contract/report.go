@@ -30,9 +30,11 @@ type Result struct {
 func (r *Result) Note(id string, a Answer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.Answers == nil {
 		r.Answers = map[string]Answer{}
 	}
+
 	r.Answers[id] = a
 }
 
@@ -41,6 +43,7 @@ func (r *Result) file() string {
 	if r.Simulated {
 		return "simulator-" + r.year() + ".json"
 	}
+
 	return "sqlserver-" + r.Version + ".json"
 }
 
@@ -48,6 +51,7 @@ func (r *Result) file() string {
 func (r *Result) Save(dir string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	return writeJSON(filepath.Join(dir, r.file()), r)
 }
 
@@ -56,9 +60,11 @@ func writeJSON(name string, v any) error {
 	if err != nil {
 		return err
 	}
+
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
+
 	return os.WriteFile(name, append(text, '\n'), 0o644)
 }
 
@@ -68,24 +74,30 @@ func Results(dir string) ([]*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var all []*Result
 	for _, name := range names {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
+
 		r := &Result{}
 		if err := json.Unmarshal(text, r); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
+
 		all = append(all, r)
 	}
+
 	slices.SortStableFunc(all, func(a, b *Result) int {
 		if a.Simulated != b.Simulated {
 			return map[bool]int{true: 1, false: -1}[a.Simulated]
 		}
+
 		return a.Major() - b.Major()
 	})
+
 	return all, nil
 }
 
@@ -109,6 +121,7 @@ make smoke SQLSERVER_IMAGE=mcr.microsoft.com/mssql/server:2025-latest ACCEPT_EUL
 // Document is docs/contributing/sqlserver-claims.md.
 func Document(topics []Topic, results []*Result) string {
 	var b strings.Builder
+
 	var real, simulated []string
 	for _, r := range results {
 		if r.Simulated {
@@ -117,6 +130,7 @@ func Document(topics []Topic, results []*Result) string {
 			real = append(real, r.Name())
 		}
 	}
+
 	seen := "**No claim has been tried on Microsoft's server yet.** All were seen on the project's own " +
 		names(simulated) +
 		", which proves that the tests work, and nothing about SQL Server."
@@ -124,19 +138,24 @@ func Document(topics []Topic, results []*Result) string {
 		seen = "Tried on SQL Server " + names(real) +
 			". What was only seen on the simulator proves nothing about SQL Server."
 	}
+
 	fmt.Fprintf(&b, preface, seen)
+
 	for _, t := range topics {
 		fmt.Fprintf(&b, "\n## %s\n\n| Claim or question | Result | Seen | On |\n| --- | --- | --- | --- |\n", t.Name)
+
 		for _, c := range t.Claims {
 			for i, row := range rows(c.ID, results) {
 				says := cell(c.Says)
 				if i > 0 {
 					says = ""
 				}
+
 				fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", says, cell(row.head), cell(row.Seen), cell(names(row.on)))
 			}
 		}
 	}
+
 	return toc.Add(b.String())
 }
 
@@ -157,10 +176,12 @@ func rows(id string, results []*Result) []row {
 		if !ok {
 			continue
 		}
+
 		if i := slices.IndexFunc(all, func(x row) bool { return x.Answer == a }); i >= 0 {
 			all[i].on = append(all[i].on, r.Name())
 			continue
 		}
+
 		head := "**" + string(a.Verdict) + "**"
 		switch a.Verdict {
 		case Holds:
@@ -169,11 +190,14 @@ func rows(id string, results []*Result) []row {
 			head = a.Reading
 		case Differs, Undecided, NotHere:
 		}
+
 		all = append(all, row{Answer: a, head: head, on: []string{r.Name()}})
 	}
+
 	if len(all) == 0 {
 		return []row{{head: notTried}}
 	}
+
 	return all
 }
 
@@ -194,6 +218,7 @@ func ReadingsOf(topics []Topic, r *Result) (*readings.File, error) {
 	if r.Simulated {
 		return nil, ErrSimulated
 	}
+
 	out := &readings.File{
 		Version:  r.year(),
 		Build:    r.Version,
@@ -210,19 +235,24 @@ func ReadingsOf(topics []Topic, r *Result) (*readings.File, error) {
 				if !ok || a.Verdict != Reading || a.Reading != choice.Reading {
 					continue
 				}
+
 				if old, known := out.Readings[name]; known && old != value {
 					out.Disputed = append(out.Disputed, name)
 				}
+
 				out.Readings[name] = value
 				out.From[name] = append(out.From[name], c.ID)
 			}
 		}
 	}
+
 	slices.Sort(out.Disputed)
+
 	out.Disputed = slices.Compact(out.Disputed)
 	for _, name := range out.Disputed {
 		delete(out.Readings, name)
 	}
+
 	return out, nil
 }
 
@@ -240,19 +270,24 @@ func Publish(root string, topics []Topic, r *Result) error {
 	if err := r.Save(results); err != nil {
 		return err
 	}
+
 	all, err := Results(results)
 	if err != nil {
 		return err
 	}
+
 	if err := os.WriteFile(filepath.Join(root, factsPage), []byte(Document(topics, all)), 0o644); err != nil {
 		return err
 	}
+
 	seen, err := ReadingsOf(topics, r)
 	if errors.Is(err, ErrSimulated) {
 		return nil
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return writeJSON(filepath.Join(root, readingsDir, readings.Name(seen.Version)), seen)
 }

@@ -42,10 +42,12 @@ func questions() []Topic {
 
 func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	t.Parallel()
+
 	root := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(root, filepath.Dir(factsPage)), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	topics := []Topic{{
 		Name: "Leases",
 		Claims: []Claim{
@@ -70,9 +72,11 @@ func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	r.Note("a", Answer{Verdict: Reading, Reading: "yes"})
 	r.Note("b", Answer{Verdict: Undecided})
 	r.Note("c", Answer{Verdict: Reading, Reading: "two"})
+
 	if err := Publish(root, topics, r); err != nil {
 		t.Fatal(err)
 	}
+
 	dir := filepath.Join(root, readingsDir)
 	if files, _ := os.ReadDir(dir); len(files) != 0 {
 		t.Errorf("a simulated server has left %v", files)
@@ -82,10 +86,12 @@ func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	if err := Publish(root, topics, r); err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := os.ReadFile(filepath.Join(dir, "2022.json"))
 	if err != nil || !strings.Contains(string(text), `"build": "16.0.4215.2"`) {
 		t.Errorf("%v\n%s", err, text)
 	}
+
 	got, err := readings.Of(os.DirFS(dir), 16)
 	if err != nil || got != (engine.Readings{LapseResolves: true}) {
 		t.Errorf("the simulator behaves as %+v, %v", got, err)
@@ -97,11 +103,14 @@ func TestReadings_ThatClaimsDisagreeAboutAreLeftOut(t *testing.T) {
 	r := &Result{Subject: Subject{Version: "16.0.4165.4"}}
 	r.Note("a", Answer{Verdict: Reading, Reading: "no"})
 	r.Note("c", Answer{Verdict: Reading, Reading: "long"})
+
 	got, err := ReadingsOf(questions(), r)
 	if err != nil || got.Readings["A"] != "false" || got.Readings["B"] != "2s" {
 		t.Errorf("readings: %v %+v", err, got)
 	}
+
 	r.Note("b", Answer{Verdict: Reading, Reading: "yes"})
+
 	if got, err = ReadingsOf(questions(), r); err != nil ||
 		!slices.Equal(got.Disputed, []string{"A"}) ||
 		got.Readings["A"] != "" {
@@ -112,6 +121,7 @@ func TestReadings_ThatClaimsDisagreeAboutAreLeftOut(t *testing.T) {
 // TestChoices_AreKnownToTheSimulator: its file of readings would be refused otherwise.
 func TestChoices_AreKnownToTheSimulator(t *testing.T) {
 	t.Parallel()
+
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			for i, choice := range c.Readings {
@@ -119,10 +129,12 @@ func TestChoices_AreKnownToTheSimulator(t *testing.T) {
 				if !set {
 					continue
 				}
+
 				var r engine.Readings
 				if err := r.Set(name, value); err != nil {
 					t.Errorf("%s: %q: %v", c.ID, choice.Reading, err)
 				}
+
 				if (r == engine.Readings{}) != (i == 0) {
 					t.Errorf("%s: %q is %s: only the first is the working assumption",
 						c.ID, choice.Reading, choice.Setting)
@@ -134,20 +146,24 @@ func TestChoices_AreKnownToTheSimulator(t *testing.T) {
 
 func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	for _, s := range []Subject{{Version: "15.0.1.1", Simulated: true}, {Version: "16.0.1.1", Simulated: true}} {
 		r := &Result{Subject: s}
 		r.Note("a", Answer{Verdict: Reading, Reading: "yes"})
 		r.Note("d", Answer{Verdict: Holds, Seen: "error 1"})
+
 		if err := r.Save(dir); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	document := func() string {
 		all, err := Results(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return Document(questions(), all)
 	}
 	if d := document(); !strings.Contains(d, "No claim has been tried on Microsoft's server") ||
@@ -155,11 +171,14 @@ func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 		!strings.Contains(d, "| Or so? | not tried |  |  |") {
 		t.Error(d)
 	}
+
 	r := &Result{Subject: Subject{Version: "16.0.4165.4"}}
 	r.Note("d", Answer{Verdict: Differs, Seen: "error 2"})
+
 	if err := r.Save(dir); err != nil {
 		t.Fatal(err)
 	}
+
 	if d := document(); strings.Contains(d, "No claim has been tried") ||
 		!strings.Contains(d,
 			"| That holds | **does not hold** | error 2 | 2022 (16.0.4165.4) |\n"+
@@ -173,24 +192,29 @@ var update = flag.Bool("update", false, "write the page of claims again from the
 // TestDocument_IsWhatTheResultsSay: the page in docs holds the results of make contract and nothing else.
 func TestDocument_IsWhatTheResultsSay(t *testing.T) {
 	t.Parallel()
+
 	results, err := Results("results")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file, want := filepath.Join("../..", factsPage), Document(Topics(), results)
 	if *update {
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if string(page) != want {
 		t.Errorf("%s is not what the results say: run make golden, or make contract after a change of claims",
 			factsPage)
 	}
+
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			if slices.ContainsFunc(rows(c.ID, results), func(r row) bool { return r.head == notTried }) {
@@ -202,12 +226,14 @@ func TestDocument_IsWhatTheResultsSay(t *testing.T) {
 
 func TestClaims_HaveNamesAndSources(t *testing.T) {
 	t.Parallel()
+
 	ids := map[string]bool{}
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
 			if ids[c.ID] || c.Says == "" || c.Source == "" || c.needs() > siteSize {
 				t.Errorf("claim %q: %+v", c.ID, c)
 			}
+
 			ids[c.ID] = true
 		}
 	}

@@ -28,6 +28,7 @@ func NewRunner(lab Lab) *Runner {
 	for range lab.Sites() {
 		r.slots <- nil
 	}
+
 	return r
 }
 
@@ -40,20 +41,24 @@ const (
 func (r *Runner) start(ctx context.Context, n int, fresh bool, env ...string) (b *Bench, err error) {
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
+
 	site, err := r.lab.Start(ctx, n, env...)
 	if err != nil {
 		return nil, err
 	}
+
 	b = &Bench{Servers: site.Servers(), site: site, slow: r.lab.Slowness(), ctx: ctx, eyes: map[int]*Session{}}
 	defer func() {
 		if s, ok := recover().(stuck); ok {
 			b, err = nil, errors.Join(errors.New(s.why), b.close(ctx))
 		}
 	}()
+
 	if !fresh {
 		b.prepare()
 		b.hangUp()
 	}
+
 	return b, nil
 }
 
@@ -61,6 +66,7 @@ func (b *Bench) close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tidyTime)
 	defer cancel()
 	b.closeEyes()
+
 	return b.site.Close(ctx)
 }
 
@@ -72,26 +78,34 @@ func (r *Runner) Ask(ctx context.Context, c *Claim, settings ...string) (Answer,
 		r.slots <- slot
 		return Answer{}, err
 	}
+
 	if c.Own || c.Fresh || len(c.Env)+len(settings) > 0 {
 		defer func() { r.slots <- slot }()
+
 		if slot != nil && r.lab.Sites() == 1 { // no memory for both
 			err := slot.close(ctx)
 			slot = nil
+
 			if err != nil {
 				return Answer{}, err
 			}
 		}
+
 		env := c.Env
 		if len(settings) > 0 {
 			env = append(env[:len(env):len(env)], "MSSQLSIM_READINGS="+strings.Join(settings, ","))
 		}
+
 		b, err := r.start(ctx, c.needs(), c.Fresh, env...)
 		if err != nil {
 			return Answer{}, err
 		}
+
 		a := c.ask(ctx, b)
+
 		return a, b.close(ctx)
 	}
+
 	if slot == nil {
 		var err error
 		if slot, err = r.start(ctx, siteSize, false); err != nil {
@@ -99,15 +113,20 @@ func (r *Runner) Ask(ctx context.Context, c *Claim, settings ...string) (Answer,
 			return Answer{}, err
 		}
 	}
+
 	a := c.ask(ctx, slot)
 	tidy, cancel := context.WithTimeout(ctx, tidyTime)
 	defer cancel()
+
 	if err := slot.tidy(tidy); err != nil {
 		err = slot.close(ctx)
 		r.slots <- nil
+
 		return a, err
 	}
+
 	r.slots <- slot
+
 	return a, nil
 }
 
@@ -119,6 +138,7 @@ func (r *Runner) Close(ctx context.Context) error {
 			errs = append(errs, b.close(ctx))
 		}
 	}
+
 	return errors.Join(append(errs, r.lab.Close())...)
 }
 
@@ -135,6 +155,7 @@ type Subject struct {
 func (s Subject) Major() int {
 	n, _, _ := strings.Cut(s.Version, ".")
 	major, _ := strconv.Atoi(n)
+
 	return major
 }
 
@@ -143,6 +164,7 @@ func (s Subject) Name() string {
 	if s.Simulated {
 		return "simulator " + s.year()
 	}
+
 	return s.year() + " (" + s.Version + ")"
 }
 
@@ -150,22 +172,26 @@ func (s Subject) year() string {
 	if y, ok := map[int]string{14: "2017", 15: "2019", 16: "2022", 17: "2025"}[s.Major()]; ok {
 		return y
 	}
+
 	return s.Version
 }
 
 // Subject asks a server who it is.
 func (r *Runner) Subject(ctx context.Context) (Subject, error) {
 	var s Subject
+
 	a, err := r.Ask(ctx, &Claim{Try: func(b *Bench) Answer {
 		s.Version = b.Get(0, tsql.ProductVersion())
 		s.Edition = b.Get(0, "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition'))")
 		// Only a server that says that it has no such procedure is no simulator.
 		const noSuchProcedure = 2812
 		s.Simulated = !b.Try(0, "EXEC mssqlsim.fault @kind = N'none'").Has(noSuchProcedure)
+
 		return Answer{Verdict: Holds}
 	}})
 	if err == nil && a.Verdict != Holds {
 		err = fmt.Errorf("ask the server who it is: %s", a.Seen)
 	}
+
 	return s, err
 }

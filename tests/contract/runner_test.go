@@ -18,29 +18,35 @@ import (
 // rerun runs tests of this package in another process.
 func rerun(t *testing.T, tests, timeout string, env ...string) (string, error) {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	c := exec.CommandContext(t.Context(), os.Args[0], "-test.run="+tests, "-test.timeout="+timeout)
 	c.Env = isolate.Environ(append([]string{
 		"LAB=", "SQLSERVER_IMAGE=", "CONTRACT_WRITE=", "CONTRACT_ANSWERS=",
 	}, env...)...)
 	out, err := c.CombinedOutput()
+
 	return string(out), err
 }
 
 func TestRun_RemovesItsServersAtATimeOut(t *testing.T) {
 	t.Parallel()
+
 	silent, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	engine := filepath.Join(t.TempDir(), "engine")
 	if err := os.WriteFile(
 		engine, fmt.Appendf(nil, "#!/bin/sh\necho \"$1\" >>\"$0.calls\"\necho 127.0.0.1:%d\n", silent[0]), 0o700,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	out, err := rerun(t, "^TestContract$", "30s", "SQLSERVER_IMAGE=image", "ACCEPT_EULA=Y", "CONTAINER_ENGINE="+engine)
 	calls, _ := os.ReadFile(engine + ".calls")
 	if made, removed := strings.Count(string(calls), "run\n"), strings.Count(string(calls), "rm\n"); err == nil ||
@@ -52,10 +58,12 @@ func TestRun_RemovesItsServersAtATimeOut(t *testing.T) {
 
 func TestRun_KeepsTheAnswersOfAnIncompleteRun(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	if out, err := rerun(t, "^TestContract$/^create-rights$", "20m", "CONTRACT_ANSWERS="+dir); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	if kept, err := Results(dir); err != nil || len(kept) != 1 || kept[0].Answers["create-rights"].Verdict == "" {
 		t.Errorf("kept %v: %v", kept, err)
 	}
@@ -65,8 +73,10 @@ func TestLabFromEnv_AcceptsNoLicenseForTheUser(t *testing.T) {
 	t.Setenv("LAB", "")
 	t.Setenv("SQLSERVER_IMAGE", "image")
 	t.Setenv("CONTAINER_ENGINE", "true")
+
 	for accepted, want := range map[string]bool{"Y": true, "N": false, "": false} {
 		t.Setenv("ACCEPT_EULA", accepted)
+
 		if _, err := LabFromEnv(); (err == nil) != want {
 			t.Errorf("ACCEPT_EULA=%s: %v", accepted, err)
 		}
@@ -99,6 +109,7 @@ func (s countedSite) Close(context.Context) error {
 
 func TestRunner_StaysWithinTheRoomOfItsLaboratory(t *testing.T) {
 	t.Parallel()
+
 	lab := &oneSite{}
 	r := NewRunner(lab)
 	for _, own := range []bool{false, true, false} {

@@ -36,9 +36,11 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 	if err := s.Agree(ctx); err != nil {
 		return err
 	}
+
 	d := demo{s}
 	begin := time.Now()
 	fmt.Printf("Demo with %s; docs/getting-started.md shows the other clusters and servers.\n", s.Describe())
+
 	for _, step := range []struct {
 		title string
 		run   func(context.Context) error
@@ -54,17 +56,23 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 		{title: "Dropping a table by mistake, and bringing it back", run: d.bringBack},
 	} {
 		fmt.Printf("\n== %s\n", step.title)
+
 		if err := step.run(ctx); err != nil {
 			fmt.Fprintf(os.Stderr, "\nThe demo has stopped. The same command continues it, and %s removes it.\n",
 				s.DownCommand())
+
 			return err
 		}
 	}
+
 	fmt.Printf("\n== Ready after %.0f s\n", time.Since(begin).Seconds())
+
 	if err := d.run(ctx, "status", group); err != nil {
 		return err
 	}
+
 	d.suggest()
+
 	return nil
 }
 
@@ -74,6 +82,7 @@ func (d demo) run(ctx context.Context, args ...string) error {
 			fmt.Sprintf("for a bug report: %s && %s report %s --errorlog", d.export(), d.plugin(), group),
 			"%s has failed: %w", args[0], err)
 	}
+
 	return nil
 }
 
@@ -122,6 +131,7 @@ func (d demo) create(ctx context.Context) error {
 		return exit.Errorf(exit.Conflict, "remove it first: "+d.DownCommand(),
 			"the group of an earlier demo has another REGISTRY or PULL_SECRET")
 	}
+
 	return d.run(ctx, "status", group, "-w", "--until=healthy", "--timeout", "20m")
 }
 
@@ -136,33 +146,42 @@ func (d demo) backUp(ctx context.Context) error {
 		if err != nil || meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionBackupsHealthy) {
 			return err
 		}
+
 		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionBackupsHealthy); c != nil {
 			return errors.New(c.Message)
 		}
+
 		return errors.New("the operator has not reported on the backups")
 	})
 }
 
 func (d demo) bringBack(ctx context.Context) error {
 	const table = "CREATE TABLE invoices (id int PRIMARY KEY, total int)"
+
 	sql := func(batch string) []string { return []string{"sql", group, "-d", "orders", "-Q", batch} }
 	if err := d.run(ctx, sql("DROP TABLE IF EXISTS invoices")...); err != nil {
 		return err
 	}
+
 	if err := d.typed(ctx, sql(table+"; INSERT invoices VALUES (1, 120), (2, 75)")...); err != nil {
 		return err
 	}
+
 	var answer strings.Builder
+
 	cmd := d.Plugin(ctx, os.Stderr, append(sql("SET NOCOUNT ON; "+sandbox.MomentQuery), "-o", "csv")...)
 	cmd.Stdout = &answer
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("read the server's clock: %w", err)
 	}
+
 	_, value, _ := strings.Cut(strings.TrimSpace(answer.String()), "\n")
+
 	before, err := time.Parse(time.RFC3339, value)
 	if err != nil {
 		return fmt.Errorf("read the server's clock: %w", err)
 	}
+
 	restored := "orders_" + before.Format("150405")
 	for _, args := range [][]string{
 		sql("DROP TABLE invoices"),
@@ -174,6 +193,7 @@ func (d demo) bringBack(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -182,6 +202,7 @@ func (d demo) plugin() string {
 	if d.Cluster != nil {
 		return "kubectl-mssql"
 	}
+
 	return "kubectl-mssql" + cmdline.QuoteAll([]string{"--context", d.Context, "-n", d.Namespace})
 }
 
@@ -193,9 +214,11 @@ func (d demo) export() string {
 			line += ` NO_PROXY="10.0.0.0/8,${NO_PROXY:-$no_proxy}"`
 		}
 	}
+
 	if d.Cluster != nil {
 		line += " KUBECONFIG=" + advice.Quote(d.Cluster.Kubeconfig())
 	}
+
 	return line
 }
 

@@ -33,6 +33,7 @@ func TestSeePrometheus(t *testing.T) {
 	top := topology{group: scraped, flags: append([]string{"--replicas", "3"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
+
 	first := e.waitGroup(t, scraped, "backed up", 2*time.Minute, backedUp).Status.PrimaryReplica
 	var pods corev1.PodList
 	if err := e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
@@ -40,6 +41,7 @@ func TestSeePrometheus(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	in := monitoring.Render(t)
 	p := startPrometheus(t, in, append(pods.Items, e.controllers(t)...))
 	e.startWriter(t, scraped, "scraped", "").waitCount(t, 20, time.Minute)
@@ -61,11 +63,13 @@ func TestSeePrometheus(t *testing.T) {
 		p.await(t, `mssql_database_lag_seconds{pod="`+primary+`",target="`+first+`"}`)
 		p.await(t, `rate(mssql_io_operations_total{pod="`+primary+`",db="orders"}[2m]) > 0`)
 	})
+
 	for _, d := range in.Dashboards(t) {
 		t.Run("every query of "+d.UID+" returns data", func(t *testing.T) {
 			p.checkDashboard(t, d, map[string]string{"namespace": namespace, "group": scraped, "pod": primary})
 		})
 	}
+
 	t.Run("no alert is raised, and no rule fails", func(t *testing.T) { p.checkRules(t, len(in.Rules(t))) })
 	t.Run("promtool accepts both endpoints", func(t *testing.T) {
 		lintMetrics(t, e.actingController(t))
@@ -76,6 +80,7 @@ func TestSeePrometheus(t *testing.T) {
 // await fails the test, and continues, unless an expression has a result within 150 s.
 func (p prometheus) await(t *testing.T, expr string) {
 	t.Helper()
+
 	if wait.PollUntilContextTimeout(t.Context(), time.Second, 150*time.Second, true,
 		func(context.Context) (bool, error) { return len(p.now(t, expr)) > 0, nil }) != nil {
 		t.Errorf("no result for %s; targets: %v; alerts: %v", expr, p.now(t, "up"), p.now(t, "ALERTS"))
@@ -90,6 +95,7 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 		if v.Type != "query" {
 			continue
 		}
+
 		series, label := v.Selector()
 		offered := askPrometheus[[]string](t, p, "label/"+label+"/values", url.Values{
 			"match[]": {strings.NewReplacer(one...).Replace(series)},
@@ -99,12 +105,15 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 				offered[i] = regexp.MustCompile(strings.Trim(v.Regex, "/")).ReplaceAllString(offered[i], "$1")
 			}
 		}
+
 		if !slices.Contains(offered, chosen[v.Name]) {
 			t.Errorf("$%s offers %q, and not %s", v.Name, offered, chosen[v.Name])
 		}
+
 		one = append(one, "$"+v.Name, chosen[v.Name])
 		all = append(all, "$"+v.Name, cmp.Or(v.AllValue, chosen[v.Name]))
 	}
+
 	for _, panel := range d.Panels {
 		for _, q := range panel.Targets {
 			for i, values := range [][]string{one, all} {
@@ -129,22 +138,28 @@ func (p prometheus) checkRules(t *testing.T, want int) {
 	const others = ` unless ALERTS{group!~"` + scraped + `|"} unless ALERTS{name!~"` + scraped + `.*|"}`
 	const fullDisk = ` unless (ALERTS{alertname=~"MSSQLVolumeFull|MSSQLVolumeFilling"} and on (pod, volume) mssql_volume_available_bytes < mssql_volume_size_bytes / 2)`
 	p.await(t, "absent(ALERTS"+others+fullDisk+")")
+
 	for _, s := range p.sinceStart(t, "ALERTS"+others+fullDisk) {
 		t.Logf("for %d s: %v", 5*len(s.Values), s.Metric)
+
 		if s.Metric["alertstate"] == "firing" {
 			t.Errorf("%s has fired", s.Metric["alertname"])
 		}
 	}
+
 	type rule struct{ Name, Health, LastError string }
+
 	groups := askPrometheus[struct{ Groups []struct{ Rules []rule } }](t, p, "rules", nil).Groups
 	if len(groups) != 1 || len(groups[0].Rules) != want {
 		t.Fatalf("Prometheus has not loaded %d rules: %v", want, groups)
 	}
+
 	for _, r := range groups[0].Rules {
 		if r.Health != "ok" {
 			t.Errorf("%s is %s: %s", r.Name, r.Health, r.LastError)
 		}
 	}
+
 	own, err := download(t.Context(), p.url+"/metrics")
 	if failures := regexp.MustCompile(
 		`(?m)^prometheus_rule_evaluation_failures_total\S* (.*)$`,
@@ -162,14 +177,17 @@ var acceptedNames = []string{
 
 func lintMetrics(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
+
 	text, err := download(t.Context(), fmt.Sprintf("http://%s/metrics", net.JoinHostPort(pod.Status.PodIP, "8080")))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cmd := exec.CommandContext(t.Context(), monitoring.Program(t, "promtool"), "check", "metrics")
 	cmd.Stdin = bytes.NewReader(text)
 	out, _ := cmd.CombinedOutput() // each problem is a line
 	t.Logf("%s serves %d lines", pod.Name, bytes.Count(text, []byte("\n")))
+
 	for problem := range strings.Lines(string(out)) {
 		if name, _, _ := strings.Cut(problem, " "); !slices.Contains(acceptedNames, name) {
 			t.Errorf("%s: %s", pod.Name, problem)

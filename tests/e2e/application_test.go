@@ -30,16 +30,20 @@ func (e *env) newPassword(t *testing.T, application *writer) {
 	t.Helper()
 	application.reset(t)
 	e.plugin(t, 2*time.Minute, "rotate", "password", "demo", "web", "-n", namespace, "--yes").must(t, 0)
+
 	if r := application.waitCount(t, 50, time.Minute); r.LongestGap > 10 {
 		t.Errorf("an open connection wrote nothing for %.1f s", r.LongestGap)
 	}
+
 	begin := time.Now()
 	application.reset(t)
+
 	for len(application.waitCount(t, 5, time.Minute).Readings) == 0 { // each reading logs in anew
 		if time.Since(begin) > 3*time.Minute {
 			t.Fatal("the application does not log in with its new password")
 		}
 	}
+
 	t.Logf("the application logs in again %s after its new password", time.Since(begin).Round(time.Second))
 	e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--yes").must(t, 0)
 	application.waitCount(t, 50, time.Minute)
@@ -67,6 +71,7 @@ func (e *env) pruneByMistake(t *testing.T, application *writer) {
 	e.plugin(t, 2*time.Minute, "login", "add", "demo", "web", "-n", namespace, "--yes", "--database", "orders",
 		"--role", "db_datareader").must(t, 0)
 	application.reset(t)
+
 	if r := application.waitCount(t, 50, time.Minute); len(r.Readings) == 0 {
 		t.Error("the application cannot log in any more")
 	}

@@ -22,12 +22,14 @@ func TestAvailabilityGroup(t *testing.T) {
 
 	step("install, and a second time changes nothing", func(t *testing.T) {
 		e.plugin(t, 4*time.Minute, "install").must(t, 0)
+
 		again := e.plugin(t, 2*time.Minute, "install").must(t, 0)
 		for _, l := range strings.Split(strings.TrimSpace(again.stdout), "\n") {
 			if !strings.HasSuffix(l, " unchanged") {
 				t.Errorf("the second run changed something: %s", l)
 			}
 		}
+
 		if !strings.Contains(again.stderr, "unchanged") {
 			t.Error("the second run does not say unchanged")
 		}
@@ -38,6 +40,7 @@ func TestAvailabilityGroup(t *testing.T) {
 			"--accept-eula",
 			"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout",
 			"5m").must(t, 0)
+
 		s := e.plugin(t, 20*time.Second, "status", "demo", "-n", namespace, "--exit-code").must(t, 0)
 		if !strings.Contains(s.stdout, "Healthy") || !strings.Contains(s.stdout, "demo-2") {
 			t.Error("the status screen does not show a healthy group")
@@ -81,9 +84,11 @@ func TestAvailabilityGroup(t *testing.T) {
 		ep.finish(t)
 		r := w.check(t)
 		t.Logf("client-seen outage of the planned failover: %.1f s", r.LongestGap)
+
 		if st := replica(g, "demo-0"); st.Role != "SECONDARY" || st.SynchronizationState != "SYNCHRONIZED" {
 			t.Errorf("demo-0 is %s, %s", st.Role, st.SynchronizationState)
 		}
+
 		again := e.plugin(t, time.Minute, "failover", "demo", "-n", namespace, "--to", "demo-1", "--yes").must(t, 0)
 		if !strings.Contains(again.stderr, "already the primary") {
 			t.Error("the same move again does not say that it is done already")
@@ -119,28 +124,35 @@ func TestAvailabilityGroup(t *testing.T) {
 	step("an application has nothing but the Secret of its login", func(t *testing.T) {
 		e.plugin(t, 2*time.Minute, "login", "add", "demo", "web", "-n", namespace, "--yes", "--database", "orders",
 			"--role", "db_datareader", "--role", "db_datawriter", "--role", "db_ddladmin").must(t, 0)
+
 		w := e.startApplication(t, "demo", "web-connection")
 		if long.Run() { // the rollout has a switchover too
 			e.moveAndLosePrimary(t)
 		}
+
 		e.plugin(t, 9*time.Minute, "restart", "demo", "-n", namespace, "--yes", "--timeout", "8m").must(t, 0)
 		g := e.waitGroup(t, "demo", "healthy after a rollout", 3*time.Minute, healthy)
 		// A secondary that has just come back gets readers after ten seconds.
 		var readings map[string]int
 		for end := time.Now().Add(time.Minute); ; {
 			w.reset(t)
+
 			readings = w.waitCount(t, 50, time.Minute).Readings
 			if len(readings) > 0 && readings[g.Status.PrimaryReplica] == 0 {
 				break
 			}
+
 			if time.Now().After(end) {
 				t.Fatalf("readers are answered by %v, and the primary is %s", readings, g.Status.PrimaryReplica)
 			}
 		}
+
 		w.check(t)
+
 		if long.Run() { // the kubelet takes a minute to change the files of a Secret
 			e.newPassword(t, w)
 		}
+
 		e.pruneByMistake(t, w)
 		w.check(t)
 	})
@@ -153,12 +165,14 @@ func TestAvailabilityGroup(t *testing.T) {
 			defer e.dropGroup(t, top)
 			e.ensureGroup(t, top)
 		}
+
 		e.backUpAndRestore(t, top.group)
 	})
 
 	t.Run("bad input is refused or explained", func(t *testing.T) {
 		e.plugin(t, time.Minute, "create", "ag", "far-too-long-name", "-n", namespace, "--accept-eula").must(t, 2)
 		e.plugin(t, time.Minute, "create", "ag", "noeula", "-n", namespace).must(t, 2)
+
 		for name, tc := range map[string]struct {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			want   string
@@ -188,11 +202,13 @@ func TestAvailabilityGroup(t *testing.T) {
 		} {
 			g := e.bad(name)
 			tc.change(g)
+
 			err := e.client.Create(t.Context(), g)
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("%s: got %v, want a refusal with %q", name, err, tc.want)
 			}
 		}
+
 		for name, tc := range map[string]struct {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			reason string
@@ -225,11 +241,14 @@ func TestAvailabilityGroup(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
+
 				g := e.bad(name)
 				tc.change(g)
+
 				if err := e.client.Create(t.Context(), g); err != nil {
 					t.Fatal(err)
 				}
+
 				e.waitGroup(t, name, "explained", 90*time.Second, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					for _, c := range g.Status.Conditions {
 						if c.Type == v1alpha1.ConditionConfigured &&
@@ -239,8 +258,10 @@ func TestAvailabilityGroup(t *testing.T) {
 							return true
 						}
 					}
+
 					return false
 				})
+
 				if err := e.client.Delete(t.Context(), g); err != nil {
 					t.Error(err)
 				}
@@ -253,9 +274,11 @@ func TestAvailabilityGroup(t *testing.T) {
 		e.plugin(t, time.Minute, "uninstall").must(t, 5)
 		e.plugin(t, 2*time.Minute, "uninstall", "--yes").must(t, 0)
 		w.waitCount(t, 50, time.Minute)
+
 		if g := e.group(t, "demo"); g.Status.PrimaryReplica == "" {
 			t.Error("the group is gone")
 		}
+
 		w.check(t)
 		e.plugin(t, 4*time.Minute, "install").must(t, 0)
 		e.waitGroup(t, "demo", "healthy under the new operator", 2*time.Minute, healthy)
@@ -268,6 +291,7 @@ func replica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.Repli
 			return r
 		}
 	}
+
 	return v1alpha1.ReplicaStatus{}
 }
 
@@ -275,24 +299,29 @@ func replica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.Repli
 func (e *env) deletePod(t *testing.T, name string, grace *int64) string {
 	t.Helper()
 	uid := e.podUID(t, name)
+
 	opts := []client.DeleteOption{}
 	if grace != nil {
 		opts = append(opts, client.GracePeriodSeconds(*grace))
 	}
+
 	if err := e.client.Delete(t.Context(), &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
 	}, opts...); err != nil {
 		t.Fatal(err)
 	}
+
 	return uid
 }
 
 // podUID is empty while there is no such pod.
 func (e *env) podUID(t *testing.T, name string) string {
 	t.Helper()
+
 	var p corev1.Pod
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &p); err != nil {
 		return ""
 	}
+
 	return string(p.UID)
 }

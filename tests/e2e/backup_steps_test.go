@@ -45,9 +45,11 @@ func backupFlags() []string {
 // startStore runs the S3 server, and copies its keys into the tests' namespace.
 func (e *env) startStore(t *testing.T) {
 	t.Helper()
+
 	if err := e.cluster.LoadImage(t.Context(), filepath.Join(e.bin, "demo-s3.tar")); err != nil {
 		t.Fatal(err)
 	}
+
 	e.kubectl(t, "apply", "-f", "../demo/store.yaml").must(t, 0)
 	e.kubectl(t, "-n", storeNamespace, "rollout", "status", "deployment/s3", "--timeout", "55s").must(t, 0)
 	e.setStoreKey(t, func(key string) string { return key })
@@ -56,6 +58,7 @@ func (e *env) startStore(t *testing.T) {
 // setStoreKey writes the store's keys into the tests' namespace, with a changed secret key.
 func (e *env) setStoreKey(t *testing.T, change func(string) string) {
 	t.Helper()
+
 	var keys corev1.Secret
 	if err := e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: storeNamespace,
@@ -63,7 +66,9 @@ func (e *env) setStoreKey(t *testing.T, change func(string) string) {
 	}, &keys); err != nil {
 		t.Fatal(err)
 	}
+
 	keys.Data["AWS_SECRET_ACCESS_KEY"] = []byte(change(string(keys.Data["AWS_SECRET_ACCESS_KEY"])))
+
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: storeSecret}, Data: keys.Data}
 	if e.client.Update(t.Context(), secret) != nil {
 		if err := e.client.Create(t.Context(), secret); err != nil {
@@ -81,12 +86,14 @@ func (e *env) query(t *testing.T, server, database, batch string, flags ...strin
 	t.Helper()
 	args := append([]string{"sql", server, "-n", namespace, "-d", database, "-o", "csv", "-Q", batch}, flags...)
 	values := strings.Fields(e.plugin(t, time.Minute, args...).must(t, 0).stdout)
+
 	return values[min(1, len(values)):]
 }
 
 // eventually polls until ok.
 func eventually(t *testing.T, what string, interval, timeout time.Duration, ok func() bool) {
 	t.Helper()
+
 	if wait.PollUntilContextTimeout(t.Context(), interval, timeout, true, func(context.Context) (bool, error) {
 		return ok(), nil
 	}) != nil {
@@ -107,8 +114,10 @@ func (w *writer) mark(t *testing.T) mark {
 	eventually(t, "written after the mark", 20*time.Millisecond, time.Minute, func() bool {
 		var err error
 		m.after, err = w.report(t.Context())
+
 		return err == nil && m.after.LastAck.After(m.at)
 	})
+
 	return m
 }
 
@@ -117,6 +126,7 @@ func (r report) newest() int64 { return r.Acknowledged[len(r.Acknowledged)-1].La
 // rows returns the numbers of the writer's rows in a database.
 func (w *writer) rows(t *testing.T, database string) (there map[int64]bool, newest int64) {
 	t.Helper()
+
 	there = map[int64]bool{}
 	for _, value := range w.e.query(t, w.ag, database,
 		fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s'", strings.TrimPrefix(w.name, "writer-"))) {
@@ -124,8 +134,10 @@ func (w *writer) rows(t *testing.T, database string) (there map[int64]bool, newe
 		if err != nil {
 			t.Fatalf("row %q: %v", value, err)
 		}
+
 		there[n], newest = true, max(newest, n)
 	}
+
 	return there, newest
 }
 
@@ -138,19 +150,23 @@ func (r report) missing(there map[int64]bool, upTo int64) (count int) {
 			}
 		}
 	}
+
 	return count
 }
 
 // checkAt fails unless a database has every row that was acknowledged before the mark, and none that was sent after it.
 func (w *writer) checkAt(t *testing.T, database string, m mark) {
 	t.Helper()
+
 	there, newest := w.rows(t, database)
 	if missing := m.before.missing(there, m.before.newest()); missing > 0 {
 		t.Errorf("%s lacks %d rows that were acknowledged before %s", database, missing, m.at)
 	}
+
 	if newest >= m.after.newest()+1 {
 		t.Errorf("%s has row %d, which was sent after %s", database, newest, m.at)
 	}
+
 	t.Logf("%s ends with row %d; at %s the client was between %d and %d",
 		database, newest, m.at.Format(time.TimeOnly), m.before.newest(), m.after.newest())
 }
@@ -166,6 +182,7 @@ func (w *writer) restoreBeside(t *testing.T, name string, m mark) {
 // windows returns the times to which the newest database of a name can be restored, as backup list shows them.
 func (e *env) windows(t *testing.T, server, database string) []struct{ From, Until time.Time } {
 	t.Helper()
+
 	var list struct {
 		Archives []struct {
 			Databases []struct {
@@ -178,12 +195,14 @@ func (e *env) windows(t *testing.T, server, database string) []struct{ From, Unt
 	if err := json.Unmarshal([]byte(out.stdout), &list); err != nil || len(list.Archives) != 1 {
 		t.Fatalf("backup list shows %d archives: %v", len(list.Archives), err)
 	}
+
 	var newest []struct{ From, Until time.Time }
 	for _, d := range list.Archives[0].Databases {
 		if d.Name == database && len(d.Windows) > 0 && (newest == nil || d.Windows[0].From.After(newest[0].From)) {
 			newest = d.Windows
 		}
 	}
+
 	return newest
 }
 
@@ -203,6 +222,7 @@ func (e *env) backUpAndRestore(t *testing.T, group string) {
 		return e.plugin(t, time.Minute, "sql", group, "-n", namespace, "-Q", "DROP DATABASE orders_then").code == 0
 	})
 	w.check(t)
+
 	if e.podUID(t, group+"-0") != pod {
 		t.Error("turning on backups has restarted a pod")
 	}

@@ -35,6 +35,7 @@ func TestBackups(t *testing.T) {
 		e.plugin(t, 6*time.Minute, "backup", "test", ledger, "-n", namespace).must(t, 0)
 		eventually(t, "without the test's instance and volume", time.Second, 2*time.Minute, func() bool {
 			var instances v1alpha1.SQLServerInstanceList
+
 			return e.client.List(t.Context(), &instances, client.InNamespace(namespace)) == nil &&
 				len(instances.Items) == 0 &&
 				e.claims(t) == before
@@ -58,6 +59,7 @@ func TestBackups(t *testing.T) {
 func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 	e.skipWithout(t, needsServerFaults, needsProcesses)
 	s := e.scene(t, top, false, false)
+
 	w := s.client
 	marks := []mark{w.mark(t)}
 	for _, fault := range []struct {
@@ -78,6 +80,7 @@ func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 			if during {
 				e.beginSlowBackup(t)
 			}
+
 			w.reset(t)
 			fault.do(primary)
 			s.waitGranted(t, epoch)
@@ -87,13 +90,16 @@ func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 			e.setDeviceRate(t, primary, 0)
 			marks = append(marks, w.mark(t))
 		}
+
 		t.Logf("outage of a %s: %.1f s without a backup, %.1f s during one", fault.name, outage[0], outage[1])
 		// A failover that waits for the backup takes minutes longer.
 		if outage[1] > outage[0]+10 {
 			t.Errorf("the backup has delayed the %s", fault.name)
 		}
 	}
+
 	e.waitUnbroken(t, ledger, marks[0], marks[len(marks)-1])
+
 	for i, m := range marks {
 		w.restoreBeside(t, fmt.Sprintf("orders_%d", i), m)
 	}
@@ -126,6 +132,7 @@ func (e *env) waitUnbroken(t *testing.T, server string, first, last mark) {
 				return true
 			}
 		}
+
 		return false
 	})
 }
@@ -139,14 +146,17 @@ func (e *env) wrongKey(t *testing.T) {
 		screen = e.plugin(t, time.Minute, "status", ledger, "-n", namespace).stdout
 		return strings.Contains(screen, "Secret "+storeSecret)
 	})
+
 	if strings.Contains(screen, "-wrong") {
 		t.Error("status shows the key")
 	}
+
 	during := w.mark(t)
 	e.setStoreKey(t, func(key string) string { return `"` + key + "\"\r\n" })
 	e.waitUnbroken(t, ledger, first, during)
 	e.waitGroup(t, ledger, "backed up", 2*time.Minute, backedUp)
 	w.restoreBeside(t, "orders_key", during)
+
 	if r := w.check(t); len(r.Unknown) > 0 {
 		t.Errorf("%d writes failed while the store refused the key", len(r.Unknown))
 	}
@@ -157,12 +167,14 @@ func (e *env) loseEverything(t *testing.T) {
 	const password = "Kept-across-the-loss-1"
 	e.query(t, ledger, "orders",
 		"CREATE LOGIN clerk WITH PASSWORD = N'"+password+"'; CREATE USER clerk FOR LOGIN clerk")
+
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
 	if err := os.WriteFile(
 		keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(ledger), v1alpha1.RecoveryKeyPrivate), 0o600,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	w := e.startWriter(t, ledger, "lost", "")
 	// The login reaches the store within one interval.
 	var samples []report
@@ -181,6 +193,7 @@ func (e *env) loseEverything(t *testing.T) {
 		"--restore-secret", storeSecret, "--restore-server", ledger, "--recovery-key-file", keyFile,
 	},
 		backupFlags()...)...).must(t, 0)
+
 	g := e.waitGroup(t, ledger, "backed up", 3*time.Minute, backedUp)
 	if g.Status.Backup.Archive == archive ||
 		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionRestored) {
@@ -191,16 +204,20 @@ func (e *env) loseEverything(t *testing.T) {
 	if missing := told.missing(there, newest); missing > 0 {
 		t.Errorf("%d acknowledged rows below row %d are missing", missing, newest)
 	}
+
 	lost := told.LastAck.Sub(samples[0].LastAck)
 	for _, s := range samples {
 		if s.newest() <= newest {
 			lost = told.LastAck.Sub(s.LastAck)
 		}
 	}
+
 	t.Logf("rows %d to %d are lost, at most %s of writes", newest+1, told.newest(), lost.Round(100*time.Millisecond))
+
 	if lost > logInterval+5*time.Second {
 		t.Errorf("more than one log interval and its upload is lost")
 	}
+
 	same := e.query(t, ledger, "orders",
 		"SELECT PWDCOMPARE(N'"+password+"', l.password_hash) AS same FROM sys.sql_logins AS l JOIN "+
 			"sys.database_principals AS u ON u.sid = l.sid WHERE l.name = N'clerk'")
@@ -213,6 +230,7 @@ func (e *env) loseEverything(t *testing.T) {
 // what the writer had been told by then.
 func (e *env) destroy(t *testing.T, w *writer) report {
 	t.Helper()
+
 	g := e.group(t, w.ag)
 	before := e.claims(t)
 	for _, r := range g.Status.ReplicaStatuses {
@@ -220,10 +238,12 @@ func (e *env) destroy(t *testing.T, w *writer) report {
 			_ = syscall.Kill(pid, syscall.SIGSTOP) // a child that moves files may have exited
 		}
 	}
+
 	told, err := w.report(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	e.deletePod(t, w.name, new(int64))
 	e.kubectl(t, "-n", namespace, "delete", "sqldb", "--all", "--wait=false").must(t, 0)
 	e.dropGroup(t, topology{group: w.ag})
@@ -232,27 +252,33 @@ func (e *env) destroy(t *testing.T, w *writer) report {
 	e.kubectl(t, "-n", namespace, "delete", "pvc,secrets,configmaps,leases", "-l", own).must(t, 0)
 	e.kubectl(t, "-n", namespace, "delete", "secrets", v1alpha1.RecoverySecretName(w.ag),
 		v1alpha1.DefaultSAPasswordSecretName(w.ag), "--ignore-not-found").must(t, 0)
+
 	if gone := before - e.claims(t); gone != len(g.Spec.Replicas) {
 		t.Fatalf("%d volumes were deleted", gone)
 	}
+
 	return told
 }
 
 // claims counts the PVCs of the tests' namespace.
 func (e *env) claims(t *testing.T) int {
 	t.Helper()
+
 	var list corev1.PersistentVolumeClaimList
 	if err := e.client.List(t.Context(), &list, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
+
 	return len(list.Items)
 }
 
 func (e *env) secretValue(t *testing.T, name, key string) []byte {
 	t.Helper()
+
 	var s corev1.Secret
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &s); err != nil {
 		t.Fatal(err)
 	}
+
 	return s.Data[key]
 }

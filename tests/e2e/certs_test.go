@@ -25,17 +25,21 @@ func TestDayTwoCertificates(t *testing.T) {
 		before := s.certificates(t)
 		s.client.waitCount(t, 20, time.Minute)
 		s.client.reset(t)
+
 		out := e.plugin(t, 4*time.Minute, "rotate", "certificates", s.group, "-n", namespace, "--timeout", "3m")
 		if out.code != 0 {
 			t.Errorf("rotate certificates has exited with %d", out.code)
 		}
+
 		r := s.rotated(t, before)
 		// Under one reading of SQL Server, the primary's change cuts its connections for an instant.
 		if r.LongestGap > 2 || s.granted(t) {
 			t.Errorf("longest gap %.1fs, gaps %+v, last error %q, new grant: %t",
 				r.LongestGap, r.Gaps, r.LastError, s.granted(t))
 		}
+
 		t.Logf("gaps %+v, last error %q", r.Gaps, r.LastError)
+
 		for name, uid := range before.pods {
 			if e.podUID(t, name) != uid {
 				t.Errorf("%s was restarted", name)
@@ -64,11 +68,13 @@ func TestDayTwoCertificates(t *testing.T) {
 			4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return g.Status.LastRequest.Result != v1alpha1.RequestRunning
 			})
+
 		r := s.rotated(t, before)
 		long := slices.DeleteFunc(slices.Clone(r.Gaps), func(g gap) bool { return g.Seconds <= 2 })
 		if len(long) > 1 || r.LongestGap > 60 {
 			t.Errorf("want only the gap of the failover: %+v", r.Gaps)
 		}
+
 		t.Logf("gaps %+v", r.Gaps)
 	})
 }
@@ -84,6 +90,7 @@ type certificateSet struct {
 
 func (s *scene) certificates(t *testing.T) certificateSet {
 	t.Helper()
+
 	c := certificateSet{endpoints: map[string]string{}, pods: map[string]string{}, secrets: map[string][2][]byte{}}
 	c.authority = s.e.secretValue(t, v1alpha1.CASecretName(s.group), "tls.crt")
 	for name := range s.node {
@@ -96,6 +103,7 @@ func (s *scene) certificates(t *testing.T) certificateSet {
 			s.e.secretValue(t, secret, "manager.crt"),
 		}, s.e.podUID(t, name)
 	}
+
 	return c
 }
 
@@ -104,10 +112,12 @@ func (s *scene) rotated(t *testing.T, before certificateSet) report {
 	t.Helper()
 	g := s.e.waitGroup(t, s.group, "healthy after the rotation", 2*time.Minute, healthy)
 	t.Log(s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace, "-vv").stdout)
+
 	if g.Status.LastRequest.Result != v1alpha1.RequestDone ||
 		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionCertificatesCurrent) {
 		t.Errorf("request %+v, memory %+v", g.Status.LastRequest, g.Status.Memory.Rotation)
 	}
+
 	after := s.certificates(t)
 	for name, old := range before.secrets {
 		if now := after.secrets[name]; after.endpoints[name] == before.endpoints[name] ||
@@ -117,9 +127,12 @@ func (s *scene) rotated(t *testing.T, before certificateSet) report {
 				name, before.endpoints[name], after.endpoints[name])
 		}
 	}
+
 	if !bytes.Equal(before.authority, after.authority) {
 		t.Error("the certificate authority has changed")
 	}
+
 	s.client.waitCount(t, 20, time.Minute)
+
 	return s.client.check(t)
 }

@@ -50,12 +50,15 @@ type changeScene struct {
 // time: nothing acknowledged is lost, and its outage is at most one switchover.
 func TestChanges(t *testing.T) {
 	e := shared
+
 	if !inSuite("changes") {
 		t.Skip("skipped: make e2e-changes runs them, about fifteen minutes")
 	}
+
 	e.ensureGroup(t, three)
 	var table []string
 	t.Cleanup(func() { t.Logf("client-seen outage, seconds:\n%s", strings.Join(table, "\n")) })
+
 	for _, c := range changeCases() {
 		t.Run(c.name, func(t *testing.T) {
 			e.skipWithout(t, c.needs...)
@@ -205,6 +208,7 @@ func changeCases() []changeCase {
 				c.e.plugin(
 					t, 5*time.Minute, "restart", c.group, c.secondaries[0], "-n", namespace, "--timeout", "4m",
 				).must(t, 0)
+
 				if c.e.podUID(t, c.secondaries[0]) == c.pods[c.secondaries[0]] {
 					t.Error("its pod is the same")
 				}
@@ -224,9 +228,11 @@ func changeCases() []changeCase {
 				).must(t, 0)
 				c.e.plugin(t, 4*time.Minute, "failover", c.group, "-n", namespace, "--to", target, "--direct", "--yes",
 					"--timeout", "3m").must(t, 0)
+
 				if a := c.authority(t); a.Holder.Replica != target || a.Operation != nil {
 					t.Errorf("the Lease: %+v", a)
 				}
+
 				c.scaleOperator(t, 2)
 			},
 		},
@@ -257,20 +263,26 @@ func changeCases() []changeCase {
 					namespace, "--to", c.secondaries[0], "--direct", "--yes")
 				cmd.Env = c.e.environ()
 				var errOut bytes.Buffer
+
 				cmd.Stderr = &errOut
 				if err := cmd.Start(); err != nil {
 					t.Fatal(err)
 				}
+
 				c.waitAuthority(t, "operation", 2*time.Minute, func(a ag.Authority) bool { return a.Operation != nil })
+
 				if err := cmd.Process.Signal(os.Interrupt); err != nil {
 					t.Fatal(err)
 				}
+
 				_ = cmd.Wait() // its exit code is looked at below
 				t.Logf("exit %d\n%s", cmd.ProcessState.ExitCode(), errOut.String())
+
 				if code := cmd.ProcessState.ExitCode(); code != 130 ||
 					!strings.Contains(errOut.String(), "to finish it") {
 					t.Errorf("exit code %d, want 130 and how to go on", code)
 				}
+
 				c.scaleOperator(t, 2)
 				c.waitAuthority(t, "no operation", 3*time.Minute, func(a ag.Authority) bool {
 					return a.Operation == nil
@@ -283,10 +295,12 @@ func changeCases() []changeCase {
 // runChange plays one case and gives the outage that the client saw.
 func (e *env) runChange(t *testing.T, c changeCase) string {
 	t.Helper()
+
 	s := &changeScene{scene: e.scene(t, three, false, false), pods: map[string]string{}}
 	for name := range s.node {
 		s.pods[name] = e.podUID(t, name)
 	}
+
 	t.Cleanup(func() { s.scaleOperator(t, 2) })
 	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
 	s.client.reset(t)
@@ -296,6 +310,7 @@ func (e *env) runChange(t *testing.T, c changeCase) string {
 	s.client.waitCount(t, 20, time.Minute)
 	after := s.client.check(t)
 	ep.finish(t)
+
 	moved := s.authority(t).Epoch - s.epoch
 	switch {
 	case c.quiet && (moved != 0 || len(after.Unknown) != len(before.Unknown) || after.LastError != before.LastError):
@@ -304,9 +319,11 @@ func (e *env) runChange(t *testing.T, c changeCase) string {
 	case c.moves && moved != 1:
 		t.Errorf("the primary moved %d times, want once", moved)
 	}
+
 	if after.LongestGap > 30 && !c.long {
 		t.Errorf("the outage of %.1f s is more than one switchover", after.LongestGap)
 	}
+
 	return fmt.Sprintf("%.1f", after.LongestGap)
 }
 
@@ -315,6 +332,7 @@ func (c *changeScene) fence(t *testing.T, replicaName string, flags ...string) {
 	c.e.plugin(t, 3*time.Minute, append([]string{
 		"fence", "on", c.group, replicaName, "-n", namespace, "--reason", "a test",
 	}, flags...)...).must(t, 0)
+
 	g := c.e.group(t, c.group)
 	r := replica(g, replicaName)
 	if !r.Fenced ||
@@ -325,14 +343,17 @@ func (c *changeScene) fence(t *testing.T, replicaName string, flags ...string) {
 		!strings.Contains(r.FailoverRefusal, "R12: it is fenced") {
 		t.Errorf("the status of the fenced replica: %+v", r)
 	}
+
 	if g.Status.PrimaryReplica == replicaName {
 		t.Error("a fenced replica is primary")
 	}
+
 	if list := c.e.plugin(
 		t, time.Minute, "fence", "list", "-n", namespace,
 	); !strings.Contains(list.stdout, replicaName) {
 		t.Error("it is not listed")
 	}
+
 	c.e.plugin(t, time.Minute, "fence", "on", c.group, replicaName, "-n", namespace).must(t, 0)
 }
 
@@ -358,24 +379,30 @@ func (c *changeScene) background(args ...string) func(t *testing.T) result {
 		if err == nil {
 			_ = cmd.Wait() // the exit code says it
 		}
+
 		ch <- ended{
 			r:   result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()},
 			err: err,
 		}
 	}()
+
 	return func(t *testing.T) result {
 		t.Helper()
+
 		select {
 		case e := <-ch:
 			if e.err != nil {
 				t.Fatal(e.err)
 			}
+
 			t.Logf("$ kubectl-mssql %s  -> exit %d\n%s%s", strings.Join(args, " "), e.r.code, e.r.stdout, e.r.stderr)
+
 			return e.r
 		case <-time.After(10 * time.Minute):
 			_ = cmd.Process.Kill()
 			t.Fatal("the plugin does not end")
 		}
+
 		return result{}
 	}
 }
@@ -394,22 +421,26 @@ func (c *changeScene) largerSize(t *testing.T) string {
 	t.Helper()
 	q := c.e.group(t, c.group).Spec.Storage.DataVolumeSize.DeepCopy()
 	q.Add(resource.MustParse("1Gi"))
+
 	return q.String()
 }
 
 // otherMemory is another limit than the servers have.
 func (c *changeScene) otherMemory(t *testing.T) string {
 	t.Helper()
+
 	have := c.e.group(t, c.group).Spec.Resources.Limits[corev1.ResourceMemory]
 	if have.Cmp(resource.MustParse("2304Mi")) == 0 {
 		return "2560Mi"
 	}
+
 	return "2304Mi"
 }
 
 // grown: every claim has the size, and no pod was replaced for it.
 func (c *changeScene) grown(t *testing.T, size string) {
 	t.Helper()
+
 	want := resource.MustParse(size)
 	for name, uid := range c.pods {
 		var claim corev1.PersistentVolumeClaim
@@ -419,9 +450,11 @@ func (c *changeScene) grown(t *testing.T, size string) {
 		}, &claim); err != nil {
 			t.Fatal(err)
 		}
+
 		if have := claim.Status.Capacity[corev1.ResourceStorage]; have.Cmp(want) < 0 {
 			t.Errorf("the claim of %s has %s", name, have.String())
 		}
+
 		if c.e.podUID(t, name) != uid {
 			t.Errorf("the pod of %s was replaced", name)
 		}
@@ -431,27 +464,33 @@ func (c *changeScene) grown(t *testing.T, size string) {
 // renewed: every pod is another one, with that memory, and SQL Server's own limit follows.
 func (c *changeScene) renewed(t *testing.T, memory string) {
 	t.Helper()
+
 	g := c.e.group(t, c.group)
 	if cond := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange); cond == nil ||
 		cond.Status != metav1.ConditionFalse {
 		t.Errorf("the rolling change is not over: %+v", cond)
 	}
+
 	for name, uid := range c.pods {
 		var p corev1.Pod
 		if err := c.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &p); err != nil {
 			t.Fatal(err)
 		}
+
 		if string(p.UID) == uid {
 			t.Errorf("the pod of %s is the same", name)
 		}
+
 		if memory == "" {
 			continue
 		}
+
 		if have := p.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory]; have.Cmp(
 			resource.MustParse(memory),
 		) != 0 {
 			t.Errorf("%s has %s of memory", name, have.String())
 		}
+
 		conf := c.e.kubectl(
 			t, "-n", namespace, "exec", name, "-c", "mssql", "--", "/bin/sh", "-c", "cat /var/opt/mssql/mssql.conf",
 		)
@@ -466,6 +505,7 @@ func (c *changeScene) scaleOperator(t *testing.T, n int32) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
+
 	var list appsv1.DeploymentList
 	if err := c.e.client.List(ctx, &list, client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
@@ -473,21 +513,25 @@ func (c *changeScene) scaleOperator(t *testing.T, n int32) {
 		t.Errorf("find the operator: %d, %v", len(list.Items), err)
 		return
 	}
+
 	d := &list.Items[0]
 	if d.Spec.Replicas == nil || *d.Spec.Replicas != n {
 		patch, err := json.Marshal(map[string]any{"spec": map[string]any{"replicas": n}})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := c.e.client.Patch(ctx, d, client.RawPatch("application/merge-patch+json", patch)); err != nil {
 			t.Errorf("scale the operator: %v", err)
 			return
 		}
 	}
+
 	err := wait.PollUntilContextCancel(ctx, 500*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		if err := c.e.client.Get(ctx, client.ObjectKeyFromObject(d), d); err != nil {
 			return false, nil //nolint:nilerr // asked again
 		}
+
 		return d.Status.Replicas == n && d.Status.ReadyReplicas == n, nil
 	})
 	if err != nil {

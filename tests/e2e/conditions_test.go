@@ -74,17 +74,22 @@ func TestOptionsConditions(t *testing.T) {
 // createUnseen creates a resource, and checks that both tools wait for it as the API server has stored it.
 func (e *env) createUnseen(t *testing.T, manifest string) *unstructured.Unstructured {
 	t.Helper()
+
 	u := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(manifest), u); err != nil {
 		t.Fatal(err)
 	}
+
 	u.SetNamespace(namespace)
+
 	if err := e.client.Create(t.Context(), u); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := toolsOn(t, u); got != "InProgress | Progressing" {
 		t.Errorf("a new %s is %s: %v", u.GetKind(), got, u.Object["status"])
 	}
+
 	return u
 }
 
@@ -97,20 +102,25 @@ func (e *env) dropDeclared(o client.Object) {
 // toolsOn returns the status for Flux and the health for Argo CD.
 func toolsOn(t *testing.T, u *unstructured.Unstructured) string {
 	t.Helper()
+
 	flux, err := gitops.Flux(u)
 	argo, _, argoErr := gitops.Argo(u)
 	if err != nil || argoErr != nil {
 		t.Fatal(err, argoErr)
 	}
+
 	return flux + " | " + argo
 }
 
 func (e *env) reread(t *testing.T, u *unstructured.Unstructured) (phase v1alpha1.Phase) {
 	t.Helper()
+
 	if err := e.client.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 		t.Fatal(err)
 	}
+
 	text, _, _ := unstructured.NestedString(u.Object, "status", "phase")
+
 	return v1alpha1.Phase(text)
 }
 
@@ -121,17 +131,21 @@ func (e *env) followToCurrent(t *testing.T, waiting ...*unstructured.Unstructure
 	eventually(t, "current", 100*time.Millisecond, 5*time.Minute, func() bool {
 		waiting = slices.DeleteFunc(waiting, func(u *unstructured.Unstructured) bool {
 			phase := e.reread(t, u)
+
 			tools := toolsOn(t, u)
 			done := tools == "Current | Healthy" && (phase == "" || phase == v1alpha1.PhaseHealthy)
 			if _, message, _ := gitops.Argo(u); !told[tools+message] {
 				told[tools+message] = true
 				t.Logf("%s %s: %s: %s", u.GetKind(), phase, tools, message)
+
 				if !done && tools != "InProgress | Progressing" {
 					t.Errorf("%s is %s on its way: %v", u.GetKind(), tools, u.Object["status"])
 				}
 			}
+
 			return done
 		})
+
 		return len(waiting) == 0
 	})
 }
@@ -146,11 +160,13 @@ func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string,
 		out := e.plugin(t, time.Minute, "status", judged, "-n", namespace, "-o", "json").stdout
 		return json.Unmarshal([]byte(out), &shown) == nil && slices.Contains(phases, shown.Phase)
 	}
+
 	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 2*time.Minute, true,
 		func(context.Context) (bool, error) {
 			if !slices.Contains(phases, e.reread(t, group)) || !inPhase() {
 				return false, nil
 			}
+
 			met := slices.DeleteFunc([]string{
 				v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded,
 			}, func(condition string) bool {
@@ -160,6 +176,7 @@ func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string,
 			})
 			got = strings.Join(met, " ") + " | " + toolsOn(t, group)
 			t.Logf("%s: %s", shown.Phase, got)
+
 			return got == want, nil
 		})
 	if err != nil {

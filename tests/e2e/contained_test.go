@@ -42,6 +42,7 @@ func TestOptionsContained(t *testing.T) {
 
 	t.Run("the login and the job are inside, and the plugin says so", func(t *testing.T) {
 		e.onlyInside(t, containedGroup)
+
 		list := e.plugin(t, time.Minute, "database", "list", containedGroup, "-n", namespace).must(t, 0).stdout
 		screen := e.plugin(t, time.Minute, "status", containedGroup, "-n", namespace).stdout
 		if undeclared := e.group(t,
@@ -73,10 +74,12 @@ func TestOptionsContained(t *testing.T) {
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		before := e.query(t, containedGroup, "master", hash)
 		e.plugin(t, time.Minute, "sql", containedGroup, "-n", namespace, "--outside", "-i", file).must(t, 0)
 		eventually(t, "changed inside", time.Second, time.Minute, func() bool {
 			now := e.query(t, containedGroup, "master", hash)
+
 			return !slices.Equal(now, before) &&
 				slices.Equal(now, e.query(t, containedGroup, "master", hash, "--outside"))
 		})
@@ -85,11 +88,13 @@ func TestOptionsContained(t *testing.T) {
 		e.waitGroup(t, containedGroup, "backed up", 3*time.Minute, backedUp)
 		e.plugin(t, 3*time.Minute, "backup", "test", containedGroup, "-n", namespace).must(t, 0)
 		w.restoreBeside(t, "orders_before", w.mark(t))
+
 		if text := e.kubectl(
 			t, "-n", namespace, "get", "sqldb", "orders-before", "-o", "jsonpath={.status.differences}",
 		).stdout; strings.Contains(text, "teller") {
 			t.Errorf("a user whose login is inside is called an orphan: %s", text)
 		}
+
 		if r := e.plugin(t, time.Minute, "restore", containedGroup, "-n", namespace, "--database", "vault_master",
 			"--new-name", "peek", "--yes"); r.code == 0 ||
 			!strings.Contains(r.stdout+r.stderr, "is a system database") {
@@ -100,11 +105,13 @@ func TestOptionsContained(t *testing.T) {
 		e.plugin(
 			t, 4*time.Minute, "scale", containedGroup, "-n", namespace, "--replicas", "3", "--yes", "--timeout", "3m",
 		).must(t, 0)
+
 		if got := e.query(
 			t, containedGroup, "vault_master", loginAndJob, "--replica", "vault-2",
 		); !slices.Equal(got, []string{"2"}) {
 			t.Errorf("of the login and the job, the new replica has %v", got)
 		}
+
 		e.plugin(t, 4*time.Minute, "scale", containedGroup, "-n", namespace, "--replicas", "2", "--yes", "--confirm",
 			containedGroup, "--timeout", "3m").must(t, 0)
 	})
@@ -126,9 +133,11 @@ func TestOptionsContained(t *testing.T) {
 			return healthy(g) && g.Status.Restore.Phase == v1alpha1.ServerRestoreDone
 		})
 		e.onlyInside(t, containedCopy)
+
 		if is := e.query(t, containedCopy, "master", identity); len(was) != 1 || !slices.Equal(is, was) {
 			t.Error("the login has another SID or password")
 		}
+
 		if got := e.query(t, containedCopy, "orders", "SELECT n FROM dbo.written"); len(got) < len(rows) ||
 			len(rows) == 0 {
 			t.Errorf("%d of %d rows are back", len(got), len(rows))
@@ -139,6 +148,7 @@ func TestOptionsContained(t *testing.T) {
 // onlyInside checks that the primary has the login and the job inside the group, and neither outside.
 func (e *env) onlyInside(t *testing.T, group string) {
 	t.Helper()
+
 	in := e.query(t, group, "master", loginAndJob)
 	out := e.query(t, group, "master", loginAndJob, "--outside")
 	if !slices.Equal(in, []string{"2"}) || !slices.Equal(out, []string{"0"}) {

@@ -43,6 +43,7 @@ func TestSeeDashboard(t *testing.T) {
 		})
 	})
 	e.waitGroup(t, watched, "backed up", 2*time.Minute, backedUp)
+
 	w := e.startWriter(t, watched, "watched", "")
 	d := e.openDashboard(t, watched)
 	for _, step := range []struct {
@@ -63,6 +64,7 @@ func TestSeeDashboard(t *testing.T) {
 			e.waitGroup(t, watched, "healthy", 3*time.Minute, healthy)
 			d.show(t, "")
 			step.run(t)
+
 			for _, complaint := range d.tab.Complaints() {
 				t.Error(complaint)
 			}
@@ -82,20 +84,24 @@ func (d *dashboard) follows(t *testing.T, what string, cause func(), ok func(sta
 		return true;
 	})()`, browser.Quote(`[data-state="live"] `+selector)))
 	cause()
+
 	var known time.Time
 	if wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true,
 		func(ctx context.Context) (bool, error) {
 			var doc status.Document
 			out, _ := d.e.command(ctx, "status", watched, "-n", namespace, "-o", "json").Output()
 			known = time.Now()
+
 			return json.Unmarshal(out, &doc) == nil && ok(doc), nil
 		}) != nil {
 		d.e.plugin(t, 20*time.Second, "status", watched, "-n", namespace, "-v")
 		t.Fatalf("status does not show %s", what)
 	}
+
 	if !d.tab.Until(30*time.Second, "window.shownAt") {
 		t.Fatalf("the page does not show %s: %s", what, d.tab.Text(t, "#trouble, #verdict, #topology"))
 	}
+
 	late := time.UnixMilli(browser.Eval[int64](t, d.tab, "window.shownAt")).Sub(known).Round(10 * time.Millisecond)
 	if t.Logf("FIGURE %s: on the page %s after status", what, late); late > pageDelay {
 		t.Errorf("%s took more than %s", what, pageDelay)
@@ -106,6 +112,7 @@ func (d *dashboard) roles(t *testing.T) (primary string, secondaries []string) {
 	t.Helper()
 	g := d.e.group(t, watched)
 	primary = g.Status.PrimaryReplica
+
 	return primary, slices.DeleteFunc(g.ReplicaNames(), func(name string) bool { return name == primary })
 }
 
@@ -127,11 +134,14 @@ func (d *dashboard) strangers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		request.Host = c.host
+
 		response, err := isolate.Client.Transport.RoundTrip(request)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if response.Body.Close(); response.StatusCode != http.StatusForbidden {
 			t.Errorf("%s: %s", name, response.Status)
 		}
@@ -160,11 +170,13 @@ func (d *dashboard) killedPrimary(t *testing.T) {
 // restore clicks on a moment, and gives the command to a shell, with --yes.
 func (d *dashboard) restore(t *testing.T, w *writer) {
 	d.show(t, "backups")
+
 	const window = `.window-bar[data-database="orders"] .window`
 	if !d.tab.Until(time.Minute,
 		fmt.Sprintf(`document.querySelector(%s)?.getBoundingClientRect().width > 200`, browser.Quote(window))) {
 		t.Fatalf("no window to click on: %s", d.tab.Text(t, "main"))
 	}
+
 	d.tab.Click(t, window, 0.9)
 	d.tab.WaitText(t, "#restore-answer code", "restore "+watched)
 	d.tab.Inspect(t, "chosen-backups")
@@ -175,11 +187,13 @@ func (d *dashboard) restore(t *testing.T, w *writer) {
 	script := fmt.Sprintf(`export TZ=Asia/Tokyo PATH=%q:%q:"$PATH"; %s --yes`,
 		d.e.bin, filepath.Dir(kubectlPath(t)), command)
 	d.e.run(t, 3*time.Minute, "sh", "-c", script).must(t, 0)
+
 	name := "orders_" + at.In(time.FixedZone("", 9*3600)).Format("20060102_150405")
 	_, restored := w.rows(t, name)
 	if _, live := w.rows(t, "orders"); restored == 0 || restored >= live {
 		t.Errorf("%s ends with row %d, and the live database with %d", name, restored, live)
 	}
+
 	eventually(t, "dropped", time.Second, 30*time.Second, func() bool {
 		return d.e.plugin(t, time.Minute, "sql", watched, "-n", namespace, "-Q", "DROP DATABASE "+name).code == 0
 	})
@@ -199,9 +213,11 @@ func (d *dashboard) seeding(t *testing.T) {
 			`[{"op":"add","path":"/spec/databases/-","value":{"name":"`+oddName+`"}}]`).must(t, 0)
 	}, hasState("seeding"), `#topology [data-state="seeding"]`)
 	d.tab.WaitText(t, "#databases", oddName)
+
 	if browser.Eval[bool](t, d.tab, `document.querySelector("img") !== null`) {
 		t.Error("the name has become an element")
 	}
+
 	d.tab.Inspect(t, "seeding-group")
 }
 
@@ -212,6 +228,7 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 		for _, r := range replicas {
 			list = append(list, fmt.Sprintf(`{"replica":%q}`, r))
 		}
+
 		d.e.kubectl(t, "annotate", "sqlag", watched, "-n", namespace, "--overwrite",
 			v1alpha1.AnnotationFenced+"=["+strings.Join(list, ",")+"]").must(t, 0)
 	}
@@ -237,10 +254,12 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 		blocked = doc
 		return doc.Phase == string(v1alpha1.PhaseBlocked)
 	}, `#verdict[data-phase="Blocked"]`)
+
 	i := slices.IndexFunc(blocked.Refusals, func(r status.Refusal) bool { return r.Rule != "" })
 	if i < 0 || len(blocked.Advice) == 0 {
 		t.Fatalf("status names no rule or no way out: %+v", blocked.Refusals)
 	}
+
 	d.tab.WaitText(t, "#takeover", blocked.Refusals[i].Rule)
 	d.tab.WaitText(t, "#takeover", blocked.Advice[0].Text)
 	d.tab.WaitText(t, "#problems code", "kubectl mssql fence off "+watched+" "+others[0]+" -n "+namespace+" --context ")
@@ -248,22 +267,27 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 	d.tab.WaitText(t, "#unseen", others[0]+": no statistics of SQL Server; its phase is fenced")
 	// The store can be on the dead node too. Then the page must say so.
 	d.show(t, "backups")
+
 	if !d.tab.Until(30*time.Second, `document.querySelector(".window-bar, #no-listing")`) {
 		t.Errorf("the page waits for the dead node: %s", d.tab.Text(t, "#windows"))
 	}
+
 	d.inspectAll(t, "broken")
 }
 
 func (d *dashboard) apiServer(t *testing.T) {
 	faults := d.e.cluster.Faults()
 	browser.Eval[bool](t, d.tab, `window.notReloaded = true`)
+
 	if err := faults.StopAPI(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	func() {
 		defer func() {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 			defer cancel()
+
 			if err := faults.StartAPI(ctx); err != nil {
 				t.Error(err)
 			}
@@ -272,6 +296,7 @@ func (d *dashboard) apiServer(t *testing.T) {
 		d.tab.Inspect(t, "stale-group")
 	}()
 	d.tab.WaitText(t, `[data-state="live"] #age`, "Live")
+
 	if !browser.Eval[bool](t, d.tab, `"notReloaded" in window`) {
 		t.Error("the page was reloaded")
 	}

@@ -22,10 +22,12 @@ import (
 // The simulated server is an image in that registry, as Microsoft's would be.
 func TestDemo(t *testing.T) {
 	e := shared
+
 	local, ok := e.cluster.(*cluster.Local)
 	if !inSuite("demo") || !ok {
 		t.Skip("needs a fresh local cluster of its own: make e2e-demo")
 	}
+
 	u := newGuest(t, e, local)
 	sh := func(line string) result { return e.run(t, time.Hour, "bash", filepath.Join(u.home, "shell"), line) }
 	objects := func() string {
@@ -43,6 +45,7 @@ func TestDemo(t *testing.T) {
 	sh("make demo"+variables+confirm).says(t, "cannot pull the image", "PULL_SECRET=registry")
 	variables += confirm + " PULL_SECRET=registry"
 	sh("make demo"+variables).must(t, 0)
+
 	if total := sh(
 		`bin/kubectl-mssql sql demo -n mssql-demo -d orders -Q "SELECT SUM(total) AS total FROM invoices"`,
 	).must(t, 0).stdout; !strings.Contains(total, "195") {
@@ -61,6 +64,7 @@ func TestDemo(t *testing.T) {
 
 	sh("bin/kubectl-mssql status demo -n mssql-demo --exit-code").must(t, 0)
 	sh("make demo-down"+confirm).must(t, 0)
+
 	if diff := cmp.Diff(before, objects()); diff != "" {
 		t.Errorf("the objects of the cluster (-before +after):\n%s", diff)
 	}
@@ -87,23 +91,28 @@ func newGuest(t *testing.T, e *env, local *cluster.Local) *user {
 		u.home,
 		local.Kubectl(),
 	).must(t, 0)
+
 	return u
 }
 
 // pushServer puts the simulated server into the registry, and returns its name there.
 func (u *user) pushServer(t *testing.T) string {
 	t.Helper()
+
 	image, err := tarball.ImageFromPath(filepath.Join(u.e.bin, "mssqlsim.tar"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	tag, err := name.NewTag(u.registry + "/mssql/server:2022-latest")
 	if err == nil {
 		err = remote.Write(tag, image, remote.WithContext(t.Context()), remote.WithTransport(isolate.Client.Transport),
 			remote.WithAuth(&authn.Basic{Username: "pusher", Password: registryPassword}))
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return tag.String()
 }

@@ -42,6 +42,7 @@ func TestDeploy(t *testing.T) {
 	if !deploys() || !ok {
 		t.Skip("needs a fresh local cluster of its own: make e2e-deploy")
 	}
+
 	u := newUser(t, shared, local)
 	step := func(name string, f func(t *testing.T)) {
 		if !t.Run(name, f) {
@@ -71,6 +72,7 @@ func TestDeploy(t *testing.T) {
 		if pushed == nil {
 			t.Fatal("nothing was pushed")
 		}
+
 		u.quickly(t, "kubectl mssql upgrade --image "+pushed[1]).says(t, "the registry answers: 401 Unauthorized",
 			"--image-pull-secret")
 		u.quickly(t,
@@ -80,6 +82,7 @@ func TestDeploy(t *testing.T) {
 	})
 	step("deploy, and a second time changes nothing", func(t *testing.T) {
 		u.sh(t, readme[deploy]).must(t, 0)
+
 		again := u.sh(t, readme[deploy]).must(t, 0)
 		if strings.Count(again.stderr, "unchanged: ") != 2 ||
 			strings.Contains(again.stderr, "stored") ||
@@ -93,6 +96,7 @@ func TestDeploy(t *testing.T) {
 		u.sh(t, `kubectl mssql sql demo -d orders -Q "CREATE TABLE t (n int); INSERT t VALUES (4711)"`).must(t, 0)
 		u.sh(t, "kubectl mssql failover demo --to demo-1 --yes").must(t, 0)
 		u.readRow(t)
+
 		if screen := u.sh(t, "kubectl mssql status demo").stdout; !strings.Contains(screen,
 			"operator "+version.Get().Version+" ") {
 			t.Error("status does not show the version of an operator that runs by digest")
@@ -110,12 +114,14 @@ func TestDeploy(t *testing.T) {
 	})
 	step("a group that lacks the pull Secret is named, with a command that helps", func(t *testing.T) {
 		u.sh(t, `kubectl patch sqlag demo --type merge -p '{"spec":{"imagePullSecrets":null}}'`).must(t, 0)
+
 		command := regexp.MustCompile(
 			`sqlag/demo in namespace default names no pull Secret.*: (kubectl .*)`,
 		).FindStringSubmatch(u.sh(t, readme[deploy]).must(t, 0).stderr)
 		if command == nil {
 			t.Fatal("no warning")
 		}
+
 		u.sh(t, command[1]).must(t, 0)
 	})
 	step("a changed checkout restarts no server", func(t *testing.T) {
@@ -128,20 +134,25 @@ func TestDeploy(t *testing.T) {
 		).
 			must(t, 0)
 		u.sh(t, readme[deploy]).must(t, 0)
+
 		if u.sh(t, operator).must(t, 0).stdout == old {
 			t.Error("the operator has the same image")
 		}
+
 		// The new operator answers these, and would have begun a rollout by then.
 		u.sh(t,
 			"kubectl mssql pause demo && kubectl mssql resume demo && kubectl mssql status demo -w "+
 				"--until=healthy --timeout 1m").must(t, 0)
+
 		if outdated := u.sh(t,
 			`kubectl get sqlag demo -o jsonpath='{..outdated}'`).must(t, 0).stdout; strings.Contains(outdated, "true") {
 			t.Error("a pod is to be restarted")
 		}
+
 		if diff := cmp.Diff(before, u.sh(t, pods).must(t, 0).stdout); diff != "" {
 			t.Errorf("the servers' pods and restarts (-before +after):\n%s", diff)
 		}
+
 		u.readRow(t)
 	})
 }
@@ -165,35 +176,43 @@ func newUser(t *testing.T, e *env, local *cluster.Local) *user {
 	if err := image.BuildFile(archive, image.Simulator(files, create.ServerImage)); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := local.LoadImage(t.Context(), archive); err != nil {
 		t.Fatal(err)
 	}
+
 	return u
 }
 
 // startRegistry runs Debian's docker-registry where the nodes can reach it.
 func (u *user) startRegistry(t *testing.T, local *cluster.Local) {
 	t.Helper()
+
 	var err error
 	if u.registry, err = local.AllowRegistry(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	hash, err := bcrypt.GenerateFromPassword([]byte(registryPassword), bcrypt.MinCost)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	config := u.write(t, "registry.yaml", fmt.Sprintf(
 		`{version: "0.1", http: {addr: %q}, storage: {filesystem: {rootdirectory: %q}}, auth: {htpasswd: {realm: test, path: %q}}}`,
 		u.registry,
 		filepath.Join(u.home, "registry"),
 		u.write(t, "htpasswd", "pusher:"+string(hash)+"\n"),
 	))
+
 	cmd := exec.CommandContext(t.Context(), "docker-registry", "serve", config)
 	cmd.Env = []string{} // it takes REGISTRY_* for its configuration
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = cmd.Wait() })
+
 	err = wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, time.Minute, true,
 		func(context.Context) (bool, error) {
 			answer, err := isolate.Client.Get("http://" + u.registry + "/v2/")
@@ -206,10 +225,12 @@ func (u *user) startRegistry(t *testing.T, local *cluster.Local) {
 
 func (u *user) write(t *testing.T, name, content string) string {
 	t.Helper()
+
 	path := filepath.Join(u.home, name)
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
@@ -225,14 +246,17 @@ func (u *user) login(t *testing.T, password string) {
 // the test's own.
 func (u *user) readme(t *testing.T) []string {
 	t.Helper()
+
 	text, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	block := regexp.MustCompile("(?s)\\*\\*Use it\\*\\*.*?```\n(.*?)\n```").FindSubmatch(text)
 	if block == nil {
 		t.Fatal(`the README has no "Use it"`)
 	}
+
 	lines := strings.Split(
 		strings.NewReplacer(
 			"registry.example.com", u.registry, "/usr/local/bin/", u.home+"/bin/",
@@ -242,16 +266,19 @@ func (u *user) readme(t *testing.T) []string {
 	if len(lines) != 3 {
 		t.Fatalf("expected the commands that build, deploy and create, got %q", lines)
 	}
+
 	return lines
 }
 
 // sh runs a line in the checkout.
 func (u *user) sh(t *testing.T, line string) result {
 	t.Helper()
+
 	r := u.e.run(t, 20*time.Minute, "bash", filepath.Join(u.home, "shell"), line)
 	if strings.Contains(r.stdout+r.stderr, registryPassword) {
 		t.Error("the password is shown")
 	}
+
 	return r
 }
 
@@ -259,26 +286,31 @@ func (u *user) sh(t *testing.T, line string) result {
 func (u *user) quickly(t *testing.T, line string) result {
 	t.Helper()
 	begin := time.Now()
+
 	r := u.sh(t, line)
 	took := time.Since(begin).Round(100 * time.Millisecond)
 	if t.Logf("answered after %s", took); took > 30*time.Second {
 		t.Error("that is more than 30 s")
 	}
+
 	return r
 }
 
 // says checks that a command has failed with one line of error and one of hint.
 func (r result) says(t *testing.T, problem, remedy string) result {
 	t.Helper()
+
 	m := regexp.MustCompile(`(?m)^error: (.*)\nhint:  (.*)$`).FindAllStringSubmatch(r.stderr, -1)
 	if r.code == 0 || len(m) != 1 || !strings.Contains(m[0][1], problem) || !strings.Contains(m[0][2], remedy) {
 		t.Fatalf("exit code %d; want one error with %q and a hint with %q", r.code, problem, remedy)
 	}
+
 	return r
 }
 
 func (u *user) readRow(t *testing.T) {
 	t.Helper()
+
 	if out := u.sh(t,
 		`kubectl mssql sql demo -d orders -o csv -Q "SELECT @@SERVERNAME AS s, n FROM t"`).must(
 		t, 0,

@@ -34,9 +34,11 @@ func (d *domain) path(name string) string { return filepath.Join(d.dir, name) }
 
 func (d *domain) write(t *testing.T, name, text string) string {
 	t.Helper()
+
 	if err := os.WriteFile(d.path(name), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return d.path(name)
 }
 
@@ -48,6 +50,7 @@ func (d *domain) command(ctx context.Context, name string, args ...string) *exec
 		"KRB5CCNAME="+d.path("tickets"),
 		"FREETDSCONF="+d.path("freetds.conf"),
 	)
+
 	return cmd
 }
 
@@ -58,11 +61,13 @@ func (d *domain) try(ctx context.Context, input, name string, args ...string) (s
 	cmd := d.command(ctx, name, args...)
 	cmd.Stdin = strings.NewReader(input)
 	out, err := cmd.CombinedOutput()
+
 	return string(out), err
 }
 
 func (d *domain) run(t *testing.T, input, name string, args ...string) {
 	t.Helper()
+
 	if out, err := d.try(t.Context(), input, name, args...); err != nil {
 		t.Fatalf("%s %v: %v\n%s", name, args, err, out)
 	}
@@ -78,6 +83,7 @@ func startDomain(t *testing.T, address string) *domain {
 	d := &domain{dir: t.TempDir(), address: address}
 	d.write(t, "krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_realm = %[1]s\ndns_lookup_kdc = false\n"+
 		"udp_preference_limit = 1\n[realms]\n%[1]s = {\nkdc = %s\n}\n", realm, address))
+
 	args := []string{
 		"domain",
 		"provision",
@@ -105,6 +111,7 @@ func startDomain(t *testing.T, address string) *domain {
 	} {
 		args = append(args, "--option="+option)
 	}
+
 	d.run(t, "", "samba-tool", args...)
 	d.tool(t, "user", "create", serviceAccount, domainPassword)
 	d.tool(t, "spn", "add", "ldap/"+domainController, "DC$")
@@ -114,9 +121,11 @@ func startDomain(t *testing.T, address string) *domain {
 	if _, err := d.samba.StdinPipe(); err != nil { // Samba exits when this closes, also after a crash of the test
 		t.Fatal(err)
 	}
+
 	if err := d.samba.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = d.samba.Wait() })
 	var c *ldap.Conn
 	eventually(t, "the domain controller responds", 200*time.Millisecond, time.Minute, func() bool {
@@ -125,36 +134,45 @@ func startDomain(t *testing.T, address string) *domain {
 	})
 	defer c.Close()
 	c.SetTimeout(time.Minute)
+
 	if err := c.Bind("Administrator@"+realm, domainPassword); err != nil {
 		t.Fatal(err)
 	}
+
 	aes := ldap.NewModifyRequest("CN="+serviceAccount+",CN=Users,DC=corp,DC=test", nil)
 	aes.Replace("msDS-SupportedEncryptionTypes", []string{"24"}) // as in Active Directory, tickets use RC4 otherwise
+
 	if err := c.Modify(aes); err != nil {
 		t.Fatal(err)
 	}
+
 	return d
 }
 
 // export registers service principal names, and returns the keytab of the account with them.
 func (d *domain) export(t *testing.T, names []string) string {
 	t.Helper()
+
 	for _, name := range names {
 		d.tool(t, "spn", "add", name, serviceAccount)
 	}
+
 	for _, name := range append([]string{serviceAccount}, names...) {
 		d.tool(t, "domain", "exportkeytab", d.path("mssql.keytab"), "--principal="+name)
 	}
+
 	return d.path("mssql.keytab")
 }
 
 // addKeys adds a key version to that keytab, which the directory need not have yet.
 func (d *domain) addKeys(t *testing.T, names []string, version int, password string) {
 	t.Helper()
+
 	var script string
 	for _, name := range append([]string{serviceAccount}, names...) {
 		script += fmt.Sprintf("addent -password -p %s@%s -k %d -e aes256-cts-hmac-sha1-96 -s %[2]s%[4]s\n%s\n",
 			name, realm, version, serviceAccount, password)
 	}
+
 	d.run(t, script+"wkt "+d.path("mssql.keytab")+"\nquit\n", "ktutil")
 }

@@ -46,6 +46,7 @@ type member struct {
 func TestDirectory(t *testing.T) {
 	e := suite(t, "directory", needsDomain)
 	top := topology{group: "corp", flags: []string{"--replicas", "3"}, secondaries: 2}
+
 	var machine discoveryv1.EndpointSlice // pods reach this machine at the address of the API server
 	if err := e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: metav1.NamespaceDefault,
@@ -53,10 +54,12 @@ func TestDirectory(t *testing.T) {
 	}, &machine); err != nil {
 		t.Fatal(err)
 	}
+
 	m := &member{domain: startDomain(t, machine.Endpoints[0].Addresses[0])}
 	for _, user := range []string{"ann", "bob", "eve"} {
 		m.domain.tool(t, "user", "create", user, domainPassword)
 	}
+
 	m.domain.tool(t, "group", "add", "readers")
 	m.domain.tool(t, "group", "addmembers", "readers", "bob")
 	e.ensureGroup(t, top)
@@ -93,6 +96,7 @@ func (m *member) useClusterDNS(t *testing.T) {
 	}, &dns); err != nil {
 		t.Fatal(err)
 	}
+
 	m.domain.write(t, "resolv.conf", "nameserver "+dns.Spec.ClusterIP+"\nsearch cluster.local\noptions ndots:5\n")
 	m.domain.write(t, "freetds.conf", "[global]\ntds version = 7.4\nconnect timeout = 10\nencryption = require\n")
 	before := net.DefaultResolver
@@ -109,6 +113,7 @@ func (m *member) useClusterDNS(t *testing.T) {
 // bypass any other node, which has translated the address. The route ends with the cluster's bridge.
 func (m *member) routeService(t *testing.T) {
 	g := m.e.group(t, m.group)
+
 	service := &corev1.Service{}
 	pod := &corev1.Pod{}
 	for name, o := range map[string]client.Object{g.ListenerName(): service, g.Status.PrimaryReplica: pod} {
@@ -116,6 +121,7 @@ func (m *member) routeService(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	m.domain.run(t, "", "ip", "route", "replace", service.Spec.ClusterIP, "via", pod.Status.HostIP)
 }
 
@@ -136,28 +142,34 @@ func (m *member) logIn(t *testing.T, user string) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	q := uri.Query()
 	q.Set("certificate", d.write(t, "ca.pem", string(m.connection["ca.pem"])))
 	q.Set("krb5-configfile", d.path("krb5.conf"))
 	q.Set("krb5-credcachefile", d.path("tickets"))
 	uri.RawQuery = q.Encode()
+
 	connector, err := driver.NewConnector(uri.String())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	db := sql.OpenDB(connector)
 	defer db.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
+
 	var driver string
 	if err := db.QueryRowContext(ctx, query).Scan(&driver); err != nil {
 		driver = err.Error()
 	}
+
 	return map[string]string{"FreeTDS": freeTDS, "go-mssqldb": driver}
 }
 
 func (m *member) tells(t *testing.T, user, want string) {
 	t.Helper()
+
 	for program, got := range m.logIn(t, user) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s as %s: got %q, want %q", program, user, got, want)
@@ -167,6 +179,7 @@ func (m *member) tells(t *testing.T, user, want string) {
 
 func (m *member) admits(t *testing.T, users ...string) {
 	t.Helper()
+
 	for _, user := range users {
 		m.tells(t, user, `CORP\`+user+" in orders")
 	}
@@ -179,6 +192,7 @@ func (m *member) refuses(t *testing.T, user string) {
 
 func (m *member) setKeytab(t *testing.T, file string) {
 	t.Helper()
+
 	keytab, err := os.ReadFile(file)
 	if err == nil {
 		err = m.e.client.Update(t.Context(), &corev1.Secret{
@@ -186,6 +200,7 @@ func (m *member) setKeytab(t *testing.T, file string) {
 			Data:       map[string][]byte{"keytab": keytab},
 		})
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,6 +213,7 @@ func (m *member) awaitVersion(t *testing.T, version int64) {
 	eventually(t, fmt.Sprint("every pod has key version ", version), 3*time.Second, 5*time.Minute, func() bool {
 		var d status.Document
 		out := m.e.plugin(t, time.Minute, "status", m.group, "-n", namespace, "-o", "json").stdout
+
 		return json.Unmarshal([]byte(out), &d) == nil &&
 			slices.Equal(slices.Collect(maps.Values(d.KeyVersions)), []int64{version, version, version})
 	})
@@ -220,9 +236,11 @@ func (m *member) keepsContainers(t *testing.T) func() {
 		for _, replica := range m.e.group(t, m.group).ReplicaNames() {
 			ids = append(ids, m.e.containerID(t, replica))
 		}
+
 		return ids
 	}
 	before := containers()
+
 	return func() {
 		if g := m.e.group(t, m.group); !slices.Equal(before, containers()) ||
 			shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue {
@@ -233,6 +251,7 @@ func (m *member) keepsContainers(t *testing.T) func() {
 
 func (m *member) spoilKeytab(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 	m.setKeytab(t, m.domain.path("krb5.conf"))
+
 	return m.e.waitGroup(t, m.group, "refusing the keytab", 2*time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return strings.Contains(
@@ -274,6 +293,7 @@ func (m *member) joins(t *testing.T) {
 	}
 	add(`CORP\ann`).must(t, 0)
 	add(`CORP\readers`).must(t, 0)
+
 	for name, want := range map[string]string{
 		`CORP\Administrators`: "built-in",
 		`CORP.TEST\ann`:       "never takes over",
@@ -283,10 +303,12 @@ func (m *member) joins(t *testing.T) {
 			t.Errorf("%s: %s", name, r.stderr)
 		}
 	}
+
 	var logins v1alpha1.SQLServerLoginList
 	if err := m.e.client.List(t.Context(), &logins, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, l := range logins.Items {
 		var secret corev1.Secret
 		if l.Status.Binding == nil {
@@ -299,9 +321,11 @@ func (m *member) joins(t *testing.T) {
 			m.connection = secret.Data
 		}
 	}
+
 	m.admits(t, "ann", "bob")
 	m.refuses(t, "eve")
 	m.e.plugin(t, time.Minute, "connection-string", m.group, "-n", namespace, "--login", `CORP\ann`).must(t, 0)
+
 	if out := m.e.plugin(
 		t, time.Minute, "status", m.group, "-n", namespace,
 	).stdout; strings.Count(out, "key version 2") != 3 {
@@ -321,6 +345,7 @@ func (m *member) losePrimary(t *testing.T) float64 {
 	m.client.waitCount(t, 20, time.Minute)
 	gap := m.client.check(t).LongestGap
 	t.Logf("the failover has stopped writes for %.1f s", gap)
+
 	return gap
 }
 
@@ -372,11 +397,13 @@ func (m *member) withoutDirectory(t *testing.T, usual float64) {
 	g := m.e.waitGroup(t, m.group, "healthy", 2*time.Minute, healthy)
 	before := m.client.waitCount(t, 20, time.Minute) // it has the errors of earlier steps
 	signal(syscall.SIGSTOP)
+
 	for _, replica := range g.ReplicaNames() {
 		if replica != g.Status.PrimaryReplica {
 			m.e.query(t, m.group, "master", `DROP LOGIN [CORP\ann]; DROP LOGIN [CORP\readers]`, "--replica", replica)
 		}
 	}
+
 	m.client.reset(t)
 	m.e.plugin(
 		t, 2*time.Minute, "login", "add", m.group, "web", "-n", namespace, "--yes", "--database", "orders",
@@ -387,10 +414,12 @@ func (m *member) withoutDirectory(t *testing.T, usual float64) {
 				"the directory does not respond")
 		})
 	m.awaitCheck(t, "SQL Server cannot look up", 3)
+
 	if r := m.client.waitCount(t, 20, time.Minute); len(r.Unknown) != len(before.Unknown) ||
 		r.LastError != before.LastError {
 		t.Errorf("a write has failed: %s", r.LastError)
 	}
+
 	// A failover that waited for the directory would take the 5 s of a look-up more.
 	if gap := m.losePrimary(t); gap > usual+4 {
 		t.Errorf("the failover has taken %.1f s, and %.1f s with the directory", gap, usual)

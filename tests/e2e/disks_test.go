@@ -35,6 +35,7 @@ func TestDayTwoDisks(t *testing.T) {
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), class)); err != nil {
 		t.Fatal(err)
 	}
+
 	flags := []string{"--storage-class", class.Name, "--memory", "6Gi"}
 	top := topology{group: "disks", flags: append([]string{"--replicas", "3"}, flags...), secondaries: 2}
 	alone := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "disk"}}
@@ -61,15 +62,18 @@ func TestDayTwoDisks(t *testing.T) {
 
 	t.Run("it grows before a write fails, although the driver refuses twice", func(t *testing.T) {
 		e.waitGroup(t, g.Name, "expanded", 3*time.Minute, allVolumesHave("2Gi"))
+
 		if r := s.client.waitCount(t, 5, time.Minute); strings.Contains(r.LastError, "full") ||
 			len(r.Unknown) != len(before.Unknown) {
 			t.Errorf("a write failed: %s", r.LastError)
 		}
+
 		if events := e.kubectl(
 			t, "get", "events", "-n", namespace, "--field-selector", "reason=VolumeResizeFailed",
 		).stdout; !strings.Contains(events, "modified too recently") {
 			t.Error("the driver has not refused")
 		}
+
 		e.plugin(t, time.Minute, "status", g.Name, "-n", namespace)
 	})
 	e.plugin(t, 2*time.Minute, "status", alone.Name, "-n", namespace)
@@ -86,16 +90,19 @@ func TestDayTwoDisks(t *testing.T) {
 				return allVolumesHave("3Gi")(g) && pressure(g).Status == metav1.ConditionFalse
 			})
 		s.client.waitCount(t, 20, time.Minute)
+
 		if size := now.Spec.Storage.DataVolumeSize.String(); size != "1Gi" ||
 			!meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionConfigured) {
 			t.Errorf("the spec has %s: %+v", size, now.Status.Conditions)
 		}
+
 		var pod corev1.Pod
 		if err := e.client.Get(
 			t.Context(), client.ObjectKey{Namespace: namespace, Name: s.primary}, &pod,
 		); err != nil || restarts(&pod) != s.restarts[s.primary] || s.granted(t) {
 			t.Errorf("the primary has restarted or changed: %v", err)
 		}
+
 		e.plugin(t, 3*time.Minute, "fence", "off", g.Name, absent, "-n", namespace, "--yes").must(t, 0)
 		e.waitGroup(t, g.Name, "healthy", 2*time.Minute, healthy)
 		s.client.check(t)
@@ -111,12 +118,14 @@ func TestDayTwoDisks(t *testing.T) {
 					[]byte(e.plugin(t, time.Minute, "status", alone.Name, "-n", namespace, "-o", "json").stdout),
 					&document,
 				)
+
 				return len(document.Volumes) == 1 &&
 					document.Volumes[0].SizeBytes-document.Volumes[0].AvailableBytes > 1100<<20, err
 			})
 		if err != nil {
 			t.Errorf("%+v: %v", document, err)
 		}
+
 		e.plugin(t, time.Minute, "status", alone.Name, "-n", namespace, "-v")
 	})
 }
@@ -129,6 +138,7 @@ func forecastHolds(t *testing.T, s *scene, absent string) {
 	})
 	told, fullAt := time.Now(), replica(g, s.primary).Volume.FullAt.Time
 	t.Log(pressure(g).Message)
+
 	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, 3*time.Minute, true,
 		func(ctx context.Context) (bool, error) {
 			r, _ := s.client.report(ctx)
@@ -137,13 +147,16 @@ func forecastHolds(t *testing.T, s *scene, absent string) {
 	if err != nil {
 		t.Fatal("no write has failed")
 	}
+
 	forecast := fullAt.Sub(told)
 	truth := time.Since(told)
 	t.Logf("forecast: full in %s; the first write failed after %s",
 		forecast.Round(100*time.Millisecond), truth.Round(100*time.Millisecond))
+
 	if (forecast - truth).Abs() > truth/5 {
 		t.Error("the forecast is off by more than a fifth")
 	}
+
 	s.e.waitGroup(t, s.group, "full, with a log that waits",
 		time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return strings.Contains(pressure(g).Message, "is full: ") &&
@@ -165,6 +178,7 @@ func allVolumesHave(size string) func(*v1alpha1.SQLServerAvailabilityGroup) bool
 				return false
 			}
 		}
+
 		return true
 	}
 }
@@ -172,6 +186,7 @@ func allVolumesHave(size string) func(*v1alpha1.SQLServerAvailabilityGroup) bool
 // limitGrowth sets growth.maxSize, and has the volumes deleted with their PVCs.
 func (e *env) limitGrowth(t *testing.T, server client.Object, size string) {
 	t.Helper()
+
 	patch := client.RawPatch(types.MergePatchType,
 		fmt.Appendf(nil, `{"spec":{"storage":{"reclaimPolicy":"Delete","growth":{"maxSize":%q}}}}`, size))
 	if err := e.client.Patch(t.Context(), server, patch); err != nil {
@@ -192,6 +207,7 @@ func (e *env) dropWithVolumes(t *testing.T, servers ...client.Object) {
 	e.reportIfFailed(t)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	for _, server := range servers {
 		err := e.client.Delete(ctx, server)
 		if err == nil {
@@ -202,6 +218,7 @@ func (e *env) dropWithVolumes(t *testing.T, servers ...client.Object) {
 				client.MatchingLabels{v1alpha1.LabelInstance: server.GetName()},
 			)
 		}
+
 		if err != nil {
 			t.Errorf("delete %s: %v", server.GetName(), err)
 		}

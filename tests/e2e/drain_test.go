@@ -81,6 +81,7 @@ func (d *drains) gap(t *testing.T) float64 {
 	d.e.waitGroup(t, drained, "healthy", 3*time.Minute, healthy)
 	gap := d.client.check(t).LongestGap
 	d.client.reset(t)
+
 	return gap
 }
 
@@ -90,9 +91,11 @@ func (d *drains) oneSwitchover(t *testing.T) {
 	t.Helper()
 	gap := d.gap(t)
 	t.Logf("longest gap %.1f s; that of a requested switchover was %.1f s", gap, d.switchover)
+
 	if gap > d.switchover+7 {
 		t.Errorf("writes paused for %.1f s", gap)
 	}
+
 	for _, h := range d.e.group(t, drained).Status.History {
 		if (h.Kind != "planned" && h.Kind != "bootstrap") || h.Result != "done" {
 			t.Errorf("a role change was no completed switchover: %+v", h)
@@ -111,18 +114,22 @@ func (d *drains) patchNode(ctx context.Context, node, spec string) error {
 // mark changes the spec of a node. The function that it returns undoes that, as does the end of the test.
 func (d *drains) mark(t *testing.T, node, spec, undo string) func() {
 	t.Helper()
+
 	if err := d.patchNode(t.Context(), node, spec); err != nil {
 		t.Fatal(err)
 	}
+
 	d.timeline.note("%s: %s", node, spec)
 	back := func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
+
 		if err := d.patchNode(ctx, node, undo); err != nil {
 			t.Error(err)
 		}
 	}
 	t.Cleanup(back)
+
 	return back
 }
 
@@ -134,6 +141,7 @@ func (d *drains) cordon(t *testing.T, node string) func() {
 // drain runs kubectl drain until the node is empty. It leaves only the writer, which has no controller.
 func (d *drains) drain(t *testing.T, nodes ...string) {
 	t.Helper()
+
 	args := slices.Concat([]string{"drain"}, nodes, []string{
 		"--ignore-daemonsets", "--delete-emptydir-data", "--pod-selector", "app.kubernetes.io/name", "--timeout", "50s",
 	})
@@ -142,6 +150,7 @@ func (d *drains) drain(t *testing.T, nodes ...string) {
 			return
 		}
 	}
+
 	d.e.plugin(t, time.Minute, "status", drained, "-n", namespace, "-v")
 	t.Fatalf("%v cannot be drained: %+v",
 		nodes, meta.FindStatusCondition(d.e.group(t, drained).Status.Conditions, v1alpha1.ConditionConfigured))
@@ -150,11 +159,13 @@ func (d *drains) drain(t *testing.T, nodes ...string) {
 // where returns the primary, and the node of each replica.
 func (d *drains) where(t *testing.T) (primary string, node map[string]string) {
 	t.Helper()
+
 	g := d.e.waitGroup(t, drained, "healthy", 3*time.Minute, healthy)
 	node = map[string]string{}
 	for _, r := range g.Status.ReplicaStatuses {
 		node[r.Name] = r.Node
 	}
+
 	return g.Status.PrimaryReplica, node
 }
 
@@ -162,6 +173,7 @@ func (d *drains) where(t *testing.T) (primary string, node map[string]string) {
 func (d *drains) evict(t *testing.T, pod string, dryRun ...string) bool {
 	t.Helper()
 	name := metav1.ObjectMeta{Namespace: namespace, Name: pod}
+
 	err := d.e.client.SubResource("eviction").Create(t.Context(), &corev1.Pod{ObjectMeta: name}, &policyv1.Eviction{
 		ObjectMeta:    name,
 		DeleteOptions: &metav1.DeleteOptions{DryRun: dryRun},
@@ -169,6 +181,7 @@ func (d *drains) evict(t *testing.T, pod string, dryRun ...string) bool {
 	if err != nil && !apierrors.IsTooManyRequests(err) {
 		t.Fatal(err)
 	}
+
 	return err == nil
 }
 
@@ -180,6 +193,7 @@ func (d *drains) says(t *testing.T, why string) {
 			g.Status.Drain.BlockedSince != nil &&
 			strings.Contains(g.Status.Drain.Message, why)
 	})
+
 	if screen := d.e.plugin(t, time.Minute, "status", drained, "-n", namespace).stdout; !strings.Contains(screen, why) {
 		t.Errorf("status does not say %q", why)
 	}
@@ -188,12 +202,14 @@ func (d *drains) says(t *testing.T, why string) {
 func (d *drains) taint(t *testing.T) {
 	primary, node := d.where(t)
 	d.mark(t, node[primary], `{"taints":[{"key":"karpenter.sh/disrupted","effect":"NoSchedule"}]}`, `{"taints":null}`)
+
 	g := d.e.waitGroup(t, drained, "switched over", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.PrimaryReplica != primary
 	})
 	if want := "node " + node[primary] + " is being drained"; g.Status.History[0].Cause != want {
 		t.Errorf("the cause is %q, want %q", g.Status.History[0].Cause, want)
 	}
+
 	d.oneSwitchover(t)
 	d.e.plugin(t, time.Minute, "status", drained, "-n", namespace)
 }
@@ -206,10 +222,12 @@ func (d *drains) inTurn(t *testing.T) {
 		uncordon := d.cordon(t, node)
 		d.drain(t, node)
 		uncordon()
+
 		if moves := d.authority(t).Epoch - epoch; moves > 1 {
 			t.Errorf("the drain of %s caused %d switchovers", node, moves)
 		}
 	}
+
 	t.Logf("%d switchovers in all", d.authority(t).Epoch-first)
 	d.oneSwitchover(t)
 }
@@ -222,14 +240,18 @@ func (d *drains) spread(t *testing.T) {
 			if moved == 0 {
 				t.Error("no replicas shared a node")
 			}
+
 			return
 		}
+
 		if moved == len(node)-1 {
 			t.Fatalf("the replicas are still on %v", node)
 		}
+
 		var doc struct{ SharedNodes []struct{ Command string } }
 		eventually(t, "offered a command", time.Second, 30*time.Second, func() bool {
 			out := d.e.plugin(t, time.Minute, "status", drained, "-n", namespace, "-o", "json").stdout
+
 			return json.Unmarshal([]byte(out), &doc) == nil &&
 				len(doc.SharedNodes) == 1 &&
 				doc.SharedNodes[0].Command != ""
@@ -242,13 +264,16 @@ func (d *drains) spread(t *testing.T) {
 
 func (d *drains) twoAtOnce(t *testing.T) {
 	primary, node := d.where(t)
+
 	epoch := d.authority(t).Epoch
 	two := []string{node[primary], d.nodes[(slices.Index(d.nodes, node[primary])+1)%len(d.nodes)]}
 	for _, n := range two {
 		d.cordon(t, n)
 	}
+
 	d.drain(t, two...)
 	d.oneSwitchover(t)
+
 	if moves := d.authority(t).Epoch - epoch; moves != 1 {
 		t.Errorf("the drain caused %d switchovers", moves)
 	}
@@ -261,6 +286,7 @@ func (d *drains) pending(t *testing.T) {
 	for _, n := range d.nodes {
 		uncordon = append(uncordon, d.cordon(t, n))
 	}
+
 	secondary := d.another(primary)
 	eventually(t, "evicted", time.Second, time.Minute, func() bool { return d.evict(t, secondary) })
 	d.says(t, secondary+" is not ready")
@@ -270,9 +296,11 @@ func (d *drains) pending(t *testing.T) {
 		})
 	})
 	d.says(t, "is being drained too")
+
 	if d.evict(t, primary, metav1.DryRunAll) {
 		t.Error("the primary can be evicted while a replica is pending")
 	}
+
 	free := (slices.Index(d.nodes, node[primary]) + 1) % len(d.nodes)
 	uncordon[free]()
 	d.e.waitGroup(t, drained, "switched over to the node that is back",
@@ -315,6 +343,7 @@ func (d *drains) seeding(t *testing.T) {
 		}) != nil {
 		t.Error("the primary can be evicted while the secondaries are seeded")
 	}
+
 	stall(0)
 	d.drain(t, node[primary])
 	d.oneSwitchover(t)
@@ -327,13 +356,17 @@ func (d *drains) bothSecondaries(t *testing.T) {
 	for _, n := range d.nodes {
 		uncordon = append(uncordon, d.cordon(t, n))
 	}
+
 	for _, pod := range []string{d.another(primary), d.another(d.another(primary))} {
 		d.e.kubectl(t, "-n", namespace, "delete", "pod", pod).must(t, 0)
 	}
+
 	d.waitRule(t, 0, time.Minute)
+
 	for _, undo := range uncordon {
 		undo()
 	}
+
 	d.e.waitGroup(t, drained, "synchronized", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
 			return !r.Ready || r.SynchronizationState != "SYNCHRONIZED"

@@ -57,6 +57,7 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 	defer e.dropGroup(t, top)
 	defer e.kubectl(t, "delete", "namespace", otherSite, "--wait=false", "--ignore-not-found")
 	defer e.reportIfFailed(t)
+
 	s := &sealing{
 		scene:   &scene{e: e, group: vault, timeline: &timeline{}, client: e.startWriter(t, vault, "standby", "")},
 		store:   e.openStore(t, "e2e"),
@@ -67,6 +68,7 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 	if err := os.WriteFile(s.keyFile, []byte(s.key), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, step := range []struct {
 		name string
 		run  func(*testing.T)
@@ -109,6 +111,7 @@ func (s *sealing) createStandby(t *testing.T) {
 		})); err != nil {
 		t.Fatal(err)
 	}
+
 	s.restoreInto(t, otherSite, spare, "--restore-follow")
 	s.followed(t, time.Time{})
 }
@@ -130,6 +133,7 @@ func (e *env) waitInstance(
 		i = &v1alpha1.SQLServerInstance{}
 		return e.client.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: name}, i) == nil && ok(i)
 	})
+
 	return i
 }
 
@@ -139,6 +143,7 @@ func (s *sealing) followed(t *testing.T, moment time.Time) {
 	s.e.waitInstance(t, otherSite, spare, "followed by the standby", func(i *v1alpha1.SQLServerInstance) bool {
 		r := cmp.Or(i.Status.Restore, &v1alpha1.ServerRestoreStatus{})
 		until, _ := time.Parse(time.RFC3339, r.RestoredTo)
+
 		return r.Reason == v1alpha1.ReasonStandby && until.After(moment)
 	})
 }
@@ -166,6 +171,7 @@ func (s *sealing) encryptedWith(t *testing.T, thumbprint, says string) {
 	s.e.waitGroup(t, vault, "encrypted with "+thumbprint, 3*time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			c := shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted)
+
 			return c.Status == metav1.ConditionTrue &&
 				strings.Contains(c.Message, thumbprint) &&
 				strings.Contains(c.Message, says)
@@ -179,6 +185,7 @@ func (s *sealing) withholdKey(t *testing.T) {
 			"SELECT name FROM sys.certificates WHERE name LIKE N'encryption%'")) > 0
 	})
 	s.killPrimary(t)
+
 	g := s.e.waitGroup(t, vault, "waiting for the recovery key",
 		time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return shownCondition(
@@ -197,6 +204,7 @@ func (s *sealing) approve(t *testing.T) {
 	s.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s.first = certificateInUse(g.Status.Encryption)
 		s.approvedAt = time.Now()
+
 		return s.first != ""
 	})
 	s.killPrimary(t)
@@ -226,6 +234,7 @@ func (s *sealing) rotate(t *testing.T) {
 		})
 	s.encryptedWith(t, s.second, "TDE")
 	s.e.ordersHas(t, vault, s.second)
+
 	s.after = s.client.mark(t)
 	for _, replica := range s.e.group(t, vault).ReplicaNames() {
 		eventually(t, "rid of the temporary login on "+replica, time.Second, time.Minute, func() bool {
@@ -234,12 +243,14 @@ func (s *sealing) rotate(t *testing.T) {
 				"--replica", replica)) == 0
 		})
 	}
+
 	s.e.showsNoSecret(t, vault, s.secrets(t)) // the rebuilds replace the logs of the pods
 }
 
 // ordersHas fails unless orders is wholly encrypted, under a certificate.
 func (e *env) ordersHas(t *testing.T, server, thumbprint string) {
 	t.Helper()
+
 	if got := e.query(t, server, "master", keyOfOrders); !slices.Equal(got, []string{"3:" + thumbprint}) {
 		t.Errorf("the key of orders on %s is %q, want the state 3 and %s", server, got, thumbprint)
 	}
@@ -247,6 +258,7 @@ func (e *env) ordersHas(t *testing.T, server, thumbprint string) {
 
 func (s *sealing) rebuild(t *testing.T) {
 	g := s.e.waitGroup(t, vault, "healthy", time.Minute, healthy)
+
 	primary := g.Status.PrimaryReplica
 	order := append(slices.DeleteFunc(g.ReplicaNames(), func(name string) bool { return name == primary }), primary)
 	for _, replica := range order {
@@ -254,6 +266,7 @@ func (s *sealing) rebuild(t *testing.T) {
 			s.e.plugin(t, 2*time.Minute, "failover", vault, "--to", order[0], "-n", namespace, "--yes").must(t, 0)
 			s.waitInRule(t, replica)
 		}
+
 		s.e.plugin(
 			t, 4*time.Minute, "reinit", vault, replica, "-n", namespace, "--yes", "--confirm", replica,
 		).must(t, 0)
@@ -262,9 +275,11 @@ func (s *sealing) rebuild(t *testing.T) {
 			held := s.e.query(t, vault, "master",
 				"SELECT CONVERT(varchar(40), thumbprint, 2) AS t FROM sys.certificates WHERE "+
 					"pvt_key_encryption_type = 'MK'", "--replica", replica)
+
 			return slices.Contains(held, s.first) && slices.Contains(held, s.second)
 		})
 	}
+
 	s.encryptedWith(t, s.second, "TDE")
 }
 
@@ -274,6 +289,7 @@ func (s *sealing) finish(t *testing.T) {
 	s.told = s.client.check(t)
 	s.e.deletePod(t, s.client.name, new(int64))
 	s.followed(t, s.told.LastAck)
+
 	used := map[string]bool{}
 	for _, set := range s.sets(t) {
 		used[strings.ToUpper(set.Encryptor)] = true
@@ -282,9 +298,11 @@ func (s *sealing) finish(t *testing.T) {
 				set.Kind, set.Database, set.Replica, set.Start, s.approvedAt)
 		}
 	}
+
 	if !used[s.first] || !used[s.second] {
 		t.Errorf("the backups have the certificates %v, want %s and %s", used, s.first, s.second)
 	}
+
 	s.e.showsNoSecret(t, vault, s.secrets(t))
 }
 
@@ -309,6 +327,7 @@ func (s *sealing) recoverAll(t *testing.T) {
 				shownCondition(i.Status.Conditions, v1alpha1.ConditionRestored).Status == metav1.ConditionTrue
 		})
 		e.ordersHas(t, name, thumbprint)
+
 		return &writer{e: e, name: s.client.name, ag: name}
 	}
 	restored("before", s.first).checkAt(t, "orders", s.before)
@@ -316,34 +335,42 @@ func (s *sealing) recoverAll(t *testing.T) {
 	latest, _ := restored("latest", s.second).rows(t, "orders")
 	e.plugin(t, 4*time.Minute, "cutover", spare, "-n", otherSite, "--allow-data-loss", "--confirm", spare, "--timeout",
 		"3m").must(t, 0)
+
 	standby, _ := e.rowsOn(t, spare)
 	for name, there := range map[string]map[int64]bool{"the latest restore": latest, "the standby": standby} {
 		if missing := s.told.missing(there, s.told.newest()); missing > 0 {
 			t.Errorf("%s lacks %d of %d acknowledged rows", name, missing, s.told.Count)
 		}
 	}
+
 	e.showsNoSecret(t, "latest", s.secrets(t))
 }
 
 // sets returns the manifests of all backups in the archive.
 func (s *sealing) sets(t *testing.T) (sets []chain.Set) {
 	t.Helper()
+
 	for o, err := range s.store.List(t.Context(), store.Query{Prefix: s.archive + "/catalog/"}) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var set chain.Set
+
 		text, err := s.store.Get(t.Context(), o.Key, 1<<20)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if json.Unmarshal(text, &set) == nil && set.Kind != "" {
 			sets = append(sets, set)
 		}
 	}
+
 	if len(sets) == 0 {
 		t.Fatal("the archive has no manifest")
 	}
+
 	return sets
 }
 
@@ -361,6 +388,7 @@ func (s *sealing) secrets(t *testing.T) (all []string) {
 	must(err)
 	objects, err := a.ServerObjects(t.Context())
 	must(err)
+
 	for _, o := range objects {
 		text, err := a.GetServer(t.Context(), o)
 		must(err)
@@ -368,13 +396,16 @@ func (s *sealing) secrets(t *testing.T) (all []string) {
 		must(err)
 		opened, err := set.Open(key)
 		must(err)
+
 		for _, c := range opened.Certificates {
 			all = append(all, c.Private, string(c.Password))
 		}
 	}
+
 	if len(all) == 0 {
 		t.Fatal("the archive has no certificate")
 	}
+
 	return append(all, strings.TrimSpace(key.Text()))
 }
 
@@ -393,19 +424,24 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 	}
 	dir := filepath.Join(t.TempDir(), "report")
 	e.plugin(t, 2*time.Minute, "report", server, "-n", namespace, "--dir", dir).must(t, 0)
+
 	if err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		text, _ := os.ReadFile(path) // a folder has none
 		search(path, string(text))
+
 		return err
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	search("an event or a resource",
 		e.kubectl(t, "get", "events,sqlag,sqli,configmaps,leases,pods", "-A", "-o", "yaml").must(t, 0).stdout)
+
 	var servers corev1.PodList
 	if err := e.client.List(t.Context(), &servers, client.HasLabels{v1alpha1.LabelInstance}); err != nil {
 		t.Fatal(err)
 	}
+
 	var lines int
 	for _, p := range append(servers.Items, e.controllers(t)...) {
 		for _, previous := range []bool{false, true} { // a pod can have ended, or never have restarted
@@ -415,6 +451,7 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 			lines += strings.Count(log, "\n")
 		}
 	}
+
 	if lines == 0 {
 		t.Error("no log was read")
 	}
@@ -432,12 +469,14 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 	e.query(t, name, "master", "CREATE DATABASE orders")
 	old := windows.Start(t, windows.Options{})
 	old.Exec("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'")
+
 	for _, c := range []string{"one", "two"} {
 		old.Exec("CREATE CERTIFICATE "+c+" WITH SUBJECT = N'TDE'",
 			fmt.Sprintf("BACKUP CERTIFICATE %s TO FILE = N'%s' WITH PRIVATE KEY (FILE = N'%s', "+
 				"ENCRYPTION BY PASSWORD = N'%s')",
 				c, old.Path(c+".cer"), old.Path(c+".pvk"), password))
 	}
+
 	bring := func(c, password string) {
 		o := &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret},
@@ -469,14 +508,17 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 					certificateInUse(i.Status.Encryption) != not
 			}).Status.Encryption)
 		e.ordersHas(t, name, thumbprint)
+
 		return thumbprint
 	}
 
 	e.kubectl(t, "-n", namespace, "patch", "sqli", name, "--type", "merge", "-p",
 		`{"spec":{"encryption":{"databases":["orders"],"certificateSecretRef":{"name":"`+secret+`"}}}}`).must(t, 0)
+
 	if blocked("does not exist") != "" || len(e.query(t, name, "master", keyOfOrders)) > 0 {
 		t.Error("something is encrypted without the Secret")
 	}
+
 	bring("one", password)
 	first := encrypted("")
 	bring("one", "Wrong;Passw0rd-of-mine")
@@ -484,9 +526,11 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 	bring("one", password)
 	encrypted("")
 	bring("two", "Wrong;Passw0rd-of-mine")
+
 	if now := blocked("cannot use Secret"); now != first {
 		t.Errorf("a wrong password has changed the certificate from %s to %s", first, now)
 	}
+
 	e.ordersHas(t, name, first)
 	bring("two", password)
 	encrypted(first)

@@ -46,6 +46,7 @@ func TestDayTwoEncryption(t *testing.T) {
 		"IF CERT_ID('tde1') IS NULL THROW 51000, 'the certificate of older backups is missing', 1", "--replica", victim)
 
 	e.query(t, s.group, "orders", "CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key;Passw0rd-1'")
+
 	g := e.waitGroup(t, s.group, "warning of the master key",
 		time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return shownCondition(g.Status.Conditions,
@@ -58,6 +59,7 @@ func TestDayTwoEncryption(t *testing.T) {
 		e.query(t, s.group, "master", strings.Replace(statement, "N'PASSWORD'", "N'Key;Passw0rd-1'", 1), "--replica",
 			replica)
 	}
+
 	copied(2)
 	e.plugin(t, 2*time.Minute, "failover", s.group, "--to", victim, "-n", namespace, "--yes").must(t, 0)
 	e.query(t, s.group, "orders", "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'")

@@ -24,6 +24,7 @@ func controlFaults() []faultCase {
 				s.noFailedWrite(t, time.Minute)
 				s.newcomer(t) // the node is NotReady by now, and so is the primary's pod
 				s.mend(t, node)
+
 				return s.untouched(t)
 			},
 		},
@@ -36,10 +37,13 @@ func controlFaults() []faultCase {
 				for _, node := range s.node {
 					s.partition(t, node, cluster.Cut{From: cluster.PeerAPI})
 				}
+
 				s.noFailedWrite(t, 30*time.Second)
+
 				for _, node := range s.node {
 					s.mend(t, node)
 				}
+
 				return s.untouched(t)
 			},
 		},
@@ -53,6 +57,7 @@ func controlFaults() []faultCase {
 				s.noFailedWrite(t, 2*time.Minute)
 				s.startAPI(t)
 				untouched := s.untouched(t)
+
 				return func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return untouched(g) && s.controllersGoOn(t) }
 			},
 		},
@@ -67,6 +72,7 @@ func controlFaults() []faultCase {
 				s.killProcess(t, pid)
 				pass(t, 30*time.Second)
 				s.startAPI(t)
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.granted(t) }
 			},
 		},
@@ -126,10 +132,12 @@ func controlFaults() []faultCase {
 				s.waitGranted(t, s.epoch)
 				s.waitPublished(t)
 				s.mendAll(t)
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 			},
 		})
 	}
+
 	// By the time the next controller has made sure of the suspicion the write lease is over.
 	return append(cases, faultCase{
 		name:     "the controller is killed while it suspects the primary",
@@ -141,6 +149,7 @@ func controlFaults() []faultCase {
 			s.killController(t)
 			s.waitMoved(t)
 			s.mendAll(t)
+
 			return s.moved
 		},
 	})

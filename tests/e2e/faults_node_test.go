@@ -41,6 +41,7 @@ func nodeFaults() []faultCase {
 				s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 				s.waitMoved(t)
 				s.mend(t, node)
+
 				return s.moved
 			},
 		},
@@ -54,6 +55,7 @@ func nodeFaults() []faultCase {
 				s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 				s.waitMoved(t)
 				s.mend(t, node)
+
 				return s.moved
 			},
 		},
@@ -73,6 +75,7 @@ func nodeFaults() []faultCase {
 				s.mend(t, node)
 				s.local.waitCount(t, 20, 3*time.Minute)
 				s.oneAfterTheOther(t, true)
+
 				return s.moved
 			},
 		},
@@ -102,13 +105,16 @@ func nodeFaults() []faultCase {
 			fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 				node := s.node[s.primary]
 				s.forgetIsolation(t)
+
 				for _, r := range s.secondaries {
 					s.partition(t, node, cluster.Cut{From: s.node[r]})
 				}
+
 				// Its manager keeps renewing the Lease, but it cannot commit, and the two others reach each other.
 				s.waitMoved(t)
 				s.client.waitCount(t, 20, 2*time.Minute)
 				s.mend(t, node)
+
 				return s.moved
 			},
 		},
@@ -119,10 +125,13 @@ func nodeFaults() []faultCase {
 			fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 				s.dropReplication(t, s.primary)
 				s.waitMoved(t)
+
 				if gap := s.client.waitCount(t, 20, time.Minute).LongestGap; gap > 30 {
 					t.Errorf("writes were down for %.1f s, want at most 30 s", gap)
 				}
+
 				s.mend(t, s.node[s.primary])
+
 				return s.moved
 			},
 		},
@@ -140,6 +149,7 @@ func nodeFaults() []faultCase {
 				repaired := time.Now()
 				s.client.waitCount(t, 1, 15*time.Second)
 				t.Logf("writes were back %.1f s after the repair", time.Since(repaired).Seconds())
+
 				return s.stayed
 			},
 		},
@@ -156,6 +166,7 @@ func nodeFaults() []faultCase {
 					s.mend(t, node)
 					pass(t, 5*time.Second)
 				}
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 			},
 		},
@@ -172,6 +183,7 @@ func nodeFaults() []faultCase {
 				s.mend(t, node)
 				s.local.waitCount(t, 20, 3*time.Minute)
 				s.oneAfterTheOther(t, false)
+
 				return s.moved
 			},
 		},
@@ -186,17 +198,21 @@ func nodeFaults() []faultCase {
 				for _, r := range s.secondaries {
 					s.breakNode(t, s.node[r], cluster.Faults.Kill, cluster.Faults.Start)
 				}
+
 				// The server itself does not go on alone: a change of its configuration needs most of
 				// the group. The primary keeps its role, and does not lower the record without a majority.
 				s.watchFor(t, 40*time.Second, "k lowered without a majority", func() bool {
 					return s.authority(t).Rule.K == 1
 				})
+
 				for _, r := range s.secondaries {
 					s.refuses(t, r, "R1")
 				}
+
 				for _, r := range s.secondaries {
 					s.mend(t, s.node[r])
 				}
+
 				return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					return s.stayed(g) && s.authority(t).Rule.K == 1
 				}
@@ -209,6 +225,7 @@ func nodeFaults() []faultCase {
 func (s *scene) dropReplication(t *testing.T, replicas ...string) {
 	t.Helper()
 	s.forgetIsolation(t)
+
 	for _, r := range replicas {
 		s.partition(t, s.node[r], cluster.Cut{Port: 5022})
 	}
@@ -218,6 +235,7 @@ func (s *scene) dropReplication(t *testing.T, replicas ...string) {
 // ten minutes ago.
 func (s *scene) forgetIsolation(t *testing.T) {
 	t.Helper()
+
 	forget := client.RawPatch(types.MergePatchType, []byte(`{"status":{"memory":{"isolatedAt":null}}}`))
 	if err := s.e.client.Status().Patch(t.Context(), s.e.group(t, s.group), forget); err != nil {
 		t.Fatal(err)
@@ -235,5 +253,6 @@ func (s *scene) oneWay(t *testing.T, d cluster.Direction) func(*v1alpha1.SQLServ
 	s.mend(t, node)
 	s.local.waitCount(t, 20, 3*time.Minute)
 	s.oneAfterTheOther(t, true)
+
 	return s.moved
 }

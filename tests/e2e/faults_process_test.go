@@ -47,8 +47,10 @@ func processFaults() []faultCase {
 				if holder == s.primary {
 					other = s.secondaries[0]
 				}
+
 				s.signal(t, other, "KILL")
 				s.waitRestarted(t, other)
+
 				return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					return g.Status.PrimaryReplica == holder &&
 						s.authority(t).Epoch == epoch &&
@@ -66,6 +68,7 @@ func processFaults() []faultCase {
 				second := s.waitPublished(t)
 				s.signal(t, second, "KILL")
 				s.waitGranted(t, s.authority(t).Epoch)
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 			},
 		},
@@ -75,6 +78,7 @@ func processFaults() []faultCase {
 			told:     []string{"degraded"},
 			fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 				uid := s.e.deletePod(t, s.primary, new(int64))
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 					return s.granted(t) && s.e.podUID(t, s.primary) != uid
 				}
@@ -89,12 +93,14 @@ func processFaults() []faultCase {
 				for replica := range s.node {
 					old[replica] = s.e.deletePod(t, replica, nil)
 				}
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 					for replica, uid := range old {
 						if now := s.e.podUID(t, replica); now == "" || now == uid {
 							return false
 						}
 					}
+
 					return true
 				}
 			},

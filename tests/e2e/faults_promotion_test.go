@@ -23,12 +23,14 @@ func promotionFaults() []faultCase {
 				s.waitAuthority(t, "end of the operation", 2*time.Minute, func(a ag.Authority) bool {
 					return a.Operation == nil
 				})
+
 				if a, took := s.authority(t), time.Since(began); a.Epoch != first.Epoch ||
 					a.LastPrimary != first.Holder.Replica ||
 					took < 100*time.Second {
 					t.Fatalf("%s is primary in epoch %d after %s, want %s in epoch %d after 110 s",
 						a.LastPrimary, a.Epoch, took, first.Holder.Replica, first.Epoch)
 				}
+
 				return s.moved
 			},
 		},
@@ -41,9 +43,11 @@ func promotionFaults() []faultCase {
 				s.waitAuthority(t, "next grant", 6*time.Minute, func(a ag.Authority) bool {
 					return a.Epoch > first.Epoch
 				})
+
 				if took := time.Since(began); took < 290*time.Second {
 					t.Errorf("it was given up after %s, want five minutes", took)
 				}
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 			},
 		},
@@ -76,5 +80,6 @@ func (s *scene) beginSlowPromotion(t *testing.T, delay time.Duration) (ag.Author
 		})
 	slow(0)
 	s.mend(t, s.node[s.primary])
+
 	return first, began
 }

@@ -34,12 +34,15 @@ func TestFaults(t *testing.T) {
 	if !e.local() {
 		t.Skip("this kind of cluster cannot be broken in every way: use CLUSTER=local")
 	}
+
 	all := inSuite("faults")
 	if !all {
 		t.Log("the short ones only: make e2e-faults runs them all")
 	}
+
 	var table []string
 	t.Cleanup(func() { t.Logf("client-seen outage, seconds:\n%s", strings.Join(table, "\n")) })
+
 	present := three
 	for _, c := range slices.Concat(
 		processFaults(), nodeFaults(), controlFaults(), promotionFaults(), pairFaults(), witnessFaults(),
@@ -47,12 +50,15 @@ func TestFaults(t *testing.T) {
 		if !all && !c.short {
 			continue
 		}
+
 		t.Run(c.name, func(t *testing.T) {
 			begin := time.Now()
+
 			if present.group != c.topology.group {
 				e.dropGroup(t, present)
 				present = c.topology
 			}
+
 			e.freshControllers(t)
 			e.ensureGroup(t, c.topology)
 			outcome := "FAILED"

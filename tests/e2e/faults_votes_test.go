@@ -24,6 +24,7 @@ func pairFaults() []faultCase {
 				s.epoch = s.authority(t).Epoch
 				s.signal(t, s.primary, "KILL")
 				s.waitGranted(t, s.epoch)
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.granted(t) }
 			},
 		},
@@ -36,6 +37,7 @@ func pairFaults() []faultCase {
 				s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 				s.waitMovedOrBlocked(t)
 				s.mend(t, node)
+
 				return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 			},
 		},
@@ -52,6 +54,7 @@ func witnessFaults() []faultCase {
 			fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 				s.signal(t, s.witness, "KILL")
 				s.waitRestarted(t, s.witness)
+
 				return s.untouched(t)
 			},
 		},
@@ -65,6 +68,7 @@ func witnessFaults() []faultCase {
 				s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 				s.client.waitCount(t, 50, 2*time.Minute)
 				s.mend(t, node)
+
 				return s.stayed
 			},
 		},
@@ -78,6 +82,7 @@ func witnessFaults() []faultCase {
 				s.waitMoved(t)
 				s.client.waitCount(t, 50, 2*time.Minute)
 				s.mend(t, node)
+
 				return s.moved
 			},
 		},

@@ -85,6 +85,7 @@ func (c *combined) startStandby(t *testing.T) {
 	}
 
 	var keys corev1.Secret
+
 	err := c.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: storeSecret}, &keys)
 	if err != nil {
 		t.Fatal(err)
@@ -175,6 +176,7 @@ func (c *combined) importEncrypted(t *testing.T) {
 	} {
 		old.Exec("USE sales; " + batch + "; USE master")
 	}
+
 	old.Exec("ALTER DATABASE sales SET ENCRYPTION ON",
 		"WHILE EXISTS (SELECT 1 FROM sys.dm_database_encryption_keys WHERE encryption_state = 2) "+
 			"WAITFOR DELAY '00:00:01'")
@@ -274,6 +276,7 @@ func (c *combined) failOverToRebuilt(t *testing.T) {
 
 	c.expect(t, []string{"1"}, "master", clerks)
 	c.expect(t, []string{"0"}, "master", clerks, "--outside")
+
 	if after, _ := c.undone.rows(t, "orders"); !maps.Equal(after, before) {
 		t.Errorf("%s has %d rows, want %d", rebuiltReplica, len(after), len(before))
 	}

@@ -31,6 +31,7 @@ func TestOptionsHealth(t *testing.T) {
 		e.waitGroup(t, s.group, "moved to well-1", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica == "well-1"
 		})
+
 		for patch, says := range map[string]string{
 			`{"preferredPrimary":"well-0"}`:      "not both",
 			`{"preferredPrimaries":["well-3"]}`:  "may only name replicas",
@@ -65,6 +66,7 @@ func (s *scene) asAdmin(t *testing.T, replica, batch string) []string {
 
 func (s *scene) statusSays(t *testing.T, want string) {
 	t.Helper()
+
 	if out := s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace).stdout; !strings.Contains(out, want) {
 		t.Errorf("status does not say %q:\n%s", want, out)
 	}
@@ -84,6 +86,7 @@ func (s *scene) reportsLag(t *testing.T) {
 		if g := s.e.group(t, s.group); g.ResourceVersion != version {
 			version, since = g.ResourceVersion, time.Now()
 		}
+
 		return time.Since(since) > 30*time.Second
 	})
 }
@@ -96,12 +99,14 @@ func (s *scene) getsEndpointsBack(t *testing.T) {
 		eventually(t, "connected again after the drop on "+replica, time.Second, 2*time.Minute, func() bool {
 			const connected = "SELECT COUNT(*) AS n FROM sys.dm_hadr_availability_replica_states WHERE is_local = 0 " +
 				"AND connected_state = 1"
+
 			return len(s.asAdmin(t, replica, "SELECT name FROM sys.database_mirroring_endpoints")) == 1 &&
 				s.asAdmin(t, s.primary, connected)[0] == "2"
 		})
 		t.Logf("%s is connected again after %s", replica, time.Since(began).Round(100*time.Millisecond))
 		s.e.waitGroup(t, s.group, "healthy", 2*time.Minute, healthy)
 	}
+
 	if now := s.authority(t).Epoch; now != epoch {
 		t.Errorf("the Lease was granted again: epoch %d, was %d", now, epoch)
 	}
@@ -142,6 +147,7 @@ func (s *scene) survivesBadHealth(t *testing.T) {
 	health("clean again", func(h *v1alpha1.PrimaryHealthStatus) bool {
 		return h.State == v1alpha1.HealthClean && h.Failures == 0
 	})
+
 	if s.e.containerID(t, s.primary) != container {
 		t.Errorf("%s has restarted", s.primary)
 	}
@@ -150,6 +156,7 @@ func (s *scene) survivesBadHealth(t *testing.T) {
 func TestOptionsNone(t *testing.T) {
 	e := suite(t, "options")
 	top := topology{group: "reads", secondaries: 1}
+
 	manifest := e.plugin(t, time.Minute, "create", "ag", top.group, "-n", namespace, "--replicas", "2", "--database",
 		"orders", "--accept-eula",
 		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m",
@@ -158,6 +165,7 @@ func TestOptionsNone(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(manifest.stdout), g); err != nil {
 		t.Fatal(err)
 	}
+
 	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
 	e.createForTest(t, g)
 	e.waitGroup(t, top.group, "healthy", 5*time.Minute, healthy)

@@ -57,11 +57,13 @@ func TestImportStore(t *testing.T) {
 // openStore reaches the store's pod, as a tool on the old server would.
 func (e *env) openStore(t *testing.T, prefix string) store.Store {
 	t.Helper()
+
 	var pods corev1.PodList
 	if err := e.client.List(t.Context(), &pods, client.InNamespace(storeNamespace)); err != nil ||
 		len(pods.Items) != 1 {
 		t.Fatalf("%d pods of the store: %v", len(pods.Items), err)
 	}
+
 	place := backup.Location{
 		S3: &backup.S3{
 			Bucket:   "backups",
@@ -70,6 +72,7 @@ func (e *env) openStore(t *testing.T, prefix string) store.Store {
 			Endpoint: "http://" + net.JoinHostPort(pods.Items[0].Status.PodIP, "9000"),
 		},
 	}
+
 	s, err := cloud.Open(place, backup.Credentials{
 		For:             place,
 		AccessKeyID:     string(e.secretValue(t, storeSecret, backup.KeyAccessKeyID)),
@@ -78,11 +81,13 @@ func (e *env) openStore(t *testing.T, prefix string) store.Store {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
 func (m *migration) put(t *testing.T, key string, content []byte) {
 	t.Helper()
+
 	if err := m.store.Put(t.Context(), key, content); err != nil {
 		t.Fatal(err)
 	}
@@ -95,6 +100,7 @@ func (m *migration) ship(t *testing.T, kind windows.Kind) string {
 	file := strconv.Itoa(m.files) + ".bak"
 	m.old.BackUp("Shop", kind, file)
 	m.put(t, "shop/"+file, m.old.Read(file))
+
 	return file
 }
 
@@ -108,11 +114,13 @@ func (m *migration) declare(
 	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: object}}
 	db.Spec.ServerRef.Name = arrival
 	db.Spec.Name = name
+
 	db.Spec.JoinMode = join
 	db.Spec.ImportFrom = &from
 	if err := m.client.Create(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = m.client.Delete(context.Background(), db) })
 }
 
@@ -125,16 +133,21 @@ func (m *migration) await(t *testing.T, object string, parts ...string) *v1alpha
 		if m.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: object}, db) != nil {
 			return false
 		}
+
 		now := ""
 		if c := meta.FindStatusCondition(db.Status.Conditions, v1alpha1.ConditionReady); c != nil {
 			now = c.Reason + ": " + c.Message + " | " + db.Status.Step
 		}
+
 		if now != m.said {
 			t.Logf("%s %s: %s", time.Now().Format("04:05.0"), object, now)
 		}
+
 		m.said = now
+
 		return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(now, part) })
 	})
+
 	return db
 }
 
@@ -171,6 +184,7 @@ func (m *migration) faultyFiles(t *testing.T) {
 	db := m.await(t, "ventes", "AsExpected")
 	told := strings.Join(slices.Concat(db.Status.Differences, db.Status.Restore.Notes, db.Import().LeftOut), "\n")
 	t.Log(told)
+
 	for _, want := range []string{
 		"user web has no login",
 		"COMPATIBILITY_LEVEL = 160",
@@ -183,6 +197,7 @@ func (m *migration) faultyFiles(t *testing.T) {
 			t.Errorf("the status does not say %q", want)
 		}
 	}
+
 	for _, replica := range m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy).ReplicaNames() {
 		got := m.query(
 			t,
@@ -197,6 +212,7 @@ func (m *migration) faultyFiles(t *testing.T) {
 			t.Errorf("%s has %v of the database and the certificate", replica, got)
 		}
 	}
+
 	if rows := m.query(t, arrival, name,
 		"SELECT v FROM dbo.t ORDER BY v"); !slices.Equal(rows, []string{"1", "2", "3"}) {
 		t.Errorf("rows %v", rows)
@@ -214,6 +230,7 @@ func (m *migration) killPrimary(t *testing.T) string {
 		return healthy(g) && g.Status.Authority.Epoch > epoch
 	}).Status.PrimaryReplica
 	t.Logf("killed %s; the primary is %s", primary, now)
+
 	return now
 }
 
@@ -229,11 +246,13 @@ func (m *migration) underAWriter(t *testing.T) {
 		tick := time.NewTicker(50 * time.Millisecond)
 		defer tick.Stop()
 		defer db.Close()
+
 		for ; ; <-tick.C {
 			if _, err := db.ExecContext(ctx,
 				fmt.Sprintf("INSERT INTO dbo.t VALUES (%d)", acknowledged.Load()+1)); err != nil {
 				return
 			}
+
 			acknowledged.Add(1)
 			lastCommit.Store(time.Now().UnixNano())
 		}
@@ -272,6 +291,7 @@ func (m *migration) underAWriter(t *testing.T) {
 	closed := time.Unix(0, lastCommit.Load())
 	t.Logf("the writer's pause: %.1f s until the database was open, %.1f s until every replica had it",
 		opened.Sub(closed).Seconds(), time.Since(closed).Seconds())
+
 	if !db.Import().Cutover.Complete || db.Status.LastRequest.Result != v1alpha1.RequestDone {
 		t.Errorf("cutover %+v, request %+v", db.Import().Cutover, db.Status.LastRequest)
 	}
@@ -281,19 +301,23 @@ func (m *migration) underAWriter(t *testing.T) {
 	m.await(t, "unjoined", "AsExpected")
 	m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy)
 	m.killPrimary(t)
+
 	if c := m.await(
 		t, "unjoined", primary, "kubectl mssql",
 	).Status.Conditions; meta.IsStatusConditionTrue(c, v1alpha1.ConditionReady) {
 		t.Errorf("conditions %v", c)
 	}
+
 	if got := m.query(t, arrival, "master",
 		"SELECT COUNT(*) AS n FROM sys.databases WHERE name = N'Unjoined'"); !slices.Equal(got, []string{"0"}) {
 		t.Errorf("the new primary has %v databases Unjoined", got)
 	}
+
 	n := strconv.FormatInt(acknowledged.Load(), 10)
 	if got := m.query(t, arrival, "Shop",
 		"SELECT COUNT(*) AS n FROM dbo.t WHERE v <= "+n); !slices.Equal(got, []string{n}) || n == "0" {
 		t.Errorf("%v of %s acknowledged rows have arrived", got, n)
 	}
+
 	t.Logf("%s rows were acknowledged", n)
 }

@@ -40,14 +40,17 @@ func TestDayTwoLostVolume(t *testing.T) {
 			3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return shownReplica(g, victim).State == "seeding" && shownReplica(g, other).FailoverReady
 			})
+
 		if e.claimOfReplica(t, victim).UID == old.UID {
 			t.Error("the replica is seeded onto its old PVC")
 		}
+
 		t.Logf("longest gap before the primary dies: %.1f s", s.client.check(t).LongestGap)
 		s.signal(t, s.primary, "KILL")
 		e.waitGroup(t, s.group, "failed over to "+other, time.Minute,
 			func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica == other })
 		s.waitInRule(t, victim)
+
 		if gap := s.client.check(t).LongestGap; gap > 45 {
 			t.Errorf("writes stopped for %.1f s", gap)
 		}
@@ -56,11 +59,13 @@ func TestDayTwoLostVolume(t *testing.T) {
 	t.Run("the node of a local volume is deleted", func(t *testing.T) {
 		e.skipWithout(t, needsNodeFaults)
 		s := e.scene(t, top, false, false)
+
 		victim := s.secondaries[0] // the writer runs beside the other one
 		node := s.node[victim]
 		if node == s.node[s.primary] || node == s.node[s.secondaries[1]] {
 			t.Skip("the replicas share a node")
 		}
+
 		e.pinVolume(t, e.claimOfReplica(t, victim).Spec.VolumeName, node)
 		s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 		e.kubectl(t, "delete", "node", node).must(t, 0)
@@ -72,11 +77,13 @@ func TestDayTwoLostVolume(t *testing.T) {
 					!shownReplica(g, victim).Connected
 			})
 		e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
+
 		if m := shownCondition(g.Status.Conditions,
 			v1alpha1.ConditionRecoveryBlocked).Message; !strings.Contains(m, node+", which is gone") ||
 			!strings.Contains(m, "reinit lost "+victim) {
 			t.Errorf("RecoveryBlocked says: %s", m)
 		}
+
 		e.plugin(
 			t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim, "--wait=false",
 		).must(t, 0)
@@ -116,6 +123,7 @@ func TestDayTwoLostVolume(t *testing.T) {
 		eventually(t, "failed for its lost volume", time.Second, time.Minute, func() bool {
 			i := &v1alpha1.SQLServerInstance{}
 			err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "alone"}, i)
+
 			return err == nil &&
 				i.Status.Phase == v1alpha1.PhaseFailed &&
 				strings.Contains(i.Status.Reason, claim.Name+" no longer exists")
@@ -138,6 +146,7 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 	e.query(t, top.group, "orders", "CREATE TABLE dbo.kept (n int); INSERT dbo.kept VALUES (7)")
 	hasRow := func(t *testing.T, server string) {
 		t.Helper()
+
 		if got := e.query(t, server, "orders", "SELECT n FROM dbo.kept"); !slices.Equal(got, []string{"7"}) {
 			t.Errorf("%s has the rows %v", server, got)
 		}
@@ -151,10 +160,12 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 					strings.Contains(g.Status.Reason, missing+" is missing and may hold newer commits")
 			})
 			e.plugin(t, time.Minute, "status", top.group, "-n", namespace)
+
 			targets := advice.ForceTargets(g.Status.Reason)
 			if len(targets) == 0 || targets[0] == missing {
 				t.Fatalf("no way out: %s", g.Status.Reason)
 			}
+
 			e.plugin(t, 3*time.Minute, "failover", top.group, "-n", namespace, "--to", targets[0],
 				"--allow-data-loss=unlimited", "--yes", "--confirm", top.group).must(t, 0)
 			// The forced failover has left the third replica behind, and only a person gives up its copy.
@@ -187,6 +198,7 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 		e.plugin(t, 5*time.Minute, append(strings.Fields(command), "--replicas", "1", "--cpu", "10m")...).must(t, 0)
 		defer e.dropGroup(t, topology{group: "again-new"})
 		hasRow(t, "again-new")
+
 		if left := e.kubectl(t, "get", "pvc", "-n", namespace, "-l", of, "-o", "name").stdout; left != "" {
 			t.Errorf("the group has volumes again: %s", left)
 		}
@@ -200,12 +212,14 @@ func (e *env) recreateWithout(t *testing.T, group, replica string) {
 	e.kubectl(t, "delete", "sqlag", group, "-n", namespace).must(t, 0)
 	eventually(t, "rid of the old pods", time.Second, 3*time.Minute, func() bool {
 		var pods corev1.PodList
+
 		return e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
 			v1alpha1.LabelInstance: group,
 		}) == nil &&
 			len(pods.Items) == 0
 	})
 	e.kubectl(t, "delete", "pvc", "data-"+replica, "-n", namespace).must(t, 0)
+
 	if err := e.client.Create(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group},
 		Spec:       g.Spec,
@@ -225,6 +239,7 @@ func (s *scene) waitInRule(t *testing.T, replica string) {
 
 func (e *env) claimOfReplica(t *testing.T, replica string) *corev1.PersistentVolumeClaim {
 	t.Helper()
+
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: namespace,
@@ -232,6 +247,7 @@ func (e *env) claimOfReplica(t *testing.T, replica string) *corev1.PersistentVol
 	}, claim); err != nil {
 		t.Fatal(err)
 	}
+
 	return claim
 }
 
@@ -241,6 +257,7 @@ func shownReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.
 	}); i >= 0 {
 		return g.Status.ReplicaStatuses[i]
 	}
+
 	return v1alpha1.ReplicaStatus{}
 }
 
@@ -248,6 +265,7 @@ func shownCondition(list []metav1.Condition, kind string) metav1.Condition {
 	if c := meta.FindStatusCondition(list, kind); c != nil {
 		return *c
 	}
+
 	return metav1.Condition{}
 }
 

@@ -48,15 +48,18 @@ var shared *env
 func TestMain(m *testing.M) {
 	flag.Parse()
 	log.SetLogger(logr.Discard())
+
 	if os.Getenv("KUBECTL_MSSQL_E2E") != "1" {
 		fmt.Println("e2e: skipped: set KUBECTL_MSSQL_E2E=1 (make e2e) to run on a cluster")
 		os.Exit(0)
 	}
+
 	code, err := run(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "e2e:", err)
 		code = 1
 	}
+
 	os.Exit(code)
 }
 
@@ -65,22 +68,28 @@ func run(m *testing.M) (code int, err error) {
 		return 1, fmt.Errorf("%s starts only if you accept Microsoft's license terms "+
 			"(https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", name)
 	}
+
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Minute)
 	defer cancel()
+
 	bin, err := filepath.Abs("../../bin")
 	if err != nil {
 		return 1, err
 	}
+
 	o := cluster.OptionsFromEnv()
 	if o.Name == "" {
 		o.Name = "kmse2e"
 	}
+
 	o.Out = os.Stderr
+
 	c, err := cluster.New(o)
 	if err != nil {
 		return 1, err
 	}
+
 	if os.Getenv("KUBECTL_MSSQL_KEEP") == "" {
 		defer func() {
 			downCtx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
@@ -91,58 +100,72 @@ func run(m *testing.M) (code int, err error) {
 	} else {
 		err = c.Up(ctx, 3)
 	}
+
 	if err != nil {
 		return 1, err
 	}
+
 	e := &env{cluster: c, bin: bin, image: os.Getenv("SQLSERVER_IMAGE"), users: o.Mode == cluster.ModeCurrent}
 	if e.config, err = clientcmd.BuildConfigFromFlags("", c.Kubeconfig()); err != nil {
 		return 1, err
 	}
+
 	if !e.users {
 		e.config.Proxy = isolate.NoProxy
 	}
+
 	scheme, err := factory.Scheme()
 	if err != nil {
 		return 1, err
 	}
+
 	if e.client, err = client.New(e.config, client.Options{Scheme: scheme}); err != nil {
 		return 1, err
 	}
+
 	unlimited := rest.CopyConfig(e.config)
 	unlimited.QPS = -1
 	if e.quick, err = client.NewWithWatch(unlimited, client.Options{Scheme: scheme}); err != nil {
 		return 1, err
 	}
+
 	var archives []string
 	if !deploys() {
 		archives = append(archives, filepath.Join(bin, "kubectl-mssql.tar"))
 	}
+
 	if e.image == "" {
 		e.image = serverImage
 		archives = append(archives, filepath.Join(bin, "mssqlsim.tar"))
 	}
+
 	writer, err := buildWriter(ctx, bin)
 	if err != nil {
 		return 1, err
 	}
+
 	for _, a := range append(archives, writer) {
 		if err := c.LoadImage(ctx, a); err != nil {
 			return 1, fmt.Errorf("%w (make image builds the archives)", err)
 		}
 	}
+
 	shared = e
 	if err := os.RemoveAll(e.reportsDir()); err != nil {
 		return 1, err
 	}
+
 	// At its time-out, go test ends the process without any cleanup.
 	if limit, err := time.ParseDuration(flag.Lookup("test.timeout").Value.String()); err == nil && limit > 0 {
 		timer := time.AfterFunc(limit-time.Since(began)-reportTime, func() { e.saveReports("timeout") })
 		defer timer.Stop()
 	}
+
 	code = m.Run()
 	if code != 0 {
 		e.saveReports("end")
 	}
+
 	return code, nil
 }
 
@@ -152,11 +175,14 @@ func buildWriter(ctx context.Context, dir string) (string, error) {
 	if err := programs.Build(ctx, "tests/e2e/writer", binary); err != nil {
 		return "", err
 	}
+
 	archive := filepath.Join(dir, "writer.tar")
+
 	f, err := os.Create(archive)
 	if err != nil {
 		return "", err
 	}
+
 	defer f.Close()
 	err = image.Build(f, image.Options{
 		Tags:       []string{writerImage},
@@ -164,5 +190,6 @@ func buildWriter(ctx context.Context, dir string) (string, error) {
 		Entrypoint: []string{"/writer"},
 		User:       "65532:65532",
 	})
+
 	return archive, err
 }

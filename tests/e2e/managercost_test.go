@@ -83,39 +83,47 @@ func TestManagerCost(t *testing.T) {
 	if text == "" || !e.local() {
 		t.Skip("make bench-manager runs this on the local cluster")
 	}
+
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
 		t.Fatalf("KUBECTL_MSSQL_BENCH_MANAGER is %q, want a duration such as 2m", text)
 	}
+
 	rounds, err := strconv.Atoi(os.Getenv("KUBECTL_MSSQL_BENCH_ROUNDS"))
 	if err != nil || rounds < 1 {
 		t.Fatalf("KUBECTL_MSSQL_BENCH_ROUNDS is %q, want a number above 0", os.Getenv("KUBECTL_MSSQL_BENCH_ROUNDS"))
 	}
+
 	base := releases[2]
 	old := e.release(t, base)
 	e.createNamespace(t)
 	e.startStore(t)
+
 	var before, now []costs
 	for i := range rounds {
 		before = append(before, old.costsAtRest(t, fmt.Sprintf("release%d", i), d))
 		now = append(now, e.costsAtRest(t, fmt.Sprintf("present%d", i), d))
 	}
+
 	rows := []string{
 		"| At rest | " + base.version + " | This build | Ratio | Goal |",
 		"| --- | --- | --- | --- | --- |",
 	}
 	for _, f := range figures {
 		was := mean(before, f.of)
+
 		is := mean(now, f.of)
 		goal := ""
 		if f.goal > 0 {
 			goal = fmt.Sprintf("%g, %s", f.goal, met(is/was <= f.goal))
 		}
+
 		rows = append(rows, fmt.Sprintf("| %s | %.1f | %.1f | %.2f | %s |", f.name, was, is, is/was, goal))
 		if f.limit > 0 && is/was > f.limit {
 			t.Errorf("%s: %.2f of %s, want at most %g", f.name, is/was, base.version, f.limit)
 		}
 	}
+
 	t.Logf("%d times %s for each build:\n%s", rounds, d, strings.Join(rows, "\n"))
 }
 
@@ -123,6 +131,7 @@ func mean(all []costs, of func(costs) float64) (m float64) {
 	for _, c := range all {
 		m += of(c) / float64(len(all))
 	}
+
 	return m
 }
 
@@ -130,17 +139,20 @@ func mean(all []costs, of func(costs) float64) (m float64) {
 func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs) {
 	t.Helper()
 	pods := e.groupAtRest(t, group)
+
 	primary, acting := e.group(t, group).Status.PrimaryReplica, e.actingController(t)
 	controllers := slices.DeleteFunc(e.controllers(t), func(p corev1.Pod) bool { return p.DeletionTimestamp != nil })
 	if acting == nil || len(controllers) != 2 {
 		t.Fatalf("there are %d controllers, want an acting one and a standby", len(controllers))
 	}
+
 	pids := map[string]int{}
 	before := map[string]time.Duration{}
 	for _, pod := range slices.Concat(controllers, pods) {
 		pids[pod.Name] = productProcess(t, pod)
 		before[pod.Name] = processorTime(t, pids[pod.Name])
 	}
+
 	began := time.Now()
 	memory := map[string][]float64{}
 	e.scrapeFor(t, pods, d, func() {
@@ -148,6 +160,7 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 			memory[name] = append(memory[name], anonymousMemory(t, pid))
 		}
 	})
+
 	minutes := time.Since(began).Minutes()
 	for name, pid := range pids {
 		into := &c.secondary
@@ -159,17 +172,22 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 		case !strings.HasPrefix(name, group):
 			into = &c.standby
 		}
+
 		into.processor = max(into.processor, 1000*(processorTime(t, pid)-before[name]).Seconds()/minutes)
 		into.memory = max(into.memory, anonymousMemory(t, pid), slices.Max(memory[name]))
 	}
+
 	t.Logf("%s: %+.1f; 1,000 P-256 verifications take %s", group, c, verificationTime(t))
+
 	if g := e.group(t, group); !backedUp(g) || g.Status.PrimaryReplica != primary || e.pace(t)["groups_resting"] != 1 {
 		t.Errorf("the group was not at rest: it is %s (%s) with the primary %s",
 			g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica)
 	}
+
 	e.kubectl(t, "-n", namespace, "delete", "sqllogin,sqldb", group, "--timeout=50s").must(t, 0)
 	e.kubectl(t, "-n", namespace, "delete", "sqlserveravailabilitygroup", group, "--timeout=50s").must(t, 0)
 	e.plugin(t, 2*time.Minute, "uninstall", "--yes").must(t, 0)
+
 	return c
 }
 
@@ -184,15 +202,18 @@ func (e *env) groupAtRest(t *testing.T, group string) []corev1.Pod {
 		},
 		secondaries: 2,
 	})
+
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}}
 	database.Spec.ServerRef.Name = group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {
 		t.Fatal(err)
 	}
+
 	e.kubectl(t, "-n", namespace, "wait", "sqldb/"+group, "--for=condition=Ready", "--timeout=50s").must(t, 0)
 	e.plugin(t, 2*time.Minute, "login", "add", group, group, "-n", namespace, "--yes", "--database", group, "--role",
 		"db_datareader").must(t, 0)
 	e.waitGroup(t, group, "backed up", 3*time.Minute, backedUp)
+
 	pods := make([]corev1.Pod, 3)
 	for i := range pods {
 		if err := e.client.Get(t.Context(), client.ObjectKey{
@@ -202,17 +223,21 @@ func (e *env) groupAtRest(t *testing.T, group string) []corev1.Pod {
 			t.Fatal(err)
 		}
 	}
+
 	e.scrapeFor(t, pods, time.Minute, func() {}) // a rest takes that long to reach its full length
+
 	return pods
 }
 
 // scrapeFor reads the metrics of the pods as Prometheus does, and calls each after every time.
 func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each func()) {
 	t.Helper()
+
 	c, err := kubernetes.NewForConfig(e.config)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = wait.PollUntilContextTimeout(t.Context(), scrapeEvery, d, true, func(ctx context.Context) (bool, error) {
 		for _, pod := range pods {
 			_, err := c.CoreV1().Pods(namespace).
@@ -222,7 +247,9 @@ func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each f
 				t.Errorf("cannot read the metrics of %s: %v", pod.Name, err)
 			}
 		}
+
 		each()
+
 		return false, nil
 	})
 }
@@ -231,6 +258,7 @@ func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each f
 // are processes of this machine.
 func productProcess(t *testing.T, pod corev1.Pod) int {
 	t.Helper()
+
 	dirs, _ := filepath.Glob("/proc/[0-9]*")
 	for _, dir := range dirs {
 		command, _ := os.ReadFile(dir + "/cmdline") //nolint:gosec // a process may have ended
@@ -238,6 +266,7 @@ func productProcess(t *testing.T, pod corev1.Pod) int {
 			!bytes.Contains(command, []byte("\x00controller\x00run")) {
 			continue
 		}
+
 		// The kubelet names a pod's cgroup after its UID, with underscores under systemd.
 		cgroup, _ := os.ReadFile(dir + "/cgroup") //nolint:gosec // as above
 		if strings.Contains(strings.ReplaceAll(string(cgroup), "_", "-"), string(pod.UID)) {
@@ -245,13 +274,16 @@ func productProcess(t *testing.T, pod corev1.Pod) int {
 			return pid
 		}
 	}
+
 	t.Fatalf("no process is the controller or instance manager of %s", pod.Name)
+
 	return 0
 }
 
 // processorTime is the user and system time of a process, without that of its children. Go does not end its threads.
 func processorTime(t *testing.T, pid int) (sum time.Duration) {
 	t.Helper()
+
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
 	for _, file := range threads {
 		text, err := os.ReadFile(file) //nolint:gosec // a file of /proc
@@ -259,47 +291,61 @@ func processorTime(t *testing.T, pid int) (sum time.Duration) {
 		if err == nil {
 			_, err = fmt.Sscan(string(text), &ran)
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		sum += ran
 	}
+
 	if sum == 0 {
 		t.Fatalf("the kernel reports no processor time for the process %d", pid)
 	}
+
 	return sum
 }
 
 // anonymousMemory is in MiB.
 func anonymousMemory(t *testing.T, pid int) float64 {
 	t.Helper()
+
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	fields := strings.Fields(string(text))
+
 	kib, err := strconv.ParseFloat(fields[slices.Index(fields, "RssAnon:")+1], 64)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return kib / 1024
 }
 
 // verificationTime tells how fast this machine is.
 func verificationTime(t *testing.T) time.Duration {
 	t.Helper()
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	digest := make([]byte, 32)
+
 	signature, err := ecdsa.SignASN1(rand.Reader, key, digest)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	before := processorTime(t, os.Getpid())
+
 	for range 1000 {
 		ecdsa.VerifyASN1(&key.PublicKey, digest, signature)
 	}
+
 	return processorTime(t, os.Getpid()) - before
 }

@@ -29,6 +29,7 @@ func TestDayTwoMasterKey(t *testing.T) {
 			"CREATE TABLE dbo.cards (number varbinary(1000))\nGO\n" +
 			"INSERT dbo.cards VALUES (ENCRYPTBYCERT(CERT_ID('cards'), '4111'))",
 	}}
+
 	secret.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	db := &v1alpha1.SQLServerDatabase{Spec: v1alpha1.SQLServerDatabaseSpec{
 		ServerRef:                  v1alpha1.ServerReference{Name: s.group},
@@ -39,10 +40,12 @@ func TestDayTwoMasterKey(t *testing.T) {
 	}}
 	for _, o := range []client.Object{secret, db} {
 		e.deleteAtEnd(t, o, "cards")
+
 		if err := e.client.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	moveTo := func(replica string) {
 		t.Helper()
 		eventually(t, "the password on "+replica, time.Second, 3*time.Minute, func() bool {
@@ -61,6 +64,7 @@ func TestDayTwoMasterKey(t *testing.T) {
 					meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionHealthy)
 			})
 		e.plugin(t, 2*time.Minute, "failover", s.group, "--to", replica, "-n", namespace, "--yes").must(t, 0)
+
 		got := e.query(t, s.group, "cards",
 			"SELECT CONVERT(varchar(20), DECRYPTBYCERT(CERT_ID('cards'), number)) AS number FROM dbo.cards")
 		if !slices.Equal(got, []string{"4111"}) {
@@ -79,5 +83,6 @@ func TestDayTwoMasterKey(t *testing.T) {
 		strings.Contains(out, password) {
 		t.Errorf("check must list the Secret, and not its password:\n%s", out)
 	}
+
 	s.client.check(t)
 }

@@ -22,6 +22,7 @@ import (
 // pass lets time pass: that of a fault, not of an expectation.
 func pass(t *testing.T, d time.Duration) {
 	t.Helper()
+
 	select {
 	case <-time.After(d):
 	case <-t.Context().Done():
@@ -34,6 +35,7 @@ func (s *scene) watchFor(t *testing.T, d time.Duration, otherwise string, holds 
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
+
 	err := wait.PollUntilContextCancel(ctx, 250*time.Millisecond, true, func(context.Context) (bool, error) {
 		return !holds(), nil
 	})
@@ -54,6 +56,7 @@ func (s *scene) waitPublished(t *testing.T) string {
 	s.waitAuthority(t, "end of the operation", 3*time.Minute, func(a ag.Authority) bool {
 		return a.Operation == nil && !a.Holder.Zero()
 	})
+
 	return s.authority(t).Holder.Replica
 }
 
@@ -65,12 +68,14 @@ func (s *scene) waitMovedOrBlocked(t *testing.T) {
 			if s.moved(g) {
 				return true
 			}
+
 			for _, c := range g.Status.Conditions {
 				if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
 					s.timeline.note("blocked: %s", c.Message)
 					return true
 				}
 			}
+
 			return false
 		})
 }
@@ -81,8 +86,10 @@ func (s *scene) waitRestarted(t *testing.T, replica string) {
 	again := func() bool {
 		var p corev1.Pod
 		err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &p)
+
 		return err == nil && restarts(&p) > s.restarts[replica] && p.Status.ContainerStatuses[0].State.Running != nil
 	}
+
 	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 2*time.Minute, true,
 		func(context.Context) (bool, error) {
 			return again(), nil
@@ -99,30 +106,38 @@ func (s *scene) catch(t *testing.T, moment moment, then func(context.Context) er
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
+
 	w, err := s.e.quick.Watch(ctx, &coordinationv1.LeaseList{}, client.InNamespace(namespace), client.MatchingFields{
 		"metadata.name": v1alpha1.LeaseName(s.group),
 	})
 	if err != nil {
 		t.Fatalf("watch the record: %v", err)
 	}
+
 	done := make(chan error, 1)
 	go func() {
 		defer w.Stop()
+
 		for e := range w.ResultChan() {
 			l, ok := e.Object.(*coordinationv1.Lease)
 			if !ok {
 				continue
 			}
+
 			if a, _ := state.Decode(l, ""); a.Exists && moment.is(s, a) {
 				s.timeline.note("the moment %q", moment.name)
 				done <- then(ctx)
+
 				return
 			}
 		}
+
 		done <- fmt.Errorf("it was not seen in two minutes, or the watch ended")
 	}()
+
 	return func() {
 		t.Helper()
+
 		if err := <-done; err != nil {
 			t.Fatalf("the moment %q: %v", moment.name, err)
 		}
@@ -172,6 +187,7 @@ func (s *scene) says(t *testing.T, verdict string, code int) {
 // refuses checks that a dry run of a failover names the rule that refuses the replica.
 func (s *scene) refuses(t *testing.T, replica, rule string) {
 	t.Helper()
+
 	r := s.e.plugin(t, 30*time.Second, "failover", s.group, "-n", namespace, "--dry-run", "-o", "json")
 	var out struct {
 		To       string
@@ -184,9 +200,11 @@ func (s *scene) refuses(t *testing.T, replica, rule string) {
 	if err := json.Unmarshal([]byte(r.stdout), &out); err != nil {
 		t.Fatalf("the dry run's answer is no JSON: %v", err)
 	}
+
 	if out.To == replica {
 		t.Errorf("the dry run would promote %s", replica)
 	}
+
 	for _, x := range out.Replicas {
 		if x.Name == replica && (x.Ready || !strings.HasPrefix(x.Refusal, rule)) {
 			t.Errorf("%s: the dry run says %q, want a refusal by %s", replica, x.Refusal, rule)
@@ -203,8 +221,10 @@ func (s *scene) serverProcess(t *testing.T, replica string) int {
 
 func (s *scene) killProcess(t *testing.T, pid int) {
 	t.Helper()
+
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+
 	s.timeline.note("process %d is killed", pid)
 }

@@ -58,6 +58,7 @@ func TestOptionsMonitoringLogin(t *testing.T) {
 	e.waitGroup(t, top.group, "without the login", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionMonitoringLoginReady) == nil
 	})
+
 	if everywhere("the login is gone", "Second;Passw0rd", false); e.containerID(t, replicas[0]) != before {
 		t.Error("a server has restarted")
 	}

@@ -53,9 +53,11 @@ func (e *env) createMoving(t *testing.T, name, class, node string) *moving {
 			t.Fatal(err)
 		}
 	}
+
 	if err := e.client.Create(t.Context(), &i); err != nil {
 		t.Fatal(err)
 	}
+
 	return &moving{e: e, name: name, node: node, writers: map[string]*writer{}}
 }
 
@@ -68,11 +70,14 @@ func (m *moving) write(t *testing.T, databases ...string) {
 			i.Status.Phase == v1alpha1.PhaseRunning &&
 			m.get(ctx, i.ReplicaName(), &m.first) == nil
 	})
+
 	if m.first.Spec.NodeName != m.node {
 		t.Fatalf("%s runs on %s instead of %s", m.name, m.first.Spec.NodeName, m.node)
 	}
+
 	t.Log(meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionMoveReady))
 	m.managerPID = processesOf(t, m.e.containerID(t, m.first.Name))[0]
+
 	secret, key := i.Spec.SAPasswordSecret(m.name)
 	start := func(name, node, host, database string) *writer {
 		return m.e.runWriter(t, m.name, m.name+"-"+name, node, "/secret", &corev1.SecretVolumeSource{
@@ -85,6 +90,7 @@ func (m *moving) write(t *testing.T, databases ...string) {
 		m.e.query(t, m.name, "master", "CREATE DATABASE "+database)
 		m.writers[database] = start(database, "node1", i.ServiceName(), database)
 	}
+
 	if len(databases) > 0 {
 		m.local = start("local", m.node, m.first.Status.PodIP, databases[0])
 	}
@@ -99,6 +105,7 @@ func (m *moving) when(t *testing.T, what string, ok func(context.Context) bool) 
 	t.Helper()
 	eventually(t, m.name+" "+what, 100*time.Millisecond, 8*time.Minute, func() bool { return ok(t.Context()) })
 	t.Logf("%s: %s is %s", time.Now().Format(time.TimeOnly), m.name, what)
+
 	return time.Now()
 }
 
@@ -120,6 +127,7 @@ func (m *moving) nodeNotReady(ctx context.Context) bool {
 func (m *moving) podGone(ctx context.Context) bool {
 	var p corev1.Pod
 	err := m.get(ctx, m.first.Name, &p)
+
 	return apierrors.IsNotFound(err) || (err == nil && p.UID != m.first.UID)
 }
 
@@ -136,6 +144,7 @@ func (m *moving) claim(ctx context.Context) (c corev1.PersistentVolumeClaim) {
 func (m *moving) detached(ctx context.Context) bool {
 	var all storagev1.VolumeAttachmentList
 	volume := m.claim(ctx).Spec.VolumeName
+
 	return volume != "" &&
 		m.e.quick.List(ctx, &all) == nil &&
 		!slices.ContainsFunc(all.Items, func(a storagev1.VolumeAttachment) bool {
@@ -146,11 +155,13 @@ func (m *moving) detached(ctx context.Context) bool {
 // waitBackedUp waits until each database can be restored, and marks that moment.
 func (m *moving) waitBackedUp(t *testing.T) {
 	t.Helper()
+
 	for database := range m.writers {
 		eventually(t, "backed up", 5*time.Second, 4*time.Minute, func() bool {
 			return len(m.e.windows(t, m.name, database)) > 0
 		})
 	}
+
 	m.began = m.writers["orders"].mark(t)
 }
 
@@ -161,19 +172,23 @@ func (m *moving) checkRows(t *testing.T) {
 	if err := m.get(t.Context(), m.first.Name, &pod); err != nil {
 		t.Fatal(err)
 	}
+
 	if m.local != nil {
 		// a frozen client reads its last answer late
 		if m.local.check(t).LastAck.After(pod.CreationTimestamp.Add(time.Second)) && m.name != "frozen" {
 			t.Error("the old server has acknowledged a write after the creation of the new pod")
 		}
 	}
+
 	for database, w := range m.writers {
 		told := w.waitCount(t, 5, time.Minute)
 		there, _ := w.rows(t, database)
 		t.Logf("%s: %d rows, down for %.0f s", database, told.Count, told.LongestGap)
+
 		if missing := told.missing(there, told.newest()); missing > 0 {
 			t.Errorf("%d acknowledged rows of %s are lost", missing, database)
 		}
+
 		eventually(t, "restorable across the move", 10*time.Second, 3*time.Minute, func() bool {
 			all := m.e.windows(t, m.name, database)
 			return len(all) == 1 && !all[0].From.After(m.began.at) && all[0].Until.After(pod.CreationTimestamp.Time)

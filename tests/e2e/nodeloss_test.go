@@ -27,6 +27,7 @@ func TestNodeLoss(t *testing.T) {
 	c := e.cluster.(*cluster.Local)
 	must := func(errs ...error) {
 		t.Helper()
+
 		if err := errors.Join(errs...); err != nil {
 			t.Fatal(err)
 		}
@@ -38,6 +39,7 @@ func TestNodeLoss(t *testing.T) {
 	addNode := func() string {
 		node, err := c.AddNode(ctx)
 		must(err)
+
 		return node
 	}
 	spare := addNode() // so that half of the nodes stay Ready
@@ -49,15 +51,18 @@ func TestNodeLoss(t *testing.T) {
 	kubelet := start("kubelet")
 	unvouched := e.createMoving(t, "unvouched", "unvouched", cut.node)
 	untrue := e.createMoving(t, "untrue", "untrue", kubelet.node)
+
 	pinned := e.createMoving(t, "pinned", "fencing", cut.node)
 	safe := []*moving{killed, frozen, cut, deleted, kubelet}
 	for _, m := range safe {
 		m.write(t, "orders", "stock", "audit")
 	}
+
 	untrue.write(t, "orders")
 	unvouched.write(t, "orders")
 	pinned.write(t)
 	e.pinVolume(t, pinned.claim(ctx).Spec.VolumeName, cut.node)
+
 	for _, m := range safe {
 		m.waitBackedUp(t)
 	}
@@ -94,6 +99,7 @@ func TestNodeLoss(t *testing.T) {
 	killController()
 	frozen.when(t, "on another node", frozen.moved)
 	killController()
+
 	for _, m := range append(safe, untrue) {
 		m.when(t, "on another node", m.moved)
 		m.writers["orders"].waitCount(t, 5, 3*time.Minute)
@@ -102,12 +108,14 @@ func TestNodeLoss(t *testing.T) {
 	t.Run("an untrue annotation gives two writers", func(t *testing.T) { untrue.local.waitCount(t, 5, time.Minute) })
 	t.Run("without the annotation nothing moves", func(t *testing.T) {
 		unvouched.says(t, v1alpha1.AnnotationDetachFences)
+
 		if unvouched.podGone(ctx) || unvouched.detached(ctx) {
 			t.Error("the pod or its attachment is gone")
 		}
 	})
 	t.Run("a local volume does not move", func(t *testing.T) {
 		pinned.says(t, "is local to its node")
+
 		if pinned.podGone(ctx) || pinned.detached(ctx) {
 			t.Error("the pod or its attachment is gone")
 		}
@@ -121,6 +129,7 @@ func TestNodeLoss(t *testing.T) {
 	// they have died with their nodes
 	killed.local = nil
 	deleted.local = nil
+
 	for _, m := range safe {
 		t.Run(m.name, func(t *testing.T) {
 			m.when(t, "avoiding its old node", func(context.Context) bool {
@@ -132,6 +141,7 @@ func TestNodeLoss(t *testing.T) {
 			m.checkRows(t)
 		})
 	}
+
 	t.Run("nothing moves while most nodes are NotReady", func(t *testing.T) {
 		e.loseMostNodes(t, c, killed.node, spare, frozen.node, cut.node, kubelet.node)
 	})
@@ -153,9 +163,11 @@ func (e *env) loseMostNodes(t *testing.T, c *cluster.Local, own string, others .
 	due := m.when(t, "NotReady", m.nodeNotReady).Add(moveAfter + 10*time.Second)
 	m.says(t, "most nodes are NotReady")
 	m.when(t, "overdue", func(ctx context.Context) bool { return m.podGone(ctx) || time.Now().After(due) })
+
 	if m.podGone(t.Context()) {
 		t.Error("the pod is gone")
 	}
+
 	each(c.Start, others...)
 	m.when(t, "without its pod", m.podGone)
 }

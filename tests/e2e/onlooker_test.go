@@ -99,10 +99,12 @@ func (s *scene) watch(t *testing.T) *onlooker {
 				defer func() { <-o.slots }()
 				o.take(ctx)
 			})
+
 			pause := lookPause
 			if o.hurried() {
 				pause = briskPause
 			}
+
 			select {
 			case <-ctx.Done():
 				return
@@ -112,6 +114,7 @@ func (s *scene) watch(t *testing.T) *onlooker {
 	})
 	o.done.Go(func() { o.listen(ctx) })
 	t.Cleanup(stop)
+
 	return o
 }
 
@@ -124,6 +127,7 @@ func (o *onlooker) listen(ctx context.Context) {
 			g.Status.Waiting == nil {
 			return
 		}
+
 		if what := g.Status.Waiting.For; what != last {
 			last = what
 			o.mu.Lock()
@@ -136,6 +140,7 @@ func (o *onlooker) listen(ctx context.Context) {
 func (o *onlooker) hurried() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	return o.moving
 }
 
@@ -152,6 +157,7 @@ func (o *onlooker) ask(ctx context.Context, args ...string) answer {
 	began := time.Now()
 	args = append(args, "-n", namespace, "--kubeconfig", o.s.e.cluster.Kubeconfig())
 	code := cli.Execute(ctx, cli.NewRoot("kubectl-mssql", streams), streams, args)
+
 	return answer{out: out.String(), err: errOut.String(), code: code, took: time.Since(began)}
 }
 
@@ -166,9 +172,11 @@ func (o *onlooker) take(ctx context.Context) {
 	wg.Go(func() { l.dryScreen = o.ask(ctx, "failover", o.s.group, "--dry-run") })
 	wg.Wait()
 	l.ended = time.Now()
+
 	if ctx.Err() != nil {
 		return // ended in the middle: whatever was answered is no answer
 	}
+
 	wrong := l.judge()
 	if l.document.Phase == string(v1alpha1.PhaseHealthy) && !silent.IsZero() && l.began.Sub(silent) > unnoticed {
 		// The answer rests on what was there a moment ago: it is wrong when that still holds.
@@ -177,10 +185,12 @@ func (o *onlooker) take(ctx context.Context) {
 				l.ended.Sub(silent).Round(time.Second)))
 		}
 	}
+
 	if said := o.falseAllClear(ctx, l, silent); said != "" {
 		wrong = append(wrong, fmt.Sprintf("%s, and no write was acknowledged for %s",
 			said, l.began.Sub(silent).Round(100*time.Millisecond)))
 	}
+
 	o.record(l, wrong)
 }
 
@@ -191,11 +201,13 @@ func (o *onlooker) falseAllClear(ctx context.Context, l look, lastAck time.Time)
 	if d.Writable || strings.Contains(l.screen.out, "writes OK") {
 		said = append(said, "the status says writes OK")
 	}
+
 	if slices.ContainsFunc(d.Conditions, func(c status.Condition) bool {
 		return c.Type == v1alpha1.ConditionAvailable && c.Status == "True"
 	}) {
 		said = append(said, "Available is True")
 	}
+
 	attended := d.Operator != nil &&
 		d.Operator.Ready > 0 &&
 		(d.Operator.Silent == nil || *d.Operator.Silent <= heartbeat.Seconds())
@@ -203,14 +215,18 @@ func (o *onlooker) falseAllClear(ctx context.Context, l look, lastAck time.Time)
 	if until := l.ended.Add(reconnect); (len(said) == 0 || !attended) && until.After(o.excused) {
 		o.excused = until
 	}
+
 	excused := o.excused
 	o.mu.Unlock()
+
 	if lastAck.IsZero() || l.began.Sub(lastAck) <= allClearLimit || l.began.Sub(excused) <= allClearLimit {
 		return ""
 	}
+
 	if !o.silentSince(ctx).Equal(lastAck) || o.ledElsewhere(ctx, d.Primary) {
 		return ""
 	}
+
 	return strings.Join(said, " and ")
 }
 
@@ -221,8 +237,10 @@ func (o *onlooker) ledElsewhere(ctx context.Context, primary string) bool {
 	if to := o.s.named(addresses); ok && to != "["+primary+"]" {
 		o.s.timeline.note("the rules of %s lead to %s, the primary is %s: kube-proxy has not followed",
 			o.node, to, primary)
+
 		return true
 	}
+
 	return false
 }
 
@@ -232,25 +250,30 @@ func (o *onlooker) silentSince(ctx context.Context) time.Time {
 	if err != nil {
 		return time.Time{}
 	}
+
 	return r.LastAck
 }
 
 func (o *onlooker) record(l look, wrong []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	o.looks++
 	for _, a := range []answer{l.status, l.screen, l.dry, l.dryScreen} {
 		o.slowest = max(o.slowest, a.took)
 		o.said.WriteString(strings.ToLower(a.out + a.err))
 	}
+
 	o.moving = l.document.Operation != nil
 	at := l.began.Sub(o.s.timeline.begin).Seconds()
 	for _, w := range wrong {
 		o.wrong = append(o.wrong, fmt.Sprintf("at %.1f s: %s", at, w))
 	}
+
 	if l.document.Kind != "" && l.began.After(o.end.began) {
 		o.end = l
 	}
+
 	if text := l.summary(); withoutDigits(text) != o.last {
 		o.last = withoutDigits(text)
 		o.s.timeline.noteAt(l.began, "said: %s", text)
@@ -268,28 +291,33 @@ func (l look) summary() string {
 	if d.Kind == "" {
 		return "no answer: " + firstOf(l.status.err)
 	}
+
 	text := d.Phase
 	if d.Operation != nil {
 		text += fmt.Sprintf(", %s (%s)", d.Operation.Now, d.Operation.Phase)
 	} else if d.Phase != string(v1alpha1.PhaseHealthy) {
 		text += ", " + d.Reason
 	}
+
 	if w := d.Waiting; w != nil {
 		text += "; waiting for " + w.For
 		if w.LeftSeconds != nil {
 			text += fmt.Sprintf(", %.0f s left", *w.LeftSeconds)
 		}
 	}
+
 	switch {
 	case l.plan.Kind == "":
 		return text + " | dry run: no answer: " + firstOf(l.dry.err)
 	case l.plan.To != "":
 		return text + " | dry run: " + l.plan.To
 	}
+
 	var refused []string
 	for _, r := range l.plan.Replicas {
 		refused = append(refused, r.Name+" "+r.Refusal)
 	}
+
 	return text + " | dry run: nobody: " + strings.Join(refused, "; ")
 }
 
@@ -301,6 +329,7 @@ func firstOf(s string) string {
 // judge reads the answers, and says what is wrong with them.
 func (l *look) judge() []string {
 	var wrong []string
+
 	complain := func(format string, args ...any) { wrong = append(wrong, fmt.Sprintf(format, args...)) }
 	for what, a := range map[string]answer{
 		"status":               l.status,
@@ -311,15 +340,18 @@ func (l *look) judge() []string {
 		if a.took > answerLimit {
 			complain("%s took %s", what, a.took.Round(100*time.Millisecond))
 		}
+
 		if a.out == "" && !strings.Contains(a.err, "API server") {
 			complain("%s says neither what is nor what does not answer: %q", what, a.err)
 		}
+
 		for _, code := range codes.FindAllString(a.out+a.err, -1) {
 			if _, known := reasons.Find(code); !known {
 				complain("%s prints %s, which nothing explains", what, code)
 			}
 		}
 	}
+
 	if l.status.out != "" {
 		if err := json.Unmarshal([]byte(l.status.out), &l.document); err != nil || l.document.Kind != status.KindGroup {
 			complain("the status is no document of its kind: %v", err)
@@ -327,6 +359,7 @@ func (l *look) judge() []string {
 			l.judgeStatus(complain)
 		}
 	}
+
 	// A document of a call that has failed for want of an API server names no replica.
 	if strings.Contains(l.dry.out, `"replicas": [`) && l.dry.code != exit.Unexpected {
 		if err := json.Unmarshal([]byte(l.dry.out), &l.plan); err != nil {
@@ -335,6 +368,7 @@ func (l *look) judge() []string {
 			l.judgePlan(complain)
 		}
 	}
+
 	return wrong
 }
 
@@ -345,24 +379,29 @@ func (l *look) judgeStatus(complain func(string, ...any)) {
 	if d.Phase == "" || (d.Phase != string(v1alpha1.PhaseHealthy) && d.Reason == "" && d.Operation == nil) {
 		complain("phase %q without a reason", d.Phase)
 	}
+
 	if d.Operation != nil && (d.Operation.Now == "" || d.Operation.Target == "") {
 		complain("a role change under way without what or to whom: %+v", *d.Operation)
 	}
+
 	for _, p := range d.Problems {
 		if _, known := reasons.Find(p.Code); !known {
 			complain("problem %q has the code %q", p.Message, p.Code)
 		}
 	}
+
 	for _, x := range d.Errors {
 		if _, known := reasons.Find(x.Code); !known {
 			complain("error %q has the code %q", x.Message, x.Code)
 		}
 	}
+
 	for _, x := range d.Refusals {
 		if x.Rule != "" && reasons.Code(x.Rule) == "" {
 			complain("rule %q is not explained", x.Rule)
 		}
 	}
+
 	for _, r := range d.Replicas {
 		if !strings.Contains(l.screen.out, r.Name) && l.screen.out != "" {
 			complain("the screen leaves %s out", r.Name)
@@ -376,6 +415,7 @@ func (l *look) judgePlan(complain func(string, ...any)) {
 	if len(p.Replicas) == 0 {
 		complain("the dry run names no replica")
 	}
+
 	under := p.UnderWay != nil && p.UnderWay.Target == p.To
 	for _, r := range p.Replicas {
 		switch {
@@ -385,6 +425,7 @@ func (l *look) judgePlan(complain func(string, ...any)) {
 			complain("the dry run would promote %s and refuses it: %s", r.Name, r.Refusal)
 		}
 	}
+
 	if p.To == "" && l.dry.code != exit.Refused {
 		complain("the dry run names nobody and ends with %d", l.dry.code)
 	}
@@ -395,10 +436,12 @@ func (l *look) judgePlan(complain func(string, ...any)) {
 // with pauses of up to a minute.
 func (o *onlooker) lastLook(t *testing.T) {
 	t.Helper()
+
 	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 90*time.Second, true,
 		func(context.Context) (bool, error) {
 			o.mu.Lock()
 			defer o.mu.Unlock()
+
 			return o.end.document.Phase == string(v1alpha1.PhaseHealthy) && o.end.plan.To != "", nil
 		})
 	if err != nil {
@@ -416,13 +459,16 @@ func (o *onlooker) finish(t *testing.T, told []string) {
 	o.done.Wait()
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	for i, w := range o.wrong {
 		if i == 10 {
 			t.Errorf("and %d more", len(o.wrong)-i)
 			break
 		}
+
 		t.Errorf("an onlooker is misled %s", w)
 	}
+
 	for _, words := range told {
 		words = strings.ToLower(strings.ReplaceAll(words, "{primary}", o.s.primary))
 		if said := o.said.String(); !slices.ContainsFunc(strings.Split(words, "|"), func(w string) bool {
@@ -431,8 +477,10 @@ func (o *onlooker) finish(t *testing.T, told []string) {
 			t.Errorf("nobody was ever told %q", words)
 		}
 	}
+
 	if o.looks == 0 {
 		t.Error("nobody has looked")
 	}
+
 	t.Logf("%d looks, the slowest answer after %s", o.looks, o.slowest.Round(100*time.Millisecond))
 }

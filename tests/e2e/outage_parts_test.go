@@ -41,6 +41,7 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	stop := func() {}
 	o.lose = func(t *testing.T, in *scene) {
 		s = in
+
 		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{
 			v1alpha1.LabelInstance: s.group,
 		},
@@ -49,6 +50,7 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		stop = pods.Stop
 		watching.Go(func() {
 			for event := range pods.ResultChan() {
@@ -68,18 +70,22 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	gap = e.measure(t, o)
 	stop()
 	watching.Wait()
+
 	if o.name == plannedMove {
 		began = s.client.check(t).longest().From
 	}
+
 	if began.IsZero() || primary == "" {
 		t.Fatalf("the watch has missed the beginning (%v) or the new primary (%q)", began, primary)
 	}
+
 	p.server = roleChange(t, e.kubectl(
 		t, "-n", namespace, "logs", primary, "--since-time", began.Add(-time.Second).UTC().Format(time.RFC3339),
 	).must(t, 0).stdout)
 	p.operator = labeled.Sub(began).Seconds() - p.server
 	p.others = gap - p.server - p.operator
 	t.Logf("%.2f s: %+.2f", gap, p)
+
 	return gap, p
 }
 
@@ -89,6 +95,7 @@ func (r report) longest() (longest gap) {
 			longest = g
 		}
 	}
+
 	return longest
 }
 
@@ -99,15 +106,18 @@ var roleChangeLines = regexp.MustCompile(
 // roleChange returns the seconds that a promotion took, by the server's error log.
 func roleChange(t *testing.T, log string) float64 {
 	t.Helper()
+
 	m := roleChangeLines.FindStringSubmatch(log)
 	if m == nil {
 		t.Fatal("the new primary's log shows no promotion")
 	}
+
 	from, errFrom := time.Parse(time.DateTime, m[1])
 	to, errTo := time.Parse(time.DateTime, m[2])
 	if errFrom != nil || errTo != nil {
 		t.Fatal(errFrom, errTo)
 	}
+
 	return to.Sub(from).Seconds()
 }
 
@@ -117,10 +127,13 @@ func partsRow(name string, all []outageParts) string {
 		for _, p := range all {
 			values = append(values, of(p))
 		}
+
 		slices.Sort(values)
+
 		return values[len(values)/2]
 	}
 	own := median(func(p outageParts) float64 { return p.operator })
+
 	return fmt.Sprintf("| %s | %.2f s | %.2f s | ≤ %g s, %s | %.2f s |", name, median(func(p outageParts) float64 {
 		return p.server
 	}),
@@ -131,5 +144,6 @@ func met(is bool) string {
 	if is {
 		return "met"
 	}
+
 	return "not met"
 }

@@ -127,16 +127,20 @@ func (s *scene) silence(t *testing.T, node string) {
 // the lower figures of FG 4.6 in the simulated server: 1 to 2 s together.
 func TestOutages(t *testing.T) {
 	e := shared
+
 	if os.Getenv("KUBECTL_MSSQL_OUTAGES") == "" {
 		t.Skip("skipped: make bench-outage measures, about 50 minutes")
 	}
+
 	if !e.local() {
 		t.Skip("this kind of cluster cannot be broken in every way: use CLUSTER=local")
 	}
+
 	runs, err := strconv.Atoi(os.Getenv("KUBECTL_MSSQL_OUTAGES"))
 	if err != nil || runs < 1 {
 		t.Fatalf("KUBECTL_MSSQL_OUTAGES is %q, want the number of runs a kind", os.Getenv("KUBECTL_MSSQL_OUTAGES"))
 	}
+
 	rows := []string{
 		"| Loss | Target | Median | Least | Most | Runs | From rest |",
 		"| --- | --- | --- | --- | --- | --- | --- |",
@@ -149,22 +153,26 @@ func TestOutages(t *testing.T) {
 		t.Logf("client-seen outage, seconds:\n%s\n\nthe medians of its parts:\n%s",
 			strings.Join(rows, "\n"), strings.Join(shares, "\n"))
 	})
+
 	present := ""
 	for _, o := range outages() {
 		t.Run(o.name, func(t *testing.T) {
 			if present != "" && present != o.topology.group {
 				e.dropGroup(t, three)
 			}
+
 			present = o.topology.group
 			e.freshControllers(t)
 			e.ensureGroup(t, o.topology)
 			var seen []float64
 			lose := o.lose
 			rested := 0
+
 			o.lose = func(t *testing.T, s *scene) {
 				if e.restsSoon(t) {
 					rested++
 				}
+
 				lose(t, s)
 			}
 			var parts []outageParts
@@ -174,17 +182,22 @@ func TestOutages(t *testing.T) {
 						seen = append(seen, e.measure(t, o))
 						return
 					}
+
 					gap, p := e.measureParts(t, o)
 					seen, parts = append(seen, gap), append(parts, p)
 				})
 			}
+
 			if len(parts) > 0 {
 				shares = append(shares, partsRow(o.name, parts))
 			}
+
 			if len(seen) == 0 {
 				return
 			}
+
 			slices.Sort(seen)
+
 			median := seen[len(seen)/2]
 			rows = append(rows, fmt.Sprintf("| %s | ≤ %g s | %.1f s | %.1f s | %.1f s | %d | %d |",
 				o.name, o.limit, median, seen[0], seen[len(seen)-1], len(seen), rested))
@@ -198,37 +211,47 @@ func TestOutages(t *testing.T) {
 // measure loses the primary once and gives the longest time without an acknowledged row.
 func (e *env) measure(t *testing.T, o outage) float64 {
 	t.Helper()
+
 	if strings.HasPrefix(o.name, "node silent") {
 		e.placePrimary(t, o.topology, o.withController())
 	}
+
 	s := e.scene(t, o.topology, false, false)
 	o.lose(t, s)
+
 	if strings.HasPrefix(o.name, "secondary") {
 		e.waitGroup(t, s.group, "a secondary away", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return !healthy(g)
 		})
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
+
 		return s.client.check(t).LongestGap
 	}
+
 	if strings.HasPrefix(o.name, "rolling") {
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
 		return s.client.check(t).Waited
 	}
+
 	e.waitGroup(t, s.group, "a new grant and a writable primary",
 		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			a := s.authority(t)
+
 			return a.Epoch > s.epoch &&
 				a.Operation == nil &&
 				g.Status.PrimaryReplica != "" &&
 				g.Status.PrimaryReplica == a.Holder.Replica
 		})
 	s.client.waitCount(t, 50, time.Minute)
+
 	r := s.client.check(t)
 	if r.LongestGap < 0.1 {
 		t.Fatalf("the client noticed nothing: its longest pause was %.2f s", r.LongestGap)
 	}
+
 	s.mendAll(t)
 	e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
+
 	return r.LongestGap
 }
 
@@ -237,29 +260,36 @@ func (e *env) placePrimary(t *testing.T, top topology, beside bool) {
 	t.Helper()
 	g := e.waitGroup(t, top.group, "healthy before the fault", 3*time.Minute, healthy)
 	acting := e.actingNode(t)
+
 	right := func(replica string) bool { return e.podNode(t, replica) == acting == beside }
 	if right(g.Status.PrimaryReplica) {
 		return
 	}
+
 	for _, r := range g.Status.ReplicaStatuses {
 		if !right(r.Name) {
 			continue
 		}
+
 		e.plugin(t, 2*time.Minute, "failover", top.group, "-n", namespace, "--to", r.Name, "--yes").must(t, 0)
 		e.waitGroup(t, top.group, "healthy with "+r.Name+" as primary", 3*time.Minute,
 			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return healthy(g) && g.Status.PrimaryReplica == r.Name
 			})
+
 		return
 	}
+
 	t.Fatalf("no replica to be primary: the acting controller is on %s", acting)
 }
 
 func (e *env) podNode(t *testing.T, name string) string {
 	t.Helper()
+
 	p := &corev1.Pod{}
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, p); err != nil {
 		t.Fatal(err)
 	}
+
 	return p.Spec.NodeName
 }

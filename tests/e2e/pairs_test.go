@@ -257,9 +257,11 @@ func TestPairs(t *testing.T) {
 		if group != "" {
 			(&mover{env: e, server: group}).drop(t, &v1alpha1.SQLServerAvailabilityGroup{})
 		}
+
 		group = ""
 	}
 	defer drop(t)
+
 	for i, c := range pairCases {
 		t.Run(c.name, func(t *testing.T) {
 			defer func() {
@@ -269,6 +271,7 @@ func TestPairs(t *testing.T) {
 					e.plugin(t, time.Minute, "events", group, "-n", namespace)
 				}
 			}()
+
 			if group == "" || durability != c.durability {
 				drop(t)
 				group, durability = fmt.Sprint("pairs", i), c.durability
@@ -277,9 +280,11 @@ func TestPairs(t *testing.T) {
 					flags: []string{"--replicas", strconv.Itoa(c.from), "--durability", string(durability)},
 				})
 			}
+
 			p := e.pairScene(t, group, c.from)
 			c.play(p)
 			e.waitGroup(t, group, "at the end of both changes", pairPatience, settledWith(c.to))
+
 			if gap := p.writes().client.check(t).LongestGap; gap > p.longestGap.Seconds() {
 				t.Errorf("writes stopped for %.1f s, and may for %s", gap, p.longestGap)
 			}

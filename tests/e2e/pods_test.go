@@ -99,27 +99,33 @@ func TestDayTwoPods(t *testing.T) {
 // fitGroup returns the group with only the fields of fitSpec, so that the others get their defaults.
 func fitGroup(t *testing.T, image string) client.Object {
 	t.Helper()
+
 	spec := map[string]any{}
 	if err := yaml.Unmarshal([]byte(fitSpec+"image: "+image), &spec); err != nil {
 		t.Fatal(err)
 	}
+
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	u.SetNamespace(namespace)
 	u.SetName(fit.group)
+
 	return u
 }
 
 // createForTest creates an object, and deletes it when the test ends.
 func (e *env) createForTest(t *testing.T, o client.Object) {
 	t.Helper()
+
 	if err := e.client.Create(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		e.reportIfFailed(t)
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
+
 		if err := e.client.Delete(ctx, o); err != nil {
 			t.Error(err)
 		}
@@ -132,6 +138,7 @@ func (e *env) markNamespace(t *testing.T, kind, key, value string) {
 	set := func(value string) {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
+
 		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{%q:{%q:%s}}}`, kind, key, value))
 		if err := e.client.Patch(ctx, &corev1.Namespace{
 			ObjectMeta: metav1.ObjectMeta{Name: namespace},
@@ -154,6 +161,7 @@ func (e *env) standInForOpenShift(t *testing.T) {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
+
 		review.Response = &admissionv1.AdmissionResponse{
 			UID:    review.Request.UID,
 			Result: &metav1.Status{Message: "unable to validate against any security context constraint"},
@@ -170,6 +178,7 @@ func (e *env) standInForOpenShift(t *testing.T) {
 				),
 			}
 		}
+
 		_ = json.NewEncoder(w).Encode(review)
 	}))
 	t.Cleanup(server.Close)
@@ -199,6 +208,7 @@ func (e *env) standInForOpenShift(t *testing.T) {
 // hasOptions looks at the processes of every server.
 func (s *scene) hasOptions(t *testing.T, user int) {
 	t.Helper()
+
 	for replica := range s.node {
 		var read func(file string) string
 		for _, pid := range processesOf(t, s.e.containerID(t, replica)) {
@@ -210,9 +220,11 @@ func (s *scene) hasOptions(t *testing.T, user int) {
 				read = of
 			}
 		}
+
 		if read == nil {
 			t.Fatalf("%s runs no sqlservr", replica)
 		}
+
 		environ := strings.Split(read("environ"), "\x00")
 		for what, holds := range map[string]bool{
 			"the user":     strings.Contains(read("status"), fmt.Sprintf("Uid:\t%d\t", user)),
@@ -252,6 +264,7 @@ func (s *scene) rotatesPassword(t *testing.T) {
 		}, &o); err != nil {
 			t.Fatal(err)
 		}
+
 		return string(o.Data["password"]), string(o.Data[v1alpha1.PreviousPasswordKey])
 	}
 	plugin := func(args ...string) result {
@@ -262,6 +275,7 @@ func (s *scene) rotatesPassword(t *testing.T) {
 	first, _ := secret()
 	s.client.reset(t)
 	plugin("rotate", "password", s.group)
+
 	second, previous := secret()
 	if r := s.client.check(t); second == first || previous != "" || r.LastError != "" || s.granted(t) {
 		t.Errorf("changed %v, previous kept %v, failover %v, last error %q",
@@ -280,21 +294,26 @@ func (s *scene) rotatesPassword(t *testing.T) {
 				g.Status.PasswordRotation != nil &&
 				slices.Equal(g.Status.PasswordRotation.WaitingFor, []string{fenced})
 		})
+
 	if out := s.e.plugin(
 		t, time.Minute, "status", s.group, "-n", namespace,
 	).stdout; !strings.Contains(out, fenced+"; a stopped or fenced server") {
 		t.Error("the status does not name the replica that the rotation waits for")
 	}
+
 	if _, previous := secret(); previous != second {
 		t.Error("the old password is gone although the fenced replica has it")
 	}
+
 	plugin("fence", "off", s.group, fenced)
 	s.e.waitGroup(t, s.group, "rotated", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.PasswordRotation == nil
 	})
+
 	if third, previous := secret(); third == second || previous != "" {
 		t.Errorf("changed %v, previous kept %v", third != second, previous != "")
 	}
+
 	s.client.waitCount(t, 20, time.Minute)
 	s.client.check(t)
 }
@@ -302,14 +321,17 @@ func (s *scene) rotatesPassword(t *testing.T) {
 // fillQuota creates a quota that leaves no room beside the pods that exist.
 func (s *scene) fillQuota(t *testing.T) {
 	t.Helper()
+
 	var pods corev1.PodList
 	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
+
 	var total resource.Quantity
 	for _, p := range pods.Items {
 		total.Add(*p.Spec.Containers[0].Resources.Limits.Memory())
 	}
+
 	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "fit"}}
 	q.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: total}
 	s.e.createForTest(t, q)
@@ -320,6 +342,7 @@ func (s *scene) fillQuota(t *testing.T) {
 
 func (s *scene) patchSpec(t *testing.T, spec string) {
 	t.Helper()
+
 	if err := s.e.client.Patch(t.Context(), s.e.group(t, s.group),
 		client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
 		t.Fatal(err)
@@ -331,9 +354,11 @@ func (s *scene) keepsPods(t *testing.T) {
 		for _, replica := range s.e.group(t, s.group).ReplicaNames() {
 			ids = append(ids, s.e.containerID(t, replica))
 		}
+
 		return ids
 	}
 	before := containers()
+
 	for _, c := range []struct{ change, undo, says string }{
 		{
 			change: `{"productKeySecretRef":{"name":"gone"}}`,
@@ -358,6 +383,7 @@ func (s *scene) keepsPods(t *testing.T) {
 		s.patchSpec(t, c.undo)
 		s.e.waitGroup(t, s.group, "healthy", time.Minute, healthy)
 	}
+
 	if after := containers(); !slices.Equal(before, after) {
 		t.Errorf("the containers were %v, and are %v", before, after)
 	}
@@ -366,6 +392,7 @@ func (s *scene) keepsPods(t *testing.T) {
 func (s *scene) reportHidesKey(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "report")
 	s.e.plugin(t, 2*time.Minute, "report", s.group, "-n", namespace, "--dir", dir).must(t, 0)
+
 	named := false
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		text, _ := os.ReadFile(path)
@@ -374,6 +401,7 @@ func (s *scene) reportHidesKey(t *testing.T) {
 			strings.Contains(string(text), base64.StdEncoding.EncodeToString([]byte(fitKey[:27]))) {
 			t.Errorf("%s has the product key", path)
 		}
+
 		return err
 	})
 	if err != nil || !named {

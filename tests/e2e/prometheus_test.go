@@ -31,6 +31,7 @@ type prometheus struct {
 // startPrometheus scrapes the pods as the installation's PodMonitors say, until the test ends.
 func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod) prometheus {
 	t.Helper()
+
 	dir := t.TempDir()
 	config, err := json.Marshal(map[string]any{
 		"global":         map[string]string{"evaluation_interval": "5s"},
@@ -40,25 +41,30 @@ func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, text := range map[string][]byte{"prometheus.yaml": config, "rules.yaml": in.RuleFile(t)} {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	port, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	address := "127.0.0.1:" + strconv.Itoa(port[0])
 	cmd := exec.CommandContext(t.Context(), monitoring.Program(t, "prometheus"), "--config.file",
 		filepath.Join(dir, "prometheus.yaml"),
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", address, "--log.level", "warn")
 	var log bytes.Buffer
+
 	cmd.Env = isolate.Environ()
 	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		_ = cmd.Wait() // the end of the test has killed it
 		t.Logf("Prometheus's warnings:\n%s", &log)
@@ -68,39 +74,48 @@ func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod
 		_, err := download(t.Context(), p.url+"/-/ready")
 		return err == nil
 	})
+
 	return p
 }
 
 func download(ctx context.Context, address string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	res, err := isolate.Client.Do(req)
 	if err != nil {
 		return nil, err
 	}
+
 	defer res.Body.Close()
+
 	body, err := io.ReadAll(res.Body)
 	if err == nil && res.StatusCode != http.StatusOK {
 		err = fmt.Errorf("%s: %s", res.Status, body)
 	}
+
 	return body, err
 }
 
 // askPrometheus returns the data of a call of the HTTP API.
 func askPrometheus[T any](t *testing.T, p prometheus, path string, args url.Values) T {
 	t.Helper()
+
 	var answer struct{ Data T }
 	body, err := download(t.Context(), p.url+"/api/v1/"+path+"?"+args.Encode())
 	if err == nil {
 		err = json.Unmarshal(body, &answer)
 	}
+
 	if err != nil {
 		t.Errorf("%s %v: %v", path, args, err)
 	}
+
 	return answer.Data
 }
 
@@ -125,5 +140,6 @@ func (p prometheus) sinceStart(t *testing.T, expr string) []promSeries {
 		"end":   {time.Now().Format(time.RFC3339)},
 		"step":  {"5"},
 	}
+
 	return askPrometheus[struct{ Result []promSeries }](t, p, "query_range", args).Result
 }

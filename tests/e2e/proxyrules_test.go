@@ -20,14 +20,17 @@ func proxyRules(ctx context.Context, node, service string) (addresses []string, 
 	if pid == 0 {
 		return nil, false
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
+
 	out, err := exec.CommandContext(
 		ctx, "nsenter", "--target", strconv.Itoa(pid), "--net", "--", "nft", "list", "table", "ip", "kube-proxy",
 	).Output()
 	if err != nil {
 		return nil, false
 	}
+
 	return endpointsIn(string(out), namespace+"/"+service), true
 }
 
@@ -50,7 +53,9 @@ func endpointsIn(rules, service string) []string {
 			}
 		}
 	}
+
 	slices.Sort(out)
+
 	return slices.Compact(out)
 }
 
@@ -62,15 +67,18 @@ func proxyOf(node string) int {
 		if err != nil {
 			continue
 		}
+
 		args := strings.Split(string(b), "\x00")
 		if filepath.Base(args[0]) != "kube-proxy" || !slices.ContainsFunc(args, func(a string) bool {
 			return strings.HasPrefix(a, "--config=") && strings.HasSuffix(a, "/"+node+"/kube-proxy.yaml")
 		}) {
 			continue
 		}
+
 		if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); err == nil {
 			return pid
 		}
 	}
+
 	return 0
 }

@@ -33,27 +33,35 @@ func (r release) backsUp() bool { return slices.Index(releases, r) >= 2 }
 // its nodes the release's image.
 func (e *env) release(t *testing.T, r release) *env {
 	t.Helper()
+
 	binary, err := programs.Release(t.Context(), r.commit, cacheDir())
 	if err != nil {
 		t.Fatalf("build release %s: %v", r.version, err)
 	}
+
 	archive := filepath.Join(t.TempDir(), "release.tar")
 	f, err := os.Create(archive)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer f.Close()
+
 	image, err := operatorimage.New(binary, runtime.GOARCH)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := operatorimage.WriteArchive(f, manifests.Repository+":"+r.version, image); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := e.cluster.LoadImage(t.Context(), archive); err != nil {
 		t.Fatal(err)
 	}
+
 	old := *e
 	old.bin = filepath.Dir(binary)
+
 	return &old
 }

@@ -32,24 +32,30 @@ func (e *env) reportIfFailed(t *testing.T) {
 func (e *env) saveReports(folder string) {
 	ctx, cancel := context.WithTimeout(context.Background(), reportTime)
 	defer cancel()
+
 	dir := filepath.Join(e.reportsDir(), folder)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		fmt.Println("e2e: no reports:", err)
 		return
 	}
+
 	var running sync.WaitGroup
 	defer running.Wait()
+
 	for _, kind := range []string{"SQLServerAvailabilityGroupList", "SQLServerInstanceList"} {
 		var servers metav1.PartialObjectMetadataList
 		servers.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+
 		if err := e.client.List(ctx, &servers); err != nil {
 			fmt.Println("e2e: no reports:", err)
 		}
+
 		for _, s := range servers.Items {
 			file := filepath.Join(dir, s.Namespace+"-"+s.Name+".tar.gz")
 			if _, err := os.Stat(file); err == nil || (e.users && s.Namespace != namespace) {
 				continue
 			}
+
 			running.Go(func() {
 				cmd := exec.CommandContext(ctx, filepath.Join(e.bin, "kubectl-mssql"), "report", s.Name, "-n",
 					s.Namespace, "--file", file, "--quiet", "--timeout", (reportTime / 2).String())
@@ -58,6 +64,7 @@ func (e *env) saveReports(folder string) {
 					fmt.Printf("e2e: report of %s: %v\n%s", s.Name, err, out)
 					return
 				}
+
 				fmt.Println("e2e: saved", file)
 			})
 		}

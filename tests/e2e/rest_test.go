@@ -32,17 +32,21 @@ import (
 // restTime is how long the rest is watched. Without it the tests of this file are skipped.
 func restTime(t *testing.T) time.Duration {
 	t.Helper()
+
 	text := os.Getenv("KUBECTL_MSSQL_REST")
 	if text == "" {
 		t.Skip("skipped: set KUBECTL_MSSQL_REST to a duration, such as 10m")
 	}
+
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
 		t.Fatalf("KUBECTL_MSSQL_REST is %q, want a duration such as 10m", text)
 	}
+
 	if !shared.local() {
 		t.Skip("other clusters have other writers, and their API server cannot reach this test: use CLUSTER=local")
 	}
+
 	return d
 }
 
@@ -54,30 +58,37 @@ var (
 // writingRequests are the API server's own counts of the requests that write, by "VERB resource/subresource".
 func (e *env) writingRequests(t *testing.T) map[string]int {
 	t.Helper()
+
 	c, err := kubernetes.NewForConfig(e.config)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
+
 	text, err := c.RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	counts := map[string]int{}
 	for _, line := range requestLine.FindAllStringSubmatch(string(text), -1) {
 		labels := map[string]string{}
 		for _, l := range metricLabel.FindAllStringSubmatch(line[1], -1) {
 			labels[l[1]] = l[2]
 		}
+
 		n, err := strconv.ParseFloat(line[2], 64)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if slices.Contains([]string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}, labels["verb"]) {
 			counts[strings.TrimSuffix(labels["verb"]+" "+labels["resource"]+"/"+labels["subresource"], "/")] += int(n)
 		}
 	}
+
 	return counts
 }
 
@@ -88,10 +99,12 @@ func (e *env) writesDuring(t *testing.T, d time.Duration) (writes map[string]int
 	watched, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	<-watched.Done()
+
 	writes = e.writingRequests(t)
 	for request := range writes {
 		writes[request] -= before[request]
 	}
+
 	renewals = writes["PUT leases"]
 	maps.DeleteFunc(writes, func(request string, n int) bool {
 		return n == 0 || slices.Contains([]string{
@@ -99,17 +112,20 @@ func (e *env) writesDuring(t *testing.T, d time.Duration) (writes map[string]int
 			"POST subjectaccessreviews",
 		}, request)
 	})
+
 	return writes, renewals
 }
 
 func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 	e, d := shared, restTime(t)
 	e.ensureGroup(t, three)
+
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "resting"}}
 	database.Spec.ServerRef.Name = three.group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {
 		t.Fatal(err)
 	}
+
 	e.kubectl(t, "-n", namespace, "wait", "sqldb/resting", "--for=condition=Ready", "--timeout=50s").must(t, 0)
 	e.plugin(t, 2*time.Minute, "login", "add", three.group, "resting", "-n", namespace, "--yes", "--database",
 		"resting", "--role", "db_datareader").must(t, 0)
@@ -120,16 +136,21 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 		if len(writes) == 0 {
 			break
 		}
+
 		t.Logf("not at rest yet: %v", writes)
 	}
+
 	writes, renewals := e.writesDuring(t, d)
 	t.Logf("in %s at rest: %d renewals of Leases, other writes: %v", d, renewals, writes)
+
 	if renewals == 0 {
 		t.Error("no renewal of a Lease was counted, so the counting does not work")
 	}
+
 	if len(writes) > 0 {
 		t.Errorf("written at rest: %v", writes)
 	}
+
 	if g := e.group(t, three.group); !healthy(g) {
 		t.Errorf("the group is %s: %s", g.Status.Phase, g.Status.Reason)
 	}
@@ -144,6 +165,7 @@ func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		held.Add(1)
+
 		select {
 		case <-release:
 		case <-r.Context().Done():
@@ -178,29 +200,36 @@ func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
+
 		if err := client.IgnoreNotFound(e.client.Delete(ctx, config)); err != nil {
 			t.Error(err)
 		}
+
 		close(release)
 		server.Close()
 	})
+
 	if err := e.client.Create(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
+
 	return held
 }
 
 // keepApplyPending changes the write Service in the spec until the webhook holds the apply of it.
 func (e *env) keepApplyPending(t *testing.T, group string, held *atomic.Int32) {
 	t.Helper()
+
 	err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Minute, true,
 		func(ctx context.Context) (bool, error) {
 			if held.Load() > 0 {
 				return true, nil
 			}
+
 			patch := fmt.Appendf(
 				nil, `{"spec":{"listener":{"annotations":{"example.com/changed":"%d"}}}}`, time.Now().UnixNano(),
 			)
+
 			return false, e.client.Patch(ctx, e.group(t, group), client.RawPatch(types.MergePatchType, patch))
 		})
 	if err != nil {
@@ -226,15 +255,18 @@ func TestRest_AWebhookThatHangsDelaysNoFailover(t *testing.T) {
 					if hangs {
 						e.keepApplyPending(t, s.group, e.hangOnApplies(t))
 					}
+
 					s.signal(t, s.primary, "KILL")
 				},
 			}))
 		})
 	}
+
 	without := slices.Sorted(slices.Values(seen[false]))
 	with := slices.Sorted(slices.Values(seen[true]))
 	t.Logf("client-seen outage in seconds: %.1f without the webhook, %.1f with a webhook that hangs on every apply",
 		without, with)
+
 	if len(without) == runs && len(with) == runs && with[runs/2] > without[runs/2]+slack {
 		t.Errorf("the median is %.1f s with the webhook and %.1f s without", with[runs/2], without[runs/2])
 	}

@@ -22,6 +22,7 @@ func (e *env) bad(name string) *v1alpha1.SQLServerAvailabilityGroup {
 		FailoverMode:     v1alpha1.FailoverAutomatic,
 	}}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("1Gi")
+
 	return g
 }
 
@@ -37,9 +38,11 @@ func cacheDir() string {
 	if d := os.Getenv("KUBECTL_MSSQL_CACHE"); d != "" {
 		return d
 	}
+
 	home, err := os.UserHomeDir()
 	if err != nil {
 		return ""
 	}
+
 	return filepath.Join(home, ".cache", "kubectl-mssql")
 }

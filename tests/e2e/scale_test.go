@@ -26,6 +26,7 @@ func TestDayTwoScale(t *testing.T) {
 		if t.Failed() {
 			t.Log(e.kubectl(t, "-n", namespace, "get", "sqlag", top.group, "-o", "yaml").stdout)
 		}
+
 		e.dropGroup(t, top)
 	}()
 	c := &changeScene{scene: e.scene(t, top, false, false)}
@@ -37,6 +38,7 @@ func TestDayTwoScale(t *testing.T) {
 		longest := c.client.check(t).LongestGap
 		c.client.reset(t)
 		t.Logf("longest gap: %.1f s", longest)
+
 		return longest
 	}
 
@@ -47,6 +49,7 @@ func TestDayTwoScale(t *testing.T) {
 	t.Run("an old manifest removes nothing", func(t *testing.T) {
 		e.kubectl(t, "-n", namespace, "patch", "sqlag", c.group, "--type=json", "-p",
 			`[{"op":"remove","path":"/spec/replicas/2"}]`).must(t, 0)
+
 		g := e.waitGroup(t, c.group, "told in Configured", time.Minute,
 			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				x := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
@@ -55,6 +58,7 @@ func TestDayTwoScale(t *testing.T) {
 		if g.Status.PrimaryReplica != "elastic-2" || g.Status.ReadyReplicas != "3/3" {
 			t.Errorf("the primary is %s, and %s replicas are ready", g.Status.PrimaryReplica, g.Status.ReadyReplicas)
 		}
+
 		if r := e.plugin(t, time.Minute, "status", c.group, "-n", namespace); !strings.Contains(
 			strings.Join(strings.Fields(r.stdout), " "), "scale elastic --replicas 2",
 		) {
@@ -70,9 +74,11 @@ func TestDayTwoScale(t *testing.T) {
 			2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return g.Status.CommitRule != nil && len(g.Status.CommitRule.Set) < 3
 			})
+
 		if e.local() {
 			c.killController(t)
 		}
+
 		done(t).must(t, 0)
 		e.waitGroup(t, c.group, "healthy alone", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) &&
@@ -81,11 +87,13 @@ func TestDayTwoScale(t *testing.T) {
 		})
 		c.removed(t, "elastic-1")
 		c.removed(t, "elastic-2")
+
 		trusted := e.query(t, c.group, "master",
 			"SELECT name FROM sys.certificates WHERE name LIKE 'kubectl_mssql_elastic%'")
 		if len(trusted) != 1 {
 			t.Errorf("the primary has these endpoint certificates: %v", trusted)
 		}
+
 		// The machine is shared, so the bound is generous.
 		if longest := gap(t); longest > 2*switchover+3 {
 			t.Errorf("writes stopped for %.1f s, and for %.1f s in a switchover", longest, switchover)
@@ -96,9 +104,11 @@ func TestDayTwoScale(t *testing.T) {
 		e.waitGroup(t, c.group, "one replica back", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return replica(g, "elastic-1").Role == "SECONDARY"
 		})
+
 		if e.local() {
 			c.killController(t)
 		}
+
 		done(t).must(t, 0)
 		e.waitGroup(t, c.group, "healthy and at rest", 2*time.Minute,
 			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
@@ -106,16 +116,20 @@ func TestDayTwoScale(t *testing.T) {
 					g.Status.SafeTargets == "2" &&
 					meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange)
 			})
+
 		if longest := gap(t); longest > switchover+3 {
 			t.Errorf("writes stopped for %.1f s, and for %.1f s in a switchover", longest, switchover)
 		}
+
 		if now := c.dataVolumes(t); now != volumes {
 			t.Errorf("the volumes were %v, and are %v", volumes, now)
 		}
 	})
+
 	if e.podUID(t, "elastic-0") != first {
 		t.Error("the pod of elastic-0 was replaced")
 	}
+
 	t.Run("a returned replica has every row", func(t *testing.T) {
 		e.plugin(t, 2*time.Minute, "failover", c.group, "--to", "elastic-2", "-n", namespace, "--yes").must(t, 0)
 		gap(t)
@@ -125,6 +139,7 @@ func TestDayTwoScale(t *testing.T) {
 // dataVolumes returns the UIDs of the three data PVCs.
 func (c *changeScene) dataVolumes(t *testing.T) (uids [3]types.UID) {
 	t.Helper()
+
 	for i := range uids {
 		var claim corev1.PersistentVolumeClaim
 		if err := c.e.client.Get(t.Context(), client.ObjectKey{
@@ -133,14 +148,17 @@ func (c *changeScene) dataVolumes(t *testing.T) (uids [3]types.UID) {
 		}, &claim); err != nil {
 			t.Error(err)
 		}
+
 		uids[i] = claim.UID
 	}
+
 	return uids
 }
 
 // removed checks that a replica has neither a pod nor a Secret, and that its PVC records the end of its last pod.
 func (c *changeScene) removed(t *testing.T, name string) {
 	t.Helper()
+
 	for what, o := range map[string]client.Object{
 		name:                                &corev1.Pod{},
 		v1alpha1.ReplicaTLSSecretName(name): &corev1.Secret{},
@@ -152,6 +170,7 @@ func (c *changeScene) removed(t *testing.T, name string) {
 			t.Errorf("%s is still there: %v", what, err)
 		}
 	}
+
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "data-" + name}}
 	err := c.e.client.Get(t.Context(), client.ObjectKeyFromObject(claim), claim)
 	if last := claim.Annotations[v1alpha1.AnnotationLastPod]; err != nil || !strings.Contains(last, `"ended"`) {

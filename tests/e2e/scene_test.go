@@ -66,6 +66,7 @@ func (e *env) ensureGroup(t *testing.T, top topology) {
 	e.createNamespace(t)
 	e.plugin(t, 4*time.Minute, "install").must(t, 0)
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: top.group}, g)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -84,6 +85,7 @@ func (e *env) ensureGroup(t *testing.T, top topology) {
 func (e *env) dropGroup(t *testing.T, top topology) {
 	t.Helper()
 	e.reportIfFailed(t)
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: top.group}}
 	if err := e.client.Delete(t.Context(), g); err != nil && !apierrors.IsNotFound(err) {
 		t.Fatal(err)
@@ -93,6 +95,7 @@ func (e *env) dropGroup(t *testing.T, top topology) {
 // scene looks at the healthy group and starts the clients of the case.
 func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 	t.Helper()
+
 	g := e.waitGroup(t, top.group, "healthy before the fault", 2*time.Minute, healthy)
 	s := &scene{
 		e:        e,
@@ -107,10 +110,12 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 		if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: r.Name}, &p); err != nil {
 			t.Fatal(err)
 		}
+
 		s.node[r.Name] = p.Spec.NodeName
 		if len(p.Status.ContainerStatuses) > 0 {
 			s.restarts[r.Name] = p.Status.ContainerStatuses[0].RestartCount
 		}
+
 		switch {
 		case g.Spec.Replicas[i].AvailabilityMode == v1alpha1.ConfigurationOnly:
 			s.witness = r.Name
@@ -118,27 +123,34 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 			s.secondaries = append(s.secondaries, r.Name)
 		}
 	}
+
 	if len(s.secondaries) != top.secondaries {
 		t.Fatalf("the group has %d secondaries, want %d", len(s.secondaries), top.secondaries)
 	}
+
 	s.epoch = s.authority(t).Epoch
 	t.Logf("primary %s; nodes %v; the acting controller on %s", s.primary, s.node, e.actingNode(t))
 	t.Cleanup(func() { s.mendAll(t) })
 
 	// Rows of an earlier run on the same cluster are still there.
 	id := strconv.FormatInt(time.Now().UnixMilli(), 36)
+
 	place := s.node[s.secondaries[len(s.secondaries)-1]]
 	if beside {
 		place = s.node[s.primary]
 	}
+
 	s.client = e.startWriter(t, top.group, id, place)
 	if local {
 		s.local = e.startWriter(t, top.group, id+"-local", s.node[s.primary])
 	}
+
 	for _, w := range s.writers() {
 		w.reset(t)
 	}
+
 	s.timeline = s.watchTimeline(t)
+
 	return s
 }
 
@@ -146,15 +158,18 @@ func (s *scene) writers() []*writer {
 	if s.local != nil {
 		return []*writer{s.client, s.local}
 	}
+
 	return []*writer{s.client}
 }
 
 // runFault plays one case and gives the outage that the clients saw.
 func (e *env) runFault(t *testing.T, c faultCase) string {
 	t.Helper()
+
 	if c.acting || c.apart {
 		e.placePrimary(t, c.topology, c.acting)
 	}
+
 	s := e.scene(t, c.topology, c.local, c.beside)
 	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
 	o := s.watch(t)
@@ -162,6 +177,7 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 	e.waitGroup(t, s.group, "healthy by itself", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && done(g)
 	})
+
 	var outages []string
 	for _, w := range s.writers() {
 		// The Service may lead nowhere for so long after an outage of the API server: Kubernetes'
@@ -171,8 +187,10 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 		e.waitGroup(t, s.group, "healthy while clients write", time.Minute, healthy)
 		outages = append(outages, fmt.Sprintf("%.1f", w.check(t).LongestGap))
 	}
+
 	ep.finish(t)
 	o.finish(t, c.told)
+
 	return strings.Join(outages, ", on the primary's node ")
 }
 
@@ -198,6 +216,7 @@ func (s *scene) waitMoved(t *testing.T) {
 // local cluster it is a process of this machine, so that no exec stands in between.
 func (s *scene) signal(t *testing.T, replica, name string) {
 	t.Helper()
+
 	number := map[string]syscall.Signal{"KILL": syscall.SIGKILL, "STOP": syscall.SIGSTOP}[name]
 	hit := 0
 	for _, pid := range processesOf(t, s.e.containerID(t, replica)) {
@@ -206,9 +225,11 @@ func (s *scene) signal(t *testing.T, replica, name string) {
 			hit++
 		}
 	}
+
 	if hit == 0 {
 		t.Fatalf("no sqlservr in %s took the signal", replica)
 	}
+
 	s.timeline.note("SIG%s to sqlservr of %s", name, replica)
 }
 
@@ -217,6 +238,7 @@ func (s *scene) breakNode(t *testing.T, node string, do, undo func(cluster.Fault
 	t.Helper()
 	f := s.e.cluster.Faults()
 	s.timeline.note("%s is broken", node)
+
 	s.undo[node] = func(ctx context.Context) error { return undo(f, ctx, node) }
 	if err := do(f, t.Context(), node); err != nil {
 		t.Fatal(err)
@@ -232,16 +254,20 @@ func (s *scene) partition(t *testing.T, node string, cut cluster.Cut) {
 
 func (s *scene) mend(t *testing.T, node string) {
 	t.Helper()
+
 	undo := s.undo[node]
 	if undo == nil {
 		return
 	}
+
 	s.timeline.note("%s is mended", node)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
+
 	if err := undo(ctx); err != nil {
 		t.Fatal(err)
 	}
+
 	delete(s.undo, node)
 }
 
@@ -251,6 +277,7 @@ func (s *scene) mendAll(t *testing.T) {
 		if err := undo(ctx); err != nil {
 			t.Errorf("mend %s: %v", node, err)
 		}
+
 		cancel()
 	}
 }
@@ -259,56 +286,70 @@ func (s *scene) mendAll(t *testing.T) {
 // must find the primary, too.
 func (s *scene) newcomer(t *testing.T) {
 	t.Helper()
+
 	for replica, node := range s.node {
 		if replica == s.primary || node == s.node[s.primary] {
 			continue
 		}
+
 		w := s.e.startWriter(t, s.group, strings.TrimPrefix(s.client.name, "writer-")+"-late", node)
 		r, err := w.report(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		t.Logf("%s on %s: %d rows from its first connection on", w.name, node, r.Count)
+
 		return
 	}
+
 	t.Fatal("all replicas are on the primary's node")
 }
 
 // noFailedWrite watches for a while that every client's every write succeeds.
 func (s *scene) noFailedWrite(t *testing.T, d time.Duration) {
 	t.Helper()
+
 	writers := s.writers()
 	before := make([]report, len(writers))
 	for i, w := range writers {
 		before[i] = w.waitCount(t, 1, 20*time.Second)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	asked := 0
+
 	err := wait.PollUntilContextCancel(ctx, 500*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		for i, w := range writers {
 			r, err := w.report(ctx)
 			if err != nil {
 				continue // the report is read again below
 			}
+
 			asked++
+
 			if len(r.Unknown) > len(before[i].Unknown) || r.LastError != before[i].LastError {
 				return false, fmt.Errorf("%s: a write failed: %s", w.name, r.LastError)
 			}
 		}
+
 		return false, nil
 	})
 	if ctx.Err() == nil {
 		t.Fatal(err)
 	}
+
 	if asked == 0 {
 		t.Fatal("no writer could be asked")
 	}
+
 	for i, w := range writers {
 		after := w.waitCount(t, 1, 20*time.Second)
 		if after.LastError != before[i].LastError {
 			t.Fatalf("%s: a write failed: %s", w.name, after.LastError)
 		}
+
 		t.Logf("%s: %d rows in %s, none failed", w.name, after.Count-before[i].Count, d)
 	}
 }
@@ -320,27 +361,34 @@ func (s *scene) noFailedWrite(t *testing.T, d time.Duration) {
 // stands still with its node is not awake, and is told when it goes on.
 func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 	t.Helper()
+
 	var edges [2]gap
 	for i, w := range []*writer{s.local, s.client} {
 		r, err := w.report(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if len(r.Gaps) == 0 || len(r.Unknown) == 0 {
 			t.Fatalf("%s noticed nothing of the failover", w.name)
 		}
+
 		edges[i] = slices.MaxFunc(r.Gaps, func(a, b gap) int { return int(a.Seconds*1000) - int(b.Seconds*1000) })
 	}
+
 	last := edges[0].From
 	failed := edges[0].Failed
+
 	first := edges[1].From.Add(time.Duration(edges[1].Seconds * float64(time.Second)))
 	if !last.Before(first) {
 		t.Errorf("the old primary acknowledged its last row at %s, after the new one's first at %s", last, first)
 	}
+
 	if awake && (failed.IsZero() || !failed.Before(first)) {
 		t.Errorf("the client beside the old primary was told of a failed write at %s, not before the new primary's "+
 			"first row at %s", failed, first)
 	}
+
 	t.Logf("%.1f s between the old primary's last row and the new one's first; the first failed write beside the old "+
 		"one %.1f s after its last row",
 		first.Sub(last).Seconds(), failed.Sub(last).Seconds())
@@ -349,6 +397,7 @@ func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 // authority reads the record in the group's Lease; empty while it cannot be read.
 func (s *scene) authority(t *testing.T) ag.Authority {
 	t.Helper()
+
 	l := &coordinationv1.Lease{}
 	if err := s.e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: namespace,
@@ -356,13 +405,16 @@ func (s *scene) authority(t *testing.T) ag.Authority {
 	}, l); err != nil {
 		return ag.Authority{}
 	}
+
 	a, _ := state.Decode(l, "")
+
 	return a
 }
 
 func (s *scene) waitAuthority(t *testing.T, what string, timeout time.Duration, ok func(ag.Authority) bool) {
 	t.Helper()
 	begin := time.Now()
+
 	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, timeout, true,
 		func(context.Context) (bool, error) {
 			a := s.authority(t)
@@ -371,6 +423,7 @@ func (s *scene) waitAuthority(t *testing.T, what string, timeout time.Duration, 
 	if err != nil {
 		t.Fatalf("the Lease's record: no %s after %s: %+v", what, timeout, s.authority(t))
 	}
+
 	t.Logf("the Lease's record: %s after %s", what, time.Since(begin).Round(100*time.Millisecond))
 }
 

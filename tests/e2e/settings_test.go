@@ -48,12 +48,14 @@ func TestOptionsSettings(t *testing.T) {
 			Labels:    map[string]string{v1alpha1.LabelUsable: v1alpha1.UsableAsAuthority},
 		},
 	})
+
 	g := &unstructured.Unstructured{Object: map[string]any{}}
 	if err := yaml.Unmarshal(
 		[]byte("spec:"+strings.ReplaceAll(tunedSpec+"image: "+e.image, "\n", "\n  ")), &g.Object,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	g.SetNamespace(namespace)
 	g.SetName(tuned.group)
@@ -72,9 +74,11 @@ func TestOptionsSettings(t *testing.T) {
 			`"maxdop" is no option of SQL Server on tuned-0, tuned-1, tuned-2`, `"max server memory" is left out`,
 			"until SQL Server restarts: kubectl mssql restart tuned -n "+namespace)
 		s.waitTold(t, v1alpha1.ConditionConfigured, "filelocation.defaultdatadir is ignored")
+
 		for replica := range s.node {
 			s.wantOptions(t, replica, "0,4,1")
 		}
+
 		if wide := strings.Fields(e.kubectl(
 			t, "get", "sqlag", s.group, "-n", namespace, "-o", "wide",
 		).stdout); !slices.Contains(wide, "INITIALIZED") || !slices.Contains(wide, "true") {
@@ -99,12 +103,14 @@ func TestOptionsSettings(t *testing.T) {
 		)
 		old := e.secretValue(t, "tuned-0-tls", "tls.crt")
 		e.plugin(t, 4*time.Minute, "rotate", "certificates", s.group, "--yes", "-n", namespace).must(t, 0)
+
 		now := e.secretValue(t, "tuned-0-tls", "tls.crt")
 		if cert, err := certs.ParseCertificate(now); err != nil ||
 			bytes.Equal(old, now) ||
 			cert.CheckSignatureFrom(ca.Cert) != nil {
 			t.Errorf("the company's CA has not signed a new certificate: %v", err)
 		}
+
 		s.waitTold(t, v1alpha1.ConditionSettingsIgnored, `"clr enabled" was changed to 0 on `+changed,
 			"stays 0 on tuned-0, tuned-1, tuned-2 until")
 		s.wantOptions(t, s.primary, "0,2,1")
@@ -112,6 +118,7 @@ func TestOptionsSettings(t *testing.T) {
 		s.wantReaders(t, "2")
 		s.waitTold(t, v1alpha1.ConditionConfigured, stray+": these files", "/tmp/stray.mdf")
 		e.query(t, s.group, "master", "DROP DATABASE stray", "--replica", stray)
+
 		if after := containers(); !slices.Equal(before, after) {
 			t.Errorf("the containers were %v, and are %v", before, after)
 		}
@@ -131,6 +138,7 @@ func (s *scene) waitTold(t *testing.T, condition string, texts ...string) {
 	g := s.e.waitGroup(t, s.group, condition+" says "+strings.Join(texts, " and "), 150*time.Second,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			c := meta.FindStatusCondition(g.Status.Conditions, condition)
+
 			return c != nil &&
 				!slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(c.Message, text) })
 		})
@@ -140,6 +148,7 @@ func (s *scene) waitTold(t *testing.T, condition string, texts ...string) {
 // wantOptions compares the fill factor, the degree of parallelism and clr enabled that a replica uses.
 func (s *scene) wantOptions(t *testing.T, replica, want string) {
 	t.Helper()
+
 	const read = "SELECT CONVERT(int, value_in_use) AS n FROM sys.configurations WHERE configuration_id IN (109, " +
 		"1539, 1562) ORDER BY configuration_id"
 	if got := strings.Join(s.e.query(t, s.group, "master", read, "--replica", replica), ","); got != want {
@@ -150,6 +159,7 @@ func (s *scene) wantOptions(t *testing.T, replica, want string) {
 // wantReaders compares the secondary_role_allow_connections of all replicas.
 func (s *scene) wantReaders(t *testing.T, want string) {
 	t.Helper()
+
 	if got := s.e.query(t, s.group, "master",
 		"SELECT secondary_role_allow_connections FROM sys.availability_replicas"); !slices.Equal(got,
 		[]string{want, want, want}) {
@@ -177,13 +187,16 @@ func (s *scene) movesFromOutside(t *testing.T) {
 	run := exec.CommandContext(ctx, "../../cmd/deploy/run.sh", filepath.Join(e.bin, "kubectl-mssql"))
 	run.Env = append(e.environ(), "PATH="+os.Getenv("PATH")+":"+filepath.Dir(kubectlPath(t)))
 	run.Stderr = &log
+
 	run.WaitDelay = 30 * time.Second
 	run.Cancel = func() error { return run.Process.Signal(os.Interrupt) }
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() {
 		stop()
+
 		_ = run.Wait() // the error of the context
 		if code := run.ProcessState.ExitCode(); code != 0 || t.Failed() {
 			t.Errorf("make run: exit code %d\n%s", code, log.String())

@@ -41,6 +41,7 @@ func TestBackupsToAShare(t *testing.T) {
 			if strings.HasPrefix(line, "kubectl mssql create") {
 				line += " --image " + e.image + " --image-pull-policy IfNotPresent --storage 1Gi --cpu 10m"
 			}
+
 			t.Log(sh.Run(t, line))
 		}
 	}
@@ -57,10 +58,12 @@ func TestBackupsToAShare(t *testing.T) {
 		return e.plugin(t, time.Minute, "backup", "list", group, "-n", namespace).code == 0
 	})
 	e.waitUnbroken(t, group, first, last)
+
 	told := w.check(t)
 	if len(told.Unknown) > 0 {
 		t.Errorf("%d writes failed while the gateway was down", len(told.Unknown))
 	}
+
 	e.waitUnbroken(t, group, first, w.mark(t))
 
 	sh.Run(t, "kubectl delete namespace "+namespace+" "+gatewayNamespace)
@@ -69,25 +72,30 @@ func TestBackupsToAShare(t *testing.T) {
 	follow("Start the gateway")
 	follow("Recover from the share")
 	e.waitGroup(t, group, "backed up", 3*time.Minute, backedUp)
+
 	there, _ := w.rows(t, "orders")
 	if missing := told.missing(there, told.newest()); missing > 0 {
 		t.Errorf("%d of %d acknowledged rows are missing", missing, told.Count)
 	}
+
 	e.dropGroup(t, topology{group: group})
 	sh.Run(t, "kubectl delete namespace "+gatewayNamespace)
 }
 
 func (e *env) loadGateway(t *testing.T) {
 	t.Helper()
+
 	program, tag := stores.GatewayProgram(t)
 	var archive bytes.Buffer
 	if err := image.Build(&archive, image.Gateway(program, "/bin/busybox", tag)); err != nil {
 		t.Fatal(err)
 	}
+
 	file := filepath.Join(t.TempDir(), "gateway.tar")
 	if err := os.WriteFile(file, archive.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := e.cluster.LoadImage(t.Context(), file); err != nil {
 		t.Fatal(err)
 	}
@@ -115,10 +123,13 @@ func (e *env) killGatewayInMidUpload(t *testing.T, share string) {
 		if !writing() {
 			return false
 		}
+
 		if signal(syscall.SIGSTOP); writing() {
 			return true
 		}
+
 		signal(syscall.SIGCONT)
+
 		return false
 	})
 	signal(syscall.SIGKILL)

@@ -44,8 +44,10 @@ func TestImportStandby(t *testing.T) {
 		eventually(t, "past the failover", time.Second, 3*time.Minute, func() bool {
 			r := e.standby(t).Status.Restore
 			until, _ := time.Parse(time.RFC3339, r.RestoredTo)
+
 			return r.Reason == v1alpha1.ReasonStandby && until.After(m.at)
 		})
+
 		if notes := e.standby(t).Status.Restore.Notes; len(notes) > 0 {
 			t.Errorf("a switchover is no reason to start again: %q", notes)
 		}
@@ -58,10 +60,12 @@ func TestImportStandby(t *testing.T) {
 
 func (e *env) createStandbys(t *testing.T) {
 	t.Helper()
+
 	var keys corev1.Secret
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: storeSecret}, &keys); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, o := range []client.Object{
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: otherSite}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: otherSite, Name: storeSecret}, Data: keys.Data},
@@ -70,12 +74,14 @@ func (e *env) createStandbys(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
 	if err := os.WriteFile(
 		keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(east), v1alpha1.RecoveryKeyPrivate), 0o600,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	create := func(args ...string) {
 		e.plugin(t, 5*time.Minute, append(args, "-n", otherSite, "--accept-eula", "--image", e.image,
 			"--image-pull-policy", "IfNotPresent", "--storage", "1Gi",
@@ -89,16 +95,19 @@ func (e *env) createStandbys(t *testing.T) {
 
 func (e *env) standby(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: otherSite, Name: west}, &g); err != nil {
 		t.Fatal(err)
 	}
+
 	return &g
 }
 
 // says fails unless a verb has an exit code, and prints a text.
 func (e *env) says(t *testing.T, code int, want string, args ...string) {
 	t.Helper()
+
 	if r := e.plugin(t, time.Minute, args...); r.code != code ||
 		!regexp.MustCompile(want).MatchString(r.stdout+r.stderr) {
 		t.Errorf("%s: want exit code %d and %q, got %d:\n%s%s", args[0], code, want, r.code, r.stdout, r.stderr)
@@ -109,10 +118,13 @@ func (e *env) standbyAtRest(t *testing.T) {
 	e.kubectl(
 		t, "-n", otherSite, "wait", "--for=condition=Ready", "sqlag/"+west, "sqli/"+spare, "--timeout=55s",
 	).must(t, 0)
+
 	for _, name := range []string{west, spare} {
 		e.says(t, 0, `standby of east-\w+, \w+ behind`, "status", name, "-n", otherSite)
 	}
+
 	e.says(t, 0, "Standby: standby of east", "check", west, "-n", otherSite)
+
 	if r := e.kubectl(
 		t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`,
 	); !strings.Contains(r.stderr, "cannot be removed from a standby") {
@@ -123,12 +135,14 @@ func (e *env) standbyAtRest(t *testing.T) {
 // rowsOn returns the numbers of the writer's rows on a standby that has opened.
 func (e *env) rowsOn(t *testing.T, name string) (there map[int64]bool, newest int64) {
 	t.Helper()
+
 	there = map[int64]bool{}
 	for _, value := range e.query(t, name, "orders", "SELECT n FROM dbo.written WHERE client = N'standby'",
 		"-n", otherSite) {
 		n, _ := strconv.ParseInt(value, 10, 64)
 		there[n], newest = true, max(newest, n)
 	}
+
 	return there, newest
 }
 
@@ -139,22 +153,27 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 	w.waitCount(t, 10, time.Minute)
 	cutover := []string{"cutover", west, "-n", otherSite, "--source-context", context, "--yes"}
 	e.plugin(t, 5*time.Minute, append(cutover, "--timeout", "3m")...).must(t, 0)
+
 	told, err := w.report(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	there, _ := e.rowsOn(t, west)
 	if missing := told.missing(there, told.newest()); missing > 0 {
 		t.Errorf("%d of %d acknowledged rows are missing", missing, told.Count)
 	}
+
 	g := e.standby(t)
 	opened := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable).LastTransitionTime
 	t.Logf("%d rows; %s from the last acknowledged write until the standby was available",
 		told.Count, opened.Sub(told.LastAck).Round(time.Second))
+
 	if got := e.query(t, west, "master", "SELECT COUNT(*) AS n FROM sys.sql_logins WHERE name = N'newest'",
 		"-n", otherSite); fmt.Sprint(got) != "[1]" {
 		t.Errorf("the newest login: %v", got)
 	}
+
 	e.says(t, 0, "already happened", cutover...)
 	e.kubectl(
 		t, "-n", otherSite, "patch", "sqlag", west, "--type", "merge", "-p", `{"spec":{"restoreFrom":null}}`,
@@ -171,6 +190,7 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 	})
 	e.says(t, 0, "other-site/west has taken over", "status", east, "-n", namespace)
 	e.says(t, 0, "Closed: closed, because", "check", east, "-n", namespace)
+
 	if now, err := w.report(t.Context()); err != nil || now.Count != told.Count {
 		t.Errorf("the closed source has acknowledged %d more rows; %v", now.Count-told.Count, err)
 	}
@@ -178,10 +198,12 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 
 func (e *env) loseSource(t *testing.T, w *writer) {
 	e.skipWithout(t, needsProcesses)
+
 	if r := e.plugin(t, time.Minute, "reopen", east, "-n", namespace, "--yes"); r.code == 0 ||
 		!strings.Contains(r.stderr, "two writers") {
 		t.Errorf("reopen does not warn: %s", r.stderr)
 	}
+
 	e.plugin(t, 3*time.Minute, "reopen", east, "-n", namespace, "--confirm", east).must(t, 0)
 	var samples []report
 	var promised time.Time
@@ -191,6 +213,7 @@ func (e *env) loseSource(t *testing.T, w *writer) {
 		if e.client.Get(t.Context(), client.ObjectKey{Namespace: otherSite, Name: spare}, &i) == nil {
 			promised, _ = time.Parse(time.RFC3339, i.Status.Restore.RestoredTo)
 		}
+
 		return promised.After(samples[0].LastAck.Add(time.Second))
 	})
 	told := e.destroy(t, w)
@@ -201,13 +224,16 @@ func (e *env) loseSource(t *testing.T, w *writer) {
 	if found == nil {
 		t.Fatalf("the plan names no time:\n%s", r.stderr)
 	}
+
 	promised, _ = time.Parse(time.RFC3339, found[1])
 	there, newest := e.rowsOn(t, spare)
 	t.Logf("the plan promised the data of %s; rows %d to %d are lost", promised, newest+1, told.newest())
+
 	if missing := told.missing(there, newest); missing > 0 || !promised.After(samples[0].LastAck) {
 		t.Errorf("%d acknowledged rows below row %d are missing; the first sample is of %s",
 			missing, newest, samples[0].LastAck)
 	}
+
 	for _, s := range samples {
 		if s.LastAck.Before(promised) && s.newest() > newest {
 			t.Fatalf("row %d was acknowledged at %s, and is lost", s.newest(), s.LastAck)

@@ -44,6 +44,7 @@ func (e *env) environ() []string {
 	if e.users {
 		return append(os.Environ(), "KUBECONFIG="+e.cluster.Kubeconfig())
 	}
+
 	return isolate.Environ("KUBECONFIG=" + e.cluster.Kubeconfig())
 }
 
@@ -68,18 +69,23 @@ func (e *env) run(t *testing.T, timeout time.Duration, name string, args ...stri
 	var out, errOut bytes.Buffer
 	cmd.Stdout = &out
 	cmd.Stderr = &errOut
+
 	err := cmd.Run()
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
 		t.Fatalf("%s %s: %v", filepath.Base(name), strings.Join(args, " "), err)
 	}
+
 	r := result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()}
+
 	shown := r.stdout
 	if lines := strings.SplitAfter(shown, "\n"); len(lines) > 60 {
 		shown = strings.Join(lines[:8], "") + fmt.Sprintf("… %d lines …\n", len(lines)-16) +
 			strings.Join(lines[len(lines)-8:], "")
 	}
+
 	t.Logf("$ %s %s  -> exit %d\n%s%s", filepath.Base(name), strings.Join(args, " "), r.code, shown, r.stderr)
+
 	return r
 }
 
@@ -91,32 +97,39 @@ func (e *env) kubectl(t *testing.T, args ...string) result {
 
 func kubectlPath(t *testing.T) string {
 	t.Helper()
+
 	path, err := exec.LookPath("kubectl")
 	if err != nil {
 		built, _ := filepath.Glob(filepath.Join(cacheDir(), "kubernetes-*", "bin", "kubectl"))
 		if len(built) == 0 {
 			t.Fatal("no kubectl on PATH nor among the cluster's binaries")
 		}
+
 		path = built[0]
 	}
+
 	return path
 }
 
 func (r result) must(t *testing.T, code int) result {
 	t.Helper()
+
 	if r.code != code {
 		t.Fatalf("exit code %d, want %d", r.code, code)
 	}
+
 	return r
 }
 
 // group reads the availability group.
 func (e *env) group(t *testing.T, name string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
 		t.Fatalf("read %s: %v", name, err)
 	}
+
 	return g
 }
 
@@ -130,11 +143,13 @@ func (e *env) waitGroup(
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	begin := time.Now()
+
 	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, timeout, true,
 		func(ctx context.Context) (bool, error) {
 			if err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
 				return false, nil //nolint:nilerr // the API server may be away: that is some tests' subject
 			}
+
 			return ok(g), nil
 		})
 	if err != nil {
@@ -142,7 +157,9 @@ func (e *env) waitGroup(
 		e.plugin(t, 20*time.Second, "logs", name, "-n", namespace, "--since", "3m", "--tail", "60")
 		t.Fatalf("%s: not %s after %s", name, what, timeout)
 	}
+
 	t.Logf("%s: %s after %s", name, what, time.Since(begin).Round(100*time.Millisecond))
+
 	return g
 }
 
@@ -154,6 +171,7 @@ func healthy(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 func (e *env) createNamespace(t *testing.T) {
 	t.Helper()
 	t.Cleanup(func() { e.reportIfFailed(t) })
+
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
 	if err := e.client.Create(t.Context(), ns); err != nil && !apierrors.IsAlreadyExists(err) {
 		t.Fatal(err)
@@ -194,6 +212,7 @@ func (e *env) startWriter(t *testing.T, ag, client, node string) *writer {
 	t.Helper()
 	g := e.group(t, ag)
 	secret, key := g.Spec.SAPasswordSecret(ag)
+
 	return e.runWriter(t, ag, client, node, "/secret", &corev1.SecretVolumeSource{
 		SecretName: secret,
 		Items:      []corev1.KeyToPath{{Key: key, Path: "password"}},
@@ -206,6 +225,7 @@ func (e *env) startWriter(t *testing.T, ag, client, node string) *writer {
 func (e *env) startApplication(t *testing.T, ag, secret string) *writer {
 	t.Helper()
 	dir := "/bindings/" + secret
+
 	return e.runWriter(t, ag, "application", "", dir, &corev1.SecretVolumeSource{
 		SecretName: secret,
 	}, "-binding", dir, "-environment")
@@ -219,6 +239,7 @@ func (e *env) runWriter(
 ) *writer {
 	t.Helper()
 	w := &writer{e: e, name: "writer-" + client, ag: ag}
+
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: w.name},
 		Spec: corev1.PodSpec{
@@ -250,9 +271,11 @@ func (e *env) runWriter(
 			},
 		}}
 	}
+
 	if err := e.client.Create(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
@@ -261,6 +284,7 @@ func (e *env) runWriter(
 	// After an outage of the API server a kubelet asks again with pauses of up to a minute, and
 	// the Service may lead nowhere for longer.
 	w.waitCount(t, 20, 4*time.Minute)
+
 	return w
 }
 
@@ -274,12 +298,15 @@ func (w *writer) call(ctx context.Context, verb, path string) ([]byte, error) {
 	if w.e.local() {
 		return w.direct(ctx, verb, path)
 	}
+
 	cs, err := kubernetes.NewForConfig(w.e.config)
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	return cs.CoreV1().RESTClient().Verb(verb).
 		Namespace(namespace).
 		Resource("pods").
@@ -292,28 +319,36 @@ func (w *writer) call(ctx context.Context, verb, path string) ([]byte, error) {
 func (w *writer) direct(ctx context.Context, verb, path string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	if w.ip == "" {
 		var p corev1.Pod
 		if err := w.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: w.name}, &p); err != nil {
 			return nil, err
 		}
+
 		if p.Status.PodIP == "" {
 			return nil, errors.New(w.name + " has no address yet")
 		}
+
 		w.ip = p.Status.PodIP
 	}
+
 	req, err := http.NewRequestWithContext(ctx, verb, "http://"+net.JoinHostPort(w.ip, "8080")+"/"+path, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	res, err := isolate.Client.Do(req)
 	if err != nil {
 		return nil, err
 	}
+
 	defer res.Body.Close()
+
 	if res.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s answered %s", w.name, res.Status)
 	}
+
 	return io.ReadAll(res.Body)
 }
 
@@ -323,11 +358,13 @@ func (w *writer) report(ctx context.Context) (report, error) {
 	if err != nil {
 		return r, err
 	}
+
 	return r, json.Unmarshal(b, &r)
 }
 
 func (w *writer) reset(t *testing.T) {
 	t.Helper()
+
 	if _, err := w.call(t.Context(), "POST", "reset"); err != nil {
 		t.Fatalf("reset the writer: %v", err)
 	}
@@ -338,49 +375,60 @@ func (w *writer) waitCount(t *testing.T, n int64, timeout time.Duration) report 
 	t.Helper()
 	var first, last report
 	seen := false
+
 	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, timeout, true,
 		func(ctx context.Context) (bool, error) {
 			r, err := w.report(ctx)
 			if err != nil {
 				return false, nil //nolint:nilerr // it is still starting, or its node is cut off
 			}
+
 			if !seen {
 				first = r
 				seen = true
 			}
+
 			last = r
+
 			return r.Count >= first.Count+n, nil
 		})
 	if err != nil {
 		t.Fatalf("%s: no %d more rows after %s; last error: %s", w.name, n, timeout, last.LastError)
 	}
+
 	return last
 }
 
 // check compares every acknowledged row with what the primary holds now.
 func (w *writer) check(t *testing.T) report {
 	t.Helper()
+
 	r, err := w.report(t.Context())
 	if err != nil {
 		t.Fatalf("read the writer's report: %v", err)
 	}
+
 	out := w.e.plugin(t, time.Minute, "sql", w.ag, "-n", namespace, "-d", "orders", "-o", "csv",
 		"-Q",
 		fmt.Sprintf("SELECT n FROM dbo.written WHERE client = N'%s' ORDER BY n", strings.TrimPrefix(w.name, "writer-")))
 	if out.code != 0 {
 		t.Fatalf("cannot read the rows back: %s", out.stderr)
 	}
+
 	there := map[int64]bool{}
 	for i, l := range strings.Fields(out.stdout) {
 		if i == 0 {
 			continue
 		}
+
 		n, err := strconv.ParseInt(l, 10, 64)
 		if err != nil {
 			t.Fatalf("row %q: %v", l, err)
 		}
+
 		there[n] = true
 	}
+
 	missing := 0
 	for _, a := range r.Acknowledged {
 		for n := a.First; n <= a.Last; n++ {
@@ -391,8 +439,10 @@ func (w *writer) check(t *testing.T) report {
 			}
 		}
 	}
+
 	t.Logf("%s: %d rows acknowledged, %d missing, %d without an answer, longest gap %.1f s",
 		w.name, r.Count, missing, len(r.Unknown), r.LongestGap)
+
 	return r
 }
 
@@ -413,27 +463,33 @@ func (e *env) watchEndpoints(t *testing.T, service string) *endpointWatch {
 	w.done.Go(func() {
 		tick := time.NewTicker(100 * time.Millisecond)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
 			}
+
 			var slices discoveryv1.EndpointSliceList
 			if err := e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{
 				discoveryv1.LabelServiceName: service,
 			}); err != nil {
 				continue
 			}
+
 			ready := readyEndpoints(slices.Items)
 			w.mu.Lock()
+
 			w.n++
 			if len(ready) > 1 {
 				w.bad = append(w.bad, strings.Join(ready, "+"))
 			}
+
 			w.mu.Unlock()
 		}
 	})
+
 	return w
 }
 
@@ -447,6 +503,7 @@ func readyEndpoints(list []discoveryv1.EndpointSlice) []string {
 			}
 		}
 	}
+
 	return ready
 }
 
@@ -454,8 +511,10 @@ func (w *endpointWatch) finish(t *testing.T) {
 	t.Helper()
 	w.stop()
 	w.done.Wait()
+
 	if len(w.bad) > 0 {
 		t.Errorf("the write Service had two primaries in %d of %d samples: %v", len(w.bad), w.n, w.bad[0])
 	}
+
 	t.Logf("endpoints sampled %d times, never two", w.n)
 }

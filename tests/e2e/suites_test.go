@@ -47,6 +47,7 @@ func (e *env) simulated() bool { return e.image == serverImage }
 // skipWithout skips a test at the first need that the cluster or the image does not meet.
 func (e *env) skipWithout(t *testing.T, needs ...need) {
 	t.Helper()
+
 	for _, n := range needs {
 		if !n.met(e) {
 			t.Skip(n.reason)
@@ -62,16 +63,20 @@ func inSuite(name string) bool { return os.Getenv("KUBECTL_MSSQL_SUITE") == name
 func suite(t *testing.T, name string, needs ...need) *env {
 	t.Helper()
 	e := shared
+
 	if !inSuite(name) {
 		t.Skipf("make e2e-%s runs this", name)
 	}
+
 	if e.users {
 		t.Skip("this suite changes the operator and objects outside its namespace: use CLUSTER=local or CLUSTER=kind")
 	}
+
 	e.skipWithout(t, needs...)
 	e.createNamespace(t)
 	e.plugin(t, 4*time.Minute, "install").must(t, 0)
 	e.freshControllers(t)
+
 	return e
 }
 

@@ -52,6 +52,7 @@ func (s *scene) watchTimeline(t *testing.T) *timeline {
 	tl.done.Go(func() {
 		tick := time.NewTicker(100 * time.Millisecond)
 		defer tick.Stop()
+
 		last := map[string]string{}
 		for {
 			select {
@@ -59,18 +60,21 @@ func (s *scene) watchTimeline(t *testing.T) *timeline {
 				return
 			case <-tick.C:
 			}
+
 			now := s.sample(ctx, t)
 			for _, what := range []string{"record", "labels", "endpoints", "acting"} {
 				if v := now[what]; v != "" && v != last[what] {
 					if last[what] != "" {
 						tl.note("%s: %s", what, v)
 					}
+
 					last[what] = v
 				}
 			}
 		}
 	})
 	tl.done.Go(func() { s.watchRules(ctx, tl, where, service) })
+
 	return tl
 }
 
@@ -78,6 +82,7 @@ func (s *scene) watchTimeline(t *testing.T) *timeline {
 func (s *scene) watchRules(ctx context.Context, tl *timeline, node, service string) {
 	tick := time.NewTicker(500 * time.Millisecond)
 	defer tick.Stop()
+
 	last := ""
 	for {
 		select {
@@ -85,14 +90,17 @@ func (s *scene) watchRules(ctx context.Context, tl *timeline, node, service stri
 			return
 		case <-tick.C:
 		}
+
 		addresses, ok := proxyRules(ctx, node, service)
 		if !ok {
 			continue
 		}
+
 		if v := s.named(addresses); v != last {
 			if last != "" {
 				tl.note("rules of %s: %s", node, v)
 			}
+
 			last = v
 		}
 	}
@@ -107,8 +115,10 @@ func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 		if a.Operation != nil {
 			text += fmt.Sprintf(", %s %s", a.Operation.Kind, a.Operation.Phase)
 		}
+
 		out["record"] = text
 	}
+
 	var pods corev1.PodList
 	if err := s.e.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance: s.group,
@@ -116,21 +126,26 @@ func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 		var labels []string
 		for _, p := range pods.Items {
 			s.address(p.Status.PodIP, p.Name)
+
 			if r := p.Labels[v1alpha1.LabelRole]; r != "" {
 				labels = append(labels, p.Name+" "+r)
 			}
 		}
+
 		out["labels"] = "[" + strings.Join(labels, ", ") + "]"
 	}
+
 	var slices discoveryv1.EndpointSliceList
 	if err := s.e.client.List(ctx, &slices, client.InNamespace(namespace), client.MatchingLabels{
 		discoveryv1.LabelServiceName: s.group + "-rw",
 	}); err == nil {
 		out["endpoints"] = "[" + strings.Join(readyEndpoints(slices.Items), ", ") + "]"
 	}
+
 	if p := s.e.actingController(t); p != nil {
 		out["acting"] = p.Name
 	}
+
 	return out
 }
 
@@ -139,17 +154,21 @@ func (s *scene) address(ip, pod string) {
 	if ip == "" {
 		return
 	}
+
 	s.naming.Lock()
 	defer s.naming.Unlock()
+
 	if s.addresses == nil {
 		s.addresses = map[string]string{}
 	}
+
 	s.addresses[ip] = pod
 }
 
 func (s *scene) named(addresses []string) string {
 	s.naming.Lock()
 	defer s.naming.Unlock()
+
 	out := make([]string, len(addresses))
 	for i, a := range addresses {
 		out[i] = s.addresses[a]
@@ -157,6 +176,7 @@ func (s *scene) named(addresses []string) string {
 			out[i] = a
 		}
 	}
+
 	return "[" + strings.Join(out, ", ") + "]"
 }
 
@@ -165,9 +185,11 @@ func (tl *timeline) log(t *testing.T) {
 	tl.stop()
 	tl.done.Wait()
 	slices.SortStableFunc(tl.lines, func(a, b line) int { return cmp.Compare(a.after, b.after) })
+
 	var text strings.Builder
 	for _, l := range tl.lines {
 		fmt.Fprintf(&text, "%7.1fs %s\n", l.after.Seconds(), l.what)
 	}
+
 	t.Logf("timeline:\n%s", text.String())
 }

@@ -22,14 +22,18 @@ func TestOptionsTranslations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		t.Run(objects[0].GetName(), func(t *testing.T) {
 			for _, o := range objects {
 				o.SetNamespace(namespace)
+
 				if spec, ok := o.Object["spec"].(map[string]any); ok && spec["acceptEula"] != nil {
 					spec["image"], spec["imagePullPolicy"] = e.image, "IfNotPresent"
 				}
+
 				e.createForTest(t, o)
 			}
+
 			for _, o := range objects {
 				if o.GroupVersionKind().Group == v1alpha1.GroupVersion.Group {
 					e.waitSettled(t, o)
@@ -42,12 +46,14 @@ func TestOptionsTranslations(t *testing.T) {
 // waitSettled waits until a resource of any kind is ready, has nothing left to do, and ignores none of its fields.
 func (e *env) waitSettled(t *testing.T, o *unstructured.Unstructured) {
 	t.Helper()
+
 	var conditions []any
 	err := wait.PollUntilContextTimeout(t.Context(), time.Second, 4*time.Minute, true,
 		func(ctx context.Context) (bool, error) {
 			if err := e.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return false, err
 			}
+
 			conditions, _, _ = unstructured.NestedSlice(o.Object, "status", "conditions")
 			is := map[any]any{}
 			for _, c := range conditions {
@@ -55,6 +61,7 @@ func (e *env) waitSettled(t *testing.T, o *unstructured.Unstructured) {
 					is[c["type"]] = c["status"]
 				}
 			}
+
 			return is[v1alpha1.ConditionReady] == "True" &&
 				is[v1alpha1.ConditionProgressing] == "False" &&
 				is[v1alpha1.ConditionDegraded] == "False" &&

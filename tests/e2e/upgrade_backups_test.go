@@ -35,6 +35,7 @@ func (s *upgrade) makeStandby(t *testing.T) *upgradedBackups {
 		"--restore-secret", storeSecret, "--restore-server", s.group, "--recovery-key-secret",
 		v1alpha1.RecoverySecretName(s.group), "--restore-follow").must(t, 0)
 	b.began = b.waitPast(t, b.moment)
+
 	return b
 }
 
@@ -42,6 +43,7 @@ func (s *upgrade) makeStandby(t *testing.T) *upgradedBackups {
 // have fewer log backups.
 func (b *upgradedBackups) waitPast(t *testing.T, m mark) *v1alpha1.ServerRestoreStatus {
 	t.Helper()
+
 	return b.e.waitGroup(t, b.standby, "a standby past "+m.at.Format(time.TimeOnly),
 		3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			r := g.Status.Restore
@@ -52,6 +54,7 @@ func (b *upgradedBackups) waitPast(t *testing.T, m mark) *v1alpha1.ServerRestore
 				}) {
 				return false
 			}
+
 			return slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool {
 				until, _ := time.Parse(time.RFC3339, d.RestoredTo)
 				return d.Name == "orders" && until.After(m.at)
@@ -64,12 +67,15 @@ func (b *upgradedBackups) waitPast(t *testing.T, m mark) *v1alpha1.ServerRestore
 func (b *upgradedBackups) follows(t *testing.T) mark {
 	t.Helper()
 	m := b.client.mark(t)
+
 	now := b.waitPast(t, m)
 	newNote := slices.ContainsFunc(now.Notes, func(note string) bool { return !slices.Contains(b.began.Notes, note) })
 	if now.Archive != b.began.Archive || !now.StartedAt.Equal(b.began.StartedAt) || newNote {
 		t.Errorf("the standby has started again:\nbefore %+v\nnow    %+v", b.began, now)
 	}
+
 	b.e.waitGroup(t, b.group, "backed up", time.Minute, backedUp)
+
 	return m
 }
 
@@ -77,9 +83,11 @@ func (b *upgradedBackups) follows(t *testing.T) mark {
 func (b *upgradedBackups) restore(t *testing.T, name string) {
 	t.Helper()
 	b.client.restoreBeside(t, name, b.moment)
+
 	if missing := b.moment.after.missing(b.client.rows(t, name)); missing > 0 {
 		t.Errorf("%s lacks %d rows below its newest one", name, missing)
 	}
+
 	if sides := b.e.query(t, b.group, name, "SELECT side FROM dbo.sides"); !slices.Equal(sides, []string{"before"}) {
 		t.Errorf("%s has the rows %q, want only the one from before the moment", name, sides)
 	}
@@ -100,6 +108,7 @@ func (b *upgradedBackups) openStandby(t *testing.T) {
 		"--timeout", "3m").must(t, 0)
 	b.e.waitGroup(t, b.standby, "healthy", 2*time.Minute, healthy)
 	reader := writer{e: b.e, name: b.client.name, ag: b.standby}
+
 	there, _ := reader.rows(t, "orders")
 	if missing := m.before.missing(there, m.before.newest()); missing > 0 {
 		t.Errorf("the standby lacks %d of the %d rows that were acknowledged before %s", missing, m.before.Count, m.at)

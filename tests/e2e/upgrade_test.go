@@ -40,9 +40,11 @@ func TestUpgrade(t *testing.T) {
 	if !e.local() {
 		t.Skip("this test kills servers as processes of this machine: use CLUSTER=local")
 	}
+
 	if !wholeUpgrade() {
 		long.Only(t, "it takes minutes for each release")
 	}
+
 	for _, r := range releases {
 		t.Run("from "+r.version, func(t *testing.T) { e.upgradeFrom(t, r) })
 	}
@@ -54,6 +56,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	if r.first() && e.image != serverImage {
 		t.Skipf("release %s makes no group on a real server: it expects the cluster type in capitals", r.version)
 	}
+
 	step := func(name string, f func(t *testing.T)) {
 		if !t.Run(name, f) {
 			t.FailNow()
@@ -68,6 +71,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 			t.Fatal(err)
 		}
 	}
+
 	// One option is not the default: an upgrade repeats it.
 	install := []string{"install", "--node-selector", "kubernetes.io/os=linux"}
 	group := older
@@ -75,36 +79,43 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 		if !r.first() {
 			e.plugin(t, 2*time.Minute, "uninstall", "--yes").must(t, 0)
 		}
+
 		old.plugin(t, 4*time.Minute, install...).must(t, 0)
 	}
 
 	step("the release makes a group and an instance", func(t *testing.T) {
 		e.createNamespace(t)
 		goBack(t) // the operator that an earlier test has left may be newer
+
 		if r.first() {
 			old.makeOlder(t)
 			return
 		}
+
 		group.group += strings.ReplaceAll(r.version, ".", "")
 		if r.backsUp() {
 			e.startStore(t)
 			group.flags = slices.Concat(group.flags, backupFlags())
 		}
+
 		old.makeDeclared(t, group)
 	})
 	s := &upgrade{scene: e.scene(t, group, false, false), old: old}
+
 	s.clients = []*writer{s.client}
 	var backups *upgradedBackups
 	if r.backsUp() {
 		s.clients = append(s.clients, e.startInstanceWriter(t, s.group+"-i"))
 		step("the release makes backups and a standby", func(t *testing.T) { backups = s.makeStandby(t) })
 	}
+
 	if r.first() {
 		for _, replica := range s.replicas(t) { // each with a SID of its own, as people make them by hand
 			e.plugin(t, time.Minute, "sql", s.group, "-n", namespace, "--replica", replica, "-Q",
 				"CREATE LOGIN [books] WITH PASSWORD = N'Their-0wn;Passw0rd'").must(t, 0)
 		}
 	}
+
 	settings := e.settings(t)
 	step("the upgrade", func(t *testing.T) {
 		s.quietly(t, func() {
@@ -112,64 +123,78 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 			// Both are answered by the new operator.
 			old.plugin(t, time.Minute, "maintenance", "on", s.group, "-n", namespace).must(t, 0)
 			old.plugin(t, time.Minute, "maintenance", "off", s.group, "-n", namespace).must(t, 0)
+
 			if backups != nil {
 				backups.follows(t)
 			}
 		})
+
 		if r.first() {
 			e.waitGroup(t, unmade.group, "made after all", time.Minute, healthy)
 			e.dropGroup(t, unmade)
 		} else {
 			s.declaredAreReady(t)
 		}
+
 		want := settings
 		want.Image = manifests.Default().Image
 		if diff := gocmp.Diff(want, e.settings(t)); diff != "" {
 			t.Errorf("the settings of the installation (-want +got):\n%s", diff)
 		}
 	})
+
 	if backups != nil { // the later steps do not depend on these
 		t.Run("a new instance manager continues the standby, which opens with the rows", backups.openStandby)
 		t.Run("an old instance manager restores a moment from before the upgrade", func(t *testing.T) {
 			backups.restore(t, "by_old")
 		})
 	}
+
 	if wholeUpgrade() {
 		step("all instance managers are old", func(t *testing.T) { s.goThrough(t, e, s.rested(t)) })
 	} else {
 		t.Log("the short sequence only: make e2e-upgrade runs the whole one")
+
 		if !r.first() {
 			return
 		}
 	}
+
 	var renewed string
 	step("one instance manager is new", func(t *testing.T) {
 		replica := s.rested(t)
 		logins := s.logins(t)
 		e.plugin(t, 5*time.Minute, "restart", s.group, replica, "-n", namespace, "--timeout", "4m").must(t, 0)
+
 		if diff := gocmp.Diff(logins, s.logins(t)); diff != "" {
 			t.Errorf("the logins of people (-before +after):\n%s", diff)
 		}
+
 		s.goThrough(t, old, replica)
 		renewed = replica
 	})
+
 	if backups != nil {
 		t.Run("a new instance manager restores a moment from before the upgrade", func(t *testing.T) {
 			if e.group(t, s.group).Status.PrimaryReplica != renewed {
 				s.switchOver(t, e, renewed)
 			}
+
 			backups.restore(t, "by_new")
 		})
 	}
+
 	step("the way back", func(t *testing.T) {
 		s.quietly(t, func() {
 			goBack(t)
 			old.plugin(t, time.Minute, "maintenance", "on", s.group, "-n", namespace).must(t, 0)
 			old.plugin(t, time.Minute, "maintenance", "off", s.group, "-n", namespace).must(t, 0)
 		})
+
 		if diff := gocmp.Diff(settings, e.settings(t)); diff != "" {
 			t.Errorf("the settings of the installation (-want +got):\n%s", diff)
 		}
+
 		s.goThrough(t, old, s.rested(t))
 	})
 }
@@ -189,6 +214,7 @@ func (e *env) makeOlder(t *testing.T) {
 	}
 	create(append([]string{"ag", unmade.group, "--wait=false"}, unmade.flags...)...)
 	create("instance", "alone", "--wait=false")
+
 	manifest := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal(
 		[]byte(create(append([]string{
@@ -198,14 +224,18 @@ func (e *env) makeOlder(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	readings := map[string]any{"name": "MSSQLSIM_READINGS", "value": "ClusterTypeInCapitals=true,SeedingChecksEnd=true"}
 	if err := unstructured.SetNestedSlice(manifest.Object, []any{readings}, "spec", "additionalEnvVars"); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := e.client.Create(t.Context(), manifest); err != nil {
 		t.Fatal(err)
 	}
+
 	e.waitGroup(t, older.group, "healthy", 4*time.Minute, healthy)
+
 	g := e.waitGroup(t, unmade.group, "created on its server", time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return len(g.Status.ReplicaStatuses) == 1 && g.Status.ReplicaStatuses[0].Role == "PRIMARY"
@@ -213,6 +243,7 @@ func (e *env) makeOlder(t *testing.T) {
 	if g.Status.InitializationComplete {
 		t.Errorf("release %s makes a group on a server that says external", releases[0].version)
 	}
+
 	e.plugin(t, 2*time.Minute, "status", "alone", "-n", namespace, "--exit-code", "-w", "--until=healthy", "--timeout",
 		"1m").must(t, 0)
 }
@@ -232,6 +263,7 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: top.group}, Name: "billing"},
 	}
 	database.Namespace = namespace
+
 	database.Name = top.group
 	login := &v1alpha1.SQLServerLogin{
 		ObjectMeta: database.ObjectMeta,
@@ -244,6 +276,7 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 	if err := errors.Join(e.client.Create(t.Context(), database), e.client.Create(t.Context(), login)); err != nil {
 		t.Fatal(err)
 	}
+
 	e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", "sqldb/"+top.group).must(t, 0)
 	e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", "sqllogin/"+top.group).must(t, 0)
 	e.plugin(t, 2*time.Minute, "status", top.group+"-i", "-n", namespace, "--exit-code", "-w", "--until=healthy",
@@ -253,12 +286,15 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 // startInstanceWriter creates the database orders on an instance, and runs a client that writes to it.
 func (e *env) startInstanceWriter(t *testing.T, name string) *writer {
 	t.Helper()
+
 	var i v1alpha1.SQLServerInstance
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &i); err != nil {
 		t.Fatal(err)
 	}
+
 	e.query(t, name, "master", "CREATE DATABASE orders")
 	secret, key := i.Spec.SAPasswordSecret(name)
+
 	return e.runWriter(t, name, name, "", "/secret", &corev1.SecretVolumeSource{
 		SecretName: secret,
 		Items:      []corev1.KeyToPath{{Key: key, Path: "password"}},
@@ -276,22 +312,26 @@ func (s *upgrade) declaredAreReady(t *testing.T) {
 	).must(t, 0)
 	s.e.kubectl(t, "patch", "-n", namespace, "sqllogin/"+s.group, "--type=merge", "-p",
 		`{"spec":{"databases":[{"name":"billing","roles":["db_datareader","db_datawriter"]}]}}`).must(t, 0)
+
 	for _, object := range []string{"sqldb/" + s.group, "sqllogin/" + s.group} {
 		s.e.kubectl(
 			t, "wait", "-n", namespace, "--for=jsonpath={.status.observedGeneration}=2", "--timeout=55s", object,
 		).must(t, 0)
 		s.e.kubectl(t, "wait", "-n", namespace, "--for=condition=Ready", "--timeout=55s", object).must(t, 0)
 	}
+
 	s.keepSecrets(t, secrets)
 }
 
 // secrets are digests of the values in the Secrets of the groups, instances and logins that exist, by Secret and key.
 func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 	t.Helper()
+
 	var list corev1.SecretList
 	if err := s.e.client.List(t.Context(), &list, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
+
 	all := map[string][sha256.Size]byte{}
 	for _, secret := range list.Items {
 		if strings.HasPrefix(secret.Name, s.group+"-") ||
@@ -300,10 +340,12 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 				if key == backup.CredentialsFile {
 					value = withoutManifestKey(t, value)
 				}
+
 				all[secret.Name+" "+key] = sha256.Sum256(value)
 			}
 		}
 	}
+
 	return all
 }
 
@@ -329,15 +371,18 @@ func withoutManifestKey(t *testing.T, credentials []byte) []byte {
 // keepSecrets fails for each value that is gone or has changed. New ones are welcome.
 func (s *upgrade) keepSecrets(t *testing.T, before map[string][sha256.Size]byte) {
 	t.Helper()
+
 	after := s.secrets(t)
 	for key, value := range before {
 		if after[key] != value {
 			t.Errorf("the Secret %s has another value", key)
 		}
 	}
+
 	if len(before) == 0 {
 		t.Error("there are no Secrets")
 	}
+
 	t.Logf("%d values of Secrets compared", len(before))
 }
 
@@ -352,40 +397,49 @@ type upgrade struct {
 // quietly makes a change that no client, no server and nobody who reads the status notices.
 func (s *upgrade) quietly(t *testing.T, change func()) {
 	t.Helper()
+
 	var before []report
 	for _, w := range s.clients {
 		before = append(before, w.waitCount(t, 1, 20*time.Second))
 	}
+
 	pods := s.servers(t)
 	logins := s.logins(t)
 	phases := s.watchPhases(t)
 	secrets := s.secrets(t)
 	change()
+
 	g := s.e.waitGroup(t, s.group, "healthy", time.Minute, healthy)
 	for _, r := range g.Status.ReplicaStatuses {
 		if r.Outdated {
 			t.Errorf("%s is to be restarted", r.Name)
 		}
 	}
+
 	for i, w := range s.clients {
 		if after := w.waitCount(t, 20, time.Minute); len(after.Unknown) > len(before[i].Unknown) ||
 			after.LastError != before[i].LastError {
 			t.Errorf("a write to %s failed: %s", w.ag, after.LastError)
 		}
 	}
+
 	for _, p := range phases() {
 		if p != v1alpha1.PhaseHealthy && p != v1alpha1.PhasePaused {
 			t.Errorf("the status said %s", p)
 		}
 	}
+
 	if diff := gocmp.Diff(pods, s.servers(t)); diff != "" {
 		t.Errorf("the servers' pods and restarts (-before +after):\n%s", diff)
 	}
+
 	if diff := gocmp.Diff(logins, s.logins(t)); diff != "" {
 		t.Errorf("the logins of people (-before +after):\n%s", diff)
 	}
+
 	s.keepSecrets(t, secrets)
 	s.old.plugin(t, time.Minute, "status", s.group, "-n", namespace, "--exit-code").must(t, 0)
+
 	for _, w := range s.clients {
 		w.check(t)
 	}
@@ -394,6 +448,7 @@ func (s *upgrade) quietly(t *testing.T, change func()) {
 // logins are those of people on each server, with their SIDs and passwords.
 func (s *upgrade) logins(t *testing.T) map[string]string {
 	t.Helper()
+
 	all := map[string]string{}
 	for _, r := range s.replicas(t) {
 		all[r] = s.e.plugin(t, time.Minute, "sql", s.group, "-n", namespace, "--replica", r, "-o", "csv", "-Q",
@@ -403,37 +458,44 @@ func (s *upgrade) logins(t *testing.T) map[string]string {
 			t.Errorf("the login books is missing on %s:\n%s", r, all[r])
 		}
 	}
+
 	return all
 }
 
 func (s *upgrade) replicas(t *testing.T) []string {
 	t.Helper()
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: s.group}, &g); err != nil {
 		t.Fatal(err)
 	}
+
 	return g.ReplicaNames()
 }
 
 // servers are the pods of all groups and instances, with how often each has restarted.
 func (s *upgrade) servers(t *testing.T) map[string]string {
 	t.Helper()
+
 	var pods corev1.PodList
 	if err := s.e.client.List(
 		t.Context(), &pods, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelReplica},
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	all := map[string]string{}
 	for _, p := range pods.Items {
 		all[p.Name] = fmt.Sprintf("%s, %d restarts", p.UID, restarts(&p))
 	}
+
 	return all
 }
 
 // watchPhases gives, at the end, every phase that the status has said since.
 func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 	t.Helper()
+
 	w, err := s.e.quick.Watch(
 		t.Context(),
 		&v1alpha1.SQLServerAvailabilityGroupList{},
@@ -443,19 +505,23 @@ func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 	if err != nil {
 		t.Fatalf("watch the status: %v", err)
 	}
+
 	var phases []v1alpha1.Phase
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+
 		for event := range w.ResultChan() {
 			if g, ok := event.Object.(*v1alpha1.SQLServerAvailabilityGroup); ok {
 				phases = append(phases, g.Status.Phase)
 			}
 		}
 	}()
+
 	return func() []v1alpha1.Phase {
 		w.Stop()
 		<-done
+
 		return phases
 	}
 }
@@ -463,6 +529,7 @@ func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 // rested is the secondary whose server has restarted least: kubelets let others wait.
 func (s *upgrade) rested(t *testing.T) string {
 	t.Helper()
+
 	var pods corev1.PodList
 	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{
 		v1alpha1.LabelAG:   s.group,
@@ -470,6 +537,7 @@ func (s *upgrade) rested(t *testing.T) string {
 	}); err != nil || len(pods.Items) == 0 {
 		t.Fatalf("find the secondaries: %d, %v", len(pods.Items), err)
 	}
+
 	return slices.MinFunc(pods.Items, func(a, b corev1.Pod) int { return cmp.Compare(restarts(&a), restarts(&b)) }).Name
 }
 
@@ -510,6 +578,7 @@ func (s *upgrade) goThrough(t *testing.T, by *env, replica string) {
 // settings of the installation, which an upgrade repeats.
 func (e *env) settings(t *testing.T) manifests.Options {
 	t.Helper()
+
 	var cm corev1.ConfigMap
 	if err := e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: manifests.DefaultNamespace,
@@ -517,9 +586,11 @@ func (e *env) settings(t *testing.T) manifests.Options {
 	}, &cm); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := manifests.ReadSettings(&cm)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s.Options
 }

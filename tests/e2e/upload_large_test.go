@@ -38,15 +38,18 @@ func TestImportLargeFile(t *testing.T) {
 	peaks := peakMemory(t, run, e.containerID(t, pod))
 	u := uploadOf(t, run.wait(t).tells(t, exit.OK, "trying again"))
 	t.Logf("after a broken connection, %.1f MiB of %s were sent again", float64(u.SentBytes-u.Bytes)/(1<<20), &size)
+
 	if u.SentBytes-u.Bytes > mostAgain {
 		t.Errorf("more than %d MiB were sent again", mostAgain>>20)
 	}
+
 	for _, process := range []string{"database import", "instance run", "instance receive"} {
 		if t.Logf("peak memory of %s: %d MiB", process, peaks[process]>>20); peaks[process] == 0 ||
 			peaks[process] > mostMemory {
 			t.Errorf("%s: want a peak of at most %d MiB", process, mostMemory>>20)
 		}
 	}
+
 	if rows := e.query(t, m.server, "broken", "SELECT v FROM dbo.t"); strings.Join(rows, " ") != "7" {
 		t.Errorf("the rows are %v", rows)
 	}
@@ -62,8 +65,10 @@ func TestImportLargeFile(t *testing.T) {
 		ours = append(ours,
 			uploadOf(t, e.start(t, append(args, fmt.Sprint("round", i))...).wait(t).tells(t, exit.OK)).Seconds)
 	}
+
 	ratio := slices.Min(theirs) / slices.Min(ours)
 	t.Logf("the upload took %.1f s and kubectl cp %.1f s: %.2f times its speed", ours, theirs, ratio)
+
 	if ratio < 1 {
 		t.Error("the upload is slower than kubectl cp")
 	}
@@ -73,11 +78,13 @@ func TestImportLargeFile(t *testing.T) {
 // resident sets in bytes, by their first two arguments.
 func peakMemory(t *testing.T, r *running, container string) map[string]int64 {
 	t.Helper()
+
 	peaks := map[string]int64{}
 	for {
 		for _, pid := range append(processesOf(t, container), r.Process.Pid) {
 			line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // a process can end at any time
 			status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+
 			_, peak, _ := strings.Cut(string(status), "VmHWM:")
 			var kib int64
 			if words := strings.Split(string(line), "\x00"); len(words) > 2 {
@@ -86,6 +93,7 @@ func peakMemory(t *testing.T, r *running, container string) map[string]int64 {
 				peaks[name] = max(peaks[name], kib<<10)
 			}
 		}
+
 		select {
 		case <-r.ended:
 			return peaks

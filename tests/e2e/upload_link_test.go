@@ -23,14 +23,17 @@ type link struct {
 
 func (e *env) link(t *testing.T, bytes int64) *link {
 	t.Helper()
+
 	target, err := url.Parse(e.config.Host)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = listener.Close() })
 	l := &link{
 		flags: []string{"--server", "https://" + listener.Addr().String(), "--tls-server-name", target.Hostname()},
@@ -40,23 +43,28 @@ func (e *env) link(t *testing.T, bytes int64) *link {
 	var first sync.Once
 	relay := func(from net.Conn) {
 		defer func() { _ = from.Close() }()
+
 		to, err := new(net.Dialer).DialContext(t.Context(), "tcp", target.Host)
 		if err != nil {
 			return
 		}
+
 		defer func() { _ = to.Close() }()
 		go func() {
 			_, _ = io.Copy(from, to) // until either side closes
 			_ = from.Close()
 		}()
+
 		if _, err := io.CopyN(to, from, bytes); err != nil {
 			return
 		}
+
 		cut := false
 		first.Do(func() {
 			close(l.held)
 			cut = <-l.cut
 		})
+
 		if !cut {
 			_, _ = io.Copy(to, from)
 		}
@@ -66,12 +74,14 @@ func (e *env) link(t *testing.T, bytes int64) *link {
 			go relay(c)
 		}
 	}()
+
 	return l
 }
 
 // await returns when a connection of a command is held up.
 func (l *link) await(t *testing.T, r *running) {
 	t.Helper()
+
 	select {
 	case <-l.held:
 	case <-r.ended:
@@ -100,15 +110,18 @@ func (e *env) start(t *testing.T, args ...string) *running {
 		ended: make(chan struct{}),
 	}
 	r.Env = e.environ()
+
 	r.Stdout = &r.stdout
 	r.Stderr = &r.stderr
 	if err := r.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	go func() {
 		_ = r.Wait() // the result has the exit code
 		close(r.ended)
 	}()
+
 	return r
 }
 
@@ -116,6 +129,7 @@ func (r *running) wait(t *testing.T) result {
 	t.Helper()
 	<-r.ended
 	t.Logf("%q: exit %d\n%s%.300s", r.Args[1:], r.ProcessState.ExitCode(), &r.stderr, &r.stdout)
+
 	return result{stdout: r.stdout.String(), stderr: r.stderr.String(), code: r.ProcessState.ExitCode()}
 }
 
@@ -127,11 +141,13 @@ type uploadFigures struct {
 
 func uploadOf(t *testing.T, r result) uploadFigures {
 	t.Helper()
+
 	var doc struct {
 		Request struct{ Upload uploadFigures }
 	}
 	if err := json.Unmarshal([]byte(r.stdout), &doc); err != nil || doc.Request.Upload.Bytes == 0 {
 		t.Fatalf("the result has no upload: %v\n%s", err, r.stdout)
 	}
+
 	return doc.Request.Upload
 }

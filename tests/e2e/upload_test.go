@@ -47,6 +47,7 @@ func (m *mover) drop(t *testing.T, server client.Object) {
 	m.reportIfFailed(t)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	var all v1alpha1.SQLServerDatabaseList
 	err := m.client.List(ctx, &all, client.InNamespace(namespace))
 	for i, d := range all.Items {
@@ -54,9 +55,11 @@ func (m *mover) drop(t *testing.T, server client.Object) {
 			err = errors.Join(err, m.client.Delete(ctx, &all.Items[i]))
 		}
 	}
+
 	if err != nil {
 		t.Error(err)
 	}
+
 	server.SetNamespace(namespace)
 	server.SetName(m.server)
 	m.dropWithVolumes(t, server)
@@ -67,28 +70,34 @@ func (m *mover) verb(t *testing.T, verb string, args ...string) result {
 	began := time.Now()
 	r := m.plugin(t, 3*time.Minute, append([]string{"database", verb, m.server, "-n", namespace}, args...)...)
 	t.Logf("that took %.1f s", time.Since(began).Seconds())
+
 	return r
 }
 
 func (r result) tells(t *testing.T, code exit.Code, parts ...string) result {
 	t.Helper()
+
 	if r.code != int(code) {
 		t.Errorf("exit %d, want %d\n%s%s", r.code, code, r.stderr, r.stdout)
 	}
+
 	for _, part := range parts {
 		if !strings.Contains(strings.Join(strings.Fields(r.stderr+r.stdout), " "), part) {
 			t.Errorf("the command does not say %q", part)
 		}
 	}
+
 	return r
 }
 
 // arrived checks the rows of a database, that each replica has it, and that no upload is left.
 func (m *mover) arrived(t *testing.T, database, rows string) {
 	t.Helper()
+
 	if got := strings.Join(m.query(t, m.server, database, "SELECT v FROM dbo.t ORDER BY v"), " "); got != rows {
 		t.Errorf("%s has the rows %s, want %s", database, got, rows)
 	}
+
 	for _, replica := range m.waitGroup(t, m.server, "healthy", 2*time.Minute, healthy).ReplicaNames() {
 		count := "SELECT COUNT(*) AS n FROM sys.databases WHERE replica_id IS NOT NULL AND name = N'" +
 			strings.ReplaceAll(database, "'", "''") + "'"
@@ -96,18 +105,21 @@ func (m *mover) arrived(t *testing.T, database, rows string) {
 			t.Errorf("%s does not have %s in the group", replica, database)
 		}
 	}
+
 	m.leftNothing(t, "")
 }
 
 // leftNothing checks that no replica has an upload, and that no object has a name with a part.
 func (m *mover) leftNothing(t *testing.T, object string) {
 	t.Helper()
+
 	for _, replica := range m.group(t, m.server).ReplicaNames() {
 		if left := m.kubectl(t, "-n", namespace, "exec", replica, "--", "sh", "-c",
 			"ls -d "+v1alpha1.DirData+"/spool/upload-* 2>/dev/null; true").must(t, 0).stdout; left != "" {
 			t.Errorf("%s still has %s", replica, left)
 		}
 	}
+
 	if all := m.kubectl(t, "-n", namespace, "get", "sqldb", "-o",
 		`jsonpath={.items[?(@.spec.serverRef.name=="`+m.server+`")].metadata.name}`).must(t, 0).stdout; object != "" &&
 		strings.Contains(all, object) {
@@ -120,14 +132,17 @@ func (m *mover) large(database string, bytes int64) string {
 	m.old.Create(database, "FULL")
 	m.old.Insert(database, 7)
 	m.old.BackUp(database, windows.Full, database+".bak")
+
 	return m.old.Inflate(database+".bak", bytes)
 }
 
 func saveAs(t *testing.T, path string, content []byte) string {
 	t.Helper()
+
 	if err := os.WriteFile(path, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
@@ -182,17 +197,21 @@ func (m *mover) oddFolder(t *testing.T) {
 
 func (m *mover) badFiles(t *testing.T) {
 	var bacpac bytes.Buffer
+
 	w := zip.NewWriter(&bacpac)
 	if _, err := w.Create("Data/dbo.t/TableData-000-00000.BCP"); err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
+
 	m.large("Bad", 40<<20)
 	whole := m.old.Read("Bad.bak")
+
 	future := &mover{old: windows.Start(t, windows.Options{Major: 17})}
 	huge := saveAs(t, filepath.Join(t.TempDir(), "huge.bak"), whole[:1<<20])
 	if err := os.Truncate(huge, 4<<40); err != nil { // without blocks
 		t.Fatal(err)
 	}
+
 	for file, sentence := range map[string]string{
 		saveAs(t, m.old.Path("export.bak"), bacpac.Bytes()):          "is a .bacpac export",
 		saveAs(t, m.old.Path("noise.bak"), whole[1<<20:]):            "is not a SQL Server backup",
@@ -207,6 +226,7 @@ func (m *mover) badFiles(t *testing.T) {
 			file == huge; early && strings.Contains(r.stderr, "sending the files") {
 			t.Errorf("%s was sent, although its start tells", file)
 		}
+
 		m.leftNothing(t, "bad")
 	}
 }
@@ -231,11 +251,13 @@ func (m *mover) interrupted(t *testing.T) {
 			"waits for the backup files")
 	})
 	m.verb(t, "list").tells(t, exit.OK, v1alpha1.ReasonWaitingForUpload)
+
 	if u := uploadOf(t, m.verb(
 		t, "import", file, "--database", "Paused", "-o", "json",
 	).tells(t, exit.OK)); u.SentBytes > u.Bytes-20<<20 {
 		t.Errorf("the second command has sent %d of %d bytes", u.SentBytes, u.Bytes)
 	}
+
 	m.arrived(t, "Paused", "7")
 }
 
@@ -277,10 +299,12 @@ func (m *mover) cutOver(t *testing.T) {
 	statement := m.verb(t, "cutover", "store", "--wait=false").tells(t, exit.OK, windows.Name).stdout
 	run := m.start(t, "database", "cutover", m.server, "Store", "-n", namespace)
 	m.old.Exec(statement)
+
 	files, err := filepath.Glob(m.old.Path("*.trn"))
 	if err != nil || len(files) != 1 {
 		t.Fatalf("the statement has written %v, %v", files, err)
 	}
+
 	source.put(t, "shop/last.trn", m.old.Read(filepath.Base(files[0])))
 	run.wait(t).tells(t, exit.OK, "every commit of "+windows.Name, "after the request")
 	m.arrived(t, "Store", "1 2")

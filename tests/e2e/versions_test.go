@@ -37,11 +37,13 @@ var (
 // loadBuilds builds the images and loads them into the nodes. Their programs differ in size, as real ones do.
 func (e *env) loadBuilds(t *testing.T, builds ...build) {
 	t.Helper()
+
 	dir := t.TempDir()
 	program, err := os.ReadFile(filepath.Join(e.bin, "image", "sqlservr"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, b := range builds {
 		program = append(program, 0)
 		files := image.SimulatorFiles{
@@ -52,18 +54,23 @@ func (e *env) loadBuilds(t *testing.T, builds ...build) {
 		if err := os.WriteFile(files.SQLServr, program, 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		o := image.Simulator(files, b.image)
+
 		o.Env = append(append(o.Env, "MSSQLSIM_VERSION="+b.version, "MSSQLSIM_SCRIPT_SECONDS=3"), b.env...)
 		archive, err := os.Create(filepath.Join(dir, "mssqlsim-"+b.version+".tar"))
 		if err == nil {
 			err = image.Build(archive, o)
 		}
+
 		if err == nil {
 			err = archive.Close()
 		}
+
 		if err == nil {
 			err = e.cluster.LoadImage(t.Context(), archive.Name())
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -83,6 +90,7 @@ func (e *env) upgradeScene(t *testing.T, name string, from build) upgradeScene {
 	}
 	e.ensureGroup(t, top)
 	t.Cleanup(func() { e.removeAtEnd(t, "sqlag", name) })
+
 	return upgradeScene{e.scene(t, top, false, false)}
 }
 
@@ -91,9 +99,11 @@ func (e *env) removeAtEnd(t *testing.T, kind, name string) {
 	if kind == "sqli" {
 		o = &v1alpha1.SQLServerInstance{}
 	}
+
 	o.SetNamespace(namespace)
 	o.SetName(name)
 	e.reportIfFailed(t)
+
 	if err := e.client.Delete(context.WithoutCancel(t.Context()), o); client.IgnoreNotFound(err) != nil {
 		t.Error(err)
 	}
@@ -109,6 +119,7 @@ func (e *env) setImage(t *testing.T, kind, name, image string) {
 // await waits until a condition of the present spec says all of these things.
 func (s upgradeScene) await(t *testing.T, condition string, says ...string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	return s.e.waitGroup(t, s.group, condition+" "+strings.Join(says, ", "), 4*time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			c := meta.FindStatusCondition(g.Status.Conditions, condition)
@@ -117,6 +128,7 @@ func (s upgradeScene) await(t *testing.T, condition string, says ...string) *v1a
 					return false
 				}
 			}
+
 			return true
 		})
 }
@@ -138,16 +150,19 @@ func replicasWith(g *v1alpha1.SQLServerAvailabilityGroup, b build) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
 // step runs a subtest, and checks the writer's rows and its longest gap afterwards.
 func (s upgradeScene) step(t *testing.T, name string, longestGap time.Duration, f func(t *testing.T)) {
 	t.Helper()
+
 	if !t.Run(name, func(t *testing.T) {
 		s.client.reset(t)
 		f(t)
 		s.client.waitCount(t, 5, time.Minute)
+
 		if gap := s.client.check(t).LongestGap; gap > longestGap.Seconds() {
 			t.Errorf("writes stopped for %.1f s, want at most %s", gap, longestGap)
 		}
@@ -158,6 +173,7 @@ func (s upgradeScene) step(t *testing.T, name string, longestGap time.Duration, 
 
 func (s upgradeScene) pod(t *testing.T, name string) *corev1.Pod {
 	t.Helper()
+
 	pod := &corev1.Pod{}
 	if err := s.e.client.Get(t.Context(), client.ObjectKey{
 		Namespace: namespace,
@@ -167,21 +183,25 @@ func (s upgradeScene) pod(t *testing.T, name string) *corev1.Pod {
 	} else if err != nil {
 		t.Fatal(err)
 	}
+
 	return pod
 }
 
 func (s upgradeScene) uids(t *testing.T) (all string) {
 	t.Helper()
+
 	for _, name := range append([]string{s.primary}, s.secondaries...) {
 		if pod := s.pod(t, name); pod != nil && pod.DeletionTimestamp == nil {
 			all += string(pod.UID) + " "
 		}
 	}
+
 	return all
 }
 
 func (s upgradeScene) shows(t *testing.T, texts ...string) {
 	t.Helper()
+
 	out := strings.Join(
 		strings.Fields(s.e.plugin(t, 30*time.Second, "status", s.group, "-n", namespace, "-v").stdout), " ",
 	)
@@ -220,13 +240,16 @@ func testBuilds(t *testing.T, e *env) {
 			s.await(t, v1alpha1.ConditionImageReady, c[1:]...)
 			s.shows(t, c[2], "Healthy")
 		}
+
 		if s.uids(t) != before {
 			t.Error("a pod was replaced")
 		}
+
 		e.kubectl(t, "delete", "pod", s.secondaries[0], "-n", namespace).must(t, 0)
 		e.waitGroup(t, s.group, "whole again, without the probe pod",
 			2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				pod := s.pod(t, s.secondaries[0])
+
 				return pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].Ready &&
 					healthy(g) && replicasWith(g, sql2019) == 3 && s.pod(t, v1alpha1.ProbePodName(s.group)) == nil
 			})
@@ -236,10 +259,12 @@ func testBuilds(t *testing.T, e *env) {
 		e.setImage(t, "sqlag", s.group, sql2019No.image)
 		s.await(t, v1alpha1.ConditionRollingChange, v1alpha1.ReasonRolloutWaits, "1 of 3", "3417")
 		s.shows(t, "3417")
+
 		if s.pod(t, s.primary).UID != primary {
 			t.Error("the primary was replaced")
 		}
 	})
+
 	for _, b := range []build{sql2019CU, sql2019} {
 		s.step(t, "to "+b.version, oneSwitchover, func(t *testing.T) {
 			e.setImage(t, "sqlag", s.group, b.image)
@@ -258,10 +283,12 @@ func testMajorVersions(t *testing.T, e *env) {
 			return replicasWith(g, sql2022) > 0
 		})
 		e.setImage(t, "sqlag", s.group, sql2019.image)
+
 		for range s.secondaries {
 			g := e.waitGroup(t, s.group, "asking for reinit, or complete",
 				3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange)
+
 					return c.ObservedGeneration == g.Generation &&
 						(c.Reason == v1alpha1.ReasonRolloutComplete || advisedReinit(g) != "")
 				})
@@ -271,21 +298,26 @@ func testMajorVersions(t *testing.T, e *env) {
 				).must(t, 0)
 			}
 		}
+
 		s.runs(t, sql2019)
 	})
 	s.step(t, "2019 to 2025 without the controller", oneSwitchover, func(t *testing.T) {
 		e.setImage(t, "sqlag", s.group, sql2025.image)
 		s.await(t, v1alpha1.ConditionRollingChange, "1 of 3")
 		s.killController(t)
+
 		if g := s.await(t, v1alpha1.ConditionRollingChange,
 			"kubectl mssql failover "+s.group); g.Status.Version != sql2019.version {
 			t.Fatalf("the primary runs %s before a person has moved it", g.Status.Version)
 		}
+
 		s.shows(t, "not readable until the primary is upgraded")
+
 		if r := e.plugin(t, time.Minute, "failover", s.group, "-n", namespace, "--yes"); r.code == 0 ||
 			!strings.Contains(r.stderr, "cannot open the databases again") {
 			t.Fatal("--yes alone was enough, or the plan does not say that there is no way back")
 		}
+
 		e.plugin(t, 3*time.Minute, "failover", s.group, "-n", namespace, "--yes", "--confirm", s.group).must(t, 0)
 		s.runs(t, sql2025)
 		s.shows(t, "below level 170: orders (150)")
@@ -298,6 +330,7 @@ func testMajorVersions(t *testing.T, e *env) {
 		s.signal(t, s.primary, "STOP") // a killed one could be back, and be preferred, before the election
 		s.waitMoved(t)
 		s.runs(t, sql2022)
+
 		if out := e.kubectl(
 			t, "get", "events", "-n", namespace, "--field-selector", "reason="+v1alpha1.EventUpgradedByFailover,
 		).stdout; !strings.Contains(out, s.group) {
@@ -314,6 +347,7 @@ func advisedReinit(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			return strings.Fields(rest)[0]
 		}
 	}
+
 	return ""
 }
 
@@ -325,10 +359,12 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	t.Cleanup(func() { e.removeAtEnd(t, "sqli", name) })
 	await := func(b build, says string) {
 		t.Helper()
+
 		i := &v1alpha1.SQLServerInstance{}
 		if err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true,
 			func(ctx context.Context) (bool, error) {
 				err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, i)
+
 				return i.Status.Phase == v1alpha1.PhaseRunning &&
 					i.Status.Version == b.version &&
 					strings.Contains(fmt.Sprint(i.Status.Conditions), says), err
@@ -341,11 +377,13 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	await(sql2019, "kubectl mssql restart "+name)
 	e.kubectl(t, "delete", "pod", name+"-0", "-n", namespace).must(t, 0)
 	e.kubectl(t, "wait", "pod", name+"-0", "-n", namespace, "--for=create").must(t, 0)
+
 	if got := e.kubectl(
 		t, "get", "pod", name+"-0", "-n", namespace, "-o", "jsonpath={.spec.containers[0].image}",
 	).stdout; got != sql2019.image {
 		t.Fatalf("a deleted pod came back with %s", got)
 	}
+
 	await(sql2019, "kubectl mssql restart "+name)
 	e.plugin(t, 3*time.Minute, "restart", name, "-n", namespace, "--yes", "--confirm", name).must(t, 0)
 	await(sql2022, v1alpha1.ReasonRolloutComplete)

@@ -39,6 +39,7 @@ func TestDayTwoVolumes(t *testing.T) {
 	t.Run("files are on their volumes on every replica", func(t *testing.T) {
 		e.wantFiles(t, "orders", v1alpha1.VolumeData, v1alpha1.VolumeLog)
 		e.wantFiles(t, "tempdb", v1alpha1.VolumeTempDB, v1alpha1.VolumeTempDB)
+
 		if got := e.query(
 			t,
 			apart,
@@ -47,6 +48,7 @@ func TestDayTwoVolumes(t *testing.T) {
 		); !allBelow(got, v1alpha1.VolumeBackup) {
 			t.Errorf("backups went to %v", got)
 		}
+
 		if got := e.query(t, apart, "master",
 			"SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS folder"); !slices.Equal(got,
 			[]string{v1alpha1.VolumeBackup.MountPath()}) {
@@ -58,6 +60,7 @@ func TestDayTwoVolumes(t *testing.T) {
 		w.waitCount(t, 20, time.Minute)
 		t.Logf("longest gap of a switchover: %.1f s", w.check(t).LongestGap)
 		w.restoreBeside(t, "orders_then", first)
+
 		got := e.query(t, apart, "master",
 			"SELECT physical_name FROM sys.master_files WHERE type = 1 AND database_id = DB_ID(N'orders_then')")
 		if len(got) != 1 || !strings.HasPrefix(got[0], v1alpha1.VolumeLog.MountPath()+"/") {
@@ -94,6 +97,7 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 	}
 	defer e.dropWithVolumes(t, e.instanceWith(t, name, "--log-storage", "1Gi", "--tempdb-storage", "1Gi"))
 	e.query(t, name, "master", "CREATE DATABASE orders")
+
 	if got := tempdb(); !allBelow(got, v1alpha1.VolumeTempDB) {
 		t.Errorf("tempdb of a new server: %v", got)
 	}
@@ -108,9 +112,11 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 
 	remove()
 	e.instanceWith(t, name, "--log-storage", "1Gi")
+
 	if got := tempdb(); !allBelow(got, v1alpha1.VolumeData) {
 		t.Errorf("tempdb after its volume was deleted: %v", got)
 	}
+
 	e.query(t, name, "orders", "CREATE TABLE dbo.t (n int)")
 }
 
@@ -118,6 +124,7 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 func TestDayTwoVolumesFullLog(t *testing.T) {
 	e := dayTwo(t, needsVolumeDriver, needsServerFaults)
 	const name = "full"
+
 	class := &storagev1.StorageClass{
 		ObjectMeta:           metav1.ObjectMeta{Name: "small-logs"},
 		Provisioner:          csi.DriverName,
@@ -128,6 +135,7 @@ func TestDayTwoVolumesFullLog(t *testing.T) {
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), class)); err != nil {
 		t.Fatal(err)
 	}
+
 	defer e.dropWithVolumes(t,
 		e.instanceWith(t, name, "--memory", "4Gi", "--log-storage", "1Gi", "--log-storage-class", class.Name))
 	e.query(t, name, "master", "CREATE DATABASE orders")
@@ -153,6 +161,7 @@ func (e *env) instanceWith(t *testing.T, name string, flags ...string) *v1alpha1
 			"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "3m",
 		},
 			flags...)...).must(t, 0)
+
 	return &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 }
 
@@ -164,6 +173,7 @@ func allBelow(paths []string, kind v1alpha1.VolumeKind) bool {
 // wantFiles checks on every replica on which volumes a database has its data files and its log files.
 func (e *env) wantFiles(t *testing.T, database string, data, logs v1alpha1.VolumeKind) {
 	t.Helper()
+
 	for _, replica := range e.group(t, apart).ReplicaNames() {
 		got := e.query(t, apart, "master",
 			fmt.Sprintf("SELECT physical_name FROM sys.master_files WHERE database_id = DB_ID(N'%s') ORDER BY type",
@@ -185,6 +195,7 @@ func (e *env) patchVolumes(t *testing.T, volumes string) {
 func (e *env) mounts(t *testing.T, replica string, kind v1alpha1.VolumeKind) (exists, mounts bool) {
 	var pod corev1.Pod
 	err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &pod)
+
 	return err == nil, slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == kind.ClaimName(replica)
 	})
@@ -193,6 +204,7 @@ func (e *env) mounts(t *testing.T, replica string, kind v1alpha1.VolumeKind) (ex
 // waitMounted waits until the group is healthy, and all pods mount both the tempdb and the backup volume, or neither.
 func (e *env) waitMounted(t *testing.T, want bool) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
+
 	return e.waitGroup(t, apart, "rolled out", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		for _, replica := range g.ReplicaNames() {
 			for _, kind := range []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB, v1alpha1.VolumeBackup} {
@@ -201,6 +213,7 @@ func (e *env) waitMounted(t *testing.T, want bool) *v1alpha1.SQLServerAvailabili
 				}
 			}
 		}
+
 		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange)
 	})
 }
@@ -219,6 +232,7 @@ func (e *env) removeVolumes(t *testing.T, w *writer) {
 	released := func(kind v1alpha1.VolumeKind) bool {
 		var claim corev1.PersistentVolumeClaim
 		err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: kind.ClaimName(primary)}, &claim)
+
 		return err == nil && claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 	}
 	eventually(t, "done with the tempdb volume", time.Second, time.Minute, func() bool {
@@ -230,15 +244,19 @@ func (e *env) removeVolumes(t *testing.T, w *writer) {
 			return exists && !mounts
 		})
 	})
+
 	if released(v1alpha1.VolumeBackup) {
 		t.Error("the primary's backup volume is released while a backup waits on it")
 	}
+
 	e.setStoreKey(t, func(key string) string { return key })
 	g := e.waitMounted(t, false)
 	e.wantFiles(t, "tempdb", v1alpha1.VolumeData, v1alpha1.VolumeData)
+
 	if c := meta.FindStatusCondition(g.Status.Conditions,
 		v1alpha1.ConditionStorageResizing); !strings.Contains(c.Message, v1alpha1.VolumeBackup.ClaimName(primary)) {
 		t.Errorf("the retained PVCs are not named: %s", c.Message)
 	}
+
 	t.Logf("longest gap: %.1f s", w.check(t).LongestGap)
 }

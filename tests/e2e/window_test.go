@@ -40,13 +40,16 @@ func TestOptionsRestartWindow(t *testing.T) {
 		fmt.Sprintf(`{"spec":{"restartWindow":{"schedule":%q}}}`, daily(opens))).must(t, 0)
 	eventually(t, "restarted", time.Second, 4*time.Minute, func() bool {
 		var i v1alpha1.SQLServerInstance
+
 		return e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &i) == nil &&
 			meta.IsStatusConditionFalse(i.Status.Conditions, v1alpha1.ConditionRollingChange)
 	})
+
 	var pod corev1.Pod
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name + "-0"}, &pod); err != nil {
 		t.Fatal(err)
 	}
+
 	if late := pod.CreationTimestamp.Sub(opens); late < 0 ||
 		late > time.Minute ||
 		pod.Spec.Containers[0].Resources.Requests.Cpu().String() != "20m" {

@@ -46,6 +46,7 @@ func TestDatabases_JoinByThemselves(t *testing.T) {
 				Task:  ag.DatabaseTask{Group: "ag1", Name: "app"},
 				Say:   func(string, int) {},
 			}
+
 			_, err := j.Run(t.Context())
 			var e *ag.Error
 			if errors.As(err, &e) && e.Kind == ag.ErrPerson {

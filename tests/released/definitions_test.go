@@ -27,10 +27,12 @@ type definition struct {
 // definitions of today, by kind.
 func definitions(t *testing.T) map[string]definition {
 	t.Helper()
+
 	crds, err := manifests.CRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out := map[string]definition{}
 	for _, u := range crds {
 		kind, _, _ := unstructured.NestedString(u.Object, "spec", "names", "kind")
@@ -39,33 +41,41 @@ func definitions(t *testing.T) map[string]definition {
 		d.validator = validator(t, d.schema)
 		v1 := &apiextensionsv1.JSONSchemaProps{}
 		props := &apiextensions.JSONSchemaProps{}
+
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(d.schema, v1); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(
 			v1, props, nil,
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		if d.shape, err = schema.NewStructural(props); err != nil {
 			t.Fatal(err)
 		}
+
 		out[kind] = d
 	}
+
 	return out
 }
 
 // validator of a JSON schema.
 func validator(t *testing.T, schema map[string]any) *validate.SchemaValidator {
 	t.Helper()
+
 	text, err := json.Marshal(schema)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s := &spec.Schema{}
 	if err := json.Unmarshal(text, s); err != nil {
 		t.Fatal(err)
 	}
+
 	return validate.NewSchemaValidator(s, nil, "", strfmt.Default)
 }
 
@@ -73,6 +83,7 @@ func validator(t *testing.T, schema map[string]any) *validate.SchemaValidator {
 func (d definition) served(u *unstructured.Unstructured) *unstructured.Unstructured {
 	u = u.DeepCopy()
 	fill(u.Object, d.schema)
+
 	return u
 }
 
@@ -80,11 +91,13 @@ func fill(v any, schema map[string]any) {
 	for _, e := range list(v) {
 		fill(e, object(schema["items"]))
 	}
+
 	m := object(v)
 	for name, s := range object(schema["properties"]) {
 		if d, ok := object(s)["default"]; ok && m != nil && m[name] == nil {
 			m[name] = runtime.DeepCopyJSONValue(d)
 		}
+
 		fill(m[name], object(s))
 	}
 }
@@ -103,11 +116,13 @@ func TestStatus_StaysWithinTheLimitsOfReleases(t *testing.T) {
 				}
 			}
 		}
+
 		for name, field := range object(then["properties"]) {
 			if name != "request" { // a copy of the spec, which those definitions have accepted
 				walk(t, at+"."+name, object(field), object(object(now["properties"])[name]))
 			}
 		}
+
 		if items := object(then["items"]); items != nil {
 			walk(t, at+"[]", items, object(now["items"]))
 		}
@@ -141,6 +156,7 @@ func TestStored_FitsTheDefinitions(t *testing.T) {
 			for _, field := range cut {
 				r.Broken(u.GetKind()+" "+field, "an API server drops this field of stored resources")
 			}
+
 			for _, err := range d.validator.Validate(d.served(u).Object).Errors {
 				r.Broken(u.GetKind()+" "+u.GetName(), "an API server refuses the stored resource: "+err.Error())
 			}

@@ -30,11 +30,13 @@ func TestStored_AnAPIServerTakesTheResources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	Check(t, "api server", func(t *testing.T, r *Release) {
 		resources := everyResource(t, r)
 		for _, name := range r.Glob("surface/samples/*.yaml") {
 			resources = append(resources, parse(t, r.Read(name))...)
 		}
+
 		for i, u := range resources {
 			keepCreated(t, r, api, fmt.Sprintf("of-%s-%d", strings.ReplaceAll(r.Version, ".", "-"), i), u)
 		}
@@ -44,24 +46,30 @@ func TestStored_AnAPIServerTakesTheResources(t *testing.T) {
 // keepCreated creates a resource with its status in a namespace of its own.
 func keepCreated(t *testing.T, r *Release, api client.Client, namespace string, then *unstructured.Unstructured) {
 	t.Helper()
+
 	if err := api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}); err != nil {
 		t.Fatal(err)
 	}
+
 	now := then.DeepCopy()
 	now.SetNamespace(namespace)
 	now.SetResourceVersion("")
 	now.SetUID("")
+
 	if err := api.Create(t.Context(), now); err != nil {
 		r.Broken(manifests.Describe(then), "it is refused: "+err.Error())
 		return
 	}
+
 	if status, ok := then.Object["status"]; ok {
 		now.Object["status"] = then.DeepCopy().Object["status"]
 		if err := api.Status().Update(t.Context(), now); err != nil {
 			r.Broken(manifests.Describe(then)+" status", "it is refused: "+err.Error())
 			return
 		}
+
 		r.KeepMembers(then.GetKind()+".status", encoded(t, status), encoded(t, now.Object["status"]))
 	}
+
 	r.KeepMembers(then.GetKind()+".spec", encoded(t, then.Object["spec"]), encoded(t, now.Object["spec"]))
 }

@@ -20,6 +20,7 @@ func (f Facts) String() string {
 	for _, k := range slices.Sorted(maps.Keys(f)) {
 		fmt.Fprintf(&b, "%s = %s\n", k, f[k])
 	}
+
 	return b.String()
 }
 
@@ -32,6 +33,7 @@ func Metrics(c prometheus.Collector) Facts {
 		defer close(ch)
 		c.Describe(ch)
 	}()
+
 	f := Facts{}
 	for d := range ch {
 		if m := described.FindStringSubmatch(d.String()); m != nil {
@@ -43,5 +45,6 @@ func Metrics(c prometheus.Collector) Facts {
 			}
 		}
 	}
+
 	return f
 }

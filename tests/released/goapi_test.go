@@ -18,6 +18,7 @@ import (
 // with their signatures, types with their fields. Only the folder is read, no dependency.
 func goAPI(dir string) (Facts, error) {
 	set := token.NewFileSet()
+
 	packages, err := parser.ParseDir(
 		set,
 		dir,
@@ -27,12 +28,15 @@ func goAPI(dir string) (Facts, error) {
 	if err != nil || len(packages) != 1 {
 		return nil, fmt.Errorf("%s: expected one package, got %d: %w", dir, len(packages), err)
 	}
+
 	f := Facts{}
+
 	text := func(n ast.Node) string {
 		var b bytes.Buffer
 		if err := printer.Fprint(&b, set, n); err != nil {
 			return err.Error()
 		}
+
 		return strings.Join(strings.Fields(b.String()), " ")
 	}
 	var files []*ast.File
@@ -44,14 +48,17 @@ func goAPI(dir string) (Facts, error) {
 			}
 		}
 	}
+
 	// Types of other packages stay unknown; constants need none.
 	config := types.Config{Importer: noImports{}, Error: func(error) {}, IgnoreFuncBodies: true}
+
 	p, _ := config.Check(dir, set, files, nil)
 	for _, name := range p.Scope().Names() {
 		if c, ok := p.Scope().Lookup(name).(*types.Const); ok && c.Exported() && c.Val().Kind() != constant.Unknown {
 			f["const "+name] = c.Val().ExactString()
 		}
 	}
+
 	return f, nil
 }
 
@@ -68,8 +75,10 @@ func declaration(f Facts, d ast.Decl, text func(ast.Node) string) {
 			if !ast.IsExported(receiver) {
 				return
 			}
+
 			name = "method " + receiver + "." + d.Name.Name
 		}
+
 		if d.Name.IsExported() {
 			f[name] = signature(d.Type, text)
 		}
@@ -93,8 +102,10 @@ func signature(t *ast.FuncType, text func(ast.Node) string) string {
 				}
 			}
 		}
+
 		return "(" + strings.Join(out, ", ") + ")"
 	}
+
 	return list(t.Params) + " " + list(t.Results)
 }
 
@@ -105,11 +116,13 @@ func typeOf(f Facts, s *ast.TypeSpec, text func(ast.Node) string) {
 		f[name] = text(s.Type)
 		return
 	}
+
 	f[name] = "struct"
 	for _, field := range st.Fields.List {
 		if len(field.Names) == 0 {
 			f[name+" embeds "+text(field.Type)] = "yes"
 		}
+
 		for _, n := range field.Names {
 			if n.IsExported() {
 				f[name+"."+n.Name] = text(field.Type)

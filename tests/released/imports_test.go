@@ -30,6 +30,7 @@ func TestImports_EndWithTheSameBackup(t *testing.T) {
 	Check(t, "imports", func(_ *testing.T, r *Release) {
 		full := file(1, chain.Full, "Sales", "A", "1")
 		full.Modified = time.Unix(2, 0)
+
 		d, _ := foreign.NewCatalog([]foreign.File{
 			full,
 			{Doubtful: true, Modified: time.Unix(1, 0)},
@@ -37,6 +38,7 @@ func TestImports_EndWithTheSameBackup(t *testing.T) {
 		if obstacles := d.Incomplete(d.Backup("1").Set); len(obstacles) > 0 {
 			r.Broken("an unreadable backup that was copied before the last one", fmt.Sprint(obstacles))
 		}
+
 		for thing, c := range map[string]struct {
 			second foreign.File
 			last   string

@@ -12,6 +12,7 @@ import (
 func Keys(name string, of any) Facts {
 	f := Facts{}
 	addKeys(f, name, reflect.TypeOf(of), nil)
+
 	return f
 }
 
@@ -19,21 +20,26 @@ func addKeys(f Facts, at string, t reflect.Type, above []reflect.Type) {
 	for t != nil && t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	if t == nil {
 		f[at] = "anything"
 		return
 	}
+
 	if p := reflect.PointerTo(t); p.Implements(reflect.TypeFor[json.Marshaler]()) ||
 		p.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
 		f[at] = "own text" // such as a time
 		return
 	}
+
 	switch t.Kind() {
 	case reflect.Struct:
 		f[at] = "object"
+
 		if slices.Contains(above, t) {
 			return
 		}
+
 		above = append(above, t)
 		for i := range t.NumField() {
 			field := t.Field(i)
@@ -47,8 +53,10 @@ func addKeys(f Facts, at string, t reflect.Type, above []reflect.Type) {
 			case tag == "":
 				tag = field.Name
 			}
+
 			key := at + "." + tag
 			addKeys(f, key, field.Type, above)
+
 			if !strings.Contains(options, "omit") {
 				f[key+" always there"] = "yes"
 			}

@@ -20,6 +20,7 @@ func lost(out []Loss, at string, then, now any) []Loss {
 		if !ok {
 			return append(out, Loss{Path: at, How: "it was an object and is " + short(now)})
 		}
+
 		for _, k := range slices.Sorted(maps.Keys(x)) {
 			v := x[k]
 			if w, ok := y[k]; ok {
@@ -33,6 +34,7 @@ func lost(out []Loss, at string, then, now any) []Loss {
 		if !ok || len(x) != len(y) {
 			return append(out, Loss{Path: at, How: fmt.Sprintf("it was %s and is %s", short(then), short(now))})
 		}
+
 		for i := range x {
 			out = lost(out, at+"[]", x[i], y[i])
 		}
@@ -41,6 +43,7 @@ func lost(out []Loss, at string, then, now any) []Loss {
 			return append(out, Loss{Path: at, How: fmt.Sprintf("it was %s and is %s", short(then), short(now))})
 		}
 	}
+
 	return out
 }
 
@@ -65,8 +68,10 @@ func empty(v any) bool {
 				return false
 			}
 		}
+
 		return true
 	}
+
 	return false
 }
 
@@ -75,8 +80,10 @@ func short(v any) string {
 	if err != nil {
 		return fmt.Sprint(v)
 	}
+
 	if len(b) > 120 {
 		return string(b[:120]) + "…"
 	}
+
 	return string(b)
 }

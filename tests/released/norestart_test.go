@@ -27,6 +27,7 @@ func TestNoRestart(t *testing.T) {
 				resources[u.GetName()] = u
 			}
 		}
+
 		children := parse(t, r.Read("objects/children.yaml"))
 		secrets := map[string]*corev1.Secret{}
 		for _, u := range children {
@@ -38,21 +39,26 @@ func TestNoRestart(t *testing.T) {
 				}
 			}
 		}
+
 		pods := 0
 		for _, pod := range children {
 			if pod.GetKind() != "Pod" {
 				continue
 			}
+
 			pods++
+
 			u := resources[pod.GetLabels()[v1alpha1.LabelInstance]]
 			resource, ok := typed(t, all[u.GetKind()].served(u)).(client.Object)
 			if !ok {
 				t.Fatalf("%s is no resource", u.GetName())
 			}
+
 			now := podDigest(t, resource, pod.GetName(), secrets)
 			if withBackups := digestWithBackups(t, resource, pod.GetName(), secrets); withBackups != now {
 				t.Errorf("setting spec.backup restarts pod %s", pod.GetName())
 			}
+
 			if then := pod.GetAnnotations()[v1alpha1.Group+"/pod-digest"]; now != then {
 				r.Broken("pod "+pod.GetName(), fmt.Sprintf("its digest was %s and is %s, "+
 					"so an upgrade of the operator restarts every server like it. "+
@@ -61,6 +67,7 @@ func TestNoRestart(t *testing.T) {
 					"pkg/controller/scope/managerconfig.go", then, now))
 			}
 		}
+
 		if pods == 0 {
 			t.Error("the release has no pods")
 		}
@@ -70,11 +77,13 @@ func TestNoRestart(t *testing.T) {
 // digestWithBackups sets spec.backup in the resource, and returns the digest that a pod must then have.
 func digestWithBackups(t *testing.T, resource client.Object, pod string, secrets map[string]*corev1.Secret) string {
 	t.Helper()
+
 	if err := json.Unmarshal(
 		[]byte(`{"spec":{"backup":{"retentionDays":7,"store":{"s3":{"bucket":"sql"}}}}}`), resource,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	return podDigest(t, resource, pod, secrets)
 }
 
@@ -91,5 +100,6 @@ func podDigest(t *testing.T, resource client.Object, pod string, secrets map[str
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return digest
 }

@@ -19,6 +19,7 @@ func Object[T any](r *Release, file, kind, name string) *T {
 	documents := yaml.NewYAMLToJSONDecoder(bytes.NewReader(r.Read(file)))
 	for {
 		var document json.RawMessage
+
 		err := documents.Decode(&document)
 		if errors.Is(err, io.EOF) {
 			r.t.Fatalf("%s/%s has no %s %s", r.Version, file, kind, name)
@@ -28,6 +29,7 @@ func Object[T any](r *Release, file, kind, name string) *T {
 		if err := errors.Join(err, json.Unmarshal(document, &header)); err != nil {
 			r.t.Fatalf("%s/%s: %v", r.Version, file, err)
 		}
+
 		if matches, _ := path.Match(name, header.Name); !matches || header.Kind != kind {
 			continue
 		}
@@ -36,6 +38,7 @@ func Object[T any](r *Release, file, kind, name string) *T {
 		if err := json.Unmarshal(document, object); err != nil {
 			r.t.Fatalf("%s/%s: %s %s: %v", r.Version, file, kind, name, err)
 		}
+
 		return object
 	}
 }

@@ -19,10 +19,12 @@ import (
 // parse reads manifests.
 func parse(t *testing.T, text []byte) []*unstructured.Unstructured {
 	t.Helper()
+
 	objects, err := manifests.Parse(text)
 	if err != nil || len(objects) == 0 {
 		t.Fatalf("%d objects: %v", len(objects), err)
 	}
+
 	return objects
 }
 
@@ -35,6 +37,7 @@ var fluid = []string{
 // containers and volumes, the keys of its data, its alerts, and the rights it gives.
 func names(u *unstructured.Unstructured) Facts {
 	f := Facts{}
+
 	me := manifests.Describe(u)
 	f[me] = "object"
 	for k, v := range u.GetLabels() {
@@ -42,26 +45,32 @@ func names(u *unstructured.Unstructured) Facts {
 			f[me+" label "+k] = v
 		}
 	}
+
 	for _, field := range []string{"data", "stringData", "binaryData"} {
 		for k := range object(u.Object[field]) {
 			f[me+" key "+k] = "yes"
 		}
 	}
+
 	spec := object(u.Object["spec"])
 	selector := object(spec["selector"])
 	if m := object(selector["matchLabels"]); m != nil {
 		selector = m
 	}
+
 	for k, v := range selector {
 		f[me+" selects "+k] = fmt.Sprint(v)
 	}
+
 	for _, p := range list(spec["ports"]) {
 		f[fmt.Sprintf("%s port %v", me, object(p)["name"])] = fmt.Sprint(object(p)["port"])
 	}
+
 	pod := spec
 	if template := object(spec["template"]); template != nil {
 		pod = object(template["spec"])
 	}
+
 	for _, field := range []string{"initContainers", "containers", "volumes"} {
 		for _, c := range list(pod[field]) {
 			part := fmt.Sprintf("%s %s %v", me, strings.TrimSuffix(field, "s"), object(c)["name"])
@@ -69,19 +78,23 @@ func names(u *unstructured.Unstructured) Facts {
 			for _, p := range list(object(c)["ports"]) {
 				f[fmt.Sprintf("%s port %v", part, object(p)["name"])] = fmt.Sprint(object(p)["containerPort"])
 			}
+
 			for _, m := range list(object(c)["volumeMounts"]) {
 				f[fmt.Sprintf("%s path %v", part, object(m)["mountPath"])] = fmt.Sprint(object(m)["name"])
 			}
 		}
 	}
+
 	for _, g := range list(spec["groups"]) {
 		for _, a := range list(object(g)["rules"]) {
 			f[fmt.Sprintf("%s alert %v", me, object(a)["alert"])] = "yes"
 		}
 	}
+
 	for _, rule := range list(u.Object["rules"]) {
 		addRights(f, me, object(rule))
 	}
+
 	return f
 }
 
@@ -90,6 +103,7 @@ func addRights(f Facts, me string, rule map[string]any) {
 	if len(only) == 0 {
 		only = []any{""}
 	}
+
 	for _, g := range list(rule["apiGroups"]) {
 		for _, res := range list(rule["resources"]) {
 			for _, verb := range list(rule["verbs"]) {
@@ -110,12 +124,14 @@ func namesOf(objects []*unstructured.Unstructured, keep func(fact string) bool) 
 			}
 		}
 	}
+
 	return f
 }
 
 // children are the objects that today's operator makes for a resource.
 func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstructured {
 	t.Helper()
+
 	var s desired.Server
 	switch r := typed(t, u).(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
@@ -123,11 +139,14 @@ func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstru
 	case *v1alpha1.SQLServerInstance:
 		s = desired.For(r)
 	}
+
 	if s.Spec.ActiveDirectory != nil {
 		s.Directory = &directory.Domain{} // the reconciler sets it once the keytab is usable
 	}
+
 	authority := s.CASecret([]byte("x"), []byte("x"))
 	authority.Data[v1alpha1.TrustedKey] = []byte("x") // the reconciler adds it for further authorities
+
 	objects := []runtime.Object{
 		s.ServiceAccount(), s.Role(), s.RoleBinding(), s.ConfigMap("instance.json", "{}"),
 		s.SASecret("x"), s.OperatorSecret("x"), authority, s.CAConfigMap([]byte("x"), []byte("x")),
@@ -137,9 +156,11 @@ func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstru
 	if budget := s.PodDisruptionBudget(); budget != nil {
 		objects = append(objects, budget)
 	}
+
 	for _, service := range s.Services() {
 		objects = append(objects, service)
 	}
+
 	for _, replica := range s.Replicas {
 		objects = append(
 			objects,
@@ -151,20 +172,24 @@ func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstru
 			objects = append(objects, s.Claim(replica, v))
 		}
 	}
+
 	var out []*unstructured.Unstructured
 	for _, o := range objects {
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		out = append(out, &unstructured.Unstructured{Object: m})
 	}
+
 	return out
 }
 
 // typed gives a custom resource as the operator reads it.
 func typed(t *testing.T, u *unstructured.Unstructured) runtime.Object {
 	t.Helper()
+
 	var into runtime.Object = &v1alpha1.SQLServerAvailabilityGroup{}
 	switch u.GetKind() {
 	case desired.KindInstance:
@@ -174,9 +199,11 @@ func typed(t *testing.T, u *unstructured.Unstructured) runtime.Object {
 	case "SQLServerLogin":
 		into = &v1alpha1.SQLServerLogin{}
 	}
+
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, into); err != nil {
 		t.Fatalf("%s: %v", manifests.Describe(u), err)
 	}
+
 	return into
 }
 
@@ -185,5 +212,6 @@ func merge(all ...Facts) Facts {
 	for _, a := range all {
 		maps.Copy(f, a)
 	}
+
 	return f
 }

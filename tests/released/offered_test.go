@@ -41,21 +41,25 @@ import (
 // program is the whole command line, with the defaults that it has in an empty environment.
 func program(t *testing.T) Facts {
 	t.Helper()
+
 	for _, name := range []string{
 		"HOME", "KUBECACHEDIR", "KUBECONFIG", "OPERATOR_IMAGE", "OPERATOR_IMAGE_PULL_POLICY", "POD_NAMESPACE", "PATH",
 	} {
 		t.Setenv(name, "")
 	}
+
 	t.Setenv("HOME", "/home/user")
 	streams, _, _, _ := iostreams.Test()
 	root := cli.NewRoot("kubectl-mssql", streams)
 	root.AddCommand(
 		instance.NewCommand(genericiooptions.IOStreams{}), controller.NewCommand(genericiooptions.IOStreams{}, nil),
 	)
+
 	f := verbs(root)
 	for k, v := range f { // a default may be of the program's own version
 		f[k] = strings.ReplaceAll(v, ":"+version.Get().Version, ":VERSION")
 	}
+
 	return f
 }
 
@@ -78,6 +82,7 @@ func documents() Facts {
 	} {
 		maps.Copy(f, Keys(name, d))
 	}
+
 	return f
 }
 
@@ -103,6 +108,7 @@ func managers() Facts {
 	} {
 		maps.Copy(f, Keys(name, d))
 	}
+
 	f["paths"] = strings.Join([]string{
 		managerapi.PathStatus, managerapi.PathSeal, managerapi.PathFailsafe, managerapi.PathSeen,
 	}, " ")
@@ -112,6 +118,7 @@ func managers() Facts {
 	} {
 		f["path "+path] = "yes"
 	}
+
 	restorePlan := managerapi.PlanQuery{
 		Archive:  "ARCHIVE",
 		Database: "DATABASE",
@@ -127,6 +134,7 @@ func managers() Facts {
 			f["path "+path+" parameter "+name] = query.Get(name)
 		}
 	}
+
 	return f
 }
 
@@ -144,6 +152,7 @@ func exitCodes() Facts {
 	} {
 		f["plugin: "+name] = strconv.Itoa(int(c))
 	}
+
 	for name, c := range map[string]int{
 		"stopped cleanly":              instanceexit.Clean,
 		"configuration":                instanceexit.Config,
@@ -157,6 +166,7 @@ func exitCodes() Facts {
 	} {
 		f["container: "+name] = strconv.Itoa(c)
 	}
+
 	return f
 }
 
@@ -165,6 +175,7 @@ func exitCodes() Facts {
 func verbs(root *cobra.Command) Facts {
 	f := Facts{}
 	addVerbs(f, "", root)
+
 	return f
 }
 
@@ -175,6 +186,7 @@ func addVerbs(f Facts, prefix string, cmd *cobra.Command) {
 		for _, a := range c.Aliases {
 			f[name+" alias "+a] = "yes"
 		}
+
 		if c.Runnable() {
 			for n := range 4 {
 				if c.ValidateArgs(slices.Repeat([]string{"a"}, n)) == nil {
@@ -182,6 +194,7 @@ func addVerbs(f Facts, prefix string, cmd *cobra.Command) {
 				}
 			}
 		}
+
 		c.InitDefaultHelpFlag()
 		c.InheritedFlags() // merges the parents' flags
 		c.Flags().VisitAll(func(fl *pflag.Flag) {
@@ -190,6 +203,7 @@ func addVerbs(f Facts, prefix string, cmd *cobra.Command) {
 			if fl.NoOptDefVal != "" {
 				f[flag+" without a value"] = strconv.Quote(fl.NoOptDefVal)
 			}
+
 			if fl.Shorthand != "" {
 				f[name+" -"+fl.Shorthand] = "--" + fl.Name
 			}

@@ -95,33 +95,41 @@ type Release struct {
 // corrected.txt that no release needs any more.
 func Check(t *testing.T, area string, check func(t *testing.T, r *Release)) {
 	t.Helper()
+
 	if !slices.Contains(Areas, area) {
 		t.Fatalf("%q is not in released.Areas", area)
 	}
+
 	text, err := frozen.ReadFile("corrected.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all, err := corrections(string(text))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	corrected := map[string]bool{}
 	for _, c := range all {
 		if c.area == area {
 			corrected[c.thing] = false
 		}
 	}
+
 	releases, err := fs.Glob(frozen, "[0-9]*")
 	if err != nil || len(releases) == 0 {
 		t.Fatalf("no release is there: %v", err)
 	}
+
 	for _, v := range releases {
 		check(t, &Release{Version: v, t: t, area: area, corrected: corrected, told: map[string]bool{}})
 	}
+
 	if t.Failed() {
 		return // a check that ended early has not needed every line
 	}
+
 	for _, thing := range slices.Sorted(maps.Keys(corrected)) {
 		if !corrected[thing] {
 			t.Errorf("tests/released/corrected.txt: %q is as it was released: remove the line", area+": "+thing)
@@ -132,9 +140,11 @@ func Check(t *testing.T, area string, check func(t *testing.T, r *Release)) {
 // CheckSince is Check for something that came with a release.
 func CheckSince(t *testing.T, version, area string, check func(t *testing.T, r *Release)) {
 	t.Helper()
+
 	if _, err := fs.Stat(frozen, version); err != nil {
 		t.Fatal(err)
 	}
+
 	Check(t, area, func(t *testing.T, r *Release) {
 		if r.Since(version) {
 			check(t, r)
@@ -152,6 +162,7 @@ func corrections(text string) ([]correction, error) {
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
+
 		what, why, _ := strings.Cut(line, " # ")
 		area, thing, _ := strings.Cut(strings.TrimSpace(what), ": ")
 		if !slices.Contains(Areas, area) || thing == "" || strings.TrimSpace(why) == "" {
@@ -160,21 +171,26 @@ func corrections(text string) ([]correction, error) {
 				i+1, strings.Join(Areas, ", "), line,
 			)
 		}
+
 		out = append(out, correction{area: area, thing: thing})
 	}
+
 	return out, nil
 }
 
 // Broken reports a promise that is not kept, unless corrected.txt lists it.
 func (r *Release) Broken(thing, how string) {
 	r.t.Helper()
+
 	if _, ok := r.corrected[thing]; ok {
 		r.corrected[thing] = true
 		return
 	}
+
 	if r.told[thing] {
 		return
 	}
+
 	r.told[thing] = true
 	r.t.Errorf("release %s promised %s: %s: %s.\n\tBring it back: users, scripts and older operators rely on it. "+
 		"If the released result was wrong, add this line to tests/released/corrected.txt:\n\t%s: %s # WHY",
@@ -190,21 +206,26 @@ func (r *Release) Since(first string) bool {
 func (r *Release) Read(name string) []byte {
 	r.t.Helper()
 	name = path.Join(r.Version, name)
+
 	b, err := frozen.ReadFile(name)
 	if err == nil {
 		return b
 	}
+
 	packed, errPacked := frozen.ReadFile(name + ".gz")
 	if errPacked != nil {
 		r.t.Fatal(err)
 	}
+
 	z, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		r.t.Fatalf("%s.gz: %v", name, err)
 	}
+
 	if b, err = io.ReadAll(z); err != nil {
 		r.t.Fatalf("%s.gz: %v", name, err)
 	}
+
 	return b
 }
 
@@ -214,34 +235,42 @@ func (r *Release) Lines(name string) []string {
 	var out []string
 	s := bufio.NewScanner(bytes.NewReader(r.Read(name)))
 	s.Buffer(nil, 1<<24)
+
 	for s.Scan() {
 		if s.Text() != "" {
 			out = append(out, s.Text())
 		}
 	}
+
 	if s.Err() != nil || len(out) == 0 {
 		r.t.Fatalf("%s/%s holds nothing: %v", r.Version, name, s.Err())
 	}
+
 	return out
 }
 
 // Glob lists the release's files that match, without their ending .gz.
 func (r *Release) Glob(pattern string) []string {
 	r.t.Helper()
+
 	var out []string
 	for _, p := range []string{pattern, pattern + ".gz"} {
 		names, err := fs.Glob(frozen, path.Join(r.Version, p))
 		if err != nil {
 			r.t.Fatal(err)
 		}
+
 		for _, n := range names {
 			out = append(out, strings.TrimSuffix(strings.TrimPrefix(n, r.Version+"/"), ".gz"))
 		}
 	}
+
 	if len(out) == 0 {
 		r.t.Fatalf("release %s holds no %s", r.Version, pattern)
 	}
+
 	slices.Sort(out)
+
 	return slices.Compact(out)
 }
 
@@ -249,34 +278,41 @@ func (r *Release) Glob(pattern string) []string {
 func (r *Release) Spool(file string) string {
 	r.t.Helper()
 	volume, _, _ := strings.Cut(file, "/spool/")
+
 	dir := r.t.TempDir()
 	files, err := fs.Sub(frozen, path.Join(r.Version, volume, "spool"))
 	if err == nil {
 		err = os.CopyFS(dir, files)
 	}
+
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	return dir
 }
 
 // Keep compares the facts in a file of the release with those of today. New ones are welcome.
 func (r *Release) Keep(name string, now Facts) {
 	r.t.Helper()
+
 	then := Facts{}
 	for _, line := range r.Lines(name) {
 		what, value, ok := strings.Cut(line, " = ")
 		if !ok {
 			r.t.Fatalf("%s/%s: %q is no fact", r.Version, name, line)
 		}
+
 		then[what] = value
 	}
+
 	r.KeepFacts(then, now)
 }
 
 // KeepFacts compares two sets of facts.
 func (r *Release) KeepFacts(then, now Facts) {
 	r.t.Helper()
+
 	for _, what := range slices.Sorted(maps.Keys(then)) {
 		value, ok := now[what]
 		switch {
@@ -291,6 +327,7 @@ func (r *Release) KeepFacts(then, now Facts) {
 // KeepMembers compares two JSON values: whatever the first holds must be in the second.
 func (r *Release) KeepMembers(thing string, then, now any) {
 	r.t.Helper()
+
 	for _, l := range Lost(then, now) {
 		r.Broken(thing+" "+l.Path, l.How)
 	}
@@ -299,14 +336,17 @@ func (r *Release) KeepMembers(thing string, then, now any) {
 // KeepRead compares a JSON text of the release with what today's reader has returned for it.
 func (r *Release) KeepRead(thing string, text []byte, read any, failure error) {
 	r.t.Helper()
+
 	if failure != nil {
 		r.Broken(thing, "it cannot be read: "+failure.Error())
 		return
 	}
+
 	again, err := json.Marshal(read)
 	var then, now any
 	if err = errors.Join(err, json.Unmarshal(text, &then), json.Unmarshal(again, &now)); err != nil {
 		r.t.Fatalf("%s: %v", thing, err)
 	}
+
 	r.KeepMembers(thing, then, now)
 }

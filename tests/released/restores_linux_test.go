@@ -24,6 +24,7 @@ func TestRestores_ChooseAsReleased(t *testing.T) {
 	rig.Insert("orders", 1)
 	rig.Run("BACKUP LOG orders TO DISK = N'NUL'")
 	rig.Restored(restores.Task("orders", time.Time{}, "copy", ag.RestoreBeside))
+
 	var err error
 	for _, life := range []string{"first", "second"} {
 		rig.Archive, err = archive.Create(t.Context(), s, archive.Info{
@@ -35,11 +36,13 @@ func TestRestores_ChooseAsReleased(t *testing.T) {
 		rig.Create(life)
 		rig.BackUp(life, chain.Full)
 	}
+
 	_, _, err = serverplan.Make(t.Context(), s, serverplan.Request{Recovery: backup.Recovery{Server: "demo"}})
 	Check(t, "restores", func(_ *testing.T, r *Release) {
 		if len(rig.Rows("copy")) > 0 {
 			r.Broken("now is the end of the backups", "it has later rows")
 		}
+
 		if refusal, is := errors.AsType[*serverplan.Refusal](err); is {
 			r.Broken("a recovery takes the newest archive", refusal.Message)
 		}

@@ -15,11 +15,13 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 		r.Broken(at, "it is gone")
 		return
 	}
+
 	for _, word := range []string{
 		"type", "default", "format", "pattern", "x-kubernetes-list-type", "x-kubernetes-list-map-keys",
 		"x-kubernetes-int-or-string",
 	} {
 		a := then[word]
+
 		b := now[word]
 		loosened := (b == nil && (word == "pattern" || word == "format")) ||
 			(word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|"))
@@ -27,41 +29,51 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 			r.Broken(at+" "+word, fmt.Sprintf("it was %s and is %s", short(a), short(b)))
 		}
 	}
+
 	for _, word := range []string{"nullable", "x-kubernetes-preserve-unknown-fields"} {
 		if then[word] == true && now[word] != true {
 			r.Broken(at+" "+word, "it is gone")
 		}
 	}
+
 	for _, word := range []string{"minimum", "minLength", "minItems", "minProperties"} {
 		keepLimit(r, at, word, then[word], now[word], func(a, b float64) bool { return b <= a })
 	}
+
 	for _, word := range []string{"maximum", "maxLength", "maxItems", "maxProperties"} {
 		keepLimit(r, at, word, then[word], now[word], func(a, b float64) bool { return b >= a })
 	}
+
 	if allowed := list(now["enum"]); allowed != nil {
 		for _, v := range list(then["enum"]) {
 			if !slices.Contains(allowed, v) {
 				r.Broken(fmt.Sprintf("%s value %v", at, v), "it is refused now")
 			}
 		}
+
 		if then["enum"] == nil {
 			r.Broken(at+" enum", "every value was accepted, now only some are")
 		}
 	}
+
 	for _, v := range list(now["required"]) {
 		if !slices.Contains(list(then["required"]), v) {
 			r.Broken(fmt.Sprintf("%s without %v", at, v), "that field is required now, and stored resources lack it")
 		}
 	}
+
 	keepRules(r, at, then, now)
+
 	old := object(then["properties"])
 	fresh := object(now["properties"])
 	for _, name := range slices.Sorted(maps.Keys(old)) {
 		keepSchema(r, at+"."+name, object(old[name]), object(fresh[name]))
 	}
+
 	if items := object(then["items"]); items != nil {
 		keepSchema(r, at+"[]", items, object(now["items"]))
 	}
+
 	if more := object(then["additionalProperties"]); more != nil {
 		keepSchema(r, at+"{}", more, object(now["additionalProperties"]))
 	} else if now["additionalProperties"] == false && then["additionalProperties"] != false {
@@ -86,6 +98,7 @@ func keepRules(r *Release, at string, then, now map[string]any) {
 				out = append(out, rule)
 			}
 		}
+
 		return out
 	}
 	old := rules(then)
@@ -100,6 +113,7 @@ func keepRules(r *Release, at string, then, now map[string]any) {
 			member, _, _ := strings.Cut(rest, ")")
 			_, known = object(object(parent)["properties"])[member]
 		}
+
 		// An old rule with a further alternative accepts all that it did.
 		kept := slices.ContainsFunc(old, func(o string) bool { return rule == o || strings.HasPrefix(rule, o+" || ") })
 		if !kept && (!ok || !strings.HasPrefix(guard, "!has(self.") || known) {
@@ -126,5 +140,6 @@ func number(v any) (float64, bool) {
 	case int64:
 		return float64(x), true
 	}
+
 	return 0, false
 }

@@ -28,16 +28,20 @@ func TestSecondInstall(t *testing.T) {
 					"settings.yaml": string(r.Read("objects/settings.yaml")),
 				}
 			}
+
 			api.Add(t, u)
 		}
+
 		flags := genericclioptions.NewConfigFlags(true)
 		flags.KubeConfig = new(api.Kubeconfig(t, t.TempDir(), "default"))
 		streams, _, _, errOut := iostreams.Test()
 		cmd := install.New(factory.New(flags, "kubectl mssql"), streams)
 		cmd.SetArgs([]string{"--preflight=false", "--wait=false"})
+
 		if err := cmd.ExecuteContext(t.Context()); err != nil {
 			t.Fatalf("%v\n%s", err, errOut)
 		}
+
 		for name, value := range settings(t,
 			api.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)) {
 			if !reflect.DeepEqual(value, defaults[name]) {

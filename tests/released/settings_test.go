@@ -33,27 +33,33 @@ func TestSettings(t *testing.T) {
 			if u.GetName() == manifests.SettingsName {
 				then = settings(t, u)
 			}
+
 			if u.GetKind() != "Lease" {
 				api.Add(t, u)
 			}
 		}
+
 		upgraded := settings(t, upgradeOf(t, api))
 		r.KeepMembers("upgrade", then, upgraded)
+
 		for name, value := range upgraded {
 			if _, ok := then[name]; !ok {
 				r.Broken("upgrade "+name, fmt.Sprintf("it was not set and is %v", value))
 			}
 		}
+
 		fresh, err := manifests.Render(manifests.Default())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		i := slices.IndexFunc(fresh, func(u *unstructured.Unstructured) bool {
 			return u.GetName() == manifests.SettingsName
 		})
 		if i < 0 {
 			t.Fatal("install keeps no settings")
 		}
+
 		r.KeepMembers("install", then, settings(t, fresh[i]))
 		keepOptions(t, r)
 		keepValues(t, r)
@@ -63,6 +69,7 @@ func TestSettings(t *testing.T) {
 // keepOptions: an installation that has each option keeps them all.
 func keepOptions(t *testing.T, r *Release) {
 	t.Helper()
+
 	text := r.Read("objects/settings.yaml")
 	stored, err := manifests.ReadSettings(&corev1.ConfigMap{
 		Data: map[string]string{"version": r.Version, "requestAPI": "1", "settings.yaml": string(text)},
@@ -71,10 +78,12 @@ func keepOptions(t *testing.T, r *Release) {
 		r.Broken("settings", "they cannot be read: "+err.Error())
 		return
 	}
+
 	objects, err := manifests.Render(stored.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	i := slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool {
 		return u.GetName() == manifests.SettingsName
 	})
@@ -82,6 +91,7 @@ func keepOptions(t *testing.T, r *Release) {
 	if err := yaml.Unmarshal(text, &then); err != nil || i < 0 {
 		t.Fatal(err)
 	}
+
 	then["image"], _, _ = strings.Cut(fmt.Sprint(then["image"]), ":")
 	r.KeepMembers("every option", then, settings(t, objects[i]))
 }
@@ -89,15 +99,19 @@ func keepOptions(t *testing.T, r *Release) {
 // settings of an installation; the image's tag is the version and changes.
 func settings(t *testing.T, cm *unstructured.Unstructured) map[string]any {
 	t.Helper()
+
 	text, _, err := unstructured.NestedString(cm.Object, "data", "settings.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var v map[string]any
 	if err := yaml.Unmarshal([]byte(text), &v); err != nil || len(v) == 0 {
 		t.Fatalf("%d settings: %v", len(v), err)
 	}
+
 	v["image"], _, _ = strings.Cut(fmt.Sprint(v["image"]), ":")
+
 	return v
 }
 
@@ -112,9 +126,11 @@ func upgradeOf(t *testing.T, api *clitest.API) *unstructured.Unstructured {
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(nil)
+
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatalf("upgrade to %s: %v\n%s", version.Get().Version, err, errOut)
 	}
+
 	return api.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)
 }
 
@@ -123,16 +139,19 @@ func keepValues(t *testing.T, r *Release) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	schema, ok := decoded(t, text).(map[string]any)
 	if !ok {
 		t.Fatal("the chart has no schema")
 	}
+
 	chart := validator(t, schema)
 	for _, name := range r.Glob("surface/chart/values*.yaml") {
 		var values map[string]any
 		if err := yaml.Unmarshal(r.Read(name), &values); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, e := range chart.Validate(values).Errors {
 			r.Broken("values of the chart", "they are refused: "+e.Error())
 		}

@@ -34,9 +34,11 @@ func captured(t *testing.T, r *Release) []*unstructured.Unstructured {
 // everyResource adds the declared databases and logins to the groups and instances.
 func everyResource(t *testing.T, r *Release) []*unstructured.Unstructured {
 	t.Helper()
+
 	if !r.Since("0.2.0") {
 		return captured(t, r)
 	}
+
 	return append(captured(t, r), parse(t, r.Read("objects/declared.yaml"))...)
 }
 
@@ -46,9 +48,11 @@ func TestStored(t *testing.T) {
 	t.Parallel()
 	Check(t, "stored", func(t *testing.T, r *Release) {
 		keepRecords(t, r)
+
 		for _, u := range everyResource(t, r) {
 			keepResource(t, r, u)
 		}
+
 		for _, line := range r.Lines("objects/statuses.txt") {
 			u := &unstructured.Unstructured{
 				Object: map[string]any{"kind": "SQLServerAvailabilityGroup", "metadata": map[string]any{"name": "sim"}},
@@ -56,6 +60,7 @@ func TestStored(t *testing.T) {
 			u.Object["status"] = decoded(t, []byte(line))
 			keepResource(t, r, u)
 		}
+
 		for _, u := range parse(t, r.Read("objects/children.yaml")) {
 			switch u.GetKind() {
 			case "ConfigMap":
@@ -66,6 +71,7 @@ func TestStored(t *testing.T) {
 				keepSecret(t, r, u)
 			}
 		}
+
 		if r.Since("0.3.0") {
 			for _, text := range r.Lines("objects/lost-volumes.txt") {
 				r.KeepRead("annotation lost", []byte(text), v1alpha1.ParseLostVolume(map[string]string{
@@ -73,6 +79,7 @@ func TestStored(t *testing.T) {
 				}), nil)
 			}
 		}
+
 		if _, err := scenario.Parse(r.Read("objects/scenario.txt")); err != nil {
 			r.Broken("scenario.txt of a report", "it cannot be read: "+err.Error())
 		}
@@ -81,19 +88,23 @@ func TestStored(t *testing.T) {
 
 func decoded(t *testing.T, text []byte) any {
 	t.Helper()
+
 	var v any
 	if err := json.Unmarshal(text, &v); err != nil {
 		t.Fatalf("%v in %s", err, text)
 	}
+
 	return v
 }
 
 func encoded(t *testing.T, v any) any {
 	t.Helper()
+
 	text, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return decoded(t, text)
 }
 
@@ -106,6 +117,7 @@ func keepRecords(t *testing.T, r *Release) {
 		if err != nil || len(f) < 3 {
 			t.Fatalf("%v in %s", err, line)
 		}
+
 		n := int32(epoch)
 		lease := &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{
@@ -114,30 +126,37 @@ func keepRecords(t *testing.T, r *Release) {
 			},
 		}
 		lease.Spec.HolderIdentity = &f[0]
+
 		lease.Spec.LeaseTransitions = &n
 		const notes = v1alpha1.Group + "/notes"
 		if len(f) > 3 {
 			lease.Annotations[notes] = f[3]
 		}
+
 		if len(f) > 4 {
 			lease.Annotations[v1alpha1.Group+"/lag"] = f[4]
 		}
+
 		record, why := state.Decode(lease, "")
 		if !record.Exists {
 			r.Broken("Lease record", "it is no proof any more: "+why)
 			continue
 		}
+
 		again := lease.DeepCopy()
 		again.Annotations = nil
 		if err := state.Encode(again, record, time.Minute); err != nil {
 			t.Fatal(err)
 		}
+
 		r.KeepMembers("Lease", encoded(t, lease.Spec), encoded(t, again.Spec))
 		r.KeepMembers("Lease record", decoded(t, []byte(f[2])),
 			decoded(t, []byte(again.Annotations[v1alpha1.Group+"/authority"])))
+
 		if len(f) > 4 {
 			r.KeepRead("Lease lag", []byte(f[4]), record.Lag, nil)
 		}
+
 		if len(f) > 3 && f[3] != "" {
 			r.KeepMembers(
 				"Lease notes", decoded(t, []byte(f[3])), decoded(t, []byte(cmp.Or(again.Annotations[notes], "{}"))),
@@ -152,15 +171,19 @@ func keepResource(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r.KeepMembers(u.GetKind(), encoded(t, u.Object), encoded(t, now))
 	keepAnnotations(t, r, u.GetAnnotations())
+
 	g, ok := object.(*v1alpha1.SQLServerAvailabilityGroup)
 	if !ok || g.Status.Memory == nil {
 		return
 	}
+
 	if text := g.Annotations["kubectl-mssql.io/scale-down"]; text != "" {
 		r.KeepRead("annotation scale-down", []byte(text), g.ScaleDownConsent(), nil)
 	}
+
 	// What the operator remembers between two passes, through its own form of it.
 	next := g.Status.DeepCopy()
 	next.Memory = nil
@@ -178,15 +201,18 @@ func keepAnnotations(t *testing.T, r *Release, all map[string]string) {
 	} else if request != nil {
 		r.KeepMembers("annotation request", decoded(t, []byte(all[prefix+"request"])), encoded(t, request))
 	}
+
 	fenced, err := v1alpha1.ParseFenced(all[prefix+"fenced"])
 	if err != nil {
 		r.Broken("annotation fenced", err.Error())
 	} else if fenced != nil {
 		r.KeepMembers("annotation fenced", decoded(t, []byte(all[prefix+"fenced"])), encoded(t, fenced))
 	}
+
 	if text := all[prefix+"closed"]; text != "" {
 		r.KeepRead("annotation closed", []byte(text), v1alpha1.Closed(all), nil)
 	}
+
 	note, paused := v1alpha1.Paused(all)
 	if paused != (all[prefix+"paused"] == "true") {
 		r.Broken("annotation paused", "it does not pause any more")
@@ -197,15 +223,18 @@ func keepAnnotations(t *testing.T, r *Release, all map[string]string) {
 
 func keepConfig(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	text := fmt.Sprint(object(u.Object["data"])["instance.json"])
+
 	parsed, err := config.Parse([]byte(text))
 	if err != nil {
 		r.Broken("instance.json", err.Error())
 		return
 	}
+
 	now, err := parsed.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r.KeepMembers("instance.json", decoded(t, []byte(text)), decoded(t, []byte(now)))
 }
 
@@ -214,6 +243,7 @@ func keepSecret(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, s); err != nil {
 		t.Fatal(err)
 	}
+
 	switch name := u.GetName(); {
 	case strings.HasSuffix(name, "-ca"):
 		a, err := certs.ParseAuthority(s.Data["tls.crt"], s.Data["tls.key"])

@@ -29,15 +29,19 @@ func TestSurface(t *testing.T) {
 	keep("documents", "surface/documents.txt", documents())
 	keep("managers", "surface/managers.txt", managers())
 	keep("exit codes", "surface/exit-codes.txt", exitCodes())
+
 	api, err := goAPI("../../api/v1alpha1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	keep("api", "surface/api.txt", api)
+
 	registry := prometheus.NewRegistry()
 	if _, err := metrics.New(registry); err != nil {
 		t.Fatal(err)
 	}
+
 	keep("metrics", "surface/metrics-controller.txt", Metrics(registry))
 
 	t.Run("reasons", func(t *testing.T) { Check(t, "reasons", keepReasons) })
@@ -52,11 +56,13 @@ func keepReasons(t *testing.T, r *Release) {
 	if err := json.Unmarshal(r.Read("surface/reasons.json"), &then); err != nil || len(then.Items) == 0 {
 		t.Fatalf("%d reasons: %v", len(then.Items), err)
 	}
+
 	codes := func(all []reasons.Entry) Facts {
 		f := Facts{}
 		for _, e := range all {
 			f[e.Name] = e.Code
 		}
+
 		return f
 	}
 	r.KeepFacts(codes(then.Items), codes(reasons.All()))
@@ -67,36 +73,45 @@ func keepDefinitions(t *testing.T, r *Release) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	now := map[string]map[string]any{}
 	for _, u := range present {
 		now[u.GetName()] = u.Object
 	}
+
 	seen := 0
 	for _, u := range parse(t, r.Read("surface/install.yaml")) {
 		if u.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
+
 		seen++
+
 		fresh := now[u.GetName()]
 		if fresh == nil {
 			r.Broken(u.GetName(), "the kind is gone")
 			continue
 		}
+
 		then := object(u.Object["spec"])
 		spec := object(fresh["spec"])
 		r.KeepMembers(u.GetName(), map[string]any{"names": then["names"], "scope": then["scope"]}, spec)
+
 		served := map[string]map[string]any{}
 		for _, v := range list(spec["versions"]) {
 			served[fmt.Sprint(object(v)["name"])] = object(v)
 		}
+
 		for _, v := range list(then["versions"]) {
 			old := object(v)
+
 			name := strings.TrimSuffix(u.GetName(), ".kubectl-mssql.io") + " " + fmt.Sprint(old["name"])
 			next := served[fmt.Sprint(old["name"])]
 			if next == nil || next["served"] != true {
 				r.Broken(name, "the version is not served any more")
 				continue
 			}
+
 			r.KeepFacts(columns(name, old), columns(name, next))
 			keepSchema(
 				r,
@@ -106,6 +121,7 @@ func keepDefinitions(t *testing.T, r *Release) {
 			)
 		}
 	}
+
 	if seen == 0 {
 		t.Error("install.yaml holds no definition")
 	}
@@ -118,9 +134,11 @@ func columns(name string, version map[string]any) Facts {
 			"%v of type %v", object(c)["jsonPath"], object(c)["type"],
 		)
 	}
+
 	for sub := range object(version["subresources"]) {
 		f[name+" subresource "+sub] = "yes"
 	}
+
 	return f
 }
 
@@ -130,26 +148,32 @@ func keepInstallation(t *testing.T, r *Release) {
 	options := manifests.Default()
 	options.Monitoring = true
 	options.NetworkPolicy = true
+
 	objects, err := manifests.Render(options)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	then := append(parse(t, r.Read("surface/install.yaml")), parse(t, r.Read("surface/install-monitoring.yaml"))...)
 	noRights := func(fact string) bool { return !strings.Contains(fact, " may ") }
 	r.KeepFacts(namesOf(then, noRights), namesOf(objects, noRights))
 
 	var roles []*unstructured.Unstructured
+
 	files, err := filepath.Glob("../../deploy/rbac/*.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range files {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		roles = append(roles, parse(t, text)...)
 	}
+
 	for _, name := range r.Glob("surface/rbac/*.yaml") {
 		r.KeepFacts(namesOf(parse(t, r.Read(name)), nil), namesOf(roles, nil))
 	}
@@ -161,6 +185,7 @@ func keepChart(t *testing.T, r *Release) {
 		if err := yaml.Unmarshal(text, &v); err != nil || len(v) == 0 {
 			t.Fatalf("%d values: %v", len(v), err)
 		}
+
 		return v
 	}
 	now := func(name string) map[string]any {
@@ -168,8 +193,10 @@ func keepChart(t *testing.T, r *Release) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return read(text)
 	}
+
 	then := read(r.Read("surface/chart/values.yaml"))
 	values := now("values.yaml")
 	for name := range then {
@@ -177,6 +204,7 @@ func keepChart(t *testing.T, r *Release) {
 			r.Broken("values "+name, "the value is gone")
 		}
 	}
+
 	r.KeepMembers("values", then, values)
 	keepSchema(r, "schema", read(r.Read("surface/chart/values.schema.json")), now("values.schema.json"))
 }
@@ -191,12 +219,14 @@ func keepChildren(t *testing.T, r *Release) {
 			then[owner] = merge(then[owner], names(u))
 		}
 	}
+
 	for _, u := range captured(t, r) {
 		if facts := then[u.GetName()]; facts != nil {
 			r.KeepFacts(facts, namesOf(children(t, u), nil))
 			delete(then, u.GetName())
 		}
 	}
+
 	if len(then) > 0 {
 		t.Errorf("children without their resource: %v", then)
 	}

@@ -56,9 +56,11 @@ func TestAnAbandonedFailoverThatStillWaitsDoesNotDeposeThePrimary(t *testing.T) 
 			if grants := *r.lease.Spec.LeaseTransitions - 1; grants != 2 {
 				t.Errorf("the Lease was granted %d times, want 2\n%s", grants, r.text())
 			}
+
 			if r.promotions != c.promotions {
 				t.Errorf("%d promotions, want %d\n%s", r.promotions, c.promotions, r.text())
 			}
+
 			if !strings.Contains(r.text(), "kubectl delete pod ag1-1") {
 				t.Errorf("no block tells how to end the statement\n%s", r.text())
 			}
@@ -91,6 +93,7 @@ func TestAWaitingFailoverEndsWithItsAuthority(t *testing.T) {
 	if r.promotions != 2 {
 		t.Errorf("%d promotions, want 2\n%s", r.promotions, r.text())
 	}
+
 	if !strings.Contains(r.text(), "its FAILOVER has waited") {
 		t.Errorf("the target's server was not killed\n%s", r.text())
 	}

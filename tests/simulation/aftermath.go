@@ -15,6 +15,7 @@ func drawAftermath(r *rand.Rand, p *plan) {
 	if r.IntN(8) > 0 || p.gap > 0 || p.topology.none {
 		return
 	}
+
 	aims := []struct {
 		shape  func(*plan, *rand.Rand)
 		places []int
@@ -50,6 +51,7 @@ func losesAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
 	p.hit(fault{at: at, what: "poweroff", who: "node:0", length: away})
 	at += span(r, 2*time.Second, 10*time.Second)
 	p.hit(fault{at: at, what: "order-force", who: "node:1"})
+
 	return at
 }
 

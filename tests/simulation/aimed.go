@@ -23,6 +23,7 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		for _, o := range c.nodes {
 			others = append(others, o.host)
 		}
+
 		i.cutBoth(f.length, n.host, others, kindManager)
 		i.cutBoth(f.length, n.host, i.controlPlane(), kindAPI, kindManager, kindSQL)
 	case "deaf": // the controllers never reach it again; its own way to the API server is open
@@ -55,12 +56,14 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		if o := i.find(f.other); o != nil && o != n {
 			i.cutBoth(f.length, n.host, []*host{o.host}, kindManager)
 		}
+
 	case "cast-off": // its sessions with the other endpoints end at once, and are not dialled again
 		for _, l := range c.allLinks() {
 			if l.ends[0].node == n || l.ends[1].node == n {
 				l.reset()
 			}
 		}
+
 		i.cutBoth(f.length, n.host, w.hosts, kindEndpoint)
 	case "split": // these two and all others do not reach each other's endpoints
 		o := i.find(f.other)
@@ -70,22 +73,26 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 				i.cutBoth(f.length, o.host, []*host{x.host}, kindEndpoint)
 			}
 		}
+
 	case "flood": // one large transaction, of which nobody waits for the end
 		rows := make([]string, 900)
 		for v := range rows {
 			rows[v] = fmt.Sprintf("(%d)", 90_000_000+v)
 		}
+
 		i.sql(n, "INSERT INTO app.dbo.t (v) VALUES "+strings.Join(rows, ", "))
 		// last_hardened_lsn shows the length of a record only when another one follows it.
 		c.w.after(100*time.Millisecond, func() { i.sql(n, "CREATE TABLE app.dbo.after_flood (v int)") })
 	case "mode": // the custom resource asks for another availability mode
 		g := c.api.group.DeepCopy()
+
 		g.Spec.Replicas[n.index].AvailabilityMode = synchronous
 		g.Spec.Replicas[n.index].FailoverMode = v1alpha1.FailoverAutomatic
 		if f.other == "async" {
 			g.Spec.Replicas[n.index].AvailabilityMode = asynchronous
 			g.Spec.Replicas[n.index].FailoverMode = v1alpha1.FailoverManual
 		}
+
 		g.ResourceVersion = c.api.next()
 		c.api.group = g
 	case "status-delete": // as a restore of the custom resource does
@@ -107,6 +114,7 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 	default:
 		return i.blocking(f, n)
 	}
+
 	return true
 }
 
@@ -115,6 +123,7 @@ func (i *injector) controlPlane() []*host {
 	for _, k := range i.c.controllers {
 		hosts = append(hosts, k.host)
 	}
+
 	return hosts
 }
 
@@ -123,6 +132,8 @@ func (c *cluster) operation() *ag.Operation {
 	if c.api.lease == nil {
 		return nil
 	}
+
 	a, _ := state.Decode(c.api.lease, "")
+
 	return a.Operation
 }

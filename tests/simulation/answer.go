@@ -36,6 +36,7 @@ func (a *answer) Columns(cols []tsql.Column) {
 	if a.ended {
 		return
 	}
+
 	a.results = append(a.results, mssql.Result{Columns: names(cols), Rows: [][]any{}})
 }
 
@@ -44,6 +45,7 @@ func names(cols []tsql.Column) []string {
 	for i, c := range cols {
 		l[i] = c.Name
 	}
+
 	return l
 }
 
@@ -52,6 +54,7 @@ func (a *answer) Row(row []sqltypes.Value) {
 	if a.ended {
 		return
 	}
+
 	r := &a.results[len(a.results)-1]
 	r.Rows = append(r.Rows, values(row))
 }
@@ -61,6 +64,7 @@ func values(row []sqltypes.Value) []any {
 	for i, v := range row {
 		l[i] = valueOf(v)
 	}
+
 	return l
 }
 
@@ -69,25 +73,31 @@ func (a *answer) Set(cols []tsql.Column, rows []engine.Row) {
 	if a.ended {
 		return
 	}
+
 	if len(cols) == 0 {
 		a.Columns(cols)
 		return
 	}
+
 	k, asked := a.known[&cols[0]]
 	if !asked {
 		k.result.Columns = names(cols)
 	}
+
 	if !asked || len(rows) != len(k.rows) || (len(rows) > 0 && &rows[0] != &k.rows[0]) {
 		k.rows = rows
 		k.result.Rows = make([][]any, len(rows))
 		for i, r := range rows {
 			k.result.Rows[i] = values(r)
 		}
+
 		if len(a.known) >= maxKnownSets {
 			clear(a.known)
 		}
+
 		a.known[&cols[0]] = k
 	}
+
 	a.results = append(a.results, k.result)
 }
 
@@ -106,23 +116,28 @@ func (a *answer) failure() *ag.Error {
 	if a == nil {
 		return nil
 	}
+
 	var e *ag.Error
 	var texts []string
 	for _, m := range a.messages {
 		if m.Class <= 10 {
 			continue
 		}
+
 		if e == nil {
 			e = &ag.Error{Kind: ag.ErrMsg}
 		}
+
 		e.Number = m.Number
 		e.State = m.State
 		e.All = append(e.All, m.Number)
 		texts = append(texts, m.Text)
 	}
+
 	if e != nil {
 		e.Message = strings.Join(texts, " | ")
 	}
+
 	return e
 }
 
@@ -131,6 +146,7 @@ func valueOf(v sqltypes.Value) any {
 	if v.IsNull() {
 		return nil
 	}
+
 	switch v.Type().ID {
 	case sqltypes.Bit:
 		return v.Bool()
@@ -147,5 +163,6 @@ func valueOf(v sqltypes.Value) any {
 	case sqltypes.Decimal, sqltypes.Numeric:
 		return []byte(v.Format())
 	}
+
 	return v.Format()
 }

@@ -63,6 +63,7 @@ type leaderRecord struct {
 func (a *apiServer) next() string {
 	a.version++
 	a.c.resting.changed()
+
 	return strconv.FormatInt(a.version, 10)
 }
 
@@ -73,9 +74,11 @@ func (a *apiServer) disturb(from *proc) delay {
 			return delay{back: within(h>>10, 200*time.Millisecond, 5*time.Second)}
 		}
 	}
+
 	if a.late+a.slow+a.lost == 0 {
 		return delay{}
 	}
+
 	h := a.w.draw(counter{from: from.station, to: a.station, what: kindOther})
 	n, d := h%1000, within(h>>10, 500*time.Millisecond, 12*time.Second)
 	switch {
@@ -86,6 +89,7 @@ func (a *apiServer) disturb(from *proc) delay {
 	case n < a.late+a.slow+a.lost:
 		return delay{lost: true}
 	}
+
 	return delay{}
 }
 
@@ -124,11 +128,13 @@ func ask[T any](ctx context.Context, k *kube, do func(a *apiServer) (T, error)) 
 		ctx, cancel = context.WithTimeout(ctx, deadConnection)
 		defer cancel()
 	}
+
 	v, err := k.p.call(ctx, a.host, a.station, kindAPI, func() delay { return a.disturb(k.p) },
 		func() *proc { return a.proc }, func(back reply) {
 			if a.away > 0 {
 				return // requests hang until their own time-out
 			}
+
 			v, err := do(a)
 			back(v, err)
 		})
@@ -137,8 +143,10 @@ func ask[T any](ctx context.Context, k *kube, do func(a *apiServer) (T, error)) 
 		if _, ok := err.(apierrors.APIStatus); ok { // made a line ago
 			return t, err
 		}
+
 		return t, fmt.Errorf("ask the API server: %w", err)
 	}
+
 	return t, nil
 }
 
@@ -161,14 +169,17 @@ func (k *kube) Get(ctx context.Context, key client.ObjectKey, obj client.Object,
 			if a.lease == nil {
 				return nil, gone("leases", key.Name)
 			}
+
 			if k.released != nil {
 				return k.released.read(a.lease), nil
 			}
+
 			return copyLease(a.lease), nil
 		})
 		if err == nil {
 			*o = *v
 		}
+
 		return err
 	case *v1alpha1.SQLServerAvailabilityGroup:
 		v, err := ask(ctx, k, func(a *apiServer) (*v1alpha1.SQLServerAvailabilityGroup, error) {
@@ -177,6 +188,7 @@ func (k *kube) Get(ctx context.Context, key client.ObjectKey, obj client.Object,
 		if err == nil {
 			*o = *v
 		}
+
 		return err
 	case *unstructured.Unstructured: // the group again, as text
 		v, err := ask(ctx, k, func(a *apiServer) (*v1alpha1.SQLServerAvailabilityGroup, error) {
@@ -185,9 +197,11 @@ func (k *kube) Get(ctx context.Context, key client.ObjectKey, obj client.Object,
 		if err != nil {
 			return err
 		}
+
 		status, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&v.Status)
 		o.SetResourceVersion(v.ResourceVersion)
 		o.Object["status"] = status
+
 		return err
 	case *corev1.Pod:
 		v, err := read(ctx, k, "pods", key.Name, func(o *objects) *corev1.Pod { return o.pods[key.Name] })
@@ -195,24 +209,30 @@ func (k *kube) Get(ctx context.Context, key client.ObjectKey, obj client.Object,
 			*o = *v
 			o.Labels = maps.Clone(v.Labels) // what the product changes; it reads the rest
 		}
+
 		return err
 	case *corev1.Node:
 		if !k.a.direct && !k.a.tainted.Load() {
 			break
 		}
+
 		v, err := read(ctx, k, "nodes", key.Name, func(o *objects) *corev1.Node { return o.nodes[key.Name] })
 		if err == nil {
 			*o = *v
 		}
+
 		return err
 	case *corev1.PersistentVolumeClaim:
 		v := k.view().claims[key.Name]
 		if v == nil {
 			return gone("persistentvolumeclaims", key.Name)
 		}
+
 		*o = *v
+
 		return nil
 	}
+
 	return fmt.Errorf("the API server does not know %T", obj)
 }
 
@@ -222,11 +242,13 @@ func read[T any](ctx context.Context, k *kube, kind, name string, of func(*objec
 		if v := of(o); v != nil {
 			return v, nil
 		}
+
 		return nil, gone(kind, name)
 	}
 	if k.cached || !k.a.direct {
 		return found(k.view())
 	}
+
 	return ask(ctx, k, func(a *apiServer) (*T, error) { return found(&objects{pods: a.pods, nodes: a.nodes}) })
 }
 
@@ -236,6 +258,7 @@ func (k *kube) view() *objects {
 	w := k.p.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	a := k.a
 	if k.seen != nil &&
 		(k.seen.version == a.podsSeen ||
@@ -244,10 +267,13 @@ func (k *kube) view() *objects {
 			!w.reaches(k.p.host, a.host, kindAPI)) {
 		return k.seen
 	}
+
 	if a.behind > 0 && k.cached && k.seen != nil {
 		return k.late()
 	}
+
 	k.coming, k.seen = nil, a.objects()
+
 	return k.seen
 }
 
@@ -259,15 +285,18 @@ func (k *kube) late() *objects {
 		newest = k.coming[n-1].version
 		at = max(at, k.coming[n-1].at)
 	}
+
 	if newest != k.a.podsSeen {
 		at = max(at,
 			w.now()+within(w.draw(counter{from: k.p.station, to: k.a.station, what: kindOther}), 0, mostBehind))
 		k.coming = append(k.coming, arrival{objects: k.a.objects(), at: at})
 	}
+
 	for len(k.coming) > 0 && k.coming[0].at <= w.now() {
 		k.seen = k.coming[0].objects
 		k.coming = k.coming[1:]
 	}
+
 	return k.seen
 }
 
@@ -282,12 +311,15 @@ func (a *apiServer) objects() *objects {
 	for n, p := range a.pods {
 		o.pods[n] = p
 	}
+
 	for n, p := range a.claims {
 		o.claims[n] = p
 	}
+
 	for n, p := range a.nodes {
 		o.nodes[n] = p
 	}
+
 	return o
 }
 
@@ -297,10 +329,12 @@ func (k *kube) List(_ context.Context, list client.ObjectList, _ ...client.ListO
 	if !ok {
 		return fmt.Errorf("the API server does not list %T", list)
 	}
+
 	o := k.view()
 	for _, n := range sortedKeys(o.nodes) {
 		l.Items = append(l.Items, *o.nodes[n])
 	}
+
 	return nil
 }
 
@@ -310,15 +344,18 @@ func (k *kube) Create(ctx context.Context, obj client.Object, _ ...client.Create
 	if !ok {
 		return fmt.Errorf("the API server does not create %T", obj)
 	}
+
 	v, err := ask(ctx, k, func(a *apiServer) (*coordinationv1.Lease, error) {
 		if a.lease != nil {
 			return nil, apierrors.NewAlreadyExists(schema.GroupResource{Resource: "leases"}, l.Name)
 		}
+
 		return a.setLease(k.p, l), nil
 	})
 	if err == nil {
 		*l = *v
 	}
+
 	return err
 }
 
@@ -328,6 +365,7 @@ func (k *kube) Update(ctx context.Context, obj client.Object, _ ...client.Update
 	if !ok {
 		return fmt.Errorf("the API server does not update %T", obj)
 	}
+
 	sent := copyLease(l)
 	v, err := ask(ctx, k, func(a *apiServer) (*coordinationv1.Lease, error) {
 		switch {
@@ -336,34 +374,41 @@ func (k *kube) Update(ctx context.Context, obj client.Object, _ ...client.Update
 		case sent.ResourceVersion != a.lease.ResourceVersion && !(a.c.omit.Has("R1") && a.w.now() > quiet):
 			return nil, conflicting("leases", sent.Name)
 		}
+
 		if k.released != nil {
 			return k.released.read(a.setLease(k.p, k.released.write(sent, a.lease))), nil
 		}
+
 		return a.setLease(k.p, sent), nil
 	})
 	if err == nil {
 		*l = *v
 	}
+
 	return err
 }
 
 // setLease stores the Lease and tells who waits for its changes; mu is held.
 func (a *apiServer) setLease(by *proc, l *coordinationv1.Lease) *coordinationv1.Lease {
 	old := a.lease
+
 	n := copyLease(l)
 	n.ResourceVersion = a.next()
 	if n.UID == "" {
 		n.UID = "lease-uid"
 	}
+
 	a.lease = n
 	if old == nil || old.Annotations[state.AnnotationAuthority] != n.Annotations[state.AnnotationAuthority] {
 		var before ag.Authority
 		if old != nil {
 			before, _ = state.Decode(old, "")
 		}
+
 		after, _ := state.Decode(n, "")
 		a.c.recordChanged(by, before, after)
 	}
+
 	return copyLease(n)
 }
 
@@ -372,6 +417,7 @@ func copyLease(l *coordinationv1.Lease) *coordinationv1.Lease {
 	n := *l
 	n.Annotations = maps.Clone(l.Annotations)
 	n.Labels = maps.Clone(l.Labels)
+
 	return &n
 }
 
@@ -381,6 +427,7 @@ func (k *kube) Patch(ctx context.Context, obj client.Object, _ client.Patch, _ .
 	if !ok {
 		return fmt.Errorf("the API server does not patch %T", obj)
 	}
+
 	sent := p.DeepCopy()
 	_, err := ask(ctx, k, func(a *apiServer) (*corev1.Pod, error) {
 		now := a.pods[sent.Name]
@@ -390,10 +437,13 @@ func (k *kube) Patch(ctx context.Context, obj client.Object, _ client.Patch, _ .
 		case now.ResourceVersion != sent.ResourceVersion:
 			return nil, conflicting("pods", sent.Name)
 		}
+
 		a.changePod(sent.Name, func(p *corev1.Pod) { p.Labels = sent.Labels })
 		a.c.labelled()
+
 		return nil, nil
 	})
+
 	return err
 }
 
@@ -431,19 +481,24 @@ func (s groupStatus) Patch(
 	if !ok {
 		return fmt.Errorf("the API server does not patch the status of %T", obj)
 	}
+
 	sent := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, sent); err != nil {
 		return err
 	}
+
 	_, err := ask(ctx, s.k, func(a *apiServer) (*v1alpha1.SQLServerAvailabilityGroup, error) {
 		if sent.ResourceVersion != a.group.ResourceVersion {
 			return nil, conflicting("sqlserveravailabilitygroups", sent.Name)
 		}
+
 		n := a.group.DeepCopy()
 		n.Status, n.ResourceVersion = sent.Status, a.next()
 		a.group = n
+
 		return nil, nil
 	})
+
 	return err
 }
 
@@ -453,6 +508,7 @@ func (a *apiServer) annotate(name, text string) {
 	if n.Annotations == nil {
 		n.Annotations = map[string]string{}
 	}
+
 	n.Annotations[name], n.ResourceVersion = text, a.next()
 	a.group = n
 }
@@ -461,6 +517,7 @@ func isReady(ready bool) corev1.ConditionStatus {
 	if ready {
 		return corev1.ConditionTrue
 	}
+
 	return corev1.ConditionFalse
 }
 
@@ -468,5 +525,6 @@ func nodeObject(name, boot string) *corev1.Node {
 	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	n.Status.NodeInfo.BootID = boot
 	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
+
 	return n
 }

@@ -12,6 +12,7 @@ import (
 // As in a rollout, the second secondary stops when the first has just resumed its databases.
 func TestASecondaryThatIsBackCountsWhenTheNextOneStops(t *testing.T) {
 	t.Parallel()
+
 	for _, delay := range []time.Duration{100 * time.Millisecond, 400 * time.Millisecond} {
 		p := ordinaryWith(2, fault{at: quiet, what: "delete-pod", who: "node:2"},
 			fault{
@@ -23,11 +24,13 @@ func TestASecondaryThatIsBackCountsWhenTheNextOneStops(t *testing.T) {
 				delay: delay,
 			})
 		p.topology = topologies()[threeSync]
+
 		r := simulate(t, p, passwords(t), true)
 		stop := slices.IndexFunc(r.trace, func(l string) bool { return strings.Contains(l, "ag1-1      SIGTERM") })
 		if r.failed() || stop < 0 {
 			t.Fatal(r.text())
 		}
+
 		if i := slices.IndexFunc(r.trace[stop:], func(l string) bool {
 			return strings.Contains(l, ", k 0 of ")
 		}); i >= 0 {

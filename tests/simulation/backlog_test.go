@@ -17,6 +17,7 @@ func TestACordonWaitsForALargeTransaction(t *testing.T) {
 		fault{what: "transaction", who: "primary", other: "25", length: 100 * time.Second},
 		fault{at: 45 * time.Second, what: "cordon", who: "primary", other: marks()[0], length: 90 * time.Second})
 	p.faults = p.faults[1:] // no burst
+
 	r := simulate(t, p, passwords(t), true)
 	if r.failed() ||
 		r.promotions != 2 ||
@@ -33,6 +34,7 @@ func TestADeletedPVCWaitsForTheRecoveryOfItsPrimary(t *testing.T) {
 		fault{at: -19 * s, what: "transaction", who: "primary", other: "100", length: 30 * s},
 		fault{what: "kill", who: "primary"}, fault{at: 10 * s, what: "delete-pvc", who: "primary"})
 	p.topology.secondDatabase = true
+
 	p.size.gigabytes = 1
 	p.readings.UndoBeforeOnline = true
 	if r := simulate(t, p, passwords(t), true); r.failed() ||

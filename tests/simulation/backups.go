@@ -71,6 +71,7 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	if p == nil {
 		return nil
 	}
+
 	b := &backups{c: c, plan: p, store: &storetest.Memory{Length: engine.Length}, running: map[*server]int{}}
 	b.from = time.Now().Add(firstBackups + p.firstFull)
 	b.ledger.writes = map[int64]*write{}
@@ -79,12 +80,15 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	b.policy.Store(&p.policy)
 	b.keys = newBackupKeys(b, p.keys)
 	c.w.after(firstBackups, b.watchClaims)
+
 	if p.countsRebuilds {
 		c.w.after(firstBackups, func() { b.countRebuilds(map[*manager]time.Duration{}) })
 	}
+
 	if p.meanwhile != nil {
 		c.w.launch(func() { p.meanwhile(b) })
 	}
+
 	return b
 }
 
@@ -93,10 +97,13 @@ func (p *backupPlan) zone() *time.Location {
 	if p == nil {
 		return nil
 	}
+
 	if p.clock != nil {
 		return p.clock
 	}
+
 	zone, _ := cron.Zone(p.policy.Zone) // the instance managers report a wrong one
+
 	return zone
 }
 
@@ -110,6 +117,7 @@ func (b *backups) storing(by *proc, key string, data []byte) {
 	if old, exists := b.store.Peek(key); exists && !bytes.Equal(old, data) && strings.Count(key, "/") > 1 {
 		b.c.violation("B1: %s overwrites %s", by.name, key)
 	}
+
 	if filepath.Ext(key) == ".trn" {
 		b.c.faults.trigger("log uploaded")
 	}
@@ -120,14 +128,17 @@ func (b *backups) statement(s *server, sql string) (ended func()) {
 	if b == nil {
 		return func() {}
 	}
+
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	b.checkRestoredFiles(s, sql)
+
 	switch {
 	case strings.Contains(sql, "BACKUP LOG "):
 		if time.Now().After(b.from) {
 			b.results.logPause = max(b.results.logPause, time.Since(b.lastLog))
 		}
+
 		b.lastLog = time.Now()
 		b.c.faults.trigger("backup log")
 	case strings.Contains(sql, "BACKUP DATABASE "):
@@ -138,6 +149,7 @@ func (b *backups) statement(s *server, sql string) (ended func()) {
 	case strings.HasSuffix(strings.TrimRight(sql, ";\n"), "] OFFLINE"):
 		b.results.inTheWay += b.running[s]
 	}
+
 	return func() {}
 }
 
@@ -146,6 +158,7 @@ func (b *backups) struck() {
 	if b == nil {
 		return
 	}
+
 	if p := b.c.primary(); p != nil && b.running[p.server] > 0 {
 		b.results.underWay++
 	}
@@ -156,6 +169,7 @@ func (b *backups) strike(f fault, n *node) bool {
 	if b == nil {
 		return false
 	}
+
 	c := b.c
 	switch f.what {
 	case "store-away":
@@ -192,6 +206,7 @@ func (b *backups) strike(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -224,6 +239,7 @@ func (b *backups) loseSpool(n *node) {
 	if b == nil {
 		return
 	}
+
 	files, keys := n.disk.Files, b.store.Keys()
 	for _, name := range files.List(spoolRoot) {
 		text, _ := files.ReadFile(name) // only the instance manager can have removed it
@@ -232,6 +248,7 @@ func (b *backups) loseSpool(n *node) {
 			!slices.ContainsFunc(keys, func(key string) bool { return strings.HasSuffix(key, set.ID+".trn") }) {
 			b.holes = append(b.holes, hole{database: set.Database, at: set.Start, cause: lostLog})
 		}
+
 		b.c.w.say(n.name, "loses %s", name)
 		files.Remove(name)
 	}
@@ -244,5 +261,6 @@ func (n *node) summary() backup.Summary {
 			return *s
 		}
 	}
+
 	return backup.Summary{}
 }

@@ -20,6 +20,7 @@ func (c *cluster) clone(p plan) *cluster {
 	o := newCluster(newWorld(p.seed, false), p, c.options)
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
+
 	o.api.lease, o.api.group, o.api.version = c.api.lease.DeepCopy(), c.api.group.DeepCopy(), c.api.version
 	for i, n := range o.nodes {
 		n.disk = c.nodes[i].disk.Clone()
@@ -28,20 +29,25 @@ func (c *cluster) clone(p plan) *cluster {
 		n.recall(c.nodes[i].remembered())
 		o.api.nodes[n.name] = nodeObject(n.name, n.bootID())
 	}
+
 	for _, wr := range o.writers {
 		wr.count = 500_000
 	}
+
 	o.check.tables = maps.Clone(c.check.tables)
 	o.check.promotions = c.check.promotions
 	l := c.backups.ledger
 	o.backups.ledger.tableSince = maps.Clone(l.tableSince)
 	o.backups.store = c.backups.store
+
 	o.backups.ledger.order = slices.Clone(l.order)
 	o.backups.ledger.terms = slices.Clone(l.terms)
 	for v, w := range l.writes {
 		o.backups.ledger.writes[v] = new(*w)
 	}
+
 	o.backups.from = c.backups.from
+
 	return o
 }
 
@@ -49,6 +55,7 @@ func (c *cluster) clone(p plan) *cluster {
 func (c *cluster) leavesArchive(limit time.Duration) bool {
 	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(time.Second) {
 		c.w.mu.Lock()
+
 		asks := c.primary().summary().NeedsNewArchive
 		if asks {
 			next := c.backups.plan.policy
@@ -58,11 +65,14 @@ func (c *cluster) leavesArchive(limit time.Duration) bool {
 			c.backups.claimsFrom = time.Now().Add(time.Minute)
 			c.backups.conflicted = true
 		}
+
 		c.w.mu.Unlock()
+
 		if asks {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -97,19 +107,24 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 				time.Sleep(cloned)
 				clone := original.clone(p)
 				clone.w.wg.Go(clone.w.run)
+
 				noticed := original.leavesArchive(c.within)
 				if noticed != (c.without == nil) {
 					t.Errorf("the conflict was noticed: %t", noticed)
 				}
+
 				time.Sleep(90 * time.Second)
+
 				for _, x := range []*cluster{original, clone} {
 					if noticed {
 						x.backups.examine()
 					}
+
 					x.w.mu.Lock()
 					x.kill()
 					x.w.mu.Unlock()
 					x.w.stop()
+
 					if t.Log(x.backups.results); noticed &&
 						(len(x.check.violations) > 0 || x.backups.results.refused > 0) {
 						t.Error(x.check.violations)

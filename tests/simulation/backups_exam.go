@@ -59,9 +59,11 @@ func (r *examResults) add(o examResults) {
 	r.notSynchronized = r.notSynchronized + o.notSynchronized
 	r.unnamed += o.unnamed
 	r.keys.add(o.keys)
+
 	for cause, n := range o.holes {
 		r.holes[cause] += n
 	}
+
 	r.rebuilds.add(o.rebuilds)
 }
 
@@ -94,15 +96,18 @@ func (b *backups) examine() {
 	if b == nil || b.failed() {
 		return
 	}
+
 	until := b.catchUp()
 	b.restorePresent()
 	b.c.w.mu.Lock()
 	b.c.kill()
 	b.results.unanswered, b.results.outage = b.ledger.unanswered(b.from, until), b.ledger.lastOutage()
 	b.c.w.mu.Unlock()
+
 	if b.failed() {
 		return
 	}
+
 	e, err := b.newExam(until)
 	for _, part := range []func() error{
 		e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
@@ -112,9 +117,11 @@ func (b *backups) examine() {
 			err = part()
 		}
 	}
+
 	if e.spare.stop(); err == nil && b.plan.changes != nil {
 		err = b.examineInstance()
 	}
+
 	b.fail(err)
 }
 
@@ -130,6 +137,7 @@ func (b *backups) fail(err error) {
 func (b *backups) failed() bool {
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
+
 	return len(b.c.check.violations) > 0
 }
 
@@ -138,16 +146,21 @@ func (b *backups) newExam(until time.Time) (e *exam, err error) {
 	if e.spare, err = b.startSpare(nil); err != nil {
 		return e, err
 	}
+
 	if err := b.keys.equip(e.spare); err != nil {
 		return e, err
 	}
+
 	id := b.policy.Load().Archive
+
 	terms := documents[chain.Term](b, id+"/terms/")
 	holes := slices.Concat(b.holes, b.holesOfTerms())
 	for _, name := range b.c.topology.databases() {
 		e.excused[name] = b.excuses(b.sets(id, name), terms, holes)
 	}
+
 	e.archive, err = archive.Open(context.Background(), b.store, id)
+
 	return e, err
 }
 
@@ -161,10 +174,12 @@ func (e *exam) inHole(database string, at time.Time) bool {
 	if i < 0 {
 		return false
 	}
+
 	if x := &e.excused[database][i]; !e.met[x] {
 		e.met[x] = true
 		e.results.holes[x.cause]++
 	}
+
 	return true
 }
 
@@ -176,15 +191,18 @@ func (e *exam) listWindows() error {
 	if err != nil || len(problems) > 0 {
 		return fmt.Errorf("timeline: %v, %w", problems, err)
 	}
+
 	e.windows = map[string][]backup.Window{}
 	for _, d := range timeline.Databases {
 		if d.Replica == "" {
 			e.windows[d.Name] = append(e.windows[d.Name], d.Windows...)
 		}
+
 		for _, w := range d.Windows {
 			e.c.w.say("exam", "%s: %s to %s, abandoned %t", d.Name, timeOfDay(w.From), timeOfDay(w.Until), w.Abandoned)
 		}
 	}
+
 	return nil
 }
 
@@ -198,6 +216,7 @@ func (e *exam) checkWindows() error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -211,10 +230,12 @@ func (e *exam) restoreAtRandom() error {
 		if i%2 == 1 && near.After(e.from) && near.Before(e.until) {
 			at = near
 		}
+
 		if err := e.restore(d.oneOf(names...), at.Truncate(time.Second)); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -226,6 +247,7 @@ func (e *exam) restoreAtEdges() error {
 			return err
 		}
 	}
+
 	return e.restore(name, time.Time{})
 }
 
@@ -236,6 +258,7 @@ func (e *exam) restoreClaimed() (err error) {
 			err = errors.Join(err, e.restore(name, e.claimed.From))
 		}
 	}
+
 	return err
 }
 
@@ -253,31 +276,39 @@ func (e *exam) restore(database string, at time.Time) error {
 		e.results.refused++
 		return nil
 	}
+
 	if err != nil && !e.ledger.explainsMissingTable(database, at, err) {
 		return fmt.Errorf("refusal: %s to %s: %w", database, timeOfDay(at), err)
 	}
+
 	if (at.IsZero() && report.Until.Before(e.until)) || (!at.IsZero() && !report.Until.Equal(at)) {
 		return fmt.Errorf("restore: %s to %s ends at %s", database, timeOfDay(at), timeOfDay(report.Until))
 	}
+
 	plan, err := e.planOf(id, database, at)
 	if err != nil {
 		return fmt.Errorf("restore: the task has found a way, and the planner none: %w", err)
 	}
+
 	if at.IsZero() {
 		at = report.Until
 		rows = e.ledger.upTo(at, rows)
 	}
+
 	if plan.Loss == nil && e.lostUnder030(rows) {
 		plan.Loss = &chain.Loss{Abandoned: true}
 		e.results.unnamed++
 	}
+
 	complete := promisedUntil(plan.Restore, at, report.Notes)
 	if wrong := e.ledger.judgeBetween(database, complete, at, rows, plan.Loss); wrong != "" {
 		return fmt.Errorf("restore: %s to %s: %s; the notes are %q", database, timeOfDay(at), wrong, report.Notes)
 	}
+
 	if e.results.restores++; plan.Loss != nil && plan.Loss.Abandoned {
 		e.results.abandoned++
 	}
+
 	return nil
 }
 
@@ -312,6 +343,7 @@ func (e *exam) lostUnder030(rows []int64) bool {
 func (e *exam) expire() error {
 	d := e.c.faults.plan.dice("retention")
 	oldest := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
+
 	pruned, err := e.archive.Prune(context.Background(), archive.Retention{
 		Now:     oldest.Add(24 * time.Hour),
 		Days:    1,
@@ -321,6 +353,7 @@ func (e *exam) expire() error {
 	if err = errors.Join(err, e.listWindows()); err != nil {
 		return fmt.Errorf("retention: %w", err)
 	}
+
 	e.results.expired += pruned.Sets
 	for _, name := range e.c.topology.databases() {
 		for at := oldest; at.Before(e.until); at = at.Add(time.Second) {
@@ -329,10 +362,12 @@ func (e *exam) expire() error {
 					timeOfDay(oldest), name, timeOfDay(at))
 			}
 		}
+
 		if err := errors.Join(e.restore(name, oldest),
 			e.restore(name, oldest.Add(span(d.Rand, 0, e.until.Sub(oldest))).Truncate(time.Millisecond))); err != nil {
 			return fmt.Errorf("retention: from %s on: %w", timeOfDay(oldest), err)
 		}
 	}
+
 	return nil
 }

@@ -167,6 +167,7 @@ func (b *backups) changeFile(original []byte) []byte {
 	if b.changedFiles == nil {
 		b.changedFiles = map[[sha256.Size]byte]bool{}
 	}
+
 	b.changedFiles[sha256.Sum256(changed)] = true
 
 	return changed

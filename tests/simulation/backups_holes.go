@@ -42,6 +42,7 @@ func (c holeCounts) String() string {
 	for cause, n := range c {
 		parts = append(parts, fmt.Sprintf("%s: %d", holeCauses[cause], n))
 	}
+
 	return strings.Join(parts, "; ")
 }
 
@@ -82,6 +83,7 @@ func (b *backups) holesOfTerms() (holes []hole) {
 			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
 		}
 	}
+
 	return holes
 }
 
@@ -94,6 +96,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 				last = promoted
 			}
 		}
+
 		if last.of030 && last.epoch != t.Epoch {
 			// a term is dated back
 			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{
@@ -103,6 +106,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 			})
 		}
 	}
+
 	return holes
 }
 
@@ -111,6 +115,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 // A restore also cannot stop in the log backup during which the clock goes back.
 func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
+
 	doubled := backup.Window{}
 	crossing := chain.Set{}
 	for _, s := range sets {
@@ -122,6 +127,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 			doubled.Until, crossing = s.Finish, s
 		}
 	}
+
 	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
 		w := backup.Window{}
 		lastLog := chain.Set{}
@@ -135,15 +141,19 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 				w.Until = s.Finish
 			}
 		}
+
 		if w.Until.IsZero() {
 			w.Until = finishOfBackupDuring(h, sets)
 		}
+
 		if w.Until.IsZero() && b.lostItsBridge(h, sets) {
 			w.Until = time.Now()
 		}
+
 		if early := h.at.Add(-promotionTakes); h.database == "" && early.Before(w.From) {
 			w.From = early
 		}
+
 		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
 			lostItsFirstLog := h.cause == lostLog && lastLog.Epoch < t.Epoch
 			if (h.cause == deletedFile || lostItsFirstLog) &&
@@ -152,8 +162,10 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 				w.From = t.Since
 			}
 		}
+
 		excused = append(excused, excuse{Window: w, cause: h.cause})
 	}
+
 	return append(excused, excuse{Window: doubled, cause: doubledHour})
 }
 

@@ -50,6 +50,7 @@ func (b *backups) examineInstance() error {
 	e.exec("CREATE DATABASE " + firstName)
 	e.exec("CREATE TABLE " + firstName + ".dbo.t (v bigint NOT NULL PRIMARY KEY)")
 	e.work(firstBackups, 2*firstBackups)
+
 	for _, c := range b.plan.changes {
 		e.apply(c)
 		e.work(time.Second, 4*time.Minute)
@@ -57,13 +58,16 @@ func (b *backups) examineInstance() error {
 		e.checkRestore(time.Time{})
 		e.checkRestore(time.Now().Add(-span(e.dice.Rand, 0, 5*time.Minute)).Truncate(time.Second))
 	}
+
 	// A name that has no backup yet is refused. Its first one must come soon.
 	if _, err := b.planOf(instanceArchive, e.names[0], time.Time{}); err != nil {
 		e.work(firstBackups, 2*firstBackups)
 	}
+
 	if e.err != nil {
 		return e.err
 	}
+
 	return s.restoreNow(&e.ledger, firstName, e.names[0])
 }
 
@@ -71,11 +75,13 @@ func (e *instanceExam) exec(batch string) {
 	if e.err != nil {
 		return
 	}
+
 	c, err := e.dial(e.ctx, "sa", saPassword)
 	if err == nil {
 		err = c.Exec(e.ctx, batch)
 		_ = c.Close()
 	}
+
 	if e.w.say("person", "%s: %s", timeOfDay(time.Now()), batch); err != nil {
 		e.err = fmt.Errorf("instance: %s: %w", batch, err)
 	}
@@ -104,6 +110,7 @@ func (e *instanceExam) apply(c change) {
 		if e.names[0] == name || e.dice.IntN(2) == 0 {
 			name += fmt.Sprint(len(e.names))
 		}
+
 		e.exec(alter + " MODIFY NAME = " + name)
 		e.names = slices.Insert(e.names, 0, name)
 	default: // the server refuses it while the database has no log chain
@@ -118,11 +125,14 @@ func (e *instanceExam) checkClaim() {
 	if e.err != nil || s == nil || !s.Known || s.Until.IsZero() {
 		return
 	}
+
 	if e.b.results.claims++; s.From.After(s.Until) {
 		e.err = fmt.Errorf("claim: the instance's time begins at %s, after its end at %s",
 			timeOfDay(s.From), timeOfDay(s.Until))
+
 		return
 	}
+
 	for _, at := range []time.Time{s.From, s.From.Add(span(e.dice.Rand, 0, s.Until.Sub(s.From)+1)), s.Until} {
 		at = at.Truncate(time.Millisecond)
 		if until := e.checkRestore(at); !until.Equal(at) {
@@ -144,6 +154,7 @@ func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 		if err != nil || e.err != nil {
 			continue
 		}
+
 		rows, report, err := e.restoreFrom(backup.Source{
 			Store:    &e.b.plan.policy.Store,
 			Archive:  instanceArchive,
@@ -153,15 +164,18 @@ func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 		if at.IsZero() {
 			rows = e.ledger.upTo(report.Until, rows)
 		}
+
 		complete := promisedUntil(plan.Restore, report.Until, report.Notes)
 		if err != nil {
 			e.err = fmt.Errorf("refusal: %s to %s: %w", name, timeOfDay(at), err)
 		} else if wrong := e.ledger.judgeBetween(firstName, complete, report.Until, rows, nil); wrong != "" {
 			e.err = fmt.Errorf("restore: %s to %s ends at %s: %s", name, timeOfDay(at), timeOfDay(report.Until), wrong)
 		}
+
 		if e.b.results.restores++; report.Until.After(until) {
 			until = report.Until
 		}
 	}
+
 	return until
 }

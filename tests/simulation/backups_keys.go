@@ -140,6 +140,7 @@ func newBackupKeys(b *backups, plan *keysPlan) *backupKeys {
 	k.changePolicy(func(p *backup.Policy) { p.Recipient = k.key.Recipient().String() })
 
 	b.c.w.after(firstBackups, k.watchClaims)
+
 	if len(plan.generations) > 0 {
 		b.c.w.after(quiet, func() { b.c.clients.spawn(k.work) })
 	}
@@ -179,6 +180,7 @@ func (k *backupKeys) work(ctx context.Context) {
 		k.locked(func() { primary = c.primary() })
 
 		everywhere := k.distribute(ctx)
+
 		if primary == nil || c.w.now() >= c.faults.plan.heal {
 			continue
 		}
@@ -200,6 +202,7 @@ func (k *backupKeys) onServer(ctx context.Context, n *node, f func(context.Conte
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = conn.Close() }()
 
 	return f(ctx, conn)
@@ -217,6 +220,7 @@ func (k *backupKeys) createIfDue(ctx context.Context, primary *node) {
 	if next == len(k.plan.generations) || k.b.c.w.now() < k.plan.generations[next].at {
 		return
 	}
+
 	if next > 0 && k.certificates[next-1].approvedAt.IsZero() {
 		return
 	}
@@ -287,6 +291,7 @@ func (k *backupKeys) isKnownAsNeeded(n *node, c *personalCertificate) bool {
 	if len(k.plan.tde) > 0 {
 		return true
 	}
+
 	if n.manager == nil {
 		return false
 	}
@@ -353,6 +358,7 @@ func (k *backupKeys) useNewest(ctx context.Context, primary *node) (followed boo
 			}
 
 			followed = false
+
 			if n == primary && err == nil {
 				_ = k.exec(ctx, n, protectStatement(database, newest.Name, protectors[database] != ""))
 			}

@@ -154,6 +154,7 @@ func (k *backupKeys) equip(s *spare) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = conn.Close() }()
 
 	for _, c := range k.certificates {
@@ -267,6 +268,7 @@ func (e *exam) recoverAndCount(database string, at time.Time) error {
 	if len(needed) > 0 {
 		results.encrypted++
 	}
+
 	if slices.ContainsFunc(needed, func(c *personalCertificate) bool { return !c.droppedAt.IsZero() }) {
 		results.afterDrop++
 	}
@@ -289,6 +291,7 @@ func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup
 	if err != nil {
 		return nil, backup.RestoreReport{}, err
 	}
+
 	defer func() { _ = conn.Close() }()
 
 	batch := fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t", database)

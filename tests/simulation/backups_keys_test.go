@@ -89,6 +89,7 @@ func TestCI_AStandbyAndARecoveryFindDroppedCertificates(t *testing.T) {
 	if behind > 90*time.Second {
 		t.Errorf("the standby is %s behind: %+v", behind, report)
 	}
+
 	if keys := r.exam.keys; keys.drops != 2 || keys.afterDrop == 0 {
 		t.Errorf("want recoveries with two dropped certificates, got %+v", keys)
 	}

@@ -84,6 +84,7 @@ func (l *ledger) lostAt(v int64) time.Time {
 		!w.acknowledged.IsZero() {
 		return l.terms[w.term+1+i].since
 	}
+
 	return time.Time{}
 }
 
@@ -105,6 +106,7 @@ func (l *ledger) toldBetween(database string, from, until time.Time) int64 {
 			return v
 		}
 	}
+
 	return 0
 }
 
@@ -115,6 +117,7 @@ func (l *ledger) unanswered(from, until time.Time) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -130,6 +133,7 @@ func (l *ledger) lastOutage() time.Duration {
 			after = at
 		}
 	}
+
 	return after.Sub(before)
 }
 
@@ -155,6 +159,7 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 			return fmt.Sprintf("it has %d, which no client wrote there", v)
 		}
 	}
+
 	for _, v := range l.order {
 		if w := l.writes[v]; w.database == database {
 			if wrong := judgeWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
@@ -162,11 +167,13 @@ func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []in
 			}
 		}
 	}
+
 	for term := range l.terms {
 		if !slices.ContainsFunc(rows, func(v int64) bool { return !l.inHistory(term, v) }) {
 			return ""
 		}
 	}
+
 	return "it mixes histories: no primary ever had all of its rows"
 }
 
@@ -193,6 +200,7 @@ func judgeWrite(w *write, restored bool, complete, at, lost time.Time, loss *cha
 	case loss == nil || loss.Abandoned || w.acknowledged.Before(loss.From) || w.begun.After(loss.Until):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}
+
 	return ""
 }
 

@@ -37,8 +37,10 @@ func withMishaps(p plan) plan {
 	if p.seed <= seedsBeforeMishaps {
 		return p
 	}
+
 	d := p.dice("mishaps")
 	last := p.faults[len(p.faults)-1].at
+
 	oneIn := func(n int) bool { return d.IntN(n) == 0 }
 	p.backups.mishaps = mishaps{
 		losesAnswers: oneIn(2),
@@ -57,13 +59,17 @@ func withMishaps(p plan) plan {
 			p.faults = append(p.faults, f)
 		}
 	}
+
 	slices.SortStableFunc(p.faults, func(a, b fault) int { return cmp.Compare(a.at, b.at) })
+
 	for range 3 {
 		p.backups.changes = append(p.backups.changes, change(d.IntN(int(kindsOfChange))))
 	}
+
 	if b := p.backups; b.policy.Zone == "" && oneIn(3) { // Tehran has +03:30 in January
 		b.policy.Zone, b.clock = d.oneOf("Asia/Tehran", ""), time.FixedZone("", (150+120*d.IntN(2))*60)
 	}
+
 	return p
 }
 
@@ -84,6 +90,7 @@ func (b *backups) refusal(batch string) error {
 	if b == nil || !strings.HasSuffix(strings.TrimRight(batch, ";\n"), "] FAILOVER") || !b.refuses.Swap(false) {
 		return nil
 	}
+
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
 	b.results.notSynchronized++
@@ -93,6 +100,7 @@ func (b *backups) refusal(batch string) error {
 		Message: "One or more databases are not synchronized",
 	}
 	e.All = append(e.All, e.Number)
+
 	return e
 }
 
@@ -104,10 +112,12 @@ func foreignLogBackup(database string) string {
 func (b *backups) foreignLog(ctx context.Context, n *node, database string) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+
 	c, err := n.connect(ctx, b.c.clients, "sa", saPassword)
 	if err != nil {
 		return
 	}
+
 	defer func() { _ = c.Close() }()
 	began := time.Now()
 	err = c.Exec(ctx, foreignLogBackup(database))
@@ -126,6 +136,7 @@ func (b *backups) deleteFile(database string, kind chain.Kind) {
 			b.deleted = s
 			b.deletedAt = time.Now()
 			b.holes = append(b.holes, hole{database: database, at: s.Start, cause: deletedFile})
+
 			return
 		}
 	}
@@ -145,6 +156,7 @@ func (b *backups) mayMissDeletion() bool {
 // expects reports whether a problem only tells of what the schedule has done, as it does for a day.
 func (b *backups) expects(p backup.Problem) bool {
 	foreign := slices.ContainsFunc(b.holes, func(h hole) bool { return h.cause == foreignLog })
+
 	return p.Severity != backup.SeverityFailing &&
 		(b.conflicted || b.keys.expects(p) || (b.plan.clock != nil && p.Reason == "ClockDiffers") ||
 			(foreign && p.Reason == rules.ReasonForeignLogs) || (b.deleted.ID != "" && p.Reason == "ObjectsLost"))
@@ -154,17 +166,21 @@ func (b *backups) expects(p backup.Problem) bool {
 // nothing there. It takes mu.
 func (b *backups) restorePresent() {
 	b.c.w.mu.Lock()
+
 	n := b.c.primary()
 	if !b.plan.present || len(b.c.check.violations) > 0 || n == nil || n.of030 {
 		b.c.w.mu.Unlock()
 		return
 	}
+
 	s, name := &spare{manager: n.manager, b: b, epoch: b.c.check.healing.record.Epoch}, b.c.topology.databases()[0]
 	b.c.w.mu.Unlock()
+
 	if b.plan.foreignFirst {
 		s.sleep(3 * idlePace)
 		b.foreignLog(s.ctx, n, name)
 	}
+
 	b.fail(s.restoreNow(&b.ledger, name, name))
 }
 
@@ -176,6 +192,7 @@ func (s *spare) restoreNow(l *ledger, database, name string) error {
 	if err != nil {
 		return fmt.Errorf("refusal: %s to now, at %s: %w", name, timeOfDay(asked), err)
 	}
+
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	// A full backup reads its last log record shortly before it is seen to finish.
@@ -184,7 +201,9 @@ func (s *spare) restoreNow(l *ledger, database, name string) error {
 		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s",
 			name, timeOfDay(asked), timeOfDay(report.Until), wrong)
 	}
+
 	s.b.results.restores++
 	s.b.results.present++
+
 	return nil
 }

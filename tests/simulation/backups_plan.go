@@ -53,6 +53,7 @@ func backupsWith(seed uint64, faults ...fault) plan {
 	if seed%4 == 3 {
 		p.topology = ordinaryTopology(1) // two replicas
 	}
+
 	p.backups = &backupPlan{
 		begins:  time.Date(2000, time.January, 1, 23, 54, 0, 0, time.UTC),
 		request: 40 * time.Millisecond,
@@ -66,13 +67,16 @@ func backupsWith(seed uint64, faults ...fault) plan {
 			RetentionDays:      1,
 		},
 	}
+
 	p.faults = faults
 	p.heal = firstBackups
 	for _, f := range faults {
 		p.heal = max(p.heal, f.at+f.length+aimedWithin)
 	}
+
 	p.end = p.heal
 	p.limit = p.heal + healWithin
+
 	return p
 }
 
@@ -82,6 +86,7 @@ func backupsPlan(seed uint64) plan {
 	d := backupsWith(seed).dice("failovers")
 	var faults []fault
 	at := firstBackups
+
 	forced := d.IntN(5)
 	spoolLost := d.IntN(5)
 	for i := range 5 {
@@ -89,23 +94,28 @@ func backupsPlan(seed uint64) plan {
 		if i == forced {
 			episode, takes = d.forcedFailover()
 		}
+
 		episode = append(episode, d.backupTrouble(i == spoolLost)...)
 		for _, f := range episode {
 			f.at += at + 45*s
 			faults = append(faults, f)
 		}
+
 		at += 45*s + takes + span(d.Rand, 0, 30*s)
 	}
+
 	slices.SortStableFunc(faults, func(a, b fault) int { return cmp.Compare(a.at, b.at) })
 	p := backupsWith(seed, faults...)
 	drawPolicy(p.dice("policy"), &p)
 	drawBackupReadings(p.dice("readings"), &p.readings)
+
 	return withRebuilds(withKeys(with040(with030(withRest(withMishaps(p))))))
 }
 
 // failover draws the faults of one failover that loses no acknowledged commit, and the time that the group gets for it.
 func (d dice) failover() ([]fault, time.Duration) {
 	const s = time.Second
+
 	f := fault{what: d.oneOf("kill", "poweroff", "lose-node", "isolate", "move", "delete-pod"), who: "primary"}
 	takes := 25 * s
 	switch f.what {
@@ -115,6 +125,7 @@ func (d dice) failover() ([]fault, time.Duration) {
 		f.length = span(d.Rand, 50*s, 80*s)
 		takes += f.length
 	}
+
 	var faults []fault
 	switch d.IntN(5) {
 	case 0, 1:
@@ -131,6 +142,7 @@ func (d dice) failover() ([]fault, time.Duration) {
 			})
 		}
 	}
+
 	switch again := (fault{what: "kill", nth: 1, delay: span(d.Rand, 0, 2*s)}); d.IntN(10) {
 	case 0: // a grant that leads to no promotion
 		again.who, again.aim, again.delay = "holder", "grant", span(d.Rand, 0, 20*time.Millisecond)
@@ -142,6 +154,7 @@ func (d dice) failover() ([]fault, time.Duration) {
 		faults = append(faults, again)
 		takes = takes + 30*s
 	}
+
 	return append(faults, f), takes
 }
 
@@ -149,6 +162,7 @@ func (d dice) failover() ([]fault, time.Duration) {
 // up the commits that it lacks.
 func (d dice) forcedFailover() ([]fault, time.Duration) {
 	const s = time.Second
+
 	off := span(d.Rand, 35*s, 75*s)
 	faults := []fault{
 		{what: "sever", who: "primary", other: "secondary:0", length: off + s},
@@ -159,6 +173,7 @@ func (d dice) forcedFailover() ([]fault, time.Duration) {
 	if len(d.topology.modes) > 2 {
 		faults = append(faults, fault{what: "poweroff", who: "secondary:1", at: off - time.Millisecond, length: 70 * s})
 	}
+
 	return faults, off + 95*s
 }
 
@@ -179,9 +194,11 @@ func (d dice) backupTrouble(losesSpool bool) (faults []fault) {
 			length: span(d.Rand, 5*s, 100*s),
 		})
 	}
+
 	if d.IntN(4) == 0 {
 		faults = append(faults, fault{what: "kill", who: d.secondary(), at: -span(d.Rand, 30*s, 44*s)})
 	}
+
 	return faults
 }
 
@@ -191,14 +208,17 @@ func drawPolicy(d dice, p *plan) {
 	if d.IntN(2) == 0 {
 		b.policy.Full, b.policy.Differential = "*/7 * * * *", d.oneOf("*/3 * * * *", backup.Never)
 	}
+
 	if d.IntN(4) == 0 { // the clock goes back at 01:00 UTC
 		b.policy.Zone = "Europe/Berlin"
 		b.begins = time.Date(2000, time.October, 29, 0, 52, 0, 0, time.UTC)
 	}
+
 	b.begins = b.begins.Add(span(d.Rand, 0, time.Minute))
 	if d.IntN(3) == 0 {
 		b.request = span(d.Rand, 100*time.Millisecond, time.Second)
 	}
+
 	p.timings.BackupGigabyte = fullsPerGiB * span(d.Rand, time.Second, 12*time.Second)
 }
 

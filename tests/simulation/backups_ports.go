@@ -31,10 +31,12 @@ func (b *backups) ports(p *proc, n *node) spool.Ports {
 	if b == nil {
 		return spool.Ports{}
 	}
+
 	disk := spoolDisk{p: p, files: n.disk.Files}
 	if _, capacity := disk.files.Space(); capacity == 0 {
 		disk.files.SetCapacity(b.plan.volume)
 	}
+
 	return spool.Ports{
 		Disk:   disk,
 		Policy: b.policy.Load,
@@ -60,6 +62,7 @@ func (d spoolDisk) Space() (spool.Space, error) {
 	if used, capacity := d.files.Space(); capacity > 0 {
 		return spool.Space{Total: capacity, Free: max(0, capacity-used)}, nil
 	}
+
 	return spool.Space{Total: 100 << 30, Free: 90 << 30}, nil
 }
 func (d spoolDisk) Read(name string) ([]byte, error) { return d.files.ReadFile(d.Path(name)) }
@@ -73,6 +76,7 @@ func (d spoolDisk) List(folder string) (files []spool.File, _ error) {
 			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), Folder: inFolder})
 		}
 	}
+
 	return files, nil
 }
 
@@ -82,6 +86,7 @@ func (d spoolDisk) write(file string, content []byte) error {
 	if d.p.ctx.Err() != nil {
 		return errGone
 	}
+
 	return d.files.WriteFile(file, content)
 }
 
@@ -89,7 +94,9 @@ func (d spoolDisk) Remove(name string) error {
 	if d.p.ctx.Err() != nil {
 		return errGone
 	}
+
 	d.files.Remove(d.Path(name))
+
 	return nil
 }
 
@@ -111,11 +118,14 @@ func (m mover) carry(ctx context.Context, key string, length int64, progress sto
 		piece := min(length-done, 5*rate)
 		// travel finds out if the process has died
 		m.store.p.sleep(time.Duration(float64(piece) / float64(rate) * float64(time.Second)))
+
 		if err := m.store.travel(ctx, key); err != nil {
 			return err
 		}
+
 		done += piece
 	}
+
 	return nil
 }
 
@@ -124,15 +134,18 @@ func (m mover) Upload(ctx context.Context, file, key string, progress store.Prog
 	if err == nil {
 		err = m.carry(ctx, key, engine.Length(content), progress)
 	}
+
 	if err == nil {
 		err = m.store.Put(ctx, key, content)
 	}
+
 	// As transfer.Direct does, which needs real files.
 	if reason := store.ReasonOf(err); err != nil && (reason == store.ReasonTimeout || reason == store.ReasonLocked) {
 		if stored, e := m.store.Get(ctx, key, int64(len(content))); e == nil && bytes.Equal(stored, content) {
 			err = nil
 		}
 	}
+
 	return describeFile(key, content), err
 }
 
@@ -141,9 +154,11 @@ func (m mover) Download(ctx context.Context, want chain.File, file string, progr
 	if err == nil {
 		err = m.carry(ctx, want.Key, engine.Length(content), progress)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if got := describeFile(want.Key, content); got.Bytes != want.Bytes ||
 		(want.SHA256 != "" && got.SHA256 != want.SHA256) {
 		return &store.Error{
@@ -151,6 +166,7 @@ func (m mover) Download(ctx context.Context, want chain.File, file string, progr
 			Message: want.Key + " is not the file that its manifest describes",
 		}
 	}
+
 	return m.disk.write(file, content)
 }
 
@@ -168,6 +184,7 @@ func (s *storeLink) travel(ctx context.Context, key string) error {
 	case s.b.away.Load() > 0:
 		return &store.Error{Reason: store.ReasonUnreachable, Message: storetest.Host + " refuses the connection"}
 	}
+
 	return ctx.Err()
 }
 
@@ -175,10 +192,13 @@ func (s *storeLink) request(ctx context.Context, key string, do func() error) er
 	if err := s.travel(ctx, key); err != nil {
 		return err
 	}
+
 	failure := do()
+
 	if err := s.travel(ctx, key); err != nil {
 		return err
 	}
+
 	return failure
 }
 
@@ -199,6 +219,7 @@ func (s *storeLink) Upload(ctx context.Context, key string, from io.ReaderAt, si
 	if err != nil {
 		return err
 	}
+
 	return s.Put(ctx, key, data)
 }
 
@@ -207,6 +228,7 @@ func (s *storeLink) Download(ctx context.Context, key string, to io.Writer, _ st
 	if err != nil {
 		return 0, err
 	}
+
 	return io.Copy(to, bytes.NewReader(data))
 }
 
@@ -221,6 +243,7 @@ func (s *storeLink) List(ctx context.Context, q store.Query) iter.Seq2[store.Obj
 			yield(store.Object{}, err)
 			return
 		}
+
 		s.b.store.List(ctx, q)(yield)
 	}
 }
@@ -237,6 +260,7 @@ func (s *storeLink) AbortUploads(ctx context.Context, prefix string, _ time.Time
 func (p *proc) drawFor(request string) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(p.w.steady(request)))
+
 	return mix(p.w.seed, h.Sum64(), uint64(p.station), uint64(p.w.now())) //nolint:gosec // a draw
 }
 

@@ -43,9 +43,11 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	s := &spare{manager: &manager{proc: w.newProc("spare-0/mgr", n.managerStation(), n.host), node: n}, b: b}
 	n.startServer()
 	w.mu.Unlock()
+
 	if err := n.firstStart(s.ctx, n.server); err != nil {
 		return s, err
 	}
+
 	own, ports := c.config, b.ports(s.proc, n)
 	own.Kind = config.KindInstance
 	own.Name = "spare"
@@ -54,6 +56,7 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	own.External = false
 	own.Replicas = nil
 	ports.Policy = func() *backup.Policy { return policy }
+
 	loops, err := instance.NewLoops(instance.Ports{
 		Options:  c.options,
 		Config:   own,
@@ -68,14 +71,17 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	if err != nil {
 		return s, err
 	}
+
 	s.handler = loops.Handler()
 	w.mu.Lock()
 	for _, round := range loops.Rounds() {
 		s.spawn(round)
 	}
+
 	loops.ServerAccepts()
 	w.mu.Unlock()
 	time.Sleep(5 * time.Second) // in virtual time, for the instance manager's own login
+
 	return s, nil
 }
 
@@ -99,6 +105,7 @@ func (s *spare) restore(archive, database string, at time.Time) ([]int64, backup
 	if s.recoveryKey != "" {
 		return s.recover(archive, database, at)
 	}
+
 	return s.restoreFrom(backup.Source{
 		Store:    &s.b.plan.policy.Store,
 		Archive:  archive,
@@ -116,6 +123,7 @@ func (s *spare) restoreFrom(
 	name := fmt.Sprint("copy", s.restores)
 	ctx, cancel := context.WithTimeout(s.ctx, restoreTakes)
 	defer cancel()
+
 	t := ag.Task{
 		ID:    name,
 		Kind:  ag.TaskRestore,
@@ -132,21 +140,27 @@ func (s *spare) restoreFrom(
 	for a.State == ag.TaskRunning && err == nil && ctx.Err() == nil && s.sleep(time.Second) {
 		a, err = s.handler.Task(ctx, t)
 	}
+
 	if err != nil || a.State != ag.TaskDone {
 		return nil, report, refusedRestore{a}
 	}
+
 	c, err := s.dial(ctx, "sa", saPassword)
 	if err != nil {
 		return nil, report, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	results, err := c.Query(ctx,
 		fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t; DROP DATABASE %[1]s", name))
 	if err != nil {
 		return nil, *a.Restore, err
 	}
+
 	for _, row := range results[len(results)-1].All() {
 		rows = append(rows, row.Int("v"))
 	}
+
 	return rows, *a.Restore, nil
 }

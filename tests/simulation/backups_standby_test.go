@@ -18,6 +18,7 @@ import (
 func (b *backups) follow(key string, length time.Duration) (report backup.RecoveryReport, restores int64, err error) {
 	s, err := b.startSpare(nil)
 	defer s.stop()
+
 	task := ag.Task{
 		ID:    "standby",
 		Kind:  ag.TaskRecover,
@@ -35,8 +36,10 @@ func (b *backups) follow(key string, length time.Duration) (report backup.Recove
 			report = *a.Recovery
 		}
 	}
+
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
+
 	return report, b.dataRestores, err
 }
 
@@ -49,6 +52,7 @@ func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 		t.Run(fmt.Sprint("HardenedIsLastBlock=", lastBlock), func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 2)
+
 			var moves []fault
 			for n := range 10 {
 				moves = append(moves, fault{
@@ -57,15 +61,18 @@ func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 					who:  "secondary:0",
 				})
 			}
+
 			p := backupsWith(2, append(moves, fault{
 				at:   firstBackups + 13*every,
 				what: "backup-log",
 				who:  "primary",
 			})...)
 			key, _ := age.GenerateX25519Identity()
+
 			p.readings.HardenedIsLastBlock, p.backups.policy.Recipient = lastBlock, key.Recipient().String()
 			p.backups.meanwhile = func(b *backups) {
 				time.Sleep(firstBackups) // in virtual time
+
 				r, restores, err := b.follow(key.String(), 12*every)
 				if err != nil ||
 					r.Standby == nil ||

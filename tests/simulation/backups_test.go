@@ -13,10 +13,12 @@ import (
 // passes runs a plan that must meet no violation.
 func passes(t *testing.T, p plan) result {
 	t.Helper()
+
 	r := simulate(t, p, passwords(t), false)
 	if r.failed() {
 		t.Fatal(r.text())
 	}
+
 	return r
 }
 
@@ -31,6 +33,7 @@ func duringFullBackup(f fault, backup bool) plan {
 			who:  "primary",
 		})
 	}
+
 	return p
 }
 
@@ -68,6 +71,7 @@ func TestCI_Msg41142LeavesNoHole(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 2)
 			f.at = firstBackups + 45*time.Second
+
 			r := passes(t, backupsWith(2, fault{at: firstBackups, what: "refuse-failover"}, f))
 			if r.exam.notSynchronized != 1 || r.promotions != 2 || r.exam.holes != (holeCounts{}) {
 				t.Errorf("%d promotions; %s", r.promotions, r.exam)
@@ -102,6 +106,7 @@ func withoutStore(d time.Duration) plan {
 	p := backupsWith(2, fault{at: firstBackups, what: "store-away", length: d})
 	p.backups.policy.LogIntervalSeconds = 60
 	p.backups.policy.Differential = "0 * * * *"
+
 	return p
 }
 
@@ -114,8 +119,10 @@ func TestCI_WithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
 	if long.Run() {
 		away = 6 * time.Hour
 	}
+
 	r := passes(t, withoutStore(away))
 	t.Logf("%d commits; %s", r.commits, r.exam)
+
 	if r.exam.unanswered > 0 || r.exam.refused > 0 || r.exam.logPause > 70*time.Second {
 		t.Errorf("%d writes failed, and log backups paused for %s", r.exam.unanswered, r.exam.logPause)
 	}
@@ -127,6 +134,7 @@ func TestCI_WithoutARuleForBackups(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	const s = time.Second
+
 	violates := func(kind string) func(result) bool {
 		return func(r result) bool { return r.failed() && strings.HasPrefix(r.violations[0], kind+":") }
 	}
@@ -161,9 +169,11 @@ func TestCI_WithoutARuleForBackups(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 5)
+
 			if c.harm(passes(t, c.plan)) {
 				t.Error("the harm shows with the rule")
 			}
+
 			c.plan.without = []string{c.rule}
 			r := simulate(t, c.plan, passwords(t), false)
 			if t.Logf("%.300s", r.violations); !c.harm(r) {

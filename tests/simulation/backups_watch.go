@@ -28,22 +28,27 @@ func (b *backups) watchClaims() {
 	if b.c.clients.dead {
 		return
 	}
+
 	b.c.w.after(5*time.Second, b.watchClaims)
 	n := b.c.primary()
+
 	s := n.summary()
 	claim := backup.Window{From: s.From, Until: s.Until}
 	if !s.Known || !s.Until.After(b.claimsFrom) || claim == b.claimed || s.Databases < len(b.c.topology.databases()) {
 		return
 	}
+
 	b.claimed = claim
 	if n.of030 && claim.From.After(claim.Until) { // no moment is claimed
 		return
 	}
+
 	b.results.claims++
 	for _, name := range b.c.topology.databases() {
 		if name == b.deleted.Database && (n.of030 || b.mayMissDeletion()) {
 			continue
 		}
+
 		if err := b.checkClaim(s.Archive, name, claim); err != nil {
 			b.c.violation("claim: the primary calls %s to %s restorable, but %s: %v",
 				timeOfDay(s.From), timeOfDay(s.Until), name, err)
@@ -59,36 +64,44 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 			return nil
 		}
 	}
+
 	// Until is that of the database that lags most, and it advances without a backup while nothing is committed.
 	latest, err := b.planOf(id, name, time.Time{})
 	if err != nil {
 		return err
 	}
+
 	if b.ledger.toldBetween(name, latest.Until, claim.Until) != 0 {
 		return fmt.Errorf("the store has it until %s", timeOfDay(latest.Until))
 	}
+
 	// a restore to the latest moment needs no STOPAT, so it also works where the clock went back
 	if claim.From.Equal(latest.Until) {
 		return nil
 	}
+
 	a, err := archive.Open(context.Background(), b.store, id)
 	if err != nil {
 		return err
 	}
+
 	timeline, _, err := a.TimelineOf(context.Background(), name)
 	if err != nil {
 		return err
 	}
+
 	at := claim.From
 	for _, w := range timeline.Databases[0].Windows {
 		if covers([]backup.Window{w}, at) {
 			at = w.Until.Add(time.Millisecond)
 		}
 	}
+
 	if !at.After(claim.Until) &&
 		((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
+
 	return nil
 }
 
@@ -98,6 +111,7 @@ func (b *backups) planOf(id, database string, at time.Time) (archive.Plan, error
 	if err != nil {
 		return archive.Plan{}, err
 	}
+
 	return a.Plan(context.Background(), archive.Request{Database: database, At: at})
 }
 
@@ -107,6 +121,7 @@ func (b *backups) catchUp() (present time.Time) {
 	present = time.Now()
 	for limit, helped := present.Add(catchUpWithin), false; ; time.Sleep(time.Second) {
 		w.mu.Lock()
+
 		lacks := b.lacks(present)
 		switch {
 		case lacks == "" || time.Now().Before(limit):
@@ -118,8 +133,10 @@ func (b *backups) catchUp() (present time.Time) {
 		default:
 			b.c.violation("catching up: %s after the faults, %s", time.Since(present).Round(time.Second), lacks)
 		}
+
 		over := lacks == "" || len(b.c.check.violations) > 0
 		w.mu.Unlock()
+
 		if over {
 			return present
 		}
@@ -134,9 +151,11 @@ func (b *backups) lacks(present time.Time) string {
 			return fmt.Sprintf("%s reports %s", n.name, stateOf(s))
 		}
 	}
+
 	if s := b.c.primary().summary(); s.Until.Before(present) {
 		return fmt.Sprintf("the primary reports %s", stateOf(s))
 	}
+
 	for _, name := range b.c.topology.databases() {
 		if !slices.ContainsFunc(b.sets(b.policy.Load().Archive, name), func(s chain.Set) bool {
 			return s.Kind == chain.Log && s.End.After(present)
@@ -144,11 +163,13 @@ func (b *backups) lacks(present time.Time) string {
 			return "the store has no newer log backup of " + name
 		}
 	}
+
 	if name := b.deleted.Database; name != "" {
 		if p, err := b.planOf(archiveID, name, time.Time{}); err != nil || p.Until.Before(present) {
 			return "no backup has replaced the deleted file of " + name
 		}
 	}
+
 	return ""
 }
 
@@ -156,6 +177,7 @@ func (b *backups) lacks(present time.Time) string {
 // the person follows the advice in that problem.
 func (b *backups) waitsForNextHour() bool {
 	p := b.c.primary()
+
 	return slices.ContainsFunc(p.summary().Problems, func(x backup.Problem) bool {
 		return x.Reason == rules.ReasonHole && strings.Contains(x.Remedy, "kubectl mssql backup create") &&
 			slices.ContainsFunc(b.sets(p.summary().Archive, x.Database), func(s chain.Set) bool {
@@ -170,11 +192,13 @@ func documents[T chain.Set | chain.Term](b *backups, folder string) (all []T) {
 		if !strings.HasPrefix(key, folder) {
 			continue
 		}
+
 		var document T
 		if text, _ := b.store.Peek(key); json.Unmarshal(text, &document) == nil {
 			all = append(all, document)
 		}
 	}
+
 	return all
 }
 
@@ -184,6 +208,7 @@ func (b *backups) sets(id, database string) []chain.Set {
 		return s.Database != database
 	})
 	slices.SortStableFunc(sets, func(x, y chain.Set) int { return x.Start.Compare(y.Start) })
+
 	return sets
 }
 
@@ -193,5 +218,6 @@ func stateOf(s backup.Summary) string {
 	for _, p := range s.Problems {
 		text += fmt.Sprintf("; %s %s: %s", p.Severity, p.Reason, p.Message)
 	}
+
 	return text
 }

@@ -37,11 +37,13 @@ func (k *checker) blocks() []ag.Block {
 			all = append(all, ag.Block{Reason: b.Reason, Rule: ag.Rule(b.Rule), Replica: b.Replica, Message: b.Message})
 		}
 	}
+
 	for _, b := range k.currentBlocks() {
 		if !slices.Contains(all, b) {
 			all = append(all, b)
 		}
 	}
+
 	return all
 }
 
@@ -51,6 +53,7 @@ func (k *checker) currentBlocks() []ag.Block {
 	if l == nil || !l.known {
 		return nil
 	}
+
 	return slices.Concat(l.report.Decision.Blocks, l.report.Setup.Blocks)
 }
 
@@ -61,6 +64,7 @@ func (k *checker) needsPerson(b ag.Block) bool {
 	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
 		return true
 	}
+
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
 		return (n.gone || n.lost || k.leftBehind(n) || k.wasSecondPrimary(n)) && mentions(b, n)
 	})
@@ -83,6 +87,7 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 func (k *checker) leftBehind(n *node) bool {
 	p := k.c.primary()
 	t := k.c.topology
+
 	return k.beyondLog(n) ||
 		(p != nil &&
 			p != n &&
@@ -98,6 +103,7 @@ func (k *checker) beyondLog(n *node) bool {
 	if !k.c.faults.plan.strict || p == nil || p == n || n.gone || !k.c.has(n) {
 		return false
 	}
+
 	return slices.ContainsFunc(n.disk.Databases, func(d *engine.DiskDatabase) bool {
 		return slices.Contains(k.c.topology.databases(), d.State.Name) &&
 			d.Image != nil &&
@@ -128,9 +134,11 @@ func (k *checker) adviceOn(b ag.Block) advice {
 	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.orderID() && r.Result == v1alpha1.RequestRefused {
 		a.message += "\n" + r.Message
 	}
+
 	if e, ok := reasons.Find(b.Reason); ok {
 		a.runbook = strings.Join(e.Do, "\n")
 	}
+
 	return a
 }
 
@@ -151,6 +159,7 @@ func (k *checker) awaitsPerson() bool {
 	if !recent() {
 		k.applyRemedy()
 	}
+
 	return recent()
 }
 
@@ -161,12 +170,14 @@ func (k *checker) applyRemedy() {
 	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) {
 		return
 	}
+
 	var read []advice
 	for _, b := range k.currentBlocks() {
 		if k.needsPerson(b) {
 			read = append(read, k.adviceOn(b))
 		}
 	}
+
 	for _, r := range remedies() {
 		var steps []step
 		for _, a := range read {
@@ -175,19 +186,24 @@ func (k *checker) applyRemedy() {
 			if s.do == nil || (len(steps) > 0 && !repeated && !r.each) {
 				continue
 			}
+
 			k.c.w.say("PERSON", "%s%s: %s", follows, a.block.Reason, a.block.Message)
+
 			if !repeated {
 				steps = append(steps, s)
 			}
 		}
+
 		if len(steps) == 0 {
 			continue
 		}
+
 		k.obeyed, k.obeyedAt = k.obeyed+1, k.c.w.now()
 		for _, s := range steps {
 			k.c.w.fact("PERSON", "%s", s.what)
 			s.do()
 		}
+
 		return
 	}
 }
@@ -202,6 +218,7 @@ func (k *checker) stuck() string {
 	if k.working() || k.noCopyLeft() || k.saved() {
 		return ""
 	}
+
 	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;",
 		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
 	for _, n := range c.nodes {
@@ -209,11 +226,14 @@ func (k *checker) stuck() string {
 		if n.server != nil && !n.server.dead {
 			role = n.server.role
 		}
+
 		text += " " + n.name + "=" + role
 	}
+
 	for _, b := range k.blocks() {
 		text += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
 	}
+
 	return text
 }
 
@@ -225,6 +245,7 @@ func (k *checker) noCopyLeft() bool {
 		return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0
 	})
 	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
+
 	return said && destroyed && !left
 }
 
@@ -243,6 +264,7 @@ func (k *checker) noneToPromote() bool {
 func (k *checker) saved() bool {
 	return k.opened != nil && slices.ContainsFunc(k.opened.disk.Databases, func(d *engine.DiskDatabase) bool {
 		name := d.State.Name
+
 		return slices.Contains(k.c.topology.databases(), name) &&
 			d.Image != nil &&
 			!d.State.Restoring &&
@@ -263,11 +285,13 @@ func (i *injector) blocking(f fault, n *node) bool {
 		})
 	case "no-write-lease": // the record of an adopted group that was created without one
 		a, _ := state.Decode(c.api.lease, "")
+
 		a.NoWriteLease = true
 		l := c.api.lease.DeepCopy()
 		if err := state.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
 			c.violation("the record cannot be written: %v", err)
 		}
+
 		l.ResourceVersion = c.api.next()
 		c.api.lease = l
 	case "cut-manager": // the controllers reach its server, and not its instance manager
@@ -288,6 +312,7 @@ func (i *injector) blocking(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 

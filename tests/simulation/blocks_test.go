@@ -28,12 +28,14 @@ func blocked(topology int, heal time.Duration, faults ...fault) plan {
 	p := scripted(topology)
 	p.people.drawn = true
 	p.heal = settledAt + heal
+
 	p.end = p.heal + 10*time.Second
 	p.limit = p.heal + limitAt - healAt
 	for _, f := range append(faults, fault{at: heal - time.Second, what: "tell-blocks"}) {
 		f.at += settledAt
 		p.hit(f)
 	}
+
 	return p
 }
 
@@ -44,6 +46,7 @@ func blockCases() map[string]blockCase {
 	none := func(p *plan) { p.topology.none = true }
 	alone := fault{what: "cast-off", who: "node:0", length: 50 * s} // it acknowledges alone after a while
 	leaseLost := []fault{gone(0, "node:0"), {at: 2 * s, what: "lease-delete"}}
+
 	return map[string]blockCase{
 		"Lease and primary of three": {reason: ag.ReasonAuthorityLost, plan: blocked(threeSync, 10*s, leaseLost...)},
 		"Lease and primary of two":   {reason: ag.ReasonAuthorityLost, plan: blocked(twoSync, 10*s, leaseLost...)},
@@ -241,6 +244,7 @@ func TestCI_TheAdviceOfEachBlockWorks(t *testing.T) {
 	for name, c := range blockCases() {
 		t.Run(c.reason+", "+name, func(t *testing.T) {
 			t.Parallel()
+
 			r := simulate(t, c.plan, o, true)
 			want := follows + c.reason + ":"
 			if c.repair != "" {
@@ -249,6 +253,7 @@ func TestCI_TheAdviceOfEachBlockWorks(t *testing.T) {
 					t.Errorf("the runbook does not say %q", c.repair)
 				}
 			}
+
 			if r.failed() || !slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, want) }) {
 				t.Errorf("want a line with %q and no violation\n%s", want, r.text())
 			}
@@ -266,18 +271,22 @@ func TestEachReasonOfABlockHasACase(t *testing.T) {
 		ag.ReasonOperationInFlight: answer,
 		ag.ReasonNotInitialized:    "there is no group yet that could be made writable",
 	}
+
 	source, err := os.ReadFile("../../pkg/sql/ag/reason.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all := regexp.MustCompile(`\bReason\w+\s+= "(\w+)"`).FindAllStringSubmatch(string(source), -1)
 	if len(all) == 0 {
 		t.Fatal("no reasons found")
 	}
+
 	covered := map[string]bool{}
 	for _, c := range blockCases() {
 		covered[c.reason] = true
 	}
+
 	for _, m := range all {
 		if reason := m[1]; !covered[reason] && without[reason] == "" {
 			t.Errorf("no schedule in blockCases carries out the advice of %s", reason)

@@ -53,6 +53,7 @@ func (c *cluster) rotator(p *proc, identity string, link *links) *agops.Rotator 
 	if !strings.HasPrefix(identity, "controller/") {
 		return nil
 	}
+
 	return &agops.Rotator{
 		Setup: &agops.Setup{Servers: link, Tasks: link, Clock: clock.RealClock{}},
 		Go: func(step func(context.Context)) {
@@ -68,6 +69,7 @@ func (c *cluster) aboutCertificates(sql string) {
 	if c.w.now() < quiet || len(sql) > 4000 {
 		return
 	}
+
 	if slices.ContainsFunc([]string{
 		"CREATE CERTIFICATE", "CERTENCODED", "DROP CERTIFICATE", "ALTER ENDPOINT", "SET HADR SUSPEND",
 		"SET HADR RESUME",
@@ -92,6 +94,7 @@ func (i *injector) strikeCertificates(f fault, n *node) bool {
 		for _, o := range c.nodes {
 			i.sql(o, "EXEC mssqlsim.fault @kind = N'clock', @offset = N'"+skipped.String()+"'")
 		}
+
 	case "distrust": // the server loses the certificates that it does not need now
 		for _, name := range n.server.certificateNames() {
 			if !slices.ContainsFunc(i.leader().report.Snapshot.Replicas, offers(name)) &&
@@ -102,6 +105,7 @@ func (i *injector) strikeCertificates(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -112,15 +116,19 @@ func offers(name string) func(ag.Replica) bool {
 // certificateNames lists the certificates in master, as a session that may see them does; mu is held.
 func (s *server) certificateNames() (names []string) {
 	defer s.apply()
+
 	for _, id := range sortedKeys(s.conns) {
 		for _, row := range s.in.Certificates(s.local(), id) {
 			names = append(names, row.Name)
 		}
+
 		if len(names) > 0 {
 			break
 		}
 	}
+
 	slices.Sort(names)
+
 	return names
 }
 
@@ -133,5 +141,6 @@ func (c *cluster) countCertificates() certificateTally {
 			t.stored[n.name] = n.server.certificateNames()
 		}
 	}
+
 	return t
 }

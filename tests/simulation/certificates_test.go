@@ -21,12 +21,14 @@ func rotating(topology int, end time.Duration, faults ...fault) plan {
 	p := scripted(topology, append(faults, fault{at: rotateAt, what: "rotate"})...)
 	p.heal = end - 5*time.Second
 	p.end = end
+
 	return p
 }
 
 // rotated runs the plan, and demands that every replica follows the primary with a new certificate that was tested.
 func rotated(t *testing.T, p plan) result {
 	t.Helper()
+
 	r := simulate(t, p, passwords(t), true)
 	var lacks []string
 	for _, x := range r.seen.Replicas {
@@ -35,17 +37,21 @@ func rotated(t *testing.T, p plan) result {
 		); created.Before(r.status.Certificates.Since()) {
 			lacks = append(lacks, fmt.Sprintf("%s offers %q", x.Name, x.Local.EndpointCertificate))
 		}
+
 		suspended := slices.ContainsFunc(x.Local.Databases, func(d ag.Database) bool { return d.Suspended })
 		if suspended || (x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
 			lacks = append(lacks, x.Name+" does not follow")
 		}
 	}
+
 	if m := r.status.Memory.Rotation; m != nil && (m.Replica != "" || m.Error != "") {
 		lacks = append(lacks, fmt.Sprintf("the rotation is at %+v", m))
 	}
+
 	if r.failed() || len(lacks) > 0 || len(r.seen.Replicas) == 0 {
 		t.Fatalf("%q\n%s", lacks, r.text())
 	}
+
 	return r
 }
 
@@ -58,20 +64,25 @@ func repaired(r result) bool {
 // Writers do not notice a rotation, whether the change of a certificate cuts open connections or not.
 func TestCertificates_AreRotatedWithoutAPause(t *testing.T) {
 	t.Parallel()
+
 	for i, topology := range topologies() {
 		for _, keeps := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, connections stay %t", topology.name, keeps), func(t *testing.T) {
 				t.Parallel()
+
 				if i != threeSync || keeps {
 					long.Only(t, "simulates minutes")
 				}
+
 				p := rotating(i, rotateAt+time.Duration(len(topology.modes)+1)*25*time.Second)
 				p.readings.CertificateKeepsLinks = keeps
+
 				r := rotated(t, p)
 				if r.certificates.refused > 0 || r.promotions > 1 || r.gap > 2*time.Second {
 					t.Errorf("%d failed handshakes, %d promotions, longest gap %s\n%s",
 						r.certificates.refused, r.promotions, r.gap, r.text())
 				}
+
 				t.Logf("longest gap %s, %d statements", r.gap, r.certificates.statements)
 			})
 		}
@@ -92,6 +103,7 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 	long.Only(t, "simulates minutes")
 	const done = rotateAt + 100*time.Second
 	before := rotated(t, rotating(threeSync, done))
+
 	after := rotated(t, rotating(threeSync, done+30*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{
 		at:   done + 10*time.Second,
 		what: "reset",
@@ -108,6 +120,7 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 			t.Errorf("%s has %q within the day and %q afterwards; want 6 and 3", name, old, now)
 		}
 	}
+
 	if len(before.certificates.stored) != 3 ||
 		after.status.Memory.Rotation != nil ||
 		after.certificates.refused > 0 ||
@@ -122,6 +135,7 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "simulates 132 schedules")
+
 	const statements = 22
 	for name, f := range map[string]fault{
 		"controller killed": {what: "kill-controller"},
@@ -138,6 +152,7 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 				f.at = rotateAt
 				f.aim = "certificate"
 				f.nth = n
+
 				r := rotated(t, rotating(threeSync, rotateAt+260*time.Second, f))
 				refused := 0
 				if f.what == "blank" {
@@ -145,6 +160,7 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 					// exchange of certificates
 					refused = 2
 				}
+
 				if r.certificates.refused > refused || r.certificates.statements < n {
 					t.Errorf("%+v\n%s", r.certificates, r.text())
 				}
@@ -162,6 +178,7 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	const failed = rotateAt + 130*time.Second
 	r := simulate(t, rotating(threeSync, failed, distrust), passwords(t), true)
 	m := r.status.Memory.Rotation
+
 	x := r.seen.Replicas[2]
 	created, _ := rotation.Created(x.Local.EndpointCertificate, x.Name)
 	if r.failed() ||
@@ -175,6 +192,7 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 		t.Fatalf("memory %+v, %s offers %s, longest gap %s\n%s",
 			m, x.Name, x.Local.EndpointCertificate, r.gap, r.text())
 	}
+
 	rotated(t, rotating(threeSync, failed+120*time.Second, distrust, fault{at: failed, what: "days-pass", nth: 1}))
 }
 
@@ -189,10 +207,12 @@ func years(jumps []int, faults ...fault) plan {
 		})
 		at += 15 * time.Second
 	}
+
 	p := scripted(threeSync, faults...)
 	p.heal = at
 	p.end = at + 10*time.Second
 	p.limit = at + time.Minute
+
 	return p
 }
 
@@ -202,11 +222,14 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	jumps := long.Pick(
 		slices.Concat([]int{1825, 1720}, slices.Repeat([]int{10}, 12), []int{720}), slices.Repeat([]int{10}, 439),
 	)
+
 	r := simulate(t, years(jumps), passwords(t), true)
 	if r.failed() || r.certificates.refused > 0 || r.certificates.statements == 0 || r.status.Memory.Rotation != nil {
 		t.Errorf("%+v, memory %+v\n%s", r.certificates, r.status.Memory.Rotation, r.text())
 	}
+
 	p := years([]int{3640, 20})
+
 	p.without = []string{"rotation"}
 	p.limit = p.end
 	if r := simulate(t, p, passwords(t), false); r.certificates.refused == 0 {
@@ -220,11 +243,13 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 	t.Parallel()
 	long.Only(t, "simulates minutes")
 	away := fault{at: quiet, what: "isolate", who: "node:2", length: 200 * time.Second}
+
 	early := simulate(t, years([]int{3600, 10, 10}, away), passwords(t), true).text()
 	if before, _, _ := strings.Cut(early, "all faults end"); strings.Contains(before,
 		"creating a new endpoint certificate") {
 		t.Errorf("the rotation has not waited\n%s", early)
 	}
+
 	// it learns the date when it returns
 	p := years([]int{3648, 0, 0, 0, 0, 0, 0, 10}, away, fault{
 		at:   away.at + away.length + time.Millisecond,
@@ -233,6 +258,7 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 	p.heal = 400 * time.Second
 	p.end = 420 * time.Second
 	p.limit = 600 * time.Second
+
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
 		if r.failed() ||
@@ -252,6 +278,7 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	p.heal = 200 * time.Second
 	p.end = 220 * time.Second
 	p.limit = 400 * time.Second
+
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
 		if r.failed() ||

@@ -63,37 +63,45 @@ func (k *checker) acknowledged(n *node, v int64) {
 	if n.outlawed() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) {
 		return
 	}
+
 	if k.acked == nil {
 		k.acked = map[int64]int{}
 	}
+
 	k.acked[v] = n.promoted
 	k.commits++
 	k.dateAck(v)
 	k.limit.acknowledged(n, v, k.healing.record.Holder.Replica)
 	k.served(n)
+
 	if k.watched {
 		if d := w.now() - k.lastAck; d > k.gap {
 			k.gap = d
 			k.gapAt = k.lastAck
 		}
 	}
+
 	k.lastAck = w.now()
 	for _, other := range k.c.nodes {
 		if other.promoted > n.promoted && !holds(other.disk)[v] {
 			if k.goesOnBeside(n) {
 				delete(k.acked, v)
 				k.forcedAway(v)
+
 				return
 			}
+
 			k.violation("I1: %s acknowledged %d, which the newer primary %s lacks", n.name, v, other.name)
 		}
 	}
+
 	k.lastKept = w.now()
 }
 
 // promoted compares every acknowledged commit with the log of a new primary; mu is held.
 func (k *checker) promoted(s *server) {
 	k.limit.promoted(s.node)
+
 	if s.node.forced {
 		s.node.forced = false
 		k.histories.choose(s.node)
@@ -103,14 +111,17 @@ func (k *checker) promoted(s *server) {
 			s.node.outlaw, s.node.forcedRun, s.node.forcedDisk = true, s.node.nonce(), s.node.disk
 			return
 		}
+
 		if s.node.disk.Forced(database) { // and no FAILOVER of ours: what it loses is the person's loss here too
 			k.enter(s, s.node.disk, true)
 			return
 		}
 	}
+
 	if k.stragglesIn(s.node) {
 		return
 	}
+
 	// What a person has forced by hand is promoted again: what its copy lacks was the person's loss.
 	chosen := k.c.faults.plan.people.drawn && s.node.forcedRun != "" && s.node.forcedRun == s.node.nonce()
 	k.enter(s, s.node.disk, (k.lossAccepted(s.node) && k.lossRecorded()) || chosen)
@@ -123,11 +134,14 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 	k.promotedAt = k.c.w.now()
 	s.node.promoted = k.promotions
 	k.c.backups.promoted(s.node)
+
 	if op := k.healing.record.Operation; op != nil && op.Kind == ag.OperationForced {
 		k.histories.countForced(op.RequestID == "")
 	}
+
 	have := holds(disk)
 	k.checkHistory(s.node, have)
+
 	var missing []int64
 	for v := range k.acked {
 		switch {
@@ -139,9 +153,11 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 			missing = append(missing, v)
 		}
 	}
+
 	if len(missing) == 0 {
 		return
 	}
+
 	loss := fmt.Sprintf("%s became PRIMARY without %d of %d acknowledged commits (%d)",
 		s.node.name, len(missing), len(k.acked), slices.Max(missing))
 	switch {
@@ -154,6 +170,7 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 		k.violation("I2: %s", loss)
 		return
 	}
+
 	for _, v := range missing {
 		delete(k.acked, v)
 		k.forcedAway(v)
@@ -163,6 +180,7 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 // discarded hears of a volume that is about to hold no more than left, by no step of ours; mu is held.
 func (k *checker) discarded(n *node, left map[int64]bool) {
 	k.giveUp(n)
+
 	kept := map[int64]bool{}
 	for _, o := range k.c.nodes {
 		if o != n {
@@ -171,11 +189,13 @@ func (k *checker) discarded(n *node, left map[int64]bool) {
 			}
 		}
 	}
+
 	for v := range holds(n.disk) {
 		if _, acked := k.acked[v]; acked && !kept[v] && !left[v] {
 			if k.discards == nil {
 				k.discards = map[int64]bool{}
 			}
+
 			k.discards[v] = true
 		}
 	}
@@ -190,9 +210,11 @@ func (k *checker) lookForCopies() {
 	if k.finished {
 		return
 	}
+
 	k.c.w.after(copiesEvery, k.lookForCopies)
 	kept := k.onVolumes()
 	k.lookForLost(kept)
+
 	lost := 0
 	example := int64(0)
 	for v := range k.acked {
@@ -201,6 +223,7 @@ func (k *checker) lookForCopies() {
 			example = max(example, v)
 		}
 	}
+
 	if lost > 0 {
 		k.violation("I4: no volume holds %d of %d acknowledged commits any more (%d)", lost, len(k.acked), example)
 	}
@@ -213,16 +236,19 @@ func holds(d *engine.Disk) map[int64]bool {
 		if db.Image == nil {
 			continue
 		}
+
 		table := engine.ObjectID(0)
 		for _, t := range db.Image.Tables {
 			if t.Def.Name != "t" {
 				continue
 			}
+
 			table = t.Def.ID
 			for _, r := range t.Rows {
 				values[r[0].Int64()] = true
 			}
 		}
+
 		for _, r := range db.Log {
 			for i := range r.Changes {
 				ch := &r.Changes[i]
@@ -235,15 +261,18 @@ func holds(d *engine.Disk) map[int64]bool {
 			}
 		}
 	}
+
 	return values
 }
 
 // healed starts the watch for I3; mu is held.
 func (k *checker) healed() {
 	k.c.w.after(obeyAfter, k.obey)
+
 	if k.c.faults.plan.strict {
 		return // it is watched all the time
 	}
+
 	k.c.w.after(30*time.Second, k.lookForWritable)
 }
 
@@ -255,17 +284,23 @@ func (k *checker) lookForWritable() {
 			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s",
 				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)
 		}
+
 		k.done()
+
 		return
 	}
+
 	if w.now() >= p.limit && !k.awaitsPerson() {
 		if why := k.stuck(); why != "" {
 			k.tell()
 			k.violation("I3: %s", why)
 		}
+
 		k.done()
+
 		return
 	}
+
 	w.after(5*time.Second, k.lookForWritable)
 }
 
@@ -286,14 +321,17 @@ func (k *checker) tell() {
 	if l == nil || !l.known {
 		return
 	}
+
 	for i := range l.report.Snapshot.Replicas {
 		r := &l.report.Snapshot.Replicas[i]
 		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", r.Name, r.Local, r.Remote)
 	}
+
 	a := l.report.Authority
 	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v",
 		a.ByHand, a.GivenUp, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
 	k.c.w.fact("SEEN", "setup: %+v", l.report.Setup)
+
 	for _, line := range strings.Split(strings.TrimSpace(decide.Explain(l.report.Decision)), "\n") {
 		k.c.w.fact("SEEN", "%s", line)
 	}

@@ -41,7 +41,9 @@ func classNamed(name string) (class, error) {
 		if c.name == name || (name == "" && c.name == classMixed) {
 			return c, nil
 		}
+
 		names = append(names, c.name)
 	}
+
 	return class{}, fmt.Errorf("there is no class %q: choose one of %s", name, strings.Join(names, ", "))
 }

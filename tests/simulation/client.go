@@ -48,8 +48,10 @@ func (wr *writer) write(ctx context.Context) {
 	p := wr.c.clients
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
 		w.mu.Lock()
+
 		pace := idlePace
 		switch down := wr.c.check.outages.since[wr.database] > 0; {
 		case strings.HasPrefix(wr.database, tenant): // there are many of them
@@ -60,23 +62,31 @@ func (wr *writer) write(ctx context.Context) {
 		case down || w.now() < wr.busy:
 			pace = busyPace
 		}
+
 		pace += within(w.draw(counter{from: p.station, to: wr.index, what: kindOther}), 0, pace/4)
 		if wr.unanswered == 0 {
 			wr.unanswered = w.now()
 		}
+
 		s := wr.node.server
+
 		primary := s != nil && !s.dead && s.role == "PRIMARY"
 		if !primary {
 			pace = 2 * idlePace // a promotion wakes it
 		}
+
 		if wr.conn != nil && (wr.conn.closed || wr.conn.server != s) {
 			wr.conn = nil
 		}
+
 		w.mu.Unlock()
+
 		if primary {
 			wr.one(ctx)
 		}
+
 		timer.Reset(pace)
+
 		select {
 		case <-timer.C:
 		case <-wr.kick:
@@ -95,19 +105,23 @@ func (wr *writer) one(ctx context.Context) {
 	w := wr.c.w
 	ctx, cancel := context.WithTimeout(ctx, writeWait)
 	defer cancel()
+
 	if wr.conn == nil {
 		c, err := wr.node.connect(ctx, wr.c.clients, "sa", saPassword)
 		if err != nil {
 			return
 		}
+
 		wr.conn = c
 	}
+
 	w.mu.Lock()
 	made, sent := wr.c.check.tables[wr.database], w.now()
 	wr.count++
 	v := int64(wr.index+1)*1_000_000 + wr.count
 	wr.c.backups.sends(wr, v)
 	w.mu.Unlock()
+
 	r := tsql.Request{
 		SQL:         "INSERT INTO " + wr.database + ".dbo.t (v) VALUES (@v)",
 		Declaration: "@v bigint",
@@ -116,18 +130,22 @@ func (wr *writer) one(ctx context.Context) {
 	if !made {
 		r = tsql.Request{SQL: "CREATE TABLE " + wr.database + ".dbo.t (v bigint NOT NULL PRIMARY KEY)"}
 	}
+
 	results, err := wr.conn.do(ctx, r)
 	if err == nil && results != nil {
 		if e := results.failure(); e != nil {
 			err = e
 		}
 	}
+
 	if err != nil {
 		w.say("client", "%s: write %d: %v", wr.node.name, v, err)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	wr.c.check.outages.answered(wr, sent, err == nil && results != nil)
+
 	switch {
 	case err == nil && results != nil && made:
 		wr.unanswered = 0
@@ -143,6 +161,7 @@ func (wr *writer) one(ctx context.Context) {
 			wr.c.check.tables[wr.database] = true
 			wr.c.backups.sawTable(wr.database)
 		}
+
 		if ctx.Err() != nil {
 			_ = closeLater(wr)
 		}

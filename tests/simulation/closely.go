@@ -32,9 +32,11 @@ func (s *server) watch(from *proc, sql string) (after func()) {
 	if len(sql) > 2000 || from == s.node.c.clients {
 		return nothing
 	}
+
 	c := s.node.c
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+
 	switch {
 	case strings.Contains(sql, "WRITE_LEASE_VALIDITY"):
 		if op := c.operation(); op != nil {
@@ -49,6 +51,7 @@ func (s *server) watch(from *proc, sql string) (after func()) {
 		c.check.disturb("SET (ROLE = SECONDARY) on " + s.node.name)
 	case strings.Contains(sql, "DROP AVAILABILITY GROUP"):
 		before := c.check.onlyOn(s.node)
+
 		return func() {
 			if before > 0 {
 				c.violation("I4: the group was dropped on %s, which alone held %d acknowledged commits",
@@ -56,6 +59,7 @@ func (s *server) watch(from *proc, sql string) (after func()) {
 			}
 		}
 	}
+
 	return nothing
 }
 
@@ -65,12 +69,14 @@ func (k *checker) stopped(n *node) {
 	if k.closely.stops == nil {
 		k.closely.stops = map[string][]time.Duration{}
 	}
+
 	var recent []time.Duration
 	for _, at := range append(k.closely.stops[n.name], now) {
 		if now-at <= stopsWithin {
 			recent = append(recent, at)
 		}
 	}
+
 	k.closely.stops[n.name] = recent
 	if len(recent) > mostStops {
 		k.violation("caps: the endpoint of %s was stopped %d times within %s", n.name, len(recent), stopsWithin)
@@ -106,6 +112,7 @@ func (k *checker) onlyOn(n *node) int {
 			}
 		}
 	}
+
 	only := 0
 	for v := range have {
 		_, acked := k.acked[v]
@@ -113,6 +120,7 @@ func (k *checker) onlyOn(n *node) int {
 			only++
 		}
 	}
+
 	return only
 }
 
@@ -127,15 +135,18 @@ func (c *cluster) published(primaries []string) {
 	if !c.faults.plan.closely {
 		return
 	}
+
 	for _, name := range primaries {
 		n := c.node(name)
 		if n.labelled || n.server == nil || n.server.dead || n.server.role != "PRIMARY" {
 			continue
 		}
+
 		if state := n.server.databaseState(); state != "" && state != "ONLINE" {
 			c.violation("labels: %s carries the primary's label while its database is %s", name, state)
 		}
 	}
+
 	for _, n := range c.nodes {
 		n.labelled = c.api.pods[n.name].Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary
 	}
@@ -151,6 +162,8 @@ func (s *server) databaseState() string {
 			}
 		}
 	}
+
 	s.apply()
+
 	return ""
 }

@@ -84,6 +84,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 		nodes:   map[string]*corev1.Node{},
 	}
 	a.proc = w.newProc("api", 1, w.newHost("api"))
+
 	a.direct = p.people.drawn
 	c.api = a
 	for i := range c.topology.modes {
@@ -95,6 +96,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 		n.of030 = slices.Contains(p.of030, i)
 		n.of040 = slices.Contains(p.of040, i)
 		n.podUID = "pod-" + n.name
+
 		n.pvc = "pvc-" + n.name + "-0"
 		n.config = engine.Config{
 			ServerName: n.name,
@@ -109,21 +111,25 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 			n.config.TimeZone = b.zone()
 			n.config.BackupRatio = b.ratio
 		}
+
 		c.nodes = append(c.nodes, n)
 		c.byName[n.name] = n
 		a.pods[n.name], a.claims["data-"+n.name], a.nodes[n.name] = n.podObject(), n.claimObject(),
 			nodeObject(n.name, n.bootID())
 		w.after(time.Duration(i)*137*time.Millisecond, n.startContainer)
 	}
+
 	for i := range 2 {
 		host := w.newHost(fmt.Sprintf("ctl-%d", i))
 		if p.colocated && i == 0 {
 			host = c.nodes[0].host
 		}
+
 		k := &controller{c: c, name: fmt.Sprintf("ctl-%d", i), host: host, station: stationControllers + i}
 		c.controllers = append(c.controllers, k)
 		w.after(time.Duration(i)*time.Second+time.Second, k.start)
 	}
+
 	c.clients = w.newProc("clients", 70, w.newHost("clients"))
 	for _, name := range c.topology.written() {
 		for _, n := range c.nodes {
@@ -132,7 +138,9 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 			c.clients.spawn(wr.write)
 		}
 	}
+
 	c.faults.arm()
+
 	return c
 }
 
@@ -140,6 +148,7 @@ func (c *cluster) node(name string) *node {
 	if n := c.byName[name]; n != nil {
 		return n
 	}
+
 	return c.byName[strings.ToLower(name)]
 }
 
@@ -150,14 +159,17 @@ func (c *cluster) kill() {
 			k.proc.kill()
 		}
 	}
+
 	for _, n := range c.nodes {
 		if n.manager != nil {
 			n.manager.kill()
 		}
+
 		if n.server != nil {
 			n.server.proc.kill()
 		}
 	}
+
 	c.faults.kill()
 	c.clients.kill()
 	c.api.proc.kill()
@@ -169,14 +181,17 @@ func (c *cluster) roleChanged(s *server) {
 		s.node.outlaw = false
 		s.node.late = false
 	}
+
 	if s.role == "PRIMARY" {
 		c.check.promoted(s)
+
 		for _, wr := range c.writers {
 			if wr.node == s.node {
 				wr.wake()
 			}
 		}
 	}
+
 	c.check.outages.roleChanged()
 	c.faults.trigger("role " + s.role)
 }
@@ -187,14 +202,17 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 		if a.Operation == nil {
 			return "-"
 		}
+
 		return string(a.Operation.Kind) + "/" + string(a.Operation.Phase)
 	}
+
 	c.check.healing.record = after
 	unfenced := make([]string, len(after.Unfenced))
 	for i, g := range after.Unfenced {
 		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch,
 			map[bool]string{true: "!", false: ""}[g.Proven != ""])
 	}
+
 	confirmed := before.Operation != nil &&
 		c.faults.plan.people.drawn &&
 		c.node(after.Holder.Replica) != nil &&
@@ -202,23 +220,29 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 	if after.Operation == nil && (before.Epoch != after.Epoch || before.AGUID != after.AGUID || confirmed) {
 		c.check.legalized(after)
 	}
+
 	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v",
 		by.name, after.Holder.Nonce, after.Epoch,
 		phase(after), after.Rule.K, after.Rule.Names(), after.Rule.Number, unfenced, after.Stale, after.LastPrimary,
 		after.MaybePrimary)
+
 	switch {
 	case before.Epoch != after.Epoch:
 		c.faults.trigger("grant")
 	case before.Rule.Number != after.Rule.Number:
 		c.faults.trigger("rule")
 	}
+
 	if after.Operation != nil && (before.Operation == nil || before.Operation.ID != after.Operation.ID) {
 		c.check.begun(after.Operation)
 	}
+
 	if phase(before) != phase(after) {
 		c.faults.trigger("phase " + phase(after))
 	}
+
 	c.faults.trigger("record")
+
 	for _, wr := range c.writers {
 		wr.wake()
 	}
@@ -232,8 +256,10 @@ func (c *cluster) labelled() {
 			primaries = append(primaries, n.name)
 		}
 	}
+
 	c.w.fact("labels", "primary %v", primaries)
 	c.published(primaries)
+
 	if len(primaries) > 1 {
 		c.violation("labels: %s carry the primary's label at once", strings.Join(primaries, " and "))
 	}
@@ -246,6 +272,7 @@ func (c *cluster) labelledPrimary() *node {
 			return n
 		}
 	}
+
 	return nil
 }
 
@@ -264,6 +291,7 @@ func (c *cluster) primary() *node {
 			best = n
 		}
 	}
+
 	return best
 }
 

@@ -42,6 +42,7 @@ func (n *node) connect(ctx context.Context, from *proc, user, password string) (
 		if n.server == nil {
 			return nil
 		}
+
 		return n.server.proc
 	}, func(back reply) {
 		s := n.server
@@ -60,13 +61,17 @@ func (n *node) connect(ctx context.Context, from *proc, user, password string) (
 		if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 			kind = ag.ErrTimeout
 		}
+
 		var e *ag.Error
 		if errors.As(err, &e) {
 			return nil, e
 		}
+
 		return nil, &ag.Error{Kind: kind, Message: fmt.Sprintf("log in at %s: %v", n.name, err)}
 	}
+
 	c, _ := v.(*conn)
+
 	return c, nil
 }
 
@@ -80,12 +85,15 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 	case s.dead:
 		back(nil, errRefused)
 		s.w.mu.Unlock()
+
 		return
 	case err != nil:
 		back(nil, loginFailed(err))
 		s.w.mu.Unlock()
+
 		return
 	}
+
 	c.session = session
 	s.conns[session.ID()] = c
 	back(c, nil)
@@ -93,6 +101,7 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 	// One context serves until it is cancelled: by an attention, a KILL or the end of the process.
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer func() { cancel() }()
+
 	for {
 		var j *job
 		select {
@@ -100,33 +109,41 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 		case <-s.ctx.Done():
 			return
 		}
+
 		if j == nil {
 			break
 		}
+
 		if ctx.Err() != nil {
 			ctx, cancel = context.WithCancel(s.ctx)
 		}
+
 		s.w.mu.Lock()
 		j.cancel = cancel
 		c.current = j
 		s.w.mu.Unlock()
 		j.answer = &answer{known: c.known}
 		what := s.announce(j.request.SQL)
+
 		watched := s.watch(c.from, j.request.SQL)
 		ended := s.node.c.backups.statement(s, j.request.SQL)
 		if s.node.c.omit.Has("R5") { // the expiry is one that never comes
 			j.request.SQL = strings.ReplaceAll(j.request.SQL, "IF SYSUTCDATETIME() >= '20",
 				"IF SYSUTCDATETIME() >= '80")
 		}
+
 		err := session.Run(ctx, j.request, j.answer)
 		s.w.mu.Lock()
 		watched()
 		ended()
 		s.node.c.aboutCertificates(j.request.SQL)
+
 		if what == "alter" {
 			s.node.c.faults.trigger("altered")
 		}
+
 		s.node.c.crashAfter(c.from, s.node, j.request.SQL)
+
 		c.current = nil
 		switch {
 		case s.dead:
@@ -139,12 +156,15 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 		default:
 			j.back(j.answer, nil)
 		}
+
 		broken := c.closed
 		s.w.mu.Unlock()
+
 		if broken {
 			break
 		}
 	}
+
 	session.Close()
 	s.w.mu.Lock()
 	c.closed = true
@@ -167,9 +187,11 @@ func (s *server) announce(sql string) string {
 	default:
 		return ""
 	}
+
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	s.node.c.faults.trigger(what)
+
 	return what
 }
 
@@ -179,6 +201,7 @@ func loginFailed(err error) error {
 		e.Number = m.Number
 		e.All = append(e.All, m.Number)
 	}
+
 	return e
 }
 
@@ -188,10 +211,12 @@ func (c *conn) lost() { c.closed = true }
 // killed ends the session from the server's side; mu is held.
 func (c *conn) killed() {
 	c.session.Kill()
+
 	if c.current != nil && c.current.cancel != nil {
 		c.current.cancel()
 		return
 	}
+
 	c.closed = true
 	select {
 	case c.inbox <- nil:
@@ -208,6 +233,7 @@ func (c *conn) do(ctx context.Context, r tsql.Request) (*answer, error) {
 				back(nil, errRefused)
 				return
 			}
+
 			j.back = back
 			select {
 			case c.inbox <- j:
@@ -218,7 +244,9 @@ func (c *conn) do(ctx context.Context, r tsql.Request) (*answer, error) {
 	if err != nil && ctx.Err() != nil {
 		c.attention(j)
 	}
+
 	a, _ := v.(*answer)
+
 	return a, err
 }
 
@@ -227,9 +255,11 @@ func (c *conn) attention(j *job) {
 	w := c.from.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if !w.reaches(c.from.host, c.server.host, kindSQL) {
 		return
 	}
+
 	w.after(w.travel(c.from.station, c.server.station, kindSQL), func() {
 		c.server.arrive(func() {
 			if c.current == j && j.cancel != nil {
@@ -244,23 +274,28 @@ func (c *conn) Close() error {
 	w := c.from.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if c.closed || c.server.dead || !w.reaches(c.from.host, c.server.host, kindSQL) {
 		return nil
 	}
+
 	w.after(w.travel(c.from.station, c.server.station, kindSQL), func() {
 		c.server.arrive(func() {
 			if c.closed || c.server.dead {
 				return
 			}
+
 			if c.current != nil && c.current.cancel != nil {
 				c.current.cancel()
 			}
+
 			select {
 			case c.inbox <- nil:
 			default:
 			}
 		})
 	})
+
 	return nil
 }
 
@@ -275,22 +310,27 @@ func (c *conn) Query(ctx context.Context, batch string) ([]mssql.Result, error) 
 	if err := c.server.node.c.backups.refusal(batch); err != nil {
 		return nil, err
 	}
+
 	a, err := c.do(ctx, tsql.Request{SQL: batch})
 	if a == nil && err == nil {
 		err = errRefused
 	}
+
 	var results []mssql.Result
 	if a != nil {
 		results = a.results
 	}
+
 	if err != nil {
 		return results, &ag.Error{
 			Kind:    ag.ErrTimeout,
 			Message: fmt.Sprintf("no answer from %s: %v", c.server.name, err),
 		}
 	}
+
 	if e := a.failure(); e != nil {
 		return results, e
 	}
+
 	return results, nil
 }

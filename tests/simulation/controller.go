@@ -55,6 +55,7 @@ func (p published) Unpublish(ctx context.Context, key ag.Key, replica string) er
 	if p.left {
 		return nil
 	}
+
 	return p.Kube.Unpublish(ctx, key, replica)
 }
 
@@ -67,10 +68,12 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 	cached := &kube{p: p, a: c.api, cached: true}
 	seed := mix(c.w.seed, uint64(p.station), uint64(c.w.procs)) //nolint:gosec // a seed
 	rc := clock.RealClock{}                                     // the bubble's
+
 	labels := state.Kube{Client: cached}
 	if c.api.direct {
 		labels.Reader = &kube{p: p, a: c.api}
 	}
+
 	return agops.NewEngine(agops.Options{
 		Observer: observe.Observer{
 			Cluster:  state.Cluster{Reader: cached},
@@ -99,6 +102,7 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 					binary.LittleEndian.PutUint64(x[:], seed)
 					b[i] = x[0]
 				}
+
 				return nil
 			},
 		},
@@ -110,6 +114,7 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 		FailoverOnly: func(context.Context) bool {
 			c.w.mu.Lock()
 			defer c.w.mu.Unlock()
+
 			return slices.ContainsFunc(c.controllers, func(k *controller) bool { return k.proc == p && k.inDoubt() })
 		},
 		Progress: func(d agops.Done) { c.w.say(p.name, "%s: %v", d.What, d.Err) },
@@ -133,6 +138,7 @@ func (k *controller) die(why string) {
 	if k.dead {
 		return
 	}
+
 	k.c.w.fact(k.name, "controller ends: %s", why)
 	k.kill()
 	k.c.w.after(3*time.Second, k.start)
@@ -156,10 +162,12 @@ func (k *controller) elect(ctx context.Context, p *proc, identity string) {
 	since := time.Now()
 	renewed := time.Now()
 	leads := false
+
 	giveUp := lockRenew
 	if k.c.w.seed > seedsBeforeTiming {
 		giveUp = 2 * time.Minute
 	}
+
 	for p.sleep(lockRetry) {
 		steal := time.Since(since) > lockExpires
 		call, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -169,18 +177,22 @@ func (k *controller) elect(ctx context.Context, p *proc, identity string) {
 				a.leader.holder = identity
 				a.leader.version++
 			}
+
 			return a.leader, nil
 		})
 		cancel()
+
 		if err == nil && r.version != seen {
 			seen, since = r.version, time.Now()
 		}
+
 		switch {
 		case err == nil && r.holder == identity:
 			renewed = sent
 			k.c.w.mu.Lock()
 			k.since = sent
 			k.c.w.mu.Unlock()
+
 			if !leads {
 				leads = true
 				k.c.w.mu.Lock()
@@ -194,7 +206,9 @@ func (k *controller) elect(ctx context.Context, p *proc, identity string) {
 			if k.proc == p {
 				k.die("lost the controllers' lock")
 			}
+
 			k.c.w.mu.Unlock()
+
 			return
 		}
 	}
@@ -211,6 +225,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 		observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
 		func(_ context.Context, _ ag.Key, w ag.Writes, _ []ag.Readiness) { k.publish(p, w) })
 	q.watch(e.Engine)
+
 	for {
 		r, err := e.Step(ctx, groupKey)
 		pause := max(r.Next, 100*time.Millisecond)
@@ -223,6 +238,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 		case !r.Overtaken():
 			k.publish(p, r.Writes())
 		}
+
 		pause = cmp.Or(q.passed(&r, err), pause)
 		if err != nil {
 			k.c.w.say(p.name, "pass: %v", err)
@@ -233,16 +249,20 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 				if k.known && !lookedAtSetup(r.Setup) {
 					r.Setup = k.report.Setup // what a person has to solve there has not changed
 				}
+
 				k.report = r
 				k.known = true
 				k.c.releaseVolumes(r)
+
 				if !k.inDoubt() {
 					k.c.upgrade.passed(r)
 					k.c.rollTiming(r)
 				}
 			}
+
 			k.c.w.mu.Unlock()
 		}
+
 		if !q.wait(pause) {
 			return
 		}
@@ -253,6 +273,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 func (k *controller) publish(p *proc, w ag.Writes) {
 	k.c.w.mu.Lock()
 	defer k.c.w.mu.Unlock()
+
 	if k.proc == p && !p.dead && !k.host.off { // on a machine without power the process lives on, but can write nothing
 		k.c.check.judged(k, w)
 	}
@@ -271,17 +292,21 @@ func (l *links) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Po
 	if n == nil {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "no such host"}
 	}
+
 	l.c.resting.logins.Add(1)
+
 	c, err := n.connect(ctx, l.p, operatorLogin, operatorPassword)
 	if err != nil {
 		return nil, err
 	}
+
 	return c, nil
 }
 
 // Status implements observe.Managers.
 func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.Manager, error) {
 	n := l.c.node(replica)
+
 	m, err := askManager(ctx, l.p, n, func(h managerapi.Handler) (ag.Manager, error) {
 		return n.glances.status(h.Status(ctx)), nil
 	})
@@ -290,8 +315,10 @@ func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) 
 		if ctx.Err() == nil {
 			reach = ag.ReachRefused
 		}
+
 		return ag.Manager{Reach: reach, Error: err.Error()}, err
 	}
+
 	return m, nil
 }
 
@@ -303,6 +330,7 @@ func (l *links) Seal(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, o 
 	if err == nil && !a.Sealed {
 		err = fmt.Errorf("refused: %s", a.Reason)
 	}
+
 	return err
 }
 
@@ -312,6 +340,7 @@ func (l *links) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 		return askServerOf(ctx, l.p, l.c.node(replica),
 			func(ctx context.Context, h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
 	}
+
 	return askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (ag.TaskAnswer, error) {
 		return h.Task(ctx, t)
 	})
@@ -327,13 +356,16 @@ func (l pooled) Connect(ctx context.Context, key ag.Key, replica string, pod ag.
 	c := l.idle[replica]
 	delete(l.idle, replica)
 	w.mu.Unlock()
+
 	if c == nil {
 		v, err := l.links.Connect(ctx, key, replica, pod)
 		if err != nil {
 			return nil, err
 		}
+
 		c, _ = v.(*conn)
 	}
+
 	return &kept{conn: c, links: l.links, replica: replica}, nil
 }
 
@@ -350,8 +382,10 @@ func (k *kept) Query(ctx context.Context, batch string) ([]mssql.Result, error) 
 		k.failed = true
 		return nil, err
 	}
+
 	r, err := k.conn.Query(ctx, batch)
 	k.failed = k.failed || err != nil
+
 	return r, err
 }
 
@@ -360,9 +394,11 @@ func (k *kept) Close() error {
 	if k.failed {
 		return k.conn.Close()
 	}
+
 	k.links.c.w.mu.Lock()
 	defer k.links.c.w.mu.Unlock()
 	k.links.idle[k.replica] = k.conn
+
 	return nil
 }
 

@@ -28,6 +28,7 @@ func brief(topology int, f fault) plan {
 	p.heal = f.at + f.length + time.Second
 	p.end = p.heal + 30*time.Second
 	p.limit = p.heal + 200*time.Second
+
 	return p
 }
 
@@ -42,10 +43,12 @@ func TestCI_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 			p.readings = readings
 			t.Run(p.topology.name+", "+name, func(t *testing.T) {
 				t.Parallel()
+
 				r := simulate(t, p, passwords(t), testing.Verbose())
 				if r.failed() || r.gap > 30*time.Second {
 					t.Errorf("writes were down for %s, want at most 30 s\n%s", r.gap, r.text())
 				}
+
 				if primaries := r.seen.Primaries(); len(primaries) != 1 || primaries[0] == r.seen.Replicas[0].Name {
 					t.Errorf("the primaries are %v, want one other than the first replica", primaries)
 				}
@@ -66,10 +69,12 @@ func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T)
 			p.readings = readings
 			t.Run(length.String()+", "+name, func(t *testing.T) {
 				t.Parallel()
+
 				r := simulate(t, p, passwords(t), testing.Verbose())
 				if r.failed() || r.gap > length+15*time.Second {
 					t.Errorf("writes were down for %s after the repair, want at most 15 s\n%s", r.gap-length, r.text())
 				}
+
 				if len(r.status.History) > 1 || !slices.Equal(r.seen.Primaries(), []string{r.seen.Replicas[0].Name}) {
 					t.Errorf("the primary has changed: %+v", r.status.History)
 				}
@@ -81,6 +86,7 @@ func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T)
 // The controller cannot reach the primary either, so the failover includes the full wait.
 func TestAPrimaryThatReachesOnlyTheAPIServerIsReplaced(t *testing.T) {
 	t.Parallel()
+
 	r := simulate(t, brief(threeSync, fault{
 		at:     settledAt,
 		what:   "only-api",
@@ -96,6 +102,7 @@ func TestAPrimaryThatReachesOnlyTheAPIServerIsReplaced(t *testing.T) {
 func TestAPrimaryWhoseSecondariesAreGoneWritesAgainOnRequest(t *testing.T) {
 	t.Parallel()
 	const order = 100 * time.Second
+
 	p := scripted(threeSync, fault{at: settledAt, what: "never", who: "node:1"}, fault{
 		at:   settledAt,
 		what: "never",
@@ -115,6 +122,7 @@ func TestAReplicaThatIsPromotedAfterAStopResumesItsDatabases(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2, fault{at: settledAt, what: "cut-endpoints", who: "primary", length: time.Minute},
 		fault{at: settledAt + 40*time.Millisecond, what: "evict", who: "secondary:0", length: 6 * time.Second})
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || !slices.Equal(r.seen.Primaries(), []string{r.seen.Replicas[1].Name}) {
 		t.Errorf("the primaries are %v, want the evicted replica\n%s", r.seen.Primaries(), r.text())

@@ -13,6 +13,7 @@ import (
 // the switchover that the mark causes, or after it. Sometimes another node is marked as well.
 func drainFaults(d dice) []fault {
 	const s = time.Second
+
 	who := d.replica()
 	first := fault{
 		what:   d.oneOf("cordon", "drain", "drain"),
@@ -23,6 +24,7 @@ func drainFaults(d dice) []fault {
 	if d.IntN(3) > 0 {
 		return []fault{first}
 	}
+
 	return []fault{
 		first,
 		{

@@ -14,6 +14,7 @@ func TestThePrimaryLeavesAMarkedNodeOnce(t *testing.T) {
 	p := ordinaryWith(2,
 		fault{at: quiet, what: "cordon", who: "node:0", other: "karpenter.sh/disrupted", length: 30 * time.Second},
 		fault{at: quiet + time.Second, what: "cordon", who: "node:1", other: marks()[0], length: 30 * time.Second})
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	h := r.status.History
 	if r.failed() || len(h) != 2 || h[0].To != "ag1-2" || !strings.Contains(h[0].Cause, "is being drained") {

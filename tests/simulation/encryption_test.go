@@ -51,12 +51,15 @@ func (c encryptionCase) plan() plan {
 		f.at += begins
 		faults = append(faults, f)
 	}
+
 	p := ordinaryWith(2, faults...)
+
 	p.keys = true
 	p.readings.RemovedKeepsGroup = true
 	if c.change != nil {
 		c.change(&p)
 	}
+
 	return p
 }
 
@@ -67,6 +70,7 @@ func TestCI_Encryption(t *testing.T) {
 	const s, m = time.Second, time.Minute
 	rotate := onServer(0, "primary", rotateApp)
 	both := []string{"next", "tde"}
+
 	move := func(at time.Duration, to string) fault { return fault{at: at, what: "move", who: to} }
 	during := func(what string, nth int, length time.Duration) fault {
 		return fault{what: what, who: "node:0", aim: "certificate", nth: nth, length: length}
@@ -137,9 +141,11 @@ func TestCI_Encryption(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			if i > 2 {
 				sample(t, i, 100)
 			}
+
 			c.check(t, simulate(t, c.plan(), passwords(t), true))
 		})
 	}
@@ -148,6 +154,7 @@ func TestCI_Encryption(t *testing.T) {
 func (c encryptionCase) check(t *testing.T, r result) {
 	t.Helper()
 	t.Logf("longest gap %s, %d promotions", r.gap, r.promotions)
+
 	text := strings.Join(r.trace, "\n")
 	for _, want := range c.traced {
 		var found bool
@@ -156,26 +163,31 @@ func (c encryptionCase) check(t *testing.T, r result) {
 			t.Errorf("the trace lacks %q", want)
 		}
 	}
+
 	if c.has == nil {
 		c.has = []string{"tde"}
 	}
+
 	for name, stored := range r.certificates.stored {
 		if slices.ContainsFunc(c.has, func(want string) bool { return !slices.Contains(stored, want) }) ||
 			(!strings.HasSuffix(name, "-0") && slices.Contains(stored, "unused")) {
 			t.Errorf("%s has the certificates %q, want %q of people", name, stored, c.has)
 		}
 	}
+
 	if known := r.status.Memory.Certificates; len(r.certificates.stored) != 3 ||
 		len(known) != len(c.has) ||
 		len(known[0].Holders) != 3 {
 		t.Errorf("%d servers, and the status has %+v", len(r.certificates.stored), known)
 	}
+
 	moves := 0
 	for _, f := range r.plan.faults {
 		if f.what == "move" {
 			moves++
 		}
 	}
+
 	if t.Failed() || r.failed() || r.gap > cmp.Or(c.gap, r.gap) || r.promotions <= moves {
 		t.Error(r.text())
 	}
@@ -223,6 +235,7 @@ func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 func TestEncryption_WithoutTheRelayTheSecondariesStaySuspended(t *testing.T) {
 	t.Parallel()
 	p := encryptionCase{change: func(p *plan) { p.without = []string{"relay"} }}.plan()
+
 	r := simulate(t, p, passwords(t), false)
 	if other := r.seen.Replicas[1].Local.Databases; !r.failed() || !other[0].Suspended {
 		t.Errorf("the copies are %+v\n%s", other, r.text())

@@ -26,6 +26,7 @@ func (l *link) side(s *server) int {
 	if l.ends[0] == s {
 		return 0
 	}
+
 	return 1
 }
 
@@ -34,11 +35,13 @@ func (l *link) send(s *server, m engine.Message) {
 	if !l.open {
 		return
 	}
+
 	from := l.side(s)
 	if len(l.held[from]) > 0 || !l.w.reaches(s.host, l.ends[1-from].host, kindEndpoint) {
 		l.held[from] = append(l.held[from], m)
 		return
 	}
+
 	at := max(l.w.now()+l.w.travel(s.station, l.ends[1-from].station, kindEndpoint), l.last[from]+1)
 	l.last[from] = at
 	l.w.at(at, func() { l.arrived(from, m) })
@@ -62,6 +65,7 @@ func (l *link) release() {
 		if !l.open || len(l.held[from]) == 0 || !l.w.reaches(l.ends[from].host, to.host, kindEndpoint) {
 			continue
 		}
+
 		held := l.held[from]
 		l.held[from] = nil
 		for _, m := range held {
@@ -77,9 +81,11 @@ func (l *link) shut(by *server, tell bool) {
 	if !l.open {
 		return
 	}
+
 	l.open = false
 	other := l.ends[1-l.side(by)]
 	delete(by.links, l.ids[l.side(by)])
+
 	if tell && l.w.reaches(by.host, other.host, kindEndpoint) {
 		l.w.after(l.w.travel(by.station, other.station, kindEndpoint), func() {
 			delete(other.links, l.ids[1-l.side(by)])
@@ -93,6 +99,7 @@ func (l *link) reset() {
 	if !l.open {
 		return
 	}
+
 	l.open = false
 	for i, s := range l.ends {
 		delete(s.links, l.ids[i])
@@ -105,20 +112,25 @@ func (s *server) dialEndpoint(e engine.Dial) {
 	w := s.w
 	name, _, _ := strings.Cut(strings.TrimPrefix(strings.ToLower(e.URL), "tcp://"), ".")
 	name, _, _ = strings.Cut(name, ":")
+
 	n := s.node.c.node(name)
 	if n == nil {
 		w.after(time.Millisecond, func() {
 			s.input(func(in *engine.Instance) { in.LinkFailed(s.local(), e.Link, 11001, "no such host") })
 		})
+
 		return
 	}
+
 	if !w.reaches(s.host, n.host, kindEndpoint) || !w.reaches(n.host, s.host, kindEndpoint) {
 		return // the engine's own time-out ends it
 	}
+
 	w.after(w.travel(s.station, n.sqlStation(), kindEndpoint), func() {
 		if !w.reaches(s.host, n.host, kindEndpoint) || !w.reaches(n.host, s.host, kindEndpoint) || s.dead {
 			return
 		}
+
 		to := n.server
 		refused := func(why string) {
 			s.input(func(in *engine.Instance) { in.LinkFailed(s.local(), e.Link, 10061, why) })
@@ -127,15 +139,18 @@ func (s *server) dialEndpoint(e engine.Dial) {
 			refused("connection refused")
 			return
 		}
+
 		if to.frozen {
 			return
 		}
+
 		mine, ok1 := s.in.EndpointIdentity()
 		theirs, ok2 := to.in.EndpointIdentity()
 		if !ok1 || !ok2 {
 			refused("no certificate")
 			return
 		}
+
 		n.c.nextLink += 2
 		l := &link{w: w, ends: [2]*server{s, to}, ids: [2]engine.LinkID{e.Link, n.c.nextLink}, open: true}
 		s.links[l.ids[0]], to.links[l.ids[1]] = l, l
@@ -151,12 +166,14 @@ func (c *cluster) allLinks() []*link {
 		if n.server == nil {
 			continue
 		}
+
 		for _, id := range sortedKeys(n.server.links) {
 			if l := n.server.links[id]; l.ends[0] == n.server {
 				all = append(all, l)
 			}
 		}
 	}
+
 	return all
 }
 
@@ -165,6 +182,8 @@ func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K {
 	for k := range m {
 		keys = append(keys, k)
 	}
+
 	slices.Sort(keys)
+
 	return keys
 }

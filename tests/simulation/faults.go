@@ -52,6 +52,7 @@ func (i *injector) arm() {
 		i.armWhenWhole()
 		return
 	}
+
 	i.armFrom(quiet)
 }
 
@@ -62,15 +63,19 @@ func (i *injector) armFrom(start time.Duration) {
 			i.c.w.at(f.at, func() { i.strike(f) })
 			continue
 		}
+
 		a := &aimed{fault: f}
 		i.armed = append(i.armed, a)
 	}
+
 	i.c.w.at(i.plan.heal, i.heal)
 	i.c.w.at(start, func() { i.c.check.watched = true })
 	i.c.w.at(start, i.c.check.lookForCopies)
+
 	if i.plan.strict {
 		i.c.w.at(start, i.c.check.healing.watch)
 	}
+
 	for d := start; d < i.plan.heal; d += 90 * time.Second { // what a backup of etcd may hold
 		i.c.w.at(d, i.backUp)
 	}
@@ -82,6 +87,7 @@ func (i *injector) backUp() {
 	if !slices.ContainsFunc(i.plan.faults, func(f fault) bool { return f.what == "restore-volume" }) {
 		return
 	}
+
 	kept := i.snapshots
 	i.snapshots = map[string]snapshot{}
 	for _, n := range i.c.nodes {
@@ -89,6 +95,7 @@ func (i *injector) backUp() {
 			i.snapshots[n.name] = kept[n.name]
 			continue
 		}
+
 		i.snapshots[n.name] = snapshot{disk: n.disk.Clone(), memory: n.remembered()}
 	}
 }
@@ -98,15 +105,18 @@ func (i *injector) trigger(event string) {
 	if i == nil || i.healed {
 		return
 	}
+
 	now := i.c.w.now()
 	for _, a := range i.armed {
 		if a.done || now < a.at || !strings.HasPrefix(event, a.aim) {
 			continue
 		}
+
 		a.seen++
 		if a.seen < a.nth {
 			continue
 		}
+
 		a.done = true
 		i.c.w.after(a.delay, func() { i.strike(a.fault) })
 	}
@@ -115,6 +125,7 @@ func (i *injector) trigger(event string) {
 // find resolves who is meant now; nil when there is nobody.
 func (i *injector) find(who string) *node {
 	c := i.c
+
 	kind, number, _ := strings.Cut(who, ":")
 	k, _ := strconv.Atoi(number)
 	switch kind {
@@ -145,10 +156,12 @@ func (i *injector) find(who string) *node {
 				others = append(others, n)
 			}
 		}
+
 		if len(others) > 0 {
 			return others[k%len(others)]
 		}
 	}
+
 	return nil
 }
 
@@ -158,6 +171,7 @@ func (i *injector) leader() *controller {
 			return k
 		}
 	}
+
 	return nil
 }
 
@@ -179,24 +193,31 @@ func (i *injector) strike(f fault) {
 	if i.healed {
 		return
 	}
+
 	c := i.c
 	w := i.c.w
+
 	n := i.find(f.who)
 	label := f.what
 	if n != nil {
 		label += " " + n.name
 	}
+
 	if f.length > 0 {
 		label += " for " + f.length.Round(10*time.Millisecond).String()
 	}
+
 	w.fact("FAULT", "%s", label)
+
 	if (n == nil && f.who != "" && f.who != "leader") || i.loads(f, n) {
 		return
 	}
+
 	c.check.struck(f, n)
 	c.check.healing.struck(f)
 	c.check.work.struck(f)
 	c.backups.struck()
+
 	switch f.what {
 	case "kill", "untold-kill":
 		n.kill("killed", 137)
@@ -213,6 +234,7 @@ func (i *injector) strike(f fault) {
 		for _, k := range c.controllers {
 			others = append(others, k.host)
 		}
+
 		i.cutBoth(f.length, n.host, others)
 	case "cut-controller":
 		if k := i.leader(); k != nil {
@@ -222,6 +244,7 @@ func (i *injector) strike(f fault) {
 		if o := i.find(f.other); o != nil && o != n {
 			i.cutBoth(f.length, n.host, []*host{o.host}, kindEndpoint)
 		}
+
 	case "only-api": // nothing but the traffic with the API server gets through
 		i.cutBoth(f.length, n.host, w.hosts, kindEndpoint, kindSQL, kindManager)
 	case "only-endpoints": // nothing but the sessions between the servers gets through
@@ -239,6 +262,7 @@ func (i *injector) strike(f fault) {
 					l.reset()
 				}
 			}
+
 			i.cutBoth(f.length, n.host, []*host{o.host}, kindEndpoint)
 		}
 	case "one-way":
@@ -252,6 +276,7 @@ func (i *injector) strike(f fault) {
 		if !i.twoLocks() {
 			h = nil // with k = 0 time is the only lock, and it is known to be one that a pause defeats
 		}
+
 		i.freeze(f.length, n.procs(), h)
 	case "freeze-sql":
 		if n.server != nil {
@@ -363,6 +388,7 @@ func (i *injector) strike(f fault) {
 		if c.topology.none && !slices.ContainsFunc(c.nodes, func(o *node) bool { return o.gone }) {
 			return // a primary that restarts there is PRIMARY again by itself, whoever was forced meanwhile
 		}
+
 		i.forces(n)
 		i.orderForce(n)
 	case "island":
@@ -423,14 +449,17 @@ func (n *node) procs() []*proc {
 	if n.server != nil {
 		all = append(all, n.server.proc)
 	}
+
 	if n.manager != nil {
 		all = append(all, n.manager.proc)
 	}
+
 	for _, k := range n.c.controllers {
 		if k.host == n.host && k.proc != nil {
 			all = append(all, k.proc)
 		}
 	}
+
 	return all
 }
 
@@ -445,6 +474,7 @@ func (i *injector) freeze(d time.Duration, procs []*proc, h *host) {
 		if h != nil {
 			h.stood.Add(int64(i.c.w.now() - began))
 		}
+
 		for _, p := range procs {
 			p.thaw()
 		}
@@ -457,12 +487,15 @@ func (i *injector) heal() {
 	i.healed = true
 	w.fact("FAULT", "all faults end")
 	i.kill() // a second driver beside the controllers is one
+
 	for _, f := range i.undo {
 		f()
 	}
+
 	for _, n := range i.c.nodes {
 		n.powerOn()
 	}
+
 	i.c.check.healed()
 }
 
@@ -477,7 +510,9 @@ func (i *injector) twoLocks() bool {
 	if i.c.api.lease == nil {
 		return false
 	}
+
 	a, _ := state.Decode(i.c.api.lease, "")
+
 	return a.Exists && a.Rule.K > 0
 }
 
@@ -486,17 +521,20 @@ func (i *injector) untroubled(n *node) bool {
 	if n.server == nil || n.server.dead || n.server.role != "SECONDARY" || n.server.frozen {
 		return false
 	}
+
 	for p, cuts := range i.c.w.cuts {
 		if cuts > 0 && (p.from == n.host.id || p.to == n.host.id) {
 			return false
 		}
 	}
+
 	have := holds(n.disk)
 	for v := range i.c.check.acked {
 		if !have[v] {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -508,14 +546,17 @@ func (i *injector) sql(n *node, batch string) {
 	i.c.clients.spawn(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, patienceByHand)
 		defer cancel()
+
 		c, err := n.connect(ctx, i.c.clients, "sa", saPassword)
 		if err != nil {
 			return
 		}
+
 		err = c.Exec(ctx, batch)
 		if e := mssql.AsError(err); e.Has(ag.MsgNotSynchronized) || e.Has(47122) {
 			n.refused.Store(true)
 		}
+
 		i.c.w.say("person", "%s: %s: %v", n.name, batch, err)
 		_ = c.Close()
 	})
@@ -527,6 +568,7 @@ func (i *injector) direct(target *node, nap time.Duration) {
 	if i.laptop != nil {
 		return
 	}
+
 	i.moves++
 	c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
 		ID:     fmt.Sprintf("move-%d", i.moves),
@@ -539,12 +581,14 @@ func (i *injector) direct(target *node, nap time.Duration) {
 	p.spawn(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 		defer cancel()
+
 		e := c.engine(c.linksOf(p), "direct/somebody@laptop", nil)
 		for ctx.Err() == nil {
 			r, err := e.Step(ctx, groupKey)
 			if err != nil {
 				c.w.say(p.name, "pass: %v", err)
 			}
+
 			if !p.sleep(max(r.Next, time.Second)) {
 				return
 			}
@@ -554,8 +598,10 @@ func (i *injector) direct(target *node, nap time.Duration) {
 		if nap == forGood {
 			c.w.fact(p.name, "is closed for good")
 			p.kill()
+
 			return
 		}
+
 		i.freeze(nap, []*proc{p}, nil)
 	})
 }
@@ -565,6 +611,7 @@ func (n *node) blank() {
 	if !n.alive() || n == n.c.primary() {
 		return
 	}
+
 	n.kill("its volume is lost", 137)
 	n.empty()
 	n.pvc = fmt.Sprintf("pvc-%s-%d", n.name, n.volumes)

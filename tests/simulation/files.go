@@ -8,9 +8,11 @@ import "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 func (s *server) files() (*engine.MemoryFiles, error) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+
 	if s.dead {
 		return nil, errServerDead
 	}
+
 	return s.node.disk.Files, nil
 }
 
@@ -20,6 +22,7 @@ func (s *server) ReadFile(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return f.ReadFile(path)
 }
 
@@ -29,6 +32,7 @@ func (s *server) WriteFile(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
+
 	return f.WriteFile(path, data)
 }
 
@@ -38,5 +42,6 @@ func (s *server) CreateFile(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
+
 	return f.CreateFile(path, data)
 }

@@ -28,10 +28,12 @@ func onOneServer(
 		w.mu.Unlock()
 		w.wg.Go(w.run)
 		defer w.stop()
+
 		session, err := tsql.NewSession(s, engine.LoginRequest{User: "sa", Password: saPassword})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		scenario(t, n, func(batch string) bool {
 			var r tsql.Results
 			return session.Run(t.Context(), tsql.Request{SQL: batch}, &r) == nil && r.Err() == nil
@@ -48,13 +50,16 @@ func TestABackupTakesVirtualTimeAndLiesOnTheVolume(t *testing.T) {
 				w.now().Round(time.Second) != time.Minute {
 				t.Errorf("8 MiB: %t after %v", ok, w.now())
 			}
+
 			content, err := n.disk.Clone().Files.ReadFile("/spool/a")
 			if err != nil ||
 				n.disk.Files.WriteFile("/b", content) != nil ||
 				!succeeds("RESTORE VERIFYONLY FROM DISK = '/b'") {
 				t.Errorf("a copy of the file is not valid: %v", err)
 			}
+
 			n.disk.Files.SetCapacity(int64(len(content)) * 5 / 2)
+
 			if succeeds("BACKUP DATABASE model TO DISK = '/spool/c'") {
 				t.Error("a third file fits")
 			}
@@ -67,6 +72,7 @@ func TestDeclaredLengthsFillTheVolume(t *testing.T) {
 		func(t *testing.T, n *node, succeeds func(string) bool) {
 			files := n.disk.Files
 			files.SetCapacity(200 << 30)
+
 			for _, step := range []struct {
 				batch string
 				ok    bool
@@ -104,6 +110,7 @@ func TestDeclaredLengthsFillTheVolume(t *testing.T) {
 					t.Fatalf("%t, and %d GiB are used after %s", ok, used>>30, step.batch)
 				}
 			}
+
 			if files.Refused() == 0 {
 				t.Error("the log has outgrown the volume")
 			}

@@ -22,10 +22,12 @@ func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 		if topology.synchronousReplicas() < 2 {
 			continue
 		}
+
 		for seed := uint64(1); seed <= 8; seed++ {
 			t.Run(fmt.Sprintf("%s, seed %d", topology.name, seed), func(t *testing.T) {
 				t.Parallel()
 				sample(t, i+int(seed), 8) //nolint:gosec // small
+
 				n := seed - 1
 				p := plan{
 					seed:      seed,
@@ -45,6 +47,7 @@ func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 						who:  "primary",
 					})
 				}
+
 				// Numbers that do not tell a promotion from any other change of the configuration.
 				p.readings.FlatSequence = n/4 == 1
 				if r := simulate(t, p, o, testing.Verbose()); r.failed() {
@@ -60,6 +63,7 @@ func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 func TestAForcedFailoverEndsTheOldPrimaryWithoutTheAPIServer(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
+
 	p := plan{
 		seed:      1,
 		topology:  topologies()[threeSync],

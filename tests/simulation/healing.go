@@ -49,6 +49,7 @@ func (h *healing) wrote(database string) {
 	if now-s.to >= writesPause {
 		s.from = now
 	}
+
 	s.to = now
 	h.writes[database] = s
 }
@@ -59,13 +60,16 @@ func (h *healing) watch() {
 	if k.finished {
 		return
 	}
+
 	lacks, required := h.replicas()
+
 	target := h.target()
 	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
 	if short {
 		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
 			required, h.record.Rule.K, target)
 	}
+
 	switch {
 	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.calm, p.heal):
 		h.unrecorded = 0
@@ -74,11 +78,14 @@ func (h *healing) watch() {
 	case now-h.unrecorded > recordWithin:
 		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s",
 			(now - h.unrecorded).Round(time.Second), lacks)
+
 		return
 	}
+
 	if lacks == "" {
 		lacks = cmp.Or(k.c.upgrade.lacks(), k.c.lacksTiming(), h.service())
 	}
+
 	switch {
 	case now > p.heal && lacks == "":
 		k.lookForCopies()
@@ -100,15 +107,18 @@ func (h *healing) target() int {
 	if h.asynchronousPrimary() {
 		return 0
 	}
+
 	living := 0
 	for _, n := range c.nodes {
 		if !n.gone && c.has(n) && c.topology.modes[n.index] == synchronous {
 			living++
 		}
 	}
+
 	if c.scaling.begun { // a machine that never returns may be in the group or not
 		return min(max(1, len(h.record.Rule.Set)/2), living-1)
 	}
+
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
 }
 
@@ -124,43 +134,53 @@ func (h *healing) service() string {
 	if op := h.record.Operation; op != nil {
 		return fmt.Sprintf("the operation %s is still in phase %s", op.Kind, op.Phase)
 	}
+
 	if doomed := c.doomedVolume(); doomed != "" {
 		return doomed
 	}
+
 	if p := c.primary(); p != c.labelledPrimary() {
 		return fmt.Sprintf("the primary %s lacks its label", p.name)
 	}
+
 	for _, name := range c.topology.written() {
 		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < settled {
 			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, settled)
 		}
 	}
+
 	return ""
 }
 
 // replicas says which living replica does not follow the primary, or "". It also returns the k that is in force there.
 func (h *healing) replicas() (lacks string, required int) {
 	c := h.k.c
+
 	p := c.primary()
 	if p == nil || p.server.frozen {
 		return "no replica is PRIMARY", 0
 	}
+
 	v, ok := p.server.groupView()
 	if !ok {
 		return "nobody is connected to the primary " + p.name, 0
 	}
+
 	if why := h.unscaled(v); why != "" {
 		return why, 0
 	}
+
 	for _, n := range c.nodes {
 		if n == p || n.gone || !c.has(n) {
 			continue
 		}
+
 		mode := c.topology.modes[n.index]
 		states, connected := v.connected[n.name]
 		if !connected || !n.alive() || n.terminating {
 			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
 		}
+
 		behind := func(state string) bool {
 			return state != "SYNCHRONIZED" &&
 				((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
@@ -169,6 +189,7 @@ func (h *healing) replicas() (lacks string, required int) {
 			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
 		}
 	}
+
 	return "", v.required
 }
 
@@ -184,12 +205,14 @@ type groupView struct {
 // groupView reads the views through a session that may see them; false means that there is none.
 func (s *server) groupView() (groupView, bool) {
 	defer s.apply()
+
 	for _, id := range sortedKeys(s.conns) {
 		groups := s.in.AvailabilityGroups(s.local(), id)
 		replicas, err := s.in.ReplicaStates(s.local(), id)
 		if err != nil || len(groups) == 0 {
 			continue
 		}
+
 		v := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
 		names := map[engine.GUID]string{}
 		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
@@ -197,18 +220,22 @@ func (s *server) groupView() (groupView, bool) {
 			v.asynchronous = v.asynchronous ||
 				(names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}
+
 		for _, r := range replicas {
 			if r.ConnectedStateDesc.V == "CONNECTED" {
 				v.connected[names[r.ReplicaID]] = nil
 			}
 		}
+
 		copies, err := s.in.DatabaseReplicaStates(s.local(), id)
 		for _, d := range copies {
 			if states, ok := v.connected[names[d.ReplicaID]]; ok {
 				v.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
 			}
 		}
+
 		return v, err == nil
 	}
+
 	return groupView{}, false
 }

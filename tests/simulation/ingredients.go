@@ -275,12 +275,14 @@ func inherits(p *plan, r *rand.Rand) {
 func clockBack(p *plan, r *rand.Rand) {
 	p.readings.LeaseWallClock = true
 	outOfSight(p, r)
+
 	at := span(r, 2*time.Second, 18*time.Second)
 	back := span(r, 15*time.Second, 60*time.Second)
 	if r.IntN(3) == 0 { // so little that the lease never lasts longer than when it was renewed
 		at = span(r, 12*time.Second, 18*time.Second)
 		back = span(r, 6*time.Second, 11*time.Second)
 	}
+
 	p.hit(fault{at: p.faults[0].at + at, what: "clock-jump", who: "primary", length: -back})
 }
 

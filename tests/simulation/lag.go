@@ -24,9 +24,11 @@ func (k *checker) dateAck(v int64) {
 	if k.c.faults.plan.people.maxLag == 0 {
 		return
 	}
+
 	if k.lag.ackedAt == nil {
 		k.lag.ackedAt = map[int64]time.Duration{}
 	}
+
 	k.lag.ackedAt[v] = k.c.w.now()
 }
 
@@ -36,9 +38,11 @@ func (k *checker) measureLoss(n *node, missing []int64) {
 	if limit == 0 || !k.lag.byPolicy {
 		return
 	}
+
 	for _, v := range missing {
 		k.lag.lost = max(k.lag.lost, k.lastAck-k.lag.ackedAt[v])
 	}
+
 	if k.lag.lost > limit {
 		k.violation("I2: %s lacks %s of commits, and maxReplicationLagSeconds allows %s", n.name, k.lag.lost, limit)
 	}
@@ -65,6 +69,7 @@ func lagPlan(seed uint64) plan {
 			},
 				fault{at: end + time.Second, what: "kill", who: "node:2"})
 		}
+
 		during := func() time.Duration { return span(r, at+28*time.Second, end) }
 		if r.IntN(2) == 0 { // it writes on the word of its peers
 			p.hit(fault{
@@ -74,12 +79,15 @@ func lagPlan(seed uint64) plan {
 				length: time.Hour,
 			})
 		}
+
 		if r.IntN(4) == 0 {
 			p.hit(fault{at: during(), what: "deaf", who: "node:0"})
 		}
+
 		if r.IntN(3) == 0 { // a peer forgets what it was told
 			p.hit(fault{at: end + span(r, -10*time.Second, 10*time.Second), what: "kill", who: "node:1"})
 		}
+
 		if r.IntN(2) == 0 {
 			p.hit(fault{
 				at:     during(),
@@ -88,17 +96,21 @@ func lagPlan(seed uint64) plan {
 				length: span(r, -90*time.Second, 30*time.Second),
 			})
 		}
+
 		for range r.IntN(4) {
 			p.hit(fault{at: span(r, at, end+40*time.Second), what: "kill-controller"})
 		}
+
 		if r.IntN(5) == 0 {
 			p.of020 = []int{r.IntN(2)}
 		}
+
 		p.hit(fault{at: end, what: "poweroff", who: "node:0", length: time.Hour})
 	}, twoSync, withWitness, twoSyncAndAsync)(&p, r)
 	p.heal = 350 * time.Second
 	p.end = 380 * time.Second
 	p.limit = 650 * time.Second
+
 	return p
 }
 
@@ -114,6 +126,7 @@ func (i *injector) ails(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 

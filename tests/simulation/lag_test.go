@@ -16,9 +16,11 @@ import (
 // Whatever the policy forces, the commits that the checker misses span no more than maxReplicationLagSeconds.
 func TestAForcedFailoverLosesNoMoreThanItsLimit(t *testing.T) {
 	t.Parallel()
+
 	if !long.Run() {
 		t.Skip("it takes a minute: KUBECTL_MSSQL_LONG=1")
 	}
+
 	seeds := uint64(80)
 	lossy := 0
 	for seed := uint64(1); seed <= seeds; seed++ {
@@ -27,12 +29,14 @@ func TestAForcedFailoverLosesNoMoreThanItsLimit(t *testing.T) {
 			if r.failed() {
 				t.Error(simulate(t, lagPlan(seed), passwords(t), true).text())
 			}
+
 			if r.lost > 0 {
 				lossy++
 				t.Logf("lost %s of at most %s", r.lost.Round(time.Second), r.plan.people.maxLag)
 			}
 		})
 	}
+
 	if lossy < int(seeds)/10 {
 		t.Errorf("only %d of %d schedules have lost commits, which shows too little", lossy, seeds)
 	}
@@ -50,12 +54,14 @@ func aloneFor(d time.Duration, more ...fault) plan {
 	p.heal = settledAt + d + 110*s
 	p.end = p.heal + 30*s
 	p.limit = p.heal + 300*s
+
 	return p
 }
 
 func TestTheBoundForLagOutlivesTheController(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
+
 	cutOff := fault{at: settledAt + 35*s, what: "cut-control", who: "node:0", length: time.Hour}
 	forgets := fault{at: settledAt + 122*s, what: "kill", who: "node:1"}
 	for name, tt := range map[string]struct {
@@ -69,15 +75,19 @@ func TestTheBoundForLagOutlivesTheController(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if !tt.forced && !long.Run() {
 				t.Skip("it takes two runs: KUBECTL_MSSQL_LONG=1")
 			}
+
 			if r := simulate(t, tt.plan, passwords(t), testing.Verbose()); r.failed() || (r.lost > 0) != tt.forced {
 				t.Errorf("lost %s, want a forced failover: %v\n%s", r.lost, tt.forced, r.text())
 			}
+
 			if tt.without == "" {
 				return
 			}
+
 			tt.plan.without = []string{tt.without}
 			if r := simulate(t, tt.plan, passwords(t), false); r.lost <= tt.plan.people.maxLag {
 				t.Errorf("without the rule %q only %s are lost", tt.without, r.lost)
@@ -88,16 +98,19 @@ func TestTheBoundForLagOutlivesTheController(t *testing.T) {
 
 func TestADroppedEndpointIsRecreated(t *testing.T) {
 	t.Parallel()
+
 	for i, topology := range []int{threeSync, twoSync, withWitness} {
 		for j, who := range []string{"primary", "secondary:0", "secondary:1"} {
 			p := brief(topology, fault{at: quiet, what: "drop-endpoint", who: who})
 			t.Run(p.topology.name+", "+who, func(t *testing.T) {
 				t.Parallel()
 				sample(t, 3*i+j, 9)
+
 				r := simulate(t, p, passwords(t), testing.Verbose())
 				if r.failed() || r.gap > 20*time.Second || len(r.status.History) > 1 {
 					t.Errorf("writes were down for %s, want at most 20 s and no failover\n%s", r.gap, r.text())
 				}
+
 				for _, x := range r.seen.Replicas[1:] {
 					if x.Remote == nil || !x.Remote.Connected {
 						t.Errorf("%s is not connected\n%s", x.Name, r.text())
@@ -111,22 +124,27 @@ func TestADroppedEndpointIsRecreated(t *testing.T) {
 // SQL Server answers each JOIN with "no connection", which uses up no attempt of the step.
 func TestASecondaryThatCannotConnectIsCountedAndJoinsLater(t *testing.T) {
 	t.Parallel()
+
 	if !long.Run() {
 		t.Skip("the counting has a test of its own: KUBECTL_MSSQL_LONG=1")
 	}
+
 	p := brief(threeSync, fault{what: "cut-endpoints", who: "node:2", length: 150 * time.Second})
 	p.hit(fault{at: 145 * time.Second, what: "keep-status"})
 	p.end += time.Minute
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() {
 		t.Fatal(r.text())
 	}
+
 	told := func(s v1alpha1.SetupStatus) bool {
 		return s.Step == "refused: join ag1-2" && strings.Contains(s.LastError, "Msg")
 	}
 	if s := r.kept[0]; s.BootstrapAttempts < 3 || !slices.ContainsFunc(s.Memory.Setup, told) {
 		t.Errorf("during the cut: %d attempts, %+v", s.BootstrapAttempts, s.Memory.Setup)
 	}
+
 	if s := r.status; s.BootstrapAttempts != 0 || !r.seen.Replicas[2].Remote.Connected {
 		t.Errorf("after it: %d attempts, %+v", s.BootstrapAttempts, s.Memory.Setup)
 	}

@@ -38,6 +38,7 @@ func largePlan(seed uint64) plan {
 	p := ordinaryWith(seed)
 	d := p.dice("load")
 	lead := span(d.Rand, 10*s, 25*s)
+
 	at := quiet + lead
 	var faults []fault
 	for _, what := range []string{"burst", "transaction"} {
@@ -51,6 +52,7 @@ func largePlan(seed uint64) plan {
 			faults = append(faults, f)
 		}
 	}
+
 	changes := []fault{
 		{what: "kill", who: "primary"},
 		{what: "kill", who: "primary"},
@@ -63,6 +65,7 @@ func largePlan(seed uint64) plan {
 		{what: "lose-volume", who: d.secondary(), length: 5 * s},
 	}
 	change := changes[d.IntN(len(changes))]
+
 	change.at = at
 	faults = append(faults, change)
 	for _, in := range ordinaryIngredients() {
@@ -74,10 +77,12 @@ func largePlan(seed uint64) plan {
 			}
 		}
 	}
+
 	p = ordinaryWith(seed, faults...)
 	p.class = classLarge
 	drawServers(p.dice("servers").Rand, &p)
 	drawSize(p.dice("size"), &p)
+
 	return withRest(p)
 }
 
@@ -87,34 +92,41 @@ func drawSize(d dice, p *plan) {
 	oneIn := func(n int) bool { return d.IntN(n) == 0 }
 	t := &p.timings
 	x := &p.readings
+
 	p.size = &size{gigabytes: 1 << d.IntN(12), rate: 1 + d.IntN(20)}
 	t.SeedGigabyte = span(d.Rand, 20*s, 400*s) / time.Duration(p.size.gigabytes)
 	if p.size.gigabytes < 64 { // the load lets such a database grow manyfold
 		t.SeedGigabyte = gigabyteAt(200)
 	}
+
 	t.Costs = engine.Costs{
 		ShipGigabyte: gigabyteAt(400 + d.IntN(800)),
 		RedoGigabyte: gigabyteAt(40 + d.IntN(40)),
 		UndoGigabyte: gigabyteAt(30 + d.IntN(70)),
 	}
+
 	x.RedoBeforeRole, x.FailoverWaitsForRedo = oneIn(3), oneIn(4)
 	x.UndoBeforeOnline, x.OfflineWaitsForRollback, x.RollbackBeforeRole = oneIn(3), oneIn(3), oneIn(3)
 	if oneIn(5) {
 		t.PromotionMin = span(d.Rand, 25*s, 130*s)
 		t.PromotionMax = t.PromotionMin + 5*s
 	}
+
 	switch n := d.IntN(100); {
 	case n == 0:
 		p.topology.tenants = 98
 	case n < 15:
 		p.topology.tenants = 4 + n
 	}
+
 	if p.topology.tenants > 0 {
 		t.SeedStep = engine.DefaultTimings().SeedStep
 	}
+
 	if oneIn(5) {
 		t.ViewDatabase = span(d.Rand, s/2, 4*s) / time.Duration(len(p.topology.databases()))
 	}
+
 	p.size.patient = oneIn(3)
 }
 
@@ -129,26 +141,33 @@ func (i *injector) armWhenWhole() {
 		if c.w.now() > setupWithin {
 			c.check.tell()
 			c.violation("setup: not complete after %s: %s", setupWithin, lacks)
+
 			return
 		}
+
 		i.addTenants()
 		c.w.after(time.Second, i.armWhenWhole)
+
 		return
 	}
+
 	shift := c.w.now() + 15*time.Second - quiet
 	p.heal = p.heal + shift
 	p.end = p.end + shift
+
 	p.limit = p.limit + shift
 	p.faults = slices.Clone(p.faults)
 	for k := range p.faults {
 		p.faults[k].at = max(c.w.now(), p.faults[k].at+shift)
 	}
+
 	for _, n := range c.nodes {
 		c.w.after(time.Duration(n.index)*time.Millisecond, func() {
 			i.sql(n, fmt.Sprintf("ALTER DATABASE %[1]s MODIFY FILE (NAME = %[1]s, SIZE = %d GB)",
 				database, p.size.gigabytes))
 		})
 	}
+
 	i.armFrom(quiet + shift)
 	c.w.after(time.Second, c.check.work.watch)
 }
@@ -159,6 +178,7 @@ func (i *injector) addTenants() {
 	if i.tenantsAdded || c.check.commits == 0 || c.primary() == nil {
 		return
 	}
+
 	i.tenantsAdded = true
 	all := c.topology.databases()
 	for k, name := range all[len(all)-c.topology.tenants:] {
@@ -187,6 +207,7 @@ func (i *injector) loads(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -204,5 +225,6 @@ func (i *injector) load(n *node, rate int, length time.Duration, open int) {
 	if s := i.plan.size; s != nil && s.modifies > 0 {
 		statement += fmt.Sprintf(", @modifies = %d, @every = %d", max(s.modifies, open*rate<<20), s.every)
 	}
+
 	i.sql(n, statement)
 }

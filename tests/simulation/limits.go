@@ -50,11 +50,13 @@ func (l *knownLimit) covers(n *node, missing []int64) bool {
 	if n.forcedRun != "" && n.disk.Forced(database) {
 		return true
 	}
+
 	for _, v := range missing {
 		if !l.atRisk[v] {
 			return false
 		}
 	}
+
 	return true
 }
 

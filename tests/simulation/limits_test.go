@@ -20,6 +20,7 @@ func TestCI_ALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
 	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "I2:") {
 		t.Errorf("a run that tolerates no known limit does not violate I2:\n%s", r.text())
 	}
+
 	p.tolerant = true
 	if r := simulate(t, p, passwords(t), false); r.failed() || len(r.limits) != 1 || r.simulated < p.end {
 		t.Errorf("want one known limit in a run that goes on to its end:\n%s", r.text())
@@ -33,6 +34,7 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 	l.acknowledged(byHand, 1, other.name)
 	l.acknowledged(byHand, 2, byHand.name)
 	l.acknowledged(other, 3, byHand.name)
+
 	for name, tt := range map[string]struct {
 		missing []int64
 		want    bool
@@ -60,19 +62,24 @@ func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 		p.seed = seed
 		p.released = []int{0, 1, 2}
 		wakesUp(&p, rand.New(rand.NewPCG(seed, 0))) //nolint:gosec // a schedule, no secret
+
 		r := simulate(t, p, passwords(t), false)
 		if !r.failed() {
 			continue
 		}
+
 		if !strings.HasPrefix(r.violations[0], "I1:") {
 			t.Fatalf("another promise than I1 is broken:\n%s", r.text())
 		}
+
 		p.released = nil
 		if r := simulate(t, p, passwords(t), false); r.failed() {
 			t.Errorf("it fails with managers of this release too:\n%s", r.text())
 		}
+
 		return
 	}
+
 	t.Error("no schedule violates I1 any more: if the hole is closed, say so in the ADR and in the limitations, " +
 		"and expect success here")
 }

@@ -25,6 +25,7 @@ func lostVolume() ingredient {
 			if len(d.topology.modes) == 1 {
 				return nil
 			}
+
 			return []fault{{
 				what:   d.oneOf("lose-volume", "lose-volume", "delete-pvc", "delete-pvc", "wipe-volume"),
 				who:    d.replica(),
@@ -43,6 +44,7 @@ func (i *injector) loseVolume(f fault, n *node) bool {
 	if !slices.Contains([]string{"lose-volume", "wipe-volume", "delete-pvc"}, f.what) {
 		return false
 	}
+
 	switch {
 	case n == nil || !n.alive() || n.terminating || n.doomed || i.c.api.away > 0:
 	case f.what == "delete-pvc":
@@ -60,6 +62,7 @@ func (i *injector) loseVolume(f fault, n *node) bool {
 		n.deletePod()
 		n.replaceVolume(f.length)
 	}
+
 	return true
 }
 
@@ -70,12 +73,15 @@ func (n *node) mayLoseVolume() bool {
 	if p == nil || record.Operation != nil || record.LastPrimary != p.name || len(record.MaybePrimary) > 0 {
 		return false
 	}
+
 	if n != p {
 		return true
 	}
+
 	lacks, required := k.healing.replicas()
 	witnessed := slices.Contains(n.c.topology.modes, witness)
 	whole := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
+
 	return whole && (witnessed || (required > 0 && record.Rule.K > 0)) && k.onlyOn(n) == 0
 }
 
@@ -108,11 +114,13 @@ func (n *node) replaceVolume(after time.Duration) {
 // putClaim stores the node's PVC; nil removes it.
 func (n *node) putClaim(claim *corev1.PersistentVolumeClaim) {
 	a := n.c.api
+
 	name := v1alpha1.VolumeData + "-" + n.name
 	a.claims[name] = claim
 	if claim == nil {
 		delete(a.claims, name)
 	}
+
 	a.next()
 	a.podsSeen = a.version
 }
@@ -124,11 +132,14 @@ func (c *cluster) releaseVolumes(r agops.Report) {
 		if !n.doomed || n.terminating || r.VolumeHold(n.name) != (agops.Hold{}) {
 			continue
 		}
+
 		if only := c.check.onlyOn(n); only > 0 && n != c.primary() {
 			c.violation("I4: the pod of %s is deleted with its volume, which alone has %d acknowledged commits",
 				n.name, only)
 		}
+
 		n.deletePod()
+
 		return
 	}
 }
@@ -141,6 +152,7 @@ func (c *cluster) doomedVolume() string {
 		!slices.ContainsFunc(c.nodes, (*node).keepsData) {
 		return ""
 	}
+
 	return "the PVC of " + c.nodes[i].name + " is still being deleted"
 }
 

@@ -30,6 +30,7 @@ func (n *node) startManager() (*manager, error) {
 	w := n.c.w
 	m := &manager{proc: w.newProc(n.name+"/mgr", n.managerStation(), n.host), node: n}
 	began := time.Now().Add(-time.Duration(n.host.stood.Load()))
+
 	api := &kube{p: m.proc, a: n.c.api}
 	omit := n.c.omit
 	if n.released || n.of020 {
@@ -37,20 +38,24 @@ func (n *node) startManager() (*manager, error) {
 			omit = omit.And(duty)
 		}
 	}
+
 	if n.of030 {
 		for _, duty := range dutiesSince030() {
 			omit = omit.And(duty)
 		}
 	}
+
 	if n.of040 {
 		for _, duty := range dutiesSince040() {
 			omit = omit.And(duty)
 		}
 	}
+
 	if n.released {
 		omit = omit.And("step-aside")
 		api.released = &releasedView{}
 	}
+
 	loops, err := instance.NewLoops(instance.Ports{
 		Options:  n.c.options,
 		Config:   n.c.config,
@@ -77,6 +82,7 @@ func (n *node) startManager() (*manager, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	m.loops, m.handler = loops, loops.Handler()
 	switch {
 	case n.released:
@@ -88,16 +94,20 @@ func (n *node) startManager() (*manager, error) {
 	case n.of040:
 		m.handler = handler040{m.handler}
 	}
+
 	n.manager = m
 	for _, round := range loops.Rounds() {
 		m.spawn(round)
 	}
+
 	if n.c.faults.plan.keys && !n.released && !n.of020 && !n.of030 {
 		m.spawn(loops.KeyRounds)
 	}
+
 	if n.c.faults.plan.timings.UndoGigabyte > 0 {
 		m.spawn(loops.QueueRounds)
 	}
+
 	m.spawn(func(ctx context.Context) {
 		select {
 		case why := <-loops.Kills():
@@ -111,19 +121,23 @@ func (n *node) startManager() (*manager, error) {
 		case <-ctx.Done():
 		}
 	})
+
 	return m, nil
 }
 
 // dial opens a session with the instance manager's own server.
 func (m *manager) dial(ctx context.Context, user, password string) (mssql.Conn, error) {
 	began := m.w.now()
+
 	c, err := m.node.connect(ctx, m.proc, user, password)
 	if err != nil {
 		return nil, err
 	}
+
 	if m.node.c.backups != nil {
 		return c.inOrder(began), nil
 	}
+
 	return c, nil
 }
 
@@ -132,12 +146,14 @@ func (m *manager) reach(ctx context.Context, address string) error {
 	if !m.gate() {
 		return errGone
 	}
+
 	name, _, _ := strings.Cut(address, ".")
 	m.w.mu.Lock()
 	n := m.node.c.node(name)
 	cut := n != nil && (!m.w.reaches(m.host, n.host, kindEndpoint) || !m.w.reaches(n.host, m.host, kindEndpoint))
 	listens := n != nil && n.server != nil && !n.server.dead && n.server.listen
 	m.w.mu.Unlock()
+
 	switch {
 	case cut:
 		<-ctx.Done()
@@ -145,6 +161,7 @@ func (m *manager) reach(ctx context.Context, address string) error {
 	case !listens:
 		return errRefused
 	}
+
 	return nil
 }
 
@@ -156,12 +173,14 @@ func (n *node) runBefore() *instance.Loops {
 	if n.manager == nil {
 		return nil
 	}
+
 	return n.manager.loops
 }
 
 func (n *node) remembered() map[string][]byte {
 	n.memoryMu.Lock()
 	defer n.memoryMu.Unlock()
+
 	return maps.Clone(n.memory)
 }
 
@@ -169,10 +188,13 @@ func (n *node) remembered() map[string][]byte {
 func (n *node) remember(file string, b []byte) error {
 	n.memoryMu.Lock()
 	defer n.memoryMu.Unlock()
+
 	if n.memory == nil {
 		n.memory = map[string][]byte{}
 	}
+
 	n.memory[file] = b
+
 	return nil
 }
 
@@ -188,6 +210,7 @@ func (n *node) managerProc() *proc {
 	if n.manager == nil {
 		return nil
 	}
+
 	return n.manager.proc
 }
 
@@ -200,6 +223,7 @@ func askManager[T any](ctx context.Context, from *proc, n *node, do func(manager
 	if n == nil {
 		return none, errRefused
 	}
+
 	v, err := from.call(ctx, n.host, n.managerStation(), kindManager, nil, n.managerProc, func(back reply) {
 		v, err := do(n.manager.handler)
 		back(v, err)
@@ -207,7 +231,9 @@ func askManager[T any](ctx context.Context, from *proc, n *node, do func(manager
 	if err != nil {
 		return none, err
 	}
+
 	t, _ := v.(T)
+
 	return t, nil
 }
 
@@ -228,6 +254,7 @@ func (p peers) Tell(ctx context.Context, to managerapi.Peer, s managerapi.Seen) 
 	_, err := askManager(ctx, p.m.proc, p.m.node.c.node(to.Name), func(h managerapi.Handler) (struct{}, error) {
 		return struct{}{}, h.Seen(ctx, s)
 	})
+
 	return err
 }
 
@@ -261,6 +288,7 @@ func (p peers) BackupFacts(ctx context.Context, to managerapi.Peer) (managerapi.
 	if n := p.m.node.c.node(to.Name); n != nil && (n.released || n.of020) {
 		return managerapi.BackupFacts{}, errRefused
 	}
+
 	return askServer(ctx, p.m, to, func(ctx context.Context, h managerapi.Handler) (managerapi.BackupFacts, error) {
 		return h.BackupFacts(ctx)
 	})
@@ -285,6 +313,7 @@ func askServerOf[T any](
 	if n == nil {
 		return answer, errRefused
 	}
+
 	v, err := m.call(ctx, n.host, n.managerStation(), kindManager, nil, n.managerProc, func(back reply) {
 		h := n.manager.handler
 		n.manager.spawn(func(ctx context.Context) {
@@ -295,6 +324,7 @@ func askServerOf[T any](
 		})
 	})
 	answer, _ = v.(T)
+
 	return answer, err
 }
 
@@ -319,6 +349,7 @@ func (t teller) Handle(_ context.Context, r slog.Record) error {
 		return true
 	})
 	t.w.say(t.who, "%s", b.String())
+
 	return nil
 }
 

@@ -46,6 +46,7 @@ func (w *world) cut(from, to *host, n int, what ...kind) {
 	if len(what) == 0 {
 		what = []kind{kindAPI, kindSQL, kindManager, kindEndpoint}
 	}
+
 	for _, k := range what {
 		w.cuts[path{from: from.id, to: to.id, what: k}] += n
 	}
@@ -88,25 +89,30 @@ func (p *proc) call(
 	if !p.gate() {
 		return nil, errGone
 	}
+
 	type answer struct {
 		value any
 		err   error
 	}
 	answers := make(chan answer, 1)
 	w.mu.Lock()
+
 	var more delay
 	if extra != nil {
 		more = extra()
 	}
+
 	back := func(value any, err error) {
 		if more.lost {
 			// executed, and nobody tells
 			value = nil
 			err = errReset
 		}
+
 		if !w.reaches(to, p.host, k) {
 			return
 		}
+
 		w.after(w.travel(station, p.station, k)+more.back, func() {
 			if w.reaches(to, p.host, k) {
 				select {
@@ -121,31 +127,38 @@ func (p *proc) call(
 			if !w.reaches(p.host, to, k) {
 				return
 			}
+
 			q := target()
 			if q == nil || q.dead {
 				back(nil, errRefused)
 				return
 			}
+
 			q.arrive(func() {
 				if q.dead {
 					back(nil, errRefused)
 					return
 				}
+
 				do(back)
 			})
 		})
 	}
+
 	w.mu.Unlock()
+
 	select {
 	case a := <-answers:
 		if !p.gate() {
 			return nil, errGone
 		}
+
 		return a.value, a.err
 	case <-ctx.Done():
 		if !p.gate() {
 			return nil, errGone
 		}
+
 		return nil, ctx.Err()
 	case <-p.ctx.Done():
 		return nil, errGone

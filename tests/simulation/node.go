@@ -95,23 +95,29 @@ func (n *node) startContainer() {
 	if n.alive() || n.host.off || n.gone || n.removed {
 		return
 	}
+
 	w := n.c.w
 	if n.terminating && w.now() < n.nextPodAt {
 		w.at(n.nextPodAt, n.startContainer)
 		return
 	}
+
 	if n.terminating {
 		n.nextPod()
 	}
+
 	n.containers++
 	n.startedAt = n.host.local()
+
 	fresh := n.disk.IsEmpty()
 	m, err := n.startManager()
 	if err != nil {
 		n.c.violation("the manager of %s does not start: %v", n.name, err)
 		return
 	}
+
 	n.syncPod()
+
 	up := within(w.draw(counter{
 		from: n.managerStation(),
 		to:   n.sqlStation(),
@@ -120,17 +126,20 @@ func (n *node) startContainer() {
 	if fresh {
 		up += n.firstTakes
 	}
+
 	scripts, admitted := n.c.upgrade.admits(n, m)
 	if !admitted {
 		n.containerEnded("Error", exit.Downgrade)
 		return
 	}
+
 	up += scripts
 	w.after(up, func() {
 		m.arrive(func() {
 			if m.dead {
 				return
 			}
+
 			s := n.startServer()
 			s.spawn(func(ctx context.Context) {
 				if fresh {
@@ -138,6 +147,7 @@ func (n *node) startContainer() {
 						w.say(s.name, "first start: %v", err)
 					}
 				}
+
 				w.mu.Lock()
 				defer w.mu.Unlock()
 				m.arrive(m.loops.ServerAccepts)
@@ -159,16 +169,20 @@ func (n *node) firstStart(ctx context.Context, s *server) error {
 	if err != nil {
 		return err
 	}
+
 	defer session.Close()
+
 	for _, batch := range tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key") {
 		var r simtsql.Results
 		if err := session.Run(ctx, simtsql.Request{SQL: batch}, &r); err != nil {
 			return err
 		}
+
 		if err := r.Err(); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -177,10 +191,13 @@ func (n *node) kill(reason string, code int32) {
 	if !n.alive() {
 		return
 	}
+
 	n.c.w.fact(n.name, "container ends: %s", reason)
+
 	if n.server != nil {
 		n.server.end(true)
 	}
+
 	n.containerEnded("Error", code)
 }
 
@@ -190,6 +207,7 @@ func (n *node) containerEnded(reason string, code int32) {
 	if !n.alive() {
 		return
 	}
+
 	n.manager.kill()
 	n.ended = &corev1.ContainerStateTerminated{
 		ContainerID: n.containerID(),
@@ -227,6 +245,7 @@ func (n *node) tellPod() {
 		n.c.w.after(2*time.Second, n.tellPod)
 		return
 	}
+
 	a.changePod(n.name, func(p *corev1.Pod) {
 		s := corev1.ContainerStatus{
 			Name:         v1alpha1.ContainerName,
@@ -241,6 +260,7 @@ func (n *node) tellPod() {
 		} else {
 			s.State.Terminated = n.ended
 		}
+
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{s}
 		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: isReady(n.alive())}}
 	})
@@ -251,14 +271,18 @@ func (n *node) powerOff() {
 	if n.host.off {
 		return
 	}
+
 	w := n.c.w
 	w.fact(n.name, "machine is off")
+
 	if n.server != nil {
 		n.server.end(false)
 	}
+
 	if n.alive() {
 		n.manager.kill()
 	}
+
 	n.host.off = true
 	boot := n.boot
 	w.after(40*time.Second, func() {
@@ -276,6 +300,7 @@ func (n *node) powerOn() {
 	if !n.host.off || n.gone {
 		return
 	}
+
 	w := n.c.w
 	n.host.off = false
 	n.boot++
@@ -293,10 +318,12 @@ func (n *node) powerOn() {
 		if n.host.off {
 			return
 		}
+
 		if a.away > 0 || !w.reaches(n.host, a.host, kindAPI) {
 			w.after(2*time.Second, register)
 			return
 		}
+
 		a.changeNode(n.name, func(o *corev1.Node) {
 			o.Status.NodeInfo.BootID = n.bootID()
 			o.Status.Conditions[0].Status = corev1.ConditionTrue
@@ -318,6 +345,7 @@ func (n *node) podObject() *corev1.Pod {
 	p.Spec.NodeName = n.name
 	p.Spec.Containers = []corev1.Container{{Name: v1alpha1.ContainerName}}
 	p.Status.Phase, p.Status.PodIP = corev1.PodRunning, fmt.Sprintf("10.0.0.%d", n.index+1)
+
 	return p
 }
 

@@ -15,9 +15,11 @@ func drawNone(r *rand.Rand, p *plan) {
 	if r.IntN(8) > 0 || slices.Contains(p.topology.modes, witness) {
 		return
 	}
+
 	p.topology.none = true
 	p.topology.name = p.topology.name + ", NONE"
 	p.people = people{}
+
 	p.released = nil
 	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return f.what != "log-backup" })
 	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-20*time.Second; at += span(
@@ -36,8 +38,10 @@ func drawNone(r *rand.Rand, p *plan) {
 		if f.what == "move" {
 			f.who = someSecondary(r, p)
 		}
+
 		p.hit(f)
 	}
+
 	if r.IntN(4) == 0 {
 		at := quiet + span(r, 0, p.heal-quiet-100*time.Second)
 		p.hit(fault{at: at, what: "never", who: "primary"}, fault{

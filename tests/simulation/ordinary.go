@@ -29,6 +29,7 @@ type ingredient struct {
 // so a row that is added at the end leaves the other faults of every seed as they are.
 func ordinaryIngredients() []ingredient {
 	const s = time.Second
+
 	return []ingredient{
 		{name: "crash", percent: 20, draw: func(d dice) []fault { return []fault{{what: "kill", who: d.replica()}} }},
 		{
@@ -50,6 +51,7 @@ func ordinaryIngredients() []ingredient {
 				if len(d.topology.modes) == 1 {
 					return nil
 				}
+
 				return []fault{{what: "never", who: d.replica()}}
 			},
 		},
@@ -105,6 +107,7 @@ func ordinaryIngredients() []ingredient {
 				if d.IntN(3) == 0 {
 					return []fault{{what: "kill-controller"}}
 				}
+
 				return []fault{{
 					what:   d.oneOf("freeze-controller", "cut-controller"),
 					who:    "leader",
@@ -161,6 +164,7 @@ type dice struct {
 func (p plan) dice(stream string) dice {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(stream))
+
 	return dice{
 		Rand:     rand.New(rand.NewPCG(mix(p.seed), h.Sum64())),
 		topology: p.topology,
@@ -184,6 +188,7 @@ func (d dice) sometimesMinutes() time.Duration {
 	if d.IntN(4) == 0 {
 		return span(d.Rand, 2*time.Minute, 4*time.Minute)
 	}
+
 	return span(d.Rand, 3*time.Second, time.Minute)
 }
 
@@ -204,7 +209,9 @@ func ordinaryTopology(seed uint64) topology {
 	if seed%2 == 1 {
 		t = topologies()[others[seed/2%uint64(len(others))]]
 	}
+
 	t.secondDatabase = true
+
 	return t
 }
 
@@ -227,10 +234,13 @@ func ordinaryWith(seed uint64, faults ...fault) plan {
 		if f.aim != "" {
 			over = f.at + aimedWithin
 		}
+
 		p.heal = max(p.heal, over)
 	}
+
 	p.end = p.heal
 	p.limit = p.heal + healWithin
+
 	return p
 }
 
@@ -241,11 +251,13 @@ const aimedWithin = 35 * time.Second
 // group that is still recovering.
 func ordinaryPlan(seed uint64) plan {
 	p := ordinaryWith(seed)
+
 	d := p.dice("moments")
 	moments := []time.Duration{quiet + span(d.Rand, 0, 2*time.Second)}
 	for range 2 + d.IntN(3) {
 		moments = append(moments, moments[len(moments)-1]+span(d.Rand, 4*time.Second, 45*time.Second))
 	}
+
 	var faults []fault
 	begun := make([]bool, len(moments))
 	for _, in := range ordinaryIngredients() {
@@ -254,12 +266,14 @@ func ordinaryPlan(seed uint64) plan {
 			if d.IntN(100) >= in.percent {
 				continue
 			}
+
 			drawn := in.draw(d)
 			if begun[i] && len(drawn) == 1 && d.IntN(3) > 0 {
 				d.aim(&drawn[0])
 			} else {
 				at += span(d.Rand, 0, 3*time.Second)
 			}
+
 			for _, f := range drawn {
 				f.at += at
 				faults = append(faults, f)
@@ -267,16 +281,19 @@ func ordinaryPlan(seed uint64) plan {
 			}
 		}
 	}
+
 	slices.SortStableFunc(faults, func(a, b fault) int { return cmp.Compare(a.at, b.at) })
 	p = ordinaryWith(seed, faults...)
 	drawServers(p.dice("servers").Rand, &p)
 	p.readings.RemovedKeepsGroup = p.dice("removed replicas").IntN(2) == 0
+
 	return withRest(p)
 }
 
 // drawServers chooses where the controller runs, and how SQL Server behaves where nobody has confirmed it.
 func drawServers(r *rand.Rand, p *plan) {
 	p.colocated = r.IntN(3) == 0
+
 	p.readings = drawReadings(r)
 	p.readings.LeaseIn100ns = r.IntN(3) == 0
 	for _, draw := range []func(){

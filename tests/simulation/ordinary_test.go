@@ -12,6 +12,7 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 	t.Parallel()
 	const seeds = 1000
 	three := 0
+
 	forMinutes := 0
 	drawn := map[string]bool{}
 	for seed := uint64(1); seed <= seeds; seed++ {
@@ -23,20 +24,25 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 			len(p.released)+len(p.of020) > 0 {
 			t.Fatalf("seed %d has other settings than the default, or other managers: %+v", seed, p)
 		}
+
 		if p.topology.name == topologies()[threeSync].name {
 			three++
 		}
+
 		for _, f := range p.faults {
 			drawn[f.what] = true
 		}
+
 		if slices.ContainsFunc(p.faults, func(f fault) bool { return f.aim == "" && f.length >= 2*time.Minute }) {
 			forMinutes++
 		}
 	}
+
 	if three != seeds/2 || forMinutes < seeds/20 {
 		t.Errorf("of %d schedules %d have three replicas, and %d a cut that lasts for minutes",
 			seeds, three, forMinutes)
 	}
+
 	for _, what := range []string{
 		"kill", "poweroff", "cut-endpoints", "cut-all-endpoints", "api-away", "delete-pod", "evict", "cordon", "drain",
 		"move",
@@ -51,6 +57,7 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 // would be possible.
 func TestTheCommitRuleReturnsWithEvictedSecondaries(t *testing.T) {
 	t.Parallel()
+
 	p := ordinaryWith(2,
 		fault{at: quiet, what: "evict", who: "secondary:0", length: 20 * time.Second},
 		fault{at: quiet + 10*time.Second, what: "evict", who: "secondary:1", length: 10 * time.Second})
@@ -64,6 +71,7 @@ func TestStrictHealingNoticesACopyThatDoesNotFollow(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2, fault{at: quiet, what: "hand-suspend", who: "node:1"})
 	p.limit = p.heal + time.Minute
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if want := "I3, healing: 1m0s after all faults ended, the copies on ag1-1 are [NOT " +
 		"SYNCHRONIZING, SYNCHRONIZED]"; !slices.Equal(r.violations, []string{want}) {
@@ -78,6 +86,7 @@ func TestAReplicaThatRestartsAfterItsLastRepairStepComesBack(t *testing.T) {
 		fault{at: quiet + 3*time.Second, what: "poweroff", who: "primary", length: 16 * time.Second},
 		fault{at: quiet + 105*time.Second, what: "crash-at", who: "node:0", other: "harden"})
 	drawServers(p.dice("servers").Rand, &p)
+
 	if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
 		t.Error(r.text())
 	}

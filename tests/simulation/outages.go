@@ -49,6 +49,7 @@ func (o *outages) answered(wr *writer, sent time.Duration, committed bool) {
 	if !served || c.w.now()-sent > time.Second {
 		o.begin(wr.database, sent)
 	}
+
 	if from := o.since[wr.database]; served && from > 0 && sent >= from {
 		o.ended = append(o.ended, outage{database: wr.database, from: from, to: c.w.now(), by: wr.node})
 		delete(o.since, wr.database)
@@ -71,5 +72,6 @@ func (o *outages) list() []outage {
 			}
 		}
 	}
+
 	return o.ended
 }

@@ -23,6 +23,7 @@ func (i *injector) sendForce(n *node) bool {
 	if n.server == nil || n.server.dead || n.server.role == "PRIMARY" || n.server.role == "" {
 		return false
 	}
+
 	k := &i.c.check
 	n.forced = true
 	sent := i.c.w.now()
@@ -35,6 +36,7 @@ func (i *injector) sendForce(n *node) bool {
 			i.c.w.after(patience, forget)
 			return
 		}
+
 		n.forced = n.forced && n.forcedAt != sent && i.plan.people.drawn
 	}
 	i.c.w.after(patience, forget)
@@ -42,6 +44,7 @@ func (i *injector) sendForce(n *node) bool {
 	i.sql(n,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; "+
 			"ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
+
 	return true
 }
 
@@ -50,11 +53,13 @@ func (i *injector) forceByHand(n *node) {
 	if !i.sendForce(n) {
 		return
 	}
+
 	k := &i.c.check
 	i.c.w.after(confirmAfter, func() {
 		if p := i.c.primary(); !i.plan.people.drawn || n != p || n.outlaw { // else it lacks nothing any more
 			k.accept(n)
 		}
+
 		i.moves++
 		i.c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
 			ID:            fmt.Sprintf("force-%d", i.moves),
@@ -77,14 +82,17 @@ func (n *node) outlawed() bool { return n.outlaw && n.server != nil && n.server.
 func (k *checker) stragglesIn(n *node) bool {
 	sent := n.failedOver
 	n.failedOver = 0
+
 	a, _ := state.Decode(k.c.api.lease, "")
 	byItself := k.c.topology.none && a.Holder.Replica != ""
 	if a.Holder.Replica == n.name ||
 		(!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
 		return false
 	}
+
 	n.outlaw = true
 	n.late = true
+
 	return true
 }
 
@@ -96,23 +104,28 @@ func (k *checker) legalized(a ag.Authority) {
 	if n == nil || (!n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
 		return
 	}
+
 	if n.late {
 		n.late = false
 		n.forcedRun = ""
 		k.enter(n.server, n.disk, false)
+
 		return
 	}
+
 	// A record that is made anew names the PRIMARY that is there: docs/reference/limitations.md.
 	excused := k.forcing[n.name] || k.recordLost || len(a.Sequences) == 0
 	if n.outlawed() && excused {
 		k.forcing = map[string]bool{n.name: true}
 	}
+
 	disk := n.disk
 	for _, o := range k.c.nodes {
 		if n.forcedRun == a.Holder.Nonce && o.disk == n.forcedDisk {
 			disk = o.disk // volumes may have been swapped since that run ended
 		}
 	}
+
 	k.enter(n.server, disk, excused)
 	n.forcedRun = ""
 }
@@ -126,6 +139,7 @@ func (k *checker) giveUpTheGone() {
 			maps.Copy(kept, holds(n.disk))
 		}
 	}
+
 	for v := range k.acked {
 		if !kept[v] {
 			delete(k.acked, v)

@@ -67,6 +67,7 @@ func TestAPanicFailsOnlyItsSeed(t *testing.T) {
 			if report != "" {
 				t.Errorf("the next seed has failed:\n%s", report)
 			}
+
 			if next.commits == 0 {
 				t.Error("the next seed has not run")
 			}

@@ -32,17 +32,21 @@ func (s people) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !s.drawn {
 		return
 	}
+
 	g.Spec.AutomaticReseed = s.reseed
 	if s.noAutomatic {
 		g.Spec.AutomaticFailover.Enabled = new(bool)
 	}
+
 	if s.lossAfter > 0 {
 		g.Spec.AutomaticFailover.AllowDataLoss = true
 		g.Spec.AutomaticFailover.ForceFailoverGracePeriodSeconds = int32(s.lossAfter / time.Second)
 	}
+
 	if s.maxLag > 0 {
 		g.Spec.AutomaticFailover.MaxReplicationLagSeconds = new(int32(s.maxLag / time.Second))
 	}
+
 	if s.manual > 0 {
 		g.Spec.Replicas[s.manual-1].FailoverMode = v1alpha1.FailoverManual
 	}
@@ -55,15 +59,18 @@ func drawPeople(r *rand.Rand, p *plan) {
 	if n > 1 && r.IntN(3) == 0 {
 		p.people.manual = 1 + r.IntN(n)
 	}
+
 	if r.IntN(3) == 0 {
 		p.people.lossAfter = time.Duration(30+r.IntN(60)) * time.Second
 		if n > 1 {
 			drawLoss(r, p)
 		}
 	}
+
 	if n > 1 && r.IntN(2) == 0 {
 		drawForce(r, p)
 	}
+
 	for at := quiet + span(r, 0, 120*time.Second); at < p.heal-20*time.Second; at += span(
 		r, 60*time.Second, 300*time.Second,
 	) {
@@ -115,6 +122,7 @@ func (l *island) has(n *node) bool {
 	if l == nil {
 		return false
 	}
+
 	return slices.Contains(l.nodes, n)
 }
 
@@ -124,6 +132,7 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 	if peer != nil && peer != n {
 		l.nodes = append(l.nodes, peer)
 	}
+
 	i.island = l
 	var others []*host
 	for _, h := range i.c.w.hosts {
@@ -131,15 +140,18 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 			others = append(others, h)
 		}
 	}
+
 	for _, o := range l.nodes {
 		i.cutBoth(d, o.host, others)
 	}
+
 	var reached func()
 	reached = func() {
 		if i.c.api.away > 0 && !i.peerTells(l) {
 			i.c.w.after(time.Second, reached)
 			return
 		}
+
 		l.over = i.c.w.now()
 	}
 	i.during(d, func() {}, reached)
@@ -149,6 +161,7 @@ func (i *injector) cutOff(d time.Duration, n, peer *node) {
 // a synchronous replica on the other side. Managers up to 0.3.0 neither tell nor learn it.
 func (i *injector) peerTells(l *island) bool {
 	present := func(n *node) bool { return !n.released && !n.of020 && !n.of030 }
+
 	return present(l.nodes[0]) && slices.ContainsFunc(i.c.nodes, func(n *node) bool {
 		return !l.has(n) && n.alive() && present(n) && i.c.topology.modes[n.index] == synchronous
 	})
@@ -161,6 +174,7 @@ func (i *injector) outside() *node {
 			return n
 		}
 	}
+
 	return nil
 }
 
@@ -169,6 +183,7 @@ func (i *injector) forces(n *node) {
 	if n == nil {
 		return
 	}
+
 	i.forced = n
 	if i.island != nil && !i.island.has(n) {
 		i.island.forced = true
@@ -199,6 +214,7 @@ func (k *checker) lossAccepted(n *node) bool {
 	if k.c.faults.plan.people.drawn {
 		delete(k.forcing, n.name)
 	}
+
 	return accepted
 }
 
@@ -213,6 +229,7 @@ func (k *checker) acceptLoss(n *node) {
 	if k.forcing == nil {
 		k.forcing = map[string]bool{}
 	}
+
 	k.forcing[n.name] = true
 }
 
@@ -222,9 +239,11 @@ func (k *checker) acceptLoss(n *node) {
 func (k *checker) begun(op *ag.Operation) {
 	finishes := k.lastForced == op.Target && op.From != op.Target
 	k.lastForced = ""
+
 	if op.Kind != ag.OperationForced {
 		return
 	}
+
 	k.lastForced = op.Target
 	k.lag.byPolicy = op.RequestID == ""
 	// a person's order may begin long after it was given, when other promotions have come between
@@ -232,18 +251,23 @@ func (k *checker) begun(op *ag.Operation) {
 		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
 			l.forced = true
 		}
+
 		if op.From != op.Target {
 			k.accept(k.c.node(op.Target))
 		}
+
 		return
 	}
+
 	after := k.c.faults.plan.people.lossAfter
 	if after == 0 {
 		if finishes {
 			return // it may lose what was accepted for the interrupted one, and no more
 		}
+
 		k.violation("I2: %s is forced, and neither a person nor the policy accepts a loss", op.Target)
 	}
+
 	k.byHand = true // from here on only a person can tell which copies are still needed
 	if k.c.w.now()-k.lastKept >= after {
 		k.acceptLoss(k.c.node(op.Target))

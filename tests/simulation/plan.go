@@ -72,15 +72,19 @@ func (f fault) String() string {
 	if f.who != "" {
 		s += " " + f.who
 	}
+
 	if f.other != "" {
 		s += " " + f.other
 	}
+
 	if f.length > 0 {
 		s += fmt.Sprintf(" for %s", f.length.Round(10*time.Millisecond))
 	}
+
 	if f.aim != "" {
 		s += fmt.Sprintf(", %s after %q no. %d", f.delay.Round(time.Microsecond), f.aim, f.nth)
 	}
+
 	return s
 }
 
@@ -99,6 +103,7 @@ func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Spec.AutomaticFailover.FailsafeHoldOffSeconds = p.hold
 	g.Spec.AutomaticFailover.FailoverThresholdSeconds = p.threshold
 	p.people.resource(g)
+
 	if p.size != nil && p.size.patient {
 		g.Spec.MaxSwitchoverDelaySeconds = 600
 	}
@@ -110,45 +115,57 @@ func newPlan(seed uint64) plan {
 	if seed > seedsBeforeReleased {
 		p = drawReleased(rand.New(rand.NewPCG(seed, 0x010)), p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBefore020 {
 		draw020(rand.New(rand.NewPCG(seed, 0x020)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeTasks && len(p.released) == 0 { // managers of 0.1.0 leave it to a login that may not
 		p.readings.GroupNeedsSysadmin = rand.New(rand.NewPCG(seed, 0x7a5c)).
 			IntN(2) ==
 			0 //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeWaits {
 		drawWaits(rand.New(rand.NewPCG(seed, 0x4a17)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeStatements {
 		drawStatements(rand.New(rand.NewPCG(seed, 0x57a7)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforePositions && p.gap == 0 {
 		drawPositions(rand.New(rand.NewPCG(seed, 0x9051)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforePeople && p.gap == 0 {
 		drawPeople(rand.New(rand.NewPCG(seed, 0x9e09)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeLogBackups && p.gap == 0 {
 		drawLogBackups(rand.New(rand.NewPCG(seed, 0x1096)), &p) //nolint:gosec // a schedule, no secret
 		drawNone(rand.New(rand.NewPCG(seed, 0x404e)), &p)       //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeLapses {
 		drawLapses(rand.New(rand.NewPCG(seed, 0x1a95)), &p)    //nolint:gosec // a schedule, no secret
 		drawAftermath(rand.New(rand.NewPCG(seed, 0xaf7e)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeWaking {
 		drawWaking(rand.New(rand.NewPCG(seed, 0x3a4e)), &p) //nolint:gosec // a schedule, no secret
 	}
+
 	// Managers that measure the unit act the same in each; those of 0.1.0 take it for milliseconds.
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.released) == 0
+
 	return withTwoHistories(with040(with030(withRest(p))))
 }
 
 func drawPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0x5eed)) //nolint:gosec // a schedule, no secret
 	all := topologies()
+
 	p := plan{
 		class:     classMixed,
 		seed:      seed,
@@ -162,32 +179,38 @@ func drawPlan(seed uint64) plan {
 	if seed%16 == 15 {
 		return singleFault(r, p)
 	}
+
 	p.colocated = r.IntN(3) == 0
 	if r.IntN(2) == 0 {
 		p.hold = 40
 		p.threshold = 10
 	}
+
 	p.readings = drawReadings(r)
 	if seed%4 < 2 {
 		drawMeasured(rand.New(rand.NewPCG(seed, 0x3ea5)), &p.readings) //nolint:gosec // a schedule, no secret
 	}
+
 	p.timings = engine.DefaultTimings()
 	if r.IntN(4) == 0 { // slow promotions
 		p.timings.PromotionMin = 3 * time.Second
 		p.timings.PromotionMax = 12 * time.Second
 		p.timings.Recovery = time.Duration(r.IntN(13)) * time.Second
 	}
+
 	p.faults = drawFaults(r, p)
 	if seed > plainSeeds {
 		p.faults = append(
 			p.faults,
 			drawOthers(rand.New(rand.NewPCG(seed, 0x07e5)), p)...) //nolint:gosec // a schedule, no secret
 	}
+
 	if seed > seedsBeforeSwaps {
 		p.faults = append(
 			p.faults,
 			drawSwaps(rand.New(rand.NewPCG(seed, 0x5a9)), p)...) //nolint:gosec // a schedule, no secret
 	}
+
 	return p
 }
 
@@ -266,6 +289,7 @@ func drawWaking(r *rand.Rand, p *plan) {
 	if r.IntN(60) > 0 || p.gap > 0 || p.topology.none {
 		return
 	}
+
 	p.topology = topologies()[threeSync]
 	p.released = nil
 	p.people = people{drawn: true, reseed: p.people.reseed}
@@ -286,6 +310,7 @@ func drawSwaps(r *rand.Rand, p plan) []fault {
 	if n < 2 {
 		return nil
 	}
+
 	var faults []fault
 	for range 1 + r.IntN(2) {
 		a := r.IntN(n)
@@ -298,6 +323,7 @@ func drawSwaps(r *rand.Rand, p plan) []fault {
 			length: 10*time.Second + time.Duration(r.Int64N(int64(150*time.Second))),
 		})
 	}
+
 	return faults
 }
 
@@ -320,8 +346,10 @@ func drawOthers(r *rand.Rand, p plan) []fault {
 		default:
 			f.what = "recreate"
 		}
+
 		faults = append(faults, f)
 	}
+
 	return faults
 }
 
@@ -332,30 +360,37 @@ func drawReadings(r *rand.Rand) engine.Readings {
 	if coin() {
 		return x
 	}
+
 	if coin() {
 		x.Planned = engine.PlannedSticky
 	}
+
 	if coin() {
 		x.JoinRole = engine.JoinResolving
 	}
+
 	x.SecondaryResolvesOnPrimaryLoss = coin()
 	x.AllReplicaRowsOnSecondary = coin()
+
 	x.LeaseUnlimitedUntilRenewed = coin()
 	x.ResolvingDatabasesRestoring = coin()
 	if coin() {
 		x.Latch41104 = 20 * time.Second
 	}
+
 	seldom := func() bool { return r.IntN(6) == 0 }
 	x.LeaseByTimer, x.LeaseWallClock = seldom(), seldom()
 	x.TwoReplicasNeedMajority, x.ThreeReplicasCommitAlone, x.ConfigurationJudgedByOldQuorum = seldom(), seldom(),
 		seldom()
 	x.RenewalRevivesPrimary, x.FlatSequence, x.FailoverIgnoresSyncMark = seldom(), seldom(), seldom()
+
 	return x
 }
 
 // drawMeasured draws what was seen on real servers, most of it with another cluster type than ours.
 func drawMeasured(r *rand.Rand, x *engine.Readings) {
 	coin := func() bool { return r.IntN(2) == 0 }
+
 	x.LatchSticks, x.BystandersStay, x.IdleStaysSynchronizing = coin(), coin(), coin()
 	x.FreshPrimaryPending, x.SeedingChecksEnd = coin(), coin()
 	if coin() {
@@ -369,6 +404,7 @@ func singleFault(r *rand.Rand, p plan) plan {
 	p.timings = engine.DefaultTimings()
 	p.heal = 300 * time.Second
 	d := 5*time.Second + time.Duration(r.Int64N(int64(170*time.Second)))
+
 	p.gap = 6 * time.Second
 	f := fault{at: quiet + time.Duration(r.Int64N(int64(30*time.Second))), length: d}
 	switch r.IntN(6) {
@@ -385,6 +421,7 @@ func singleFault(r *rand.Rand, p plan) plan {
 	case 4: // the secondary is waited for until its session ends
 		f.what = "cut-endpoint"
 		f.who = "primary"
+
 		f.other = "secondary:0"
 		p.gap = 14 * time.Second
 		if p.topology.k != nil {
@@ -397,7 +434,9 @@ func singleFault(r *rand.Rand, p plan) plan {
 		f.what = "cut-control"
 		f.who = "secondary:0"
 	}
+
 	p.faults = []fault{f}
+
 	return p
 }
 
@@ -414,6 +453,7 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		case 2:
 			return "holder"
 		}
+
 		return fmt.Sprintf("node:%d", r.IntN(n))
 	}
 	secondary := func() string { return fmt.Sprintf("secondary:%d", r.IntN(max(1, n-1))) }
@@ -422,6 +462,7 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		"alter", "altered", "failover", "offline",
 	}
 	blank := false
+
 	draw := func(at time.Duration) fault {
 		f := fault{at: at}
 		switch k := r.IntN(100); {
@@ -484,11 +525,13 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		default:
 			f.what, f.who, f.length = "cut-controller", "leader", span(5*time.Second, 60*time.Second)
 		}
+
 		return f
 	}
 	at := quiet
 	for at < p.heal-10*time.Second {
 		add(draw(at))
+
 		if r.IntN(2) == 0 { // an aimed one in its wake
 			f := draw(at)
 			f.aim, f.nth = aims[r.IntN(len(aims))], 1+r.IntN(3)
@@ -497,15 +540,20 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 			} else {
 				f.delay = span(0, 3*time.Second)
 			}
+
 			add(f)
 		}
+
 		if r.IntN(4) == 0 { // two at once
 			add(draw(at + span(0, 4*time.Second)))
 		}
+
 		at += span(8*time.Second, 90*time.Second)
 	}
+
 	if n > 1 && r.IntN(4) == 0 {
 		add(fault{at: span(quiet, p.heal), what: "never", who: anyNode()})
 	}
+
 	return faults
 }

@@ -35,6 +35,7 @@ func (n *node) deletePod() {
 	if n.terminating || a.away > 0 {
 		return
 	}
+
 	n.terminating = true
 	a.changePod(n.name, func(p *corev1.Pod) { now := metav1.NewTime(time.Now()); p.DeletionTimestamp = &now })
 	uid := n.podUID
@@ -54,13 +55,16 @@ func (n *node) hearOfDeletion(uid string) {
 	if !n.terminating || n.podUID != uid || n.host.off { // at boot the pod is not started again
 		return
 	}
+
 	if n.c.api.away > 0 || !w.reaches(n.host, n.c.api.host, kindAPI) {
 		w.after(2*time.Second, func() { n.hearOfDeletion(uid) })
 		return
 	}
+
 	if !n.alive() {
 		return // the next container is that of the next pod
 	}
+
 	m := n.manager
 	w.fact(n.name, "SIGTERM")
 	next := m.loops.Stop()
@@ -72,26 +76,32 @@ func (n *node) hearOfDeletion(uid string) {
 				w.say(m.name, "stop: %s: %s", step, why)
 				told = why
 			}
+
 			if step != lease.StopWait {
 				break
 			}
+
 			if !m.sleep(stopPoll) {
 				return
 			}
 		}
+
 		if !m.sleep(
 			within(mix(w.seed, uint64(n.containers)), 500*time.Millisecond, 3*time.Second),
 		) { //nolint:gosec // a draw
 			return
 		}
+
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		m.arrive(func() {
 			if !m.dead {
 				w.fact(n.name, "container ends: stopped")
+
 				if n.server != nil {
 					n.server.stopped()
 				}
+
 				n.containerEnded("Completed", 0)
 			}
 		})
@@ -123,17 +133,20 @@ func (n *node) restoreVolume(s snapshot) {
 	if !n.alive() || n == n.c.primary() || s.disk == nil {
 		return
 	}
+
 	if len(s.disk.Groups) == 0 ||
 		len(n.disk.Groups) == 0 ||
 		s.disk.Groups[0].Config.Sequence == n.disk.Groups[0].Config.Sequence {
 		// of the same configuration: nothing tells that it was restored, and the only other copy may have been on it
 		return
 	}
+
 	record, _ := state.Decode(n.c.api.lease, string(n.c.api.group.UID)) // that of a deleted resource tells nothing
 	known := slices.IndexFunc(record.Sequences, func(q ag.ReplicaSequence) bool { return q.Replica == n.name })
 	if known < 0 || record.Sequences[known].Sequence <= s.disk.Groups[0].Config.Sequence {
 		return // nobody has recorded yet that it had a later one
 	}
+
 	n.kill("its volume is restored", 137)
 	left := holds(s.disk)
 	n.c.check.discarded(n, left)
@@ -172,6 +185,7 @@ func (c *cluster) recreate() {
 	if a.away > 0 {
 		return
 	}
+
 	c.generation++
 	c.check.recordLost = true
 	g := c.topology.resource()
@@ -179,10 +193,12 @@ func (c *cluster) recreate() {
 	g.UID = types.UID(fmt.Sprintf("%s-%d", groupUID, c.generation))
 	g.ResourceVersion = a.next()
 	a.group = g
+
 	c.config = config.ForGroup(g, 0)
 	for _, n := range c.nodes {
 		n.terminating = true
 		n.kill("its pod is deleted", 137)
 	}
+
 	c.w.fact("person", "%s is deleted and made anew", config.KindAvailabilityGroup)
 }

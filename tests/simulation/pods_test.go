@@ -21,8 +21,10 @@ func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 		if topology.synchronousReplicas() < 2 {
 			continue
 		}
+
 		t.Run(topology.name, func(t *testing.T) {
 			t.Parallel()
+
 			p := plan{
 				seed:      7,
 				topology:  topology,
@@ -39,10 +41,12 @@ func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 				(topology.require && topology.synchronousReplicas() == 2) {
 				p.gap = 0 // every secondary must answer, and one is away until its pod is back
 			}
+
 			r := simulate(t, p, o, testing.Verbose())
 			if r.failed() {
 				t.Errorf("%s", r.text())
 			}
+
 			t.Logf("longest pause %s", r.gap)
 		})
 	}
@@ -60,6 +64,7 @@ func TestCI_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 		if n < 2 {
 			continue
 		}
+
 		for j, who := range []string{"primary", "secondary:1"} {
 			t.Run(topology.name+", "+who, func(t *testing.T) {
 				t.Parallel()
@@ -84,6 +89,7 @@ func TestCI_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 						{at: 140 * time.Second, what: "kill", who: "primary"},
 					},
 				}
+
 				r := simulate(t, p, o, testing.Verbose())
 				if r.failed() {
 					t.Errorf("%s", r.text())

@@ -56,6 +56,7 @@ func (e *workExam) struck(f fault) {
 	case "delete-pod", "evict", "drain":
 		f.length = max(f.length, lingersFor)
 	}
+
 	e.disturbed = max(e.disturbed, e.k.c.w.now()+f.length)
 }
 
@@ -64,13 +65,16 @@ func (e *workExam) watch() {
 	if e.k.finished {
 		return
 	}
+
 	before := e.running
+
 	busy := false
 	e.running = nil
 	for _, n := range c.nodes {
 		if n.server == nil || n.server.dead {
 			continue
 		}
+
 		for _, w := range n.server.in.Work() {
 			left := w.Ends.Sub(n.server.local())
 			busy = busy || left > time.Second
@@ -84,15 +88,18 @@ func (e *workExam) watch() {
 			}
 		}
 	}
+
 	for _, p := range before {
 		if !slices.ContainsFunc(e.running, p.goesOnAs) {
 			e.ended(p)
 		}
 	}
+
 	if p := &c.faults.plan; busy && now > p.heal && e.added < longestWork {
 		p.limit = p.limit + workPoll
 		e.added = e.added + workPoll
 	}
+
 	c.w.after(workPoll, e.watch)
 }
 
@@ -129,12 +136,16 @@ func (e *workExam) ended(p piece) {
 	if p.to <= now {
 		e.finished = append(e.finished, p)
 		w.fact("WORK", "%s took %s", p.name(), (p.to - p.from).Round(time.Millisecond))
+
 		return
 	}
+
 	w.fact("WORK", "%s is interrupted", p.name())
+
 	if (e.disturbed >= p.from && now <= e.disturbed+answeredWithin) || e.exceedsDelay(p) {
 		return
 	}
+
 	e.wasted[p.name()] += now - p.from
 	if e.wasted[p.name()] > wasteAllowed {
 		e.k.violation("progress: %s was interrupted after %s with %s to go, without a fault or an order",
@@ -147,6 +158,7 @@ func (e *workExam) ended(p piece) {
 func (e *workExam) exceedsDelay(p piece) bool {
 	op := e.k.healing.record.Operation
 	limit := time.Duration(e.k.c.api.group.Spec.MaxSwitchoverDelaySeconds) * time.Second
+
 	return p.Kind == engine.WorkPromotion && op != nil && op.Kind == ag.OperationSwitchover && op.Aborted != "" &&
 		p.node.name != op.From && time.Since(op.StartedAt) >= limit
 }

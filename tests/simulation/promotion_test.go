@@ -15,24 +15,29 @@ import (
 func crashed(lasts time.Duration, more ...fault) plan {
 	p := blocked(threeSync, lasts, append(more, fault{what: "kill", who: "node:0"})...)
 	p.people.drawn = false
+
 	return p
 }
 
 // wantFailover runs the plan, and wants writes back in time, after so many grants of the Lease.
 func wantFailover(t *testing.T, p plan, grants int32, within time.Duration) result {
 	t.Helper()
+
 	r := simulate(t, p, passwords(t), true)
 	if got := *r.lease.Spec.LeaseTransitions - 1; r.failed() || got != grants || r.gap > within {
 		t.Fatalf("writes were down for %s with %d grants, want at most %s with %d\n%s",
 			r.gap, got, within, grants, r.text())
 	}
+
 	t.Logf("writes were down for %s", r.gap)
+
 	return r
 }
 
 func TestPromotion_ASlowOneEndsInOneEpoch(t *testing.T) {
 	t.Parallel()
 	const takes = 110 * time.Second
+
 	old := crashed(takes)
 	old.released = []int{0, 1, 2}
 	for name, p := range map[string]plan{
@@ -46,6 +51,7 @@ func TestPromotion_ASlowOneEndsInOneEpoch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			p.timings.PromotionMin = takes
 			p.timings.PromotionMax = takes
 			if r := wantFailover(t, p, 1, takes+5*time.Second); r.status.History[0].Epoch != 2 {
@@ -73,6 +79,7 @@ func TestPromotion_AStatementThatWaitsIsSentOnce(t *testing.T) {
 	const takes = 110 * time.Second
 	p := crashed(takes)
 	p.timings.CopyRecovery = settledAt + takes
+
 	r := wantFailover(t, p, 1, takes+25*time.Second) // the recovery counts from the join, not from the start
 	if r.gap < 90*time.Second || strings.Contains(r.text(), "promote ag1-1 again") {
 		t.Errorf("want one FAILOVER that waits; writes were down for %s\n%s", r.gap, r.text())
@@ -81,6 +88,7 @@ func TestPromotion_AStatementThatWaitsIsSentOnce(t *testing.T) {
 
 func TestPromotion_ARefusalNamesItsDatabase(t *testing.T) {
 	t.Parallel()
+
 	r := wantFailover(t, refusedPromotion(), 1, 3*time.Minute)
 	if !strings.Contains(r.text(), "PromotionRefused: database "+database+" is RECOVERY_PENDING") {
 		t.Errorf("no block names the database\n%s", r.text())
@@ -91,6 +99,7 @@ func TestPromotion_ARefusalNamesItsDatabase(t *testing.T) {
 // operation may take.
 func refusedPromotion() plan {
 	const s = time.Second
+
 	return blocked(threeSync, 110*s, fault{what: "kill", who: "node:0"}, fault{at: s, what: "never", who: "node:0"},
 		fault{what: "recovery-pending", who: "node:1", other: database, length: 110 * s},
 		fault{what: "recovery-pending", who: "node:2", other: database, length: 110 * s})
@@ -107,6 +116,7 @@ func TestPromotion_OneRecoveringDatabaseHoldsUpNoOther(t *testing.T) {
 	})
 	p.topology.secondDatabase = true
 	p.timings.RedoGigabyte = 10 * s
+
 	r := wantFailover(t, p, 1, 10*s)
 	if text := r.text(); !strings.Contains(text, "is PRIMARY; database audit is RECOVERING") ||
 		strings.Contains(text, "restart endpoints") {
@@ -120,6 +130,7 @@ func TestCI_Promotion_WithSlowViews(t *testing.T) {
 
 	const s = time.Second
 	all := []string{"node:0", "node:1", "node:2"}
+
 	lost := []fault{{at: s, what: "never", who: "node:0"}}
 	kill := append([]fault{{what: "kill", who: "node:0"}}, lost...)
 	for name, c := range map[string]struct {
@@ -148,6 +159,7 @@ func TestCI_Promotion_WithSlowViews(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			faults := slices.Clone(c.events)
 			for _, n := range c.slow {
 				faults = append(faults, fault{
@@ -157,6 +169,7 @@ func TestCI_Promotion_WithSlowViews(t *testing.T) {
 					other: "EXEC mssqlsim.fault @kind = N'slowviews', @delay = N'" + c.delay.String() + "'",
 				})
 			}
+
 			p := blocked(c.topology, c.within, faults...)
 			p.people.drawn = false
 			if r := simulate(t, p, passwords(t), true); r.failed() || r.promotions != 2 || r.gap > c.within {

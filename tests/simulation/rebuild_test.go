@@ -39,6 +39,7 @@ func TestCI_Rebuild(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	const s, m = time.Second, time.Minute
+
 	lose := fault{what: "lose-volume", who: "node:2", length: 5 * s}
 	and := func(more ...fault) []fault { return append(more, lose) }
 	for i, c := range []rebuildCase{
@@ -152,12 +153,14 @@ func TestCI_Rebuild(t *testing.T) {
 // Up to three faults strike between the loss of a volume and the end of its rebuild.
 func TestRebuild_UnderRandomFaults(t *testing.T) {
 	t.Parallel()
+
 	const s = time.Second
 	for seed := uint64(1); seed <= 30; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			sample(t, 1, 2)
 			d := backupsWith(seed).dice("rebuild")
+
 			faults := []fault{{what: "lose-volume", who: "node:2", length: 5 * s}}
 			var at time.Duration
 			for range 1 + d.IntN(3) {
@@ -171,6 +174,7 @@ func TestRebuild_UnderRandomFaults(t *testing.T) {
 				f.at = at
 				faults = append(faults, f)
 			}
+
 			t.Logf("%+v", faults)
 			rebuildCase{seed: seed, faults: faults, change: func(p *plan) { p.topology = ordinaryTopology(0) }}.run(t)
 		})
@@ -179,22 +183,26 @@ func TestRebuild_UnderRandomFaults(t *testing.T) {
 
 func (c rebuildCase) run(t *testing.T) {
 	t.Helper()
+
 	var faults []fault
 	for _, f := range c.faults {
 		f.at += quiet + 5*time.Minute
 		faults = append(faults, f)
 	}
+
 	p := backupsWith(cmp.Or(c.seed, 2), faults...)
 	p.strict = true
 	p.limit = p.limit + 100*time.Minute
 	p.size = &size{gigabytes: 32, rate: 20, modifies: 1, every: 2}
 	p.backups.ratio = 0.4
 	p.backups.volume = 1 << 40
+
 	p.backups.rate = 256 << 20
 	p.timings.BackupGigabyte = 4 * time.Second
 	if c.change != nil {
 		c.change(&p)
 	}
+
 	var seen rebuildWatch
 	p.backups.meanwhile = func(b *backups) {
 		b.c.w.mu.Lock()
@@ -204,14 +212,17 @@ func (c rebuildCase) run(t *testing.T) {
 	}
 	r := simulate(t, p, passwords(t), c.traced != "" || os.Getenv("SIM_TRACE") != "")
 	t.Logf("%+v; log backups paused for %s", seen, r.exam.logPause)
+
 	traced := c.traced == "" ||
 		slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, c.traced) })
 	if c.seed != 0 {
 		if r.failed() || seen.refused || seen.restores+seen.seedings == 0 {
 			t.Error(r.text())
 		}
+
 		return
 	}
+
 	if r.failed() ||
 		!traced ||
 		seen.restores != c.restores ||
@@ -240,12 +251,14 @@ func (x *rebuildWatch) watch(b *backups) {
 	if c.check.finished {
 		return
 	}
+
 	seeding := slices.ContainsFunc(c.check.work.running, func(p piece) bool {
 		return p.Kind == engine.WorkSeeding && p.Database == database
 	})
 	if seeding && !x.seeding {
 		x.seedings++
 	}
+
 	x.seeding = seeding
 	x.restores = int(b.dataRestores)
 	for _, n := range c.nodes {
@@ -253,12 +266,14 @@ func (x *rebuildWatch) watch(b *backups) {
 		if !n.alive() {
 			continue
 		}
+
 		status := n.manager.handler.Status(n.manager.ctx)
 		if len(status.Seeds.Stopped) > 0 {
 			c.check.work.struck(fault{what: "full log"})
 			b.plan.volume = 1 << 40 // a restore needs room for the grown log, also that of the exam
 			c.nodes[2].disk.Files.SetCapacity(b.plan.volume)
 		}
+
 		for _, r := range status.Rebuilds {
 			if r.Failure != "" {
 				x.reason = r.Failure
@@ -267,9 +282,11 @@ func (x *rebuildWatch) watch(b *backups) {
 				if x.before == 0 {
 					x.before = used
 				}
+
 				x.grown = used - x.before
 			}
 		}
 	}
+
 	c.w.after(time.Second, func() { x.watch(b) })
 }

@@ -153,10 +153,12 @@ func through[T any](text []byte) []byte {
 	if json.Unmarshal(text, &known) != nil {
 		return text
 	}
+
 	b, err := json.Marshal(known)
 	if err != nil {
 		return text
 	}
+
 	return b
 }
 
@@ -167,6 +169,7 @@ func (v *releasedView) record(text string) string {
 	if text != v.text {
 		v.text, v.known = text, string(through[releasedAuthority]([]byte(text)))
 	}
+
 	return v.known
 }
 
@@ -174,9 +177,11 @@ func (v *releasedView) record(text string) string {
 func (v *releasedView) read(l *coordinationv1.Lease) *coordinationv1.Lease {
 	n := copyLease(l)
 	delete(n.Annotations, state.AnnotationNotes)
+
 	if text := l.Annotations[state.AnnotationAuthority]; text != "" {
 		n.Annotations[state.AnnotationAuthority] = v.record(text)
 	}
+
 	return n
 }
 
@@ -187,12 +192,14 @@ func (v *releasedView) write(sent, stored *coordinationv1.Lease) *coordinationv1
 	if notes := stored.Annotations[state.AnnotationNotes]; notes != "" {
 		n.Annotations[state.AnnotationNotes] = notes
 	}
+
 	if was := stored.Annotations[state.AnnotationAuthority]; v.record(was) ==
 		sent.Annotations[state.AnnotationAuthority] {
 		n.Annotations[state.AnnotationAuthority] = was
 	} else {
 		n.Annotations[state.AnnotationAuthority] = v.record(sent.Annotations[state.AnnotationAuthority])
 	}
+
 	return n
 }
 
@@ -218,6 +225,7 @@ func (h releasedHandler) Database(context.Context, managerapi.DatabaseRequest) (
 func (h releasedHandler) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
 	a, err := h.Handler.Seal(ctx, r)
 	a.Manager = releasedStatus(a.Manager)
+
 	return a, err
 }
 
@@ -229,10 +237,12 @@ func statusAs[T any](m ag.Manager) ag.Manager {
 	if err != nil {
 		return m
 	}
+
 	var known ag.Manager
 	if json.Unmarshal(through[T](text), &known) != nil {
 		return m
 	}
+
 	return known
 }
 
@@ -252,12 +262,14 @@ func drawReleased(r *rand.Rand, p plan) plan {
 	default:
 		p.released = []int{r.IntN(n)}
 	}
+
 	for range 1 + r.IntN(4) {
 		p.faults = append(p.faults, fault{
 			at:   quiet + time.Duration(r.Int64N(int64(p.heal-quiet))),
 			what: "later-release",
 		})
 	}
+
 	return p
 }
 
@@ -268,40 +280,49 @@ func (i *injector) laterRelease() {
 	if a.lease == nil {
 		return
 	}
+
 	record, _ := state.Decode(a.lease, "")
 	if !record.Exists {
 		return
 	}
+
 	i.facts++
+
 	record.Swaps++
 	l := copyLease(a.lease)
 	if err := state.Encode(l, record, i.c.config.Timing.L.Duration); err != nil {
 		i.c.violation("a later release cannot write the record: %v", err)
 		return
 	}
+
 	var parsed any
 	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &parsed); err != nil {
 		i.c.violation("a later release cannot read the record: %v", err)
 		return
 	}
+
 	text, err := json.Marshal(withFact(parsed, i.facts))
 	if err != nil {
 		i.c.violation("a later release cannot write the record: %v", err)
 		return
 	}
+
 	l.Annotations[state.AnnotationAuthority] = string(text)
 	// Every writer keeps the notes that it finds. In earlier seeds they are replaced, which stands for their loss.
 	notes := map[string]any{}
 	if record.Notes != nil && i.plan.seed > seedsBeforeLapses {
 		err = json.Unmarshal([]byte(l.Annotations[state.AnnotationNotes]), &notes)
 	}
+
 	if err == nil {
 		text, err = json.Marshal(withFact(notes, i.facts))
 	}
+
 	if err != nil {
 		i.c.violation("a later release cannot write the notes: %v", err)
 		return
 	}
+
 	l.Annotations[state.AnnotationNotes] = string(text)
 	a.setLease(i.c.clients, l)
 }
@@ -313,11 +334,13 @@ func withFact(v any, fact int) any {
 		for k := range v {
 			v[k] = withFact(v[k], fact)
 		}
+
 		v["later"] = fact
 	case []any:
 		for i := range v {
 			v[i] = withFact(v[i], fact)
 		}
 	}
+
 	return v
 }

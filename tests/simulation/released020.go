@@ -62,6 +62,7 @@ func (h handler020) Status(ctx context.Context) ag.Manager { return status020(h.
 func (h handler020) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
 	a, err := h.Handler.Seal(ctx, r)
 	a.Manager = status020(a.Manager)
+
 	return a, err
 }
 
@@ -76,6 +77,7 @@ func taskAmong(ctx context.Context, h managerapi.Handler, t ag.Task, known ...ag
 		why := fmt.Sprintf("the instance manager is too old for the task %q; restart the replica to update it", t.Kind)
 		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: why}}, nil
 	}
+
 	return h.Task(ctx, t)
 }
 
@@ -83,6 +85,7 @@ func status020(m ag.Manager) ag.Manager {
 	m = statusAs[manager020](m)
 	m.Version = "0.2.0"
 	m.Level = 2
+
 	return m
 }
 

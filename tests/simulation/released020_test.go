@@ -12,11 +12,13 @@ import (
 
 func TestManagersOf020ReplaceMostOf010AboveTheirThreshold(t *testing.T) {
 	t.Parallel()
+
 	for seed := uint64(1); seed <= seedsBefore020; seed += 397 {
 		if p := newPlan(seed); p.of020 != nil {
 			t.Fatalf("seed %d has managers of 0.2.0: %v", seed, p.of020)
 		}
 	}
+
 	var first, second, both int
 	for seed := uint64(seedsBefore020 + 1); seed <= seedsBefore020+500; seed++ {
 		switch p := newPlan(seed); {
@@ -28,6 +30,7 @@ func TestManagersOf020ReplaceMostOf010AboveTheirThreshold(t *testing.T) {
 			second++
 		}
 	}
+
 	if first == 0 || both == 0 || second < 3*(first+both) {
 		t.Errorf("schedules with managers of 0.1.0: %d, of 0.2.0: %d, of both: %d", first, second, both)
 	}
@@ -46,11 +49,13 @@ func TestAManagerOf020AnswersAsThatRelease(t *testing.T) {
 		UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 60}},
 	}
 	today := want
+
 	today.Version = "9.0.0"
 	today.Level = 9
 	if got := status020(today); !reflect.DeepEqual(got, want) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}
+
 	if a, err := (handler020{}).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
 		t.Errorf("a later kind of task: %+v, %v", a, err)
 	}

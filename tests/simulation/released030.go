@@ -56,6 +56,7 @@ func (h handler030) Status(ctx context.Context) ag.Manager { return status030(h.
 func (h handler030) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
 	a, err := h.Handler.Seal(ctx, r)
 	a.Manager = status030(a.Manager)
+
 	return a, err
 }
 
@@ -69,6 +70,7 @@ func status030(m ag.Manager) ag.Manager {
 	m = statusAs[manager030](m)
 	m.Version = "0.3.0"
 	m.Level = 3
+
 	return m
 }
 
@@ -81,16 +83,19 @@ func with030(p plan) plan {
 	if p.seed <= seedsBefore030 {
 		return p
 	}
+
 	d := p.dice("0.3.0")
 	k := d.IntN(3)
 	if k == 0 {
 		p.released = nil
 		p.of020 = nil
 	}
+
 	for i := range p.topology.modes {
 		if k == 0 || (k == 1 && d.IntN(2) == 0 && !slices.Contains(p.released, i) && !slices.Contains(p.of020, i)) {
 			p.of030 = append(p.of030, i)
 		}
 	}
+
 	return p
 }

@@ -12,18 +12,21 @@ import (
 
 func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 	t.Parallel()
+
 	for _, draw := range []func(uint64) plan{newPlan, backupsPlan} {
 		var none, some, all int
 		for n := range uint64(100) {
 			if p := draw(seedsBefore030 - n); p.of030 != nil {
 				t.Fatalf("%s seed %d has managers of 0.3.0: %v", p.class, p.seed, p.of030)
 			}
+
 			p := draw(seedsBefore030 + 1 + n)
 			if slices.ContainsFunc(slices.Concat(p.released, p.of020), func(i int) bool {
 				return slices.Contains(p.of030, i)
 			}) {
 				t.Errorf("%s seed %d has a manager of two releases", p.class, p.seed)
 			}
+
 			switch len(p.of030) {
 			case 0:
 				none++
@@ -33,6 +36,7 @@ func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 				some++
 			}
 		}
+
 		if min(none, some, all) < 5 {
 			t.Errorf("schedules in which no manager is of 0.3.0: %d, some: %d, all: %d", none, some, all)
 		}
@@ -50,11 +54,13 @@ func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 		Diagnostics: &ag.Diagnostics{System: 1},
 	}
 	today := want
+
 	today.Version = "9.0.0"
 	today.Level = 9
 	if got := status030(today); !reflect.DeepEqual(got, want) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}
+
 	if a, err := (handler030{}).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
 		t.Errorf("a later kind of task: %+v, %v", a, err)
 	}

@@ -83,6 +83,7 @@ func TestOnlyTheChosenReplicasGetManagersOf040(t *testing.T) {
 				of040 = append(of040, n.index)
 			}
 		}
+
 		c.kill()
 		w.mu.Unlock()
 

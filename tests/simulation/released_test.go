@@ -47,15 +47,18 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 						{at: 240 * time.Second, what: "kill", who: "primary"},
 					},
 				}
+
 				r := simulate(t, p, o, testing.Verbose())
 				if r.failed() || r.lease == nil {
 					t.Fatalf("%s", r.text())
 				}
+
 				if got := strings.Contains(
 					r.lease.Annotations[state.AnnotationAuthority], `"later":1`,
 				); got != tt.kept {
 					t.Errorf("the fact is there: %t, want %t\n%s", got, tt.kept, r.text())
 				}
+
 				if got := r.lease.Annotations[state.AnnotationNotes]; !strings.Contains(got, `"later":1`) {
 					t.Errorf("notes %q", got)
 				}
@@ -67,11 +70,13 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 // Schedules with managers of 0.1.0 are drawn above their threshold alone, in all three ways.
 func TestManagersOfAnEarlierReleaseAreDrawn(t *testing.T) {
 	t.Parallel()
+
 	for seed := uint64(1); seed <= seedsBeforeReleased; seed += 97 {
 		if p := newPlan(seed); p.released != nil {
 			t.Fatalf("seed %d has managers of 0.1.0: %v", seed, p.released)
 		}
 	}
+
 	ways := map[string]int{}
 	for seed := uint64(seedsBeforeReleased + 1); seed <= seedsBeforeReleased+100; seed++ {
 		p := newPlan(seed)
@@ -84,6 +89,7 @@ func TestManagersOfAnEarlierReleaseAreDrawn(t *testing.T) {
 			ways["one"]++
 		}
 	}
+
 	if ways["none"] < 15 || ways["all"] < 15 || ways["one"] < 15 || ways["none"]+ways["all"]+ways["one"] != 100 {
 		t.Errorf("drawn: %v", ways)
 	}
@@ -92,6 +98,7 @@ func TestManagersOfAnEarlierReleaseAreDrawn(t *testing.T) {
 // A manager of 0.1.0 cannot tell whether its replica reaches the new primary. That must not hold up a failover.
 func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 	t.Parallel()
+
 	for _, released := range [][]int{nil, {0, 1, 2}} {
 		p := plan{
 			seed:      1,
@@ -124,14 +131,18 @@ func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
 		if len(p.faults) != 2 || p.faults[0].what != "stand" {
 			continue
 		}
+
 		tried++
+
 		if r := simulate(t, p, passwords(t), false); r.failed() {
 			t.Fatal(r.text())
 		}
+
 		p.without = []string{"R11 reach"}
 		if simulate(t, p, passwords(t), false).failed() {
 			return
 		}
 	}
+
 	t.Errorf("none of %d schedules fails without the rule", replays)
 }

@@ -51,6 +51,7 @@ func unpause(k *checker, a advice) step {
 	if a.block.Reason != ag.ReasonPaused || !strings.Contains(a.runbook, "kubectl mssql resume NAME") {
 		return step{}
 	}
+
 	return step{what: "resumes the group", do: func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
 }
 
@@ -65,20 +66,26 @@ func resumeOrRebuild(k *checker, a advice) step {
 		!strings.Contains(a.runbook, "SET HADR RESUME") {
 		return step{}
 	}
+
 	if s := k.reinit(a); n.resumed && s.do != nil {
 		return s
 	}
+
 	on := n
 	batch := ""
+
 	if strings.Contains(a.message, "resume it on "+p.name+" first") {
 		on = p
 	}
+
 	for _, name := range k.c.topology.databases() {
 		if strings.Contains(a.message, "RESUME does nothing there before SUSPEND") {
 			batch += "ALTER DATABASE [" + name + "] SET HADR SUSPEND; "
 		}
+
 		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
 	}
+
 	return step{
 		what: "resumes the copies of " + n.name,
 		do: func() {
@@ -93,6 +100,7 @@ func rebuild(k *checker, a advice) step {
 	if a.block.Reason == ag.ReasonCopySuspended {
 		return step{}
 	}
+
 	return k.reinit(a)
 }
 
@@ -103,6 +111,7 @@ func (k *checker) reinit(a advice) step {
 	if n == nil {
 		return step{}
 	}
+
 	return step{
 		what: "rebuilds " + n.name,
 		do: func() {
@@ -117,6 +126,7 @@ func (k *checker) named(command *regexp.Regexp, text string) *node {
 	if m := command.FindStringSubmatch(text); m != nil {
 		return k.c.node(m[1])
 	}
+
 	return nil
 }
 
@@ -133,6 +143,7 @@ func typeStatement(k *checker, a advice) step {
 	if i < 0 || n == nil {
 		return step{}
 	}
+
 	return step{
 		what: "runs the statement on " + n.name,
 		do: func() {
@@ -140,17 +151,21 @@ func typeStatement(k *checker, a advice) step {
 			if strings.Contains(text, "what only the missing one has acknowledged is lost") {
 				k.giveUpTheGone()
 			}
+
 			if strings.Contains(text, "the commits that were given up then return") {
 				k.histories.choose(n)
 			}
+
 			if strings.Contains(text, "which that has left behind") {
 				k.accept(n) // one side of a forced failover is chosen
 			}
+
 			batch := text[i:]
 			if m := ifRefused.FindStringSubmatch(text); m != nil && n.refused.Load() {
 				k.accept(n)
 				batch = strings.Replace(batch, m[1], m[2], 1)
 			}
+
 			k.c.faults.sql(n, batch)
 		},
 	}
@@ -167,19 +182,23 @@ func forceFailover(k *checker, a advice) step {
 			n = k.c.node(m[1])
 		}
 	}
+
 	if strings.Contains(a.runbook,
 		"accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
 		n = k.c.node(a.block.Replica)
 	}
+
 	if n == nil || strings.Contains(a.message, ": correct that first") {
 		return step{}
 	}
+
 	return step{
 		what: "forces a failover to " + n.name,
 		do: func() {
 			if !k.c.faults.plan.people.drawn {
 				k.forcing = nil
 			}
+
 			k.accept(n)
 			k.order(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
 		},
@@ -192,6 +211,7 @@ func failOver(k *checker, a advice) step {
 		!strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
 		return step{}
 	}
+
 	return step{what: "requests a failover", do: func() { k.order(v1alpha1.Request{}) }}
 }
 
@@ -210,6 +230,7 @@ func taintNode(k *checker, a advice) step {
 		!strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
 		return step{}
 	}
+
 	return step{
 		what: "taints the node of " + n.name,
 		do: func() {
@@ -231,6 +252,7 @@ func startEmpty(k *checker, a advice) step {
 	if n == nil || !n.gone || !strings.Contains(a.message, "start it with an empty one") {
 		return step{}
 	}
+
 	return step{
 		what: "starts " + n.name + " with an empty volume",
 		do: func() {
@@ -250,14 +272,17 @@ func dropCopy(k *checker, a advice) step {
 	if m == nil || n == nil {
 		return step{}
 	}
+
 	return step{
 		what: "runs " + m[1] + " on " + n.name,
 		do: func() {
 			k.giveUp(n)
+
 			batch := m[1]
 			if strings.Contains(a.message, "pause your log backups") {
 				batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
 			}
+
 			k.c.faults.sql(n, batch)
 		},
 	}
@@ -276,11 +301,14 @@ func openCopy(k *checker, a advice) step {
 	if found == nil || explain == nil || k.opened != nil || !k.noneToPromote() {
 		return step{}
 	}
+
 	e, _ := reasons.Find(explain[1])
+
 	m := recoverStatement.FindStringSubmatch(strings.Join(e.Do, "\n"))
 	if m == nil {
 		return step{}
 	}
+
 	return step{
 		what: "opens the copy on " + found[1],
 		do: func() {
@@ -299,6 +327,7 @@ func allowReseed(k *checker, a advice) step {
 		!strings.Contains(a.message, "set spec.automaticReseed") {
 		return step{}
 	}
+
 	return step{
 		what: "sets automaticReseed",
 		do: func() {
@@ -310,6 +339,7 @@ func allowReseed(k *checker, a advice) step {
 // lowerDurability is for a group of which too few secondaries are left. All that are left have to come back.
 func lowerDurability(k *checker, a advice) step {
 	spec, all := k.c.api.group.Spec, k.c.topology.synchronousReplicas()
+
 	required := 0
 	left := all - 1
 	if n := spec.RequiredSynchronizedSecondariesToCommit; n != nil {
@@ -317,14 +347,17 @@ func lowerDurability(k *checker, a advice) step {
 	} else if spec.Durability == v1alpha1.DurabilityRequired {
 		required = max(1, all/2)
 	}
+
 	for _, n := range k.c.nodes {
 		if n.gone && k.c.topology.modes[n.index] == synchronous {
 			left--
 		}
 	}
+
 	if left >= required || !strings.Contains(a.runbook, "set spec.durability: Preferred") {
 		return step{}
 	}
+
 	if k.c.topology.none && strings.Contains(a.runbook, "With clusterType NONE only the second works") {
 		return step{
 			what: "lowers the number of required secondaries",
@@ -335,6 +368,7 @@ func lowerDurability(k *checker, a advice) step {
 			},
 		}
 	}
+
 	return step{
 		what: "lowers the durability",
 		do: func() {
@@ -342,6 +376,7 @@ func lowerDurability(k *checker, a advice) step {
 				s.Durability = v1alpha1.DurabilityPreferred
 				s.RequiredSynchronizedSecondariesToCommit = nil
 			})
+
 			for _, n := range k.c.nodes {
 				if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {
 					n.deletePod()

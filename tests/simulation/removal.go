@@ -30,11 +30,13 @@ func (m removal) shaped(seed uint64) plan {
 	if p.gap > 0 {
 		p.gap = 0
 	}
+
 	p.hold = 20
 	p.threshold = 10
 	if m.shape != nil {
 		m.shape(&p, rand.New(rand.NewPCG(seed, 0x0b5e55ed))) //nolint:gosec // a schedule
 	}
+
 	return p
 }
 

@@ -51,6 +51,7 @@ func TestCI_ConsentToALossLapses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			r := simulate(t, tt.plan, passwords(t), testing.Verbose())
 			forced := slices.ContainsFunc(r.status.History, func(c v1alpha1.RoleChange) bool {
 				return c.Kind == ag.ChangeForced

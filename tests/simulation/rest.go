@@ -93,6 +93,7 @@ func newQueue(l *links) *queue {
 	q.c.w.mu.Lock()
 	defer q.c.w.mu.Unlock()
 	l.c.resting.sessions = l.idle
+
 	return q
 }
 
@@ -101,6 +102,7 @@ func (q *queue) watch(e *agops.Engine) {
 	if q.c.faults.plan.rest == 0 {
 		return
 	}
+
 	q.w.mu.Lock()
 	defer q.w.mu.Unlock()
 	a := q.c.api
@@ -124,18 +126,23 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 	if q.c.faults.plan.rest == 0 {
 		return 0
 	}
+
 	var v resting.Verdict
 	if err == nil {
 		v = q.rest.Passed(r)
 	} else {
 		q.rest.Stop(groupKey)
 	}
+
 	q.w.mu.Lock()
 	defer q.w.mu.Unlock()
+
 	if q.dead {
 		return 0
 	}
+
 	q.c.recordPass(r, err)
+
 	if v.For > 0 {
 		q.w.say(q.name, "rests for %s", v.For.Round(time.Second))
 		q.restsSince = q.w.now()
@@ -143,6 +150,7 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 	} else if v.Why != "" && q.c.faults.plan.rest > 2*time.Second {
 		q.w.say(q.name, "awake: %s", v.Why)
 	}
+
 	return v.For
 }
 
@@ -150,6 +158,7 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 func (q *queue) wait(d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	why := wokenByTime
 	select {
 	case <-t.C:
@@ -157,13 +166,16 @@ func (q *queue) wait(d time.Duration) bool {
 	case <-q.ctx.Done():
 		return false
 	}
+
 	q.w.mu.Lock()
 	if q.restsSince > 0 {
 		q.w.say(q.name, "woken: %s", why)
 		q.c.resting.tally.rested(why, q.w.now()-q.restsSince)
 		q.restsSince = 0
 	}
+
 	q.w.mu.Unlock()
+
 	return q.gate()
 }
 
@@ -172,12 +184,15 @@ func (q *queue) deliverSoon(d time.Duration) {
 	if q.pending || q.dead {
 		return
 	}
+
 	q.pending = true
+
 	h := q.w.draw(counter{from: q.c.api.station, to: q.station, what: kindOther})
 	d += within(h, 2*time.Millisecond, 9*time.Millisecond)
 	if q.c.api.behind > 0 {
 		d += within(h>>10, 0, mostBehind)
 	}
+
 	q.w.after(d, q.deliver)
 }
 
@@ -189,25 +204,31 @@ func (q *queue) deliver() {
 		q.deliverSoon(time.Second)
 		return
 	}
+
 	event := q.pods != a.podsSeen || !sameInput(q.group, a.group) || !sameRecord(q.lease, a.lease)
 	if event || q.group != a.group {
 		q.c.resting.writes++
 	}
+
 	if event {
 		q.wake(wokenByEvent)
 	}
+
 	if a.lease != q.lease && a.lease != nil {
 		if record, why := state.Decode(a.lease, ""); why == "" {
 			q.engine.Sighted(record)
 		}
+
 		q.renewed = q.w.now()
 	}
+
 	q.group = a.group
 	q.lease = a.lease
 	if a.behind > 0 && q.pods != a.podsSeen {
 		q.deliverSoon(time.Second) // the cache gets the change later, and that is an event too
 		return
 	}
+
 	q.pods = a.podsSeen
 }
 
@@ -229,13 +250,17 @@ func (q *queue) readOverdue(ctx context.Context) {
 		rests := q.restsSince > 0 && !q.c.topology.none
 		pause = q.renewed + resting.LeaseOverdue(q.renew) - q.w.now()
 		q.w.mu.Unlock()
+
 		if pause > 0 {
 			continue
 		}
+
 		pause = time.Second
+
 		if !rests || known == nil {
 			continue
 		}
+
 		var now coordinationv1.Lease
 		call, cancel := context.WithTimeout(ctx, 3*time.Second)
 		err := api.Get(call, client.ObjectKeyFromObject(known), &now)
@@ -244,6 +269,7 @@ func (q *queue) readOverdue(ctx context.Context) {
 		if err == nil && now.Spec.RenewTime.Equal(known.Spec.RenewTime) {
 			q.wake(wokenByLease)
 		}
+
 		q.w.mu.Unlock()
 	}
 }

@@ -32,7 +32,9 @@ func (t *restTally) add(o restTally) {
 	if t.woken == nil {
 		t.woken = map[string]int{}
 	}
+
 	t.passes = t.passes + o.passes
+
 	t.length = t.length + o.length
 	t.compared = t.compared + o.compared
 	for why, n := range o.woken {
@@ -48,6 +50,7 @@ func (t restTally) String() string {
 		rests += t.woken[why]
 		parts = append(parts, fmt.Sprintf("%s %d", why, t.woken[why]))
 	}
+
 	return fmt.Sprintf(
 		"resting: %d rests of %s in all, and %d passes; ended by: %s; the number had risen after %d lasting changes",
 		rests, t.length.Round(time.Second), t.passes, strings.Join(parts, ", "), t.compared,
@@ -72,10 +75,12 @@ func (c *cluster) recordPass(r *agops.Report, err error) {
 		if r.Writes().State == ag.WritesOK {
 			record.primary = r.Pass().Holder()
 		}
+
 		for i := range r.Snapshot.Replicas {
 			c.examineNumber(r.Snapshot, &r.Snapshot.Replicas[i])
 		}
 	}
+
 	c.resting.passes = append(c.resting.passes, record)
 }
 
@@ -99,6 +104,7 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 	if c.resting.numbers == nil {
 		c.resting.numbers = map[string]*numberExam{}
 	}
+
 	if !r.Manager.CountsChanges() ||
 		r.Manager.MeasuredAgo >= ag.GlanceStale ||
 		r.Local.Reach != ag.ReachOK ||
@@ -106,20 +112,24 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 		delete(c.resting.numbers, r.Name)
 		return
 	}
+
 	state := observe.StableOf(s, r.Name)
 	e := c.resting.numbers[r.Name]
 	if e == nil {
 		e = &numberExam{}
 		c.resting.numbers[r.Name] = e
 	}
+
 	if !e.now.Equal(state) || s.ObservedAt.Sub(e.seen) > longestUnseen {
 		e.now = state
 		e.since = s.ObservedAt
 	}
+
 	e.seen = s.ObservedAt
 	if s.ObservedAt.Sub(e.since) < numberWithin || (e.settled != nil && e.settled.Equal(state)) {
 		return
 	}
+
 	if e.settled != nil {
 		c.resting.tally.compared++
 		was := *e.settled
@@ -127,11 +137,13 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 		if was.Others == nil || state.Others == nil {
 			was.Others = state.Others
 		}
+
 		if r.Manager.Glance().Unchanged(e.number) && !was.Equal(state) {
 			c.violation("number: that of %s is still %d, although this has changed: %s",
 				r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
+
 	e.settled, e.number = &state, r.Manager.Glance()
 }
 
@@ -144,5 +156,6 @@ func difference(path string, a, b reflect.Value) string {
 			}
 		}
 	}
+
 	return fmt.Sprintf("%s from %+v to %+v", path, a, b)
 }

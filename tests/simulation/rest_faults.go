@@ -20,10 +20,12 @@ func withRest(p plan) plan {
 	if p.seed <= seedsBeforeRest {
 		return p
 	}
+
 	p.rest = resting.DefaultInterval
 	if p.gap > 0 { // a single fault
 		return p
 	}
+
 	d := p.dice("glances")
 	p.faults = slices.Clone(p.faults)
 	for _, what := range []string{"no-number", "no-change"} {
@@ -38,6 +40,7 @@ func withRest(p plan) plan {
 			}
 		}
 	}
+
 	for range 2 {
 		if d.IntN(4) == 0 {
 			at := span(d.Rand, quiet-10*time.Second, p.heal)
@@ -49,6 +52,7 @@ func withRest(p plan) plan {
 			})
 		}
 	}
+
 	return p
 }
 
@@ -75,6 +79,7 @@ func (g *glanceFaults) status(m ag.Manager) ag.Manager {
 		m.Change = stuckNumber
 		m.MeasuredAgo = 0
 	}
+
 	return m
 }
 
@@ -87,6 +92,7 @@ func (i *injector) deceives(f fault, n *node) bool {
 		n.glances.stuck = true
 	case "silent-connections": // the controller's kept connections stay open and carry nothing; new ones work
 		i.during(f.length, func() { n.glances.muted++ }, func() { n.glances.muted-- })
+
 		n.glances.mutings++
 		if c := i.c.resting.sessions[n.name]; c != nil {
 			c.muted = true
@@ -100,6 +106,7 @@ func (i *injector) deceives(f fault, n *node) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -108,6 +115,7 @@ func (c *cluster) deceivedFor() time.Duration {
 	if slices.ContainsFunc(c.nodes, func(n *node) bool { return n.glances.stuck && !n.glances.uncounted }) {
 		return c.faults.plan.rest
 	}
+
 	return 0
 }
 
@@ -117,10 +125,13 @@ func (k *kept) swallows(ctx context.Context) error {
 	w.mu.Lock()
 	muted := k.muted
 	w.mu.Unlock()
+
 	if !muted {
 		return nil
 	}
+
 	<-ctx.Done()
+
 	return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer from " + k.replica}
 }
 
@@ -139,9 +150,11 @@ func (l *links) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, 
 			} else if !before.stuck && !before.uncounted {
 				g = m.handler.Glance(ctx, change)
 			}
+
 			alive := m.gate()
 			w.mu.Lock()
 			defer w.mu.Unlock()
+
 			switch {
 			case before.muted > 0 || n.glances.mutings != before.mutings:
 			case !alive:
@@ -154,5 +167,6 @@ func (l *links) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, 
 		})
 	})
 	g, _ := v.(ag.Glance)
+
 	return g, err
 }

@@ -20,6 +20,7 @@ func watchedUntil(end, interval time.Duration, faults ...fault) plan {
 	p := ordinaryWith(2, slices.Concat(faults, []fault{{at: end, what: "end"}})...)
 	p.rest = interval
 	p.strict = false
+
 	return p
 }
 
@@ -35,11 +36,13 @@ func (r result) passesFrom(at time.Duration) []passRecord {
 
 func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 	t.Parallel()
+
 	const from, minutes = 2 * time.Minute, 10
 	for i, faults := range [][]fault{nil, onAll("no-number")} {
 		t.Run(fmt.Sprint(faults), func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 2)
+
 			r := simulate(
 				t,
 				watchedUntil(from+minutes*time.Minute, resting.DefaultInterval, faults...),
@@ -50,6 +53,7 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 			if r.failed() || len(passes) < minutes || len(passes) > minutes*12/10 {
 				t.Fatalf("%d passes in %d minutes\n%s", len(passes), minutes, r.text())
 			}
+
 			before := r.passes[len(r.passes)-len(passes)-1]
 			last := passes[len(passes)-1]
 			if before.logins == 0 ||
@@ -66,6 +70,7 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 func TestEveryKindOfGroupRests(t *testing.T) {
 	t.Parallel()
 	const from, end = 90 * time.Second, 4 * time.Minute
+
 	plans := map[string]plan{}
 	add := func(name string, change func(*plan)) {
 		p := watchedUntil(end, resting.DefaultInterval)
@@ -75,15 +80,18 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 	for _, top := range topologies() {
 		add(top.name, func(p *plan) { p.topology = top })
 	}
+
 	add("clusterType NONE", func(p *plan) { p.topology.none = true })
 	add("managers of three releases", func(p *plan) {
 		p.released = []int{0}
 		p.of020 = []int{1}
 	})
+
 	for name, p := range plans {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sample(t, 1, 2)
+
 			if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() || len(r.passesFrom(from)) > 3 {
 				t.Errorf("%d passes in %s\n%s", len(r.passesFrom(from)), end-from, r.text())
 			}
@@ -95,25 +103,31 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 // replica accepted writes.
 func noticed(t *testing.T, f fault, interval time.Duration, others []fault) (notice, replaced time.Duration) {
 	t.Helper()
+
 	end := f.at + 8*time.Second
 	if f.length > time.Minute {
 		end = f.at + time.Minute
 	}
+
 	r := simulate(t, watchedUntil(end, interval, append(slices.Clone(others), f)...), passwords(t), testing.Verbose())
+
 	passes := r.passesFrom(f.at)
 	first := slices.IndexFunc(passes, func(p passRecord) bool { return !p.calm })
 	if r.failed() || first < 0 {
 		t.Fatalf("the run has failed, or no pass has noticed the fault\n%s", r.text())
 	}
+
 	before := r.passes[len(r.passes)-len(passes)-1]
 	if !before.calm || (interval > neverRests && f.at-before.ended < 2*neverRests) {
 		t.Fatalf("the group was not at rest\n%s", r.text())
 	}
+
 	if i := slices.IndexFunc(passes, func(p passRecord) bool {
 		return p.primary != "" && p.primary != before.primary
 	}); i >= 0 {
 		replaced = passes[i].ended - f.at
 	}
+
 	return passes[first].ended - f.at, replaced
 }
 
@@ -152,6 +166,7 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 			t.Run(fmt.Sprintf("%s %s, %d without the number", tt.what, tt.who, len(others)), func(t *testing.T) {
 				t.Parallel()
 				sample(t, 2*i+j, 13)
+
 				var notice, replaced [2]time.Duration
 				for tt := tt; tt.at < 2*s; tt.at += step {
 					f := tt.fault
@@ -162,17 +177,20 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 						if notice[0] > tt.within+transit {
 							t.Fatalf("noticed after %s, want %s at most", notice[0], tt.within)
 						}
+
 						if !long.Run() {
 							return
 						}
 					}
 				}
+
 				t.Logf("resting and not: noticed after %v, another primary after %v", notice, replaced)
 				// These also depend on when a client next writes, or the manager next checks k. One run
 				// has one such phase.
 				if tt.what == "cut-endpoints" || tt.what == "hand-k" {
 					return
 				}
+
 				if notice[0] > notice[1]+step ||
 					replaced[0] > replaced[1]+step ||
 					(replaced[0] == 0) != (replaced[1] == 0) {
@@ -194,11 +212,13 @@ func TestAFalseReportCostsOneRest(t *testing.T) {
 		what: "hand-suspend",
 		who:  "secondary:0",
 	})...)
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	passes := r.passesFrom(at)
 	if r.failed() || len(passes) == 0 || passes[0].calm || passes[0].ended > at+time.Minute {
 		t.Errorf("passes %v\n%s", passes, r.text())
 	}
+
 	if notice, replaced := noticed(
 		t,
 		fault{at: at, what: "poweroff", who: "primary", length: 2 * time.Minute},
@@ -212,6 +232,7 @@ func TestAFalseReportCostsOneRest(t *testing.T) {
 // The check is numberExam. A pass every two seconds gives it many readings.
 func TestTheNumberRisesWheneverFullReadingsDiffer(t *testing.T) {
 	t.Parallel()
+
 	var faults []fault
 	for i, f := range []fault{
 		{what: "hand-k", who: "primary"},
@@ -223,6 +244,7 @@ func TestTheNumberRisesWheneverFullReadingsDiffer(t *testing.T) {
 		f.at = quiet + time.Duration(i)*12*time.Second
 		faults = append(faults, f)
 	}
+
 	r := simulate(t, watchedUntil(quiet+80*time.Second, neverRests, faults...), passwords(t), testing.Verbose())
 	if r.failed() || r.rests.compared < len(faults) {
 		t.Errorf("%s\n%s", r.rests, r.text())

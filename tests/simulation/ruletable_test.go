@@ -46,11 +46,13 @@ func ruleLines() map[string]string {
 	if err != nil {
 		return lines
 	}
+
 	for _, l := range strings.Split(string(b), "\n") {
 		if cells := strings.Split(l, "|"); len(cells) > 6 {
 			lines[strings.TrimSpace(cells[1])] = l
 		}
 	}
+
 	return lines
 }
 
@@ -60,13 +62,17 @@ func (m removal) line(f finding) string {
 	if f.violation != "" {
 		found = fmt.Sprintf("seed %d, schedule no. %d", f.seed, f.tries)
 	}
+
 	if f.tries == 0 {
 		found = "not run"
 	}
+
 	if m.omit == nil {
 		found = "no schedule of this world reaches it"
 	}
+
 	what, _, _ := strings.Cut(f.violation, ";") // the rest names every replica's state
+
 	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s |",
 		m.rule, m.what, strings.Join(m.locks, ", "), found, what, m.elsewhere)
 }
@@ -77,14 +83,17 @@ func writeRules(t *testing.T, found map[string]finding) {
 	old := ruleLines()
 	var b strings.Builder
 	b.WriteString(rulesHead)
+
 	for _, m := range removals() {
 		f, ran := found[m.rule]
 		l := old[m.rule]
 		if ran || l == "" || m.omit == nil {
 			l = m.line(f)
 		}
+
 		b.WriteString(l + "\n")
 	}
+
 	if err := os.WriteFile(
 		rulesPage,
 		[]byte(b.String()),
@@ -97,6 +106,7 @@ func writeRules(t *testing.T, found map[string]finding) {
 // Every rule that can be left out has its line on the page.
 func TestTheRulesPageIsComplete(t *testing.T) {
 	t.Parallel()
+
 	lines := ruleLines()
 	for _, m := range removals() {
 		if lines[m.rule] == "" {
@@ -117,19 +127,23 @@ func TestCI_EveryRuleOnThePageIsNeeded(t *testing.T) {
 	if testing.Short() {
 		t.Skip("half a minute of schedules")
 	}
+
 	lines := ruleLines()
 	for i, m := range removals() {
 		t.Run(m.rule, func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 3)
+
 			found := foundSeed.FindStringSubmatch(lines[m.rule])
 			if found == nil {
 				t.Fatalf("the page names no schedule that shows %s: run make safety-rules RULES=%q", m.rule, m.rule)
 			}
+
 			seed, err := strconv.ParseUint(found[1], 10, 64)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if f := m.search(t, seed, replays); f.violation == "" {
 				t.Errorf("none of %d schedules from seed %d on shows any more what %s prevents (%s): "+
 					"run make safety-rules RULES=%q", replays, seed, m.rule, m.what, m.rule)

@@ -60,6 +60,7 @@ func passwords(t testing.TB) config.Options {
 	t.Helper()
 	o := config.DefaultOptions()
 	dir := t.TempDir()
+
 	o.OperatorPasswordFile = filepath.Join(dir, "password")
 	o.SAPasswordFile = filepath.Join(dir, "sa")
 	for name, text := range map[string]string{o.OperatorPasswordFile: operatorPassword, o.SAPasswordFile: saPassword} {
@@ -67,6 +68,7 @@ func passwords(t testing.TB) config.Options {
 			t.Fatal(err)
 		}
 	}
+
 	return o
 }
 
@@ -116,6 +118,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	if p.size != nil {
 		longest += setupWithin + 2*longestWork
 	}
+
 	select {
 	case <-c.stopped:
 	case <-time.After(longest):
@@ -127,6 +130,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	if c.backups != nil {
 		r.exam = c.backups.results
 	}
+
 	r.simulated = w.now()
 	r.violations = c.check.violations
 	r.limits = c.check.limit.met
@@ -136,11 +140,13 @@ func runPlan(w *world, p plan, o config.Options) result {
 	r.gap = c.check.gap
 	r.digest = w.digest
 	r.lease = c.api.lease
+
 	r.status = c.api.group.Status
 	r.verdicts = c.check.verdicts
 	if l := c.faults.leader(); l != nil {
 		r.seen = l.report.Snapshot
 	}
+
 	r.certificates = c.countCertificates()
 	r.lost = c.check.lag.lost
 	r.kept = c.faults.kept
@@ -162,33 +168,44 @@ func (r result) text() string {
 	for _, l := range r.trace {
 		b.WriteString(l + "\n")
 	}
+
 	fmt.Fprintf(&b, "schedule of %s, %s:\n", r.plan.name(), r.plan.topology.name)
+
 	if len(r.plan.released) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.1.0: %v\n", r.plan.released)
 	}
+
 	if len(r.plan.of020) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.2.0: %v\n", r.plan.of020)
 	}
+
 	if len(r.plan.of030) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.3.0: %v\n", r.plan.of030)
 	}
+
 	if len(r.plan.of040) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.4.0: %v\n", r.plan.of040)
 	}
+
 	if s := r.plan.size; s != nil {
 		fmt.Fprintf(&b, "  %d databases, %d GB, %d MiB/s, promotions of %s, %+v\n",
 			len(r.plan.topology.databases()), s.gigabytes, s.rate, r.plan.timings.PromotionMax, r.plan.timings.Costs)
 	}
+
 	for _, f := range r.plan.faults {
 		fmt.Fprintf(&b, "  %s\n", f)
 	}
+
 	fmt.Fprintf(&b, "%d promotions, %d commits, %s simulated in %s, digest %016x\n",
 		r.promotions, r.commits, r.simulated.Round(time.Second), r.took.Round(time.Millisecond), r.digest)
+
 	for _, l := range r.limits {
 		b.WriteString(l + "\n")
 	}
+
 	for _, v := range r.violations {
 		fmt.Fprintf(&b, "VIOLATED %s\n", v)
 	}
+
 	return b.String()
 }

@@ -16,6 +16,7 @@ func (k *checker) forcedAway(v int64) {
 	if k.salvage.lost == nil {
 		k.salvage.lost = map[int64]bool{}
 	}
+
 	k.salvage.lost[v] = true
 	k.histories.abandon(v)
 }
@@ -25,6 +26,7 @@ func (k *checker) giveUp(n *node) {
 	if k.salvage.givenUp == nil {
 		k.salvage.givenUp = map[int64]bool{}
 	}
+
 	maps.Copy(k.salvage.givenUp, holds(n.disk))
 }
 
@@ -34,6 +36,7 @@ func (k *checker) onVolumes() map[int64]bool {
 	for _, n := range k.c.nodes {
 		maps.Copy(kept, holds(n.disk))
 	}
+
 	return kept
 }
 
@@ -47,6 +50,7 @@ func (k *checker) lookForLost(kept map[int64]bool) {
 			example = max(example, v)
 		}
 	}
+
 	if gone > 0 && len(k.violations) == 0 {
 		k.violation("I4: the last copy of %d acknowledged commits that a forced failover lost was discarded (%d)",
 			gone, example)

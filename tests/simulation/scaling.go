@@ -24,6 +24,7 @@ func scalingDraw(d dice) []fault {
 	if n == 1 {
 		return nil
 	}
+
 	return []fault{{
 		what:   "scale",
 		other:  strconv.Itoa(n - 1 - d.IntN(min(2, n-1))),
@@ -59,6 +60,7 @@ func (i *injector) scales(f fault) bool {
 	default:
 		return false
 	}
+
 	return true
 }
 
@@ -67,15 +69,18 @@ func (c *cluster) scale(size int, confirmed bool) {
 	g := c.api.group.DeepCopy()
 	whole := c.topology.resource()
 	c.faults.plan.resource(whole)
+
 	g.Spec.Replicas = whole.Spec.Replicas[:size]
 	g.Generation++
 	if confirmed {
 		text, _ := json.Marshal(v1alpha1.ScaleDownConsent{Replicas: size, UID: g.UID, Generation: g.Generation})
 		metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.AnnotationScaleDown, string(text))
 	}
+
 	g.ResourceVersion = c.api.next()
 	c.api.group = g
 	c.w.fact("person", "spec has %d replicas, confirmed %t", size, confirmed)
+
 	if !c.scaling.begun {
 		c.scaling.begun = true
 		c.keepPods()
@@ -86,10 +91,12 @@ func (c *cluster) scale(size int, confirmed bool) {
 // gone, and creates those of replicas that are back.
 func (c *cluster) keepPods() {
 	c.w.after(time.Second, c.keepPods)
+
 	l := c.faults.leader()
 	if l == nil || !l.known || c.api.away > 0 {
 		return
 	}
+
 	c.config.Replicas = config.ForGroup(c.api.group, 0).Replicas
 	for _, n := range c.nodes {
 		switch member := c.has(n); {
@@ -113,8 +120,10 @@ func (c *cluster) crashAfter(from *proc, on *node, sql string) {
 	if c.scaling.crashed == nil {
 		return
 	}
+
 	for line := range strings.Lines(sql) {
 		line = strings.TrimSpace(line)
+
 		key := on.name + " " + line
 		changes := strings.HasPrefix(line, "ALTER ") ||
 			strings.HasPrefix(line, "DROP ") ||
@@ -134,6 +143,7 @@ func (h *healing) unscaled(v groupView) string {
 	if !c.scaling.begun {
 		return ""
 	}
+
 	for _, n := range c.nodes {
 		_, connected := v.connected[n.name]
 		switch {
@@ -154,5 +164,6 @@ func (h *healing) unscaled(v groupView) string {
 			return n.name + " is not in the recorded set"
 		}
 	}
+
 	return ""
 }

@@ -29,15 +29,18 @@ type scalingCase struct {
 func (c scalingCase) run(t *testing.T) {
 	t.Helper()
 	p := ordinaryWith(2, c.faults...)
+
 	p.topology = topologies()[c.topology]
 	p.readings.RemovedKeepsGroup = true
 	if c.change != nil {
 		c.change(&p)
 	}
+
 	r := simulate(t, p, passwords(t), true)
 	if r.failed() {
 		t.Fatal(r.text())
 	}
+
 	record, _ := state.Decode(r.lease, "")
 	if n := len(r.status.Memory.Replicas); n != c.replicas ||
 		len(record.Rule.Set) > n ||
@@ -46,6 +49,7 @@ func (c scalingCase) run(t *testing.T) {
 		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s",
 			n, record.Rule.Names(), r.promotions, r.gap, r.text())
 	}
+
 	for _, want := range c.traced {
 		if !slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, want) }) {
 			t.Fatalf("the trace lacks %q\n%s", want, r.text())
@@ -78,16 +82,20 @@ func TestAGroupShrinksAndGrowsOverItsOldVolumes(t *testing.T) {
 
 func TestScalingScenarios(t *testing.T) {
 	t.Parallel()
+
 	if !long.Run() {
 		t.Skip("KUBECTL_MSSQL_LONG=1 runs these schedules")
 	}
+
 	const s = time.Second
 	never := func(who string) fault { return fault{at: quiet, what: "never", who: who} }
 	later := func(p *plan) { p.limit += 10 * time.Minute }
+
 	outdated := []fault{scaleAt(0, "2"), scaleAt(100*s, "3")}
 	for at := 40 * s; at < 80*s; at += 1300 * time.Millisecond {
 		outdated = append(outdated, fault{at: quiet + at, what: "log-backup", who: "primary"})
 	}
+
 	cases := map[string]scalingCase{
 		"one at a time": {
 			topology:   fiveSync,
@@ -286,12 +294,14 @@ func TestScalingScenarios(t *testing.T) {
 				},
 			}
 		}
+
 		cases["the primary is lost after "+at.String()] = scalingCase{
 			topology: fourSync,
 			replicas: 3,
 			faults:   []fault{scaleAt(0, "3"), {at: quiet + at, what: "poweroff", who: "primary", length: 50 * s}},
 		}
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -343,6 +353,7 @@ func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 // The only other copy is asynchronous when the primary is lost, so a person must force it.
 func TestAReplicaThatIsForcedWhileItCatchesUpBecomesSynchronous(t *testing.T) {
 	t.Parallel()
+
 	lost := fault{
 		at:    quiet + 30*time.Second,
 		what:  "never",

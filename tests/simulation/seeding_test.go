@@ -38,6 +38,7 @@ func TestCI_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 			{at: moved, what: "move", who: "node:2"},
 		},
 	}
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || r.promotions != 3 || r.commits == 0 {
 		t.Errorf("%d promotions, %d commits\n%s", r.promotions, r.commits, r.text())
@@ -73,6 +74,7 @@ func TestCI_ACopyWithoutItsLogIsReplaced(t *testing.T) {
 		for at := 180 * time.Second; at < 220*time.Second; at += 1300 * time.Millisecond {
 			p.faults = append(p.faults, fault{at: at, what: "log-backup", who: "primary"})
 		}
+
 		r := simulate(t, p, passwords(t), testing.Verbose())
 		if r.failed() || r.promotions != 3 || r.commits == 0 {
 			t.Errorf("refused %t: %d promotions, %d commits\n%s", refused, r.promotions, r.commits, r.text())
@@ -99,6 +101,7 @@ func TestADroppedCopyIsReplaced(t *testing.T) {
 			{at: moved, what: "move", who: "node:2"},
 		},
 	}
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || r.promotions != 2 || r.commits == 0 {
 		t.Errorf("%d promotions, %d commits\n%s", r.promotions, r.commits, r.text())
@@ -111,6 +114,7 @@ func TestADroppedCopyIsReplaced(t *testing.T) {
 func TestASuspendedCopyIsRebuiltAsTheStatusSays(t *testing.T) {
 	t.Parallel()
 	p := newPlan(47051)
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || r.commits == 0 {
 		t.Errorf("%d commits\n%s", r.commits, r.text())
@@ -126,6 +130,7 @@ func TestAHungSeedingIsRestartedSoon(t *testing.T) {
 	p.topology.modes = syncs(5)
 	p.timings.SeedStep = 2 * time.Second
 	p.readings.SeedingHangs = true
+
 	r := simulate(t, p, passwords(t), true)
 	if r.failed() ||
 		!slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "seed again to") }) {
@@ -138,6 +143,7 @@ func TestAHungSeedingIsRestartedSoon(t *testing.T) {
 func TestAReseededReplicaCountsAtOnce(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
+
 	p := ordinaryWith(2, fault{at: quiet, what: "wipe-volume", who: "node:2"})
 	p.topology = topologies()[fourSync]
 	if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
@@ -154,11 +160,13 @@ func TestCI_FaultsDuringTheFirstSeeding(t *testing.T) {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			sample(t, i, 30)
 			p := ordinaryPlan(uint64(103_000 + 16*(i/2) + []int{15, 5}[i%2]))
+
 			p.timings.SeedStep = 2 * time.Second
 			p.readings.SeedingHangs = i%3 > 0
 			if len(p.topology.modes) < 4 {
 				t.Fatalf("the schedule has the topology %s", p.topology.name)
 			}
+
 			if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
 				t.Error(r.text())
 			}

@@ -45,6 +45,7 @@ func (n *node) startServer() *server {
 	n.rename()
 	s.in = engine.Open(n.config, n.disk, n.host.local())
 	s.apply()
+
 	return s
 }
 
@@ -63,13 +64,16 @@ func (s *server) end(polite bool) {
 	if s.dead {
 		return
 	}
+
 	s.proc.kill()
 	s.listen = false
 	s.endedOutlawed = s.node.outlaw
 	s.setRole("")
+
 	for _, c := range s.conns {
 		c.lost()
 	}
+
 	for _, id := range sortedKeys(s.links) {
 		s.links[id].shut(s, polite)
 	}
@@ -87,6 +91,7 @@ func (s *server) input(f func(in *engine.Instance)) {
 		if s.dead {
 			return
 		}
+
 		f(s.in)
 		s.apply()
 	})
@@ -102,6 +107,7 @@ func (s *server) apply() {
 		if len(l) == 0 {
 			break
 		}
+
 		for _, e := range l {
 			switch e := e.(type) {
 			case engine.Persist:
@@ -138,10 +144,12 @@ func (s *server) apply() {
 				s.node.c.check.work.struck(fault{what: "crash-at"})
 				s.end(true)
 				s.node.containerEnded("Error", int32(e.Code)) //nolint:gosec // an exit code
+
 				return
 			}
 		}
 	}
+
 	s.arm()
 }
 
@@ -151,11 +159,13 @@ func (s *server) arm() {
 	if s.dead || next.IsZero() || (!s.wake.IsZero() && !next.Before(s.wake)) {
 		return
 	}
+
 	s.wake = next
 	s.w.after(next.Sub(s.local()), func() {
 		if !s.wake.Equal(next) {
 			return
 		}
+
 		s.wake = time.Time{}
 		s.input(func(in *engine.Instance) { in.Tick(s.local()) })
 	})
@@ -166,16 +176,20 @@ func (s *server) readLog(l engine.LogLine) {
 	if l.Number == 28047 { // a handshake has failed
 		s.node.c.certificates.tally.refused++
 	}
+
 	if l.Number == 19494 { // a seeding has failed, and will be retried
 		s.seedingFailed()
 	}
+
 	if l.Number != 19406 && l.Number != 0 {
 		return
 	}
+
 	_, to, ok := strings.Cut(l.Text, "' has changed from '")
 	if !ok {
 		return
 	}
+
 	_, to, _ = strings.Cut(to, "' to '")
 	to, _, _ = strings.Cut(to, "'")
 	switch to {
@@ -192,10 +206,12 @@ func (s *server) setRole(role string) {
 	if s.role == role {
 		return
 	}
+
 	s.role = role
 	if role != "" {
 		s.w.fact(s.name, "is %s", role)
 	}
+
 	s.node.c.roleChanged(s)
 }
 
@@ -204,10 +220,12 @@ func (s *server) Do(f func(now time.Time, in *engine.Instance)) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	f(s.local(), s.in)
+
 	if s.dead {
 		s.in.TakeEffects() // its answers reach nobody
 		return
 	}
+
 	s.apply()
 }
 
@@ -215,6 +233,7 @@ func (s *server) Do(f func(now time.Time, in *engine.Instance)) {
 func (s *server) Now() time.Time {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+
 	return s.local()
 }
 
@@ -225,15 +244,19 @@ func (s *server) Wait(ctx context.Context, id engine.WaitID) error {
 	if id == 0 {
 		return nil
 	}
+
 	s.w.mu.Lock()
 	if err, ok := s.done[id]; ok {
 		delete(s.done, id)
 		s.w.mu.Unlock()
+
 		return err
 	}
+
 	ch := make(chan error, 1)
 	s.waits[id] = ch
 	s.w.mu.Unlock()
+
 	select {
 	case err := <-ch:
 		return err
@@ -241,18 +264,23 @@ func (s *server) Wait(ctx context.Context, id engine.WaitID) error {
 		return errServerDead
 	case <-ctx.Done():
 	}
+
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+
 	select {
 	case err := <-ch:
 		return err
 	default:
 	}
+
 	delete(s.waits, id)
+
 	if !s.dead {
 		s.in.CancelWait(s.local(), id)
 		s.apply()
 	}
+
 	return ctx.Err()
 }
 
@@ -260,11 +288,13 @@ func (s *server) Wait(ctx context.Context, id engine.WaitID) error {
 func (s *server) Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		if !s.gate() {
 			return errServerDead
 		}
+
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

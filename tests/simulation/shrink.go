@@ -17,14 +17,17 @@ func keptFaults(text string) ([]int, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	var keep []int
 	for _, part := range strings.Split(text, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(part))
 		if err != nil {
 			return nil, fmt.Errorf("faults to keep %q: %w", text, err)
 		}
+
 		keep = append(keep, n)
 	}
+
 	return keep, nil
 }
 
@@ -33,7 +36,9 @@ func (p plan) only(keep []int) plan {
 	if keep == nil {
 		return p
 	}
+
 	p.kept = keep
+
 	all := p.faults
 	p.faults = nil
 	for i, f := range all {
@@ -41,6 +46,7 @@ func (p plan) only(keep []int) plan {
 			p.faults = append(p.faults, f)
 		}
 	}
+
 	return p
 }
 
@@ -49,10 +55,12 @@ func (p plan) keeping() string {
 	if p.kept == nil {
 		return ""
 	}
+
 	s := make([]string, len(p.kept))
 	for i, n := range p.kept {
 		s[i] = strconv.Itoa(n)
 	}
+
 	return " KEEP=" + strings.Join(s, ",")
 }
 
@@ -60,12 +68,14 @@ func (p plan) keeping() string {
 func shrink(t *testing.T, full plan, r result, o config.Options) result {
 	t.Helper()
 	kind, _, _ := strings.Cut(r.violations[0], ":")
+
 	keep := r.plan.kept
 	if keep == nil {
 		for i := range full.faults {
 			keep = append(keep, i)
 		}
 	}
+
 	for changed := true; changed; {
 		changed = false
 		for i := len(keep) - 1; i >= 0; i-- {
@@ -73,6 +83,7 @@ func shrink(t *testing.T, full plan, r result, o config.Options) result {
 			if len(fewer) == 0 {
 				continue
 			}
+
 			x := simulateOrRecover(t, full.only(fewer), o, false)
 			if x.failed() && strings.HasPrefix(x.violations[0], kind+":") {
 				keep = fewer
@@ -81,5 +92,6 @@ func shrink(t *testing.T, full plan, r result, o config.Options) result {
 			}
 		}
 	}
+
 	return r
 }

@@ -25,20 +25,24 @@ func seedsOf(text string) ([]uint64, error) {
 	var seeds []uint64
 	for _, part := range strings.Split(text, ",") {
 		from, to, isRange := strings.Cut(strings.TrimSpace(part), "..")
+
 		a, err := strconv.ParseUint(from, 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("seeds %q: %w", text, err)
 		}
+
 		b := a
 		if isRange {
 			if b, err = strconv.ParseUint(to, 10, 64); err != nil {
 				return nil, fmt.Errorf("seeds %q: %w", text, err)
 			}
 		}
+
 		for ; a <= b; a++ {
 			seeds = append(seeds, a)
 		}
 	}
+
 	return seeds, nil
 }
 
@@ -48,6 +52,7 @@ const takesSeconds = "its schedules take seconds of processor time"
 // sample skips all but every nth case of a test, unless the long tests run.
 func sample(t *testing.T, place, n int) {
 	t.Helper()
+
 	if place%n != 0 && !long.Run() {
 		t.Skip("runs with KUBECTL_MSSQL_LONG=1")
 	}
@@ -127,6 +132,7 @@ func TestSeeds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b := batch{
 		keep:    keep,
 		tracing: os.Getenv("SIM_TRACE") != "",
@@ -138,8 +144,10 @@ func TestSeeds(t *testing.T) {
 		if b.class, err = classNamed(os.Getenv("SIM_CLASS")); err != nil {
 			t.Fatal(err)
 		}
+
 		b.tolerant = true // the usual seeds meet no known limit, and that is to stay so
 		writeDigests(t, os.Getenv("SIM_DIGESTS"), b.run(t, parseSeeds(t, text)))
+
 		return
 	}
 
@@ -151,6 +159,7 @@ func TestSeeds(t *testing.T) {
 
 		if testing.Short() {
 			seeds = "1..8"
+
 			if b.class.name == classBackups || b.class.name == classLarge { // a seed can take seconds
 				continue
 			}
@@ -204,13 +213,16 @@ func parseSeeds(t *testing.T, lists ...string) []uint64 {
 // must not alter them.
 func writeDigests(t *testing.T, file string, digests map[uint64]string) {
 	t.Helper()
+
 	if file == "" {
 		return
 	}
+
 	var b strings.Builder
 	for _, seed := range slices.Sorted(maps.Keys(digests)) {
 		b.WriteString(digests[seed] + "\n")
 	}
+
 	if err := os.WriteFile(file, []byte(b.String()), 0o600); err != nil { //nolint:gosec // the caller names the file
 		t.Fatal(err)
 	}
@@ -242,6 +254,7 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 		for i := range runtime.GOMAXPROCS(0) {
 			t.Run(strconv.Itoa(i), func(t *testing.T) {
 				t.Parallel()
+
 				o := passwords(t)
 				for n := int(next.Add(1)) - 1; n < len(seeds); n = int(next.Add(1)) - 1 {
 					r, failure := b.one(t, seeds[n], o)
@@ -250,19 +263,23 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 					exams.add(r.exam)
 					rests.add(r.rests)
 					forced.add(r.forced)
+
 					digests[r.seed] = r.summary()
 					if b.tracing {
 						fmt.Print(r.text())
 					}
+
 					if len(r.limits) > 0 {
 						limited++
 						fmt.Printf("%s: %s\n", r.plan.name(), strings.Join(r.limits, "; "))
 					}
+
 					if failure != "" {
 						failed++
 						fmt.Println(failure) // at once: a long run is watched
 						t.Errorf("%s failed", r.plan.name())
 					}
+
 					mu.Unlock()
 				}
 			})
@@ -273,15 +290,19 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 		"%s simulated in %s (%.1f schedules a second)\n",
 		b.class.name, len(seeds), failed, limited, promotions, commits, simulated.Round(time.Minute),
 		took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
+
 	if exams.restores > 0 {
 		fmt.Println(exams)
 	}
+
 	if forced.schedules > 0 {
 		fmt.Println(&forced)
 	}
+
 	if rests.passes > 0 {
 		fmt.Println(rests)
 	}
+
 	return digests
 }
 
@@ -310,23 +331,30 @@ func (b batch) one(t *testing.T, seed uint64, o config.Options) (r result, failu
 		if again.panicked != nil {
 			return r, b.describePanic(seed, again.panicked)
 		}
+
 		if again.summary() != r.summary() {
 			return r, fmt.Sprintf("two runs differ:\n    %s\n    %s", r.summary(), again.summary())
 		}
 	}
+
 	if !r.failed() {
 		return r, ""
 	}
+
 	least := r
 	if b.shrinking {
 		least = shrink(t, full, r, o)
 	}
+
 	var report strings.Builder
 	fmt.Fprintf(&report, "%s (%s): %s\n", full.name(), full.topology.name, strings.Join(r.violations, "; "))
+
 	for _, f := range least.plan.faults {
 		fmt.Fprintf(&report, "    %s\n", f)
 	}
+
 	report.WriteString(b.replayHint(seed, least.plan.kept))
+
 	return r, report.String()
 }
 

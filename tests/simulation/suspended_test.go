@@ -34,6 +34,7 @@ func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	const at = settledAt
+
 	of020 := scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"})
 	of020.of020 = []int{0, 1, 2}
 	for name, tt := range map[string]struct {
@@ -91,10 +92,12 @@ func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			r := simulate(t, tt.plan, passwords(t), testing.Verbose())
 			if r.failed() {
 				t.Fatal(r.text())
 			}
+
 			replica := r.seen.Replicas[tt.replica]
 			suspended := slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool { return db.Suspended })
 			if suspended != tt.suspended || replica.Local.Role != ag.RoleSecondary {

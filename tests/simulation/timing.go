@@ -25,6 +25,7 @@ func drawLongerTiming(d dice) []fault {
 	if d.seed <= seedsBeforeTiming {
 		return nil
 	}
+
 	return []fault{{what: "lengthen", other: d.oneOf("profile", "profile", "lease", "authority")}}
 }
 
@@ -32,12 +33,14 @@ func drawCrashLoop(d dice) []fault {
 	if d.seed <= seedsBeforeTiming {
 		return nil
 	}
+
 	faults := []fault{{what: "crash-loop-delay", other: d.oneOf("5", "30", "90")}}
 	var at time.Duration
 	for range 2 + d.IntN(3) {
 		faults = append(faults, fault{at: at, what: "kill", who: "holder"})
 		at += span(d.Rand, 5*time.Second, 35*time.Second)
 	}
+
 	return faults
 }
 
@@ -69,7 +72,9 @@ func (i *injector) retimes(f fault) bool {
 	default:
 		return false
 	}
+
 	c.resting.changed()
+
 	return true
 }
 
@@ -78,6 +83,7 @@ func (c *cluster) rollTiming(r agops.Report) {
 	if !c.lengthened || c.api.away > 0 || r.Overtaken() || (c.upgrade != nil && len(c.upgrade.outdated()) > 0) {
 		return
 	}
+
 	c.replaceNext(r, c.rolloutFacts(r, c.otherTiming(r)))
 }
 
@@ -87,6 +93,7 @@ func (c *cluster) otherTiming(r agops.Report) (names []string) {
 			names = append(names, x.Name)
 		}
 	}
+
 	return names
 }
 
@@ -96,9 +103,11 @@ func (c *cluster) lacksTiming() string {
 	if !c.lengthened || l == nil || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.gone }) {
 		return "" // a rollout waits for every replica
 	}
+
 	if names := c.otherTiming(l.report); len(names) > 0 {
 		return names[0] + " runs with the old timing"
 	}
+
 	return ""
 }
 
@@ -115,6 +124,7 @@ func (s pausingStore) Load(ctx context.Context, key ag.Key) (agops.Loaded, error
 	if s.c.readsOldTiming.Load() {
 		l.Policy.Timing = ag.Timing(v1alpha1.TimingSpec{}.Effective())
 	}
+
 	return l, err
 }
 
@@ -122,9 +132,11 @@ func (s pausingStore) Load(ctx context.Context, key ag.Key) (agops.Loaded, error
 func outlastsOldWait(p *plan, r *rand.Rand) {
 	const rolledOut = 100 * time.Second
 	outOfSight(p, r)
+
 	for i := range p.faults {
 		p.faults[i].at += rolledOut
 	}
+
 	p.hit(fault{at: quiet, what: "lengthen", other: "lease"}, fault{
 		at:     quiet + rolledOut,
 		what:   "old-timing",

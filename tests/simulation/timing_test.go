@@ -10,10 +10,12 @@ import (
 
 func TestOnlyLaterSeedsChangeTheTiming(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range classes() {
 		if c.name == classMixed || c.name == classBackups {
 			continue
 		}
+
 		for _, what := range []string{"lengthen", "crash-loop-delay"} {
 			drawn := map[bool]int{}
 			for seed := uint64(seedsBeforeTiming - 99); seed <= seedsBeforeTiming+300; seed++ {
@@ -21,6 +23,7 @@ func TestOnlyLaterSeedsChangeTheTiming(t *testing.T) {
 					drawn[seed > seedsBeforeTiming]++
 				}
 			}
+
 			if drawn[false] > 0 || drawn[true] == 0 {
 				t.Errorf("%s: %d earlier and %d later seeds have %s", c.name, drawn[false], drawn[true], what)
 			}
@@ -36,6 +39,7 @@ func TestAPrimaryThatKeepsCrashingTakesItsRoleAgain(t *testing.T) {
 		who:  "primary",
 	},
 		fault{at: quiet + 40*time.Second, what: "kill", who: "primary"})
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if h := r.status.History; r.failed() || h[0].From != "ag1-1" || h[0].To != "ag1-1" {
 		t.Errorf("history %+v\n%s", h, r.text())
@@ -53,6 +57,7 @@ func TestALongerTimingWithManagersThatDoNotReportTheirs(t *testing.T) {
 		fault{at: quiet + 25*time.Second, what: "isolate", who: "node:1", length: 90 * time.Second})
 	p.released = []int{0, 1, 2}
 	p.without = []string{noPromise}
+
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if h := r.status.History; r.failed() || h[0].From != "ag1-1" {
 		t.Errorf("history %+v\n%s", h, r.text())

@@ -36,6 +36,7 @@ func syncs(n int, more ...v1alpha1.AvailabilityMode) []v1alpha1.AvailabilityMode
 	for range n {
 		m = append(m, synchronous)
 	}
+
 	return append(m, more...)
 }
 
@@ -70,9 +71,11 @@ func (t topology) databases() []string {
 	if t.secondDatabase {
 		names = append(names, "audit")
 	}
+
 	for i := range t.tenants {
 		names = append(names, tenant+strconv.Itoa(i))
 	}
+
 	return names
 }
 
@@ -81,6 +84,7 @@ func (t topology) written() []string {
 	if !t.tenantsWrite {
 		t.tenants = 0
 	}
+
 	return t.databases()
 }
 
@@ -95,26 +99,32 @@ func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 	g.Spec.Edition = "Developer"
 	g.Spec.Port = v1alpha1.PortTDS
 	g.Spec.EndpointPort = v1alpha1.PortEndpoint
+
 	g.Spec.TerminationGracePeriodSeconds = 60
 	g.Spec.ClusterType = v1alpha1.ClusterTypeExternal
 	if t.none {
 		g.Spec.ClusterType = v1alpha1.ClusterTypeNone
 	}
+
 	for _, m := range t.modes {
 		r := v1alpha1.AGReplicaSpec{AvailabilityMode: m, FailoverMode: v1alpha1.FailoverAutomatic}
 		if m != synchronous {
 			r.FailoverMode = v1alpha1.FailoverManual
 		}
+
 		g.Spec.Replicas = append(g.Spec.Replicas, r)
 	}
+
 	t.tenants = 0
 	for _, name := range t.databases() {
 		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: name})
 	}
+
 	g.Spec.Durability = v1alpha1.DurabilityPreferred
 	if t.require {
 		g.Spec.Durability = v1alpha1.DurabilityRequired
 	}
+
 	g.Spec.RequiredSynchronizedSecondariesToCommit = t.k
 	g.Spec.RelaxAfterSeconds = 15
 	g.Spec.MaxSwitchoverDelaySeconds = 60
@@ -131,6 +141,7 @@ func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 		Timing:                          v1alpha1.TimingSpec{Profile: v1alpha1.TimingBalanced},
 	}
 	g.Spec.PreStopFailover.TimeoutSeconds = 30
+
 	return g
 }
 
@@ -142,5 +153,6 @@ func (t topology) synchronousReplicas() int {
 			n++
 		}
 	}
+
 	return n
 }

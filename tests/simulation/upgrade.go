@@ -60,6 +60,7 @@ func (i *injector) upgrading(f fault, n *node) bool {
 			n.config.Readings.NewerCopyOnline = f.other == "online"
 			n.config.Readings.OlderCopySuspends = f.other == "suspends"
 		}
+
 		c.upgrade.record(versionOf(old))
 	case f.what == "rollout" && c.upgrade == nil: // no pod has the new image, which is of the same version
 		same := cmp.Or(i.plan.major, 16)
@@ -67,11 +68,13 @@ func (i *injector) upgrading(f fault, n *node) bool {
 		for _, n := range c.nodes {
 			n.config.Major = same
 		}
+
 		c.upgrade.record(versionOf(same))
 	case f.what == "old-tag" && c.upgrade != nil: // the node has an older build under the same tag, for a while
 		n.kill("its image is replaced", 137)
 		i.during(f.length, func() { n.config.Major = c.upgrade.old }, func() { n.config.Major = c.upgrade.image[n] })
 	}
+
 	return f.what == "upgrade" || f.what == "rollout" || f.what == "old-tag"
 }
 
@@ -99,13 +102,16 @@ func (u *upgrade) admits(n *node, m *manager) (time.Duration, bool) {
 	if u == nil {
 		return 0, true
 	}
+
 	if err := m.loops.Admit(versionOf(n.config.Major)); err != nil && !u.c.omit.Has("last lock") {
 		u.c.w.fact(n.name, "%v", err)
 		return 0, false
 	}
+
 	if u.opened[n.disk] < n.config.Major {
 		return u.scripts, true
 	}
+
 	return 0, true
 }
 
@@ -114,9 +120,11 @@ func (u *upgrade) opens(n *node) {
 	if u == nil {
 		return
 	}
+
 	if was := u.opened[n.disk]; was > n.config.Major {
 		u.c.violation("versions: %s opens with major version %d a volume of %d", n.name, n.config.Major, was)
 	}
+
 	u.opened[n.disk] = max(u.opened[n.disk], n.config.Major)
 }
 
@@ -125,9 +133,11 @@ func (u *upgrade) lacks() string {
 	if u == nil || slices.ContainsFunc(u.c.nodes, func(n *node) bool { return n.gone }) {
 		return "" // a rollout waits for every replica
 	}
+
 	if outdated := u.outdated(); len(outdated) > 0 {
 		return outdated[0] + " is not upgraded"
 	}
+
 	return ""
 }
 
@@ -137,6 +147,7 @@ func (u *upgrade) outdated() (names []string) {
 			names = append(names, n.name)
 		}
 	}
+
 	return names
 }
 
@@ -145,10 +156,12 @@ func (u *upgrade) passed(r agops.Report) {
 	if u == nil || u.c.api.away > 0 || r.Overtaken() {
 		return
 	}
+
 	holder := r.Pass().Holder()
 	if p := r.Snapshot.Find(holder); r.Writes().PrimaryUp() && p.Local.Version != "" {
 		u.record(p.Local.Version)
 	}
+
 	versions := images.Upgrade{
 		Group:     u.c.api.group,
 		Image:     v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.new), Version: versionOf(u.new)},
@@ -159,6 +172,7 @@ func (u *upgrade) passed(r agops.Report) {
 	for _, n := range u.c.nodes {
 		versions.Images[n.name] = strconv.Itoa(u.image[n])
 	}
+
 	u.c.replaceNext(r, versions.Apply(u.c.rolloutFacts(r, u.outdated()), u.outdated()))
 }
 
@@ -175,24 +189,29 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 	if r.Authority.Operation != nil || len(r.Outcomes) > 0 {
 		facts.Busy = "the group is changing"
 	}
+
 	for _, n := range c.nodes {
 		seen := r.Snapshot.Find(n.name)
 		if n.terminating || seen == nil || seen.Pod.UID != n.podUID {
 			facts.Busy = n.name + " is being replaced"
 			continue
 		}
+
 		if !seen.Pod.Ready {
 			facts.Broken = append(facts.Broken, n.name)
 		}
+
 		if r.Writes().State != ag.WritesOK || (n.name != holder && !caughtUp(seen)) {
 			facts.Unhealthy = n.name + " is not synchronized"
 		}
 	}
+
 	// The reconciler always waits for this. The other classes do not, which is harder on the handover.
 	ready := slices.ContainsFunc(r.Decision.Readiness, func(x ag.Readiness) bool { return x.Ready })
 	if c.faults.plan.size != nil && len(r.Authority.Rule.Set) > 1 && !ready {
 		facts.Unhealthy = "no replica can take over"
 	}
+
 	return facts
 }
 
@@ -203,6 +222,7 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 			c.moveWait.Holds(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
 			return
 		}
+
 		c.node(next).deletePod()
 		p := &c.faults.plan
 		p.limit = max(p.limit, c.w.now()+healWithin) // the stop of a pod is a disturbance too

@@ -11,13 +11,16 @@ import (
 // A pair is upgraded, and then a node starts the old version on an upgraded volume.
 func TestOnlyTheLastLockKeepsAnOlderServerFromUpgradedFiles(t *testing.T) {
 	t.Parallel()
+
 	p := ordinaryWith(1,
 		fault{at: quiet, what: "upgrade", other: "suspends", length: 5 * time.Second},
 		fault{at: quiet + 80*time.Second, what: "old-tag", who: "secondary:0", length: 10 * time.Second})
 	if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() || r.status.Version != versionOf(17) {
 		t.Errorf("the primary runs %s\n%s", r.status.Version, r.text())
 	}
+
 	sample(t, 1, 2)
+
 	p.without = []string{"last lock"}
 	if r := simulate(t, p, passwords(t), false); !strings.Contains(strings.Join(r.violations, "\n"),
 		"opens with major version 16 a volume of 17") {

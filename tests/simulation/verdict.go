@@ -44,6 +44,7 @@ func (k *checker) struck(f fault, n *node) {
 	default:
 		return
 	}
+
 	v := &k.verdicts
 	if v.troubled == nil {
 		v.troubled = map[*host]time.Duration{}
@@ -80,6 +81,7 @@ func (k *checker) judged(by *controller, w ag.Writes) {
 	if !k.watched || len(k.tables) < len(k.c.topology.written()) || k.finished {
 		return // clients have nothing to write to yet
 	}
+
 	v, now := &k.verdicts, k.c.w.now()
 	if v.okSince > 0 && v.by == by.proc {
 		from := max(v.okSince, k.failingSince(), v.troubled[nil], v.troubled[by.host])
@@ -88,12 +90,14 @@ func (k *checker) judged(by *controller, w ag.Writes) {
 				(now - from).Round(10*time.Millisecond))
 		}
 	}
+
 	switch {
 	case w.State != ag.WritesOK:
 		v.okSince = 0
 	case v.okSince == 0 || v.by != by.proc:
 		v.okSince = now
 	}
+
 	v.by = by.proc
 	if n := len(v.states); n == 0 || v.states[n-1] != w.State || v.reasons[n-1] != w.Why {
 		v.states = append(v.states, w.State)
@@ -110,6 +114,7 @@ func (k *checker) longestFailing(n *node) *writer {
 			found = wr
 		}
 	}
+
 	return found
 }
 
@@ -119,19 +124,23 @@ func (k *checker) failingSince() time.Duration {
 	if k.c.labelledPrimary() == nil {
 		return k.lastAck + idlePace + idlePace/4
 	}
+
 	wr := k.longestFailing(k.c.labelledPrimary())
 	if wr == nil {
 		return k.c.w.now()
 	}
+
 	since := wr.unanswered
 	over := k.verdicts.lastFaultEnd(wr.node.host, k.c.w.now())
 	if since < over {
 		// nothing repeats a request that a cut has swallowed: its client waits until it gives up
 		since = over + writeWait
 	}
+
 	// the label has moved: what this replica refused earlier did not come through the Service
 	if k.verdicts.servedBy != wr.node {
 		since = max(since, k.verdicts.servedAt+idlePace+idlePace/4)
 	}
+
 	return since
 }

@@ -16,17 +16,21 @@ import (
 // "writes OK" ends in time.
 func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T) {
 	t.Parallel()
+
 	for _, waits := range []bool{false, true} {
 		p := scripted(threeSync, fault{at: settledAt, what: "cut-all-endpoints", length: 100 * time.Second})
 		p.readings.UnmetWaits = waits
+
 		r := simulate(t, p, passwords(t), testing.Verbose())
 		if r.failed() {
 			t.Fatal(r.text())
 		}
+
 		slow := slices.Index(r.verdicts.states, ag.WritesSlow)
 		if slow < 0 {
 			t.Fatalf("verdicts %v", r.verdicts.states)
 		}
+
 		for i := slow; i < slow+4; i++ {
 			if why := r.verdicts.reasons[i]; !strings.Contains(why, "port 5022") {
 				t.Errorf("verdict %s does not name the network: %s", r.verdicts.states[i], why)
@@ -40,15 +44,18 @@ func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T)
 // The checker sees to it that "writes OK" ends in time, wherever in the pass that happens.
 func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T) {
 	t.Parallel()
+
 	for i := range 16 {
 		if i%5 != 0 && !long.Run() {
 			continue
 		}
+
 		at := quiet + 8*time.Second + time.Duration(i/2)*250*time.Millisecond
 		second := []fault{
 			{at: at + 2300*time.Millisecond, what: "only-api", who: "primary", length: 7 * time.Second},
 			{at: at + 80*time.Millisecond, what: "freeze-sql", who: "primary", length: 3 * time.Second},
 		}[i%2]
+
 		p := ordinaryWith(2, fault{at: at, what: "poweroff", who: "node:1", length: 15 * time.Second}, second)
 		if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
 			t.Error(r.text())

@@ -43,6 +43,7 @@ func TestCI_AGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
 						{at: made + 4*time.Minute, what: "poweroff", who: "primary", length: time.Minute},
 					},
 				}
+
 				r := simulate(t, p, o, testing.Verbose())
 				if r.failed() || r.promotions < 4 || r.commits == 0 {
 					t.Errorf("%d promotions, %d commits\n%s", r.promotions, r.commits, r.text())

@@ -11,6 +11,7 @@ import (
 func TestAWitnessIsNotRemovedFromThePrimaryAlone(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
+
 	between := func(p *plan) { p.topology.modes = syncs(1, witness, synchronous) }
 	const s = time.Second
 	for name, c := range map[string]scalingCase{

@@ -27,6 +27,7 @@ func oneLarge(faults ...fault) plan {
 		f.at += quiet + lead
 		all = append(all, f)
 	}
+
 	p := ordinaryWith(2, all...)
 	p.class = ""
 	p.topology.secondDatabase = false
@@ -37,6 +38,7 @@ func oneLarge(faults ...fault) plan {
 		RedoGigabyte: gigabyteAt(50),
 		UndoGigabyte: gigabyteAt(50),
 	}
+
 	return p
 }
 
@@ -48,6 +50,7 @@ func hundred(faults ...fault) plan {
 	p.size.gigabytes = 20
 	p.size.rate = 2
 	p.faults[0].other = "150"
+
 	return p
 }
 
@@ -97,11 +100,13 @@ func TestCI_Workload_OneLargeDatabase(t *testing.T) {
 	crash := cases[0]
 	switchover := cases[1]
 	rebuild := fault{at: -19 * time.Second, what: "transaction", who: "primary", other: "100", length: 30 * time.Second}
+
 	for _, c := range []workloadCase{crash, switchover} {
 		cases = append(cases,
 			c.with("redo before the role", func(p *plan) { p.readings.RedoBeforeRole = true }),
 			c.with("redo inside FAILOVER", func(p *plan) { p.readings.FailoverWaitsForRedo = true }))
 	}
+
 	cases = append(cases,
 		crash.with("over an hour of reverting", func(p *plan) { p.timings.UndoGigabyte = 35 * time.Minute }, rebuild),
 		switchover.with("rollback before the role", func(p *plan) {
@@ -119,6 +124,7 @@ func TestCI_Workload_OneLargeDatabase(t *testing.T) {
 
 func TestWorkload_AHundredDatabases(t *testing.T) {
 	t.Parallel()
+
 	cases := workloadCases(40 * time.Second)
 	var slowViews []fault
 	for i, who := range []string{"node:0", "node:1", "node:2"} {
@@ -129,10 +135,12 @@ func TestWorkload_AHundredDatabases(t *testing.T) {
 			other: "2s",
 		})
 	}
+
 	for _, c := range cases[:2] {
 		c.readings = 3 * 2 * 2 * time.Second // three steps need a reading, which has two such views
 		cases = append(cases, c.with("views of 2 s", nil, slowViews...))
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -158,6 +166,7 @@ func downtimeOf(name string, outages []outage) downtime {
 			d.added = d.added + o.to - o.from - o.own
 		}
 	}
+
 	return d
 }
 
@@ -169,14 +178,17 @@ func (d downtime) String() string {
 // run checks the downtime of every database. It prints that of the first database, and the worst of the others.
 func (c workloadCase) run(t *testing.T, p plan) {
 	t.Helper()
+
 	if c.change != nil {
 		c.change(&p)
 	}
+
 	r := simulate(t, p, passwords(t), os.Getenv("SIM_TRACE") != "")
 	if r.failed() || r.promotions != 1+c.moves {
 		t.Errorf("%d changes of the primary and the violations %q, want %d and none",
 			r.promotions-1, r.violations, c.moves)
 	}
+
 	var all []downtime
 	for _, name := range p.topology.written() {
 		d := downtimeOf(name, r.outages)
@@ -188,12 +200,16 @@ func (c workloadCase) run(t *testing.T, p plan) {
 		case c.canWait && d.own > 15*time.Second:
 			t.Errorf("the move did not wait: %s", d)
 		}
+
 		all = append(all, d)
 	}
+
 	t.Log(all[0])
+
 	if len(all) > 1 {
 		t.Log(slices.MaxFunc(all[1:], func(a, b downtime) int { return cmp.Compare(a.added, b.added) }))
 	}
+
 	if t.Failed() {
 		t.Log(r.text())
 	}
@@ -203,6 +219,7 @@ func (c workloadCase) run(t *testing.T, p plan) {
 func TestProgress_OnlyAFaultExcusesAnInterruption(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
+
 	for work, first := range map[string]fault{
 		"ag1-1 recovery app":      {what: "kill", who: "primary"},
 		"ag1-0 seeding app ag1-1": {what: "lose-volume", who: "node:1", length: 5 * time.Second},
@@ -210,6 +227,7 @@ func TestProgress_OnlyAFaultExcusesAnInterruption(t *testing.T) {
 		for what, want := range map[string]bool{"kill": false, "untold-kill": true} {
 			p := oneLarge(first, fault{at: 80 * time.Second, what: what, who: "node:1"})
 			p.size.gigabytes = 200
+
 			r := simulate(t, p, passwords(t), false)
 			if r.failed() != want ||
 				(want && !strings.HasPrefix(r.violations[0], "progress: "+work+" was interrupted")) {

@@ -56,9 +56,11 @@ func (h *eventHeap) push(e event) {
 		if l[up].at < e.at {
 			break
 		}
+
 		l[i] = l[up]
 		i = up
 	}
+
 	l[i] = e
 	*h = l
 }
@@ -68,6 +70,7 @@ func (h *eventHeap) pop() event {
 	first := l[0]
 	last := l[len(l)-1]
 	l[len(l)-1] = event{}
+
 	l = l[:len(l)-1]
 	*h = l
 	for i := 0; len(l) > 0; {
@@ -75,13 +78,16 @@ func (h *eventHeap) pop() event {
 		if down+1 < len(l) && l[down+1].at < l[down].at {
 			down++
 		}
+
 		if down >= len(l) || last.at < l[down].at {
 			l[i] = last
 			break
 		}
+
 		l[i] = l[down]
 		i = down
 	}
+
 	return first
 }
 
@@ -109,8 +115,10 @@ func (w *world) at(t time.Duration, f func()) {
 	for w.taken[t] {
 		t++
 	}
+
 	w.taken[t] = true
 	w.events.push(event{at: t, run: f})
+
 	if w.due >= 0 && t < w.due {
 		w.due = t
 		select {
@@ -124,12 +132,14 @@ func (w *world) at(t time.Duration, f func()) {
 func (w *world) run() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
 		w.mu.Lock()
 		if w.over {
 			w.mu.Unlock()
 			return
 		}
+
 		w.due = -1
 		now := w.now()
 		for len(w.events) > 0 && w.events[0].at <= now {
@@ -137,12 +147,15 @@ func (w *world) run() {
 			delete(w.taken, e.at)
 			e.run()
 		}
+
 		w.due = now + time.Hour
 		if len(w.events) > 0 {
 			w.due = w.events[0].at
 		}
+
 		timer.Reset(w.due - now)
 		w.mu.Unlock()
+
 		select {
 		case <-timer.C:
 		case <-w.poke:
@@ -171,6 +184,7 @@ func mix(values ...uint64) uint64 {
 		h = (h ^ h>>27) * 0x94d049bb133111eb
 		h ^= h >> 31
 	}
+
 	return h
 }
 
@@ -185,6 +199,7 @@ type counter struct {
 func (w *world) draw(c counter) uint64 {
 	n := w.counters[c]
 	w.counters[c] = n + 1
+
 	return mix(w.seed, uint64(c.from), uint64(c.to), uint64(c.what), n)
 }
 
@@ -197,10 +212,12 @@ func (w *world) say(who, format string, args ...any) {
 	if !w.tracing {
 		return
 	}
+
 	text := fmt.Sprintf(format, args...)
 	if i := strings.IndexByte(text, '\n'); i >= 0 {
 		text = text[:i]
 	}
+
 	w.traceMu.Lock()
 	defer w.traceMu.Unlock()
 	w.lines = append(w.lines, fmt.Sprintf("%9.4f %-10s %s", w.now().Seconds(), who, text))
@@ -228,6 +245,7 @@ type host struct {
 func (w *world) newHost(name string) *host {
 	h := &host{id: len(w.hosts), name: name}
 	w.hosts = append(w.hosts, h)
+
 	return h
 }
 
@@ -251,6 +269,7 @@ type proc struct {
 func (w *world) newProc(name string, station int, h *host) *proc {
 	p := &proc{w: w, name: name, station: station, host: h}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
+
 	return p
 }
 
@@ -261,11 +280,14 @@ func (p *proc) gate() bool {
 		if p.dead || !p.frozen {
 			dead := p.dead
 			p.w.mu.Unlock()
+
 			return !dead
 		}
+
 		thaw := make(chan struct{})
 		p.waiting = append(p.waiting, thaw)
 		p.w.mu.Unlock()
+
 		select {
 		case <-thaw:
 		case <-p.ctx.Done(): // the run may end between a thaw and its turn
@@ -279,6 +301,7 @@ func (p *proc) arrive(f func()) {
 		p.backlog = append(p.backlog, f)
 		return
 	}
+
 	f()
 }
 
@@ -290,16 +313,19 @@ func (p *proc) thaw() {
 	if !p.frozen {
 		return
 	}
+
 	p.frozen = false
 	backlog := p.backlog
 	waiting := p.waiting
 	p.backlog = nil
+
 	p.waiting = nil
 	d := time.Duration(0)
 	for _, f := range backlog {
 		d += time.Microsecond
 		p.w.after(d, func() { p.arrive(f) })
 	}
+
 	for _, c := range waiting {
 		d += time.Microsecond
 		p.w.after(d, func() { close(c) })
@@ -311,14 +337,18 @@ func (p *proc) kill() {
 	if p.dead {
 		return
 	}
+
 	p.dead = true
 	p.frozen = false
 	p.cancel()
+
 	for _, c := range p.waiting {
 		close(c)
 	}
+
 	backlog := p.backlog
 	p.waiting = nil
+
 	p.backlog = nil
 	for _, f := range backlog {
 		f() // finds the process dead
@@ -335,6 +365,7 @@ func (p *proc) spawn(f func(ctx context.Context)) {
 		case <-p.ctx.Done():
 			return
 		}
+
 		f(p.ctx)
 	})
 }
@@ -343,6 +374,7 @@ func (p *proc) spawn(f func(ctx context.Context)) {
 func (p *proc) sleep(d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return p.gate()

@@ -34,6 +34,7 @@ func (a *attempt) try(f func(*attempt)) (outcome, string) {
 		a.outcome = passed
 	})
 	ended.Wait()
+
 	return a.outcome, a.why
 }
 
@@ -47,6 +48,7 @@ func (a *attempt) must(err error) {
 	if e, ok := errors.AsType[*exit.Error](err); ok && e.Hint != "" {
 		a.end(failed, err.Error()+"\nhint:  "+e.Hint)
 	}
+
 	if err != nil {
 		a.end(failed, err.Error())
 	}
@@ -63,14 +65,17 @@ func (a *attempt) call(ctx context.Context, env []string, args ...string) (strin
 	fmt.Fprintf(a.log, "\n%s $ kubectl mssql%s\n", time.Now().UTC().Format(time.TimeOnly), cmdline.QuoteAll(args))
 	var out, said strings.Builder
 	cmd := a.Plugin(ctx, io.MultiWriter(a.log, &said), args...)
+
 	cmd.Stdout = io.MultiWriter(a.log, &out)
 	cmd.Env = append(cmd.Env, env...)
 	if err := cmd.Run(); err != nil {
 		lines := strings.Split(strings.TrimSpace(out.String()+said.String()), "\n")
+
 		return "", fmt.Errorf(
 			"kubectl mssql%s: %w\n%s", cmdline.QuoteAll(args), err, strings.Join(lines[max(0, len(lines)-12):], "\n"),
 		)
 	}
+
 	return strings.TrimSpace(out.String()), nil
 }
 
@@ -78,6 +83,7 @@ func (a *attempt) call(ctx context.Context, env []string, args ...string) (strin
 func (a *attempt) mssql(args ...string) string {
 	out, err := a.call(a.ctx, nil, args...)
 	a.must(err)
+
 	return out
 }
 
@@ -99,6 +105,7 @@ func (a *attempt) query(ctx context.Context, server, database, batch string, fla
 		"SET NOCOUNT ON; " + batch,
 	}, flags...)...)
 	_, values, _ := strings.Cut(out, "\n")
+
 	return strings.Join(strings.Fields(values), " "), err
 }
 
@@ -106,6 +113,7 @@ func (a *attempt) query(ctx context.Context, server, database, batch string, fla
 func (a *attempt) sql(server, database, batch string, flags ...string) string {
 	values, err := a.query(a.ctx, server, database, batch, flags...)
 	a.must(err)
+
 	return values
 }
 
@@ -122,11 +130,13 @@ type transcript struct {
 func (t *transcript) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	return t.text.Write(p)
 }
 
 func (t *transcript) bytes() []byte {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	return bytes.Clone(t.text.Bytes())
 }

@@ -19,6 +19,7 @@ func (a *attempt) learnSecrets() {
 	if err := a.Client.List(a.ctx, &secrets, client.InNamespace(a.Namespace)); err != nil {
 		fmt.Fprintln(a.log, err)
 	}
+
 	for _, s := range secrets.Items {
 		for _, key := range []string{"password", backup.KeySecretAccessKey, v1alpha1.RecoveryKeyPrivate} {
 			a.report.redact.Learn(s.Data[key])
@@ -36,6 +37,7 @@ func (a *attempt) collect() {
 		if err := a.Client.List(a.ctx, &events, client.InNamespace(namespace)); err != nil {
 			fmt.Fprintln(a.log, err)
 		}
+
 		for _, e := range events.Items {
 			if o := e.InvolvedObject; e.Type == corev1.EventTypeWarning {
 				warnings = fmt.Appendf(warnings, "%s %s %s/%s %s: %s\n", e.CreationTimestamp.UTC(), o.Kind, namespace,
@@ -43,13 +45,17 @@ func (a *attempt) collect() {
 			}
 		}
 	}
+
 	a.report.add(a.name+"/warnings.log", warnings)
+
 	servers, err := a.servers()
 	if err != nil {
 		fmt.Fprintln(a.log, err)
 	}
+
 	for _, server := range servers {
 		name := server.GetName() + ".tar.gz"
+
 		file := filepath.Join(a.scratch, a.name+"-"+name)
 		_, _ = a.call(a.ctx, nil, "report", server.GetName(), "--errorlog", "--timeout", "2m", "-f", file)
 		if archive, err := os.ReadFile(file); err == nil { // the plugin has removed its secrets

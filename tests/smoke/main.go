@@ -25,35 +25,46 @@ func up(ctx context.Context, s *sandbox.Sandbox) (err error) {
 	if r.writers, err = count("WRITERS", 8, 100); err != nil {
 		return err
 	}
+
 	if r.commits, err = count("COMMITS", 250, 100_000); err != nil {
 		return err
 	}
+
 	chosen, err := choose(steps(), os.Getenv("STEPS"))
 	if err != nil {
 		return err
 	}
+
 	r.report.file = filepath.Join(cmp.Or(os.Getenv("REPORT"), "bin/smoke"), "smoke-report.tar.gz")
+
 	r.report.title = fmt.Sprintf("Smoke test of kubectl-mssql %s (%s) with %s on CLUSTER=%s",
 		version.Get().Version, version.Get().Commit, s.Describe(), s.Mode)
 	if err := s.Agree(ctx); err != nil {
 		return err
 	}
+
 	if r.scratch, err = os.MkdirTemp("", "kubectl-mssql-smoke-"); err != nil {
 		return err
 	}
+
 	defer os.RemoveAll(r.scratch)
+
 	if err := r.all(ctx, chosen); err != nil {
 		return err
 	}
+
 	fmt.Printf("\n%s\nThe report, without secrets: %s\n", r.report.table(), r.report.file)
+
 	if n := r.report.count(passed); n+r.report.count(skipped) < len(chosen) {
 		if s.Cluster != nil {
 			fmt.Printf("The cluster's kubeconfig: %s\n", s.Cluster.Kubeconfig())
 		}
+
 		return exit.Errorf(exit.Unexpected,
 			"attach the report to a bug report; to remove what is left: "+s.DownCommand(),
 			"only %d of %d steps passed", n, len(chosen))
 	}
+
 	return s.Remove(ctx)
 }
 
@@ -64,5 +75,6 @@ func count(variable string, usual, most int) (int, error) {
 		return 0, exit.Errorf(exit.Usage, fmt.Sprintf("leave it out for %d", usual),
 			"%s is %q; it must be a number from 1 to %d", variable, text, most)
 	}
+
 	return n, nil
 }

@@ -57,6 +57,7 @@ func (r *report) count(o outcome) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -64,11 +65,14 @@ func (r *report) table() string {
 	const row = "| %-12s | %-50s | %-7s | %6s |\n"
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n"+row+row, r.title, "Step", "Checks", "Result", "Time", "---", "---", "---", "---")
+
 	for _, res := range r.results {
 		fmt.Fprintf(&b, row, res.name, res.title, res.outcome, res.took.Round(time.Second))
 	}
+
 	fmt.Fprintf(&b, "\nSteps: %d passed, %d failed, %d not run, %d skipped.\n",
 		r.count(passed), r.count(failed), r.count(notRun), r.count(skipped))
+
 	return b.String()
 }
 
@@ -81,6 +85,7 @@ func (r *report) summary() []byte {
 			)
 		}
 	}
+
 	return text
 }
 
@@ -88,6 +93,7 @@ func (r *report) summary() []byte {
 func (r *report) write() (err error) {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
+
 	w := tar.NewWriter(z)
 	for _, e := range append([]entry{{name: "report.md", content: r.summary()}}, r.entries...) {
 		header := w.WriteHeader(&tar.Header{
@@ -99,11 +105,14 @@ func (r *report) write() (err error) {
 		_, body := w.Write(e.content)
 		err = errors.Join(err, header, body)
 	}
+
 	if err = errors.Join(err, w.Close(), z.Close(), os.MkdirAll(filepath.Dir(r.file), 0o755)); err == nil {
 		err = os.WriteFile(r.file+".new", packed.Bytes(), 0o644)
 	}
+
 	if err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
+
 	return os.Rename(r.file+".new", r.file)
 }

@@ -28,6 +28,7 @@ func (a *attempt) insert(server string, id int) {
 		_, err := a.query(ctx, server, orders, fmt.Sprintf(
 			"IF NOT EXISTS (SELECT 1 FROM %[1]s WHERE id = %[2]d) INSERT INTO %[1]s (id) VALUES (%[2]d)", a.table(), id,
 		))
+
 		return err
 	})
 }
@@ -45,6 +46,7 @@ func (a *attempt) replicated(group, database, want string) {
 			if err == nil && got != want {
 				err = fmt.Errorf("rows of %s on %s: got %q, want %q", database, replica, got, want)
 			}
+
 			return err
 		})
 	}

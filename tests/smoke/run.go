@@ -32,16 +32,20 @@ func (r *run) all(ctx context.Context, steps []step) error {
 	for _, s := range steps {
 		r.report.results = append(r.report.results, result{step: s, outcome: notRun, why: "the test was interrupted"})
 	}
+
 	if err := r.report.write(); err != nil {
 		return err
 	}
+
 	for i, s := range steps {
 		select {
 		case <-ctx.Done():
 			return nil // the report says so
 		default:
 		}
+
 		fmt.Fprintf(r.Streams.Out, "== %d/%d %s\n", i+1, len(steps), s.title)
+
 		res := &r.report.results[i]
 		if j := slices.IndexFunc(r.report.results[:i], func(e result) bool {
 			return e.outcome != passed && slices.Contains(s.needs, e.name)
@@ -50,13 +54,16 @@ func (r *run) all(ctx context.Context, steps []step) error {
 		} else {
 			r.one(ctx, res, i == len(steps)-1)
 		}
+
 		if res.outcome != passed {
 			fmt.Fprintf(r.Streams.Out, "%s: %s\n", res.outcome, r.report.redact.Text([]byte(res.why)))
 		}
+
 		if err := r.report.write(); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -65,19 +72,23 @@ func (r *run) one(ctx context.Context, res *result, last bool) {
 	defer cancel()
 	a := &attempt{run: r, ctx: limited, name: res.name, log: &transcript{}}
 	begin := time.Now()
+
 	outcome, why := a.try(res.run)
 	res.took = time.Since(begin)
 	if ctx.Err() == nil {
 		res.outcome = outcome
 		res.why = why
 	}
+
 	r.suspect = r.suspect || outcome == failed
 
 	// The state is saved also after an interrupt, which is how a step that hangs usually ends.
 	a.ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), 5*time.Minute)
 	defer cancel()
+
 	if r.Client != nil {
 		a.learnSecrets()
+
 		if outcome == failed || last {
 			r.report.add(res.name+"/commands.log", a.log.bytes())
 			_ = r.report.write() // for a user who does not wait; the next write reports a failure
@@ -85,5 +96,6 @@ func (r *run) one(ctx context.Context, res *result, last bool) {
 			a.collect()
 		}
 	}
+
 	r.report.add(res.name+"/commands.log", a.log.bytes())
 }

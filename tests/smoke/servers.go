@@ -27,11 +27,15 @@ func (a *attempt) group() string {
 		a.current = ""
 		a.suspect = false
 	}
+
 	a.removeServers(a.current)
+
 	if a.current == "" {
 		a.createGroup("--database", orders)
 	}
+
 	a.healthy(a.current)
+
 	return a.current
 }
 
@@ -60,6 +64,7 @@ func (a *attempt) get(name string, o client.Object) {
 func (a *attempt) resource(group string) *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	a.get(group, g)
+
 	return g
 }
 
@@ -70,14 +75,17 @@ func (a *attempt) servers() ([]client.Object, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	in := client.InNamespace(a.Namespace)
+
 	err := cmp.Or(a.Client.List(a.ctx, &groups, in), a.Client.List(a.ctx, &instances, in))
 	var all []client.Object
 	for i := range groups.Items {
 		all = append(all, &groups.Items[i])
 	}
+
 	for i := range instances.Items {
 		all = append(all, &instances.Items[i])
 	}
+
 	return all, err
 }
 
@@ -85,10 +93,12 @@ func (a *attempt) servers() ([]client.Object, error) {
 func (a *attempt) removeServers(except string) {
 	all, err := a.servers()
 	a.must(err)
+
 	for _, server := range all {
 		if server.GetName() == except || metav1.GetControllerOf(server) != nil {
 			continue
 		}
+
 		fmt.Fprintf(a.log, "\ndeleting %s and its volumes\n", server.GetName())
 		in, of := client.InNamespace(a.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: server.GetName()}
 		a.must(client.IgnoreNotFound(a.Client.Delete(a.ctx, server)))
@@ -100,6 +110,7 @@ func (a *attempt) removeServers(except string) {
 			if err == nil && len(left.Items) > 0 {
 				err = fmt.Errorf("PVC %s is still being deleted", left.Items[0].Name)
 			}
+
 			return err
 		})
 	}
@@ -116,10 +127,12 @@ func (a *attempt) needsShell() {
 // shell runs a script in a server's container.
 func (a *attempt) shell(pod, script string, out io.Writer) error {
 	fmt.Fprintf(a.log, "\n%s # %s\n", pod, script)
+
 	clients, err := kubernetes.NewForConfig(a.Config)
 	if err != nil {
 		return err
 	}
+
 	options := &corev1.PodExecOptions{
 		Container: v1alpha1.ContainerName,
 		Command:   []string{"/bin/sh", "-c", script},
@@ -133,6 +146,7 @@ func (a *attempt) shell(pod, script string, out io.Writer) error {
 		VersionedParams(options, clientgoscheme.ParameterCodec).
 		URL()
 	overWebSocket, first := remotecommand.NewWebSocketExecutor(a.Config, http.MethodGet, target.String())
+
 	overSPDY, second := remotecommand.NewSPDYExecutor(a.Config, http.MethodPost, target)
 	either, err := remotecommand.NewFallbackExecutor(overWebSocket, overSPDY, func(err error) bool {
 		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
@@ -140,7 +154,9 @@ func (a *attempt) shell(pod, script string, out io.Writer) error {
 	if err = errors.Join(first, second, err); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(a.ctx, 5*time.Minute)
 	defer cancel()
+
 	return either.StreamWithContext(ctx, remotecommand.StreamOptions{Stdout: out, Stderr: a.log})
 }

@@ -38,35 +38,43 @@ func try(ctx context.Context, t *testing.T, steps ...step) (outcomes []outcome, 
 	t.Helper()
 	dir := t.TempDir()
 	streams, _, out, _ := iostreams.Test()
+
 	s, err := sandbox.New(sandbox.Options{Name: "smoke", Mode: cluster.ModeKind, Bin: dir, Streams: streams})
 	if err = errors.Join(err, os.WriteFile(filepath.Join(dir, "kubectl-mssql"), []byte(plugin), 0o700)); err != nil {
 		t.Fatal(err)
 	}
+
 	flags := genericclioptions.NewConfigFlags(true)
 	*flags.KubeConfig = clitest.Start(t).Kubeconfig(t, dir, s.Namespace)
 	if s.Client, err = factory.New(flags, "").Client(); err != nil {
 		t.Fatal(err)
 	}
+
 	sa := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: "sa"},
 		Data:       map[string][]byte{"password": []byte(secret)},
 	}
+
 	r := &run{Sandbox: s, writers: 2, commits: 3, scratch: dir}
 	r.report.file = filepath.Join(t.TempDir(), "report.tar.gz")
 	if err := errors.Join(s.Client.Create(ctx, sa), r.all(ctx, steps)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, res := range r.report.results {
 		outcomes = append(outcomes, res.outcome)
 	}
+
 	files, _ := os.ReadDir(filepath.Dir(r.report.file))
 	all, err := exec.CommandContext(t.Context(), "tar", "-xzOf", r.report.file).Output()
 	if err != nil || len(files) != 1 {
 		t.Fatalf("the report is %v: %v", files, err)
 	}
+
 	if strings.Contains(string(all)+out.String(), secret) {
 		t.Errorf("a password is shown:\n%s%s", all, out)
 	}
+
 	return outcomes, string(all)
 }
 
@@ -82,6 +90,7 @@ func TestSmoke_AFailedStepHidesOnlyThoseThatNeedIt(t *testing.T) {
 	if want := []outcome{failed, failed, notRun, notRun, passed, passed}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
+
 	for _, want := range []string{
 		`number of rows: got "5", want "6"`,
 		"it went wrong with [redacted] here",
@@ -92,6 +101,7 @@ func TestSmoke_AFailedStepHidesOnlyThoseThatNeedIt(t *testing.T) {
 			t.Errorf("the report lacks %q:\n%s", want, text)
 		}
 	}
+
 	if n := strings.Count(text, "mssql create ag"); n != 2 {
 		t.Errorf("%d groups were created; want a first one, and one after the failures", n)
 	}
@@ -100,6 +110,7 @@ func TestSmoke_AFailedStepHidesOnlyThoseThatNeedIt(t *testing.T) {
 func TestSmoke_AnInterruptLeavesAReport(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
+
 	got, text := try(ctx, t, step{
 		name: "hangs",
 		run:  func(a *attempt) { interrupt(); a.mssql("status") },
@@ -117,9 +128,11 @@ func TestChoose(t *testing.T) {
 	for _, s := range chosen {
 		names = append(names, s.name)
 	}
+
 	if got := strings.Join(names, " "); err != nil || got != "cluster store operator group load backup replace" {
 		t.Errorf("%s, %v", got, err)
 	}
+
 	if _, err := choose(steps(), "load,restor"); err == nil {
 		t.Error("a typo is accepted")
 	}
@@ -134,6 +147,7 @@ func TestSteps_NeedEarlierOnesAndAreDocumented(t *testing.T) {
 				t.Errorf("%s needs %s, which is no earlier step", s.name, name)
 			}
 		}
+
 		if !strings.Contains(page, "`"+s.name+"`") {
 			t.Errorf("the page lacks the step %s", s.name)
 		}

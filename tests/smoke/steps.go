@@ -18,6 +18,7 @@ type step struct {
 
 func steps() []step {
 	on := strings.Fields
+
 	return []step{
 		{
 			name:  "cluster",
@@ -73,6 +74,7 @@ func choose(all []step, list string) ([]step, error) {
 	if len(wanted) == 0 {
 		return all, nil
 	}
+
 	var names []string
 	for _, s := range slices.Backward(all) {
 		names = slices.Insert(names, 0, s.name)
@@ -80,11 +82,13 @@ func choose(all []step, list string) ([]step, error) {
 			wanted = append(wanted, s.needs...)
 		}
 	}
+
 	for _, name := range wanted {
 		if !slices.Contains(names, name) {
 			return nil, exit.Errorf(exit.Usage, "the steps are "+strings.Join(names, ","),
 				"STEPS names %q, which is no step", name)
 		}
 	}
+
 	return slices.DeleteFunc(all, func(s step) bool { return !slices.Contains(wanted, s.name) }), nil
 }

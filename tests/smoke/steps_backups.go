@@ -22,14 +22,17 @@ func (a *attempt) backedUpGroup() string {
 			"backup", "configure", g, "--backup-store", sandbox.StoreURL, "--backup-log-interval", "30s",
 		}, a.StoreFlags("--backup")...)...)
 	}
+
 	a.eventually(func(context.Context) error {
 		conditions := a.resource(g).Status.Conditions
 		if !meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionBackupsHealthy) {
 			return fmt.Errorf("the backups are not healthy: %v",
 				meta.FindStatusCondition(conditions, v1alpha1.ConditionBackupsHealthy))
 		}
+
 		return nil
 	})
+
 	return g
 }
 
@@ -42,6 +45,7 @@ func (a *attempt) waitRestorable(group string) {
 		if until, _ := time.Parse(time.RFC3339, text); err == nil && until.Before(now) {
 			err = fmt.Errorf("the backups reach %q, not %s", text, now)
 		}
+
 		return err
 	})
 }
@@ -53,6 +57,7 @@ func (a *attempt) restoreFlags(group string) []string {
 	cmd := a.Plugin(a.ctx, a.log, "backup", "key", group)
 	cmd.Stdout = key
 	a.must(errors.Join(cmd.Run(), key.Close()))
+
 	return append(a.StoreFlags("--restore"), "--restore-from", sandbox.StoreURL, "--restore-server", group,
 		"--recovery-key-file", key.Name())
 }
@@ -74,6 +79,7 @@ func restoreAcrossFailover(a *attempt) {
 	after := a.moment(g)
 	a.insert(g, 4)
 	a.waitRestorable(g)
+
 	for _, want := range []struct{ name, at, rows string }{
 		{name: "after_failover", at: after, rows: "1 2 3"},
 		{name: "before_failover", at: before, rows: "1"},

@@ -34,6 +34,7 @@ func firstWrite(a *attempt) {
 func load(a *attempt) {
 	g := a.group()
 	a.sql(g, orders, "CREATE TABLE "+a.table()+" (writer int NOT NULL, note nvarchar(100) NOT NULL)")
+
 	var writers sync.WaitGroup
 	failures := make([]error, a.writers)
 	for i := range failures {
@@ -43,6 +44,7 @@ func load(a *attempt) {
 			))
 		})
 	}
+
 	writers.Wait()
 	a.must(cmp.Or(failures...))
 	a.expect(

@@ -26,24 +26,29 @@ func (a *attempt) encrypted(group, previous string) (thumbprint string) {
 		if c == nil || c.Status != metav1.ConditionTrue || s.Encryption == nil || s.Encryption.Certificate == previous {
 			return fmt.Errorf("it is not encrypted with a new certificate: %v", c)
 		}
+
 		thumbprint = s.Encryption.Certificate
+
 		return nil
 	})
 	a.expect("state and certificate of TDE",
 		a.sql(group, "master",
 			"SELECT CONCAT(encryption_state, N':', CONVERT(varchar(40), encryptor_thumbprint, 2)) AS state "+
 				"FROM sys.dm_database_encryption_keys WHERE database_id = DB_ID(N'"+orders+"')"), "3:"+thumbprint)
+
 	return thumbprint
 }
 
 func encryption(a *attempt) {
 	const restored = "decrypted"
+
 	g := a.backedUpGroup()
 	if edition := a.sql(g, "master",
 		"SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition"); strings.Contains(edition, "Express") ||
 		strings.Contains(edition, "Web") {
 		a.end(skipped, edition+" has neither TDE nor encrypted backups")
 	}
+
 	a.begin(g)
 	flags := a.restoreFlags(g)
 	a.mssql("backup", "key", g, "--saved")

@@ -15,6 +15,7 @@ import (
 func (a *attempt) moveThePrimary(group string) {
 	old := a.primary(group)
 	a.change("failover", group)
+
 	if a.primary(group) == old {
 		a.end(failed, old+" is still the primary")
 	}
@@ -36,6 +37,7 @@ func (a *attempt) passwordIn(name string) string {
 	var secret corev1.Secret
 	a.get(name, &secret)
 	a.report.redact.Learn(secret.Data["password"])
+
 	return string(secret.Data["password"])
 }
 
@@ -43,6 +45,7 @@ func (a *attempt) passwordIn(name string) string {
 func (a *attempt) readAsLogin(server, password string) error {
 	_, err := a.call(a.ctx, []string{"MSSQL_PASSWORD=" + password}, "sql", server, "--login", a.login(), "-d", orders,
 		"--timeout", "2m", "-Q", a.selectRows())
+
 	return err
 }
 
@@ -67,6 +70,7 @@ func crash(a *attempt) {
 		if authority := a.resource(g).Status.Authority; authority != nil {
 			return authority.Epoch
 		}
+
 		return 0
 	}
 	before := epoch()
@@ -76,6 +80,7 @@ func crash(a *attempt) {
 		if epoch() <= before {
 			return errors.Join(errors.New("no replica was promoted"), killed)
 		}
+
 		return nil
 	})
 	a.insert(g, 2)
@@ -88,6 +93,7 @@ func crash(a *attempt) {
 func scale(a *attempt) {
 	g := a.group()
 	a.begin(g)
+
 	for i, want := range []struct{ replicas, rows string }{
 		{replicas: "4", rows: "1 2"},
 		{replicas: "3", rows: "1 2 3"},
@@ -107,14 +113,18 @@ func rotatePasswords(a *attempt) {
 	old := a.addLogin(g)
 	a.change("rotate", "password", g, a.login())
 	a.must(a.readAsLogin(g, a.password()))
+
 	if err := a.readAsLogin(g, old); !strings.Contains(fmt.Sprint(err), "Msg 18456") {
 		a.end(failed, fmt.Sprintf("SQL Server must refuse the login's earlier value with Msg 18456, got: %v", err))
 	}
+
 	old = a.passwordIn(v1alpha1.OperatorSecretName(g))
 	a.change("rotate", "password", g)
+
 	if a.passwordIn(v1alpha1.OperatorSecretName(g)) == old {
 		a.end(failed, "the operator's own login has not changed")
 	}
+
 	a.healthy(g)
 }
 
@@ -124,15 +134,19 @@ func rotateCertificates(a *attempt) {
 	g := a.group()
 	before := map[string]string{}
 	a.begin(g)
+
 	for _, replica := range a.replicas(g) {
 		before[replica] = a.sql(g, "master", inUse, "--replica", replica)
 	}
+
 	a.change("rotate", "certificates", g)
+
 	for replica, old := range before {
 		if now := a.sql(g, "master", inUse, "--replica", replica); now == old || now == "" {
 			a.end(failed, fmt.Sprintf("the endpoint of %s used certificate %q, and now %q", replica, old, now))
 		}
 	}
+
 	a.insert(g, 2)
 	a.replicated(g, orders, "1 2")
 }

@@ -32,6 +32,7 @@ func connect(args []string) (cluster, error) {
 	flags.SetOutput(io.Discard)
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	config.AddFlags(flags)
+
 	refused := [][2]string{
 		{"image", "make deploy builds the image; to install another one, run kubectl mssql install --image IMAGE"},
 		{"registry", "use REGISTRY=registry.example.com/team"},
@@ -41,35 +42,43 @@ func connect(args []string) (cluster, error) {
 		flags.String(r[0], "", "")
 		flags.Lookup(r[0]).NoOptDefVal = "given"
 	}
+
 	if err := flags.Parse(args); err != nil {
 		return cluster{}, exit.Errorf(exit.Usage, "ARGS takes the flags of kubectl mssql install",
 			"cannot read ARGS: %w", err)
 	}
+
 	for _, r := range refused {
 		if flags.Changed(r[0]) {
 			return cluster{}, exit.Errorf(exit.Usage, r[1], "ARGS cannot contain --%s", r[0])
 		}
 	}
+
 	c := cluster{
 		operatorNamespace: cmp.Or(*config.Namespace, manifests.DefaultNamespace),
 		chosen:            *config.Namespace != "",
 	}
 	*config.Namespace = ""
+
 	f := factory.New(config, "kubectl mssql")
 	var err error
 	if c.client, err = f.Client(); err != nil {
 		return c, err
 	}
+
 	if c.userNamespace, _, err = f.Namespace(); err != nil {
 		return c, err
 	}
+
 	raw, err := config.ToRawKubeConfigLoader().RawConfig()
 	if err != nil {
 		return c, err
 	}
+
 	c.context, c.name = cmp.Or(*config.Context, raw.CurrentContext), *config.ClusterName
 	if context := raw.Contexts[c.context]; context != nil {
 		c.name = cmp.Or(c.name, context.Cluster)
 	}
+
 	return c, nil
 }

@@ -68,11 +68,13 @@ func Run(ctx context.Context, o Options) error {
 	defer report.Stop()
 	o.Registry = strings.TrimSpace(o.Registry)
 	o.PullSecret = strings.TrimSpace(o.PullSecret)
+
 	err := o.run(ctx, report)
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
 		return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 			"interrupted before the operator was changed")
 	}
+
 	return err
 }
 
@@ -81,33 +83,43 @@ func (o *Options) run(ctx context.Context, report *ui.Progress) error {
 	if err != nil {
 		return err
 	}
+
 	report.Step("looking at the cluster of context %s", c.context)
+
 	args, err := o.command(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	to, secret, err := o.destination(ctx, c, report)
 	if err != nil {
 		return err
 	}
+
 	report.Step("checking that the cluster takes the installation")
+
 	if err := o.rehearse(ctx, args, report); err != nil {
 		return err
 	}
+
 	image, err := to.deliver(ctx, builder{Options: o, report: report})
 	if err != nil {
 		return err
 	}
+
 	own := []string{"--image", image}
 	if secret != nil {
 		if err := secret.store(ctx, c.client, report); err != nil {
 			return err
 		}
+
 		own = append(own, "--image-pull-secret", o.PullSecret)
 	}
+
 	if o.Registry == "" {
 		own = append(own, "--image-pull-policy", "IfNotPresent")
 	}
+
 	report.Stop()
 	// An interrupt reaches the plugin from the terminal, and the plugin says what is left.
 	return o.runPlugin(context.WithoutCancel(ctx), slices.Insert(args, 1, own...), o.Streams.Out, o.Streams.ErrOut)
@@ -121,6 +133,7 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 		return nil, exit.With(exit.Of(err),
 			"check that kubectl get nodes works; to use another context, add ARGS=--context=NAME", err)
 	}
+
 	i := slices.IndexFunc(operators, func(i installation.Installation) bool {
 		return i.Namespace == c.operatorNamespace
 	})
@@ -133,7 +146,9 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 	case i < 0:
 		return append([]string{"install"}, o.Args...), nil
 	}
+
 	onlyOfInstall := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
+
 	return append([]string{"upgrade"}, slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)...),
 		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
@@ -143,12 +158,15 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var said bytes.Buffer
+
 	err := o.runPlugin(ctx, append(slices.Clone(args), "--dry-run=server", "--record="), io.Discard, &said)
 	if err == nil || (args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange) {
 		return nil
 	}
+
 	report.Stop()
 	fmt.Fprint(o.Streams.ErrOut, said.String())
+
 	return err
 }
 
@@ -159,21 +177,29 @@ func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progres
 			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team",
 				"PULL_SECRET needs a REGISTRY")
 		}
+
 		local, err := findLocal(ctx, c)
+
 		return local, nil, err
 	}
+
 	r, err := newRegistry(o.Registry, o.Architectures)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	report.Step("checking that you can push to %s", r.repository)
+
 	if err := r.check(ctx, o.Logins); err != nil {
 		return nil, nil, err
 	}
+
 	if o.PullSecret == "" {
 		return r, nil, nil
 	}
+
 	secret, err := planPullSecret(ctx, c, o.PullSecret, r)
+
 	return r, secret, err
 }
 
@@ -181,14 +207,17 @@ func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progres
 func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.Writer) error {
 	cmd := exec.CommandContext(ctx, o.Plugin, args...)
 	cmd.Stdout = out
+
 	cmd.Stderr = errOut
 	err := cmd.Run()
 	if err != nil && cmd.ProcessState != nil && cmd.ProcessState.ExitCode() > 0 {
 		return exit.Silent(exit.Code(cmd.ProcessState.ExitCode()))
 	}
+
 	if err != nil {
 		return fmt.Errorf("run %s: %w", o.Plugin, err)
 	}
+
 	return nil
 }
 
@@ -196,6 +225,7 @@ func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.W
 func GoBuild(dir, ldflags string) func(context.Context, string) (string, error) {
 	return func(ctx context.Context, architecture string) (string, error) {
 		binary := filepath.Join(dir, "linux-"+architecture, "kubectl-mssql")
+
 		cmd := exec.CommandContext(
 			ctx, "go", "build", "-trimpath", "-ldflags", ldflags, "-o", binary, "./cmd/kubectl-mssql",
 		)
@@ -203,6 +233,7 @@ func GoBuild(dir, ldflags string) func(context.Context, string) (string, error) 
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return "", fmt.Errorf("compile for linux/%s: %w\n%s", architecture, err, strings.TrimSpace(string(out)))
 		}
+
 		return binary, nil
 	}
 }

@@ -46,11 +46,13 @@ type bench struct {
 
 func write(t *testing.T, path, content string) string {
 	t.Helper()
+
 	if err := errors.Join(
 		os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o700),
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
@@ -68,11 +70,14 @@ func newBench(t *testing.T) *bench {
 			http.Error(
 				w, `{"errors":[{"code":"UNAUTHORIZED","message":"authentication required"}]}`, http.StatusUnauthorized,
 			)
+
 			return
 		}
+
 		if r.Method == http.MethodPut {
 			b.uploads.Add(1)
 		}
+
 		images.ServeHTTP(w, r)
 	}))
 	t.Cleanup(s.Close)
@@ -91,6 +96,7 @@ func newBench(t *testing.T) *bench {
 			return write(t, filepath.Join(b.dir, architecture, "binary"), b.code+architecture), nil
 		},
 	}
+
 	return b
 }
 
@@ -99,14 +105,17 @@ func (b *bench) run(t *testing.T) (plugin, said string, err error) {
 	t.Helper()
 	streams, _, out, errOut := iostreams.Test()
 	b.Streams = streams
+
 	err = Run(t.Context(), b.Options)
 	said = errOut.String()
 	if e := (*exit.Error)(nil); errors.As(err, &e) {
 		said += "error: " + e.Error() + "\nhint: " + e.Hint
 	}
+
 	if strings.Contains(said+out.String(), "s3cret") {
 		t.Errorf("a password is shown:\n%s%s", said, out)
 	}
+
 	return out.String(), said, err
 }
 
@@ -120,10 +129,12 @@ func (b *bench) installIn(t *testing.T, namespace, image string) {
 	o := manifests.Default()
 	o.Namespace = namespace
 	o.Image = image
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		if u.GetKind() == "Deployment" {
 			b.api.Add(t, u)
@@ -139,26 +150,32 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
 		ObjectMeta: metav1.ObjectMeta{Name: "sales"},
 	})
+
 	plugin, said, err := b.run(t)
 	m := regexp.MustCompile(`^install --image (\S+/team/kubectl-mssql:0\.3\.0_[0-9a-f]{12}@sha256:[0-9a-f]{64}) --image-pull-secret registry --replicas 1 `).
 		FindStringSubmatch(plugin)
 	if err != nil || m == nil {
 		t.Fatalf("%v\n%s\n%s", err, plugin, said)
 	}
+
 	ref, _ := name.ParseReference(m[1])
+
 	index, err := remote.Index(ref, remote.WithAuth(&authn.Basic{Username: "ci", Password: password}))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if list, _ := index.IndexManifest(); len(list.Manifests) != 2 ||
 		list.Manifests[1].Platform.String() != "linux/arm64" {
 		t.Errorf("the registry has %+v", list)
 	}
+
 	for _, namespace := range []string{manifests.DefaultNamespace, "sales"} {
 		secret := b.api.Get("secrets", namespace, "registry")
 		if secret == nil {
 			t.Fatalf("no Secret in %s", namespace)
 		}
+
 		data, _, _ := unstructured.NestedString(secret.Object, "data", corev1.DockerConfigJsonKey)
 		if text, _ := base64.StdEncoding.DecodeString(data); !strings.Contains(string(text),
 			`"`+b.host+`":{"username":"ci","password":"`+password) {
@@ -168,6 +185,7 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 
 	b.install(t, m[1])
 	b.api.Forget()
+
 	uploads := b.uploads.Load()
 	plugin, said, err = b.run(t)
 	if err != nil ||
@@ -183,6 +201,7 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	if plugin, _, err = b.run(t); err != nil || strings.Contains(plugin, m[1]) {
 		t.Errorf("a changed checkout: %v\n%s", err, plugin)
 	}
+
 	tag, _, _ := strings.Cut(m[1], "@")
 	ref, _ = name.ParseReference(tag)
 	if first, err := remote.Head(ref, remote.WithAuth(&authn.Basic{Username: "ci", Password: password})); err != nil ||
@@ -198,6 +217,7 @@ func TestRun_CopiesNoLoginWhereAPersonHasMadeTheSecret(t *testing.T) {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: manifests.DefaultNamespace, Name: "registry"},
 	})
+
 	if plugin, said, err := b.run(t); err != nil ||
 		!strings.Contains(plugin, "--image-pull-secret registry") ||
 		len(b.api.Writes()) > 0 {
@@ -208,6 +228,7 @@ func TestRun_CopiesNoLoginWhereAPersonHasMadeTheSecret(t *testing.T) {
 func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 	gone := httptest.NewServer(http.NotFoundHandler())
 	gone.Close()
+
 	for what, c := range map[string]struct {
 		spoil func(*bench)
 		want  string
@@ -273,6 +294,7 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 	} {
 		b := newBench(t)
 		c.spoil(b)
+
 		plugin, said, err := b.run(t)
 		if err == nil ||
 			!regexp.MustCompile(c.want).MatchString(said) ||
@@ -297,6 +319,7 @@ func TestRun_CreatesNoNamespaceForAMistypedContext(t *testing.T) {
 func TestRun_PassesThePluginsExitCodeOn(t *testing.T) {
 	b := newBench(t)
 	write(t, b.Plugin, "#!/bin/sh\nexit 124\n")
+
 	if _, _, err := b.run(t); exit.Of(err) != exit.Timeout || !exit.IsSilent(err) {
 		t.Errorf("exit code %d, %v", exit.Of(err), err)
 	}
@@ -334,11 +357,14 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		c.node.Status.NodeInfo.Architecture = "arm64"
 		b.api.Add(t, &c.node)
 		t.Setenv("PATH", b.dir)
+
 		if _, said, err := b.run(t); err == nil || !strings.Contains(said, "install "+tool) {
 			t.Errorf("without %s: %v\n%s", tool, err, said)
 		}
+
 		write(t, filepath.Join(b.dir, tool),
 			"#!/bin/sh\ntest -s \"$5\" && echo \"$@\" >\"$0.called\"; echo \"engine=$KIND_EXPERIMENTAL_PROVIDER\"\n")
+
 		plugin, said, err := b.run(t)
 		called, _ := os.ReadFile(filepath.Join(b.dir, tool+".called"))
 		if err != nil ||
@@ -421,14 +447,18 @@ func TestLogins_AreFoundWhereDockerAndPodmanStoreThem(t *testing.T) {
 		home := t.TempDir()
 		t.Setenv("PATH", home)
 		t.Setenv("DOCKER_AUTH_CONFIG", "")
+
 		for file, content := range c.files {
 			write(t, filepath.Join(home, file), content)
 		}
+
 		env := map[string]string{"XDG_RUNTIME_DIR": filepath.Join(home, "run")}
+
 		repository, err := name.NewRepository(c.repository)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if login, err := Logins(func(name string) string { return env[name] }, home).find(
 			t.Context(), repository,
 		); err != nil || login.config.Username != c.user {

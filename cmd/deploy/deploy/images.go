@@ -24,14 +24,18 @@ func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, er
 	if err != nil {
 		return nil, err
 	}
+
 	c.userNamespace = c.operatorNamespace
+
 	to, _, err := o.destination(ctx, c, report)
 	if err != nil {
 		return nil, err
 	}
+
 	i := &Images{builder: builder{Options: &o, report: report}, cluster: c}
 	i.registry, _ = to.(*registry)
 	i.local, _ = to.(*local)
+
 	return i, nil
 }
 
@@ -41,6 +45,7 @@ func (i *Images) Deliver(ctx context.Context, label string, image v1.Image, dir 
 	if i.registry != nil {
 		return i.registry.push(ctx, i.builder, label, image)
 	}
+
 	return i.local.load(ctx, i.builder, label, image, dir)
 }
 
@@ -49,12 +54,15 @@ func (i *Images) StorePullSecret(ctx context.Context, namespace string) error {
 	if i.builder.PullSecret == "" {
 		return nil
 	}
+
 	c := i.cluster
 	c.operatorNamespace = namespace
 	c.userNamespace = namespace
+
 	secret, err := planPullSecret(ctx, c, i.builder.PullSecret, i.registry)
 	if err != nil {
 		return err
 	}
+
 	return secret.store(ctx, c.client, i.builder.report)
 }

@@ -35,18 +35,22 @@ func findLocal(ctx context.Context, c cluster) (*local, error) {
 	if err := c.client.List(ctx, &nodes); err != nil {
 		return nil, fmt.Errorf("list the nodes: %w", err)
 	}
+
 	for _, node := range nodes.Items {
 		l := loaderOf(&node, c.name)
 		if l == nil {
 			continue
 		}
+
 		if _, err := exec.LookPath(l.tool); err != nil {
 			return nil, exit.Errorf(exit.Usage, "install "+l.tool+", or add REGISTRY=registry.example.com/team",
 				"context %s is a cluster of %[2]s, but the program %[2]s, which loads images into it, is not in PATH",
 				c.context, l.tool)
 		}
+
 		return l, nil
 	}
+
 	return nil, exit.Errorf(exit.Usage, "make deploy REGISTRY=registry.example.com/team",
 		"the nodes of context %s need a registry to pull the image from: only kind, k3d and minikube work without one",
 		c.context)
@@ -59,6 +63,7 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	// The provider ID of kind is kind://ENGINE/CLUSTER/NODE.
 	id, isKind := strings.CutPrefix(node.Spec.ProviderID, "kind://")
 	parts := strings.Split(id, "/")
+
 	profile := node.Labels["minikube.k8s.io/name"]
 	k3d, isK3d := strings.CutPrefix(cluster, "k3d-")
 	switch {
@@ -76,6 +81,7 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	default:
 		return nil
 	}
+
 	return l
 }
 
@@ -85,10 +91,12 @@ func (l *local) deliver(ctx context.Context, b builder) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	image, err := operatorimage.New(binary, l.architecture)
 	if err != nil {
 		return "", err
 	}
+
 	return l.load(ctx, b, b.Version, image, filepath.Dir(binary))
 }
 
@@ -98,6 +106,7 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 	if err != nil {
 		return "", err
 	}
+
 	tag := manifests.LoadedRepository + ":" + manifests.BuildTag(label, digest.Hex)
 	// The archive lies beside the binary, because a tool that was installed as a snap cannot read the
 	// temporary directory.
@@ -105,9 +114,11 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 	if err != nil {
 		return "", err
 	}
+
 	if err := errors.Join(operatorimage.WriteArchive(archive, tag, image), archive.Close()); err != nil {
 		return "", err
 	}
+
 	b.report.Step("loading the image into the nodes with %s", l.tool)
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
@@ -115,11 +126,13 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 	// What the tool prints is always shown: k3d and minikube report some failures there and still exit with 0.
 	b.report.Stop()
 	cmd.Env = append(os.Environ(), l.env...)
+
 	cmd.Stdout = b.Streams.ErrOut
 	cmd.Stderr = b.Streams.ErrOut
 	if err := cmd.Run(); err != nil {
 		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(),
 			"%s cannot load the image: %w", l.tool, err)
 	}
+
 	return tag, nil
 }

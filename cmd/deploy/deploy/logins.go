@@ -28,12 +28,14 @@ func Logins(getenv func(string) string, home string) LoginFiles {
 	if file := getenv("REGISTRY_AUTH_FILE"); file != "" {
 		files = append(files, file)
 	}
+
 	files = append(files, filepath.Join(cmp.Or(getenv("DOCKER_CONFIG"), filepath.Join(home, ".docker")), "config.json"))
 	if dir := getenv("XDG_RUNTIME_DIR"); dir != "" {
 		files = append(files, filepath.Join(dir, "containers", "auth.json"))
 	} else {
 		files = append(files, fmt.Sprintf("/run/containers/%d/auth.json", os.Getuid()))
 	}
+
 	return append(files,
 		filepath.Join(cmp.Or(getenv("XDG_CONFIG_HOME"), filepath.Join(home, ".config")), "containers", "auth.json"))
 }
@@ -52,6 +54,7 @@ func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	if l.file == "" {
 		return authn.Anonymous, nil
 	}
+
 	return authn.FromConfig(l.config), nil
 }
 
@@ -71,12 +74,15 @@ func (files LoginFiles) find(ctx context.Context, repository name.Repository) (l
 				found <- result{login: l}
 				return
 			}
+
 			first = cmp.Or(first, err)
 		}
+
 		found <- result{err: first}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, helperTimeout)
 	defer cancel()
+
 	select {
 	case r := <-found:
 		return r.login, r.err
@@ -92,10 +98,12 @@ func loginIn(file string, repository name.Repository) (login, error) {
 	} else if err != nil {
 		return login{}, err
 	}
+
 	logins, err := config.LoadFromReader(bytes.NewReader(bytes.TrimPrefix(text, []byte("\uFEFF"))))
 	if err != nil { // the parser's error may quote a password
 		return login{}, fmt.Errorf("%s is not JSON in UTF-8 with the logins under auths", file)
 	}
+
 	for _, key := range keysOf(repository) {
 		// Podman stores logins also for a path, and for Docker Hub under a key that Docker's own lookup rewrites.
 		found := logins.AuthConfigs[key]
@@ -104,10 +112,12 @@ func loginIn(file string, repository name.Repository) (login, error) {
 			if err != nil {
 				return login{}, fmt.Errorf("%s: %w", file, err)
 			}
+
 			if docker.Password != "" || docker.IdentityToken != "" || docker.RegistryToken != "" {
 				found = docker
 			}
 		}
+
 		c := authn.AuthConfig{
 			Username:      found.Username,
 			Password:      found.Password,
@@ -118,6 +128,7 @@ func loginIn(file string, repository name.Repository) (login, error) {
 			return login{config: c, file: file}, nil
 		}
 	}
+
 	return login{}, nil
 }
 
@@ -127,9 +138,11 @@ func keysOf(target authn.Resource) []string {
 	if target.RegistryStr() == name.DefaultRegistry {
 		repository = "docker.io" + strings.TrimPrefix(repository, name.DefaultRegistry)
 	}
+
 	var keys []string
 	for ; repository != "."; repository = path.Dir(repository) {
 		keys = append(keys, repository)
 	}
+
 	return keys
 }

@@ -41,11 +41,13 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 		return nil, exit.Errorf(exit.Usage, "PULL_SECRET takes a name such as registry, not a password",
 			"PULL_SECRET is not a valid name of a Secret")
 	}
+
 	namespaces := []string{c.operatorNamespace}
 	if c.userNamespace != c.operatorNamespace &&
 		c.client.Get(ctx, client.ObjectKey{Name: c.userNamespace}, &corev1.Namespace{}) == nil {
 		namespaces = append(namespaces, c.userNamespace)
 	}
+
 	login, plan := r.login.config, &pullSecret{host: r.host()}
 	for _, namespace := range namespaces {
 		secret := &corev1.Secret{}
@@ -65,6 +67,7 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 		case secret.Annotations[annotationDeployed] == "":
 			return plan, nil
 		}
+
 		if login.Username == "" || login.Password == "" {
 			return nil, exit.Errorf(exit.Usage,
 				fmt.Sprintf("leave PULL_SECRET out if the nodes need no login, or create the Secret yourself: "+
@@ -73,22 +76,27 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 				"cannot create the Secret %s: you have no user name and password for %s, "+
 					"and nodes can use nothing else", name, r.host())
 		}
+
 		// The logins of earlier registries stay, because running pods still name images there.
 		var config dockerConfig
 		before := secret.Data[corev1.DockerConfigJsonKey]
 		if json.Unmarshal(before, &config) != nil || config.Auths == nil {
 			config.Auths = map[string]authn.AuthConfig{}
 		}
+
 		config.Auths[r.host()] = authn.AuthConfig{Username: login.Username, Password: login.Password}
+
 		after, err := json.Marshal(config)
 		if err != nil {
 			return nil, err
 		}
+
 		if !bytes.Equal(before, after) {
 			secret.Data = map[string][]byte{corev1.DockerConfigJsonKey: after}
 			plan.write = append(plan.write, secret)
 		}
 	}
+
 	return plan, nil
 }
 
@@ -104,10 +112,13 @@ func (p *pullSecret) store(ctx context.Context, c client.Client, report *ui.Prog
 		); err == nil {
 			err = c.Create(ctx, secret, owner)
 		}
+
 		if err != nil {
 			return fmt.Errorf("store the Secret %s in namespace %s: %w", secret.Name, secret.Namespace, err)
 		}
+
 		report.Done("stored your login for %s in the Secret %s of namespace %s", p.host, secret.Name, secret.Namespace)
 	}
+
 	return nil
 }

@@ -38,6 +38,7 @@ type registry struct {
 
 func newRegistry(text string, architectures []string) (*registry, error) {
 	const form = "write it as registry.example.com/team, in lower case and without https://, a tag or the image's name"
+
 	text = strings.TrimRight(text, "/")
 	host, _, _ := strings.Cut(text, "/")
 	switch {
@@ -52,12 +53,14 @@ func newRegistry(text string, architectures []string) (*registry, error) {
 	case len(architectures) == 0:
 		return nil, exit.Errorf(exit.Usage, "leave ARCHS out to build for amd64 and arm64", "ARCHS is empty")
 	}
+
 	for _, a := range architectures {
 		if a != "amd64" && a != "arm64" {
 			return nil, exit.Errorf(exit.Usage, "use ARCHS=amd64, ARCHS=arm64 or ARCHS=amd64,arm64",
 				"the operator is not built for the architecture %q", a)
 		}
 	}
+
 	r := &registry{repository: text + "/kubectl-mssql", architectures: architectures}
 	var err error
 	if r.parsed, err = name.NewRepository(r.repository); err != nil ||
@@ -65,6 +68,7 @@ func newRegistry(text string, architectures []string) (*registry, error) {
 		strings.Contains(text, "..") {
 		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is not the name of a registry with a path", text)
 	}
+
 	return r, nil
 }
 
@@ -82,8 +86,10 @@ func (r *registry) check(ctx context.Context, logins LoginFiles) error {
 			"repair the file or its credential helper, then run: docker login "+r.host(),
 			"cannot read your login for %s: %w", r.host(), err)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+
 	return r.explain(remote.CheckPushPermission(r.parsed.Tag("check"), r.login, within{ctx}))
 }
 
@@ -103,13 +109,17 @@ func (r *registry) deliver(ctx context.Context, b builder) (string, error) {
 		if err != nil {
 			return "", err
 		}
+
 		binaries[a] = binary
 	}
+
 	b.report.Step("building the image")
+
 	index, err := operatorimage.Index(binaries)
 	if err != nil {
 		return "", err
 	}
+
 	return r.push(ctx, b, b.Version, index)
 }
 
@@ -125,29 +135,36 @@ func (r *registry) push(ctx context.Context, b builder, label string, m manifest
 	if err != nil {
 		return "", err
 	}
+
 	tag := r.parsed.Tag(manifests.BuildTag(label, digest.Hex))
 	image := fmt.Sprintf("%s:%s@%s", r.repository, tag.TagStr(), digest)
 	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
 	defer cancel()
+
 	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(r.login)}
 	if there, err := remote.Head(tag, options...); err == nil && there.Digest == digest {
 		b.report.Done("unchanged: the registry already has %s", image)
 		return image, nil
 	}
+
 	updates := make(chan v1.Update, 16)
 	shown := make(chan struct{})
 	go func() {
 		defer close(shown)
+
 		for u := range updates { // the library closes the channel
 			b.report.Step("pushing the image: %d MB sent", u.Complete/1e7*10)
 		}
 	}()
 	err = remote.Push(tag, m, append(options, remote.WithProgress(updates))...)
 	<-shown
+
 	if err != nil {
 		return "", r.explain(err)
 	}
+
 	b.report.Done("pushed %s", image)
+
 	return image, nil
 }
 
@@ -156,6 +173,7 @@ func (r *registry) explain(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
+
 	logIn := fmt.Sprintf("docker login %[1]s, or podman login %[1]s", r.host())
 	var answer *transport.Error
 	if !errors.As(err, &answer) {
@@ -163,21 +181,26 @@ func (r *registry) explain(err error) error {
 		if errors.As(err, &request) {
 			err = request.Err
 		}
+
 		why := oneLine(err.Error())
 		if errors.Is(err, context.DeadlineExceeded) {
 			why = "it does not answer in time"
 		}
+
 		hint := "check REGISTRY, and that this machine can reach it"
 		if strings.Contains(why, "x509: ") {
 			hint = "add the registry's certificate authority to those of this machine; on Linux, " +
 				"SSL_CERT_FILE can name its file"
 		}
+
 		return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), why)
 	}
+
 	said := fmt.Sprintf("%d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
 	if len(answer.Errors) > 0 {
 		said += ", " + oneLine(cmp.Or(answer.Errors[0].Message, string(answer.Errors[0].Code)))
 	}
+
 	denied := answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden
 	switch {
 	case denied && r.login.file == "":
@@ -188,6 +211,7 @@ func (r *registry) explain(err error) error {
 			"check the path in REGISTRY, and replace or remove that login; to replace it: "+logIn,
 			"cannot push to %s with the login in %s: the registry answers %s", r.repository, r.login.file, said)
 	}
+
 	return exit.Errorf(exit.Unexpected,
 		"check REGISTRY; some registries want the project or the repository kubectl-mssql to be created first",
 		"cannot push to %s: the registry answers %s", r.repository, said)

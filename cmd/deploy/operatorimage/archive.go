@@ -19,9 +19,11 @@ func WriteArchive(w io.Writer, tag string, image v1.Image) error {
 	if err == nil {
 		err = tarball.Write(ref, image, w)
 	}
+
 	if err != nil {
 		return fmt.Errorf("write the archive of %s: %w", tag, err)
 	}
+
 	return nil
 }
 
@@ -30,6 +32,7 @@ func WriteOCIArchive(w io.Writer, tag string, index v1.ImageIndex) error {
 	if err := writeLayout(w, tag, index); err != nil {
 		return fmt.Errorf("write the archive of %s: %w", tag, err)
 	}
+
 	return nil
 }
 
@@ -38,19 +41,24 @@ func writeLayout(w io.Writer, tag string, index v1.ImageIndex) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = os.RemoveAll(dir) }()
+
 	path, err := layout.Write(dir, empty.Index)
 	if err != nil {
 		return err
 	}
+
 	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{
 		"org.opencontainers.image.ref.name": tag,
 	})); err != nil {
 		return err
 	}
+
 	archive := tar.NewWriter(w)
 	if err := archive.AddFS(os.DirFS(dir)); err != nil {
 		return err
 	}
+
 	return archive.Close()
 }

@@ -30,6 +30,7 @@ func New(binary, architecture string) (v1.Image, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
+
 	layer, err := tarball.LayerFromOpener(func() (io.ReadCloser, error) {
 		return io.NopCloser(bytes.NewReader(files)), nil
 	},
@@ -37,7 +38,9 @@ func New(binary, architecture string) (v1.Image, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
+
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
+
 	base, err = mutate.ConfigFile(base, &v1.ConfigFile{
 		OS:           "linux",
 		Architecture: architecture,
@@ -53,6 +56,7 @@ func New(binary, architecture string) (v1.Image, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
+
 	return mutate.AppendLayers(base, layer)
 }
 
@@ -64,11 +68,13 @@ func Index(binaries map[string]string) (v1.ImageIndex, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
 			Add:        image,
 			Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
 		})
 	}
+
 	return index, nil
 }
 
@@ -78,8 +84,10 @@ func filesystem(binary string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var archive bytes.Buffer
 	archive.Grow(len(code) + 1<<14)
+
 	w := tar.NewWriter(&archive)
 	for _, f := range []struct {
 		tar.Header
@@ -100,12 +108,15 @@ func filesystem(binary string) ([]byte, error) {
 		if err := w.WriteHeader(&f.Header); err != nil {
 			return nil, err
 		}
+
 		if _, err := w.Write(f.content); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := w.Close(); err != nil {
 		return nil, err
 	}
+
 	return archive.Bytes(), nil
 }

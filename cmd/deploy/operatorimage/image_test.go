@@ -21,21 +21,25 @@ func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
+
 	return v
 }
 
 func binary(t *testing.T, content string) string {
 	t.Helper()
+
 	path := filepath.Join(t.TempDir(), "binary")
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
 // files returns the regular files of a tar archive.
 func files(t *testing.T, archive io.Reader) map[string]string {
 	t.Helper()
+
 	all := map[string]string{}
 	for r := tar.NewReader(archive); ; {
 		h, err := r.Next()
@@ -44,6 +48,7 @@ func files(t *testing.T, archive io.Reader) map[string]string {
 		} else if err != nil {
 			t.Fatal(err)
 		}
+
 		if h.Typeflag == tar.TypeReg {
 			all[h.Name] = string(must(io.ReadAll(r)))
 		}
@@ -52,17 +57,20 @@ func files(t *testing.T, archive io.Reader) map[string]string {
 
 func TestIndex_TheDigestDependsOnTheBinariesAlone(t *testing.T) {
 	t.Parallel()
+
 	digest := func(arm string, date time.Time) v1.Hash {
 		binaries := map[string]string{"amd64": binary(t, "a"), "arm64": binary(t, arm)}
 		if err := os.Chtimes(binaries["amd64"], date, date); err != nil {
 			t.Fatal(err)
 		}
+
 		return must(must(Index(binaries)).Digest())
 	}
 	first := digest("b", time.Unix(1, 0))
 	if again := digest("b", time.Unix(1e9, 0)); again != first {
 		t.Errorf("the same binaries give %s and %s", first, again)
 	}
+
 	if digest("c", time.Unix(1, 0)) == first {
 		t.Error("another binary gives the same digest")
 	}
@@ -70,11 +78,13 @@ func TestIndex_TheDigestDependsOnTheBinariesAlone(t *testing.T) {
 
 func TestWriteOCIArchive_EachArchitectureHasItsOwnBinary(t *testing.T) {
 	t.Parallel()
+
 	var archive bytes.Buffer
 	index := must(Index(map[string]string{"amd64": binary(t, "for amd64"), "arm64": binary(t, "for arm64")}))
 	if err := WriteOCIArchive(&archive, "example.com/kubectl-mssql:1", index); err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	for name, content := range files(t, &archive) {
 		path := filepath.Join(dir, name)
@@ -84,14 +94,17 @@ func TestWriteOCIArchive_EachArchitectureHasItsOwnBinary(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	index = must(must(layout.ImageIndexFromPath(dir)).ImageIndex(must(index.Digest())))
 	if err := validate.Index(index); err != nil {
 		t.Fatal(err)
 	}
+
 	manifests := must(index.IndexManifest()).Manifests
 	if len(manifests) != 2 {
 		t.Fatalf("%d images", len(manifests))
 	}
+
 	for _, m := range manifests {
 		if got := files(t,
 			mutate.Extract(must(index.Image(m.Digest))))[program]; got != "for "+m.Platform.Architecture {
@@ -102,13 +115,16 @@ func TestWriteOCIArchive_EachArchitectureHasItsOwnBinary(t *testing.T) {
 
 func TestWriteArchive_HoldsTheBinaryAndAUserThatIsNotRoot(t *testing.T) {
 	t.Parallel()
+
 	var archive bytes.Buffer
 	if err := WriteArchive(&archive, "example.com/kubectl-mssql:1", must(New(binary(t, "code"), "amd64"))); err != nil {
 		t.Fatal(err)
 	}
+
 	image := must(tarball.Image(func() (io.ReadCloser, error) {
 		return io.NopCloser(bytes.NewReader(archive.Bytes())), nil
 	}, nil))
+
 	config, all := must(image.ConfigFile()).Config, files(t, mutate.Extract(image))
 	if config.User != "65532:65532" ||
 		len(config.Entrypoint) != 1 ||

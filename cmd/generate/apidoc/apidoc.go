@@ -22,31 +22,38 @@ func Markdown() (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return "", err
 	}
+
 	kinds := scheme.KnownTypes(v1alpha1.GroupVersion)
+
 	crds := make([]apiextensionsv1.CustomResourceDefinition, len(objects))
 	for i, o := range objects {
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &crds[i]); err != nil {
 			return "", fmt.Errorf("read the CRD %s: %w", o.GetName(), err)
 		}
 	}
+
 	slices.SortFunc(crds, func(a, b apiextensionsv1.CustomResourceDefinition) int {
 		return strings.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind)
 	})
 	var b strings.Builder
 	b.WriteString(preface)
+
 	for _, crd := range crds {
 		name := crd.Spec.Names.Kind
 		fmt.Fprintf(&b, "- [%s](#%s): [spec](#%[2]s-spec), [status](#%[2]s-status)\n", name, strings.ToLower(name))
 	}
+
 	for _, crd := range crds {
 		if err := kind(&b, crd, kinds[crd.Spec.Names.Kind]); err != nil {
 			return "", err
 		}
 	}
+
 	return b.String(), nil
 }
 
@@ -65,34 +72,44 @@ func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ 
 		if !v.Served {
 			continue
 		}
+
 		if typ == nil || v.Schema == nil || v.Schema.OpenAPIV3Schema == nil {
 			return fmt.Errorf("%s %s has no Go type or no schema", names.Kind, v.Name)
 		}
+
 		root := *v.Schema.OpenAPIV3Schema
 		fmt.Fprintf(b, "\n## %s\n\n%s\n\n", names.Kind, text(root.Description))
 		fmt.Fprintf(b, "`apiVersion: %s/%s` · `kubectl get %s`", crd.Spec.Group, v.Name, names.Plural)
+
 		for _, short := range names.ShortNames {
 			fmt.Fprintf(b, " or `%s`", short)
 		}
+
 		fmt.Fprintf(b, " · %s\n", strings.ToLower(string(crd.Spec.Scope)))
+
 		for _, part := range []string{"spec", "status"} {
 			schema, ok := root.Properties[part]
 			if !ok {
 				continue
 			}
+
 			t := table{written: part == "spec"}
 			t.object("", schema, member(typ, part))
 			fmt.Fprintf(b, "\n### %s %s\n\n", names.Kind, part)
+
 			if !t.written {
 				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
 					t.rows.String())
+
 				continue
 			}
+
 			t.check(root)
 			fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s", t.rows.String())
 			fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(t.rules, ""))
 		}
 	}
+
 	return nil
 }
 
@@ -105,17 +122,20 @@ type table struct {
 
 func (t *table) object(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
 	t.check(schema)
+
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
 		at := name
 		if path != "" {
 			at = path + "." + name
 		}
+
 		t.field(at, schema.Properties[name], slices.Contains(schema.Required, name), member(typ, name))
 	}
 }
 
 func (t *table) field(path string, schema apiextensionsv1.JSONSchemaProps, required bool, typ reflect.Type) {
 	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, cell(typeName(schema, typ)))
+
 	switch {
 	case !t.written:
 	case required:
@@ -125,17 +145,21 @@ func (t *table) field(path string, schema apiextensionsv1.JSONSchemaProps, requi
 	default:
 		t.rows.WriteString("  |")
 	}
+
 	fmt.Fprintf(&t.rows, " %s |\n", cell(text(schema.Description)))
+
 	inner := schema
 	element := typ
 	for inner.Type == "array" && inner.Items != nil && inner.Items.Schema != nil {
 		t.check(inner)
 		inner, element, path = *inner.Items.Schema, elem(element), path+"[]"
 	}
+
 	if foreign(element) || len(inner.Properties) == 0 {
 		t.check(inner)
 		return
 	}
+
 	t.object(path, inner, element)
 }
 
@@ -154,12 +178,14 @@ func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 		if name := typeName(*s.Items.Schema, elem(typ)); name != "object" {
 			return "list of " + name
 		}
+
 		return "list"
 	case len(s.Enum) > 0:
 		var values []string
 		for _, v := range s.Enum {
 			values = append(values, "`"+strings.Trim(string(v.Raw), `"`)+"`")
 		}
+
 		return strings.Join(values, ", ")
 	case foreign(typ):
 		return "Kubernetes `" + strings.TrimPrefix(typ.String(), "*") + "`"
@@ -176,6 +202,7 @@ func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	case s.Format == "date-time":
 		return "time"
 	}
+
 	return s.Type
 }
 
@@ -184,6 +211,7 @@ func foreign(typ reflect.Type) bool {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
+
 	return typ != nil && typ.Kind() == reflect.Struct && strings.HasPrefix(typ.PkgPath(), "k8s.io/") &&
 		typ.Name() != "Time" && typ.Name() != "Quantity"
 }
@@ -193,21 +221,25 @@ func member(typ reflect.Type, name string) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
+
 	if typ == nil || typ.Kind() != reflect.Struct {
 		return nil
 	}
+
 	for i := range typ.NumField() {
 		f := typ.Field(i)
 		tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if tag == name {
 			return f.Type
 		}
+
 		if f.Anonymous && tag == "" {
 			if found := member(f.Type, name); found != nil {
 				return found
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -215,9 +247,11 @@ func elem(typ reflect.Type) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
+
 	if typ == nil || typ.Kind() != reflect.Slice {
 		return nil
 	}
+
 	return typ.Elem()
 }
 

@@ -8,14 +8,17 @@ import (
 
 func TestMarkdown_IsThePageInDocs(t *testing.T) {
 	t.Parallel()
+
 	want, err := Markdown()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := os.ReadFile("../../../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if string(got) != want {
 		t.Error("docs/reference/api.md is not up to date: run make generate")
 	}
@@ -23,10 +26,12 @@ func TestMarkdown_IsThePageInDocs(t *testing.T) {
 
 func TestMarkdown_ShowsEachKindOfField(t *testing.T) {
 	t.Parallel()
+
 	page, err := Markdown()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"\n## SQLServerAvailabilityGroup\n", "\n### SQLServerInstance spec\n", "or `sqlag` · namespaced\n",
 		"| `acceptEula` | `Y` | required | ",
@@ -41,6 +46,7 @@ func TestMarkdown_ShowsEachKindOfField(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
+
 	if strings.Contains(page, "affinity.nodeAffinity") {
 		t.Error("the page describes Kubernetes' own types")
 	}

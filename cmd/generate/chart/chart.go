@@ -35,34 +35,43 @@ func Files() (map[string][]byte, error) {
 		"Namespace":  manifests.DefaultNamespace,
 		"Options":    d,
 	}
+
 	err := fs.WalkDir(files, "files", func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
+
 		text, err := files.ReadFile(path)
 		if err != nil {
 			return err
 		}
+
 		t, err := template.New(path).Delims("[[", "]]").Option("missingkey=error").Parse(string(text))
 		if err != nil {
 			return err
 		}
+
 		var b bytes.Buffer
 		if err := t.Execute(&b, defaults); err != nil {
 			return err
 		}
+
 		out[strings.TrimPrefix(path, "files/")] = b.Bytes()
+
 		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("write the chart: %w", err)
 	}
+
 	templates, err := objectTemplates()
 	if err != nil {
 		return nil, fmt.Errorf("write the chart: %w", err)
 	}
+
 	for name, text := range templates {
 		out["templates/"+name] = text
 	}
+
 	return out, nil
 }

@@ -27,10 +27,12 @@ var once = sync.OnceValues(chart.Files)
 
 func chartFiles(t *testing.T) map[string][]byte {
 	t.Helper()
+
 	files, err := once()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return files
 }
 
@@ -38,22 +40,27 @@ func TestFiles_AreWhatDeployHolds(t *testing.T) {
 	t.Parallel()
 	onDisk := map[string]string{}
 	const dir = "../../../deploy/chart"
+
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
+
 		text, err := os.ReadFile(path)
 		name, _ := filepath.Rel(dir, path)
 		onDisk[filepath.ToSlash(name)] = string(text)
+
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	generated := map[string]string{}
 	for name, text := range chartFiles(t) {
 		generated[name] = string(text)
 	}
+
 	if diff := cmp.Diff(onDisk, generated); diff != "" {
 		t.Errorf("deploy/chart is not what the source gives; run make generate\n%s", diff)
 	}
@@ -135,32 +142,39 @@ const digest = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
 
 func TestChart_RendersWhatInstallApplies(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := manifests.Default()
 			c.options(&o)
+
 			if err := installation.Validate(&o); err != nil {
 				t.Fatalf("install refuses these options: %v", err)
 			}
+
 			objects, err := manifests.Render(o)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			want := map[string]any{}
 			for _, u := range objects {
 				if u.GetKind() != "Namespace" { // helm --create-namespace
 					want[u.GetKind()+" "+u.GetNamespace()+"/"+u.GetName()] = comparable(t, u)
 				}
 			}
+
 			got := map[string]any{}
 			for _, u := range render(t, o.Namespace, c.values) {
 				key := u.GetKind() + " " + u.GetNamespace() + "/" + u.GetName()
 				if got[key] != nil {
 					t.Errorf("%s is there twice", key)
 				}
+
 				got[key] = comparable(t, withoutHelm(t, u))
 			}
+
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("the chart (+) is not what install applies (-):\n%s", diff)
 			}
@@ -172,26 +186,33 @@ func TestChart_RendersWhatInstallApplies(t *testing.T) {
 // quoted in another way.
 func comparable(t *testing.T, u *unstructured.Unstructured) map[string]any {
 	t.Helper()
+
 	text, err := yaml.Marshal(u.Object)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out map[string]any
 	if err := yaml.Unmarshal(text, &out); err != nil {
 		t.Fatal(err)
 	}
+
 	if u.GetName() != manifests.SettingsName {
 		return out
 	}
+
 	var cm corev1.ConfigMap
 	if err := yaml.UnmarshalStrict(text, &cm); err != nil {
 		t.Fatal(err)
 	}
+
 	settings, err := manifests.ReadSettings(&cm)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out["data"] = settings
+
 	return out
 }
 
@@ -199,36 +220,45 @@ func comparable(t *testing.T, u *unstructured.Unstructured) map[string]any {
 func withoutHelm(t *testing.T, u *unstructured.Unstructured) *unstructured.Unstructured {
 	t.Helper()
 	u = u.DeepCopy()
+
 	labels := u.GetLabels()
 	annotations := u.GetAnnotations()
 	if !strings.HasPrefix(labels["helm.sh/chart"], chart.Name+"-") {
 		t.Errorf("%s %s does not name its chart", u.GetKind(), u.GetName())
 	}
+
 	delete(labels, "helm.sh/chart")
+
 	if u.GetKind() == "CustomResourceDefinition" {
 		if annotations["helm.sh/resource-policy"] != "keep" {
 			t.Errorf("helm uninstall would delete %s and every object of that kind", u.GetName())
 		}
+
 		delete(annotations, "helm.sh/resource-policy")
 		u.SetAnnotations(annotations)
 	} else if owner := installation.OwnerOf(u); owner == nil || owner.Tool != "Helm" {
 		t.Errorf("install and check would not see that %s %s is Helm's, but %v", u.GetKind(), u.GetName(), owner)
 	}
+
 	if labels["app.kubernetes.io/managed-by"] == "Helm" {
 		labels["app.kubernetes.io/managed-by"] = manifests.FieldManager
 	}
+
 	u.SetLabels(labels)
+
 	path := []string{"spec", "template", "metadata", "labels", "app.kubernetes.io/managed-by"}
 	if v, found, _ := unstructured.NestedString(u.Object, path...); found && v == "Helm" {
 		if err := unstructured.SetNestedField(u.Object, manifests.FieldManager, path...); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return u
 }
 
 func TestChart_LeavesTheDefinitionsToAnotherInstallation(t *testing.T) {
 	t.Parallel()
+
 	for _, u := range render(t, "elsewhere", "crds: false") {
 		if u.GetKind() == "CustomResourceDefinition" {
 			t.Errorf("%s is rendered although crds is false", u.GetName())
@@ -246,6 +276,7 @@ func TestChart_HasAValueForEveryOptionOfInstall(t *testing.T) {
 		if other, ok := names[name]; ok {
 			name = other
 		}
+
 		if _, ok := values[name]; name != "" && !ok {
 			t.Errorf("the chart has no value for the option %s", f.Name)
 		}
@@ -254,10 +285,12 @@ func TestChart_HasAValueForEveryOptionOfInstall(t *testing.T) {
 
 func load(t *testing.T, text string) map[string]any {
 	t.Helper()
+
 	out := map[string]any{}
 	if err := yaml.Unmarshal([]byte(text), &out); err != nil {
 		t.Fatalf("%v in\n%s", err, text)
 	}
+
 	return out
 }
 
@@ -269,8 +302,10 @@ func merge(base, over map[string]any) map[string]any {
 		if isMap && bothMaps {
 			v = merge(a, b)
 		}
+
 		base[k] = v
 	}
+
 	return base
 }
 
@@ -287,6 +322,7 @@ func render(t *testing.T, namespace, values string) []*unstructured.Unstructured
 	}
 	root := template.New("chart").Option("missingkey=error")
 	root.Funcs(functions(root))
+
 	names := make([]string, 0, len(files))
 	for name, text := range files {
 		if strings.HasPrefix(name, "templates/") {
@@ -294,25 +330,32 @@ func render(t *testing.T, namespace, values string) []*unstructured.Unstructured
 			names = append(names, name)
 		}
 	}
+
 	slices.Sort(names)
+
 	var out []*unstructured.Unstructured
 	for _, name := range names {
 		var b bytes.Buffer
 		if err := root.ExecuteTemplate(&b, name, context); err != nil {
 			t.Fatal(err)
 		}
+
 		if strings.HasSuffix(name, "NOTES.txt") {
 			if !strings.Contains(b.String(), "namespace "+namespace) {
 				t.Errorf("the notes do not name the namespace:\n%s", b.String())
 			}
+
 			continue
 		}
+
 		objects, err := manifests.Parse(b.Bytes())
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", name, err, b.String())
 		}
+
 		out = append(out, objects...)
 	}
+
 	return out
 }
 
@@ -327,12 +370,15 @@ func functions(root *template.Template) template.FuncMap {
 				out = append(out, text(item))
 			}
 		}
+
 		return out
 	}
+
 	return template.FuncMap{
 		"include": func(name string, data any) (string, error) {
 			var b strings.Builder
 			err := root.ExecuteTemplate(&b, name, data)
+
 			return b.String(), err
 		},
 		"toYaml": func(v any) (string, error) {
@@ -348,6 +394,7 @@ func functions(root *template.Template) template.FuncMap {
 			if text(v) == "" {
 				return d
 			}
+
 			return v
 		},
 		"replace":   func(old, new, s string) string { return strings.ReplaceAll(s, old, new) },

@@ -35,6 +35,7 @@ type administrator struct {
 // plugin runs a call of the plugin. The cluster has no nodes, so it does not wait for the controllers.
 func (a administrator) plugin(t *testing.T, line string) {
 	t.Helper()
+
 	s, _, out, errOut := iostreams.Test()
 	args := append(
 		strings.Fields(strings.TrimPrefix(line, "kubectl mssql ")), "--wait=false", "--kubeconfig", a.Kubeconfig,
@@ -48,16 +49,19 @@ var operatorKey = client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: 
 
 func (a administrator) operator(t *testing.T) *appsv1.Deployment {
 	t.Helper()
+
 	d := &appsv1.Deployment{}
 	if err := a.Client.Get(t.Context(), operatorKey, d); err != nil {
 		t.Fatal(err)
 	}
+
 	return d
 }
 
 // rollOut reports the operator's Deployment as ready once it exists, as Kubernetes' controllers would.
 func (a administrator) rollOut(ctx context.Context) error {
 	d := &appsv1.Deployment{}
+
 	err := wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 		err := a.Client.Get(ctx, operatorKey, d)
 		return err == nil, client.IgnoreNotFound(err)
@@ -65,8 +69,10 @@ func (a administrator) rollOut(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	n := *d.Spec.Replicas
 	owner := metav1.NewControllerRef(d, appsv1.SchemeGroupVersion.WithKind("Deployment"))
+
 	set := &appsv1.ReplicaSet{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:       d.Namespace,
@@ -79,6 +85,7 @@ func (a administrator) rollOut(ctx context.Context) error {
 	if err := a.Client.Create(ctx, set); err != nil {
 		return err
 	}
+
 	set.Status = appsv1.ReplicaSetStatus{
 		ObservedGeneration:   set.Generation,
 		Replicas:             n,
@@ -89,6 +96,7 @@ func (a administrator) rollOut(ctx context.Context) error {
 	if err := a.Client.Status().Update(ctx, set); err != nil {
 		return err
 	}
+
 	d.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Generation,
 		Replicas:           n,
@@ -100,11 +108,13 @@ func (a administrator) rollOut(ctx context.Context) error {
 			{Type: appsv1.DeploymentProgressing, Status: "True", Reason: "NewReplicaSetAvailable"},
 		},
 	}
+
 	return a.Client.Status().Update(ctx, d)
 }
 
 func TestReadme_ShowsTheCommandsOfTheInstallationPage(t *testing.T) {
 	t.Parallel()
+
 	page := printed.Commands(released(printed.Read(t, installationPage)), "helm install ")
 	if readme := printed.Commands(string(chartFiles(t)["README.md"]), "helm install "); len(page) == 0 ||
 		!slices.Equal(page, readme) {
@@ -124,6 +134,7 @@ func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 		documented := func(begin string) string { return released(printed.Command(t, installationPage, begin)) }
 		managedByHelm := func(want bool) {
 			t.Helper()
+
 			if owner := installation.OwnerOf(a.operator(t)); (owner != nil) != want {
 				t.Errorf("the operator is managed by %v", owner)
 			}
@@ -132,9 +143,11 @@ func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 		ready := make(chan error, 1)
 		go func() { ready <- a.rollOut(t.Context()) }()
 		a.Run(t, documented("helm install .*--create-namespace"))
+
 		if err := <-ready; err != nil {
 			t.Fatal(err)
 		}
+
 		a.Run(t, documented("helm uninstall kubectl-mssql")+" && kubectl delete crd --all")
 
 		a.plugin(t, "kubectl mssql install --preflight=false")
@@ -143,11 +156,14 @@ func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 		installed := a.operator(t)
 		notes := a.Run(t, documented("helm install .*# Helm "+h.major))
 		managedByHelm(true)
+
 		upgrades := printed.Commands(released(notes), "helm upgrade ")
 		if len(upgrades) != 1 {
 			t.Fatalf("the notes have no command for an upgrade:\n%s", notes)
 		}
+
 		a.Run(t, upgrades[0]+" --set replicas=3"+map[string]string{"4": " --force-conflicts"}[h.major])
+
 		if d := a.operator(t); d.UID != installed.UID || *d.Spec.Replicas != 3 {
 			t.Errorf("the Deployment %s has %d replicas, want %s with 3", d.UID, *d.Spec.Replicas, installed.UID)
 		}
@@ -155,6 +171,7 @@ func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 		a.Run(t, documented("helm uninstall kubectl-mssql"))
 		a.plugin(t, documented("kubectl mssql install --preflight"))
 		managedByHelm(false)
+
 		if got := a.Run(t, "kubectl get"+uid); got != group {
 			t.Errorf("the group is %s, and was %s", got, group)
 		}

@@ -42,16 +42,20 @@ func eachHelm(t *testing.T, test func(t *testing.T, h helm)) {
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", own, err, errOut)
 		}
+
 		versions = []string{strings.TrimPrefix(string(out), "v")}
 	}
+
 	for _, v := range versions {
 		t.Run(v, func(t *testing.T) {
 			t.Parallel()
+
 			h := helm{program: own}
 			h.major, _, _ = strings.Cut(v, ".")
 			if own == "" {
 				h.program = filepath.Join(clients.Conda(t, "kubernetes-helm="+v), "helm")
 			}
+
 			test(t, h)
 		})
 	}
@@ -69,12 +73,14 @@ func (h helm) run(t *testing.T, values string, args ...string) (stdout, stderr [
 	cmd.Stdout = &out
 	cmd.Stderr = &errOut
 	err = cmd.Run()
+
 	return out.Bytes(), errOut.Bytes(), err
 }
 
 // template renders the archive as for a cluster of that version.
 func (h helm) template(t *testing.T, archive, namespace, kubernetes, values string) (stdout, stderr []byte, err error) {
 	t.Helper()
+
 	return h.run(t, values, "template", "operator", archive, "--namespace", namespace, "--kube-version", kubernetes,
 		"--values", "-")
 }
@@ -84,14 +90,17 @@ var packOnce = sync.OnceValues(chart.Package)
 // packed is the released archive.
 func packed(t *testing.T) string {
 	t.Helper()
+
 	b, err := packOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(t.TempDir(), "chart.tgz")
 	if err := os.WriteFile(path, b, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
@@ -103,22 +112,28 @@ func TestCI_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 				t.Parallel()
 				o := manifests.Default()
 				c.options(&o)
+
 				out, errOut, err := h.template(t, archive, o.Namespace, "1.36.0", c.values)
 				if err != nil {
 					t.Fatalf("%v\n%s", err, errOut)
 				}
+
 				objects, err := manifests.Parse(out)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				want := map[string]any{}
 				got := map[string]any{}
+
 				for _, u := range render(t, o.Namespace, c.values) {
 					want[u.GetKind()+" "+u.GetNamespace()+"/"+u.GetName()] = u.Object
 				}
+
 				for _, u := range objects {
 					got[u.GetKind()+" "+u.GetNamespace()+"/"+u.GetName()] = u.Object
 				}
+
 				if diff := cmp.Diff(want, got); diff != "" {
 					t.Errorf("Helm (+) renders something else than the test's functions (-):\n%s", diff)
 				}
@@ -150,6 +165,7 @@ func TestCI_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 		} {
 			t.Run(values, func(t *testing.T) {
 				t.Parallel()
+
 				_, errOut, err := h.template(t, archive, manifests.DefaultNamespace, "1.36.0", values)
 				if err == nil || !strings.Contains(string(errOut), complaint) {
 					t.Errorf("%v: %s", err, errOut)
@@ -166,6 +182,7 @@ func TestCI_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 			!strings.Contains(string(errOut), "kubeVersion") {
 			t.Errorf("%v: %s", err, errOut)
 		}
+
 		if _, errOut, err := h.template(t, archive, "any", "1.30.0", ""); err != nil {
 			t.Errorf("%v: %s", err, errOut)
 		}
@@ -190,14 +207,17 @@ func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 		if m == nil {
 			t.Fatalf("%s does not show the chart as a dependency", installationPage)
 		}
+
 		parent := t.TempDir()
 		if err := os.Mkdir(filepath.Join(parent, "charts"), 0o750); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := os.Rename(packed(t),
 			filepath.Join(parent, "charts", released("kubectl-mssql-VERSION.tgz"))); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := os.WriteFile(
 			filepath.Join(parent, "Chart.yaml"),
 			[]byte("apiVersion: v2\nname: platform\nversion: 1.0.0\n"+released(m[1])),
@@ -205,6 +225,7 @@ func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		for values, want := range map[string]bool{
 			"{}":                              true,
 			"kubectl-mssql: {enabled: true}":  true,
@@ -220,14 +241,17 @@ func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 
 func TestPackage_IsTheSameEveryTime(t *testing.T) {
 	t.Parallel()
+
 	a, err := chart.Package()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b, err := chart.Package()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !bytes.Equal(a, b) {
 		t.Error("two archives of the same chart differ")
 	}

@@ -144,19 +144,23 @@ func markBlocks(node any) any {
 			if k == labelManagedBy && v == manifests.FieldManager {
 				out[k] = markService
 			}
+
 			for _, b := range blocks {
 				if b.key == k && reflect.DeepEqual(b.value, v) {
 					out[k] = b.mark
 				}
 			}
 		}
+
 		return out
 	case []any:
 		out := make([]any, len(n))
 		for i, v := range n {
 			out[i] = markBlocks(v)
 		}
+
 		return out
 	}
+
 	return node
 }

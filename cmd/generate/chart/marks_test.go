@@ -10,6 +10,7 @@ import (
 
 func TestMarked_MarksEveryOption(t *testing.T) {
 	t.Parallel()
+
 	o := reflect.ValueOf(marked())
 	for i := range o.NumField() {
 		// Patches change what they like: no value can stand for them.
@@ -21,6 +22,7 @@ func TestMarked_MarksEveryOption(t *testing.T) {
 
 func TestObjectTemplate_ReplacesOrRefusesEveryMark(t *testing.T) {
 	t.Parallel()
+
 	object := func(value any) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "v1",

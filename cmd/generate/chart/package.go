@@ -17,11 +17,14 @@ func Package() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var b bytes.Buffer
+
 	zw, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
 	if err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
+
 	tw := tar.NewWriter(zw)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		h := &tar.Header{
@@ -35,15 +38,19 @@ func Package() ([]byte, error) {
 		if err := tw.WriteHeader(h); err != nil {
 			return nil, fmt.Errorf("pack the chart: %s: %w", name, err)
 		}
+
 		if _, err := tw.Write(files[name]); err != nil {
 			return nil, fmt.Errorf("pack the chart: %s: %w", name, err)
 		}
 	}
+
 	if err := tw.Close(); err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
+
 	if err := zw.Close(); err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
+
 	return b.Bytes(), nil
 }

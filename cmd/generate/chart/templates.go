@@ -22,12 +22,15 @@ func objectTemplates() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	clusterWide := marked()
 	clusterWide.WatchNamespaces = nil
+
 	wide, err := manifests.Render(clusterWide)
 	if err != nil {
 		return nil, err
 	}
+
 	inWide := identities(wide)
 	inFull := identities(full)
 	// optional objects are there with one value only.
@@ -38,24 +41,30 @@ func objectTemplates() (map[string][]byte, error) {
 	} {
 		o := marked()
 		without(&o)
+
 		rest, err := manifests.Render(o)
 		if err != nil {
 			return nil, err
 		}
+
 		optional[value] = identities(rest)
 	}
 
 	out := map[string][]byte{}
+
 	add := func(u *unstructured.Unstructured, before, after string) error {
 		text, err := objectTemplate(u)
 		if err != nil {
 			return fmt.Errorf("%s %s: %w", u.GetKind(), u.GetName(), err)
 		}
+
 		name := fileName(u)
 		if out[name] == nil {
 			out[name] = []byte(generated)
 		}
+
 		out[name] = append(out[name], before+"---\n"+text+after...)
+
 		return nil
 	}
 	for _, u := range full {
@@ -82,18 +91,22 @@ func objectTemplates() (map[string][]byte, error) {
 			return nil, fmt.Errorf("%s %s depends on the watched namespaces in a way that the chart does not know",
 				u.GetKind(), u.GetName())
 		}
+
 		if err := add(u, before, after); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, u := range wide {
 		if inFull[identity(u)] {
 			continue
 		}
+
 		if err := add(u, "{{- if not $.Values.watchNamespaces }}\n", "{{- end }}\n"); err != nil {
 			return nil, err
 		}
 	}
+
 	return out, nil
 }
 
@@ -109,6 +122,7 @@ func fileName(u *unstructured.Unstructured) string {
 		if manifests.IsDashboard(u) {
 			return "dashboards.yaml"
 		}
+
 		return "settings.yaml"
 	case "PodMonitor", "PrometheusRule":
 		return "monitoring.yaml"
@@ -126,40 +140,49 @@ func identities(objects []*unstructured.Unstructured) map[string]bool {
 	for _, u := range objects {
 		out[identity(u)] = true
 	}
+
 	return out
 }
 
 // objectTemplate is one object with expressions in place of the marks.
 func objectTemplate(u *unstructured.Unstructured) (string, error) {
 	u = u.DeepCopy()
+
 	labels := u.GetLabels()
 	if labels == nil {
 		labels = map[string]string{}
 	}
+
 	labels["helm.sh/chart"] = markChart
 	u.SetLabels(labels)
+
 	if u.GetKind() == "CustomResourceDefinition" {
 		annotations := u.GetAnnotations()
 		if annotations == nil {
 			annotations = map[string]string{}
 		}
+
 		// Groups and their definitions outlive the operator, as with uninstall.
 		annotations["helm.sh/resource-policy"] = "keep"
 		u.SetAnnotations(annotations)
 	}
+
 	if u.GetName() == manifests.SettingsName {
 		if err := markSettings(u); err != nil {
 			return "", err
 		}
 	}
+
 	object, ok := markBlocks(u.Object).(map[string]any)
 	if !ok {
 		return "", fmt.Errorf("it is not a map")
 	}
+
 	text, err := yaml.Marshal(object)
 	if err != nil {
 		return "", err
 	}
+
 	return expressions(string(text))
 }
 
@@ -169,21 +192,26 @@ func markSettings(u *unstructured.Unstructured) error {
 	if err != nil {
 		return err
 	}
+
 	for key, text := range data {
 		if key == "version" {
 			data[key] = markVersion
 			continue
 		}
+
 		var options map[string]any
 		if yaml.Unmarshal([]byte(text), &options) != nil || options == nil {
 			continue
 		}
+
 		inner, err := yaml.Marshal(markBlocks(options))
 		if err != nil {
 			return err
 		}
+
 		data[key] = string(inner)
 	}
+
 	return unstructured.SetNestedStringMap(u.Object, data, "data")
 }
 
@@ -195,6 +223,7 @@ func expressions(text string) (string, error) {
 		// What a description says in braces is not for Helm.
 		line = strings.ReplaceAll(line, "{{", `{{ "{{" }}`)
 		indent := line[:len(line)-len(strings.TrimLeft(line, " "))]
+
 		key, value, isKey := strings.Cut(strings.TrimSpace(line), ": ")
 		i := slices.IndexFunc(blocks, func(bl block) bool { return isKey && bl.key == key && bl.mark == value })
 		switch {
@@ -209,13 +238,17 @@ func expressions(text string) (string, error) {
 				if strings.HasSuffix(line, " "+s.mark) {
 					line = strings.TrimSuffix(line, s.mark) + "{{ " + s.expression + s.quoted + " }}"
 				}
+
 				line = strings.ReplaceAll(line, s.mark, "{{ "+s.expression+" }}")
 			}
 		}
+
 		if strings.Contains(line, markPrefix) {
 			return "", fmt.Errorf("no expression is known for %q", strings.TrimSpace(line))
 		}
+
 		b.WriteString(line + "\n")
 	}
+
 	return b.String(), nil
 }

@@ -22,7 +22,9 @@ func Completions(root *cobra.Command) (map[string]string, error) {
 		if err := write(&b); err != nil {
 			return nil, fmt.Errorf("write %s: %w", name, err)
 		}
+
 		out[name] = b.String()
 	}
+
 	return out, nil
 }

@@ -11,6 +11,7 @@ import (
 // such as "kubectl-mssql 0.1.0"; date is the release's day, or empty.
 func Man(root *cobra.Command, source, date string) map[string]string {
 	out := map[string]string{}
+
 	pages := Pages(root)
 	shared := SharedFlags(root)
 	for i, p := range pages {
@@ -18,8 +19,10 @@ func Man(root *cobra.Command, source, date string) map[string]string {
 		if i > 0 {
 			all = nil // they stand in the page of the program
 		}
+
 		out[file(p.Path)+".1"] = man(p, all, source, date)
 	}
+
 	return out
 }
 
@@ -36,37 +39,49 @@ func man(p Page, shared []Flag, source, date string) string {
 	)
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(file(p.Path)), roff(p.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(p.Use))
+
 	text := p.Long
 	if text == "" {
 		text = p.Short + "."
 	}
+
 	b.WriteString(".SH DESCRIPTION\n")
+
 	for i, para := range strings.Split(text, "\n\n") {
 		if i > 0 {
 			b.WriteString(".PP\n")
 		}
+
 		b.WriteString(lines(para))
 	}
+
 	if len(p.Aliases) > 0 {
 		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", roff(strings.Join(p.Aliases, ", ")))
 	}
+
 	for _, g := range p.Flags {
 		manFlags(&b, strings.ToUpper(g.Title), g.Flags)
 	}
+
 	manFlags(&b, "FLAGS OF EVERY VERB", shared)
+
 	if p.Example != "" {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", lines(p.Example))
 	}
+
 	if p.Need != nil {
 		b.WriteString(".SH PERMISSIONS\n")
+
 		if len(p.Need.Rules) == 0 {
 			fmt.Fprintf(&b, "%s.\n", roff(p.Need.None))
 		}
+
 		for _, r := range p.Need.Rules {
 			note := ""
 			if r.Optional {
 				note = " (optional)"
 			}
+
 			fmt.Fprintf(
 				&b,
 				".TP\n.B %s\n%s, %s%s\n",
@@ -77,21 +92,26 @@ func man(p Page, shared []Flag, source, date string) string {
 			)
 		}
 	}
+
 	var see []string
 	if p.Parent != "" {
 		see = append(see, p.Parent)
 	}
+
 	see = append(see, p.Children...)
 	if len(see) > 0 {
 		b.WriteString(".SH SEE ALSO\n")
+
 		for i, s := range see {
 			comma := ","
 			if i == len(see)-1 {
 				comma = ""
 			}
+
 			fmt.Fprintf(&b, ".BR %s (1)%s\n", roff(file(s)), comma)
 		}
 	}
+
 	return b.String()
 }
 
@@ -99,19 +119,24 @@ func manFlags(b *strings.Builder, title string, flags []Flag) {
 	if len(flags) == 0 {
 		return
 	}
+
 	fmt.Fprintf(b, ".SH %s\n", title)
+
 	for _, f := range flags {
 		name := "--" + f.Name
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", " + name
 		}
+
 		if f.Value != "" {
 			name += " " + f.Value
 		}
+
 		def := ""
 		if f.Default != "" {
 			def = " (default " + f.Default + ")"
 		}
+
 		fmt.Fprintf(b, ".TP\n.B %s\n%s", roff(name), lines(f.Usage+def))
 	}
 }
@@ -125,8 +150,10 @@ func lines(s string) string {
 		if strings.HasPrefix(l, ".") || strings.HasPrefix(l, "'") {
 			l = `\&` + l
 		}
+
 		b.WriteString(l + "\n")
 	}
+
 	return b.String()
 }
 

@@ -61,6 +61,7 @@ func Pages(root *cobra.Command) []Page {
 		}
 	}
 	walk(root)
+
 	return out
 }
 
@@ -72,9 +73,12 @@ func children(cmd *cobra.Command) []*cobra.Command {
 		if c.Hidden || c.Deprecated != "" || c.Name() == "help" || c.IsAdditionalHelpTopicCommand() {
 			continue
 		}
+
 		out = append(out, c)
 	}
+
 	slices.SortFunc(out, func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
+
 	return out
 }
 
@@ -91,19 +95,24 @@ func page(cmd *cobra.Command, shared map[string]bool) Page {
 	if cmd.HasParent() {
 		p.Parent = cmd.Parent().CommandPath()
 	}
+
 	for _, g := range help.Groups(cmd, func(f *pflag.Flag) bool { return shared[f.Name] }) {
 		group := FlagGroup{Title: g.Title}
 		for _, f := range g.Flags {
 			group.Flags = append(group.Flags, flag(f))
 		}
+
 		p.Flags = append(p.Flags, group)
 	}
+
 	for _, c := range children(cmd) {
 		p.Children = append(p.Children, c.CommandPath())
 	}
+
 	if need, ok := rights.Of(cmd); ok && len(p.Children) == 0 {
 		p.Need = &need
 	}
+
 	return p
 }
 
@@ -120,12 +129,14 @@ func SharedFlags(root *cobra.Command) []Flag {
 				out = append(out, flag(f))
 			}
 		})
+
 		for _, c := range children(cmd) {
 			walk(c)
 		}
 	}
 	walk(root)
 	slices.SortFunc(out, func(a, b Flag) int { return strings.Compare(a.Name, b.Name) })
+
 	return out
 }
 
@@ -134,6 +145,7 @@ func sharedFlags() map[string]bool {
 	genericclioptions.NewConfigFlags(true).AddFlags(set)
 	shared := map[string]bool{"color": true, "ascii": true, "help": true}
 	set.VisitAll(func(f *pflag.Flag) { shared[f.Name] = true })
+
 	return shared
 }
 
@@ -146,9 +158,11 @@ func flag(f *pflag.Flag) Flag {
 	case def == "[]" || (value == "" && def == "false"):
 		def = ""
 	}
+
 	if f.NoOptDefVal != "" && f.Value.Type() != "bool" && f.Value.Type() != "count" {
 		value = fmt.Sprintf("[%s]", value)
 	}
+
 	return Flag{Name: f.Name, Shorthand: f.Shorthand, Value: value, Default: def, Usage: usage}
 }
 
@@ -156,11 +170,13 @@ func groupTitle(cmd *cobra.Command) string {
 	if !cmd.HasParent() {
 		return ""
 	}
+
 	for _, g := range cmd.Parent().Groups() {
 		if g.ID == cmd.GroupID {
 			return strings.TrimSuffix(g.Title, ":")
 		}
 	}
+
 	return ""
 }
 
@@ -170,6 +186,7 @@ func dedent(s string) string {
 	for i, l := range lines {
 		lines[i] = strings.TrimRight(strings.TrimPrefix(l, "  "), " ")
 	}
+
 	return strings.Join(lines, "\n")
 }
 

@@ -44,31 +44,40 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 
 ## Verbs
 `)
+
 	for _, p := range Pages(root) {
 		if p.Need == nil {
 			continue
 		}
+
 		role := "`kubectl-mssql-" + string(p.Need.Level) + "`"
 		if p.Need.Level == rights.Install {
 			role = "`cluster-admin`"
 		}
+
 		if len(p.Need.Rules) == 0 {
 			continue
 		}
+
 		fmt.Fprintf(&b, "\n### %s\n\nRole: %s\n\n", p.Path, role)
 		permissions(&b, *p.Need)
 	}
+
 	b.WriteString("\n## The operator\n")
+
 	for _, set := range manifests.Permissions() {
 		fmt.Fprintf(&b, "\n### %s\n\n| Verbs | Resources | Why |\n| --- | --- | --- |\n", set.Where)
+
 		for _, r := range set.Rules {
 			var names []string
 			for _, res := range r.Resources {
 				names = append(names, "`"+rights.Rule{Group: r.Groups[0], Resource: res}.Name()+"`")
 			}
+
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(r.Verbs, ", "), strings.Join(names, ", "), cell(r.Why))
 		}
 	}
+
 	return toc.Add(b.String())
 }
 
@@ -93,15 +102,19 @@ func Roles() (map[string]string, error) {
 			"the second with a ClusterRoleBinding,\n")
 		b.WriteString("# and the third with a RoleBinding in the namespace of the operator. What they give: " +
 			"docs/concepts/security.md.\n")
+
 		for _, r := range roles {
 			text, err := yaml.Marshal(r)
 			if err != nil {
 				return nil, fmt.Errorf("write the role %s: %w", r.Name, err)
 			}
+
 			b.WriteString("---\n" + string(text))
 		}
+
 		out[name+".yaml"] = b.String()
 	}
+
 	return out, nil
 }
 
@@ -123,5 +136,6 @@ func clusterRole(name string, rules []rights.Rule) *rbacv1.ClusterRole {
 			Verbs:     rule.Verbs,
 		})
 	}
+
 	return r
 }

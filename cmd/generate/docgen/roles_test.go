@@ -14,10 +14,12 @@ import (
 // eachRule visits the rules of the ready-made roles whose name fits.
 func eachRule(t *testing.T, fits func(role string) bool, visit func(role, resource string, verbs []string)) {
 	t.Helper()
+
 	files, err := docgen.Roles()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	seen := 0
 	for _, text := range files {
 		for _, doc := range strings.Split(text, "---\n")[1:] {
@@ -25,6 +27,7 @@ func eachRule(t *testing.T, fits func(role string) bool, visit func(role, resour
 			if err := yaml.Unmarshal([]byte(doc), &role); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, rule := range role.Rules {
 				for _, resource := range rule.Resources {
 					if fits(role.Name) {
@@ -35,6 +38,7 @@ func eachRule(t *testing.T, fits func(role string) bool, visit func(role, resour
 			}
 		}
 	}
+
 	if seen == 0 {
 		t.Fatal("no role fits")
 	}

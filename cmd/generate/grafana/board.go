@@ -30,6 +30,7 @@ func source() common.DataSourceRef {
 // variable offers the values of a label.
 func variable(name, title, series, label string) *dashboard.QueryVariableBuilder {
 	query := "label_values(" + series + ", " + label + ")"
+
 	return dashboard.NewQueryVariableBuilder(name).Label(title).Datasource(source()).
 		Query(dashboard.StringOrMap{String: &query}).Definition(query).
 		Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortAlphabeticalAsc)
@@ -52,19 +53,24 @@ func (b board) build() (dashboard.Dashboard, error) {
 			Tags([]string{product}).
 			KeepTime(true)).
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus"))
+
 	for _, v := range b.variables {
 		d.WithVariable(v)
 	}
+
 	for _, r := range b.rows {
 		d.WithRow(dashboard.NewRowBuilder(r.title))
+
 		for _, p := range r.panels {
 			d.WithPanel(p)
 		}
 	}
+
 	built, err := d.Build()
 	for i := range built.Links {
 		built.Links[i].Placement = nil // the SDK's default hides the link in a menu
 	}
+
 	for i, p := range built.Panels {
 		if id := uint32(i + 1); p.Panel != nil {
 			p.Panel.Id = &id
@@ -72,5 +78,6 @@ func (b board) build() (dashboard.Dashboard, error) {
 			p.RowPanel.Id = id
 		}
 	}
+
 	return built, err
 }

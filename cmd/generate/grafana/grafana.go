@@ -15,6 +15,7 @@ func Write(dir string) error {
 			return fmt.Errorf("write the dashboard %s: %w", b.name, err)
 		}
 	}
+
 	return nil
 }
 
@@ -23,9 +24,11 @@ func write(path string, b board) error {
 	if err != nil {
 		return err
 	}
+
 	text, err := json.MarshalIndent(d, "", "  ")
 	if err != nil {
 		return err
 	}
+
 	return os.WriteFile(path, append(text, '\n'), 0o644)
 }

@@ -64,6 +64,7 @@ func groups() board {
 
 func groupFigures() []panel {
 	bad := func(color string) *dashboard.ThresholdsConfigBuilder { return colors(from(0, "green"), from(1, color)) }
+
 	return []panel{
 		figure("Groups", "Availability groups that the operator reports. Unknown while no controller is the leader.",
 			none, "count("+ofGroups("group_phase", "", "")+")"),
@@ -85,6 +86,7 @@ func groupFigures() []panel {
 func groupList() panel {
 	const toServer = "/d/" + product + "-server?${datasource:queryparam}&${__url_time_range}" +
 		"&var-namespace=${__data.fields.namespace}&var-group=${__data.fields.group}&var-pod=${__value.raw}"
+
 	return list("Groups",
 		"Each group now. The name of the primary opens its server. The operator checks a healthy group once a minute.",
 		column{expr: ofGroups("group_phase", ", phase", "")},
@@ -118,6 +120,7 @@ func groupList() panel {
 
 func failover() row {
 	const group = "{{namespace}}/{{group}}"
+
 	return row{
 		title: "Failover",
 		panels: []panel{
@@ -161,6 +164,7 @@ func replication() row {
 			legend: replica,
 		}
 	}
+
 	return row{
 		title: "Replication",
 		panels: []panel{

@@ -30,6 +30,7 @@ func overTime(lines ...line) []cog.Builder[variants.Dataquery] {
 	for i, l := range lines {
 		out = append(out, query(i, l.expr).LegendFormat(l.legend).Range().Interval("30s"))
 	}
+
 	return out
 }
 
@@ -114,6 +115,7 @@ func words(all ...word) []dashboard.ValueMapping {
 	for i, w := range all {
 		m.Options[w.value] = dashboard.ValueMappingResult{Text: &w.text, Color: &w.color, Index: new(int32(i))}
 	}
+
 	return []dashboard.ValueMapping{{ValueMap: m}}
 }
 
@@ -140,20 +142,25 @@ func list(title, description string, columns ...column) *table.PanelBuilder {
 	o := organize{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
 	for i, c := range columns {
 		t.WithTarget(query(i, c.expr).Instant().Format(prometheus.PromQueryFormatTable))
+
 		value := "Value"
 		if len(columns) > 1 {
 			value += " #" + refID(i)
 		}
+
 		if c.title == "" {
 			o.Exclude[value] = true
 			continue
 		}
+
 		o.Rename[value] = c.title
 		t.OverrideByName(c.title, []dashboard.DynamicConfigValue{{Id: "unit", Value: c.unit}})
 	}
+
 	if len(columns) > 1 {
 		t.WithTransformation(dashboard.DataTransformerConfig{Id: "merge", Options: struct{}{}})
 	}
+
 	return t.WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: o})
 }
 

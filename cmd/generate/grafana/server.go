@@ -44,6 +44,7 @@ func overview() row {
 	databases := "sum(" + gauge("mssql_database_state", "database, state") + ")"
 	notOnline := "sum(max by (database, state) (" + ofPod("mssql_database_state", `, state!="ONLINE"`) + ")) or 0 * " +
 		databases
+
 	return row{
 		title: "Overview",
 		panels: []panel{
@@ -119,6 +120,7 @@ func memory() row {
 
 func storage() row {
 	const by, legend = "db, operation", "{{db}} {{operation}}"
+
 	return row{
 		title: "I/O",
 		panels: []panel{
@@ -177,6 +179,7 @@ func backups() row {
 		}
 	}
 	spool := of("mssql_backup_spool_bytes", "")
+
 	return row{
 		title: "Backups of the group or instance",
 		panels: []panel{

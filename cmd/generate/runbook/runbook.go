@@ -23,6 +23,7 @@ The same text without a browser: ` + "`kubectl mssql explain CODE`" +
 
 This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes it.
 `)
+
 	titles := []struct {
 		area  reasons.Area
 		title string
@@ -42,22 +43,27 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 			if e.Area() != t.area {
 				continue
 			}
+
 			if first {
 				fmt.Fprintf(&b, "\n## %s\n", t.title)
 				first = false
 			}
+
 			fmt.Fprintf(&b, "\n### %s\n%s · **%s.** %s\n", e.Name, e.Code, e.Title, e.Summary)
 			bullets(&b, "Look", e.Look)
 			bullets(&b, "Do", e.Do)
 		}
 	}
+
 	b.WriteString("\n## Errors of SQL Server\nWhat these errors mean in a group. " +
 		"`kubectl mssql explain Msg 976` prints the same text.\n")
+
 	for _, e := range reasons.ServerErrors() {
 		fmt.Fprintf(&b, "\n### %s\n**%s.** %s\n", e.Code, e.Title, e.Summary)
 		bullets(&b, "Look", e.Look)
 		bullets(&b, "Do", e.Do)
 	}
+
 	return toc.Add(b.String())
 }
 
@@ -65,11 +71,14 @@ func bullets(b *strings.Builder, title string, lines []string) {
 	if len(lines) == 0 {
 		return
 	}
+
 	if len(lines) == 1 {
 		fmt.Fprintf(b, "\n**%s:** %s\n", title, code(lines[0]))
 		return
 	}
+
 	fmt.Fprintf(b, "\n**%s:**\n\n", title)
+
 	for _, l := range lines {
 		fmt.Fprintf(b, "- %s\n", code(l))
 	}
@@ -80,14 +89,17 @@ func code(line string) string {
 	if strings.Contains(line, "`") {
 		return line
 	}
+
 	at := 0
 	if i := strings.LastIndex(line, ": "); i >= 0 {
 		at = i + len(": ")
 	}
+
 	for _, program := range []string{"kubectl ", "oc ", "ALTER "} {
 		if strings.HasPrefix(line[at:], program) {
 			return line[:at] + "`" + line[at:] + "`"
 		}
 	}
+
 	return line
 }

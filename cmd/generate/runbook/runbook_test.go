@@ -17,6 +17,7 @@ var update = flag.Bool("update", false, "rewrite docs/runbooks/README.md")
 // A line is a command, ends with one, or has it between backticks: people paste what follows the colon.
 func TestCommandsCanBePasted(t *testing.T) {
 	t.Parallel()
+
 	for line, want := range map[string]string{
 		"kubectl get nodes": "`kubectl get nodes`",
 		"If its node is off: kubectl taint node NODE a=b": "If its node is off: `kubectl taint node NODE a=b`",
@@ -27,6 +28,7 @@ func TestCommandsCanBePasted(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
+
 	for _, e := range reasons.All() {
 		for _, l := range slices.Concat(e.Look, e.Do) {
 			if marked := code(l); (strings.Contains(l, "kubectl ") && !strings.Contains(marked, "`")) ||
@@ -39,18 +41,22 @@ func TestCommandsCanBePasted(t *testing.T) {
 
 func TestRunbook_IsGenerated(t *testing.T) {
 	t.Parallel()
+
 	const file = "../../../docs/runbooks/README.md"
 	got := Markdown()
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
+
 		return
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(string(want), got); diff != "" {
 		t.Errorf("%s is not what pkg/messages/reasons says; make golden writes it\n%s", file, diff)
 	}

@@ -26,11 +26,14 @@ func Add(page string) string {
 	if len(found) == 0 {
 		return page
 	}
+
 	links := make([]string, len(found))
 	for i, at := range found {
 		title := page[at[2]:at[3]]
 		links[i] = fmt.Sprintf("[%s](#%s)", title, Anchor(title))
 	}
+
 	first := found[0][0]
+
 	return page[:first] + "**Contents:** " + strings.Join(links, " ·\n") + "\n\n" + page[first:]
 }

@@ -52,12 +52,15 @@ func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 		a.info = info
 		err = putJSON(ctx, a, infoKey, maxInfoBytes, info)
 	}
+
 	if err != nil && !errors.Is(err, ErrExists) && !isDamage(err) {
 		return nil, err
 	}
+
 	if err := a.putOnce(ctx, guideKey, guide); err != nil && !errors.Is(err, ErrExists) {
 		return nil, err
 	}
+
 	return a, nil
 }
 
@@ -68,17 +71,21 @@ func Open(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	if err == nil {
 		return a, nil
 	}
+
 	if !isDamage(err) {
 		return nil, err
 	}
+
 	for _, folder := range []string{infoKey, setsFolder, termsFolder} {
 		for _, err := range a.list(ctx, store.Query{Prefix: folder}) {
 			if err != nil {
 				return nil, err
 			}
+
 			return a, nil
 		}
 	}
+
 	return nil, &store.Error{
 		Reason:  store.ReasonNotFound,
 		Message: fmt.Sprintf("the store has no archive %s under that prefix", id),
@@ -90,12 +97,14 @@ func load(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	if err := CheckID(id); err != nil {
 		return nil, err
 	}
+
 	a := &Archive{store: s, info: Info{ID: id}}
 	info, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
 	if err == nil {
 		info.ID = id // The folder can have been copied under another name.
 		a.info = info
 	}
+
 	return a, err
 }
 
@@ -103,6 +112,7 @@ func load(ctx context.Context, s store.Store, id string) (*Archive, error) {
 func isDamage(err error) bool {
 	_, problem := errors.AsType[*Problem](err)
 	_, newer := errors.AsType[*NewerFormat](err)
+
 	return problem && !newer
 }
 
@@ -129,25 +139,31 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 		if err != nil {
 			return nil, err
 		}
+
 		id := strings.TrimSuffix(o.Key, "/")
 		if CheckID(id) != nil || !wanted(id) {
 			continue
 		}
+
 		a, err := Open(ctx, s, id)
 		if _, newer := errors.AsType[*NewerFormat](err); newer {
 			all = append(all, Summary{Info: Info{ID: id}, Err: err})
 			continue
 		}
+
 		if errors.Is(err, store.ErrNotFound) {
 			continue
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		lives, err := a.reader().lives(ctx)
 		if err != nil {
 			return nil, err
 		}
+
 		summary := Summary{Info: a.info, Databases: len(lives)}
 		for _, l := range lives {
 			summary.Newest = later(summary.Newest, l.last.finishTime())
@@ -157,8 +173,10 @@ func ListSome(ctx context.Context, s store.Store, wanted func(id string) bool) (
 				summary.UserDatabases++
 			}
 		}
+
 		all = append(all, summary)
 	}
+
 	return all, nil
 }
 
@@ -166,5 +184,6 @@ func later(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}
+
 	return a
 }

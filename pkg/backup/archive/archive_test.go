@@ -19,6 +19,7 @@ import (
 func TestWrites_NeverOverwrite(t *testing.T) {
 	t.Parallel()
 	f := empty(t)
+
 	ctx := t.Context()
 	s := f.put(set("f1", "orders", "a", 0, 1, 1))
 	for range 2 {
@@ -28,6 +29,7 @@ func TestWrites_NeverOverwrite(t *testing.T) {
 		expect(t, "creator",
 			must(archive.Create(ctx, f.store, archive.Info{ID: f.Info().ID, Name: "other"})).Info().Name, "demo")
 	}
+
 	s.Version = "other"
 	expect(t, "other content is refused", errors.Is(f.PutSet(ctx, s), archive.ErrExists), true)
 	s.ID = "f2"
@@ -41,14 +43,17 @@ func TestWrites_NeverOverwrite(t *testing.T) {
 
 func TestNames_AnyNameWorks(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	names := []string{"orders", "Orders", "a]b'c\"", "../..", "🧾", strings.Repeat("界", 128), "a_b"}
 	for i, name := range names {
 		f.put(set(fmt.Sprint("f", i), name, fmt.Sprint(i), 0, 1, 1))
 	}
+
 	for i, name := range names {
 		expect(t, name, f.steps(name, time.Time{}), fmt.Sprint("f", i))
 	}
+
 	check(archive.CheckID(archive.NewID("a-very-long-name-of-a-server")))
 	_, err := archive.Open(t.Context(), f.store, "../demo-abc123")
 	expect(t, "a path is no ID", err != nil, true)
@@ -56,6 +61,7 @@ func TestNames_AnyNameWorks(t *testing.T) {
 
 func TestPlan_NamesEachBadObject(t *testing.T) {
 	t.Parallel()
+
 	replace := func(old, with string) func([]byte) []byte {
 		return func(b []byte) []byte { return bytes.Replace(b, []byte(old), []byte(with), 1) }
 	}
@@ -86,22 +92,27 @@ func TestPlan_NamesEachBadObject(t *testing.T) {
 			}
 		}
 		spoil("d0x4")
+
 		p, err := f.plan("db0", hour(35))
 		if err != nil || ids(p.Restore) != "d0x0 l0x1 l0x2 l0x3 l0x4 l0x5 l0x6" || len(p.Problems) != 1 {
 			t.Errorf("%s: no way around the differential: %s, %v, %v", c.want, ids(p.Restore), p.Problems, err)
 		}
+
 		spoil("l0x5")
 		spoil("l0x6")
+
 		_, err = f.plan("db0", hour(35))
 		if _, ok := errors.AsType[*chain.Unreachable](err); !ok || strings.Count(err.Error(), c.want) != 3 {
 			t.Errorf("%s: not all are named: %v", c.want, err)
 		}
+
 		expect(t, c.want+": before them", f.steps("db0", hour(5)), "d0x0 l0x1")
 	}
 }
 
 func TestPlan_KnowsALossThatBeganBeforeItsFullBackup(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	for _, s := range []chain.Set{
 		set("f1", "orders", "a", 0, 1, 1),
@@ -112,6 +123,7 @@ func TestPlan_KnowsALossThatBeganBeforeItsFullBackup(t *testing.T) {
 		s.Epoch = 1
 		f.put(s)
 	}
+
 	l1 := set("l1", "orders", "a", 1, 1, 2)
 	check(f.PutTerm(t.Context(), chain.Term{
 		Epoch:         2,
@@ -127,6 +139,7 @@ func TestPlan_KnowsALossThatBeganBeforeItsFullBackup(t *testing.T) {
 			ForkPointLSN: l1.LastLSN,
 		}},
 	}))
+
 	if loss := must(f.plan("orders", hour(4))).Loss; loss == nil || !loss.Abandoned || !loss.From.Equal(hour(1)) {
 		t.Errorf("the loss is %+v", loss)
 	}
@@ -147,12 +160,14 @@ func TestPlan_IgnoresWhatLaterReleasesAdd(t *testing.T) {
 
 func TestPlan_AFailingStoreIsNoHole(t *testing.T) {
 	t.Parallel()
+
 	for _, failing := range []storetest.Op{storetest.OpList, storetest.OpGet, storetest.OpStat} {
 		f := filled(t, 2)
 		f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 			if op == failing && (strings.Contains(key, "d0x4") || strings.HasSuffix(key, "/l/")) {
 				return &store.Error{Reason: store.ReasonUnavailable}
 			}
+
 			return nil
 		}})
 		_, err := f.plan("db0", hour(35))
@@ -169,6 +184,7 @@ func TestVerifyAndTimeline_ShowRemovedObjects(t *testing.T) {
 	expect(t, "problems", len(must(f.Verify(t.Context(), p.Steps))), 2)
 	timeline, problems, err := f.Timeline(t.Context())
 	check(err)
+
 	w := timeline.Databases[0].Windows
 	if len(problems) != 2 ||
 		len(w) != 2 ||
@@ -180,6 +196,7 @@ func TestVerifyAndTimeline_ShowRemovedObjects(t *testing.T) {
 
 func TestDatabases_RenamedAndCreatedAgain(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	for _, s := range []chain.Set{
 		set("f1", "orders", "a", 0, 1, 1),
@@ -190,13 +207,16 @@ func TestDatabases_RenamedAndCreatedAgain(t *testing.T) {
 	} {
 		f.put(s)
 	}
+
 	expect(t, "the first orders", f.steps("orders", hour(1)), "f1 l1")
 	expect(t, "the second orders", f.steps("orders", time.Time{}), "f2 l4")
 	expect(t, "renamed", f.steps("sales", hour(15)), "f1 l1 l2 l3")
+
 	_, err := f.plan("orders", hour(5))
 	if u, ok := errors.AsType[*chain.Unreachable](err); !ok || !u.Before.Equal(hour(2)) || !u.After.Equal(hour(10)) {
 		t.Errorf("between the two: %v", err)
 	}
+
 	for at, want := range map[int]string{
 		1:  "dropped/c orders/a ",
 		3:  "dropped/c sales/a ",
@@ -204,22 +224,26 @@ func TestDatabases_RenamedAndCreatedAgain(t *testing.T) {
 	} {
 		all, _, err := f.DatabasesAt(t.Context(), hour(at))
 		check(err)
+
 		var got string
 		for _, l := range all {
 			got += l.Name + "/" + l.Family + map[bool]string{true: "? ", false: " "}[l.Stale]
 		}
+
 		expect(t, fmt.Sprint("at hour ", at), got, want)
 	}
 }
 
 func TestPlan_TwoServersWithOneName(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	for i := range 2 {
 		s := set(fmt.Sprint("f", i), "local", "a", i, 1, 1)
 		s.Server = fmt.Sprint("demo-", i)
 		f.put(s)
 	}
+
 	expect(t, "ambiguous", strings.Contains(f.steps("local", time.Time{}), "each had a database"), true)
 	expect(t, "chosen", ids(must(f.Plan(t.Context(), archive.Request{Database: "local", Server: "demo-0"})).Restore),
 		"f0")
@@ -231,6 +255,7 @@ func TestTail_ADamagedLogIsAHole(t *testing.T) {
 	f := empty(t)
 	d := archive.Database{Name: "orders", Family: "A"}
 	live := must(f.Tail(t.Context(), d))
+
 	damaged := set("l2", "orders", "a", 3, 2, 3)
 	damaged.Damaged = true
 	for _, s := range []chain.Set{
@@ -240,12 +265,14 @@ func TestTail_ADamagedLogIsAHole(t *testing.T) {
 		set("l3", "orders", "a", 4, 3, 4),
 	} {
 		live.Add(f.put(s))
+
 		planned := must(f.plan("orders", time.Time{})).Until
 		for _, tail := range []*archive.Tail{live, must(f.Tail(t.Context(), d))} {
 			expect(t, "until after "+s.ID, tail.Until(), planned)
 			expect(t, "hole after "+s.ID, tail.Hole() != nil, s.ID == "l3")
 		}
 	}
+
 	timeline, _, err := f.Timeline(t.Context())
 	check(err)
 	windows := timeline.Databases[0].Windows
@@ -257,6 +284,7 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 	f := empty(t)
 	d := archive.Database{Name: "orders", Family: "A"}
 	live := must(f.Tail(t.Context(), d))
+
 	diff := set("d1", "orders", "a", 7, 7, 7)
 	diff.BaseGUID = "f1"
 	for _, c := range []struct {
@@ -273,19 +301,23 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 		{set: set("l6", "orders", "a", 8, 6, 8), hole: "", until: 8},
 	} {
 		live.Add(f.put(c.set))
+
 		for _, tail := range []*archive.Tail{live, must(f.Tail(t.Context(), d))} {
 			var reason chain.Reason
 			if hole := tail.Hole(); hole != nil {
 				reason = hole.Reason
 			}
+
 			expect(t, "hole after "+c.set.ID, reason, c.hole)
 			expect(t, "until after "+c.set.ID, tail.Until(), hour(c.until))
 			expect(t, "bases", tail.HasBase("F1") && !tail.HasBase("other") && !tail.HasBase(""), true)
 		}
 	}
+
 	tail := must(f.Tail(t.Context(), d))
 	expect(t, "newest", tail.Full.ID+tail.Differential.ID+tail.Log.ID, "f1d1l6")
 	f.store.Remove(f.key("data", "f1"))
+
 	tail = must(f.Tail(t.Context(), d))
 	if tail.Full != nil ||
 		tail.HasBase("f1") ||
@@ -303,6 +335,7 @@ func TestStrays_CanBeAdopted(t *testing.T) {
 	s := must(f.plan("db0", hour(35))).Steps[2].Set
 	f.store.Remove(f.key("catalog", "l0x1"))
 	f.store.Remove(f.key("catalog", s.ID))
+
 	strays := must(f.Strays(t.Context(), d, hour(20)))
 	if len(strays) != 1 ||
 		strays[0].ID != s.ID ||
@@ -311,6 +344,7 @@ func TestStrays_CanBeAdopted(t *testing.T) {
 		!strays[0].End.Equal(s.End) {
 		t.Fatalf("strays: %+v", strays)
 	}
+
 	s.Run = "adopter"
 	s.TermSince = time.Time{}
 	s.TermStartLSN = chain.LSN{}
@@ -341,6 +375,7 @@ func TestListAndDelete(t *testing.T) {
 	ctx := t.Context()
 	f.store.Poke("demo-abc1234/archive.json", []byte(`{"formatVersion":9}`))
 	f.store.Poke("photos/cat.jpg", nil)
+
 	all := must(archive.List(ctx, f.store))
 	if len(all) != 2 ||
 		all[0].Name != "demo" ||
@@ -348,6 +383,7 @@ func TestListAndDelete(t *testing.T) {
 		!strings.Contains(fmt.Sprint(all[1].Err), "formatVersion 9") {
 		t.Errorf("archives: %+v", all)
 	}
+
 	_, err := archive.Create(ctx, f.store, archive.Info{ID: "demo-abc1234"})
 	expect(t, "a newer archive is not written", err != nil, true)
 	f.store.SetFaults(storetest.Faults{RefuseDeletes: true})
@@ -379,10 +415,12 @@ func FuzzObjects(f *testing.F) {
 
 func TestTimeline_ListsTheNewestFullBackups(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	for i := range backup.MaxFulls + 2 {
 		f.put(set(fmt.Sprint("f", i), "orders", "a", i, 1, 1))
 	}
+
 	timeline, _, err := f.Timeline(t.Context())
 	check(err)
 	d := timeline.Databases[0]

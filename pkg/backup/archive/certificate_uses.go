@@ -72,6 +72,7 @@ func (u *CertificateUses) add(set outlinedSet, freeUntil time.Time) {
 		if !known || freeUntil.Before(use.freeUntil) {
 			use.freeUntil = freeUntil
 		}
+
 		if !known || set.finish > use.last.finish {
 			use.last = set
 		}
@@ -122,6 +123,7 @@ func (a *Archive) certificateUses(ctx context.Context, folder string) (Certifica
 	if err := search.addDataBackups(ctx, folder); err != nil {
 		return CertificateUses{}, err
 	}
+
 	if err := search.addLogs(ctx, folder); err != nil {
 		return CertificateUses{}, err
 	}
@@ -287,6 +289,7 @@ func (s *certificateSearch) addManifest(e *entry, m *chain.Set, err error, freeU
 	if err != nil && store.ReasonOf(err) != store.ReasonDenied {
 		return nil, err
 	}
+
 	if m == nil {
 		return []string{"unknown"}, nil
 	}

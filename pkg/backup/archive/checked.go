@@ -34,6 +34,7 @@ func (a *Archive) FolderOf(key string) string {
 	if p := strings.Split(key, "/"); len(p) > 3 && p[0] == a.info.ID {
 		return p[2]
 	}
+
 	return ""
 }
 
@@ -41,6 +42,7 @@ func (a *Archive) FolderOf(key string) string {
 func setOf(key string) string {
 	end, rest, _ := strings.Cut(path.Base(key), "_")
 	id, _, _ := strings.Cut(rest, "_")
+
 	return end + "_" + id
 }
 
@@ -50,6 +52,7 @@ func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	for _, p := range problems {
 		hidden[setOf(p.Key)] = true
 	}
+
 	return a.edited(func(o *store.Object) bool { return !hidden[setOf(o.Key)] })
 }
 
@@ -57,35 +60,44 @@ func (a *Archive) withoutSets(problems []*Problem) *Archive {
 // failed, which no listing shows.
 func (a *Archive) CheckedTail(ctx context.Context, d Database, damaged []*Problem) (*CheckedTail, error) {
 	view := a.withoutSets(damaged)
+
 	tail, err := view.Tail(ctx, d)
 	if err != nil {
 		return nil, err
 	}
+
 	t, r := &CheckedTail{Tail: tail}, a.reader()
 	problems := slices.Concat(damaged, tail.Problems)
+
 	if t.Full != nil {
 		t.Census = Census{folder: d.Folder(), since: t.lastData().Add(-overlap), until: t.lastData()}
 		if t.Log != nil {
 			t.Census.until = later(t.Census.until, t.Log.End)
 		}
+
 		if t.Census.sets, err = r.count(ctx, t.Census); err != nil {
 			return nil, err
 		}
 	}
+
 	if missing := r.found(); len(missing) > 0 {
 		view = view.withoutSets(missing)
 		problems = append(problems, missing...)
+
 		if t.Tail, err = view.Tail(ctx, d); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, p := range problems {
 		stamp, _, _ := strings.Cut(setOf(p.Key), "_")
 		if end, err := time.Parse(timeLayout, stamp); err == nil && isDamage(p) && !end.Before(t.lastData()) {
 			t.Lost = p
 		}
 	}
+
 	t.From, err = view.reader().oldestFull(ctx, d.Folder())
+
 	return t, err
 }
 
@@ -100,6 +112,7 @@ func (r *reader) oldestFull(ctx context.Context, folder string) (time.Time, erro
 			}
 		}
 	}
+
 	return time.Time{}, err
 }
 
@@ -110,12 +123,14 @@ func (t *CheckedTail) lastData() (end time.Time) {
 			end = later(end, s.End)
 		}
 	}
+
 	return end
 }
 
 // Add records a set that was written to the archive.
 func (t *CheckedTail) Add(s chain.Set) {
 	t.Tail.Add(s)
+
 	if c := &t.Census; s.Kind != chain.Log {
 		*c = Census{}
 	} else if s.End.After(c.until) {
@@ -135,7 +150,9 @@ func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
 	if c.since.IsZero() {
 		return false
 	}
+
 	sets, err := a.reader().count(ctx, c)
+
 	return err == nil && sets == c.sets
 }
 
@@ -146,6 +163,7 @@ func (r *reader) count(ctx context.Context, c Census) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	sets, from := len(data), stemAt(c.since)
 	for _, e := range slices.Backward(data) {
 		if e.kind() == chain.Full && !e.has(flagCopyOnly) {
@@ -154,22 +172,27 @@ func (r *reader) count(ctx context.Context, c Census) (int, error) {
 			} else if base != nil {
 				sets++
 			}
+
 			break
 		}
 	}
+
 	b, objects := &builder{reader: r}, r.files(ctx, c.folder, from, nil)
 	defer objects.stop()
+
 	for e, err := range r.merged(ctx, c.folder, slices.DeleteFunc(data, func(e entry) bool {
 		return e.stem < from
 	}), from) {
 		if err != nil || e.endTime().After(c.until) {
 			return sets, err
 		}
+
 		if err := b.check(ctx, &e, objects); err == nil {
 			sets++
 		} else if err := r.note(err); err != nil {
 			return 0, err
 		}
 	}
+
 	return sets, nil
 }

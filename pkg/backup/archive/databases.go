@@ -43,11 +43,13 @@ func (r *reader) lives(ctx context.Context) ([]life, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]life, len(folders))
 	err = each(ctx, folders, func(ctx context.Context, i int, folder string) (err error) {
 		all[i], err = r.life(ctx, folder)
 		return err
 	})
+
 	return slices.DeleteFunc(all, func(l life) bool { return l.last.key == "" }), err
 }
 
@@ -56,29 +58,36 @@ func (r *reader) life(ctx context.Context, folder string) (l life, err error) {
 	if err != nil {
 		return l, err
 	}
+
 	for l.first, err = range r.merged(ctx, folder, data, "") {
 		break
 	}
+
 	if err != nil {
 		return l, err
 	}
+
 	l.data = slices.Clone(data[max(len(data)-beyond, 0):])
 	for l.last, err = range r.merged(ctx, folder, l.data, stemAt(startBefore(data, time.Time{}))) {
 		if err != nil {
 			return l, err
 		}
 	}
+
 	return l, nil
 }
 
 // Databases lists all databases of the archive, in the order of name and age, and the objects that could not be used.
 func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 	r := a.reader()
+
 	lives, err := r.lives(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	all := make([]Listed, len(lives))
+
 	err = each(ctx, lives, func(ctx context.Context, i int, l life) error {
 		for _, e := range slices.Backward(append([]entry{l.first, l.last}, l.data...)) {
 			s, err := r.manifest(ctx, &e)
@@ -91,24 +100,29 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 				}
 				all[i].named = all[i].First.Add(-time.Millisecond)
 			}
+
 			if s != nil || err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return nil, nil, err
 	}
+
 	linkRenames(all, lives)
 	all = slices.DeleteFunc(all, func(l Listed) bool { return l.Name == "" })
 	slices.SortFunc(all, func(a, b Listed) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.First.Compare(b.First)) })
+
 	for i, l := range all {
 		m := stagedName.FindStringSubmatch(l.Name)
 		all[i].Staged = m != nil && slices.ContainsFunc(all, func(o Listed) bool {
 			return o.Name != l.Name && strings.HasPrefix(o.Name, m[1]) && strings.EqualFold(o.Family, l.Family)
 		})
 	}
+
 	return all, r.found(), nil
 }
 
@@ -126,6 +140,7 @@ func linkRenames(all []Listed, lives []life) {
 				next = j
 			}
 		}
+
 		if next >= 0 && all[i].Name != "" {
 			all[i].RenamedTo, all[next].named = all[next].Name, all[i].Last
 		}
@@ -147,14 +162,17 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 	for _, l := range all {
 		newest = later(newest, l.Last)
 	}
+
 	if at.IsZero() || at.After(newest) {
 		at = newest
 	}
+
 	var then []Listed
 	for _, l := range all {
 		if !at.After(l.named) || (l.RenamedTo != "" && at.After(l.Last)) {
 			continue
 		}
+
 		l.Stale = at.Sub(l.Last) > staleWithoutLogs ||
 			(l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs)
 		i := slices.IndexFunc(then, func(o Listed) bool {
@@ -166,5 +184,6 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 			then[i] = l
 		}
 	}
+
 	return then, problems, err
 }

@@ -35,6 +35,7 @@ func (a *Archive) deleter(ctx context.Context, confirm func(context.Context) err
 	d := &deleter{archive: a, confirm: confirm}
 	d.group, d.ctx = errgroup.WithContext(ctx)
 	d.group.SetLimit(parallel)
+
 	return d
 }
 
@@ -45,27 +46,34 @@ func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 		d.denied = d.confirm(d.ctx)
 		d.confirm = nil
 	}
+
 	d.mu.Lock()
 	refused := d.refusals >= maxRefusals
 	d.mu.Unlock()
+
 	if d.denied == nil {
 		d.denied = d.ctx.Err()
 	}
+
 	if refused || d.denied != nil {
 		return false
 	}
+
 	objects = slices.Clone(objects)
 	if manifest != "" {
 		objects = slices.Insert(objects, 0, store.Object{Key: manifest})
 	}
+
 	d.group.Go(func() error {
 		for _, o := range objects {
 			if gone, err := d.remove(o, o.Key == manifest); !gone {
 				return err
 			}
 		}
+
 		return nil
 	})
+
 	return true
 }
 
@@ -73,6 +81,7 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 	err = d.archive.store.Delete(d.ctx, d.archive.Key(o.Key))
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	switch store.ReasonOf(err) {
 	case "":
 		d.done.Objects = d.done.Objects + 1
@@ -80,13 +89,16 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 		if isManifest {
 			d.done.Sets++
 		}
+
 		return true, nil
 	case store.ReasonLocked, store.ReasonDenied, store.ReasonReadOnly, store.ReasonOther:
 		if d.ctx.Err() != nil {
 			return false, err
 		}
+
 		d.refusals = d.refusals + 1
 		d.refusal = err
+
 		return false, nil
 	default:
 		return false, err
@@ -97,6 +109,7 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 func (d *deleter) finish(total *Pruned) error {
 	err := d.group.Wait()
 	total.Sets = total.Sets + d.done.Sets
+
 	total.Objects = total.Objects + d.done.Objects
 	total.Bytes = total.Bytes + d.done.Bytes
 	if d.refusal != nil {
@@ -105,9 +118,11 @@ func (d *deleter) finish(total *Pruned) error {
 			total.Notes = append(total.Notes, note)
 		}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return d.denied
 }
 
@@ -121,8 +136,10 @@ func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err err
 			return done.Objects, done.Bytes, fmt.Errorf("cannot delete archive %s: %w", a.info.ID, err)
 		}
 	}
+
 	// Parts of uploads are no objects, and keys that may delete need not be allowed to list them.
 	_, _ = a.store.AbortUploads(ctx, a.Key(dataFolder), farFuture)
+
 	return done.Objects, done.Bytes, nil
 }
 
@@ -134,7 +151,9 @@ func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) 
 			break
 		}
 	}
+
 	err = cmp.Or(d.finish(done), err)
+
 	return cmp.Or(err, d.refusal)
 }
 

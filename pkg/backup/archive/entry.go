@@ -52,6 +52,7 @@ func kindFolder(folder string, kind chain.Kind) string {
 	if kind == chain.Log {
 		return setsFolder + folder + "/l/"
 	}
+
 	return setsFolder + folder + "/d/"
 }
 
@@ -73,6 +74,7 @@ func entryOf(s *chain.Set) entry {
 	if s.Kind != chain.Log {
 		f.guid, f.base = tag(s.SetGUID), tag(s.BaseGUID)
 	}
+
 	flag := func(letter string, set bool) {
 		if set {
 			f.flags += letter
@@ -87,6 +89,7 @@ func entryOf(s *chain.Set) entry {
 	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags,
 		f.first, f.last,
 		f.fork, f.run, f.finish-f.end, f.offset, f.bytes, f.guid, f.base)
+
 	return e
 }
 
@@ -97,6 +100,7 @@ func offsetOf(s *chain.Set) int64 {
 	if s.UTCOffset != nil {
 		return int64(*s.UTCOffset)
 	}
+
 	return zoneOffset(s.Zone, s.Finish)
 }
 
@@ -108,9 +112,12 @@ func zoneOffset(name string, at time.Time) int64 {
 		if zone, err = time.LoadLocation(name); err != nil {
 			return 0
 		}
+
 		zones.Store(name, zone)
 	}
+
 	_, seconds := at.In(zone).Zone()
+
 	return int64(seconds / 60)
 }
 
@@ -122,24 +129,29 @@ const nameFields = 13
 func parseEntry(key string) (entry, error) {
 	folder, rest, _ := strings.Cut(strings.TrimPrefix(key, setsFolder), "/")
 	sub, name, _ := strings.Cut(rest, "/")
+
 	name, isJSON := strings.CutSuffix(name, ".json")
 	p := strings.SplitN(name, "_", nameFields+1)
 	if !isJSON || len(p) < nameFields || p[3] == "" {
 		return entry{}, errName
 	}
+
 	e := entry{key: key, folder: folder, stem: name[:len(p[0])+len(p[1])+len(p[2])+2]}
 	ok := true
 	number := func(text string) int64 {
 		n, err := strconv.ParseInt(text, 10, 64)
 		ok = ok && err == nil
+
 		return n
 	}
 	lsn := func(text string) chain.LSN {
 		l, err := chain.ParseLSN(text)
 		ok = ok && err == nil
+
 		return l
 	}
 	end, err := time.Parse(timeLayout, p[0])
+
 	e.facts = facts{
 		end:    end.UnixMilli(),
 		finish: end.UnixMilli() + number(p[8]),
@@ -160,6 +172,7 @@ func parseEntry(key string) (entry, error) {
 		e.bytes > maxSetBytes || e.last.Less(e.first) {
 		return entry{}, errName
 	}
+
 	return e, nil
 }
 
@@ -192,9 +205,11 @@ func (e *entry) outline(like *chain.Set) chain.Set {
 	if like.UTCOffset != nil {
 		s.UTCOffset = new(int(e.offset))
 	}
+
 	if e.has(flagSimple) {
 		s.RecoveryModel = chain.Simple
 	}
+
 	return s
 }
 
@@ -202,5 +217,6 @@ func (e *entry) outline(like *chain.Set) chain.Set {
 func tagged(s chain.Set) chain.Set {
 	s.SetGUID, s.BaseGUID, s.FirstFork, s.LastFork = tag(s.SetGUID), tag(s.BaseGUID), tag(s.FirstFork), tag(s.LastFork)
 	s.TermFork, s.Quiet.Fork = tag(s.TermFork), tag(s.Quiet.Fork)
+
 	return s
 }

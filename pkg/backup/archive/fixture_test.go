@@ -37,6 +37,7 @@ type fixture struct {
 func empty(t *testing.T) fixture {
 	t.Helper()
 	s := storetest.New()
+
 	return fixture{
 		Archive: must(archive.Create(t.Context(), s, archive.Info{ID: "demo-abc123", Name: "demo"})),
 		t:       t,
@@ -57,6 +58,7 @@ func filled(t *testing.T, days int) fixture {
 		LogInterval:   6 * time.Hour,
 		FailoverEvery: 10,
 	}
+
 	return fixture{Archive: must(archivetest.Fill(t.Context(), s, shape, 1)), t: t, store: s}
 }
 
@@ -68,6 +70,7 @@ func (f fixture) key(folder, id string) string {
 	}); i >= 0 {
 		return keys[i]
 	}
+
 	return ""
 }
 
@@ -84,6 +87,7 @@ func (f fixture) steps(name string, at time.Time) string {
 	if err != nil {
 		return err.Error()
 	}
+
 	return ids(p.Restore)
 }
 
@@ -92,6 +96,7 @@ func ids(r chain.Restore) string {
 	for _, step := range r.Steps {
 		all = append(all, step.Set.ID)
 	}
+
 	return strings.Join(all, " ")
 }
 
@@ -120,6 +125,7 @@ func set(id, name, family string, at int, first, last uint32) chain.Set {
 
 func expect[T comparable](t *testing.T, what string, got, want T) {
 	t.Helper()
+
 	if got != want {
 		t.Errorf("%s: got %v, want %v", what, got, want)
 	}

@@ -20,14 +20,17 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 		release := func() bool {
 			stopped := slices.ContainsFunc(held, func(o store.Object) bool { return !yield(o, nil) })
 			held = held[:0]
+
 			return !stopped
 		}
 		n := 0
+
 		last := ""
 		ordered := true
 		for o, err := range a.listAsStored(ctx, q) {
 			if err == nil && ordered && o.Key < last {
 				ordered = false
+
 				if n >= firstPage {
 					err = &store.Error{
 						Reason:  store.ReasonInvalid,
@@ -36,15 +39,18 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 					}
 				}
 			}
+
 			if err != nil {
 				yield(store.Object{}, err)
 				return
 			}
+
 			held, n, last = append(held, o), n+1, o.Key
 			if ordered && n >= firstPage && !release() {
 				return
 			}
 		}
+
 		slices.SortFunc(held, func(a, b store.Object) int { return strings.Compare(a.Key, b.Key) })
 		release()
 	}
@@ -56,11 +62,13 @@ func (a *Archive) listAsStored(ctx context.Context, q store.Query) iter.Seq2[sto
 	if q.StartAfter != "" {
 		q.StartAfter = a.Key(q.StartAfter)
 	}
+
 	return func(yield func(store.Object, error) bool) {
 		for o, err := range a.store.List(ctx, q) {
 			if err == nil {
 				o.Key = o.Key[len(a.info.ID)+1:]
 			}
+
 			// Some tools and stores show a folder as an empty object.
 			if (q.Folders || !strings.HasSuffix(o.Key, "/")) && !yield(o, err) {
 				return
@@ -75,8 +83,10 @@ func (a *Archive) folders(ctx context.Context, parent string) (names []string, e
 		if err != nil {
 			return nil, err
 		}
+
 		names = append(names, strings.TrimSuffix(o.Key[len(parent):], "/"))
 	}
+
 	return names, nil
 }
 
@@ -84,6 +94,7 @@ func (a *Archive) folders(ctx context.Context, parent string) (names []string, e
 func (a *Archive) edited(edit func(*store.Object) bool) *Archive {
 	view := *a
 	view.store = editedStore{Store: a.store, edit: edit}
+
 	return &view
 }
 

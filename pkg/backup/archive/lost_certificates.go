@@ -98,6 +98,7 @@ func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, certific
 		if err != nil {
 			return err
 		}
+
 		if manifest == nil {
 			continue
 		}

@@ -26,6 +26,7 @@ func (a *Archive) PutSet(ctx context.Context, s chain.Set) error {
 	if err := checkSet(&s); err != nil {
 		return fmt.Errorf("cannot record backup %s of %s: %w", s.ID, s.Database, err)
 	}
+
 	for _, f := range s.Files {
 		if err := a.verifyFile(ctx, f); err != nil {
 			return err
@@ -67,6 +68,7 @@ func checkSet(s *chain.Set) error {
 	case len(s.Files) == 0 || len(s.Files) > maxFiles:
 		return fmt.Errorf("it must have 1 to %d files", maxFiles)
 	}
+
 	prefix := dataPrefix(DatabaseOf(*s).Folder(), stemOf(s)) + "."
 	for _, f := range s.Files {
 		if rest, ok := strings.CutPrefix(f.Key, prefix); !ok ||
@@ -74,10 +76,12 @@ func checkSet(s *chain.Set) error {
 			store.CheckKey(f.Key) != nil {
 			return fmt.Errorf("its file %.200q is not in the place of this set", f.Key)
 		}
+
 		if f.Bytes <= 0 || f.Bytes > maxSetBytes/maxFiles {
 			return fmt.Errorf("its file cannot have %d bytes", f.Bytes)
 		}
 	}
+
 	return nil
 }
 
@@ -87,18 +91,22 @@ func (a *Archive) readSet(ctx context.Context, e *entry) (*chain.Set, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := checkSet(&s); err != nil {
 		return nil, a.problem(e.key, err)
 	}
+
 	own := entryOf(&s)
 	// Rules of time zones change, and a later release can know more flags.
 	own.offset = e.offset
 	if strings.HasPrefix(e.flags, own.flags) {
 		own.flags = e.flags
 	}
+
 	if own.facts != e.facts || own.folder != e.folder {
 		return nil, a.problem(e.key, errors.New("its content does not match its name"))
 	}
+
 	return &s, nil
 }
 
@@ -107,9 +115,11 @@ func (a *Archive) verifyFile(ctx context.Context, f chain.File) error {
 	if err != nil {
 		return a.blame(f.Key, err)
 	}
+
 	if o.Size != f.Bytes {
 		return a.problem(f.Key, wrongSize(o.Size, f.Bytes))
 	}
+
 	return nil
 }
 
@@ -121,10 +131,12 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 	for i := range steps {
 		files = append(files, steps[i].Set.Files...)
 	}
+
 	r := a.reader()
 	err := each(ctx, files, func(ctx context.Context, _ int, f chain.File) error {
 		return r.note(a.verifyFile(ctx, f))
 	})
+
 	return r.found(), err
 }
 
@@ -132,13 +144,16 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 func each[T any](ctx context.Context, items []T, do func(ctx context.Context, i int, item T) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(parallel)
+
 	for i, item := range items {
 		g.Go(func() error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
+
 			return do(ctx, i, item)
 		})
 	}
+
 	return g.Wait()
 }

@@ -16,6 +16,7 @@ import (
 // Outlines, runs and partial listings are shortcuts. They must give what the chain package gives with all manifests.
 func TestModel_ListingsGiveWhatManifestsGive(t *testing.T) {
 	t.Parallel()
+
 	var restores, deleted, timelines, narrower int
 	for seed := range long.Pick(25, 300) {
 		w := chaintest.New(rand.New(rand.NewPCG(uint64(seed), 2)).IntN, 50)
@@ -25,44 +26,54 @@ func TestModel_ListingsGiveWhatManifestsGive(t *testing.T) {
 				f.put(s)
 			}
 		}
+
 		for _, term := range w.Archive.Terms {
 			check(f.PutTerm(t.Context(), term))
 		}
+
 		timeline, problems, err := f.Timeline(t.Context())
 		if err != nil || len(problems) > 0 {
 			t.Fatalf("seed %d: %v, %v", seed, problems, err)
 		}
+
 		for _, d := range timeline.Databases {
 			want := chain.Windows(w.Archive, d.Name)
 			if timelines++; fmt.Sprint(d.Windows) != fmt.Sprint(want) {
 				narrower++
 			}
+
 			for _, got := range d.Windows {
 				if !restorable(want, got.From, got.Until) {
 					t.Errorf("seed %d: %s has the window %v, which is not within %v", seed, d.Name, got, want)
 				}
 			}
 		}
+
 		from := w.Moment()
 		moments := []time.Time{{}}
 		for range 8 {
 			moments = append(moments, w.Moment())
 		}
+
 		for range 2 {
 			for _, at := range moments {
 				if err := sameRestore(f, w, w.NameAt(at), at); err != nil {
 					t.Fatalf("seed %d at %v, kept from %v: %v", seed, at, from, err)
 				}
+
 				restores++
 			}
+
 			deleted += must(f.Prune(t.Context(), retention(from.Add(day), 1))).Sets
 			moments = slices.DeleteFunc(moments, func(at time.Time) bool { return !at.IsZero() && at.Before(from) })
 		}
 	}
+
 	// Where logs overlap at a rename, a run of the old name can hide a moment of the new one.
 	if t.Logf("%d of %d time lines differ", narrower, timelines); narrower*100 > timelines {
 		t.Error("too many time lines differ")
 	}
+
 	if t.Logf("%d restores, %d sets deleted", restores, deleted); deleted == 0 {
 		t.Error("retention deleted nothing")
 	}
@@ -74,6 +85,7 @@ func restorable(windows []chain.Window, from, until time.Time) bool {
 			from = w.Until.Add(time.Millisecond)
 		}
 	}
+
 	return from.After(until)
 }
 
@@ -84,14 +96,18 @@ func sameRestore(f fixture, w *chaintest.World, name string, at time.Time) error
 		if wantErr == nil {
 			return fmt.Errorf("want %s: %w", ids(want), err)
 		}
+
 		return nil
 	}
+
 	if _, err := w.Judge(name, at, got.Restore); err != nil && !errors.Is(err, chaintest.ErrRefused) {
 		return fmt.Errorf("%s with %q: %w", ids(got.Restore), got.Notes, err)
 	}
+
 	// A part of the archive can lack a doubt that the whole raises. Such a plan was judged above.
 	if wantErr == nil && got.Until.Before(want.Until) {
 		return fmt.Errorf("got %s, want %s", ids(got.Restore), ids(want))
 	}
+
 	return nil
 }

@@ -48,7 +48,9 @@ func (n *Named) databases() []string {
 	for i := range n.Sets {
 		names = append(names, n.Sets[i].Name)
 	}
+
 	slices.Sort(names)
+
 	return names
 }
 
@@ -65,6 +67,7 @@ func (a *Archive) NameTaken(ctx context.Context, name, request string) (bool, er
 			a.info.ID, name, humanize.RFC3339(n.Taken),
 		)
 	}
+
 	return true, nil
 }
 
@@ -73,9 +76,11 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 	if taken, err := a.NameTaken(ctx, name, request); taken || err != nil {
 		return err
 	}
+
 	if len(sets) == 0 {
 		return errors.New("there is no database to back up")
 	}
+
 	n := Named{FormatVersion: FormatVersion, Name: name, Request: request, KeepUntil: keepUntil.UTC()}
 	for i := range sets {
 		s := normal(sets[i])
@@ -86,9 +91,11 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 			entry:    e,
 		})
 	}
+
 	if err := a.verifyNamed(ctx, n); err != nil {
 		return err
 	}
+
 	return putJSON(ctx, a, namedKey(name), maxNamedBytes, n)
 }
 
@@ -99,6 +106,7 @@ func (a *Archive) ReleaseNamed(ctx context.Context, name string) error {
 	} else if a.reader().note(err) != nil {
 		return err
 	}
+
 	return a.store.Delete(ctx, a.Key(namedKey(name)))
 }
 
@@ -106,10 +114,12 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	if err := backup.CheckName(name); err != nil {
 		return Named{}, err
 	}
+
 	n, err := getJSON[Named](ctx, a, namedKey(name), maxNamedBytes)
 	if err != nil {
 		return Named{}, err
 	}
+
 	valid := n.Name == name && len(n.Sets) > 0 && !n.KeepUntil.IsZero() && !n.Taken.IsZero()
 	for i := range n.Sets {
 		s := &n.Sets[i]
@@ -119,9 +129,11 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 			s.entry.kind() == chain.Full &&
 			strings.HasPrefix(s.Manifest, kindFolder(s.Folder(), chain.Full))
 	}
+
 	if !valid {
 		return Named{}, a.problem(namedKey(name), errors.New("it is damaged"))
 	}
+
 	return n, nil
 }
 
@@ -131,10 +143,12 @@ func (a *Archive) Names(ctx context.Context) (names []string, err error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if name, ok := strings.CutSuffix(o.Key[len(namedFolder):], ".json"); ok && backup.CheckName(name) == nil {
 			names = append(names, name)
 		}
 	}
+
 	return names, nil
 }
 
@@ -143,6 +157,7 @@ func (a *Archive) noSuchName(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+
 	return notAmong(names, "archive %s has no backup named %s", a.info.ID, name)
 }
 
@@ -151,6 +166,7 @@ func notAmong(names []string, format string, args ...any) error {
 	if len(names) == 0 {
 		remedy = "it has no named backups; the name may have expired, or be in another archive"
 	}
+
 	return &NamedError{backup.Obstacle{
 		Reason:  backup.ObstacleDatabase,
 		Message: fmt.Sprintf(format, args...),
@@ -167,6 +183,7 @@ func unusableNamed(err error) error {
 			Remedy:  "put it back from a version or a copy of the bucket",
 		}}
 	}
+
 	return err
 }
 
@@ -176,6 +193,7 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 	if errors.Is(err, store.ErrNotFound) {
 		return n, a.noSuchName(ctx, name)
 	}
+
 	return n, unusableNamed(err)
 }
 
@@ -186,13 +204,16 @@ func (a *Archive) PlanNamed(ctx context.Context, n Named, database string) (Plan
 	if i < 0 {
 		return Plan{}, notAmong(n.databases(), "backup %s has no database %s", n.Name, database)
 	}
+
 	s, err := a.readSet(ctx, &n.Sets[i].entry)
 	for j := 0; err == nil && j < len(s.Files); j++ {
 		err = a.verifyFile(ctx, s.Files[j])
 	}
+
 	if err != nil {
 		return Plan{}, unusableNamed(err)
 	}
+
 	return Plan{Restore: chain.Restore{Steps: []chain.Step{{Set: *s}}, Until: s.Finish}}, nil
 }
 
@@ -214,30 +235,37 @@ func (a *Archive) Listing(
 	if err != nil {
 		return l, nil, err
 	}
+
 	saved, err := a.SavedCertificates(ctx, SavedCertificates{})
 	if err != nil {
 		return l, nil, err
 	}
+
 	certificates := obtainableCertificates{saved: saved, dropped: dropped}
 	for _, name := range names {
 		n, err := a.Named(ctx, name)
 		if err == nil {
 			err = a.verifyNamed(ctx, n)
 		}
+
 		if err == nil {
 			err = a.verifyNamedCertificates(ctx, n, certificates)
 		}
+
 		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databases()}
 		if e, ok := errors.AsType[*NamedError](err); ok {
 			out.Problem = e.Message
 		} else if err != nil {
 			return l, nil, err
 		}
+
 		for i := range n.Sets {
 			out.Bytes += n.Sets[i].entry.bytes
 		}
+
 		l.Named = append(l.Named, out)
 	}
+
 	slices.SortStableFunc(l.Named, func(x, y backup.Named) int { return x.Taken.Compare(y.Taken) })
 	r := a.reader()
 	l.Timeline, problems, err = r.timeline(ctx, database, database != "")
@@ -246,6 +274,8 @@ func (a *Archive) Listing(
 	if err != nil || !mayNeedCertificates {
 		return l, problems, err
 	}
+
 	lost, err := a.cutLostCertificates(ctx, &l.Timeline, certificates)
+
 	return l, append(problems, lost...), err
 }

@@ -16,6 +16,7 @@ func withName(t *testing.T) fixture {
 	check(f.PutNamed(t.Context(), "old", "r1", start.Add(200*day), []chain.Set{
 		must(f.plan("db0", hour(7))).Steps[0].Set,
 	}))
+
 	return f
 }
 
@@ -25,19 +26,23 @@ func (f fixture) namedSteps() string {
 	if err == nil {
 		p, err = f.PlanNamed(f.t.Context(), n, "db0")
 	}
+
 	if err != nil {
 		return err.Error()
 	}
+
 	return ids(p.Restore)
 }
 
 func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	t.Parallel()
+
 	f := withName(t)
 	ctx := t.Context()
 	for _, at := range []int{-2, -1, 20, 30, 100, 250} {
 		must(f.PutServer(ctx, hour(at), fmt.Append(nil, at)))
 	}
+
 	before := f.steps("db0", hour(240))
 	expect(t, "deleted sets, one less than without the name", must(f.Prune(ctx, twoDays())).Sets, 35+7)
 	expect(t, "the oldest moment", f.steps("db0", hour(240)), before)
@@ -45,10 +50,12 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	policy.Gone = func(archive.Database) bool { return true }
 	expect(t, "notes", len(must(f.Prune(ctx, policy)).Notes), 0)
 	expect(t, "after the database is gone", f.namedSteps(), "d0x0")
+
 	var left []string
 	for _, o := range must(f.ServerObjects(ctx)) {
 		left = append(left, string(must(f.GetServer(ctx, o))))
 	}
+
 	expect(t, "server sets", fmt.Sprint(left), "[-1 20 250]")
 	policy.Now = start.Add(201 * day)
 	must(f.Prune(ctx, policy))
@@ -60,9 +67,11 @@ func TestNamed_ADamagedNameStopsRetentionUntilItIsReleased(t *testing.T) {
 	f := withName(t)
 	ctx := t.Context()
 	f.store.Poke(f.Key("named/old.json"), []byte(`{"formatVersion":1}`))
+
 	if done, err := f.Prune(ctx, twoDays()); err == nil || done.Objects > 0 {
 		t.Errorf("%+v, %v", done, err)
 	}
+
 	expect(t, "another name", strings.HasSuffix(fmt.Sprint(f.ReleaseNamed(ctx, "older")), "it has: old"), true)
 	expect(t, "a path", f.ReleaseNamed(ctx, "../archive") != nil, true)
 	check(f.ReleaseNamed(ctx, "old"))
@@ -74,11 +83,13 @@ func TestNamed_ALostFileShows_AndTheNameGoesWithTheArchive(t *testing.T) {
 	f := withName(t)
 	file := f.key("data", "d0x0")
 	f.store.Remove(file)
+
 	if l, _, err := f.Listing(t.Context(), ""); err != nil ||
 		!strings.Contains(l.Named[0].Problem, file) ||
 		!strings.Contains(f.namedSteps(), file) {
 		t.Errorf("%+v, %v; plan: %s", l.Named, err, f.namedSteps())
 	}
+
 	_, _, err := f.Delete(t.Context())
 	check(err)
 	expect(t, "objects", len(f.store.Keys()), 0)

@@ -46,6 +46,7 @@ func CheckID(id string) error {
 	if !archiveID.MatchString(id) {
 		return fmt.Errorf("expected the name of an archive, such as demo-k3v9x2, got %q", id)
 	}
+
 	return nil
 }
 
@@ -80,13 +81,16 @@ func namePrefix(name string) string {
 		if 'A' <= c && c <= 'Z' {
 			c += 'a' - 'A'
 		}
+
 		if len(slug) < 16 && (('a' <= c && c <= 'z') || ('0' <= c && c <= '9')) {
 			slug = append(slug, c)
 		}
 	}
+
 	if len(slug) == 0 {
 		slug = []byte("db")
 	}
+
 	return string(slug) + "-" + digest(name, 8) + "-"
 }
 
@@ -103,6 +107,7 @@ func tag(text string) string {
 	if text == "" {
 		return ""
 	}
+
 	return digest(strings.ToLower(text), 12)
 }
 
@@ -121,6 +126,7 @@ func ending(kind chain.Kind) string {
 	if kind == chain.Log {
 		return ".trn"
 	}
+
 	return ".bak"
 }
 
@@ -137,9 +143,11 @@ func normal(s chain.Set) chain.Set {
 	for _, t := range []*time.Time{&s.Start, &s.End, &s.Finish, &s.TermSince} {
 		*t = t.UTC().Truncate(time.Millisecond)
 	}
+
 	if s.Finish.Before(s.End) {
 		s.Finish = s.End
 	}
+
 	if s.Server != "" {
 		s.Epoch = 0
 		s.PreviousEpoch = 0
@@ -148,5 +156,6 @@ func normal(s chain.Set) chain.Set {
 		s.TermForced = false
 		s.TermFork = ""
 	}
+
 	return s
 }

@@ -17,22 +17,27 @@ func (a *Archive) Next(ctx context.Context, from chain.Position, refused []strin
 	r := a.reader()
 	folder := DatabaseOf(from.Last).Folder()
 	since := from.Last.End.Add(-clocksApart)
+
 	own, err := r.withData(ctx, folder)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
+
 	if found, err := r.anyAfter(ctx, own[0], since, &from.Last); err != nil || !found {
 		return chain.Continuation{Head: from.Last}, err
 	}
+
 	o, err := r.outline(ctx, own, scope{since: since})
 	if err == nil && len(o.pieces) > 0 && from.Last.Epoch > 0 {
 		// Retention can have deleted the position's own set, from which the outline would count the terms.
 		newest := slices.MaxFunc(o.pieces, func(x, y piece) int { return int(x.set.Epoch - y.set.Epoch) })
 		o.terms, err = r.termsFor(ctx, from.Last.Family, from.Last.Epoch, newest.set.Epoch)
 	}
+
 	if err != nil {
 		return chain.Continuation{}, err
 	}
+
 	return r.continueIn(ctx, o, from, refused)
 }
 
@@ -47,6 +52,7 @@ func (r *reader) anyAfter(ctx context.Context, f folderData, since time.Time, la
 			return true, nil
 		}
 	}
+
 	return false, nil
 }
 
@@ -64,6 +70,7 @@ func (r *reader) continueIn(
 		for i := range c.Steps {
 			sets = append(sets, &c.Steps[i].Set)
 		}
+
 		var unread []*piece
 		pieces := o.byID()
 		for _, s := range sets {
@@ -73,13 +80,16 @@ func (r *reader) continueIn(
 				unread = append(unread, p)
 			}
 		}
+
 		if len(unread) == 0 {
 			return c, nil
 		}
+
 		// A set that cannot be used stays in the outline, because it shows that the database lacks something.
 		if err := r.verifyPieces(ctx, &outline{}, unread, verified); err != nil {
 			return chain.Continuation{}, err
 		}
+
 		for _, p := range unread {
 			if verified[p.set.ID] == nil {
 				refused = append(slices.Clip(refused), p.set.ID)

@@ -24,11 +24,13 @@ func TestNext(t *testing.T) {
 	differential := func(id, base string, at int, last uint32) chain.Set {
 		s := of(id, at, last, last)
 		s.BaseGUID = base
+
 		return s
 	}
 	simple := of("f2", 2, 25, 25)
 	replaced := of("f2", 2, 15, 15)
 	simple.RecoveryModel = chain.Simple
+
 	replaced.FirstFork = "B"
 	replaced.LastFork = "B"
 	for name, c := range map[string]struct {
@@ -76,10 +78,12 @@ func TestNext(t *testing.T) {
 			t.Parallel()
 			f := empty(t)
 			f.put(of("f0", 0, 10, 10))
+
 			from := chain.Position{Last: f.put(of("l1", 1, 10, 20)), Base: "f0"}
 			for _, s := range c.sets {
 				f.put(s)
 			}
+
 			expect(t, "continuation", f.next(from, c.refused...), c.want)
 		})
 	}
@@ -96,6 +100,7 @@ func TestNext_CostsTwoListingsAtRest_AndOutlivesRetention(t *testing.T) {
 	steps = must(f.plan("db0", hour(6*9))).Steps
 	old := steps[len(steps)-1].Set
 	f.store.Remove(f.key("catalog", old.ID))
+
 	c := must(f.Next(t.Context(), chain.Position{Last: old}, nil))
 	if !c.Newer.IsZero() || !c.Head.Reach().Equal(must(f.plan("db0", time.Time{})).Until) || c.Head.Epoch <= old.Epoch {
 		t.Errorf("from %s through failovers: %s, %s", old.ID, c.Head.ID, c.Reason)
@@ -105,36 +110,45 @@ func TestNext_CostsTwoListingsAtRest_AndOutlivesRetention(t *testing.T) {
 // A standby looks after each backup of a history with crashes, forced failovers, replacements and lost objects.
 func TestModel_AFollowerNeverMixesHistories(t *testing.T) {
 	t.Parallel()
+
 	var applied, left int
 	for seed := range long.Pick(25, 2000) {
 		w := chaintest.New(rand.New(rand.NewPCG(uint64(seed), 3)).IntN, 50)
 		f := empty(t)
+
 		terms := w.Archive.Terms
 		at := map[string]*chain.Position{}
 		for _, s := range w.Archive.Sets {
 			for ; len(terms) > 0 && terms[0].Epoch <= s.Epoch; terms = terms[1:] {
 				check(f.PutTerm(t.Context(), terms[0]))
 			}
+
 			if s.Kind == chain.Differential && s.BaseGUID == "" {
 				continue
 			}
+
 			f.put(s)
+
 			if from := at[s.Database]; from != nil {
 				c := must(f.Next(t.Context(), *from, nil))
 				for _, step := range slices.Concat(c.Steps, []chain.Step{{Set: c.Head}}) {
 					if !w.Continues(from.Last, step.Set) {
 						t.Fatalf("seed %d: %s is of another history than %s", seed, step.Set.ID, from.Last.ID)
 					}
+
 					from.Last = step.Set
 				}
+
 				applied += len(c.Steps)
 				if c.Newer.IsZero() {
 					continue
 				}
+
 				if c.Reason == chain.BrokenLine {
 					left++
 				}
 			}
+
 			if plan, err := f.plan(s.Database, time.Time{}); err == nil {
 				at[s.Database] = &chain.Position{
 					Last: plan.Steps[len(plan.Steps)-1].Set,
@@ -143,6 +157,7 @@ func TestModel_AFollowerNeverMixesHistories(t *testing.T) {
 			}
 		}
 	}
+
 	if t.Logf("%d steps, %d positions left behind", applied, left); applied == 0 || left == 0 {
 		t.Error("the histories do not cover both cases")
 	}

@@ -65,6 +65,7 @@ func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
 	case err == nil && !bytes.Equal(old, data), store.ReasonOf(err) == store.ReasonTooLarge:
 		return fmt.Errorf("cannot write %s: %w", a.Key(key), ErrExists)
 	}
+
 	return err
 }
 
@@ -73,9 +74,11 @@ func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, docu
 	if err == nil && len(data) >= limit {
 		err = fmt.Errorf("it has more than %d bytes", limit)
 	}
+
 	if err != nil {
 		return fmt.Errorf("cannot write %s: %w", a.Key(key), err)
 	}
+
 	return a.putOnce(ctx, key, append(data, '\n'))
 }
 
@@ -84,6 +87,7 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	if err != nil {
 		return document, a.blame(key, err)
 	}
+
 	var head struct {
 		FormatVersion int `json:"formatVersion"`
 	}
@@ -96,9 +100,11 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	default:
 		err = json.Unmarshal(data, &document)
 	}
+
 	if err != nil {
 		return document, a.problem(key, fmt.Errorf("it is damaged: %.200s", err.Error()))
 	}
+
 	return document, nil
 }
 

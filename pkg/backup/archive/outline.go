@@ -46,6 +46,7 @@ func (o *outline) archive() chain.Archive {
 	for i := range o.pieces {
 		a.Sets[i] = o.pieces[i].set
 	}
+
 	return a
 }
 
@@ -55,6 +56,7 @@ func (o *outline) byID() map[string]*piece {
 	for i := range o.pieces {
 		all[o.pieces[i].set.ID] = &o.pieces[i]
 	}
+
 	return all
 }
 
@@ -70,8 +72,10 @@ func (r *reader) withData(ctx context.Context, folders ...string) (all []folderD
 		if err != nil {
 			return nil, err
 		}
+
 		all = append(all, folderData{name: name, data: data})
 	}
+
 	return all, nil
 }
 
@@ -85,6 +89,7 @@ func (r *reader) outline(ctx context.Context, family []folderData, s scope) (*ou
 			}
 		}
 	}
+
 	o := &outline{}
 	for _, f := range family {
 		f.data = slices.DeleteFunc(slices.Clone(f.data), func(e entry) bool {
@@ -94,11 +99,14 @@ func (r *reader) outline(ctx context.Context, family []folderData, s scope) (*ou
 		if err := b.scan(ctx, f, stemAt(s.since), afterAll); err != nil {
 			return nil, err
 		}
+
 		o.pieces = append(o.pieces, b.pieces...)
 	}
+
 	if err := r.addTerms(ctx, o, s.since); err != nil {
 		return nil, err
 	}
+
 	return o, r.cutRuns(ctx, o, s)
 }
 
@@ -106,6 +114,7 @@ func stemAt(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
+
 	return formatTime(t)
 }
 
@@ -116,12 +125,15 @@ func (r *reader) addTerms(ctx context.Context, o *outline, since time.Time) (err
 			epochs = append(epochs, s.Epoch)
 		}
 	}
+
 	if len(epochs) > 0 && slices.Max(epochs) > 0 {
 		o.terms, err = r.termsFor(ctx, o.pieces[0].set.Family, slices.Min(epochs), slices.Max(epochs))
 	}
+
 	for i := 0; i < len(o.terms) && err == nil; i++ {
 		err = r.postpone(ctx, o, &o.terms[i])
 	}
+
 	return err
 }
 
@@ -139,9 +151,11 @@ func (r *reader) postpone(ctx context.Context, o *outline, t *chain.Term) error 
 			doubted = append(doubted, s.Database)
 		}
 	}
+
 	if len(doubted) == 0 || len(t.Databases) > 0 {
 		return nil
 	}
+
 	lists := func(d chain.TermDatabase) bool {
 		return slices.Contains(doubted, d.Database) || strings.EqualFold(d.Family, o.pieces[0].set.Family)
 	}
@@ -150,12 +164,15 @@ func (r *reader) postpone(ctx context.Context, o *outline, t *chain.Term) error 
 		if name.epoch != t.Epoch {
 			continue
 		}
+
 		// Without a run, the document is damaged or is from a later primary.
 		if doc, err := r.term(ctx, name); err != nil || doc.Run == "" || slices.ContainsFunc(doc.Databases, lists) {
 			return err
 		}
 	}
+
 	t.Since = t.Since.Add(unlistedFor)
+
 	return err
 }
 
@@ -167,19 +184,24 @@ func (r *reader) cutRuns(ctx context.Context, o *outline, s scope) error {
 			cuts = append(cuts, s.FirstLSN)
 		}
 	}
+
 	slices.SortFunc(cuts, chain.LSN.Compare)
+
 	for i := 0; i < len(o.pieces); i++ {
 		p := o.pieces[i]
 		if !cutBetween(cuts, p.first.last, p.last.last) {
 			continue
 		}
+
 		b := &builder{reader: r, scope: scope{runs: true, checked: s.checked}, cuts: cuts}
 		if err := b.scan(ctx, folderData{name: p.first.folder}, p.first.stem, p.last.stem); err != nil {
 			return err
 		}
+
 		o.pieces = slices.Replace(o.pieces, i, i+1, b.pieces...)
 		i += len(b.pieces) - 1
 	}
+
 	return nil
 }
 
@@ -213,33 +235,41 @@ func (b *builder) scan(ctx context.Context, f folderData, from, to string) error
 	b.run = -1
 	objects := b.files(ctx, f.name, from, nil)
 	defer objects.stop()
+
 	late := 0
 	for e, err := range b.merged(ctx, f.name, f.data, from) {
 		if err != nil {
 			return err
 		}
+
 		if !b.until.IsZero() && e.endTime().After(b.until) {
 			late++
 		}
+
 		if e.stem > to || late > beyond {
 			break
 		}
+
 		// A set has two manifests if one manager adopted it while another recorded it.
 		if e.stem == b.previous.stem || slices.Contains(b.refused, e.id) {
 			continue
 		}
+
 		if b.checked && e.stem < from { // the base of a differential, which the listing of the objects does not reach
 			_, err = b.verified(ctx, &e)
 		} else if b.checked {
 			err = b.check(ctx, &e, objects)
 		}
+
 		if err == nil {
 			err = b.add(ctx, e)
 		}
+
 		if err := b.note(err); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -249,13 +279,16 @@ func (b *builder) check(ctx context.Context, e *entry, objects *files) error {
 	if err != nil {
 		return err
 	}
+
 	var size int64
 	for _, o := range found {
 		size += o.Size
 	}
+
 	if size == e.bytes {
 		return nil
 	}
+
 	key := dataPrefix(e.folder, e.stem) + ending(e.kind())
 	switch {
 	case len(found) > 0:
@@ -264,11 +297,13 @@ func (b *builder) check(ctx context.Context, e *entry, objects *files) error {
 		b.rechecks++
 		return b.verifyFile(ctx, chain.File{Key: key, Bytes: e.bytes})
 	}
+
 	return b.problem(key, store.ErrNotFound)
 }
 
 func (b *builder) add(ctx context.Context, e entry) error {
 	w := writer{epoch: e.epoch, fork: e.fork, run: e.run}
+
 	unusual := e.has(flagUnusual)
 	manifest, read := b.known(e.key)
 	if !read && (unusual || b.models[w] == nil) {
@@ -276,14 +311,18 @@ func (b *builder) add(ctx context.Context, e entry) error {
 		if manifest, err = b.manifest(ctx, &e); err != nil {
 			return err
 		}
+
 		read = true
 	}
+
 	if read && manifest == nil {
 		return nil
 	}
+
 	if read && !unusual && b.models[w] == nil {
 		b.models[w] = manifest
 	}
+
 	p := piece{
 		first: e,
 		last:  e,
@@ -299,10 +338,13 @@ func (b *builder) add(ctx context.Context, e entry) error {
 	default:
 		p.set = e.outline(b.models[w])
 	}
+
 	if e.kind() == chain.Log {
 		b.run = len(b.pieces)
 	}
+
 	b.pieces = append(b.pieces, p)
+
 	return nil
 }
 
@@ -312,8 +354,10 @@ func (b *builder) follows(e *entry) bool {
 	if b.run < 0 {
 		return false
 	}
+
 	l := &b.pieces[b.run].last
 	zone := b.pieces[b.run].set.Zone
+
 	return l.last == e.first && l.epoch == e.epoch && l.fork == e.fork && l.run == e.run && l.offset == e.offset &&
 		zoneOffset(zone, l.finishTime()) == zoneOffset(zone, e.finishTime())
 }
@@ -326,8 +370,10 @@ func (b *builder) extend(e *entry) bool {
 		cutBetween(b.cuts, l.last, e.last) {
 		return false
 	}
+
 	p.last = *e
 	p.bytes = p.bytes + e.bytes
 	p.set.LastLSN, p.set.End, p.set.Finish = e.last, e.endTime(), later(p.set.Finish, e.finishTime())
+
 	return true
 }

@@ -9,6 +9,7 @@ import (
 
 func TestPlan_UsesTheLastBackupOfADatabaseThatTheNextPrimaryLacks(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		term chain.Term
 		late time.Duration
@@ -28,6 +29,7 @@ func TestPlan_UsesTheLastBackupOfADatabaseThatTheNextPrimaryLacks(t *testing.T) 
 			s.Epoch, s.TermSince = 1, hour(0)
 			f.put(s)
 		}
+
 		c.term.Epoch, c.term.PreviousEpoch, c.term.Since = 2, 1, hour(2).Add(-c.late)
 		check(f.PutTerm(t.Context(), c.term))
 		expect(t, name, f.steps("orders", time.Time{}), c.want)

@@ -42,9 +42,11 @@ func (e *PlanError) Error() string {
 	for _, p := range e.Problems[:min(len(e.Problems), shown)] {
 		lines = append(lines, p.Error())
 	}
+
 	if more := len(e.Problems) - shown; more > 0 {
 		lines = append(lines, fmt.Sprintf("%d more objects cannot be used", more))
 	}
+
 	return strings.Join(lines, "\n")
 }
 
@@ -53,6 +55,7 @@ func (e *PlanError) Unwrap() []error {
 	for _, p := range e.Problems {
 		all = append(all, p)
 	}
+
 	return all
 }
 
@@ -64,30 +67,37 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 	r := a.reader()
 	r.refused = req.Refused
 	req.At = req.At.Truncate(time.Millisecond)
+
 	folders, err := a.folders(ctx, setsFolder)
 	if err != nil {
 		return Plan{}, err
 	}
+
 	var attempts []attempt
 	for _, folder := range folders {
 		if !strings.HasPrefix(folder, namePrefix(req.Database)) {
 			continue
 		}
+
 		try, err := r.attempt(ctx, folder, folders, req)
 		if err != nil {
 			return Plan{}, err
 		}
+
 		if try != nil {
 			attempts = append(attempts, *try)
 		}
 	}
+
 	best, err := choose(attempts, req)
 	if err != nil {
 		return Plan{}, err
 	}
+
 	if best.failure != nil {
 		return Plan{}, &PlanError{Unreachable: best.failure, Problems: r.found()}
 	}
+
 	return Plan{Restore: best.restore, Problems: r.found()}, nil
 }
 
@@ -107,7 +117,9 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 	if len(attempts) == 0 {
 		return attempt{failure: &chain.Unreachable{Database: req.Database, At: req.At, Reason: chain.NoBackups}}, nil
 	}
+
 	exact := func(a attempt) bool { return a.failure == nil && a.restore.Until.Equal(req.At) }
+
 	best := slices.MaxFunc(attempts, func(a, b attempt) int {
 		switch {
 		case exact(a) == exact(b):
@@ -115,12 +127,14 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 		case exact(a):
 			return 1
 		}
+
 		return -1
 	})
 	for _, other := range attempts {
 		if best.failure != nil && other.failure != nil {
 			best.failure.Nearer(other.failure)
 		}
+
 		if one, two := best.database.Server, other.database.Server; one != "" &&
 			two != "" &&
 			one != two &&
@@ -129,6 +143,7 @@ func choose(attempts []attempt, req Request) (attempt, error) {
 				req.Database, one, two)
 		}
 	}
+
 	return best, nil
 }
 
@@ -138,18 +153,22 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 	if err != nil {
 		return nil, err
 	}
+
 	try, err := r.planIn(ctx, own, scope{since: startBefore(own[0].data, req.At), until: req.At}, folder, req)
 	whole := !try.succeeded() || !try.restore.Newer.IsZero() || mayFollowReturn(try.restore)
 	if err == nil && !whole && !req.At.IsZero() {
 		whole, err = r.forcedAfter(ctx, req.At) // what that has lost can begin before the newest backups
 	}
+
 	if err == nil && whole {
 		try, err = r.search(ctx, folder, folders, req)
 	}
+
 	if try == nil || (req.Family != "" && !strings.EqualFold(req.Family, try.database.Family)) ||
 		(req.Server != "" && req.Server != try.database.Server) {
 		return nil, err
 	}
+
 	return try, err
 }
 
@@ -158,6 +177,7 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 func mayFollowReturn(r chain.Restore) bool {
 	full := &r.Steps[0].Set
 	last := &r.Steps[len(r.Steps)-1].Set
+
 	return last.TermForced && (last.PreviousEpoch == 0 || full.Epoch < last.Epoch)
 }
 
@@ -176,9 +196,11 @@ func startBefore(data []entry, at time.Time) time.Time {
 			return e.endTime().Add(-overlap)
 		}
 	}
+
 	if at.IsZero() {
 		return at
 	}
+
 	return at.Add(-overlap)
 }
 
@@ -190,15 +212,18 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 	if err != nil {
 		return nil, err
 	}
+
 	horizon, err := r.horizon(ctx, family, len(folders))
 	if err != nil {
 		return nil, err
 	}
+
 	for {
 		o, err := r.outlineFrom(ctx, family, horizon)
 		if err != nil {
 			return nil, err
 		}
+
 		whole := o.attempt(folder, req)
 		// A moment after the last log, as of each idle database, is the one answer that no older backup changes.
 		if !horizon.IsZero() &&
@@ -209,33 +234,41 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 			horizon = time.Time{}
 			continue
 		}
+
 		if !whole.succeeded() {
 			return whole, nil
 		}
+
 		var s scope
 		for _, step := range whole.restore.Steps {
 			if step.Set.Kind != chain.Log {
 				s = scope{since: step.Set.End.Add(-overlap), until: whole.restore.Until}
 			}
 		}
+
 		before := r.unusable()
+
 		try, err := r.planIn(ctx, family, s, folder, req)
 		if err != nil {
 			return nil, err
 		}
+
 		if r.unusable() > before {
 			continue
 		}
+
 		// The plan can need a log or a term from outside that part, such as the first log of a return.
 		if !try.succeeded() || !endsInOneTerm(try.restore, whole.restore) {
 			return r.planIn(ctx, family, scope{}, folder, req)
 		}
+
 		if try.restore.Until.Equal(whole.restore.Until) {
 			try.restore.Newer = whole.restore.Newer
 			try.restore.Loss = whole.restore.Loss
 			try.restore.Notes = whole.restore.Notes
 			try.restore.UnprovenAfter = whole.restore.UnprovenAfter
 		}
+
 		return try, nil
 	}
 }
@@ -244,11 +277,13 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 func (r *reader) unusable() (n int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for _, s := range r.manifests {
 		if s == nil {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -259,20 +294,24 @@ func (o *outline) attempt(folder string, req Request) *attempt {
 		if p.first.folder != folder || p.set.Database != req.Database {
 			continue
 		}
+
 		if try == nil {
 			try = &attempt{database: DatabaseOf(p.set)}
 		}
+
 		for _, reach := range []time.Time{p.first.endTime(), p.set.Reach()} {
 			if req.At.IsZero() || !reach.After(req.At) {
 				try.seen = later(try.seen, reach)
 			}
 		}
 	}
+
 	if try != nil {
 		var err error
 		try.restore, err = chain.Plan(o.archive(), req.Database, req.At, nil)
 		try.failure, _ = errors.AsType[*chain.Unreachable](err)
 	}
+
 	return try
 }
 
@@ -289,12 +328,14 @@ func (r *reader) planIn(
 	if err != nil {
 		return nil, err
 	}
+
 	verified := map[string]*chain.Set{}
 	for {
 		try := o.attempt(folder, req)
 		if !try.succeeded() {
 			return try, nil
 		}
+
 		var unread []*piece
 		pieces := o.byID()
 		for i, step := range try.restore.Steps {
@@ -304,9 +345,11 @@ func (r *reader) planIn(
 				unread = append(unread, pieces[step.Set.ID])
 			}
 		}
+
 		if len(unread) == 0 {
 			return try, nil
 		}
+
 		if err := r.verifyPieces(ctx, o, unread, verified); err != nil {
 			return nil, err
 		}
@@ -316,6 +359,7 @@ func (r *reader) planIn(
 // verifyPieces replaces the outlines of single sets by their manifests, and removes those that cannot be used.
 func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, verified map[string]*chain.Set) error {
 	manifests := make([]*chain.Set, len(pieces))
+
 	err := each(ctx, pieces, func(ctx context.Context, i int, p *piece) (err error) {
 		manifests[i], err = r.verified(ctx, &p.first)
 		return err
@@ -323,15 +367,18 @@ func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, 
 	if err != nil {
 		return err
 	}
+
 	for i, p := range pieces {
 		verified[p.set.ID] = manifests[i]
 		if manifests[i] != nil {
 			p.set = tagged(*manifests[i])
 		}
 	}
+
 	o.pieces = slices.DeleteFunc(o.pieces, func(p piece) bool {
 		manifest, tried := verified[p.set.ID]
 		return tried && manifest == nil
 	})
+
 	return nil
 }

@@ -50,6 +50,7 @@ func (r *reader) report(p *Problem) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.noteForeign(p)
+
 	if len(r.problems) < maxProblems {
 		r.problems[p.Key] = p
 	}
@@ -61,6 +62,7 @@ func (r *reader) note(err error) error {
 		r.report(p)
 		return nil
 	}
+
 	return err
 }
 
@@ -68,6 +70,7 @@ func (r *reader) note(err error) error {
 func (r *reader) found() []*Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	return slices.SortedFunc(maps.Values(r.problems), func(a, b *Problem) int { return strings.Compare(a.Key, b.Key) })
 }
 
@@ -76,6 +79,7 @@ func (r *reader) known(key string) (s *chain.Set, read bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s, read = r.manifests[key]
+
 	return s, read
 }
 
@@ -100,11 +104,14 @@ func (r *reader) manifest(ctx context.Context, e *entry) (*chain.Set, error) {
 	if s, read := r.known(e.key); read {
 		return s, nil
 	}
+
 	s, err := r.readSet(ctx, e)
 	if err := r.note(err); err != nil {
 		return nil, err
 	}
+
 	r.remember(e.key, s)
+
 	return s, nil
 }
 
@@ -114,14 +121,17 @@ func (r *reader) verified(ctx context.Context, e *entry) (*chain.Set, error) {
 	if s == nil {
 		return nil, err
 	}
+
 	for _, f := range s.Files {
 		if err := r.verifyFile(ctx, f); err != nil {
 			s = nil
 			r.remember(e.key, nil)
+
 			if err := r.note(err); err != nil {
 				return nil, err
 			}
 		}
 	}
+
 	return s, nil
 }

@@ -22,15 +22,18 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 	if len(family) > 1 || len(data) == 0 {
 		return time.Time{}, nil
 	}
+
 	since := data[len(data)-1].endTime().Add(-recentDays * day)
 	if data[0].endTime().After(since) {
 		return time.Time{}, nil
 	}
+
 	var ends []time.Time
 	for e, err := range r.entries(ctx, family[0].name, chain.Log, "") {
 		if err != nil || e.endTime().After(since) {
 			return time.Time{}, err
 		}
+
 		ends = append(ends, e.endTime())
 		if len(ends) == firstPage {
 			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(
@@ -38,9 +41,11 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 			).Seconds(); pages*firstPage*float64(families) > mostOlderLogs {
 				return since, nil
 			}
+
 			break
 		}
 	}
+
 	return time.Time{}, nil
 }
 
@@ -51,6 +56,7 @@ func (r *reader) outlineFrom(ctx context.Context, family []folderData, horizon t
 	if !horizon.IsZero() {
 		s.since = startBefore(family[0].data, horizon.Add(-day))
 	}
+
 	return r.outline(ctx, family, s)
 }
 
@@ -63,5 +69,6 @@ func (o *outline) windows(database string, horizon time.Time) []backup.Window {
 			all = append(all, backup.Window(w))
 		}
 	}
+
 	return all
 }

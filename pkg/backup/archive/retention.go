@@ -50,6 +50,7 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 			"cannot apply retention: it needs the time, at least one day and a proof of authority",
 		)
 	}
+
 	p := &pruner{Retention: policy, from: policy.Now.Add(-time.Duration(policy.Days) * day)}
 	p.oldest = p.from
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
@@ -58,10 +59,12 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 			o.Cold = false
 			p.report(&Problem{Key: o.Key, Err: errCold})
 		}
+
 		return true
 	}).reader()
 	err := p.prune(ctx)
 	p.done.Problems = p.found()
+
 	return p.done, err
 }
 
@@ -80,25 +83,31 @@ func (p *pruner) prune(ctx context.Context) error {
 	if err := p.pruneNames(ctx); err != nil {
 		return err
 	}
+
 	folders, err := p.folders(ctx, setsFolder)
 	if err != nil {
 		return err
 	}
+
 	withFiles, err := p.folders(ctx, dataFolder)
 	if err != nil {
 		return err
 	}
+
 	for _, family := range families(slices.Compact(slices.Sorted(slices.Values(append(folders, withFiles...))))) {
 		if err := p.pruneFamily(ctx, family); err != nil {
 			return err
 		}
 	}
+
 	if err := p.pruneServer(ctx); err != nil {
 		return err
 	}
+
 	if _, err := p.store.AbortUploads(ctx, p.Key(dataFolder), p.Now.Add(-day-p.Waiting)); err != nil {
 		p.done.Notes = append(p.done.Notes, "unfinished uploads stay: "+err.Error())
 	}
+
 	return ctx.Err()
 }
 
@@ -109,6 +118,7 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	p.spared = map[string]bool{}
 	d := p.deleter(ctx, p.Confirm)
 	for _, name := range names {
@@ -127,34 +137,43 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 			}
 		}
 	}
+
 	return d.finish(&p.done)
 }
 
 func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	defer p.forget(folders)
+
 	o, err := p.whole(ctx, folders)
 	if err != nil {
 		return err
 	}
+
 	kept := chain.Keep(o.archive(), p.existing(o), p.from)
+
 	doubt, err := p.doubt(ctx, o, kept, folders)
 	if err != nil {
 		return err
 	}
+
 	if doubt != nil {
 		p.oldest = time.Time{}
 		p.done.Notes = append(p.done.Notes,
 			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), doubt))
+
 		return nil
 	}
+
 	for _, why := range kept.Held {
 		p.done.Notes = append(p.done.Notes, fmt.Sprintf("old backups of %s stay: %v", why.Database, why))
 	}
+
 	for _, folder := range folders {
 		if err := p.pruneFolder(ctx, folder, o, kept); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -168,6 +187,7 @@ func (p *pruner) existing(o *outline) (names []string) {
 			}
 		}
 	}
+
 	return names
 }
 
@@ -181,20 +201,24 @@ func (p *pruner) doubt(ctx context.Context, o *outline, kept chain.Kept, folders
 			if err != nil {
 				return nil, err
 			}
+
 			if s == nil {
 				unusable = c.first.key
 			}
 		}
 	}
+
 	if unusable != "" {
 		return p.problem(unusable, errors.New("a restore needs it, and it cannot be read")), nil
 	}
+
 	return p.foreignIn(folders), nil
 }
 
 // pruneFolder deletes the old sets that no kept piece has, and the files without a manifest.
 func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kept chain.Kept) error {
 	var seen, stay []*piece
+
 	held := false
 	known := false
 	for i := range o.pieces {
@@ -202,6 +226,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 		if c.first.folder != folder {
 			continue
 		}
+
 		known, seen = true, append(seen, c)
 		held = held ||
 			slices.ContainsFunc(kept.Held, func(u *chain.Unreachable) bool { return u.Database == c.set.Database })
@@ -212,13 +237,16 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 			}
 		}
 	}
+
 	if held {
 		return nil
 	}
+
 	orphaned := p.Now.Add(-day)
 	if !known { // Without any manifest, these files may be all that is left of a database.
 		orphaned = p.from
 	}
+
 	orphaned = orphaned.Add(-p.Waiting) // a store can date a file by the start of its upload
 	incomplete := slices.ContainsFunc(p.found(), func(x *Problem) bool {
 		return errors.Is(x, store.ErrNotFound) && strings.HasPrefix(x.Key, p.Key(dataFolder+folder+"/"))
@@ -237,6 +265,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 			d.delete("", o)
 		}
 	})
+
 	return errors.Join(err, d.finish(&p.done))
 }
 
@@ -247,6 +276,7 @@ func (p *pruner) broken(ctx context.Context, e *entry) bool {
 	for i := 0; err == nil && i < len(s.Files); i++ {
 		err = p.verifyFile(ctx, s.Files[i])
 	}
+
 	return isDamage(err) && store.ReasonOf(err) != store.ReasonArchived
 }
 
@@ -258,6 +288,7 @@ func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Ob
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -266,6 +297,7 @@ func (p *pruner) expired(e *entry, stay []*piece) bool {
 	if e.kind() == chain.Log {
 		limit = limit.Truncate(day)
 	}
+
 	return e.finishTime().Before(limit) && !covers(stay, e)
 }
 
@@ -283,14 +315,17 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	spared := map[int]bool{}
 	for _, at := range p.taken {
 		i := 0
 		for i+1 < len(all) && !all[i+1].Time.After(at) {
 			i++
 		}
+
 		spared[i], spared[i+1] = true, true
 	}
+
 	var expired []ServerObject
 	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldest); i++ {
 		if !spared[i] {
@@ -307,6 +342,7 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 	for _, o := range expired {
 		d.delete("", store.Object{Key: o.Key, Size: o.Bytes})
 	}
+
 	return d.finish(&p.done)
 }
 
@@ -314,11 +350,13 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 func (r *reader) foreignIn(folders []string) *Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for _, folder := range folders {
 		if p := r.foreign[folder]; p != nil {
 			return p
 		}
 	}
+
 	return nil
 }
 

@@ -21,11 +21,13 @@ func twoDays() archive.Retention { return retention(start.Add(12*day), 2) }
 
 func TestPrune_KeepsTheWindow(t *testing.T) {
 	t.Parallel()
+
 	f := filled(t, 12)
 	ctx := t.Context()
 	for _, at := range []int{0, 100, 200, 250} {
 		must(f.PutServer(ctx, hour(at), []byte{byte(at)}))
 	}
+
 	before := f.steps("db0", hour(240))
 	f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 		if op == storetest.OpDelete &&
@@ -33,6 +35,7 @@ func TestPrune_KeepsTheWindow(t *testing.T) {
 			f.key("catalog", strings.Split(key, "_")[1]) != "" {
 			t.Errorf("%s is deleted before its manifest", key)
 		}
+
 		return nil
 	}})
 	done := must(f.Prune(ctx, twoDays()))
@@ -54,6 +57,7 @@ func TestPrune_LeavesAnotherArchiveOfTheServer(t *testing.T) {
 	source := filled(t, 12)
 	before := source.store.Keys()
 	shape := archivetest.Shape{ID: "demo-abc12", Start: start, Days: 12, Databases: 1, LogInterval: 6 * time.Hour}
+
 	done := must(must(archivetest.Fill(t.Context(), source.store, shape, 1)).Prune(t.Context(), twoDays()))
 	after := source.store.Keys()
 	if done.Objects == 0 || slices.ContainsFunc(before, func(key string) bool { return !slices.Contains(after, key) }) {
@@ -63,6 +67,7 @@ func TestPrune_LeavesAnotherArchiveOfTheServer(t *testing.T) {
 
 func TestPrune_DeletesNothingWithoutProof(t *testing.T) {
 	t.Parallel()
+
 	for name, spoil := range map[string]func(f fixture){
 		"a log of the oldest moment is gone": func(f fixture) { f.store.Remove(f.key("data", "l0x38")) },
 		"the base's manifest is damaged":     func(f fixture) { f.store.Poke(f.key("catalog", "d0x28"), []byte("{")) },
@@ -75,14 +80,17 @@ func TestPrune_DeletesNothingWithoutProof(t *testing.T) {
 	} {
 		f := filled(t, 12)
 		spoil(f)
+
 		objects := len(f.store.Keys())
 		done := must(f.Prune(t.Context(), twoDays()))
 		if len(f.store.Keys()) != objects || done.Objects != 0 || len(done.Notes) == 0 {
 			t.Errorf("%s: %+v", name, done)
 		}
 	}
+
 	f := filled(t, 12)
 	policy := twoDays()
+
 	deposed := errors.New("no longer the primary")
 	policy.Confirm = func(context.Context) error { return deposed }
 	if _, err := f.Prune(t.Context(), policy); !errors.Is(err, deposed) || f.store.Requests().Delete > 0 {
@@ -117,6 +125,7 @@ func TestPrune_FilesWithoutAManifestGoAfterADay(t *testing.T) {
 		f.store.Remove(f.key("catalog", "d0x4"))
 		f.put(set("f1", "alone", "a", 0, 1, 1))
 		f.store.Remove(f.key("catalog", "f1"))
+
 		for after, want := range []int{0, 1, 0, 1} {
 			now := time.Now().Add(time.Duration(after)*day + time.Hour)
 			expect(t, "objects deleted", must(f.Prune(t.Context(), retention(now, 3))).Objects, want)
@@ -126,6 +135,7 @@ func TestPrune_FilesWithoutAManifestGoAfterADay(t *testing.T) {
 
 func TestPrune_AFaultyListingCostsNoNeededObject(t *testing.T) {
 	t.Parallel()
+
 	skips := func(key string, times int32) storetest.Faults {
 		var n atomic.Int32
 		return storetest.Faults{Unlisted: func(k string) bool { return k == key && n.Add(1) <= times }}
@@ -147,9 +157,11 @@ func TestPrune_AFaultyListingCostsNoNeededObject(t *testing.T) {
 			f.store.SetFaults(faults(f))
 			must(f.Prune(t.Context(), retention(start.Add(12*day), days)))
 			f.store.SetFaults(storetest.Faults{})
+
 			for _, key := range needed {
 				expect(t, name+": "+key, slices.Contains(f.store.Keys(), key), true)
 			}
+
 			for at := 240; at <= 288; at += 6 {
 				_, err := f.plan("db0", hour(at))
 				expect(t, name+": has a plan", err == nil, true)
@@ -166,8 +178,10 @@ func TestPrune_AnUnknownRefusalHoldsOnlyItsObject(t *testing.T) {
 		if op == storetest.OpDelete && key == held {
 			return &store.Error{Reason: store.ReasonOther, Message: "409 Novel"}
 		}
+
 		return nil
 	}})
+
 	if done, err := f.Prune(t.Context(), twoDays()); err != nil || done.Sets != 35+8-1 || len(done.Notes) != 1 {
 		t.Errorf("%+v, %v", done, err)
 	}
@@ -176,21 +190,25 @@ func TestPrune_AnUnknownRefusalHoldsOnlyItsObject(t *testing.T) {
 func TestTimeline_IsTrueInAStoreThatIsUnorderedOrCold(t *testing.T) {
 	t.Parallel()
 	f := filled(t, 12)
+
 	from := func(faults storetest.Faults) (time.Time, int) {
 		f.store.SetFaults(faults)
 		timeline, problems, err := f.Timeline(t.Context())
 		check(err)
+
 		for _, d := range timeline.Databases {
 			if len(d.Windows) == 1 {
 				return d.Windows[0].From, len(problems)
 			}
 		}
+
 		return time.Time{}, len(problems)
 	}
 	want, _ := from(storetest.Faults{})
 	if got, problems := from(storetest.Faults{Unordered: true}); !got.Equal(want) || problems > 0 {
 		t.Errorf("out of order: from %s, %d problems", got, problems)
 	}
+
 	oldest := f.key("data", "d0x0")
 	if got, problems := from(storetest.Faults{
 		Cold: func(k string) bool { return k == oldest },
@@ -201,10 +219,12 @@ func TestTimeline_IsTrueInAStoreThatIsUnorderedOrCold(t *testing.T) {
 
 func TestListing_FailsIfItsOrderEndsAfterTheFirstPage(t *testing.T) {
 	t.Parallel()
+
 	f := empty(t)
 	for i := range 1100 {
 		must(f.PutServer(t.Context(), hour(i), nil))
 	}
+
 	f.store.SetFaults(storetest.Faults{Unordered: true})
 	expect(t, "the newest, if no page is in order", must(f.ServerAt(t.Context(), time.Time{})).Time, hour(1099))
 	pages := 0
@@ -212,6 +232,7 @@ func TestListing_FailsIfItsOrderEndsAfterTheFirstPage(t *testing.T) {
 		if pages++; pages == 2 {
 			f.store.SetFaults(storetest.Faults{Unordered: true})
 		}
+
 		return nil
 	}})
 	_, err := f.ServerObjects(t.Context())

@@ -33,12 +33,14 @@ func withReturn(t *testing.T) fixture {
 		s.TermSince = term.Since
 		s.TermForced = term.Forced
 		s.TermStartLSN = began.StartLSN
+
 		s.FirstFork = began.Fork
 		s.LastFork = began.Fork
 		if leavesFirstFork {
 			s.FirstFork = "a"
 			s.ForkPointLSN = began.StartLSN
 		}
+
 		f.put(s)
 	}
 
@@ -48,6 +50,7 @@ func withReturn(t *testing.T) fixture {
 
 	begin(chain.Term{Epoch: 2, PreviousEpoch: 1, Replica: "B", Since: hour(4), Forced: true}, "b", 3)
 	put("lb", 5, 2, 5, true)
+
 	for block := uint32(5); block < 30; block++ {
 		put(fmt.Sprint("lb", block), int(block)+1, block, block+1, false)
 	}

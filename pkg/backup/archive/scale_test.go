@@ -26,6 +26,7 @@ func liveHeap() uint64 {
 	var m runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&m)
+
 	return m.HeapAlloc
 }
 
@@ -35,6 +36,7 @@ func (w *weighing) List(ctx context.Context, q store.Query) iter.Seq2[store.Obje
 			if w.listed++; w.listed%w.every == 0 {
 				w.peak = max(w.peak, liveHeap())
 			}
+
 			o.Key = strings.Clone(o.Key)
 			if !yield(o, err) {
 				return
@@ -63,6 +65,7 @@ func TestScale_RequestsAndMemory(t *testing.T) {
 		r := m.Requests()
 		grown := w.peak - before
 		t.Logf("%s in %d sets: %+v, the live heap grew by %d KiB", what, sets, r, grown>>10)
+
 		if r.Total()-r.Delete > reads || grown > 1<<20 {
 			t.Errorf("%s: want at most %d reads and 1 MiB", what, reads)
 		}

@@ -18,12 +18,14 @@ func (r *reader) entries(ctx context.Context, folder string, kind chain.Kind, fr
 	if from != "" {
 		q.StartAfter = q.Prefix + from
 	}
+
 	return func(yield func(entry, error) bool) {
 		for o, err := range r.list(ctx, q) {
 			if err != nil {
 				yield(entry{}, err)
 				return
 			}
+
 			e, err := parseEntry(o.Key)
 			if err != nil {
 				r.report(r.problem(o.Key, err))
@@ -40,8 +42,10 @@ func (r *reader) dataEntries(ctx context.Context, folder string) (all []entry, e
 		if err != nil {
 			return nil, err
 		}
+
 		all = append(all, e)
 	}
+
 	return all, nil
 }
 
@@ -54,10 +58,12 @@ func (r *reader) merged(ctx context.Context, folder string, data []entry, from s
 					return
 				}
 			}
+
 			if !yield(e, err) || err != nil {
 				return
 			}
 		}
+
 		for _, e := range data {
 			if !yield(e, nil) {
 				return
@@ -72,11 +78,14 @@ func stemOfFile(folder, key string) string {
 	if len(name) <= len(timeLayout) {
 		return ""
 	}
+
 	rest, _, _ := strings.Cut(name[len(timeLayout):], ".")
+
 	stem := name[:len(timeLayout)+len(rest)]
 	if _, ok := parseStem(stem); !ok || !strings.HasPrefix(key, dataPrefix(folder, stem)+".") {
 		return ""
 	}
+
 	return stem
 }
 
@@ -105,9 +114,11 @@ func (r *reader) files(ctx context.Context, folder, from string, stray func(stor
 	if from != "" {
 		q.StartAfter = dataPrefix(folder, from)
 	}
+
 	f := &files{archive: r.Archive, folder: folder, stray: stray}
 	f.verify = func(o store.Object) error { return r.verifyFile(ctx, chain.File{Key: o.Key, Bytes: o.Size}) }
 	f.next, f.stop = iter.Pull2(r.list(ctx, q))
+
 	return f
 }
 
@@ -126,12 +137,15 @@ func (f *files) of(stem string) ([]store.Object, error) {
 			if err != nil && store.ReasonOf(err) != store.ReasonArchived {
 				return nil, err
 			}
+
 			f.readable = new(err == nil)
 		}
+
 		if o.Cold && !*f.readable {
 			return nil, f.archive.problem(o.Key, errCold)
 		}
 	}
+
 	return found, err
 }
 
@@ -140,6 +154,7 @@ func (f *files) listed(stem string) ([]store.Object, error) {
 	if stem == f.currentStem {
 		return f.current, nil
 	}
+
 	f.current = f.current[:0]
 	f.currentStem = stem
 	for !f.ended && f.headStem <= stem {
@@ -148,11 +163,14 @@ func (f *files) listed(stem string) ([]store.Object, error) {
 		} else if f.headStem != "" && f.stray != nil {
 			f.stray(f.head)
 		}
+
 		o, err, more := f.next()
 		if err != nil {
 			return nil, err
 		}
+
 		f.head, f.headStem, f.ended = o, stemOfFile(f.folder, o.Key), !more
 	}
+
 	return f.current, nil
 }

@@ -26,7 +26,9 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d",
 			len(data), maxServerBytes)
 	}
+
 	key := serverFolder + formatTime(at) + serverKeyEnding(data)
+
 	return ServerObject{
 		Key:   key,
 		Time:  at.UTC().Truncate(time.Millisecond),
@@ -42,11 +44,13 @@ func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err er
 		if err != nil {
 			return nil, err
 		}
+
 		stamp, _, _ := strings.Cut(o.Key[len(serverFolder):], "_")
 		if at, err := time.Parse(timeLayout, stamp); err == nil && strings.HasSuffix(o.Key, ".json") {
 			all = append(all, ServerObject{Key: o.Key, Time: at, Bytes: o.Size})
 		}
 	}
+
 	return all, nil
 }
 
@@ -57,11 +61,13 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 	if err != nil {
 		return ServerObject{}, err
 	}
+
 	for _, o := range slices.Backward(all) {
 		if at.IsZero() || !o.Time.After(at) {
 			return o, nil
 		}
 	}
+
 	return ServerObject{}, &store.Error{
 		Reason:  store.ReasonNotFound,
 		Message: fmt.Sprintf("archive %s has no logins, jobs or certificates of that time", a.info.ID),

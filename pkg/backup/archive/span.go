@@ -23,13 +23,16 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 	if err != nil {
 		return span, err
 	}
+
 	own := d.Folder()
+
 	o, err := a.withoutSets(damaged).reader().whole(ctx, slices.DeleteFunc(folders, func(f string) bool {
 		return familyOf(f) != familyOf(own)
 	}))
 	if err != nil {
 		return span, err
 	}
+
 	for _, w := range chain.Windows(o.archive(), d.Name) {
 		switch {
 		case w.From.Sub(span.Until) <= time.Millisecond:
@@ -39,23 +42,28 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 			span.Until = w.Until
 		}
 	}
+
 	for i := range o.pieces {
 		if p := &o.pieces[i]; p.set.Kind == chain.Log && !p.set.Damaged && p.set.End.Equal(span.Until) {
 			span.last = p.last
 		}
 	}
+
 	return span, nil
 }
 
 // Extend adds a log that plainly continues the span. After any other it returns false, and the span must be read again.
 func (s *Span) Extend(log chain.Set) bool {
 	log = normal(log)
+
 	e := entryOf(&log)
 	run := builder{pieces: []piece{{set: log, last: s.last}}}
 	if e.has(flagUnusual) || e.has(flagDamaged) || !run.follows(&e) {
 		return false
 	}
+
 	s.Until = log.End
 	s.last = e
+
 	return true
 }

@@ -30,6 +30,7 @@ func parseStem(stem string) (Stray, bool) {
 	id, number, _ := strings.Cut(rest, "_")
 	end, err := time.Parse(timeLayout, stamp)
 	epoch, epochErr := strconv.ParseInt(number, 10, 64)
+
 	return Stray{ID: id, End: end, Epoch: epoch}, err == nil && epochErr == nil && setID.MatchString(id)
 }
 
@@ -45,6 +46,7 @@ func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (stra
 		s.Modified = o.Modified
 		strays = append(strays, s)
 	})
+
 	return strays, err
 }
 
@@ -60,20 +62,25 @@ func (r *reader) pairs(
 	if err != nil {
 		return err
 	}
+
 	objects := r.files(ctx, folder, from, stray)
 	defer objects.stop()
+
 	for e, err := range r.merged(ctx, folder, slices.DeleteFunc(data, func(e entry) bool {
 		return e.stem < from
 	}), from) {
 		if err != nil {
 			return err
 		}
+
 		found, err := objects.listed(e.stem)
 		if err != nil || !visit(e, found) {
 			return err
 		}
 	}
+
 	_, err = objects.listed(afterAll)
+
 	return err
 }
 
@@ -102,26 +109,31 @@ func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 	foreign := func(run string, epoch int64, at time.Time) bool {
 		return run != tag(w.Run) && epoch >= w.Epoch && at.After(w.Since)
 	}
+
 	names, err := r.termNames(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, n := range names {
 		if w.Epoch > 0 && foreign(n.run, n.epoch, n.since) {
 			return &Intruder{Key: a.Key(n.key), Epoch: n.epoch, Time: n.since}, nil
 		}
 	}
+
 	for _, d := range w.Databases {
 		for _, kind := range []chain.Kind{chain.Log, chain.Full} {
 			for e, err := range r.entries(ctx, d.Folder(), kind, stemAt(w.Since)) {
 				if err != nil {
 					return nil, err
 				}
+
 				if foreign(e.run, e.epoch, e.endTime()) {
 					return &Intruder{Key: a.Key(e.key), Epoch: e.epoch, Time: e.endTime()}, nil
 				}
 			}
 		}
 	}
+
 	return nil, nil
 }

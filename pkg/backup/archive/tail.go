@@ -34,37 +34,46 @@ const tailSets = 16
 // has an empty one. So has one that was renamed, which therefore gets a full backup under its new name.
 func (a *Archive) Tail(ctx context.Context, d Database) (*Tail, error) {
 	r := a.reader()
+
 	own, err := r.withData(ctx, d.Folder())
 	if err != nil {
 		return nil, err
 	}
+
 	t := &Tail{bases: map[string]bool{}}
 	if err := t.readData(ctx, r, own[0].data); err != nil {
 		return nil, err
 	}
+
 	var since time.Time
 	for _, s := range []*chain.Set{t.Full, t.Differential} {
 		if s != nil {
 			since = later(since, s.End.Add(-overlap))
 		}
 	}
+
 	o, err := r.outline(ctx, own, scope{since: since, runs: true})
 	if err != nil {
 		return nil, err
 	}
+
 	t.terms = o.terms
 	var log *entry
 	for i := range o.pieces {
 		p := &o.pieces[i]
 		t.add(p.set)
+
 		if p.set.Kind == chain.Log && (log == nil || p.last.epoch >= log.epoch) {
 			log = &p.last
 		}
 	}
+
 	if log != nil {
 		t.Log, err = r.manifest(ctx, log)
 	}
+
 	t.Problems = r.found()
+
 	return t, err
 }
 
@@ -75,21 +84,25 @@ func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error
 		if e.kind() != chain.Full || e.has(flagDamaged) || (t.Full != nil && e.has(flagCopyOnly)) {
 			continue
 		}
+
 		s, err := r.verified(ctx, &e)
 		if err != nil {
 			return err
 		}
+
 		t.Full = cmp.Or(t.Full, s)
 		if s != nil && !s.CopyOnly {
 			t.bases[e.guid] = true
 			break
 		}
 	}
+
 	if i := slices.IndexFunc(data, func(e entry) bool {
 		return e.kind() == chain.Full && !e.has(flagDamaged)
 	}); i >= 0 {
 		t.From = data[i].finishTime()
 	}
+
 	for _, e := range slices.Backward(data) {
 		if e.kind() == chain.Differential && !e.has(flagDamaged) && t.bases[e.base] {
 			if t.Differential, err = r.verified(ctx, &e); t.Differential != nil || err != nil {
@@ -97,6 +110,7 @@ func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error
 			}
 		}
 	}
+
 	return err
 }
 
@@ -118,15 +132,19 @@ func (t *Tail) Add(s chain.Set) {
 	if newest == nil || (s.Damaged && s.Kind != chain.Log) {
 		return
 	}
+
 	if *newest == nil || byAge(s, **newest) > 0 {
 		*newest = &s
 	}
+
 	if s.Kind == chain.Full && t.From.IsZero() {
 		t.From = s.Finish
 	}
+
 	if s.Kind == chain.Full && !s.CopyOnly {
 		t.bases[tag(s.SetGUID)] = true
 	}
+
 	t.add(tagged(s))
 }
 
@@ -139,6 +157,7 @@ func (t *Tail) add(s chain.Set) {
 		q.ID = "" // chain.Continues leaves out the sets with the ID of the log that it examines
 		t.reach(*q)
 	}
+
 	s.Quiet = chain.Quiet{} // in reached, it would count as restorable
 	switch {
 	case s.Damaged: // no plan uses it
@@ -147,6 +166,7 @@ func (t *Tail) add(s chain.Set) {
 	case s.Kind == chain.Full || t.bases[s.BaseGUID]:
 		t.reach(s)
 	}
+
 	for i := 0; i < len(t.loose); i++ {
 		if log := t.loose[i]; t.holeBefore(log) == nil {
 			t.reach(log)
@@ -163,6 +183,7 @@ func (t *Tail) reach(s chain.Set) {
 func newestOf(sets []chain.Set, s chain.Set) []chain.Set {
 	i, _ := slices.BinarySearchFunc(sets, s, byAge)
 	sets = slices.Insert(sets, i, s)
+
 	return slices.Delete(sets, 0, max(len(sets)-tailSets, 0))
 }
 
@@ -178,5 +199,6 @@ func (t *Tail) Hole() *chain.Hole {
 			return t.holeBefore(log)
 		}
 	}
+
 	return nil
 }

@@ -22,6 +22,7 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 		return fmt.Errorf("cannot record epoch %d after epoch %d: it must be higher and have a start time",
 			t.Epoch, t.PreviousEpoch)
 	}
+
 	r := a.reader()
 	for _, earlier := range t.Earlier {
 		names, err := r.termNames(ctx)
@@ -31,16 +32,19 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 			!slices.ContainsFunc(names, func(n termName) bool { return n.epoch == earlier.Epoch }) {
 			err = a.PutTerm(ctx, earlier)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	t.FormatVersion = FormatVersion
 	t.Since = t.Since.UTC().Truncate(time.Millisecond)
 	t.Earlier = nil
 	name := fmt.Sprintf(
 		"%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tag(t.Run), digest(fmt.Sprint(t), 8),
 	)
+
 	return putJSON(ctx, a, name, maxTermBytes, t)
 }
 
@@ -57,8 +61,10 @@ func parseTermName(key string) (termName, bool) {
 	if len(p) < 4 {
 		return termName{}, false
 	}
+
 	epoch, err := strconv.ParseInt(p[0], 10, 64)
 	since, timeErr := time.Parse(timeLayout, p[1])
+
 	return termName{key: key, epoch: epoch, since: since, run: p[2]}, err == nil && timeErr == nil && epoch > 0
 }
 
@@ -66,21 +72,26 @@ func parseTermName(key string) (termName, bool) {
 func (r *reader) termNames(ctx context.Context) ([]termName, error) {
 	r.termsTurn <- struct{}{}
 	defer func() { <-r.termsTurn }()
+
 	if r.names != nil {
 		return r.names, nil
 	}
+
 	names := []termName{}
 	for o, err := range r.list(ctx, store.Query{Prefix: termsFolder}) {
 		if err != nil {
 			return nil, err
 		}
+
 		if name, ok := parseTermName(o.Key); ok {
 			names = append(names, name)
 		} else {
 			r.report(r.problem(o.Key, errName))
 		}
 	}
+
 	r.names = names
+
 	return names, nil
 }
 
@@ -88,20 +99,25 @@ func (r *reader) termNames(ctx context.Context) ([]termName, error) {
 func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
 	r.termsTurn <- struct{}{}
 	defer func() { <-r.termsTurn }()
+
 	if t, ok := r.documents[name.key]; ok {
 		return t, nil
 	}
+
 	t, err := getJSON[chain.Term](ctx, r.Archive, name.key, maxTermBytes)
 	if err == nil && (t.Epoch != name.epoch || !t.Since.Equal(name.since)) {
 		err = r.problem(name.key, errors.New("its content does not match its name"))
 	}
+
 	if err != nil {
 		t = (chain.Term{Epoch: name.epoch, Since: name.since})
 		if r.note(err) != nil {
 			return t, err
 		}
 	}
+
 	r.documents[name.key] = t
+
 	return t, nil
 }
 
@@ -109,29 +125,35 @@ func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
 // Epoch and Since are set.
 func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, err error) {
 	r := a.reader()
+
 	names, err := r.termNames(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range names {
 		if name.epoch >= from {
 			t, err := r.term(ctx, name)
 			if err != nil {
 				return nil, err
 			}
+
 			terms = append(terms, t)
 		}
 	}
+
 	return terms, nil
 }
 
 // LastTerm returns the document with the highest epoch. Its epoch is zero if there is none.
 func (a *Archive) LastTerm(ctx context.Context) (chain.Term, error) {
 	r := a.reader()
+
 	names, err := r.termNames(ctx)
 	if len(names) == 0 {
 		return chain.Term{}, err
 	}
+
 	return r.term(ctx, names[len(names)-1])
 }
 
@@ -142,10 +164,12 @@ func (r *reader) forcedAfter(ctx context.Context, at time.Time) (bool, error) {
 		if !name.since.After(at) {
 			continue
 		}
+
 		if t, err := r.term(ctx, name); err != nil || t.Forced {
 			return t.Forced, err
 		}
 	}
+
 	return false, err
 }
 
@@ -156,20 +180,24 @@ func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int
 	if err != nil {
 		return nil, err
 	}
+
 	var next int64
 	for _, name := range names {
 		if name.epoch <= oldest {
 			continue
 		}
+
 		if name.epoch > newest && next == 0 {
 			next = name.epoch
 		}
+
 		t := chain.Term{Epoch: name.epoch, Since: name.since}
 		if name.epoch <= newest || name.epoch == next {
 			if t, err = r.term(ctx, name); err != nil {
 				return nil, err
 			}
 		}
+
 		all := t.Databases
 		t.Databases = nil
 		for _, d := range all {
@@ -178,7 +206,9 @@ func (r *reader) termsFor(ctx context.Context, family string, oldest, newest int
 				t.Databases = append(t.Databases, d)
 			}
 		}
+
 		terms = append(terms, t)
 	}
+
 	return terms, nil
 }

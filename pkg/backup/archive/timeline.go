@@ -23,8 +23,10 @@ func families(folders []string) (all [][]string) {
 			all = append(all, nil)
 			index[familyOf(folder)] = i
 		}
+
 		all[i] = append(all[i], folder)
 	}
+
 	return all
 }
 
@@ -34,6 +36,7 @@ func (r *reader) whole(ctx context.Context, folders []string) (*outline, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	return r.outlineFrom(ctx, family, time.Time{})
 }
 
@@ -59,10 +62,12 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 	if err != nil {
 		return backup.Timeline{}, nil, err
 	}
+
 	all := families(folders)
 	found := make([][]backup.DatabaseTimeline, len(all))
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(min(parallel, 1+len(all)/familiesPerListing))
+
 	for i, family := range all {
 		if name == "" ||
 			slices.ContainsFunc(family, func(folder string) bool {
@@ -74,18 +79,22 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 			})
 		}
 	}
+
 	if err := g.Wait(); err != nil {
 		return backup.Timeline{}, nil, err
 	}
+
 	t := backup.Timeline{Archive: r.info.ID, Databases: []backup.DatabaseTimeline{}}
 	for _, d := range slices.Concat(found...) {
 		if d.Name != "" && (name == "" || d.Name == name) {
 			t.Databases = append(t.Databases, d)
 		}
 	}
+
 	slices.SortStableFunc(t.Databases, func(a, b backup.DatabaseTimeline) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), a.LastFull.Compare(b.LastFull))
 	})
+
 	return t, r.found(), nil
 }
 
@@ -97,22 +106,27 @@ func (r *reader) timelines(
 	whole bool,
 ) ([]backup.DatabaseTimeline, error) {
 	defer r.forget(folders)
+
 	family, err := r.withData(ctx, folders...)
 	var horizon time.Time
 	if err == nil && !whole {
 		horizon, err = r.horizon(ctx, family, families)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	o, err := r.outlineFrom(ctx, family, horizon)
 	all := make([]backup.DatabaseTimeline, len(folders))
 	for i := 0; i < len(all) && err == nil; i++ {
 		all[i], err = r.timelineOf(ctx, o, folders[i], horizon)
 	}
+
 	if err == nil && !horizon.IsZero() && len(all[0].Windows) == 0 { // the older backups are all that it has
 		return r.timelines(ctx, folders, families, true)
 	}
+
 	return all, err
 }
 
@@ -129,8 +143,10 @@ func (r *reader) timelineOf(
 		if p.first.folder != folder {
 			continue
 		}
+
 		d.Name = p.set.Database
 		d.Family = p.set.Family
+
 		d.Replica = p.set.Server
 		d.Bytes += p.bytes
 		switch p.set.Kind {
@@ -144,15 +160,19 @@ func (r *reader) timelineOf(
 			d.LastLog = later(d.LastLog, p.set.End)
 		}
 	}
+
 	slices.SortFunc(d.Fulls, time.Time.Compare)
+
 	d.Fulls = d.Fulls[max(0, len(d.Fulls)-backup.MaxFulls):]
 	d.Windows = o.windows(d.Name, horizon)
 	if full == nil {
 		return d, nil
 	}
+
 	manifest, err := r.manifest(ctx, full)
 	if manifest != nil {
 		d.RawBytes = manifest.RawBytes
 	}
+
 	return d, err
 }

@@ -45,6 +45,7 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 		FailoverEvery: 500,
 	}
 	must(archivetest.Fill(t.Context(), m, shape, 1))
+
 	g := generated{Store: m, copies: map[string]archive.Database{}}
 	for i := range tenants {
 		d := archivetest.Database(i)
@@ -53,7 +54,9 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 			g.copies[d.Folder()] = d
 		}
 	}
+
 	slices.Sort(g.folders)
+
 	return fixture{Archive: must(archive.Open(t.Context(), g, shape.ID)), t: t, store: m}, g
 }
 
@@ -62,6 +65,7 @@ func (g generated) source(key string) (source, folder string) {
 	if p := strings.Split(key, "/"); len(p) > 3 && g.copies[p[2]].Name != "" {
 		return strings.Replace(key, p[2], originalFolder, 1), p[2]
 	}
+
 	return key, originalFolder
 }
 
@@ -76,17 +80,20 @@ func (g generated) Get(ctx context.Context, key string, limit int64) ([]byte, er
 	text := strings.NewReplacer(
 		originalFolder, folder, original.Family, g.copies[folder].Family, original.Name, g.copies[folder].Name,
 	).Replace(string(data))
+
 	return []byte(text), err
 }
 
 func (g generated) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	var folder string
 	q.Prefix, folder = g.source(q.Prefix)
+
 	q.StartAfter, _ = g.source(q.StartAfter)
 	folders := []string{folder}
 	if q.Folders && q.Prefix != "" {
 		folders = g.folders
 	}
+
 	return func(yield func(store.Object, error) bool) {
 		for o, err := range g.Store.List(ctx, q) {
 			key := o.Key
@@ -110,6 +117,7 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 		t.Helper()
 		l, _, err := a.Listing(ctx, database)
 		check(err)
+
 		d := l.Databases[databases-1]
 		if len(l.Databases) != databases ||
 			!d.ListedFrom.Equal(from) ||
@@ -117,6 +125,7 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 			(!from.IsZero() && !d.Windows[0].From.Equal(from)) {
 			t.Fatalf("%+v", l)
 		}
+
 		for i, end := range ends {
 			expect(t, "the end of a window", d.Windows[i].Until, end)
 		}
@@ -131,23 +140,27 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 		want, _, _ := strings.Cut(fixture{Archive: small, t: t, store: f.store}.steps("db0", hour(at)), "\n")
 		expect(t, "the plan", got, want)
 	}
+
 	f.store.Remove(f.key("data", "d0x1008")) // the base of the first differentials that are listed
 	timeline, problems, err := f.TimelineOf(ctx, "db0")
 	check(err)
 	expect(t, "problems", len(problems), 2)
 	expect(t, "the window begins with the next full backup",
 		timeline.Databases[0].Windows[0].From.After(hour(49*24)), true)
+
 	for _, key := range f.store.Keys() {
 		if strings.Contains(key, "/data/") && !strings.Contains(key, "/202611/") {
 			f.store.Remove(key)
 		}
 	}
+
 	listed(f.Archive, "", 2, time.Time{}, hour(99), hour(30*24-2))
 }
 
 // 800 databases have a log backup every 20 minutes and a failover every week. A request takes 100 ms.
 func TestWorkload_RequestsAfterAYear(t *testing.T) {
 	long.Only(t, "it lists ten million objects")
+
 	month := map[string]int{}
 	for _, days := range []int{30, 365} {
 		synctest.Test(t, func(t *testing.T) {
@@ -159,6 +172,7 @@ func TestWorkload_RequestsAfterAYear(t *testing.T) {
 				f.store.ResetRequests()
 				began := time.Now()
 				do()
+
 				n := f.store.Requests().Total()
 				if t.Logf("%s after %d days: %d requests in %s", what, days, n, time.Since(began)); month[what] == 0 {
 					month[what] = n

@@ -21,6 +21,7 @@ func (h *Hole) String() string {
 	if h.From.IsZero() {
 		return h.Reason.Cause()
 	}
+
 	return fmt.Sprintf("%s after %s", h.Reason.Cause(), humanize.Exact(h.From))
 }
 
@@ -29,6 +30,7 @@ func (h *Hole) String() string {
 func Continues(restorable Archive, next Set) *Hole {
 	n := len(restorable.Sets)
 	h := newHistory(Archive{Sets: append(restorable.Sets[:n:n], next), Terms: restorable.Terms}, []string{next.ID})
+
 	l := h.line(branchOf(&next))
 	hole := &Hole{Reason: NoFullBackup, Until: next.Reach()}
 	for _, s := range h.sets {
@@ -47,5 +49,6 @@ func Continues(restorable Archive, next Set) *Hole {
 			hole.UntilLSN = next.FirstLSN
 		}
 	}
+
 	return hole
 }

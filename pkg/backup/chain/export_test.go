@@ -7,5 +7,6 @@ func PlanWithout(terms, forks bool, a Archive, database string, at time.Time) (R
 	h := newHistory(a, nil)
 	h.without.terms = terms
 	h.without.forks = forks
+
 	return h.plan(database, at)
 }

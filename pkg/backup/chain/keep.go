@@ -22,6 +22,7 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 	from = from.Truncate(tick)
 	k := Kept{IDs: map[string]bool{}}
 	older := map[string]bool{}
+
 	newer := map[string]bool{}
 	var names []string
 	for i := range a.Sets {
@@ -33,7 +34,9 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 			newer[s.Database], k.IDs[s.ID] = true, true
 		}
 	}
+
 	slices.Sort(names)
+
 	spans := h.spans()
 	for _, name := range slices.Compact(names) {
 		var held *Unreachable
@@ -46,18 +49,23 @@ func Keep(a Archive, existing []string, from time.Time) Kept {
 				}
 			}
 		}
+
 		if newer[name] || slices.Contains(existing, name) {
 			if failed := k.keepRoute(h, name, time.Time{}); held == nil {
 				held = failed
 			}
+
 			k.keepNewestBase(h, name)
 		}
+
 		if held != nil && older[name] {
 			k.hold(a, held)
 		}
 	}
+
 	k.keepBases(h)
 	k.keepEvidence(a)
+
 	return k
 }
 
@@ -72,6 +80,7 @@ func (k *Kept) add(h *history, r route) {
 			}
 		}
 	}
+
 	if r.head != nil {
 		k.IDs[r.head.ID] = true
 	}
@@ -87,10 +96,13 @@ func (k *Kept) keepRoute(h *history, database string, at time.Time) *Unreachable
 			r, why = h.find(database, before)
 		}
 	}
+
 	if why != "" {
 		return h.unreachable(database, at, why)
 	}
+
 	k.add(h, r)
+
 	return nil
 }
 
@@ -134,8 +146,10 @@ func (k *Kept) keepEvidence(a Archive) {
 		if showsBirth(s) {
 			e.birth = birth{parent: s.FirstFork, point: s.ForkPointLSN}
 		}
+
 		return e
 	}
+
 	oldest := int64(math.MaxInt64)
 	shown := map[evidence]bool{}
 	for i := range a.Sets {
@@ -144,6 +158,7 @@ func (k *Kept) keepEvidence(a Archive) {
 			shown[of(s)] = true
 		}
 	}
+
 	for i := range a.Sets {
 		if s := &a.Sets[i]; s.Epoch > oldest && !shown[of(s)] {
 			k.IDs[s.ID], shown[of(s)] = true, true

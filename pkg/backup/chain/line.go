@@ -68,6 +68,7 @@ func newHistory(a Archive, refused []string) *history {
 	for _, t := range a.Terms {
 		h.addDocument(t)
 	}
+
 	for i := range a.Sets {
 		s := &a.Sets[i]
 		h.addEvidence(s)
@@ -75,18 +76,22 @@ func newHistory(a Archive, refused []string) *history {
 		if s.Damaged || slices.Contains(refused, s.ID) {
 			continue
 		}
+
 		h.sets = append(h.sets, s)
 		if q := s.QuietLog(); q != nil {
 			h.sets = append(h.sets, q)
 			h.quiet[q] = true
 		}
+
 		if s.Kind == Full && !s.CopyOnly && s.SetGUID != "" {
 			h.fulls[s.SetGUID] = s
 		}
 	}
+
 	slices.Sort(h.epochs)
 	slices.SortFunc(h.sets, byAge)
 	h.returns = h.findReturns(a.Sets)
+
 	return h
 }
 
@@ -115,9 +120,11 @@ func (h *history) addEvidence(s *Set) {
 	if s.Epoch == 0 {
 		return
 	}
+
 	t := h.addTerm(s.Epoch, s.PreviousEpoch, s.TermSince, s.TermForced)
 	t.replica = cmp.Or(t.replica, s.Replica)
 	t.addStart(start{fork: s.LastFork, lsn: s.TermStartLSN})
+
 	if showsBirth(s) {
 		h.addBirth(s.LastFork, birth{parent: s.FirstFork, point: s.ForkPointLSN})
 	}
@@ -127,6 +134,7 @@ func (h *history) addEvidence(s *Set) {
 func showsBirth(s *Set) bool {
 	point := s.ForkPointLSN.Block()
 	began := s.TermStartLSN.Block()
+
 	return s.Kind == Log && s.FirstFork != s.LastFork && !s.TermStartLSN.IsZero() &&
 		(s.TermForced || point == began || (s.LastFork == s.TermFork && began.Less(point)))
 }
@@ -140,15 +148,19 @@ func (h *history) addTerm(epoch, previous int64, since time.Time, forced bool) *
 		t = &term{}
 		h.terms[epoch], h.epochs = t, append(h.epochs, epoch)
 	}
+
 	if t.previous == 0 {
 		t.previous = previous
 	} else if previous != 0 && previous != t.previous {
 		t.previous = contradicted
 	}
+
 	if !since.IsZero() && (t.since.IsZero() || since.Before(t.since)) {
 		t.since = since.Truncate(tick)
 	}
+
 	t.forced = t.forced || forced
+
 	return t
 }
 
@@ -156,9 +168,11 @@ func (t *term) addStart(s start) {
 	if s.fork != "" && !slices.Contains(t.forks, s.fork) {
 		t.forks = append(t.forks, s.fork)
 	}
+
 	if s.lsn.IsZero() {
 		return
 	}
+
 	s.lastCommit = s.lastCommit.Truncate(tick)
 	if !slices.ContainsFunc(t.starts, func(o start) bool { return o.fork == s.fork && o.lsn == s.lsn }) {
 		t.starts = append(t.starts, s)
@@ -178,6 +192,7 @@ func (h *history) epochAt(at time.Time) int64 {
 			return epoch
 		}
 	}
+
 	return 0
 }
 
@@ -197,6 +212,7 @@ func lower(a, b LSN) LSN {
 	if b.Less(a) {
 		return b
 	}
+
 	return a
 }
 
@@ -204,6 +220,7 @@ func (h *history) line(b branch) *line {
 	if l := h.lines[b]; l != nil {
 		return l
 	}
+
 	l := &line{forks: h.forksOf(b.fork)}
 	l.blocks = h.termsOf(b.epoch, l.forks)
 	for _, s := range h.sets {
@@ -215,15 +232,19 @@ func (h *history) line(b branch) *line {
 			l.data = append(l.data, s)
 		}
 	}
+
 	slices.SortStableFunc(l.data, func(a, b *Set) int { return a.Finish.Compare(b.Finish) })
 	slices.SortStableFunc(l.logs, func(a, b *Set) int { return a.LastLSN.Compare(b.LastLSN) })
+
 	l.lowest = make([]LSN, len(l.logs))
 	lowest := endless
 	for i, s := range slices.Backward(l.logs) {
 		lowest = lower(lowest, s.FirstLSN)
 		l.lowest[i] = lowest
 	}
+
 	h.lines[b] = l
+
 	return l
 }
 
@@ -235,6 +256,7 @@ func (h *history) forksOf(fork string) map[string]LSN {
 		if _, circle := forks[b.parent]; !known || circle {
 			return forks
 		}
+
 		forks[b.parent] = lower(forks[fork], b.point)
 		fork = b.parent
 	}
@@ -248,6 +270,7 @@ func (h *history) termsOf(epoch int64, forks map[string]LSN) map[int64]LSN {
 		if r := h.provenReturn(epoch, forks); r != nil {
 			blocks[r.resumed] = lower(blocks[epoch], r.firstLog.FirstLSN.Block())
 			epoch = r.resumed
+
 			continue
 		}
 
@@ -255,15 +278,18 @@ func (h *history) termsOf(epoch int64, forks map[string]LSN) map[int64]LSN {
 		if t == nil || t.previous <= 0 || t.previous >= epoch {
 			return blocks
 		}
+
 		began := endless
 		for _, s := range t.starts {
 			if h.related(s.fork, forks) {
 				began = lower(began, s.lsn.Block())
 			}
 		}
+
 		if began == endless {
 			return blocks
 		}
+
 		blocks[t.previous] = lower(blocks[epoch], began)
 		epoch = t.previous
 	}
@@ -276,17 +302,20 @@ func (h *history) related(fork string, others map[string]LSN) bool {
 		if _, ok := others[fork]; ok {
 			return true
 		}
+
 		fork = h.births[fork].parent
 		if fork == "" {
 			break
 		}
 	}
+
 	return false
 }
 
 func (h *history) on(l *line, s *Set) bool {
 	point, forkReached := l.forks[s.LastFork]
 	block, termReached := l.blocks[s.Epoch]
+
 	return (h.without.forks || (forkReached && !point.Less(s.LastLSN))) &&
 		(h.without.terms || (termReached && !block.Less(s.LastLSN.Block())))
 }
@@ -299,16 +328,20 @@ func Cuts(a Archive) []LSN {
 	for _, b := range h.births {
 		cuts = append(cuts, b.point)
 	}
+
 	for _, t := range h.terms {
 		for _, s := range t.starts {
 			cuts = append(cuts, LSN{file: s.lsn.file, offset: s.lsn.Block().offset + slots - 1})
 		}
 	}
+
 	for _, r := range h.returns {
 		if r.firstLog != nil {
 			cuts = append(cuts, r.firstLog.FirstLSN)
 		}
 	}
+
 	slices.SortFunc(cuts, LSN.Compare)
+
 	return slices.Compact(cuts)
 }

@@ -42,6 +42,7 @@ func (h *history) returnSettles(epoch int64, head *Set, at time.Time) bool {
 		if isLive && (epoch == r.epoch || r.abandons(epoch)) {
 			return true
 		}
+
 		if r.abandonsMoment(at) && epoch >= r.epoch {
 			return true
 		}

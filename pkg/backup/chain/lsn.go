@@ -22,14 +22,17 @@ const (
 // ParseLSN reads the decimal form that SQL Server shows.
 func ParseLSN(text string) (LSN, error) {
 	cut := max(len(text)-offsetDigits, 0)
+
 	var l LSN
 	var err error
 	if l.offset, err = strconv.ParseUint(text[cut:], 10, 64); err == nil && cut > 0 {
 		l.file, err = strconv.ParseUint(text[:cut], 10, 64)
 	}
+
 	if err != nil || len(text) > lsnDigits {
 		return LSN{}, fmt.Errorf("expected an LSN of 1 to %d digits, got %.40q", lsnDigits, text)
 	}
+
 	return l, nil
 }
 
@@ -42,6 +45,7 @@ func (l LSN) String() string {
 	if l.file == 0 {
 		return strconv.FormatUint(l.offset, 10)
 	}
+
 	return fmt.Sprintf("%d%015d", l.file, l.offset)
 }
 
@@ -53,6 +57,7 @@ func (l LSN) Compare(o LSN) int {
 	if l.file != o.file {
 		return cmp.Compare(l.file, o.file)
 	}
+
 	return cmp.Compare(l.offset, o.offset)
 }
 

@@ -32,9 +32,11 @@ func describe(a chain.Archive) string {
 			s.ID, s.Kind, s.Database, s.FirstLSN, s.LastLSN,
 			s.FirstFork, s.LastFork, s.Epoch, s.TermStartLSN, s.End.Format(time.DateTime), s.BaseGUID)
 	}
+
 	for _, t := range a.Terms {
 		fmt.Fprintf(&b, "%v\n", t)
 	}
+
 	return b.String()
 }
 
@@ -45,6 +47,7 @@ func (c *counts) check(w *chaintest.World) error {
 	kept := chain.Keep(w.Archive, w.Names, from)
 	after := chain.Archive{Terms: w.Archive.Terms}
 	after.Sets = slices.DeleteFunc(slices.Clone(w.Archive.Sets), func(s chain.Set) bool { return !kept.IDs[s.ID] })
+
 	c.deleted += len(w.Archive.Sets) - len(after.Sets)
 	windows := map[string][]chain.Window{}
 	for i := range 25 {
@@ -53,18 +56,22 @@ func (c *counts) check(w *chaintest.World) error {
 		if i == 0 {
 			at = time.Time{}
 		}
+
 		if windows[name] == nil {
 			windows[name] = chain.Windows(w.Archive, name)
 		}
+
 		got, ok, err := c.restore(w, name, at, windows[name])
 		if err == nil && ok && (at.IsZero() || !at.Before(from)) {
 			c.afterKeep++
 			err = sameAfterKeep(w, after, name, at, got)
 		}
+
 		if err != nil {
 			return fmt.Errorf("%s at %v, kept from %v: %w\n%s", name, at, from, err, describe(w.Archive))
 		}
 	}
+
 	return nil
 }
 
@@ -75,12 +82,14 @@ func (c *counts) restore(
 	windows []chain.Window,
 ) (commits []int, ok bool, err error) {
 	c.moments++
+
 	r, err := chain.Plan(w.Archive, name, at, nil)
 	gap, _ := errors.AsType[*chain.Unreachable](err)
 	if !at.IsZero() {
 		if err := agree(windows, at, r, gap); err != nil {
 			return nil, false, err
 		}
+
 		if w.Possible(name, at) {
 			c.possible++
 			if gap != nil && gap.Reason != chain.BulkLogged && gap.Reason != chain.DoubledHour {
@@ -91,21 +100,25 @@ func (c *counts) restore(
 			}
 		}
 	}
+
 	if gap != nil {
 		return nil, false, nil //nolint:nilerr // A gap is a valid answer.
 	}
+
 	c.restores++
 	if r.Loss != nil {
 		if c.losses++; r.Loss.Abandoned {
 			c.abandoned++
 		}
 	}
+
 	if commits, err = w.Judge(name, at, r); errors.Is(err, chaintest.ErrRefused) {
 		c.refused++
 		return nil, false, nil
 	} else if err != nil {
 		err = fmt.Errorf("%w; steps %s, notes %q", err, ids(r), r.Notes)
 	}
+
 	return commits, true, err
 }
 
@@ -118,6 +131,7 @@ func agree(windows []chain.Window, at time.Time, r chain.Restore, gap *chain.Unr
 	case gap == nil && (!r.Until.Equal(at) || windows[i].Abandoned != (r.Loss != nil && r.Loss.Abandoned)):
 		return fmt.Errorf("the window is %v, and the plan has %v and %v", windows[i], r.Until, r.Loss)
 	}
+
 	return nil
 }
 
@@ -126,10 +140,12 @@ func sameAfterKeep(w *chaintest.World, after chain.Archive, name string, at time
 	if err != nil {
 		return fmt.Errorf("after retention: %w", err)
 	}
+
 	got, err := w.Judge(name, at, r)
 	if err != nil || !slices.Equal(got, want) {
 		return fmt.Errorf("after retention, steps %s restore %v instead of %v: %w", ids(r), got, want, err)
 	}
+
 	return nil
 }
 
@@ -146,12 +162,14 @@ func TestModel_EveryRestoreIsWhatClientsWereTold(t *testing.T) {
 // Rates need even draws, which rapid does not give.
 func TestModel_FalseGapsAreRare(t *testing.T) {
 	t.Parallel()
+
 	var c counts
 	for seed := range long.Pick(100, 6000) {
 		if err := c.check(seeded(seed)); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 	}
+
 	t.Logf("%+v", c)
 	// One event in eight is a failover, half of the histories lose objects, and no differential is taken
 	// to close a hole.
@@ -159,9 +177,11 @@ func TestModel_FalseGapsAreRare(t *testing.T) {
 		t.Errorf("%d of %d possible restores were refused, %d of them although nothing was lost",
 			c.falseGaps, c.possible, c.falseGapsUnharmed)
 	}
+
 	if c.refused*100 > c.restores {
 		t.Errorf("SQL Server refused %d of %d plans", c.refused, c.restores)
 	}
+
 	if c.restores < c.moments/2 ||
 		c.abandoned == 0 ||
 		c.losses == c.abandoned ||
@@ -173,6 +193,7 @@ func TestModel_FalseGapsAreRare(t *testing.T) {
 
 func TestModel_CatchesTheRemovalOfEachRule(t *testing.T) {
 	t.Parallel()
+
 	for _, rule := range []string{"terms", "forks"} {
 		var restores, mixed, wrong, refused int
 		for seed := range long.Pick(60, 2000) {
@@ -182,6 +203,7 @@ func TestModel_CatchesTheRemovalOfEachRule(t *testing.T) {
 				name := w.NameAt(at)
 				if r, err := chain.PlanWithout(rule == "terms", rule == "forks", w.Archive, name, at); err == nil {
 					restores++
+
 					if _, err := w.Judge(name, at, r); errors.Is(err, chaintest.ErrMixed) {
 						mixed++
 					} else if errors.Is(err, chaintest.ErrRefused) {
@@ -192,8 +214,10 @@ func TestModel_CatchesTheRemovalOfEachRule(t *testing.T) {
 				}
 			}
 		}
+
 		t.Logf("without the rule of %s: %d mixed, %d wrong and %d refused of %d restores",
 			rule, mixed, wrong, refused, restores)
+
 		if mixed+wrong == 0 {
 			t.Errorf("no history is mixed or wrong without the rule of %s", rule)
 		}
@@ -205,6 +229,7 @@ func ids(r chain.Restore) string {
 	for _, step := range r.Steps {
 		all = append(all, strings.TrimSuffix(step.Set.ID+"@"+step.StopAt, "@"))
 	}
+
 	return strings.Join(all, " ")
 }
 
@@ -213,5 +238,6 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("rapid.seed", "1"); err != nil {
 		panic(err)
 	}
+
 	m.Run()
 }

@@ -36,12 +36,14 @@ func Next(a Archive, from Position, refused []string) Continuation {
 	last := &from.Last
 	var logs, all []*Set
 	var lost time.Time // the reach of the newest log that cannot be used
+
 	logged := last.Kind == Log
 	apart := false
 	for _, s := range h.sets {
 		if s.Database != last.Database || h.deposed(s) || h.quiet[s] || !follows(s, last) {
 			continue
 		}
+
 		all = append(all, s)
 		if s.Kind == Log {
 			logs = append(logs, s)
@@ -50,6 +52,7 @@ func Next(a Archive, from Position, refused []string) Continuation {
 			apart = apart || s.RecoveryModel == Simple || !h.on(h.line(branchOf(s)), last)
 		}
 	}
+
 	// While the logs continue, the next one brings all that a full or differential backup has, and is much smaller.
 	c := h.toNewest(from, logs, MissingLog)
 	for i := range a.Sets {
@@ -61,16 +64,19 @@ func Next(a Archive, from Position, refused []string) Continuation {
 			lost = later(lost, s.Reach())
 		}
 	}
+
 	switch {
 	case !logged:
 		c = h.toNewest(from, all, NoLogs)
 	case apart || !c.Newer.IsZero() || !lost.IsZero():
 		c = h.toNewest(from, all, MissingLog)
 	}
+
 	if c.Newer.IsZero() && lost.After(c.Head.Reach()) {
 		c.Newer = lost
 		c.Reason = MissingLog
 	}
+
 	return c
 }
 
@@ -82,6 +88,7 @@ func follows(s, last *Set) bool {
 	case s.LastLSN != last.LastLSN:
 		return last.LastLSN.Less(s.LastLSN)
 	}
+
 	return (s.Kind == Log && last.Kind != Log) || byAge(s, last) > 0
 }
 
@@ -97,13 +104,16 @@ func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation
 				c.Steps, c.Head = steps, *end
 				break
 			}
+
 			why = gap
 		}
+
 		if c.Newer.IsZero() {
 			c.Newer = head.Reach()
 			c.Reason = why
 		}
 	}
+
 	return c
 }
 
@@ -115,15 +125,19 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 		if next == nil {
 			next = h.bridge(l, end.LastLSN, from.Base)
 		}
+
 		if next == nil {
 			return nil, nil
 		}
+
 		steps = append(steps, Step{Set: *next})
 		end = next
 	}
+
 	if end.LastLSN == head.LastLSN {
 		end = head
 	}
+
 	return steps, end
 }
 
@@ -134,10 +148,12 @@ func (h *history) bridge(l *line, position LSN, base string) *Set {
 		if s.Kind != Differential || !position.Less(s.LastLSN) {
 			continue
 		}
+
 		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base ||
 			(full != nil && h.on(l, full) && !position.Less(full.LastLSN)) {
 			return s
 		}
 	}
+
 	return nil
 }

@@ -47,6 +47,7 @@ func (r Restore) Bytes() (n int64) {
 	for i := range r.Steps {
 		n += r.Steps[i].Set.Bytes()
 	}
+
 	return n
 }
 
@@ -61,18 +62,22 @@ func (h *history) plan(database string, at time.Time) (Restore, error) {
 	if why != "" {
 		return Restore{}, h.unreachable(database, at, why)
 	}
+
 	g := goal{at: at, whole: at.IsZero()}
 	out := Restore{Until: r.head.Reach()}
 	if !g.whole && !at.After(out.Until) {
 		out.Until = at
 	}
+
 	for _, s := range r.sets {
 		step := Step{Set: *s}
 		if g.stops(s) {
 			step.StopAt = h.stopAt(s, at)
 		}
+
 		out.Steps = append(out.Steps, step)
 	}
+
 	if g.whole {
 		for _, s := range h.sets {
 			if s.Database == database && s.Epoch >= r.head.Epoch && s.Reach().After(out.Until) && !h.deposed(s) {
@@ -88,6 +93,7 @@ func (h *history) plan(database string, at time.Time) (Restore, error) {
 
 	out.Loss = h.loss(r.head, out.Until)
 	out.Notes = notes(out, database, at, h.failoverNotes(r.head, out.Until))
+
 	return out, nil
 }
 
@@ -96,14 +102,17 @@ func (h *history) find(database string, at time.Time) (route, Reason) {
 		if r, ok := h.newest(database); ok {
 			return r, ""
 		}
+
 		return route{}, NoFullBackup
 	}
+
 	r, why := h.exactly(database, at)
 	if why != "" {
 		if r, ok := h.simple(database, at); ok {
 			return r, ""
 		}
 	}
+
 	return r, why
 }
 
@@ -111,6 +120,7 @@ func later(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}
+
 	return a
 }
 
@@ -122,13 +132,16 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 		if !t.forced || !t.since.After(at) || h.returnSettles(epoch, head, at) {
 			continue
 		}
+
 		for _, s := range t.starts {
 			if !h.related(s.fork, h.line(branchOf(head)).forks) {
 				if from := h.leftAt(head, epoch, s); !from.IsZero() && at.After(from) {
 					loss = loss.with(Loss{From: from, Until: t.since, Abandoned: true})
 				}
+
 				continue
 			}
+
 			l := h.line(branch{epoch: epoch, fork: s.fork})
 			from := l.survived(epoch, s, head.Database)
 			if point, left := l.forks[head.LastFork]; from.IsZero() &&
@@ -139,12 +152,14 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 				// no backup of the surviving line is older, but the fork shows that the head is not on it
 				from = h.terms[head.Epoch].since
 			}
+
 			if !from.IsZero() && at.After(from) {
 				hasTail := head.Epoch < epoch || h.bypasses(head, epoch)
 				loss = loss.with(Loss{From: from, Until: t.since, Abandoned: hasTail && !h.on(l, head)})
 			}
 		}
 	}
+
 	return loss
 }
 
@@ -163,12 +178,14 @@ func (h *history) leftAt(head *Set, epoch int64, began start) (at time.Time) {
 		}) {
 		return at
 	}
+
 	at = h.terms[head.Epoch].since
 	for _, s := range h.sets {
 		if same(s) && s.Epoch == head.Epoch && !above(s) {
 			at = later(at, s.Reach())
 		}
 	}
+
 	return at
 }
 
@@ -182,6 +199,7 @@ func (l *Loss) with(next Loss) *Loss {
 	case l.From.Before(next.From):
 		next.From = l.From
 	}
+
 	return &next
 }
 
@@ -196,6 +214,7 @@ func (l *line) survived(epoch int64, began start, database string) time.Time {
 			}
 		}
 	}
+
 	return at
 }
 
@@ -204,16 +223,19 @@ func notes(r Restore, database string, at time.Time, ofFailovers []string) (out 
 		out = append(out,
 			fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
 	}
+
 	if !r.UnprovenAfter.IsZero() {
 		out = append(out, fmt.Sprintf(
 			"this restore of %s can lack commits between %s and %s, which were made while its last backup ran",
 			database, humanize.Exact(r.UnprovenAfter), humanize.Exact(r.Until)))
 	}
+
 	if !r.Newer.IsZero() {
 		out = append(out,
 			fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
 				database, humanize.Exact(r.Until), humanize.Exact(r.Newer)))
 	}
+
 	out = append(out, ofFailovers...)
 	for _, step := range slices.Backward(r.Steps) {
 		if s := step.Set; s.Database != database {
@@ -221,5 +243,6 @@ func notes(r Restore, database string, at time.Time, ofFailovers []string) (out 
 				fmt.Sprintf("this database still had the name %s at %s", s.Database, humanize.Exact(s.Reach())))
 		}
 	}
+
 	return out
 }

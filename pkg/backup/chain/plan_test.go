@@ -36,6 +36,7 @@ func set(id string, at int, first, last uint32, changes ...func(*chain.Set)) cha
 	for _, change := range changes {
 		change(&s)
 	}
+
 	return s
 }
 
@@ -58,6 +59,7 @@ func TestPlan(t *testing.T) {
 	plain := []chain.Set{f1, l1, set("d1", 15, 3, 3), set("l2", 20, 2, 4), set("l3", 30, 4, 5)}
 	holed := []chain.Set{f1, l1, set("d1", 25, 4, 4), set("l3", 30, 3, 5)}
 	bulk := []chain.Set{f1, l1, set("l2", 20, 2, 3, func(s *chain.Set) { s.BulkLogged = true }), set("l3", 30, 3, 4)}
+
 	lost := []chain.Set{f1, l1, set("l2", 20, 2, 3), set("l3", 30, 2, 4, forced)}
 	doubled := []chain.Set{f1, set("l1", 55, 1, 2, berlin), set("l2", 65, 2, 3, berlin), set("l3", 90, 3, 4, berlin)}
 	for _, c := range []struct {
@@ -213,6 +215,7 @@ func TestPlan(t *testing.T) {
 			_, nearest, _ := strings.Cut(u.Error(), "; ")
 			got = string(u.Reason) + ": " + nearest
 		}
+
 		if got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
 		}
@@ -221,6 +224,7 @@ func TestPlan(t *testing.T) {
 
 func TestKeep(t *testing.T) {
 	t.Parallel()
+
 	weeks := []chain.Set{
 		set("f1", 0, 1, 1),
 		set("l1", 10, 1, 2),
@@ -273,9 +277,11 @@ func TestKeep(t *testing.T) {
 				got = append(got, s.ID)
 			}
 		}
+
 		if len(kept.Held) > 0 {
 			got = append(got, "held")
 		}
+
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: kept %v, want %s", c.name, got, c.want)
 		}
@@ -284,6 +290,7 @@ func TestKeep(t *testing.T) {
 
 func TestContinues(t *testing.T) {
 	t.Parallel()
+
 	known := chain.Archive{Sets: []chain.Set{set("l1", 10, 1, 2), set("l2", 20, 2, 3)}}
 	for name, c := range map[string]struct {
 		next chain.Set
@@ -310,6 +317,7 @@ func TestContinues(t *testing.T) {
 		if hole := chain.Continues(known, c.next); hole != nil {
 			got = hole.Reason
 		}
+
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -326,10 +334,12 @@ func FuzzLSN(f *testing.F) {
 		if digits := a != "" && len(a) <= 25 && strings.Trim(a, "0123456789") == ""; digits != (errA == nil) {
 			t.Fatalf("ParseLSN(%q): %v", a, errA)
 		}
+
 		y, errB := chain.ParseLSN(b)
 		if errA != nil || errB != nil {
 			return
 		}
+
 		bigX, _ := new(big.Int).SetString(a, 10)
 		bigY, _ := new(big.Int).SetString(b, 10)
 		if text, _ := json.Marshal(x); x.Compare(y) != bigX.Cmp(bigY) || string(text) != `"`+bigX.String()+`"` {

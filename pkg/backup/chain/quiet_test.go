@@ -13,12 +13,14 @@ func TestQuiet_ProvesOnlyMomentsAfterALogThatIsThere(t *testing.T) {
 	behind := set("l3", 30, 3, 4, func(s *chain.Set) {
 		s.Quiet = chain.Quiet{LSN: lsn(2), Fork: "a", Until: minute(20)}
 	})
+
 	whole := chain.Archive{Sets: []chain.Set{full, log, behind}}
 	if r, err := chain.Plan(whole, "orders", minute(20), nil); err != nil ||
 		len(r.Steps) != 2 ||
 		!r.Until.Equal(minute(20)) {
 		t.Errorf("%+v, %v", r, err)
 	}
+
 	for name, a := range map[string]chain.Archive{
 		"the log is gone":           {Sets: []chain.Set{full, behind}},
 		"another primary had begun": {Sets: whole.Sets, Terms: []chain.Term{{Epoch: 2, Since: minute(10)}}},
@@ -27,6 +29,7 @@ func TestQuiet_ProvesOnlyMomentsAfterALogThatIsThere(t *testing.T) {
 			t.Errorf("%s, and there is a plan", name)
 		}
 	}
+
 	// A standby starts again if the latest moment lies after its position.
 	latest, err := chain.Plan(whole, "orders", time.Time{}, nil)
 	if next := chain.Next(whole, chain.Position{Last: log}, nil); err != nil ||
@@ -46,6 +49,7 @@ func TestPlan_StopsInTheLogAfterAnEmptyOneThatSawTheClockGoBack(t *testing.T) {
 	if _, err := chain.Plan(chain.Archive{Sets: sets}, "orders", minute(63), nil); err != nil {
 		t.Error(err)
 	}
+
 	if _, err := chain.Plan(chain.Archive{Sets: sets[:3]}, "orders", minute(63), nil); err == nil {
 		t.Error("there is a plan without the empty log")
 	}
@@ -53,11 +57,13 @@ func TestPlan_StopsInTheLogAfterAnEmptyOneThatSawTheClockGoBack(t *testing.T) {
 
 func TestPlan_StopsAfterAFullBackupDuringWhichTheClockWentBack(t *testing.T) {
 	full := set("f1", 58, 1, 3, berlin)
+
 	full.Finish = minute(62)
 	sets := []chain.Set{full, set("l2", 65, 2, 4, berlin), set("l1", 61, 1, 2, berlin)}
 	if _, err := chain.Plan(chain.Archive{Sets: sets}, "orders", minute(63), nil); err != nil {
 		t.Error(err)
 	}
+
 	if _, err := chain.Plan(chain.Archive{Sets: sets[:2]}, "orders", minute(63), nil); err == nil {
 		t.Error("there is a plan without the log that saw the change")
 	}
@@ -66,6 +72,7 @@ func TestPlan_StopsAfterAFullBackupDuringWhichTheClockWentBack(t *testing.T) {
 func TestKeep_SparesTheLogThatSawTheClockGoBack(t *testing.T) {
 	for zone, want := range map[string]bool{"Europe/Berlin": true, "UTC": false} {
 		in := func(s *chain.Set) { s.Zone = zone }
+
 		sets := []chain.Set{
 			set("f1", 0, 1, 1, in),
 			set("l1", 59, 1, 2, in),

@@ -147,6 +147,7 @@ func (h *history) suspectedReturn(epoch int64, earlier []int64) *historyReturn {
 		if h.haveOneReplica(between, epoch) {
 			return nil
 		}
+
 		if t.forced && h.haveOneReplica(t.previous, epoch) {
 			return &historyReturn{epoch: epoch, resumed: t.previous, from: t.since, until: returned.since}
 		}
@@ -158,6 +159,7 @@ func (h *history) suspectedReturn(epoch int64, earlier []int64) *historyReturn {
 func (h *history) haveOneReplica(epoch, other int64) bool {
 	a := h.terms[epoch]
 	b := h.terms[other]
+
 	return a != nil && b != nil && a.replica != "" && a.replica == b.replica
 }
 
@@ -167,6 +169,7 @@ func (h *history) returnsOn(fork string) (returns []*historyReturn) {
 		if r.firstLog == nil {
 			continue
 		}
+
 		if _, passed := h.forksOf(fork)[r.firstLog.LastFork]; passed {
 			returns = append(returns, r)
 		}
@@ -195,6 +198,7 @@ func (h *history) concerns(r *historyReturn, s *Set) bool {
 	}
 
 	replicaWasBehind := h.terms[r.epoch].previous == 0
+
 	return replicaWasBehind && h.related(s.LastFork, h.forksOf(r.firstLog.LastFork))
 }
 
@@ -204,6 +208,7 @@ func (h *history) provenReturn(epoch int64, forks map[string]LSN) *historyReturn
 		if r.epoch != epoch || !r.proven {
 			continue
 		}
+
 		if _, passed := forks[r.firstLog.LastFork]; passed {
 			return r
 		}

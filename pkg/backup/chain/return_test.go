@@ -61,6 +61,7 @@ func (f twoFailovers) archive() chain.Archive {
 	}
 
 	first := termOf(1, "A", -1, "a", 1)
+
 	second := termOf(2, "B", 25, "b", 3)
 	third := termOf(3, f.returnsTo, 55, "c", backedUpOnA)
 	if !f.withoutLease {
@@ -81,6 +82,7 @@ func (f twoFailovers) archive() chain.Archive {
 	if f.tailOfA {
 		sets = append(sets, set("lAtail", 20, 2, 5, inTerm(first)))
 	}
+
 	if f.tailOfB {
 		sets = append(sets, set("lBtail", 50, 5, 12, inTerm(second)))
 	}
@@ -99,6 +101,7 @@ func planAt(a chain.Archive, at int) (chain.Restore, error) {
 	if at == latest {
 		return chain.Plan(a, "orders", time.Time{}, nil)
 	}
+
 	return chain.Plan(a, "orders", minute(at), nil)
 }
 
@@ -119,6 +122,7 @@ func outcome(a chain.Archive, at int) string {
 		if l.Abandoned {
 			verdict = "abandoned"
 		}
+
 		from := l.From.Sub(minute(0))
 		until := l.Until.Sub(minute(0))
 		words = append(words, fmt.Sprintf("(%s %v-%v)", verdict, from.Minutes(), until.Minutes()))
@@ -134,6 +138,7 @@ func expectOutcomes(t *testing.T, a chain.Archive, want map[int]string) {
 	for at := range want {
 		got[at] = outcome(a, at)
 	}
+
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the plans by minute (-want +got):\n%s", diff)
 	}
@@ -162,6 +167,7 @@ func TestPlan_AfterAReturnFollowsThePrimaryOfTheMoment(t *testing.T) {
 				want[22] = "f1 lA lAtail lC1"
 				want[57] = "f1 lA lAtail lC1"
 			}
+
 			if f.tailOfB {
 				want[45] = "f1 dB lB2 lBtail (abandoned 25-55)"
 			}
@@ -263,6 +269,7 @@ func TestPlan_NotesOfAReturnSayWhatTheRestoreLacks(t *testing.T) {
 		if err != nil {
 			t.Fatalf("minute %d: %v", at, err)
 		}
+
 		if diff := cmp.Diff(want, r.Notes); diff != "" {
 			t.Errorf("minute %d (-want +got):\n%s", at, diff)
 		}

@@ -102,7 +102,9 @@ func (s *Set) QuietLog() *Set {
 	if q.Until.IsZero() || q.Until.After(s.End) {
 		return nil
 	}
+
 	until := q.Until.Truncate(tick)
+
 	return &Set{
 		ID:        s.ID,
 		Kind:      Log,
@@ -131,6 +133,7 @@ func (s *Set) Bytes() (n int64) {
 	for _, f := range s.Files {
 		n += f.Bytes
 	}
+
 	return n
 }
 
@@ -140,6 +143,7 @@ func (s *Set) Certificates() []string {
 	if s.TDE != "" {
 		thumbprints = append(thumbprints, s.TDE)
 	}
+
 	if s.Encryptor != "" && s.Encryptor != s.TDE {
 		thumbprints = append(thumbprints, s.Encryptor)
 	}
@@ -152,6 +156,7 @@ func (s *Set) Reach() time.Time {
 	if s.Kind != Log || s.BulkLogged {
 		return s.Finish
 	}
+
 	return s.End
 }
 

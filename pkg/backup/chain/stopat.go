@@ -12,6 +12,7 @@ func (h *history) zone(name string) *time.Location {
 		zone, _ = time.LoadLocation(name)
 		h.zones[name] = zone
 	}
+
 	return zone
 }
 
@@ -20,6 +21,7 @@ func (h *history) clock(s *Set) *time.Location {
 	if zone := h.zone(s.Zone); s.UTCOffset == nil || (zone != nil && s.fits(zone)) {
 		return zone
 	}
+
 	return time.FixedZone("", *s.UTCOffset*60)
 }
 
@@ -43,21 +45,26 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 	if !g.stops(s) {
 		return ""
 	}
+
 	if s.BulkLogged {
 		return BulkLogged
 	}
+
 	zone := h.clock(s)
 	if zone == nil {
 		return UnknownZone
 	}
+
 	if !previous.fits(zone) { // It is unknown which commits of the log have which offset.
 		return ClockChanged
 	}
+
 	// The log has local times only. If the clock went back within it, STOPAT cannot tell the two passes apart.
 	if change, shift := setBack(zone, g.at); shift > 0 && previous.End.Before(change) && !s.Finish.Before(change) &&
 		!g.at.Before(change.Add(-shift)) && g.at.Before(change.Add(shift)) {
 		return DoubledHour
 	}
+
 	return ""
 }
 
@@ -66,12 +73,15 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
 	early := near.Add(-12 * time.Hour).In(zone)
 	late := near.Add(12 * time.Hour).In(zone)
+
 	_, before := early.Zone()
 	_, after := late.Zone()
 	if after >= before {
 		return time.Time{}, 0
 	}
+
 	change, _ = late.ZoneBounds()
+
 	return change.UTC(), time.Duration(before-after) * time.Second
 }
 

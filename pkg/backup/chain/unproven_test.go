@@ -70,6 +70,7 @@ func TestPlan_NamesTheCommitsThatABackupCanLackAtItsFinish(t *testing.T) {
 			if got := ids(plan); got != test.wantSteps {
 				t.Errorf("the steps are %s, want %s", got, test.wantSteps)
 			}
+
 			if diff := cmp.Diff(test.wantNotes, plan.Notes); diff != "" {
 				t.Errorf("the notes differ (-want +got):\n%s", diff)
 			}

@@ -59,6 +59,7 @@ func (e *Unreachable) Error() string {
 	if !e.At.IsZero() {
 		text += " to " + humanize.Exact(e.At)
 	}
+
 	text += ": " + e.Reason.Cause()
 	switch {
 	case !e.Before.IsZero() && !e.After.IsZero():
@@ -69,6 +70,7 @@ func (e *Unreachable) Error() string {
 	case !e.After.IsZero():
 		return fmt.Sprintf("%s; the earliest restorable time is %s", text, humanize.Exact(e.After))
 	}
+
 	return text
 }
 
@@ -90,6 +92,7 @@ func (h *history) unreachable(database string, at time.Time, why Reason) *Unreac
 			e.After = w.From
 		}
 	}
+
 	switch {
 	case !slices.ContainsFunc(h.sets, func(s *Set) bool { return s.Database == database }):
 		e.Reason = NoBackups
@@ -102,5 +105,6 @@ func (h *history) unreachable(database string, at time.Time, why Reason) *Unreac
 	case why == TooLate && len(windows) == 0:
 		e.Reason = NoFullBackup
 	}
+
 	return e
 }

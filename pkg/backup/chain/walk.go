@@ -43,10 +43,12 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 		if reason == "" {
 			return r, ""
 		}
+
 		if why == TooLate {
 			why = reason
 		}
 	}
+
 	for _, s := range h.sets {
 		if s.Kind != Log && s.Finish.Equal(at) && s.Database == database && s.Epoch >= g.epoch {
 			if sets := h.withBase(s); sets != nil {
@@ -54,6 +56,7 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 			}
 		}
 	}
+
 	return route{}, why
 }
 
@@ -65,6 +68,7 @@ func (h *history) heads(g goal) []*Set {
 		if !g.isHead(s) || slices.Contains(seen, branchOf(s)) {
 			continue
 		}
+
 		seen = append(seen, branchOf(s))
 
 		switch {
@@ -94,6 +98,7 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 		if s.Database != database || h.deposed(s) || h.quiet[s] || skip(s) {
 			continue
 		}
+
 		if s.Kind != Log {
 			if sets := h.withBase(s); sets != nil {
 				return route{sets: sets, head: s}, true
@@ -107,6 +112,7 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 			return r, true
 		}
 	}
+
 	return route{}, false
 }
 
@@ -120,13 +126,16 @@ func (h *history) simple(database string, at time.Time) (route, bool) {
 		if s.Database != database || s.Reach().After(at) {
 			continue
 		}
+
 		if s.Kind == Log || s.RecoveryModel != Simple {
 			break
 		}
+
 		if sets := h.withBase(s); sets != nil {
 			return route{sets: sets, head: s}, true
 		}
 	}
+
 	return route{}, false
 }
 
@@ -136,9 +145,11 @@ func (h *history) withBase(s *Set) []*Set {
 	if s.Kind == Full {
 		return []*Set{s}
 	}
+
 	if base := h.fulls[s.BaseGUID]; base != nil {
 		return []*Set{base, s}
 	}
+
 	return nil
 }
 
@@ -150,18 +161,22 @@ func (h *history) walk(l *line, g goal) (route, Reason) {
 		if s.Finish.After(g.at) {
 			continue
 		}
+
 		sets := h.withBase(s)
 		if sets == nil {
 			continue
 		}
+
 		r, reason := h.rollForward(l, g, sets, seen)
 		if reason == "" {
 			return r, ""
 		}
+
 		if why == NoFullBackup {
 			why = reason
 		}
 	}
+
 	return route{}, why
 }
 
@@ -172,22 +187,28 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 		if g.isHead(last) {
 			return route{sets: sets, head: last}, ""
 		}
+
 		if head := l.headAt(last.LastLSN, g); head != nil {
 			if !g.isHead(head) {
 				return route{}, OtherName
 			}
+
 			return route{sets: sets, head: head}, ""
 		}
+
 		next := l.after(last.LastLSN, g)
 		if next == nil || seen[next] {
 			return route{}, MissingLog
 		}
+
 		if why := h.cannotStop(h.lastBefore(l, last, next), next, g); why != "" {
 			return route{}, why
 		}
+
 		if g.covers(next) && !g.isHead(next) {
 			return route{}, OtherName
 		}
+
 		seen[next] = true
 		sets = append(sets, next)
 	}
@@ -201,6 +222,7 @@ func (h *history) lastBefore(l *line, s, next *Set) *Set {
 			s = l.logs[i]
 		}
 	}
+
 	return s
 }
 
@@ -217,6 +239,7 @@ func (l *line) headAt(position LSN, g goal) (head *Set) {
 			head = l.logs[i]
 		}
 	}
+
 	return head
 }
 
@@ -230,5 +253,6 @@ func (l *line) after(position LSN, g goal) (next *Set) {
 			}
 		}
 	}
+
 	return next
 }

@@ -22,6 +22,7 @@ func (h *history) windows(database string) (out []Window) {
 		if why != "" {
 			continue
 		}
+
 		loss := h.loss(r.head, span.From)
 		span.Abandoned = loss != nil && loss.Abandoned
 		if n := len(out) - 1; n >= 0 && out[n].Abandoned == span.Abandoned && out[n].Until.Add(tick).Equal(span.From) {
@@ -30,6 +31,7 @@ func (h *history) windows(database string) (out []Window) {
 			out = append(out, span)
 		}
 	}
+
 	return out
 }
 
@@ -39,15 +41,18 @@ func (h *history) spans() (out []Window) {
 	for _, s := range h.sets {
 		edges = append(edges, s.Reach(), s.Finish)
 	}
+
 	for _, t := range h.terms {
 		edges = append(edges, t.since)
 		for _, s := range t.starts {
 			edges = append(edges, s.lastCommit)
 		}
 	}
+
 	edges = slices.DeleteFunc(edges, time.Time.IsZero)
 	edges = append(edges, h.doubledHours(edges)...)
 	slices.SortFunc(edges, time.Time.Compare)
+
 	edges = slices.CompactFunc(edges, time.Time.Equal)
 	for i, at := range edges {
 		out = append(out, Window{From: at, Until: at})
@@ -55,6 +60,7 @@ func (h *history) spans() (out []Window) {
 			out = append(out, Window{From: at.Add(tick), Until: edges[i+1].Add(-tick)})
 		}
 	}
+
 	return out
 }
 
@@ -66,6 +72,7 @@ func (h *history) doubledHours(times []time.Time) (edges []time.Time) {
 		if seen[s.Zone] || h.zone(s.Zone) == nil {
 			continue
 		}
+
 		seen[s.Zone] = true
 		last := slices.MaxFunc(times, time.Time.Compare).Add(12 * time.Hour)
 		for day := slices.MinFunc(times, time.Time.Compare); day.Before(last); day = day.Add(12 * time.Hour) {
@@ -74,5 +81,6 @@ func (h *history) doubledHours(times []time.Time) (edges []time.Time) {
 			}
 		}
 	}
+
 	return edges
 }

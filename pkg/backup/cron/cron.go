@@ -37,6 +37,7 @@ func Parse(text string) (Schedule, error) {
 	if strings.TrimSpace(text) == backup.Never {
 		return Schedule{}, nil
 	}
+
 	return parse(text, fiveFields+", or Never", "; write Never to turn it off")
 }
 
@@ -50,10 +51,12 @@ func parse(text, form, remedy string) (Schedule, error) {
 	case len(words) != len(fields):
 		return Schedule{}, fmt.Errorf("expected %s, got %q", form, text)
 	}
+
 	for i, word := range words {
 		if i == len(fields)-1 {
 			words[i] = withoutSeven(word)
 		}
+
 		alone := []string{"*", "*", "*", "*", "*"}
 		alone[i] = words[i]
 		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+word+",", ",,") {
@@ -63,15 +66,18 @@ func parse(text, form, remedy string) (Schedule, error) {
 			)
 		}
 	}
+
 	parsed, err := parser.Parse(strings.Join(words, " "))
 	spec, ok := parsed.(*robfig.SpecSchedule)
 	if err != nil || !ok {
 		return Schedule{}, fmt.Errorf("expected %s, got %q", form, text)
 	}
+
 	spec.Location = time.UTC
 	if spec.Next(time.Date(2023, 12, 31, 0, 0, 0, 0, time.UTC)).IsZero() {
 		return Schedule{}, fmt.Errorf("schedule %q never runs: none of its months has that day%s", text, remedy)
 	}
+
 	return Schedule{spec}, nil
 }
 
@@ -82,20 +88,25 @@ func withoutSeven(field string) string {
 		span, stepText, stepped := strings.Cut(part, "/")
 		low, high, ranged := strings.Cut(strings.ToLower(span), "-")
 		first := weekday(low)
+
 		step := 1
 		if stepped {
 			step, _ = strconv.Atoi(stepText)
 		}
+
 		toSunday := high == "7" || (high == "sun" && first > 0) || (!ranged && (first == 7 || stepped))
 		if !toSunday || first < 0 || step < 1 {
 			continue
 		}
+
 		var days []string
 		for day := first; day <= 7; day += min(step, 8) {
 			days = append(days, strconv.Itoa(day%7))
 		}
+
 		parts[i] = strings.Join(days, ",")
 	}
+
 	return strings.Join(parts, ",")
 }
 
@@ -106,6 +117,7 @@ func weekday(text string) int {
 			return day
 		}
 	}
+
 	return -1
 }
 
@@ -117,6 +129,7 @@ func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
 	if s.Never() {
 		return time.Time{}
 	}
+
 	_, offset := after.In(zone).Zone()
 	// The wall clock is written as UTC, where the library sees no clock changes.
 	wall := after.UTC().Add(time.Duration(offset) * time.Second)
@@ -125,12 +138,15 @@ func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
 		if next.IsZero() { // The library looks five years ahead, and leap days can be eight years apart.
 			next = s.spec.Next(wall.AddDate(4, 0, 0))
 		}
+
 		if next.IsZero() {
 			return next
 		}
+
 		if slot := firstReading(next, zone); slot.After(after) {
 			return slot
 		}
+
 		wall = next
 	}
 }
@@ -143,10 +159,12 @@ func firstReading(wall time.Time, zone *time.Location) time.Time {
 		if at.Before(from) {
 			return from.In(zone)
 		}
+
 		change := NextClockChange(zone, from)
 		if change.IsZero() || at.Before(change) {
 			return at.In(zone)
 		}
+
 		from = change
 	}
 }
@@ -157,7 +175,9 @@ func Due(s Schedule, zone *time.Location, last, now time.Time) bool {
 	if last.IsZero() {
 		return !s.Never()
 	}
+
 	next := Next(s, zone, last)
+
 	return !next.IsZero() && !next.After(now)
 }
 
@@ -171,14 +191,17 @@ func NextClockChange(zone *time.Location, after time.Time) time.Time {
 		if end.IsZero() {
 			break
 		}
+
 		if !end.After(at) { // On the last day of a leap year, the bounds of a zone's rule can end a day early.
 			end = at.Add(time.Hour)
 		}
+
 		at = end
 		if _, o := at.Zone(); o != offset {
 			return at
 		}
 	}
+
 	return time.Time{}
 }
 
@@ -188,5 +211,6 @@ func Zone(name string) (*time.Location, error) {
 	if err != nil || name == "Local" {
 		return nil, fmt.Errorf("expected a time zone such as Europe/Berlin, got %q", name)
 	}
+
 	return zone, nil
 }

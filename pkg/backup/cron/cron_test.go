@@ -10,11 +10,13 @@ func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
 	}
+
 	return value
 }
 
 func TestParse_SaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		"":                      "expected five fields",
 		"never":                 "or Never",
@@ -41,6 +43,7 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 
 func TestParse_SevenIsSunday(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		"7":       "0",
 		"5-7":     "0,5,6",
@@ -59,6 +62,7 @@ func TestParse_SevenIsSunday(t *testing.T) {
 
 func TestNext(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct{ name, schedule, zone, after, want string }{
 		{
 			name:     "weekly",
@@ -125,6 +129,7 @@ func TestNext(t *testing.T) {
 		},
 	} {
 		s := must(Parse(c.schedule))
+
 		zone := must(Zone(c.zone))
 		last := must(time.Parse(time.RFC3339, c.after))
 		for text := range strings.FieldsSeq(c.want) {
@@ -132,9 +137,11 @@ func TestNext(t *testing.T) {
 			if got := Next(s, zone, last); !got.Equal(want) {
 				t.Errorf("%s: after %v comes %v, want %v", c.name, last, got.UTC(), want)
 			}
+
 			if Due(s, zone, last, want.Add(-time.Second)) || !Due(s, zone, last, want) {
 				t.Errorf("%s: it does not become due at %v", c.name, want)
 			}
+
 			last = want
 		}
 	}
@@ -142,11 +149,13 @@ func TestNext(t *testing.T) {
 
 func TestDue_WithoutALastRun(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 12, 17, 0, 0, 0, 0, time.UTC)
 	never := must(Parse("Never"))
 	if Due(never, time.UTC, time.Time{}, now) || Due(never, time.UTC, now.AddDate(-1, 0, 0), now) {
 		t.Error("Never is due")
 	}
+
 	if !Due(must(Parse("0 1 * * 0")), time.UTC, time.Time{}, now) {
 		t.Error("a schedule that has never run is not due")
 	}
@@ -154,15 +163,18 @@ func TestDue_WithoutALastRun(t *testing.T) {
 
 func TestNextClockChange(t *testing.T) {
 	t.Parallel()
+
 	from := time.Date(2026, 3, 29, 1, 0, 0, 0, time.UTC)
 	if got := NextClockChange(
 		must(Zone("Europe/Berlin")), from,
 	); !got.Equal(time.Date(2026, 10, 25, 1, 0, 0, 0, time.UTC)) {
 		t.Errorf("Berlin's clock changes at %v", got)
 	}
+
 	if got := NextClockChange(must(Zone("Asia/Tokyo")), from); !got.IsZero() {
 		t.Errorf("Tokyo's clock changes at %v", got)
 	}
+
 	for _, name := range []string{"Local", "Mars/Olympus"} {
 		if _, err := Zone(name); err == nil {
 			t.Errorf("%s is a zone", name)
@@ -181,6 +193,7 @@ func FuzzParse(f *testing.F) {
 	} {
 		f.Add(text)
 	}
+
 	zone := must(Zone("Europe/Berlin"))
 	now := time.Date(2026, 10, 25, 1, 10, 0, 0, time.UTC)
 	f.Fuzz(func(t *testing.T, text string) {

@@ -20,10 +20,13 @@ func ParseWindows(schedule, zone string, length time.Duration) (w Windows, err e
 	if w.schedule, err = parse(schedule, fiveFields, ""); err != nil {
 		return w, err
 	}
+
 	if w.zone, err = Zone(zone); err != nil {
 		return w, fmt.Errorf("spec.timezone: %w", err)
 	}
+
 	w.length = length
+
 	return w, nil
 }
 

@@ -8,10 +8,12 @@ import (
 
 func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 	t.Parallel()
+
 	w, err := ParseWindows("30 2 * * 0", "Europe/Berlin", time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for text, want := range map[string]struct {
 		start string
 		open  bool
@@ -34,6 +36,7 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 
 func TestWindows_ThatNeverOpenAreRefused(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range [][3]string{
 		{"Never", "", "five fields"},
 		{"0 3 30 2 *", "", "never runs"},

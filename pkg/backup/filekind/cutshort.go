@@ -27,9 +27,11 @@ func CutShort(head, tail []byte, size int64) bool {
 		bytes.Contains(tail, []byte("ESET")) {
 		return false
 	}
+
 	var sum uint16
 	for at := 0; at < blockHeader; at += 2 {
 		sum ^= binary.LittleEndian.Uint16(head[at:])
 	}
+
 	return sum == 0
 }

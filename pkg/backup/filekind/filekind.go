@@ -60,16 +60,20 @@ func Of(head []byte) Kind {
 	if len(head) == 0 {
 		return Empty
 	}
+
 	head = head[:min(len(head), HeadBytes)]
 	for _, s := range signatures {
 		if len(head) < s.at || !bytes.HasPrefix(head[s.at:], []byte(s.bytes)) {
 			continue
 		}
+
 		if s.kind == Zip {
 			return ofZip(head)
 		}
+
 		return s.kind
 	}
+
 	return ofText(head)
 }
 
@@ -82,6 +86,7 @@ func ofZip(head []byte) Kind {
 	case has("model.xml"), has("DacMetadata.xml"):
 		return Dacpac
 	}
+
 	return Zip
 }
 
@@ -92,17 +97,20 @@ func ofText(head []byte) Kind {
 	} else if rest, ok := bytes.CutPrefix(head, []byte("\xfe\xff")); ok {
 		text = narrow(rest, binary.BigEndian)
 	}
+
 	for _, b := range text {
 		if b < ' ' && bytes.IndexByte([]byte("\t\n\v\f\r\x1a"), b) < 0 {
 			return Unknown
 		}
 	}
+
 	text = bytes.ToLower(bytes.TrimSpace(text))
 	for _, start := range []string{"<!doctype html", "<html", "<?xml"} {
 		if bytes.HasPrefix(text, []byte(start)) {
 			return WebPage
 		}
 	}
+
 	for _, words := range []string{
 		"create table", "create database", "insert into", "insert [", "use [", "set ansi_nulls",
 	} {
@@ -110,6 +118,7 @@ func ofText(head []byte) Kind {
 			return Script
 		}
 	}
+
 	return Text
 }
 
@@ -118,6 +127,7 @@ func narrow(wide []byte, order binary.ByteOrder) (text []byte) {
 	for ; len(wide) >= 2; wide = wide[2:] {
 		text = utf8.AppendRune(text, rune(order.Uint16(wide)))
 	}
+
 	return text
 }
 
@@ -127,6 +137,7 @@ func (k Kind) Problem() string {
 	const unpack = "; unpack it, and import the backup inside"
 	const sqlPackage = "; load it with Microsoft's SqlPackage through a port-forward, " +
 		"or take a backup with BACKUP DATABASE"
+
 	return map[Kind]string{
 		Empty:    "is empty; copy it again",
 		Bacpac:   "is a .bacpac export, not a backup" + sqlPackage,

@@ -12,11 +12,14 @@ import (
 
 func zipped(names ...string) string {
 	var b bytes.Buffer
+
 	w := zip.NewWriter(&b)
 	for _, name := range names {
 		_, _ = w.Create(name)
 	}
+
 	_ = w.Close()
+
 	return b.String()
 }
 
@@ -25,6 +28,7 @@ func wide(bom, text string, order binary.AppendByteOrder) string {
 	for _, r := range text {
 		b = order.AppendUint16(b, uint16(r))
 	}
+
 	return string(b)
 }
 
@@ -32,6 +36,7 @@ func TestOf(t *testing.T) {
 	t.Parallel()
 	var gz, tarred bytes.Buffer
 	_ = gzip.NewWriter(&gz).Close()
+
 	_ = tar.NewWriter(&tarred).WriteHeader(&tar.Header{Name: "Sales.bak"})
 	const script = "USE [Größe]\r\nGO\r\n"
 	for name, c := range map[string]struct {
@@ -73,6 +78,7 @@ func TestOf(t *testing.T) {
 
 func TestCutShort_OnlyWhereTheFormatProvesIt(t *testing.T) {
 	t.Parallel()
+
 	valid := append([]byte("TAPE"), make([]byte, 1020)...)
 	valid[50], valid[51] = 'T'^'P', 'A'^'E'
 	for name, c := range map[string]struct {
@@ -103,6 +109,7 @@ func FuzzOf_NeverRefusesWhatBeginsLikeABackup(f *testing.F) {
 	f.Add([]byte(zipped("a")))
 	f.Fuzz(func(t *testing.T, rest []byte) {
 		Of(rest)
+
 		for _, start := range []string{"TAPE", "MSSQLBAK"} {
 			if kind := Of(append([]byte(start), rest...)); kind != Backup {
 				t.Errorf("kind %d", kind)

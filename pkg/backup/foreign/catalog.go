@@ -31,6 +31,7 @@ func (b *Backup) obstacle(remedy string) []backup.Obstacle {
 	if b.lacksStripes {
 		remedy = "add the other files of that backup"
 	}
+
 	return obstacle(backup.ObstacleFile, remedy, "%s", b.Flaw)
 }
 
@@ -58,6 +59,7 @@ type part struct {
 // NewCatalog joins stripes, and chooses among files that have the same set.
 func NewCatalog(files []File) *Catalog {
 	c := &Catalog{}
+
 	var order []string
 	parts := map[string][]part{}
 	for i := range files {
@@ -65,21 +67,27 @@ func NewCatalog(files []File) *Catalog {
 		if f.Problem != "" {
 			c.leftOut = append(c.leftOut, f.Name+" "+f.Problem)
 		}
+
 		if f.Doubtful {
 			c.doubtful = append(c.doubtful, f)
 		}
+
 		for j := range f.Headers {
 			id := f.Headers[j].SetGUID
 			if parts[id] == nil {
 				order = append(order, id)
 			}
+
 			parts[id] = append(parts[id], part{file: f, header: &f.Headers[j]})
 		}
 	}
+
 	for _, id := range order {
 		c.add(parts[id])
 	}
+
 	c.histories = histories(c.backups)
+
 	return c
 }
 
@@ -92,6 +100,7 @@ func (c *Catalog) add(parts []part) {
 			cmp.Compare(b.file.Bytes, a.file.Bytes),
 		)
 	})
+
 	var chosen []part
 	for _, p := range parts {
 		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != p.file.Stripe {
@@ -101,12 +110,14 @@ func (c *Catalog) add(parts []part) {
 				fmt.Sprintf("%s has the same backup as %s", p.file.Name, chosen[n-1].file.Name))
 		}
 	}
+
 	b := &Backup{
 		Header:       *chosen[0].header,
 		File:         chosen[0].file.Name,
 		Flaw:         flaw(chosen),
 		lacksStripes: len(chosen) < chosen[0].file.Stripes,
 	}
+
 	b.ID = b.SetGUID
 	b.Finished = b.Finish.Format(time.DateTime)
 	for _, p := range chosen {
@@ -115,21 +126,25 @@ func (c *Catalog) add(parts []part) {
 			b.Modified = p.file.Modified
 		}
 	}
+
 	c.backups = append(c.backups, b)
 }
 
 func flaw(stripes []part) string {
 	first := stripes[0].file
 	h := stripes[0].header
+
 	var names []string
 	var bytes int64
 	for _, p := range stripes {
 		if p.header.Refused != "" {
 			return fmt.Sprintf("%s cannot be restored: %s", p.file.Name, p.header.Refused)
 		}
+
 		names = append(names, p.file.Name)
 		bytes = bytes + p.file.Bytes
 	}
+
 	stated := first.stated(h.Position) * int64(len(stripes))
 	switch {
 	case h.Kind == "":
@@ -143,6 +158,7 @@ func flaw(stripes []part) string {
 		return fmt.Sprintf("%s is cut short or still being written: it has %d of about %d bytes",
 			strings.Join(names, " or "), bytes, stated)
 	}
+
 	return ""
 }
 
@@ -158,6 +174,7 @@ func (c *Catalog) Locked() (all []backup.Obstacle) {
 			seen, all = append(seen, f.Locked), append(all, f.obstacle("")...)
 		}
 	}
+
 	return all
 }
 
@@ -166,6 +183,7 @@ func (c *Catalog) nothing() (all []backup.Obstacle) {
 	for _, text := range c.leftOut[:min(len(c.leftOut), mostNamed)] {
 		all = append(all, backup.Obstacle{Reason: backup.ObstacleFile, Message: text})
 	}
+
 	switch {
 	case len(c.backups) > 0:
 		return append(all, obstacle(backup.ObstacleDatabase, "",
@@ -173,6 +191,7 @@ func (c *Catalog) nothing() (all []backup.Obstacle) {
 	case len(all) == 0:
 		return obstacle(backup.ObstacleFile, "check importFrom.path and the prefix of the source", "there are no files")
 	}
+
 	return all
 }
 

@@ -46,7 +46,9 @@ func (c *Catalog) Databases() (names []string) {
 	for _, h := range c.histories {
 		names = append(names, h.name())
 	}
+
 	slices.Sort(names)
+
 	return slices.Compact(names)
 }
 
@@ -56,6 +58,7 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	if d := c.selected(wanted); d != nil {
 		return d, nil
 	}
+
 	names := c.Databases()
 	name := cmp.Or(wanted, newName)
 	switch {
@@ -73,16 +76,21 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	default:
 		name = names[0]
 	}
+
 	fit := c.fitting(name)
 	if len(fit) == 1 {
 		return c.database(fit[0], fit[0].spelling(name)), nil
 	}
+
 	slices.SortStableFunc(fit, func(a, b history) int { return cmp.Compare(b.newest().Finished, a.newest().Finished) })
+
 	var texts, selectors []string
 	for _, h := range fit {
 		texts, selectors = append(texts, h.String()), append(selectors, h.newest().selector())
 	}
+
 	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), mostNamed)]))
+
 	return nil, obstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
 		"the files have %d histories of %s, as a database and its copy have: %s",
 		len(fit), name, humanize.Some(texts, mostNamed))
@@ -94,6 +102,7 @@ func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
 	if d := c.selected(wanted); d != nil {
 		return d
 	}
+
 	named := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
 	// The source can have deleted the set, and all others of its name or its fork.
 	for _, match := range []func(*Backup) bool{
@@ -109,12 +118,15 @@ func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
 		if h, _ := c.find(match); h != nil {
 			d := c.database(h, last.Database)
 			d.selected = wanted != NameIn(wanted)
+
 			return d
 		}
 	}
+
 	if d := c.database(nil, last.Database); len(d.others) > 0 {
 		return d
 	}
+
 	return nil
 }
 
@@ -124,6 +136,7 @@ func (c *Catalog) find(match func(*Backup) bool) (history, *Backup) {
 			return h, h[i]
 		}
 	}
+
 	return nil, nil
 }
 
@@ -133,8 +146,10 @@ func (c *Catalog) selected(wanted string) *Database {
 	if h == nil {
 		return nil
 	}
+
 	d := c.database(h, b.Database)
 	d.selected = true
+
 	return d
 }
 
@@ -147,12 +162,14 @@ func (c *Catalog) fitting(name string) (fit []history) {
 			exact[b.Family] = true
 		}
 	}
+
 	for _, h := range c.histories {
 		if (h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family])) ||
 			slices.ContainsFunc(fit, h.mayContinue) {
 			fit = append(fit, h)
 		}
 	}
+
 	return fit
 }
 
@@ -160,6 +177,7 @@ func (c *Catalog) fitting(name string) (fit []history) {
 // logs leaves that.
 func (c *Catalog) database(h history, name string) *Database {
 	d := &Database{Name: name, catalog: c, own: h, backups: slices.Clone(h)}
+
 	d.others = slices.DeleteFunc(c.fitting(name), func(o history) bool { return slices.Equal(o, h) })
 	rest := slices.Concat(d.others...)
 	for i := 0; i < len(d.backups); i++ {
@@ -169,10 +187,13 @@ func (c *Catalog) database(h history, name string) *Database {
 				if shared {
 					d.backups = append(d.backups, b)
 				}
+
 				return shared
 			})
 		}
 	}
+
 	d.order()
+
 	return d
 }

@@ -30,6 +30,7 @@ func (d *Database) SourceName() string {
 	if len(d.own) == 0 {
 		return d.Name
 	}
+
 	return d.own.newest().Database
 }
 
@@ -37,6 +38,7 @@ func (d *Database) SourceName() string {
 func (d *Database) set(b *Backup) chain.Set {
 	s := b.Set
 	s.Database = d.Name
+
 	return s
 }
 
@@ -52,6 +54,7 @@ func (d *Database) order() {
 			a.FirstLSN.Compare(b.FirstLSN),
 		)
 	})
+
 	reached := map[string]time.Time{}
 	for _, b := range d.backups {
 		for _, fork := range []string{b.FirstFork, b.LastFork} {
@@ -59,9 +62,11 @@ func (d *Database) order() {
 				b.Finish = reached[fork].Add(time.Millisecond)
 			}
 		}
+
 		b.End = b.Finish
 		reached[b.LastFork] = b.Finish
 	}
+
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int { return a.Finish.Compare(b.Finish) })
 }
 
@@ -73,6 +78,7 @@ func (d *Database) Archive() (a chain.Archive) {
 		if b.Flaw == "" {
 			a.Sets = append(a.Sets, d.set(b))
 		}
+
 		if b.Kind == chain.Log && b.FirstFork != b.LastFork {
 			forks.Databases = append(forks.Databases, chain.TermDatabase{
 				Fork:         b.LastFork,
@@ -81,7 +87,9 @@ func (d *Database) Archive() (a chain.Archive) {
 			})
 		}
 	}
+
 	a.Terms = []chain.Term{forks}
+
 	return a
 }
 
@@ -90,6 +98,7 @@ func (d *Database) Backup(id string) *Backup {
 	if i := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == id }); i >= 0 {
 		return d.backups[i]
 	}
+
 	return nil
 }
 
@@ -98,7 +107,9 @@ func (d *Database) Locate(at chain.Position) chain.Position {
 	if b := d.Backup(at.Last.ID); b != nil {
 		at.Last = b.Set
 	}
+
 	at.Last.Database = d.Name
+
 	return at
 }
 
@@ -109,6 +120,7 @@ func (d *Database) LeftOut() []string {
 	for _, h := range d.others {
 		others = append(others, h.String()+" is another history")
 	}
+
 	return slices.Concat(others, d.catalog.leftOut, d.flaws(chain.LSN{}))
 }
 
@@ -119,6 +131,7 @@ func (d *Database) flaws(above chain.LSN) (all []string) {
 			all = append(all, b.Flaw)
 		}
 	}
+
 	return all
 }
 
@@ -129,16 +142,19 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 		r.Notes = nil // they have the times of an archive
 		return r, nil
 	}
+
 	var all []backup.Obstacle
 	for _, b := range d.backups {
 		if b.Kind == chain.Full && len(all) < mostNamed {
 			all = append(all, b.obstacle("copy all files of that backup again, or take a new full backup")...)
 		}
 	}
+
 	if len(all) == 0 {
 		all = obstacle(backup.ObstacleTime, "add the full backup that the others continue",
 			"the files have no full backup of %s", d.Name)
 	}
+
 	return r, append(all, d.doubts(time.Time{})...)
 }
 
@@ -146,6 +162,7 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 // time of a file in a store is that of its upload.
 func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
 	all := d.Gap(last)
+
 	return append(all, slices.DeleteFunc(d.doubts(time.Time{}), func(o backup.Obstacle) bool {
 		return slices.Contains(all, o)
 	})...)
@@ -167,6 +184,7 @@ func (d *Database) Gap(last chain.Set) []backup.Obstacle {
 				"the newest backup is of another history: %s", h)...)
 		}
 	}
+
 	return all
 }
 
@@ -177,6 +195,7 @@ func importInstead(h history) string {
 func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 	const bridge = "take a differential backup, which bridges the gap"
 	at := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == last.ID })
+
 	var since time.Time
 	var next *Backup
 	for i, b := range d.backups {
@@ -192,6 +211,7 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 			next = b
 		}
 	}
+
 	switch {
 	case next == nil || len(all) > 0:
 	case next.Kind == chain.Log && next.FirstFork == last.LastFork && next.FirstLSN == last.LastLSN:
@@ -207,6 +227,7 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 		all = obstacle(backup.ObstacleTime, "take a new full backup",
 			"the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
 	}
+
 	return append(all, d.doubts(since)...)
 }
 
@@ -217,6 +238,7 @@ func (d *Database) doubts(since time.Time) (all []backup.Obstacle) {
 			all = append(all, f.obstacle("if it is not needed, remove it")...)
 		}
 	}
+
 	return all
 }
 
@@ -234,13 +256,16 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 			tail = b
 		}
 	}
+
 	if tail == nil {
 		if h, b := d.catalog.find(isTail); h != nil {
 			return fmt.Sprintf("the backup in %s is of another history, from %s; "+
 				"run the statement on the server that this import follows, or %s", b.File, b.Source, importInstead(h))
 		}
+
 		return NoTail(name)
 	}
+
 	after := slices.IndexFunc(d.backups, func(b *Backup) bool {
 		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) ||
 			(b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
@@ -259,5 +284,6 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 	case last.LastLSN != tail.LastLSN || last.LastFork != tail.LastFork:
 		return "the backup in " + tail.File + " is not restored yet"
 	}
+
 	return ""
 }

@@ -26,16 +26,19 @@ const oldestMajor = 9
 func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle, notes []string) {
 	first := d.Backup(steps[0].Set.ID)
 	last := d.Backup(steps[len(steps)-1].Set.ID)
+
 	major, _, _ := strings.Cut(first.Version, ".")
 	if n, _ := strconv.Atoi(major); n < oldestMajor {
 		all = obstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there",
 			"%s is of SQL Server 2000 or older", first.File)
 	}
+
 	if last.Contained && !t.ContainedAuthentication {
 		all = append(all,
 			obstacle(backup.ObstacleFeature, "turn on the setting 'contained database authentication' on every replica",
 				"%s is a contained database, which %s does not allow", d.Name, t.Replica)...)
 	}
+
 	if len(first.Catalogs) > 0 && !t.FullText {
 		all = append(all, obstacle(backup.ObstacleFeature,
 			"use an image with the package mssql-server-fts (docs/tasks/configure-sql-server.md#full-text-search), "+
@@ -43,25 +46,30 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 			"%s has full-text catalogs (%s), and the image of %s has no full-text search",
 			d.Name, humanize.Some(first.Catalogs, mostNamed), t.Replica)...)
 	}
+
 	simple := last.RecoveryModel == chain.Simple
 	if simple && t.Follow {
 		all = append(all,
 			obstacle(backup.ObstacleTime, "set it to FULL on the source, and take a full or differential backup",
 				"%s is in SIMPLE recovery, so it has no log backups to follow", d.Name)...)
 	}
+
 	if len(first.Containers) > 0 {
 		notes = append(notes, fmt.Sprintf("%s has folders for FILESTREAM or memory-optimized tables (%s), "+
 			"which a backup does not tell apart; "+
 			"memory-optimized tables work on Linux, and FILESTREAM and FileTable do not",
 			d.Name, humanize.Some(first.Containers, mostNamed)))
 	}
+
 	if last.RecoveryModel != "FULL" && t.Grouped {
 		notes = append(notes, fmt.Sprintf("%s is in %s recovery, and gets FULL when it joins the group; "+
 			"its transaction log then grows until it is backed up",
 			d.Name, last.RecoveryModel))
 	}
+
 	if last.ReadOnly && t.Grouped {
 		notes = append(notes, d.Name+" is read-only, and becomes read-write, because a group takes no other database")
 	}
+
 	return all, append(notes, d.own.notes()...)
 }

@@ -59,8 +59,10 @@ func (f *File) obstacle(remedy string) []backup.Obstacle {
 	if f.Locked != "" {
 		locked := obstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
 		locked[0].Thumbprint = f.Locked
+
 		return locked
 	}
+
 	return obstacle(backup.ObstacleFile, remedy, "%s %s", f.Name, f.Problem)
 }
 
@@ -86,6 +88,7 @@ func (f *File) stated(position int) (n int64) {
 			n += f.Headers[i].Stored
 		}
 	}
+
 	return n / int64(max(f.Stripes, 1))
 }
 
@@ -93,9 +96,11 @@ func (f *File) stated(position int) (n int64) {
 // set can still hide behind a large one.
 func (f *File) Explained() bool {
 	const slack = 256 << 10
+
 	stated := f.stated(math.MaxInt)
 	if f.Stripes > 1 {
 		stated += stated / 2 // stripes are not of one size
 	}
+
 	return f.Bytes <= stated+slack
 }

@@ -13,6 +13,7 @@ const mostPatterns = 32
 // this one, with another name in each place of this one's.
 func namedLikeOthers(files []*File, name string) func(*File) bool {
 	name = strings.ToLower(name)
+
 	inSeries := kindWords.Replace(name)
 	var patterns []string
 	for _, f := range files {
@@ -24,11 +25,13 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 			patterns = append(patterns, p)
 		}
 	}
+
 	return func(f *File) bool {
 		return !hasWord(f.Hint.lower, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
 			parts := strings.Split(pattern, inSeries)
 			series := f.Hint.series
 			length := len(inSeries) + (len(series)-len(pattern))/(len(parts)-1)
+
 			return length > 0 &&
 				len(parts[0])+length <= len(series) &&
 				strings.Join(parts, series[len(parts[0]):][:length]) == series
@@ -53,11 +56,15 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 	for i := range listing {
 		listing[i].Hint, listing[i].Unread, s.files = HintOf(listing[i].Name), true, append(s.files, &listing[i])
 	}
+
 	s.sort()
+
 	if s.findOurs(NewCatalog(nil), &Database{}, name); len(s.ours) == 0 {
 		return o
 	}
+
 	read := upToData(s.ours, 0)
+
 	ofOther := namedLikeOthers(s.files, name)
 	o.Unread = len(s.files) - len(read)
 	for _, f := range unread(s.files, s.since(s.latest(s.ours[0]))) {
@@ -68,8 +75,10 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 			o.Unread--
 		}
 	}
+
 	o.Costly = o.NewerBytes > slices.MaxFunc(s.ours, func(a, b *File) int {
 		return cmp.Compare(a.Bytes, b.Bytes)
 	}).Bytes/spareShare
+
 	return o
 }

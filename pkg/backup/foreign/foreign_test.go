@@ -43,6 +43,7 @@ func file(name string, kind chain.Kind, first uint32, minute int, change ...func
 	for _, c := range change {
 		c(&f)
 	}
+
 	return f
 }
 
@@ -52,19 +53,23 @@ func plan(t Target, files ...File) (steps []string, text string) {
 	if d == nil {
 		return nil, fmt.Sprint(obstacles)
 	}
+
 	r, obstacles := d.Plan()
 	for _, s := range r.Steps {
 		steps = append(steps, s.Set.Files[0].Key)
 	}
+
 	if len(steps) > 0 {
 		obstacles, _ = d.Features(r.Steps, t)
 		obstacles = append(obstacles, d.Incomplete(r.Steps[len(steps)-1].Set)...)
 	}
+
 	return steps, fmt.Sprint(obstacles)
 }
 
 func TestPlan_TrustsNeitherTheClockNorTheOrderOfFiles(t *testing.T) {
 	t.Parallel()
+
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // seeded
 	for range 200 {
 		files := []File{file("f", chain.Full, 0, random.IntN(3))}
@@ -73,7 +78,9 @@ func TestPlan_TrustsNeitherTheClockNorTheOrderOfFiles(t *testing.T) {
 			want = append(want, fmt.Sprint(i))
 			files = append(files, file(fmt.Sprint(i), chain.Log, i+1, random.IntN(3)))
 		}
+
 		random.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
+
 		if got, text := plan(Target{}, files...); !slices.Equal(got, want) || text != "[]" {
 			t.Fatalf("steps %v, obstacles %s, from %+v", got, text, files)
 		}
@@ -85,6 +92,7 @@ func TestPlan_Obstacles(t *testing.T) {
 	full := func(change func(*Header)) File {
 		return file("f", chain.Full, 5, 5, func(f *File) { change(&f.Headers[0]) })
 	}
+
 	whole := full(func(*Header) {})
 	unreadable := func(f *File) {
 		f.Headers = nil
@@ -192,6 +200,7 @@ func TestPlan_Obstacles(t *testing.T) {
 
 func TestAwaits_TheLastBackupMustBeRestoredAndTheNewest(t *testing.T) {
 	t.Parallel()
+
 	full := file("f", chain.Full, 0, 0)
 	tail := file("t", chain.Log, 1, 1, func(f *File) { f.Headers[0].Name, f.Headers[0].Offline = "cutover 1", true })
 	for want, c := range map[string]struct {

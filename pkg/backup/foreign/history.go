@@ -30,6 +30,7 @@ func histories(backups []*Backup) (all []history) {
 	slices.SortStableFunc(sorted, func(a, b *Backup) int {
 		return cmp.Or(a.LastLSN.Compare(b.LastLSN), cmp.Compare(a.Finished, b.Finished))
 	})
+
 	var parts []history
 	for _, fork := range history(sorted).split(func(b *Backup) string { return b.Family + " " + b.LastFork }) {
 		if fork.oneDatabase() {
@@ -38,7 +39,9 @@ func histories(backups []*Backup) (all []history) {
 			parts = append(parts, fork.split(func(b *Backup) string { return strings.ToLower(b.Database) })...)
 		}
 	}
+
 	slices.SortStableFunc(parts, func(a, b history) int { return cmp.Compare(a[0].Finished, b[0].Finished) })
+
 	for _, p := range parts {
 		if i := slices.IndexFunc(all, p.replaces); i >= 0 {
 			all[i] = append(all[i], p...)
@@ -46,6 +49,7 @@ func histories(backups []*Backup) (all []history) {
 			all = append(all, p)
 		}
 	}
+
 	return all
 }
 
@@ -56,8 +60,10 @@ func (h history) split(key func(*Backup) string) (parts []history) {
 		if _, seen := index[k]; !seen {
 			index[k], parts = len(parts), append(parts, nil)
 		}
+
 		parts[index[k]] = append(parts[index[k]], b)
 	}
+
 	return parts
 }
 
@@ -69,6 +75,7 @@ func (h history) oneDatabase() bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -80,6 +87,7 @@ func (h history) continues(earlier history) bool {
 		!earlier.has(func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }) {
 		return false
 	}
+
 	truncates := func(b *Backup) bool { return b.Kind == chain.Log && !b.CopyOnly }
 	for _, next := range h {
 		switch {
@@ -90,6 +98,7 @@ func (h history) continues(earlier history) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -97,6 +106,7 @@ func (h history) continues(earlier history) bool {
 // servers went on under the same name, and the older fork has no later backup.
 func (h history) replaces(older history) bool {
 	first, end := h[0], older.newest()
+
 	return first.Family == end.Family && first.Database == end.Database && end.Finished <= first.Finished &&
 		older.has(func(b *Backup) bool { return b.Source == first.Source })
 }
@@ -117,6 +127,7 @@ func (h history) spelling(name string) string {
 	if i := slices.IndexFunc(h, func(b *Backup) bool { return sameName(b.Database, name) }); i >= 0 {
 		return h[i].Database
 	}
+
 	return ""
 }
 
@@ -130,11 +141,13 @@ func (h history) notes() []string {
 			renamed = fmt.Sprintf("%s was renamed to %s before the backup in %s; the backups of both names count",
 				a.Database, b.Database, b.File)
 		}
+
 		if a.LastFork != b.LastFork {
 			forked = fmt.Sprintf("%s was restored on %s, or had a forced failover, before the backup in %s; "+
 				"the import lacks the commits that this has undone. "+
 				"For the earlier state, import only the files up to %s", b.Database, b.Source, b.File, a.File)
 		}
 	}
+
 	return slices.DeleteFunc([]string{renamed, forked}, func(note string) bool { return note == "" })
 }

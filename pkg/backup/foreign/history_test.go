@@ -34,6 +34,7 @@ func keys(steps []chain.Step) (all []string) {
 	for _, s := range steps {
 		all = append(all, s.Set.ID)
 	}
+
 	return all
 }
 
@@ -41,6 +42,7 @@ func TestChoose_KnowsADatabaseByItsHistory(t *testing.T) {
 	t.Parallel()
 	shop := called("Shop")
 	otherFamily := func(f *File) { f.Headers[0].Family = "B" }
+
 	renamed := file("3", chain.Log, 3, 3, prod, shop)
 	forked := file("x", chain.Log, 2, 9, on("TEST", "2"), crossing)
 	for name, c := range map[string]struct {
@@ -173,6 +175,7 @@ func TestChoose_KnowsADatabaseByItsHistory(t *testing.T) {
 				got = fmt.Sprintln(d.Name, keys(r.Steps), d.Gap(r.Steps[len(r.Steps)-1].Set), notes, d.LeftOut())
 			}
 		}
+
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %q", name, got, c.want)
 		}
@@ -184,6 +187,7 @@ func TestContinue_StaysWithItsHistory(t *testing.T) {
 	tail := func(f *File) { f.Headers[0].Name, f.Headers[0].Offline = "cutover 1", true }
 	with := func(more ...File) []File { return append(more, original...) }
 	begun, _ := NewCatalog(original).Choose("", "")
+
 	at := chain.Position{Last: begun.Backup("1").Set}
 	forked := file("x", chain.Log, 2, 9, on("TEST", "2"), crossing, tail)
 	for name, c := range map[string]struct {
@@ -250,6 +254,7 @@ func TestContinue_StaysWithItsHistory(t *testing.T) {
 		d := NewCatalog(c.files).Continue(c.wanted, at.Last)
 		next := chain.Next(d.Archive(), d.Locate(at), nil)
 		gap := strings.Trim(fmt.Sprint(d.Gap(next.Head)), "[]")
+
 		awaits := d.Awaits("cutover 1", next.Head)
 		says := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
 		if fmt.Sprint(keys(next.Steps)) != c.steps || !says(gap, c.gap) || !says(awaits, c.awaits) {

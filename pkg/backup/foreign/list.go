@@ -17,12 +17,14 @@ const mostFiles = 100_000
 func List(ctx context.Context, s store.Store, path string) (files []File, _ error) {
 	path = strings.Trim(path, "/")
 	prefix := strings.TrimPrefix(path+"/", "/")
+
 	query := store.Query{Prefix: prefix}
 	folders := map[string]bool{}
 	for object, err := range s.List(ctx, query) {
 		if err != nil {
 			return nil, err
 		}
+
 		if len(files) == mostFiles {
 			return nil, &store.Error{
 				Reason:  store.ReasonTooLarge,
@@ -30,6 +32,7 @@ func List(ctx context.Context, s store.Store, path string) (files []File, _ erro
 				Remedy:  "name a folder with fewer in importFrom.path",
 			}
 		}
+
 		files = append(files, File{
 			Key:      object.Key,
 			Name:     strings.TrimPrefix(object.Key, prefix),
@@ -38,16 +41,19 @@ func List(ctx context.Context, s store.Store, path string) (files []File, _ erro
 		})
 		folders[object.Key[:max(strings.LastIndex(object.Key, "/"), 0)]] = true
 	}
+
 	if len(files) > 0 || path == "" {
 		// Some tools and stores keep an empty object for each folder.
 		return slices.DeleteFunc(files, func(f File) bool {
 			return f.Bytes == 0 && folders[strings.TrimSuffix(f.Key, "/")]
 		}), nil
 	}
+
 	object, err := s.Stat(ctx, path)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
+
 	return []File{{
 		Key:      path,
 		Name:     path[strings.LastIndex(path, "/")+1:],

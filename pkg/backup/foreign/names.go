@@ -37,15 +37,19 @@ func HintOf(name string) Hint {
 		if err != nil {
 			return text
 		}
+
 		h.stamp = at
+
 		return "*"
 	})
 	if h.stamp.IsZero() {
 		rest = lastNumber.ReplaceAllString(rest, "#")
 	}
+
 	h.series = kindWords.Replace(rest)
 	h.log = hasWord(rest, "trn") || hasWord(rest, "log") || hasWord(rest, "logs")
 	h.differential = hasWord(rest, "dif") || hasWord(rest, "diff") || hasWord(rest, "differential")
+
 	return h
 }
 
@@ -56,12 +60,15 @@ func hasWord(text, word string) bool {
 		if i < 0 {
 			break
 		}
+
 		from += i
+
 		before, _ := utf8.DecodeLastRuneInString(text[:from])
 		after, _ := utf8.DecodeRuneInString(text[from+len(word):])
 		if !unicode.In(before, unicode.Letter, unicode.Digit) && !unicode.In(after, unicode.Letter, unicode.Digit) {
 			return true
 		}
 	}
+
 	return false
 }

@@ -67,11 +67,14 @@ func (q Search) Step(files []File) Reading {
 					return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack
 				}))
 	}
+
 	s.sort()
+
 	d, _ := c.Choose(q.Wanted, q.NewName)
 	if q.Last != nil {
 		d = c.Continue(q.Wanted, *q.Last)
 	}
+
 	r := s.choose(c, cmp.Or(d, &Database{catalog: c}))
 	if rest := unread(s.files, nil); len(r.Next) == 0 && q.All {
 		r.Next = rest
@@ -80,6 +83,7 @@ func (q Search) Step(files []File) Reading {
 			"other databases%s. "+
 			"If names can mislead, import with --read-all (importFrom.readAll)", len(rest), len(files), r.Note)
 	}
+
 	return r
 }
 
@@ -92,6 +96,7 @@ func (s *search) latest(f *File) time.Time {
 	if s.stampsLie || f.Hint.stamp.IsZero() {
 		return f.Modified.Add(mostAhead)
 	}
+
 	return f.Hint.stamp
 }
 
@@ -103,6 +108,7 @@ func (s *search) began(set *chain.Set) time.Time {
 			at = s.latest(f)
 		}
 	}
+
 	return at
 }
 
@@ -121,10 +127,12 @@ func (s *search) since(at time.Time) func(*File) bool {
 // file has the name, it takes all.
 func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	name = strings.ToLower(withoutPadding(name))
+
 	series := map[string]bool{}
 	for _, b := range d.backups {
 		series[s.byKey[b.Files[0].Key].Hint.series] = true
 	}
+
 	longer := slices.DeleteFunc(c.Databases(), func(other string) bool {
 		return len(withoutPadding(other)) <= len(name) || !hasWord(strings.ToLower(other), name)
 	})
@@ -135,9 +143,11 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 			s.ours = append(s.ours, f)
 		}
 	}
+
 	if !named {
 		s.ours = s.files
 	}
+
 	return named
 }
 
@@ -149,12 +159,14 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 		slices.ContainsFunc(s.files, func(f *File) bool {
 			return !hasWord(strings.ToLower(f.Key), strings.ToLower(d.Name))
 		})
+
 	named := s.findOurs(c, d, name)
 	plan, _ := d.Plan()
 	if s.Last != nil {
 		at := d.Locate(chain.Position{Last: *s.Last})
 		plan.Steps = append([]chain.Step{{Set: at.Last}}, chain.Next(d.Archive(), at, nil).Steps...)
 	}
+
 	var base, last chain.Set
 	r.Useful = map[string]bool{}
 	for i, step := range plan.Steps {
@@ -162,8 +174,10 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 		if i == 0 || last.Kind != chain.Log {
 			base = last
 		}
+
 		r.use(&last)
 	}
+
 	lacksBase := false
 	for _, b := range d.backups {
 		if last.LastLSN.Less(b.LastLSN) {
@@ -174,6 +188,7 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 					(d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes))
 		}
 	}
+
 	switch rest := unread(s.ours, nil); {
 	case len(plan.Steps) == 0 && named && len(c.Locked()) > 0:
 	case lacksBase && len(rest) > 0:
@@ -189,6 +204,7 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 			r.Next, r.Note = s.suspects(plan, &last, s.spared(c, name))
 		}
 	}
+
 	return r
 }
 
@@ -204,6 +220,7 @@ func upToData(files []*File, backups int) []*File {
 	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Hint.log }); i >= 0 {
 		return files[:min(max(i+1, backups/50), len(files))]
 	}
+
 	return files
 }
 
@@ -213,7 +230,9 @@ func likelyFull(files []*File) []*File {
 	if len(full) == 0 {
 		return files
 	}
+
 	largest := slices.MaxFunc(full, func(a, b *File) int { return cmp.Compare(a.Bytes, b.Bytes) }).Bytes
+
 	return unread(full, func(f *File) bool { return f.Bytes >= largest/2 })[:1]
 }
 
@@ -222,6 +241,7 @@ func (s *search) after(base time.Time, gap bool) []*File {
 	// The newest file and the newest log of each series show another server's history, and names in another time zone.
 	seen := map[string]bool{}
 	seenLog := map[string]bool{}
+
 	recent := s.since(base)
 	var next []*File
 	for _, f := range s.ours {
@@ -229,16 +249,20 @@ func (s *search) after(base time.Time, gap bool) []*File {
 		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.log && !seenLog[h.series])) {
 			next = append(next, f)
 		}
+
 		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.log
 	}
+
 	for _, wider := range [][]*File{s.ours, s.files} {
 		if gap && len(next) == 0 {
 			next = unread(wider, s.since(base.Add(-stampSlack)))
 		}
 	}
+
 	if len(next) > 0 {
 		return next
 	}
+
 	// A series that begins after the data backup can be a manual backup, or the database under a new
 	// name. Its smallest file tells.
 	smallest := map[string]*File{}
@@ -249,6 +273,7 @@ func (s *search) after(base time.Time, gap bool) []*File {
 			smallest[series] = f
 		}
 	}
+
 	return unread(s.files, func(f *File) bool { return !seen[f.Hint.series] && smallest[f.Hint.series] == f })
 }
 
@@ -256,10 +281,12 @@ func (s *search) after(base time.Time, gap bool) []*File {
 func (s *search) spared(c *Catalog, name string) func(*File) bool {
 	ofOther := namedLikeOthers(s.files, name)
 	known := c.Databases()
+
 	return func(f *File) bool {
 		has := func(other string) bool {
 			return !sameName(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
 		}
+
 		return ((s.TrustNames || s.Follow) && ofOther(f)) || (s.Follow && slices.ContainsFunc(known, has))
 	}
 }
@@ -273,11 +300,14 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 			spare -= f.Bytes
 		}
 	}
+
 	if len(last.Files) == 0 || s.byKey[last.Files[0].Key] == nil {
 		return nil, ""
 	}
+
 	end := s.byKey[last.Files[0].Key]
 	later := s.since(s.latest(end))
+
 	newer := unread(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
 	copiedAsWhole := s.misdatedFiles(end) > maxMisdatedFiles
 	for _, f := range newer {
@@ -287,9 +317,11 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 			spare = spare - f.Bytes
 		}
 	}
+
 	if len(newer) > 0 {
 		clause = fmt.Sprintf("; the last backup is older than %d of them, such as %s", len(newer), newer[0].Name)
 	}
+
 	return next, clause
 }
 

@@ -35,6 +35,7 @@ func schedule(name layout, hours int) (files []File) {
 				f.Modified = at
 				h.Database = database
 				h.Family = database
+
 				h.Start = at
 				h.Finish = at
 				if kind == chain.Full {
@@ -42,6 +43,7 @@ func schedule(name layout, hours int) (files []File) {
 				} else if kind == chain.Differential {
 					h.BaseGUID = base
 				}
+
 				files, at = append(files, f), at.Add(10*time.Minute)
 			}
 			if add("LOG", chain.Log, 20); hour%(7*24) == 0 {
@@ -51,6 +53,7 @@ func schedule(name layout, hours int) (files []File) {
 			}
 		}
 	}
+
 	return files
 }
 
@@ -65,6 +68,7 @@ func searched(q Search, source []File) (o outcome) {
 	files := make([]File, len(source))
 	truth := map[string]File{}
 	held := map[string]bool{}
+
 	for i, f := range source {
 		f.Hint = HintOf(f.Name)
 		files[i], truth[f.Key] = File{
@@ -76,18 +80,22 @@ func searched(q Search, source []File) (o outcome) {
 			Unread:   true,
 		}, f
 	}
+
 	var bytes int64
 	for more := true; more; {
 		r := q.Step(files)
 		for key := range held {
 			held[key] = held[key] && r.Useful[key]
 		}
+
 		for _, f := range r.Next {
 			*f, held[f.Key], bytes, o.read = truth[f.Key], true, bytes+f.Bytes, o.read+1
 		}
+
 		more = len(r.Next) > 0
 		o.note = r.Note
 	}
+
 	if d, _ := NewCatalog(files).Choose(q.Wanted, q.NewName); d != nil {
 		if p, obstacles := d.Plan(); len(obstacles) == 0 && len(d.Incomplete(p.Steps[len(p.Steps)-1].Set)) == 0 {
 			for _, s := range p.Steps {
@@ -96,14 +104,17 @@ func searched(q Search, source []File) (o outcome) {
 					bytes += p.Bytes() // a second download fails every bound
 				}
 			}
+
 			o.ratio = float64(bytes) / float64(p.Bytes())
 		}
 	}
+
 	return o
 }
 
 func TestSearch_ReadsLittleMoreThanItRestores(t *testing.T) {
 	t.Parallel()
+
 	for name, l := range map[string]layout{
 		"folders": byFolders,
 		"maintenance plan": func(database, kind string, at time.Time) string {
@@ -121,9 +132,11 @@ func TestSearch_ReadsLittleMoreThanItRestores(t *testing.T) {
 					files[i].Modified = night.AddDate(0, 2, 0).Add(time.Duration(n) * time.Second)
 				}
 			}
+
 			o := searched(Search{Wanted: "db1"}, files)
 			t.Logf("%s, %d hours, copied at once %t: %d of %d files, %.3f",
 				name, hours, copied, o.read, len(files), o.ratio)
+
 			if o.last != files[len(files)-1].Key ||
 				o.ratio > 1.2 ||
 				!strings.HasPrefix(o.note, fmt.Sprint(len(files)-o.read, " of ")) {
@@ -136,6 +149,7 @@ func TestSearch_ReadsLittleMoreThanItRestores(t *testing.T) {
 func TestSearch_IsNotMisledByNames(t *testing.T) {
 	t.Parallel()
 	const hours = 9 * 24
+
 	rename := func(fromEnd int, name func(f *File) string) func([]File) {
 		return func(files []File) {
 			f := &files[len(files)-fromEnd]
@@ -168,6 +182,7 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 	} {
 		files := schedule(byFolders, hours)
 		change(files)
+
 		if o := searched(Search{Wanted: "db1"}, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%s: %+v", name, o)
 		}
@@ -175,11 +190,13 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 
 	files := schedule(byFolders, hours)
 	rename(1, asHR)(files)
+
 	last := files[len(files)-1]
 	if o := searched(Search{Wanted: "db1", TrustNames: true}, files); !strings.Contains(o.note,
 		"older than 1 of them, such as "+last.Name) {
 		t.Errorf("a large last backup among others is not named: %+v", o)
 	}
+
 	if o := searched(Search{Wanted: "db1", All: true}, files); o.last != last.Key ||
 		o.read != len(files) ||
 		o.note != "" {
@@ -189,6 +206,7 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 
 func TestSearch_TrustsOnlyNamesThatTellAnotherDatabase(t *testing.T) {
 	t.Parallel()
+
 	for _, q := range []Search{{Wanted: "db1", TrustNames: true}, {Wanted: "db1", Follow: true}} {
 		files := schedule(byFolders, 9*24)
 		// The series is not new, which alone would have it read.
@@ -196,6 +214,7 @@ func TestSearch_TrustsOnlyNamesThatTellAnotherDatabase(t *testing.T) {
 			f.Name = "manual/" + f.Modified.Format("20060102_150405") + ".trn"
 			f.Bytes = 5 << 30
 		}
+
 		if o := searched(q, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%+v: %+v", q, o)
 		}
@@ -206,19 +225,23 @@ func TestSearch_TrustsOnlyNamesThatTellAnotherDatabase(t *testing.T) {
 func TestForecastOf_NamesWhatASearchSpares(t *testing.T) {
 	t.Parallel()
 	files := slices.DeleteFunc(schedule(byFolders, 29*24), func(f File) bool { return f.Headers[0].Kind != chain.Full })
+
 	o := ForecastOf(slices.Clone(files), "DB1")
 	if o.Unread != 24 || len(o.Newer) != 4 || !o.Costly || !strings.Contains(o.Newer[0], "/HR/") {
 		t.Errorf("%+v", o)
 	}
+
 	if trusted, plain := searched(Search{Wanted: "db1", TrustNames: true}, files),
 		searched(Search{Wanted: "db1"}, files); trusted.ratio != 1 ||
 		trusted.read != len(files)-o.Unread ||
 		plain.read != trusted.read+len(o.Newer) {
 		t.Errorf("with trust %+v, without %+v", trusted, plain)
 	}
+
 	if o := ForecastOf(schedule(byFolders, 30), "db1"); len(o.Newer) != 4 || o.Costly {
 		t.Errorf("with small logs: %+v", o)
 	}
+
 	for other, want := range map[string]int{
 		"Web/Web_20261227.bak":                 1,
 		"w/w_20261227.trn":                     1,
@@ -239,11 +262,14 @@ func TestForecastOf_NamesWhatASearchSpares(t *testing.T) {
 
 func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 	t.Parallel()
+
 	files := schedule(byFolders, 30)
 	if o := searched(Search{NewName: "new"}, files); o.last != "" {
 		t.Errorf("one of several databases was taken: %+v", o)
 	}
+
 	at := night.AddDate(0, 0, 9)
+
 	files = append(files,
 		file(strings.ReplaceAll(byFolders("db1", "FULL", at), "SQL01", "SQL02"), chain.Full, 999, 0, func(f *File) {
 			h := &f.Headers[0]
@@ -262,6 +288,7 @@ func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 
 func TestSearch_AfterARestart_SkipsWhatIsApplied(t *testing.T) {
 	t.Parallel()
+
 	files := schedule(byFolders, 9*24)
 	d, _ := NewCatalog(slices.Clone(files)).Choose("db1", "")
 	if o := searched(Search{
@@ -279,6 +306,7 @@ func FuzzHintOf(f *testing.F) {
 		if h := HintOf(name + "/" + word + "/"); word != "" && !hasWord(h.lower, strings.ToLower(word)) {
 			t.Errorf("%q is not found in %q", word, h.lower)
 		}
+
 		if o := ForecastOf([]File{{Name: name}, {Name: name + "/" + word + "/"}}, word); len(o.Newer) > 1 {
 			t.Errorf("a file with the name %q is another database's", word)
 		}

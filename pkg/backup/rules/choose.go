@@ -110,6 +110,7 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 	case s.Conflict, d.NeedsNoLog():
 		return c, false
 	}
+
 	return c, due(d.LastLog.At, s.Slots.Quiet, s.Now) || (due(d.LastLog.At, s.Slots.Log, s.Now) && !d.unchanged())
 }
 
@@ -121,6 +122,7 @@ func (d *Database) NeedsNoLog() bool {
 // OwesEncrypted reports whether the newest full backup is not encrypted as new ones are.
 func (d *Database) OwesEncrypted(s Situation) bool {
 	h := d.History
+
 	return h != nil &&
 		!h.Empty() &&
 		d.State == "" &&
@@ -170,6 +172,7 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 		d.DataFailure.Waits(s.Now) {
 		return Choice{}, false
 	}
+
 	switch {
 	case h.Empty() && !(s.omits("B6") && d.Base != ""):
 		return d.FullBackup(s, First), true
@@ -194,6 +197,7 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 	case d.owesProvenFull(s):
 		return d.FullBackup(s, Unproven), true
 	}
+
 	return Choice{}, false
 }
 
@@ -208,6 +212,7 @@ func (d *Database) smallest(s Situation, why Why) Choice {
 	if d.Base == "" || !d.History.HasBase(d.Base) || d.foreignDifferentials(s) {
 		return d.FullBackup(s, why)
 	}
+
 	return Choice{Database: d, Kind: chain.Differential, Why: why}
 }
 
@@ -215,6 +220,7 @@ func (d *Database) smallest(s Situation, why Why) Choice {
 // The term has a second one if its primary is promoted again.
 func (d *Database) needsBridge(s Situation) bool {
 	last := d.History.lastData()
+
 	log := d.History.Log
 	forked := d.Grouped &&
 		s.Forced != nil &&
@@ -226,8 +232,10 @@ func (d *Database) needsBridge(s Situation) bool {
 		d.LogsPaused(s) {
 		return false
 	}
+
 	// The log comes first: one that crosses two forks does not show the first, so it cannot follow a backup on that.
 	logged := !d.HasLogs() || !d.LastLog.At.IsZero() || d.LogFailure.Failing() || s.Now.Sub(d.SeenSince) >= HolePatience
+
 	return forked ||
 		(d.forcedSince(s, last) && logged) ||
 		last.Start.Before(d.Lost) ||
@@ -240,6 +248,7 @@ func (d *Database) patience() time.Duration {
 	if h := d.History.Hole; h != nil && h.Reason == chain.BrokenLine {
 		return linePatience
 	}
+
 	return HolePatience
 }
 
@@ -260,18 +269,23 @@ func (d *Database) Took(c Choice, set chain.Set, endBefore chain.LSN) {
 	if c.Kind == chain.Log {
 		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: endBefore}
 		d.LogFailure = Failure{}
+
 		return
 	}
+
 	d.DataFailure = Failure{}
 	delete(d.least, c.Kind)
 	delete(d.least, chain.Differential) // after a full backup they start small again
+
 	if c.Why == Hole {
 		d.Bridged = set.Start
 		d.BridgedFork = set.LastFork
 	}
+
 	if c.Why == Unproven {
 		d.provenFullAt = set.Start
 	}
+
 	if c.Why == NoLogChain {
 		d.Restarted = set.Start
 	}
@@ -283,18 +297,21 @@ func Order(choices []Choice, free int64) {
 		if c.Kind == chain.Log {
 			return c.Database.LastLog.At
 		}
+
 		return c.Database.History.lastData().Start
 	}
 	rank := func(c Choice) Why {
 		if c.Database.System {
 			return Scheduled + 1
 		}
+
 		return c.Why
 	}
 	slices.SortStableFunc(choices, func(a, b Choice) int {
 		if a.Why == Filling && b.Why == Filling {
 			return cmp.Compare(b.Database.Log.Percent(free), a.Database.Log.Percent(free))
 		}
+
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), waited(a).Compare(waited(b)))
 	})
 }

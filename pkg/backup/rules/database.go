@@ -51,6 +51,7 @@ func (l Log) Percent(free int64) int {
 	if capacity := l.Capacity(free); capacity > 0 {
 		return int(100 * l.Used / capacity)
 	}
+
 	return 0
 }
 
@@ -113,16 +114,20 @@ func (d *Database) Observe(f Facts, at time.Time) {
 	if d.SeenSince.IsZero() {
 		d.SeenSince = at
 	}
+
 	if f.SeedingEnds && !d.seedingEndsSince.After(d.LastLog.At) {
 		d.seedingEndsSince = at
 	}
+
 	d.observeRate(f, at)
 	d.Growth.observe(d.Facts, f, at)
+
 	d.Facts = f
 	d.SeenAt = at
 	if !f.NextLog.IsZero() {
 		d.Restarted = time.Time{}
 	}
+
 	switch h := d.History; {
 	case h == nil:
 	case d.unchanged() && h.reaches(f.NextLog):
@@ -137,6 +142,7 @@ func (d *Database) Observe(f Facts, at time.Time) {
 // reading from before that backup: one from after it could include a commit that the backup lacks.
 func (d *Database) unchanged() bool {
 	end := d.Log.End
+
 	return d.State == "" &&
 		!end.IsZero() &&
 		d.NextLog == d.LastLog.Last &&
@@ -152,6 +158,7 @@ func later(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}
+
 	return a
 }
 
@@ -177,11 +184,13 @@ func (f Failure) Waits(now time.Time) bool { return now.Before(f.Retry) && f.Ret
 // Record enters a failed attempt. Attempts that fail within one pause count once.
 func (f *Failure) Record(now time.Time, reason, message, remedy string) {
 	f.Reason = reason
+
 	f.Message = message
 	f.Remedy = remedy
 	if !f.Failing() {
 		f.Since = now
 	}
+
 	if !f.Waits(now) {
 		f.pause = min(max(2*f.pause, FirstPause), LongestPause)
 		f.Retry = now.Add(f.pause)

@@ -22,14 +22,17 @@ func (f *Foreign) Add(kind chain.Kind, s Series) {
 	if kind == chain.Differential {
 		into = &f.Differentials
 	}
+
 	count := into.Count + s.Count
 	oldest := into.Oldest
 	if into.Count == 0 || s.Oldest.Before(oldest) {
 		oldest = s.Oldest
 	}
+
 	if into.Count == 0 || s.Newest.After(into.Newest) {
 		*into = s
 	}
+
 	into.Count = count
 	into.Oldest = oldest
 }
@@ -47,7 +50,9 @@ func (d *Database) LogsPaused(s Situation) bool {
 	if s.omits("B7") || logs.Count < 3 || d.NextLog == d.LastLog.Last {
 		return false
 	}
+
 	turn := logs.Newest.Sub(logs.Oldest) / time.Duration(logs.Count-1)
+
 	return s.Now.Sub(logs.Newest) < min(2*turn+ForeignAge, day)
 }
 

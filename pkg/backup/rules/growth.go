@@ -31,9 +31,11 @@ func (g *Growth) observe(before, f Facts, at time.Time) {
 	case g.Moved.IsZero(), f.NextLog != before.NextLog:
 		g.Moved = at
 	}
+
 	if !before.Log.End.IsZero() && f.Log.End != before.Log.End {
 		g.changed = at
 	}
+
 	g.Busy = at.Sub(g.changed) < quietInterval
 	now := sample{at: at, used: f.Log.Used}
 	switch {
@@ -44,12 +46,14 @@ func (g *Growth) observe(before, f Facts, at time.Time) {
 		g.older = g.newer
 		g.newer = now
 	}
+
 	g.newest = now
 }
 
 // observeRate skips a survey that cannot tell how much was written since the one before.
 func (d *Database) observeRate(f Facts, at time.Time) {
 	g := &d.Growth
+
 	span := at.Sub(d.SeenAt)
 	written := f.Log.Unsaved - d.Log.Unsaved
 	switch {
@@ -63,6 +67,7 @@ func (d *Database) observeRate(f Facts, at time.Time) {
 	default:
 		written = f.Log.Unsaved
 	}
+
 	if written >= 0 {
 		g.rateSpan = max(span, min(g.rateSpan+span, time.Hour))
 		g.rate += (float64(written) - g.rate*span.Seconds()) / g.rateSpan.Seconds()
@@ -72,12 +77,15 @@ func (d *Database) observeRate(f Facts, at time.Time) {
 // UntilFull is how long the log lasts at its recent rate. It returns false if the log does not grow.
 func (d *Database) UntilFull(free int64) (time.Duration, bool) {
 	g := d.Growth
+
 	span := g.newest.at.Sub(g.older.at)
 	grown := g.newest.used - g.older.used
 	if span < shortestSpan || grown <= 0 {
 		return 0, false
 	}
+
 	left := float64(max(0, d.Log.Capacity(free)-d.Log.Used))
+
 	return time.Duration(min(left/float64(grown)*float64(span), float64(3650*day))), true
 }
 
@@ -86,6 +94,8 @@ func (d *Database) unattended(s Situation) bool {
 	if !d.HasLogs() || d.State != "" || d.NextLog.IsZero() || s.Now.Sub(d.Growth.Moved) < day {
 		return false
 	}
+
 	lasts, grows := d.UntilFull(s.Free)
+
 	return d.Log.Unsaved >= 1<<30 || (grows && lasts < day)
 }

@@ -35,6 +35,7 @@ func (h *History) restorable(tolerance time.Duration) (from, until time.Time) {
 	case h.Until.Sub(s.Until) <= tolerance:
 		return s.From, s.Until
 	}
+
 	return h.Until, h.Until
 }
 
@@ -58,6 +59,7 @@ func MarkOf(s *chain.Set) Mark {
 	if s == nil {
 		return Mark{}
 	}
+
 	return Mark{
 		Start:     s.Start,
 		Finish:    s.Finish,
@@ -80,6 +82,7 @@ func (h *History) lastData() Mark {
 	if h.Differential.Start.After(h.Full.Start) {
 		return h.Differential
 	}
+
 	return h.Full
 }
 
@@ -93,9 +96,11 @@ func (d *Database) SetHistory(h History, now time.Time) {
 	if h.Empty() {
 		h.Hole = nil // logs that wait for the first full backup
 	}
+
 	if old := d.History; old != nil && old.reaches(old.Log.Last) && h.reaches(old.Log.Last) {
 		h.Until = later(h.Until, old.Until) // surveys have shown that nothing has changed since
 	}
+
 	d.History = &h
 	switch {
 	case h.Hole == nil:

@@ -9,6 +9,7 @@ import (
 
 func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 	t.Parallel()
+
 	then, next := time.Date(2026, 4, 5, 6, 0, 0, 0, time.UTC), chain.NewLSN(35, 16, 1)
 	for damaged, want := range map[bool]time.Time{false: then.Add(time.Hour), true: then} {
 		var d Database
@@ -18,6 +19,7 @@ func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 			Full:  Mark{Start: then},
 			Log:   MarkOf(&chain.Set{LastLSN: next, Damaged: damaged}),
 		}, then)
+
 		facts := Facts{NextLog: next}
 		facts.Log.End = chain.NewLSN(35, 8, 1)
 		if d.Observe(facts, then.Add(time.Hour)); !d.History.Until.Equal(want) {

@@ -20,12 +20,14 @@ func (d *Database) problems(s Situation, working bool) []backup.Problem {
 	} else if d.LogFailure.Failing() {
 		candidates = append(candidates, d.LogFailure.Problem(backup.SeverityNote))
 	}
+
 	for _, p := range candidates {
 		if p.Reason != "" {
 			p.Database = d.Name
 			out = append(out, p)
 		}
 	}
+
 	return out
 }
 
@@ -39,6 +41,7 @@ func (d *Database) withLog(s Situation, p backup.Problem) backup.Problem {
 	if lasts, grows := d.UntilFull(s.Free); grows {
 		p.LogFullAt = d.SeenAt.Add(lasts).Truncate(time.Minute)
 	}
+
 	return p
 }
 
@@ -46,6 +49,7 @@ func (d *Database) missing(s Situation) backup.Problem {
 	if !d.unattended(s) {
 		return backup.Problem{}
 	}
+
 	return d.withLog(s, backup.Problem{
 		Severity: backup.SeverityMissing,
 		Reason:   ReasonLogNotBackedUp,
@@ -63,6 +67,7 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 	if !d.HasLogs() || d.State == StateOffline || h == nil || h.Empty() || d.LogsPaused(s) {
 		return backup.Problem{}
 	}
+
 	cause := d.whyNoLogs(s)
 	switch {
 	case d.late(s) && !d.settles(s):
@@ -70,6 +75,7 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 		cause.Since = h.Until
 		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
 			d.Name, humanize.RFC3339(h.Until), cause.Message)
+
 		return d.withLog(s, cause)
 	case h.Hole != nil:
 		return backup.Problem{
@@ -84,6 +90,7 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 	case d.LogFailure.Failing():
 		return d.LogFailure.Problem(backup.SeverityNote)
 	}
+
 	return backup.Problem{}
 }
 
@@ -115,6 +122,7 @@ func (d *Database) whyNoLogs(s Situation) backup.Problem {
 				"starts a new one",
 		}
 	}
+
 	return backup.Problem{
 		Reason:  ReasonLate,
 		Message: "its log backups are late",
@@ -126,10 +134,12 @@ func (d *Database) whyNoLogs(s Situation) backup.Problem {
 func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 	h := d.History
 	p := backup.Problem{Severity: backup.SeverityFailing}
+
 	cause := d.DataFailure
 	if !cause.Failing() {
 		cause = s.Store
 	}
+
 	switch {
 	case h == nil, d.State == StateOffline, s.Held: // one problem says that for all databases
 		return backup.Problem{}
@@ -144,6 +154,7 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 		p.Reason, p.Message = ReasonOverdue, fmt.Sprintf("the full backup of %s is overdue; the newest is from %s",
 			d.Name, humanize.RFC3339(h.Full.Finish))
 	}
+
 	switch {
 	case p.Reason == "" && d.DataFailure.Failing():
 		return d.DataFailure.Problem(backup.SeverityNote)
@@ -152,6 +163,7 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 		p.Message = p.Message + ": " + cause.Message
 		p.Remedy = cause.Remedy
 	}
+
 	return p
 }
 
@@ -159,6 +171,7 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 // each of its runs.
 func (d *Database) conflict(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
+
 	logs := d.Foreign.Logs
 	diffs := d.Foreign.Differentials
 	switch h := d.History; {
@@ -180,6 +193,7 @@ func (d *Database) conflict(s Situation) backup.Problem {
 			"a log backup of %s by other software (%s) is not in the store and left a hole", d.Name, logs.source(false),
 		)
 	}
+
 	return p
 }
 
@@ -187,6 +201,7 @@ func (s Series) source(folder bool) string {
 	if s.Login == "" {
 		return "on " + s.Replica
 	}
+
 	file := s.File
 	for i := len(file) - 1; folder && i > 0; i-- {
 		if file[i] == '/' || file[i] == '\\' {
@@ -194,6 +209,7 @@ func (s Series) source(folder bool) string {
 			break
 		}
 	}
+
 	return fmt.Sprintf("login %s on %s, to %s", s.Login, s.Replica, file)
 }
 
@@ -211,5 +227,6 @@ func (d *Database) limit(s Situation) backup.Problem {
 		p.Reason = ReasonSimple
 		p.Message = d.Name + " can be restored only to its full and differential backups (SIMPLE recovery)"
 	}
+
 	return p
 }

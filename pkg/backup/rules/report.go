@@ -39,6 +39,7 @@ const settling = time.Minute
 // Summarize describes the databases, with the problems in more. The caller adds what it knows about spool and store.
 func Summarize(s Situation, databases []*Database, more ...backup.Problem) backup.Summary {
 	out := backup.Summary{Mode: s.Mode, Known: true}
+
 	working := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
 	problems := slices.Clone(more)
 	for _, d := range databases {
@@ -47,11 +48,13 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 			d.count(s, &out)
 		}
 	}
+
 	if out.Waiting > 0 || !out.Known {
 		out.From = time.Time{}
 		out.Until = time.Time{}
 		out.LastFull = time.Time{}
 	}
+
 	if s.Slots.Stretched {
 		problems = append(problems, backup.Problem{
 			Severity: backup.SeverityNote,
@@ -63,10 +66,12 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 			Remedy: "raise spec.backup.maxLogBackupsPerDay or logIntervalSeconds, or move databases to another server",
 		})
 	}
+
 	out.Problems, out.MoreProblems = worst(problems)
 	if s.Mode == backup.ModeManaged {
 		out.Obstacles, _ = worst(obstacles(s, databases))
 	}
+
 	return out
 }
 
@@ -75,6 +80,7 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 	if s.Store.Failing() {
 		return []backup.Problem{s.Store.Problem(backup.SeverityFailing)}
 	}
+
 	for _, d := range databases {
 		var p backup.Problem
 		switch {
@@ -92,13 +98,16 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 		default:
 			continue
 		}
+
 		p.Database = d.Name
 		p.Severity = backup.SeverityFailing
 		if d.State == StateOffline {
 			p.Severity = backup.SeverityNote
 		}
+
 		all = append(all, p)
 	}
+
 	return all
 }
 
@@ -119,6 +128,7 @@ func (d *Database) count(s Situation, out *backup.Summary) {
 			out.Known = out.Known && !(d.late(s) && d.settles(s))
 		}
 	}
+
 	out.Databases++
 }
 
@@ -126,6 +136,7 @@ func earliest(a, b time.Time) time.Time {
 	if a.IsZero() || b.Before(a) {
 		return b
 	}
+
 	return a
 }
 
@@ -143,12 +154,15 @@ func worst(problems []backup.Problem) (first []backup.Problem, more int) {
 		if p.Reason == ReasonSimple {
 			return len(order)
 		}
+
 		return slices.Index(order, p.Severity)
 	}
 	slices.SortStableFunc(problems, func(a, b backup.Problem) int { return cmp.Compare(rank(a), rank(b)) })
+
 	first = slices.Clone(problems[:min(len(problems), backup.MaxProblems)])
 	for i := range first {
 		first[i].Message = humanize.Shorten(first[i].Message, mostText)
 	}
+
 	return first, len(problems) - len(first)
 }

@@ -28,10 +28,12 @@ func policy() backup.Policy {
 
 func slots(t testing.TB, p backup.Policy, at time.Time, databases ...*Database) Slots {
 	t.Helper()
+
 	s, err := NewSchedule(p)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s.Slots(at, databases)
 }
 
@@ -62,6 +64,7 @@ func healthy(t testing.TB) (*Database, Situation) {
 		LastLog:   TakenLog{At: now.Add(-time.Minute), Last: lsn(9), EndBefore: lsn(9)},
 	}
 	d.Growth.Moved = now
+
 	return d, Situation{
 		Now:        now,
 		Mode:       backup.ModeManaged,
@@ -163,6 +166,7 @@ func without(rule string) change {
 
 func TestChoices(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change
 		want string
@@ -317,6 +321,7 @@ func TestChoices(t *testing.T) {
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
+
 		var got []string
 		for _, next := range []func(Situation) (Choice, bool){d.NextLogBackup, d.NextDataBackup} {
 			if choice, ok := next(s); ok && choice.CopyOnly {
@@ -325,6 +330,7 @@ func TestChoices(t *testing.T) {
 				got = append(got, string(choice.Kind))
 			}
 		}
+
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -333,6 +339,7 @@ func TestChoices(t *testing.T) {
 
 func TestProblems(t *testing.T) {
 	t.Parallel()
+
 	external := func(unsaved int64, ago time.Duration) change {
 		return func(d *Database, s *Situation) {
 			s.Mode = backup.ModeExternal
@@ -381,10 +388,12 @@ func TestProblems(t *testing.T) {
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
+
 		var got []string
 		for _, p := range Summarize(s, []*Database{d}).Problems {
 			got = append(got, fmt.Sprintf("%s %s: %s", p.Severity, p.Reason, p.Message))
 		}
+
 		if len(got) != min(1, len(c.want)) || (len(got) > 0 && !strings.HasPrefix(got[0], c.want)) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -393,6 +402,7 @@ func TestProblems(t *testing.T) {
 
 func TestSummarize_SpansNoHole(t *testing.T) {
 	t.Parallel()
+
 	healed := now.Add(-day)
 	lastLog := now.Add(-time.Minute)
 	for name, c := range map[string]struct {
@@ -418,6 +428,7 @@ func TestSummarize_SpansNoHole(t *testing.T) {
 		"not read yet": {span: Span{}, from: now, until: now},
 	} {
 		d, s := healthy(t)
+
 		d.History.Span = c.span
 		d.History.Until = now
 		if got := Summarize(s, []*Database{d}); !got.From.Equal(c.from) || !got.Until.Equal(c.until) {
@@ -431,6 +442,7 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 	a, s := healthy(t)
 	b, _ := healthy(t)
 	a.History.Span = Span{From: now.Add(-2 * day), Current: true}
+
 	b.History.Span = Span{From: now.Add(-day), Current: true}
 	b.History.Until = now.Add(-5 * time.Minute)
 	if got := Summarize(s, []*Database{a, b}); !got.Known ||
@@ -439,9 +451,11 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 		got.Databases != 2 {
 		t.Errorf("%+v", got)
 	}
+
 	if empty(b, nil); !Summarize(s, []*Database{a, b}).Until.IsZero() {
 		t.Error("a database without a backup is passed over")
 	}
+
 	b.History = nil
 	if Summarize(s, []*Database{a, b}).Known {
 		t.Error("an archive that was not read is known")
@@ -450,6 +464,7 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 
 func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change
 		advances bool
@@ -468,6 +483,7 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
+
 		if d.Observe(d.Facts, now); d.History.Until.Equal(now) != c.advances {
 			t.Errorf("%s: until %s", name, d.History.Until)
 		}
@@ -479,6 +495,7 @@ func TestSlots_DaylightSaving(t *testing.T) {
 	p := policy()
 	p.Zone = "Europe/Berlin"
 	p.Full = "30 2 * * *"
+
 	p.Differential = backup.Never
 	utc := func(text string) time.Time {
 		at, _ := time.Parse(time.DateTime, "2026-"+text)
@@ -504,6 +521,7 @@ func TestSlots_DaylightSaving(t *testing.T) {
 
 func many(t testing.TB, n, busy int) (databases []*Database, s Situation) {
 	t.Helper()
+
 	first, s := healthy(t)
 	for i := range n {
 		d := *first
@@ -512,11 +530,13 @@ func many(t testing.TB, n, busy int) (databases []*Database, s Situation) {
 		d.LastLog.At = now.Add(-time.Duration(i+180) * time.Second)
 		databases = append(databases, &d)
 	}
+
 	return databases, s
 }
 
 func TestManyDatabases_TheDailyLimitCanBeRaised(t *testing.T) {
 	t.Parallel()
+
 	databases, _ := many(t, 800, 800)
 	for most, want := range map[int32]time.Duration{0: 20 * time.Minute, 250_000: 5 * time.Minute} {
 		p := policy()
@@ -529,6 +549,7 @@ func TestManyDatabases_TheDailyLimitCanBeRaised(t *testing.T) {
 
 func TestManyDatabases(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		databases, busy int
 		interval        time.Duration
@@ -539,6 +560,7 @@ func TestManyDatabases(t *testing.T) {
 		{databases: 3000, busy: 3000, interval: 75 * time.Minute},
 	} {
 		databases, s := many(t, c.databases, c.busy)
+
 		s.Slots = slots(t, policy(), now, databases...)
 		said := slices.ContainsFunc(Summarize(s, databases).Problems, func(p backup.Problem) bool {
 			return p.Reason == ReasonStretched
@@ -547,20 +569,25 @@ func TestManyDatabases(t *testing.T) {
 			t.Errorf("%+v: %s", c, s.Slots.Interval)
 		}
 	}
+
 	databases, s := many(t, 3000, 0)
 	databases[7].Log.Used = 75
+
 	databases[8].Log.Used = 80
 	var choices []Choice
 	for _, d := range databases {
 		c, _ := d.NextLogBackup(s)
 		choices = append(choices, c)
 	}
+
 	if Order(choices, s.Free); choices[0].Database != databases[8] ||
 		choices[1].Database != databases[7] ||
 		choices[2].Database != databases[2999] {
 		t.Error("the fullest log must come first, and then the longest wait")
 	}
+
 	late(databases[0], nil) // they share their history
+
 	if got := Summarize(s, databases); len(got.Problems) != backup.MaxProblems ||
 		got.MoreProblems != 3000-backup.MaxProblems {
 		t.Errorf("%d problems and %d more", len(got.Problems), got.MoreProblems)
@@ -569,15 +596,18 @@ func TestManyDatabases(t *testing.T) {
 
 func TestFailure_PausesFromTwentySecondsToTenMinutes(t *testing.T) {
 	t.Parallel()
+
 	var f Failure
 	at := now
 	for _, want := range []time.Duration{20, 40, 80, 160, 320, 600, 600} {
 		f.Record(at, "", "", "")
 		f.Record(at, "", "", "")
+
 		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.Waits(at) ||
 			f.Waits(at.Add(-day)) { //nolint:durationcheck // a number of seconds
 			t.Fatalf("%+v, want %d s", f, want)
 		}
+
 		at = f.Retry
 	}
 }
@@ -586,6 +616,7 @@ func TestStarves(t *testing.T) {
 	t.Parallel()
 	d, s := healthy(t)
 	d.Log.Used = 90
+
 	held := *d
 	held.Log.HeldByBackup = true
 	if d.Starves(s) || !held.Starves(s) {
@@ -600,12 +631,14 @@ func BenchmarkPlanAndSummarize3000(b *testing.B) {
 			d.NextLogBackup(s)
 			d.NextDataBackup(s)
 		}
+
 		Summarize(s, databases)
 	}
 }
 
 func TestObstacles_AreNamedBeforeBackupsAreLate(t *testing.T) {
 	t.Parallel()
+
 	noSpace := func(d *Database, _ *Situation) { d.DataFailure.Record(now, ReasonNoSpace, "no space", "") }
 	for name, c := range map[string]struct {
 		change change
@@ -630,10 +663,12 @@ func TestObstacles_AreNamedBeforeBackupsAreLate(t *testing.T) {
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
+
 		got := ""
 		for _, p := range Summarize(s, []*Database{d}).Obstacles {
 			got += string(p.Severity) + " " + p.Reason
 		}
+
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

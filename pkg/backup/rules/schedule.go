@@ -34,10 +34,13 @@ func NewSchedule(p backup.Policy) (s Schedule, err error) {
 	if s.zone, err = cron.Zone(p.Zone); err != nil {
 		return s, err
 	}
+
 	if s.full, err = cron.Parse(p.Full); err != nil {
 		return s, err
 	}
+
 	s.differential, err = cron.Parse(p.Differential)
+
 	return s, err
 }
 
@@ -75,6 +78,7 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 		Stretched:    stretch > 1,
 	}
 	out.Log = now.Truncate(out.Interval)
+
 	out.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
 	out.Next = out.Log.Add(out.Interval)
 	if change := cron.NextClockChange(s.zone, now.Add(-quietInterval)); !change.IsZero() {
@@ -86,6 +90,7 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -101,7 +106,9 @@ func (s Schedule) stretch(databases []*Database) int {
 			perDay += int(day / quietInterval)
 		}
 	}
+
 	most := cmp.Or(s.logsPerDay, mostLogsPerDay)
+
 	return max(1, (perDay+most-1)/most)
 }
 
@@ -114,5 +121,6 @@ func (s Schedule) last(of cron.Schedule, now time.Time) (slot time.Time) {
 			slot = next
 		}
 	}
+
 	return slot
 }

@@ -13,5 +13,6 @@ func (d *Database) StopsSeeding(s Situation) bool {
 		d.stoppedAt = s.Now
 		d.stoppedRoom = room
 	}
+
 	return s.Now.Sub(d.stoppedAt).Abs() < stoppedFor && room < d.stoppedRoom+d.stoppedRoom/5
 }

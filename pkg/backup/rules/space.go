@@ -21,6 +21,7 @@ func Reserve(total int64, databases []*Database) int64 {
 	for _, d := range databases {
 		rate += d.Growth.rate
 	}
+
 	return min(min(total/50, 1<<30)+int64(rate*reserveFor.Seconds()), total/10)
 }
 
@@ -51,10 +52,12 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 	if kind == chain.Differential {
 		f.fallback = cmp.Or(h.Differential.Raw, f.fallback/10)
 	}
+
 	if !ordered {
 		f.Least = d.least[kind]
 		f.rate = d.Growth.rate
 	}
+
 	return f
 }
 
@@ -62,6 +65,7 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 // of the last full backup.
 func (f Forecast) Cost(pages int64, compressed bool) Cost {
 	raw := float64(cmp.Or(pages, f.fallback))
+
 	ratio := 1.0
 	c := Cost{Takes: f.Least.Takes}
 	if last := float64(f.full.Raw); last > 0 {
@@ -71,11 +75,13 @@ func (f Forecast) Cost(pages int64, compressed bool) Cost {
 	} else if compressed {
 		ratio = usualRatio
 	}
+
 	held := f.rate * c.Takes.Seconds() // the backup also contains it
 	c.File = max(int64((raw+held)*ratio), f.Least.File)
 	if held >= 1 {
 		c.Log = max(0, (f.log.Used+int64(held))*100/fullPercent-f.log.Size)
 	}
+
 	return c
 }
 
@@ -85,6 +91,7 @@ func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 	if d.least == nil {
 		d.least = map[chain.Kind]Cost{}
 	}
+
 	d.least[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
 }
 
@@ -93,6 +100,7 @@ func (d *Database) LogLacks(s Situation) int64 {
 	if !d.HasLogs() || (!d.spoolIsFull(s) && d.LogFailure.Reason != ReasonNoSpace) {
 		return 0
 	}
+
 	return max(0, d.Log.Unsaved+s.SpoolTotal/10-s.SpoolFree)
 }
 
@@ -104,5 +112,6 @@ func Crowds(bytes int64, s Situation, databases []*Database) bool {
 			return true
 		}
 	}
+
 	return s.SpoolFree < min(bytes, Reserve(s.SpoolTotal, databases))
 }

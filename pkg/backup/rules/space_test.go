@@ -15,6 +15,7 @@ func TestCost(t *testing.T) {
 	d.Growth.rate = 8
 	want := func(what string, kind chain.Kind, ordered bool, pages int64, want Cost) {
 		t.Helper()
+
 		if got := d.Forecast(kind, ordered).Cost(pages, true); got != want {
 			t.Errorf("%s: %+v, want %+v", what, got, want)
 		}
@@ -35,6 +36,7 @@ func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 	d, s := healthy(t)
 	s.Free = 0
 	s.SpoolTotal = 1000
+
 	s.SpoolFree = 120
 	s.Backlog = true
 	for _, c := range []struct {

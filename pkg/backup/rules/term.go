@@ -47,10 +47,13 @@ func (o Origin) Databases(opened []Opened) (all []chain.TermDatabase) {
 		case o.Before == nil: // the archive's last term need not be the previous one, which recovery_lsn speaks of
 			start = db.Recovery
 		}
+
 		if (o.Again || o.Forked(db)) && start.Less(db.NextLog) {
 			start = db.NextLog
 		}
+
 		all = append(all, chain.TermDatabase{Database: db.Name, Family: db.Family, Fork: db.Fork, StartLSN: start})
 	}
+
 	return all
 }

@@ -15,6 +15,7 @@ func (o Objects) Administrators() (names []string) {
 		return slices.ContainsFunc(l.Roles, func(role string) bool { return roles[folded(role)] }) ||
 			slices.ContainsFunc(l.Permissions, func(p ag.ServerPermission) bool {
 				name := folded(p.Name)
+
 				return p.State != "DENY" &&
 					(strings.HasPrefix(name, "control") || strings.HasPrefix(name, "impersonate"))
 			})
@@ -30,7 +31,9 @@ func (o Objects) Administrators() (names []string) {
 			}
 		}
 	}
+
 	slices.Sort(names)
+
 	return slices.Compact(names)
 }
 

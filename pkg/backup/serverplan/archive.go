@@ -19,6 +19,7 @@ func choose(all []archive.Summary, r Request) (archive.Summary, error) {
 	if r.Archive == "" {
 		return ofServer(all, r)
 	}
+
 	i := slices.IndexFunc(all, func(s archive.Summary) bool { return s.ID == r.Archive })
 	switch {
 	case i < 0:
@@ -27,6 +28,7 @@ func choose(all []archive.Summary, r Request) (archive.Summary, error) {
 	case all[i].Err != nil:
 		return archive.Summary{}, refuse(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
 	}
+
 	return all[i], nil
 }
 
@@ -36,28 +38,34 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 	if !qualified {
 		namespace, name = r.Namespace, r.Server
 	}
+
 	for _, s := range all {
 		if s.Err != nil && strings.HasPrefix(s.ID, name[:min(len(name), 20)]+"-") {
 			return s, refuse(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
 		}
 	}
+
 	found := histories(all, func(s archive.Summary) bool { return s.Name == name && s.Namespace == namespace })
 	if len(found) == 0 && !qualified {
 		found = histories(all, func(s archive.Summary) bool { return s.Name == name })
 	}
+
 	if len(found) == 0 {
 		return archive.Summary{}, refuse(backup.ObstacleArchive,
 			"the store has no backups of a server "+r.Server+" under that prefix", offer(all))
 	}
+
 	if slices.ContainsFunc(found, func(s archive.Summary) bool { return s.Namespace != found[0].Namespace }) {
 		return archive.Summary{}, refuse(backup.ObstacleArchive, "several namespaces had a server "+name, offer(found))
 	}
+
 	i := max(slices.IndexFunc(found, func(s archive.Summary) bool {
 		return r.At.IsZero() || !s.Created.After(r.At)
 	}), 0)
 	if !r.At.IsZero() && found[i].Created.After(r.At) {
 		i = len(found) - 1 // the plan then names its earliest moment
 	}
+
 	for _, older := range found[i+1:] {
 		if older.Newest.Sub(found[i].Created) > handover {
 			return archive.Summary{}, refuse(backup.ObstacleArchive,
@@ -65,6 +73,7 @@ func ofServer(all []archive.Summary, r Request) (archive.Summary, error) {
 				offer([]archive.Summary{found[i], older}))
 		}
 	}
+
 	return found[i], nil
 }
 
@@ -74,6 +83,7 @@ func histories(all []archive.Summary, match func(archive.Summary) bool) []archiv
 		return s.UserDatabases == 0 || !match(s)
 	})
 	slices.SortStableFunc(found, func(a, b archive.Summary) int { return b.Created.Compare(a.Created) })
+
 	return found
 }
 
@@ -83,9 +93,11 @@ func offer(all []archive.Summary) string {
 	for _, s := range histories(all, func(archive.Summary) bool { return true }) {
 		texts = append(texts, fmt.Sprintf("%s (%s/%s, until %s)", s.ID, s.Namespace, s.Name, humanize.Exact(s.Newest)))
 	}
+
 	if len(texts) == 0 {
 		return "it has no backups at all there, so check the bucket and the prefix"
 	}
+
 	return "name one of these archives: " + Some(texts)
 }
 
@@ -100,9 +112,11 @@ func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []conte
 		slices.ContainsFunc(unrelated, func(c contents) bool { return c.ID == newer[0].ID }) {
 		newer = newer[1:]
 	}
+
 	if len(newer) == 0 || newer[0].ID == r.IgnoredArchive {
 		return nil
 	}
+
 	return &Refusal{
 		Newer: newer[0].ID,
 		Obstacle: backup.Obstacle{

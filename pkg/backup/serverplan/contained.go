@@ -40,6 +40,7 @@ func (o Objects) For(contained bool) Objects {
 		o.Secrets.Inside = serverset.InsideSecrets{}
 		o.Secrets.Hashes = hashes
 	}
+
 	return o
 }
 
@@ -92,5 +93,6 @@ func list(ctx context.Context, s store.Store) ([]archive.Summary, error) {
 			all[i].UserDatabases -= c.ofGroup
 		}
 	}
+
 	return all, err
 }

@@ -13,6 +13,7 @@ import (
 // containedGroup writes the backups and the set of the contained group demo.
 func (h history) containedGroup(clock string, databases ...string) {
 	h.t.Helper()
+
 	s := serverset.Set{
 		Group:     "demo",
 		Replica:   "demo-0",
@@ -23,6 +24,7 @@ func (h history) containedGroup(clock string, databases ...string) {
 		h.database(name, "", clock)
 		s.Databases = append(s.Databases, serverset.Database{Name: name, Family: "F-" + name, Grouped: true})
 	}
+
 	data, err := serverset.Encode(s, serverset.Secrets{})
 	h.must(err)
 	_, err = h.PutServer(h.t.Context(), at(clock), data)
@@ -38,6 +40,7 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 	plain := newHistory(t, s, "plain-aaaaaa", "prod/plain", "09:00:00")
 	plain.database("demo_master", "", "10:00:00")
 	plain.set("10:00:00", "demo_master")
+
 	for name, c := range map[string]struct {
 		from      backup.Recovery
 		contained ag.Contained
@@ -74,10 +77,12 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 		for _, d := range p.Databases {
 			got += " " + d.Name
 		}
+
 		got += "; " + strings.Join(p.Notes, "; ")
 		if err != nil {
 			got = err.Error()
 		}
+
 		for _, want := range c.want {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s: %s\nlacks %s", name, got, want)
@@ -89,6 +94,7 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 	t.Parallel()
 	login := func(name, sid string) ag.Login { return ag.Login{Name: name, Kind: ag.LoginSQL, SID: sid} }
+
 	plain := Objects{
 		Set: serverset.Set{Logins: []ag.Login{login("Web", "AA"), login("twin", "BB"), login("monitor", "CC")}},
 	}
@@ -99,17 +105,20 @@ func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 		len(o.Secrets.Jobs) != 0 {
 		t.Errorf("a job must not run twice, and logins are needed on both sides: %+v", o.Set)
 	}
+
 	contained := plain
 	contained.Inside = &serverset.Inside{Logins: []ag.Login{login("web", "DD"), login("renamed", "BB")}}
 	contained.Secrets.Inside = serverset.InsideSecrets{
 		Hashes: map[string]string{"BB": "new"},
 		Jobs:   []ag.Job{{Name: "inner"}},
 	}
+
 	o := contained.For(false)
 	var names []string
 	for _, l := range o.Logins {
 		names = append(names, l.Name)
 	}
+
 	if strings.Join(names, " ") != "web renamed monitor" ||
 		o.Secrets.Hashes["BB"] != "new" ||
 		len(o.Secrets.Jobs) != 2 ||

@@ -41,27 +41,33 @@ func (p *planner) planDatabases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	listed = slices.DeleteFunc(listed, p.system)
 	if len(listed) == 0 {
 		return p.nothingThen(ctx)
 	}
+
 	found, err := p.named(p.existing(listed), listed)
 	if err != nil {
 		return err
 	}
+
 	if err := each(ctx, found, func(ctx context.Context, c *candidate) error {
 		return p.try(ctx, c, p.request.At)
 	}); err != nil {
 		return err
 	}
+
 	if p.request.At.IsZero() {
 		err = p.alignLatest(ctx, found)
 	} else {
 		err = p.reachRequested(ctx, found, listed)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return p.finish(ctx, found)
 }
 
@@ -71,12 +77,15 @@ func (p *planner) nothingThen(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	all = slices.DeleteFunc(all, p.system)
 	if len(all) == 0 {
 		return refuse(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database",
 			"name another archive")
 	}
+
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First
+
 	return refuse(backup.ObstacleTime,
 		fmt.Sprintf("%s is before the first backup in archive %s", humanize.Exact(p.request.At), p.Archive),
 		"choose a time after "+humanize.Exact(first))
@@ -90,6 +99,7 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 	o := p.objects
 	// Of two databases with one name, the group's or else the primary's comes first.
 	slices.SortStableFunc(listed, func(a, b archive.Listed) int { return p.remoteness(a) - p.remoteness(b) })
+
 	for _, l := range listed {
 		d, known := p.inSet(l)
 		switch {
@@ -103,6 +113,7 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 			found = append(found, p.candidateOf(l, d, known))
 		}
 	}
+
 	for _, d := range o.Databases {
 		switch {
 		case p.setIsLater(),
@@ -122,12 +133,14 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 			})
 		}
 	}
+
 	gone = slices.DeleteFunc(gone, func(name string) bool {
 		return slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == name })
 	})
 	if len(gone) > 0 && len(p.request.Databases) == 0 {
 		p.note("these databases had been dropped or renamed by then, and are not restored: %s", Some(gone))
 	}
+
 	return found
 }
 
@@ -145,6 +158,7 @@ func (p *planner) remoteness(l archive.Listed) int {
 	case p.objects.Replica:
 		return 1
 	}
+
 	return 2
 }
 
@@ -154,6 +168,7 @@ func (p *planner) inSet(l archive.Listed) (serverset.Database, bool) {
 			return d, true
 		}
 	}
+
 	return serverset.Database{}, false
 }
 
@@ -164,6 +179,7 @@ func (p *planner) candidateOf(l archive.Listed, d serverset.Database, known bool
 	if known && d.Trusted {
 		c.notes = []string{l.Name + " had TRUSTWORTHY or DB_CHAINING on, which a restore turns off"}
 	}
+
 	return c
 }
 
@@ -172,6 +188,7 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 	if len(p.request.Databases) == 0 {
 		return found, nil
 	}
+
 	p.Excluded = nil
 	var chosen []*candidate
 	for _, name := range p.request.Databases {
@@ -187,6 +204,7 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 			for _, l := range listed {
 				names = append(names, l.Name)
 			}
+
 			return nil, refuse(
 				backup.ObstacleDatabase,
 				fmt.Sprintf("archive %s has no backup of a database %s from that time", p.Archive, name),
@@ -194,6 +212,7 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 			)
 		}
 	}
+
 	return chosen, nil
 }
 
@@ -201,11 +220,13 @@ func (p *planner) named(found []*candidate, listed []archive.Listed) ([]*candida
 func each(ctx context.Context, found []*candidate, f func(context.Context, *candidate) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(plansAtOnce)
+
 	for _, c := range found {
 		if c.Failure == "" {
 			g.Go(func() error { return f(ctx, c) })
 		}
 	}
+
 	return g.Wait()
 }
 
@@ -216,10 +237,13 @@ func (p *planner) try(ctx context.Context, c *candidate, at time.Time) error {
 	if c.unreachable != nil {
 		return nil //nolint:nilerr // it is recorded in c
 	}
+
 	if err != nil {
 		return err
 	}
+
 	c.take(plan, at)
+
 	return nil
 }
 
@@ -234,6 +258,7 @@ func (c *candidate) take(plan archive.Plan, at time.Time) {
 		c.Encrypted = c.Encrypted || step.Set.TDE != "" || step.Set.Encryptor != ""
 		c.logged = step.Set.Kind == chain.Log
 	}
+
 	for _, note := range plan.Notes {
 		if !slices.Contains(c.notes, note) {
 			c.notes = append(c.notes, note)
@@ -253,14 +278,18 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 		if c.Until.After(newest) {
 			newest = c.Until
 		}
+
 		if c.logged && c.Until.After(newestLog) {
 			newestLog = c.Until
 		}
 	}
+
 	p.Until = newest
+
 	if newestLog.IsZero() {
 		return nil
 	}
+
 	// Log backups begin at multiples of the interval.
 	round := newestLog.Truncate(time.Duration(cmp.Or(p.objects.LogIntervalSeconds, 30)) * time.Second)
 	p.Until = newestLog
@@ -269,16 +298,20 @@ func (p *planner) alignLatest(ctx context.Context, found []*candidate) error {
 			p.Until = c.Until
 		}
 	}
+
 	if len(found) == 1 {
 		return nil
 	}
+
 	// Each gets a fixed moment, because a source that still runs adds backups.
 	return each(ctx, found, func(ctx context.Context, c *candidate) error {
 		if !c.logged {
 			return nil
 		}
+
 		err := p.try(ctx, c, slices.MinFunc([]time.Time{c.Until, p.Until}, time.Time.Compare))
 		c.unreachable = nil // it keeps its latest moment
+
 		return err
 	})
 }
@@ -294,10 +327,12 @@ func (p *planner) reachRequested(ctx context.Context, found []*candidate, listed
 				humanize.Exact(p.Until), p.Archive, humanize.Exact(newest)),
 			"choose an earlier time, or none for the latest moment")
 	}
+
 	err := each(ctx, found, func(ctx context.Context, c *candidate) error {
 		if u := c.unreachable; u != nil && u.Reason == chain.TooLate && !u.Before.IsZero() {
 			return p.try(ctx, c, u.Before)
 		}
+
 		return nil
 	})
 	for _, c := range found {
@@ -305,6 +340,7 @@ func (p *planner) reachRequested(ctx context.Context, found []*candidate, listed
 			return refuse(backup.ObstacleTime, u.Error(), "choose another time, or name only the other databases")
 		}
 	}
+
 	return err
 }
 
@@ -312,27 +348,34 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 	slices.SortStableFunc(found, func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(b.FileBytes, a.FileBytes), cmp.Compare(a.Name, b.Name))
 	})
+
 	var earlier, encrypted, excluded []string
 	for _, c := range found {
 		if c.unreachable != nil {
 			c.Failure = c.unreachable.Error()
 		}
+
 		if c.Failure == "" && c.logged && !c.broken && c.Until.Before(p.Until) {
 			earlier = append(earlier, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until)))
 		}
+
 		if c.Encrypted && p.request.Key == nil {
 			encrypted = append(encrypted, c.Name)
 		}
+
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
 	}
+
 	for _, d := range p.Excluded {
 		excluded = append(excluded, d.Name)
 	}
+
 	absent := "were excluded from backups or not online"
 	if p.request.Backup != "" {
 		absent = "are not in backup " + p.request.Backup
 	}
+
 	for _, list := range []struct {
 		names []string
 		text  string
@@ -349,6 +392,7 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 			p.Notes = slices.Insert(p.Notes, 0, list.text+": "+Some(list.names))
 		}
 	}
+
 	switch {
 	case len(found) == 0:
 		return refuse(backup.ObstacleDatabase, "all databases in archive "+p.Archive+" had been dropped by then",
@@ -358,5 +402,6 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 			"no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure,
 			"name another archive")
 	}
+
 	return p.findCertificates(ctx, found)
 }

@@ -37,14 +37,17 @@ func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (content
 	if err != nil {
 		return c, err
 	}
+
 	listed, _, err := a.Databases(ctx)
 	var objects Objects
 	if err == nil {
 		objects, err = ObjectsAt(ctx, a, time.Time{}, nil)
 	}
+
 	if _, unreadable := errors.AsType[*Refusal](err); unreadable {
 		err = nil
 	}
+
 	for _, l := range listed {
 		c.fromStart = c.fromStart || l.First.Sub(of.Created) <= firstBackupWithin
 		if objects.Containment().System(l.Name) {
@@ -53,6 +56,7 @@ func contentsOf(ctx context.Context, s store.Store, of archive.Summary) (content
 			c.users = append(c.users, l)
 		}
 	}
+
 	return c, err
 }
 
@@ -73,7 +77,9 @@ func (c contents) String() string {
 			bytes = bytes + max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
 		}
 	}
+
 	slices.Sort(names)
+
 	return fmt.Sprintf(
 		"%s (%s to %s, %s: %s)",
 		c.ID,
@@ -93,8 +99,10 @@ func lives(ctx context.Context, s store.Store, all []archive.Summary, of archive
 		if err != nil {
 			return nil, err
 		}
+
 		found = append(found, c)
 	}
+
 	return found, nil
 }
 
@@ -112,11 +120,13 @@ func checkDescent(
 	if i < 0 {
 		return nil, err
 	}
+
 	if r.Archive == "" && i+1 < len(found) && !found[i].related(found[i+1]) {
 		var texts []string
 		for _, c := range found[i:] {
 			texts = append(texts, c.String())
 		}
+
 		return nil, refuse(backup.ObstacleArchive,
 			fmt.Sprintf(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
@@ -124,11 +134,13 @@ func checkDescent(
 			),
 			"choose one with --restore-archive or restoreFrom.archive: "+Some(texts))
 	}
+
 	for _, c := range found[:i] {
 		if c.fromStart && !c.related(found[i]) {
 			unrelated = append(unrelated, c)
 		}
 	}
+
 	return unrelated, nil
 }
 
@@ -136,19 +148,23 @@ func checkDescent(
 // databases. own is the server's archive. The result is empty if there is nothing to tell.
 func Unrestored(ctx context.Context, s store.Store, own archive.Info, families []string) (string, error) {
 	stem := own.ID[:strings.LastIndex(own.ID, "-")+1]
+
 	all, err := archive.ListSome(ctx, s, func(id string) bool { return id != own.ID && strings.HasPrefix(id, stem) })
 	if err != nil {
 		return "", err
 	}
+
 	found, err := lives(ctx, s, all, own)
 	var texts []string
 	for _, c := range found {
 		if slices.ContainsFunc(families, c.has) {
 			return "", nil
 		}
+
 		if len(c.users) > 0 && c.Created.Before(own.Created) {
 			texts = append(texts, c.String())
 		}
 	}
+
 	return Some(texts), err
 }

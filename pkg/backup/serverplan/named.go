@@ -26,15 +26,18 @@ func withBackup(
 		if err != nil {
 			return s, err
 		}
+
 		if names, err := a.Names(ctx); err != nil {
 			return s, err
 		} else if slices.Contains(names, name) {
 			found = append(found, s)
 		}
 	}
+
 	if len(found) > 1 {
 		return newest, refuse(backup.ObstacleArchive, "several archives have a backup named "+name, offer(found))
 	}
+
 	return append(found, newest)[0], nil
 }
 
@@ -44,8 +47,10 @@ func (p *planner) readBackup(ctx context.Context) (err error) {
 	if e, ok := errors.AsType[*archive.NamedError](err); ok {
 		return &Refusal{Obstacle: e.Obstacle}
 	}
+
 	p.request.At = p.backup.Taken
 	p.Until = p.backup.Taken
+
 	return err
 }
 
@@ -60,10 +65,12 @@ func (p *planner) planBackup(ctx context.Context) error {
 			listed = append(listed, l)
 		}
 	}
+
 	if len(found) == 0 {
 		return refuse(backup.ObstacleDatabase, "backup "+p.backup.Name+" has only system databases",
 			"choose another backup")
 	}
+
 	for _, d := range p.objects.Databases {
 		if !p.setIsLater() &&
 			!p.ofGroup(d.Name) &&
@@ -71,21 +78,26 @@ func (p *planner) planBackup(ctx context.Context) error {
 			p.Excluded = append(p.Excluded, archive.Database{Name: d.Name, Family: d.Family})
 		}
 	}
+
 	found, err := p.named(found, listed)
 	if err != nil {
 		return err
 	}
+
 	err = each(ctx, found, func(ctx context.Context, c *candidate) error {
 		plan, err := p.archive.PlanNamed(ctx, p.backup, c.Name)
 		if e, ok := errors.AsType[*archive.NamedError](err); ok {
 			c.Failure = e.Message
 			err = nil
 		}
+
 		c.take(plan, backup.NoMoment())
+
 		return err
 	})
 	if err != nil {
 		return err
 	}
+
 	return p.finish(ctx, found)
 }

@@ -33,15 +33,18 @@ func TestMake_FindsANamedBackupInAnEarlierArchive(t *testing.T) {
 		if got := outcome(p, err); !strings.Contains(got, want) {
 			t.Errorf("%q: got %s, want %s", name, got, want)
 		}
+
 		return p
 	}
 	name(first)
+
 	if p := plan("old",
 		"demo-a 12:05:00: shop; these databases are not in backup old, and are not restored: other"); first.Key(
 		p.Set,
 	) != set {
 		t.Errorf("the logins are from %s", p.Set)
 	}
+
 	plan("new", "has no backup named new")
 	plan("", "is after the newest backup") // what an older instance manager reads
 	name(second)

@@ -28,15 +28,18 @@ func ReadObjects(ctx context.Context, a *archive.Archive, set string, key server
 	if set == "" {
 		return Objects{}, nil
 	}
+
 	all, err := a.ServerObjects(ctx)
 	if err != nil {
 		return Objects{}, err
 	}
+
 	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == set })
 	if i < 0 {
 		return Objects{}, refuse(backup.ObstacleFile, a.Key(set)+" is missing in the store",
 			"put it back from a version or a copy of the bucket")
 	}
+
 	return readWithLater(ctx, a, all[i:], key)
 }
 
@@ -44,6 +47,7 @@ func ReadObjects(ctx context.Context, a *archive.Archive, set string, key server
 func ObjectsAt(ctx context.Context, a *archive.Archive, at time.Time, key serverset.Key) (Objects, error) {
 	p := planner{archive: a, request: Request{Recovery: backup.Recovery{At: at}, Key: key}}
 	err := p.findObjects(ctx)
+
 	return p.objects, err
 }
 
@@ -53,22 +57,28 @@ func (p *planner) findObjects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for i, o := range slices.Backward(all) {
 		if at := p.request.At; i > 0 && !at.IsZero() && o.Time.After(at) {
 			continue
 		}
+
 		p.objects, err = readWithLater(ctx, p.archive, all[i:], p.request.Key)
 		if errors.Is(err, serverset.ErrDamaged) {
 			p.note("%s is damaged, so older logins and jobs are restored", o.Key)
 			continue
 		}
+
 		p.Set = o.Key
 		if err == nil && p.request.Key == nil {
 			p.noteMissingKey()
 		}
+
 		return err
 	}
+
 	p.note("archive %s has no logins, jobs or certificates, so only databases are restored", p.Archive)
+
 	return nil
 }
 
@@ -79,9 +89,11 @@ func (p *planner) noteMissingKey() {
 			names = append(names, l.Name)
 		}
 	}
+
 	if len(names) > 0 {
 		p.note("without the recovery key, these logins get random passwords, so set new ones: %s", Some(names))
 	}
+
 	if o := p.objects; o.Jobs+o.Certificates > 0 {
 		p.note("without the recovery key, jobs (%d) and certificates (%d) are not restored", o.Jobs, o.Certificates)
 	}
@@ -100,14 +112,17 @@ func readWithLater(
 	if err != nil || key == nil {
 		return o, err
 	}
+
 	for i, set := range sets {
 		if i != 1 && (i == 0 || i < len(sets)-3) {
 			continue
 		}
+
 		later, err := read(ctx, a, set, key)
 		if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && !errors.Is(err, serverset.ErrDamaged) {
 			return Objects{}, err
 		}
+
 		for _, c := range later.Secrets.Certificates {
 			if !slices.ContainsFunc(o.Secrets.Certificates, func(has serverset.Certificate) bool {
 				return has.Thumbprint == c.Thumbprint
@@ -116,21 +131,26 @@ func readWithLater(
 			}
 		}
 	}
+
 	return o, nil
 }
 
 func read(ctx context.Context, a *archive.Archive, at archive.ServerObject, key serverset.Key) (Objects, error) {
 	o := Objects{Time: at.Time}
+
 	data, err := a.GetServer(ctx, at)
 	if store.ReasonOf(err) == store.ReasonDamaged {
 		err = serverset.ErrDamaged
 	}
+
 	if err == nil {
 		o.Set, err = serverset.Decode(data)
 	}
+
 	if err == nil && key != nil {
 		o.Secrets, err = o.Open(key)
 	}
+
 	switch {
 	case err == nil:
 		return o, nil
@@ -142,5 +162,6 @@ func read(ctx context.Context, a *archive.Archive, at archive.ServerObject, key 
 	case errors.Is(err, serverset.ErrDamaged):
 		err = fmt.Errorf("cannot read %s: %w", at.Key, err)
 	}
+
 	return Objects{}, err
 }

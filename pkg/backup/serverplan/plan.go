@@ -74,6 +74,7 @@ func (p Plan) Bytes() (backups, files int64) {
 		backups = backups + d.Bytes
 		files = files + d.FileBytes
 	}
+
 	return backups, files
 }
 
@@ -82,6 +83,7 @@ func (p Plan) LogBytes() (n int64) {
 	for _, d := range p.Databases {
 		n += d.LogBytes
 	}
+
 	return n
 }
 
@@ -104,50 +106,64 @@ func Make(ctx context.Context, from store.Store, r Request) (Plan, Objects, erro
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	chosen, err := choose(all, r)
 	if err == nil && r.Backup != "" && r.Archive == "" {
 		chosen, err = withBackup(ctx, from, all, chosen, r.Backup)
 		r.Archive = chosen.ID
 	}
+
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	unrelated, err := checkDescent(ctx, from, all, chosen, r)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	if r.Own != nil {
 		own, err := list(ctx, r.Own)
 		if err != nil {
 			return Plan{}, Objects{}, fmt.Errorf("cannot look for a newer archive in the store of spec.backup: %w", err)
 		}
+
 		all = slices.Concat(all, own)
 	}
+
 	if err := checkNewer(all, chosen, unrelated, r); err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	a, err := archive.Open(ctx, from, chosen.ID)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	p := planner{archive: a, request: r, Plan: Plan{Archive: chosen.ID}}
 	plan := p.planDatabases
 	if r.Backup != "" {
 		if err := p.readBackup(ctx); err != nil {
 			return Plan{}, Objects{}, err
 		}
+
 		plan = p.planBackup
 	}
+
 	if err := p.findObjects(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	for _, c := range unrelated {
 		p.note("a newer archive has other databases, which are not restored: %s", c)
 	}
+
 	p.noteContainment()
+
 	if err := plan(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	return p.Plan, p.objects, nil
 }
 

@@ -26,6 +26,7 @@ func at(clock string) time.Time {
 	if err != nil {
 		panic(err)
 	}
+
 	return t
 }
 
@@ -41,6 +42,7 @@ type history struct {
 
 func (h history) must(err error) {
 	h.t.Helper()
+
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -59,16 +61,19 @@ func newHistory(t *testing.T, s *storetest.Memory, id, server, created string) h
 		Created:   at(created),
 	})
 	h.must(err)
+
 	return h
 }
 
 // database writes a full backup and logs. The longer its name, the larger it is. A time "-" leaves a hole.
 func (h history) database(name, server string, times ...string) {
 	h.t.Helper()
+
 	for i, clock := range times {
 		if clock == "-" {
 			continue
 		}
+
 		s := chain.Set{
 			ID:            archive.NewSetID(),
 			Kind:          chain.Log,
@@ -89,6 +94,7 @@ func (h history) database(name, server string, times ...string) {
 		if i == 0 {
 			s.Kind = chain.Full
 		}
+
 		_, err := archivetest.Put(h.t.Context(), h.store, h.Archive, s)
 		h.must(err)
 	}
@@ -97,6 +103,7 @@ func (h history) database(name, server string, times ...string) {
 // set writes a set with one login and one certificate that are named after its time. A database "name!" is excluded.
 func (h history) set(clock string, databases ...string) string {
 	h.t.Helper()
+
 	s := serverset.Set{
 		Group:              "demo",
 		Replica:            "demo-0",
@@ -113,10 +120,12 @@ func (h history) set(clock string, databases ...string) string {
 			Excluded: excluded,
 		})
 	}
+
 	data, err := serverset.Encode(s, serverset.Secrets{Certificates: []serverset.Certificate{{Thumbprint: clock}}})
 	h.must(err)
 	o, err := h.PutServer(h.t.Context(), at(clock), data)
 	h.must(err)
+
 	return h.Key(o.Key)
 }
 
@@ -127,6 +136,7 @@ func outcome(p Plan, err error) string {
 	} else if err != nil {
 		return err.Error()
 	}
+
 	text := p.Archive + " " + p.Until.Format(time.TimeOnly) + ":"
 	for _, d := range p.Databases {
 		switch text += " " + d.Name; {
@@ -138,6 +148,7 @@ func outcome(p Plan, err error) string {
 			text += "=" + d.Until.Format(time.TimeOnly)
 		}
 	}
+
 	return text + "; " + strings.Join(p.Notes, "; ")
 }
 
@@ -153,6 +164,7 @@ func TestMake_ChoosesDatabasesAndTheirMoment(t *testing.T) {
 	h.database("msdb", "demo-0", "13:59:00")
 	h.set("12:02:00", "ledger", "shop", "idle", "old")
 	h.set("13:35:00", "ledger", "shop", "idle", "cache!", "unsaved")
+
 	for name, c := range map[string]struct {
 		from backup.Recovery
 		want []string
@@ -203,6 +215,7 @@ func TestMake_RefusesAMomentInAHole(t *testing.T) {
 	h := newHistory(t, storetest.New(), "demo-a", "data/demo", "12:00:00")
 	h.database("ledger", "", "12:01:00", "13:00:00", "-", "14:00:00")
 	h.database("shop", "", "12:01:00", "13:00:00", "13:30:00", "14:00:00")
+
 	p, _, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a", At: at("13:45:00")}})
 	if got := outcome(p, err); !strings.HasPrefix(got, "Time: cannot restore ledger") ||
 		!strings.Contains(got, "13:00:00") {
@@ -214,6 +227,7 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 	t.Parallel()
 	s := storetest.New()
 	own := storetest.New()
+
 	for _, a := range [][]string{
 		{"demo-a", "data/demo", "10:00:00", "11:00:00"},
 		{"demo-b", "data/demo", "12:00:00", "13:00:00"},
@@ -223,8 +237,10 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 	} {
 		newHistory(t, s, a[0], a[1], a[2]).database("shop", "", a[2], a[3])
 	}
+
 	newHistory(t, s, "demo-empty", "data/demo", "14:00:00").database("master", "demo-0", "14:00:00")
 	newHistory(t, own, "copy-a", "data/copy", "14:00:00").database("shop", "", "14:00:00", "15:00:00")
+
 	for _, c := range []struct {
 		target string
 		from   backup.Recovery
@@ -268,6 +284,7 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 		},
 	} {
 		r := Request{Recovery: c.from, Own: own}
+
 		r.Namespace, r.Name, _ = strings.Cut(c.target, "/")
 		p, _, err := Make(t.Context(), s, r)
 		if got := outcome(p, err); !strings.Contains(got, c.want) {
@@ -283,6 +300,7 @@ func TestMake_TakesTheObjectsOfThatTime(t *testing.T) {
 	h.set("12:05:00", "shop")
 	h.set("13:00:00", "shop")
 	h.store.Poke(h.set("13:30:00", "shop"), []byte("{"))
+
 	for moment, want := range map[time.Time]string{
 		at("12:02:00"): "12:05:00 2",
 		at("12:59:00"): "12:05:00 2",
@@ -293,12 +311,15 @@ func TestMake_TakesTheObjectsOfThatTime(t *testing.T) {
 			Key:      serverset.Key{h.key},
 		})
 		h.must(err)
+
 		if got := fmt.Sprint(o.Logins[0].Name, " ", len(o.Secrets.Certificates)); got != want ||
 			strings.Contains(outcome(p, nil), "is damaged") != moment.IsZero() {
 			t.Errorf("at %s: got %s, want %s; %q", moment, got, want, p.Notes)
 		}
 	}
+
 	other, _ := age.GenerateX25519Identity()
+
 	p, _, err := Make(t.Context(), h.store, Request{
 		Recovery: backup.Recovery{Archive: "demo-a"},
 		Key:      serverset.Key{other},
@@ -313,15 +334,18 @@ func TestMake_TakesTheCertificatesOfLaterTimes(t *testing.T) {
 	t.Parallel()
 	h := newHistory(t, storetest.New(), "demo-a", "data/demo", "12:00:00")
 	h.database("shop", "", "12:01:00", "14:00:00")
+
 	for _, moment := range []string{"12:05:00", "13:00:00", "13:10:00", "13:20:00", "13:30:00", "13:40:00"} {
 		h.set(moment, "shop")
 	}
+
 	h.store.Poke(h.set("13:50:00", "shop"), []byte("{"))
 	_, o, err := Make(t.Context(), h.store, Request{
 		Recovery: backup.Recovery{Archive: "demo-a", At: at("12:59:00")},
 		Key:      serverset.Key{h.key},
 	})
 	h.must(err)
+
 	if !slices.ContainsFunc(o.Secrets.Certificates, func(c serverset.Certificate) bool {
 		return c.Thumbprint == "13:40:00"
 	}) ||
@@ -342,6 +366,7 @@ func TestMake_AnEmptyServerDoesNotHideTheBackups(t *testing.T) {
 	}
 	expect := func(from backup.Recovery, texts ...string) {
 		t.Helper()
+
 		p, _, err := Make(t.Context(), s, Request{Recovery: from, Namespace: "data", Name: "demo"})
 		for _, want := range texts {
 			if got := outcome(p, err); !strings.Contains(got, want) {
@@ -365,11 +390,14 @@ func TestMake_HasNoMisleadingNotes(t *testing.T) {
 	h := newHistory(t, storetest.New(), "demo-a", "data/demo", "12:00:00")
 	h.database("ledger", "", "12:01:00", "13:00:00", "-", "14:00:00")
 	h.database("shop", "", "12:01:00", "14:00:00")
+
 	h.family = "F-shop"
 	for _, clock := range []string{"13:00:00", "13:50:00"} {
 		h.database(ag.ReplaceTask{Source: backup.Source{Database: "shop"}, At: at(clock)}.StagedName(), "", clock)
 	}
+
 	h.set("13:30:00", "ledger", "shop")
+
 	p, _, err := Make(t.Context(), h.store, Request{Recovery: backup.Recovery{Archive: "demo-a"}})
 	if got := outcome(p, err); strings.Contains(got, "idle") ||
 		strings.Contains(got, "_restored_") ||

@@ -16,27 +16,35 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 	if err := p.findObjects(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	listed, _, err := a.DatabasesAt(ctx, r.At)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	listed = slices.DeleteFunc(listed, p.system)
+
 	found, err := p.named(p.existing(listed), listed)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
+
 	for _, c := range found {
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
 	}
+
 	p.noteContainment()
+
 	var excluded []string
 	for _, d := range p.Excluded {
 		excluded = append(excluded, d.Name)
 	}
+
 	if len(excluded) > 0 {
 		p.note("these databases are excluded from backups or not online, and are not restored: %s", Some(excluded))
 	}
+
 	return p.Plan, p.objects, nil
 }
 
@@ -51,6 +59,7 @@ func (p Plan) Fate(o Objects, was Database) (now Database, gone bool) {
 				return d.Name == was.Name && !d.Excluded
 			})
 	}
+
 	switch now = p.Databases[i]; {
 	case was.Failure != "":
 		return now, false
@@ -60,5 +69,6 @@ func (p Plan) Fate(o Objects, was Database) (now Database, gone bool) {
 		was.Owner = now.Owner
 		was.Outside = now.Outside
 	}
+
 	return was, false
 }

@@ -93,26 +93,34 @@ func Encode(s Set, secrets Secrets) ([]byte, error) {
 	if err != nil {
 		return nil, errors.New("the backup policy has no valid public recovery key")
 	}
+
 	var sealed strings.Builder
+
 	text := armor.NewWriter(&sealed)
 	w, err := age.Encrypt(text, recipient)
 	if err == nil {
 		err = errors.Join(json.NewEncoder(w).Encode(secrets), w.Close(), text.Close())
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
 	}
+
 	s.FormatVersion, s.Sealed, s.Jobs, s.Certificates = FormatVersion, sealed.String(), len(secrets.Jobs),
 		len(secrets.Certificates)
+
 	s.Jobs, s.Logins = s.Jobs+len(secrets.Inside.Jobs), withoutHashes(s.Logins)
 	s.Thumbprints = nil
 	for _, certificate := range secrets.Certificates {
 		s.Thumbprints = append(s.Thumbprints, strings.ToLower(certificate.Thumbprint))
 	}
+
 	if s.Inside != nil {
 		s.Inside = &Inside{Logins: withoutHashes(s.Inside.Logins), Messages: s.Inside.Messages}
 	}
+
 	data, err := json.MarshalIndent(s, "", " ")
+
 	return append(data, '\n'), err
 }
 
@@ -121,6 +129,7 @@ func withoutHashes(logins []ag.Login) []ag.Login {
 	for i := range logins {
 		logins[i].Hash = nil
 	}
+
 	return logins
 }
 
@@ -143,6 +152,7 @@ func Decode(data []byte) (Set, error) {
 	case err != nil, head.FormatVersion < 1, json.Unmarshal(data, &s) != nil:
 		return Set{}, ErrDamaged
 	}
+
 	return s, nil
 }
 
@@ -157,6 +167,7 @@ func (k Key) Text() string {
 			lines = append(lines, s.String())
 		}
 	}
+
 	return strings.Join(lines, "\n")
 }
 
@@ -167,12 +178,15 @@ func (s Set) Open(key Key) (Secrets, error) {
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
 		return secrets, ErrWrongKey
 	}
+
 	var plain bytes.Buffer
 	if err == nil {
 		_, err = plain.ReadFrom(r)
 	}
+
 	if err != nil || json.Unmarshal(plain.Bytes(), &secrets) != nil {
 		return Secrets{}, ErrDamaged // the decoder's error can quote a secret
 	}
+
 	return secrets, nil
 }

@@ -20,6 +20,7 @@ func example(t testing.TB) (data []byte, key *age.X25519Identity, secrets Secret
 		Jobs:         []ag.Job{{Name: "HUSH"}},
 		Certificates: []Certificate{{Name: "tde", Private: "HUSH", Password: "HUSH"}},
 	}
+
 	data, err := Encode(Set{
 		Recipient: key.Recipient().String(),
 		Logins:    []ag.Login{{Name: "we]b 😀", SID: "A1", Hash: ag.PasswordHash("HUSH")}},
@@ -27,11 +28,13 @@ func example(t testing.TB) (data []byte, key *age.X25519Identity, secrets Secret
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return data, key, secrets
 }
 
 func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 	t.Parallel()
+
 	data, key, secrets := example(t)
 	s, err := Decode(data)
 	if err != nil ||
@@ -41,13 +44,16 @@ func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 		strings.Contains(string(data)+fmt.Sprintf("%+v", secrets), "HUSH") {
 		t.Fatalf("%v in %s", err, data)
 	}
+
 	if got, err := s.Open(Key{key}); err != nil || !reflect.DeepEqual(got, secrets) {
 		t.Errorf("the secrets differ: %v", err)
 	}
+
 	other, _ := age.GenerateX25519Identity()
 	if _, err := s.Open(Key{other}); !errors.Is(err, ErrWrongKey) {
 		t.Errorf("with another key: %v", err)
 	}
+
 	s.Sealed = s.Sealed[:len(s.Sealed)-60]
 	if _, err := s.Open(Key{key}); !errors.Is(err, ErrDamaged) {
 		t.Errorf("cut short: %v", err)
@@ -56,6 +62,7 @@ func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 
 func TestDecodeRefusesWhatItCannotRead(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]error{
 		`{"formatVersion":2,"logins":"other"}`: ErrNewerFormat,
 		`{"formatVersion":1,"logins":7}`:       ErrDamaged,
@@ -71,12 +78,14 @@ func TestDecodeRefusesWhatItCannotRead(t *testing.T) {
 
 func TestParseKeyReadsWhatPeoplePaste(t *testing.T) {
 	t.Parallel()
+
 	key, _ := age.GenerateX25519Identity()
 	for _, form := range []string{"%s", "%s\r\n", "'%s'\n", "\ufeff# created today\r\n# public key: age1\r\n%s\r\n"} {
 		if got, err := ParseKey(fmt.Sprintf(form, key)); err != nil || got.Text() != key.String() {
 			t.Errorf("%q: %v", form, err)
 		}
 	}
+
 	for text, says := range map[string]string{
 		key.Recipient().String(): "only the public half",
 		key.String()[:70]:        "not a recovery key",
@@ -98,6 +107,7 @@ func FuzzDecode(f *testing.F) {
 		if err == nil {
 			_, err = s.Open(Key{key})
 		}
+
 		if err != nil &&
 			!errors.Is(err, ErrDamaged) &&
 			!errors.Is(err, ErrNewerFormat) &&

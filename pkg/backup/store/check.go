@@ -22,14 +22,17 @@ func Check(ctx context.Context, s Store, key string) (versioned bool, err error)
 		if err != nil {
 			return false, err
 		}
+
 		left = left || o.Key == key
 	}
+
 	// A store that has kept the object of the previous check can refuse to replace it.
 	if !left {
 		if err := s.Put(ctx, key, []byte(probeText)); err != nil && ReasonOf(err) != ReasonLocked {
 			return false, err
 		}
 	}
+
 	data, err := s.Get(ctx, key, 1<<10)
 	if err == nil && !bytes.Equal(data, []byte(probeText)) {
 		err = &Error{
@@ -38,12 +41,15 @@ func Check(ctx context.Context, s Store, key string) (versioned bool, err error)
 			Remedy:  "check the store and any proxy before it",
 		}
 	}
+
 	var o Object
 	if err == nil {
 		o, err = s.Stat(ctx, key)
 	}
+
 	if refused := s.Delete(ctx, key); err == nil && refused != nil {
 		err = fmt.Errorf("%w: %w", ErrCannotDelete, refused)
 	}
+
 	return o.Versioned, err
 }

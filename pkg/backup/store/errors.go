@@ -80,6 +80,7 @@ func ReasonOf(err error) Reason {
 	case errors.As(err, &e):
 		return e.Reason
 	}
+
 	return ReasonOther
 }
 
@@ -89,5 +90,6 @@ func RemedyOf(err error) string {
 	if errors.As(err, &e) {
 		return e.Remedy
 	}
+
 	return ""
 }

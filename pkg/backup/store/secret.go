@@ -24,6 +24,7 @@ func CredentialsFromSecret(
 	data map[string][]byte,
 ) (backup.Credentials, error) {
 	s := secret{origin: origin, data: data}
+
 	c := backup.Credentials{Origin: origin, For: location}
 	var err error
 	if location.Azure != nil {
@@ -33,9 +34,11 @@ func CredentialsFromSecret(
 		c.AccessKeyID, c.SecretAccessKey = s.value(backup.KeyAccessKeyID), s.value(backup.KeySecretAccessKey)
 		c.SessionToken = s.value(backup.KeySessionToken)
 	}
+
 	if err != nil {
 		return backup.Credentials{}, err
 	}
+
 	return c, nil
 }
 
@@ -81,6 +84,7 @@ func (s secret) check(required []string, optional ...string) error {
 	if len(missing) > 0 {
 		return s.invalid("%s has no key %s (it has %s)", s.origin, strings.Join(missing, " and no key "), s.keys())
 	}
+
 	for _, key := range slices.Concat(required, optional) {
 		v, err := textfile.SecretToken(s.data[key])
 		switch {
@@ -94,6 +98,7 @@ func (s secret) check(required []string, optional ...string) error {
 				"encoded as base64 only under data", key, s.origin)
 		}
 	}
+
 	return nil
 }
 
@@ -101,6 +106,7 @@ func (s secret) keys() string {
 	if len(s.data) == 0 {
 		return "no keys"
 	}
+
 	return humanize.Some(slices.Sorted(maps.Keys(s.data)), 8)
 }
 
@@ -108,15 +114,18 @@ func (s secret) sasToken() (string, error) {
 	if err := s.check([]string{backup.KeySASToken}); err != nil {
 		return "", err
 	}
+
 	token := s.value(backup.KeySASToken)
 	// The portal offers the token alone, in a URL and in a connection string.
 	if _, after, ok := strings.Cut(token, "SharedAccessSignature="); ok {
 		token, _, _ = strings.Cut(after, ";")
 	}
+
 	token = token[strings.LastIndex(token, "?")+1:]
 	if q, err := url.ParseQuery(token); err != nil || q.Get("sig") == "" || strings.ContainsAny(token, " #") {
 		return "", s.invalid("%s in %s is not a SAS token, which looks like sv=…&sig=…; an account key is not accepted",
 			backup.KeySASToken, s.origin)
 	}
+
 	return token, nil
 }

@@ -20,6 +20,7 @@ func data(pairs ...string) map[string][]byte {
 	for i := 0; i < len(pairs); i += 2 {
 		m[pairs[i]] = []byte(pairs[i+1])
 	}
+
 	return m
 }
 
@@ -40,6 +41,7 @@ func TestCredentialsFromSecret_RemovesWhatPastingAdds(t *testing.T) {
 			t.Errorf("%q gives %q, %v", pasted, c.SecretAccessKey, err)
 		}
 	}
+
 	const token = "sv=2024&sig=a%2Fb%3D"
 	for _, before := range []string{
 		"", "?", "https://account.example/sql?", "BlobEndpoint=https://account.example/;SharedAccessSignature=",
@@ -97,11 +99,13 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, value string) {
 		for _, l := range []backup.Location{inS3, inAzure} {
 			read := func(v string) (string, error) {
 				c, err := CredentialsFromSecret(l, "Secret s",
 					data(backup.KeyAccessKeyID, "id", backup.KeySecretAccessKey, v, backup.KeySASToken, v))
+
 				return c.SecretAccessKey + c.SASToken, err
 			}
 			got, err := read(value)
@@ -113,15 +117,19 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 				if !slices.ContainsFunc([]string{"", "a\x00b", "a\nb", "\xff", "a"}, sameRefusal) {
 					t.Fatalf("%q is refused with %v", value, err)
 				}
+
 				continue
 			}
+
 			decoded, _ := textfile.SecretText([]byte(value))
 			if got == "" || !strings.Contains(decoded, got) || strings.ContainsAny(got, "\r\n\x00") {
 				t.Fatalf("%q gives %q", value, got)
 			}
+
 			if again, _ := read(got); l == inS3 && again != got {
 				t.Fatalf("%q gives %q, and that %q", value, got, again)
 			}
+
 			if u, err := url.Parse("https://a/b?" + got); l == inAzure &&
 				(err != nil || u.RawQuery != got || u.Query().Get("sig") == "") {
 				t.Fatalf("%q gives %q, which is no query: %v", value, got, err)
@@ -143,6 +151,7 @@ func TestCleanPrefix(t *testing.T) {
 			t.Errorf("%q gives %q, %v", prefix, got, err)
 		}
 	}
+
 	for _, prefix := range []string{"..", "a/../b", "./a"} {
 		if _, err := CleanPrefix(prefix); ReasonOf(err) != ReasonInvalid {
 			t.Errorf("%q: %v", prefix, err)

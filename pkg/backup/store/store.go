@@ -85,6 +85,7 @@ func CleanPrefix(prefix string) (string, error) {
 			clean.WriteString(name + "/")
 		}
 	}
+
 	return clean.String(), nil
 }
 
@@ -99,5 +100,6 @@ func CheckKey(key string) error {
 			return &Error{Reason: ReasonInvalid, Message: fmt.Sprintf("%q is not a valid name for an object", key)}
 		}
 	}
+
 	return nil
 }

@@ -53,6 +53,7 @@ func (c *Child) dismiss() {
 	if c.retire != nil {
 		c.retire.Stop()
 	}
+
 	if c.current != nil {
 		c.current.stop()
 		c.current = nil
@@ -62,33 +63,42 @@ func (c *Child) dismiss() {
 func (c *Child) acquire() (*process, uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.closed {
 		return nil, 0, errors.New("the instance manager is stopping")
 	}
+
 	if c.current == nil || c.current.isOver() {
 		p, err := startProcess(c.start)
 		if err != nil {
 			return nil, 0, err
 		}
+
 		c.current = p
 	}
+
 	c.users++
 	c.lastID++
+
 	return c.current, c.lastID, nil
 }
 
 func (c *Child) release() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.users--; c.users > 0 || c.closed {
 		return
 	}
+
 	if c.retire != nil {
 		c.retire.Stop()
 	}
+
 	c.retire = time.AfterFunc(c.idle, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
+
 		if c.users == 0 {
 			c.dismiss()
 		}
@@ -99,6 +109,7 @@ func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Co
 	if err := ctx.Err(); err != nil {
 		return Content{}, err
 	}
+
 	p, id, err := c.acquire()
 	if err != nil {
 		return Content{}, err
@@ -110,6 +121,7 @@ func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Co
 
 	limit := time.NewTimer(c.silence)
 	defer limit.Stop()
+
 	for canceled := ctx.Done(); ; {
 		select {
 		case <-canceled:
@@ -119,10 +131,13 @@ func (c *Child) run(ctx context.Context, r request, progress store.Progress) (Co
 			if ctx.Err() != nil {
 				return Content{}, ctx.Err()
 			}
+
 			p.abandon()
+
 			return Content{}, errors.New("the transfer process stopped responding and was killed")
 		case answer := <-replies:
 			progress.Report(answer.Done)
+
 			switch {
 			case answer.Finished && answer.Failure == nil:
 				return answer.Content, nil
@@ -154,5 +169,6 @@ func (m childMover) Download(ctx context.Context, key, file string, want Content
 		File:   file,
 		Want:   want,
 	}, progress)
+
 	return err
 }

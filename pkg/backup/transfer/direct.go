@@ -32,45 +32,57 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	if err != nil {
 		return Content{}, err
 	}
+
 	defer func() { _ = f.Close() }()
+
 	before, err := f.Stat()
 	if err != nil {
 		return Content{}, err
 	}
+
 	size := before.Size()
 	defer dropCache(f, size)
+
 	j := readJournal(file, fmt.Sprintln("upload", key, size, before.ModTime().UnixNano()), f, false)
 	if r, ok := d.Store.(store.Resumer); ok {
 		err = r.ResumeUpload(ctx, key, f, size, j, progress)
 	} else {
 		err = d.Store.Upload(ctx, key, f, size, progress)
 	}
+
 	// An answer can get lost, now or in an earlier attempt, and an immutable store refuses the second write.
 	failure, doubtful := errors.AsType[*store.Error](err)
 	var storedSum string
 	if doubtful {
 		storedSum, err = d.storedSum(ctx, key, size, err)
 	}
+
 	if err != nil {
 		return Content{}, err
 	}
+
 	sum, err := j.hash(ctx, size)
 	if err != nil {
 		return Content{}, err
 	}
+
 	if doubtful && sum != storedSum {
 		return Content{}, failure
 	}
+
 	if after, err := f.Stat(); err != nil {
 		return Content{}, err
 	} else if after.Size() != size || !after.ModTime().Equal(before.ModTime()) {
 		return Content{}, fmt.Errorf("%s changed during its upload", file)
 	}
+
 	stored, err := d.Store.Stat(ctx, key)
 	if err != nil {
 		return Content{}, err
 	}
+
 	_ = os.Remove(j.path) // or it goes with the file
+
 	if stored.Size != size {
 		return Content{}, &store.Error{
 			Reason:  store.ReasonDamaged,
@@ -78,6 +90,7 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 			Remedy:  "check the store and any proxy before it",
 		}
 	}
+
 	return Content{Bytes: size, SHA256: sum}, nil
 }
 
@@ -86,8 +99,10 @@ func (d Direct) storedSum(ctx context.Context, key string, size int64, otherwise
 	if o, err := d.Store.Stat(ctx, key); err != nil || o.Size != size {
 		return "", otherwise
 	}
+
 	sum := sha256.New()
 	_, err := d.Store.Download(ctx, key, sum, nil)
+
 	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
@@ -96,18 +111,22 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 	if info, err := os.Stat(file); err == nil && info.Size() == want.Bytes {
 		_ = os.Rename(file, file+PartialSuffix) // its journal decides what it is worth
 	}
+
 	f, err := os.OpenFile(file+PartialSuffix, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
+
 	j := readJournal(file, fmt.Sprintln("download", key, want), f, true)
 	sum, err := d.fetch(ctx, key, want.Bytes, j, progress)
 	if err == nil && want.SHA256 != "" && sum != want.SHA256 {
 		err = damaged("%s is damaged: its SHA-256 is not that of the file that was uploaded", key)
 	}
+
 	if err = cmp.Or(err, f.Close(), ctx.Err()); err == nil {
 		return os.Rename(f.Name(), file)
 	}
+
 	// The parts stay after a cancellation or an outage. A bad object makes them useless, and a full
 	// volume needs their space.
 	failure, ofStore := errors.AsType[*store.Error](err)
@@ -116,6 +135,7 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 			(!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound)) {
 		_, _ = os.Remove(j.path), os.Remove(f.Name()) // the next download replaces them
 	}
+
 	return err
 }
 
@@ -134,11 +154,13 @@ func (d Direct) fetch(
 			return "", err
 		}
 	}
+
 	if _, err := os.Stat(j.path); err == nil {
 		if err := j.Begin(""); err != nil {
 			return "", err
 		}
 	}
+
 	w := &spoolWriter{file: j.data, sum: sha256.New(), most: size}
 	switch _, err := d.Store.Download(ctx, key, w, progress); {
 	case errors.Is(err, errTooLong):
@@ -148,6 +170,7 @@ func (d Direct) fetch(
 	case w.written < size:
 		return "", damaged("%s is cut short: it has %d of %d bytes", key, w.written, size)
 	}
+
 	return hex.EncodeToString(w.sum.Sum(nil)), errors.Join(j.data.Truncate(size), w.flush())
 }
 
@@ -173,12 +196,15 @@ func (w *spoolWriter) Write(p []byte) (int, error) {
 	if w.written+int64(len(p)) > w.most {
 		return 0, errTooLong
 	}
+
 	n, err := w.file.Write(p)
 	w.sum.Write(p[:n])
+
 	w.written += int64(n)
 	if err == nil && w.written-w.flushed >= cacheWindow {
 		err = w.flush()
 	}
+
 	return n, err
 }
 
@@ -186,5 +212,6 @@ func (w *spoolWriter) flush() error {
 	err := w.file.Sync()
 	w.flushed = w.written
 	dropCache(w.file, w.written)
+
 	return err
 }

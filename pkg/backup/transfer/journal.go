@@ -52,12 +52,15 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 		sum:      sha256.New(),
 		parts:    map[int64]store.Part{},
 	}
+
 	j.last.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
 	f, err := os.Open(j.path)
 	if err != nil {
 		return j
 	}
+
 	defer func() { _ = f.Close() }()
+
 	var end int64
 	for lines := bufio.NewScanner(f); lines.Scan(); {
 		var r record
@@ -66,17 +69,20 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 			(j.last.Session != "" && r.Session != j.last.Session) {
 			continue
 		}
+
 		j.last = r
 		end = max(end, r.Hashed, r.Part.Offset+r.Part.Bytes)
 		if r.Part.Bytes > 0 {
 			j.parts[r.Part.Offset] = r.Part
 		}
 	}
+
 	if info, err := data.Stat(); err != nil ||
 		info.Size() < end ||
 		(j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
 		j.reset("")
 	}
+
 	return j
 }
 
@@ -93,9 +99,11 @@ func (j *journal) write(flags int) error {
 	if err == nil {
 		err = errors.Join(json.NewEncoder(f).Encode(j.last), f.Close())
 	}
+
 	if j.download {
 		return err
 	}
+
 	return nil
 }
 
@@ -106,15 +114,18 @@ func (j *journal) Recorded() (string, map[int64]store.Part) {
 // Begin is durable before any data changes, so that no old line describes new bytes.
 func (j *journal) Begin(session string) error {
 	j.reset(session)
+
 	if err := j.write(os.O_CREATE | os.O_TRUNC | os.O_SYNC); err != nil || !j.download {
 		return err
 	}
+
 	return j.data.Truncate(0)
 }
 
 func (j *journal) Refused() int {
 	j.last.Refusals++
 	_ = j.write(0) // only uploads count refusals
+
 	return j.last.Refusals
 }
 
@@ -124,19 +135,24 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 			return err
 		}
 	}
+
 	j.mu.Lock()
 	j.parts[p.Offset] = p
 	j.last.Part = p
 	j.last.Refusals = 0
+
 	err := j.write(0)
 	end := j.last.Hashed
 	for j.parts[end].Bytes > 0 {
 		end += j.parts[end].Bytes
 	}
+
 	j.mu.Unlock()
+
 	if err == nil {
 		_, err = j.hash(ctx, end)
 	}
+
 	return err
 }
 
@@ -144,17 +160,21 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 func (j *journal) hash(ctx context.Context, end int64) (string, error) {
 	j.hashing.Lock()
 	defer j.hashing.Unlock()
+
 	for at := j.last.Hashed; at < end && ctx.Err() == nil; {
 		j.mu.Lock()
 		n := min(max(j.parts[at].Bytes, store.PartBytes), end-at)
 		j.mu.Unlock()
+
 		sum, err := j.sum.(hash.Cloner).Clone() // a read that fails must leave no trace
 		if err == nil {
 			_, err = io.CopyN(sum, io.NewSectionReader(j.data, at, n), n)
 		}
+
 		if err != nil {
 			return "", fmt.Errorf("cannot read the file for its checksum: %w", err)
 		}
+
 		at += n
 		dropCache(j.data, at)
 		j.mu.Lock()
@@ -163,5 +183,6 @@ func (j *journal) hash(ctx context.Context, end int64) (string, error) {
 		j.last.Sum, _ = sum.(encoding.BinaryMarshaler).MarshalBinary() // cannot fail
 		j.mu.Unlock()
 	}
+
 	return hex.EncodeToString(j.sum.Sum(nil)), ctx.Err()
 }

@@ -32,10 +32,12 @@ func (m *mailbox) put(r reply) {
 	if m.last.Finished {
 		return
 	}
+
 	select {
 	case <-m.replies:
 	default:
 	}
+
 	m.last = r
 	m.replies <- r
 }
@@ -45,21 +47,27 @@ func startProcess(start Starter) (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start the transfer process: %w", err)
 	}
+
 	defer func() { _ = childIn.Close() }()
+
 	stdout, childOut, err := os.Pipe()
 	if err != nil {
 		_ = stdin.Close()
 		return nil, fmt.Errorf("cannot start the transfer process: %w", err)
 	}
+
 	defer func() { _ = childOut.Close() }()
+
 	wait, kill, err := start(childIn, childOut)
 	if err != nil {
 		_, _ = stdin.Close(), stdout.Close()
 		// Not wrapped: a missing program must not look like a missing file of the spool.
 		return nil, fmt.Errorf("cannot start the transfer process: %s", err.Error())
 	}
+
 	p := &process{stdin: stdin, kill: kill, waiting: map[uint64]*mailbox{}}
 	go p.receive(stdout, wait)
+
 	return p, nil
 }
 
@@ -70,17 +78,21 @@ func (p *process) receive(stdout *os.File, wait func() string) {
 		if replies.Decode(&r) != nil {
 			break
 		}
+
 		p.mu.Lock()
 		if m := p.waiting[r.ID]; m != nil {
 			m.put(r)
 		}
+
 		p.mu.Unlock()
 	}
+
 	p.stop()
 	_ = stdout.Close()
 	exit := &childError{Text: "the transfer process " + wait()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.exit = exit
 	for _, m := range p.waiting {
 		m.put(reply{Done: m.last.Done, Finished: true, Failure: exit})
@@ -91,22 +103,27 @@ func (p *process) receive(stdout *os.File, wait func() string) {
 func (p *process) submit(ctx context.Context, r request) (replies <-chan reply, forget func()) {
 	m := &mailbox{replies: make(chan reply, 1)}
 	p.mu.Lock()
+
 	p.waiting[r.ID] = m
 	if p.exit != nil {
 		m.put(reply{Finished: true, Failure: p.exit})
 	}
+
 	p.mu.Unlock()
 	forgotten := make(chan struct{})
 	go func() {
 		p.send(r)
+
 		select {
 		case <-ctx.Done():
 		case <-forgotten:
 		}
+
 		if ctx.Err() != nil {
 			p.send(request{ID: r.ID, Action: actionCancel})
 		}
 	}()
+
 	return m.replies, func() {
 		close(forgotten)
 		p.mu.Lock()
@@ -124,6 +141,7 @@ func (p *process) send(r request) {
 func (p *process) isOver() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	return p.over
 }
 
@@ -131,6 +149,7 @@ func (p *process) isOver() bool {
 func (p *process) stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if !p.over {
 		p.over = true
 		_ = p.stdin.Close()

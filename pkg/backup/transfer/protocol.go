@@ -55,8 +55,10 @@ func toChildError(err error) *childError {
 	if err == nil {
 		return nil
 	}
+
 	e := &childError{Text: err.Error(), NoFile: errors.Is(err, fs.ErrNotExist), NoSpace: errors.Is(err, syscall.ENOSPC)}
 	errors.As(err, &e.Store)
+
 	return e
 }
 
@@ -71,5 +73,6 @@ func (e *childError) Unwrap() error {
 	case e.NoSpace:
 		return syscall.ENOSPC
 	}
+
 	return nil
 }

@@ -37,10 +37,12 @@ func (s *zeroStore) ResumeDownload(
 		if _, err := to.WriteAt(make([]byte, part.Bytes), offset); err != nil {
 			return err
 		}
+
 		if err := j.Add(ctx, part); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 

@@ -30,6 +30,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error 
 	s := &server{out: json.NewEncoder(out), open: open, running: map[uint64]context.CancelFunc{}}
 	defer s.wait()
 	defer cancel()
+
 	for requests := json.NewDecoder(in); ; {
 		var r request
 		if err := requests.Decode(&r); errors.Is(err, io.EOF) {
@@ -37,6 +38,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error 
 		} else if err != nil {
 			return errors.New("standard input is not from an instance manager") // the cause can quote a credential
 		}
+
 		s.accept(ctx, r)
 	}
 }
@@ -57,15 +59,18 @@ func (s *server) accept(ctx context.Context, r request) {
 		s.cancel(r.ID)
 		return
 	}
+
 	if s.store == nil || !reflect.DeepEqual(r.Target, s.target) {
 		opened, err := s.open(r.Target.Location, r.Target.Credentials)
 		if err != nil {
 			s.send(reply{ID: r.ID, Finished: true, Failure: toChildError(err)})
 			return
 		}
+
 		s.store = opened
 		s.target = r.Target
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()
 	s.running[r.ID] = cancel
@@ -80,6 +85,7 @@ func (s *server) accept(ctx context.Context, r request) {
 func (s *server) cancel(id uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if cancel := s.running[id]; cancel != nil {
 		cancel()
 		delete(s.running, id)
@@ -97,10 +103,12 @@ func (s *server) run(ctx context.Context, mover Mover, r request) {
 		} else if r.Action == actionDownload {
 			err = mover.Download(ctx, r.Key, r.File, r.Want, done.Store)
 		}
+
 		result <- reply{ID: r.ID, Done: done.Load(), Finished: true, Content: content, Failure: toChildError(err)}
 	}()
 	tick := time.NewTicker(reportInterval)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-tick.C:
@@ -126,6 +134,7 @@ func (s *server) wait() {
 	}()
 	limit := time.NewTimer(exitGrace)
 	defer limit.Stop()
+
 	select {
 	case <-ended:
 	case <-limit.C:

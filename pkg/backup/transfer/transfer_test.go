@@ -27,6 +27,7 @@ import (
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +36,7 @@ func must(t *testing.T, err error) {
 func fileOf(t *testing.T, data []byte) string {
 	file := filepath.Join(t.TempDir(), "a.trn")
 	must(t, os.WriteFile(file, data, 0o600))
+
 	return file
 }
 
@@ -53,6 +55,7 @@ func newChild(t *testing.T, s store.Store) (*Child, *fakeProcesses) {
 	c := NewChild(f.start)
 	c.idle = time.Hour
 	t.Cleanup(c.Close)
+
 	return c, f
 }
 
@@ -68,6 +71,7 @@ func (f *fakeProcesses) start(stdin, stdout *os.File) (func() string, func(), er
 		f.exited <- struct{}{}
 	})
 	f.kill.Store(&kill)
+
 	if !f.deaf.Swap(false) {
 		go func() {
 			defer kill()
@@ -75,10 +79,12 @@ func (f *fakeProcesses) start(stdin, stdout *os.File) (func() string, func(), er
 				if f.opened.Add(1); c.SecretAccessKey == "wrong" {
 					return nil, &store.Error{Reason: store.ReasonKey, Message: "refused", Remedy: "correct it"}
 				}
+
 				return f.store, nil
 			})
 		}()
 	}
+
 	return func() string { <-ended; return "exited with code 137" }, kill, nil
 }
 
@@ -107,6 +113,7 @@ func TestMover_BringsAFileBack(t *testing.T) {
 			content, err := mover.Upload(t.Context(), file, "a", func(n int64) { up = n })
 			must(t, err)
 			must(t, mover.Download(t.Context(), "a", file+".back", content, func(n int64) { down = n }))
+
 			back, _ := os.ReadFile(file + ".back")
 			want := Content{Bytes: int64(size), SHA256: fmt.Sprintf("%x", sha256.Sum256(data))}
 			if content != want || up != want.Bytes || down != want.Bytes || !bytes.Equal(back, data) {
@@ -120,6 +127,7 @@ func TestMover_NamesABadObjectAndLeavesNoFile(t *testing.T) {
 	eachMover(t, func(t *testing.T, m *storetest.Memory, mover Mover) {
 		content, err := mover.Upload(t.Context(), fileOf(t, []byte("ledger")), "a", nil)
 		must(t, err)
+
 		for stored, want := range map[string]string{
 			"":        "a is missing",
 			"led":     "a is cut short: it has 3 of 6 bytes",
@@ -129,7 +137,9 @@ func TestMover_NamesABadObjectAndLeavesNoFile(t *testing.T) {
 			if m.Poke("a", []byte(stored)); stored == "" {
 				m.Remove("a")
 			}
+
 			dir := t.TempDir()
+
 			err := mover.Download(t.Context(), "a", filepath.Join(dir, "a"), content, nil)
 			left, _ := os.ReadDir(dir)
 			if err == nil ||
@@ -149,19 +159,24 @@ func TestMover_RefusesAnUploadThatIsNotTheFile(t *testing.T) {
 		if _, err := mover.Upload(t.Context(), file+".none", "a", nil); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("no file: %v", err)
 		}
+
 		before := func(op storetest.Op, do func()) {
 			m.SetFaults(storetest.Faults{Before: func(o storetest.Op, _ string) error {
 				if o == op {
 					do()
 				}
+
 				return nil
 			}})
 		}
 		before(storetest.OpStat, func() { m.Poke("a", []byte("led")) })
+
 		if _, err := mover.Upload(t.Context(), file, "a", nil); store.ReasonOf(err) != store.ReasonDamaged {
 			t.Errorf("the store lost bytes: %v", err)
 		}
+
 		before(storetest.OpUpload, func() { _ = os.WriteFile(file, []byte("a longer ledger"), 0o600) })
+
 		if _, err := mover.Upload(t.Context(), file, "a", nil); err == nil ||
 			!strings.Contains(err.Error(), "changed during") {
 			t.Errorf("the file grew: %v", err)
@@ -171,6 +186,7 @@ func TestMover_RefusesAnUploadThatIsNotTheFile(t *testing.T) {
 
 func TestChild_ServesManyFilesWithOneProcessAndExitsWhenIdle(t *testing.T) {
 	c, f := newChild(t, storetest.New())
+
 	file := fileOf(t, []byte("log"))
 	var wg sync.WaitGroup
 	for range 4 {
@@ -182,15 +198,20 @@ func TestChild_ServesManyFilesWithOneProcessAndExitsWhenIdle(t *testing.T) {
 			}
 		})
 	}
+
 	wg.Wait()
+
 	if f.started.Load() != 1 || f.opened.Load() != 1 {
 		t.Errorf("%d processes opened the store %d times", f.started.Load(), f.opened.Load())
 	}
+
 	c.idle = time.Millisecond
+
 	_, err := c.For(backup.Location{}, backup.Credentials{SecretAccessKey: "wrong"}).Upload(t.Context(), file, "a", nil)
 	if store.ReasonOf(err) != store.ReasonKey || store.RemedyOf(err) != "correct it" {
 		t.Errorf("other credentials: %v", err)
 	}
+
 	<-f.exited
 	_, err = anyStore(c).Upload(t.Context(), file, "a", nil)
 	must(t, err)
@@ -208,6 +229,7 @@ func (h hanging) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 		<-ctx.Done()
 		close(h.ended)
 	}
+
 	return h.Memory.Upload(ctx, key, from, size, progress)
 }
 
@@ -247,10 +269,13 @@ func TestChild_EndsATransfer(t *testing.T) {
 				<-s.began
 				c.end(child, f, cancel)
 			}()
+
 			if _, err := anyStore(child).Upload(ctx, file, "hang", nil); err == nil || err.Error() != c.want {
 				t.Errorf("got %v", err)
 			}
+
 			<-s.ended
+
 			_, err := anyStore(child).Upload(t.Context(), file, "a", nil)
 			if (err == nil) != (c.processes > 0) || (err == nil && f.started.Load() != c.processes) {
 				t.Errorf("the next upload: %v, after %d starts", err, f.started.Load())
@@ -262,12 +287,14 @@ func TestChild_EndsATransfer(t *testing.T) {
 func TestChild_ReplacesASilentProcess(t *testing.T) {
 	c, f := newChild(t, storetest.New())
 	f.deaf.Store(true)
+
 	c.silence = 10 * time.Millisecond
 	file := fileOf(t, nil)
 	if _, err := anyStore(c).Upload(t.Context(), file, "a", nil); err == nil ||
 		!strings.Contains(err.Error(), "stopped responding") {
 		t.Errorf("got %v", err)
 	}
+
 	<-f.exited
 	c.silence = time.Hour
 	_, err := anyStore(c).Upload(t.Context(), file, "a", nil)
@@ -280,10 +307,13 @@ func inherit(f *os.File) *os.File {
 	if err != nil {
 		panic(err)
 	}
+
 	var fd int
 	_ = raw.Control(func(old uintptr) { fd, err = syscall.Dup(int(old)) })
+
 	if err != nil {
 		panic(err)
 	}
+
 	return os.NewFile(uintptr(fd), f.Name())
 }

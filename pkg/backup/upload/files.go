@@ -41,19 +41,24 @@ func Choose(paths []string) (Choice, error) {
 		if err != nil {
 			return Choice{}, err
 		}
+
 		found = append(found, below...)
 	}
+
 	slices.Sort(found)
+
 	found = slices.Compact(found)
 	if len(found) > MostFiles {
 		return Choice{}, fmt.Errorf("expected at most %d files, got %d", MostFiles, len(found))
 	}
+
 	var c Choice
 	for _, path := range found {
 		if err := c.add(path); err != nil {
 			return Choice{}, err
 		}
 	}
+
 	return c, nil
 }
 
@@ -69,6 +74,7 @@ func filesAt(path string) (found []string, _ error) {
 			"%s is a pipe or a device, and an upload must be able to read it again; save it as a file", path,
 		)
 	}
+
 	entries, err := os.ReadDir(path)
 	for _, e := range entries {
 		name := strings.ToLower(e.Name())
@@ -78,16 +84,20 @@ func filesAt(path string) (found []string, _ error) {
 			}, name) {
 			continue
 		}
+
 		entry := filepath.Join(path, e.Name())
 		if info, err := os.Stat(entry); err == nil && !e.IsDir() && !info.Mode().IsRegular() {
 			continue
 		}
+
 		below, err := filesAt(entry)
 		if err != nil {
 			return nil, err
 		}
+
 		found = append(found, below...)
 	}
+
 	return found, err
 }
 
@@ -96,18 +106,23 @@ func (c *Choice) add(path string) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = f.Close() }()
+
 	info, err := f.Stat()
 	if err != nil {
 		return err
 	}
+
 	size := info.Size()
 	head := make([]byte, min(size, filekind.HeadBytes))
+
 	tail := make([]byte, min(size, filekind.TailBytes))
 	_, headErr := f.ReadAt(head, 0)
 	if _, err = f.ReadAt(tail, size-int64(len(tail))); errors.Join(headErr, err) != nil {
 		return fmt.Errorf("read %s: %w", path, errors.Join(headErr, err))
 	}
+
 	switch kind := filekind.Of(head); {
 	case kind.Problem() != "":
 		c.LeftOut = append(c.LeftOut, path+" "+kind.Problem())
@@ -122,6 +137,7 @@ func (c *Choice) add(path string) error {
 			head: sha256.Sum256(head),
 		})
 	}
+
 	return nil
 }
 
@@ -130,9 +146,11 @@ func (c *Choice) add(path string) error {
 func ID(files []Local, purpose string) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%q", purpose)
+
 	for _, f := range files {
 		fmt.Fprintf(h, " %d %x", f.Bytes, f.head)
 	}
+
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
@@ -152,8 +170,10 @@ func (l *Local) read(f *os.File, b []byte, offset int64) error {
 		(failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {
 		err = ErrChanged
 	}
+
 	if err != nil {
 		return &FileError{fmt.Errorf("cannot send %s: %w", l.Path, err)}
 	}
+
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 func TestChoose_TakesAFolderAsPeopleHaveIt(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
+
 	short := append([]byte("TAPE"), make([]byte, 999)...)
 	short[50], short[51] = 'T'^'P', 'A'^'E'
 	for name, content := range map[string]string{
@@ -28,21 +29,26 @@ func TestChoose_TakesAFolderAsPeopleHaveIt(t *testing.T) {
 			t.Fatal("cannot write " + name)
 		}
 	}
+
 	_ = os.Symlink(dir, filepath.Join(dir, "loop")) // needs a privilege on Windows
+
 	c, err := Choose([]string{dir + "/", filepath.Join(dir, "other.sqb")})
 	var names []string
 	for _, f := range c.Files {
 		names = append(names, f.Name)
 	}
+
 	if want := []string{"Größe [2] (copy).BAK", "no extension", "other.sqb"}; err != nil || !slices.Equal(names, want) {
 		t.Fatalf("chose %q, %v", names, err)
 	}
+
 	if len(c.LeftOut) != 1 ||
 		!strings.Contains(c.LeftOut[0], "readme.txt is a text file") ||
 		len(c.Damaged) != 1 ||
 		!strings.Contains(c.Damaged[0], "half.bak is cut short") {
 		t.Errorf("left out %q, damaged %q", c.LeftOut, c.Damaged)
 	}
+
 	if id := ID(c.Files, "a"); !ValidID(id) || id == ID(c.Files, "b") || id == ID(c.Files[1:], "a") {
 		t.Errorf("the ID %s does not tell uploads apart", id)
 	}

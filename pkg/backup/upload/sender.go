@@ -36,6 +36,7 @@ func (s *Sender) Bytes() (n int64) {
 	for _, f := range s.Files {
 		n += f.Bytes
 	}
+
 	return n
 }
 
@@ -54,28 +55,34 @@ func (s *Sender) run(ctx context.Context, exec Exec, owner string, until int64) 
 	for _, f := range s.Files {
 		q.Files = append(q.Files, f.File)
 	}
+
 	c := open(ctx, exec)
 	if err := json.NewEncoder(c).Encode(q); err != nil {
 		return c.wait(err)
 	}
+
 	var first Reply
 	select {
 	case first = <-c.first:
 	case <-c.ended:
 		return cmp.Or(c.err, errEnded)
 	}
+
 	from, err := s.compare(c, first.Held)
 	if err == nil {
 		err = s.write(c, from, until)
 	}
+
 	err = c.wait(err)
 	// The receiver has checked its later marks against the pieces.
 	for i, m := range from {
 		if later, ok := c.held[i]; ok && later != first.Held[i] {
 			m = later
 		}
+
 		s.known[i] = m
 	}
+
 	return err
 }
 
@@ -84,6 +91,7 @@ func (s *Sender) run(ctx context.Context, exec Exec, owner string, until int64) 
 func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
+
 	from := make([]Mark, len(s.Files))
 	found := int64(0)
 	for i := range s.Files {
@@ -91,6 +99,7 @@ func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 		if m.Received > held[i].Received {
 			m = Mark{}
 		}
+
 		m, err := s.pieces(i, m, min(held[i].Received, s.Files[i].Bytes), func(Mark, int) error {
 			_, err := io.WriteString(w, "\n")
 			return err
@@ -98,14 +107,17 @@ func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if m == held[i] {
 			from[i], found = m, found+m.Received
 		} else {
 			s.Restarted.Store(true)
 		}
 	}
+
 	s.Found.Store(found)
 	s.Reached.Store(found)
+
 	return from, nil
 }
 
@@ -114,9 +126,11 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 	for _, m := range from {
 		start.From = append(start.From, m.Received)
 	}
+
 	if err := json.NewEncoder(w).Encode(start); err != nil {
 		return err
 	}
+
 	for i := range s.Files {
 		_, err := s.pieces(i, from[i], min(until, s.Files[i].Bytes), func(after Mark, n int) error {
 			PieceHeader{
@@ -129,13 +143,16 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 			written, err := w.Write(s.buffer[:HeaderBytes+n])
 			s.Sent.Add(int64(max(written-HeaderBytes, 0)))
 			s.Reached.Add(int64(max(written-HeaderBytes, 0)))
+
 			return err
 		})
 		if err != nil {
 			return err
 		}
 	}
+
 	_, err := w.Write(make([]byte, HeaderBytes))
+
 	return err
 }
 
@@ -145,11 +162,14 @@ func (s *Sender) pieces(i int, m Mark, until int64, each func(after Mark, n int)
 	if m.Received >= until {
 		return m, nil
 	}
+
 	f, err := os.Open(s.Files[i].Path)
 	if err != nil {
 		return m, &FileError{err}
 	}
+
 	defer func() { _ = f.Close() }()
+
 	for m.Received < until && err == nil {
 		piece := s.buffer[HeaderBytes : HeaderBytes+min(until-m.Received, PieceBytes)]
 		if err = s.Files[i].read(f, piece, m.Received); err == nil {
@@ -157,5 +177,6 @@ func (s *Sender) pieces(i int, m Mark, until int64, each func(after Mark, n int)
 			err = each(m, len(piece))
 		}
 	}
+
 	return m, err
 }

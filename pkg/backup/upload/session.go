@@ -50,6 +50,7 @@ func open(ctx context.Context, exec Exec) *session {
 		_ = requests.Close()
 		stop(nil)
 	}()
+
 	return s
 }
 
@@ -57,6 +58,7 @@ func open(ctx context.Context, exec Exec) *session {
 func (s *session) listen(replies io.Reader) error {
 	silence := time.AfterFunc(Silence, func() { s.stop(errSilent) })
 	defer silence.Stop()
+
 	for d, first := json.NewDecoder(replies), true; ; first = false {
 		var r Reply
 		switch err := d.Decode(&r); {
@@ -71,7 +73,9 @@ func (s *session) listen(replies io.Reader) error {
 		case first:
 			s.first <- r
 		}
+
 		silence.Reset(Silence)
+
 		for i, m := range r.Held {
 			s.held[i] = m
 		}
@@ -84,9 +88,12 @@ func (s *session) wait(failure error) error {
 	if _, local := errors.AsType[*FileError](failure); local {
 		s.stop(failure)
 		<-s.ended
+
 		return failure
 	}
+
 	<-s.ended
+
 	return s.err
 }
 

@@ -25,10 +25,12 @@ func Between(least, most int, what string) cobra.PositionalArgs {
 	case least == 0:
 		expected = fmt.Sprintf("at most %d argument", most)
 	}
+
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) >= least && len(args) <= most {
 			return nil
 		}
+
 		return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "expected %s (%s), got %d",
 			expected, what, len(args))
 	}

@@ -26,5 +26,6 @@ func (o *once) Set(text string) error {
 	if o.flag.Changed && text != o.String() {
 		return fmt.Errorf("it takes one value, and already has %q", o.String())
 	}
+
 	return o.Value.Set(text)
 }

@@ -44,12 +44,15 @@ func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 	if err != nil || s.S3 == nil {
 		return s, err
 	}
+
 	if !a.given("endpoint") {
 		s.S3.Endpoint = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
 	}
+
 	if !a.given("region") {
 		s.S3.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	}
+
 	return s, checkS3(s.S3)
 }
 
@@ -57,6 +60,7 @@ func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 // store's errors through [Explain].
 func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken}
+
 	hint := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	caFile := cmp.Or(a.caFile, os.Getenv("AWS_CA_BUNDLE"))
 	if s.Azure != nil {
@@ -64,23 +68,29 @@ func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 		hint = "set " + backup.KeySASToken + "; for an S3 server, write --store s3://BUCKET --endpoint URL"
 		caFile = a.caFile
 	}
+
 	data := map[string][]byte{}
 	for _, key := range keys {
 		if value := os.Getenv(key); value != "" {
 			data[key] = []byte(value)
 		}
 	}
+
 	if len(data) == 0 {
 		return nil, exit.Errorf(exit.Forbidden, hint, "cannot open %s: the environment has no keys for it", URL(s))
 	}
+
 	credentials, err := store.CredentialsFromSecret(s.Location(), "the environment", data)
 	if err != nil {
 		return nil, exit.With(exit.Usage, hint, err)
 	}
+
 	if credentials.CA, err = readCA(caFile); err != nil {
 		return nil, err
 	}
+
 	opened, err := cloud.Open(s.Location(), credentials)
+
 	return opened, Explain(err)
 }
 
@@ -88,11 +98,14 @@ func readCA(file string) (string, error) {
 	if file == "" {
 		return "", nil
 	}
+
 	pem, err := os.ReadFile(file)
 	if err != nil {
 		return "", exit.With(exit.Usage, "check --ca-file and AWS_CA_BUNDLE",
 			fmt.Errorf("cannot read the CA certificate: %w", err))
 	}
+
 	ca, err := store.ReadCA("the file "+file, string(pem))
+
 	return ca, Explain(err)
 }

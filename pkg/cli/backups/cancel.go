@@ -11,6 +11,7 @@ func CancelRestoreCommand(self cmdline.Program, d *v1alpha1.SQLServerDatabase) s
 	if !d.Status.Found {
 		return self.Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace)
 	}
+
 	return self.Kubectl(`patch sqldb %s -n %s --type merge -p '{"spec":{"restoreFrom":null}}'`, d.Name, d.Namespace)
 }
 

@@ -25,5 +25,6 @@ func ListCommand(self cmdline.Program, s *v1alpha1.StoreSpec, archive string) st
 	if archive != "" {
 		args = append(args, archive)
 	}
+
 	return cmdline.Program{Name: self.Name}.Command("backup list", args...)
 }

@@ -27,18 +27,22 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 	if given("encrypt-backups") && s.Backup.Managed() {
 		s.Backup.Encryption = f.encrypt
 	}
+
 	if given("encrypt-databases") {
 		for i, name := range f.encrypted {
 			f.encrypted[i] = strings.TrimSpace(name)
 		}
+
 		e.Databases = slices.DeleteFunc(
 			slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" },
 		)
 	}
+
 	s.Encryption = e
 	if !s.Encrypts() || (len(e.Databases) == 0 && e.CertificateSecretRef == nil) {
 		s.Encryption = nil
 	}
+
 	switch {
 	case (f.encrypt || s.Encrypts()) && ag.EditionOf(string(s.Edition), "").Small:
 		return usage("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
@@ -50,6 +54,7 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 		return usage("name a store with --backup-store, or declare no TDE with --encrypt-databases=",
 			"TDE needs a backup store: its certificate must have a copy outside the cluster")
 	}
+
 	return nil
 }
 
@@ -71,16 +76,20 @@ func KeyWait(
 	if !s.Encrypts() || !cluster.HasRecoveryKey(s.Backup) {
 		return "", true
 	}
+
 	if c != nil {
 		saved, err := cluster.RecoveryKeySaved(ctx, c, key.Namespace, key.Name)
 		known = client.IgnoreNotFound(err) == nil
+
 		if saved {
 			return "", true
 		}
 	}
+
 	if newArchive && s.Backup.Encrypts() {
 		return "NO BACKUPS are taken until the recovery key is saved outside the cluster", known
 	}
+
 	return "encryption begins only when the recovery key is saved outside the cluster", known
 }
 
@@ -104,16 +113,20 @@ func FollowEncryption(
 ) error {
 	began := c.Factory.Clock().Now()
 	r.Result = change.ResultRunning
+
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		now := Encrypted(s)
 		r.Reason = now.Reason
 		r.Message = now.Message
+
 		if !c.Wait {
 			t.Done("the operator continues in the background; to watch: %s", c.Command("status", c.Name, "-w"))
 			return true, nil
 		}
+
 		status := cmp.Or(s.Status().Encryption, &v1alpha1.EncryptionStatus{})
 		kept := old != "" && old == status.Certificate
+
 		rotating := old != ""
 		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < rejudged
 		switch {
@@ -126,11 +139,13 @@ func FollowEncryption(
 		case now.Status == metav1.ConditionTrue:
 			r.Result = change.ResultDone
 			t.Done("%s", now.Message)
+
 			return true, nil
 		case rotating && !kept && status.CertificateUse == v1alpha1.CertificateUseComplete:
 			r.Result = change.ResultDone
 			t.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
 			t.Warn("%s", now.Message)
+
 			return true, nil
 		case rotating && status.CertificateUse != "":
 			t.Step("%s", now.Message)
@@ -141,6 +156,7 @@ func FollowEncryption(
 		default:
 			t.Step("%s", now.Message)
 		}
+
 		return false, nil
 	})
 }

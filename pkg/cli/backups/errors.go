@@ -33,6 +33,7 @@ func Explain(err error) error {
 	if _, coded := errors.AsType[*exit.Error](err); coded || !errors.As(err, &failure) {
 		return err
 	}
+
 	code := exit.Unexpected
 	switch failure.Reason {
 	case store.ReasonInvalid:
@@ -45,5 +46,6 @@ func Explain(err error) error {
 		code = exit.Refused
 	default:
 	}
+
 	return exit.With(code, asFlags.Replace(failure.Remedy), err)
 }

@@ -14,15 +14,18 @@ import (
 
 func asJSON(t *testing.T, v any) string {
 	t.Helper()
+
 	b, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return string(b)
 }
 
 func TestParseURL(t *testing.T) {
 	t.Parallel()
+
 	for url, want := range map[string]string{
 		"s3://sql":          `{"s3":{"bucket":"sql"}}`,
 		"s3://sql/prod/eu/": `{"s3":{"bucket":"sql","prefix":"prod/eu"}}`,
@@ -35,6 +38,7 @@ func TestParseURL(t *testing.T) {
 			t.Errorf("%s: got %s, %v", url, asJSON(t, s), err)
 		}
 	}
+
 	for url, want := range map[string]string{
 		"sql/prod":                           "not a URL",
 		"gs://sql":                           "unknown kind of store",
@@ -62,6 +66,7 @@ func FuzzParseURL_ReadsWhatURLWrites(f *testing.F) {
 		if err != nil {
 			return
 		}
+
 		if again, err := backups.ParseURL(backups.URL(s)); err != nil || backups.URL(again) != backups.URL(s) {
 			t.Errorf("%q is written as %q, which gives %q, %v", text, backups.URL(s), backups.URL(again), err)
 		}
@@ -70,6 +75,7 @@ func FuzzParseURL_ReadsWhatURLWrites(f *testing.F) {
 
 func TestPolicyFlags(t *testing.T) {
 	t.Parallel()
+
 	const (
 		keys    = `"credentialsSecretRef":{"name":"keys"}`
 		own     = `"store":{"s3":{"bucket":"sql","endpoint":"https://s3.example.com",` + keys + `}}`
@@ -166,14 +172,17 @@ func TestPolicyFlags(t *testing.T) {
 		var flags backups.PolicyFlags
 		cmd := &cobra.Command{}
 		flags.AddTo(cmd)
+
 		var args []string
 		for f := range strings.FieldsSeq(c.flags) {
 			args = append(args, "--backup-"+f)
 		}
+
 		var was *v1alpha1.BackupSpec
 		if err := cmd.ParseFlags(args); err != nil || json.Unmarshal([]byte(c.was), &was) != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+
 		got, err := flags.Apply("demo", was)
 		switch {
 		case asJSON(t, was) != c.was:

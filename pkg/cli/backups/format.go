@@ -17,5 +17,6 @@ func Printable(name string) string {
 	if strings.ContainsFunc(name, iostreams.IsControl) {
 		return strconv.Quote(name)
 	}
+
 	return name
 }

@@ -82,6 +82,7 @@ func (f *PolicyFlags) givenNames() []string {
 			names = append(names, x.Name)
 		}
 	})
+
 	return names
 }
 
@@ -96,17 +97,20 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 	if len(f.givenNames()) == 0 {
 		return to.DeepCopy(), nil
 	}
+
 	p := cmp.Or(to.DeepCopy(), &v1alpha1.BackupSpec{})
 	if f.store.given("exclude") {
 		p.ExcludedDatabases = slices.Compact(slices.Sorted(slices.Values(f.excluded)))
 		p.ExcludedDatabases = slices.DeleteFunc(p.ExcludedDatabases, func(name string) bool { return name == "" })
 	}
+
 	switch {
 	case f.store.given("mode"):
 		p.Mode = v1alpha1.BackupMode(f.mode)
 	case f.store.given("store") && p.Mode != v1alpha1.BackupManaged:
 		p.Mode = ""
 	}
+
 	switch p.Mode {
 	case "", v1alpha1.BackupManaged:
 	case v1alpha1.BackupExternal, v1alpha1.BackupDiscardLog:
@@ -114,13 +118,16 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 	default:
 		return nil, usage("use Managed, External or DiscardLog", "unknown backup mode %q", f.mode)
 	}
+
 	var err error
 	if p.Store, err = f.applyStore(server, p.Store); err != nil {
 		return nil, err
 	}
+
 	if err := f.applySchedules(p); err != nil {
 		return nil, err
 	}
+
 	return p, f.applyLimits(p)
 }
 
@@ -132,6 +139,7 @@ func (f *PolicyFlags) withoutStore(p *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec
 				"--%s has no effect with the backup mode %s", name, p.Mode)
 		}
 	}
+
 	// The operator reports every other setting as being without effect.
 	return &v1alpha1.BackupSpec{Mode: p.Mode, ExcludedDatabases: p.ExcludedDatabases}, nil
 }
@@ -141,6 +149,7 @@ func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alp
 	if err != nil {
 		return nil, err
 	}
+
 	secret, ca := refer(was)
 	moved := was != nil && was.Location().Host() != s.Location().Host()
 	switch {
@@ -156,13 +165,16 @@ func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alp
 		return nil, usage("add --backup-secret with the keys of the new store",
 			"the keys in Secret %s are for %s, not for %s", secret.Name, was.Location().Host(), s.Location().Host())
 	}
+
 	if f.store.given("ca-configmap") {
 		ca = nil
 		if name, key, _ := strings.Cut(f.ca, "/"); name != "" {
 			ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
 		}
 	}
+
 	setReferences(s, secret, ca)
+
 	return s, nil
 }
 
@@ -172,6 +184,7 @@ func refer(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMa
 	if ca != nil && ca.Key == v1alpha1.DefaultCAKey {
 		ca.Key = ""
 	}
+
 	return secret, ca
 }
 
@@ -186,12 +199,15 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 		if !f.store.given(x.flag) {
 			continue
 		}
+
 		if _, err := cron.Parse(x.text); err != nil {
 			return usage("write minute, hour, day, month and weekday in quotes, such as '0 1 * * 0', or Never",
 				"invalid --%s%s: %w", policyPrefix, x.flag, err)
 		}
+
 		*x.field = x.text
 	}
+
 	return nil
 }
 
@@ -206,14 +222,18 @@ func (f *PolicyFlags) applyLimits(p *v1alpha1.BackupSpec) error {
 		return usage("age-keygen -y FILE prints it",
 			"--backup-recovery-public-key must be a public key of age, which begins with age1")
 	}
+
 	if f.store.given("log-interval") {
 		p.LogIntervalSeconds = int32(f.interval / time.Second)
 	}
+
 	if f.store.given("retention-days") {
 		p.RetentionDays = f.retention
 	}
+
 	if f.store.given("recovery-public-key") {
 		p.RecoveryPublicKey = f.publicKey
 	}
+
 	return nil
 }

@@ -39,19 +39,23 @@ func CheckReferences(
 	if s == nil {
 		return nil, nil
 	}
+
 	r := references{client: c, self: self, namespace: namespace, location: s.Location()}
 	if Unencrypted(s) {
 		r.warn("backups travel to %s unencrypted, because its URL begins with http://", r.location.Host())
 	}
+
 	secret, ca := s.References()
 	if secret == nil {
 		r.warn("no Secret is named, so the pods must have a cloud identity for %s", r.location.Host())
 	} else if err := r.secret(ctx, secret.Name); err != nil {
 		return nil, err
 	}
+
 	if ca != nil {
 		err = r.certificate(ctx, ca.Name, ca.Key)
 	}
+
 	return r.warnings, err
 }
 
@@ -79,6 +83,7 @@ func (r *references) read(ctx context.Context, kind, name string, into client.Ob
 	case err != nil:
 		return false, fmt.Errorf("read %s %s: %w", kind, name, err)
 	}
+
 	return true, nil
 }
 
@@ -87,13 +92,16 @@ func (r *references) secret(ctx context.Context, name string) error {
 	if r.location.Azure != nil {
 		files = []string{backup.KeySASToken}
 	}
+
 	create := r.self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
 		advice.Quote(name), r.namespace, strings.Join(files, "=FILE --from-file="))
 	var s corev1.Secret
 	if ok, err := r.read(ctx, "Secret", name, &s, create); !ok {
 		return err
 	}
+
 	_, err := store.CredentialsFromSecret(r.location, "Secret "+name, s.Data)
+
 	return Explain(err)
 }
 
@@ -104,8 +112,10 @@ func (r *references) certificate(ctx context.Context, name, key string) error {
 	if ok, err := r.read(ctx, "ConfigMap", name, &m, create); !ok {
 		return err
 	}
+
 	origin := fmt.Sprintf("key %s of ConfigMap %s", key, name)
 	_, err := store.ReadCA(origin, cmp.Or(m.Data[key], string(m.BinaryData[key])))
+
 	return Explain(err)
 }
 
@@ -127,13 +137,16 @@ func OpenAsPods(ctx context.Context, c client.Reader, namespace string, s *v1alp
 	if keys == nil || c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: keys.Name}, &secret) != nil {
 		return new(Access).Open(s)
 	}
+
 	credentials, err := store.CredentialsFromSecret(s.Location(), "Secret "+keys.Name, secret.Data)
 	if err != nil {
 		return nil, err
 	}
+
 	var m corev1.ConfigMap
 	if ca != nil && c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: ca.Name}, &m) == nil {
 		credentials.CA = cmp.Or(m.Data[ca.Key], string(m.BinaryData[ca.Key]))
 	}
+
 	return cloud.Open(s.Location(), credentials)
 }

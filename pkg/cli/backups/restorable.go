@@ -35,11 +35,13 @@ func Restorable(b status.Backups, now time.Time) string {
 	case b.From != nil && b.From.After(*b.Until):
 		return "no moment is common to all databases yet; see backup list"
 	}
+
 	if b.From != nil {
 		if from := RoundUp(*b.From, time.Second); from.Before(b.Until.Truncate(time.Second)) {
 			return "restorable from " + humanize.Stamp(from, now.Location()) + " to " + MomentAgo(*b.Until, now)
 		}
 	}
+
 	return "restorable to " + LastMoment(b, now) + ago(*b.Until, now)
 }
 
@@ -48,6 +50,7 @@ func LastMoment(b status.Backups, now time.Time) string {
 	if b.From != nil && RoundUp(*b.From, time.Second).After(*b.Until) {
 		return humanize.ExactIn(*b.Until, now.Location())
 	}
+
 	return humanize.Stamp(*b.Until, now.Location())
 }
 

@@ -78,6 +78,7 @@ func (f *RestoreFlags) Given() (given bool) {
 	f.store.cmd.Flags().Visit(func(x *pflag.Flag) {
 		given = given || strings.HasPrefix(x.Name, "restore-") || strings.HasPrefix(x.Name, "recovery-key-")
 	})
+
 	return given
 }
 
@@ -93,9 +94,11 @@ func (f *RestoreFlags) ShareStore() error {
 	case mode == v1alpha1.BackupExternal || mode == v1alpha1.BackupDiscardLog:
 		return usage("leave one out", "--%s has no effect with the backup mode %s", SameStoreFlag, mode)
 	}
+
 	if _, err := f.store.Apply(nil); err != nil { // so that the error names the flag that was typed
 		return err
 	}
+
 	for _, name := range storeFlags {
 		switch own := policyFlag(name); {
 		case fl.Changed(own) && name != "secret": // the keys of the restore may only read
@@ -104,6 +107,7 @@ func (f *RestoreFlags) ShareStore() error {
 			_ = fl.Set(own, fl.Lookup("restore-"+name).Value.String()) // it takes any text
 		}
 	}
+
 	return nil
 }
 
@@ -112,12 +116,14 @@ func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
 	if !f.Given() {
 		return SetUp(self, server)
 	}
+
 	args := []string{server}
 	for _, name := range storeFlags {
 		if f.store.given(name) {
 			args = append(args, "--"+policyFlag(name), f.store.cmd.Flag("restore-"+name).Value.String())
 		}
 	}
+
 	return self.Command("backup configure", args...)
 }
 
@@ -127,10 +133,12 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	if !f.Given() {
 		return nil, nil
 	}
+
 	s, err := f.store.Apply(nil)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := cmp.Or(
 		f.check(server),
 		CheckNotEmpty(f.store.cmd, "restore-at"),
@@ -138,7 +146,9 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	); err != nil {
 		return nil, err
 	}
+
 	nameReferences(s, f.secret, f.ca)
+
 	from := &v1alpha1.ServerRestoreFrom{
 		Store:     *s,
 		Archive:   f.archive,
@@ -148,19 +158,24 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	if f.archive == "" {
 		from.Server = cmp.Or(f.server, server)
 	}
+
 	if f.store.given("jobs") {
 		from.Jobs = v1alpha1.RestoredJobs(f.jobs)
 	}
+
 	if f.keySecret != "" {
 		from.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: f.keySecret}
 	}
+
 	at, err := ParseTime("--restore-at", f.at, now)
 	if err == nil && at.At.After(now) {
 		err = usage("check the date and the time zone; leave the flag out for the latest moment",
 			"--restore-at %s is in the future", Exact(at.At))
 	}
+
 	at.Backup = f.backup
 	from.PointInTime = at.PointInTime()
+
 	return from, err
 }
 
@@ -188,5 +203,6 @@ func (f *RestoreFlags) check(server string) error {
 	case slices.Contains(f.databases, ""):
 		return usage("leave the flag out to restore all", "--restore-database must name a database")
 	}
+
 	return nil
 }

@@ -17,9 +17,11 @@ func RestoreSeconds(s *v1alpha1.RestoreTestStatus, database string) *int64 {
 			bytes += d.Bytes
 		}
 	}
+
 	if s.Rate == nil || bytes == 0 || s.Rate.Bytes <= min(bytes/2, 1<<30-1) {
 		return nil
 	}
+
 	return new(max(int64(float64(bytes)/float64(s.Rate.Bytes)*float64(s.Rate.Seconds)), 1))
 }
 
@@ -28,5 +30,6 @@ func RestoreTime(seconds *int64) string {
 	if seconds == nil {
 		return "restore time not known yet"
 	}
+
 	return "a restore takes about " + humanize.Seconds(*seconds) + " at the last test's speed"
 }

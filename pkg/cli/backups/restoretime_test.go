@@ -8,6 +8,7 @@ import (
 
 func TestRestoreSeconds_NeedsAMeasurementThatTells(t *testing.T) {
 	t.Parallel()
+
 	large := &v1alpha1.RestoreRate{Bytes: 10 << 30, Seconds: 100}
 	tiny := &v1alpha1.RestoreRate{Bytes: 16 << 20, Seconds: 2}
 	for _, c := range []struct {

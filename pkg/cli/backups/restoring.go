@@ -21,9 +21,11 @@ func RestoreProgress(r *v1alpha1.ServerRestoreStatus) string {
 			running = append(running, fmt.Sprintf("%s %d%%", Printable(d.Name), d.Percent))
 		}
 	}
+
 	if len(running) > 0 {
 		text += " · " + strings.Join(running, ", ")
 	}
+
 	return text
 }
 
@@ -33,5 +35,6 @@ func InZone(moment string, now time.Time) string {
 	if err != nil {
 		return moment
 	}
+
 	return humanize.Stamp(at, now.Location())
 }

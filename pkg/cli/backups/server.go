@@ -45,6 +45,7 @@ type Server struct {
 func OfServer(o client.Object) Server {
 	v := server.Of(o)
 	shown := v.Status()
+
 	g := v.Group
 	s := Server{
 		Object:             o,
@@ -61,6 +62,7 @@ func OfServer(o client.Object) Server {
 		s.Pods = v.ReplicaNames()
 		return s
 	}
+
 	for i, r := range g.Replicas() {
 		switch name := g.ReplicaName(i); {
 		case name == g.Status.PrimaryReplica:
@@ -69,6 +71,7 @@ func OfServer(o client.Object) Server {
 			s.Pods = append(s.Pods, name)
 		}
 	}
+
 	return s
 }
 
@@ -81,6 +84,7 @@ func Read(ctx context.Context, c *status.Collector, name string) (Server, error)
 	if err != nil {
 		return Server{}, err
 	}
+
 	return OfServer(server.View{Group: group, Instance: instance}.Object()), nil
 }
 
@@ -95,6 +99,7 @@ func Managed(c *change.Call) error {
 	if mode == v1alpha1.BackupManaged {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused, "set them up: "+SetUp(c.Factory.Program(), c.Name),
 		"the operator takes no backups of %s: its backup mode is %s", c.Name, mode)
 }
@@ -105,6 +110,7 @@ func Managers(c *change.Call) (*cluster.Managers, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return cluster.NewManagers(config)
 }
 
@@ -115,6 +121,7 @@ func Timeline(ctx context.Context, c *change.Call, database string) (backup.List
 	if err != nil {
 		return backup.Listing{}, err
 	}
+
 	return Of(c).Timeline(ctx, managers, c.Factory.Program(), database)
 }
 
@@ -132,13 +139,16 @@ func (s Server) Timeline(
 		if err == nil {
 			return t, nil
 		}
+
 		if i == 0 {
 			first = fmt.Errorf("%s: %w", pod, err)
 		}
+
 		if ctx.Err() != nil || errors.Is(err, cluster.ErrManagersForbidden) {
 			break
 		}
 	}
+
 	code := exit.Unexpected
 	hint := "read the store directly: " + ListCommand(self, s.Spec.Backup.Effective().Store, s.Status.Archive)
 	switch {
@@ -150,6 +160,7 @@ func (s Server) Timeline(
 		code = exit.Incompatible
 		hint = "older instance managers take no backups; to update them: " + self.Command("restart", s.GetName())
 	}
+
 	return backup.Listing{}, exit.With(code, hint, fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), first))
 }
 

@@ -34,11 +34,14 @@ func (f *SourceFlags) Store() (*v1alpha1.StoreSpec, error) {
 	if !f.store.Given() && f.secret == "" && f.ca == "" {
 		return nil, nil
 	}
+
 	s, err := f.store.Apply(nil)
 	if err != nil {
 		return nil, err
 	}
+
 	nameReferences(s, f.secret, f.ca)
+
 	return s, nil
 }
 
@@ -46,11 +49,14 @@ func (f *SourceFlags) Store() (*v1alpha1.StoreSpec, error) {
 func nameReferences(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
 	var secret *v1alpha1.SecretReference
 	var ca *v1alpha1.ConfigMapKeyReference
+
 	if secretFlag != "" {
 		secret = &v1alpha1.SecretReference{Name: secretFlag}
 	}
+
 	if name, key, _ := strings.Cut(caFlag, "/"); name != "" {
 		ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
 	}
+
 	setReferences(s, secret, ca)
 }

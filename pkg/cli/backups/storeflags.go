@@ -43,10 +43,12 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 			"the URL of a store must not contain ?, @ or #",
 		)
 	}
+
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
 		return nil, usage(urlForms, "the store is not a URL with a bucket or container")
 	}
+
 	path := strings.Trim(u.Path, "/")
 	switch {
 	case u.Scheme == "s3" && !bucketForm.MatchString(u.Host):
@@ -56,6 +58,7 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	case u.Scheme != "https" && u.Scheme != "http":
 		return nil, usage(urlForms, "unknown kind of store %q", u.Scheme)
 	}
+
 	account := u.Scheme + "://" + u.Host
 	if name, rest, _ := strings.Cut(path, "/"); name == emulatorAccount || net.ParseIP(u.Hostname()) != nil {
 		account = account + "/" + url.PathEscape(name)
@@ -63,10 +66,12 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	} else if !strings.Contains(u.Hostname(), ".blob.") {
 		return nil, usage(urlForms, "%s is not a host of Azure Blob Storage", u.Host)
 	}
+
 	container, prefix, _ := strings.Cut(path, "/")
 	if !containerForm.MatchString(container) {
 		return nil, usage(urlForms, "the URL %s names no container", text)
 	}
+
 	return &v1alpha1.StoreSpec{
 		Azure: &v1alpha1.AzureStoreSpec{ContainerURL: account + "/" + container, Prefix: prefix},
 	}, checkPrefix(prefix)
@@ -76,7 +81,9 @@ func checkPrefix(prefix string) error {
 	if !prefixForm.MatchString(prefix) {
 		return usage("use at most 64 letters, digits and / _ . -", "%q is not a valid prefix", prefix)
 	}
+
 	_, err := store.CleanPrefix(prefix)
+
 	return Explain(err)
 }
 
@@ -93,6 +100,7 @@ func URL(s *v1alpha1.StoreSpec) string {
 		base = s.Azure.ContainerURL
 		prefix = s.Azure.Prefix
 	}
+
 	return strings.TrimRight(strings.TrimRight(base, "/")+"/"+strings.Trim(prefix, "/"), "/")
 }
 
@@ -101,6 +109,7 @@ func Describe(s *v1alpha1.StoreSpec) string {
 	if s != nil && s.S3 != nil && s.S3.Endpoint != "" {
 		return URL(s) + " on " + s.Location().Host()
 	}
+
 	return URL(s)
 }
 
@@ -110,6 +119,7 @@ func Arguments(s *v1alpha1.StoreSpec) []string {
 	if s == nil || s.S3 == nil {
 		return args
 	}
+
 	for _, f := range [][]string{
 		{"--endpoint", s.S3.Endpoint},
 		{"--region", s.S3.Region},
@@ -119,6 +129,7 @@ func Arguments(s *v1alpha1.StoreSpec) []string {
 			args = append(args, f...)
 		}
 	}
+
 	return args
 }
 
@@ -180,6 +191,7 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 			s = named
 		}
 	}
+
 	switch {
 	case s == nil:
 		return nil, usage("add --"+f.prefix+f.urlFlag+" s3://BUCKET/PREFIX", "--%s is required", f.prefix+f.urlFlag)
@@ -190,6 +202,7 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 			"--%[1]sendpoint, --%[1]sregion and --%[1]saddressing-style are for S3, and the store is in Azure",
 			f.prefix)
 	}
+
 	return s, nil
 }
 
@@ -197,12 +210,15 @@ func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
 	if f.given("endpoint") {
 		s.Endpoint = f.endpoint
 	}
+
 	if f.given("region") {
 		s.Region = f.region
 	}
+
 	if f.given("addressing-style") {
 		s.AddressingStyle = f.style
 	}
+
 	return checkS3(s)
 }
 
@@ -214,9 +230,11 @@ func checkS3(s *v1alpha1.S3StoreSpec) error {
 	case !regionForm.MatchString(s.Region):
 		return usage("write it as us-east-1", "%q is not a region", s.Region)
 	}
+
 	switch s.AddressingStyle {
 	case "", "Auto", "Path", "VirtualHost":
 		return nil
 	}
+
 	return usage("use Auto, Path or VirtualHost", "unknown addressing style %q", s.AddressingStyle)
 }

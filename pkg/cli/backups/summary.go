@@ -16,6 +16,7 @@ func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 	if s == nil {
 		return nil
 	}
+
 	switch ok := s.LastSuccess; {
 	case s.LastFailure != nil:
 		rows = append(rows, "not proven: the restore test failed "+MomentAgo(s.LastFailure.CompletedAt.Time, now))
@@ -25,6 +26,7 @@ func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 	default:
 		rows = append(rows, "not proven by a restore test yet")
 	}
+
 	rows = append(rows, RestoreTime(RestoreSeconds(s, "")))
 	switch {
 	case s.Current != nil:
@@ -37,6 +39,7 @@ func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 		rows = append(rows,
 			"restore test skipped "+MomentAgo(s.Last.CompletedAt.Time, now)+": "+Printable(s.Last.Message))
 	}
+
 	return append(rows, Unproven(s.Proofs())...)
 }
 
@@ -46,10 +49,12 @@ func ProblemText(p status.BackupProblem, now time.Time) string {
 	if p.Database != "" && !strings.Contains(text, p.Database) {
 		text = p.Database + ": " + text
 	}
+
 	text = Printable(text)
 	if p.Since != nil {
 		text += " · for " + humanize.Age(now.Sub(*p.Since))
 	}
+
 	return text
 }
 
@@ -57,15 +62,18 @@ func ProblemText(p status.BackupProblem, now time.Time) string {
 func Effect(p status.BackupProblem, writable bool, now time.Time) string {
 	writes := ""
 	log := ""
+
 	if writable && p.Severity == backup.SeverityFailing {
 		writes = "writes continue"
 	}
+
 	if p.LogPercent != nil {
 		log = fmt.Sprintf("the transaction log is %d%% full", *p.LogPercent)
 		if p.LogFullAt != nil {
 			log += " and lasts about " + humanize.Age(p.LogFullAt.Sub(now))
 		}
 	}
+
 	return Clauses(writes, log)
 }
 
@@ -74,5 +82,6 @@ func Clauses(first, second string) string {
 	if first == "" || second == "" {
 		return first + second
 	}
+
 	return first + "; " + second
 }

@@ -42,14 +42,17 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	if text == "" || text == "latest" || text == "now" {
 		return Time{}, nil
 	}
+
 	if age, relative := strings.CutSuffix(text, " ago"); relative {
 		d, ok := parseAge(age)
 		if !ok {
 			return Time{}, exit.Errorf(exit.Usage, "write '90s ago', '10m ago', '1h30m ago' or '2d ago'",
 				"%s must have a positive duration before ago, got %q", flag, text)
 		}
+
 		return Time{At: now.Add(-d).Truncate(time.Millisecond)}, nil
 	}
+
 	switch at, zoned := parseClock(text, now); {
 	case at.Year() <= 1:
 		return Time{}, exit.Errorf(exit.Usage, timeForms, "%s must %s, got %q", flag, brokenRule(text), text)
@@ -71,6 +74,7 @@ func brokenRule(text string) string {
 			return r[1]
 		}
 	}
+
 	return "be a date with a time"
 }
 
@@ -80,6 +84,7 @@ func CheckNotEmpty(cmd *cobra.Command, flag string) error {
 	if f := cmd.Flags().Lookup(flag); f.Changed && strings.TrimSpace(f.Value.String()) == "" {
 		return exit.Errorf(exit.Usage, timeForms+"; for the latest moment, write latest", "--%s is empty", flag)
 	}
+
 	return nil
 }
 
@@ -90,11 +95,13 @@ func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
 	if !f.Changed {
 		return nil
 	}
+
 	for _, other := range others {
 		if cmd.Flags().Changed(other) {
 			return usage("leave one out", "--%s must not be combined with --%s", flag, other)
 		}
 	}
+
 	return exit.With(exit.Usage, "correct --"+flag+"; backup list shows the names", backup.CheckName(f.Value.String()))
 }
 
@@ -105,10 +112,12 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	if m == nil {
 		return time.Time{}, false
 	}
+
 	date := m[1]
 	clock := m[2]
 	seconds := cmp.Or(m[3], ":00")
 	hours := m[5]
+
 	minutes := cmp.Or(m[6], "00")
 	zone := time.UTC
 	if hours != "" {
@@ -116,20 +125,25 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 		if err != nil {
 			return time.Time{}, false
 		}
+
 		_, east := offset.Zone()
 		zone = time.FixedZone("", east)
 	}
+
 	zoned = m[4] != ""
 	if zoned {
 		now = now.In(zone)
 	}
+
 	// zero if invalid
 	at, _ = time.ParseInLocation(time.DateTime, cmp.Or(date, now.Format(time.DateOnly))+" "+clock+seconds, zone)
+
 	return at.Truncate(time.Millisecond), zoned
 }
 
 func parseAge(text string) (time.Duration, bool) {
 	text = ageUnit.ReplaceAllStringFunc(text, func(unit string) string { return strings.TrimSpace(unit)[:1] })
+
 	text = spaceAfterUnit.ReplaceAllString(text, "$1")
 	var whole time.Duration
 	if days, rest, has := strings.Cut(text, "d"); has {
@@ -137,12 +151,15 @@ func parseAge(text string) (time.Duration, bool) {
 		if err != nil {
 			return 0, false
 		}
+
 		whole, text = time.Duration(n)*24*time.Hour, rest
 		if rest == "" { //nolint:gosec // 15 bits
 			return whole, whole > 0
 		}
 	}
+
 	d, err := time.ParseDuration(text)
+
 	return whole + d, err == nil && d > 0 && d < math.MaxInt64-whole
 }
 
@@ -170,6 +187,7 @@ func readings(wall time.Time, zone *time.Location) (all []time.Time) {
 			all = append(all, at)
 		}
 	}
+
 	return all
 }
 
@@ -180,12 +198,14 @@ func (m Time) Elsewhere(zone string) time.Time {
 	if m.wall.IsZero() || err != nil {
 		return time.Time{}
 	}
+
 	w := m.wall
 	if at := time.Date(
 		w.Year(), w.Month(), w.Day(), w.Hour(), w.Minute(), w.Second(), w.Nanosecond(), there,
 	); !at.Equal(m.At) {
 		return at
 	}
+
 	return time.Time{}
 }
 
@@ -194,9 +214,11 @@ func (m Time) PointInTime() string {
 	if m.Backup != "" {
 		return backup.NamePrefix + m.Backup
 	}
+
 	if m.At.IsZero() {
 		return ""
 	}
+
 	return Exact(m.At.UTC())
 }
 

@@ -12,15 +12,18 @@ import (
 
 func berlin(t testing.TB) time.Time {
 	t.Helper()
+
 	zone, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return time.Date(2026, 12, 17, 15, 30, 0, 0, zone)
 }
 
 func TestParseTime(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		"": "", "latest": "",
 		"2026-12-17 14:00":          "2026-12-17T13:00:00Z",
@@ -45,6 +48,7 @@ func TestParseTime(t *testing.T) {
 			t.Errorf("%q: got %q, %v; want %q", text, m.PointInTime(), err, want)
 		}
 	}
+
 	for text, want := range map[string]string{
 		"2026-10-25 02:30":     "occurs twice",
 		"2026-03-29 02:30":     "does not exist",
@@ -74,6 +78,7 @@ func TestParseTime(t *testing.T) {
 
 func TestMoment_Elsewhere(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range []struct {
 		text, zone string
 		differs    bool
@@ -94,12 +99,14 @@ func FuzzParseTime(f *testing.F) {
 	for _, seed := range []string{"2026-12-17 14:00", "14:00:01.5", "3d4h ago", "2026-12-17T14:00:00+01:00"} {
 		f.Add(seed)
 	}
+
 	now := berlin(f)
 	f.Fuzz(func(t *testing.T, text string) {
 		m, err := ParseTime("--at", text, now)
 		if year := m.At.UTC().Year(); err != nil || year < 2 || year > 9999 {
 			return
 		}
+
 		if again, err := ParseTime("--at", m.PointInTime(), now); err != nil || !again.At.Equal(m.At) {
 			t.Errorf("%q is %s, and that is %s, %v", text, m.At, again.At, err)
 		}
@@ -109,6 +116,7 @@ func FuzzParseTime(f *testing.F) {
 func TestParseTime_AcceptsEveryPrintedMoment(t *testing.T) {
 	t.Parallel()
 	now := berlin(t)
+
 	at := time.Date(2026, 10, 25, 1, 30, 0, 0, time.UTC) // Berlin's clocks show this time twice
 	fine := at.Add(250 * time.Millisecond)
 	for text, want := range map[string]time.Time{

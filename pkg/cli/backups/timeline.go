@@ -20,15 +20,18 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 		if w.Abandoned {
 			continue
 		}
+
 		if !last.Until.IsZero() &&
 			w.From.After(last.Until) &&
 			(!single(w) || (!single(last) && lastLog.After(last.Until))) {
 			holes = append(holes, backup.Window{From: last.Until, Until: w.From})
 		}
+
 		if w.Until.After(last.Until) {
 			last = w
 		}
 	}
+
 	return holes
 }
 
@@ -42,6 +45,7 @@ func WindowText(w backup.Window, zone *time.Location) string {
 	if single(w) {
 		return humanize.ExactIn(w.From, zone) + " only"
 	}
+
 	return humanize.ExactIn(w.From, zone) + " to " + humanize.ExactIn(w.Until, zone)
 }
 
@@ -55,6 +59,7 @@ func printed(w backup.Window) backup.Window {
 	if from := RoundUp(w.From, time.Second); !from.After(w.Until) {
 		return backup.Window{From: from, Until: w.Until.Truncate(time.Second)}
 	}
+
 	return backup.Window{From: w.Until, Until: w.Until}
 }
 
@@ -63,6 +68,7 @@ func HoleLength(h backup.Window) string {
 	if d := h.Until.Sub(h.From); d >= time.Second {
 		return humanize.Age(d)
 	}
+
 	return "under 1s"
 }
 
@@ -73,6 +79,7 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 		text string
 	}
 	zone := now.Location()
+
 	var lines []line
 	newest := -1
 	for i, w := range windows {
@@ -81,19 +88,24 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 				at:   w.From,
 				text: "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)",
 			})
+
 			continue
 		}
+
 		lines = append(lines, line{at: w.From, text: "restorable  " + WindowText(w, zone)})
 		if newest < 0 || w.Until.After(windows[newest].Until) {
 			newest = i
 		}
 	}
+
 	if newest < 0 && len(lines) == 0 {
 		return []string{"cannot be restored: the store has no full backup that can be used"}
 	}
+
 	if newest >= 0 {
 		lines[newest].text += " (" + humanize.Age(now.Sub(windows[newest].Until)) + " ago)"
 	}
+
 	for _, h := range Holes(windows, lastLog) {
 		from := h.From
 		until := h.Until
@@ -101,19 +113,24 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 			if w.Until.Equal(h.From) {
 				from = printed(w).Until
 			}
+
 			if w.From.Equal(h.Until) {
 				until = printed(w).From
 			}
 		}
+
 		text := fmt.Sprintf("HOLE        %s to %s (%s)",
 			humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(h))
 		lines = append(lines, line{at: h.From, text: text})
 	}
+
 	slices.SortStableFunc(lines, func(a, b line) int { return a.at.Compare(b.at) })
+
 	out := make([]string, len(lines))
 	for i, l := range lines {
 		out[i] = l.text
 	}
+
 	return out
 }
 
@@ -128,6 +145,7 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 	cells := slices.Repeat([]string{"·"}, width)
 	span := float64(max(until.Sub(from), 1))
 	cell := func(t time.Time) int { return min(max(int(float64(t.Sub(from))/span*float64(width)), 0), width-1) }
+
 	paint := func(w backup.Window, sign string) {
 		for i := cell(w.From); i <= cell(w.Until); i++ {
 			cells[i] = sign
@@ -142,8 +160,10 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 			paint(w, "█")
 		}
 	}
+
 	for _, h := range Holes(windows, lastLog) {
 		paint(h, "░")
 	}
+
 	return strings.Join(cells, "")
 }

@@ -27,6 +27,7 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 		lost,
 		window(5*time.Hour+time.Minute, 9*time.Hour+900*time.Millisecond),
 	}
+
 	now := midnight.Add(10 * time.Hour).In(time.FixedZone("CET", 3600))
 	want := []string{
 		"restorable  2026-12-17T03:00:01+01:00 to 2026-12-17T06:00:00+01:00",
@@ -37,11 +38,13 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 	if diff := cmp.Diff(want, backups.WindowLines(windows, time.Time{}, now)); diff != "" {
 		t.Error(diff)
 	}
+
 	if got := backups.Bar(
 		windows, time.Time{}, midnight, midnight.Add(12*time.Hour-time.Second), 12,
 	); got != "··███░████··" {
 		t.Errorf("got %s", got)
 	}
+
 	if got := humanize.Zone(now); got != "CET (UTC+01:00)" {
 		t.Errorf("got %s", got)
 	}
@@ -50,11 +53,13 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 func TestWindows_OfSingleBackupsHaveNoHoles(t *testing.T) {
 	t.Parallel()
 	windows := []backup.Window{window(time.Hour, time.Hour), window(3*time.Hour, 3*time.Hour)}
+
 	now := midnight.Add(4 * time.Hour)
 	want := []string{"restorable  2026-12-17T01:00:00Z only", "restorable  2026-12-17T03:00:00Z only (1h ago)"}
 	if diff := cmp.Diff(want, backups.WindowLines(windows, time.Time{}, now)); diff != "" {
 		t.Error(diff)
 	}
+
 	if got := backups.Bar(windows, time.Time{}, midnight, now, 4); got != "·|·|" {
 		t.Errorf("got %s", got)
 	}
@@ -63,6 +68,7 @@ func TestWindows_OfSingleBackupsHaveNoHoles(t *testing.T) {
 func TestWindows_ABackupAfterTheNewestLogLeavesNoHole(t *testing.T) {
 	t.Parallel()
 	first := time.Hour + 300*time.Millisecond
+
 	windows := []backup.Window{window(first, first), window(2*time.Hour, 3*time.Hour), window(4*time.Hour, 4*time.Hour)}
 	want := []string{
 		"restorable  2026-12-17T01:00:00.3Z only",
@@ -74,6 +80,7 @@ func TestWindows_ABackupAfterTheNewestLogLeavesNoHole(t *testing.T) {
 		backups.WindowLines(windows, midnight.Add(3*time.Hour), midnight.Add(5*time.Hour))); diff != "" {
 		t.Error(diff)
 	}
+
 	if holes := backups.Holes(windows, midnight.Add(210*time.Minute)); len(holes) != 2 {
 		t.Errorf("with a later log that cannot be restored, the holes are %v", holes)
 	}
@@ -81,6 +88,7 @@ func TestWindows_ABackupAfterTheNewestLogLeavesNoHole(t *testing.T) {
 
 func TestPrintable_QuotesOnlyWhatATerminalActsOn(t *testing.T) {
 	t.Parallel()
+
 	for name, want := range map[string]string{"a]'b/📦": "a]'b/📦", "a\x1b[2J\n": `"a\x1b[2J\n"`} {
 		if got := backups.Printable(name); got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -90,6 +98,7 @@ func TestPrintable_QuotesOnlyWhatATerminalActsOn(t *testing.T) {
 
 func TestRestorable_NamesOnlyMomentsThatAllDatabasesReach(t *testing.T) {
 	t.Parallel()
+
 	const ms = time.Millisecond
 	for want, w := range map[string]backup.Window{
 		"no moment is common to all databases yet; see backup list": window(time.Minute, 0),

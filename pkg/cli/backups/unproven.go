@@ -11,6 +11,7 @@ import (
 // Unproven returns a few lines about the databases that the restore tests leave out, or have not reached yet.
 func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
 	const most = 3
+
 	var later []string
 	omitted := 0
 	for _, d := range databases {
@@ -26,12 +27,15 @@ func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
 			lines = append(lines, name+": no longer tested: "+d.Omitted)
 		}
 	}
+
 	if omitted > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more that the tests leave out", omitted))
 	}
+
 	later = humanize.First(later, most)
 	if len(later) > 0 {
 		lines = append(lines, "not proven yet: "+strings.Join(later, ", "))
 	}
+
 	return lines
 }

@@ -14,6 +14,7 @@ import (
 
 func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		group          func(*v1alpha1.SQLServerAvailabilityGroup)
 		more, to, says string
@@ -62,6 +63,7 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, g)
 			operator(t, a)
+
 			got := quiet(
 				t, a, "failover", "sales", "--to", c.to, "--allow-data-loss=unlimited", "--yes", "--confirm=sales",
 			)

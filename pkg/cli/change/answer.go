@@ -30,15 +30,18 @@ func (c *Call) FollowRequest(
 				"remove the request: "+c.Command("cancel", q.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
 				"the operator is too old for requests of the kind %s", q.Kind)
 		}
+
 		if last == nil || last.Result == v1alpha1.RequestRunning {
 			if err := c.withdrawn(q, server.Request(s.Object())); err != nil {
 				return true, err
 			}
 		}
+
 		if last == nil {
 			t.Step(unseen+"accept request %s", q.ID)
 			return false, nil
 		}
+
 		return look(*last)
 	})
 }
@@ -54,6 +57,7 @@ func (c *Call) withdrawn(q, now *v1alpha1.Request) error {
 			"the %s %s was replaced by a %s requested by %s (%s)",
 			q.Kind, q.ID, now.Kind, cmp.Or(now.By, "an unknown user"), now.ID)
 	}
+
 	return nil
 }
 
@@ -63,7 +67,9 @@ func unknownKind(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus, conditio
 	if last != nil {
 		return last.Result == v1alpha1.RequestRefused && last.Reason == v1alpha1.ReasonInvalidAnnotation
 	}
+
 	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
+
 	return configured != nil &&
 		configured.Status == metav1.ConditionFalse &&
 		strings.Contains(configured.Message, fmt.Sprintf("%q", q.Kind)) &&

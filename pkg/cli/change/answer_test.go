@@ -17,14 +17,17 @@ func TestAnOperatorThatDoesNotKnowTheKindIsRecognized(t *testing.T) {
 	refused := func(reason string) *v1alpha1.LastRequestStatus {
 		return &v1alpha1.LastRequestStatus{ID: "b1", Result: v1alpha1.RequestRefused, Reason: reason}
 	}
+
 	if !unknownKind(q, nil, configured(
 		`annotation kubectl-mssql.io/request has a request of the kind "backup", which this operator does not support`,
 	)) {
 		t.Error("the answer for a group is not recognized")
 	}
+
 	if !unknownKind(q, refused(v1alpha1.ReasonInvalidAnnotation), nil) {
 		t.Error("the answer for an instance is not recognized")
 	}
+
 	if unknownKind(q, nil, configured(`Secret "backup" does not exist`)) ||
 		unknownKind(q, refused(v1alpha1.ReasonBackupsNotManaged), nil) {
 		t.Error("another problem is taken for an old operator")

@@ -11,6 +11,7 @@ func (c *Call) Apply(r *Result, p *Plan, would string, write func() error) (appl
 	if err := c.askUnlessDry(p); err != nil {
 		return false, err
 	}
+
 	return c.writeOrShow(r, p, would, write)
 }
 
@@ -32,14 +33,17 @@ func (c *Call) Send(
 	if err := c.askUnlessDry(p); err != nil {
 		return nil, err
 	}
+
 	q := build()
 	sent, err := c.writeOrShow(r, p, q.String(), func() error { return write(q) })
 	if sent {
 		return &q, nil
 	}
+
 	if err == nil {
 		r.Request = q
 	}
+
 	return nil, err
 }
 
@@ -47,6 +51,7 @@ func (c *Call) askUnlessDry(p *Plan) error {
 	if c.Dry() {
 		return nil
 	}
+
 	return c.Ask(p)
 }
 
@@ -56,8 +61,10 @@ func (c *Call) writeOrShow(r *Result, p *Plan, would string, write func() error)
 			return false, err
 		}
 	}
+
 	if c.Dry() {
 		c.ShowDryRun(p, r, would)
 	}
+
 	return !c.Dry(), nil
 }

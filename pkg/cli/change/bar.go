@@ -12,6 +12,7 @@ const barWidth = 20
 func (t *Trail) Bar(percent int) string {
 	percent = min(max(percent, 0), 100)
 	filled := percent * barWidth / 100
+
 	return t.call.Streams.Plain(fmt.Sprintf(
 		"%s%s %d%%", strings.Repeat("█", filled), strings.Repeat("░", barWidth-filled), percent,
 	))

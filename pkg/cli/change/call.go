@@ -80,10 +80,12 @@ func (f *Flags) Validate() error {
 		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
 			"--dry-run must be client or server, got %q", f.DryRun)
 	}
+
 	if f.Timeout < 0 {
 		return exit.Errorf(exit.Usage, "use 0 to wait without a limit",
 			"--timeout must not be negative, got %s", f.Timeout)
 	}
+
 	return f.Output.Validate()
 }
 
@@ -118,11 +120,14 @@ func (c *Call) Load(ctx context.Context) error {
 	if err := c.connect(); err != nil {
 		return err
 	}
+
 	c.loaded = &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := c.get(ctx, c.loaded); err != nil {
 		return err
 	}
+
 	c.Group = c.loaded.DeepCopy()
+
 	return nil
 }
 
@@ -132,6 +137,7 @@ func (c *Call) LoadAny(ctx context.Context) error {
 	if exit.Of(err) != exit.NotFound {
 		return err
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	switch other := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, i); {
 	case other == nil:
@@ -150,8 +156,10 @@ func (c *Call) connect() error {
 	if err != nil {
 		return err
 	}
+
 	c.Namespace = ns
 	c.Client, err = c.Factory.Client()
+
 	return err
 }
 
@@ -161,6 +169,7 @@ func (c *Call) read(ctx context.Context) (client.Object, error) {
 	if c.Instance != nil {
 		o = &v1alpha1.SQLServerInstance{}
 	}
+
 	return o, c.get(ctx, o)
 }
 
@@ -169,6 +178,7 @@ func (c *Call) stored() server.View {
 	if c.Instance != nil {
 		return server.Of(c.Instance)
 	}
+
 	return server.Of(c.loaded)
 }
 
@@ -181,6 +191,7 @@ func (c *Call) get(ctx context.Context, o client.Object) error {
 		return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
 			"there is no %s %s in namespace %s", c.what(), c.Name, c.Namespace)
 	}
+
 	return c.explain(err, "read", "get")
 }
 
@@ -189,6 +200,7 @@ func (c *Call) what() string {
 	if c.Instance != nil {
 		return "instance"
 	}
+
 	return "availability group"
 }
 
@@ -196,6 +208,7 @@ func (c *Call) resource() string {
 	if c.Instance != nil {
 		return "sqlserverinstances"
 	}
+
 	return "sqlserveravailabilitygroups"
 }
 
@@ -207,6 +220,7 @@ func (c *Call) explain(err error, what, verb string) error {
 				"docs/reference/permissions.md", verb, c.resource(), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.what(), c.Name, err))
 	}
+
 	return fmt.Errorf("%s %s %s: %w", what, c.what(), c.Name, err)
 }
 
@@ -215,6 +229,7 @@ func (c *Call) Replica(name string) error {
 	if slices.Contains(c.Group.ReplicaNames(), name) {
 		return nil
 	}
+
 	return exit.Errorf(
 		exit.NotFound, "replicas: "+strings.Join(c.Group.ReplicaNames(), ", "), "%s has no replica %s", c.Name, name,
 	)
@@ -244,13 +259,16 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		if err := apply(next); err != nil {
 			return err
 		}
+
 		if err := c.checkPlanned(base, next.Object()); err != nil {
 			return err
 		}
+
 		opts := []client.PatchOption{client.FieldOwner(FieldOwner)}
 		if c.DryRun == DryRunServer {
 			opts = append(opts, client.DryRunAll)
 		}
+
 		err := c.Client.Patch(
 			ctx, next.Object(), client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), opts...,
 		)
@@ -259,6 +277,7 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 			if !c.Dry() {
 				c.loaded, c.View = next.Group, next.Copy()
 			}
+
 			return nil
 		case apierrors.IsInvalid(err):
 			return exit.With(exit.Refused, "", fmt.Errorf("the API server rejected the change: %w", err))
@@ -268,14 +287,17 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		case !apierrors.IsConflict(err):
 			return c.explain(err, what, "patch")
 		}
+
 		if base, err = c.read(ctx); err != nil {
 			return err
 		}
+
 		if why := c.changed(seen, server.Of(base)); why != "" {
 			return exit.Errorf(exit.Refused, "check the current state: "+c.Command("status", c.Name),
 				"%s has changed since it was read: %s", c.Name, why)
 		}
 	}
+
 	return exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", what, c.Name)
 }
 
@@ -285,6 +307,7 @@ const maxTries = 10
 // changed names the first thing that differs from what the user was shown; empty if nothing does.
 func (c *Call) changed(seen, now server.View) string {
 	was := seen.Meta()
+
 	is := now.Meta()
 	differs := func(annotation string) bool { return was.Annotations[annotation] != is.Annotations[annotation] }
 	switch {
@@ -308,6 +331,7 @@ func (c *Call) changed(seen, now server.View) string {
 	case operationID(seen.Group) != operationID(now.Group):
 		return "another operation has started"
 	}
+
 	return ""
 }
 
@@ -317,6 +341,7 @@ func Sequence(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
 	if r := StatusOf(g, g.Status.PrimaryReplica); r != nil && r.Role == "PRIMARY" {
 		return r.SequenceNumber
 	}
+
 	return 0
 }
 
@@ -327,6 +352,7 @@ func StatusOf(g *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.
 			return &g.Status.ReplicaStatuses[i]
 		}
 	}
+
 	return nil
 }
 
@@ -335,6 +361,7 @@ func Operation(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.OperationStatus
 	if g.Status.Authority == nil {
 		return nil
 	}
+
 	return g.Status.Authority.Operation
 }
 
@@ -342,6 +369,7 @@ func operationID(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if op := Operation(g); op != nil {
 		return op.ID
 	}
+
 	return ""
 }
 
@@ -350,6 +378,7 @@ func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Res
 	if err := c.Validate(); err != nil {
 		return err
 	}
+
 	return c.Finish(r, run(ctx, r))
 }
 
@@ -361,21 +390,27 @@ func (c *Call) Finish(r *Result, err error) error {
 		if r.Result == "" || (r.Result == ResultRunning && !detached(err)) {
 			r.Result = resultOf(exit.Of(err))
 		}
+
 		if r.Message == "" {
 			r.Message = err.Error()
 		}
 	}
+
 	if c.Output == nil || c.Output.Text() {
 		return err
 	}
+
 	if p := c.intent.plan; p != nil {
 		r.Plan = p.Lines
 	}
+
 	r.fill(c)
+
 	if printErr := c.Output.Write(c.Streams.Out, r, false,
 		strings.TrimSuffix(c.resource(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
 		return errors.Join(err, printErr)
 	}
+
 	return err
 }
 

@@ -25,6 +25,7 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 			}
 		}
 	}
+
 	cancelled := map[string]any{
 		"id":      "r1",
 		"kind":    "restart",
@@ -142,10 +143,12 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 				}
 			})
 			had := annotations(a)[v1alpha1.AnnotationRequest] != ""
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			if gone := had && annotations(a)[v1alpha1.AnnotationRequest] == ""; gone != c.gone {
 				t.Errorf("the order is gone: %v, want %v", gone, c.gone)
 			}
@@ -161,9 +164,11 @@ func TestAnOrderOfAnInstanceIsTakenBack(t *testing.T) {
 		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r9", Kind: v1alpha1.RequestRestart}.String(),
 	}
 	a.Add(t, i)
+
 	if got := quiet(t, a, "cancel", "r9", "--wait=false"); got.code != exit.OK {
 		t.Error(got)
 	}
+
 	if text := a.Get("sqlserverinstances", "prod", "reports").GetAnnotations()[v1alpha1.AnnotationRequest]; text != "" {
 		t.Errorf("the order stands: %s", text)
 	}
@@ -180,10 +185,12 @@ func TestAFailoverReplacesARunningBackupAndARestartDoesNot(t *testing.T) {
 				Result: v1alpha1.RequestRunning,
 			}
 		}))
+
 	if got := quiet(t, a, "restart", "sales", "--yes"); got.code != exit.Conflict ||
 		!strings.Contains(got.errOut, "a backup of all databases") {
 		t.Error(got)
 	}
+
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		if q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); q != nil &&
 			q.Kind == v1alpha1.RequestFailover {
@@ -193,6 +200,7 @@ func TestAFailoverReplacesARunningBackupAndARestartDoesNot(t *testing.T) {
 			}, "status", "lastRequest")
 		}
 	})
+
 	got := quiet(t, a, "failover", "sales", "--to", "sales-1", "--yes", "--wait=false")
 	if got.code != exit.OK || !strings.Contains(annotations(a)[v1alpha1.AnnotationRequest], `"failover"`) {
 		t.Error(got)

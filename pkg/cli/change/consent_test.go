@@ -29,6 +29,7 @@ func TestForcedFailover_SaysOneThingAboutTheLoss(t *testing.T) {
 		if strings.Contains(text, "has every commit") {
 			t.Errorf("the plan promises every commit: %s", got)
 		}
+
 		if strings.Contains(text, switchesOver) != primaryResponds {
 			t.Errorf("with a primary that responds %t: %s", primaryResponds, got)
 		}

@@ -45,6 +45,7 @@ func newSites(stage v1alpha1.ClosureStage) *sites {
 	}
 	s.source.Namespace = "east"
 	s.source.UID = "u2"
+
 	s.source.Status.Backup = &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
 	s.source.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{}}
 	if stage != "" {
@@ -57,18 +58,23 @@ func newSites(stage v1alpha1.ClosureStage) *sites {
 		}
 		s.source.Annotations = map[string]string{v1alpha1.AnnotationClosed: closure.String()}
 	}
+
 	obeySource(s.source)
+
 	return s
 }
 
 func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
 	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+
 	closure := v1alpha1.Closed(g.Annotations)
 	if closure == nil {
 		return "reopened"
 	}
+
 	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse,
 		v1alpha1.ReasonClosedForCutover
+
 	return string(closure.Stage)
 }
 
@@ -77,13 +83,16 @@ func obeyStandby(g *v1alpha1.SQLServerAvailabilityGroup, waiting string) (step s
 	r := g.Status.Restore
 	r.Standby.Request = q.ID
 	r.Standby.Waiting = waiting
+
 	if q.Cutover.Hold {
 		return "hold"
 	}
+
 	r.Phase = v1alpha1.ServerRestoreDone
 	r.Standby.Opened = true
 	r.Standby.Closure = q.Cutover.Closure
 	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+
 	return "open"
 }
 
@@ -96,20 +105,25 @@ func (s *sites) start(t *testing.T, waiting string) *clitest.API {
 		if u.GetKind() != s.source.Kind || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g) != nil {
 			return
 		}
+
 		s.mu.Lock()
 		defer s.mu.Unlock()
+
 		if g.Namespace == "east" {
 			s.steps = append(s.steps, obeySource(&g))
 		} else {
 			s.steps = append(s.steps, obeyStandby(&g, waiting))
 		}
+
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 	})
+
 	return a
 }
 
 func TestCutover(t *testing.T) {
 	t.Parallel()
+
 	const planned, reopen = "cutover sales --source-context test --yes", "reopen sales -n east --yes"
 	excludeHR := func(s *sites) { s.source.Spec.Backup.ExcludedDatabases = []string{"hr"} }
 	for name, c := range map[string]struct {
@@ -215,13 +229,16 @@ func TestCutover(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			s := newSites(c.stage)
 			if c.change != nil {
 				c.change(s)
 			}
+
 			got := quiet(t, s.start(t, c.waiting), strings.Fields(c.args)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()
+
 			if got.code != c.code ||
 				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) ||
 				!slices.Equal(s.steps, strings.Fields(c.steps)) {
@@ -234,6 +251,7 @@ func TestCutover(t *testing.T) {
 
 func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 	t.Parallel()
+
 	for excluded, says := range map[string]string{"HR": "loss all of hr:", "scratch": "loss none"} {
 		s := newSites("")
 		s.source.Spec.Backup.ExcludedDatabases = []string{excluded}
@@ -241,6 +259,7 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 		primary := s.source.Status.PrimaryReplica
 		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
 			`{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
+
 		if got := quiet(
 			t, a, "cutover", "sales", "--source-context", "test", "--dry-run",
 		); !strings.Contains(strings.Join(strings.Fields(got.String()), " "), says) {
@@ -251,6 +270,7 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 
 func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 	t.Parallel()
+
 	const offline = `[{"severity":"Note","reason":"NotOnline","database":"idle","message":"idle is OFFLINE"}]`
 	const suspect = `[{"severity":"Failing","reason":"NotOnline","database":"idle","message":"idle is SUSPECT"}]`
 	for name, c := range map[string]struct {
@@ -305,6 +325,7 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 			got := quiet(t, a, strings.Fields("cutover sales --source-context test --yes --confirm sales "+c.flags)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()
+
 			if got.code != c.code ||
 				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) ||
 				(c.code != exit.OK && len(s.steps) > 0) {
@@ -318,6 +339,7 @@ func TestCutover_NeedsTheOperatorOfTheSource(t *testing.T) {
 	t.Parallel()
 	a := newSites("").start(t, "")
 	a.Add(t, notRenewed(manifests.DefaultNamespace, manifests.Name, time.Minute))
+
 	if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--yes"); got.code != exit.Refused ||
 		!strings.Contains(got.errOut, "heartbeat") {
 		t.Error(got)
@@ -326,6 +348,7 @@ func TestCutover_NeedsTheOperatorOfTheSource(t *testing.T) {
 
 func TestCutover_FindsAnOperatorInAnotherNamespace(t *testing.T) {
 	t.Parallel()
+
 	for silent, want := range map[string]exit.Code{manifests.DefaultNamespace: exit.OK, "operators": exit.Refused} {
 		a := newSites("").start(t, "")
 		a.Add(t, notRenewed(silent, manifests.Name, time.Minute), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
@@ -333,6 +356,7 @@ func TestCutover_FindsAnOperatorInAnotherNamespace(t *testing.T) {
 			Name:      manifests.Name,
 			Labels:    map[string]string{manifests.LabelPart: manifests.LabelPartValue},
 		}})
+
 		if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--dry-run"); got.code != want {
 			t.Errorf("an old Lease in %s: %s", silent, got)
 		}

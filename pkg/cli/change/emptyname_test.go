@@ -13,10 +13,12 @@ func TestAnEmptyNameIsNoName(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales())
+
 	if got := quiet(t, a, "restart", "sales", "", "--yes", "--timeout", "300ms"); got.code != exit.Usage ||
 		len(a.Writes()) > 0 {
 		t.Errorf("written: %v\n%s", a.Writes(), got)
 	}
+
 	for _, flag := range []string{"-Q", "-i"} {
 		if got := quiet(t, a, "sql", "sales", flag, ""); got.code != exit.Usage ||
 			!strings.Contains(got.errOut, "is empty") {

@@ -61,6 +61,7 @@ func TestVerbs_PassNoControlCharacterToTheTerminal(t *testing.T) {
 		if strings.ContainsFunc(strings.ReplaceAll(text, "\n", ""), iostreams.IsControl) {
 			t.Errorf("%s passes a control character: %q", command, text)
 		}
+
 		if !strings.Contains(text, escapedText) {
 			t.Errorf("%s does not show the text: %s", command, text)
 		}

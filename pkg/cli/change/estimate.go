@@ -30,7 +30,9 @@ func (c *Call) addEstimate(ctx context.Context, p *Plan, targets []string) ag.Ou
 	if s.PrimaryReplica == "" || len(targets) == 0 || targets[0] == "" {
 		return ag.Outage{}
 	}
+
 	o := c.reportOf(ctx, s.PrimaryReplica).Outage(targets[max(0, slices.Index(targets, s.Elected))])
 	p.Add("plus", "%s", o)
+
 	return o
 }

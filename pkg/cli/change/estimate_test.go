@@ -33,6 +33,7 @@ func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 		managerapi.PathReport,
 		`{"replica":"sales-2","copies":[{"replica":"sales-1","redoQueueBytes":2097152000},{"replica":"sales-0","redoQueueBytes":2097152000}]}`,
 	)
+
 	const now, later = "If you can, wait", "waits for a shorter outage"
 	for args, want := range map[string]struct{ target, when string }{
 		"failover sales":            {target: "sales-1", when: now},
@@ -47,6 +48,7 @@ func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 		says(t, got, exit.OK, "about 40s of redo on "+want.target)
 		says(t, got, exit.OK, want.when)
 	}
+
 	if got := quiet(t, a, "restart", "sales", "sales-1", "--dry-run"); strings.Contains(got.out, "redo") {
 		t.Errorf("the primary stays:\n%s", got)
 	}

@@ -9,6 +9,7 @@ import (
 
 func TestAddFailoverGap_WarnsUnlessAnotherSecondaryHasEveryCommit(t *testing.T) {
 	t.Parallel()
+
 	all := []string{"a", "b", "c", "d", "e"}
 	for _, c := range []struct {
 		rule     *v1alpha1.CommitRuleStatus
@@ -23,6 +24,7 @@ func TestAddFailoverGap_WarnsUnlessAnotherSecondaryHasEveryCommit(t *testing.T) 
 		{rule: &v1alpha1.CommitRuleStatus{Set: all, K: 2}, restarts: all, rows: 0},
 	} {
 		var g v1alpha1.SQLServerAvailabilityGroup
+
 		var p change.Plan
 		g.Status.CommitRule = c.rule
 		if change.AddFailoverGap(&p, &g, c.restarts); len(p.Lines) != c.rows {

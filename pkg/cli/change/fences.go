@@ -17,6 +17,7 @@ func FindFence(list []v1alpha1.FencedReplica, replica string) *v1alpha1.FencedRe
 			return &list[i]
 		}
 	}
+
 	return nil
 }
 
@@ -27,16 +28,21 @@ func WriteFences(x client.Object, list []v1alpha1.FencedReplica) error {
 	if m == nil {
 		m = map[string]string{}
 	}
+
 	before := m[v1alpha1.AnnotationFenced]
 	delete(m, v1alpha1.AnnotationFenced)
+
 	if len(list) > 0 {
 		text, err := jsonmerge.Marshal(before, list)
 		if err != nil {
 			return fmt.Errorf("write the list of fenced replicas: %w", err)
 		}
+
 		m[v1alpha1.AnnotationFenced] = string(text)
 	}
+
 	x.SetAnnotations(m)
+
 	return nil
 }
 
@@ -46,11 +52,14 @@ func FenceText(f v1alpha1.FencedReplica) string {
 	if f.By != "" {
 		text += " by " + f.By
 	}
+
 	if f.Since != nil {
 		text += " at " + humanize.RFC3339(f.Since.Time)
 	}
+
 	if f.Reason != "" {
 		text += ": " + f.Reason
 	}
+
 	return text
 }

@@ -15,10 +15,12 @@ func TestWriteKeepsWhatLaterReleasesSay(t *testing.T) {
 		"other":                   "x",
 		v1alpha1.AnnotationFenced: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"}]`,
 	}
+
 	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, step := range []struct {
 		list []v1alpha1.FencedReplica
 		want string

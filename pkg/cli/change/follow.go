@@ -65,6 +65,7 @@ func (t *Trail) once(tell func(string, ...any), format string, args ...any) {
 	if t.told[text] {
 		return
 	}
+
 	t.told[text] = true
 	t.last = text
 	t.result.Steps = append(t.result.Steps, Step{At: t.call.Factory.Clock().Now().UTC(), What: text})
@@ -77,9 +78,11 @@ func (t *Trail) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
 	if op == nil {
 		return
 	}
+
 	for _, s := range op.Steps {
 		t.Done("%s", s.What)
 	}
+
 	t.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"))
 }
 
@@ -92,6 +95,7 @@ func (c *Call) FollowServer(ctx context.Context, t *Trail, look func(server.View
 	return follow(ctx, c, t, c.Meta().UID, c.read, func(o client.Object) (bool, error) {
 		s := server.Of(o)
 		c.Group = s.Group
+
 		return look(s)
 	})
 }
@@ -122,6 +126,7 @@ func follow[T client.Object](
 	defer cancel()
 	ticker := c.Factory.Clock().NewTicker(pollInterval)
 	defer ticker.Stop()
+
 	for {
 		o, err := read(ctx)
 		switch {
@@ -139,6 +144,7 @@ func follow[T client.Object](
 		default:
 			t.Step("cannot read the status: %v", err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return c.Detached(ctx, t)
@@ -152,6 +158,7 @@ func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) 
 	if c.Timeout > 0 {
 		return context.WithTimeoutCause(ctx, c.Timeout, errTimeout)
 	}
+
 	return context.WithCancel(ctx)
 }
 
@@ -162,13 +169,16 @@ var errTimeout = errors.New("timeout")
 func (c *Call) Detached(ctx context.Context, t *Trail) error {
 	t.result.Result = ResultRunning
 	hint := c.onward(t)
+
 	last := t.last
 	if last == "" {
 		last = "the operator has not responded yet"
 	}
+
 	if errors.Is(context.Cause(ctx), errTimeout) {
 		return exit.Errorf(exit.Timeout, hint, "no result after %s; last step: %s", humanize.Duration(c.Timeout), last)
 	}
+
 	return exit.Errorf(exit.Interrupted, hint, "stopped watching; last step: %s", last)
 }
 
@@ -183,12 +193,15 @@ func (c *Call) onward(t *Trail) string {
 		if c.Alone != "" {
 			hint += "; " + c.Alone
 		}
+
 		hint += "; once it runs, the operator continues in the background"
 	}
+
 	hint += "; to resume watching, run the same command again or: " + c.Command("status", c.Name, "-w")
 	if id := t.result.RequestID; id != "" {
 		hint += "; to cancel the request: " + c.Command("cancel", id)
 	}
+
 	return hint
 }
 
@@ -197,9 +210,11 @@ var errUnwatched = errors.New("the request was sent, but its result cannot be re
 // unwatched is the error of a watch that the API server no longer allows, for example because a token has expired.
 func (c *Call) unwatched(t *Trail, err error) error {
 	t.result.Result = ResultRunning
+
 	fix := "log in to the cluster again"
 	if apierrors.IsForbidden(err) {
 		fix = "ask an administrator for the permission to read it"
 	}
+
 	return exit.With(exit.Of(err), fix+"; "+c.onward(t), fmt.Errorf("%w: %w", errUnwatched, err))
 }

@@ -17,6 +17,7 @@ func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
 	c.planned = append(c.planned, identity(seen))
 	n, err := gitops.OfPatch(kindOf(seen), seen, want)
 	c.note(p, n)
+
 	return err
 }
 
@@ -24,6 +25,7 @@ func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
 func (c *Call) PlanServerSpec(p *Plan, edit func(*v1alpha1.ServerSpec)) error {
 	want := c.stored().Copy()
 	edit(want.ServerSpec())
+
 	return c.PlanSpec(p, c.stored().Object(), want.Object())
 }
 
@@ -31,6 +33,7 @@ func (c *Call) PlanServerSpec(p *Plan, edit func(*v1alpha1.ServerSpec)) error {
 func (c *Call) PlanCreation(p *Plan, o Object) error {
 	n, err := gitops.OfCreation(kindOf(o), o, c.Object())
 	c.note(p, n)
+
 	return err
 }
 
@@ -50,6 +53,7 @@ func (c *Call) checkPlanned(seen, want client.Object) error {
 	if slices.Contains(c.planned, identity(seen)) {
 		return nil
 	}
+
 	patch, err := gitops.SpecPatch(seen, want)
 	if patch != nil {
 		return fmt.Errorf(
@@ -57,6 +61,7 @@ func (c *Call) checkPlanned(seen, want client.Object) error {
 			seen.GetName(), c.Verb,
 		)
 	}
+
 	return err
 }
 
@@ -69,5 +74,6 @@ func kindOf(o client.Object) string {
 	case *v1alpha1.SQLServerInstance:
 		return "SQLServerInstance"
 	}
+
 	return "SQLServerAvailabilityGroup"
 }

@@ -47,16 +47,19 @@ func inGit(t *testing.T, labels map[string]string) *clitest.API {
 	imported.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "win"}
 	a := clitest.Start(t)
 	a.Add(t, g, i, l, scripted, imported)
+
 	return a
 }
 
 // restore needs an instance manager, and has this test in its own package.
 func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 	t.Parallel()
+
 	script := filepath.Join(t.TempDir(), "a.sql")
 	if err := os.WriteFile(script, []byte("SELECT 1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	owned := inGit(t, map[string]string{"argocd.argoproj.io/instance": "shop"})
 	free := inGit(t, nil)
 	for _, c := range []struct {
@@ -138,6 +141,7 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 			!strings.Contains(text, c.yaml) {
 			t.Errorf("%s: want %q\n%s", c.args, c.yaml, got)
 		}
+
 		got = quiet(t, owned, append(args, "-o", "json")...)
 		var r change.Result
 		if err := json.Unmarshal([]byte(got.out), &r); err != nil ||
@@ -147,6 +151,7 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 			!strings.Contains(got.out, `"label": "owner"`) {
 			t.Errorf("%s: %v\n%s", c.args, err, got)
 		}
+
 		if got := quiet(t, free, append(args, "-o", "json")...); !strings.Contains(got.out, `"git": []`) {
 			t.Errorf("%s without an owner:\n%s", c.args, got)
 		}
@@ -155,6 +160,7 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 
 func TestTheOwnerIsNamedBeforeTheQuestion_AndDespiteQuiet(t *testing.T) {
 	t.Parallel()
+
 	a := inGit(t, map[string]string{"app.kubernetes.io/managed-by": "Helm"})
 	got := terminal{in: strings.NewReader("n\n"), tty: true}.run(t, a, "scale", "sales", "--replicas", "4")
 	if before, _, asked := strings.Cut(got.errOut, "Proceed?"); !asked ||
@@ -163,6 +169,7 @@ func TestTheOwnerIsNamedBeforeTheQuestion_AndDespiteQuiet(t *testing.T) {
 		len(a.Writes()) > 0 {
 		t.Error(got)
 	}
+
 	if got := quiet(
 		t, a, "login", "add", "sales", "web", "--database", "shop", "--quiet", "--timeout=1ms",
 	); !strings.Contains(got.errOut, "Helm manages web") {
@@ -181,24 +188,29 @@ func (f inProd) Client() (client.Client, error) { return f.client, nil }
 
 func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 	t.Parallel()
+
 	a := inGit(t, nil)
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
+
 	direct, err := client.New(a.Config(), client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	group := &change.Call{Factory: inProd{client: direct}, Name: "sales"}
 	instance := &change.Call{Factory: inProd{client: direct}, Name: "solo"}
 	instance.Client = direct
+
 	instance.Instance = &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
 	seen := &v1alpha1.SQLServerLogin{}
 	if err := errors.Join(group.Load(t.Context()),
 		direct.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "web"}, seen)); err != nil {
 		t.Fatal(err)
 	}
+
 	want := seen.DeepCopy()
 	want.Spec.Connection.Database = "shop"
 	for _, err := range []error{
@@ -224,6 +236,7 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 	others := map[string]string{"../cmd/backup/key.go": "a Secret", "../cmd/database/scripts.go": "ConfigMaps"}
 	direct := regexp.MustCompile(`\.(Update\(ctx|Patch\(ctx, [^"]*client\.|Apply\(ctx, [^c])`)
 	verbs, _ := filepath.Glob("../cmd/*/*.go")
+
 	shared, _ := filepath.Glob("../*/*.go")
 	found := 0
 	for _, file := range append(verbs, shared...) {
@@ -231,15 +244,18 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		file = filepath.ToSlash(file)
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "../change/") || !direct.Match(text) {
 			continue
 		}
+
 		if found++; others[file] == "" {
 			t.Errorf("%s changes an object with the client: use PlanSpec, and Patch, PatchServer or PatchObject "+
 				"of change.Call", file)
 		}
 	}
+
 	if found < len(others) {
 		t.Errorf("found only %d of %v", found, others)
 	}

@@ -29,6 +29,7 @@ func reports() *v1alpha1.SQLServerInstance {
 		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse, ObservedGeneration: 2},
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, ObservedGeneration: 2},
 	}
+
 	return i
 }
 
@@ -38,14 +39,17 @@ func instanceOperator(t *testing.T, a *clitest.API) {
 		if u.GetKind() != "SQLServerInstance" {
 			return
 		}
+
 		var i v1alpha1.SQLServerInstance
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &i); err != nil {
 			t.Error(err)
 			return
 		}
+
 		if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil {
 			i.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestDone}
 		}
+
 		meta.SetStatusCondition(&i.Status.Conditions, metav1.Condition{
 			Type:   v1alpha1.ConditionAvailable,
 			Reason: "Test",
@@ -54,24 +58,29 @@ func instanceOperator(t *testing.T, a *clitest.API) {
 				false: metav1.ConditionTrue,
 			}[i.Annotations[v1alpha1.AnnotationFenced] != ""],
 		})
+
 		if _, held := v1alpha1.Paused(i.Annotations); held {
 			i.Status.Phase = v1alpha1.PhasePaused
 		}
+
 		i.Status.Volume = &v1alpha1.VolumeStatus{
 			Requested: i.Spec.Storage.DataVolumeSize.String(),
 			Capacity:  i.Spec.Storage.DataVolumeSize.String(),
 		}
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&i)
 		if err != nil {
 			t.Error(err)
 			return
 		}
+
 		u.Object = m
 	})
 }
 
 func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args string
 		code exit.Code
@@ -141,6 +150,7 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, reports())
 			instanceOperator(t, a)
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code ||
 				!strings.Contains(
@@ -148,6 +158,7 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 				) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			if wrote := len(a.Writes()) > 0; wrote != (c.code == exit.OK &&
 				name != "so already" &&
 				name != "no fence") {

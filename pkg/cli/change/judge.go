@@ -45,18 +45,21 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 	if g.Status.CommitRule != nil {
 		w.K = int(g.Status.CommitRule.K)
 	}
+
 	candidate := w.Primary
 	for i := range g.Status.ReplicaStatuses {
 		r := &g.Status.ReplicaStatuses[i]
 		if slices.Contains(w.Leaving, r.Name) {
 			continue
 		}
+
 		if r.AvailabilityMode != v1alpha1.AsynchronousCommit {
 			w.Voters++
 			if r.Name != replica && (r.Name == g.Status.PrimaryReplica || r.Connected) {
 				w.Left++
 			}
 		}
+
 		switch {
 		case r.Name == replica:
 			candidate = candidate || cluster.CouldTakeOver(r)
@@ -65,17 +68,21 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 			if cluster.CouldTakeOver(r) {
 				w.Successors = append(w.Successors, r.Name)
 			}
+
 			if InStep(r) && (r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == "") {
 				w.Synchronized++
 			}
 		}
 	}
+
 	left := len(w.Successors)
 	if w.Primary {
 		left-- // one successor becomes the primary
 		w.Synchronized--
 	}
+
 	w.LastCandidate = candidate && left <= 0
+
 	return w
 }
 
@@ -90,11 +97,13 @@ func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []st
 		(replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits) {
 		return nil
 	}
+
 	for i, name := range all {
 		if g.Leaves(i) && name != primary {
 			names = append(names, name)
 		}
 	}
+
 	return names
 }
 
@@ -116,6 +125,7 @@ func InStep(r *v1alpha1.ReplicaStatus) bool {
 	case r.SynchronizationState == "SYNCHRONIZING":
 		return r.AvailabilityMode == v1alpha1.AsynchronousCommit
 	}
+
 	return r.SynchronizationState == "SYNCHRONIZED" || r.SynchronizationState == "" // the group has no databases
 }
 
@@ -132,14 +142,17 @@ func (w Without) Describe() string {
 	if !w.Stalls() {
 		return ""
 	}
+
 	text := fmt.Sprintf("commits wait for %d synchronized %s, and only %d would remain",
 		w.K, humanize.Plural(w.K, "secondary", "secondaries"), max(w.Synchronized, 0))
 	if len(w.Leaving) > 0 {
 		text += " after the removal of " + strings.Join(w.Leaving, ", ")
 	}
+
 	if w.Required {
 		return text + ": with durability Required, writes stop until enough are back"
 	}
+
 	return fmt.Sprintf("%s: writes wait up to %s, until the operator lowers that number",
 		text, humanize.Seconds(int64(w.RelaxAfter)))
 }
@@ -157,9 +170,11 @@ func Order(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 			}
 		}
 	}
+
 	if g.Status.PrimaryReplica != "" {
 		out = append(out, g.Status.PrimaryReplica)
 	}
+
 	return out
 }
 
@@ -169,10 +184,12 @@ func OrderText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if len(order) == 1 || g.Status.PrimaryReplica == "" {
 		return strings.Join(order, ", then ")
 	}
+
 	last := len(order) - 1
 	if g.RestartsInPlace(order[last]) != "" {
 		return strings.Join(order, ", then ")
 	}
+
 	return strings.Join(order[:last], ", then ") + ", then a switchover, then " + order[last]
 }
 

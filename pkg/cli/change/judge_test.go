@@ -9,6 +9,7 @@ import (
 
 func TestInStep_NeedsEveryDatabase(t *testing.T) {
 	t.Parallel()
+
 	behind := func(sync string) []v1alpha1.ReplicaDatabaseStatus {
 		return []v1alpha1.ReplicaDatabaseStatus{{Name: "orders", SynchronizationState: sync}}
 	}

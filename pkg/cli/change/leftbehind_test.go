@@ -36,6 +36,7 @@ func untidy(g *v1alpha1.SQLServerAvailabilityGroup) {
 
 func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T) {
 	t.Parallel()
+
 	for args, moves := range map[string]bool{
 		"failover sales": true,
 		"failover sales --to sales-1 --allow-data-loss": true,
@@ -49,6 +50,7 @@ func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T)
 	} {
 		a := clitest.Start(t)
 		a.Add(t, sales(untidy))
+
 		got := quiet(t, a, append(strings.Fields(args), "--dry-run")...)
 		for _, want := range []string{
 			"databases that stay on sales-0: crm; add them first",
@@ -74,6 +76,7 @@ func TestThePlanOfARestartWarnsOfLoginsThatAnOldManagerHasNotCopied(t *testing.T
 			Message: "logins are not copied to sales-0",
 		})
 	}))
+
 	if got := quiet(t, a, "restart", "sales"); !strings.Contains(oneLine(got.errOut),
 		"a login that exists only on sales-0 fails after the switchover") {
 		t.Error(got)
@@ -84,6 +87,7 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(untidy), claim("old"), podOnNode("p"))
+
 	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut),
 		"outside the group on sales-2, and not on its new volume: old") {
 		t.Error(got)
@@ -98,6 +102,7 @@ func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
 	a.Add(t, g, d, claim("old"), podOnNode("p"))
+
 	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut),
 		"not on its new volume: old, yesterday") {
 		t.Error(got)
@@ -106,6 +111,7 @@ func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 
 func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 	t.Parallel()
+
 	begun := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Annotations = map[string]string{
 			v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
@@ -134,16 +140,19 @@ func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 			a.Add(t, sales(c.state), claim("old"), podOnNode("p"))
 			kubeconfig := []string{"--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")} // commands in plans repeat it
 			dry := quiet(t, a, slices.Concat(strings.Fields(c.args), kubeconfig, []string{"--dry-run"})...)
+
 			actual := quiet(t, a, slices.Concat(strings.Fields(c.args), kubeconfig, []string{"--timeout=1ms"})...)
 			lines := 0
 			for l := range strings.Lines(actual.errOut) {
 				if !strings.HasPrefix(l, "  ") {
 					continue
 				}
+
 				if lines++; !strings.Contains(dry.out, l) {
 					t.Errorf("the dry run lacks %q\n%s", l, dry)
 				}
 			}
+
 			if lines == 0 {
 				t.Errorf("no plan was shown\n%s", actual)
 			}

@@ -59,6 +59,7 @@ func (s *scene) start(t *testing.T) *clitest.API {
 				Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
 			},
 		})
+
 	for path, page := range map[string]any{
 		managerapi.PathRestorePlan: s.plan,
 		managerapi.PathReport: managerapi.Report{
@@ -70,6 +71,7 @@ func (s *scene) start(t *testing.T) *clitest.API {
 		text, _ := json.Marshal(page)
 		a.Page("sales-0", v1alpha1.PortProbes, path, string(text))
 	}
+
 	return a
 }
 
@@ -96,11 +98,13 @@ func newScene(edit func(*scene)) *scene {
 			EstimatedSeconds: 130,
 		},
 	}
+
 	s.standby = sales(recordReplicas)
 	s.standby.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	if edit != nil {
 		edit(s)
 	}
+
 	return s
 }
 
@@ -123,6 +127,7 @@ func dropped(s *scene) {
 func dryRun(t *testing.T, a *clitest.API, args string) string {
 	t.Helper()
 	t.Setenv("KUBECONFIG", a.Kubeconfig(t, t.TempDir(), "prod"))
+
 	s, _, out, errOut := iostreams.Test()
 	s.Width = planColumns
 	if code := cli.Execute(
@@ -130,6 +135,7 @@ func dryRun(t *testing.T, a *clitest.API, args string) string {
 	); code != exit.OK {
 		t.Fatalf("exit %d\n%s%s", code, out, errOut)
 	}
+
 	return out.String()
 }
 
@@ -145,6 +151,7 @@ func planIn(out string) (plan string) {
 			plan += line
 		}
 	}
+
 	return plan
 }
 
@@ -238,14 +245,17 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 			short := planIn(dryRun(t, a, c.args))
 			long := planIn(dryRun(t, a, c.args+" -v"))
 			t.Log("\n" + short)
+
 			if n := iostreams.Rows(short, planColumns); n < 2 || n > mostPlanLines {
 				t.Errorf("the plan has %d lines", n)
 			}
+
 			for _, text := range c.says {
 				if !strings.Contains(oneLine(short), text) {
 					t.Errorf("%q is not shown", text)
 				}
 			}
+
 			if hides := strings.Count(
 				short, "\n",
 			) < strings.Count(long, "\n"); strings.Contains(short, "(-v shows") != hides ||
@@ -268,6 +278,7 @@ func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
 	}).start(t)
 	a.Add(t, erp("sales", v1alpha1.ReasonImporting))
 	a.Forbid("list", "storageclasses")
+
 	for args, texts := range map[string][]string{
 		restoreOrders + " --replace": {
 			"a full backup is taken first",
@@ -292,6 +303,7 @@ func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
 	if err := json.Unmarshal([]byte(dryRun(t, a, restoreOrders+" -o json")), &r); err != nil {
 		t.Fatal(err)
 	}
+
 	var labels []string
 	long := oneLine(dryRun(t, a, restoreOrders+" -v"))
 	for _, l := range r.Plan {
@@ -300,6 +312,7 @@ func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
 			t.Errorf("-v does not show %v", l)
 		}
 	}
+
 	if want := strings.Fields(
 		"result time missing window window backups space duration effect object",
 	); !slices.Equal(labels, want) {

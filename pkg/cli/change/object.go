@@ -29,6 +29,7 @@ func ListObjects(ctx context.Context, c client.Client, namespace, what string, a
 	if err := c.List(ctx, all, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
 		return fmt.Errorf("list the %s of namespace %s: %w", what, namespace, err)
 	}
+
 	return nil
 }
 
@@ -46,12 +47,14 @@ func ObjectName(name string) (object, own string) {
 	case name:
 		return object, ""
 	}
+
 	return object, name
 }
 
 // Manifest returns the object without the fields that the API server adds, for use in Git.
 func Manifest(o Object) any {
 	d := o.Declaration()
+
 	return map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(),
 		"kind":       d.Kind,
@@ -66,12 +69,15 @@ func (c *Call) Create(ctx context.Context, o Object) error {
 	if c.DryRun == DryRunServer {
 		opts = append(opts, client.DryRunAll)
 	}
+
 	err := c.Client.Create(ctx, o, opts...)
 	if apierrors.IsAlreadyExists(err) {
 		what := o.Declaration().What
+
 		return exit.Errorf(exit.Conflict, "create one with another name, and name the "+what+" in spec.name",
 			"cannot create the object %s: it exists and declares another %s", o.GetName(), what)
 	}
+
 	return c.explainObject(err, o, "create")
 }
 
@@ -80,15 +86,18 @@ func (c *Call) PatchObject(ctx context.Context, o Object, seen client.Object) er
 	if err := c.checkPlanned(seen, o); err != nil {
 		return err
 	}
+
 	opts := []client.PatchOption{client.FieldOwner(FieldOwner)}
 	if c.DryRun == DryRunServer {
 		opts = append(opts, client.DryRunAll)
 	}
+
 	err := c.Client.Patch(ctx, o, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), opts...)
 	if apierrors.IsConflict(err) {
 		return exit.Errorf(exit.Conflict, "run the command again",
 			"cannot change the object %s: it has changed since it was read", o.GetName())
 	}
+
 	return c.explainObject(err, o, "patch")
 }
 
@@ -108,6 +117,7 @@ func (c *Call) explainObject(err error, o Object, verb string) error {
 		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older and does not know %ss", d.What)
 	}
+
 	return fmt.Errorf("%s the object %s: %w", verb, o.GetName(), err)
 }
 
@@ -117,13 +127,16 @@ func (c *Call) Request(ctx context.Context, o Object, q v1alpha1.Request) error 
 	if !ok {
 		return fmt.Errorf("the copy of %s is %T", o.GetName(), o.DeepCopyObject())
 	}
+
 	annotations := map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	for k, v := range seen.GetAnnotations() {
 		if k != v1alpha1.AnnotationRequest {
 			annotations[k] = v
 		}
 	}
+
 	o.SetAnnotations(annotations)
+
 	return c.PatchObject(ctx, o, seen)
 }
 
@@ -136,6 +149,7 @@ func FollowObject[S any, T interface {
 		now := T(new(S))
 		return now, c.Client.Get(ctx, client.ObjectKeyFromObject(seen), now)
 	}
+
 	return follow(ctx, c, t, seen.GetUID(), read, look)
 }
 
@@ -145,5 +159,6 @@ func ReadyOf(o Object) *metav1.Condition {
 		r.ObservedGeneration == o.GetGeneration() {
 		return r
 	}
+
 	return nil
 }

@@ -18,13 +18,16 @@ func (c *Call) AddLeftBehind(p *Plan) {
 	if left := LeftBehind(g); left != "" {
 		p.Add("missing", "%s; add them first: %s", left, c.Command("database add", g.Name, "DATABASE"))
 	}
+
 	if left := ObjectsBehind(g); left != "" {
 		p.Add("differs", "%s", left)
 	}
+
 	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
 		c.Status == metav1.ConditionFalse {
 		p.Add("keys", "%s", c.Message)
 	}
+
 	if jobs := CutOff(g); jobs != "" {
 		p.Add("jobs", "%s", jobs)
 	}
@@ -34,15 +37,18 @@ func (c *Call) AddLeftBehind(p *Plan) {
 // has named the primary, which then moves at once.
 func (c *Call) AddMove(ctx context.Context, p *Plan, named bool) {
 	p.Add("effect", "%s", c.MoveEffect())
+
 	primary := c.Group.Status.PrimaryReplica
 	if c.Group.RestartsInPlace(primary) != "" {
 		return
 	}
+
 	if targets := Judge(c.Group, primary).Successors; named {
 		c.AddOutage(ctx, p, targets...)
 	} else {
 		c.addRolloutOutage(ctx, p, targets)
 	}
+
 	c.AddLeftBehind(p)
 }
 
@@ -57,13 +63,16 @@ func LeftBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			names = append(names, d.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	primary := g.Status.PrimaryReplica
 	if primary == "" {
 		primary = "the last primary"
 	}
+
 	return "databases that stay on " + primary + ": " + strings.Join(names, ", ")
 }
 
@@ -75,6 +84,7 @@ func OutsideOn(g *v1alpha1.SQLServerAvailabilityGroup, replica string) []string 
 			names = append(names, d.Name)
 		}
 	}
+
 	return names
 }
 
@@ -84,6 +94,7 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &all) != nil {
 		return []string{"any that were restored there, which cannot be listed"}
 	}
+
 	for i := range all.Items {
 		d := &all.Items[i]
 		r := all.Items[i].Status.Restore
@@ -95,6 +106,7 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 			names = append(names, d.DatabaseName())
 		}
 	}
+
 	return names
 }
 
@@ -103,6 +115,7 @@ func CutOff(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if g.Status.RunningJobs == nil {
 		return ""
 	}
+
 	return "running on " + g.Status.RunningJobs.Replica + ", and interrupted if they use its databases: " +
 		strings.Join(g.Status.RunningJobs.Names, ", ")
 }
@@ -120,5 +133,6 @@ func ObjectsBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			g.Status.PrimaryReplica +
 			" after its restart, which copies them"
 	}
+
 	return ""
 }

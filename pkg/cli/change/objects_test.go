@@ -22,6 +22,7 @@ func TestThePlanOfAMoveNamesRunningJobsAndWhatDiffers(t *testing.T) {
 			Message: "1 of 9 logins not in sync: web on sales-1 is missing",
 		})
 	}))
+
 	got := quiet(t, a, "failover", "sales") // there is no terminal to confirm on
 	text := strings.Join(strings.Fields(got.errOut), " ")
 	for _, want := range []string{

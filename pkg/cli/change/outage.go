@@ -15,12 +15,15 @@ func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Du
 		if o.StartedAt.After(completed) || (o.EndedAt != nil && o.EndedAt.Time.Before(started)) {
 			continue
 		}
+
 		if o.StartedAt.Time.Before(from) {
 			from = o.StartedAt.Time
 		}
+
 		if o.EndedAt != nil && o.EndedAt.After(until) {
 			until = o.EndedAt.Time
 		}
 	}
+
 	return until.Sub(from)
 }

@@ -16,6 +16,7 @@ import (
 
 func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 	t.Parallel()
+
 	at := func(seconds int) *metav1.Time {
 		return &metav1.Time{Time: began.Add(time.Duration(seconds) * time.Second)}
 	}
@@ -31,6 +32,7 @@ func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 		a := clitest.Start(t)
 		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Outages = []v1alpha1.Outage{x.outage} }))
 		operator(t, a)
+
 		r := quiet(t, a, "failover", "sales", "--yes", "-o", "json")
 		var got struct{ WritesDownSeconds float64 }
 		if err := json.Unmarshal([]byte(r.out), &got); err != nil || got.WritesDownSeconds != x.want {
@@ -41,6 +43,7 @@ func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 
 func TestRestart_NamesAnImageThatCannotBePulled(t *testing.T) {
 	t.Parallel()
+
 	for owner, resource := range map[metav1.Object]string{
 		sales():   "sqlserveravailabilitygroup/sales",
 		reports(): "sqlserverinstance/reports",
@@ -65,6 +68,7 @@ func TestRestart_NamesAnImageThatCannotBePulled(t *testing.T) {
 				}, "status", "lastRequest")
 			}
 		})
+
 		r := quiet(t, a, "restart", owner.GetName(), "--yes", "--timeout", "1m")
 		if text := oneLine(r.String()); !strings.Contains(text, "cannot pull the image example.com/server:gone") ||
 			!strings.Contains(text, resource) {

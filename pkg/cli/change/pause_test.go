@@ -23,6 +23,7 @@ func TestAPauseThatStopsASwitchoverHalfwaySaysSo(t *testing.T) {
 			"phase": "demoting",
 		}, "status", "authority", "operation")
 	})
+
 	got := quiet(t, a, "pause", "sales")
 	if got.code != exit.Conflict ||
 		!strings.Contains(oneLine(got.errOut), "writes may be down") ||

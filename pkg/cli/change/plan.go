@@ -76,7 +76,9 @@ func (c *Call) WritePlan(w io.Writer, p *Plan) {
 	if hidden := len(p.Lines) - len(lines); hidden > 0 {
 		title += fmt.Sprintf("   (-v shows %s)", humanize.Count(hidden, "more row"))
 	}
+
 	fmt.Fprintln(w, title)
+
 	width := max(min(cmp.Or(s.Width, 100), 120)-12, 30) // 12 columns are for the label
 	for _, l := range lines {
 		for i, part := range strings.Split(iostreams.Wrap(iostreams.EscapeText(l.Text), width, whole), "\n") {
@@ -84,9 +86,11 @@ func (c *Call) WritePlan(w io.Writer, p *Plan) {
 			if i > 0 {
 				label = ""
 			}
+
 			fmt.Fprintln(w, s.Plain(fmt.Sprintf("  %-8s %s", label, part)))
 		}
 	}
+
 	for i := range p.git {
 		p.git[i].Write(w)
 	}
@@ -95,13 +99,17 @@ func (c *Call) WritePlan(w io.Writer, p *Plan) {
 // Ask shows the plan and asks for the confirmation that its level needs.
 func (c *Call) Ask(p *Plan) error {
 	c.AddRunning(p)
+
 	if p.Level == Reversible {
 		if !c.Quiet || len(p.git) > 0 {
 			c.WritePlan(c.Streams.ErrOut, p)
 		}
+
 		return nil
 	}
+
 	c.WritePlan(c.Streams.ErrOut, p)
+
 	switch p.Level {
 	case Copy:
 		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == p.Word, c.Confirm, p.Word,
@@ -111,6 +119,7 @@ func (c *Call) Ask(p *Plan) error {
 			fmt.Sprintf("Type %s to accept data loss: ", p.Word), fmt.Sprintf("--confirm=%s", p.Word))
 	case Reversible, Outage:
 	}
+
 	return ui.ConfirmYesNo(c.Streams, c.Yes, "--yes")
 }
 
@@ -119,9 +128,11 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 	c.AddRunning(p)
 	r.Plan = p.Lines
 	r.Result = ResultDryRun
+
 	if !c.Output.Text() {
 		return
 	}
+
 	c.WritePlan(c.Streams.Out, p)
 	asks := map[Level]string{
 		Reversible: "no confirmation needed",
@@ -130,6 +141,7 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 		Loss:       fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", p.Word, p.Word),
 	}
 	fmt.Fprintf(c.Streams.Out, "%s; nothing was changed\n", asks[p.Level])
+
 	if c.DryRun == DryRunClient && request != "" {
 		fmt.Fprintf(c.Streams.Out, "would send: %s\n", request)
 	}
@@ -143,6 +155,7 @@ func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
 				humanize.Age(max(time.Second, h.CompletedAt.Sub(h.StartedAt.Time))))
 		}
 	}
+
 	return "for a few seconds"
 }
 
@@ -157,13 +170,16 @@ func (c *Call) MoveEffect() string {
 		if to := g.SynchronousReplica(g.Status.PrimaryReplica); to != "" {
 			text += "; to avoid that, switch over first: " + c.Command("failover", g.Name, "--to", to)
 		}
+
 		return text
 	}
+
 	if on := g.Spec.PreStopFailover.Enabled; on != nil && !*on {
 		return fmt.Sprintf("preStopFailover is off: the pod of %s stops without a switchover, "+
 			"and writes stop until an automatic failover; to avoid that, switch over first: %s",
 			g.Status.PrimaryReplica, c.Command("failover", g.Name))
 	}
+
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
 		Expected(g), g.Status.PrimaryReplica)
 }

@@ -48,11 +48,13 @@ func (c *Call) Shortage(ctx context.Context, p *Plan, demand Demand) (*Shortage,
 	case err != nil:
 		return nil, fmt.Errorf("list the quotas of namespace %s: %w", c.Namespace, err)
 	}
+
 	for i := range quotas.Items {
 		q := &quotas.Items[i]
 		if q.Spec.ScopeSelector != nil || len(q.Spec.Scopes) > 0 {
 			continue // it counts only some pods or PVCs
 		}
+
 		for _, name := range slices.Sorted(maps.Keys(demand)) {
 			hard, limited := q.Spec.Hard[name]
 			s := &Shortage{
@@ -68,5 +70,6 @@ func (c *Call) Shortage(ctx context.Context, p *Plan, demand Demand) (*Shortage,
 			}
 		}
 	}
+
 	return nil, nil
 }

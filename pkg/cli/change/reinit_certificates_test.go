@@ -11,6 +11,7 @@ import (
 
 func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		holders string
 		change  func(*v1alpha1.ReplicaStatus)
@@ -46,6 +47,7 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 					}},
 				}
 			}))
+
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run")
 		if text := oneLine(got.String()); got.code != c.code ||
 			!strings.Contains(text, c.says) ||

@@ -19,6 +19,7 @@ func claimOfKind(kind, lost string) *corev1.PersistentVolumeClaim {
 	if lost != "" {
 		c.Annotations = map[string]string{v1alpha1.AnnotationLost: lost}
 	}
+
 	return c
 }
 
@@ -35,6 +36,7 @@ func notStarting(r *v1alpha1.ReplicaStatus) {
 
 func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		has  []*corev1.PersistentVolumeClaim
 		want []string
@@ -64,21 +66,25 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(replica(2, notStarting)), podOnNode("p"))
+
 			for _, x := range c.has {
 				a.Add(t, x)
 			}
+
 			operator(t, a)
 			done := remakes(t, a)
 			got := quiet(
 				t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--wait=false", "--timeout=20s",
 			)
 			<-done
+
 			var deleted []string
 			for _, w := range a.Writes() {
 				if w.Verb == "delete" {
 					deleted = append(deleted, w.Name)
 				}
 			}
+
 			if got.code != exit.OK || !slices.Equal(deleted, c.want) {
 				t.Errorf("deleted %v, want %v\n%s", deleted, c.want, got)
 			}
@@ -89,6 +95,7 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 func TestReinit_OfAReplicaThatIsOutAlready(t *testing.T) {
 	t.Parallel()
 	type changes = []func(*v1alpha1.SQLServerAvailabilityGroup)
+
 	required := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }
 	forced := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.MayHoldMore = []string{"sales-2"} }
 	for name, c := range map[string]struct {
@@ -132,6 +139,7 @@ func TestReinit_OfAReplicaThatIsOutAlready(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...), claimOfKind("data", c.lost), podOnNode("p"))
+
 			if got := quiet(t, a, "reinit", "sales", "sales-2", "--yes"); got.code != c.code ||
 				!strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)

@@ -45,17 +45,20 @@ func remakes(t *testing.T, a *clitest.API) (done <-chan struct{}) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
+
 		if a.Await(20*time.Second, func(r clitest.Request) bool {
 			return r.Verb == "delete" && r.Resource == "pods" && !r.DryRun
 		}) {
 			a.Add(t, claim("new"))
 		}
 	}()
+
 	return ended
 }
 
 func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 	t.Parallel()
+
 	begun := `[{"replica":"sales-2","by":"ann","reason":"reinit of volume old: disk"}]`
 	for name, c := range map[string]struct {
 		group []func(*v1alpha1.SQLServerAvailabilityGroup)
@@ -78,21 +81,26 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 			done := remakes(t, a)
 			got := quiet(t, a, strings.Fields(c.args)...)
 			<-done
+
 			if got.code != exit.OK || !strings.Contains(got.errOut, "sales-2 reinitialized: synchronized") {
 				t.Fatal(got)
 			}
+
 			var order []string
 			for _, w := range a.Writes() {
 				if w.Verb == "delete" {
 					order = append(order, w.Resource+"/"+w.Name)
 				}
 			}
+
 			if want := []string{"persistentvolumeclaims/data-sales-2", "pods/sales-2"}; !slices.Equal(order, want) {
 				t.Errorf("deleted %v, want %v", order, want)
 			}
+
 			if text := annotations(a)[v1alpha1.AnnotationFenced]; text != "" {
 				t.Errorf("the fence stands: %s", text)
 			}
+
 			if u := a.Get("persistentvolumeclaims", "prod", "data-sales-2"); u == nil || u.GetUID() != "new" {
 				t.Errorf("the new claim was touched: %v", u)
 			}
@@ -102,6 +110,7 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 
 func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 	t.Parallel()
+
 	set := func(change func(*v1alpha1.SQLServerAvailabilityGroup)) []func(*v1alpha1.SQLServerAvailabilityGroup) {
 		return []func(*v1alpha1.SQLServerAvailabilityGroup){change}
 	}
@@ -216,17 +225,21 @@ func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...), claim("old"), podOnNode("p"))
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			if w := a.Writes(); len(w) > 0 {
 				t.Errorf("written: %v", w)
 			}
 		})
 	}
+
 	a := clitest.Start(t)
 	a.Add(t, reports())
+
 	if got := quiet(t, a, "reinit", "reports", "reports-0", "--yes", "--confirm=reports-0"); got.code != exit.Refused ||
 		!strings.Contains(got.errOut, "no other replica has its data") {
 		t.Errorf("an instance: %s", got)
@@ -241,26 +254,32 @@ func TestNothingIsDeletedWhileNobodyIsPrimary(t *testing.T) {
 		if u.GetAnnotations()[v1alpha1.AnnotationFenced] == "" {
 			return
 		}
+
 		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil {
 			t.Error(err)
 			return
 		}
+
 		obey(&g)
 		g.Status.PrimaryReplica = ""
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 		if err != nil {
 			t.Error(err)
 			return
 		}
+
 		u.Object = m
 	})
+
 	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=1200ms")
 	if got.code != exit.Refused ||
 		!strings.Contains(got.errOut, "there is no primary") ||
 		!strings.Contains(got.errOut, "nothing was deleted; sales-2 stays fenced") {
 		t.Error(got)
 	}
+
 	for _, w := range a.Writes() {
 		if w.Verb == "delete" {
 			t.Errorf("deleted: %v", w)
@@ -279,6 +298,7 @@ func TestAFillingThatIsInterruptedSaysThatTheFenceStays(t *testing.T) {
 		!strings.Contains(annotations(a)[v1alpha1.AnnotationFenced], "reinit of volume old") {
 		t.Errorf("%s\n%v", got, annotations(a))
 	}
+
 	for _, w := range a.Writes() {
 		if w.Verb == "delete" {
 			t.Errorf("deleted before the server was stopped: %v", w)
@@ -289,14 +309,17 @@ func TestAFillingThatIsInterruptedSaysThatTheFenceStays(t *testing.T) {
 // A developer may often fence and not delete: the replica would stay down for nothing.
 func TestNothingIsFencedForADeletionThatIsForbidden(t *testing.T) {
 	t.Parallel()
+
 	for _, resource := range []string{"persistentvolumeclaims", "pods"} {
 		a := clitest.Start(t)
 		a.Add(t, sales(), claim("old"), podOnNode("p"))
 		a.Forbid("delete", resource)
+
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms")
 		if got.code != exit.Forbidden || !strings.Contains(got.errOut, "delete on "+resource) || len(a.Writes()) > 0 {
 			t.Errorf("%s: written: %v\n%s", resource, a.Writes(), got)
 		}
+
 		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Annotations = map[string]string{
 				v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`,
@@ -304,6 +327,7 @@ func TestNothingIsFencedForADeletionThatIsForbidden(t *testing.T) {
 			obey(g)
 		}))
 		operator(t, a)
+
 		got = quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=5s")
 		if got.code != exit.Forbidden ||
 			!strings.Contains(got.errOut, "delete on "+resource) ||
@@ -315,6 +339,7 @@ func TestNothingIsFencedForADeletionThatIsForbidden(t *testing.T) {
 
 func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 	t.Parallel()
+
 	for summary, want := range map[string]string{
 		`{"spoolFiles":3,"spoolBytes":2048}`: "not in the store yet: 3 backups on sales-2 (2.0KB)",
 		`"unreadable"`:                       "unknown whether sales-2 has backups",
@@ -325,6 +350,7 @@ func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 			g.Spec.Backup = &v1alpha1.BackupSpec{}
 		}), claim("old"))
 		a.Page("sales-2", v1alpha1.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
+
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run").String()
 		if !strings.Contains(got, "Reinitialize") ||
 			!strings.Contains(got, want) ||
@@ -340,11 +366,13 @@ func TestReinit_KeepsWaitingAfterAFailedRead(t *testing.T) {
 	a.Add(t, sales(), claim("old"), podOnNode("p"))
 	operator(t, a)
 	a.FailOnceAfterWrite("list", "persistentvolumeclaims")
+
 	done := remakes(t, a)
 	if got := quiet(
 		t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=20s",
 	); got.code != exit.OK {
 		t.Error(got)
 	}
+
 	<-done
 }

@@ -19,6 +19,7 @@ import (
 func NewID(prefix string) string {
 	b := make([]byte, 4)
 	_, _ = rand.Read(b) // it never returns an error
+
 	return prefix + "-" + hex.EncodeToString(b)
 }
 
@@ -28,12 +29,15 @@ func (c *Call) WhoAmI(ctx context.Context) string {
 	if c.DryRun == DryRunClient {
 		return ""
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	var review authenticationv1.SelfSubjectReview
 	if err := c.Client.Create(ctx, &review); err != nil {
 		return ""
 	}
+
 	return review.Status.UserInfo.Username
 }
 
@@ -48,8 +52,10 @@ func (c *Call) Seen(ctx context.Context, r v1alpha1.Request) v1alpha1.Request {
 	if c.Group != nil {
 		r.ExpectedPrimary, r.ExpectedSequence = c.Group.Status.PrimaryReplica, Sequence(c.Group)
 	}
+
 	r.ResourceVersion, r.Reason, r.At = c.Meta().ResourceVersion, c.Reason, c.Now()
 	r.By = c.WhoAmI(ctx)
+
 	return r
 }
 
@@ -72,6 +78,7 @@ func (c *Call) Submit(
 	q.ExpectedPrimary = ""
 	q.ExpectedSequence = 0
 	c.anySequence = true
+
 	return c.Send(r, p, func() v1alpha1.Request { return q }, func(q v1alpha1.Request) error { return c.Place(ctx, q) })
 }
 
@@ -82,6 +89,7 @@ func (c *Call) Held() error {
 	if !paused {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused, "resume it first: "+c.Command("resume", c.Name),
 		"%s is %s; the operator does not process requests", c.Name, PausedText(n))
 }
@@ -92,11 +100,14 @@ func PausedText(n v1alpha1.PauseNote) string {
 	if n.By != "" {
 		text += " by " + n.By
 	}
+
 	if n.Since != nil {
 		text += " at " + humanize.RFC3339(n.Since.Time)
 	}
+
 	if n.Reason != "" {
 		text += fmt.Sprintf(" (%q)", n.Reason)
 	}
+
 	return text
 }

@@ -27,6 +27,7 @@ func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 			Log: &v1alpha1.VolumeSpec{Size: resource.MustParse("5Gi"), MaxSize: new(resource.MustParse("8Gi"))},
 		}
 	}))
+
 	for class, grows := range map[string]bool{"for-data": true, "for-log": logsCanGrow} {
 		a.Add(t, &storagev1.StorageClass{
 			TypeMeta:             metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},
@@ -34,6 +35,7 @@ func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 			AllowVolumeExpansion: &grows,
 		})
 	}
+
 	for name, size := range map[string]string{
 		"data-sales-0": "20Gi",
 		"data-sales-1": "20Gi",
@@ -56,6 +58,7 @@ func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 			Status: corev1.PersistentVolumeClaimStatus{Capacity: sizes},
 		})
 	}
+
 	amounts := func(all, logs int) corev1.ResourceList {
 		return corev1.ResourceList{
 			corev1.ResourceRequestsStorage:                         resource.MustParse(fmt.Sprint(all, "Gi")),
@@ -68,11 +71,13 @@ func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 		Spec:       corev1.ResourceQuotaSpec{Hard: amounts(100, 14)},
 		Status:     corev1.ResourceQuotaStatus{Used: amounts(70, 10)},
 	})
+
 	return a
 }
 
 func TestResizePlansFromTheRealVolumes(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		flags string
 		stuck bool
@@ -131,6 +136,7 @@ func TestResizePlansFromTheRealVolumes(t *testing.T) {
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			t.Parallel()
+
 			got := quiet(t, withVolumes(t, !c.stuck), strings.Fields("resize sales --dry-run=client "+c.flags)...)
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.out+got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
@@ -154,6 +160,7 @@ func TestScaleNamesEveryVolumeWithItsRealSize(t *testing.T) {
 			VolumeStatus: v1alpha1.VolumeStatus{Requested: "7Gi", Capacity: "7Gi"},
 		}}
 	}))
+
 	for replicas, says := range map[string]string{
 		"4": "each with a pod and volumes for data (20Gi), log (7Gi) and tempdb (2Gi)",
 		"2": "its volumes for data (20Gi), log (7Gi) and tempdb are retained",
@@ -168,6 +175,7 @@ func TestScaleNamesEveryVolumeWithItsRealSize(t *testing.T) {
 
 func TestScaleNamesAQuotaWithoutRoom(t *testing.T) {
 	t.Parallel()
+
 	a := withVolumes(t, true)
 	plan := func(replicas string) string {
 		return strings.Join(strings.Fields(quiet(t, a, "scale", "sales", "--dry-run", "--replicas", replicas).out), " ")
@@ -175,10 +183,12 @@ func TestScaleNamesAQuotaWithoutRoom(t *testing.T) {
 	if got := plan("5"); !strings.Contains(got, "new sales-3, sales-4") || strings.Contains(got, "quota") {
 		t.Errorf("30Gi fit: %s", got)
 	}
+
 	if got := plan("6"); !strings.Contains(got,
 		"need 45Gi more of requests.storage, and ResourceQuota disks allows 100Gi") {
 		t.Error(got)
 	}
+
 	a.Add(t, &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -187,6 +197,7 @@ func TestScaleNamesAQuotaWithoutRoom(t *testing.T) {
 			Labels:    map[string]string{v1alpha1.LabelInstance: "sales"},
 		},
 	})
+
 	if got := plan("6"); !strings.Contains(got, "need 35Gi more") {
 		t.Errorf("with a volume that was kept: %s", got)
 	}
@@ -202,6 +213,7 @@ func TestResizeNamesWhatTheEditionDoesNotUse(t *testing.T) {
 	}
 	tools.Spec.Edition = "Express"
 	a.Add(t, tools)
+
 	for args, noted := range map[string]bool{
 		"sales --cpu 20":     false,
 		"sales --cpu 21":     true,

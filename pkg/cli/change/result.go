@@ -88,17 +88,21 @@ func (r *Result) fill(c *Call) {
 	r.Kind = "OperationResult"
 	r.Verb = c.Verb
 	r.Name = c.Name
+
 	r.Namespace = c.Namespace
 	r.Git = append([]gitops.Notice{}, c.git...)
 	if r.Plan == nil {
 		r.Plan = []Line{}
 	}
+
 	if r.Order == nil {
 		r.Order = []string{}
 	}
+
 	if r.Steps == nil {
 		r.Steps = []Step{}
 	}
+
 	if r.Replicas == nil {
 		r.Replicas = []Candidate{}
 	}

@@ -12,6 +12,7 @@ func Condition(g *v1alpha1.SQLServerAvailabilityGroup, t string) metav1.Conditio
 	if c := meta.FindStatusCondition(g.Status.Conditions, t); c != nil {
 		return *c
 	}
+
 	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
 }
 
@@ -23,6 +24,7 @@ func DataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -30,14 +32,17 @@ func DataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) int {
 // the switchover, and what is in progress. It returns the current primary.
 func Rolling(t *Trail, g *v1alpha1.SQLServerAvailabilityGroup, order []string, was string) string {
 	t.Operation(g)
+
 	if p := g.Status.PrimaryReplica; p != "" && was != "" && p != was {
 		t.Done("%s promoted", p)
 	}
+
 	for _, name := range order {
 		if InStep(StatusOf(g, name)) {
 			t.Done("%s caught up with its new pod", name)
 		}
 	}
+
 	if Operation(g) == nil {
 		switch c := Condition(g, v1alpha1.ConditionRollingChange); {
 		case c.Status == metav1.ConditionTrue:
@@ -46,6 +51,7 @@ func Rolling(t *Trail, g *v1alpha1.SQLServerAvailabilityGroup, order []string, w
 			t.Step("%s", g.Status.Reason)
 		}
 	}
+
 	return g.Status.PrimaryReplica
 }
 
@@ -60,8 +66,10 @@ func Joining(r *v1alpha1.ReplicaStatus) string {
 	if r.State == "lost" {
 		text = "waiting for " + r.Name + " to respond"
 	}
+
 	if !r.Reachable && r.State != "lost" && r.Message != "" {
 		text += ": " + r.Message
 	}
+
 	return text
 }

@@ -11,6 +11,7 @@ import (
 
 func TestRotatePassword_WithoutALoginIsTheOperators(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		flags    string
 		rotating bool
@@ -34,12 +35,15 @@ func TestRotatePassword_WithoutALoginIsTheOperators(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
+
 			i := reports()
 			if c.rotating {
 				i.Status.PasswordRotation = &v1alpha1.PasswordRotationStatus{WaitingFor: []string{"reports-0"}}
 			}
+
 			a.Add(t, i)
 			instanceOperator(t, a)
+
 			got := quiet(t, a, "rotate", "password", "reports", c.flags)
 			if got.code != exit.OK || !strings.Contains(got.String(), c.says) || len(a.Writes()) > 0 != c.writes {
 				t.Errorf("want %q; writes %v\n%s", c.says, a.Writes(), got)

@@ -34,20 +34,24 @@ func (c *Call) Intend(ctx context.Context, change running.Change) error {
 	if change.Kind != running.Pause && change.Kind != running.Failover {
 		c.readWork(ctx)
 	}
+
 	return c.refusal(change)
 }
 
 func (c *Call) readWork(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*cluster.ManagerTimeout)
 	defer cancel()
+
 	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
 		c.intent.unread = append(c.intent.unread, "restores, imports and init scripts")
 	}
+
 	c.intent.facts.Databases = databases.Items
 	primary, _ := c.Grant()
 	if on := c.intent.change.Replicas; (on == nil || slices.Contains(on, primary)) && primary != "" {
 		r := c.reportOf(ctx, primary)
+
 		c.intent.facts.Backups = map[string]*backup.Summary{primary: r.Backups}
 		c.intent.facts.Uploading = map[string]bool{primary: r.Uploading}
 		if r.Backups == nil && c.ServerSpec().Backup.Managed() {
@@ -62,10 +66,12 @@ func (c *Call) reportOf(ctx context.Context, pod string) managerapi.Report {
 	if err != nil {
 		return managerapi.Report{}
 	}
+
 	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		return managerapi.Report{}
 	}
+
 	return cluster.AskManagers(ctx, managers, c.Namespace, []string{pod})[pod].Report
 }
 
@@ -80,6 +86,7 @@ func (c *Call) refusal(change running.Change) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -88,10 +95,12 @@ func (c *Call) refusedBy(w running.Work, change running.Change) error {
 	if v.Outcome != running.Refused {
 		return nil
 	}
+
 	hint := "wait for it: " + c.Command("status", c.Name, "-w")
 	if w.ID != "" {
 		hint += "; or cancel it: " + c.Command("cancel", w.ID)
 	}
+
 	return exit.Errorf(exit.Conflict, hint, "%s; %s", w.Message, v.Reason)
 }
 
@@ -101,6 +110,7 @@ func (c *Call) Attach(same func(*v1alpha1.Request) bool) (*v1alpha1.Request, err
 	if p := c.Pending(); p == nil || same(p) {
 		return p, nil
 	}
+
 	return nil, c.refusedBy(c.work()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
 }
 
@@ -109,6 +119,7 @@ func (c *Call) AddRunning(p *Plan) {
 	if c.intent.plan != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}
+
 	before := len(p.Lines)
 	for _, w := range c.work() {
 		// Other people choose the names of databases.
@@ -123,9 +134,11 @@ func (c *Call) AddRunning(p *Plan) {
 			p.Add("running", "%s", text)
 		}
 	}
+
 	for _, what := range c.intent.unread {
 		p.Add("running", "could not check for %s", what)
 	}
+
 	if len(p.Lines) > before {
 		c.intent.plan = p
 	}
@@ -136,9 +149,11 @@ func (c *Call) override(w running.Work) string {
 	if c.intent.change.Kind == running.Pause {
 		return c.Command(c.Verb, c.Name, "--now")
 	}
+
 	restart := c.Command("restart", c.Name, cmp.Or(w.Replica, "REPLICA"))
 	if q := c.Pending(); q != nil {
 		return c.Command("cancel", q.ID) + " && " + restart
 	}
+
 	return restart
 }

@@ -21,6 +21,7 @@ func erp(server, reason string) *v1alpha1.SQLServerDatabase {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "erp", UID: "d1"},
 	}
 	d.Spec.ServerRef.Name = server
+
 	d.Status.Conditions = []metav1.Condition{{
 		Type:   v1alpha1.ConditionReady,
 		Status: metav1.ConditionFalse,
@@ -38,11 +39,13 @@ func erp(server, reason string) *v1alpha1.SQLServerDatabase {
 		d.Status.Restore = nil
 		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{ID: "w1", Phase: v1alpha1.RestoreRunning}
 	}
+
 	return d
 }
 
 func says(t *testing.T, got outcome, code exit.Code, text string) {
 	t.Helper()
+
 	if got.code != code || !strings.Contains(oneLine(got.out+got.errOut), text) {
 		t.Errorf("want exit %d and %q\n%s", code, text, got)
 	}
@@ -50,6 +53,7 @@ func says(t *testing.T, got outcome, code exit.Code, text string) {
 
 func TestRunning_PlansNameAnImport(t *testing.T) {
 	t.Parallel()
+
 	for args, text := range map[string]string{
 		"restart sales":               "this interrupts it",
 		"restart sales -o json":       "this interrupts it",
@@ -87,6 +91,7 @@ func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 
 func TestRunning_NoRequestHoldsUpAFailoverAfterAFailure(t *testing.T) {
 	t.Parallel()
+
 	for _, kind := range []v1alpha1.RequestKind{
 		v1alpha1.RequestRestart, v1alpha1.RequestRotatePassword, v1alpha1.RequestNamedBackup, v1alpha1.RequestCutover,
 		"of-a-later-release",
@@ -102,6 +107,7 @@ func TestRunning_AFailoverAsksNoSilentPrimaryForAnEstimate(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(silent(0)))
+
 	if got := quiet(
 		t, a, "failover", "sales", "--to", "sales-1", "--dry-run",
 	); strings.Contains(got.String(), "redo time") {
@@ -124,9 +130,11 @@ func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 	i.Status.Conditions = append(i.Status.Conditions, stray)
 	a.Add(t, g)
 	a.Add(t, i)
+
 	for _, name := range []string{"sales", "reports"} {
 		says(t, quiet(t, a, "restart", name, "--yes", "--timeout=1s"), exit.NotConfirmed, "/tmp/a.mdf")
 	}
+
 	released.CheckSince(t, "0.3.0", "restart", func(_ *testing.T, r *released.Release) {
 		if len(a.Writes()) == 0 {
 			r.Broken("--yes is enough with files outside the volumes", "it needs --confirm")
@@ -137,6 +145,7 @@ func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 	t.Parallel()
 	type database = v1alpha1.SQLServerDatabase
+
 	for name, c := range map[string]struct {
 		reason string
 		edit   func(*database)
@@ -177,19 +186,23 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		},
 	} {
 		a := clitest.Start(t)
+
 		d := erp("sales", c.reason)
 		if c.edit != nil {
 			c.edit(d)
 		}
+
 		a.Add(t, sales())
 		a.Add(t, d)
 		says(t, quiet(t, a, "cancel", "w1", "--yes", "--wait=false"), c.code, "w1")
+
 		u := a.Get("sqlserverdatabases", "prod", "erp")
 		asks := false
 		if u != nil {
 			spec := u.Object["spec"].(map[string]any)
 			asks = spec["restoreFrom"] != nil || spec["importFrom"] != nil || len(u.GetAnnotations()) > 0
 		}
+
 		if (u != nil) != c.left || asks != c.asks {
 			t.Errorf("%s: %v", name, u)
 		}
@@ -213,6 +226,7 @@ func TestRunning_TwoCommandsCanBePastedAsOneLine(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestBackup})))
 	a.Add(t, erp("sales", v1alpha1.ReasonRestoring))
+
 	got := quiet(t, a, "resize", "sales", "--memory=9Gi", "--dry-run")
 	if !regexp.MustCompile(`cancel r1 .*&& .*restart sales sales-0`).MatchString(got.out) {
 		t.Error(got)
@@ -221,6 +235,7 @@ func TestRunning_TwoCommandsCanBePastedAsOneLine(t *testing.T) {
 
 func TestRunning_AFailoverNamesItsTarget(t *testing.T) {
 	t.Parallel()
+
 	for target, text := range map[string]string{
 		"":        "a failover to the best candidate",
 		"sales-1": "a failover to sales-1",
@@ -233,6 +248,7 @@ func TestRunning_AFailoverNamesItsTarget(t *testing.T) {
 
 func TestRunning_PlansNameAnUploadThatHasNoObjectYet(t *testing.T) {
 	t.Parallel()
+
 	for args, text := range map[string]string{
 		"restart sales sales-0":     "sales-0; this interrupts it",
 		"failover sales":            "sales-0; this interrupts it",

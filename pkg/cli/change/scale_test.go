@@ -20,24 +20,29 @@ func joins(t *testing.T, a *clitest.API) {
 			u.GetKind() != "SQLServerAvailabilityGroup" {
 			return
 		}
+
 		for i := len(g.Status.ReplicaStatuses); i < len(g.Spec.Replicas); i++ {
 			s := g.Status.ReplicaStatuses[1]
 			s.Name = g.ReplicaName(i)
 			s.AvailabilityMode = g.Spec.Replicas[i].AvailabilityMode
 			g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, s)
 		}
+
 		g.Status.ObservedGeneration = g.Generation
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 		if err != nil {
 			t.Error(err)
 			return
 		}
+
 		u.Object = m
 	})
 }
 
 func TestAGroupGetsMoreReplicas(t *testing.T) {
 	t.Parallel()
+
 	witness := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Spec.Replicas[1].ReadableSecondary = true
 		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
@@ -158,16 +163,19 @@ func TestAGroupGetsMoreReplicas(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...))
 			joins(t, a)
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			var g v1alpha1.SQLServerAvailabilityGroup
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
 				a.Get(groups, "prod", "sales").Object, &g,
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			if n := len(g.Spec.Replicas); n != c.count || g.Spec.Replicas[n-1] != c.last {
 				t.Errorf("%d replicas, the last %+v", n, g.Spec.Replicas[n-1])
 			}

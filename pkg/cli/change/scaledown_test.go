@@ -35,15 +35,18 @@ func removes(t *testing.T, a *clitest.API, before v1alpha1.SQLServerAvailability
 			g.Status.Memory == nil {
 			return
 		}
+
 		if len(g.Spec.Replicas) != len(before.Replicas) || g.Spec.PreferredPrimary != before.PreferredPrimary {
 			// as the API server does
 			g.Generation = g.Generation + 1
 			before = g.Spec
 		}
+
 		for n := len(g.KnownReplicas()) - 1; g.Leaves(n); n-- {
 			g.Status.Memory.Replicas = g.Status.Memory.Replicas[:n]
 			g.Status.ReplicaStatuses = g.Status.ReplicaStatuses[:n]
 		}
+
 		g.Status.ObservedGeneration = g.Generation
 		var err error
 		if u.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(&g); err != nil {
@@ -55,6 +58,7 @@ func removes(t *testing.T, a *clitest.API, before v1alpha1.SQLServerAvailability
 func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 	t.Parallel()
 	type G = *v1alpha1.SQLServerAvailabilityGroup
+
 	oldManifest := func(g G) { g.Spec.Replicas = g.Spec.Replicas[:1] }
 	two := int32(2)
 	for name, c := range map[string]struct {
@@ -215,19 +219,23 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 			before := sales(recordReplicas, c.change)
 			a.Add(t, before)
 			removes(t, a, before.Spec)
+
 			got := quiet(t, a, strings.Fields("scale sales --timeout 1m --replicas "+c.args)...)
 			if got.code != c.code || !strings.Contains(oneLine(got.errOut+got.out), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			var g v1alpha1.SQLServerAvailabilityGroup
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(
 				a.Get(groups, "prod", "sales").Object, &g,
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			if len(before.Spec.PreferredPrimaries) > 0 && strings.Join(g.Spec.PreferredPrimaries, " ") != "sales-0" {
 				t.Errorf("preferred are %v, want the one that stays", g.Spec.PreferredPrimaries)
 			}
+
 			if len(g.Spec.Replicas) != c.spec ||
 				len(g.Replicas()) != c.has ||
 				(c.has < 3 && g.Spec.PreferredPrimary != "") {
@@ -240,6 +248,7 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 
 func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		stay   int
 		target string
@@ -257,6 +266,7 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 		g.Spec.Durability = v1alpha1.DurabilityRequired
 		a := clitest.Start(t)
 		a.Add(t, g)
+
 		got := quiet(t, a, "fence", "on", "sales", c.target, "--dry-run")
 		if got.code != c.code ||
 			(c.code == exit.Refused &&

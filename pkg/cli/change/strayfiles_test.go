@@ -37,6 +37,7 @@ func TestRestart_CarriesAConsentOnlyIfThePlanHasNamedTheLoss(t *testing.T) {
 			got := quiet(t, a, "restart", name, "--yes", "--confirm", name, "--dry-run")
 
 			says(t, got, exit.OK, "would send")
+
 			if strings.Contains(got.out, `"allowDataLoss":true`) != hasFiles {
 				t.Errorf("%s, with files outside the volumes %t: %s", name, hasFiles, got)
 			}

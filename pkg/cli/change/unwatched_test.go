@@ -12,6 +12,7 @@ import (
 // Without a running operator nothing continues, and the hint must say so.
 func TestATimeoutSaysThatTheOperatorHasNotResponded(t *testing.T) {
 	t.Parallel()
+
 	for args, says := range map[string]string{
 		"failover sales --to sales-1 --yes": "if no operator runs, add --direct to the same command",
 		"restart sales --yes":               "to cancel the request: kubectl mssql cancel re-",
@@ -22,6 +23,7 @@ func TestATimeoutSaysThatTheOperatorHasNotResponded(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales())
+
 			got := quiet(t, a, append(strings.Fields(args), "--timeout", "300ms")...)
 			if got.code != exit.Timeout ||
 				!strings.Contains(got.errOut,
@@ -35,6 +37,7 @@ func TestATimeoutSaysThatTheOperatorHasNotResponded(t *testing.T) {
 
 func TestAnExpiredTokenEndsTheWatchingAndNotTheOperation(t *testing.T) {
 	t.Parallel()
+
 	for status, code := range map[int32]exit.Code{401: exit.Unexpected, 403: exit.Forbidden} {
 		a := clitest.Start(t)
 		a.Add(t, sales())
@@ -42,6 +45,7 @@ func TestAnExpiredTokenEndsTheWatchingAndNotTheOperation(t *testing.T) {
 			a.Await(10*time.Second, func(r clitest.Request) bool { return r.Verb == "patch" })
 			a.Refuse("get", groups, status)
 		}()
+
 		got := quiet(t, a, "failover", "sales", "--yes", "-o", "json", "--timeout", "10s")
 		if got.code != code ||
 			!strings.Contains(got.errOut, "the request was sent") ||

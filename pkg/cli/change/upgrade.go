@@ -23,11 +23,13 @@ func (p *Plan) AddUpgrade(from, to string, backup *v1alpha1.BackupStatus) {
 		p.Add("upgrade", "from %s to %s; writes also wait while SQL Server upgrades the databases",
 			ag.ProductName(from), ag.ProductName(to))
 	}
+
 	if backup == nil || backup.LastFullTime == nil {
 		p.Add("backup", "the operator knows of no full backup")
 	} else {
 		p.Add("backup", "every database has a full backup from %s or later", humanize.RFC3339(backup.LastFullTime.Time))
 	}
+
 	p.Add("undo",
 		"%s: %s cannot open the databases again; the only way back is to restore earlier backups on new servers",
 		undo, ag.ProductName(from))

@@ -13,6 +13,7 @@ import (
 
 func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 	t.Parallel()
+
 	const noWayBack = "none: SQL Server 2022 cannot open the databases again"
 	for args, c := range map[string]struct {
 		code exit.Code
@@ -39,12 +40,14 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 			g.Status.Version = "16.0.4165.4"
 			g.Status.ReplicaStatuses[1].Version, g.Status.ReplicaStatuses[2].Version = g.Status.Version, "17.0.1000.7"
 		}))
+
 		got := quiet(t, a, strings.Fields(args)...)
 		text := oneLine(got.out + got.errOut)
 		if _, readers, _ := strings.Cut(got.out, "to read "); args == "status sales" &&
 			!strings.Contains(readers, "-> sales-1\n") {
 			t.Errorf("status names an upgraded secondary as a reader\n%s", got)
 		}
+
 		if (got.code != c.code && args != "status sales") || !strings.Contains(text, c.says) || len(a.Writes()) > 0 ||
 			(strings.Contains(args, "sales-1") && strings.Contains(text, noWayBack)) {
 			t.Errorf("%s: want exit %d and %q\n%s", args, c.code, c.says, got)
@@ -66,6 +69,7 @@ func TestYesIsEnoughForAnUpgradeThatTheOperatorWouldMakeItself(t *testing.T) {
 			}, "status", "lastRequest")
 		}
 	})
+
 	got := quiet(t, a, "failover", "sales", "--to", "sales-2", "--yes", "--wait=false")
 	if got.code != exit.OK ||
 		!strings.Contains(annotations(a)[v1alpha1.AnnotationRequest], "sales-2") ||

@@ -45,6 +45,7 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 	g.Status.PrimaryReplica = "sales-0"
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Set: []string{"sales-0", "sales-1", "sales-2"}}
+
 	g.Status.Authority = &v1alpha1.AuthorityStatus{Holder: "sales-0", Epoch: 3}
 	g.Status.Conditions = []metav1.Condition{
 		{
@@ -65,6 +66,7 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 			AvailabilityMode: v1alpha1.SynchronousCommit,
 			FailoverMode:     v1alpha1.FailoverAutomatic,
 		})
+
 		r := v1alpha1.ReplicaStatus{
 			Name:                 fmt.Sprintf("sales-%d", i),
 			Role:                 "SECONDARY",
@@ -84,11 +86,14 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 			r.FailoverReady = false
 			r.FailoverRefusal = "it is the primary"
 		}
+
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
 	}
+
 	for _, c := range change {
 		c(g)
 	}
+
 	return g
 }
 
@@ -151,19 +156,24 @@ func (r outcome) String() string {
 
 func (x terminal) run(t *testing.T, a *clitest.API, args ...string) outcome {
 	t.Helper()
+
 	s, _, out, errOut := iostreams.Test()
 	s.ASCII = true
 	if x.in != nil {
 		s.In = x.in
 	}
+
 	s.StdinTTY = x.tty
 	s.StderrTTY = x.tty
+
 	ctx := x.ctx
 	if ctx == nil {
 		ctx = t.Context()
 	}
+
 	root := cli.NewRoot("kubectl-mssql", s)
 	args = append([]string{args[0], "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}, args[1:]...)
+
 	return outcome{code: cli.Execute(ctx, root, s, args), out: out.String(), errOut: errOut.String()}
 }
 
@@ -178,17 +188,21 @@ func operator(t *testing.T, a *clitest.API) {
 		if u.GetKind() != "SQLServerAvailabilityGroup" {
 			return
 		}
+
 		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil {
 			t.Error(err)
 			return
 		}
+
 		obey(&g)
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 		if err != nil {
 			t.Error(err)
 			return
 		}
+
 		version := u.GetResourceVersion()
 		u.Object = m
 		u.SetResourceVersion(version)
@@ -208,6 +222,7 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			if to == "" {
 				to = "sales-1"
 			}
+
 			g.Status.LastRequest.Target = to
 			g.Status.PrimaryReplica = to
 			g.Status.History = []v1alpha1.RoleChange{{
@@ -222,17 +237,21 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			}}
 		}
 	}
+
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	if _, held := v1alpha1.Paused(g.Annotations); held {
 		g.Status.Phase = v1alpha1.PhasePaused
 	}
+
 	fenced, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return
 	}
+
 	for i := range g.Status.ReplicaStatuses {
 		r := &g.Status.ReplicaStatuses[i]
 		was := r.Fenced
+
 		r.Fenced = false
 		r.Fence = nil
 		for _, f := range fenced {
@@ -241,10 +260,12 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 				r.Fence = &v1alpha1.FenceStatus{By: f.By, Reason: f.Reason, Since: f.Since}
 			}
 		}
+
 		switch {
 		case r.Fenced:
 			r.State = "fenced"
 			r.Reachable = false
+
 			r.Ready = false
 			r.FailoverReady = false
 			if g.Status.PrimaryReplica == r.Name {
@@ -256,11 +277,13 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			r.Reachable = true
 			r.Ready = true
 		}
+
 		r.Volume = &v1alpha1.VolumeStatus{
 			Requested: g.Spec.Storage.DataVolumeSize.String(),
 			Capacity:  g.Spec.Storage.DataVolumeSize.String(),
 		}
 	}
+
 	g.Status.ObservedGeneration = g.Generation
 	for i := range g.Status.Conditions {
 		g.Status.Conditions[i].ObservedGeneration = g.Generation
@@ -273,6 +296,7 @@ func annotations(a *clitest.API) map[string]string {
 
 func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 	t.Parallel()
+
 	lastCandidate := []func(*v1alpha1.SQLServerAvailabilityGroup){
 		replica(1, refused("R12: it is AsynchronousCommit: it may lack commits")),
 	}
@@ -571,6 +595,7 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...))
 			operator(t, a)
+
 			got := c.term.run(t, a, strings.Fields(c.args)...)
 			if got.code != c.code ||
 				!strings.Contains(
@@ -578,9 +603,11 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 				) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			if wrote := len(a.Writes()) > 0; wrote != (c.code == exit.OK) {
 				t.Errorf("writes: %v", a.Writes())
 			}
+
 			if got.out != "" {
 				t.Errorf("standard output holds %q", got.out)
 			}
@@ -602,6 +629,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		r.FailoverReady = false
 		r.State = "witness"
 	}
+
 	away := replica(1, func(r *v1alpha1.ReplicaStatus) {
 		r.Connected = false
 		r.SynchronizationState = "NOT SYNCHRONIZING"
@@ -931,14 +959,18 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group...))
+
 			if c.more != nil {
 				a.Add(t, c.more)
 			}
+
 			operator(t, a)
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || !strings.Contains(got.errOut, c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
+
 			if w := a.Writes(); len(w) > 0 {
 				t.Errorf("written: %v", w)
 			}
@@ -948,6 +980,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 
 func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 	t.Parallel()
+
 	fenced := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Annotations = map[string]string{
 			v1alpha1.AnnotationFenced: `[{"replica":"sales-2","by":"ann","reason":"disk","since":"2026-05-06T07:08:09Z"}]`,
@@ -995,6 +1028,7 @@ func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(c.group))
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != exit.OK || !strings.Contains(got.errOut, c.says) || len(a.Writes()) > 0 {
 				t.Errorf("want %q, writes %v\n%s", c.says, a.Writes(), got)
@@ -1014,11 +1048,13 @@ func (r *asked) Read(p []byte) (int, error) {
 		r.do()
 		r.do = nil
 	}
+
 	return r.Reader.Read(p)
 }
 
 func TestAnOrderIsRefusedWhenTheGroupIsNotWhatItsAuthorSaw(t *testing.T) {
 	t.Parallel()
+
 	set := func(value any, path ...string) func(*unstructured.Unstructured) {
 		return func(u *unstructured.Unstructured) { _ = unstructured.SetNestedField(u.Object, value, path...) }
 	}
@@ -1069,6 +1105,7 @@ func TestAnOrderIsRefusedWhenTheGroupIsNotWhatItsAuthorSaw(t *testing.T) {
 			a.Add(t, sales())
 			in := &asked{Reader: strings.NewReader("y\n"), do: func() { a.Change(groups, "prod", "sales", c.change) }}
 			operator(t, a)
+
 			got := terminal{in: in, tty: true}.run(t, a, "restart", "sales")
 			if got.code != c.code || !strings.Contains(got.errOut, c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
@@ -1087,6 +1124,7 @@ func (f onWrite) Write(p []byte) (int, error) {
 
 func TestAChangeOfTheConfigurationRefusesOnlyWhatDependsOnIt(t *testing.T) {
 	t.Parallel()
+
 	for command, want := range map[string]exit.Code{
 		"rotate certificates sales": exit.OK,
 		"failover sales":            exit.Refused,
@@ -1103,6 +1141,7 @@ func TestAChangeOfTheConfigurationRefusesOnlyWhatDependsOnIt(t *testing.T) {
 		})
 		operator(t, a)
 		s, _, _, _ := iostreams.Test()
+
 		s.ErrOut = onWrite(meanwhile)
 		args := append(strings.Fields(command), "--yes", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod"))
 		if got := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args); got != want {
@@ -1116,15 +1155,18 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	operator(t, a)
+
 	if got := quiet(
 		t, a, "failover", "sales", "--to", "sales-2", "--yes", "--reason", "patch day",
 	); got.code != exit.OK {
 		t.Fatal(got)
 	}
+
 	q, err := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if q.ExpectedPrimary != "sales-0" ||
 		q.ExpectedSequence != 77 ||
 		q.ResourceVersion == "" ||
@@ -1138,6 +1180,7 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 
 func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct{ args, kind, target string }{
 		"a restart of all": {args: "restart sales", kind: "restart", target: ""},
 		"a restart of one": {args: "restart sales sales-1", kind: "restart", target: "sales-1"},
@@ -1165,12 +1208,14 @@ func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 							looks++
 						}
 					}
+
 					return looks > 1
 				})
 				a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
 					_ = unstructured.SetNestedField(u.Object, v1alpha1.RequestDone, "status", "lastRequest", "result")
 				})
 			}()
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != exit.OK || !strings.Contains(got.errOut, "first") || len(a.Writes()) > 0 {
 				t.Errorf("writes %v\n%s", a.Writes(), got)
@@ -1183,6 +1228,7 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 	t.Parallel()
 	canceled, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
+
 	for name, c := range map[string]struct {
 		ctx  context.Context
 		args string
@@ -1203,17 +1249,20 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 					u.SetGeneration(u.GetGeneration() + 1) // no operator observes it
 				}
 			})
+
 			if c.ctx != nil {
 				go func() {
 					ordered := false // the first request after the order is the first look at its answer
 					a.Await(10*time.Second, func(r clitest.Request) bool {
 						was := ordered
 						ordered = ordered || r.Verb == "patch"
+
 						return was && r.Verb == "get"
 					})
 					cancel()
 				}()
 			}
+
 			got := terminal{ctx: c.ctx}.run(t, a, strings.Fields(c.args)...)
 			if got.code != c.code ||
 				!strings.Contains(got.errOut, "run the same command again or: kubectl mssql status sales -w") ||
@@ -1226,6 +1275,7 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 
 func TestAMissingPermissionIsNamed(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct{ verb, args string }{
 		"reading":           {verb: "get", args: "restart sales --yes"},
 		"ordering":          {verb: "patch", args: "restart sales --yes"},
@@ -1242,6 +1292,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 				g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-1"}]`}
 			}))
 			a.Forbid(c.verb, groups)
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != exit.Forbidden || !strings.Contains(got.errOut, c.verb+" on "+groups) {
 				t.Errorf("want exit 7 and the verb %s\n%s", c.verb, got)
@@ -1252,6 +1303,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 
 func TestADryRunShowsThePlanAndWritesNothing(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args  string
 		code  exit.Code
@@ -1322,19 +1374,23 @@ func TestADryRunShowsThePlanAndWritesNothing(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales())
+
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || len(a.Writes()) > 0 {
 				t.Errorf("writes %v\n%s", a.Writes(), got)
 			}
+
 			for _, w := range c.says {
 				if !strings.Contains(got.out, w) {
 					t.Errorf("standard output does not say %q\n%s", w, got)
 				}
 			}
+
 			dry := false
 			for _, r := range a.Requests() {
 				dry = dry || r.DryRun
 			}
+
 			if dry != c.asked {
 				t.Errorf("asked the API server: %v", dry)
 			}
@@ -1348,12 +1404,14 @@ func TestASwitchoverIsPossibleWithoutAutomaticFailover(t *testing.T) {
 	a := clitest.Start(t)
 	off := refused(advice.AutomaticFailoverOff)
 	a.Add(t, sales(replica(1, off), replica(2, off)))
+
 	got := quiet(t, a, "failover", "sales", "--dry-run")
 	if got.code != exit.OK ||
 		!strings.Contains(got.out, "would promote sales-1") ||
 		strings.Contains(got.out, "refused  automatic") {
 		t.Error(got)
 	}
+
 	if got := quiet(t, a, "status", "sales"); strings.Count(got.out, "no loss") != 2 {
 		t.Errorf("status does not show what a switchover would lose\n%s", got)
 	}
@@ -1361,6 +1419,7 @@ func TestASwitchoverIsPossibleWithoutAutomaticFailover(t *testing.T) {
 
 func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args   string
 		code   exit.Code
@@ -1381,22 +1440,26 @@ func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 			a.Add(t, sales())
 			operator(t, a)
 			got := quiet(t, a, strings.Fields(c.args)...)
+
 			var doc map[string]any
 			dec := json.NewDecoder(bytes.NewBufferString(got.out))
 			if err := dec.Decode(&doc); err != nil || dec.More() {
 				t.Fatalf("%v, more %v\n%s", err, dec.More(), got)
 			}
+
 			if got.code != c.code ||
 				doc["exitCode"] != float64(c.code) ||
 				doc["result"] != c.result ||
 				doc["kind"] != "OperationResult" {
 				t.Errorf("want exit %d, %s\n%s", c.code, c.result, got)
 			}
+
 			for _, key := range []string{"plan", "order", "steps", "replicas"} {
 				if _, ok := doc[key].([]any); !ok {
 					t.Errorf("%s is %v, not a list", key, doc[key])
 				}
 			}
+
 			for _, key := range []string{
 				"verb", "name", "namespace", "requestID", "from", "to", "reason", "message", "writesDownSeconds",
 				"request",
@@ -1414,6 +1477,7 @@ func TestProgressIsOneStampedLineForEachStep(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	operator(t, a)
+
 	got := quiet(t, a, "restart", "sales", "--yes")
 	seen := map[string]int{}
 	for _, l := range strings.Split(got.errOut, "\n") {
@@ -1421,14 +1485,17 @@ func TestProgressIsOneStampedLineForEachStep(t *testing.T) {
 			if _, err := time.Parse(time.RFC3339, strings.Fields(l)[0]); err != nil {
 				t.Errorf("no time on %q", l)
 			}
+
 			seen[step]++
 		}
 	}
+
 	for _, want := range []string{"sales-2 caught up with its new pod", "sales-2, sales-1, sales-0 restarted"} {
 		if seen[want] != 1 {
 			t.Errorf("%q was told %d times\n%s", want, seen[want], got)
 		}
 	}
+
 	if got := quiet(t, a, "restart", "sales", "--yes", "-q"); strings.Contains(got.errOut, "[ok]") {
 		t.Errorf("quiet is not quiet\n%s", got)
 	}
@@ -1439,9 +1506,11 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	operator(t, a)
+
 	if got := quiet(t, a, "fence", "on", "sales", "sales-2", "--reason", "disk is failing"); got.code != exit.OK {
 		t.Fatal(got)
 	}
+
 	list, err := v1alpha1.ParseFenced(annotations(a)[v1alpha1.AnnotationFenced])
 	if err != nil ||
 		len(list) != 1 ||
@@ -1450,22 +1519,27 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 		list[0].Since == nil {
 		t.Fatalf("%+v, %v", list, err)
 	}
+
 	listed := quiet(t, a, "fence", "list")
 	if !strings.Contains(listed.out, "prod/sales") ||
 		!strings.Contains(listed.out, "disk is failing") ||
 		!strings.Contains(listed.out, "fenced") {
 		t.Error(listed)
 	}
+
 	if got := quiet(t, a, "fence", "list", "-A", "-o", "name"); strings.TrimSpace(got.out) != "replica/sales-2" {
 		t.Error(got)
 	}
+
 	if got := quiet(t, a, "fence", "off", "sales", "sales-2"); got.code != exit.OK ||
 		!strings.Contains(got.errOut, "sales-2 is back: synchronized") {
 		t.Fatal(got)
 	}
+
 	if text, ok := annotations(a)[v1alpha1.AnnotationFenced]; ok {
 		t.Errorf("the annotation stays: %q", text)
 	}
+
 	if got := quiet(t, a, "fence", "list"); got.code != exit.OK ||
 		!strings.Contains(got.errOut, "No replica is fenced") ||
 		got.out != "" {
@@ -1477,6 +1551,7 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 // whatever the clock of who renews it says.
 func notRenewed(namespace, name string, d time.Duration) *coordinationv1.Lease {
 	written := metav1.NewTime(time.Now().Add(-d))
+
 	return &coordinationv1.Lease{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:     namespace,
@@ -1493,6 +1568,7 @@ func notRenewed(namespace, name string, d time.Duration) *coordinationv1.Lease {
 
 func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 	t.Parallel()
+
 	moving := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.TargetPrimary = "sales-1" }
 	for name, c := range map[string]struct {
 		group            func(*v1alpha1.SQLServerAvailabilityGroup)
@@ -1524,16 +1600,19 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
+
 			g := sales()
 			if c.group != nil {
 				c.group(g)
 			}
+
 			a.Add(
 				t,
 				g,
 				notRenewed(manifests.DefaultNamespace, manifests.Name, c.operator),
 				notRenewed("prod", v1alpha1.LeaseName("sales"), c.holder),
 			)
+
 			got := quiet(t, a, "failover", "sales", "--dry-run")
 			if strings.Contains(got.out, "out of date:") != (c.says != "") ||
 				!strings.Contains(got.out, c.says) ||
@@ -1549,6 +1628,7 @@ func TestAFenceOfThePrimaryNeedsAnOperatorThatMovesIt(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	a.Add(t, notRenewed(manifests.DefaultNamespace, manifests.Name, 10*time.Minute))
+
 	got := quiet(t, a, "fence", "on", "sales", "sales-0", "--yes")
 	if got.code != exit.Refused || !strings.Contains(got.errOut, "failover sales --direct") || len(a.Writes()) > 0 {
 		t.Errorf("writes %v\n%s", a.Writes(), got)
@@ -1559,6 +1639,7 @@ func TestAFenceOfThePrimaryNeedsAnOperatorThatMovesIt(t *testing.T) {
 // which needs that name.
 func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 	t.Parallel()
+
 	for primary, code := range map[string]exit.Code{"": exit.Timeout, "sales-1": exit.OK} {
 		a := clitest.Start(t)
 		q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestFailover, Target: "sales-1"}
@@ -1577,6 +1658,7 @@ func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 				_ = unstructured.SetNestedField(u.Object, primary, "status", "primaryReplica")
 			})
 		}()
+
 		if got := quiet(t, a, "failover", "sales", "--to", "sales-1", "--timeout", "3s"); got.code != code {
 			t.Errorf("primary %q:\n%s", primary, got)
 		}

@@ -15,6 +15,7 @@ import (
 
 func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 	t.Parallel()
+
 	closed := fmt.Sprintf("0 3 1 %d *", (time.Now().Month()+5)%12+1)
 	const waits, plan = "a change is not applied yet", "a restart waits for the window that opens at"
 	for name, c := range map[string]struct {
@@ -68,11 +69,13 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
+
 			i := reports()
 			i.Spec.RestartWindow = &v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: 3600}
 			if c.scheduled != nil {
 				i.Status.Conditions = nil
 			}
+
 			for _, kind := range c.scheduled {
 				i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{
 					Type:               kind,
@@ -82,20 +85,25 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 					ObservedGeneration: 2,
 				})
 			}
+
 			a.Add(t, i)
+
 			if len(c.scheduled) < 2 {
 				instanceOperator(t, a)
 			}
+
 			got := quiet(t, a, strings.Fields("resize reports --yes -o json --timeout 20s "+c.flags)...)
 			text := strings.Join(strings.Fields(got.errOut+got.out), " ")
 			if got.code != c.code || (len(a.Writes()) > 0) != (c.code == exit.OK) {
 				t.Errorf("want exit %d; writes: %v\n%s", c.code, a.Writes(), got)
 			}
+
 			for _, want := range c.says {
 				if !strings.Contains(text, want) {
 					t.Errorf("want %q\n%s", want, got)
 				}
 			}
+
 			for _, wrong := range c.not {
 				if strings.Contains(text, wrong) {
 					t.Errorf("it says %q\n%s", wrong, got)

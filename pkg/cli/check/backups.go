@@ -21,6 +21,7 @@ import (
 // backups checks the backups of a group or an instance, by what the operator reports.
 func (ch *Checker) backups(ctx context.Context, s *section, server backups.Server) {
 	self := ch.of(server)
+
 	policy := server.Spec.Backup
 	setUp := backups.SetUp(self, server.GetName())
 	switch policy.Effective().Mode {
@@ -32,17 +33,21 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	case v1alpha1.BackupExternal:
 		judgeBackups(s, server.Conditions, self, setUp)
 	}
+
 	// A blocked encryption has one row, which also says what that means for the backups.
 	blocked := judgeEncryption(s, server.Object, self)
 	problems := server.Status.Problems
 	if blocked == "" || len(problems) != 1 || problems[0].Reason != backup.ReasonAwaitsEncryption {
 		judgeBackupProblems(s, server, self)
 	}
+
 	judgeIntegrity(s, server.Integrity, self)
+
 	if store := policy.Effective().Store; backups.Unencrypted(store) {
 		s.note(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted",
 			"use a URL with https")
 	}
+
 	if cluster.HasRecoveryKey(policy) && blocked != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
 		judgeRecoveryKey(s, server.GetName(), saved, err, self)
@@ -118,10 +123,12 @@ func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program
 	if c == nil || c.Status != metav1.ConditionFalse {
 		return
 	}
+
 	hint := self.Name + " explain " + c.Reason
 	if problems := server.Status.Problems; len(problems) > 0 && problems[0].Remedy != "" {
 		hint = problems[0].Remedy + "; " + hint
 	}
+
 	s.warn(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
 }
 
@@ -155,6 +162,7 @@ func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServe
 			names = append(names, d.DatabaseName())
 		}
 	}
+
 	if len(names) > 0 {
 		s.note(CodeUnchecked, "new databases",
 			"the rows about backups and integrity may not cover these yet: "+

@@ -27,6 +27,7 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 		},
 		{Type: v1alpha1.ConditionDatabasesBackedUp, Status: metav1.ConditionTrue},
 	}, cmdline.Program{Name: "m"}, "")
+
 	if r := s.rows[0]; r.Status != Note ||
 		!strings.HasPrefix(r.Message, "unknown: ") ||
 		!strings.Contains(r.Message, "demo-0 does not respond") {
@@ -36,6 +37,7 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 
 func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 	t.Parallel()
+
 	store := func(endpoint string) *v1alpha1.BackupSpec {
 		return &v1alpha1.BackupSpec{
 			Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
@@ -84,14 +86,17 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
+
 		i.Spec.Backup = c.policy
 		i.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Remedy: "correct Secret keys"}}}
 		if c.healthy != "" {
 			i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionBackupsHealthy, Status: c.healthy}}
 		}
+
 		if c.healthy == metav1.ConditionTrue {
 			i.Status.RestoreTest = &v1alpha1.RestoreTestStatus{LastSuccess: &v1alpha1.RestoreTestResult{}}
 		}
+
 		key := &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{
 				Name:        "one-recovery",
@@ -101,6 +106,7 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		ch := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}
 		s := &section{}
 		ch.backups(t.Context(), s, backups.OfServer(i))
+
 		if !slices.EqualFunc(s.rows, c.want, func(r Row, want string) bool {
 			return strings.HasPrefix(string(r.Status)+" "+r.Name+" "+r.Hint, want) && (r.Status == OK) == (r.Code == "")
 		}) {

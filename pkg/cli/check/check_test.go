@@ -35,21 +35,25 @@ func say(s *section) []string {
 	for _, r := range s.rows {
 		out = append(out, strings.TrimSpace(string(r.Status)+" "+r.Code+" "+r.Name+": "+r.Message))
 	}
+
 	return out
 }
 
 func node(name, arch, memory string, ready bool) corev1.Node {
 	n := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+
 	n.Status.NodeInfo.Architecture = arch
 	n.Status.Allocatable = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)}
 	if ready {
 		n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	}
+
 	return n
 }
 
 func TestNodes_MustBeAbleToRunSQLServer(t *testing.T) {
 	t.Parallel()
+
 	cordoned := node("c", "amd64", "8Gi", true)
 	cordoned.Spec.Unschedulable = true
 	for name, tc := range map[string]struct {
@@ -85,10 +89,12 @@ func TestNodes_MustBeAbleToRunSQLServer(t *testing.T) {
 	} {
 		s := &section{}
 		judgeNodes(s, tc.nodes)
+
 		var codes []string
 		for _, r := range s.rows {
 			codes = append(codes, r.Code)
 		}
+
 		if diff := cmp.Diff(tc.codes, codes); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -111,6 +117,7 @@ func TestNodes_ThatCannotRunSQLServerAreNamed(t *testing.T) {
 		node("arm", "arm64", "8Gi", true),
 		node("tiny", "amd64", "1Gi", true),
 	}))
+
 	want := []string{
 		"ok  nodes: 2 amd64 with at least 2000Mi of memory; SQL Server cannot run on win (windows), arm (arm64), " +
 			"tiny (1Gi of memory)",
@@ -140,6 +147,7 @@ func TestClocks_AreComparedWithinOneObject(t *testing.T) {
 		lease("ahead", 10*time.Second),
 		{ObjectMeta: metav1.ObjectMeta{Name: "silent"}},
 	})
+
 	want := []string{
 		"warn MSSQL5004 clock of ahead: is 10s ahead of the API server's",
 		"warn MSSQL5004 clock of behind: is 1m0s behind the API server's",
@@ -147,8 +155,10 @@ func TestClocks_AreComparedWithinOneObject(t *testing.T) {
 	if diff := cmp.Diff(want, say(s)); diff != "" {
 		t.Error(diff)
 	}
+
 	s = &section{}
 	judgeClocks(s, []coordinationv1.Lease{lease("fine", -2*time.Second)})
+
 	if diff := cmp.Diff([]string{"ok  clocks: 1 nodes agree with the API server"}, say(s)); diff != "" {
 		t.Error(diff)
 	}
@@ -156,6 +166,7 @@ func TestClocks_AreComparedWithinOneObject(t *testing.T) {
 
 func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 	t.Parallel()
+
 	class := func(name string, standard, grows bool, age time.Duration) storagev1.StorageClass {
 		c := storagev1.StorageClass{
 			ObjectMeta:           metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(now.Add(-age))},
@@ -164,6 +175,7 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 		if standard {
 			c.Annotations = map[string]string{defaultClass: "true"}
 		}
+
 		return c
 	}
 	for name, tc := range map[string]struct {
@@ -192,6 +204,7 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 	} {
 		s := &section{}
 		judgeClasses(s, tc.classes)
+
 		if diff := cmp.Diff(tc.want, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -200,6 +213,7 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 
 func TestVersion_OldOnesAndUnreadableOnesFail(t *testing.T) {
 	t.Parallel()
+
 	for v, good := range map[string]bool{
 		"v1.30.0":      true,
 		"v1.36.3+k3s1": true,
@@ -219,6 +233,7 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 		Type:   apiextensionsv1.Established,
 		Status: apiextensionsv1.ConditionTrue,
 	}}
+
 	crd := func(stored ...string) *apiextensionsv1.CustomResourceDefinition {
 		return &apiextensionsv1.CustomResourceDefinition{
 			Spec: apiextensionsv1.CustomResourceDefinitionSpec{
@@ -246,6 +261,7 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 	} {
 		s := &section{}
 		judgeDefinition(s, "x", tc.crd, program)
+
 		if diff := cmp.Diff([]string{tc.want}, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -254,6 +270,7 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 
 func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 	t.Parallel()
+
 	want := []rbacv1.PolicyRule{{
 		APIGroups: []string{"", "apps"},
 		Resources: []string{"pods"},
@@ -323,6 +340,7 @@ func group(phase v1alpha1.Phase) *v1alpha1.SQLServerAvailabilityGroup {
 			{Name: "sales-2", FailoverRefusal: "R12: behind"},
 		},
 	}
+
 	return g
 }
 
@@ -364,6 +382,7 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 		Message: "1 of 4 databases is joining the group: web",
 	}}
 	stranded := group(v1alpha1.PhaseHealthy)
+
 	stranded.Status.Conditions = []metav1.Condition{{
 		Type:    v1alpha1.ConditionDatabasesJoined,
 		Status:  metav1.ConditionFalse,
@@ -441,6 +460,7 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 	} {
 		s := &section{}
 		judgeGroup(s, tc.g, program, nil, nil)
+
 		if diff := cmp.Diff(tc.want, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -451,13 +471,16 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 	t.Parallel()
 	lease := func(t *testing.T, a ag.Authority, age time.Duration) *coordinationv1.Lease {
 		t.Helper()
+
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "sales-primary"}}
 		if err := state.Encode(l, a, 15*time.Second); err != nil {
 			t.Fatal(err)
 		}
+
 		// The holder's own clock is a day off: it must not matter.
 		l.Spec.RenewTime = ptr.To(metav1.NewMicroTime(now.Add(24 * time.Hour)))
 		l.ManagedFields = written(now.Add(-age))
+
 		return l
 	}
 	held := ag.Authority{
@@ -470,6 +493,7 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 	nobody := held
 	without := held
 	foreign.AGUID = "u2"
+
 	nobody.Holder = ag.Run{}
 	without.NoWriteLease = true
 	for name, tc := range map[string]struct {
@@ -485,10 +509,12 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 	} {
 		s := &section{}
 		judgeLease(s, lease(t, tc.a, tc.age), group(v1alpha1.PhaseHealthy), now, program)
+
 		var codes []string
 		for _, r := range s.rows {
 			codes = append(codes, r.Code)
 		}
+
 		if diff := cmp.Diff(tc.codes, codes); diff != "" {
 			t.Errorf("%s: %s\n%v", name, diff, say(s))
 		}
@@ -497,6 +523,7 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 
 func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		left time.Duration
 		code string
@@ -511,9 +538,11 @@ func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 			{name: "b/tls.crt", at: now.Add(10 * 365 * 24 * time.Hour)},
 			{name: "a/tls.crt", at: now.Add(tc.left)},
 		}, now)
+
 		if len(s.rows) != 1 || s.rows[0].Code != tc.code || !strings.Contains(s.rows[0].Message, "a/tls.crt") {
 			t.Errorf("%s: %v", name, say(s))
 		}
+
 		if (tc.left <= 0) != (s.rows[0].Status == Fail) {
 			t.Errorf("%s: %s", name, s.rows[0].Status)
 		}
@@ -530,6 +559,7 @@ func TestPods_SharedNodesAreNamed(t *testing.T) {
 		if ready {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		}
+
 		return p
 	}
 	s := &section{}
@@ -539,19 +569,24 @@ func TestPods_SharedNodesAreNamed(t *testing.T) {
 		[]string{"sales-0", "sales-1", "sales-2"},
 		program,
 	)
+
 	want := []string{"warn MSSQL5105 replicas: 2 of 3 ready", "warn MSSQL5209 spread: sales-0 and sales-1 on a"}
 	if diff := cmp.Diff(want, say(s)); diff != "" {
 		t.Error(diff)
 	}
+
 	s = &section{}
 	judgePods(
 		s, []corev1.Pod{pod("sales-0", "a", true), pod("sales-1", "", false)}, []string{"sales-0", "sales-1"}, program,
 	)
+
 	if got := say(s); got[len(got)-1] != "note MSSQL5099 spread: unknown: only 1 of 2 replicas have a node" {
 		t.Errorf("a pod without a node: %q", got)
 	}
+
 	s = &section{}
 	judgePods(s, []corev1.Pod{pod("one-0", "a", true)}, []string{"one-0"}, program)
+
 	if diff := cmp.Diff([]string{"ok  replicas: 1 of 1 ready"}, say(s)); diff != "" {
 		t.Error(diff)
 	}
@@ -559,6 +594,7 @@ func TestPods_SharedNodesAreNamed(t *testing.T) {
 
 func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 	t.Parallel()
+
 	for want, c := range map[string]struct {
 		allowed, healthy, desired int32
 		held                      string
@@ -595,6 +631,7 @@ func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 				DesiredHealthy:     c.desired,
 			},
 		}, "")
+
 		if diff := cmp.Diff([]string{want}, say(s)); diff != "" {
 			t.Error(diff)
 		}
@@ -603,10 +640,12 @@ func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 
 func TestCodes_AreAllExplained(t *testing.T) {
 	t.Parallel()
+
 	text, err := os.ReadFile("codes.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	known := reasons.All()
 	seen := 0
 	for _, word := range strings.Fields(string(text)) {
@@ -614,11 +653,14 @@ func TestCodes_AreAllExplained(t *testing.T) {
 		if !strings.HasPrefix(code, "MSSQL5") {
 			continue
 		}
+
 		seen++
+
 		if !slices.ContainsFunc(known, func(e reasons.Entry) bool { return e.Code == code }) {
 			t.Errorf("%s is not in pkg/messages/reasons", code)
 		}
 	}
+
 	if seen < 30 {
 		t.Errorf("only %d codes were found", seen)
 	}

@@ -38,6 +38,7 @@ func (ch *Checker) Pre(ctx context.Context) []Row {
 	if !ok {
 		return rows
 	}
+
 	return append(rows, together(ctx,
 		func(ctx context.Context) []Row { return ch.nodes(ctx, server) },
 		ch.storage,
@@ -54,6 +55,7 @@ func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row 
 	if !ok {
 		return rows
 	}
+
 	return append(rows, together(ctx,
 		func(ctx context.Context) []Row { return ch.definitions(ctx) },
 		func(ctx context.Context) []Row { return ch.operators(ctx, server) },
@@ -66,6 +68,7 @@ func (ch *Checker) of(o client.Object) cmdline.Program {
 	if o.GetNamespace() == ch.Namespace {
 		return ch.Self
 	}
+
 	return ch.Self.In(o.GetNamespace())
 }
 
@@ -80,6 +83,8 @@ func together(ctx context.Context, sections ...func(context.Context) []Row) []Ro
 			results[i] = f(ctx)
 		})
 	}
+
 	wg.Wait()
+
 	return slices.Concat(results...)
 }

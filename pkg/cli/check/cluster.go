@@ -33,18 +33,22 @@ const (
 func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+
 	s := &section{group: "Kubernetes"}
 	server, err := ch.Server(ctx)
 	if err != nil {
 		s.fail(CodeUnreachable, "API server", err.Error(),
 			"kubectl cluster-info must work with the same --context and --kubeconfig")
+
 		return s.rows, server, false
 	}
+
 	if err := newEnough(server.Version); err != nil {
 		s.fail(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
 	} else {
 		s.ok("version", server.Version)
 	}
+
 	if !server.Date.IsZero() {
 		off := server.Local.Sub(server.Date)
 		if off > -clockTolerance && off < clockTolerance {
@@ -54,6 +58,7 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 				"synchronize it with NTP")
 		}
 	}
+
 	return s.rows, server, true
 }
 
@@ -62,9 +67,11 @@ func newEnough(v string) error {
 	if err != nil {
 		return fmt.Errorf("the API server reports version %q: %w", v, err)
 	}
+
 	if !got.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
 		return fmt.Errorf("%s is older than %s", v, oldestKubernetes)
 	}
+
 	return nil
 }
 
@@ -72,6 +79,7 @@ func ahead(off time.Duration) string {
 	if off < 0 {
 		return fmt.Sprintf("%s behind", humanize.Age(-off))
 	}
+
 	return fmt.Sprintf("%s ahead of", humanize.Age(off))
 }
 
@@ -86,19 +94,25 @@ func judgeClocks(s *section, leases []coordinationv1.Lease) {
 		if !ok || l.Spec.RenewTime == nil {
 			continue
 		}
+
 		seen++
+
 		if d := l.Spec.RenewTime.Sub(written); d > clockTolerance || d < -clockTolerance {
 			off[l.Name] = d
 		}
 	}
+
 	names := make([]string, 0, len(off))
 	for n := range off {
 		names = append(names, n)
 	}
+
 	slices.Sort(names)
+
 	for _, n := range names {
 		s.warn(CodeNodeClock, "clock of "+n, "is "+ahead(off[n])+" the API server's", "synchronize it with NTP")
 	}
+
 	if len(names) == 0 && seen > 0 {
 		s.ok("clocks", fmt.Sprintf("%d nodes agree with the API server", seen))
 	}
@@ -112,7 +126,9 @@ func (ch *Checker) storage(ctx context.Context) []Row {
 		s.unseen("classes", err)
 		return s.rows
 	}
+
 	judgeClasses(s, list.Items)
+
 	return s.rows
 }
 
@@ -120,8 +136,10 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
 		s.fail(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
 			"install a CSI driver with a StorageClass; data volumes need one")
+
 		return
 	}
+
 	var standard *storagev1.StorageClass
 	names := make([]string, 0, len(classes))
 	for i := range classes {
@@ -132,12 +150,16 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 			standard = &classes[i]
 		}
 	}
+
 	if standard == nil {
 		s.warn(CodeNoStorageClass, "default class", "none of "+strings.Join(names, ", ")+" is the default",
 			"set one when you create a group: --storage-class")
+
 		return
 	}
+
 	s.ok("default class", standard.Name)
+
 	if standard.AllowVolumeExpansion == nil || !*standard.AllowVolumeExpansion {
 		s.warn(CodeNoExpansion, "expansion", "volumes of class "+standard.Name+" cannot be expanded",
 			"use a StorageClass with allowVolumeExpansion: true")
@@ -165,6 +187,7 @@ func (ch *Checker) namespaces(ctx context.Context) []Row {
 			s.ok(name, "pod security level "+securityLevel(&ns)+": the pods meet every level")
 		}
 	}
+
 	return s.rows
 }
 
@@ -174,8 +197,10 @@ func (ch *Checker) wantedNamespaces() []string {
 	if len(wanted) == 0 && ch.Namespace != "" {
 		wanted = []string{ch.Namespace}
 	}
+
 	slices.Sort(wanted)
 	wanted = slices.DeleteFunc(slices.Compact(wanted), func(n string) bool { return n == ch.Render.Namespace })
+
 	return append([]string{ch.Render.Namespace}, wanted...)
 }
 
@@ -183,5 +208,6 @@ func securityLevel(ns *corev1.Namespace) string {
 	if l := ns.Labels[podSecurityEnforces]; l != "" {
 		return l
 	}
+
 	return "privileged (none is enforced)"
 }

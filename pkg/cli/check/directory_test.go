@@ -35,6 +35,7 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	ch.directory(t.Context(), s, g)
 	ofProblems := &section{}
 	judgeGroup(ofProblems, g, program, nil, nil)
+
 	s.rows = append(s.rows, slices.DeleteFunc(ofProblems.rows, func(r Row) bool {
 		return r.Code != CodeServicePrincipal
 	})...)
@@ -42,6 +43,7 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	for _, r := range s.rows {
 		got += fmt.Sprintf("%s %s %.25s\n", r.Status, r.Code, r.Message)
 	}
+
 	const want = `ok  in the keytab: MSSQLSvc/d
 note MSSQL5250 not in the keytab: b, c
 ok  SQL Server finds its acco

@@ -25,5 +25,6 @@ func judgeEncryption(s *section, o client.Object, self cmdline.Program) (problem
 	default:
 		return backups.Encrypted(server.Of(o)).Reason
 	}
+
 	return ""
 }

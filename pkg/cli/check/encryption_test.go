@@ -17,6 +17,7 @@ import (
 
 func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		status                metav1.ConditionStatus
 		reason, problem, want string
@@ -44,6 +45,7 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
+
 		i.Spec.Backup = &v1alpha1.BackupSpec{
 			Encryption: true,
 			Store:      &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
@@ -62,10 +64,12 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 				Reason: v1alpha1.ReasonBackupsFailing,
 			})
 		}
+
 		ch := &Checker{Client: fake.NewClientBuilder().Build()}
 		s := &section{}
 		judgeInstance(s, i, ch.Self, nil, nil)
 		ch.backups(t.Context(), s, backups.OfServer(i))
+
 		var got []string
 		for _, r := range s.rows {
 			if slices.Contains([]string{"encryption", "backup health", "recovery key"}, r.Name) &&
@@ -73,6 +77,7 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 				got = append(got, string(r.Status)+" "+r.Name)
 			}
 		}
+
 		if strings.Join(got, ", ") != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
@@ -86,17 +91,21 @@ func TestSecrets_ListTheOwnCertificate(t *testing.T) {
 	sa, saKey := i.Spec.SAPasswordSecret("one")
 	data := map[string][]byte{}
 	all := fake.NewClientBuilder()
+
 	for _, key := range []string{
 		saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey,
 		v1alpha1.ImportPasswordKey,
 	} {
 		data[key] = []byte("x")
 	}
+
 	for _, name := range []string{sa, v1alpha1.CASecretName("one"), v1alpha1.OperatorSecretName("one"), "mine"} {
 		all.WithObjects(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data})
 	}
+
 	s := &section{}
 	(&Checker{Client: all.Build()}).secrets(t.Context(), s, i, &i.Spec.ServerSpec, nil, nil, time.Time{})
+
 	if r := s.rows[0]; r.Status != OK || !strings.HasSuffix(r.Message, ", mine") {
 		t.Errorf("got %+v", r)
 	}

@@ -22,11 +22,13 @@ func (ch *Checker) existing(ctx context.Context) []Row {
 	if err != nil {
 		s.unseen("operators", err)
 	}
+
 	here := false
 	for _, i := range found {
 		switch {
 		case i.Namespace == ch.Render.Namespace:
 			here = true
+
 			if i.Owner != nil {
 				s.fail(CodeForeignOwner, "owner",
 					fmt.Sprintf("the operator in namespace %s is managed by %s", i.Namespace, i.Owner), i.Owner.Upgrade)
@@ -43,23 +45,28 @@ func (ch *Checker) existing(ctx context.Context) []Row {
 			s.ok("other operator", fmt.Sprintf("the operator in namespace %s watches other namespaces", i.Namespace))
 		}
 	}
+
 	if err == nil && !here {
 		s.ok("operator", "none in namespace "+ch.Render.Namespace)
 	}
+
 	crds, err := manifests.CRDs()
 	if err != nil {
 		s.unseen("CRDs", err)
 		return s.rows
 	}
+
 	for _, u := range crds {
 		ch.existingDefinition(ctx, s, u.GetName(), servedVersions(u.Object), here)
 	}
+
 	return s.rows
 }
 
 // servedVersions returns the versions that a rendered CRD serves.
 func servedVersions(o map[string]any) []string {
 	spec, _ := o["spec"].(map[string]any)
+
 	list, _ := spec["versions"].([]any)
 	var out []string
 	for _, v := range list {
@@ -69,11 +76,13 @@ func servedVersions(o map[string]any) []string {
 			}
 		}
 	}
+
 	return out
 }
 
 func (ch *Checker) existingDefinition(ctx context.Context, s *section, name string, served []string, here bool) {
 	var crd apiextensionsv1.CustomResourceDefinition
+
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
 	plural, _, _ := strings.Cut(name, ".")
 	switch {
@@ -84,16 +93,20 @@ func (ch *Checker) existingDefinition(ctx context.Context, s *section, name stri
 		s.unseen(plural, err)
 		return
 	}
+
 	if lost := Lost(crd.Status.StoredVersions, served); len(lost) > 0 {
 		s.fail(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
+
 		return
 	}
+
 	if owner := installation.OwnerOf(&crd); owner != nil && !here {
 		s.fail(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}
+
 	s.ok(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
 }
 
@@ -105,5 +118,6 @@ func Lost(stored, defined []string) []string {
 			out = append(out, v)
 		}
 	}
+
 	return out
 }

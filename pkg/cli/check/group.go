@@ -37,12 +37,14 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 			where.unseen("availability groups", err)
 		}
 	}
+
 	var instances v1alpha1.SQLServerInstanceList
 	if err := ch.Client.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
 		if !manifests.NoSuchKind(err) {
 			where.unseen("instances", err)
 		}
 	}
+
 	declared := &section{group: where.group}
 	var databases v1alpha1.SQLServerDatabaseList
 	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil &&
@@ -50,12 +52,14 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
+
 	var logins v1alpha1.SQLServerLoginList
 	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil &&
 		!manifests.NoSuchKind(err) &&
 		len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
+
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
 	alerts := &alertRules{
 		client:       ch.Client,
@@ -64,6 +68,7 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		operatorsErr: operatorsErr,
 		answers:      map[string]error{},
 	}
+
 	rows := slices.Concat(where.rows, declared.rows)
 	found := false
 	for i := range groups.Items {
@@ -71,6 +76,7 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		if name != "" && g.Name != name {
 			continue
 		}
+
 		found = true
 		s := &section{group: "Availability group " + g.Namespace + "/" + g.Name}
 		ch.watched(s, g.Namespace, operators, operatorsErr)
@@ -88,11 +94,13 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		ch.directory(ctx, s, g)
 		rows = append(rows, s.rows...)
 	}
+
 	for i := range instances.Items {
 		in := &instances.Items[i]
 		if in.Name != name && (name != "" || in.IsRestoreTest()) {
 			continue
 		}
+
 		found = true
 		s := &section{group: "Instance " + in.Namespace + "/" + in.Name}
 		ch.watched(s, in.Namespace, operators, operatorsErr)
@@ -107,6 +115,7 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		ch.directory(ctx, s, in)
 		rows = append(rows, s.rows...)
 	}
+
 	switch {
 	case found || len(where.rows) > 0:
 	case name != "":
@@ -118,9 +127,11 @@ func (ch *Checker) resources(ctx context.Context, server Server, namespace, name
 		if namespace == "" {
 			in = "any namespace"
 		}
+
 		where.ok(rowNone, "there is no group or instance in "+in)
 		rows = append(rows, where.rows...)
 	}
+
 	return rows
 }
 
@@ -129,6 +140,7 @@ func (ch *Checker) watched(s *section, namespace string, operators []installatio
 		slices.ContainsFunc(operators, func(i installation.Installation) bool { return i.Watches(namespace) }) {
 		return
 	}
+
 	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
 		"add it to --watch-namespaces of an operator")
 }
@@ -142,15 +154,18 @@ func judgeGroup(
 ) {
 	self = self.In(g.Namespace)
 	problems := status.Build(status.Input{Group: g, Declared: databases, Logins: logins, Self: self}).Problems
+
 	look := self.Command("status", g.Name)
 	verdict := string(g.Status.Phase)
 	if g.Status.Reason != "" {
 		verdict += ": " + g.Status.Reason
 	}
+
 	if judgeStandby(s, g.Status.Phase, g.Status.Conditions, g.Status.Restore, look) {
 		judgeProblems(s, problems, self)
 		return
 	}
+
 	switch g.Status.Phase {
 	case v1alpha1.PhaseHealthy:
 		judgeRunning(s, verdict, g.Status.Conditions, look)
@@ -161,9 +176,11 @@ func judgeGroup(
 	default:
 		s.warn(CodeVerdict, "verdict", verdict, look)
 	}
+
 	if g.Status.ObservedGeneration > 0 && g.Status.ObservedGeneration < g.Generation {
 		s.warn(CodeVerdict, "spec", "the operator has not processed the latest change yet", look)
 	}
+
 	var targets, refusals []string
 	for _, r := range g.Status.ReplicaStatuses {
 		switch {
@@ -174,6 +191,7 @@ func judgeGroup(
 			refusals = append(refusals, r.Name+" "+r.FailoverRefusal)
 		}
 	}
+
 	switch {
 	case len(g.Replicas()) < 2:
 	case len(targets) > 0:
@@ -183,8 +201,10 @@ func judgeGroup(
 		if len(refusals) > 0 {
 			text += ": " + strings.Join(refusals, "; ")
 		}
+
 		s.warn(CodeNotSafe, "failover", text, self.Command("failover", g.Name, "--dry-run"))
 	}
+
 	judgeProblems(s, problems, self)
 	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", g.ListenerName(), g.Namespace, g.Name))
 	deprecatedWriters(s, g.ManagedFields)
@@ -197,6 +217,7 @@ func judgeRunning(s *section, verdict string, conditions []metav1.Condition, loo
 		s.warn(reasons.Code(c.Reason), "verdict", c.Message, look)
 		return
 	}
+
 	s.ok("verdict", verdict)
 }
 
@@ -208,6 +229,7 @@ func judgeInstance(
 	logins []v1alpha1.SQLServerLogin,
 ) {
 	self = self.In(in.Namespace)
+
 	problems := status.BuildInstance(status.InstanceInput{
 		Instance: in,
 		Declared: databases,
@@ -218,11 +240,13 @@ func judgeInstance(
 	if in.Status.Reason != "" {
 		verdict += ": " + in.Status.Reason
 	}
+
 	look := self.Command("status", in.Name)
 	if judgeStandby(s, in.Status.Phase, in.Status.Conditions, in.Status.Restore, look) {
 		judgeProblems(s, problems, self)
 		return
 	}
+
 	switch in.Status.Phase {
 	case v1alpha1.PhaseRunning:
 		judgeRunning(s, verdict, in.Status.Conditions, look)
@@ -231,9 +255,11 @@ func judgeInstance(
 	default:
 		s.warn(CodeVerdict, "verdict", verdict, look)
 	}
+
 	judgeProblems(s, problems, self)
 	s.ok("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
+
 	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
 		s.ok("node loss",
 			"Wait: if its node is lost, the instance stays down until you act. "+
@@ -241,10 +267,12 @@ func judgeInstance(
 	} else if c != nil && c.Status == metav1.ConditionTrue {
 		s.ok("node loss", c.Message)
 	}
+
 	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
 		c.Reason == v1alpha1.ReasonRestartScheduled {
 		s.ok("restart window", c.Message)
 	}
+
 	deprecatedWriters(s, in.ManagedFields)
 }
 
@@ -257,6 +285,7 @@ func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 			who = append(who, fmt.Sprintf("%s (%s)", f.Manager, f.APIVersion))
 		}
 	}
+
 	if len(who) > 0 {
 		s.warn(CodeDeprecatedAPI, "API version",
 			"written in a version other than "+present+" by "+strings.Join(who, ", "), "change the apiVersion there")
@@ -268,18 +297,22 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 	if !g.Status.InitializationComplete {
 		return
 	}
+
 	name := v1alpha1.LeaseName(g.Name)
 	var l coordinationv1.Lease
+
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
 		s.fail(CodeNoLease, "Lease", name+" does not exist: the write lease cannot be renewed",
 			ch.of(g).Command("logs", g.Name))
+
 		return
 	case err != nil:
 		s.unseen("Lease", err)
 		return
 	}
+
 	judgeLease(s, &l, g, server.Date, ch.of(g))
 }
 
@@ -296,7 +329,9 @@ func judgeLease(
 		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
 		return
 	}
+
 	limit := g.Spec.AutomaticFailover.Timing.Effective().D()
+
 	written, ok := cluster.LastWritten(l.ManagedFields)
 	age := now.Sub(written).Round(time.Second)
 	switch {
@@ -312,6 +347,7 @@ func judgeLease(
 	default:
 		s.ok("Lease", fmt.Sprintf("held by %s, epoch %d", a.Holder.Replica, a.Epoch))
 	}
+
 	if a.NoWriteLease {
 		s.warn(CodeNoWriteLease, "write lease",
 			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
@@ -336,11 +372,13 @@ func (ch *Checker) common(
 	if now.IsZero() {
 		now = server.Local
 	}
+
 	ch.secrets(ctx, s, owner, spec, replicas, ch.masterKeys(s, owner, databases), now)
 	ch.volumes(ctx, s, owner, claimNames(owner, spec, replicas))
 	pods := ch.pods(ctx, s, owner, replicas)
 	judgeMemory(s, spec, pods, ch.of(owner).Command("resize", owner.GetName()))
 	judgeImage(s, spec.Image, ch.Self)
+
 	if len(replicas) > 1 {
 		ch.budget(ctx, s, owner)
 	}
@@ -353,10 +391,12 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 		if g, isGroup := owner.(*v1alpha1.SQLServerAvailabilityGroup); isGroup {
 			volumes = g.VolumesOf(replica)
 		}
+
 		for _, v := range volumes {
 			names = append(names, v.Kind.ClaimName(replica))
 		}
 	}
+
 	return names
 }
 
@@ -369,10 +409,12 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 		s.unseen("volumes", err)
 		return
 	}
+
 	// A volume that was removed from the spec is retained, and no longer matters.
 	claims.Items = slices.DeleteFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
 		return c.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, c.Name)
 	})
+
 	classes := map[string]bool{}
 	bound := 0
 	for _, c := range claims.Items {
@@ -383,13 +425,17 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 				"is "+string(c.Status.Phase),
 				ch.Self.Kubectl("-n %s describe pvc %s", c.Namespace, c.Name),
 			)
+
 			continue
 		}
+
 		bound++
+
 		if c.Spec.StorageClassName != nil {
 			classes[*c.Spec.StorageClassName] = true
 		}
 	}
+
 	if bound < len(wanted) && bound == len(claims.Items) {
 		s.warn(
 			CodeVolume,
@@ -398,6 +444,7 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 			ch.of(owner).Command("status", owner.GetName()),
 		)
 	}
+
 	var stuck, grow []string
 	for name := range classes {
 		var sc storagev1.StorageClass
@@ -405,18 +452,22 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 			s.unseen("class "+name, err)
 			continue
 		}
+
 		if sc.AllowVolumeExpansion != nil && *sc.AllowVolumeExpansion {
 			grow = append(grow, name)
 		} else {
 			stuck = append(stuck, name)
 		}
 	}
+
 	slices.Sort(stuck)
 	slices.Sort(grow)
+
 	if len(stuck) > 0 {
 		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded",
 			"watch the free space; to grow later, create a new group or instance with another class")
 	}
+
 	if len(grow) > 0 {
 		s.ok("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))
 	}
@@ -432,7 +483,9 @@ func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, re
 		s.unseen("pods", err)
 		return nil
 	}
+
 	judgePods(s, pods.Items, replicas, ch.Self)
+
 	return pods.Items
 }
 
@@ -448,19 +501,23 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 		} else if why := installation.PodWaits(p); why != "" {
 			s.warn(CodeNotReady, "pod "+p.Name, why, self.Kubectl("-n %s describe pod %s", p.Namespace, p.Name))
 		}
+
 		if p.Spec.NodeName != "" {
 			onNode[p.Spec.NodeName] = append(onNode[p.Spec.NodeName], p.Name)
 		}
 	}
+
 	text := fmt.Sprintf("%d of %d ready", ready, len(replicas))
 	if ready < len(replicas) {
 		s.warn(CodeNotReady, "replicas", text, "")
 	} else {
 		s.ok("replicas", text)
 	}
+
 	if len(replicas) < 2 {
 		return
 	}
+
 	var shared []string
 	for node, names := range onNode {
 		if len(names) > 1 {
@@ -468,7 +525,9 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 			shared = append(shared, strings.Join(names, " and ")+" on "+node)
 		}
 	}
+
 	slices.Sort(shared)
+
 	switch {
 	case len(shared) > 0:
 		s.warn(CodeSpread, "spread", strings.Join(shared, "; "),
@@ -489,10 +548,12 @@ func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) 
 		s.unseen("budget", err)
 		return
 	}
+
 	if len(list.Items) == 0 {
 		s.warn(CodeBudget, "budget", "there is no PodDisruptionBudget", "see the operator's logs")
 		return
 	}
+
 	judgeBudget(s, &list.Items[0], ch.of(owner).Command("status", owner.GetName()))
 }
 

@@ -21,12 +21,15 @@ func (ch *Checker) masterKeys(s *section, owner client.Object, all []v1alpha1.SQ
 			d.Spec.MasterKeyPasswordSecretRef == nil {
 			continue
 		}
+
 		secrets = append(secrets, d.Spec.MasterKeyPasswordSecretRef.Name)
 		if c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady); c != nil &&
 			c.Status == metav1.ConditionUnknown {
 			s.warn(CodeVerdict, "master keys", d.DatabaseName()+": "+c.Message, ch.Self.Name+" explain "+c.Reason)
 		}
 	}
+
 	slices.Sort(secrets)
+
 	return slices.Compact(secrets)
 }

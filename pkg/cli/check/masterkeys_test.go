@@ -26,6 +26,7 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 			Reason:  v1alpha1.ReasonMasterKeyBlocked,
 			Message: "it does not open",
 		}}
+
 		return d
 	}
 	databases := []v1alpha1.SQLServerDatabase{
@@ -34,6 +35,7 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 		database("demo", "web", "False"),
 		database("other", "hr", "Unknown"),
 	}
+
 	sa, saKey := in.Spec.SAPasswordSecret("demo")
 	objects := fake.NewClientBuilder()
 	for _, name := range []string{v1alpha1.CASecretName("demo"), v1alpha1.OperatorSecretName("demo"), sa, "demo-key"} {
@@ -48,9 +50,11 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 			},
 		})
 	}
+
 	ch := &Checker{Client: objects.Build(), Self: program}
 	s := &section{}
 	ch.secrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.masterKeys(s, in, databases), time.Time{})
+
 	if len(s.rows) != 2 ||
 		s.rows[0].Status != Warn ||
 		s.rows[0].Message != "crm: it does not open" ||

@@ -29,19 +29,24 @@ func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
 		s.unseen("nodes", err)
 		return s.rows
 	}
+
 	judgeKernels(s, judgeNodes(s, list.Items))
+
 	var leases coordinationv1.LeaseList
 	if err := ch.Client.List(ctx, &leases, client.InNamespace(nodeLeases)); err != nil {
 		s.unseen("clocks", err)
 		return s.rows
 	}
+
 	judgeClocks(s, leases.Items)
+
 	return s.rows
 }
 
 // judgeNodes returns the nodes that can run SQL Server.
 func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	least := resource.MustParse(leastMemory)
+
 	var fit []corev1.Node
 	var small, other []string
 	for _, n := range nodes {
@@ -57,6 +62,7 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 			fit = append(fit, n)
 		}
 	}
+
 	others := strings.Join(slices.Concat(other, small), ", ")
 	switch {
 	case len(fit) == 0 && len(small) > 0:
@@ -69,6 +75,7 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 		if others != "" {
 			text += ": " + others
 		}
+
 		s.fail(CodeNoNode, "architecture", text,
 			"SQL Server exists only for amd64 and does not run emulated; add an amd64 node")
 	default:
@@ -76,13 +83,16 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 		if others != "" {
 			what += "; SQL Server cannot run on " + others
 		}
+
 		s.ok("nodes", what)
 	}
+
 	if len(fit) == 1 {
 		s.warn(CodeSpread, "spread",
 			"only one node can run SQL Server: an availability group does not survive its loss",
 			"add nodes before you create a group with several replicas")
 	}
+
 	return fit
 }
 
@@ -95,6 +105,7 @@ func unfitPlatform(n *corev1.Node) string {
 	case info.Architecture != "amd64" && n.Labels[corev1.LabelArchStable] != "amd64":
 		return cmp.Or(info.Architecture, "unknown")
 	}
+
 	return ""
 }
 
@@ -114,6 +125,7 @@ func judgeKernels(s *section, nodes []corev1.Node) {
 			newer = append(newer, n.Name)
 		}
 	}
+
 	if len(newer) > 0 {
 		s.ok("kernel",
 			"6.7 or newer on "+strings.Join(newer, ", ")+

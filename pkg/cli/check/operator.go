@@ -37,9 +37,11 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 		s.unseen("definitions", err)
 		return s.rows
 	}
+
 	same := ch.operatorOfThisVersion(ctx)
 	for _, u := range crds {
 		plural, _, _ := strings.Cut(u.GetName(), ".")
+
 		var crd apiextensionsv1.CustomResourceDefinition
 		err := ch.Client.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd)
 		switch {
@@ -55,6 +57,7 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 			judgeDefinition(s, plural, &crd, ch.Self)
 		}
 	}
+
 	return s.rows
 }
 
@@ -62,6 +65,7 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 // installed CRDs match the plugin's.
 func (ch *Checker) operatorOfThisVersion(ctx context.Context) bool {
 	found, err := installation.Find(ctx, ch.Client)
+
 	return err == nil &&
 		slices.ContainsFunc(found, func(i installation.Installation) bool { return i.Version == version.Get().Version })
 }
@@ -72,11 +76,14 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 	if err != nil || !manifests.Established(crd) {
 		return nil
 	}
+
 	v := v1alpha1.GroupVersion.Version
+
 	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, v)
 	if schema == nil {
 		return nil
 	}
+
 	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
 }
 
@@ -88,9 +95,12 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 				why += ": " + c.Message
 			}
 		}
+
 		s.fail(CodeCRDMissing, plural, why, self.Kubectl("describe crd %s", crd.Name))
+
 		return
 	}
+
 	var defined, deprecated []string
 	for _, v := range crd.Spec.Versions {
 		defined = append(defined, v.Name)
@@ -98,16 +108,20 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 			deprecated = append(deprecated, v.Name)
 		}
 	}
+
 	if lost := Lost(crd.Status.StoredVersions, defined); len(lost) > 0 {
 		s.fail(CodeStoredVersion, plural,
 			"stored as "+strings.Join(lost, ", ")+", a version that the CRD no longer has",
 			"rewrite all objects before the next upgrade")
+
 		return
 	}
+
 	text := "served, stored as " + strings.Join(crd.Status.StoredVersions, ", ")
 	if len(deprecated) > 0 {
 		text += "; deprecated: " + strings.Join(deprecated, ", ")
 	}
+
 	s.ok(plural, text)
 }
 
@@ -117,17 +131,22 @@ func (ch *Checker) operators(ctx context.Context, server Server) []Row {
 	if err != nil {
 		s := &section{group: "Operator"}
 		s.unseen("operators", err)
+
 		return s.rows
 	}
+
 	if len(found) == 0 {
 		s := &section{group: "Operator"}
 		s.fail(CodeNotInstalled, "operator", "not installed", ch.Self.In("").Install())
+
 		return s.rows
 	}
+
 	var rows []Row
 	for _, i := range found {
 		rows = append(rows, ch.operator(ctx, server, i, found)...)
 	}
+
 	return rows
 }
 
@@ -148,6 +167,7 @@ func (ch *Checker) operator(
 	default:
 		s.ok("version", v.Message)
 	}
+
 	for _, other := range all {
 		if both := i.Overlaps(other.WatchNamespaces()); other.Namespace != i.Namespace && both != "" {
 			s.fail(CodeOtherOperator, "other operator",
@@ -155,15 +175,18 @@ func (ch *Checker) operator(
 				"uninstall one of them, or use different --watch-namespaces")
 		}
 	}
+
 	if i.Owner != nil {
 		s.ok("managed by", i.Owner.String()+": "+i.Owner.Upgrade)
 	} else if i.Settings == nil {
 		s.warn(CodeNoSettings, "settings", "unknown: "+i.SettingsError,
 			i.UpgradeCommand(ch.Self)+" with the options that you want")
 	}
+
 	ch.controllers(ctx, s, i)
 	ch.leader(ctx, s, server, i.Namespace)
 	ch.rules(ctx, s, i)
+
 	return s.rows
 }
 
@@ -177,6 +200,7 @@ func (ch *Checker) controllers(ctx context.Context, s *section, i installation.I
 		s.ok("controllers", text)
 		return
 	}
+
 	var pods corev1.PodList
 	if err := ch.Client.List(ctx, &pods, client.InNamespace(i.Namespace), client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
@@ -187,40 +211,49 @@ func (ch *Checker) controllers(ctx context.Context, s *section, i installation.I
 			}
 		}
 	}
+
 	hint := ch.Self.Kubectl("-n %s describe pods", i.Namespace)
 	if ready > 0 {
 		s.warn(CodeNotReady, "controllers", text, hint)
 		return
 	}
+
 	s.fail(CodeNotReady, "controllers", text, hint)
 }
 
 // leader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
 func (ch *Checker) leader(ctx context.Context, s *section, server Server, namespace string) {
 	var l coordinationv1.Lease
+
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l)
 	switch {
 	case apierrors.IsNotFound(err):
 		s.fail(CodeLeaderLock, "leader", "the leader Lease "+manifests.Name+" does not exist",
 			"see the logs of the controllers")
+
 		return
 	case err != nil:
 		s.unseen("leader", err)
 		return
 	}
+
 	if l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == "" {
 		s.fail(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder",
 			"see the logs of the controllers")
+
 		return
 	}
+
 	if written, ok := cluster.LastWritten(l.ManagedFields); ok && !server.Date.IsZero() {
 		if age := server.Date.Sub(written); age > leaderFresh {
 			s.fail(CodeLeaderLock, "leader",
 				fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, humanize.Age(age)),
 				"see the logs of the controllers")
+
 			return
 		}
 	}
+
 	s.ok("leader", *l.Spec.HolderIdentity)
 }
 
@@ -228,48 +261,60 @@ func (ch *Checker) leader(ctx context.Context, s *section, server Server, namesp
 func (ch *Checker) rules(ctx context.Context, s *section, i installation.Installation) {
 	o := manifests.Default()
 	o.Namespace, o.WatchNamespaces = i.Namespace, i.WatchNamespaces()
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		s.unseen("roles", err)
 		return
 	}
+
 	checked := 0
 	var missing []string
 	for _, u := range objects {
 		var want, have rbacv1.ClusterRole
+
 		switch u.GetKind() {
 		case "ClusterRole", "Role": // both have the same rules field
 		default:
 			continue
 		}
+
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &want); err != nil {
 			s.unseen("roles", err)
 			return
 		}
+
 		live := u.DeepCopy()
 		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(u), live)
 		if apierrors.IsNotFound(err) {
 			missing = append(missing, manifests.Describe(u)+" does not exist")
 			continue
 		}
+
 		if err != nil {
 			s.unseen("roles", err)
 			return
 		}
+
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
 			s.unseen("roles", err)
 			return
 		}
+
 		checked++
+
 		for _, gap := range lacking(want.Rules, have.Rules) {
 			missing = append(missing, manifests.Describe(u)+" lacks "+gap)
 		}
 	}
+
 	if len(missing) > 0 {
 		s.fail(CodeOperatorRules, "roles", strings.Join(missing, "; "),
 			i.UpgradeCommand(ch.Self)+" as a cluster administrator")
+
 		return
 	}
+
 	s.ok("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
 }
 
@@ -291,11 +336,13 @@ func lacking(want, have []rbacv1.PolicyRule) []string {
 						if g != "" {
 							name += "." + g
 						}
+
 						out = append(out, name)
 					}
 				}
 			}
 		}
 	}
+
 	return out
 }

@@ -21,6 +21,7 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 		s.unseen("installation", err)
 		return s.rows
 	}
+
 	wanted := needed(ch, objects)
 	var denied []string
 	for _, a := range wanted {
@@ -29,16 +30,21 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 			s.unseen("your permissions", err)
 			return s.rows
 		}
+
 		if !allowed {
 			denied = append(denied, describeAccess(a))
 		}
 	}
+
 	if len(denied) > 0 {
 		s.fail(CodePermission, "to install", "you are not allowed to "+strings.Join(denied, "; "),
 			"ask a cluster administrator to install, or to grant you these verbs")
+
 		return s.rows
 	}
+
 	s.ok("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(kinds(objects))))
+
 	grant := authorizationv1.ResourceAttributes{
 		Group:    "rbac.authorization.k8s.io",
 		Resource: "clusterroles",
@@ -50,10 +56,13 @@ func (ch *Checker) permissions(ctx context.Context) []Row {
 			s.warn(CodePermission, "to grant", "you are not allowed to grant permissions that you do not have",
 				"the API server rejects the operator's roles unless you have all their rules; "+
 					"use a cluster administrator's account")
+
 			return s.rows
 		}
 	}
+
 	s.ok("to grant", "you are allowed to grant the operator its permissions")
+
 	return s.rows
 }
 
@@ -64,6 +73,7 @@ func kinds(objects []*unstructured.Unstructured) []string {
 			out = append(out, u.GetKind())
 		}
 	}
+
 	return out
 }
 
@@ -80,6 +90,7 @@ func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1
 		case gvk.Group == apiextensionsv1.GroupName:
 			plural = "customresourcedefinitions"
 		}
+
 		for _, verb := range []string{"create", "patch"} {
 			a := authorizationv1.ResourceAttributes{
 				Group:     gvk.Group,
@@ -92,6 +103,7 @@ func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1
 			}
 		}
 	}
+
 	return out
 }
 
@@ -102,6 +114,7 @@ func (ch *Checker) may(ctx context.Context, a authorizationv1.ResourceAttributes
 	if err := ch.Client.Create(ctx, review); err != nil {
 		return false, fmt.Errorf("check whether you are allowed to %s: %w", describeAccess(a), err)
 	}
+
 	return review.Status.Allowed, nil
 }
 
@@ -110,8 +123,10 @@ func describeAccess(a authorizationv1.ResourceAttributes) string {
 	if a.Group != "" {
 		what += "." + a.Group
 	}
+
 	if a.Namespace != "" {
 		what += " in namespace " + a.Namespace
 	}
+
 	return what
 }

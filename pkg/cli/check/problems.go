@@ -32,6 +32,7 @@ func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) 
 		case topic == "databases":
 			p.Message = "missing after a failover: " + p.Message
 		}
+
 		s.warn(code, topic, p.Message, cmp.Or(strings.Join(p.Fix, "; "), self.Name+" explain "+p.Reason))
 	}
 }

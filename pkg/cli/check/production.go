@@ -38,21 +38,25 @@ func ForProduction(rows []Row) []Row {
 		if rows[i].Status == Note && !rows[i].advisory {
 			rows[i].Status = Warn
 		}
+
 		if r := &rows[i]; r.Status == OK && r.Name == rowNone {
 			r.Status = Warn
 			r.Code = CodeUnseen
 			r.Hint = "name the namespace with -n, or check all of them with -A"
 		}
 	}
+
 	return rows
 }
 
 // judgeEdition names editions that must not, or cannot, run a production workload.
 func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bool, self cmdline.Program) {
 	hint := "choose a licensed edition; " + self.Name + " explain " + CodeEdition + " says how to change it"
+
 	if edition == "" {
 		edition = "Developer" // the default of the CRD
 	}
+
 	switch e := ag.EditionOf(string(edition), version); {
 	case e.Development:
 		s.note(CodeEdition, "edition", string(edition)+" is licensed for development and testing only", hint)
@@ -74,6 +78,7 @@ func judgeWaste(s *section, resource client.Object, self cmdline.Program) {
 	if text := server.BeyondEdition(v.ServerSpec(), v.Status().Version); text != "" {
 		s.advise(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
+
 	if v.Instance != nil && len(v.Instance.Status.AutoCloseDatabases) > 0 {
 		s.advise(CodeAutoClose, "AUTO_CLOSE",
 			"the plan cache is cleared each time that one of these databases closes: "+
@@ -88,6 +93,7 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 		if operator.Settings == nil || !operator.Watches(resource.GetNamespace()) {
 			continue
 		}
+
 		if problem, remedy := installation.LacksPullSecret(operator.Settings.Options, resource, self); problem != "" {
 			s.note(reasons.Code(v1alpha1.ReasonImagePullFailed), "pull Secret", problem, remedy)
 		}
@@ -100,11 +106,14 @@ func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resiz
 	if !spec.Resources.Limits.Memory().IsZero() || spec.MSSQLConf["memory.memorylimitmb"] != "" {
 		return
 	}
+
 	const unlimited = "no limit: each server can use 80 % of its node's memory, and is evicted first"
+
 	if len(pods) > 0 && !slices.ContainsFunc(pods, lacksMemoryLimit) {
 		s.ok("memory", "the spec has no limit, but every pod has one")
 		return
 	}
+
 	s.rows = append(s.rows, Row{
 		Group:    s.group,
 		Name:     "memory",
@@ -186,6 +195,7 @@ func (a *alertRules) judge(ctx context.Context, s *section, namespace string) {
 		s.note(CodeNoAlerts, "alerts", "none: no operator watches namespace "+namespace, explain)
 		return
 	}
+
 	operator := a.operators[i]
 	rule := "PrometheusRule " + operator.Namespace + "/" + manifests.Name
 	switch err := a.find(ctx, operator.Namespace); {
@@ -212,5 +222,6 @@ func (a *alertRules) find(ctx context.Context, namespace string) error {
 		err = a.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, rule)
 		a.answers[namespace] = err
 	}
+
 	return err
 }

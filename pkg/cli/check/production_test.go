@@ -14,6 +14,7 @@ import (
 
 func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 	t.Parallel()
+
 	for edition, want := range map[v1alpha1.Edition][2]Status{ // of a group, of an instance
 		"":                    {Note, Note},
 		"Developer":           {Note, Note},
@@ -29,6 +30,7 @@ func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 		s := &section{}
 		judgeEdition(s, edition, "16.0.1.1", true, program)
 		judgeEdition(s, edition, "16.0.1.1", false, program)
+
 		if got := [2]Status{s.rows[0].Status, s.rows[1].Status}; got != want {
 			t.Errorf("%q: %q", edition, say(s))
 		}
@@ -38,6 +40,7 @@ func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 	t.Parallel()
 	limit := corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("4Gi")}}
+
 	limited := corev1.Pod{
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName, Resources: limit}}},
 	}
@@ -63,10 +66,12 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 	} {
 		s := &section{}
 		judgeMemory(s, &c.spec, c.pods, "kubectl mssql resize sales")
+
 		r := Summarize(s.rows)
 		if len(r.Notes) != c.notes || r.Status != OK {
 			t.Errorf("%s: %+v", name, r)
 		}
+
 		if c.notes > 0 &&
 			(len(r.Rows) != 1 ||
 				r.Rows[0].Status != OK ||
@@ -79,6 +84,7 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 
 func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 	t.Parallel()
+
 	for status, want := range map[metav1.ConditionStatus]string{
 		"True":    "ok  backups: text; the files",
 		"False":   "note MSSQL3040 backups: text",
@@ -93,6 +99,7 @@ func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 				Message: "text",
 			})
 		}
+
 		s := &section{}
 		if judgeBackups(s, conditions, program, ""); len(s.rows) != 1 || !strings.HasPrefix(say(s)[0], want) {
 			t.Errorf("%q: %q", status, say(s))
@@ -106,6 +113,7 @@ func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{}, program)
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{UncheckedCount: 2, Unchecked: []string{"hr", "ledger"}}, program)
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{Unknown: true}, program)
+
 	if rows := ForProduction(s.rows); rows[0].Status != OK ||
 		rows[1].Status != Warn ||
 		!strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") ||
@@ -119,6 +127,7 @@ func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 	added := time.Unix(1e9, 0)
 	server := &metav1.ObjectMeta{Name: "sales"}
 	d := v1alpha1.SQLServerDatabase{}
+
 	d.Name, d.Spec.ServerRef.Name = "hr", server.Name
 	d.Status.Conditions = []metav1.Condition{{
 		Type:               v1alpha1.ConditionReady,
@@ -138,14 +147,17 @@ func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 	in := &v1alpha1.SQLServerInstance{}
 	in.Spec.Edition = "Standard"
 	in.Status.Version = "17.0.1.1"
+
 	in.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("32")}
 	s := &section{}
 	if judgeWaste(s, in, program); len(s.rows) > 0 {
 		t.Errorf("within the limits: %q", say(s))
 	}
+
 	in.Status.Version = "16.0.1.1"
 	in.Status.AutoCloseDatabases = []string{"hr", "ledger"}
 	judgeWaste(s, in, program)
+
 	r := Summarize(ForProduction(s.rows))
 	if r.Status != OK ||
 		len(r.Notes) != 2 ||

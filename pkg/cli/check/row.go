@@ -55,17 +55,21 @@ func Summarize(rows []Row) Report {
 			if row.released == "" {
 				continue
 			}
+
 			row = Row{Group: row.Group, Name: row.Name, Status: OK, Message: row.released}
 		case OK:
 		}
+
 		r.Rows = append(r.Rows, row)
 	}
+
 	switch {
 	case r.Failed > 0:
 		r.Status = Fail
 	case r.Warnings > 0:
 		r.Status = Warn
 	}
+
 	return r
 }
 

@@ -34,8 +34,10 @@ func (ch *Checker) secrets(
 	ns := owner.GetNamespace()
 	var missing, present []string
 	var ends []ending
+
 	look := func(name string, keys ...string) bool {
 		var secret corev1.Secret
+
 		err := ch.Client.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &secret)
 		switch {
 		case apierrors.IsNotFound(err):
@@ -45,51 +47,61 @@ func (ch *Checker) secrets(
 			s.unseen("Secrets", err)
 			return false
 		}
+
 		for _, k := range keys {
 			if len(secret.Data[k]) == 0 {
 				missing = append(missing, name+" (key "+k+")")
 				return true
 			}
 		}
+
 		present = append(present, name)
 		for _, k := range []string{corev1.TLSCertKey, "manager.crt"} {
 			if at, ok := endOf(secret.Data[k]); ok {
 				ends = append(ends, ending{name: name + "/" + k, at: at})
 			}
 		}
+
 		return true
 	}
 	if !look(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
 		!look(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !look(sa, saKey) {
 		return
 	}
+
 	if g, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); g.Contained() != "" &&
 		!look(v1alpha1.MachineKeySecretName(g.Name), v1alpha1.MachineKeyEntry) {
 		return
 	}
+
 	if ad := spec.ActiveDirectory; ad != nil && !look(ad.KeytabSecretRef.Name, ad.KeytabSecretRef.Key) {
 		return
 	}
+
 	for _, name := range masterKeys {
 		if !look(name, v1alpha1.MasterKeyPasswordKey) {
 			return
 		}
 	}
+
 	if own := spec.EncryptionSecret(); own != "" &&
 		!look(own, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey) {
 		return
 	}
+
 	if len(missing) > 0 {
 		s.fail(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "),
 			"restore them from a backup of the cluster; the Secret of sa can also be created again")
 	} else {
 		s.ok("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
 	}
+
 	for _, r := range replicas {
 		if !look(v1alpha1.ReplicaTLSSecretName(r)) {
 			return
 		}
 	}
+
 	judgeCertificates(s, ends, now)
 }
 
@@ -103,10 +115,12 @@ func endOf(text []byte) (time.Time, bool) {
 	if block == nil {
 		return time.Time{}, false
 	}
+
 	c, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		return time.Time{}, false
 	}
+
 	return c.NotAfter, true
 }
 
@@ -114,12 +128,14 @@ func judgeCertificates(s *section, ends []ending, now time.Time) {
 	if len(ends) == 0 {
 		return
 	}
+
 	first := ends[0]
 	for _, e := range ends {
 		if e.at.Before(first.at) {
 			first = e
 		}
 	}
+
 	left := first.at.Sub(now)
 	text := fmt.Sprintf("%s ends in %s (%s)", first.name, humanize.Age(left), humanize.RFC3339(first.at))
 	switch {

@@ -21,10 +21,12 @@ func judgeStandby(
 	if c == nil || (phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed) {
 		return false
 	}
+
 	if verdict := string(phase) + ": " + c.Message; c.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
 		s.ok("verdict", verdict)
 	} else {
 		s.warn(reasons.Code(c.Reason), "verdict", verdict, look)
 	}
+
 	return true
 }

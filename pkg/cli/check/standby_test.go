@@ -10,6 +10,7 @@ import (
 
 func TestStandby_ThatLacksADatabaseIsAWarning(t *testing.T) {
 	t.Parallel()
+
 	conditions := []metav1.Condition{{
 		Type:   v1alpha1.ConditionAvailable,
 		Status: metav1.ConditionFalse,

@@ -26,6 +26,7 @@ func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	ofInstance := &section{}
 	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, nil, nil)
 	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"}, nil, nil)
+
 	for _, s := range []*section{ofGroup, ofInstance} {
 		if !slices.ContainsFunc(s.rows, func(r Row) bool {
 			return r.Status == Warn && r.Message == "user web" && r.Code == "MSSQL3043"

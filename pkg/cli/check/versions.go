@@ -105,11 +105,13 @@ func (d *Versions) Read(
 ) {
 	ctx, cancel := context.WithTimeout(ctx, versionsTimeout)
 	defer cancel()
+
 	server, err := ask(ctx)
 	if err != nil {
 		d.Errors = append(d.Errors, err.Error())
 		return
 	}
+
 	d.Kubernetes = server.Version
 	var wg sync.WaitGroup
 	var operatorsErr, definitionsErr, serversErr error
@@ -117,6 +119,7 @@ func (d *Versions) Read(
 	wg.Go(func() { d.Definitions, definitionsErr = definitionVersions(ctx, c) })
 	wg.Go(func() { d.Servers, serversErr = serverVersions(ctx, c, managers, namespace) })
 	wg.Wait()
+
 	for _, err := range []error{operatorsErr, definitionsErr, serversErr} {
 		if err != nil {
 			d.Errors = append(d.Errors, err.Error())
@@ -138,14 +141,18 @@ func operatorVersions(ctx context.Context, c client.Client) ([]OperatorVersion, 
 		if op.WatchNamespaces == nil {
 			op.WatchNamespaces = []string{}
 		}
+
 		if i.Owner != nil {
 			op.ManagedBy = i.Owner.Tool
 		}
+
 		if v := installation.SkewOf(i, cmdline.Program{}); v.Level != installation.Fits {
 			op.Skew = v.Message
 		}
+
 		out = append(out, op)
 	}
+
 	return out, err
 }
 
@@ -155,15 +162,19 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 	if err != nil {
 		return out, err
 	}
+
 	for _, u := range crds {
 		var crd apiextensionsv1.CustomResourceDefinition
+
 		err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
+
 		if err != nil {
 			return out, fmt.Errorf("read the CRDs: %w", err)
 		}
+
 		def := DefinitionVersions{
 			Name:           crd.Name,
 			Served:         []string{},
@@ -174,8 +185,10 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 				def.Served = append(def.Served, v.Name)
 			}
 		}
+
 		out = append(out, def)
 	}
+
 	return out, nil
 }
 
@@ -190,35 +203,44 @@ func serverVersions(
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	var pods corev1.PodList
+
 	for _, list := range []client.ObjectList{&groups, &instances} {
 		if err := listAnywhere(ctx, c, list, namespace); err != nil {
 			if manifests.NoSuchKind(err) {
 				return out, nil
 			}
+
 			return out, fmt.Errorf("list groups and instances: %w", err)
 		}
 	}
+
 	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 		v1alpha1.LabelName:      v1alpha1.AppName,
 	})
+
 	said := managerVersions(ctx, asker, pods.Items)
 	managers := map[string][]ManagerVersion{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
+
 		owner := p.Namespace + "/" + p.Labels[v1alpha1.LabelInstance]
 		v := said[client.ObjectKeyFromObject(p)]
 		if v == "" {
 			v = installation.ManagerVersion(p)
 		}
+
 		managers[owner] = append(managers[owner], ManagerVersion{Replica: p.Name, Version: v})
 	}
+
 	add := func(kind string, o client.Object, build string) {
 		m := managers[o.GetNamespace()+"/"+o.GetName()]
 		slices.SortFunc(m, func(a, b ManagerVersion) int { return strings.Compare(a.Replica, b.Replica) })
+
 		if m == nil {
 			m = []ManagerVersion{}
 		}
+
 		out = append(out, ServerVersions{
 			Kind:      kind,
 			Namespace: o.GetNamespace(),
@@ -230,12 +252,15 @@ func serverVersions(
 	for i := range groups.Items {
 		add("SQLServerAvailabilityGroup", &groups.Items[i], groups.Items[i].Status.Version)
 	}
+
 	for i := range instances.Items {
 		add("SQLServerInstance", &instances.Items[i], instances.Items[i].Status.Version)
 	}
+
 	if podsErr != nil {
 		return out, fmt.Errorf("list pods for the versions of the instance managers: %w", podsErr)
 	}
+
 	return out, nil
 }
 
@@ -250,6 +275,7 @@ func listAnywhere(
 	if apierrors.IsForbidden(err) && namespace != "" {
 		return c.List(ctx, list, append(opts, client.InNamespace(namespace))...)
 	}
+
 	return err
 }
 
@@ -261,7 +287,9 @@ func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod
 			names[pods[i].Namespace] = append(names[pods[i].Namespace], pods[i].Name)
 		}
 	}
+
 	out := map[client.ObjectKey]string{}
+
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for namespace, list := range names {
@@ -269,11 +297,14 @@ func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod
 			answers := cluster.AskManagers(ctx, asker, namespace, list)
 			mu.Lock()
 			defer mu.Unlock()
+
 			for pod, a := range answers {
 				out[client.ObjectKey{Namespace: namespace, Name: pod}] = a.Report.Version
 			}
 		})
 	}
+
 	wg.Wait()
+
 	return out
 }

@@ -13,6 +13,7 @@ import (
 
 func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		kind   string
 		status metav1.ConditionStatus
@@ -72,6 +73,7 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 		ofInstance := &section{}
 		judgeGroup(ofGroup, g, program, nil, nil)
 		judgeInstance(ofInstance, i, program, nil, nil)
+
 		for _, s := range []*section{ofGroup, ofInstance} {
 			if c.warns != slices.ContainsFunc(s.rows, func(r Row) bool {
 				return r.Status == Warn && r.Name == c.name && r.Message == "why" && r.Code != ""
@@ -97,6 +99,7 @@ func TestVolumes_AreThoseOfTheSpec(t *testing.T) {
 			v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 			v1alpha1.LabelVolume:    string(kind),
 		}
+
 		return &corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: kind.ClaimName(replica), Labels: labels},
 			Status:     corev1.PersistentVolumeClaimStatus{Phase: phase},
@@ -110,9 +113,11 @@ func TestVolumes_AreThoseOfTheSpec(t *testing.T) {
 	for _, replica := range g.ReplicaNames() {
 		objects.WithObjects(claim(v1alpha1.VolumeData, replica, corev1.ClaimBound))
 	}
+
 	s := &section{}
 	(&Checker{Client: objects.Build(), Self: program}).volumes(t.Context(), s, g,
 		claimNames(g, &g.Spec.ServerSpec, g.ReplicaNames()))
+
 	if len(s.rows) != 1 || s.rows[0].Status != Warn || s.rows[0].Message != "4 of 5 PVCs exist" {
 		t.Errorf("got %q", say(s))
 	}

@@ -43,10 +43,12 @@ func (r Request) Write() bool {
 		strings.HasSuffix(r.Resource, "/proxy"):
 		return false
 	}
+
 	switch r.Verb {
 	case "create", "update", "patch", "delete":
 		return true
 	}
+
 	return false
 }
 
@@ -56,12 +58,15 @@ func (r Request) String() string {
 	if r.Group != "" {
 		s += "." + r.Group
 	}
+
 	if r.Name != "" || r.Namespace != "" {
 		s += " " + r.Namespace + "/" + r.Name
 	}
+
 	if r.DryRun {
 		s += " (dry run)"
 	}
+
 	return s
 }
 
@@ -117,6 +122,7 @@ func Start(t testing.TB) *API {
 		a.server.CloseClientConnections() // a client that watches never ends by itself
 		a.server.Close()
 	})
+
 	return a
 }
 
@@ -129,6 +135,7 @@ func (a *API) Config() *rest.Config { return &rest.Config{Host: a.server.URL} }
 // Kubeconfig writes a kubeconfig whose context has the namespace, and returns its path.
 func (a *API) Kubeconfig(t testing.TB, dir, namespace string) string {
 	t.Helper()
+
 	path := filepath.Join(dir, "kubeconfig")
 	text := fmt.Sprintf(`apiVersion: v1
 kind: Config
@@ -146,28 +153,34 @@ users:
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return path
 }
 
 // Add stores objects as they are, status included; their kind need not be filled in.
 func (a *API) Add(t testing.TB, objects ...runtime.Object) {
 	t.Helper()
+
 	scheme, err := factory.Scheme()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, o := range objects {
 		if o.GetObjectKind().GroupVersionKind().Empty() {
 			kinds, _, err := scheme.ObjectKinds(o)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			o.GetObjectKind().SetGroupVersionKind(kinds[0])
 		}
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := a.add(&unstructured.Unstructured{Object: m}); err != nil {
 			t.Fatal(err)
 		}
@@ -181,13 +194,16 @@ func (a *API) AddYAML(text string) error {
 		if err := yaml.Unmarshal([]byte(doc), &u.Object); err != nil {
 			return fmt.Errorf("document %d: %w", i+1, err)
 		}
+
 		if len(u.Object) == 0 {
 			continue
 		}
+
 		if err := a.add(u); err != nil {
 			return fmt.Errorf("document %d: %w", i+1, err)
 		}
 	}
+
 	return nil
 }
 
@@ -196,14 +212,17 @@ func (a *API) add(u *unstructured.Unstructured) error {
 	if !ok {
 		return fmt.Errorf("the fake API server does not know the kind %s", u.GroupVersionKind())
 	}
+
 	if !k.namespaced {
 		u.SetNamespace("")
 	} else if u.GetNamespace() == "" {
 		u.SetNamespace("default")
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.store("create", k, u, nil)
+
 	return nil
 }
 
@@ -211,11 +230,13 @@ func (a *API) add(u *unstructured.Unstructured) error {
 func (a *API) Get(resource, namespace, name string) *unstructured.Unstructured {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for k, u := range a.objects {
 		if k.resource == resource && k.namespace == namespace && k.name == name {
 			return u.DeepCopy()
 		}
 	}
+
 	return nil
 }
 
@@ -223,15 +244,18 @@ func (a *API) Get(resource, namespace, name string) *unstructured.Unstructured {
 func (a *API) Change(resource, namespace, name string, edit func(*unstructured.Unstructured)) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for k, u := range a.objects {
 		if k.resource == resource && k.namespace == namespace && k.name == name {
 			next := u.DeepCopy()
 			edit(next)
 			kind, _ := resourceOf(k.group, k.resource)
 			a.store("update", kind, next, u)
+
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -284,6 +308,7 @@ func (a *API) Forward(pod, address string) {
 func (a *API) Requests() []Request {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	return slices.Clone(a.requests)
 }
 
@@ -308,14 +333,17 @@ func (a *API) Await(within time.Duration, match func(Request) bool) bool {
 func (a *API) AwaitAll(within time.Duration, match func([]Request) bool) bool {
 	deadline := time.NewTimer(within)
 	defer deadline.Stop()
+
 	for {
 		a.mu.Lock()
 		all := slices.Clone(a.requests)
 		next := a.changed
 		a.mu.Unlock()
+
 		if match(all) {
 			return true
 		}
+
 		select {
 		case <-next:
 		case <-deadline.C:
@@ -335,15 +363,18 @@ func (a *API) record(r Request) {
 func (a *API) refused(r Request) (int32, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if f := a.once; f.verb == r.Verb && f.resource == r.Resource && slices.ContainsFunc(a.requests, Request.Write) {
 		a.once = refusal{}
 		return f.code, true
 	}
+
 	for _, f := range a.refusals {
 		if (f.verb == "*" || f.verb == r.Verb) && (f.resource == "*" || f.resource == r.Resource) {
 			return f.code, true
 		}
 	}
+
 	return 0, false
 }
 
@@ -351,24 +382,31 @@ func (a *API) refused(r Request) (int32, bool) {
 func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
 	u.SetGroupVersionKind(k.gvk())
 	settle(u)
+
 	for _, r := range a.reactions {
 		r(verb, u)
 	}
+
 	a.version++
 	u.SetResourceVersion(fmt.Sprint(a.version))
+
 	event := "MODIFIED"
 	if old == nil {
 		event = "ADDED"
+
 		if u.GetUID() == "" {
 			u.SetUID(uid(a.version))
 		}
+
 		if ts := u.GetCreationTimestamp(); ts.IsZero() {
 			u.SetCreationTimestamp(metav1.Now())
 		}
+
 		if u.GetGeneration() == 0 {
 			u.SetGeneration(1)
 		}
 	}
+
 	a.objects[objectKey{
 		group:     k.group,
 		resource:  k.resource,
@@ -409,15 +447,19 @@ type gate struct {
 // pass waits at the gate of a resource, if it has one.
 func (a *API) pass(ctx context.Context, resource string) {
 	a.mu.Lock()
+
 	g := a.gates[resource]
 	if g == nil {
 		a.mu.Unlock()
 		return
 	}
+
 	if g.missing--; g.missing == 0 {
 		close(g.open)
 	}
+
 	a.mu.Unlock()
+
 	select {
 	case <-g.open:
 	case <-ctx.Done():
@@ -429,6 +471,7 @@ func (a *API) wait() {
 	a.mu.Lock()
 	d := a.delay
 	a.mu.Unlock()
+
 	if d > 0 {
 		<-time.NewTimer(d).C
 	}

@@ -23,9 +23,11 @@ type Program func(ctx context.Context, stdin io.Reader, stdout io.Writer) error
 func (a *API) Exec(pod string, p Program) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.programs == nil {
 		a.programs = map[string]Program{}
 	}
+
 	a.programs[pod] = p
 }
 
@@ -33,13 +35,16 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Lock()
 	program := a.programs[c.Name]
 	a.mu.Unlock()
+
 	if program == nil {
 		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
+
 	if _, err := httpstream.Handshake(r, w, []string{remotecommand.StreamProtocolV4Name}); err != nil {
 		return
 	}
+
 	type opened struct {
 		httpstream.Stream
 		replied <-chan struct{}
@@ -47,6 +52,7 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	const count = 4
 	arrivals := make(chan opened, count)
 	streams := map[string]httpstream.Stream{}
+
 	conn := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(s httpstream.Stream, replied <-chan struct{}) error {
 		arrivals <- opened{Stream: s, replied: replied}
 		return nil
@@ -54,7 +60,9 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	if conn == nil {
 		return
 	}
+
 	defer conn.Close()
+
 	for len(streams) < count {
 		select {
 		case s := <-arrivals:
@@ -64,6 +72,7 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 			return
 		}
 	}
+
 	result := metav1.Status{Status: metav1.StatusSuccess}
 	if err := program(
 		context.WithoutCancel(r.Context()), streams[corev1.StreamTypeStdin], streams[corev1.StreamTypeStdout],
@@ -71,9 +80,11 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 		fmt.Fprint(streams[corev1.StreamTypeStderr], err)
 		result = metav1.Status{Status: metav1.StatusFailure, Message: "command terminated with exit code 1"}
 	}
+
 	_ = json.NewEncoder(streams[corev1.StreamTypeError]).Encode(result) // the client may be gone
 	for _, s := range streams {
 		_ = s.Close()
 	}
+
 	_, _ = io.Copy(io.Discard, streams[corev1.StreamTypeStdin])
 }

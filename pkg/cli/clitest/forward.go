@@ -23,15 +23,19 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Lock()
 	address, ok := a.forwards[c.Name]
 	a.mu.Unlock()
+
 	if !ok {
 		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
+
 	conn := upgradeForward(w, r, streamsTo(address))
 	if conn == nil {
 		return
 	}
+
 	defer conn.Close()
+
 	select {
 	case <-conn.CloseChan():
 	case <-r.Context().Done():
@@ -43,20 +47,25 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 func upgradeForward(w http.ResponseWriter, r *http.Request, streams httpstream.NewStreamHandler) httpstream.Connection {
 	if websocket.IsWebSocketUpgrade(r) {
 		upgrader := websocket.Upgrader{Subprotocols: []string{constants.WebsocketsSPDYTunnelingPortForwardV1}}
+
 		socket, err := upgrader.Upgrade(w, r, nil)
 		if err != nil {
 			return nil
 		}
+
 		conn, err := spdy.NewServerConnection(portforward.NewTunnelingConnection("server", socket), streams)
 		if err != nil {
 			_ = socket.Close()
 			return nil
 		}
+
 		return conn
 	}
+
 	if _, err := httpstream.Handshake(r, w, []string{portforward.PortForwardProtocolV1Name}); err != nil {
 		return nil
 	}
+
 	return spdy.NewResponseUpgrader().UpgradeResponse(w, r, streams)
 }
 
@@ -64,15 +73,19 @@ func upgradeForward(w http.ResponseWriter, r *http.Request, streams httpstream.N
 func streamsTo(address string) httpstream.NewStreamHandler {
 	var mu sync.Mutex
 	failures := map[string]httpstream.Stream{}
+
 	return func(s httpstream.Stream, _ <-chan struct{}) error {
 		id := s.Headers().Get(corev1.PortForwardRequestIDHeader)
 		mu.Lock()
 		defer mu.Unlock()
+
 		if s.Headers().Get(corev1.StreamType) == corev1.StreamTypeError {
 			failures[id] = s
 			return nil
 		}
+
 		go relay(address, s, failures[id])
+
 		return nil
 	}
 }
@@ -80,16 +93,20 @@ func streamsTo(address string) httpstream.NewStreamHandler {
 // relay copies both ways until either end is closed.
 func relay(address string, data, failure httpstream.Stream) {
 	defer data.Close()
+
 	if failure != nil {
 		defer failure.Close()
 	}
+
 	target, err := net.Dial("tcp", address)
 	if err != nil {
 		if failure != nil {
 			fmt.Fprintf(failure, "dial %s: %v", address, err)
 		}
+
 		return
 	}
+
 	defer target.Close()
 	go func() {
 		_, _ = io.Copy(target, data) // the other direction reports the end

@@ -310,6 +310,7 @@ func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
 			return k, true
 		}
 	}
+
 	return kind{}, false
 }
 
@@ -319,6 +320,7 @@ func resourceOf(group, resource string) (kind, bool) {
 			return k, true
 		}
 	}
+
 	return kind{}, false
 }
 
@@ -327,6 +329,7 @@ func resourceOf(group, resource string) (kind, bool) {
 func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	list := &metav1.APIResourceList{
 		TypeMeta:     metav1.TypeMeta{APIVersion: "v1", Kind: "APIResourceList"},
 		GroupVersion: schema.GroupVersion{Group: group, Version: version}.String(),
@@ -335,6 +338,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 		if k.group != group || k.version != version || a.absent[k.resource] {
 			continue
 		}
+
 		list.APIResources = append(list.APIResources, metav1.APIResource{
 			Name:       k.resource,
 			Namespaced: k.namespaced,
@@ -350,9 +354,11 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 			})
 		}
 	}
+
 	if len(list.APIResources) == 0 {
 		return nil
 	}
+
 	return list
 }
 
@@ -363,14 +369,17 @@ func (a *API) groupList() *metav1.APIGroupList {
 		if k.group == "" || slices.Contains(seen, k.group) || a.resourceList(k.group, k.version) == nil {
 			continue
 		}
+
 		seen = append(seen, k.group)
 		out.Groups = append(out.Groups, apiGroup(k.group, k.version))
 	}
+
 	return out
 }
 
 func apiGroup(group, version string) metav1.APIGroup {
 	v := metav1.GroupVersionForDiscovery{GroupVersion: group + "/" + version, Version: version}
+
 	return metav1.APIGroup{
 		TypeMeta:         metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroup"},
 		Name:             group,
@@ -390,6 +399,7 @@ func settle(u *unstructured.Unstructured) {
 			map[string]any{"type": "Established", "status": "True"},
 			map[string]any{"type": "NamesAccepted", "status": "True"},
 		}, "status", "conditions") // a map of JSON values can always be set
+
 		names, _, _ := unstructured.NestedMap(u.Object, "spec", "names")
 		_ = unstructured.SetNestedMap(u.Object, names, "status", "acceptedNames")
 		if _, has, _ := unstructured.NestedStringSlice(u.Object, "status", "storedVersions"); !has {
@@ -399,14 +409,17 @@ func settle(u *unstructured.Unstructured) {
 		if _, has, _ := unstructured.NestedMap(u.Object, "status"); has {
 			return
 		}
+
 		n, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
 		if f, isFloat, _ := unstructured.NestedFloat64(u.Object, "spec", "replicas"); isFloat {
 			n = int64(f)
 			found = true
 		}
+
 		if !found {
 			n = 1
 		}
+
 		_ = unstructured.SetNestedMap(u.Object, map[string]any{
 			"observedGeneration": int64(1 << 40),
 			"replicas":           n,

@@ -23,6 +23,7 @@ import (
 // ServeHTTP implements http.Handler.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.wait()
+
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
 	case r.URL.Path == "/version":
@@ -32,6 +33,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			"gitVersion": "v1.36.3",
 			"platform":   "linux/amd64",
 		})
+
 		return
 	case r.URL.Path == "/readyz" || r.URL.Path == "/livez" || r.URL.Path == "/healthz":
 		_, _ = io.WriteString(w, "ok") // a client that is gone reads nothing
@@ -41,6 +43,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIVersions"},
 			Versions: []string{"v1"},
 		})
+
 		return
 	case r.URL.Path == "/apis":
 		answer(w, http.StatusOK, a.groupList())
@@ -64,6 +67,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.serveResource(w, r, parts)
 		return
 	}
+
 	http.NotFound(w, r)
 }
 
@@ -81,26 +85,32 @@ func parse(r *http.Request, parts []string) (call, bool) {
 		c.Group = parts[1]
 		rest = parts[3:]
 	}
+
 	if len(rest) >= 3 && rest[0] == "namespaces" {
 		c.Namespace = rest[1]
 		rest = rest[2:]
 	}
+
 	if len(rest) == 0 {
 		return c, false
 	}
+
 	k, ok := resourceOf(c.Group, rest[0])
 	if !ok {
 		return c, false
 	}
+
 	c.kind = k
 	c.Resource = rest[0]
 	if len(rest) > 1 {
 		c.Name = rest[1]
 	}
+
 	if len(rest) > 2 {
 		c.sub = rest[2]
 		c.Resource += "/" + c.sub
 	}
+
 	q := r.URL.Query()
 	c.DryRun = q.Get("dryRun") == "All"
 	switch r.Method {
@@ -121,6 +131,7 @@ func parse(r *http.Request, parts []string) (call, bool) {
 	case http.MethodDelete:
 		c.Verb = "delete"
 	}
+
 	return c, true
 }
 
@@ -129,10 +140,12 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 	a.mu.Lock()
 	absent := a.absent[c.kind.resource]
 	a.mu.Unlock()
+
 	if !ok || absent {
 		http.NotFound(w, r)
 		return
 	}
+
 	if c.Verb == "delete" { // its options are in the body
 		body, err := io.ReadAll(r.Body)
 		options, bad := decode(r.Header.Get("Content-Type"), body)
@@ -140,17 +153,21 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 			fail(w, apierrors.NewBadRequest(fmt.Sprint(err, bad)))
 			return
 		}
+
 		dry, _, _ := unstructured.NestedStringSlice(options.Object, "dryRun")
 		c.DryRun = c.DryRun || len(dry) > 0
 	}
+
 	a.record(c.Request)
 	a.pass(r.Context(), c.Resource)
+
 	gr := schema.GroupResource{Group: c.Group, Resource: c.Resource}
 	code, no := a.refused(c.Request)
 	if !no && c.sub == "portforward" { // over WebSockets it is a GET, and needs create as well
 		c.Verb = "create"
 		code, no = a.refused(c.Request)
 	}
+
 	if no {
 		switch code {
 		case http.StatusForbidden:
@@ -165,8 +182,10 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		default:
 			fail(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
 		}
+
 		return
 	}
+
 	switch {
 	case c.sub == "log":
 		a.serveLog(w, r, c)
@@ -180,10 +199,12 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		a.mu.Lock()
 		u := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
 		a.mu.Unlock()
+
 		if u == nil {
 			fail(w, apierrors.NewNotFound(gr, c.Name))
 			return
 		}
+
 		answer(w, http.StatusOK, u.Object)
 	case c.Verb == "list":
 		a.serveList(w, r, c)
@@ -198,28 +219,34 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 
 func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured) bool {
 	q := r.URL.Query()
+
 	ls, err := labels.Parse(q.Get("labelSelector"))
 	if err != nil {
 		ls = labels.Nothing()
 	}
+
 	fs, err := fields.ParseSelector(q.Get("fieldSelector"))
 	if err != nil {
 		fs = fields.Nothing()
 	}
+
 	return func(u *unstructured.Unstructured) bool {
 		if (c.Namespace != "" && u.GetNamespace() != c.Namespace) || !ls.Matches(labels.Set(u.GetLabels())) {
 			return false
 		}
+
 		for _, req := range fs.Requirements() {
 			v, _, _ := unstructured.NestedFieldNoCopy(u.Object, strings.Split(req.Field, ".")...)
 			text := ""
 			if v != nil {
 				text = fmt.Sprint(v)
 			}
+
 			if (text == req.Value) != (req.Operator == "=" || req.Operator == "==") {
 				return false
 			}
 		}
+
 		return true
 	}
 }
@@ -227,21 +254,25 @@ func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured)
 func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 	match := a.selected(r, c)
 	a.mu.Lock()
+
 	var found []*unstructured.Unstructured
 	for k, u := range a.objects {
 		if k.group == c.Group && k.resource == c.kind.resource && match(u) {
 			found = append(found, u)
 		}
 	}
+
 	version := a.version
 	a.mu.Unlock()
 	sort.Slice(found, func(i, j int) bool {
 		return found[i].GetNamespace()+"/"+found[i].GetName() < found[j].GetNamespace()+"/"+found[j].GetName()
 	})
+
 	items := make([]any, 0, len(found))
 	for _, u := range found {
 		items = append(items, u.Object)
 	}
+
 	answer(w, http.StatusOK, map[string]any{
 		"apiVersion": c.kind.gvk().GroupVersion().String(),
 		"kind":       c.kind.kind + "List",
@@ -252,6 +283,7 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 
 func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource) {
 	a.mu.Lock()
+
 	key := objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}
 	u := a.objects[key]
 	if u != nil && !c.DryRun {
@@ -259,11 +291,14 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource
 		a.version++
 		a.notify("DELETED", c.kind, u)
 	}
+
 	a.mu.Unlock()
+
 	if u == nil {
 		fail(w, apierrors.NewNotFound(gr, c.Name))
 		return
 	}
+
 	answer(w, http.StatusOK, metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
 		Status:   metav1.StatusSuccess,
@@ -276,37 +311,47 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 		fail(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
+
 	sent, err := decode(r.Header.Get("Content-Type"), body)
 	if err != nil {
 		fail(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
+
 	if strings.HasSuffix(c.kind.resource, "reviews") {
 		answer(w, http.StatusCreated, a.review(c, sent))
 		return
 	}
+
 	sent.SetNamespace(c.Namespace)
+
 	if c.Name == "" {
 		c.Name = sent.GetName()
 	}
+
 	sent.SetName(c.Name)
 
 	a.mu.Lock()
 	old := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
 	apply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
+
 	refusal := admit(c, gr, sent, old, apply)
 	if refusal != nil {
 		a.mu.Unlock()
 		fail(w, refusal)
+
 		return
 	}
+
 	next := sent
 	if c.Verb == "patch" && old != nil {
 		next = &unstructured.Unstructured{Object: merge(old.DeepCopy().Object, sent.Object)}
 	}
+
 	if old != nil {
 		keep(next, old, c.sub)
 	}
+
 	code := http.StatusOK
 	switch {
 	case old != nil && reflect.DeepEqual(normal(next), normal(old)): // nothing changes, and no new version
@@ -318,8 +363,10 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 		if old == nil {
 			code = http.StatusCreated
 		}
+
 		a.store(c.Verb, c.kind, next, old)
 	}
+
 	out := next.DeepCopy()
 	a.mu.Unlock()
 	answer(w, code, out.Object)
@@ -336,6 +383,7 @@ func admit(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured
 	case old != nil && sent.GetResourceVersion() != "" && sent.GetResourceVersion() != old.GetResourceVersion():
 		return apierrors.NewConflict(gr, c.Name, fmt.Errorf("the object has been modified"))
 	}
+
 	return nil
 }
 
@@ -346,14 +394,18 @@ func keep(next, old *unstructured.Unstructured, sub string) {
 	next.SetCreationTimestamp(old.GetCreationTimestamp())
 	next.SetResourceVersion(old.GetResourceVersion())
 	next.SetGeneration(old.GetGeneration())
+
 	status, had := old.Object["status"]
 	if sub == "status" {
 		own := next.Object["status"]
 		next.Object = old.DeepCopy().Object
 		next.Object["status"] = own
+
 		return
 	}
+
 	delete(next.Object, "status")
+
 	if had {
 		next.Object["status"] = status
 	}
@@ -365,6 +417,7 @@ func normal(u *unstructured.Unstructured) any {
 	if err != nil || json.Unmarshal(b, &v) != nil {
 		return nil
 	}
+
 	return v
 }
 
@@ -373,6 +426,7 @@ func merge(into, patch map[string]any) map[string]any {
 	if into == nil {
 		into = map[string]any{}
 	}
+
 	for k, v := range patch {
 		switch v := v.(type) {
 		case nil:
@@ -384,6 +438,7 @@ func merge(into, patch map[string]any) map[string]any {
 			into[k] = v
 		}
 	}
+
 	return into
 }
 
@@ -395,10 +450,12 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 		if err != nil {
 			return nil, err
 		}
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 		if err != nil {
 			return nil, err
 		}
+
 		u.Object = m
 		u.SetGroupVersionKind(*gvk)
 	case strings.Contains(contentType, "json-patch"):
@@ -412,15 +469,18 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 			return nil, err
 		}
 	}
+
 	if u.Object == nil {
 		u.Object = map[string]any{}
 	}
+
 	return u, nil
 }
 
 // review answers who one is, and what one may do.
 func (a *API) review(c call, sent *unstructured.Unstructured) map[string]any {
 	sent.SetGroupVersionKind(c.kind.gvk())
+
 	switch c.kind.kind {
 	case "SelfSubjectReview":
 		sent.Object["status"] = map[string]any{"userInfo": map[string]any{"username": "jane@example.com"}}
@@ -433,23 +493,29 @@ func (a *API) review(c call, sent *unstructured.Unstructured) map[string]any {
 		if s := get("subresource"); s != "" {
 			resource += "/" + s
 		}
+
 		_, no := a.refused(Request{Verb: get("verb"), Group: get("group"), Resource: resource})
 		sent.Object["status"] = map[string]any{"allowed": !no}
 	}
+
 	return sent.Object
 }
 
 func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Lock()
+
 	text, has := a.logs[c.Name+"/"+r.URL.Query().Get("container")]
 	if !has {
 		text, has = a.logs[c.Name]
 	}
+
 	a.mu.Unlock()
+
 	if !has {
 		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/plain")
 	_, _ = io.WriteString(w, text) // a client that is gone reads nothing
 }
@@ -457,12 +523,15 @@ func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 	_, path, _ := strings.Cut(r.URL.Path, "/proxy")
 	a.mu.Lock()
+
 	text, has := a.pages[c.Name+path]
 	reachable := false
 	for k := range a.pages {
 		reachable = reachable || strings.HasPrefix(k, c.Name+"/")
 	}
+
 	a.mu.Unlock()
+
 	switch {
 	case !reachable:
 		fail(w, apierrors.NewServiceUnavailable("error trying to reach service: dial tcp: connect: no route to host"))
@@ -484,6 +553,7 @@ func fail(w http.ResponseWriter, err error) {
 	if !ok {
 		s = apierrors.NewInternalError(err)
 	}
+
 	st := s.Status()
 	st.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	answer(w, int(st.Code), st)

@@ -38,11 +38,14 @@ func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
 				now = append(now, u)
 			}
 		}
+
 		sort.Slice(now, func(i, j int) bool { return now[i].GetName() < now[j].GetName() })
+
 		for _, u := range now {
 			wt.events <- map[string]any{"type": "ADDED", "object": u.DeepCopy().Object}
 		}
 	}
+
 	a.watchers[wt] = true
 	a.mu.Unlock()
 	defer func() {
@@ -53,6 +56,7 @@ func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusOK)
 	flush := http.NewResponseController(w)
+
 	_ = flush.Flush() // tells the client that the watch is open
 	enc := json.NewEncoder(w)
 	for {

@@ -29,18 +29,22 @@ const timelinePause = 500 * time.Millisecond
 func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string) (backup.Listing, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Hour+timelineTimeout)
 	defer cancel()
+
 	p := page{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
 	if database != "" {
 		p.path += "?database=" + url.QueryEscape(database)
 	}
+
 	text, err := a.get(ctx, p)
 	if err != nil {
 		return backup.Listing{}, err
 	}
+
 	var t backup.Listing
 	if err := json.Unmarshal(text, &t); err != nil {
 		return backup.Listing{}, fmt.Errorf("read the answer of the manager of %s: %w", pod, err)
 	}
+
 	return t, nil
 }
 
@@ -52,13 +56,16 @@ func (p page) await(
 ) ([]byte, error) {
 	again := time.NewTicker(timelinePause)
 	defer again.Stop()
+
 	for {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		text, err := fetch(limited, p)
 		cancel()
+
 		if err == nil || !strings.HasSuffix(err.Error(), advice.StillListing) {
 			return text, err
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil, err
@@ -77,11 +84,13 @@ func HasRecoveryKey(policy *v1alpha1.BackupSpec) bool {
 func RecoveryKeySaved(ctx context.Context, c client.Reader, namespace, name string) (bool, error) {
 	var secret metav1.PartialObjectMetadata
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
+
 	if err := c.Get(ctx, client.ObjectKey{
 		Namespace: namespace,
 		Name:      v1alpha1.RecoverySecretName(name),
 	}, &secret); err != nil {
 		return false, err
 	}
+
 	return secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", nil
 }

@@ -20,6 +20,7 @@ func TestTimeline_WaitsForAListing_AndRepeatsAnyOtherReason(t *testing.T) {
 		if got := r.URL.Query().Get("database"); got != "a&b" {
 			t.Errorf("asked for the database %q", got)
 		}
+
 		switch asked.Add(1) {
 		case 1:
 			http.Error(w, "the archive is being listed; try again in a moment", http.StatusServiceUnavailable)
@@ -30,13 +31,16 @@ func TestTimeline_WaitsForAListing_AndRepeatsAnyOtherReason(t *testing.T) {
 		}
 	}))
 	defer server.Close()
+
 	managers, err := cluster.NewManagers(&rest.Config{Host: server.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got, err := managers.Timeline(t.Context(), "prod", "demo-0", "a&b"); err != nil || got.Archive != "demo-k3v9x2" {
 		t.Errorf("got %v, %v", got, err)
 	}
+
 	if _, err := managers.Timeline(t.Context(), "prod", "demo-0", "a&b"); err == nil ||
 		!strings.Contains(err.Error(), "refuses the key") {
 		t.Errorf("got %v", err)

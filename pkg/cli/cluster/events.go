@@ -45,8 +45,10 @@ func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, e
 	if err != nil {
 		return nil, err
 	}
+
 	list, err := readEvents(ctx, c, ns, concerns)
 	SortEvents(list)
+
 	return list, err
 }
 
@@ -60,12 +62,14 @@ func readEvents(
 	if err := c.List(ctx, &list, client.InNamespace(ns)); err != nil {
 		return []Event{}, fmt.Errorf("list events in namespace %s: %w", ns, err)
 	}
+
 	out := []Event{}
 	for i := range list.Items {
 		if e := &list.Items[i]; concerns(e.InvolvedObject) {
 			out = append(out, eventOf(e, ""))
 		}
 	}
+
 	return out, nil
 }
 
@@ -75,6 +79,7 @@ func SortEvents(list []Event) {
 		if c := a.Time.Compare(b.Time); c != 0 {
 			return c
 		}
+
 		return strings.Compare(a.Object+a.Reason, b.Object+b.Reason)
 	})
 }
@@ -84,6 +89,7 @@ func SortEvents(list []Event) {
 func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
 	own := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &g)
 	switch {
@@ -94,6 +100,7 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	default:
 		replicas = []string{name + "-0"}
 	}
+
 	names := map[string]bool{}
 	for _, n := range []string{
 		name,
@@ -111,9 +118,11 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	} {
 		names[n] = true
 	}
+
 	for _, r := range replicas {
 		names[r], names[v1alpha1.ReplicaTLSSecretName(r)] = true, true
 	}
+
 	return func(ref corev1.ObjectReference) bool {
 		switch {
 		case own[ref.Kind]:
@@ -121,6 +130,7 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 		case ref.Kind == "PersistentVolumeClaim": // <volume>-<replica>
 			return slices.ContainsFunc(replicas, func(r string) bool { return strings.HasSuffix(ref.Name, "-"+r) })
 		}
+
 		return names[ref.Name]
 	}, nil
 }
@@ -134,13 +144,16 @@ func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Eve
 	}); err != nil {
 		return nil, nil // few users can list all namespaces, and few need to
 	}
+
 	for _, dep := range deployments.Items {
 		var found corev1.EventList
 		if err := c.List(ctx, &found, client.InNamespace(dep.Namespace)); err != nil {
 			unseen = append(unseen,
 				fmt.Sprintf("the operator's events in namespace %s: %s", dep.Namespace, apierrors.ReasonForError(err)))
+
 			continue
 		}
+
 		for i := range found.Items {
 			e := &found.Items[i]
 			if (e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns) ||
@@ -149,6 +162,7 @@ func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Eve
 			}
 		}
 	}
+
 	return list, unseen
 }
 
@@ -167,21 +181,27 @@ func eventOf(e *corev1.Event, prefix string) Event {
 	if !e.EventTime.IsZero() && out.First.IsZero() {
 		out.First = e.EventTime.Time
 	}
+
 	if s := e.Series; s != nil {
 		out.Count = max(s.Count, 1)
 		out.Time = s.LastObservedTime.Time
 	}
+
 	if out.Time.IsZero() {
 		out.Time = out.First
 	}
+
 	if out.Time.IsZero() {
 		out.Time = e.CreationTimestamp.Time
 	}
+
 	if out.First.IsZero() {
 		out.First = out.Time
 	}
+
 	out.First = out.First.UTC()
 	out.Time = out.Time.UTC()
+
 	return out
 }
 
@@ -195,5 +215,6 @@ func kindWord(kind string) string {
 	case "PersistentVolumeClaim":
 		return "pvc"
 	}
+
 	return strings.ToLower(kind)
 }

@@ -34,6 +34,7 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 		if err != nil {
 			return err
 		}
+
 		options := &corev1.PodExecOptions{
 			Container: v1alpha1.ContainerName,
 			Command:   []string{managerProgram, "instance", "receive"},
@@ -47,13 +48,16 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 			SubResource("exec").
 			VersionedParams(options, clientgoscheme.ParameterCodec).
 			URL()
+
 		overSPDY, spdyErr := remotecommand.NewSPDYExecutor(config, http.MethodPost, target)
 		overWebSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, target.String())
 		if err = errors.Join(spdyErr, err); err != nil {
 			return err
 		}
+
 		in := &watchedReader{Reader: stdin}
 		said := &firstWrite{}
+
 		streams := remotecommand.StreamOptions{Stdin: in, Stdout: stdout, Stderr: said}
 		err = overSPDY.StreamWithContext(ctx, streams)
 		if err != nil && !forbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {
@@ -62,6 +66,7 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 				err = second
 			}
 		}
+
 		return explainExec(err, said.text.Load())
 	}
 }
@@ -80,6 +85,7 @@ func explainExec(err error, stderr *string) error {
 	case forbidden(err):
 		return fmt.Errorf("%w: %w", ErrExecForbidden, err)
 	}
+
 	return err
 }
 
@@ -100,5 +106,6 @@ type firstWrite struct{ text atomic.Pointer[string] }
 func (w *firstWrite) Write(p []byte) (int, error) {
 	text := string(p)
 	w.text.CompareAndSwap(nil, &text)
+
 	return len(p), nil
 }

@@ -18,6 +18,7 @@ func TestReceiver_NamesTheMissingRightBehindAGatewayForWebSockets(t *testing.T) 
 			http.Error(w, "unsupported upgrade", http.StatusBadGateway)
 			return
 		}
+
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusForbidden)
 		_, _ = io.WriteString(
@@ -26,6 +27,7 @@ func TestReceiver_NamesTheMissingRightBehindAGatewayForWebSockets(t *testing.T) 
 		)
 	}))
 	defer gateway.Close()
+
 	err := Receiver(&rest.Config{Host: gateway.URL}, "data", "demo-0")(t.Context(), strings.NewReader(""), io.Discard)
 	if !errors.Is(err, ErrExecForbidden) {
 		t.Errorf("got %v", err)

@@ -31,6 +31,7 @@ func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 			at = f.Time.Time
 		}
 	}
+
 	return at, !at.IsZero()
 }
 
@@ -42,10 +43,12 @@ func LeaseAge(l *coordinationv1.Lease, clock ServerClock) (age time.Duration, kn
 	if !ok {
 		return 0, false
 	}
+
 	now, ok := clock.ServerTime()
 	if !ok {
 		return 0, false
 	}
+
 	return max(0, now.Sub(written)), true
 }
 
@@ -67,10 +70,13 @@ func ReadLeaderLease(ctx context.Context, c client.Reader, namespace string, clo
 	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l); err != nil {
 		return LeaderLease{}, fmt.Errorf("read the leader Lease of the operator: %w", err)
 	}
+
 	out := LeaderLease{Limit: defaultLeaderDuration + leaderMargin}
 	if s := l.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
 		out.Limit = time.Duration(*s)*time.Second + leaderMargin
 	}
+
 	out.Age, out.Known = LeaseAge(&l, clock)
+
 	return out, nil
 }

@@ -17,6 +17,7 @@ func (f fixed) ServerTime() (time.Time, bool) { return f.now, f.ok }
 
 func TestAge_IsByTheAPIServersClockOrNotKnown(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC)
 	at := func(d time.Duration) metav1.ManagedFieldsEntry {
 		written := metav1.NewTime(now.Add(-d))
@@ -63,6 +64,7 @@ func TestAge_IsByTheAPIServersClockOrNotKnown(t *testing.T) {
 
 func TestLock_IsSilentOnceAnotherControllerWouldHaveTakenOver(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		lock LeaderLease
 		want bool

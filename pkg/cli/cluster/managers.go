@@ -50,11 +50,14 @@ func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) 
 			answers[i].Report, answers[i].Err = a.Report(ctx, namespace, pod)
 		})
 	}
+
 	wg.Wait()
+
 	out := make(map[string]Answer, len(pods))
 	for i, pod := range pods {
 		out[pod] = answers[i]
 	}
+
 	return out
 }
 
@@ -77,14 +80,17 @@ func NewManagers(config *rest.Config) (*Managers, error) {
 	c := rest.CopyConfig(config)
 	c.QPS = -1    // a handful of requests, all at once
 	c.Timeout = 0 // each request has a deadline of its own
+
 	cs, err := kubernetes.NewForConfig(c)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
+
 	h, err := rest.HTTPClientFor(c)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
+
 	return &Managers{config: c, client: cs.CoreV1().RESTClient(), http: h}, nil
 }
 
@@ -94,13 +100,16 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 	if err != nil {
 		return managerapi.Report{}, err
 	}
+
 	var r managerapi.Report
 	if err := json.Unmarshal(text, &r); err != nil {
 		return managerapi.Report{}, fmt.Errorf("read the answer of the manager of %s: %w", pod, err)
 	}
+
 	if r.Replica != pod {
 		return managerapi.Report{}, fmt.Errorf("the instance manager of %q responded for %s", r.Replica, pod)
 	}
+
 	return r, nil
 }
 
@@ -112,6 +121,7 @@ func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) err
 		path:      managerapi.PathDirectory,
 		timeout:   10 * time.Second,
 	})
+
 	return err
 }
 
@@ -135,6 +145,7 @@ func (a *Managers) get(ctx context.Context, p page) ([]byte, error) {
 			err = ferr
 		}
 	}
+
 	return text, err
 }
 
@@ -149,6 +160,7 @@ func refusal(resp *http.Response, body []byte) error {
 	case reason == "":
 		return fmt.Errorf("the instance manager returned %s", resp.Status)
 	}
+
 	return fmt.Errorf("the instance manager returned %s: %.500s", resp.Status, reason)
 }
 
@@ -162,23 +174,30 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 		Name("http:" + p.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
 		SubResource("proxy").Suffix(path).URL()
 	u.RawQuery = query
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
 		return nil, err
 	}
+
 	resp, err := a.http.Do(req)
 	if err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
 			return nil, fmt.Errorf("%w: no response within %s", errUnreachable, humanize.Duration(p.proxyTimeout()))
 		}
+
 		return nil, fmt.Errorf("ask through the API server: %w", err)
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReport))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
 	}
+
 	var status metav1.Status
+
 	fromAPI := resp.StatusCode != http.StatusOK && json.Unmarshal(text, &status) == nil && status.Kind == "Status"
 	switch {
 	case resp.StatusCode == http.StatusOK:
@@ -192,6 +211,7 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 	case resp.StatusCode == http.StatusBadRequest: // the API server's words for this are "address not allowed"
 		return nil, fmt.Errorf("%w: the pod has no usable IP address; it may be waiting for a node", errUnreachable)
 	}
+
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }
 
@@ -201,23 +221,31 @@ func (a *Managers) forward(ctx context.Context, p page) ([]byte, error) {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
 			return nil, ErrManagersForbidden
 		}
+
 		return nil, err
 	}
+
 	defer t.Close()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+t.Addr()+p.path, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	transport := &http.Transport{DisableKeepAlives: true, Proxy: nil}
 	defer transport.CloseIdleConnections()
+
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
 		return nil, fmt.Errorf("ask the manager of %s: %w", p.pod, err)
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReport))
 	if err == nil && resp.StatusCode != http.StatusOK {
 		return nil, refusal(resp, text)
 	}
+
 	return text, err
 }

@@ -18,15 +18,18 @@ import (
 
 func page(t *testing.T, pod string) string {
 	t.Helper()
+
 	b, err := json.Marshal(managerapi.Report{Replica: pod, Server: "running"})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return string(b)
 }
 
 func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name    string
 		prepare func(t *testing.T, a *clitest.API)
@@ -82,12 +85,15 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			tt.prepare(t, a)
+
 			asker, err := cluster.NewManagers(a.Config())
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			ctx, cancel := context.WithTimeout(t.Context(), cluster.ManagerTimeout)
 			defer cancel()
+
 			r, err := asker.Report(ctx, "default", "demo-0")
 			switch {
 			case tt.want == "" && (err != nil || r.Server != "running"):

@@ -6,5 +6,6 @@ import "context"
 func (a *Managers) Metrics(ctx context.Context, namespace, pod string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, ManagerTimeout)
 	defer cancel()
+
 	return a.get(ctx, page{namespace: namespace, pod: pod, path: "/metrics", timeout: ManagerTimeout})
 }

@@ -53,17 +53,21 @@ func (a *Managers) plan(ctx context.Context, p page) (backup.RestorePlan, error)
 	defer cancel()
 	var plan backup.RestorePlan
 	var text []byte
+
 	err := wait.PollUntilContextCancel(ctx, askAgainAfter, true, func(ctx context.Context) (done bool, err error) {
 		if text, err = a.get(ctx, p); errors.Is(err, errBusy) {
 			return false, nil
 		}
+
 		return true, err
 	})
 	if err != nil {
 		return plan, err
 	}
+
 	if err := json.Unmarshal(text, &plan); err != nil {
 		return plan, fmt.Errorf("read the answer of the manager of %s: %w", p.pod, err)
 	}
+
 	return plan, nil
 }

@@ -27,17 +27,21 @@ func TestRestorePlan_SendsItsQueryAndWaitsForItsTurn(t *testing.T) {
 		if got, err := managerapi.ParsePlanQuery(r.URL.Query()); got != want || err != nil {
 			t.Errorf("got %+v, %v", got, err)
 		}
+
 		if asked.Add(1) == 1 {
 			http.Error(w, "another plan was just requested", http.StatusTooManyRequests)
 			return
 		}
+
 		fmt.Fprint(w, `{"logs": 7}`)
 	}))
 	defer server.Close()
+
 	managers, err := cluster.NewManagers(&rest.Config{Host: server.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if plan, err := managers.RestorePlan(t.Context(), "prod", "demo-0", want); err != nil || plan.Logs != 7 {
 		t.Errorf("got %+v, %v", plan, err)
 	}

@@ -31,6 +31,7 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
+
 	target := cs.CoreV1().RESTClient().Post().Resource("pods").
 		Namespace(namespace).
 		Name(pod).
@@ -40,17 +41,21 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
+
 	t := &Tunnel{stop: make(chan struct{})}
 	ready := make(chan struct{})
 	var problems strings.Builder
+
 	fw, err := portforward.NewOnAddressesForStreaming(
 		dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("0:%d", port)}, t.stop, ready, io.Discard, &problems,
 	)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
+
 	done := make(chan error, 1)
 	go func() { done <- fw.ForwardPorts() }()
+
 	select {
 	case <-ready:
 	case err := <-done:
@@ -60,12 +65,15 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 		t.Close()
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, ctx.Err())
 	}
+
 	ports, err := fw.GetPorts()
 	if err != nil || len(ports) == 0 {
 		t.Close()
 		return nil, fmt.Errorf("forward to pod %s: no local port: %w", pod, err)
 	}
+
 	t.addr = net.JoinHostPort("127.0.0.1", fmt.Sprint(ports[0].Local))
+
 	return t, nil
 }
 
@@ -76,11 +84,14 @@ func newDialer(config *rest.Config, target *url.URL) (httpstream.Dialer, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	overSPDY := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, target)
+
 	overWebSocket, err := portforward.NewSPDYOverWebsocketDialerForStreaming(target, config)
 	if err != nil {
 		return nil, err
 	}
+
 	return portforward.NewFallbackDialerForStreaming(overWebSocket, overSPDY, func(err error) bool {
 		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
 	}), nil
@@ -101,11 +112,13 @@ func PodDialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip
 		if err != nil {
 			return nil, err
 		}
+
 		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", t.Addr())
 		if err != nil {
 			t.Close()
 			return nil, fmt.Errorf("connect to port %d of pod %s: %w", port, pod, err)
 		}
+
 		return &tunnelConn{Conn: c, tunnel: t}, nil
 	}
 }
@@ -120,5 +133,6 @@ type tunnelConn struct {
 func (c *tunnelConn) Close() error {
 	err := c.Conn.Close()
 	c.tunnel.Close()
+
 	return err
 }

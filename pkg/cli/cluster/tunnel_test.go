@@ -20,6 +20,7 @@ import (
 
 func TestTunnel_CarriesBytesAndMayBeClosedTwice(t *testing.T) {
 	t.Parallel()
+
 	for name, blocked := range map[string]string{
 		"straight to the API server":              "",
 		"behind a gateway that lets no SPDY pass": "SPDY/3.1",
@@ -39,10 +40,12 @@ func TestTunnel_CarriesBytesAndMayBeClosedTwice(t *testing.T) {
 // echo is the address of a server that sends back what it gets.
 func echo(t *testing.T) string {
 	t.Helper()
+
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = server.Close() })
 	go func() {
 		for {
@@ -50,54 +53,66 @@ func echo(t *testing.T) string {
 			if err != nil {
 				return
 			}
+
 			go func() {
 				_, _ = io.Copy(c, c) // until either side closes
 				_ = c.Close()
 			}()
 		}
 	}()
+
 	return server.Addr().String()
 }
 
 // gateway is the address of a reverse proxy that refuses upgrades to one protocol.
 func gateway(t *testing.T, host, blocked string) string {
 	t.Helper()
+
 	target, err := url.Parse(host)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if blocked != "" && strings.EqualFold(r.Header.Get("Upgrade"), blocked) {
 			http.Error(w, "this upgrade is not allowed", http.StatusBadGateway)
 			return
 		}
+
 		proxy.ServeHTTP(w, r)
 	}))
 	t.Cleanup(srv.Close)
+
 	return srv.URL
 }
 
 func carriesBytes(t *testing.T, config *rest.Config) {
 	t.Helper()
+
 	tun, err := OpenTunnel(t.Context(), config, "prod", "demo-0", 1433)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c, err := net.Dial("tcp", tun.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := c.SetDeadline(time.Now().Add(10 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := c.Write([]byte("hello")); err != nil {
 		t.Fatal(err)
 	}
+
 	b := make([]byte, 5)
 	if _, err := io.ReadFull(c, b); err != nil || string(b) != "hello" {
 		t.Errorf("%q, %v", b, err)
 	}
+
 	_ = c.Close()
 	closed := make(chan struct{})
 	go func() {
@@ -105,6 +120,7 @@ func carriesBytes(t *testing.T, config *rest.Config) {
 		tun.Close()
 		close(closed)
 	}()
+
 	select {
 	case <-closed:
 	case <-time.After(10 * time.Second):
@@ -125,6 +141,7 @@ func TestTunnel_EndsAtItsDeadlineWhenNothingAnswers(t *testing.T) {
 		_, err := OpenTunnel(ctx, &rest.Config{Host: srv.URL}, "prod", "demo-0", 1433)
 		ended <- err
 	}()
+
 	select {
 	case err := <-ended:
 		if !errors.Is(err, context.DeadlineExceeded) {

@@ -31,9 +31,11 @@ func (p Program) Command(verb string, args ...string) string {
 	if !slices.Contains([]string{"install", "upgrade", "uninstall"}, verb) && !slices.Contains(args, "-A") {
 		p.Namespace = cmp.Or(p.Namespace, p.Default)
 	}
+
 	if p.Namespace != "" {
 		args = slices.Concat(args, []string{"-n", p.Namespace})
 	}
+
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
 }
 
@@ -43,6 +45,7 @@ func (p Program) Place() string {
 	if namespace := cmp.Or(p.Namespace, p.Default); p.Cluster == "" && namespace != "" {
 		return QuoteAll([]string{"-n", namespace})
 	}
+
 	return p.Cluster
 }
 
@@ -62,13 +65,16 @@ func (p Program) Elsewhere(verb string, args ...string) string {
 // image is published.
 func (p Program) Install() string {
 	deploy := "make deploy REGISTRY=YOUR-REGISTRY"
+
 	flags := p.Cluster
 	if p.Namespace != "" {
 		flags += " -n " + p.Namespace
 	}
+
 	if flags != "" {
 		deploy += " ARGS=" + advice.Quote(strings.TrimSpace(flags))
 	}
+
 	return "run " + deploy + " in a checkout, or " + p.Command("install", "--image", "IMAGE")
 }
 
@@ -83,5 +89,6 @@ func QuoteAll(args []string) string {
 	for _, a := range args {
 		text += " " + advice.Quote(a)
 	}
+
 	return text
 }

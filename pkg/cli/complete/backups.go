@@ -22,10 +22,12 @@ func Backups(cmd *cobra.Command, f factory.Factory) {
 					if len(args) == 0 {
 						return nil, errors.New("type the name first")
 					}
+
 					c := &change.Call{Factory: f, Name: args[0]}
 					if err := c.LoadAny(ctx); err != nil {
 						return nil, err
 					}
+
 					return source(ctx, c)
 				})
 			})
@@ -35,6 +37,7 @@ func Backups(cmd *cobra.Command, f factory.Factory) {
 		for _, d := range t.Databases {
 			names = append(names, d.Name)
 		}
+
 		return slices.Compact(names), err
 	})
 	register("archive", func(_ context.Context, c *change.Call) ([]cobra.Completion, error) {

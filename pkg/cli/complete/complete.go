@@ -38,6 +38,7 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
+
 		return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
 			return names(ctx, f, kinds)
 		})
@@ -54,8 +55,10 @@ func answer(
 	if parent == nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
+
 	ctx, cancel := context.WithTimeout(parent, Timeout)
 	defer cancel()
+
 	words, err := source(ctx)
 	out := []cobra.Completion{}
 	for _, w := range words {
@@ -63,9 +66,11 @@ func answer(
 			out = append(out, w)
 		}
 	}
+
 	if err != nil {
 		out = cobra.AppendActiveHelp(out, "no names: "+why(err))
 	}
+
 	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
@@ -76,6 +81,7 @@ func why(err error) string {
 	case strings.Contains(err.Error(), context.DeadlineExceeded.Error()):
 		return "no response from the cluster within " + humanize.Duration(Timeout)
 	}
+
 	return firstLine(err)
 }
 
@@ -89,6 +95,7 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 	if err != nil {
 		return nil, err
 	}
+
 	var out []cobra.Completion
 	var failed error
 	if kinds != Instances {
@@ -96,27 +103,33 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 		if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 			failed = err
 		}
+
 		for i := range groups.Items {
 			g := &groups.Items[i]
 			text := "group, " + strings.ToLower(string(g.Status.Phase))
 			if g.Status.PrimaryReplica != "" {
 				text += ", primary " + g.Status.PrimaryReplica
 			}
+
 			out = append(out, cobra.CompletionWithDesc(g.Name, strings.TrimSuffix(text, ", ")))
 		}
 	}
+
 	if kinds != Groups {
 		var instances v1alpha1.SQLServerInstanceList
 		if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil && failed == nil {
 			failed = err
 		}
+
 		for i := range instances.Items {
 			x := &instances.Items[i]
 			out = append(out, cobra.CompletionWithDesc(x.Name,
 				strings.TrimSuffix("instance, "+strings.ToLower(string(x.Status.Phase)), ", ")))
 		}
 	}
+
 	slices.Sort(out)
+
 	return out, failed
 }
 
@@ -125,7 +138,9 @@ func connect(f factory.Factory) (client.Client, string, error) {
 	if err != nil {
 		return nil, "", err
 	}
+
 	ns, _, err := f.Namespace()
+
 	return c, ns, err
 }
 
@@ -144,6 +159,7 @@ func fixed(words []cobra.Completion) cobra.CompletionFunc {
 				out = append(out, w)
 			}
 		}
+
 		return out, cobra.ShellCompDirectiveNoFileComp
 	}
 }
@@ -169,6 +185,7 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 			if len(args) >= len(words) {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
+
 			switch words[len(args)] {
 			case "NAME":
 				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
@@ -191,12 +208,15 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 					return replicas(ctx, f, nameOf(words, args), legal(cmd))
 				})
 			}
+
 			if choices := strings.Split(words[len(args)], "|"); len(choices) > 1 {
 				return fixed(choices)(cmd, args, prefix)
 			}
+
 			return nil, cobra.ShellCompDirectiveDefault
 		}
 	}
+
 	byName := func(source func(ctx context.Context, name string) ([]cobra.Completion, error)) cobra.CompletionFunc {
 		return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
@@ -214,6 +234,7 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 			return replicas(ctx, f, name, legal(cmd))
 		}))
 	}
+
 	register("database", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
 		return databases(ctx, f, name)
 	}))
@@ -226,6 +247,7 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 				return namespaces(ctx, f, flags)
 			})
 		})
+
 	for flag, pick := range map[string]func(kubeconfig) []string{
 		"context": kubeconfig.contexts,
 		"cluster": kubeconfig.clusters,
@@ -238,10 +260,12 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 					if err != nil {
 						return nil, err
 					}
+
 					return pick(k), nil
 				})
 			})
 	}
+
 	for flag, words := range map[string][]cobra.Completion{
 		"color":   {"auto", "always", "never"},
 		"dry-run": {"none", "client", "server"},
@@ -249,6 +273,7 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 		if x := cmd.Flags().Lookup(flag); x != nil && x.Value.Type() == "bool" {
 			continue
 		}
+
 		register(flag, fixed(words))
 	}
 }
@@ -260,15 +285,18 @@ func arguments(use string) []string {
 	if len(words) == 0 {
 		return nil
 	}
+
 	out := words[1:]
 	for i, w := range out {
 		out[i] = strings.Trim(w, "[].…")
 	}
+
 	if i := slices.IndexFunc(out, func(w string) bool {
 		return strings.HasPrefix(w, "-") || strings.EqualFold(w, "flags")
 	}); i >= 0 {
 		out = out[:i]
 	}
+
 	return out
 }
 
@@ -277,6 +305,7 @@ func creates(cmd *cobra.Command) bool {
 	for cmd.HasParent() && cmd.Parent().HasParent() {
 		cmd = cmd.Parent()
 	}
+
 	return cmd.Name() == "create"
 }
 
@@ -286,6 +315,7 @@ func kindsOf(cmd *cobra.Command) Kinds {
 	case "failover", "switchover", "history", "cancel", "scale", "reinit":
 		return Groups
 	}
+
 	return Any
 }
 
@@ -295,6 +325,7 @@ func nameOf(words, args []string) string {
 			return args[i]
 		}
 	}
+
 	return ""
 }
 
@@ -307,6 +338,7 @@ func namespaces(
 	if err != nil {
 		return nil, err
 	}
+
 	var list corev1.NamespaceList
 	if err := c.List(ctx, &list); err != nil {
 		// Who may not list namespaces gets those of his contexts.
@@ -314,12 +346,16 @@ func namespaces(
 		if kerr != nil {
 			return nil, err
 		}
+
 		return k.namespaces(), nil
 	}
+
 	var out []cobra.Completion
 	for i := range list.Items {
 		out = append(out, list.Items[i].Name)
 	}
+
 	slices.Sort(out)
+
 	return out, nil
 }

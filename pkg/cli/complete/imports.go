@@ -17,11 +17,13 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 		if len(args) != 1 {
 			return Names(f, Any)(cmd, args, prefix)
 		}
+
 		return answer(cmd, prefix, func(ctx context.Context) (names []cobra.Completion, _ error) {
 			c, ns, err := connect(f)
 			if err != nil {
 				return nil, err
 			}
+
 			var all v1alpha1.SQLServerDatabaseList
 			err = c.List(ctx, &all, client.InNamespace(ns))
 			for i := range all.Items {
@@ -29,6 +31,7 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 					names = append(names, cobra.CompletionWithDesc(x.Database, x.Reason))
 				}
 			}
+
 			return names, err
 		})
 	}

@@ -16,8 +16,10 @@ func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
 	if flags == nil {
 		return kubeconfig{}, errors.New("there is no kubeconfig")
 	}
+
 	// The loader knows the overrides of the command line; the names stand in the files as they are.
 	raw, err := flags.ToRawKubeConfigLoader().RawConfig()
+
 	return kubeconfig{raw}, err
 }
 
@@ -34,5 +36,6 @@ func (k kubeconfig) namespaces() []string {
 			seen[c.Namespace] = true
 		}
 	}
+
 	return slices.Sorted(maps.Keys(seen))
 }

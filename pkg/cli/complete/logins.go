@@ -15,14 +15,17 @@ func loginsOf(ctx context.Context, f factory.Factory, name string) ([]cobra.Comp
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
+
 	c, ns, err := connect(f)
 	if err != nil {
 		return nil, err
 	}
+
 	all, err := declared.Logins(ctx, c, ns, name)
 	out := make([]cobra.Completion, 0, len(all))
 	for i := range all {
 		out = append(out, all[i].LoginName())
 	}
+
 	return out, err
 }

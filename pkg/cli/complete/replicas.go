@@ -30,6 +30,7 @@ func legal(cmd *cobra.Command) filter {
 	if cmd.HasParent() {
 		parent = cmd.Parent().Name()
 	}
+
 	switch {
 	case cmd.Name() == "failover" || cmd.Name() == "switchover":
 		return func(r v1alpha1.ReplicaStatus) bool {
@@ -42,6 +43,7 @@ func legal(cmd *cobra.Command) filter {
 	case cmd.Name() == "reinit":
 		return func(r v1alpha1.ReplicaStatus) bool { return r.Role != "PRIMARY" }
 	}
+
 	return func(v1alpha1.ReplicaStatus) bool { return true }
 }
 
@@ -50,34 +52,41 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
+
 	g, err := group(ctx, f, name)
 	if apierrors.IsNotFound(err) {
 		c, ns, cerr := connect(f)
 		if cerr != nil {
 			return nil, cerr
 		}
+
 		var i v1alpha1.SQLServerInstance
 		if c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &i) == nil {
 			return []cobra.Completion{name + "-0"}, nil
 		}
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	seen := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range g.Status.ReplicaStatuses {
 		seen[r.Name] = r
 	}
+
 	report := ask(ctx, f, g)
 	var out []cobra.Completion
 	for i, spec := range g.Replicas() {
 		r := seen[g.ReplicaName(i)]
+
 		r.Name = g.ReplicaName(i)
 		r.AvailabilityMode = spec.AvailabilityMode
 		if may(r) {
 			out = append(out, cobra.CompletionWithDesc(r.Name, describe(r, report)))
 		}
 	}
+
 	return out, nil
 }
 
@@ -86,10 +95,12 @@ func group(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLSe
 	if err != nil {
 		return nil, err
 	}
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &g); err != nil {
 		return nil, err
 	}
+
 	return &g, nil
 }
 
@@ -100,16 +111,20 @@ func ask(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabili
 	if err != nil || primary == "" {
 		return nil
 	}
+
 	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, Timeout/2)
 	defer cancel()
+
 	r, err := asker.Report(ctx, g.Namespace, primary)
 	if err != nil {
 		return nil
 	}
+
 	return &r
 }
 
@@ -118,6 +133,7 @@ func describe(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	if text == "" {
 		text = "no status yet"
 	}
+
 	switch {
 	case r.Role == "PRIMARY":
 		return "primary, " + text
@@ -126,18 +142,22 @@ func describe(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	case r.AvailabilityMode == v1alpha1.AsynchronousCommit:
 		text = "async, " + text
 	}
+
 	if report != nil {
 		if lag, known := report.Lag(r.Name); known {
 			text += fmt.Sprintf(", lag %s", humanize.Duration(time.Duration(lag)*time.Second))
 		}
 	}
+
 	if r.FailoverRefusal != "" && !r.FailoverReady {
 		by := r.FailoverRefusal
 		if rule, _ := ag.SplitRefusal(by); rule != "" {
 			by = string(rule)
 		}
+
 		text += ", refused by " + by
 	}
+
 	return text
 }
 
@@ -147,10 +167,12 @@ func outside(ctx context.Context, f factory.Factory, name string) ([]cobra.Compl
 	if err != nil {
 		return nil, err
 	}
+
 	var out []cobra.Completion
 	for _, d := range g.Status.OutsideDatabases {
 		out = append(out, cobra.CompletionWithDesc(d.Name, d.Reason))
 	}
+
 	return out, nil
 }
 
@@ -159,23 +181,28 @@ func databases(ctx context.Context, f factory.Factory, name string) ([]cobra.Com
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
+
 	g, err := group(ctx, f, name)
 	if err != nil {
 		return nil, err
 	}
+
 	found := map[string]bool{"master": true}
 	for _, d := range g.Spec.Databases {
 		found[d.Name] = true
 	}
+
 	for _, r := range g.Status.ReplicaStatuses {
 		for _, d := range r.Databases {
 			found[d.Name] = true
 		}
 	}
+
 	if report := ask(ctx, f, g); report != nil {
 		for _, c := range report.Copies {
 			found[c.Database] = true
 		}
 	}
+
 	return slices.Sorted(maps.Keys(found)), nil
 }

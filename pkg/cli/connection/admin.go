@@ -33,14 +33,17 @@ type Admin struct {
 func AsAdmin(ctx context.Context, c *change.Call) (*Admin, error) {
 	a := &Admin{call: c, port: c.ServerSpec().Port, password: os.Getenv("MSSQL_PASSWORD")}
 	ui.WarnOfPasswordFlaw(c.Streams, "MSSQL_PASSWORD", a.password)
+
 	secret, key := c.ServerSpec().SAPasswordSecret(c.Name)
 	if a.password == "" {
 		var s corev1.Secret
 		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: secret}, &s); err != nil {
 			return nil, fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
+
 		a.password = textfile.SharedPassword(s.Data[key])
 	}
+
 	return a, nil
 }
 
@@ -57,6 +60,7 @@ func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.
 		row, err = mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
 		return err
 	})
+
 	return row, err
 }
 
@@ -66,14 +70,18 @@ func (a *Admin) with(ctx context.Context, replica string, do func(context.Contex
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
+
 	tunnel, err := cluster.OpenTunnel(ctx, config, a.call.Namespace, replica, cmp.Or(a.port, v1alpha1.PortTDS))
 	if err != nil {
 		return err
 	}
+
 	defer tunnel.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql " + a.call.Verb, LoginTimeout: loginTimeout}
+
 	c, err := d.Dial(ctx, tunnel.Addr(), mssql.Login{
 		User:     "sa",
 		Password: func(context.Context) (string, error) { return a.password, nil },
@@ -81,6 +89,8 @@ func (a *Admin) with(ctx context.Context, replica string, do func(context.Contex
 	if err != nil {
 		return fmt.Errorf("cannot log in to %s as sa: %w", replica, err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return do(ctx, c)
 }

@@ -45,6 +45,7 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 		Secret:    l.ConnectionSecretName(),
 		program:   c.Factory.Program(),
 	}
+
 	var s corev1.Secret
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: out.Secret}, &s)
 	if apierrors.IsNotFound(err) {
@@ -52,21 +53,26 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 		if r := change.ReadyOf(l); r != nil && r.Status != "True" {
 			why = r.Message
 		}
+
 		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
 			"login %s has no connection Secret %s: %s", l.LoginName(), out.Secret, why)
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read the connection Secret %s: %w", out.Secret, err)
 	}
+
 	prefix := ""
 	if readOnly {
 		prefix = "ro-"
 	}
+
 	port, err := strconv.ParseUint(string(s.Data[prefix+"port"]), 10, 16)
 	if err != nil || len(s.Data[prefix+"host"]) == 0 {
 		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
 			"the connection Secret %s has no %shost and %sport", out.Secret, prefix, prefix)
 	}
+
 	out.Target = connstr.Target{
 		Host:       string(s.Data[prefix+"host"]),
 		Port:       int32(port),
@@ -79,6 +85,7 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 	}
 	out.ca = s.Data[connstr.FileCA]
 	out.host = out.Host
+
 	return out, nil
 }
 
@@ -88,6 +95,7 @@ func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Co
 	if err != nil {
 		return nil, err
 	}
+
 	return Read(ctx, c, l, readOnly)
 }
 
@@ -109,14 +117,18 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 		return exit.Errorf(exit.Refused, "", "the connection Secret %s has no certificate in %s",
 			c.Secret, connstr.FileCA)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
+
 	t, err := cluster.OpenTunnel(ctx, config, c.Namespace, pod, port)
 	if err != nil {
 		return err
 	}
+
 	defer t.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql connection-string"}
+
 	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
 		User:           c.Login,
 		Database:       c.Database,
@@ -129,5 +141,6 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 			c.program.Kubectl("describe sqllogin -n %s", c.Namespace)+" shows what the operator knows about its logins",
 			fmt.Errorf("cannot log in to %s with the connection Secret %s: %w", pod, c.Secret, err))
 	}
+
 	return conn.Close()
 }

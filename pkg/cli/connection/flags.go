@@ -24,10 +24,12 @@ func (f *Flags) AddTo(cmd *cobra.Command) {
 		"Client that reads the string: dotnet, jdbc, odbc, go, python (SQLAlchemy) or sqlcmd")
 	fl.StringVar(&f.Login, "login", "", "Login of the application; needed only where there are several")
 	fl.BoolVar(&f.ReadOnly, "read-only", false, "Connect to the readable secondaries")
+
 	words := make([]cobra.Completion, 0, len(connstr.Drivers()))
 	for _, d := range connstr.Drivers() {
 		words = append(words, string(d))
 	}
+
 	complete.Flag(cmd, "for", words...)
 }
 
@@ -37,9 +39,12 @@ func (f *Flags) Open(ctx context.Context, c *change.Call) (connstr.Driver, Route
 	if err != nil {
 		return "", Route{}, exit.Errorf(exit.Usage, "", "--for: %w", err)
 	}
+
 	if err := c.LoadAny(ctx); err != nil {
 		return "", Route{}, err
 	}
+
 	r, err := RouteOf(c, f.ReadOnly)
+
 	return d, r, err
 }

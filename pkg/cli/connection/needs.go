@@ -12,6 +12,7 @@ import (
 func (c *Connection) Needs(d connstr.Driver) []string {
 	var out []string
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
+
 	file := connstr.FileCA
 	switch {
 	case d == connstr.JDBC:
@@ -19,6 +20,7 @@ func (c *Connection) Needs(d connstr.Driver) []string {
 	case d == connstr.Go:
 		file = connstr.FileCAPEM
 	}
+
 	switch outside := c.CertificateName != ""; {
 	case outside && d == connstr.JDBC:
 		add(`%s: %s | base64 -d > %[1]s`,
@@ -34,6 +36,7 @@ func (c *Connection) Needs(d connstr.Driver) []string {
 	default:
 		add("Secret %s, mounted at %s", c.Secret, c.Dir)
 	}
+
 	switch d {
 	case connstr.Go:
 	case connstr.JDBC:
@@ -44,6 +47,7 @@ func (c *Connection) Needs(d connstr.Driver) []string {
 	default:
 		add("environment variable SSL_CERT_FILE=%s/%s", c.Dir, file)
 	}
+
 	return out
 }
 
@@ -53,10 +57,14 @@ func (c *Connection) Print(s *iostreams.IOStreams, d connstr.Driver) error {
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintln(s.ErrOut, "The application also needs:")
+
 	for _, l := range c.Needs(d) {
 		fmt.Fprintf(s.ErrOut, "  %s\n", l)
 	}
+
 	fmt.Fprintln(iostreams.Verbatim(s.Out), text)
+
 	return nil
 }

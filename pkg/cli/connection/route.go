@@ -51,7 +51,9 @@ func RouteOf(c *change.Call, readOnly bool) (Route, error) {
 		r.Service = c.Group.ListenerName()
 		r.Port = c.Group.Spec.Port
 	}
+
 	r.Port = cmp.Or(r.Port, v1alpha1.PortTDS)
+
 	return r, nil
 }
 
@@ -66,9 +68,11 @@ func (r Route) service(ctx context.Context) (*corev1.Service, error) {
 			"there is no Service %s in namespace %s: the operator has not created it, or it is turned off",
 			r.Service, r.Namespace)
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read the Service %s: %w", r.Service, err)
 	}
+
 	return s, nil
 }
 
@@ -78,12 +82,14 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var pods corev1.PodList
 	if err := r.Client.List(
 		ctx, &pods, client.InNamespace(r.Namespace), client.MatchingLabels(s.Spec.Selector),
 	); err != nil {
 		return nil, fmt.Errorf("list the pods behind the Service %s: %w", r.Service, err)
 	}
+
 	var out []string
 	for i := range pods.Items {
 		if p := &pods.Items[i]; p.DeletionTimestamp.IsZero() &&
@@ -92,7 +98,9 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 			out = append(out, p.Name)
 		}
 	}
+
 	slices.Sort(out)
+
 	return out, nil
 }
 
@@ -108,18 +116,21 @@ func (r Route) External(ctx context.Context) (host string, port int32, err error
 	if err != nil {
 		return "", 0, err
 	}
+
 	for _, in := range s.Status.LoadBalancer.Ingress {
 		host = cmp.Or(in.Hostname, in.IP)
 		if host != "" && len(s.Spec.Ports) > 0 {
 			return host, s.Spec.Ports[0].Port, nil
 		}
 	}
+
 	if s.Spec.Type == corev1.ServiceTypeLoadBalancer {
 		return "", 0, exit.Errorf(exit.Refused,
 			"see "+r.program.Kubectl("describe service %s -n %s", r.Service, r.Namespace),
 			"Service %s has no external address yet",
 			r.Service)
 	}
+
 	return "", 0, exit.Errorf(exit.Refused, "set its serviceType to LoadBalancer, or open a local port: "+r.forward,
 		"Service %s has no external address: its type is %s",
 		r.Service, cmp.Or(s.Spec.Type, corev1.ServiceTypeClusterIP))

@@ -33,23 +33,29 @@ func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
 		if err := o.Validate(); err != nil {
 			return err
 		}
+
 		if err := o.LoadAny(ctx); err != nil {
 			return err
 		}
+
 		_, want, err := a.Object(ctx)
 		if err != nil {
 			return err
 		}
+
 		manifest := change.Manifest(want)
 		if a.Beside != nil {
 			var items []any
 			for _, m := range a.Beside(want) {
 				items = append(items, m)
 			}
+
 			manifest = map[string]any{"apiVersion": "v1", "kind": "List", "items": append(items, manifest)}
 		}
+
 		return o.Output.Write(o.Streams.Out, manifest, false)
 	}
+
 	return o.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, r *change.Result) error {
 		return a.run(ctx, o, r)
 	})
@@ -59,14 +65,18 @@ func (a Add[T]) run(ctx context.Context, o *change.Call, r *change.Result) error
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	seen, want, err := a.Object(ctx)
 	if err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	var none T
+
 	d, exists, changed := want.Declaration(), seen != none, !equality.Semantic.DeepEqual(seen, want)
 	p := &change.Plan{
 		Title: fmt.Sprintf("Add %s %s to %s/%s", d.What, r.Target, o.Namespace, o.Name),
@@ -80,32 +90,40 @@ func (a Add[T]) run(ctx context.Context, o *change.Call, r *change.Result) error
 	default:
 		p.Add("object", "%s declares it", want.GetName())
 	}
+
 	a.Plan(r, p, want)
+
 	if exists {
 		err = o.PlanSpec(p, seen, want)
 	} else {
 		err = o.PlanCreation(p, want)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	applied, err := o.Apply(r, p, "", func() error {
 		if a.Before != nil {
 			if err := a.Before(ctx, want); err != nil {
 				return err
 			}
 		}
+
 		switch {
 		case !changed:
 			return nil
 		case !exists:
 			return o.Create(ctx, want)
 		}
+
 		return o.PatchObject(ctx, want, seen)
 	})
 	if !applied {
 		return err
 	}
+
 	r.Plan = p.Lines
+
 	return a.Follow(ctx, r, want, exists)
 }

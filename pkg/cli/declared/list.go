@@ -26,6 +26,7 @@ func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(subcommands...)
+
 	return cmd
 }
 
@@ -62,6 +63,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 		},
 	}
 	out.AddTo(cmd)
+
 	return cmd
 }
 
@@ -69,13 +71,16 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 	if err := out.Validate(); err != nil {
 		return err
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	items, err := l.Items(ctx, o)
 	if err != nil {
 		return err
 	}
+
 	names := make([]string, 0, len(items))
 	rows := make([][]string, 0, len(items))
 	for _, x := range items {
@@ -83,6 +88,7 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 		names = append(names, l.What+"/"+row[0])
 		rows = append(rows, row)
 	}
+
 	switch {
 	case !out.Text():
 		return out.Write(o.Streams.Out, document[T]{
@@ -94,5 +100,6 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
 		return nil
 	}
+
 	return ui.WriteTable(o.Streams.Out, l.Header, rows)
 }

@@ -21,12 +21,14 @@ func Logins(ctx context.Context, c client.Client, namespace, server string) ([]v
 	if err := change.ListObjects(ctx, c, namespace, "logins", &all); err != nil {
 		return nil, err
 	}
+
 	mine := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool {
 		return l.Spec.ServerRef.Name != server
 	})
 	slices.SortFunc(mine, func(a, b v1alpha1.SQLServerLogin) int {
 		return strings.Compare(a.LoginName(), b.LoginName())
 	})
+
 	return mine, nil
 }
 
@@ -36,6 +38,7 @@ func LoginNamed(all []v1alpha1.SQLServerLogin, name string) *v1alpha1.SQLServerL
 	if l := firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
 		return l
 	}
+
 	return firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
 }
 
@@ -43,6 +46,7 @@ func firstLogin(all []v1alpha1.SQLServerLogin, is func(v1alpha1.SQLServerLogin) 
 	if i := slices.IndexFunc(all, is); i >= 0 {
 		return &all[i]
 	}
+
 	return nil
 }
 
@@ -53,18 +57,22 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLS
 	if err != nil {
 		return nil, err
 	}
+
 	names := make([]string, 0, len(all))
 	for i := range all {
 		names = append(names, all[i].LoginName())
 	}
+
 	if name == "" && len(all) == 1 {
 		return &all[0], nil
 	}
+
 	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l v1alpha1.SQLServerLogin) bool {
 		return l.Name == name
 	})); name != "" && l != nil {
 		return l, nil
 	}
+
 	const access = " --database DATABASE --role ROLE"
 	switch {
 	case name != "" && len(all) > 0:
@@ -77,6 +85,7 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLS
 		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, "LOGIN")+access,
 			"%s has no declared login for applications", c.Name)
 	}
+
 	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "),
 		"%s has %d logins: choose one with --login", c.Name, len(all))
 }
@@ -90,5 +99,6 @@ func LoginStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(underWay, ready.Reason) {
 		return ""
 	}
+
 	return ready.Message
 }

@@ -19,16 +19,21 @@ func NewName(ctx context.Context, c *change.Call, all client.ObjectList, name st
 	if err := change.ListObjects(ctx, c.Client, c.Namespace, "objects", all); err != nil {
 		return "", "", err
 	}
+
 	object, own = change.ObjectName(name)
+
 	taken := false
 	err = meta.EachListItem(all, func(x runtime.Object) error {
 		o, ok := x.(client.Object)
 		taken = taken || (ok && o.GetName() == object)
+
 		return nil
 	})
 	if !taken {
 		return object, own, err
 	}
+
 	sum := sha256.Sum256([]byte(c.Name + "/" + name))
+
 	return object + "-" + hex.EncodeToString(sum[:4]), name, err
 }

@@ -53,6 +53,7 @@ func With(code Code, hint string, err error) error {
 	if err == nil {
 		return nil
 	}
+
 	return &Error{Code: code, Err: err, Hint: hint}
 }
 
@@ -61,6 +62,7 @@ func Silent(code Code) error {
 	if code == OK {
 		return nil
 	}
+
 	return &Error{Code: code, Err: errSilent}
 }
 
@@ -89,5 +91,6 @@ func Of(err error) Code {
 	case errors.Is(err, context.DeadlineExceeded):
 		return Timeout
 	}
+
 	return Unexpected
 }

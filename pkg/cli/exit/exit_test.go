@@ -12,6 +12,7 @@ import (
 
 func TestOf_MapsEachKindOfErrorToItsCode(t *testing.T) {
 	t.Parallel()
+
 	gr := schema.GroupResource{Resource: "pods"}
 	for name, tc := range map[string]struct {
 		err  error
@@ -31,6 +32,7 @@ func TestOf_MapsEachKindOfErrorToItsCode(t *testing.T) {
 			t.Errorf("%s: got %d, want %d", name, got, tc.want)
 		}
 	}
+
 	if With(Refused, "", nil) != nil {
 		t.Error("With made an error of nil")
 	}

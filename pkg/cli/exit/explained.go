@@ -15,10 +15,12 @@ func Explained(err error) string {
 	if !ok {
 		return ""
 	}
+
 	for _, number := range slices.Concat(e.All, []int32{e.Number}) {
 		if entry, ok := reasons.ServerError(int(number)); ok {
 			return entry.Code
 		}
 	}
+
 	return ""
 }

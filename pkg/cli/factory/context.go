@@ -9,10 +9,13 @@ func (k *Kube) Pinned() (context string, p cmdline.Program) {
 	if c := k.flags.Context; c != nil && *c != "" {
 		return *c, p
 	}
+
 	raw, err := k.flags.ToRawKubeConfigLoader().RawConfig()
 	if err != nil || raw.CurrentContext == "" {
 		return "", p
 	}
+
 	p.Cluster = cmdline.QuoteAll([]string{"--context", raw.CurrentContext}) + p.Cluster
+
 	return raw.CurrentContext, p
 }

@@ -73,6 +73,7 @@ func (k *Kube) Namespace() (string, bool, error) {
 	if err != nil {
 		return "", false, noCluster(err)
 	}
+
 	return ns, explicit, nil
 }
 
@@ -80,6 +81,7 @@ func (k *Kube) Namespace() (string, bool, error) {
 func (k *Kube) RESTConfig() (*rest.Config, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	return k.restConfig()
 }
 
@@ -87,13 +89,16 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 	if k.config != nil {
 		return k.config, nil
 	}
+
 	c, err := k.flags.ToRESTConfig()
 	if err != nil {
 		return nil, noCluster(err)
 	}
+
 	if c.Host == "http://localhost:8080" && k.namesNoCluster() {
 		return nil, noCluster(errors.New("neither --kubeconfig, KUBECONFIG nor ~/.kube/config names one"))
 	}
+
 	c.UserAgent = "kubectl-mssql/v" + version.Get().Version
 	// One person's command is no load that the client should hold back; the API server
 	// has its own fairness. A limiter would turn a time-out into its own error.
@@ -101,8 +106,10 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 	if c.Timeout == 0 {
 		c.Timeout = 30 * time.Second
 	}
+
 	c.Wrap(k.listen)
 	k.config = c
+
 	return c, nil
 }
 
@@ -116,25 +123,31 @@ func (k *Kube) namesNoCluster() bool {
 func (k *Kube) Client() (client.Client, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if k.client != nil {
 		return k.client, nil
 	}
+
 	c, err := k.restConfig()
 	if err != nil {
 		return nil, err
 	}
+
 	scheme, err := Scheme()
 	if err != nil {
 		return nil, err
 	}
+
 	mapper, err := restMapper(c)
 	if err != nil {
 		return nil, noCluster(err)
 	}
+
 	cl, err := client.New(c, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
 		return nil, noCluster(err)
 	}
+
 	k.client = startingClient{
 		Client: cl,
 		starting: func() bool {
@@ -142,6 +155,7 @@ func (k *Kube) Client() (client.Client, error) {
 			return err == nil && starting(c, h)
 		},
 	}
+
 	return k.client, nil
 }
 
@@ -153,10 +167,12 @@ func restMapper(c *rest.Config) (meta.RESTMapper, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	dynamic, err := apiutil.NewDynamicRESTMapper(c, h)
 	if err != nil {
 		return nil, err
 	}
+
 	known := meta.NewDefaultRESTMapper(nil)
 	for scope, kinds := range map[meta.RESTScope][]schema.GroupVersionKind{
 		meta.RESTScopeNamespace: {
@@ -178,6 +194,7 @@ func restMapper(c *rest.Config) (meta.RESTMapper, error) {
 			known.Add(k, scope)
 		}
 	}
+
 	return presetMapper{RESTMapper: dynamic, known: known, starting: func() bool { return starting(c, h) }}, nil
 }
 
@@ -196,10 +213,12 @@ func (m presetMapper) RESTMapping(gk schema.GroupKind, versions ...string) (*met
 	if got, err := m.known.RESTMapping(gk, versions...); err == nil {
 		return got, nil
 	}
+
 	got, err := m.RESTMapper.RESTMapping(gk, versions...)
 	if meta.IsNoMatchError(err) && m.starting() {
 		return nil, startingError()
 	}
+
 	return got, err
 }
 
@@ -213,6 +232,7 @@ func Scheme() (*runtime.Scheme, error) {
 			return nil, fmt.Errorf("register kinds: %w", err)
 		}
 	}
+
 	return s, nil
 }
 

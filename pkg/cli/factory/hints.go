@@ -31,6 +31,7 @@ func (k *Kube) Program() cmdline.Program {
 			cluster = append(cluster, x.flag, withoutPassword(*x.value))
 		}
 	}
+
 	for _, x := range []struct {
 		flag   string
 		values *[]string
@@ -41,16 +42,20 @@ func (k *Kube) Program() cmdline.Program {
 			}
 		}
 	}
+
 	if f.Insecure != nil && *f.Insecure {
 		cluster = append(cluster, "--insecure-skip-tls-verify")
 	}
+
 	p := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(cluster)}
 	if f.Namespace != nil {
 		p.Namespace = *f.Namespace
 	}
+
 	if p.Namespace == "" {
 		p.Default, _, _ = k.Namespace() // without a kubeconfig there is none
 	}
+
 	return p
 }
 
@@ -60,6 +65,8 @@ func withoutPassword(value string) string {
 	if err != nil || u.User == nil {
 		return value
 	}
+
 	u.User = nil
+
 	return u.String()
 }

@@ -16,7 +16,9 @@ func TestProgram_NamesTheNamespaceOfTheContext(t *testing.T) {
 	if err := os.WriteFile(file, []byte("---\n"+config), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Setenv("KUBECONFIG", file)
+
 	p := New(genericclioptions.NewConfigFlags(true), "kubectl mssql").Program()
 	for got, want := range map[string]string{
 		p.Command("fence off", "demo", "demo-2"): "fence off demo demo-2 -n prod",
@@ -52,14 +54,17 @@ func TestProgram_LeadsToTheSamePlace(t *testing.T) {
 			value = "true"
 			text = "--" + f.Name
 		}
+
 		if err := set.Set(f.Name, value); err != nil {
 			t.Fatal(err)
 		}
+
 		if !left[f.Name] {
 			want = append(want, text)
 		}
 	})
 	p := New(flags, "kubectl mssql").Program()
+
 	got := p.Command("fence off", "demo", "$(id)")
 	size := len("kubectl mssql fence off demo '$(id)'")
 	for _, x := range want {
@@ -68,12 +73,15 @@ func TestProgram_LeadsToTheSamePlace(t *testing.T) {
 			t.Errorf("%s is missing in %s", x, got)
 		}
 	}
+
 	if len(got) != size {
 		t.Errorf("there is more than was expected in %s", got)
 	}
+
 	if both := p.Install(); strings.Count(both, "-n data") != 2 || strings.Count(both, "--context") != 2 {
 		t.Errorf("the two ways to install lead to different places: %s", both)
 	}
+
 	if other := p.Elsewhere("install"); strings.Contains(other, "-n data") || !strings.Contains(other, "--context") {
 		t.Error(other)
 	}

@@ -11,5 +11,6 @@ func (k *Kube) Other(context, namespace string) Factory {
 	flags.Timeout = k.flags.Timeout
 	flags.Context = &context
 	flags.Namespace = &namespace
+
 	return New(flags, k.name)
 }

@@ -18,9 +18,11 @@ type serverClock struct {
 func (c *serverClock) ServerTime() (time.Time, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.date.IsZero() {
 		return time.Time{}, false
 	}
+
 	return c.date.Add(
 		time.Since(c.at),
 	), true //nolint:forbidigo // monotonic time since the answer came; nothing waits for it
@@ -43,11 +45,13 @@ func (l listener) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil || strings.Contains(r.URL.Path, "/proxy") {
 		return resp, err
 	}
+
 	if date, bad := http.ParseTime(resp.Header.Get("Date")); bad == nil {
 		l.clock.mu.Lock()
 		l.clock.date, l.clock.at = date, time.Now() //nolint:forbidigo // see ServerTime
 		l.clock.mu.Unlock()
 	}
+
 	return resp, nil
 }
 

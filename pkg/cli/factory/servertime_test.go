@@ -15,21 +15,26 @@ func TestServerTime_IsThatOfTheAPIServerAndOfNobodyElse(t *testing.T) {
 		if r.URL.Path != "/apis" {
 			date = own.Add(time.Hour) // a node's clock
 		}
+
 		w.Header().Set("Date", date.Format(http.TimeFormat))
 	}))
 	defer server.Close()
+
 	var c serverClock
 	if now, ok := c.ServerTime(); ok {
 		t.Errorf("%s before any answer", now)
 	}
+
 	client := &http.Client{Transport: c.listen(http.DefaultTransport)}
 	for _, path := range []string{"/apis", "/api/v1/namespaces/prod/pods/http:sales-0:8080/proxy/status"} {
 		resp, err := client.Get(server.URL + path)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = resp.Body.Close()
 	}
+
 	now, ok := c.ServerTime()
 	if ahead := now.Sub(own); !ok || ahead < 0 || ahead > time.Minute {
 		t.Errorf("%s, %v, want %s and what has passed since", now, ok, own)

@@ -47,6 +47,7 @@ func (c startingClient) judge(err error) error {
 	if notServed(err) && c.starting() {
 		return startingError()
 	}
+
 	return err
 }
 
@@ -56,6 +57,7 @@ func notServed(err error) bool {
 	if !apierrors.IsNotFound(err) || !errors.As(err, &s) || s.Status().Details == nil {
 		return false
 	}
+
 	return slices.ContainsFunc(s.Status().Details.Causes, func(c metav1.StatusCause) bool {
 		return c.Type == metav1.CauseTypeUnexpectedServerResponse
 	})
@@ -69,18 +71,23 @@ const readyLimit = 3 * time.Second
 func starting(c *rest.Config, h *http.Client) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), readyLimit)
 	defer cancel()
+
 	base, _, err := rest.DefaultServerUrlFor(c)
 	if err != nil {
 		return false
 	}
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base.JoinPath("readyz").String(), nil)
 	if err != nil {
 		return false
 	}
+
 	resp, err := h.Do(req)
 	if err != nil {
 		return true // it answered a moment ago
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	return resp.StatusCode >= http.StatusInternalServerError
 }

@@ -18,6 +18,7 @@ import (
 
 func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name     string
 		ready    int
@@ -31,6 +32,7 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 			t.Parallel()
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "application/json")
+
 				switch r.URL.Path {
 				case "/readyz":
 					w.WriteHeader(c.ready)
@@ -43,10 +45,12 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 				}
 			}))
 			defer server.Close()
+
 			m, err := restMapper(&rest.Config{Host: server.URL})
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			_, err = m.RESTMapping(schema.GroupKind{Group: v1alpha1.Group, Kind: "SQLServerAvailabilityGroup"})
 			if err == nil ||
 				meta.IsNoMatchError(err) == c.starting ||
@@ -59,6 +63,7 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 
 func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *testing.T) {
 	t.Parallel()
+
 	const missing = `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"NotFound","code":404,"message":"pods \"x\" not found","details":{"name":"x","kind":"pods"}}`
 	for _, c := range []struct {
 		name     string
@@ -96,14 +101,17 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 			}))
 			defer server.Close()
 			config := &rest.Config{Host: server.URL}
+
 			m, err := restMapper(config)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			plain, err := client.New(config, client.Options{Mapper: m})
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			cl := startingClient{Client: plain, starting: func() bool { return starting(config, server.Client()) }}
 			err = cl.Get(t.Context(), client.ObjectKey{Namespace: "n", Name: "x"}, &corev1.Pod{})
 			if err == nil ||

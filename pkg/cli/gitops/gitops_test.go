@@ -27,6 +27,7 @@ func marked(marks string) *v1alpha1.SQLServerLogin {
 			l.ManagedFields = append(l.ManagedFields, metav1.ManagedFieldsEntry{Manager: key, Subresource: kind})
 		}
 	}
+
 	return l
 }
 
@@ -39,6 +40,7 @@ const (
 
 func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 	t.Parallel()
+
 	for marks, says := range map[string]string{
 		"manager:kubectl-client-side-apply":     "",
 		"label:app.kubernetes.io/instance=shop": "",
@@ -62,6 +64,7 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 		seen := marked(marks)
 		want := seen.DeepCopy()
 		want.Spec.Name = "Other"
+
 		n, err := gitops.OfPatch("SQLServerLogin", seen, want)
 		if err != nil || (n == nil) != (says == "") || (n != nil && !strings.Contains(n.Effect, says)) {
 			t.Errorf("%s: got %+v, %v; want %q", marks, n, err, says)
@@ -72,6 +75,7 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 // Helm refuses an upgrade that adds an object which exists. Flux and Argo CD adopt it.
 func TestOfCreation_SaysHowHelmAdoptsTheObject(t *testing.T) {
 	t.Parallel()
+
 	for marks, needsFlag := range map[string]bool{
 		release: true,
 		release + "label:helm.toolkit.fluxcd.io/name=shop": false,
@@ -86,6 +90,7 @@ func TestOfCreation_SaysHowHelmAdoptsTheObject(t *testing.T) {
 
 func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		edit       func(*v1alpha1.SQLServerLogin)
 		spec, says string
@@ -118,13 +123,16 @@ func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 		seen := marked(kustomization)
 		want := seen.DeepCopy()
 		c.edit(want)
+
 		n, err := gitops.OfPatch("SQLServerLogin", seen, want)
 		if err != nil || (n == nil) != (c.spec == "") {
 			t.Fatalf("%s: %+v, %v", name, n, err)
 		}
+
 		if n == nil {
 			continue
 		}
+
 		var b strings.Builder
 		if n.Write(&b); !strings.HasSuffix(b.String(), "    namespace: prod\n  spec:\n"+c.spec+"\n") ||
 			!strings.Contains(n.Effect, c.says) {

@@ -55,6 +55,7 @@ func SpecPatch(seen, want client.Object) (json.RawMessage, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compare the spec of %s: %w", seen.GetName(), err)
 	}
+
 	return members(text)["spec"], nil
 }
 
@@ -65,16 +66,19 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 	if owner == nil || patch == nil {
 		return nil, err
 	}
+
 	was, err := specOf(seen)
 	if err != nil {
 		return nil, err
 	}
+
 	effect := owner.reverts(seen)
 	if mark := owner.exemption(seen); mark != "" {
 		effect = "it keeps this change only while the object has " + mark
 	} else if onlyAdds(was, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
+
 	return owner.notice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
 		owner, seen.GetName(), effect, owner.source()), nil
 }
@@ -85,14 +89,17 @@ func OfCreation(kind string, o, server client.Object) (*Notice, error) {
 	if owner == nil {
 		return nil, nil
 	}
+
 	spec, err := specOf(o)
 	if err != nil {
 		return nil, err
 	}
+
 	where := owner.source()
 	if owner.Kind == Release {
 		where += ", and upgrade with --take-ownership: otherwise Helm refuses an object that exists"
 	}
+
 	return owner.notice(Create, kind, o, spec,
 		"%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
 		owner, server.GetName(), o.GetName(), where), nil
@@ -104,6 +111,7 @@ func OfDeletion(kind string, o client.Object) *Notice {
 	if owner == nil {
 		return nil
 	}
+
 	return owner.notice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
 		owner, o.GetName(), owner.source())
 }
@@ -136,14 +144,18 @@ func (n *Notice) Write(w io.Writer) {
 	if err != nil || n.Action == Delete { // the spec is JSON from a marshaler
 		return
 	}
+
 	heading := "The object for Git:"
 	if n.Action == Patch {
 		heading = "The change for Git (a list replaces the whole list, and null removes a field):"
 	}
+
 	fmt.Fprintf(w, "\n%s\n", heading)
+
 	for line := range strings.Lines(string(text)) {
 		fmt.Fprint(w, "  "+line)
 	}
+
 	fmt.Fprintln(w)
 }
 
@@ -152,6 +164,7 @@ func specOf(o client.Object) (json.RawMessage, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write the spec of %s: %w", o.GetName(), err)
 	}
+
 	return members(text)["spec"], nil
 }
 
@@ -160,6 +173,7 @@ func members(text json.RawMessage) (m map[string]json.RawMessage) {
 	if json.Unmarshal(text, &m) != nil {
 		return nil
 	}
+
 	return m
 }
 
@@ -169,6 +183,7 @@ func onlyAdds(was, patch json.RawMessage) bool {
 	if was == nil {
 		return true
 	}
+
 	old := members(was)
 	changes := members(patch)
 	for name, change := range changes {
@@ -176,5 +191,6 @@ func onlyAdds(was, patch json.RawMessage) bool {
 			return false
 		}
 	}
+
 	return old != nil && changes != nil
 }

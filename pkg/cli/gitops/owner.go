@@ -48,6 +48,7 @@ func (o *Owner) Object() string {
 	case o.Namespace == "":
 		return o.Kind + " " + o.Name
 	}
+
 	return o.Kind + " " + o.Namespace + "/" + o.Name
 }
 
@@ -56,6 +57,7 @@ func (o *Owner) String() string {
 	if o.Name == "" {
 		return string(o.Tool)
 	}
+
 	return string(o.Tool) + " (" + o.Object() + ")"
 }
 
@@ -71,9 +73,11 @@ func OwnerOf(o metav1.Object) *Owner {
 		strings.Count(id, "/") > 1 {
 		marked = helmOwner(o)
 	}
+
 	if marked != nil && marked.Tool != Helm {
 		return marked
 	}
+
 	// Argo CD before 3.0 tracks by a label that most charts set too, and it renders charts with Helm's label.
 	switch {
 	case wrote(o, "argocd-controller", "argocd-application-controller"):
@@ -85,6 +89,7 @@ func OwnerOf(o metav1.Object) *Owner {
 	case marked == nil && wrote(o, "helm"):
 		return &Owner{Tool: Helm, Kind: Release}
 	}
+
 	return marked
 }
 
@@ -111,6 +116,7 @@ func MarkedOwner(o metav1.Object) *Owner {
 	case app != "":
 		return application(app)
 	}
+
 	return helmOwner(o)
 }
 
@@ -119,6 +125,7 @@ func application(instance string) *Owner {
 	if namespace, name, ok := strings.Cut(instance, "_"); ok {
 		return &Owner{Tool: ArgoCD, Kind: Application, Namespace: namespace, Name: name}
 	}
+
 	return &Owner{Tool: ArgoCD, Kind: Application, Name: instance}
 }
 
@@ -127,6 +134,7 @@ func helmOwner(o metav1.Object) *Owner {
 	if release == "" && o.GetLabels()["app.kubernetes.io/managed-by"] != "Helm" {
 		return nil
 	}
+
 	return &Owner{
 		Tool:      Helm,
 		Kind:      Release,
@@ -146,11 +154,13 @@ func (o *Owner) exemption(object metav1.Object) string {
 	if o.Kind != Kustomization {
 		return ""
 	}
+
 	for _, x := range [][2]string{{"reconcile", "disabled"}, {"ssa", "Ignore"}, {"ssa", "IfNotPresent"}} {
 		if key := fluxKustomize + x[0]; has(object, key, x[1]) {
 			return key + "=" + x[1]
 		}
 	}
+
 	return ""
 }
 
@@ -170,9 +180,11 @@ func (o *Owner) reverts(object metav1.Object) string {
 		if has(object, fluxHelm+"driftDetection", "disabled") {
 			return "drift detection skips it, but an upgrade can set the chart's values again"
 		}
+
 		return "with driftDetection enabled, its next reconciliation sets the chart's values again; " +
 			"otherwise an upgrade can"
 	}
+
 	return "with Helm 4, the next upgrade fails with a conflict if the chart has other values; " +
 		"Helm 3 sets the chart's values when they change"
 }
@@ -182,5 +194,6 @@ func (o *Owner) source() string {
 	if o.Kind == Release || o.Kind == HelmRelease {
 		return "the chart or its values"
 	}
+
 	return "Git"
 }

@@ -8,11 +8,13 @@ func Named() (own map[string][]string, all []string) {
 		for _, s := range list {
 			out = append(out, strings.Fields(s.flags)...)
 		}
+
 		return out
 	}
 	own = map[string][]string{}
 	for path, list := range sections() {
 		own[path] = names(list)
 	}
+
 	return own, names(general())
 }

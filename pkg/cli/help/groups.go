@@ -52,6 +52,7 @@ func sections() map[string][]section {
 		{title: "Common flags", flags: "image registry image-pull-secret watch-namespaces monitoring"},
 		{title: "Controllers", flags: "replicas node-selector tolerations network-policy image-pull-policy log-level"},
 	}
+
 	return map[string][]section{
 		"create ag": slices.Concat([]section{
 			{
@@ -132,6 +133,7 @@ func Groups(cmd *cobra.Command, folded func(*pflag.Flag) bool) []Group {
 			rest.Flags = append(rest.Flags, f)
 		}
 	})
+
 	var out []Group
 	if own := sections()[rights.Path(cmd)]; own != nil {
 		rest.Title = "Other flags"
@@ -143,8 +145,10 @@ func Groups(cmd *cobra.Command, folded func(*pflag.Flag) bool) []Group {
 					rest.Flags = slices.Delete(rest.Flags, i, i+1)
 				}
 			}
+
 			out = append(out, g)
 		}
 	}
+
 	return slices.DeleteFunc(append(out, rest), func(g Group) bool { return len(g.Flags) == 0 })
 }

@@ -28,26 +28,31 @@ func tree() (map[string]*cobra.Command, func(*pflag.Flag) bool) {
 	).Commands(); len(todo) > 0; todo = slices.Concat(todo[1:], todo[0].Commands()) {
 		out[rights.Path(todo[0])] = todo[0]
 	}
+
 	return out, func(f *pflag.Flag) bool { return out["options"].Flag(f.Name) == f }
 }
 
 func TestGroups_NameOnlyFlagsThatExist(t *testing.T) {
 	t.Parallel()
+
 	commands, _ := tree()
 	own, general := help.Named()
 	for path, names := range own {
 		if commands[path] == nil {
 			t.Fatalf("there is no verb %q", path)
 		}
+
 		for i, name := range names {
 			if f := commands[path].Flag(name); f == nil || f.Hidden {
 				t.Errorf("%s has no flag --%s", path, name)
 			}
+
 			if slices.Contains(names[:i], name) {
 				t.Errorf("%s has --%s in two groups", path, name)
 			}
 		}
 	}
+
 	for _, name := range general {
 		if !slices.ContainsFunc(slices.Collect(maps.Keys(own)), func(path string) bool {
 			return commands[path].Flag(name) != nil
@@ -59,6 +64,7 @@ func TestGroups_NameOnlyFlagsThatExist(t *testing.T) {
 
 func TestGroups_SplitEveryLongList(t *testing.T) {
 	t.Parallel()
+
 	commands, shared := tree()
 	for path, cmd := range commands {
 		for _, g := range help.Groups(cmd, shared) {
@@ -73,10 +79,12 @@ func TestGroups_KeepTheOrderOfTheTableAndPutNewFlagsLast(t *testing.T) {
 	t.Parallel()
 	commands, shared := tree()
 	commands["failover"].Flags().Bool("a-new-one", false, "")
+
 	var got []string
 	for _, g := range help.Groups(commands["failover"], shared) {
 		got = append(got, g.Title+": "+g.Flags[0].Name)
 	}
+
 	want := "Failover: to; Without an operator: direct; Dry run and confirmation: dry-run; Waiting and output: wait; " +
 		"Other flags: a-new-one"
 	if diff := cmp.Diff(want, strings.Join(got, "; ")); diff != "" {

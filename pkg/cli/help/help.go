@@ -32,6 +32,7 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 	for _, c := range root.Commands() {
 		c.Example = cmp.Or(c.Example, firstExamples(c))
 	}
+
 	options := &cobra.Command{
 		Use:   "options",
 		Short: "List the flags that every verb accepts",
@@ -50,6 +51,7 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 			hint := arguments.DidYouMean(found, rest[0]) + "see the verbs: " + found.CommandPath() + " --help"
 			return exit.Errorf(exit.Usage, hint, "%s has no verb %q", found.CommandPath(), rest[0])
 		}
+
 		return nil
 	}
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
@@ -75,30 +77,37 @@ func firstExamples(cmd *cobra.Command) string {
 			out = append(out, lines[i])
 		}
 	}
+
 	return strings.Join(out, "\n")
 }
 
 func (w screen) command(cmd *cobra.Command, shared *pflag.FlagSet) {
 	w.text(cmd.Short + ".")
+
 	if cmd.Example != "" {
 		fmt.Fprintln(w, "\nExamples:")
 		w.examples(cmd.Example)
 	}
+
 	for paragraph := range strings.SplitSeq(strings.TrimPrefix(cmd.Long, cmd.Short+"."), "\n\n") {
 		if paragraph != "" {
 			fmt.Fprintln(w)
 			w.text(paragraph)
 		}
 	}
+
 	use := cmd.UseLine()
 	root := cmd.Root().CommandPath()
 	if cmd.HasAvailableSubCommands() {
 		use = cmd.CommandPath() + " [command]"
 	}
+
 	fmt.Fprintf(w, "\nUsage:\n  %s\n", use)
+
 	if len(cmd.Aliases) > 0 {
 		fmt.Fprintf(w, "\nAliases:\n  %s\n", cmd.NameAndAliases())
 	}
+
 	for _, g := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Verbs:"}}) {
 		var rows [][2]string
 		for _, c := range cmd.Commands() {
@@ -106,15 +115,19 @@ func (w screen) command(cmd *cobra.Command, shared *pflag.FlagSet) {
 				rows = append(rows, [2]string{fmt.Sprintf("  %-*s", c.NamePadding(), c.Name()), c.Short})
 			}
 		}
+
 		w.table(g.Title, rows)
 	}
+
 	w.flags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
 	fmt.Fprintln(w)
+
 	if cmd.HasAvailableSubCommands() {
 		w.text(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, use))
 	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
 		w.text(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`, root, rights.Path(cmd)))
 	}
+
 	if cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig") || !cmd.HasParent() {
 		w.text(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`, root))
 	}
@@ -141,6 +154,7 @@ func (w screen) flags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
 			name, text, _ := strings.Cut(line, "  ")
 			rows = append(rows, [2]string{short + "--" + name, text})
 		}
+
 		w.table(g.Title+":", rows)
 	}
 }
@@ -149,13 +163,16 @@ func (w screen) flags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
 func (w screen) permissions(cmd *cobra.Command) {
 	if need, ok := rights.Of(cmd); ok && !cmd.HasSubCommands() {
 		fmt.Fprintf(w, "Permissions of %s:\n", cmd.CommandPath())
+
 		if len(need.Rules) == 0 {
 			fmt.Fprintf(w, "  %s\n", need.None)
 		}
+
 		for _, r := range need.Rules {
 			w.fill("  ", "      ", "", strings.Fields(r.String()))
 		}
 	}
+
 	for _, c := range cmd.Commands() {
 		if c.IsAvailableCommand() {
 			w.permissions(c)
@@ -169,15 +186,18 @@ func (w screen) table(title string, rows [][2]string) {
 	for _, r := range rows {
 		column = min(max(column, len(r[0])+3), w.width*2/5)
 	}
+
 	indent := strings.Repeat(" ", column)
 	for i, r := range rows {
 		if i == 0 {
 			fmt.Fprintf(w, "\n%s\n", title)
 		}
+
 		if len(r[0])+2 > column {
 			fmt.Fprintln(w, r[0])
 			r[0] = ""
 		}
+
 		w.fill(r[0]+indent[len(r[0]):], indent, "", strings.Fields(r[1]))
 	}
 }
@@ -192,7 +212,9 @@ func (w screen) fill(line, indent, ending string, words []string) {
 			fmt.Fprintln(w, strings.TrimRight(line, " ")+ending)
 			line = indent
 		}
+
 		line += word + " "
 	}
+
 	fmt.Fprintln(w, strings.TrimRight(line, " "))
 }

@@ -53,6 +53,7 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 			if waiting == nil {
 				continue
 			}
+
 			f := Failure{
 				Namespace: pod.Namespace,
 				Node:      pod.Spec.NodeName,
@@ -71,12 +72,15 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 			default:
 				continue
 			}
+
 			for _, s := range pod.Spec.ImagePullSecrets {
 				f.Secrets = append(f.Secrets, s.Name)
 			}
+
 			return f, true
 		}
 	}
+
 	return Failure{}, false
 }
 
@@ -88,6 +92,7 @@ func imageOf(pod *corev1.Pod, container string) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -102,6 +107,7 @@ func (f Failure) Retrying() string {
 	if f.Cause != Unknown {
 		return "a node could not pull an image and tries once more"
 	}
+
 	return f.Error() + "; it keeps trying"
 }
 
@@ -111,6 +117,7 @@ func (f Failure) Registry() string {
 	if !hasPath || (!strings.ContainsAny(host, ".:") && host != "localhost") {
 		return "docker.io"
 	}
+
 	return host
 }
 
@@ -134,6 +141,7 @@ func answer(message, image string) string {
 	if reference, rest, ok := strings.Cut(text, ": "); ok && rest == "not found" && !strings.Contains(reference, " ") {
 		return "the registry answers: not found"
 	}
+
 	return strings.TrimSuffix(strings.TrimPrefix(text, image+": "), ".")
 }
 
@@ -170,5 +178,6 @@ func causeOf(answer string) Cause {
 			return c.cause
 		}
 	}
+
 	return Unknown
 }

@@ -34,6 +34,7 @@ func containerd(answer string) string {
 
 func TestOf_FindsTheAnswerAndItsCause(t *testing.T) {
 	t.Parallel()
+
 	const head = `failed to do request: Head "https://registry.example.com/v2/team/kubectl-mssql/manifests/0.3.0": `
 	for _, c := range []struct {
 		reason, message, answer string
@@ -133,6 +134,7 @@ func TestOf_FindsTheAnswerAndItsCause(t *testing.T) {
 			t.Errorf("%s\ngot %v, cause %d, %q\nwant cause %d, %q", c.message, ok, f.Cause, f.Answer, c.cause, c.answer)
 		}
 	}
+
 	for _, reason := range []string{"ContainerCreating", "CrashLoopBackOff"} {
 		p := pod(reason, "not found")
 		if f, ok := Of(&p); ok {
@@ -149,6 +151,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 	pulled := pod("ContainerCreating", "")
 	leaving := denied
 	successor := denied
+
 	leaving.DeletionTimestamp = &metav1.Time{}
 	successor.UID = "two"
 	for name, c := range map[string]struct {
@@ -176,11 +179,13 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 		},
 	} {
 		var w Watch
+
 		var f Failure
 		var got Verdict
 		for i, p := range c.pods {
 			f, got = w.See([]corev1.Pod{p}, time.Unix(0, 0).Add(time.Duration(i)*Patience/2))
 		}
+
 		if got != c.want || (got == Hopeless && f.Answer == "") {
 			t.Errorf("%s: verdict %d with answer %q, want %d", name, got, f.Answer, c.want)
 		}
@@ -189,6 +194,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 
 func TestRemedies_NameWhatHelps(t *testing.T) {
 	t.Parallel()
+
 	p := cmdline.Program{Name: "kubectl mssql", Cluster: " --context prod"}
 	for _, c := range []struct {
 		f                Failure
@@ -239,6 +245,7 @@ func TestRemedies_NameWhatHelps(t *testing.T) {
 		if got := c.f.ForOperator(p); !strings.Contains(got, c.operator) {
 			t.Errorf("%+v: %q is not in %q", c.f, c.operator, got)
 		}
+
 		if got := c.f.ForServer(p, "sqlag/demo"); !strings.Contains(got, c.server) {
 			t.Errorf("%+v: %q is not in %q", c.f, c.server, got)
 		}

@@ -20,5 +20,6 @@ func ServerPods(ctx context.Context, c client.Reader, obj client.Object) []corev
 	}); err != nil {
 		return nil
 	}
+
 	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return !metav1.IsControlledBy(&p, obj) })
 }

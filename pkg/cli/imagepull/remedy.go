@@ -30,6 +30,7 @@ func (f Failure) ForOperator(p cmdline.Program) string {
 	case f.Cause == Unreachable || f.Cause == Untrusted:
 		return f.network() + "; to use another registry, " + deploy
 	}
+
 	return deploy
 }
 
@@ -54,6 +55,7 @@ func (f Failure) ForServer(p cmdline.Program, resource string) string {
 	case f.Cause == Unreachable || f.Cause == Untrusted:
 		return f.network() + "; to use a mirror, correct the value of --image with: " + setImage
 	}
+
 	return "correct the value of --image with: " + setImage
 }
 
@@ -84,5 +86,6 @@ func (f Failure) network() string {
 	if f.Cause == Untrusted {
 		return "make the container runtime of the nodes trust the registry " + f.Registry()
 	}
+
 	return "check the name of the registry " + f.Registry() + ", and that the nodes can reach it"
 }

@@ -37,6 +37,7 @@ const (
 func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 	before := w.failing
 	w.failing = map[types.UID]sighting{}
+
 	worst := Failure{}
 	verdict := Fine
 	for i := range pods {
@@ -44,6 +45,7 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 		if !ok || pods[i].DeletionTimestamp != nil {
 			continue
 		}
+
 		s := sighting{Failure: f, since: now}
 		if old, ok := before[pods[i].UID]; ok && old.Image == f.Image {
 			s.since = old.since
@@ -51,15 +53,18 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 				s.Failure = old.Failure
 			}
 		}
+
 		w.failing[pods[i].UID] = s
 		v := Hopeless
 		if s.Cause == Unknown || ((s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < Patience) {
 			v = Retrying
 		}
+
 		if v > verdict {
 			worst = s.Failure
 			verdict = v
 		}
 	}
+
 	return worst, verdict
 }

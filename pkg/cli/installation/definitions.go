@@ -19,15 +19,18 @@ func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) err
 	if err != nil {
 		return nil //nolint:nilerr // nothing to compare with
 	}
+
 	found, err := Find(ctx, c)
 	if err != nil {
 		return nil //nolint:nilerr // a user who may not list operators can still manage one
 	}
+
 	for _, i := range found {
 		other, err := Parse(i.Version)
 		if err != nil || i.Namespace == namespace {
 			continue
 		}
+
 		if other.Major() > own.Major() || (other.Major() == own.Major() && other.Minor() > own.Minor()) {
 			return exit.Errorf(exit.Refused,
 				fmt.Sprintf("use a plugin of version %s or newer; its flag --image can keep an older operator here",
@@ -36,5 +39,6 @@ func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) err
 				own, i.Namespace, i.Version)
 		}
 	}
+
 	return nil
 }

@@ -22,6 +22,7 @@ func Line(u *unstructured.Unstructured, result string) string {
 	if u.GetNamespace() != "" {
 		name += " -n " + u.GetNamespace()
 	}
+
 	return name + " " + result + "\n"
 }
 
@@ -36,12 +37,15 @@ func Explain(err error) error {
 		if owners == "" {
 			return exit.With(exit.Conflict, "another tool owns these fields; --force-conflicts takes them over", err)
 		}
+
 		what, _, _ := strings.Cut(err.Error(), ": ")
+
 		return exit.Errorf(exit.Conflict, "change it with that tool, or take the fields over with --force-conflicts",
 			"%s: these fields have other owners: %s", what, owners)
 	case apierrors.IsForbidden(err):
 		return exit.With(exit.Forbidden, "this needs the permissions of a cluster administrator", err)
 	}
+
 	return err
 }
 
@@ -53,13 +57,16 @@ func Others(err error) string {
 		if fields[c.Manager] == nil {
 			managers = append(managers, c.Manager)
 		}
+
 		fields[c.Manager] = append(fields[c.Manager], c.Field)
 	}
+
 	texts := make([]string, 0, len(managers))
 	for _, m := range managers {
 		list := humanize.First(fields[m], 5)
 		texts = append(texts, m+" ("+strings.Join(list, ", ")+")")
 	}
+
 	return strings.Join(texts, ", ")
 }
 
@@ -68,6 +75,7 @@ func RefuseForeign(i *Installation) error {
 	if i == nil || i.Owner == nil {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused, i.Owner.Upgrade+"; or take it over with --force-conflicts",
 		"the operator in namespace %s is managed by %s", i.Namespace, i.Owner)
 }
@@ -80,6 +88,7 @@ func RefuseStepBack(present *Installation, to string, program cmdline.Program) e
 	if present == nil || !isOlder(to, present.Version) {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused,
 		fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: "+
 			"SQL Server keeps running, without automatic failover", present.Version, program.Command("uninstall")),
@@ -89,6 +98,7 @@ func RefuseStepBack(present *Installation, to string, program cmdline.Program) e
 func isOlder(version, than string) bool {
 	a, errA := Parse(version)
 	b, errB := Parse(than)
+
 	return errA == nil && errB == nil && a.LessThan(b)
 }
 
@@ -97,13 +107,16 @@ func Record(path string, objects []*unstructured.Unstructured) error {
 	if path == "" {
 		return nil
 	}
+
 	text, err := manifests.YAML(objects)
 	if err != nil {
 		return err
 	}
+
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		return fmt.Errorf("record the manifests: %w", err)
 	}
+
 	return nil
 }
 
@@ -113,6 +126,7 @@ func NeedMonitoring(c client.Client, o manifests.Options) error {
 	if !o.Monitoring {
 		return nil
 	}
+
 	for _, gvk := range manifests.MonitoringKinds() {
 		_, err := c.RESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
 		switch {
@@ -123,5 +137,6 @@ func NeedMonitoring(c client.Client, o manifests.Options) error {
 			return fmt.Errorf("find the kind %s: %w", gvk.Kind, err)
 		}
 	}
+
 	return nil
 }

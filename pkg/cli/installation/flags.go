@@ -72,6 +72,7 @@ func AsFlags(o manifests.Options) []Flag {
 			out = append(out, f)
 		}
 	}
+
 	return out
 }
 
@@ -81,10 +82,12 @@ func allFlags(o manifests.Options) []Flag {
 		text := strings.TrimSuffix(cmp.Or(t.Key, "*")+"="+t.Value, "=")
 		tolerations = append(tolerations, strings.TrimSuffix(text+":"+string(t.Effect), ":"))
 	}
+
 	patch := ""
 	if len(o.Patches) > 0 {
 		patch = "FILE"
 	}
+
 	return []Flag{
 		{Name: "image", Value: o.Image},
 		{Name: "image-pull-policy", Value: string(o.ImagePullPolicy)},
@@ -106,31 +109,40 @@ func (f *Flags) Apply(o *manifests.Options) error {
 	if given("image") {
 		o.Image = f.image
 	}
+
 	if given("registry") {
 		if f.registry == "" || strings.Contains(f.registry, "://") {
 			return exit.Errorf(exit.Usage, "write it as registry.example.com/mirror",
 				"%q is not a registry", f.registry)
 		}
+
 		o.SetRegistry(f.registry)
 	}
+
 	if given("image-pull-policy") {
 		o.ImagePullPolicy = corev1.PullPolicy(f.pullPolicy)
 	}
+
 	if given("image-pull-secret") {
 		o.ImagePullSecrets = f.pullSecrets
 	}
+
 	if given("replicas") {
 		o.Replicas = f.replicas
 	}
+
 	if given("watch-namespaces") {
 		o.WatchNamespaces = f.watch
 	}
+
 	if given("log-level") {
 		o.LogLevel = f.logLevel
 	}
+
 	if given("node-selector") {
 		o.NodeSelector = f.nodeSelector
 	}
+
 	if given("tolerations") {
 		o.Tolerations = nil
 		for _, text := range f.tolerations {
@@ -138,15 +150,19 @@ func (f *Flags) Apply(o *manifests.Options) error {
 			if err != nil {
 				return err
 			}
+
 			o.Tolerations = append(o.Tolerations, t)
 		}
 	}
+
 	if given("network-policy") {
 		o.NetworkPolicy = f.networkPolicy
 	}
+
 	if given("monitoring") {
 		o.Monitoring = f.monitoring
 	}
+
 	if given("patch") {
 		o.Patches = nil
 		for _, path := range f.patchFiles {
@@ -154,20 +170,25 @@ func (f *Flags) Apply(o *manifests.Options) error {
 			if err != nil {
 				return exit.With(exit.Usage, "", fmt.Errorf("read the patch: %w", err))
 			}
+
 			text, err := textfile.Decode(path, b, "")
 			if err != nil {
 				return exit.With(exit.Usage, "save the file as UTF-8", err)
 			}
+
 			patches, err := manifests.SplitPatches([]byte(text))
 			if err != nil {
 				return exit.With(exit.Usage, "", fmt.Errorf("%s: %w", path, err))
 			}
+
 			if len(patches) == 0 {
 				return exit.Errorf(exit.Usage, "", "%s contains no patch", path)
 			}
+
 			o.Patches = append(o.Patches, patches...)
 		}
 	}
+
 	return Validate(o)
 }
 
@@ -179,37 +200,45 @@ func Validate(o *manifests.Options) error {
 		return exit.Errorf(exit.Usage, "use Always, IfNotPresent or Never",
 			"unknown image pull policy %q", o.ImagePullPolicy)
 	}
+
 	switch o.LogLevel {
 	case "debug", "info", "warn", "error":
 	default:
 		return exit.Errorf(exit.Usage, "use debug, info, warn or error", "unknown log level %q", o.LogLevel)
 	}
+
 	if o.Replicas < 1 || o.Replicas > 9 {
 		return exit.Errorf(exit.Usage, "use 1 to 9", "--replicas must be 1 to 9, got %d", o.Replicas)
 	}
+
 	for _, ns := range append([]string{o.Namespace}, o.WatchNamespaces...) {
 		if errs := validation.IsDNS1123Label(ns); len(errs) > 0 {
 			return exit.Errorf(exit.Usage, "", "%q is not a valid namespace: %s", ns, errs[0])
 		}
 	}
+
 	if _, err := manifests.Render(*o); err != nil {
 		return exit.With(exit.Usage, "", err)
 	}
+
 	return nil
 }
 
 // ParseToleration reads key, key=value, key:Effect, key=value:Effect; "*" tolerates all.
 func ParseToleration(text string) (corev1.Toleration, error) {
 	key, effect, hasEffect := strings.Cut(text, ":")
+
 	key, value, hasValue := strings.Cut(key, "=")
 	t := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists}
 	if hasValue {
 		t.Operator = corev1.TolerationOpEqual
 		t.Value = value
 	}
+
 	if key == "*" && !hasValue {
 		t.Key = ""
 	}
+
 	bad := func(why string) error {
 		return exit.Errorf(exit.Usage, "write key, key=value, key:Effect or key=value:Effect",
 			"toleration %q: %s", text, why)
@@ -221,9 +250,11 @@ func ParseToleration(text string) (corev1.Toleration, error) {
 	} else if key != "*" || hasValue {
 		return t, bad("it has no key")
 	}
+
 	if errs := validation.IsValidLabelValue(value); len(errs) > 0 {
 		return t, bad(errs[0])
 	}
+
 	if hasEffect {
 		switch e := corev1.TaintEffect(effect); e {
 		case corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute:
@@ -232,5 +263,6 @@ func ParseToleration(text string) (corev1.Toleration, error) {
 			return t, bad("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
 		}
 	}
+
 	return t, nil
 }

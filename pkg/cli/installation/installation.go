@@ -47,30 +47,38 @@ func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 			err = nil
 		}
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("find operators: %w", err)
 	}
+
 	out := make([]Installation, 0, len(list.Items))
 	for _, d := range list.Items {
 		if d.Name == manifests.Name {
 			out = append(out, describe(ctx, c, d))
 		}
 	}
+
 	slices.SortFunc(out, func(a, b Installation) int { return cmp.Compare(a.Namespace, b.Namespace) })
+
 	return out, nil
 }
 
 // Get finds the operator of one namespace, or nil.
 func Get(ctx context.Context, c client.Reader, namespace string) (*Installation, error) {
 	var d appsv1.Deployment
+
 	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &d)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("find the operator in namespace %s: %w", namespace, err)
 	}
+
 	i := describe(ctx, c, d)
+
 	return &i, nil
 }
 
@@ -79,6 +87,7 @@ func describe(ctx context.Context, c client.Reader, d appsv1.Deployment) Install
 	if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
 		i.Image = cs[0].Image
 	}
+
 	var cm corev1.ConfigMap
 	err := c.Get(ctx, client.ObjectKey{Namespace: d.Namespace, Name: manifests.SettingsName}, &cm)
 	if err == nil {
@@ -87,12 +96,14 @@ func describe(ctx context.Context, c client.Reader, d appsv1.Deployment) Install
 			i.Settings = &s
 		}
 	}
+
 	switch {
 	case apierrors.IsNotFound(err):
 		i.SettingsError = "it was installed without the install verb, or by a version that stored no settings"
 	case err != nil:
 		i.SettingsError = err.Error()
 	}
+
 	i.Version = manifests.ImageVersion(i.Image)
 	if _, err := Parse(i.Version); err != nil {
 		i.Version = ""
@@ -100,6 +111,7 @@ func describe(ctx context.Context, c client.Reader, d appsv1.Deployment) Install
 			i.Version = i.Settings.Version
 		}
 	}
+
 	return i
 }
 
@@ -109,6 +121,7 @@ func Parse(v string) (*utilversion.Version, error) {
 	if err != nil {
 		return nil, fmt.Errorf("version %q: %w", v, err)
 	}
+
 	return p, nil
 }
 
@@ -121,6 +134,7 @@ func (i Installation) WatchNamespaces() []string {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -138,14 +152,17 @@ func (i Installation) Overlaps(watch []string) string {
 		if len(mine) == 0 && len(watch) == 0 {
 			return "every namespace"
 		}
+
 		return strings.Join(append(slices.Clone(mine), watch...), ", ")
 	}
+
 	var both []string
 	for _, ns := range watch {
 		if slices.Contains(mine, ns) {
 			both = append(both, ns)
 		}
 	}
+
 	return strings.Join(both, ", ")
 }
 
@@ -155,5 +172,6 @@ func (i Installation) Replicas() (ready, wanted int32) {
 	if r := i.Deployment.Spec.Replicas; r != nil {
 		wanted = *r
 	}
+
 	return i.Deployment.Status.ReadyReplicas, wanted
 }

@@ -23,28 +23,34 @@ import (
 
 func newClient(t *testing.T, a *clitest.API) client.Client {
 	t.Helper()
+
 	scheme, err := factory.Scheme()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c, err := client.New(a.Config(), client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return c
 }
 
 func render(t *testing.T, o manifests.Options) []*unstructured.Unstructured {
 	t.Helper()
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return objects
 }
 
 func install(t *testing.T, a *clitest.API, o manifests.Options) {
 	t.Helper()
+
 	for _, u := range render(t, o) {
 		a.Add(t, u)
 	}
@@ -52,6 +58,7 @@ func install(t *testing.T, a *clitest.API, o manifests.Options) {
 
 func TestOwnerOf_KnowsTheToolsByTheirMarks(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		labels, annotations map[string]string
 		want                string
@@ -114,6 +121,7 @@ func TestOwnerOf_KnowsTheToolsByTheirMarks(t *testing.T) {
 				t.Errorf("%s: no hint how to upgrade", name)
 			}
 		}
+
 		if got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
 		}
@@ -132,20 +140,25 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 	second.Image = "mine/kubectl-mssql:dev"
 	second.WatchNamespaces = []string{"c"}
 	install(t, a, second)
+
 	found, err := Find(t.Context(), newClient(t, a))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(found) != 2 {
 		t.Fatalf("found %d operators", len(found))
 	}
+
 	i := found[0]
 	if i.Version != "1.4.0" || i.Settings == nil || !i.Watches("a") || i.Watches("c") {
 		t.Errorf("%+v", i)
 	}
+
 	if found[1].Version != found[1].Settings.Version {
 		t.Errorf("a tag that is no version: got %q, want the settings' %q", found[1].Version, found[1].Settings.Version)
 	}
+
 	for name, tc := range map[string]struct {
 		watch []string
 		want  bool
@@ -165,11 +178,14 @@ func TestFind_LooksInTheUsualNamespaceWhenItMayNotList(t *testing.T) {
 	a := clitest.Start(t)
 	install(t, a, manifests.Default())
 	a.Forbid("list", "deployments")
+
 	found, err := Find(t.Context(), newClient(t, a))
 	if err != nil || len(found) != 1 {
 		t.Errorf("found %d, %v", len(found), err)
 	}
+
 	a.Forbid("get", "deployments")
+
 	if _, err := Find(t.Context(), newClient(t, a)); !apierrors.IsForbidden(err) {
 		t.Errorf("got %v, want the refusal", err)
 	}
@@ -178,6 +194,7 @@ func TestFind_LooksInTheUsualNamespaceWhenItMayNotList(t *testing.T) {
 func TestLeftovers_AreWhatIsNotRenderedAnyMore(t *testing.T) {
 	t.Parallel()
 	before := manifests.Default()
+
 	after := manifests.Default()
 	after.WatchNamespaces = []string{"a"}
 	for name, tc := range map[string]struct {
@@ -193,19 +210,24 @@ func TestLeftovers_AreWhatIsNotRenderedAnyMore(t *testing.T) {
 				delete(l, manifests.LabelInstallation)
 				u.SetLabels(l)
 			}
+
 			a.Add(t, u)
 		}
+
 		other := manifests.Default()
 		other.Namespace = "other"
 		install(t, a, other)
+
 		left, skipped, err := Leftovers(t.Context(), newClient(t, a), after.Namespace, render(t, after))
 		if err != nil || len(skipped) > 0 {
 			t.Fatalf("%s: %v, skipped %v", name, err, skipped)
 		}
+
 		var got []string
 		for _, u := range left {
 			got = append(got, manifests.Describe(u))
 		}
+
 		want := []string{"ClusterRoleBinding " + manifests.Name, "ClusterRole " + manifests.Name}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: %s", name, diff)
@@ -229,18 +251,22 @@ func TestLeftovers_NeverAreDataOrWhatOthersManage(t *testing.T) {
 			Annotations: map[string]string{"meta.helm.sh/release-name": "x"},
 		},
 	})
+
 	left, _, err := Leftovers(t.Context(), newClient(t, a), manifests.DefaultNamespace, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(left) < 8 {
 		t.Errorf("only %d objects are known as ours", len(left))
 	}
+
 	for _, u := range left {
 		switch u.GetKind() {
 		case "Namespace", "CustomResourceDefinition", "Secret", "PersistentVolumeClaim", "Lease":
 			t.Errorf("%s would be removed", manifests.Describe(u))
 		}
+
 		if u.GetName() == "of-helm" {
 			t.Error("what Helm manages would be removed")
 		}
@@ -252,6 +278,7 @@ func TestLeftovers_OfKindsThatMayNotBeListedAreSkippedAndTold(t *testing.T) {
 	a := clitest.Start(t)
 	install(t, a, manifests.Default())
 	a.Forbid("list", "networkpolicies")
+
 	left, skipped, err := Leftovers(
 		t.Context(), newClient(t, a), manifests.DefaultNamespace, render(t, manifests.Default()),
 	)
@@ -262,6 +289,7 @@ func TestLeftovers_OfKindsThatMayNotBeListedAreSkippedAndTold(t *testing.T) {
 
 func TestParseToleration(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]corev1.Toleration{
 		"dedicated":       {Key: "dedicated", Operator: corev1.TolerationOpExists},
 		"dedicated=infra": {Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra"},
@@ -288,10 +316,12 @@ func TestParseToleration(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
+
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: %s", text, diff)
 		}
 	}
+
 	for _, text := range []string{"", "=x", ":NoSchedule", "a:Sometimes", "a b", "a=b c", "*=x"} {
 		if _, err := ParseToleration(text); exit.Of(err) != exit.Usage {
 			t.Errorf("%q: %v", text, err)
@@ -318,10 +348,12 @@ func TestExplain_NamesTheOtherOwnersOfAConflict(t *testing.T) {
 		},
 		{Type: metav1.CauseTypeFieldManagerConflict, Message: `conflict with "alice"`, Field: ".metadata.labels.x"},
 	}, "Apply failed with 2 conflicts")
+
 	err := Explain(fmt.Errorf("apply Deployment a/b: %w", conflict))
 	if exit.Of(err) != exit.Conflict {
 		t.Errorf("exit code %d", exit.Of(err))
 	}
+
 	for _, want := range []string{"apply Deployment a/b", "helm (spec.replicas)", "alice (metadata.labels.x)"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is not in %q", want, err)
@@ -331,6 +363,7 @@ func TestExplain_NamesTheOtherOwnersOfAConflict(t *testing.T) {
 
 func TestPodWaits_QuotesTheKubeletAndTheScheduler(t *testing.T) {
 	t.Parallel()
+
 	waiting := func(reason, message string) corev1.ContainerStatus {
 		return corev1.ContainerStatus{
 			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}},
@@ -374,6 +407,7 @@ func TestPodWaits_QuotesTheKubeletAndTheScheduler(t *testing.T) {
 
 func TestReplicas_CountOneWhenTheFieldIsLeftOut(t *testing.T) {
 	t.Parallel()
+
 	if _, wanted := (Installation{Deployment: appsv1.Deployment{}}).Replicas(); wanted != 1 {
 		t.Errorf("wanted %d", wanted)
 	}
@@ -381,6 +415,7 @@ func TestReplicas_CountOneWhenTheFieldIsLeftOut(t *testing.T) {
 
 func TestRefuseStepBack(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		from, to string
 		good     bool
@@ -399,11 +434,13 @@ func TestRefuseStepBack(t *testing.T) {
 		if (err == nil) != tc.good {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		var e *exit.Error
 		if err != nil && (!errors.As(err, &e) || !strings.Contains(e.Hint, "kubectl mssql uninstall")) {
 			t.Errorf("%s: the way back is not named: %+v", name, err)
 		}
 	}
+
 	if err := RefuseStepBack(nil, "0.1.0", cmdline.Program{Name: "kubectl mssql"}); err != nil {
 		t.Errorf("nothing is installed: %v", err)
 	}

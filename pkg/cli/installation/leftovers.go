@@ -20,6 +20,7 @@ import (
 // because that would delete data.
 func prunable() []schema.GroupVersionKind {
 	const rbac = "rbac.authorization.k8s.io"
+
 	return append(manifests.MonitoringKinds(), []schema.GroupVersionKind{
 		{Group: "apps", Version: "v1", Kind: "Deployment"},
 		{Version: "v1", Kind: "ResourceQuota"},
@@ -48,10 +49,12 @@ func Leftovers(
 	for _, u := range rendered {
 		wanted[identity(u)] = true
 	}
+
 	bound := map[string]bool{}
 	for _, gvk := range prunable() {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
+
 		err := c.List(ctx, list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 		switch {
 		case manifests.NoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
@@ -62,14 +65,17 @@ func Leftovers(
 		case err != nil:
 			return left, skipped, fmt.Errorf("list leftovers of kind %s: %w", gvk.Kind, err)
 		}
+
 		for i := range list.Items {
 			u := &list.Items[i]
 			u.SetGroupVersionKind(gvk)
+
 			if ours(u, namespace, bound) && !wanted[identity(u)] && OwnerOf(u) == nil {
 				left = append(left, u)
 			}
 		}
 	}
+
 	return left, skipped, nil
 }
 
@@ -81,18 +87,22 @@ func ours(u *unstructured.Unstructured, namespace string, bound map[string]bool)
 	if !labelled {
 		mine = u.GetNamespace() == namespace
 	}
+
 	switch u.GetKind() {
 	case "ClusterRoleBinding", "RoleBinding":
 		if !labelled && !mine {
 			mine = bindsAccount(u, namespace)
 		}
+
 		if mine {
 			kind, _, _ := unstructured.NestedString(u.Object, "roleRef", "kind")
 			name, _, _ := unstructured.NestedString(u.Object, "roleRef", "name")
+
 			in := u.GetNamespace()
 			if kind == "ClusterRole" {
 				in = ""
 			}
+
 			bound[kind+"/"+in+"/"+name] = true
 		}
 	case "ClusterRole", "Role":
@@ -100,13 +110,16 @@ func ours(u *unstructured.Unstructured, namespace string, bound map[string]bool)
 			mine = bound[u.GetKind()+"/"+u.GetNamespace()+"/"+u.GetName()]
 		}
 	}
+
 	return mine
 }
 
 func bindsAccount(u *unstructured.Unstructured, namespace string) bool {
 	subjects, _, _ := unstructured.NestedSlice(u.Object, "subjects")
+
 	return slices.ContainsFunc(subjects, func(s any) bool {
 		m, ok := s.(map[string]any)
+
 		return ok &&
 			m["kind"] == rbacv1.ServiceAccountKind &&
 			m["name"] == manifests.Name &&
@@ -135,9 +148,12 @@ func Remove(
 				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(u), err))
 				continue
 			}
+
 			result = "not found"
 		}
+
 		report(u, result)
 	}
+
 	return errors.Join(errs...)
 }

@@ -17,5 +17,6 @@ func ManagerVersion(p *corev1.Pod) string {
 			return cmp.Or(manifests.ImageVersion(c.Image), c.Image)
 		}
 	}
+
 	return ""
 }

@@ -20,29 +20,36 @@ func (i Installation) Options() manifests.Options {
 	if i.Settings != nil {
 		o := i.Settings.Options
 		o.Namespace = i.Namespace
+
 		return o
 	}
+
 	o := manifests.Default()
 	o.Namespace, o.Image, o.WatchNamespaces = i.Namespace, i.Image, i.WatchNamespaces()
 	if r := i.Deployment.Spec.Replicas; r != nil {
 		o.Replicas = *r
 	}
+
 	pod := i.Deployment.Spec.Template.Spec
+
 	o.NodeSelector = pod.NodeSelector
 	o.Tolerations = pod.Tolerations
 	for _, s := range pod.ImagePullSecrets {
 		o.ImagePullSecrets = append(o.ImagePullSecrets, s.Name)
 	}
+
 	for _, c := range pod.Containers {
 		if c.ImagePullPolicy != "" {
 			o.ImagePullPolicy = c.ImagePullPolicy
 		}
+
 		for _, a := range c.Args {
 			if v, ok := strings.CutPrefix(a, "--log-level="); ok {
 				o.LogLevel = v
 			}
 		}
 	}
+
 	return o
 }
 
@@ -53,11 +60,13 @@ func NextImage(image string) (next string, kept bool) {
 	if _, err := Parse(tag); err != nil || manifests.Pinned(image) {
 		return image, true
 	}
+
 	i := strings.LastIndex(image, ":")
 	prefix := ""
 	if strings.HasPrefix(image[i+1:], "v") {
 		prefix = "v"
 	}
+
 	return image[:i+1] + prefix + version.Get().Version, false
 }
 
@@ -79,16 +88,19 @@ func Earlier(
 	if present != nil {
 		return new(present.Options()), nil
 	}
+
 	var cm corev1.ConfigMap
 	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.SettingsName}, &cm); err != nil ||
 		cm.DeletionTimestamp != nil {
 		return nil, Explain(client.IgnoreNotFound(err))
 	}
+
 	s, err := manifests.ReadSettings(&cm)
 	if err != nil {
 		return nil, exit.Errorf(exit.Refused,
 			"note them, and give them as flags after: "+p.Kubectl("delete configmap %s -n %s", cm.Name, namespace),
 			"cannot keep the options of an earlier installation: %w", err)
 	}
+
 	return &s.Options, nil
 }

@@ -9,6 +9,7 @@ import (
 
 func TestNextImage_KeepsTheRegistryAndPeoplesOwnBuilds(t *testing.T) {
 	t.Parallel()
+
 	v := version.Get().Version
 	for image, want := range map[string]string{
 		"ghcr.io/a/b:0.0.9":   "ghcr.io/a/b:" + v,
@@ -27,6 +28,7 @@ func TestNextImage_KeepsTheRegistryAndPeoplesOwnBuilds(t *testing.T) {
 // make deploy loads an image into kind under a tag of its own. No image with the plain version exists there.
 func TestNextImage_KeepsTheBuildOfACheckout(t *testing.T) {
 	t.Parallel()
+
 	image := "local.invalid/kubectl-mssql:" + manifests.BuildTag("0.1.0", "0123456789abcdef")
 	if next, kept := NextImage(image); next != image || !kept {
 		t.Errorf("%s becomes %s", image, next)

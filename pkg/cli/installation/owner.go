@@ -30,9 +30,11 @@ func OwnerOf(o client.Object) *Owner {
 			Upgrade: "approve the install plan of its Subscription, or change the channel",
 		}
 	}
+
 	if tool != nil {
 		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeWith(tool)}
 	}
+
 	for k := range labels {
 		if strings.HasPrefix(k, "operators.coreos.com/") {
 			return &Owner{
@@ -42,6 +44,7 @@ func OwnerOf(o client.Object) *Owner {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -56,6 +59,7 @@ func upgradeWith(o *gitops.Owner) string {
 	case o.Name == "":
 		return "use helm upgrade"
 	}
+
 	return "helm upgrade " + o.Name + " kubectl-mssql-VERSION.tgz -n " + o.Namespace
 }
 
@@ -64,5 +68,6 @@ func (o *Owner) String() string {
 	if strings.TrimSpace(o.Object) == "" {
 		return o.Tool
 	}
+
 	return o.Tool + " (" + strings.TrimSpace(o.Object) + ")"
 }

@@ -34,8 +34,10 @@ func (p *pulls) see(
 		if !pullsAlike(&pod.Spec, &d.Spec.Template.Spec) {
 			return true
 		}
+
 		return first && failsToPull(pod) && c.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}) == nil
 	})
+
 	return p.watch.See(pods, now)
 }
 
@@ -53,6 +55,7 @@ func pullsAlike(pod, template *corev1.PodSpec) bool {
 			return false
 		}
 	}
+
 	for _, want := range template.Containers {
 		if !slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
 			return c.Name == want.Name && c.ImagePullPolicy == want.ImagePullPolicy && slices.Equal(c.Args, want.Args)
@@ -60,5 +63,6 @@ func pullsAlike(pod, template *corev1.PodSpec) bool {
 			return false
 		}
 	}
+
 	return true
 }

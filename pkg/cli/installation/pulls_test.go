@@ -27,11 +27,13 @@ func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 	}
 	secret := corev1.LocalObjectReference{Name: "registry"}
 	d := &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: spec("new", secret)}}}
+
 	api := clitest.Start(t)
 	c, err := client.New(api.Config(), client.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	failing := func(name string, spec corev1.PodSpec) {
 		api.Add(t, &corev1.Pod{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -59,13 +61,17 @@ func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 	failing("older-image", spec("old", secret))
 	failing("without-the-secret", spec("new"))
 	failing("backing-off", spec("new", secret))
+
 	if got := []imagepull.Verdict{see(0), see(time.Minute)}; got[0] != imagepull.Fine || got[1] != imagepull.Fine {
 		t.Errorf("failures of earlier commands give %v", got)
 	}
+
 	if api.Get("pods", "ops", "backing-off") != nil || api.Get("pods", "ops", "older-image") == nil {
 		t.Errorf("want only the pod of the present template replaced, got %v", api.Writes())
 	}
+
 	failing("successor", spec("new", secret))
+
 	if got := []imagepull.Verdict{see(2 * time.Minute), see(3 * time.Minute)}; got[0] != imagepull.Retrying ||
 		got[1] != imagepull.Hopeless {
 		t.Errorf("a new failure gives %v", got)

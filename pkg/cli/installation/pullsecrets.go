@@ -28,11 +28,14 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Prog
 			name = "sqli/" + r.Name
 		}
 	}
+
 	if name == "" || len(o.ImagePullSecrets) == 0 {
 		return "", ""
 	}
+
 	namespace := resource.GetNamespace()
 	secret := o.ImagePullSecrets[0]
+
 	return fmt.Sprintf(
 			"%s in namespace %s names no pull Secret, but the operator's image needs one, "+
 				"so its next pod may not start", name, namespace,
@@ -53,10 +56,12 @@ func WarnOfPullSecrets(
 	if len(o.ImagePullSecrets) == 0 {
 		return
 	}
+
 	namespaces := o.WatchNamespaces
 	if len(namespaces) == 0 {
 		namespaces = []string{""}
 	}
+
 	warn := func(resource client.Object) {
 		if problem, remedy := LacksPullSecret(o, resource, p); problem != "" {
 			report.Warn("%s; %s", problem, remedy)
@@ -70,12 +75,15 @@ func WarnOfPullSecrets(
 				report.Warn(
 					"cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err,
 				)
+
 				return
 			}
 		}
+
 		for i := range groups.Items {
 			warn(&groups.Items[i])
 		}
+
 		for i := range instances.Items {
 			warn(&instances.Items[i])
 		}

@@ -44,17 +44,21 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 	if err != nil {
 		return Skew{}
 	}
+
 	o, err := Parse(operator)
 	if err != nil {
 		return Skew{}
 	}
+
 	text := fmt.Sprintf("plugin %s, operator %s", plugin, operator)
+
 	older := "plugin"
 	hint := "install the plugin of version " + operator
 	if o.LessThan(p) {
 		older = "operator"
 		hint = "upgrade the operator: " + upgrade
 	}
+
 	apart := int(p.Minor()) - int(o.Minor())
 	switch {
 	case p.Major() != o.Major():
@@ -66,6 +70,7 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 			Hint:    hint,
 		}
 	}
+
 	return Skew{Level: Fits, Message: text, Hint: ""}
 }
 
@@ -80,6 +85,7 @@ func (i Installation) UpgradeCommand(program cmdline.Program) string {
 	if i.Namespace != manifests.Default().Namespace {
 		program.Namespace = i.Namespace
 	}
+
 	return program.Command("upgrade")
 }
 
@@ -95,10 +101,12 @@ func RequireRequestAPI(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
+
 	found, err := Find(ctx, c)
 	if err != nil {
 		return nil // the operator's answer to the request tells the same
 	}
+
 	return requireRequestAPI(found, namespace, program, need)
 }
 
@@ -110,6 +118,7 @@ func requireRequestAPI(found []Installation, namespace string, program cmdline.P
 				i.Namespace, i.Version)
 		}
 	}
+
 	return nil
 }
 
@@ -121,10 +130,12 @@ func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) e
 	if err != nil {
 		return nil //nolint:nilerr // the verb reports this error
 	}
+
 	c, err := f.Client()
 	if err != nil {
 		return nil //nolint:nilerr // the verb reports this error
 	}
+
 	return checkSkew(ctx, c, ns, f.Program(), s)
 }
 
@@ -137,14 +148,17 @@ func checkSkew(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
+
 	found, err := Find(ctx, c)
 	if err != nil {
 		return nil // the verb reports missing permissions and network errors
 	}
+
 	for _, i := range found {
 		if !i.Watches(namespace) {
 			continue
 		}
+
 		switch v := SkewOf(i, program); v.Level {
 		case Incompatible:
 			return exit.Errorf(exit.Incompatible, v.Hint,
@@ -156,5 +170,6 @@ func checkSkew(
 		case Fits:
 		}
 	}
+
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 
 func TestCompare_OneMinorApartFits(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		plugin, operator string
 		want             SkewLevel
@@ -34,6 +35,7 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 		if v.Level != tc.want {
 			t.Errorf("%s: %+v", name, v)
 		}
+
 		if v.Level != Fits && (v.Message == "" || v.Hint == "") {
 			t.Errorf("%s: no message or hint", name)
 		}
@@ -42,6 +44,7 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 
 func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		image, namespace string
 		prepare          func(*clitest.API)
@@ -91,33 +94,41 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 		o := manifests.Default()
 		o.Image = tc.image
 		o.WatchNamespaces = []string{"sales"}
+
 		objects, err := manifests.Render(o)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, u := range objects {
 			a.Add(t, u)
 		}
+
 		if tc.prepare != nil {
 			tc.prepare(a)
 		}
+
 		scheme, err := factory.Scheme()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c, err := client.New(a.Config(), client.Options{Scheme: scheme})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s, _, _, errOut := iostreams.Test()
 		if got := exit.Of(checkSkew(
 			t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s,
 		)); got != tc.code {
 			t.Errorf("%s: exit code %d, want %d", name, got, tc.code)
 		}
+
 		if text := errOut.String(); (tc.warning == "") != (text == "") || !strings.Contains(text, tc.warning) {
 			t.Errorf("%s: warned %q", name, text)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -126,6 +137,7 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 
 func TestOnlyANewKindOfRequestNeedsANewOperator(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		has, need int
 		refused   bool

@@ -25,6 +25,7 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 	if !isOlder(to, firstWithVolumes) {
 		return nil
 	}
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	for _, list := range []client.ObjectList{&groups, &instances} {
@@ -32,7 +33,9 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 			return fmt.Errorf("look for resources with volumes that version %s does not know: %w", to, err)
 		}
 	}
+
 	var users []string
+
 	add := func(o client.Object, storage *v1alpha1.StorageSpec) {
 		if len(storage.AllVolumes()) > 1 &&
 			(len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, o.GetNamespace())) {
@@ -42,12 +45,15 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 	for i := range groups.Items {
 		add(&groups.Items[i], &groups.Items[i].Spec.Storage)
 	}
+
 	for i := range instances.Items {
 		add(&instances.Items[i], &instances.Items[i].Spec.Storage)
 	}
+
 	if len(users) == 0 {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused,
 		"use version 0.3.0 or newer, or remove the tempdb and backup volumes first; a log volume cannot be removed",
 		"an operator of version %s would restart servers without the volumes in their spec.storage.volumes: %s",

@@ -39,6 +39,7 @@ func Wait(
 	defer cancel()
 	ticker := f.Clock().NewTicker(500 * time.Millisecond)
 	defer ticker.Stop()
+
 	last := "the Deployment cannot be read"
 	var images pulls
 	for {
@@ -50,6 +51,7 @@ func Wait(
 			if d.Spec.Replicas != nil {
 				wanted = *d.Spec.Replicas
 			}
+
 			st := d.Status
 			if st.ObservedGeneration >= d.Generation &&
 				st.UpdatedReplicas == wanted &&
@@ -57,6 +59,7 @@ func Wait(
 				st.Replicas == wanted {
 				return nil
 			}
+
 			last = fmt.Sprintf("%d of %d controllers ready, %d updated",
 				st.AvailableReplicas, wanted, st.UpdatedReplicas)
 			pods := controllerPods(waiting, c, namespace)
@@ -72,12 +75,14 @@ func Wait(
 		case waiting.Err() == nil && !apierrors.IsNotFound(err):
 			report.Step("waiting for the controllers: %v", err)
 		}
+
 		select {
 		case <-waiting.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 					"interrupted; the applied manifests are kept")
 			}
+
 			return timedOut(ctx, c, f.Program(), namespace, timeout, last)
 		case <-ticker.C():
 		}
@@ -94,13 +99,16 @@ func timedOut(
 ) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asking)
 	defer cancel()
+
 	text := last
 	if why := waitingReason(controllerPods(ctx, c, namespace)); why != "" {
 		text += "; " + why
 	}
+
 	if event := lastEvent(ctx, c, namespace); event != "" {
 		text += "; last event: " + event
 	}
+
 	return exit.Errorf(exit.Timeout,
 		program.Kubectl("-n %s describe pods", namespace)+"; nothing was rolled back, so that you can see the cause",
 		"the controllers were not ready after %s: %s", humanize.Duration(timeout), text)
@@ -110,6 +118,7 @@ func brackets(s string) string {
 	if s == "" {
 		return ""
 	}
+
 	return " (" + s + ")"
 }
 
@@ -121,6 +130,7 @@ func controllerPods(ctx context.Context, c client.Client, namespace string) []co
 	}); err != nil {
 		return nil
 	}
+
 	return pods.Items
 }
 
@@ -131,6 +141,7 @@ func waitingReason(pods []corev1.Pod) string {
 			return p.Name + ": " + why
 		}
 	}
+
 	return ""
 }
 
@@ -146,18 +157,22 @@ func PodWaits(p *corev1.Pod) string {
 				if w.Message != "" {
 					text += ": " + w.Message
 				}
+
 				if t := cs.LastTerminationState.Terminated; t != nil {
 					text += fmt.Sprintf(" (it ended with exit code %d, %s)", t.ExitCode, t.Reason)
 				}
+
 				return text
 			}
 		}
 	}
+
 	for _, cond := range p.Status.Conditions {
 		if cond.Type == corev1.PodScheduled && cond.Status == corev1.ConditionFalse {
 			return cond.Message
 		}
 	}
+
 	return ""
 }
 
@@ -167,19 +182,23 @@ func lastEvent(ctx context.Context, c client.Client, namespace string) string {
 	if err := c.List(ctx, &events, client.InNamespace(namespace)); err != nil {
 		return ""
 	}
+
 	var newest *corev1.Event
 	for i := range events.Items {
 		e := &events.Items[i]
 		if e.Type != corev1.EventTypeWarning {
 			continue
 		}
+
 		if newest == nil || eventTime(e).After(eventTime(newest)) {
 			newest = e
 		}
 	}
+
 	if newest == nil {
 		return ""
 	}
+
 	return fmt.Sprintf(
 		"%s on %s %s: %s", newest.Reason, newest.InvolvedObject.Kind, newest.InvolvedObject.Name, newest.Message,
 	)
@@ -194,5 +213,6 @@ func eventTime(e *corev1.Event) time.Time {
 	case !e.EventTime.IsZero():
 		return e.EventTime.Time
 	}
+
 	return e.CreationTimestamp.Time
 }

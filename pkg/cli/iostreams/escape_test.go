@@ -20,6 +20,7 @@ func TestEscape_ShowsControlCharactersAndKeepsAllOtherText(t *testing.T) {
 		if got := EscapeLine(c.given); got != c.line {
 			t.Errorf("EscapeLine(%q) = %q, want %q", c.given, got, c.line)
 		}
+
 		if got := EscapeText(c.given); got != c.text {
 			t.Errorf("EscapeText(%q) = %q, want %q", c.given, got, c.text)
 		}
@@ -66,6 +67,7 @@ func TestEscapeOutput_LetsOnlyOurStylesPass_AndOnlyWithColor(t *testing.T) {
 		if errOut.String() != want {
 			t.Errorf("%s: standard error has %q", mode, errOut)
 		}
+
 		if out.String() != want+text {
 			t.Errorf("%s: standard output has %q", mode, out)
 		}

@@ -54,15 +54,18 @@ func System() *IOStreams {
 	if os.Getenv("NO_COLOR") == "" {
 		s.NoColor = false
 	}
+
 	if os.Getenv("TERM") == "dumb" {
 		s.NoColor = true
 	}
+
 	s.ASCII = !utf8Locale(os.Getenv)
 	if s.StdoutTTY {
 		if w, _, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
 			s.Width = w
 		}
 	}
+
 	return s
 }
 
@@ -86,6 +89,7 @@ func (s *IOStreams) color(tty bool) bool {
 		return false
 	case ColorAuto:
 	}
+
 	return tty && !s.NoColor
 }
 
@@ -101,5 +105,6 @@ func utf8Locale(getenv func(string) string) bool {
 			return strings.Contains(v, "utf-8") || strings.Contains(v, "utf8")
 		}
 	}
+
 	return true
 }

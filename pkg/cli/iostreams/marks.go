@@ -16,10 +16,12 @@ const (
 // Mark gives the sign for this stream's character set.
 func (s *IOStreams) Mark(m Mark) string {
 	unicode := [...]string{"✔", "!", "✖", "▸", "·"}
+
 	ascii := [...]string{"[ok]", "[!!]", "[XX]", ">", "-"}
 	if s.ASCII {
 		return ascii[m]
 	}
+
 	return unicode[m]
 }
 
@@ -28,6 +30,7 @@ func (s *IOStreams) Plain(text string) string {
 	if !s.ASCII {
 		return text
 	}
+
 	return strings.NewReplacer("✔", "[ok]", "✖", "[XX]", "▸", ">", "·", "-", "█", "#", "░", ".", "…", "~").Replace(text)
 }
 
@@ -61,5 +64,6 @@ func Paint(on bool, st Style, text string) string {
 	if !on || st == StyleNone || text == "" {
 		return text
 	}
+
 	return string(st) + text + resetStyle
 }

@@ -9,11 +9,13 @@ func Wrap(text string, width int, whole string) string {
 	if width <= 0 {
 		return text
 	}
+
 	lines := strings.Split(text, "\n")
 	out := make([]string, 0, len(lines))
 	for _, l := range lines {
 		out = append(out, wrapLine(l, width, whole)...)
 	}
+
 	return strings.Join(out, "\n")
 }
 
@@ -25,12 +27,15 @@ func wrapLine(l string, width int, whole string) []string {
 		if from := command(l, whole); from >= 0 && cut > from {
 			cut = from
 		}
+
 		if cut <= indent {
 			break // a word longer than the line is not cut
 		}
+
 		out = append(out, strings.TrimRight(l[:cut], " "))
 		l = strings.Repeat(" ", indent) + strings.TrimLeft(l[cut:], " ")
 	}
+
 	return append(out, l)
 }
 
@@ -39,6 +44,7 @@ func command(l, flags string) int {
 	if flags == "" {
 		return -1
 	}
+
 	return strings.LastIndex(l[:max(0, strings.Index(l, flags))], "kubectl ")
 }
 
@@ -56,12 +62,14 @@ func visible(s string) int {
 			n++
 		}
 	}
+
 	return n
 }
 
 // lastSpace is the byte offset of the last space within the width.
 func lastSpace(s string, width int) int {
 	n := 0
+
 	esc := false
 	at := 0
 	for i, r := range s {
@@ -74,11 +82,13 @@ func lastSpace(s string, width int) int {
 			if r == ' ' {
 				at = i
 			}
+
 			if n++; n > width {
 				return at
 			}
 		}
 	}
+
 	return at
 }
 
@@ -86,14 +96,17 @@ func lastSpace(s string, width int) int {
 // wider continues in the next row.
 func Rows(text string, width int) int {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+
 	rows := len(lines)
 	if width <= 0 {
 		return rows
 	}
+
 	for _, l := range lines {
 		if n := visible(l); n > width {
 			rows += (n - 1) / width
 		}
 	}
+
 	return rows
 }

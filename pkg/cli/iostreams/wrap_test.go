@@ -12,6 +12,7 @@ func FuzzWrap_LosesNoWord(f *testing.F) {
 		if width > 500 {
 			width = 500
 		}
+
 		got := strings.Join(strings.Fields(Wrap(text, width, " b")), "")
 		if want := strings.Join(strings.Fields(text), ""); got != want {
 			t.Errorf("words changed: %q -> %q", want, got)
@@ -21,6 +22,7 @@ func FuzzWrap_LosesNoWord(f *testing.F) {
 
 func TestWrap_LeavesACommandWhole(t *testing.T) {
 	t.Parallel()
+
 	const run = "kubectl mssql fence off demo demo-2 -n data --context prod"
 	for text, want := range map[string]string{
 		"  " + run:                              "  " + run,

@@ -61,9 +61,11 @@ func (r Rule) Name() string {
 	if r.Group != "" {
 		name += "." + r.Group
 	}
+
 	if has {
 		name += "/" + sub
 	}
+
 	return name
 }
 
@@ -73,9 +75,11 @@ func (r Rule) String() string {
 	if r.Scope != InNamespace {
 		note = " (" + string(r.Scope) + ")"
 	}
+
 	if r.Optional {
 		note += " (optional)"
 	}
+
 	return fmt.Sprintf("%s %s%s: %s", strings.Join(r.Verbs, ","), r.Name(), note, r.Why)
 }
 
@@ -96,7 +100,9 @@ func Path(cmd *cobra.Command) string {
 	for c := cmd; c != nil && c.HasParent(); c = c.Parent() {
 		words = append(words, c.Name())
 	}
+
 	slices.Reverse(words)
+
 	return strings.Join(words, " ")
 }
 
@@ -107,12 +113,15 @@ func Lookup(path string) (Need, bool) {
 		if n, ok := all[path]; ok {
 			return withGate(n), true
 		}
+
 		i := strings.LastIndexByte(path, ' ')
 		if i < 0 {
 			return Need{}, false
 		}
+
 		path = path[:i]
 	}
+
 	return Need{}, false
 }
 
@@ -125,6 +134,7 @@ func withGate(n Need) Need {
 				apps, "deployments", InCluster, "get", "list")),
 			optional(rule("read the options of the operator's installation", "", "configmaps", AtOperator, "get")))
 	}
+
 	return n
 }
 
@@ -134,7 +144,9 @@ func Paths() []string {
 	for p := range table() {
 		out = append(out, p)
 	}
+
 	slices.Sort(out)
+
 	return out
 }
 
@@ -148,15 +160,18 @@ func Union(scope Scope, levels ...Level) []Rule {
 			if r.Scope != scope || !slices.Contains(levels, cmp.Or(r.At, n.Level)) {
 				continue
 			}
+
 			k := key{group: r.Group, resource: r.Resource}
 			if found[k] == nil {
 				found[k] = map[string]bool{}
 			}
+
 			for _, v := range r.Verbs {
 				found[k][v] = true
 			}
 		}
 	}
+
 	var out []Rule
 	for k, verbs := range found {
 		r := Rule{Group: k.group, Resource: k.resource, Scope: scope}
@@ -165,11 +180,14 @@ func Union(scope Scope, levels ...Level) []Rule {
 				r.Verbs = append(r.Verbs, v)
 			}
 		}
+
 		out = append(out, r)
 	}
+
 	slices.SortFunc(out, func(a, b Rule) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Resource, b.Resource))
 	})
+
 	return out
 }
 

@@ -565,11 +565,13 @@ func cpuLimitRules() []Rule {
 // practice this requires cluster-admin.
 func installRules(writes ...string) []Rule {
 	verbs := append([]string{"get"}, writes...)
+
 	what := "apply"
 	removes := !slices.Contains(writes, "create")
 	if removes {
 		what = "remove"
 	}
+
 	all := []Rule{
 		rule(what+" the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, verbs...),
 		rule(what+" the options of the installation, and the dashboards", "", "configmaps", InCluster, verbs...),
@@ -592,6 +594,7 @@ func installRules(writes ...string) []Rule {
 	if removes {
 		return all
 	}
+
 	return append([]Rule{rule("apply the operator's namespace", "", "namespaces", InCluster, "get", "create", "patch")},
 		append(all, optional(rule("show why a controller does not start", "", "pods", InCluster, "list")),
 			optional(rule("name groups that lack a pull Secret for the operator's image",
@@ -691,6 +694,7 @@ func reportRules() []Rule {
 	} {
 		out = append(out, optional(r))
 	}
+
 	return out
 }
 

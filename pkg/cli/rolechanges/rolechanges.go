@@ -81,8 +81,10 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 			x.Ended = humanize.Instant(o.EndedAt.Time)
 			x.Seconds = &seconds
 		}
+
 		d.Outages = append(d.Outages, x)
 	}
+
 	for _, h := range g.Status.History {
 		x := Change{
 			Kind:      h.Kind,
@@ -101,19 +103,24 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 		if x.Kind == ag.ChangeForced {
 			x.Loss = "accepted"
 		}
+
 		if x.Started != nil && x.Completed != nil {
 			took := max(0, x.Completed.Sub(*x.Started).Seconds())
 			x.TookSeconds = &took
 		}
+
 		for _, s := range h.Timeline {
 			after := 0.0
 			if x.Started != nil {
 				after = max(0, s.At.Sub(*x.Started).Seconds())
 			}
+
 			x.Steps = append(x.Steps, Step{At: s.At.UTC(), AfterSeconds: after, What: s.What})
 		}
+
 		d.Items = append(d.Items, x)
 	}
+
 	return d
 }
 
@@ -123,7 +130,9 @@ func by(cause string) string {
 	if !ok {
 		return ""
 	}
+
 	who, _, _ := strings.Cut(rest, ": ")
+
 	return who
 }
 
@@ -132,6 +141,7 @@ func (x Change) KindWord() string {
 	if x.Kind == ag.ChangePlanned {
 		return "switchover"
 	}
+
 	return x.Kind
 }
 
@@ -140,5 +150,6 @@ func (x Change) Took() string {
 	if x.TookSeconds == nil {
 		return "?"
 	}
+
 	return humanize.Duration(time.Duration(*x.TookSeconds * float64(time.Second)))
 }

@@ -14,6 +14,7 @@ import (
 // The operator knows which replica lacks least, and whether a forced failover would be accepted at all.
 func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 	t.Parallel()
+
 	for message, want := range map[string][]string{
 		advice.For("prod", "sales").ForceFailover("sales-2"): {"sales-2"},
 		"bring back sales-0": nil,
@@ -30,6 +31,7 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "sales"
 		d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+
 		var got []string
 		for _, a := range d.Advice {
 			for _, c := range a.Commands {
@@ -37,6 +39,7 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 				got = append(got, words[slices.Index(words, "--to")+1])
 			}
 		}
+
 		if !slices.Equal(got, want) {
 			t.Errorf("%q: offered %v, want %v", message, got, want)
 		}
@@ -51,6 +54,7 @@ func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}},
 	}
 	d.advice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
+
 	if len(d.Advice) != 1 || !strings.HasPrefix(d.Advice[0].Commands[0], "kubectl mssql logs") {
 		t.Errorf("got %+v, want only the log", d.Advice)
 	}
@@ -66,6 +70,7 @@ func TestStatus_OffersNoDataLossWhileThePrimaryMayRestart(t *testing.T) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "sales"
 	d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+
 	if len(d.Advice) != 1 || !slices.Equal(d.Advice[0].Commands, []string{"kubectl mssql failover sales"}) {
 		t.Errorf("advice: %+v", d.Advice)
 	}

@@ -53,11 +53,13 @@ func (d *Document) backups(in Input) {
 	if r, answered := in.Reports[f.primary]; answered && r.Role != ag.RolePrimary {
 		f.primary = "" // its summary does not cover the group's databases
 	}
+
 	for i, r := range g.Replicas() {
 		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			f.replicas = append(f.replicas, g.ReplicaName(i))
 		}
 	}
+
 	d.Backups = f.build()
 	d.Problems = append(d.Problems, d.Backups.asProblems(in.Self)...)
 }
@@ -92,11 +94,13 @@ func (f backupFacts) build() Backups {
 	if f.recorded != nil {
 		b.Archive = f.recorded.Archive
 	}
+
 	for _, replica := range f.replicas {
 		if s := f.reports[replica].Backups; s != nil && string(s.Mode) == string(b.Mode) {
 			b.merge(replica, s, replica == f.primary)
 		}
 	}
+
 	switch b.Mode {
 	case v1alpha1.BackupManaged:
 		f.confirm(&b)
@@ -104,11 +108,13 @@ func (f backupFacts) build() Backups {
 		b.Message = f.history()
 	case v1alpha1.BackupDiscardLog:
 	}
+
 	f.addRecorded(&b)
 	slices.SortStableFunc(b.Problems, func(x, y BackupProblem) int {
 		return cmp.Or(rank(x.Severity)-rank(y.Severity), y.urgency()-x.urgency())
 	})
 	b.State = b.verdict()
+
 	return b
 }
 
@@ -118,14 +124,17 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 		b.Store = s.Store
 		b.Archive = cmp.Or(s.Archive, b.Archive)
 	}
+
 	b.Databases = b.Databases + s.Databases
 	b.Waiting = b.Waiting + s.Waiting
 	b.SpoolFiles = b.SpoolFiles + s.SpoolFiles
+
 	b.SpoolBytes = b.SpoolBytes + s.SpoolBytes
 	b.MoreProblems += s.MoreProblems
 	if b.From == nil || s.From.After(*b.From) {
 		b.From = humanize.Instant(s.From)
 	}
+
 	b.Until, b.LastFull, b.NextTry = earlier(b.Until, s.Until), earlier(b.LastFull, s.LastFull),
 		earlier(b.NextTry, s.NextTry)
 	if r := s.Running; r != nil {
@@ -136,6 +145,7 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 			Percent:  r.Percent,
 		})
 	}
+
 	for _, p := range s.Problems {
 		x := BackupProblem{
 			Severity:   p.Severity,
@@ -150,6 +160,7 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 		if p.LogPercent > 0 {
 			x.LogPercent = &p.LogPercent
 		}
+
 		b.add(x)
 	}
 }
@@ -170,6 +181,7 @@ func earlier(have *time.Time, t time.Time) *time.Time {
 	if have == nil || (!t.IsZero() && t.Before(*have)) {
 		return humanize.Instant(t)
 	}
+
 	return have
 }
 
@@ -179,6 +191,7 @@ func (f backupFacts) confirm(b *Backups) {
 	if f.primary == "" {
 		b.Message = "there is no primary"
 	}
+
 	for _, replica := range f.replicas {
 		r, answered := f.reports[replica]
 		why := ""
@@ -193,12 +206,14 @@ func (f backupFacts) confirm(b *Backups) {
 		case !r.Backups.Known && (replica == f.primary || r.Backups.Databases > 0):
 			why = replica + " has not compared its databases with the store yet"
 		}
+
 		if replica == f.primary {
 			b.Message = why
 		} else if why != "" {
 			b.NotChecked = append(b.NotChecked, replica)
 		}
 	}
+
 	if b.Message != "" || b.Waiting > 0 {
 		b.From = nil
 		b.Until = nil
@@ -217,6 +232,7 @@ func (f backupFacts) olderManager(replica string) BackupProblem {
 		p.Severity = backup.SeverityFailing
 		p.Message = "no backups are taken: " + replica + " runs an older instance manager"
 	}
+
 	return p
 }
 
@@ -266,19 +282,23 @@ func (f backupFacts) addRecorded(b *Backups) {
 	if c == nil || c.Status != metav1.ConditionFalse || slices.ContainsFunc(b.Problems, BackupProblem.Serious) {
 		return
 	}
+
 	if f.outdated && b.Mode == v1alpha1.BackupManaged && b.Message == "" {
 		return // the instance managers know better
 	}
+
 	p := BackupProblem{Severity: backup.SeverityFailing, Reason: c.Reason, Message: c.Message}
 	for _, x := range conditionReasons {
 		if x.reason == c.Reason {
 			p.Severity = x.severity
 		}
 	}
+
 	if f.recorded != nil && len(f.recorded.Problems) > 0 && f.recorded.Problems[0].Remedy != "" {
 		p.Remedy = f.recorded.Problems[0].Remedy
 		p.Message = strings.ReplaceAll(p.Message, "; "+p.Remedy, "")
 	}
+
 	b.add(p)
 }
 
@@ -290,6 +310,7 @@ func (p BackupProblem) urgency() int {
 	case p.LogPercent != nil:
 		return *p.LogPercent
 	}
+
 	return 0
 }
 
@@ -307,6 +328,7 @@ func (b Backups) verdict() BackupState {
 	case b.Waiting > 0:
 		return BackupsWaiting
 	}
+
 	return BackupsHealthy
 }
 
@@ -315,11 +337,13 @@ func (b Backups) asProblems(self cmdline.Program) []Problem {
 	if b.State != BackupsFailing {
 		return nil
 	}
+
 	worst := b.Problems[0]
 	reason := conditionReasons[rank(worst.Severity)].reason
 	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
 		reason = worst.Reason
 	}
+
 	return []Problem{{
 		Code:    reasons.Code(reason),
 		Reason:  reason,
@@ -344,13 +368,16 @@ func (b Backups) still() Backups {
 	b.NextTry = nil
 	b.SpoolFiles = 0
 	b.SpoolBytes = 0
+
 	b.Running = slices.Clone(b.Running)
 	b.Problems = slices.Clone(b.Problems)
 	for i := range b.Running {
 		b.Running[i].Percent = 0
 	}
+
 	for i := range b.Problems {
 		b.Problems[i].LogPercent, b.Problems[i].LogFullAt = nil, nil
 	}
+
 	return b
 }

@@ -88,11 +88,13 @@ func Build(in Input) Document {
 	d.Namespace, d.Name, d.Group = g.Namespace, g.Name, g.TSQLName()
 	d.Phase = string(st.Phase)
 	d.Reason = st.Reason
+
 	d.Primary = st.PrimaryReplica
 	d.WriteEndpoint = fmt.Sprintf("%s:%d", g.ListenerName(), port(g.Spec.Listener.Port))
 	if g.ReadOnlyListenerEnabled() {
 		d.ReadEndpoint = fmt.Sprintf("%s:%d", g.ReadOnlyListenerName(), port(g.Spec.ReadOnlyListener.Port))
 	}
+
 	d.ServerVersion = st.Version
 	d.PluginVersion = in.Plugin
 	d.Operator = in.Operator
@@ -102,10 +104,12 @@ func Build(in Input) Document {
 	d.ObservedGeneration, d.behind = st.ObservedGeneration, behind(st.ObservedGeneration, g.Generation)
 	d.Errors = append(d.Errors, in.Errors...)
 	maps.Copy(d.Settings, g.Spec.MSSQLConf)
+
 	if d.Phase == "" {
 		d.Phase = string(v1alpha1.PhasePending)
 		d.Reason = "the operator has not processed it yet"
 	}
+
 	d.Conditions = conditions(st.Conditions)
 	d.Certificates = certificates(st.Certificates)
 	d.writes(in)
@@ -115,10 +119,12 @@ func Build(in Input) Document {
 	d.live(in)
 	d.doubt(in)
 	d.replicas(in)
+
 	for i := range d.Replicas {
 		r := &d.Replicas[i]
 		r.NotApplicable = r.Role == "PRIMARY" || r.Mode == "config" || r.idle
 	}
+
 	d.databases(in)
 	d.seeding(in)
 	d.automatic(in)
@@ -143,6 +149,7 @@ func Build(in Input) Document {
 	d.standby(in)
 	d.full(in)
 	d.unavailable = databaseVerdict(server.Of(g), &d.Reason, &d.Level, &d.ExitCode)
+
 	return d
 }
 
@@ -152,13 +159,16 @@ func pause(v server.View) *Pause {
 	if !paused {
 		return nil
 	}
+
 	p := &Pause{By: n.By, Reason: n.Reason}
 	if !running.Paused(v) {
 		p.waitsFor = running.Replaced(v)
 	}
+
 	if n.Since != nil {
 		p.Since = humanize.Instant(n.Since.Time)
 	}
+
 	return p
 }
 
@@ -168,9 +178,11 @@ func (p *Pause) who(now time.Time) string {
 	if p.By != "" {
 		text += " by " + p.By
 	}
+
 	if p.Since != nil {
 		text += " for " + humanize.Age(now.Sub(*p.Since))
 	}
+
 	return text
 }
 
@@ -178,6 +190,7 @@ func port(p int32) int32 {
 	if p == 0 {
 		return v1alpha1.PortTDS
 	}
+
 	return p
 }
 
@@ -194,6 +207,7 @@ func conditions(list []metav1.Condition) []Condition {
 			Since:   since,
 		})
 	}
+
 	return out
 }
 
@@ -204,16 +218,20 @@ func (d *Document) primary(in Input) {
 		if h.Result != ag.ChangeDone {
 			continue
 		}
+
 		if d.LastPrimary == "" {
 			d.LastPrimary = h.To
 		}
+
 		if h.To == d.Primary && d.Primary != "" {
 			t := h.CompletedAt.Time
 			if t.IsZero() {
 				t = h.StartedAt.Time
 			}
+
 			d.PrimarySince, d.PrimaryBy = humanize.Instant(t), Kind(h.Kind)
 		}
+
 		return
 	}
 }
@@ -233,6 +251,7 @@ func Kind(kind string) string {
 	if w := words[kind]; w != "" {
 		return w
 	}
+
 	return kind
 }
 
@@ -246,16 +265,19 @@ func (d *Document) lease(in Input) {
 		l.Epoch = x.Epoch
 		l.K = x.Rule.K
 		l.Rule = x.Rule.Number
+
 		l.Problem = in.Lease.Problem
 		l.Set = append(l.Set, x.Rule.Names()...)
 		for _, u := range x.Unfenced {
 			l.Unfenced = append(l.Unfenced, u.Run.Replica)
 		}
+
 		l.Stale = append(l.Stale, x.Stale...)
 		l.Renewed = humanize.Instant(in.Lease.Renewed)
 		if in.Lease.SilentKnown {
 			l.Silent = inSeconds(in.Lease.Silent)
 		}
+
 		if d.Primary == "" && x.LastPrimary != "" {
 			d.LastPrimary = x.LastPrimary
 		}
@@ -266,6 +288,7 @@ func (d *Document) lease(in Input) {
 			l.Unfenced = append(l.Unfenced, a.Unfenced...)
 			l.Stale = append(l.Stale, a.Stale...)
 		}
+
 		if r := in.Group.Status.CommitRule; r != nil {
 			l.K = r.K
 			l.Rule = r.Number
@@ -274,14 +297,17 @@ func (d *Document) lease(in Input) {
 	default:
 		return
 	}
+
 	d.Lease = l
 	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone { // the Lease does not have the server's number
 		if r := in.Group.Status.CommitRule; r != nil {
 			l.K = r.K
 			d.CommitsWaitFor = &r.K
 		}
+
 		return
 	}
+
 	if (in.Lease != nil && in.Lease.Authority.Exists) || in.Group.Status.CommitRule != nil {
 		k := l.K
 		d.CommitsWaitFor = &k
@@ -293,6 +319,7 @@ func (d *Document) live(in Input) {
 	if !in.unattended() {
 		return
 	}
+
 	d.Phase = PhaseUnattended
 	d.Reason = "no operator is running, no failover"
 	d.asServersSay(in)
@@ -335,9 +362,11 @@ func (d *Document) verdict(in Input) {
 			if r.FencedSince != nil {
 				text += " for " + humanize.Age(in.Now.Sub(*r.FencedSince))
 			}
+
 			fenced = append(fenced, text)
 		}
 	}
+
 	if d.Phase == string(v1alpha1.PhaseDegraded) && d.Writable { // trouble with writes comes first
 		switch {
 		case len(fenced) > 0:
@@ -350,9 +379,11 @@ func (d *Document) verdict(in Input) {
 			}
 		}
 	}
+
 	if d.Phase == string(v1alpha1.PhasePaused) && d.Paused != nil {
 		d.Reason = d.Paused.who(in.Now) + ", no failover"
 	}
+
 	switch d.Phase {
 	case string(v1alpha1.PhaseHealthy), string(v1alpha1.PhaseRunning):
 		d.Level = LevelOK
@@ -365,6 +396,7 @@ func (d *Document) verdict(in Input) {
 		if d.Writable || (!d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)) {
 			return
 		}
+
 		d.ExitCode = 9
 		if d.Phase == PhaseUnattended ||
 			d.Phase == PhaseUnknown ||

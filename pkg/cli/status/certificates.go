@@ -19,9 +19,11 @@ func certificates(s *v1alpha1.CertificatesStatus) []Certificate {
 	if s == nil {
 		return nil
 	}
+
 	var list []Certificate
 	for _, e := range s.Expiries {
 		list = append(list, Certificate{Kind: string(e.Kind), Name: e.Name, Expires: e.Expires.UTC()})
 	}
+
 	return list
 }

@@ -68,18 +68,22 @@ func NewCollector(f Source) (*Collector, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	config, err := f.RESTConfig()
 	if err != nil {
 		return nil, err
 	}
+
 	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
+
 	ns, _, err := f.Namespace()
 	if err != nil {
 		return nil, err
 	}
+
 	return &Collector{Client: c, Asker: asker, Managers: asker, Source: f, Namespace: ns, Self: f.Program()}, nil
 }
 
@@ -94,6 +98,7 @@ func (s Seen) ExitCode() int {
 	if s.Group != nil {
 		return s.Group.ExitCode
 	}
+
 	return s.Instance.ExitCode
 }
 
@@ -102,6 +107,7 @@ func (s Seen) Level() Level {
 	if s.Group != nil {
 		return s.Group.Level
 	}
+
 	return s.Instance.Level
 }
 
@@ -110,6 +116,7 @@ func (s Seen) Phase() string {
 	if s.Group != nil {
 		return s.Group.Phase
 	}
+
 	return s.Instance.Phase
 }
 
@@ -118,6 +125,7 @@ func (s Seen) Behind() bool {
 	if s.Group != nil {
 		return s.Group.behind
 	}
+
 	return s.Instance.behind
 }
 
@@ -161,6 +169,7 @@ func notSeen(source, verb, resource, namespace string, err error) Unseen {
 			Source:  source,
 		}
 	}
+
 	return Unseen{Code: reasons.Code("NotMeasured"), Message: fmt.Sprintf("%s: %s", source, Brief(err)), Source: source}
 }
 
@@ -169,7 +178,9 @@ func Brief(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}
+
 	line, _, _ := strings.Cut(err.Error(), "\n")
+
 	return line
 }
 
@@ -185,18 +196,23 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	wg.Go(func() { c.readOperator(ctx, &a) })
 	wg.Go(func() { c.readSlices(ctx, name, &a) })
 	c.readDeclared(ctx, &wg, false, &a)
+
 	if c.Verbose > 0 {
 		wg.Go(func() { c.readBudget(ctx, name, &a) })
 	}
+
 	if c.Verbose > 1 {
 		wg.Go(func() { c.readEvents(ctx, name, &a) })
 	}
+
 	group, instance, err := c.Resource(ctx, name)
 	if err != nil {
 		cancel()
 		wg.Wait()
+
 		return Seen{}, err
 	}
+
 	var pods []string
 	var policy *v1alpha1.BackupSpec
 	if group != nil {
@@ -206,9 +222,11 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		pods = []string{instance.Name + "-0"}
 		policy = instance.Spec.Backup
 	}
+
 	if cluster.HasRecoveryKey(policy) && !c.NoSecrets {
 		wg.Go(func() { c.readRecoveryKey(ctx, name, &a) })
 	}
+
 	answers := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
 
@@ -218,6 +236,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	}
 
 	reports := c.reports(pods, answers, &a)
+
 	taints := c.readTaints(ctx, a.pods)
 	now := c.Source.Clock().Now()
 	if instance != nil {
@@ -239,8 +258,10 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		})
 		d.Imports = importsInto(name, a.declared)
 		d.Running = runningOn(instance, a.declared, reports)
+
 		return Seen{Instance: &d}, nil
 	}
+
 	in := Input{
 		Group:            group,
 		Reports:          reports,
@@ -259,6 +280,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	if a.podsRead {
 		in.Pods = podFacts(a.pods)
 	}
+
 	in.WritesLeadTo, in.LeadsKnown = leads(a.slices, group.ListenerName())
 	if a.lease != nil {
 		authority, problem := state.Decode(a.lease, string(group.UID))
@@ -266,15 +288,19 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		if t := a.lease.Spec.RenewTime; t != nil {
 			in.Lease.Renewed = t.Time
 		}
+
 		in.Lease.Silent = a.silent
 		in.Lease.SilentKnown = a.silentKnown
 	}
+
 	d := Build(in)
 	if readers, known := leads(a.slices, group.ReadOnlyListenerName()); known {
 		d.ReadsLeadTo = readers
 	}
+
 	d.Imports = importsInto(name, a.declared)
 	d.Running = runningOn(group, a.declared, reports)
+
 	return Seen{Group: &d}, nil
 }
 
@@ -289,6 +315,7 @@ func (c *Collector) Resource(
 	name string,
 ) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {
 	key := client.ObjectKey{Namespace: c.Namespace, Name: name}
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	err := c.Client.Get(ctx, key, &g)
 	switch {
@@ -300,6 +327,7 @@ func (c *Collector) Resource(
 	case !apierrors.IsNotFound(err):
 		return nil, nil, fmt.Errorf("read the availability group %s: %w", name, err)
 	}
+
 	var i v1alpha1.SQLServerInstance
 	err = c.Client.Get(ctx, key, &i)
 	switch {
@@ -309,11 +337,13 @@ func (c *Collector) Resource(
 		return nil, nil, exit.Errorf(exit.NotFound, c.Self.Command("list")+" shows all groups and instances",
 			"there is no availability group or instance %s in namespace %s", name, c.Namespace)
 	}
+
 	return nil, nil, fmt.Errorf("read the instance %s: %w", name, err)
 }
 
 func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 	var pods corev1.PodList
+
 	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance:  name,
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
@@ -322,6 +352,7 @@ func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 		a.miss("pods", "list", "pods", c.Namespace, err)
 		return
 	}
+
 	a.pods = pods.Items
 	a.podsRead = true
 }
@@ -383,6 +414,7 @@ func (c *Collector) readEvents(ctx context.Context, name string, a *around) {
 		a.miss("events", "list", "events", c.Namespace, err)
 		return
 	}
+
 	a.events = list
 }
 
@@ -410,7 +442,9 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 		if s.Labels[discoveryv1.LabelServiceName] != service {
 			continue
 		}
+
 		known = true
+
 		for _, e := range s.Endpoints {
 			if (e.Conditions.Ready == nil || *e.Conditions.Ready) &&
 				e.TargetRef != nil &&
@@ -419,7 +453,9 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 			}
 		}
 	}
+
 	slices.Sort(pods)
+
 	return pods, known
 }
 
@@ -431,25 +467,31 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	}); err != nil {
 		return
 	}
+
 	for _, d := range list.Items {
 		o := Operator{Namespace: d.Namespace, Ready: d.Status.ReadyReplicas}
 		if d.Spec.Replicas != nil {
 			o.Replicas = *d.Spec.Replicas
 		}
+
 		if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
 			o.Version = manifests.ImageVersion(cs[0].Image)
 		}
+
 		if a.operator == nil || (a.operator.Ready == 0 && o.Ready > 0) {
 			a.operator = &o
 		}
 	}
+
 	if a.operator == nil || len(list.Items) > 1 {
 		return // with several operators, the one that watches this namespace is unknown
 	}
+
 	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Source)
 	if err != nil {
 		return
 	}
+
 	a.operator.Leader = lock
 	if lock.Known {
 		a.operator.Silent = inSeconds(lock.Age)
@@ -483,6 +525,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 			}
 		}
 	}
+
 	if forbidden {
 		a.unseen = append(a.unseen, Unseen{
 			Code: reasons.Code("Forbidden"),
@@ -491,6 +534,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 			Source: "managers",
 		})
 	}
+
 	return out
 }
 
@@ -505,8 +549,10 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 				f.ReadySince = c.LastTransitionTime.Time
 			}
 		}
+
 		out[p.Name] = f
 	}
+
 	return out
 }
 
@@ -520,6 +566,7 @@ func waiting(p *corev1.Pod) string {
 			return pendingPod + c.Message
 		}
 	}
+
 	for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		switch {
 		case s.State.Waiting != nil && s.State.Waiting.Reason != "" && s.State.Waiting.Reason != "PodInitializing":
@@ -529,8 +576,10 @@ func waiting(p *corev1.Pod) string {
 				cmp.Or(s.State.Terminated.Reason, "Error"), s.State.Terminated.ExitCode)
 		}
 	}
+
 	if p.DeletionTimestamp != nil {
 		return "pod is stopping"
 	}
+
 	return ""
 }

@@ -28,10 +28,12 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 		if outdated && slices.Contains(ofRoles, x.Condition) {
 			continue
 		}
+
 		known := x.Reason
 		if reasons.Code(known) == "" {
 			known = cmp.Or(x.Fallback, known)
 		}
+
 		p := Problem{
 			Code:    reasons.Code(known),
 			Reason:  known,
@@ -59,8 +61,10 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 		case x.Reason == v1alpha1.ReasonDatabaseUnusable, x.Reason == v1alpha1.ReasonDatabaseRecovering:
 			p.Fix = slices.Insert(p.Fix, 0, self.Command("logs", name, "--errorlog"))
 		}
+
 		all = append(all, p)
 	}
+
 	return all
 }
 
@@ -74,10 +78,12 @@ func withDeclared(
 	self cmdline.Program,
 ) []Problem {
 	all := own
+
 	add := func(namespace string, d v1alpha1.Declaration) {
 		if namespace != v.Meta().Namespace || d.Server != v.Meta().Name {
 			return
 		}
+
 		for _, c := range *d.Conditions {
 			bad := (c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue) ||
 				(c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse)
@@ -97,9 +103,11 @@ func withDeclared(
 	for i := range databases {
 		add(databases[i].Namespace, databases[i].Declaration())
 	}
+
 	for i := range logins {
 		add(logins[i].Namespace, logins[i].Declaration())
 	}
+
 	return all
 }
 
@@ -119,8 +127,10 @@ func databaseVerdict(v server.View, reason *string, level *Level, exitCode *int)
 		words = "a master key may not open"
 		why = "a master key may not open on the primary"
 	}
+
 	if words != "" && *level == LevelOK {
 		*reason, *level, *exitCode = why, LevelWarn, 8
 	}
+
 	return words
 }

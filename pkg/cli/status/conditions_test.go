@@ -16,13 +16,16 @@ func healthyGroup() *v1alpha1.SQLServerAvailabilityGroup {
 	g.Name = "demo"
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.PrimaryReplica = "demo-1"
+
 	return g
 }
 
 func TestVerdict_NamesAMasterKeyThatMayNotOpenOnThePrimary(t *testing.T) {
 	t.Parallel()
+
 	for reason, code := range map[string]int{"MasterKeyMayNotOpen": 8, v1alpha1.ReasonMasterKeyPasswordMissing: 0} {
 		g := healthyGroup()
+
 		g.Status.Conditions = []metav1.Condition{{
 			Type:    v1alpha1.ConditionEncryptionKeysInSync,
 			Status:  "False",
@@ -48,6 +51,7 @@ func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 	i.Status.ActiveDirectory = g.Status.ActiveDirectory
 	logins := make([]v1alpha1.SQLServerLogin, 2)
 	databases := make([]v1alpha1.SQLServerDatabase, 1)
+
 	for n, server := range []string{"demo", "other"} {
 		logins[n].Spec.ServerRef.Name, logins[n].Spec.Name = server, `CORP\ann`
 		logins[n].Status.Conditions = []metav1.Condition{{
@@ -57,7 +61,9 @@ func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 			Message: "not found",
 		}}
 	}
+
 	databases[0].Name, databases[0].Spec.ServerRef.Name = "crm", "demo"
+
 	databases[0].Status.Conditions = []metav1.Condition{{
 		Type:    v1alpha1.ConditionMasterKeyReady,
 		Status:  "False",

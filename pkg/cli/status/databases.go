@@ -20,6 +20,7 @@ func (d *Document) databases(in Input) {
 	for _, db := range in.Group.Spec.Databases {
 		names[db.Name] = true
 	}
+
 	if p := primaryReport(in.Reports); p != nil && p.MeasuredAgoSeconds != nil {
 		for _, c := range p.Copies {
 			names[c.Database] = true
@@ -39,6 +40,7 @@ func (d *Document) databases(in Input) {
 			}
 		}
 	}
+
 	d.UndeclaredDatabases = append(d.UndeclaredDatabases, in.Group.Status.UndeclaredDatabases...)
 	d.DatabasesTotal = len(names)
 	for name := range names {
@@ -46,10 +48,12 @@ func (d *Document) databases(in Input) {
 			d.DatabasesInStep++
 		}
 	}
+
 	slices.SortStableFunc(d.Databases, func(a, b Database) int {
 		if c := strings.Compare(a.Name, b.Name); c != 0 {
 			return c
 		}
+
 		return strings.Compare(a.Replica, b.Replica)
 	})
 }
@@ -68,6 +72,7 @@ func databaseOf(in Input, c managerapi.Copy) Database {
 	if c.Suspended {
 		db.Message = "suspended: " + c.SuspendReason
 	}
+
 	return db
 }
 
@@ -77,6 +82,7 @@ func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 			return r.AvailabilityMode
 		}
 	}
+
 	return v1alpha1.SynchronousCommit
 }
 
@@ -88,14 +94,17 @@ func inStep(sync string, mode v1alpha1.AvailabilityMode) bool {
 func (d *Document) everywhere(in Input, name string) bool {
 	p := primaryReport(in.Reports)
 	measured := p != nil && p.MeasuredAgoSeconds != nil
+
 	status := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
 		status[r.Name] = r
 	}
+
 	for i, spec := range in.Group.Replicas() {
 		if spec.AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
+
 		replica := in.Group.ReplicaName(i)
 		ok := false
 		if measured {
@@ -111,10 +120,12 @@ func (d *Document) everywhere(in Input, name string) bool {
 		} else {
 			ok = !in.unattended() && databaseInStep(status[replica], name)
 		}
+
 		if !ok {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -122,11 +133,13 @@ func databaseInStep(r v1alpha1.ReplicaStatus, name string) bool {
 	if !r.Reachable {
 		return false
 	}
+
 	for _, db := range r.Databases {
 		if db.Name == name {
 			return !db.Suspended && inStep(db.SynchronizationState, r.AvailabilityMode)
 		}
 	}
+
 	return inStep(r.SynchronizationState, r.AvailabilityMode)
 }
 
@@ -136,13 +149,16 @@ func (d *Document) seeding(in Input) {
 	if p == nil {
 		return
 	}
+
 	for i := range d.Replicas {
 		row := &d.Replicas[i]
+
 		s := Seeding{Replica: row.Name, From: p.Replica, Databases: []SeedingStatus{}}
 		going := false
 		for _, c := range p.CopiesOf(row.Name) {
 			x := seedingOf(p, c)
 			x.rebuilt(in.Reports[row.Name].Rebuilds)
+
 			s.Total++
 			switch x.State {
 			case "done":
@@ -153,20 +169,25 @@ func (d *Document) seeding(in Input) {
 			default:
 				going = true
 			}
+
 			if h := historyOf(p, c); h != nil &&
 				h.StartedAt != nil &&
 				x.State != "done" &&
 				(s.Started == nil || h.StartedAt.Before(*s.Started)) {
 				s.Started = humanize.Instant(*h.StartedAt)
 			}
+
 			if x.LeftSeconds != nil && (s.LeftSeconds == nil || *x.LeftSeconds > *s.LeftSeconds) {
 				s.LeftSeconds = x.LeftSeconds
 			}
+
 			s.Databases = append(s.Databases, x)
 		}
+
 		if !going || row.Fenced {
 			continue
 		}
+
 		d.Seeding = append(d.Seeding, s)
 		switch row.State {
 		case "seeding", "not synchronizing", "initializing",
@@ -190,6 +211,7 @@ func (x *SeedingStatus) rebuilt(all []ag.Rebuild) {
 				x.Transferred = &r.Bytes
 				x.Size = &r.TotalBytes
 			}
+
 			if r.SecondsLeft > 0 {
 				x.LeftSeconds = new(float64(r.SecondsLeft))
 			}
@@ -206,6 +228,7 @@ func historyOf(p *managerapi.Report, c managerapi.Copy) *managerapi.Seeding {
 			return &p.Seeding[i]
 		}
 	}
+
 	return nil
 }
 
@@ -219,6 +242,7 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 		x.Size = h.SizeBytes
 		x.Rate = h.BytesPerSecond
 	}
+
 	switch {
 	case c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing:
 		x.State = "done"
@@ -245,6 +269,7 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 	default:
 		x.State = "waiting"
 	}
+
 	return x
 }
 
@@ -268,5 +293,6 @@ func (in Input) addDatabases() []string {
 			out = append(out, in.Self.Command("database add", in.Group.Name, x.Name))
 		}
 	}
+
 	return out
 }

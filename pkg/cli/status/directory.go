@@ -12,12 +12,15 @@ import (
 func keyVersions(o server.Object, reports map[string]managerapi.Report) map[string]int64 {
 	v := server.Of(o)
 	versions := map[string]int64{}
+
 	if v.ServerSpec().ActiveDirectory == nil {
 		return nil
 	}
+
 	for _, pod := range v.ReplicaNames() {
 		versions[pod] = reports[pod].KeyVersion
 	}
+
 	return versions
 }
 

@@ -9,10 +9,12 @@ import (
 
 func TestTheReferenceNamesEveryKeyOfTheDocument(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../../docs/reference/status.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, v := range []any{
 		Document{},
 		ReplicaRow{},

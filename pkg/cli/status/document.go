@@ -469,5 +469,6 @@ func primaryReport(answers map[string]managerapi.Report) *managerapi.Report {
 			found = &r
 		}
 	}
+
 	return found
 }

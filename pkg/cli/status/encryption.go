@@ -32,6 +32,7 @@ func EncryptionOf(v server.View, outdated bool) *Encryption {
 	if !v.ServerSpec().Encrypts() {
 		return nil
 	}
+
 	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{
 		Message: "the operator has not reported on it, or is older and encrypts nothing",
 	})
@@ -50,5 +51,6 @@ func EncryptionOf(v server.View, outdated bool) *Encryption {
 	case c.Status == metav1.ConditionTrue:
 		e.State = Encrypted
 	}
+
 	return e
 }

@@ -16,13 +16,16 @@ func (s Seen) Fingerprint() string {
 		i.Doubt, i.Operator, i.Reason = i.Doubt.still(), i.Operator.still(), withoutNumbers(i.Reason)
 		i.Backups, i.Volumes = i.Backups.still(), stillVolumes(i.Volumes)
 		i.FullVolume = withoutNumbers(i.FullVolume)
+
 		return asJSON(i)
 	}
+
 	d := *s.Group
 	d.stillOutage()
 	d.Doubt, d.Operator = d.Doubt.still(), d.Operator.still()
 	d.WritesDownSeconds, d.Backups = nil, d.Backups.still()
 	d.Reason, d.Volumes = withoutNumbers(d.Reason), stillVolumes(d.Volumes)
+
 	d.FullVolume = withoutNumbers(d.FullVolume)
 	d.Replicas = slices.Clone(d.Replicas)
 	for i := range d.Replicas {
@@ -30,41 +33,49 @@ func (s Seen) Fingerprint() string {
 		r.SendQueue = nil
 		r.RedoQueue = nil
 		r.Lag = nil
+
 		r.MeasuredAgo = nil
 		r.State, _, _ = strings.Cut(r.State, " ")
 		if strings.HasPrefix(r.IfPromoted, ag.IfPromotedLoses) {
 			r.IfPromoted = ag.IfPromotedLoses
 		}
 	}
+
 	d.Databases = slices.Clone(d.Databases)
 	for i := range d.Databases {
 		d.Databases[i].SendQueue, d.Databases[i].RedoQueue, d.Databases[i].Lag = nil, nil, nil
 	}
+
 	if d.Lease != nil {
 		l := *d.Lease
 		l.Renewed = nil
 		l.Silent = nil
 		d.Lease = &l
 	}
+
 	if d.Waiting != nil {
 		w := *d.Waiting
 		w.LeftSeconds = nil
 		d.Waiting = &w
 	}
+
 	if d.Operation != nil {
 		op := *d.Operation
 		op.Now = withoutNumbers(op.Now)
 		d.Operation = &op
 	}
+
 	d.Advice = nil
 	d.Seeding = nil
 	for _, x := range s.Group.Seeding {
 		d.Seeding = append(d.Seeding, Seeding{Replica: x.Replica, Done: x.Done, Total: x.Total})
 	}
+
 	d.Problems = slices.Clone(d.Problems)
 	for i := range d.Problems {
 		d.Problems[i].Message = withoutNumbers(d.Problems[i].Message)
 	}
+
 	return asJSON(d)
 }
 
@@ -76,6 +87,7 @@ func (x *Doubt) still() *Doubt {
 	if x == nil {
 		return nil
 	}
+
 	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
 }
 
@@ -83,8 +95,10 @@ func (o *Operator) still() *Operator {
 	if o == nil {
 		return nil
 	}
+
 	s := *o
 	s.Silent = nil
+
 	return &s
 }
 
@@ -93,6 +107,7 @@ func withoutNumbers(s string) string {
 		if (r >= '0' && r <= '9') || r == '.' {
 			return -1
 		}
+
 		return r
 	}, s)
 }
@@ -102,5 +117,6 @@ func asJSON(v any) string {
 	if err != nil {
 		return err.Error()
 	}
+
 	return string(b)
 }

@@ -17,9 +17,11 @@ func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alp
 			return fmt.Sprintf("%s volume %.0f%% full", u.Kind, u.Percent())
 		}
 	}
+
 	if len(r.Volumes) > 0 {
 		return ""
 	}
+
 	for _, v := range append([]v1alpha1.NamedVolumeStatus{{
 		Name:         v1alpha1.VolumeData,
 		VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{}),
@@ -28,6 +30,7 @@ func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alp
 			return string(v.Name) + " volume 100% full"
 		}
 	}
+
 	return ""
 }
 
@@ -43,9 +46,11 @@ func (d *Document) full(in Input) {
 			d.FullVolume = fullVolume(in.Reports[s.Name], s.Volume, s.Volumes)
 		}
 	}
+
 	if d.FullVolume == "" {
 		return
 	}
+
 	d.Writable = false
 	d.WritesKnown = false
 	if d.Level == LevelOK {
@@ -60,9 +65,11 @@ func (d *InstanceDocument) full(in InstanceInput) {
 	if i := in.Instance; d.Writable || d.Level == LevelOK {
 		d.FullVolume = fullVolume(in.Reports[i.ReplicaName()], i.Status.Volume, i.Status.Volumes)
 	}
+
 	if d.FullVolume == "" {
 		return
 	}
+
 	d.Writable = false
 	if d.Level == LevelOK {
 		d.Reason = WritesMayFail(d.FullVolume)

@@ -26,15 +26,19 @@ func (d *Document) HealthText(now time.Time, always bool) string {
 		if off {
 			return "unknown · healthCheck is Disabled"
 		}
+
 		return ""
 	}
+
 	text := strings.ToLower(string(h.State)) + " for " + humanize.Age(now.Sub(h.Since.Time))
 	if h.Component != "" {
 		text += ": " + h.Component
 	}
+
 	if h.Failures > 0 {
 		text += fmt.Sprintf(" · failed checks: %d", h.Failures)
 	}
+
 	switch {
 	case off && h.Disabled:
 		return text + " · healthCheck is Disabled: failed checks cause no failover"
@@ -45,5 +49,6 @@ func (d *Document) HealthText(now time.Time, always bool) string {
 	case always, h.Component != "", h.Failures > 0:
 		return text
 	}
+
 	return ""
 }

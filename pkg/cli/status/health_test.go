@@ -11,6 +11,7 @@ import (
 
 func TestHealthText(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC)
 	for want, tt := range map[string]struct {
 		check  v1alpha1.HealthCheck
@@ -44,6 +45,7 @@ func TestHealthText(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		tt.health.Replica, tt.health.Since = "demo-0", metav1.NewTime(now.Add(-20*time.Minute))
 		g.Spec.AutomaticFailover.HealthCheck = tt.check
+
 		g.Status.PrimaryHealth = &tt.health
 		d := Document{Primary: "demo-0"}
 		if d.health(Input{Group: g}); d.HealthText(now, false) != want {
@@ -56,6 +58,7 @@ func TestCommitsWaitFor_OfClusterTypeNoneIsNotTheLeases(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+
 	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1}
 	var d Document
 	if d.lease(Input{Group: g, Lease: &LeaseFacts{}}); d.CommitsWaitFor == nil || *d.CommitsWaitFor != 1 {

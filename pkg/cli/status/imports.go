@@ -24,14 +24,17 @@ func ImportOf(d *v1alpha1.SQLServerDatabase) *Import {
 	if d.Spec.ImportFrom == nil || (!d.ImportAsked() && d.Status.Restore.Phase == v1alpha1.RestoreDone) {
 		return nil
 	}
+
 	x := &Import{Database: d.DatabaseName(), Message: "waiting for the operator to start the import"}
 	if ready := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
 		x.Reason = ready.Reason
 		x.Message = ready.Message
 	}
+
 	if x.Reason == v1alpha1.ReasonImporting {
 		x.Percent = d.Status.ProgressPercent
 	}
+
 	return x
 }
 
@@ -41,6 +44,7 @@ func (x Import) Text() string {
 	if x.Percent > 0 {
 		text += fmt.Sprintf(" (%d%%)", x.Percent)
 	}
+
 	return text
 }
 
@@ -51,5 +55,6 @@ func importsInto(name string, declared []v1alpha1.SQLServerDatabase) (imports []
 			imports = append(imports, *x)
 		}
 	}
+
 	return imports
 }

@@ -40,6 +40,7 @@ type InstanceInput struct {
 // BuildInstance derives the status of a standalone instance. It is pure.
 func BuildInstance(in InstanceInput) InstanceDocument {
 	i := in.Instance
+
 	d := InstanceDocument{
 		APIVersion:         cmdline.APIVersion,
 		Kind:               KindInstance,
@@ -65,11 +66,13 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.Phase = string(v1alpha1.PhasePending)
 		d.Reason = "the operator has not processed it yet"
 	}
+
 	for _, c := range i.Status.Conditions {
 		if c.Type == v1alpha1.ConditionAvailable {
 			d.Writable = c.Status == metav1.ConditionTrue
 		}
 	}
+
 	pod := i.Name + "-0"
 	if f, ok := in.Pods[pod]; ok {
 		d.Since = humanize.Instant(f.Created)
@@ -79,16 +82,21 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	} else if in.PodsRead {
 		d.State = "missing"
 	}
+
 	if r, ok := in.Reports[pod]; ok {
 		d.State = r.Server
 	}
+
 	d.fence(in)
+
 	if d.Paused != nil {
 		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", d.Name))
+
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhasePaused {
 			d.Reason = d.Paused.who(in.Now)
 		}
 	}
+
 	d.doubt(in)
 	d.problemsOf(in)
 	d.Problems = withDeclared(d.Problems, server.Of(i), in.Declared, in.Logins, in.Self)
@@ -98,17 +106,20 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.Encryption = EncryptionOf(server.Of(i), d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0))
 	d.Restore = i.Status.Restore
 	d.PasswordRotation = i.Status.PasswordRotation
+
 	d.KeyVersions = keyVersions(i, in.Reports)
 	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
 	switch {
 	case in.Operator != nil && in.Operator.Ready == 0:
 		d.Phase = PhaseUnattended
 		d.Reason = "no operator is running"
+
 		d.Level = LevelWarn
 		d.ExitCode = 8
 		if r, ok := in.Reports[pod]; ok {
 			d.Writable = r.Problem == "" && len(r.Unusable) == 0
 		}
+
 		if !d.Writable {
 			d.Level = LevelBad
 			d.ExitCode = 9
@@ -125,9 +136,11 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 			d.ExitCode = 8
 		}
 	}
+
 	d.standby(in)
 	d.full(in)
 	d.unavailable = databaseVerdict(server.Of(i), &d.Reason, &d.Level, &d.ExitCode)
+
 	return d
 }
 
@@ -136,15 +149,19 @@ func (d *InstanceDocument) fence(in InstanceInput) {
 	if err != nil {
 		return // the operator says so in a condition
 	}
+
 	for _, f := range list {
 		d.Fenced = true
+
 		text := d.Name + " is fenced"
 		if f.By != "" {
 			text += " by " + f.By
 		}
+
 		if f.Reason != "" {
 			text += fmt.Sprintf(": %q", f.Reason)
 		}
+
 		d.add("ReplicaFenced", text, in.Self.Command("fence off", d.Name, f.Replica))
 	}
 }
@@ -166,12 +183,14 @@ func (d *InstanceDocument) problemsOf(in InstanceInput) {
 				in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
+
 	d.Problems = append(d.Problems, recorded(server.Of(in.Instance), in.Self, in.Taints, false)...)
 	if cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPod), "."); cause != "" && !d.Ready &&
 		!slices.ContainsFunc(d.Problems, func(p Problem) bool { return strings.Contains(p.Message, cause) }) {
 		text, fix := in.Taints.say(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
 		d.add("ReplicaInTrouble", text, fix...)
 	}
+
 	if r, ok := in.Reports[d.Name+"-0"]; ok && r.Problem != "" {
 		d.add("ReplicaInTrouble", r.Problem, in.Self.Command("logs", d.Name))
 	}

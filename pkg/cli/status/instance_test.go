@@ -41,6 +41,7 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 			Message: "single-0 must be replaced",
 		},
 	}
+
 	d := BuildInstance(InstanceInput{
 		Instance: i,
 		Now:      now,
@@ -53,10 +54,12 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 	for _, p := range d.Problems {
 		got = append(got, p.Reason)
 	}
+
 	if want := "ExpansionUnsupported RolloutWaits SettingsIgnored"; strings.Join(got, " ") != want ||
 		d.Level != LevelOK {
 		t.Errorf("%s: problems %q, want %q", d.Level, got, want)
 	}
+
 	i.Status.Conditions = i.Status.Conditions[:1]
 	if d := BuildInstance(InstanceInput{Instance: i, Now: now, Self: program}); len(d.Problems) > 0 {
 		t.Errorf("a healthy instance has problems: %v", d.Problems)

@@ -57,6 +57,7 @@ func reasonsOf(problems []Problem) []string {
 			names = append(names, p.Reason)
 		}
 	}
+
 	return names
 }
 
@@ -65,6 +66,7 @@ func (c *Collector) Where(all bool) string {
 	if all {
 		return "any namespace"
 	}
+
 	return "namespace " + c.Namespace
 }
 
@@ -82,11 +84,14 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	c.readDeclared(ctx, &wg, all, &beside)
 	defer wg.Wait()
 	var groups v1alpha1.SQLServerAvailabilityGroupList
+
 	gerr := c.Client.List(ctx, &groups, opts...)
 	if meta.IsNoMatchError(gerr) {
 		return doc, exit.Errorf(exit.NotFound, c.Self.In("").Install(), "the operator is not installed in this cluster")
 	}
+
 	var instances v1alpha1.SQLServerInstanceList
+
 	ierr := c.Client.List(ctx, &instances, opts...)
 	for _, x := range []struct {
 		err    error
@@ -100,18 +105,22 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			doc.Errors = append(doc.Errors, c.notListed(x.source, all, x.err))
 		}
 	}
+
 	wg.Wait()
 	doc.Errors = append(doc.Errors, beside.unseen...)
+
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 	for _, d := range beside.declared {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)
 	}
+
 	for _, l := range beside.logins {
 		key := client.ObjectKey{Namespace: l.Namespace, Name: l.Spec.ServerRef.Name}
 		logins[key] = append(logins[key], l)
 	}
+
 	now := c.Source.Clock().Now()
 	for i := range groups.Items {
 		key := client.ObjectKeyFromObject(&groups.Items[i])
@@ -139,11 +148,14 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			Problems:       reasonsOf(d.Problems),
 		})
 	}
+
 	for i := range instances.Items {
 		if instances.Items[i].IsRestoreTest() {
 			continue // the status of its source shows the test
 		}
+
 		key := client.ObjectKeyFromObject(&instances.Items[i])
+
 		d := BuildInstance(InstanceInput{
 			Instance: &instances.Items[i],
 			Declared: declared[key],
@@ -159,6 +171,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		case d.Phase == PhaseUnknown || d.Phase == PhaseUnattended:
 			ready = "?/1"
 		}
+
 		doc.Items = append(doc.Items, ListRow{
 			Namespace:      d.Namespace,
 			Name:           d.Name,
@@ -175,19 +188,24 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			Problems:       reasonsOf(d.Problems),
 		})
 	}
+
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
 	slices.SortStableFunc(doc.Items, func(a, b ListRow) int {
 		if d := rank[a.Shown()] - rank[b.Shown()]; d != 0 {
 			return d
 		}
+
 		if d := b.ExitCode - a.ExitCode; d != 0 {
 			return d
 		}
+
 		return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name)
 	})
+
 	for _, r := range doc.Items {
 		doc.ExitCode = max(doc.ExitCode, r.ExitCode)
 	}
+
 	return doc, nil
 }
 
@@ -195,6 +213,7 @@ func (c *Collector) scope(all bool) []client.ListOption {
 	if all {
 		return nil
 	}
+
 	return []client.ListOption{client.InNamespace(c.Namespace)}
 }
 
@@ -207,5 +226,6 @@ func (c *Collector) notListed(source string, all bool, err error) Unseen {
 			Source:  source,
 		}
 	}
+
 	return Unseen{Code: reasons.Code("NotMeasured"), Message: source + ": " + Brief(err), Source: source}
 }

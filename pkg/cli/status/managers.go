@@ -22,6 +22,7 @@ func otherManagers(operator *Operator, reports map[string]managerapi.Report) *Ot
 	if operator == nil || operator.Version == "" {
 		return nil
 	}
+
 	var out OtherManagers
 	for replica, r := range reports {
 		if version := cmp.Or(r.Version, firstRelease); version != operator.Version {
@@ -29,11 +30,14 @@ func otherManagers(operator *Operator, reports map[string]managerapi.Report) *Ot
 			out.Versions = append(out.Versions, version)
 		}
 	}
+
 	if len(out.Replicas) == 0 {
 		return nil
 	}
+
 	slices.Sort(out.Replicas)
 	slices.Sort(out.Versions)
 	out.Versions = slices.Compact(out.Versions)
+
 	return &out
 }

@@ -30,9 +30,11 @@ func (d *Document) operation(in Input) {
 			op.Steps = append(op.Steps, ag.Step{At: s.At.Time, What: s.What})
 		}
 	}
+
 	if op == nil {
 		return
 	}
+
 	o := &Operation{
 		ID:       op.ID,
 		Kind:     string(op.Kind),
@@ -49,6 +51,7 @@ func (d *Document) operation(in Input) {
 	for _, s := range op.Steps {
 		o.Steps = append(o.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
 	}
+
 	o.Now, o.Next = under(in, op), following(in, op)
 	d.Operation = o
 	d.moves(in, op)
@@ -60,6 +63,7 @@ func (d *Document) moves(in Input, op *ag.Operation) {
 	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
 		return
 	}
+
 	switch op.Kind {
 	case ag.OperationSwitchover, ag.OperationHandover:
 		d.Phase = string(v1alpha1.PhaseSwitchingOver)
@@ -68,6 +72,7 @@ func (d *Document) moves(in Input, op *ag.Operation) {
 	case ag.OperationBootstrap:
 		return
 	}
+
 	d.Reason = fmt.Sprintf("%s to %s: %s", op.Kind, cmp.Or(op.Target, "?"), op.Phase)
 	if len(in.Reports) > 0 {
 		d.asServersSay(in)
@@ -88,6 +93,7 @@ func under(in Input, op *ag.Operation) string {
 	case ag.PhaseCreating:
 		return "creating the group on " + op.Target
 	}
+
 	return string(op.Phase)
 }
 
@@ -97,6 +103,7 @@ func recovery(in Input, target string) string {
 	if !ok {
 		return ""
 	}
+
 	copies := r.CopiesOf(target)
 	online := 0
 	for _, c := range copies {
@@ -104,9 +111,11 @@ func recovery(in Input, target string) string {
 			online++
 		}
 	}
+
 	if len(copies) == 0 || online == len(copies) {
 		return ""
 	}
+
 	text := fmt.Sprintf(", %d of %d databases recovered", online, len(copies))
 	var left []string
 	for _, c := range copies {
@@ -114,9 +123,11 @@ func recovery(in Input, target string) string {
 			left = append(left, fmt.Sprintf("%s: %s of redo", c.Database, humanize.Size(*c.RedoQueue)))
 		}
 	}
+
 	if len(left) > 0 {
 		text += "; " + strings.Join(left, ", ")
 	}
+
 	return text
 }
 
@@ -128,11 +139,14 @@ func following(in Input, op *ag.Operation) []string {
 			rejoin = append(rejoin, name)
 		}
 	}
+
 	promote, publish := "promoting "+op.Target, "pointing "+in.Group.ListenerName()+" at "+op.Target
+
 	var after []string
 	if len(rejoin) > 0 {
 		after = append(after, "rejoining "+strings.Join(rejoin, ", "))
 	}
+
 	out := []string{}
 	switch op.Phase {
 	case ag.PhaseDemoting, ag.PhaseFencing:
@@ -143,5 +157,6 @@ func following(in Input, op *ag.Operation) []string {
 	default:
 		return out
 	}
+
 	return append(out, after...)
 }

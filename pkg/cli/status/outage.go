@@ -21,9 +21,11 @@ func (r Recovery) Text() string {
 	} else if r.Advancing {
 		text = "making progress"
 	}
+
 	if r.LeftSeconds == nil {
 		return text + " · time left unknown"
 	}
+
 	return text + " · about " + humanize.Seconds(*r.LeftSeconds) + " left"
 }
 
@@ -37,10 +39,12 @@ func (d *Document) outage(in Input) {
 				d.Recoveries = append(d.Recoveries, Recovery{Replica: r.Name, Work: w})
 			}
 		}
+
 		if r.IfPromoted == ag.IfPromotedNoLoss && (target == "" || r.Name == d.Elected) {
 			target = r.Name
 		}
 	}
+
 	if target != "" && d.Primary != "" && d.Operation == nil && d.DatabasesTotal > 0 {
 		o := in.Reports[d.Primary].Outage(target)
 		d.Outage = &o
@@ -51,11 +55,13 @@ func (d *Document) outage(in Input) {
 func (d *Document) stillOutage() {
 	outage := d.Outage
 	recoveries := d.Recoveries
+
 	d.Outage = nil
 	d.Recoveries = nil
 	if outage != nil && outage.Long() {
 		d.Outage = &ag.Outage{Target: outage.Target}
 	}
+
 	for _, r := range recoveries {
 		d.Recoveries = append(d.Recoveries, Recovery{
 			Replica: r.Replica,

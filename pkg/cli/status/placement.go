@@ -31,10 +31,12 @@ func drainOf(s *v1alpha1.DrainStatus) *Drain {
 	if s == nil {
 		return nil
 	}
+
 	d := &Drain{Nodes: append([]string{}, s.Nodes...), Message: s.Message}
 	if s.BlockedSince != nil {
 		d.BlockedSince = humanize.Instant(s.BlockedSince.Time)
 	}
+
 	return d
 }
 
@@ -59,14 +61,17 @@ func (d *Document) placement(in Input) {
 				shared.Command,
 			)
 		}
+
 		d.SharedNodes = append(d.SharedNodes, shared)
 	}
+
 	d.Drain = drainOf(in.Group.Status.Drain)
 	if d.Drain != nil && d.Drain.BlockedSince != nil {
 		var fix []string
 		for _, node := range d.Drain.Nodes {
 			fix = append(fix, in.Self.Kubectl("uncordon %s", node))
 		}
+
 		// it lacks the commands
 		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool {
 			return p.Reason == v1alpha1.ReasonDrainWaits

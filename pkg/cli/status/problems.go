@@ -34,11 +34,14 @@ func (d *Document) problems(in Input) {
 				"and its reported state may be out of date", in.Operator.Namespace),
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace), in.Self.Name+" explain OperatorSilent")
 	}
+
 	d.outdated(in)
+
 	d.Problems = append(d.Problems, recorded(server.Of(g), in.Self, in.Taints, d.byServers(in))...)
 	if d.Paused != nil {
 		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", g.Name))
 	}
+
 	d.replicaProblems(in)
 	d.logHeld(in)
 	d.Problems = withDeclared(d.Problems, server.Of(g), in.Declared, in.Logins, in.Self)
@@ -52,12 +55,15 @@ func (p *Pause) told() string {
 		text = "a pause was requested"
 		effect = "it begins when " + p.waitsFor + " is back, and the operator keeps working until then"
 	}
+
 	if p.By != "" {
 		text += " by " + p.By
 	}
+
 	if p.Reason != "" {
 		text += fmt.Sprintf(": %q", p.Reason)
 	}
+
 	return text + "; " + effect
 }
 
@@ -70,20 +76,24 @@ func (d *Document) replicaProblems(in Input) {
 			in.Self.Command("logs", name, p.Replica, "--errorlog"),
 		)
 	}
+
 	for _, s := range d.Seeding {
 		for _, x := range s.Databases {
 			if x.Failure == "" {
 				continue
 			}
+
 			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'",
 				x.Database, s.Replica, max(1, x.Attempts), x.Failure)
 			if x.State == "retry" || x.State == "copying" {
 				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying",
 					x.Database, s.Replica, max(1, x.Attempts-1), x.Failure)
 			}
+
 			d.add("SeedingFailed", text)
 		}
 	}
+
 	for _, r := range d.Replicas {
 		switch {
 		case r.Fenced:
@@ -91,9 +101,11 @@ func (d *Document) replicaProblems(in Input) {
 			if r.FencedBy != "" {
 				text += " by " + r.FencedBy
 			}
+
 			if r.FenceReason != "" {
 				text += fmt.Sprintf(": %q", r.FenceReason)
 			}
+
 			d.add("ReplicaFenced", text, in.Self.Command("fence off", name, r.Name))
 		case r.Message != "":
 			d.together(in, r.Message, in.Self.Command("logs", name, r.Name))
@@ -112,6 +124,7 @@ func (d *Document) together(in Input, text, fix string) {
 			names = append(names, r.Name)
 		}
 	}
+
 	cause := strings.TrimSuffix(strings.TrimPrefix(text, pendingPod), ".")
 	message, more := in.Taints.say(in.Self, humanize.Names(names)+": "+text, []string{fix})
 	for _, p := range d.Problems {
@@ -119,6 +132,7 @@ func (d *Document) together(in Input, text, fix string) {
 			return
 		}
 	}
+
 	d.add("ReplicaInTrouble", message, more...)
 }
 
@@ -128,15 +142,18 @@ func (d *Document) logHeld(in Input) {
 	if p == nil {
 		return
 	}
+
 	held := []string{}
 	for _, c := range p.CopiesOf(p.Replica) {
 		if c.LogReuse == "AVAILABILITY_REPLICA" {
 			held = append(held, c.Database)
 		}
 	}
+
 	if len(held) == 0 {
 		return
 	}
+
 	for _, r := range d.Replicas {
 		why := ""
 		switch {
@@ -153,11 +170,13 @@ func (d *Document) logHeld(in Input) {
 		default:
 			continue
 		}
+
 		text := fmt.Sprintf("the transaction log of %s cannot be truncated while %s %s",
 			strings.Join(held, ", "), r.Name, why)
 		if r.SendQueue != nil && *r.SendQueue > 0 {
 			text += ": " + humanize.Size(*r.SendQueue) + " not sent"
 		}
+
 		d.add("LogHeld", text)
 	}
 }
@@ -168,15 +187,18 @@ func (d *Document) refusals(in Input) {
 	if phase != v1alpha1.PhaseBlocked && phase != v1alpha1.PhaseFailingOver {
 		return
 	}
+
 	for _, c := range d.Conditions {
 		if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
 			d.BlockedReason = c.Reason
 			d.BlockedSince = c.Since
 		}
 	}
+
 	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
 		return // there is no candidate to refuse
 	}
+
 	named := map[string]bool{}
 	if m := in.Group.Status.Memory; m != nil {
 		for _, b := range m.Blocks {
@@ -189,14 +211,17 @@ func (d *Document) refusals(in Input) {
 			})
 		}
 	}
+
 	for _, r := range d.Replicas {
 		if named[r.Name] || r.Mode == "config" || r.Role == "PRIMARY" {
 			continue
 		}
+
 		rule, message := ruleOf(r.Refusal)
 		if r.Refusal == "" && r.IfPromoted != ag.IfPromotedNoLoss {
 			continue
 		}
+
 		d.Refusals = append(d.Refusals, Refusal{
 			Replica: r.Name,
 			Rule:    rule,
@@ -217,20 +242,26 @@ func (d *Document) advice(in Input) {
 	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		return
 	}
+
 	add := func(text string, details []string, commands ...string) {
 		if details == nil {
 			details = []string{}
 		}
+
 		d.Advice = append(d.Advice, Advice{Text: text, Details: details, Commands: append([]string{}, commands...)})
 	}
+
 	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
 		return // no replica has a copy; the condition's message has the way out
 	}
+
 	if d.BlockedReason == ag.ReasonCrashLoopDelay {
 		add("Wait for the primary to restart, or fail over now. No data is lost.",
 			nil, in.Self.Command("failover", in.Group.Name))
+
 		return
 	}
+
 	var back, blank, details, causes []string
 	waiting := map[string][]string{}
 	for _, r := range d.Replicas {
@@ -238,29 +269,37 @@ func (d *Document) advice(in Input) {
 			blank = append(blank, r.Name)
 			continue
 		}
+
 		if r.Ready && r.Role != "?" && r.Role != "(primary)" {
 			continue
 		}
+
 		if r.Role == "(primary)" {
 			back = append([]string{r.Name}, back...)
 		} else {
 			back = append(back, r.Name)
 		}
+
 		if r.Waiting != "" && !slices.Contains(causes, r.Waiting) {
 			causes = append(causes, r.Waiting)
 		}
+
 		waiting[r.Waiting] = append(waiting[r.Waiting], r.Name)
 	}
+
 	for _, c := range causes {
 		details = append(details, humanize.Names(waiting[c])+": "+c)
 	}
+
 	if len(back) > 0 {
 		add("Bring "+strings.Join(back, " or ")+" back. No data is lost.", details)
 	}
+
 	if len(blank) > 0 {
 		add("Bring back the old data volume of "+strings.Join(blank, " or ")+", if it was replaced. No data is lost.",
 			[]string{"The present volume lacks the availability group, but may have databases: keep it."})
 	}
+
 	if d.BlockedReason == ag.ReasonCommitPending || d.BlockedReason == ag.ReasonCommitsWait {
 		// The primary runs and has every commit: forcing another replica would lose data for nothing.
 		if len(back)+len(blank) == 0 &&
@@ -270,35 +309,44 @@ func (d *Document) advice(in Input) {
 				port), nil,
 				in.Self.Kubectl("get networkpolicies -n %s", d.Namespace))
 		}
+
 		return
 	}
+
 	if d.BlockedReason == ag.ReasonPromotionRefused {
 		add("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
 			nil, in.Self.Command("logs", in.Group.Name))
+
 		if d.offered() == nil {
 			return // the running operation would refuse a forced failover
 		}
 	}
+
 	best := d.offered()
 	// without a Lease, only the failover that the block names is accepted
 	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost {
 		best = d.leastLoss()
 	}
+
 	if best == nil {
 		if d.noneForcible() {
 			add("If no replica can come back, recover a new group from the backups or from a remaining copy. "+
 				"Data can be lost.", nil, advice.Explain(ag.ReasonNoSafeCandidate))
 		}
+
 		return
 	}
+
 	lag := "unknown"
 	if best.Lag != nil {
 		lag = humanize.Seconds(*best.Lag)
 	}
+
 	var cost []string
 	if d.BlockedReason == ag.ReasonAbandonedHistory && best.Refusal != "" {
 		cost = []string{best.Name + ": " + best.Refusal}
 	}
+
 	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").",
 		cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }
@@ -321,6 +369,7 @@ func (d *Document) offered() *ReplicaRow {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -333,9 +382,11 @@ func (d *Document) leastLoss() *ReplicaRow {
 		if r.ForceRefusal != "" || r.Refusal == "" || r.Role == "(primary)" || r.Mode == "config" || r.Fenced {
 			continue
 		}
+
 		if best == nil || (best.Mode == "async" && r.Mode == "sync") {
 			best = r
 		}
 	}
+
 	return best
 }

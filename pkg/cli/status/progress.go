@@ -13,6 +13,7 @@ func (d *Document) progress(in Input) {
 	if d.byServers(in) {
 		return
 	}
+
 	st := &in.Group.Status
 	d.Elected, d.Waiting = st.Elected, waitOf(in, st.Waiting)
 	for _, f := range st.Findings {
@@ -30,12 +31,14 @@ func waitOf(in Input, w *v1alpha1.WaitStatus) *Waiting {
 	if w == nil {
 		return nil
 	}
+
 	out := &Waiting{For: w.For}
 	if w.Until != nil {
 		left := max(0, w.Until.Sub(in.Now).Seconds())
 		out.Until = humanize.Instant(w.Until.Time)
 		out.LeftSeconds = &left
 	}
+
 	return out
 }
 
@@ -45,5 +48,6 @@ func ruleOf(text string) (rule, message string) {
 	if reasons.Code(string(r)) == "" {
 		return "", text
 	}
+
 	return string(r), message
 }

@@ -11,6 +11,7 @@ func (c *Collector) Exists(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
 	_, _, err := c.Resource(ctx, name)
+
 	return err
 }
 
@@ -19,6 +20,7 @@ func (c *Collector) Listable(ctx context.Context, all bool) error {
 	brief := *c
 	brief.Client = firstOnly{c.Client}
 	_, err := brief.List(ctx, all)
+
 	return err
 }
 

@@ -19,9 +19,11 @@ func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 			Rebuilds: []ag.Rebuild{{Database: "a", Bytes: 1, TotalBytes: 4}, {Database: "b", Failure: "no backups"}},
 		},
 	}})
+
 	if len(d.Seeding) != 1 || len(d.Seeding[0].Databases) != 2 {
 		t.Fatalf("%+v", d.Seeding)
 	}
+
 	a := d.Seeding[0].Databases[0]
 	b := d.Seeding[0].Databases[1]
 	if share, _ := a.Share(); share != 0.25 || !a.FromStore || b.State != "waiting" || b.StoreFailure != "no backups" {

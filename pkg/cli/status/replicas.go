@@ -17,9 +17,11 @@ func (d *Document) replicas(in Input) {
 	for _, r := range g.Status.ReplicaStatuses {
 		seen[r.Name] = r
 	}
+
 	p := primaryReport(in.Reports)
 	for i, spec := range g.Replicas() {
 		name := g.ReplicaName(i)
+
 		row := ReplicaRow{
 			Name:        name,
 			DisplayName: spec.Name,
@@ -32,23 +34,31 @@ func (d *Document) replicas(in Input) {
 		if ok {
 			row.fromResource(in, d, r)
 		}
+
 		row.fromPod(in, d.byServers(in))
 		row.fromReport(in, p, d.Primary == "")
+
 		if ok && !d.byServers(in) {
 			row.IfPromoted = d.promoted(row, r, spec)
 		}
+
 		if d.byServers(in) {
 			row.unattended(in, p)
 		}
+
 		row.age(in)
+
 		if row.Ready {
 			d.ReadyReplicas++
 		}
+
 		if row.IfPromoted == ag.IfPromotedNoLoss {
 			d.SafeTargets++
 		}
+
 		d.Replicas = append(d.Replicas, row)
 	}
+
 	d.sequences(in)
 }
 
@@ -58,14 +68,17 @@ func (d *Document) sequences(in Input) {
 	for _, r := range in.Group.Status.ReplicaStatuses {
 		numbers[r.Name] = r.SequenceNumber
 	}
+
 	for name, r := range in.Reports {
 		if r.Sequence > 0 {
 			numbers[name] = r.Sequence
 		}
 	}
+
 	for _, n := range numbers {
 		d.Sequence = max(d.Sequence, n)
 	}
+
 	for _, n := range numbers {
 		if d.Sequence > 0 && n == d.Sequence {
 			d.SequenceAgree++
@@ -81,6 +94,7 @@ func modeWord(m v1alpha1.AvailabilityMode) string {
 		return "config"
 	case v1alpha1.SynchronousCommit:
 	}
+
 	return "sync"
 }
 
@@ -97,6 +111,7 @@ func roleWord(role, name, lastPrimary string) string {
 	case role == "":
 		return "?"
 	}
+
 	return role
 }
 
@@ -105,6 +120,7 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaSta
 	if d.Operation != nil && d.Operation.From != "" {
 		last = d.Operation.From
 	}
+
 	row.Role = roleWord(r.Role, r.Name, last)
 	row.State = r.State
 	row.Ready = r.Ready
@@ -126,15 +142,19 @@ func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
 			row.FencedSince = humanize.Instant(f.Since.Time)
 		}
 	}
+
 	list, err := v1alpha1.ParseFenced(in.Group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
 	}
+
 	for _, f := range list {
 		if f.Replica != row.Name {
 			continue
 		}
+
 		row.Fenced = true
+
 		row.FencedBy = f.By
 		row.FenceReason = f.Reason
 		if f.Since != nil {
@@ -148,11 +168,13 @@ func (row *ReplicaRow) fromPod(in Input, live bool) {
 	if !ok {
 		return
 	}
+
 	row.Since = humanize.Instant(pod.Created)
 	row.Waiting = pod.Waiting
 	if row.Node == "" {
 		row.Node = pod.Node
 	}
+
 	if live {
 		row.Ready = pod.Ready
 	}
@@ -165,18 +187,22 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 	if answered && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
 		row.Role = roleWord(string(own.Role), row.Name, "")
 	}
+
 	if answered {
 		row.Endpoint = own.Endpoint
 		row.CertificateExpiry = own.CertificateExpiry
 	}
+
 	row.idle = headless && p == nil && answered
 	if row.Mode == "config" || row.Role == "PRIMARY" {
 		return
 	}
+
 	view := p
 	if p == nil {
 		view = &own
 	}
+
 	if copies := view.CopiesOf(row.Name); len(copies) > 0 {
 		row.MeasuredAgo = view.MeasuredAgoSeconds
 		row.RedoQueue = sum(copies, func(c managerapi.Copy) *int64 { return c.RedoQueue })
@@ -187,6 +213,7 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 			}
 		}
 	}
+
 	if row.RedoQueue == nil && answered && p != nil {
 		// The primary reports no redo queue for a disconnected replica, so the replica's own value is used.
 		row.RedoQueue = sum(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
@@ -198,14 +225,17 @@ func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 	if len(copies) == 0 {
 		return nil
 	}
+
 	var total int64
 	for _, c := range copies {
 		v := of(c)
 		if v == nil {
 			return nil
 		}
+
 		total += *v
 	}
+
 	return &total
 }
 
@@ -221,6 +251,7 @@ func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alp
 		case d.Lease != nil && slices.Contains(d.Lease.Unfenced, row.Name):
 			return "fencing"
 		}
+
 		return "fenced"
 	case row.Fenced:
 		return ag.IfPromotedNever
@@ -233,6 +264,7 @@ func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alp
 	case row.Lag != nil && *row.Lag > 0:
 		return ag.IfPromotedLoses + "~" + humanize.Seconds(*row.Lag)
 	}
+
 	return ag.IfPromotedMayLose
 }
 
@@ -241,6 +273,7 @@ func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
 	row.IfPromoted = "?"
 	row.Refusal = ""
 	row.ForceRefusal = ""
+
 	row.Message = ""
 	own, answered := in.Reports[row.Name]
 	switch {
@@ -269,6 +302,7 @@ func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
 	default:
 		row.State = strings.ToLower(string(own.Role))
 	}
+
 	if row.Mode == "config" || row.Role == "PRIMARY" {
 		row.IfPromoted = "-"
 	}
@@ -285,9 +319,11 @@ func worstSync(copies []managerapi.Copy) string {
 			worst = i
 		}
 	}
+
 	if worst < 0 {
 		return ""
 	}
+
 	return string(order[worst])
 }
 

@@ -15,6 +15,7 @@ func (d *Document) led(in Input) {
 	if !in.LeadsKnown {
 		return
 	}
+
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
 	if (!d.Writable && !d.primaryUp) ||
 		d.Primary == "" ||
@@ -22,16 +23,19 @@ func (d *Document) led(in Input) {
 		slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return
 	}
+
 	where := "has no endpoints"
 	if len(in.WritesLeadTo) > 0 {
 		where = "routes to " + strings.Join(in.WritesLeadTo, ", ")
 	}
+
 	text := fmt.Sprintf("Service %s %s, but the primary is %s", in.Group.ListenerName(), where, d.Primary)
 	d.Writable = false
 	d.WritesKnown = true
 	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl(
 		"get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName(),
 	))
+
 	if d.Phase == string(v1alpha1.PhaseHealthy) || d.Phase == string(v1alpha1.PhaseDegraded) {
 		d.Phase = string(v1alpha1.PhaseDegraded)
 		d.Reason = text

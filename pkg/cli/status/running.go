@@ -21,5 +21,6 @@ func runningOn(o server.Object, databases []v1alpha1.SQLServerDatabase, reports 
 	for pod := range reports {
 		f.Backups[pod], f.Uploading[pod] = reports[pod].Backups, reports[pod].Uploading
 	}
+
 	return running.Now(f)
 }

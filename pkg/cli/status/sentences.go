@@ -16,10 +16,12 @@ func (d *Document) AutomaticText(wide bool) string {
 	if k == nil {
 		return auto
 	}
+
 	noun := "secondaries"
 	if *k == 1 {
 		noun = "secondary"
 	}
+
 	switch {
 	case *k == 0:
 		return auto + " · commits do not wait for a secondary"
@@ -28,6 +30,7 @@ func (d *Document) AutomaticText(wide bool) string {
 	case wide:
 		return fmt.Sprintf("%s · every commit waits for %d in-sync %s", auto, *k, noun)
 	}
+
 	return fmt.Sprintf("%s · commits wait for %d in-sync %s", auto, *k, noun)
 }
 
@@ -38,6 +41,7 @@ func (d *Document) Readers() (names []string) {
 			names = append(names, r.Name)
 		}
 	}
+
 	return names
 }
 
@@ -51,6 +55,7 @@ func (o *Operation) Title() string {
 	case "":
 		return "Operation"
 	}
+
 	return strings.ToUpper(o.Kind[:1]) + o.Kind[1:]
 }
 
@@ -62,6 +67,7 @@ func (w Waiting) Text() string {
 	case *w.LeftSeconds < 1:
 		return "for " + w.For + ", less than 1s left"
 	}
+
 	return "for " + w.For + ", " + humanize.Seconds(int64(*w.LeftSeconds)) + " left"
 }
 
@@ -70,6 +76,7 @@ func (f Finding) Text() string {
 	if f.Rule == "" {
 		return f.Message
 	}
+
 	return f.Rule + ": " + f.Message
 }
 
@@ -79,6 +86,7 @@ func (r Refusal) Text() string {
 	if r.Rule != "" && !strings.HasPrefix(message, r.Rule) {
 		return r.Rule + ": " + message
 	}
+
 	return message
 }
 
@@ -90,5 +98,6 @@ func (x SeedingStatus) Share() (share float64, known bool) {
 	case x.Transferred != nil && x.Size != nil && *x.Size > 0:
 		return min(1, float64(*x.Transferred)/float64(*x.Size)), true
 	}
+
 	return 0, x.State != "copying"
 }

@@ -43,13 +43,16 @@ func (d *Document) doubt(in Input) {
 	if in.unattended() || st.Phase == "" {
 		return
 	}
+
 	x := in.silentOperator()
 	if x == nil && d.Operation == nil && d.Writable && st.PrimaryReplica != "" {
 		x = in.silentPrimary(st.PrimaryReplica)
 	}
+
 	if x == nil {
 		return
 	}
+
 	x.LastPhase = d.Phase
 	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.verdict()
 	_, answered := in.Reports[st.PrimaryReplica]
@@ -61,6 +64,7 @@ func (in Input) silentOperator() *Doubt {
 	if in.Operator == nil {
 		return nil
 	}
+
 	return silentFor(in.Operator.Leader)
 }
 
@@ -68,6 +72,7 @@ func silentFor(l cluster.LeaderLease) *Doubt {
 	if !l.Silent() {
 		return nil
 	}
+
 	return &Doubt{Message: "no heartbeat from the operator for " + humanize.Age(l.Age), SilentSeconds: inSeconds(l.Age)}
 }
 
@@ -83,11 +88,13 @@ func inSeconds(d time.Duration) *float64 {
 func (in Input) silentPrimary(primary string) *Doubt {
 	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
 	r, answered := in.Reports[primary]
+
 	silent := time.Duration(0)
 	known := false
 	if in.Lease != nil && in.Lease.Authority.Holder.Replica == primary {
 		silent, known = in.Lease.Silent, in.Lease.SilentKnown
 	}
+
 	switch {
 	case answered && r.Problem == "" && r.Role == ag.RolePrimary:
 		return nil
@@ -105,6 +112,7 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	case !known && !answered && len(in.Reports) > 0:
 		return &Doubt{Message: primary + " does not respond, but others do"}
 	}
+
 	return nil
 }
 
@@ -114,9 +122,11 @@ func contradiction(primary string, r managerapi.Report, all map[string]managerap
 	if r.Role == ag.RoleNone {
 		text = primary + " reports that it is not in the group"
 	}
+
 	if p := primaryReport(all); p != nil && p.Replica != primary {
 		text += "; " + p.Replica + " reports PRIMARY"
 	}
+
 	return text
 }
 
@@ -124,6 +134,7 @@ func contradiction(primary string, r managerapi.Report, all map[string]managerap
 func (d *Document) asServersSay(in Input) {
 	p := primaryReport(in.Reports)
 	d.unconfirmed(in)
+
 	d.WritesDownSeconds = nil
 	switch {
 	case p == nil:
@@ -144,10 +155,12 @@ func (d *Document) outdated(in Input) {
 	if x == nil {
 		return
 	}
+
 	fix := []string{in.Self.Command("status", in.Group.Name, "-w")}
 	if s := in.silentOperator(); s != nil {
 		fix = append(fix, in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
+
 	d.add(ReasonOutdated, x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
 }
 
@@ -158,12 +171,15 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 		(d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
 		return
 	}
+
 	pod := d.Name + "-0"
+
 	r, answered := in.Reports[pod]
 	var x *Doubt
 	if in.Operator != nil {
 		x = silentFor(in.Operator.Leader)
 	}
+
 	if x == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
 		f, there := in.Pods[pod]
 		switch {
@@ -175,14 +191,17 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 			x = &Doubt{Message: pod + " is not ready and does not respond"}
 		}
 	}
+
 	if x == nil {
 		return
 	}
+
 	x.LastPhase = d.Phase
 	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.verdict()
 	if in.Reports != nil { // List does not ask the managers
 		d.Writable = answered && r.Problem == "" && len(r.Unusable) == 0
 	}
+
 	d.add(ReasonOutdated, x.Message+"; the last reported state ("+x.LastPhase+") may be out of date",
 		in.Self.Command("status", d.Name, "-w"))
 }

@@ -17,14 +17,17 @@ func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	if err != nil || r.Standby == nil {
 		return text
 	}
+
 	age := max(now.Sub(at), 0)
 	if r.Lacking() > 0 {
 		return text + ", " + humanize.Age(age) + " behind, lacks " + humanize.Count(r.Lacking(), "database")
 	}
+
 	if r.Reason == v1alpha1.ReasonStandby &&
 		age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
 		return text + ", has all backups; the newest is " + humanize.Age(age) + " old"
 	}
+
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
@@ -40,6 +43,7 @@ func standbyVerdict(
 	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || r == nil {
 		return
 	}
+
 	*reason, *level, *exitCode = StandbyText(r, now), LevelWarn, 8
 	if r.Reason == v1alpha1.ReasonStandby && r.Lacking() == 0 {
 		*level, *exitCode = LevelOK, 0
@@ -54,11 +58,13 @@ func lateSessions(pods []string, reports map[string]managerapi.Report) (texts []
 				"on "+pod+", "+c.Late+", after the last backups; the standby may lack what it has committed")
 		}
 	}
+
 	return texts
 }
 
 func (d *Document) standby(in Input) {
 	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
+
 	for _, text := range lateSessions(in.Group.ReplicaNames(), in.Reports) {
 		d.add(v1alpha1.ReasonClosedForCutover, text)
 	}
@@ -66,6 +72,7 @@ func (d *Document) standby(in Input) {
 
 func (d *InstanceDocument) standby(in InstanceInput) {
 	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
+
 	for _, text := range lateSessions([]string{in.Instance.ReplicaName()}, in.Reports) {
 		d.add(v1alpha1.ReasonClosedForCutover, text)
 	}

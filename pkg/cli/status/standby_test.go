@@ -9,6 +9,7 @@ import (
 
 func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 	t.Parallel()
+
 	at := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
 		reason string
@@ -46,6 +47,7 @@ func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 	}
 	r.Archive = "prod"
 	text := ""
+
 	level := LevelOK
 	code := 0
 	if standbyVerdict(

@@ -34,10 +34,12 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 	if i < 0 {
 		return nil
 	}
+
 	var nodes corev1.NodeList
 	if err := c.Client.List(ctx, &nodes); err != nil {
 		return &Taints{}
 	}
+
 	return Untolerated(nodes.Items, pods[i].Spec.Tolerations)
 }
 
@@ -53,23 +55,29 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 				taints = append(taints, x.ToString())
 			}
 		}
+
 		if len(taints) == 0 {
 			continue
 		}
+
 		key := humanize.Names(taints)
 		if names[key] == nil {
 			order = append(order, key)
 		}
+
 		names[key] = append(names[key], n.Name)
 	}
+
 	out := []string{}
 	for _, key := range order {
 		has := "has"
 		if len(names[key]) > 1 {
 			has = "have"
 		}
+
 		out = append(out, fmt.Sprintf("%s %s %s", humanize.Names(names[key]), has, key))
 	}
+
 	return &Taints{Read: true, Kept: out}
 }
 
@@ -81,6 +89,7 @@ func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 	case t.Operator == corev1.TolerationOpExists:
 		return true
 	}
+
 	return (t.Operator == "" || t.Operator == corev1.TolerationOpEqual) && t.Value == x.Value
 }
 
@@ -94,5 +103,6 @@ func (x *Taints) say(self cmdline.Program, text string, fix []string) (string, [
 	case len(x.Kept) > 0:
 		text += ". Taints: " + strings.Join(x.Kept, "; ")
 	}
+
 	return text, fix
 }

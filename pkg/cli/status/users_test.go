@@ -23,6 +23,7 @@ func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	i.Status.Conditions = c
 	ofInstance := &InstanceDocument{}
 	ofInstance.problemsOf(InstanceInput{Instance: i})
+
 	for _, problems := range [][]Problem{Build(Input{Group: g}).Problems, ofInstance.Problems} {
 		if !slices.ContainsFunc(problems, func(p Problem) bool {
 			return p.Message == "user web" && p.Code == "MSSQL3043"

@@ -37,6 +37,7 @@ func (v Verdict) Text() string {
 	case v.reasonLast:
 		return strings.Join(slices.Concat(v.parts, []string{v.Reason}), " · ")
 	}
+
 	return strings.Join(slices.Concat([]string{v.Reason}, v.parts), " · ")
 }
 
@@ -77,12 +78,15 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 	default:
 		v.Reason = verdictReason(d.Reason, d.Doubt, wide)
 		v.add("%s", d.WritesText(wide))
+
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseDegraded {
 			v.add("%s", d.targets(wide))
 		}
 	}
+
 	v.risks(d.Volumes, d.FullVolume, d.unavailable, d.Backups)
 	v.mark(d.Level, d.Problems, wide)
+
 	return v
 }
 
@@ -102,11 +106,14 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 	case d.Writable:
 		v.parts[0] = "writes OK"
 	}
+
 	if d.FullVolume != "" {
 		v.parts[0] = WritesMayFail(d.FullVolume)
 	}
+
 	v.risks(d.Volumes, d.FullVolume, d.unavailable, d.Backups)
 	v.mark(d.Level, d.Problems, wide)
+
 	return v
 }
 
@@ -123,6 +130,7 @@ func (l Level) shown(problems bool) Level {
 	if l == LevelOK && problems {
 		return LevelWarn
 	}
+
 	return l
 }
 
@@ -130,6 +138,7 @@ func verdictReason(reason string, doubt *Doubt, wide bool) string {
 	if doubt != nil && !wide {
 		return doubt.Message
 	}
+
 	return FirstSentence(reason)
 }
 
@@ -137,6 +146,7 @@ func verdictReason(reason string, doubt *Doubt, wide bool) string {
 func FirstSentence(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
 	line, _, _ = strings.Cut(line, ". ")
+
 	return line
 }
 
@@ -146,11 +156,13 @@ func (v *Verdict) risks(volumes []Volume, full, unavailable string, b Backups) {
 	if unavailable != "" {
 		v.add("%s", unavailable)
 	}
+
 	if len(volumes) > 0 && full == "" {
 		if x := slices.MaxFunc(volumes, ByUse); x.UsedPercent >= AlmostFull {
 			v.add("%s volume %d%% full", x.Name, x.UsedPercent)
 		}
 	}
+
 	if b.State == BackupsFailing {
 		v.add("backups failing")
 	}
@@ -166,6 +178,7 @@ func (d *Document) targets(wide bool) string {
 	case d.SafeTargets == 1:
 		return "1 safe target"
 	}
+
 	return fmt.Sprintf("%d safe targets", d.SafeTargets)
 }
 
@@ -175,10 +188,13 @@ func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
 		v.Reason = FirstSentence(d.Reason)
 		return
 	}
+
 	v.add("%s -> %s", cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
+
 	if op.Started == nil {
 		return
 	}
+
 	run := humanize.Age(now.Sub(*op.Started))
 	// A promotion is awaited beyond the deadline while SQL Server works on it, and no deadline limits the
 	// recovery after it.
@@ -190,8 +206,10 @@ func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
 		if now.After(*op.Deadline) {
 			relation = ", past its limit of "
 		}
+
 		run += relation + humanize.Age(op.Deadline.Sub(*op.Started))
 	}
+
 	v.add("%s", run)
 }
 
@@ -204,6 +222,7 @@ func (d *Document) blockedText(wide bool) string {
 	case !wide:
 		return e.Name
 	}
+
 	return strings.ToLower(e.Title[:1]) + e.Title[1:]
 }
 
@@ -227,5 +246,6 @@ func (d *Document) WritesText(wide bool) string {
 	case !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.Role != "?" }):
 		return "no server responds"
 	}
+
 	return "writes down"
 }

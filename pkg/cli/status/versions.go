@@ -21,6 +21,7 @@ func (v OtherVersion) String() string {
 	if v.Unreadable {
 		return v.Replica + " runs " + v.Version + " (not readable until the primary is upgraded)"
 	}
+
 	return v.Replica + " runs " + v.Version
 }
 
@@ -44,6 +45,7 @@ func (d *Document) versions(in Input) {
 			d.OtherVersions = append(d.OtherVersions, v)
 		}
 	}
+
 	d.OldLevels = oldLevels(in.Reports[s.PrimaryReplica])
 }
 
@@ -51,5 +53,6 @@ func oldLevels(r managerapi.Report) []ag.DatabaseLevel {
 	if r.Product == nil {
 		return nil
 	}
+
 	return r.Product.OldLevels
 }

@@ -35,6 +35,7 @@ func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) [
 				if u.Kind != string(wanted.Kind) {
 					continue
 				}
+
 				v := Volume{
 					Replica:        replica,
 					Name:           u.Kind,
@@ -45,13 +46,16 @@ func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) [
 				if left, known := u.FullIn(); known {
 					v.FullInSeconds = inSeconds(left)
 				}
+
 				if wanted.MaxSize != nil {
 					v.MaxSize = wanted.MaxSize.String()
 				}
+
 				all = append(all, v)
 			}
 		}
 	}
+
 	return all
 }
 
@@ -61,6 +65,7 @@ func stillVolumes(all []Volume) []Volume {
 	for _, v := range all {
 		out = append(out, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / 5})
 	}
+
 	return out
 }
 

@@ -13,21 +13,26 @@ import (
 // because a server reports the role PRIMARY even while no commit succeeds.
 func (d *Document) writes(in Input) {
 	st := &in.Group.Status
+
 	c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionAvailable)
 	if c == nil {
 		return
 	}
+
 	d.Writable = c.Status == metav1.ConditionTrue
 	if c.Status == metav1.ConditionUnknown {
 		d.unconfirmed(in)
 	}
+
 	if d.Writable || !d.WritesKnown || !st.InitializationComplete {
 		return
 	}
+
 	since := c.LastTransitionTime.Time // an earlier operator records no outages
 	if o := st.OngoingOutage(); o != nil {
 		since = o.StartedAt.Time
 	}
+
 	down := max(0, in.Now.Sub(since).Seconds())
 	d.WritesDownSeconds = &down
 }
@@ -54,6 +59,7 @@ func commitFacts(p *managerapi.Report) ag.CommitFacts {
 	if p.RequiredToCommit != nil {
 		f.Required = int(*p.RequiredToCommit)
 	}
+
 	for _, db := range own {
 		synchronized := 0
 		for _, c := range p.Copies {
@@ -63,7 +69,9 @@ func commitFacts(p *managerapi.Report) ag.CommitFacts {
 				synchronized++
 			}
 		}
+
 		f.Synchronized = min(f.Synchronized, synchronized)
 	}
+
 	return f
 }

@@ -20,9 +20,11 @@ func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	if yes {
 		return nil
 	}
+
 	if !s.CanPrompt() {
 		return notAsked(repeat)
 	}
+
 	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
@@ -33,12 +35,15 @@ func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repea
 	if given != "" && given != word {
 		return exit.Errorf(exit.NotConfirmed, "use "+repeat, "--confirm is %q, it must be %q", given, word)
 	}
+
 	if yes && given == word {
 		return nil
 	}
+
 	if !s.CanPrompt() {
 		return notAsked(repeat)
 	}
+
 	return ask(s, question, word)
 }
 
@@ -53,12 +58,14 @@ func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
 	if errors.Is(err, ErrInterrupted) {
 		fmt.Fprintln(s.ErrOut)
 	}
+
 	answer = strings.TrimSpace(answer)
 	for _, a := range accepted {
 		if answer == a {
 			return nil
 		}
 	}
+
 	return exit.Errorf(exit.NotConfirmed, "", "not confirmed; nothing was changed")
 }
 
@@ -80,6 +87,7 @@ func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)
 		text, err := read()
 		answer <- typed{text: text, err: err}
 	}()
+
 	select {
 	case a := <-answer:
 		return a.text, a.err

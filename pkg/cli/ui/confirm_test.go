@@ -13,6 +13,7 @@ import (
 
 func TestOnlyAYesIsAYes(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		yes, tty bool
 		typed    string
@@ -34,11 +35,13 @@ func TestOnlyAYesIsAYes(t *testing.T) {
 		s, _, out, errOut := iostreams.Test()
 		s.In = strings.NewReader(c.typed)
 		s.StdinTTY = c.tty
+
 		s.StderrTTY = c.tty
 		err := ConfirmYesNo(s, c.yes, "--yes")
 		if (err == nil) != c.ok || (err != nil && exit.Of(err) != exit.NotConfirmed) {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if asked := strings.Contains(errOut.String(), "[y/N]"); asked != c.asked || out.Len() > 0 {
 			t.Errorf("%s: asked %v, standard output %q", name, asked, out)
 		}
@@ -47,6 +50,7 @@ func TestOnlyAYesIsAYes(t *testing.T) {
 
 func TestAWordMustBeTypedAsItIs(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		yes, tty     bool
 		given, typed string
@@ -65,6 +69,7 @@ func TestAWordMustBeTypedAsItIs(t *testing.T) {
 		s, _, _, _ := iostreams.Test()
 		s.In = strings.NewReader(c.typed)
 		s.StdinTTY = c.tty
+
 		s.StderrTTY = c.tty
 		err := ConfirmTyped(s, c.yes, c.given, "sales", "Type sales: ", "--yes --confirm=sales")
 		if (err == nil) != c.ok || (err != nil && exit.Of(err) != exit.NotConfirmed) {
@@ -82,10 +87,12 @@ func (p presses) Write(b []byte) (int, error) {
 		if err == nil {
 			err = self.Signal(os.Interrupt)
 		}
+
 		if err != nil {
 			p.t.Error(err)
 		}
 	}
+
 	return len(b), nil
 }
 
@@ -93,11 +100,13 @@ func TestCtrlCEndsAQuestion(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a process cannot send itself Ctrl-C")
 	}
+
 	in, typed := io.Pipe()
 	defer func() { _ = typed.Close() }()
 	s, _, _, _ := iostreams.Test()
 	s.In = in
 	s.ErrOut = presses{t}
+
 	s.StdinTTY = true
 	s.StderrTTY = true
 	if err := ConfirmYesNo(s, false, "--yes"); exit.Of(err) != exit.NotConfirmed {

@@ -29,6 +29,7 @@ func NewOutput(texts ...string) *Output {
 	p := genericclioptions.NewPrintFlags("")
 	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
 	p.JSONYamlPrintFlags.ShowManagedFields = true
+
 	return &Output{print: p, texts: texts}
 }
 
@@ -39,14 +40,17 @@ func (f *Output) AddTo(cmd *cobra.Command) {
 	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "",
 		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
 	allow := true
+
 	f.print.TemplatePrinterFlags.AllowMissingKeys = &allow
 	words := []cobra.Completion{}
 	for _, w := range f.Formats() {
 		if strings.HasSuffix(w, "=…") {
 			w = strings.TrimSuffix(w, "…")
 		}
+
 		words = append(words, w)
 	}
+
 	_ = cmd.RegisterFlagCompletionFunc("output",
 		cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
 }
@@ -73,12 +77,15 @@ func (f *Output) Validate() error {
 	if f.Text() || f.JSONOrYAML() || f.Format() == "name" {
 		return nil
 	}
+
 	if _, err := f.print.ToPrinter(); err != nil {
 		if genericclioptions.IsNoCompatiblePrinterError(err) {
 			err = fmt.Errorf("unknown output format %q", f.Format())
 		}
+
 		return exit.With(exit.Usage, "use one of: "+strings.Join(f.Formats(), ", "), err)
 	}
+
 	return nil
 }
 
@@ -94,43 +101,56 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 				return err
 			}
 		}
+
 		return nil
 	case "json":
 		enc := json.NewEncoder(w)
 		enc.SetEscapeHTML(false)
+
 		if !compact {
 			enc.SetIndent("", "  ")
 		}
+
 		return enc.Encode(doc)
 	case "yaml":
 		text, err := yaml.Marshal(doc)
 		if err != nil {
 			return fmt.Errorf("write the document: %w", err)
 		}
+
 		if compact {
 			text = append([]byte("---\n"), text...)
 		}
+
 		_, err = w.Write(text)
+
 		return err
 	}
+
 	p, err := f.print.ToPrinter()
 	if err != nil {
 		return f.Validate()
 	}
+
 	text, err := json.Marshal(doc)
 	if err != nil {
 		return fmt.Errorf("write the document: %w", err)
 	}
+
 	var o unstructured.Unstructured
 	if err := json.Unmarshal(text, &o.Object); err != nil {
 		return fmt.Errorf("write the document: %w", err)
 	}
+
 	if o.GetKind() == "" {
 		return errors.New("write the document: it has no kind")
 	}
+
 	if err := p.PrintObj(&o, w); err != nil {
 		return exit.With(exit.Usage, "the keys are those of -o json", err)
 	}
+
 	_, err = fmt.Fprintln(w)
+
 	return err
 }

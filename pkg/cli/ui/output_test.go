@@ -20,6 +20,7 @@ type doc struct {
 
 func TestFormats_AreThoseOfKubectl(t *testing.T) {
 	t.Parallel()
+
 	d := doc{APIVersion: cmdline.APIVersion, Kind: "Test", Name: "a<b", Errors: []string{}}
 	for format, want := range map[string]string{
 		"json":                      "{\"apiVersion\":\"cli.kubectl-mssql.io/v1\",\"kind\":\"Test\",\"name\":\"a<b\",\"errors\":[]}\n",
@@ -35,13 +36,16 @@ func TestFormats_AreThoseOfKubectl(t *testing.T) {
 			f := NewOutput("wide")
 			f.AddTo(&cobra.Command{})
 			f.Set(format)
+
 			if err := f.Validate(); err != nil {
 				t.Fatal(err)
 			}
+
 			var out bytes.Buffer
 			if err := f.Write(&out, d, true, "test/a"); err != nil {
 				t.Fatal(err)
 			}
+
 			if out.String() != want {
 				t.Errorf("got %q, want %q", out.String(), want)
 			}
@@ -51,10 +55,12 @@ func TestFormats_AreThoseOfKubectl(t *testing.T) {
 
 func TestAnUnknownFormatIsAUsageError(t *testing.T) {
 	t.Parallel()
+
 	for _, format := range []string{"xml", "Wide", "jsonpath={", "jsonpath="} {
 		f := NewOutput("wide")
 		f.AddTo(&cobra.Command{})
 		f.Set(format)
+
 		err := f.Validate()
 		var e *exit.Error
 		if !errors.As(err, &e) || e.Code != exit.Usage || e.Hint == "" {

@@ -19,23 +19,29 @@ func Password(s *iostreams.IOStreams, login, variable string) (string, error) {
 		return "", exit.Errorf(exit.Usage, "set "+variable, "no password for login %s, and no terminal to ask on",
 			login)
 	}
+
 	fd := int(os.Stdin.Fd())
+
 	shown, err := term.GetState(fd)
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
+
 	typed, err := Prompt(s, fmt.Sprintf("Password of %s: ", login), func() (string, error) {
 		b, err := term.ReadPassword(fd)
 		return string(b), err
 	})
 	fmt.Fprintln(s.ErrOut)
+
 	if errors.Is(err, ErrInterrupted) {
 		_ = term.Restore(fd, shown) // else the shell would not show what is typed
 		return "", exit.Errorf(exit.Interrupted, "", "interrupted; nothing was sent")
 	}
+
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
+
 	return typed, nil
 }
 

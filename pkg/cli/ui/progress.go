@@ -43,22 +43,28 @@ func (r *Progress) Step(format string, args ...any) {
 	text := iostreams.EscapeText(fmt.Sprintf(format, args...))
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.quiet || text == r.last {
 		return
 	}
+
 	r.last = text
 	if !r.streams.StderrTTY {
 		r.print(iostreams.MarkRunning, iostreams.StyleNone, text)
 		return
 	}
+
 	r.now.Store(&step{text: text, since: r.clock.Now()})
+
 	if r.spin != nil {
 		return
 	}
+
 	set := spinner.CharSets[14]
 	if r.streams.ASCII {
 		set = spinner.CharSets[9]
 	}
+
 	r.spin = spinner.New(set, 120*time.Millisecond, r.screen())
 	r.spin.PreUpdate = func(s *spinner.Spinner) {
 		if now := r.now.Load(); now != nil {
@@ -76,6 +82,7 @@ func (r *Progress) screen() spinner.Option {
 	if f, ok := w.(*os.File); ok {
 		return spinner.WithWriterFile(f)
 	}
+
 	return spinner.WithWriter(w)
 }
 
@@ -84,6 +91,7 @@ func elapsed(d time.Duration) string {
 	if d < 2*time.Second {
 		return ""
 	}
+
 	return "  " + humanize.Age(d.Truncate(time.Second))
 }
 
@@ -114,6 +122,7 @@ func (r *Progress) stopLocked() {
 		r.spin.Stop()
 		r.spin = nil
 	}
+
 	r.last = ""
 }
 
@@ -121,9 +130,11 @@ func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, arg
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stopLocked()
+
 	if r.quiet && m == iostreams.MarkOK {
 		return
 	}
+
 	r.print(m, st, iostreams.EscapeText(fmt.Sprintf(format, args...)))
 }
 
@@ -133,6 +144,7 @@ func (r *Progress) print(m iostreams.Mark, st iostreams.Style, text string) {
 	if !r.streams.StderrTTY {
 		stamp = humanize.RFC3339(r.clock.Now()) + " "
 	}
+
 	fmt.Fprintf(
 		r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), st, r.streams.Mark(m)), text,
 	)

@@ -24,6 +24,7 @@ func TestInALogEveryChangeIsOneLineWithItsTime(t *testing.T) {
 	r.Warn("careful")
 	r.Fail("broken")
 	r.Stop()
+
 	want := "2026-01-02T03:04:05Z > waiting for a\n2026-01-02T03:04:07Z > waiting for b\n" +
 		"2026-01-02T03:04:07Z [ok] done\n2026-01-02T03:04:07Z [!!] careful\n2026-01-02T03:04:07Z [XX] broken\n"
 	if errOut.String() != want || out.Len() > 0 {
@@ -39,6 +40,7 @@ func TestQuietTellsOnlyWhatNeedsAttention(t *testing.T) {
 	r.Done("b")
 	r.Warn("c")
 	r.Fail("d")
+
 	if got := errOut.String(); strings.Contains(got, "a") ||
 		strings.Contains(got, "b") ||
 		!strings.Contains(got, "c") ||
@@ -58,6 +60,7 @@ func TestOnATerminalNothingIsStamped(t *testing.T) {
 	r.Step("going on further")
 	r.Done("done")
 	r.Stop()
+
 	if !strings.HasSuffix(errOut.String(), "[ok] done\n") || strings.Contains(errOut.String(), "00:00:00") {
 		t.Errorf("%q", errOut)
 	}
@@ -65,6 +68,7 @@ func TestOnATerminalNothingIsStamped(t *testing.T) {
 
 func TestTheTimeOfAStepIsShownOnceItIsLong(t *testing.T) {
 	t.Parallel()
+
 	for d, want := range map[time.Duration]string{
 		0:                        "",
 		1900 * time.Millisecond:  "",

@@ -31,17 +31,20 @@ type Table struct {
 // Keep returns a copy with only the columns for which the function returns true.
 func (t Table) Keep(columns func(string) bool) Table {
 	out := t
+
 	out.Header = nil
 	out.Rows = make([][]string, len(t.Rows))
 	for i, h := range t.Header {
 		if !columns(h) {
 			continue
 		}
+
 		out.Header = append(out.Header, h)
 		for j := range t.Rows {
 			out.Rows[j] = append(out.Rows[j], t.Rows[j][i])
 		}
 	}
+
 	return out
 }
 
@@ -53,6 +56,7 @@ func (t Table) escaped() Table {
 			rows[i] = append(rows[i], strings.ReplaceAll(iostreams.EscapeLine(cell), "\t", `\t`))
 		}
 	}
+
 	t.Rows = rows
 
 	return t
@@ -63,7 +67,9 @@ func (t Table) fit() Table {
 	if t.Width == 0 {
 		return t
 	}
+
 	const least = 6
+
 	width := make([]int, len(t.Header))
 	for i, h := range t.Header {
 		width[i] = utf8.RuneCountInString(h)
@@ -71,11 +77,13 @@ func (t Table) fit() Table {
 			width[i] = max(width[i], utf8.RuneCountInString(r[i]))
 		}
 	}
+
 	total := func() int {
 		n := 0
 		for _, w := range width {
 			n += w + 2 // the last column has no gap, but the indent has the same width
 		}
+
 		return n
 	}
 	for total() > t.Width {
@@ -87,11 +95,14 @@ func (t Table) fit() Table {
 				widest = i
 			}
 		}
+
 		if widest < 0 {
 			break
 		}
+
 		width[widest]--
 	}
+
 	out := t
 	out.Rows = make([][]string, len(t.Rows))
 	for j, r := range t.Rows {
@@ -99,6 +110,7 @@ func (t Table) fit() Table {
 			out.Rows[j] = append(out.Rows[j], humanize.CutMiddle(cell, width[i]))
 		}
 	}
+
 	return out
 }
 
@@ -113,6 +125,7 @@ func (t Table) String() string {
 			align = append(align, tw.AlignLeft)
 		}
 	}
+
 	var b strings.Builder
 	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
 	table := tablewriter.NewTable(&b,
@@ -133,6 +146,7 @@ func (t Table) String() string {
 			},
 		}))
 	table.Header(t.Header)
+
 	for i, r := range t.Rows {
 		cells := slices.Clone(r)
 		if t.Paint != nil {
@@ -140,17 +154,21 @@ func (t Table) String() string {
 				cells[j] = t.Paint(t.Header[j], cells[j], i)
 			}
 		}
+
 		if err := table.Append(cells); err != nil {
 			return strings.Join(r, "  ") + "\n"
 		}
 	}
+
 	if err := table.Render(); err != nil {
 		return err.Error() + "\n"
 	}
+
 	var out strings.Builder
 	for _, l := range strings.Split(strings.TrimRight(b.String(), "\n"), "\n") {
 		out.WriteString("  " + trimmed(l) + "\n")
 	}
+
 	return out.String()
 }
 
@@ -161,6 +179,7 @@ func trimmed(l string) string {
 	if body, ok := strings.CutSuffix(l, reset); ok {
 		return strings.TrimRight(body, " ") + reset
 	}
+
 	return l
 }
 
@@ -174,13 +193,16 @@ func WriteTable(w io.Writer, header []string, rows [][]string) error {
 				cells[i] = "-"
 			}
 		}
+
 		t.Rows = append(t.Rows, cells)
 	}
+
 	for l := range strings.Lines(t.String()) {
 		if _, err := fmt.Fprint(w, strings.TrimPrefix(l, "  ")); err != nil {
 			return fmt.Errorf("write a table: %w", err)
 		}
 	}
+
 	return nil
 }
 

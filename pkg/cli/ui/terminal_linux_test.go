@@ -17,24 +17,31 @@ import (
 // openTerminal opens a pseudo-terminal: what is written to screen can be read from master.
 func openTerminal(t *testing.T) (master, screen *os.File) {
 	t.Helper()
+
 	master, err := os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = master.Close() })
 	fd := int(master.Fd())
+
 	n, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0); err != nil {
 		t.Fatal(err)
 	}
+
 	screen, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = screen.Close() })
+
 	return master, screen
 }
 
@@ -44,6 +51,7 @@ func TestProgressShowsOnTheTerminalWhileTheOutputIsPiped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer piped.Close()
 	stdout := os.Stdout
 	os.Stdout = piped
@@ -64,15 +72,18 @@ func TestProgressShowsOnTheTerminalWhileTheOutputIsPiped(t *testing.T) {
 		for {
 			n, err := master.Read(b)
 			seen.Write(b[:n])
+
 			if bytes.Contains(seen.Bytes(), []byte("waiting for demo-1")) {
 				shown <- true
 				return
 			}
+
 			if err != nil {
 				return // the terminal is closed
 			}
 		}
 	}()
+
 	select {
 	case <-shown:
 	case <-time.After(10 * time.Second):

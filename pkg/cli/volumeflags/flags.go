@@ -28,6 +28,7 @@ type Wish struct {
 // AddForResize adds the flags for the sizes and the limits.
 func (f *Flags) AddForResize(fl *pflag.FlagSet) {
 	f.addLimits(fl)
+
 	for kind, t := range f.typed {
 		fl.StringVar(&t.size, kind.SizeFlag(), "", fmt.Sprintf("Size of each %s volume; it can only grow", kind))
 	}
@@ -36,6 +37,7 @@ func (f *Flags) AddForResize(fl *pflag.FlagSet) {
 // AddForCreate adds the flags for the limits, and for the size and StorageClass of each volume but the data volume.
 func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 	f.addLimits(fl)
+
 	for kind, what := range map[v1alpha1.VolumeKind]string{
 		v1alpha1.VolumeLog:    "transaction logs, which cannot be added later",
 		v1alpha1.VolumeTempDB: "tempdb",
@@ -64,15 +66,19 @@ func (f *Flags) Parse() (wishes []Wish, err error) {
 		if t == nil || *t == (typed{}) {
 			continue
 		}
+
 		w := Wish{Kind: kind, Class: t.class}
 		if w.Size, err = ParseSize(kind.SizeFlag(), t.size); err != nil {
 			return nil, err
 		}
+
 		if w.MaxSize, err = ParseSize(kind.MaxSizeFlag(), t.maxSize); err != nil {
 			return nil, err
 		}
+
 		wishes = append(wishes, w)
 	}
+
 	return wishes, nil
 }
 
@@ -81,19 +87,23 @@ func ParseSize(flag, text string) (*resource.Quantity, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	q, err := resource.ParseQuantity(text)
 	if err != nil || q.Sign() <= 0 {
 		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" 50Gi",
 			"--%s must be a quantity above zero, got %q", flag, text)
 	}
+
 	const mib = 1 << 20
 	if q.Value() < mib && strings.Trim(text, "0123456789.") == "" {
 		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" "+text+"Gi",
 			"--%s %s has no unit, and means bytes", flag, text)
 	}
+
 	if q.CmpInt64(q.Value()) != 0 { // Kubernetes would write 1.1Gi as 1181116006400m
 		q = *resource.NewQuantity((q.Value()+mib-1)/mib*mib, resource.BinarySI)
 	}
+
 	return &q, nil
 }
 
@@ -102,6 +112,7 @@ func CheckLimit(code exit.Code, v v1alpha1.Volume) error {
 	if v.MaxSize == nil || v.MaxSize.Cmp(v.Size) >= 0 {
 		return nil
 	}
+
 	return exit.Errorf(code, fmt.Sprintf("use at least --%s %s", v.Kind.MaxSizeFlag(), &v.Size),
 		"the %s volume of %s would be larger than its limit of automatic growth, %s", v.Kind, &v.Size, v.MaxSize)
 }

@@ -15,11 +15,13 @@ func (a answer) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "The page has no picture to answer from.", http.StatusServiceUnavailable)
 		return
 	}
+
 	html, err := a(r.URL.Query())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, string(html)) // the tab has gone
 }

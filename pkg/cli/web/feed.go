@@ -57,6 +57,7 @@ type feed struct {
 func (f *feed) current() frame {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return f.frame
 }
 
@@ -67,7 +68,9 @@ func (f *feed) run(ctx context.Context, p Page, t Target) {
 		if ctx.Err() != nil {
 			return
 		}
+
 		f.publish(got, answer, err)
+
 		select {
 		case <-ctx.Done():
 			return
@@ -79,22 +82,27 @@ func (f *feed) run(ctx context.Context, p Page, t Target) {
 func take(ctx context.Context, look Look) (picture, answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
+
 	v, err := look(ctx)
 	if err != nil {
 		return picture{}, nil, err
 	}
+
 	html, err := v.HTML()
+
 	return picture{HTML: html, Summary: v.Summary}, v.Answer, err
 }
 
 func (f *feed) publish(p picture, a answer, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if err != nil {
 		f.frame.trouble = explain(err)
 	} else {
 		f.frame.picture, f.frame.answer, f.frame.seen, f.frame.trouble = p, a, now(), ""
 	}
+
 	close(f.frame.next)
 	f.frame.next = make(chan struct{})
 }
@@ -106,6 +114,7 @@ func now() time.Time { return clock.RealClock{}.Now().Round(0) }
 func explain(err error) string {
 	const silent = "The API server is not responding, and the dashboard keeps trying: "
 	var coded *exit.Error
+
 	var request *url.Error
 	var network net.Error
 	switch {
@@ -119,6 +128,7 @@ func explain(err error) string {
 	case errors.As(err, &network):
 		return silent + status.Brief(network)
 	}
+
 	return status.Brief(err)
 }
 
@@ -133,6 +143,7 @@ type feeds struct {
 func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
+
 	path := t.Path(p.Slug)
 	f = fs.byPath[path]
 	if f == nil {
@@ -141,14 +152,18 @@ func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave fun
 		fs.byPath[path] = f
 		go f.run(ctx, p, t)
 	}
+
 	f.tabs++
+
 	return f, func() {
 		fs.mu.Lock()
 		defer fs.mu.Unlock()
+
 		f.tabs--
 		if f.idle != nil {
 			f.idle.Stop()
 		}
+
 		f.idle = time.AfterFunc(linger, func() { fs.retire(path, f) })
 	}
 }
@@ -156,6 +171,7 @@ func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave fun
 func (fs *feeds) retire(path string, f *feed) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
+
 	if f.tabs == 0 && fs.byPath[path] == f {
 		f.stop()
 		delete(fs.byPath, path)

@@ -40,6 +40,7 @@ func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 	} {
 		w.Header().Set(name, value)
 	}
+
 	switch {
 	case r.Host != "127.0.0.1:"+g.port && r.Host != "localhost:"+g.port:
 		http.Error(w,
@@ -64,6 +65,7 @@ func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 	default:
 		return true
 	}
+
 	return false
 }
 
@@ -77,6 +79,7 @@ func (g *guard) known(r *http.Request) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -87,5 +90,6 @@ func withoutToken(r *http.Request) string {
 	u, query := *r.URL, r.URL.Query()
 	query.Del("token")
 	u.Scheme, u.Host, u.User, u.RawQuery = "http", r.Host, nil, query.Encode()
+
 	return u.String()
 }

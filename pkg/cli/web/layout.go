@@ -26,6 +26,7 @@ func Stylesheet(pages ...Page) string {
 	for _, p := range pages {
 		all = append(all, p.Style)
 	}
+
 	return strings.Join(all, "\n")
 }
 
@@ -34,6 +35,7 @@ func scripts(pages ...Page) string {
 	for _, p := range pages {
 		all = append(all, p.Script)
 	}
+
 	return strings.Join(all, "\n")
 }
 
@@ -61,5 +63,6 @@ func (s *Server) document(p Page, t Target, f frame) (template.HTML, error) {
 			d.Links = append(d.Links, link{Path: t.Path(other.Slug), Title: other.Title, Current: other.Slug == p.Slug})
 		}
 	}
+
 	return layout.Render(d)
 }

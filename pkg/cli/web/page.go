@@ -49,6 +49,7 @@ func (t Target) Path(slug string) string {
 	if t.Name == "" {
 		return Root
 	}
+
 	return Root + t.Namespace + "/" + t.Name + "/" + slug
 }
 
@@ -82,6 +83,7 @@ func MustParse(text string, own template.FuncMap) Template {
 			"age":     humanize.Age,
 			"utc":     humanize.RFC3339,
 		}).Funcs(own)
+
 		return template.Must(template.Must(t.Parse(parts)).Parse(text))
 	})}
 }
@@ -92,5 +94,6 @@ func (t Template) Render(data any) (template.HTML, error) {
 	if err := t.parsed().Execute(&b, data); err != nil {
 		return "", err
 	}
+
 	return template.HTML(b.String()), nil
 }

@@ -58,6 +58,7 @@ func NewServer(ctx context.Context, site Site, port int) *Server {
 	})
 	s.mux.HandleFunc(Root+"{namespace}/{name}/{slug...}", s.group)
 	s.mux.HandleFunc(Root, s.notFound)
+
 	return s
 }
 
@@ -75,9 +76,11 @@ func (s *Server) address(path, token string) string {
 func (s *Server) Serve(l net.Listener) error {
 	h := &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	defer context.AfterFunc(s.ctx, func() { _ = h.Close() })()
+
 	if err := h.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("cannot serve the dashboard: %w", err)
 	}
+
 	return nil
 }
 
@@ -124,27 +127,33 @@ func (s *Server) notFound(w http.ResponseWriter, _ *http.Request) {
 func (s *Server) show(w http.ResponseWriter, r *http.Request, p Page, t Target) {
 	f, leave := s.feeds.join(s.ctx, p, t)
 	defer leave()
+
 	if r.URL.Query().Has("stream") {
 		stream(r.Context(), w, f, p.Every)
 		return
 	}
+
 	if fr := f.current(); fr.seen.IsZero() && fr.trouble == "" {
 		wait, cancel := context.WithTimeout(r.Context(), firstLook)
 		defer cancel()
+
 		select {
 		case <-fr.next:
 		case <-wait.Done():
 		}
 	}
+
 	if r.URL.Query().Has("ask") {
 		f.current().answer.serve(w, r)
 		return
 	}
+
 	html, err := s.document(p, t, f.current())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, string(html)) // the tab has gone
 }

@@ -39,11 +39,13 @@ func newFixture(t *testing.T) *fixture {
 		Open: func(ctx context.Context, target Target) Look {
 			f.change(func() { f.open++ })
 			context.AfterFunc(ctx, func() { f.change(func() { f.open-- }) })
+
 			return func(context.Context) (v View, err error) {
 				f.change(func() {
 					f.looks++
 					v, err = View{Body: template.HTML(f.text), Unseen: []string{target.Self.Command("status")}}, f.err
 				})
+
 				return v, err
 			}
 		},
@@ -55,6 +57,7 @@ func newFixture(t *testing.T) *fixture {
 		Self:      cmdline.Program{Name: "kubectl mssql"},
 	}, 8080)
 	f.cookie = f.do(http.MethodGet, f.Address(Root), nil).Result().Cookies()[0]
+
 	return f
 }
 
@@ -71,11 +74,14 @@ func (f *fixture) counts() (looks, open int) {
 
 func (f *fixture) do(method, address string, cookie *http.Cookie) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
+
 	r := httptest.NewRequest(method, address, nil)
 	if cookie != nil {
 		r.AddCookie(cookie)
 	}
+
 	f.ServeHTTP(w, r)
+
 	return w
 }
 
@@ -86,9 +92,11 @@ func (f *fixture) tab(t *testing.T) (read func() string, leave func()) {
 	r := httptest.NewRequestWithContext(ctx, http.MethodGet, origin+Root+"prod/sales/?stream", nil)
 	r.AddCookie(f.cookie)
 	go f.ServeHTTP(w, r)
+
 	return func() string {
 		synctest.Wait()
 		defer w.Body.Reset()
+
 		return w.Body.String()
 	}, leave
 }
@@ -153,6 +161,7 @@ func TestServer_AdmitsOnlyTheUsersBrowser(t *testing.T) {
 			if w.Code != x.want || strings.Contains(w.Body.String(), "first") != (x.want == 200) {
 				t.Errorf("%s: got %d, want %d: %.200s", name, w.Code, x.want, w.Body)
 			}
+
 			if csp := w.Header().Get("Content-Security-Policy"); !strings.HasPrefix(csp, "default-src 'none'") ||
 				strings.Contains(csp, "unsafe") {
 				t.Errorf("%s: the policy is %q", name, csp)
@@ -163,6 +172,7 @@ func TestServer_AdmitsOnlyTheUsersBrowser(t *testing.T) {
 
 func TestServer_ExchangesTheTokenForACookie(t *testing.T) {
 	t.Parallel()
+
 	f := newFixture(t)
 	if c := f.cookie; !c.HttpOnly ||
 		c.Path != Root ||
@@ -170,11 +180,13 @@ func TestServer_ExchangesTheTokenForACookie(t *testing.T) {
 		strings.Contains(f.Address(Root), c.Value) {
 		t.Errorf("the cookie is %v", c)
 	}
+
 	if w := f.do(
 		"GET", f.Address(Root+"prod/sales/")+"&x=1", nil,
 	); w.Header().Get("Location") != origin+Root+"prod/sales/?x=1" {
 		t.Errorf("the printed address, used again, gives %d %v", w.Code, w.Header())
 	}
+
 	if first, second := f.do("GET", f.AddressOnce(Root), nil),
 		f.do("GET", f.AddressOnce(Root), nil); first.Code != 303 || second.Code != 403 {
 		t.Errorf("the address for the browser's process gives %d, and then %d", first.Code, second.Code)
@@ -190,18 +202,24 @@ func TestFeed_ManyTabsCostWhatOneDoes_AndNoneNothing(t *testing.T) {
 			_, leave := f.tab(t)
 			leaves = append(leaves, leave)
 		}
+
 		time.Sleep(9500 * time.Millisecond)
+
 		for _, leave := range leaves[1:] {
 			leave()
 		}
+
 		time.Sleep(10 * time.Second)
+
 		if looks, open := f.counts(); looks != 20 || open != 1 {
 			t.Errorf("%d looks of %d pages in 20 seconds", looks, open)
 		}
+
 		leaves[0]()
 		time.Sleep(linger + time.Second)
 		before, _ := f.counts()
 		time.Sleep(time.Hour)
+
 		if looks, open := f.counts(); looks != before || open != 0 {
 			t.Errorf("without a tab: %d more looks of %d pages", looks-before, open)
 		}
@@ -217,6 +235,7 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 			!strings.Contains(got, "kubectl mssql status -n prod") {
 			t.Errorf("at first: %s", got)
 		}
+
 		for _, step := range []struct {
 			text  string
 			err   error
@@ -244,6 +263,7 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 				f.err = step.err
 			})
 			time.Sleep(time.Second)
+
 			if got := read(); !strings.Contains(got, step.want) || strings.Count(got, "event: page\n") != step.pages {
 				t.Errorf("with %q and %v: want %s and %d pages, got %s",
 					step.text, step.err, step.want, step.pages, got)
@@ -254,6 +274,7 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 
 func TestServer_NamesTheFleetAtAWrongAddress(t *testing.T) {
 	t.Parallel()
+
 	f := newFixture(t)
 	for _, path := range []string{Root + "prod/sales/other", Root + "prod/", Root + "prod/Sales/"} {
 		if w := f.do("GET", origin+path, f.cookie); w.Code != http.StatusNotFound ||

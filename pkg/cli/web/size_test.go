@@ -14,9 +14,11 @@ func TestFiles_AreSmall(t *testing.T) {
 		if err == nil && !info.IsDir() && filepath.Ext(path) != ".go" && !strings.Contains(path, "testdata") {
 			size += info.Size()
 		}
+
 		return err
 	})
 	t.Logf("%d KiB", size>>10)
+
 	if err != nil || size == 0 || size > 300<<10 {
 		t.Errorf("the files of the pages have %d bytes: %v", size, err)
 	}

@@ -23,6 +23,7 @@ func Static(t Target, at time.Time, sections ...Section) (template.HTML, error) 
 	for _, s := range sections {
 		pages = append(pages, Page{Style: s.Style})
 	}
+
 	return static.Render(struct {
 		Target
 		At       time.Time

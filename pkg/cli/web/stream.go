@@ -30,23 +30,29 @@ type freshness struct {
 // stream sends the frames of a feed until ctx ends. A slow tab skips frames, so nothing queues up for it.
 func stream(ctx context.Context, w http.ResponseWriter, f *feed, every time.Duration) {
 	w.Header().Set("Content-Type", "text/event-stream")
+
 	control := http.NewResponseController(w)
 	var sent picture
 	for {
 		fr := f.current()
 		_ = control.SetWriteDeadline(now().Add(writeTimeout)) // without support for it, the write only lacks a deadline
+
 		if fr.picture != sent {
 			sent = fr.picture
 			event(w, "page", sent)
 		}
+
 		state := freshness{Limit: (every + patience).Milliseconds(), Trouble: fr.trouble}
 		if !fr.seen.IsZero() {
 			state.Age = new(now().Sub(fr.seen).Milliseconds())
 		}
+
 		event(w, "state", state)
+
 		if control.Flush() != nil {
 			return
 		}
+
 		select {
 		case <-ctx.Done():
 			return

@@ -7,5 +7,6 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 func (t Target) Collector(c *status.Collector) *status.Collector {
 	own := *c
 	own.Namespace, own.Self, own.NoSecrets = t.Namespace, t.Self, true
+
 	return &own
 }

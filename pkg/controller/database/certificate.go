@@ -96,10 +96,12 @@ func (r *Reconciler) sendCertificate(
 	if there.Why != "" {
 		return errors.New(there.Why)
 	}
+
 	a, err := there.Ask(ctx, r.Tasks, db, "/certificate", ag.Task{Kind: ag.TaskCertificate, Certificate: &t})
 	if err == nil && a.State != ag.TaskDone {
 		return cmp.Or(a.Error, &ag.Error{Message: "it gave no reason"})
 	}
+
 	return err
 }
 
@@ -113,10 +115,12 @@ func (r *Reconciler) spreadCertificate(
 	if !wasImported(db) || s.Group == nil {
 		return nil
 	}
+
 	installed, err := r.installCertificates(ctx, db, s, dataReplicas(s.Group))
 	if err != nil {
 		return []string{"whether every replica has the certificate of the import is unknown: " + err.Error()}
 	}
+
 	return installed.faults
 }
 
@@ -127,5 +131,6 @@ func dataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) (names []string) {
 			names = append(names, all[i])
 		}
 	}
+
 	return names
 }

@@ -34,6 +34,7 @@ func newCutover(p pursuit) cutover {
 	if q, _ := declared.Request(p.db); q != nil && q.Kind == v1alpha1.RequestCutover {
 		c.request = q
 	}
+
 	return c
 }
 
@@ -59,6 +60,7 @@ func (c cutover) begin() (_ outcome, begins bool) {
 		(current(c.db).Reason != v1alpha1.ReasonFollowing && !c.request.AllowDataLoss) {
 		return outcome{}, false
 	}
+
 	tag := fmt.Sprintf("%.5x", sha256.Sum256([]byte(c.status.ID+"\x00"+c.request.ID)))
 	name := "cutover " + tag
 	i.Cutover = &v1alpha1.ImportCutoverStatus{
@@ -69,6 +71,7 @@ func (c cutover) begin() (_ outcome, begins bool) {
 	}
 	o := c.answer(outcome{restore: c.status, ready: current(c.db)}, &backup.ImportReport{Following: true})
 	o.again = atOnce
+
 	return o, true
 }
 
@@ -77,6 +80,7 @@ func (c cutover) task() *ag.ImportCutover {
 	if c.request == nil || c.status.Import.Cutover == nil {
 		return nil
 	}
+
 	return &ag.ImportCutover{BackupName: c.status.Import.Cutover.BackupName, AllowDataLoss: c.request.AllowDataLoss}
 }
 
@@ -101,9 +105,11 @@ func (c cutover) answer(o outcome, report *backup.ImportReport) outcome {
 		if report.Following {
 			o.ready = declared.No(v1alpha1.ReasonWaitingForLastBackup, c.waiting(report))
 		}
+
 		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason, o.ready.Message)
 		o.again = min(o.again, whileCuttingOver)
 	}
+
 	return o
 }
 
@@ -111,7 +117,9 @@ func (c cutover) waiting(report *backup.ImportReport) string {
 	if c.request.AllowDataLoss {
 		return "the database is opened once it has the backups that it can reach"
 	}
+
 	x := c.status.Import.Cutover
+
 	return fmt.Sprintf("%s"+advice.OnTheSource+", run this statement, and copy its file to the others: %s",
 		cmp.Or(report.Waits, foreign.NoTail(x.BackupName)), x.Statement)
 }
@@ -120,6 +128,7 @@ func (c cutover) waiting(report *backup.ImportReport) string {
 func (c cutover) settle(o outcome, report *backup.ImportReport) outcome {
 	i := c.status.Import
 	last := c.db.Status.LastRequest
+
 	result := v1alpha1.RequestCancelled
 	message := "the request was removed"
 	switch {
@@ -133,8 +142,10 @@ func (c cutover) settle(o outcome, report *backup.ImportReport) outcome {
 		message += "; if its statement has closed the source, this opens it again: " + i.Cutover.Undo
 		i.Cutover = nil
 	}
+
 	if last != nil && last.Kind == string(v1alpha1.RequestCutover) && last.Result == v1alpha1.RequestRunning {
 		o.request = declared.Answer(&v1alpha1.Request{ID: last.ID, Kind: v1alpha1.RequestCutover}, result, "", message)
 	}
+
 	return o
 }

@@ -30,6 +30,7 @@ const whileFollowing = 10 * time.Second
 func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
 	now := metav1.NewTime(r.Clock.Now())
 	from := db.Spec.ImportFrom
+
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+s.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
@@ -49,6 +50,7 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 	if o, begins := c.begin(); begins {
 		return o, nil
 	}
+
 	t := ag.RestoreTask{
 		Identity: p.status.ID,
 		Name:     p.db.DatabaseName(),
@@ -59,33 +61,40 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 	if c.request == nil {
 		r.clearFormer(ctx, p, t)
 	}
+
 	var certificateFaults []string
 	if !t.Cancel {
 		err := r.prepareImport(ctx, p, &t)
 		if err == nil {
 			certificateFaults, err = r.certifyImport(ctx, p, t.Import)
 		}
+
 		if fault, is := errors.AsType[backups.SpecError](err); is {
 			return c.answer(p.blocked(string(fault)), nil), nil
 		} else if err != nil {
 			return outcome{}, err
 		}
+
 		t.Import.Cutover = c.task()
 	}
+
 	a, err := r.ask(ctx, p.db, there, t)
 	if err != nil && p.moved() && !p.withdrawn() && c.impossible() {
 		p.status.Import.FormerReplica = p.status.Replica
 		return c.answer(p.stopped(""), nil), nil
 	}
+
 	report := cmp.Or(cmp.Or(a.Restore, &backup.RestoreReport{}).Import, &backup.ImportReport{})
 	o := p.told(t.Cancel, a, err)
 	if err == nil && a.State == ag.TaskRunning && !t.Cancel {
 		o = p.importing(o, report)
 	}
+
 	o = c.answer(o, report)
 	if len(certificateFaults) > 0 && p.status.Phase == v1alpha1.RestoreRunning {
 		o.ready.Message += "\n" + strings.Join(certificateFaults, "\n")
 	}
+
 	return o, nil
 }
 
@@ -94,6 +103,7 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 	from := p.db.Spec.ImportFrom
 	t.Source.Database = from.Database
 	t.Import.Path = from.Path
+
 	t.Import.Follow = from.Follow
 	t.Import.EnableBroker, t.Import.ReadAll, t.Import.TrustNames = from.EnableBroker, from.ReadAll, p.db.TrustsNames()
 	if from.Source != "" {
@@ -105,15 +115,18 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 				p.server.Key.Name, from.Source,
 			))
 		}
+
 		credentials, err := backups.ResolveStore(
 			ctx, r.Live, p.db.Namespace, "source "+from.Source, &sources[i].StoreSpec,
 		)
 		if err != nil {
 			return err
 		}
+
 		t.Source.Store = &credentials.For
 		t.Source.Credentials = &credentials
 	}
+
 	return nil
 }
 
@@ -129,6 +142,7 @@ func (r *Reconciler) certifyImport(ctx context.Context, p pursuit, t *ag.ImportT
 	}
 
 	stage := p.status.Import.Stage
+
 	hasBegun := stage != "" && stage != v1alpha1.ImportBlocked
 	if !hasBegun && len(installed.faults) > 0 {
 		return nil, backups.SpecError(strings.Join(installed.faults, "\n"))
@@ -146,10 +160,12 @@ func (r *Reconciler) clearFormer(ctx context.Context, p pursuit, t ag.RestoreTas
 		*former = ""
 		return
 	}
+
 	there, err := p.server.On(ctx, r.Client, *former)
 	if err != nil {
 		return
 	}
+
 	t.Cancel = true
 	if a, err := r.ask(ctx, p.db, there, t); err == nil && a.State == ag.TaskDone {
 		*former = ""
@@ -169,6 +185,7 @@ func (p pursuit) recordImport(report *backup.ImportReport) {
 	i.Stage = ""
 	i.Server = report.Server
 	i.LeftOut = report.LeftOut[:min(len(report.LeftOut), 20)]
+
 	i.Gap = report.Gap
 	i.LastBackup = nil
 	if last := report.Last; last.File != "" {
@@ -186,6 +203,7 @@ func (p pursuit) reach() string {
 	if i.LastBackup == nil {
 		return "its last backup"
 	}
+
 	return fmt.Sprintf("%s, which %s finished at %s by its own clock",
 		i.LastBackup.File, i.Server, i.LastBackup.FinishedAt)
 }
@@ -206,6 +224,7 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 		o.again = whileFollowing
 		p.status.Bytes = p.status.TotalBytes
 		p.status.SecondsLeft = 0
+
 		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.reach())
 		o.ready = declared.No(v1alpha1.ReasonFollowing,
 			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
@@ -217,6 +236,7 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 	default:
 		i.Stage = v1alpha1.ImportChecking
 	}
+
 	return o
 }
 
@@ -232,6 +252,7 @@ func (p pursuit) imported(report *backup.ImportReport) outcome {
 			message += ", without the last backup of its source"
 		}
 	}
+
 	return outcome{
 		ready:   declared.No(v1alpha1.ReasonJoining, message),
 		restore: p.status,

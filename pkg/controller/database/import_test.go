@@ -19,11 +19,13 @@ import (
 func importAnswer(state ag.TaskState, report backup.ImportReport) ag.TaskAnswer {
 	report.Database = "Sales"
 	report.Server = "WIN1"
+
 	report.Last = backup.ImportedSet{File: "9.trn", Finished: "2026-12-17 15:00:00", LSN: "37"}
 	a := ag.TaskAnswer{State: state, Restore: &backup.RestoreReport{TotalBytes: 10, Until: restoredTo, Import: &report}}
 	if state == ag.TaskDone {
 		a.Restore.Finished = restoredTo
 	}
+
 	return a
 }
 
@@ -44,7 +46,9 @@ func (i *importing) Task(
 	if t.Certificate == nil {
 		return i.restoring.Task(ctx, key, replica, pod, t)
 	}
+
 	i.certified[replica] = *t.Certificate
+
 	return ag.TaskAnswer{State: ag.TaskDone}, nil
 }
 
@@ -65,6 +69,7 @@ func newImporting(t *testing.T, from v1alpha1.DatabaseImportFrom) *importing {
 		StoreSpec: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "windows"}},
 	}}
 	i.must(i.Update(t.Context(), g))
+
 	return i
 }
 
@@ -91,6 +96,7 @@ func (i *importing) cutover(id string, loss bool) *v1alpha1.SQLServerDatabase {
 			}
 		}
 	})
+
 	return i.pass("orders")
 }
 
@@ -104,27 +110,32 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 
 	i = newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", Path: "sales/", Database: "Sales", TrustNames: true})
 	i.wants(i.pass("orders"), "False", "Importing", "demo-0")
+
 	if task := i.m.Last().Restore; task.Source.Store.S3.Bucket != "windows" ||
 		task.Import.Path != "sales/" ||
 		task.Source.Database != "Sales" ||
 		!task.Import.TrustNames {
 		t.Errorf("task %+v", task)
 	}
+
 	if last := i.cutover("a", false).Status.LastRequest; last.Reason != v1alpha1.ReasonNotFollowing {
 		t.Errorf("cutover without follow: %+v", last)
 	}
+
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
 	i.pass("orders")
 	i.primary("demo-1")
 	d := i.pass("orders")
 	i.wants(d, "True", "AsExpected", "group demo")
 	i.wantsSent("demo-0 restore", "demo-0 database", "demo-1 database")
+
 	if task := i.m.Last().Database; !task.Imported ||
 		!task.Seen ||
 		d.Status.Restore.RestoredTo != "" ||
 		d.Import().LastBackup.File != "9.trn" {
 		t.Errorf("task %+v, status %+v", task, d.Status.Restore)
 	}
+
 	i.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonDropped, "it is not on this server")}
 	i.wants(i.pass("orders"), "False", "Dropped", "kubectl mssql failover demo --to demo-0 -n data")
 }
@@ -161,12 +172,15 @@ func TestImport_CertificateNeedsTheLabel_AndReachesEveryReplica(t *testing.T) {
 	}
 	i.must(i.Create(t.Context(), secret))
 	i.wants(i.pass("orders"), "False", "ImportBlocked", "kubectl label secret tde -n data kubectl-mssql.io/usable=true")
+
 	if i.wantsSent(); len(i.certified) > 0 {
 		t.Error("a Secret without the label was used")
 	}
+
 	secret.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	i.must(i.Update(t.Context(), secret))
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
+
 	d := i.pass("orders")
 	if i.certified["demo-0"].Password != certfiles.Password || i.certified["demo-1"].Password != certfiles.Password ||
 		len(d.Status.Differences) != 1 || !strings.Contains(d.Status.Differences[0], "on demo-2") {
@@ -178,28 +192,35 @@ func TestCutover_HasANameOfItsOwn(t *testing.T) {
 	t.Parallel()
 	i := newImporting(t, follows)
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{Following: true, Gap: "a log backup is missing"}))
+
 	d := i.cutover("a", false)
 	if i.wants(d, "False", "ImportGap", "is missing"); d.Import().Cutover != nil ||
 		d.Status.LastRequest.Result != v1alpha1.RequestRunning {
 		t.Fatalf("a copy with a gap asks to close its source: %+v, %+v", d.Import().Cutover, d.Status.LastRequest)
 	}
+
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{Following: true}))
 	d = i.pass("orders")
 	first := d.Import().Cutover.BackupName
 	i.wants(d, "False", "WaitingForLastBackup", "BACKUP LOG [Sales] TO DISK")
+
 	if i.cutover("b", false); *i.m.Last().Restore.Import.Cutover != (ag.ImportCutover{BackupName: first}) {
 		t.Errorf("a repeated request sends %+v, want the name %s", i.m.Last().Restore.Import.Cutover, first)
 	}
+
 	d = i.cutover("", false)
 	if d.Import().Cutover != nil ||
 		i.m.Last().Restore.Import.Cutover != nil ||
 		d.Status.LastRequest.Result != v1alpha1.RequestCancelled {
 		t.Errorf("after the withdrawal: %+v, %+v", d.Import().Cutover, d.Status.LastRequest)
 	}
+
 	if i.cutover("c", true).Import().Cutover.BackupName == first || !i.m.Last().Restore.Import.Cutover.AllowDataLoss {
 		t.Error("a later cutover has the name of the rehearsal, or lacks its consent")
 	}
+
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
+
 	d = i.pass("orders")
 	if s := d.Status; s.LastRequest.Result != v1alpha1.RequestDone ||
 		d.Import().Cutover.Complete ||
@@ -215,15 +236,19 @@ func TestImport_LeavesASilentPrimaryOnlyIfThatCannotHaveOpenedTheDatabase(t *tes
 	answer := i.restores["demo-0"]
 	delete(i.restores, "demo-0")
 	i.primary("demo-1")
+
 	d := i.pass("orders")
 	if i.wants(d, "False", "Following", "on demo-1"); d.Import().FormerReplica != "demo-0" {
 		t.Errorf("status %+v", d.Import())
 	}
+
 	i.restores["demo-0"] = answer
+
 	d = i.pass("orders")
 	if d.Import().FormerReplica != "" {
 		t.Errorf("status %+v", d.Import())
 	}
+
 	i.wantsSent("demo-0 restore", "demo-1 restore", "demo-0 cancel", "demo-1 restore")
 
 	i.cutover("a", false)
@@ -260,6 +285,7 @@ func TestImport_TrustsNamesOnlyIfAPersonHasAskedForIt(t *testing.T) {
 		if got := i.m.Last().Restore.Import.TrustNames; got != c.trusted {
 			t.Errorf("%s: the task trusts names: %t", name, got)
 		}
+
 		if ignored := c.field && !c.trusted; ignored != strings.Contains(strings.Join(notes, " "), consent) {
 			t.Errorf("%s: the notes are %q", name, notes)
 		}

@@ -33,7 +33,9 @@ func initDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Requ
 	if _, is := held(db, s, q); is {
 		return false
 	}
+
 	status := db.Status.Init
+
 	return db.InitUnfinished() || (q != nil && q.Kind == v1alpha1.RequestInit) ||
 		(len(db.Spec.InitScripts) > 0 &&
 			((status == nil && !db.Status.Found && db.Status.Restore == nil) ||
@@ -60,6 +62,7 @@ func (r *Reconciler) initialize(
 	q *v1alpha1.Request,
 ) (time.Duration, error) {
 	p := &initPass{r: r, db: db, server: s, request: q}
+
 	o, hindered := hindrance(db, s)
 	var err error
 	switch {
@@ -80,21 +83,25 @@ func (r *Reconciler) initialize(
 		p.status = *db.Status.Init
 		o, err = p.pursue(ctx)
 	}
+
 	if err != nil {
 		return 0, err
 	}
+
 	if joinAsked(q) {
 		o.request = requestAnswer(q, outcome{ready: o.ready, step: o.step})
 		if o.ready.Reason == v1alpha1.ReasonInitFailed || o.ready.Reason == v1alpha1.ReasonInitBlocked {
 			o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 		}
 	}
+
 	return r.write(ctx, db, s, o)
 }
 
 // begin returns the status of a run on the primary. Any other ID than the object's UID is that of a person's request.
 func (p *initPass) begin(id string) outcome {
 	p.status = v1alpha1.DatabaseInitStatus{ID: id, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
+
 	return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.server.Primary,
 		atOnce)
 }
@@ -111,19 +118,23 @@ func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, er
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
+
 	if there.Why != "" {
 		return ag.TaskAnswer{}, errors.New(there.Why)
 	}
+
 	t := task(p.db, p.server)
 	t.Collation = p.db.Spec.Collation
 	t.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
 	t.Seen = p.db.Status.Found
 	t.Agreed = p.status.ID != string(p.db.UID)
+
 	init.Run = p.status.ID
 	kind := ag.TaskInit
 	if init.MasterKey != "" {
 		kind = ag.TaskInitWithKey
 	}
+
 	return there.Ask(ctx, p.r.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
 		Kind:     kind,
 		Database: &t,
@@ -138,6 +149,7 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 		// the database existed, so no script was sent; and a secondary may not be readable
 		return p.begin(p.status.ID), nil
 	}
+
 	a, err := p.ask(ctx, ag.InitTask{Stop: withdrawn})
 	report := cmp.Or(a.Init, &ag.InitReport{})
 	switch {
@@ -153,6 +165,7 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 				message: o.ready.Message,
 			}
 		}
+
 		return o, nil
 	case report.State == ag.InitForeign && report.Empty && declares(p.server, p.db.DatabaseName()):
 		o := p.outcome(v1alpha1.ReasonInitBlocked,
@@ -161,11 +174,13 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 				"use it as it is",
 				p.db.DatabaseName(), p.server.Key.Name), declared.AfterFailure)
 		o.found = true
+
 		return o, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
 		return p.end(v1alpha1.InitSkipped, true, "database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished:
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
+
 		return p.failed(failure(p.db, *report, p.r.changed(ctx, p.db, report, report.Started-1)) + " on " +
 			p.status.Replica), nil
 	case report.State == ag.InitAbsent && p.status.Phase == v1alpha1.InitFailed:
@@ -177,8 +192,10 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 		if err != nil || why != "" {
 			return p.outcome(v1alpha1.ReasonInitBlocked, why, declared.AfterFailure), err
 		}
+
 		return p.waiting(p.ask(ctx, init)), nil
 	}
+
 	return p.waiting(a, err), nil
 }
 
@@ -191,6 +208,7 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 		if p.db.Spec.MasterKeyPasswordSecretRef != nil {
 			what = "create a master key before init scripts"
 		}
+
 		return p.outcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("%s runs an older instance manager, which cannot %s; to update it: %s",
 				p.status.Replica, what, advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)),
@@ -207,11 +225,13 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 		o := p.outcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica, whileWorking)
 		o.step = a.Step
 		o.percent = a.Percent
+
 		return o
 	case err == nil && a.State == ag.TaskDone: // the next look has the result
 		return p.outcome(v1alpha1.ReasonInitializing,
 			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, whileLooking)
 	}
+
 	o := told(a, err, p.server, task(p.db, p.server))
 	o.found = false
 	if !needsPerson(o.ready) {
@@ -220,6 +240,7 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 			o.ready.Reason = v1alpha1.ReasonInitializing
 		}
 	}
+
 	return o
 }
 
@@ -228,8 +249,10 @@ func (p *initPass) end(phase v1alpha1.InitPhase, found bool, message string) out
 	if joinAsked(p.request) {
 		p.status.ID = p.request.ID // so that the request now reaches the database task
 	}
+
 	o := p.outcome(v1alpha1.ReasonJoining, message, atOnce)
 	o.found = found
+
 	return o
 }
 
@@ -239,6 +262,7 @@ func (p *initPass) failed(what string) outcome {
 	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
 		o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.ReasonInitFailed, message: o.ready.Message}
 	}
+
 	return o
 }
 
@@ -257,10 +281,13 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 		return answer(v1alpha1.RequestRefused,
 			"the request does not name an unfinished run of init scripts, so database "+name+" was not dropped"), nil
 	}
+
 	if _, why, err := p.r.initTask(ctx, p.db); err != nil || why != "" {
 		return answer(v1alpha1.RequestRefused, why), err
 	}
+
 	p.status = *p.db.Status.Init
+
 	a, err := p.ask(ctx, ag.InitTask{Drop: true})
 	message := "the unfinished database " + name + " is gone from " + p.status.Replica
 	switch {
@@ -282,9 +309,11 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 		return answer(v1alpha1.RequestRefused,
 			"database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
+
 	o := p.begin(q.ID)
 	message += "; the init scripts start again on " + p.server.Primary
 	o.request = declared.Answer(q, v1alpha1.RequestDone, "", message)
 	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
+
 	return o, nil
 }

@@ -25,6 +25,7 @@ func contents(scripts []script) (all []ag.InitScript) {
 	for _, s := range scripts {
 		all = append(all, s.content)
 	}
+
 	return all
 }
 
@@ -38,6 +39,7 @@ func (r *Reconciler) initTask(
 	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
 		t.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
 	}
+
 	return t, why, err
 }
 
@@ -52,17 +54,21 @@ func (r *Reconciler) scripts(
 		if err != nil || why != "" {
 			return nil, "cannot read " + scriptName(db, i) + ": " + why, err
 		}
+
 		size += len(content)
 		if size > initscript.MostBytes {
 			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead",
 				humanize.Size(initscript.MostBytes)), nil
 		}
+
 		s, refusal := initscript.Read(db.DatabaseName(), content)
 		if refusal != nil {
 			return nil, fmt.Sprintf("cannot run %s: %v", scriptName(db, i), refusal), nil
 		}
+
 		all = append(all, script{content: content, digest: s.Digest})
 	}
+
 	return all, "", nil
 }
 
@@ -79,19 +85,24 @@ func (r *Reconciler) content(
 		if err == nil && why == "" && !ok {
 			why = noKey
 		}
+
 		return content, why, err
 	}
+
 	key := ref.ConfigMapKeyRef
 	m := &corev1.ConfigMap{}
 	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, m); err != nil {
 		return nil, "there is no such ConfigMap", client.IgnoreNotFound(err)
 	}
+
 	if text, ok := m.Data[key.Key]; ok {
 		return []byte(text), "", nil
 	}
+
 	if content, ok := m.BinaryData[key.Key]; ok {
 		return content, "", nil
 	}
+
 	return nil, noKey, nil
 }
 
@@ -100,12 +111,14 @@ func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	if i >= len(db.Spec.InitScripts) {
 		return name
 	}
+
 	kind := "ConfigMap"
 	key := db.Spec.InitScripts[i].ConfigMapKeyRef
 	if key == nil {
 		kind = "Secret"
 		key = db.Spec.InitScripts[i].SecretKeyRef
 	}
+
 	return fmt.Sprintf("%s (key %s of %s %s)", name, key.Key, kind, key.Name)
 }
 
@@ -136,21 +149,26 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	if r.Failure == nil && r.Started == 0 { // the record can also be lost
 		return "the init scripts were interrupted"
 	}
+
 	if r.Failure == nil && r.Started == r.Ended {
 		return "the init scripts were interrupted before " + scriptName(db, r.Started)
 	}
+
 	name := scriptName(db, max(r.Started-1, 0))
 	f := r.Failure
 	if changed {
 		name = fmt.Sprintf("init script %d (as it was before it was changed)", r.Started)
 	}
+
 	if f == nil {
 		return name + " was interrupted"
 	}
+
 	msg := fmt.Sprintf("Msg %d", f.Msg)
 	if meaning := meanings[f.Msg]; meaning != "" {
 		msg += " (" + meaning + ")"
 	}
+
 	switch f.Cause {
 	case ag.InitOpenTransaction:
 		return name + " ended without COMMIT, so its transaction was rolled back"
@@ -165,6 +183,7 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 		return "no init script has started, because creating the master key failed with " + msg
 	case ag.InitError:
 	}
+
 	return fmt.Sprintf("%s failed at line %d with %s", name, f.Line, msg)
 }
 
@@ -175,6 +194,7 @@ func wayOut(db *v1alpha1.SQLServerDatabase, moved bool) string {
 	if moved {
 		keep = "The database is not on the primary."
 	}
+
 	return "No script runs again by itself. " + keep + " To drop it and run all scripts again: " +
 		advice.For(db.Namespace, db.Spec.ServerRef.Name).InitAgain(db.DatabaseName())
 }
@@ -201,16 +221,20 @@ func (r *Reconciler) initDifferences(
 	case report.State != ag.InitFinished:
 		return nil
 	}
+
 	for i := range db.Spec.InitScripts {
 		if i >= len(report.Digests) {
 			differences = append(differences,
 				scriptName(db, i)+" was added after the database was created, and does not run")
+
 			continue
 		}
+
 		if r.changed(ctx, db, report, i) {
 			differences = append(differences, scriptName(db, i)+" has changed since it ran, and does not run again")
 		}
 	}
+
 	return differences
 }
 
@@ -219,7 +243,9 @@ func (r *Reconciler) changed(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	if i < 0 || i >= min(len(report.Digests), len(db.Spec.InitScripts)) {
 		return false
 	}
+
 	content, why, err := r.content(ctx, db.Namespace, db.Spec.InitScripts[i])
 	s, _ := initscript.Read(db.DatabaseName(), content)
+
 	return err == nil && why == "" && s.Digest != report.Digests[i]
 }

@@ -26,6 +26,7 @@ func scripted(t *testing.T, labels map[string]string, change ...func(*v1alpha1.S
 		Data:       map[string][]byte{"a.sql": []byte("SELECT 1")},
 	})
 	w.Live = w.Client
+
 	return w
 }
 
@@ -35,17 +36,20 @@ var usable = map[string]string{v1alpha1.LabelUsable: "true"}
 func (w *world) step() *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	key := client.ObjectKey{Namespace: "data", Name: "orders"}
+
 	d := &v1alpha1.SQLServerDatabase{}
 	_, err := w.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: key})
 	if err = errors.Join(err, w.Get(w.t.Context(), key, d)); err != nil {
 		w.t.Fatal(err)
 	}
+
 	return d
 }
 
 func (w *world) reports(r ag.InitReport) *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Init: &r}
+
 	return w.step()
 }
 
@@ -64,16 +68,21 @@ func failedRun(request *v1alpha1.Request) func(*v1alpha1.SQLServerDatabase) {
 
 func TestInit_TheStatusNamesTheReplicaBeforeItGetsTheScripts(t *testing.T) {
 	t.Parallel()
+
 	w := scripted(t, usable)
 	if d := w.step(); d.Status.Init.Replica != "demo-0" || len(w.m.Asked) > 0 {
 		t.Fatalf("%+v, asked %+v", d.Status.Init, w.m.Asked)
 	}
+
 	w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "Initializing", "")
+
 	if !w.sentScripts() || w.last().Agreed {
 		t.Errorf("asked %+v", w.m.Asked)
 	}
+
 	finished := ag.InitReport{State: ag.InitFinished, Digests: []string{"another"}}
 	w.wants(w.reports(finished), "False", "Joining", "have ended")
+
 	if d := w.reports(finished); w.m.Last().Kind != ag.TaskDatabase ||
 		!w.last().Seen ||
 		!strings.Contains(strings.Join(d.Status.Differences, ""), "has changed") {
@@ -85,6 +94,7 @@ func TestInit_ASecretNeedsTheLabel(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, nil)
 	w.step()
+
 	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
 		"kubectl label secret s -n data"); w.sentScripts() {
 		t.Error("the script was sent")
@@ -96,6 +106,7 @@ func TestInit_ADatabaseThatExistsGetsADifference(t *testing.T) {
 	w := scripted(t, usable)
 	w.step()
 	w.reports(ag.InitReport{State: ag.InitForeign})
+
 	if d := w.reports(ag.InitReport{State: ag.InitForeign}); w.sentScripts() ||
 		len(d.Status.Differences) != 1 ||
 		d.Status.Init.Phase != v1alpha1.InitSkipped {
@@ -126,6 +137,7 @@ func TestInit_AFailedRunIsNotRepeated(t *testing.T) {
 		Failure: &ag.InitFailure{Cause: ag.InitError, Line: 7, Msg: 208},
 	})
 	w.wants(d, "False", "InitFailed", "init script 1 (key a.sql of Secret s) failed at line 7 with Msg 208")
+
 	if w.wants(
 		w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitFailed", "no longer has",
 	); w.sentScripts() {
@@ -135,6 +147,7 @@ func TestInit_AFailedRunIsNotRepeated(t *testing.T) {
 
 func TestInit_ARequestMustNameTheRunAndFindItUnfinished(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range []struct {
 		target string
 		found  ag.InitState
@@ -159,11 +172,13 @@ func TestInit_AnEmptyDatabaseOfTheGroupsListIsNotReady(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, usable)
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	err := w.Get(t.Context(), client.ObjectKey{Namespace: "data", Name: "demo"}, g)
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
 	if err = errors.Join(err, w.Update(t.Context(), g)); err != nil {
 		t.Fatal(err)
 	}
+
 	w.step()
 	empty := ag.InitReport{State: ag.InitForeign, Empty: true}
 	w.reports(empty)
@@ -174,10 +189,12 @@ func TestInit_AnEmptyDatabaseOfTheGroupsListIsNotReady(t *testing.T) {
 			r.Broken("an empty database of spec.databases", "it is "+c.Reason)
 		}
 	})
+
 	d.Status.Init.Replica = "demo-1" // a former primary that does not respond
 	if err := w.Status().Update(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
+
 	w.step()
 	w.wants(w.reports(empty), "False", "InitBlocked", "spec.databases")
 	w.reports(ag.InitReport{State: ag.InitForeign}) // a person has run the scripts
@@ -186,6 +203,7 @@ func TestInit_AnEmptyDatabaseOfTheGroupsListIsNotReady(t *testing.T) {
 
 func TestInit_ADatabaseOnAFormerPrimaryCannotBeUsedAsItIs(t *testing.T) {
 	t.Parallel()
+
 	p := initPass{db: database("orders", failedRun(nil)), status: v1alpha1.DatabaseInitStatus{Replica: "demo-0"}}
 	for primary, want := range map[string]bool{"demo-0": true, "demo-1": false} {
 		p.server.Primary = primary

@@ -32,15 +32,18 @@ func (r *Reconciler) masterKeyPassword(
 	db *v1alpha1.SQLServerDatabase,
 ) (_ ag.Password, version, why string, _ error) {
 	name := db.Spec.MasterKeyPasswordSecretRef.Name
+
 	secret, why, err := declared.Usable(ctx, r.Client, r.Live, db.Namespace, name, v1alpha1.MasterKeyPasswordKey)
 	if err != nil || why != "" {
 		return "", "", why, err
 	}
+
 	password, err := textfile.SecretLine(secret.Data[v1alpha1.MasterKeyPasswordKey])
 	if err != nil {
 		return "", "", fmt.Sprintf("Secret %s must have the key %s, with one line of text; its value %v",
 			name, v1alpha1.MasterKeyPasswordKey, err), nil
 	}
+
 	return ag.Password(password), string(secret.UID) + "/" + secret.ResourceVersion, "", nil
 }
 
@@ -56,10 +59,12 @@ func (r *Reconciler) withMasterKey(
 	if !o.found {
 		return o
 	}
+
 	key, err := r.masterKey(ctx, db, s, seen)
 	if err != nil {
 		key.ready = declared.Unknown(v1alpha1.ReasonNotChecked, err.Error())
 	}
+
 	switch o.key = &key; key.ready.Status {
 	case metav1.ConditionFalse:
 		o.differences = slices.Insert(o.differences, 0, key.ready.Message)
@@ -68,6 +73,7 @@ func (r *Reconciler) withMasterKey(
 		o.again = min(o.again, declared.AfterFailure)
 	case metav1.ConditionTrue:
 	}
+
 	return o
 }
 
@@ -85,6 +91,7 @@ func (r *Reconciler) masterKey(
 			ready: declared.No(v1alpha1.ReasonMasterKeyBlocked, "cannot read the password of the master key: "+why),
 		}, err
 	}
+
 	var secondaries []declared.Server
 	state := []string{version, s.Primary, s.Pod.UID, fmt.Sprint(s.Epoch), declared.MissingPasswords(s.Group)}
 	if s.Group != nil {
@@ -95,20 +102,25 @@ func (r *Reconciler) masterKey(
 			if err != nil {
 				return keyOutcome{}, err
 			}
+
 			// an empty volume comes with a new pod
 			secondaries = append(secondaries, there)
 			state = append(state, there.Pod.UID)
 		}
 	}
+
 	good := func(key *ag.MasterKeyReport) keyOutcome {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", state, key))
 		message := "the password opens the master key, and is stored on every server that has the database"
+
 		return keyOutcome{ready: declared.Yes(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
 	}
 	if o := good(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
 		return o, nil
 	}
+
 	t := ag.MasterKeyTask{Database: db.DatabaseName(), Password: password}
+
 	key, fault := r.sendMasterKey(ctx, db, s, t)
 	t.Copy = true
 	if fault == nil && key != nil && key.Grouped {
@@ -117,10 +129,12 @@ func (r *Reconciler) masterKey(
 			fault = cmp.Or(fault, f)
 		}
 	}
+
 	if fault != nil {
 		fault.Message += flawNote(password)
 		return keyOutcome{ready: *fault}, nil
 	}
+
 	return good(key), nil
 }
 
@@ -145,6 +159,7 @@ func (r *Reconciler) sendMasterKey(
 	if there.Why != "" {
 		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+there.Why))
 	}
+
 	a, err := there.Ask(ctx, r.Tasks, db, "/master-key", ag.Task{Kind: ag.TaskMasterKey, MasterKey: &t})
 	switch e := cmp.Or(a.Error, &ag.Error{Message: "it gave no reason"}); {
 	case tasks.TooOld(a, err):

@@ -59,6 +59,7 @@ func newKeyWorld(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *key
 	)
 	w.Live = w.Client
 	w.Tasks = w
+
 	return w
 }
 
@@ -68,6 +69,7 @@ func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 		if a, ok := w.faults[replica]; ok {
 			return a, nil
 		}
+
 		if !t.MasterKey.Copy && t.MasterKey.Password != keyPassword {
 			return ag.TaskAnswer{
 				State: ag.TaskFailed,
@@ -75,11 +77,13 @@ func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 			}, nil
 		}
 	}
+
 	return ag.TaskAnswer{State: ag.TaskDone, MasterKey: new(w.key)}, nil
 }
 
 func (w *keyWorld) must(err error) {
 	w.t.Helper()
+
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -91,6 +95,7 @@ func (w *keyWorld) sends(to string, status metav1.ConditionStatus, reason, text 
 	w.got = nil
 	d := w.step()
 	w.wants(d, "True", "AsExpected", "")
+
 	c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady)
 	if c == nil ||
 		c.Status != status ||
@@ -99,10 +104,12 @@ func (w *keyWorld) sends(to string, status metav1.ConditionStatus, reason, text 
 		!slices.Equal(w.got, strings.Fields(to)) {
 		w.t.Errorf("sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
 	}
+
 	if all, _ := json.Marshal(d); strings.Contains(string(all), "Passw0rd") ||
 		(status == "False") != (len(d.Status.Differences) == 1) {
 		w.t.Errorf("the object is %s", all)
 	}
+
 	return d
 }
 
@@ -110,6 +117,7 @@ const everyReplica = "demo-0 demo-1 demo-2"
 
 func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 	t.Parallel()
+
 	w := newKeyWorld(t)
 	group := func(change func(*v1alpha1.SQLServerAvailabilityGroup)) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -137,15 +145,18 @@ func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 		},
 	} {
 		change()
+
 		version := w.sends(everyReplica, "True", "AsExpected", "").ResourceVersion
 		if w.sends("", "True", "AsExpected", "").ResourceVersion != version {
 			t.Error("the status is written at rest")
 		}
 	}
+
 	d := w.step()
 	d.Spec.MasterKeyPasswordSecretRef = nil
 	w.got = nil
 	w.must(w.Update(t.Context(), d))
+
 	d = w.step()
 	if meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady) != nil ||
 		d.Status.MasterKeyChecked != "" ||
@@ -162,10 +173,12 @@ func TestMasterKey_OnlyAProvenPasswordOfAUsableSecretReachesSecondaries(t *testi
 	w.sends("demo-0", "False", "MasterKeyBlocked", "it does not open")
 	w.must(w.Update(t.Context(), keySecret(keyPassword, nil)))
 	w.sends("", "False", "MasterKeyBlocked", "kubectl label secret key -n data")
+
 	for _, bad := range []string{"", "two\nlines", "\xff"} {
 		w.must(w.Update(t.Context(), keySecret(bad, usable)))
 		w.sends("", "False", "MasterKeyBlocked", "must have the key masterKeyPassword")
 	}
+
 	w.must(w.Update(t.Context(), keySecret(keyPassword, usable)))
 	w.sends(everyReplica, "True", "AsExpected", "")
 }
@@ -197,18 +210,22 @@ func TestMasterKey_InitScriptsWaitForItsSecretAndNeedANewKindOfTask(t *testing.T
 	t.Parallel()
 	w := scripted(t, usable, declaresKey)
 	w.step()
+
 	if w.wants(
 		w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked", "no Secret key",
 	); w.sentScripts() {
 		t.Error("the scripts were sent")
 	}
+
 	if err := w.Create(t.Context(), keySecret(keyPassword, usable)); err != nil {
 		t.Fatal(err)
 	}
+
 	if w.reports(ag.InitReport{State: ag.InitAbsent}); w.m.Last().Kind != ag.TaskInitWithKey ||
 		w.m.Last().Init.MasterKey != keyPassword {
 		t.Errorf("asked %+v", w.m.Last())
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: advice.TooOldForTask}}
 	w.wants(w.step(), "False", "InitBlocked", "cannot create a master key")
 }
@@ -222,6 +239,7 @@ func TestMasterKey_ItsPasswordIsNoInitScript(t *testing.T) {
 	}))
 	w.Live = w.Client
 	w.step()
+
 	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
 		"only for the password of a master key"); w.sentScripts() {
 		t.Error("the password was sent")

@@ -86,6 +86,7 @@ func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outc
 			again: declared.AfterFailure,
 		}
 	}
+
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
@@ -96,10 +97,12 @@ func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outc
 		default:
 			o.found = reason != v1alpha1.ReasonDropped
 		}
+
 		return o
 	case a.State == ag.TaskRefused || a.Error.Kind == ag.ErrUnreachable:
 		return outcome{ready: declared.No(v1alpha1.ReasonJoining, a.Error.Message), again: declared.AfterFailure}
 	}
+
 	return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()), again: declared.AfterFailure}
 }
 
@@ -110,6 +113,7 @@ func done(s declared.Server, t ag.DatabaseTask) outcome {
 	if t.Group == "" {
 		o.ready.Message = fmt.Sprintf("database %s is on %s", t.Name, s.Primary)
 	}
+
 	for _, x := range outside(s) {
 		switch {
 		case !strings.EqualFold(x.Name, t.Name):
@@ -131,6 +135,7 @@ func done(s declared.Server, t ag.DatabaseTask) outcome {
 			o.again = whileWorking
 		}
 	}
+
 	return o
 }
 
@@ -145,10 +150,12 @@ func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	case o.ready.Reason == v1alpha1.ReasonCopyInTheWay, o.ready.Reason == v1alpha1.ReasonOnAnotherReplica:
 		return declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	}
+
 	message := o.ready.Message
 	if o.step != "" {
 		message = o.step
 	}
+
 	return declared.Answer(q, v1alpha1.RequestRunning, "", message)
 }
 
@@ -156,22 +163,27 @@ func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 func (o outcome) fill(db *v1alpha1.SQLServerDatabase, now time.Time) {
 	s := &db.Status
 	s.Found = s.Found || o.found
+
 	s.Step, s.ProgressPercent = o.step, int32(min(o.percent, 100)) //nolint:gosec // at most 100
 	s.JoinBackup = cmp.Or(o.backup, s.JoinBackup)
 	if o.ended {
 		s.Differences = o.differences
 	}
+
 	s.Restore = cmp.Or(o.restore, s.Restore)
 	s.Replacement = cmp.Or(o.replacement, s.Replacement)
 	if s.Restore != nil && db.Spec.RestoreFrom == nil {
 		s.Restore.Request = nil // so the same request counts as a new one when it is added again
 	}
+
 	if i := db.Import(); i != nil && db.Spec.ImportFrom == nil {
 		i.Request = nil
 	}
+
 	s.Init = cmp.Or(o.init, s.Init)
 	fillMasterKey(db, o.key, metav1.NewTime(now))
 	declared.Fill(db, o.ready, o.request, now)
+
 	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady); o.stale {
 		c.ObservedGeneration = o.ready.ObservedGeneration
 	}

@@ -57,20 +57,26 @@ func (r *Reconciler) look(
 	if delay := r.Start.Delay(db, s); delay > 0 {
 		return delay, nil
 	}
+
 	if system(s, db.DatabaseName()) {
 		why := db.DatabaseName() +
 			" is a system database of the contained group, and no object can declare it. Delete this object"
+
 		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonConflict, why), again: declared.AtRest})
 	}
+
 	if db.Replacing() || replaceAsked(db) != nil {
 		return r.replace(ctx, db, s)
 	}
+
 	if db.RestoreAsked() || db.ImportAsked() || db.Restoring() {
 		return r.restore(ctx, db, s)
 	}
+
 	if q, err := declared.Request(db); err == nil && initDue(db, s, q) {
 		return r.initialize(ctx, db, s, q)
 	}
+
 	return r.write(ctx, db, s, r.outcome(ctx, db, s))
 }
 
@@ -89,6 +95,7 @@ func hindrance(db *v1alpha1.SQLServerDatabase, s declared.Server) (outcome, bool
 			again: declared.AfterFailure,
 		}, true
 	}
+
 	return outcome{}, false
 }
 
@@ -109,17 +116,21 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 					request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore)),
 		}
 	}
+
 	if o, is := held(db, s, request); is {
 		return o
 	}
+
 	if o, hindered := hindrance(db, s); hindered {
 		return o
 	}
+
 	for _, d := range s.UnavailableDatabases() {
 		if request == nil && strings.EqualFold(d.Name, db.DatabaseName()) {
 			return outcome{ready: declared.No(d.Reason, d.Message()), found: true, again: declared.AtRest}
 		}
 	}
+
 	t := task(db, s)
 	suffix := ""
 	t.Collation = db.Spec.Collation
@@ -130,10 +141,12 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	t.Object = true
 	t.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
 	uncertified := r.spreadCertificate(ctx, db, s)
+
 	if request != nil {
 		t.Agreed = true
 		suffix = "/" + request.ID
 	}
+
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if c := current(db); err == nil &&
 		a.State == ag.TaskRunning &&
@@ -144,21 +157,26 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		// there is a result.
 		return outcome{ready: c, again: whileWorking}
 	}
+
 	o := afterRestore(told(a, err, s, t), db, s, a)
 	o.backup = a.Backup
 	o.ended = a.State == ag.TaskDone || a.State == ag.TaskFailed
+
 	o.differences = a.Differences
 	o.differences = append(r.initDifferences(ctx, db, a.Init), o.differences...)
 	if len(uncertified) > 0 {
 		o.differences = append(uncertified, o.differences...)
 		o.again = min(o.again, declared.ForPerson)
 	}
+
 	if t.Keyed && o.ended {
 		o = r.withMasterKey(ctx, o, db, s, a.MasterKey)
 	}
+
 	if request != nil {
 		o.request = requestAnswer(request, o)
 	}
+
 	return o
 }
 
@@ -182,19 +200,25 @@ func (r *Reconciler) drop(
 			again: declared.AfterFailure,
 		})
 	}
+
 	t := task(db, s)
+
 	t.Delete = true
 	a, err := s.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if err != nil || a.State != ag.TaskDone {
 		o := told(a, err, s, t)
 		o.ready.Status = metav1.ConditionFalse // with Unknown, had could return false in the next pass
+
 		return r.write(ctx, db, s, o)
 	}
+
 	message := fmt.Sprintf("dropped database %s on %s", db.DatabaseName(), s.Key.Name)
 	if a.Backup != "" {
 		message += "; its last log backup is " + a.Backup + " on " + s.Primary
 	}
+
 	r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventDatabaseDropped, "Reconcile", "%s", message)
+
 	return 0, nil
 }
 
@@ -202,6 +226,7 @@ func (r *Reconciler) drop(
 // conflict with an older one has not.
 func had(db *v1alpha1.SQLServerDatabase) bool {
 	c := current(db)
+
 	return db.Status.Found ||
 		(c.Status == metav1.ConditionFalse &&
 			c.Reason != v1alpha1.ReasonConflict &&
@@ -216,22 +241,27 @@ func (r *Reconciler) write(
 ) (time.Duration, error) {
 	was := db.DeepCopy()
 	o.fill(db, r.Clock.Now())
+
 	written, err := declared.Write(ctx, r.Client, was, db)
 	if e := o.event; written && e.reason != "" {
 		message := fmt.Sprintf("%.900s", e.message) // the API server refuses longer ones
 		r.Recorder.Eventf(db, nil, e.kind, e.reason, "Reconcile", "%s", message)
+
 		if s.Group != nil {
 			r.Recorder.Eventf(s.Group, db, e.kind, e.reason, "Reconcile", "%s", message)
 		}
 	}
+
 	if written && o.backup != "" {
 		const keep = "keep %s on %s until there is a newer full backup of database %s"
 		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup,
 			s.Primary, db.DatabaseName())
+
 		if s.Group != nil { // `kubectl mssql events` shows the events of the group
 			r.Recorder.Eventf(s.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep,
 				o.backup, s.Primary, db.DatabaseName())
 		}
 	}
+
 	return o.again, err
 }

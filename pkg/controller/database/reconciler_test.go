@@ -35,6 +35,7 @@ func (w *world) last() ag.DatabaseTask { return *w.m.Last().Database }
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
 	m := &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}
+
 	return &world{
 		t: t,
 		m: m,
@@ -55,6 +56,7 @@ func database(name string, change ...func(*v1alpha1.SQLServerDatabase)) *v1alpha
 	for _, f := range change {
 		f(d)
 	}
+
 	return d
 }
 
@@ -70,6 +72,7 @@ func (w *world) wants(d *v1alpha1.SQLServerDatabase, status metav1.ConditionStat
 
 func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 	t.Parallel()
+
 	person := ag.NeedPerson(ag.ReasonDropped, "it was dropped")
 	for name, x := range map[string]struct {
 		answer       ag.TaskAnswer
@@ -127,9 +130,11 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 		w.m.Err = x.err
 		d := w.pass("orders")
 		w.wants(d, x.status, x.reason, x.text)
+
 		if d.Status.Found != x.found || int(d.Status.ProgressPercent) != x.answer.Percent {
 			t.Errorf("%s: status %+v", name, d.Status)
 		}
+
 		if got := w.m.Asked[0]; got.Epoch != 4 ||
 			got.AGUID != "g" ||
 			got.Database.Name != "Orders 1" ||
@@ -141,6 +146,7 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 
 func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = map[string]string{
 			v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
@@ -152,6 +158,7 @@ func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 		!w.last().Agreed {
 		t.Errorf("while it joins: %+v, asked %+v", d.Status.LastRequest, w.last())
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	if d := w.pass("orders"); d.Status.LastRequest.Result != v1alpha1.RequestDone || w.last().Agreed || !w.last().Seen {
 		t.Errorf("afterwards: %+v, asked %+v", d.Status.LastRequest, w.last())
@@ -164,13 +171,17 @@ func TestReconcile_TheOlderOfTwoObjectsCounts(t *testing.T) {
 		d.Spec.Name = "ORDERS"
 	}))
 	w.wants(w.pass("second"), "False", "Conflict", "orders")
+
 	if len(w.m.Asked) > 0 {
 		t.Errorf("asked for %+v", w.m.Asked)
 	}
+
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
+
 	if err := w.Delete(t.Context(), database("orders")); err != nil {
 		t.Fatal(err)
 	}
+
 	w.wants(w.pass("second"), "True", "AsExpected", "")
 }
 
@@ -178,6 +189,7 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 	t.Parallel()
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
 	inUse := ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonInUse, "2 sessions")}
+
 	w := newWorld(
 		t,
 		database("kept"),
@@ -189,19 +201,24 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 		if d := w.pass(name); (len(d.Finalizers) > 0) != (name != "kept") {
 			t.Errorf("%s has the finalizers %q", name, d.Finalizers)
 		}
+
 		if err := w.Delete(t.Context(), database(name)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	w.m.Asked = nil
 	w.m.Answer = inUse
 	if w.pass("kept") != nil || w.pass("shared") != nil || len(w.m.Asked) > 0 {
 		t.Errorf("a database that is retained, or declared by another object, is dropped: %+v", w.m.Asked)
 	}
+
 	w.wants(w.pass("orders"), "False", "InUse", "2 sessions")
+
 	if !w.last().Delete {
 		t.Errorf("asked for %+v", w.last())
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	if d := w.pass("orders"); d != nil {
 		t.Errorf("its object is still there: %+v", d)
@@ -221,6 +238,7 @@ func TestReconcile_ComesBackAfterAConflict(t *testing.T) {
 	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}))
+
 	w.Client = conflicting{w.Client}
 	again, err := w.Reconcile(t.Context(), ctrl.Request{
 		NamespacedName: types.NamespacedName{Namespace: "data", Name: "orders"},
@@ -245,18 +263,22 @@ func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 	w.m.Err = nil
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "creating database young"}
 	w.wants(w.pass("young"), "False", "Joining", "")
+
 	for _, name := range []string{"orders", "orders-db", "crm", "young"} {
 		if err := w.Delete(t.Context(), database(name)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	w.m.Asked = nil
 	if w.pass("orders-db") != nil || w.pass("crm") != nil || len(w.m.Asked) > 0 {
 		t.Errorf("objects that never had a database drop one: %+v", w.m.Asked)
 	}
+
 	// One whose database is being created has it, whatever happens before the manager answers.
 	w.m.Err = errors.New("connection refused")
 	w.wants(w.pass("young"), "False", "ServerUnavailable", "connection refused")
+
 	w.m.Err = nil
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	if w.pass("young") != nil || !w.last().Delete {
@@ -271,9 +293,11 @@ func TestReconcile_ADatabaseDoesNotOutliveItsServersEnd(t *testing.T) {
 		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}))
 	w.wants(w.pass("orders"), "Unknown", "ServerUnavailable", "gone")
+
 	if err := w.Delete(t.Context(), database("orders")); err != nil {
 		t.Fatal(err)
 	}
+
 	if w.pass("orders") != nil || len(w.m.Asked) > 0 {
 		t.Errorf("a finalizer holds it, or somebody was asked: %+v", w.m.Asked)
 	}
@@ -284,17 +308,22 @@ func TestReconcile_AnObjectThatIsPrunedAndAppliedAgainChangesNothing(t *testing.
 	t.Parallel()
 	w := newWorld(t, database("orders"))
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
+
 	if err := w.Delete(t.Context(), database("orders")); err != nil {
 		t.Fatal(err)
 	}
+
 	w.m.Asked = nil
 	if w.pass("orders") != nil || len(w.m.Asked) > 0 {
 		t.Errorf("a finalizer holds it, or something was asked: %+v", w.m.Asked)
 	}
+
 	if err := w.Create(t.Context(), database("orders")); err != nil {
 		t.Fatal(err)
 	}
+
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
+
 	for _, asked := range w.m.Asked {
 		if asked.Database.Delete || asked.Database.Agreed {
 			t.Errorf("asked for %+v", asked.Database)
@@ -307,21 +336,25 @@ func TestReconcile_AtRestNothingIsWritten(t *testing.T) {
 	w := newWorld(t, database("orders"))
 	rested := w.pass("orders")
 	w.wants(rested, "True", "AsExpected", "")
+
 	for _, state := range []ag.TaskState{ag.TaskRunning, ag.TaskDone} {
 		w.m.Answer = ag.TaskAnswer{State: state, Step: "looking"}
 		if d := w.pass("orders"); d.ResourceVersion != rested.ResourceVersion {
 			t.Errorf("%s: status was %+v, and is %+v", state, rested.Status, d.Status)
 		}
 	}
+
 	// It is being copied to a new replica.
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: "demo"}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "Orders"}}
 	if err := w.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "copying"}
 	w.wants(w.pass("orders"), "False", "Joining", "")
 }
@@ -331,11 +364,13 @@ func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonOnAnotherReplica, "demo-1 has it")}
+
 	rested := w.pass("orders")
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning}
 	if d := w.pass("orders"); d.ResourceVersion != rested.ResourceVersion {
 		t.Errorf("status was %+v, and is %+v", rested.Status, d.Status)
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "creating database orders"}
 	w.wants(w.pass("orders"), "False", "Joining", "")
 }
@@ -343,11 +378,13 @@ func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 // The group's own passes look after copies: what keeps one from coming is said of the database too.
 func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, database("orders"))
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: "demo"}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, x := range []v1alpha1.OutsideDatabase{
 		{Name: "Orders", Reason: v1alpha1.ReasonCopyInTheWay, Message: "on demo-1, a database is in the way"},
 		{Name: "Orders", Reason: v1alpha1.ReasonJoining, Message: "on demo-1, the log was backed up by ann"},
@@ -356,6 +393,7 @@ func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 		if err := w.Status().Update(t.Context(), g); err != nil {
 			t.Fatal(err)
 		}
+
 		w.wants(w.pass("orders"), "False", x.Reason, x.Message)
 	}
 }
@@ -372,6 +410,7 @@ func TestReconcile_AManualDatabaseThatWasAddedIsNotOnThePrimaryOnly(t *testing.T
 		if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: "demo"}, g); err != nil {
 			t.Fatal(err)
 		}
+
 		g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "orders", Reason: reason, Replicas: ungrouped}}
 		if err := w.Status().Update(t.Context(), g); err != nil {
 			t.Fatal(err)
@@ -390,10 +429,12 @@ func TestReconcile_ShowsWhatDiffers(t *testing.T) {
 	w := newWorld(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Differences: []string{"the collation is another one"}}
 	w.pass("orders")
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning}
 	if d := w.pass("orders"); len(d.Status.Differences) != 1 {
 		t.Errorf("differences %q", d.Status.Differences)
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	if d := w.pass("orders"); len(d.Status.Differences) != 0 {
 		t.Errorf("differences %q", d.Status.Differences)
@@ -407,6 +448,7 @@ func TestReconcile_TheBackupOfAJoinIsInTheStatusAndInTheEventsOfTheGroup(t *test
 	w.Recorder = recorder
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Backup: "/data/orders.bak"}
 	w.pass("orders")
+
 	w.m.Answer.Backup = ""
 	if d := w.pass("orders"); d.Status.JoinBackup != "/data/orders.bak" || len(recorder.Events) != 2 {
 		t.Errorf("status %+v, %d events", d.Status, len(recorder.Events))
@@ -418,6 +460,7 @@ func TestReconcile_ANewOperatorPostponesAReadyDatabaseOnce(t *testing.T) {
 	w := newWorld(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	w.wants(w.pass("orders"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
+
 	w.Start = declaredtest.BusyStart(t, w.Client)
 	if first, second := w.m.Asks(t, w, "orders"), w.m.Asks(t, w, "orders"); first || !second {
 		t.Errorf("the first pass has sent a task: %t; the second: %t", first, second)
@@ -433,16 +476,19 @@ func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 		Reason: v1alpha1.ReasonDatabaseUnusable,
 	}}
 	w := newWorld(t)
+
 	s := declared.Server{}
 	s.Instance = i
 	for name, degraded := range map[string]bool{"orders": true, "crm": false} {
 		d := database(name)
 		w.outcome(t.Context(), d, s).fill(d, w.Clock.Now())
+
 		if meta.IsStatusConditionTrue(d.Status.Conditions, v1alpha1.ConditionDegraded) != degraded ||
 			meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionReady) != degraded {
 			t.Errorf("%s: %+v", name, d.Status.Conditions)
 		}
 	}
+
 	released.CheckSince(t, "0.2.0", "declared databases", func(t *testing.T, r *released.Release) {
 		d := database("orders")
 		if w.outcome(t.Context(), d, s).fill(d, w.Clock.Now()); meta.IsStatusConditionFalse(

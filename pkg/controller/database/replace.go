@@ -28,6 +28,7 @@ func replaceAsked(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
 	if q, _ := declared.Request(db); q != nil && q.Kind == v1alpha1.RequestRestore {
 		return q
 	}
+
 	return nil
 }
 
@@ -40,31 +41,38 @@ func (r *Reconciler) replace(
 	if !db.Replacing() {
 		return r.write(ctx, db, s, r.acceptReplacement(db, s, replaceAsked(db)))
 	}
+
 	if s.Why != "" {
 		return r.write(ctx, db, s, outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
 			again: whileWorking,
 		})
 	}
+
 	t, err := replaceTask(db)
 	if err != nil {
 		return 0, err
 	}
+
 	a, err := s.Ask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &t})
+
 	return r.write(ctx, db, s, replacementTold(db, s, t, a, err))
 }
 
 // acceptReplacement returns the status of a replacement that is about to start, or the refusal of its request.
 func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Request) outcome {
 	asked := q.Replace
+
 	var archive string
 	var err error
 	if !s.Gone {
 		archive, err = ownArchive(s, asked.Archive)
 	}
+
 	if err == nil {
 		_, err = sourceOf(archive, db.DatabaseName(), asked.PointInTime, asked.NotBefore)
 	}
+
 	var why string
 	switch o, hindered := hindrance(db, s); {
 	case asked.ObjectUID != string(db.UID) || asked.DatabaseGUID == "":
@@ -79,6 +87,7 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 	case err != nil:
 		why = err.Error()
 	}
+
 	if why != "" {
 		return outcome{
 			ready:   current(db),
@@ -86,8 +95,10 @@ func (r *Reconciler) acceptReplacement(db *v1alpha1.SQLServerDatabase, s declare
 			request: declared.Answer(q, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
 		}
 	}
+
 	asked.Archive = archive
 	message := "the replacement is starting on " + s.Primary
+
 	return outcome{
 		// With found, no empty database ever takes the place of one that was lost in between.
 		ready:   declared.No(v1alpha1.ReasonReplacing, message),
@@ -108,6 +119,7 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	source, err := sourceOf(
 		status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
 	)
+
 	return ag.ReplaceTask{
 		Identity: string(db.UID) + "/" + status.ID,
 		At:       status.RequestedAt.Time,
@@ -128,24 +140,30 @@ func replacementTold(
 ) outcome {
 	status := db.Status.Replacement.DeepCopy()
 	name := db.DatabaseName()
+
 	report := cmp.Or(a.Replace, &ag.ReplaceReport{})
 	if r := a.Restore; r != nil && !r.Until.IsZero() {
 		status.RestoredTo = r.Until.UTC().Format(time.RFC3339Nano)
 		status.Notes = r.Notes[:min(len(r.Notes), 20)]
 	}
+
 	if report.Kept {
 		status.KeptAs = t.KeptName()
 		status.KeptOn = s.Primary
 	}
+
 	o := outcome{replacement: status, again: whileWorking}
 	if status.Stage != "" {
 		o.again = whileSwapping
 	}
+
 	end := func(phase v1alpha1.RestorePhase, result, reason, message string) outcome {
 		if status.KeptAs != "" {
 			message += fmt.Sprintf("; the replaced database is %s on %s, read-only", status.KeptAs, status.KeptOn)
 		}
+
 		status.Phase, o.again, o.ready = phase, atOnce, declared.No(v1alpha1.ReasonJoining, message)
+
 		o.request = declared.Answer(&v1alpha1.Request{
 			ID:   status.ID,
 			Kind: v1alpha1.RequestRestore,
@@ -155,6 +173,7 @@ func replacementTold(
 			o.event.kind = corev1.EventTypeNormal
 			o.event.reason = v1alpha1.EventDatabaseReplaced
 		}
+
 		return o
 	}
 	switch {
@@ -178,6 +197,7 @@ func replacementTold(
 	default:
 		o.ready = declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+s.Primary)
 		o.step = a.Step
+
 		o.percent = a.Percent
 		o.ready = unlessStalled(o.ready, a.Restore)
 		if report.Needs != "" && !t.Allowed.Includes(report.Needs) {
@@ -185,5 +205,6 @@ func replacementTold(
 			o.again = atOnce
 		}
 	}
+
 	return o
 }

@@ -29,6 +29,7 @@ func newReplacing(t *testing.T, uid string) *restoring {
 		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	}))}
 	r.primary("demo-0")
+
 	return r
 }
 
@@ -39,15 +40,18 @@ func (r *restoring) once() *v1alpha1.SQLServerDatabase {
 	d := &v1alpha1.SQLServerDatabase{}
 	_, err := r.Reconcile(r.t.Context(), ctrl.Request{NamespacedName: key})
 	r.must(errors.Join(err, r.Get(r.t.Context(), key, d)))
+
 	return d
 }
 
 func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 	t.Parallel()
+
 	r := newReplacing(t, "uid-orders")
 	if d := r.once(); !d.Replacing() || !d.Status.Found || len(r.m.Asked) > 0 {
 		t.Fatalf("status %+v, asked %+v", d.Status, r.m.Asked)
 	}
+
 	allowed := ag.ReplaceStage("")
 	for _, stage := range []ag.ReplaceStage{ag.ReplaceSwap, ag.ReplaceOpen, ag.ReplaceSwap} {
 		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Replace: &ag.ReplaceReport{Needs: stage}}
@@ -60,11 +64,13 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 			len(d.Finalizers) == 0 {
 			t.Errorf("sent %+v; finalizers %q", task, d.Finalizers)
 		}
+
 		allowed = ag.ReplaceStage(d.Status.Replacement.Stage)
 		if !allowed.Includes(stage) {
 			t.Errorf("stored %q for %q", allowed, stage)
 		}
 	}
+
 	r.m.Answer = ag.TaskAnswer{
 		State:   ag.TaskDone,
 		Replace: &ag.ReplaceReport{Kept: true},
@@ -75,6 +81,7 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 		d.Status.Replacement.KeptOn != "demo-0" {
 		t.Errorf("stage %q, status %+v", allowed, d.Status)
 	}
+
 	if r.once(); r.m.Last().Kind != ag.TaskDatabase || !r.last().Seen {
 		t.Errorf("afterwards it sent %+v", r.m.Last())
 	}
@@ -82,6 +89,7 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 
 func TestReplace_ARequestForAnotherObjectIsRefused(t *testing.T) {
 	t.Parallel()
+
 	r := newReplacing(t, "uid-of-last-year")
 	if d := r.once(); d.Status.LastRequest.Result != v1alpha1.RequestRefused ||
 		d.Status.Replacement != nil ||
@@ -92,6 +100,7 @@ func TestReplace_ARequestForAnotherObjectIsRefused(t *testing.T) {
 
 func TestReplace_AWithdrawnRequestIsCanceled(t *testing.T) {
 	t.Parallel()
+
 	for name, withdraw := range map[string]func(*restoring, *v1alpha1.SQLServerDatabase) error{
 		"annotation": func(r *restoring, d *v1alpha1.SQLServerDatabase) error {
 			d.Annotations = nil
@@ -103,6 +112,7 @@ func TestReplace_AWithdrawnRequestIsCanceled(t *testing.T) {
 		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning}
 		r.once()
 		r.must(withdraw(r, r.once()))
+
 		r.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Replace: &ag.ReplaceReport{Canceled: true}}
 		if d := r.once(); !r.m.Last().Replace.Cancel || d.Status.Replacement.Phase != v1alpha1.RestoreCanceled {
 			t.Errorf("%s: status %+v", name, d.Status)

@@ -37,6 +37,7 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		wait(10 * time.Second)
 		cost.Take()
 		wait(time.Hour)
+
 		if got, want := cost.Take(), (declaredtest.Cost{Checks: 6}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

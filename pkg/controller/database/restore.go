@@ -38,10 +38,12 @@ func (r *Reconciler) restore(
 			return again, err
 		}
 	}
+
 	o, err := r.pursue(ctx, db, s)
 	if err != nil {
 		return 0, err
 	}
+
 	return r.write(ctx, db, s, o)
 }
 
@@ -50,21 +52,26 @@ func (r *Reconciler) begin(db *v1alpha1.SQLServerDatabase, s declared.Server) (o
 	if o, hindered := hindrance(db, s); hindered {
 		return o, false
 	}
+
 	if db.Spec.ImportFrom != nil {
 		return r.beginImport(db, s), true
 	}
+
 	from := db.Spec.RestoreFrom
 	archive, err := ownArchive(s, from.Archive)
 	if err == nil {
 		_, err = sourceOf(archive, from.Database, from.PointInTime, from.NotBefore)
 	}
+
 	if err != nil {
 		return outcome{
 			ready: declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
 			again: declared.AfterFailure,
 		}, false
 	}
+
 	now := metav1.NewTime(r.Clock.Now())
+
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+s.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
@@ -87,10 +94,12 @@ func ownArchive(s declared.Server, asked string) (string, error) {
 	if status == nil || status.Archive == "" {
 		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", s.Key.Name)
 	}
+
 	own := append([]string{status.Archive}, status.EarlierArchives...)
 	if asked != "" && !slices.Contains(own, asked) {
 		return "", fmt.Errorf("%s is not an archive of %s, which has %s", asked, s.Key.Name, strings.Join(own, ", "))
 	}
+
 	return cmp.Or(asked, status.Archive), nil
 }
 
@@ -106,7 +115,9 @@ func sourceOf(archive, database, pointInTime, notBefore string) (backup.Source, 
 			NotBefore: earliest,
 		}, cmp.Or(backup.CheckName(name), err)
 	}
+
 	at, errAt := moment("pointInTime", pointInTime)
+
 	return backup.Source{Archive: archive, Database: database, At: at, NotBefore: earliest}, cmp.Or(errAt, err)
 }
 
@@ -115,10 +126,12 @@ func moment(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
+
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.IsZero() {
 		return at, fmt.Errorf("restoreFrom.%s must be a time such as 2026-12-17T14:00:00Z, got %q", field, text)
 	}
+
 	return at, nil
 }
 
@@ -131,18 +144,23 @@ func (r *Reconciler) pursue(ctx context.Context, db *v1alpha1.SQLServerDatabase,
 			again: declared.AfterFailure,
 		}, nil
 	}
+
 	there, err := s.On(ctx, r.Client, p.status.Replica)
 	if err != nil {
 		return outcome{}, err
 	}
+
 	if p.status.Import != nil {
 		return r.pursueImport(ctx, p, there)
 	}
+
 	t, err := p.task()
 	if err != nil {
 		return outcome{}, err
 	}
+
 	a, err := r.ask(ctx, db, there, t)
+
 	return p.told(t.Cancel, a, err), nil
 }
 
@@ -155,6 +173,7 @@ func (r *Reconciler) ask(
 	if there.Why != "" {
 		return ag.TaskAnswer{}, errors.New(there.Why)
 	}
+
 	return there.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &t})
 }
 
@@ -181,6 +200,7 @@ func (p pursuit) words() words {
 			failed:  v1alpha1.ReasonImportFailed,
 		}
 	}
+
 	return words{
 		noun:    "restore",
 		doing:   "restoring",
@@ -196,6 +216,7 @@ func (p pursuit) withdrawn() bool {
 	if p.status.Import != nil {
 		return p.db.DeletionTimestamp != nil || p.db.Spec.ImportFrom == nil || p.db.ImportAsked()
 	}
+
 	return p.db.DeletionTimestamp != nil || p.db.Spec.RestoreFrom == nil || p.db.RestoreAsked()
 }
 
@@ -208,13 +229,16 @@ func (p pursuit) task() (ag.RestoreTask, error) {
 	if t.Cancel {
 		return t, nil
 	}
+
 	if p.status.Beside {
 		t.Outcome = ag.RestoreBeside
 	}
+
 	var err error
 	t.Source, err = sourceOf(
 		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
 	)
+
 	return t, err
 }
 
@@ -233,6 +257,7 @@ func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
 		p.record(report)
 		message := fmt.Sprintf("%s database %s on %s", p.words().doing, p.db.DatabaseName(), p.status.Replica)
 		ready := unlessStalled(declared.No(p.words().running, message), report)
+
 		return outcome{ready: ready, restore: p.status, step: a.Step, percent: a.Percent, again: whileWorking}
 	case a.State == ag.TaskDone && !report.Finished.IsZero():
 		return p.finished(report)
@@ -241,10 +266,12 @@ func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
 	case len(report.Obstacles) > 0:
 		return p.obstructed(report.Obstacles)
 	}
+
 	why := cmp.Or(a.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
 	if a.State == ag.TaskFailed && !canceling {
 		return p.failed(p.words().failed, why)
 	}
+
 	return outcome{ready: declared.No(p.words().running, why), again: whileWorking}
 }
 
@@ -262,6 +289,7 @@ func (p pursuit) silent(err error) outcome {
 			"To stop waiting: %s", p.words().noun, p.status.Replica,
 			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.words().field))
 	}
+
 	return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, message), again: 3 * whileWorking}
 }
 
@@ -269,11 +297,13 @@ func (p pursuit) record(report *backup.RestoreReport) {
 	s := p.status
 	s.Bytes = report.Bytes
 	s.TotalBytes = report.TotalBytes
+
 	s.SecondsLeft = report.SecondsLeft
 	s.Notes = report.Notes[:min(len(report.Notes), 20)]
 	if !report.Until.IsZero() {
 		s.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
 	}
+
 	if s.Import != nil {
 		p.recordImport(report.Import)
 	}
@@ -281,12 +311,14 @@ func (p pursuit) record(report *backup.RestoreReport) {
 
 func (p pursuit) end(phase v1alpha1.RestorePhase) {
 	p.status.Phase = phase
+
 	p.status.CompletedAt = &p.now
 	p.status.SecondsLeft = 0
 	if phase != v1alpha1.RestoreDone {
 		p.status.RestoredTo = ""
 		p.status.Beside = false
 	}
+
 	if p.status.Import != nil {
 		p.status.Import.Stage = ""
 	}
@@ -295,11 +327,14 @@ func (p pursuit) end(phase v1alpha1.RestorePhase) {
 func (p pursuit) finished(report *backup.RestoreReport) outcome {
 	p.record(report)
 	p.end(v1alpha1.RestoreDone)
+
 	if p.status.Import != nil {
 		return p.imported(report.Import)
 	}
+
 	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s",
 		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
+
 	return outcome{
 		ready:   declared.No(v1alpha1.ReasonJoining, message),
 		restore: p.status,
@@ -313,14 +348,17 @@ func (p pursuit) finished(report *backup.RestoreReport) outcome {
 // primary, unless it was withdrawn.
 func (p pursuit) stopped(caveat string) outcome {
 	p.record(&backup.RestoreReport{})
+
 	o := outcome{restore: p.status, again: atOnce}
 	message := fmt.Sprintf("the %s of database %s on %s ", p.words().noun, p.db.DatabaseName(), p.status.Replica)
 	if p.withdrawn() {
 		p.end(v1alpha1.RestoreCanceled)
+
 		p.status.Request = nil
 		if p.status.Import != nil {
 			p.status.Import.Request = nil
 		}
+
 		message += "was canceled" + caveat
 		o.ready = declared.No(p.words().failed, message)
 	} else {
@@ -329,7 +367,9 @@ func (p pursuit) stopped(caveat string) outcome {
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
 		o.ready = declared.No(p.words().running, message)
 	}
+
 	o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
+
 	return o
 }
 
@@ -345,16 +385,20 @@ func (p pursuit) obstructed(obstacles []backup.Obstacle) outcome {
 			o.Message = p.status.Replica + " runs an older instance manager, which cannot restore a named backup"
 			o.Remedy = "to update it: " + advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)
 		}
+
 		texts = append(texts, o.String())
 	}
+
 	message := strings.Join(texts, "\n")
 	if slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName }) {
 		return p.failed(v1alpha1.ReasonDatabaseExists,
 			message+"\nTo use that database as it is, remove spec."+p.words().field)
 	}
+
 	if p.status.Import != nil && !p.withdrawn() && p.db.Spec.ImportFrom.Upload != nil {
 		return p.failed(v1alpha1.ReasonImportFailed, message) // its files are deleted
 	}
+
 	return p.blocked(message)
 }
 
@@ -362,18 +406,22 @@ func (p pursuit) blocked(message string) outcome {
 	if p.moved() {
 		return p.stopped("")
 	}
+
 	p.record(&backup.RestoreReport{})
+
 	p.status.RestoredTo = ""
 	o := outcome{ready: declared.No(p.words().blocked, message), restore: p.status, again: declared.AfterFailure}
 	if p.status.Import != nil {
 		p.status.Import.Stage = v1alpha1.ImportBlocked
 		o.again = whileFollowing
 	}
+
 	return o
 }
 
 func (p pursuit) failed(reason, message string) outcome {
 	p.end(v1alpha1.RestoreFailed)
+
 	return outcome{
 		ready:   declared.No(reason, message),
 		restore: p.status,

@@ -49,6 +49,7 @@ func (r *restoring) Task(
 	t ag.Task,
 ) (ag.TaskAnswer, error) {
 	a, responds := r.restores[replica]
+
 	what := string(t.Kind)
 	other, _ := r.m.Task(ctx, key, replica, pod, t)
 	switch {
@@ -56,21 +57,26 @@ func (r *restoring) Task(
 		return a, errors.New("connection refused")
 	case t.Restore == nil:
 		a = other
+
 		if t.Database.Delete {
 			what = "delete"
 		}
 	case t.Restore.Cancel:
 		what = "cancel"
+
 		if a.State != ag.TaskDone {
 			a = ag.TaskAnswer{State: ag.TaskDone}
 		}
 	}
+
 	r.sent = slices.Compact(append(r.sent, replica+" "+what))
+
 	return a, nil
 }
 
 func newRestoring(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *restoring {
 	t.Helper()
+
 	d := database("orders", change...)
 	if d.Spec.RestoreFrom == nil {
 		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
@@ -79,6 +85,7 @@ func newRestoring(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *re
 			NotBefore:   "2026-12-17T14:00:00Z",
 		}
 	}
+
 	second := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo-1"},
 		Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
@@ -89,11 +96,13 @@ func newRestoring(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *re
 	}
 	r.Tasks = r
 	r.primary("demo-0")
+
 	return r
 }
 
 func (r *restoring) must(err error) {
 	r.t.Helper()
+
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -116,6 +125,7 @@ func (r *restoring) restoreFrom(from *v1alpha1.DatabaseRestoreFrom) {
 
 func (r *restoring) wantsSent(want ...string) {
 	r.t.Helper()
+
 	if !slices.Equal(r.sent, want) {
 		r.t.Errorf("sent %q, want %q", r.sent, want)
 	}
@@ -129,6 +139,7 @@ func TestRestore_ActsOnce(t *testing.T) {
 	r := newRestoring(t)
 	d := r.pass("orders")
 	r.wants(d, "False", "Restoring", "demo-0")
+
 	if s, task := d.Status.Restore, r.m.Last().Restore; s.Bytes != 4 ||
 		s.SecondsLeft != 60 ||
 		d.Status.ProgressPercent != 40 ||
@@ -139,15 +150,18 @@ func TestRestore_ActsOnce(t *testing.T) {
 		task.Outcome != ag.RestoreOrdinary {
 		t.Errorf("status %+v, task %+v", s, task)
 	}
+
 	r.restores["demo-0"] = finished
 	d = r.pass("orders")
 	r.wants(d, "True", "AsExpected", "group demo")
+
 	if s := d.Status.Restore; s.Phase != v1alpha1.RestoreDone ||
 		s.RestoredTo != "2026-12-17T14:00:00Z" ||
 		s.CompletedAt == nil ||
 		len(d.Finalizers) > 0 {
 		t.Errorf("status %+v, finalizers %q", s, d.Finalizers)
 	}
+
 	r.primary("demo-1")
 	r.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonDropped, "it was dropped")}
 	r.wants(r.pass("orders"), "False", "Dropped", "was restored on demo-0")
@@ -155,6 +169,7 @@ func TestRestore_ActsOnce(t *testing.T) {
 
 	r.restoreFrom(nil)
 	r.restoreFrom(d.Spec.RestoreFrom)
+
 	if again := r.pass("orders").Status.Restore; again.Phase != v1alpha1.RestoreRunning ||
 		again.ID == d.Status.Restore.ID {
 		t.Errorf("after restoreFrom was removed and added again: %+v", again)
@@ -167,6 +182,7 @@ func TestRestore_AfterAFailover(t *testing.T) {
 		r := newRestoring(t, change...)
 		r.pass("orders")
 		r.primary("demo-1")
+
 		return r
 	}
 	r := begun()
@@ -177,6 +193,7 @@ func TestRestore_AfterAFailover(t *testing.T) {
 	r.restores["demo-0"] = finished
 	r.pass("orders")
 	r.wantsSent("demo-0 restore", "demo-0 cancel", "demo-1 database")
+
 	if !r.last().Seen {
 		t.Error("the new primary may create an empty database")
 	}
@@ -186,6 +203,7 @@ func TestRestore_AfterAFailover(t *testing.T) {
 	r.wants(r.pass("orders"), "Unknown", "ServerUnavailable", "not known whether it has finished")
 	r.wantsSent("demo-0 restore")
 	r.restoreFrom(nil)
+
 	if s := r.pass("orders").Status.Restore; s.Phase != v1alpha1.RestoreCanceled {
 		t.Errorf("after a person has stopped waiting: %+v", s)
 	}
@@ -204,14 +222,17 @@ func TestRestore_IsCanceledWithItsObject(t *testing.T) {
 	r := newRestoring(t)
 	r.pass("orders")
 	r.must(r.Delete(t.Context(), database("orders")))
+
 	if r.pass("orders") != nil {
 		t.Error("the object is still there")
 	}
+
 	r.wantsSent("demo-0 restore", "demo-0 cancel")
 }
 
 func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 	t.Parallel()
+
 	refused := func(reason backup.ObstacleReason) ag.TaskAnswer {
 		return ag.TaskAnswer{
 			State: ag.TaskRefused,
@@ -246,11 +267,14 @@ func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 		r := newRestoring(t, deletes)
 		r.restores["demo-0"] = x.answer
 		r.wants(r.pass("orders"), "False", x.reason, x.text)
+
 		r.restores["demo-0"] = running
 		if d := r.pass("orders"); d.Restoring() == x.final {
 			t.Errorf("%s, once the cause is gone: %+v", x.reason, d.Status.Restore)
 		}
+
 		r.must(r.Delete(t.Context(), database("orders")))
+
 		if r.pass("orders") != nil ||
 			slices.Contains(r.sent, "demo-0 database") ||
 			slices.Contains(r.sent, "demo-0 delete") {
@@ -268,6 +292,7 @@ func TestRestore_ThatIsWithdrawnLeavesNoEmptyDatabase(t *testing.T) {
 	}
 	r.restoreFrom(nil)
 	r.wants(r.pass("orders"), "False", "HistoryUnknown", "did not finish")
+
 	if !r.last().Seen {
 		t.Error("the primary may create an empty database")
 	}
@@ -275,11 +300,13 @@ func TestRestore_ThatIsWithdrawnLeavesNoEmptyDatabase(t *testing.T) {
 
 func TestRestore_ReadsOnlyTheServersOwnArchives(t *testing.T) {
 	t.Parallel()
+
 	for archive, reason := range map[string]string{"demo-bbbbbb": "Restoring", "demo-cccccc": "RestoreBlocked"} {
 		r := newRestoring(t, func(d *v1alpha1.SQLServerDatabase) {
 			d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders", Archive: archive}
 		})
 		r.wants(r.pass("orders"), "False", reason, "")
+
 		if asked := len(r.sent) > 0; asked != (reason == "Restoring") {
 			t.Errorf("%s: sent %q", archive, r.sent)
 		}
@@ -296,6 +323,7 @@ func TestRestore_ANameComesWithAMomentThatOlderManagersRefuse(t *testing.T) {
 		Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{{Reason: backup.ObstacleTime}}},
 	}
 	r.wants(r.pass("orders"), "False", "RestoreBlocked", "cannot restore a named backup")
+
 	if s := r.m.Last().Restore.Source; s.Backup != "old" || !s.At.Equal(backup.NoMoment()) {
 		t.Errorf("sent %+v", s)
 	}

@@ -28,9 +28,11 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 	default:
 		return o, false
 	}
+
 	if request != nil {
 		o.request = declared.Answer(request, v1alpha1.RequestRefused, o.ready.Reason, o.ready.Message)
 	}
+
 	return o, true
 }
 
@@ -39,6 +41,7 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 func leftBehind(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
 	last := db.Status.LastRequest
+
 	return r != nil &&
 		r.Beside &&
 		s.Primary != "" &&
@@ -52,12 +55,15 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 	if db.Status.Restore == nil {
 		return o
 	}
+
 	r := db.Status.Restore.DeepCopy()
 	name := db.DatabaseName()
+
 	if a.State == ag.TaskDone || (a.State == ag.TaskFailed && o.found) {
 		r.Beside = a.Beside
 		o.restore = r
 	}
+
 	missing := o.ready.Reason == v1alpha1.ReasonDropped || o.ready.Reason == v1alpha1.ReasonHistoryUnknown
 	switch {
 	case a.Beside && o.ready.Status == metav1.ConditionTrue:
@@ -75,12 +81,14 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 		o.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s",
 			name, r.Replica, o.ready.Message)
 	}
+
 	return o
 }
 
 // notOurs reports whether the primary's database of that name, if there is one, did not come from the object's restore.
 func notOurs(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
+
 	return db.RestoreAsked() || db.ImportAsked() || leftBehind(db, s) ||
 		(r != nil && r.Phase != v1alpha1.RestoreDone && (fromBackups(db) || !db.Status.Found))
 }

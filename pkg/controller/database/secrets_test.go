@@ -12,12 +12,15 @@ func TestInit_TheLabelDoesNotOpenAKeyThatAServerUses(t *testing.T) {
 	w := scripted(t, map[string]string{v1alpha1.LabelUsable: "true"})
 	other := &v1alpha1.SQLServerInstance{}
 	other.Namespace = "data"
+
 	other.Name = "other"
 	other.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "s", Key: "a.sql"}
 	if err := w.Create(t.Context(), other); err != nil {
 		t.Fatal(err)
 	}
+
 	w.step()
+
 	if w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "InitBlocked",
 		"belongs to the server other"); w.sentScripts() {
 		t.Error("the key was sent")

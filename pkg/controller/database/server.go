@@ -15,6 +15,7 @@ func task(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
 	if s.Group != nil {
 		t.Group = s.Group.TSQLName()
 	}
+
 	return t
 }
 
@@ -31,6 +32,7 @@ func outside(s declared.Server) []v1alpha1.OutsideDatabase {
 	if s.Group == nil {
 		return nil
 	}
+
 	return s.Group.Status.OutsideDatabases
 }
 

@@ -70,14 +70,17 @@ func Over[T interface {
 	if err := c.Get(ctx, req.NamespacedName, o); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
+
 	d := o.Declaration()
 	if err := c.List(ctx, all, client.InNamespace(req.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list the %ss of namespace %s: %w", d.What, req.Namespace, err)
 	}
+
 	s, err := FindServer(ctx, c, client.ObjectKey{Namespace: req.Namespace, Name: d.Server})
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+
 	others := same(o, all)
 	for _, x := range others {
 		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" &&
@@ -85,6 +88,7 @@ func Over[T interface {
 			s.Older = x.GetName()
 		}
 	}
+
 	was := o.DeepCopy()
 	changed := false
 	switch wanted := d.DeletionPolicy == v1alpha1.DeletionDelete; {
@@ -100,8 +104,10 @@ func Over[T interface {
 				return ctrl.Result{RequeueAfter: again}, err
 			}
 		}
+
 		changed = controllerutil.RemoveFinalizer(o, d.Finalizer)
 	}
+
 	if changed {
 		err = c.Patch(
 			ctx,
@@ -112,12 +118,15 @@ func Over[T interface {
 		if apierrors.IsConflict(err) {
 			return ctrl.Result{RequeueAfter: firstRetry}, nil // the conflicting change may not trigger a pass
 		}
+
 		if err != nil || was.GetDeletionTimestamp() != nil {
 			return ctrl.Result{}, client.IgnoreNotFound(err)
 		}
 	}
+
 	// Continue now, because a change of finalizers triggers no pass.
 	again, err := look(ctx, o, s)
+
 	return ctrl.Result{RequeueAfter: spread(again, o.GetUID())}, err
 }
 
@@ -127,6 +136,7 @@ func spread(again time.Duration, uid types.UID) time.Duration {
 	if again != AtRest {
 		return again
 	}
+
 	return again - share(again/10, uid)
 }
 
@@ -147,6 +157,7 @@ func same(o Object, all client.ObjectList) []Object {
 			out = append(out, x)
 		}
 	}
+
 	return out
 }
 
@@ -157,8 +168,10 @@ func of(server string, all client.ObjectList) []Object {
 		if o, ok := x.(Object); ok && o.Declaration().Server == server {
 			out = append(out, o)
 		}
+
 		return nil
 	})
+
 	return out
 }
 
@@ -170,5 +183,6 @@ func (s Server) Ask(ctx context.Context, via tasks.Sender, o Object, suffix stri
 	)
 	t.AGUID = s.UID
 	t.Epoch = s.Epoch
+
 	return tasks.Ask(ctx, via, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, t)
 }

@@ -11,6 +11,7 @@ import (
 // All objects are first checked together, when the operator starts.
 func TestSpread_ChecksAtRestComeApartAndNeverLate(t *testing.T) {
 	t.Parallel()
+
 	inSecond := map[time.Duration]int{}
 	for i := range 300 {
 		uid := types.UID("uid-" + strconv.Itoa(i))
@@ -18,6 +19,7 @@ func TestSpread_ChecksAtRestComeApartAndNeverLate(t *testing.T) {
 		if inSecond[again/time.Second]++; again > AtRest || again < AtRest*9/10 || inSecond[again/time.Second] > 20 {
 			t.Fatalf("%s is checked after %s, with %d others", uid, again, inSecond[again/time.Second])
 		}
+
 		if spread(ForPerson, uid) != ForPerson {
 			t.Fatal("another delay has changed")
 		}

@@ -34,18 +34,22 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 			return nil, fmt.Errorf("list the servers of namespace %s: %w", namespace, err)
 		}
 	}
+
 	var r Reserved
 	for i := range groups.Items {
 		g := &groups.Items[i]
 		r.addServer(g.Name, &g.Spec.ServerSpec, reflect.ValueOf(&g.Spec))
+
 		if g.Spec.Contained {
 			r.add(g.Name, v1alpha1.MachineKeySecretName(g.Name))
 		}
 	}
+
 	for i := range instances.Items {
 		s := &instances.Items[i]
 		r.addServer(s.Name, &s.Spec.ServerSpec, reflect.ValueOf(&s.Spec))
 	}
+
 	return r, nil
 }
 
@@ -57,6 +61,7 @@ func (r Reserved) Owner(secret, key string) string {
 			return x.server
 		}
 	}
+
 	return ""
 }
 
@@ -76,9 +81,11 @@ func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec re
 	r.add(server, v1alpha1.OperatorSecretName(server))
 	r.add(server, v1alpha1.CASecretName(server))
 	r.add(server, v1alpha1.RecoverySecretName(server), v1alpha1.RecoveryKeyPrivate)
+
 	if shared.ActiveDirectory != nil {
 		r.add(server, v1alpha1.DirectorySecretName(server))
 	}
+
 	sa, key := shared.SAPasswordSecret(server)
 	r.add(server, sa, key)
 	r.addFields(server, "", spec)
@@ -106,6 +113,7 @@ func secretName(ref reflect.Value) string {
 	if ref.Kind() == reflect.Struct {
 		ref = ref.FieldByNameFunc(func(name string) bool { return name == "Name" || name == "SecretName" })
 	}
+
 	return ref.String()
 }
 
@@ -121,6 +129,7 @@ func usedKeys(field string, ref reflect.Value) (keys []string) {
 	case "RecoveryKeySecretRef":
 		return []string{v1alpha1.RecoveryKeyPrivate}
 	}
+
 	var items []corev1.KeyToPath
 	switch x := ref.Interface().(type) {
 	case corev1.SecretKeySelector:
@@ -132,8 +141,10 @@ func usedKeys(field string, ref reflect.Value) (keys []string) {
 	case corev1.SecretProjection:
 		items = x.Items
 	}
+
 	for _, item := range items {
 		keys = append(keys, item.Key)
 	}
+
 	return keys
 }

@@ -17,6 +17,7 @@ import (
 
 func reservedBy(t *testing.T, kind, spec string) declared.Reserved {
 	t.Helper()
+
 	server := &unstructured.Unstructured{}
 	text := fmt.Sprintf(
 		`{"apiVersion":"kubectl-mssql.io/v1alpha1","kind":%q,"metadata":{"namespace":"data","name":"other"},"spec":%s}`,
@@ -26,10 +27,12 @@ func reservedBy(t *testing.T, kind, spec string) declared.Reserved {
 	if err := json.Unmarshal([]byte(text), server); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := declared.ReservedIn(t.Context(), declaredtest.Client(t, server), "data")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return r
 }
 
@@ -40,31 +43,37 @@ func namingASecret(s apiextensionsv1.JSONSchemaProps, path string) (documents []
 		(strings.Contains(lower, "secret") || strings.Contains(s.Description, "of the Secret")) {
 		return []string{`"x"`}
 	}
+
 	if s.Items != nil {
 		for _, d := range namingASecret(*s.Items.Schema, path) {
 			documents = append(documents, "["+d+"]")
 		}
 	}
+
 	for name, property := range s.Properties {
 		for _, d := range namingASecret(property, path+"."+name) {
 			documents = append(documents, fmt.Sprintf("{%q:%s}", name, d))
 		}
 	}
+
 	return documents
 }
 
 func TestReserved_HasEverySecretThatTheCRDsLetAServerName(t *testing.T) {
 	t.Parallel()
+
 	all, err := manifests.CRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	places := 0
 	for _, u := range all {
 		var crd apiextensionsv1.CustomResourceDefinition
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &crd); err != nil {
 			t.Fatal(err)
 		}
+
 		if kind := crd.Spec.Names.Kind; kind == "SQLServerInstance" || kind == "SQLServerAvailabilityGroup" {
 			for _, spec := range namingASecret(crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], "") {
 				if places++; reservedBy(t, kind, spec).Owner("x", "") != "other" {
@@ -73,6 +82,7 @@ func TestReserved_HasEverySecretThatTheCRDsLetAServerName(t *testing.T) {
 			}
 		}
 	}
+
 	if places < 30 {
 		t.Errorf("only %d places name a Secret", places)
 	}
@@ -80,6 +90,7 @@ func TestReserved_HasEverySecretThatTheCRDsLetAServerName(t *testing.T) {
 
 func TestReserved_LeavesOtherKeysFree(t *testing.T) {
 	t.Parallel()
+
 	for spec, want := range map[string]string{
 		`{"envFrom":[{"secretRef":{"name":"x"}}]}`:                                        "key AZURE_STORAGE_SAS_TOKEN app",
 		`{"additionalEnvVars":[{"valueFrom":{"secretKeyRef":{"name":"x","key":"key"}}}]}`: "key",

@@ -39,6 +39,7 @@ type Server struct {
 func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	s := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	i := &v1alpha1.SQLServerInstance{}
 	err := c.Get(ctx, key, g)
 	switch {
@@ -51,20 +52,27 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 		if apierrors.IsNotFound(err) {
 			s.Gone = true
 			s.Why = "there is no availability group or instance " + key.Name
+
 			return s, nil
 		}
+
 		if err != nil {
 			return s, fmt.Errorf("read instance %s: %w", key.Name, err)
 		}
+
 		s.Instance = i
 	}
+
 	s.UID, s.Gone = string(s.Meta().UID), s.Meta().DeletionTimestamp != nil
+
 	s.Primary, s.Epoch = s.Grant()
 	s.Why = s.hindrance(s.Meta().Annotations)
 	if s.Why != "" {
 		return s, nil
 	}
+
 	s.Pod.Port = s.ServerSpec().Port
+
 	return s.at(ctx, c)
 }
 
@@ -73,7 +81,9 @@ func (s Server) On(ctx context.Context, c client.Reader, replica string) (Server
 	if replica == s.Primary {
 		return s, nil
 	}
+
 	s.Primary = replica
+
 	return s.at(ctx, c)
 }
 
@@ -83,10 +93,12 @@ func (s Server) at(ctx context.Context, c client.Reader) (Server, error) {
 	if err != nil {
 		return s, fmt.Errorf("read pod %s: %w", s.Primary, err)
 	}
+
 	s.Pod = to.Pod
 	if s.Pod.IP == "" {
 		s.Why = s.Primary + " is not running"
 	}
+
 	return s, nil
 }
 
@@ -104,6 +116,7 @@ func (s Server) hindrance(annotations map[string]string) string {
 	case s.Primary == "":
 		return s.Key.Name + " has no primary now"
 	}
+
 	return ""
 }
 
@@ -115,8 +128,10 @@ func concerns(e event.UpdateEvent) bool {
 		!slices.Equal(before.UnavailableDatabases(), after.UnavailableDatabases()) {
 		return true
 	}
+
 	was := before.Group
 	now := after.Group
+
 	return now != nil && (was.Status.PrimaryReplica != now.Status.PrimaryReplica ||
 		!equality.Semantic.DeepEqual(was.Status.OutsideDatabases, now.Status.OutsideDatabases) ||
 		configuration(was) != configuration(now) || MissingPasswords(was) != MissingPasswords(now))
@@ -128,10 +143,12 @@ func MissingPasswords(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if g == nil {
 		return ""
 	}
+
 	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
 		(c.Reason == v1alpha1.ReasonMasterKeyPasswordMissing || c.Reason == v1alpha1.ReasonMasterKeyMayNotOpen) {
 		return c.Message
 	}
+
 	return ""
 }
 
@@ -142,5 +159,6 @@ func configuration(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
 			return r.SequenceNumber
 		}
 	}
+
 	return 0
 }

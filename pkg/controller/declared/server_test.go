@@ -12,6 +12,7 @@ import (
 // trouble, but the group's configuration has another number.
 func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 	t.Parallel()
+
 	group := func(change func(*v1alpha1.SQLServerAvailabilityGroupStatus)) *v1alpha1.SQLServerAvailabilityGroup {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Status.PrimaryReplica = "demo-0"
@@ -20,6 +21,7 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 			{Name: "demo-1", SequenceNumber: 7},
 		}
 		change(&g.Status)
+
 		return g
 	}
 	for name, tt := range map[string]struct {
@@ -54,6 +56,7 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if got := concerns(event.UpdateEvent{
 				ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}),
 				ObjectNew: group(tt.change),

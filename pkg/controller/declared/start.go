@@ -34,20 +34,25 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 	if t == nil {
 		return 0
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.seen == nil {
 		t.began = t.Clock.Now()
 		t.seen = map[types.UID]bool{}
 	}
+
 	left := latestFirstCheck - share(latestFirstCheck/2, o.GetUID()) - t.Clock.Since(t.began)
 	if left <= 0 || t.seen[o.GetUID()] {
 		return 0
 	}
+
 	t.seen[o.GetUID()] = true
 	if !settled(o, s) || !t.GroupsWait() {
 		return 0
 	}
+
 	return left
 }
 
@@ -55,6 +60,7 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 func settled(o Object, s Server) bool {
 	ready := Current(o, metav1.Condition{})
 	request, err := Request(o)
+
 	return ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == o.GetGeneration() &&
 		request == nil && err == nil && !o.Declaration().Unfinished &&
 		s.Why == "" && s.Older == "" && s.Group != nil && s.Group.Status.Phase == v1alpha1.PhaseHealthy

@@ -32,6 +32,7 @@ func newStarting() *starting {
 	s.start = &Start{Clock: s.clock, GroupsWait: func() bool { return s.groupsWait }}
 	s.server.Group.Status.Phase = v1alpha1.PhaseHealthy
 	Fill(s.db, Yes("ready"), nil, s.clock.Now())
+
 	return s
 }
 
@@ -39,19 +40,23 @@ func (s *starting) delay() time.Duration { return s.start.Delay(s.db, s.server) 
 
 func TestStart_PostponesOnceAndForAMinuteAtMost(t *testing.T) {
 	t.Parallel()
+
 	seconds := map[time.Duration]bool{}
 	for i := range 100 {
 		s := newStarting()
+
 		s.db.UID = types.UID("uid-" + strconv.Itoa(i))
 		delay := s.delay()
 		if delay < 30*time.Second || delay > time.Minute {
 			t.Fatalf("%s is postponed by %s", s.db.UID, delay)
 		}
+
 		seconds[delay/time.Second] = true
 		if s.delay() != 0 {
 			t.Fatalf("%s is postponed again", s.db.UID)
 		}
 	}
+
 	if len(seconds) < 20 {
 		t.Errorf("100 checks fall into %d seconds", len(seconds))
 	}
@@ -59,6 +64,7 @@ func TestStart_PostponesOnceAndForAMinuteAtMost(t *testing.T) {
 
 func TestStart_DoesNotPostponeWhatMayNeedWork(t *testing.T) {
 	t.Parallel()
+
 	annotate := func(request string) func(*starting) {
 		return func(s *starting) { metav1.SetMetaDataAnnotation(&s.db.ObjectMeta, v1alpha1.AnnotationRequest, request) }
 	}

@@ -49,6 +49,7 @@ func Current(o Object, first metav1.Condition) metav1.Condition {
 	if c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
 		return *c
 	}
+
 	return first
 }
 
@@ -67,14 +68,17 @@ func Answer(q *v1alpha1.Request, result, reason, message string) *v1alpha1.LastR
 // of the request.
 func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
 	d := o.Declaration()
+
 	at := metav1.NewTime(now)
 	*d.ObservedGeneration = o.GetGeneration()
 	if answer != nil {
 		if answer.Result != v1alpha1.RequestRunning {
 			answer.CompletedAt = &at
 		}
+
 		*d.LastRequest = answer
 	}
+
 	ready.ObservedGeneration = o.GetGeneration()
 	ready.LastTransitionTime = at
 	meta.SetStatusCondition(d.Conditions, ready)
@@ -86,6 +90,8 @@ func Write(ctx context.Context, c client.Client, was, now client.Object) (writte
 	if equality.Semantic.DeepEqual(was, now) {
 		return false, nil
 	}
+
 	err = c.Status().Patch(ctx, now, client.MergeFrom(was), client.FieldOwner(FieldOwner))
+
 	return err == nil, client.IgnoreNotFound(err)
 }

@@ -27,10 +27,12 @@ func UsableSecret(
 		return nil, "the key " + v1alpha1.MasterKeyPasswordKey +
 			" is only for the password of a master key; name another key", nil
 	}
+
 	secret, why, err := Usable(ctx, cached, live, namespace, name, keys...)
 	if secret == nil {
 		return nil, why, err
 	}
+
 	return secret.Data, "", nil
 }
 
@@ -46,14 +48,17 @@ func Usable(
 		!apierrors.IsNotFound(err) {
 		return nil, "", fmt.Errorf("read Secret %s: %w", name, err)
 	}
+
 	if secret.Labels[v1alpha1.LabelUsable] != "true" {
 		return nil, fmt.Sprintf("there is no Secret %s that databases may use; create it if it is missing, and run: %s",
 			name, advice.On(namespace, "secret", name).Mark(v1alpha1.LabelUsable)), nil
 	}
+
 	used, err := ReservedIn(ctx, cached, namespace)
 	if err != nil {
 		return nil, "", err
 	}
+
 	for _, key := range keys {
 		if server := used.Owner(name, key); server != "" {
 			return nil, fmt.Sprintf(
@@ -61,9 +66,11 @@ func Usable(
 				key, name, server,
 			), nil
 		}
+
 		if IsRecoveryKey(secret.Data[key]) {
 			return nil, fmt.Sprintf("the key %s of Secret %s holds a recovery key; name another Secret", key, name), nil
 		}
 	}
+
 	return &secret, "", nil
 }

@@ -41,12 +41,15 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 			ctrl.LoggerFrom(ctx).Error(err, "list "+what+"s", "namespace", server.GetNamespace())
 			return nil
 		}
+
 		var out []reconcile.Request
 		for _, x := range of(server.GetName(), all) {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(x)})
 		}
+
 		return out
 	})
+
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(what).
 		For(o, builder.WithPredicates(predicate.Or[client.Object](
@@ -70,6 +73,7 @@ func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
 	changed := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return concerns(e) || !equality.Semantic.DeepEqual(of(e.ObjectOld), of(e.ObjectNew))
 	}})
+
 	return ctrl.NewControllerManagedBy(mgr).Named(name).
 		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, &handler.EnqueueRequestForObject{}, changed).
 		Watches(&v1alpha1.SQLServerInstance{}, &handler.EnqueueRequestForObject{}, changed).

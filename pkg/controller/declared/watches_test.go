@@ -41,6 +41,7 @@ func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(n
 	config := env.Config
 
 	options := ctrlconfig.Controller{SkipNameValidation: new(true), EnableWarmup: new(true)}
+
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Scheme:     scheme,
 		Metrics:    metricsserver.Options{BindAddress: "0"},
@@ -49,6 +50,7 @@ func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(n
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	recorder := events.NewFakeRecorder(100)
 	for _, r := range []interface{ SetupWithManager(ctrl.Manager) error }{
 		&database.Reconciler{Client: mgr.GetClient(), Tasks: m, Clock: clock.RealClock{}, Recorder: recorder},
@@ -64,23 +66,28 @@ func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(n
 			t.Fatal(err)
 		}
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	stopped := make(chan error, 1)
 	go func() { stopped <- mgr.Start(ctx) }()
 	t.Cleanup(func() {
 		cancel()
+
 		if err := <-stopped; err != nil {
 			t.Error(err)
 		}
 	})
+
 	api, err = client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return api, func(name string, o client.Object) {
 		t.Helper()
 		o.SetNamespace("default")
 		o.SetName(name)
+
 		if err := api.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -98,6 +105,7 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	db.Spec.DeletionPolicy = v1alpha1.DeletionDelete // it gets a finalizer first
 	says := func(text string, within time.Duration) {
 		t.Helper()
+
 		for _, o := range []declared.Object{db, l} {
 			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, within, true,
 				func(ctx context.Context) (bool, error) {
@@ -113,11 +121,13 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	create("web", l)
 	// This wait includes the start of the controllers.
 	says("there is no availability group or instance single", time.Minute)
+
 	for _, f := range db.ManagedFields { // Flux removes what such a manager has written beside Git: the finalizer
 		if strings.HasPrefix(f.Manager, "kubectl") && f.Subresource == "" {
 			t.Errorf("%s has written %s", f.Manager, f.FieldsV1)
 		}
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	i.Spec.AcceptEula, i.Spec.Storage.DataVolumeSize = "Y", resource.MustParse("1Gi")
 	create("single", i)
@@ -136,10 +146,12 @@ func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 	create("single-ca", &corev1.ConfigMap{Data: map[string]string{"ca.crt": "the CA"}})
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mssql", Image: "mssql"}}}}
 	create("single-0", pod)
+
 	pod.Status.PodIP = "127.0.0.1"
 	if err := api.Status().Update(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
+
 	mine := &corev1.Secret{StringData: map[string]string{"password": "First-1234"}}
 	create("mine", mine)
 	l := &v1alpha1.SQLServerLogin{}
@@ -151,10 +163,12 @@ func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 	create("web", l)
 	published := func(password string) {
 		t.Helper()
+
 		err := wait.PollUntilContextTimeout(t.Context(), time.Second, declared.AtRest/4, false,
 			func(ctx context.Context) (bool, error) {
 				s := &corev1.Secret{}
 				err := api.Get(ctx, client.ObjectKey{Namespace: "default", Name: l.ConnectionSecretName()}, s)
+
 				return string(s.Data["password"]) == password, client.IgnoreNotFound(err)
 			})
 		if err != nil {
@@ -162,9 +176,11 @@ func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 		}
 	}
 	published("First-1234")
+
 	mine.StringData = map[string]string{"password": "Second-1234"}
 	if err := api.Update(t.Context(), mine); err != nil {
 		t.Fatal(err)
 	}
+
 	published("Second-1234")
 }

@@ -22,6 +22,7 @@ func (s Server) accountName() string {
 			return name
 		}
 	}
+
 	return v1alpha1.ServiceAccountName(s.Name)
 }
 
@@ -33,6 +34,7 @@ func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	users, _ := s.AccountMetadata()
 	meta.Labels = mergeMaps(users.Labels, meta.Labels)
 	meta.Annotations = users.Annotations
+
 	return &corev1.ServiceAccount{
 		TypeMeta:                     metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
 		ObjectMeta:                   meta,
@@ -46,6 +48,7 @@ func (s Server) Role() *rbacv1.Role {
 	if s.Group != nil {
 		resource = "sqlserveravailabilitygroups"
 	}
+
 	rules := []rbacv1.PolicyRule{{
 		APIGroups:     []string{v1alpha1.Group},
 		Resources:     []string{resource},
@@ -60,6 +63,7 @@ func (s Server) Role() *rbacv1.Role {
 			Verbs:         []string{"get", "update", "watch"},
 		})
 	}
+
 	return &rbacv1.Role{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "Role"},
 		ObjectMeta: s.meta(v1alpha1.ServiceAccountName(s.Name)),
@@ -70,6 +74,7 @@ func (s Server) Role() *rbacv1.Role {
 // RoleBinding binds the Role to the ServiceAccount.
 func (s Server) RoleBinding() *rbacv1.RoleBinding {
 	name := v1alpha1.ServiceAccountName(s.Name)
+
 	return &rbacv1.RoleBinding{
 		TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "RoleBinding"},
 		ObjectMeta: s.meta(name),

@@ -16,6 +16,7 @@ func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []
 	if s.Spec.ServiceAccount == nil {
 		return valid, nil
 	}
+
 	valid.Annotations = maps.Clone(s.Spec.ServiceAccount.Annotations)
 	valid.Labels = maps.Clone(s.Spec.ServiceAccount.Labels)
 	drop := func(from map[string]string, faults func(key, value string) []string) {
@@ -30,6 +31,7 @@ func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []
 	drop(valid.Labels, func(key, value string) []string {
 		return append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...)
 	})
+
 	return valid, invalid
 }
 
@@ -41,8 +43,10 @@ func (s Server) AccountDigest() string {
 		domain, _, _ := strings.Cut(key, "/")
 		return domain != "eks.amazonaws.com" && domain != "azure.workload.identity"
 	})
+
 	if len(account.Annotations) == 0 {
 		return ""
 	}
+
 	return DigestOf(account.Annotations)
 }

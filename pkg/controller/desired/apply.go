@@ -16,15 +16,19 @@ func Applicable(obj runtime.Object) (*unstructured.Unstructured, string, error) 
 	if err != nil {
 		return nil, "", fmt.Errorf("convert %T: %w", obj, err)
 	}
+
 	u := &unstructured.Unstructured{Object: m}
 	unstructured.RemoveNestedField(u.Object, "status")
 	unstructured.RemoveNestedField(u.Object, "metadata", "creationTimestamp")
 	d := DigestOf(u.Object)
+
 	a := u.GetAnnotations()
 	if a == nil {
 		a = map[string]string{}
 	}
+
 	a[v1alpha1.AnnotationApplied] = d
 	u.SetAnnotations(a)
+
 	return u, d, nil
 }

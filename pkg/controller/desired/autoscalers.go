@@ -55,6 +55,7 @@ func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 			defaults = append(defaults, key)
 		case setByOperator:
 			delete(pod.Annotations, key)
+
 			if usual, has := s.podAnnotations()[key]; has {
 				pod.Annotations[key] = usual
 			}
@@ -62,11 +63,13 @@ func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 	}
 
 	delete(pod.Annotations, autoscalerDefaults)
+
 	if alone {
 		metav1.SetMetaDataAnnotation(pod, autoscalerDefaults, strings.Join(defaults, ","))
 	}
 
 	delete(pod.Annotations, autoscalerSettings)
+
 	if len(settings) > 0 {
 		metav1.SetMetaDataAnnotation(pod, autoscalerSettings, strings.Join(settings, ","))
 	}

@@ -14,13 +14,16 @@ func TestAnnotateForAutoscalers_FollowsTheSizeAndYieldsToTheUser(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "shop"
 		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
+
 		return For(g)
 	}
 	pod := sized(3).Pod("shop-0", PodOptions{})
 	want := func(when string, replicas int, safeToEvict, doNotDisrupt string) {
 		t.Helper()
+
 		for range 2 {
 			sized(replicas).AnnotateForAutoscalers(&pod.ObjectMeta)
+
 			if pod.Annotations[SafeToEvict] != safeToEvict || pod.Annotations[DoNotDisrupt] != doNotDisrupt {
 				t.Errorf("%s: %v", when, pod.Annotations)
 			}

@@ -16,6 +16,7 @@ func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
 	secret := s.secret(v1alpha1.MachineKeySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.MachineKeyEntry: key, v1alpha1.MachineKeyLoginEntry: []byte(password)})
 	s.outlive(&secret.ObjectMeta)
+
 	return secret
 }
 
@@ -25,6 +26,7 @@ func (s Server) mountMachineKey(spec *corev1.PodSpec) {
 	if s.Group.Contained() == "" {
 		return
 	}
+
 	const name = "kubectl-mssql-machine-key"
 	spec.Volumes = append(spec.Volumes, corev1.Volume{
 		Name: name,

@@ -23,6 +23,7 @@ func (s Server) mountDirectory(spec *corev1.PodSpec) {
 	if s.Directory == nil {
 		return
 	}
+
 	spec.Volumes = append(spec.Volumes, corev1.Volume{
 		Name: volumeDirectory,
 		VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
@@ -68,10 +69,12 @@ func (s Server) ServicePrincipals(clusterDomain string) (names []string) {
 		add(service.Name+"."+s.Namespace+".svc", service)
 		add(service.Name+"."+s.Namespace+".svc."+clusterDomain, service)
 	}
+
 	if s.Spec.TLS != nil {
 		for _, host := range s.Spec.TLS.DNSNames {
 			add(host, services[0])
 		}
 	}
+
 	return names
 }

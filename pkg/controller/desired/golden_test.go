@@ -53,19 +53,23 @@ spec:
 
 func group(t *testing.T) Server {
 	t.Helper()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := yaml.UnmarshalStrict([]byte(groupYAML), g); err != nil {
 		t.Fatal(err)
 	}
+
 	return For(g)
 }
 
 func instance(t *testing.T) Server {
 	t.Helper()
+
 	i := &v1alpha1.SQLServerInstance{}
 	if err := yaml.UnmarshalStrict([]byte(instanceYAML), i); err != nil {
 		t.Fatal(err)
 	}
+
 	return For(i)
 }
 
@@ -88,9 +92,11 @@ func objects(s Server) []runtime.Object {
 	for _, svc := range s.Services() {
 		out = append(out, svc)
 	}
+
 	if pdb := s.PodDisruptionBudget(); pdb != nil {
 		out = append(out, pdb)
 	}
+
 	last := s.Replicas[len(s.Replicas)-1]
 	tls := ReplicaTLS{
 		ServerCert:  []byte("server cert"),
@@ -99,40 +105,49 @@ func objects(s Server) []runtime.Object {
 		ManagerKey:  []byte("manager key"),
 		CA:          []byte("ca"),
 	}
+
 	return append(out, s.ReplicaTLSSecret(last, tls), s.DataClaim(last), s.Pod(last, podOptions()))
 }
 
 func TestObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 	t.Parallel()
+
 	for name, s := range map[string]Server{"group": group(t), "instance": instance(t)} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			var b bytes.Buffer
 			for _, o := range objects(s) {
 				u, _, err := Applicable(o)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				text, err := yaml.Marshal(u.Object)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				b.WriteString("---\n")
 				b.Write(text)
 			}
+
 			file := filepath.Join("testdata", name+".yaml")
 			if *update {
 				if err := os.MkdirAll("testdata", 0o755); err != nil {
 					t.Fatal(err)
 				}
+
 				if err := os.WriteFile(file, b.Bytes(), 0o644); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			want, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if diff := cmp.Diff(string(want), b.String()); diff != "" {
 				t.Errorf("run go test -update and read the difference (-want +got):\n%s", diff)
 			}
@@ -147,6 +162,7 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 	i.Namespace = "default"
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = strings.Repeat("a", 13)
+
 	g.Namespace = "default"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 9)
 	for _, s := range []Server{For(i), For(g)} {
@@ -155,15 +171,18 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if len(u.GetName()) > 63 {
 				t.Errorf("%s %s has %d characters", u.GetKind(), u.GetName(), len(u.GetName()))
 			}
+
 			for k, v := range u.GetLabels() {
 				if len(v) > 63 {
 					t.Errorf("%s: label %s has %d characters", u.GetKind(), k, len(v))
 				}
 			}
 		}
+
 		for _, r := range s.Replicas {
 			if n := v1alpha1.HostName(r); len(n) > v1alpha1.MaxHostName {
 				t.Errorf("host name %s has %d characters", n, len(n))
@@ -174,11 +193,13 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 
 func TestHostNamesOfLongNamesThatShareTheirBeginningDiffer(t *testing.T) {
 	t.Parallel()
+
 	a := v1alpha1.HostName("mssql-standalone-0")
 	b := v1alpha1.HostName("mssql-standalones-0")
 	if a == b {
 		t.Errorf("both are %s", a)
 	}
+
 	if got := v1alpha1.HostName("mssql-ag-0"); got != "mssql-ag-0" {
 		t.Errorf("a short name was changed to %s", got)
 	}
@@ -187,9 +208,11 @@ func TestHostNamesOfLongNamesThatShareTheirBeginningDiffer(t *testing.T) {
 func TestDigestChangesWithWhatNeedsARestartAndWithNothingElse(t *testing.T) {
 	t.Parallel()
 	base := group(t)
+
 	of := func(change func(*v1alpha1.SQLServerAvailabilityGroup)) string {
 		g := base.Group.DeepCopy()
 		change(g)
+
 		return For(g).Digest("shop-0", "c")
 	}
 	unchanged := of(func(*v1alpha1.SQLServerAvailabilityGroup) {})
@@ -211,6 +234,7 @@ func TestDigestChangesWithWhatNeedsARestartAndWithNothingElse(t *testing.T) {
 			t.Errorf("%s: the digest stayed the same", name)
 		}
 	}
+
 	for name, change := range map[string]func(*v1alpha1.SQLServerAvailabilityGroup){
 		"one more replica": func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{})
@@ -229,6 +253,7 @@ func TestDigestChangesWithWhatNeedsARestartAndWithNothingElse(t *testing.T) {
 func TestEveryContainerHasLimitsWhenTheServerHas(t *testing.T) {
 	t.Parallel()
 	s := group(t)
+
 	s.Spec.Resources = corev1.ResourceRequirements{
 		Limits: corev1.ResourceList{
 			corev1.ResourceCPU:    resource.MustParse("2"),
@@ -248,10 +273,12 @@ func TestEveryContainerHasLimitsWhenTheServerHas(t *testing.T) {
 
 func TestAUserCannotOverwriteTheLabelsThatSelectorsUse(t *testing.T) {
 	t.Parallel()
+
 	pod := group(t).Pod("shop-0", podOptions())
 	if got := pod.Labels[v1alpha1.LabelApp]; got != "shop" {
 		t.Errorf("label app is %q", got)
 	}
+
 	if got := pod.Labels["team"]; got != "sales" {
 		t.Errorf("label team is %q", got)
 	}
@@ -260,6 +287,7 @@ func TestAUserCannotOverwriteTheLabelsThatSelectorsUse(t *testing.T) {
 func TestAUsersVariablesDoNotReplaceThePodsIdentity(t *testing.T) {
 	t.Parallel()
 	s := group(t)
+
 	s.Spec.AdditionalEnvVars = []corev1.EnvVar{
 		{Name: "POD_NAME", Value: "shop-1"},
 		{Name: "POD_NAMESPACE", Value: "x"},
@@ -272,6 +300,7 @@ func TestAUsersVariablesDoNotReplaceThePodsIdentity(t *testing.T) {
 	for _, e := range s.Pod("shop-0", podOptions()).Spec.Containers[0].Env {
 		got[e.Name] = append(got[e.Name], e)
 	}
+
 	for name, path := range map[string]string{
 		"POD_NAME":      "metadata.name",
 		"POD_NAMESPACE": "metadata.namespace",
@@ -283,6 +312,7 @@ func TestAUsersVariablesDoNotReplaceThePodsIdentity(t *testing.T) {
 			t.Errorf("%s is %v, want the pod's own %s", name, e, path)
 		}
 	}
+
 	if e := got["MSSQL_COLLATION"]; len(e) != 1 || e[0].Value != "Latin1_General_CI_AS" {
 		t.Errorf("the user's own variable is %v", e)
 	}
@@ -312,6 +342,7 @@ func TestPinningAddsTheNodeToEveryTermOfTheUsersAffinity(t *testing.T) {
 	o := podOptions()
 	free := s.Pod("shop-0", o)
 	o.Node = "node-b"
+
 	pinned := s.Pod("shop-0", o)
 	for _, term := range pinned.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
 		if !slices.ContainsFunc(term.MatchFields, func(r corev1.NodeSelectorRequirement) bool {
@@ -320,9 +351,11 @@ func TestPinningAddsTheNodeToEveryTermOfTheUsersAffinity(t *testing.T) {
 			t.Errorf("a term does not name the node: %v", term)
 		}
 	}
+
 	if pinned.Annotations[v1alpha1.AnnotationDigest] != free.Annotations[v1alpha1.AnnotationDigest] {
 		t.Error("pinning changed the digest")
 	}
+
 	if terms := s.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms; len(
 		terms[0].MatchFields,
 	) != 0 {
@@ -332,10 +365,12 @@ func TestPinningAddsTheNodeToEveryTermOfTheUsersAffinity(t *testing.T) {
 
 func TestTheServersMemoryLimitLeavesRoomForTheManager(t *testing.T) {
 	t.Parallel()
+
 	s := group(t)
 	if got := s.MemoryLimitMB(); got != 3276 {
 		t.Errorf("limit for 4Gi is %d MB, want 3276", got)
 	}
+
 	s.Spec.Resources.Limits = nil
 	if got := s.MemoryLimitMB(); got != 0 {
 		t.Errorf("limit without a limit is %d", got)

@@ -29,6 +29,7 @@ func (s Server) HeadlessService() *corev1.Service {
 	if s.Group != nil {
 		ports = append(ports, port(PortNameEndpoint, s.EndpointPort(), PortNameEndpoint))
 	}
+
 	ports = append(ports, port(PortNameManager, v1alpha1.PortManager, PortNameManager))
 	svc.Spec = corev1.ServiceSpec{
 		Type:                     corev1.ServiceTypeClusterIP,
@@ -37,6 +38,7 @@ func (s Server) HeadlessService() *corev1.Service {
 		Selector:                 s.Selector(),
 		Ports:                    ports,
 	}
+
 	return svc
 }
 
@@ -60,6 +62,7 @@ func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 	if len(s.Replicas) < 2 {
 		return nil
 	}
+
 	return &policyv1.PodDisruptionBudget{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
 		ObjectMeta: s.meta(s.Name),
@@ -87,13 +90,16 @@ func (s Server) DNSNames(replica, domain string) []string {
 			fmt.Sprintf("%s.%s.svc.%s", name, s.Namespace, domain))
 	}
 	full(host + "." + s.Name)
+
 	if host != replica {
 		// The host name was shortened. The pod's full name does not resolve in DNS, but it identifies the replica.
 		full(replica + "." + s.Name)
 	}
+
 	for _, name := range s.serviceNames() {
 		full(name)
 	}
+
 	names = append(names, "localhost")
 	if s.Spec.TLS != nil {
 		for _, name := range s.Spec.TLS.DNSNames {
@@ -102,6 +108,7 @@ func (s Server) DNSNames(replica, domain string) []string {
 			}
 		}
 	}
+
 	return names
 }
 
@@ -112,9 +119,11 @@ func (s Server) OwnNames() []string {
 	for _, replica := range s.Replicas {
 		names = append(names, s.HostName(replica))
 	}
+
 	for _, service := range s.Services()[1:] {
 		names = append(names, fmt.Sprintf("%s.%s.svc", service.Name, s.Namespace))
 	}
+
 	return append(names, s.Spec.TLS.DNSNames...)
 }
 
@@ -127,9 +136,11 @@ func (s Server) serviceNames() []string {
 	} else {
 		names = append(names, s.Group.ListenerName(), s.Group.ReadOnlyListenerName())
 	}
+
 	for _, a := range s.additionalServices() {
 		names = append(names, a.Name)
 	}
+
 	return names
 }
 

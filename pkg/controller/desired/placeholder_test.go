@@ -69,9 +69,11 @@ func TestPlaceholder_NeedsTheRoomOfThePodButNoneOfItsVolumes(t *testing.T) {
 	if diff := cmp.Diff(pod.Spec.Containers[0].Resources, placeholder.Spec.Containers[0].Resources); diff != "" {
 		t.Errorf("resources (-pod +placeholder):\n%s", diff)
 	}
+
 	if len(placeholder.Spec.Volumes) > 0 {
 		t.Errorf("it has the volumes %v", placeholder.Spec.Volumes)
 	}
+
 	if labels.SelectorFromSet(s.Selector()).Matches(labels.Set(placeholder.Labels)) {
 		t.Error("it is selected as a replica")
 	}

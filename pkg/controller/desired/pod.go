@@ -65,6 +65,7 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	spec.HostAliases = s.Spec.HostAliases
 	spec.RestartPolicy = corev1.RestartPolicyAlways
 	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)}, []corev1.Container{s.container()}
+
 	spec.Volumes = append(s.volumes(replica, o), s.usersVolumes()...)
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -80,21 +81,26 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	if d := s.AccountDigest(); d != "" {
 		pod.Annotations[v1alpha1.AnnotationAccountDigest] = d
 	}
+
 	s.AnnotateForAutoscalers(&pod.ObjectMeta)
 	s.mountVolumes(&pod.Spec, replica)
 	s.mountMachineKey(&pod.Spec)
 	s.mountDirectory(&pod.Spec)
+
 	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, o.ConfigDigest)
 	if o.Restart != "" {
 		pod.Annotations[v1alpha1.AnnotationRestart] = o.Restart
 	}
+
 	if o.Node != "" {
 		requireNode(&pod.Spec, corev1.NodeSelectorOpIn, o.Node)
 	}
+
 	for _, node := range o.Avoid {
 		requireNode(&pod.Spec, corev1.NodeSelectorOpNotIn, node)
 		pod.Annotations[v1alpha1.AnnotationAvoids] = strings.Join(o.Avoid, ",")
 	}
+
 	return pod
 }
 
@@ -102,21 +108,26 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 // server, and for the instance manager's own exit.
 func (s Server) GracePeriodSeconds() int64 {
 	const own = 10
+
 	stop := s.Spec.TerminationGracePeriodSeconds
 	if stop == 0 {
 		stop = 60
 	}
+
 	if s.Group == nil {
 		return stop + own
 	}
+
 	p := s.Group.Spec.PreStopFailover
 	if p.Enabled != nil && !*p.Enabled {
 		return stop + own
 	}
+
 	seconds := int64(p.TimeoutSeconds)
 	if seconds == 0 {
 		seconds = 30
 	}
+
 	return stop + seconds + own
 }
 
@@ -133,6 +144,7 @@ func (s Server) podAnnotations() map[string]string {
 		// budget still limits its evictions.
 		base[SafeToEvict] = "true"
 	}
+
 	return mergeMaps(base, s.Spec.PodAnnotations)
 }
 
@@ -157,6 +169,7 @@ func (s Server) initResources() corev1.ResourceRequirements {
 	if len(r.Requests)+len(r.Limits) > 0 {
 		return corev1.ResourceRequirements{Requests: r.Requests, Limits: r.Limits}
 	}
+
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{
 		corev1.ResourceCPU:    resource.MustParse("10m"),
 		corev1.ResourceMemory: resource.MustParse("32Mi"),
@@ -168,11 +181,13 @@ func (s Server) container() corev1.Container {
 	if s.Group != nil {
 		ports = append(ports, containerPort(PortNameEndpoint, s.EndpointPort()))
 	}
+
 	ports = append(
 		ports,
 		containerPort(PortNameProbes, v1alpha1.PortProbes),
 		containerPort(PortNameManager, v1alpha1.PortManager),
 	)
+
 	return corev1.Container{
 		Name:            v1alpha1.ContainerName,
 		Image:           s.Spec.Image,

@@ -20,6 +20,7 @@ func (s Server) usersVolumes() []corev1.Volume {
 			}},
 		})
 	}
+
 	for _, v := range s.Spec.AdditionalVolumes {
 		out = append(out, corev1.Volume{
 			Name: v.Name,
@@ -33,6 +34,7 @@ func (s Server) usersVolumes() []corev1.Volume {
 			},
 		})
 	}
+
 	return out
 }
 
@@ -42,6 +44,7 @@ func (s Server) usersMounts() []corev1.VolumeMount {
 	if s.Spec.ProductKeySecretRef != nil {
 		out = append(out, corev1.VolumeMount{Name: volumeProductKey, MountPath: DirProductKey, ReadOnly: true})
 	}
+
 	for _, m := range s.Spec.AdditionalVolumeMounts {
 		out = append(out, corev1.VolumeMount{
 			Name:      m.Name,
@@ -50,5 +53,6 @@ func (s Server) usersMounts() []corev1.VolumeMount {
 			ReadOnly:  m.ReadOnly,
 		})
 	}
+
 	return out
 }

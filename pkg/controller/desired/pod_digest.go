@@ -62,16 +62,19 @@ func (s Server) Digest(replica, configDigest string) string {
 		DataClaimVolume: DataClaimName(replica),
 	}
 	in.ProductKey = s.Spec.ProductKeySecretRef
+
 	in.PodSettings = s.Spec.PodSettings
 	in.ServiceAccount = nil
 	if d := s.Directory; d != nil {
 		in.Directory = append([]string{d.Realm, d.Account}, d.Controllers...)
 	}
+
 	in.Mounted = s.Mounted(replica)
 	in.SASecret, in.SAKey = s.Spec.SAPasswordSecret(s.Name)
 	if s.Group != nil {
 		in.EndpointPort = s.EndpointPort()
 	}
+
 	return DigestOf(in)
 }
 
@@ -82,6 +85,8 @@ func DigestOf(v any) string {
 	if err != nil {
 		b = fmt.Appendf(nil, "%#v", v)
 	}
+
 	sum := sha256.Sum256(b)
+
 	return hex.EncodeToString(sum[:8])
 }

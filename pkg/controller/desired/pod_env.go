@@ -20,6 +20,7 @@ func identity() []corev1.EnvVar {
 			},
 		}
 	}
+
 	return []corev1.EnvVar{
 		field("POD_NAME", "metadata.name"),
 		field("POD_NAMESPACE", "metadata.namespace"),
@@ -40,18 +41,22 @@ func (s Server) env() []corev1.EnvVar {
 	if s.Spec.Timezone != "" {
 		env = append(env, corev1.EnvVar{Name: "TZ", Value: s.Spec.Timezone})
 	}
+
 	for _, e := range s.Spec.AdditionalEnvVars {
 		if !IsIdentity(e.Name) {
 			env = append(env, e)
 		}
 	}
+
 	if len(s.Spec.EnvFrom) > 0 {
 		var names []string
 		for _, e := range env {
 			names = append(names, e.Name)
 		}
+
 		env = append(env, corev1.EnvVar{Name: v1alpha1.EnvOwnVariables, Value: strings.Join(names, "=")})
 	}
+
 	return env
 }
 
@@ -62,5 +67,6 @@ func (s Server) envFrom() []corev1.EnvFromSource {
 	for i := range sources {
 		sources[i].Prefix = v1alpha1.EnvFromPrefix + sources[i].Prefix
 	}
+
 	return sources
 }

@@ -25,9 +25,11 @@ func (s Server) BasePodSpec(platformUser bool) corev1.PodSpec {
 	if a := s.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		spec.Affinity = &corev1.Affinity{NodeAffinity: a.NodeAffinity}
 	}
+
 	if name := s.Spec.RuntimeClassName; name != "" {
 		spec.RuntimeClassName = &name
 	}
+
 	return spec
 }
 
@@ -36,6 +38,7 @@ func (s Server) affinity() *corev1.Affinity {
 	if s.Spec.Affinity != nil || s.Group == nil {
 		return s.Spec.Affinity
 	}
+
 	apart := func(weight int32, topology string) corev1.WeightedPodAffinityTerm {
 		return corev1.WeightedPodAffinityTerm{
 			Weight: weight,
@@ -45,6 +48,7 @@ func (s Server) affinity() *corev1.Affinity {
 			},
 		}
 	}
+
 	return &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{
 			apart(100, corev1.LabelHostname), apart(50, corev1.LabelTopologyZone),
@@ -55,21 +59,26 @@ func (s Server) affinity() *corev1.Affinity {
 // requireNode requires or excludes a node, in addition to what the pod's affinity already requires.
 func requireNode(spec *corev1.PodSpec, op corev1.NodeSelectorOperator, node string) {
 	onNode := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: op, Values: []string{node}}
+
 	a := spec.Affinity.DeepCopy()
 	if a == nil {
 		a = &corev1.Affinity{}
 	}
+
 	if a.NodeAffinity == nil {
 		a.NodeAffinity = &corev1.NodeAffinity{}
 	}
+
 	required := a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	if required == nil || len(required.NodeSelectorTerms) == 0 {
 		required = &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{}}}
 	}
+
 	for i := range required.NodeSelectorTerms {
 		t := &required.NodeSelectorTerms[i]
 		t.MatchFields = append(t.MatchFields, onNode)
 	}
+
 	a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = required
 	spec.Affinity = a
 }

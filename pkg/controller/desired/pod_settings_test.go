@@ -28,14 +28,17 @@ var podSettings = map[string]string{
 
 func set(t *testing.T, s Server, field, value string) Server {
 	t.Helper()
+
 	if err := yaml.UnmarshalStrict([]byte(field+": "+value), s.Spec); err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
 func TestPodSettings_EachChangesDigestAndPod(t *testing.T) {
 	t.Parallel()
+
 	plain := instance(t).Pod("a-0", podOptions())
 	for field, value := range podSettings {
 		pod := set(t, instance(t), field, value).Pod("a-0", podOptions())
@@ -47,21 +50,25 @@ func TestPodSettings_EachChangesDigestAndPod(t *testing.T) {
 
 func TestPodSettings_GiveTheGoldenPod(t *testing.T) {
 	t.Parallel()
+
 	s := set(t, instance(t), "serviceAccount",
 		`{annotations: {eks.amazonaws.com/role-arn: a, "not valid": b}, labels: {app: not-mine, team: a, bad: "a b"}}`)
 	for field, value := range podSettings {
 		set(t, s, field, value)
 	}
+
 	got, err := yaml.Marshal([]any{s.ServiceAccount(), s.Pod(s.Replicas[0], podOptions())})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	file := filepath.Join("testdata", "pod-settings.yaml")
 	if *update {
 		if err := os.WriteFile(file, got, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(file)
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
 		t.Errorf("run go test -update and read the difference (%v; -want +got):\n%s", err, diff)
@@ -73,6 +80,7 @@ func TestPod_AccountAndPlatformRestartNothing(t *testing.T) {
 	o := podOptions()
 	want := instance(t).Pod("a-0", o).Annotations[v1alpha1.AnnotationDigest]
 	o.PlatformUser = true
+
 	pod := set(t, instance(t), "serviceAccount", `{annotations: {eks.amazonaws.com/role-arn: a}}`).Pod("a-0", o)
 	if got := pod.Annotations[v1alpha1.AnnotationDigest]; got != want {
 		t.Errorf("the digest changed from %s to %s", want, got)
@@ -81,10 +89,12 @@ func TestPod_AccountAndPlatformRestartNothing(t *testing.T) {
 
 func TestPod_ThePlatformChoosesTheUserUnlessTheSpecDoes(t *testing.T) {
 	t.Parallel()
+
 	c := instance(t).BasePodSpec(true).SecurityContext
 	if c.RunAsUser != nil || c.FSGroup != nil || !*c.RunAsNonRoot {
 		t.Errorf("the pod names a user or a group, or allows root: %v", c)
 	}
+
 	for _, field := range []string{"podSecurityContext", "securityContext"} {
 		c := set(t, instance(t), field, "{runAsUser: 2000}").BasePodSpec(true).SecurityContext
 		if c.RunAsUser == nil || *c.RunAsUser != 2000 || c.FSGroup == nil || *c.FSGroupChangePolicy != "Always" {

@@ -23,6 +23,7 @@ func mounts() []corev1.VolumeMount {
 	ro := func(name, path string) corev1.VolumeMount {
 		return corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: true}
 	}
+
 	return []corev1.VolumeMount{
 		{Name: v1alpha1.VolumeData, MountPath: DirData},
 		ro(v1alpha1.VolumeController, DirController),
@@ -53,10 +54,12 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	empty := func(volume string) corev1.Volume {
 		return corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
 	}
+
 	sa := secret(volumeSA, saName, corev1.KeyToPath{Key: saKey, Path: KeyPassword})
 	if o.WithoutSASecret {
 		sa.Secret.Optional = ptr.To(true)
 	}
+
 	// Every pod mounts it, so that backups can be turned on without a restart. The one key keeps a user's
 	// Secret of that name out.
 	store := secret(volumeBackup, v1alpha1.BackupSecretName(s.Name), corev1.KeyToPath{
@@ -64,6 +67,7 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 		Path: backup.CredentialsFile,
 	})
 	store.Secret.Optional = ptr.To(true)
+
 	return []corev1.Volume{
 		{
 			Name: v1alpha1.VolumeData,

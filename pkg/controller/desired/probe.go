@@ -48,6 +48,7 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 	}
 	pod.Labels, pod.Annotations = s.probeLabels(), s.podAnnotations()
 	pod.Annotations[v1alpha1.AnnotationDigest] = DigestOf(pod.Spec)
+
 	return pod
 }
 
@@ -55,10 +56,13 @@ func (s Server) ProbePod(image string, o PodOptions) *corev1.Pod {
 func (s Server) probeLabels() map[string]string {
 	labels := map[string]string{}
 	maps.Copy(labels, s.Spec.PodLabels)
+
 	for key := range s.ReplicaLabels("") {
 		delete(labels, key)
 	}
+
 	labels[v1alpha1.LabelManagedBy], labels[v1alpha1.LabelComponent] = v1alpha1.ManagedBy, v1alpha1.ComponentImageProbe
+
 	return labels
 }
 
@@ -68,6 +72,7 @@ func probeResources() corev1.ResourceRequirements {
 		corev1.ResourceCPU:    resource.MustParse("200m"),
 		corev1.ResourceMemory: resource.MustParse("512Mi"),
 	}
+
 	return corev1.ResourceRequirements{Requests: size, Limits: size}
 }
 

@@ -24,5 +24,6 @@ func (s Server) outlive(o *metav1.ObjectMeta) {
 	if s.Instance.IsRestoreTest() {
 		o.OwnerReferences = []metav1.OwnerReference{s.Owner()}
 	}
+
 	KeepFromPruning(o)
 }

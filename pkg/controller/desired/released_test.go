@@ -16,6 +16,7 @@ func TestReleased_APodOfAGrownGroupCanBeEvicted(t *testing.T) {
 	t.Parallel()
 	released.CheckSince(t, "0.4.0", "autoscalers", func(t *testing.T, r *released.Release) {
 		group := released.Object[v1alpha1.SQLServerAvailabilityGroup](r, releasedResources, KindGroup, "vault")
+
 		pod := released.Object[corev1.Pod](r, "objects/children.yaml", "Pod", "vault-0")
 		if pod.Annotations[DoNotDisrupt] != "true" {
 			t.Fatalf("the captured pod can be evicted already: %v", pod.Annotations)

@@ -29,6 +29,7 @@ func (s Server) SASecret(password string) *corev1.Secret {
 	secret := s.secret(v1alpha1.DefaultSAPasswordSecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.SAPasswordKey: []byte(password)})
 	s.outlive(&secret.ObjectMeta)
+
 	return secret
 }
 
@@ -46,6 +47,7 @@ func (s Server) RecoverySecret(private, public string) *corev1.Secret {
 		map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(private), v1alpha1.RecoveryKeyPublic: []byte(public)})
 	secret.OwnerReferences = nil
 	KeepFromPruning(&secret.ObjectMeta)
+
 	return secret
 }
 
@@ -91,5 +93,6 @@ func (s Server) secret(name string, labels map[string]string, data map[string][]
 		Data:       data,
 	}
 	secret.Labels = labels
+
 	return secret
 }

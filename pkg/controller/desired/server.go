@@ -36,6 +36,7 @@ func For(o server.Object) Server {
 	if v.Instance != nil {
 		kind = KindInstance
 	}
+
 	return Server{
 		View:      v,
 		Kind:      kind,
@@ -67,6 +68,7 @@ func (s Server) SQLCommand(replica, statement string) string {
 	if s.Group == nil {
 		replica = ""
 	}
+
 	return advice.For(s.Namespace, s.Name).PlainQuery(replica, statement)
 }
 
@@ -75,6 +77,7 @@ func (s Server) Port() int32 {
 	if s.Spec.Port == 0 {
 		return v1alpha1.PortTDS
 	}
+
 	return s.Spec.Port
 }
 
@@ -83,6 +86,7 @@ func (s Server) EndpointPort() int32 {
 	if s.Group == nil || s.Group.Spec.EndpointPort == 0 {
 		return v1alpha1.PortEndpoint
 	}
+
 	return s.Group.Spec.EndpointPort
 }
 
@@ -98,6 +102,7 @@ func (s Server) Labels() map[string]string {
 	if s.Group != nil {
 		l[v1alpha1.LabelAG] = s.Name
 	}
+
 	return l
 }
 
@@ -105,6 +110,7 @@ func (s Server) component() string {
 	if s.Group != nil {
 		return v1alpha1.ComponentAG
 	}
+
 	return v1alpha1.ComponentInstance
 }
 
@@ -112,6 +118,7 @@ func (s Server) component() string {
 func (s Server) ReplicaLabels(replica string) map[string]string {
 	l := s.Labels()
 	l[v1alpha1.LabelReplica] = replica
+
 	return l
 }
 
@@ -146,11 +153,14 @@ func mergeMaps(base, over map[string]string) map[string]string {
 	if len(over) == 0 {
 		return base
 	}
+
 	out := maps.Clone(base)
 	if out == nil {
 		out = map[string]string{}
 	}
+
 	maps.Copy(out, over)
+
 	return out
 }
 

@@ -23,9 +23,11 @@ func (s Server) Services() []*corev1.Service {
 			out = append(out, s.ReadOnlyListener())
 		}
 	}
+
 	for _, a := range s.additionalServices() {
 		out = append(out, s.additionalService(a))
 	}
+
 	return out
 }
 
@@ -33,6 +35,7 @@ func (s Server) additionalServices() []v1alpha1.AdditionalServiceSpec {
 	if s.Group == nil {
 		return s.Instance.Spec.AdditionalServices
 	}
+
 	return s.Group.Spec.AdditionalServices
 }
 
@@ -45,6 +48,7 @@ func (s Server) additionalService(a v1alpha1.AdditionalServiceSpec) *corev1.Serv
 	case a.Role == v1alpha1.ServiceRoleSecondary:
 		return s.toReaders(a.Name, a.Service())
 	}
+
 	return s.toPrimary(a.Name, a.Service())
 }
 
@@ -78,6 +82,7 @@ func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	selector[v1alpha1.LabelRole] = v1alpha1.RolePrimary
 	svc := s.clientService(name, spec, selector)
 	svc.Spec.PublishNotReadyAddresses = true
+
 	return svc
 }
 
@@ -87,15 +92,18 @@ func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
+
 	svc := s.clientService(name, spec, selector)
 	if spec.SessionAffinity == corev1.ServiceAffinityNone ||
 		(spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer) {
 		return svc
 	}
+
 	svc.Spec.SessionAffinity = corev1.ServiceAffinityClientIP
 	svc.Spec.SessionAffinityConfig = &corev1.SessionAffinityConfig{
 		ClientIP: &corev1.ClientIPConfig{TimeoutSeconds: ptr.To(int32(affinitySeconds))},
 	}
+
 	return svc
 }
 
@@ -104,6 +112,7 @@ func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 func (s Server) onlyServer(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	svc := s.clientService(name, spec, s.Selector())
 	svc.Spec.PublishNotReadyAddresses = true
+
 	return svc
 }
 
@@ -117,6 +126,7 @@ func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	case selector[v1alpha1.LabelRole] == v1alpha1.RolePrimary:
 		return v1alpha1.ServiceRolePrimary
 	}
+
 	return v1alpha1.ServiceRoleAny
 }
 
@@ -126,6 +136,7 @@ func (s Server) ReleasedReaders() map[string]string {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RoleSecondary
 	selector[v1alpha1.LabelReadable] = "true"
+
 	return selector
 }
 
@@ -135,33 +146,42 @@ func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector m
 	svc := s.service(name)
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
 	svc.Annotations = mergeMaps(nil, spec.Annotations)
+
 	p := spec.Port
 	if p == 0 {
 		p = v1alpha1.PortTDS
 	}
+
 	tds := port(PortNameTDS, p, PortNameTDS)
 	kind := serviceType(spec)
+
 	if s.Restoring() {
 		selector[v1alpha1.LabelRestored] = "true" // no pod has it
 	}
+
 	if s.Closed() {
 		selector[v1alpha1.AnnotationClosed] = "true" // no pod has it as a label
 	}
+
 	svc.Spec = corev1.ServiceSpec{Type: kind, Selector: selector, SessionAffinity: spec.SessionAffinity}
 	if hasHealthCheck(spec) {
 		svc.Spec.HealthCheckNodePort = spec.HealthCheckNodePort
 	}
+
 	if kind != corev1.ServiceTypeClusterIP {
 		tds.NodePort = spec.NodePort
 		svc.Spec.ExternalTrafficPolicy = spec.ExternalTrafficPolicy
 	}
+
 	if kind == corev1.ServiceTypeLoadBalancer {
 		svc.Spec.LoadBalancerSourceRanges = spec.LoadBalancerSourceRanges
 		if spec.LoadBalancerClass != "" {
 			svc.Spec.LoadBalancerClass = ptr.To(spec.LoadBalancerClass)
 		}
 	}
+
 	svc.Spec.Ports = []corev1.ServicePort{tds}
+
 	return svc
 }
 
@@ -175,6 +195,7 @@ func serviceType(spec v1alpha1.ServiceSpec) corev1.ServiceType {
 	if spec.ServiceType == "" {
 		return corev1.ServiceTypeClusterIP
 	}
+
 	return spec.ServiceType
 }
 
@@ -204,5 +225,6 @@ func UnusedServiceFields(spec v1alpha1.ServiceSpec) []string {
 			names = append(names, f.name)
 		}
 	}
+
 	return names
 }

@@ -22,6 +22,7 @@ func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolum
 	if len(modes) == 0 {
 		modes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	}
+
 	claim := &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -40,6 +41,8 @@ func (s Server) Claim(replica string, v v1alpha1.Volume) *corev1.PersistentVolum
 	if v.Kind != v1alpha1.VolumeData {
 		claim.Labels[v1alpha1.LabelVolume] = string(v.Kind)
 	}
+
 	s.outlive(&claim.ObjectMeta)
+
 	return claim
 }

@@ -14,6 +14,7 @@ func (s Server) Volumes(replica string) []v1alpha1.Volume {
 	if s.Group != nil {
 		return s.Group.VolumesOf(replica)
 	}
+
 	return s.Spec.Storage.AllVolumes()
 }
 
@@ -43,6 +44,7 @@ func JoinKinds(kinds []v1alpha1.VolumeKind) string {
 	for i, kind := range kinds {
 		names[i] = string(kind)
 	}
+
 	return strings.Join(names, ",")
 }
 
@@ -62,9 +64,11 @@ func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
 			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: kind.ClaimName(replica)},
 		})
 	}
+
 	if len(kinds) > 0 {
 		server.Args = append(server.Args, "--volumes", JoinKinds(kinds))
 	}
+
 	// SQL Server does not start without the folder of tempdb. If the volume is gone before the files were moved back,
 	// the server starts with them here, and the instance manager moves them.
 	if !slices.Contains(kinds, v1alpha1.VolumeTempDB) {

@@ -10,6 +10,7 @@ func backupView(f status.GroupFacts) backups.View {
 	if f.Report == nil || !f.Initialized() {
 		return backups.View{}
 	}
+
 	return backups.View{
 		Primary:  f.Holder(),
 		Epoch:    f.Report.Authority.Epoch,

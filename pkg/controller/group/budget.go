@@ -29,12 +29,15 @@ type budgets struct {
 func (b *budgets) choose(group types.UID, f placement.BudgetFacts, now time.Time) placement.Budget {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.timers == nil {
 		b.timers = map[types.UID]placement.Timers{}
 	}
+
 	timers := b.timers[group]
 	budget := timers.Budget(f, now)
 	b.timers[group] = timers
+
 	return budget
 }
 
@@ -55,6 +58,7 @@ func (r *Reconciler) keepBudget(
 	if budget == nil || sc.Paused {
 		return nil
 	}
+
 	chosen := r.budgets.choose(group.UID, budgetFacts(status.GroupFacts{
 		Group:  group,
 		Scope:  sc,
@@ -64,10 +68,12 @@ func (r *Reconciler) keepBudget(
 	if chosen.Keep {
 		return nil
 	}
+
 	budget.Spec.MinAvailable = ptr.To(intstr.FromInt(chosen.MinAvailable))
 	if chosen.Held != "" {
 		metav1.SetMetaDataAnnotation(&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, chosen.Held)
 	}
+
 	return r.ApplyOrReport(ctx, sc, budget, false)
 }
 
@@ -77,20 +83,25 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 	if f.Report != nil {
 		replicas = f.Report.Snapshot.Replicas
 	}
+
 	for _, name := range f.Scope.Server.Replicas {
 		ready := workload.Ready(f.Scope.Pods[name])
 		if !ready {
 			out.Missing = append(out.Missing, name)
 		}
+
 		out.Drained = out.Drained || (ready && f.Scope.Drained(name))
 	}
+
 	out.Last = lastIsDrained(f.Scope, replicas)
 	if !f.Initialized() {
 		return out
 	}
+
 	if op := f.Operation(); op != nil {
 		out.Operation = status.OperationName(op.Kind)
 	}
+
 	out.Rebuild = rebuild(f.Scope, replicas)
 	out.Unknown = !slices.ContainsFunc(replicas, func(x ag.Replica) bool { return x.Remote != nil })
 	for _, x := range replicas {
@@ -98,6 +109,7 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 			out.Behind = append(out.Behind, x.Name)
 		}
 	}
+
 	return out
 }
 
@@ -120,6 +132,7 @@ func rebuild(sc *scope.Scope, replicas []ag.Replica) (out placement.Rebuild) {
 			}))
 		}
 	}
+
 	return out
 }
 
@@ -135,6 +148,7 @@ func lastIsDrained(sc *scope.Scope, replicas []ag.Replica) bool {
 			return false
 		}
 	}
+
 	return drained < 2
 }
 
@@ -143,6 +157,7 @@ func catchesUp(r ag.Replica) bool {
 	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
 		return false
 	}
+
 	return !r.Remote.Connected ||
 		slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !status.DatabaseCaughtUp(&r, d) })
 }

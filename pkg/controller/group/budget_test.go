@@ -13,6 +13,7 @@ import (
 // No node is cordoned here: a drain evicts before the operator can react to its cordon.
 func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 	t.Parallel()
+
 	seeds := func(r *ag.Replica) {
 		r.Remote.Seeding = true
 		r.Remote.SeededBytes = r.Remote.SeededBytes + 1
@@ -60,12 +61,15 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 			{Name: "a", Sync: ag.SyncNotSynchronizing},
 			{Name: "b", Sync: ag.SyncSynchronized},
 		}
+
 		if !tt.spare {
 			report.Snapshot.Replicas[2].Mode = ag.ModeConfigurationOnly
 		}
+
 		var timers placement.Timers
 		for after := time.Duration(0); after < time.Hour; after += time.Minute {
 			tt.each(r)
+
 			b := timers.Budget(budgetFacts(status.GroupFacts{
 				Group:  g,
 				Scope:  sc,

@@ -12,10 +12,12 @@ import (
 
 func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../../docs/reference/status.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := string(b)
 	f := threeInStep()
 	for _, c := range statusOf(f).Conditions {
@@ -23,20 +25,26 @@ func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
 			t.Errorf("condition %s is missing", c.Type)
 		}
 	}
+
 	if b, err = os.ReadFile("../../../docs/reference/metrics.md"); err != nil {
 		t.Fatal(err)
 	}
+
 	text = string(b)
 	registry := prometheus.NewRegistry()
+
 	m, err := metrics.New(registry)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	(&Reconciler{Metrics: m}).observe(f, 0)
+
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, family := range families {
 		if name := strings.TrimPrefix(
 			family.GetName(), "kubectl_mssql_controller_",

@@ -13,10 +13,13 @@ func TestARolloutLetsThePrimaryLeaveADrainedNodeFirst(t *testing.T) {
 	f := status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 	sc.Pods[f.Holder()].Spec.NodeName = "leaving"
 	sc.Draining = []string{"leaving"}
+
 	if why := busy(f); why != "the primary is about to leave a node that is being drained" {
 		t.Errorf("while the primary can leave: %q", why)
 	}
+
 	report.Decision.PrimaryStays = "no target"
+
 	if why := busy(f); why != "" {
 		t.Errorf("while it cannot: %q", why)
 	}

@@ -36,17 +36,22 @@ func (r *Reconciler) facts(
 		sc.Problems = slices.Clone(sc.Problems)
 		f.Group, f.Scope, f.Err = withStatus(last.group, group.Status), &sc, errors.Join(last.err, stepErr)
 	}
+
 	if !fresh {
 		f.Scope.Pods = r.cachedPods(ctx, group)
 	}
+
 	if report != nil {
 		f.Scope.NoteManagers(report.Snapshot)
+
 		if f.AnyOutside() {
 			f.Databases, _ = r.Phases.Databases(ctx, f.Scope) // without them, only a reason is less exact
 		}
 	}
+
 	f.CutOff = r.checkRoute(ctx, f)
 	f.Backups = r.Phases.Backups.Observe(ctx, f.Scope, desired.For(group), backupView(f))
+
 	return f
 }
 
@@ -63,5 +68,6 @@ func (r *Reconciler) cachedPods(
 			pods[name] = pod
 		}
 	}
+
 	return pods
 }

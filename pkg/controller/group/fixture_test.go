@@ -16,5 +16,6 @@ func threeInStep() status.GroupFacts {
 func statusOf(f status.GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
 	s := *f.Group.Status.DeepCopy()
 	f.Fill(&s)
+
 	return s
 }

@@ -11,12 +11,14 @@ import (
 
 func TestAReportOfLagStartsNoPass(t *testing.T) {
 	t.Parallel()
+
 	for annotation, want := range map[string]bool{
 		state.AnnotationLag:       false,
 		state.AnnotationNotes:     true,
 		state.AnnotationAuthority: true,
 	} {
 		before := &coordinationv1.Lease{}
+
 		after := &coordinationv1.Lease{}
 		after.Annotations = map[string]string{annotation: "{}"}
 		if got := leaseRecord().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {

@@ -13,18 +13,22 @@ import (
 func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 	t.Parallel()
 	registry := prometheus.NewRegistry()
+
 	m, err := metrics.New(registry)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f := threeInStep()
 	f.Group.Status = statusOf(f)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Target: "shop-1"}
 	(&Reconciler{Metrics: m}).observe(f, time.Second)
+
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got := map[string]float64{}
 	for _, family := range families {
 		for _, one := range family.GetMetric() {
@@ -34,9 +38,11 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 					name += " " + l.GetValue()
 				}
 			}
+
 			got[name] = one.GetGauge().GetValue()
 		}
 	}
+
 	for name, want := range map[string]float64{
 		"group_phase FailingOver": 1,
 		"group_primary shop-0":    1,

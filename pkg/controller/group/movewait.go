@@ -22,14 +22,18 @@ func (m *moveWaits) holds(f status.GroupFacts, next, ordered string) string {
 	if primary == nil || target == nil || next != primary.Name || next == ordered {
 		return ""
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.waits == nil {
 		m.waits = map[types.UID]ag.MoveWait{}
 	}
+
 	wait := m.waits[f.Group.UID]
 	why := wait.Holds(f.Report.Authority.Epoch, primary, target, f.Report.Now)
 	m.waits[f.Group.UID] = wait
+
 	return why
 }
 

@@ -13,6 +13,7 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 	f := threeInStep()
 	r := &Reconciler{}
 	f.Scope.Outdated = []string{"shop-0"}
+
 	f.Report.Decision.Successor = "shop-1"
 	f.Report.Snapshot.Replicas[1].Local.Databases = []ag.Database{{
 		Name:        "app",
@@ -22,14 +23,17 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 	if why := r.moves.holds(f, "shop-0", "shop-0") + r.moves.holds(f, "shop-2", ""); why != "" {
 		t.Errorf("a named primary or a secondary waits: %s", why)
 	}
+
 	for range ag.MoveWaitLimit / time.Minute {
 		if err := r.rollout(t.Context(), f.Scope, f.Group, f.Report); err != nil ||
 			f.Scope.Next != "" ||
 			!strings.Contains(f.Scope.Waits, "redo queue of shop-1") {
 			t.Fatalf("replaces %q, waits because %q: %v", f.Scope.Next, f.Scope.Waits, err)
 		}
+
 		f.Report.Now = f.Report.Now.Add(time.Minute)
 	}
+
 	if why := r.moves.holds(f, "shop-0", ""); why != "" {
 		t.Errorf("after the limit: %s", why)
 	}

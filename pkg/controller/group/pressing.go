@@ -20,21 +20,27 @@ func (r *Reconciler) pressing(ctx context.Context, g *v1alpha1.SQLServerAvailabi
 	if g.Status.ObservedGeneration != g.Generation {
 		return true
 	}
+
 	if q := server.Request(g); q != nil && (g.Status.LastRequest == nil || g.Status.LastRequest.ID != q.ID) {
 		return true
 	}
+
 	if !g.Status.InitializationComplete { // it has no clients, and a standby stays so
 		return false
 	}
+
 	lease := &coordinationv1.Lease{}
 	pod := &corev1.Pod{}
+
 	if r.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}, lease) != nil {
 		return true
 	}
+
 	record, _ := state.Decode(lease, string(g.UID))
 	if !record.Exists || record.Operation != nil || record.Holder.Replica == "" {
 		return true
 	}
+
 	return r.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: record.Holder.Replica}, pod) != nil ||
 		!workload.Ready(pod) || string(pod.UID) != record.Holder.PodUID
 }

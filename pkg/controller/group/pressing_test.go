@@ -18,6 +18,7 @@ import (
 
 func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 	t.Parallel()
+
 	type objects struct {
 		group   *v1alpha1.SQLServerAvailabilityGroup
 		record  *ag.Authority
@@ -60,12 +61,14 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "shop-0", UID: "p0"}}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		c.change(objects{group: g, record: &report.Authority, primary: pod})
+
 		lease := &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)},
 		}
 		if err := state.Encode(lease, report.Authority, time.Second); err != nil {
 			t.Fatal(err)
 		}
+
 		r := &Reconciler{Client: &kube.Client{Client: fake.NewClientBuilder().WithObjects(lease, pod).Build()}}
 		if got := r.pressing(t.Context(), g); got != c.want {
 			t.Errorf("%s: pressing is %v", name, got)

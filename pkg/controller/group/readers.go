@@ -20,11 +20,13 @@ func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report
 	if sc.Paused {
 		return nil
 	}
+
 	var errs []error
 	for _, m := range readers.Readable(sc.Pods, report.Snapshot) {
 		_, err := r.markPod(ctx, sc, v1alpha1.LabelReadable, m)
 		errs = append(errs, err)
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -39,16 +41,20 @@ func (r *Reconciler) leadReaders(
 	if sc.Paused {
 		return nil
 	}
+
 	now := r.Clock.Now()
 	for _, m := range r.reads.Lead(group, sc.Pods, report.Snapshot, now) {
 		if done, err := r.markPod(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
 			return err
 		}
 	}
+
 	r.reads.Led(group.UID, now)
+
 	if r.reads.Returning(group.UID) {
 		sc.Requeue(scope.RouteRecheck)
 	}
+
 	return nil
 }
 
@@ -59,9 +65,11 @@ func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string,
 	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()
 	delete(next.Labels, label)
+
 	if m.On {
 		next.Labels[label] = "true"
 	}
+
 	patch := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
 	switch err := r.Patch(ctx, next, patch, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
@@ -70,6 +78,8 @@ func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string,
 	case err != nil:
 		return false, fmt.Errorf("label pod %s for readers: %w", m.Replica, err)
 	}
+
 	sc.Pods[m.Replica] = next
+
 	return true, nil
 }

@@ -64,13 +64,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
+
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+
 	if wait := r.Pace.Admit(group, r.pressing(ctx, group), r.Clock.Now()); wait != nil {
 		return *wait, nil
 	}
+
 	defer func() { r.Pace.Done(ag.Key(req.NamespacedName), r.Clock.Now()) }()
+
 	return r.pass(ctx, group)
 }
 
@@ -80,32 +84,40 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 	began := r.Clock.Now()
 	report, err := r.availability(ctx, group)
 	stepped := r.Clock.Now()
+
 	last, fresh := r.upkeeps.run(ctx, group, report, r.keep)
 	facts := r.facts(ctx, group, report, err, last, fresh)
 	if !fresh {
 		facts.Scope.Requeue(scope.AfterWrite)
 	}
+
 	var current bool
 	var writeErr error
 	if !facts.Unchecked || (report != nil && facts.Initialized()) {
 		if !r.Pace.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepped) {
 			current, writeErr = r.writeStatus(ctx, facts)
 		}
+
 		r.observe(facts, r.Clock.Since(began))
 	}
+
 	pass := pace.Pass{GroupFacts: facts, Complete: fresh && current}
 	if report == nil {
 		result := r.Pace.After(ctx, pass, facts.Scope.RequeueAfter)
 		if err = kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
 			result.RequeueAfter = 0
 		}
+
 		return result, err
 	}
+
 	// Errors are logged, not returned: the queue's back-off would delay the engine's next step.
 	if err = kube.IgnoreCanceled(ctx, writeErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
+
 	next := max(report.Next-r.Clock.Since(stepped), minPass)
+
 	return r.Pace.After(ctx, pass, min(next, cmp.Or(facts.Scope.RequeueAfter, next))), nil
 }
 
@@ -119,9 +131,11 @@ func (r *Reconciler) keep(
 	if report := newest(); report != nil {
 		sc.Measured = report.Snapshot
 	}
+
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
+
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))
 	if report := newest(); report != nil {
@@ -131,8 +145,10 @@ func (r *Reconciler) keep(
 			err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, replica.Name, replica.Manager))
 		}
 	}
+
 	err = errors.Join(err, r.retire(ctx, sc, group, newest()))
 	r.followPrimary(ctx, status.GroupFacts{Group: group, Scope: sc, Report: newest(), Now: r.Clock.Now()})
+
 	err = errors.Join(err, r.keepBudget(ctx, sc, group, newest()))
 	replaced := false
 	if report := newest(); report != nil {
@@ -140,16 +156,19 @@ func (r *Reconciler) keep(
 		replaced, replaceErr = r.Phases.LostVolumes.Replace(ctx, sc, report, err == nil, r.Phases.RemovePod)
 		err = errors.Join(err, replaceErr)
 	}
+
 	if report := newest(); err == nil && report != nil && !replaced {
 		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts()
 		err = r.rollout(ctx, sc, group, report)
 	}
+
 	if report := newest(); report != nil && report.Authority.Operation == nil {
 		err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, report.Snapshot.Replicas))
 		r.Phases.Encryption.Advance(
 			ctx, sc, report.Snapshot.Replicas, report.Authority.Holder.Replica, report.Authority.Epoch,
 		)
 	}
+
 	return sc, errors.Join(err,
 		r.Phases.EndStep(ctx, sc, status.GroupFacts{Group: group, Scope: sc, Report: newest()}.Back))
 }
@@ -161,6 +180,7 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 	r.Metrics.ObserveBackups(desired.KindGroup, key, nil)
 	r.Phases.Secrets.Forget(desired.KindGroup, key)
 	r.Phases.Backups.Forget(desired.KindGroup, key)
+
 	if uid := r.upkeeps.forget(key); uid != "" {
 		r.Engine.Forget(string(uid))
 		r.paths.forget(uid)
@@ -176,6 +196,7 @@ func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
+
 	next := f.Group.Status.DeepCopy()
 	f.Fill(next)
 	r.Metrics.ObserveBackups(desired.KindGroup, client.ObjectKeyFromObject(f.Group), f.Backups.Failing)
@@ -198,13 +219,16 @@ func (r *Reconciler) availability(
 	if !group.Status.InitializationComplete && len(r.cachedPods(ctx, group)) == 0 {
 		return nil, nil
 	}
+
 	report, err := r.Engine.Step(ctx, ag.Key{Namespace: group.Namespace, Name: group.Name})
 	if err != nil {
 		return nil, fmt.Errorf("availability: %w", err)
 	}
+
 	for _, e := range report.Events {
 		r.Event(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
 	}
+
 	return &report, nil
 }
 
@@ -216,12 +240,16 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) (curr
 	if f.Overtaken() {
 		return false, nil
 	}
+
 	next := f.Group.DeepCopy()
 	fill(f, next)
+
 	if equality.Semantic.DeepEqual(f.Group.Status, next.Status) {
 		return true, nil
 	}
+
 	fresh := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	return false, r.PatchStatus(ctx, f.Group, fresh, func(next server.View) {
 		f.Group = withStatus(f.Group, fresh.Status)
 		fill(f, next.Group)
@@ -249,6 +277,7 @@ func withStatus(
 ) *v1alpha1.SQLServerAvailabilityGroup {
 	c := g.DeepCopy()
 	s.DeepCopyInto(&c.Status)
+
 	return c
 }
 
@@ -260,12 +289,14 @@ func leaseRecord() predicate.Predicate {
 		if !ok1 || !ok2 {
 			return true
 		}
+
 		b := before.Spec.DeepCopy()
 		a := after.Spec.DeepCopy()
 		b.RenewTime = nil
 		a.RenewTime = nil
 		b.AcquireTime = nil
 		a.AcquireTime = nil
+
 		return !equality.Semantic.DeepEqual(b, a) || !state.SameAnnotations(before, after)
 	}}
 }
@@ -284,6 +315,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := mgr.Add(&r.upkeeps); err != nil {
 		return err
 	}
+
 	b := r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseRecord()))
@@ -296,5 +328,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 				builder.WithPredicates(r.statusAtRest()),
 			)
 	}
+
 	return b.Complete(r)
 }

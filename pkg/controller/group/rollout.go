@@ -24,12 +24,14 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 	if why == "" || primary == "" {
 		return ""
 	}
+
 	text := fmt.Sprintf("no replica takes over from primary %s automatically: %s. "+
 		"To restart it, which stops writes until SQL Server is back: %s",
 		primary, why, advice.For(g.Namespace, g.Name).RestartReplica(primary))
 	if to := g.SynchronousReplica(primary); to != "" {
 		text += ". To move the primary first: " + advice.For(g.Namespace, g.Name).FailoverTo(to)
 	}
+
 	return text
 }
 
@@ -44,13 +46,16 @@ func (r *Reconciler) rollout(
 		if report == nil || report.Snapshot.Find(name) == nil {
 			return ag.Manager{}
 		}
+
 		return report.Snapshot.Find(name).Manager
 	}
 	sc.RefuseRestartThatLosesFiles(manager)
+
 	outdated := sc.SparingFiles(sc.Replaceable(), manager)
 	if len(sc.Outdated) == 0 || sc.PauseAsked || sc.Fatal {
 		return nil
 	}
+
 	f := status.GroupFacts{Group: group, Scope: sc, Report: report}
 	if !f.Initialized() {
 		// Until the group is initialized, an outdated pod that is not ready is replaced without the usual order.
@@ -62,11 +67,14 @@ func (r *Reconciler) rollout(
 				if held, err := r.Phases.Holds(ctx, sc, pod, report.Snapshot.Find(name)); held {
 					return err
 				}
+
 				return r.Phases.Replace(ctx, sc, pod)
 			}
 		}
+
 		return nil
 	}
+
 	facts := workload.RolloutFacts{
 		Replicas:   sc.Server.Replicas,
 		Outdated:   outdated,
@@ -82,11 +90,13 @@ func (r *Reconciler) rollout(
 	if sc.Restart != nil {
 		facts.Ordered = sc.Restart.Target
 	}
+
 	for _, name := range sc.Server.Replicas {
 		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) {
 			facts.Broken = append(facts.Broken, name)
 		}
 	}
+
 	upgrade := images.Upgrade{
 		Group:     group,
 		Image:     sc.Image.Image,
@@ -100,6 +110,7 @@ func (r *Reconciler) rollout(
 			upgrade.Failing = append(upgrade.Failing, name)
 		}
 	}
+
 	return r.replaceNext(ctx, sc, upgrade.Apply(facts, sc.Outdated), f)
 }
 
@@ -118,21 +129,26 @@ func (r *Reconciler) replaceNext(
 		if !held {
 			break
 		}
+
 		i := slices.Index(facts.Broken, next)
 		if i < 0 || err != nil {
 			return err
 		}
+
 		facts.Broken = slices.Delete(facts.Broken, i, i+1)
 		next, _ = workload.NextRollout(facts)
 	}
+
 	if why := r.moves.holds(f, next, facts.Ordered); why != "" {
 		next = ""
 		sc.Waits = why
 	}
+
 	sc.Next = next
 	if sc.Pods[next] == nil {
 		return nil
 	}
+
 	return r.Phases.Replace(ctx, sc, sc.Pods[next])
 }
 
@@ -143,6 +159,7 @@ func withCause(unhealthy string, sc *scope.Scope) string {
 			return unhealthy + ". " + p.Replica + ": " + p.Message
 		}
 	}
+
 	return unhealthy
 }
 
@@ -152,6 +169,7 @@ func busy(f status.GroupFacts) string {
 	if op := f.Operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
+
 	for _, name := range f.Scope.Server.Replicas {
 		switch p := f.Scope.Pods[name]; {
 		case p == nil:
@@ -159,19 +177,24 @@ func busy(f status.GroupFacts) string {
 		case p.DeletionTimestamp != nil:
 			return name + " is stopping"
 		}
+
 		if r := f.Report.Snapshot.Find(name); r != nil && r.Pod.Exists && r.Pod.UID != string(f.Scope.Pods[name].UID) {
 			return "the new pod of " + name + " was not checked yet"
 		}
 	}
+
 	if t := f.Report.Memory.Rotation.Trial; t.Running(f.Report.Authority.Epoch, f.Report.Now) {
 		return "the new endpoint certificate of " + t.Replica + " is being tested"
 	}
+
 	if f.Scope.Drained(f.Holder()) && f.Report.Decision.PrimaryStays == "" && f.Unhealthy() == "" {
 		return "the primary is about to leave a node that is being drained"
 	}
+
 	if len(f.Report.Outcomes) > 0 {
 		return "the last change has not taken effect yet"
 	}
+
 	return cmp.Or(removing(f.Report), uncounted(f))
 }
 
@@ -186,6 +209,7 @@ func uncounted(f status.GroupFacts) string {
 	if p == nil || p.Manager.Level < ag.LevelTasks || p.Manager.Level >= ag.LevelDayTwo {
 		return ""
 	}
+
 	for _, name := range f.Scope.Server.Replicas {
 		more := slices.ContainsFunc(f.Scope.Outdated, func(other string) bool {
 			return other != p.Name && other != name
@@ -195,6 +219,7 @@ func uncounted(f status.GroupFacts) string {
 				" for commits only a minute after its restart"
 		}
 	}
+
 	return ""
 }
 
@@ -205,5 +230,6 @@ func dataReplicas(s ag.Snapshot) int {
 			n++
 		}
 	}
+
 	return n
 }

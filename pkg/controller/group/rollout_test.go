@@ -15,6 +15,7 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	f := threeInStep()
 	f.Scope.Outdated = []string{"shop-0"}
 	f.Report.Outcomes = []ag.Outcome{{}}
+
 	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{
 		Replicas:  f.Scope.Server.Replicas,
 		Outdated:  f.Scope.Outdated,
@@ -30,6 +31,7 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 
 func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		level    ag.Level
 		age      time.Duration
@@ -44,6 +46,7 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 		f := threeInStep()
 		f.Report.Now = f.Now
 		f.Scope.Outdated = []string{c.outdated}
+
 		f.Report.Snapshot.Replicas[0].Manager.Level = c.level
 		f.Scope.Pods["shop-2"].CreationTimestamp.Time = f.Now.Add(-c.age)
 		if why := busy(f); (why != "") != c.waits {

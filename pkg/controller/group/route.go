@@ -35,21 +35,26 @@ func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *statu
 		r.routes.forget(f.Group.UID)
 		return nil
 	}
+
 	stored, _ := r.routes.seen.Load(f.Group.UID)
+
 	seen, _ := stored.(route)
 	versions, v := r.followService(ctx, f, seen.versions)
 	if v == nil {
 		r.routes.seen.Store(f.Group.UID, route{versions: versions})
 		return nil
 	}
+
 	if seen.cutSince.IsZero() {
 		seen = route{cutSince: f.Now}
 		r.routes.seen.Store(f.Group.UID, seen)
 	}
+
 	recent := f.Now.Sub(seen.cutSince) < status.RouteGrace
 	if recent {
 		f.Scope.Requeue(followAgain)
 	}
+
 	return &status.CutOff{Verdict: *v, Recent: recent}
 }
 
@@ -63,14 +68,17 @@ func (r *Reconciler) followService(
 	if pod == nil {
 		return "", status.NotRouted(name, f.Holder(), "the replica has no pod")
 	}
+
 	service, err := r.ReadService(ctx, pod.Namespace, name)
 	if cut := status.CheckSelector(name, service, err, pod); cut != nil {
 		return "", cut
 	}
+
 	versions = service.ResourceVersion + "/" + pod.ResourceVersion
 	if versions == known {
 		return versions, nil
 	}
+
 	switch pods, err := r.PodsBehind(ctx, pod.Namespace, name); {
 	case apierrors.IsForbidden(err): // without the right to read EndpointSlices, only the labels are checked
 	case err != nil:
@@ -78,5 +86,6 @@ func (r *Reconciler) followService(
 	case !slices.Contains(pods, pod.Name):
 		return "", status.NotRouted(name, pod.Name, "Kubernetes has not added the pod to the Service's EndpointSlices")
 	}
+
 	return versions, nil
 }

@@ -23,6 +23,7 @@ func (r *Reconciler) retire(
 		name := group.ReplicaName(ordinal)
 		errs = append(errs, r.Phases.Retire(ctx, sc, name, report != nil && report.Scaling().Gone(name)))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -32,5 +33,6 @@ func removing(report *agops.Report) string {
 	if x := report.Scaling().Next(); x.Replica != "" && !x.Blocked && x.Step != scaling.SwitchOver {
 		return x.Replica + " is being removed"
 	}
+
 	return ""
 }

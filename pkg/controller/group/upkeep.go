@@ -81,20 +81,25 @@ func (u *upkeeps) run(
 			if report != nil && resting.Judge(report, resting.DefaultInterval).For > 0 {
 				patience *= calmFactor
 			}
+
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(ctx, patience)
 			defer cancel()
 		}
+
 		select {
 		case <-done:
 		case <-ctx.Done():
 		}
 	}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if k.last == nil || k.last.group.UID != group.UID {
 		return nil, false
 	}
+
 	return k.last, k.last.group == group
 }
 
@@ -108,20 +113,25 @@ func (u *upkeeps) begin(
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	key := client.ObjectKeyFromObject(group)
+
 	if u.groups == nil {
 		u.groups = map[types.NamespacedName]*upkeep{}
 	}
+
 	if u.groups[key] == nil {
 		u.groups[key] = &upkeep{}
 	}
+
 	k := u.groups[key]
 	k.report = report
 	if k.cancel != nil && !sameInput(k.group, group) {
 		k.cancel() // the spec or an annotation has changed; for example, the group may be paused now
 	}
+
 	if k.cancel != nil || u.stopped || leader.InDoubt(ctx) {
 		return k, nil
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassLimit)
 	k.group = group
 	k.cancel = cancel
@@ -134,15 +144,18 @@ func (u *upkeeps) begin(
 		result := keepSafely(ctx, group, keep, func() *agops.Report {
 			u.mu.Lock()
 			defer u.mu.Unlock()
+
 			return k.report
 		})
 		u.mu.Lock()
 		defer u.mu.Unlock()
+
 		k.cancel = nil
 		if result != nil {
 			k.last = result
 		}
 	})
+
 	return k, done
 }
 
@@ -161,13 +174,16 @@ func keepSafely(
 				"stack", string(debug.Stack()))
 		}
 	}()
+
 	sc, err := keep(ctx, group, newest)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return nil
 	}
+
 	if err != nil {
 		log.Error(err, "cannot keep the objects of the group")
 	}
+
 	return &kept{group: group, scope: sc, err: err}
 }
 
@@ -181,12 +197,15 @@ func (u *upkeeps) forget(key types.NamespacedName) types.UID {
 	defer u.mu.Unlock()
 	k := u.groups[key]
 	delete(u.groups, key)
+
 	if k == nil || k.group == nil {
 		return ""
 	}
+
 	if k.cancel != nil {
 		k.cancel()
 	}
+
 	return k.group.UID
 }
 
@@ -194,13 +213,16 @@ func (u *upkeeps) forget(key types.NamespacedName) types.UID {
 func (u *upkeeps) Start(ctx context.Context) error {
 	<-ctx.Done()
 	u.mu.Lock()
+
 	u.stopped = true
 	for _, k := range u.groups {
 		if k.cancel != nil {
 			k.cancel()
 		}
 	}
+
 	u.mu.Unlock()
 	u.running.Wait()
+
 	return nil
 }

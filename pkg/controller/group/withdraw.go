@@ -31,16 +31,20 @@ func WithdrawAvailable(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawLimit)
 	defer cancel()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := live.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: key.Name}, g); err != nil {
 		return err
 	}
+
 	if !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionAvailable) {
 		return nil
 	}
+
 	next := g.DeepCopy()
 	status.MarkDoubtful(&next.Status, w, now, unready...)
 	server.Of(next).NoteProblems(now)
+
 	return c.Status().Patch(
 		ctx,
 		next,

@@ -52,6 +52,7 @@ func (p writePath) nudge(now time.Time) bool {
 	if p.nudged.After(last) {
 		last = p.nudged
 	}
+
 	return now.Sub(last) >= pathPatience
 }
 
@@ -62,27 +63,33 @@ func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	if pod == nil || f.Scope.Paused {
 		return
 	}
+
 	p := r.paths.of(f.Group.UID, pod.UID, f.Now)
 	if p.followed {
 		return
 	}
+
 	defer func() {
 		r.paths.keep(f.Group.UID, p)
+
 		if !p.followed {
 			f.Scope.Requeue(scope.RouteRecheck)
 		}
 	}()
+
 	p.followed = true
 	due := p.nudge(f.Now)
 	for _, service := range f.Scope.Server.Services() {
 		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
+
 		follows, err := r.follows(ctx, f.Group, service, pod.Name)
 		p.followed = p.followed && follows
 		if follows || err != nil || !due {
 			continue
 		}
+
 		patch := fmt.Sprintf(
 			`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339),
 		)
@@ -105,13 +112,16 @@ func (r *Reconciler) follows(
 	if err := r.Get(ctx, client.ObjectKeyFromObject(service), service); err != nil {
 		return false, err
 	}
+
 	if !metav1.IsControlledBy(service, group) {
 		return true, nil // the Service has another owner, which the network phase reports
 	}
+
 	leads, err := r.PodsBehind(ctx, group.Namespace, service.Name)
 	if apierrors.IsForbidden(err) {
 		return true, nil // without the right to read EndpointSlices, a retry cannot succeed
 	}
+
 	return err == nil && slices.Equal(leads, []string{primary}), err
 }
 
@@ -121,28 +131,34 @@ func labelledPrimary(f status.GroupFacts) *corev1.Pod {
 	if !f.Writes().PrimaryUp() {
 		return nil
 	}
+
 	pod := f.Scope.Pods[f.Holder()]
 	if pod == nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return nil
 	}
+
 	return pod
 }
 
 func (w *writePaths) of(group, primary types.UID, now time.Time) writePath {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if p, ok := w.known[group]; ok && p.primary == primary {
 		return p
 	}
+
 	return writePath{primary: primary, since: now}
 }
 
 func (w *writePaths) keep(group types.UID, p writePath) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.known == nil {
 		w.known = map[types.UID]writePath{}
 	}
+
 	w.known[group] = p
 }
 

@@ -45,6 +45,7 @@ func newPath(t *testing.T, leads ...string) *path {
 			*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup")),
 		},
 	}}
+
 	slice := &discoveryv1.EndpointSlice{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: g.Namespace,
@@ -59,12 +60,14 @@ func newPath(t *testing.T, leads ...string) *path {
 			TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name},
 		})
 	}
+
 	p.cli = fake.NewClientBuilder().WithObjects(service, slice).WithInterceptorFuncs(interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, o ...client.ListOption) error {
 			p.lists++
 			if p.refuse != nil {
 				return p.refuse
 			}
+
 			return c.List(ctx, list, o...)
 		},
 		Patch: func(
@@ -79,6 +82,7 @@ func newPath(t *testing.T, leads ...string) *path {
 		},
 	}).Build()
 	p.r = &Reconciler{Client: &kube.Client{Client: p.cli, Live: p.cli}}
+
 	return p
 }
 
@@ -88,11 +92,13 @@ func (p *path) look(d time.Duration) (again time.Duration) {
 	p.facts.Now = p.facts.Now.Add(d)
 	p.facts.Scope.RequeueAfter = 0
 	p.r.followPrimary(p.t.Context(), p.facts)
+
 	return p.facts.Scope.RequeueAfter
 }
 
 func (p *path) nudgedAt() string {
 	p.t.Helper()
+
 	var s corev1.Service
 	if err := p.cli.Get(p.t.Context(), types.NamespacedName{
 		Namespace: p.facts.Group.Namespace,
@@ -100,17 +106,20 @@ func (p *path) nudgedAt() string {
 	}, &s); err != nil {
 		p.t.Fatal(err)
 	}
+
 	return s.Annotations[v1alpha1.AnnotationNudged]
 }
 
 func TestAServiceThatHasFollowedIsLookedAtOnce(t *testing.T) {
 	t.Parallel()
+
 	p := newPath(t, "shop-0")
 	for range 5 {
 		if again := p.look(10 * time.Second); again != 0 {
 			t.Errorf("looked at again after %s", again)
 		}
 	}
+
 	if p.lists != 1 || p.patches != 0 {
 		t.Errorf("%d reads and %d writes, want 1 and 0", p.lists, p.patches)
 	}
@@ -118,6 +127,7 @@ func TestAServiceThatHasFollowedIsLookedAtOnce(t *testing.T) {
 
 func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 	t.Parallel()
+
 	for name, leads := range map[string][]string{
 		"nowhere":            nil,
 		"to the old primary": {"shop-1"},
@@ -125,26 +135,34 @@ func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 	} {
 		t.Run("it leads "+name, func(t *testing.T) {
 			t.Parallel()
+
 			p := newPath(t, leads...)
 			for range 3 { // 0, 2 and 4 s after the label
 				if again := p.look(scope.RouteRecheck); again != scope.RouteRecheck {
 					t.Fatalf("looked at again after %s, want %s", again, scope.RouteRecheck)
 				}
 			}
+
 			if p.patches != 0 {
 				t.Fatalf("nudged before %s", pathPatience)
 			}
+
 			p.look(scope.RouteRecheck)
+
 			first := p.nudgedAt()
 			if p.patches != 1 || first == "" {
 				t.Fatalf("%d nudges after 6 s, annotation %q", p.patches, first)
 			}
+
 			p.look(scope.RouteRecheck)
 			p.look(scope.RouteRecheck)
+
 			if p.patches != 1 {
 				t.Errorf("nudged again within %s", pathPatience)
 			}
+
 			p.look(scope.RouteRecheck)
+
 			if p.patches != 2 || p.nudgedAt() == first {
 				t.Errorf("%d nudges, the annotation is %q as before", p.patches, p.nudgedAt())
 			}
@@ -158,6 +176,7 @@ func TestANewPrimaryIsFollowedAnew(t *testing.T) {
 	p.look(0)
 	p.facts.Scope.Pods["shop-0"].UID = "another"
 	p.look(time.Second)
+
 	if p.lists != 2 {
 		t.Errorf("%d reads, want one for each pod that was primary", p.lists)
 	}
@@ -165,6 +184,7 @@ func TestANewPrimaryIsFollowedAnew(t *testing.T) {
 
 func TestNobodyIsFollowedWhoIsNotLabelledOrDoesNotWrite(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(f *status.GroupFacts){
 		"not labelled yet": func(f *status.GroupFacts) { f.Scope.Pods["shop-0"].Labels = nil },
 		"not PRIMARY":      func(f *status.GroupFacts) { f.Report.Snapshot.Replicas[0].Local.Role = "RESOLVING" },
@@ -175,6 +195,7 @@ func TestNobodyIsFollowedWhoIsNotLabelledOrDoesNotWrite(t *testing.T) {
 			t.Parallel()
 			p := newPath(t)
 			change(&p.facts)
+
 			if again := p.look(time.Minute); again != 0 || p.lists != 0 {
 				t.Errorf("looked %d times, and again after %s", p.lists, again)
 			}
@@ -187,6 +208,7 @@ func TestWhatMayNotBeSeenOrTouchedIsLeftAloneUntilTheNextPrimary(t *testing.T) {
 	t.Parallel()
 	t.Run("the slices may not be read", func(t *testing.T) {
 		t.Parallel()
+
 		p := newPath(t)
 		p.refuse = apierrors.NewForbidden(discoveryv1.Resource("endpointslices"), "", nil)
 		for range 5 {
@@ -194,23 +216,27 @@ func TestWhatMayNotBeSeenOrTouchedIsLeftAloneUntilTheNextPrimary(t *testing.T) {
 				t.Errorf("looked at again after %s", again)
 			}
 		}
+
 		if p.lists != 1 || p.patches != 0 {
 			t.Errorf("%d reads and %d writes, want 1 and 0", p.lists, p.patches)
 		}
 	})
 	t.Run("the Service is somebody else's", func(t *testing.T) {
 		t.Parallel()
+
 		p := newPath(t)
 		p.facts.Group.UID = "another group"
 		for range 5 {
 			p.look(pathPatience)
 		}
+
 		if p.lists != 0 || p.patches != 0 {
 			t.Errorf("%d reads and %d writes, want none", p.lists, p.patches)
 		}
 	})
 	t.Run("a failed read is tried again", func(t *testing.T) {
 		t.Parallel()
+
 		p := newPath(t)
 		p.refuse = apierrors.NewServiceUnavailable("starting")
 		if again := p.look(0); again != scope.RouteRecheck {

@@ -26,7 +26,9 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 	if target.Database == "" && len(l.Spec.Databases) > 0 {
 		target.Database = l.Spec.Databases[0].Name
 	}
+
 	target.Database = wayInside(s, target.Database)
+
 	data := map[string][]byte{
 		"type":         []byte("sqlserver"),
 		"provider":     []byte(v1alpha1.ManagedBy),
@@ -39,11 +41,14 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 		delete(data, "username")
 		delete(data, keyPassword)
 	}
+
 	if target.Database != "" {
 		data["database"] = []byte(target.Database)
 	}
+
 	lead := func(prefix, service string, port int32) error {
 		target.Host = service + "." + l.Namespace + ".svc"
+
 		target.Port = cmp.Or(port, v1alpha1.PortTDS)
 		data[prefix+"host"], data[prefix+"port"] = []byte(target.Host), []byte(strconv.Itoa(int(target.Port)))
 		for key, driver := range map[string]connstr.Driver{
@@ -57,19 +62,25 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 			if err != nil {
 				return err
 			}
+
 			data[prefix+key] = []byte(text)
 		}
+
 		return nil
 	}
 	if i := s.Instance; i != nil {
 		return data, lead("", i.ServiceName(), i.Spec.Service.Port)
 	}
+
 	if err := lead("", s.Group.ListenerName(), s.Group.Spec.Listener.Port); err != nil {
 		return nil, err
 	}
+
 	if !s.Group.ReadOnlyListenerEnabled() {
 		return data, nil
 	}
+
 	target.ReadOnly = true
+
 	return data, lead("ro-", s.Group.ReadOnlyListenerName(), s.Group.Spec.ReadOnlyListener.Port)
 }

@@ -23,13 +23,16 @@ func mounted(pod corev1.PodSpec, secret string, keys []string) []string {
 			if v.Name == m.Name && v.Secret != nil && v.Secret.SecretName == secret {
 				names = keys
 			}
+
 			if v.Name != m.Name || v.Projected == nil {
 				continue
 			}
+
 			for _, s := range v.Projected.Sources {
 				if s.Secret != nil && s.Secret.Name == secret {
 					names = append(names, keys...)
 				}
+
 				if s.ConfigMap != nil {
 					for _, item := range s.ConfigMap.Items {
 						names = append(names, item.Path)
@@ -37,10 +40,12 @@ func mounted(pod corev1.PodSpec, secret string, keys []string) []string {
 				}
 			}
 		}
+
 		for _, name := range names {
 			out = append(out, path.Join(m.MountPath, name))
 		}
 	}
+
 	return out
 }
 
@@ -52,58 +57,73 @@ func TestBinding_TheDocumentedPodsHaveTheFilesThatTheStringsName(t *testing.T) {
 	w.pass("web")
 	data := w.read(name)
 	keys := slices.Collect(maps.Keys(data))
+
 	uri, err := url.Parse(data["uri"])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	certificate := uri.Query().Get("certificate")
 	trustStore := regexp.MustCompile(`trustStore=([^;]*)`).FindStringSubmatch(data["jdbc-url"])[1]
+
 	page, err := os.ReadFile("../../../docs/tasks/connect-applications.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pods := 0
+
 	forJava := 0
 	bindings := 0
 	for _, m := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
 		text := m[1]
 		if strings.Contains(text, "kind: ServiceBinding") {
 			bindings++
+
 			var b struct{ Spec struct{ Name string } }
 			if err := yaml.Unmarshal([]byte(text), &b); err != nil ||
 				path.Join("/bindings", b.Spec.Name) != path.Dir(certificate) {
 				t.Errorf("this binding does not mount the Secret at %s (%v):\n%s", path.Dir(certificate), err, text)
 			}
+
 			continue
 		}
+
 		if !strings.Contains(text, name) {
 			continue
 		}
+
 		var pod corev1.Pod
 		if err := yaml.UnmarshalStrict([]byte(text), &pod); err != nil || len(pod.Spec.Containers) == 0 {
 			t.Errorf("this is not a whole pod (%v):\n%s", err, text)
 			continue
 		}
+
 		pods++
+
 		files := mounted(pod.Spec, name, keys)
 		needed := []string{certificate}
 		for _, e := range pod.Spec.Containers[0].Env {
 			if e.Name == "SSL_CERT_FILE" {
 				needed = append(needed, e.Value)
 			}
+
 			if from := e.ValueFrom; from != nil && data[from.SecretKeyRef.Key] == "" {
 				t.Errorf("the Secret has no key %s", from.SecretKeyRef.Key)
 			}
 		}
+
 		for _, file := range needed {
 			if !slices.Contains(files, file) {
 				t.Errorf("this pod lacks %s:\n%s", file, text)
 			}
 		}
+
 		if slices.Contains(files, trustStore) {
 			forJava++
 		}
 	}
+
 	if pods == 0 || forJava == 0 || bindings == 0 {
 		t.Errorf("the page has %d pods, %d with %s, and %d bindings", pods, forJava, trustStore, bindings)
 	}

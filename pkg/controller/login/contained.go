@@ -17,6 +17,7 @@ func namesSystemDatabase(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 				"Remove it from spec.databases"
 		}
 	}
+
 	return ""
 }
 
@@ -31,6 +32,7 @@ func wayInside(s declared.Server, database string) string {
 	case name == "", name == "master", name == "model", name == "tempdb":
 		return group.Master()
 	}
+
 	return database
 }
 
@@ -39,5 +41,6 @@ func onServer(s declared.Server) string {
 	if s.Group.Contained() != "" {
 		return "in " + s.Key.Name + ": a login of a contained group can use only databases that have joined it"
 	}
+
 	return "on " + s.Key.Name
 }

@@ -15,6 +15,7 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 	s.Group.Name = "my-shop"
 	s.Group.Spec.Contained = true
 	l := &v1alpha1.SQLServerLogin{}
+
 	l.Name = "web"
 	l.Namespace = "sales"
 	for asked, want := range map[string]string{
@@ -29,10 +30,12 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 			t.Errorf("%q: %v, database %s", asked, err, data["database"])
 		}
 	}
+
 	l.Spec.Databases = []v1alpha1.LoginDatabase{{Name: "MY_SHOP_master "}}
 	if namesSystemDatabase(l, s) == "" {
 		t.Error("a login gets a user in the group's master")
 	}
+
 	s.Group.Spec.Contained = false
 	if namesSystemDatabase(l, s) != "" || wayInside(s, "") != "" {
 		t.Error("an ordinary group has changed")

@@ -13,6 +13,7 @@ func TestReleased_APasswordComesFromAnyKeyOfAUsersSecret(t *testing.T) {
 		if !r.Since("0.3.0") {
 			return
 		}
+
 		for thing, key := range map[string]string{
 			"a key that no server uses": "app",
 			"a key that a server uses":  "product",
@@ -23,6 +24,7 @@ func TestReleased_APasswordComesFromAnyKeyOfAUsersSecret(t *testing.T) {
 			server.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "keys", Key: "product"}
 			web := login("web")
 			web.Spec.PasswordSecretRef = ref("keys", key)
+
 			w := newWorld(t, server, web, secret("keys", map[string]string{key: "Y0urs;Only"}))
 			if w.pass("web"); w.read("web-connection")["password"] != "Y0urs;Only" {
 				r.Broken(thing, "it is refused")

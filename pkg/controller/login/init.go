@@ -19,11 +19,13 @@ func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogi
 	if l.Status.Binding != nil {
 		return "", nil
 	}
+
 	var all v1alpha1.SQLServerDatabaseList
 	if err := r.List(ctx, &all, client.InNamespace(l.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
 		!meta.IsNoMatchError(err) {
 		return "", fmt.Errorf("list the databases of namespace %s: %w", l.Namespace, err)
 	}
+
 	for i := range all.Items {
 		db := &all.Items[i]
 		if db.Spec.ServerRef == l.Spec.ServerRef && db.InitPending() && !conflicts(db) &&
@@ -33,6 +35,7 @@ func (r *Reconciler) initializing(ctx context.Context, l *v1alpha1.SQLServerLogi
 			return db.DatabaseName(), nil
 		}
 	}
+
 	return "", nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 func TestReconcile_ANewLoginWaitsForTheInitScriptsOfItsDatabase(t *testing.T) {
 	t.Parallel()
+
 	for phase, waits := range map[v1alpha1.InitPhase]bool{
 		"":                   true,
 		v1alpha1.InitRunning: true,
@@ -17,11 +18,13 @@ func TestReconcile_ANewLoginWaitsForTheInitScriptsOfItsDatabase(t *testing.T) {
 		v1alpha1.InitDone:    false,
 	} {
 		db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "orders"}}
+
 		db.Spec.ServerRef.Name = "demo"
 		db.Spec.InitScripts = make([]v1alpha1.InitScript, 1)
 		if phase != "" {
 			db.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: phase}
 		}
+
 		if l := newWorld(t, db, login("web")).pass("web"); (l.Status.Binding == nil) != waits {
 			t.Errorf("in phase %q: %+v", phase, l.Status)
 		}

@@ -19,6 +19,7 @@ import (
 // invalidMetadata returns why the connection Secret cannot have the labels and annotations of the spec, or "".
 func invalidMetadata(c v1alpha1.LoginConnection) string {
 	path := field.NewPath("spec", "connection")
+
 	errs := slices.Concat(
 		metavalidation.ValidateLabels(c.Labels, path.Child("labels")),
 		apivalidation.ValidateAnnotations(c.Annotations, path.Child("annotations")),
@@ -29,12 +30,14 @@ func invalidMetadata(c v1alpha1.LoginConnection) string {
 			return strings.Compare(a.Error(), b.Error())
 		}).Error()
 	}
+
 	for _, key := range slices.Concat(slices.Sorted(maps.Keys(c.Labels)), slices.Sorted(maps.Keys(c.Annotations))) {
 		if strings.HasPrefix(key, v1alpha1.Group+"/") ||
 			slices.Contains([]string{v1alpha1.LabelName, v1alpha1.LabelManagedBy, v1alpha1.LabelInstance}, key) {
 			return fmt.Sprintf("the key %s belongs to the operator: remove it from spec.connection", key)
 		}
 	}
+
 	return ""
 }
 
@@ -48,6 +51,7 @@ func unsharable(l *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
 		password.Labels[v1alpha1.LabelUsable] == "true" {
 		return ""
 	}
+
 	return fmt.Sprintf("the labels and annotations in spec.connection can make other programs copy the password in "+
 		"Secret %s. To allow that: %s",
 		password.Name, advice.On(l.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
@@ -62,11 +66,13 @@ func origin(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) string {
 	case owns(l, secret):
 		return secret.Annotations[v1alpha1.AnnotationPasswordFrom]
 	}
+
 	return secret.Name
 }
 
 func noteOrigin(o *metav1.ObjectMeta, name string) {
 	delete(o.Annotations, v1alpha1.AnnotationPasswordFrom)
+
 	if name != "" {
 		metav1.SetMetaDataAnnotation(o, v1alpha1.AnnotationPasswordFrom, name)
 	}
@@ -78,14 +84,18 @@ func declare(o *metav1.ObjectMeta, c v1alpha1.LoginConnection) {
 	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
 		delete(o.Labels, key)
 	}
+
 	for key := range strings.SplitSeq(o.Annotations[v1alpha1.AnnotationDeclaredAnnotations], ",") {
 		delete(o.Annotations, key)
 	}
+
 	set := func(record string, entries map[string]string, put func(o *metav1.ObjectMeta, key, value string)) {
 		delete(o.Annotations, record)
+
 		for key, value := range entries {
 			put(o, key, value)
 		}
+
 		if len(entries) > 0 {
 			metav1.SetMetaDataAnnotation(o, record, strings.Join(slices.Sorted(maps.Keys(entries)), ","))
 		}

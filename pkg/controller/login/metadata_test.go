@@ -18,12 +18,14 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	w := newWorld(t, l)
 	get := func(o client.Object) {
 		t.Helper()
+
 		if err := w.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			t.Fatal(err)
 		}
 	}
 	update := func(o client.Object) {
 		t.Helper()
+
 		if err := w.Update(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -33,12 +35,14 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	password := secret("web-password", nil)
 	get(connection)
 	get(password)
+
 	if connection.Labels["team"] != "shop" ||
 		connection.Annotations["example.com/copy-to"] != "shop" ||
 		password.Labels["team"] != "" {
 		t.Fatalf("the connection Secret has %v and %v, the other one %v",
 			connection.Labels, connection.Annotations, password.Labels)
 	}
+
 	connection.Labels["theirs"] = "x"
 	update(connection)
 	get(l)
@@ -48,14 +52,17 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	connection = secret("web-connection", nil)
 	get(connection)
+
 	if c := connection; c.Labels["team"] != "sales" ||
 		c.Labels["tier"] != "" ||
 		c.Labels["theirs"] != "x" ||
 		c.Annotations["example.com/copy-to"] != "" {
 		t.Errorf("after the change it has %v and %v", c.Labels, c.Annotations)
 	}
+
 	version := connection.ResourceVersion
 	w.pass("web")
+
 	if get(connection); connection.ResourceVersion != version {
 		t.Error("a pass without a change wrote the Secret")
 	}
@@ -63,6 +70,7 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 
 func TestConnectionMetadata_RefusesInvalidKeysAndThoseOfTheOperator(t *testing.T) {
 	t.Parallel()
+
 	for says, c := range map[string]v1alpha1.LoginConnection{
 		"spec.connection.labels":      {Labels: map[string]string{"team": "two words"}},
 		"spec.connection.annotations": {Annotations: map[string]string{"a,b": ""}},
@@ -86,13 +94,16 @@ func TestConnectionMetadata_CannotCarryAnotherSecretAway(t *testing.T) {
 		l.Spec.Connection.Annotations = map[string]string{"example.com/copy-to": "mine"}
 	}))
 	w.wants(w.pass("web"), "False", "SecretRefused", "kubectl label secret theirs")
+
 	if w.read("web-connection") != nil {
 		t.Fatal("the password was published")
 	}
+
 	theirs.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	if err := w.Update(t.Context(), theirs); err != nil {
 		t.Fatal(err)
 	}
+
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 }
 
@@ -108,20 +119,25 @@ func TestConnectionMetadata_AUsersPasswordStaysTheirsWhenItsReferenceIsRemoved(t
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	edit := func(change func(*v1alpha1.SQLServerLoginSpec)) {
 		t.Helper()
+
 		l := login("web")
 		if err := w.Get(t.Context(), client.ObjectKeyFromObject(l), l); err != nil {
 			t.Fatal(err)
 		}
+
 		change(&l.Spec)
+
 		if err := w.Update(t.Context(), l); err != nil {
 			t.Fatal(err)
 		}
 	}
 	edit(func(s *v1alpha1.SQLServerLoginSpec) { s.PasswordSecretRef = nil })
 	w.wants(w.pass("web"), "True", "AsExpected", "")
+
 	if got := w.read("web-password")["password"]; got != "Their;T0ken" {
 		t.Errorf("the password has changed to %q", got)
 	}
+
 	edit(func(s *v1alpha1.SQLServerLoginSpec) {
 		s.Connection.Annotations = map[string]string{"example.com/copy-to": "mine"}
 	})

@@ -49,14 +49,17 @@ func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
 // Reconcile runs one pass over one server.
 func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	r.secrets.remove(req.NamespacedName)
+
 	s, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
 	if err != nil || s.Gone {
 		return ctrl.Result{}, err
 	}
+
 	stored := meta.FindStatusCondition(s.Status().Conditions, v1alpha1.ConditionMonitoringLoginReady)
 	if stored == nil && s.ServerSpec().MonitoringLogin == nil {
 		return ctrl.Result{}, nil
 	}
+
 	ready := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet")
 	again := whileWorking
 	if stored != nil && stored.ObservedGeneration == s.Meta().Generation {
@@ -64,8 +67,10 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, err
 		}
 	}
+
 	next := s.Copy()
 	now := r.Clock.Now()
+
 	ready.Type, ready.ObservedGeneration, ready.LastTransitionTime = v1alpha1.ConditionMonitoringLoginReady,
 		s.Meta().Generation, metav1.NewTime(now)
 	if list := next.StatusFields().Conditions; ready.Status == "" {
@@ -73,9 +78,11 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	} else {
 		meta.SetStatusCondition(list, ready)
 	}
+
 	if equality.Semantic.DeepEqual(s.Status().Conditions, next.Status().Conditions) {
 		return ctrl.Result{RequeueAfter: again}, nil
 	}
+
 	next.NoteProblems(now)
 	// The patch replaces all conditions, so it must not undo what the server's own reconciler has just written.
 	err = r.Status().Patch(
@@ -87,6 +94,7 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: whileWorking}, nil
 	}
+
 	return ctrl.Result{RequeueAfter: again}, client.IgnoreNotFound(err)
 }
 
@@ -104,6 +112,7 @@ func (r *Monitoring) check(
 	spec := s.ServerSpec().MonitoringLogin
 	version := ""
 	t := ag.LoginTask{Delete: true}
+
 	failed := "cannot drop the monitoring login: "
 	var flaw *passwordflaw.Flaw
 	if spec != nil {
@@ -111,16 +120,19 @@ func (r *Monitoring) check(
 		if err != nil {
 			return stored, 0, err
 		}
+
 		failed = "cannot apply spec.monitoringLogin: "
 		if why != "" {
 			return blocked("%s%s", failed, why)
 		}
+
 		key := spec.PasswordSecretRef.Key
 		t = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
 		version = secret.ResourceVersion
 		flaw = passwordflaw.InSecret(s.Key.Namespace, secret.Name, key, secret.Data[key])
 		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
 	}
+
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
 		return declared.Unknown(v1alpha1.ReasonServerUnavailable,
 			"cannot check the monitoring login: "+why), declared.AfterFailure, nil
@@ -128,6 +140,7 @@ func (r *Monitoring) check(
 	if s.Why != "" {
 		return unavailable(s.Why)
 	}
+
 	a, err := tasks.Ask(ctx, r.Tasks, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, ag.Task{
 		ID:    fmt.Sprintf("monitoring login/%d/%d/%s", s.Meta().Generation, s.Epoch, version),
 		Kind:  ag.TaskMonitoringLogin,
@@ -154,12 +167,14 @@ func (r *Monitoring) check(
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
 	}
+
 	message := "monitoring tools can log in as " + spec.Name
 	again := declared.AtRest
 	if silent := a.Login.Silent; len(silent) > 0 {
 		message = message + "; " + strings.Join(silent, ", ") + " does not respond, and gets the login later"
 		again = declared.ForPerson
 	}
+
 	return readyWith(message, flaw), again, nil
 }
 
@@ -176,11 +191,13 @@ func (r *Monitoring) secret(
 	); client.IgnoreNotFound(err) != nil {
 		return nil, "", fmt.Errorf("read Secret %s: %w", ref.Name, err)
 	}
+
 	var ours corev1.SecretList
 	if err := r.List(ctx, &ours, client.InNamespace(s.Key.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, "", fmt.Errorf("list the operator's Secrets: %w", err)
 	}
+
 	password := textfile.SharedPassword(secret.Data[ref.Key])
 	// A login object may have named the Secret before the server did. Its author then has the password.
 	copied := slices.IndexFunc(ours.Items, func(x corev1.Secret) bool {
@@ -206,5 +223,6 @@ func (r *Monitoring) secret(
 		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s",
 			ours.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
 	}
+
 	return secret, why, nil
 }

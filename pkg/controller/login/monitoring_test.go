@@ -36,6 +36,7 @@ func newWatched(t *testing.T, name string, objects ...client.Object) *watched {
 		"password": toolsPassword + "\n",
 		"dsn":      "sqlserver://" + toolsPassword,
 	}))...)
+
 	return &watched{
 		world: w,
 		r:     &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock},
@@ -45,10 +46,12 @@ func newWatched(t *testing.T, name string, objects ...client.Object) *watched {
 
 func (w *watched) view() resource.View {
 	w.t.Helper()
+
 	s, err := declared.FindServer(w.t.Context(), w.Client, w.key)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	return s.View
 }
 
@@ -56,6 +59,7 @@ func (w *watched) edit(change func(resource.View)) {
 	w.t.Helper()
 	v := w.view()
 	change(v)
+
 	v.Meta().Generation++
 	if err := w.Update(w.t.Context(), v.Object()); err != nil {
 		w.t.Fatal(err)
@@ -75,16 +79,19 @@ func (w *watched) declare(name, secret, key string) {
 // says runs passes, and checks the condition. The status "" means that there is none.
 func (w *watched) says(status metav1.ConditionStatus, text string) {
 	w.t.Helper()
+
 	for range 3 {
 		if _, err := w.r.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: w.key}); err != nil {
 			w.t.Fatal(err)
 		}
 	}
+
 	all := w.view().Status().Conditions
 	c := metav1.Condition{}
 	if found := meta.FindStatusCondition(all, v1alpha1.ConditionMonitoringLoginReady); found != nil {
 		c = *found
 	}
+
 	isProblem := status == "False" || c.Reason == "InvisibleCharacter"
 	if c.Status != status ||
 		!strings.Contains(c.Message, text) ||
@@ -96,21 +103,26 @@ func (w *watched) says(status metav1.ConditionStatus, text string) {
 
 func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 	t.Parallel()
+
 	for _, name := range []string{"demo", "single"} {
 		w := newWatched(t, name, secret("other", map[string]string{"word": "Other;Passw0rd"}))
 		if w.says("", ""); len(w.m.Asked) > 0 {
 			t.Errorf("a server without the field gets %+v", w.m.Asked)
 		}
+
 		w.declare("watcher", "tools", "password")
 		w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
 		w.says("Unknown", "waiting for demo-1")
+
 		w.m.Answer = has(ag.LoginResult{})
 		if w.says("True", "log in as watcher"); w.m.Last().Kind != ag.TaskMonitoringLogin ||
 			w.last().Name != "watcher" ||
 			w.last().Password != toolsPassword {
 			t.Errorf("asked for %+v", w.last())
 		}
+
 		w.declare("agent", "other", "word")
+
 		if w.says("True", "log in as agent"); w.last().Name != "agent" || w.last().Password != "Other;Passw0rd" {
 			t.Errorf("asked for %+v", w.last())
 		}
@@ -121,6 +133,7 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 		w.m.Answer = person(ag.ReasonInUse)
 		w.m.Err = nil
 		w.says("False", "cannot drop the monitoring login: the cause")
+
 		w.m.Answer = has(ag.LoginResult{})
 		if w.says("", ""); !w.last().Delete {
 			t.Errorf("asked for %+v", w.last())
@@ -130,6 +143,7 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 
 func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 	t.Parallel()
+
 	for text, change := range map[string]func(*watched){
 		"no Secret missing":       func(w *watched) { w.declare("watcher", "missing", "password") },
 		"with the key word":       func(w *watched) { w.declare("watcher", "tools", "word") },
@@ -149,11 +163,13 @@ func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 	} {
 		w := newWatched(t, "demo", login("web"))
 		change(w)
+
 		w.m.Asked = nil
 		if w.says("False", text); len(w.m.Asked) > 0 {
 			t.Errorf("%s: the task is sent", text)
 		}
 	}
+
 	w := newWatched(t, "demo")
 	w.declare("watcher", "tools", "password")
 	w.m.Answer = ag.TaskAnswer{
@@ -166,6 +182,7 @@ func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 	t.Parallel()
 	type object = v1alpha1.SQLServerLogin
+
 	for name, c := range map[string]struct {
 		change func(*object)
 		reason string
@@ -196,17 +213,21 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 			if objectFirst {
 				w.pass("web")
 			}
+
 			w.declare("watcher", "tools", "password")
+
 			w.m.Asked = nil
 			if w.wants(w.pass("web"), "False", c.reason, ""); len(w.m.Asked) > 0 {
 				t.Errorf("%s: the task is sent", name)
 			}
 		}
 	}
+
 	usable := secret("scripts", map[string]string{"init.sql": "SELECT 1"})
 	usable.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	w := newWatched(t, "single", usable)
 	w.declare("watcher", "scripts", "password")
+
 	if data, why, err := declared.UsableSecret(
 		t.Context(), w.Client, w.Live, "data", "scripts", "init.sql",
 	); data != nil || !strings.Contains(why, "belongs to the server single") {
@@ -227,15 +248,18 @@ func TestMonitoring_WritesNothingAtRestAndNoticesANewPassword(t *testing.T) {
 		wait(time.Minute)
 		cost.Take()
 		wait(time.Hour)
+
 		if got := cost.Take(); got.Writes > 0 || got.Checks != 6 {
 			t.Errorf("an hour at rest: %+v", got)
 		}
+
 		if err := w.Update(t.Context(), &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tools"},
 			Data:       map[string][]byte{"password": []byte("New;Passw0rd")},
 		}); err != nil {
 			t.Fatal(err)
 		}
+
 		if wait(time.Minute); w.last().Password != "New;Passw0rd" {
 			t.Error("the server does not get the new password within a minute")
 		}

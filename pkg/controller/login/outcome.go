@@ -67,6 +67,7 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 			(c.Status != metav1.ConditionTrue || p.published()) {
 			return outcome{ready: c, step: l.Status.Step, again: whileWorking}
 		}
+
 		return outcome{
 			ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary),
 			step:  a.Step,
@@ -80,6 +81,7 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 			again: declared.AfterFailure,
 		}
 	}
+
 	o := outcome{result: a.Login, again: declared.AfterFailure}
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
@@ -92,6 +94,7 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 	default:
 		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, a.Error.Message)
 	}
+
 	return o
 }
 
@@ -113,6 +116,7 @@ func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string
 	case reason == ag.ReasonWeakPassword:
 		return " Change it in Secret " + secret
 	}
+
 	return ""
 }
 
@@ -130,15 +134,18 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
 			fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s)))
 		o.again = forDatabase
+
 		return o
 	case p.waitFor(r.Behind):
 		o.ready = declared.No(v1alpha1.ReasonLoginInProgress,
 			"waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
 		o.again = whileWorking
+
 		return o
 	case len(r.Silent) > 0:
 		o.again = declared.ForPerson
 	}
+
 	o.usable = true
 	if r.Rights == nil && unrevoked(l) {
 		o.ready = declared.No(v1alpha1.ReasonManagerOutdated,
@@ -146,8 +153,10 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 				"which revokes nothing: %s",
 				l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
 		o.again = declared.ForPerson
+
 		return o
 	}
+
 	message := fmt.Sprintf("login %s can be used on %s", l.LoginName(), s.Key.Name)
 	if len(r.Silent) > 0 {
 		n := 0
@@ -156,16 +165,20 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 				n++
 			}
 		}
+
 		message = fmt.Sprintf("login %s is on %d of %d replicas: %s does not respond, and gets it later",
 			l.LoginName(), n-len(r.Silent), n, strings.Join(r.Silent, ", "))
 	}
+
 	if g := s.Group; g != nil &&
 		g.Spec.ServerObjects != nil &&
 		g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
 		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report",
 			l.LoginName(), s.Primary, s.Key.Name)
 	}
+
 	o.ready = readyWith(message, p.flaw)
+
 	return o
 }
 
@@ -191,6 +204,7 @@ func (o *outcome) publishes(p passwords) bool {
 		o.again = whileWorking
 		return false
 	}
+
 	return true
 }
 
@@ -209,6 +223,7 @@ func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
 			o.again = whileWorking // the login was adopted in this pass; the next one rotates its password
 		}
 	}
+
 	return o
 }
 
@@ -222,12 +237,15 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 		s.SID = o.result.SID
 		s.Differences = differences[:min(len(differences), mostDifferences)]
 	}
+
 	if o.applied {
 		s.AppliedGeneration = l.Generation
 	}
+
 	if o.published {
 		s.Binding = &v1alpha1.LoginBinding{Name: l.ConnectionSecretName()}
 	}
+
 	declared.Fill(l, o.ready, o.request, now)
 }
 

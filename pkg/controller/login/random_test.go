@@ -33,16 +33,20 @@ func (k *killable) do(what string, f func() error) error {
 	if k.dead {
 		return errKilled
 	}
+
 	if err := f(); err != nil {
 		return err
 	}
+
 	if k.did != nil && what != "" {
 		k.did(what)
 	}
+
 	k.dead = k.dies(what)
 	if k.dead {
 		return errKilled
 	}
+
 	return nil
 }
 
@@ -55,10 +59,12 @@ func (k *killable) look(ctx context.Context, w *world) {
 // over makes all writes of a world's operator such things.
 func (k *killable) over(t *testing.T, w *world) {
 	t.Helper()
+
 	inner, ok := w.Client.(client.WithWatch)
 	if !ok {
 		t.Fatal("the client cannot be wrapped")
 	}
+
 	w.Client = interceptor.NewClient(inner, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			return k.do(o.GetName(), func() error { return c.Create(ctx, o, opts...) })
@@ -107,6 +113,7 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 		Earlier: slices.Contains(l.Earlier, s.password),
 	}
 	what := ""
+
 	r := ag.LoginResult{Missing: s.missing}
 	step := objectsync.ApplicationLogin(*l, f)
 	switch {
@@ -117,6 +124,7 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 	case s.behind && !s.lags():
 		what = "copies"
 	}
+
 	err := s.do(what, func() error {
 		switch what {
 		case "ALTER LOGIN":
@@ -125,14 +133,17 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 		case "copies":
 			s.behind = false
 		}
+
 		return nil
 	})
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
+
 	if s.behind {
 		r.Behind = []string{"demo-1"}
 	}
+
 	return has(r), nil
 }
 
@@ -145,22 +156,26 @@ func rotate(id string) map[string]string {
 // Wherever an operator is killed while passwords change, the next one brings login and Secrets together again.
 func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 	t.Parallel()
+
 	for seed := range uint64(15) {
 		rnd, quiet := rand.New(rand.NewPCG(seed, 0)), false //nolint:gosec // a schedule
 		lost := func() bool { return !quiet && rnd.IntN(4) == 0 }
 		s := &server{killable: killable{dies: func(string) bool { return lost() }}, lags: lost}
 		w := newWorld(t, login("web"))
 		s.over(t, w)
+
 		w.Tasks = s
 		before := ag.Password("")
 		for n := range 4 {
 			for range 20 {
 				s.look(t.Context(), w)
 			}
+
 			quiet = true
 			s.dead = false
 			l := w.pass("web")
 			w.wants(l, "True", "AsExpected", "")
+
 			published, own := w.read("web-connection")["password"], w.read("web-password")
 			if s.password == before ||
 				published != string(s.password) ||
@@ -169,14 +184,18 @@ func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 				t.Fatalf("seed %d, password %d: the login has %q after %q, applications %q, the Secret %q",
 					seed, n, string(s.password), string(before), published, own)
 			}
+
 			if l.Status.LastRequest != nil && l.Status.LastRequest.Result != v1alpha1.RequestDone {
 				t.Fatalf("seed %d, password %d: answered %+v", seed, n, l.Status.LastRequest)
 			}
+
 			before = s.password
+
 			l.Annotations = rotate(fmt.Sprint("r", n))
 			if err := w.Update(t.Context(), l); err != nil {
 				t.Fatal(err)
 			}
+
 			quiet = false
 		}
 	}

@@ -75,6 +75,7 @@ func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
 	if name == "" {
 		return nil
 	}
+
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: o.GetNamespace(), Name: name}}}
 }
 
@@ -88,10 +89,12 @@ func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 	if delay := r.Start.Delay(l, s); delay > 0 && r.secretsAgree(ctx, l) {
 		return delay, nil
 	}
+
 	o, err := r.outcome(ctx, l, s)
 	if err != nil {
 		return 0, err
 	}
+
 	return r.write(ctx, l, o)
 }
 
@@ -102,6 +105,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 	if err != nil {
 		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: declared.AtRest}, nil
 	}
+
 	if why := refuses(l, request); why != "" {
 		return outcome{
 			ready:   current(l),
@@ -109,6 +113,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 			request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
 		}, nil
 	}
+
 	if why := cmp.Or(
 		reserved(l), lacksDirectory(l, s), namesMonitoringLogin(l, s), namesSystemDatabase(l, s),
 	); why != "" {
@@ -118,34 +123,43 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 			again:   declared.AtRest,
 		}.answers(request, passwords{}), nil
 	}
+
 	if s.Older != "" {
 		conflict := declared.No(v1alpha1.ReasonConflict,
 			fmt.Sprintf("the object %s is older and declares login %s too", s.Older, l.LoginName()))
+
 		return outcome{ready: conflict, refused: true, again: declared.AtRest}.answers(request, passwords{}), nil
 	}
+
 	if s.Why != "" {
 		return outcome{
 			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why),
 			again: declared.AfterFailure,
 		}, nil
 	}
+
 	if name, err := r.initializing(ctx, l); err != nil || name != "" {
 		return outcome{
 			ready: declared.No(v1alpha1.ReasonInitializing, "waiting for the init scripts of database "+name),
 			again: forDatabase,
 		}, err
 	}
+
 	p, problem, err := r.passwords(ctx, l, request)
 	if err != nil {
 		return outcome{}, err
 	}
+
 	if problem != nil {
 		return outcome{ready: *problem, refused: true, again: declared.ForPerson}.answers(request, p), nil
 	}
+
 	if name, _, ours := l.PasswordSecret(); !ours {
 		r.secrets.add(client.ObjectKeyFromObject(l), seenSecret{name: name, version: p.version})
 	}
+
 	c := current(l)
+
 	p.late = c.Status == metav1.ConditionFalse &&
 		c.Reason == v1alpha1.ReasonLoginInProgress &&
 		r.Clock.Since(c.LastTransitionTime.Time) >= copying
@@ -172,6 +186,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 			again:   declared.AtRest,
 		}.answers(request, p), nil
 	}
+
 	o := told(a, err, l, s, p)
 	switch {
 	case o.refused && p.next:
@@ -181,6 +196,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 	default:
 		err = nil
 	}
+
 	return o.answers(request, p), err
 }
 
@@ -197,6 +213,7 @@ func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 	case !ours:
 		return "the password is in your Secret " + secret + ": change it there, and the login gets it within a minute"
 	}
+
 	return ""
 }
 
@@ -210,6 +227,7 @@ func (r *Reconciler) ask(
 	t ag.LoginTask,
 ) (ag.TaskAnswer, error) {
 	t.Object = string(l.UID)
+
 	t.ObjectName = l.Name
 	kind := ag.TaskLogin
 	if l.IsWindows() {
@@ -217,6 +235,7 @@ func (r *Reconciler) ask(
 		version = version + "/" + t.SID
 		t.Unused = l.Status.AppliedGeneration == 0
 	}
+
 	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: kind, Login: &t})
 }
 
@@ -233,6 +252,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 			(connection != nil && owns(l, connection)) {
 			return 0, err
 		}
+
 		return 0, r.forget(ctx, l)
 	case s.Gone:
 		r.kept(l, s.Why+", and the login stays on its volumes")
@@ -243,6 +263,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 			again: declared.AfterFailure,
 		})
 	}
+
 	a, err := r.ask(ctx, l, s, "delete", ag.LoginTask{
 		Name:      l.LoginName(),
 		SID:       l.Status.SID,
@@ -253,6 +274,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 	if err != nil || a.State != ag.TaskDone {
 		return r.write(ctx, l, told(a, err, l, s, passwords{}))
 	}
+
 	var left []string
 	switch {
 	case a.Login != nil && a.Login.Kept != "":
@@ -266,6 +288,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 				" runs an older instance manager",
 		}
 	}
+
 	if len(left) == 0 {
 		r.Recorder.Eventf(l, nil, corev1.EventTypeNormal, eventDropped, "Reconcile", "dropped login %s on %s",
 			l.LoginName(), s.Key.Name)
@@ -274,6 +297,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 		r.Recorder.Eventf(l, nil, corev1.EventTypeWarning, eventDropped, "Reconcile", "dropped login %s on %s; %.600s",
 			l.LoginName(), s.Key.Name, strings.Join(left, "; "))
 	}
+
 	return 0, r.forget(ctx, l)
 }
 
@@ -287,5 +311,6 @@ func (r *Reconciler) write(ctx context.Context, l *v1alpha1.SQLServerLogin, o ou
 	was := l.DeepCopy()
 	o.fill(l, r.Clock.Now())
 	_, err := declared.Write(ctx, r.Client, was, l)
+
 	return o.again, err
 }

@@ -45,6 +45,7 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	c := declaredtest.Client(t, objects...)
 	m := &declaredtest.Manager{Answer: has(ag.LoginResult{})}
 	n := 0
+
 	return &world{
 		t: t,
 		m: m,
@@ -64,6 +65,7 @@ func secret(name string, data map[string]string) *corev1.Secret {
 	for k, v := range data {
 		s.Data[k] = []byte(v)
 	}
+
 	return s
 }
 
@@ -71,11 +73,13 @@ func login(name string, change ...func(*v1alpha1.SQLServerLogin)) *v1alpha1.SQLS
 	l := &v1alpha1.SQLServerLogin{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, UID: types.UID("uid-" + name), Generation: 1},
 	}
+
 	l.Spec.ServerRef.Name = "demo"
 	l.Spec.Databases = []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}
 	for _, f := range change {
 		f(l)
 	}
+
 	return l
 }
 
@@ -93,17 +97,21 @@ func (w *world) wants(l *v1alpha1.SQLServerLogin, status metav1.ConditionStatus,
 func (w *world) read(name string) map[string]string {
 	w.t.Helper()
 	s := &corev1.Secret{}
+
 	err := w.Get(w.t.Context(), types.NamespacedName{Namespace: "data", Name: name}, s)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
+
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	out := map[string]string{}
 	for k, v := range s.Data {
 		out[k] = string(v)
 	}
+
 	return out
 }
 
@@ -111,6 +119,7 @@ func (w *world) change(name string, f func(*v1alpha1.SQLServerLogin)) {
 	w.t.Helper()
 	l := w.pass(name)
 	f(l)
+
 	if err := w.Update(w.t.Context(), l); err != nil {
 		w.t.Fatal(err)
 	}
@@ -118,6 +127,7 @@ func (w *world) change(name string, f func(*v1alpha1.SQLServerLogin)) {
 
 func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, login("web"))
 	for _, x := range []struct {
 		answer       ag.TaskAnswer
@@ -131,14 +141,17 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		w.m.Answer = x.answer
 		l := w.pass("web")
 		w.wants(l, "False", x.reason, x.text)
+
 		w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "beginning"}
 		if again := w.pass("web"); again.ResourceVersion != l.ResourceVersion {
 			t.Errorf("%s: the next look changes the status to %+v", x.reason, again.Status)
 		}
+
 		if got := w.read("web-connection"); got != nil {
 			t.Errorf("%s: applications see %q", x.reason, got)
 		}
 	}
+
 	if got := w.last(); got.Password != "Randomx" ||
 		got.Name != "web" ||
 		got.SID != sid ||
@@ -146,9 +159,11 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		got.Apply {
 		t.Errorf("asked for %+v", got)
 	}
+
 	w.m.Answer = has(ag.LoginResult{Silent: []string{"demo-2"}})
 	l := w.pass("web")
 	w.wants(l, "True", "AsExpected", "2 of 3 replicas: demo-2 does not respond")
+
 	got := w.read("web-connection")
 	for key, want := range map[string]string{
 		"type":     "sqlserver",
@@ -167,6 +182,7 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 			t.Errorf("%s is %q, want %q", key, got[key], want)
 		}
 	}
+
 	if len(got) != 21 ||
 		!strings.HasPrefix(got["uri"], "sqlserver://web:Randomx@demo-rw.data.svc:1433?database=orders&") ||
 		!strings.Contains(got["ro-odbc"], "ReadOnly") ||
@@ -188,16 +204,20 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 
 func TestReconcile_AGroupWithoutReadOnlyListenerHasNoReadOnlyAddress(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, login("web"))
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: "demo"}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	g.Spec.ReadOnlyListener.Enabled = new(bool)
 	if err := w.Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	w.wants(w.pass("web"), "True", "AsExpected", "")
+
 	if got := w.read("web-connection"); got["host"] != "demo-rw.data.svc" || got["ro-host"] != "" {
 		t.Errorf("the Secret has %q", got)
 	}
@@ -210,6 +230,7 @@ func TestReconcile_AnInstanceHasNoReadOnlyAddress(t *testing.T) {
 		l.Spec.Databases = nil
 	}))
 	w.wants(w.pass("web"), "True", "AsExpected", "")
+
 	got := w.read("web-connection")
 	if _, has := got["database"]; has || got["host"] != "single-client.data.svc" || got["ro-host"] != "" {
 		t.Errorf("the Secret has %q", got)
@@ -218,6 +239,7 @@ func TestReconcile_AnInstanceHasNoReadOnlyAddress(t *testing.T) {
 
 func TestReconcile_TellsWhatKeepsALoginBack(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		answer       ag.TaskAnswer
 		err          error
@@ -268,6 +290,7 @@ func TestReconcile_TellsWhatKeepsALoginBack(t *testing.T) {
 		w.m.Answer = x.answer
 		w.m.Err = x.err
 		w.wants(w.pass("web"), x.status, x.reason, x.text)
+
 		if w.read("web-connection") != nil {
 			t.Errorf("%s: there is a connection Secret", name)
 		}

@@ -24,6 +24,7 @@ func reserved(l *v1alpha1.SQLServerLogin) string {
 		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. "+
 			"Choose another name", l.LoginName())
 	}
+
 	return ""
 }
 
@@ -35,6 +36,7 @@ func namesMonitoringLogin(l *v1alpha1.SQLServerLogin, s declared.Server) string 
 		!objectsync.SameName(l.LoginName(), s.ServerSpec().MonitoringLogin.Name) {
 		return ""
 	}
+
 	return fmt.Sprintf("spec.monitoringLogin of %s has the name %s, so no object can have it. Choose another name",
 		s.Key.Name, l.LoginName())
 }
@@ -44,6 +46,7 @@ func lacksDirectory(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	if !l.IsWindows() || s.Gone || s.ServerSpec().ActiveDirectory != nil {
 		return ""
 	}
+
 	return "a Windows login needs a domain. Set spec.activeDirectory of " + s.Key.Name
 }
 
@@ -58,17 +61,20 @@ func (r *Reconciler) namesServerSecret(ctx context.Context, l *v1alpha1.SQLServe
 	if err != nil {
 		return "", err
 	}
+
 	name, key, _ := l.PasswordSecret()
 	if server := used.Owner(name, key); server != "" {
 		return fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no login can use it. "+
 			"Name a Secret of your own in spec.passwordSecretRef", key, name, server), nil
 	}
+
 	if server := used.Owner(l.ConnectionSecretName(), ""); server != "" {
 		return fmt.Sprintf(
 			"Secret %s belongs to the server %s. Create the object again with another connection.secretName",
 			l.ConnectionSecretName(), server,
 		), nil
 	}
+
 	return "", nil
 }
 

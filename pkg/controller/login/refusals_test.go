@@ -24,12 +24,14 @@ func (w *world) events() string {
 	for c := w.Recorder.(*events.FakeRecorder).Events; len(c) > 0; {
 		all = append(all, <-c)
 	}
+
 	return strings.Join(all, "\n")
 }
 
 // The instance manager of these tests accepts everything, as that of release 0.2.0 does.
 func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		password   *corev1.SecretKeySelector
 		connection string
@@ -88,13 +90,16 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 				l.Spec.PasswordSecretRef = x.password
 				l.Spec.Connection.SecretName = x.connection
 			})
+
 			before := w.read("web-connection")["password"]
 			w.m.Asked = nil
 			if x.allowed {
 				w.wants(w.pass("web"), "True", "AsExpected", "")
 				return
 			}
+
 			w.wants(w.pass("web"), "False", "SecretRefused", "Secret ")
+
 			if len(w.m.Asked) > 0 ||
 				w.read("web-connection")["password"] != before ||
 				w.read("single-operator") != nil {
@@ -106,15 +111,18 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 
 func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 	t.Parallel()
+
 	for _, name := range []string{"ｓａ", "SA\u200b", "sa\u3000", "ｋubectl_mssql", "＃#x"} {
 		w := newWorld(t, login("web", deleting, func(l *v1alpha1.SQLServerLogin) {
 			l.Spec.Name = name
 			l.Status.SID = sid
 		}))
 		w.wants(w.pass("web"), "False", "LoginRefused", "another name")
+
 		if err := w.Delete(t.Context(), login("web")); err != nil {
 			t.Fatal(err)
 		}
+
 		if w.pass("web") != nil || len(w.m.Asked) > 0 {
 			t.Errorf("%q: the object stays, or %d tasks were sent", name, len(w.m.Asked))
 		}
@@ -124,6 +132,7 @@ func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 	w := newWorld(t, login("dba"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Login: &ag.LoginResult{SID: ag.SIDOfSA}}
 	w.wants(w.pass("dba"), "False", "LoginRefused", "change the password of sa")
+
 	if w.read("dba-connection") != nil || len(w.m.Asked) != 1 {
 		t.Errorf("the password is published, or %d tasks were sent", len(w.m.Asked))
 	}
@@ -132,6 +141,7 @@ func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 		l.Spec.Databases[0].Roles = []string{"ｄb_owner "}
 	}))
 	w.pass("web")
+
 	if got := w.last().Databases[0].Roles[0]; got != "db_owner" {
 		t.Errorf("an older manager does not recognize the role %q", got)
 	}
@@ -139,9 +149,11 @@ func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 
 func TestReconcile_KeepsThePasswordOfALoginThatWasNotDropped(t *testing.T) {
 	t.Parallel()
+
 	for _, why := range []string{"there is no availability group", "it was renamed"} {
 		w := newWorld(t, login("web", deleting))
 		w.pass("web")
+
 		if why == "it was renamed" {
 			w.m.Answer = has(ag.LoginResult{Kept: why})
 		} else if err := w.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
@@ -149,12 +161,15 @@ func TestReconcile_KeepsThePasswordOfALoginThatWasNotDropped(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := w.Delete(t.Context(), login("web")); err != nil {
 			t.Fatal(err)
 		}
+
 		if w.pass("web") != nil || w.read("web-password")["password"] != "Randomx" {
 			t.Errorf("%s: the object stays, or the password is gone", why)
 		}
+
 		if got := w.events(); !strings.HasPrefix(got, "Warning LoginKept") || !strings.Contains(got, why) {
 			t.Errorf("%s: events %q", why, got)
 		}
@@ -165,14 +180,18 @@ func TestReconcile_AnObjectThatIsAppliedAgainNamesItsEarlierLogin(t *testing.T) 
 	t.Parallel()
 	w := newWorld(t, login("web"))
 	w.pass("web")
+
 	if err := w.Delete(t.Context(), login("web")); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := w.Create(t.Context(), login("web")); err != nil {
 		t.Fatal(err)
 	}
+
 	w.m.Asked = nil
 	w.pass("web")
+
 	if got := w.m.Asked[0].Login; got.SID != "" || got.EarlierSID != sid {
 		t.Errorf("SID %q, earlier %q", got.SID, got.EarlierSID)
 	}

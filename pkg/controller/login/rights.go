@@ -14,8 +14,10 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 		for _, role := range d.Roles {
 			x.Roles = append(x.Roles, objectsync.PlainRole(role))
 		}
+
 		out = append(out, x)
 	}
+
 	return out
 }
 
@@ -26,12 +28,15 @@ func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {
 			return declaredGrants(l)
 		}
+
 		return nil
 	}
+
 	var out []ag.LoginGrant
 	for _, g := range l.Status.Rights.Granted {
 		out = append(out, ag.LoginGrant(g))
 	}
+
 	return out
 }
 
@@ -40,6 +45,7 @@ func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	for _, d := range databases(l) {
 		out = append(out, ag.LoginGrant{Database: d.Name, Roles: d.Roles})
 	}
+
 	return out
 }
 
@@ -49,13 +55,16 @@ func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.Lo
 	if told == nil {
 		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declaredGrants(l))}
 	}
+
 	s := &v1alpha1.LoginRightsStatus{Known: told.Complete}
 	for _, d := range told.Databases {
 		s.Databases = append(s.Databases, v1alpha1.DatabaseRoles(d))
 	}
+
 	for _, g := range told.Granted {
 		s.Granted = append(s.Granted, v1alpha1.LoginGrant(g))
 	}
+
 	return s
 }
 

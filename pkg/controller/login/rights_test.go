@@ -12,6 +12,7 @@ import (
 func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, login("web", deleting))
+
 	record := []ag.LoginGrant{{Database: "orders", User: true, Roles: []string{"db_datareader"}}}
 	w.m.Answer = has(ag.LoginResult{
 		Rights: &ag.LoginRights{
@@ -26,22 +27,28 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 		w.m.Asked[0].Login.Granted != nil {
 		t.Errorf("status %+v, first task %+v", s, w.m.Asked[0].Login)
 	}
+
 	w.change("web", func(l *v1alpha1.SQLServerLogin) {
 		l.Spec.Rights = v1alpha1.RightsExact
 		l.Spec.Databases = nil
 	})
 	w.pass("web")
+
 	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().Exact {
 		t.Errorf("exact: %t\n%s", w.last().Exact, diff)
 	}
+
 	if err := w.Delete(t.Context(), login("web")); err != nil {
 		t.Fatal(err)
 	}
+
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Login: &ag.LoginResult{Differences: []string{"user web stays"}}}
 	w.pass("web")
+
 	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().Delete {
 		t.Errorf("at its deletion: %s", diff)
 	}
+
 	if got := w.events(); got != "Warning LoginDropped dropped login web on demo; user web stays" ||
 		w.read("web-password") != nil {
 		t.Errorf("events %q", got)
@@ -53,11 +60,14 @@ func TestReconcile_SaysThatAnOlderManagerRevokesNothing(t *testing.T) {
 	w := newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.Rights = v1alpha1.RightsExact }))
 	l := w.pass("web")
 	w.wants(l, "True", "AsExpected", "")
+
 	if l.Status.Rights.Known {
 		t.Error("the rights are known although nobody has read them")
 	}
+
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.Databases[0].Roles = nil })
 	w.wants(w.pass("web"), "False", "ManagerOutdated", "kubectl mssql restart demo demo-0")
+
 	if got := w.last().Granted; len(got) != 1 || len(got[0].Roles) != 1 {
 		t.Errorf("the next manager is told %+v", got)
 	}

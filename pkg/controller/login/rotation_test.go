@@ -18,6 +18,7 @@ import (
 // than its successor needs to look twice.
 func TestRotation_UnderLoad(t *testing.T) {
 	t.Parallel()
+
 	steps := []string{"web-password", "ALTER LOGIN", "status", "copies", "web-connection", "web-password", "status"}
 	for moment := range 2*len(steps) + 1 { // before and after each step, and never
 		w := newWorld(t, login("web"))
@@ -25,11 +26,13 @@ func TestRotation_UnderLoad(t *testing.T) {
 		s.over(t, w)
 		w.Tasks = s
 		l := w.pass("web")
+
 		first := w.read("web-connection")["password"]
 		logsIn := func() bool { return w.read("web-connection")["password"] == string(s.password) }
 		if first == "" || !logsIn() {
 			t.Fatalf("the application has %q, the login %q", first, string(s.password))
 		}
+
 		l.Annotations = rotate("r1")
 		if err := w.Update(t.Context(), l); err != nil {
 			t.Fatal(err)
@@ -44,19 +47,23 @@ func TestRotation_UnderLoad(t *testing.T) {
 			}
 		}
 		moments := 0
+
 		s.dies = func(what string) bool {
 			if what != "" {
 				moments++
 			}
+
 			return what != "" && moments == moment+1
 		}
 		refused := 0
 		for range 10 {
 			s.look(t.Context(), w)
+
 			if !logsIn() {
 				refused++
 			}
 		}
+
 		own := w.read("web-password")
 		if got := w.pass("web").Status.LastRequest; got.Result != v1alpha1.RequestDone ||
 			!logsIn() ||
@@ -65,9 +72,11 @@ func TestRotation_UnderLoad(t *testing.T) {
 			len(own) != 1 {
 			t.Errorf("killed at moment %d: %+v, the login has %q, the Secret %q", moment, got, string(s.password), own)
 		}
+
 		if refused > 2 {
 			t.Errorf("killed at moment %d: the application is refused during %d looks of the operator", moment, refused)
 		}
+
 		if moment == 2*len(steps) && !slices.Equal(done, steps) {
 			t.Errorf("the steps are %q, want %q", done, steps)
 		}
@@ -79,6 +88,7 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 	w := newWorld(t, login("web"))
 	w.pass("web")
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
+
 	w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
 	l := w.pass("web")
 	if got := w.last(); got.Password != "Randomxx" ||
@@ -86,12 +96,15 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 		!got.Asked {
 		t.Errorf("asked for %q after %q", string(got.Password), got.Earlier)
 	}
+
 	if l.Status.LastRequest.Result != v1alpha1.RequestRunning ||
 		w.read("web-connection")["password"] != "Randomx" ||
 		w.read("web-password")["password"] != "Randomx" {
 		t.Errorf("while demo-1 has the old one: %+v", l.Status.LastRequest)
 	}
+
 	w.m.Answer = has(ag.LoginResult{})
+
 	l = w.pass("web")
 	own := w.read("web-password")
 	if l.Status.LastRequest.Result != v1alpha1.RequestDone ||
@@ -106,6 +119,7 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 	if err := w.Status().Update(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
+
 	l = w.pass("web")
 	if l.Status.LastRequest.Result != v1alpha1.RequestDone || w.read("web-password")["password"] != "Randomxx" {
 		t.Errorf("answered again: %+v, %q", l.Status.LastRequest, w.read("web-password"))
@@ -122,6 +136,7 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 	w.pass("web")
 	clk.SetTime(now.Add(time.Hour))
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
+
 	w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
 	for _, x := range []struct {
 		after              time.Duration
@@ -132,6 +147,7 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 		{after: copying, password: "Randomxx", answered: v1alpha1.RequestDone},
 	} {
 		clk.SetTime(now.Add(time.Hour + x.after))
+
 		l := w.pass("web")
 		if got := w.read("web-connection")["password"]; got != x.password || l.Status.LastRequest.Result != x.answered {
 			t.Errorf("after %s applications have %q, answered %+v", x.after, got, l.Status.LastRequest)
@@ -142,6 +158,7 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 // The login has the new password then: applications must get it, whatever else is wrong.
 func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 	t.Parallel()
+
 	failed := has(ag.LoginResult{})
 	failed.State, failed.Error = ag.TaskFailed, ag.NeedPerson(ag.ReasonRoleRefused, "the cause")
 	for reason, a := range map[string]ag.TaskAnswer{
@@ -154,6 +171,7 @@ func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 		w.m.Answer = a
 		l := w.pass("web")
 		w.wants(l, "False", reason, "")
+
 		if got := w.read("web-connection")["password"]; got != "Randomxx" ||
 			l.Status.LastRequest.Result != v1alpha1.RequestDone {
 			t.Errorf("%s: applications have %q, answered %+v", reason, got, l.Status.LastRequest)
@@ -164,6 +182,7 @@ func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 	t.Parallel()
 	rotate := rotate("r1")
+
 	w := newWorld(t, secret("mine", map[string]string{"pw": "Mine;Passw0rd\n"}),
 		login("foreign", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate }),
 		login("own", func(l *v1alpha1.SQLServerLogin) {
@@ -186,17 +205,20 @@ func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
+
 	w.m.Answer = person(ag.ReasonPasswordDiffers)
 	l := w.pass("foreign")
 	if got := w.last(); got.Asked || l.Status.LastRequest.Result != v1alpha1.RequestFailed || l.Status.SID != "" {
 		t.Errorf("a login that was never the application's: asked for %+v, answered %+v", got, l.Status.LastRequest)
 	}
+
 	// The same for one that another login has replaced: nobody meets its new password later.
 	l.Status.SID = sid
 	l.Status.LastRequest = nil
 	if err := w.Status().Update(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
+
 	l = w.pass("foreign")
 	if l.Status.LastRequest.Result != v1alpha1.RequestFailed || len(w.read("foreign-password")) != 1 {
 		t.Errorf("answered %+v, Secret %q", l.Status.LastRequest, w.read("foreign-password"))

@@ -66,6 +66,7 @@ func (p passwords) sid(l *v1alpha1.SQLServerLogin, s declared.Server) string {
 		(l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
 		return ""
 	}
+
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]
 }
 
@@ -88,26 +89,32 @@ func (r *Reconciler) passwords(
 	if why := invalidMetadata(l.Spec.Connection); why != "" {
 		return refuse(v1alpha1.ReasonInvalidSpec, "%s", why)
 	}
+
 	why, err := r.namesServerSecret(ctx, l)
 	if err != nil {
 		return p, nil, err
 	}
+
 	if why != "" {
 		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
 	}
+
 	connection, err := r.secret(ctx, l, l.ConnectionSecretName())
 	if err != nil {
 		return p, nil, err
 	}
+
 	if connection != nil && !owns(l, connection) {
 		return refuse(v1alpha1.ReasonNameTaken,
 			"Secret %s exists and does not belong to this login: delete it, or create the object again with another "+
 				"connection.secretName", connection.Name)
 	}
+
 	p.connection = connection
 	if l.IsWindows() {
 		return p, nil, nil
 	}
+
 	name, key, ours := l.PasswordSecret()
 	secret, err := r.secret(ctx, l, name)
 	switch {
@@ -120,6 +127,7 @@ func (r *Reconciler) passwords(
 		if err != nil {
 			return p, nil, err
 		}
+
 		inherit := func(o *metav1.ObjectMeta) { noteOrigin(o, origin(l, connection)) }
 		if secret, err = r.keep(
 			ctx, l, nil, name, corev1.SecretTypeOpaque, map[string][]byte{keyPassword: password}, inherit,
@@ -145,32 +153,39 @@ func (r *Reconciler) passwords(
 			"Secret %s exists and does not belong to this login: name it in spec.passwordSecretRef if it has the "+
 				"password, or delete it", name)
 	}
+
 	p.from = origin(l, secret)
 	if why := unsharable(l, secret); why != "" {
 		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
 	}
+
 	password := textfile.SharedPassword(secret.Data[key])
 	if len(password) == 0 {
 		return refuse(v1alpha1.ReasonSecretKeyMissing, "Secret %s has no key %s with the password of login %s",
 			name, key, l.LoginName())
 	}
+
 	p.flaw = passwordflaw.InSecret(l.Namespace, name, key, secret.Data[key])
 	if !isText(password) {
 		return refuse(v1alpha1.ReasonWeakPassword, "the password in the key %s of Secret %s is not text: it %s. "+
 			"The login gets the password when you correct the Secret. %s", key, name, p.flaw.Cause, p.flaw.Remedy())
 	}
+
 	if ours {
 		if secret, err = r.begin(ctx, l, secret, request); err != nil {
 			return p, nil, err
 		}
+
 		p.own = secret
 	}
+
 	p.wanted = ag.Password(password)
 	p.version = secret.ResourceVersion
 	if next := secret.Data[keyNext]; ours && len(next) > 0 {
 		p.wanted, p.earlier, p.next, p.from = ag.Password(next), []ag.Password{p.wanted}, true, ""
 		p.flaw = nil
 	}
+
 	if connection != nil {
 		// The login may still have the password that applications use now.
 		if used := ag.Password(connection.Data[keyPassword]); used != "" &&
@@ -179,6 +194,7 @@ func (r *Reconciler) passwords(
 			p.earlier = append(p.earlier, used)
 		}
 	}
+
 	return p, nil, nil
 }
 
@@ -187,6 +203,7 @@ func (r *Reconciler) passwords(
 func (r *Reconciler) secretsAgree(ctx context.Context, l *v1alpha1.SQLServerLogin) bool {
 	name, key, ours := l.PasswordSecret()
 	var own, connection corev1.Secret
+
 	return ours &&
 		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, &own) == nil &&
 		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: l.ConnectionSecretName()}, &connection) == nil &&
@@ -199,7 +216,9 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	if connection != nil && len(connection.Data[keyPassword]) > 0 {
 		return connection.Data[keyPassword], nil
 	}
+
 	fresh, err := r.NewPassword()
+
 	return []byte(fresh), err
 }
 
@@ -218,9 +237,11 @@ func (r *Reconciler) begin(
 		if err != nil {
 			return nil, err
 		}
+
 		data[keyNext] = []byte(fresh)
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRotation, request.ID)
 	}
+
 	return r.change(ctx, secret, next, data)
 }
 
@@ -245,33 +266,42 @@ func (r *Reconciler) publish(
 	); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
+
 	if ca.Data[connstr.FileCA] == "" {
 		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
 			"the certificate authority of "+s.Key.Name+" does not exist yet")
 		o.again = declared.AfterFailure
+
 		return nil
 	}
+
 	data, err := binding(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))
 	if err != nil {
 		return err
 	}
+
 	describe := func(meta *metav1.ObjectMeta) {
 		if o.result.SID != "" {
 			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginSID, o.result.SID)
 		}
+
 		if l.IsWindows() {
 			metav1.SetMetaDataAnnotation(meta, v1alpha1.AnnotationLoginServer, s.Key.Name)
 		}
+
 		noteOrigin(meta, p.from)
 		declare(meta, l.Spec.Connection)
 	}
 	if _, err = r.keep(ctx, l, p.connection, l.ConnectionSecretName(), typeBinding, data, describe); err != nil {
 		return err
 	}
+
 	o.published = true
+
 	if !p.next {
 		return nil
 	}
+
 	return r.settle(ctx, p.own, []byte(p.wanted))
 }
 
@@ -284,11 +314,14 @@ func (r *Reconciler) settle(ctx context.Context, secret *corev1.Secret, password
 	data := maps.Clone(secret.Data)
 	data[keyPassword] = password
 	delete(data, keyNext)
+
 	next := secret.DeepCopy()
 	if !bytes.Equal(password, secret.Data[keyPassword]) {
 		noteOrigin(&next.ObjectMeta, "")
 	}
+
 	_, err := r.change(ctx, secret, next, data)
+
 	return err
 }
 
@@ -296,13 +329,16 @@ func (r *Reconciler) settle(ctx context.Context, secret *corev1.Secret, password
 // returns nil if there is none.
 func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
+
 	err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
+
 	return secret, nil
 }
 
@@ -338,14 +374,19 @@ func (r *Reconciler) keep(
 			},
 		}
 	}
+
 	describe(&secret.ObjectMeta)
+
 	if have != nil {
 		return r.change(ctx, have, secret, data)
 	}
+
 	desired.KeepFromPruning(&secret.ObjectMeta)
+
 	if err := r.Create(ctx, secret, client.FieldOwner(declared.FieldOwner)); err != nil {
 		return nil, fmt.Errorf("create Secret %s: %w", name, err)
 	}
+
 	return secret, nil
 }
 
@@ -357,9 +398,11 @@ func (r *Reconciler) change(
 ) (*corev1.Secret, error) {
 	next.Data = data
 	desired.KeepFromPruning(&next.ObjectMeta)
+
 	if equality.Semantic.DeepEqual(have, next) {
 		return have, nil
 	}
+
 	err := r.Patch(
 		ctx,
 		next,
@@ -369,6 +412,7 @@ func (r *Reconciler) change(
 	if err != nil {
 		return nil, fmt.Errorf("change Secret %s: %w", have.Name, err)
 	}
+
 	return next, nil
 }
 
@@ -381,13 +425,16 @@ func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) err
 		if err != nil {
 			return err
 		}
+
 		if secret == nil || !owns(l, secret) {
 			continue
 		}
+
 		if err := r.Delete(ctx, secret, client.Preconditions{UID: &secret.UID}); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete Secret %s: %w", name, err)
 		}
 	}
+
 	return nil
 }
 

@@ -14,13 +14,16 @@ func TestReconcile_ANewOperatorPostponesALoginOnlyIfItsSecretsAgree(t *testing.T
 	t.Parallel()
 	own, _, _ := login("app").PasswordSecret()
 	connection := login("app").ConnectionSecretName()
+
 	set := func(name, key string) func(*world) error {
 		return func(w *world) error {
 			s := &corev1.Secret{}
 			if err := w.Get(w.t.Context(), client.ObjectKey{Namespace: "data", Name: name}, s); err != nil {
 				return err
 			}
+
 			s.Data[key] = []byte("An0ther-password")
+
 			return w.Update(w.t.Context(), s)
 		}
 	}
@@ -40,6 +43,7 @@ func TestReconcile_ANewOperatorPostponesALoginOnlyIfItsSecretsAgree(t *testing.T
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			l := login("app")
 			if c.usersSecret {
 				l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{
@@ -47,13 +51,16 @@ func TestReconcile_ANewOperatorPostponesALoginOnlyIfItsSecretsAgree(t *testing.T
 					Key:                  "pw",
 				}
 			}
+
 			w := newWorld(t, l, secret("mine", map[string]string{"pw": "Us3rs-password"}))
 			w.wants(w.pass("app"), "True", v1alpha1.ReasonAsExpected, "")
+
 			if c.change != nil {
 				if err := c.change(w); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			w.Start = declaredtest.BusyStart(t, w.Client)
 			if first, second := w.m.Asks(t, w, "app"), w.m.Asks(t, w, "app"); first == c.postponed || !second {
 				t.Errorf("the first pass has sent a task: %t; the second: %t", first, second)

@@ -32,9 +32,11 @@ type seenSecret struct{ name, version string }
 func (w *secretWatch) add(login client.ObjectKey, s seenSecret) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.seen == nil {
 		w.seen = map[client.ObjectKey]seenSecret{}
 	}
+
 	w.seen[login] = s
 }
 
@@ -56,6 +58,7 @@ func (w *secretWatch) source(live client.Reader) source.Source {
 func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
 	ticker := time.NewTicker(pollEvery)
 	defer ticker.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -70,6 +73,7 @@ func (w *secretWatch) poll(ctx context.Context, live client.Reader, wake func(re
 	w.mu.Lock()
 	all := maps.Clone(w.seen)
 	w.mu.Unlock()
+
 	for login, seen := range all {
 		secret := &metav1.PartialObjectMetadata{}
 		secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))

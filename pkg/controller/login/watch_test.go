@@ -43,6 +43,7 @@ func resting(
 
 func TestRest_CostOfAnHour(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		login *v1alpha1.SQLServerLogin
 		want  declaredtest.Cost
@@ -56,6 +57,7 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			resting(t, c.login, func(w *world, cost *declaredtest.Meter, wait func(time.Duration)) {
 				wait(time.Hour)
+
 				if got := cost.Take(); got != c.want {
 					w.t.Errorf("got %+v, want %+v", got, c.want)
 				}
@@ -67,23 +69,30 @@ func TestRest_CostOfAnHour(t *testing.T) {
 func TestRest_AUsersSecretIsFollowedWithinAMinute(t *testing.T) {
 	resting(t, login("web", withOwnSecret), func(w *world, _ *declaredtest.Meter, wait func(time.Duration)) {
 		wait(pollEvery - 10*time.Second) // the worst moment: just after a poll
+
 		mine := secret("mine", map[string]string{"password": "Second-1234"})
 		if err := w.Update(w.t.Context(), mine); err != nil {
 			w.t.Fatal(err)
 		}
+
 		wait(time.Minute)
+
 		l := login("web", withOwnSecret)
 		if got := w.read(l.ConnectionSecretName())["password"]; w.last().Password != "Second-1234" ||
 			got != "Second-1234" {
 			w.t.Error("the server or the connection Secret has the old password")
 		}
+
 		if err := w.Delete(w.t.Context(), mine); err != nil {
 			w.t.Fatal(err)
 		}
+
 		wait(time.Minute)
+
 		if err := w.Get(w.t.Context(), client.ObjectKeyFromObject(l), l); err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.wants(l, metav1.ConditionFalse, v1alpha1.ReasonSecretMissing, "mine")
 	})
 }
@@ -95,10 +104,13 @@ func TestRest_TheSecretOfADeletedLoginIsNotRead(t *testing.T) {
 	poll := func() { w.secrets.poll(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") }) }
 	l := w.pass("web")
 	poll()
+
 	if err := w.Delete(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
+
 	w.pass("web")
+
 	if poll(); cost.MetadataReads != 1 {
 		t.Errorf("%d reads", cost.MetadataReads)
 	}

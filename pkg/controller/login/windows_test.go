@@ -19,6 +19,7 @@ func windows(l *v1alpha1.SQLServerLogin) {
 
 func (w *world) joinDomain() {
 	w.t.Helper()
+
 	s, err := declared.FindServer(w.t.Context(), w, client.ObjectKey{Namespace: "data", Name: "demo"})
 	if err == nil {
 		s.ServerSpec().ActiveDirectory = &v1alpha1.ActiveDirectorySpec{
@@ -26,6 +27,7 @@ func (w *world) joinDomain() {
 		}
 		err = w.Update(w.t.Context(), s.Object())
 	}
+
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -36,6 +38,7 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 	w := newWorld(t, login("ann", windows))
 	w.wants(w.pass("ann"), metav1.ConditionFalse, v1alpha1.ReasonLoginRefused, "Set spec.activeDirectory of demo")
 	w.joinDomain()
+
 	w.m.Answer = has(ag.LoginResult{LookedUp: true, Rights: &ag.LoginRights{}})
 	if l := w.pass("ann"); l.Status.SID != sid ||
 		l.Status.AppliedGeneration != 0 ||
@@ -43,10 +46,12 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 		w.read("ann-connection") != nil {
 		t.Fatalf("%+v", l.Status)
 	}
+
 	first := w.m.Asked[0]
 	asked := len(w.m.Asked)
 	w.m.Answer = has(ag.LoginResult{})
 	w.wants(w.pass("ann"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "can be used")
+
 	if task := w.m.Asked[asked]; task.Kind != ag.TaskWindowsLogin ||
 		task.ID == first.ID ||
 		task.Login.SID != sid ||
@@ -54,10 +59,12 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 		task.Login.Password != "" {
 		t.Errorf("%+v", task.Login)
 	}
+
 	connection := w.read("ann-connection")
 	if _, has := connection["password"]; has || w.read("ann-password") != nil {
 		t.Error("it has a password")
 	}
+
 	for key, want := range map[string]string{
 		"uri":      "authenticator=krb5",
 		"dotnet":   ";Integrated Security=True",
@@ -69,7 +76,9 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 			t.Errorf("%s: %s", key, got)
 		}
 	}
+
 	w.change("ann", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("1") })
+
 	if got := w.pass("ann").Status.LastRequest; w.last().Unused || !strings.Contains(got.Message, "has no password") {
 		t.Errorf("%+v, %+v", w.last(), got)
 	}
@@ -77,6 +86,7 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 
 func TestWindows_AConnectionSecretProvesALoginOnlyOnItsServer(t *testing.T) {
 	t.Parallel()
+
 	for server, want := range map[string]string{"demo": sid, "other": ""} {
 		left := secret("ann-connection", nil)
 		left.Labels = map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
@@ -87,6 +97,7 @@ func TestWindows_AConnectionSecretProvesALoginOnlyOnItsServer(t *testing.T) {
 		}
 		w := newWorld(t, login("ann", windows), left)
 		w.joinDomain()
+
 		if w.pass("ann"); w.m.Asked[0].Login.EarlierSID != want {
 			t.Errorf("a Secret for %s: %+v", server, w.m.Asked[0].Login)
 		}
@@ -95,11 +106,13 @@ func TestWindows_AConnectionSecretProvesALoginOnlyOnItsServer(t *testing.T) {
 
 func TestWindows_NoObjectNamesASecretWithTheKeytab(t *testing.T) {
 	t.Parallel()
+
 	for _, name := range []string{"keytab", "demo-active-directory"} {
 		w := newWorld(t, secret(name, map[string]string{"other": "Some;Passw0rd"}),
 			login("reader", func(l *v1alpha1.SQLServerLogin) { l.Spec.PasswordSecretRef = ref(name, "other") }),
 			login("writer", windows, func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.SecretName = name }))
 		w.joinDomain()
+
 		for _, object := range []string{"reader", "writer"} {
 			w.wants(w.pass(object), metav1.ConditionFalse, v1alpha1.ReasonSecretRefused, "belongs to the server demo")
 		}
@@ -117,6 +130,7 @@ func TestWindows_ADNSNameOfTheDomainGetsAWarning(t *testing.T) {
 		l := w.pass("ann")
 
 		w.wants(l, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
+
 		if got := strings.Join(l.Status.Differences, "\n"); strings.Contains(got, "short name") != warns {
 			t.Errorf("%s has the differences %q", name, got)
 		}

@@ -24,17 +24,21 @@ func (s *Runner) addedVolumesUsable(ctx context.Context, sc *scope.Scope, old *c
 		if v.Kind == v1alpha1.VolumeData || desired.MountsClaim(old, name) {
 			continue
 		}
+
 		why, err := s.unprovisionable(ctx, sc.Claim(old.Name, v.Kind))
 		if err != nil {
 			return false, err
 		}
+
 		if why != "" {
 			refusePods(sc, v1alpha1.ReasonVolumePending, fmt.Sprintf(
 				"PVC %s cannot get a volume, so the running pods stay: %s. "+
 					"Correct that, or remove spec.storage.volumes.%s", name, why, v.Kind))
+
 			return false, nil
 		}
 	}
+
 	return true, nil
 }
 
@@ -44,18 +48,22 @@ func (s *Runner) unprovisionable(ctx context.Context, claim *corev1.PersistentVo
 	if claim == nil {
 		return "it could not be created", nil
 	}
+
 	if !workload.Unbound(claim) {
 		return "", nil
 	}
+
 	class := ptr.Deref(claim.Spec.StorageClassName, "")
 	if class == "" {
 		return "it has no StorageClass, and no PersistentVolume is bound to it", nil
 	}
+
 	switch err := s.Live.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}); {
 	case apierrors.IsNotFound(err):
 		return "StorageClass " + class + " does not exist", nil
 	case err != nil && !apierrors.IsForbidden(err):
 		return "", fmt.Errorf("read StorageClass %s: %w", class, err)
 	}
+
 	return "", nil
 }

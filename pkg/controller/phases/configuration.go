@@ -22,6 +22,7 @@ func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 	if sc.Config != "" {
 		objects = append(objects, sc.Server.ConfigMap(configKey, sc.Config))
 	}
+
 	return s.applyAll(ctx, sc, objects)
 }
 
@@ -31,15 +32,18 @@ func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	if !sc.Paused || (!sc.Server.External() && !sc.Server.Spec.Encrypts()) {
 		return nil
 	}
+
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.ConfigMapName(sc.Server.Name)}
 	if err := s.Get(ctx, key, &live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	text, err := config.WithPaused(live.Data[configKey])
 	if err != nil {
 		return err
 	}
+
 	return s.applyAll(ctx, sc, []client.Object{sc.Server.ConfigMap(configKey, text)})
 }
 
@@ -51,5 +55,6 @@ func (s *Runner) applyAll(ctx context.Context, sc *scope.Scope, objects []client
 			errs = append(errs, err)
 		}
 	}
+
 	return errors.Join(errs...)
 }

@@ -18,6 +18,7 @@ func cannotContain(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		return "spec.image is SQL Server " + tag[1] +
 			", and a contained group needs SQL Server 2022 or later. Change spec.image"
 	}
+
 	return ""
 }
 

@@ -11,6 +11,7 @@ import (
 func TestAContainedGroupIsRefusedWhatItCannotHave(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	g.Name = "shop"
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "shop_msdb"}}
 	for _, contained := range []bool{true, false} {
@@ -25,6 +26,7 @@ func TestAContainedGroupIsRefusedWhatItCannotHave(t *testing.T) {
 				t.Errorf("contained %v, %s: %q", contained, image, impossible(g))
 			}
 		}
+
 		sc := scope.New(desired.For(g), g)
 		if checkContained(g, sc); (len(sc.Problems) == 1) != contained {
 			t.Errorf("contained %v: %+v", contained, sc.Problems)

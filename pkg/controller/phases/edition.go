@@ -14,6 +14,7 @@ import (
 func insteadOfGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	edition := string(g.Spec.Edition)
 	image := g.Spec.Image
+
 	return "Create it with edition Enterprise, EnterpriseCore or Developer. " +
 		"Or delete it, and create an instance that moves to another node when its own is lost: " +
 		advice.For(g.Namespace, g.Name).CreateMoving(edition, image) +
@@ -31,10 +32,12 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if e := ag.EditionOf(string(g.Spec.Edition), ""); !e.HasGroups() {
 		return e.WhyNoGroups() + ". " + insteadOfGroup(g)
 	}
+
 	if n := len(g.TSQLName()); n > longestGroupName {
 		return fmt.Sprintf("agName has %d characters, and SQL Server allows %d. Create the group with a shorter name",
 			n, longestGroupName)
 	}
+
 	return cannotContain(g)
 }
 
@@ -45,12 +48,15 @@ func (s *Runner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailab
 	if why == "" || g.Status.InitializationComplete {
 		return nil
 	}
+
 	for _, replica := range sc.Server.Replicas {
 		claim, err := s.claimOf(ctx, g.Namespace, replica)
 		if err != nil || claim != nil {
 			return err
 		}
 	}
+
 	sc.Refuse(v1alpha1.ReasonInvalidSpec, why)
+
 	return nil
 }

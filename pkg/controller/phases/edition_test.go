@@ -17,6 +17,7 @@ import (
 
 func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 	t.Parallel()
+
 	volume := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Name: desired.DataClaimName("shop-1"), Namespace: "sales"},
 	}
@@ -95,11 +96,13 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 		g.Status.InitializationComplete = c.made
 		g.Spec.Image = "sql:22"
+
 		sc := scope.New(desired.For(g), g)
 		s := New(&kube.Client{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
 		if err := s.checkPossible(t.Context(), g, sc); err != nil {
 			t.Fatal(err)
 		}
+
 		message := scope.ProblemText(sc.Problems)
 		if sc.Fatal != (c.want != "") ||
 			(c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want)) {

@@ -25,13 +25,16 @@ func (s *Runner) expand(
 	if size.Cmp(v.Size) <= 0 {
 		return s.resize(ctx, claim, size)
 	}
+
 	if err := s.refusals.Standing(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now()); err != nil {
 		return err
 	}
+
 	err := s.resize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
 	if kube.Rejected(err) {
 		s.refusals.Add(claim.UID, sc.Resource.GetGeneration(), s.Clock.Now(), err)
 	}
+
 	return err
 }
 
@@ -40,5 +43,6 @@ func sizeField(v v1alpha1.Volume, size resource.Quantity) string {
 	if size.Cmp(v.Size) > 0 {
 		return v.Kind.MaxSizeField()
 	}
+
 	return v.Kind.SizeField()
 }

@@ -18,10 +18,12 @@ func (s *Runner) keepHealthPort(ctx context.Context, sc *scope.Scope, svc *corev
 	if want == 0 {
 		return nil
 	}
+
 	live := &corev1.Service{}
 	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	if has := live.Spec.HealthCheckNodePort; has != 0 && has != want {
 		svc.Spec.HealthCheckNodePort = has
 		sc.AddProblem(scope.Problem{
@@ -32,5 +34,6 @@ func (s *Runner) keepHealthPort(ctx context.Context, sc *scope.Scope, svc *corev
 				svc.Name, has, want),
 		})
 	}
+
 	return nil
 }

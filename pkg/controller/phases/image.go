@@ -23,6 +23,7 @@ import (
 // recorded the result, so a new process finds the result in one of the two.
 func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	facts := s.imageFacts(ctx, sc)
+
 	verdict := images.Check(facts)
 	var err error
 	switch {
@@ -33,15 +34,19 @@ func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	case !sc.Paused:
 		err = s.removeProbe(ctx, sc, s.ownPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
 	}
+
 	if verdict.Image != facts.Recorded && facts.Probe.Done && sc.StoresImage() {
 		sc.Requeue(scope.AfterWrite) // a change of the status triggers no pass
 	}
+
 	sc.NoteImage(verdict)
+
 	return err
 }
 
 func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	r := sc.Recorded()
+
 	rolling := meta.FindStatusCondition(r.Conditions, v1alpha1.ConditionRollingChange)
 	f := images.Facts{
 		Wanted:   sc.Server.Spec.Image,
@@ -59,10 +64,12 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 		if workload.Ready(pod) {
 			f.Ready = append(f.Ready, images.Of(pod))
 		}
+
 		if name == r.Primary {
 			f.Primary.Image, f.Primary.Ready = images.Of(pod), workload.Ready(pod)
 		}
 	}
+
 	return f
 }
 
@@ -73,6 +80,7 @@ func (s *Runner) ownPod(ctx context.Context, sc *scope.Scope, name string) *core
 		!metav1.IsControlledBy(pod, sc.Resource) {
 		return nil
 	}
+
 	return pod
 }
 
@@ -82,11 +90,13 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 	if err != nil {
 		return images.Finding{}, err
 	}
+
 	want := sc.Server.ProbePod(sc.Server.Spec.Image, desired.PodOptions{
 		OperatorImage:      s.Settings.OperatorImage,
 		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
 		PlatformUser:       platformUser,
 	})
+
 	pending := images.Finding{Pod: want.Name}
 	pod := &corev1.Pod{}
 	switch err := s.Read(ctx, client.ObjectKeyFromObject(want), pod); {
@@ -100,9 +110,11 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 	case !sc.Paused:
 		return pending, s.removeProbe(ctx, sc, pod)
 	}
+
 	if sc.Paused || sc.Fatal {
 		return images.Finding{}, nil
 	}
+
 	switch err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
 		// If the same pod is admitted with the image that works, a policy is against the image. Otherwise
@@ -113,10 +125,12 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 				PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error(),
 			}, nil
 		}
+
 		return images.Finding{Done: true, Unchecked: "the API server rejects the probe: " + err.Error()}, nil
 	case client.IgnoreAlreadyExists(err) != nil:
 		return pending, fmt.Errorf("create pod %s: %w", want.Name, err)
 	}
+
 	return pending, nil
 }
 
@@ -124,10 +138,13 @@ func (s *Runner) removeProbe(ctx context.Context, sc *scope.Scope, pod *corev1.P
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}
+
 	if err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil &&
 		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
+
 	sc.Requeue(scope.AfterWrite)
+
 	return nil
 }

@@ -18,6 +18,7 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 		checkGroup(g, sc)
 		checkReplicas(g, sc)
 		checkContained(g, sc)
+
 		if err := s.checkPossible(ctx, g, sc); err != nil {
 			return err
 		}
@@ -27,6 +28,7 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 			Message: err.Error() + ". The request is ignored",
 		})
 	}
+
 	return s.Secrets.CheckSASecret(ctx, sc)
 }
 
@@ -37,6 +39,7 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
 			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
 	}
+
 	if p := g.Spec.PreferredPrimary; p != "" && !slices.Contains(g.ReplicaNames(), p) {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -44,6 +47,7 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 				"spec.preferredPrimary is %q, which is not a replica. The replicas are %v", p, g.ReplicaNames()),
 		})
 	}
+
 	if _, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced]); err != nil {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,
@@ -51,6 +55,7 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 				". No replica is promoted until the annotation is readable",
 		})
 	}
+
 	order, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
 		sc.AddProblem(scope.Problem{
@@ -58,6 +63,7 @@ func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 			Message: err.Error() + ". The request is ignored",
 		})
 	}
+
 	if order != nil && !requests.Supported(server.Of(g), order.Kind) {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,

@@ -24,17 +24,21 @@ func (s *Runner) markClaim(
 	if sc.Fatal {
 		return // the PVC may belong to another resource of the same name
 	}
+
 	before := claim.DeepCopy()
 	desired.KeepFromPruning(&claim.ObjectMeta)
+
 	for key, value := range sc.Server.ReplicaLabels(replica) {
 		if !metav1.HasLabel(claim.ObjectMeta, key) || key == v1alpha1.LabelManagedBy || key == v1alpha1.LabelReplica {
 			metav1.SetMetaDataLabel(&claim.ObjectMeta, key, value)
 		}
 	}
+
 	if kind != v1alpha1.VolumeData {
 		metav1.SetMetaDataLabel(&claim.ObjectMeta, v1alpha1.LabelVolume, string(kind))
 		delete(claim.Annotations, v1alpha1.AnnotationReleased) // the volume is in the spec again
 	}
+
 	s.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
@@ -47,6 +51,7 @@ func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod)
 			metav1.SetMetaDataLabel(&pod.ObjectMeta, key, value)
 		}
 	}
+
 	sc.Server.AnnotateForAutoscalers(&pod.ObjectMeta)
 	s.WriteMetadata(ctx, sc, "pod", before, pod)
 }

@@ -27,11 +27,14 @@ func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 			errs = append(errs, fmt.Errorf("read Service %s: %w", svc.Name, err))
 			continue
 		}
+
 		errs = append(errs, s.applyService(ctx, sc, svc))
 	}
+
 	if err := errors.Join(errs...); err != nil || sc.Fatal {
 		return err
 	}
+
 	return s.removeOldServices(ctx, sc)
 }
 
@@ -42,6 +45,7 @@ func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 	if !kube.Rejected(err) {
 		return err
 	}
+
 	sc.AddProblem(scope.Problem{
 		Reason: v1alpha1.ReasonInvalidSpec,
 		Message: fmt.Sprintf(
@@ -49,6 +53,7 @@ func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 			svc.Name, causes(err)),
 	})
 	sc.Requeue(scope.InputRecheck)
+
 	return nil
 }
 
@@ -58,13 +63,16 @@ func causes(err error) string {
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
 		return err.Error()
 	}
+
 	text := ""
 	for i, c := range status.Status().Details.Causes {
 		if i > 0 {
 			text += ", "
 		}
+
 		text += c.Field + ": " + c.Message
 	}
+
 	return text
 }
 
@@ -73,11 +81,13 @@ func causes(err error) string {
 // Call it after the new Services were applied.
 func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
+
 	err := s.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.Server.Name})
 	if err != nil {
 		return fmt.Errorf("list Services: %w", err)
 	}
+
 	wanted := sc.Server.Services()
 	for i := range list.Items {
 		old := &list.Items[i]
@@ -86,19 +96,24 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 			slices.ContainsFunc(wanted, func(w *corev1.Service) bool { return w.Name == old.Name }) {
 			continue
 		}
+
 		needed, err := s.stillNeeded(ctx, old, wanted)
 		if err != nil {
 			return err
 		}
+
 		if needed {
 			sc.Requeue(scope.RouteRecheck)
 			continue
 		}
+
 		if err := s.Delete(ctx, old, client.Preconditions{UID: &old.UID}); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete Service %s, which the spec no longer names: %w", old.Name, err)
 		}
+
 		ctrl.LoggerFrom(ctx).Info("deleted a Service that the spec no longer names", "service", old.Name)
 	}
+
 	return nil
 }
 
@@ -109,21 +124,26 @@ func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []
 	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
 		return false, nil
 	}
+
 	if err != nil {
 		return false, fmt.Errorf("read where Service %s leads: %w", old.Name, err)
 	}
+
 	for _, w := range wanted {
 		if w.Spec.ClusterIP == corev1.ClusterIPNone || desired.LeadsTo(w) != desired.LeadsTo(old) {
 			continue
 		}
+
 		pods, err := s.PodsBehind(ctx, w.Namespace, w.Name)
 		if err != nil {
 			return false, fmt.Errorf("read where Service %s leads: %w", w.Name, err)
 		}
+
 		if len(pods) == 0 {
 			return true, nil
 		}
 	}
+
 	return false, nil
 }
 
@@ -133,13 +153,16 @@ func (s *Runner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.S
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil
 	}
+
 	live := &corev1.Service{}
 	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	if released := sc.Server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
 		svc.Spec.Selector = released
 		sc.Requeue(scope.RouteRecheck)
 	}
+
 	return nil
 }

@@ -29,6 +29,7 @@ func (s *Runner) newPod(
 	if err != nil {
 		return nil, err
 	}
+
 	return sc.ServerFor(replica).Pod(replica, desired.PodOptions{
 		OperatorImage:      s.Settings.OperatorImage,
 		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
@@ -54,6 +55,7 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 					"%s. Correct them", strings.Join(invalid, ", ")),
 		})
 	}
+
 	due := len(sc.Outdated) > 0
 	for _, replica := range sc.Server.Replicas {
 		if pod := sc.Pods[replica]; pod != nil && !workload.Runs(pod) {
@@ -61,10 +63,13 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 			s.checkScheduler(sc, pod)
 		}
 	}
+
 	if !due || sc.Fatal {
 		return nil
 	}
+
 	_, err := s.usableSpec(ctx, sc)
+
 	return err
 }
 
@@ -80,7 +85,9 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 		}) {
 		return
 	}
+
 	sc.Requeue(scope.InputRecheck)
+
 	if s.Clock.Since(pod.CreationTimestamp.Time) > schedulerPatience {
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonUnschedulable,
@@ -97,6 +104,7 @@ func (s *Runner) usableSpec(ctx context.Context, sc *scope.Scope) (bool, error) 
 	if p != nil {
 		refusePods(sc, p.Reason, p.Message)
 	}
+
 	return p == nil && err == nil, err
 }
 
@@ -106,21 +114,26 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 	if !workload.Runs(old) || !slices.Contains(sc.Outdated, old.Name) {
 		return true, nil
 	}
+
 	if ok, err := s.addedVolumesUsable(ctx, sc, old); !ok {
 		return false, err
 	}
+
 	next, err := s.newPod(ctx, sc, old.Name, "")
 	if err != nil {
 		return false, err
 	}
+
 	switch err := podcheck.Replacement(ctx, s.Client, old, next); {
 	case kube.Rejected(err):
 		refusePods(sc, v1alpha1.ReasonPodRefused,
 			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
+
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("try out the new pod %s: %w", old.Name, err)
 	}
+
 	return true, nil
 }
 

@@ -28,10 +28,12 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	// pass runs those of the two phases that may run, and returns the managers' file.
 	pass := func() string {
 		t.Helper()
+
 		sc := scope.New(desired.For(g), g)
 		if err := scope.LoadGroupConfig(g, sc); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, p := range s.phases() {
 			if (p.name == "configuration" || p.name == "pause") && (p.always || !sc.Paused) {
 				if err := p.run(t.Context(), sc); err != nil {
@@ -39,21 +41,27 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 				}
 			}
 		}
+
 		var m corev1.ConfigMap
+
 		err := c.Get(t.Context(), client.ObjectKey{Namespace: "sales", Name: v1alpha1.ConfigMapName("shop")}, &m)
 		if client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)
 		}
+
 		return m.Data[configKey]
 	}
 
 	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
+
 	if text := pass(); text != "" {
 		t.Errorf("a group that was created paused has the file %s", text)
 	}
+
 	g.Annotations = nil
 	before := pass()
 	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
+
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
 	for range 2 { // the second pass finds what the first has written
 		text := pass()
@@ -63,8 +71,10 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 			t.Errorf("while paused: %v\n%s", err, text)
 		}
 	}
+
 	g.Annotations = nil
 	g.Spec.MSSQLConf = nil
+
 	if text := pass(); text != before {
 		t.Errorf("after the pause:\n%s\nwant\n%s", text, before)
 	}
@@ -81,6 +91,7 @@ func TestAPausedInstanceIsToldSoThatItEncryptsNothingMore(t *testing.T) {
 	sc := scope.New(desired.For(i), i)
 	err := errors.Join(scope.LoadInstanceConfig(i, sc), s.phaseConfiguration(t.Context(), sc))
 	sc.Paused = true
+
 	var m corev1.ConfigMap
 	err = errors.Join(err, s.phasePause(t.Context(), sc),
 		c.Get(t.Context(), client.ObjectKey{Namespace: "sales", Name: v1alpha1.ConfigMapName("shop")}, &m))

@@ -25,33 +25,40 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 		if pod.Spec.NodeName == "" {
 			continue
 		}
+
 		var node corev1.Node
 		if err := s.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &node); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
 		}
+
 		if state.Draining(&node) {
 			sc.Draining = append(sc.Draining, node.Name)
 		}
 	}
+
 	concerned := slices.Concat(slices.Collect(maps.Values(placement.Sharing(sc.Pods)))...)
 	for _, p := range sc.Problems {
 		if unschedulable(sc, p) {
 			concerned = append(concerned, p.Replica)
 		}
 	}
+
 	if len(concerned) == 0 {
 		return nil
 	}
+
 	layout, err := s.layout(ctx, sc, concerned)
 	if err != nil {
 		return err
 	}
+
 	sc.SharedNodes = layout.SharedNodes()
 	for i, p := range sc.Problems {
 		if text := layout.AwaitedNode(p.Replica); text != "" && unschedulable(sc, p) {
 			sc.Problems[i].Message = text
 		}
 	}
+
 	return nil
 }
 
@@ -65,6 +72,7 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 	if err := s.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return placement.Layout{}, fmt.Errorf("list the nodes: %w", err)
 	}
+
 	l := placement.Layout{
 		Spec:    sc.Server.Spec,
 		Pods:    sc.Pods,
@@ -76,8 +84,10 @@ func (s *Runner) layout(ctx context.Context, sc *scope.Scope, replicas []string)
 		if err != nil {
 			return l, err
 		}
+
 		l.Volumes[replica] = volumes
 	}
+
 	return l, nil
 }
 
@@ -98,19 +108,25 @@ func (p *podVolumes) of(ctx context.Context, c *kube.Client, pod *corev1.Pod) (p
 	p.mu.Lock()
 	known, ok := p.read[key]
 	p.mu.Unlock()
+
 	if ok && known.uid == pod.UID {
 		return known.Volumes, nil
 	}
+
 	volumes, bound, err := readVolumes(ctx, c, pod)
 	if err != nil || !bound {
 		return volumes, err
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if p.read == nil {
 		p.read = map[types.NamespacedName]volumesOfPod{}
 	}
+
 	p.read[key] = volumesOfPod{uid: pod.UID, Volumes: volumes}
+
 	return volumes, nil
 }
 
@@ -124,14 +140,17 @@ func readVolumes(
 		if v.PersistentVolumeClaim == nil {
 			continue
 		}
+
 		var claim corev1.PersistentVolumeClaim
 		err := c.Read(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, &claim)
 		if client.IgnoreNotFound(err) != nil {
 			return placement.Volumes{}, false, fmt.Errorf("read PVC %s: %w", v.PersistentVolumeClaim.ClaimName, err)
 		}
+
 		if claim.Spec.VolumeName == "" {
 			return placement.Volumes{}, false, nil
 		}
+
 		var volume corev1.PersistentVolume
 		switch err := c.Live.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); {
 		case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
@@ -139,10 +158,13 @@ func readVolumes(
 		case err != nil:
 			return placement.Volumes{}, false, fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
 		}
+
 		if a := volume.Spec.NodeAffinity; a != nil && a.Required != nil {
 			volumes.Affinities = append(volumes.Affinities, a.Required)
 		}
 	}
+
 	volumes.Known = true
+
 	return volumes, true, nil
 }

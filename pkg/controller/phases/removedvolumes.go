@@ -40,16 +40,19 @@ func (s *Runner) findRemoved(ctx context.Context, sc *scope.Scope) error {
 			}
 		}
 	}
+
 	if len(leaving) > 0 {
 		sc.VolumeRemarks = append(sc.VolumeRemarks,
 			"removed from the spec, and mounted until tempdb is moved and waiting backups are uploaded: PVC "+
 				strings.Join(leaving, ", "))
 	}
+
 	if len(retained) > 0 {
 		sc.VolumeRemarks = append(sc.VolumeRemarks,
 			"PVCs of removed volumes are retained. To delete them: "+
 				advice.On(sc.Server.Namespace, "pvc", strings.Join(retained, " ")).Delete())
 	}
+
 	return nil
 }
 
@@ -64,17 +67,20 @@ func (s *Runner) removedClaim(
 	if sc.Server.HasVolume(replica, kind) {
 		return nil, nil
 	}
+
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := s.Get(
 		ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}, claim,
 	); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read PVC %s: %w", kind.ClaimName(replica), err)
 	}
+
 	if claim.Labels[v1alpha1.LabelVolume] != string(kind) ||
 		claim.Labels[v1alpha1.LabelReplica] != replica ||
 		claim.DeletionTimestamp != nil {
 		return nil, nil
 	}
+
 	return claim, nil
 }
 
@@ -91,13 +97,17 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 	if pod == nil || sc.Paused || sc.Fatal {
 		return nil
 	}
+
 	before := pod.DeepCopy()
 	delete(pod.Annotations, v1alpha1.AnnotationLeaving)
+
 	if len(leaving) > 0 {
 		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationLeaving, desired.JoinKinds(leaving))
 		sc.Requeue(scope.InputRecheck)
 	}
+
 	s.WriteMetadata(ctx, sc, "pod", before, pod)
+
 	for _, kind := range leaving {
 		if m.PodUID == string(pod.UID) && slices.Contains(m.ReleasedVolumes, string(kind)) {
 			if err := s.markReleased(ctx, sc, replica, kind); err != nil {
@@ -105,6 +115,7 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -119,9 +130,11 @@ func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *cor
 			return err
 		}
 	}
+
 	if len(sc.Server.Leaving[pod.Name]) > 0 {
 		sc.Server.Leaving[pod.Name] = mounted
 	}
+
 	return nil
 }
 
@@ -130,14 +143,18 @@ func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica stri
 	if claim == nil {
 		return err
 	}
+
 	before := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationReleased, "true")
+
 	if err := s.Patch(ctx, claim, client.MergeFrom(before), client.FieldOwner(kube.FieldManager)); err != nil {
 		return fmt.Errorf("mark PVC %s as released: %w", claim.Name, err)
 	}
+
 	sc.Requeue(scope.AfterWrite)
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
 		"%s no longer needs its %s volume. PVC %s is retained; to delete it: %s",
 		replica, kind, claim.Name, advice.On(claim.Namespace, "pvc", claim.Name).Delete())
+
 	return nil
 }

@@ -25,6 +25,7 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 	pod := &corev1.Pod{}
 	secret := &corev1.Secret{}
 	claim := &corev1.PersistentVolumeClaim{}
+
 	cached := func(name string, o client.Object) bool {
 		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, o) == nil
 	}
@@ -33,24 +34,30 @@ func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, go
 	} else {
 		sc.Retiring = append(sc.Retiring, pod)
 	}
+
 	if sc.Paused {
 		return nil
 	}
+
 	if cached(desired.DataClaimName(replica), claim) {
 		if err := s.recordEnd(ctx, sc, claim, pod); err != nil {
 			return err
 		}
 	}
+
 	if !gone {
 		return nil
 	}
+
 	if pod != nil && pod.DeletionTimestamp == nil {
 		sc.Requeue(scope.AfterWrite)
 		return s.deleteThis(ctx, pod)
 	}
+
 	if cached(v1alpha1.ReplicaTLSSecretName(replica), secret) && metav1.IsControlledBy(secret, sc.Resource) {
 		return s.deleteThis(ctx, secret)
 	}
+
 	return nil
 }
 
@@ -65,16 +72,19 @@ func (s *Runner) recordEnd(
 	if err != nil || last.UID == "" || last.Ended != "" {
 		return nil //nolint:nilerr // an unreadable record is reported when the replica returns
 	}
+
 	f := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: s.Ends.Of(last.UID), Hold: true}
 	if f.Node, err = s.node(ctx, f); err != nil {
 		return err
 	}
+
 	if plan := workload.PlanPod(f); plan.Record != nil {
 		if err = s.RecordPod(ctx, claim, *plan.Record); apierrors.IsConflict(err) {
 			sc.Requeue(scope.AfterWrite)
 			return nil
 		}
 	}
+
 	return err
 }
 
@@ -86,6 +96,7 @@ func (s *Runner) deleteThis(ctx context.Context, o client.Object) error {
 		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete %s of a removed replica: %w", o.GetName(), err)
 	}
+
 	return nil
 }
 
@@ -98,14 +109,17 @@ func checkReplicas(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 				". A replica belongs to its position in the list. " +
 				"Restore the order, and remove entries only from the end",
 		})
+
 		return
 	}
+
 	var kept []string
 	for i, name := range g.ReplicaNames() {
 		if i >= len(g.Spec.Replicas) && !g.Leaves(i) {
 			kept = append(kept, name)
 		}
 	}
+
 	if len(kept) > 0 {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonScaleDownNotConfirmed,

@@ -32,6 +32,7 @@ func (s *Runner) Databases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQL
 		!meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("list the databases: %w", err)
 	}
+
 	return slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool {
 		return d.Spec.ServerRef.Name != sc.Server.Name
 	}), nil
@@ -44,50 +45,62 @@ func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, se
 	if !workload.Runs(pod) || slices.Contains(slices.Concat(sc.Restarts, sc.Remount, sc.Releasing), pod.Name) {
 		return false, nil
 	}
+
 	seen = cmp.Or(seen, &ag.Replica{})
 	f := running.Facts{Server: sc.Server.View, Backups: map[string]*backup.Summary{pod.Name: seen.Manager.Archive}}
 	f.Uploading = map[string]bool{pod.Name: seen.Manager.Uploading}
 	step := sc.Server.Status().Rollout
 	waiting := step != nil && step.WaitingSince != nil
+
 	f.Awaited = waiting && workload.Ready(pod)
 	if reach := seen.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
 		f.Silent = pod.Name
 	}
+
 	if seen.Recovering() {
 		f.Recovering = pod.Name
 	}
+
 	if e := seen.Local.Err; e != nil && e.Has(ag.MsgUpgradeScripts) {
 		f.Upgrading = []string{pod.Name}
 	}
+
 	if f.Databases, err = s.Databases(ctx, sc); err != nil {
 		return true, err
 	}
+
 	work, limit := running.Hold(running.Now(f), running.Change{Kind: running.Rollout, Replicas: []string{pod.Name}})
 	if limit == 0 {
 		return false, nil
 	}
+
 	if !waiting {
 		// An older CRD drops the field. Such a wait would have no end.
 		if step, err = s.noteRollout(ctx, sc, object{"waitingSince": metav1.NewTime(s.Clock.Now())}); step == nil {
 			return err != nil, err
 		}
 	}
+
 	now := s.Clock.Now()
 	until := sc.Window.WorkDeadline(step.WaitingSince.Time, now, limit)
 	if !now.Before(until) {
 		return false, nil
 	}
+
 	first := ""
 	if q := sc.Server.Pending(); q != nil {
 		first = ", cancel the request " + q.ID + " and run"
 	}
+
 	end := humanize.RFC3339(until) + " at the latest"
 	if w := sc.Window.This; w.Open(now) && !until.Before(w.End) {
 		end = "the restart window closes at " + humanize.RFC3339(w.End) + ", and then for the next window"
 	}
+
 	sc.Waits = fmt.Sprintf("%s, until %s. To interrupt it%s: %s", work.Message, end, first,
 		advice.For(pod.Namespace, sc.Server.Name).RestartReplica(pod.Name))
 	sc.Requeue(scope.InputRecheck)
+
 	return true, nil
 }
 
@@ -96,6 +109,7 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
 		return err
 	}
+
 	if _, err := s.noteRollout(ctx, sc, object{
 		"replica":      pod.Name,
 		"podUID":       pod.UID,
@@ -104,6 +118,7 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 	}); err != nil {
 		return err
 	}
+
 	return s.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
 }
 
@@ -114,16 +129,20 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 	if step == nil || (step.DeletedAt == nil && sc.Window.Scheduled != "") { // waitingSince stays for the next window
 		return nil
 	}
+
 	ended := sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
 	if pod := sc.Pods[step.Replica]; step.DeletedAt != nil {
 		ended = (pod != nil && string(pod.UID) != step.PodUID && back(pod)) ||
 			s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
 	}
+
 	if sc.Requeue(scope.InputRecheck); !ended {
 		return nil
 	}
+
 	sc.Requeue(scope.AfterWrite)
 	const path = "/status/rollout"
+
 	_, err := s.patchRollout(ctx, sc, types.JSONPatchType, []object{
 		{"op": "test", "path": path, "value": step},
 		{"op": "remove", "path": path},
@@ -131,6 +150,7 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1
 	if apierrors.IsInvalid(err) { // the next step has begun
 		return nil
 	}
+
 	return client.IgnoreNotFound(err)
 }
 
@@ -152,8 +172,10 @@ func (s *Runner) patchRollout(
 	if err == nil {
 		err = s.Status().Patch(ctx, stored.Object(), client.RawPatch(kind, text), client.FieldOwner(kube.FieldManager))
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("write status.rollout: %w", err)
 	}
+
 	return stored.Status().Rollout, nil
 }

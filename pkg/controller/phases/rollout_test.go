@@ -22,13 +22,16 @@ func TestARolloutWaitsForAnUploadThatHasNoObjectYet(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	now := time.Unix(1e9, 0)
+
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
+
 	c := fake.NewClientBuilder().WithScheme(scheme).Build()
 	s := New(&kube.Client{Client: c, Live: c, Scheme: scheme, Clock: clocktesting.NewFakeClock(now)}, Settings{})
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 	i.Status.Rollout = &v1alpha1.RolloutStatus{WaitingSince: &metav1.Time{Time: now}}
+
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "shop-0", Namespace: "sales"}}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},

@@ -57,12 +57,14 @@ func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 		if sc.Paused && !p.always {
 			continue
 		}
+
 		if err := p.run(ctx, sc); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
 			// A pod must not be created while an object that it needs may be missing.
 			sc.Fatal = sc.Fatal || !p.podsDoWithout
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

@@ -46,9 +46,11 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 				errs = append(errs, fmt.Errorf("read PVC %s: %w", v.Kind.ClaimName(replica), err))
 				continue
 			}
+
 			known = append(known, replicaVolume{replica: replica, Volume: v})
 		}
 	}
+
 	for _, v := range known {
 		err := s.claim(ctx, sc, v.replica, v.Volume)
 		if kube.Rejected(err) {
@@ -59,10 +61,13 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 				Message: "the API server rejects a change: " + err.Error(),
 			})
 			sc.Requeue(scope.InputRecheck)
+
 			continue
 		}
+
 		errs = append(errs, err)
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -78,16 +83,21 @@ func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string, v v
 	if live == nil {
 		return s.createClaim(ctx, sc, replica, v)
 	}
+
 	if live.DeletionTimestamp != nil || sc.Paused {
 		return nil
 	}
+
 	s.markClaim(ctx, sc, replica, v.Kind, live)
+
 	if err := s.storageClass(ctx, sc, replica, v.StorageClassName, live); err != nil {
 		return err
 	}
+
 	if err := s.grow(ctx, sc, replica, v, live); err != nil {
 		return err
 	}
+
 	return s.reclaimPolicy(ctx, sc, live)
 }
 
@@ -97,16 +107,20 @@ func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 	if sc.Fatal || sc.Paused || sc.Withholds(replica, v.Kind) {
 		return nil
 	}
+
 	for _, other := range sc.Server.Replicas {
 		if c := sc.Claim(other, v.Kind); c != nil && c.Spec.Resources.Requests.Storage().Cmp(v.Size) > 0 {
 			v.Size = *c.Spec.Resources.Requests.Storage()
 		}
 	}
+
 	want := sc.Server.Claim(replica, v)
 	if err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create PVC %s: %w", want.Name, err)
 	}
+
 	sc.SetClaim(replica, v.Kind, want)
+
 	return nil
 }
 
@@ -123,6 +137,7 @@ func (s *Runner) storageClass(
 	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
 	}
+
 	if live.Spec.StorageClassName == nil {
 		before := live.DeepCopy()
 		live.Spec.StorageClassName = class
@@ -134,13 +149,16 @@ func (s *Runner) storageClass(
 		case err != nil:
 			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, live.Name, err)
 		}
+
 		return nil
 	}
+
 	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
 	now, err := s.claimNamed(ctx, live.Namespace, live.Name)
 	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
 	}
+
 	sc.AddProblem(scope.Problem{
 		Reason:  v1alpha1.ReasonVolumePending,
 		Replica: replica,
@@ -148,6 +166,7 @@ func (s *Runner) storageClass(
 			"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: %s",
 			live.Name, *live.Spec.StorageClassName, *class, advice.On(live.Namespace, "pvc", live.Name).Delete()),
 	})
+
 	return nil
 }
 
@@ -163,6 +182,7 @@ func (s *Runner) grow(
 	size := disks.Wanted(v, sc.Disks(sc.Measured))
 	name := scope.VolumeName(replica, v.Kind)
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
+
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
 	askForLess := fmt.Sprintf(". To ask for less, set %s to a size above %s", sizeField(v, size), capacity.String())
 	if bound && requested.Cmp(size) > 0 && size.Cmp(capacity) > 0 {
@@ -176,15 +196,18 @@ func (s *Runner) grow(
 			return fmt.Errorf("ask for %s in PVC %s: %w", size.String(), live.Name, err)
 		}
 	}
+
 	if requested.Cmp(v.Size) > 0 {
 		sc.VolumeRemarks = append(sc.VolumeRemarks, fmt.Sprintf(
 			"PVC %s keeps its size of %s: Kubernetes cannot shrink it to the %s in %s",
 			live.Name, requested.String(), v.Size.String(), v.Kind.SizeField()))
 	}
+
 	if requested.Cmp(size) >= 0 {
 		if bound && capacity.Cmp(requested) < 0 {
 			sc.AddGrowing(name, workload.GrowthText(live))
 			sc.Requeue(resizeAgain)
+
 			if why := workload.ResizeError(live); why != "" {
 				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
 					Reason:  v1alpha1.ReasonResizeInProgress,
@@ -192,22 +215,27 @@ func (s *Runner) grow(
 				})
 			}
 		}
+
 		return nil
 	}
+
 	if !bound {
 		// An unbound PVC cannot be resized. A later pass expands it once it is bound.
 		return nil
 	}
+
 	allowed, why, err := s.expandable(ctx, live)
 	if err != nil {
 		return err
 	}
+
 	if allowed {
 		err = s.expand(ctx, sc, v, live, size)
 		if apierrors.IsConflict(err) {
 			sc.Requeue(scope.AfterWrite)
 			return nil
 		}
+
 		if kube.Rejected(err) { // by a quota, for example
 			allowed = false
 			why = err.Error()
@@ -215,9 +243,11 @@ func (s *Runner) grow(
 			sc.Requeue(scope.InputRecheck)
 		}
 	}
+
 	if err != nil {
 		return fmt.Errorf("grow PVC %s to %s: %w", live.Name, size.String(), err)
 	}
+
 	if !allowed {
 		sc.VolumeNotes[name] = events.Shorten(why)
 		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
@@ -225,12 +255,15 @@ func (s *Runner) grow(
 			Message: fmt.Sprintf(
 				"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why),
 		})
+
 		return nil
 	}
+
 	sc.AddGrowing(name, workload.GrowthText(live))
 	sc.Requeue(resizeAgain)
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
 		"PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
+
 	return nil
 }
 
@@ -248,7 +281,9 @@ func (s *Runner) resize(
 	); err != nil {
 		return err
 	}
+
 	next.DeepCopyInto(claim)
+
 	return nil
 }
 
@@ -257,7 +292,9 @@ func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
 	}
+
 	name := *claim.Spec.StorageClassName
+
 	var class storagev1.StorageClass
 	err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &class)
 	switch {
@@ -268,6 +305,7 @@ func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 	case class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion:
 		return false, fmt.Sprintf("StorageClass %s does not set allowVolumeExpansion", name), nil
 	}
+
 	return true, "", nil
 }
 
@@ -278,24 +316,30 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 	if want == "" {
 		want = corev1.PersistentVolumeReclaimRetain
 	}
+
 	name := claim.Spec.VolumeName
 	if claim.Status.Phase != corev1.ClaimBound || name == "" {
 		return nil
 	}
+
 	if done, ok := s.reclaimed.Load(name); ok && done == want {
 		return nil
 	}
+
 	var volume corev1.PersistentVolume
 	if err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
 			s.reclaimed.Store(name, want)
 			return nil
 		}
+
 		return fmt.Errorf("read volume %s: %w", name, err)
 	}
+
 	if ref := volume.Spec.ClaimRef; ref == nil || ref.UID != claim.UID {
 		return nil
 	}
+
 	if volume.Spec.PersistentVolumeReclaimPolicy != want {
 		patch := client.RawPatch(types.MergePatchType,
 			fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, want))
@@ -303,7 +347,9 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, want, err)
 		}
 	}
+
 	s.reclaimed.Store(name, want)
+
 	return nil
 }
 
@@ -315,12 +361,15 @@ func (s *Runner) claimOf(ctx context.Context, namespace, replica string) (*corev
 // claimNamed reads a PVC from the API server. It returns nil if there is none.
 func (s *Runner) claimNamed(ctx context.Context, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
+
 	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, claim)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read PVC %s: %w", name, err)
 	}
+
 	return claim, nil
 }

@@ -35,6 +35,7 @@ func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 			errs = append(errs, err)
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -42,37 +43,47 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
+
 	facts, err := s.podFacts(ctx, sc, replica)
 	if err != nil {
 		return err
 	}
+
 	pod := facts.Pod
 	if pod != nil {
 		if pod.DeletionTimestamp != nil {
 			sc.AddTrouble(replica, workload.CannotStop(pod, facts.Node, s.Clock.Now()))
 			sc.Requeue(unprovenAgain)
 		}
+
 		if owner := metav1.GetControllerOf(pod); owner == nil || owner.UID != sc.Server.UID {
 			return s.foreignPod(sc, pod, owner)
 		}
+
 		s.labelPod(ctx, sc, pod)
+
 		sc.Pods[replica] = pod
 		if n := facts.Node; n.Exists && !n.Ready && !n.OutOfService {
 			sc.NodesDown = append(sc.NodesDown, pod.Spec.NodeName)
 		}
+
 		trouble := workload.Diagnose(pod)
 		sc.AddTrouble(replica, trouble)
+
 		due := sc.RestartRefused == nil && scope.RestartDue(sc.Restart, pod)
 		if due {
 			sc.Restarts = append(sc.Restarts, replica)
 		}
+
 		if err := s.releaseUnmounted(ctx, sc, pod); err != nil {
 			return err
 		}
+
 		remount := s.needsRemount(sc, pod)
 		if remount {
 			sc.Remount = append(sc.Remount, replica)
 		}
+
 		if due ||
 			remount ||
 			sc.TimingOutdated(pod) ||
@@ -82,6 +93,7 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 			sc.Outdated = append(sc.Outdated, replica)
 		}
 	}
+
 	plan := workload.PlanPod(facts)
 	if plan.Record != nil && !sc.Paused {
 		switch err := s.RecordPod(ctx, facts.Claim, *plan.Record); {
@@ -92,10 +104,12 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 			return err
 		}
 	}
+
 	if plan.Trouble != nil {
 		sc.AddTrouble(replica, plan.Trouble)
 		sc.Requeue(unprovenAgain)
 	}
+
 	switch {
 	case plan.Remove:
 		return s.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
@@ -106,6 +120,7 @@ func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string
 	case plan.Release && !sc.Paused:
 		return s.release(ctx, pod)
 	}
+
 	return nil
 }
 
@@ -114,6 +129,7 @@ func (s *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
 	return slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
 		remount, again := workload.NeedsRemount(sc.Claim(pod.Name, kind), pod, s.Clock.Now())
 		sc.Requeue(again)
+
 		return remount
 	})
 }
@@ -126,8 +142,10 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 			return f, fmt.Errorf("%w. If no pod uses the volume, remove the annotation: %s",
 				err, advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 		}
+
 		f.Last = last
 	}
+
 	pod := &corev1.Pod{}
 	err := s.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
 	switch {
@@ -136,7 +154,9 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 	case !apierrors.IsNotFound(err):
 		return f, fmt.Errorf("read pod %s: %w", replica, err)
 	}
+
 	err = s.addNodeFacts(ctx, &f)
+
 	return f, err
 }
 
@@ -146,6 +166,7 @@ func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err er
 	if f.Node, err = s.node(ctx, *f); err != nil || f.Pod != nil || f.Claim == nil {
 		return err
 	}
+
 	mounts, err := workload.ParseMounts(f.Claim)
 	for _, m := range mounts {
 		if node, err := readNode(ctx, s.Live, m.Node); err != nil {
@@ -154,6 +175,7 @@ func (s *Runner) addNodeFacts(ctx context.Context, f *workload.PodFacts) (err er
 			f.Avoid = append(f.Avoid, m.Node)
 		}
 	}
+
 	return err
 }
 
@@ -165,25 +187,31 @@ func (s *Runner) node(ctx context.Context, f workload.PodFacts) (workload.NodeVi
 	if f.Pod != nil {
 		name = f.Pod.Spec.NodeName
 	}
+
 	if name == "" {
 		return workload.NodeView{}, nil
 	}
+
 	seen, err := readNode(ctx, s.Client, name)
 	if err != nil || !seen.Exists || !seen.CouldProve(f) {
 		return seen, err
 	}
+
 	return readNode(ctx, s.Live, name)
 }
 
 func readNode(ctx context.Context, from client.Reader, name string) (workload.NodeView, error) {
 	node := &corev1.Node{}
+
 	err := from.Get(ctx, client.ObjectKey{Name: name}, node)
 	if apierrors.IsNotFound(err) {
 		return workload.NodeView{}, nil
 	}
+
 	if err != nil {
 		return workload.NodeView{}, fmt.Errorf("read node %s: %w", name, err)
 	}
+
 	return workload.ViewNode(node), nil
 }
 
@@ -194,6 +222,7 @@ func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.Owne
 		sc.Requeue(unprovenAgain)
 		return nil
 	}
+
 	sc.AddProblem(scope.Problem{
 		Reason:  v1alpha1.ReasonNameTaken,
 		Replica: pod.Name,
@@ -201,6 +230,7 @@ func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.Owne
 			"Delete it, or create the resource with another name",
 	})
 	sc.Requeue(scope.InputRecheck)
+
 	return nil
 }
 
@@ -212,34 +242,42 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	if err != nil {
 		return err
 	}
+
 	facts := workload.PodFacts{Claim: claim}
 	if claim != nil {
 		if facts.Last, err = workload.ParseLastPod(claim); err != nil {
 			return err
 		}
 	}
+
 	if err := s.addNodeFacts(ctx, &facts); err != nil {
 		return err
 	}
+
 	again := workload.PlanPod(facts)
 	if !again.Create || again.Node != planned.Node {
 		sc.Requeue(scope.AfterWrite)
 		return nil
 	}
+
 	if usable, err := s.usableSpec(ctx, sc); !usable {
 		return err
 	}
+
 	pod, err := s.newPod(ctx, sc, replica, again.Node, facts.Avoid...)
 	if err != nil {
 		return err
 	}
+
 	for _, kind := range sc.Server.Mounted(replica) {
 		workload.NoteSize(pod, sc.Claim(replica, kind))
 	}
+
 	workload.NoteSize(pod, claim)
 	pod.Annotations[v1alpha1.AnnotationImage] = sc.ServerFor(replica).Spec.Image
 	pod.Annotations[v1alpha1.AnnotationPullDigest] = s.pullDigest(sc)
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: workload.Gate}}
+
 	err = s.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
 	switch {
 	case apierrors.IsAlreadyExists(err):
@@ -252,10 +290,12 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 			Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err),
 		})
 		sc.Requeue(scope.InputRecheck)
+
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", replica, err)
 	}
+
 	sc.Pods[replica] = pod
 	// If one of these writes fails, the next pass repeats it for the existing pod.
 	switch err := s.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
@@ -268,11 +308,14 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 			return err
 		}
 	}
+
 	where := ""
 	if again.Node != "" {
 		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", again.Node)
 	}
+
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
+
 	return nil
 }
 
@@ -281,12 +324,14 @@ func quotaRemedy(err error) string {
 	if !strings.Contains(err.Error(), "failed quota") || !strings.Contains(err.Error(), "must specify") {
 		return ""
 	}
+
 	return ". Set it in spec.resources, for example spec.resources.limits.cpu"
 }
 
 // release removes the operator's scheduling gate, so that the pod can be scheduled.
 func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
+
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
 		return g.Name == workload.Gate
 	})
@@ -299,6 +344,7 @@ func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("release pod %s to the scheduler: %w", pod.Name, err)
 	}
+
 	return nil
 }
 
@@ -308,6 +354,7 @@ func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
 		return err
 	}
+
 	return s.deletePod(ctx, sc, pod, why)
 }
 
@@ -323,14 +370,17 @@ func (s *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 			client.FieldOwner(kube.FieldManager),
 		)
 	}
+
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
+
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
 		"deleted pod %s to replace it: %s", pod.Name, why)
 	sc.Requeue(scope.AfterWrite)
+
 	return nil
 }
 
@@ -358,5 +408,6 @@ func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
 		sc.Waits = pod.Name + " is starting for the first time"
 		sc.Requeue(left)
 	}
+
 	return left > 0
 }

@@ -41,6 +41,7 @@ func TestChoose(t *testing.T) {
 		{Name: "hr", ProvenAt: daysAgo(1)},
 		{Name: "dropped"},
 	}
+
 	failed := slices.Clone(proven)
 	failed[0].Failure = "x"
 	for name, c := range map[string]struct {
@@ -94,10 +95,12 @@ func TestChoose(t *testing.T) {
 
 func TestChoose_ProvesEightHundredDatabasesInFourTests(t *testing.T) {
 	t.Parallel()
+
 	var found []backup.Testable
 	for i := range 800 {
 		found = append(found, backup.Testable{Name: fmt.Sprintf("%0128d", i), Bytes: 1})
 	}
+
 	s := state{RestoreTestStatus: &v1alpha1.RestoreTestStatus{}}
 	reached := map[string]bool{}
 	for run := range 4 {
@@ -106,20 +109,24 @@ func TestChoose_ProvesEightHundredDatabasesInFourTests(t *testing.T) {
 		chosen, entries := choose(found, s.Proofs(), limits{maxBytes: gib, seed: fmt.Sprint(run)})
 		s.Current.Databases = chosen
 		s.SetProofs(entries)
+
 		var proofs []backup.Proof
 		for _, name := range names(s.Current.Databases) {
 			proofs = append(proofs, backup.Proof{Name: name})
 			reached[name] = true
 		}
+
 		if s.conclude(proofs, &v1alpha1.ServerRestoreStatus{}); len(proofs) != v1alpha1.MostTestedDatabases ||
 			len(s.Proofs()) != len(found) ||
 			len(s.Databases) > 200 {
 			t.Fatalf("%d tested, %d in the status", len(proofs), len(s.Databases))
 		}
 	}
+
 	if b, err := json.Marshal(s.RestoreTestStatus); err != nil || len(b) > 160<<10 {
 		t.Errorf("the status has %d bytes: %v", len(b), err)
 	}
+
 	if len(reached) != len(found) {
 		t.Errorf("%d of %d were tested", len(reached), len(found))
 	}
@@ -127,6 +134,7 @@ func TestChoose_ProvesEightHundredDatabasesInFourTests(t *testing.T) {
 
 func TestSchedule_Period(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]time.Duration{
 		"0 4 * * 0":   week,
 		"0 4 * * 1-5": 3 * day,
@@ -153,6 +161,7 @@ func TestUnproven(t *testing.T) {
 		}
 	}
 	type status = v1alpha1.RestoreTestStatus
+
 	for name, c := range map[string]struct {
 		status status
 		want   string
@@ -211,6 +220,7 @@ func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.
 	}
 	i := sourceOf(g).instance(run, "low")
 	i.UID = "temporary"
+
 	s := desired.For(i)
 	spec := i.Spec
 	for what, holds := range map[string]bool{
@@ -241,10 +251,12 @@ func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.
 			t.Errorf("%s: %+v", what, i)
 		}
 	}
+
 	run.Databases[0].Encrypted = true
 	if sourceOf(g).instance(run, "").Spec.RestoreFrom.RecoveryKeySecretRef.Name != g.Name+"-recovery" {
 		t.Error("a database with TDE needs the recovery key")
 	}
+
 	i.OwnerReferences = nil
 	if claim := desired.For(i).DataClaim("x"); len(claim.OwnerReferences) > 0 {
 		t.Error("the volume of a copy of the manifest must outlive it")

@@ -37,17 +37,20 @@ func choose(
 		entry v1alpha1.ProvenDatabase
 		lot   string
 	}
+
 	entries := byName(known)
 	candidates := make([]candidate, len(found))
 	for i, d := range found {
 		lot := sha256.Sum256([]byte(l.seed + d.Name))
 		candidates[i] = candidate{Testable: d, entry: entries[d.Name], lot: string(lot[:])}
+
 		e := &candidates[i].entry
 		e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.omits(d)
 		if e.ProvenAt == nil {
 			e.FoundAt = cmp.Or(e.FoundAt, &l.now)
 		}
 	}
+
 	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(
 			setFirst(a.entry.Failure, b.entry.Failure),
@@ -56,6 +59,7 @@ func choose(
 		)
 	})
 	var chosen []v1alpha1.TestedDatabase
+
 	var next []v1alpha1.ProvenDatabase
 	room := l.maxBytes
 	for _, c := range candidates {
@@ -65,7 +69,9 @@ func choose(
 			room = room - c.Bytes
 		}
 	}
+
 	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })
+
 	return chosen, bounded(next)
 }
 
@@ -77,6 +83,7 @@ func (l limits) omits(d backup.Testable) string {
 	case d.Encrypted && !l.hasKey:
 		return "its backups need a certificate, and the private recovery key is not in the cluster"
 	}
+
 	return ""
 }
 
@@ -90,6 +97,7 @@ func bounded(entries []v1alpha1.ProvenDatabase) []v1alpha1.ProvenDatabase {
 			strings.Compare(a.Name, b.Name),
 		)
 	})
+
 	return entries[:min(len(entries), v1alpha1.MostProvenDatabases)]
 }
 
@@ -98,6 +106,7 @@ func byName(entries []v1alpha1.ProvenDatabase) map[string]v1alpha1.ProvenDatabas
 	for _, e := range entries {
 		m[e.Name] = e
 	}
+
 	return m
 }
 
@@ -108,5 +117,6 @@ func provenAt(d v1alpha1.ProvenDatabase) time.Time {
 	if d.ProvenAt == nil {
 		return time.Time{}
 	}
+
 	return d.ProvenAt.Time
 }

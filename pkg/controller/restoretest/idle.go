@@ -19,20 +19,25 @@ func (r *Reconciler) idle(ctx context.Context, name client.ObjectKey, empty clie
 	if r.Get(ctx, name, o) != nil || o.GetDeletionTimestamp() != nil {
 		return 0
 	}
+
 	p, was := r.newPass(sourceOf(o))
 	if was.Current != nil || !p.source.managed() {
 		return 0
 	}
+
 	temporary := client.ObjectKey{Namespace: name.Namespace, Name: p.source.instanceName()}
 	if !apierrors.IsNotFound(r.Get(ctx, temporary, &v1alpha1.SQLServerInstance{})) {
 		return 0
 	}
+
 	again := p.untilDue()
 	period := p.judge()
 	if again == 0 || !equality.Semantic.DeepEqual(was, p.RestoreTestStatus) {
 		return 0
 	}
+
 	r.release(sourceKey{kind: p.source.Kind, name: name})
 	r.Metrics.ObserveRestoreTests(p.source.Kind, name, was, period)
+
 	return again
 }

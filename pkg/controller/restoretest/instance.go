@@ -23,6 +23,7 @@ const labelAzureIdentity = "azure.workload.identity/use"
 func (s source) instanceName() string {
 	const mostOfName = 36 // an instance's name has at most 50 characters
 	sum := sha256.Sum256([]byte(s.UID))
+
 	return fmt.Sprintf("%s-test-%x", strings.TrimRight(s.Name[:min(len(s.Name), mostOfName)], "-"), sum[:4])
 }
 
@@ -44,6 +45,7 @@ func (s source) instance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1
 		OwnerReferences: []metav1.OwnerReference{s.Owner()},
 		Annotations:     map[string]string{v1alpha1.AnnotationRestoreTestRun: run.ID},
 	}}
+
 	i.Spec.ServerSpec = v1alpha1.ServerSpec{
 		Image:             s.AcceptedImage(),
 		ImagePullPolicy:   from.ImagePullPolicy,
@@ -79,26 +81,33 @@ func (s source) instance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1
 			Value: "false",
 		})
 	}
+
 	if use, has := from.PodLabels[labelAzureIdentity]; has {
 		i.Spec.PodLabels[labelAzureIdentity] = use
 	}
+
 	i.Spec.PodAnnotations = from.PodAnnotations
 	maps.DeleteFunc(i.Spec.PodAnnotations, func(key, _ string) bool {
 		return key != desired.SafeToEvict && key != desired.DoNotDisrupt
 	})
+
 	if name := s.policy.ServiceAccountName; name != "" {
 		i.Annotations[desired.AnnotationTestAccount] = name
 	}
+
 	if class := s.policy.StorageClassName; class != "" {
 		i.Spec.Storage.StorageClassName = &class
 	}
+
 	if from.Affinity != nil && from.Affinity.NodeAffinity != nil {
 		i.Spec.Affinity = &corev1.Affinity{NodeAffinity: from.Affinity.NodeAffinity}
 	}
+
 	// The key also brings back the passwords of logins, so only a test that needs certificates gets it.
 	if slices.ContainsFunc(run.Databases, func(d v1alpha1.TestedDatabase) bool { return d.Encrypted }) {
 		i.Spec.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: v1alpha1.RecoverySecretName(s.Name)}
 	}
+
 	return i
 }
 
@@ -124,6 +133,7 @@ func podSettings(p v1alpha1.PodSettings, ad *v1alpha1.ActiveDirectorySpec) v1alp
 			return v.Name == m.Name
 		})
 	})
+
 	return p
 }
 
@@ -142,8 +152,10 @@ func volumeSize(databases []v1alpha1.TestedDatabase) resource.Quantity {
 		total += d.Bytes
 		largest, second = max(largest, d.Bytes), max(second, min(largest, d.Bytes))
 	}
+
 	const gib = 1 << 30
 	need := (total + largest + second) * 5 / 4
+
 	return *resource.NewQuantity(((need+gib-1)/gib+2)*gib, resource.BinarySI)
 }
 
@@ -152,6 +164,7 @@ func names(databases []v1alpha1.TestedDatabase) []string {
 	for i, d := range databases {
 		out[i] = d.Name
 	}
+
 	return out
 }
 

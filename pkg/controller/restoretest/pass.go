@@ -35,6 +35,7 @@ type pass struct {
 // newPass begins a pass. was is the stored status, or an empty one.
 func (r *Reconciler) newPass(s source) (p *pass, was *v1alpha1.RestoreTestStatus) {
 	was = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
+
 	return &pass{
 		Reconciler: r,
 		source:     s,
@@ -48,10 +49,12 @@ func (p *pass) judge() (period time.Duration) {
 	if !p.schedule.slots.Never() {
 		period = p.period(p.source.policy.Schedule)
 	}
+
 	p.Unproven = ""
 	if p.LastFailure != nil || p.source.backups.LastFullTime != nil {
 		p.Unproven = unproven(p.RestoreTestStatus, period, p.now.Time)
 	}
+
 	return period
 }
 
@@ -65,10 +68,12 @@ func (p *pass) sweep(ctx context.Context) error {
 	}, i); err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	p.instance = i
 	if !p.source.owns(i) || i.DeletionTimestamp != nil || p.inUse() {
 		return nil
 	}
+
 	// In the foreground, the instance remains until its pod, its PVC and its Secrets are gone.
 	err := p.Delete(
 		ctx, i, client.Preconditions{UID: &i.UID}, client.PropagationPolicy(metav1.DeletePropagationForeground),
@@ -76,12 +81,14 @@ func (p *pass) sweep(ctx context.Context) error {
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete instance %s of a restore test: %w", i.Name, err)
 	}
+
 	return nil
 }
 
 // inUse reports whether the instance is that of the test in progress.
 func (p *pass) inUse() bool {
 	i := p.instance
+
 	return i != nil &&
 		p.Current != nil &&
 		p.source.owns(i) &&
@@ -94,19 +101,23 @@ func (p *pass) run(ctx context.Context) (time.Duration, error) {
 	if p.Current != nil {
 		return whileTesting, p.advance(ctx)
 	}
+
 	if !p.source.managed() {
 		*p.RestoreTestStatus = v1alpha1.RestoreTestStatus{}
 		return 0, nil
 	}
+
 	if again := p.untilDue(); again > 0 {
 		return again, nil
 	}
+
 	return p.begin(ctx)
 }
 
 // untilDue follows the policy while no test runs. It returns the delay until the next pass, or 0 if a test is due.
 func (p *pass) untilDue() time.Duration {
 	p.followPolicy()
+
 	p.Waiting = ""
 	next := p.schedule.next(p.RestoreTestStatus)
 	switch {
@@ -117,6 +128,7 @@ func (p *pass) untilDue() time.Duration {
 	case !p.schedule.slots.Never():
 		return whileWaiting // for the first full backups
 	}
+
 	return atRest
 }
 
@@ -125,6 +137,7 @@ func (p *pass) followPolicy() {
 	if p.archiveChanged() {
 		*p.RestoreTestStatus = v1alpha1.RestoreTestStatus{Request: p.Request}
 	}
+
 	switch {
 	case p.schedule.slots.Never():
 		p.ScheduledSince = nil
@@ -144,6 +157,7 @@ func (p *pass) begin(ctx context.Context) (time.Duration, error) {
 	if p.Waiting != "" {
 		return whileWaiting, nil
 	}
+
 	switch free, err := p.reserve(ctx, p.source); {
 	case err != nil:
 		return 0, err
@@ -151,11 +165,14 @@ func (p *pass) begin(ctx context.Context) (time.Duration, error) {
 		p.Waiting = fmt.Sprintf("waiting for other restore tests: the operator runs %d at a time", atOnce)
 		return whileWaiting, nil
 	}
+
 	if asked := p.source.request(p.RestoreTestStatus); asked != "" {
 		p.Request = asked
 	}
+
 	p.Archive, p.Current = p.source.backups.Archive, &v1alpha1.RestoreTestRun{ID: rand.Text(), StartedAt: p.now}
 	p.enter(v1alpha1.RestoreTestPreparing, "choosing the databases")
+
 	return whileTesting, nil
 }
 
@@ -176,6 +193,7 @@ func (p *pass) advance(ctx context.Context) error {
 	default:
 		return p.watch(ctx)
 	}
+
 	return nil
 }
 
@@ -189,6 +207,7 @@ func (p *pass) wait(why string) {
 		p.skip(fmt.Sprintf("no temporary server after %s: %s", humanize.Duration(limit), why))
 		return
 	}
+
 	p.say("%s", why)
 }
 
@@ -196,6 +215,7 @@ func (p *pass) wait(why string) {
 // without progress counts.
 func (p *pass) timedOut() bool {
 	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
+
 	format := "no progress for %s; last step: %s"
 	limit := p.timeout() + p.fillTime()
 	if t := p.source.Spec.Backup.RestoreTest; t != nil && t.TimeoutSeconds > 0 {
@@ -203,10 +223,13 @@ func (p *pass) timedOut() bool {
 		since = &p.Current.StartedAt
 		format = "no result within restoreTest.timeoutSeconds (%s); last step: %s"
 	}
+
 	if p.now.Sub(since.Time) < limit {
 		return false
 	}
+
 	p.fail(fmt.Sprintf(format, humanize.Duration(limit), p.Current.Message))
+
 	return true
 }
 

@@ -39,6 +39,7 @@ func group(name string) *sqlGroup {
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.PrimaryReplica = name + "-0"
 	g.Status.Backup = &v1alpha1.BackupStatus{Archive: "archive-1", LastFullTime: daysAgo(1)}
+
 	return g
 }
 
@@ -87,11 +88,13 @@ func newWorld(t *testing.T) *world {
 	var err error
 	w.metrics, err = metrics.New(w.registry)
 	w.must(err)
+
 	return w
 }
 
 func (w *world) must(err error) {
 	w.t.Helper()
+
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -101,10 +104,12 @@ func (w *world) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag
 	if (replica == "demo-0") == (t.Proof.Step == ag.ProofCheck) {
 		return ag.TaskAnswer{}, errors.New("the wrong server")
 	}
+
 	w.rechecked = w.rechecked || t.Proof.Step == ag.ProofRecheck
 	if a, ok := w.answers[t.Proof.Step]; ok {
 		return a, nil
 	}
+
 	return ag.TaskAnswer{
 		State:    ag.TaskDone,
 		Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "orders", Bytes: 2 * gib}},
@@ -115,12 +120,14 @@ func (w *world) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag
 func (w *world) group(name string) *sqlGroup {
 	g := &sqlGroup{}
 	w.must(w.Get(w.t.Context(), client.ObjectKey{Namespace: "data", Name: name}, g))
+
 	return g
 }
 
 // passes runs each pass in a new process, and returns the status of a group.
 func (w *world) passes(name string, n int) *v1alpha1.RestoreTestStatus {
 	w.t.Helper()
+
 	for range n {
 		_, err := (&Reconciler{Client: w.Client, Tasks: w, Metrics: w.metrics}).Pass(w.t.Context(), client.ObjectKey{
 			Namespace: "data",
@@ -128,12 +135,14 @@ func (w *world) passes(name string, n int) *v1alpha1.RestoreTestStatus {
 		}, &sqlGroup{})
 		w.must(err)
 	}
+
 	return w.group(name).Status.RestoreTest
 }
 
 func (w *world) after(d time.Duration) *v1alpha1.RestoreTestStatus {
 	w.t.Helper()
 	w.clock.SetTime(w.clock.Now().Add(d))
+
 	return w.passes("demo", 5)
 }
 
@@ -157,11 +166,14 @@ func instanceName() string { return sourceOf(group("demo")).instanceName() }
 // instance returns the temporary instance, or nil.
 func (w *world) instance() *v1alpha1.SQLServerInstance {
 	i := &v1alpha1.SQLServerInstance{}
+
 	err := w.Get(w.t.Context(), client.ObjectKey{Namespace: "data", Name: instanceName()}, i)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
+
 	w.must(err)
+
 	return i
 }
 
@@ -178,9 +190,11 @@ func (w *world) restoredAll() {
 
 func (w *world) wantEnd(s *v1alpha1.RestoreTestStatus, result v1alpha1.RestoreTestOutcome, says string) {
 	w.t.Helper()
+
 	if s.Current != nil || s.Last == nil || s.Last.Result != result || !strings.Contains(s.Last.Message, says) {
 		w.t.Fatalf("want %s with %q; current %+v, last %+v", result, says, s.Current, s.Last)
 	}
+
 	if i := w.instance(); i.IsRestoreTest() || (result == v1alpha1.RestoreTestFailed) != (s.Unproven != "") {
 		w.t.Errorf("instance %v, unproven %q", i, s.Unproven)
 	}
@@ -189,6 +203,7 @@ func (w *world) wantEnd(s *v1alpha1.RestoreTestStatus, result v1alpha1.RestoreTe
 func (w *world) gauge(name string) (values []float64) {
 	families, err := w.registry.Gather()
 	w.must(err)
+
 	for _, f := range families {
 		if f.GetName() == name {
 			for _, m := range f.GetMetric() {
@@ -196,6 +211,7 @@ func (w *world) gauge(name string) (values []float64) {
 			}
 		}
 	}
+
 	return values
 }
 
@@ -203,18 +219,22 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.after(0)
+
 	version := w.group("demo").ResourceVersion
 	if s := w.after(day - time.Second); s.Current != nil || w.group("demo").ResourceVersion != version {
 		t.Fatalf("before the slot: %+v", s)
 	}
+
 	if s := w.after(time.Second); s.Current.Phase != v1alpha1.RestoreTestRestoring ||
 		s.Current.Databases[0].Marked ||
 		!s.Current.Databases[1].Marked {
 		t.Fatalf("at the slot: %+v", s.Current)
 	}
+
 	w.restoredAll()
 	s := w.after(4 * time.Minute)
 	w.wantEnd(s, v1alpha1.RestoreTestSucceeded, "2 databases (3.0GB); without a marker: hr")
+
 	at := w.gauge("mssql_restore_test_timestamp_seconds")
 	period := w.gauge("mssql_restore_test_period_seconds")
 	if s.Databases[0].ProvenAt == nil ||
@@ -224,16 +244,21 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 		period[0] != week.Seconds() {
 		t.Errorf("%+v, %d events, metrics %v %v", s.Databases, len(w.events.Events), at, period)
 	}
+
 	version = w.group("demo").ResourceVersion
 	if w.after(6 * day); w.group("demo").ResourceVersion != version {
 		t.Error("the status was written at rest")
 	}
+
 	w.edit(func(g *sqlGroup) { g.Status.Backup.Archive = "archive-2" })
+
 	if s := w.after(0); s.LastSuccess != nil || len(s.Databases) > 0 {
 		t.Errorf("a new archive is proven: %+v", s)
 	}
+
 	w.after(week)
 	w.edit(func(g *sqlGroup) { g.Spec.Backup = nil })
+
 	if w.instance() == nil ||
 		w.after(0) != nil ||
 		w.instance() != nil ||
@@ -244,6 +269,7 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 
 func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 	t.Parallel()
+
 	checked := func(proofs ...backup.Proof) func(*world) {
 		return func(w *world) {
 			w.answers[ag.ProofCheck] = ag.TaskAnswer{State: ag.TaskDone, Proofs: proofs}
@@ -299,6 +325,7 @@ func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 		w.after(0)
 		s := w.after(patience)
 		w.wantEnd(s, v1alpha1.RestoreTestFailed, says)
+
 		if entries := byName(s.Databases); (entries["hr"].ProvenAt != nil) != c.proven ||
 			entries["orders"].ProvenAt != nil {
 			t.Errorf("%s: %+v", says, s.Databases)
@@ -311,9 +338,11 @@ func TestPass_AFailedLogBackupIsTriedAgainAndASuccessClearsIt(t *testing.T) {
 	w := newWorld(t)
 	w.answers[ag.ProofMark] = ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "orders: log backup: 403"}}
 	w.request()
+
 	if s := w.after(0); s.Current == nil {
 		t.Fatalf("failed at once: %+v", s.Last)
 	}
+
 	w.wantEnd(w.after(patience), v1alpha1.RestoreTestFailed, "orders: log backup: 403")
 	clear(w.answers)
 	w.after(day)
@@ -323,6 +352,7 @@ func TestPass_AFailedLogBackupIsTriedAgainAndASuccessClearsIt(t *testing.T) {
 
 func TestPass_SkipsWhatCannotRun(t *testing.T) {
 	t.Parallel()
+
 	nothing := func(*world) {}
 	for says, c := range map[string]struct {
 		before, during func(*world)
@@ -391,10 +421,13 @@ func TestPass_SkipsWhatCannotRun(t *testing.T) {
 		w.request()
 		w.after(0)
 		c.during(w)
+
 		if c.takes > 0 && w.after(c.takes-time.Second).Current == nil {
 			t.Errorf("%s: skipped too early", says)
 		}
+
 		w.wantEnd(w.after(time.Second), v1alpha1.RestoreTestSkipped, says)
+
 		if foreign && w.instance() == nil {
 			t.Error("another's instance was deleted")
 		}
@@ -403,6 +436,7 @@ func TestPass_SkipsWhatCannotRun(t *testing.T) {
 
 func TestPass_WaitsForTheSource(t *testing.T) {
 	t.Parallel()
+
 	for says, change := range map[string]func(*sqlGroup){
 		"resumed":     func(g *sqlGroup) { g.Annotations[v1alpha1.AnnotationPaused] = "true" },
 		"writes":      func(g *sqlGroup) { g.Status.Phase = v1alpha1.PhaseFailingOver },
@@ -411,6 +445,7 @@ func TestPass_WaitsForTheSource(t *testing.T) {
 		w := newWorld(t)
 		w.request()
 		w.edit(change)
+
 		if s := w.after(0); s.Current != nil || !strings.Contains(s.Waiting, says) {
 			t.Errorf("%s: %+v", says, s)
 		}
@@ -424,13 +459,17 @@ func TestPass_RunsTwoTestsAtATime(t *testing.T) {
 	w.passes("three", 1)
 	w.after(0)
 	w.after(day)
+
 	if w.passes("two", 1).Current == nil || w.passes("three", 1).Waiting == "" {
 		t.Fatal("expected the second test to run, and the third to wait")
 	}
+
 	w.restoredAll()
+
 	if w.after(0); w.passes("three", 1).Current == nil {
 		t.Error("the third test does not follow the first")
 	}
+
 	// The cache does not show these yet.
 	r := &Reconciler{Client: newWorld(t).Client}
 	for i, name := range []string{"demo", "two", "three"} {
@@ -442,6 +481,7 @@ func TestPass_RunsTwoTestsAtATime(t *testing.T) {
 
 func TestPass_FailsAtOnceUnlessWaitingCanHelp(t *testing.T) {
 	t.Parallel()
+
 	for _, r := range []v1alpha1.ServerRestoreStatus{
 		{
 			Reason:    v1alpha1.ReasonRestoreIncomplete,
@@ -460,10 +500,13 @@ func TestPass_FailsAtOnceUnlessWaitingCanHelp(t *testing.T) {
 			Reason:   v1alpha1.ReasonServerRestoreBlocked,
 			Obstacle: string(backup.ObstacleStore),
 		})
+
 		if s := w.after(0); s.Current == nil {
 			t.Fatalf("does not wait for the store: %+v", s.Last)
 		}
+
 		w.restored(r)
+
 		if w.wantEnd(w.after(0), v1alpha1.RestoreTestFailed, "no usable full backup"); !w.rechecked {
 			t.Error("the source was not told")
 		}
@@ -492,14 +535,17 @@ func TestPass_ASmallDatabaseDoesNotProveALargeOne(t *testing.T) {
 		Testable: []backup.Testable{{Name: "hr", Bytes: gib}, {Name: "ledger", Bytes: 2048 * gib}},
 	}
 	w.after(0)
+
 	for n := range 3 {
 		w.after(week)
 		w.restoredAll()
+
 		if s := w.after(time.Minute); s.Last.Result != v1alpha1.RestoreTestSucceeded ||
 			strings.Contains(s.Unproven, "proven ledger: 2.0TB is above") != (n == 2) {
 			t.Errorf("after test %d: %+v, unproven %q", n, s.Last, s.Unproven)
 		}
 	}
+
 	released.Check(t, "restore tests", func(_ *testing.T, r *released.Release) {
 		if why := w.after(0).Unproven; why != "" {
 			r.Broken("a database that no test takes", why)
@@ -512,6 +558,7 @@ func TestPass_TimesOutOnlyWithoutProgress(t *testing.T) {
 	w := newWorld(t)
 	w.request()
 	w.after(0)
+
 	for n := range int64(6) {
 		w.answers[ag.ProofCheck] = (ag.TaskAnswer{State: ag.TaskRunning, Step: "checking hr", Advances: n})
 		if n < 3 {
@@ -524,9 +571,11 @@ func TestPass_TimesOutOnlyWithoutProgress(t *testing.T) {
 		} else {
 			w.restoredAll()
 		}
+
 		if s := w.after(3 * time.Hour); s.Current == nil {
 			t.Fatalf("ended in round %d: %+v", n, s.Last)
 		}
 	}
+
 	w.wantEnd(w.after(4*time.Hour), v1alpha1.RestoreTestFailed, "no progress for 4h")
 }

@@ -12,6 +12,7 @@ import (
 
 func TestInstance_InheritsPodOptionsButNoSharedStorage(t *testing.T) {
 	t.Parallel()
+
 	g := group("shop")
 	if err := yaml.UnmarshalStrict([]byte(`
 podSecurityContext: {runAsUser: 2000}
@@ -22,6 +23,7 @@ additionalVolumeMounts: [{name: share, mountPath: /a}, {name: keytab, mountPath:
 `), &g.Spec.PodSettings); err != nil {
 		t.Fatal(err)
 	}
+
 	g.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "a", Key: "b"}
 	spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec
 	for what, holds := range map[string]bool{
@@ -41,6 +43,7 @@ additionalVolumeMounts: [{name: share, mountPath: /a}, {name: keytab, mountPath:
 
 func TestInstance_GetsNoKeytab(t *testing.T) {
 	t.Parallel()
+
 	g := group("shop")
 	if err := yaml.UnmarshalStrict([]byte(`
 activeDirectory: {realm: CORP.TEST, account: sqluser, keytabSecretRef: {name: keytab, key: file}}
@@ -49,6 +52,7 @@ additionalVolumes: [{name: a, secret: {secretName: keytab}}, {name: b, projected
 `), &g.Spec.ServerSpec); err != nil {
 		t.Fatal(err)
 	}
+
 	if spec := sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low").Spec; spec.ActiveDirectory != nil ||
 		len(spec.EnvFrom) > 0 ||
 		len(spec.AdditionalVolumes) != 1 {
@@ -58,12 +62,14 @@ additionalVolumes: [{name: a, secret: {secretName: keytab}}, {name: b, projected
 
 func TestInstance_HasTheChosenServiceAccount(t *testing.T) {
 	t.Parallel()
+
 	for field, want := range map[string]string{
 		"":                  instanceName() + "-mssql",
 		"demo-restore-test": "demo-restore-test",
 		"admin":             instanceName() + "-mssql",
 	} {
 		g := group("demo")
+
 		g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{ServiceAccountName: field}
 		s := desired.For(sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low"))
 		for what, got := range map[string]string{
@@ -83,6 +89,7 @@ func TestInstance_IsProtectedFromAutoscalersUnlessItsSourceSaysOtherwise(t *test
 	t.Parallel()
 	g := group("demo")
 	g.Spec.PodAnnotations = map[string]string{"karpenter.sh/do-not-disrupt": "false", "other": "x"}
+
 	got := desired.For(sourceOf(g).instance(
 		&v1alpha1.RestoreTestRun{}, "low",
 	)).Pod("x", desired.PodOptions{}).Annotations

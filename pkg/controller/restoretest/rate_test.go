@@ -13,14 +13,17 @@ func TestPass_MeasuresTheRestore_AndPassesPhysicalOnlyOn(t *testing.T) {
 	w.edit(func(g *sqlGroup) { g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{PhysicalOnly: true} })
 	w.request()
 	w.after(0)
+
 	if p, _ := (&Reconciler{Client: w.Client}).newPass(sourceOf(w.group("demo"))); !p.task(ag.ProofCheck).PhysicalOnly {
 		t.Error("the task lacks physicalOnly")
 	}
+
 	w.restored(v1alpha1.ServerRestoreStatus{
 		Phase:       v1alpha1.ServerRestoreDone,
 		StartedAt:   daysAgo(1),
 		CompletedAt: daysAgo(0),
 	})
+
 	if s := w.after(0); s.Rate == nil ||
 		*s.Rate != (v1alpha1.RestoreRate{Bytes: 3 * gib, Seconds: 86400}) ||
 		s.Databases[0].Bytes != gib {

@@ -77,12 +77,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
 				again, err := r.Pass(ctx, req.NamespacedName, empty)
+
 				return ctrl.Result{RequeueAfter: again}, kube.IgnoreCanceled(ctx, err)
 			})))
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -93,26 +95,32 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	if again := r.idle(ctx, name, o); again > 0 {
 		return again, nil
 	}
+
 	err := r.Live.Get(ctx, name, o)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, err
 	}
+
 	s := sourceOf(o)
 	p, was := r.newPass(s)
 	if was.Current == nil || o.GetDeletionTimestamp() != nil {
 		r.release(sourceKey{kind: s.Kind, name: name})
 	}
+
 	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.managed() && *s.status == nil) {
 		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
 		return 0, nil
 	}
+
 	if err := p.sweep(ctx); err != nil {
 		return 0, err
 	}
+
 	again, err := p.run(ctx)
 	if err != nil {
 		return 0, err
 	}
+
 	period := p.judge()
 	switch err := r.write(ctx, o, was, p.RestoreTestStatus); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
@@ -120,7 +128,9 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	case err != nil:
 		return 0, fmt.Errorf("write status.restoreTest: %w", err)
 	}
+
 	r.Metrics.ObserveRestoreTests(s.Kind, name, p.RestoreTestStatus, period)
+
 	return again, nil
 }
 
@@ -129,12 +139,15 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 	if equality.Semantic.DeepEqual(was, next) {
 		return nil
 	}
+
 	before, _ := o.DeepCopyObject().(client.Object)
+
 	status := sourceOf(o).status
 	*status = next.DeepCopy()
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
 	}
+
 	if err := r.Status().Patch(
 		ctx,
 		o,
@@ -143,6 +156,7 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 	); err != nil {
 		return err
 	}
+
 	const action = "RestoreTest"
 	switch {
 	case (was.Current == nil) == (next.Current == nil):
@@ -159,6 +173,7 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 		r.Event(o, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
 			next.Last.Message)
 	}
+
 	return nil
 }
 
@@ -171,19 +186,25 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 			return false, fmt.Errorf("count the restore tests in progress: %w", err)
 		}
 	}
+
 	busy := busySources(groups.Items, instances.Items, r.Clock.Now())
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for _, uid := range r.begun {
 		busy[uid] = true
 	}
+
 	if delete(busy, s.UID); len(busy) >= atOnce {
 		return false, nil
 	}
+
 	if r.begun == nil {
 		r.begun = map[sourceKey]types.UID{}
 	}
+
 	r.begun[sourceKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}] = s.UID
+
 	return true, nil
 }
 
@@ -197,14 +218,17 @@ func (r *Reconciler) release(key sourceKey) {
 func (r *Reconciler) period(text string) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.periods == nil {
 		r.periods = map[string]time.Duration{}
 	}
+
 	period, known := r.periods[text]
 	if !known {
 		period = newSchedule(text, "").period()
 		r.periods[text] = period
 	}
+
 	return period
 }
 
@@ -215,6 +239,7 @@ func busySources(
 	now time.Time,
 ) map[types.UID]bool {
 	busy := map[types.UID]bool{}
+
 	note := func(o metav1.Object, s *v1alpha1.RestoreTestStatus) {
 		if s != nil && s.Current != nil && o.GetDeletionTimestamp() == nil {
 			busy[o.GetUID()] = true
@@ -223,12 +248,15 @@ func busySources(
 	for n := range groups {
 		note(&groups[n], groups[n].Status.RestoreTest)
 	}
+
 	for n := range instances {
 		i := &instances[n]
 		note(i, i.Status.RestoreTest)
+
 		if i.IsRestoreTest() && (i.DeletionTimestamp == nil || now.Sub(i.DeletionTimestamp.Time) < deletedWithin) {
 			busy[metav1.GetControllerOfNoCopy(i).UID] = true
 		}
 	}
+
 	return busy
 }

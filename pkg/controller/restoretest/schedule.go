@@ -23,6 +23,7 @@ func newSchedule(text, zoneName string) schedule {
 	if err != nil || zoneErr != nil {
 		return schedule{zone: time.UTC}
 	}
+
 	return schedule{slots: slots, zone: zone}
 }
 
@@ -31,10 +32,12 @@ func (c schedule) next(s *v1alpha1.RestoreTestStatus) time.Time {
 	if s.ScheduledSince == nil {
 		return time.Time{}
 	}
+
 	after := s.ScheduledSince.Time
 	if s.Last != nil && s.Last.CompletedAt.After(after) {
 		after = s.Last.CompletedAt.Time // slots during a test are not made up for
 	}
+
 	return cron.Next(c.slots, c.zone, after)
 }
 
@@ -42,12 +45,14 @@ func (c schedule) next(s *v1alpha1.RestoreTestStatus) time.Time {
 // slots. It does not depend on the date or on the zone, so that the alert's limit stays the same.
 func (c schedule) period() time.Duration {
 	const samples = 200 // more than a week of hours
+
 	var longest time.Duration
 	at := cron.Next(c.slots, time.UTC, time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC))
 	for i := 0; i < samples && !at.IsZero(); i++ {
 		next := cron.Next(c.slots, time.UTC, at.Add(time.Hour-time.Second))
 		at, longest = next, max(longest, next.Sub(at))
 	}
+
 	return longest
 }
 
@@ -56,23 +61,29 @@ func unproven(s *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time
 	if f := s.LastFailure; f != nil {
 		return "the restore test of " + humanize.RFC3339(f.StartedAt.Time) + " failed: " + f.Message
 	}
+
 	if s.ScheduledSince == nil || period == 0 {
 		return ""
 	}
+
 	since := s.ScheduledSince.Time
 	if s.LastSuccess != nil && s.LastSuccess.CompletedAt.After(since) {
 		since = s.LastSuccess.CompletedAt.Time
 	}
+
 	if now.Sub(since) <= 2*period {
 		return overdue(s, max(2*period, v1alpha1.CheckedWithin), now)
 	}
+
 	why := s.Waiting
 	if s.Last != nil && s.Last.Result == v1alpha1.RestoreTestSkipped {
 		why = cmp.Or(why, "the last one was skipped: "+s.Last.Message)
 	}
+
 	if why != "" {
 		why = "; " + why
 	}
+
 	return "no restore test has succeeded since " + humanize.RFC3339(since) + why
 }
 
@@ -87,9 +98,11 @@ func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) 
 			why = cmp.Or(why, d.Omitted, d.Failure)
 		}
 	}
+
 	if len(late) == 0 {
 		return ""
 	}
+
 	return shorten(list("no recent restore test has proven ", late) + ": " +
 		cmp.Or(why, "one test cannot take all databases; raise restoreTest.maxSize, or schedule more tests"))
 }

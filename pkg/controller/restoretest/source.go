@@ -34,6 +34,7 @@ func sourceOf(o client.Object) source {
 	shown := s.Status()
 	s.status, s.conditions, s.backups = s.StatusFields().RestoreTest, shown.Conditions,
 		*cmp.Or(shown.Backup, &v1alpha1.BackupStatus{})
+
 	s.primary, s.epoch = s.Grant()
 	s.serving, s.observed = shown.Phase == v1alpha1.PhaseRunning, shown.ObservedGeneration == o.GetGeneration()
 	if s.Group != nil {
@@ -41,9 +42,11 @@ func sourceOf(o client.Object) source {
 		s.serving = (shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded) &&
 			(a == nil || a.Operation == nil)
 	}
+
 	if s.managed() {
 		s.policy = *s.Spec.Backup.Effective().RestoreTest
 	}
+
 	return s
 }
 
@@ -69,6 +72,7 @@ func (s source) hindrance() string {
 	case s.backups.LastFullTime == nil:
 		return "waiting for a full backup of every database"
 	}
+
 	return ""
 }
 
@@ -78,6 +82,7 @@ func rejection(conditions []metav1.Condition) string {
 		c.Reason == v1alpha1.ReasonInvalidSpec {
 		return c.Message
 	}
+
 	return ""
 }
 
@@ -86,5 +91,6 @@ func (s source) request(status *v1alpha1.RestoreTestStatus) string {
 	if asked := shorten(s.annotations[v1alpha1.AnnotationRestoreTest]); asked != status.Request {
 		return asked
 	}
+
 	return ""
 }

@@ -40,6 +40,7 @@ func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
 	s.Current.Phase = phase
 	s.Current.Message = message
 	s.Current.TroubleSince = nil
+
 	s.Current.Progress = 0
 	s.Current.ProgressAt = nil
 	if phase != v1alpha1.RestoreTestPreparing {
@@ -59,6 +60,7 @@ func (s state) reach(progress int64) {
 func (s state) lasts(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
 	s.say("trying again: %s", why)
+
 	return s.now.Sub(s.Current.TroubleSince.Time) >= patience
 }
 
@@ -90,20 +92,25 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 	for _, p := range proofs {
 		failures[p.Name] = p.Failure
 	}
+
 	for _, d := range restore.Databases {
 		if d.State == string(backup.DatabaseFailed) {
 			failures[d.Name] = "restore: " + d.Message
 		}
 	}
+
 	entries := byName(s.Proofs())
+
 	var failed, unmarked []string
 	var bytes int64
 	for _, d := range s.Current.Databases {
 		e := entries[d.Name]
+
 		failure, checked := failures[d.Name]
 		if !checked {
 			failure = "check: the temporary instance has not reported on it"
 		}
+
 		e.Name, e.Failure = d.Name, humanize.Shorten(failure, mostFailure)
 		if failure != "" {
 			failed = append(failed, d.Name)
@@ -111,26 +118,33 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 			e.ProvenAt = &s.now
 			e.FoundAt = nil
 		}
+
 		if !d.Marked {
 			unmarked = append(unmarked, d.Name)
 		}
+
 		entries[d.Name], bytes = e, bytes+d.Bytes
 	}
+
 	s.SetProofs(bounded(slices.Collect(maps.Values(entries))))
+
 	if len(failed) > 0 {
 		s.fail(failed[0] + ": " + entries[failed[0]].Failure + list("; also failed: ", failed[1:]))
 		return
 	}
+
 	if restore.StartedAt != nil && restore.CompletedAt != nil {
 		s.Rate = &v1alpha1.RestoreRate{
 			Bytes:   bytes,
 			Seconds: max(int64(restore.CompletedAt.Sub(restore.StartedAt.Time).Seconds()), 1),
 		}
 	}
+
 	tested := humanize.Count(len(s.Current.Databases), "database")
 	if n, all := len(s.Current.Databases), int(s.Current.TotalDatabases); n < all {
 		tested = fmt.Sprintf("%d of %s", n, humanize.Count(all, "database"))
 	}
+
 	s.end(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
 		tested, humanize.Size(bytes), list("; without a marker: ", unmarked)))
 }
@@ -140,6 +154,7 @@ func list(label string, names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
+
 	return label + humanize.Some(names, mostNames)
 }
 

@@ -28,13 +28,16 @@ func (p *pass) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	why = cmp.Or(p.source.hindrance(), why)
 	if why != "" {
 		p.Current.Databases = nil // a failover can lose their markers
 		p.enter(v1alpha1.RestoreTestPreparing, why)
 		p.wait(why)
+
 		return nil
 	}
+
 	switch {
 	case p.timedOut():
 		return nil
@@ -43,7 +46,9 @@ func (p *pass) prepare(ctx context.Context) error {
 	case p.Current.Phase == v1alpha1.RestoreTestStarting:
 		return p.create(ctx)
 	}
+
 	p.mark(ctx)
+
 	return nil
 }
 
@@ -53,6 +58,7 @@ func (p *pass) inTheWay(ctx context.Context) (string, error) {
 	if p.instance != nil {
 		return "waiting for instance " + p.instance.Name + " to be deleted", nil
 	}
+
 	claim, secret, account := leftovers(p.source.instance(p.Current, p.PriorityClass))
 	for _, x := range []struct {
 		kind   string
@@ -65,6 +71,7 @@ func (p *pass) inTheWay(ctx context.Context) (string, error) {
 			return "", fmt.Errorf("read %s %s: %w", x.kind, x.object.GetName(), err)
 		}
 	}
+
 	return "", nil
 }
 
@@ -74,10 +81,12 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 		p.wait(err.Error())
 		return nil
 	}
+
 	if a.State != ag.TaskDone {
 		p.wait("cannot list the databases: " + a.Error.Error())
 		return nil
 	}
+
 	l := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
 	if p.source.Spec.Backup.RecoveryPublicKey == "" {
 		var key corev1.Secret
@@ -88,11 +97,14 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 		); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read the Secret of the recovery key: %w", err)
 		}
+
 		l.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
 	}
+
 	p.Current.TotalDatabases = int32(max(a.TotalDatabases, len(a.Testable)))
 	chosen, proofs := choose(a.Testable, p.Proofs(), l)
 	p.SetProofs(proofs)
+
 	switch p.Current.Databases = chosen; {
 	case len(p.Databases) == 0:
 		p.skip("there is no database with a full backup")
@@ -101,6 +113,7 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	default:
 		p.say("marking %s", humanize.Count(len(p.Current.Databases), "database"))
 	}
+
 	return nil
 }
 
@@ -114,6 +127,7 @@ func (p *pass) mark(ctx context.Context) {
 		for i, d := range p.Current.Databases {
 			p.Current.Databases[i].Marked = slices.Contains(a.Proofs, backup.Proof{Name: d.Name, Marked: true})
 		}
+
 		p.enter(v1alpha1.RestoreTestStarting, "creating the temporary instance")
 	case p.lasts(a.Error.Error()):
 		p.fail(a.Error.Error())
@@ -132,6 +146,7 @@ func (p *pass) create(ctx context.Context) error {
 	default:
 		p.enter(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
 	}
+
 	return nil
 }
 
@@ -141,12 +156,14 @@ func (p *pass) watch(ctx context.Context) error {
 	if p.Current.Phase == v1alpha1.RestoreTestStarting { // the status was not written after the instance was created
 		p.enter(v1alpha1.RestoreTestRestoring, "starting instance "+i.Name)
 	}
+
 	var pod corev1.Pod
 	if err := p.Get(
 		ctx, client.ObjectKey{Namespace: i.Namespace, Name: i.ReplicaName()}, &pod,
 	); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read pod %s: %w", i.ReplicaName(), err)
 	}
+
 	switch rejected := rejection(i.Status.Conditions); {
 	case pod.Spec.NodeName == "" && rejected != "": // by a quota, for example
 		p.skip(rejected)
@@ -158,6 +175,7 @@ func (p *pass) watch(ctx context.Context) error {
 	default:
 		p.followRestore(ctx, i)
 	}
+
 	return nil
 }
 
@@ -207,7 +225,9 @@ func obstacle(r *v1alpha1.ServerRestoreStatus) string {
 			return d.Name + ": " + d.Message
 		}
 	}
+
 	message, _, _ := strings.Cut(r.Message, ". "+advice.NothingRestored)
+
 	return message
 }
 
@@ -231,6 +251,7 @@ func (p *pass) task(step ag.ProofStep) ag.ProofTask {
 	for _, d := range p.Current.Databases {
 		t.Databases = append(t.Databases, backup.Proof{Name: d.Name, Marked: d.Marked})
 	}
+
 	return t
 }
 
@@ -251,6 +272,7 @@ func (p *pass) ask(
 	if err != nil || to.Pod.IP == "" {
 		return ag.TaskAnswer{}, fmt.Errorf("waiting for pod %s to run", replica)
 	}
+
 	a, err := tasks.Ask(ctx, p.Tasks, to,
 		ag.Task{
 			ID:    fmt.Sprintf("proof/%s/%d/%s", t.Step, epoch, desired.DigestOf(t)),
@@ -262,6 +284,8 @@ func (p *pass) ask(
 	if err != nil {
 		return a, fmt.Errorf("waiting for the instance manager of %s to respond: %w", replica, err)
 	}
+
 	a.Error = cmp.Or(a.Error, &ag.Error{Message: "the cause is unknown"})
+
 	return a, nil
 }

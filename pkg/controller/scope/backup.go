@@ -46,6 +46,7 @@ func (s *Scope) UseBackup(b Backup) (err error) {
 		s.settings.Backup = b.Policy
 		s.Config, err = s.settings.Encode()
 	}
+
 	return err
 }
 

@@ -31,11 +31,14 @@ func PodDigest(
 	default:
 		return "", fmt.Errorf("a %T has no pods", resource)
 	}
+
 	if err != nil {
 		return "", err
 	}
+
 	sc.Server.Directory = domain
 	sc.NoteCertificate(replica, certificate.Data[desired.KeyTLSCert], certificate.Data[desired.KeyCA])
+
 	return sc.PodDigest(replica), nil
 }
 
@@ -66,24 +69,30 @@ func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string 
 	if err != nil {
 		return ""
 	}
+
 	ca, err := certs.ParseCertificate(authority)
 	if err != nil {
 		return ""
 	}
+
 	if !certs.SignedBy(cert, ca) && !certs.OfUsersAuthority(cert) {
 		return desired.DigestOf(server)
 	}
+
 	var names []string
 	if spec != nil {
 		names = slices.DeleteFunc(slices.Sorted(slices.Values(spec.DNSNames)), func(n string) bool {
 			return !slices.Contains(cert.DNSNames, n)
 		})
 	}
+
 	if certs.OfUsersAuthority(cert) {
 		return desired.DigestOf([]any{cert.RawIssuer, cert.AuthorityKeyId, names})
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	return desired.DigestOf(names)
 }

@@ -27,11 +27,14 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 	if v.ServerSpec().ActiveDirectory == nil {
 		*s.ActiveDirectory = nil
 		meta.RemoveStatusCondition(s.Conditions, v1alpha1.ConditionDirectoryConfigured)
+
 		return
 	}
+
 	if r == nil {
 		return
 	}
+
 	c := metav1.Condition{
 		Type:               v1alpha1.ConditionDirectoryConfigured,
 		ObservedGeneration: v.Meta().Generation,
@@ -45,6 +48,7 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 		c.Reason = v1alpha1.ReasonKeytabUnusable
 		c.Message = "the servers stay as they are, because " + r.Fault
 	}
+
 	*s.ActiveDirectory = r.Status.DeepCopy()
 	meta.SetStatusCondition(s.Conditions, c)
 }
@@ -55,6 +59,7 @@ func (s *Scope) withoutLastKeytabs(names []string) []string {
 	if s.Server.Spec.ActiveDirectory == nil || s.Server.Directory != nil {
 		return names
 	}
+
 	left := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return workload.Ready(s.Pods[name]) &&
 			desired.MountsDirectory(s.Pods[name]) &&
@@ -63,5 +68,6 @@ func (s *Scope) withoutLastKeytabs(names []string) []string {
 	if len(left) == 0 && len(names) > 0 {
 		s.Waits = "a new pod would have no keytab"
 	}
+
 	return left
 }

@@ -17,10 +17,12 @@ func (s *Scope) Disks(measured ag.Snapshot) []disks.Volume {
 					v.Needed = a.NeededSizes[string(spec.Kind)]
 				}
 			}
+
 			if v.Claim != nil {
 				all = append(all, v)
 			}
 		}
 	}
+
 	return all
 }

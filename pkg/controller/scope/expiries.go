@@ -33,22 +33,27 @@ type SecretDates struct {
 // NoteSecret records the certificates of a replica: their dates, and what the digest of its pod depends on.
 func (s *Scope) NoteSecret(replica string, t desired.ReplicaTLS) {
 	s.NoteCertificate(replica, t.ServerCert, t.CA)
+
 	var d SecretDates
 	if c, err := certs.ParseCertificate(t.CA); err == nil {
 		d.Authority = c.NotAfter
 	}
+
 	if c, err := certs.ParseCertificate(t.ManagerCert); err == nil {
 		d.Manager, d.Issued = c.NotAfter, certs.Issued(c)
 	}
+
 	if c, err := certs.ParseCertificate(t.ServerCert); err == nil {
 		d.TDS = c.NotAfter
 		if !s.Server.HasOwnCertificate() && certs.Issued(c).Before(d.Issued) {
 			d.Issued = certs.Issued(c)
 		}
 	}
+
 	if s.Expiries.Secrets == nil {
 		s.Expiries.Secrets = map[string]SecretDates{}
 	}
+
 	s.Expiries.Secrets[replica] = d
 }
 

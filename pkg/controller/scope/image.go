@@ -24,6 +24,7 @@ type Recorded struct {
 // Recorded returns the part of the stored status that concerns the image.
 func (s *Scope) Recorded() Recorded {
 	shown := s.Server.Status()
+
 	r := Recorded{
 		Image:      *cmp.Or(shown.Image, &v1alpha1.ImageStatus{}),
 		Version:    shown.Version,
@@ -33,6 +34,7 @@ func (s *Scope) Recorded() Recorded {
 	if g := s.Server.Group; g != nil {
 		r.Primary = images.LastPrimary(&g.Status)
 	}
+
 	return r
 }
 
@@ -55,7 +57,9 @@ func (s *Scope) ServerFor(replica string) desired.Server {
 	case replica != r.Primary:
 		return s.Server
 	}
+
 	restart := server.Unanswered(s.Restart, s.Server.Status().LastRequest)
+
 	return withImage(s.Server, images.ForPrimary(s.Image.Image, s.ManualMajorVersion(), restart))
 }
 
@@ -74,6 +78,7 @@ func withImage(server desired.Server, image string) desired.Server {
 	spec := *server.Spec
 	spec.Image = image
 	server.Spec = &spec
+
 	return server
 }
 
@@ -83,12 +88,14 @@ func (s *Scope) despiteImage(outdated []string) []string {
 	if !s.Image.Holds() {
 		return outdated
 	}
+
 	names := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		return workload.Ready(s.Pods[name]) && !slices.Contains(s.Restarts, name) && !slices.Contains(s.Remount, name)
 	})
 	if len(names) == 0 && len(outdated) > 0 {
 		s.Waits = "spec.image is not accepted"
 	}
+
 	return names
 }
 

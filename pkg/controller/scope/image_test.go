@@ -17,6 +17,7 @@ func TestServerFor_AnEmptyVolumeGetsThePrimarysVersion(t *testing.T) {
 	g.Status.PrimaryReplica = "db-0"
 	sc := New(desired.For(g), g)
 	sc.NoteImage(images.Verdict{Image: v1alpha1.ImageStatus{Accepted: "new", Version: "17", Previous: "old"}})
+
 	sc.Claims["db-1"] = &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.AnnotationLastPod: "{}"}},
 	}

@@ -38,9 +38,11 @@ func (l *LostVolume) Message() string {
 		what = fmt.Sprintf("the volume of PVC %s was on node %s, which is gone", l.Claim, l.Node)
 	case ag.VolumePresent, ag.VolumeDeleted:
 	}
+
 	if l.Next == "" {
 		return what
 	}
+
 	return what + ". " + l.Next
 }
 
@@ -59,6 +61,7 @@ func (s *Scope) withoutLost(replicas []string) []string {
 	if len(rest) == 0 && len(replicas) > 0 {
 		s.Waits = "the volume of " + replicas[0] + " is lost or being deleted"
 	}
+
 	return rest
 }
 

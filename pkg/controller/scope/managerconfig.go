@@ -37,6 +37,7 @@ func useConfig(c config.Config, sc *Scope) error {
 			Message: "settings that have no effect: " + strings.Join(leftOut, "; "),
 		})
 	}
+
 	if own := variables(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -44,6 +45,7 @@ func useConfig(c config.Config, sc *Scope) error {
 				": the operator sets the variables that identify a pod. Remove them, or choose other names",
 		})
 	}
+
 	if unread := variables(sc.Server.Spec.AdditionalEnvVars, ofEntryPoint); len(unread) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -52,18 +54,22 @@ func useConfig(c config.Config, sc *Scope) error {
 				"List databases in spec.databases, and create logins with T-SQL",
 		})
 	}
+
 	text, err := c.Encode()
 	if err != nil {
 		sc.Fatal = true
 		return err
 	}
+
 	if err := c.Validate(); err != nil {
 		// Report it in the resource's status instead of letting the container crash repeatedly.
 		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
 	}
+
 	sc.Config = text
 	sc.settings = c
 	sc.ConfigDigest = desired.DigestOf(restartSettings{Health: c.Health, PreStop: c.PreStop, Commit: c.Commit})
+
 	return nil
 }
 
@@ -87,6 +93,7 @@ func variables(env []corev1.EnvVar, match func(string) bool) []string {
 			names = append(names, e.Name)
 		}
 	}
+
 	return names
 }
 

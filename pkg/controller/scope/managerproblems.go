@@ -15,6 +15,7 @@ func (s *Scope) NoteManager(replica string, m ag.Manager) {
 		s.editions = map[string]string{}
 		s.managers = map[string]ag.Manager{}
 	}
+
 	s.collations[replica], s.managers[replica] = m.Collation, m
 	if text := s.strayFiles(replica, m); text != "" {
 		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
@@ -24,9 +25,11 @@ func (s *Scope) NoteManager(replica string, m ag.Manager) {
 			Message: text,
 		})
 	}
+
 	if m.Product != nil {
 		s.editions[replica] = m.Product.Edition
 	}
+
 	for _, text := range m.Problems {
 		s.AddProblem(Problem{Reason: v1alpha1.ReasonServerHindered, Replica: replica, Message: text})
 	}

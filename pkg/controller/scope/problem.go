@@ -20,22 +20,27 @@ type Problem struct {
 // affected replicas. The text is truncated after 1024 bytes.
 func ProblemText(problems []Problem) string {
 	const most = 1024
+
 	var messages []string
 	about := map[string][]string{}
 	for _, p := range problems {
 		if !slices.Contains(messages, p.Message) {
 			messages = append(messages, p.Message)
 		}
+
 		if p.Replica != "" && !slices.Contains(about[p.Message], p.Replica) {
 			about[p.Message] = append(about[p.Message], p.Replica)
 		}
 	}
+
 	var parts []string
 	for _, m := range messages {
 		if names := humanize.Names(about[m]); names != "" {
 			m = names + ": " + m
 		}
+
 		parts = append(parts, m)
 	}
+
 	return humanize.Shorten(strings.Join(parts, "\n"), most)
 }

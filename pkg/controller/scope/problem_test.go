@@ -4,6 +4,7 @@ import "testing"
 
 func TestProblemText_TellsACauseOnceForAllWhoHaveIt(t *testing.T) {
 	t.Parallel()
+
 	got := ProblemText([]Problem{
 		{Replica: "demo-0", Message: "no node fits"},
 		{Message: "Secret x is not there"},

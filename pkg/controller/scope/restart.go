@@ -18,6 +18,7 @@ func GroupRestart(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
 	if r == nil || r.Kind != v1alpha1.RequestRestart {
 		return nil
 	}
+
 	return r
 }
 
@@ -27,13 +28,16 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 	if order == nil {
 		return nil
 	}
+
 	if order.Target != "" && !slices.Contains(g.ReplicaNames(), order.Target) {
 		return &Problem{Reason: ag.ReasonUnknownReplica, Message: fmt.Sprintf("there is no replica %s", order.Target)}
 	}
+
 	fenced, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return &Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error()}
 	}
+
 	for _, f := range fenced {
 		if order.Target == f.Replica {
 			return &Problem{
@@ -41,6 +45,7 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 				Message: f.Replica + " is fenced, so its server stays stopped",
 			}
 		}
+
 		if order.Target == "" && slices.Contains(g.ReplicaNames(), f.Replica) {
 			return &Problem{
 				Reason:  v1alpha1.ReasonReplicaFenced,
@@ -48,15 +53,18 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 			}
 		}
 	}
+
 	if last := g.Status.LastRequest; last != nil && last.ID == order.ID {
 		return nil
 	}
+
 	if p := g.Status.PrimaryReplica; order.ExpectedPrimary != "" && p != "" && p != order.ExpectedPrimary {
 		return &Problem{
 			Reason:  ag.ReasonStaleView,
 			Message: fmt.Sprintf("the primary is %s, not %s", p, order.ExpectedPrimary),
 		}
 	}
+
 	return nil
 }
 
@@ -65,6 +73,7 @@ func RestartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
 	if order == nil || (order.Target != "" && order.Target != pod.Name) {
 		return false
 	}
+
 	return pod.Annotations[v1alpha1.AnnotationRestart] != order.ID
 }
 
@@ -73,6 +82,7 @@ func RestartID(order *v1alpha1.Request) string {
 	if order == nil {
 		return ""
 	}
+
 	return order.ID
 }
 

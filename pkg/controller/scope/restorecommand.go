@@ -17,6 +17,7 @@ func RestoreAdvice(s desired.Server) string {
 	if !s.Spec.Backup.Managed() || s.Spec.Backup.Store == nil {
 		return "The operator has taken no backups of it; restore your own into a new server. " + more
 	}
+
 	// The flag is not part of the command, because the plugin of 0.3.0 does not know it.
 	return "Restore a backup: " + restoreCommand(s) + "\nTo back it up to the same store, add --backup-same-store. " +
 		more
@@ -25,17 +26,20 @@ func RestoreAdvice(s desired.Server) string {
 func restoreCommand(s desired.Server) string {
 	// A group's name has at most 13 characters, and an instance's 50.
 	kind := "instance"
+
 	longest := 50
 	shown := s.Status().Backup
 	if s.Group != nil {
 		kind = "ag"
 		longest = 13
 	}
+
 	const suffix = "-new"
 	name := strings.TrimRight(s.Name[:min(len(s.Name), longest-len(suffix))], "-") + suffix
 	if name == s.Name {
 		name = strings.TrimSuffix(name, suffix) + "-two"
 	}
+
 	var b strings.Builder
 	b.WriteString(advice.For(s.Namespace, name).Create(kind))
 	flag := func(name, value string) {
@@ -43,14 +47,18 @@ func restoreCommand(s desired.Server) string {
 			fmt.Fprintf(&b, " --%s %s", name, value)
 		}
 	}
+
 	if s.Group.Contained() != "" {
 		b.WriteString(" --contained")
 	}
+
 	flag("edition", string(s.Spec.Edition))
 	flag("image", s.Spec.Image)
+
 	for _, v := range s.Spec.Storage.AllVolumes() {
 		flag(v.Kind.SizeFlag(), v.Size.String())
 	}
+
 	store := s.Spec.Backup.Store
 	switch {
 	case store.S3 != nil:
@@ -63,20 +71,25 @@ func restoreCommand(s desired.Server) string {
 			strings.TrimRight(store.Azure.ContainerURL, "/")+"/"+strings.Trim(store.Azure.Prefix, "/"), "/",
 		))
 	}
+
 	secret, ca := store.References()
 	if secret != nil {
 		flag("restore-secret", secret.Name)
 	}
+
 	if ca != nil {
 		flag("restore-ca-configmap", ca.Name+"/"+ca.Key)
 	}
+
 	if shown != nil && shown.Archive != "" && shown.LastFullTime != nil {
 		flag("restore-archive", shown.Archive)
 	} else {
 		flag("restore-server", s.Name)
 	}
+
 	if s.Spec.Backup.RecoveryPublicKey == "" {
 		flag("recovery-key-secret", v1alpha1.RecoverySecretName(s.Name))
 	}
+
 	return b.String()
 }

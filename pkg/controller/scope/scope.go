@@ -138,6 +138,7 @@ func New(s desired.Server, obj server.Object) *Scope {
 // Requeue asks for another pass after d at the latest.
 func (s *Scope) Requeue(d time.Duration) {
 	s.Poll(d)
+
 	if d > 0 && (s.Due == 0 || d < s.Due) {
 		s.Due = d
 	}
@@ -180,12 +181,14 @@ func (s *Scope) Replaceable() []string {
 	if s.LostSecret == "" {
 		return s.withoutLost(outdated)
 	}
+
 	names := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		return workload.Ready(s.Pods[name]) && !slices.Contains(s.Restarts, name)
 	})
 	if len(names) == 0 && len(s.Outdated) > 0 {
 		s.Waits = "Secret " + s.LostSecret + " does not have the password of sa"
 	}
+
 	return s.withoutLost(names)
 }
 
@@ -218,6 +221,7 @@ func (s *Scope) ReadyPods() int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -236,15 +240,19 @@ func (s *Scope) ReplaceReason(replica string) string {
 	if slices.Contains(s.Releasing, replica) {
 		return "one of its PVCs is being deleted"
 	}
+
 	if slices.Contains(s.Remount, replica) {
 		return "its volume grows only when it is mounted again"
 	}
+
 	if slices.Contains(s.Restarts, replica) {
 		return "a restart was requested by " + cmp.Or(s.Restart.By, "unknown")
 	}
+
 	if slices.Contains(s.Expiries.Restarts, replica) {
 		return "its TDS certificate expires soon, and SQL Server reads the renewed one only when it starts"
 	}
+
 	return "its settings changed"
 }
 

@@ -22,13 +22,16 @@ func (s *Scope) strayFiles(replica string, m ag.Manager) string {
 		if len(files) > shown {
 			text += " and others"
 		}
+
 		return fmt.Sprintf("these files of databases are on no persistent volume, and are lost with the pod: %s. "+
 			"Back the databases up, and move the files to /var/opt/mssql/data", text)
 	}
+
 	pod := s.Pods[replica]
 	if pod == nil || m.Reach != ag.ReachOK || m.Level >= ag.LevelDayTwo {
 		return ""
 	}
+
 	settings, _ := config.UsableSettings(s.Server.Spec.MSSQLConf)
 	for _, l := range config.Locations() {
 		if path := settings[l.Setting]; mountsOf(pod).Loses(path) {
@@ -38,6 +41,7 @@ func (s *Scope) strayFiles(replica string, m ag.Manager) string {
 				l.Setting, path)
 		}
 	}
+
 	return ""
 }
 
@@ -48,12 +52,14 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 		if c.Name != v1alpha1.ContainerName {
 			continue
 		}
+
 		for _, m := range c.VolumeMounts {
 			mounts[m.MountPath] = !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 				return v.Name == m.Name && v.EmptyDir != nil
 			})
 		}
 	}
+
 	return mounts
 }
 
@@ -69,5 +75,6 @@ func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.
 			strings.Join(replicas, ", "),
 			advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replicas[len(replicas)-1]))
 	}
+
 	return left
 }

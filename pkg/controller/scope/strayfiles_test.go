@@ -27,10 +27,12 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 	}
 	sc := New(desired.For(g), g)
 	sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec})
+
 	for _, name := range sc.Server.Replicas {
 		sc.Pods[name] = sc.Server.Pod(name, desired.PodOptions{})
 		sc.NoteManager(name, managers[name])
 	}
+
 	if p := sc.Problems; len(p) != 3 ||
 		p[0].Reason != v1alpha1.ReasonFilesOutsideVolumes ||
 		!strings.Contains(p[1].Message, "/tmp/a.mdf") ||
@@ -38,19 +40,23 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		!strings.Contains(p[0].Message, "/tmp/logs") {
 		t.Errorf("%+v", p)
 	}
+
 	of := func(name string) ag.Manager { return managers[name] }
 	if got := sc.SparingFiles(sc.Server.Replicas, of); !slices.Equal(got, []string{"demo-2"}) || sc.Waits != "" {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}
+
 	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 ||
 		!strings.Contains(sc.Waits, "kubectl mssql restart demo demo-0 -n prod") {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}
+
 	sc.Restarts = []string{"demo-0"}
 	sc.Restart = &v1alpha1.Request{}
 	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 {
 		t.Error("a request without a consent gives up the files")
 	}
+
 	sc.Restart.AllowDataLoss = true
 	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) != 1 {
 		t.Error("a requested restart waits")

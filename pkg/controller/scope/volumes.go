@@ -11,6 +11,7 @@ func (s *Scope) Claim(replica string, kind v1alpha1.VolumeKind) *corev1.Persiste
 	if kind == v1alpha1.VolumeData {
 		return s.Claims[replica]
 	}
+
 	return s.otherClaims[kind.ClaimName(replica)]
 }
 
@@ -20,9 +21,11 @@ func (s *Scope) SetClaim(replica string, kind v1alpha1.VolumeKind, claim *corev1
 		s.Claims[replica] = claim
 		return
 	}
+
 	if s.otherClaims == nil {
 		s.otherClaims = map[string]*corev1.PersistentVolumeClaim{}
 	}
+
 	s.otherClaims[kind.ClaimName(replica)] = claim
 }
 
@@ -31,5 +34,6 @@ func VolumeName(replica string, kind v1alpha1.VolumeKind) string {
 	if kind == v1alpha1.VolumeData {
 		return replica
 	}
+
 	return kind.ClaimName(replica)
 }

@@ -30,6 +30,7 @@ func (s *Scope) NoteWindow(now time.Time) {
 	if spec == nil {
 		return
 	}
+
 	all, err := cron.ParseWindows(spec.Schedule, s.Server.Spec.Timezone, spec.Duration())
 	s.Window.Invalid = err != nil
 	if s.Window.Invalid {
@@ -38,8 +39,10 @@ func (s *Scope) NoteWindow(now time.Time) {
 			Message: "spec.restartWindow never opens, so changes that need a restart wait until you correct it: " +
 				err.Error(),
 		})
+
 		return
 	}
+
 	s.Window.This = all.At(now)
 	s.Window.Following = all.At(s.Window.This.End)
 }
@@ -48,6 +51,7 @@ func (s *Scope) NoteWindow(now time.Time) {
 // when the certificate that its server presents expires, or zero if a restart would not bring a later one.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 	w := &s.Window
+
 	needsSpace := slices.Contains(s.Remount, replica) &&
 		meta.IsStatusConditionTrue(s.Server.Status().Conditions, v1alpha1.ConditionStoragePressure)
 	restart := advice.For(s.Server.Namespace, s.Server.Name).Restart()
@@ -65,11 +69,13 @@ func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 		s.Waits = "spec.restartWindow is invalid. To restart now: " + restart
 		return true
 	}
+
 	w.Scheduled = fmt.Sprintf(
 		"a change is not applied yet: %s restarts in the window that opens at %s, because %s. To restart now: %s",
 		replica, humanize.RFC3339(w.This.Start), s.ReplaceReason(replica), restart,
 	)
 	s.Requeue(w.This.Start.Sub(now))
+
 	return true
 }
 
@@ -83,5 +89,6 @@ func (w RestartWindow) WorkDeadline(since, now time.Time, limit time.Duration) t
 	if w.This.Open(now) && since.Before(w.This.Start) {
 		return w.This.Start.Add(min(limit, w.This.End.Sub(w.This.Start)/2))
 	}
+
 	return since.Add(limit)
 }

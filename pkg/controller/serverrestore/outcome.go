@@ -25,6 +25,7 @@ const (
 func working(s *v1alpha1.ServerRestoreStatus, message string) *v1alpha1.ServerRestoreStatus {
 	s.Reason = v1alpha1.ReasonRestoringServer
 	s.Message = message
+
 	return s
 }
 
@@ -33,12 +34,14 @@ func (p pass) waiting(why error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestoreJoining {
 		return p.status
 	}
+
 	return working(p.status, why.Error())
 }
 
 func (p pass) blocked(reason, message string) *v1alpha1.ServerRestoreStatus {
 	p.status.Reason = reason
 	p.status.Message = message
+
 	return p.status
 }
 
@@ -64,14 +67,17 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		!slices.ContainsFunc(r.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }) {
 		p.record(r)
 	}
+
 	if len(r.Obstacles) > 0 {
 		return p.obstructed(r.Obstacles[0], r.Archive)
 	}
+
 	switch r.Stage {
 	case backup.RecoveryHasData:
 		if s.Phase == v1alpha1.ServerRestorePending {
 			return p.hasData(p.first())
 		}
+
 		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fmt.Sprintf(
 			"the volume of %s has data, but no record of this restore. To use that data as it is: %s",
 			p.first(), p.removal(),
@@ -82,8 +88,10 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 				[]string{"the volume of " + p.first() + " was replaced before all databases had joined the group"},
 				s.Notes[:min(len(s.Notes), mostNotes-1)]...,
 			)
+
 			return p.restored(v1alpha1.ServerRestoreDone)
 		}
+
 		return p.skipped("spec.restoreFrom was removed before anything was restored")
 	case backup.RecoveryIncomplete:
 		return p.blocked(v1alpha1.ReasonRestoreIncomplete, fmt.Sprintf(
@@ -98,10 +106,12 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		if r.Standby != nil {
 			return p.standing(r)
 		}
+
 		return working(s, cmp.Or(r.Step, fmt.Sprintf("restoring %s from archive %s to %s",
 			humanize.Count(s.TotalDatabases, "database"), s.Archive, s.RestoredTo)))
 	case backup.RecoveryPlanning:
 	}
+
 	return p.waiting(errors.New(r.Step))
 }
 
@@ -111,8 +121,10 @@ func (p pass) record(r backup.RecoveryReport) {
 	if s.Phase == v1alpha1.ServerRestorePending {
 		s.Phase = v1alpha1.ServerRestoreRunning
 	}
+
 	s.Archive, s.RestoredTo, s.StartedAt = r.Archive, moment(r.Until),
 		new(metav1.NewTime(r.Started.Truncate(time.Second)))
+
 	s.Bytes, s.TotalBytes, s.RestoredDatabases, s.TotalDatabases = r.Bytes, r.TotalBytes, int32(
 		r.Restored,
 	), int32(
@@ -128,6 +140,7 @@ func (p pass) record(r backup.RecoveryReport) {
 			Message:    humanize.Shorten(d.Message, mostText), //nolint:gosec // at most 100
 		})
 	}
+
 	for _, note := range r.Notes[:min(len(r.Notes), mostNotes)] {
 		s.Notes = append(s.Notes, humanize.Shorten(note, mostText))
 	}
@@ -136,15 +149,18 @@ func (p pass) record(r backup.RecoveryReport) {
 func (p pass) restored(phase v1alpha1.ServerRestorePhase) *v1alpha1.ServerRestoreStatus {
 	s := p.status
 	s.Phase = phase
+
 	s.Reason = v1alpha1.ReasonServerRestored
 	s.Message = fmt.Sprintf("restored %s from archive %s to %s",
 		humanize.Count(s.RestoredDatabases, "database"), s.Archive, s.RestoredTo)
 	if s.RestoredDatabases < s.TotalDatabases {
 		s.Message += ", but not " + serverplan.Some(failed(s))
 	}
+
 	if phase == v1alpha1.ServerRestoreDone {
 		s.CompletedAt = p.now()
 	}
+
 	return s
 }
 
@@ -171,6 +187,7 @@ func (p pass) obstructed(o backup.Obstacle, archive string) *v1alpha1.ServerRest
 	case backup.ObstacleFile, backup.ObstacleVersion, backup.ObstacleCertificate, backup.ObstacleSpace,
 		backup.ObstacleName, backup.ObstacleFeature:
 	}
+
 	return p.blocked(v1alpha1.ReasonServerRestoreBlocked, message)
 }
 
@@ -185,6 +202,7 @@ func (p pass) resource() advice.Object {
 	if p.server.Group != nil {
 		kind = "sqlag"
 	}
+
 	return advice.On(p.server.Namespace, kind, p.server.Name)
 }
 
@@ -199,6 +217,7 @@ func failed(s *v1alpha1.ServerRestoreStatus) (names []string) {
 			names = append(names, d.Name)
 		}
 	}
+
 	return names
 }
 
@@ -207,6 +226,7 @@ func failures(s *v1alpha1.ServerRestoreStatus) string {
 	if len(s.Databases) == 0 {
 		return "the others"
 	}
+
 	return fmt.Sprintf("%s (%s: %s)", serverplan.Some(failed(s)), s.Databases[0].Name, s.Databases[0].Message)
 }
 
@@ -214,5 +234,6 @@ func moment(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
+
 	return t.UTC().Format(time.RFC3339Nano)
 }

@@ -39,16 +39,20 @@ func (p pass) run(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	if _, paused := v1alpha1.Paused(p.annotations); paused {
 		return p.status
 	}
+
 	if g := p.server.Group; pending && g != nil && g.Status.InitializationComplete {
 		return p.skipped("the group exists already, so spec.restoreFrom does nothing")
 	}
+
 	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
 		report, err := p.ask(ctx, p.first(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
 			return p.waiting(err)
 		}
+
 		return p.told(report)
 	}
+
 	if pending {
 		switch replica, err := p.replicaWithData(ctx); {
 		case replica != "":
@@ -57,6 +61,7 @@ func (p pass) run(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 			return p.waiting(err)
 		}
 	}
+
 	return p.restore(ctx)
 }
 
@@ -76,6 +81,7 @@ func (p pass) replicaWithData(ctx context.Context) (string, error) {
 			silent = errors.New("waiting for " + replica + " to say whether it has data")
 		}
 	}
+
 	return "", silent
 }
 
@@ -84,28 +90,35 @@ func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	if err != nil {
 		return p.withoutInputs(ctx, err)
 	}
+
 	report, err := p.ask(ctx, p.first(), t)
 	if err != nil {
 		return p.waiting(err)
 	}
+
 	if report.Certificates == 0 {
 		return p.told(report)
 	}
+
 	if t.From.Backup != "" {
 		t.From.At = report.Until
 	}
+
 	t.Step = ag.RecoverCertificates
 	t.From = backup.Recovery{Archive: report.Archive, At: t.From.At}
+
 	t.Own = nil
 	t.Cutover = nil
 	if report.Standby != nil {
 		t.Set = report.Standby.Set
 	}
+
 	notes, err := p.spread(ctx, t)
 	report.Notes = append(notes, report.Notes...)
 	if err != nil && (report.Stage == backup.RecoveryJoining || report.Stage == backup.RecoveryDone) {
 		report.Stage, report.Step = backup.RecoveryRestoring, err.Error()
 	}
+
 	return p.told(report)
 }
 
@@ -118,9 +131,11 @@ func (p pass) withoutInputs(ctx context.Context, fault error) *v1alpha1.ServerRe
 			return p.hasData(p.first())
 		}
 	}
+
 	if !errors.As(fault, new(backups.SpecError)) {
 		return p.waiting(fault)
 	}
+
 	return p.blocked(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
 }
 
@@ -130,6 +145,7 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
+
 		report, err := p.ask(ctx, replica, t)
 		switch {
 		case err != nil:
@@ -144,10 +160,12 @@ func (p pass) spread(ctx context.Context, t ag.RecoverTask) (notes []string, unf
 		case report.Stage != backup.RecoveryDone:
 			unfinished = errors.New("restoring the certificates on " + replica)
 		}
+
 		for _, note := range report.Notes {
 			notes = append(notes, replica+": "+note)
 		}
 	}
+
 	return notes, unfinished
 }
 
@@ -168,6 +186,7 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 	if from.Follow {
 		t.Cutover = p.cutover()
 	}
+
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		t.From.Backup, t.From.At = name, backup.NoMoment()
 	} else if from.PointInTime != "" {
@@ -179,11 +198,13 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 			))
 		}
 	}
+
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
 	t.Store = &source
 	if err != nil {
 		return t, err
 	}
+
 	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending &&
 		b.Managed() &&
 		!reflect.DeepEqual(b.Store.Location(), source.For) {
@@ -193,9 +214,11 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 			return t, err
 		}
 	}
+
 	if from.RecoveryKeySecretRef != nil {
 		t.Key, err = p.key(ctx, from.RecoveryKeySecretRef.Name)
 	}
+
 	return t, err
 }
 
@@ -210,6 +233,7 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 	case err != nil:
 		return "", fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
+
 	key, err := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
 	if err != nil {
 		return "", backups.SpecError(fmt.Sprintf(
@@ -217,6 +241,7 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 			v1alpha1.RecoveryKeyPrivate, name, err, create,
 		))
 	}
+
 	return ag.Password(key.Text()), nil
 }
 
@@ -229,9 +254,11 @@ func (p pass) ask(ctx context.Context, replica string, t ag.RecoverTask) (backup
 	if err != nil {
 		return backup.RecoveryReport{}, fmt.Errorf("cannot read pod %s: %w", replica, err)
 	}
+
 	if to.Owner != p.server.UID || to.Pod.IP == "" {
 		return backup.RecoveryReport{}, errors.New("waiting for " + replica + " to start")
 	}
+
 	a, err := tasks.Ask(ctx, p.Tasks, to, ag.Task{
 		ID:      "recover " + string(p.server.UID),
 		Kind:    ag.TaskRecover,
@@ -244,5 +271,6 @@ func (p pass) ask(ctx context.Context, replica string, t ag.RecoverTask) (backup
 	case a.Recovery == nil:
 		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, a.Error.Error())
 	}
+
 	return *a.Recovery, nil
 }

@@ -53,12 +53,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
 				again, err := r.Pass(ctx, req.NamespacedName, empty)
+
 				return ctrl.Result{RequeueAfter: again}, err
 			})))
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -72,8 +74,10 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 	if err := r.Live.Get(ctx, key, o); err != nil || !unfinished(o) {
 		return 0, client.IgnoreNotFound(err)
 	}
+
 	before, _ := o.DeepCopyObject().(client.Object)
 	s := desired.For(o)
+
 	status := s.StatusFields().Restore
 	was := *status
 	if was == nil {
@@ -86,6 +90,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 		p.status.Obstacle = ""
 		*status = p.run(ctx)
 	}
+
 	next := *status
 	again := forPerson
 	if next.Reason == v1alpha1.ReasonRestoringServer ||
@@ -93,9 +98,11 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 		hurried(o, next, r.Clock.Now()) {
 		again = whileWorking
 	}
+
 	if equality.Semantic.DeepEqual(was, next) {
 		return again, nil
 	}
+
 	err := r.Status().Patch(
 		ctx,
 		o,
@@ -112,5 +119,6 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 			"restoring %s from archive %s to %s",
 			humanize.Count(next.TotalDatabases, "database"), next.Archive, next.RestoredTo)
 	}
+
 	return again, nil
 }

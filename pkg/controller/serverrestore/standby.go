@@ -21,6 +21,7 @@ func (p pass) cutover() *backup.Cutover {
 		(q.Cutover.Closure == "" && !q.AllowDataLoss) {
 		return nil
 	}
+
 	return &backup.Cutover{
 		ID:              q.ID,
 		Closure:         q.Cutover.Closure,
@@ -35,6 +36,7 @@ func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
 	if r == nil {
 		return nil
 	}
+
 	return &v1alpha1.StandbyStatus{
 		Source:             r.Source,
 		LogIntervalSeconds: r.LogIntervalSeconds,
@@ -70,12 +72,14 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 			of+": it lacks "+humanize.Count(p.status.Lacking(), "database")+
 				" that the archive cannot restore yet, and is closed to clients until a cutover")
 	}
+
 	return p.blocked(v1alpha1.ReasonStandby, of+": it has all backups, and is closed to clients until a cutover")
 }
 
 // hurried reports whether a person is likely to be waiting for a standby's cutover.
 func hurried(o metav1.Object, s *v1alpha1.ServerRestoreStatus, now time.Time) bool {
 	q := server.Request(o)
+
 	return s.Standby != nil &&
 		q != nil &&
 		q.Kind == v1alpha1.RequestCutover &&

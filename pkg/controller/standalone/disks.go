@@ -26,9 +26,11 @@ func (r *Reconciler) measure(ctx context.Context, sc *scope.Scope, i *v1alpha1.S
 		!metav1.IsControlledBy(pod, i) {
 		return ag.Snapshot{}
 	}
+
 	m, responds := r.managerStatus(ctx, sc, i, pod)
 	if !responds {
 		sc.Requeue(scope.InputRecheck) // a container on a full volume may run for moments only
 	}
+
 	return ag.Snapshot{Replicas: []ag.Replica{{Name: pod.Name, Manager: m}}}
 }

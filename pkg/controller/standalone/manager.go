@@ -35,25 +35,31 @@ const firstReadingsWithin = 3 * time.Minute
 // manager that does not respond adds no problems.
 func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
 	pod := sc.Pods[i.ReplicaName()]
+
 	m, responds := r.managerStatus(ctx, sc, i, pod)
 	if !responds {
 		return m
 	}
+
 	sc.Requeue(disks.Recheck(m, grows(i)))
 	sc.NoteManager(pod.Name, m)
+
 	switch digest := config.OptionsDigest(i.Spec.ServerSettings); { // no event announces what happens to the settings
 	case m.Settings != nil && m.Settings.Digest != digest:
 		sc.Requeue(scope.InputRecheck)
 	case digest != "":
 		sc.Requeue(settingsRecheck)
 	}
+
 	if len(m.NotOnline) > 0 {
 		sc.Requeue(statesRecheck)
 	}
+
 	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) &&
 		m.StartedAgo < firstReadingsWithin {
 		sc.Requeue(scope.InputRecheck)
 	}
+
 	return m
 }
 
@@ -67,13 +73,16 @@ func (r *Reconciler) managerStatus(
 	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {
 		return ag.Manager{}, false
 	}
+
 	limit := managerLimit
 	if len(sc.NodesDown) > 0 { // the wait would lengthen a move
 		limit = time.Second
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	m, err := r.Manager(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, addressOf(sc, pod))
+
 	return m, err == nil
 }
 
@@ -93,5 +102,6 @@ func backupView(sc *scope.Scope, m ag.Manager) backups.View {
 	if pod := sc.Pods[server.Name]; pod != nil {
 		server.Pod = addressOf(sc, pod)
 	}
+
 	return backups.View{Primary: server.Name, Replicas: []ag.Replica{server}}
 }

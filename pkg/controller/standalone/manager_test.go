@@ -16,6 +16,7 @@ import (
 
 func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		manager ag.Manager
 		want    time.Duration
@@ -41,6 +42,7 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 			Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return tt.manager, nil },
 		}
 		r.askManager(t.Context(), sc, instance)
+
 		if sc.RequeueAfter != tt.want {
 			t.Errorf("%s: the next pass is after %s, want %s", name, sc.RequeueAfter, tt.want)
 		}

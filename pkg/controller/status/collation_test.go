@@ -14,6 +14,7 @@ import (
 
 func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 	t.Parallel()
+
 	for has, named := range map[string]bool{
 		"SQL_Latin1_General_CP1_CI_AS": true,
 		"Latin1_General_BIN2":          false,
@@ -25,6 +26,7 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 		sc := scope.New(desired.For(i), i)
 		sc.NoteManager("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
 		InstanceFacts{Instance: i, Scope: sc}.Fill(&i.Status)
+
 		c := FindCondition(i.Status.Conditions, v1alpha1.ConditionSettingsIgnored)
 		if (c.Status == "True") != named || (named && !strings.Contains(c.Message, "one-0 has "+has)) {
 			t.Errorf("%q: got %+v", has, c)

@@ -51,73 +51,93 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 		v1alpha1.ConditionRollingChange:   rolling(f),
 	}
 	addImage(out, f.Scope, f.Group.Status.Conditions)
+
 	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
 		out[v1alpha1.ConditionDefinitionOutdated] = v
 	}
+
 	if v, told := settingsIgnored(append(
 		ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...,
 	)); told {
 		out[v1alpha1.ConditionSettingsIgnored] = v
 	}
+
 	if f.Report == nil {
 		if f.Initialized() {
 			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
 				out[v1alpha1.ConditionAvailable] = available(f) // Available must not stay True without a check
 			}
+
 			if f.fencesUnreadable() {
 				out[v1alpha1.ConditionHealthy] = unsure(v1alpha1.ReasonNotChecked, notChecked(f.Err))
 				out[v1alpha1.ConditionFailoverReady] = no(v1alpha1.ReasonInvalidAnnotation,
 					"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
 			}
+
 			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
 				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
 					v1alpha1.ConditionEncryptionKeysInSync)...)
+
 			return out
 		}
+
 		for _, t := range []string{
 			v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady,
 		} {
 			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
+
 		for _, t := range []string{
 			v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
 			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending,
 		} {
 			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
 		}
+
 		out[v1alpha1.ConditionDatabasesReady] = databasesReady(f)
+
 		return out
 	}
+
 	out[v1alpha1.ConditionBootstrapFailed] = bootstrapFailed(f)
 	out[v1alpha1.ConditionAvailable] = available(f)
 	out[v1alpha1.ConditionHealthy] = withLagging(f, healthy(f))
 	out[v1alpha1.ConditionFailoverReady] = failoverReady(f)
 	out[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, failoverBlocked(f))
 	out[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, recoveryBlocked(f))
+
 	out[v1alpha1.ConditionPrimaryCutOff] = primaryCutOff(f)
 	out[v1alpha1.ConditionConfigurationCommitPending] = commitPending(f)
 	if v, known := databasesReadyNow(f); known {
 		out[v1alpha1.ConditionDatabasesReady] = v
 	}
+
 	if v, known := databasesJoined(f); known {
 		out[v1alpha1.ConditionDatabasesJoined] = v
 	}
+
 	if v, known := logsBackedUp(f); known {
 		out[v1alpha1.ConditionLogsBackedUp] = v
 	}
+
 	if v, known := databasesBackedUp(f); known {
 		out[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
+
 	if v, known := usersHaveLogins(f); known {
 		out[v1alpha1.ConditionUsersHaveLogins] = v
 	}
+
 	if v, told := encryptionKeysInSync(f); told {
 		out[v1alpha1.ConditionEncryptionKeysInSync] = v
 	}
+
 	if v, known := serverObjectsInSync(f); known && f.Initialized() && !differenceStands(f, v, out) {
 		out[v1alpha1.ConditionServerObjectsInSync] = v
 	}
+
 	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReported(f.Holder()), primaryConditions()...)
+
 	return out
 }
 
@@ -129,11 +149,13 @@ func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	if v.status == metav1.ConditionTrue || was != metav1.ConditionTrue {
 		return v, true
 	}
+
 	for _, r := range f.Report.Snapshot.Replicas {
 		if r.Local.Reach != ag.ReachOK {
 			return v, false
 		}
 	}
+
 	return v, true
 }
 
@@ -149,14 +171,18 @@ func configured(sc *scope.Scope, err error) Verdict {
 		if err != nil {
 			problems = append(slices.Clone(problems), scope.Problem{Message: err.Error()})
 		}
+
 		return no(problems[0].Reason, scope.ProblemText(problems))
 	}
+
 	if err != nil {
 		return no(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
 	}
+
 	if sc.SAPasswordFlaw != "" {
 		return yes(v1alpha1.ReasonInvisibleCharacter, sc.SAPasswordFlaw)
 	}
+
 	return yes(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
 }
 
@@ -171,8 +197,10 @@ func resizing(sc *scope.Scope) Verdict {
 		if len(sc.CannotGrow) > 0 {
 			message += "; " + scope.ProblemText(sc.CannotGrow)
 		}
+
 		return yes(v1alpha1.ReasonResizeInProgress, message)
 	}
+
 	return no(v1alpha1.ReasonResizeComplete,
 		cmp.Or(strings.Join(sc.VolumeRemarks, "; "), "every volume has the size in the spec"))
 }
@@ -183,6 +211,7 @@ func rolling(f GroupFacts) Verdict {
 	if v, scaling := scalingChange(f); scaling {
 		return v
 	}
+
 	if len(f.Scope.Outdated) == 0 {
 		if v1alpha1.RollingOut(FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)) &&
 			f.Report != nil {
@@ -190,8 +219,10 @@ func rolling(f GroupFacts) Verdict {
 				return yes(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
 			}
 		}
+
 		return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
 	}
+
 	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.Server.Replicas)-len(f.Scope.Outdated),
 		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", ")) + blockedWrites(f.Group)
 	switch {
@@ -204,6 +235,7 @@ func rolling(f GroupFacts) Verdict {
 	case f.Scope.Waits != "":
 		return yes(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
 	}
+
 	return yes(v1alpha1.ReasonRolloutInProgress, message)
 }
 
@@ -216,9 +248,11 @@ func bootstrapFailed(f GroupFacts) Verdict {
 				v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap),
 			)))
 	}
+
 	if v, failed := notJoined(f); failed {
 		return v
 	}
+
 	return no(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
 }
 
@@ -231,6 +265,7 @@ func creating(f GroupFacts) Verdict {
 			cannotCreate+strings.Join(blocks, "; "),
 		)
 	}
+
 	return no(v1alpha1.ReasonInitializing, "creating the availability group")
 }
 
@@ -241,6 +276,7 @@ func available(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creating(f)
 	}
+
 	switch w := f.Writes(); {
 	case w.State == ag.WritesOK:
 		return yes(v1alpha1.ReasonAsExpected, w.Why+"; clients connect through Service "+f.Group.ListenerName())
@@ -255,9 +291,11 @@ func healthy(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creating(f)
 	}
+
 	if w := f.Writes(); w.State != ag.WritesOK {
 		return no(writesReason(w), w.Why)
 	}
+
 	var missing, behind []string
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
@@ -270,18 +308,22 @@ func healthy(f GroupFacts) Verdict {
 			behind = append(behind, r.Name+" "+why)
 		}
 	}
+
 	switch {
 	case len(missing) > 0:
 		return no(v1alpha1.ReasonReplicasMissing, strings.Join(slices.Concat(missing, behind, f.setupBlocks()), "; "))
 	case len(behind) > 0:
 		return no(v1alpha1.ReasonReplicasBehind, strings.Join(append(behind, f.setupBlocks()...), "; "))
 	}
+
 	if v, known := databasesReadyNow(f); known && v.status != metav1.ConditionTrue {
 		return no(v.reason, v.message)
 	}
+
 	if fr := failoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
 		return no(fr.reason, "all replicas are synchronized, but "+fr.message)
 	}
+
 	return yes(v1alpha1.ReasonAllGood,
 		fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Replicas())))
 }
@@ -293,12 +335,14 @@ func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && *k == 0 {
 		return false
 	}
+
 	candidates := 0
 	for _, r := range g.Replicas() {
 		if r.AvailabilityMode == v1alpha1.SynchronousCommit && r.FailoverMode != v1alpha1.FailoverManual {
 			candidates++
 		}
 	}
+
 	return g.AutomaticFailoverEnabled() && candidates > 1
 }
 
@@ -306,6 +350,7 @@ func failoverReady(f GroupFacts) Verdict {
 	if !f.Initialized() {
 		return creating(f)
 	}
+
 	var ready []string
 	var refused refusals
 	for _, r := range f.Report.Decision.Readiness {
@@ -315,11 +360,13 @@ func failoverReady(f GroupFacts) Verdict {
 			refused.add(r.Replica, r.Rule, r.Message)
 		}
 	}
+
 	if len(ready) > 0 && !f.Group.AutomaticFailoverEnabled() {
 		return no(v1alpha1.ReasonAutomaticFailoverOff,
 			advice.AutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+
 				strings.Join(ready, ", "))
 	}
+
 	return safeTargets(ready, refused)
 }
 
@@ -329,7 +376,9 @@ func failoverBlocked(f GroupFacts) Verdict {
 		len(f.Report.Decision.Blocks) == 0 {
 		return no(v1alpha1.ReasonNotBlocked, "no failover is blocked")
 	}
+
 	b := f.Report.Decision.Blocks
+
 	return yes(cmp.Or(b[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(b))
 }
 
@@ -340,8 +389,10 @@ func blocksText(blocks []ag.Block) string {
 		if b.Rule != "" {
 			m += " (" + string(b.Rule) + ")"
 		}
+
 		problems = append(problems, scope.Problem{Replica: b.Replica, Message: m})
 	}
+
 	return scope.ProblemText(problems)
 }
 
@@ -355,15 +406,19 @@ func recoveryBlocked(f GroupFacts) Verdict {
 					why = b.Message
 				}
 			}
+
 			stuck = append(stuck, fmt.Sprintf("the operator cannot bring %s back (%s)", r.Replica, why))
 		}
 	}
+
 	if len(stuck) > 0 {
 		return yes(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
 	}
+
 	if v, blocked := retainedInTheWay(f); blocked {
 		return v
 	}
+
 	return no(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
 }
 
@@ -374,6 +429,7 @@ func primaryCutOff(f GroupFacts) Verdict {
 			return yes(v1alpha1.ConditionPrimaryCutOff, b.Message)
 		}
 	}
+
 	return no(v1alpha1.ReasonAsExpected, "no primary is known to be cut off from the API server")
 }
 
@@ -383,6 +439,7 @@ func commitPending(f GroupFacts) Verdict {
 			return yes(b.Reason, b.Replica+": "+b.Message)
 		}
 	}
+
 	for _, r := range f.Report.Snapshot.Replicas {
 		if r.Local.Role == ag.RolePrimary && r.Local.CommitPendingFor > commitPendingLimit {
 			return yes(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
@@ -390,6 +447,7 @@ func commitPending(f GroupFacts) Verdict {
 					"synchronous secondaries", r.Name))
 		}
 	}
+
 	return no(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
 }
 
@@ -397,19 +455,23 @@ func databasesReady(f GroupFacts) Verdict {
 	if len(f.Group.Spec.Databases) == 0 {
 		return yes(v1alpha1.ReasonAsExpected, "the spec lists no databases")
 	}
+
 	if f.Report == nil || !f.Initialized() {
 		return creating(f)
 	}
+
 	var missing []string
 	for _, d := range f.Group.Spec.Databases {
 		if objectsync.HasObject(f.Report.Policy, d.Name) {
 			continue // its SQLServerDatabase object reports on it
 		}
+
 		for i := range f.Report.Snapshot.Replicas {
 			r := &f.Report.Snapshot.Replicas[i]
 			if r.Mode == ag.ModeConfigurationOnly {
 				continue
 			}
+
 			has := slices.ContainsFunc(databaseViews(r), func(x ag.Database) bool {
 				return strings.EqualFold(x.Name, d.Name) && x.Sync != ag.SyncUnknown && x.Sync != ag.SyncInitializing
 			})
@@ -418,10 +480,12 @@ func databasesReady(f GroupFacts) Verdict {
 			}
 		}
 	}
+
 	if len(missing) == 0 {
 		there := []string{"every database in the spec is in the group on every replica"}
 		return yes(v1alpha1.ReasonAsExpected, strings.Join(append(there, agops.KeptBackups(f.Report.Memory)...), "; "))
 	}
+
 	message := "databases not yet in the group: " + strings.Join(missing, ", ")
 	reason := v1alpha1.ReasonDatabasesMissing
 	for _, r := range f.Report.Snapshot.Replicas {
@@ -431,21 +495,26 @@ func databasesReady(f GroupFacts) Verdict {
 					r.Name, x.Database, x.Failure)
 			}
 		}
+
 		if r.Remote != nil && len(r.Remote.SeedingFailed) > 0 && !r.Rebuilding() {
 			reason = v1alpha1.ReasonSeedingFailed
 			message += fmt.Sprintf("; seeding to %s failed: %s", r.Name, strings.Join(r.Remote.SeedingFailed, ", "))
 		}
 	}
+
 	for _, s := range f.Report.Memory.Setup {
 		if s.LastError == "" {
 			continue
 		}
+
 		person, text := ag.PersonNeeded(s.LastError)
 		if person != "" { // a person must act, so this reason takes precedence
 			reason = person
 		}
+
 		message += "; " + s.Step + ": " + text
 	}
+
 	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
@@ -457,7 +526,9 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 	for t := range verdicts {
 		types = append(types, t)
 	}
+
 	slices.Sort(types)
+
 	for _, t := range types {
 		v := verdicts[t]
 		meta.SetStatusCondition(list, metav1.Condition{
@@ -469,9 +540,11 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 			LastTransitionTime: metav1.NewTime(now),
 		})
 	}
+
 	if _, ignored := verdicts[v1alpha1.ConditionSettingsIgnored]; !ignored {
 		meta.RemoveStatusCondition(list, v1alpha1.ConditionSettingsIgnored)
 	}
+
 	_, own := verdicts[v1alpha1.ConditionReady]
 	if available := meta.FindStatusCondition(*list, v1alpha1.ConditionAvailable); available != nil && !own {
 		ready := *available
@@ -489,6 +562,7 @@ func FindCondition(list []metav1.Condition, t string) metav1.Condition {
 	if c := meta.FindStatusCondition(list, t); c != nil {
 		return *c
 	}
+
 	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
 }
 
@@ -503,6 +577,7 @@ func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bo
 			"the CRD is older than the operator; the API server drops these fields: "+
 				humanize.Some(sc.MissingFields, mostFields)), true
 	}
+
 	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
 		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
 }

@@ -22,6 +22,7 @@ import (
 func sameButForTheType(t *testing.T, name string, conditions []metav1.Condition) {
 	t.Helper()
 	want := FindCondition(conditions, v1alpha1.ConditionAvailable)
+
 	got := FindCondition(conditions, v1alpha1.ConditionReady)
 	want.Type = v1alpha1.ConditionReady
 	if diff := cmp.Diff(want, got); diff != "" || want.Reason == "" {
@@ -66,6 +67,7 @@ func TestReadyIsTheSameAsAvailable(t *testing.T) {
 // The condition speaks only of a primary that is known to be alive: silence alone does not mean that it is cut off.
 func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 	t.Parallel()
+
 	const alive = "shop-0 responds, but it cannot renew its Lease"
 	for name, c := range map[string]struct {
 		blocks []ag.Block
@@ -84,6 +86,7 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 		},
 	} {
 		f := threeInStep()
+
 		f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 		f.Report.Decision.Blocks = c.blocks
 		if got := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionPrimaryCutOff); got.Status != c.status ||
@@ -95,6 +98,7 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 
 func TestReadyIsNotToldASecondTime(t *testing.T) {
 	t.Parallel()
+
 	condition := func(status metav1.ConditionStatus) []metav1.Condition {
 		return []metav1.Condition{
 			{Type: v1alpha1.ConditionAvailable, Status: status},
@@ -114,11 +118,13 @@ func TestReadyIsNotToldASecondTime(t *testing.T) {
 func TestTheConditionEndsWithWhatIsIgnored(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
+
 	f.Group.Spec.AutomaticFailover.FailoverThresholdSeconds = 90
 	f.Group.Status = statusOf(f)
 	if FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionSettingsIgnored).Reason == "" {
 		t.Fatal("nothing is said")
 	}
+
 	f.Group.Spec.AutomaticFailover.FailoverThresholdSeconds = 12
 	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionSettingsIgnored); c.Reason != "" {
 		t.Errorf("it stays: %+v", c)
@@ -132,6 +138,7 @@ func TestALongMessageFitsIntoACondition(t *testing.T) {
 	setConditions(&list, 1, time.Unix(1800000000, 0), map[string]Verdict{
 		"Healthy": no("Any", strings.Repeat("база, ", 20000)),
 	})
+
 	if got := list[0].Message; len(got) > 32768 || !utf8.ValidString(got) || !strings.HasPrefix(got, "база, база") {
 		t.Errorf("%d bytes: %.40s", len(got), got)
 	}

@@ -18,15 +18,18 @@ func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 	i.Spec.AcceptEula = "Y"
 	i.Spec.Edition = "Developer"
 	i.Spec.TerminationGracePeriodSeconds = 60
+
 	i.Spec.MSSQLConf = map[string]string{"network.tlsciphers": "AES256-GCM-SHA384", "sqlagent.enabled": "true"}
 	sc := scope.New(desired.For(i), i)
 	if err := scope.LoadInstanceConfig(i, sc); err != nil {
 		t.Fatal(err)
 	}
+
 	v := configured(sc, nil)
 	if sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, "network.tlsciphers") {
 		t.Errorf("fatal %v, %+v", sc.Fatal, v)
 	}
+
 	if strings.Contains(sc.Config, "tlsciphers") || !strings.Contains(sc.Config, "sqlagent.enabled") {
 		t.Errorf("the servers get %s", sc.Config)
 	}
@@ -34,6 +37,7 @@ func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 
 func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 	t.Parallel()
+
 	for variable, want := range map[string]string{
 		"MSSQL_DB": "MSSQL_DB have no effect",
 		"POD_NAME": "additionalEnvVars cannot set POD_NAME: the operator sets",
@@ -42,11 +46,13 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 		i.Spec.AcceptEula = "Y"
 		i.Spec.Edition = "Developer"
 		i.Spec.TerminationGracePeriodSeconds = 60
+
 		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "TZ", Value: "UTC"}, {Name: variable, Value: "shop"}}
 		sc := scope.New(desired.For(i), i)
 		if err := scope.LoadInstanceConfig(i, sc); err != nil {
 			t.Fatal(err)
 		}
+
 		if v := configured(sc, nil); sc.Fatal ||
 			v.reason != v1alpha1.ReasonInvalidSpec ||
 			!strings.Contains(v.message, want) {
@@ -60,10 +66,12 @@ func TestWhatAnInstanceManagerSaysOfItsNodeIsACondition(t *testing.T) {
 	f := threeInStep()
 	f.Report.Snapshot.Replicas[1].Manager.Problems = []string{"the node's kernel has no IPv6"}
 	f.Scope.NoteManagers(f.Report.Snapshot)
+
 	c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonServerHindered || c.Message != "shop-1: the node's kernel has no IPv6" {
 		t.Errorf("%+v", c)
 	}
+
 	if p := statusOf(f).Phase; p != v1alpha1.PhaseHealthy {
 		t.Errorf("phase %s", p)
 	}

@@ -24,8 +24,10 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	if !f.Initialized() || primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
 		return nil, 0, false
 	}
+
 	strays := strayDatabases(f)
 	outside = absentDatabases(f, primary, strays)
+
 	total = len(outside)
 	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
 	for _, d := range primary.Local.UserDatabases {
@@ -34,7 +36,9 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 				slices.Contains(primary.Manager.Restores.Beside, d.Name)) {
 			continue
 		}
+
 		total++
+
 		x := v1alpha1.OutsideDatabase{Name: d.Name, Reason: v1alpha1.ReasonJoining}
 		switch {
 		case !d.Grouped && primary.Manager.Restores.Has(d.Name):
@@ -51,6 +55,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		default:
 			continue
 		}
+
 		if !d.Grouped {
 			others := strays.replicas(d.Name)
 			x.Replicas = append([]string{primary.Name}, others...)
@@ -58,11 +63,14 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 				x.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
 			}
 		}
+
 		outside = append(outside, x)
 	}
+
 	for i := range outside {
 		noteInit(f, &outside[i])
 	}
+
 	return outside, total, true
 }
 
@@ -98,6 +106,7 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 	if !known {
 		return Verdict{}, false
 	}
+
 	var reason string
 	var parts []string
 	for _, x := range []struct {
@@ -135,18 +144,22 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 				names = append(names, d.Name)
 			}
 		}
+
 		if len(names) == 0 {
 			continue
 		}
+
 		reason, parts = cmp.Or(reason, x.reason), append(parts,
 			ofDatabases(len(names), total)+x.text+humanize.Some(names, mostNamed))
 		if !x.absent {
 			break
 		}
 	}
+
 	if reason != "" {
 		return no(reason, strings.Join(parts, "; ")), true
 	}
+
 	return yes(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
 }
 
@@ -156,6 +169,7 @@ func logsBackedUp(f GroupFacts) (Verdict, bool) {
 	if !f.Initialized() || primary == nil {
 		return Verdict{}, false
 	}
+
 	return unsavedLogs(primary.Name, primary.Manager)
 }
 
@@ -166,14 +180,17 @@ func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
+
 	var logs []string
 	for _, l := range m.UnsavedLogs {
 		logs = append(logs, fmt.Sprintf("%s (%d %%)", l.Database, l.Percent))
 	}
+
 	if len(logs) == 0 {
 		return yes(v1alpha1.ReasonAsExpected,
 			"no transaction log fills much of the volume for want of a log backup"), true
 	}
+
 	return no(v1alpha1.ReasonLogBackupMissing,
 		"transaction logs fill the volume of "+server+", because only a log backup truncates them: "+
 			humanize.Some(logs, mostNamed)), true
@@ -193,5 +210,6 @@ func ofDatabases(n, total int) string {
 	if n == 1 {
 		return fmt.Sprintf("1 of %d databases is", total)
 	}
+
 	return fmt.Sprintf("%d of %d databases are", n, total)
 }

@@ -19,6 +19,7 @@ type strays []stray
 // usually the one that is down.
 func strayDatabases(f GroupFacts) strays {
 	var out strays
+
 	add := func(database, replica string) {
 		if !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, database) {
 			out = append(out, stray{database: database, replica: replica})
@@ -41,6 +42,7 @@ func strayDatabases(f GroupFacts) strays {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -52,6 +54,7 @@ func (s strays) replicas(database string) []string {
 			out = append(out, x.replica)
 		}
 	}
+
 	return out
 }
 
@@ -78,6 +81,7 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 			Message:  "outside the group on " + strings.Join(replicas, ", "),
 		})
 	}
+
 	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just
 	// promoted, has not checked these databases yet.
 	missing := slices.Clone(primary.Manager.Missing)
@@ -86,11 +90,14 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 			missing = append(missing, ag.MissingDatabase{Name: d.Name, Reason: d.Reason})
 		}
 	}
+
 	for _, d := range missing {
 		if objectsync.HasObject(f.Report.Policy, d.Name) {
 			add(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
 		}
 	}
+
 	slices.SortFunc(out, func(a, b v1alpha1.OutsideDatabase) int { return strings.Compare(a.Name, b.Name) })
+
 	return out
 }

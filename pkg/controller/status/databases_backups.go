@@ -19,9 +19,11 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
+
 	if why := historyUnknown(primary.Name, primary.Manager); why != "" {
 		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
 	}
+
 	b := backupFacts{primary: *primary.Manager.Backups}
 	for _, d := range primary.Local.UserDatabases {
 		if d.Grouped ||
@@ -29,6 +31,7 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 			b.databases = append(b.databases, d.Name)
 		}
 	}
+
 	for _, r := range f.Report.Snapshot.Replicas {
 		switch why := historyUnknown(r.Name, r.Manager); {
 		case r.Name == primary.Name, r.Mode == ag.ModeConfigurationOnly:
@@ -38,6 +41,7 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 			b.others = append(b.others, *r.Manager.Backups)
 		}
 	}
+
 	return b.verdict(f.Now), true
 }
 
@@ -46,6 +50,7 @@ func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]V
 	for _, c := range r.Conditions {
 		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
 	}
+
 	return verdicts
 }
 
@@ -54,15 +59,18 @@ func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
+
 	if why := historyUnknown(server, m); why != "" {
 		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
 	}
+
 	b := backupFacts{primary: *m.Backups}
 	for _, d := range m.Backups.Databases {
 		if !m.Restores.Has(d.Name) {
 			b.databases = append(b.databases, d.Name)
 		}
 	}
+
 	return b.verdict(now), true
 }
 
@@ -77,6 +85,7 @@ func historyUnknown(server string, m ag.Manager) string {
 	case m.Backups.Problem != "":
 		return "the backup history of " + server + " cannot be read: " + m.Backups.Problem
 	}
+
 	return ""
 }
 
@@ -95,6 +104,7 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 	if len(b.databases) == 0 {
 		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
 	}
+
 	var missing []string
 	for _, name := range b.databases {
 		switch last := objectsync.LastFullBackup(name, b.primary, b.others); {
@@ -104,6 +114,7 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 			missing = append(missing, name+" (last on "+humanize.RFC3339(last)+")")
 		}
 	}
+
 	recent := "full backup from the last " + humanize.Age(objectsync.RecentBackup)
 	switch {
 	case len(missing) == 0:
@@ -113,6 +124,7 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 			strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+
 				humanize.Some(missing, mostNamed))
 	}
+
 	return no(v1alpha1.ReasonFullBackupMissing,
 		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, mostNamed))
 }

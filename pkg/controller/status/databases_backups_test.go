@@ -16,6 +16,7 @@ import (
 func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+
 	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
 	backup := func(replica int, d ag.DatabaseIdentity, days int) func([]ag.Replica) {
 		return func(r []ag.Replica) {
@@ -96,13 +97,16 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		f := threeInStep()
 		f.Now = now
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
+
 		replicas := f.Report.Snapshot.Replicas
 		for i := range replicas {
 			replicas[i].Manager.Reach, replicas[i].Manager.Backups = ag.ReachOK,
 				&ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}
 		}
+
 		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
 		tc.change(replicas)
+
 		if v, known := databasesBackedUp(f); !known || v.status != tc.status || !strings.Contains(v.message, tc.says) {
 			t.Errorf("%s: got %+v, %t", name, v, known)
 		}
@@ -111,17 +115,20 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 
 func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 	t.Parallel()
+
 	f := threeInStep()
 	f.Report.Snapshot.Replicas[0].Manager.Reach = ag.ReachOK
 	if v := groupConditions(f)[v1alpha1.ConditionDatabasesBackedUp]; v.reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of a group: %+v", v)
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	InstanceFacts{
 		Instance: i,
 		Scope:    scope.New(desired.For(i), i),
 		Manager:  ag.Manager{Reach: ag.ReachOK},
 	}.Fill(&i.Status)
+
 	if c := FindCondition(i.Status.Conditions,
 		v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of an instance: %+v", c)
@@ -131,6 +138,7 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 // A server does not tell the family of a database with AUTO_CLOSE.
 func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 	m := ag.Manager{
 		Reach: ag.ReachOK,
@@ -144,6 +152,7 @@ func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 		!strings.HasSuffix(v.message, "8d: crm (none recorded)") {
 		t.Errorf("got %+v, %t", v, known)
 	}
+
 	if v, known := instanceBackedUp("one-0", ag.Manager{Reach: ag.ReachOK}, now); !known ||
 		v.status != metav1.ConditionUnknown {
 		t.Errorf("an old instance manager: got %+v, %t", v, known)

@@ -12,9 +12,11 @@ import (
 // wantJoined makes one pass, whose list of databases the next one finds in the status.
 func wantJoined(t *testing.T, f GroupFacts, when, reason, says string) {
 	t.Helper()
+
 	if v, known := databasesJoined(f); !known || v.reason != reason || !strings.Contains(v.message, says) {
 		t.Errorf("%s: got %+v, want %s and %q", when, v, reason, says)
 	}
+
 	f.Group.Status.OutsideDatabases = statusOf(f).OutsideDatabases
 }
 
@@ -39,6 +41,7 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 	old.Local, old.Local.Role = was, ag.RoleSecondary
 	f.Group.Status.OutsideDatabases = nil
 	wantJoined(t, f, "when it is back", v1alpha1.ReasonStranded, stranded)
+
 	if got := f.Group.Status.OutsideDatabases; len(got) != 1 || !slices.Equal(got[0].Replicas, []string{"shop-0"}) {
 		t.Errorf("the status lists %+v", got)
 	}
@@ -54,10 +57,12 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
+
 	r := f.Report.Snapshot.Replicas
 	for i := range r[1:] {
 		r[i+1].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseRestoring}}
 	}
+
 	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
 	wantJoined(t, f, "while it is seeded", v1alpha1.ReasonAsExpected, "")
 	r[0].Local.UserDatabases = nil

@@ -15,12 +15,15 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "Orders"}}
+
 	const kept = "keep /var/opt/mssql/data/orders.bak on shop-0 until there is a newer full backup of database orders"
 	f.Report.Memory.Setup = []ag.SetupStep{{Step: kept}}
 	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected || !strings.Contains(v.message, kept) {
 		t.Errorf("all there: %+v", v)
 	}
+
 	f.Group.Spec.Databases = append(f.Group.Spec.Databases, v1alpha1.DatabaseSpec{Name: "archive"})
+
 	f.Report.Snapshot.Replicas[1].Remote.SeedingFailed = []string{"other"}
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "add database archive",
@@ -40,6 +43,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	add(ag.UserDatabase{Name: "orders", Grouped: true})
 	check := func(reason, message string) {
 		t.Helper()
+
 		if v, known := databasesJoined(f); !known || v.reason != reason || v.message != message {
 			t.Errorf("got %+v, want %s %q", v, reason, message)
 		}
@@ -54,10 +58,13 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	add(ag.UserDatabase{Name: "crm"})
 	add(ag.UserDatabase{Name: "tmp_1"})
 	check(v1alpha1.ReasonOnPrimaryOnly, "1 of 4 databases is on shop-0 only: crm")
+
 	if s := statusOf(f); s.Phase != v1alpha1.PhaseHealthy || len(s.OutsideDatabases) != 3 {
 		t.Errorf("phase %s, outside %+v", s.Phase, s.OutsideDatabases)
 	}
+
 	primary.Local.Reach = ag.ReachTimeout
+
 	if v, known := databasesJoined(f); known {
 		t.Errorf("without an answer of the primary: %+v", v)
 	}
@@ -66,6 +73,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
+
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "Apart"}}
 	f.Report.Policy.OwnObjects = []string{"apart"}
 	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected {
@@ -78,10 +86,12 @@ func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
 	f := threeInStep()
 	f.Report.Policy.Databases = []string{"orders"}
 	f.Report.Policy.OwnObjects = []string{"crm"}
+
 	primary := &f.Report.Snapshot.Replicas[0]
 	for _, name := range []string{"orders", "crm", "old"} {
 		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name, Grouped: true})
 	}
+
 	if got := statusOf(f).UndeclaredDatabases; !slices.Equal(got, []string{"old"}) {
 		t.Errorf("got %q", got)
 	}
@@ -92,17 +102,22 @@ func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 	f := threeInStep()
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Manager.Reach = ag.ReachOK
+
 	if v, known := logsBackedUp(f); !known || v.reason != v1alpha1.ReasonAsExpected {
 		t.Errorf("got %+v, %t", v, known)
 	}
+
 	primary.Manager.UnsavedLogs = []ag.UnsavedLog{{Database: "orders", Percent: 30}}
+
 	if v, known := logsBackedUp(f); !known ||
 		v.reason != v1alpha1.ReasonLogBackupMissing ||
 		!strings.Contains(v.message, "volume of shop-0") ||
 		!strings.Contains(v.message, "orders (30 %)") {
 		t.Errorf("got %+v, %t", v, known)
 	}
+
 	primary.Manager.Reach = ag.ReachTimeout
+
 	if v, known := logsBackedUp(f); known {
 		t.Errorf("a manager that does not answer tells nothing: %+v", v)
 	}
@@ -118,6 +133,7 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 		Manager:  ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}},
 	}
 	f.Fill(&i.Status)
+
 	if c := FindCondition(
 		i.Status.Conditions, v1alpha1.ConditionLogsBackedUp,
 	); c.Reason != v1alpha1.ReasonLogBackupMissing ||
@@ -133,6 +149,7 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", Grouped: true})
 	f.Report.Snapshot.Replicas[1].Remote.Connected = true
+
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "make way for my crm shop-1",
 		LastError: ag.NeedPerson(ag.ReasonCopyInTheWay, "drop it or rename it").Message,
@@ -147,6 +164,7 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 	}) {
 		t.Errorf("got %+v", got)
 	}
+
 	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay ||
 		!strings.Contains(v.message, "my crm (on shop-1, drop it or rename it)") {
 		t.Errorf("got %+v", v)
@@ -156,15 +174,19 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
+
 	replicas := f.Report.Snapshot.Replicas
 	for i, name := range []string{"copy", "copy on the last primary"} {
 		replicas[i].Local.UserDatabases, replicas[i].Manager.Restores.Beside = []ag.UserDatabase{{Name: name}},
 			[]string{name}
 	}
+
 	if outside, _, known := outsideDatabases(f); !known || len(outside) > 0 {
 		t.Errorf("got %+v, %t", outside, known)
 	}
+
 	replicas[0].Manager.Restores = ag.Restores{Running: []string{"copy"}}
+
 	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonJoining ||
 		!strings.Contains(v.message, "copy (it is being restored)") {
 		t.Errorf("got %+v", v)

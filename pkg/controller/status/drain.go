@@ -31,10 +31,12 @@ func drainStatus(
 		if !sc.Drained(name) {
 			continue
 		}
+
 		node := sc.Pods[name].Spec.NodeName
 		if !slices.Contains(s.Nodes, node) {
 			s.Nodes = append(s.Nodes, node)
 		}
+
 		text := fmt.Sprintf("%s is on node %s, which is being drained", name, node)
 		switch why := stays(name); {
 		case sc.Pods[name].DeletionTimestamp != nil:
@@ -45,11 +47,14 @@ func drainStatus(
 		case len(sc.Server.Replicas) == 1:
 			text += ": writes stop when its pod is evicted, until SQL Server has started again"
 		}
+
 		texts = append(texts, text)
 	}
+
 	if len(texts) == 0 {
 		return nil
 	}
+
 	s.Message = strings.Join(texts, ". ")
 	if s.BlockedSince != nil && before != nil && before.BlockedSince != nil {
 		s.BlockedSince = before.BlockedSince
@@ -57,6 +62,7 @@ func drainStatus(
 			s.Reason = v1alpha1.ReasonDrainWaits
 		}
 	}
+
 	return s
 }
 
@@ -68,13 +74,16 @@ func (f GroupFacts) staysOnNode(replica string) string {
 	case f.Scope.Paused:
 		return "the group is paused, so the primary does not move and an evicted pod is not recreated"
 	}
+
 	var causes []string
 	if f.Report != nil && replica == f.Holder() && f.Report.Decision.PrimaryStays != "" {
 		causes = append(causes, f.Report.Decision.PrimaryStays)
 	}
+
 	if why := f.Scope.EvictionsBlocked; why != "" && workload.Ready(f.Scope.Pods[replica]) {
 		causes = append(causes, why)
 	}
+
 	return strings.Join(causes, "; ")
 }
 
@@ -85,5 +94,6 @@ func withDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[str
 		verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
 		verdicts[v1alpha1.ConditionRollingChange] = yes(drain.Reason, drain.Message)
 	}
+
 	return verdicts
 }

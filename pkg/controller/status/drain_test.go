@@ -18,11 +18,13 @@ func onDrainedNode(replica string) GroupFacts {
 	f.Group.Status = statusOf(f)
 	f.Scope.Pods[replica].Spec.NodeName = "leaving"
 	f.Scope.Draining = []string{"leaving"}
+
 	return f
 }
 
 func TestADrainSaysWhyAPodStays(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		replica string
 		change  func(*GroupFacts)
@@ -60,10 +62,12 @@ func TestADrainSaysWhyAPodStays(t *testing.T) {
 	} {
 		f := onDrainedNode(c.replica)
 		c.change(&f)
+
 		want := c.replica + " is on node leaving, which is being drained"
 		if c.stays != "" {
 			want = c.replica + " stays on node leaving, which is being drained: " + c.stays
 		}
+
 		if d := statusOf(f).Drain; d == nil ||
 			!strings.HasPrefix(d.Message, want) ||
 			(d.BlockedSince != nil) != (c.stays != "") {
@@ -80,28 +84,34 @@ func TestABlockedDrainRaisesOneEventAfterFiveMinutes(t *testing.T) {
 		f.Now = f.Now.Add(d)
 		before, next := f.Group.Status, statusOf(f)
 		f.Group.Status = next
+
 		return !equality.Semantic.DeepEqual(before, next), events.OfGroup(before, next, nil)
 	}
 	rolling := func() metav1.Condition {
 		return FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
 	}
 	after(0)
+
 	if changed, _ := after(drainPatience - time.Second); changed {
 		t.Error("the status changed while nothing happened")
 	}
+
 	if _, told := after(time.Second); len(told) != 1 ||
 		told[0].Reason != v1alpha1.ReasonDrainWaits ||
 		told[0].Kind != corev1.EventTypeWarning {
 		t.Errorf("events: %v", told)
 	}
+
 	if c := rolling(); c.Status != metav1.ConditionTrue ||
 		c.Reason != v1alpha1.ReasonDrainWaits ||
 		!strings.HasSuffix(c.Message, "no target") {
 		t.Errorf("RollingChange is %+v", c)
 	}
+
 	if changed, _ := after(time.Hour); changed {
 		t.Error("the status changed while nothing happened")
 	}
+
 	f.Scope.Draining = nil
 	if _, told := after(time.Second); len(told) > 0 ||
 		f.Group.Status.Drain != nil ||

@@ -39,6 +39,7 @@ func (f GroupFacts) Initialized() bool {
 	if f.Report != nil && f.Report.Memory.Initialized {
 		return true
 	}
+
 	return f.Group.Status.InitializationComplete
 }
 
@@ -47,6 +48,7 @@ func (f GroupFacts) Holder() string {
 	if f.Report == nil {
 		return ""
 	}
+
 	return f.Report.Pass().Holder()
 }
 
@@ -55,6 +57,7 @@ func (f GroupFacts) Operation() *ag.Operation {
 	if f.Report == nil {
 		return nil
 	}
+
 	return f.Report.Authority.Operation
 }
 
@@ -62,6 +65,7 @@ func roleText(r ag.Role) string {
 	if r == ag.RoleUnknown {
 		return "unknown"
 	}
+
 	return string(r)
 }
 
@@ -75,6 +79,7 @@ func (f GroupFacts) SafeTargets() int {
 			}
 		}
 	}
+
 	return n
 }
 
@@ -83,11 +88,13 @@ func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 	if f.Report == nil || f.Initialized() {
 		return nil
 	}
+
 	for i, s := range f.Report.Memory.Setup {
 		if s.Attempts >= bootstrapLimit && s.LastError != "" {
 			return &f.Report.Memory.Setup[i]
 		}
 	}
+
 	return nil
 }
 
@@ -102,6 +109,7 @@ func (f GroupFacts) Unhealthy() string {
 	if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
 		return v.message
 	}
+
 	return ""
 }
 
@@ -110,10 +118,13 @@ func (f GroupFacts) Back(pod *corev1.Pod) bool {
 	if f.Report == nil || f.Operation() != nil {
 		return false
 	}
+
 	r := f.Report.Snapshot.Find(pod.Name)
 	if r == nil || (r.Pod.Exists && r.Pod.UID != string(pod.UID)) {
 		return false
 	}
+
 	inStep, _ := replicaInStep(f, r)
+
 	return inStep || r.Fenced
 }

@@ -27,24 +27,30 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
 	fillImage(f.Scope, &s.Image)
 	fillOutages(f, s)
+
 	if f.Report != nil {
 		fillAuthority(f, s)
 	}
+
 	s.PrimaryHealth = primaryHealth(f, s)
+
 	s.Backup = f.Backups.Status.DeepCopy()
 	primary := &ag.Replica{}
 	if f.Report != nil {
 		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
 	}
+
 	s.Integrity = integrity(s.Integrity, primary.Manager, s.RestoreTest, f.Now,
 		expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
 	if !f.Unchecked {
 		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode)
 		s.SharedNodes = f.Scope.SharedNodes
 	}
+
 	restoring := restore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Group.Generation, f.Now,
 		restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
+
 	s.Phase, s.Reason = restoring.phase(groupPhase(f, s.Conditions))
 	if f.Report != nil {
 		fillProgress(f, s)
@@ -60,6 +66,7 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		undeclared := objectsync.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
 		s.UndeclaredDatabases = undeclared[:min(len(undeclared), mostOutside)]
 	}
+
 	s.LoginNotices = events.LoginNotices(s.LoginNotices, f.Report.Snapshot, f.Now)
 	switch w := f.Writes(); {
 	case w.PrimaryUp():
@@ -72,25 +79,31 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	default:
 		// One failed check proves nothing, so the status keeps its primary.
 	}
+
 	s.RunningJobs = events.RunningJobs(s.RunningJobs, f.Report.Snapshot, s.PrimaryReplica)
 	s.TargetPrimary = ""
 	if a.Operation != nil {
 		s.TargetPrimary = a.Operation.Target
 	}
+
 	s.SafeTargets = strconv.Itoa(f.SafeTargets())
 	if id := groupID(f.Report); id != "" {
 		s.AGID = id
 	}
+
 	ruleBefore := s.CommitRule
 	s.CommitRule = nil
 	s.Authority = nil
+
 	if !a.Exists {
 		return
 	}
+
 	s.CommitRule = &v1alpha1.CommitRuleStatus{K: a.Rule.K, Set: a.Rule.Names(), Number: a.Rule.Number}
 	if f.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		s.CommitRule = serversRule(f, ruleBefore)
 	}
+
 	s.Authority = &v1alpha1.AuthorityStatus{
 		Holder:    a.Holder.Replica,
 		Epoch:     a.Epoch,
@@ -100,6 +113,7 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if a.Notes != nil {
 		s.Authority.MayHoldMore = slices.Clone(a.Notes.MayHoldMore)
 	}
+
 	for _, u := range a.Unfenced {
 		if !slices.Contains(s.Authority.Unfenced, u.Run.Replica) {
 			s.Authority.Unfenced = append(s.Authority.Unfenced, u.Run.Replica)
@@ -111,11 +125,13 @@ func groupID(r *agops.Report) string {
 	if r.Authority.GroupID != "" {
 		return r.Authority.GroupID
 	}
+
 	for _, x := range r.Snapshot.Replicas {
 		if x.Local.GroupID != "" {
 			return x.Local.GroupID
 		}
 	}
+
 	return ""
 }
 
@@ -123,6 +139,7 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	if op == nil {
 		return nil
 	}
+
 	out := &v1alpha1.OperationStatus{
 		ID:        op.ID,
 		Kind:      string(op.Kind),
@@ -135,6 +152,7 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	for _, s := range op.Steps {
 		out.Steps = append(out.Steps, v1alpha1.TimelineEntry{At: metav1.NewTime(s.At), What: s.What})
 	}
+
 	return out
 }
 
@@ -142,21 +160,26 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
 	condition := func(t string) metav1.Condition { return FindCondition(conditions, t) }
 	configured := condition(v1alpha1.ConditionConfigured)
+
 	if f.Scope.Paused {
 		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused +
 			" stops all changes; the servers keep running"
 	}
+
 	if !f.Initialized() {
 		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), configured)
 	}
+
 	if f.Report == nil {
 		// The servers were not checked in this pass.
 		if f.Group.Status.Phase == v1alpha1.PhaseHealthy &&
 			condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
 			return v1alpha1.PhaseDegraded, notChecked(f.Err)
 		}
+
 		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notChecked(f.Err)
 	}
+
 	if op := f.Operation(); op != nil &&
 		condition(v1alpha1.ConditionFailoverBlocked).Reason != ag.ReasonPromotionRefused {
 		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
@@ -168,9 +191,11 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 		case ag.OperationBootstrap:
 		}
 	}
+
 	if b := condition(v1alpha1.ConditionFailoverBlocked); b.Status == metav1.ConditionTrue {
 		return v1alpha1.PhaseBlocked, b.Message
 	}
+
 	w := f.Writes()
 	switch healthy := condition(v1alpha1.ConditionHealthy); {
 	case healthy.Status == metav1.ConditionTrue:
@@ -178,11 +203,13 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 	case w.State != ag.WritesNoPrimary:
 		return v1alpha1.PhaseDegraded, healthy.Message
 	}
+
 	for _, x := range f.Report.Decision.Findings {
 		if x.Replica == f.Holder() && x.Replica != "" {
 			return v1alpha1.PhaseFailingOver, x.Replica + ": " + x.Message
 		}
 	}
+
 	return v1alpha1.PhaseFailingOver, w.Why
 }
 
@@ -201,6 +228,7 @@ func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.
 	case len(f.setupBlocks()) > 0:
 		return v1alpha1.PhasePending, cannotCreate + strings.Join(f.setupBlocks(), "; ")
 	}
+
 	return v1alpha1.PhaseBootstrapping, "creating the availability group" + setupText(f)
 }
 
@@ -214,6 +242,7 @@ func awaitedText(f GroupFacts) string {
 	if f.Report == nil || len(f.Report.Setup.Waiting) == 0 || f.Now.Sub(f.Group.CreationTimestamp.Time) < longStart {
 		return ""
 	}
+
 	return "; waiting because " + strings.Join(f.Report.Setup.Waiting, "; ")
 }
 
@@ -223,10 +252,12 @@ func (f GroupFacts) setupBlocks() []string {
 	if f.Report == nil {
 		return nil
 	}
+
 	var messages []string
 	for _, b := range f.Report.Setup.Blocks {
 		messages = append(messages, b.Message)
 	}
+
 	return messages
 }
 
@@ -234,6 +265,7 @@ func setupText(f GroupFacts) string {
 	if f.Report == nil {
 		return ""
 	}
+
 	for _, s := range f.Report.Memory.Setup {
 		_, text := ag.PersonNeeded(s.LastError)
 		switch {
@@ -244,6 +276,7 @@ func setupText(f GroupFacts) string {
 			return fmt.Sprintf(": %s, attempt %d: %s", s.Step, s.Attempts, text)
 		}
 	}
+
 	return ""
 }
 
@@ -256,19 +289,24 @@ func firstLine(s string) string {
 // values carry over.
 func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	before := s.DeepCopy()
+
 	if f.CutOff != nil {
 		if closed := closedVerdict(f.Group, f.CutOff.Verdict); closed != nil {
 			f.CutOff = &CutOff{Verdict: *closed}
 		}
 	}
+
 	groupStatus(f, s)
 	f.fillStorage(before, s)
+
 	if f.Unchecked {
 		keepUnchecked(before, s)
 	}
+
 	if f.CutOff != nil {
 		f.CutOff.overrule(f, before, s)
 	}
+
 	s.UnavailableDatabases = unavailableDatabases(
 		f.Scope, s.PrimaryReplica, f.managerOf(s.PrimaryReplica), s.UnavailableDatabases,
 	)
@@ -283,6 +321,7 @@ func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
 	}
+
 	for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
 		s.ReplicaStatuses[i].Outdated, s.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Outdated,
 			before.ReplicaStatuses[i].Volume
@@ -310,5 +349,6 @@ func OperationName(k ag.OperationKind) string {
 		return "forced failover"
 	case ag.OperationBootstrap, ag.OperationSwitchover, ag.OperationFailover:
 	}
+
 	return string(k)
 }

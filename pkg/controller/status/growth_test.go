@@ -22,11 +22,13 @@ func growingClaim(
 	c.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(requested)}
 	c.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(capacity)}
 	c.Status.Conditions = conditions
+
 	return c
 }
 
 func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing.T) {
 	t.Parallel()
+
 	pending := func(ago time.Duration) corev1.PersistentVolumeClaimCondition {
 		return corev1.PersistentVolumeClaimCondition{
 			Type:               corev1.PersistentVolumeClaimFileSystemResizePending,
@@ -97,6 +99,7 @@ func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing
 
 func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 	t.Parallel()
+
 	condition := func(
 		t corev1.PersistentVolumeClaimConditionType,
 		message string,
@@ -128,10 +131,12 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
+
 	f := threeInStep()
 	f.Scope.Claims["shop-1"] = growingClaim("10Gi", "20Gi",
 		condition(corev1.PersistentVolumeClaimNodeResizeError, "no space"))
 	f.Scope.AddGrowing("shop-1", workload.GrowthText(f.Scope.Claims["shop-1"]))
+
 	s := statusOf(f)
 	if v := s.ReplicaStatuses[1].Volume; v == nil ||
 		v.Requested != "20Gi" ||
@@ -139,10 +144,12 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 		!strings.HasSuffix(v.Message, "no space") {
 		t.Errorf("%+v", v)
 	}
+
 	if c := FindCondition(s.Conditions, v1alpha1.ConditionStorageResizing); c.Status != metav1.ConditionTrue ||
 		!strings.Contains(c.Message, "shop-1 from 10Gi to 20Gi") {
 		t.Errorf("%+v", c)
 	}
+
 	if s.ReplicaStatuses[0].Volume != nil {
 		t.Error("a replica without a claim has a volume")
 	}

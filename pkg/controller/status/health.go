@@ -17,21 +17,25 @@ func primaryHealth(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) *
 	if s.PrimaryReplica == "" {
 		return nil
 	}
+
 	h := &v1alpha1.PrimaryHealthStatus{
 		Replica: s.PrimaryReplica,
 		State:   v1alpha1.HealthUnknown,
 		Since:   metav1.NewTime(f.Now),
 	}
 	before := s.PrimaryHealth
+
 	same := before != nil && before.Replica == h.Replica
 	h.Disabled = same && before.Disabled
 	if m := f.managerOf(h.Replica); m != nil {
 		h.Disabled = m.HealthCheckOff
 		fillDiagnostics(h, m.Diagnostics, f.Group.Spec.AutomaticFailover)
 	}
+
 	if same && before.State == h.State && before.Component == h.Component {
 		h.Since = before.Since
 	}
+
 	return h
 }
 
@@ -40,9 +44,11 @@ func (f GroupFacts) managerOf(replica string) *ag.Manager {
 	if f.Report == nil {
 		return nil
 	}
+
 	if r := f.Report.Snapshot.Find(replica); r != nil && r.Manager.Reach == ag.ReachOK {
 		return &r.Manager
 	}
+
 	return nil
 }
 
@@ -51,6 +57,7 @@ func fillDiagnostics(h *v1alpha1.PrimaryHealthStatus, d *ag.Diagnostics, spec v1
 	if d == nil || d.Ago > 2*round {
 		return
 	}
+
 	// The number keeps rising on a server that is not killed.
 	h.Failures = int32(min(d.Failures, int(spec.HealthCheckFailures))) //nolint:gosec // at most an int32
 	// These are the states of sp_server_diagnostics; 0 is unknown.
@@ -69,6 +76,7 @@ func fillDiagnostics(h *v1alpha1.PrimaryHealthStatus, d *ag.Diagnostics, spec v1
 	default:
 		return
 	}
+
 	switch worst {
 	case d.System:
 		h.Component = "system"
@@ -87,6 +95,7 @@ func healthCheckStaysOn(f GroupFacts) []string {
 		g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		return nil
 	}
+
 	var out []string
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
@@ -97,5 +106,6 @@ func healthCheckStaysOn(f GroupFacts) []string {
 				older, hint))
 		}
 	}
+
 	return out
 }

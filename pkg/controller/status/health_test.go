@@ -15,11 +15,13 @@ func nextStatus(f *GroupFacts) (written bool) {
 	f.Now = f.Now.Add(10 * time.Second)
 	before := f.Group.Status
 	f.Group.Status = statusOf(*f)
+
 	return !reflect.DeepEqual(before, f.Group.Status)
 }
 
 func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 	t.Parallel()
+
 	f := threeInStep()
 	f.Group.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{
 		HealthCheckIntervalSeconds: 10,
@@ -85,6 +87,7 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 		},
 	} {
 		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Diagnostics: tt.d}
+
 		written := nextStatus(&f)
 		h := f.Group.Status.PrimaryHealth
 		if h.Replica != "shop-0" ||
@@ -103,6 +106,7 @@ func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 	f.Group.Spec.AutomaticFailover.HealthCheck = v1alpha1.HealthCheckDisabled
 	f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, HealthCheckOff: true}
 	f.Report.Snapshot.Replicas[1].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
+
 	s := statusOf(f)
 	ignored := FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
 	if !s.PrimaryHealth.Disabled ||
@@ -117,6 +121,7 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(30))
+
 	r := &f.Report.Snapshot.Replicas[2]
 	r.Readable = true
 	for _, tt := range []struct {
@@ -137,12 +142,14 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		r.Remote.Databases[0].LagSeconds = tt.lag
 		f.Scope.Pods[r.Name].Labels[v1alpha1.LabelServesReads] = map[bool]string{true: "true"}[tt.serves]
 		written := nextStatus(&f)
+
 		s := &f.Group.Status
 		named := s.Phase == v1alpha1.PhaseDegraded &&
 			strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
 		if written != tt.written || (tt.says != "" && !named) || (tt.says == "" && s.Phase != v1alpha1.PhaseHealthy) {
 			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)
 		}
+
 		if why := f.Unhealthy(); why != "" {
 			t.Errorf("%d s: a rollout waits because %s", tt.lag, why)
 		}
@@ -151,6 +158,7 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 
 func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 	t.Parallel()
+
 	for attempts, want := range map[int32]string{2: v1alpha1.ReasonAsExpected, 3: v1alpha1.ReasonReplicaNotJoined} {
 		f := threeInStep()
 		f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
@@ -159,6 +167,7 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 			Attempts:  attempts,
 			LastError: "Msg 47106",
 		}}
+
 		s := statusOf(f)
 		c := FindCondition(s.Conditions, v1alpha1.ConditionBootstrapFailed)
 		if c.Reason != want ||
@@ -174,12 +183,14 @@ func TestCommitRule_OfClusterTypeNoneIsTheServers(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Group.Spec.ClusterType = v1alpha1.ClusterTypeNone
+
 	primary := &f.Report.Snapshot.Replicas[0].Local
 	primary.RequiredToCommit = 2
 	for _, when := range []string{"with a primary", "while it does not respond"} {
 		if nextStatus(&f); f.Group.Status.CommitRule.K != 2 {
 			t.Errorf("%s: got %+v", when, f.Group.Status.CommitRule)
 		}
+
 		*primary = ag.Local{Reach: ag.ReachTimeout}
 	}
 }

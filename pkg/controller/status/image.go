@@ -23,6 +23,7 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 	if image.Status == "" {
 		return
 	}
+
 	// The kubelet alternates between two messages while it retries a pull, and only the first has the cause.
 	if was := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady); was != nil &&
 		image.Reason == v1alpha1.ReasonImagePullFailed &&
@@ -30,6 +31,7 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 		was.ObservedGeneration == sc.Resource.GetGeneration() {
 		image.Message = was.Message
 	}
+
 	verdicts[v1alpha1.ConditionImageReady] = Verdict{status: image.Status, reason: image.Reason, message: image.Message}
 	switch {
 	case !image.Holds() || len(sc.Outdated) > 0:
@@ -45,6 +47,7 @@ func fillVersion(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 	if f.Scope.StoresImage() {
 		s.Version = images.VersionOf(r)
 	}
+
 	primary := f.Report.Snapshot.Find(f.Holder())
 	switch {
 	case r.Local.Err != nil && r.Local.Err.Has(ag.MsgUpgradeScripts):
@@ -63,6 +66,7 @@ func blockedWrites(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if !g.NeedsEverySecondary() {
 		return ""
 	}
+
 	return " (writes are blocked while a synchronous replica restarts, because commits need every secondary; " +
 		"one more replica avoids that)"
 }

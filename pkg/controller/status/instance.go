@@ -36,12 +36,15 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	before := s.DeepCopy()
 	s.ObservedGeneration = f.Instance.Generation
 	s.Version = f.Version
+
 	port := f.Instance.Spec.Service.Port
 	if port == 0 {
 		port = v1alpha1.PortTDS
 	}
+
 	s.Endpoint = fmt.Sprintf("%s.%s.svc:%d", f.Instance.ServiceName(), f.Instance.Namespace, port)
 	configured := configured(f.Scope, f.Err)
+
 	up := f.Scope.ReadyPods() > 0
 	available := no(v1alpha1.ReasonStarting, notReadyText(f))
 	switch {
@@ -58,9 +61,11 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	case configured.status != "True":
 		available = no(configured.reason, configured.message)
 	}
+
 	if f.CutOff != nil {
 		available = *cmp.Or(closedVerdict(f.Instance, *f.CutOff), f.CutOff)
 	}
+
 	conditions := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured,
 		v1alpha1.ConditionAvailable:       available,
@@ -72,39 +77,51 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	} else {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMoveReady)
 	}
+
 	addImage(conditions, f.Scope, s.Conditions)
 	fillImage(f.Scope, &s.Image)
+
 	if v, known := unsavedLogs(f.Instance.ReplicaName(), f.Manager); known {
 		conditions[v1alpha1.ConditionLogsBackedUp] = v
 	}
+
 	if v, known := instanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
 		conditions[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
+
 	if f.Manager.Users != nil {
 		conditions[v1alpha1.ConditionUsersHaveLogins] = orphanedUsers(*f.Manager.Users, nil)
 	}
+
 	withdrawUnchecked(conditions, s.Conditions, f.Now, notReported(f.Instance.ReplicaName()), primaryConditions()...)
+
 	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
 		conditions[v1alpha1.ConditionDefinitionOutdated] = v
 	}
+
 	if v, told := settingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
 		conditions[v1alpha1.ConditionSettingsIgnored] = v
 	}
+
 	restoring := restore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(conditions, f.Backups)))
+
 	s.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
 		s.Integrity = integrity(
 			s.Integrity, f.Manager, s.RestoreTest, f.Now, expectedDatabases(nil, s.Restore, f.Now)...,
 		)
 	}
+
 	if p := f.Manager.Product; p != nil {
 		s.AutoCloseDatabases = p.AutoClose
 	}
+
 	s.Volume, s.Volumes = volumeStatus(f.Scope, f.Instance.ReplicaName(), v1alpha1.VolumeData),
 		otherVolumes(f.Scope, f.Instance.ReplicaName())
 	s.Drain = drainStatus(f.Scope, s.Drain, f.Now, func(string) string { return "" })
 	f.fillStorage(before, s)
+
 	switch {
 	case f.Scope.Paused:
 		s.Phase = v1alpha1.PhasePaused
@@ -129,6 +146,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 		s.Phase = v1alpha1.PhasePending
 		s.Reason = configured.message
 	}
+
 	s.Phase, s.Reason = restoring.phase(s.Phase, s.Reason)
 	s.UnavailableDatabases = unavailableDatabases(f.Scope, f.Instance.ReplicaName(), &f.Manager, s.UnavailableDatabases)
 	summary.Instance(s, f.Instance.ReplicaName(), before.Conditions, f.Now)
@@ -147,6 +165,7 @@ func notReadyText(f InstanceFacts) string {
 	case workload.Runs(pod): // a node that is not Ready has a reason of its own
 		return "the server does not accept logins"
 	}
+
 	return "the server does not accept logins yet"
 }
 
@@ -169,6 +188,7 @@ func instanceRolling(f InstanceFacts) Verdict {
 	case f.Scope.ReadyPods() == 0 && was.Status == metav1.ConditionTrue:
 		return yes(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
 	}
+
 	return no(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")
 }
 
@@ -185,5 +205,6 @@ func moveReady(sc *scope.Scope) Verdict {
 			message: "the volumes are checked when the pod has started",
 		}
 	}
+
 	return yes(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")
 }

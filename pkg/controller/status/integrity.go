@@ -23,34 +23,42 @@ func integrity(
 	if was == nil && m.Backups == nil {
 		return nil
 	}
+
 	if historyUnknown("", m) != "" {
 		last := *cmp.Or(was, &v1alpha1.IntegrityStatus{})
 		last.Unknown = true
+
 		return &last
 	}
+
 	since := now.Add(-v1alpha1.CheckedWithin)
 	proven := map[string]bool{}
 	for _, d := range tests.Proofs() {
 		proven[d.Name] = d.Failure == "" && d.ProvenAt != nil && d.ProvenAt.After(since)
 	}
+
 	s := &v1alpha1.IntegrityStatus{}
 	seen := map[string]bool{}
 	for _, d := range m.Backups.Databases {
 		if m.Restores.Has(d.Name) {
 			continue
 		}
+
 		seen[strings.ToLower(d.Name)] = true
 		if proven[d.Name] || m.Backups.Checked[d.Name].After(since) {
 			continue
 		}
+
 		if s.UncheckedCount++; len(s.Unchecked) < v1alpha1.MostProvenDatabases {
 			s.Unchecked = append(s.Unchecked, d.Name)
 		}
 	}
+
 	s.Unknown = len(seen) == 0 ||
 		slices.ContainsFunc(expected, func(name string) bool {
 			return !seen[strings.ToLower(name)] && !m.Restores.Has(name)
 		})
+
 	return s
 }
 
@@ -60,10 +68,12 @@ func expectedDatabases(seen []ag.UserDatabase, r *v1alpha1.ServerRestoreStatus, 
 	for _, d := range seen {
 		names = append(names, d.Name)
 	}
+
 	if r != nil && (r.CompletedAt == nil || now.Sub(r.CompletedAt.Time) < 5*time.Minute) {
 		for _, d := range r.Databases {
 			names = append(names, d.Name)
 		}
 	}
+
 	return names
 }

@@ -14,6 +14,7 @@ import (
 func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 	t.Parallel()
 	at := metav1.NewTime(time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC))
+
 	m := ag.Manager{
 		Reach: ag.ReachOK,
 		Backups: &ag.BackupHistory{
@@ -41,6 +42,7 @@ func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(0, 0)
+
 	was := &v1alpha1.IntegrityStatus{UncheckedCount: 1, Unchecked: []string{"hr"}}
 	unreadable := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Problem: "timeout"}}
 	for _, m := range []ag.Manager{{}, {Reach: ag.ReachOK}, unreadable} {
@@ -48,11 +50,13 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 			t.Errorf("%+v: %v", m, s)
 		}
 	}
+
 	if s := integrity(nil, unreadable, nil, now); s == nil ||
 		!s.Unknown ||
 		integrity(nil, ag.Manager{}, nil, now) != nil {
 		t.Errorf("without an earlier status: %v", s)
 	}
+
 	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.Manager{
 		Reach:   ag.ReachOK,
 		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}},
@@ -66,6 +70,7 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 	t.Parallel()
 	f := groupAtRest()
 	p := f.Report.Snapshot.Find(f.Holder())
+
 	checked := &ag.BackupHistory{
 		Databases: []ag.DatabaseIdentity{{Name: "hr"}},
 		Checked:   map[string]time.Time{"hr": f.Now},
@@ -100,6 +105,7 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 	} {
 		p.Manager.Reach = ag.ReachOK
 		p.Manager.Backups = c.history
+
 		p.Local.UserDatabases = c.seen
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Restore: c.restore}
 		if groupStatus(f, s); s.Integrity.Unknown != c.unknown {

@@ -18,6 +18,7 @@ func notJoined(f GroupFacts) (Verdict, bool) {
 				fmt.Sprintf("%s failed at least %d times, the last time with: %s", s.Step, bootstrapLimit, s.LastError))
 		}
 	}
+
 	return yes(v1alpha1.ReasonReplicaNotJoined,
 		strings.Join(failed, "; ")+". The operator keeps trying"), len(failed) > 0
 }

@@ -18,6 +18,7 @@ import (
 // data replica has reported, and stays False until then.
 func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	r := f.Report
+
 	replicas := slices.DeleteFunc(slices.Clone(r.Snapshot.Replicas), func(x ag.Replica) bool {
 		return x.Mode == ag.ModeConfigurationOnly
 	})
@@ -28,13 +29,16 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 				fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), c, c.Progress()))
 		}
 	}
+
 	keys := masterKeys(replicas, r.Policy)
+
 	closed, now := closedMasterKeys(replicas, keys, successor(f))
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 	switch {
 	case len(now) > 0:
 		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now",
 			humanize.Some(now, mostNamed), f.Holder())
+
 		return no(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+firstSentences(append(closed, missing...))), true
 	case len(missing) > 0:
 		return no(v1alpha1.ReasonCertificateMissing, firstSentences(append(missing, closed...))), true
@@ -43,6 +47,7 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	case was.Reason == "" && len(keys)+len(r.Memory.Certificates) == 0:
 		return Verdict{}, false
 	}
+
 	for _, x := range replicas {
 		older, command := ag.OlderManager(&x, ag.LevelKeys, r.Policy.Commands())
 		switch k := x.Manager.Keys; {
@@ -57,6 +62,7 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 					"on all replicas"), true
 		}
 	}
+
 	return yes(v1alpha1.ReasonAsExpected,
 		"every data replica has the certificates and the passwords of master keys that the databases need"), true
 }
@@ -67,10 +73,13 @@ func masterKeys(replicas []ag.Replica, p ag.Policy) (all []ag.MasterKey) {
 	if p.Contained || len(replicas) < 2 {
 		return nil
 	}
+
 	for _, x := range replicas {
 		all = append(all, cmp.Or(x.Manager.Keys, &ag.Keys{}).MasterKeys...)
 	}
+
 	slices.SortFunc(all, func(a, b ag.MasterKey) int { return strings.Compare(a.Database, b.Database) })
+
 	return slices.Compact(all)
 }
 
@@ -85,9 +94,11 @@ func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string
 				lacking = append(lacking, x.Name)
 			}
 		}
+
 		if slices.Contains(lacking, primary) {
 			onPrimary = append(onPrimary, key.Database)
 		}
+
 		if len(lacking) > 0 {
 			texts = append(texts, fmt.Sprintf("the master key of database %s can fail to open on a primary without "+
 				"its password (Msg 15581); "+
@@ -96,6 +107,7 @@ func closedMasterKeys(replicas []ag.Replica, keys []ag.MasterKey, primary string
 				key.Database, strings.Join(lacking, ", "), tsql.StoreMasterKeyPasswordManually(key.Database)))
 		}
 	}
+
 	return texts, onPrimary
 }
 
@@ -108,6 +120,7 @@ func successor(f GroupFacts) string {
 	if f.Group.Spec.RestoreFrom == nil && !slices.ContainsFunc(f.Report.Memory.History, moved) {
 		return ""
 	}
+
 	return f.Holder()
 }
 
@@ -115,5 +128,6 @@ func firstSentences(texts []string) string {
 	if more := len(texts) - namedDifferences; more > 0 {
 		texts = append(texts[:namedDifferences], fmt.Sprintf("%d more are not named here", more))
 	}
+
 	return strings.Join(texts, ". Also, ")
 }

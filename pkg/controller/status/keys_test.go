@@ -14,6 +14,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 	t.Parallel()
 	type facts = *GroupFacts
 	manager := func(f facts, i int) *ag.Manager { return &f.Report.Snapshot.Replicas[i].Manager }
+
 	certificate := func(f facts) {
 		need := ag.CertificateNeed{Thumbprint: "AA", Database: "orders", Grouped: true}
 		manager(f, 0).Keys.Held = []string{"AA"}
@@ -92,8 +93,10 @@ func TestEncryptionKeysInSync(t *testing.T) {
 			m.Level = ag.LevelKeys
 			m.Keys = &ag.Keys{}
 		}
+
 		f.Report.Policy.Name = "shop"
 		c.change(&f)
+
 		if v := groupConditions(f)[v1alpha1.ConditionEncryptionKeysInSync]; v.reason != c.reason ||
 			!strings.Contains(v.message, c.says) {
 			t.Errorf("%s: got %+v", name, v)

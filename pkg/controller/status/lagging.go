@@ -21,13 +21,16 @@ func withLagging(f GroupFacts, v Verdict) Verdict {
 			lagging = append(lagging, text)
 		}
 	}
+
 	switch {
 	case len(lagging) == 0:
 		return v
 	case v.status == metav1.ConditionTrue:
 		return no(v1alpha1.ReasonReplicasBehind, strings.Join(lagging, "; "))
 	}
+
 	v.message += "; " + strings.Join(lagging, "; ")
+
 	return v
 }
 
@@ -44,9 +47,11 @@ func lagText(f GroupFacts, r *ag.Replica) string {
 		r.Local.Role != ag.RoleSecondary {
 		return ""
 	}
+
 	if ok, _ := replicaInStep(f, r); !ok || pod.Labels[v1alpha1.LabelServesReads] == "true" {
 		return ""
 	}
+
 	text := func(seconds int64) string {
 		return fmt.Sprintf(
 			"%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
@@ -54,19 +59,24 @@ func lagText(f GroupFacts, r *ag.Replica) string {
 		)
 	}
 	before := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
+
 	lag, _ := ag.WorstLag(r.Remote.Databases)
 	shown := int64(*limit)
 	if lag <= shown {
 		if strings.Contains(before, r.Name+advice.FellBehind) { // the Service takes it back a little later
 			return text(shown)
 		}
+
 		return ""
 	}
+
 	for 2*shown < lag {
 		shown *= 2
 	}
+
 	if strings.Contains(before, text(shown/2)) {
 		return text(shown / 2)
 	}
+
 	return text(shown)
 }

@@ -18,9 +18,11 @@ func volumeMessage(f GroupFacts, replica string) string {
 	if lost := f.Scope.Lost[replica]; lost != nil {
 		return lost.Message()
 	}
+
 	if f.Report == nil {
 		return ""
 	}
+
 	return damage(f, f.Report.Snapshot.Find(replica))
 }
 
@@ -29,6 +31,7 @@ func damage(f GroupFacts, r *ag.Replica) string {
 	if r == nil || r.Local.Role != ag.RoleSecondary || !f.Writes().PrimaryUp() {
 		return ""
 	}
+
 	var found []string
 	for _, d := range r.Local.Databases {
 		i := slices.IndexFunc(r.Manager.Damaged, func(x ag.DamagedDatabase) bool {
@@ -42,9 +45,11 @@ func damage(f GroupFacts, r *ag.Replica) string {
 			found = append(found, "database "+d.Name+" has damaged pages (msdb.dbo.suspect_pages)")
 		}
 	}
+
 	if len(found) == 0 {
 		return ""
 	}
+
 	return fmt.Sprintf(
 		"%s. Check the disk, and that the primary's copy is intact. Then rebuild the replica on a new volume: %s",
 		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(r.Name),
@@ -65,6 +70,7 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 			damaged = append(damaged, scope.Problem{Reason: v1alpha1.ReasonVolumeDamaged, Replica: name, Message: text})
 		}
 	}
+
 	all := slices.Concat(lost, damaged)
 	if len(all) == 0 {
 		// Until the first upkeep of this process nothing is known about lost volumes.
@@ -72,11 +78,14 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 			was.Reason == v1alpha1.ReasonVolumeLost {
 			return yes(was.Reason, was.Message)
 		}
+
 		return others
 	}
+
 	if others.reason != v1alpha1.ReasonNotBlocked {
 		all = append(all, scope.Problem{Message: others.message})
 	}
+
 	return yes(all[0].Reason, scope.ProblemText(all))
 }
 
@@ -86,6 +95,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 	if !f.Initialized() || f.Writes().PrimaryUp() {
 		return v
 	}
+
 	var missing []string
 	copies := 0
 	for i := range f.Report.Snapshot.Replicas {
@@ -97,6 +107,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 			missing = append(missing, r.Name)
 		}
 	}
+
 	switch {
 	case copies == 0:
 		return yes(v1alpha1.ReasonVolumeLost, fmt.Sprintf(
@@ -107,6 +118,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 		v.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s",
 			humanize.Names(missing), v.message)
 	}
+
 	return v
 }
 
@@ -122,5 +134,6 @@ func lossText(l *scope.LostVolume) string {
 	if l.Loss() == ag.VolumeDeleting {
 		return "has a volume that is being deleted"
 	}
+
 	return "has lost its volume"
 }

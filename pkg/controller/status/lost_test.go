@@ -33,6 +33,7 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 	}
 	gone := ag.Local{Reach: ag.ReachNoPod}
 	blank := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}
+
 	away := ag.Local{Reach: ag.ReachTimeout}
 	const recovery, failover = v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionFailoverBlocked
 	for name, c := range map[string]struct {
@@ -101,9 +102,11 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 	} {
 		f := threeInStep()
 		c.change(&f)
+
 		if s := statusOf(f); s.Phase == v1alpha1.PhaseHealthy {
 			t.Errorf("%s: the group counts as healthy", name)
 		}
+
 		if got := FindCondition(statusOf(f).Conditions, c.condition); got.Reason != c.reason ||
 			!strings.Contains(got.Message, c.says) {
 			t.Errorf("%s: %s is %s: %s", name, c.condition, got.Reason, got.Message)

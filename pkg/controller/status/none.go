@@ -14,11 +14,13 @@ func serversRule(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alpha1.Comm
 	if p == nil || p.Local.Role != ag.RolePrimary {
 		return before
 	}
+
 	rule := &v1alpha1.CommitRuleStatus{K: p.Local.RequiredToCommit}
 	for _, c := range p.Local.Configured {
 		if c.Mode == ag.ModeSynchronous {
 			rule.Set = append(rule.Set, strings.ToLower(c.Server))
 		}
 	}
+
 	return rule
 }

@@ -26,18 +26,22 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	d := f.Report.Decision
 	s.Elected = elected(f)
 	before := s.Waiting
+
 	s.Waiting = nil
 	s.Findings = nil
 	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhasePaused || !f.Initialized() {
 		return
 	}
+
 	if w := d.Wait; w != nil {
 		s.Waiting = waitStatus(before, *w, f.Report.Now)
 	}
+
 	for _, x := range d.Findings {
 		if len(s.Findings) == mostFindings {
 			break
 		}
+
 		s.Findings = append(s.Findings, v1alpha1.FindingStatus{Replica: x.Replica, Message: x.Message})
 	}
 }
@@ -48,6 +52,7 @@ func elected(f GroupFacts) string {
 	if op := f.Operation(); op != nil && op.Target != "" && op.Phase != ag.PhaseFencing {
 		return op.Target
 	}
+
 	return f.Report.Decision.Elected
 }
 
@@ -56,10 +61,13 @@ func waitStatus(before *v1alpha1.WaitStatus, w ag.Wait, now time.Time) *v1alpha1
 	if w.Until.Sub(now) <= shortWait {
 		return out
 	}
+
 	until := metav1.NewTime(w.Until)
 	if before != nil && before.For == w.For && before.Until != nil && before.Until.Sub(w.Until).Abs() <= sameInstant {
 		until = *before.Until
 	}
+
 	out.Until = &until
+
 	return out
 }

@@ -24,11 +24,13 @@ func suspected(left time.Duration) GroupFacts {
 		Message: "it does not respond and its Lease is not renewed",
 	}}
 	f.Report.Decision.Wait = &ag.Wait{Until: statustest.Now.Add(left), For: "the suspicion against shop-0"}
+
 	return f
 }
 
 func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 	t.Parallel()
+
 	got := statusOf(suspected(12 * time.Second))
 	until := metav1.NewTime(statustest.Now.Add(12 * time.Second))
 	if diff := cmp.Diff(&v1alpha1.WaitStatus{
@@ -37,10 +39,12 @@ func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 	}, got.Waiting); diff != "" {
 		t.Errorf("the wait:\n%s", diff)
 	}
+
 	want := []v1alpha1.FindingStatus{{Replica: "shop-0", Message: "it does not respond and its Lease is not renewed"}}
 	if diff := cmp.Diff(want, got.Findings); diff != "" {
 		t.Errorf("the findings:\n%s", diff)
 	}
+
 	if got.Elected != "shop-1" || got.Reason != "shop-0: it does not respond and its Lease is not renewed" {
 		t.Errorf("elected %q, reason %q", got.Elected, got.Reason)
 	}
@@ -57,6 +61,7 @@ func TestAWaitThatOnlyPassesWritesNothing(t *testing.T) {
 	if diff := cmp.Diff(first.Waiting, statusOf(f).Waiting); diff != "" {
 		t.Errorf("the same wait is written anew:\n%s", diff)
 	}
+
 	f.Report.Decision.Wait.Until = statustest.Now.Add(30 * time.Second)
 	if got := statusOf(f).Waiting; got.Until.Time != statustest.Now.Add(30*time.Second) {
 		t.Errorf("a longer wait is not written: %+v", got)
@@ -69,6 +74,7 @@ func TestAHealthyGroupWaitsForNothing(t *testing.T) {
 	f.Report.Now = statustest.Now
 	f.Report.Decision.Elected = "shop-1"
 	f.Report.Decision.Wait = &ag.Wait{Until: statustest.Now.Add(time.Hour), For: "primaryStabilityWindow"}
+
 	f.Report.Decision.Findings = []ag.Finding{{Message: "all is well"}}
 	got := statusOf(f)
 	if got.Waiting != nil || got.Findings != nil || got.Elected != "shop-1" {
@@ -78,6 +84,7 @@ func TestAHealthyGroupWaitsForNothing(t *testing.T) {
 
 func TestTheTargetOfAPromotionIsWhoIsElected(t *testing.T) {
 	t.Parallel()
+
 	f := suspected(time.Second)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhasePromoting, Target: "shop-2"}
 	if got := statusOf(f); got.Elected != "shop-2" || got.Waiting == nil || got.Waiting.Until != nil {

@@ -18,12 +18,14 @@ func (rs *refusals) add(replica string, rule ag.Rule, why string) {
 	if rule != "" {
 		why += " [" + string(rule) + "]"
 	}
+
 	for i := range *rs {
 		if (*rs)[i].why == why {
 			(*rs)[i].replicas = append((*rs)[i].replicas, replica)
 			return
 		}
 	}
+
 	*rs = append(*rs, refusal{why: why, replicas: []string{replica}})
 }
 
@@ -32,5 +34,6 @@ func (rs refusals) String() string {
 	for i, r := range rs {
 		text[i] = strings.Join(r.replicas, ", ") + ": " + r.why
 	}
+
 	return strings.Join(text, "; ")
 }

@@ -28,6 +28,7 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 			readiness[r.Replica] = r
 		}
 	}
+
 	// The inputs phase reports an annotation that cannot be parsed.
 	fenced, _ := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
 	out := make([]v1alpha1.ReplicaStatus, 0, len(f.Group.Replicas()))
@@ -38,9 +39,11 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 			s.Ready = workload.Ready(pod)
 			s.Node = pod.Spec.NodeName
 		}
+
 		s.Message = cmp.Or(problemOf(f.Scope.Problems, name), volumeMessage(f, name))
 		s.Outdated = slices.Contains(f.Scope.Outdated, name)
 		s.Volume, s.Volumes = volumeStatus(f.Scope, name, v1alpha1.VolumeData), otherVolumes(f.Scope, name)
+
 		s.Fence = fenceOf(fenced, name)
 		s.Fenced = s.Fence != nil
 		if f.Report != nil {
@@ -48,24 +51,30 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 				fillReplica(&s, f, r)
 				fillVersion(&s, f, r)
 			}
+
 			if rd, ok := readiness[name]; ok {
 				s.FailoverReady = rd.Ready
 				if !rd.Ready {
 					s.FailoverRefusal = ag.RefusalText(rd.Rule, rd.Message)
 				}
+
 				s.ForceRefusal = ag.RefusalText(rd.ForceRule, rd.ForceMessage)
 			}
 		} else if f.Initialized() {
 			keepSeen(&s, f)
 		}
+
 		if s.State == "" {
 			s.State = podState(f, name)
 		}
+
 		if s.Fence != nil && s.Message == "" {
 			s.Message = events.FencedText(s.Fence)
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
@@ -73,13 +82,16 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 // the last known state. It copies only if the pod was ready then and is ready now.
 func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 	why := notChecked(f.Err)
+
 	if s.Ready {
 		s.State = "unknown"
 	}
+
 	for _, was := range f.Group.Status.ReplicaStatuses {
 		if was.Name != s.Name || !was.Ready || !s.Ready {
 			continue
 		}
+
 		s.Role = was.Role
 		s.State = was.State
 		s.Reachable = was.Reachable
@@ -93,6 +105,7 @@ func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 		s.Version = was.Version
 		why = "last known state, because " + why
 	}
+
 	if s.Message == "" {
 		s.Message = why
 	}
@@ -104,6 +117,7 @@ func notChecked(err error) string {
 	if err != nil {
 		text += ": " + firstLine(err.Error())
 	}
+
 	return text
 }
 
@@ -113,6 +127,7 @@ func fenceOf(fenced []v1alpha1.FencedReplica, replica string) *v1alpha1.FenceSta
 			return &v1alpha1.FenceStatus{By: x.By, Reason: x.Reason, Since: x.Since}
 		}
 	}
+
 	return nil
 }
 
@@ -122,6 +137,7 @@ func problemOf(problems []scope.Problem, replica string) string {
 			return p.Message
 		}
 	}
+
 	return ""
 }
 
@@ -131,13 +147,17 @@ func fillReplica(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 		s.Role = string(r.Local.Role)
 		s.SequenceNumber = r.Local.Sequence
 	}
+
 	if r.Remote != nil {
 		s.Connected = r.Remote.Connected
 	}
+
 	if r.Local.Role == ag.RolePrimary {
 		s.Connected = true
 	}
+
 	s.SynchronizationState = string(worstSync(r))
+
 	s.Databases = troubledDatabases(r)
 	s.State = replicaState(f, r)
 	if s.Message == "" {
@@ -151,6 +171,7 @@ func databaseViews(r *ag.Replica) []ag.Database {
 	if r.Local.Role != ag.RolePrimary && r.Remote != nil && len(r.Remote.Databases) > 0 {
 		return r.Remote.Databases
 	}
+
 	return r.Local.Databases
 }
 
@@ -159,15 +180,18 @@ func worstSync(r *ag.Replica) ag.SyncState {
 	order := []ag.SyncState{
 		ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized,
 	}
+
 	seen := map[ag.SyncState]bool{}
 	for _, d := range databaseViews(r) {
 		seen[d.Sync] = true
 	}
+
 	for _, s := range order {
 		if seen[s] {
 			return s
 		}
 	}
+
 	return ag.SyncUnknown
 }
 
@@ -177,9 +201,11 @@ func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 		if len(out) == mostDatabases {
 			break
 		}
+
 		if DatabaseCaughtUp(r, d) {
 			continue
 		}
+
 		s := v1alpha1.ReplicaDatabaseStatus{
 			Name:                 d.Name,
 			State:                string(d.State),
@@ -189,8 +215,10 @@ func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 		if d.Suspended {
 			s.Message = "suspended: " + d.SuspendReason
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
@@ -200,9 +228,11 @@ func DatabaseCaughtUp(r *ag.Replica, d ag.Database) bool {
 	if d.Suspended {
 		return false
 	}
+
 	if r.Mode == ag.ModeAsynchronous {
 		return d.Sync == ag.SyncSynchronizing || d.Sync == ag.SyncSynchronized
 	}
+
 	return d.Sync == ag.SyncSynchronized
 }
 
@@ -228,12 +258,15 @@ func replicaState(f GroupFacts, r *ag.Replica) string {
 	case r.Remote != nil && !r.Remote.Connected:
 		return "disconnected"
 	}
+
 	if r.Mode == ag.ModeConfigurationOnly {
 		return "witness"
 	}
+
 	if s := worstSync(r); s != ag.SyncUnknown {
 		return strings.ToLower(string(s))
 	}
+
 	return "connected"
 }
 
@@ -252,6 +285,7 @@ func podState(f GroupFacts, name string) string {
 	case f.Initialized() && workload.Runs(pod):
 		return "lost"
 	}
+
 	return "starting"
 }
 
@@ -260,17 +294,21 @@ func replicaMessage(f GroupFacts, r *ag.Replica) string {
 		if rec.Replica == r.Name && rec.Symptom == ag.SymptomRecovering {
 			return "SQL Server is recovering its databases"
 		}
+
 		if rec.Replica == r.Name {
 			return repair.Describe(rec)
 		}
 	}
+
 	if r.Local.Reach != ag.ReachOK && r.Local.Err != nil && r.Pod.Ready {
 		return r.Local.Err.Message
 	}
+
 	if r.Remote != nil && !r.Remote.Connected && r.Remote.LastConnectText != "" && r.Local.Role != ag.RolePrimary {
 		return fmt.Sprintf("the last connection failed with error %d: %s",
 			r.Remote.LastConnectError, r.Remote.LastConnectText)
 	}
+
 	return strings.TrimPrefix(lagText(f, r), r.Name+" ")
 }
 
@@ -301,11 +339,13 @@ func replicaInStep(f GroupFacts, r *ag.Replica) (bool, string) {
 	case r.Mode == ag.ModeConfigurationOnly:
 		return true, ""
 	}
+
 	for _, d := range databaseViews(r) {
 		if !DatabaseCaughtUp(r, d) {
 			return false, fmt.Sprintf("database %s is %s", d.Name, cmp.Or(string(d.Sync), "unknown"))
 		}
 	}
+
 	return true, ""
 }
 
@@ -316,6 +356,7 @@ func otherVolumes(sc *scope.Scope, replica string) (all []v1alpha1.NamedVolumeSt
 			all = append(all, v1alpha1.NamedVolumeStatus{Name: v.Kind, VolumeStatus: *s})
 		}
 	}
+
 	return all
 }
 
@@ -325,15 +366,19 @@ func volumeStatus(sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) *v1
 	if claim == nil {
 		return nil
 	}
+
 	s := &v1alpha1.VolumeStatus{Message: sc.VolumeNotes[scope.VolumeName(replica, kind)]}
 	if q, ok := claim.Spec.Resources.Requests[corev1.ResourceStorage]; ok {
 		s.Requested = q.String()
 	}
+
 	if q, ok := claim.Status.Capacity[corev1.ResourceStorage]; ok {
 		s.Capacity = q.String()
 	}
+
 	if why := workload.ResizeError(claim); why != "" && s.Message != "" {
 		s.Message += ": " + events.Shorten(why)
 	}
+
 	return s
 }

@@ -10,6 +10,7 @@ import (
 
 func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		order  v1alpha1.Request
 		change func(*v1alpha1.SQLServerAvailabilityGroup)
@@ -63,11 +64,13 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		g.Status.PrimaryReplica = "shop-0"
 		c.change(g)
 		c.order.ID = "r1"
+
 		c.order.Kind = v1alpha1.RequestRestart
 		got := ""
 		if p := scope.RestartRefusal(&c.order, g); p != nil {
 			got = p.Reason
 		}
+
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -88,6 +91,7 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	fence("shop-2")(f.Group)
 	f.Report.Snapshot.Replicas[2].Fenced = true
 	f.Report.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachRefused}
+
 	s := statusOf(f).ReplicaStatuses[2]
 	if s.State != "fenced" ||
 		!s.Fenced ||
@@ -97,6 +101,7 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 		s.Message != "fenced by ann: disk" {
 		t.Errorf("%+v", s)
 	}
+
 	f.Group.Annotations = nil
 	f.Report.Snapshot.Replicas[2].Fenced = false
 	if s := statusOf(f).ReplicaStatuses[2]; s.Fenced || s.Fence != nil || s.State == "fenced" {
@@ -106,6 +111,7 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 
 func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	t.Parallel()
+
 	f := threeInStep()
 	f.Group.Annotations = map[string]string{
 		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String(),
@@ -113,14 +119,17 @@ func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	if scope.GroupRestart(f.Group) == nil {
 		t.Fatal("a new order is not seen")
 	}
+
 	f.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Result: v1alpha1.RequestRunning}
 	if scope.GroupRestart(f.Group) == nil {
 		t.Error("an order under way is forgotten")
 	}
+
 	f.Group.Status.Memory = &v1alpha1.MemoryStatus{HandledRequest: "r1"}
 	if scope.GroupRestart(f.Group) != nil {
 		t.Error("an answered order is carried out again")
 	}
+
 	f.Group.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{
 		ID:   "r2",
 		Kind: v1alpha1.RequestFailover,

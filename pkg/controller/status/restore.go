@@ -24,6 +24,7 @@ func (r restore) verdict() Verdict {
 	case s.Reason == v1alpha1.ReasonStandby && s.Lacking() > 0:
 		return no(v1alpha1.ReasonStandbyBehind, s.Message)
 	}
+
 	return no(s.Reason, s.Message)
 }
 
@@ -33,18 +34,21 @@ func (r restore) over(verdicts map[string]Verdict) map[string]Verdict {
 	if r.from == nil && r.status == nil {
 		return verdicts
 	}
+
 	verdicts[v1alpha1.ConditionRestored] = r.verdict()
 	for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy} {
 		if _, has := verdicts[t]; has && v1alpha1.Restoring(r.from, r.status) {
 			verdicts[t] = r.verdict()
 		}
 	}
+
 	if v := r.verdict(); v.reason == v1alpha1.ReasonStandby { // it is as its manifest wants it
 		verdicts[v1alpha1.ConditionReady] = yes(v.reason, v.message)
 		if _, has := verdicts[v1alpha1.ConditionHealthy]; has {
 			verdicts[v1alpha1.ConditionHealthy] = yes(v.reason, v.message)
 		}
 	}
+
 	return verdicts
 }
 
@@ -63,5 +67,6 @@ func (r restore) phase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, str
 	case starting:
 		return phase, reason
 	}
+
 	return v1alpha1.PhaseRestoring, v.message
 }

@@ -33,6 +33,7 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 	case err != nil:
 		return RouteUnknown(name, err)
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(service.Spec.Selector)) {
 		if value, has := pod.Labels[key]; !has || value != service.Spec.Selector[key] {
 			return NotRouted(name, pod.Name, fmt.Sprintf(
@@ -40,6 +41,7 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 			))
 		}
 	}
+
 	return nil
 }
 
@@ -47,6 +49,7 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 func NotRouted(service, pod, why string) *Verdict {
 	v := no(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
+
 	return &v
 }
 
@@ -54,6 +57,7 @@ func NotRouted(service, pod, why string) *Verdict {
 func RouteUnknown(service string, err error) *Verdict {
 	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere,
 		fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
+
 	return &v
 }
 
@@ -67,6 +71,7 @@ func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailability
 		reason = was.Reason
 		phase = before.Phase
 	}
+
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
 		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
@@ -78,13 +83,16 @@ func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailability
 			LastTransitionTime: metav1.NewTime(f.Now),
 		})
 	}
+
 	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhaseDegraded {
 		if phase == v1alpha1.PhasePaused {
 			phase = v1alpha1.PhaseDegraded
 		}
+
 		if reason == v1alpha1.ReasonClosedForCutover {
 			phase = v1alpha1.PhaseClosed
 		}
+
 		s.Phase = phase
 		s.Reason = c.message
 	}

@@ -22,25 +22,32 @@ func scalingChange(f GroupFacts) (Verdict, bool) {
 	if f.Report == nil || !f.Initialized() {
 		return yes(was.Reason, was.Message), scaled
 	}
+
 	g := f.Report.Scaling()
 	if x := g.Next(); x.Replica != "" {
 		return removal(f, x), true
 	}
+
 	if n := len(f.Report.Policy.Replicas); len(f.Scope.Server.Replicas) > n {
 		return yes(was.Reason, was.Message), scaled // the upkeep has not seen the removal yet
 	}
+
 	for _, pod := range f.Scope.Retiring {
 		if pod.DeletionTimestamp != nil && f.Now.After(pod.DeletionTimestamp.Time) {
 			continue // its node does not respond; Kubernetes deletes it when the node is back or gone
 		}
+
 		return yes(v1alpha1.ReasonScalingInProgress, "removing "+pod.Name+": waiting for its pod to stop"), true
 	}
+
 	if len(f.Scope.Outdated) > 0 {
 		return Verdict{}, false
 	}
+
 	if name := g.Adding(); name != "" || (scaled && strings.HasPrefix(was.Message, advice.Adding)) {
 		return addition(f)
 	}
+
 	return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), scaled
 }
 
@@ -51,13 +58,16 @@ func removal(f GroupFacts, x scaling.Removal) Verdict {
 			x.Blocked = true
 		}
 	}
+
 	if why := agops.RemovalFailure(f.Report.Memory, x.Replica); why != "" && x.Step != scaling.Wait {
 		x.Text = x.Text + " has failed and is tried again: " + why
 		x.Blocked = true
 	}
+
 	if x.Blocked {
 		return yes(v1alpha1.ReasonScalingWaits, "removing "+x.Replica+": "+x.Text)
 	}
+
 	return yes(v1alpha1.ReasonScalingInProgress, "removing "+x.Replica+": "+x.Text)
 }
 
@@ -71,6 +81,7 @@ func addition(f GroupFacts) (Verdict, bool) {
 				fmt.Sprintf(advice.Adding+"%s: %s", r.Name, asClause(why))), true
 		}
 	}
+
 	return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), true
 }
 
@@ -79,6 +90,7 @@ func asClause(why string) string {
 	if strings.HasPrefix(why, "database ") {
 		return why
 	}
+
 	return "it " + why
 }
 
@@ -89,6 +101,7 @@ func retainedInTheWay(f GroupFacts) (Verdict, bool) {
 	if primary == nil {
 		return Verdict{}, false
 	}
+
 	for _, d := range primary.Local.Databases {
 		if replica, reason, _ := agops.KeptFrom(f.Report.Memory, d.Name); reason == ag.ReasonCopyInTheWay &&
 			f.Report.Memory.Returning(replica) {
@@ -98,6 +111,7 @@ func retainedInTheWay(f GroupFacts) (Verdict, bool) {
 				replica, d.Name, advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica))), true
 		}
 	}
+
 	return Verdict{}, false
 }
 

@@ -27,6 +27,7 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	logins := 0
 	replicas := 0
 	count := 0
+
 	jobCount := 0
 	source := false
 	for i := range f.Report.Snapshot.Replicas {
@@ -34,6 +35,7 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		if r.Mode == ag.ModeConfigurationOnly || r.Manager.Reach != ag.ReachOK {
 			continue
 		}
+
 		o := r.Manager.Objects
 		switch {
 		case r.Manager.Level < ag.LevelLogins:
@@ -49,24 +51,30 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		case o.Problem != "" && o.ProblemFor >= lastingProblem:
 			failed = append(failed, r.Name+": "+inShort(o.Problem))
 		}
+
 		for _, name := range o.Lost {
 			lost = append(lost, name+" on "+r.Name)
 		}
+
 		if r.Name == f.Holder() {
 			source = true
 			idle = o.Idle
 		}
+
 		replicas++
 		logins = max(logins, o.Logins)
+
 		count += o.Count
 		jobCount += o.JobCount
 		for _, j := range o.Jobs {
 			jobs = append(jobs, r.Name+": "+j)
 		}
+
 		for _, d := range o.Differences {
 			differ = append(differ, fmt.Sprintf("%s on %s %s", d.Login, r.Name, d.What))
 		}
 	}
+
 	switch {
 	// copying is expected to fail while the primary is down or a manager is too old
 	case len(failed) > 0 && source && len(outdated) == 0:
@@ -86,9 +94,11 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		if len(differ) > namedDifferences {
 			differ, more = differ[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
 		}
+
 		if jobCount > 0 {
 			more += ". Also, " + otherDifferences(jobs, jobCount)
 		}
+
 		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s",
 			count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
 	case jobCount > 0:
@@ -100,6 +110,7 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	case !source:
 		return Verdict{}, false
 	}
+
 	return yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
 }
 
@@ -110,11 +121,13 @@ const comparedWithin = 15 * time.Second
 // compared itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
 func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
+
 	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
 	if v.reason != v1alpha1.ReasonAsExpected ||
 		(was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer) {
 		return false
 	}
+
 	return availableChanged(verdicts, before, f.Now, comparedWithin) ||
 		slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
 			return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
@@ -126,6 +139,7 @@ func copyHint(f GroupFacts) string {
 	if spec := f.Group.Spec.ServerObjects; spec != nil && spec.Logins == v1alpha1.ServerObjectsReport {
 		return ""
 	}
+
 	for _, r := range f.Report.Snapshot.Replicas {
 		if o := r.Manager.Objects; o != nil &&
 			slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool {
@@ -136,6 +150,7 @@ func copyHint(f GroupFacts) string {
 				r.Name, r.Name, advice.For(f.Group.Namespace, f.Group.Name).FailoverTo(r.Name))
 		}
 	}
+
 	return ""
 }
 
@@ -145,6 +160,7 @@ func otherDifferences(names []string, count int) string {
 	if len(names) > namedDifferences {
 		names, more = names[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
 	}
+
 	return "jobs or other objects differ: " + strings.Join(names, "; ") + more
 }
 
@@ -155,5 +171,6 @@ func inShort(problem string) string {
 	if len(problem) > most {
 		problem = strings.ToValidUTF8(problem[:most], "") + "…"
 	}
+
 	return problem
 }

@@ -14,6 +14,7 @@ import (
 
 func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	t.Parallel()
+
 	equal := &ag.ServerObjects{Logins: 214, Complete: true}
 	differs := &ag.ServerObjects{
 		Logins:      213,
@@ -112,6 +113,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			t.Parallel()
 			f := GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
 			f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
+
 			f.Report.Snapshot.Replicas = []ag.Replica{
 				{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: equal}},
 				{Name: "ag1-1", Manager: ag.Manager{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
@@ -123,6 +125,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			}
 		})
 	}
+
 	f := GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
 	f.Group.Name = "sales"
 	f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
@@ -134,12 +137,14 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}},
 		},
 	}}
+
 	v, _ := serverObjectsInSync(f)
 	if v.reason != v1alpha1.ReasonBackupJobsIdle ||
 		!strings.Contains(v.message, "nightly") ||
 		!strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
 		t.Errorf("backup jobs that make none: %+v", v)
 	}
+
 	if _, known := serverObjectsInSync(GroupFacts{
 		Group:  &v1alpha1.SQLServerAvailabilityGroup{},
 		Report: &agops.Report{},

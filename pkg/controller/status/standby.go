@@ -24,10 +24,12 @@ func closedVerdict(o metav1.Object, cut Verdict) *Verdict {
 	if c == nil || cut.status != metav1.ConditionFalse {
 		return nil
 	}
+
 	standby := cmp.Or(c.Standby, "a standby")
 	text := "closed for a cutover to " + standby + ", which has not opened. To undo that"
 	if c.Stage == v1alpha1.ClosureHandedOver {
 		text = "closed, because " + standby + " has taken over. Only if that one takes no writes"
 	}
+
 	return new(no(v1alpha1.ReasonClosedForCutover, text+": "+advice.For(o.GetNamespace(), o.GetName()).Reopen()))
 }

@@ -28,11 +28,13 @@ func threeInStep() GroupFacts {
 func statusOf(f GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
 	s := *f.Group.Status.DeepCopy()
 	f.Fill(&s)
+
 	return s
 }
 
 func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*GroupFacts)
 		phase  v1alpha1.Phase
@@ -48,6 +50,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 				for i := range f.Group.Spec.Replicas {
 					f.Group.Spec.Replicas[i].AvailabilityMode = v1alpha1.SynchronousCommit
 				}
+
 				f.Report.Decision.Readiness = nil
 			},
 			phase:  v1alpha1.PhaseDegraded,
@@ -284,6 +287,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 	} {
 		f := threeInStep()
 		c.change(&f)
+
 		s := statusOf(f)
 		if s.Phase != c.phase || !strings.Contains(s.Reason, c.reason) {
 			t.Errorf("%s: %s (%s)", name, s.Phase, s.Reason)
@@ -296,6 +300,7 @@ func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
 	f := threeInStep()
 	f.Group.Status.InitializationComplete = false
 	f.Report.Memory.Initialized = false
+
 	f.Report.Setup.Blocks = []ag.Block{{Reason: "NoPrimary", Replica: "shop-1", Message: "shop-0 does not answer"}}
 	s := statusOf(f)
 	for _, name := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
@@ -316,14 +321,17 @@ func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
 	// What changes all the time on a busy server must not show.
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
+
 		r.Local.LeaseRemaining = time.Duration(i) * time.Second
 		r.Manager.StartedAgo = time.Minute
 		if r.Remote != nil {
 			r.Remote.Databases[0].HardenedLSN, r.Remote.Databases[0].SendQueueKB = "123", 42
 		}
 	}
+
 	f.Report.Authority.Renewals = "later"
 	f.Report.Authority.Version = "99"
+
 	second := statusOf(f)
 	if !equality.Semantic.DeepEqual(first, second) {
 		t.Error(cmp.Diff(first, second))
@@ -348,6 +356,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 	sickF := threeInStep()
 	sick(&sickF)
 	sickF.Group.Status = want
+
 	turned := statusOf(sickF)
 	changed := 0
 	for _, c := range turned.Conditions {
@@ -355,10 +364,13 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 			changed++
 		}
 	}
+
 	if changed < 8 {
 		t.Errorf("only %d conditions turned", changed)
 	}
+
 	back := threeInStep()
+
 	back.Group.Status = turned
 	healed := statusOf(back)
 	for _, c := range healed.Conditions {
@@ -366,6 +378,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 		if c.Status != w.Status || c.Reason != w.Reason || c.Message != w.Message {
 			t.Errorf("%s stayed %s/%s", c.Type, c.Status, c.Reason)
 		}
+
 		if c.ObservedGeneration != 3 {
 			t.Errorf("%s: observedGeneration %d", c.Type, c.ObservedGeneration)
 		}
@@ -379,10 +392,12 @@ func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
 	f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Snapshot.Replicas[1].Remote = nil
 	s := statusOf(f)
+
 	r := s.ReplicaStatuses[1]
 	if r.Role != "" || r.SynchronizationState != "" || r.Connected || r.Reachable || r.State != "unreachable" {
 		t.Errorf("%+v", r)
 	}
+
 	if s.PrimaryReplica != "shop-0" || s.ReadyReplicas != "3/3" || s.SafeTargets != "2" || s.AGID != "gid" {
 		t.Errorf("%+v", s)
 	}
@@ -395,6 +410,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 	f.Group.Status = statusOf(f)
 	seen := f.Group.Status.ReplicaStatuses
 	f.Report = nil
+
 	f.Err = errors.New("availability: read Lease shop-primary: timeout")
 	f.Scope.Pods["shop-2"].Status.Conditions = nil
 	for _, look := range []string{"first", "second"} {
@@ -404,6 +420,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 				"the servers could not be checked: availability: read Lease shop-primary: timeout") {
 				t.Errorf("%s pass: %s does not say why it is not known: %q", look, r.Name, r.Message)
 			}
+
 			if r.Ready {
 				r.Message = ""
 				if diff := cmp.Diff(seen[i], r); diff != "" {
@@ -414,6 +431,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 			}
 		}
 	}
+
 	f.Scope.Pods["shop-2"].Status.Conditions = f.Scope.Pods["shop-1"].Status.Conditions
 	if r := statusOf(f).ReplicaStatuses[2]; r.Role != "" || r.State != "unknown" {
 		t.Errorf("nobody has seen this server since it started: %+v", r)
@@ -431,17 +449,20 @@ func TestEachTransitionIsToldOnce(t *testing.T) {
 		Message: "cannot be pulled",
 	})
 	sick := statusOf(f)
+
 	turned := events.Transitions(healthy.Conditions, sick.Conditions, healthy.Phase, sick.Phase, sick.Reason)
 	if len(turned) != 1 ||
 		turned[0].Kind != corev1.EventTypeWarning ||
 		turned[0].Reason != v1alpha1.ReasonImagePullFailed {
 		t.Errorf("%+v", turned)
 	}
+
 	if again := events.Transitions(
 		sick.Conditions, sick.Conditions, sick.Phase, sick.Phase, sick.Reason,
 	); len(again) != 0 {
 		t.Errorf("told again: %+v", again)
 	}
+
 	back := events.Transitions(sick.Conditions, healthy.Conditions, sick.Phase, healthy.Phase, healthy.Reason)
 	if len(back) != 1 || back[0].Kind != corev1.EventTypeNormal {
 		t.Errorf("%+v", back)
@@ -455,12 +476,14 @@ func TestTheStatusLeavesTheEnginesFieldsAlone(t *testing.T) {
 	f.Group.Status.Memory = &v1alpha1.MemoryStatus{HandledRequest: "r1"}
 	f.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
 	f.Group.Status.BootstrapAttempts = 2
+
 	s := statusOf(f)
 	text := func(x v1alpha1.SQLServerAvailabilityGroupStatus) string {
 		b, err := json.Marshal([]any{x.History, x.Memory, x.LastRequest, x.BootstrapAttempts, x.InitializationComplete})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return string(b)
 	}
 	if text(s) != text(f.Group.Status) {

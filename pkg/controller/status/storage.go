@@ -37,9 +37,11 @@ func volumeIn(
 	if kind == v1alpha1.VolumeData {
 		return data
 	}
+
 	if i := slices.IndexFunc(others, func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == kind }); i >= 0 {
 		return &others[i].VolumeStatus
 	}
+
 	return nil
 }
 
@@ -50,20 +52,25 @@ func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupSt
 		for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
 			s.ReplicaStatuses[i].Volumes = before.ReplicaStatuses[i].Volumes
 		}
+
 		return
 	}
+
 	of := func(all []v1alpha1.ReplicaStatus) volumeFinder {
 		return func(replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
 			if i := slices.IndexFunc(all, func(r v1alpha1.ReplicaStatus) bool { return r.Name == replica }); i >= 0 {
 				return volumeIn(all[i].Volume, all[i].Volumes, kind)
 			}
+
 			return nil
 		}
 	}
+
 	st := storage{scope: f.Scope, now: f.Now, before: of(before.ReplicaStatuses), after: of(s.ReplicaStatuses)}
 	if f.Report != nil {
 		st.measured = f.Report.Snapshot
 	}
+
 	st.fill(&s.Conditions, f.Group.Generation)
 }
 
@@ -94,8 +101,10 @@ func nearLimit(p *ag.Product, before []metav1.Condition) string {
 	case p == nil || len(p.NearLimit) == 0:
 		return ""
 	}
+
 	const named = 5
 	e := ag.EditionOf(p.Edition, p.Version)
+
 	return fmt.Sprintf("the data files of %s have at least %d%% of the %s that %s allows for a database: "+
 		"at that limit, writes fail as soon as a file must grow",
 		humanize.Some(p.NearLimit, named), ag.NearLimitPercent, humanize.Size(e.DataFiles), e.Name)
@@ -103,6 +112,7 @@ func nearLimit(p *ag.Product, before []metav1.Condition) string {
 
 func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 	was := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
+
 	server := disks.Server{
 		Namespace: st.scope.Server.Namespace,
 		Name:      st.scope.Server.Name,
@@ -115,7 +125,9 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 		if shown == nil {
 			continue
 		}
+
 		disks.ShowUse(shown, st.before(v.Replica, v.Spec.Kind), v.Use, st.now)
+
 		server.Volumes = append(server.Volumes, disks.Seen{
 			Volume:      v,
 			Status:      *shown,
@@ -125,17 +137,20 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 			measured[v.Replica]++
 		}
 	}
+
 	for _, replica := range st.scope.Server.Replicas {
 		if measured[replica] < len(st.scope.Server.Volumes(replica)) {
 			server.Unmeasured = append(server.Unmeasured, st.whyUnmeasured(replica))
 		}
 	}
+
 	status, reason, message := server.Pressure()
 	if status != metav1.ConditionTrue && st.nearLimit != "" { // a full volume stops all databases, so it comes first
 		status = metav1.ConditionTrue
 		reason = v1alpha1.ReasonDatabaseNearLimit
 		message = st.nearLimit
 	}
+
 	meta.SetStatusCondition(conditions, metav1.Condition{
 		Type:               v1alpha1.ConditionStoragePressure,
 		Status:             status,
@@ -153,6 +168,7 @@ func (st storage) whyUnmeasured(replica string) string {
 			return older + ", which does not measure them (" + hint + ")"
 		}
 	}
+
 	return replica + " does not respond or has not measured them"
 }
 
@@ -162,6 +178,7 @@ func logWaitsFor(s ag.Snapshot, primary string) []string {
 	if p := s.Find(primary); p == nil || p.Local.Role != ag.RolePrimary {
 		return nil
 	}
+
 	stalled := func(d ag.Database) bool {
 		return d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncSynchronizing)
 	}
@@ -173,5 +190,6 @@ func logWaitsFor(s ag.Snapshot, primary string) []string {
 			names = append(names, r.Name)
 		}
 	}
+
 	return names
 }

@@ -29,21 +29,26 @@ func measuredGroup(percent ...int64) GroupFacts {
 			AvailableBytes: (100 - percent[i]) * hundredth,
 		}}
 	}
+
 	return f
 }
 
 func TestStoragePressure_AnOlderManagerIsNoAllClear(t *testing.T) {
 	t.Parallel()
+
 	f := measuredGroup(10, 10, 10)
 	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionStoragePressure); c.Status != "False" {
 		t.Errorf("%+v", c)
 	}
+
 	f.Report.Snapshot.Replicas[1].Manager.Level, f.Report.Snapshot.Replicas[1].Manager.Volumes = ag.LevelLogins, nil
+
 	s := statusOf(f)
 	if c := FindCondition(s.Conditions, v1alpha1.ConditionStoragePressure); c.Status != "Unknown" ||
 		!strings.Contains(c.Message, "kubectl mssql restart shop shop-1") {
 		t.Errorf("%+v", c)
 	}
+
 	if s.ReplicaStatuses[1].Volume.UsedPercent != nil || *s.ReplicaStatuses[0].Volume.UsedPercent != 10 {
 		t.Errorf("%+v", s.ReplicaStatuses)
 	}
@@ -51,12 +56,14 @@ func TestStoragePressure_AnOlderManagerIsNoAllClear(t *testing.T) {
 
 func TestStoragePressure_NamesTheReplicaThatTheLogWaitsFor(t *testing.T) {
 	t.Parallel()
+
 	f := measuredGroup(87, 40, 40)
 	f.Report.Snapshot.Replicas[0].Manager.Volumes[0].HeldLogBytes = 5 << 30
 	if c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionStoragePressure); c.Status != "True" ||
 		strings.Contains(c.Message, "transaction log") {
 		t.Errorf("all replicas are connected: %+v", c)
 	}
+
 	f.Report.Snapshot.Replicas[2].Remote.Connected = false
 	if c := FindCondition(
 		statusOf(f).Conditions, v1alpha1.ConditionStoragePressure,
@@ -71,6 +78,7 @@ func TestStoragePressure_SmallChangesWriteNothing(t *testing.T) {
 	measuredGroup(85, 50, 41).Fill(&s)
 	next := s.DeepCopy()
 	measuredGroup(84, 49, 44).Fill(next)
+
 	if !equality.Semantic.DeepEqual(&s, next) {
 		t.Errorf("%+v\n%+v", s, next)
 	}
@@ -83,8 +91,10 @@ func TestInstance_ShowsWhatItsEditionLimits(t *testing.T) {
 	after := func(p *ag.Product) (string, []string) {
 		InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: ag.Manager{Product: p}}.Fill(&i.Status)
 		c := FindCondition(i.Status.Conditions, v1alpha1.ConditionStoragePressure)
+
 		return string(c.Status) + " " + c.Reason + " " + c.Message, i.Status.AutoCloseDatabases
 	}
+
 	const want = "True DatabaseNearLimit the data files of orders have at least 80% of the 10GB that Express allows"
 	express := ag.Product{
 		Version:   "16.0.1.1",
@@ -97,6 +107,7 @@ func TestInstance_ShowsWhatItsEditionLimits(t *testing.T) {
 			t.Errorf("%+v: %s, %q", p, pressure, closing)
 		}
 	}
+
 	if pressure, closing := after(&ag.Product{
 		Version: express.Version,
 		Edition: express.Edition,

@@ -20,11 +20,13 @@ func unavailableDatabases(
 	if slices.Contains(sc.MissingFields, "status.unavailableDatabases") {
 		return nil
 	}
+
 	if m == nil || m.Reach != ag.ReachOK || m.StatesUnread {
 		return slices.DeleteFunc(slices.Clone(before), func(d v1alpha1.UnavailableDatabase) bool {
 			return d.Replica != replica
 		})
 	}
+
 	for _, d := range m.NotOnline {
 		reason := v1alpha1.ReasonDatabaseRecovering
 		switch {
@@ -33,6 +35,7 @@ func unavailableDatabases(
 		case d.State == ag.DatabaseOffline:
 			reason = v1alpha1.ReasonDatabaseOffline
 		}
+
 		all = append(all, v1alpha1.UnavailableDatabase{
 			Name:    d.Name,
 			State:   string(d.State),
@@ -40,5 +43,6 @@ func unavailableDatabases(
 			Replica: replica,
 		})
 	}
+
 	return all
 }

@@ -24,11 +24,13 @@ func readyInstance() InstanceFacts {
 			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
 		},
 	}
+
 	return InstanceFacts{Instance: i, Scope: sc, Version: "16.0"}
 }
 
 func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 	t.Parallel()
+
 	f := readyInstance()
 	g := groupAtRest()
 	for _, step := range []struct {
@@ -47,9 +49,11 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 		if err := json.Unmarshal([]byte(step.report), &f.Manager); err != nil {
 			t.Fatal(err)
 		}
+
 		g.Report.Snapshot.Replicas[0].Manager = f.Manager
 		f.Fill(&f.Instance.Status)
 		g.Fill(&g.Group.Status)
+
 		for _, list := range [][]metav1.Condition{f.Instance.Status.Conditions, g.Group.Status.Conditions} {
 			c := FindCondition(list, v1alpha1.ConditionDegraded)
 			if (c.Status == "True") != step.degraded ||
@@ -67,6 +71,7 @@ func TestAnErrorOfTheOperatingSystemIsNoMessageOfSQLServer(t *testing.T) {
 	r := &f.Report.Snapshot.Replicas[1]
 	r.Local.Role = ag.RoleSecondary
 	r.Remote.Connected = false
+
 	r.Remote.LastConnectError = 113
 	r.Remote.LastConnectText = "113(no route to host)"
 	if got := replicaMessage(f, r); strings.Contains(got, "Msg") || !strings.Contains(got, "no route to host") {
@@ -78,6 +83,7 @@ func TestReleased_Degraded(t *testing.T) {
 	t.Parallel()
 	released.CheckSince(t, "0.3.0", "conditions", func(_ *testing.T, r *released.Release) {
 		f := readyInstance()
+
 		f.Manager = managerAtRest()
 		f.Manager.NotOnline = []ag.NotOnline{{Name: "shop", State: ag.DatabaseSuspect}}
 		if f.Fill(&f.Instance.Status); FindCondition(

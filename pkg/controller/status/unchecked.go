@@ -24,14 +24,17 @@ func withdrawUnchecked(
 	if availableChanged(verdicts, before, now, uncheckedFor) {
 		return
 	}
+
 	for _, t := range types {
 		if _, checked := verdicts[t]; checked || FindCondition(before, t).Status != metav1.ConditionTrue {
 			continue
 		}
+
 		reason := v1alpha1.ReasonNotChecked
 		if t == v1alpha1.ConditionDatabasesBackedUp {
 			reason = v1alpha1.ReasonBackupsUnknown
 		}
+
 		verdicts[t] = unsure(reason, why)
 	}
 }
@@ -42,6 +45,7 @@ func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupSta
 	if !f.Initialized() || (!f.fencesUnreadable() && availableChanged(nil, s.Conditions, f.Now, uncheckedFor)) {
 		return
 	}
+
 	s.SafeTargets = "0"
 	for i := range s.ReplicaStatuses {
 		// Refusals go too, because some say that a person may promote the replica without data loss.
@@ -65,6 +69,7 @@ func availableChanged(
 ) bool {
 	was := FindCondition(before, v1alpha1.ConditionAvailable)
 	is, judged := verdicts[v1alpha1.ConditionAvailable]
+
 	return (judged && is.status != was.Status) || now.Sub(was.LastTransitionTime.Time) < within
 }
 
@@ -81,5 +86,6 @@ func notReported(server string) string {
 	if server == "" {
 		return "this cannot be checked, because there is no primary"
 	}
+
 	return "this cannot be checked, because " + server + " does not respond or has not reported it yet"
 }

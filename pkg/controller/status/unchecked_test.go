@@ -22,6 +22,7 @@ var checkedAt = time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 // managerAtRest reports that nothing is wrong on its server.
 func managerAtRest() ag.Manager {
 	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
+
 	return ag.Manager{
 		Reach:   ag.ReachOK,
 		Level:   ag.ManagerLevel,
@@ -39,7 +40,9 @@ func groupAtRest() GroupFacts {
 	for i := range f.Report.Snapshot.Replicas {
 		f.Report.Snapshot.Replicas[i].Manager = managerAtRest()
 	}
+
 	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}}
+
 	f.Report.Policy.IgnoredDatabases = []string{"orders"}
 	f.Report.Snapshot.Replicas[0].Local.UserDatabases[0].Grouped = true
 	for i := range f.Report.Snapshot.Replicas {
@@ -47,9 +50,11 @@ func groupAtRest() GroupFacts {
 			r.Databases = []ag.Database{{Name: "orders", Joined: true, Sync: ag.SyncSynchronized}}
 		}
 	}
+
 	f.Now = checkedAt
 	f.passAfter(0)
 	f.passAfter(time.Hour)
+
 	return f
 }
 
@@ -61,6 +66,7 @@ func (f *GroupFacts) passAfter(d time.Duration) {
 
 func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 	t.Parallel()
+
 	types := []string{
 		v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesJoined,
 		v1alpha1.ConditionServerObjectsInSync,
@@ -85,6 +91,7 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 		f := groupAtRest()
 		expect := func(when string, want metav1.ConditionStatus) {
 			t.Helper()
+
 			for _, kind := range slices.Concat(types, x.also) {
 				if c := FindCondition(f.Group.Status.Conditions, kind); c.Status != want || c.Reason == "" {
 					t.Errorf("%s, %s: %+v", name, when, c)
@@ -98,6 +105,7 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 		expect("for as long as a switchover takes", metav1.ConditionTrue)
 		f.passAfter(31 * time.Second)
 		expect("after a minute", metav1.ConditionUnknown)
+
 		stored := slices.Clone(f.Group.Status.Conditions)
 		if f.passAfter(time.Hour); !reflect.DeepEqual(stored, f.Group.Status.Conditions) {
 			t.Errorf("%s: the status changes although nothing happens: %+v", name, f.Group.Status.Conditions)
@@ -114,6 +122,7 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	f.Manager = ag.Manager{Reach: ag.ReachTimeout}
 	f.Now = checkedAt.Add(time.Hour)
 	f.Fill(&i.Status)
+
 	for _, kind := range []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp} {
 		if c := FindCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown ||
 			!strings.Contains(c.Message, "one-0") {
@@ -124,6 +133,7 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 
 func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		fenced string
 		// stays is how long the last known state is kept.
@@ -145,6 +155,7 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 			ready := slices.ContainsFunc(s.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
 				return r.FailoverReady
 			})
+
 			got := []bool{
 				ready,
 				s.SafeTargets != "0",
@@ -162,13 +173,16 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 		f.Err = errors.New("no policy")
 		f.Group.Annotations = map[string]string{v1alpha1.AnnotationFenced: x.fenced}
 		passAfter(time.Second)
+
 		if x.stays > 0 {
 			passAfter(x.stays)
 			expect("for a while", true)
 			passAfter(time.Second)
 		}
+
 		expect("then", false)
 		passAfter(time.Minute)
+
 		stored := s.DeepCopy()
 		if passAfter(time.Hour); !reflect.DeepEqual(stored, s) {
 			t.Errorf("%s: the status changes although nothing happens: %+v", name, s)
@@ -179,12 +193,14 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 // The plugin takes these refusals to mean that a person can promote the replica without data loss.
 func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
 	t.Parallel()
+
 	for _, refusal := range []string{advice.AutomaticFailoverOff, ag.RefusalText("R12", advice.FailoverModeManual)} {
 		f := groupAtRest()
 		f.Fill(&f.Group.Status)
 		was := &f.Group.Status.ReplicaStatuses[1]
 		was.FailoverReady = false
 		was.FailoverRefusal = refusal
+
 		f.Report = nil
 		f.Err = errors.New("no Lease")
 		for _, want := range []string{refusal, ""} {
@@ -192,6 +208,7 @@ func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
 			if f.Fill(next); next.ReplicaStatuses[1].FailoverRefusal != want {
 				t.Errorf("the refusal is %q, want %q", next.ReplicaStatuses[1].FailoverRefusal, want)
 			}
+
 			f.Group.Status = *next
 			f.Now = f.Now.Add(uncheckedFor)
 		}

@@ -20,6 +20,7 @@ func usersHaveLogins(f GroupFacts) (Verdict, bool) {
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Manager.Users == nil {
 		return Verdict{}, false
 	}
+
 	return orphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
 }
 
@@ -32,20 +33,24 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 		if objectsync.Ignored(ignoredDatabases, d.Database) {
 			continue
 		}
+
 		count += d.Count
 		for _, u := range d.Users[:min(len(d.Users), namedOrphans-len(texts))] {
 			texts = append(texts, orphanText(d.Database, u))
 		}
 	}
+
 	if more := count - len(texts); more > 0 {
 		texts = append(texts, fmt.Sprintf("Users that are not named here: %d more", more))
 	}
+
 	switch {
 	case count > 0:
 		return no(v1alpha1.ReasonOrphanedUsers, "some database users have no login. "+strings.Join(texts, ". "))
 	case users.Problem != "":
 		return unsure(v1alpha1.ReasonNotChecked, inShort(users.Problem))
 	}
+
 	return yes(v1alpha1.ReasonAsExpected,
 		"every user of a SQL login has that login; databases with AUTO_CLOSE, "+
 			"or that are not open to all, are not read")
@@ -56,6 +61,7 @@ func orphanText(database string, u ag.Orphan) string {
 		return fmt.Sprintf("User %s of %s has none; map it to a login, or run in that database: %s",
 			u.User, database, tsql.DropUserManually(u.User))
 	}
+
 	return fmt.Sprintf("User %s of %s has another SID than login %s, which gets Msg 916; run in that database: %s",
 		u.User, database, u.Login, tsql.MapUserManually(u.User, u.Login))
 }

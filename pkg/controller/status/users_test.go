@@ -15,6 +15,7 @@ import (
 
 func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 	t.Parallel()
+
 	orphans := []ag.DatabaseOrphans{
 		{Database: "Alt", Users: []ag.Orphan{{User: "old"}, {User: "web", Login: "web"}}, Count: 3},
 		{Database: "tmp_1", Users: []ag.Orphan{{User: "unseen"}}, Count: 1},
@@ -42,23 +43,27 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 	} {
 		f := groupAtRest()
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
+
 		f.Report.Snapshot.Replicas[0].Manager.Users = &x.users
 		v := groupConditions(f)[v1alpha1.ConditionUsersHaveLogins]
 		if v.status != x.status || strings.Contains(v.message, "unseen") {
 			t.Errorf("%s: got %+v", name, v)
 		}
+
 		for _, want := range x.says {
 			if !strings.Contains(v.message, want) {
 				t.Errorf("%s: no %q in %q", name, want, v.message)
 			}
 		}
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	InstanceFacts{
 		Instance: i,
 		Scope:    scope.New(desired.For(i), i),
 		Manager:  ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}},
 	}.Fill(&i.Status)
+
 	if c := FindCondition(i.Status.Conditions,
 		v1alpha1.ConditionUsersHaveLogins); c.Reason != v1alpha1.ReasonOrphanedUsers {
 		t.Errorf("of an instance: %+v", c)
@@ -73,6 +78,7 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 	expect := func(when, want string) {
 		t.Helper()
 		f.passAfter(time.Hour)
+
 		if c := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionServerObjectsInSync); c.Reason != want {
 			t.Errorf("%s: %+v", when, c)
 		}
@@ -93,6 +99,7 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *testing.T) {
 	t.Parallel()
 	f := groupAtRest()
+
 	f.Report.Snapshot.Replicas[1].Manager.Objects = &ag.ServerObjects{
 		Differences: []ag.LoginDifference{{Login: "web", What: "is only here"}},
 		Count:       1,
@@ -101,6 +108,7 @@ func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *test
 	if v, _ := serverObjectsInSync(f); !strings.Contains(v.message, command) {
 		t.Errorf("got %+v", v)
 	}
+
 	f.Group.Spec.ServerObjects = &v1alpha1.ServerObjectsSpec{Logins: "Report"}
 	if v, _ := serverObjectsInSync(f); strings.Contains(v.message, command) {
 		t.Errorf("nothing would be copied: %+v", v)

@@ -23,10 +23,12 @@ func (f GroupFacts) Writes() ag.Writes {
 	if f.Report == nil {
 		return ag.Writes{State: ag.WritesUnknown, Why: notChecked(f.Err)}
 	}
+
 	w := f.Report.Writes()
 	if c := f.CutOff; c != nil && c.status == metav1.ConditionFalse && !c.Recent {
 		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: c.message}
 	}
+
 	return w
 }
 
@@ -70,9 +72,11 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		if before.Reason == v1alpha1.ReasonCommitsSlow && before.LastTransitionTime.Time.Before(since) {
 			since = before.LastTransitionTime.Time
 		}
+
 		if len(s.Outages) > 0 && s.Outages[0].EndedAt != nil && since.Before(s.Outages[0].EndedAt.Time) {
 			since = s.Outages[0].EndedAt.Time
 		}
+
 		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(w.Why)}
 		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), mostOutages-1)]...)
 	}
@@ -89,15 +93,19 @@ func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now
 	if len(unready) > 0 {
 		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(s, unready)
 	}
+
 	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
 		// setConditions removes this condition unless it has a verdict
 		verdicts[was.Type] = Verdict{status: was.Status, reason: was.Reason, message: was.Message}
 	}
+
 	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
+
 	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
 		s.Phase = v1alpha1.PhaseDegraded
 		s.Reason = w.Why
 	}
+
 	summary.Group(s, s.Conditions, now)
 }
 
@@ -112,14 +120,17 @@ func withdrawReadiness(s *v1alpha1.SQLServerAvailabilityGroupStatus, unready []a
 			r.FailoverReady, r.FailoverRefusal = false, ag.RefusalText(x.Rule, x.Message)
 			refused.add(x.Replica, x.Rule, x.Message)
 		}
+
 		if r.FailoverReady {
 			ready = append(ready, r.Name)
 		}
 	}
+
 	s.SafeTargets = strconv.Itoa(len(ready))
 	if was := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); was.Status == metav1.ConditionFalse {
 		return no(was.Reason, was.Message)
 	}
+
 	return safeTargets(ready, refused)
 }
 
@@ -131,5 +142,6 @@ func safeTargets(ready []string, refused refusals) Verdict {
 	case len(refused) == 0:
 		return no(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
 	}
+
 	return no(v1alpha1.ReasonNoSafeCandidate, "no replica can be promoted without data loss: "+refused.String())
 }

@@ -22,6 +22,7 @@ func cutOffFromSecondaries(f *GroupFacts) {
 
 func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 	t.Parallel()
+
 	primary := func(f *GroupFacts) *ag.Replica { return &f.Report.Snapshot.Replicas[0] }
 	for name, c := range map[string]struct {
 		change          func(*GroupFacts)
@@ -93,12 +94,14 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 			f := threeInStep()
 			f.Group.Status = statusOf(f)
 			c.change(&f)
+
 			s := statusOf(f)
 			if got := FindCondition(s.Conditions, v1alpha1.ConditionAvailable); got.Status != c.status ||
 				got.Reason != c.reason ||
 				!strings.Contains(got.Message, c.message) {
 				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
 			}
+
 			if s.PrimaryReplica != "shop-0" ||
 				(f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
 				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
@@ -120,14 +123,17 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 		s = statusOf(f)
 	}
 	pass(2*time.Second, func(f *GroupFacts) { f.Report.Snapshot.Replicas[0].Local.CommitWait = time.Second })
+
 	if len(s.Outages) != 0 {
 		t.Fatalf("a slow commit is an outage: %+v", s.Outages)
 	}
+
 	pass(10*time.Second, cutOffFromSecondaries)
 	pass(30*time.Second, func(f *GroupFacts) { f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout} })
 	pass(40*time.Second, cutOffFromSecondaries)
 	pass(65*time.Second, func(*GroupFacts) {})
 	pass(70*time.Second, func(*GroupFacts) {})
+
 	if len(s.Outages) != 1 ||
 		s.OngoingOutage() != nil ||
 		s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second ||
@@ -139,6 +145,7 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 // An outage lasts as long as the write Service does not route to the primary, also when the primary accepts commits.
 func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 	t.Parallel()
+
 	noRoute := func(recent bool) func(*GroupFacts) {
 		return func(f *GroupFacts) {
 			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing"), Recent: recent}
@@ -154,6 +161,7 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 			t.Parallel()
 			s := statusOf(threeInStep())
 			now := statustest.Now
+
 			pass := func(change func(*GroupFacts)) {
 				f := threeInStep()
 				now = now.Add(RouteGrace)
@@ -166,10 +174,13 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 			for _, change := range passes {
 				pass(change)
 			}
+
 			if len(s.Outages) != 1 || s.OngoingOutage() == nil {
 				t.Fatalf("outages %+v, want one that goes on", s.Outages)
 			}
+
 			pass(func(*GroupFacts) {})
+
 			if len(s.Outages) != 1 || s.OngoingOutage() != nil {
 				t.Errorf("outages %+v, want one that has ended", s.Outages)
 			}
@@ -185,6 +196,7 @@ func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNoPrimary},
 	}}
 	cutOffFromSecondaries(&f)
+
 	if s := statusOf(f); len(s.Outages) != 0 {
 		t.Errorf("outages %+v, want none", s.Outages)
 	}
@@ -193,6 +205,7 @@ func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 // A status that is withdrawn during a pass must not count replicas that the same reading found to lack a database.
 func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	t.Parallel()
+
 	s := statusOf(threeInStep())
 	for _, step := range []struct {
 		replica, left string
@@ -203,12 +216,14 @@ func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	} {
 		MarkDoubtful(&s, ag.Writes{State: ag.WritesSlow, Why: "commits are blocked"}, statustest.Now,
 			ag.Readiness{Replica: step.replica, Rule: "R12", Message: "database new is SYNCHRONIZING"})
+
 		if c := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); s.SafeTargets != step.left ||
 			c.Status != step.ready {
 			t.Errorf("without %s: %s safe targets, FailoverReady is %s: %s",
 				step.replica, s.SafeTargets, c.Status, c.Message)
 		}
 	}
+
 	if r := s.ReplicaStatuses[1]; r.FailoverReady || !strings.Contains(r.FailoverRefusal, "database new") {
 		t.Errorf("%s: ready %t, refusal %q", r.Name, r.FailoverReady, r.FailoverRefusal)
 	}

@@ -39,6 +39,7 @@ func thumbprints(sets ...*chain.Set) (all []string) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -46,6 +47,7 @@ func (db *database) thumbprints() []string {
 	if db.tail == nil || db.skipped != "" {
 		return nil
 	}
+
 	return thumbprints(db.tail.Full, db.tail.Differential, db.tail.Log)
 }
 
@@ -96,9 +98,11 @@ func (d *duty) saveCertificates(needed []string) func(context.Context) (then fun
 
 		return func() {
 			inspected()
+
 			if d.unsaved == nil {
 				d.unsaved = map[string]error{}
 			}
+
 			if own.Policy.Recipient == d.policy.Recipient {
 				maps.Copy(d.unsaved, results)
 			}
@@ -111,11 +115,14 @@ func (d *duty) saveCertificatesIfDue() {
 	if newest := d.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
 	}
+
 	if d.certify.busy || (!d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0) {
 		return
 	}
+
 	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)
 	slices.Sort(needed)
+
 	d.certify.next = d.mono() + time.Minute
 	if len(needed) > 0 {
 		d.start(&d.certify, time.Minute, time.Hour, d.saveCertificates(slices.Compact(needed)))
@@ -142,8 +149,10 @@ func (d *duty) certificateProblems() (problems []backup.Problem) {
 			default:
 				continue
 			}
+
 			problems = append(problems, p)
 		}
 	}
+
 	return append(problems, d.droppedCertificateProblems()...)
 }

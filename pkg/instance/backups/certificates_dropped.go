@@ -86,6 +86,7 @@ func (d *duty) inspectCertificates(more []string) func(context.Context) (then fu
 	return func(ctx context.Context) func() {
 		reading, err := d.readServerCertificates(ctx, asked)
 		d.LogOnce("backups: certificates of the server", err)
+
 		if err != nil {
 			return func() {}
 		}
@@ -117,6 +118,7 @@ func (d *duty) readServerCertificates(ctx context.Context, asked []string) (serv
 	if err != nil {
 		return reading, err
 	}
+
 	if len(results) != tsql.KeysSets {
 		return reading, errors.New("the server did not list its certificates")
 	}
@@ -304,6 +306,7 @@ func (d *duty) readCertificateUses(db *database) func(context.Context) (then fun
 		if err == nil && (archived.Any() || knownToNeedOne) {
 			uses, err = a.CertificateUses(ctx, id)
 		}
+
 		if err != nil {
 			return func() {}, err
 		}

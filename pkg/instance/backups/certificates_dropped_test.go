@@ -26,6 +26,7 @@ func (w *sealed) encryptOrders(backups, tde bool) string {
 	w.ready("orders")
 	w.declare(func(p *ag.EncryptionPolicy) {
 		w.policy.Encrypt = backups
+
 		if tde {
 			p.Databases = []string{"orders"}
 		}
@@ -108,6 +109,7 @@ func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testin
 				if err != nil {
 					w.t.Fatal(err)
 				}
+
 				defer conn.Close()
 
 				if err := (&serverobjects.SetWriter{Conn: conn}).Certificates(w.t.Context(), copies); err != nil {
@@ -140,6 +142,7 @@ func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBack
 			if op != storetest.OpDelete && strings.HasSuffix(key, ".bak") && !slices.Contains(w.store.Keys(), key) {
 				return &store.Error{Reason: store.ReasonDenied, Message: "403"}
 			}
+
 			return nil
 		}})
 		w.dropCertificate(old)

@@ -32,6 +32,7 @@ func (c tdeConn) Query(ctx context.Context, batch string) ([]mssql.Result, error
 	if name := c.certificate.Load(); name != nil && batch == tsql.EncryptorOf("orders") {
 		batch = "SELECT thumbprint FROM sys.certificates WHERE name = " + tsql.Literal(*name)
 	}
+
 	results, err := c.Conn.Query(ctx, batch)
 	for _, r := range results {
 		for _, row := range r.Rows {
@@ -42,6 +43,7 @@ func (c tdeConn) Query(ctx context.Context, batch string) ([]mssql.Result, error
 			}
 		}
 	}
+
 	return results, err
 }
 
@@ -66,9 +68,11 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 	n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'")
 	w.ready("orders")
 	time.Sleep(time.Minute)
+
 	return n, func(name string) {
 		n.sql("CREATE CERTIFICATE " + name + " WITH SUBJECT = 'tde'")
 		certificate.Store(&name)
+
 		if a := n.task(ag.BackupTask{Log: true}); a.State != ag.TaskDone {
 			w.t.Fatalf("%+v", a.Error)
 		}
@@ -83,6 +87,7 @@ func (w *world) newestServerSet() (string, int) {
 			return key, set.Certificates
 		}
 	}
+
 	return "", 0
 }
 
@@ -95,6 +100,7 @@ func TestCertificate_IsSavedBeforeTheManifestAndAgainAfterALoss(t *testing.T) {
 				saved == 0 {
 				w.t.Error("a manifest is written before its certificate")
 			}
+
 			return nil
 		}})
 		encrypt("tde")
@@ -113,6 +119,7 @@ func TestCertificate_ThatIsNotSavedFailsTheConditionAndNoBackup(t *testing.T) {
 			if op == storetest.OpPut && strings.Contains(key, "/server/") {
 				return &store.Error{Reason: store.ReasonDenied, Message: "403"}
 			}
+
 			return nil
 		}})
 		encrypt("tde")

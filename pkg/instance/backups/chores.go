@@ -58,28 +58,36 @@ func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool
 
 func (d *duty) doChores() {
 	d.checkRightsIfDue()
+
 	if d.seen == 0 || d.standing.trouble != "" {
 		return
 	}
+
 	if d.isDue(&d.foreign) && len(d.active) > 0 {
 		d.readForeign()
 	}
+
 	if starts := d.Starts.Load(); starts != d.quietIn && d.isDue(&d.quiet) {
 		d.quietIn = starts
 		d.start(&d.quiet, 0, time.Hour, func(ctx context.Context) func() {
 			d.LogOnce("backups: trace flag 3226", d.WithSysadmin(ctx, func(c mssql.Conn) error {
 				return c.Exec(ctx, tsql.QuietBackups())
 			}))
+
 			return func() {}
 		})
 	}
+
 	if d.history.next == 0 {
 		d.history.next = d.mono() + afterStart
 	}
+
 	if d.isDue(&d.history) {
 		d.deleteHistory()
 	}
+
 	d.inspectCertificatesIfDue()
+
 	if d.managed() && d.leads() && d.storeIsOurs() {
 		d.noteUnrestored(&d.unrestored)
 		d.runHooks()
@@ -93,6 +101,7 @@ func (d *duty) runHooks() {
 	if len(d.hooks) == 0 || d.round.busy || (!roundEnded && !d.isDue(&d.round)) {
 		return
 	}
+
 	d.fullTaken = false
 	own := d.own
 	d.start(&d.round, min(d.policy.LogInterval(), longestHookPause), time.Hour, func(ctx context.Context) func() {
@@ -100,6 +109,7 @@ func (d *duty) runHooks() {
 		for i, h := range d.hooks {
 			failures[i] = h.run(ctx, own)
 		}
+
 		return func() {
 			for i, h := range d.hooks {
 				d.trouble(h.reason, backup.SeverityNote, "cannot "+h.what, "", failures[i])

@@ -29,6 +29,7 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 			return zone, true
 		}
 	}
+
 	return time.FixedZone("", seconds), false
 }
 
@@ -39,6 +40,7 @@ func (d *duty) noteClock(found surveyed) {
 		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",
 			found.at.In(clock).Format("-07:00"))
 	}
+
 	d.trouble(reasonClock, backup.SeverityNote,
 		"the clock of SQL Server disagrees with the time zone "+cmp.Or(d.policy.Zone, "UTC"),
 		"set spec.timezone to a zone with the offset that you want, or update the image", differs)
@@ -55,5 +57,6 @@ func notBefore(from, shown time.Time, zone *time.Location) time.Time {
 			best = at
 		}
 	}
+
 	return cmp.Or(best, from)
 }

@@ -33,11 +33,13 @@ func TestClock_ThatDisagreesWithItsZone(t *testing.T) {
 				moments := w.writeFor(time.Minute, "orders")
 				w.caughtUp(5 * time.Minute)
 				w.restorable("orders", moments...)
+
 				for _, s := range w.sets("orders") {
 					if s.Finish.Sub(s.Start) > time.Minute {
 						w.t.Errorf("a backup lasts from %s to %s", s.Start, s.Finish)
 					}
 				}
+
 				w.problem(time.Minute, backup.SeverityNote, reasonClock, zone)
 			})
 		})
@@ -60,6 +62,7 @@ func TestClock_ThatChangesOnOtherDaysThanItsZone(t *testing.T) {
 					w.restorable("orders", slices.DeleteFunc(moments, func(at time.Time) bool {
 						_, err := w.plan("orders", at)
 						e, refused := errors.AsType[*archive.PlanError](err)
+
 						return refused &&
 							e.Reason == chain.ClockChanged &&
 							e.After.Sub(e.Before) < 30*time.Second &&

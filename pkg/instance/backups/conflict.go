@@ -84,6 +84,7 @@ func (d *duty) afterCheck(epoch int64, err error) bool {
 	case err != nil:
 		d.storeFailed("store", err)
 	}
+
 	return err == nil
 }
 
@@ -94,10 +95,12 @@ func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Te
 	if d.Omit.Has("B2") {
 		return nil
 	}
+
 	from := term.Epoch
 	if term.PreviousEpoch > 0 {
 		from = term.PreviousEpoch + 1
 	}
+
 	terms, err := a.Terms(ctx, from)
 	for _, t := range terms {
 		found := error(intruder(fmt.Sprintf("%s was its primary in epoch %d", t.Replica, t.Epoch)))
@@ -109,6 +112,7 @@ func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Te
 			return cmp.Or(d.confirm(ctx, term.Epoch, true), found)
 		}
 	}
+
 	return err
 }
 
@@ -116,12 +120,14 @@ func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Te
 // the spool for people.
 func (d *duty) withhold(term chain.Term, why error) {
 	d.terms = d.terms[1:]
+
 	n := len(d.entries)
 	d.entries = slices.DeleteFunc(d.entries, func(e *entry) bool { return e.set.Epoch == term.Epoch && !e.busy })
 	if n == len(d.entries) {
 		d.LogOnce("backups: deleting from the spool", d.site.Disk.Remove(d.termFile(term)))
 		return
 	}
+
 	d.trouble("TermWithheld", backup.SeverityNote,
 		fmt.Sprintf("the backups of %s from epoch %d do not belong to the archive", d.Identity.Pod, term.Epoch),
 		"they are in "+d.site.Disk.Path(d.folder)+"; copy them elsewhere if you need them, then delete them", why)
@@ -136,25 +142,30 @@ func (d *duty) watchIfDue() {
 	if d.watch.next == 0 {
 		d.watch.next = d.mono() + afterStart
 	}
+
 	if !d.leads() || !d.storeIsOurs() || d.seen == 0 || !d.isDue(&d.watch.chore) || d.Omit.Has("B2") {
 		return
 	}
+
 	a, w := d.archive, archive.Writer{Run: d.Run.Nonce, Epoch: d.term.Epoch, Since: d.deps.LeaseState().StartedAt}
 	for _, t := range []time.Time{d.term.Since, d.now().Add(-2 * watchPeriod)} {
 		if t.After(w.Since) {
 			w.Since = t
 		}
 	}
+
 	for _, db := range d.databases {
 		if db.skipped == "" && d.serverOf(db) == "" {
 			w.Databases = append(w.Databases, archive.Database{Name: db.Name, Family: db.Family})
 		}
 	}
+
 	d.start(&d.watch.chore, watchPeriod, watchPeriod, func(ctx context.Context) func() {
 		found, err := a.Intruder(ctx, w)
 		if found != nil {
 			err = cmp.Or(d.confirm(ctx, w.Epoch, true), error(intruder("it wrote "+found.Key)))
 		}
+
 		return func() { d.afterCheck(w.Epoch, err) }
 	})
 }
@@ -167,6 +178,7 @@ func (k *Scheduler) confirm(ctx context.Context, epoch int64, failsafe bool) err
 	grant := backup.LeaseEpoch(epoch)
 	for k.Config.Group != "" {
 		state := k.deps.LeaseState()
+
 		v := k.View.Snapshot()
 		p := state.Proof
 		switch {
@@ -180,5 +192,6 @@ func (k *Scheduler) confirm(ctx context.Context, epoch int64, failsafe bool) err
 			return ctx.Err()
 		}
 	}
+
 	return nil
 }

@@ -53,19 +53,24 @@ func TestOtherSoftware_RegularLogBackupsPauseOurs(t *testing.T) {
 				w.policy.Mode = mode
 				w.create("orders")
 				w.theirData(n, "")
+
 				for i := range 6 {
 					if i == 3 {
 						w.begin()
 					}
+
 					w.write("orders")
 					w.theirLog(n)
 					time.Sleep(2 * time.Minute)
 				}
+
 				w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs, "takes log backups of orders",
 					"login sa", "stop that job")
+
 				if _, err := n.BackUpLog(w.t.Context(), "orders", false); err == nil || n.sent("BACKUP LOG") > 0 {
 					w.t.Fatal("the other chain was broken")
 				}
+
 				if mode == backup.ModeManaged {
 					w.caughtUp(10 * time.Minute) // the job was stopped
 					at := w.write("orders")
@@ -91,9 +96,11 @@ func TestOtherSoftware_DifferentialsKeepTheirBase(t *testing.T) {
 		w.skipTo(1, 2)
 		w.caughtUp(time.Minute)
 		w.wantData("orders", "C")
+
 		if n.ask(query) != base {
 			w.t.Error("their base has changed")
 		}
+
 		w.skipTo(17, 2)
 		w.caughtUp(time.Minute)
 		w.wantData("orders", "CF")
@@ -112,15 +119,18 @@ func TestOtherCluster_GetsNoMixedChain(t *testing.T) {
 				w.problem(afterStart, backup.SeverityConflict, reasonConflict, "clone")
 				keys := len(w.store.Keys())
 				w.writeFor(time.Minute, "orders")
+
 				if !n.summary().NeedsNewArchive ||
 					len(w.store.Keys()) != keys ||
 					n.task(ag.BackupTask{}).State != ag.TaskFailed {
 					w.t.Fatalf("%+v", n.summary())
 				}
+
 				w.change(func() { w.policy.Archive = "ag1-second" })
 				time.Sleep(policyEvery + time.Second)
 				w.wantData("orders", "F")
 				w.problem(0, backup.SeverityConflict, reasonConflict)
+
 				if s := n.summary(); s.NeedsNewArchive || s.Archive != "ag1-second" {
 					w.t.Errorf("%+v", s)
 				}
@@ -154,9 +164,11 @@ func TestGroup_CreatedAgainContinuesItsArchive(t *testing.T) {
 		w.writeFor(5*time.Minute, "orders")
 		after := w.write("orders")
 		w.writeFor(2*time.Minute, "orders")
+
 		if s := n.summary(); s.NeedsNewArchive || s.Archive != archiveID || len(s.Problems) > 0 {
 			w.t.Errorf("%+v", s)
 		}
+
 		w.restorable("orders", before)
 		w.restorable("orders", after)
 	})
@@ -172,6 +184,7 @@ func TestGroup_WhoseEpochsWentBackGetsANewArchive(t *testing.T) {
 		n.start()
 		w.problem(5*time.Second, backup.SeverityConflict, reasonConflict, "epoch 7")
 		time.Sleep(2 * time.Minute)
+
 		if s := n.summary(); !s.NeedsNewArchive || s.SpoolFiles > 0 || len(w.store.Keys()) != keys {
 			w.t.Errorf("%+v", s)
 		}
@@ -190,6 +203,7 @@ func TestSpool_OfAnotherArchiveIsNeverMixedIn(t *testing.T) {
 		n.start()
 		w.caughtUp(time.Minute)
 		w.problem(0, backup.SeverityNote, reasonOtherArchive, archiveID)
+
 		if first := w.sets("orders")[0]; first.Start.Before(cloned) {
 			w.t.Errorf("%+v", first)
 		}
@@ -201,6 +215,7 @@ func TestGroupWithoutALease_AReplacedPrimaryReturns(t *testing.T) {
 		n := w.ready("orders")
 		n.stop()
 		time.Sleep(time.Minute)
+
 		a, err := archive.Open(w.t.Context(), w.store, archiveID)
 		if err == nil {
 			err = a.PutTerm(w.t.Context(), chain.Term{
@@ -210,9 +225,11 @@ func TestGroupWithoutALease_AReplacedPrimaryReturns(t *testing.T) {
 				Run:     "successor",
 			})
 		}
+
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		keys := len(w.store.Keys())
 		w.store.SetFaults(storetest.Faults{Down: true})
 		time.Sleep(time.Minute)
@@ -220,11 +237,14 @@ func TestGroupWithoutALease_AReplacedPrimaryReturns(t *testing.T) {
 		w.writeFor(time.Minute, "orders")
 		w.store.SetFaults(storetest.Faults{})
 		w.problem(2*time.Minute, backup.SeverityConflict, reasonConflict, "ag1-1 was its primary")
+
 		if s := n.summary(); s.NeedsNewArchive || s.SpoolFiles == 0 {
 			w.t.Errorf("%+v", s)
 		}
+
 		n.server.View.Saw(local.State{Role: ag.RoleSecondary})
 		w.problem(time.Minute, backup.SeverityNote, "TermWithheld")
+
 		if len(w.store.Keys()) != keys || n.summary().SpoolFiles > 0 {
 			w.t.Error("the abandoned history has reached the archive")
 		}
@@ -248,6 +268,7 @@ func TestOtherSoftware_AReplacementIsNoAllClear(t *testing.T) {
 			}
 		}
 		record(note)
+
 		for _, step := range []string{
 			"ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]",
 			"DROP DATABASE [orders]",
@@ -256,6 +277,7 @@ func TestOtherSoftware_AReplacementIsNoAllClear(t *testing.T) {
 			time.Sleep(2 * surveyEvery)
 			w.problem(0, backup.SeverityConflict, rules.ReasonForeignLogs)
 		}
+
 		record()
 		time.Sleep(2 * surveyEvery)
 		w.noProblem()

@@ -26,20 +26,25 @@ func (d *duty) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool
 	if len(found) == 0 && byHeader {
 		found, err = d.header(ctx, c, e.set)
 	}
+
 	if len(found) == 0 {
 		return cmp.Or(err, errUnfinished)
 	}
+
 	set := e.set
 	if err := describe(&set, found[0]); err != nil {
 		return err
 	}
+
 	e.bytes = setrow.Number(found[0], "CompressedBackupSize")
 	if e.bytes != set.RawBytes {
 		set.Compression = algorithm(ctx, c, set.ID, found[0])
 	}
+
 	e.set = set
 	// If this fails, a later run finds the draft and completes it again.
 	d.LogOnce("backups: manifests in the spool", d.save(set))
+
 	return nil
 }
 
@@ -49,6 +54,7 @@ func (d *duty) header(ctx context.Context, c mssql.Conn, set chain.Set) ([]mssql
 	if err != nil && mssql.AsError(err).Kind == ag.ErrMsg {
 		return nil, fmt.Errorf("%w: %w", errUnfinished, err)
 	}
+
 	return mssql.Rows(results, err)
 }
 
@@ -57,9 +63,11 @@ func algorithm(ctx context.Context, c mssql.Conn, id string, row mssql.Row) stri
 	if row.Int("SoftwareVersionMajor") < 17 {
 		return "MS_XPRESS"
 	}
+
 	if found, _ := rows(ctx, c, tsql.BackupAlgorithm(id)); len(found) > 0 { // it stays unknown otherwise
 		return found[0].Text("algorithm")
 	}
+
 	return ""
 }
 
@@ -69,10 +77,12 @@ func describe(s *chain.Set, row mssql.Row) error {
 	if !setrow.Describe(s, row) || s.Kind == "" {
 		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
 	}
+
 	s.Encryptor = cmp.Or(hex.EncodeToString(row.Bytes("EncryptorThumbprint")), s.Encryptor)
 	if !row.Null(tsql.BrokerOn) {
 		s.Broker = new(row.Bool(tsql.BrokerOn))
 	}
+
 	// The start is the instance manager's own reading, so every commit before it is inside. SQL Server's
 	// times are local and in whole seconds. They serve only for the offset of its clock, and for the
 	// finish of a backup whose end was not seen.
@@ -82,8 +92,10 @@ func describe(s *chain.Set, row mssql.Row) error {
 		clock, _ := serverClock(s.Zone, s.Start, row.Time("BackupStartDate").Sub(s.Start))
 		s.Finish = notBefore(s.Start, finish.Add(time.Second), clock)
 	}
+
 	if ahead := finish.Sub(s.Finish).Round(offsetStep); ahead.Abs() <= largestOffset {
 		s.UTCOffset = new(int(ahead.Minutes()))
 	}
+
 	return nil
 }

@@ -51,6 +51,7 @@ func newDuty(ctx context.Context, k *Scheduler) *duty {
 		changed:   true,
 	}
 	d.ctx, d.cancel = context.WithCancel(ctx)
+
 	return d
 }
 
@@ -69,16 +70,19 @@ func (d *duty) follow(p backup.Policy) {
 	if !reflect.DeepEqual(p, d.policy) {
 		d.survey.next = 0
 	}
+
 	if first := d.schedule == (rules.Schedule{}); d.managed() && (first || d.survey.next == 0) {
 		var err error
 		d.schedule, err = rules.NewSchedule(p)
 		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
 			"correct spec.backup", err)
 	}
+
 	if p.Recipient != d.policy.Recipient { // the certificates must be saved for the new recovery key
 		d.unsaved = nil
 		d.certify.next = 0
 	}
+
 	d.policy = p
 	if d.managed() {
 		d.connect()
@@ -90,15 +94,18 @@ func (d *duty) step() time.Duration {
 	if d.ctx.Err() != nil {
 		return busyTick
 	}
+
 	d.watchJobs()
 	d.watchRequests()
 	d.surveyIfDue()
 	d.scanIfDue()
+
 	if d.managed() {
 		d.beginTerm()
 		d.useStore()
 		d.recoverEntries()
 	}
+
 	// Both take time in proportion to the number of databases, and so does the number of events.
 	if n := len(d.databases); d.changed && (n < manyDatabases || d.mono()-d.plannedAt >= idleTick) {
 		d.changed, d.plannedAt = false, d.mono()
@@ -106,14 +113,18 @@ func (d *duty) step() time.Duration {
 		d.plan()
 		d.publish()
 	}
+
 	if d.policy.Mode == backup.ModeExternal {
 		return policyEvery
 	}
+
 	d.beginJobs()
 	d.doChores()
+
 	if len(d.jobs) > 0 {
 		return busyTick
 	}
+
 	return restTick
 }
 
@@ -155,6 +166,7 @@ func (d *duty) start(c *chore, pause, limit time.Duration, work func(context.Con
 	c.busy, c.next = true, d.mono()+pause
 	d.spawn(limit, func(ctx context.Context) func() {
 		then := work(ctx)
+
 		return func() {
 			c.busy = false
 			then()
@@ -165,14 +177,17 @@ func (d *duty) start(c *chore, pause, limit time.Duration, work func(context.Con
 // trouble records the failure of work that concerns no single database, or its end if err is nil.
 func (d *duty) trouble(reason string, severity backup.Severity, what, remedy string, err error) {
 	d.LogOnce("backups: "+reason, err)
+
 	old, known := d.troubles[reason]
 	if err == nil {
 		delete(d.troubles, reason)
 		return
 	}
+
 	if !known {
 		old.Since = d.now()
 	}
+
 	d.troubles[reason] = backup.Problem{
 		Severity: severity,
 		Reason:   reason,
@@ -186,6 +201,7 @@ func (d *duty) trouble(reason string, severity backup.Severity, what, remedy str
 func (d *duty) situation() rules.Situation {
 	room := d.space.Of(v1alpha1.VolumeBackup)
 	certificate, held := d.encryptor()
+
 	return rules.Situation{
 		Free:       d.space.Of(v1alpha1.VolumeLog).Free,
 		SpoolFree:  room.Free,

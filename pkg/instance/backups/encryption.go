@@ -25,6 +25,7 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 	if !d.policy.Encrypt || d.policy.Encryptor != "" {
 		return strings.ToLower(d.policy.Encryptor), false
 	}
+
 	held = true
 	for _, db := range d.databases {
 		if db.tail != nil && db.tail.Full != nil {
@@ -32,6 +33,7 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 			held = false
 		}
 	}
+
 	return thumbprint, held
 }
 
@@ -43,6 +45,7 @@ func (d *duty) heldProblem(s rules.Situation) backup.Problem {
 	if !s.Held || (unread && !s.Store.Failing()) {
 		return backup.Problem{}
 	}
+
 	return backup.Problem{
 		Severity: backup.SeverityFailing,
 		Reason:   backup.ReasonAwaitsEncryption,
@@ -58,6 +61,7 @@ func (d *duty) newestCertificate() string {
 
 func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	certificate, _ := d.encryptor()
+
 	e.Certificate = strings.ToUpper(certificate)
 	e.Held = s.Held
 	for _, db := range d.active {
@@ -70,6 +74,7 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 			e.Plain++
 		}
 	}
+
 	newest := d.newestCertificate()
 	switch err, tried := d.unsaved[newest]; {
 	case newest == "" || !d.leads():
@@ -81,6 +86,7 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	case s.Store.Failing():
 		e.Unsaved = s.Store.Message
 	}
+
 	return e
 }
 
@@ -92,6 +98,7 @@ func (k *Scheduler) OwesFullWithTDE(database string) bool {
 	if r.Mode != backup.ModeManaged || i < 0 {
 		return r.Mode == backup.ModeManaged && !cmp.Or(k.Summary(), &r.Summary).Known
 	}
+
 	return !r.databases[i].fullHasTDE
 }
 
@@ -102,14 +109,17 @@ func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
 		if d.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {
 			return err // the backup would not count, and be taken again at once
 		}
+
 		if len(keys) > 0 {
 			j.set.TDE = hex.EncodeToString(keys[0].Bytes(tsql.CertificateThumbprint))
 			j.set.PartlyTDE = keys[0].Int(tsql.EncryptionState) != objectsync.Encrypted
 		}
 	}
+
 	if j.set.Encryptor == "" {
 		return nil
 	}
+
 	certificates, err := rows(ctx, c, tsql.KeyedCertificates())
 	for _, row := range certificates {
 		if hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)) == j.set.Encryptor {
@@ -117,6 +127,7 @@ func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
 			return nil
 		}
 	}
+
 	return cmp.Or(err, error(&refusal{
 		reason: rules.ReasonBackupFailed,
 		message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s",

@@ -60,9 +60,11 @@ func inSealedWorldWith(t *testing.T, s setup, scenario func(w *sealed)) {
 	inWorld(t, s, func(plain *world) {
 		w := &sealed{world: plain, loops: map[*node]*sealer{}}
 		w.newRecoveryKey()
+
 		for _, n := range w.nodes {
 			n.prepare = func(k *Scheduler) { w.connect(n, k) }
 		}
+
 		scenario(w)
 	})
 }
@@ -97,12 +99,14 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 
 func (w *sealed) tell(s *sealer) {
 	c := s.Config
+
 	c.Encryption = &w.declared
 	c.Backup = w.policy
 	if w.replicas == 0 {
 		c.Kind = config.KindInstance
 		c.External = false
 	}
+
 	text, _ := json.Marshal(c)
 	_, invalid := config.Parse(text)
 	if err := cmp.Or(
@@ -117,6 +121,7 @@ func (w *sealed) tell(s *sealer) {
 // declare changes the policies, as the operator does.
 func (w *sealed) declare(change func(*ag.EncryptionPolicy)) {
 	w.change(func() { change(&w.declared) })
+
 	for _, s := range w.loops {
 		w.tell(s)
 	}
@@ -134,30 +139,35 @@ func (w *sealed) newest() (thumbprint string) {
 		thumbprint = cmp.Or(w.loops[w.primary()].keys.Status(), &ag.Keys{}).Newest.Thumbprint
 		return thumbprint != "" && thumbprint != w.declared.Certificate
 	})
+
 	return thumbprint
 }
 
 // approve copies the newest certificate to the secondaries, and allows its use.
 func (w *sealed) approve() string {
 	w.t.Helper()
+
 	thumbprint := w.newest()
 	for _, n := range w.nodes {
 		if n != w.primary() {
 			w.copyCertificates(n)
 		}
 	}
+
 	w.declare(func(p *ag.EncryptionPolicy) {
 		p.Certificate = thumbprint
 		if w.policy != nil && w.policy.Encrypt {
 			w.policy.Encryptor = thumbprint
 		}
 	})
+
 	return thumbprint
 }
 
 func (w *sealed) rotate() string {
 	w.t.Helper()
 	w.declare(func(p *ag.EncryptionPolicy) { p.Replace = p.Certificate })
+
 	return w.approve()
 }
 
@@ -167,9 +177,11 @@ func (w *sealed) saved() []serverset.Certificate {
 		if text, _ := w.store.Peek(key); strings.HasPrefix(key, w.policy.Archive+"/server/") {
 			set, _ := serverset.Decode(text)
 			secrets, _ := set.Open(w.key)
+
 			return secrets.Certificates
 		}
 	}
+
 	return nil
 }
 
@@ -185,11 +197,14 @@ func (w *sealed) copyCertificates(to *node) {
 	newest := w.loops[w.primary()].keys.Status().Newest.Thumbprint
 	w.until("the certificate is saved", time.Minute, func() bool { return w.isSaved(newest) })
 	to.sql(tsql.CreateMasterKey("Mast3r;Key"))
+
 	c, err := to.login("sa", saPassword)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	defer c.Close()
+
 	writer := serverobjects.SetWriter{Conn: c}
 	if err := writer.Certificates(w.t.Context(), w.saved()); err != nil || len(writer.Refused) > 0 {
 		w.t.Fatal(err, writer.Refused)
@@ -212,6 +227,7 @@ func (w *sealed) refuseServerObjects() {
 		if op == storetest.OpPut && strings.Contains(key, "/server/") {
 			return &store.Error{Reason: store.ReasonDenied, Message: "403"}
 		}
+
 		return nil
 	}})
 }
@@ -220,11 +236,13 @@ func (w *sealed) refuseServerObjects() {
 // the server's history.
 func (w *sealed) encryptedSince(since time.Time, thumbprint string, databases ...string) {
 	w.t.Helper()
+
 	for _, name := range databases {
 		sets := slices.DeleteFunc(w.sets(name), func(s chain.Set) bool { return s.Start.Before(since) })
 		if len(sets) == 0 {
 			w.t.Errorf("%s has no backup", name)
 		}
+
 		for _, s := range sets {
 			record, err := mssql.FirstRow(w.primary().try(tsql.BackupRecord(s.ID)))
 			if err != nil ||
@@ -251,25 +269,30 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 				w.until("the log is discarded", 3*surveyEvery, func() bool {
 					return n.sent("BACKUP LOG [orders] TO DISK = N'NUL'") == 1
 				})
+
 				for _, task := range []ag.BackupTask{{}, {Log: true}} {
 					if a := n.task(task); a.State != ag.TaskFailed ||
 						!strings.Contains(a.Error.Message, "until they can be encrypted") {
 						w.t.Errorf("a request gets %+v, %v", a, a.Error)
 					}
 				}
+
 				if replicas > 0 {
 					n = w.nodes[1]
 					w.failOver(n, 1, false)
 				} else {
 					n.start()
 				}
+
 				time.Sleep(time.Minute)
+
 				if e := w.archive(); !e.Held ||
 					e.Certificate != "" ||
 					n.sent("FORMAT, CHECKSUM") > 0 ||
 					len(w.sets("orders"))+len(w.sets("master")) > 0 {
 					w.t.Fatalf("%+v; the store has %q", e, w.store.Keys())
 				}
+
 				thumbprint := w.approve()
 				w.caughtUp(2 * time.Minute)
 				moments := w.writeFor(time.Minute, "orders")
@@ -290,6 +313,7 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		moments := w.writeFor(time.Minute, "orders")[:1]
 		w.caughtUp(2 * time.Minute)
 		w.noProblem()
+
 		if found := n.prove(ag.ProofList, "").Testable; w.archive().Held ||
 			n.sent("ENCRYPTION (") > 0 ||
 			found[0].Encrypted {
@@ -301,6 +325,7 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		since := time.Now().Add(-time.Second)
 		moments = append(moments, w.writeFor(2*time.Minute, "orders")[0])
 		w.encryptedSince(since, first, "orders", "master", "msdb")
+
 		if found := n.prove(ag.ProofList, "").Testable; w.archive().Plain != 0 || !found[0].Encrypted {
 			w.t.Errorf("after the approval: %+v, %+v", w.archive(), found)
 		}
@@ -317,6 +342,7 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		w.declare(func(*ag.EncryptionPolicy) { w.policy.Encryptor = "" })
 		since = time.Now()
 		w.writeFor(2*time.Minute, "orders")
+
 		if slices.ContainsFunc(w.sets("orders"), func(s chain.Set) bool {
 			return s.Start.After(since) && s.Encryptor == ""
 		}) {
@@ -344,6 +370,7 @@ func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 				w.writeFor(3*time.Minute, "orders")
 				w.problem(5*time.Minute, backup.SeverityFailing, rules.ReasonBackupFailed, x.says)
 				w.encryptedSince(time.Time{}, own, "orders")
+
 				if n.sent("CREATE CERTIFICATE") > 0 {
 					w.t.Error("a certificate was created beside that of the Secret")
 				}
@@ -360,6 +387,7 @@ func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inSealedWorld(t, 0, func(w *sealed) {
 				w.refuseServerObjects()
+
 				n := w.ready("orders")
 				thumbprint := w.newest()
 				for range 2 {
@@ -371,6 +399,7 @@ func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
 						if claimed && !w.isSaved(thumbprint) {
 							w.t.Fatalf("the store and the key do not give the certificate: %+v", s.Encryption)
 						}
+
 						return claimed
 					}
 					w.until("the refusal is reported", 2*time.Minute, func() bool {
@@ -393,6 +422,7 @@ func TestEncryptedBackups_ThatCannotBeReadAreNotKnownToBePlain(t *testing.T) {
 			if strings.Contains(key, "/catalog/msdb") {
 				return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
 			}
+
 			return nil
 		}})
 		w.primary().start()

@@ -33,6 +33,7 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 		before := w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable),
 			"orders cannot be restored to any time after", "start the store")
 		n.start()
+
 		moments = append(moments, w.writeFor(time.Minute, "orders")...)
 		s := n.summary()
 		if s.Known ||
@@ -43,13 +44,16 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 			before.Since.Sub(away) > time.Second {
 			w.t.Fatalf("%+v", s)
 		}
+
 		w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable))
+
 		if n.metric("mssql_backup_restorable_timestamp_seconds", "late") != 0 ||
 			n.metric("mssql_backup_spool_bytes") <= 0 ||
 			n.metric("mssql_backup_failures_total", "Unreachable", "store") < 1 ||
 			n.metric("mssql_backup_tolerance_seconds") != 240 {
 			w.t.Error("the metrics do not show it")
 		}
+
 		if tries := w.store.Requests().Total(); tries > 12+int(time.Since(away)/rules.LongestPause) ||
 			n.sent("BACKUP DATABASE [late]") > 0 {
 			w.t.Errorf("%d requests to a store that is away, or a data backup", tries)
@@ -57,6 +61,7 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 
 		n.free.Store(9 << 30)
 		time.Sleep(surveyEvery)
+
 		logs := n.sent("BACKUP LOG")
 		moments = append(moments, w.writeFor(2*time.Minute, "orders")...)
 		if n.sent("BACKUP LOG") > logs {
@@ -79,6 +84,7 @@ func TestStoreAway_TheRestorableTimeStaysKnown(t *testing.T) {
 		w.store.SetFaults(storetest.Faults{Down: true})
 		lost := w.write("orders")
 		w.problem(2*time.Minute, backup.SeverityNote, string(store.ReasonUnreachable))
+
 		if s := n.summary(); !s.Known || s.Until.IsZero() || s.Until.After(lost) {
 			w.t.Errorf("%+v", s)
 		}
@@ -91,11 +97,14 @@ func TestStoreAway_EndsAlthoughWhatWaitedHasVanished(t *testing.T) {
 		n := w.ready("orders")
 		w.store.SetFaults(storetest.Faults{Down: true})
 		n.task(ag.BackupTask{Log: true})
+
 		if err := os.RemoveAll(filepath.Join(n.dir, "spool")); err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.store.SetFaults(storetest.Faults{})
 		time.Sleep(time.Minute)
+
 		if s := n.summary(); !s.NextTry.IsZero() {
 			w.t.Errorf("%+v", s)
 		}
@@ -108,17 +117,21 @@ func TestStore_ThatRefusesFromTheStart(t *testing.T) {
 		w.create("orders")
 		w.begin()
 		w.problem(time.Second, backup.SeverityNote, string(spool.ReasonNoCredentials))
+
 		if r := w.store.Requests(); r.Total() > 0 {
 			w.t.Fatalf("the credentials of another store were used: %+v", r)
 		}
+
 		w.store.SetFaults(storetest.Faults{ReadOnly: true})
 		w.change(func() { w.credentials.For = w.policy.Store })
 		first := w.problem(5*time.Minute, backup.SeverityFailing, string(store.ReasonReadOnly),
 			"make the store writable")
 		time.Sleep(3 * time.Minute)
+
 		if again := w.problem(0, backup.SeverityFailing, string(store.ReasonReadOnly)); again != first {
 			w.t.Errorf("the problem has changed from %+v to %+v", first, again)
 		}
+
 		w.store.SetFaults(storetest.Faults{})
 		w.caughtUp(rules.LongestPause + time.Minute)
 		w.noProblem()
@@ -133,12 +146,14 @@ func TestUploads_ALargeOneHoldsUpNoLog(t *testing.T) {
 			if op == storetest.OpUpload && strings.HasSuffix(key, ".bak") {
 				<-release
 			}
+
 			return nil
 		}})
 		defer close(release)
 		n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 		at := w.write("orders")
 		w.until("the log is in the store", 2*time.Minute, func() bool { return n.summary().Until.After(at) })
+
 		if s := n.summary(); s.Running == nil || !strings.Contains(s.Running.Step, "upload") || s.SpoolFiles != 1 {
 			w.t.Errorf("%+v", s)
 		}
@@ -161,6 +176,7 @@ func TestLogBackup_WhoseEndIsNotPlain(t *testing.T) {
 					dead.Store(true)
 					return errLost
 				}
+
 				return err
 			}))
 			w.until("the statement", 2*time.Minute, dead.Load)
@@ -179,9 +195,11 @@ func TestLogBackup_WhoseEndIsNotPlain(t *testing.T) {
 			w.refuseManifests()
 			w.problem(2*time.Minute, backup.SeverityNote, string(store.ReasonUnavailable))
 			n.stop()
+
 			if err := os.RemoveAll(filepath.Join(n.dir, "spool")); err != nil {
 				w.t.Fatal(err)
 			}
+
 			w.store.SetFaults(storetest.Faults{})
 			n.fault("'nohistory', @on = 1")
 			n.sql("EXEC msdb.dbo.sp_delete_backuphistory @oldest_date = '20300101'")
@@ -208,6 +226,7 @@ func (w *world) refuseManifests() {
 		if op == storetest.OpPut && strings.Contains(key, "/catalog/") {
 			return &store.Error{Reason: store.ReasonUnavailable, Message: "busy"}
 		}
+
 		return nil
 	}})
 }
@@ -221,12 +240,14 @@ func TestFullBackup_WaitsForThatOfOtherSoftware(t *testing.T) {
 		w.create("orders")
 		w.begin()
 		time.Sleep(5 * time.Second)
+
 		if s := n.summary(); s.Waiting != 1 ||
 			len(s.Problems) > 0 ||
 			!s.Until.IsZero() ||
 			n.metric("mssql_backup_timestamp_seconds", "orders", "full") != 0 {
 			w.t.Errorf("%+v", s)
 		}
+
 		w.caughtUp(2 * time.Minute)
 	})
 }
@@ -247,6 +268,7 @@ func TestFullBackup_WithoutSpaceOrWithDamagedPages(t *testing.T) {
 		at := w.write("orders")
 		w.caughtUp(2 * time.Minute)
 		w.restorable("orders", at)
+
 		if left, _ := filepath.Glob(filepath.Join(n.dir, "spool/out/*/*")); len(left) > 0 ||
 			n.metric("mssql_backup_failures_total", rules.ReasonDamagedPages, "full") < 1 {
 			w.t.Errorf("in the spool: %s", left)
@@ -277,20 +299,26 @@ func TestBackups_GiveWay(t *testing.T) {
 				w.write("a", "b", "c", "d", "orders")
 				n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 				time.Sleep(time.Minute)
+
 				if logs, data := n.running("LOG"), n.running("DATABASE"); logs != "4" ||
 					data != "1" ||
 					n.summary().Running == nil {
 					w.t.Fatalf("%s log and %s data backups run", logs, data)
 				}
+
 				trouble(w)
 				time.Sleep(2 * busyTick)
+
 				if logs, data := n.running("LOG"), n.running("DATABASE"); logs != "4" || data != "0" {
 					w.t.Fatalf("at once, %s log and %s data backups run", logs, data)
 				}
+
 				time.Sleep(logGrace)
+
 				if logs := n.running("LOG"); logs != "0" {
 					w.t.Fatalf("%s log backups still run", logs)
 				}
+
 				n.fault("'slowbackup', @rate = '0'")
 				w.change(func() { w.record.Operation = nil })
 				n.server.View.Update(func(v *local.View) { v.Phase = local.PhaseRunning })
@@ -322,23 +350,29 @@ func TestFailover_WithFilesInTheOldPrimarysSpool(t *testing.T) {
 				old := w.ready("orders")
 				w.store.SetFaults(storetest.Faults{Down: true})
 				during := w.writeFor(80*time.Second, "orders")[0]
+
 				if old.stop(); !returns {
 					old.crash()
 				}
+
 				w.store.SetFaults(storetest.Faults{})
 				w.failOver(w.nodes[1], 1, false)
 				w.problem(time.Minute, backup.SeverityNote, rules.ReasonHole, "a log backup is missing")
+
 				if until := w.primary().summary().Until; until.After(during) {
 					w.t.Fatalf("the summary passes the hole: %s", until)
 				}
+
 				if returns {
 					old.start()
 				}
+
 				w.caughtUp(4 * time.Minute)
 				at := w.write("orders")
 				w.caughtUp(2 * time.Minute)
 				w.noProblem()
 				w.restorable("orders", at)
+
 				if returns {
 					w.wantData("orders", "F")
 					w.restorable("orders", during)
@@ -388,6 +422,7 @@ func TestFailover_WhosePredecessorIsUnproven(t *testing.T) {
 				w.noProblem()
 				w.wantData("orders", "FD")
 				w.restorable("orders", before, after)
+
 				sets := w.sets("orders")
 				if last := sets[len(sets)-1]; last.PreviousEpoch != c.previous || last.TermForced != c.forced {
 					w.t.Errorf("%+v", last)
@@ -404,6 +439,7 @@ func TestGroupWithoutALease_ContinuesAfterARestart(t *testing.T) {
 		w.write("orders")
 		n.start()
 		time.Sleep(5 * time.Second)
+
 		if sets := w.sets("orders"); sets[len(sets)-1].PreviousEpoch != first || sets[len(sets)-1].Epoch <= first {
 			w.t.Errorf("%+v", sets[len(sets)-1])
 		}
@@ -418,6 +454,7 @@ func TestPrimary_WithoutAuthorityTakesNothing(t *testing.T) {
 		logs := n.sent("BACKUP LOG [")
 		w.writeFor(5*time.Minute, "orders")
 		w.problem(0, backup.SeverityFailing, rules.ReasonLate)
+
 		if n.sent("BACKUP LOG [") > logs || len(w.sets("orders")) > 2 {
 			w.t.Error("it took a backup")
 		}
@@ -436,12 +473,14 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 			n.start()
 			time.Sleep(time.Minute)
 			_, err := w.plan("orders", at)
+
 			return err != nil
 		},
 		"B2": func(w *world, n *node) bool {
 			n.stop()
 			n.start() // another run in the same epoch
 			time.Sleep(5 * time.Second)
+
 			return n.summary().Known && !n.summary().NeedsNewArchive
 		},
 		"B4": func(w *world, n *node) bool {
@@ -450,12 +489,14 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 			time.Sleep(time.Second)
 			n.server.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 			time.Sleep(time.Second)
+
 			return n.running("DATABASE") == "1"
 		},
 		"B5": func(w *world, n *node) bool {
 			n.fault("'slowbackup', @rate = '1'")
 			n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 			time.Sleep(time.Second)
+
 			return n.running("DATABASE") != "1"
 		},
 	} {

@@ -45,9 +45,11 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 		if err != nil {
 			return err
 		}
+
 		for _, row := range databases {
 			facts.Databases = append(facts.Databases, identity(row))
 		}
+
 		backups, err := rows(ctx, c, tsql.ForeignBackups(local.ManagerLogin))
 		for i, row := range backups {
 			f := managerapi.ForeignBackups{
@@ -60,10 +62,13 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 			if i < mostDetails {
 				f.Login, f.File = row.Text("user_name"), row.Text("device")
 			}
+
 			facts.Foreign = append(facts.Foreign, f)
 		}
+
 		return err
 	})
+
 	return facts, err
 }
 
@@ -74,19 +79,23 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 	if own == nil {
 		answers = append(answers, replicaFacts{BackupFacts: facts, replica: k.Identity.Pod, at: at})
 	}
+
 	for _, r := range k.Replicas() {
 		if !all || r.Name == k.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		facts, err := k.Peers.BackupFacts(ctx, k.Peer(r.Name))
 		cancel()
+
 		if err != nil {
 			silent = append(silent, r.Name)
 		} else {
 			answers = append(answers, replicaFacts{BackupFacts: facts, replica: r.Name, at: at})
 		}
 	}
+
 	return answers, silent, own
 }
 
@@ -97,9 +106,11 @@ func (d *duty) knowsForeign(db *database, kind chain.Kind) bool {
 	if kind != chain.Log {
 		known = d.foreignSeen > 0 && d.foreignAs == d.seenAs && d.mono()-d.foreignAt < rules.ForeignAge
 	}
+
 	if !known {
 		d.readForeign()
 	}
+
 	return known && d.foreignPlanned
 }
 
@@ -108,21 +119,26 @@ func (d *duty) readForeign() {
 	if d.foreign.busy {
 		return
 	}
+
 	seen := d.seen
 	as := d.seenAs
 	d.start(&d.foreign, foreignEvery, 3*statementTimeout, func(ctx context.Context) func() {
 		answers, _, err := d.askReplicas(ctx, as.primary)
+
 		return func() {
 			d.trouble("HistoryUnreadable", backup.SeverityNote, "cannot check msdb for the backups of other software",
 				"", err)
+
 			for _, old := range d.replicas {
 				if !slices.ContainsFunc(answers, func(a replicaFacts) bool { return a.replica == old.replica }) {
 					answers = append(answers, old)
 				}
 			}
+
 			for i := range answers {
 				answers[i].Databases = nil
 			}
+
 			d.replicas, d.foreignSeen, d.foreignAs, d.foreignAt, d.foreignPlanned = answers, seen, as, d.mono(), false
 			d.enterForeign()
 		}
@@ -133,16 +149,20 @@ func (d *duty) enterForeign() {
 	for _, db := range d.databases {
 		db.Foreign = rules.Foreign{}
 	}
+
 	for _, r := range d.replicas {
 		for _, f := range r.Foreign {
 			db := d.byName[f.Name]
 			kind := chain.Differential
+
 			if db == nil || db.Family != f.Family || (!db.Grouped && r.replica != d.Identity.Pod) {
 				continue
 			}
+
 			if f.Log {
 				kind = chain.Log
 			}
+
 			ago := func(seconds int64) time.Time { return r.at.Add(-time.Duration(seconds) * time.Second) }
 			db.Foreign.Add(kind, rules.Series{
 				Count:   f.Count,

@@ -24,17 +24,21 @@ func (d *duty) deleteHistory() {
 			more, err = mssql.Rows(c.Query(ctx, tsql.DeleteBackupHistory(historyDays)))
 			return err
 		})
+
 		return func() {
 			if len(more) > 0 {
 				until := more[0].Time(tsql.BackupFinish)
 				if until.Equal(d.deletedUntil) {
 					err = errors.New("sp_delete_backuphistory has left the oldest rows")
 				}
+
 				d.deletedUntil, d.history.next = until, 2*d.mono()-began
 			}
+
 			if err != nil {
 				d.history.next = d.mono() + afterStart
 			}
+
 			d.trouble("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb",
 				"check that msdb has space, and that no session blocks it", err)
 		}

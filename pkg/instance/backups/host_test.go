@@ -58,14 +58,17 @@ func (n *network) start(c engine.Config) *host {
 	c.SAPassword = saPassword
 	c.HADR = true
 	h := &host{net: n, waits: map[engine.WaitID]chan error{}, sessions: map[engine.SessionID]*conn{}}
+
 	h.timer = time.AfterFunc(time.Hour, func() { h.Do(func(now time.Time, in *engine.Instance) { in.Tick(now) }) })
 	disk := engine.NewDisk()
 	if c.BackupRatio > 0 {
 		h.files = disk.Files
 	}
+
 	h.in = engine.Open(c, disk, time.Now())
 	n.hosts[c.ServerName] = h
 	h.settle()
+
 	return h
 }
 
@@ -78,6 +81,7 @@ func (h *host) Do(f func(time.Time, *engine.Instance)) {
 
 func (h *host) settle() {
 	h.apply()
+
 	for n := h.net; len(n.later) > 0; {
 		f := n.later[0]
 		n.later = n.later[1:]
@@ -99,6 +103,7 @@ func (h *host) apply() {
 	if h.dead {
 		return
 	}
+
 	for _, e := range effects {
 		switch e := e.(type) {
 		case engine.Send:
@@ -119,6 +124,7 @@ func (h *host) apply() {
 			}
 		}
 	}
+
 	if next := h.in.NextWake(); !next.IsZero() {
 		h.timer.Reset(max(time.Until(next), time.Microsecond))
 	}
@@ -131,6 +137,7 @@ func (h *host) dial(e engine.Dial) {
 		h.input(func(now time.Time, in *engine.Instance) { in.LinkFailed(now, e.Link, 10061, "connection refused") })
 		return
 	}
+
 	h.net.lastID += 2
 	a := linkEnd{h: h, id: e.Link}
 	b := linkEnd{h: to, id: h.net.lastID}
@@ -154,9 +161,11 @@ func (h *host) crash() {
 	h.Do(func(time.Time, *engine.Instance) {
 		h.dead = true
 		h.timer.Stop()
+
 		for _, c := range h.sessions {
 			c.kill()
 		}
+
 		for end := range h.net.links {
 			if end.h == h {
 				h.net.shut(end)
@@ -169,6 +178,7 @@ func (h *host) waiter(id engine.WaitID) chan error {
 	if h.waits[id] == nil {
 		h.waits[id] = make(chan error, 1)
 	}
+
 	return h.waits[id]
 }
 
@@ -176,9 +186,11 @@ func (h *host) Wait(ctx context.Context, id engine.WaitID) error {
 	if id == 0 {
 		return nil
 	}
+
 	h.net.mu.Lock()
 	done := h.waiter(id)
 	h.net.mu.Unlock()
+
 	select {
 	case err := <-done:
 		return err
@@ -199,6 +211,7 @@ func (h *host) ReadFile(name string) ([]byte, error) {
 	if h.files != nil {
 		return h.files.ReadFile(name)
 	}
+
 	return os.ReadFile(name)
 }
 
@@ -206,6 +219,7 @@ func (h *host) WriteFile(name string, data []byte) error {
 	if h.files != nil {
 		return h.files.WriteFile(name, data)
 	}
+
 	return os.WriteFile(name, data, 0o600)
 }
 
@@ -230,14 +244,18 @@ func (h *host) loginWith(request engine.LoginRequest) (*conn, error) {
 	if err != nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: err.Error()}
 	}
+
 	c := &conn{h: h, session: s}
 	c.alive, c.end = context.WithCancel(context.Background())
 	h.net.mu.Lock()
 	defer h.net.mu.Unlock()
+
 	if h.dead {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "connection refused"}
 	}
+
 	h.sessions[s.ID()] = c
+
 	return c, nil
 }
 
@@ -251,6 +269,7 @@ func (c *conn) kill() {
 func (c *conn) Close() error {
 	c.end()
 	c.session.Close()
+
 	return nil
 }
 
@@ -266,19 +285,24 @@ func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result,
 		c.h.Do(func(time.Time, *engine.Instance) { c.h.batches = append(c.h.batches, batch) })
 		defer func() { err = c.after(batch, err) }()
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.alive, cancel)()
+
 	if r := c.h.rewrite; r != nil {
 		batch = r.Replace(batch)
 	}
+
 	var answer tsql.Results
 	if c.alive.Err() != nil || c.session.Run(ctx, tsql.Request{SQL: batch}, &answer) != nil || ctx.Err() != nil {
 		return nil, errLost
 	}
+
 	for _, set := range answer.Sets {
 		results = append(results, resultOf(set))
 	}
+
 	failure := &ag.Error{Kind: ag.ErrMsg}
 	var texts []string
 	for _, m := range answer.Messages {
@@ -290,6 +314,7 @@ func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result,
 			err = failure
 		}
 	}
+
 	return results, err
 }
 
@@ -297,6 +322,7 @@ func resultOf(set tsql.ResultSet) (r mssql.Result) {
 	for _, c := range set.Columns {
 		r.Columns = append(r.Columns, c.Name)
 	}
+
 	for _, row := range set.Rows {
 		values := make([]any, len(row))
 		for i, v := range row {
@@ -316,7 +342,9 @@ func resultOf(set tsql.ResultSet) (r mssql.Result) {
 				values[i] = v.Format()
 			}
 		}
+
 		r.Rows = append(r.Rows, values)
 	}
+
 	return r
 }

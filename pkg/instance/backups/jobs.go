@@ -53,27 +53,33 @@ func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of 
 // plan chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
 func (d *duty) plan() {
 	d.wantedLogs = nil
+
 	d.wantedData = nil
 	d.foreignPlanned = true
 	if d.seen == 0 || d.policy.Mode == backup.ModeExternal {
 		return
 	}
+
 	s := d.situation()
 	d.noteUnderway()
+
 	for _, db := range d.databases {
 		if db.skipped != "" {
 			continue
 		}
+
 		db.DeclaredTDE = d.DeclaredTDE(db.Name)
 		if c, ok := db.NextLogBackup(s); ok && d.seen >= db.logFrom && !d.disturbsCopies(c) {
 			d.wantedLogs = append(d.wantedLogs, c)
 		}
+
 		if c, ok := db.NextDataBackup(s); ok && d.seen >= db.dataFrom && !d.disturbsCopies(c) {
 			d.wantedData = append(d.wantedData, c)
 		} else if f := &db.DataFailure; !ok && f.Reason == rules.ReasonCanceled && !f.Waits(s.Now) && !db.DataUnderway {
 			*f = rules.Failure{} // it is not needed any more
 		}
 	}
+
 	rules.Order(d.wantedLogs, s.Free)
 	rules.Order(d.wantedData, s.Free)
 }
@@ -92,9 +98,11 @@ func (d *duty) noteUnderway() {
 	for _, db := range d.databases {
 		db.DataUnderway = false
 	}
+
 	for _, j := range d.jobs {
 		j.db.DataUnderway = j.db.DataUnderway || j.Kind != chain.Log
 	}
+
 	for _, e := range d.entries {
 		if db := d.databaseOf(e.set); db != nil && e.set.Kind != chain.Log {
 			db.DataUnderway = true
@@ -106,6 +114,7 @@ func (d *duty) dataJob() *job {
 	if i := slices.IndexFunc(d.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
 		return d.jobs[i]
 	}
+
 	return nil
 }
 
@@ -114,7 +123,9 @@ func (d *duty) beginJobs() {
 	if d.seen == 0 || !d.scanned {
 		return
 	}
+
 	d.beginRequests()
+
 	for _, wanted := range []*[]rules.Choice{&d.wantedLogs, &d.wantedData} {
 		for i := 0; i < len(*wanted) && d.hasRoom((*wanted)[i].Kind, 0); {
 			if c := (*wanted)[i]; d.hasRoom(c.Kind, c.Database.DataBytes) && d.begin(c, nil) {
@@ -129,6 +140,7 @@ func (d *duty) beginJobs() {
 // begin starts a backup, unless it has to wait.
 func (d *duty) begin(c rules.Choice, r *request) bool {
 	db := d.byName[c.Database.Name]
+
 	isLog := c.Kind == chain.Log
 	certificate, held := d.encryptor()
 	switch {
@@ -141,6 +153,7 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	case isLog && db.logFrom == running, !isLog && db.dataFrom == running, !d.knowsForeign(db, c.Kind):
 		return false
 	}
+
 	j := &job{
 		Choice:  c,
 		db:      db,
@@ -154,10 +167,12 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	if d.Omit.Has("quiet") {
 		j.facts.Quiet = chain.Quiet{}
 	}
+
 	if r != nil && r.forGroup && !db.Grouped {
 		inTerm(&j.set, d.term)
 		j.set.Server = ""
 	}
+
 	limit := longestLog
 	if isLog {
 		db.logFrom = running
@@ -169,6 +184,7 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why",
 			c.Why.String())
 	}
+
 	var statement context.Context
 	statement, j.cancel = context.WithCancelCause(d.ctx)
 	d.jobs = append(d.jobs, j)
@@ -177,13 +193,17 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	d.spawn(limit, func(ctx context.Context) func() {
 		defer j.cancel(nil)
 		defer context.AfterFunc(ctx, func() { j.cancel(ctx.Err()) })()
+
 		if !managed {
 			err := d.discard(statement, j)
 			return func() { d.ended(j, nil, err) }
 		}
+
 		e, err := d.take(ctx, statement, j)
+
 		return func() { d.ended(j, e, err) }
 	})
+
 	return true
 }
 
@@ -208,6 +228,7 @@ func (d *duty) draft(db *database, c rules.Choice) chain.Set {
 	if db.Grouped {
 		inTerm(&s, d.term)
 	}
+
 	return s
 }
 
@@ -216,6 +237,7 @@ func (d *duty) serverOf(db *database) string {
 	if db.Grouped || d.Config.Group == "" {
 		return ""
 	}
+
 	return d.Identity.Pod
 }
 
@@ -224,6 +246,7 @@ func (d *duty) databaseOf(s chain.Set) *database {
 	if db := d.byName[s.Database]; db != nil && db.Family == s.Family && d.serverOf(db) == s.Server {
 		return db
 	}
+
 	return nil
 }
 
@@ -239,12 +262,14 @@ func (d *duty) watchJobs() {
 			j.cancel(canceled(why))
 		}
 	}
+
 	d.watchSpace()
 }
 
 // ended enters the result of a job. e is what it has left in the spool, or nil.
 func (d *duty) ended(j *job, e *entry, err error) {
 	d.jobs = slices.DeleteFunc(d.jobs, func(x *job) bool { return x == j })
+
 	from := &j.db.logFrom
 	failure := &j.db.LogFailure
 	if j.Kind != chain.Log {
@@ -252,10 +277,12 @@ func (d *duty) ended(j *job, e *entry, err error) {
 		failure = &j.db.DataFailure
 		j.db.sizes = j.sizes
 	}
+
 	*from = d.surveys + 1
 	if e != nil {
 		d.add(e)
 	}
+
 	switch {
 	case err == nil && e == nil:
 		j.db.Took(j.Choice, chain.Set{Start: d.now()}, chain.LSN{})
@@ -263,6 +290,7 @@ func (d *duty) ended(j *job, e *entry, err error) {
 	case err == nil:
 		e.request = j.request
 		j.db.Took(j.Choice, e.set, j.facts.Log.End)
+
 		return
 	case errors.Is(err, errRestoredCopy):
 		j.db.restored = true
@@ -275,13 +303,16 @@ func (d *duty) ended(j *job, e *entry, err error) {
 			(j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
 			j.db.GaveWay(j.Kind, j.expected, j.took)
 		}
+
 		if r.reason != rules.ReasonCanceled ||
 			(j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
 			failure.Record(d.now(), r.reason, r.message, r.remedy)
 		}
+
 		d.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()
 		d.Log.Warn("Backup failed", "database", j.facts.Name, "kind", string(j.Kind), "err", err.Error())
 		err = r
 	}
+
 	d.answer(j.request, chain.Set{}, err)
 }

@@ -19,6 +19,7 @@ func (d *duty) hasRoom(kind chain.Kind, bytes int64) bool {
 	blocks := func(s *chain.Set) bool {
 		return s.Kind != chain.Log && (bytes > smallDatabase || s.DatabaseBytes-s.LogBytes <= smallDatabase)
 	}
+
 	logs := 0
 	free := d.opened && !d.storeFailure.Failing()
 	for _, j := range d.jobs {
@@ -26,15 +27,19 @@ func (d *duty) hasRoom(kind chain.Kind, bytes int64) bool {
 			logs++
 			continue
 		}
+
 		cost := j.forecast.Cost(0, false)
 		left := (cost.File + cost.Log) / 100 * int64(100-j.percent)
 		free = free && !blocks(&j.set) && left+bytes <= d.space.Of(v1alpha1.VolumeBackup).Spare()
 	}
+
 	if kind == chain.Log {
 		return logs < logsAtOnce || d.Omit.Has("B5")
 	}
+
 	for _, e := range d.entries {
 		free = free && !blocks(&e.set)
 	}
+
 	return free || d.Omit.Has("B5")
 }

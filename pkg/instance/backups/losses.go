@@ -37,6 +37,7 @@ func (d *duty) checkFiles(db *database) {
 	db.nextCheck = d.mono() + checkEvery
 	d.start(&db.read, 0, storeTimeout, func(ctx context.Context) func() {
 		unchanged := a.Unchanged(ctx, census)
+
 		return func() {
 			d.readings--
 			db.outdated = db.outdated || !unchanged
@@ -57,13 +58,16 @@ func (k *Scheduler) Recheck() {
 // recheck has the database of a key read again now. damage is the failure to download that object, or nil.
 func (d *duty) recheck(key string, damage error) {
 	folder := d.archive.FolderOf(key)
+
 	i := slices.IndexFunc(d.databases, func(db *database) bool {
 		return folder != "" && d.inArchive(db).Folder() == folder
 	})
 	if i < 0 {
 		return
 	}
+
 	db := d.databases[i]
+
 	db.outdated = true
 	db.read.next = 0
 	if damage != nil && !slices.ContainsFunc(db.damaged, func(p *archive.Problem) bool { return p.Key == key }) {
@@ -85,8 +89,10 @@ func (d *duty) compare(db *database, tail *archive.CheckedTail) {
 		if old != nil {
 			tail.Log = cmp.Or(tail.Log, old.Log) // a reading leaves out a log from before the last data backup
 		}
+
 		return
 	}
+
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.Lost = d.now()
 	db.Bridged = time.Time{}
@@ -122,5 +128,6 @@ func (d *duty) lossProblems() (problems []backup.Problem) {
 			})
 		}
 	}
+
 	return problems
 }

@@ -38,6 +38,7 @@ func (w *world) slowData() {
 		if op == storetest.OpUpload && strings.HasSuffix(key, ".bak") {
 			time.Sleep(5 * time.Second)
 		}
+
 		return nil
 	}})
 }
@@ -47,12 +48,15 @@ func (w *world) healed() {
 	w.t.Helper()
 	w.caughtUp(2 * time.Minute)
 	time.Sleep(15 * time.Minute)
+
 	if p := w.primary().summary().Problems; len(p) != 1 || p[0].Reason != "ObjectsLost" {
 		w.t.Fatalf("%+v", p)
 	}
+
 	at := w.write("orders")
 	w.caughtUp(2 * time.Minute)
 	w.restorable("orders", at)
+
 	if _, err := w.plan("orders", w.primary().summary().From); err != nil {
 		w.t.Error(err)
 	}
@@ -81,9 +85,11 @@ func TestLoss_IsFoundWithin15MinutesAndHealed(t *testing.T) {
 				w.lose(lost, c.objects)
 				w.slowData()
 				w.problem(15*time.Minute, backup.SeverityFailing, "BackupLost", "orders")
+
 				if until := n.summary().Until; !until.Before(lost.End) {
 					w.t.Errorf("restorable until %s without the backup of %s", until, lost.End)
 				}
+
 				w.healed()
 				w.wantData("orders", c.data)
 			})
@@ -139,11 +145,13 @@ func TestLoss_OfTheBaseOfADifferentialIsHealedWithinTheSameHour(t *testing.T) {
 		w.ready("orders")
 		w.writeFor(afterStart+5*time.Minute, "orders")
 		w.slowData()
+
 		for _, lost := range []chain.Set{w.ofKind(chain.Log)[2], w.ofKind(chain.Full)[0]} {
 			w.lose(lost, "/data/")
 			w.problem(15*time.Minute, backup.SeverityFailing, "BackupLost")
 			w.healed()
 		}
+
 		w.wantData("orders", "FDF")
 	})
 }
@@ -174,10 +182,12 @@ func TestStore_AnswersForEachSecret(t *testing.T) {
 			if op == storetest.OpPut {
 				return &store.Error{Reason: store.ReasonDenied}
 			}
+
 			return nil
 		}})
 		w.change(func() { w.credentials.Origin = "Secret other" })
 		w.until("the answer", 10*time.Second, func() bool { return n.summary().Access.Origin == "Secret other" })
+
 		if p := n.summary().Access.Problem; p == nil || p.Reason != string(store.ReasonDenied) {
 			w.t.Errorf("%+v", p)
 		}
@@ -203,6 +213,7 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 				all := 24 * (r.Total() - 5*r.Upload - others) / n
 				lists := 24 * (r.List - others) / n
 				w.t.Logf("a day: %d requests for one database, %d of them listings; %d for 800", all, lists, 800*all)
+
 				if all != 600 || lists != 360 || r.Put != r.Upload || r.Delete != 0 {
 					w.t.Errorf("in an hour: %+v", r)
 				}
@@ -224,6 +235,7 @@ func TestStore_LostAnswersOfAnImmutableStoreAreHarmless(t *testing.T) {
 			if op == storetest.OpStat && !failed.Swap(true) { // so the file is sent again
 				return &store.Error{Reason: store.ReasonTimeout}
 			}
+
 			return nil
 		}
 		w.store.SetFaults(faults)

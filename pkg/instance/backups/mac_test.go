@@ -32,10 +32,12 @@ func (w *world) authenticate(key backup.ManifestKey, set chain.Set) error {
 func TestMAC_ANewKeyBringsOneFullBackupOfEachLargeDatabase(t *testing.T) {
 	inWorld(t, setup{replicas: 2}, func(w *world) {
 		w.ready("orders", "small")
+
 		for _, n := range w.nodes {
 			dataFile := n.ask("SELECT name FROM sys.master_files WHERE database_id = DB_ID('orders') AND file_id = 1")
 			n.sql("ALTER DATABASE orders MODIFY FILE (NAME = [" + dataFile + "], SIZE = 1100MB)")
 		}
+
 		w.writeFor(2*time.Minute, "orders", "small")
 		w.wantData("orders", "F")
 
@@ -53,6 +55,7 @@ func TestMAC_ANewKeyBringsOneFullBackupOfEachLargeDatabase(t *testing.T) {
 		for _, step := range plan.Steps {
 			err = errors.Join(err, w.authenticate("key", step.Set))
 		}
+
 		if err != nil {
 			w.t.Error(err)
 		}

@@ -33,6 +33,7 @@ const (
 func costlyHistory(deleteOne time.Duration) (s setup) {
 	s.engine.Timings.ScanBackupSet = time.Microsecond
 	s.engine.Timings.DeleteBackupSet = deleteOne
+
 	return s
 }
 
@@ -53,6 +54,7 @@ func (n *node) readHistory() (stop func()) {
 	ctx, cancel := context.WithCancel(n.w.t.Context())
 	var loop sync.WaitGroup
 	loop.Go(func() { databases.NewMaintainer(n.server, databases.Deps{}).BackupRounds(ctx) })
+
 	return func() { cancel(); loop.Wait() }
 }
 
@@ -73,13 +75,16 @@ func TestHistory_IsDeleted(t *testing.T) {
 				n.declareHistory(37 * daily)
 				n.server.View.Update(func(v *local.View) { v.Backups = &c.known })
 				time.Sleep(afterStart + 6*time.Minute)
+
 				want := int64(keptSets)
 				if c.deleteOne > 0 {
 					want += setsPerDay - 2000
 				}
+
 				if got := n.historySets(); got > want || got < want-1000 {
 					w.t.Errorf("msdb has %d sets, want just under %d", got, want)
 				}
+
 				if calls := n.sent("sp_delete_backuphistory"); calls > 25 {
 					w.t.Errorf("%d calls", calls)
 				}
@@ -103,6 +108,7 @@ func TestHistory_ALargeOneIsReadLessOften(t *testing.T) {
 		n.declareHistory(365 * daily)
 		defer n.readHistory()()
 		time.Sleep(3 * time.Minute)
+
 		if h, readings := n.server.View.Snapshot().Backups, n.sent("MAX(b.backup_finish_date)"); h == nil ||
 			h.Problem != "" ||
 			readings != 1 {
@@ -119,8 +125,10 @@ func (n *node) list(query string) (l backup.Listing, code int) {
 		n.ServeTimeline(answer, httptest.NewRequest(http.MethodGet, managerapi.PathBackups+query, nil))
 		_ = json.Unmarshal(answer.Body.Bytes(), &l)
 		code = answer.Code
+
 		return code != http.StatusServiceUnavailable
 	})
+
 	return l, code
 }
 
@@ -128,11 +136,14 @@ func TestTimeline_ASlowListingIsNotRepeatedAsCurrent(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		n := w.ready("orders")
 		w.store.SetFaults(storetest.Faults{Latency: 2 * time.Second})
+
 		if l, _ := n.list(""); len(l.Databases) != 4 {
 			w.t.Fatalf("%+v", l)
 		}
+
 		w.store.Remove(archiveID + "/" + w.sets("model")[0].Files[0].Key) // no check of the files looks at it
 		time.Sleep(timelineAge)
+
 		if l, _ := n.list(""); len(l.Databases) != 3 {
 			w.t.Errorf("a deleted backup is listed: %+v", l)
 		}
@@ -147,6 +158,7 @@ func TestTimeline_AKnownLossEndsTheCachedAnswer(t *testing.T) {
 		w.store.Remove(archiveID + "/" + w.sets("orders")[0].Files[0].Key)
 		n.Recheck()
 		w.problem(timelinePause/2, backup.SeverityNote, "ObjectsLost")
+
 		if l, _ := n.list(""); len(l.Databases) == 4 && len(l.Databases[3].Windows) > 0 {
 			w.t.Errorf("a deleted backup is listed: %+v", l)
 		}
@@ -161,6 +173,7 @@ func TestTimeline_OfOneDatabase(t *testing.T) {
 				w.t.Errorf("%s: %+v", name, l)
 			}
 		}
+
 		if l, _ := n.list(""); len(l.Databases) != 5 {
 			w.t.Errorf("all: %+v", l)
 		}
@@ -175,15 +188,18 @@ func TestSmallDatabases_DoNotWaitForALargeOne(t *testing.T) {
 			inWorld(t, s, func(w *world) {
 				n := w.primary()
 				n.free.Store(free)
+
 				for _, name := range []string{"ledger", "ledger2"} {
 					n.sql(fmt.Sprintf("CREATE DATABASE %s ON (NAME = %[1]s, "+
 						"FILENAME = '/var/opt/mssql/data/%[1]s.mdf', SIZE = 20 GB)", name))
 				}
+
 				w.begin()
 				time.Sleep(time.Minute)
 				w.create("orders")
 				time.Sleep(2 * time.Minute)
 				w.wantData("orders", want)
+
 				if running, begun := n.running("DATABASE"), n.sent("BACKUP DATABASE [ledger"); running != "1" ||
 					begun != 1 {
 					w.t.Errorf("%s backups run, and %d large ones have begun", running, begun)
@@ -199,10 +215,12 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 	long.Only(t, "it takes 6,000 backups")
 	inWorld(t, costlyHistory(time.Millisecond), func(w *world) {
 		n := w.primary()
+
 		names := make([]string, 800)
 		for i := range names {
 			names[i] = fmt.Sprint("tenant", i)
 		}
+
 		w.create(names...)
 		n.declareHistory(365 * daily)
 		w.store.SetFaults(storetest.Faults{Latency: 30 * time.Millisecond})
@@ -210,26 +228,32 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 		defer n.readHistory()()
 		before := n.historySets()
 		began := time.Now()
+
 		var moments []time.Time
 		var oldest time.Duration
 		for time.Since(began) < 2*time.Hour {
 			moments = append(moments, w.write(names...))
 			time.Sleep(28 * time.Second)
+
 			if time.Since(began) > 15*time.Minute { // the first full backups
 				oldest = max(oldest, time.Since(n.summary().Until))
 			}
 		}
+
 		after := n.historySets()
 		s := n.summary()
 		t.Logf("the newest log backup was at most %s old; msdb went from %d to %d sets in %d calls; "+
 			"%d log backups; store: %+v",
 			oldest, before, after, n.sent("sp_delete_backuphistory"), n.sent("BACKUP LOG"), w.store.Requests())
+
 		if oldest > 22*time.Minute || s.Databases != len(names) || s.Waiting > 0 || len(s.Problems) != 1 {
 			w.t.Errorf("want an age of at most 22 minutes, and only the note on the interval: %+v", s)
 		}
+
 		if h := n.server.View.Snapshot().Backups; before-after < 2*setsPerDay || h.Problem != "" {
 			w.t.Errorf("want msdb readable, and shorter by two days: %q", h.Problem)
 		}
+
 		w.restorable(names[len(names)-1], moments[len(moments)/2])
 	})
 }
@@ -243,15 +267,18 @@ func TestWorkload_TheHistoryOfAYear(t *testing.T) {
 		n.Do(func(now time.Time, in *engine.Instance) {
 			in.DeclareHistory(now, now.Add(-365*daily), 375*setsPerDay, daily/setsPerDay)
 		})
+
 		due := func() int64 { return n.historySets() - int64(time.Until(began.Add(10*daily))/(daily/setsPerDay)) }
 		for due() > keptSets+setsPerDay && time.Since(began) < 7*daily {
 			time.Sleep(time.Hour)
 		}
+
 		took, most := time.Since(began), due()
 		for range 30 {
 			time.Sleep(time.Hour)
 			most = max(most, due())
 		}
+
 		if t.Logf("after %s, msdb has at most %d sets", took, most); most > keptSets+setsPerDay+2000 {
 			w.t.Error("want those of 37 days")
 		}

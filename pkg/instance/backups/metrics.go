@@ -21,6 +21,7 @@ func (k *Scheduler) Collectors() []prometheus.Collector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
+
 	return []prometheus.Collector{k.failures, &collector{
 		published: &k.published,
 		newest: desc("mssql_backup_timestamp_seconds",
@@ -55,6 +56,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	if r == nil {
 		return
 	}
+
 	emit := func(d *prometheus.Desc, x float64, labels ...string) {
 		// a name can be invalid UTF-8
 		if m, err := prometheus.NewConstMetric(d, prometheus.GaugeValue, x, labels...); err == nil {
@@ -65,18 +67,23 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		emit(c.tolerance, r.tolerance.Seconds())
 		emit(c.spool, float64(r.SpoolBytes))
 	}
+
 	for _, db := range r.databases {
 		if db.untilFull > 0 {
 			emit(c.untilFull, db.untilFull.Seconds(), db.name)
 		}
+
 		if !db.known {
 			continue
 		}
+
 		emit(c.newest, unix(db.full), db.name, "full")
 		emit(c.newest, unix(db.differential), db.name, "differential")
+
 		if db.hasLogs {
 			emit(c.newest, unix(db.log), db.name, "log")
 		}
+
 		if db.hasLogs || db.until.IsZero() {
 			emit(c.restorable, unix(db.until), db.name)
 		}

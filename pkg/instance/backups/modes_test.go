@@ -44,19 +44,24 @@ func TestExternal_WatchesForALogThatNoSoftwareBacksUp(t *testing.T) {
 		w.begin()
 		time.Sleep(time.Hour)
 		w.noProblem()
+
 		if batches := n.sent(""); batches > 15 || n.summary().Mode != backup.ModeExternal {
 			w.t.Errorf("%d batches in an hour", batches)
 		}
+
 		n.fill(1)
+
 		p := w.problem(watchEvery+policyEvery, backup.SeverityMissing, rules.ReasonLogNotBackedUp, "orders")
 		if p.LogPercent == 0 ||
 			!p.LogFullAt.After(time.Now()) ||
 			n.metric("mssql_log_until_full_seconds", "orders") <= 0 {
 			w.t.Errorf("%+v", p)
 		}
+
 		w.theirLog(n)
 		time.Sleep(watchEvery + policyEvery)
 		w.noProblem()
+
 		if _, err := os.Stat(filepath.Join(n.dir, "spool")); err == nil ||
 			w.store.Requests().Total() > 0 ||
 			n.task(ag.BackupTask{}).State != ag.TaskFailed {
@@ -73,15 +78,19 @@ func TestDiscardLog_AboveHalfOfTheLog(t *testing.T) {
 		n.sql(tsql.BackupToNull("orders"))
 		w.begin()
 		w.writeFor(2*time.Minute, "orders")
+
 		if n.sent("BACKUP LOG") > 0 {
 			w.t.Fatal("a log that is nearly empty was discarded")
 		}
+
 		n.fill(9)
 		time.Sleep(3 * surveyEvery)
+
 		if discarded := n.sent("BACKUP LOG [orders] TO DISK = N'NUL'"); discarded != 1 ||
 			w.store.Requests().Total() > 0 {
 			w.t.Errorf("it was discarded %d times", discarded)
 		}
+
 		w.noProblem()
 	})
 }
@@ -92,14 +101,17 @@ func TestDiscardLog_BesideADatabaseThatItsSingleUserHolds(t *testing.T) {
 		w.policy = &backup.Policy{Mode: backup.ModeDiscardLog}
 		w.create("held", "orders")
 		n.sql(tsql.BackupToNull("orders"))
+
 		user, err := n.login("sa", saPassword)
 		if err == nil {
 			defer user.Close()
 			err = user.Exec(w.t.Context(), "ALTER DATABASE held SET SINGLE_USER; USE held")
 		}
+
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.begin()
 		n.fill(9)
 		w.until("the log is discarded", 3*surveyEvery, func() bool {
@@ -118,6 +130,7 @@ func TestFillingLog_DoesNotWaitForItsSlot(t *testing.T) {
 		logs := len(w.sets("orders"))
 		n.fill(20)
 		time.Sleep(surveyEvery + time.Second)
+
 		if len(w.sets("orders")) != logs+1 {
 			w.t.Error("no log backup was taken")
 		}
@@ -150,6 +163,7 @@ func TestRetention_DeletesWhatNoRestoreNeeds(t *testing.T) {
 		w.wantData("excluded", "F")
 		w.restorable("orders", time.Now().Add(-47*time.Hour))
 		w.noProblem()
+
 		if w.store.Requests().Abort == 0 {
 			w.t.Error("unfinished uploads stay")
 		}
@@ -255,10 +269,12 @@ func (w *world) oldFull(database, family string, daysAgo int) {
 func (w *world) put(s chain.Set) {
 	s.Files = []chain.File{{Key: archive.DataKey(s), Bytes: 1}}
 	w.store.Poke(archiveID+"/"+s.Files[0].Key, []byte{0})
+
 	a, err := archive.Create(w.t.Context(), w.store, archive.Info{ID: archiveID})
 	if err == nil {
 		err = a.PutSet(w.t.Context(), s)
 	}
+
 	if err != nil {
 		w.t.Fatal(err)
 	}

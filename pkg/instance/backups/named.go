@@ -16,27 +16,35 @@ func (k *Scheduler) askNamed(ctx context.Context, r *request, t ag.NamedBackupTa
 	k.timeline.mu.Lock()
 	a := k.timeline.archive
 	k.timeline.mu.Unlock()
+
 	if a == nil {
 		return errors.New(k.whyNoArchive())
 	}
+
 	defer k.timeline.discard()
+
 	if t.Release {
 		err := a.ReleaseNamed(ctx, t.Name)
 		if e, unknown := errors.AsType[*archive.NamedError](err); unknown {
 			return wrongRequest(e)
 		}
+
 		return err
 	}
+
 	if taken, err := a.NameTaken(ctx, t.Name, t.Request); taken || err != nil {
 		if other, e := a.Named(ctx, t.Name); err != nil && e == nil && other.Request != t.Request {
 			return wrongRequest(err)
 		}
+
 		return err
 	}
+
 	r.named = true
 	if _, err := k.ask(r); err != nil {
 		return err
 	}
+
 	return a.PutNamed(ctx, t.Name, t.Request, t.KeepUntil, r.sets)
 }
 

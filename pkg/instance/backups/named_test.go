@@ -20,6 +20,7 @@ func named(request string) ag.BackupTask {
 
 func (w *world) ends(a ag.TaskAnswer, failure string) {
 	w.t.Helper()
+
 	if (a.State == ag.TaskDone) != (failure == "") || (failure != "" && !strings.Contains(a.Error.Error(), failure)) {
 		w.t.Fatalf("got %s, %v; want the failure %q", a.State, a.Error, failure)
 	}
@@ -32,9 +33,11 @@ func TestNamed_IsTakenOnce(t *testing.T) {
 		before := n.sent("BACKUP DATABASE")
 		w.ends(n.task(named("r1")), "")
 		w.ends(n.task(named("r2")), "already has a backup named old")
+
 		if more := n.sent("BACKUP DATABASE") - before; more > 0 {
 			w.t.Errorf("%d more backups were taken", more)
 		}
+
 		w.ends(n.task(ag.BackupTask{Named: &ag.NamedBackupTask{Name: "old", Release: true}}), "")
 		w.ends(n.task(named("r2")), "")
 	})
@@ -51,10 +54,12 @@ func TestNamed_IsWholeAfterAFailover(t *testing.T) {
 		w.until("a backup runs", time.Minute, func() bool { return n.running("DATABASE") == "1" })
 		w.failOver(next, 1, false)
 		w.ends(next.task(named("r1")), "")
+
 		a, err := archive.Open(w.t.Context(), w.store, archiveID)
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		if l, _, err := a.Listing(w.t.Context(), ""); err != nil || l.Named[0].Problem != "" ||
 			!slices.Equal(l.Named[0].Databases, []string{"local", "master", "model", "msdb", "orders", "stock"}) {
 			w.t.Errorf("%+v, %v", l.Named, err)
@@ -66,6 +71,7 @@ func TestNamed_AWrongRequestIsRefused(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		n := w.ready("orders")
 		w.ends(n.task(named("r1")), "")
+
 		for i, b := range []ag.BackupTask{
 			named("r2"),
 			{Named: &ag.NamedBackupTask{Name: "nope", Release: true}},

@@ -61,6 +61,7 @@ func (d *duty) dataFile(s chain.Set) string {
 	if s.Kind == chain.Log {
 		return path.Join(d.folder, s.ID+".trn")
 	}
+
 	return path.Join(d.folder, s.ID+".bak")
 }
 
@@ -75,6 +76,7 @@ func (d *duty) save(s chain.Set) error {
 	if d.Omit.Has("B1") {
 		return d.site.Disk.Prepare(d.folder)
 	}
+
 	return saveJSON(d.site.Disk, d.manifestFile(s), s)
 }
 
@@ -83,9 +85,11 @@ func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, va
 	if err == nil {
 		err = disk.Prepare(path.Dir(name))
 	}
+
 	if err == nil {
 		err = disk.Write(name, text)
 	}
+
 	return err
 }
 
@@ -95,6 +99,7 @@ func (d *duty) remove(s chain.Set) {
 	if err == nil {
 		err = d.site.Disk.Remove(d.manifestFile(s))
 	}
+
 	d.LogOnce("backups: deleting from the spool", err)
 }
 
@@ -110,6 +115,7 @@ func (d *duty) dataEntry() *entry {
 	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
 		return d.entries[i]
 	}
+
 	return nil
 }
 
@@ -118,6 +124,7 @@ func (d *duty) backlog() time.Duration {
 	if i := slices.IndexFunc(d.entries, (*entry).isFinishedLog); i >= 0 {
 		return d.now().Sub(d.entries[i].set.Finish)
 	}
+
 	return 0
 }
 
@@ -126,6 +133,7 @@ func (d *duty) scanIfDue() {
 	if _, others := d.troubles[reasonOtherArchive]; (d.scanned && !others) || !d.isDue(&d.scan) {
 		return
 	}
+
 	own := d.managed() && !d.scanned
 	d.start(&d.scan, time.Minute, time.Hour, func(context.Context) func() {
 		var left outbox
@@ -133,12 +141,14 @@ func (d *duty) scanIfDue() {
 		if err == nil && own {
 			left, err = d.readSpool()
 		}
+
 		return func() {
 			d.trouble("SpoolUnreadable", backup.SeverityFailing, "cannot read the spool",
 				"check the volume of "+d.Identity.Pod, err)
 			d.trouble(reasonOtherArchive, backup.SeverityNote,
 				d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
 				"copy them elsewhere if you need them, then delete that folder", others)
+
 			if err == nil && !d.scanned {
 				d.scanned = true
 				d.entries = left.entries
@@ -159,6 +169,7 @@ func (d *duty) otherArchives() (found, err error) {
 			if err != nil {
 				return nil, err
 			}
+
 			if slices.ContainsFunc(files, func(f spool.File) bool {
 				return strings.HasSuffix(f.Name, manifestSuffix)
 			}) {
@@ -166,6 +177,7 @@ func (d *duty) otherArchives() (found, err error) {
 			}
 		}
 	}
+
 	return nil, err
 }
 
@@ -174,12 +186,14 @@ func Waiting(disk spool.Disk, p *backup.Policy) (n int, _ error) {
 	if p == nil || p.Mode != backup.ModeManaged {
 		return 0, nil
 	}
+
 	files, err := disk.List(path.Join(outFolder, p.Archive))
 	for _, f := range files {
 		if slices.Contains([]string{manifestSuffix, termSuffix, ".bak", ".trn"}, path.Ext(f.Name)) {
 			n++
 		}
 	}
+
 	return n, err
 }
 
@@ -189,16 +203,20 @@ func (d *duty) readSpool() (left outbox, err error) {
 	for _, f := range files {
 		sizes[path.Join(d.folder, f.Name)] = f.Bytes
 	}
+
 	for _, f := range files {
 		name := path.Join(d.folder, f.Name)
+
 		suffix := path.Ext(f.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
 			continue
 		}
+
 		text, err := d.site.Disk.Read(name)
 		if err != nil {
 			return left, err
 		}
+
 		var e entry
 		var term chain.Term
 		switch {
@@ -211,7 +229,9 @@ func (d *duty) readSpool() (left outbox, err error) {
 			d.Log.Warn("A file in the spool is damaged and stays there", "file", d.site.Disk.Path(name))
 		}
 	}
+
 	slices.SortStableFunc(left.entries, func(a, b *entry) int { return a.set.Start.Compare(b.set.Start) })
+
 	return left, err
 }
 
@@ -224,22 +244,27 @@ func (d *duty) recoverEntries() {
 	if !d.standing.serving || d.standing.stopping || !d.isDue(&d.recovery) {
 		return
 	}
+
 	now := d.now()
+
 	i := slices.IndexFunc(d.entries, func(e *entry) bool { return !e.finished() && !e.busy && !e.failure.Waits(now) })
 	if i < 0 {
 		return
 	}
+
 	e := d.entries[i]
 	result := entry{set: e.set}
 	isLog := e.set.Kind == chain.Log
 	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
 		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
+
 		age := now.Sub(result.set.Start)
 		lost := errors.Is(err, errUnfinished) &&
 			(!isLog || age > unfinishedLogFor || (age > rules.HolePatience && has(err, msgCannotOpen)))
 		if lost {
 			d.remove(result.set)
 		}
+
 		return func() {
 			switch {
 			case err == nil:

@@ -22,21 +22,26 @@ func TestHole_LeavesTheQuietTimeBeforeItRestorable(t *testing.T) {
 				promised := n.summary().Until
 				lost := w.write("orders")
 				n.sql(cause)
+
 				for range 30 {
 					if time.Sleep(10 * time.Second); n.summary().Until.Before(promised) {
 						w.t.Errorf("the summary goes back from %s to %s", promised, n.summary().Until)
 						break
 					}
 				}
+
 				w.caughtUp(4 * time.Minute)
 				w.restorable("orders", promised.Add(-10*time.Minute), promised)
+
 				if _, err := w.plan("orders", lost); err == nil {
 					w.t.Error("a plan reaches a commit that the store lacks")
 				}
+
 				a, err := archive.Open(w.t.Context(), w.store, archiveID)
 				if err != nil {
 					w.t.Fatal(err)
 				}
+
 				line, _, err := a.TimelineOf(w.t.Context(), "orders")
 				if err != nil || !line.Databases[0].Windows[0].Until.Equal(promised) {
 					w.t.Errorf("the first window does not end at %s: %+v, %v", promised, line, err)

@@ -37,7 +37,9 @@ func (d *duty) beginReadings() {
 		if d.readings >= readingsAtOnce {
 			return
 		}
+
 		wanted := db.tail == nil || db.outdated || !db.HoleSince.IsZero()
+
 		inTerm := !db.Grouped || d.term.Epoch == d.standing.office.Epoch
 		backedUp := db.skipped == "" || db.skipped == skippedAsNew || db.skipped == skippedAsBusy
 		switch {
@@ -56,6 +58,7 @@ func (d *duty) inArchive(db *database) archive.Database {
 
 func (d *duty) readTail(db *database) {
 	a, id, damaged := d.archive, d.inArchive(db), db.damaged
+
 	var hole *chain.Hole
 	pause := time.Duration(0)
 	if !db.HoleSince.IsZero() {
@@ -65,32 +68,40 @@ func (d *duty) readTail(db *database) {
 			pause = rules.LongestPause
 		}
 	}
+
 	d.readings++
 	db.outdated, db.meanwhile, db.nextCheck = false, nil, d.mono()+checkEvery
 	d.start(&db.read, pause, storeTimeout, func(ctx context.Context) func() {
 		var strays []archive.Stray
+
 		tail, err := a.CheckedTail(ctx, id, damaged)
 		if err == nil && d.Omit.Has("file checks") {
 			tail.Tail, err = a.Tail(ctx, id)
 		}
+
 		if err == nil && hole != nil && !d.Omit.Has("B3") {
 			strays, err = a.Strays(ctx, id, hole.From)
 		}
+
 		return func() {
 			if d.readings--; err != nil {
 				db.outdated = true
 				d.storeFailed("store", err)
+
 				return
 			}
+
 			for _, set := range db.meanwhile {
 				tail.Add(set)
 			}
+
 			d.adopt(db, strays)
 			d.compare(db, tail)
 			db.tail = tail
 			db.meanwhile = nil
 			db.span.wanted = true
 			d.enterTail(db)
+
 			if db.skipped != "" && !db.History.Empty() {
 				d.survey.next = 0 // it is not new
 			}
@@ -112,6 +123,7 @@ func (d *duty) enterTail(db *database) {
 		Span:         rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},
 	}, d.now())
 	d.expectCertificates(db)
+
 	for _, s := range []*chain.Set{t.Differential, t.Log} {
 		if s != nil {
 			d.noteForced(chain.Term{Epoch: s.Epoch, Since: s.TermSince, Forced: s.TermForced})
@@ -143,10 +155,12 @@ func (d *duty) adopt(db *database, strays []archive.Stray) {
 			slices.ContainsFunc(d.entries, func(e *entry) bool { return known(e.set) }) {
 			continue
 		}
+
 		if set.Epoch == d.term.Epoch {
 			inTerm(&set, d.term)
 			set.Run = d.Run.Nonce // any other would look like that of a second writer
 		}
+
 		e, mover, object := &entry{set: set, busy: true}, d.own.Mover,
 			chain.File{Key: d.archive.Key(stray.Key), Bytes: stray.Bytes}
 		d.add(e)
@@ -155,9 +169,11 @@ func (d *duty) adopt(db *database, strays []archive.Stray) {
 			if err == nil {
 				err = mover.Download(ctx, object, d.site.Disk.Path(d.dataFile(set)), nil)
 			}
+
 			if d.LogOnce("backups: file without a manifest", err); err != nil {
 				d.remove(set)
 			}
+
 			return func() {
 				e.busy = false
 				if err != nil {

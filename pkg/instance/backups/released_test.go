@@ -20,11 +20,13 @@ func TestReleased_TheSpoolIsReadWhole(t *testing.T) {
 	released.CheckSince(t, "0.3.0", "spool", func(_ *testing.T, r *released.Release) {
 		r.Keep("keys/manifest.txt", released.Keys("manifest", chain.Set{}))
 		r.Keep("keys/term.txt", released.Keys("term", chain.Term{}))
+
 		for _, pattern := range []string{"*.json", "*.term", "*.trn"} {
 			for _, file := range r.Glob("volume/*/spool/out/*/" + pattern) {
 				keepWaiting(r, file)
 			}
 		}
+
 		for _, file := range r.Glob("volume/*/spool/term/last") {
 			r.KeepRead("term/last", r.Read(file), schedulerOn(r.Spool(file)).lastTerm(), nil)
 		}
@@ -48,6 +50,7 @@ func keepWaiting(r *released.Release, file string) {
 			return
 		}
 	}
+
 	for _, e := range left.entries {
 		switch {
 		case strings.HasSuffix(file, d.manifestFile(e.set)):
@@ -57,5 +60,6 @@ func keepWaiting(r *released.Release, file string) {
 			return
 		}
 	}
+
 	r.Broken("a file *"+path.Ext(file), "it is not found, so it never reaches the store")
 }

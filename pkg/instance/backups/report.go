@@ -46,57 +46,68 @@ func (k *Scheduler) Summary() *backup.Summary {
 	if r == nil {
 		return nil
 	}
+
 	s := r.Summary
 	if v := k.View.Snapshot(); r.primary != (v.LastRole == ag.RolePrimary) {
 		s.Known = false
 	}
+
 	return &s
 }
 
 func (d *duty) publish() {
 	d.noteUnderway()
+
 	s := d.situation()
 	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.finished() && e.failure.Failing() }); i >= 0 &&
 		!s.Store.Failing() {
 		s.Store = d.entries[i].failure
 	}
+
 	problems := slices.Concat(d.generalProblems(s), d.lossProblems(), d.certificateProblems(), d.rightsProblems())
 	held := d.heldProblem(s)
 	if held.Reason != "" && len(d.active) > 0 {
 		problems = slices.Insert(problems, 0, held)
 	}
+
 	problems = d.withAway(problems)
 	r := &report{Summary: rules.Summarize(s, d.active, problems...), primary: d.seenAs.primary, seeds: d.seeds(s)}
 	// What was read of the archive stays true while the store fails.
 	r.Known = r.Known && d.seen != 0 && d.scanned && (!d.managed() || d.archive != nil)
 	if d.managed() {
 		r.Store, r.Place = d.policy.Store.Host(), d.policy.Store.Digest()
+
 		r.Archive, r.NeedsNewArchive, r.Running = d.policy.Archive, d.needsNewArchive(), d.progress()
 		r.Access, r.NeededSizes, r.Encryption = new(d.access), d.neededSizes(s), d.encryptionReport(s)
 		if held.Reason != "" {
 			r.Obstacles = []backup.Problem{held}
 		}
+
 		r.tolerance = max(d.slots.Tolerance(), d.policy.Tolerance())
 		if !d.conflicted() {
 			r.NextTry = s.Store.Retry
 		}
 	}
+
 	for _, e := range d.entries {
 		if e.finished() {
 			r.SpoolFiles = r.SpoolFiles + 1
 			r.SpoolBytes = r.SpoolBytes + e.bytes
 		}
 	}
+
 	for _, db := range d.active {
 		if !db.System {
 			r.databases = append(r.databases, d.reportOn(db, s))
 		}
 	}
+
 	for _, db := range d.databases {
 		if !db.System && !db.restored && !d.Config.Containment().System(db.Name) {
 			r.all++
 		}
 	}
+
 	d.published.Store(r)
 }
 
@@ -108,6 +119,7 @@ func (d *duty) withAway(problems []backup.Problem) []backup.Problem {
 			problems = append(problems, p)
 		}
 	}
+
 	return problems
 }
 
@@ -128,6 +140,7 @@ func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 	if lasts, grows := db.UntilFull(s.Free); grows {
 		out.untilFull = max(lasts, time.Second)
 	}
+
 	switch h := db.History; {
 	case !d.managed() || db.State == rules.StateOffline:
 	case h == nil:
@@ -142,6 +155,7 @@ func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 		out.log = h.Log.Finish
 		out.until = h.Until
 	}
+
 	return out
 }
 
@@ -153,18 +167,23 @@ func (d *duty) generalProblems(s rules.Situation) (problems []backup.Problem) {
 		if s.Now.Sub(s.Store.Since) > d.policy.Tolerance() || d.backlog() > d.policy.Tolerance() {
 			severity = backup.SeverityFailing
 		}
+
 		problems = append(problems, s.Store.Problem(severity))
 	}
+
 	if p, ok := d.conflict.problem(s.Now, d.conflicted()); ok {
 		problems = append(problems, p)
 	}
+
 	for _, reason := range slices.Sorted(maps.Keys(d.troubles)) {
 		p := d.troubles[reason]
 		if reason == reasonSurvey && d.managed() && s.Now.Sub(p.Since) > d.policy.Tolerance() {
 			p.Severity = backup.SeverityFailing
 		}
+
 		problems = append(problems, p)
 	}
+
 	return problems
 }
 
@@ -172,6 +191,7 @@ func (d *duty) progress() *backup.Progress {
 	if j := d.dataJob(); j != nil {
 		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
 	}
+
 	if e := d.dataEntry(); e != nil && e.busy {
 		return &backup.Progress{
 			Database: e.set.Database,
@@ -179,5 +199,6 @@ func (d *duty) progress() *backup.Progress {
 			Percent:  e.percent,
 		}
 	}
+
 	return nil
 }

@@ -53,6 +53,7 @@ func (r *request) kindFor(db *database) chain.Kind {
 	if r.last && !db.HasLogs() {
 		return chain.Full
 	}
+
 	return r.kind
 }
 
@@ -76,6 +77,7 @@ func (k *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 	if _, err := k.ask(r); err != nil {
 		return nil, err
 	}
+
 	return r.sets, nil
 }
 
@@ -97,11 +99,14 @@ func (k *Scheduler) TaskRounds(ctx context.Context) {
 		if asked.Named != nil {
 			return task.Finished(ag.TaskAnswer{}, k.askNamed(ctx, r, *asked.Named))
 		}
+
 		if asked.Log {
 			r.kind = chain.Log
 			r.copyOnly = false
 		}
+
 		_, err := k.ask(r)
+
 		return task.Finished(ag.TaskAnswer{}, err)
 	})
 }
@@ -110,16 +115,20 @@ func (k *Scheduler) ask(r *request) (chain.Set, error) {
 	if p := k.site.Policy(); p == nil || p.Mode != backup.ModeManaged {
 		return chain.Set{}, spool.ErrNoStore
 	}
+
 	r.done = make(chan struct{})
 	k.post(func() { k.duty.accept(r) })
+
 	select {
 	case <-r.ctx.Done():
 		return chain.Set{}, r.ctx.Err()
 	case <-r.done:
 	}
+
 	if more := len(r.failures) - 1; more > 0 {
 		return r.set, fmt.Errorf("%w; %d more backups failed", r.failures[0], more)
 	}
+
 	return r.set, errors.Join(r.failures...)
 }
 
@@ -127,6 +136,7 @@ func (d *duty) accept(r *request) {
 	d.requests = append(d.requests, r)
 	r.from, r.possibleAt, d.survey.next = d.surveys+1, d.mono(), 0
 	d.retryNow()
+
 	switch {
 	case d.ctx.Err() != nil || !d.managed():
 		d.close(r, errors.New("spec.backup has just changed; try again in a few seconds"))
@@ -143,6 +153,7 @@ func (d *duty) close(r *request, err error) {
 		if err != nil {
 			r.failures = append(r.failures, err)
 		}
+
 		d.requests = slices.Delete(d.requests, i, i+1)
 		close(r.done)
 	}
@@ -159,13 +170,16 @@ func (d *duty) answer(r *request, set chain.Set, err error) {
 	if !slices.Contains(d.requests, r) {
 		return
 	}
+
 	if r.last || r.named {
 		r.sets = append(r.sets, set)
 	}
+
 	r.set = set
 	if err != nil {
 		r.failures = append(r.failures, err)
 	}
+
 	if r.ended++; r.ended == r.total {
 		d.publish()
 		d.close(r, nil)
@@ -200,6 +214,7 @@ func (d *duty) beginRequests() {
 		case r.total == 0:
 			d.resolve(r)
 		}
+
 		for len(r.waiting) > 0 &&
 			slices.Contains(d.requests, r) &&
 			d.hasRoom(r.kindFor(r.waiting[0]), r.waiting[0].DataBytes) &&
@@ -221,11 +236,13 @@ func (d *duty) resolve(r *request) {
 		d.close(r, errors.New(d.Identity.Pod+" has no role in the group at the moment"))
 		return
 	}
+
 	// The name would stand for a backup without the group's databases.
 	if r.named && d.Config.Group != "" && r.database == "" && !d.seenAs.primary {
 		d.close(r, errors.New(d.Identity.Pod+" is not the primary"))
 		return
 	}
+
 	var skipped string
 	for _, db := range d.databases {
 		switch {
@@ -243,6 +260,7 @@ func (d *duty) resolve(r *request) {
 			r.waiting = append(r.waiting, db)
 		}
 	}
+
 	r.total = len(r.waiting)
 	if r.total == 0 && r.database == "" {
 		d.close(r, nil)
@@ -252,6 +270,7 @@ func (d *duty) resolve(r *request) {
 		if r.named && (skipped != "" || d.Config.Group == "" || d.seenAs.primary) {
 			err = wrongRequest(err)
 		}
+
 		d.close(r, err)
 	}
 }
@@ -259,12 +278,14 @@ func (d *duty) resolve(r *request) {
 // beginNext starts or refuses the next backup of a request. It returns false if that has to wait.
 func (d *duty) beginNext(r *request) bool {
 	db, s := r.waiting[0], d.situation()
+
 	c := rules.Choice{Database: &db.Database, Kind: chain.Log}
 	kind := r.kindFor(db)
 	if kind == chain.Full {
 		c = db.FullBackup(s, rules.Requested)
 		c.CopyOnly = c.CopyOnly || r.copyOnly
 	}
+
 	var why string
 	switch held := d.heldProblem(s); {
 	case held.Reason != "":
@@ -284,8 +305,10 @@ func (d *duty) beginNext(r *request) bool {
 	case r.progress != nil:
 		r.progress("backing up "+db.Name, 100*r.ended/r.total)
 	}
+
 	if why != "" {
 		d.answer(r, chain.Set{}, fmt.Errorf("cannot take a %s backup of %s: %s", kindLabel(kind), db.Name, why))
 	}
+
 	return true
 }

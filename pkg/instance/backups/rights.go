@@ -27,15 +27,19 @@ func (d *duty) checkRightsIfDue() {
 	if own.Store == nil || !d.leads() || d.rightsCheck.busy || (own.Generation == d.checked && !again) {
 		return
 	}
+
 	d.start(&d.rightsCheck, time.Minute, storeTimeout, func(ctx context.Context) func() {
 		versioned, err := archive.CheckRights(ctx, own.Store, own.Policy.Archive, d.Identity.Pod+"/"+own.Origin)
+
 		return func() {
 			d.checked = own.Generation
 			d.access = backup.Access{Checked: true, Origin: own.Origin, Versioned: versioned}
+
 			reason := store.ReasonOf(err)
 			if err == nil || reason == store.ReasonLocked { // a lock protects every new object, and ends
 				return
 			}
+
 			d.access.Problem = &backup.Problem{
 				Severity: backup.SeverityNote,
 				Reason:   string(reason),
@@ -54,5 +58,6 @@ func (d *duty) rightsProblems() []backup.Problem {
 	if p := d.access.Problem; p != nil && p.Reason == backup.ReasonDeleteRefused && d.leads() {
 		return []backup.Problem{*p}
 	}
+
 	return nil
 }

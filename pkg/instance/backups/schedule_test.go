@@ -40,15 +40,18 @@ func TestInstance_IsBackedUpAtOnceAndRestoresToEveryMoment(t *testing.T) {
 		w.noProblem()
 		w.wantData("orders", "F")
 		w.restorable("orders", moments...)
+
 		for _, system := range []string{"master", "model", "msdb"} {
 			w.wantData(system, "C")
 		}
+
 		if s := w.primary().summary(); s.Databases != 1 ||
 			s.From.IsZero() ||
 			s.LastFull.IsZero() ||
 			s.Store != storetest.Host {
 			w.t.Errorf("%+v", s)
 		}
+
 		if left, _ := filepath.Glob(filepath.Join(w.primary().dir, "spool/out/*/*")); len(left) > 0 {
 			w.t.Errorf("the spool still has %s", left)
 		}
@@ -84,19 +87,23 @@ func TestGroup_KeepsItsChainThroughFailovers(t *testing.T) {
 				w.create("orders")
 				w.begin()
 				w.caughtUp(5 * time.Second)
+
 				var moments []time.Time
 				for _, to := range []int{1, 0} {
 					moments = append(moments, w.writeFor(70*time.Second, "orders")...)
 					w.failOver(w.nodes[to], c.epochs, false)
+
 					if s := w.primary().summary(); s.Until.Before(moments[len(moments)-1]) {
 						w.t.Fatalf("the new primary has not backed up the log at once: %+v", s)
 					}
 				}
+
 				moments = append(moments, w.write("orders"))
 				w.caughtUp(time.Minute)
 				w.noProblem()
 				w.wantData("orders", "F")
 				w.restorable("orders", moments...)
+
 				if s := w.nodes[1].summary(); !s.Known || s.Databases != 0 {
 					w.t.Errorf("the secondary reports %+v", s)
 				}
@@ -113,6 +120,7 @@ func TestSchedule_IsReadFromTheStore(t *testing.T) {
 		n.start()
 		w.caughtUp(time.Minute)
 		w.wantData("orders", "F")
+
 		for _, next := range []struct {
 			day  int
 			want string
@@ -123,10 +131,12 @@ func TestSchedule_IsReadFromTheStore(t *testing.T) {
 			w.caughtUp(time.Minute)
 			w.wantData("orders", next.want)
 			w.restorable("orders", at)
+
 			if rounds.Load() == 0 {
 				w.t.Error("the hook has not run")
 			}
 		}
+
 		w.wantData("master", "CC")
 		n.sql("BACKUP DATABASE orders TO " + w.elsewhere("theirs.bak"))
 		w.skipTo(6, 2)
@@ -143,17 +153,22 @@ func TestAtRest_CostsLittle(t *testing.T) {
 		w.store.ResetRequests()
 		before := n.sent("")
 		time.Sleep(40 * time.Minute)
+
 		if requests, batches := w.store.Requests(), n.sent("")-before; requests.Total() > 4*5 ||
 			requests.Put+requests.Upload+requests.Delete > 0 ||
 			batches > 90 {
 			w.t.Errorf("in 40 minutes: %+v and %d batches", requests, batches)
 		}
+
 		w.noProblem()
+
 		if age := time.Since(n.summary().Until); age > time.Minute {
 			w.t.Errorf("nothing is missing, but the summary is %s behind", age)
 		}
+
 		logs := n.sent("BACKUP LOG")
 		time.Sleep(6 * time.Minute)
+
 		if more := n.sent("BACKUP LOG") - logs; more != 1 || n.sent("TRACEON (3226") != 1 {
 			w.t.Errorf("%d log backups at the full hour", more)
 		}
@@ -179,9 +194,11 @@ func TestDatabases_OfEveryKind(t *testing.T) {
 		w.write(odd[0])
 		at := w.write(odd...)
 		w.caughtUp(2 * time.Minute)
+
 		for _, name := range odd {
 			w.restorable(name, at)
 		}
+
 		for name, want := range map[string]string{
 			"excluded":  "",
 			"simple":    "F",
@@ -192,13 +209,16 @@ func TestDatabases_OfEveryKind(t *testing.T) {
 		} {
 			w.wantData(name, want)
 		}
+
 		w.problem(0, backup.SeverityNote, rules.ReasonSimple, "simple")
 		w.problem(0, backup.SeverityNote, rules.ReasonNotOnline, "closed is OFFLINE")
+
 		if s := n.summary(); len(s.Problems) != 2 ||
 			len(w.sets("simple")) != 1 ||
 			w.sets("orders")[0].Compression != "" {
 			w.t.Errorf("%+v", s)
 		}
+
 		if n.metric("mssql_backup_restorable_timestamp_seconds", "simple") != -1 ||
 			n.metric("mssql_backup_restorable_timestamp_seconds", odd[1]) < float64(at.Unix()) {
 			w.t.Error("only a database with a log chain has a restorable moment")
@@ -220,10 +240,12 @@ func TestDatabases_RenamedCreatedAgainAndSimpleForAWhile(t *testing.T) {
 		time.Sleep(65 * time.Second)
 		at := w.write("renamed", "again", "orders")
 		w.caughtUp(2 * time.Minute)
+
 		for name, want := range map[string]string{"renamed": "F", "again": "FF", "orders": "FD"} {
 			w.wantData(name, want)
 			w.restorable(name, at)
 		}
+
 		w.restorable("old", first)
 		w.noProblem()
 	})
@@ -240,12 +262,15 @@ func TestGroup_EachServerBacksUpWhatIsOutside(t *testing.T) {
 			tsql.BackupDifferential("joins", n.dir+"/joins"+tsql.JoiningFile+"20000101T000000.dif"),
 			tsql.AddDatabase("ag1", "joins"))
 		time.Sleep(90 * time.Second)
+
 		for name, server := range map[string]string{"reports": "ag1-1", "stays": "ag1-0", "joins": ""} {
 			w.wantData(name, "F")
+
 			if s := w.sets(name)[0]; s.Server != server || (s.Epoch == 0) != (server != "") {
 				w.t.Errorf("%+v", s)
 			}
 		}
+
 		w.noProblem()
 	})
 }
@@ -258,10 +283,12 @@ func TestClockChange_KeepsTheDoubledHourRestorable(t *testing.T) {
 		change := cron.NextClockChange(zone, time.Date(2000, 7, 1, 0, 0, 0, 0, time.UTC))
 		time.Sleep(time.Until(change.Add(-time.Minute)))
 		w.ready("orders")
+
 		moments := w.writeFor(2*time.Minute, "orders")
 		if _, err := w.primary().BackUpLog(w.t.Context(), "orders", false); err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.restorable("orders", slices.DeleteFunc(moments, func(at time.Time) bool {
 			return at.Sub(change).Abs() < 7*time.Second
 		})...)
@@ -275,18 +302,22 @@ func TestRequests(t *testing.T) {
 		if a := n.task(ag.BackupTask{}); a.State != ag.TaskDone {
 			w.t.Fatalf("%+v", a.Error)
 		}
+
 		w.wantData("orders", "FC")
+
 		at := w.write("orders")
 		if a := n.task(ag.BackupTask{Database: "ORDERS", Log: true}); a.State != ag.TaskDone ||
 			n.summary().Until.Before(at) {
 			w.t.Fatalf("%+v", a.Error)
 		}
+
 		for name, want := range map[string]string{"left_out": "excludedDatabases", "none": "a database named none"} {
 			if a := n.task(ag.BackupTask{Database: name}); a.State != ag.TaskFailed ||
 				!strings.Contains(a.Error.Message, want) {
 				w.t.Errorf("%s: %+v", name, a.Error)
 			}
 		}
+
 		if set, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err != nil ||
 			set.CopyOnly ||
 			len(set.Files) != 1 ||
@@ -295,25 +326,31 @@ func TestRequests(t *testing.T) {
 		}
 
 		w.store.SetFaults(storetest.Faults{Down: true})
+
 		if a := n.task(ag.BackupTask{}); a.State != ag.TaskFailed ||
 			!strings.Contains(a.Error.Message, "start the store") {
 			w.t.Errorf("without the store: %+v", a.Error)
 		}
+
 		w.store.SetFaults(storetest.Faults{})
 
 		at = w.write("orders")
 		n.fault("'suspect', @database = 'orders', @on = 1")
+
 		if _, err := n.BackUpLog(w.t.Context(), "orders", false); err == nil ||
 			!strings.Contains(err.Error(), "SUSPECT") {
 			w.t.Errorf("an ordinary log backup: %v", err)
 		}
+
 		if _, err := n.BackUpLog(w.t.Context(), "orders", true); err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.restorable("orders", at)
 		w.problem(6*time.Minute, backup.SeverityFailing, rules.ReasonNotOnline, "SUSPECT")
 
 		n.server.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
+
 		if _, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err == nil ||
 			!strings.Contains(err.Error(), "the server stops") {
 			w.t.Errorf("on a server that stops: %v", err)
@@ -328,6 +365,7 @@ func TestTimeline_BoundsWhatCallersCause(t *testing.T) {
 			answer := httptest.NewRecorder()
 			n.ServeTimeline(answer, httptest.NewRequest(http.MethodGet, managerapi.PathBackups, nil))
 			_ = json.Unmarshal(answer.Body.Bytes(), &timeline)
+
 			return timeline, answer.Code
 		}
 		if timeline, code := get(); code != http.StatusOK ||
@@ -335,22 +373,29 @@ func TestTimeline_BoundsWhatCallersCause(t *testing.T) {
 			len(timeline.Databases) != 4 {
 			w.t.Fatalf("%d: %+v", code, timeline)
 		}
+
 		synctest.Wait() // for the check of the files that follows a listing
 		w.store.ResetRequests()
+
 		for range 100 {
 			get()
 			time.Sleep(100 * time.Millisecond)
 		}
+
 		if r := w.store.Requests(); r.Total() > 0 {
 			w.t.Errorf("%+v", r)
 		}
+
 		at := w.write("orders")
 		n.task(ag.BackupTask{Log: true})
+
 		if timeline, _ := get(); timeline.Databases[3].Windows[0].Until.Before(at) {
 			w.t.Errorf("after a backup: %+v", timeline)
 		}
+
 		w.change(func() { w.policy = nil })
 		time.Sleep(policyEvery + time.Second)
+
 		if _, code := get(); code != http.StatusServiceUnavailable {
 			w.t.Errorf("without a store: %d", code)
 		}
@@ -363,12 +408,14 @@ func TestManyDatabases(t *testing.T) {
 		for i := range names {
 			names[i] = fmt.Sprint("tenant", i)
 		}
+
 		w.create(names...)
 		w.begin()
 		w.caughtUp(time.Minute)
 		at := w.write(names...)
 		w.caughtUp(3 * time.Minute)
 		w.restorable(names[len(names)-1], at)
+
 		if s := w.primary().summary(); s.Databases != len(names) {
 			w.t.Errorf("%+v", s)
 		}

@@ -107,8 +107,10 @@ func (k *Scheduler) Rounds(ctx context.Context) {
 	defer k.workers.Wait()
 	timer := time.NewTimer(idleTick)
 	defer timer.Stop()
+
 	for ctx.Err() == nil {
 		timer.Reset(k.Until(k.step(ctx)))
+
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
@@ -133,9 +135,11 @@ func (k *Scheduler) step(ctx context.Context) time.Duration {
 	posted := k.posted
 	k.posted = nil
 	k.mu.Unlock()
+
 	for _, f := range posted {
 		f()
 	}
+
 	return k.duty.step()
 }
 
@@ -150,16 +154,19 @@ func (k *Scheduler) followPolicy(ctx context.Context) {
 			k.policy = *p
 		}
 	}
+
 	if d := k.duty; d != nil &&
 		(d.policy.Mode != k.policy.Mode ||
 			d.policy.Archive != k.policy.Archive ||
 			!reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
 		d.end()
 	}
+
 	if k.duty == nil || (k.duty.ctx.Err() != nil && k.duty.running == 0) {
 		k.duty = newDuty(ctx, k)
 		read = true
 	}
+
 	if read && k.duty.ctx.Err() == nil {
 		k.duty.follow(k.policy)
 	}
@@ -175,6 +182,7 @@ func (k *Scheduler) now() time.Time { return k.Clock.Now().Wall.UTC().Truncate(t
 func (k *Scheduler) newID() string {
 	k.sets++
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", k.Run.PodUID, k.Run.Nonce, k.sets))
+
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))[:idLength]
 }
 
@@ -187,5 +195,6 @@ const statementTimeout = 2 * time.Minute
 func rows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	return mssql.Rows(c.Query(ctx, batch))
 }

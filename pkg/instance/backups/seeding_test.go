@@ -31,15 +31,18 @@ func TestSeeding_IsNotBrokenByLogBackups(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			whileSeeding(t, readings, func(w *world, n *node) {
 				w.writeFor(8*time.Minute, "orders")
+
 				if logs := n.sent("BACKUP LOG ["); logs < 7 {
 					w.t.Errorf("only %d log backups long before the end of the seeding", logs)
 				}
+
 				moments := w.writeFor(4*time.Minute, "orders")
 				if got := n.ask(
 					"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2",
 				); got != "2" {
 					w.t.Errorf("%s of 2 copies are synchronized", got)
 				}
+
 				w.caughtUp(90 * time.Second)
 				w.restorable("orders", moments...)
 			})

@@ -19,6 +19,7 @@ func (k *Scheduler) Seeds() ag.Seeds {
 	if r := k.published.Load(); r != nil && r.primary {
 		return r.seeds
 	}
+
 	return ag.Seeds{}
 }
 
@@ -29,10 +30,12 @@ func (d *duty) seeds(s rules.Situation) (seeds ag.Seeds) {
 		if db.StopsSeeding(s) {
 			seeds.Stopped = append(seeds.Stopped, db.Name)
 		}
+
 		stored := d.managed() && db.skipped == "" && db.Grouped && !d.Config.Containment().System(db.Name)
 		if stored && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < mostLarge {
 			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}
+
 	return seeds
 }

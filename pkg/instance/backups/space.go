@@ -37,6 +37,7 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 	if err != nil {
 		return err
 	}
+
 	var pages int64
 	if found, _ := rows(ctx, c, tsql.UsedPages(j.facts.Name)); len(found) > 0 { // otherwise the last backup counts
 		pages = found[0].Int("pages")
@@ -44,8 +45,10 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 			pages = found[0].Int("modified")
 		}
 	}
+
 	j.expected = j.forecast.Cost(pages*pageBytes, d.willCompress(ctx, c, j))
 	j.sizes = map[string]int64{}
+
 	log := j.facts.Log
 	growth := min(j.expected.Log, max(0, log.Limit-log.Size))
 	if growth < j.expected.Log && j.forecast.Least.Takes > 0 {
@@ -56,6 +59,7 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 			remedy: enlargeLog,
 		}
 	}
+
 	need := spool.Need{v1alpha1.VolumeBackup: j.expected.File, v1alpha1.VolumeLog: growth}
 	reserve := spool.Need{v1alpha1.VolumeBackup: j.reserve}
 	for _, kind := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
@@ -69,7 +73,9 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 			}
 		}
 	}
+
 	j.admitted.Store(refused == nil)
+
 	return refused
 }
 
@@ -78,6 +84,7 @@ func (d *duty) willCompress(ctx context.Context, c mssql.Conn, j *job) bool {
 	if d.uncompressed.Load() {
 		return false
 	}
+
 	if !j.facts.Encrypted {
 		return true
 	}
@@ -107,9 +114,11 @@ func (d *duty) watchSpace() {
 	if d.dataJob() == nil && d.dataEntry() == nil {
 		return
 	}
+
 	space, err := d.site.Disk.Space()
 	s := d.situation()
 	measured := err == nil && !d.Omit.Has("B5")
+
 	s.SpoolFree = space.Free
 	s.SpoolTotal = space.Total
 	for _, j := range d.jobs {
@@ -129,6 +138,7 @@ func (d *duty) watchSpace() {
 			})
 		}
 	}
+
 	for _, e := range d.entries {
 		if e.set.Kind != chain.Log && e.finished() && (e.evicted || (measured && rules.Crowds(e.bytes, s, d.active))) {
 			d.evict(e)
@@ -146,6 +156,7 @@ func (d *duty) giveUp(j *job, why *refusal) {
 			j.took.File = f.Bytes
 		}
 	}
+
 	j.cancel(why)
 }
 
@@ -155,13 +166,16 @@ func (d *duty) evict(e *entry) {
 	if e.stopUpload != nil {
 		e.stopUpload()
 	}
+
 	if e.busy {
 		return
 	}
+
 	e.busy = true
 	set := e.set
 	d.spawn(storeTimeout, func(context.Context) func() {
 		d.remove(set)
+
 		return func() {
 			r := &refusal{
 				reason: rules.ReasonNoSpace,
@@ -175,6 +189,7 @@ func (d *duty) evict(e *entry) {
 				db.GaveWay(set.Kind, rules.Cost{}, rules.Cost{File: e.bytes})
 				db.DataFailure.Record(d.now(), r.reason, r.message, r.remedy)
 			}
+
 			d.failures.WithLabelValues(kindLabel(set.Kind), r.reason).Inc()
 			d.Log.Warn("Backup was deleted from the spool to make room", "database", set.Database, "set", set.ID)
 			d.drop(e)
@@ -191,9 +206,11 @@ func (d *duty) neededSizes(s rules.Situation) map[string]int64 {
 		for kind, size := range db.sizes {
 			sizes[kind] = max(sizes[kind], size)
 		}
+
 		if lacks := db.LogLacks(s); lacks > 0 && db.skipped == "" {
 			sizes[ofSpool] = max(sizes[ofSpool], s.SpoolTotal+lacks)
 		}
 	}
+
 	return sizes
 }

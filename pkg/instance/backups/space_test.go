@@ -17,6 +17,7 @@ import (
 // wantAttempts checks how many data backups of orders have begun, and that no write has lacked space.
 func (n *node) wantAttempts(want int) {
 	n.w.t.Helper()
+
 	if got := n.sent("BACKUP DATABASE [orders]"); got != want || n.files.Refused() > 0 {
 		n.w.t.Fatalf("%d data backups, want %d; %d writes had no space; %+v", got, want, n.files.Refused(), n.summary())
 	}
@@ -26,10 +27,12 @@ func (n *node) wantAttempts(want int) {
 // waits for the backup.
 func (n *node) growAsAsked() {
 	n.w.t.Helper()
+
 	size := n.summary().NeededSizes["data"]
 	if _, now := n.files.Space(); size <= now || size > 2*now {
 		n.w.t.Fatalf("it asks for %d bytes, and has %d", size, now)
 	}
+
 	n.files.SetCapacity(size + size/50)
 	n.w.until("the problem ends", 20*time.Minute, func() bool { return len(n.summary().Problems) == 0 })
 	n.w.caughtUp(10 * time.Minute)
@@ -87,10 +90,12 @@ func TestSpace_ARefusalRaisesNoEstimate(t *testing.T) {
 			if strings.Contains(batch, "dm_db_file_space_usage") {
 				time.Sleep(time.Second)
 			}
+
 			return err
 		}))
 		w.begin()
 		time.Sleep(5 * time.Minute)
+
 		if size := n.summary().NeededSizes["data"] / gb; size != 28 {
 			w.t.Errorf("it asks for %d GiB", size)
 		}
@@ -143,6 +148,7 @@ func TestFailedHealthChecks_DiscardNoBackup(t *testing.T) {
 		})
 		w.caughtUp(5 * time.Minute)
 		n.wantAttempts(1)
+
 		if a := n.task(ag.BackupTask{Database: "orders"}); a.State != ag.TaskDone {
 			w.t.Errorf("while the checks keep failing: %+v", a)
 		}
@@ -160,6 +166,7 @@ func TestCanceledBackup_IsCountedAndShown(t *testing.T) {
 		w.change(func() { w.record.Operation = nil })
 		w.caughtUp(5 * time.Minute)
 		w.noProblem()
+
 		if got := n.metric("mssql_backup_failures_total", "Canceled", "full"); got != 1 {
 			w.t.Errorf("%v cancellations", got)
 		}

@@ -41,10 +41,12 @@ func (d *duty) readSpan(db *database) {
 		if err == nil {
 			enterUses, err = readUses(ctx)
 		}
+
 		return func() {
 			d.readings--
 			enterUses()
 			d.LogOnce("backups: restorable time of "+id.Name, err)
+
 			switch {
 			case err != nil:
 				s.Span = archive.Span{}
@@ -54,6 +56,7 @@ func (d *duty) readSpan(db *database) {
 				s.Span = span
 				s.failure = rules.Failure{}
 			}
+
 			d.enterTail(db)
 		}
 	})

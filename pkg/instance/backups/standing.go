@@ -49,19 +49,23 @@ func (k *Scheduler) look() {
 	now := k.Clock.Now()
 	s := &k.standing
 	s.serving = v.Accepted && v.Serving()
+
 	s.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
 	s.primary = v.LastRole == ag.RolePrimary
 	if trouble := troubleOf(v, state); trouble != s.trouble {
 		s.trouble = trouble
 		s.troubleAt = now.Mono
 	}
+
 	s.sick = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
 	if !s.sick {
 		s.healthyAt = now.Mono
 	}
+
 	if v.LastRole != s.role && v.LastRole == ag.RoleSecondary && !k.HasLease() {
 		k.LogOnce("note of the last term", k.site.Disk.Remove(lastTermFile))
 	}
+
 	s.role = v.LastRole
 	switch {
 	case s.primary:
@@ -72,6 +76,7 @@ func (k *Scheduler) look() {
 		s.office = chain.Term{}
 		s.otherRole = now.Wall.Add(-policyEvery)
 	}
+
 	fresh := state.Proof.Valid &&
 		k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch &&
 		now.Mono-state.Proof.Sent <= state.Timing.A
@@ -85,6 +90,7 @@ func troubleOf(v local.Facts, state lease.State) string {
 	case state.Record != nil && state.Record.Operation != nil && state.Record.Operation.Phase != ag.PhasePublishing:
 		return "the primary changes"
 	}
+
 	return ""
 }
 
@@ -113,13 +119,16 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 		if state.GrantedEpoch > 1 {
 			next.PreviousEpoch = next.Epoch - 1
 		}
+
 		if next.Since.IsZero() { // the role has not changed since the last grant, or was not seen before this one
 			next.Since = now.Wall.Add(state.GrantedAt - now.Mono - state.Timing.A)
 		}
 	}
+
 	if next.Since.IsZero() {
 		next.Since = state.StartedAt
 	}
+
 	next.Since = next.Since.UTC().Truncate(time.Millisecond)
 	s.office = next
 	s.officeAt = now.Mono
@@ -128,6 +137,7 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 
 func forced(state lease.State) bool {
 	r := state.Record
+
 	return r.Epoch == state.GrantedEpoch &&
 		((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
 }
@@ -139,6 +149,7 @@ const lastTermFile = spool.TermFolder + "/last"
 func (k *Scheduler) lastTerm() int64 {
 	text, _ := k.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
 	epoch, _ := strconv.ParseInt(string(text), 10, 64)
+
 	return max(epoch, 0)
 }
 
@@ -153,6 +164,7 @@ func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience)
 	// A failover may follow a failed health check. If none does, backups matter all the more.
 	settled := !s.sick || k.mono()-s.healthyAt >= troublePatience
+
 	return s.serving && calm && settled && (!grouped || s.authority)
 }
 
@@ -167,5 +179,6 @@ func (k *Scheduler) mustEnd(j *job) string {
 	case j.facts.Grouped && (j.epoch != s.office.Epoch || (k.HasLease() && now > k.deps.LeaseState().ProvenUntil)):
 		return "the server is no longer the primary"
 	}
+
 	return ""
 }

@@ -97,14 +97,17 @@ func (d *duty) surveyIfDue() {
 		d.seen = 0
 		d.survey.next = 0
 	}
+
 	if !d.mayBegin(chain.Log, false) || !d.isDue(&d.survey) { // also a survey must not delay a promotion
 		return
 	}
+
 	d.surveys++
 	number, began, pause := d.surveys, d.mono(), surveyEvery
 	if d.policy.Mode == backup.ModeExternal {
 		pause = watchEvery
 	}
+
 	ask := tsql.BackupSurvey{
 		Grouped:  as.primary,
 		Closed:   d.policy.Mode != backup.ModeExternal,
@@ -113,13 +116,16 @@ func (d *duty) surveyIfDue() {
 	ordinary := d.ordinaryDatabases()
 	d.start(&d.survey, pause, 2*statementTimeout, func(ctx context.Context) func() {
 		found, err := d.readServer(ctx, ask, ordinary)
+
 		return func() {
 			d.trouble(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
+
 			d.seen = 0
 			if err != nil {
 				d.survey.next = d.mono() + rules.FirstPause
 				return
 			}
+
 			d.enter(found, as)
 			d.seen = number
 			d.seenAs = as
@@ -133,6 +139,7 @@ func (d *duty) paceSurveys(took time.Duration) {
 	if d.survey.next == 0 { // it was asked for meanwhile
 		return
 	}
+
 	d.survey.next = max(d.survey.next, d.mono()+surveyShare*took)
 	if d.managed() && !d.slots.Next.IsZero() {
 		d.survey.next = min(d.survey.next, d.mono()+d.slots.Next.Sub(d.now()))
@@ -147,6 +154,7 @@ func (d *duty) ordinaryDatabases() map[string]string {
 			families[db.Name] = db.Family
 		}
 	}
+
 	return families
 }
 
@@ -157,10 +165,12 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 	for _, db := range d.databases {
 		byID[db.id] = db
 	}
+
 	d.databases = nil
 	d.byName = map[string]*database{}
 	d.active = nil
 	d.ignoresCase = found.ignoresCase
+
 	d.space = found.space
 	busy := d.deps.Busy()
 	for _, f := range found.databases {
@@ -168,6 +178,7 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 		if db != nil && f.Family == "" {
 			f.Family = db.Family // a database that is not open does not show it
 		}
+
 		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || (f.Grouped && as != d.seenAs) {
 			old := byID[f.id]
 			db = &database{}
@@ -176,29 +187,37 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 				old.History != nil &&
 				(old.Renamed || !old.History.Empty())
 		}
+
 		f.SeedingEnds = f.SeedingEnds || (d.Joining != nil && d.Joining(f.Name))
+
 		moved := db.NextLog != f.NextLog
 		db.id, db.Restored = f.id, d.Objects.Get().Restores.Recovered(f.Name)
 		if db.Observe(f.Facts, found.at); moved && db.Surprised() && db.logFrom <= d.surveys {
 			d.foreign.next = 0
 		}
+
 		if f.examined {
 			db.restored = f.restored
 			db.examined = true
 		}
+
 		d.databases = append(d.databases, db)
+
 		d.byName[f.Name] = db
 		db.skipped = d.whySkipped(db, busy, found.ignored)
 		if db.skipped == "" {
 			d.active = append(d.active, &db.Database)
 		}
+
 		if j := d.dataJob(); j != nil && j.db == db {
 			j.percent = f.percent
 		}
 	}
+
 	d.noteAway()
 	d.enterForeign()
 	d.noteClock(found)
+
 	if d.managed() {
 		d.slots = d.schedule.Slots(found.at, d.active)
 	}
@@ -211,6 +230,7 @@ func (d *duty) noteAway() {
 			d.away = append(d.away, n.Task.Source.Database)
 		}
 	}
+
 	for _, db := range d.databases {
 		if db.skipped == skippedAsNew || db.skipped == skippedAsBusy {
 			d.away = append(d.away, db.Name)
@@ -237,6 +257,7 @@ func (d *duty) whySkipped(db *database, busy, ignored []string) string {
 	case d.standing.primary && !d.names(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinPatience:
 		return skippedAsNew
 	}
+
 	return ""
 }
 

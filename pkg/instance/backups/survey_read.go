@@ -34,14 +34,17 @@ func (d *duty) readServer(
 	if found.space, err = d.site.Volumes(); err != nil {
 		return found, err
 	}
+
 	found.ignored, found.at = d.CurrentConfig().IgnoredDatabases, d.now()
 	err = d.withSurveySession(ctx, func(c mssql.Conn) error {
 		results, err := c.Query(ctx, tsql.SurveyForBackups(ask))
 		if len(results) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
 			return cmp.Or(err, errors.New("the server returned too few result sets"))
 		}
+
 		d.LogOnce("backups: use of transaction logs", err)
 		found.read(append(results, mssql.Result{}, mssql.Result{}, mssql.Result{}), ask.Grouped)
+
 		for i := range found.databases {
 			if f := &found.databases[i]; ask.Closed &&
 				!f.Grouped &&
@@ -52,8 +55,10 @@ func (d *duty) readServer(
 				f.examined = err == nil
 			}
 		}
+
 		return nil
 	})
+
 	return found, err
 }
 
@@ -63,21 +68,26 @@ func (k *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) er
 	if !k.View.Snapshot().LoginIsCostly() {
 		return k.WithSysadmin(ctx, f)
 	}
+
 	use := func(c mssql.Conn) error {
 		if err := f(c); err != nil {
 			_ = c.Close()
 			return err
 		}
+
 		k.keepSurveySession(&c)
+
 		return nil
 	}
 	if kept := k.surveySession.Swap(nil); kept != nil && use(*kept) == nil {
 		return nil
 	}
+
 	c, err := k.DialSysadmin(ctx)
 	if err != nil {
 		return err
 	}
+
 	return use(c)
 }
 
@@ -93,6 +103,7 @@ func isRestoredCopy(ctx context.Context, c mssql.Conn, name string) (bool, error
 	if has(err, msgLeftOver) {
 		return true, nil
 	}
+
 	return len(marks) > 0, err
 }
 
@@ -104,6 +115,7 @@ func (s *surveyed) read(results []mssql.Result, grouped bool) {
 		s.ahead = time.Duration(row.Int("utc_offset")) * time.Minute
 		byID[s.databases[i].id] = &s.databases[i]
 	}
+
 	each := func(r mssql.Result, enter func(*surveyedDatabase, mssql.Row)) {
 		for _, row := range r.All() {
 			if db := byID[row.Int("database_id")]; db != nil {
@@ -120,6 +132,7 @@ func (s *surveyed) read(results []mssql.Result, grouped bool) {
 			db.Log.BackedUp = s.at.Add(-time.Duration(minutes) * time.Minute)
 		}
 	})
+
 	progress := results[3]
 	if grouped {
 		progress = results[4]
@@ -128,6 +141,7 @@ func (s *surveyed) read(results []mssql.Result, grouped bool) {
 			db.SeedingEnds = db.SeedingEnds || rules.SeedingEnds(row.Int("left_bytes"), row.Int("rate"))
 		})
 	}
+
 	each(progress, func(db *surveyedDatabase, row mssql.Row) { db.percent = int(row.Int("done")) })
 }
 
@@ -154,6 +168,7 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 	case db.Family == "":
 		db.State = "not open"
 	}
+
 	return db
 }
 
@@ -162,16 +177,19 @@ func readFile(db *surveyedDatabase, row mssql.Row) {
 	if row.Int("file_id") == 1 {
 		db.Base = setrow.GUID(row, "base")
 	}
+
 	if row.Int("type") != 1 {
 		db.DataBytes += size
 		return
 	}
+
 	switch {
 	case row.Int("growth") == 0 || most == 0:
 		most = size
 	case most < 0:
 		most = largestLogFile
 	}
+
 	db.Log.Size = db.Log.Size + size
 	db.Log.Limit = db.Log.Limit + most
 }
@@ -183,5 +201,6 @@ func hexLSN(text string) chain.LSN {
 	if _, err := fmt.Sscanf(text, "%x:%x:%x", &file, &block, &slot); err != nil {
 		return chain.LSN{}
 	}
+
 	return chain.NewLSN(file, block, slot)
 }

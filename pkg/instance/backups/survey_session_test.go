@@ -37,6 +37,7 @@ func TestSurvey_KeepsItsSessionWhereALoginIsCostly(t *testing.T) {
 			logins, open = logins+1, open+1
 			return numberedConn{number: logins, open: &open}, nil
 		}
+
 		k := NewScheduler(s, nil, Deps{})
 		var used []int
 		for range 4 {
@@ -45,9 +46,11 @@ func TestSurvey_KeepsItsSessionWhereALoginIsCostly(t *testing.T) {
 				if len(used) == 3 {
 					return errors.New("connection lost")
 				}
+
 				return nil
 			})
 		}
+
 		if k.keepSurveySession(nil); !slices.Equal(used, want) || open != 0 {
 			t.Errorf("%s: used the sessions %v and left %d open, want %v and none", version, used, open, want)
 		}

@@ -54,13 +54,16 @@ func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error
 		if err := d.check(statement, c, j); err != nil {
 			return err
 		}
+
 		// The draft is durable before the statement, so that a later run knows whose file this is.
 		draft := &entry{set: j.set}
+
 		draft.set.Start = d.now()
 		draft.set.Quiet = j.facts.Quiet
 		if err := d.save(draft.set); err != nil {
 			return err
 		}
+
 		e = draft
 		err := d.execute(statement, c, j, &e.set)
 		if err != nil && !has(err, msgNoHistory) {
@@ -69,14 +72,18 @@ func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error
 				d.remove(e.set)
 				e = nil
 			}
+
 			return err
 		}
+
 		e.set.Finish = d.now().Truncate(stopAtStep).Add(stopAtStep)
+
 		return d.finish(ctx, c, e, true)
 	})
 	if err != nil && statement.Err() != nil {
 		err = context.Cause(statement)
 	}
+
 	return e, err
 }
 
@@ -84,6 +91,7 @@ func (d *duty) groupOf(j *job) string {
 	if j.facts.Grouped {
 		return d.Config.Group
 	}
+
 	return ""
 }
 
@@ -107,6 +115,7 @@ func (d *duty) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set
 		b.Compress = false
 		err = mssql.ExecGuarded(ctx, c, tsql.TakeBackup(b))
 	}
+
 	return err
 }
 
@@ -117,6 +126,7 @@ func (d *duty) discard(ctx context.Context, j *job) error {
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
+
 	return err
 }
 
@@ -125,12 +135,14 @@ func (d *duty) check(ctx context.Context, c mssql.Conn, j *job) error {
 	if err := d.readEncryption(ctx, c, j); err != nil || j.Kind == chain.Log {
 		return err
 	}
+
 	// A restore sets the mark a moment after the database opens, so the survey can have missed it.
 	if j.request == nil && !j.facts.Grouped && !j.facts.System {
 		if restored, _ := isRestoredCopy(ctx, c, j.facts.Name); restored {
 			return errRestoredCopy
 		}
 	}
+
 	return d.checkSpace(ctx, c, j)
 }
 
@@ -153,6 +165,7 @@ func givesWay(err error) bool {
 // explain turns a failure into sentences that stay the same while it lasts.
 func (d *duty) explain(j *job, err error) *refusal {
 	var r *refusal
+
 	var c canceled
 	what := j.String()
 	switch {
@@ -180,7 +193,9 @@ func (d *duty) explain(j *job, err error) *refusal {
 			remedy:  d.resize(v1alpha1.VolumeBackup),
 		}
 	}
+
 	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), j.set.ID, "*"), " | ")
+
 	return &refusal{
 		reason:  rules.ReasonBackupFailed,
 		message: what + " fails: " + cause,

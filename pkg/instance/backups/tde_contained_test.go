@@ -36,6 +36,7 @@ func inContainedWorld(t *testing.T, openToUse bool, scenario func(w *sealed)) {
 		for _, n := range w.nodes {
 			n.writeMachineKey()
 		}
+
 		w.ready("orders", "other")
 		scenario(w)
 	})
@@ -47,6 +48,7 @@ func (n *node) writeMachineKey() {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		n.w.t.Fatal(err)
 	}
+
 	if err := os.WriteFile(filepath.Join(folder, "machine-key"), []byte("key"), 0o600); err != nil {
 		n.w.t.Fatal(err)
 	}
@@ -92,6 +94,7 @@ func TestContainedTDE_EncryptsAndRotatesWithoutARightForTriggers(t *testing.T) {
 
 				n.wantNoted("2 runs, 0 rights")
 				n.wantNoEncryptionRole()
+
 				if left := n.leftovers("orders"); left != "0" {
 					w.t.Errorf("%s logins and users are left", left)
 				}
@@ -110,9 +113,11 @@ func TestContainedTDE_ATriggerThatAppearsAfterEveryCheckGainsNoRight(t *testing.
 			if strings.Contains(batch, "CREATE ROLE") {
 				hasRole.Store(true)
 			}
+
 			if hasRole.Load() && batch == tsql.BecomeOwner() && !created.Swap(true) {
 				n.sql(createNotingTrigger("orders"))
 			}
+
 			return err
 		}))
 
@@ -130,6 +135,7 @@ func TestContainedTDE_ATriggerOfATrustworthyDatabaseIsNamed(t *testing.T) {
 
 		w.approve()
 		w.pending("orders", "DDL trigger mine", true)
+
 		if rows := n.ask("SELECT COUNT(*) FROM orders.dbo.t"); rows != "0" {
 			w.t.Errorf("the trigger has run %s times", rows)
 		}
@@ -177,6 +183,7 @@ func TestContainedTDE_AnOwnerThatOnlyTheGroupKnowsIsReported(t *testing.T) {
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		defer inside.Close()
 
 		giveToNewLogin := "CREATE LOGIN web WITH PASSWORD = 'Secret-1234'; " + tsql.OwnDatabase("orders", "web")

@@ -20,6 +20,7 @@ func (w *sealed) progress() ag.Encryption {
 	if p := w.loops[w.primary()].Status(); p != nil && p.Policy == w.declared.Digest() {
 		return *p
 	}
+
 	return ag.Encryption{}
 }
 
@@ -32,6 +33,7 @@ func (w *sealed) encrypted(count int) {
 		}
 	}()
 	w.until("the databases are encrypted", 10*time.Minute, func() bool { return w.progress().Encrypted == count })
+
 	if got := w.keysWhere("encryption_state = 3 AND encryptor_thumbprint = 0x" + w.declared.Certificate); got != count {
 		w.t.Fatalf("%d databases are encrypted with the certificate, want %d", got, count)
 	}
@@ -42,6 +44,7 @@ func (w *sealed) keysWhere(condition string) (count int) {
 		w.primary().ask("SELECT COUNT(*) FROM sys.dm_database_encryption_keys WHERE database_id > 4 AND "+condition),
 		&count,
 	)
+
 	return count
 }
 
@@ -67,6 +70,7 @@ func (n *node) leftovers(databases ...string) string {
 	for _, name := range append(databases, "master") {
 		sum += " + (SELECT COUNT(*) FROM " + name + ".sys.database_principals" + own
 	}
+
 	return n.ask(sum)
 }
 
@@ -76,6 +80,7 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		n := w.ready("orders", "orders2", "plain")
 		w.newest()
 		n.start()
+
 		moments := w.writeFor(time.Minute, "orders")[:1]
 		certificates := func() string {
 			return n.ask("SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'")
@@ -86,9 +91,11 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 
 		first := w.approve()
 		w.pending("orders", "is being encrypted (50%)", false)
+
 		if got := w.keysWhere("1 = 1"); got != 1 {
 			w.t.Errorf("%d databases have a key during the first scan", got)
 		}
+
 		moments = append(moments, w.write("orders"))
 		w.encrypted(2)
 		w.wantData("orders2", "FF")
@@ -96,6 +103,7 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		if second := w.rotate(); second == first {
 			w.t.Fatal("the certificate is the same")
 		}
+
 		w.encrypted(2)
 		n.start()
 		moments = append(moments, w.writeFor(time.Minute, "orders")[0])
@@ -103,6 +111,7 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		w.wantData("orders", "FFF") // the third follows the rotation
 		w.wantData("plain", "F")
 		w.noProblem()
+
 		if certificates() != "2" ||
 			w.keysWhere("1 = 1") != 2 ||
 			n.leftovers("orders", "orders2") != "0" ||
@@ -118,10 +127,13 @@ func TestTDE_AFullBackupDuringTheScanDoesNotCount(t *testing.T) {
 		n := w.ready("orders")
 		w.approve()
 		w.pending("orders", "is being encrypted", false)
+
 		if _, err := n.BackUp(w.t.Context(), "orders", chain.Full, false); err != nil {
 			w.t.Fatal(err)
 		}
+
 		w.encrypted(1)
+
 		fulls := slices.DeleteFunc(w.sets("orders"), func(s chain.Set) bool { return s.Kind != chain.Full })
 		if len(fulls) != 3 ||
 			!fulls[1].PartlyTDE ||
@@ -140,9 +152,11 @@ func TestTDE_WaitsForADataBackup(t *testing.T) {
 		n.AskTask(ag.Task{ID: "slow", Kind: ag.TaskBackup, Backup: &ag.BackupTask{Database: "orders"}})
 		w.approve()
 		w.pending("orders", "waits for the end of a backup", false)
+
 		if w.keysWhere("1 = 1") > 0 || n.leftovers("orders") != "0" {
 			w.t.Error("there is a key or a login")
 		}
+
 		n.fault("'slowbackup', @rate = '0'")
 		w.encrypted(1)
 	})
@@ -156,10 +170,13 @@ func (w *sealed) stopAfter(text string) {
 	var armed atomic.Bool // the login is dropped also before a step
 	w.primary().after.Store(new(func(batch string, err error) error {
 		armed.CompareAndSwap(false, text != "DROP LOGIN" || strings.Contains(batch, "ENCRYPTION KEY"))
+
 		if !armed.Load() || !strings.Contains(batch, text) || stopped.Swap(true) {
 			return err
 		}
+
 		w.change(s.cancel)
+
 		return errLost
 	}))
 	w.until("the statement "+text, 5*time.Minute, stopped.Load)
@@ -183,12 +200,15 @@ func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 						w.encrypted(1)
 						w.rotate()
 					}
+
 					if w.stopAfter(text); replicas > 0 {
 						w.failOver(w.nodes[1], 1, false)
 					}
+
 					old.start()
 					w.encrypted(1)
 					time.Sleep(time.Minute)
+
 					if now, before := w.primary().leftovers("orders"), old.leftovers(); now != "0" || before != "0" {
 						w.t.Errorf("%s logins and users are left on the primary, and %s on the server that was stopped",
 							now, before)
@@ -207,6 +227,7 @@ func TestTDE_CreatesOneCertificateDespiteAStop(t *testing.T) {
 				w.stopAfter(text)
 				w.begin()
 				time.Sleep(time.Minute)
+
 				if got := w.primary().ask(
 					"SELECT COUNT(*) FROM sys.certificates WHERE name LIKE 'encryption%'",
 				); got != "1" {
@@ -244,6 +265,7 @@ func TestTDE_ATriggerGainsNoRightOutsideOfItsDatabase(t *testing.T) {
 		); got != "8 runs, 0 rights" {
 			w.t.Errorf("the trigger has noted %s", got)
 		}
+
 		if rows := n.ask(
 			"SELECT (SELECT COUNT(*) FROM other.dbo.t) + (SELECT COUNT(*) FROM trusted.dbo.t)",
 		); rows != "0" || n.leftovers("noting", "reaching", "trusted") != "0" {
@@ -278,14 +300,17 @@ func TestTDE_ManyDatabasesThatFailDoNotStarveAnother(t *testing.T) {
 				"; EXEC (N'CREATE TRIGGER mine ON DATABASE FOR CREATE_USER AS INSERT dbo.t VALUES (1)')")
 			w.primary().sql(tsql.SetTrustworthy(name, true))
 		}
+
 		w.create("orders")
 		w.begin()
 		w.approve()
 		w.encrypted(1)
 		w.pending("failing04", "TRUSTWORTHY", true) // during the scan, all were waiting for their turn
+
 		before := w.progress()
 		for range 30 {
 			time.Sleep(3 * time.Second)
+
 			if now := w.progress(); !slices.Equal(now.Pending, before.Pending) || now.MorePending != 15 {
 				w.t.Fatalf("the status changes without a cause, from %+v to %+v", before, now)
 			}
@@ -314,10 +339,12 @@ func TestTDE_AThirdRotationWaitsForALogBackup(t *testing.T) {
 		w.policy.LogIntervalSeconds = 600
 		w.ready("orders")
 		w.approve()
+
 		for range 3 {
 			w.encrypted(1)
 			w.rotate()
 		}
+
 		w.pending("orders", "waits for a log backup", false)
 		w.encrypted(1)
 	})
@@ -348,6 +375,7 @@ func TestTDE_WaitsForNoFullBackupThatIsNotTaken(t *testing.T) {
 				w.begin()
 				w.approve()
 				w.encrypted(1)
+
 				if w.primary().sent("BACKUP DATABASE [orders]") > 0 {
 					w.t.Error("it was backed up")
 				}

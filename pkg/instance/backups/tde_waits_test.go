@@ -23,6 +23,7 @@ func TestTDE_APatternWithoutAMatchIsANote(t *testing.T) {
 		if pending := w.progress().Pending; len(pending) > 0 {
 			w.t.Errorf("pending: %+v", pending)
 		}
+
 		if got := w.progress().UnmatchedPatterns; !slices.Equal(got, []string{"sales_*"}) {
 			w.t.Errorf("the patterns without a match are %q", got)
 		}
@@ -44,6 +45,7 @@ func TestTDE_OnlyABlockedDatabaseWithAKeyConcernsARotation(t *testing.T) {
 		if got := w.progress().BlockedWithoutKey; got != 2 {
 			w.t.Errorf("%d databases are blocked without a key, want frozen and missing", got)
 		}
+
 		if first := w.progress().Pending[0]; first.Name != "orders" || first.WithoutKey {
 			w.t.Errorf("the first pending database is %+v", first)
 		}
@@ -72,6 +74,7 @@ func TestTDE_StartsNoScanOfADatabaseThatIsBeingReplaced(t *testing.T) {
 		n := w.ready("orders")
 		noteReplacement := func(ended time.Time) {
 			task := ag.ReplaceTask{Source: backup.Source{Database: "Orders"}}
+
 			notes := []volume.ReplaceNote{{Identity: "r1", Task: task, Ended: ended}}
 			if err := n.server.Objects.Update(func(o *volume.Objects) { o.Replacements = notes }); err != nil {
 				w.t.Fatal(err)
@@ -81,6 +84,7 @@ func TestTDE_StartsNoScanOfADatabaseThatIsBeingReplaced(t *testing.T) {
 		noteReplacement(time.Time{})
 		w.approve()
 		w.pending("orders", "waits for other work", false)
+
 		if w.keysWhere("1 = 1") > 0 {
 			w.t.Error("it has a key")
 		}

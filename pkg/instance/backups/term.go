@@ -33,31 +33,39 @@ func (d *duty) beginTerm() {
 		!d.isDue(&d.termStart) {
 		return
 	}
+
 	patient := d.mono()-d.standing.officeAt < openPatience
 	var a *archive.Archive
 	if d.opened && !d.storeFailure.Failing() && len(d.terms) == 0 {
 		a = d.archive
 	}
+
 	d.start(&d.termStart, idleTick, 2*statementTimeout, func(ctx context.Context) func() {
 		term, err := d.readTerm(ctx, office, a, patient)
+
 		return func() {
 			if errors.Is(err, errNotReady) {
 				return
 			}
+
 			d.trouble("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion",
 				"", err)
+
 			if err != nil {
 				d.termStart.next = d.mono() + rules.FirstPause
 				return
 			}
+
 			if !slices.ContainsFunc(d.terms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
 				d.terms = append(d.terms, term)
 			}
+
 			d.term = term
 			d.survey.next = 0
 			d.round.next = 0
 			d.retention.next = 0
 			d.noteForced(term)
+
 			for _, earlier := range term.Earlier {
 				d.noteForced(earlier)
 			}
@@ -70,6 +78,7 @@ var errNotReady = errors.New("a database is not open yet, or the Lease does not 
 // readTerm completes a term. a is nil while the store cannot be read.
 func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive, patient bool) (chain.Term, error) {
 	var opened []rules.Opened
+
 	err := d.WithSysadmin(ctx, func(c mssql.Conn) error {
 		found, err := rows(ctx, c, tsql.TermStart())
 		for _, row := range found {
@@ -85,11 +94,13 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 				return errNotReady
 			}
 		}
+
 		return err
 	})
 	if err != nil {
 		return term, err
 	}
+
 	if d.HasLease() {
 		record := d.deps.LeaseState().Record
 		if record == nil ||
@@ -97,16 +108,20 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 			(patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
 			return term, errNotReady
 		}
+
 		if d.Omit.Has("succession") {
 			record = &ag.Authority{Epoch: record.Epoch}
 		}
+
 		term = fromRecord(term, *record, opened)
 	} else {
 		term = d.fromArchive(ctx, term, a, opened)
 		err = saveJSON(d.site.Disk, lastTermFile, term.Epoch)
 	}
+
 	// Each manifest repeats its term, so a full volume need not stop the backups that free it.
 	d.LogOnce("backups: term in the spool", errors.Join(err, saveJSON(d.site.Disk, d.termFile(term), term)))
+
 	return term, nil
 }
 
@@ -117,8 +132,10 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 		if epoch == 0 {
 			return 0
 		}
+
 		return epoch + term.Epoch - record.Epoch
 	}
+
 	var own rules.Origin
 	succession, _ := record.Succession()
 	for _, start := range succession.Starts {
@@ -130,6 +147,7 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 			own, own.Again, term.PreviousEpoch = origin, start.Again, inArchive(start.Previous)
 			continue
 		}
+
 		term.Earlier = append(term.Earlier, chain.Term{
 			Epoch:         inArchive(start.Epoch),
 			PreviousEpoch: inArchive(start.Previous),
@@ -139,7 +157,9 @@ func fromRecord(term chain.Term, record ag.Authority, opened []rules.Opened) cha
 			Databases:     origin.Databases(opened),
 		})
 	}
+
 	term.Databases = own.Databases(opened)
+
 	return term
 }
 
@@ -156,13 +176,16 @@ func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Arch
 		defer cancel()
 		last, err := a.LastTerm(ctx)
 		d.LogOnce("backups: the last term", err)
+
 		origin.Before = last.Databases
 		if last.Epoch < term.Epoch && slices.ContainsFunc(opened, origin.Forked) {
 			term.PreviousEpoch = last.Epoch
 			term.Forced = true
 		}
 	}
+
 	term.Databases = origin.Databases(opened)
+
 	return term
 }
 
@@ -170,6 +193,7 @@ func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Arch
 func inTerm(s *chain.Set, t chain.Term) {
 	s.Epoch = t.Epoch
 	s.PreviousEpoch = t.PreviousEpoch
+
 	s.TermSince = t.Since
 	s.TermForced = t.Forced
 	for _, db := range t.Databases {

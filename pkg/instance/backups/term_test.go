@@ -24,6 +24,7 @@ func TestGroupWithoutALease_ContinuesThroughAFork(t *testing.T) {
 				w.store.SetFaults(storetest.Faults{})
 				w.caughtUp(4 * time.Minute)
 				w.wantData("orders", "FD")
+
 				if !down {
 					w.restorable("orders", moments...)
 				} else if _, err := w.plan("orders", moments[len(moments)-1]); err == nil {

@@ -18,12 +18,14 @@ func (k *Scheduler) Testable() ([]backup.Testable, error) {
 	case k.Config.Group != "" && !r.primary:
 		return nil, errors.New(k.Identity.Pod + " is not the primary")
 	}
+
 	var found []backup.Testable
 	for _, db := range r.databases {
 		if db.online && !db.full.IsZero() && !k.Config.Containment().System(db.name) {
 			found = append(found, db.testable)
 		}
 	}
+
 	return found, nil
 }
 

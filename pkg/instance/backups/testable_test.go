@@ -42,10 +42,12 @@ func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof
 		a = p.Ask(task)
 		return a.State != ag.TaskRunning
 	})
+
 	if again := p.Ask(task); a.State == ag.TaskDone &&
 		(again.State != ag.TaskDone || !slices.Equal(again.Proofs, a.Proofs)) {
 		n.w.t.Errorf("the answer is not repeated: %+v", again)
 	}
+
 	return a
 }
 
@@ -53,16 +55,19 @@ func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof
 func (n *node) restoreLatest(database, name string) {
 	w := n.w
 	w.t.Helper()
+
 	plan, err := w.plan(database, time.Time{})
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	file := filepath.Join(w.t.TempDir(), "step")
 	for _, step := range plan.Steps {
 		data, _ := w.store.Peek(w.policy.Archive + "/" + step.Set.Files[0].Key)
 		if err := os.WriteFile(file, data, 0o600); err != nil {
 			w.t.Fatal(err)
 		}
+
 		statement := fmt.Sprintf("RESTORE LOG %s FROM DISK = %s WITH NORECOVERY", tsql.Ident(name), tsql.Literal(file))
 		if step.Set.Kind != chain.Log {
 			statement = strings.Replace(statement, "LOG", "DATABASE", 1)
@@ -72,8 +77,10 @@ func (n *node) restoreLatest(database, name string) {
 					tsql.Literal(f.Text("LogicalName")), name, i)
 			}
 		}
+
 		n.sql(statement)
 	}
+
 	n.sql("RESTORE DATABASE " + tsql.Ident(name) + " WITH RECOVERY")
 }
 
@@ -86,11 +93,13 @@ func TestProof_PassesOnlyAnIntactCopyWithTheNewestMarker(t *testing.T) {
 		w.begin()
 		w.caughtUp(time.Minute)
 		time.Sleep(time.Minute)
+
 		if found := n.prove(ag.ProofList, ""); len(found.Testable) != 3 ||
 			found.Testable[0].Bytes == 0 ||
 			found.TotalDatabases < 3 {
 			w.t.Fatalf("testable: %+v", found)
 		}
+
 		all := []backup.Proof{{Name: odd}, {Name: "simple"}, {Name: "frozen"}}
 		for _, marker := range []string{"first", "second"} {
 			if a := n.prove(ag.ProofMark, marker, all...); !slices.Equal(a.Proofs, []backup.Proof{
@@ -100,11 +109,14 @@ func TestProof_PassesOnlyAnIntactCopyWithTheNewestMarker(t *testing.T) {
 			}) {
 				w.t.Fatalf("marks: %+v, %v", a.Proofs, a.Error)
 			}
+
 			n.restoreLatest(odd, marker+odd)
 		}
+
 		n.restoreLatest(odd, "damaged")
 		n.restoreLatest("simple", "plain")
 		n.fault("'damage', @database = 'damaged', @on = 1")
+
 		a := n.prove(ag.ProofCheck, "second", backup.Proof{Name: "damaged", Marked: true}, backup.Proof{
 			Name:   "first" + odd,
 			Marked: true,
@@ -117,6 +129,7 @@ func TestProof_PassesOnlyAnIntactCopyWithTheNewestMarker(t *testing.T) {
 		}) {
 			w.t.Errorf("checks: %+v, %v", a.Proofs, a.Error)
 		}
+
 		if a := n.prove(ag.ProofMark, "third", backup.Proof{Name: "gone"}); a.State != ag.TaskFailed ||
 			!strings.HasPrefix(a.Error.Error(), "gone: marker: ") {
 			w.t.Errorf("a dropped database: %+v", a)
@@ -129,10 +142,13 @@ func TestProof_OnlyThePrimaryListsDatabases(t *testing.T) {
 		w.create("orders")
 		w.begin()
 		w.caughtUp(time.Minute)
+
 		if a := w.nodes[1].prove(ag.ProofList, ""); a.State != ag.TaskFailed {
 			w.t.Errorf("a secondary: %+v", a)
 		}
+
 		time.Sleep(time.Minute)
+
 		if a := w.nodes[0].prove(ag.ProofMark, "m", backup.Proof{Name: "orders"}); len(a.Proofs) != 1 ||
 			!a.Proofs[0].Marked {
 			w.t.Errorf("the primary: %+v, %v", a.Proofs, a.Error)

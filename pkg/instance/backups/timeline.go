@@ -85,23 +85,28 @@ func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	if listing := k.listTimeline(database); listing != nil {
 		timer := time.NewTimer(timelineWait)
 		defer timer.Stop()
+
 		select {
 		case <-listing:
 		case <-timer.C:
 		case <-r.Context().Done():
 		}
 	}
+
 	c := &k.timeline
 	c.mu.Lock()
 	text := c.text
+
 	err := c.err
 	open := c.archive != nil
 	if c.database != database || k.mono() >= c.expires {
 		text = nil
 		err = nil
 	}
+
 	c.mu.Unlock()
 	w.Header().Set("Cache-Control", "no-store")
+
 	switch {
 	case err != nil:
 		http.Error(w, withRemedy(err).Error(), http.StatusBadGateway)
@@ -123,6 +128,7 @@ func (k *Scheduler) whyNoArchive() string {
 	case s != nil && len(s.Problems) > 0:
 		return s.Problems[0].Message
 	}
+
 	return "the instance manager has not opened the archive yet"
 }
 
@@ -132,9 +138,11 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	c, began := &k.timeline, k.mono()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.listing != nil || c.archive == nil || began < c.next || (began < c.stale && c.database == database) {
 		return c.listing
 	}
+
 	a := c.archive
 	losses := c.losses
 	done := make(chan struct{})
@@ -147,13 +155,17 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 			text, _ := json.Marshal(timeline) // cannot fail
 			c.mu.Lock()
 			defer c.mu.Unlock()
+
 			if c.archive == a && c.losses == losses {
 				c.text, c.err, c.database, c.expires = text, err, database, k.mono()+timelineAge
 			}
+
 			c.listing, c.next = nil, k.mono()+min(max(timelinePause, timelineShare*(k.mono()-began)), timelineAge)
 			close(done)
+
 			return k.Recheck
 		})
 	})
+
 	return done
 }

@@ -14,10 +14,12 @@ import (
 
 func TestNames_AreComparedAsTheServerDoes(t *testing.T) {
 	t.Parallel()
+
 	var d duty
 	if d.names([]string{"Orders"}, "orders") || !d.names([]string{"Orders"}, "Orders") {
 		t.Error("with a case-sensitive collation, orders and Orders are two databases")
 	}
+
 	d.ignoresCase = true
 	if !d.names([]string{"Orders"}, "orders") {
 		t.Error("with a case-insensitive collation, they are one")
@@ -26,6 +28,7 @@ func TestNames_AreComparedAsTheServerDoes(t *testing.T) {
 
 func TestColumns(t *testing.T) {
 	t.Parallel()
+
 	row := mssql.Result{
 		Columns: []string{"raw", "none", "lsn"},
 		Rows: [][]any{{
@@ -36,6 +39,7 @@ func TestColumns(t *testing.T) {
 	if got := setrow.GUID(row, "raw"); got != "6F9619FF-8B86-D011-B42D-00C04FC964FF" {
 		t.Errorf("GUID %s", got)
 	}
+
 	if !setrow.LSN(row, "none").IsZero() ||
 		!setrow.LSN(row, "null").IsZero() ||
 		setrow.LSN(row, "lsn") != hexLSN("00000025:00000120:0001") ||
@@ -46,6 +50,7 @@ func TestColumns(t *testing.T) {
 
 func TestNotBefore_InADoubledHour(t *testing.T) {
 	t.Parallel()
+
 	at := func(clock string) time.Time {
 		t, _ := time.Parse(time.DateTime, "2026-10-25 "+clock)
 		return t
@@ -66,6 +71,7 @@ func TestNotBefore_InADoubledHour(t *testing.T) {
 func TestGoneFrom_InDoubtADatabaseExists(t *testing.T) {
 	t.Parallel()
 	var replica replicaFacts
+
 	replica.Databases = []ag.DatabaseIdentity{{Name: "orders", Family: "A"}, {Name: "Restoring"}}
 	gone := goneFrom([]replicaFacts{replica}, []string{"excluded"})
 	for db, want := range map[archive.Database]bool{

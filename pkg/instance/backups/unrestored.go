@@ -21,19 +21,23 @@ func (d *duty) noteUnrestored(c *chore) {
 	if !d.isDue(c) {
 		return
 	}
+
 	own := d.archive.Info()
 	s := d.own.Store
 	if d.now().Sub(own.Created) > unrestoredFor || len(d.policy.EarlierArchives) > 0 {
 		delete(d.troubles, reasonUnrestored)
 		return
 	}
+
 	var families []string
 	for _, db := range d.databases {
 		families = append(families, db.Family)
 	}
+
 	d.start(c, daily, storeTimeout, func(ctx context.Context) func() {
 		earlier, err := serverplan.Unrestored(ctx, s, own, families)
 		d.LogOnce("backups: earlier archives", err)
+
 		return func() {
 			switch {
 			case err != nil:

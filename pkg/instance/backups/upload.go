@@ -61,6 +61,7 @@ func (d *duty) connect() {
 		d.opened = false
 		d.retryNow()
 	}
+
 	d.own = own
 }
 
@@ -77,6 +78,7 @@ func (d *duty) storeFailed(kind string, err error) {
 	if !d.conflicted() {
 		d.recordStore(&d.storeFailure, kind, err)
 	}
+
 	d.failRequests(withRemedy(err))
 }
 
@@ -85,6 +87,7 @@ func (d *duty) recordStore(f *rules.Failure, kind string, err error) {
 	if !f.Waits(d.now()) {
 		d.failures.WithLabelValues(kind, reason).Inc()
 	}
+
 	f.Record(d.now(), reason, err.Error(), store.RemedyOf(err))
 	d.LogOnce("backups: store", err)
 }
@@ -93,6 +96,7 @@ func withRemedy(err error) error {
 	if remedy := store.RemedyOf(err); remedy != "" {
 		return fmt.Errorf("%w; %s", err, remedy)
 	}
+
 	return err
 }
 
@@ -114,6 +118,7 @@ func (d *duty) storeIsOurs() bool {
 // useStore starts the work with the store, in its order: the archive, terms, and then sets.
 func (d *duty) useStore() {
 	d.endConflict()
+
 	switch {
 	case d.own.Store == nil, !d.scanned, d.conflicted(), d.storeFailure.Waits(d.now()):
 	case !d.opened:
@@ -126,6 +131,7 @@ func (d *duty) useStore() {
 			d.storeWorks()
 			d.changed = true
 		}
+
 		d.beginUploads()
 		d.beginReadings()
 		d.beginSpans()
@@ -137,6 +143,7 @@ func (d *duty) openArchive() {
 	if !d.isDue(&d.open) {
 		return
 	}
+
 	own := d.own
 	info := archive.Info{
 		ID:        d.policy.Archive,
@@ -152,6 +159,7 @@ func (d *duty) openArchive() {
 		if err == nil {
 			_, err = a.Terms(ctx, math.MaxInt64) // proves the right to list
 		}
+
 		return func() {
 			switch {
 			case own.Generation != d.own.Generation:
@@ -171,6 +179,7 @@ func (d *duty) putTerm() {
 	if !d.isDue(&d.termPut) {
 		return
 	}
+
 	term := d.terms[0]
 	a := d.archive
 	own := term.Epoch == d.standing.office.Epoch && term.Run == d.Run.Nonce
@@ -179,9 +188,11 @@ func (d *duty) putTerm() {
 		if err == nil {
 			err = a.PutTerm(ctx, term)
 		}
+
 		if err == nil {
 			d.LogOnce("backups: deleting from the spool", d.site.Disk.Remove(d.termFile(term)))
 		}
+
 		return func() {
 			if _, contradicted := errors.AsType[intruder](err); contradicted && !own {
 				d.withhold(term, err)
@@ -201,13 +212,16 @@ func (d *duty) beginUploads() {
 			d.upload(e)
 		}
 	}
+
 	taken := map[archive.Database]bool{}
 	for _, e := range d.entries {
 		if d.uploads >= logUploads {
 			return
 		}
+
 		if db := archive.DatabaseOf(e.set); e.isFinishedLog() && !taken[db] {
 			taken[db] = true
+
 			if !e.busy && !e.failure.Waits(now) {
 				d.uploads++
 				d.upload(e)
@@ -222,6 +236,7 @@ func (d *duty) upload(e *entry) {
 	a := d.archive
 	mover := d.own.Mover
 	size := e.bytes
+
 	manifestKey := d.manifestKey()
 	var progress store.Progress
 	if set.Kind != chain.Log && size > 0 {
@@ -234,6 +249,7 @@ func (d *duty) upload(e *entry) {
 			})
 		}
 	}
+
 	var wanted context.Context
 	wanted, e.stopUpload = context.WithCancel(context.Background())
 	certify := d.saveCertificates(d.untried(thumbprints(&set)))
@@ -245,6 +261,7 @@ func (d *duty) upload(e *entry) {
 		defer stall.Stop()
 		defer context.AfterFunc(wanted, cancel)()
 		certified := certify(ctx) // before the manifest; a failure holds up no backup
+
 		err := d.store(ctx, a, mover, manifestKey, &set, func(done int64) {
 			if done > reached {
 				reached = done
@@ -256,13 +273,16 @@ func (d *duty) upload(e *entry) {
 			err = fmt.Errorf("the upload of a backup of %s has not advanced for %s; check the volume of %s",
 				set.Database, humanize.Age(longestStall), d.Identity.Pod)
 		}
+
 		return func() {
 			certified()
 			e.set = set
 			e.busy = false
+
 			if set.Kind == chain.Log {
 				d.uploads--
 			}
+
 			d.uploaded(e, err)
 		}
 	})
@@ -279,22 +299,27 @@ func (d *duty) store(
 		if errors.Is(err, fs.ErrNotExist) {
 			d.remove(*set)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		file.Key = key
 		set.Files = []chain.File{file}
 		// so that a later run does not write the object again
 		d.LogOnce("backups: manifests in the spool", d.save(*set))
 	}
+
 	set.MAC = macOf(a, manifestKey, *set)
 	err := a.PutSet(ctx, *set)
 	if _, lacksFile := errors.AsType[*archive.Problem](err); lacksFile {
 		set.Files = nil // as after a change of the store
 	}
+
 	if err == nil {
 		d.remove(*set)
 	}
+
 	return err
 }
 
@@ -318,6 +343,7 @@ func (d *duty) uploaded(e *entry, err error) {
 	default:
 		// The failure is this file's. A store can refuse a large one and still take logs.
 		d.recordStore(&e.failure, kindLabel(e.set.Kind), err)
+
 		for _, r := range slices.Clone(d.requests) {
 			if r == e.request || (r.kind != chain.Log && e.set.Kind != chain.Log) {
 				d.close(r, withRemedy(err))
@@ -329,25 +355,31 @@ func (d *duty) uploaded(e *entry, err error) {
 // stored enters a set that the store has.
 func (d *duty) stored(set chain.Set) {
 	d.timeline.outdate()
+
 	if set.Kind != chain.Log {
 		d.fullTaken = d.fullTaken || set.Kind == chain.Full
 		d.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID, "bytes",
 			set.Bytes())
 	}
+
 	db := d.databaseOf(set)
 	if db == nil {
 		return
 	}
+
 	if db.read.busy {
 		db.meanwhile = append(db.meanwhile, set)
 	}
+
 	if db.tail != nil {
 		db.tail.Add(set)
 		db.uses.Add(set)
+
 		if s := &db.span; (set.Kind == chain.Log && (!s.Extend(set) || s.read.busy)) ||
 			(db.tail.Log != nil && s.Until.Before(db.tail.Log.End)) {
 			s.wanted = true
 		}
+
 		d.enterTail(db)
 	}
 }

@@ -35,12 +35,14 @@ func (c *crawling) Upload(
 			if c.stalls {
 				hour = 1
 			}
+
 			if progress.Report(hour); !local.Sleep(ctx, time.Hour) {
 				c.canceled.Store(true)
 				return ctx.Err()
 			}
 		}
 	}
+
 	return c.Store.Upload(ctx, key, from, size, progress)
 }
 
@@ -50,11 +52,13 @@ func (c *crawling) AbortUploads(_ context.Context, _ string, before time.Time) (
 	} else if began != nil && time.Since(*began) > 2*daily {
 		c.kept.Store(true)
 	}
+
 	return 0, nil
 }
 
 func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 	long.Only(t, "it simulates six days")
+
 	for name, stalls := range map[string]bool{"advances": false, "stalls": true} {
 		t.Run(name, func(t *testing.T) {
 			c := &crawling{stalls: stalls}
@@ -64,6 +68,7 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 				w.create("orders")
 				w.begin()
 				time.Sleep(73 * time.Hour)
+
 				if c.canceled.Load() != stalls || (!stalls && (c.aborted.Load() || !c.kept.Load())) {
 					w.t.Errorf("canceled: %t; aborted by the retention: %t, spared: %t",
 						c.canceled.Load(), c.aborted.Load(), c.kept.Load())

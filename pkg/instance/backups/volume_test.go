@@ -38,11 +38,13 @@ func (w *world) createLarge(size, volume int64) *node {
 	w.t.Helper()
 	w.store.Length = engine.Length
 	w.create("orders")
+
 	for _, n := range w.nodes {
 		n.files.SetCapacity(volume * gb)
 		file := n.ask("SELECT name FROM sys.master_files WHERE file_id = 1 AND database_id = DB_ID(N'orders')")
 		n.sql(fmt.Sprintf("ALTER DATABASE orders MODIFY FILE (NAME = [%s], SIZE = %d GB)", file, size))
 	}
+
 	return w.primary()
 }
 
@@ -61,6 +63,7 @@ func (n *node) onVolume(p spool.Ports) spool.Ports {
 			return spool.Remote{Store: n.w.store, Mover: slowMover{n}}, nil
 		}
 	}
+
 	return p
 }
 
@@ -85,6 +88,7 @@ func (m memorySpool) List(folder string) (files []spool.File, _ error) {
 			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), Folder: inFolder})
 		}
 	}
+
 	return files, nil
 }
 
@@ -96,17 +100,21 @@ func (m slowMover) Upload(ctx context.Context, file, key string, progress store.
 	if err != nil {
 		return chain.File{}, err
 	}
+
 	length := engine.Length(content)
 	for done := int64(0); done < length; progress.Report(done) {
 		piece := min(length-done, 30*uploadRate)
 		if local.Sleep(ctx, time.Duration(piece)*time.Second/uploadRate); ctx.Err() != nil {
 			return chain.File{}, ctx.Err()
 		}
+
 		if _, err := m.n.w.store.Stat(ctx, key); err != nil && store.ReasonOf(err) != store.ReasonNotFound {
 			return chain.File{}, err
 		}
+
 		done += piece
 	}
+
 	return chain.File{Key: key, Bytes: length}, m.n.w.store.Put(ctx, key, content)
 }
 
@@ -115,5 +123,6 @@ func (m slowMover) Download(ctx context.Context, object chain.File, file string,
 	if err != nil {
 		return err
 	}
+
 	return m.n.files.WriteFile(file, content)
 }

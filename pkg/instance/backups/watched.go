@@ -25,11 +25,13 @@ func (k *Scheduler) WatchedSite() *spool.Site {
 				}
 			})
 		}
+
 		return spool.Remote{
 			Store: watchedStore{Store: remote.Store, recheck: recheck},
 			Mover: watchedMover{Mover: remote.Mover, recheck: recheck},
 		}, err
 	}
+
 	return &spool.Site{Ports: ports, Commands: k.site.Commands}
 }
 
@@ -53,5 +55,6 @@ func (m watchedMover) Download(ctx context.Context, object chain.File, path stri
 	if r := store.ReasonOf(err); r == store.ReasonNotFound || r == store.ReasonDamaged || r == store.ReasonArchived {
 		m.recheck(object.Key, err)
 	}
+
 	return err
 }

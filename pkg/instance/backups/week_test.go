@@ -22,6 +22,7 @@ import (
 // expand gives all volumes the size that the operator wants, and returns the least free space before that.
 func (w *world) expand(limit string) (free int64) {
 	spec := v1alpha1.Volume{Kind: v1alpha1.VolumeData, MaxSize: new(resource.MustParse(limit))}
+
 	var volumes []disks.Volume
 	free = spec.MaxSize.Value()
 	for _, n := range w.nodes {
@@ -39,10 +40,12 @@ func (w *world) expand(limit string) (free int64) {
 			Use:    &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
 		})
 	}
+
 	size := disks.Wanted(spec, volumes)
 	for _, n := range w.nodes {
 		n.files.SetCapacity(size.Value())
 	}
+
 	return free
 }
 
@@ -55,6 +58,7 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 		w.createLarge(2048, 2730).load(20, 1, 2*week, 0)
 		w.begin()
 		var moments []time.Time
+
 		leastFree := int64(2730 * gb)
 		during := func(step string) {
 			if r := w.primary().summary().Running; r == nil || r.Step != step {
@@ -81,6 +85,7 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 				moments = append(moments, w.write("orders"))
 			}
 		}
+
 		w.until("the last log backup", 10*time.Minute, func() bool {
 			return w.primary().summary().Until.After(moments[len(moments)-1])
 		})
@@ -88,14 +93,17 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 		w.wantData("orders", "FDFDDDDD")
 		w.wantNoHole("orders")
 		w.restorable("orders", moments...)
+
 		for _, n := range w.nodes {
 			used, size := n.files.Space()
 			w.t.Logf("%s: %d data backups begun, %d of %d GiB used at the end, at least %d GiB free",
 				n.name, n.sent("BACKUP DATABASE [orders]"), used/gb, size/gb, leastFree/gb)
+
 			if n.files.Refused() > 0 || leastFree < gb {
 				w.t.Errorf("%d writes had no space", n.files.Refused())
 			}
 		}
+
 		if got := w.nodes[0].metric("mssql_backup_failures_total", rules.ReasonCanceled, "full"); got != 1 {
 			w.t.Errorf("%v cancellations", got)
 		}
@@ -105,6 +113,7 @@ func TestWorkload_AWeekOfOneLargeDatabase(t *testing.T) {
 // wantNoHole checks that every moment since the first full backup can be restored, and prints the data backups.
 func (w *world) wantNoHole(database string) {
 	w.t.Helper()
+
 	sets := w.sets(database)
 	var first time.Time
 	for _, s := range sets {
@@ -117,18 +126,22 @@ func (w *world) wantNoHole(database string) {
 				s.Finish.Sub(s.Start).Round(time.Minute),
 			)
 		}
+
 		if s.Kind == chain.Full && first.IsZero() {
 			first = s.Finish
 		}
 	}
+
 	a, err := archive.Open(w.t.Context(), w.store, archiveID)
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	timeline, problems, err := a.TimelineOf(w.t.Context(), database)
 	if err != nil || len(problems) > 0 {
 		w.t.Fatal(problems, err)
 	}
+
 	windows := timeline.Databases[0].Windows
 	if w.t.Logf("%d backups, restorable: %v", len(sets), windows); len(windows) != 1 ||
 		windows[0].From.After(first.Add(time.Second)) {

@@ -98,6 +98,7 @@ func inWorld(t *testing.T, s setup, scenario func(w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, setup: s, store: storetest.New(), acknowledged: map[string][]time.Time{}}
 		w.net = &network{hosts: map[string]*host{}, links: map[linkEnd]linkEnd{}}
+
 		w.policy = &backup.Policy{
 			Mode:               backup.ModeManaged,
 			Store:              backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: "https://" + storetest.Host}},
@@ -117,10 +118,13 @@ func inWorld(t *testing.T, s setup, scenario func(w *world)) {
 			n.free.Store(50 << 30)
 			w.nodes = append(w.nodes, n)
 		}
+
 		defer w.end()
+
 		if s.replicas > 0 {
 			w.createGroup()
 		}
+
 		scenario(w)
 	})
 }
@@ -129,9 +133,11 @@ func (w *world) end() {
 	for _, n := range w.nodes {
 		n.stop()
 	}
+
 	for _, h := range w.net.hosts {
 		h.crash()
 	}
+
 	if w.t.Failed() {
 		for _, s := range w.sets("orders") {
 			w.t.Logf("%s %.1s %s–%s forks %.4s–%.4s at %s, epoch %d after %d from %s",
@@ -139,6 +145,7 @@ func (w *world) end() {
 				s.FirstFork, s.LastFork, s.ForkPointLSN, s.Epoch, s.PreviousEpoch, s.TermStartLSN)
 		}
 	}
+
 	if n := w.store.Requests().Overwrites; n > 0 {
 		w.t.Errorf("%d objects were overwritten", n)
 	}
@@ -151,6 +158,7 @@ func (w *world) createGroup() {
 		kind = "NONE"
 		mode = "MANUAL"
 	}
+
 	var replicas []string
 	for _, n := range w.nodes {
 		n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'",
@@ -160,6 +168,7 @@ func (w *world) createGroup() {
 		replicas = append(replicas, fmt.Sprintf("N'%s' WITH (ENDPOINT_URL = N'TCP://%[1]s:5022', "+
 			"AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = %s, SEEDING_MODE = AUTOMATIC)", n.name, mode))
 	}
+
 	for _, n := range w.nodes {
 		for _, other := range w.nodes {
 			if peer := tsql.Ident(other.name); other != n {
@@ -170,24 +179,30 @@ func (w *world) createGroup() {
 			}
 		}
 	}
+
 	options := ""
 	if w.contained {
 		options = "CONTAINED, "
 	}
+
 	w.nodes[0].sql("CREATE AVAILABILITY GROUP ag1 WITH (" + options + "CLUSTER_TYPE = " + kind + ") FOR REPLICA ON " +
 		strings.Join(replicas, ", "))
+
 	for _, n := range w.nodes[1:] {
 		n.sql("ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = "+kind+")",
 			"ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
 	}
+
 	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{Term: ag.Term{Epoch: 1}}}
 }
 
 // create adds a database with the table t, in FULL recovery, and to the group if there is one.
 func (w *world) create(names ...string) {
 	w.t.Helper()
+
 	for _, name := range names {
 		w.primary().createOutside(name)
+
 		if w.replicas > 0 {
 			w.primary().sql(tsql.BackupToNull(name), tsql.AddDatabase("ag1", name))
 			w.until("its copies are synchronized", time.Minute, func() bool {
@@ -212,6 +227,7 @@ func (n *node) createOutside(name string) {
 func (w *world) primary() *node {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.nodes[max(0, slices.IndexFunc(w.nodes, func(n *node) bool { return n.name == w.record.LastPrimary }))]
 }
 
@@ -237,26 +253,33 @@ func (n *node) start() {
 	s.Identity.Pod, s.Run.Nonce, s.Config.Replicas = n.name, fmt.Sprint(n.name, "/", n.runs),
 		s.Config.Replicas[:w.replicas]
 	s.Config.Contained = w.contained
+
 	s.Omit = ag.OmitRules(w.omit...)
 	s.Peers = peers{w: w}
 	if w.replicas == 0 {
 		s.Config.Group = ""
 	}
+
 	if w.replicas == 0 || w.noLease {
 		s.Config.Lease = ""
 	}
+
 	if testing.Verbose() {
 		s.Log = slog.New(slog.NewTextHandler(w.t.Output(), nil)).With("replica", n.name)
 	}
+
 	s.Dial = n.dial
 	s.DialContained = n.dialInside
 	s.Starts.Store(1)
+
 	c, err := s.KeepOwnLogin(w.t.Context())
 	if err != nil {
 		w.t.Fatal(err)
 	}
+
 	_ = c.Close()
 	started := s.Clock.Now()
+
 	k := NewScheduler(s, spool.NewSite(n.onVolume(n.ports())), Deps{
 		Busy:       func() []string { return nil },
 		LeaseState: func() lease.State { return n.leaseState(s, started) },
@@ -264,9 +287,11 @@ func (n *node) start() {
 	if n.hook != nil {
 		k.OnRound("HookFailed", "run the hook", n.hook)
 	}
+
 	if n.prepare != nil {
 		n.prepare(k)
 	}
+
 	w.change(func() {
 		n.server = s
 		n.Scheduler = k
@@ -276,9 +301,11 @@ func (n *node) start() {
 	var loops sync.WaitGroup
 	loops.Go(func() { k.Rounds(ctx) })
 	loops.Go(func() { k.TaskRounds(ctx) })
+
 	for _, loop := range n.beside {
 		loops.Go(func() { loop(ctx) })
 	}
+
 	n.stop = func() {
 		// Work that is due at this very instant ends first. Otherwise the order of the goroutines would decide
 		// whether an upload is interrupted, and so whether the next run repeats it.
@@ -293,21 +320,26 @@ func (n *node) dial(_ context.Context, user, password string) (mssql.Conn, error
 		user = "sa"
 		password = saPassword
 	}
+
 	c, err := n.login(user, password)
 	if err != nil {
 		return nil, err
 	}
+
 	c.after = func(batch string, err error) error {
 		if f := n.after.Load(); f != nil {
 			return (*f)(batch, err)
 		}
+
 		return err
 	}
+
 	return c, nil
 }
 
 func (n *node) ports() spool.Ports {
 	w := n.w
+
 	return spool.Ports{
 		Disk: disk{Directory: spool.Directory(filepath.Join(n.dir, "spool")), n: n},
 		Policy: func() (p *backup.Policy) {
@@ -316,6 +348,7 @@ func (n *node) ports() spool.Ports {
 					p = new(*w.policy)
 				}
 			})
+
 			return p
 		},
 		Credentials: func() (c backup.Credentials, err error) {
@@ -346,20 +379,24 @@ func (n *node) leaseState(s *local.Server, started lease.Instant) lease.State {
 	w, now := n.w, s.Clock.Now().Mono
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	state := lease.State{Timing: s.Timing(), StartedAt: started.Wall}
 	if !s.HasLease() {
 		return state
 	}
+
 	state.Record = new(w.record)
 	if w.record.LastPrimary == n.name {
 		state.GrantedEpoch = w.record.Epoch
 		state.GrantedAt = now
+
 		state.ProvenUntil = now + time.Minute
 		state.Proof = lease.Proof{Valid: true, Sent: now, Epoch: w.record.Epoch, Failsafe: w.failsafe}
 		if w.unproven {
 			state.Proof.Sent -= time.Minute
 		}
 	}
+
 	return state
 }
 
@@ -380,9 +417,11 @@ func (p peers) BackupFacts(ctx context.Context, to managerapi.Peer) (managerapi.
 	p.w.change(func() {
 		k = p.w.nodes[slices.IndexFunc(p.w.nodes, func(n *node) bool { return n.name == to.Name })].Scheduler
 	})
+
 	if k == nil {
 		return managerapi.BackupFacts{}, errLost
 	}
+
 	return k.Facts(ctx)
 }
 
@@ -394,32 +433,39 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 	from.Do(func(time.Time, *engine.Instance) { alive = !from.dead })
 	w.change(func() { w.record.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing} })
 	time.Sleep(time.Second)
+
 	switch {
 	case alive && w.noLease:
 		from.sql("ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
 	case alive:
 		from.sql("ALTER AVAILABILITY GROUP ag1 OFFLINE")
 	}
+
 	time.Sleep(2 * time.Second)
 	to.seeRole()
+
 	start := to.termStart(w.record.Epoch+epochs, w.record.Epoch+epochs-1)
 	statement := "FAILOVER"
 	if forced || w.noLease {
 		statement = "FORCE_FAILOVER_ALLOW_DATA_LOSS"
 	}
+
 	to.sql("EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP ag1 " +
 		statement)
 	w.until("the promotion", time.Minute, func() bool {
 		to.seeRole()
 		return to.server.View.Snapshot().LastRole == ag.RolePrimary
 	})
+
 	if alive {
 		w.until("the old primary follows", time.Minute, func() bool {
 			_, _ = from.try("ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
 			from.seeRole()
+
 			return from.server.View.Snapshot().LastRole == ag.RoleSecondary
 		})
 	}
+
 	w.change(func() {
 		epoch := w.record.Epoch + epochs
 		w.record = ag.Authority{
@@ -427,6 +473,7 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 			LastPrimary: to.name,
 			Notes:       &ag.Notes{Term: ag.Term{Epoch: epoch, Forced: forced}},
 		}
+
 		s := &w.record.Notes.Succession
 		*s = (ag.Succession{Epoch: epoch, Starts: []ag.TermStart{start}})
 		if w.noted != nil {
@@ -443,10 +490,12 @@ func (n *node) termStart(epoch, previous int64) ag.TermStart {
 	if err != nil {
 		n.w.t.Fatal(err)
 	}
+
 	start := ag.TermStart{Epoch: epoch, Previous: previous, Replica: n.name, At: time.Now()}
 	for _, row := range results[0].All() {
 		start.Positions += ag.Position(row.Text("name"), row.Text("last_hardened_lsn"))
 	}
+
 	return start
 }
 
@@ -455,14 +504,17 @@ func (h *host) try(batch string) ([]mssql.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	return c.Query(ctx, batch)
 }
 
 func (n *node) sql(batches ...string) {
 	n.w.t.Helper()
+
 	for _, b := range batches {
 		if _, err := n.try(b); err != nil {
 			n.w.t.Fatalf("%s: %v in %s", n.name, err, b)
@@ -478,13 +530,16 @@ func (n *node) fault(arguments string) {
 // ask returns the first column of the first row.
 func (n *node) ask(query string) string {
 	n.w.t.Helper()
+
 	results, err := n.try(query)
 	if err != nil || len(results[0].Rows) == 0 {
 		n.w.t.Fatalf("%s: no row, %v in %s", n.name, err, query)
 	}
+
 	if b, ok := results[0].Rows[0][0].([]byte); ok {
 		return tsql.Binary(b)
 	}
+
 	return fmt.Sprint(results[0].Rows[0][0])
 }
 
@@ -497,40 +552,49 @@ func (n *node) sent(text string) (count int) {
 			}
 		}
 	})
+
 	return count
 }
 
 // write adds a row to each database, and returns a moment just after that.
 func (w *world) write(names ...string) time.Time {
 	w.t.Helper()
+
 	for _, name := range names {
 		w.primary().sql("INSERT INTO " + tsql.Ident(name) + ".dbo.t VALUES (1)")
 		w.acknowledged[name] = append(w.acknowledged[name], time.Now())
 	}
+
 	time.Sleep(time.Second)
 	defer time.Sleep(time.Second)
+
 	return time.Now()
 }
 
 // writeFor writes every 20 seconds, and returns a moment after each write.
 func (w *world) writeFor(d time.Duration, names ...string) (moments []time.Time) {
 	w.t.Helper()
+
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(18 * time.Second) {
 		moments = append(moments, w.write(names...))
 	}
+
 	return moments
 }
 
 func (w *world) until(what string, limit time.Duration, ok func() bool) {
 	w.t.Helper()
+
 	for end := time.Now().Add(limit); ; time.Sleep(time.Second) {
 		if synctest.Wait(); ok() {
 			return
 		}
+
 		if time.Now().After(end) {
 			if k := w.primary().Scheduler; k != nil {
 				w.t.Logf("%+v", k.Summary())
 			}
+
 			w.t.Fatalf("not within %s: %s", limit, what)
 		}
 	}
@@ -544,6 +608,7 @@ func (w *world) caughtUp(limit time.Duration) {
 	now := time.Now()
 	w.until("the store has everything", limit, func() bool {
 		s := w.primary().summary()
+
 		return s.Known &&
 			s.Waiting == 0 &&
 			!s.Until.Before(now.Truncate(time.Millisecond)) &&
@@ -572,13 +637,16 @@ func (w *world) problem(
 		if i >= 0 {
 			p = all[i]
 		}
+
 		return i >= 0
 	})
+
 	return p
 }
 
 func (w *world) noProblem() {
 	w.t.Helper()
+
 	if s := w.primary().summary(); !s.Known || len(s.Problems) > 0 {
 		w.t.Fatalf("%+v", s)
 	}
@@ -594,15 +662,18 @@ func (w *world) sets(database string) (sets []chain.Set) {
 			sets = append(sets, s)
 		}
 	}
+
 	slices.SortStableFunc(sets, func(a, b chain.Set) int {
 		return cmp.Or(a.Start.Compare(b.Start), a.LastLSN.Compare(b.LastLSN))
 	})
+
 	return sets
 }
 
 // wantData compares the data backups of a database with letters: F for full, C for copy-only, D for differential.
 func (w *world) wantData(database, want string) {
 	w.t.Helper()
+
 	var got string
 	for _, s := range w.sets(database) {
 		if s.CopyOnly && s.Kind == chain.Full {
@@ -611,6 +682,7 @@ func (w *world) wantData(database, want string) {
 			got += string(s.Kind[0])
 		}
 	}
+
 	if got != want {
 		w.t.Fatalf("the data backups of %s are %q, want %q; %+v", database, got, want, w.primary().summary())
 	}
@@ -621,51 +693,63 @@ func (w *world) plan(database string, at time.Time) (archive.Plan, error) {
 	if err != nil {
 		return archive.Plan{}, err
 	}
+
 	return a.Plan(w.t.Context(), archive.Request{Database: database, At: at})
 }
 
 // restorable restores a database from the store alone to each moment, and compares it with what write was told.
 func (w *world) restorable(database string, moments ...time.Time) {
 	w.t.Helper()
+
 	if w.spare == nil {
 		w.spare = w.net.start(engine.Config{ServerName: "spare", Seed: 99})
 	}
+
 	spare := &node{w: w, host: w.spare, name: "spare"}
 	for _, at := range moments {
 		plan, err := w.plan(database, at)
 		if err != nil {
 			w.t.Fatal(err)
 		}
+
 		file := filepath.Join(w.t.TempDir(), "step")
 		for _, step := range plan.Steps {
 			data, _ := w.store.Peek(w.policy.Archive + "/" + step.Set.Files[0].Key)
 			if err := os.WriteFile(file, data, 0o600); err != nil {
 				w.t.Fatal(err)
 			}
+
 			statement := " copy FROM DISK = " + tsql.Literal(file) + " WITH NORECOVERY"
 			if step.StopAt != "" {
 				statement += ", STOPAT = " + tsql.Literal(step.StopAt)
 			}
+
 			spare.sql(map[bool]string{true: "RESTORE LOG", false: "RESTORE DATABASE"}[step.Set.Kind == chain.Log] +
 				statement)
+
 			if step.StopAt == "" {
 				continue
 			}
+
 			// A step that reaches STOPAT ends the restore, also if the plan has another.
 			redo, err := chain.ParseLSN(spare.ask("SELECT CONVERT(varchar(25), redo_start_lsn) FROM sys.master_files " +
 				"WHERE database_id = DB_ID('copy') AND file_id = 1"))
 			if err != nil {
 				w.t.Fatal(err)
 			}
+
 			if redo.Less(step.Set.LastLSN) {
 				break
 			}
 		}
+
 		spare.sql("RESTORE DATABASE copy WITH RECOVERY")
+
 		want := len(slices.DeleteFunc(slices.Clone(w.acknowledged[database]), at.Before))
 		if got := spare.ask("SELECT COUNT(*) FROM copy.dbo.t"); got != strconv.Itoa(want) {
 			w.t.Fatalf("%s has %s rows at %s, want %d", database, got, at, want)
 		}
+
 		spare.sql("DROP DATABASE copy")
 	}
 }
@@ -676,6 +760,7 @@ func (w *world) ready(names ...string) *node {
 	w.create(names...)
 	w.begin()
 	w.caughtUp(10 * time.Second)
+
 	return w.primary()
 }
 
@@ -693,6 +778,7 @@ func (n *node) once(text string, result func(error) error) {
 		if strings.Contains(batch, text) && !done.Swap(true) {
 			return result(err)
 		}
+
 		return err
 	}))
 }
@@ -709,6 +795,7 @@ func (n *node) task(b ag.BackupTask) (answer ag.TaskAnswer) {
 		answer = n.AskTask(ag.Task{ID: "now", Kind: ag.TaskBackup, Backup: &b})
 		return answer.State != ag.TaskRunning
 	})
+
 	return answer
 }
 
@@ -716,20 +803,24 @@ func (n *node) task(b ag.BackupTask) (answer ag.TaskAnswer) {
 func (n *node) metric(name string, labels ...string) float64 {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(n.Collectors()...)
+
 	families, err := registry.Gather()
 	if err != nil {
 		n.w.t.Fatal(err)
 	}
+
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
 			var values []string
 			for _, l := range m.GetLabel() {
 				values = append(values, l.GetValue())
 			}
+
 			if f.GetName() == name && slices.Equal(values, labels) {
 				return m.GetGauge().GetValue() + m.GetCounter().GetValue()
 			}
 		}
 	}
+
 	return -1
 }

@@ -171,15 +171,18 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 	c.Name = g.Name
 	c.UID = string(g.UID)
 	c.Group = g.TSQLName()
+
 	c.Contained = g.Spec.Contained
 	c.External = g.Spec.ClusterType != v1alpha1.ClusterTypeNone
 	if c.External {
 		c.Lease = v1alpha1.LeaseName(g.Name)
 	}
+
 	c.EndpointPort = g.Spec.EndpointPort
 	for i, r := range g.Replicas() {
 		c.Replicas = append(c.Replicas, Replica{Name: g.ReplicaName(i), Mode: modeOf(r.AvailabilityMode)})
 	}
+
 	f := g.Spec.AutomaticFailover
 	c.Timing = NewTiming(f.Timing.Effective())
 	c.Health = Health{
@@ -190,6 +193,7 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 	}
 	c.HealthCheckOff = f.HealthCheck == v1alpha1.HealthCheckDisabled
 	p := g.Spec.PreStopFailover
+
 	c.PreStop = PreStop{Enabled: p.Enabled == nil || *p.Enabled, Timeout: seconds(p.TimeoutSeconds)}
 	c.Commit = Commit{
 		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired,
@@ -200,11 +204,14 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 		c.Commit.K = *k
 		c.Commit.Required = true
 	}
+
 	c.IgnoredDatabases, c.Encryption = g.Spec.IgnoredDatabases, EncryptionOf(server.Of(g))
 	if o := g.Spec.ServerObjects; o != nil {
 		c.ServerObjects = ServerObjects{Logins: string(o.Logins), Jobs: string(o.Jobs)}
 	}
+
 	c.fill()
+
 	return c
 }
 
@@ -218,26 +225,32 @@ func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
 	c.Commit.K, c.RestoreTest, c.Moves = -1, i.IsRestoreTest(), i.Spec.NodeLoss.Moves()
 	c.Encryption = EncryptionOf(server.Of(i))
 	c.fill()
+
 	return c
 }
 
 func configForServer(s *v1alpha1.ServerSpec, memoryLimitMB int64) Config {
 	settings, _ := UsableSettings(s.MSSQLConf)
+
 	var volumes []v1alpha1.VolumeKind
 	var limits map[v1alpha1.VolumeKind]int64
 	for _, v := range s.Storage.AllVolumes() {
 		if v.Kind != v1alpha1.VolumeData {
 			volumes = append(volumes, v.Kind)
 		}
+
 		if v.MaxSize != nil {
 			if limits == nil {
 				limits = map[v1alpha1.VolumeKind]int64{}
 			}
+
 			limits[v.Kind] = v.MaxSize.Value()
 		}
 	}
+
 	options := map[string]int32{}
 	maps.Copy(options, s.ServerSettings)
+
 	return Config{
 		ServerSettings: options,
 
@@ -265,6 +278,7 @@ func modeOf(m v1alpha1.AvailabilityMode) ag.Mode {
 	case v1alpha1.SynchronousCommit, "":
 		return ag.ModeSynchronous
 	}
+
 	return ag.ModeUnknown
 }
 
@@ -274,6 +288,7 @@ func (c Config) Encode() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("encode %s: %w", Key, err)
 	}
+
 	return string(b) + "\n", nil
 }
 
@@ -284,14 +299,18 @@ func WithPaused(text string) (string, error) {
 	if err := json.Unmarshal([]byte(text), &file); err != nil {
 		return "", fmt.Errorf("read %s: %w", Key, err)
 	}
+
 	if file == nil {
 		return "", fmt.Errorf("read %s: it is empty", Key)
 	}
+
 	file["paused"] = json.RawMessage("true")
+
 	b, err := json.MarshalIndent(file, "", "  ")
 	if err != nil {
 		return "", fmt.Errorf("encode %s: %w", Key, err)
 	}
+
 	return string(b) + "\n", nil
 }
 
@@ -306,10 +325,13 @@ func Parse(b []byte) (Config, error) {
 	if err := dec.Decode(&c); err != nil {
 		return Config{}, err
 	}
+
 	c.fill()
+
 	if err := c.Validate(); err != nil {
 		return Config{}, err
 	}
+
 	return c, nil
 }
 
@@ -318,6 +340,7 @@ func (c *Config) fill() {
 	if c.Timing == (Timing{}) {
 		c.Timing = NewTiming(v1alpha1.TimingSpec{}.Effective())
 	}
+
 	def := func(d *metav1.Duration, v time.Duration) {
 		if d.Duration == 0 {
 			d.Duration = v
@@ -328,12 +351,15 @@ func (c *Config) fill() {
 	def(&c.PreStop.Timeout, 30*time.Second)
 	def(&c.Commit.RelaxAfter, 15*time.Second)
 	def(&c.StopTimeout, 60*time.Second)
+
 	if c.Health.Threshold == "" {
 		c.Health.Threshold = "system"
 	}
+
 	if c.Port == 0 {
 		c.Port = v1alpha1.PortTDS
 	}
+
 	if c.EndpointPort == 0 {
 		c.EndpointPort = v1alpha1.PortEndpoint
 	}
@@ -342,15 +368,18 @@ func (c *Config) fill() {
 // Validate returns all problems of the configuration.
 func (c Config) Validate() error {
 	var errs []error
+
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	switch c.Kind {
 	case KindAvailabilityGroup:
 		if c.Group == "" {
 			bad("group is empty: an availability group needs its name in SQL Server")
 		}
+
 		if len(c.Replicas) == 0 {
 			bad("replicas is empty")
 		}
+
 		if c.External && c.Lease == "" {
 			bad("lease is empty: a group with clusterType EXTERNAL needs a Lease")
 		}
@@ -361,39 +390,50 @@ func (c Config) Validate() error {
 	default:
 		bad("kind is %q; it must be %s or %s", c.Kind, KindAvailabilityGroup, KindInstance)
 	}
+
 	if c.Namespace == "" || c.Name == "" || c.UID == "" {
 		bad("namespace, name and uid are required")
 	}
+
 	if !c.AcceptEULA {
 		bad("acceptEULA is false: SQL Server starts only if you accept its license terms")
 	}
+
 	if c.Edition == "" {
 		bad("edition is empty")
 	}
+
 	if !slices.Contains([]string{"system", "resource", "query_processing"}, c.Health.Threshold) {
 		bad("health.threshold is %q; it must be system, resource or query_processing", c.Health.Threshold)
 	}
+
 	if c.Health.Timeout.Duration < 10*time.Second {
 		bad("health.timeout is %s: sp_server_diagnostics takes about 5 s on a healthy server, "+
 			"so the timeout must be at least 10s", c.Health.Timeout.Duration)
 	}
+
 	if c.MemoryLimitMB != 0 && c.MemoryLimitMB < 1000 {
 		bad("memoryLimitMB is %d: SQL Server needs more memory to start", c.MemoryLimitMB)
 	}
+
 	for _, p := range []int32{c.Port, c.EndpointPort} {
 		if p < 1 || p > 65535 {
 			bad("port %d is not between 1 and 65535", p)
 		}
 	}
+
 	if err := v1alpha1.Timing(c.Timing.AG()).Validate(); err != nil {
 		errs = append(errs, err)
 	}
+
 	for key, value := range c.MSSQLConf {
 		if err := validateSetting(key, value); err != nil {
 			errs = append(errs, err)
 		}
 	}
+
 	slices.SortFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
+
 	return errors.Join(errs...)
 }
 
@@ -403,6 +443,7 @@ func (c Config) ReplicaNames() []string {
 	for i, r := range c.Replicas {
 		names[i] = r.Name
 	}
+
 	return names
 }
 
@@ -434,15 +475,19 @@ func IdentityFromEnv(getenv func(string) string) (Identity, error) {
 	if id.Pod == "" {
 		missing = append(missing, "POD_NAME")
 	}
+
 	if id.Namespace == "" {
 		missing = append(missing, "POD_NAMESPACE")
 	}
+
 	if id.UID == "" {
 		missing = append(missing, "POD_UID")
 	}
+
 	if len(missing) > 0 {
 		return Identity{}, fmt.Errorf("environment: %s not set: the pod must pass them by the downward API",
 			strings.Join(missing, ", "))
 	}
+
 	return id, nil
 }

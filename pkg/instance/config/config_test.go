@@ -31,30 +31,37 @@ func sampleGroup() *v1alpha1.SQLServerAvailabilityGroup {
 		{AvailabilityMode: v1alpha1.ConfigurationOnly},
 	}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
+
 	return g
 }
 
 func TestConfigForGroup_SurvivesTheFile(t *testing.T) {
 	t.Parallel()
 	c := ForGroup(sampleGroup(), 3200)
+
 	text, err := c.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	path := filepath.Join(t.TempDir(), Key)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(c, got); diff != "" {
 		t.Error(diff)
 	}
+
 	if got.Lease != "ag1-primary" || got.Group != "ag1" || got.StopTimeout.Duration != 45*time.Second {
 		t.Errorf("unexpected values: %+v", got)
 	}
+
 	wantModes := []ag.Mode{ag.ModeSynchronous, ag.ModeAsynchronous, ag.ModeConfigurationOnly}
 	for i, r := range got.Replicas {
 		if r.Mode != wantModes[i] {
@@ -65,6 +72,7 @@ func TestConfigForGroup_SurvivesTheFile(t *testing.T) {
 
 func TestParse_SaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name   string
 		change func(*Config)
@@ -117,10 +125,12 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 			t.Parallel()
 			c := ForGroup(sampleGroup(), 0)
 			tt.change(&c)
+
 			text, err := c.Encode()
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			_, err = Parse([]byte(text))
 			switch {
 			case tt.want == "" && err != nil:
@@ -134,6 +144,7 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 
 func TestForGroup_HasTheLimitsOfGrowth(t *testing.T) {
 	t.Parallel()
+
 	g := sampleGroup()
 	g.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: new(resource.MustParse("1Ti"))}
 	if diff := cmp.Diff(
@@ -151,6 +162,7 @@ func TestRenderConf_KeepsTheUsersSettingsUnderTheOperators(t *testing.T) {
 		"traceflag.traceflag0": "3979",
 		"network.tlsprotocols": "1.2",
 	}
+
 	got := RenderMSSQLConf(c, TLSPaths{Cert: "/var/opt/mssql/tls/tls.crt", Key: "/var/opt/mssql/tls/tls.key"})
 	want := `# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.
 [EULA]
@@ -182,10 +194,12 @@ func TestRenderConf_TheUsersOwnMemoryLimitWins(t *testing.T) {
 	t.Parallel()
 	c := ForInstance(&v1alpha1.SQLServerInstance{}, 3200)
 	c.MSSQLConf = map[string]string{"memory.memorylimitmb": "2048"}
+
 	got := RenderMSSQLConf(c, TLSPaths{})
 	if !strings.Contains(got, "memorylimitmb = 2048\n") || strings.Contains(got, "3200") {
 		t.Errorf("got %s", got)
 	}
+
 	if strings.Contains(got, "hadr") || strings.Contains(got, "tlscert") {
 		t.Errorf("a standalone instance without certificates got %s", got)
 	}
@@ -199,9 +213,11 @@ func FuzzRenderConf_NeverWritesASettingTwice(f *testing.F) {
 		if validateSetting(key, value) != nil {
 			t.Skip()
 		}
+
 		c := ForGroup(sampleGroup(), 3000)
 		c.MSSQLConf = map[string]string{key: value}
 		got := RenderMSSQLConf(c, TLSPaths{Cert: "c", Key: "k"})
+
 		seen := map[string]bool{}
 		section := ""
 		for line := range strings.Lines(got) {
@@ -210,16 +226,20 @@ func FuzzRenderConf_NeverWritesASettingTwice(f *testing.F) {
 				section = strings.ToLower(line)
 				continue
 			}
+
 			name, _, ok := strings.Cut(line, " = ")
 			if !ok {
 				continue
 			}
+
 			name = section + strings.ToLower(name)
 			if seen[name] {
 				t.Fatalf("%q is set twice:\n%s", name, got)
 			}
+
 			seen[name] = true
 		}
+
 		if !strings.Contains(got, "hadrenabled = 1") {
 			t.Fatalf("hadr lost:\n%s", got)
 		}
@@ -229,11 +249,14 @@ func FuzzRenderConf_NeverWritesASettingTwice(f *testing.F) {
 func TestIdentityFromEnv_NamesWhatIsMissing(t *testing.T) {
 	t.Parallel()
 	env := map[string]string{"POD_NAME": "ag1-0", "POD_NAMESPACE": "prod"}
+
 	_, err := IdentityFromEnv(func(k string) string { return env[k] })
 	if err == nil || !strings.Contains(err.Error(), "POD_UID not set") {
 		t.Errorf("got %v", err)
 	}
+
 	env["POD_UID"] = "u"
+
 	id, err := IdentityFromEnv(func(k string) string { return env[k] })
 	if err != nil || id.Pod != "ag1-0" || id.UID != "u" {
 		t.Errorf("got %+v, %v", id, err)
@@ -244,6 +267,7 @@ func TestForInstance_MarksOnlyARestoreTest(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
 	plain := ForInstance(i, 0)
+
 	i.Labels = map[string]string{v1alpha1.LabelRestoreTestOf: "ag1"}
 	i.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion: v1alpha1.GroupVersion.String(),

@@ -17,6 +17,7 @@ func EncryptionOf(v server.View) *ag.EncryptionPolicy {
 	if !spec.Encrypts() || v.Restoring() {
 		return nil
 	}
+
 	p := &ag.EncryptionPolicy{
 		Databases:   spec.EncryptedDatabases(),
 		Certificate: status.Certificate,
@@ -29,5 +30,6 @@ func EncryptionOf(v server.View) *ag.EncryptionPolicy {
 			strings.ToUpper(strings.TrimSpace(v.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate])), "0X",
 		)
 	}
+
 	return p
 }

@@ -38,6 +38,7 @@ func (m Mounts) Loses(file string) bool {
 	if !path.IsAbs(file) {
 		return false
 	}
+
 	for dir := path.Clean(file); dir != "/"; dir = path.Dir(dir) {
 		for _, name := range []string{dir, strings.ToLower(dir)} { // SQL Server ignores the case of paths
 			if lasts, isMount := m[name]; isMount {
@@ -45,5 +46,6 @@ func (m Mounts) Loses(file string) bool {
 			}
 		}
 	}
+
 	return true
 }

@@ -31,6 +31,7 @@ func validateSetting(key, value string) error {
 	case strings.ContainsAny(value, "\r\n\x00"):
 		return fmt.Errorf("mssqlConf: the value of %q contains a line break", key)
 	}
+
 	return nil
 }
 
@@ -42,17 +43,21 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	for key, value := range c.MSSQLConf {
 		settings[key] = value
 	}
+
 	settings["EULA.accepteula"] = "Y"
 	settings["network.tcpport"] = strconv.Itoa(int(c.Port))
 	if c.Kind == KindAvailabilityGroup {
 		settings["hadr.hadrenabled"] = "1"
 	}
+
 	if tls.Cert != "" {
 		settings["network.tlscert"], settings["network.tlskey"] = tls.Cert, tls.Key
 	}
+
 	if _, set := settings["memory.memorylimitmb"]; !set && c.MemoryLimitMB > 0 {
 		settings["memory.memorylimitmb"] = strconv.FormatInt(c.MemoryLimitMB, 10)
 	}
+
 	// Core dumps are off by default: a dump can take minutes, which delays the detection of a crash, and
 	// it fills the data volume.
 	for key, value := range map[string]string{
@@ -63,23 +68,28 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 			settings[key] = value
 		}
 	}
+
 	sections := map[string][]string{}
 	for key, value := range settings {
 		section, name, _ := strings.Cut(key, ".")
 		sections[section] = append(sections[section], name+" = "+value)
 	}
+
 	names := make([]string, 0, len(sections))
 	for name := range sections {
 		names = append(names, name)
 	}
+
 	sort.Strings(names)
 	var b strings.Builder
 	b.WriteString("# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.\n")
+
 	for _, name := range names {
 		lines := sections[name]
 		sort.Strings(lines)
 		fmt.Fprintf(&b, "[%s]\n%s\n", name, strings.Join(lines, "\n"))
 	}
+
 	return b.String()
 }
 

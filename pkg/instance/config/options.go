@@ -76,6 +76,7 @@ func (o Options) VolumeFor(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if o.Mounts(kind) {
 		return kind
 	}
+
 	return v1alpha1.VolumeData
 }
 
@@ -84,6 +85,7 @@ func (o Options) VolumeDir(kind v1alpha1.VolumeKind) string {
 	if kind == v1alpha1.VolumeData {
 		return o.DataDir
 	}
+
 	return filepath.Join(o.VolumesDir, string(kind))
 }
 

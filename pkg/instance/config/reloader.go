@@ -22,13 +22,17 @@ func (r *Reloader) Load(path string) (Config, error) {
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration: %w", err)
 	}
+
 	if last := r.last.Load(); last != nil && bytes.Equal(last.text, text) {
 		return last.config, nil
 	}
+
 	c, err := Parse(text)
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration %s: %w", path, err)
 	}
+
 	r.last.Store(&parsed{text: text, config: c})
+
 	return c, nil
 }

@@ -16,9 +16,11 @@ func OptionKey(name string) string {
 	if strings.HasSuffix(key, " bandwidth (min)") { // here (min) means minimum, and elsewhere minutes
 		return key
 	}
+
 	for _, unit := range []string{" (mb)", " (kb)", " (b)", " (s)", " (min)", " (%)"} {
 		key = strings.TrimSuffix(key, unit)
 	}
+
 	return key
 }
 
@@ -29,6 +31,7 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 	usable = map[string]int64{}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		key := OptionKey(name)
+
 		value := settings[name]
 		why := refuseOption(key, value)
 		for other, v := range settings {
@@ -36,12 +39,15 @@ func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut 
 				why = "the spec has this option twice, with different values"
 			}
 		}
+
 		if why != "" {
 			leftOut = append(leftOut, fmt.Sprintf("%.50q is left out: %s", name, why))
 			continue
 		}
+
 		usable[key] = int64(value)
 	}
+
 	return usable, leftOut
 }
 
@@ -79,6 +85,7 @@ func refuseOption(key string, value int32) string {
 		return "with IMPLICIT_TRANSACTIONS (2), the operator's statements may stay uncommitted. " +
 			"Set it in the application's sessions"
 	}
+
 	return deprecatedOption(key)
 }
 
@@ -96,6 +103,7 @@ func deprecatedOption(key string) string {
 	case "locks", "open objects", "set working set size", "priority boost", "lightweight pooling":
 		return "it is deprecated, and has no successor. Remove it"
 	}
+
 	return ""
 }
 
@@ -104,6 +112,8 @@ func OptionsDigest(settings map[string]int32) string {
 	if len(settings) == 0 {
 		return ""
 	}
+
 	sum := sha256.Sum256(fmt.Appendf(nil, "%#v", settings)) // fmt sorts the keys
+
 	return hex.EncodeToString(sum[:8])
 }

@@ -8,6 +8,7 @@ import (
 
 func TestUsableOptions_LeavesOutWhatIsOwnedOrHarmful(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		value int32
 		says  string
@@ -31,6 +32,7 @@ func TestUsableOptions_LeavesOutWhatIsOwnedOrHarmful(t *testing.T) {
 			t.Errorf("%s: %v, %q", name, usable, leftOut)
 		}
 	}
+
 	usable, leftOut := UsableOptions(map[string]int32{
 		"Fill Factor (%)":          80,
 		"fill factor":              80,
@@ -52,6 +54,7 @@ func TestUsableOptions_LeavesOutWhatIsOwnedOrHarmful(t *testing.T) {
 
 func TestOptionKey_KnowsMinutesFromMinimum(t *testing.T) {
 	t.Parallel()
+
 	for name, want := range map[string]string{
 		"recovery interval (min)":         "recovery interval",
 		"ADR cleaner retry timeout (min)": "adr cleaner retry timeout",

@@ -21,26 +21,33 @@ const (
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
 		value := conf[key]
+
 		lower := strings.ToLower(key)
 		err := validateSetting(key, value)
 		if _, twice := conf[lower]; err == nil && twice && lower != key {
 			err = fmt.Errorf("mssqlConf: %q is also set in lowercase", key)
 		}
+
 		if _, twice := usable[lower]; err == nil && twice {
 			err = fmt.Errorf("mssqlConf: %q is set twice", lower)
 		}
+
 		if err == nil {
 			err = checkAccess(lower, value)
 		}
+
 		if err != nil {
 			leftOut = append(leftOut, err.Error())
 			continue
 		}
+
 		if usable == nil {
 			usable = map[string]string{}
 		}
+
 		usable[lower] = value
 	}
+
 	return usable, leftOut
 }
 
@@ -64,6 +71,7 @@ func checkAccess(key, value string) error {
 				return nil
 			}
 		}
+
 		return fmt.Errorf("mssqlConf: %s %q allows neither 1.2 nor 1.3, so the operator could not log in", key, value)
 	case settingCiphers:
 		if !offersECDHE(value) {
@@ -71,6 +79,7 @@ func checkAccess(key, value string) error {
 				"add ECDHE-RSA-AES256-GCM-SHA384", key)
 		}
 	}
+
 	return nil
 }
 
@@ -99,5 +108,6 @@ func offersECDHE(list string) bool {
 			offers = true
 		}
 	}
+
 	return offers
 }

@@ -58,10 +58,12 @@ func UndocumentedSettings(conf map[string]string) []string {
 		if section == "traceflag" && strings.HasPrefix(name, "traceflag") {
 			continue // users choose the numbers of these keys
 		}
+
 		if !slices.Contains(strings.Fields(documented[section]), name) {
 			out = append(out, key)
 		}
 	}
+
 	return out
 }
 

@@ -9,6 +9,7 @@ import (
 
 func TestUsableSettings_LeaveOutWhatLocksTheOperatorOut(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		key, value string
 		kept       bool
@@ -37,10 +38,12 @@ func TestUsableSettings_LeaveOutWhatLocksTheOperatorOut(t *testing.T) {
 		if !c.kept {
 			want = nil
 		}
+
 		if diff := cmp.Diff(want, usable); diff != "" || (len(leftOut) == 0) != c.kept {
 			t.Errorf("%s = %s: left out %q, usable (-want +got):\n%s", c.key, c.value, leftOut, diff)
 		}
 	}
+
 	usable, leftOut := UsableSettings(map[string]string{"memory.MemoryLimitMB": "1", "memory.memorylimitmb": "2"})
 	if usable["memory.memorylimitmb"] != "2" || len(leftOut) != 1 {
 		t.Errorf("the same setting twice: %v, left out %q", usable, leftOut)

@@ -48,5 +48,6 @@ func CodeOf(err error) int {
 	case errors.As(err, &e):
 		return e.Code
 	}
+
 	return 1
 }

@@ -38,16 +38,19 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	cfg := config.ForGroup(g, 0)
 	cfg.Health.Failures = 2
 	log := slog.New(slog.DiscardHandler)
+
 	files, err := volume.Open(dir, cfg.UID, log)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
 	for _, path := range []string{o.OperatorPasswordFile, o.SAPasswordFile} {
 		if err := os.WriteFile(path, []byte("Secret-1234"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
 	s.Run, s.Clock = ag.Run{
 		Replica: "ag1-0",
@@ -62,6 +65,7 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 		v.Phase = local.PhaseRunning
 		v.Accepted = true
 	})
+
 	return s, files
 }
 
@@ -76,6 +80,7 @@ type Clock struct {
 func (c *Clock) Now() lease.Instant {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return lease.Instant{
 		Mono: time.Hour + time.Since(c.start),
 		Wall: time.Now().Add(c.jump).Round(0),
@@ -95,6 +100,7 @@ func DiagnosticsResult(bad bool) mssql.Result {
 	if bad {
 		state = 3
 	}
+
 	r := mssql.Result{
 		Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"},
 	}
@@ -104,6 +110,7 @@ func DiagnosticsResult(bad bool) mssql.Result {
 			[]any{time.Now(), "instance", name, state, "clean", "<x/>"},
 		) //nolint:forbidigo // the virtual time of the test
 	}
+
 	return r
 }
 
@@ -111,11 +118,13 @@ func DiagnosticsResult(bad bool) mssql.Result {
 // interrupt leaves the volume as an interrupted first start does: marked as pending, and with these files.
 func InterruptFirstStart(t *testing.T, o config.Options, files ...string) {
 	t.Helper()
+
 	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), volume.FirstStartFileName)) {
 		path := filepath.Join(o.DataDir, f)
 		if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := os.WriteFile(path, []byte(f), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -30,9 +30,11 @@ func (s *certificateSeen) give(path string) {
 			given = block.Bytes
 		}
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.given = given
+
 	s.shown = nil
 	s.expiry = time.Time{}
 	if cert, err := x509.ParseCertificate(given); err == nil {
@@ -44,6 +46,7 @@ func (s *certificateSeen) give(path string) {
 func (srv *Server) ServesUntil() time.Time {
 	srv.certificate.mu.Lock()
 	defer srv.certificate.mu.Unlock()
+
 	return srv.certificate.expiry
 }
 
@@ -51,15 +54,18 @@ func (srv *Server) ServesUntil() time.Time {
 func (s *certificateSeen) show(c tls.ConnectionState) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if len(c.PeerCertificates) > 0 {
 		s.shown = c.PeerCertificates[0].Raw
 	}
+
 	return nil
 }
 
 func (s *certificateSeen) refused() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return s.given != nil && s.shown != nil && !bytes.Equal(s.given, s.shown)
 }
 
@@ -73,6 +79,7 @@ func (srv *Server) checkCertificate() {
 	if !srv.certificate.refused() {
 		return
 	}
+
 	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
 	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRefused) })
 }

@@ -26,6 +26,8 @@ func (SystemClock) Now() lease.Instant {
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &mono); err != nil {
 		_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &mono)
 	}
+
 	_ = unix.ClockGettime(unix.CLOCK_REALTIME, &wall) // fails for an unknown clock only
+
 	return lease.Instant{Mono: time.Duration(mono.Nano()), Wall: time.Unix(wall.Unix())}
 }

@@ -60,6 +60,7 @@ func explainTrigger(err error) error {
 			OperatorLogin + " and " + ManagerLogin +
 			" pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
 	}
+
 	return err
 }
 
@@ -95,18 +96,22 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 		!MaybePrimary(a.suspect(srv.View.Snapshot())) {
 		return nil
 	}
+
 	own := srv.Login.Get()
 	if own.Password == "" {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, srv.Timing().Q)
 	defer cancel()
 	now := srv.Clock.Now().Mono
 	c, err := srv.DialDAC(ctx, ManagerLogin, own.Password)
 	srv.LogOnce("administrator connection", err)
+
 	if err != nil {
 		return nil
 	}
+
 	a.open = true
 	if a.since == 0 {
 		a.since = now
@@ -114,6 +119,7 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 			"threads are free or a logon trigger refuses it: the write lease is renewed over its administrator " +
 			"connection until it does")
 	}
+
 	return c
 }
 
@@ -134,6 +140,7 @@ func (a *dacConn) renewed(err error) (useless bool) {
 	default:
 		a.failed++
 	}
+
 	return a.failed >= failedRenewals
 }
 

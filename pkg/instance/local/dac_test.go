@@ -21,6 +21,7 @@ import (
 func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	t.Parallel()
 	program := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
+
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{
 		Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" },
 	}).Nodes[0]
@@ -32,11 +33,14 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 		if !strings.Contains(line, inImage) {
 			t.Fatalf("%s lacks %q", line, inImage)
 		}
+
 		line = strings.Replace(line, inImage, here, 1)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, "sh", "-c", line)
+
 	c.Env = []string{"HOME=" + t.TempDir(), "SQLCMDPASSWORD=" + simserver.SAPassword} // a person types it at the prompt
 	c.Stdin = strings.NewReader("PRINT SUSER_SNAME()\nGO\n")
 	if out, err := c.CombinedOutput(); err != nil || string(out) != "sa\n" {
@@ -52,6 +56,7 @@ func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 		All:     []int32{17892},
 		Message: "Logon failed for login 'kubectl_mssql' due to trigger execution.",
 	})
+
 	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, " +
 		"or let the logins kubectl_mssql and " +
 		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() +
@@ -60,6 +65,7 @@ func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 	if !errors.As(err, &e) || e.Message != want {
 		t.Errorf("got %v", err)
 	}
+
 	if err := explainTrigger(nil); err != nil {
 		t.Errorf("no error became %v", err)
 	}

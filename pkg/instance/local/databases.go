@@ -82,6 +82,7 @@ func (r *DatabaseReader) begin(ctx context.Context, local State) {
 	if r.answer != nil {
 		return
 	}
+
 	answer := make(chan databasesAnswer, 1)
 	r.answer = answer
 	r.s.srv.databasesAsked.Store(int64(r.s.srv.Clock.Now().Mono))
@@ -90,12 +91,14 @@ func (r *DatabaseReader) begin(ctx context.Context, local State) {
 		err := r.read(ctx, &local)
 		if err != nil {
 			r.s.Close()
+
 			if r.s.srv.Clock.Now().Mono-began >= r.limit {
 				r.limit = min(4*r.limit, LongestReading)
 			}
 		} else {
 			r.s.srv.View.sawDatabases(local)
 		}
+
 		answer <- databasesAnswer{local: local, err: err}
 	}()
 }
@@ -103,6 +106,7 @@ func (r *DatabaseReader) begin(ctx context.Context, local State) {
 func (r *DatabaseReader) read(ctx context.Context, local *State) error {
 	ctx, cancel := context.WithTimeout(ctx, r.limit)
 	defer cancel()
+
 	return r.s.ReadDatabases(ctx, local)
 }
 
@@ -112,11 +116,14 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 	if err != nil {
 		return err
 	}
+
 	at := s.srv.Clock.Now().Mono
+
 	results, err := c.Query(ctx, tsql.ManagerDatabases(s.srv.Config.Group))
 	if err != nil {
 		return err
 	}
+
 	if len(results) != tsql.ManagerDatabasesSets {
 		return &ag.Error{
 			Kind: ag.ErrUnknown,
@@ -124,12 +131,15 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 				"the server returned %d result sets instead of %d", len(results), tsql.ManagerDatabasesSets),
 		}
 	}
+
 	local.enterDatabases(results[0], results[1])
+
 	local.AskedAt = at
 	local.Lag.AskedAt = at
 	if took := s.srv.Clock.Now().Mono - at; took >= slowReading {
 		local.Slow = took
 	}
+
 	return nil
 }
 
@@ -141,14 +151,17 @@ func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 		r.answer = nil
 	default:
 	}
+
 	asked := local.AskedAt
 	if asked > 0 { // after a change of the role, a reading in progress does not count
 		asked = max(asked, time.Duration(r.s.srv.databasesAsked.Load()))
 	}
+
 	// otherwise commitrule.Keeper has just asked for them
 	if r.s.srv.Clock.Now().Mono-asked > r.s.srv.Timing().Renew/2 {
 		r.begin(ctx, local)
 	}
+
 	return last.err
 }
 
@@ -158,13 +171,17 @@ func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) 
 	r.begin(ctx, *local)
 	t := time.NewTimer(r.s.srv.Timing().Q)
 	defer t.Stop()
+
 	select {
 	case a := <-r.answer:
 		r.answer = nil
+
 		if a.err != nil || a.local.Role != local.Role || a.local.Sequence != local.Sequence || a.local.K != local.K {
 			return false, a.err
 		}
+
 		local.Databases = a.local.Databases
+
 		return true, nil
 	case <-t.C:
 		return false, nil
@@ -189,6 +206,7 @@ func (r *DatabaseReader) Close() {
 		<-r.answer
 		r.answer = nil
 	}
+
 	r.s.Close()
 }
 
@@ -199,30 +217,37 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 	connected := map[string]bool{}
 	behind := map[string]bool{}
 	seen := map[string]bool{}
+
 	for _, row := range replicas.All() {
 		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
 	}
+
 	s.Lag = lagReading(copies, connected)
 	for _, row := range copies.All() {
 		name := strings.ToLower(row.Text("replica_server_name"))
+
 		seen[name] = true
 		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
 		if sync != ag.SyncSynchronized {
 			behind[name] = true
 		}
+
 		if db := row.Text("database_name"); sync == ag.SyncSynchronizing &&
 			row.Int("log_send_queue_size") == 0 &&
 			s.synchronous(name) &&
 			!slices.Contains(s.Idle, db) {
 			s.Idle = append(s.Idle, db)
 		}
+
 		if !row.Bool("is_local") {
 			continue
 		}
+
 		s.Count++
 		if sync == ag.SyncSynchronized || sync == ag.SyncSynchronizing {
 			s.Following = append(s.Following, row.Text("database_name"))
 		}
+
 		switch state := mssql.Word(row, "database_state", ag.DatabaseStates); state {
 		case ag.DatabaseSuspect, ag.DatabaseEmergency:
 			s.Sick = append(s.Sick, row.Text("database_name")+": "+string(state))
@@ -231,11 +256,13 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 		case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
 		}
 	}
+
 	for _, c := range s.Configured {
 		name := strings.ToLower(c.Server)
 		if !connected[name] {
 			s.Disconnected = append(s.Disconnected, c.Server)
 		}
+
 		// In a group without databases, a connected replica counts as synchronized.
 		ok := (seen[name] && !behind[name]) || (len(seen) == 0 && connected[name])
 		if c.Mode == ag.ModeSynchronous && ok {

@@ -9,6 +9,7 @@ import (
 
 func write(t *testing.T, path, content string) {
 	t.Helper()
+
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -16,6 +17,7 @@ func write(t *testing.T, path, content string) {
 
 func remove(t *testing.T, path string) {
 	t.Helper()
+
 	if err := os.RemoveAll(path); err != nil {
 		t.Fatal(err)
 	}

@@ -20,26 +20,33 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	if !srv.Config.Contained {
 		return srv.DialSysadmin(ctx)
 	}
+
 	password, unread := ReadPassword(filepath.Join(srv.Options.MachineKeyDir, v1alpha1.MachineKeyLoginEntry))
 	if unread == nil {
 		if c, err := srv.enter(ctx, ag.InsideLogin, password); !unknownInside(err) {
 			return c, err
 		}
 	}
+
 	c, err := srv.enterAsCreator(ctx)
 	if unknownInside(err) {
 		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, "+
 			"and sa not with the password of its Secret. "+
 			"Enable sa inside the group with that password for a minute: %w", ag.InsideLogin, err)
 	}
+
 	if err != nil || unread != nil {
 		return c, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err := (timeoutConn{c}).Exec(ctx, tsql.ManagerLogin(ag.InsideLogin, password).Text()); err != nil {
 		return nil, fmt.Errorf("create the login %s: %w", ag.InsideLogin, err)
 	}
+
 	srv.Log.Info("Login of the managers was created inside the contained group", "login", ag.InsideLogin)
+
 	return srv.enter(ctx, ag.InsideLogin, password)
 }
 
@@ -61,10 +68,12 @@ func (srv *Server) enterAsCreator(ctx context.Context) (mssql.Conn, error) {
 			return c, err
 		}
 	}
+
 	password, err := srv.saPassword()
 	if err != nil {
 		return nil, err
 	}
+
 	return srv.enter(ctx, SALogin, password)
 }
 
@@ -72,20 +81,24 @@ func (srv *Server) enterAsCreator(ctx context.Context) (mssql.Conn, error) {
 func (srv *Server) enter(ctx context.Context, login, password string) (mssql.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	c, err := srv.DialContained(ctx, login, password)
 	if err != nil {
 		return nil, err
 	}
+
 	results, err := c.Query(ctx, tsql.Inside())
 	if err == nil && (len(results) != 1 || len(results[0].Rows) != 1 || !results[0].Row(0).Bool(tsql.InsideColumn)) {
 		err = errors.New(
 			"database " + srv.Config.Containment().Master() + " does not belong to a contained group on this server",
 		)
 	}
+
 	if err != nil {
 		_ = c.Close()
 		return nil, err
 	}
+
 	return c, nil
 }
 
@@ -99,14 +112,18 @@ func (srv *Server) DialFor(database string) func(context.Context) (mssql.Conn, e
 		if err != nil || !srv.Config.Contained {
 			return c, err
 		}
+
 		row, err := mssql.FirstRow(timeoutConn{c}.Query(ctx, tsql.DatabaseFacts(database)))
 		if err == nil && (row == nil || !row.Bool(tsql.DatabaseGrouped)) {
 			return c, nil
 		}
+
 		_ = c.Close()
+
 		if err != nil {
 			return nil, err
 		}
+
 		return srv.DialInside(ctx)
 	}
 }
@@ -116,5 +133,6 @@ func (srv *Server) ApplicationPasswordWorks(ctx context.Context, login, password
 	if srv.Config.Contained {
 		return passwordWorks(ctx, srv.DialContained, login, password)
 	}
+
 	return srv.PasswordWorks(ctx, login, password)
 }

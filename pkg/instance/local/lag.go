@@ -21,6 +21,7 @@ func lagReading(copies mssql.Result, connected map[string]bool) lease.LagReading
 		if row.Bool("is_local") || !connected[name] {
 			continue
 		}
+
 		r := reading.Replicas[name]
 		switch sync := mssql.Word(row, "synchronization_state", ag.SyncStates); {
 		case sync == ag.SyncNotSynchronizing, row.Bool("is_suspended"): // the lag of a suspended copy is always 0
@@ -33,9 +34,12 @@ func lagReading(copies mssql.Result, connected map[string]bool) lease.LagReading
 		default:
 			r.Behind, r.Seconds = true, max(r.Seconds, row.Int("secondary_lag_seconds"))
 		}
+
 		reading.Replicas[name] = r
 	}
+
 	slices.Sort(reading.Databases)
 	reading.Databases = slices.Compact(reading.Databases)
+
 	return reading
 }

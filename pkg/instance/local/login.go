@@ -37,6 +37,7 @@ const (
 // and tests a login and a query for the readiness probe, until ctx ends.
 func (srv *Server) LoginLoop(ctx context.Context) {
 	defer srv.kept.close()
+
 	for n := 1; ; n++ {
 		if !Sleep(ctx, srv.loginRound(ctx, fmt.Sprintf("%s-%d", srv.Run.Nonce, n))) {
 			return
@@ -50,10 +51,12 @@ func (srv *Server) loginRound(ctx context.Context, token string) time.Duration {
 		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
 		return srv.Until(LoginInterval)
 	}
+
 	err := srv.checkLogin(ctx, token)
 	if srv.EnterLogin(ctx, err); err != nil {
 		return LoginWhileStarting
 	}
+
 	return srv.Until(LoginInterval)
 }
 
@@ -62,24 +65,30 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
 	}
+
 	now := srv.Clock.Now().Mono
+
 	before := srv.View.Snapshot()
 	var refusal *ag.Error
 	if responded := srv.Responded.Load(); responded != nil &&
 		(err == nil || (errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts))) {
 		(*responded)()
 	}
+
 	problem := ""
 	if err != nil {
 		problem = err.Error()
 	}
+
 	srv.View.Update(func(v *View) {
 		v.LoginProblem = problem
 		if v.Accepted && IsShutOut(err) {
 			v.ShutOutAt = now
 		}
+
 		if err == nil {
 			v.Accepted = true
+
 			v.AcceptedAt = now
 			v.refused = false
 			if v.Phase == PhaseStarting {
@@ -87,6 +96,7 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 			}
 		}
 	})
+
 	switch {
 	case err == nil && !before.Accepted:
 		srv.Log.Info("Server accepts logins")
@@ -101,6 +111,7 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 		if err := srv.setUp(ctx); err != nil {
 			return err
 		}
+
 		srv.nameChecked.Store(true)
 		srv.checkCertificate()
 	} else if srv.ownLoginDue() {
@@ -111,11 +122,14 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 			srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
 		}
 	}
+
 	srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
+
 	err := srv.ping(ctx, token)
 	if !refused(err) {
 		return err
 	}
+
 	return srv.followOperatorSecret(ctx, token, err)
 }
 
@@ -125,22 +139,27 @@ func (srv *Server) ping(ctx context.Context, token string) error {
 	if err != nil {
 		return err
 	}
+
 	return srv.pingWith(ctx, token, password)
 }
 
 func (srv *Server) pingWith(ctx context.Context, token, password string) error {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	c, err := srv.Dial(ctx, OperatorLogin, password)
 	if err != nil {
 		return err
 	}
+
 	srv.operatorPassword.Store(&password)
 	srv.kept.close()
+
 	srv.kept = keptLogin{conn: c, password: password}
 	if err = echo(ctx, c, token); err != nil || !srv.View.Snapshot().LoginIsCostly() {
 		srv.kept.close()
 	}
+
 	return err
 }
 
@@ -150,9 +169,11 @@ func echo(ctx context.Context, c mssql.Conn, token string) error {
 	if err != nil {
 		return err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 || results[0].Row(0).Text("token") != token {
 		return errors.New("the server returned a wrong result")
 	}
+
 	return nil
 }
 
@@ -162,43 +183,55 @@ func (srv *Server) setUp(ctx context.Context) error {
 	c, refusal := srv.KeepOwnLogin(ctx)
 	if refusal == nil {
 		defer func() { _ = c.Close() }()
+
 		if err := volume.FirstStartDone(srv.Options); err != nil {
 			srv.LogOnce("first-start", err)
 		}
+
 		// This comes before the operator's login exists, so that the restart cannot interrupt the setup of a new group.
 		if srv.AtStart != nil && srv.AtStart(ctx, c) {
 			srv.restarts.Signal()
 			return errors.New("the server restarts to move tempdb")
 		}
+
 		// Do not set the password of an existing login: a password policy may refuse the same password again.
 		if _, err := srv.makeLoginOn(ctx, c); err != nil {
 			return err
 		}
+
 		if err := srv.limitMemory(ctx, c); err != nil {
 			srv.LogOnce("max server memory", err)
 		}
+
 		return srv.checkName(ctx, c, true)
 	}
+
 	if !refused(refusal) {
 		return refusal
 	}
+
 	dialCtx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	operator, err := srv.dialOperator(dialCtx)
 	if err != nil && volume.FirstStartPending(srv.Options) {
 		return fmt.Errorf("the first start of the server is not complete: %w", refusal)
 	}
+
 	if err != nil {
 		err = fmt.Errorf("neither sa nor %s can log in: %w", OperatorLogin, errors.Join(refusal, err))
 		if srv.View.refusedFor(srv.Clock.Now().Mono) < refusalLasts {
 			return err
 		}
+
 		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN",
 			err)
 	}
+
 	defer func() { _ = operator.Close() }()
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
 	srv.Log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
+
 	return srv.checkName(ctx, operator, false)
 }
 
@@ -208,8 +241,10 @@ func (srv *Server) dialSA(ctx context.Context) (mssql.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	return srv.Dial(ctx, SALogin, password)
 }
 
@@ -219,13 +254,17 @@ func (srv *Server) makeOperatorLogin(ctx context.Context, locked bool) error {
 	if err != nil {
 		return fmt.Errorf("set the password of %s: %w", OperatorLogin, err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	password, err := srv.makeLoginOn(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
+
 	return setOperatorPassword(ctx, c, password, locked)
 }
 
@@ -236,17 +275,21 @@ func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn) (string, error
 	if err != nil {
 		return "", err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
+
 	masterKey, err := RandomPassword()
 	if err != nil {
 		return "", err
 	}
+
 	for _, batch := range tsql.OperatorLogin(OperatorLogin, password, masterKey) {
 		if err := c.Exec(ctx, batch); err != nil {
 			return "", fmt.Errorf("create the login %s: %w", OperatorLogin, err)
 		}
 	}
+
 	return password, nil
 }
 
@@ -256,6 +299,7 @@ func RandomPassword() (string, error) {
 	if _, err := rand.Read(b); err != nil {
 		return "", fmt.Errorf("create a random password: %w", err)
 	}
+
 	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
 }
 
@@ -266,14 +310,18 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 	defer cancel()
 	// A standalone pod's name may be longer than SQL Server allows.
 	want := v1alpha1.HostName(srv.Identity.Pod)
+
 	results, err := c.Query(ctx, tsql.ServerNames())
 	if err != nil {
 		return fmt.Errorf("read the server's name: %w", err)
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 {
 		return errors.New("read the server's name: the server did not report it")
 	}
+
 	row := results[0].Row(0)
+
 	name := row.Text("server_name")
 	registered := row.Text("registered_name")
 	switch {
@@ -288,20 +336,25 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 	case !mayChange:
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
 	}
+
 	if srv.renamedIn > 0 && srv.Starts.Load() > srv.renamedIn {
 		return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", name, want)
 	}
+
 	if srv.renamedIn > 0 {
 		return errRestarting
 	}
+
 	if !strings.EqualFold(registered, want) {
 		if err := c.Exec(ctx, tsql.RenameServer(registered, want)); err != nil {
 			return fmt.Errorf("rename the server from %q to %q: %w", name, want, err)
 		}
 	}
+
 	srv.Log.Info("Server was renamed and restarts", "from", name, "to", want)
 	srv.renamedIn = srv.Starts.Load()
 	srv.restarts.Signal()
+
 	return errRestarting
 }
 
@@ -314,9 +367,11 @@ func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner strin
 	if c, err = srv.DialSysadmin(ctx); err == nil {
 		return c, OperatorLogin, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 	c, err = srv.dialOperator(ctx)
+
 	return c, "", err
 }
 

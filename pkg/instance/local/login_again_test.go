@@ -19,9 +19,11 @@ func TestOwnLogin_LetsTheOperatorInWhenTheGroupWasCreatedAgainWhileSAIsDisabled(
 	m.Config.UID = "uid-2"
 	write(t, m.Options.OperatorPasswordFile, "Op-2-password")
 	mustCheck(t, m)
+
 	if got := s.passwords[OperatorLogin]; got != "Op-2-password" {
 		t.Errorf("the operator's password is %q on the server", got)
 	}
+
 	if !s.disabled[SALogin] || slices.Contains(s.sent, "ALTER LOGIN [sa] ENABLE") {
 		t.Error("sa was enabled")
 	}

@@ -37,6 +37,7 @@ func (k *keptLogin) close() {
 	if k.conn != nil {
 		_ = k.conn.Close()
 	}
+
 	*k = keptLogin{}
 }
 
@@ -46,14 +47,18 @@ func (srv *Server) checkKept(ctx context.Context, token string) bool {
 	if srv.kept.conn == nil {
 		return false
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	if srv.loginDue() || echo(ctx, srv.kept.conn, token) != nil {
 		srv.kept.close()
 		return false
 	}
+
 	now := srv.Clock.Now().Mono
 	srv.View.Update(func(v *View) { v.KeptAt = now })
+
 	return true
 }
 
@@ -66,6 +71,7 @@ func (srv *Server) loginDue() bool {
 		v.Diagnostics.Error != "" ||
 		v.AdminAt > v.AcceptedAt ||
 		(srv.Config.Group != "" && !v.LocalKnown)
+
 	return trouble ||
 		err != nil ||
 		password != srv.kept.password ||
@@ -79,5 +85,6 @@ func (srv *Server) ownLoginDue() bool {
 	if srv.View.Snapshot().LoginIsCostly() && !srv.ownRefused.Load() {
 		every = costlyOwnInterval
 	}
+
 	return srv.Clock.Now().Mono-srv.ownTriedAt >= every
 }

@@ -23,6 +23,7 @@ func (c *cuttable) Query(ctx context.Context, batch string) ([]mssql.Result, err
 	if c.cut {
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 	}
+
 	return c.Conn.Query(ctx, batch)
 }
 
@@ -47,7 +48,9 @@ func withChecks(t *testing.T, version string, test func(*testing.T, *checkedServ
 			if err != nil {
 				return nil, err
 			}
+
 			s.newest = &cuttable{Conn: c}
+
 			return s.newest, nil
 		}
 		s.View.Update(func(v *View) {
@@ -65,6 +68,7 @@ func (s *checkedServer) logins(d time.Duration) []string {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		time.Sleep(s.loginRound(s.t.Context(), "token"))
 	}
+
 	return s.sql.dialed
 }
 
@@ -80,7 +84,9 @@ func TestLoginCheck_LogsInOnceAMinuteOn2025(t *testing.T) {
 				if got := [2]int{loginsOf(logins, OperatorLogin), loginsOf(logins, ManagerLogin)}; got != want {
 					t.Errorf("logins of the operator and the manager in ten minutes: %v, want %v", got, want)
 				}
+
 				s.logins(3 * LoginInterval)
+
 				if age := s.Clock.Now().Mono - s.View.Snapshot().CheckedAt(); age != LoginInterval {
 					t.Errorf("the last check is %s old", age)
 				}
@@ -106,7 +112,9 @@ func TestLoginCheck_LogsInAtOnceAfterTrouble(t *testing.T) {
 				if logins := s.logins(LoginInterval); len(logins) > 0 {
 					t.Fatalf("logins without trouble: %v", logins)
 				}
+
 				trouble(s)
+
 				if loginsOf(s.logins(time.Millisecond), OperatorLogin) == 0 {
 					t.Error("no new login was tried")
 				}
@@ -119,6 +127,7 @@ func TestLoginCheck_AKeptSessionHidesRefusedLoginsForAMinuteAtMost(t *testing.T)
 	withChecks(t, "17.0.1000.7", func(t *testing.T, s *checkedServer) {
 		s.sql.down = true
 		s.logins(costlyLoginInterval + ReadyAge - LoginInterval)
+
 		if v := s.View.Snapshot(); s.Clock.Now().Mono-v.CheckedAt() <= ReadyAge || v.LoginProblem == "" {
 			t.Errorf("the last check is %s old, and the problem is %q",
 				s.Clock.Now().Mono-v.CheckedAt(), v.LoginProblem)
@@ -129,9 +138,11 @@ func TestLoginCheck_AKeptSessionHidesRefusedLoginsForAMinuteAtMost(t *testing.T)
 func TestLoginCheck_RecreatesARefusedOwnLoginOn2025(t *testing.T) {
 	withChecks(t, "17.0.1000.7", func(t *testing.T, s *checkedServer) {
 		delete(s.sql.passwords, ManagerLogin)
+
 		if _, err := s.DialOwn(t.Context()); err == nil {
 			t.Fatal("a dropped login works")
 		}
+
 		if s.logins(costlyLoginInterval); s.sql.passwords[ManagerLogin] == "" {
 			t.Error("the login was not recreated within a minute")
 		}

@@ -20,11 +20,13 @@ func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if old := srv.operatorPassword.Load(); old != nil && *old != password {
 		if c, err := srv.Dial(ctx, OperatorLogin, *old); !refused(err) {
 			return c, err
 		}
 	}
+
 	return srv.Dial(ctx, OperatorLogin, password)
 }
 
@@ -36,10 +38,12 @@ func (srv *Server) followOperatorSecret(ctx context.Context, token string, refus
 		srv.LogOnce("password of "+OperatorLogin, nil)
 		return srv.ping(ctx, token)
 	}
+
 	if old := srv.operatorPassword.Load(); old != nil && srv.pingWith(ctx, token, *old) == nil {
 		srv.LogOnce("password of "+OperatorLogin, err)
 		return nil
 	}
+
 	return errors.Join(refusal, err)
 }
 
@@ -56,11 +60,14 @@ func setOperatorPassword(ctx context.Context, c mssql.Conn, password string, loc
 	if !locked {
 		err = c.Exec(ctx, tsql.SetLoginPassword(OperatorLogin, password).Text())
 	}
+
 	if e := (*ag.Error)(nil); locked || (errors.As(err, &e) && (e.Has(15114) || e.Has(15115))) {
 		err = c.Exec(ctx, tsql.ResetLoginPassword(OperatorLogin, password).Text())
 	}
+
 	if err != nil {
 		return fmt.Errorf("set the password of %s: %w", OperatorLogin, err)
 	}
+
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 // The session that renews the write lease may have to log in at any moment.
 func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 	t.Parallel()
+
 	s := firstStart()
 	m := newLoginBench(t, s)
 	for _, step := range []struct {
@@ -32,6 +33,7 @@ func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 			do: func() error {
 				s.disabled = map[string]bool{SALogin: true, ManagerLogin: true}
 				defer clear(s.disabled)
+
 				return m.checkLogin(t.Context(), "t")
 			},
 			has: "Op-1-password",
@@ -46,6 +48,7 @@ func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 		if err := step.do(); err != nil {
 			t.Errorf("%s: the server is not ready: %v", step.what, err)
 		}
+
 		if _, err := m.NewSession().Open(t.Context()); err != nil || s.passwords[OperatorLogin] != step.has {
 			t.Errorf("%s: the server has %s; %v", step.what, s.passwords[OperatorLogin], err)
 		}
@@ -68,25 +71,32 @@ func (c strictConn) Exec(ctx context.Context, batch string) error {
 			return &ag.Error{Kind: ag.ErrMsg, Number: *c.refusal}
 		}
 	}
+
 	return c.Conn.Exec(ctx, batch)
 }
 
 func TestOperatorLogin_APasswordPolicyDoesNotKeepItOut(t *testing.T) {
 	t.Parallel()
+
 	for _, refusal := range []int32{15114, 15115, 18486} {
 		s := firstStart()
+
 		m := newLoginBench(t, s)
 		if err := m.checkLogin(t.Context(), "t"); err != nil {
 			t.Fatal(err)
 		}
+
 		m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			if user == OperatorLogin && refusal == 18486 {
 				return nil, &ag.Error{Kind: ag.ErrLogin, Number: refusal}
 			}
+
 			c, err := s.dial(ctx, user, password)
+
 			return strictConn{Conn: c, s: s, refusal: &refusal}, err
 		}
 		write(t, m.Options.OperatorPasswordFile, "Op-2-password")
+
 		if err := m.checkLogin(t.Context(), "t"); err != nil || refusal != 0 {
 			t.Errorf("Msg %d: %v", refusal, err)
 		}

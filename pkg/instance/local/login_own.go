@@ -40,10 +40,12 @@ func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 		srv.ownRefused.Store(true)
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: "the instance manager has no login of its own yet"}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 	c, err := srv.Dial(ctx, ManagerLogin, own.Password)
 	srv.ownRefused.Store(refused(err))
+
 	return c, err
 }
 
@@ -53,11 +55,13 @@ func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 	if !refused(err) {
 		return c, err
 	}
+
 	if c, saErr := srv.dialSA(ctx); saErr == nil {
 		return c, nil
 	} else if !refused(saErr) {
 		return nil, saErr
 	}
+
 	return nil, err
 }
 
@@ -75,21 +79,26 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	if err == nil {
 		srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	}
+
 	if !refused(err) {
 		return c, err
 	}
+
 	sa, err := srv.dialSA(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := srv.makeOwnLogin(ctx, sa); err != nil {
 		srv.LogOnce("login of the manager", err)
 		return sa, nil
 	}
+
 	_ = sa.Close()
 	srv.LogOnce("login of the manager", nil)
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	srv.Log.Info("Login of the manager was made", "login", ManagerLogin)
+
 	return srv.DialOwn(ctx)
 }
 
@@ -100,19 +109,24 @@ func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	next := volume.Login{Password: password}
 	// sa has logged in with this password just now.
 	if applied, err := srv.saPassword(); err == nil {
 		next.SASecret = next.SecretMark(srv.Config.UID, applied)
 	}
+
 	if err := srv.Login.Put(next); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
+
 	if err := sa.Exec(ctx, tsql.ManagerLogin(ManagerLogin, password).Text()); err != nil {
 		return fmt.Errorf("make the login %s: %w", ManagerLogin, err)
 	}
+
 	return nil
 }
 
@@ -126,40 +140,53 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 		srv.LoginRecord().Complete {
 		return nil
 	}
+
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
+
 	own := srv.Login.Get()
 	mark := own.SecretMark(srv.Config.UID, wanted)
 	if err != nil || own.Password == "" || mark == own.SASecret {
 		return err
 	}
+
 	if err := CheckPolicy(wanted); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
+
 	c, err := srv.DialOwn(ctx)
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	results, err := c.Query(ctx, tsql.SAName())
 	if err == nil && (len(results) != 1 || len(results[0].Rows) != 1) {
 		err = errors.New("the server did not tell it")
 	}
+
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: read its present name: %w", err)
 	}
+
 	name := results[0].Row(0).Text(tsql.SANameColumn)
+
 	works, err := srv.PasswordWorks(ctx, name, wanted)
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
+
 	if !works { // a password policy may refuse the current password
 		if err := c.Exec(ctx, tsql.SetLoginPassword(name, wanted).Text()); err != nil {
 			return fmt.Errorf("follow the changed password of sa: %w", err)
 		}
+
 		srv.Log.Info("Password of sa was changed to that of its Secret", "login", name)
 	}
+
 	return srv.Login.Applied(own, mark)
 }
 
@@ -167,11 +194,13 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 // primary, overwrite a password that a person has set since.
 func (srv *Server) NoteSASecret(here []ag.Login) {
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
+
 	own := srv.Login.Get()
 	mark := own.SecretMark(srv.Config.UID, wanted)
 	if err != nil || own.Password == "" || mark == own.SASecret {
 		return
 	}
+
 	if i := slices.IndexFunc(here, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); i >= 0 &&
 		here[i].Hash.Of(wanted) {
 		srv.LogOnce("password of sa", srv.Login.Applied(own, mark))
@@ -187,14 +216,17 @@ func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (b
 func passwordWorks(ctx context.Context, dial DialFunc, login, password string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	c, err := dial(ctx, login, password)
 	if err == nil {
 		return true, c.Close()
 	}
+
 	var e *ag.Error
 	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
 		return false, err
 	}
+
 	// The server reports a disabled login or an expired password only if the password is right.
 	return e.Has(18470) || e.Has(18487) || e.Has(18488), nil
 }

@@ -21,11 +21,13 @@ func nextRun(t *testing.T, s *loginServer, old *Server) *Server {
 	t.Helper()
 	m := newLoginBenchIn(t, s, old.Options.DataDir)
 	s.dialed = nil
+
 	return m
 }
 
 func mustCheck(t *testing.T, m *Server) {
 	t.Helper()
+
 	if err := m.checkLogin(context.Background(), "t"); err != nil {
 		t.Fatal(err)
 	}
@@ -36,21 +38,26 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
+
 	password := s.passwords[ManagerLogin]
 	if len(password) < 32 {
 		t.Fatalf("%s has no long password", ManagerLogin)
 	}
+
 	if info, err := os.Stat(filepath.Join(m.Options.DataDir, volume.LoginFileName)); err != nil ||
 		info.Mode().Perm() != 0o640 {
 		t.Errorf("the file of the password: %v, %v", info, err)
 	}
+
 	s.rename(SALogin, "boss")
 	s.disabled["boss"] = true
 	s.passwords["boss"] = "what-a-person-has-set"
 	mustCheck(t, nextRun(t, s, m))
+
 	if slices.Contains(s.dialed, SALogin) || slices.Contains(s.dialed, "boss") {
 		t.Errorf("it logged in as %q", s.dialed)
 	}
+
 	if s.passwords[ManagerLogin] != password || s.passwords["boss"] != "what-a-person-has-set" {
 		t.Error("a password was changed")
 	}
@@ -58,6 +65,7 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 
 func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		change func(t *testing.T, s *loginServer, m *Server)
 		want   string
@@ -98,11 +106,14 @@ func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 			m = nextRun(t, s, m)
 			x.change(t, s, m)
 			mustCheck(t, m)
+
 			if s.passwords["boss"] != x.want {
 				t.Errorf("the password is %q, want %q", s.passwords["boss"], x.want)
 			}
+
 			s.dialed = nil
 			mustCheck(t, m)
+
 			if slices.Contains(s.dialed, "boss") {
 				t.Error("it is tried again and again")
 			}
@@ -117,6 +128,7 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
+
 	if err := m.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(m.Config.UID)
 		o.Logins.Begun = true
@@ -124,17 +136,21 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	write(t, m.Options.SAPasswordFile, "Sa-2-password")
+
 	for _, role := range []ag.Role{ag.RoleResolving, ag.RoleSecondary, ag.RolePrimary} {
 		m.View.Update(func(v *View) {
 			v.LocalKnown = true
 			v.Local.Role = role
 		})
 		mustCheck(t, m)
+
 		want := "Sa-1-password"
 		if role == ag.RolePrimary {
 			want = "Sa-2-password"
 		}
+
 		if got := s.passwords[SALogin]; got != want {
 			t.Errorf("%s: the password is %q, want %q", role, got, want)
 		}
@@ -151,18 +167,23 @@ func TestOwnLogin_ThatIsLostIsMadeAgain(t *testing.T) {
 		s.disabled[SALogin] = true
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
+
 		if p := m.View.Snapshot().OwnLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") ||
 			strings.Contains(p, "Sa-1") {
 			t.Fatalf("problem: %q", p)
 		}
+
 		s.disabled[SALogin] = false
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
+
 		if p := m.View.Snapshot().OwnLoginProblem; s.passwords[ManagerLogin] == "" || p != "" {
 			t.Errorf("problem: %q", p)
 		}
+
 		// A backup was written over the file.
 		write(t, filepath.Join(m.Options.DataDir, volume.LoginFileName), "TAPE\x00\x00")
+
 		if own, err := volume.OpenLogin(m.Options.DataDir); err == nil || own.Get().Password != "" {
 			t.Errorf("a damaged file gave %v", err)
 		}

@@ -53,10 +53,12 @@ func (s *loginServer) dial(_ context.Context, user, password string) (mssql.Conn
 	if s.down {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "connection refused"}
 	}
+
 	s.dialed = append(s.dialed, user)
 	if want, ok := s.passwords[user]; !ok || want != password {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Number: 18456, Message: "Login failed for user '" + user + "'."}
 	}
+
 	if s.disabled[user] {
 		return nil, &ag.Error{
 			Kind:    ag.ErrLogin,
@@ -64,6 +66,7 @@ func (s *loginServer) dial(_ context.Context, user, password string) (mssql.Conn
 			Message: "Login failed for user '" + user + "'. Reason: The account is disabled.",
 		}
 	}
+
 	return &loginConn{s: s}, nil
 }
 
@@ -82,6 +85,7 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	if m := ownPassword.FindStringSubmatch(batch); m != nil {
 		s.passwords[ManagerLogin] = m[1]
 	}
+
 	for _, user := range []string{OperatorLogin, SALogin, "boss"} {
 		for _, password := range []string{"Op-1-password", "Op-2-password", "Sa-1-password", "Sa-2-password"} {
 			if batch == tsql.SetLoginPassword(user, password).Text() {
@@ -92,10 +96,12 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 						Message: "Password validation failed. The password cannot be used at this time.",
 					}
 				}
+
 				s.passwords[user] = password
 			}
 		}
 	}
+
 	switch {
 	case batch == tsql.SAName():
 		return []mssql.Result{mssqltest.Table([]string{tsql.SANameColumn}, []any{s.sa})}, nil
@@ -111,6 +117,7 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 		token := strings.TrimSuffix(strings.TrimPrefix(batch, "SELECT N'"), "' AS token;")
 		return []mssql.Result{mssqltest.Table([]string{"token"}, []any{token})}, nil
 	}
+
 	return nil, nil
 }
 
@@ -123,10 +130,12 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 	t.Helper()
 	cfg := config.Config{Name: "ag1", Namespace: "prod", UID: "uid-1", Group: "ag1"}
 	log := slog.New(slog.DiscardHandler)
+
 	files, err := volume.Open(dir, cfg.UID, log)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
 	m := NewServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
 	m.Clock = testClock{time.Now()}
@@ -134,6 +143,7 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 	m.BeginStart(nil, "")
 	write(t, o.OperatorPasswordFile, "Op-1-password")
 	write(t, o.SAPasswordFile, "Sa-1-password")
+
 	return m
 }
 
@@ -150,32 +160,43 @@ func firstStart() *loginServer {
 func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
+
 	m := newLoginBench(t, s)
 	ctx := context.Background()
 	if err := m.checkLogin(ctx, "t1"); err != nil {
 		t.Fatal(err)
 	}
+
 	if s.passwords[OperatorLogin] != "Op-1-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
+
 	made := len(s.sent)
+
 	if err := m.checkLogin(ctx, "t2"); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := s.sent[made:]; len(got) != 1 || got[0] != tsql.Ping("t2") {
 		t.Errorf("a later check sent %q", got)
 	}
+
 	write(t, m.Options.OperatorPasswordFile, "Op-2-password")
+
 	if err := m.checkLogin(ctx, "t3"); err != nil {
 		t.Fatal(err)
 	}
+
 	if s.passwords[OperatorLogin] != "Op-2-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
+
 	write(t, m.Options.SAPasswordFile, "Sa-2-password")
+
 	if err := m.checkLogin(ctx, "t4"); err != nil {
 		t.Fatal(err)
 	}
+
 	if s.passwords[SALogin] != "Sa-2-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
@@ -185,6 +206,7 @@ func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 func TestLogin_LeavesAPasswordThatWorks(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
+
 	s.passwords[OperatorLogin] = "Op-1-password"
 	s.history = true
 	if err := newLoginBench(t, s).checkLogin(context.Background(), "t"); err != nil {
@@ -198,6 +220,7 @@ func TestLogin_GivesAdviceOnlyWhenRefusalsLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := firstStart()
 		s.passwords = map[string]string{}
+
 		m := newLoginBench(t, s)
 		for _, tt := range []struct {
 			after  time.Duration
@@ -208,6 +231,7 @@ func TestLogin_GivesAdviceOnlyWhenRefusalsLast(t *testing.T) {
 			{after: 11 * time.Second, advice: true},
 		} {
 			time.Sleep(tt.after)
+
 			err := m.checkLogin(context.Background(), "t")
 			if err == nil || strings.Contains(err.Error(), "ALTER LOGIN") != tt.advice {
 				t.Errorf("%s later: %v", tt.after, err)
@@ -220,6 +244,7 @@ func TestServerName_ThatIsNotToldYetIsNotCorrected(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
 	s.name = ""
+
 	m := newLoginBench(t, s)
 	if err := m.checkLogin(context.Background(), "t"); err == nil ||
 		errors.Is(err, errRestarting) ||
@@ -232,6 +257,7 @@ func TestLogin_WorksWithoutSAWhenItIsThereAlready(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
 	s.passwords = map[string]string{OperatorLogin: "Op-1-password"} // sa is disabled
+
 	m := newLoginBench(t, s)
 	if err := m.checkLogin(context.Background(), "t"); err != nil {
 		t.Error(err)
@@ -240,6 +266,7 @@ func TestLogin_WorksWithoutSAWhenItIsThereAlready(t *testing.T) {
 
 func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 	t.Parallel()
+
 	tests := []struct {
 		name   string
 		change func(s *loginServer)
@@ -270,10 +297,12 @@ func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 			t.Parallel()
 			s := firstStart()
 			tt.change(s)
+
 			err := newLoginBench(t, s).checkLogin(context.Background(), "t")
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("got %v, want an error with %q", err, tt.want)
 			}
+
 			if err != nil && strings.Contains(err.Error(), "-password") {
 				t.Errorf("the error tells a password: %v", err)
 			}
@@ -286,6 +315,7 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 	s := firstStart()
 	s.name = "old-host"
 	s.registered = "old-host"
+
 	m := newLoginBench(t, s)
 	ctx := context.Background()
 	for range 3 { // it asks once, and waits
@@ -293,28 +323,36 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 			t.Fatalf("got %v", err)
 		}
 	}
+
 	if n := count(s.sent, "sp_addserver"); n != 1 {
 		t.Errorf("renamed %d times", n)
 	}
+
 	if len(m.restarts) != 1 {
 		t.Error("no restart was asked for")
 	}
+
 	m.Starts.Add(1)
 	s.name = s.registered
+
 	if err := m.checkLogin(ctx, "t"); err != nil {
 		t.Error(err)
 	}
+
 	// A server that keeps its old name is not restarted for ever.
 	s.name = "old-host"
 	m.Starts.Add(1)
 	m.nameChecked.Store(false)
+
 	select {
 	case <-m.restarts:
 	default:
 	}
+
 	if err := m.checkLogin(ctx, "t"); err == nil || !strings.Contains(err.Error(), "although it was renamed") {
 		t.Errorf("got %v", err)
 	}
+
 	if len(m.restarts) != 0 {
 		t.Error("it restarts again")
 	}
@@ -327,11 +365,13 @@ func count(batches []string, part string) int {
 			n++
 		}
 	}
+
 	return n
 }
 
 func TestCheckPolicy_RefusesWhatTheServerWould(t *testing.T) {
 	t.Parallel()
+
 	for password, ok := range map[string]bool{
 		"Abcdef12":                true,
 		"abcdefg!1":               true,
@@ -351,11 +391,14 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
 	s.passwords = map[string]string{}
+
 	m := newLoginBench(t, s)
 	if err := os.MkdirAll(m.Options.StateDir(), 0o770); err != nil {
 		t.Fatal(err)
 	}
+
 	write(t, filepath.Join(m.Options.StateDir(), volume.FirstStartFileName), "")
+
 	err := m.checkLogin(context.Background(), "t")
 	if err == nil ||
 		!strings.Contains(err.Error(), "first start of the server is not complete") ||

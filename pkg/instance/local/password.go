@@ -22,10 +22,12 @@ func ReadPassword(path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
+
 	p := textfile.SharedPassword(b)
 	if p == "" {
 		return "", fmt.Errorf("read the password: %s is empty", path)
 	}
+
 	return p, nil
 }
 
@@ -34,15 +36,19 @@ func ReadPassword(path string) (string, error) {
 // password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
 	srv.randomSA.Store(nil)
+
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return password, err
 	}
+
 	if password, err = RandomPassword(); err != nil {
 		return "", err
 	}
+
 	srv.randomSA.Store(&password)
 	srv.Log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
+
 	return password, nil
 }
 
@@ -52,10 +58,12 @@ func (srv *Server) saPassword() (string, error) {
 	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
 	}
+
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", &ag.Error{Kind: ag.ErrLogin, Message: "the Secret with the password of sa is missing"}
 	}
+
 	return password, err
 }
 
@@ -75,6 +83,7 @@ func CheckPolicy(password string) error {
 			other = 1
 		}
 	}
+
 	switch n := utf8.RuneCountInString(password); {
 	case n < 8 || n > 128:
 		return fmt.Errorf("the password of sa has %d characters: SQL Server requires 8 to 128", n)
@@ -82,5 +91,6 @@ func CheckPolicy(password string) error {
 		return fmt.Errorf("the password of sa is too simple: SQL Server requires characters from three of these " +
 			"classes: uppercase letters, lowercase letters, digits, symbols")
 	}
+
 	return nil
 }

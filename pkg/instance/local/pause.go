@@ -19,6 +19,7 @@ func (srv *Server) Until(d time.Duration) time.Duration {
 	if !srv.aligned {
 		return d
 	}
+
 	return d - (srv.Clock.Now().Mono-srv.origin)%d
 }
 

@@ -36,6 +36,7 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 	if err != nil {
 		return nil, err
 	}
+
 	resolve, cancel := context.WithTimeout(ctx, resolveTimeout)
 	ips, err := d.dialer.Resolver.LookupHost(resolve, host)
 	cancel()
@@ -43,14 +44,18 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 	if d.last == nil {
 		d.last = map[string]string{}
 	}
+
 	if err == nil && len(ips) > 0 {
 		d.last[host] = ips[0]
 	}
+
 	ip := d.last[host]
 	d.mu.Unlock()
+
 	if ip == "" {
 		return nil, err
 	}
+
 	return d.dialer.DialContext(ctx, network, net.JoinHostPort(ip, port))
 }
 

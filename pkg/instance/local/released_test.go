@@ -29,6 +29,7 @@ func TestReleased_MaxServerMemoryStillFollowsTheLimit(t *testing.T) {
 			answer := mssqltest.Answer{
 				Results: []mssql.Result{mssqltest.Table([]string{tsql.MaxServerMemoryColumn}, []any{set})},
 			}
+
 			server := mssqltest.New(mssqltest.Rule{Contains: tsql.MaxServerMemory(), Answer: answer})
 			if err = errors.Join(
 				err,
@@ -38,6 +39,7 @@ func TestReleased_MaxServerMemoryStillFollowsTheLimit(t *testing.T) {
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			if now, _ := os.ReadFile(file); bytes.Equal(now, r.Read(name)) {
 				r.Broken("the file", "the value counts as set by a person, and does not follow a new limit")
 			}

@@ -97,6 +97,7 @@ func NewServer(o config.Options, cfg config.Config, id config.Identity, files vo
 		restarts: NewWake(),
 	}
 	srv.View.Phase, srv.View.HealthCheckOff, srv.View.Read = PhasePreparing, cfg.HealthCheckOff, NewWake()
+
 	return srv
 }
 
@@ -121,8 +122,10 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil
 	}
+
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return true
@@ -137,13 +140,16 @@ func (srv *Server) LogOnce(key string, err error) {
 	if err != nil {
 		text = err.Error()
 	}
+
 	srv.onceMu.Lock()
 	if srv.once == nil {
 		srv.once = map[string]string{}
 	}
+
 	same := srv.once[key] == text
 	srv.once[key] = text
 	srv.onceMu.Unlock()
+
 	switch {
 	case same:
 	case text == "":
@@ -164,6 +170,7 @@ func (srv *Server) CurrentConfig() config.Config {
 	if now, err := srv.LoadConfig(); err == nil {
 		return now
 	}
+
 	return srv.Config
 }
 
@@ -173,6 +180,7 @@ func (srv *Server) Replicas() []config.Replica {
 	if now, err := srv.LoadConfig(); err == nil {
 		return now.Replicas
 	}
+
 	return srv.Config.Replicas
 }
 
@@ -186,6 +194,7 @@ func (srv *Server) Peer(server string) managerapi.Peer {
 			server = r.Name
 		}
 	}
+
 	return managerapi.Peer{Name: server, Address: srv.Config.ManagerAddress(server)}
 }
 
@@ -195,5 +204,6 @@ func (srv *Server) LoginRecord() objectsync.Record {
 	if o.Group != srv.Config.UID {
 		return objectsync.Record{} // of another resource, or of none
 	}
+
 	return o.Logins
 }

@@ -27,19 +27,24 @@ func (s *Session) Open(ctx context.Context) (mssql.Conn, error) {
 	if s.conn != nil {
 		return s.conn, nil
 	}
+
 	s.admin.over(s.srv.View.Snapshot())
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
+
 	if c := s.admin.dial(ctx, s.srv); c != nil {
 		s.conn = c
 		return c, nil
 	}
+
 	c, err := s.srv.dialOperator(ctx)
 	if err != nil {
 		s.admin.heard(err)
 		return nil, err
 	}
+
 	s.conn = c
+
 	return c, nil
 }
 
@@ -49,6 +54,7 @@ func (s *Session) Close() {
 		_ = s.conn.Close()
 		s.conn = nil
 	}
+
 	if s.admin != nil {
 		s.admin.open = false
 	}
@@ -60,16 +66,21 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
 	defer cancel()
+
 	if s.question == "" {
 		s.question = tsql.ManagerState(s.srv.Config.Group)
 	}
+
 	local, err := ReadState(ctx, c, s.question, s.srv.Clock)
 	s.admin.heard(err)
+
 	if err == nil {
 		s.admin.answered(s.srv, local.Received)
 	}
+
 	return local, err
 }
 
@@ -98,10 +109,12 @@ func (s *Session) Renew(ctx context.Context, local State, now time.Duration) err
 	if err != nil {
 		return err
 	}
+
 	t := s.srv.Timing()
 	ctx, cancel := context.WithTimeout(ctx, t.Q)
 	defer cancel()
 	guard := tsql.Guard{Group: s.srv.Config.Group, Until: local.Expiry(now, t.Q)}
+
 	return mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(guard, t.L))
 }
 

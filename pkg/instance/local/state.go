@@ -33,6 +33,7 @@ func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "
 func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 	d := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
+
 	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		c, err := d.Dial(ctx, address, mssql.Login{
 			User:     user,
@@ -44,6 +45,7 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 				VerifyConnection:   srv.certificate.show,
 			}, //nolint:gosec // see above
 		})
+
 		return c, explainTrigger(err)
 	}
 }
@@ -78,9 +80,11 @@ type State struct {
 func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (State, error) {
 	results, err := c.Query(ctx, batch)
 	received := clock.Now().Mono
+
 	if err != nil {
 		return State{}, err
 	}
+
 	if len(results) != tsql.ManagerStateSets || len(results[0].Rows) != 1 {
 		return State{}, &ag.Error{
 			Kind: ag.ErrUnknown,
@@ -88,16 +92,20 @@ func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (St
 				"the server returned %d result sets instead of %d", len(results), tsql.ManagerStateSets),
 		}
 	}
+
 	s := State{Received: received, Role: ag.RoleNone}
 	s.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
 	if s.serverTime.IsZero() {
 		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not report its time"}
 	}
+
 	if len(results[1].Rows) == 0 {
 		return s, nil
 	}
+
 	s.readGroup(results[1].Row(0))
 	s.readReplicas(results[2])
+
 	return s, nil
 }
 
@@ -108,16 +116,19 @@ func (s *State) readGroup(row mssql.Row) {
 	s.Role = mssql.Word(row, "role", ag.Roles)
 	s.FailoverPending = s.Role == ag.RoleResolving &&
 		mssql.Word(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
+
 	s.Primary = row.Text("primary_replica")
 	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
 	if row.Null("lease_ticks") {
 		return
 	}
+
 	ticks := row.Int("lease_ticks")
 	if ticks == math.MaxInt64 { // what a group without an external lease shows
 		s.LeaseOff = true
 		return
 	}
+
 	s.LeaseKnown = true
 	s.LeaseTicks = ticks
 }

@@ -28,8 +28,10 @@ func (s *SysadminSession) Open(ctx context.Context) (mssql.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		s.conn = timeoutConn{c}
 	}
+
 	return s.conn, nil
 }
 
@@ -47,12 +49,14 @@ type timeoutConn struct{ mssql.Conn }
 func (p timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
+
 	return p.Conn.Query(ctx, batch)
 }
 
 func (p timeoutConn) Exec(ctx context.Context, batch string) error {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
+
 	return p.Conn.Exec(ctx, batch)
 }
 
@@ -73,7 +77,9 @@ func (srv *Server) WithSysadmin(ctx context.Context, do func(mssql.Conn) error) 
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return do(c)
 }
 
@@ -85,6 +91,7 @@ func (srv *Server) WithSysadminFor(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	return srv.WithSysadmin(ctx, func(c mssql.Conn) error { return do(ctx, c) })
 }
 
@@ -98,6 +105,7 @@ func (srv *Server) SysadminRows(
 		rows, err = mssql.Rows(c.Query(ctx, batch))
 		return err
 	})
+
 	return rows, err
 }
 
@@ -111,14 +119,17 @@ func PrincipalName(ctx context.Context, c mssql.Conn, sid string) (string, error
 	if err != nil {
 		return "", err
 	}
+
 	row, err := mssql.FirstRow(c.Query(ctx, tsql.LoginName(b)))
 	if err != nil {
 		return "", err
 	}
+
 	if row != nil {
 		if name := row.Text(tsql.LoginColumn); name != "" {
 			return name, nil
 		}
 	}
+
 	return "", fmt.Errorf("%w 0x%s", ErrNoLogin, strings.ToUpper(sid))
 }

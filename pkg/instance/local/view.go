@@ -130,6 +130,7 @@ func (v *View) Update(f func(*View)) {
 func (v *View) Snapshot() Facts {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	return v.Facts
 }
 
@@ -144,6 +145,7 @@ func (v Facts) ForLease() lease.Server {
 	if v.LocalKnown {
 		s.Role = v.Local.Role
 	}
+
 	return s
 }
 
@@ -155,6 +157,7 @@ func (v *View) Saw(s State) {
 			v.PrimaryAt = s.Received
 			v.PrimaryKnown = true
 		}
+
 		switch {
 		case s.Role == ag.RolePrimary:
 			v.LostKnown = false
@@ -162,14 +165,18 @@ func (v *View) Saw(s State) {
 			v.LostAt = s.Received
 			v.LostKnown = true
 		}
+
 		if s.Role != ag.RolePrimary {
 			v.PrimaryKnown = false
 		}
+
 		if s.Role == v.LastRole {
 			s.Databases = v.Local.Databases // keep the last reading, unless the role has changed
 		}
+
 		v.Local = s
 		v.LocalKnown = true
+
 		v.LocalProblem = ""
 		v.LastRole = s.Role
 		if !s.LeaseOff {
@@ -193,10 +200,12 @@ func (v *View) sawDatabases(s State) {
 func (v *View) refusedFor(now time.Duration) time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if !v.refused {
 		v.refused = true
 		v.refusedAt = now
 	}
+
 	return now - v.refusedAt
 }
 

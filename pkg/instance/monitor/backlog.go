@@ -25,12 +25,14 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 	var read backlogRows
 	if primary || len(busy) > 0 {
 		var err error
+
 		read, err = readBacklog(ctx, s, slices.ContainsFunc(busy, func(c managerapi.Copy) bool {
 			return c.Sync == ag.SyncReverting
 		}))
 		if ctx.Err() != nil {
 			return
 		}
+
 		if m.LogOnce("open transactions and recoveries", err); err != nil {
 			s.Close()
 			m.View.Update(func(v *local.View) {
@@ -39,14 +41,18 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 					v.Backlog = &ag.Backlog{Work: v.Backlog.Work}
 				}
 			})
+
 			return
 		}
 	}
+
 	now := m.Clock.Now().Mono
+
 	b := &ag.Backlog{Work: m.progress.next(read.positions(busy), now)}
 	if primary {
 		b.Open = read.open()
 	}
+
 	m.View.Update(func(v *local.View) {
 		v.Backlog = b
 		v.BacklogAt = now
@@ -63,27 +69,33 @@ type backlogRows struct{ transactions, requests, reverts []mssql.Row }
 func readBacklog(ctx context.Context, s *local.Session, reverting bool) (out backlogRows, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CopiesInterval)
 	defer cancel()
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return out, err
 	}
+
 	batch := tsql.Backlog()
 	sets := tsql.BacklogSets
 	if reverting {
 		batch = batch + "\n" + tsql.Reverting()
 		sets = sets + 1
 	}
+
 	results, err := c.Query(ctx, batch)
 	if err != nil {
 		return out, err
 	}
+
 	if len(results) != sets {
 		return out, fmt.Errorf("the server returned %d result sets instead of %d", len(results), sets)
 	}
+
 	out.transactions, out.requests = results[0].All(), results[1].All()
 	if reverting {
 		out.reverts = results[2].All()
 	}
+
 	return out, nil
 }
 
@@ -96,6 +108,7 @@ func (b backlogRows) open() *ag.OpenTransactions {
 			o.LogBytes = n
 		}
 	}
+
 	return &o
 }
 
@@ -107,12 +120,14 @@ func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
 					return row, true
 				}
 			}
+
 			return mssql.Row{}, false
 		}
 		p := position{database: c.Database, done: unknownShare}
 		if row, ok := find(b.transactions); ok {
 			p.undoLSN = row.Text("undo_lsn")
 		}
+
 		switch request, runs := find(b.requests); {
 		case c.Sync == ag.SyncReverting:
 			p.kind = ag.WorkReverting
@@ -128,8 +143,10 @@ func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
 			p.kind = ag.WorkRecovering
 			p.redoQueue = c.RedoQueue
 		}
+
 		out = append(out, p)
 	}
+
 	return out
 }
 
@@ -138,5 +155,6 @@ func Backlog(v *local.Facts, now time.Duration) *ag.Backlog {
 	if now-v.BacklogAt > ag.WorkPatience {
 		return nil
 	}
+
 	return v.Backlog
 }

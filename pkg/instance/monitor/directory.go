@@ -32,10 +32,12 @@ func (m *Monitor) serveDirectory(w http.ResponseWriter, r *http.Request) {
 	l := &m.lookUp
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if m.Clock.Now().Mono >= l.until {
 		l.problem = m.checkDirectory(context.WithoutCancel(r.Context()))
 		l.until = m.Clock.Now().Mono + lookUpKept
 	}
+
 	if l.problem != "" {
 		http.Error(w, l.problem, http.StatusFailedDependency)
 	}

@@ -20,15 +20,18 @@ import (
 
 func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	t.Parallel()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	var known atomic.Bool
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		c.Engine.Directory = func(name string) ([]byte, string) {
 			if known.Load() && name == `CORP\sqluser` {
 				return []byte{1, 5}, "U"
 			}
+
 			return nil, ""
 		}
 	}}).Nodes[0]
@@ -47,6 +50,7 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 		t.Helper()
 		w := httptest.NewRecorder()
 		m.serveDirectory(w, httptest.NewRequest(http.MethodGet, managerapi.PathDirectory, nil))
+
 		if (w.Code == http.StatusOK) != (want == "") || !strings.Contains(w.Body.String(), want) {
 			t.Errorf("got %d %s, want %q", w.Code, w.Body, want)
 		}
@@ -60,9 +64,11 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	answers("does not find")
 	m.lookUp.until -= lookUpKept
 	answers("")
+
 	if got := m.report().KeyVersion; got != 3 {
 		t.Errorf("the report has key version %d", got)
 	}
+
 	if !m.report().HasKeytab {
 		t.Error("the report has no keytab")
 	}

@@ -49,6 +49,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			return f(v.Local), v.LocalKnown && v.Local.Role != ag.RoleNone
 		}
 	}
+
 	return &viewCollector{
 		m:      m,
 		copies: newCopyMetrics(),
@@ -91,6 +92,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 					if v.NotJoined == nil {
 						return 0, false
 					}
+
 					return float64(*v.NotJoined), true
 				},
 			},
@@ -109,6 +111,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 							n++
 						}
 					}
+
 					return float64(n), v.LocalKnown &&
 						v.Local.Role == ag.RolePrimary &&
 						v.Local.Fresh(m.Clock.Now().Mono)
@@ -178,11 +181,13 @@ func unusable(v local.Facts, m *Monitor) (float64, bool) {
 	if fresh {
 		all = v.Local.Unusable()
 	}
+
 	for _, d := range v.NotOnline {
 		if text := d.Name + ": " + string(d.State); d.Failed() && !slices.Contains(all, text) {
 			all = append(all, text)
 		}
 	}
+
 	return float64(len(all)), fresh || v.StatesRead
 }
 
@@ -191,6 +196,7 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, g := range c.gauges {
 		ch <- g.desc
 	}
+
 	ch <- c.phase
 	ch <- c.role
 	ch <- c.diag
@@ -210,34 +216,41 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 			emit(g.desc, x)
 		}
 	}
+
 	for _, p := range []local.Phase{
 		local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping,
 		local.PhaseStopped, local.PhaseFenced,
 	} {
 		emit(c.phase, boolean(v.Phase == p), string(p))
 	}
+
 	role := ag.RoleUnknown
 	if v.LocalKnown {
 		role = v.Local.Role
 	}
+
 	for _, r := range []ag.Role{ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving, ag.RoleNone} {
 		name := strings.ToLower(string(r))
 		if r == ag.RoleUnknown {
 			name = "unknown"
 		}
+
 		emit(c.role, boolean(role == r), name)
 	}
+
 	if v.DiagnosticsKnown && v.Diagnostics.Error == "" {
 		emit(c.diag, float64(v.Diagnostics.System), "system")
 		emit(c.diag, float64(v.Diagnostics.Resource), "resource")
 		emit(c.diag, float64(v.Diagnostics.QueryProcessing), "query_processing")
 	}
+
 	now := c.m.Clock.Now()
 	if o := c.m.serverObjects.Status(now, ""); o != nil && c.m.serverObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-o.SyncedAgo).Unix()))
 		emit(c.differences, float64(o.Count), "login")
 		emit(c.differences, float64(o.JobCount), "job")
 	}
+
 	c.copies.collect(v, now.Mono, emit)
 }
 
@@ -245,6 +258,7 @@ func boolean(b bool) float64 {
 	if b {
 		return 1
 	}
+
 	return 0
 }
 
@@ -257,6 +271,7 @@ func newCopyMetrics() copyMetrics {
 	of := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"database", "target"}, nil)
 	}
+
 	return copyMetrics{
 		synchronized: of("mssql_database_synchronized",
 			"1 if this server reports the database on the target replica as SYNCHRONIZED."),
@@ -283,6 +298,7 @@ func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*promet
 	if !v.Copies.Known || now-v.Copies.At > CopiesAge {
 		return
 	}
+
 	number := func(d *prometheus.Desc, value *int64, database, target string) {
 		if value != nil {
 			emit(d, float64(*value), database, target)
@@ -293,12 +309,15 @@ func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*promet
 			emit(c.synchronized, boolean(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
 			emit(c.suspended, boolean(d.Suspended), d.Database, d.Replica)
 		}
+
 		number(c.send, d.SendQueue, d.Database, d.Replica)
 		number(c.redo, d.RedoQueue, d.Database, d.Replica)
 		number(c.lag, d.LagSeconds, d.Database, d.Replica)
 	}
+
 	if v.Copies.Endpoint {
 		emit(c.endpoint, boolean(v.Copies.EndpointUp))
+
 		if !v.Copies.CertExpiry.IsZero() {
 			emit(c.cert, float64(v.Copies.CertExpiry.Unix()))
 		}

@@ -72,5 +72,6 @@ func New(
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		newViewCollector(m),
 	)
+
 	return m
 }

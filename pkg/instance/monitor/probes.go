@@ -28,6 +28,7 @@ func startupState(v local.Facts) error {
 	if v.Phase == local.PhaseFenced || v.Alive {
 		return nil
 	}
+
 	return fmt.Errorf("the server is %s", v.Phase)
 }
 
@@ -37,6 +38,7 @@ func liveState(v local.Facts) error {
 	if v.Phase == local.PhaseStopped && !v.Alive {
 		return errors.New("SQL Server is not running")
 	}
+
 	return nil
 }
 
@@ -59,6 +61,7 @@ func Ready(v local.Facts, now time.Duration) error {
 	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startPatience):
 		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.Local.Unusable(), ", "))
 	}
+
 	return nil
 }
 
@@ -71,11 +74,14 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	probe := func(state func() error) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+
 			if err := state(); err != nil {
 				w.WriteHeader(http.StatusServiceUnavailable)
 				_, _ = fmt.Fprintln(w, err)
+
 				return
 			}
+
 			_, _ = fmt.Fprintln(w, "ok")
 		}
 	}
@@ -84,15 +90,19 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	mux.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
 	mux.HandleFunc("GET "+managerapi.PathDirectory, m.serveDirectory)
+
 	if m.Backups != nil {
 		mux.HandleFunc("GET "+managerapi.PathBackups, m.Backups.ServeTimeline)
 	}
+
 	if m.RestorePlans != nil {
 		mux.HandleFunc("GET "+managerapi.PathRestorePlan, m.RestorePlans)
 	}
+
 	if m.ImportPlans != nil {
 		mux.Handle("GET "+upload.PathPlan, m.ImportPlans)
 	}
+
 	// a compressor takes a MiB
 	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true}))
 	srv := &http.Server{
@@ -105,9 +115,11 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	}
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()
+
 	err := srv.Serve(l)
 	if errors.Is(err, http.ErrServerClosed) && ctx.Err() != nil {
 		return nil
 	}
+
 	return fmt.Errorf("serve the probes: %w", err)
 }

@@ -26,8 +26,10 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 	with := func(change func(*local.Facts)) local.Facts {
 		v := running
 		change(&v)
+
 		return v
 	}
+
 	tests := []struct {
 		name                 string
 		v                    local.Facts
@@ -190,6 +192,7 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			for probe, got := range map[string]struct {
 				err  error
 				want string
@@ -221,11 +224,13 @@ func TestReleased_ASuspectDatabase(t *testing.T) {
 		}
 		v.Local.AskedAt = time.Hour
 		v.Local.Role = ag.RolePrimary
+
 		v.Local.Sick = []string{"db: SUSPECT"}
 		v.Local.Count = 2
 		if Ready(v, time.Hour) == nil {
 			r.Broken("one SUSPECT database makes the primary not ready", "it stays ready")
 		}
+
 		if n, _ := unusable(local.Facts{NotOnline: []ag.NotOnline{{State: ag.DatabaseSuspect}}}, nil); n > 0 {
 			r.Broken("mssql_databases_unusable counts only databases of a group", "it counts all")
 		}

@@ -49,12 +49,15 @@ func (all *progress) next(readings []position, now time.Duration) (out []ag.Work
 		case p.after(c.last):
 			c.until = now + ag.WorkPatience
 		}
+
 		c.last = p
 		(*all)[p.database] = c
 		if p.kind == "" && (c.until == 0 || p.undoLSN == "") {
 			continue
 		}
+
 		w := ag.Work{Database: p.database, Kind: cmp.Or(p.kind, ag.WorkRollingBack), Advancing: now < c.until}
+
 		gained := p.done - c.first.done
 		left := 1 - p.done
 		if p.done >= 0 {
@@ -63,10 +66,13 @@ func (all *progress) next(readings []position, now time.Duration) (out []ag.Work
 			gained = float64(*c.first.redoQueue - *p.redoQueue)
 			left = float64(*p.redoQueue)
 		}
+
 		if w.Advancing && gained > 0 && left > 0 {
 			w.LeftSeconds = ptr.To(max(1, int64(left/gained*(now-c.began).Seconds())))
 		}
+
 		out = append(out, w)
 	}
+
 	return out
 }

@@ -17,6 +17,7 @@ import (
 func TestProgress(t *testing.T) {
 	t.Parallel()
 	revert := func(done float64) position { return position{kind: ag.WorkReverting, done: done} }
+
 	undo := func(lsn string) position { return position{done: unknownShare, undoLSN: lsn} }
 	redo := func(n int64) position { return position{kind: ag.WorkRecovering, done: unknownShare, redoQueue: &n} }
 	for name, tt := range map[string]struct {
@@ -53,6 +54,7 @@ func TestProgress(t *testing.T) {
 				)
 			}
 		}
+
 		if got != tt.want {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
@@ -76,6 +78,7 @@ func TestProgress_TheRedoQueueCountsWhileThePercentageStands(t *testing.T) {
 	}
 	var all progress
 	all.next(read(400), 0)
+
 	if w := all.next(read(300), time.Minute); !w[0].Advancing {
 		t.Errorf("%+v", w)
 	}

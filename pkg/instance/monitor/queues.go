@@ -38,6 +38,7 @@ func (m *Monitor) QueueRounds(ctx context.Context) {
 	defer s.Close()
 	ticker := time.NewTicker(CopiesInterval)
 	defer ticker.Stop()
+
 	limit := copiesTimeout
 	for {
 		var asked chan struct{}
@@ -47,7 +48,9 @@ func (m *Monitor) QueueRounds(ctx context.Context) {
 		case <-ticker.C:
 		case asked = <-m.copiesAsked:
 		}
+
 		limit = m.refreshCopies(ctx, s, limit)
+
 		if asked != nil {
 			close(asked)
 		}
@@ -62,28 +65,36 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 		s.Close()
 		return limit
 	}
+
 	began := m.Clock.Now().Mono
 	if v.Copies.Known && began-v.Copies.At < CopiesFresh {
 		return limit
 	}
+
 	seen, err := m.readCopies(ctx, s, limit)
 	if ctx.Err() != nil {
 		return limit
 	}
+
 	m.LogOnce("metrics of databases", err)
+
 	if err != nil {
 		s.Close()
 		m.View.Update(func(v *local.View) { v.CopiesProblem = err.Error() })
+
 		if m.Clock.Now().Mono-began >= limit {
 			limit = min(4*limit, local.LongestReading)
 		}
+
 		return limit
 	}
+
 	m.View.Update(func(v *local.View) {
 		v.Copies = seen
 		v.CopiesProblem = ""
 	})
 	m.refreshBacklog(ctx, s, seen.Copies, v.Local.Role == ag.RolePrimary)
+
 	return limit
 }
 
@@ -92,12 +103,14 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 func (m *Monitor) askForCopies(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
+
 	done := make(chan struct{})
 	select {
 	case m.copiesAsked <- done:
 	case <-ctx.Done():
 		return
 	}
+
 	select {
 	case <-done:
 	case <-ctx.Done():
@@ -107,27 +120,34 @@ func (m *Monitor) askForCopies(ctx context.Context) {
 func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.Duration) (local.Copies, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return local.Copies{}, err
 	}
+
 	results, err := c.Query(ctx, tsql.ManagerCopies(m.Config.Group))
 	if err != nil {
 		return local.Copies{}, err
 	}
+
 	if len(results) != tsql.ManagerCopiesSets {
 		return local.Copies{}, fmt.Errorf("the server returned %d result sets instead of %d",
 			len(results), tsql.ManagerCopiesSets)
 	}
+
 	seen := local.Copies{Known: true, At: m.Clock.Now().Mono}
 	for _, row := range results[0].All() {
 		seen.Copies = append(seen.Copies, newCopy(row))
 	}
+
 	for _, row := range results[1].All() {
 		seen.Endpoint, seen.EndpointUp = true, mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
 		seen.CertExpiry = row.Time("expiry_date")
 	}
+
 	seen.Seeding = newSeedings(results[2], results[3])
+
 	return seen, nil
 }
 
@@ -150,6 +170,7 @@ func newCopy(row mssql.Row) managerapi.Copy {
 	if c.Suspended || (c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing) {
 		c.LagSeconds = nil
 	}
+
 	return c
 }
 
@@ -157,7 +178,9 @@ func integer(row mssql.Row, column string, unit int64) *int64 {
 	if row.Null(column) {
 		return nil
 	}
+
 	v := row.Int(column) * unit
+
 	return &v
 }
 
@@ -166,6 +189,7 @@ func instant(row mssql.Row, column string) *time.Time {
 	if row.Null(column) || t.IsZero() {
 		return nil
 	}
+
 	return &t
 }
 
@@ -173,6 +197,7 @@ func instant(row mssql.Row, column string) *time.Time {
 // rows of history must be sorted newest first.
 func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	var out []managerapi.Seeding
+
 	var urls []string
 	known := map[string]bool{}
 	for _, row := range history.All() {
@@ -190,21 +215,26 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 		if s.Replica == "" || s.Database == "" || known[key] {
 			continue
 		}
+
 		known[key] = true
 		out, urls = append(out, s), append(urls, row.Text("endpoint_url"))
 	}
+
 	for i := range out {
 		s := &out[i]
 		if s.CompletedAt != nil {
 			continue
 		}
+
 		for _, row := range streams.All() {
 			if !strings.EqualFold(row.Text("local_database_name"), s.Database) ||
 				!names(row.Text("remote_machine_name"), s.Replica, urls[i]) {
 				continue
 			}
+
 			s.TransferredBytes = integer(row, "transferred_size_bytes", 1)
 			s.SizeBytes = integer(row, "database_size_bytes", 1)
+
 			s.BytesPerSecond = integer(row, "transfer_rate_bytes_per_second", 1)
 			s.EstimatedAt = instant(row, "estimate_time_complete_utc")
 			if text := row.Text("failure_message"); text != "" {
@@ -212,6 +242,7 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -221,11 +252,14 @@ func names(machine, replica, url string) bool {
 	if strings.EqualFold(machine, url) {
 		return true
 	}
+
 	host := strings.ToLower(machine)
 	if _, after, ok := strings.Cut(host, "://"); ok {
 		host = after
 	}
+
 	host, _, _ = strings.Cut(host, ":")
 	host, _, _ = strings.Cut(host, ".")
+
 	return host == replica
 }

@@ -21,6 +21,7 @@ func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	if m.Config.Group != "" {
 		m.askForCopies(r.Context())
 	}
+
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	_ = json.NewEncoder(w).Encode(m.report()) // this fails only if the connection is closed
@@ -32,6 +33,7 @@ func (m *Monitor) report() managerapi.Report {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	a := m.leaseState()
+
 	out := managerapi.Report{
 		Replica:  m.Identity.Pod,
 		Version:  version.Get().Version,
@@ -48,42 +50,53 @@ func (m *Monitor) report() managerapi.Report {
 	if v.Accepted && now-v.CheckedAt() <= local.ReadyAge {
 		out.Problem = ""
 	}
+
 	if d := directory.Mounted(m.Options.DirectoryDir); d != nil {
 		out.KeyVersion = d.KeyVersion
 		out.HasKeytab = true
 	}
+
 	if m.Backups != nil {
 		out.Backups = m.Backups.Summary()
 	}
+
 	out.Uploading = m.Uploading != nil && m.Uploading()
 	if m.Rebuilds != nil {
 		out.Rebuilds = m.Rebuilds()
 	}
+
 	if m.Closing != nil {
 		out.Closing = m.Closing()
 	}
+
 	if m.Volumes != nil {
 		out.Volumes = m.Volumes()
 	}
+
 	if v.APIKnown {
 		out.APISilenceSeconds = inSeconds(now - v.APIOK)
 	}
+
 	if v.LocalKnown {
 		out.Role = v.Local.Role
 		out.Sequence = v.Local.Sequence
+
 		out.Follows = v.Local.Primary
 		out.CommitPendingSeconds = v.Local.Pending.Seconds()
 		if v.Local.Fresh(now) {
 			out.Unusable = append(out.Unusable, v.Local.Unusable()...)
 		}
+
 		if v.Local.Role != ag.RoleNone {
 			k := v.Local.K
 			out.RequiredToCommit = &k
 		}
+
 		if left, known := a.WriteLeaseLeft(v.Local.LeaseTicks); known && v.Local.LeaseKnown {
 			out.LeaseRemainingSeconds = inSeconds(left)
 		}
 	}
+
 	c := v.Copies
 	switch {
 	case m.Config.Group == "":
@@ -92,6 +105,7 @@ func (m *Monitor) report() managerapi.Report {
 	default:
 		out.MeasuredAgoSeconds = inSeconds(now - c.At)
 		out.MeasureProblem = v.CopiesProblem
+
 		out.Copies = append(out.Copies, c.Copies...)
 		out.Seeding = append(out.Seeding, c.Seeding...)
 		if c.Endpoint {
@@ -100,10 +114,12 @@ func (m *Monitor) report() managerapi.Report {
 				out.Endpoint = string(ag.EndpointStarted)
 			}
 		}
+
 		if !c.CertExpiry.IsZero() {
 			out.CertificateExpiry = &c.CertExpiry
 		}
 	}
+
 	return out
 }
 

@@ -42,6 +42,7 @@ func explain(err error) string {
 	if e, is := err.(*ag.Error); is && len(e.All) > 0 { //nolint:errorlint // a wrapper has its own text
 		return fmt.Sprintf("%s (Msg %d)", e.Message, e.All[0])
 	}
+
 	return err.Error()
 }
 
@@ -50,6 +51,7 @@ func digest(steps []chain.Step) string {
 	for i := range steps {
 		sum.Write([]byte(steps[i].Set.ID + "\x00"))
 	}
+
 	return hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
@@ -68,6 +70,7 @@ func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first
 	if err != nil {
 		return err
 	}
+
 	s := sequence{
 		job:    j,
 		conn:   c,
@@ -86,23 +89,30 @@ func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first
 	if err := s.files.prepare(first); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
+
 	j.noteBroker(steps)
 	j.meter.start(j.note.Report, steps, first)
 	defer s.files.start(ctx, first)()
+
 	for i, reached := first, false; i < len(steps) && !reached; i++ {
 		reached, err = s.step(ctx, i)
 		if i == first && i > 0 && mssql.AsError(err).Has(msgLogTooEarly) {
 			err = nil // it was applied just before the interruption
 		}
+
 		if err == nil {
 			err = s.files.release(i)
 		}
+
 		if err != nil {
 			return &stepError{index: i, what: s.describe(i), err: err}
 		}
+
 		j.meter.progressed()
 	}
+
 	j.meter.at(len(steps), false, 0)
+
 	return nil
 }
 
@@ -111,6 +121,7 @@ func (s *sequence) describe(i int) string {
 	if files := s.steps[i].Set.Files; len(files) > 0 {
 		what += " (" + s.fileName(files[0]) + ")"
 	}
+
 	return what
 }
 
@@ -118,30 +129,37 @@ func (s *sequence) describe(i int) string {
 func (s *sequence) step(ctx context.Context, i int) (reached bool, err error) {
 	step := &s.steps[i]
 	s.meter.at(i, false, 0)
+
 	devices, err := s.files.await(ctx, i)
 	if err != nil {
 		return false, err
 	}
+
 	s.meter.at(i, true, 0)
 	err = s.vetted(ctx, &step.Set, devices, func() (err error) {
 		reached, err = s.restore(ctx, i, devices)
 		return err
 	})
+
 	return reached, err
 }
 
 // restore sends the statement of a step.
 func (s *sequence) restore(ctx context.Context, i int, devices []string) (reached bool, err error) {
 	step := &s.steps[i]
+
 	moves, bytes, err := s.layout.moves(ctx, s.conn, devices, &step.Set)
 	creates := step.Set.Kind == chain.Full
 	if err == nil && creates {
 		err = s.claim(ctx, moves, bytes)
 	}
+
 	if err != nil {
 		return false, err
 	}
+
 	answer := listener{percent: func(percent int) { s.meter.at(i, true, percent) }}
+
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
 		FirstFile: firstFile(s.note),
@@ -159,12 +177,15 @@ func (s *sequence) restore(ctx context.Context, i int, devices []string) (reache
 	case step.Set.Kind != chain.Log:
 		s.reserve.Store(nil)
 		s.note.DataSteps = i + 1
+
 		return false, s.save(s.note)
 	case step.StopAt == "" || answer.needsNext || i == len(s.steps)-1:
 		return false, nil
 	}
+
 	// A missing message alone must not end a restore early.
 	d, err := created(ctx, s.conn, s.note)
+
 	return d != nil && d.redo.Less(step.Set.LastLSN), err
 }
 
@@ -174,18 +195,22 @@ func (s *sequence) claim(ctx context.Context, moves []tsql.Move, bytes spool.Nee
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")
 	}
+
 	target, err := s.volume(s.task.Identity)
 	if err != nil {
 		return err
 	}
+
 	if lacks := target.lacksSpace(bytes); s.awaitGrowth(ctx, lacks) {
 		return s.claim(ctx, moves, bytes)
 	} else if len(lacks) > 0 {
 		return errors.New(refusal(lacks).Error())
 	}
+
 	s.note.Files = nil
 	for _, m := range moves {
 		s.note.Files = append(s.note.Files, m.Path)
 	}
+
 	return s.save(s.note)
 }

@@ -65,26 +65,32 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 	if isSystem(t.Source.Database) || r.Config.Containment().System(t.Source.Database) {
 		return a.ofSystem(), nil
 	}
+
 	target, err := r.target(ctx, c, t.Identity)
 	if err != nil {
 		return nil, err
 	}
+
 	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
+
 	live, err := describe(ctx, c, t.Source.Database)
 	if err != nil {
 		return nil, err
 	}
+
 	a.Live = live != nil
 	if t.Name != "" {
 		if err := r.checkName(ctx, c, a, t); err != nil {
 			return nil, err
 		}
 	}
+
 	backups, err := r.openFor(ctx, t.Source, t.Outcome)
 	if err != nil {
 		a.storeFailed(err)
 		return a, nil
 	}
+
 	switch system, err := backups.systemOfGroup(ctx); {
 	case err != nil:
 		a.storeFailed(err)
@@ -92,6 +98,7 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 	case system:
 		return a.ofSystem(), nil
 	}
+
 	a.backups = backups
 	a.Archive = backups.source.Archive
 	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.current() {
@@ -101,13 +108,16 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 			a.running = live
 		}
 	}
+
 	if a.choose(ctx, t.Source); len(a.steps) > 0 {
 		a.Obstacles = append(a.Obstacles, a.checkSteps(ctx, target)...)
 	}
+
 	if name := a.spelling(t.Source, live); name != t.Source.Database {
 		t.Source.Database = name
 		return r.assess(ctx, c, t, backUpFirst)
 	}
+
 	return a, nil
 }
 
@@ -138,6 +148,7 @@ func (a *assessment) spelling(s backup.Source, live *database) string {
 	case live == nil && len(alike) == 1:
 		return alike[0]
 	}
+
 	return s.Database
 }
 
@@ -145,6 +156,7 @@ func (a *assessment) ofSystem() *assessment {
 	a.obstruct(backup.ObstacleDatabase,
 		"an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
 		"%s is a system database, which the operator does not restore", a.Database)
+
 	return a
 }
 
@@ -176,6 +188,7 @@ func (r *Restorer) checkName(ctx context.Context, c mssql.Conn, a *assessment, t
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -184,6 +197,7 @@ func (a *assessment) storeFailed(err error) {
 	if errors.Is(err, spool.ErrNoStore) {
 		remedy = "only backups that the operator has taken can be restored"
 	}
+
 	a.obstruct(backup.ObstacleStore, remedy, "cannot read the backups: %v", err)
 }
 
@@ -194,8 +208,10 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 		a.obstruct(backup.ObstacleTime, "check the time and its zone",
 			"%s is in the future: it is %s on %s",
 			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
+
 		return
 	}
+
 	plan, err := a.backups.Plan(ctx, at, nil)
 	failure, noWay := errors.AsType[*archive.PlanError](err)
 	if noWay && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
@@ -203,9 +219,11 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 			a.take(start)
 			a.LogFirst = true
 			a.Until = at
+
 			return
 		}
 	}
+
 	switch unusable, ofName := errors.AsType[*archive.NamedError](err); {
 	case ofName:
 		a.Obstacles = append(a.Obstacles, unusable.Obstacle)
@@ -243,26 +261,33 @@ func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 				a.Database, o.RenamedTo,
 			)
 		}
+
 		a.Obstacles = append(a.Obstacles, o)
 		for _, text := range named(e.Problems) {
 			a.obstruct(backup.ObstacleFile, "", "%s", text)
 		}
+
 		return
 	}
+
 	names, err := a.backups.names(ctx)
 	if err != nil {
 		a.storeFailed(err)
 		return
 	}
+
 	a.Databases = names
+
 	remedy := "it has no backups yet"
 	names = humanize.First(names, mostNamed)
 	if len(names) > 0 {
 		remedy = "it has: " + strings.Join(names, ", ")
 	}
+
 	if p := a.backups.policy; p != nil && len(p.EarlierArchives) > 0 && a.Archive == p.Archive {
 		remedy += "; earlier archives: " + strings.Join(p.EarlierArchives, ", ")
 	}
+
 	a.obstruct(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
 }
 
@@ -288,8 +313,10 @@ func named(problems []*archive.Problem) (texts []string) {
 	for _, p := range problems[:min(len(problems), mostNamed)] {
 		texts = append(texts, p.Error())
 	}
+
 	if more := len(problems) - mostNamed; more > 0 {
 		texts = append(texts, fmt.Sprintf("%d more objects cannot be used", more))
 	}
+
 	return texts
 }

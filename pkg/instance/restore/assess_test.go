@@ -71,6 +71,7 @@ func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T)
 		if len(a.Obstacles) > 0 {
 			t.Fatalf("%s: %+v", name, a.Obstacles)
 		}
+
 		if a.LogFirst != c.logFirst {
 			t.Errorf("%s: a log backup is taken first: %t", name, a.LogFirst)
 		}

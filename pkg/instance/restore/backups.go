@@ -52,12 +52,14 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 			*cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})); err != nil {
 			return nil, err
 		}
+
 		s.mover = func() (spool.Mover, error) { return remote.Mover, nil }
 	} else {
 		own, err := site.Own()
 		if err != nil {
 			return nil, err
 		}
+
 		all := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
 		s.source.Archive = cmp.Or(source.Archive, all[0])
 		if !slices.Contains(all, s.source.Archive) {
@@ -67,16 +69,19 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 				Remedy:  "choose one of: " + strings.Join(all, ", "),
 			}
 		}
+
 		remote, s.policy = own.Remote, &own.Policy
 		s.mover = func() (spool.Mover, error) {
 			now, err := site.Own()
 			return now.Mover, err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	var err error
 	s.archive, err = archive.Open(ctx, remote.Store, s.source.Archive)
+
 	return s, err
 }
 
@@ -97,13 +102,16 @@ func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (arch
 func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
+
 	if s.source.Backup != "" {
 		n, err := s.archive.Named(ctx, s.source.Backup)
 		if err != nil {
 			return archive.Plan{}, err
 		}
+
 		return s.archive.PlanNamed(ctx, n, s.source.Database)
 	}
+
 	return s.archive.Plan(ctx, archive.Request{
 		Database: s.source.Database,
 		Family:   s.source.Family,
@@ -118,7 +126,9 @@ func (s *stored) Fetch(ctx context.Context, file chain.File, path string, progre
 	if err != nil {
 		return err
 	}
+
 	file.Key = s.archive.Key(file.Key)
+
 	return mover.Download(ctx, file, path, progress)
 }
 
@@ -137,6 +147,7 @@ func (s *stored) excluded() bool {
 func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
+
 	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
 	for _, d := range all {
 		if d.Name == s.source.Database && d.First.Before(at) {
@@ -146,6 +157,7 @@ func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 			}
 		}
 	}
+
 	return name
 }
 
@@ -153,6 +165,7 @@ func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 func (s *stored) names(ctx context.Context) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
+
 	all, _, err := s.archive.Databases(ctx)
 	var names []string
 	for _, d := range all {
@@ -160,6 +173,7 @@ func (s *stored) names(ctx context.Context) ([]string, error) {
 			names = append(names, d.Name)
 		}
 	}
+
 	return slices.Compact(names), err
 }
 
@@ -174,5 +188,6 @@ func unusable(err error) bool {
 func storeAway(err error) bool {
 	_, ofStore := errors.AsType[*store.Error](err)
 	_, ofPlan := errors.AsType[*archive.PlanError](err)
+
 	return ofStore && !ofPlan && !unusable(err)
 }

@@ -40,6 +40,7 @@ func (r *Restorer) reviewRounds(ctx context.Context) {
 				failures = errors.Join(failures, err)
 			}
 		}
+
 		r.LogOnce("restored copies", failures)
 	}
 }
@@ -56,6 +57,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 				// The group has got the database in another way, and this one keeps its copy from coming.
 				r.Ask(ag.RestoreTask{Identity: n.Identity, Cancel: true})
 			}
+
 			return false, &ag.Error{
 				Kind:    ag.ErrUnreachable,
 				Message: fmt.Sprintf("database %s is being restored on %s", n.Name, r.Identity.Pod),
@@ -66,6 +68,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 			}
 		}
 	}
+
 	return beside, nil
 }
 
@@ -74,36 +77,46 @@ func (r *Restorer) BeforeTask(ctx context.Context, t ag.DatabaseTask) (beside bo
 func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTask) (beside bool, err error) {
 	r.reviewing.Lock()
 	defer r.reviewing.Unlock()
+
 	was, _ := r.noteOf(identity)
 	if !was.Beside() {
 		return false, nil
 	}
+
 	c, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return true, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	n := was
 	if n.Name, n.Released, err = r.fate(ctx, c, n); err != nil {
 		return true, err
 	}
+
 	if t != nil && !n.Released {
 		d, err := describe(ctx, c, t.Name) // the server's collation says whether the names are one
 		beside = d != nil && d.name == n.Name
+
 		if err != nil {
 			return true, err
 		}
 	}
+
 	if beside && !t.Copy && !t.Delete && (t.Agreed || !t.Outside) {
 		if err := r.release(ctx, c, n); err != nil {
 			return true, err
 		}
+
 		n.Released = true
 		beside = false
 	}
+
 	if n.Name != was.Name || n.Released {
 		err = r.save(n)
 	}
+
 	return beside, err
 }
 
@@ -123,10 +136,12 @@ func (r *Restorer) fate(
 	case !n.Marked || d.state != ag.DatabaseOnline:
 		return d.name, false, nil
 	}
+
 	marks, err := rows(ctx, c, tsql.IsRestoredCopy(d.name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return d.name, false, nil // for example, it is in single-user mode
 	}
+
 	return d.name, len(marks) == 0, err
 }
 
@@ -137,5 +152,6 @@ func (r *Restorer) release(ctx context.Context, c mssql.Conn, n volume.RestoreNo
 			return err
 		}
 	}
+
 	return r.unmark(ctx, c, n.Name)
 }

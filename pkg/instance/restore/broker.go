@@ -47,6 +47,7 @@ func (j *job) settleBroker(ctx context.Context, c mssql.Conn, name string) (rema
 	case n.Broker == nil:
 		return off("its backups do not say whether it was on", "ENABLE_BROKER"), nil
 	}
+
 	switch err := exec(ctx, c, tsql.EnableBroker(name)); {
 	case err == nil, serverAway(err), ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())

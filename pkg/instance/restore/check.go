@@ -55,6 +55,7 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 				Remedy: "restore on a server of that version or a later one",
 			})
 		}
+
 		if lacks := t.editionLacks(s); lacks != "" {
 			add(backup.Obstacle{
 				Reason:  backup.ObstacleVersion,
@@ -62,6 +63,7 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 				Remedy:  "restore on a server of a higher edition",
 			})
 		}
+
 		for _, thumbprint := range []string{s.TDE, s.Encryptor} {
 			if thumbprint != "" &&
 				!slices.ContainsFunc(t.Certificates, func(c string) bool { return strings.EqualFold(c, thumbprint) }) {
@@ -78,8 +80,10 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 			}
 		}
 	}
+
 	need := filesOf(steps)
 	need[v1alpha1.VolumeBackup] = *cmp.Or(t.Pending, new(largestBackup(steps)))
+
 	return append(all, t.lacksSpace(need)...)
 }
 
@@ -87,12 +91,14 @@ func (t Target) certificateRemedy(thumbprint string) string {
 	if t.Foreign {
 		return foreign.CertificateRemedy
 	}
+
 	return t.SavedCertificates.Remedy(thumbprint)
 }
 
 func major(version string) int {
 	first, _, _ := strings.Cut(version, ".")
 	n, _ := strconv.Atoi(first)
+
 	return n
 }
 
@@ -106,6 +112,7 @@ func (t Target) editionLacks(s *chain.Set) string {
 	if s.DatabaseBytes == 0 && s.Kind == chain.Full {
 		data = s.RawBytes
 	}
+
 	switch {
 	case s.TDE != "" && e.Small:
 		return "cannot open a database with TDE"
@@ -113,6 +120,7 @@ func (t Target) editionLacks(s *chain.Set) string {
 		return "cannot open a database with more than " + humanize.Size(e.DataFiles) +
 			" of data files, including their free space"
 	}
+
 	return ""
 }
 
@@ -121,11 +129,13 @@ func (t Target) editionLacks(s *chain.Set) string {
 func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {
 		space, bytes := t.Volumes[kind], all.On(t.Volumes, kind)
+
 		margin := max(bytes/10, min(space.Total/10, 1<<30))
 		need := bytes + margin
 		if bytes == 0 || need <= space.Free {
 			continue
 		}
+
 		total, largest := space.Total+need-space.Free, spool.Need{
 			v1alpha1.VolumeBackup: all[v1alpha1.VolumeBackup],
 		}.On(t.Volumes, kind)
@@ -136,6 +146,7 @@ func (t Target) lacksSpace(all spool.Need) (lacks []backup.Obstacle) {
 			humanize.Size(margin), humanize.Size(max(space.Free, 0)),
 		)))
 	}
+
 	return lacks
 }
 
@@ -147,6 +158,7 @@ func filesOf(steps []chain.Step) spool.Need {
 		data = max(data, max(s.DatabaseBytes, s.RawBytes)-s.LogBytes)
 		logs = max(logs, s.LogBytes)
 	}
+
 	return spool.Need{v1alpha1.VolumeData: data, v1alpha1.VolumeLog: logs}
 }
 
@@ -155,6 +167,7 @@ func databaseBytes(steps []chain.Step) (n int64) {
 	for i := range steps {
 		n = max(n, steps[i].Set.DatabaseBytes, steps[i].Set.RawBytes)
 	}
+
 	return n
 }
 
@@ -162,5 +175,6 @@ func largestBackup(steps []chain.Step) (n int64) {
 	for i := range steps {
 		n = max(n, steps[i].Set.Bytes())
 	}
+
 	return n
 }

@@ -19,6 +19,7 @@ func TestCheck(t *testing.T) {
 	version := backup.ObstacleVersion
 	certificate := backup.ObstacleCertificate
 	space := backup.ObstacleSpace
+
 	const data, logs, backups = v1alpha1.VolumeData, v1alpha1.VolumeLog, v1alpha1.VolumeBackup
 	free := func(t *Target, kind v1alpha1.VolumeKind, bytes int64) {
 		t.Volumes[kind] = spool.Space{Total: 100 * gib, Free: bytes}
@@ -110,10 +111,12 @@ func TestCheck(t *testing.T) {
 			Volumes:      spool.Volumes{data: {Total: 100 * gib, Free: 50 * gib}},
 		}
 		x.change(&set, &target)
+
 		var got []backup.ObstacleReason
 		for _, o := range Check([]chain.Step{{Set: set}, {Set: set}}, target) {
 			got = append(got, o.Reason)
 		}
+
 		if !slices.Equal(got, x.want) {
 			t.Errorf("%s: got %v, want %v", name, got, x.want)
 		}
@@ -128,6 +131,7 @@ func TestMeter_TheTimeLeftFollowsThePace(t *testing.T) {
 	m.start(backup.RestoreReport{}, steps, 50) // after a restart, only this attempt's pace counts
 	now = now.Add(100 * time.Second)
 	m.at(60, false, 0)
+
 	if a := m.answer(); a.Restore.SecondsLeft < 399 ||
 		a.Restore.SecondsLeft > 402 ||
 		a.Restore.Bytes != 60000 ||

@@ -16,8 +16,10 @@ func (s *stored) systemOfGroup(ctx context.Context) (bool, error) {
 		!strings.HasSuffix(name, "_msdb") {
 		return false, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	objects, err := serverplan.ObjectsAt(ctx, s.archive, time.Time{}, nil)
+
 	return objects.Containment().System(s.source.Database), err
 }

@@ -28,10 +28,12 @@ type Copy struct {
 // Copy reads the database that a restore has created.
 func (r *Restorer) Copy(ctx context.Context, c mssql.Conn, identity string) (Copy, error) {
 	n, _ := r.noteOf(identity)
+
 	d, err := created(ctx, c, n)
 	if d == nil {
 		return Copy{}, err
 	}
+
 	return Copy{Exists: true, Grouped: d.grouped, Reached: d.redo}, err
 }
 
@@ -42,10 +44,12 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 	if err != nil {
 		return chain.LSN{}, err
 	}
+
 	plan, err := backups.Plan(ctx, time.Time{}, nil)
 	if err != nil {
 		return chain.LSN{}, err
 	}
+
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
@@ -58,14 +62,17 @@ func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.
 		avoided = append(avoided, plan.Steps[dataSteps(plan.Steps)-1].Set.ID)
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
 	}
+
 	if isUnproven(err) {
 		return newest, nil
 	}
+
 	last := newest.Steps[len(newest.Steps)-1].Set
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay ||
 		(err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)) {
 		return newest, nil
 	}
+
 	return plan, err
 }
 
@@ -75,11 +82,13 @@ func (r *Restorer) Reopen(identity string) error {
 	if !noted || n.Outcome != ag.RestoreCopy || n.Failure != nil || r.active(identity) {
 		return nil //nolint:nilerr // the answer to the task has the failure
 	}
+
 	n.Complete = false
 	n.Ended = time.Time{}
 	n.Report.Finished = time.Time{}
 	n.Tries = 0
 	r.dismiss(identity)
+
 	return r.save(n)
 }
 
@@ -88,7 +97,9 @@ func (r *Restorer) Release(identity string) (done bool, err error) {
 	if r.active(identity) {
 		return false, nil
 	}
+
 	r.dismiss(identity)
+
 	return true, r.forget(identity)
 }
 
@@ -97,9 +108,11 @@ func (r *Restorer) Discard(identity string) (done bool, err error) {
 	if n, noted := r.noteOf(identity); (!noted || n.Failure != nil) && !r.active(identity) {
 		return r.Release(identity)
 	}
+
 	if err = r.Reopen(identity); err == nil {
 		r.Ask(ag.RestoreTask{Identity: identity, Cancel: true})
 	}
+
 	return false, err
 }
 
@@ -107,6 +120,7 @@ func (r *Restorer) Discard(identity string) (done bool, err error) {
 func (r *Restorer) dismiss(identity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if e := r.entries[identity]; e != nil && !e.ended.IsZero() {
 		delete(r.entries, identity)
 	}

@@ -65,9 +65,11 @@ func (f *fetcher) prepare(first int) error {
 			})
 		}
 	}
+
 	for _, file := range files {
 		err = errors.Join(err, f.disk.Remove(f.folder+"/"+file.Name))
 	}
+
 	return errors.Join(err, f.disk.Prepare(f.folder))
 }
 
@@ -78,6 +80,7 @@ func (f *fetcher) start(ctx context.Context, first int) (stop func()) {
 	for i := range f.ready {
 		f.ready[i] = make(chan error, 1)
 	}
+
 	f.uses = map[string][2]int{}
 	for i := first; i < len(f.steps); i++ {
 		for _, file := range f.steps[i].Set.Files {
@@ -85,12 +88,15 @@ func (f *fetcher) start(ctx context.Context, first int) (stop func()) {
 			if !known {
 				use[0] = i
 			}
+
 			f.uses[file.Key] = [2]int{use[0], i}
 		}
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
 	all.Go(func() { f.dispatch(ctx, first, &all) })
+
 	return func() {
 		cancel()
 		all.Wait()
@@ -110,11 +116,13 @@ func (f *fetcher) dispatch(ctx context.Context, first int, all *sync.WaitGroup) 
 				return
 			}
 		}
+
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
 			return
 		}
+
 		held++
 		f.underWay.Add(bytes)
 		all.Go(func() {
@@ -129,6 +137,7 @@ func (f *fetcher) dispatch(ctx context.Context, first int, all *sync.WaitGroup) 
 func (f *fetcher) fits(bytes int64) bool {
 	underWay := f.underWay.Load() // first, so that a download that ends in between counts twice instead of never
 	space, err := f.disk.Space()
+
 	return err == nil && bytes <= space.Spare()-underWay-f.reserved()
 }
 
@@ -143,6 +152,7 @@ func (f *fetcher) download(ctx context.Context, step int) error {
 		if f.uses[file.Key][0] < step || f.inSpool(file) != "" {
 			continue
 		}
+
 		err := f.insist(ctx, func() error {
 			return f.backups.Fetch(ctx, file, f.disk.Path(f.name(step, i)), func(done int64) {
 				f.meter.fetching(step, before+done)
@@ -151,9 +161,12 @@ func (f *fetcher) download(ctx context.Context, step int) error {
 		if err != nil {
 			return err
 		}
+
 		before += file.Bytes
 	}
+
 	f.meter.fetching(step, before)
+
 	return nil
 }
 
@@ -163,21 +176,26 @@ func (f *fetcher) insist(ctx context.Context, download func() error) error {
 	if err == nil || unusable(err) || ctx.Err() != nil {
 		return err
 	}
+
 	f.stalled.Add(1)
 	defer func() {
 		if f.stalled.Add(-1) == 0 {
 			f.meter.say("")
 		}
 	}()
+
 	for tries, pause := 1, firstPause; err != nil &&
 		!unusable(err) &&
 		(storeAway(err) || tries < mostTries); tries, pause = tries+1, min(2*pause, lastPause) {
 		f.meter.retrying(err, pause)
+
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
+
 		err = download()
 	}
+
 	return err
 }
 
@@ -188,9 +206,11 @@ func (f *fetcher) await(ctx context.Context, step int) (paths []string, err erro
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
+
 	for i, file := range f.steps[step].Set.Files {
 		paths = append(paths, cmp.Or(f.inSpool(file), f.disk.Path(f.name(step, i))))
 	}
+
 	return paths, err
 }
 
@@ -201,7 +221,9 @@ func (f *fetcher) release(step int) (err error) {
 			err = errors.Join(err, f.disk.Remove(f.name(step, i)))
 		}
 	}
+
 	f.released <- struct{}{}
+
 	return err
 }
 
@@ -211,5 +233,6 @@ func removeFolder(disk spool.Disk, folder string) error {
 	for _, file := range files {
 		err = errors.Join(err, disk.Remove(folder+"/"+file.Name))
 	}
+
 	return errors.Join(err, disk.Remove(folder))
 }

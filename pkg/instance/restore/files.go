@@ -52,9 +52,11 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 	if err != nil {
 		return nil, err
 	}
+
 	if len(folders) == 0 || folders[0].Text(tsql.DataFolder) == "" || folders[0].Text(tsql.LogFolder) == "" {
 		return nil, errors.New("the server did not tell its folders for data and logs")
 	}
+
 	l := &layout{
 		dataFolder: folders[0].Text(tsql.DataFolder),
 		logFolder:  folders[0].Text(tsql.LogFolder),
@@ -64,10 +66,12 @@ func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) 
 	if !begun {
 		return l, nil
 	}
+
 	files, err := rows(ctx, c, tsql.DatabaseFiles(name))
 	for _, row := range files {
 		l.placed[fileOf(row)] = true
 	}
+
 	return l, err
 }
 
@@ -86,13 +90,17 @@ func (l *layout) moves(
 		if l.placed[f] || removedBefore(row, set.FirstLSN) {
 			continue
 		}
+
 		l.placed[f] = true
+
 		n, _ := strconv.ParseInt(row.Text(tsql.FileBytes), 10, 64) // a decimal column
 		kind := v1alpha1.VolumeKind(v1alpha1.VolumeData)
 		if row.Text(tsql.FileType) == "L" {
 			kind = v1alpha1.VolumeLog
 		}
+
 		bytes[kind] += max(n, row.Int(tsql.FileBytes))
+
 		move := tsql.Move{Logical: f.logical, Path: l.path(f.id, row.Text(tsql.FileType))}
 		if f.id == 1 {
 			moves = append([]tsql.Move{move}, moves...)
@@ -100,6 +108,7 @@ func (l *layout) moves(
 			moves = append(moves, move)
 		}
 	}
+
 	return moves, bytes, err
 }
 
@@ -121,5 +130,6 @@ func (l *layout) path(id int64, kind string) string {
 	default:
 		name += ".ndf"
 	}
+
 	return path.Join(l.dataFolder, name)
 }

@@ -33,6 +33,7 @@ func TestMoves_LeaveOutFilesThatWereRemovedBeforeTheBackup(t *testing.T) {
 		{int64(65537), "memory", "S", int64(0), []byte("0")},
 	}}
 	l := layout{dataFolder: "/d", logFolder: "/l", stem: "x_", placed: map[file]bool{}}
+
 	moves, bytes, err := l.moves(t.Context(), c, nil, &chain.Set{FirstLSN: chain.NewLSN(36, 0, 1)})
 	want := []tsql.Move{
 		{Logical: "data", Path: "/d/x_1.mdf"},

@@ -25,29 +25,37 @@ func (j *job) finish(ctx context.Context, c mssql.Conn) error {
 	n := j.note
 	if n.Outcome != ag.RestoreCopy {
 		j.meter.say("recovering database %s", n.Name)
+
 		d, err := j.recover(ctx, c)
 		if err != nil {
 			return err
 		}
+
 		remarks, marked, err := j.settle(ctx, c, d)
 		if err != nil {
 			return err
 		}
+
 		// Procedures of queues can start from here on, so the database has lost its rights first.
 		broker, err := j.settleBroker(ctx, c, d.name)
 		if err != nil {
 			return err
 		}
+
 		n.Name, n.Marked, n.Report.Notes = d.name, marked, slices.Concat(n.Report.Notes, remarks, broker)
 	}
+
 	if err := removeFolder(j.deps.Site.Disk, j.folder()); err != nil {
 		j.Log.Warn("Files of a restore could not be deleted", "err", err.Error())
 	}
+
 	n.Ended, n.Report.Finished, n.Report.Bytes = j.now(), j.now(), n.Report.TotalBytes
 	if err := j.save(n); err != nil {
 		return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()} // the database is ready, so this is tried again
 	}
+
 	j.note = n
+
 	return nil
 }
 
@@ -59,12 +67,15 @@ func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
 		if target, err = j.target(ctx, c, j.task.Identity); err != nil {
 			return nil, err
 		}
+
 		if err = (&listener{}).run(ctx, c,
 			tsql.RecoverRestored(d.name, firstFile(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
+
 		d, err = created(ctx, c, j.note)
 	}
+
 	switch {
 	case err != nil:
 		return nil, err
@@ -76,6 +87,7 @@ func (j *job) recover(ctx context.Context, c mssql.Conn) (*database, error) {
 		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s",
 			errKept, d.name, d.state, j.Identity.Pod)
 	}
+
 	return d, nil
 }
 
@@ -86,9 +98,11 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 	if err != nil {
 		return nil, false, err
 	}
+
 	if facts == nil {
 		return nil, false, fmt.Errorf("database %s was dropped while it was being restored", d.name)
 	}
+
 	beside := j.note.Outcome == ag.RestoreBeside
 	for _, s := range []struct {
 		needed bool
@@ -137,6 +151,7 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 				err := j.inside(ctx, d.name,
 					tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
 				marked = err == nil
+
 				return err
 			},
 		},
@@ -149,6 +164,7 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		if !s.needed {
 			continue
 		}
+
 		if err := s.do(); serverAway(err) || ctx.Err() != nil {
 			return nil, false, errors.Join(err, ctx.Err())
 		} else if err != nil {
@@ -156,14 +172,17 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 			remarks = append(remarks, fmt.Sprintf("cannot %s in database %s: %s", s.what, d.name, text))
 		}
 	}
+
 	if d.captures && !beside {
 		remarks = append(remarks,
 			"database "+d.name+" has change data capture, so its transaction log grows until a capture job runs; "+
 				"check that with sys.sp_cdc_help_jobs, and create the jobs with sys.sp_cdc_add_job")
 	}
+
 	if err := j.deps.Restored(d.name, facts.family); err != nil {
 		return nil, false, &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 	}
+
 	return remarks, marked, nil
 }
 
@@ -174,16 +193,19 @@ func giveTo(ctx context.Context, c mssql.Conn, name, login string) error {
 	if err != nil {
 		return err
 	}
+
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
 		return fmt.Errorf("its DDL trigger %s would run as sysadmin; check the trigger, and run: %s",
 			triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
 	}
+
 	return exec(ctx, c, tsql.OwnDatabase(name, login))
 }
 
 func (r *Restorer) inside(ctx context.Context, name string, batch tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	return confined.Exec(ctx, r.DialSysadmin, name, batch)
 }
 
@@ -192,6 +214,7 @@ func (r *Restorer) unmark(ctx context.Context, c mssql.Conn, name string) error 
 	if marks, err := rows(ctx, c, tsql.IsRestoredCopy(name)); len(marks) == 0 {
 		return err
 	}
+
 	return r.inside(ctx, name, tsql.UnmarkRestored())
 }
 
@@ -201,6 +224,7 @@ func (j *job) discard(ctx context.Context, c mssql.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	interrupted := j.note.DataSteps == 0
 	if d != nil {
 		j.note.DataSteps = 0
@@ -209,15 +233,18 @@ func (j *job) discard(ctx context.Context, c mssql.Conn) error {
 			return err
 		}
 	}
+
 	if !interrupted || j.deps.RemoveFile == nil {
 		return nil
 	}
+
 	// A full backup that was interrupted can leave files that no database has.
 	for _, path := range j.note.Files {
 		if err := j.deps.RemoveFile(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -225,13 +252,16 @@ func (j *job) discard(ctx context.Context, c mssql.Conn) error {
 func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 	j.reserve.Store(nil)
 	j.meter.say("removing the unfinished database")
+
 	left := removeFolder(j.deps.Site.Disk, j.folder())
 	if len(j.note.Files) > 0 && !errors.Is(cause, errKept) {
 		left = errors.Join(left, j.persist(ctx, j.discard))
 	}
+
 	if ctx.Err() != nil {
 		return j.meter.answer()
 	}
+
 	lines := append(slices.Clone(j.remarks), explain(cause))
 	switch {
 	case errors.Is(left, errNotOurs):
@@ -239,13 +269,16 @@ func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 	case left != nil:
 		lines = append(lines, "the unfinished database "+j.task.Name+" could not be removed: "+explain(left))
 	}
+
 	if j.canceled.Err() != nil {
 		left = errors.Join(left, j.forget(j.task.Identity))
 		if left != nil {
 			j.Log.Warn("Canceled restore has left something behind", "database", j.task.Name, "err", left.Error())
 		}
+
 		return ag.TaskAnswer{State: ag.TaskDone}
 	}
+
 	n := j.note
 	n.Identity, n.Ended, n.Failure = j.task.Identity, j.now(), &ag.Error{
 		Kind:    mssql.AsError(cause).Kind,
@@ -255,5 +288,6 @@ func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 	if err := j.save(n); err != nil {
 		j.Log.Warn("Failure of a restore could not be stored", "database", j.task.Name, "err", err.Error())
 	}
+
 	return result(n)
 }

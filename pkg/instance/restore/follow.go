@@ -76,20 +76,24 @@ type follower struct {
 // continues with the next call.
 func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
 	r.mu.Lock()
+
 	x := r.followers[f.Identity]
 	if x == nil {
 		x = &follower{wake: local.NewWake(), order: f}
 		if n, _ := r.noteOf(f.Identity); n.Following.Position != nil {
 			x.standing = Standing{Usable: n.Following.Applying == nil, Last: n.Following.Position.Last}
 		}
+
 		r.followers[f.Identity] = x
 	}
+
 	r.mu.Unlock()
 
 	x.mu.Lock()
 	if x.order.Round != f.Round {
 		x.wake.Signal()
 	}
+
 	x.order = f
 	x.mu.Unlock()
 
@@ -97,12 +101,14 @@ func (r *Restorer) Follow(f Follow) (ag.TaskAnswer, Standing) {
 	t.Source.Database = f.Source
 	answer := r.Ask(t)
 	_, standing := x.read()
+
 	return answer, standing
 }
 
 func (x *follower) read() (Follow, Standing) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+
 	return x.order, x.standing
 }
 
@@ -116,11 +122,13 @@ func (x *follower) show(s Standing) {
 func (x *follower) rest(ctx context.Context, pause time.Duration) bool {
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
+
 	select {
 	case <-ctx.Done():
 		return false
 	case <-x.wake:
 	case <-timer.C:
 	}
+
 	return true
 }

@@ -47,8 +47,10 @@ func (j *job) foreign() Foreign {
 	if j.follower == nil {
 		return nil
 	}
+
 	order, _ := j.follower.read()
 	f, _ := order.Backups.(Foreign)
+
 	return f
 }
 
@@ -56,6 +58,7 @@ func (j *job) inSpool(file chain.File) string {
 	if f := j.foreign(); f != nil {
 		return f.InSpool(file)
 	}
+
 	return ""
 }
 
@@ -72,6 +75,7 @@ func (s *sequence) vetted(ctx context.Context, set *chain.Set, devices []string,
 	if f := s.foreign(); f != nil {
 		return f.Vet(ctx, s.conn, set, devices, statement)
 	}
+
 	return statement()
 }
 
@@ -97,17 +101,21 @@ func (r *Restorer) PlanOf(
 	if err != nil {
 		return a.RestorePlan, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if name != "" {
 		if err := r.checkName(ctx, c, a, ag.RestoreTask{Name: name, Outcome: ag.RestoreOrdinary}); err != nil {
 			return a.RestorePlan, err
 		}
 	}
+
 	target, err := r.target(ctx, c, "")
 	target.Foreign = true
 	target.Pending = &pending
 	a.take(archive.Plan{Restore: plan})
 	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 	a.Obstacles = append(a.Obstacles, Check(plan.Steps, target)...)
+
 	return a.RestorePlan, err
 }

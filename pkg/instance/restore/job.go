@@ -63,6 +63,7 @@ func (r refusal) Error() string {
 	for i, o := range r {
 		texts[i] = o.String()
 	}
+
 	return strings.Join(texts, "\n")
 }
 
@@ -72,10 +73,12 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 		j.note = n
 		j.started.Store(true)
 	}
+
 	var err error
 	if !j.note.Complete {
 		err = j.load(ctx)
 	}
+
 	if obstacles, refused := errors.AsType[refusal](err); refused {
 		return ag.TaskAnswer{
 			State:   ag.TaskRefused,
@@ -83,18 +86,23 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 			Restore: &backup.RestoreReport{Obstacles: obstacles},
 		}
 	}
+
 	if err == nil {
 		j.meter.progressed()
+
 		if err = j.persist(ctx, j.finish); err == nil {
 			return result(j.note)
 		}
+
 		if j.follower != nil {
 			err = fmt.Errorf("%w: %w", errKept, err) // it can be the only copy that is left
 		}
 	}
+
 	if ctx.Err() != nil {
 		return j.meter.answer()
 	}
+
 	return j.abandon(ctx, err)
 }
 
@@ -103,17 +111,21 @@ func (j *job) load(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(j.canceled, cancel)()
+
 	if err := j.canceled.Err(); err != nil {
 		return err
 	}
+
 	if j.follower != nil {
 		return j.follow(ctx)
 	}
+
 	release, err := j.takeSlot(ctx)
 	if err != nil {
 		return err
 	}
 	defer release()
+
 	for {
 		err := j.persist(ctx, j.attempt)
 		failure, ofStep := errors.AsType[*stepError](err)
@@ -124,12 +136,14 @@ func (j *job) load(ctx context.Context) error {
 			ctx.Err() != nil {
 			return err
 		}
+
 		j.remarks = append(j.remarks, failure.Error())
 	}
 }
 
 func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 	j.meter.say("waiting for other restores to end")
+
 	select {
 	case j.slots <- struct{}{}:
 		return func() { <-j.slots }, nil
@@ -145,11 +159,14 @@ func (j *job) persist(ctx context.Context, work func(context.Context, mssql.Conn
 		if err == nil {
 			err = work(ctx, c)
 			_ = c.Close()
+
 			if !serverAway(err) && !storeAway(err) {
 				return err
 			}
 		}
+
 		j.meter.retrying(err, pause)
+
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
@@ -165,42 +182,52 @@ func (j *job) attempt(ctx context.Context, c mssql.Conn) error {
 	} else {
 		steps, err = j.plan(ctx, c)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	first, err := j.position(ctx, c, steps)
 	if err != nil {
 		return err
 	}
+
 	if first == 0 {
 		j.reserve.Store(new(filesOf(steps)))
 	}
+
 	err = j.apply(ctx, c, steps, first)
 	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
 		j.refused = append(j.refused, steps[failure.index].Set.ID)
 		j.note.Steps, j.note.Digest, j.note.Tries = failure.index, digest(steps[:failure.index]), 0
 	}
+
 	if err != nil {
 		return err
 	}
+
 	next := j.note
 	next.Complete = true
 	if err = j.save(next); err == nil {
 		j.note = next
 	}
+
 	return err
 }
 
 // plan makes the checks before the first byte, and backs up the live database if the moment needs that.
 func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
 	j.meter.say("checking the backups")
+
 	a, err := j.assess(ctx, c, j.task, true)
 	if err == nil && j.awaitGrowth(ctx, a.Obstacles) {
 		return j.plan(ctx, c)
 	}
+
 	if err == nil && a.LogFirst && len(a.Obstacles) == 0 {
 		a, err = j.catchUp(ctx, c, a)
 	}
+
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -209,6 +236,7 @@ func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
 	case len(a.Obstacles) > 0:
 		return nil, refusal(a.Obstacles)
 	}
+
 	j.backups = a.backups
 	j.note = volume.RestoreNote{
 		Identity: j.task.Identity,
@@ -219,6 +247,7 @@ func (j *job) plan(ctx context.Context, c mssql.Conn) ([]chain.Step, error) {
 	j.note.Report.Archive = a.Archive
 	j.adopt(a.steps, a.Until, a.Notes)
 	j.started.Store(true)
+
 	return a.steps, nil
 }
 
@@ -230,17 +259,22 @@ func (j *job) awaitGrowth(ctx context.Context, all []backup.Obstacle) bool {
 // secondary's copy goes further.
 func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	j.meter.say("checking the backups")
+
 	if j.backups == nil {
 		source := j.task.Source
 		source.Archive = j.note.Report.Archive
 		source.Database = j.note.Source
+
 		backups, err := j.openFor(ctx, source, j.task.Outcome)
 		if err != nil {
 			return nil, err
 		}
+
 		j.backups = backups
 	}
+
 	until := j.note.Report.Until
+
 	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refused)
 	later := plan.Until.After(until) && j.task.Outcome != ag.RestoreCopy
 	switch {
@@ -259,6 +293,7 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 			plan = same
 		}
 	}
+
 	if err == nil && plan.Until.Before(until) {
 		err = &archive.PlanError{
 			Problems: plan.Problems,
@@ -270,10 +305,13 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 			},
 		}
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	j.adopt(plan.Steps, plan.Until, notesOf(plan))
+
 	return plan.Steps, nil
 }
 
@@ -285,6 +323,7 @@ func (j *job) adopt(steps []chain.Step, until time.Time, notes []string) {
 			r.Notes = append(slices.Clip(r.Notes), text)
 		}
 	}
+
 	j.note.Simple = steps[len(steps)-1].Set.RecoveryModel == chain.Simple
 }
 
@@ -313,19 +352,23 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 			return 0, err
 		}
 	}
+
 	n := &j.note
 	if n.Position != first {
 		n.Position = first
 		n.Tries = 0
 	}
+
 	// A statement that makes the server crash must not be repeated forever.
 	if n.Tries++; n.Tries > mostTries {
 		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s",
 			mostTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
 	}
+
 	n.Steps, n.Digest = len(steps), digest(steps)
 	if len(n.Files) == 0 {
 		return first, nil
 	}
+
 	return first, j.save(*n)
 }

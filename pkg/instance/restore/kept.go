@@ -22,6 +22,7 @@ func (r *Restorer) downloaded(identity string) (bytes int64) {
 	for _, f := range files {
 		bytes += f.Bytes
 	}
+
 	return bytes
 }
 
@@ -33,6 +34,7 @@ func (r *Restorer) clearSpool() (kept []string) {
 		if !f.Folder || !strings.HasPrefix(f.Name, folderPrefix) {
 			continue
 		}
+
 		if files, _ := disk.List(f.Name); slices.ContainsFunc(files, func(f spool.File) bool {
 			return strings.HasSuffix(f.Name, transfer.JournalSuffix)
 		}) {
@@ -41,7 +43,9 @@ func (r *Restorer) clearSpool() (kept []string) {
 			err = errors.Join(err, removeFolder(disk, f.Name))
 		}
 	}
+
 	r.LogOnce("files of earlier restores", err)
+
 	return kept
 }
 
@@ -52,5 +56,6 @@ func (r *Restorer) removeUnclaimed(folder string) (removed bool) {
 		return e.ended.IsZero() && strings.HasSuffix(folder, e.job.tag)
 	})
 	r.mu.Unlock()
+
 	return !claimed && removeFolder(r.deps.Site.Disk, folder) == nil
 }

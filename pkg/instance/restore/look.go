@@ -54,35 +54,43 @@ func (j *job) follow(ctx context.Context) error {
 		if f := j.foreign(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
 			f.Tidy()
 		}
+
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
+
 		if l.fatal(err) {
 			return err
 		}
+
 		s := l.standing(err)
 		s.Looked = began
 		s.Round = order.Round
 		j.follower.show(s)
+
 		if s.Usable && order.Ends(s) {
 			next := j.note
 			next.Complete = true
 			if order.EnableBroker {
 				next.Broker = new(true)
 			}
+
 			if f := j.foreign(); f != nil {
 				f.Record(&next.Report)
 			}
+
 			if err = j.save(next); err == nil {
 				j.note = next
 				return nil
 			}
 		}
+
 		if f := j.foreign(); f != nil {
 			if err := f.Hopeless(s); err != nil {
 				return err
 			}
 		}
+
 		if !j.follower.rest(ctx, l.pauseAfter(err)) {
 			return ctx.Err()
 		}
@@ -93,6 +101,7 @@ func (j *job) follow(ctx context.Context) error {
 func (l *look) fatal(err error) bool {
 	begun := l.note.Following.Position != nil || l.note.Following.Restarts > 0
 	_, refused := errors.AsType[refusal](err)
+
 	return errors.Is(err, errTaken) ||
 		(err != nil && !begun && ((refused && !l.started.Load()) || (!refused && !serverAway(err) && !storeAway(err))))
 }
@@ -103,9 +112,11 @@ func (l *look) standing(err error) Standing {
 	if f.Position != nil {
 		s.Last = f.Position.Last
 	}
+
 	if err != nil {
 		s.Problem = withRemedy(err, l.meter.isForeign)
 	}
+
 	return s
 }
 
@@ -113,9 +124,11 @@ func (l *look) standing(err error) Standing {
 func (l *look) pauseAfter(err error) time.Duration {
 	l.reserve.Store(nil)
 	l.meter.start(l.note.Report, nil, 0)
+
 	if err == nil {
 		l.meter.progressed()
 		l.meter.say("waiting for the next backup")
+
 		return LookEvery
 	}
 
@@ -129,10 +142,12 @@ func (l *look) pauseBeforeRetry(err error) time.Duration {
 	if serverAway(err) {
 		return 2 * firstPause
 	}
+
 	if _, ofStep := errors.AsType[*stepError](err); ofStep &&
 		(l.note.Following.Position == nil || l.note.Following.Applying != nil) {
 		return seldom
 	}
+
 	return LookEvery
 }
 
@@ -141,13 +156,16 @@ func (l *look) pass(ctx context.Context) (err error) {
 	if l.conn, err = l.DialSysadmin(ctx); err != nil {
 		return err
 	}
+
 	defer func() { _ = l.conn.Close() }()
+
 	for range mostRefused {
 		err = l.attempt(ctx)
 		if failure, ofStep := errors.AsType[*stepError](err); !ofStep || !failure.avoidable() || ctx.Err() != nil {
 			break
 		}
 	}
+
 	return err
 }
 
@@ -163,27 +181,33 @@ func (l *look) attempt(ctx context.Context) error {
 	case f.Position == nil:
 		return l.begin(ctx)
 	}
+
 	if f.Applying != nil {
 		if err := l.repeat(ctx); err != nil {
 			return err
 		}
 	}
+
 	next, err := l.source.Next(ctx, *f.Position, l.refused)
 	if err != nil {
 		return err
 	}
+
 	if l.misfit && len(next.Steps) > 0 {
 		next = chain.Continuation{Head: f.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
 	}
+
 	l.left = next
 	if len(next.Steps) > 0 {
 		if err := l.take(ctx, next.Steps); err != nil {
 			return err
 		}
 	}
+
 	if err := l.arrive(next.Head); err != nil || next.Newer.IsZero() {
 		return err
 	}
+
 	return l.restartIfFurther(ctx)
 }
 
@@ -195,6 +219,7 @@ func (l *look) begin(ctx context.Context) error {
 			return err
 		}
 	}
+
 	plan, err := l.source.Plan(ctx, time.Time{}, l.refused)
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay {
 		a.obstruct(backup.ObstacleTime, "", "%v", err)
@@ -203,10 +228,12 @@ func (l *look) begin(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
+
 	if len(a.Obstacles) > 0 {
 		more, _ := errors.AsType[refusal](l.check(ctx, plan.Steps, len(plan.Steps) > 0))
 		return append(refusal(a.Obstacles), more...)
 	}
+
 	return l.create(ctx, plan)
 }
 
@@ -220,14 +247,17 @@ func (l *look) create(ctx context.Context, plan archive.Plan) error {
 			Source:   l.task.Source.Database,
 		}
 	}
+
 	if err := l.discard(ctx, l.conn); err != nil {
 		return err
 	}
+
 	l.left = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
 	l.misfit = false
 	if err := l.take(ctx, plan.Steps); err != nil {
 		return err
 	}
+
 	return l.save(l.note)
 }
 
@@ -237,6 +267,7 @@ func (l *look) repeat(ctx context.Context) error {
 	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
 		return errors.Join(err, l.giveUp("the restore of a backup was interrupted, and could not be repeated"))
 	}
+
 	return errors.Join(err, l.save(l.note))
 }
 
@@ -245,25 +276,31 @@ func (l *look) restartIfFurther(ctx context.Context) error {
 	if l.plannedFor.Equal(l.left.Newer) && l.now().Sub(l.plannedAt) < seldom {
 		return nil
 	}
+
 	plan, err := l.source.Plan(ctx, time.Time{}, l.refused)
 	if _, noWay := errors.AsType[*archive.PlanError](err); err != nil && !noWay {
 		return err
 	}
+
 	at := *l.note.Following.Position
 	if err != nil || !plan.Until.After(at.Last.Reach()) {
 		l.plannedFor, l.plannedAt = l.left.Newer, l.now()
 		return nil //nolint:nilerr // no full backup leads further
 	}
+
 	// The set that was missing can have arrived just before the plan.
 	if again, err := l.source.Next(ctx, at, l.refused); err != nil || (!l.misfit && len(again.Steps) > 0) {
 		return err
 	}
+
 	if err := l.check(ctx, plan.Steps, false); err != nil {
 		return err
 	}
+
 	if err := l.giveUp(whyRestart(l.left.Reason, at.Last.Reach())); err != nil {
 		return err
 	}
+
 	return l.create(ctx, plan)
 }
 
@@ -274,12 +311,14 @@ func whyRestart(reason chain.Reason, at time.Time) string {
 	case chain.NoLogs:
 		return "the source takes no log backups of it"
 	}
+
 	return "a log backup after " + humanize.Exact(at) + " is missing"
 }
 
 // giveUp forgets the position, so that the database is created again, and says why.
 func (l *look) giveUp(why string) error {
 	next := l.note
+
 	next.Following = volume.Following{Restarts: next.Following.Restarts + 1}
 	next.Report.Notes = []string{
 		fmt.Sprintf("%s started again from a full backup at %s, because %s",
@@ -288,9 +327,11 @@ func (l *look) giveUp(why string) error {
 	if err := l.save(next); err != nil {
 		return err
 	}
+
 	l.note = next
 	l.follower.show(Standing{})
 	l.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
+
 	return nil
 }
 
@@ -300,16 +341,19 @@ func (l *look) check(ctx context.Context, steps []chain.Step, space bool) error 
 	if err != nil {
 		return err
 	}
+
 	target.Foreign = l.foreign() != nil
 	if len(steps) > 0 && l.inSpool(steps[0].Set.Files[0]) != "" {
 		target.Pending = new(int64)
 	}
+
 	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool {
 		return !space && o.Reason == backup.ObstacleSpace
 	})
 	if len(all) > 0 {
 		return refusal(all)
 	}
+
 	return nil
 }
 
@@ -322,7 +366,9 @@ func (l *look) take(ctx context.Context, steps []chain.Step) error {
 	} else if err != nil {
 		return err
 	}
+
 	l.started.Store(true)
+
 	l.backups = l.source
 	if creates {
 		l.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
@@ -332,19 +378,23 @@ func (l *look) take(ctx context.Context, steps []chain.Step) error {
 		if err != nil {
 			return err
 		}
+
 		defer release()
 	} else {
 		l.backups = impatient{l.source}
 	}
+
 	err = l.apply(ctx, l.conn, steps, 0)
 	if failure, ofStep := errors.AsType[*stepError](err); ofStep && failure.avoidable() {
 		l.Log.Warn("Backup cannot be used", "database", l.task.Name, "err", err.Error())
+
 		if creates || unusable(err) {
 			l.refused = append(l.refused[max(len(l.refused)-mostRefused, 0):], steps[failure.index].Set.ID)
 		} else {
 			l.misfit = true
 		}
 	}
+
 	return err
 }
 
@@ -353,7 +403,9 @@ func (l *look) arrive(head chain.Set) error {
 	if len(l.left.Steps) == 0 && head.ID == l.note.Following.Position.Last.ID {
 		return nil
 	}
+
 	l.moveTo(&head)
+
 	return l.save(l.note)
 }
 
@@ -365,5 +417,6 @@ func (b impatient) Fetch(ctx context.Context, file chain.File, path string, prog
 	if storeAway(err) {
 		return errors.New(err.Error())
 	}
+
 	return err
 }

@@ -24,6 +24,7 @@ func (r *Restorer) noteOf(identity string) (volume.RestoreNote, bool) {
 			return n, true
 		}
 	}
+
 	return volume.RestoreNote{}, false
 }
 
@@ -35,11 +36,13 @@ func (r *Restorer) forget(identity string) error {
 	if _, noted := r.noteOf(identity); !noted {
 		return nil
 	}
+
 	return r.replace(identity)
 }
 
 func (r *Restorer) replace(identity string, with ...volume.RestoreNote) error {
 	now := r.now()
+
 	return r.Objects.Update(func(o *volume.Objects) {
 		o.Restores = append(slices.DeleteFunc(slices.Clone(o.Restores), func(n volume.RestoreNote) bool {
 			return n.Identity == identity || (!n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > rememberFor)
@@ -54,6 +57,7 @@ func created(ctx context.Context, c mssql.Conn, n volume.RestoreNote) (*database
 	if len(n.Files) == 0 {
 		return nil, nil
 	}
+
 	return readDatabase(ctx, c, tsql.RestoredDatabase(firstFile(n)))
 }
 
@@ -62,5 +66,6 @@ func result(n volume.RestoreNote) ag.TaskAnswer {
 	if n.Failure != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: n.Failure, Restore: &n.Report}
 	}
+
 	return ag.TaskAnswer{State: ag.TaskDone, Percent: 100, Restore: &n.Report}
 }

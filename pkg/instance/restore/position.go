@@ -13,6 +13,7 @@ func (j *job) tracked(set *chain.Set, statement func() error) error {
 	if j.follower == nil {
 		return statement()
 	}
+
 	f := &j.note.Following
 	repeated := f.Applying != nil
 	if set.Kind != chain.Full && !repeated {
@@ -21,8 +22,10 @@ func (j *job) tracked(set *chain.Set, statement func() error) error {
 		if err := j.save(next); err != nil {
 			return err
 		}
+
 		j.note = next
 	}
+
 	err := statement()
 	switch {
 	case err == nil, repeated && mssql.AsError(err).Has(msgLogTooEarly):
@@ -31,6 +34,7 @@ func (j *job) tracked(set *chain.Set, statement func() error) error {
 	case !repeated && (&stepError{err: err}).avoidable():
 		f.Applying = nil // SQL Server has refused the set before any change
 	}
+
 	return err
 }
 
@@ -40,6 +44,7 @@ func (j *job) moveTo(set *chain.Set) {
 	if was := j.note.Following.Position; was != nil {
 		at.Base = was.Base
 	}
+
 	j.note.Following.Position = &at
 	j.note.Following.Applying = nil
 	j.note.Report.Until = set.Reach()

@@ -38,21 +38,26 @@ func (r *Restorer) runs(ctx context.Context, d *database) (bool, error) {
 	case d.grouped || r.Config.Group == "":
 		return true, nil
 	}
+
 	// The copy that a database leaves behind when it is taken out of the group is ONLINE too.
 	c, err := r.DialSysadmin(ctx)
 	if err != nil {
 		return false, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err = exec(ctx, c, tsql.Open(d.name)); serverAway(err) {
 		return false, err
 	}
+
 	return err == nil || !mssql.AsError(err).Has(msgNotInRole), nil
 }
 
 // logExtends reports whether a log backup of the running database is expected to continue a plan for the latest moment.
 func (a *assessment) logExtends(latest archive.Plan) bool {
 	d := a.running
+
 	return d.hasLog() &&
 		latest.Newer.IsZero() &&
 		(d.family == "" || strings.EqualFold(d.family, latest.Steps[0].Set.Family))
@@ -101,6 +106,7 @@ func (a *assessment) takePresent(latest archive.Plan) {
 	default:
 		a.take(latest)
 		a.LogFirst = true
+
 		a.FullFirst = !extends
 		a.Until = a.Now
 		if a.FullFirst {
@@ -136,15 +142,18 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 		a, err = j.assess(ctx, c, t, false)
 	}
 	t.Source.NotBefore = slices.MaxFunc([]time.Time{t.Source.NotBefore, promised.Until}, time.Time.Compare)
+
 	if d.hasLog() {
 		try("log", logBackupTimeout, func(ctx context.Context) error {
 			_, err := j.deps.BackUpLog(ctx, d.name, d.state != ag.DatabaseOnline)
 			return err
 		})
+
 		if err != nil || len(a.steps) > 0 || a.has(backup.ObstacleStore) {
 			return a, err
 		}
 	}
+
 	if !d.hasLog() ||
 		(t.Source.At.IsZero() &&
 			d.state == ag.DatabaseOnline &&
@@ -152,10 +161,12 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 			!errors.Is(failure, context.DeadlineExceeded)) {
 		try("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, d.name) })
 	}
+
 	if err == nil && len(a.steps) == 0 && failure != nil {
 		a.obstruct(backup.ObstacleTime, "",
 			"the newest commits of %s are not in the store, because its backup has failed: %v", d.name, failure)
 	}
+
 	return a, err
 }
 
@@ -178,5 +189,6 @@ func (j *job) backUpFull(ctx context.Context, name string) error {
 			pause: min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause),
 		}
 	}
+
 	return j.lastFull.err
 }

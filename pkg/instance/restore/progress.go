@@ -31,6 +31,7 @@ func cost(s *chain.Set) (download, apply float64) {
 	if s.Kind == chain.Log {
 		return 0, perStatement + raw/logRate
 	}
+
 	return float64(s.Bytes()) / downloadRate, perStatement + raw/dataRate
 }
 
@@ -40,6 +41,7 @@ func estimate(steps []chain.Step) (seconds float64) {
 		download, apply := cost(&steps[i].Set)
 		seconds += download + apply
 	}
+
 	return seconds
 }
 
@@ -84,9 +86,11 @@ func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int
 func (m *meter) fetching(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.retries.ofStore && bytes > m.fetched[step] {
 		m.retries = Retries{}
 	}
+
 	m.fetched[step] = bytes
 }
 
@@ -108,32 +112,40 @@ func (m *meter) answer() ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	report := m.report
+
 	report.Stall = m.retries.Stall
 	a := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
 	if len(m.steps) == 0 {
 		return a
 	}
+
 	done := estimate(m.steps[:m.current])
+
 	total := estimate(m.steps)
 	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
 	if m.current < len(m.steps) {
 		s := &m.steps[m.current].Set
 		download, apply := cost(s)
+
 		done += download*float64(m.fetched[m.current])/float64(max(s.Bytes(), 1)) + apply*m.applied
 		report.Bytes += int64(float64(s.Bytes()) * m.applied)
 		if a.Step == "" {
 			a.Step = m.step()
 		}
 	}
+
 	left := total - done
 	if measured, elapsed := done-estimate(m.steps[:m.first]), m.now().Sub(m.since); measured > 0 &&
 		elapsed >= measuredAfter {
 		left *= elapsed.Seconds() / measured
 	}
+
 	if m.activity == "" {
 		report.SecondsLeft = int64(left) + 1
 	}
+
 	a.Percent = min(int(100*done/total), 99)
+
 	return a
 }
 
@@ -141,6 +153,7 @@ func (m *meter) step() string {
 	if m.applying {
 		return advice.Restoring + stepName(m.steps, m.current)
 	}
+
 	return advice.Downloading + stepName(m.steps, m.current)
 }
 
@@ -153,6 +166,7 @@ func stepName(steps []chain.Step, i int) string {
 	case steps[i].Set.Kind == chain.Differential:
 		return "the differential backup"
 	}
+
 	return fmt.Sprintf("log backup %d of %d", i-data+1, len(steps)-data)
 }
 
@@ -161,5 +175,6 @@ func dataSteps(steps []chain.Step) (n int) {
 	for n < len(steps) && steps[n].Set.Kind != chain.Log {
 		n++
 	}
+
 	return n
 }

@@ -90,9 +90,11 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool {
 		return !e.ended.IsZero() && now.Sub(e.ended) > answerFor
 	})
+
 	if t.Cancel {
 		delete(r.followers, t.Identity)
 	}
+
 	e := r.entries[t.Identity]
 	n, noted := r.noteOf(t.Identity)
 	switch {
@@ -115,11 +117,13 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	default:
 		return e.answer
 	}
+
 	if t.Cancel {
 		e.job.cancel()
 	} else if e.answer.State == ag.TaskRefused && !e.job.started.Load() {
 		return e.answer // so a status does not change with each round of checks
 	}
+
 	return e.job.meter.answer()
 }
 
@@ -131,14 +135,17 @@ func (r *Restorer) enqueue(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
 		meter:    meter{now: r.now, activity: "checking the backups"},
 	}
 	j.follower = r.followers[t.Identity]
+
 	j.meter.isForeign = j.foreign() != nil
 	j.canceled, j.cancel = context.WithCancel(context.Background())
 	if t.Cancel {
 		j.cancel()
 	}
+
 	e := &entry{job: j, answer: previous}
 	r.entries[t.Identity], r.waiting = e, append(r.waiting, e)
 	r.wake.Signal()
+
 	return e
 }
 
@@ -147,6 +154,7 @@ func (r *Restorer) active(identity string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := r.entries[identity]
+
 	return e != nil && e.ended.IsZero()
 }
 
@@ -155,6 +163,7 @@ func (r *Restorer) reserved(except string) spool.Need {
 	bytes := spool.Need{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for identity, e := range r.entries {
 		if need := e.job.reserve.Load(); need != nil && identity != except {
 			for kind, n := range *need {
@@ -162,6 +171,7 @@ func (r *Restorer) reserved(except string) spool.Need {
 			}
 		}
 	}
+
 	return bytes
 }
 
@@ -173,6 +183,7 @@ func (r *Restorer) Rounds(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
 	working.Go(func() { r.reviewRounds(ctx) })
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -181,10 +192,12 @@ func (r *Restorer) Rounds(ctx context.Context) {
 			kept = slices.DeleteFunc(kept, r.removeUnclaimed)
 		case <-r.wake:
 		}
+
 		r.mu.Lock()
 		for _, e := range r.waiting {
 			working.Go(func() { r.work(ctx, e) })
 		}
+
 		r.waiting = nil
 		r.mu.Unlock()
 	}
@@ -197,6 +210,7 @@ func (r *Restorer) work(ctx context.Context, e *entry) {
 			"Restore has stopped", "database", e.job.task.Name, "state", string(answer.State), "err", answer.Error,
 		)
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e.answer, e.ended = answer, r.now()

@@ -41,15 +41,18 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	locked := r.planner.mu.TryLock()
 	began := r.Clock.Now().Mono
 	if locked {
 		defer r.planner.mu.Unlock()
 	}
+
 	if !locked || began < r.planner.next {
 		http.Error(w, "another plan was just requested", http.StatusTooManyRequests)
 		return
 	}
+
 	// without it, only a slow plan fails
 	_ = http.NewResponseController(w).SetWriteDeadline(r.now().Add(serveTimeout + time.Minute))
 	ctx, cancel := context.WithTimeout(req.Context(), serveTimeout)
@@ -57,10 +60,12 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	plan, err := r.Plan(ctx, q)
 	now := r.Clock.Now().Mono
 	r.planner.next = now + max(now-began, leastRest)
+
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
+
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(plan) // the connection is gone when this fails
 }
@@ -72,6 +77,7 @@ func CountOnGrowth(p *backup.RestorePlan) {
 			p.Notes = append(slices.Clip(p.Notes),
 				"the operator first expands the volumes, which cannot be undone: "+o.Message)
 		}
+
 		p.Obstacles = nil
 	}
 }
@@ -82,7 +88,9 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	a, err := r.assess(ctx, c, ag.RestoreTask{
 		Name:   q.Name,
 		Source: backup.Source{Archive: q.Archive, Database: q.Database, At: q.At, Backup: q.Backup},
@@ -90,33 +98,42 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	CountOnGrowth(&a.RestorePlan)
+
 	live, err := rows(ctx, c, tsql.Identities(a.Database))
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	if len(live) > 0 && !live[0].Null(tsql.IdentityGUID) {
 		a.Replaces = &backup.LiveDatabase{
 			GUID:    strings.ToUpper(live[0].Text(tsql.IdentityShared)),
 			InGroup: live[0].Bool(tsql.DatabaseGrouped),
 		}
 	}
+
 	if a.backups == nil {
 		return a.RestorePlan, nil
 	}
+
 	a.Zone = cmp.Or(a.backups.policy.Zone, "UTC")
 	timeline, _, err := a.backups.archive.TimelineOf(ctx, a.Database)
 	// A server that has the certificates can restore what the archive alone cannot.
 	if err == nil && a.has(backup.ObstacleCertificate) {
 		_, err = a.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
+
 	for _, d := range timeline.Databases {
 		a.Windows = append(a.Windows, d.Windows...)
 		a.ListedFrom = cmp.Or(d.ListedFrom, a.ListedFrom)
 	}
+
 	slices.SortStableFunc(a.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
+
 	if err != nil && len(a.Obstacles) == 0 {
 		a.storeFailed(err)
 	}
+
 	return a.RestorePlan, nil
 }

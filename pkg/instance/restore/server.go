@@ -67,6 +67,7 @@ func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, e
 	if len(all) == 0 {
 		return nil, err
 	}
+
 	row := all[0]
 	d := &database{
 		name:        row.Text(tsql.DatabaseName),
@@ -83,6 +84,7 @@ func readDatabase(ctx context.Context, c mssql.Conn, batch string) (*database, e
 	if !row.Null(tsql.RedoStart) {
 		d.redo, err = chain.ParseLSN(row.Text(tsql.RedoStart))
 	}
+
 	return d, err
 }
 
@@ -92,22 +94,27 @@ func (r *Restorer) target(ctx context.Context, c mssql.Conn, identity string) (T
 	if err != nil {
 		return t, err
 	}
+
 	// What the restore has downloaded is either used or deleted.
 	kind := t.Volumes.For(v1alpha1.VolumeBackup)
 	t.Volumes[kind] = spool.Space{Total: t.Volumes[kind].Total, Free: t.Volumes[kind].Free + r.downloaded(identity)}
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	results, err := c.Query(ctx, tsql.RestoreTarget())
 	if err != nil {
 		return t, err
 	}
+
 	if len(results) != 2 || len(results[0].Rows) != 1 {
 		return t, errors.New("the server did not tell its version")
 	}
+
 	t.Version, t.Edition = results[0].Row(0).Text(tsql.TargetVersion), results[0].Row(0).Text(tsql.TargetEdition)
 	for _, row := range results[1].All() {
 		t.Certificates = append(t.Certificates, hex.EncodeToString(row.Bytes(tsql.TargetThumbprint)))
 	}
+
 	return t, nil
 }
 
@@ -119,6 +126,7 @@ func (r *Restorer) volume(identity string) (Target, error) {
 		space.Free -= reserved.On(volumes, kind)
 		volumes[kind] = space
 	}
+
 	return Target{Site: r.deps.Site, Replica: r.Identity.Pod, Volumes: volumes}, err
 }
 
@@ -132,6 +140,7 @@ func (r *Restorer) reservedInSpool() int64 {
 func rows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	return mssql.Rows(c.Query(ctx, batch))
 }
 
@@ -159,12 +168,15 @@ func (l *listener) run(ctx context.Context, c mssql.Conn, batch string) (err err
 	} else if err = mssql.ExecGuarded(ctx, c, batch); err != nil {
 		l.refused = mssql.AsError(err).Kind == ag.ErrGuard
 	}
+
 	if l.refused {
 		return errNotOurs
 	}
+
 	if err != nil && mssql.AsError(err).Has(msgNoHistory) && !serverAway(err) {
 		return nil // only the row in msdb is missing
 	}
+
 	return err
 }
 
@@ -178,7 +190,9 @@ func (l *listener) Notice(n mssql.Notice) error {
 	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent && l.percent != nil {
 		l.percent(percent)
 	}
+
 	l.needsNext = l.needsNext || n.Number == msgNeedsNextLog
+
 	return nil
 }
 
@@ -196,5 +210,6 @@ func serverAway(err error) bool {
 	case e.Kind == ag.ErrMsg:
 		return e.Has(msgSessionEnded) || e.Has(msgShuttingDown) || e.Has(msgLockTimeout) || e.Has(msgDeadlock)
 	}
+
 	return true
 }

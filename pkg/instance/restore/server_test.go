@@ -22,6 +22,7 @@ func (f failing) Query(context.Context, string) ([]mssql.Result, error) {
 
 func TestListener_ARestoreWithoutItsRowInMsdbHasSucceeded(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		numbers []int32
 		fails   bool

@@ -37,12 +37,14 @@ func TestStall_IsReportedAfterAMinuteOfFailures(t *testing.T) {
 	m := meterAt(&now)
 
 	m.retrying(errDenied, LookEvery)
+
 	if stall := m.answer().Restore.Stall; stall != nil {
 		t.Errorf("the first failure is a stall: %+v", stall)
 	}
 
 	now = now.Add(LookEvery)
 	m.retrying(errDenied, LookEvery)
+
 	if stall := m.answer().Restore.Stall; stall == nil || !strings.Contains(stall.Message, errDenied.Remedy) {
 		t.Errorf("after a minute: %+v", stall)
 	}

@@ -13,6 +13,7 @@ import (
 
 func TestInstallConf_NamesOnlyAKeytabThatThePodMounts(t *testing.T) {
 	t.Parallel()
+
 	o := config.Options{DataDir: t.TempDir(), DirectoryDir: t.TempDir()}
 	c := config.Config{MSSQLConf: map[string]string{"network.forcesecureldap": "true"}}
 	for _, d := range []*directory.Domain{
@@ -33,15 +34,18 @@ func TestInstallConf_NamesOnlyAKeytabThatThePodMounts(t *testing.T) {
 			); err != nil {
 				t.Fatal(err)
 			}
+
 			want["kerberoskeytabfile"], want["privilegedadaccount"], want["disablesssd"] = o.DirectoryDir+
 				"/mssql.keytab", "sqluser", "true"
 			if len(d.Controllers) > 0 {
 				want["enablekdcfromkrb5conf"] = "true"
 			}
 		}
+
 		if err := InstallConf(o, c, config.TLSPaths{}); err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := readConf(filepath.Join(o.DataDir, confName))
 		for key, value := range want {
 			if got["network."+key] != value {

@@ -23,6 +23,7 @@ func WithEnvFrom(container []string) (environ, ignored []string) {
 			environ = append(environ, e)
 		}
 	}
+
 	for _, variable := range given {
 		name, _, _ := strings.Cut(variable, "=")
 		// The schedules of backups follow the instance manager's time zone, so the server must have the same.
@@ -30,9 +31,11 @@ func WithEnvFrom(container []string) (environ, ignored []string) {
 			ignored = append(ignored, name)
 			continue
 		}
+
 		environ = append(slices.DeleteFunc(environ, func(e string) bool {
 			return strings.HasPrefix(e, name+"=")
 		}), variable)
 	}
+
 	return environ, ignored
 }

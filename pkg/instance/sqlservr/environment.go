@@ -33,9 +33,11 @@ func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
 	case err != nil:
 		return "", err
 	}
+
 	if volume.FirstStartPending(o) {
 		return StartAfterFailed, nil
 	}
+
 	return startAgain, nil
 }
 
@@ -65,21 +67,27 @@ func masterFromVariables(
 		if !ok || path == "" {
 			continue
 		}
+
 		if wanted == nil {
 			wanted = map[string]string{}
 		}
+
 		wanted[setting] = path
 		if _, told := is[setting]; told {
 			continue
 		}
+
 		if _, err := os.Stat(path); err == nil {
 			if is == nil {
 				is = map[string]string{}
 			}
+
 			is[setting] = path
 		}
 	}
+
 	c.MSSQLConf = wanted
+
 	return c, is
 }
 
@@ -92,6 +100,7 @@ func productID(edition string) string {
 	case "StandardDeveloper":
 		return "DeveloperStandard"
 	}
+
 	return edition
 }
 
@@ -105,10 +114,12 @@ func Environment(inherited []string, c config.Config, saPassword string) []strin
 			env = append(env, e)
 		}
 	}
+
 	env = append(env, "ACCEPT_EULA=Y", "MSSQL_PID="+productID(c.Edition))
 	if saPassword != "" {
 		env = append(env, "MSSQL_SA_PASSWORD="+saPassword)
 	}
+
 	return env
 }
 
@@ -126,5 +137,6 @@ func ownedVariables() map[string]bool {
 	for name := range masterVariables() {
 		owned[name] = true // these are set in mssql.conf instead
 	}
+
 	return owned
 }

@@ -48,9 +48,11 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	if !volume.FirstStartPending(o) {
 		return "", nil
 	}
+
 	if _, err := os.Lstat(filepath.Join(o.StateDir(), volume.LoginFileName)); !errors.Is(err, fs.ErrNotExist) {
 		return "", err // the manager has logged in to a server on this volume
 	}
+
 	for _, conf := range confs {
 		for key, place := range conf {
 			if slices.Contains(placesOfDatabases(), strings.ToLower(key)) && !isUnusedLogVolume(o, place) {
@@ -58,23 +60,29 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 			}
 		}
 	}
+
 	data := filepath.Join(o.DataDir, "data")
 	if _, err := os.Lstat(filepath.Join(data, "master.mdf")); err != nil {
 		return "", ignoreNotExist(err)
 	}
+
 	if foreign, err := foreignFile(o.DataDir, data); foreign || err != nil {
 		return "", err
 	}
+
 	for n := 1; n <= mostInterrupted; n++ {
 		to := filepath.Join(o.DataDir, fmt.Sprint(interruptedName, n))
 		if _, err := os.Lstat(to); err == nil {
 			continue
 		}
+
 		if err := os.Rename(data, to); err != nil {
 			return "", err
 		}
+
 		return to, volume.SyncDir(o.DataDir)
 	}
+
 	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
 		mostInterrupted, o.DataDir, interruptedName)
 }
@@ -100,11 +108,14 @@ func foreignFile(volume, data string) (bool, error) {
 		default:
 			foreign = slices.Contains([]string{".mdf", ".ndf", ".ldf"}, strings.ToLower(filepath.Ext(path)))
 		}
+
 		if foreign {
 			return fs.SkipAll
 		}
+
 		return nil
 	})
+
 	return foreign, err
 }
 
@@ -122,5 +133,6 @@ func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	return err
 }

@@ -18,11 +18,13 @@ func inData(names ...string) []string {
 	for _, n := range names {
 		out = append(out, filepath.Join("data", n))
 	}
+
 	return out
 }
 
 func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) {
 	t.Parallel()
+
 	half := inData("master.mdf", "mastlog.ldf")
 	for name, c := range map[string]struct {
 		files  []string
@@ -78,20 +80,24 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 			t.Parallel()
 			o := config.Options{DataDir: t.TempDir()}
 			instancetest.InterruptFirstStart(t, o, c.files...)
+
 			if c.change != nil {
 				if err := c.change(o); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			to, err := beginAgain(o, nil, c.conf)
 			if err != nil || (to != "") != c.moves {
 				t.Fatalf("moved to %q, %v", to, err)
 			}
+
 			for _, f := range c.files { // nothing is ever lost
 				path := filepath.Join(o.DataDir, f)
 				if c.moves && filepath.Dir(f) == "data" {
 					path = filepath.Join(to, filepath.Base(f))
 				}
+
 				if text, err := os.ReadFile(path); err != nil || string(text) != f {
 					t.Errorf("%s holds %q, %v", path, text, err)
 				}
@@ -102,16 +108,20 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 
 func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 	t.Parallel()
+
 	o := config.Options{DataDir: t.TempDir()}
 	var got []string
 	for range mostInterrupted + 2 {
 		instancetest.InterruptFirstStart(t, o, inData("master.mdf")...)
+
 		to, err := beginAgain(o)
 		if (to == "") != (err != nil) {
 			t.Errorf("moved to %q, %v", to, err)
 		}
+
 		got = append(got, filepath.Base(to))
 	}
+
 	if want := []string{
 		interruptedName + "1",
 		interruptedName + "2",

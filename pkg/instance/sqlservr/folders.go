@@ -34,6 +34,7 @@ func useVolumes(o config.Options, c config.Config, environ []string) (_ config.C
 		if !o.Mounts(f.kind) {
 			continue
 		}
+
 		dir := o.VolumeDir(f.kind)
 		ignore := func(what, value string) {
 			if value != "" && filepath.Clean(value) != dir {
@@ -51,9 +52,11 @@ func useVolumes(o config.Options, c config.Config, environ []string) (_ config.C
 			if is {
 				ignore("the variable "+f.variable, value)
 			}
+
 			return is
 		})
 	}
+
 	return c, environ, ignored
 }
 
@@ -62,6 +65,8 @@ func isUnusedLogVolume(o config.Options, folder string) bool {
 	if !o.Mounts(v1alpha1.VolumeLog) || folder != o.VolumeDir(v1alpha1.VolumeLog) {
 		return false
 	}
+
 	used, err := foreignFile(folder, "")
+
 	return !used && err == nil
 }

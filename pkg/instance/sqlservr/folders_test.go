@@ -17,6 +17,7 @@ func TestUseVolumes_NamesWhatAVolumeReplaces(t *testing.T) {
 	o := config.DefaultOptions()
 	o.Volumes = []v1alpha1.VolumeKind{v1alpha1.VolumeLog}
 	own := map[string]string{"filelocation.defaultlogdir": "/logs", "filelocation.defaultbackupdir": "/share"}
+
 	c, environ, ignored := useVolumes(o, config.Config{MSSQLConf: own}, []string{
 		"MSSQL_LOG_DIR=/other", "MSSQL_BACKUP_DIR=/share",
 	})
@@ -26,9 +27,11 @@ func TestUseVolumes_NamesWhatAVolumeReplaces(t *testing.T) {
 	}; !maps.Equal(c.MSSQLConf, want) {
 		t.Errorf("settings: %v", c.MSSQLConf)
 	}
+
 	if !slices.Equal(environ, []string{"MSSQL_BACKUP_DIR=/share"}) || own["filelocation.defaultlogdir"] != "/logs" {
 		t.Errorf("environment %v, the caller's settings %v", environ, own)
 	}
+
 	if len(ignored) != 2 ||
 		!strings.Contains(ignored[0], "defaultlogdir is ignored") ||
 		!strings.Contains(ignored[1], "MSSQL_LOG_DIR is ignored") {

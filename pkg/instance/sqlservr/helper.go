@@ -29,11 +29,13 @@ func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait f
 		if err != nil {
 			return nil, nil, err
 		}
+
 		p.demote()
 		wait := func() string {
 			<-p.Ended
 			return p.Describe()
 		}
+
 		return wait, func() { _ = p.Signal(syscall.SIGKILL) }, nil
 	}
 }
@@ -43,9 +45,11 @@ func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait f
 func (c *Process) demote() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
+
 	if c.gone {
 		return
 	}
+
 	_ = unix.Setpriority(unix.PRIO_PGRP, c.PID, helperNice)
 	_, _, _ = unix.Syscall(unix.SYS_IOPRIO_SET, ioPriorityOfGroup, uintptr(c.PID), helperIOPriority)
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", c.PID), []byte("1000"), 0)
@@ -61,5 +65,6 @@ func DemoteSelf() {
 			_, _, _ = unix.Syscall(unix.SYS_IOPRIO_SET, ioPriorityOfThread, uintptr(id), helperIOPriority)
 		}
 	}
+
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
 }

@@ -25,15 +25,20 @@ func TestHelper_YieldsToTheServerAndIsReaped(t *testing.T) {
 	wait, kill, err := r.Helper([]string{"/bin/sh", "-c", script}, nil)(childIn, childOut)
 	childIn.Close()
 	childOut.Close()
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	fmt.Fprintln(stdin)
+
 	var score, nice int
 	if _, err := fmt.Fscan(bufio.NewReader(stdout), &score, &nice); err != nil || score != 1000 || nice < helperNice {
 		t.Errorf("oom_score_adj %d, nice %d, %v", score, nice, err)
 	}
+
 	kill()
+
 	if got := wait(); got != "exited because of signal 9 (killed)" {
 		t.Errorf("it %s", got)
 	}

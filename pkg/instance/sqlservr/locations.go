@@ -24,17 +24,21 @@ func stayOnVolumes(mounts config.Mounts, c config.Config, environ []string) (_ c
 			if _, err := os.Stat(path); !mounts.Loses(path) || (l.IsFile && err == nil) {
 				return false
 			}
+
 			ignored = append(ignored, fmt.Sprintf("%s is ignored: %s is on no persistent volume, "+
 				"so its files are lost with the pod. Remove it, or name a place on a volume", what, path))
+
 			return true
 		}
 		if drop("mssqlConf: "+l.Setting, c.MSSQLConf[l.Setting]) {
 			delete(c.MSSQLConf, l.Setting)
 		}
+
 		environ = slices.DeleteFunc(environ, func(e string) bool {
 			value, is := strings.CutPrefix(e, l.Variable+"=")
 			return is && l.Variable != "" && drop("the variable "+l.Variable, value)
 		})
 	}
+
 	return c, environ, ignored
 }

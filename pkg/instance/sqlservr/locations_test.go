@@ -18,11 +18,13 @@ import (
 func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 	t.Parallel()
 	scratch := t.TempDir()
+
 	o := config.Options{DataDir: t.TempDir(), Ephemeral: []string{scratch}}
 	master := filepath.Join(scratch, "master.mdf")
 	if err := os.WriteFile(master, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	stay := map[string]string{
 		"filelocation.defaultlogdir":  o.DataDir + "/logs",
 		"filelocation.defaultdumpdir": scratch,
@@ -30,6 +32,7 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 	}
 	all := map[string]string{"filelocation.defaultdatadir": scratch, "filelocation.masterlogfile": scratch + "/new.ldf"}
 	maps.Copy(all, stay)
+
 	p, err := PlanStart(o, config.Config{MSSQLConf: all}, []string{
 		"MSSQL_BACKUP_DIR=" + scratch,
 		"TZ=UTC",
@@ -40,6 +43,7 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 		len(all) != 5 {
 		t.Fatalf("%v, %v, %v", err, p.Config.MSSQLConf, p.Environ)
 	}
+
 	for _, name := range []string{"defaultdatadir", "masterlogfile", "MSSQL_BACKUP_DIR"} {
 		if !strings.Contains(strings.Join(p.Problems, "\n"), name+" is ignored") {
 			t.Errorf("%s is not told: %q", name, p.Problems)
@@ -52,11 +56,13 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 func TestPlanStart_LetsNoMachineKeyBeGeneratedOutsideTheVolumes(t *testing.T) {
 	t.Parallel()
 	const setting = "filelocation.machinekeyfile"
+
 	scratch := t.TempDir()
 	o := config.Options{DataDir: t.TempDir(), Ephemeral: []string{scratch}}
 	if err := errors.Join(os.Mkdir(o.StateDir(), 0o700), os.WriteFile(scratch+"/in-use", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	for path, stays := range map[string]bool{
 		scratch + "/new":    false,
 		scratch + "/in-use": true,

@@ -29,6 +29,7 @@ func (f masterFile) path(o config.Options, conf map[string]string) string {
 	if p := conf[f.setting]; p != "" {
 		return p
 	}
+
 	return filepath.Join(o.DataDir, "data", f.name)
 }
 
@@ -48,23 +49,29 @@ func keepMaster(o config.Options, c config.Config, inForce map[string]string) (c
 		if wanted == is {
 			continue
 		}
+
 		_, err := os.Stat(is)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the volume is new, or the file was moved
 		}
+
 		if err != nil {
 			return c, nil, err
 		}
+
 		ignored = append(ignored, fmt.Sprintf(
 			"mssqlConf: %s is ignored: the file is at %s, and with %s the server would start without its databases",
 			f.setting, is, wanted,
 		))
+
 		c.MSSQLConf = maps.Clone(c.MSSQLConf)
 		if c.MSSQLConf == nil {
 			c.MSSQLConf = map[string]string{}
 		}
+
 		c.MSSQLConf[f.setting] = is
 	}
+
 	return c, ignored, nil
 }
 
@@ -75,9 +82,11 @@ func readConf(path string) (map[string]string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	conf := map[string]string{}
 	section := ""
 	for line := range strings.Lines(string(b)) {
@@ -86,11 +95,13 @@ func readConf(path string) (map[string]string, error) {
 			section = strings.Trim(line, "[] ")
 			continue
 		}
+
 		if key, value, ok := strings.Cut(line, "="); ok &&
 			!strings.HasPrefix(line, "#") &&
 			!strings.HasPrefix(line, ";") {
 			conf[strings.ToLower(section+"."+strings.TrimSpace(key))] = strings.TrimSpace(value)
 		}
 	}
+
 	return conf, nil
 }

@@ -12,6 +12,7 @@ import (
 
 func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 	t.Parallel()
+
 	const data, log = "filelocation.masterdatafile", "filelocation.masterlogfile"
 	tests := []struct {
 		name    string
@@ -73,32 +74,40 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			o := config.Options{DataDir: t.TempDir()}
 			for _, f := range tt.there {
 				if err := os.MkdirAll(filepath.Dir(filepath.Join(o.DataDir, f)), 0o770); err != nil {
 					t.Fatal(err)
 				}
+
 				write(t, filepath.Join(o.DataDir, f), "")
 			}
+
 			if tt.inForce != "" {
 				write(t, filepath.Join(o.DataDir, confName),
 					"# comment\n[filelocation]\nmasterdatafile = "+filepath.Join(o.DataDir, tt.inForce)+"\n")
 			}
+
 			c := config.Config{MSSQLConf: map[string]string{"sqlagent.enabled": "true"}}
 			if tt.wanted != "" {
 				c.MSSQLConf[data] = filepath.Join(o.DataDir, tt.wanted)
 			}
+
 			inForce, err := readConf(filepath.Join(o.DataDir, confName))
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			got, ignored, err := keepMaster(o, c, inForce)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if p := masterPath(o, got); p != filepath.Join(o.DataDir, tt.want) || len(ignored) != tt.ignored {
 				t.Errorf("master at %s, ignored %q", p, ignored)
 			}
+
 			if got.MSSQLConf[log] != "" || got.MSSQLConf["sqlagent.enabled"] != "true" {
 				t.Errorf("settings %v", got.MSSQLConf)
 			}

@@ -26,6 +26,7 @@ func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	if err == nil {
 		_ = unix.Close(fd)
 	}
+
 	return errors.Is(err, unix.EAFNOSUPPORT)
 }
 
@@ -38,9 +39,11 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 		if err != nil {
 			return ""
 		}
+
 		return strings.TrimSpace(string(b))
 	}
 	used, usedErr := strconv.ParseInt(text("/proc/sys/fs/aio-nr"), 10, 64)
+
 	most, mostErr := strconv.ParseInt(text("/proc/sys/fs/aio-max-nr"), 10, 64)
 	cpu := text("/proc/cpuinfo")
 	switch {
@@ -53,6 +56,7 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 	case code == exitAborted && kernelAtLeast(text("/proc/sys/kernel/osrelease"), 6, 7):
 		return "the node's kernel is 6.7 or newer: SQL Server 2022 needs CU12 or newer there"
 	}
+
 	return ""
 }
 
@@ -62,6 +66,7 @@ func kernelAtLeast(release string, major, minor int) bool {
 	if n, err := fmt.Sscanf(release, "%d.%d", &a, &b); n != 2 || err != nil {
 		return false
 	}
+
 	return a > major || (a == major && b >= minor)
 }
 
@@ -71,5 +76,6 @@ func ExitText(c *Process) string {
 	if why := whyNode(c.ExitCode(), os.ReadFile); why != "" {
 		text += ": " + why
 	}
+
 	return text
 }

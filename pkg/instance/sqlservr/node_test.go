@@ -12,6 +12,7 @@ import (
 
 func TestNoIPv6_IsWhatTheKernelSays(t *testing.T) {
 	t.Parallel()
+
 	for err, want := range map[error]bool{unix.EAFNOSUPPORT: true, unix.EMFILE: false, unix.EACCES: false} {
 		if got := noIPv6(func(int, int, int) (int, error) { return -1, err }); got != want {
 			t.Errorf("%v: %t", err, got)
@@ -21,6 +22,7 @@ func TestNoIPv6_IsWhatTheKernelSays(t *testing.T) {
 
 func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 	t.Parallel()
+
 	const nr, most, cpu, kernel = "/proc/sys/fs/aio-nr", "/proc/sys/fs/aio-max-nr", "/proc/cpuinfo",
 		"/proc/sys/kernel/osrelease"
 	healthy := map[string]string{
@@ -48,9 +50,11 @@ func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 			if file == c.file {
 				return []byte(c.text), nil
 			}
+
 			if text, ok := healthy[file]; ok {
 				return []byte(text), nil
 			}
+
 			return nil, os.ErrNotExist
 		}
 		if got := whyNode(c.code, read); (c.want == "" && got != "") || !strings.Contains(got, c.want) {

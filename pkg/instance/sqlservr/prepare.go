@@ -27,23 +27,28 @@ func InstallTLS(o config.Options) (config.TLSPaths, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return config.TLSPaths{}, nil
 	}
+
 	if err != nil {
 		return config.TLSPaths{}, exit.Errorf(exit.Config, "read the TDS certificate: %w", err)
 	}
+
 	key, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.key"))
 	if err != nil {
 		return config.TLSPaths{}, exit.Errorf(exit.Config, "read the TDS key: %w", err)
 	}
+
 	dir := filepath.Join(o.DataDir, "tls")
 	if err := os.MkdirAll(dir, 0o770); err != nil {
 		return config.TLSPaths{}, exit.Errorf(exit.Volume, "create %s: %w", dir, volume.ExplainAccess(o.DataDir, err))
 	}
+
 	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
 	for path, content := range map[string][]byte{paths.Cert: cert, paths.Key: key} {
 		if err := volume.ReplaceFile(path, content, 0o400); err != nil {
 			return config.TLSPaths{}, exit.Errorf(exit.Volume, "install the TDS certificate: %w", err)
 		}
 	}
+
 	return paths, nil
 }
 
@@ -58,10 +63,12 @@ func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error
 		maps.Insert(settings, maps.All(c.MSSQLConf)) // admission refuses a clash
 		c.MSSQLConf = settings
 	}
+
 	path := filepath.Join(o.DataDir, confName)
 	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
 		return exit.Errorf(exit.Volume, "write %s: %w", path, volume.ExplainAccess(path, err))
 	}
+
 	return nil
 }
 
@@ -85,18 +92,22 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 	if err != nil {
 		return Plan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, volume.ExplainAccess(conf, err))
 	}
+
 	var outside []string
 	if mounts, err := volume.ReadMounts(o, os.ReadFile); err == nil {
 		wanted, environ, outside = stayOnVolumes(mounts, wanted, environ)
 	} else {
 		log.Warn("Cannot check whether the folders of SQL Server are on volumes", "err", err.Error())
 	}
+
 	cfg, inForce := masterFromVariables(environ, wanted, inForce)
+
 	cfg, problems, err := keepMaster(o, cfg, inForce)
 	if err != nil {
 		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w",
 			volume.ExplainAccess(o.DataDir, err))
 	}
+
 	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
 	problems = slices.Concat(problems, outside, tooMuch)
 	cfg, environ, replaced := useVolumes(o, cfg, environ)
@@ -104,16 +115,19 @@ func PlanStart(o config.Options, wanted config.Config, environ []string, log *sl
 	cfg, noKey := withProductKey(o, cfg)
 	problems = append(problems, noKey...)
 	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
+
 	kind, err := kindOfStart(o, cfg)
 	if err != nil {
 		return Plan{}, exit.Errorf(
 			exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err),
 		)
 	}
+
 	if cfg.Group != "" && noIPv6(unix.Socket) {
 		problems = append(problems,
 			"the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
 				"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
 	}
+
 	return Plan{Config: cfg, Environ: environ, Kind: kind, Problems: problems}, nil
 }

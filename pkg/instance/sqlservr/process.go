@@ -55,8 +55,10 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 	if err := allowOpenFiles(); err != nil {
 		return nil, err
 	}
+
 	r.mu.Lock() // held until the child is known, so that reap cannot miss its end
 	defer r.mu.Unlock()
+
 	p, err := r.startProcess(argv, &os.ProcAttr{
 		Dir:   dir,
 		Env:   env,
@@ -66,9 +68,11 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", argv[0], err)
 	}
+
 	c := &Process{r: r, PID: p.Pid, Ended: make(chan struct{})}
 	r.children[c.PID] = c
 	_ = p.Release() // collected by reap, not by p.Wait
+
 	return c, nil
 }
 
@@ -82,10 +86,12 @@ func allowOpenFiles() error {
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
 		return fmt.Errorf("read the limit of open files: %w", err)
 	}
+
 	l.Cur = min(l.Max, mostOpenFiles)
 	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
 		return fmt.Errorf("set the limit of open files to %d: %w", l.Cur, err)
 	}
+
 	return nil
 }
 
@@ -96,10 +102,12 @@ func LeaveNoCoreFiles() error {
 	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &l); err != nil {
 		return fmt.Errorf("read the limit of core files: %w", err)
 	}
+
 	l.Cur = 0
 	if err := syscall.Setrlimit(syscall.RLIMIT_CORE, &l); err != nil {
 		return fmt.Errorf("set the limit of core files to 0: %w", err)
 	}
+
 	return nil
 }
 
@@ -107,19 +115,24 @@ func LeaveNoCoreFiles() error {
 func (r *Reaper) reap() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for {
 		var status syscall.WaitStatus
+
 		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
 		if errors.Is(err, syscall.EINTR) {
 			continue
 		}
+
 		if err != nil || pid <= 0 {
 			return
 		}
+
 		c := r.children[pid]
 		if c == nil || (!status.Exited() && !status.Signaled()) {
 			continue
 		}
+
 		delete(r.children, pid)
 		c.status = status
 		c.gone = true
@@ -131,9 +144,11 @@ func (r *Reaper) reap() {
 func (c *Process) Signal(sig syscall.Signal) error {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
+
 	if c.gone {
 		return os.ErrProcessDone
 	}
+
 	return syscall.Kill(c.PID, sig)
 }
 
@@ -142,10 +157,12 @@ func (c *Process) Signal(sig syscall.Signal) error {
 func (c *Process) Kill() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
+
 	if !c.gone {
 		_ = syscall.Kill(-c.PID, syscall.SIGKILL)
 		_ = syscall.Kill(c.PID, syscall.SIGKILL)
 	}
+
 	if c.r.all {
 		_ = syscall.Kill(-1, syscall.SIGKILL) // does not reach process 1 itself
 	}
@@ -169,11 +186,13 @@ func (c *Process) AwaitExit(limit time.Duration) bool {
 	poll := time.NewTicker(exitPoll)
 	defer deadline.Stop()
 	defer poll.Stop()
+
 	select {
 	case <-c.Ended:
 	case <-deadline.C:
 		return false
 	}
+
 	for !errors.Is(syscall.Kill(-c.PID, 0), syscall.ESRCH) {
 		select {
 		case <-poll.C:
@@ -181,6 +200,7 @@ func (c *Process) AwaitExit(limit time.Duration) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -189,6 +209,7 @@ func (c *Process) ExitCode() int {
 	if c.status.Signaled() {
 		return 128 + int(c.status.Signal())
 	}
+
 	return c.status.ExitStatus()
 }
 
@@ -197,6 +218,7 @@ func (c *Process) Describe() string {
 	if c.status.Signaled() {
 		return fmt.Sprintf(advice.Exited+" because of signal %d (%s)", int(c.status.Signal()), c.status.Signal())
 	}
+
 	return fmt.Sprintf(advice.Exited+" with code %d", c.status.ExitStatus())
 }
 
@@ -206,9 +228,11 @@ func BecomeSubreaper() error {
 	if os.Getpid() == 1 {
 		return nil
 	}
+
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("become the parent of orphaned processes: %w", err)
 	}
+
 	return nil
 }
 
@@ -217,8 +241,10 @@ func (r *Reaper) Collect(ctx context.Context) {
 	ended := make(chan os.Signal, 1)
 	signal.Notify(ended, syscall.SIGCHLD)
 	defer signal.Stop(ended)
+
 	for {
 		r.reap()
+
 		t := time.NewTimer(r.Until(2 * time.Second))
 		select {
 		case <-ended:
@@ -227,6 +253,7 @@ func (r *Reaper) Collect(ctx context.Context) {
 			t.Stop()
 			return
 		}
+
 		t.Stop()
 	}
 }

@@ -21,6 +21,7 @@ func withProductKey(o config.Options, c config.Config) (_ config.Config, problem
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil
 	}
+
 	key := productkey.Parse(value)
 	if key == "" {
 		return c, []string{
@@ -29,7 +30,9 @@ func withProductKey(o config.Options, c config.Config) (_ config.Config, problem
 				"Correct the Secret, then restart the pod", c.Edition),
 		}
 	}
+
 	c.Edition = key
+
 	return c, nil
 }
 
@@ -40,20 +43,24 @@ func Output(o config.Options, to *os.File) (f *os.File, flush func(), err error)
 	if _, err := os.Stat(o.ProductKeyFile); errors.Is(err, fs.ErrNotExist) {
 		return to, func() {}, nil
 	}
+
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, nil, fmt.Errorf("open a pipe for the output of sqlservr: %w", err)
 	}
+
 	copied := make(chan struct{})
 	go func() {
 		defer close(copied)
 		productkey.Copy(to, r)
 		_ = r.Close()
 	}()
+
 	return w, func() {
 		_ = w.Close()
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
+
 		select {
 		case <-copied:
 		case <-ctx.Done(): // a child of sqlservr still has the pipe

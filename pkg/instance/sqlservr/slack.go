@@ -20,10 +20,13 @@ func (r *Reaper) RelaxTimers() error {
 	if err != nil {
 		return fmt.Errorf("read the timer slack: %w", err)
 	}
+
 	if err := timerslack.Relax(); err != nil {
 		return err
 	}
+
 	r.slack = uintptr(before) //nolint:gosec // not negative
+
 	return nil
 }
 
@@ -33,11 +36,14 @@ func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, er
 	if r.slack != 0 {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
+
 		if err := unix.Prctl(unix.PR_SET_TIMERSLACK, r.slack, 0, 0, 0); err != nil {
 			return nil, fmt.Errorf("restore the timer slack: %w", err)
 		}
+
 		// a failure only costs CPU
 		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerslack.Relaxed), 0, 0, 0) }()
 	}
+
 	return os.StartProcess(argv[0], argv, attr)
 }

@@ -22,16 +22,20 @@ func TestRelaxTimers_SparesChildren(t *testing.T) {
 	}
 	r := NewReaper()
 	before := slack()
+
 	if err := r.RelaxTimers(); err != nil {
 		t.Skip(err)
 	}
+
 	defer func() {
 		_, _, _ = syscall.AllThreadsSyscall(syscall.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(before), 0)
 	}()
+
 	out, childOut, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer out.Close()
 	p, err := r.Start([]string{
 		"/bin/sh",
@@ -39,13 +43,17 @@ func TestRelaxTimers_SparesChildren(t *testing.T) {
 		"read n </proc/$$/timerslack_ns; echo $n",
 	}, nil, "", []*os.File{nil, childOut})
 	childOut.Close()
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _, _ = syscall.Wait4(p.PID, nil, 0, nil) }()
+
 	if text, _ := io.ReadAll(out); strings.TrimSpace(string(text)) != strconv.Itoa(before) {
 		t.Errorf("the child has a slack of %q ns, want %d", text, before)
 	}
+
 	if got := slack(); got != int(timerslack.Relaxed) {
 		t.Errorf("this process has a slack of %d ns, want %d", got, timerslack.Relaxed)
 	}

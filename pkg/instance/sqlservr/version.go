@@ -27,21 +27,26 @@ func (r *Reaper) Version(program string, environ []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	defer func() { _ = out.Close() }()
 	p, err := r.Start(
 		[]string{program}, append(slices.Clip(environ), "PAL_PROGRAM_INFO=1"), "/", []*os.File{nil, in, in},
 	)
 	_ = in.Close()
+
 	if err != nil {
 		return "", err
 	}
+
 	defer p.Sweep()
 	timer := time.AfterFunc(versionPatience, func() { _ = out.Close() })
 	defer timer.Stop()
+
 	text, err := io.ReadAll(io.LimitReader(out, mostVersionText))
 	if m := versionLine.FindSubmatch(text); m != nil {
 		return string(m[1]), nil
 	}
+
 	return "", errors.Join(fmt.Errorf("%s did not print its version", program), err)
 }
 
@@ -51,5 +56,6 @@ func Fingerprint(program string) string {
 	if err != nil {
 		return ""
 	}
+
 	return fmt.Sprintf("%d bytes, %d", info.Size(), info.ModTime().Unix())
 }

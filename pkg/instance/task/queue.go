@@ -69,27 +69,33 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	maps.DeleteFunc(ts.ended, func(_ string, e ended) bool { return ts.clock.Since(e.at) > IdleTimeout })
+
 	if e, ok := ts.ended[t.ID]; ok {
 		delete(ts.ended, t.ID)
 		return e.answer
 	}
+
 	if i := slices.IndexFunc(ts.now, func(x *entry) bool { return x.doc.ID == t.ID }); i >= 0 {
 		ts.now[i].forget.Reset(IdleTimeout)
 		return ts.now[i].answer
 	}
+
 	for _, x := range ts.now {
 		// A database task can take hours, and a later grant makes it obsolete.
 		if x.doc.Kind == ag.TaskDatabase && t.Epoch > x.doc.Epoch {
 			x.cancel()
 		}
 	}
+
 	if first := ts.before(t); first != nil {
 		step := "waiting for an earlier task"
 		if first.answer.Step != ag.StepBeginning {
 			step += ": " + first.answer.Step
 		}
+
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: step}
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	next := &entry{
 		doc:    t,
@@ -100,6 +106,7 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	}
 	ts.now = append(ts.now, next)
 	ts.begun <- next // never blocks: the buffer has room for the maximum number of tasks
+
 	return next.answer
 }
 
@@ -110,23 +117,29 @@ func (ts *Queue) before(t ag.Task) *entry {
 			return x
 		}
 	}
+
 	most := databasesAtOnce
 	if agreed(t) {
 		most = agreedAtOnce
 	}
+
 	var first *entry
 	for _, x := range ts.now {
 		if agreed(x.doc) != agreed(t) {
 			continue
 		}
+
 		if first == nil {
 			first = x
 		}
+
 		most--
 	}
+
 	if most <= 0 {
 		return first
 	}
+
 	return nil
 }
 
@@ -136,22 +149,26 @@ func agreed(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
 func (ts *Queue) Databases() []string {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
+
 	var names []string
 	for _, x := range ts.now {
 		if x.doc.Database != nil {
 			names = append(names, x.doc.Database.Name)
 		}
 	}
+
 	return names
 }
 
 func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
+
 	t.answer = answer
 	if answer.State == ag.TaskRunning {
 		return
 	}
+
 	t.forget.Stop()
 	t.cancel()
 	ts.ended[t.doc.ID] = ended{answer: answer, at: ts.clock.Now()}
@@ -174,6 +191,7 @@ type Work func(ctx context.Context, t ag.Task, progress func(step string, percen
 func (ts *Queue) Serve(ctx context.Context, work Work) {
 	var working sync.WaitGroup
 	defer working.Wait()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -198,5 +216,6 @@ func Finished(answer ag.TaskAnswer, err error) ag.TaskAnswer {
 	if err != nil {
 		answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
 	}
+
 	return answer
 }

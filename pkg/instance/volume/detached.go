@@ -16,6 +16,7 @@ func Detached(o config.Options) error {
 		_, err = f.Write([]byte{'\n'})
 		err = errors.Join(err, f.Close())
 	}
+
 	return ifDeviceGone(err)
 }
 
@@ -29,5 +30,6 @@ func ifDeviceGone(err error) error {
 			return err
 		}
 	}
+
 	return nil
 }

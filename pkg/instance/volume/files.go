@@ -20,10 +20,12 @@ type Files struct {
 // by file name, and write must make a text durable before it returns.
 func Recall(texts map[string][]byte, write func(name string, text []byte) error, agUID string) (Files, error) {
 	mem := &StateFile{document: document{path: StateFileName, write: write}}
+
 	known := newObjects(ObjectsFileName, write)
 	if err := known.recall(texts[ObjectsFileName]); err != nil {
 		return Files{}, err
 	}
+
 	if text := texts[StateFileName]; len(text) > 0 {
 		if err := mem.recall(text, agUID); err != nil {
 			return Files{}, fmt.Errorf("read the data of earlier runs: %w", err)
@@ -31,6 +33,7 @@ func Recall(texts map[string][]byte, write func(name string, text []byte) error,
 	} else {
 		mem.belongTo(agUID)
 	}
+
 	return Files{
 		State:   mem,
 		Objects: known,
@@ -45,14 +48,17 @@ func Open(dir, agUID string, log *slog.Logger) (Files, error) {
 	if err != nil {
 		return Files{}, &exit.Error{Code: exit.Volume, Err: err}
 	}
+
 	known, err := OpenObjects(dir)
 	if err != nil {
 		log.Warn("Databases that an earlier run suspended are no longer known", "err", err.Error())
 	}
+
 	own, err := OpenLogin(dir)
 	if err != nil {
 		log.Warn("Password of the manager's own login could not be read: sa creates the login again",
 			"err", err.Error())
 	}
+
 	return Files{State: mem, Objects: known, Login: own}, nil
 }

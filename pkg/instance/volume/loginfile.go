@@ -42,14 +42,18 @@ func OpenLogin(dir string) (*LoginFile, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
+
 	if err != nil {
 		return f, err
 	}
+
 	if json.Unmarshal(b, &f.now) != nil { // drop the parse error, which may quote the password
 		f.now = Login{}
 		return f, fmt.Errorf("%s is damaged", f.path)
 	}
+
 	f.text = b
+
 	return f, nil
 }
 
@@ -57,6 +61,7 @@ func OpenLogin(dir string) (*LoginFile, error) {
 func (f *LoginFile) Get() Login {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return f.now
 }
 
@@ -64,11 +69,14 @@ func (f *LoginFile) Get() Login {
 func (f *LoginFile) Put(next Login) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	next.FormatVersion = loginFormat
 	if err := f.save(next); err != nil {
 		return err
 	}
+
 	f.now = next
+
 	return nil
 }
 
@@ -76,15 +84,19 @@ func (f *LoginFile) Put(next Login) error {
 func (f *LoginFile) Applied(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.now.Password != own.Password {
 		return nil
 	}
+
 	next := f.now
 	next.SASecret = mark
 	if err := f.save(next); err != nil {
 		return err
 	}
+
 	f.now = next
+
 	return nil
 }
 
@@ -93,6 +105,7 @@ func (f *LoginFile) Applied(own Login, mark string) error {
 func (l Login) SecretMark(resource, password string) string {
 	h := hmac.New(sha256.New, []byte(l.Password))
 	h.Write([]byte(resource + "\x00" + password))
+
 	return hex.EncodeToString(h.Sum(nil))[:5]
 }
 

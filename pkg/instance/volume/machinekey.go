@@ -25,6 +25,7 @@ func MachineKeyPath(o config.Options, c config.Config) string {
 			return path
 		}
 	}
+
 	return filepath.Join(o.DataDir, "secrets", "machine-key")
 }
 
@@ -38,22 +39,27 @@ func InstallMachineKey(o config.Options, c config.Config) error {
 	if !c.Contained {
 		return nil
 	}
+
 	path := MachineKeyPath(o, c)
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return nil // SQL Server reports a key that it cannot read
 	}
+
 	key, err := groupsKey(o)
 	if err != nil || len(key) == 0 {
 		return exit.Errorf(exit.Config,
 			"a replica of a contained group does not start without the machine key in Secret %s: %s",
 			v1alpha1.MachineKeySecretName(c.Name), advice.For(c.Namespace, c.Name).Status())
 	}
+
 	if err = os.MkdirAll(filepath.Dir(path), 0o770); err == nil {
 		err = ReplaceFile(path, key, 0o600)
 	}
+
 	if err != nil {
 		return exit.Errorf(exit.Volume, "install the machine key: %w", ExplainAccess(path, err))
 	}
+
 	return nil
 }
 
@@ -63,11 +69,13 @@ func OtherMachineKey(o config.Options, c config.Config, replica string) string {
 	if !c.Contained {
 		return ""
 	}
+
 	wanted, noSecret := groupsKey(o)
 	has, noKey := os.ReadFile(MachineKeyPath(o, c))
 	if noSecret != nil || noKey != nil || bytes.Equal(has, wanted) {
 		return ""
 	}
+
 	return fmt.Sprintf("the volume of %s has another machine key than Secret %s, and the operator replaces neither. "+
 		"If the Secret has the group's key, "+
 		"rebuild this replica: %s. Otherwise put the key of a working replica into the Secret",

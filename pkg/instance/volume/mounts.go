@@ -15,23 +15,29 @@ func ReadMounts(o config.Options, read func(string) ([]byte, error)) (config.Mou
 	if err != nil {
 		return nil, err
 	}
+
 	mounts := config.Mounts{}
 	for line := range strings.Lines(string(text)) {
 		// The fields are described in proc_pid_mountinfo(5).
 		before, after, _ := strings.Cut(line, " - ")
+
 		fields := strings.Fields(before)
 		if len(fields) < 5 {
 			continue
 		}
+
 		source := fields[3]
 		point := strings.ReplaceAll(fields[4], `\040`, " ")
 		mounts[point] = !strings.HasPrefix(after, "tmpfs ") && !strings.Contains(source, "/kubernetes.io~empty-dir/")
 	}
+
 	for _, dir := range o.Ephemeral {
 		mounts[dir] = false
 	}
+
 	for _, kind := range o.Mounted() {
 		mounts[o.VolumeDir(kind)] = true
 	}
+
 	return mounts, nil
 }

@@ -18,10 +18,12 @@ func TestReadMounts_KnowsWhatIsLostWithThePod(t *testing.T) {
 6 1 0:80 / /var/opt/mssql rw - tmpfs tmpfs rw
 7 1 0:90 / /tmp rw - virtiofs none rw
 `
+
 	mounts, err := ReadMounts(config.DefaultOptions(), func(string) ([]byte, error) { return []byte(info), nil })
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for path, lost := range map[string]bool{
 		"/var/opt/mssql/data/a.mdf":   false,
 		`C:\var\opt\mssql\data\a.mdf`: false,

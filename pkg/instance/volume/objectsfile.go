@@ -79,17 +79,22 @@ func digest(text []byte) (sum, told string, err error) {
 	if err = json.Unmarshal(text, &members); err != nil {
 		return "", "", err
 	}
+
 	if raw, ok := members[checksumMember]; ok {
 		if err = json.Unmarshal(raw, &told); err != nil {
 			return "", "", err
 		}
 	}
+
 	delete(members, checksumMember)
+
 	plain, err := json.Marshal(members)
 	if err != nil {
 		return "", "", err
 	}
+
 	h := sha256.Sum256(plain)
+
 	return hex.EncodeToString(h[:]), told, nil
 }
 
@@ -99,11 +104,14 @@ func sign(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
 		return nil, err
 	}
+
 	members[checksumMember] = json.RawMessage(strconv.Quote(sum))
+
 	return json.Marshal(members)
 }
 
@@ -123,18 +131,24 @@ func (d *document) save(v any) error {
 	if err == nil && d.sign != nil {
 		b, err = d.sign(b)
 	}
+
 	if err != nil {
 		return fmt.Errorf("store the names of objects: %w", err)
 	}
+
 	var text bytes.Buffer
 	if err := json.Indent(&text, b, "", "  "); err != nil {
 		return fmt.Errorf("store the names of objects: %w", err)
 	}
+
 	text.WriteByte('\n')
+
 	if err := d.write(d.path, text.Bytes()); err != nil {
 		return fmt.Errorf("store the names of objects: %w", err)
 	}
+
 	d.text = text.Bytes()
+
 	return nil
 }
 
@@ -157,11 +171,14 @@ func OpenObjects(dir string) (*ObjectsFile, error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}
+
 		return f, err
 	}
+
 	if err = f.recall(b); err != nil {
 		return f, errors.Join(err, os.Rename(f.path, f.path+".damaged"))
 	}
+
 	return f, nil
 }
 
@@ -171,18 +188,23 @@ func (f *ObjectsFile) recall(text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
+
 	sum, told, err := digest(text)
 	if err == nil && told != "" && told != sum {
 		err = errors.New("its checksum is another one")
 	}
+
 	if err == nil {
 		err = json.Unmarshal(text, &f.now)
 	}
+
 	if err != nil {
 		f.now = Objects{}
 		return fmt.Errorf("read %s: %w", f.path, err)
 	}
+
 	f.text = text
+
 	return nil
 }
 
@@ -190,6 +212,7 @@ func (f *ObjectsFile) recall(text []byte) error {
 func (f *ObjectsFile) Get() Objects {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return f.now
 }
 
@@ -201,9 +224,12 @@ func (f *ObjectsFile) Update(change func(*Objects)) error {
 	next := f.now
 	next.FormatVersion = objectsFormat
 	change(&next)
+
 	if err := f.save(next); err != nil {
 		return err
 	}
+
 	f.now = next
+
 	return nil
 }

@@ -32,9 +32,11 @@ func CheckOthers(o config.Options, c config.Config, replica string) error {
 				kind, kind.ClaimName(replica), err)
 		}
 	}
+
 	if err := checkPair(o, c, replica); err != nil {
 		return &exit.Error{Code: exit.Volume, Err: err}
 	}
+
 	return nil
 }
 
@@ -44,14 +46,17 @@ func checkWritable(dir string) error {
 	if isFull(err) {
 		return nil
 	}
+
 	if err == nil {
 		err = errors.Join(probe.Close(), os.Remove(probe.Name()))
 	}
+
 	return ExplainAccess(dir, err)
 }
 
 func checkPair(o config.Options, c config.Config, replica string) error {
 	data := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
+
 	logs := v1alpha1.VolumeLog.ClaimName(replica)
 	own, _, err := readMarks(o.StateDir())
 	switch {
@@ -64,6 +69,7 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 	case !o.Mounts(v1alpha1.VolumeLog):
 		return nil
 	}
+
 	marks, hasFiles, err := readMarks(o.VolumeDir(v1alpha1.VolumeLog))
 	switch {
 	case err != nil:
@@ -75,6 +81,7 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 		if len(marks) == 0 {
 			what = "is a new volume"
 		}
+
 		return fmt.Errorf("PVC %s %s and lacks the transaction logs of %s, so SQL Server was not started. "+
 			"Bring back the original log volume, or %s",
 			logs, what, data, withoutLogs(c, replica))
@@ -84,6 +91,7 @@ func checkPair(o config.Options, c config.Config, replica string) error {
 			"Bring back that data volume or, if you do not need these logs: %s",
 			logs, data, advice.DeletePVCAndPod(c.Namespace, logs, replica))
 	}
+
 	return markPair(o, marks)
 }
 
@@ -92,6 +100,7 @@ func withoutLogs(c config.Config, replica string) string {
 	if len(c.Replicas) > 1 {
 		return "rebuild this replica: " + advice.For(c.Namespace, c.Name).Reinit(replica)
 	}
+
 	return "restore the backups into a new resource with spec.restoreFrom"
 }
 
@@ -101,6 +110,7 @@ func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	if err != nil {
 		return nil, false, fmt.Errorf("read %s: %w", dir, ExplainAccess(dir, err))
 	}
+
 	for _, e := range entries {
 		switch name := e.Name(); {
 		case e.IsDir() && strings.HasPrefix(name, pairPrefix):
@@ -109,6 +119,7 @@ func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 			hasFiles = true
 		}
 	}
+
 	return marks, hasFiles, nil
 }
 
@@ -120,14 +131,17 @@ func markPair(o config.Options, stale []string) error {
 	for _, name := range stale {
 		err = errors.Join(err, os.Remove(filepath.Join(logs, name)))
 	}
+
 	mark := pairPrefix + strings.ToLower(rand.Text())
 	for _, dir := range []string{logs, o.StateDir()} {
 		if err == nil {
 			err = errors.Join(os.Mkdir(filepath.Join(dir, mark), 0o770), SyncDir(dir))
 		}
 	}
+
 	if err != nil {
 		return fmt.Errorf("mark the data volume and its log volume as a pair: %w", err)
 	}
+
 	return nil
 }

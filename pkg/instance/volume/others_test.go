@@ -16,6 +16,7 @@ import (
 // newPair returns the options of a pod with an empty data volume and an empty log volume.
 func newPair(t *testing.T) config.Options {
 	t.Helper()
+
 	o := config.Options{
 		DataDir:    t.TempDir(),
 		VolumesDir: t.TempDir(),
@@ -26,17 +27,20 @@ func newPair(t *testing.T) config.Options {
 			t.Fatal(err)
 		}
 	}
+
 	return o
 }
 
 func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 	t.Parallel()
 	group := config.Config{Namespace: "prod", Name: "demo", Replicas: make([]config.Replica, 3)}
+
 	started := func(withLogs bool) config.Options {
 		o := newPair(t)
 		if err := CheckOthers(o, group, "demo-1"); err != nil {
 			t.Fatal(err)
 		}
+
 		if withLogs {
 			if err := os.WriteFile(
 				filepath.Join(o.VolumeDir(v1alpha1.VolumeLog), "app_log.ldf"), nil, 0o600,
@@ -44,6 +48,7 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		return o
 	}
 	mix := func(data, logs config.Options) config.Options {

@@ -17,6 +17,7 @@ func TestReleased_MemoryIsReadWhole(t *testing.T) {
 	released.Check(t, "memory.json", func(t *testing.T, r *released.Release) {
 		for _, name := range r.Glob("volume/*/memory.json") {
 			text := r.Read(name)
+
 			var then struct {
 				Authority struct{ AGUID string }
 			}
@@ -24,23 +25,28 @@ func TestReleased_MemoryIsReadWhole(t *testing.T) {
 			if json.Unmarshal(text, &then) != nil || json.Unmarshal(text, &before) != nil {
 				t.Fatalf("%s is no JSON", name)
 			}
+
 			dir := t.TempDir()
 			path := filepath.Join(dir, "memory.json")
 			if err := os.WriteFile(path, text, 0o600); err != nil {
 				t.Fatal(err)
 			}
+
 			m, err := OpenState(dir, then.Authority.AGUID)
 			if err != nil {
 				r.Broken("the file", err.Error())
 				continue
 			}
+
 			// What is merely kept for other releases would be in the file as well: what was read counts.
 			if text, err = json.Marshal(m.Get()); err != nil {
 				t.Fatal(err)
 			}
+
 			if err := json.Unmarshal(text, &after); err != nil {
 				t.Fatal(err)
 			}
+
 			r.KeepMembers("the file", before, after)
 		}
 	})
@@ -53,11 +59,13 @@ func keepFile[T any](t *testing.T, name string, read func(dir string) (T, error)
 		if r.Since("0.3.0") {
 			r.Keep("keys/"+name+".txt", released.Keys(name, new(T)))
 		}
+
 		for _, file := range r.Glob("volume/*/" + name) {
 			dir := t.TempDir()
 			if err := os.WriteFile(filepath.Join(dir, name), r.Read(file), 0o600); err != nil {
 				t.Fatal(err)
 			}
+
 			content, err := read(dir)
 			r.KeepRead("the file", r.Read(file), content, err)
 		}
@@ -88,6 +96,7 @@ func TestReleased_TheMarkOfALogVolumeIsFound(t *testing.T) {
 			if err := os.Mkdir(filepath.Join(dir, r.Lines(file)[0]), 0o700); err != nil {
 				t.Fatal(err)
 			}
+
 			if marks, _, err := readMarks(dir); err != nil || len(marks) != 1 {
 				r.Broken("the mark", "it is not found, so a server could start without its transaction logs")
 			}

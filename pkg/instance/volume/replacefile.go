@@ -23,10 +23,12 @@ func writeFile(path string, content []byte, mode fs.FileMode, exchange func(stri
 			return nil
 		}
 	}
+
 	err := exchange(path, content, mode)
 	if isFull(err) && overwriteFile(path, content, mode) == nil {
 		return nil
 	}
+
 	return err
 }
 
@@ -40,14 +42,17 @@ func exchangeFile(path string, content []byte, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = tmp.Write(content)
 	err = errors.Join(err, tmp.Chmod(mode), tmp.Sync(), tmp.Close())
 	if err == nil {
 		err = os.Rename(tmp.Name(), path)
 	}
+
 	if err != nil {
 		return errors.Join(err, os.Remove(tmp.Name()))
 	}
+
 	return SyncDir(filepath.Dir(path))
 }
 
@@ -60,17 +65,21 @@ func overwriteFile(path string, content []byte, mode fs.FileMode) error {
 	if info, err := os.Stat(path); err != nil || info.Size() == 0 || len(content) > oneBlock {
 		return errors.Join(err, syscall.ENOSPC)
 	}
+
 	if err := os.Chmod(path, 0o600); err != nil { // the key of a certificate is read-only
 		return err
 	}
+
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteAt(content, 0)
 	if err == nil {
 		err = f.Truncate(int64(len(content)))
 	}
+
 	return errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 }
 
@@ -80,5 +89,6 @@ func SyncDir(path string) error {
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(dir.Sync(), dir.Close())
 }

@@ -20,6 +20,7 @@ func onFullVolume(path string, _ []byte, _ fs.FileMode) error {
 
 func TestReplaceFile_OnAFullVolume(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		old, content string
 		mode         fs.FileMode
@@ -38,28 +39,35 @@ func TestReplaceFile_OnAFullVolume(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			path := filepath.Join(t.TempDir(), "file")
 			if tt.old != "" {
 				if err := ReplaceFile(path, []byte(tt.old), tt.mode); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			err := writeFile(path, []byte(tt.content), tt.mode, onFullVolume)
 			if !tt.taken {
 				if !isFull(err) {
 					t.Errorf("got %v, want the reason", err)
 				}
+
 				tt.content = tt.old
 			} else if err != nil {
 				t.Fatal(err)
 			}
+
 			got, err := os.ReadFile(path)
+
 			if tt.old == "" {
 				return
 			}
+
 			if err != nil || !bytes.Equal(got, []byte(tt.content)) {
 				t.Errorf("the file holds %q, %v", got, err)
 			}
+
 			if info, err := os.Stat(path); err != nil || info.Mode().Perm() != tt.mode {
 				t.Errorf("the file has mode %v, %v", info.Mode(), err)
 			}
@@ -72,10 +80,12 @@ func TestReplaceFile_AnotherModeTakesNoRoom(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "tls.crt")
 	write(t, path, "certificate")
+
 	written := func(string, []byte, fs.FileMode) error { t.Error("it was written again"); return nil }
 	if err := writeFile(path, []byte("certificate"), 0o400, written); err != nil {
 		t.Fatal(err)
 	}
+
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o400 {
 		t.Errorf("the file has mode %v, %v", info.Mode(), err)
 	}
@@ -85,14 +95,17 @@ func TestReplaceFile_AnotherModeTakesNoRoom(t *testing.T) {
 // whose seal cannot be stored is not promoted, not even the last primary itself.
 func TestMemory_OnAFullVolumeTakesASeal(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	m, err := OpenState(dir, "uid")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := m.Update(func(p *State) { p.Runs++ }); err != nil {
 		t.Fatal(err)
 	}
+
 	m.write = func(path string, text []byte) error { return writeFile(path, text, 0o600, onFullVolume) }
 	if _, err := m.Update(func(p *State) {
 		p.Authority.Epoch = 6
@@ -100,10 +113,12 @@ func TestMemory_OnAFullVolumeTakesASeal(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	again, err := OpenState(dir, "uid")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if p := again.Get(); again.Damaged != "" || p.Authority.Seal == nil || p.Authority.Seal.Epoch != 7 || p.Runs != 1 {
 		t.Errorf("on the disk: %+v", p)
 	}

@@ -53,10 +53,12 @@ func (r Objects) Copies() ag.Restores {
 		if n.Ended.IsZero() {
 			names.Running = append(names.Running, n.Task.StagedName())
 		}
+
 		if n.Ended.IsZero() || n.Keeps {
 			names.Beside = append(names.Beside, n.Task.KeptName())
 		}
 	}
+
 	return names
 }
 
@@ -68,6 +70,7 @@ func (r Objects) Apart() ag.Restores {
 			names.Running = append(names.Running, n.Task.Source.Database)
 		}
 	}
+
 	return names
 }
 

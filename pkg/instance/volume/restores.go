@@ -74,6 +74,7 @@ func (notes RestoreNotes) Names() (r ag.Restores) {
 			r.Running = append(r.Running, n.Name)
 		}
 	}
+
 	return r
 }
 
@@ -84,5 +85,6 @@ func (notes RestoreNotes) Recovered(name string) (last time.Time) {
 			last = n.Report.Finished
 		}
 	}
+
 	return last
 }

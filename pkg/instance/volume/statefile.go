@@ -57,14 +57,19 @@ func OpenState(dir, agUID string) (*StateFile, error) {
 		if m.recall(b, agUID) == nil {
 			return m, nil
 		}
+
 		m.Damaged = m.path + ".damaged"
 		if err := os.Rename(m.path, m.Damaged); err != nil {
 			return nil, fmt.Errorf("rename the damaged %s: %w", m.path, err)
 		}
+
 		m.now = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
+
 		return m, nil
 	}
+
 	m.belongTo(agUID)
+
 	return m, nil
 }
 
@@ -73,8 +78,10 @@ func (m *StateFile) recall(text []byte, agUID string) error {
 	if err := json.Unmarshal(text, &m.now); err != nil {
 		return err
 	}
+
 	m.text = text
 	m.belongTo(agUID)
+
 	return nil
 }
 
@@ -90,6 +97,7 @@ func (m *StateFile) belongTo(agUID string) {
 func (m *StateFile) Get() State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.now
 }
 
@@ -100,9 +108,12 @@ func (m *StateFile) Update(change func(*State)) (State, error) {
 	defer m.mu.Unlock()
 	next := m.now
 	change(&next)
+
 	if err := m.save(next); err != nil {
 		return m.now, err
 	}
+
 	m.now = next
+
 	return next, nil
 }

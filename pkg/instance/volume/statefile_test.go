@@ -18,11 +18,13 @@ import (
 
 func TestMemory_OutlivesARun(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want, err := m.Update(func(p *State) {
 		p.Authority.Epoch = 7
 		p.Authority.Rule = 3
@@ -33,12 +35,15 @@ func TestMemory_OutlivesARun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// A crash in the middle of a later write leaves a temporary file, and nothing else.
 	write(t, filepath.Join(dir, ".new-123"), `{"authority":{"epoch":9`)
+
 	again, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(want, again.Get()); diff != "" {
 		t.Error(diff)
 	}
@@ -46,11 +51,13 @@ func TestMemory_OutlivesARun(t *testing.T) {
 
 func TestMemory_OfAnotherResourceIsForgotten(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := m.Update(func(p *State) {
 		p.Authority.Epoch = 7
 		p.Runs = 4
@@ -58,10 +65,12 @@ func TestMemory_OfAnotherResourceIsForgotten(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	other, err := OpenState(dir, "uid-2")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := State{Authority: lease.Persisted{AGUID: "uid-2"}, Runs: 4}
 	if diff := cmp.Diff(want, other.Get()); diff != "" {
 		t.Error(diff)
@@ -73,17 +82,21 @@ func TestMemory_ThatIsDamagedProvesNothing(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, StateFileName)
 	write(t, path, "TAPE\x00\x00\x03\x00") // as a backup begins
+
 	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := m.Update(func(p *State) { p.Runs++ }); err != nil {
 		t.Fatal(err)
 	}
+
 	again, err := OpenState(dir, "uid-1")
 	if err != nil || !again.Get().Authority.Damaged {
 		t.Errorf("the next run knows nothing of it: %+v, %v", again.Get(), err)
 	}
+
 	if b, err := os.ReadFile(m.Damaged); err != nil || !strings.HasPrefix(string(b), "TAPE") {
 		t.Errorf("the damaged file is gone: %v", err)
 	}
@@ -100,6 +113,7 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
     "seal": {"agUID": "uid-1", "epoch": 8, "version": "100", "later": 2}, "later": 3},
   "fenced": {"replica": "ag1-0", "by": "dba", "later": 4}, "runs": 4, "later": 5
 }`)
+
 	steps := []struct {
 		uid    string
 		change func(*State)
@@ -130,13 +144,16 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := m.Update(step.change); err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, n := range []string{"1", "2", "3", "4", "5"} {
 			if got, want := strings.Contains(string(text), `"later": `+n), slices.Contains(step.left, n); got != want {
 				t.Errorf("step %d: member %s is there: %t, want %t\n%s", i, n, got, want, text)

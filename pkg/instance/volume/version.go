@@ -21,6 +21,7 @@ func (p Program) Admits(next Program, remedy string) error {
 	if !ag.NewerMajor(p.Version, next.Version) {
 		return nil
 	}
+
 	return exit.Errorf(exit.Downgrade,
 		"cannot start %s: the volume was upgraded to %s. Set spec.image to an image of that version%s",
 		ag.ProductName(next.Version), ag.ProductName(p.Version), remedy)

@@ -33,20 +33,25 @@ func Check(o config.Options) error {
 	case !info.IsDir():
 		return exit.Errorf(exit.Volume, "the data directory %s is a file", o.DataDir)
 	}
+
 	if err := os.MkdirAll(o.StateDir(), 0o770); err != nil {
 		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.DataDir, err))
 	}
+
 	probe, err := os.CreateTemp(o.StateDir(), "probe-*")
 	if err != nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 			return nil
 		}
+
 		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
+
 	_ = probe.Close()
 	if err := os.Remove(probe.Name()); err != nil {
 		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
+
 	// A volume without fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user.
 	// Report that here, because sqlservr exits with only an error code.
 	for _, name := range []string{"data", "log", "secrets", ".system"} {
@@ -56,6 +61,7 @@ func Check(o config.Options) error {
 			return exit.Errorf(exit.Volume, "the directory %s: %w", path, ExplainAccess(path, err))
 		}
 	}
+
 	return nil
 }
 
@@ -69,6 +75,7 @@ func ExplainAccess(path string, err error) error {
 				owner = fmt.Sprintf(" it belongs to %d:%d with mode %04o;", st.Uid, st.Gid, info.Mode().Perm())
 			}
 		}
+
 		return fmt.Errorf("%w: user %[2]d (group %[3]d) has no access;%[4]s set spec.podSecurityContext.fsGroup or, "+
 			"if the storage ignores that, change the owner of the volume's files to %[2]d",
 			err, os.Getuid(), os.Getgid(), owner)
@@ -77,6 +84,7 @@ func ExplainAccess(path string, err error) error {
 	case errors.Is(err, syscall.EIO):
 		return fmt.Errorf("%w: the storage reports an I/O error", err)
 	}
+
 	return err
 }
 
@@ -89,23 +97,28 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 	if err != nil {
 		return nil, exit.Errorf(exit.Volume, "open the lock %s: %w", path, ExplainAccess(path, err))
 	}
+
 	deadline := time.NewTimer(patience)
 	defer deadline.Stop()
 	tick := time.NewTicker(every)
 	defer tick.Stop()
+
 	for {
 		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
 		if err == nil {
 			return f, nil
 		}
+
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			_ = f.Close()
 			return nil, exit.Errorf(exit.Volume, "lock %s: %w", path, err)
 		}
+
 		select {
 		case <-tick.C:
 		case <-deadline.C:
 			_ = f.Close()
+
 			return nil, exit.Errorf(exit.Locked,
 				"the data volume is in use: another run of this server holds the lock %s; "+
 					"it must stop before this one can start", path)
@@ -132,6 +145,7 @@ func FirstStartDone(o config.Options) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	return err
 }
 

@@ -76,6 +76,7 @@ func RejectsBackupPolicy(message string) bool {
 func CutHint(message string) (text, args string) {
 	text, args, _ = strings.Cut(message, "; "+Hint+plugin)
 	args, _, _ = strings.Cut(args, " -n ")
+
 	return text, args
 }
 
@@ -85,6 +86,7 @@ func BeforeAddDatabase(message string) string {
 	if i := strings.LastIndex(text, ". "); found && i >= 0 {
 		return text[:i]
 	}
+
 	return text
 }
 
@@ -102,5 +104,6 @@ func ForceTargets(message string) []string {
 			names = append(names, m[2])
 		}
 	}
+
 	return names
 }

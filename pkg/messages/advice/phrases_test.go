@@ -8,6 +8,7 @@ import (
 // Released versions write and read these texts.
 func TestPhrases_KeepTheirWording(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range [][2]string{
 		{LacksLog, "lacks transaction log that was backed up"},
 		{NotLinked, "waiting for a connection to the primary: "},
@@ -46,16 +47,19 @@ func TestPhrases_KeepTheirWording(t *testing.T) {
 
 func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 	t.Parallel()
+
 	for _, s := range []Server{For("prod", "a"), For("", "a")} {
 		if got := ForceTargets(OrTo(
 			s.ForceFailover("a-1"), "a-2 when it is back",
 		)); !slices.Equal(got, []string{"a-1", "a-2"}) {
 			t.Errorf("%+v: targets %q", s, got)
 		}
+
 		if text, args := CutHint("full; " + Hint + s.Resize("storage", "2Gi")); text != "full" ||
 			args != "resize a --storage 2Gi" {
 			t.Errorf("%+v: text %q, arguments %q", s, text, args)
 		}
+
 		if got := BeforeAddDatabase("It is large. To go on: " + s.AddDatabase("shop")); got != "It is large" {
 			t.Errorf("%+v: %q", s, got)
 		}
@@ -64,6 +68,7 @@ func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 
 func TestCommand_NeverNamesAServerWithoutANamespace(t *testing.T) {
 	t.Parallel()
+
 	for s, want := range map[Server]string{
 		For("prod", "a"): "a a-1 -n prod",
 		For("", "a"):     "a a-1 -n NAMESPACE",

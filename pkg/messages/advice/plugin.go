@@ -22,6 +22,7 @@ func (s Server) command(verb string, args ...string) string {
 	if s != (Server{}) {
 		args = append(args, "-n", cmp.Or(s.namespace, "NAMESPACE"))
 	}
+
 	return plugin + strings.Join(append([]string{verb, cmp.Or(s.name, "NAME")}, args...), " ")
 }
 
@@ -52,6 +53,7 @@ func StandbyName(source string) string {
 	if source == stem+"-dr" {
 		return stem + "-d2"
 	}
+
 	return stem + "-dr"
 }
 
@@ -187,5 +189,6 @@ func (s Server) PlainQuery(replica, statement string) string {
 	if replica != "" {
 		session = s.SQL(replica)
 	}
+
 	return session + ` -Q "` + statement + `"`
 }

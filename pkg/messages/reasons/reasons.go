@@ -72,17 +72,21 @@ func All() []Entry {
 	all = append(all, certificates()...)
 	all = append(all, lostVolumes()...)
 	all = append(all, encryptionKeys()...)
+
 	all = append(all, scaling()...)
 	all = append(all, standby()...)
 	for i := range all {
 		if all[i].Look == nil {
 			all[i].Look = []string{}
 		}
+
 		if all[i].Do == nil {
 			all[i].Do = []string{}
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b Entry) int { return strings.Compare(a.Code, b.Code) })
+
 	return all
 }
 
@@ -102,11 +106,13 @@ func Find(what string) (Entry, bool) {
 			return e, true
 		}
 	}
+
 	for _, e := range all {
 		if strings.EqualFold(joined(e.Title), joined(what)) {
 			return e, true
 		}
 	}
+
 	return Entry{}, false
 }
 
@@ -118,6 +124,7 @@ func Code(name string) string {
 	if !ok {
 		return ""
 	}
+
 	return e.Code
 }
 
@@ -127,10 +134,12 @@ func CodeOr(names ...string) string {
 		if n == "" {
 			continue
 		}
+
 		if c := Code(n); c != "" {
 			return c
 		}
 	}
+
 	return ""
 }
 
@@ -143,5 +152,6 @@ func Near(what string) []string {
 			out = append(out, e.Code+" "+e.Name)
 		}
 	}
+
 	return out
 }

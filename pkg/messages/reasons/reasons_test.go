@@ -14,6 +14,7 @@ func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 	t.Parallel()
 	shape := regexp.MustCompile(`^MSSQL[0-9]{4}$`)
 	codes := map[string]string{}
+
 	names := map[string]string{}
 	titles := map[string]string{}
 	for _, e := range All() {
@@ -21,18 +22,22 @@ func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 			t.Errorf("%s is no code", e.Code)
 			continue
 		}
+
 		if other, ok := codes[e.Code]; ok {
 			t.Errorf("%s is %s and %s", e.Code, other, e.Name)
 		}
+
 		if other, ok := names[strings.ToLower(e.Name)]; ok {
 			t.Errorf("%s has the codes %s and %s", e.Name, other, e.Code)
 		}
+
 		codes[e.Code], names[strings.ToLower(e.Name)] = e.Name, e.Code
 		title := strings.ToLower(joined(e.Title))
 		if other, ok := titles[title]; ok || title == "" || strings.HasSuffix(title, ".") || len(e.Title) > 50 {
 			t.Errorf("%s %s has the title %q: it needs a short one of its own, without a period (%s)",
 				e.Code, e.Name, e.Title, other)
 		}
+
 		titles[title] = e.Code
 		if len(e.Do) == 0 || !strings.HasSuffix(e.Summary, ".") {
 			t.Errorf("%s %s needs a sentence and what to do", e.Code, e.Name)
@@ -44,22 +49,27 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 	t.Parallel()
 	constant := regexp.MustCompile(`(?m)^\s*Reason\w+\s*=\s*"(\w+)"`)
 	seen := 0
+
 	files, err := filepath.Glob("../../../api/v1alpha1/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, file := range append(files, "../../sql/ag/reason.go") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, m := range constant.FindAllStringSubmatch(string(text), -1) {
 			seen++
+
 			if Code(m[1]) == "" {
 				t.Errorf("%s: the reason %s has no entry in pkg/messages/reasons/table_*.go", file, m[1])
 			}
 		}
 	}
+
 	if seen < 30 {
 		t.Fatalf("only %d reasons were found", seen)
 	}
@@ -67,6 +77,7 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 
 func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 	t.Parallel()
+
 	for _, what := range []string{
 		"MSSQL2001", "mssql2001", "2001", "NoSafeCandidate", "nosafecandidate", " MSSQL2001 ",
 	} {
@@ -74,12 +85,15 @@ func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 			t.Errorf("%q: got %v", what, e)
 		}
 	}
+
 	if e, ok := Find("r12"); !ok || e.Code != "MSSQL9012" {
 		t.Errorf("r12: got %v", e)
 	}
+
 	if _, ok := Find("nothing"); ok {
 		t.Error("an unknown word was found")
 	}
+
 	if got := CodeOr("", "NoSuchReason", "LogHeld"); got != "MSSQL3004" {
 		t.Errorf("got %q", got)
 	}
@@ -87,6 +101,7 @@ func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 
 func TestFind_TakesTitles(t *testing.T) {
 	t.Parallel()
+
 	for what, want := range map[string]string{
 		"Secondaries not detached": "PromiseMissing",
 		"secondariesnotdetached":   "PromiseMissing",
@@ -97,12 +112,14 @@ func TestFind_TakesTitles(t *testing.T) {
 			t.Errorf("%q: got %v, want %s", what, e, want)
 		}
 	}
+
 	// A name wins over a title that reads the same.
 	for _, e := range All() {
 		if got, _ := Find(e.Name); got.Code != e.Code {
 			t.Errorf("%s gives %s, want %s", e.Name, got.Code, e.Code)
 		}
 	}
+
 	if near := Near("truncation"); len(near) != 1 || near[0] != "MSSQL3004 LogHeld" {
 		t.Errorf("got %v", near)
 	}
@@ -111,17 +128,21 @@ func TestFind_TakesTitles(t *testing.T) {
 // A cloud deletes the Node with its machine, and a Node that is gone cannot be tainted.
 func TestAReasonThatNamesTheTaintSaysWhatToDoWithoutANode(t *testing.T) {
 	t.Parallel()
+
 	seen := 0
 	for _, e := range All() {
 		do := strings.Join(e.Do, "\n")
 		if !strings.Contains(do, "kubectl taint node") {
 			continue
 		}
+
 		seen++
+
 		if !strings.Contains(do, "kubectl annotate pvc data-REPLICA "+v1alpha1.AnnotationLastPod+"-") {
 			t.Errorf("%s %s: %s", e.Code, e.Name, do)
 		}
 	}
+
 	if seen == 0 {
 		t.Error("no reason names the taint")
 	}

@@ -18,7 +18,9 @@ func ServerErrorNumber(text string) (int, bool) {
 	if m == nil {
 		return 0, false
 	}
+
 	n, err := strconv.Atoi(m[1] + m[2])
+
 	return n, err == nil
 }
 
@@ -29,6 +31,7 @@ func ServerError(number int) (Entry, bool) {
 	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Code == msg(number) }); i >= 0 {
 		return all[i], true
 	}
+
 	return Entry{}, false
 }
 

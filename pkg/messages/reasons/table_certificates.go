@@ -3,6 +3,7 @@ package reasons
 // certificates: expiry and rotation. Codes from 3170 to 3179.
 func certificates() []Entry {
 	dates := "See all dates: kubectl mssql status NAME -v"
+
 	return []Entry{
 		{
 			Code:  "MSSQL3170",

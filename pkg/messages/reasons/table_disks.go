@@ -5,6 +5,7 @@ func disks() []Entry {
 	look := []string{"kubectl mssql status NAME"}
 	const cause = "If a transaction log takes the space, bring back the replica that it waits for, " +
 		"or get its log backups going again."
+
 	return []Entry{
 		{
 			Code:  "MSSQL1050",

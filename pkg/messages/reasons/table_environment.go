@@ -5,6 +5,7 @@ func calm() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
 	nothing := []string{"No action needed."}
 	wait := []string{"No action needed: the operator continues by itself."}
+
 	return []Entry{
 		{
 			Code:    "MSSQL0001",
@@ -159,6 +160,7 @@ const nodeGone = "If the Node no longer exists and its machine is certainly gone
 // environment: the spec, its Secrets, the cluster around it.
 func environment() []Entry {
 	status := []string{"kubectl mssql status NAME -v"}
+
 	return []Entry{
 		{
 			Code:    "MSSQL1001",

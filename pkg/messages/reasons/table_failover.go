@@ -8,6 +8,7 @@ func failover() []Entry {
 		taint       = "kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 	)
 	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"}
+
 	return []Entry{
 		{
 			Code:    "MSSQL2001",

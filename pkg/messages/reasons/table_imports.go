@@ -9,6 +9,7 @@ func imports() []Entry {
 		"and put it into a Secret with the label kubectl-mssql.io/usable=true. " +
 		"Then run the import command again with one more --certificate-secret, " +
 		"or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
+
 	return []Entry{
 		{
 			Code:  "MSSQL3550",

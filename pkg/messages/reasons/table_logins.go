@@ -5,6 +5,7 @@ func logins() []Entry {
 	differences := []string{
 		"The condition ServerObjectsInSync of the group names the replica, the login and the difference.",
 	}
+
 	return []Entry{
 		{
 			Code:    "MSSQL3101",

@@ -3,6 +3,7 @@ package reasons
 // lostVolumes: volumes that are lost or damaged. Codes from 3190 to 3199.
 func lostVolumes() []Entry {
 	const rebuild = "kubectl mssql reinit NAME REPLICA"
+
 	return []Entry{
 		{
 			Code:  "MSSQL3190",

@@ -3,6 +3,7 @@ package reasons
 // pods explains what keeps the pod options from taking effect, and the rotation of the operator's password.
 func pods() []Entry {
 	status := []string{"kubectl mssql status NAME"}
+
 	return []Entry{
 		{
 			Code:  "MSSQL1060",

@@ -5,6 +5,7 @@ func recovery() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
 	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +
 		"Its volumes have no data yet, and can stay."
+
 	return []Entry{
 		{
 			Code:  "MSSQL3090",

@@ -153,6 +153,7 @@ func rules() []Entry {
 			Do:      strings.Split(t.do, "\n"),
 		})
 	}
+
 	return out
 }
 

@@ -3,6 +3,7 @@ package reasons
 // scaling: the number of replicas changes, or the spec's list is not followed.
 func scaling() []Entry {
 	status := []string{"kubectl mssql status NAME"}
+
 	return []Entry{
 		{
 			Code:    "MSSQL0031",

@@ -22,6 +22,7 @@ func ServerErrors() []Entry {
 	status := []string{"kubectl mssql status NAME -v"}
 	list := []string{"kubectl mssql database list NAME"}
 	none := []string{}
+
 	return []Entry{
 		{
 			Code:  msg(596),

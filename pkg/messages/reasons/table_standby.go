@@ -3,6 +3,7 @@ package reasons
 // standby: a standby in another cluster, and its cutover. Codes from 3260 to 3269.
 func standby() []Entry {
 	status := []string{"kubectl mssql status NAME"}
+
 	return []Entry{
 		{
 			Code:  "MSSQL3260",

@@ -3,6 +3,7 @@ package reasons
 // summary explains the reasons that sum up the state of a server.
 func summary() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
+
 	return []Entry{
 		{
 			Code:  "MSSQL0081",

@@ -3,6 +3,7 @@ package reasons
 // versions: a new image, and upgrades of SQL Server.
 func versions() []Entry {
 	image := []string{"kubectl mssql status NAME -v"}
+
 	return []Entry{
 		{
 			Code:  "MSSQL1070",

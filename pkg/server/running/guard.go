@@ -121,12 +121,14 @@ func Guard(w Work, c Change) Verdict {
 		if c.Overrides {
 			return Verdict{Outcome: Interrupts, Reason: loss}
 		}
+
 		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
 	case work.loss == "" || !table[c.Kind].stops || !reaches(c, w):
 		return Verdict{}
 	case c.Kind == Rollout && !w.Idle:
 		return Verdict{Outcome: Waits, Reason: work.loss, Limit: rolloutLimit}
 	}
+
 	return Verdict{Outcome: Interrupts, Reason: work.loss}
 }
 
@@ -144,5 +146,6 @@ func Hold(all []Work, c Change) (work Work, limit time.Duration) {
 			limit = v.Limit
 		}
 	}
+
 	return work, limit
 }

@@ -13,21 +13,26 @@ import (
 // kinds reads the constants from the source, so that a new one cannot be left out.
 func kinds(t *testing.T) (all []Kind) {
 	t.Helper()
+
 	source, err := os.ReadFile("guard.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, m := range regexp.MustCompile(`Kind = "(\w+)"`).FindAllSubmatch(source, -1) {
 		all = append(all, Kind(m[1]))
 	}
+
 	if len(all) != len(table) {
 		t.Fatalf("the table has %d rows for the kinds %v", len(table), all)
 	}
+
 	return all
 }
 
 func eachPair(t *testing.T, check func(Work, Change, Verdict)) {
 	t.Helper()
+
 	all := kinds(t)
 	for _, work := range all {
 		for _, change := range all {
@@ -54,6 +59,7 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 	eachPair(t, func(w Work, c Change, v Verdict) {
 		held := v.Outcome == Waits || v.Outcome == Refused
 		elsewhere := slices.Contains(c.Replicas, "b")
+
 		hit := slices.Contains(long, w.Kind) && slices.Contains(stops, c.Kind) && !elsewhere
 		override := Guard(w, Change{Kind: Restart, Replicas: []string{"a"}})
 		for fault, found := range map[string]bool{
@@ -93,12 +99,14 @@ func TestGuard_WaitsFormNoCycle(t *testing.T) {
 			waitsFor[c.Kind] = append(waitsFor[c.Kind], w.Kind)
 		}
 	})
+
 	var walk func(path ...Kind)
 	walk = func(path ...Kind) {
 		for _, next := range waitsFor[path[len(path)-1]] {
 			if slices.Contains(path, next) {
 				t.Fatalf("%v waits for %s", path, next)
 			}
+
 			walk(append(path, next)...)
 		}
 	}
@@ -113,6 +121,7 @@ func TestReleased_ChangesThatDidNotWait(t *testing.T) {
 		if Guard(Work{Kind: PodReplacement}, Change{Kind: Pause}).Outcome == Waits {
 			r.Broken("a pause begins at once during a rollout", "it waits")
 		}
+
 		if Guard(Work{Kind: Restore}, Change{Kind: Rollout}).Outcome == Waits {
 			r.Broken("a rollout interrupts it", "it waits")
 		}

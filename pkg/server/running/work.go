@@ -53,6 +53,7 @@ type Facts struct {
 // Now returns the running work in a stable order, the pending request first.
 func Now(f Facts) []Work {
 	all := slices.Concat(ofRequest(f.Server), ofServer(f.Server), ofReplicas(f))
+
 	primary, _ := f.Server.Grant()
 	var databases []Work
 	for i := range f.Databases {
@@ -60,7 +61,9 @@ func Now(f Facts) []Work {
 			databases = append(databases, ofDatabase(d, primary, f.Awaited)...)
 		}
 	}
+
 	slices.SortFunc(databases, func(a, b Work) int { return cmp.Compare(a.Message, b.Message) })
+
 	return append(all, databases...)
 }
 
@@ -69,6 +72,7 @@ func ofRequest(v server.View) []Work {
 	if q == nil {
 		return nil
 	}
+
 	w := Work{Kind: OtherRequest, ID: q.ID, Request: true, Idle: v.Answer(q.ID) == nil}
 	target := "of " + cmp.Or(q.Target, "all replicas")
 	switch q.Kind {
@@ -92,8 +96,10 @@ func ofRequest(v server.View) []Work {
 		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:
 	}
+
 	w.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)",
 		q.Kind, target, cmp.Or(q.By, "an unknown user"), q.ID)
+
 	return []Work{w}
 }
 
@@ -107,6 +113,7 @@ func ofServer(v server.View) (all []Work) {
 				op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"), op.ID),
 		})
 	}
+
 	switch c := condition(s.Conditions, v1alpha1.ConditionRollingChange); {
 	case !v1alpha1.RollingOut(c):
 	case c.Reason == v1alpha1.ReasonRestartScheduled:
@@ -116,6 +123,7 @@ func ofServer(v server.View) (all []Work) {
 	default:
 		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
 	}
+
 	if name := Replaced(v); name != "" {
 		all = append(all, Work{
 			Kind:    PodReplacement,
@@ -123,20 +131,25 @@ func ofServer(v server.View) (all []Work) {
 			Message: "the rollout has stopped " + name + ", which is not back yet",
 		})
 	}
+
 	if s.PasswordRotation != nil {
 		all = append(all, Work{Kind: Rotation, Message: "the operator's password is being rotated"})
 	}
+
 	if condition(s.Conditions, v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
 		all = append(all, Work{Kind: Rotation, Message: "certificates are being rotated"})
 	}
+
 	if r := s.Restore; r != nil &&
 		r.Phase == v1alpha1.ServerRestoreRunning &&
 		r.Reason == v1alpha1.ReasonRestoringServer {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
+
 	if c := v1alpha1.Closed(v.Meta().Annotations); c != nil && c.Stage != v1alpha1.ClosureHandedOver {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
+
 	return all
 }
 
@@ -147,6 +160,7 @@ func ofReplicas(f Facts) (all []Work) {
 			states[r.Name] = r.State
 		}
 	}
+
 	for _, name := range f.Server.ReplicaNames() {
 		if states[name] == "upgrading" || slices.Contains(f.Upgrading, name) {
 			all = append(all, Work{
@@ -155,6 +169,7 @@ func ofReplicas(f Facts) (all []Work) {
 				Message: "SQL Server on " + name + " is running its upgrade scripts",
 			})
 		}
+
 		if name == f.Recovering {
 			all = append(all, Work{
 				Kind:    Recovery,
@@ -162,6 +177,7 @@ func ofReplicas(f Facts) (all []Work) {
 				Message: "SQL Server on " + name + " is recovering a database",
 			})
 		}
+
 		if states[name] == "seeding" {
 			all = append(all, Work{
 				Kind:    Seeding,
@@ -170,6 +186,7 @@ func ofReplicas(f Facts) (all []Work) {
 				Idle:    meta.IsStatusConditionTrue(f.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked),
 			})
 		}
+
 		if f.Awaited && name == f.Silent {
 			all = append(all, Work{
 				Kind:    Backup,
@@ -177,6 +194,7 @@ func ofReplicas(f Facts) (all []Work) {
 				Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
 			})
 		}
+
 		if f.Uploading[name] {
 			all = append(all, Work{
 				Kind:    Import,
@@ -184,6 +202,7 @@ func ofReplicas(f Facts) (all []Work) {
 				Message: "files for an import are being sent to " + name,
 			})
 		}
+
 		if b := f.Backups[name]; b != nil && b.Running != nil {
 			all = append(all, Work{
 				Kind:    Backup,
@@ -193,12 +212,14 @@ func ofReplicas(f Facts) (all []Work) {
 			})
 		}
 	}
+
 	return all
 }
 
 // ofDatabase returns the work of one database's object.
 func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
 	s, reason := &d.Status, condition(d.Status.Conditions, v1alpha1.ConditionReady).Reason
+
 	unanswered := awaited && reason == v1alpha1.ReasonServerUnavailable
 	work := func(kind Kind, noun, id, replica string, active ...string) []Work {
 		text := fmt.Sprintf("%s of database %s is in progress on %s",
@@ -206,8 +227,10 @@ func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []W
 		if id != "" {
 			text += " (" + id + ")"
 		}
+
 		// A stalled restore can be in the middle of its next attempt.
 		isActive := slices.Contains(active, reason) || reason == v1alpha1.ReasonRestoreStalled
+
 		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !unanswered && !isActive}}
 	}
 	switch {
@@ -221,6 +244,7 @@ func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []W
 	case s.Init != nil && s.Init.Phase == v1alpha1.InitRunning && (unanswered || reason == v1alpha1.ReasonInitializing):
 		return work(InitScript, "a run of the init scripts", "", s.Init.Replica, reason)
 	}
+
 	return nil
 }
 

@@ -154,6 +154,7 @@ func (a Swap) String() string {
 	if op := a.Next.Operation; op != nil {
 		s += fmt.Sprintf(", %s %s", op.Kind, op.Phase)
 	}
+
 	return s + ")"
 }
 
@@ -161,9 +162,11 @@ func (a Promote) String() string {
 	if a.Force && a.Lossless {
 		return fmt.Sprintf("promote %s with the forced statement, nothing is lost (epoch %d)", a.Replica, a.Epoch)
 	}
+
 	if a.Force {
 		return fmt.Sprintf("force %s to primary, data may be lost (epoch %d)", a.Replica, a.Epoch)
 	}
+
 	return fmt.Sprintf("promote %s (epoch %d, lease %s)", a.Replica, a.Epoch, a.Lease)
 }
 func (a TakeOffline) String() string { return fmt.Sprintf("take offline %s: %s", a.Replica, a.Why) }
@@ -186,6 +189,7 @@ func (a SetRoleLabel) String() string {
 	if a.Role == RoleUnknown {
 		return "label " + a.Replica + ": none"
 	}
+
 	return fmt.Sprintf("label %s: %s", a.Replica, strings.ToLower(string(a.Role)))
 }
 

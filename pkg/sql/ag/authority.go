@@ -79,6 +79,7 @@ func (r Run) Identity() string {
 	if r.Zero() {
 		return ""
 	}
+
 	return r.Replica + "/" + r.PodUID + "/" + r.Nonce
 }
 
@@ -203,6 +204,7 @@ func (c CommitRule) Names() []string {
 	for i, m := range c.Set {
 		names[i] = m.Replica
 	}
+
 	return names
 }
 
@@ -213,6 +215,7 @@ func (c CommitRule) Has(replica string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -221,14 +224,18 @@ func (c CommitRule) Has(replica string) bool {
 // and one for k = Ns − 1. At least 1.
 func (c CommitRule) AnswersNeeded() int {
 	ns := len(c.Set)
+
 	k := int(c.K)
 	if k < 0 {
 		k = 0
 	}
+
 	if ns > 1 && k >= ns-1 {
 		return 1
 	}
+
 	n := ns - min(k, ns/2)
+
 	return max(n, 1)
 }
 
@@ -241,6 +248,7 @@ func (a Authority) Clone() Authority {
 		op.Promises.Replicas = append([]string(nil), a.Operation.Promises.Replicas...)
 		c.Operation = &op
 	}
+
 	c.Rule.Set = append([]Member(nil), a.Rule.Set...)
 	c.Unfenced = append([]Grant(nil), a.Unfenced...)
 	c.Stale = append([]string(nil), a.Stale...)
@@ -249,5 +257,6 @@ func (a Authority) Clone() Authority {
 	c.MaybePrimary = append([]string(nil), a.MaybePrimary...)
 	c.Sequences = append([]ReplicaSequence(nil), a.Sequences...)
 	c.Notes = a.Notes.Clone()
+
 	return c
 }

@@ -23,6 +23,7 @@ func prefer(a, b bool) int {
 	case a:
 		return 1
 	}
+
 	return -1
 }
 
@@ -35,7 +36,9 @@ func (r *Replica) Behind(o *Replica) bool {
 		if theirs.HardenedLSN == "" {
 			return false
 		}
+
 		i := slices.IndexFunc(r.Local.Databases, func(db Database) bool { return db.Name == theirs.Name })
+
 		return i < 0 ||
 			(!OtherFork(&r.Local.Databases[i], &theirs) &&
 				CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0)

@@ -12,6 +12,7 @@ func ContainedIf(contained bool, group string) Contained {
 	if !contained {
 		return ""
 	}
+
 	return Contained(group)
 }
 

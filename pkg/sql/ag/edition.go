@@ -40,17 +40,21 @@ var editions = []Edition{
 // newest that has the edition.
 func EditionOf(name, version string) Edition {
 	name, major := strings.NewReplacer(" Edition: ", "", " ", "").Replace(name), Major(version)
+
 	first := slices.IndexFunc(editions, func(e Edition) bool { return strings.Contains(name, e.Name) })
 	if first < 0 {
 		return Edition{}
 	}
+
 	for _, e := range editions {
 		if e.Name == editions[first].Name && (major == 0 || (major >= e.from && (e.to == 0 || major <= e.to))) {
 			return e
 		}
 	}
+
 	found := editions[first]
 	found.Absent = true
+
 	return found
 }
 
@@ -63,6 +67,7 @@ func (e Edition) WhyNoGroups() string {
 		return "Standard supports only basic availability groups: two replicas, one database, no readable secondary, " +
 			"no automatic failover without data loss"
 	}
+
 	return e.Name + " does not support availability groups"
 }
 

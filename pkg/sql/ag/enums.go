@@ -159,6 +159,7 @@ func (r Rung) Text() string {
 	case RungBlocked:
 		return "the operator cannot repair it"
 	}
+
 	return string(r)
 }
 

@@ -53,6 +53,7 @@ func (e *Error) NotReadyYet() bool {
 	if e == nil {
 		return false
 	}
+
 	return (e.Number == MsgJoinFailed && len(e.All) < 2) ||
 		slices.ContainsFunc([]int32{
 			MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
@@ -82,9 +83,11 @@ func (e *Error) Error() string {
 	if e.Number != 0 {
 		text = fmt.Sprintf("%s (Msg %d)", e.Message, e.Number)
 	}
+
 	if e.Has(MsgJoinTimeout) && !strings.Contains(text, joinAdvice) { // the message may quote another Error
 		text += joinAdvice
 	}
+
 	return text
 }
 
@@ -93,13 +96,16 @@ func (e *Error) Has(number int32) bool {
 	if e == nil {
 		return false
 	}
+
 	if e.Number == number {
 		return true
 	}
+
 	for _, n := range e.All {
 		if n == number {
 			return true
 		}
 	}
+
 	return false
 }

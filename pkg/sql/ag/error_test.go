@@ -13,6 +13,7 @@ func TestError_AJoinThatTimesOutNamesTheBuildOnWhichThatLasts(t *testing.T) {
 		All:     []int32{MsgJoinTimeout, MsgJoinFailed},
 		Message: "Failed to join",
 	}
+
 	wrapped := *timedOut
 	wrapped.Message = "demo-1: " + timedOut.Error()
 	for e, want := range map[*Error]int{

@@ -16,24 +16,31 @@ func (s Snapshot) Forked() (database string, sides [][]string) {
 			if r.Local.Reach != ReachOK || db.RecoveryFork == "" {
 				continue
 			}
+
 			if forks[db.Name] == nil {
 				forks[db.Name] = map[string][]string{}
 			}
+
 			forks[db.Name][db.RecoveryFork] = append(forks[db.Name][db.RecoveryFork], r.Name)
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(forks)) {
 		if len(forks[name]) < 2 {
 			continue
 		}
+
 		for _, side := range forks[name] {
 			slices.SortStableFunc(side, func(a, b string) int { return Newer(s.Find(b), s.Find(a)) })
 			sides = append(sides, side)
 		}
+
 		slices.SortFunc(sides, func(a, b []string) int {
 			return cmp.Or(cmp.Compare(len(a), len(b)), slices.Compare(a, b))
 		})
+
 		return name, sides
 	}
+
 	return "", nil
 }

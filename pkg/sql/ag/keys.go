@@ -74,6 +74,7 @@ func (n CertificateNeed) String() string {
 		return "certificate 0x" + n.Thumbprint + " of databases " +
 			humanize.Some(append([]string{n.Database}, n.Others...), 3)
 	}
+
 	return "certificate 0x" + n.Thumbprint + " of database " + n.Database
 }
 
@@ -96,6 +97,7 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	if primary != nil && primary.Local.Role != RolePrimary {
 		primary = nil
 	}
+
 	all = slices.Clone(all)
 	for i := range s.Replicas {
 		for _, n := range cmp.Or(s.Replicas[i].Manager.Keys, &Keys{}).Needed {
@@ -106,12 +108,15 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 			}
 		}
 	}
+
 	for _, c := range all {
 		if c, needed := c.after(s, primary); needed && len(c.Holders) > 0 {
 			now = append(now, c)
 		}
 	}
+
 	slices.SortFunc(now, func(a, b Certificate) int { return strings.Compare(a.Thumbprint, b.Thumbprint) })
+
 	return now
 }
 
@@ -120,6 +125,7 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
 	was := c.Holders
 	use := CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
+
 	older := primary != nil && primary.Manager.tooOldForKeys()
 	c.Holders = nil
 	for i := range s.Replicas {
@@ -130,32 +136,42 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 				c.Holders = append(c.Holders, r.Name)
 				needed = true
 			}
+
 			continue
 		}
+
 		if slices.Contains(k.Held, c.Thumbprint) {
 			c.Holders = append(c.Holders, r.Name)
 		}
+
 		for _, n := range k.Needed {
 			if n.Thumbprint != c.Thumbprint {
 				continue
 			}
+
 			needed = true
+
 			use.Unused = use.Unused && n.Unused
 			if !use.Grouped && n.Database != "" && (r == primary || older || !n.Grouped) {
 				use = n
 			}
 		}
 	}
+
 	if older || (primary != nil && primary.Manager.Keys != nil) || !c.Grouped {
 		c.CertificateNeed = use
 	}
+
 	if older && c.Grouped && !slices.Contains(c.Holders, primary.Name) { // its database is open there
 		c.Holders = append(c.Holders, primary.Name)
 	}
+
 	slices.Sort(c.Holders)
+
 	if len(c.Lacking(s)) == 0 {
 		c.Error = ""
 	}
+
 	return c, needed
 }
 
@@ -172,6 +188,7 @@ func (c Certificate) Lacking(s Snapshot) (names []string) {
 			names = append(names, s.Replicas[i].Name)
 		}
 	}
+
 	return names
 }
 
@@ -182,6 +199,7 @@ func (all Certificates) Unfit(r *Replica) string {
 			return "it lacks " + c.String()
 		}
 	}
+
 	return ""
 }
 
@@ -197,6 +215,7 @@ func (all Certificates) Awaited(r *Replica) string {
 			return r.Name + " has not reported yet whether it has " + c.String()
 		}
 	}
+
 	return ""
 }
 
@@ -212,6 +231,7 @@ func (all Certificates) LastCopy(replica string, stays func(other string) bool) 
 			return fmt.Sprintf("it has the last copy of %s (%s)", c, c.Progress()), c.Error != ""
 		}
 	}
+
 	return "", false
 }
 
@@ -220,6 +240,7 @@ func (all Certificates) LastCopy(replica string, stays func(other string) bool) 
 func (s Snapshot) KeepsKeys(p Policy) func(replica string) bool {
 	return func(replica string) bool {
 		r := s.Find(replica)
+
 		return r != nil &&
 			(r.Manager.Keys != nil || r.Manager.tooOldForKeys()) &&
 			!r.Pod.Terminating &&

@@ -23,6 +23,7 @@ func TestCertificates_Track(t *testing.T) {
 	starting, cut := ag.Manager{Reach: ag.ReachOK, Level: ag.LevelKeys}, reports("")
 	cut.Keys.CertificatesCut = true
 	onA := ag.Certificates{{CertificateNeed: inUse, Holders: []string{"a"}, Error: "it failed"}}
+
 	unused := ag.CertificateNeed{Thumbprint: "AA", Unused: true}
 	newOnA := ag.Certificates{{CertificateNeed: unused, Holders: []string{"a"}}}
 	for name, c := range map[string]struct {
@@ -171,11 +172,13 @@ func TestCertificates_Track(t *testing.T) {
 		if c.primary.Reach == ag.ReachOK {
 			s.Replicas[0].Local.Role = ag.RolePrimary
 		}
+
 		now := c.before.Track(s, "a")
 		got := ""
 		for _, x := range now {
 			got += strings.TrimSpace(fmt.Sprint(x.Holders, " ", x.Grouped, " ", x.Error))
 		}
+
 		b := s.Find("b")
 		w := s.Find("w")
 		if got != c.want ||

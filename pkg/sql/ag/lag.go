@@ -27,6 +27,7 @@ func (r *LagReport) Newer(o *LagReport) bool {
 	if r == nil || o == nil {
 		return r != nil
 	}
+
 	return r.Epoch > o.Epoch || (r.Epoch == o.Epoch && r.At > o.At)
 }
 

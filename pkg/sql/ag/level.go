@@ -44,5 +44,6 @@ func OlderManager(r *Replica, need Level, server advice.Server) (message, hint s
 	if r.Manager.Reach != ReachOK || r.Manager.Level >= need {
 		return "", ""
 	}
+
 	return r.Name + " runs an older instance manager", server.RestartReplica(r.Name)
 }

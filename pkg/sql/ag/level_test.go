@@ -8,6 +8,7 @@ import (
 
 func TestOlderManager_NamesItAndTheWayOut(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		manager       Manager
 		message, hint string

@@ -21,6 +21,7 @@ func TestLogin_HasEachPermissionOnce(t *testing.T) {
 		{State: "GRANT", Name: "IMPERSONATE", On: "web"},
 	}}
 	l.Sort()
+
 	want := []ag.ServerPermission{
 		{State: "DENY", Name: "ALTER TRACE"},
 		{State: "GRANT_WITH_GRANT_OPTION", Name: "VIEW SERVER STATE"},
@@ -36,11 +37,13 @@ func TestPasswordHash_DoesNotReachTheOperator(t *testing.T) {
 	t.Parallel()
 	hash := reflect.TypeFor[ag.PasswordHash]()
 	seen := map[reflect.Type]bool{}
+
 	var walk func(reflect.Type) bool
 	walk = func(x reflect.Type) bool {
 		if x == hash || seen[x] {
 			return x == hash
 		}
+
 		seen[x] = true
 		switch x.Kind() {
 		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
@@ -54,12 +57,15 @@ func TestPasswordHash_DoesNotReachTheOperator(t *testing.T) {
 			}
 		default:
 		}
+
 		return false
 	}
 	if !walk(reflect.TypeFor[ag.Login]()) {
 		t.Fatal("a login has no hash: this test finds nothing")
 	}
+
 	clear(seen)
+
 	for _, x := range []reflect.Type{
 		reflect.TypeFor[ag.Manager](),
 		reflect.TypeFor[ag.TaskAnswer](),

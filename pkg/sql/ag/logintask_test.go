@@ -14,6 +14,7 @@ func TestPassword_IsInJSONAlone(t *testing.T) {
 	var log strings.Builder
 	slog.New(slog.NewJSONHandler(&log, nil)).Info("x", "password", task.Login.Password)
 	slog.New(slog.NewTextHandler(&log, nil)).Info("x", "password", task.Login.Password)
+
 	for _, printed := range []string{
 		log.String(),
 		fmt.Sprintf("%v %+v %#v", *task.Login, *task.Login, *task.Login),
@@ -25,10 +26,12 @@ func TestPassword_IsInJSONAlone(t *testing.T) {
 			t.Errorf("printed as %s", printed)
 		}
 	}
+
 	text, err := json.Marshal(task)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var got Task
 	if err := json.Unmarshal(text, &got); err != nil || got.Login.Password != "hidden-word" {
 		t.Errorf("the manager gets %+v, %v", got.Login, err)

@@ -42,10 +42,12 @@ func (n *Notes) Clone() *Notes {
 	if n == nil {
 		return nil
 	}
+
 	c := *n
 	c.MayHoldMore = slices.Clone(n.MayHoldMore)
 	c.Unchecked = slices.Clone(n.Unchecked)
 	c.LeftOut = slices.Clone(n.LeftOut)
 	c.Succession.Starts = slices.Clone(n.Succession.Starts)
+
 	return &c
 }

@@ -20,5 +20,6 @@ func (o Omit) Has(rule string) bool {
 			return true
 		}
 	}
+
 	return false
 }

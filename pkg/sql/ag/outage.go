@@ -35,6 +35,7 @@ type Outage struct {
 // EstimateOutage estimates a move to the target from its copies and from the primary's backlog, which may be nil.
 func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 	o := Outage{Target: target}
+
 	var bytes, slowest int64
 	known := len(copies) > 0
 	for _, d := range copies {
@@ -42,20 +43,25 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 		if rate <= 0 {
 			rate = assumedRate
 		}
+
 		if seconds := d.RedoQueueKB << 10 / rate; seconds > slowest {
 			slowest, o.RateAssumed = seconds, d.RedoRateKB <= 0
 		}
+
 		bytes, known = bytes+d.RedoQueueKB<<10, known && !d.RedoUnknown
 	}
+
 	if known {
 		o.RedoBytes = &bytes
 		o.RedoSeconds = &slowest
 	}
+
 	if primary != nil && primary.Open != nil {
 		seconds := primary.Open.LogBytes / assumedRate
 		o.Open = primary.Open
 		o.RollbackSeconds = &seconds
 	}
+
 	return o
 }
 
@@ -72,10 +78,12 @@ func (o Outage) RedoText() string {
 	case *o.RedoSeconds == 0:
 		return "under 1s of redo on " + o.Target
 	}
+
 	size := humanize.Size(*o.RedoBytes)
 	if o.RateAssumed {
 		size += ", rate assumed"
 	}
+
 	return fmt.Sprintf("about %s of redo on %s (%s)", humanize.Seconds(*o.RedoSeconds), o.Target, size)
 }
 
@@ -87,6 +95,7 @@ func (o Outage) RollbackText() string {
 	case *o.RollbackSeconds == 0:
 		return "under 1s of rollback"
 	}
+
 	return fmt.Sprintf("roughly %s of rollback in %s (%s of log; oldest open transaction %s)",
 		humanize.Seconds(*o.RollbackSeconds), o.Open.Database, humanize.Size(o.Open.LogBytes),
 		humanize.Seconds(o.Open.OldestSeconds))
@@ -98,6 +107,7 @@ func (o Outage) String() string { return o.RedoText() + ", " + o.RollbackText() 
 func (r *Replica) RedoesLonger(o *Replica) bool {
 	own, other := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds,
 		EstimateOutage(o.Name, o.Local.Databases, nil).RedoSeconds
+
 	return own != nil && other != nil && *own > *other+shortSeconds
 }
 
@@ -116,17 +126,21 @@ func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) s
 	if !o.Long() {
 		return ""
 	}
+
 	if w.Epoch != epoch || now.Sub(w.Last) > moveForgotten || now.Before(w.Since) {
 		w.Epoch = epoch
 		w.Since = now
 	}
+
 	w.Last = now
 	if now.Sub(w.Since) >= MoveWaitLimit {
 		return ""
 	}
+
 	cause := "the redo queue of " + target.Name + " is short"
 	if long(o.RollbackSeconds) {
 		cause = "a large transaction in database " + o.Open.Database + " has ended"
 	}
+
 	return fmt.Sprintf("the switchover waits until %s, for at most %s", cause, humanize.Duration(MoveWaitLimit))
 }

@@ -34,10 +34,12 @@ func (h PasswordHash) Of(password string) bool {
 	if !h.Known() {
 		return false
 	}
+
 	var text []byte
 	for _, unit := range utf16.Encode([]rune(password)) {
 		text = binary.LittleEndian.AppendUint16(text, unit)
 	}
+
 	salt := h[2:hashHeader]
 	var digest []byte
 	switch h[0] {
@@ -47,5 +49,6 @@ func (h PasswordHash) Of(password string) bool {
 	case 3:
 		digest, _ = pbkdf2.Key(sha512.New, string(text), salt, hashRounds, sha512.Size) // fails for no such length
 	}
+
 	return subtle.ConstantTimeCompare(digest, h[hashHeader:]) == 1
 }

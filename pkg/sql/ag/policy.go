@@ -111,6 +111,7 @@ func (t Timing) Longest(o Timing) Timing {
 	t.Q = max(t.Q, o.Q)
 	t.L = max(t.L, o.L)
 	t.M = max(t.M, o.M)
+
 	return t
 }
 
@@ -120,6 +121,7 @@ func (p Policy) LeaseFor(r *Replica) time.Duration {
 	if r == nil || r.Manager.Timing.L == 0 {
 		return p.Timing.L
 	}
+
 	return r.Manager.Timing.L
 }
 
@@ -187,6 +189,7 @@ func (m Memory) Recovery(replica string) *Recovery {
 			return &r
 		}
 	}
+
 	return nil
 }
 

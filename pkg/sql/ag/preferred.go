@@ -6,5 +6,6 @@ import "slices"
 func (p Policy) Prefers(a, b string) bool {
 	i := slices.Index(p.Preferred, a)
 	j := slices.Index(p.Preferred, b)
+
 	return i >= 0 && (j < 0 || i < j)
 }

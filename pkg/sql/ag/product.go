@@ -31,10 +31,12 @@ type DatabaseLevel struct {
 // Major returns the major version of a product version, such as 16 for "16.0.4195.2", or 0 if it is not one.
 func Major(version string) int {
 	first, _, _ := strings.Cut(version, ".")
+
 	n, err := strconv.Atoi(first)
 	if err != nil || n < 0 {
 		return 0
 	}
+
 	return n
 }
 
@@ -59,6 +61,7 @@ func ProductName(version string) string {
 	case 17:
 		return "SQL Server 2025"
 	}
+
 	return strings.TrimSpace("SQL Server " + version)
 }
 
@@ -71,5 +74,6 @@ func VersionOfTag(image string) string {
 	if m == nil {
 		return ""
 	}
+
 	return map[string]string{"2017": "14", "2019": "15", "2022": "16", "2025": "17"}[m[1]]
 }

@@ -22,6 +22,7 @@ func (a Promise) Answered(err *Error) []string {
 	case len(err.Failed) == 0:
 		return nil
 	}
+
 	return except(a.Replicas, err.Failed)
 }
 
@@ -32,8 +33,10 @@ func (a Swap) Promised(asked, answered []string) Swap {
 	if op == nil || len(asked) == len(answered) {
 		return a
 	}
+
 	a.Next = a.Next.Clone()
 	a.Next.Operation.Promises.Replicas = except(op.Promises.Replicas, except(asked, answered))
+
 	return a
 }
 
@@ -44,5 +47,6 @@ func except(list, without []string) []string {
 			out = append(out, x)
 		}
 	}
+
 	return out
 }

@@ -10,6 +10,7 @@ import (
 
 func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 	t.Parallel()
+
 	asked := ag.Promise{Replicas: []string{"ag1-1", "ag1-2"}}
 	for _, c := range []struct {
 		name string
@@ -30,6 +31,7 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			next := ag.Authority{
 				Operation: &ag.Operation{
 					Promises: ag.Promises{Epoch: 7, Replicas: []string{"ag1-0", "ag1-1", "ag1-2"}},
@@ -39,6 +41,7 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 			if diff := cmp.Diff(c.want, swap.Next.Operation.Promises.Replicas); diff != "" {
 				t.Error(diff)
 			}
+
 			if len(next.Operation.Promises.Replicas) != 3 {
 				t.Error("the decision's own record was changed")
 			}
@@ -48,6 +51,7 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 
 func TestAPromiseCountsInTheEpochInWhichItWasGiven(t *testing.T) {
 	t.Parallel()
+
 	p := ag.Promises{Epoch: 7, Replicas: []string{"ag1-1"}}
 	if !p.Has("ag1-1", 7) || p.Has("ag1-1", 8) || p.Has("ag1-2", 7) {
 		t.Error("counted in another epoch, or for another replica")

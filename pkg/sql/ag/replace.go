@@ -60,5 +60,6 @@ func (t ReplaceTask) nameWith(word string) string {
 	for len(utf16.Encode(name))+len(suffix) > 128 {
 		name = name[:len(name)-1]
 	}
+
 	return string(name) + suffix
 }

@@ -31,6 +31,7 @@ func (r *Replica) Lists(server string) *ConfiguredReplica {
 			return &r.Local.Configured[i]
 		}
 	}
+
 	return nil
 }
 
@@ -46,6 +47,7 @@ func (p Policy) Leaves(replica string) bool {
 			return p.Replicas[i].Leaves
 		}
 	}
+
 	return false
 }
 

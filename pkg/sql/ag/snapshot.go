@@ -37,6 +37,7 @@ func (n Node) Ended(r Run) string {
 	case r.BootID != "" && n.BootID != "" && n.BootID != r.BootID:
 		return "its node " + n.Name + " was rebooted"
 	}
+
 	return ""
 }
 
@@ -372,8 +373,10 @@ func WorstLag(copies []Database) (seconds int64, known bool) {
 		if d.LagUnknown {
 			return 0, false
 		}
+
 		seconds = max(seconds, d.LagSeconds)
 	}
+
 	return seconds, len(copies) > 0
 }
 
@@ -385,6 +388,7 @@ func (s Snapshot) Primaries() []string {
 			names = append(names, r.Name)
 		}
 	}
+
 	return names
 }
 
@@ -401,6 +405,7 @@ func (s Snapshot) HighestSwaps() int64 {
 			n = max(n, m.HighestSwaps)
 		}
 	}
+
 	return n
 }
 
@@ -411,6 +416,7 @@ func (s *Snapshot) Find(name string) *Replica {
 			return &s.Replicas[i]
 		}
 	}
+
 	return nil
 }
 
@@ -420,8 +426,10 @@ func CompareLSN(a, b string) int {
 		for len(s) > 0 && s[0] == '0' {
 			s = s[1:]
 		}
+
 		return s
 	}
+
 	a = trim(a)
 	b = trim(b)
 	switch {
@@ -429,11 +437,13 @@ func CompareLSN(a, b string) int {
 		if len(a) < len(b) {
 			return -1
 		}
+
 		return 1
 	case a < b:
 		return -1
 	case a > b:
 		return 1
 	}
+
 	return 0
 }

@@ -46,6 +46,7 @@ func (a Authority) Succession() (Succession, bool) {
 			return s, true
 		}
 	}
+
 	return Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Previous: max(a.Epoch-1, 0)}, false
 }
 
@@ -54,6 +55,7 @@ func (s Succession) Start(epoch int64) (TermStart, bool) {
 	if i := slices.IndexFunc(s.Starts, func(t TermStart) bool { return t.Epoch == epoch }); i >= 0 {
 		return s.Starts[i], true
 	}
+
 	return TermStart{}, false
 }
 
@@ -73,5 +75,6 @@ func positionKey(database string) string {
 func (p Positions) Of(database string) string {
 	_, rest, _ := strings.Cut(string(p), positionKey(database))
 	lsn, _, _ := strings.Cut(rest, ",")
+
 	return lsn
 }

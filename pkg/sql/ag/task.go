@@ -223,6 +223,7 @@ func PersonNeeded(text string) (reason, message string) {
 	if before, after, _ := strings.Cut(text, ": "); NeedsPerson(before) {
 		return before, after
 	}
+
 	return "", text
 }
 
@@ -235,5 +236,6 @@ func NeedsPerson(reason string) bool {
 		ReasonLoginRefused, ReasonAccountNotFound, ReasonDatabaseUnsafe, ReasonCertificateMissing:
 		return true
 	}
+
 	return false
 }

@@ -44,6 +44,7 @@ func RefusalText(rule Rule, why string) string {
 	if rule == "" {
 		return why
 	}
+
 	return string(rule) + afterRule + why
 }
 
@@ -53,6 +54,7 @@ func SplitRefusal(text string) (rule Rule, why string) {
 	if !found || !isRule(before) {
 		return "", text
 	}
+
 	return Rule(before), after
 }
 

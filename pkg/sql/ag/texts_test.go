@@ -6,6 +6,7 @@ import "testing"
 // here is never repaired in this table.
 func TestTexts_AreFrozen(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range [][2]string{
 		{ChangeBootstrap, "bootstrap"},
 		{ChangePlanned, "planned"},
@@ -36,6 +37,7 @@ func TestTexts_AreFrozen(t *testing.T) {
 
 func TestSplitRefusal_IsTheWayBack(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]Rule{
 		"R13: 1 of 2 needed answers: demo-1 is silent": "R13",
 		"demo-1: no pod":            "",

@@ -44,5 +44,6 @@ func (u VolumeUse) FullIn() (time.Duration, bool) {
 	if u.BytesPerSecond <= 0 || float64(u.AvailableBytes) > u.BytesPerSecond*year.Seconds() {
 		return 0, false
 	}
+
 	return max(time.Duration(float64(u.AvailableBytes)/u.BytesPerSecond*float64(time.Second))-u.Ago, 0), true
 }

@@ -48,7 +48,9 @@ func (p Policy) EndpointPort() string {
 	if len(p.Replicas) == 0 || strings.Count(p.Replicas[0].URL, ":") < 2 {
 		return "5022"
 	}
+
 	url := p.Replicas[0].URL
+
 	return url[strings.LastIndex(url, ":")+1:]
 }
 
@@ -71,5 +73,6 @@ func (f CommitFacts) Refusal() string {
 	case f.Synchronized < f.Required:
 		return fmt.Sprintf("%d synchronized secondaries required, %d available", f.Required, f.Synchronized)
 	}
+
 	return ""
 }

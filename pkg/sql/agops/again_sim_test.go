@@ -25,24 +25,29 @@ func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing
 		b := startBench(t, 3, "app")
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+
 		for i := range 3 {
 			b.kill(i)
 		}
+
 		b.replaceVolume(0)
 		b.start(1)
 		b.start(2)
 		b.forgotten()
 		e = b.engine()
+
 		r := b.until("the block", e, 60*time.Second, func(r agops.Report) bool { return len(r.Decision.Blocks) > 0 })
 		if p := r.Snapshot.Primaries(); len(p) != 0 {
 			t.Fatalf("%v was promoted, and the blank volume may have been the only one with the last commits", p)
 		}
+
 		b.mu.Lock()
 		b.request = &ag.Request{ID: "go-on", Kind: "failover", Target: "ag1-1", AllowDataLoss: true}
 		b.mu.Unlock()
 		b.until("the group again, with a copy on the blank volume", e, 90*time.Second, func(r agops.Report) bool {
 			p := r.Snapshot.Primaries()
 			x := r.Snapshot.Find("ag1-0")
+
 			return len(p) == 1 &&
 				p[0] == "ag1-1" &&
 				x.Remote != nil &&
@@ -62,6 +67,7 @@ func TestOnServersARequestIsAnsweredWhereTheGroupCannotBeMade(t *testing.T) {
 		b.kill(1)
 		b.start(1)
 		b.forgotten()
+
 		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
 		r := b.until("an answer", b.engine(), 60*time.Second, func(r agops.Report) bool {
 			return r.Memory.LastResult != nil

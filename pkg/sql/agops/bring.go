@@ -19,6 +19,7 @@ func (e *Engine) bringObjects(ctx context.Context, r *Report) {
 	if target == nil || target.Manager.Objects == nil || e.setup == nil || e.setup.Tasks == nil {
 		return
 	}
+
 	started := e.clock.Now()
 	_, err := e.setup.task(ctx, r, target, bringPatience, ag.Task{
 		ID:    fmt.Sprintf("objects/%d/%d", r.Authority.Epoch, r.Authority.Swaps),
@@ -28,6 +29,7 @@ func (e *Engine) bringObjects(ctx context.Context, r *Report) {
 	})
 	failed := mssql.AsError(err)
 	e.tell(Done{Key: r.Key, What: "copy logins and jobs to " + target.Name, Err: failed, Took: e.clock.Since(started)})
+
 	if failed != nil {
 		r.Events = append(r.Events, ag.Event{
 			Type:    ag.EventWarning,
@@ -42,6 +44,7 @@ func switchoverTarget(r Report) string {
 	if r.Authority.Operation != nil {
 		return "" // it has begun before
 	}
+
 	for _, a := range r.Decision.Actions {
 		if swap, ok := a.(ag.Swap); ok &&
 			swap.Next.Operation != nil &&
@@ -50,5 +53,6 @@ func switchoverTarget(r Report) string {
 			return swap.Next.Operation.Target
 		}
 	}
+
 	return ""
 }

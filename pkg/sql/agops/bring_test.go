@@ -22,6 +22,7 @@ func (f tasksFunc) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 	t.Parallel()
 	running := ag.TaskAnswer{State: ag.TaskRunning, Step: "comparing"}
+
 	differs := ag.TaskAnswer{
 		State: ag.TaskFailed,
 		Error: &ag.Error{Kind: ag.ErrConflict, Message: "1 logins differ, such as web"},
@@ -69,9 +70,11 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 					if replica != "ag1-1" || task.Kind != ag.TaskObjects {
 						t.Errorf("asked %s for %+v", replica, task)
 					}
+
 					if asked++; asked > 2 {
 						return x.last
 					}
+
 					return running
 				})
 				e := NewEngine(Options{Clock: clock.RealClock{}, Setup: &Setup{Tasks: tasks, Clock: clock.RealClock{}}})
@@ -83,9 +86,11 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				}
 				began := time.Now()
 				e.bringObjects(t.Context(), &r)
+
 				if took := time.Since(began); took > x.took || took < x.took-taskLook {
 					t.Errorf("took %s, want %s", took, x.took)
 				}
+
 				if got := len(r.Events); (got > 0) != (x.event != "") ||
 					(got > 0 && !strings.Contains(r.Events[0].Message, x.event)) {
 					t.Errorf("events %+v, want %q", r.Events, x.event)

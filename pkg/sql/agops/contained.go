@@ -22,8 +22,10 @@ func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 		d.block(reasonNotInitialized, r.Name,
 			"%s runs %s, and a contained group needs SQL Server 2022 or later: change spec.image",
 			r.Name, ag.ProductName(r.Local.Version))
+
 		return false
 	}
+
 	return true
 }
 
@@ -31,6 +33,7 @@ func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 // has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
 func otherContainment(p ag.Policy, members []*ag.Replica) string {
 	own := ag.Contained(p.Group)
+
 	known := false
 	contained := false
 	for _, r := range members {
@@ -40,21 +43,25 @@ func otherContainment(p ag.Policy, members []*ag.Replica) string {
 				system++
 			}
 		}
+
 		known = known || len(r.Local.Databases) > 0 || r.Local.Role == ag.RolePrimary
 		contained = contained || system == 2
 	}
+
 	switch {
 	case !known || contained == p.Contained:
 		return ""
 	case contained:
 		return "is contained. Delete the resource, and create it again with spec.contained"
 	}
+
 	return "is not contained. Delete the resource, and create it again without spec.contained"
 }
 
 // awaitsMaster reports whether a secondary cannot join its copy of a database yet.
 func awaitsMaster(p ag.Policy, r *ag.Replica, database string) bool {
 	master := p.Containment().Master()
+
 	return p.Contained && !strings.EqualFold(database, master) && r.Remote != nil &&
 		!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
 			return strings.EqualFold(x.Name, master) && x.Joined
@@ -67,20 +74,24 @@ func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server stri
 	if group == "" {
 		return false, nil
 	}
+
 	var online, left []string
 	for _, name := range []string{group.Master(), group.MSDB()} {
 		row, err := mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
 		if err != nil {
 			return false, err
 		}
+
 		if row == nil || row.Bool(tsql.DatabaseGrouped) {
 			continue
 		}
+
 		left = append(left, name)
 		if mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
 			online = append(online, name)
 		}
 	}
+
 	if len(left) > 0 && len(online) < 2 {
 		return false, ag.NeedPerson(ag.ReasonCopyInTheWay,
 			"an earlier contained group has left %s on %s, and its logins and jobs can be used again only if both %s "+
@@ -88,6 +99,7 @@ func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server stri
 				"Restore or recover both there; or, if you need nothing in them, drop what is left",
 			strings.Join(left, " and "), server, group.Master(), group.MSDB())
 	}
+
 	return len(online) == 2, nil
 }
 
@@ -97,15 +109,18 @@ func (j *Joining) refuseSystem(ctx context.Context) error {
 	if j.Contained == "" {
 		return nil
 	}
+
 	name := j.Task.Name
 	d, err := j.look(ctx)
 	if d != nil {
 		name = d.name
 	}
+
 	if err == nil && j.Contained.System(name) {
 		return ag.NeedPerson(ag.ReasonNameTaken,
 			"%s is a system database of the contained group, which the operator neither adds nor drops", name)
 	}
+
 	return err
 }
 
@@ -115,12 +130,15 @@ func (j *Joining) admit(ctx context.Context, name string) error {
 	if j.Contained == "" {
 		return nil
 	}
+
 	refused, err := j.Admit(ctx, name)
 	if err == nil && len(refused) > 0 && !j.Task.Agreed {
 		return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
 			name, strings.Join(refused, "; "), j.command())
 	}
+
 	j.Differences = append(j.Differences, refused...)
+
 	return err
 }

@@ -21,6 +21,7 @@ import (
 // inside runs a batch as sa inside the contained group.
 func (b *bench) inside(i int, batch string) []mssql.Result {
 	b.t.Helper()
+
 	c, err := (&mssql.Dialer{Net: b.cluster.Nodes[i].Network()}).Dial(b.t.Context(),
 		"127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
 			User:     "sa",
@@ -30,16 +31,20 @@ func (b *bench) inside(i int, batch string) []mssql.Result {
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	results, err := c.Query(b.t.Context(), batch)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	return results
 }
 
 func (b *bench) hasLoginInside(i int) {
 	b.t.Helper()
+
 	if len(b.inside(i, "SELECT name FROM sys.sql_logins WHERE name = N'web'")[0].Rows) != 1 {
 		b.t.Errorf("replica %d does not have the group's login", i)
 	}
@@ -83,6 +88,7 @@ func TestOnServersTheReplicasOfAContainedGroupComeBack(t *testing.T) {
 		}
 		b.until("the group", e, 120*time.Second, whole("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
+
 		for _, action := range []ag.Action{
 			ag.Rejoin{Replica: "ag1-2"},
 			ag.Reseed{Replica: "ag1-2", Databases: []string{"ag1_master", "ag1_msdb", "app"}},
@@ -97,9 +103,11 @@ func TestOnServersTheReplicasOfAContainedGroupComeBack(t *testing.T) {
 			}, action); err != nil {
 				t.Fatal(err)
 			}
+
 			b.until("the copies", e, 120*time.Second, whole("ag1-0"))
 			b.hasLoginInside(2)
 		}
+
 		b.kill(1)
 		b.replaceVolume(1)
 		b.until("the rebuilt replica", e, 120*time.Second, whole("ag1-0"))
@@ -123,22 +131,27 @@ func TestOnServersTheSystemDatabasesOfAContainedGroupAreRestoredManually(t *test
 		b.policy.Contained = true
 		b.until("the group", b.engine(), 120*time.Second, inStep("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
+
 		dir := t.TempDir()
 		system := []string{"ag1_master", "ag1_msdb"}
 		for _, name := range system {
 			b.asSA(0, "BACKUP DATABASE "+name+" TO DISK = N'"+dir+"/"+name+".bak'")
 		}
+
 		b.inside(0, "DROP LOGIN web")
+
 		for _, i := range []int{1, 0} {
 			b.asSA(i, tsql.DropGroup("ag1"))
 			b.await("the group to be gone", func() bool {
 				return b.ask(i, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
 			})
 		}
+
 		for _, name := range system {
 			b.asSA(1, "DROP DATABASE "+name)
 			b.asSA(0, "RESTORE DATABASE "+name+" FROM DISK = N'"+dir+"/"+name+".bak' WITH REPLACE")
 		}
+
 		b.forgotten()
 		b.until("the group again", b.engine(), 120*time.Second, inStep("ag1-0"))
 		b.hasLoginInside(1)

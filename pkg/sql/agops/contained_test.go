@@ -10,6 +10,7 @@ import (
 
 func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *testing.T) {
 	t.Parallel()
+
 	own := []ag.Database{{Name: "app"}, {Name: "shop_master"}, {Name: "shop_msdb"}}
 	for name, c := range map[string]struct {
 		contained bool
@@ -51,6 +52,7 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		c.local.ServerName = "shop-0"
 		c.local.HADR = true
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
+
 		plan := (&Setup{}).Plan(
 			ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{},
 		)
@@ -64,6 +66,7 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 
 func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		contained, joined bool
 		want              string
@@ -99,10 +102,12 @@ func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 			nil,
 			time.Time{},
 		)
+
 		var got []string
 		for _, s := range d.steps {
 			got = append(got, s.database)
 		}
+
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%+v: %v", c, d.steps)
 		}

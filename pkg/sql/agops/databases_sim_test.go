@@ -25,6 +25,7 @@ type record struct {
 func (r *record) Lookup(name, family string) objectsync.Found {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	return objectsync.Lookup(r.now, name, family)
 }
 
@@ -32,6 +33,7 @@ func (r *record) Enter(d ag.RecordedDatabase) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.now = objectsync.Enter(r.now, d)
+
 	return nil
 }
 
@@ -39,6 +41,7 @@ func (r *record) Leave(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.now = objectsync.Leave(r.now, name, family)
+
 	return nil
 }
 
@@ -46,6 +49,7 @@ func (r *record) Delete(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.now = objectsync.Delete(r.now, name, family, time.Now())
+
 	return nil
 }
 
@@ -64,6 +68,7 @@ func (b *bench) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
+
 	for {
 		a, err := b.Task(ctx, key, replica, ag.Pod{}, ag.Task{
 			ID:       "by hand/" + t.Name,
@@ -73,6 +78,7 @@ func (b *bench) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
 		if err != nil || a.State != ag.TaskRunning {
 			return a
 		}
+
 		select {
 		case <-ctx.Done():
 			b.t.Fatalf("database %s: still %q", t.Name, a.Step)
@@ -97,12 +103,15 @@ func TestOnServersWhatAPersonRemovedOrDroppedStaysSo(t *testing.T) {
 		b.asSA(0, "DROP DATABASE [app]")
 		b.memory.Setup = nil // the next look is not a minute away
 		b.until("the dropped one to be named", e, 60*time.Second, waits(ag.ReasonDropped))
+
 		if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "0" {
 			t.Fatal("an empty database took its place")
 		}
+
 		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app", Agreed: true}); a.State != ag.TaskDone {
 			t.Fatalf("a person asks for it: %+v", a)
 		}
+
 		b.memory.Setup = nil
 		b.until("the database on both again", e, 60*time.Second, inStep("ag1-0"))
 	})
@@ -115,6 +124,7 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, made)
 		b.asSA(0, "CREATE DATABASE [crm]", "CREATE DATABASE [tmp_1]")
+
 		r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool {
 			return len(r.Snapshot.Find("ag1-0").Local.UserDatabases) == 2
 		})
@@ -125,7 +135,9 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 				t.Errorf("got %+v", d)
 			}
 		}
+
 		b.policy.JoinUndeclared = true // it is too young
+
 		if r, err := e.Step(t.Context(), key); err != nil || !r.Setup.Done {
 			t.Errorf("%v, %+v", err, r.Setup)
 		}
@@ -149,6 +161,7 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 		b.alone = func(context.Context) (func(), error) {
 			calls++
 			k(0)
+
 			return func() { k(1) }, nil
 		}
 		ctx, stop := context.WithCancel(t.Context())
@@ -157,21 +170,25 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 		reads := 0
 		go func() {
 			defer close(failed)
+
 			c, err := b.dial(ctx, 0, "sa", simserver.SAPassword)
 			if err == nil {
 				defer c.Close()
 			}
+
 			for err == nil && ctx.Err() == nil {
 				_, err = c.Query(ctx, "USE [live]; SELECT v FROM t")
 				reads++
 				time.Sleep(time.Millisecond) // Virtual time passes only while all goroutines wait.
 			}
+
 			if ctx.Err() == nil {
 				failed <- err
 			}
 		}()
 		a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "live"})
 		stop()
+
 		if err := <-failed; err != nil || a.State != ag.TaskDone || calls != 1 || reads == 0 {
 			t.Errorf("after %d reads: %v; the task: %+v, alone %d times", reads, err, a, calls)
 		}
@@ -188,44 +205,56 @@ func TestOnServersADeletedDatabaseIsDroppedOnceNobodyUsesIt(t *testing.T) {
 		b.policy.Databases = nil
 		full := t.TempDir() + "/app.bak"
 		b.asSA(0, "BACKUP DATABASE [app] TO DISK = "+tsql.Literal(full))
+
 		user, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
 		if err == nil {
 			err = user.Exec(t.Context(), "USE [app]")
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		drop := ag.DatabaseTask{Group: "ag1", Name: "app", Delete: true}
 		if a := b.finish("ag1-0", drop); a.State != ag.TaskFailed ||
 			!strings.HasPrefix(a.Error.Message, ag.ReasonInUse) {
 			t.Errorf("while it is used: %+v", a)
 		}
+
 		if err := user.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		if a := b.finish("ag1-0", drop); a.State != ag.TaskDone || a.Backup == "" {
 			t.Errorf("afterwards: %+v", a)
 		}
+
 		if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "0" {
 			t.Error("it is still there")
 		}
+
 		left := tsql.DropLeftCopy("ag1", r.now.Databases[0])
 		b.asSA(1, left)
+
 		if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "0" {
 			t.Error("its copy is still there")
 		}
+
 		// A person restores it there, to undo the deletion: first the full backup, then the logs.
 		restored := "RESTORE DATABASE [app] FROM DISK = " + tsql.Literal(full) + " WITH "
 		for _, how := range []string{"NORECOVERY", "REPLACE, RECOVERY"} {
 			b.asSA(1, restored+how, left)
+
 			if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
 				t.Errorf("what a person has restored WITH %s was dropped", how)
 			}
 		}
+
 		// It opens also where the clocks of two machines differ.
 		younger := r.now.Databases[0]
 		younger.DeletedAt = time.Now().Add(time.Hour)
 		b.asSA(1, tsql.DropLeftCopy("ag1", younger))
+
 		if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
 			t.Error("a database that opens was dropped")
 		}
@@ -253,16 +282,20 @@ func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 		b.own = []string{"Apart"}
 		e := b.engine()
 		b.until("the other one on both", e, 90*time.Second, inStep("ag1-0"))
+
 		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "apart", Outside: true}); a.State != ag.TaskDone {
 			t.Fatalf("%+v", a)
 		}
+
 		r, err := e.Step(t.Context(), key)
 		if err != nil || !r.Setup.Done {
 			t.Errorf("something is left to do: %v, %+v", err, r.Setup)
 		}
+
 		if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE name = N'apart' AND replica_id IS NULL"); n != "1" {
 			t.Error("it is not on the primary alone")
 		}
+
 		b.own = nil // a database that was created outside joins later, as it is
 		b.until("it on both", e, 90*time.Second, func(r agops.Report) bool {
 			return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 2
@@ -293,6 +326,7 @@ func TestOnServersALargeDatabaseWithoutConsentKeepsNobodyFromBeingPromoted(t *te
 // A log backup takes what a copy lacks, and the server gives up. The copy is made again, and nobody is asked.
 func TestOnServersACopyThatALogBackupHasOvertakenIsMadeAgain(t *testing.T) {
 	t.Parallel()
+
 	for name, delay := range map[string]int{"in one pass": 0, "the task outlasts the pass": 4} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -321,6 +355,7 @@ func TestOnServersACopyThatALogBackupHasOvertakenIsMadeAgain(t *testing.T) {
 // to join again is gone.
 func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 	t.Parallel()
+
 	for name, notes := range map[string][]string{
 		"log is missing": nil,
 		"it may hold what a forced failover has lost": {"ag1-1"},
@@ -331,6 +366,7 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 				b := startBench(t, 2, "app")
 				e := b.engine()
 				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+
 				id := b.created(1)
 				if notes == nil {
 					b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
@@ -339,15 +375,19 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 					b.auth.Notes = &ag.Notes{MayHoldMore: notes, Term: ag.Term{Epoch: b.auth.Epoch}}
 					b.mu.Unlock()
 				}
+
 				b.asSA(1, "ALTER DATABASE [app] SET HADR OFF")
 				b.until("a person to be asked", e, 60*time.Second, waits(ag.ReasonCopyInTheWay))
+
 				if now := b.created(1); now != id {
 					t.Errorf("the copy of %s was replaced: %s", id, now)
 				}
+
 				if n := b.ask(1,
 					"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NULL"); n != "1" {
 					t.Error("the copy is in the group again")
 				}
+
 				b.asSA(1, "RESTORE DATABASE [app] WITH RECOVERY", "USE [app]; SELECT COUNT(*) FROM sys.objects")
 			})
 		})
@@ -363,10 +403,12 @@ func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 		b.until("the group", e, 90*time.Second, made)
 		b.asSA(1, "CREATE DATABASE [b]") // in the way of the copy
 		b.asSA(2, "CREATE DATABASE [a]")
+
 		for _, name := range []string{"a", "b"} {
 			b.asSA(0, "CREATE DATABASE ["+name+"]", "BACKUP DATABASE ["+name+"] TO DISK = N'NUL'",
 				"ALTER AVAILABILITY GROUP [ag1] ADD DATABASE ["+name+"]")
 		}
+
 		copies := func(database string) string {
 			return b.ask(0,
 				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states AS s JOIN sys.databases AS d ON "+
@@ -378,29 +420,37 @@ func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			defer func() { _ = c.Close() }()
+
 			results, err := c.Query(t.Context(), tsql.FirstCopy("ag1", "b"))
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			return results[0].Row(0).Int(tsql.CopySynchronized)
 		}
 		eventually := func(what string, ok func() bool) {
 			t.Helper()
 			ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 			defer cancel()
+
 			if err := simserver.Poll(ctx, what, func(context.Context) (bool, error) { return ok(), nil }); err != nil {
 				t.Fatal(err)
 			}
 		}
 		eventually("both have a copy", func() bool { return copies("a") == "1" && copies("b") == "1" })
+
 		if n := counted(); n != 0 {
 			t.Errorf("%d replicas could be promoted", n)
 		}
+
 		b.asSA(2, "DROP DATABASE [a]")
+
 		for _, batch := range tsql.RetrySeeding("ag1", "ag1-2") {
 			b.asSA(0, batch)
 		}
+
 		eventually("ag1-2 has both", func() bool { return counted() == 1 })
 	})
 }
@@ -411,6 +461,7 @@ func TestOnServersADatabaseSaysWhenThereIsNoRoomForItsBackup(t *testing.T) {
 		b := startBench(t, 2)
 		b.until("the group", b.engine(), 90*time.Second, made)
 		b.asSA(0, "CREATE DATABASE [crm]", "EXEC mssqlsim.fault @kind = 'diskfull', @on = '1'")
+
 		a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "crm"})
 		if a.State != ag.TaskFailed ||
 			!strings.HasPrefix(a.Error.Message, ag.ReasonNoSpace) ||

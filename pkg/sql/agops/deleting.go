@@ -15,43 +15,55 @@ func (j *Joining) remove(ctx context.Context) (backup string, err error) {
 	if err != nil || d == nil {
 		return "", err
 	}
+
 	users, err := j.query(ctx, tsql.DatabaseUsers(d.name))
 	if err != nil {
 		return "", err
 	}
+
 	if users != nil && users.Int(tsql.UsersColumn) > 0 {
 		return "", ag.NeedPerson(ag.ReasonInUse,
 			"database %s is used by %d sessions, and is dropped once they have ended. "+
 				"To keep it, set deletionPolicy to Retain", d.name, users.Int(tsql.UsersColumn))
 	}
+
 	if err = j.refuseDuringScan(ctx, d.name); err != nil {
 		return "", err
 	}
+
 	if err = j.again(d); err != nil {
 		return "", err
 	}
+
 	defer func() { j.ended(d, err) }()
+
 	if d.full && d.chain {
 		file := j.file(d, "trn")
 		if err = j.backup(ctx, "backing up the log of "+d.name+" to "+file, tsql.BackupLog(d.name, file)); err != nil {
 			return "", err
 		}
+
 		backup = file
 	}
+
 	if j.Record != nil && d.family != "" {
 		if err = j.Record.Enter(ag.RecordedDatabase{Name: d.name, Family: d.family, Joined: d.grouped}); err == nil {
 			err = j.Record.Delete(d.name, d.family)
 		}
+
 		if err != nil {
 			return backup, err
 		}
 	}
+
 	j.Say("dropping database "+d.name, 0)
+
 	if d.grouped {
 		if err = j.exec(ctx, databaseTimeout, tsql.RemoveDatabase(j.Task.Group, d.name)); err != nil {
 			return backup, err
 		}
 	}
+
 	return backup, j.exec(ctx, databaseTimeout, tsql.DropDatabase(j.Task.Group, d.name))
 }
 

@@ -23,15 +23,18 @@ func TestOnServersADeletedDatabaseStaysInItsGroupDuringAnEncryptionScan(t *testi
 			tsql.TurnEncryptionOn("app")+" ALTER DATABASE [app] SET ENCRYPTION SUSPEND")
 
 		drop := ag.DatabaseTask{Group: "ag1", Name: "app", Delete: true}
+
 		a := b.finish("ag1-0", drop)
 		if a.State != ag.TaskFailed || !strings.HasPrefix(a.Error.Message, ag.ReasonInUse) {
 			t.Errorf("during the scan: %+v, %v", a, a.Error)
 		}
+
 		if b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") != "1" {
 			t.Error("it has left the group")
 		}
 
 		b.asSA(0, tsql.ResumeEncryptionManually("app"), "WAITFOR DELAY '00:00:03'")
+
 		if a := b.finish("ag1-0", drop); a.State != ag.TaskDone {
 			t.Errorf("afterwards: %+v, %v", a, a.Error)
 		}

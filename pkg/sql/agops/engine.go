@@ -77,6 +77,7 @@ func NewEngine(o Options) *Engine {
 	if o.FailoverOnly == nil {
 		o.FailoverOnly = func(context.Context) bool { return false }
 	}
+
 	return &Engine{
 		failoverOnly: o.FailoverOnly,
 		observer:     o.Observer,
@@ -147,17 +148,21 @@ func (e *Engine) Step(ctx context.Context, key ag.Key) (Report, error) {
 		e.relay(&r, began)
 		err = e.rotate(ctx, &r, began)
 	}
+
 	return r, err
 }
 
 // steer is a pass without the rotation of certificates.
 func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	began := e.clock.Since(e.started)
+
 	loaded, err := e.store.Load(ctx, key)
 	if err != nil {
 		return Report{Key: key, Next: idleInterval}, err
 	}
+
 	loaded.Policy = e.setup.leaveToObjects(ctx, key, loaded.Policy)
+
 	r := Report{
 		Key:       key,
 		Policy:    loaded.Policy,
@@ -170,6 +175,7 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	if err != nil {
 		return r, err
 	}
+
 	e.source(ctx, loaded.Authority, &snapshot)
 	r.Snapshot = snapshot
 	ended := e.clock.Since(e.started)
@@ -178,25 +184,32 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	if changed, err := e.overtaken(ctx, key, loaded.Authority, snapshot); outdated || changed || err != nil {
 		r.Conflict = outdated || changed
 		r.Next = afterConflict
+
 		return r, err
 	}
+
 	if rearmed(&loaded, r.Now) {
 		if err := e.save(ctx, &r, loaded.Memory); err != nil {
 			return r, conflict(&r, err)
 		}
 	}
+
 	if again, err := e.rememberReplicas(ctx, &r); again || err != nil {
 		r.Conflict = again
 		r.Next = afterConflict
+
 		return r, conflict(&r, err)
 	}
+
 	loaded.Memory = r.Memory
 	if !r.Memory.Initialized {
 		return r, e.stepSetup(ctx, &r, loaded.Request)
 	}
+
 	if late := e.failovers.attend(loaded.Policy.UID, loaded.Authority, snapshot); late != nil {
 		loaded.Memory = decide.Record(loaded.Memory, late, r.Now)
 	}
+
 	loaded.Memory.Certificates = e.trackCertificates(&r)
 	in := decide.Input{
 		Now:          r.Now,
@@ -213,33 +226,42 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	}
 	r.Decision = decide.Decide(in)
 	e.keepWatch(loaded.Policy.UID, in.Watch, loaded.Authority, r.Decision.Watch)
+
 	if err := e.save(ctx, &r, r.Decision.Memory); err != nil {
 		return r, conflict(&r, err)
 	}
+
 	e.bringObjects(ctx, &r)
 	e.run(ctx, &r, r.Decision.Actions)
+
 	after := decide.Record(r.Memory, r.Outcomes, r.Now)
 	if err := e.saveLast(ctx, &r, after); err != nil {
 		return r, conflict(&r, err)
 	}
+
 	if !r.Conflict {
 		r.Events = append(r.Events, r.Decision.Events...)
 	}
+
 	if w := r.Decision.Wait; w != nil {
 		r.Next = min(r.Next, max(w.Until.Sub(r.Now), soon))
 	}
+
 	if len(r.Outcomes) > 0 {
 		r.Next = soon
 	}
+
 	if hurried(r) {
 		r.Next = pace(r.Decision.Wait, e.clock.Since(e.started)-began)
 	}
+
 	switch {
 	case r.Conflict:
 		r.Next = afterConflict
 	case quiet(r):
 		return r, e.stepSetup(ctx, &r, nil)
 	}
+
 	return r, nil
 }
 
@@ -249,7 +271,9 @@ func (e *Engine) overtaken(ctx context.Context, key ag.Key, read ag.Authority, s
 	if read.Swaps <= 0 || s.HighestSwaps() <= read.Swaps {
 		return false, nil
 	}
+
 	again, err := e.store.Load(ctx, key)
+
 	return err == nil && again.Authority.Swaps != read.Swaps, err
 }
 
@@ -266,9 +290,11 @@ func pace(w *ag.Wait, took time.Duration) time.Duration {
 	if w == nil || w.Left <= 0 {
 		return brisk
 	}
+
 	if left := w.Left - took; left > 0 && left < brisk+took {
 		return left
 	}
+
 	return brisk
 }
 
@@ -280,6 +306,7 @@ func quiet(r Report) bool {
 			return false
 		}
 	}
+
 	return r.Memory.PrimaryFailure == nil
 }
 
@@ -288,41 +315,51 @@ func (e *Engine) stepSetup(ctx context.Context, r *Report, order *ag.Request) er
 	if e.setup == nil || e.failoverOnly(ctx) {
 		return nil
 	}
+
 	e.setup.spell(ctx, r)
 	stalled := repair.Stalled(e.watch(r.Policy.UID), e.clock.Since(e.started))
+
 	plan := e.setup.Plan(r.Policy, r.Memory, r.Snapshot, r.Authority, stalled, r.Now)
 	r.Setup = plan.Report
 	if !r.Memory.Initialized {
 		r.Events = append(r.Events, decide.Refuse(&plan.Memory, order, plan.Report.Blocks, r.Now)...)
 	}
+
 	if err := e.save(ctx, r, plan.Memory); err != nil { // attempts are counted before they are made
 		return conflict(r, err)
 	}
+
 	if plan.Step == nil {
 		e.renewTrust(ctx, r)
 		return nil
 	}
+
 	if plan.Step.kind == stepEndpointAgain {
 		e.distrust(r.Policy.UID)
 	}
+
 	started := e.clock.Now()
 	result, err := e.setup.Run(ctx, e.store, r, *plan.Step)
 	r.Setup.Err = mssql.AsError(err)
 	e.tell(Done{Key: r.Key, What: plan.Step.String(), Err: r.Setup.Err, Took: e.clock.Since(started)})
+
 	r.Next = soon
 	if errors.Is(err, ErrChanged) {
 		r.Conflict = true
 		r.Next = afterConflict
 	}
+
 	if err == nil {
 		if plan.Step.kind == stepSeed {
 			e.seededAgain(r.Policy.UID, plan.Step.replica)
 		}
+
 		r.Events = append(r.Events, result.Events...)
 		if result.Authority != nil {
 			r.Authority = *result.Authority
 		}
 	}
+
 	return conflict(r,
 		e.saveLast(ctx, r, withReplicas(e.setup.Record(r.Memory, *plan.Step, result, err, r.Now), r.Policy)))
 }
@@ -341,6 +378,7 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 			if !e.omit.Has("R9 spec") {
 				swap.Timing = r.Policy.Timing
 			}
+
 			next, err := swapAbove(ctx, e.store, r, pass.Authority, swap)
 			failed = asSwapError(err)
 			if failed == nil {
@@ -351,15 +389,18 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 		} else {
 			failed = e.executor.Execute(ctx, pass, action)
 		}
+
 		o := ag.Outcome{Action: action, Err: failed, StartedAt: started, Took: e.clock.Since(started)}
 		r.Outcomes = append(r.Outcomes, o)
 		e.tell(Done{Key: r.Key, What: action.String(), Err: failed, Took: o.Took})
+
 		if p, ok := action.(ag.Promise); ok {
 			asked, answered = p.Replicas, p.Answered(failed)
 			if len(answered) > 0 {
 				continue
 			}
 		}
+
 		if failed != nil {
 			r.Conflict = failed.Kind == ag.ErrConflict
 			return
@@ -380,6 +421,7 @@ func asSwapError(err error) *ag.Error {
 	case errors.Is(err, ErrChanged):
 		return &ag.Error{Kind: ag.ErrConflict, Message: err.Error()}
 	}
+
 	return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 }
 
@@ -398,10 +440,13 @@ func (e *Engine) save(ctx context.Context, r *Report, after ag.Memory) error {
 		r.Memory = after
 		return nil
 	}
+
 	if err := e.store.Save(ctx, r.Key, r.Memory, after); err != nil {
 		return fmt.Errorf("save the memory of %s/%s: %w", r.Key.Namespace, r.Key.Name, err)
 	}
+
 	r.Memory = after
+
 	return nil
 }
 
@@ -409,6 +454,7 @@ func (e *Engine) save(ctx context.Context, r *Report, after ag.Memory) error {
 func (e *Engine) saveLast(ctx context.Context, r *Report, after ag.Memory) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
+
 	return e.save(ctx, r, after)
 }
 
@@ -417,8 +463,10 @@ func conflict(r *Report, err error) error {
 	if err != nil && errors.Is(err, ErrChanged) {
 		r.Conflict = true
 		r.Next = afterConflict
+
 		return nil
 	}
+
 	return err
 }
 
@@ -427,18 +475,23 @@ func normal(m ag.Memory) ag.Memory {
 	if len(m.Recoveries) == 0 {
 		m.Recoveries = nil
 	}
+
 	if len(m.Blocks) == 0 {
 		m.Blocks = nil
 	}
+
 	if len(m.History) == 0 {
 		m.History = nil
 	}
+
 	if len(m.Refusals) == 0 {
 		m.Refusals = nil
 	}
+
 	if len(m.Setup) == 0 {
 		m.Setup = nil
 	}
+
 	return m
 }
 
@@ -447,10 +500,12 @@ func normal(m ag.Memory) ag.Memory {
 // first pass.
 func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 	began := e.clock.Since(e.started)
+
 	loaded, err := e.store.Load(ctx, key)
 	if err != nil {
 		return err
 	}
+
 	ended := e.clock.Since(e.started)
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -458,6 +513,7 @@ func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 	e.watches[uid] = decide.Look(
 		e.watches[uid], loaded.Authority, ag.Clock{Began: began, Ended: ended}, loaded.Policy.Timing.Renew,
 	)
+
 	return nil
 }
 
@@ -467,19 +523,23 @@ func (e *Engine) Sighted(a ag.Authority) {
 	if !a.Exists || a.AGUID == "" {
 		return
 	}
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := e.clock.Since(e.started)
+
 	old := e.watches[a.AGUID]
 	if a.Epoch < old.Epoch {
 		return // of a grant that is known to be over
 	}
+
 	e.watches[a.AGUID] = decide.Look(old, a, ag.Clock{Began: now, Ended: now}, 0)
 }
 
 func (e *Engine) watch(uid string) ag.Watch {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	return e.watches[uid]
 }
 
@@ -489,6 +549,7 @@ func (e *Engine) watch(uid string) ag.Watch {
 func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.Watch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	now := e.watches[uid]
 	if event := now.Renewals != before.Renewals; event &&
 		now.Epoch == read.Epoch &&
@@ -498,6 +559,7 @@ func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.
 		w.Seen = now.Seen
 		w.Reads = now.Reads
 	}
+
 	e.watches[uid] = w
 }
 
@@ -526,11 +588,13 @@ func rearmed(l *Loaded, now time.Time) bool {
 	if l.Request == nil || l.Request.Kind != requestRebootstrap {
 		return false
 	}
+
 	request := *l.Request
 	l.Request = nil
 	if l.Memory.HandledRequest == request.ID {
 		return false
 	}
+
 	l.Memory.Setup = nil
 	l.Memory.HandledRequest = request.ID
 	l.Memory.LastResult = &ag.Result{
@@ -540,6 +604,7 @@ func rearmed(l *Loaded, now time.Time) bool {
 		Message:     "attempts are counted from zero again",
 		CompletedAt: now,
 	}
+
 	return true
 }
 

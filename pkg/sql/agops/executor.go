@@ -80,6 +80,7 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 			if a.Held {
 				return c.Exec(ctx, tsql.ResumeHeldDatabase(a.Database))
 			}
+
 			return c.Exec(ctx, tsql.ResumeDatabase(a.Database))
 		})
 	case ag.SetRoleLabel:
@@ -88,6 +89,7 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 		return x.seal(ctx, pass, a)
 	case ag.Swap:
 	}
+
 	return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf("no procedure for %q", action)}
 }
 
@@ -111,21 +113,25 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 				a.Replica),
 		}
 	}
+
 	roles := notPrimary()
 	if a.Guard.Role != ag.RoleUnknown {
 		roles = []ag.Role{a.Guard.Role}
 	}
+
 	q := pass.Policy.Timing.Q
 	lease := a.Lease
 	if !pass.Policy.External {
 		lease = 0 // the group has none (FG 1.1)
 	}
+
 	var guard tsql.Guard
 	prepare := func(ctx context.Context, c mssql.Conn) error {
 		server, err := serverTime(ctx, c)
 		if err != nil {
 			return err
 		}
+
 		left := q - x.Clock.Since(pass.Swapped)
 		if left <= 0 {
 			return &ag.Error{
@@ -134,28 +140,34 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 					a.Replica, humanize.Duration(q)),
 			}
 		}
+
 		until, late := expiry(pass, a.Replica, server, left)
 		if late != nil {
 			return late
 		}
+
 		guard = tsql.Guard{Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: a.Guard.Sequence}
 		if lease > 0 {
 			if err := renewed(mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(guard, lease))); err != nil {
 				return neverSent(err)
 			}
 		}
+
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	c, failed := x.connect(ctx, pass, a.Replica)
 	if failed != nil {
 		return failed
 	}
+
 	if err := prepare(ctx, c); err != nil {
 		_ = c.Close()
 		return mssql.AsError(err)
 	}
+
 	return mssql.AsError(pass.failovers.send(ctx, pass.Policy.UID, a, c, tsql.Failover(guard, a.Force)))
 }
 
@@ -164,6 +176,7 @@ func renewed(err error) error {
 	if e := mssql.AsError(err); e != nil && (e.Has(ag.MsgLeaseNotEnabled) || e.Has(ag.MsgLeaseShorter)) {
 		return nil
 	}
+
 	return err
 }
 
@@ -180,6 +193,7 @@ func (x SQLExecutor) guarded(
 	if g.Role != ag.RoleUnknown {
 		roles = []ag.Role{g.Role}
 	}
+
 	return x.with(ctx, pass, replica, timeout, func(ctx context.Context, c mssql.Conn) error {
 		return x.send(ctx, c, pass, replica, g, roles, batch)
 	})
@@ -198,10 +212,12 @@ func (x SQLExecutor) send(
 	if err != nil {
 		return err
 	}
+
 	until, late := expiry(pass, replica, server, pass.Policy.Timing.Q)
 	if late != nil {
 		return late
 	}
+
 	return mssql.ExecGuarded(ctx, c, batch(tsql.Guard{
 		Group:    pass.Policy.Group,
 		Until:    until,
@@ -223,13 +239,16 @@ func expiry(pass Pass, replica string, server time.Time, left time.Duration) (ti
 	if r == nil || r.Local.At.IsZero() {
 		return until, nil
 	}
+
 	last := r.Local.At.Add(decisionLife + pass.Policy.Timing.Q)
 	if !server.Before(last) {
 		return last, expired(replica)
 	}
+
 	if last.Before(until) {
 		until = last
 	}
+
 	return until, nil
 }
 
@@ -244,10 +263,12 @@ func neverSent(err error) error {
 	if err == nil {
 		return nil
 	}
+
 	e := *mssql.AsError(err)
 	if e.Kind == ag.ErrTimeout {
 		e.Kind = ag.ErrUnreachable
 	}
+
 	return &e
 }
 
@@ -268,11 +289,14 @@ func (x SQLExecutor) with(
 ) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	c, err := x.connect(ctx, pass, replica)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return mssql.AsError(do(ctx, c))
 }
 
@@ -284,7 +308,9 @@ func (x SQLExecutor) connect(ctx context.Context, pass Pass, replica string) (ms
 			Message: replica + " has no pod with an address: nothing was sent",
 		}
 	}
+
 	c, err := x.Servers.Connect(ctx, pass.Key, replica, r.Pod)
+
 	return c, mssql.AsError(neverSent(err))
 }
 
@@ -300,18 +326,23 @@ func (x SQLExecutor) each(
 	for i, replica := range replicas {
 		wait.Go(func() { failed[i] = do(ctx, replica) })
 	}
+
 	wait.Wait()
+
 	var first *ag.Error
 	for i, e := range failed {
 		if e == nil {
 			continue
 		}
+
 		if first == nil {
 			e.Message = replicas[i] + ": " + e.Message
 			first = e
 		}
+
 		first.Failed = append(first.Failed, replicas[i])
 	}
+
 	return first
 }
 
@@ -320,6 +351,7 @@ func (x SQLExecutor) endpoint(ctx context.Context, pass Pass, replica string, ba
 	if r == nil || r.Local.EndpointName == "" {
 		return &ag.Error{Kind: ag.ErrGuard, Message: replica + ": no mirroring endpoint was seen: nothing was sent"}
 	}
+
 	return x.with(ctx, pass, replica, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 		return c.Exec(ctx, batch(r.Local.EndpointName))
 	})
@@ -333,28 +365,34 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, a ag.Resta
 			e.Message = replica + ": " + e.Message
 			return e
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-x.Clock.After(endpointPause):
 		}
+
 		if e := x.endpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); e != nil {
 			e.Message = replica + ": " + e.Message
 			return e
 		}
 	}
+
 	return nil
 }
 
 func (x SQLExecutor) label(ctx context.Context, pass Pass, a ag.SetRoleLabel) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, labelTimeout)
 	defer cancel()
+
 	r := pass.Snapshot.Find(a.Replica)
 	if r == nil || !r.Pod.Exists {
 		if a.Role == ag.RoleUnknown {
 			return nil // no pod, no label
 		}
+
 		return &ag.Error{Kind: ag.ErrGuard, Message: a.Replica + " has no pod to label"}
 	}
+
 	for i := range pass.Snapshot.Replicas {
 		// The snapshot may know pods from a cache, which does not show yet who was published before.
 		if other := &pass.Snapshot.Replicas[i]; a.Role == ag.RolePrimary &&
@@ -365,10 +403,12 @@ func (x SQLExecutor) label(ctx context.Context, pass Pass, a ag.SetRoleLabel) *a
 			}
 		}
 	}
+
 	readable := a.Role == ag.RoleSecondary && r.Readable
 	if err := x.Kube.SetRole(ctx, pass.Key, a.Replica, r.Pod.UID, a.Role, readable); err != nil {
 		return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 	}
+
 	return nil
 }
 
@@ -376,6 +416,7 @@ func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()
 	order := SealOrder{AGUID: pass.Policy.UID, Epoch: a.Epoch, Version: a.Version}
+
 	failed := make([]error, len(a.Replicas))
 	var wait sync.WaitGroup
 	for i, replica := range a.Replicas {
@@ -384,9 +425,12 @@ func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 			failed[i] = fmt.Errorf("no pod with an address")
 			continue
 		}
+
 		wait.Go(func() { failed[i] = x.Managers.Seal(ctx, pass.Key, replica, r.Pod, order) })
 	}
+
 	wait.Wait()
+
 	sealed := 0
 	why := ""
 	for i, err := range failed {
@@ -394,13 +438,16 @@ func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 			sealed++
 			continue
 		}
+
 		why += fmt.Sprintf("; %s: %v", a.Replicas[i], err)
 	}
+
 	if sealed < a.Need {
 		return &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: fmt.Sprintf("%d of %d needed managers persisted the seal%s", sealed, a.Need, why),
 		}
 	}
+
 	return nil
 }

@@ -28,6 +28,7 @@ func (s *scripted) Connect(_ context.Context, _ ag.Key, replica string, _ ag.Pod
 	if s.refuse != nil {
 		return nil, s.refuse
 	}
+
 	return s.conns[replica], nil
 }
 
@@ -45,7 +46,9 @@ func (s *scripted) SetRole(_ context.Context, _ ag.Key, replica, uid string, rol
 	if readable {
 		what += " readable"
 	}
+
 	s.labels = append(s.labels, what)
+
 	return nil
 }
 
@@ -57,6 +60,7 @@ func (s *scripted) sent(replica string) []string {
 			out = append(out, b)
 		}
 	}
+
 	return out
 }
 
@@ -68,6 +72,7 @@ var (
 // rig makes an executor over scripted servers ag1-0 (PRIMARY) and ag1-1 (SECONDARY).
 func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *clocktesting.FakeClock) {
 	clk := clocktesting.NewFakeClock(hereNow)
+
 	s := &scripted{conns: map[string]*mssqltest.Conn{}, sealed: map[string]error{}}
 	pass := agops.Pass{
 		Key: key,
@@ -94,6 +99,7 @@ func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *cl
 			Local:    ag.Local{Reach: ag.ReachOK, EndpointName: "mirroring", Endpoint: ag.EndpointStarted},
 		})
 	}
+
 	return s, agops.SQLExecutor{Servers: s, Managers: s, Kube: s, Clock: clk}, pass, clk
 }
 
@@ -111,11 +117,13 @@ func kindOf(e *ag.Error) ag.ErrorKind {
 	if e == nil {
 		return "none"
 	}
+
 	return e.Kind
 }
 
 func TestPromotionIsGuarded(t *testing.T) {
 	t.Parallel()
+
 	promote := ag.Promote{
 		Replica: "ag1-1",
 		Epoch:   7,
@@ -257,17 +265,21 @@ func TestPromotionIsGuarded(t *testing.T) {
 			clk.Step(500 * time.Millisecond)
 			action := promote
 			tt.change(&pass, &action, clk)
+
 			e := x.Execute(context.Background(), pass, action)
 			if kindOf(e) != tt.kind {
 				t.Errorf("got %v", e)
 			}
+
 			sent := s.sent("ag1-1")
 			if len(sent) != tt.sent {
 				t.Fatalf("sent %q", sent)
 			}
+
 			if tt.sent == 0 {
 				return
 			}
+
 			// 0.5 s of q are gone: the server may execute it for another 1.5 s of its own time.
 			for i, special := range []string{"WRITE_LEASE_VALIDITY = 15", "external_cluster"}[:tt.sent] {
 				for _, want := range []string{
@@ -287,6 +299,7 @@ func TestPromotionIsGuarded(t *testing.T) {
 
 func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name   string
 		action ag.Action
@@ -326,21 +339,25 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
+
 			s, x, pass, _ := rig(left(0))
 			if e := x.Execute(context.Background(), pass, tt.action); e != nil {
 				t.Fatal(e)
 			}
+
 			sent := s.sent("ag1-1")
 			for _, want := range append(tt.want, tsql.Time(serverNow.Add(2*time.Second))) {
 				if !strings.Contains(sent[0], want) {
 					t.Errorf("%q is not in\n%s", want, sent[0])
 				}
 			}
+
 			for _, not := range tt.not {
 				if strings.Contains(sent[0], not) {
 					t.Errorf("%q is in\n%s", not, sent[0])
 				}
 			}
+
 			if !s.conns["ag1-1"].Closed() {
 				t.Error("the connection was left open")
 			}
@@ -376,12 +393,14 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 	go func() {
 		done <- x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}})
 	}()
+
 	for running := true; running; {
 		select {
 		case e := <-done:
 			if e != nil {
 				t.Fatal(e)
 			}
+
 			running = false
 		case <-time.After(time.Millisecond):
 			if clk.HasWaiters() {
@@ -389,6 +408,7 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 			}
 		}
 	}
+
 	sent := s.sent("ag1-1")
 	want := []string{
 		"DROP AVAILABILITY GROUP",
@@ -402,6 +422,7 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 	if len(sent) != len(want) {
 		t.Fatalf("sent %q", sent)
 	}
+
 	for i := range want {
 		if !strings.Contains(sent[i], want[i]) {
 			t.Errorf("%q is not in\n%s", want[i], sent[i])
@@ -413,10 +434,13 @@ func TestWhatWasNeverSentIsNotInDoubt(t *testing.T) {
 	t.Parallel()
 	s, x, pass, _ := rig(mssqltest.Rule{Contains: "never", Answer: mssqltest.Answer{}})
 	s.refuse = &ag.Error{Kind: ag.ErrTimeout, Message: "login timed out"}
+
 	if e := x.Execute(context.Background(), pass, ag.Reseat{Replica: "ag1-1"}); kindOf(e) != ag.ErrUnreachable {
 		t.Errorf("a login that timed out: %v", e)
 	}
+
 	s.refuse = nil
+
 	pass.Snapshot.Replicas[1].Pod.IP = ""
 	if e := x.Execute(context.Background(), pass, ag.Reseat{Replica: "ag1-1"}); kindOf(e) != ag.ErrUnreachable {
 		t.Errorf("no address: %v", e)
@@ -427,6 +451,7 @@ func TestSealNeedsItsMinimum(t *testing.T) {
 	t.Parallel()
 	s, x, pass, _ := rig()
 	s.sealed["ag1-0"] = errors.New("refused: another group")
+
 	if e := x.Execute(context.Background(), pass, ag.Seal{
 		Replicas: []string{"ag1-0", "ag1-1"},
 		Need:     1,
@@ -434,6 +459,7 @@ func TestSealNeedsItsMinimum(t *testing.T) {
 	}); e != nil {
 		t.Errorf("one of one needed: %v", e)
 	}
+
 	e := x.Execute(context.Background(), pass, ag.Seal{Replicas: []string{"ag1-0", "ag1-1"}, Need: 2, Epoch: 8})
 	if e == nil || !strings.Contains(e.Message, "ag1-0") {
 		t.Errorf("one of two needed: %v", e)
@@ -446,6 +472,7 @@ func TestEndpointsAreStartedAgainWhateverHappens(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan *ag.Error)
 	go func() { done <- x.Execute(ctx, pass, ag.RestartEndpoints{Replicas: []string{"ag1-1"}}) }()
+
 	for !clk.HasWaiters() { // it pauses between STOPPED and STARTED
 		select {
 		case e := <-done:
@@ -453,10 +480,13 @@ func TestEndpointsAreStartedAgainWhateverHappens(t *testing.T) {
 		case <-time.After(time.Millisecond):
 		}
 	}
+
 	cancel()
+
 	if e := <-done; e != nil {
 		t.Fatal(e)
 	}
+
 	sent := s.sent("ag1-1")
 	if len(sent) != 2 || sent[0] != tsql.StopEndpoint("mirroring") || sent[1] != tsql.StartEndpoint("mirroring") {
 		t.Errorf("sent %q", sent)
@@ -465,6 +495,7 @@ func TestEndpointsAreStartedAgainWhateverHappens(t *testing.T) {
 
 func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 	t.Parallel()
+
 	s, x, pass, _ := rig()
 	for _, a := range []ag.Action{
 		ag.SetRoleLabel{Replica: "ag1-0", Role: ag.RoleUnknown},
@@ -475,6 +506,7 @@ func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 			t.Fatal(e)
 		}
 	}
+
 	if got := strings.Join(s.labels, ", "); got != "ag1-0/pod-ag1-0=, ag1-0 unpublished, ag1-1/pod-ag1-1=PRIMARY, "+
 		"ag1-0/pod-ag1-0=SECONDARY readable" {
 		t.Error(got)
@@ -485,11 +517,13 @@ func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 // them from joining is then most often that the primary no longer has the log that they need.
 func TestAReseedDropsTheCopiesThatARejoinHasLeft(t *testing.T) {
 	t.Parallel()
+
 	s, x, pass, _ := rig(left(0))
 	pass.Snapshot.Replicas[1].Local.UserDatabases = []ag.UserDatabase{{Name: "app", State: ag.DatabaseRestoring}}
 	if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}}); e != nil {
 		t.Fatal(e)
 	}
+
 	if sent := strings.Join(s.sent("ag1-1"), "\n"); !strings.Contains(sent, "DROP DATABASE [app]") {
 		t.Errorf("the copy stays, and no new one can come:\n%s", sent)
 	}

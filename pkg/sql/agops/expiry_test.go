@@ -11,6 +11,7 @@ import (
 // a laptop that slept in between sends nothing.
 func TestAStatementExpiresWithItsReading(t *testing.T) {
 	t.Parallel()
+
 	read := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	const q = 2 * time.Second
 	for name, c := range map[string]struct {
@@ -29,6 +30,7 @@ func TestAStatementExpiresWithItsReading(t *testing.T) {
 			t.Parallel()
 			pass := Pass{Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Local: ag.Local{At: c.at}}}}}
 			pass.Policy.Timing.Q = q
+
 			until, err := expiry(pass, "ag1-0", c.server, q)
 			if (err != nil) != (c.left == 0) || (err == nil && until.Sub(c.server) != c.left) {
 				t.Errorf("%s from now, %v; want %s", until.Sub(c.server), err, c.left)

@@ -125,16 +125,20 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	if j.Task.Copy {
 		return "", j.makeWay(ctx)
 	}
+
 	if err := j.refuseSystem(ctx); err != nil {
 		return "", err
 	}
+
 	if j.Task.Delete {
 		return j.remove(ctx)
 	}
+
 	if backup, err = j.add(ctx, true); err == nil && j.Owner == nil {
 		j.Differences = append(j.Differences, j.orphans(ctx)...)
 		j.Differences = append(j.Differences, j.imported(ctx)...)
 	}
+
 	return backup, err
 }
 
@@ -150,6 +154,7 @@ func (j *Joining) wayBack() string {
 	if !j.Restorable {
 		return ""
 	}
+
 	return "To bring it back from the backups: " + j.commands().RestoreDatabase(j.Task.Name) + ". "
 }
 
@@ -160,10 +165,13 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	if err != nil || (d != nil && j.Owner != nil) {
 		return "", err
 	}
+
 	if want := j.Task.Collation; d != nil && want != "" && d.collation != "" && !strings.EqualFold(d.collation, want) {
 		j.Differences = []string{"the collation is " + d.collation + ", not " + want}
 	}
+
 	outside := j.Task.Outside || j.Task.Group == ""
+
 	found := j.found(d)
 	j.Task.Agreed = j.Task.Agreed || (j.Recovered && found.Exists && !found.Joined)
 	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
@@ -179,6 +187,7 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	case objectsync.StepLost:
 		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
 		j.Missing = ag.ReasonHistoryUnknown
+
 		return "", ag.NeedPerson(j.Missing,
 			"database %s existed before, but this server has neither the database nor a record of it: "+
 				"the server is probably new, "+
@@ -186,6 +195,7 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 			j.Task.Name, j.command())
 	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
+
 		return "", ag.NeedPerson(ag.ReasonDropped,
 			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
 				"primary moved. "+
@@ -198,10 +208,12 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 		if err = j.elsewhere(ctx); err != nil {
 			return "", err
 		}
+
 		joins := j.Task.Group != "" && (!outside || j.Task.Agreed)
 		if d, err = j.create(ctx, joins); err != nil {
 			return "", err
 		}
+
 		if err = j.remember(d, objectsync.Found{}); err != nil || !joins || j.Owner != nil {
 			return "", err
 		}
@@ -209,32 +221,41 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 		if err = j.opens(ctx, d.name); err != nil {
 			return "", err
 		}
+
 		if err = j.remember(d, found); err != nil || j.Task.Group == "" {
 			return "", err
 		}
+
 		if err = j.leftovers(ctx, d.name, found); err != nil {
 			return "", err
 		}
+
 		if j.Certified != nil {
 			if err = j.Certified(ctx, d.name); err != nil {
 				return "", err
 			}
 		}
+
 		if careful && d.bytes > JoinsAtOnce {
 			if err = j.large(ctx, d); err != nil {
 				return "", err
 			}
 		}
+
 		if err = j.admit(ctx, d.name); err != nil {
 			return "", err
 		}
+
 		if err = j.again(d); err != nil {
 			return "", err
 		}
+
 		defer func() { j.ended(d, err) }()
+
 		if backup, err = j.prepare(ctx, d); err != nil {
 			return backup, err
 		}
+
 		if j.Alone != nil {
 			done, err := j.Alone(ctx)
 			if err != nil {
@@ -243,10 +264,12 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 			defer done()
 		}
 	}
+
 	logged, err := j.join(ctx, d, careful)
 	if backup != "" && logged != "" {
 		backup += ", "
 	}
+
 	return backup + logged, err
 }
 
@@ -255,6 +278,7 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 	if err := j.exec(ctx, statementTimeout, tsql.Open(name)); !has(err, msgNotInRole) && !has(err, msgRestoring) {
 		return nil // what else is wrong, the next statements tell
 	}
+
 	if j.Others != nil {
 		for _, x := range j.Others(ctx, name) {
 			if x.Opens {
@@ -267,6 +291,7 @@ func (j *Joining) opens(ctx context.Context, name string) error {
 			}
 		}
 	}
+
 	return ag.NeedPerson(ag.ReasonCopyInTheWay,
 		"database %s on the primary cannot be opened: it is being restored, or was left when it was taken "+
 			"out of a group. "+
@@ -290,14 +315,18 @@ func (j *Joining) found(d *database) objectsync.Found {
 			name = d.name
 			family = d.family
 		}
+
 		f = j.Record.Lookup(name, family)
 	}
+
 	if d != nil {
 		f.AgeMinutes = d.ageMinutes
 	}
+
 	f.Exists = d != nil
 	f.Grouped = d != nil && d.grouped
 	f.Seen = j.Task.Seen
+
 	return f
 }
 
@@ -307,6 +336,7 @@ func (j *Joining) remember(d *database, f objectsync.Found) error {
 	if j.Record == nil || (f.Known && (f.Joined || !d.grouped)) || d.family == "" {
 		return nil
 	}
+
 	return j.Record.Enter(ag.RecordedDatabase{Name: d.name, Family: d.family, Joined: d.grouped})
 }
 
@@ -316,34 +346,42 @@ func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup s
 	if err != nil {
 		return "", err
 	}
+
 	defer func() { leave() }()
 	j.Say("adding database "+d.name+" to group "+j.Task.Group, 0)
+
 	add := func() error { return j.exec(ctx, firstCopyWithin, tsql.AddDatabase(j.Task.Group, d.name)) }
 	err = add()
 	if has(err, msgLogNotBackedUp) {
 		leave()
 		leave = func() {}
+
 		file := j.file(d, "trn")
 		if err = j.backup(ctx, "backing up the log of "+d.name+" to "+file, tsql.BackupLog(d.name, file)); err != nil {
 			return "", err
 		}
+
 		backup = file
 		if began, leave, err = j.enter(ctx); err != nil {
 			return backup, err
 		}
+
 		err = add()
 	}
+
 	if err != nil {
 		// Where commits wait for a secondary ADD may do so too, or answer 988, and have worked.
 		if now, lookErr := j.look(ctx); lookErr != nil || now == nil || !now.grouped {
 			return backup, err
 		}
 	}
+
 	d.grouped = true
 	err = j.remember(d, objectsync.Found{}) // at once: a person may take it out again while it is copied
 	if careful {
 		err = errors.Join(j.firstCopy(ctx, d, began), err)
 	}
+
 	return backup, err
 }
 
@@ -352,41 +390,51 @@ func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup s
 func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
 	name := j.Task.Name
 	j.Say("creating database "+name, 0)
+
 	spec := tsql.NewDatabase{Collation: j.Task.Collation}
 	if tsql.NeedsFiles(name) {
 		r, err := j.query(ctx, tsql.DefaultFolders())
 		if err != nil {
 			return nil, err
 		}
+
 		if r != nil {
 			spec.DataFolder, spec.LogFolder = r.Text(tsql.DataFolder), r.Text(tsql.LogFolder)
 		}
 	}
+
 	if j.Owner != nil {
 		var err error
 		if spec.Owner, err = j.Owner(ctx); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := j.exec(ctx, databaseTimeout, tsql.CreateDatabase(j.Task.Group, name, spec)); err != nil {
 		return nil, err
 	}
+
 	d, err := j.look(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	if d == nil {
 		return nil, &ag.Error{Kind: ag.ErrUnknown, Message: "database " + name + " was created and is gone again"}
 	}
+
 	if j.Sysadmin && !d.ofSA && j.Owner == nil {
 		err = j.exec(ctx, statementTimeout, tsql.OwnDatabase(name, d.sa))
 	}
+
 	if err == nil {
 		err = j.settings(ctx, d, joins || j.LogBackups)
 	}
+
 	if err == nil && joins {
 		err = j.exec(ctx, databaseTimeout, tsql.BackupToNull(name))
 	}
+
 	return d, err
 }
 
@@ -398,8 +446,10 @@ func (j *Joining) settings(ctx context.Context, d *database, full bool) error {
 			return err
 		}
 	}
+
 	if d.autoClose {
 		return j.exec(ctx, statementTimeout, tsql.SetAutoCloseOff(d.name))
 	}
+
 	return nil
 }

@@ -25,6 +25,7 @@ func pauseAfter(attempts int32) time.Duration {
 	if attempts >= maxAttempts {
 		return retryAfter
 	}
+
 	return firstDelay << max(attempts-1, 0)
 }
 
@@ -35,23 +36,29 @@ func (j *Joining) again(d *database) error {
 	if j.Window == nil {
 		return nil
 	}
+
 	last := j.Window.last(attempt{database: d.name, deletes: j.Task.Delete})
 	if last.err == nil {
 		return nil
 	}
+
 	if noRoom(last.err) {
 		if free, err := j.Free(); err == nil && free < d.bytes && !(d.full && d.chain) {
 			return last.err
 		}
+
 		return nil
 	}
+
 	pause := pauseAfter(last.tries)
 	if j.Task.Agreed {
 		pause = min(pause, personDelay)
 	}
+
 	if j.Clock.Since(last.at) < pause {
 		return last.err
 	}
+
 	return nil
 }
 
@@ -67,24 +74,29 @@ func (j *Joining) ended(d *database, err error) {
 	if j.Window == nil || (e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !noRoom(e)))) {
 		return
 	}
+
 	j.Window.ended(attempt{database: d.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
 func (w *Window) last(a attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.failed[a]
 }
 
 func (w *Window) ended(a attempt, now time.Time, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if err == nil {
 		delete(w.failed, a)
 		return
 	}
+
 	if w.failed == nil {
 		w.failed = map[attempt]failure{}
 	}
+
 	w.failed[a] = failure{tries: w.failed[a].tries + 1, at: now, err: err}
 }

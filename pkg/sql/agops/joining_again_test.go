@@ -35,8 +35,10 @@ func refused(statement string, number int32, logChain bool) (*agops.Joining, *cl
 				n++
 			}
 		}
+
 		return n
 	}
+
 	return &agops.Joining{
 		Dial:   func(context.Context) (mssql.Conn, error) { return c, nil },
 		Clock:  clk,
@@ -50,23 +52,29 @@ func refused(statement string, number int32, logChain bool) (*agops.Joining, *cl
 // each one to delete it leaves a log backup.
 func TestJoining_ADatabaseThatIsRefusedIsTriedWithPauses(t *testing.T) {
 	t.Parallel()
+
 	for statement, number := range map[string]int32{"ADD DATABASE": 1466, "DROP DATABASE": 3702} {
 		t.Run(statement, func(t *testing.T) {
 			t.Parallel()
+
 			j, clk, tries := refused(statement, number, true)
 			j.Task.Delete = statement == "DROP DATABASE"
 			for range 4 * 60 {
 				if _, err := j.Run(t.Context()); !mssql.AsError(err).Has(number) {
 					t.Fatalf("the reason is lost: %v", err)
 				}
+
 				clk.Step(15 * time.Second)
 			}
+
 			if n := tries(); n < 6 || n > 9 {
 				t.Errorf("tried %d times in an hour", n)
 			}
+
 			before := tries()
 			j.Task.Agreed = true // a person has changed something, and does not wait for the next try
 			clk.Step(time.Minute)
+
 			if _, err := j.Run(t.Context()); err == nil || tries() != before+1 {
 				t.Errorf("a person's request: %v, tried %d times", err, tries()-before)
 			}
@@ -79,19 +87,24 @@ func TestJoining_ABackupWithoutRoomIsNotRepeatedBeforeThereIsSome(t *testing.T) 
 	t.Parallel()
 	j, clk, tries := refused("BACKUP DATABASE", 3202, false)
 	free := int64(1 << 20)
+
 	j.Free = func() (int64, error) { return free, nil }
 	for _, j.Task.Agreed = range []bool{false, true} {
 		for range 60 {
 			if _, err := j.Run(t.Context()); !strings.HasPrefix(mssql.AsError(err).Message, ag.ReasonNoSpace) {
 				t.Fatalf("the reason is lost: %v", err)
 			}
+
 			clk.Step(time.Minute)
 		}
 	}
+
 	if n := tries(); n != 1 {
 		t.Errorf("the volume was filled %d times", n)
 	}
+
 	free = 1 << 30
+
 	if _, err := j.Run(t.Context()); err == nil || tries() != 2 {
 		t.Errorf("once the volume has grown: %v, tried %d times", err, tries())
 	}

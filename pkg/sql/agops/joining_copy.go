@@ -27,13 +27,17 @@ type Window struct {
 func (w *Window) enter(now time.Time) (began time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.open == 0 {
 		w.began = now
 	}
+
 	if now.Sub(w.began) > joinsBeside {
 		return time.Time{}, false
 	}
+
 	w.open++
+
 	return w.began, true
 }
 
@@ -49,11 +53,14 @@ func (j *Joining) enter(ctx context.Context) (began time.Time, leave func(), err
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil
 	}
+
 	for {
 		if began, ok := j.Window.enter(j.Clock.Now()); ok {
 			return began, j.Window.leave, nil
 		}
+
 		j.Say("waiting until another database has joined group "+j.Task.Group, 0)
+
 		if !sleep(ctx, j.Clock, copyLook) {
 			return time.Time{}, func() {}, ctx.Err()
 		}
@@ -66,14 +73,18 @@ func (j *Joining) price(d *database) error {
 	if !d.full {
 		first = append(first, tsql.SetRecoveryFull(d.name))
 	}
+
 	if d.autoClose {
 		first = append(first, tsql.SetAutoCloseOff(d.name))
 	}
+
 	if !d.chain || !d.full {
 		first = append(first,
 			"a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
 	}
+
 	took := max(time.Duration(float64(d.bytes)/seedingRate)*time.Second, time.Minute).Round(time.Minute)
+
 	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
 		"the group cannot fail over without data loss. "+
 		"When that is all right: %s, or run on the primary: %s",
@@ -81,6 +92,7 @@ func (j *Joining) price(d *database) error {
 	if len(first) > 0 {
 		text += "; before it: " + strings.Join(first, " ")
 	}
+
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
 }
 
@@ -99,38 +111,48 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 			case r.Int(tsql.CopySecondaries) == 0 || r.Int(tsql.CopySynchronized) > 0:
 				return nil
 			}
+
 			if queue := r.Int(tsql.CopyQueue); d.bytes > JoinsAtOnce &&
 				queue > 0 &&
 				(shortest == 0 || queue < shortest) {
 				shortest = queue
 				began = j.Clock.Now()
 			}
+
 			j.Say(p.saw(d.name, r.Int(tsql.CopyCopied), r.Int(tsql.CopyTotal), j.Clock.Now()), p.percent)
 		}
+
 		if j.Clock.Since(began) >= firstCopyWithin && !j.Task.Agreed {
 			break
 		}
+
 		if !sleep(ctx, j.Clock, copyLook) {
 			if j.Task.Agreed {
 				return ctx.Err() // a person wants it there, however long that takes
 			}
+
 			break
 		}
 	}
+
 	// This runs even if the task was canceled: the group must be able to fail over.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), statementTimeout)
 	defer cancel()
+
 	var forgotten error
 	if j.Record != nil {
 		forgotten = j.Record.Leave(d.name, d.family) // first: else a person seems to have done it
 	}
+
 	if err := j.exec(ctx, statementTimeout, tsql.RemoveDatabase(j.Task.Group, d.name)); err != nil {
 		return fmt.Errorf("take database %s out of the group, which cannot fail over while no replica has a copy: %w",
 			d.name, err)
 	}
+
 	if forgotten != nil {
 		return forgotten
 	}
+
 	return &ag.Error{
 		Kind: ag.ErrTimeout,
 		Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, "+
@@ -150,13 +172,16 @@ func (p *seedingProgress) saw(name string, copied, total int64, now time.Time) s
 	if total > 0 {
 		p.percent = int(100 * copied / total)
 	}
+
 	if copied != p.copied || total != p.total {
 		p.copied = copied
 		p.total = total
 		p.at = now
 	}
+
 	if now.Sub(p.at) >= repair.SeedingPatience(total > 0, total) {
 		return "seeding of database " + name + " has stalled, and is begun again"
 	}
+
 	return "copying database " + name + " to the other replicas"
 }

@@ -15,6 +15,7 @@ import (
 
 func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 	t.Parallel()
+
 	now := time.Unix(1800000000, 0)
 	p := seedingProgress{at: now}
 	for _, x := range []struct {
@@ -39,6 +40,7 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 			t.Errorf("after %s: %q, %d %%", x.after, text, p.percent)
 		}
 	}
+
 	if p.saw("orders", 0, 0, now.Add(38*time.Minute)); p.percent != 42 {
 		t.Errorf("between two streams it is at %d %%", p.percent)
 	}
@@ -49,19 +51,25 @@ func TestWindow_IsOfAllThatJoin(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1800000000, 0)
 	var w Window
+
 	first, ok := w.enter(now)
 	second, also := w.enter(now.Add(joinsBeside))
 	if !ok || !also || first != now || second != now {
 		t.Errorf("they begin at %s and %s", first, second)
 	}
+
 	if _, ok = w.enter(now.Add(joinsBeside + time.Second)); ok {
 		t.Error("a late one joins beside them")
 	}
+
 	w.leave()
+
 	if _, ok = w.enter(now.Add(joinsBeside + time.Second)); ok {
 		t.Error("a late one joins beside the other")
 	}
+
 	w.leave()
+
 	if began, ok := w.enter(now.Add(time.Minute)); !ok || began != now.Add(time.Minute) {
 		t.Errorf("the next one begins at %s", began)
 	}
@@ -78,7 +86,9 @@ func (q *sendQueue) Query(_ context.Context, batch string) ([]mssql.Result, erro
 		q.removed = true
 		return nil, nil
 	}
+
 	q.kb = max(q.kb-1, q.floor)
+
 	return []mssql.Result{{
 		Columns: []string{tsql.DatabaseGrouped, tsql.CopySecondaries, tsql.CopySynchronized, tsql.CopyQueue},
 		Rows:    [][]any{{int64(1), int64(1), 1 - min(q.kb, 1), q.kb}},
@@ -94,6 +104,7 @@ func (*sendQueue) Close() error { return nil }
 
 func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		bytes, floor int64
 		removed      bool
@@ -126,6 +137,7 @@ func (restoringCopies) CatchUp(context.Context, string, string) error { return C
 func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	t.Parallel()
 	j := Joining{Recovered: true, Copies: restoringCopies{}, Say: func(string, int) {}}
+
 	d := &database{full: true, chain: true}
 	j.Task.Agreed = true
 	if err := j.large(t.Context(), d); err != nil {

@@ -22,10 +22,12 @@ func (b *bench) ask(i int, query string) string {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
+
 	var v sql.NullString
 	if err := b.cluster.Nodes[i].Open(b.t, url.Values{}).QueryRowContext(ctx, query).Scan(&v); err != nil {
 		b.t.Fatalf("%v in %s", err, query)
 	}
+
 	return v.String
 }
 
@@ -37,6 +39,7 @@ func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 2, "app")
 		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+
 		for i := range b.cluster.Nodes {
 			if owner := b.ask(i,
 				"SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'app'"); owner != "sa" {
@@ -49,6 +52,7 @@ func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 // The spec spells the name otherwise, and the owner's backups go on to be of use.
 func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		before []string
 		files  string // what was left on the volume
@@ -81,24 +85,30 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 				b.until("the group", e, 90*time.Second, made)
 				b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'",
 					"CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
+
 				for i := range x.before {
 					x.before[i] = strings.ReplaceAll(x.before[i], "/var/opt/mssql/data", b.cluster.Nodes[0].Dir)
 				}
+
 				b.asSA(0, x.before...)
 				b.policy.Databases = []string{"app"}
 				b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
 					return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 1
 				})
+
 				if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "1" {
 					t.Errorf("there are %s databases", n)
 				}
+
 				if owner := b.ask(0,
 					"SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'App'"); owner != "ann" {
 					t.Errorf("it belongs to %q", owner)
 				}
+
 				if n := b.ask(0, backupsOfApp+"b.type = 'D'"); n != x.full {
 					t.Errorf("there are %s full backups, want %s", n, x.full)
 				}
+
 				kept := agops.KeptBackups(b.memory)
 				if (x.files == "" && len(kept) != 0) ||
 					(x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0"))) {
@@ -116,6 +126,7 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, made)
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '1'")
+
 		b.policy.Databases = []string{"app"}
 		r := b.until("the database to be taken out", e, 90*time.Second, func(r agops.Report) bool {
 			return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool {
@@ -125,10 +136,12 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 		if n := b.ask(0, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "0" {
 			t.Errorf("%s databases are in the group: %+v", n, r.Setup)
 		}
+
 		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app"}); a.State != ag.TaskFailed ||
 			!strings.Contains(a.Error.Message, "taken out again") {
 			t.Errorf("whoever asks meanwhile hears %+v", a)
 		}
+
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '0'")
 		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
 	})
@@ -137,6 +150,7 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 // After CREATE DATABASE the primary moved: what is left there is empty, and blocks the copy.
 func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *testing.T) {
 	t.Parallel()
+
 	own := []string{
 		"CREATE DATABASE [app]",
 		"BACKUP DATABASE [app] TO DISK = N'NUL' WITH NAME = N'kubectl-mssql: new database'",
@@ -156,11 +170,13 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 				e := b.engine()
 				b.until("the group", e, 90*time.Second, made)
 				b.asSA(1, x.there...)
+
 				b.policy.Databases = []string{"app"}
 				if !x.stays {
 					b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
 					return
 				}
+
 				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
 					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
 						return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1"
@@ -170,6 +186,7 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 					!strings.Contains(m, "MODIFY NAME") {
 					t.Errorf("the ways out are missing: %s", m)
 				}
+
 				if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
 					t.Error("it was dropped")
 				}
@@ -182,6 +199,7 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 // one of those becomes the primary.
 func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{"ONLINE": {}, "RESTORING": {RemovedRestoring: true}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -194,6 +212,7 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
 				b.until("the switchover", e, 90*time.Second, inStep("ag1-1"))
 				b.policy.Databases = []string{"app", "old"}
+
 				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
 					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
 						return x.Reason == ag.ReasonCopyInTheWay
@@ -203,9 +222,11 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 					!strings.Contains(m, "RESTORE DATABASE [old] WITH RECOVERY") {
 					t.Errorf("the ways out are missing: %s", m)
 				}
+
 				if n := b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "1" {
 					t.Errorf("%s databases are in the group", n)
 				}
+
 				b.asSA(1, "RESTORE DATABASE [old] WITH RECOVERY")
 				b.until("what was left, opened by a person", e, 90*time.Second, func(agops.Report) bool {
 					return b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster") == "2"
@@ -218,6 +239,7 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 // Somebody takes a declared database out of the group: it joins again, over the copies that are left.
 func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{"ONLINE": {}, "RESTORING": {RemovedRestoring: true}} {
 		t.Run("what is left reads "+name, func(t *testing.T) {
 			t.Parallel()
@@ -226,6 +248,7 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 				e := b.engine()
 				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
 				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
+
 				if name == "ONLINE" { // it may be the last copy of something: a person decides
 					r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
 						return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
@@ -236,8 +259,10 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 						strings.Contains(m, "MODIFY NAME") {
 						t.Errorf("the way out is not the right one: %s", m)
 					}
+
 					b.asSA(1, "DROP DATABASE [app]")
 				}
+
 				b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
 					return inStep("ag1-0")(r) &&
 						b.ask(1,
@@ -276,6 +301,7 @@ func TestOnServersACopyThatHasOnlySaidToJoinNeedsARestart(t *testing.T) {
 
 func TestOnServersTheFirstDatabaseIsOpenAsSoonAsOneReplicaHasIt(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{
 		"ADD returns":     {},
 		"ADD answers 988": {AddIs988: true},
@@ -304,6 +330,7 @@ func TestOnServersADatabaseJoinsWhereManagersAreOlder(t *testing.T) {
 		b := startBench(t, 2, "app")
 		b.level = 0
 		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+
 		if len(b.steps) > 0 {
 			t.Errorf("an older manager was asked for %+v", b.steps)
 		}

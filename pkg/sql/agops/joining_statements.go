@@ -16,6 +16,7 @@ func (j *Joining) look(ctx context.Context) (*database, error) {
 	if err != nil || r == nil {
 		return nil, err
 	}
+
 	return &database{
 		family:     r.Text(tsql.DatabaseFamily),
 		name:       r.Text(tsql.DatabaseName),
@@ -40,6 +41,7 @@ func (j *Joining) query(ctx context.Context, batch string) (*mssql.Row, error) {
 		row, err = mssql.FirstRow(c.Query(ctx, batch))
 		return err
 	})
+
 	return row, err
 }
 
@@ -56,21 +58,26 @@ func (j *Joining) with(ctx context.Context, timeout time.Duration, do func(conte
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
+
 	c, err := j.Dial(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return do(ctx, c)
 }
 
 // backup has no time limit of its own, and tells how far it is.
 func (j *Joining) backup(ctx context.Context, step, batch string) error {
 	j.Say(step, 0)
+
 	return j.with(ctx, 0, func(ctx context.Context, c mssql.Conn) error {
 		if s, ok := c.(mssql.Streamer); ok {
 			return s.Stream(ctx, batch, progress{say: func(percent int) { j.Say(step, percent) }})
 		}
+
 		return c.Exec(ctx, batch)
 	})
 }

@@ -28,14 +28,18 @@ func (j *Joining) large(ctx context.Context, d *database) error {
 		if j.Task.Agreed {
 			return nil
 		}
+
 		return j.price(d)
 	}
+
 	if err := j.again(d); err != nil {
 		return err
 	}
+
 	if err := j.settings(ctx, d, true); err != nil {
 		return err
 	}
+
 	var err error = Copying(
 		"waiting for a backup that starts its log chain; if that lasts, see the condition BackupsHealthy",
 	)
@@ -43,16 +47,20 @@ func (j *Joining) large(ctx context.Context, d *database) error {
 		j.Say("checking the copies of database "+d.name, 0)
 		err = j.Copies.CatchUp(ctx, d.name, d.family)
 	}
+
 	if step, is := errors.AsType[Copying](err); is {
 		return &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: fmt.Sprintf("database %s joins from the backup store: %s", d.name, step),
 		}
 	}
+
 	if err == nil || j.Task.Agreed {
 		return ctx.Err()
 	}
+
 	_, price := ag.PersonNeeded(j.price(d).Error())
+
 	return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
 		"the secondaries cannot restore it from the backup store (%v), and %s", err, price)
 }

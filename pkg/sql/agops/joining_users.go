@@ -18,10 +18,12 @@ func (j *Joining) orphans(ctx context.Context) []string {
 	if !j.Sysadmin {
 		return nil // other logins do not see all logins
 	}
+
 	users, err := j.orphanedUsers(ctx)
 	if err != nil {
 		return []string{"whether every user has a login is unknown: " + err.Error()}
 	}
+
 	var out []string
 	for _, u := range users[:min(len(users), mostOrphans)] {
 		name := u.Text(tsql.OrphanUser)
@@ -30,20 +32,26 @@ func (j *Joining) orphans(ctx context.Context) []string {
 			out = append(out,
 				"user "+name+" has no login on this server; to copy its login with the password from the source: "+
 					j.commands().ImportLogin(name))
+
 			continue
 		}
+
 		if login == "" {
 			out = append(out,
 				"user "+name+" has no login on this server: create one and map the user to it, or drop the user")
+
 			continue
 		}
+
 		out = append(out, fmt.Sprintf("user %s has another SID than login %s, which therefore does not get its "+
 			"rights (Msg 916); to map it, run in the database: %s",
 			name, login, tsql.MapUserManually(name, login)))
 	}
+
 	if more := len(users) - mostOrphans; more > 0 {
 		out = append(out, fmt.Sprintf("%d more users have no login on this server", more))
 	}
+
 	return out
 }
 
@@ -55,22 +63,27 @@ func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err err
 		if err != nil {
 			return nil, err
 		}
+
 		dials = append(dials, j.DialInside)
 		if d != nil && d.grouped {
 			dials = dials[1:]
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	var sessions []mssql.Conn
 	for _, dial := range dials {
 		c, err := dial(ctx)
 		if err != nil {
 			return nil, err
 		}
+
 		defer func() { _ = c.Close() }()
 		sessions = append(sessions, c)
 	}
+
 	return OrphanedUsers(ctx, j.Task.Name, sessions...)
 }
 
@@ -81,16 +94,19 @@ func OrphanedUsers(ctx context.Context, database string, sessions ...mssql.Conn)
 		if err != nil || len(results) == 0 {
 			return nil, err
 		}
+
 		rows := results[0].All()
 		if i == 0 {
 			users = rows
 			continue
 		}
+
 		users = slices.DeleteFunc(users, func(u mssql.Row) bool {
 			return !slices.ContainsFunc(rows, func(r mssql.Row) bool {
 				return r.Text(tsql.OrphanUser) == u.Text(tsql.OrphanUser)
 			})
 		})
 	}
+
 	return users, nil
 }

@@ -17,6 +17,7 @@ func (j *Joining) elsewhere(ctx context.Context) error {
 	if j.Others == nil {
 		return nil
 	}
+
 	taken, silent := objectsync.Taken(j.Others(ctx, j.Task.Name))
 	switch {
 	case taken != nil:
@@ -33,6 +34,7 @@ func (j *Joining) elsewhere(ctx context.Context) error {
 				"The database is created when every replica has responded. To create it now: %s",
 			strings.Join(silent, "; "), j.Task.Name, j.command())
 	}
+
 	return nil
 }
 
@@ -43,6 +45,7 @@ func (j *Joining) leftovers(ctx context.Context, name string, f objectsync.Found
 	if !f.Restored || j.Others == nil {
 		return nil
 	}
+
 	var replicas, commands []string
 	for _, x := range j.Others(ctx, name) {
 		if x.Name != "" && !x.Empty {
@@ -50,9 +53,11 @@ func (j *Joining) leftovers(ctx context.Context, name string, f objectsync.Found
 				j.commands().Query(x.Replica, "DROP DATABASE "+tsql.Ident(x.Name)))
 		}
 	}
+
 	if len(replicas) == 0 {
 		return nil
 	}
+
 	return ag.NeedPerson(ag.ReasonCopyInTheWay,
 		"database %s is restored, and joins the group when its old copy on %s is gone. "+
 			"That copy may have later commits than the "+
@@ -67,12 +72,15 @@ func (j *Joining) makeWay(ctx context.Context) error {
 	if err != nil || d == nil || d.grouped {
 		return err
 	}
+
 	j.Say("making way for the copy of database "+d.name, 0)
+
 	if d.state == ag.DatabaseRestoring {
 		if err = j.exec(ctx, databaseTimeout, tsql.JoinCopy(j.Task.Group, d.name)); err == nil ||
 			has(err, msgCopyHasJoined) {
 			return j.awaitJoined(ctx, d.name)
 		}
+
 		if has(err, msgCopyLacksLog) || has(err, msgLogTaken) {
 			return j.copyAgain(ctx, d.name)
 		}
@@ -81,12 +89,15 @@ func (j *Joining) makeWay(ctx context.Context) error {
 			if d, err = j.look(ctx); err != nil || d == nil {
 				return err
 			}
+
 			err = j.exec(ctx, statementTimeout, tsql.Open(d.name))
 		}
 	}
+
 	if e := mssql.AsError(err); e != nil && (e.Kind != ag.ErrMsg || e.Has(msgMasterFirst)) {
 		return e
 	}
+
 	if has(err, msgNotInRole) {
 		// Outside of a group only REMOVE DATABASE leaves such a copy. It cannot be read, and nothing tells
 		// whether the primary's database is still the one that it was copied from.
@@ -94,10 +105,12 @@ func (j *Joining) makeWay(ctx context.Context) error {
 			"the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
 				"When the primary has the data that you want, run there: DROP DATABASE %s", d.name, tsql.Ident(d.name))
 	}
+
 	why := "it is not known to be empty and made by the operator"
 	if err != nil {
 		why = err.Error()
 	}
+
 	return ag.NeedPerson(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
 		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: "+
 		"ALTER DATABASE %s MODIFY NAME = %s",
@@ -110,10 +123,12 @@ func (j *Joining) copyAgain(ctx context.Context, name string) error {
 	if err := j.exec(ctx, databaseTimeout, tsql.DropSeededCopy(j.Task.Group, name)); err != nil {
 		return err
 	}
+
 	d, err := j.look(ctx)
 	if err != nil {
 		return err
 	}
+
 	if d == nil {
 		return &ag.Error{
 			Kind:   ag.ErrMsg,
@@ -122,6 +137,7 @@ func (j *Joining) copyAgain(ctx context.Context, name string) error {
 				" while the database was copied to this replica: it is copied again",
 		}
 	}
+
 	return ag.NeedPerson(ag.ReasonCopyInTheWay,
 		"the copy of database %s here "+advice.LacksLog+"%s. If you need nothing in it, "+
 			"pause your log backups until the database is on every replica, and run there: DROP DATABASE %s",
@@ -133,10 +149,12 @@ func (j *Joining) logTaken(ctx context.Context) string {
 	if j.Others == nil {
 		return ""
 	}
+
 	replica, b := objectsync.LastLogBackup(j.Others(ctx, j.Task.Name))
 	if replica == "" {
 		return ""
 	}
+
 	return " by " + b.By + " on " + replica + " at " + b.At.Format("2006-01-02 15:04")
 }
 
@@ -147,12 +165,14 @@ func (j *Joining) awaitJoined(ctx context.Context, name string) error {
 		if d, err := j.look(ctx); err != nil || d == nil || d.grouped {
 			return err
 		}
+
 		if j.Clock.Since(began) >= joinedWithin {
 			return ag.NeedPerson(ag.ReasonCopyInTheWay,
 				"the server says that its copy of database %s has joined, and it has not: "+
 					"it holds on to one that was dropped, until it is restarted: %s",
 				name, j.commands().RestartReplica(j.Replica))
 		}
+
 		if !sleep(ctx, j.Clock, copyLook) {
 			return ctx.Err()
 		}

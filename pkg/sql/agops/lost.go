@@ -24,10 +24,12 @@ func withoutCopies(snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) 
 	case auth.Rule.Set[i].PVCUID != "" && r.Pod.PVCUID != "" && auth.Rule.Set[i].PVCUID != r.Pod.PVCUID:
 		return r.Local.Reach == ag.ReachOK || !works(r)
 	}
+
 	// The volume was wiped under its PVC, as a local disk is when its machine is stopped.
 	wasMember := slices.ContainsFunc(auth.Sequences, func(s ag.ReplicaSequence) bool {
 		return s.Replica == r.Name && s.Sequence > 0
 	})
+
 	return wasMember && Blank(r)
 }
 
@@ -66,19 +68,23 @@ func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
 			(r.Name == primary.Name || (o.Ordinal > r.Ordinal && complete(primary, r))):
 			return Hold{Why: "the volume of " + o.Name + " is replaced first"}
 		}
+
 		if o.Mode != ag.ModeConfigurationOnly {
 			others++
 		}
 	}
+
 	if others == 0 && r.Mode != ag.ModeConfigurationOnly && primary.Pod.VolumeLoss != ag.VolumePresent {
 		return Hold{Why: LastCopy, Person: true}
 	}
+
 	// This comes last: a person who accepts it must lose nothing else.
 	for _, db := range r.Local.UserDatabases {
 		if !db.Grouped && db.State != ag.DatabaseRestoring {
 			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), Person: true}
 		}
 	}
+
 	return Hold{}
 }
 
@@ -91,6 +97,7 @@ func complete(primary, r *ag.Replica) bool {
 	case r.Mode == ag.ModeConfigurationOnly:
 		return true
 	}
+
 	return almostInStep(primary, r) &&
 		(r.Mode != ag.ModeSynchronous || len(primary.Local.Databases) == 0 || inStepWithPrimary(r))
 }
@@ -108,25 +115,32 @@ func (r *Report) VolumeHold(replica string) Hold {
 	case primary == nil || !r.Writes().PrimaryUp():
 		return Hold{Why: "there is no primary"}
 	}
+
 	if why, stuck := r.Memory.Certificates.LastCopy(replica, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
 		return Hold{Why: why, Person: stuck}
 	}
+
 	if x.Name == primary.Name {
 		return r.primaryHold(primary)
 	}
+
 	if why := r.Pass().Irreplaceable(replica); why != "" {
 		// An earlier primary that is not fenced yet ends by itself.
 		return Hold{Why: why, Person: len(r.Authority.Unfenced) == 0}
 	}
+
 	if x.Remote != nil && x.Remote.Connected && !x.Pod.Exists {
 		return Hold{Why: "its pod is gone, but the primary is still connected to its server"}
 	}
+
 	if !works(x) {
 		return Hold{}
 	}
+
 	if h := inUse(r.Snapshot, primary, x); h.Why != "" {
 		return h
 	}
+
 	return r.ruleHold(primary, x)
 }
 
@@ -135,17 +149,20 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 	if h := inUse(r.Snapshot, primary, primary); h.Why != "" {
 		return h
 	}
+
 	for _, db := range primary.Local.Databases {
 		if db.State == ag.DatabaseRecovering || (db.NotOnline() && primary.Manager.Backlog.Advancing()) {
 			return Hold{Why: "it is recovering database " + db.Name + ", and a switchover would start that again"}
 		}
 	}
+
 	if r.Decision.Successor == "" {
 		return Hold{
 			Why:    "it is the primary, and no replica takes over automatically",
 			Person: !r.Policy.AutoFailover || !r.Policy.Handover,
 		}
 	}
+
 	return Hold{}
 }
 
@@ -155,13 +172,16 @@ func (r *Report) ruleHold(primary, x *ag.Replica) Hold {
 	if c == nil || !r.Policy.External || !r.Authority.Rule.Has(x.Name) {
 		return Hold{}
 	}
+
 	if c.Mode != ag.ModeSynchronous || lostCopies(r.Policy, r.Snapshot, r.Authority, primary, x) {
 		return Hold{Why: "it leaves the commit rule first"}
 	}
+
 	fixed := r.Policy.Required || r.Policy.K >= 0
 	if fixed && inStepWithPrimary(x) && synchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit) {
 		return Hold{Why: "commits require it, so writes would stop until it is seeded again", Person: true}
 	}
+
 	return Hold{}
 }
 

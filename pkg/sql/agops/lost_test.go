@@ -12,6 +12,7 @@ func wholeGroup(n int) *Report {
 	copies := func() []ag.Database {
 		return []ag.Database{{Name: "app", State: ag.DatabaseOnline, Joined: true, Sync: ag.SyncSynchronized}}
 	}
+
 	r := &Report{
 		Policy: ag.Policy{External: true, K: -1, AutoFailover: true, Handover: true},
 		Authority: ag.Authority{
@@ -48,6 +49,7 @@ func wholeGroup(n int) *Report {
 		r.Authority.Rule.Set = append(r.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "first"})
 		r.Authority.Sequences = append(r.Authority.Sequences, ag.ReplicaSequence{Replica: name, Sequence: 1})
 	}
+
 	a := &r.Snapshot.Replicas[0]
 	a.Remote = nil
 	a.Pod.RoleLabel = ag.RolePrimary
@@ -55,6 +57,7 @@ func wholeGroup(n int) *Report {
 	a.Local.Configured = configured
 	a.Local.RequiredToCommit = 1
 	r.Authority.Rule.K = 1
+
 	return r
 }
 
@@ -78,6 +81,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 	}
 	behind := on("b", func(x *ag.Replica) { x.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 	required := func(r *Report) { r.Policy.Required = true }
+
 	own := on("a", func(x *ag.Replica) { x.Local.UserDatabases = []ag.UserDatabase{{Name: "own"}} })
 	const stays = ag.ModeUnknown
 	for name, c := range map[string]struct {
@@ -313,19 +317,24 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		for _, change := range c.changes {
 			change(r)
 		}
+
 		if h := r.VolumeHold(c.of); h.Person != c.person ||
 			!strings.Contains(h.Why, c.hold) ||
 			(h.Why == "") != (c.hold == "") {
 			t.Errorf("%s: the hold is %+v, want %q (person: %t)", name, h, c.hold, c.person)
 		}
+
 		d := &draftPlan{}
 		becomes := stays
+
 		if c.of != "a" {
 			planMember(d, r.Policy, r.Snapshot, r.Authority, r.Snapshot.Find("a"), r.Snapshot.Find(c.of))
 		}
+
 		if len(d.steps) > 0 && d.steps[0].kind == stepMode {
 			becomes = d.steps[0].mode
 		}
+
 		if becomes != c.becomes {
 			t.Errorf("%s: its mode becomes %q, want %q", name, becomes, c.becomes)
 		}

@@ -36,18 +36,22 @@ func MakeMember(
 	say func(step string),
 ) error {
 	say("making " + t.Replica.Server + " a member of group " + t.Group)
+
 	err := patiently(ctx, clk, say, func() error {
 		if !t.Create {
 			return mssql.ExecGuarded(ctx, c, tsql.Join(t.Group, t.External))
 		}
+
 		reuse, err := reusable(ctx, c, ag.ContainedIf(t.Contained, t.Group), t.Replica.Server)
 		if err != nil {
 			return err
 		}
+
 		now, err := serverTime(ctx, c)
 		if err != nil {
 			return err
 		}
+
 		return mssql.ExecGuarded(ctx, c, tsql.CreateGroup(tsql.Group{
 			Name:      t.Group,
 			External:  t.External,
@@ -66,21 +70,27 @@ func MakeMember(
 	if err != nil && !already(err) {
 		return err
 	}
+
 	if owner != "" {
 		say("handing group " + t.Group + " to " + owner)
+
 		if err := visible(ctx, clk, func() error {
 			return mssql.ExecGuarded(ctx, c, tsql.HandOver(t.Group, owner))
 		}); err != nil {
 			return err
 		}
 	}
+
 	if t.Replica.Mode == ag.ModeConfigurationOnly {
 		return nil // no database ever comes: 47111
 	}
+
 	if t.NoSeeding {
 		return visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.DenyCreateAnyDatabase(t.Group)) })
 	}
+
 	say("letting group " + t.Group + " create databases")
+
 	return AllowSeeding(ctx, c, clk, t.Group, owner != "")
 }
 
@@ -94,8 +104,10 @@ func AllowSeeding(ctx context.Context, c mssql.Conn, clk clock.Clock, group stri
 		if !errors.As(err, &e) || e.Kind != ag.ErrMsg {
 			return err
 		}
+
 		// The login may not act as sa here. Copies with another owner are better than none.
 	}
+
 	return visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabase(group)) })
 }
 
@@ -113,7 +125,9 @@ func patiently(ctx context.Context, clk clock.Clock, say func(string), do func()
 		if !errors.As(err, &e) || !e.NotReadyYet() {
 			return err
 		}
+
 		say(advice.NotLinked + e.Error())
+
 		if !sleep(ctx, clk, relinkPause) {
 			return err
 		}
@@ -136,6 +150,7 @@ func sleep(ctx context.Context, clk clock.Clock, d time.Duration) bool {
 	if end, ok := ctx.Deadline(); ok && end.Sub(clk.Now()) <= d {
 		return false
 	}
+
 	select {
 	case <-clk.After(d):
 		return true

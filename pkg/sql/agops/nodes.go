@@ -18,21 +18,25 @@ func (e *Engine) source(ctx context.Context, a ag.Authority, s *ag.Snapshot) {
 	if e.nodes == nil {
 		return
 	}
+
 	runs := []ag.Run{a.Holder}
 	for _, g := range a.Unfenced {
 		if g.Proven == ag.ProofNone {
 			runs = append(runs, g.Run)
 		}
 	}
+
 	s.Nodes = slices.Clone(s.Nodes)
 	for i := range s.Nodes {
 		if !slices.ContainsFunc(runs, func(r ag.Run) bool { return s.Nodes[i].Ended(r) != "" }) {
 			continue
 		}
+
 		n, err := e.nodes.Node(ctx, s.Nodes[i].Name)
 		if err != nil {
 			n = ag.Node{Name: s.Nodes[i].Name, Ready: s.Nodes[i].Ready}
 		}
+
 		s.Nodes[i] = n
 		for j := range s.Replicas {
 			if p := &s.Replicas[j].Pod; p.Node == n.Name {

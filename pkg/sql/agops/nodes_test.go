@@ -19,12 +19,14 @@ func (a apiNodes) Node(_ context.Context, name string) (ag.Node, error) {
 	if !ok {
 		return n, errors.New("no answer")
 	}
+
 	return n, nil
 }
 
 // A cache that has just been filled may show a node as it was before the boot, or the mark, that counts.
 func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 	t.Parallel()
+
 	holder := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n", Node: "worker", BootID: "second"}
 	for name, c := range map[string]struct {
 		cached ag.Node
@@ -85,9 +87,11 @@ func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 				Replicas: []ag.Replica{{Name: "ag1-0", Pod: ag.Pod{Node: c.cached.Name, BootID: c.cached.BootID}}},
 			}
 			e.source(context.Background(), ag.Authority{Holder: holder}, &s)
+
 			if ended := s.Nodes[0].Ended(holder) != ""; ended != c.ended {
 				t.Errorf("proves the end: %v, want %v (%+v)", ended, c.ended, s.Nodes[0])
 			}
+
 			if p := s.Replicas[0].Pod; p.BootID != s.Nodes[0].BootID {
 				t.Errorf("pod and node differ: %q, %q", p.BootID, s.Nodes[0].BootID)
 			}

@@ -35,6 +35,7 @@ func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c ms
 	if o == nil {
 		return exec(ctx)
 	}
+
 	o.end(uid)
 	open, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	f := &openFailover{
@@ -45,15 +46,18 @@ func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c ms
 	}
 	o.groups.Store(uid, f)
 	go func() { f.answer <- exec(open) }()
+
 	select {
 	case err := <-f.answer:
 		o.end(uid)
 		return err
 	case <-ctx.Done():
 	}
+
 	if errors.Is(ctx.Err(), context.Canceled) {
 		o.end(uid)
 	}
+
 	return &ag.Error{Kind: ag.ErrTimeout, Message: a.Replica + " has not answered FAILOVER yet"}
 }
 
@@ -61,15 +65,18 @@ func (o *openFailovers) send(ctx context.Context, uid string, a ag.Promote, c ms
 // call it before it acts.
 func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.Outcome {
 	v, _ := o.groups.Load(uid)
+
 	f, ok := v.(*openFailover)
 	if !ok {
 		return nil
 	}
+
 	promoting, t := a.Operation != nil && a.Operation.Phase == ag.PhasePromoting, s.Find(f.action.Replica)
 	if a.Epoch != f.action.Epoch || (!promoting && (t == nil || t.Local.Role != ag.RolePrimary)) {
 		o.end(uid)
 		return nil
 	}
+
 	select {
 	case err := <-f.answer:
 		o.end(uid)
@@ -80,6 +87,7 @@ func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.O
 	default:
 		f.deadline.Reset(unattended)
 	}
+
 	return nil
 }
 

@@ -29,6 +29,7 @@ func (lateRefusal) Query(ctx context.Context, _ string) ([]mssql.Result, error) 
 
 func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 	t.Parallel()
+
 	promoting := &ag.Operation{Phase: ag.PhasePromoting}
 	for name, c := range map[string]struct {
 		record      ag.Authority
@@ -69,14 +70,17 @@ func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 				answers := 0
 				ctx, cancel := context.WithTimeout(t.Context(), statementTimeout)
 				defer cancel()
+
 				if err := o.send(ctx, "uid", ag.Promote{Epoch: 2}, conn, ""); err == nil {
 					t.Fatal("want a timeout")
 				}
+
 				passes := time.Tick(c.every)
 				for range 12 {
 					<-passes
 					answers += len(o.attend("uid", c.record, ag.Snapshot{}))
 				}
+
 				if open := (<-conn.closed).Sub(began); open != c.open || answers != c.answers {
 					t.Errorf("open for %s with %d answers, want %s with %d", open, answers, c.open, c.answers)
 				}

@@ -20,6 +20,7 @@ type records struct {
 func (r *records) Load(context.Context, ag.Key) (Loaded, error) {
 	n := r.counts[min(r.read, len(r.counts)-1)]
 	r.read++
+
 	return Loaded{
 		Policy:    ag.Policy{UID: "u", Initialized: true},
 		Memory:    ag.Memory{Initialized: true},
@@ -43,6 +44,7 @@ func (s sighted) Observe(context.Context, ag.Key, ag.Policy, string) (ag.Snapsho
 
 func TestAPassThatWasOvertakenIsNoRestoredLease(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name   string
 		counts []int64
@@ -75,6 +77,7 @@ func TestAPassThatWasOvertakenIsNoRestoredLease(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			e := NewEngine(Options{
 				Store:    &records{counts: c.counts},
 				Observer: c.seen,
@@ -85,15 +88,18 @@ func TestAPassThatWasOvertakenIsNoRestoredLease(t *testing.T) {
 			if err != nil || r.Conflict != c.conflict {
 				t.Fatalf("%v, conflict %v", err, r.Conflict)
 			}
+
 			blocked := false
 			for _, b := range r.Decision.Blocks {
 				blocked = blocked || b.Reason == ag.ReasonAuthorityLost
 			}
+
 			for _, o := range r.Outcomes {
 				if s, ok := o.Action.(ag.Swap); ok {
 					blocked = blocked || s.Next.Epoch == 4
 				}
 			}
+
 			if blocked != c.blocked {
 				t.Errorf("taken for a restored one: %v; blocks %v, outcomes %v", blocked, r.Decision.Blocks, r.Outcomes)
 			}

@@ -9,6 +9,7 @@ import (
 
 func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 	t.Parallel()
+
 	const took = 300 * time.Millisecond
 	for _, c := range []struct {
 		name string
@@ -32,6 +33,7 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			if got := pace(c.wait, took); got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}

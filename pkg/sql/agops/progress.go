@@ -23,5 +23,6 @@ func (p progress) Notice(n mssql.Notice) error {
 	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent {
 		p.say(percent)
 	}
+
 	return nil
 }

@@ -29,11 +29,13 @@ func (d deaf) Execute(_ context.Context, _ Pass, _ ag.Action) *ag.Error {
 	if len(d) == 0 {
 		return nil
 	}
+
 	return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer", Failed: d}
 }
 
 func TestPromisesThatWereGivenAreRecordedAlthoughOthersWereNot(t *testing.T) {
 	t.Parallel()
+
 	asked := []string{"ag1-1", "ag1-2"}
 	for _, c := range []struct {
 		name string
@@ -52,13 +54,16 @@ func TestPromisesThatWereGivenAreRecordedAlthoughOthersWereNot(t *testing.T) {
 			e.run(context.Background(), &r, []ag.Action{ag.Promise{Replicas: asked}, ag.Swap{Next: ag.Authority{
 				Operation: &ag.Operation{Promises: ag.Promises{Epoch: 2, Replicas: asked}},
 			}}})
+
 			var got [][]string
 			for _, a := range s.made {
 				got = append(got, a.Operation.Promises.Replicas)
 			}
+
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Error(diff)
 			}
+
 			if failed := r.Outcomes[0].Err != nil; failed != (len(c.deaf) > 0) {
 				t.Errorf("the outcome of the promise: %v", r.Outcomes[0].Err)
 			}

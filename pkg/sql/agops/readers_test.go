@@ -28,6 +28,7 @@ func TestSecondaryConnections_FollowTheSpec(t *testing.T) {
 			b.mu.Unlock()
 			b.until("the connections of the spec", e, 90*time.Second, func(r agops.Report) bool {
 				configured := r.Snapshot.Replicas[0].Local.Configured
+
 				return r.Setup.Done &&
 					len(configured) == 2 &&
 					!slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {

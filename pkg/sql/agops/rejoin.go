@@ -20,22 +20,27 @@ func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag
 	if g.Role != ag.RoleUnknown {
 		roles = []ag.Role{g.Role}
 	}
+
 	return x.with(ctx, pass, replica, joinTimeout, func(ctx context.Context, c mssql.Conn) error {
 		if err := x.send(ctx, c, pass, replica, g, roles, tsql.Leave); err != nil {
 			return err
 		}
+
 		if err := x.repeat(ctx, func() (bool, error) { return hasLeft(ctx, c, group) }); err != nil {
 			return err
 		}
+
 		for _, name := range drop {
 			if err := c.Exec(ctx, tsql.DropCopy(name)); err != nil {
 				return err
 			}
 		}
+
 		seen := pass.Snapshot.Find(replica)
 		if seen == nil || seen.Manager.Level >= ag.LevelTasks {
 			return nil
 		}
+
 		return MakeMember(ctx, c, x.Clock, ag.MemberTask{
 			Group:    group,
 			External: pass.Policy.External,
@@ -49,7 +54,9 @@ func hasLeft(ctx context.Context, c mssql.Conn, group string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+
 	left := len(results) == 1 && len(results[0].Rows) == 1 && results[0].Row(0).Int(tsql.LeftColumn) == 0
+
 	return left, &ag.Error{
 		Kind:    ag.ErrMsg,
 		Number:  ag.MsgGroupUninitialized,
@@ -65,9 +72,11 @@ func (x SQLExecutor) repeat(ctx context.Context, try func() (done bool, err erro
 		if done {
 			return nil
 		}
+
 		if mssql.AsError(err).Kind != ag.ErrMsg {
 			return err
 		}
+
 		select {
 		case <-ctx.Done():
 			return err

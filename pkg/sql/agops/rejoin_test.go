@@ -52,6 +52,7 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 
 		b.until("both to be back", e, 240*time.Second, inStep("ag1-0"))
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (1)")
+
 		if !strings.Contains(strings.Join(b.log, "\n"), "rejoin ") {
 			t.Error("nobody was rejoined")
 		}
@@ -82,11 +83,13 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 			if err != nil {
 				return
 			}
+
 			defer func() { _ = c.Close() }()
 			_ = c.Exec(ctx, "ALTER AVAILABILITY GROUP [ag1] SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0)")
 		})
 		b.until("the primary to be promoted again", e, 180*time.Second, func(r agops.Report) bool {
 			h := r.Memory.History
+
 			return len(h) > 0 &&
 				h[0].From == "ag1-0" &&
 				h[0].To == "ag1-0" &&
@@ -102,10 +105,12 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 // sequence is what a replica says of its configuration.
 func (b *bench) sequence(e *agops.Engine, i int) int64 {
 	b.t.Helper()
+
 	r, err := e.Step(context.Background(), key)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	return r.Snapshot.Replicas[i].Local.Sequence
 }
 
@@ -113,27 +118,34 @@ func (b *bench) sequence(e *agops.Engine, i int) int64 {
 func (b *bench) role(i int) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
+
 	c, err := b.dial(ctx, i, "sa", simserver.SAPassword)
 	if err != nil {
 		return ""
 	}
+
 	defer func() { _ = c.Close() }()
+
 	rows, err := c.Query(ctx, "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1")
 	if err != nil || len(rows) == 0 || len(rows[0].Rows) == 0 {
 		return ""
 	}
+
 	return rows[0].Row(0).Text("role_desc")
 }
 
 func (b *bench) await(what string, ok func() bool) {
 	b.t.Helper()
+
 	for deadline := time.Now().Add(60 * time.Second); ; {
 		if ok() {
 			return
 		}
+
 		if time.Now().After(deadline) {
 			b.t.Fatalf("waited for %s", what)
 		}
+
 		<-time.After(200 * time.Millisecond)
 	}
 }
@@ -147,10 +159,12 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (7)")
 		before := b.created(2)
+
 		r, err := e.Step(context.Background(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
 		pass := agops.Pass{Key: key, Policy: b.policy, Snapshot: r.Snapshot, Authority: r.Authority}
 		if e := x.Execute(context.Background(), pass, ag.Reseed{
@@ -159,13 +173,17 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 		}); e != nil {
 			t.Fatal(e)
 		}
+
 		b.until("the copy", e, 120*time.Second, inStep("ag1-0"))
+
 		if after := b.created(2); after == before {
 			t.Errorf("the copy on ag1-2 is still the one created at %s", before)
 		}
+
 		if r, err = e.Step(context.Background(), key); err != nil { // a decision expires after ten seconds
 			t.Fatal(err)
 		}
+
 		pass.Snapshot = r.Snapshot
 		pass.Authority = r.Authority
 		if e := x.Execute(context.Background(), pass, ag.Reseed{
@@ -182,14 +200,18 @@ func (b *bench) created(i int) string {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
+
 	c, err := b.dial(ctx, i, "sa", simserver.SAPassword)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	rows, err := c.Query(ctx, "SELECT create_date FROM sys.databases WHERE name = N'app'")
 	if err != nil || len(rows) == 0 || len(rows[0].Rows) == 0 {
 		b.t.Fatalf("no database app on %s: %v", b.cluster.Nodes[i].Name, err)
 	}
+
 	return rows[0].Row(0).Time("create_date").String()
 }

@@ -41,6 +41,7 @@ func (e *Engine) trackCertificates(r *Report) ag.Certificates {
 	before := slices.Clone(r.Memory.Certificates)
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	if g := e.relays[r.Policy.UID]; g != nil {
 		for i, c := range before {
 			if x, tried := g.ended[c.Thumbprint]; tried {
@@ -48,11 +49,13 @@ func (e *Engine) trackCertificates(r *Report) ag.Certificates {
 			}
 		}
 	}
+
 	now := before.Track(r.Snapshot, r.Authority.Holder.Replica)
 	if g := e.relays[r.Policy.UID]; g != nil && !g.running && len(g.events) == 0 &&
 		!slices.ContainsFunc(now, func(c ag.Certificate) bool { return len(c.Lacking(r.Snapshot)) > 0 }) {
 		delete(e.relays, r.Policy.UID)
 	}
+
 	return now
 }
 
@@ -62,10 +65,12 @@ func (e *Engine) relay(r *Report, began time.Time) {
 	if e.rotator == nil || r.Conflict || r.Policy.Paused || len(r.Memory.Certificates) == 0 || e.omit.Has("relay") {
 		return
 	}
+
 	e.mu.Lock()
 	g := cmp.Or(e.relays[r.Policy.UID], &relaying{ended: map[string]relayed{}})
 	e.relays[r.Policy.UID] = g
 	r.Events = append(r.Events, g.events...)
+
 	g.events = nil
 	var next *ag.Certificate
 	for _, c := range r.Memory.Certificates {
@@ -78,19 +83,24 @@ func (e *Engine) relay(r *Report, began time.Time) {
 		case next == nil || last.at.Before(g.ended[next.Thumbprint].at):
 			next = &c
 		}
+
 		if last.failure == "" {
 			r.Next = min(r.Next, soon)
 		}
 	}
+
 	g.running = g.running || next != nil
 	e.mu.Unlock()
+
 	if next == nil {
 		return
 	}
+
 	seen := *r
 	e.rotator.Go(func(ctx context.Context) {
 		started := e.clock.Now()
 		events, failures := e.rotator.Setup.copyCertificate(ctx, &seen, *next)
+
 		x, done := relayed{at: e.clock.Now(), failure: strings.Join(failures, "; ")}, Done{
 			Key:  seen.Key,
 			What: "copy " + next.String(),
@@ -99,6 +109,7 @@ func (e *Engine) relay(r *Report, began time.Time) {
 		if x.failure != "" {
 			done.Err = &ag.Error{Kind: ag.ErrUnknown, Message: x.failure}
 		}
+
 		e.tell(done)
 		e.mu.Lock()
 		defer e.mu.Unlock()
@@ -117,6 +128,7 @@ func (s *Setup) copyCertificate(
 			failures = append(failures, why+", which cannot export it. To update it: "+command)
 			continue
 		}
+
 		key, err := s.askOnce(ctx, r, from, ag.Task{
 			Kind:   ag.TaskExportCertificate,
 			Export: &ag.ExportTask{Thumbprint: c.Thumbprint},
@@ -125,6 +137,7 @@ func (s *Setup) copyCertificate(
 			failures = append(failures, fmt.Sprintf("cannot export it from %s: %v", from, err))
 			continue
 		}
+
 		failures = nil
 		for _, to := range c.Lacking(r.Snapshot) {
 			if _, err := s.askOnce(ctx, r, to, ag.Task{Kind: ag.TaskCertificate, Certificate: key}); err != nil {
@@ -133,8 +146,10 @@ func (s *Setup) copyCertificate(
 				events = append(events, told(eventCertificateCopied, "copied from %s to %s: %s", from, to, c)...)
 			}
 		}
+
 		break
 	}
+
 	return events, failures
 }
 
@@ -145,9 +160,11 @@ func (s *Setup) askOnce(ctx context.Context, r *Report, replica string, t ag.Tas
 		return nil, errors.New("its instance manager does not respond. Bring that replica back, " +
 			"or create the certificate from your backup of it")
 	}
+
 	t.ID = string(t.Kind)
 	t.AGUID = r.Policy.UID
 	t.Epoch = r.Authority.Epoch
 	a, err := s.task(ctx, r, to, relayRequest, t)
+
 	return a.Certificate, err
 }

@@ -12,17 +12,21 @@ import (
 // encrypted is [wholeGroup] of three, of which some have the certificate of its database.
 func encrypted(holders ...string) *Report {
 	r := wholeGroup(3)
+
 	r.Policy.Initialized = true
 	need := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
 	for i := range r.Snapshot.Replicas {
 		x := &r.Snapshot.Replicas[i]
+
 		r.Policy.Replicas = append(r.Policy.Replicas, ag.ReplicaPolicy{Name: x.Name, Mode: x.Mode, Auto: true})
 		x.Manager.Keys = (&ag.Keys{})
 		if slices.Contains(holders, x.Name) {
 			x.Manager.Keys = &ag.Keys{Held: []string{"AA"}, Needed: []ag.CertificateNeed{need}}
 		}
 	}
+
 	r.Memory.Certificates = ag.Certificates{{CertificateNeed: need, Holders: holders}}
+
 	return r
 }
 
@@ -30,6 +34,7 @@ func encrypted(holders ...string) *Report {
 func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 	t.Parallel()
 	r := encrypted("a", "b")
+
 	all := decide.Decide(decide.Input{
 		Policy:    r.Policy,
 		Authority: r.Authority,
@@ -42,6 +47,7 @@ func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 			t.Errorf("%+v", x)
 		}
 	}
+
 	if len(all) < 2 {
 		t.Errorf("got %+v", all)
 	}
@@ -49,6 +55,7 @@ func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 
 func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 	t.Parallel()
+
 	for step, change := range map[stepKind]func(*ag.Replica){
 		stepJoin: func(c *ag.Replica) {
 			c.Local.Role = ag.RoleNone
@@ -65,6 +72,7 @@ func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 			r := encrypted(holders...)
 			r.Authority.Sequences = nil
 			change(r.Snapshot.Find("c"))
+
 			plan := (&Setup{}).Plan(r.Policy, r.Memory, r.Snapshot, r.Authority, nil, r.Now)
 			waits := plan.Step == nil &&
 				len(plan.Report.Blocks) == 1 &&
@@ -78,6 +86,7 @@ func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 
 func TestCertificates_TheVolumeWithTheLastCopyIsKept(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		holders      []string
 		of, failure  string
@@ -94,6 +103,7 @@ func TestCertificates_TheVolumeWithTheLastCopyIsKept(t *testing.T) {
 		for i := range r.Snapshot.Replicas { // as when all volumes are replaced in turn
 			r.Snapshot.Replicas[i].Pod.VolumeLoss = ag.VolumeDeleting
 		}
+
 		if h := r.VolumeHold(c.of); strings.Contains(h.Why, "last copy of certificate 0xAA") != c.kept ||
 			h.Person != c.person {
 			t.Errorf("%s: %+v", name, h)

@@ -34,19 +34,24 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 	if !r.Memory.Initialized || r.Policy.Paused || (op != nil && len(r.Decision.Blocks) == 0) {
 		return
 	}
+
 	e.mu.Lock()
+
 	t := e.trust[r.Policy.UID]
 	if t == nil {
 		t = &trusted{pairs: map[[2]string][2]string{}}
 		e.trust[r.Policy.UID] = t
 	}
+
 	pairs := trustPairs(r.Snapshot)
 	t.adopt(pairs)
 	due := e.clock.Since(e.started) >= t.next && !t.has(pairs)
 	e.mu.Unlock()
+
 	if !due {
 		return
 	}
+
 	// A new process does this for every group, and a login costs SQL Server 2025 about 0.3 s of processor time.
 	setup := *e.setup
 	setup.Servers = cmp.Or(setup.Kept, setup.Servers)
@@ -55,11 +60,13 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 	e.tell(Done{Key: r.Key, What: trustStep, Err: mssql.AsError(err), Took: e.clock.Since(started)})
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	t.successors = nil // a server may be new since they were trusted
 	if err != nil {
 		t.next = e.clock.Since(e.started) + firstDelay
 		return
 	}
+
 	for names, what := range pairs {
 		t.pairs[names] = what
 	}
@@ -70,12 +77,14 @@ func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 func (e *Engine) noteTrusted(r *Report, replica, certificate string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	t := e.trust[r.Policy.UID]
 	if t == nil ||
 		!t.has(trustPairs(r.Snapshot)) ||
 		slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool { return !rotation.Responds(&x) }) {
 		return
 	}
+
 	t.successors = map[string]string{replica: certificate + "/" + r.Snapshot.Find(replica).Manager.Nonce}
 }
 
@@ -98,6 +107,7 @@ func (t *trusted) has(pairs map[[2]string][2]string) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -114,17 +124,21 @@ func trustPairs(snap ag.Snapshot) map[[2]string][2]string {
 			r.Local.Endpoint == "" {
 			continue
 		}
+
 		if !strings.HasPrefix(strings.ToLower(r.Local.EndpointCertificate), certificatePrefix) {
 			return nil
 		}
+
 		names = append(names, r.Name)
 		what = append(what, r.Local.EndpointCertificate+"/"+r.Manager.Nonce)
 	}
+
 	pairs := map[[2]string][2]string{}
 	for i := range names {
 		for j := i + 1; j < len(names); j++ {
 			pairs[[2]string{names[i], names[j]}] = [2]string{what[i], what[j]}
 		}
 	}
+
 	return pairs
 }

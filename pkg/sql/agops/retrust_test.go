@@ -33,22 +33,27 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	}
 	passes := func(n int) {
 		t.Helper()
+
 		for range n {
 			r, err := e.Step(context.Background(), key)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			w.clock.Step(max(r.Next, time.Second))
 		}
 	}
 	passes(20)
+
 	if fresh.certificate == "" || away.granted[fresh.certificate] {
 		t.Fatalf("certificate %q; trusted by a server that was away: %v",
 			fresh.certificate, away.granted[fresh.certificate])
 	}
+
 	away.down = false
 	away.run = 2
 	passes(20)
+
 	got := map[string]bool{
 		"away trusts fresh": away.granted[fresh.certificate],
 		"fresh trusts away": fresh.granted[away.certificate],
@@ -56,8 +61,10 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	if diff := cmp.Diff(map[string]bool{"away trusts fresh": true, "fresh trusts away": true}, got); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
+
 	effects := w.effects
 	passes(10)
+
 	if w.effects != effects {
 		t.Errorf("%d more effects where nothing was missing: %q", w.effects-effects, w.log)
 	}
@@ -81,6 +88,7 @@ func TestANewProcessChecksTheCertificatesWithoutAFurtherLogin(t *testing.T) {
 	peer := w.server("ag1-2").certificate
 	delete(w.server("ag1-1").granted, peer)
 	logins := &counted{Servers: w}
+
 	e := agops.NewEngine(agops.Options{
 		Observer: w,
 		Store:    w,
@@ -92,6 +100,7 @@ func TestANewProcessChecksTheCertificatesWithoutAFurtherLogin(t *testing.T) {
 	if _, err := e.Step(t.Context(), key); err != nil {
 		t.Fatal(err)
 	}
+
 	if granted := w.server("ag1-1").granted[peer]; !granted || logins.n > 0 {
 		t.Errorf("the missing grant was made: %v, with %d logins", granted, logins.n)
 	}

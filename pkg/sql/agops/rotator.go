@@ -37,18 +37,22 @@ type rotating struct {
 func (x *Rotator) collect(uid string, began time.Time) (g *rotating, running *rotation.Step, ended *rotation.Outcome) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+
 	if x.groups == nil {
 		x.groups = map[string]*rotating{}
 	}
+
 	if x.groups[uid] == nil {
 		x.groups[uid] = &rotating{}
 	}
+
 	g = x.groups[uid]
 	if g.ended != nil && !g.endedAt.After(began) {
 		ended = g.ended
 		g.ended = nil
 		g.running = nil
 	}
+
 	return g, g.running, ended
 }
 
@@ -60,11 +64,13 @@ func (x *Rotator) start(g *rotating, r Report, step rotation.Step, e *Engine) {
 		ctx, cancel := context.WithTimeout(ctx, rotationTimeout)
 		defer cancel()
 		started := e.clock.Now()
+
 		certificate, err := rotationSteps{setup: x.Setup, r: &r}.take(ctx, step)
 		o := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
 		if certificate != "" {
 			e.noteTrusted(&r, step.Replica, certificate)
 		}
+
 		e.tell(Done{Key: r.Key, What: step.String(), Err: o.Err, Took: e.clock.Since(started)})
 		x.mu.Lock()
 		defer x.mu.Unlock()
@@ -76,6 +82,7 @@ func (x *Rotator) forget(uid string) {
 	if x == nil {
 		return
 	}
+
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	delete(x.groups, uid)
@@ -86,6 +93,7 @@ func (e *Engine) rotate(ctx context.Context, r *Report, began time.Time) error {
 	if e.rotator == nil || r.Conflict || !r.Memory.Initialized || e.omit.Has("rotation") {
 		return nil
 	}
+
 	g, running, ended := e.rotator.collect(r.Policy.UID, began)
 	plan := rotation.Next(rotation.Input{
 		Now:       r.Now,
@@ -100,17 +108,21 @@ func (e *Engine) rotate(ctx context.Context, r *Report, began time.Time) error {
 	})
 	g.seen = plan.Seen
 	r.Rotation = plan.Progress
+
 	after := r.Memory
 	after.Rotation = plan.Rotation
 	if err := e.save(ctx, r, after); err != nil {
 		return conflict(r, err)
 	}
+
 	if plan.Step != nil {
 		e.rotator.start(g, *r, *plan.Step, e)
 	}
+
 	if plan.Step != nil || running != nil {
 		r.Next = min(r.Next, soon)
 	}
+
 	return nil
 }
 
@@ -119,5 +131,6 @@ func busyWith(r *Report) string {
 	if len(r.Outcomes) > 0 {
 		return "the last change has not taken effect yet"
 	}
+
 	return r.Setup.Step
 }

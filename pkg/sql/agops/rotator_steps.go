@@ -23,6 +23,7 @@ func (s rotationSteps) take(ctx context.Context, step rotation.Step) (string, er
 	if step.Kind == rotation.Drop {
 		return "", s.dropObsolete(ctx, step)
 	}
+
 	replica := s.r.Snapshot.Find(step.Replica)
 	endpoint := replica.Local.EndpointName
 	switch {
@@ -36,10 +37,12 @@ func (s rotationSteps) take(ctx context.Context, step rotation.Step) (string, er
 			Epoch:     s.r.Authority.Epoch,
 			Reconnect: &ag.ReconnectTask{Endpoint: endpoint, Certificate: step.Certificate},
 		})
+
 		return "", err
 	case step.Kind == rotation.Offer || replica.Local.Role == ag.RolePrimary:
 		return "", s.exec(ctx, replica, tsql.SetEndpointCertificate(endpoint, step.Certificate))
 	}
+
 	return "", s.exec(ctx, replica, tsql.ReconnectEndpoint(s.r.Policy.Group, endpoint, step.Certificate))
 }
 
@@ -51,17 +54,20 @@ func (s rotationSteps) on(ctx context.Context, r *ag.Replica, do func(context.Co
 	if err := s.setup.with(ctx, s.r, r.Name, statementTimeout, do); err != nil {
 		return inReplica(r.Name, err)
 	}
+
 	return nil
 }
 
 // prepare has a server create its next certificate, and every other one that responds trust it.
 func (s rotationSteps) prepare(ctx context.Context, owner *ag.Replica) (string, error) {
 	var next certificate
+
 	var der []byte
 	err := s.on(ctx, owner, func(ctx context.Context, c mssql.Conn) (err error) {
 		if next, err = s.successor(ctx, c, owner); err == nil {
 			der, err = exportCertificate(ctx, c, next.name)
 		}
+
 		return err
 	})
 	for i := range s.r.Snapshot.Replicas {
@@ -71,9 +77,11 @@ func (s rotationSteps) prepare(ctx context.Context, owner *ag.Replica) (string, 
 			})
 		}
 	}
+
 	if err != nil {
 		return "", err
 	}
+
 	return next.name, nil
 }
 
@@ -83,22 +91,27 @@ func (s rotationSteps) successor(ctx context.Context, c mssql.Conn, owner *ag.Re
 	if err != nil {
 		return certificate{}, err
 	}
+
 	var stored []rotation.Stored
 	for _, x := range facts.certificates {
 		if x.private {
 			stored = append(stored, rotation.Stored{Name: x.name, Expiry: x.expiry})
 		}
 	}
+
 	name := rotation.Successor(owner, stored, s.r.Policy, s.r.Now)
 	if err := c.Exec(ctx, createCertificate(name, owner.Name, s.r.Now)); err != nil {
 		return certificate{}, err
 	}
+
 	if facts, err = readTrust(ctx, c); err != nil {
 		return certificate{}, err
 	}
+
 	if made := facts.find(name); made != nil && made.private {
 		return *made, nil
 	}
+
 	return certificate{}, &ag.Error{
 		Kind:    ag.ErrGuard,
 		Message: "certificate " + name + " is missing or has no private key",
@@ -110,10 +123,12 @@ func trust(ctx context.Context, c mssql.Conn, peer certificate, der []byte, endp
 	if err := c.Exec(ctx, tsql.TrustCertificate(peer.name, der, endpoint)); err != nil {
 		return err
 	}
+
 	facts, err := readTrust(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	if mine := facts.find(peer.name); mine == nil || !bytes.Equal(mine.thumbprint, peer.thumbprint) {
 		return &ag.Error{
 			Kind: ag.ErrGuard,
@@ -121,6 +136,7 @@ func trust(ctx context.Context, c mssql.Conn, peer certificate, der []byte, endp
 				". Drop that certificate and its login there",
 		}
 	}
+
 	return nil
 }
 
@@ -135,14 +151,17 @@ func (s rotationSteps) dropObsolete(ctx context.Context, step rotation.Step) err
 					drops = append(drops, tsql.DropTrust(x.name))
 				}
 			}
+
 			if len(drops) == 0 {
 				return err
 			}
+
 			return c.Exec(ctx, strings.Join(drops, "\n"))
 		})
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }

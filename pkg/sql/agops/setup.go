@@ -89,9 +89,11 @@ func (s SetupStep) String() string {
 	if s.database != "" {
 		parts = append(parts, s.database)
 	}
+
 	if s.replica != "" && s.kind != stepDatabase && s.kind != stepApart {
 		parts = append(parts, s.replica)
 	}
+
 	return strings.Join(parts, " ")
 }
 
@@ -104,6 +106,7 @@ func (s SetupStep) counted() bool {
 		stepApart, stepMakeWay, stepSeed, stepCommitRule:
 	case stepRemove, stepDropGroup, stepRelease, stepForget, stepEndpointAgain:
 	}
+
 	return true
 }
 
@@ -132,6 +135,7 @@ func (d *draftPlan) awaitsCertificate(r *ag.Replica) bool {
 	if b.Message != "" && !slices.Contains(d.report.Blocks, b) {
 		d.report.Blocks = append(d.report.Blocks, b)
 	}
+
 	return b.Message != ""
 }
 
@@ -167,12 +171,14 @@ func (s *Setup) Plan(
 		planDroppedEndpoints(d, snap)
 		planMembers(d, p, m, snap, auth, stalled, now)
 	}
+
 	plan := SetupPlan{Report: d.report, Memory: m}
 	plan.Report.Done = m.Initialized &&
 		!p.Paused &&
 		len(d.steps) == 0 &&
 		len(d.report.Waiting) == 0 &&
 		len(d.report.Blocks) == 0
+
 	plan.Memory.Setup = append(wanted(m.Setup, d.steps, now), d.listed...)
 	var tried time.Time
 	for i := range d.steps {
@@ -183,25 +189,31 @@ func (s *Setup) Plan(
 			} else {
 				plan.Report.Waiting = append(plan.Report.Waiting, why.Message)
 			}
+
 			if !m.Initialized {
 				break // the making of the group is one sequence
 			}
+
 			continue
 		}
+
 		if at := lastTried(plan.Memory.Setup, step); plan.Step == nil || at.Before(tried) {
 			plan.Step = &step
 			tried = at
 		}
+
 		if !m.Initialized {
 			break
 		}
 	}
+
 	if plan.Step != nil {
 		plan.Report.Step = plan.Step.String()
 		if plan.Step.counted() {
 			plan.Memory.Setup = count(plan.Memory.Setup, *plan.Step, now)
 		}
 	}
+
 	return plan
 }
 
@@ -264,5 +276,6 @@ func (s *Setup) Run(ctx context.Context, store Store, r *Report, step SetupStep)
 	case stepCommitRule:
 		return SetupResult{}, s.setCommitRule(ctx, r, step)
 	}
+
 	return SetupResult{}, &ag.Error{Kind: ag.ErrUnknown, Message: "no procedure for " + step.String()}
 }

@@ -12,6 +12,7 @@ import (
 // acknowledged is lost, so it must not name a replica that lacks what another one still has.
 func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change func(r []ag.Replica)
 		want   string
@@ -52,12 +53,15 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 					Databases: []ag.Database{{Name: "app", HardenedLSN: position}},
 				}
 			}
+
 			snap.Replicas = append(snap.Replicas, r)
 			p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: r.Name, Mode: r.Mode})
 		}
+
 		tt.change(snap.Replicas)
 		var d draftPlan
 		planGroup(&d, p, ag.Memory{}, snap, ag.Authority{}, time.Time{})
+
 		if b := d.report.Blocks; len(b) != 1 || b[0].Replica != tt.want {
 			t.Errorf("%s: got %+v, want a block that names %s", name, b, tt.want)
 		}
@@ -66,11 +70,13 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 
 func TestAServerWithAnotherNameHasAWayOut(t *testing.T) {
 	t.Parallel()
+
 	for role, want := range map[ag.Role]string{
 		ag.RoleNone:      "kubectl mssql logs ag1 -n ns",
 		ag.RoleResolving: "kubectl mssql reinit ag1 ag1-0 -n ns",
 	} {
 		var d draftPlan
+
 		r := ag.Replica{Name: "ag1-0", Local: ag.Local{Reach: ag.ReachOK, ServerName: "ag1-1", Role: role, HADR: true}}
 		ready := serverReady(&d, ag.Policy{Namespace: "ns", Name: "ag1"}, &r)
 		if b := d.report.Blocks; ready || len(b) != 1 || !strings.HasSuffix(b[0].Message, want) {

@@ -35,6 +35,7 @@ func wanted(tried []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupSt
 		if strings.HasPrefix(t.Step, listedPrefix) {
 			continue // the plan adds those that it needs
 		}
+
 		if now.Sub(t.LastAttemptAt) < remembered(t) ||
 			slices.ContainsFunc(steps, func(s SetupStep) bool {
 				return s.String() == strings.TrimPrefix(t.Step, refusedPrefix)
@@ -42,6 +43,7 @@ func wanted(tried []ag.SetupStep, steps []SetupStep, now time.Time) []ag.SetupSt
 			kept = append(kept, t)
 		}
 	}
+
 	return kept
 }
 
@@ -57,6 +59,7 @@ func remembered(t ag.SetupStep) time.Duration {
 	case t.UnderWay():
 		return endedFor // its replica may be busy, and is asked for the end later
 	}
+
 	return 0
 }
 
@@ -66,6 +69,7 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 		if t.Step != step.String() {
 			continue
 		}
+
 		delay := pauseAfter(t.Attempts)
 		if t.Attempts >= maxAttempts && !initialized {
 			return false, ag.Block{
@@ -74,6 +78,7 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 				Message: fmt.Sprintf("%s failed %d times, last with: %s", step, t.Attempts, lastTold(step, t)),
 			}
 		}
+
 		reason, message := ag.PersonNeeded(t.LastError)
 		switch {
 		case reason != "":
@@ -81,6 +86,7 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 		case t.UnderWay():
 			delay = taskDelay
 		}
+
 		elapsed := max(now.Sub(t.LastAttemptAt), 0)
 		switch {
 		case elapsed >= delay:
@@ -108,6 +114,7 @@ func mayTry(tried []ag.SetupStep, step SetupStep, now time.Time, initialized boo
 			}
 		}
 	}
+
 	return true, ag.Block{}
 }
 
@@ -118,6 +125,7 @@ func lastTried(tried []ag.SetupStep, step SetupStep) time.Time {
 			return t.LastAttemptAt
 		}
 	}
+
 	return time.Time{}
 }
 
@@ -126,9 +134,11 @@ func lastTold(step SetupStep, t ag.SetupStep) string {
 	if step.kind == stepSeed && t.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
 	}
+
 	if step.kind == stepRedial && t.LastError == "" {
 		return "a replica that has to join still has no connection: check the network between the replicas"
 	}
+
 	return cmp.Or(t.LastError, "no answer was recorded")
 }
 
@@ -139,9 +149,11 @@ func count(tried []ag.SetupStep, step SetupStep, now time.Time) []ag.SetupStep {
 		if out[i].Step == step.String() {
 			out[i].Attempts++
 			out[i].LastAttemptAt = now
+
 			return out
 		}
 	}
+
 	return append(out, ag.SetupStep{Step: step.String(), Attempts: 1, LastAttemptAt: now})
 }
 
@@ -152,6 +164,7 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 		if m.Setup[i].Step != step.String() {
 			continue
 		}
+
 		switch e := asSetupError(err); {
 		case e == nil && (step.kind == stepSeed || step.kind == stepRedial):
 			m.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
@@ -168,17 +181,22 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 		default:
 			m.Setup[i].LastError = e.Error()
 		}
+
 		break
 	}
+
 	if m.Initialized && step.joins() {
 		m.Setup = countRefusal(m.Setup, step, asSetupError(err), now)
 	}
+
 	if err == nil {
 		forgetReleased(&m, step)
 	}
+
 	if result.Backup != "" {
 		keep(&m, step, result.Backup, now)
 	}
+
 	if err == nil && result.Initialized {
 		m.Initialized = true
 		if result.Change != nil {
@@ -188,5 +206,6 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 			m.History = append([]ag.RoleChange{c}, m.History...)
 		}
 	}
+
 	return m
 }

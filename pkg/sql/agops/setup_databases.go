@@ -32,19 +32,23 @@ func planDatabases(
 			names = append(names, x.Name)
 		}
 	}
+
 	for _, name := range primary.Manager.Recovered {
 		if databaseOf(primary, name) >= 0 && !slices.Contains(names, name) && !objectsync.HasObject(p, name) {
 			names = append(names, name)
 		}
 	}
+
 	for _, x := range primary.Local.Databases {
 		if !slices.Contains(names, x.Name) {
 			names = append(names, x.Name)
 		}
 	}
+
 	for _, name := range names {
 		join := SetupStep{kind: stepDatabase, replica: primary.Name, database: name}
 		grouped := slices.ContainsFunc(primary.Local.Databases, func(x ag.Database) bool { return x.Name == name })
+
 		removed := !grouped && slices.Contains(primary.Manager.Removed, name) // by a person: the task says so
 		ways := 0
 		for i := range snap.Replicas {
@@ -59,11 +63,13 @@ func planDatabases(
 				ways++
 			}
 		}
+
 		switch {
 		case !grouped && ways == 0 && joinsFirst(d, snap): // no replica could get a copy
 			if databaseOf(primary, name) < 0 && aloneFor(m, now) >= firstJoinWithin {
 				d.steps = append(d.steps, SetupStep{kind: stepApart, replica: primary.Name, database: name})
 			}
+
 			d.wait("database %s joins when a replica has joined", name)
 		case !grouped && p.Generation > 1 && databaseOf(primary, name) < 0 && justListed(d, m, join, now):
 			d.wait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
@@ -72,6 +78,7 @@ func planDatabases(
 		case !grouped:
 			d.wait("database %s joins when no replica has another one of that name", name)
 		}
+
 		if grouped {
 			planCopies(d, snap, primary, name, stalled)
 		}
@@ -91,11 +98,14 @@ func justListed(d *draftPlan, m ag.Memory, join SetupStep, now time.Time) bool {
 	if !lastTried(m.Setup, join).IsZero() {
 		return false
 	}
+
 	entry := ag.SetupStep{Step: listedPrefix + join.database, LastAttemptAt: now}
 	if i := slices.IndexFunc(m.Setup, func(t ag.SetupStep) bool { return t.Step == entry.Step }); i >= 0 {
 		entry = m.Setup[i]
 	}
+
 	d.listed = append(d.listed, entry)
+
 	return now.Sub(entry.LastAttemptAt).Abs() < objectWithin
 }
 
@@ -108,6 +118,7 @@ func aloneFor(m ag.Memory, now time.Time) time.Duration {
 	if len(m.History) == 0 {
 		return firstJoinWithin
 	}
+
 	return now.Sub(m.History[0].CompletedAt)
 }
 
@@ -125,11 +136,13 @@ func (s *Setup) leaveToObjects(ctx context.Context, key ag.Key, p ag.Policy) ag.
 	if s == nil || s.Objects == nil {
 		return p
 	}
+
 	names, err := s.Objects.DatabaseObjects(ctx, key)
 	if err != nil {
 		p.JoinUndeclared = false
 		names = p.Databases
 	}
+
 	return objectsync.LeaveToObjects(p, names)
 }
 
@@ -158,6 +171,7 @@ func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string
 			if !slices.Contains(d.report.Seeding, r.Name) {
 				d.report.Seeding = append(d.report.Seeding, r.Name)
 			}
+
 			d.wait("database %s is on its way to %s", name, r.Name)
 		}
 	}
@@ -206,6 +220,7 @@ func (s *Setup) spell(ctx context.Context, r *Report) {
 	if p == "" || len(r.Policy.Databases) == 0 {
 		return
 	}
+
 	r.Policy.Databases = slices.Clone(r.Policy.Databases)
 	r.Snapshot.Replicas = slices.Clone(r.Snapshot.Replicas)
 	for i, name := range r.Policy.Databases {
@@ -215,6 +230,7 @@ func (s *Setup) spell(ctx context.Context, r *Report) {
 				r.Policy.Databases[i] = name
 			}
 		}
+
 		for j := range r.Snapshot.Replicas {
 			l := &r.Snapshot.Replicas[j].Local
 			alike := slices.IndexFunc(l.UserDatabases, func(x ag.UserDatabase) bool {
@@ -223,6 +239,7 @@ func (s *Setup) spell(ctx context.Context, r *Report) {
 			if alike < 0 || l.Role != ag.RoleSecondary || databaseOf(&r.Snapshot.Replicas[j], name) >= 0 {
 				continue
 			}
+
 			if s.spelled(ctx, r, r.Snapshot.Replicas[j].Name, name) == l.UserDatabases[alike].Name {
 				l.UserDatabases = slices.Clone(l.UserDatabases)
 				l.UserDatabases[alike].Name = name
@@ -241,6 +258,7 @@ func KeptFrom(m ag.Memory, database string) (replica, reason, why string) {
 			return name, reason, why
 		}
 	}
+
 	return "", "", ""
 }
 
@@ -254,8 +272,10 @@ func (s *Setup) spelled(ctx context.Context, r *Report, replica, name string) (s
 		if row != nil {
 			spelled = row.Text(tsql.DatabaseName)
 		}
+
 		return err
 	})
+
 	return spelled
 }
 
@@ -267,6 +287,7 @@ func (s *Setup) addDatabase(ctx context.Context, r *Report, step SetupStep) (Set
 	if err == nil {
 		result.Events = told(eventDatabase, "database %s is in group %s", step.database, r.Policy.Group)
 	}
+
 	return result, err
 }
 
@@ -279,6 +300,7 @@ func (s *Setup) createDatabase(ctx context.Context, r *Report, step SetupStep) (
 			"database %s is on %s only: it joins group %s when another replica has joined",
 			step.database, step.replica, r.Policy.Group)
 	}
+
 	return result, err
 }
 
@@ -292,6 +314,7 @@ func (s *Setup) databaseTask(
 	if s.Tasks == nil || oldManagers(r.Snapshot) {
 		ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
 		defer cancel()
+
 		j := Joining{
 			Namespace: r.Key.Namespace,
 			Resource:  r.Key.Name,
@@ -306,8 +329,10 @@ func (s *Setup) databaseTask(
 		if t.Copy {
 			return "", j.makeWay(ctx)
 		}
+
 		return j.add(ctx, false)
 	}
+
 	answer, err := s.task(ctx, r, seen, databasePatience,
 		ag.Task{
 			ID:       taskID(r, step),
@@ -320,6 +345,7 @@ func (s *Setup) databaseTask(
 	if err != nil && (answer.State == ag.TaskRunning || (answer.State == "" && underWay(r.Memory, step))) {
 		err = &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + err.Error()}
 	}
+
 	return answer.Backup, err
 }
 
@@ -331,18 +357,22 @@ func (s *Setup) makeWay(ctx context.Context, r *Report, step SetupStep) error {
 			"database %s is outside the group here, and may have commits that a forced failover lost. "+
 				"Save what you need from it, then run: %s", step.database, r.Policy.Commands().Reinit(step.replica))
 	}
+
 	_, err := s.databaseTask(ctx, r, step, ag.DatabaseTask{Group: r.Policy.Group, Name: step.database, Copy: true})
 	if has(err, msgLogTaken) { // the copy was dropped
 		return cmp.Or(s.copyAfter(ctx, r, step), err)
 	}
+
 	if outdatedCopy(r, step, err) {
 		return s.reseedOutdated(ctx, r, step)
 	}
+
 	seen := r.Snapshot.Find(step.replica)
 	if i := databaseOf(seen, step.database); err != nil ||
 		(i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring)) {
 		return err
 	}
+
 	return s.copyAfter(ctx, r, step)
 }
 
@@ -353,6 +383,7 @@ func (s *Setup) copyAfter(ctx context.Context, r *Report, step SetupStep) error 
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrUnreachable {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + e.Message}
 	}
+
 	return err
 }
 
@@ -370,6 +401,7 @@ func (s *Setup) seedAgain(ctx context.Context, r *Report, step SetupStep) error 
 			return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabase(r.Policy.Group))
 		})
 	}
+
 	primary := r.Snapshot.Find(s.primary(r))
 	stopped := starved(r.Snapshot, primary, seen)
 	for _, batch := range tsql.RetrySeeding(r.Policy.Group, step.replica) {
@@ -377,9 +409,11 @@ func (s *Setup) seedAgain(ctx context.Context, r *Report, step SetupStep) error 
 			err = s.onPrimary(ctx, r, batch)
 		}
 	}
+
 	if err == nil && stopped != "" {
 		return seedingStopped(r.Policy, primary, stopped)
 	}
+
 	return err
 }
 
@@ -406,5 +440,6 @@ func KeptBackups(m ag.Memory) []string {
 			out = append(out, t.Step)
 		}
 	}
+
 	return out
 }

@@ -16,6 +16,7 @@ import (
 // The database is gone, but its replica is busy, so that the group does not get the right to copy it again.
 func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 	t.Parallel()
+
 	for name, ended := range map[string]ag.TaskAnswer{
 		"an empty one was dropped": {State: ag.TaskDone},
 		"a copy lacked log":        {State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: msgLogTaken}},
@@ -29,6 +30,7 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 						if task.Kind == ag.TaskDatabase {
 							return ended
 						}
+
 						return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting"}
 					}),
 				}
@@ -40,6 +42,7 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
 				m := ag.Memory{Setup: count(nil, step, now)}
+
 				result, err := s.Run(t.Context(), nil, r, step)
 				m = s.Record(m, step, result, err, now)
 				if !underWay(m, step) {
@@ -57,6 +60,7 @@ func (l *lost) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (ag.TaskAn
 	if l.answers--; l.answers < 0 {
 		return ag.TaskAnswer{}, errors.New("connection refused")
 	}
+
 	return ag.TaskAnswer{State: ag.TaskRunning, Step: "dropping the copy"}, nil
 }
 
@@ -64,6 +68,7 @@ func (l *lost) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (ag.TaskAn
 // name a backup that people have to keep.
 func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name    string
 		before  string
@@ -92,11 +97,13 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
 				r.Memory.Setup = count([]ag.SetupStep{{Step: step.String(), LastError: tt.before}}, step, now)
+
 				result, err := s.Run(t.Context(), nil, r, step)
 				m := s.Record(r.Memory, step, result, err, now)
 				if underWay(m, step) != tt.want {
 					t.Fatalf("after %v the next pass knows of %+v", err, m.Setup)
 				}
+
 				// A pass that finds the replica busy does not plan the step.
 				for after, want := range map[time.Duration]bool{time.Minute: tt.want, endedFor: false} {
 					if got := underWay(ag.Memory{Setup: wanted(m.Setup, nil, now.Add(after))}, step); got != want {

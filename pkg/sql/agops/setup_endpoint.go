@@ -27,21 +27,25 @@ func (s *Setup) recreateEndpoint(ctx context.Context, r *Report, step SetupStep)
 	after := *r
 	after.Snapshot.Replicas = slices.Clone(r.Snapshot.Replicas)
 	replica := after.Snapshot.Find(step.replica)
+
 	err := s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
 		certificate, err := s.makeEndpoint(ctx, r, replica, c)
 		replica.Local.Endpoint = ag.EndpointStarted
 		replica.Local.EndpointName = endpointName
 		replica.Local.EndpointCertificate = certificate
+
 		return err
 	})
 	if err != nil {
 		return SetupResult{}, err
 	}
+
 	told := []ag.Event{{
 		Type:    ag.EventWarning,
 		Reason:  ag.EventRecoveryStep,
 		Message: "recreated the mirroring endpoint of " + step.replica + ", which was dropped",
 	}}
+
 	return SetupResult{Events: told}, s.exchangeTrust(ctx, &after)
 }
 

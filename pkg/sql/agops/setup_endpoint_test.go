@@ -10,6 +10,7 @@ import (
 
 func TestADroppedEndpointIsPlannedWithoutAPrimaryButNotInAPause(t *testing.T) {
 	t.Parallel()
+
 	snap := ag.Snapshot{Replicas: []ag.Replica{
 		{Name: "a", Local: ag.Local{Reach: ag.ReachTimeout}},
 		{Name: "b", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Endpoint: ag.EndpointMissing}},

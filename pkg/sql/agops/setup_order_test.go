@@ -37,6 +37,7 @@ func (m slowManagers) Task(ctx context.Context, _ ag.Key, replica string, _ ag.P
 			return ag.TaskAnswer{}, err
 		}
 	}
+
 	return ag.TaskAnswer{State: ag.TaskDone}, nil
 }
 
@@ -45,6 +46,7 @@ func (m slowManagers) Task(ctx context.Context, _ ag.Key, replica string, _ ag.P
 // it is created for its application, and joins later.
 func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 	t.Parallel()
+
 	for _, slow := range [][]string{{"ag1-1"}, {"ag1-1", "ag1-2"}} {
 		t.Run(strings.Join(slow, " "), func(t *testing.T) {
 			t.Parallel()
@@ -64,28 +66,35 @@ func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 						Random:  func([]byte) error { return nil },
 					},
 				})
+
 				began := w.clock.Now()
 				long := 0
 				for w.clock.Since(began) < 4*time.Minute {
 					pass := time.Now()
+
 					r, err := e.Step(t.Context(), key)
 					if err != nil {
 						t.Fatal(err)
 					}
+
 					if time.Since(pass) > 2*time.Second {
 						long++
 					}
+
 					w.clock.Step(max(time.Since(pass)+r.Next, 6*time.Second)) // the slow one is due in every pass
 				}
+
 				joins := len(slow) == 1
 				if role := w.server("ag1-2").role; (role == ag.RoleSecondary) != joins ||
 					slices.Contains(w.primary().group(), "app") != joins {
 					t.Errorf("ag1-2 is %s, and the group has %q\n%s",
 						role, w.primary().group(), strings.Join(w.log, "\n"))
 				}
+
 				if w.primary().databases["app"] == nil {
 					t.Error("the application has no database")
 				}
+
 				if long > len(slow) {
 					t.Errorf("%d passes were long", long)
 				}

@@ -27,15 +27,18 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 		if r.Local.Reach != ag.ReachOK || r.Local.Role == ag.RoleNone {
 			continue
 		}
+
 		members = append(members, r)
 		if r.Local.Role == ag.RolePrimary {
 			primaries = append(primaries, r)
 		}
 	}
+
 	if why := otherContainment(p, members); why != "" && !auth.Exists {
 		d.block(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s", p.Group, why)
 		return
 	}
+
 	switch {
 	case len(members) == 0 && p.Restoring:
 		d.wait("the databases are being restored")
@@ -65,6 +68,7 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 				newest = snap.Find(sides[0][0])
 				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
 			}
+
 			d.block(reasonNoPrimary, newest.Name,
 				"group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; "+
 					"it is adopted when all answer, but %s. "+
@@ -75,8 +79,10 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 					"that %s lacks and "+
 					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
 				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverByHand(p.Group))
+
 			return
 		}
+
 		// No replica is PRIMARY, and all that may have been say so. The record is recreated
 		// without a holder, and an election among all of them follows (R4).
 		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
@@ -91,6 +97,7 @@ func fitter(a, b *ag.Replica) int {
 	case wb && !wa:
 		return 1
 	}
+
 	return ag.Newer(a, b)
 }
 
@@ -108,11 +115,13 @@ func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
 			return pol.Name + " has another group of that name"
 		}
 	}
+
 	newest := slices.MaxFunc(members, ag.Newer)
 	for _, m := range members {
 		if newest.Omits(m.Name) {
 			continue // its volume is from before its removal
 		}
+
 		for _, c := range m.Local.Configured {
 			if c.Mode == ag.ModeSynchronous && !slices.ContainsFunc(p.Replicas, func(r ag.ReplicaPolicy) bool {
 				return strings.EqualFold(r.Name, c.Server) && r.Mode == ag.ModeSynchronous
@@ -121,6 +130,7 @@ func notAMember(p ag.Policy, snap ag.Snapshot, members []*ag.Replica) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -129,6 +139,7 @@ func names(replicas []*ag.Replica) string {
 	for i, r := range replicas {
 		list[i] = r.Name
 	}
+
 	return strings.Join(list, ", ")
 }
 
@@ -140,11 +151,13 @@ func createdLongAgo(m ag.Memory, auth ag.Authority, member string, now time.Time
 	if auth.Holder.Replica != member {
 		return false
 	}
+
 	for _, t := range m.Setup {
 		if t.Step == (SetupStep{kind: stepCreate, replica: member}).String() {
 			return now.Sub(t.LastAttemptAt) >= creationGrace
 		}
 	}
+
 	return true
 }
 
@@ -157,25 +170,32 @@ func planCreation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority
 			ready = false
 		}
 	}
+
 	if !ready || len(snap.Replicas) == 0 {
 		return
 	}
+
 	first := &snap.Replicas[0]
 	if slices.ContainsFunc(snap.Replicas, func(r ag.Replica) bool { return r.Local.Endpoint == ag.EndpointMissing }) {
 		d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
 		return
 	}
+
 	run, ok := runOf(first)
 	if !ok {
 		d.wait("the instance manager of %s does not answer: %s",
 			first.Name, cmp.Or(first.Manager.Error, "no answer was recorded"))
+
 		return
 	}
+
 	if !auth.Exists || !auth.Holder.Same(run) || !creating(auth) {
 		next := firstGrant(p, snap, auth, run)
 		d.steps = append(d.steps, SetupStep{kind: stepGrant, replica: first.Name, next: &next})
+
 		return
 	}
+
 	d.steps = append(d.steps, SetupStep{kind: stepCreate, replica: first.Name})
 }
 
@@ -198,6 +218,7 @@ func serverReady(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 	default:
 		return true
 	}
+
 	return false
 }
 
@@ -206,6 +227,7 @@ func renameAdvice(p ag.Policy, r *ag.Replica) string {
 	if r.Local.Role == ag.RoleNone {
 		return "Its instance manager renames it. If that does not happen, the log says why: " + p.Commands().Logs()
 	}
+
 	return "Its volume belongs to another replica. Restore the pod's own volume, or rebuild it: " +
 		p.Commands().Reinit(r.Name)
 }
@@ -214,6 +236,7 @@ func orNoAnswer(r ag.Reach) string {
 	if r == ag.ReachUnknown {
 		return "no answer"
 	}
+
 	return string(r)
 }
 
@@ -226,6 +249,7 @@ func runOf(r *ag.Replica) (ag.Run, bool) {
 // firstGrant is the record before the group is made: the first replica alone, k = 0.
 func firstGrant(p ag.Policy, snap ag.Snapshot, auth ag.Authority, run ag.Run) ag.Authority {
 	epoch, rule := aboveAll(snap, auth)
+
 	return ag.Authority{
 		Exists: true,
 		AGUID:  p.UID,
@@ -250,6 +274,7 @@ func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
 		epoch = max(epoch, r.Manager.HighestEpoch)
 		rule = max(rule, r.Manager.HighestRule)
 	}
+
 	return epoch + 1, rule + 1
 }
 
@@ -258,6 +283,7 @@ func member(snap ag.Snapshot, replica string) ag.Member {
 	if r := snap.Find(replica); r != nil {
 		m.PVCUID = r.Pod.PVCUID
 	}
+
 	return m
 }
 
@@ -278,8 +304,10 @@ func planConfirmation(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Autho
 		if !ok {
 			d.wait("the instance manager of %s does not answer: %s",
 				primary.Name, cmp.Or(primary.Manager.Error, "no answer was recorded"))
+
 			return
 		}
+
 		next := adopted(p, snap, auth, primary, run)
 		d.steps = append(d.steps, SetupStep{kind: stepAdopt, replica: primary.Name, next: &next})
 	}
@@ -291,6 +319,7 @@ func finished(auth ag.Authority, primary, groupID string) ag.Authority {
 	next.Operation = nil
 	next.LastPrimary = primary
 	next.GroupID = groupID
+
 	return next
 }
 
@@ -298,6 +327,7 @@ func finished(auth ag.Authority, primary, groupID string) ag.Authority {
 // is, k = 0 over all synchronous replicas, everybody but the PRIMARY stale.
 func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Replica, run ag.Run) ag.Authority {
 	epoch, rule := aboveAll(snap, auth)
+
 	next := ag.Authority{
 		Exists:       true,
 		AGUID:        p.UID,
@@ -315,21 +345,25 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 			next.Notes.Unchecked = append(next.Notes.Unchecked, r.Name)
 		}
 	}
+
 	for _, c := range primary.Local.Configured {
 		if c.Mode != ag.ModeSynchronous {
 			continue
 		}
+
 		name := c.Server
 		for _, r := range p.Replicas {
 			if strings.EqualFold(r.Name, c.Server) {
 				name = r.Name
 			}
 		}
+
 		next.Rule.Set = append(next.Rule.Set, member(snap, name))
 		if name != primary.Name {
 			next.Stale = append(next.Stale, name)
 		}
 	}
+
 	return next
 }
 
@@ -349,18 +383,23 @@ func planMembers(
 		d.wait("there is no undisputed primary now")
 		return
 	}
+
 	group := scalingOf(p, m, snap, auth)
 	planRemoval(d, group)
+
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
 		if r.Name != primary.Name && !planScaling(d, group, r) {
 			planMember(d, p, snap, auth, primary, r)
 		}
+
 		planLeave(d, p, snap, auth, primary, r)
 	}
+
 	planPrimary(d, p, snap, primary)
 	planRedial(d, m, snap, primary, now)
 	planDatabases(d, p, m, snap, primary, stalled, now)
+
 	if !p.External &&
 		p.K >= 0 &&
 		primary.Local.RequiredToCommit != p.K &&
@@ -376,6 +415,7 @@ func planPrimary(d *draftPlan, p ag.Policy, snap ag.Snapshot, primary *ag.Replic
 	if c == nil {
 		return
 	}
+
 	if c.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
 		if hasMajority(snap, primary, "") {
 			d.steps = append(d.steps, SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
@@ -383,6 +423,7 @@ func planPrimary(d *draftPlan, p ag.Policy, snap ag.Snapshot, primary *ag.Replic
 			d.wait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
 		}
 	}
+
 	if !admitsReaders(p, c, primary) {
 		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: primary.Name})
 	}
@@ -399,10 +440,12 @@ func undisputed(snap ag.Snapshot, auth ag.Authority) *ag.Replica {
 	if len(primaries) != 1 {
 		return nil
 	}
+
 	primary := snap.Find(primaries[0])
 	if run, ok := runOf(primary); !ok || !auth.Exists || auth.Operation != nil || !auth.Holder.Same(run) {
 		return nil
 	}
+
 	return primary
 }
 
@@ -429,10 +472,12 @@ func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, 
 		if !serverReady(d, p, r) {
 			return
 		}
+
 		if r.Local.Endpoint == ag.EndpointMissing {
 			d.steps = append(d.steps, SetupStep{kind: stepEndpoints})
 			return
 		}
+
 		if !d.awaitsCertificate(r) {
 			d.steps = append(d.steps, SetupStep{kind: stepJoin, replica: r.Name, mode: configured.Mode})
 		}
@@ -459,6 +504,7 @@ func joinsAs(p ag.Policy, primary, r *ag.Replica) ag.Mode {
 	if p.External && r.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
 	}
+
 	return r.Mode
 }
 
@@ -471,13 +517,16 @@ func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag
 		!withoutCopies(snap, auth, primary, r) {
 		return false
 	}
+
 	stay := 0
 	for _, c := range primary.Local.Configured {
 		if c.Mode == ag.ModeSynchronous && !strings.EqualFold(c.Server, r.Name) {
 			stay++
 		}
 	}
+
 	want := lease.RuleWant{K: p.K}
+
 	return stay >= 2 && ((!p.Required && p.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
 }
 
@@ -498,11 +547,14 @@ func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
 		if c := configuredAs(primary, o.Name); o.Name == primary.Name || c == nil || c.Mode == ag.ModeAsynchronous {
 			continue
 		}
+
 		voters++
+
 		if o.Name != without && o.Remote != nil && o.Remote.Connected {
 			votes++
 		}
 	}
+
 	return votes > voters/2
 }
 
@@ -511,17 +563,20 @@ func almostInStep(primary, r *ag.Replica) bool {
 	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
 		return false
 	}
+
 	for _, own := range primary.Local.Databases {
 		i := slices.IndexFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == own.Name })
 		if i < 0 {
 			return false
 		}
+
 		c := r.Remote.Databases[i]
 		if !c.Joined || c.Suspended || (c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized) ||
 			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= joinLag)) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -532,6 +587,7 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 	if (c == nil && !p.Leaves(r.Name)) || (c != nil && c.Mode == ag.ModeSynchronous) || !auth.Rule.Has(r.Name) {
 		return
 	}
+
 	inStep := 0
 	for _, m := range auth.Rule.Set {
 		if other := snap.Find(m.Replica); m.Replica != r.Name &&
@@ -541,10 +597,12 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 			inStep++
 		}
 	}
+
 	if inStep < int(auth.Rule.K) && !d.omit.Has("R17") {
 		d.wait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)", r.Name, auth.Rule.K)
 		return
 	}
+
 	next := auth.Clone()
 	next.Rule.Number++
 	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == r.Name })
@@ -555,6 +613,7 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 func countsForCommits(primary, r *ag.Replica) bool {
 	empty := len(primary.Local.Databases) == 0 &&
 		!slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
+
 	return inStepWithPrimary(r) || (empty && r.Remote != nil && r.Remote.Connected)
 }
 
@@ -570,6 +629,7 @@ func synchronized(snap ag.Snapshot, primary string) int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -578,5 +638,6 @@ func inStepWithPrimary(r *ag.Replica) bool {
 	if r.Remote == nil || !r.Remote.Connected || len(r.Remote.Databases) == 0 {
 		return false
 	}
+
 	return !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Sync != ag.SyncSynchronized })
 }

@@ -14,6 +14,7 @@ func fromStore(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) []ag.Wante
 	if closed || r.Mode == ag.ModeConfigurationOnly || r.Manager.Level < ag.LevelRebuilds {
 		return nil
 	}
+
 	return primary.Manager.Seeds.Large
 }
 
@@ -31,6 +32,7 @@ func starved(snap ag.Snapshot, primary, r *ag.Replica) string {
 	if primary == nil {
 		return ""
 	}
+
 	for _, name := range primary.Manager.Seeds.Stopped {
 		useless := slices.ContainsFunc(snap.Replicas, func(o ag.Replica) bool {
 			return o.Remote != nil && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool {
@@ -41,6 +43,7 @@ func starved(snap ag.Snapshot, primary, r *ag.Replica) string {
 			return name
 		}
 	}
+
 	return ""
 }
 
@@ -49,6 +52,7 @@ func seedingStopped(p ag.Policy, primary *ag.Replica, name string) error {
 	if slices.ContainsFunc(primary.Manager.Volumes, func(v ag.VolumeUse) bool { return v.Kind == "log" }) {
 		flag = "log-storage"
 	}
+
 	return ag.NeedPerson(ag.ReasonNoSpace,
 		"seeding of database %s was stopped, because it kept the transaction log on %s from being truncated until "+
 			"that was 90%% full. "+

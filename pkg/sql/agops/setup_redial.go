@@ -31,6 +31,7 @@ func planRedial(d *draftPlan, m ag.Memory, snap ag.Snapshot, primary *ag.Replica
 			waits = waits || unfinished(m.Setup, SetupStep{kind: stepJoin, replica: r.Name})
 		}
 	}
+
 	step := SetupStep{kind: stepRedial, replica: primary.Name}
 	if waits && connected < primary.Local.RequiredToCommit && now.Sub(lastTried(m.Setup, step)) >= redialEvery {
 		d.steps = append(d.steps, step)
@@ -49,5 +50,6 @@ func (s *Setup) redial(ctx context.Context, r *Report, step SetupStep) error {
 	}); e != nil {
 		return e
 	}
+
 	return nil
 }

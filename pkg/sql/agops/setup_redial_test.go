@@ -9,6 +9,7 @@ import (
 
 func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 	restarted := func(ago time.Duration) func([]ag.Replica, *ag.Memory) {
 		return func(_ []ag.Replica, m *ag.Memory) {
@@ -65,8 +66,10 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 				Mode:   ag.ModeSynchronous,
 			})
 		}
+
 		m := ag.Memory{Setup: []ag.SetupStep{{Step: "join c", LastError: "no connection"}}}
 		tt.change(r, &m)
+
 		d := &draftPlan{}
 		if planRedial(d, m, ag.Snapshot{Replicas: r}, &r[0], now); len(d.steps) != tt.want {
 			t.Errorf("%s: got %v, want %d steps", name, d.steps, tt.want)

@@ -26,28 +26,34 @@ func (s SetupStep) joins() bool {
 // countRefusal enters the end of such a step. It changes the list that it is given.
 func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Time) []ag.SetupStep {
 	name := refusedPrefix + step.String()
+
 	named := func(t ag.SetupStep) bool { return t.Step == name }
 	if e == nil {
 		return slices.DeleteFunc(tried, named)
 	}
+
 	text := e.Error()
 	waits := e.NotReadyYet()
 	if _, cause, found := strings.Cut(text, advice.NotLinked); found {
 		text = cause
 		waits = true
 	}
+
 	if !waits && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson) {
 		return tried // no server has refused anything
 	}
+
 	i := slices.IndexFunc(tried, named)
 	if i < 0 {
 		return append(tried, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
 	}
+
 	if t := &tried[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalLasts {
 		t.Attempts = t.Attempts + 1
 		t.LastAttemptAt = now
 		t.LastError = text
 	}
+
 	return tried
 }
 
@@ -61,5 +67,6 @@ func JoinRefusals(m ag.Memory) []ag.SetupStep {
 			refused = append(refused, t)
 		}
 	}
+
 	return refused
 }

@@ -11,6 +11,7 @@ import (
 
 func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 	t.Parallel()
+
 	step := SetupStep{kind: stepJoin, replica: "c"}
 	unlinked := &ag.Error{
 		Kind:    ag.ErrMsg,
@@ -46,6 +47,7 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 	} {
 		m := ag.Memory{Initialized: true}
 		now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+
 		try := func(err error) {
 			m.Setup = count(wanted(m.Setup, []SetupStep{step}, now), step, now)
 			m = (&Setup{}).Record(m, step, SetupResult{}, err, now)
@@ -54,17 +56,21 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 		for range 7 {
 			try(tt.err)
 		}
+
 		var got ag.SetupStep
 		if refused := JoinRefusals(m); len(refused) > 0 {
 			got = refused[0]
 		}
+
 		if got.Attempts != tt.attempts || !strings.Contains(got.LastError, tt.says) {
 			t.Errorf("%s: got %+v, want %d attempts with %q", name, got, tt.attempts, tt.says)
 		}
+
 		soon, _ := mayTry(m.Setup, step, now, true)
 		if later, _ := mayTry(m.Setup, step, now.Add(retryAfter), true); soon == tt.slow || !later {
 			t.Errorf("%s: tried again soon: %v, later: %v", name, soon, later)
 		}
+
 		if try(nil); len(m.Setup) > 0 {
 			t.Errorf("%s: after a success: %+v", name, m.Setup)
 		}

@@ -10,6 +10,7 @@ import (
 
 func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		restoring bool
 		role      ag.Role
@@ -27,6 +28,7 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		l.ServerName = "ag1-0"
 		l.HADR = true
 		l.Endpoint = ag.EndpointMissing
+
 		plan := new(Setup).Plan(
 			ag.Policy{Group: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now(),
 		)
@@ -42,6 +44,7 @@ func TestRestoredDatabasesJoinWithoutADeclaration(t *testing.T) {
 	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}, {Name: "declared"}, {Name: "other"}}
 	d := &draftPlan{}
 	planDatabases(d, ag.Policy{OwnObjects: []string{"declared"}}, ag.Memory{}, ag.Snapshot{}, primary, nil, time.Now())
+
 	if want := []SetupStep{{kind: stepDatabase, replica: "ag1-0", database: "orders"}}; !slices.Equal(d.steps, want) {
 		t.Errorf("got %v, want %v", d.steps, want)
 	}
@@ -54,6 +57,7 @@ func TestANewNameInTheSpecWaitsForAnObjectOfTheSameManifest(t *testing.T) {
 		Pod:   ag.Pod{Exists: true, UID: "p"},
 		Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary},
 	}
+
 	run := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
 	for generation, want := range map[int64]int64{1: 0, 2: 5} {

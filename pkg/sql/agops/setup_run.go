@@ -38,10 +38,12 @@ func asSetupError(err error) *ag.Error {
 	if err == nil {
 		return nil
 	}
+
 	e := mssql.AsError(err)
 	if e.Kind == ag.ErrUnknown {
 		return asSwapError(err)
 	}
+
 	return e
 }
 
@@ -54,12 +56,15 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 			op.StartedAt = s.Clock.Now().UTC()
 			op.Deadline = op.StartedAt.Add(creationDeadline)
 		}
+
 		made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
 		if err != nil {
 			return result, err
 		}
+
 		result.Authority = &made
 	}
+
 	switch step.kind {
 	case stepGrant:
 		result.Events = told(eventGranted, "%s is granted the lease to make group %s", step.replica, r.Policy.Group)
@@ -97,6 +102,7 @@ func (s *Setup) recordStep(ctx context.Context, store Store, r *Report, step Set
 		}
 	default:
 	}
+
 	return result, nil
 }
 
@@ -110,15 +116,19 @@ func (s *Setup) with(
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	seen := r.Snapshot.Find(replica)
 	if seen == nil || seen.Pod.IP == "" {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
 	}
+
 	c, err := s.Servers.Connect(ctx, r.Key, replica, seen.Pod)
 	if err != nil {
 		return neverSent(err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return do(ctx, c)
 }
 
@@ -127,6 +137,7 @@ func (s *Setup) primary(r *Report) string {
 	if p := r.Snapshot.Primaries(); len(p) == 1 {
 		return p[0]
 	}
+
 	return ""
 }
 
@@ -140,6 +151,7 @@ func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (Set
 	if err := s.exchangeTrust(ctx, r); err != nil {
 		return SetupResult{}, err
 	}
+
 	return SetupResult{}, s.makeMember(ctx, r, step, true)
 }
 
@@ -159,6 +171,7 @@ const (
 // older than tasks leaves it to the operator's own login, as release 0.1.0 did.
 func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, create bool) error {
 	own := replicaOf(r.Policy, step.replica)
+
 	seen := r.Snapshot.Find(step.replica)
 	t := ag.MemberTask{
 		Group:        r.Policy.Group,
@@ -179,16 +192,19 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 			return MakeMember(ctx, c, s.Clock, t, r.Policy.Timing.Q, "", func(string) {})
 		})
 	}
+
 	if primary := r.Snapshot.Find(s.primary(r)); primary != nil && !create {
 		t.NoSeeding = starved(r.Snapshot, primary, seen) != ""
 		if seen.Remote == nil || !seen.Remote.Seeding {
 			t.FromStore = fromStore(r.Policy, r.Snapshot, primary, seen)
 		}
 	}
+
 	patience := taskPatience
 	if unfinished(r.Memory.Setup, step) {
 		patience = databasePatience
 	}
+
 	_, err := s.task(ctx, r, seen, patience, ag.Task{
 		ID:     taskID(r, step),
 		Kind:   ag.TaskMember,
@@ -196,6 +212,7 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 		Epoch:  r.Authority.Epoch,
 		Member: &t,
 	})
+
 	return err
 }
 
@@ -213,6 +230,7 @@ func (s *Setup) task(
 ) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+
 	for last := (ag.TaskAnswer{}); ; {
 		answer, err := s.Tasks.Task(ctx, r.Key, replica.Name, replica.Pod, t)
 		switch {
@@ -233,8 +251,10 @@ func (s *Setup) task(
 			if answer.Percent > 0 {
 				text = fmt.Sprintf("%s (%d %%)", text, answer.Percent)
 			}
+
 			return answer, &ag.Error{Kind: ag.ErrUnreachable, Message: text}
 		}
+
 		last = answer
 	}
 }
@@ -251,6 +271,7 @@ func replicaOf(p ag.Policy, name string) tsql.Replica {
 			}
 		}
 	}
+
 	return tsql.Replica{Server: name}
 }
 
@@ -260,31 +281,38 @@ func (s *Setup) changeMember(ctx context.Context, store Store, r *Report, step S
 	if err := s.exchangeTrust(ctx, r); err != nil {
 		return SetupResult{}, err
 	}
+
 	result := SetupResult{}
 	if step.mode == ag.ModeSynchronous && !s.Omit.Has("R16") {
 		made, err := s.enter(ctx, store, r, step, false)
 		if err != nil {
 			return result, err
 		}
+
 		result.Authority = &made
 	}
+
 	if step.kind == stepMode && step.mode == ag.ModeAsynchronous {
 		if err := s.letLeave(ctx, r, step); err != nil {
 			return result, err
 		}
 	}
+
 	return result, s.with(ctx, r, s.primary(r), statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 		now, err := serverTime(ctx, c)
 		if err != nil {
 			return err
 		}
+
 		// Late, the keeper of the rule may have taken the member for one that has left.
 		guard := tsql.Guard{Group: r.Policy.Group, Until: now.Add(r.Policy.Timing.Q), Roles: []ag.Role{ag.RolePrimary}}
 		if step.kind == stepAddReplica {
 			added := replicaOf(r.Policy, step.replica)
 			added.Mode = step.mode
+
 			return mssql.ExecGuarded(ctx, c, tsql.AddReplica(guard, r.Policy.External, added))
 		}
+
 		return mssql.ExecGuarded(ctx, c, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
 	})
 }
@@ -300,6 +328,7 @@ func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
 		s.Omit.Has("step-aside") {
 		return nil
 	}
+
 	_, err := s.task(ctx, r, primary, leavePatience, ag.Task{
 		ID:    taskID(r, step),
 		Kind:  ag.TaskStepAside,
@@ -307,6 +336,7 @@ func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
 		Epoch: r.Authority.Epoch,
 		Aside: &ag.AsideTask{Replica: step.replica, Leaves: true},
 	})
+
 	return err
 }
 
@@ -314,6 +344,7 @@ func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
 // until a primary has seen it SYNCHRONIZED.
 func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupStep, stale bool) (ag.Authority, error) {
 	next := r.Authority.Clone()
+
 	next.Rule.Number++
 	m := member(r.Snapshot, step.replica)
 	if i := slices.IndexFunc(next.Rule.Set, func(x ag.Member) bool { return x.Replica == m.Replica }); i >= 0 {
@@ -321,13 +352,16 @@ func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupSte
 	} else {
 		next.Rule.Set = append(next.Rule.Set, m)
 	}
+
 	if stale && !slices.Contains(next.Stale, step.replica) {
 		next.Stale = append(next.Stale, step.replica)
 	}
+
 	made, err := swapAbove(ctx, store, r, r.Authority, ag.Swap{Next: next, Why: step.String()})
 	if err == nil {
 		r.Authority = made
 	}
+
 	return made, err
 }
 
@@ -337,6 +371,7 @@ func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep
 	if err := s.exchangeTrust(ctx, r); err != nil {
 		return SetupResult{}, err
 	}
+
 	result := SetupResult{}
 	if step.mode == ag.ModeSynchronous {
 		now := member(r.Snapshot, step.replica)
@@ -346,13 +381,16 @@ func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep
 			if err != nil {
 				return result, err
 			}
+
 			result.Authority = &made
 		}
 	}
+
 	err := s.makeMember(ctx, r, step, false)
 	if err == nil {
 		result.Events = told(eventJoined, "%s has joined group %s", step.replica, r.Policy.Group)
 	}
+
 	return result, err
 }
 
@@ -382,5 +420,6 @@ func ownCertificate(f trustFacts, server string) string {
 			return c.name
 		}
 	}
+
 	return ""
 }

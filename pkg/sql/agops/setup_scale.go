@@ -35,6 +35,7 @@ func withReplicas(m ag.Memory, p ag.Policy) ag.Memory {
 	if m.Initialized && len(m.Replicas) == 0 {
 		m.Replicas = p.Known
 	}
+
 	return m
 }
 
@@ -42,16 +43,20 @@ func withReplicas(m ag.Memory, p ag.Policy) ag.Memory {
 // pass has not observed those, and must start again.
 func (e *Engine) rememberReplicas(ctx context.Context, r *Report) (again bool, err error) {
 	m := r.Memory
+
 	m.Replicas = r.Scaling().Known()
 	found := len(m.Replicas) > len(r.Policy.Replicas)
 	if !m.Initialized && !found {
 		return false, nil // a group that does not exist yet follows its spec
 	}
+
 	if err := e.save(ctx, r, m); err != nil || !found {
 		return false, err
 	}
+
 	// An outdated CRD drops the list. That must not stop every pass.
 	loaded, err := e.store.Load(ctx, r.Key)
+
 	return len(loaded.Policy.Replicas) > len(r.Policy.Replicas), err
 }
 
@@ -61,6 +66,7 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 	if x.Replica == "" {
 		return
 	}
+
 	step := SetupStep{replica: x.Replica}
 	switch x.Step {
 	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule: // the decision and planLeave do these
@@ -78,6 +84,7 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 	case scaling.Release:
 		step.kind = stepRelease
 	}
+
 	// The replica is out of the group, so a cleanup that keeps failing does not keep its pod.
 	for _, fallback := range [][2]stepKind{{stepDropGroup, stepRelease}, {stepRelease, stepForget}} {
 		if step.kind == fallback[0] && usedUp(g.Memory, step) {
@@ -85,6 +92,7 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 			step.kind = fallback[1]
 		}
 	}
+
 	d.steps = append(d.steps, step)
 }
 
@@ -103,6 +111,7 @@ func RemovalFailure(m ag.Memory, replica string) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -128,6 +137,7 @@ func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
 		g.Before(r) == "":
 		step := SetupStep{kind: stepRemove, replica: r.Name} // it is then added like a new one
 		d.steps = append(d.steps, step)
+
 		return !usedUp(g.Memory, step)
 	case c != nil || r.Local.Reach != ag.ReachOK:
 		return false
@@ -137,16 +147,19 @@ func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
 		d.steps = append(d.steps, SetupStep{kind: stepDropGroup, replica: r.Name})
 		return true
 	}
+
 	before := g.Before(r)
 	if before != "" {
 		d.wait("%s is added when %s has caught up", r.Name, before)
 	}
+
 	return before != ""
 }
 
 // removeReplica takes a replica out of the primary's configuration, unless that has changed since the pass read it.
 func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) error {
 	primary := r.Snapshot.Find(s.primary(r))
+
 	return s.with(ctx, r, primary.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 		guard := tsql.Guard{
 			Group:    r.Policy.Group,
@@ -154,10 +167,12 @@ func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) er
 			Roles:    []ag.Role{ag.RolePrimary},
 			Sequence: primary.Local.Sequence,
 		}
+
 		err := mssql.ExecGuarded(ctx, c, guard.Wrap(tsql.RemoveReplica(r.Policy.Group, step.replica)))
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 			return &ag.Error{Kind: ag.ErrUnreachable, Message: "the configuration of the group has just changed"}
 		}
+
 		return err
 	})
 }
@@ -166,12 +181,14 @@ func (s *Setup) removeReplica(ctx context.Context, r *Report, step SetupStep) er
 // cannot reach the primary. Its copies stay, RESTORING.
 func (s *Setup) dropGroup(ctx context.Context, r *Report, step SetupStep) error {
 	l := r.Snapshot.Find(step.replica).Local
+
 	return s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
 		if l.EndpointName != "" {
 			if err := c.Exec(ctx, tsql.StopEndpoint(l.EndpointName)); err != nil {
 				return err
 			}
 		}
+
 		return mssql.ExecGuarded(ctx, c, tsql.DropFormerGroup(r.Policy.Group, l.At.Add(createTimeout)))
 	})
 }
@@ -184,6 +201,7 @@ func (s *Setup) release(ctx context.Context, r *Report, step SetupStep) (SetupRe
 		if o.Name == step.replica || o.Local.Reach != ag.ReachOK {
 			continue
 		}
+
 		err := s.with(ctx, r, o.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 			facts, err := readTrust(ctx, c)
 			for _, cert := range facts.certificates {
@@ -191,12 +209,14 @@ func (s *Setup) release(ctx context.Context, r *Report, step SetupStep) (SetupRe
 					err = c.Exec(ctx, tsql.DropTrust(cert.name))
 				}
 			}
+
 			return err
 		})
 		if err != nil {
 			return SetupResult{}, inReplica(o.Name, err)
 		}
 	}
+
 	return SetupResult{
 		Events: told(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept",
 			step.replica, r.Policy.Group),
@@ -234,6 +254,7 @@ func forgetReleased(m *ag.Memory, step SetupStep) {
 // transaction log. Such a copy has nothing that the primary lacks (I4).
 func outdatedCopy(r *Report, step SetupStep, refusal error) bool {
 	e := mssql.AsError(refusal)
+
 	return e != nil &&
 		e.Kind == ag.ErrPerson &&
 		strings.Contains(e.Message, advice.LacksLog) &&
@@ -248,5 +269,6 @@ func (s *Setup) reseedOutdated(ctx context.Context, r *Report, step SetupStep) e
 	if err != nil {
 		return err
 	}
+
 	return s.copyAfter(ctx, r, step)
 }

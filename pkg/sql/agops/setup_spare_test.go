@@ -8,6 +8,7 @@ import (
 
 func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 	t.Parallel()
+
 	copies := func(s ag.SyncState) []ag.Database { return []ag.Database{{Name: "app", Joined: true, Sync: s}} }
 	for name, tt := range map[string]struct {
 		other    ag.Remote
@@ -52,10 +53,12 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 			})
 			auth.Rule.Set = append(auth.Rule.Set, ag.Member{Replica: r[i].Name, PVCUID: "first"})
 		}
+
 		d := &draftPlan{}
 		planMember(
 			d, ag.Policy{External: true, K: -1, Required: tt.required}, ag.Snapshot{Replicas: r}, auth, &r[0], &r[2],
 		)
+
 		if len(d.steps) != 1 || d.steps[0].kind != tt.want {
 			t.Errorf("%s: got %v (%+v), want %s", name, d.steps, d.report, tt.want)
 		}

@@ -15,6 +15,7 @@ import (
 // settle steps until the setup is done, or the limit is reached.
 func settle(t *testing.T, w *world, e *agops.Engine, limit int) agops.Report {
 	t.Helper()
+
 	var r agops.Report
 	for range limit {
 		var err error
@@ -22,18 +23,23 @@ func settle(t *testing.T, w *world, e *agops.Engine, limit int) agops.Report {
 		if err != nil && !strings.Contains(err.Error(), errInjected.Error()) {
 			t.Fatalf("step: %v\n%s", err, strings.Join(w.log, "\n"))
 		}
+
 		if err == nil && r.Setup.Done {
 			return r
 		}
+
 		w.clock.Step(max(r.Next, time.Second))
 	}
+
 	t.Fatalf("not done after %d steps: %+v\n%s", limit, r.Setup, strings.Join(w.log, "\n"))
+
 	return r
 }
 
 // check is what must be true of every group that is set up.
 func check(t *testing.T, w *world) {
 	t.Helper()
+
 	created := 0
 	primaries := 0
 	for _, s := range w.servers {
@@ -45,27 +51,33 @@ func check(t *testing.T, w *world) {
 		case ag.RoleResolving, ag.RoleNone, ag.RoleUnknown:
 			t.Errorf("%s is %s", s.name, s.role)
 		}
+
 		for _, peer := range w.servers {
 			if peer != s && !s.granted[peer.certificate] {
 				t.Errorf("%s does not let %s connect", s.name, peer.name)
 			}
 		}
+
 		if !w.auth.Rule.Has(s.name) {
 			t.Errorf("%s is not in the recorded set", s.name)
 		}
 	}
+
 	if created != 1 || primaries != 1 {
 		t.Errorf("created %d times, %d primaries", created, primaries)
 	}
+
 	for _, d := range w.policy.Databases {
 		if !slices.Contains(w.primary().group(), d) {
 			t.Errorf("database %s is not in the group", d)
 		}
 	}
+
 	if !w.memory.Initialized || w.auth.Operation != nil || w.auth.LastPrimary != w.primary().name {
 		t.Errorf("initialized %v, operation %v, last primary %q",
 			w.memory.Initialized, w.auth.Operation, w.auth.LastPrimary)
 	}
+
 	if len(w.memory.History) != 1 || w.memory.History[0].Kind != "bootstrap" {
 		t.Errorf("history %+v", w.memory.History)
 	}
@@ -81,6 +93,7 @@ func TestGroupIsMadeInTheOrderOfTheRules(t *testing.T) {
 	w := newWorld(3, "app")
 	settle(t, w, w.engine(), 60)
 	check(t, w)
+
 	order := []string{
 		"ag1-0: CREATE ENDPOINT",
 		"swap: grant the lease to ag1-0",
@@ -99,8 +112,10 @@ func TestGroupIsMadeInTheOrderOfTheRules(t *testing.T) {
 		if i <= last {
 			t.Errorf("%q is at %d, the step before it at %d", step, i, last)
 		}
+
 		last = i
 	}
+
 	if t.Failed() {
 		t.Log("\n" + strings.Join(w.log, "\n"))
 	}
@@ -110,17 +125,20 @@ func TestSetupGoesOnAfterACrashAtEveryPoint(t *testing.T) {
 	t.Parallel()
 	clean := newWorld(3, "app", "crm")
 	settle(t, clean, clean.engine(), 80)
+
 	for _, kind := range []faultKind{notExecuted, answerLost} {
 		for n := range clean.effects {
 			t.Run(fmt.Sprintf("fault %d at effect %d", kind, n), func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(3, "app", "crm")
 				crashed := false
+
 				w.fault = func(i int, _ string) faultKind {
 					if i == n {
 						crashed = true
 						return kind
 					}
+
 					return noFault
 				}
 				e := w.engine()
@@ -129,12 +147,15 @@ func TestSetupGoesOnAfterACrashAtEveryPoint(t *testing.T) {
 					if err == nil && r.Setup.Done {
 						break
 					}
+
 					if crashed { // the process is gone with the fault, once
 						crashed = false
 						e = w.engine()
 					}
+
 					w.clock.Step(max(r.Next, time.Second))
 				}
+
 				settle(t, w, e, 5)
 				check(t, w)
 			})
@@ -145,6 +166,7 @@ func TestSetupGoesOnAfterACrashAtEveryPoint(t *testing.T) {
 func TestNothingIsMadeWhileAReplicaDoesNotAnswer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(3)
+
 	w.servers[2].down = true
 	e := w.engine()
 	for range 10 {
@@ -152,14 +174,18 @@ func TestNothingIsMadeWhileAReplicaDoesNotAnswer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if r.Setup.Step != "" || len(r.Setup.Waiting) == 0 || !strings.Contains(r.Setup.Waiting[0], "ag1-2") {
 			t.Fatalf("step %q, waiting for %q", r.Setup.Step, r.Setup.Waiting)
 		}
+
 		w.clock.Step(r.Next)
 	}
+
 	if w.effects != 0 {
 		t.Errorf("effects: %q", w.log)
 	}
+
 	w.servers[2].down = false
 	settle(t, w, e, 60)
 	check(t, w)
@@ -173,9 +199,11 @@ func TestBootstrapStopsAfterThreeAttemptsAndIsArmedAgain(t *testing.T) {
 		if broken && strings.Contains(what, "CREATE AVAILABILITY") {
 			return notExecuted
 		}
+
 		return noFault
 	}
 	e := w.engine()
+
 	tried := 0
 	var last agops.Report
 	for range 60 {
@@ -183,19 +211,24 @@ func TestBootstrapStopsAfterThreeAttemptsAndIsArmedAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if strings.HasPrefix(r.Setup.Step, "create group") {
 			tried++
 		}
+
 		last = r
 		w.clock.Step(10 * time.Second)
 	}
+
 	if tried != 3 || len(last.Setup.Blocks) != 1 || last.Setup.Blocks[0].Reason != "BootstrapAttemptsUsedUp" {
 		t.Fatalf("tried %d times, blocks %+v", tried, last.Setup.Blocks)
 	}
+
 	broken = false
 	w.request = &ag.Request{ID: "r1", Kind: "rebootstrap"}
 	settle(t, w, e, 60)
 	check(t, w)
+
 	if w.memory.HandledRequest != "r1" || w.memory.LastResult == nil || w.memory.LastResult.Result != "Done" {
 		t.Errorf("request: %q, %+v", w.memory.HandledRequest, w.memory.LastResult)
 	}
@@ -210,9 +243,11 @@ func TestAnExistingGroupIsAdoptedAndNotMadeAgain(t *testing.T) {
 	w.log = nil
 	settle(t, w, w.engine(), 60)
 	check(t, w)
+
 	if i := index(w, "CREATE AVAILABILITY"); i >= 0 {
 		t.Errorf("the group was made again: %q", w.log)
 	}
+
 	if w.auth.Rule.K != 0 || (!slices.Contains(w.auth.Stale, "ag1-1") && index(w, "has caught up") < 0) {
 		t.Errorf("adopted record: %+v", w.auth)
 	}
@@ -224,13 +259,16 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 	t.Parallel()
 	w := newWorld(2)
 	settle(t, w, w.engine(), 60)
+
 	w.auth = ag.Authority{}
 	w.memory = ag.Memory{}
 	for _, s := range w.servers {
 		s.role = ag.RoleResolving
 	}
+
 	w.effects = 0
 	w.log = nil
+
 	w.servers[1].down = true
 	r, err := w.engine().Step(context.Background(), key)
 	if err != nil ||
@@ -242,17 +280,21 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 		"what only the missing one has acknowledged is lost") {
 		t.Errorf("the block does not say what it costs to go on without ag1-1: %s", m)
 	}
+
 	w.servers[1].down = false
 	e := w.engine()
 	for range 10 {
 		if r, err = e.Step(context.Background(), key); err != nil {
 			t.Fatal(err)
 		}
+
 		w.clock.Step(max(r.Next, time.Second))
 	}
+
 	if !w.auth.Exists || w.auth.Rule.K != 0 || len(w.auth.Rule.Set) != 2 || !w.memory.Initialized {
 		t.Errorf("after ten passes: %+v, initialized %v\n%s", w.auth, w.memory.Initialized, strings.Join(w.log, "\n"))
 	}
+
 	if i := index(w, "CREATE AVAILABILITY"); i >= 0 {
 		t.Errorf("the group was made again: %q", w.log)
 	}
@@ -263,6 +305,7 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 	w := newWorld(3, "app")
 	e := w.engine()
 	settle(t, w, e, 60)
+
 	s := w.server("ag1-2")
 	*s = server{
 		w:            w,
@@ -279,20 +322,24 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 			w.auth.Rule.Set[i].PVCUID = "the lost one"
 		}
 	}
+
 	staleSeen := false
 	for range 40 {
 		r, err := e.Step(context.Background(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		staleSeen = staleSeen ||
 			(slices.Contains(w.auth.Stale, "ag1-2") && s.role == ag.RoleNone) ||
 			slices.Contains(r.Authority.Stale, "ag1-2")
 		if r.Setup.Done && s.role == ag.RoleSecondary {
 			break
 		}
+
 		w.clock.Step(max(r.Next, time.Second))
 	}
+
 	if s.role != ag.RoleSecondary || !staleSeen {
 		t.Errorf("role %s, was stale: %v\n%s", s.role, staleSeen, strings.Join(w.log, "\n"))
 	}
@@ -317,6 +364,7 @@ func TestAReplicaThatIsAddedLaterEntersTheRecordBeforeTheGroup(t *testing.T) {
 	w.log = nil
 	settle(t, w, e, 60)
 	check(t, w)
+
 	record := index(w, "swap: add replica ag1-2")
 	add := index(w, "ADD REPLICA")
 	if record < 0 || add < record {
@@ -326,6 +374,7 @@ func TestAReplicaThatIsAddedLaterEntersTheRecordBeforeTheGroup(t *testing.T) {
 
 func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name            string
 		size            int64
@@ -342,14 +391,17 @@ func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 			w.hung = "ag1-2"
 			w.size = tt.size
 			w.log = nil
+
 			began := w.clock.Now()
 			var at []time.Duration
 			for w.clock.Since(began) < tt.first+tt.patience+2*time.Minute {
 				seen := len(w.log)
+
 				r, err := e.Step(context.Background(), key)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				if i := slices.Index(w.log[seen:], "ag1-2: GRANT CREATE ANY DATABASE"); i >= 0 {
 					at = append(at, w.clock.Since(began))
 					if got, want := w.log[seen+i+1:],
@@ -358,8 +410,10 @@ func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 						t.Errorf("after GRANT came %q, want %q", got, want)
 					}
 				}
+
 				w.clock.Step(max(r.Next, time.Second))
 			}
+
 			if len(at) != 2 || at[0] < tt.first || at[1]-at[0] < tt.patience {
 				t.Errorf("begun again after %v, want after %s and then every %s", at, tt.first, tt.patience)
 			}
@@ -376,19 +430,24 @@ func TestASeedingThatFailsAgainAndAgainIsBegunAgainWithPauses(t *testing.T) {
 	w.hung = "ag1-2"
 	w.fails = true
 	w.log = nil
+
 	began := w.clock.Now()
 	var at []time.Duration
 	for w.clock.Since(began) < 10*time.Minute {
 		seen := len(w.log)
+
 		r, err := e.Step(context.Background(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if slices.Contains(w.log[seen:], "ag1-0: SEEDING_MODE = MANUAL") {
 			at = append(at, w.clock.Since(began))
 		}
+
 		w.clock.Step(max(r.Next, time.Second))
 	}
+
 	if len(at) < 2 || len(at) > 4 || at[0] > 5*time.Second || at[1]-at[0] > 10*time.Second {
 		t.Errorf("begun again after %v", at)
 	}

@@ -67,9 +67,11 @@ func startBench(t *testing.T, n int, databases ...string) *bench {
 // startBenchWith starts servers that take these readings of facts that nobody has confirmed.
 func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...string) *bench {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	c := simserver.StartCluster(t, n, simserver.ClusterOptions{
 		Name:    "ag1",
 		Network: &memnet.Network{},
@@ -78,6 +80,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 				time.FixedZone("", 2*60*60)
 		},
 	})
+
 	b := &bench{
 		t:       t,
 		cluster: c,
@@ -122,17 +125,20 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 			tsql.ManagerLogin(managerLogin, operatorPassword).Text(),
 		)...)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var managers sync.WaitGroup
 	for i := range c.Nodes {
 		managers.Go(func() { b.manage(ctx, i) })
 	}
+
 	t.Cleanup(func() { cancel(); managers.Wait(); b.tasks.Wait() })
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log("\n" + strings.Join(b.log, "\n"))
 		}
 	})
+
 	return b
 }
 
@@ -150,11 +156,14 @@ func (b *bench) asSA(i int, batches ...string) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
+
 	c, err := b.dial(ctx, i, "sa", simserver.SAPassword)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	for _, batch := range batches {
 		if err := c.Exec(ctx, batch); err != nil {
 			b.t.Fatalf("%v in\n%s", err, batch)
@@ -166,8 +175,10 @@ func (b *bench) asSA(i int, batches ...string) {
 func (b *bench) manage(ctx context.Context, i int) {
 	tick := time.NewTicker(b.policy.Timing.Renew)
 	defer tick.Stop()
+
 	for {
 		b.renew(ctx, i)
+
 		select {
 		case <-ctx.Done():
 			return
@@ -178,21 +189,28 @@ func (b *bench) manage(ctx context.Context, i int) {
 
 func (b *bench) renew(ctx context.Context, i int) {
 	b.mu.Lock()
+
 	holds := b.auth.Holder.Nonce == b.nonce(i) && b.ended[i] == ""
 	if holds {
 		b.auth.Renewals = time.Now().String()
 	}
+
 	b.mu.Unlock()
+
 	if !holds {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, b.policy.Timing.Call)
 	defer cancel()
+
 	c, err := b.dial(ctx, i, operatorLogin, operatorPassword)
 	if err != nil {
 		return
 	}
+
 	defer func() { _ = c.Close() }()
+
 	now, err := mssql.ServerTime(ctx, c)
 	if err == nil {
 		_ = mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(tsql.Guard{
@@ -222,9 +240,11 @@ func (b *bench) kill(i int) {
 // start starts it again: a new container in the same pod.
 func (b *bench) start(i int) {
 	b.t.Helper()
+
 	if err := b.cluster.Nodes[i].Start(); err != nil {
 		b.t.Fatal(err)
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.runs[i]++
@@ -234,9 +254,11 @@ func (b *bench) start(i int) {
 // replaceVolume gives a dead server a blank volume, and starts it as for the first time.
 func (b *bench) replaceVolume(i int) {
 	b.t.Helper()
+
 	if err := os.RemoveAll(b.cluster.Nodes[i].Dir); err != nil {
 		b.t.Fatal(err)
 	}
+
 	b.mu.Lock()
 	b.volumes[i]++
 	b.mu.Unlock()
@@ -252,6 +274,7 @@ func (b *bench) Load(context.Context, ag.Key) (agops.Loaded, error) {
 	defer b.mu.Unlock()
 	p := b.policy
 	p.Initialized = b.memory.Initialized
+
 	return agops.Loaded{Policy: p, Memory: b.memory, Authority: b.auth.Clone(), Request: b.request}, nil
 }
 
@@ -259,31 +282,37 @@ func (b *bench) Save(_ context.Context, _ ag.Key, _, after ag.Memory) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.memory = after
+
 	return nil
 }
 
 func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if before.Version != b.auth.Version || (swap.RenewalsMatter && before.Renewals != b.auth.Renewals) {
 		return ag.Authority{}, agops.ErrChanged
 	}
+
 	renewals := b.auth.Renewals
 	if b.auth.Epoch != swap.Next.Epoch {
 		renewals = ""
 	}
+
 	b.version++
 	b.auth = swap.Next.Clone()
 	b.auth.Exists = true
 	b.auth.AGUID = b.policy.UID
 	b.auth.Version = strconv.Itoa(b.version)
 	b.auth.Renewals = renewals
+
 	return b.auth.Clone(), nil
 }
 
 func (b *bench) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	var pods []ag.Pod
 	for i, name := range replicas {
 		p := ag.Pod{
@@ -306,8 +335,10 @@ func (b *bench) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, 
 				ExitCode:         137,
 			}
 		}
+
 		pods = append(pods, p)
 	}
+
 	return pods, []ag.Node{{Name: "node", Ready: true, BootID: "boot"}}, nil
 }
 
@@ -320,6 +351,7 @@ func (b *bench) index(replica string) int {
 			return i
 		}
 	}
+
 	panic("no replica " + replica)
 }
 
@@ -330,10 +362,12 @@ func (b *bench) Connect(ctx context.Context, _ ag.Key, replica string, _ ag.Pod)
 func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) (ag.Manager, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	i := b.index(replica)
 	if b.ended[i] != "" {
 		return ag.Manager{Reach: ag.ReachRefused}, net.ErrClosed
 	}
+
 	return ag.Manager{
 		Reach:           ag.ReachOK,
 		Level:           b.level,
@@ -356,19 +390,24 @@ func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 	if t.Kind == ag.TaskDatabase {
 		return b.join(replica, t), nil
 	}
+
 	if t.Kind == ag.TaskStepAside {
 		return ag.TaskAnswer{State: ag.TaskDone}, nil // no keeper here: k stays as the test has it
 	}
+
 	c, err := b.dial(ctx, b.index(replica), managerLogin, operatorPassword)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err := agops.MakeMember(
 		ctx, c, clock.RealClock{}, *t.Member, b.policy.Timing.Q, operatorLogin, func(string) {},
 	); err != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: mssql.AsError(err)}, nil
 	}
+
 	return ag.TaskAnswer{State: ag.TaskDone}, nil
 }
 
@@ -376,17 +415,22 @@ func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if a := b.joining[t.ID]; a != nil {
 		if a.State == ag.TaskRunning {
 			return *a
 		}
+
 		if b.late[t.ID]++; b.late[t.ID] <= b.delay {
 			return ag.TaskAnswer{State: ag.TaskRunning, Step: "about to end"}
 		}
+
 		delete(b.late, t.ID)
 		delete(b.joining, t.ID)
+
 		return *a
 	}
+
 	b.joining[t.ID] = &ag.TaskAnswer{State: ag.TaskRunning, Step: "beginning"}
 	tell := func(a ag.TaskAnswer) {
 		b.mu.Lock()
@@ -410,13 +454,16 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 				tell(ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
 			},
 		}
+
 		backup, err := j.Run(b.t.Context())
 		a := ag.TaskAnswer{State: ag.TaskDone, Backup: backup}
 		if err != nil {
 			a.State, a.Error = ag.TaskFailed, mssql.AsError(err)
 		}
+
 		tell(a)
 	})
+
 	return *b.joining[t.ID]
 }
 
@@ -425,6 +472,7 @@ func (b *bench) Unpublish(context.Context, ag.Key, string) error { return nil } 
 func (b *bench) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.Role, _ bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if role == ag.RolePrimary {
 		for i, l := range b.labels {
 			if l == ag.RolePrimary && b.cluster.Nodes[i].Name != replica {
@@ -432,7 +480,9 @@ func (b *bench) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.
 			}
 		}
 	}
+
 	b.labels[b.index(replica)] = role
+
 	return nil
 }
 
@@ -440,6 +490,7 @@ func (b *bench) DatabaseObjects(context.Context, ag.Key) ([]string, error) { ret
 
 func (b *bench) engine() *agops.Engine {
 	rc := clock.RealClock{}
+
 	return agops.NewEngine(agops.Options{
 		Observer: observe.Observer{Cluster: b, Servers: b, Managers: b, Clock: rc},
 		Store:    b,
@@ -466,6 +517,7 @@ func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
+
 	var r agops.Report
 	for {
 		next, err := e.Step(ctx, key)
@@ -475,6 +527,7 @@ func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func
 				return r
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			b.t.Fatalf("waited %s for %s; setup %+v, blocks %+v, findings %+v, authority %+v",
@@ -495,17 +548,21 @@ func inStep(primary string) func(agops.Report) bool {
 			len(r.Authority.Unfenced) > 0 {
 			return false
 		}
+
 		for _, x := range r.Snapshot.Replicas {
 			want := ag.RoleSecondary
 			if x.Name == p[0] {
 				want = ag.RolePrimary
 			}
+
 			if x.Mode == ag.ModeConfigurationOnly {
 				continue
 			}
+
 			if x.Local.Role != want || x.Pod.RoleLabel != want {
 				return false
 			}
+
 			if x.Remote != nil {
 				for _, d := range x.Remote.Databases {
 					if d.Sync != ag.SyncSynchronized {
@@ -514,6 +571,7 @@ func inStep(primary string) func(agops.Report) bool {
 				}
 			}
 		}
+
 		return true
 	}
 }
@@ -532,6 +590,7 @@ func (b *bench) raise(primary int, k int32) {
 
 func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{
 		"as assumed": {},
 		"the other way round": {
@@ -583,6 +642,7 @@ func TestOnServersAGroupIsMadeWhereThatNeedsSysadmin(t *testing.T) {
 // Somebody else has made the endpoint and the group on the first server, as sa.
 func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{
 		"an endpoint asks who owns the certificate": {},
 		"it asks for the login made from it":        {PeerIsItsLogin: true},
@@ -634,6 +694,7 @@ func liveAndMove(t *testing.T, b *bench) {
 	b.raise(0, 1)
 	b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
 	b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+
 	if r := b.memory.LastResult; r == nil || r.Result != "Done" {
 		t.Errorf("request answered %+v", r)
 	}
@@ -654,15 +715,19 @@ func TestOnServersTheTimesOfASeedingAreUTC(t *testing.T) {
 		b := startBench(t, 2, "app")
 		began := time.Now().Add(-time.Second)
 		b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
+
 		c, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		defer func() { _ = c.Close() }()
+
 		results, err := c.Query(t.Context(), tsql.ManagerCopies(b.policy.Group))
 		if err != nil || len(results) != tsql.ManagerCopiesSets || len(results[2].Rows) == 0 {
 			t.Fatalf("%v: %+v", err, results)
 		}
+
 		row := results[2].Row(0)
 		for _, column := range []string{"start_time", "completion_time"} {
 			if at := row.Time(column); at.Before(began) || at.After(time.Now().Add(time.Second)) {
@@ -674,6 +739,7 @@ func TestOnServersTheTimesOfASeedingAreUTC(t *testing.T) {
 
 func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 	t.Parallel()
+
 	for name, readings := range map[string]engine.Readings{
 		"as documented":               {},
 		"some updates":                {HidesCopies: true},
@@ -726,6 +792,7 @@ func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 			},
 		}
 		x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
+
 		e := x.Execute(context.Background(), pass, ag.Promote{Replica: "ag1-0", Epoch: 1, Lease: 15 * time.Second})
 		if !e.Has(ag.MsgNotSynchronized) {
 			t.Errorf("FAILOVER was answered %v", e)
@@ -762,6 +829,7 @@ func TestOnServersAReplicaThatLostItsVolumeIsSeededAgain(t *testing.T) {
 			x := r.Snapshot.Find("ag1-2")
 			return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.Stale) == 0
 		})
+
 		for _, m := range b.auth.Rule.Set {
 			if m.Replica == "ag1-2" && m.PVCUID != "pvc-ag1-2-1" {
 				t.Errorf("recorded with the volume %s", m.PVCUID)
@@ -787,6 +855,7 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 		complete := func(name string) func(agops.Report) bool {
 			return func(r agops.Report) bool {
 				x := r.Snapshot.Find(name)
+
 				i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool {
 					return m.Replica == name && m.PVCUID == x.Pod.PVCUID
 				})
@@ -796,6 +865,7 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 					!slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
 					t.Errorf("%s counts, and has no copy", name)
 				}
+
 				return i >= 0 && inStep("ag1-0")(r)
 			}
 		}
@@ -804,6 +874,7 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 		b.kill(1)
 		b.replaceVolume(1)
 		b.until("the return of one that has lost its volume", e, 120*time.Second, complete("ag1-1"))
+
 		if !was {
 			t.Error("ag1-1 was asked all the time")
 		}

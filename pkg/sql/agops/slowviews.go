@@ -43,18 +43,22 @@ func (e *Engine) observe(
 			Omit:      e.omit,
 		})
 	}
+
 	s, err = e.observer.Observe(ctx, key, l.Policy, l.Authority.Holder.Replica)
 	c, ok := e.observer.(completer)
 	if err != nil || !ok || !needed(s) {
 		return s, false, err
 	}
+
 	s, err = c.Complete(ctx, key, l.Policy, l.Authority.Holder.Replica, s, func(s ag.Snapshot) bool {
 		now, err := e.store.Load(ctx, key)
 		outdated = err != nil ||
 			now.Authority.Stored != l.Authority.Stored ||
 			!reflect.DeepEqual(now.Request, l.Request) ||
 			!reflect.DeepEqual(e.setup.leaveToObjects(ctx, key, now.Policy), l.Policy)
+
 		return !outdated && needed(s)
 	})
+
 	return s, outdated, err
 }

@@ -6,6 +6,7 @@ import "testing"
 // another name an older release's count begins anew.
 func TestSetupSteps_KeepTheirNames(t *testing.T) {
 	t.Parallel()
+
 	for want, s := range map[string]SetupStep{
 		"make endpoints":                   {kind: stepEndpoints},
 		"grant the lease to ag-0":          {kind: stepGrant, replica: "ag-0"},

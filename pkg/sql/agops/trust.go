@@ -43,6 +43,7 @@ func (f trustFacts) find(name string) *certificate {
 			return &f.certificates[i]
 		}
 	}
+
 	return nil
 }
 
@@ -51,16 +52,19 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 	if err != nil {
 		return trustFacts{}, err
 	}
+
 	if len(results) != tsql.TrustSets {
 		return trustFacts{}, &ag.Error{
 			Kind:    ag.ErrUnknown,
 			Message: "the server answered the question for its certificates with the wrong number of result sets",
 		}
 	}
+
 	var f trustFacts
 	for _, row := range results[0].All() {
 		f.masterKey = row.Int("master_keys") > 0
 	}
+
 	for _, row := range results[1].All() {
 		key := row.Text("private_key")
 		f.certificates = append(f.certificates, certificate{
@@ -70,9 +74,11 @@ func readTrust(ctx context.Context, c mssql.Conn) (trustFacts, error) {
 			expiry:     row.Time("expiry_date"),
 		})
 	}
+
 	for _, row := range results[2].All() {
 		f.logins = append(f.logins, row.Text("name"))
 	}
+
 	return f, nil
 }
 
@@ -84,6 +90,7 @@ func (s *Setup) makeEndpoints(ctx context.Context, r *Report) error {
 		if replica.Local.Reach != ag.ReachOK || replica.Local.Endpoint != ag.EndpointMissing {
 			continue
 		}
+
 		err := s.with(ctx, r, replica.Name, createTimeout, func(ctx context.Context, c mssql.Conn) error {
 			_, err := s.makeEndpoint(ctx, r, replica, c)
 			return err
@@ -92,6 +99,7 @@ func (s *Setup) makeEndpoints(ctx context.Context, r *Report) error {
 			return inReplica(replica.Name, err)
 		}
 	}
+
 	return nil
 }
 
@@ -101,15 +109,18 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 	if err != nil {
 		return "", neverSent(err)
 	}
+
 	if !facts.masterKey {
 		password, err := s.password()
 		if err != nil {
 			return "", err
 		}
+
 		if err := c.Exec(ctx, tsql.CreateMasterKey(password)); err != nil {
 			return "", err
 		}
 	}
+
 	now := s.Clock.Now().UTC()
 	name := ownCertificate(facts, replica.Name)
 	if name == "" {
@@ -118,6 +129,7 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 			return "", err
 		}
 	}
+
 	address := replicaOf(r.Policy, replica.Name).URL
 	port, err := portOf(address)
 	if err != nil {
@@ -126,6 +138,7 @@ func (s *Setup) makeEndpoint(ctx context.Context, r *Report, replica *ag.Replica
 			Message: fmt.Sprintf("the endpoint URL %q of %s names no port: %v", address, replica.Name, err),
 		}
 	}
+
 	return name, c.Exec(ctx, tsql.CreateEndpoint(tsql.Endpoint{
 		Name:        endpointName,
 		Port:        port,
@@ -145,9 +158,11 @@ func exportCertificate(ctx context.Context, c mssql.Conn, name string) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 || len(results[0].Row(0).Bytes(tsql.ExportedColumn)) == 0 {
 		return nil, &ag.Error{Kind: ag.ErrGuard, Message: "the public part of certificate " + name + " cannot be read"}
 	}
+
 	return results[0].Row(0).Bytes(tsql.ExportedColumn), nil
 }
 
@@ -157,7 +172,9 @@ func portOf(endpointURL string) (int32, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	n, err := strconv.ParseUint(u.Port(), 10, 16)
+
 	return int32(n), err
 }
 
@@ -167,6 +184,7 @@ func (s *Setup) password() (string, error) {
 	if err := s.Random(b); err != nil {
 		return "", &ag.Error{Kind: ag.ErrUnknown, Message: "make a random password: " + err.Error()}
 	}
+
 	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
 }
 
@@ -183,6 +201,7 @@ type endpointOwner struct {
 func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 	ctx, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
+
 	var owners []*endpointOwner
 	for i := range r.Snapshot.Replicas {
 		replica := &r.Snapshot.Replicas[i]
@@ -191,6 +210,7 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 			s.removed(r, replica.Name) {
 			continue
 		}
+
 		if replica.Local.EndpointCertificate == "" {
 			return &ag.Error{
 				Kind: ag.ErrGuard,
@@ -198,25 +218,31 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 					": its mirroring endpoint does not authenticate by certificate, or the login may not see it",
 			}
 		}
+
 		o := &endpointOwner{replica: replica}
 		err := s.with(ctx, r, replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 			var err error
 			if o.facts, err = readTrust(ctx, c); err != nil {
 				return err
 			}
+
 			o.der, err = exportCertificate(ctx, c, replica.Local.EndpointCertificate)
+
 			return err
 		})
 		if err != nil {
 			return inReplica(replica.Name, neverSent(err))
 		}
+
 		owners = append(owners, o)
 	}
+
 	for _, o := range owners {
 		batch := trustBatch(o, owners)
 		if batch == "" {
 			continue
 		}
+
 		err := s.with(ctx, r, o.replica.Name, statementTimeout, func(ctx context.Context, c mssql.Conn) error {
 			return c.Exec(ctx, batch)
 		})
@@ -224,6 +250,7 @@ func (s *Setup) exchangeTrust(ctx context.Context, r *Report) error {
 			return inReplica(o.replica.Name, err)
 		}
 	}
+
 	return nil
 }
 
@@ -234,12 +261,15 @@ func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
 		if peer == o {
 			continue
 		}
+
 		name := peer.replica.Local.EndpointCertificate
+
 		mine := o.facts.find(name)
 		var theirs []byte
 		if c := peer.facts.find(name); c != nil {
 			theirs = c.thumbprint
 		}
+
 		switch {
 		case mine != nil && mine.private:
 			// A certificate of our own with the peer's name cannot be replaced by it: leave it and be
@@ -254,11 +284,13 @@ func trustBatch(o *endpointOwner, owners []*endpointOwner) string {
 			batches = append(batches, tsql.GrantConnect(o.replica.Local.EndpointName, name))
 		}
 	}
+
 	return strings.Join(batches, "\n")
 }
 
 func inReplica(replica string, err error) error {
 	e := *asSetupError(err)
 	e.Message = replica + ": " + e.Message
+
 	return &e
 }

@@ -10,6 +10,7 @@ import (
 // that for another run sent the pass to exchange certificates with it, for as long as a statement may take.
 func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 	t.Parallel()
+
 	snap := ag.Snapshot{}
 	for _, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
 		snap.Replicas = append(snap.Replicas, ag.Replica{
@@ -22,14 +23,17 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 			},
 		})
 	}
+
 	known := &trusted{pairs: trustPairs(snap)}
 	if len(known.pairs) != 3 {
 		t.Fatalf("pairs %v", known.pairs)
 	}
+
 	snap.Replicas[0].Manager = ag.Manager{}
 	if !known.has(trustPairs(snap)) {
 		t.Error("certificates would be exchanged again")
 	}
+
 	snap.Replicas[0].Manager.Nonce = "another run"
 	if known.has(trustPairs(snap)) {
 		t.Error("a new run is not asked")

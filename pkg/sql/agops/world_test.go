@@ -117,6 +117,7 @@ func newWorld(replicas int, databases ...string) *world {
 			databases:    map[string]*database{},
 		})
 	}
+
 	return w
 }
 
@@ -126,6 +127,7 @@ func (w *world) server(name string) *server {
 			return s
 		}
 	}
+
 	panic("no server " + name)
 }
 
@@ -135,6 +137,7 @@ func (w *world) primary() *server {
 			return s
 		}
 	}
+
 	return nil
 }
 
@@ -143,21 +146,27 @@ var errInjected = errors.New("injected fault")
 // effect runs do unless the fault swallows it.
 func (w *world) effect(what string, do func() error) error {
 	n := w.effects
+
 	w.effects++
 	kind := noFault
 	if w.fault != nil {
 		kind = w.fault(n, what)
 	}
+
 	if kind == notExecuted {
 		return errInjected
 	}
+
 	w.log = append(w.log, what)
+
 	if err := do(); err != nil {
 		return err
 	}
+
 	if kind == answerLost {
 		return errInjected
 	}
+
 	return nil
 }
 
@@ -166,6 +175,7 @@ func (w *world) effect(what string, do func() error) error {
 func (w *world) Load(context.Context, ag.Key) (agops.Loaded, error) {
 	p := w.policy
 	p.Initialized = w.memory.Initialized
+
 	return agops.Loaded{Policy: p, Memory: w.memory, Authority: w.auth.Clone(), Request: w.request}, nil
 }
 
@@ -178,11 +188,14 @@ func (w *world) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 		if before.Version != w.auth.Version {
 			return agops.ErrChanged
 		}
+
 		w.auth = swap.Next.Clone()
 		w.auth.Exists, w.auth.AGUID, w.auth.Version = true, w.policy.UID, fmt.Sprint(w.effects)
 		w.auth.Renewals = "renewed"
+
 		return nil
 	})
+
 	return w.auth.Clone(), err
 }
 
@@ -205,6 +218,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 			RoleLabel: srv.label,
 			Container: ag.Container{Running: true, StartedAt: w.clock.Now().Add(-time.Hour)},
 		}
+
 		r.Manager = ag.Manager{
 			Reach:           ag.ReachOK,
 			Level:           w.level,
@@ -227,6 +241,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 					FailoverReady: true,
 				})
 			}
+
 			if srv.name == w.hung {
 				remote.Seeding = w.size > 0
 				remote.SeedingSize = w.size
@@ -234,17 +249,22 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 					if w.fails {
 						remote.SeedingFailed = append(remote.SeedingFailed, remote.Databases[j].Name)
 					}
+
 					remote.Databases[j] = ag.Database{Name: remote.Databases[j].Name}
 				}
 			}
+
 			r.Remote = remote
 		}
+
 		if srv.down {
 			r.Local = ag.Local{Reach: ag.ReachTimeout, Err: &ag.Error{Kind: ag.ErrTimeout}}
 			r.Manager = ag.Manager{Reach: ag.ReachTimeout}
 		}
+
 		s.Replicas = append(s.Replicas, r)
 	}
+
 	return s, nil
 }
 
@@ -259,7 +279,9 @@ func (s *server) group() []string {
 			names = append(names, name)
 		}
 	}
+
 	slices.Sort(names)
+
 	return names
 }
 
@@ -276,20 +298,24 @@ func (s *server) local() ag.Local {
 		l.EndpointName = s.endpoint
 		l.EndpointCertificate = s.certificate
 	}
+
 	if s.role == ag.RoleNone {
 		return l
 	}
+
 	l.GroupID = "group-1"
 	l.ReplicaID = "replica-" + s.name
 	l.External = s.w.policy.External
 	l.Sequence = 10
 	l.LeaseEnabled = s.w.policy.External
 	l.LeaseRemaining = 14 * time.Second
+
 	l.Configured = s.configured
 	names := s.group()
 	if p := s.w.primary(); p != nil && s.role == ag.RoleSecondary {
 		l.Configured, names = p.configured, p.group()
 	}
+
 	for _, name := range names {
 		l.Databases = append(l.Databases, ag.Database{
 			Name:          name,
@@ -299,6 +325,7 @@ func (s *server) local() ag.Local {
 			FailoverReady: true,
 		})
 	}
+
 	for name, d := range s.databases {
 		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
 			Name:     name,
@@ -308,6 +335,7 @@ func (s *server) local() ag.Local {
 			Grouped:  d.grouped,
 		})
 	}
+
 	return l
 }
 
@@ -318,6 +346,7 @@ func (w *world) Connect(_ context.Context, _ ag.Key, replica string, _ ag.Pod) (
 	if s.down {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "refused"}
 	}
+
 	return conn{s}, nil
 }
 
@@ -334,6 +363,7 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 	s := c.s
 	s.w.mu.Lock() // several servers are told something at the same time
 	defer s.w.mu.Unlock()
+
 	switch {
 	case batch == tsql.ServerTime():
 		return []mssql.Result{mssqltest.Table([]string{tsql.ServerTimeColumn}, []any{s.w.clock.Now()})}, nil
@@ -347,41 +377,51 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 			if d.full {
 				model = 1
 			}
+
 			r.Rows = append(r.Rows, []any{name, int64(0), model, d.grouped, d.chain})
 		}
+
 		return []mssql.Result{r}, nil
 	case batch == tsql.Trust():
 		keys := int64(0)
 		if s.masterKey {
 			keys = 1
 		}
+
 		certs := mssqltest.Table([]string{"name", "thumbprint", "private_key"})
 		for name, private := range s.certificates {
 			kind := "NA"
 			if private {
 				kind = "MK"
 			}
+
 			certs.Rows = append(certs.Rows, []any{name, []byte(name), kind})
 		}
+
 		logins := mssqltest.Table([]string{"name"})
 		for name := range s.logins {
 			logins.Rows = append(logins.Rows, []any{name})
 		}
+
 		return []mssql.Result{mssqltest.Table([]string{"master_keys"}, []any{keys}), certs, logins}, nil
 	case strings.Contains(batch, "CERTENCODED"):
 		return []mssql.Result{
 			mssqltest.Table([]string{tsql.ExportedColumn}, []any{[]byte("der of " + s.certificate)}),
 		}, nil
 	}
+
 	var refused []mssql.Result
+
 	err := s.w.effect(s.name+": "+title(batch), func() error {
 		var err error
 		refused, err = s.execute(batch)
+
 		return err
 	})
 	if errors.Is(err, errInjected) {
 		err = &ag.Error{Kind: ag.ErrTimeout, Message: "injected"}
 	}
+
 	return refused, err
 }
 
@@ -410,6 +450,7 @@ func title(batch string) string {
 			return verb
 		}
 	}
+
 	return batch
 }
 
@@ -435,14 +476,17 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if !s.w.clock.Now().Before(until) {
 			return refusedRow(tsql.RefusedExpired), nil
 		}
 	}
+
 	name := ""
 	if m := bracketed.FindStringSubmatch(batch); m != nil {
 		name = m[1]
 	}
+
 	switch title(batch) {
 	case "MASTER KEY":
 		s.masterKey = true
@@ -458,19 +502,23 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 				s.certificates[m[1]] = false
 			}
 		}
+
 		for _, m := range fromCert.FindAllStringSubmatch(batch, -1) {
 			s.logins[m[1]] = true
 		}
+
 		for _, m := range grantedTo.FindAllStringSubmatch(batch, -1) {
 			if !s.logins[m[1]] {
 				return nil, mssqltest.Msg(15151, "no such login")
 			}
+
 			s.granted[m[1]] = true
 		}
 	case "CREATE AVAILABILITY":
 		if s.role != ag.RoleNone {
 			return refusedRow(tsql.RefusedGuard), nil
 		}
+
 		s.role = ag.RolePrimary
 		s.created++
 		s.configured = []ag.ConfiguredReplica{{Server: onServer.FindStringSubmatch(batch)[1], Mode: ag.ModeSynchronous}}
@@ -478,6 +526,7 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		if s.role != ag.RolePrimary {
 			return nil, notPrimary
 		}
+
 		if to := onServer.FindStringSubmatch(batch)[1]; !s.lists(to) {
 			s.configured = append(s.configured, ag.ConfiguredReplica{
 				Server: to,
@@ -488,6 +537,7 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		if s.role != ag.RolePrimary {
 			return nil, notPrimary
 		}
+
 		i := slices.IndexFunc(s.configured, func(c ag.ConfiguredReplica) bool {
 			return c.Server == onServer.FindStringSubmatch(batch)[1]
 		})
@@ -502,11 +552,13 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		case !p.granted[s.certificate] || !s.granted[p.certificate]:
 			return nil, mssqltest.Msg(35250, "the connection to the primary is not active")
 		}
+
 		s.role = ag.RoleSecondary
 	case "CREATE DATABASE":
 		if s.databases[name] != nil {
 			return nil, mssqltest.Msg(1801, "exists")
 		}
+
 		s.databases[name] = &database{}
 	case "SET RECOVERY":
 		s.databases[name].full = true
@@ -524,6 +576,7 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 		case !d.chain:
 			return nil, mssqltest.Msg(1475, "no backup")
 		}
+
 		d.grouped = true
 	case "ROLE = SECONDARY":
 		s.role = ag.RoleSecondary
@@ -536,6 +589,7 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 	default:
 		return nil, fmt.Errorf("the world does not know %q", batch)
 	}
+
 	return nil, nil
 }
 

@@ -24,6 +24,7 @@ func (r *Report) Writes() ag.Writes {
 	if w.State == ag.WritesOK && r.Doubt != nil {
 		return *r.Doubt
 	}
+
 	return w
 }
 

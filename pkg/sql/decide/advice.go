@@ -17,7 +17,9 @@ func (v *view) wayOut(q question) string {
 	if q.live {
 		return ""
 	}
+
 	names := v.mayHaveWritten()
+
 	var away []string
 	forced := false // an asynchronous one among them: what it holds, no election can tell
 	for _, name := range names {
@@ -31,6 +33,7 @@ func (v *view) wayOut(q question) string {
 			forced = forced || r.Mode == ag.ModeAsynchronous
 		}
 	}
+
 	if t := v.auth.Holder.Replica; len(away) > 0 && !forced && v.forceUnfinished(t) {
 		way := fmt.Sprintf(
 			"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
@@ -39,26 +42,32 @@ func (v *view) wayOut(q question) string {
 		if v.forcible(v.snap.Find(t)).none() {
 			way += "; to continue now" + v.force(t)
 		}
+
 		return way
 	}
+
 	if len(away) > 0 && !forced {
 		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss" + v.lastResort()
 	}
+
 	lead := "; "
 	only := "; only a forced failover can unblock this"
 	if others := v.silentMembers(); len(others) > 0 {
 		lead = "; first bring back " + strings.Join(others, " or ") + "; if that does not help, "
 		only = lead + "force a failover"
 	}
+
 	for i := len(names) - 1; i >= 0; i-- {
 		if r := v.snap.Find(names[i]); v.forcible(r).none() &&
 			(r.Mode == ag.ModeAsynchronous || v.answersOwnVolume(r).none()) {
 			return only + v.force(names[i])
 		}
 	}
+
 	if r := v.fullest(); r != nil {
 		return only + v.force(r.Name)
 	}
+
 	return v.saveCopy(lead)
 }
 
@@ -67,6 +76,7 @@ func (v *view) lastResort() string {
 	if r := v.fullest(); r != nil {
 		return "; if that is not possible, force a failover" + v.force(r.Name)
 	}
+
 	return v.saveCopy("; if that is not possible, ")
 }
 
@@ -83,13 +93,16 @@ func (v *view) saveCopy(lead string) string {
 				names = append(names, u.Name)
 			}
 		}
+
 		if len(names) > 0 && !v.outdated(r) {
 			copies = append(copies, r.Name+" has a copy of "+humanize.Some(names, 3))
 		}
 	}
+
 	if len(copies) == 0 {
 		return ""
 	}
+
 	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
 		"To move the data to a new group: %s",
 		lead, strings.Join(copies, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
@@ -106,12 +119,15 @@ func (v *view) fullest() *ag.Replica {
 				n++
 			}
 		}
+
 		return n
 	}
+
 	silent := func(r *ag.Replica) int {
 		if v.answers(r).none() {
 			return 0
 		}
+
 		return 1
 	}
 	var best *ag.Replica
@@ -120,6 +136,7 @@ func (v *view) fullest() *ag.Replica {
 		if !v.forcible(r).none() || v.outdated(r) || (silent(r) == 1 && len(r.Local.Databases) == 0) {
 			continue
 		}
+
 		order := -1
 		if best != nil {
 			order = cmp.Or(
@@ -128,10 +145,12 @@ func (v *view) fullest() *ag.Replica {
 				cmp.Compare(suspended(r), suspended(best)),
 			)
 		}
+
 		if order < 0 || (order == 0 && best.Behind(r)) {
 			best = r
 		}
 	}
+
 	return best
 }
 
@@ -143,6 +162,7 @@ func (v *view) silentMembers() []string {
 			names = append(names, name)
 		}
 	}
+
 	return names
 }
 

@@ -9,6 +9,7 @@ import (
 
 func TestTheLastCopyIsNamedAlsoAfterAPersonHasOpenedIt(t *testing.T) {
 	t.Parallel()
+
 	for _, state := range []ag.DatabaseState{ag.DatabaseRestoring, ag.DatabaseOnline} {
 		in := orphanedInput(t)
 		in.Snapshot.Find("mssql-1").Local = ag.Local{
@@ -19,6 +20,7 @@ func TestTheLastCopyIsNamedAlsoAfterAPersonHasOpenedIt(t *testing.T) {
 		if way := newView(in).lastResort(); !strings.Contains(way, "--to mssql-2") {
 			t.Errorf("%s, and another replica can be forced: %s", state, way)
 		}
+
 		in.Snapshot.Find("mssql-2").Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}
 		if way := newView(in).lastResort(); !strings.Contains(way, "mssql-1 has a copy of orders") {
 			t.Errorf("%s, and the other replica is blank: %s", state, way)
@@ -29,6 +31,7 @@ func TestTheLastCopyIsNamedAlsoAfterAPersonHasOpenedIt(t *testing.T) {
 // Copies outside the group show no position in the log, so the operator cannot tell which is the newest.
 func TestEveryReplicaWithACopyOutsideTheGroupIsNamed(t *testing.T) {
 	t.Parallel()
+
 	in := orphanedInput(t)
 	for _, name := range []string{"mssql-1", "mssql-2"} {
 		in.Snapshot.Find(name).Local = ag.Local{
@@ -37,6 +40,7 @@ func TestEveryReplicaWithACopyOutsideTheGroupIsNamed(t *testing.T) {
 			UserDatabases: []ag.UserDatabase{{Name: "orders", State: ag.DatabaseRestoring}},
 		}
 	}
+
 	if way := newView(in).lastResort(); !strings.Contains(way, "mssql-1 has a copy of orders") ||
 		!strings.Contains(way, "mssql-2 has a copy of orders") {
 		t.Error(way)

@@ -11,6 +11,7 @@ import (
 // transaction logs tell which replica was written last. If its failoverMode is Manual, no other one takes its place.
 func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		last      string
 		lsn       string
@@ -29,6 +30,7 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 			in := settledInput(t)
 			in.Authority.Holder = ag.Run{}
 			in.Authority.LastPrimary = tt.last
+
 			in.Authority.MaybePrimary = nil
 			in.Authority.Rule.K = 0
 			if tt.nominated {
@@ -38,11 +40,14 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 					Target: "mssql-0",
 				}
 			}
+
 			for i := range in.Policy.Replicas {
 				in.Policy.Replicas[i].Auto = in.Policy.Replicas[i].Name != "mssql-0"
 			}
+
 			for i := range in.Snapshot.Replicas {
 				l := &in.Snapshot.Replicas[i].Local
+
 				l.Role = ag.RoleResolving
 				l.PrimaryName = ""
 				for j := range l.Databases {
@@ -52,13 +57,16 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 					}
 				}
 			}
+
 			if tt.itself {
 				in.Snapshot.Replicas[0].Local.PrimaryName = "mssql-0"
 			}
+
 			b := newView(in).elect(question{})
 			if b.winner != tt.want {
 				t.Errorf("elected %q, want %q: %s", b.winner, tt.want, b.why)
 			}
+
 			if tt.want == "" && !strings.Contains(b.why, "mssql-0") {
 				t.Errorf("the reason does not name the replica: %s", b.why)
 			}

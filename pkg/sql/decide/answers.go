@@ -31,10 +31,12 @@ func (v *view) answers(r *ag.Replica) refusal {
 	if x := v.answersOwnVolume(r); !x.none() {
 		return x
 	}
+
 	if contains(v.auth.Stale, r.Name) && !v.without("stale") {
 		return refuse("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
+
 	return refusal{}
 }
 
@@ -43,9 +45,11 @@ func (v *view) answersOwnVolume(r *ag.Replica) refusal {
 	if r == nil {
 		return refuse("R12", "it is not in the spec")
 	}
+
 	if r.Mode != ag.ModeSynchronous {
 		return refuse("R12", "it is %s", modeText(r.Mode))
 	}
+
 	pvc, recorded := v.recordedPVC(r.Name)
 	switch {
 	case !recorded:
@@ -55,6 +59,7 @@ func (v *view) answersOwnVolume(r *ag.Replica) refusal {
 	case pvc != "" && pvc != r.Pod.PVCUID:
 		return refuse("R12", "its data volume is not the recorded one")
 	}
+
 	return v.identity(r)
 }
 
@@ -64,6 +69,7 @@ func (v *view) identity(r *ag.Replica) refusal {
 	if x := v.itself(r); !x.none() {
 		return x
 	}
+
 	l := r.Local
 	switch {
 	case l.Sequence <= 0:
@@ -74,6 +80,7 @@ func (v *view) identity(r *ag.Replica) refusal {
 				"or its volume was restored",
 			l.Sequence, v.recordedSequence(r.Name))
 	}
+
 	return refusal{}
 }
 
@@ -88,6 +95,7 @@ func (v *view) itself(r *ag.Replica) refusal {
 	case l.GroupID != "" && v.auth.GroupID != "" && !sameServer(l.GroupID, v.auth.GroupID):
 		return refuse("R12", "its group_id is not the recorded one")
 	}
+
 	return refusal{}
 }
 
@@ -100,6 +108,7 @@ func (v *view) byVolume(r ag.Replica) ag.Replica {
 			r.Mode = o.Mode
 		}
 	}
+
 	return r
 }
 
@@ -124,14 +133,18 @@ func (v *view) mayWin(r *ag.Replica, planned bool) refusal {
 	case runOf(r).Zero():
 		return refuse("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
+
 	if x, ok := v.refused(r); ok {
 		no := refuse("R12", "it answered FAILOVER with Msg %d at sequence number %d", ag.MsgNotSynchronized, x.Sequence)
 		no.byServer = true
+
 		return no
 	}
+
 	if x := v.outOfCommits(r); !x.none() {
 		return x
 	}
+
 	return v.tooOld(r)
 }
 
@@ -140,6 +153,7 @@ func (v *view) mayWin(r *ag.Replica, planned bool) refusal {
 func (v *view) returns(r *ag.Replica) bool {
 	last := v.mayHaveWritten()
 	op := v.auth.Operation
+
 	return contains(last, r.Name) || (len(last) == 0 && (r.NamesItself() || (op != nil && op.Target == r.Name)))
 }
 
@@ -154,6 +168,7 @@ func (v *view) refused(r *ag.Replica) (ag.Refusal, bool) {
 			return x, true
 		}
 	}
+
 	return ag.Refusal{}, false
 }
 
@@ -167,12 +182,15 @@ func (v *view) witnessAnswers() (*ag.Replica, refusal) {
 	case !reached(w):
 		return w, refuse("R13", "%s", reachText(w))
 	}
+
 	if x := v.identity(w); !x.none() {
 		return w, x
 	}
+
 	if last := v.auth.LastPrimary; v.recordedSequence(last)>>32 > w.Local.Sequence>>32 {
 		return w, refuse("R13", "it has not voted since %s became primary", last)
 	}
+
 	return w, v.formerWitness(w)
 }
 
@@ -186,6 +204,7 @@ func modeText(m ag.Mode) string {
 		return "ConfigurationOnly: it has no databases"
 	case ag.ModeUnknown:
 	}
+
 	return "of unknown availability mode"
 }
 

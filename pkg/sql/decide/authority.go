@@ -14,30 +14,37 @@ func ruleAuthority(v *view, d *draft) bool {
 	if why == "" {
 		return false
 	}
+
 	primaries := v.primaries()
 	if len(primaries) > 1 {
 		d.block(ag.ReasonAuthorityLost, "R4", "",
 			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
+
 		return true
 	}
+
 	var holder *ag.Replica
 	if len(primaries) == 1 {
 		holder = primaries[0]
 		if runOf(holder).Zero() {
 			d.block(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
+
 			return true
 		}
 	} else if missing := v.unread(); missing != "" && !v.forcedWithoutRecord() {
 		// No replica is seen as PRIMARY: one that is not seen may be.
 		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s",
 			why, missing, v.wayWithoutRecord(missing))
+
 		return true
 	}
+
 	next := v.recreated(holder)
 	d.do(ag.Swap{Next: next, Why: "recreated: " + why})
 	d.event(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
 	d.soon("the new record")
+
 	return true
 }
 
@@ -45,6 +52,7 @@ func ruleAuthority(v *view, d *draft) bool {
 // lists the unknown holder as unfenced, so that the FORCE takes the full wait.
 func (v *view) forcedWithoutRecord() bool {
 	q := v.orderedForce()
+
 	return q != nil &&
 		q.MaxLossSeconds == 0 &&
 		v.waitFences() &&
@@ -66,6 +74,7 @@ func (v *view) wayWithoutRecord(missing string) string {
 		return way + "; if it cannot come back, make sure that it is stopped and force a failover" +
 			w.force(w.fullest().Name)
 	}
+
 	return way + "; if its volume is lost, start it with an empty one"
 }
 
@@ -77,11 +86,13 @@ func (v *view) lost() string {
 	case v.pol.UID != "" && v.auth.AGUID != v.pol.UID:
 		return "the Lease is of another custom resource"
 	}
+
 	for i := range v.snap.Replicas {
 		m := v.snap.Replicas[i].Manager
 		if m.Reach != ag.ReachOK || v.without("R4") {
 			continue
 		}
+
 		if m.HighestEpoch > v.auth.Epoch || m.HighestRule > v.auth.Rule.Number {
 			return fmt.Sprintf(
 				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
@@ -89,6 +100,7 @@ func (v *view) lost() string {
 			)
 		}
 	}
+
 	return v.restored()
 }
 
@@ -100,6 +112,7 @@ func (v *view) restored() string {
 	if v.auth.Swaps <= 0 || v.auth.Swaps >= seen || v.without("R4") || v.without("R4 swaps") {
 		return ""
 	}
+
 	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen",
 		v.auth.Swaps, seen)
 }
@@ -111,6 +124,7 @@ func (v *view) primaries() []*ag.Replica {
 			out = append(out, &v.snap.Replicas[i])
 		}
 	}
+
 	return out
 }
 
@@ -121,6 +135,7 @@ func (v *view) unread() string {
 			return p.Name
 		}
 	}
+
 	return ""
 }
 
@@ -134,6 +149,7 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 		Epoch:        v.auth.Epoch,
 		NoWriteLease: v.auth.NoWriteLease,
 	}
+
 	next.Rule.Number = v.auth.Rule.Number
 	next.Swaps = max(v.auth.Swaps, v.snap.HighestSwaps(), v.in.Memory.Swaps)
 	for i := range v.snap.Replicas {
@@ -142,18 +158,23 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 			next.Epoch = max(next.Epoch, r.Manager.HighestEpoch, r.Manager.SealedEpoch)
 			next.Rule.Number = max(next.Rule.Number, r.Manager.HighestRule)
 		}
+
 		if r.Mode != ag.ModeSynchronous || v.removedBefore(r, holder) {
 			continue
 		}
+
 		next.Rule.Set = append(next.Rule.Set, ag.Member{Replica: r.Name, PVCUID: r.Pod.PVCUID})
 		if holder != nil && r.Name != holder.Name {
 			next.Stale = append(next.Stale, r.Name)
 		}
 	}
+
 	for _, h := range v.in.Memory.History {
 		next.Epoch = max(next.Epoch, h.Epoch)
 	}
+
 	next.Epoch++
+
 	next.Rule.Number++
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
 		return v.hasLost() && (holder == nil || r.Name != holder.Name)
@@ -163,9 +184,12 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 		next.LastPrimary = holder.Name
 		next.GroupID = holder.Local.GroupID
 		next.Notes.Unchecked = less(next.Notes.Unchecked, holder.Name)
+
 		return next
 	}
+
 	// The holder of the lost Lease may still have proof of it.
 	next.Unfenced = []ag.Grant{{Epoch: next.Epoch - 1, TakenAt: v.now, Promoted: true}}
+
 	return next
 }

@@ -44,12 +44,15 @@ func BenchmarkDecide(b *testing.B) {
 			b.Run(fmt.Sprintf("%d replicas/%s", size.replicas, at.name), func(b *testing.B) {
 				w := size.make()
 				at.play(w)
+
 				in, ok := w.input()
 				if !ok {
 					b.Fatal("the controller cannot read the Lease")
 				}
+
 				manyDatabases(&in.Snapshot, 50)
 				b.ReportAllocs()
+
 				for b.Loop() {
 					Decide(in)
 				}
@@ -64,12 +67,14 @@ func manyDatabases(s *ag.Snapshot, n int) {
 		if len(list) == 0 {
 			return list
 		}
+
 		var out []ag.Database
 		for i := range n {
 			d := list[0]
 			d.Name = fmt.Sprintf("%s%02d", d.Name, i)
 			out = append(out, d)
 		}
+
 		return out
 	}
 	for i := range s.Replicas {

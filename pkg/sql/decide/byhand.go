@@ -18,6 +18,7 @@ import (
 // writes. Its number before is what tells later whether it was complete.
 func (v *view) beyond(r *ag.Replica) bool {
 	p := v.primary()
+
 	return p != nil &&
 		v.auth.Operation == nil &&
 		v.pol.External &&
@@ -33,22 +34,28 @@ func (v *view) laterPromotion(x *ag.Replica) bool {
 	if !v.pol.External || !v.auth.Exists || !v.answersOwnVolume(x).none() || v.unfenced(x.Name) {
 		return false
 	}
+
 	h := v.holder()
 	if h == nil || h.Name == x.Name || v.forcedEvidence(x) != "" {
 		return false
 	}
+
 	number := v.recordedSequence(h.Name)
 	if reached(h) {
 		number = h.Local.Sequence
 	}
+
 	later := x.Local.Sequence>>32 > number>>32
 	if contains(v.auth.Stale, x.Name) {
 		if v.givenUp(x.Name) {
 			return false
 		}
+
 		return (isPrimary(x) && later) || (v.marked(x) && (isPrimary(x) || later))
 	}
+
 	before := v.recordedSequence(x.Name)
+
 	return later || (x.Local.Sequence>>32 == number>>32 && before > 0 && x.Local.Sequence > before &&
 		(isPrimary(x) || x.NamesItself()))
 }
@@ -61,11 +68,13 @@ func (v *view) marked(x *ag.Replica) bool {
 	if p == nil || x.Remote == nil || len(p.Local.Databases) == 0 {
 		return false
 	}
+
 	for _, db := range p.Local.Databases {
 		if o := database(x.Remote.Databases, db.Name); o == nil || !o.FailoverReady {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -79,21 +88,27 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 				d.block(ag.ReasonTwoPrimaries, "", r.Name,
 					"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
 						"take the wrong one offline manually", len(strays))
+
 				return true, true
 			}
+
 			x = r
 		}
 	}
+
 	st := v.standing()
 	if x == nil || v.holderIsOut(st) {
 		return false, false
 	}
+
 	if _, entered := v.byHand(x.Name); !entered {
 		v.enterByHand(d, x, "was promoted manually, in a later promotion than that of "+v.auth.Holder.Replica)
 		d.event(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
 			x.Name, v.auth.Holder.Replica)
+
 		return true, true
 	}
+
 	if op := v.auth.Operation; op != nil {
 		switch op.Phase {
 		case ag.PhaseDemoting:
@@ -106,16 +121,21 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 				Guard:   ag.Guard{Role: ag.RolePrimary},
 			})
 			d.soon("%s to be offline", x.Name)
+
 			return true, true
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
 		}
+
 		return false, true
 	}
+
 	if st != holderWriting {
 		d.block(ag.ReasonPrimaryNotFollowed, "R9", x.Name, "it was promoted manually while %s holds the Lease: %s",
 			v.auth.Holder.Replica, reachText(v.holder()))
+
 		return false, true
 	}
+
 	return v.overtake(d, x), true
 }
 
@@ -132,6 +152,7 @@ func (v *view) enterByHand(d *draft, x *ag.Replica, why string) {
 	case contains(v.auth.Stale, x.Name):
 		e = choiceAfter(x, 0)
 	}
+
 	next.ByHand = append(next.ByHand, e)
 	next.MaybePrimary = append(less(next.MaybePrimary, x.Name), x.Name)
 	d.do(ag.Swap{Next: next, Why: x.Name + " " + why})
@@ -145,12 +166,14 @@ func (v *view) choice(x *ag.Replica) ag.ByHand {
 	if v.wasLeftOut(x.Name) {
 		e.Before = 0
 	}
+
 	return e
 }
 
 func choiceAfter(x *ag.Replica, before int64) ag.ByHand {
 	e := ag.ByHand{Replica: x.Name, Before: before}
 	e.Unordered = !later(x, e)
+
 	return e
 }
 
@@ -164,11 +187,13 @@ func (v *view) wasByHand() *ag.Replica {
 	if len(v.auth.ByHand) > 0 {
 		return nil
 	}
+
 	for _, g := range v.auth.GivenUp {
 		if g.After == 0 {
 			return nil // how far our own promotion has come is not known yet
 		}
 	}
+
 	var found []*ag.Replica
 	for i := range v.snap.Replicas {
 		x := &v.snap.Replicas[i]
@@ -177,20 +202,25 @@ func (v *view) wasByHand() *ag.Replica {
 			if x.NamesItself() {
 				return x
 			}
+
 			found = append(found, x)
 		}
 	}
+
 	if len(found) == 1 {
 		return found[0]
 	}
+
 	if slices.ContainsFunc(found, func(x *ag.Replica) bool { return !v.marked(x) }) || !v.noOther(found) {
 		return nil
 	}
+
 	for _, x := range found {
 		if !behindAny(x, found) {
 			return x
 		}
 	}
+
 	return nil
 }
 
@@ -202,10 +232,12 @@ func (v *view) noOther(found []*ag.Replica) bool {
 		if name == v.auth.Holder.Replica || slices.Contains(found, r) {
 			continue
 		}
+
 		if !v.answersOwnVolume(r).none() || v.beyond(r) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -219,6 +251,7 @@ func (v *view) handMayCome(st standing, since time.Time) time.Duration {
 	if st != holderNotPrimary || !v.pol.External || !sameRun(v.holder(), v.auth.Holder) {
 		return 0
 	}
+
 	return handSettles - elapsed(since, v.now)
 }
 
@@ -228,23 +261,29 @@ func (v *view) settleByHand(d *draft) bool {
 	if v.auth.Operation != nil || v.standing() != holderWriting {
 		return false
 	}
+
 	if x := v.wasByHand(); x != nil {
 		v.enterByHand(d, x,
 			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
 				v.auth.Holder.Replica)
+
 		return true
 	}
+
 	for _, e := range v.auth.ByHand {
 		x := v.snap.Find(e.Replica)
 		if !notPrimary(x) || (!v.beyond(x) && !v.contested(x)) {
 			continue
 		}
+
 		why := v.notOvertaken(x, e)
 		if why == "" {
 			return v.overtake(d, x)
 		}
+
 		d.find(x.Name, ag.SymptomNone, "it was promoted manually, and may have commits that %s lacks: %s",
 			v.auth.Holder.Replica, why)
+
 		if v.contested(x) || v.deserted(v.holder()) {
 			d.block(ag.ReasonTwoPrimaries, "R12", x.Name,
 				"it was promoted manually, and following %s would discard commits that it may have "+
@@ -252,6 +291,7 @@ func (v *view) settleByHand(d *draft) bool {
 				v.auth.Holder.Replica, why, v.choose(x.Name, v.auth.Holder.Replica))
 		}
 	}
+
 	return false
 }
 
@@ -261,9 +301,11 @@ func (v *view) choose(x, other string) string {
 		return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
 			x, v.forcible(r).why, other, x, v.commands().ForceFailover(other))
 	}
+
 	if !reached(v.snap.Find(other)) {
 		other += " when it is back"
 	}
+
 	return "choose which replica to keep; commits that only the other one has are lost: " +
 		advice.OrTo(v.commands().ForceFailover(x), other)
 }
@@ -289,6 +331,7 @@ func (v *view) contested(x *ag.Replica) bool {
 // other one, where the holder has gone on without it. Neither becomes stale.
 func (v *view) overtake(d *draft, x *ag.Replica) bool {
 	p := v.holder()
+
 	e, _ := v.byHand(x.Name)
 	why := v.notOvertaken(x, e)
 	switch {
@@ -296,6 +339,7 @@ func (v *view) overtake(d *draft, x *ag.Replica) bool {
 		v.demote(d, p, x.Name+" was promoted manually, and its secondaries follow it")
 		d.event(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
 			x.Name, p.Name)
+
 		return true
 	case p.Local.Sequence > e.Before && !v.wroteNothingWithout(x, p.Name, e):
 		d.block(ag.ReasonTwoPrimaries, "R12", x.Name,
@@ -306,11 +350,14 @@ func (v *view) overtake(d *draft, x *ag.Replica) bool {
 			Guard:   ag.Guard{Role: ag.RolePrimary},
 		})
 		d.soon("%s to be offline", x.Name)
+
 		return true
 	}
+
 	d.block(ag.ReasonTwoPrimaries, "R13", x.Name,
 		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", p.Name, why)
 	d.soon("the secondaries to follow one of them")
+
 	return true
 }
 
@@ -322,6 +369,7 @@ func (v *view) notOvertaken(x *ag.Replica, e ag.ByHand) string {
 	if r := v.answers(x); !r.none() {
 		return r.why
 	}
+
 	switch {
 	case x.Fenced:
 		return "it is fenced"
@@ -331,7 +379,9 @@ func (v *view) notOvertaken(x *ag.Replica, e ag.ByHand) string {
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
 			p.Name, p.Local.Sequence, x.Name, e.Before)
 	}
+
 	ns := len(v.auth.Rule.Set)
+
 	need := max(min(ns-int(v.auth.Rule.K), ns-1), 1)
 	have := 0
 	for _, name := range v.auth.Rule.Names() {
@@ -339,9 +389,11 @@ func (v *view) notOvertaken(x *ag.Replica, e ag.ByHand) string {
 			have++
 		}
 	}
+
 	if have < need {
 		return fmt.Sprintf("%d of %d needed synchronous replicas follow it", have, need)
 	}
+
 	return ""
 }
 
@@ -350,6 +402,7 @@ func (v *view) withChoice(r, x, p *ag.Replica) bool {
 	if x.Local.Sequence>>32 > p.Local.Sequence>>32 {
 		return r.Local.Sequence>>32 >= x.Local.Sequence>>32
 	}
+
 	return x.Local.Sequence > p.Local.Sequence && r.Local.Sequence >= x.Local.Sequence
 }
 
@@ -369,9 +422,11 @@ func (v *view) disputed() refusal {
 					"commits that it lacks",
 				e.Replica, target)
 		}
+
 		if e.Replica == v.auth.LastPrimary {
 			continue
 		}
+
 		switch {
 		case !v.answersOwnVolume(x).none():
 			return refuse("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
@@ -400,6 +455,7 @@ func (v *view) disputed() refusal {
 				e.Replica, v.auth.LastPrimary, v.witnesses(x, v.auth.LastPrimary))
 		}
 	}
+
 	return refusal{}
 }
 
@@ -409,14 +465,17 @@ func (v *view) besideTarget(x *ag.Replica, e ag.ByHand) string {
 	if !reached(x) {
 		return ""
 	}
+
 	for _, name := range v.auth.MaybePrimary[:max(slices.Index(v.auth.MaybePrimary, x.Name), 0)] {
 		if _, manual := v.byHand(name); manual || v.wroteNothingWithout(x, name, e) {
 			continue
 		}
+
 		if t := v.snap.Find(name); !v.answersOwnVolume(t).none() || x.Behind(t) || incomparable(x, t) {
 			return name
 		}
 	}
+
 	return ""
 }
 
@@ -430,12 +489,15 @@ func (v *view) wroteNothingWithout(x *ag.Replica, h string, e ag.ByHand) bool {
 	if r := v.snap.Find(h); reached(r) {
 		k = min(k, int(r.Local.RequiredToCommit))
 	}
+
 	if len(less(less(v.auth.Rule.Names(), h), x.Name)) < k && v.answers(x).none() {
 		return true // there is no other replica
 	}
+
 	if e.Before <= 0 || !later(x, e) {
 		return false
 	}
+
 	return len(v.mayHaveHelped(x, h, e)) < k
 }
 
@@ -452,6 +514,7 @@ func (v *view) mayHaveHelped(x *ag.Replica, h string, e ag.ByHand) []string {
 			names = append(names, name)
 		}
 	}
+
 	return names
 }
 
@@ -464,6 +527,7 @@ func (v *view) witnesses(x *ag.Replica, h string) string {
 				name, v.answersOwnVolume(z).why)
 		}
 	}
+
 	return s
 }
 
@@ -473,6 +537,7 @@ func (v *view) followed(last, x *ag.Replica, e ag.ByHand) bool {
 	if last.Local.Sequence != x.Local.Sequence || e.Before <= 0 || !later(x, e) || len(x.Local.Databases) == 0 {
 		return false
 	}
+
 	for _, db := range x.Local.Databases {
 		if o := database(last.Local.Databases, db.Name); o == nil ||
 			db.RecoveryFork == "" ||
@@ -480,6 +545,7 @@ func (v *view) followed(last, x *ag.Replica, e ag.ByHand) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -499,5 +565,6 @@ func (v *view) openByHand() bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -14,6 +14,7 @@ import (
 // promoted itself.
 func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change func(other, found *ag.Replica)
 		want   string
@@ -37,23 +38,29 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 			t.Parallel()
 			w := newWorld(4)
 			w.runQuietly(5 * time.Second)
+
 			in, ok := w.input()
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
+
 			for i := range in.Snapshot.Replicas[1:] {
 				l := &in.Snapshot.Replicas[i+1].Local
+
 				l.Role = ag.RoleResolving
 				l.PrimaryName = ""
 				if i < 2 {
 					l.Sequence += 1 << 32
 				}
 			}
+
 			tt.change(in.Snapshot.Find("mssql-3"), in.Snapshot.Find("mssql-2"))
+
 			got := ""
 			if x := newView(in).wasByHand(); x != nil {
 				got = x.Name
 			}
+
 			if got != tt.want {
 				t.Errorf("promoted manually: %q, want %q", got, tt.want)
 			}
@@ -64,6 +71,7 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 // A switchover's target has become PRIMARY unseen, and a person has promoted the old primary beside it.
 func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change   func(old, target *ag.Replica)
 		disputed bool
@@ -87,12 +95,15 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
 		in.Authority.MaybePrimary = []string{"mssql-1", "mssql-0"}
+
 		in.Authority.ByHand = []ag.ByHand{{Replica: "mssql-0", Before: r[0].Local.Sequence}}
 		for i := range r {
 			r[i].Local.Role = ag.RoleResolving
 			r[i].Local.Sequence += 1 << 32
 		}
+
 		tt.change(&r[0], &r[1])
+
 		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != tt.disputed {
 			t.Errorf("%s: elected %q: %s", name, b.winner, b.why)
 		}
@@ -101,12 +112,14 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 
 func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
 	t.Parallel()
+
 	for later, winner := range map[int64]string{0: "mssql-0", 1 << 32: ""} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
 		r[0].Local.Role = ag.RoleResolving
 		r[1].Local.Sequence += later
 		r[1].Local, r[2].Local = r[2].Local, r[1].Local
+
 		if b := newView(in).elect(question{}); b.winner != winner {
 			t.Errorf("later by %d: elected %q, want %q: %s", later, b.winner, winner, b.why)
 		}
@@ -115,11 +128,13 @@ func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
 
 func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 	t.Parallel()
+
 	for named, blocked := range map[string]bool{"mssql-1": false, "mssql-2": true} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
 		in.Authority.LastPrimary = ""
 		r[0].Local.Role = ag.RoleResolving
+
 		r[1].Local.PrimaryName, r[2].Local.PrimaryName = "mssql-1", named
 		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
 			t.Errorf("mssql-2 names %s: elected %q: %s", named, b.winner, b.why)
@@ -131,6 +146,7 @@ func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 // the last primary's.
 func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 	t.Parallel()
+
 	for named, blocked := range map[string]bool{"mssql-0": false, "mssql-1": true} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
@@ -140,6 +156,7 @@ func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 			{Replica: "mssql-1", Sequence: before},
 		}
 		r[0].Local = ag.Local{Reach: ag.ReachTimeout}
+
 		r[1].Local.Sequence, r[1].Local.PrimaryName = before+1<<32, named
 		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
 			t.Errorf("it names %s: elected %q: %s", named, b.winner, b.why)
@@ -151,15 +168,19 @@ func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 // A person forces it while the primary is silent: its number of before is no proof that it was complete.
 func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
 	t.Parallel()
+
 	for _, seen := range []bool{true, false} {
 		for _, aside := range []bool{true, false} {
 			in := settledInput(t)
+
 			r := in.Snapshot.Replicas
 			for i := range r {
 				r[i].Local.Sequence++
 			}
+
 			r[1].Local.Databases[0].FailoverReady = !aside
 			in.Authority = swapped(t, Decide(in))
+
 			r[0].Local = ag.Local{Reach: ag.ReachTimeout}
 			r[1].Local.Sequence, r[1].Local.PrimaryName, r[1].Local.Databases[0].FailoverReady = r[1].Local.Sequence+
 				1<<32, "mssql-1", true
@@ -167,7 +188,9 @@ func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
 				r[1].Local.Role = ag.RolePrimary
 				in.Authority = swapped(t, Decide(in))
 			}
+
 			r[1].Local.Role = ag.RoleResolving
+
 			if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != aside ||
 				b.winner == "mssql-1" == aside {
 				t.Errorf("seen PRIMARY: %t, stepped aside: %t: elected %q: %s", seen, aside, b.winner, b.why)
@@ -179,6 +202,7 @@ func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
 func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
 	t.Parallel()
 	in := settledInput(t)
+
 	r := in.Snapshot.Replicas
 	local := r[1].Local
 	for _, step := range []struct {
@@ -199,6 +223,7 @@ func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
 		},
 	} {
 		step.change()
+
 		in.Authority = swapped(t, Decide(in))
 		if got := in.Authority.Notes.LeftOut; slices.Contains(got, "mssql-1") != step.noted || len(got) > 1 {
 			t.Errorf("%s: left out are %v", step.what, got)
@@ -209,11 +234,14 @@ func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
 // swapped is the record that the decision asks for.
 func swapped(t *testing.T, d ag.Decision) ag.Authority {
 	t.Helper()
+
 	for _, a := range d.Actions {
 		if s, ok := a.(ag.Swap); ok {
 			return s.Next
 		}
 	}
+
 	t.Fatalf("the record is not changed:\n%s", Explain(d))
+
 	return ag.Authority{}
 }

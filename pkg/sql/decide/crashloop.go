@@ -17,6 +17,7 @@ func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 	if !v.pol.AutoFailover || !v.waitFences() || len(m.History) == 0 || !v.restartsInPlace() {
 		return 0
 	}
+
 	last := m.History[0]
 	if last.Kind != ag.ChangeAutomatic ||
 		last.RequestID != "" ||
@@ -24,6 +25,7 @@ func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 		elapsed(last.CompletedAt, m.HeadlessSince) >= v.pol.MinBetween {
 		return 0
 	}
+
 	// a clock that was set back must not prolong it without bound
 	return v.pol.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
 }
@@ -41,11 +43,13 @@ func (v *view) restartsInPlace() bool {
 		h.Pod.VolumeLoss != "" {
 		return false
 	}
+
 	// A node that is up refuses connections to a container that is down.
 	silent := h.Local.Reach == ag.ReachTimeout && h.Manager.Reach == ag.ReachTimeout
 	lost := slices.ContainsFunc(v.snap.Nodes, func(n ag.Node) bool {
 		return n.Name == run.Node && (!n.Ready || n.Ended(run) != "")
 	})
+
 	return !silent && !lost && h.Auto && !h.Fenced && !v.pol.Leaves(h.Name) && lostDatabase(h) == ""
 }
 
@@ -59,11 +63,13 @@ func (v *view) awaitRestart(d *draft, cause string, left time.Duration) bool {
 		v.blockBallot(d, b)
 		next = ""
 	}
+
 	d.block(ag.ReasonCrashLoopDelay, "", name,
 		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
 			"(crashLoopDelaySeconds)%s",
 		humanize.Duration(v.pol.MinBetween), humanize.RFC3339(v.now.Add(left)), next)
 	d.wait(left, "%s to restart", name)
+
 	return true
 }
 
@@ -72,6 +78,7 @@ func (v *view) restartedNominee(op *ag.Operation) string {
 	if v.pol.CrashLoopDelay > 0 && renewing(op) && op.Aborted == "" {
 		return op.Target
 	}
+
 	return ""
 }
 

@@ -40,11 +40,14 @@ func Decide(in Input) ag.Decision {
 			break
 		}
 	}
+
 	if d.stopped {
 		return d.decision()
 	}
+
 	for _, r := range upkeep() {
 		r.run(v, d)
 	}
+
 	return d.decision()
 }

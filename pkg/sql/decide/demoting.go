@@ -28,6 +28,7 @@ func (v *view) startSwitchover(
 	d.event(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
 		p.Name, target, cause, outsideGroup(p))
 	v.demote(d, p, "planned move to "+target)
+
 	return true
 }
 
@@ -35,6 +36,7 @@ func demoteReason(op *ag.Operation) string {
 	if renewing(op) {
 		return "to be promoted again"
 	}
+
 	return "planned move to " + op.Target
 }
 
@@ -59,7 +61,9 @@ func (v *view) demoting(d *draft, op *ag.Operation) bool {
 		if x := v.plannedRefusal(t); !x.none() && !renewing(op) {
 			return v.cancel(d, op, fmt.Sprintf("%s: %s: %s", op.Target, x.rule, x.why))
 		}
+
 		v.demote(d, p, demoteReason(op))
+
 		return true
 	case st == holderNotPrimary && sameRun(p, v.auth.Holder) && renewing(op):
 		return v.renew(d, op, p)
@@ -68,8 +72,10 @@ func (v *view) demoting(d *draft, op *ag.Operation) bool {
 	case v.overdue(op):
 		return v.cancel(d, op, "the primary did not answer in time")
 	}
+
 	d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s", reachText(p))
 	d.soon("%s to answer", v.auth.Holder.Replica)
+
 	return true
 }
 
@@ -84,24 +90,30 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 			if d.d.Watch.Offline == 0 {
 				d.d.Watch.Offline = v.in.Clock.Ended
 			}
+
 			d.soon("%s and %s to be compared once more", p.Name, t.Name)
+
 			return true
 		}
 	}
+
 	if why != "" {
 		if other := v.substituteTarget(op, p); other != nil {
 			return v.changeTarget(d, op, other, why)
 		}
 	}
+
 	if why == "" && v.overdue(op) && !v.pol.External {
 		why = "" // without a Lease there is nothing to give back: go on
 	} else if why == "" && v.overdue(op) {
 		why = "the time for the move is over"
 	}
+
 	if why != "" {
 		if v.awaitEarlier(d, p) {
 			return true
 		}
+
 		next := v.auth.Clone()
 		next.Unfenced = nil
 		next.Operation = v.step(op, ag.PhasePromoting, "%s; %s is promoted again", why, p.Name)
@@ -115,11 +127,14 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 		d.event(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
 			op.Target, why, p.Name)
 		d.soon("%s to become PRIMARY", p.Name)
+
 		return true
 	}
+
 	if _, open := v.openFences(v.fences()); open {
 		return v.toFencing(d, op, t)
 	}
+
 	next := v.grant(grant{to: t, previous: ag.ProofDemoted, planned: true})
 	next.Unfenced, next.Rule = nil, v.weaker(t)
 	next.MaybePrimary = append(less(next.MaybePrimary, t.Name), t.Name)
@@ -131,6 +146,7 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 	d.do(v.failoverStatement(t, next.Epoch, false, true))
 	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", t.Name, next.Epoch)
 	d.soon("%s to become PRIMARY", t.Name)
+
 	return true
 }
 
@@ -184,6 +200,7 @@ func (v *view) toFencing(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	d.do(v.seal(t, next.Epoch, false))
 	d.do(ag.Swap{Next: next, Why: t.Name + " nominated; an earlier holder is not fenced yet"})
 	d.soon("the fence")
+
 	return true
 }
 
@@ -192,12 +209,15 @@ func (v *view) unfit(t *ag.Replica) string {
 	if t == nil {
 		return "the target is not in the spec"
 	}
+
 	if x := v.answers(t); !x.none() {
 		return fmt.Sprintf("%s: %s", t.Name, x.why)
 	}
+
 	if x := v.mayWin(t, true); !x.none() {
 		return fmt.Sprintf("%s: %s", t.Name, x.why)
 	}
+
 	return ""
 }
 
@@ -212,18 +232,22 @@ func (v *view) incomplete(t, p *ag.Replica) string {
 	if v.without("R20") {
 		return ""
 	}
+
 	if t.Local.Sequence != p.Local.Sequence {
 		return fmt.Sprintf("R20: the sequence number of %s is %d, that of %s is %d",
 			t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
 	}
+
 	if t.Behind(p) && !(v.readOffline() && v.holdsAcknowledged(t, p)) {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, p.Name)
 	}
+
 	// What the old primary says of its own log may be no more than the slowest secondary has. With
 	// CLUSTER_TYPE = NONE the server refuses no target for that.
 	if o := v.aheadOf(t, p); o != "" && !v.pol.External {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, o)
 	}
+
 	return ""
 }
 
@@ -241,6 +265,7 @@ func (v *view) aheadOf(t, p *ag.Replica) string {
 			return r.Name
 		}
 	}
+
 	return ""
 }
 
@@ -252,6 +277,7 @@ func (v *view) secondaries(p *ag.Replica) []*ag.Replica {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -261,15 +287,19 @@ func (v *view) plannedRefusal(t *ag.Replica) refusal {
 	if t == nil {
 		return refuse("R12", "it is not in the spec")
 	}
+
 	if x := v.answers(t); !x.none() {
 		return x
 	}
+
 	if x := v.mayWin(t, true); !x.none() {
 		return x
 	}
+
 	if x := v.disputed(); !x.none() {
 		return x
 	}
+
 	return v.notSynchronized(t)
 }
 
@@ -278,11 +308,13 @@ func hasDatabases(p *ag.Replica) bool {
 	if p == nil {
 		return false
 	}
+
 	for _, db := range p.Local.UserDatabases {
 		if db.Grouped {
 			return true
 		}
 	}
+
 	return len(p.Local.Databases) > 0
 }
 
@@ -300,10 +332,12 @@ func notSynchronizedWith(p, t *ag.Replica) refusal {
 			"the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and "+
 				"2019 CU24 hide them; a later update shows them")
 	}
+
 	for _, db := range t.Remote.Databases {
 		if db.Sync != ag.SyncSynchronized {
 			return refuse("R12", "database %s is %s", db.Name, cmp.Or(string(db.Sync), "in an unknown state"))
 		}
 	}
+
 	return refusal{}
 }

@@ -25,6 +25,7 @@ func (v *view) needed(r, p *ag.Replica) string {
 			"If you need nothing on it: %s. To keep it instead%s",
 			r.Local.Sequence, p.Local.Sequence, v.commands().Reinit(r.Name), v.force(r.Name))
 	}
+
 	return ""
 }
 
@@ -38,13 +39,16 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 	if r.Mode == ag.ModeAsynchronous {
 		return false
 	}
+
 	if _, chosen := v.byHand(r.Name); !chosen && v.neededBy(r, p) {
 		return true
 	}
+
 	before := v.recordedSequence(r.Name)
 	if before > p.Local.Sequence {
 		before = 0 // not from before
 	}
+
 	followers := 0
 	cleared := 0
 	for _, name := range v.auth.Rule.Names() {
@@ -55,6 +59,7 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 			v.answersOwnVolume(z).none() {
 			continue
 		}
+
 		switch {
 		case name == r.Name:
 		case !v.answersOwnVolume(z).none() ||
@@ -64,9 +69,11 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 			cleared++
 		}
 	}
+
 	if r.Mode == ag.ModeConfigurationOnly && cleared == 0 && followers > 0 {
 		followers-- // one of them was the primary itself, which the witness cannot have been
 	}
+
 	return followers < int(r.Local.RequiredToCommit)
 }
 
@@ -82,7 +89,9 @@ func (v *view) neededBy(r, p *ag.Replica) bool {
 			member = member || sameServer(c.Server, p.Name)
 		}
 	}
+
 	others = max(others, len(v.auth.Rule.Set)) - 1
+
 	return r.Mode == ag.ModeSynchronous &&
 		member &&
 		others > 0 &&

@@ -16,6 +16,7 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 	forced := ag.RoleChange{Kind: "forced", From: "mssql-0", To: "mssql-1", Result: "done"}
 	planned := ag.RoleChange{Kind: "planned", From: "mssql-1", To: "mssql-2", Result: "done"}
 	onto := ag.RoleChange{Kind: "forced", From: "mssql-1", To: "mssql-1", Result: "done"}
+
 	listed := &ag.Notes{MayHoldMore: []string{"mssql-0"}, Term: ag.Term{Epoch: 1}}
 	earlier := &ag.Notes{Term: ag.Term{Epoch: 0}}
 	for name, tt := range map[string]struct {
@@ -86,20 +87,24 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			w := newWorld(3)
 			w.policy.AllowReseed = true
 			w.runQuietly(5 * time.Second)
+
 			in, ok := w.input()
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
+
 			in.Memory.History = tt.history
 			in.Authority.Stale = tt.stale
 			in.Authority.Notes = tt.notes
 			v := newView(in)
 			r := v.snap.Find("mssql-0")
+
 			p := v.snap.Find("mssql-1")
 			r.Remote = &ag.Remote{Connected: true}
 			if why := v.needed(r, p); (why == "") != tt.want {
 				t.Errorf("its copies may be given up: %v (%s), want %v", why == "", why, tt.want)
 			}
+
 			if more := v.mayHoldMore(r); more == tt.want {
 				t.Errorf("they may hold more: %v", more)
 			}
@@ -112,6 +117,7 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 // would be a later one.
 func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T) {
 	t.Parallel()
+
 	number := func(promotion, change int64) int64 { return promotion<<32 | change }
 	for name, tt := range map[string]struct {
 		k                     int32
@@ -178,6 +184,7 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 			p := v.snap.Find("mssql-2")
 			r.Local.Sequence = tt.ahead
 			other.Local.Sequence = tt.other
+
 			p.Local.Sequence = tt.primary
 			r.Local.RequiredToCommit = tt.k
 			if got := v.wroteNothing(r, p); got != tt.want {
@@ -191,6 +198,7 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 // does not count as its own follower.
 func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T) {
 	t.Parallel()
+
 	number := func(promotion, change int64) int64 { return promotion<<32 | change }
 	for name, tt := range map[string]struct {
 		k    int32
@@ -228,15 +236,19 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 			t.Parallel()
 			w := newWorld(tt.sync, withWitness)
 			w.runQuietly(5 * time.Second)
+
 			in, ok := w.input()
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
+
 			in.Authority.Sequences = nil
+
 			v := newView(in)
 			for _, name := range tt.away {
 				v.snap.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
 			}
+
 			r := v.witness()
 			p := v.snap.Find(v.auth.Rule.Names()[tt.sync-1])
 			for i := range v.snap.Replicas {
@@ -244,6 +256,7 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 					x.Local.Sequence = number(3, 9)
 				}
 			}
+
 			r.Local.Sequence, p.Local.Sequence = number(5, 0), number(4, 0)
 			r.Local.RequiredToCommit = tt.k
 			if got := v.wroteNothing(r, p); got != tt.want {
@@ -256,6 +269,7 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 // A person's choice keeps the primary from being promoted onto itself as long as it may be ahead.
 func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change func(x *ag.Replica)
 		want   bool
@@ -293,6 +307,7 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 			in.Authority.ByHand = []ag.ByHand{{Replica: "mssql-1"}}
 			v := newView(in)
 			tt.change(v.snap.Find("mssql-1"))
+
 			if got := v.openByHand(); got != tt.want {
 				t.Errorf("open: %v, want %v", got, tt.want)
 			}
@@ -305,10 +320,12 @@ func settledInput(t *testing.T) Input {
 	t.Helper()
 	w := newWorld(3)
 	w.runQuietly(5 * time.Second)
+
 	in, ok := w.input()
 	if !ok {
 		t.Fatal("the controller cannot read the Lease")
 	}
+
 	return in
 }
 
@@ -316,24 +333,29 @@ func settledInput(t *testing.T) Input {
 // has lost may be on them, whatever the notes say of this replica.
 func TestAReplicaOnAnothersVolumeIsLeftAlone(t *testing.T) {
 	t.Parallel()
+
 	for server, want := range map[string]bool{"mssql-2": true, "mssql-1": false} {
 		w := newWorld(3)
 		w.runQuietly(5 * time.Second)
 		w.find("mssql-2").suspend = true
+
 		in, ok := w.input()
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
+
 		for i := range in.Snapshot.Replicas {
 			if r := &in.Snapshot.Replicas[i]; r.Name == "mssql-2" {
 				r.Local.ServerName = server
 			}
 		}
+
 		in.Memory.Recoveries = []ag.Recovery{{
 			Replica: "mssql-2",
 			Symptom: ag.SymptomSuspended,
 			Since:   in.Now.Add(-time.Minute),
 		}}
+
 		resumed := slices.ContainsFunc(Decide(in).Actions, func(a ag.Action) bool {
 			_, ok := a.(ag.ResumeDatabase)
 			return ok
@@ -348,6 +370,7 @@ func TestAReplicaOnAnothersVolumeIsLeftAlone(t *testing.T) {
 // recorded, it is no promotion that nobody has seen, and the witness joins again, or the primary overtakes it.
 func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		primary, witness, recorded int64
 		rejoined, overtaken        bool
@@ -392,11 +415,13 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 			w.Remote = &ag.Remote{}
 			w.Local.Role = ag.RoleResolving
 			w.Local.RequiredToCommit = 0
+
 			p.Local.Sequence = tt.primary
 			w.Local.Sequence = tt.witness
 			if why := v.needed(w, p); (why == "") != tt.rejoined {
 				t.Errorf("may be rejoined: %v (%s), want %v", why == "", why, tt.rejoined)
 			}
+
 			if got := v.passedOver(w, p); got != tt.overtaken {
 				t.Errorf("passed over: %v, want %v", got, tt.overtaken)
 			}

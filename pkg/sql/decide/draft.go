@@ -28,6 +28,7 @@ func newDraft(v *view) *draft {
 	memory.Timings = v.timings
 	watch := v.watch
 	watch.Isolated = 0 // kept only by a pass that finds it still so
+
 	return &draft{v: v, d: ag.Decision{Memory: memory, Watch: watch}}
 }
 
@@ -37,24 +38,30 @@ func (d *draft) do(a ag.Action) bool {
 		if d.swapped {
 			return false
 		}
+
 		d.swapped = true
 		d.v.noted(&s.Next)
 		d.v.noteLeftOut(&s.Next)
 		d.v.noteSuccession(&s.Next)
 		a = s
 	}
+
 	if s, seal := a.(ag.Seal); seal && len(s.Replicas) < s.Need {
 		d.block(ag.ReasonManagersNotSealed, "R22", "",
 			"%d instance managers must agree to a failover, and only that of %s responds",
 			s.Need, strings.Join(s.Replicas, " and "))
 	}
+
 	if a.Disruptive() {
 		if d.disrupted {
 			return false
 		}
+
 		d.disrupted = true
 	}
+
 	d.d.Actions = append(d.d.Actions, a)
+
 	return true
 }
 
@@ -63,6 +70,7 @@ func (d *draft) label(replica string, role ag.Role) {
 	if contains(d.labelled, replica) {
 		return
 	}
+
 	d.labelled = append(d.labelled, replica)
 	d.do(ag.SetRoleLabel{Replica: replica, Role: role})
 }
@@ -74,6 +82,7 @@ func (d *draft) block(reason string, rule ag.Rule, replica, format string, args 
 			return
 		}
 	}
+
 	d.d.Blocks = append(d.d.Blocks, b)
 }
 
@@ -118,6 +127,7 @@ func (d *draft) wait(in time.Duration, format string, args ...any) {
 	if in < time.Second {
 		in = time.Second
 	}
+
 	until := d.v.now.Add(in)
 	if d.d.Wait == nil || until.Before(d.d.Wait.Until) {
 		d.d.Wait = &ag.Wait{Until: until, For: fmt.Sprintf(format, args...)}
@@ -128,6 +138,7 @@ func (d *draft) wait(in time.Duration, format string, args ...any) {
 // no client can write meanwhile, and a pass that begins a moment earlier is one for nothing.
 func (d *draft) due(in time.Duration, format string, args ...any) {
 	d.wait(in, format, args...)
+
 	if w := d.d.Wait; w.For == fmt.Sprintf(format, args...) {
 		w.Left = in
 	}

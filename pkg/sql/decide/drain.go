@@ -41,32 +41,42 @@ func ruleDrain(v *view, d *draft) bool {
 		seen.Replica = p.Name
 		seen.Since = v.in.Clock.Ended
 	}
+
 	if p.Pod.Terminating || p.Fenced {
 		return false
 	}
+
 	target, stays := v.drainTarget(p)
 	if stays == "" && seen.Attempts >= drainAttempts {
 		stays = fmt.Sprintf("%d switchovers did not move it to a node that stays; the events say why", seen.Attempts)
 	}
+
 	if stays != "" {
 		if seen.Attempts == 0 && v.poolDraining() {
 			// Tools also uncordon a pool one node after the other, so the time starts again when the first node stays.
 			*seen = ag.DrainSighting{}
 		}
+
 		d.d.PrimaryStays = stays
+
 		return false
 	}
+
 	if pause, why := v.drainPause(p, seen.Attempts); v.since(seen.Since) < pause {
 		d.d.PrimaryStays = why
 		d.wait(min(pause-v.since(seen.Since), drainSettles), "the switchover away from node %s", p.Pod.Node)
+
 		return false
 	}
+
 	d.d.PrimaryStays = d.d.Watch.Move.Holds(v.auth.Epoch, p, v.snap.Find(target), v.now)
 	if d.d.PrimaryStays != "" {
 		return false
 	}
+
 	seen.Since = v.in.Clock.Ended
 	seen.Attempts = seen.Attempts + 1
+
 	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(p), v.pol.SwitchoverMax, nil)
 }
 
@@ -76,9 +86,11 @@ func (v *view) drainPause(p *ag.Replica, attempts int) (time.Duration, string) {
 		return drainRetry << (attempts - 1),
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
+
 	if name := v.returning(p); name != "" {
 		return drainAwaits, "the operator waits up to a minute for " + name + " to catch up"
 	}
+
 	return drainSettles, ""
 }
 
@@ -100,10 +112,12 @@ func (v *view) poolDraining() bool {
 func (v *view) lastingTarget() string {
 	p := v.holder()
 	lasts := func(r *ag.Replica) bool { return staying(r) && !r.Upgrades(p) }
+
 	best := v.snap.Find(v.targetAmong(lasts))
 	if best == nil {
 		return ""
 	}
+
 	for !staying(p) && !slices.Contains(v.pol.Preferred, best.Name) {
 		later := v.snap.Find(v.targetAmong(func(r *ag.Replica) bool {
 			return lasts(r) && !r.RedoesLonger(best) && r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
@@ -111,8 +125,10 @@ func (v *view) lastingTarget() string {
 		if later == nil {
 			break
 		}
+
 		best = later
 	}
+
 	return best.Name
 }
 
@@ -129,6 +145,7 @@ func (v *view) returning(p *ag.Replica) string {
 			return r.Name
 		}
 	}
+
 	return ""
 }
 
@@ -140,13 +157,16 @@ func (v *view) drainTarget(p *ag.Replica) (target, stays string) {
 	case !v.pol.Handover && !v.pol.AutoFailover:
 		return "", "preStopFailover and automaticFailover are off, so the primary moves only on request"
 	}
+
 	t := v.snap.Find(v.lastingTarget())
 	if t == nil {
 		return "", v.noDrainTarget(p)
 	}
+
 	if why := v.unsettled(p, t); why != "" {
 		return "", why
 	}
+
 	return t.Name, ""
 }
 
@@ -158,6 +178,7 @@ func (v *view) noDrainTarget(p *ag.Replica) string {
 		if r.Name == p.Name || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		why := v.plannedRefusal(r).why
 		switch {
 		case !staying(r):
@@ -167,11 +188,14 @@ func (v *view) noDrainTarget(p *ag.Replica) string {
 		case why == "":
 			why = v.mayWin(r, false).why
 		}
+
 		parts = append(parts, r.Name+": "+cmp.Or(why, advice.FailoverModeManual))
 	}
+
 	if len(parts) == 0 {
 		return "no other replica has the data, so writes stop when its pod is evicted"
 	}
+
 	return "no replica on another node can take over (" + strings.Join(parts, "; ") + ")"
 }
 
@@ -185,6 +209,7 @@ func (v *view) unsettled(p, t *ag.Replica) string {
 	case t.Local.Sequence != p.Local.Sequence:
 		return t.Name + " has not received the newest configuration yet"
 	}
+
 	for i := range v.snap.Replicas {
 		switch r := &v.snap.Replicas[i]; {
 		case r.Remote == nil:
@@ -196,19 +221,23 @@ func (v *view) unsettled(p, t *ag.Replica) string {
 			return r.Name + " is stopping"
 		}
 	}
+
 	for _, db := range p.Local.Databases {
 		if database(t.Remote.Databases, db.Name) == nil {
 			return "database " + db.Name + " is joining the group"
 		}
 	}
+
 	if i := slices.IndexFunc(v.in.Memory.Setup, ag.SetupStep.UnderWay); i >= 0 {
 		return "the step \"" + v.in.Memory.Setup[i].Step + "\" is in progress"
 	}
+
 	if i := slices.IndexFunc(p.Local.UserDatabases, func(db ag.UserDatabase) bool {
 		return db.State == ag.DatabaseRestoring
 	}); i >= 0 {
 		return "database " + p.Local.UserDatabases[i].Name + " is being restored"
 	}
+
 	return ""
 }
 
@@ -221,8 +250,10 @@ func outsideGroup(p *ag.Replica) string {
 			names = append(names, db.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	return ". These databases are not in the group and stay on " + p.Name + ": " + strings.Join(names, ", ")
 }

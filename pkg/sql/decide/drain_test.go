@@ -16,16 +16,20 @@ func overdueDrain(t *testing.T) Input {
 	w := newWorld(3)
 	w.runQuietly(time.Minute)
 	w.servers[0].draining = true
+
 	in, ok := w.input()
 	if !ok {
 		t.Fatal("the controller cannot read the Lease")
 	}
+
 	in.Watch.Drain = ag.DrainSighting{Replica: "mssql-0"}
+
 	return in
 }
 
 func TestWhatKeepsThePrimaryOnADrainedNode(t *testing.T) {
 	t.Parallel()
+
 	for want, change := range map[string]func(in *Input, primary *ag.Replica){
 		"": func(*Input, *ag.Replica) {},
 		"database new is joining": func(_ *Input, p *ag.Replica) {
@@ -55,11 +59,13 @@ func TestWhatKeepsThePrimaryOnADrainedNode(t *testing.T) {
 			for i := range in.Snapshot.Replicas {
 				in.Snapshot.Replicas[i].Local.Version = "17.0.1000.7"
 			}
+
 			p.Local.Version = "16.0.4195.2"
 		},
 	} {
 		in := overdueDrain(t)
 		change(&in, &in.Snapshot.Replicas[0])
+
 		d := Decide(in)
 		moves := slices.ContainsFunc(d.Actions, func(a ag.Action) bool {
 			off, ok := a.(ag.TakeOffline)
@@ -76,6 +82,7 @@ func TestADrainNamesTheDatabasesThatStayBehind(t *testing.T) {
 	in := overdueDrain(t)
 	p := &in.Snapshot.Replicas[0]
 	p.Local.UserDatabases = append(p.Local.UserDatabases, ag.UserDatabase{Name: "scratch", State: ag.DatabaseOnline})
+
 	if e := Decide(in).Events; len(e) != 1 ||
 		!strings.HasSuffix(e[0].Message,
 			"is being drained. These databases are not in the group and stay on mssql-0: scratch") {
@@ -98,22 +105,26 @@ func TestADrainStopsTryingAfterThreeAbortedSwitchovers(t *testing.T) {
 	}
 	w.servers[0].draining = true
 	w.runQuietly(8 * time.Minute)
+
 	if len(attempts) != drainAttempts ||
 		attempts[1]-attempts[0] < time.Minute ||
 		attempts[2]-attempts[1] < 2*time.Minute {
 		t.Fatalf("attempts at %v", attempts)
 	}
+
 	in, _ := w.input()
 	if why := Decide(in).PrimaryStays; !strings.HasPrefix(why, "3 switchovers") ||
 		w.servers[0].role != ag.RolePrimary ||
 		len(w.violations) > 0 {
 		t.Errorf("mssql-0 is %s, and stays because %q; %v", w.servers[0].role, why, w.violations)
 	}
+
 	w.beforeOffline = nil
 	w.servers[0].draining = false
 	w.runQuietly(5 * time.Second)
 	w.servers[0].draining = true
 	w.runQuietly(20 * time.Second)
+
 	if w.lease.Holder.Replica == "mssql-0" {
 		t.Error("the next drain got no attempt")
 	}
@@ -123,9 +134,11 @@ func TestThePublishedPrimaryNamesTheDrain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(3)
 	w.runQuietly(10 * time.Second)
+
 	w.servers[0].draining = true
 	for range 20 {
 		w.step()
+
 		in, _ := w.input()
 		for _, e := range Decide(in).Events {
 			if e.Reason == ag.EventPublished {
@@ -133,10 +146,13 @@ func TestThePublishedPrimaryNamesTheDrain(t *testing.T) {
 					" is being drained"; e.Message != want {
 					t.Errorf("got %q, want %q", e.Message, want)
 				}
+
 				return
 			}
 		}
+
 		w.pass()
 	}
+
 	t.Error("no primary was published")
 }

@@ -19,7 +19,9 @@ func (w *world) input() (Input, bool) {
 	if !w.ctlUp || !w.canAPI("controller") {
 		return Input{}, false
 	}
+
 	up := w.now - w.ctlSince
+
 	return Input{
 		Now:          epochStart.Add(w.now),
 		Clock:        ag.Clock{Began: up, Ended: up},
@@ -41,27 +43,33 @@ func (w *world) pass() []string {
 	if !ok {
 		return nil
 	}
+
 	if w.standby {
 		w.watch = Look(in.Watch, in.Authority, in.Clock, in.Policy.Timing.Renew)
 		return nil
 	}
+
 	d := Decide(in)
 	w.invariants(in, d)
 	w.memory = d.Memory
 	w.watch = d.Watch
 	var outcomes []ag.Outcome
+
 	var lines []string
 	var asked, answered []string
 	for _, a := range d.Actions {
 		if x, ok := a.(ag.Swap); ok {
 			a = x.Promised(asked, answered)
 		}
+
 		err := w.execute(a)
 		line := a.String()
 		if err != nil {
 			line += " -> " + err.Error()
 		}
+
 		lines = append(lines, line)
+
 		outcomes = append(outcomes, ag.Outcome{Action: a, Err: err, StartedAt: in.Now})
 		if p, ok := a.(ag.Promise); ok {
 			asked, answered = p.Replicas, p.Answered(err)
@@ -69,12 +77,15 @@ func (w *world) pass() []string {
 				continue
 			}
 		}
+
 		if err != nil {
 			break
 		}
 	}
+
 	w.memory = Record(w.memory, outcomes, in.Now)
 	w.memory.Swaps = max(w.memory.Swaps, w.lease.Swaps)
+
 	return lines
 }
 
@@ -85,12 +96,14 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if s == nil || !w.alive(s) || s.frozen || !w.linked("controller", name) {
 			return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer from " + name}
 		}
+
 		return s, nil
 	}
 	guard := func(s *server, g ag.Guard) *ag.Error {
 		if g.Role != "" && g.Role != s.role {
 			return &ag.Error{Kind: ag.ErrGuard, Message: "the guard does not hold"}
 		}
+
 		return nil
 	}
 	switch a := a.(type) {
@@ -98,6 +111,7 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if a.Next.Version != w.lease.Version && w.lease.Exists {
 			return &ag.Error{Kind: ag.ErrConflict, Message: "the Lease has changed"}
 		}
+
 		renewals := w.lease.Renewals
 		w.lease = a.Next.Clone()
 		w.lease.Renewals = renewals
@@ -110,12 +124,15 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if err != nil {
 			return err
 		}
+
 		if err := guard(s, a.Guard); err != nil {
 			return err
 		}
+
 		if w.beforeOffline != nil {
 			w.beforeOffline(s)
 		}
+
 		w.offline(s)
 	case ag.Promise:
 		var first *ag.Error
@@ -125,23 +142,29 @@ func (w *world) execute(a ag.Action) *ag.Error {
 				w.offline(s)
 				continue
 			}
+
 			if first == nil {
 				first = err
 			}
+
 			first.Failed = append(first.Failed, name)
 		}
+
 		return first
 	case ag.Reseat:
 		s, err := reach(a.Replica)
 		if err != nil {
 			return err
 		}
+
 		if err := guard(s, a.Guard); err != nil {
 			return err
 		}
+
 		if s.latchedTill > 0 && w.now >= s.latchedTill {
 			s.latched = false
 		}
+
 		if s.latched {
 			return &ag.Error{
 				Kind:    ag.ErrMsg,
@@ -149,9 +172,11 @@ func (w *world) execute(a ag.Action) *ag.Error {
 				Message: "the resource had an earlier error",
 			}
 		}
+
 		if s.role == ag.RolePrimary {
 			w.violation("a PRIMARY was re-seated: %s", s.name)
 		}
+
 		s.role = ag.RoleSecondary
 		s.calls = ""
 		w.takeBack(s)
@@ -173,17 +198,21 @@ func (w *world) execute(a ag.Action) *ag.Error {
 			s.log = nil
 			s.suspend = false
 		}
+
 		return w.execute(ag.Rejoin{Replica: a.Replica, Guard: a.Guard})
 	case ag.Rejoin:
 		s, err := reach(a.Replica)
 		if err != nil {
 			return err
 		}
+
 		if err := guard(s, a.Guard); err != nil {
 			return err
 		}
+
 		w.offline(s)
 		s.latched = false
+
 		s.role = ag.RoleNone
 		s.cfg = config{}
 		if !w.join(s) {
@@ -193,6 +222,7 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if w.labelsOff {
 			return &ag.Error{Kind: ag.ErrAPI, Message: "denied by policy"}
 		}
+
 		w.setLabel(a)
 	case ag.Seal:
 		return w.seal(a)
@@ -201,8 +231,10 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if err != nil {
 			return err
 		}
+
 		s.suspend = w.held && !a.Held
 	}
+
 	return nil
 }
 
@@ -210,6 +242,7 @@ func (w *world) offline(s *server) {
 	if s.role == ag.RoleNone {
 		return
 	}
+
 	s.tail = w.tail && (s.role == ag.RolePrimary || (s.tail && s.role == ag.RoleResolving))
 	s.role = ag.RoleResolving
 	s.becoming = 0
@@ -227,9 +260,11 @@ func (w *world) setLabel(a ag.SetRoleLabel) {
 			n++
 		}
 	}
+
 	if n > 1 {
 		w.violation("two pods carry the primary's label")
 	}
+
 	if s := w.find(a.Replica); a.Role == ag.RolePrimary && s.role != ag.RolePrimary {
 		w.violation("%s carries the primary's label and is %s", s.name, s.role)
 	}
@@ -243,17 +278,21 @@ func (w *world) seal(a ag.Seal) *ag.Error {
 		if s == nil || !w.alive(s) || !w.linked("controller", name) {
 			continue
 		}
+
 		var ans lease.SealAnswer
 		s.mgr, ans = s.mgr.TakeSeal(lease.Seal{AGUID: crUID, Epoch: a.Epoch, Version: a.Version}, w.now)
 		s.disk = s.mgr.Persisted
+
 		if ans.OK {
 			n++
 			candidate = candidate || i == 0
 		}
 	}
+
 	if n < a.Need || !candidate {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%d of %d seals", n, a.Need)}
 	}
+
 	return nil
 }
 
@@ -266,22 +305,28 @@ func (w *world) failover(
 	if len(w.lease.Unfenced) > 0 {
 		w.violation("FAILOVER on %s while %d grants are unfenced", a.Replica, len(w.lease.Unfenced))
 	}
+
 	s, err := reach(a.Replica)
 	if err != nil {
 		return err
 	}
+
 	if err := guard(s, a.Guard); err != nil {
 		return err
 	}
+
 	if w.promoteErr != nil {
 		return w.promoteErr
 	}
+
 	if !a.Force && s.audit == ag.DatabaseRecoveryPending {
 		return &ag.Error{Kind: ag.ErrMsg, Number: 35253, Message: "a database is in the wrong state"}
 	}
+
 	if !a.Force && (w.refuseAll || !s.cfg.has(s.name)) {
 		return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgNotSynchronized, Message: "not synchronized"}
 	}
+
 	s.leaseEnd = max(s.leaseEnd, w.now+a.Lease)
 	// one that is sent again begins anew
 	s.becoming = w.now + w.slow
@@ -292,18 +337,22 @@ func (w *world) failover(
 				o.suspend = true
 			}
 		}
+
 		for x := range w.acked {
 			if !a.Lossless && !containsInt(s.log, x) {
 				w.lost[x] = true
 			}
 		}
 	}
+
 	if s.role == ag.RoleSecondary {
 		s.role = ag.RoleResolving
 	}
+
 	if w.lateAnswers {
 		return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer from " + s.name + " in time"}
 	}
+
 	return nil
 }
 
@@ -314,17 +363,22 @@ func (w *world) invariants(in Input, d ag.Decision) {
 		if a.Disruptive() {
 			disruptive++
 		}
+
 		if r, ok := a.(ag.Reseat); ok && r.Replica == in.Authority.Holder.Replica {
 			w.violation("the holder is re-seated")
 		}
 	}
+
 	if disruptive > 1 {
 		w.violation("%d disruptive steps in one pass", disruptive)
 	}
+
 	w.promoteIsCovered(in, d)
+
 	if w.sparse > 1 && int(w.now/beat)%w.sparse != 0 {
 		return // random schedules check the costly ones now and then
 	}
+
 	if w.skipsIdlePass(d) {
 		return
 	}
@@ -333,15 +387,18 @@ func (w *world) invariants(in Input, d ag.Decision) {
 	if diff := difference(d, again); diff != "" {
 		w.violation("the same input gave another decision: %s", diff)
 	}
+
 	shuffled := in
 	shuffled.Snapshot.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
 	rand.New(rand.NewSource(int64(w.now))).Shuffle(len(shuffled.Snapshot.Replicas), func(i, j int) {
 		shuffled.Snapshot.Replicas[i], shuffled.Snapshot.Replicas[j] = shuffled.Snapshot.Replicas[j],
 			shuffled.Snapshot.Replicas[i]
 	})
+
 	if diff := difference(d, Decide(shuffled)); diff != "" {
 		w.violation("the order of the replicas changed the decision: %s", diff)
 	}
+
 	trip := Input{Omit: in.Omit}
 	before, _ := json.Marshal(in)
 	if err := json.Unmarshal(before, &trip); err != nil {
@@ -349,9 +406,11 @@ func (w *world) invariants(in Input, d ag.Decision) {
 	} else if a, b := Explain(d), Explain(Decide(trip)); a != b {
 		w.violation("after a JSON round trip: %s", cmp.Diff(a, b))
 	}
+
 	if after, _ := json.Marshal(in); string(after) != string(before) {
 		w.violation("the input was changed")
 	}
+
 	forgetful := in
 	forgetful.Memory = ag.Memory{}
 	forgetful.Watch = ag.Watch{}
@@ -375,6 +434,7 @@ func difference(a, b ag.Decision) string {
 	if reflect.DeepEqual(a, b) {
 		return ""
 	}
+
 	return cmp.Diff(a, b)
 }
 
@@ -395,6 +455,7 @@ func (w *world) promoteIsCovered(in Input, d ag.Decision) {
 				swap.Next.Epoch != a.Epoch {
 				w.violation("FAILOVER on %s is not covered by the record", a.Replica)
 			}
+
 			if a.Force &&
 				in.Policy.External &&
 				(!a.Lossless || a.Replica != in.Authority.LastPrimary) &&
@@ -410,9 +471,11 @@ func (w *world) runFor(d time.Duration, note func(string)) {
 	end := w.now + d
 	for w.now < end {
 		w.step()
+
 		for _, l := range w.pass() {
 			note(clock(w.now) + " " + l)
 		}
+
 		if len(w.violations) > 0 {
 			return
 		}

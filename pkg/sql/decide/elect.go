@@ -54,47 +54,61 @@ func (v *view) elect(q question) ballot {
 		if r.Mode != ag.ModeSynchronous || contains(q.without, r.Name) {
 			continue
 		}
+
 		if x := v.answers(r); !x.none() {
 			b.add(r.Name, x)
 			continue
 		}
+
 		answered = append(answered, r)
 		b.answers = append(b.answers, r.Name)
 	}
+
 	w, wx := v.witnessAnswers()
+
 	b.needed, b.enough = v.enough(len(answered), wx.none())
 	highest := maxSequence(answered)
 	if w != nil && wx.none() {
 		highest = max(highest, w.Local.Sequence)
 	}
+
 	last := v.lastOnOwnVolume(q)
 	candidates := b.candidates(v, q, answered, highest)
 	if q.again && last != nil && (last.Name != v.auth.LastPrimary || len(v.auth.MaybePrimary) > 0) {
 		last = nil
 	}
+
 	if b.enough && !q.again {
 		b.winner = v.best(q, candidates, nil)
 	}
+
 	if b.winner == "" && last != nil {
 		b.enough = true
 		b.lastPrimary = true
+
 		candidates = b.complete(v, q, answered, last)
 		if q.again {
 			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
 		}
+
 		b.winner = v.best(q, candidates, last)
 	}
+
 	if x := v.mayBeForced(nil); !x.none() {
 		if len(x.offers) == 0 && !q.live {
 			x.why += "; bring back the replica that is missing" + v.lastResort()
 		}
+
 		b.winner = ""
 		b.reason = ag.ReasonTwoPrimaries
 		b.rule = x.rule
 		b.why = x.why
+
 		return b
 	}
+
 	b.explain(v, q, len(candidates), highest, w, wx)
+
 	return b
 }
 
@@ -112,6 +126,7 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -128,16 +143,20 @@ func (v *view) enough(sync int, witness bool) (needed int, ok bool) {
 	if v.without("R13") {
 		needed = 1
 	}
+
 	if sync == 0 || len(v.auth.Rule.Set) == 0 {
 		return needed, false
 	}
+
 	if sync >= needed {
 		return needed, true
 	}
+
 	if v.witness() != nil {
 		voters := len(v.auth.Rule.Set) + 1
 		return voters/2 + 1, witness && sync+1 >= voters/2+1
 	}
+
 	return needed, false
 }
 
@@ -150,6 +169,7 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 	if v.without("last") {
 		return nil
 	}
+
 	var newest *ag.Replica
 	var highest int64
 	for _, name := range v.mayHaveWritten() {
@@ -157,12 +177,15 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 		if contains(q.without, name) || !v.answersOwnVolume(r).none() {
 			return nil
 		}
+
 		newest = r
 		highest = max(highest, r.Local.Sequence)
 	}
+
 	if newest == nil || (v.auth.LastPrimary == "" && !v.promotedHere(newest.Name)) || v.overtaken(highest) {
 		return nil
 	}
+
 	return newest
 }
 
@@ -172,6 +195,7 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 func (v *view) overtaken(highest int64) bool {
 	return !v.without("overtaken") && slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
 		r = v.byVolume(r)
+
 		return r.Mode != ag.ModeAsynchronous &&
 			reached(&r) &&
 			v.identity(&r).none() &&
@@ -189,26 +213,33 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 			b.add(r.Name, x)
 			continue
 		}
+
 		if r.Local.Sequence < highest && !v.without("max") {
 			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group",
 				r.Local.Sequence, highest))
+
 			continue
 		}
+
 		if unmarked(r) != "" &&
 			b.enough &&
 			(len(pool) < v.auth.Rule.AnswersNeeded() || (!q.live && v.leftOut(r, pool))) {
 			b.add(r.Name, refuseUnmarked(r))
 			continue
 		}
+
 		if o := v.aheadAlone(q, r, pool); o != nil {
 			b.add(r.Name, refuse("R12",
 				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
 					"%s cannot take over (%s)",
 				o.Name, o.Name, v.mayWin(o, q.planned).why))
+
 			continue
 		}
+
 		out = append(out, r)
 	}
+
 	return out
 }
 
@@ -218,11 +249,13 @@ func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Rep
 	if q.live || len(v.mayHaveWritten()) > 0 {
 		return nil
 	}
+
 	for _, o := range pool {
 		if o != r && !v.mayWin(o, q.planned).none() && onlyBehind(r, o) {
 			return o
 		}
 	}
+
 	return nil
 }
 
@@ -237,16 +270,20 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 				ahead = append(ahead, r)
 			}
 		}
+
 		// Two that are each behind the other in some database: what is missing was never
 		// acknowledged where k overlaps every two answers.
 		if len(ahead) > 0 || !v.overlapping() {
 			pool = ahead
 		}
 	}
+
 	if !slices.ContainsFunc(pool, func(r *ag.Replica) bool { return r.Name == q.keep }) {
 		pool = oldest(pool, q.avoid)
 	}
+
 	choice := ""
+
 	stays := slices.ContainsFunc(pool, func(r *ag.Replica) bool { return staying(r) && r.Name != q.avoid })
 	fits := func(r *ag.Replica) bool { return r.Name != q.avoid && (!stays || staying(r)) }
 	for _, r := range pool {
@@ -258,9 +295,11 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 			choice = r.Name
 		}
 	}
+
 	if choice == "" && len(pool) > 0 {
 		return pool[0].Name
 	}
+
 	return choice
 }
 
@@ -269,6 +308,7 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 func (v *view) overlapping() bool {
 	ns := len(v.auth.Rule.Set)
 	k := int(v.auth.Rule.K)
+
 	return k <= ns/2 || k >= ns-1
 }
 
@@ -281,6 +321,7 @@ func behindAny(r *ag.Replica, others []*ag.Replica) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -290,6 +331,7 @@ func database(list []ag.Database, name string) *ag.Database {
 			return &list[i]
 		}
 	}
+
 	return nil
 }
 
@@ -298,6 +340,7 @@ func maxSequence(list []*ag.Replica) int64 {
 	for _, r := range list {
 		n = max(n, r.Local.Sequence)
 	}
+
 	return n
 }
 
@@ -307,12 +350,14 @@ func withReplica(list []*ag.Replica, r *ag.Replica) []*ag.Replica {
 			return list
 		}
 	}
+
 	out := append([]*ag.Replica(nil), list...)
 	for i, x := range out {
 		if x.Ordinal > r.Ordinal {
 			return append(out[:i], append([]*ag.Replica{r}, out[i:]...)...)
 		}
 	}
+
 	return append(out, r)
 }
 
@@ -359,12 +404,15 @@ func (b *ballot) missing(w *ag.Replica, wx refusal) string {
 	for _, x := range b.refusals {
 		parts = append(parts, x.replica+": "+x.why)
 	}
+
 	if w != nil && !wx.none() {
 		parts = append(parts, w.Name+": "+wx.why)
 	}
+
 	if len(parts) == 0 {
 		return ""
 	}
+
 	return "; " + strings.Join(parts, "; ")
 }
 
@@ -375,5 +423,6 @@ func (b *ballot) refusalOf(name string) (refusal, bool) {
 			return x.refusal, true
 		}
 	}
+
 	return refusal{}, false
 }

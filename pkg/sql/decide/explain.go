@@ -14,19 +14,25 @@ func Explain(d ag.Decision) string {
 	for _, f := range d.Findings {
 		b.WriteString("found: " + subject(f.Replica) + f.Message + "\n")
 	}
+
 	for _, x := range d.Blocks {
 		b.WriteString("blocked: ")
+
 		if x.Rule != "" {
 			fmt.Fprintf(&b, "%s: ", x.Rule)
 		}
+
 		b.WriteString(subject(x.Replica) + x.Message + " (" + x.Reason + ")\n")
 	}
+
 	for _, a := range d.Actions {
 		b.WriteString("do: " + a.String() + "\n")
 	}
+
 	if d.Wait != nil {
 		b.WriteString("wait: " + d.Wait.For + "\n")
 	}
+
 	return b.String()
 }
 
@@ -43,6 +49,7 @@ func ExplainReadiness(d ag.Decision) string {
 			fmt.Fprintf(&b, "%s: %s\n", r.Replica, r.Message)
 		}
 	}
+
 	return b.String()
 }
 
@@ -50,5 +57,6 @@ func subject(replica string) string {
 	if replica == "" {
 		return ""
 	}
+
 	return replica + ": "
 }

@@ -28,6 +28,7 @@ func badDatabase(r *ag.Replica) string {
 		case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
 		}
 	}
+
 	return ""
 }
 
@@ -39,6 +40,7 @@ func lostDatabase(r *ag.Replica) string {
 			return d.Name
 		}
 	}
+
 	return ""
 }
 
@@ -49,6 +51,7 @@ func recovering(r *ag.Replica) string {
 			return d.Name
 		}
 	}
+
 	return ""
 }
 
@@ -66,6 +69,7 @@ func reachText(r *ag.Replica) string {
 	case r.Local.Reach == ag.ReachOK:
 		return "it responds, but its container has restarted since it got the Lease"
 	}
+
 	return "it does not respond (" + string(r.Local.Reach) + ")"
 }
 
@@ -75,13 +79,16 @@ func runOf(r *ag.Replica) ag.Run {
 		(r.Manager.PodUID != "" && r.Manager.PodUID != r.Pod.UID) {
 		return ag.Run{}
 	}
+
 	run := ag.Run{Replica: r.Name, PodUID: r.Pod.UID, Nonce: r.Manager.Nonce, Node: r.Pod.Node}
 	if r.Manager.BootID == r.Pod.BootID {
 		run.BootID = r.Pod.BootID // else the node's record is older than this boot, or the manager does not say
 	}
+
 	if containerOfManager(r) {
 		run.ContainerID = r.Pod.Container.ID
 	}
+
 	return run
 }
 
@@ -100,11 +107,13 @@ func containerOfManager(r *ag.Replica) bool {
 	if c.ID == "" || !c.Running || c.StartedAt.IsZero() || r.Manager.StartedAt.IsZero() {
 		return false
 	}
+
 	began := r.Manager.StartedAt.Truncate(second)
 	d := began.Sub(c.StartedAt)
 	if d < -second {
 		return false
 	}
+
 	return d <= 0 || (d <= startGap && r.Pod.Ready && r.Pod.ReadySince.After(began))
 }
 
@@ -113,9 +122,11 @@ func sameRun(r *ag.Replica, run ag.Run) bool {
 	if r == nil || run.Zero() || r.Name != run.Replica {
 		return false
 	}
+
 	if r.Pod.UID != "" && r.Pod.UID != run.PodUID {
 		return false
 	}
+
 	return r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Manager.Nonce == run.Nonce
 }
 
@@ -129,6 +140,7 @@ func (v *view) holder() *ag.Replica {
 	if v.auth.Holder.Zero() {
 		return nil
 	}
+
 	return v.snap.Find(v.auth.Holder.Replica)
 }
 
@@ -159,6 +171,7 @@ func (v *view) standing() standing {
 		// server all the same, and that is not PRIMARY.
 		return holderNotPrimary
 	}
+
 	return holderSilent
 }
 
@@ -167,6 +180,7 @@ func (v *view) primary() *ag.Replica {
 	if v.standing() == holderWriting {
 		return v.holder()
 	}
+
 	return nil
 }
 
@@ -179,6 +193,7 @@ func (v *view) strays() []*ag.Replica {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -189,6 +204,7 @@ func (v *view) policyOf(name string) *ag.ReplicaPolicy {
 			return &v.pol.Replicas[i]
 		}
 	}
+
 	return nil
 }
 
@@ -198,6 +214,7 @@ func (v *view) witness() *ag.Replica {
 			return &v.snap.Replicas[i]
 		}
 	}
+
 	return nil
 }
 
@@ -207,6 +224,7 @@ func contains(list []string, name string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -214,6 +232,7 @@ func with(list []string, name string) []string {
 	if name == "" || contains(list, name) {
 		return list
 	}
+
 	return append(append([]string(nil), list...), name)
 }
 
@@ -224,6 +243,7 @@ func less(list []string, name string) []string {
 			out = append(out, x)
 		}
 	}
+
 	return out
 }
 

@@ -11,6 +11,7 @@ import (
 // that container is later taken as the end of the grant (R8).
 func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 	t.Parallel()
+
 	began := time.Date(2026, 3, 1, 12, 0, 5, 0, time.UTC) // whole seconds, as the kubelet gives them
 	ready := func(since time.Time) func(*ag.Replica) {
 		return func(r *ag.Replica) {
@@ -61,6 +62,7 @@ func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			r := &ag.Replica{
 				Name: "a",
 				Pod: ag.Pod{
@@ -73,6 +75,7 @@ func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 			if tt.change != nil {
 				tt.change(r)
 			}
+
 			if got := runOf(r).ContainerID; got != tt.want {
 				t.Errorf("the grant names container %q, want %q", got, tt.want)
 			}
@@ -85,23 +88,28 @@ func TestASuspicionIsToldOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(3)
 	w.runFor(5*time.Second, func(string) {})
+
 	primary := w.servers[0]
 	for _, o := range append([]string{"api", "controller"}, w.names()...) {
 		w.cuts[link(primary.name, o)] = true
 	}
+
 	told := 0
 	for range 20 {
 		in, ok := w.input()
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
+
 		for _, e := range Decide(in).Events {
 			if e.Reason == ag.EventSuspected {
 				told++
 			}
 		}
+
 		w.runFor(beat, func(string) {})
 	}
+
 	if told != 1 {
 		t.Errorf("the suspicion was told %d times, want once", told)
 	}
@@ -111,6 +119,7 @@ func TestASuspicionIsToldOnce(t *testing.T) {
 // told so under an earlier record, is not complete by definition: no election among all chose it.
 func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 	t.Parallel()
+
 	run := ag.Run{Replica: "a", PodUID: "pod-a", Nonce: "1"}
 	for name, tt := range map[string]struct {
 		change func(*ag.Authority)
@@ -149,6 +158,7 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 				Rule:         ag.CommitRule{Set: []ag.Member{{Replica: "a"}, {Replica: "b"}}},
 			}
 			tt.change(&x)
+
 			v := newView(Input{
 				Authority: x,
 				Snapshot: ag.Snapshot{Replicas: []ag.Replica{{
@@ -168,6 +178,7 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 // order and the preference are; it is not when another one is better.
 func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		last  string
 		maybe []string
@@ -189,6 +200,7 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 			in.Authority.LastPrimary = tt.last
 			in.Authority.MaybePrimary = tt.maybe
 			in.Authority.Holder = ag.Run{Replica: "mssql-1", PodUID: "p", Nonce: "n"}
+
 			v := newView(in)
 			for i := range v.snap.Replicas {
 				r := &v.snap.Replicas[i]
@@ -197,6 +209,7 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 					r.Local.Sequence += tt.other
 				}
 			}
+
 			if got := v.elect(question{keep: v.earlyNominee()}).winner; got != tt.want {
 				t.Errorf("%q wins, want %q", got, tt.want)
 			}
@@ -208,6 +221,7 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 // be taken for a reboot later.
 func TestTheBootOfARunIsWhatBothSay(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct{ manager, node, want string }{
 		{manager: "second", node: "second", want: "second"},
 		{manager: "second", node: "first", want: ""}, // the node's record is older

@@ -25,10 +25,12 @@ func (v *view) nominate(d *draft, b ballot, kind ag.OperationKind, cause string,
 	if v.forceUnfinished(to.Name) {
 		return v.finishForced(d, to, req)
 	}
+
 	g := grant{to: to, missed: missed}
 	if v.dead(v.auth.Holder) != "" {
 		g.previous = ag.ProofDeath
 	}
+
 	next := v.grant(g)
 	next.Operation = v.newOperation(
 		kind, ag.PhaseFencing, v.auth.LastPrimary, to.Name, cause, v.tm.D()+recoverySlack*second, req,
@@ -42,6 +44,7 @@ func (v *view) nominate(d *draft, b ballot, kind ag.OperationKind, cause string,
 	})
 	d.event(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", to.Name, cause)
 	d.soon("the grant to %s", to.Name)
+
 	return true
 }
 
@@ -52,6 +55,7 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 	if op.Kind == ag.OperationForced {
 		return v.fencingForced(d, op)
 	}
+
 	avoid := v.failed(op)
 	for _, g := range v.auth.Unfenced {
 		if v.neverPrimary(g) {
@@ -62,10 +66,12 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 			})
 		}
 	}
+
 	fences := v.fences()
 	if _, open := v.openFences(fences); !open {
 		v.headless(d)
 	}
+
 	b := v.elect(question{
 		planned: op.RequestID != "",
 		avoid:   avoid,
@@ -75,48 +81,62 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 	if v.without("R10") && v.snap.Find(op.Target) != nil && !runOf(v.snap.Find(op.Target)).Zero() {
 		b.winner = op.Target
 	}
+
 	if b.winner == "" || b.winner == v.auth.LastPrimary {
 		if v.lastIsBack() {
 			return v.returnLease(d, op)
 		}
 	}
+
 	if r := v.early(); r != nil {
 		return v.demoteEarly(d, op, r)
 	}
+
 	if b.winner == "" {
 		if q := v.orderedMeanwhile(op); q != nil {
 			return v.requestForced(d, q, nil)
 		}
+
 		if v.onlyAgain(op) {
 			return v.cancel(d, op, b.why) // no FAILOVER was sent in this grant, and a person may choose another replica
 		}
+
 		v.blockBallot(d, b)
 		v.forcedByPolicy(d)
+
 		return true
 	}
+
 	to := v.snap.Find(b.winner)
 	if b.winner != v.auth.Holder.Replica || !certainlyRun(to, v.auth.Holder) {
 		return v.renominate(d, op, b, to)
 	}
+
 	if v.offlineOld(d, fences, to.Name) || v.retractOffline(d, op) || v.offlineTried(d, op, fences) {
 		return true
 	}
+
 	p := v.promise(to, fences)
 	if q := v.orderedMeanwhile(op); q != nil && !p.kept && len(p.ask) == 0 {
 		return v.requestForced(d, q, nil) // all that respond have promised, and they are too few
 	}
+
 	if len(p.ask) > 0 && !p.kept {
 		v.askPromises(d, op, p)
 		return true
 	}
+
 	if v.awaitFence(d, fences) {
 		return true
 	}
+
 	if !p.kept {
 		d.block(ag.ReasonPromiseMissing, "R11", "",
 			"%s; bring back the others; if that is not possible, force a failover%s", p.why, v.force(to.Name))
+
 		return true
 	}
+
 	return v.promote(d, op, to, b.lastPrimary, fences)
 }
 
@@ -131,6 +151,7 @@ func (v *view) orderedMeanwhile(op *ag.Operation) *ag.Request {
 		q.ID == v.in.Memory.HandledRequest {
 		return nil
 	}
+
 	return q
 }
 
@@ -143,6 +164,7 @@ func (v *view) early() *ag.Replica {
 			return r
 		}
 	}
+
 	return nil
 }
 
@@ -153,6 +175,7 @@ func (v *view) earlyNominee() string {
 	if n := v.auth.Holder.Replica; v.auth.LastPrimary == "" && contains(v.auth.MaybePrimary, n) {
 		return n
 	}
+
 	return ""
 }
 
@@ -168,11 +191,14 @@ func (v *view) demoteEarly(d *draft, op *ag.Operation, r *ag.Replica) bool {
 		if !v.unknownHolder() {
 			next.ByHand = append(next.ByHand, v.choice(r))
 		}
+
 		next.Operation = v.step(op, op.Phase,
 			"%s is PRIMARY already; it is taken offline until the earlier holders are fenced", r.Name)
 		d.do(ag.Swap{Next: next, Why: r.Name + " is PRIMARY before the earlier holders are fenced"})
 	}
+
 	v.demote(d, r, "it is PRIMARY before the earlier holders are fenced")
+
 	return true
 }
 
@@ -182,6 +208,7 @@ func (v *view) failed(op *ag.Operation) string {
 	if op.Aborted != "" && len(v.auth.MaybePrimary) > 0 {
 		return v.auth.MaybePrimary[len(v.auth.MaybePrimary)-1]
 	}
+
 	return ""
 }
 
@@ -195,6 +222,7 @@ func (v *view) openFences(fences []fence) (fence, bool) {
 			open = true
 		}
 	}
+
 	return worst, open
 }
 
@@ -205,6 +233,7 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 	if !open {
 		return false
 	}
+
 	if v.abandonedFailoverWaits(f.grant) {
 		v.blockOnAbandonedFailover(d, f.grant.Run.Replica)
 		return true
@@ -214,11 +243,14 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 	if f.left > 0 {
 		d.find(f.grant.Run.Replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, f.why)
 		d.due(f.left, "the write lease of %s to end", name)
+
 		return true
 	}
+
 	d.block(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s",
 		name, f.why)
 	d.soon("proof that %s has ended", name)
+
 	return true
 }
 
@@ -234,9 +266,11 @@ func (v *view) offlineOld(d *draft, fences []fence, candidate string) bool {
 				Guard:   ag.Guard{Role: ag.RolePrimary},
 			})
 			d.soon("%s to be offline", r.Name)
+
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -262,6 +296,7 @@ func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 			v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
 			continue
 		}
+
 		if v.abandonedFailoverWaits(f.grant) {
 			continue
 		}
@@ -273,12 +308,15 @@ func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 				next.GivenUp[j].Ended = true
 			}
 		}
+
 		next.Operation = v.step(op, op.Phase, "%s is offline: no FAILOVER is under way there", r.Name)
 		d.do(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
 		d.do(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
 		d.soon("the proof that %s is not PRIMARY", r.Name)
+
 		return true
 	}
+
 	return false
 }
 
@@ -290,6 +328,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 	if h := v.holder(); h != nil && certainlyRun(h, v.auth.Holder) && notPrimary(h) {
 		g.previous = ag.ProofDemoted
 	}
+
 	next := v.grant(g)
 	next.Operation = nil
 	next.Stale = less(next.Stale, last.Name)
@@ -300,6 +339,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 		Result: v.failedResult(op, "the last primary is back"),
 	})
 	d.soon("the next check")
+
 	return true
 }
 
@@ -314,16 +354,20 @@ func (v *view) renominate(d *draft, op *ag.Operation, b ballot, to *ag.Replica) 
 		// Never told to become PRIMARY in this grant: phase promoting was not reached.
 		g.previous = ag.ProofDemoted
 	}
+
 	next := v.grant(g)
+
 	why := to.Name + " has the better numbers now"
 	if to.Name == op.Target {
 		why = to.Name + " is another run now"
 	}
+
 	next.Operation = v.step(op, ag.PhaseFencing, "%s: nominated", why)
 	next.Operation.Target = to.Name
 	d.do(v.seal(to, next.Epoch, b.lastPrimary))
 	d.do(ag.Swap{Next: next, Why: why})
 	d.soon("the grant to %s", to.Name)
+
 	return true
 }
 
@@ -332,10 +376,13 @@ func (v *view) promote(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary b
 	if why := v.unsealed(to, v.auth.Epoch, lastPrimary); why != "" {
 		d.do(v.seal(to, v.auth.Epoch, lastPrimary))
 		d.block(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
+
 		return true
 	}
+
 	next := v.auth.Clone()
 	next.Unfenced = nil
+
 	next.ByHand = nil
 	next.Rule = v.weaker(to)
 	if op.Kind == ag.OperationForced {
@@ -343,18 +390,22 @@ func (v *view) promote(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary b
 		// them counts until it has caught up.
 		v.staleButFor(&next, to)
 	}
+
 	v.staleAbsent(&next, to)
+
 	f := v.statement(op, &next, to)
 	next.Sequences = v.sequences()
 	if to.Name != next.LastPrimary || len(next.MaybePrimary) > 0 {
 		next.MaybePrimary = append(lastOfEach(next.MaybePrimary), to.Name)
 	}
+
 	next.Operation = v.step(op, ag.PhasePromoting, "promote %s%s", to.Name, fencedText(fences))
 	next.Operation.Before = v.before(op, to)
 	d.do(ag.Swap{Next: next, Why: "promote " + to.Name})
 	d.do(f)
 	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", to.Name, v.auth.Epoch)
 	d.soon("%s to become PRIMARY", to.Name)
+
 	return true
 }
 
@@ -363,6 +414,7 @@ func (v *view) before(op *ag.Operation, to *ag.Replica) int64 {
 	if op.Kind == ag.OperationForced || to.Name == v.auth.LastPrimary || contains(v.auth.MaybePrimary, to.Name) {
 		return 0
 	}
+
 	return to.Local.Sequence
 }
 
@@ -384,12 +436,14 @@ func fencedText(fences []fence) string {
 	for _, f := range fences {
 		s += fmt.Sprintf("; %s fenced: %s", cmp.Or(f.grant.Run.Replica, "an unknown holder"), f.why)
 	}
+
 	return s
 }
 
 // blockBallot says why no replica is promoted.
 func (v *view) blockBallot(d *draft, b ballot) {
 	d.block(b.reason, b.rule, "", "%s", b.why)
+
 	for _, x := range b.refusals {
 		d.find(x.replica, ag.SymptomNone, "%s: %s", x.rule, x.why)
 	}

@@ -21,9 +21,11 @@ func (v *view) dead(run ag.Run) string {
 	if run.Zero() || v.without("R8") {
 		return ""
 	}
+
 	if v.without("R8 proof") && !reached(v.snap.Find(run.Replica)) {
 		return "it does not respond"
 	}
+
 	if r := v.snap.Find(run.Replica); r != nil && r.Pod.UID == run.PodUID && r.Pod.UID != "" {
 		c := r.Pod.Container
 		alive := r.Manager.Reach == ag.ReachOK && r.Manager.Nonce == run.Nonce
@@ -40,14 +42,17 @@ func (v *view) dead(run ag.Run) string {
 			return "its container has restarted"
 		}
 	}
+
 	if v.laterPod(run) {
 		return "its pod was replaced, and the new pod has taken over the data volume"
 	}
+
 	for _, n := range v.snap.Nodes {
 		if why := n.Ended(run); why != "" {
 			return why
 		}
 	}
+
 	return ""
 }
 
@@ -64,7 +69,9 @@ func (v *view) laterPod(run ag.Run) bool {
 		r.Manager.Nonce == run.Nonce {
 		return false
 	}
+
 	pvc, recorded := v.recordedPVC(r.Name)
+
 	return recorded && pvc != "" && pvc == r.Pod.PVCUID && r.Manager.PodUID == r.Pod.UID && r.Manager.HasVolumeLock
 }
 
@@ -83,6 +90,7 @@ func (v *view) fences() []fence {
 	for _, g := range v.auth.Unfenced {
 		out = append(out, v.fence(g))
 	}
+
 	return out
 }
 
@@ -91,34 +99,44 @@ func (v *view) fence(g ag.Grant) fence {
 	if why := v.dead(g.Run); why != "" {
 		f.proof = ag.ProofDeath
 		f.why = why
+
 		return f
 	}
+
 	if f.proof != ag.ProofNone {
 		return f
 	}
+
 	if v.without("R9") {
 		f.proof = ag.ProofTime
 		f.why = "not asked"
+
 		return f
 	}
+
 	seen := v.sighting(g.Epoch)
 	if why := v.demoted(g, seen); why != "" {
 		f.proof = ag.ProofDemoted
 		f.why = why
+
 		return f
 	}
+
 	if v.abandonedFailoverWaits(g) {
 		f.why = "its FAILOVER still waits"
 		return f
 	}
+
 	if v.auth.NoWriteLease || !v.pol.External {
 		f.why = "the group has no working write lease: only proof of death counts"
 		return f
 	}
+
 	if why := v.mayGoOn(g); why != "" {
 		f.why = why
 		return f
 	}
+
 	d := v.tm.D()
 	answered := v.answeredLast(seen)
 	if h := v.holder(); h != nil &&
@@ -127,14 +145,18 @@ func (v *view) fence(g ag.Grant) fence {
 		v.since(answered) >= d {
 		f.proof = ag.ProofTime
 		f.why = "its successor has been granted the Lease for longer than the full wait"
+
 		return f
 	}
+
 	f.left = d - v.since(max(seen.From, answered))
 	if f.left <= 0 {
 		f.proof, f.why, f.left = ag.ProofTime, fmt.Sprintf("the full wait of %s is over", humanize.Duration(d)), 0
 		return f
 	}
+
 	f.why = fmt.Sprintf("the full wait of %s is not over", humanize.Duration(d))
+
 	return f
 }
 
@@ -144,6 +166,7 @@ func (v *view) sighting(epoch int64) ag.Sighting {
 			return s
 		}
 	}
+
 	return ag.Sighting{Epoch: epoch, Seen: v.in.Clock.Ended, From: v.in.Clock.Ended}
 }
 
@@ -155,6 +178,7 @@ func (v *view) neverPrimary(g ag.Grant) bool {
 	if !g.Promoted || g.Before <= 0 || !notPrimary(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
 		return false
 	}
+
 	return (g.Offline && certainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.answersOwnVolume(r).none())
 }
 
@@ -166,9 +190,11 @@ func (v *view) demoted(g ag.Grant, seen ag.Sighting) string {
 	if g.Promoted {
 		wait = 2*v.tm.Q + v.tm.M
 	}
+
 	if v.since(seen.Seen) < wait {
 		return ""
 	}
+
 	if g.Run.Zero() {
 		// An unknown holder, of a Lease that was lost: every replica must say so.
 		for _, p := range v.pol.Replicas {
@@ -176,15 +202,19 @@ func (v *view) demoted(g ag.Grant, seen ag.Sighting) string {
 				return ""
 			}
 		}
+
 		return "every synchronous replica says that it is not PRIMARY"
 	}
+
 	r := v.snap.Find(g.Run.Replica)
 	if !certainlyRun(r, g.Run) || !notPrimary(r) {
 		return ""
 	}
+
 	if g.Promoted && (!g.Offline || r.Local.FailoverWaits) {
 		return "" // an accepted FAILOVER changes the role later
 	}
+
 	return "its server says " + string(r.Local.Role)
 }
 
@@ -198,18 +228,22 @@ func (v *view) answeredLast(seen ag.Sighting) time.Duration {
 		if m.Reach != ag.ReachOK {
 			continue
 		}
+
 		ago := m.StartedAgo
 		if m.LastFailsafeAgo >= 0 {
 			ago = m.LastFailsafeAgo
 		}
+
 		answered := v.in.Clock.Ended - ago
 		for _, s := range seen.Sealed {
 			if s.Replica == v.snap.Replicas[i].Name {
 				answered = min(answered, s.Seen)
 			}
 		}
+
 		last = max(last, answered)
 	}
+
 	return last
 }
 
@@ -238,6 +272,7 @@ func (v *view) mayGoOn(g ag.Grant) string {
 		!v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
 		return ""
 	}
+
 	var open []string
 	for _, name := range v.auth.Rule.Names() {
 		r := v.snap.Find(name)
@@ -245,6 +280,7 @@ func (v *view) mayGoOn(g ag.Grant) string {
 			open = append(open, name)
 		}
 	}
+
 	return v.together(cmp.Or(g.Run.Replica, "an unknown holder"), open)
 }
 
@@ -256,12 +292,15 @@ func (v *view) together(holder string, open []string) string {
 	if k <= 0 {
 		k = others // with k = 0 it asks them all
 	}
+
 	if len(open) < k {
 		return ""
 	}
+
 	if len(open) == 0 {
 		return holder + " can keep writing without any other replica"
 	}
+
 	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(open, ", "))
 }
 

@@ -25,17 +25,20 @@ func (v *view) forcible(t *ag.Replica) refusal {
 	case runOf(t).Zero():
 		return refuse("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
+
 	for _, d := range t.Local.Databases {
 		if d.Sync == ag.SyncReverting || d.Sync == ag.SyncInitializing {
 			return refuse("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
 				d.Name, d.Sync)
 		}
+
 		if !grouped(t, d.Name) {
 			return refuse("R12",
 				"its copy of database %s does not belong to the group: it would be PRIMARY without that database",
 				d.Name)
 		}
 	}
+
 	return refusal{}
 }
 
@@ -47,6 +50,7 @@ func grouped(t *ag.Replica, name string) bool {
 			return u.Grouped
 		}
 	}
+
 	return false
 }
 
@@ -57,6 +61,7 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 	if v.dead(v.auth.Holder) != "" {
 		g.previous = ag.ProofDeath
 	}
+
 	next := v.grant(g)
 	next.Operation = v.newOperation(
 		ag.OperationForced, ag.PhaseFencing, v.auth.LastPrimary, t.Name, cause, v.tm.D()+recoverySlack*second, req,
@@ -65,11 +70,14 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 	d.do(seal)
 	d.do(ag.Swap{Next: next, Why: "force " + t.Name + ": " + cause, Result: v.running(next.Operation)})
 	d.event(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", t.Name, cause)
+
 	if why := v.livesOn(); why != "" {
 		d.event(ag.EventWarning, ag.ReasonTwoPrimaries,
 			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, t.Name)
 	}
+
 	d.soon("the fence")
+
 	return true
 }
 
@@ -81,10 +89,12 @@ func (v *view) finishForced(d *draft, t *ag.Replica, req *ag.Request) bool {
 		return d.answer(req, ResultRefused, ag.ReasonNoSafeCandidate, "%s, and cannot be finished without data loss%s",
 			cause, v.force(t.Name))
 	}
+
 	if x := v.forcible(t); !x.none() {
 		d.block(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
 		return true
 	}
+
 	return v.startForced(d, t, cause, nil)
 }
 
@@ -95,20 +105,26 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 		if !v.overdue(op) {
 			d.find(op.Target, ag.SymptomNone, "%s", cmp.Or(x.why, "it restarted"))
 			d.soon("%s to be ready", op.Target)
+
 			return true
 		}
+
 		return v.cancelForced(d, op, t, cmp.Or(x.why, "the target restarted"))
 	}
+
 	if v.recordEarlyForce(d, op, t) {
 		return true
 	}
+
 	fences := v.fences()
 	if v.offlineOld(d, fences, t.Name) || v.lapse(d, op) {
 		return true
 	}
+
 	if v.awaitFence(d, fences) {
 		return true
 	}
+
 	return v.promote(d, op, t, true, fences)
 }
 
@@ -120,43 +136,53 @@ func (v *view) forcedByPolicy(d *draft) bool {
 		(v.auth.Operation != nil && v.onlyAgain(v.auth.Operation)) {
 		return false
 	}
+
 	if v.awaitChoiceOfHistory(d) {
 		return false
 	}
+
 	// The status keeps whole seconds: what it remembers may have been up to one later.
 	if left := v.pol.ForceAfter + second - v.now.Sub(v.writtenUntil(d)); left > 0 {
 		d.wait(left, "the grace period before a forced failover")
 		return false
 	}
+
 	if v.snap.Partial() {
 		d.soon("the replicas with slow views, which may make a loss unnecessary")
 		return false
 	}
+
 	if why := v.livesOn(); why != "" {
 		d.block(ag.ReasonOldPrimaryNotFenced, "R22", v.auth.Holder.Replica, "no replica is forced to primary: %s", why)
 		return false
 	}
+
 	var best *ag.Replica
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if p := v.policyOf(r.Name); p == nil || !v.forcible(r).none() {
 			continue
 		}
+
 		if v.wasNewest(r) {
 			best = r
 			break
 		}
+
 		if why := v.tooFarBehind(r); why != "" {
 			d.block(ag.ReasonDataLossNotBounded, "", r.Name, "it is not forced: %s", why)
 			continue
 		}
+
 		if best == nil || v.lessLoss(r, best) {
 			best = r
 		}
 	}
+
 	if best == nil {
 		return false
 	}
+
 	return v.startForced(d, best,
 		"allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.pol.ForceAfter), nil)
 }
@@ -165,6 +191,7 @@ func (v *view) forcedByPolicy(d *draft) bool {
 // another one has, whatever its mode, its number and how far the others are.
 func (v *view) wasNewest(r *ag.Replica) bool {
 	names := v.mayHaveWritten()
+
 	return len(names) > 0 && r.Name == names[len(names)-1] && !v.overtaken(r.Local.Sequence) &&
 		(r.Mode == ag.ModeAsynchronous || v.answersOwnVolume(r).none())
 }
@@ -173,6 +200,7 @@ func (v *view) wasNewest(r *ag.Replica) bool {
 // have come through unseen after the group was found blocked, and its target have died since.
 func (v *view) writtenUntil(d *draft) time.Time {
 	m := &d.d.Memory
+
 	until := latest(v.in.Memory.BlockedSince, v.vouchedUntil())
 	op := v.auth.Operation
 	switch {
@@ -183,13 +211,16 @@ func (v *view) writtenUntil(d *draft) time.Time {
 	case op != nil && len(op.Steps) > 0:
 		until = latest(until, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then
 	}
+
 	if v.standing() != holderSilent {
 		return until
 	}
+
 	renewed := v.now.Add(-v.since(v.watch.Seen))
 	if f := m.PrimaryFailure; f != nil && f.Renewals == v.auth.Renewals && f.Since.Before(renewed) {
 		renewed = f.Since // known from before this process began
 	}
+
 	return latest(until, renewed.Add(v.tm.D()))
 }
 
@@ -208,6 +239,7 @@ func (v *view) vouchedUntil() time.Time {
 			until = latest(until, v.now.Add(v.tm.A-m.StartedAgo))
 		}
 	}
+
 	return until
 }
 
@@ -215,6 +247,7 @@ func latest(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
+
 	return b
 }
 
@@ -224,12 +257,14 @@ func (v *view) livesOn() string {
 	if v.auth.Holder.Zero() || v.standing() != holderSilent || v.without("R22 force") {
 		return ""
 	}
+
 	var open []string
 	for _, name := range v.auth.Rule.Names() {
 		if r := v.snap.Find(name); name != v.auth.Holder.Replica && (r == nil || r.Manager.Reach != ag.ReachOK) {
 			open = append(open, name)
 		}
 	}
+
 	return v.together(v.auth.Holder.Replica, open)
 }
 
@@ -240,13 +275,16 @@ func (v *view) lessLoss(a, b *ag.Replica) bool {
 	if sa, sb := a.Mode == ag.ModeSynchronous, b.Mode == ag.ModeSynchronous; sa != sb {
 		return sa
 	}
+
 	if sa, sb := slices.Contains(v.auth.Stale, a.Name), slices.Contains(v.auth.Stale, b.Name); sa != sb &&
 		v.auth.LastPrimary != a.Name &&
 		v.auth.LastPrimary != b.Name {
 		return sb
 	}
+
 	if a.Mode == ag.ModeSynchronous && a.Local.Sequence != b.Local.Sequence {
 		return a.Local.Sequence > b.Local.Sequence
 	}
+
 	return b.Behind(a) && !a.Behind(b)
 }

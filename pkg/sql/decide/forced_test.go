@@ -12,6 +12,7 @@ import (
 // Whatever loss a person accepts, it is the loss on the replica that was named.
 func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		spoil func(l *ag.Local)
 		want  string
@@ -34,13 +35,16 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			t.Parallel()
 			w := newWorld(3)
 			w.runQuietly(5 * time.Second)
+
 			in, ok := w.input()
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
+
 			v := newView(in)
 			r := v.snap.Find("mssql-1")
 			tt.spoil(&r.Local)
+
 			got := v.forcible(r)
 			if (tt.want == "" && !got.none()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
@@ -53,6 +57,7 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 // the API server did not hear may have written on the word of its peers.
 func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		answered time.Duration // ago
 		started  time.Duration // ago
@@ -66,6 +71,7 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			in := orphanedInput(t)
 			in.Memory.BlockedSince = in.Now.Add(-2 * time.Minute)
 			for i := range in.Snapshot.Replicas {
@@ -74,6 +80,7 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 					m.LastFailsafeAgo = tt.answered
 				}
 			}
+
 			v := newView(in)
 			if got := v.forcedByPolicy(newDraft(v)); got != tt.want {
 				t.Errorf("somebody is forced: %v, want %v", got, tt.want)
@@ -89,11 +96,13 @@ func TestThePolicyForcesOneThatFollowedTheLastPrimary(t *testing.T) {
 	in.Memory.BlockedSince = in.Now.Add(-time.Hour)
 	in.Authority.Stale = []string{"mssql-0", "mssql-1"}
 	in.Snapshot.Find("mssql-1").Local.Sequence += 1 << 32
+
 	v := newView(in)
 	d := newDraft(v)
 	if !v.forcedByPolicy(d) {
 		t.Fatalf("nobody is forced: %+v", d.d.Blocks)
 	}
+
 	for _, a := range d.d.Actions {
 		if s, ok := a.(ag.Swap); ok && s.Next.Operation.Target != "mssql-2" {
 			t.Errorf("%s is forced, want mssql-2, which followed the last primary", s.Next.Operation.Target)
@@ -110,6 +119,7 @@ func orphanedInput(t *testing.T) Input {
 	in.Authority.LastPrimary = "mssql-0"
 	in.Authority.Holder = ag.Run{}
 	gone := in.Snapshot.Find("mssql-0")
+
 	gone.Local = ag.Local{Reach: ag.ReachTimeout}
 	gone.Manager = ag.Manager{Reach: ag.ReachTimeout}
 	for _, n := range []string{"mssql-1", "mssql-2"} {
@@ -117,6 +127,7 @@ func orphanedInput(t *testing.T) Input {
 		r.Local.Role = ag.RoleResolving
 		r.Manager.StartedAgo = time.Hour
 	}
+
 	return in
 }
 
@@ -124,6 +135,7 @@ func orphanedInput(t *testing.T) Input {
 // acknowledge commits.
 func TestTheGracePeriodBeginsAgainAfterAPrimaryWithoutTheLease(t *testing.T) {
 	t.Parallel()
+
 	for role, want := range map[ag.Role]bool{ag.RoleResolving: true, ag.RolePrimary: false} {
 		in := orphanedInput(t)
 		in.Authority.Rule.K = 0
@@ -134,6 +146,7 @@ func TestTheGracePeriodBeginsAgainAfterAPrimaryWithoutTheLease(t *testing.T) {
 
 		in.Snapshot.Find("mssql-1").Local.Role = ag.RoleResolving
 		in.Now = in.Now.Add(20 * time.Second)
+
 		forced := slices.ContainsFunc(Decide(in).Actions, func(a ag.Action) bool {
 			s, ok := a.(ag.Swap)
 			return ok && s.Next.Operation != nil && s.Next.Operation.Kind == ag.OperationForced

@@ -11,6 +11,7 @@ import (
 // the other one may have been forced last.
 func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		last  string
 		alive bool
@@ -26,6 +27,7 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 			in := settledInput(t)
 			in.Authority.Holder = ag.Run{}
 			in.Authority.LastPrimary = tt.last
+
 			in.Authority.Rule.K = 1
 			in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
 			for i := range in.Snapshot.Replicas {
@@ -35,10 +37,12 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 					r.Mode = ag.ModeConfigurationOnly
 					r.Local.Databases = nil
 				}
+
 				if r.Name == "mssql-1" && !tt.alive {
 					r.Local = ag.Local{Reach: ag.ReachTimeout}
 				}
 			}
+
 			b := newView(in).elect(question{})
 			if (b.winner != "") != tt.wins ||
 				(!tt.wins && !strings.Contains(b.why, "--to mssql-0 --allow-data-loss=unlimited")) {

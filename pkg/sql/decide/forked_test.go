@@ -11,6 +11,7 @@ import (
 // others have the higher sequence numbers, and lack what the forced one has acknowledged since.
 func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		forks [3]string
 		last  string
@@ -34,6 +35,7 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
 			in.Authority.Holder = ag.Run{}
+
 			in.Authority.LastPrimary = tt.last
 			in.Authority.Rule.K = 0
 			for i := range in.Snapshot.Replicas {
@@ -43,7 +45,9 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 					l.Databases[j].RecoveryFork = tt.forks[i]
 				}
 			}
+
 			in.Snapshot.Replicas[0].Local.Sequence++
+
 			b := newView(in).elect(question{})
 			if (tt.named == "" && b.winner == "") ||
 				(tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
@@ -56,6 +60,7 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 // No note tells of a FORCE that the operator has not seen, or whose notes are lost: the copies do.
 func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 	t.Parallel()
+
 	const partner, user, restart = ag.SuspendedByPartner, ag.SuspendedByUser, ag.SuspendedBeforeRestart
 	for name, tt := range map[string]struct {
 		suspended, fork                    string
@@ -87,16 +92,19 @@ func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 			db := &r.Local.Databases[0]
 			db.Suspended = tt.suspended != ""
 			db.SuspendReason = tt.suspended
+
 			db.RecoveryFork = tt.fork
 			in.Snapshot.Replicas[0].Local.Databases[0].Suspended = tt.onPrimary
 			if tt.forStop {
 				r.Manager.Suspended = []string{db.Name}
 			}
+
 			in.Policy.External = !tt.none
 			in.Authority.Notes = &ag.Notes{Term: ag.Term{Epoch: in.Authority.Epoch, Forced: tt.forced}}
 			if tt.unchecked {
 				in.Authority.Notes.Unchecked = []string{r.Name}
 			}
+
 			if got := newView(in).mayHoldMore(r); got != tt.kept {
 				t.Errorf("kept for a person: %t, want %t", got, tt.kept)
 			}

@@ -14,8 +14,10 @@ func (r *reader) pick(n int) int {
 	if len(r.data) == 0 || n <= 0 {
 		return 0
 	}
+
 	b := int(r.data[0])
 	r.data = r.data[1:]
+
 	return b % n
 }
 
@@ -30,28 +32,35 @@ func FuzzDecide(f *testing.F) {
 	f.Add([]byte("every synchronous replica says that it is not PRIMARY, and one of them is"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		r := &reader{data}
+
 		w := newWorld(3)
 		w.now = time.Duration(10+r.pick(100)) * time.Second
 		for _, s := range w.servers {
 			r.server(s)
 		}
+
 		r.record(w)
 		r.policy(w)
+
 		in, ok := w.input()
 		if !ok {
 			t.Fatal("the model gave no input")
 		}
+
 		for i := range in.Snapshot.Replicas {
 			r.replica(&in.Snapshot.Replicas[i])
 		}
+
 		r.memory(&in)
 		in.Clock = ag.Clock{Began: w.now, Ended: w.now + time.Duration(r.pick(3))*time.Second}
 		d := Decide(in)
 		w.invariants(in, d)
+
 		v := newView(in)
 		if b := v.elect(question{}); b.winner != "" && !b.enough {
 			w.violation("%s wins without enough answers", b.winner)
 		}
+
 		for _, x := range w.violations {
 			t.Error(x)
 		}
@@ -67,14 +76,17 @@ func (r *reader) server(s *server) {
 	s.frozen = r.pick(9) == 8
 	s.fenced = r.pick(9) == 8
 	s.terminating = r.pick(9) == 8
+
 	s.label = []ag.Role{ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary}[r.pick(3)]
 	s.suspend = r.pick(9) == 8
 	for range r.pick(4) {
 		s.log = append(s.log, len(s.log)+1)
 	}
+
 	if r.pick(9) == 8 {
 		s.pvc = "another"
 	}
+
 	if r.pick(6) == 5 {
 		s.terminated, s.reason = s.containerID, []string{"Error", statusUnknown}[r.pick(2)]
 	}
@@ -84,10 +96,12 @@ func (r *reader) run(w *world) ag.Run {
 	if r.pick(4) == 3 {
 		return ag.Run{}
 	}
+
 	run := w.run(w.servers[r.pick(len(w.servers))])
 	if r.pick(5) == 4 {
 		run.Nonce = "earlier"
 	}
+
 	return run
 }
 
@@ -98,6 +112,7 @@ func (r *reader) names(w *world) []string {
 			out = append(out, s.name)
 		}
 	}
+
 	return out
 }
 
@@ -105,12 +120,15 @@ func (r *reader) record(w *world) {
 	a := &w.lease
 	a.Exists = r.pick(12) > 0
 	a.Holder = r.run(w)
+
 	a.Epoch = int64(1 + r.pick(5))
 	a.Rule.K = int32(r.pick(4))
 	if r.pick(9) == 8 {
 		a.Rule.Set = nil
 	}
+
 	a.Stale, a.MaybePrimary = r.names(w), r.names(w)
+
 	a.LastPrimary = append(w.names(), "")[r.pick(4)]
 	a.NoWriteLease = r.pick(9) == 8
 	for i := range r.pick(3) {
@@ -122,6 +140,7 @@ func (r *reader) record(w *world) {
 			Proven:   []ag.Proof{ag.ProofNone, ag.ProofDeath, ag.ProofTime}[r.pick(3)],
 		})
 	}
+
 	if r.pick(2) == 1 {
 		a.Operation = &ag.Operation{
 			ID:        "op",
@@ -140,6 +159,7 @@ func (r *reader) record(w *world) {
 			Promises: ag.Promises{Epoch: a.Epoch - int64(r.pick(2)), Replicas: w.names()[:r.pick(len(w.names())+1)]},
 		}
 	}
+
 	a.Swaps = int64(r.pick(3))
 }
 
@@ -147,6 +167,7 @@ func (r *reader) policy(w *world) {
 	w.policy.External = r.pick(9) > 0
 	w.policy.AutoFailover = r.pick(9) > 0
 	w.policy.AllowDataLoss, w.policy.ForceAfter = r.pick(4) == 3, time.Duration(r.pick(60))*time.Second
+
 	w.policy.Preferred = w.names()[min(r.pick(4), len(w.names())):]
 	w.policy.Threshold = time.Duration(r.pick(3)) * 10 * time.Second
 	if r.pick(3) == 2 {
@@ -166,14 +187,17 @@ func (r *reader) replica(x *ag.Replica) {
 	x.Manager.GrantedAgo = []time.Duration{0, time.Second, time.Minute}[r.pick(3)]
 	x.Manager.SealedEpoch = int64(r.pick(6))
 	x.Manager.HighestEpoch = int64(r.pick(3))
+
 	x.Manager.HighestRule = int64(r.pick(2))
 	x.Manager.HighestSwaps = int64(r.pick(2))
 	if r.pick(6) == 5 {
 		x.Manager.Reach = ag.ReachTimeout
 	}
+
 	if r.pick(6) == 5 {
 		x.Local.Reach = []ag.Reach{ag.ReachTimeout, ag.ReachRefused, ag.ReachForbidden, ag.ReachLoginFailed}[r.pick(4)]
 	}
+
 	x.Local.Endpoint = []ag.EndpointState{ag.EndpointStarted, ag.EndpointStopped, ag.EndpointMissing}[r.pick(3)]
 	if x.Remote == nil && r.pick(2) == 1 {
 		x.Remote = &ag.Remote{Connected: r.pick(2) == 1, Seeding: r.pick(8) == 7}
@@ -190,12 +214,15 @@ func (r *reader) memory(in *Input) {
 			Renewals:     []string{"0", "1"}[r.pick(2)],
 		}
 	}
+
 	if r.pick(3) == 2 {
 		in.Memory.BlockedSince = at()
 	}
+
 	if r.pick(3) == 2 {
 		in.Memory.LastRoleChangeAt = at()
 	}
+
 	if r.pick(3) == 2 {
 		in.Memory.Promotion = &ag.Promotion{
 			Replica:  "mssql-1",
@@ -205,6 +232,7 @@ func (r *reader) memory(in *Input) {
 			Msg:      []int32{0, ag.MsgNotSynchronized, 41104}[r.pick(3)],
 		}
 	}
+
 	for _, s := range in.Snapshot.Replicas {
 		if r.pick(4) == 3 {
 			in.Memory.Recoveries = append(in.Memory.Recoveries, ag.Recovery{
@@ -216,6 +244,7 @@ func (r *reader) memory(in *Input) {
 			})
 		}
 	}
+
 	if r.pick(2) == 1 {
 		in.Watch.Epoch = in.Authority.Epoch
 		in.Watch.Renewals = in.Authority.Renewals
@@ -227,6 +256,7 @@ func (r *reader) memory(in *Input) {
 			CountedAt: time.Duration(r.pick(60)) * time.Second,
 		}
 	}
+
 	for _, g := range in.Authority.Unfenced {
 		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.Sighting{
 			Epoch: g.Epoch,
@@ -234,6 +264,7 @@ func (r *reader) memory(in *Input) {
 			From:  time.Duration(r.pick(60)) * time.Second,
 		})
 	}
+
 	if op := in.Authority.Operation; op != nil {
 		in.Watch.Operation = op.ID + "/" + string(op.Phase) + "/1"
 		in.Watch.OperationSeen = time.Duration(r.pick(60)) * time.Second

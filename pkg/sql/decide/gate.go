@@ -8,11 +8,14 @@ func ruleGate(v *view, d *draft) bool {
 	case v.pol.Paused:
 		d.stopped = true
 		d.block(ag.ReasonPaused, "", "", "the group is paused: nothing is done until it is resumed")
+
 		return true
 	case !v.pol.Initialized:
 		d.stopped = true
 		d.find("", ag.SymptomNone, notCreated)
+
 		return true
 	}
+
 	return false
 }

@@ -9,6 +9,7 @@ func ruleGivenUp(v *view, d *draft) bool {
 	if v.primary() == nil || v.auth.Operation != nil {
 		return false
 	}
+
 	return v.endGivenUp(d)
 }
 
@@ -17,6 +18,7 @@ func (v *view) endGivenUp(d *draft) bool {
 	if d.swapped || d.disrupted {
 		return false
 	}
+
 	for i, g := range v.auth.GivenUp {
 		r := v.snap.Find(g.Run.Replica)
 		if v.givenUpEnded(g) ||
@@ -26,13 +28,16 @@ func (v *view) endGivenUp(d *draft) bool {
 			v.stillFencing(g) {
 			continue
 		}
+
 		next := v.auth.Clone()
 		next.GivenUp[i].Ended = true
 		d.do(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
 		d.do(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
 		d.soon("%s to come back", r.Name)
+
 		return true
 	}
+
 	return false
 }
 
@@ -42,7 +47,9 @@ func (v *view) givenUpEnded(g ag.GivenUp) bool {
 	if g.Ended || v.dead(g.Run) != "" {
 		return true
 	}
+
 	r := v.snap.Find(g.Run.Replica)
+
 	return reached(r) &&
 		r.Manager.Reach == ag.ReachOK &&
 		r.Manager.Nonce != "" &&
@@ -57,6 +64,7 @@ func (v *view) stillFencing(g ag.GivenUp) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -70,13 +78,16 @@ func (v *view) settleGivenUp(p *ag.Replica, list []ag.GivenUp) (next []ag.GivenU
 			changed = true
 			continue
 		}
+
 		if g.After == 0 && v.givenUpEnded(g) && reached(r) && r.Local.Sequence > 0 {
 			g.Ended = true
 			g.After = r.Local.Sequence
 			changed = true
 		}
+
 		next = append(next, g)
 	}
+
 	return next, changed
 }
 
@@ -88,5 +99,6 @@ func (v *view) level(p *ag.Replica) bool {
 			return false
 		}
 	}
+
 	return true
 }

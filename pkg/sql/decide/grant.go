@@ -22,25 +22,31 @@ type grant struct {
 
 func (v *view) grant(g grant) ag.Authority {
 	next := v.auth.Clone()
+
 	prev := v.auth.Holder
 	promoted := false
 	if op := v.auth.Operation; op != nil {
 		promoted = op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing
 	}
+
 	for i, f := range v.fences() {
 		next.Unfenced[i].Proven = f.proof
 	}
+
 	if !prev.Zero() && !(g.previous == ag.ProofDemoted && g.planned) && g.previous != ag.ProofRefused {
 		e := ag.Grant{Epoch: v.auth.Epoch, Run: prev, TakenAt: v.now, Promoted: promoted, Proven: g.previous}
 		if g.missed {
 			e.Renewals = v.auth.Renewals
 		}
+
 		if promoted {
 			e.Before = v.auth.Operation.Before
 		}
+
 		if v.without("R9") {
 			e.Proven = ag.ProofTime
 		}
+
 		next.Unfenced = append(next.Unfenced, e)
 		if promoted {
 			next.GivenUp = append(withoutGivenUp(next.GivenUp, prev.Replica), ag.GivenUp{
@@ -51,6 +57,7 @@ func (v *view) grant(g grant) ag.Authority {
 			})
 		}
 	}
+
 	if !g.planned {
 		for _, name := range append([]string{v.auth.LastPrimary}, v.auth.MaybePrimary...) {
 			if name != g.to.Name {
@@ -58,9 +65,11 @@ func (v *view) grant(g grant) ag.Authority {
 			}
 		}
 	}
+
 	next.Holder = runOf(g.to)
 	next.Epoch = v.auth.Epoch + 1
 	next.Sequences = v.sequences()
+
 	return next
 }
 
@@ -79,10 +88,12 @@ func (v *view) weaker(r *ag.Replica) ag.CommitRule {
 		rule.K = r.Local.RequiredToCommit
 		changed = true
 	}
+
 	for _, c := range r.Local.Configured {
 		if c.Mode != ag.ModeSynchronous {
 			continue
 		}
+
 		for i := range v.snap.Replicas {
 			o := &v.snap.Replicas[i]
 			if sameServer(o.Name, c.Server) && !rule.Has(o.Name) {
@@ -91,9 +102,11 @@ func (v *view) weaker(r *ag.Replica) ag.CommitRule {
 			}
 		}
 	}
+
 	if changed {
 		rule.Number++
 	}
+
 	return rule
 }
 
@@ -109,7 +122,9 @@ func (v *view) seal(to *ag.Replica, epoch int64, lastPrimary bool) ag.Seal {
 			s.Replicas = append(s.Replicas, r.Name)
 		}
 	}
+
 	s.Need = v.sealsNeeded(lastPrimary)
+
 	return s
 }
 
@@ -119,6 +134,7 @@ func (v *view) sealsNeeded(lastPrimary bool) int {
 	if lastPrimary || k <= 0 || v.without("R22") {
 		return 1
 	}
+
 	return max(ns-k, 1)
 }
 
@@ -127,27 +143,33 @@ func (v *view) unsealed(to *ag.Replica, epoch int64, lastPrimary bool) string {
 	need := v.sealsNeeded(lastPrimary)
 	have := 0
 	missing := ""
+
 	if v.without("R22") {
 		return ""
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		// An asynchronous one that is forced needs no other than itself, as any that is forced.
 		if r.Mode != ag.ModeSynchronous && (r.Name != to.Name || !lastPrimary) {
 			continue
 		}
+
 		if sealed(r.Manager, epoch) {
 			have++
 		} else {
 			missing += " " + r.Name
 		}
 	}
+
 	if !sealed(to.Manager, epoch) {
 		return fmt.Sprintf("the manager of the candidate %s is not sealed", to.Name)
 	}
+
 	if have >= need {
 		return ""
 	}
+
 	return fmt.Sprintf("%d of %d needed managers are sealed, not:%s", have, need, missing)
 }
 
@@ -174,7 +196,9 @@ func (v *view) newOperation(
 	if req != nil {
 		op.RequestID = req.ID
 	}
+
 	op.Steps = []ag.Step{{At: v.now, What: cause}}
+
 	return op
 }
 
@@ -182,11 +206,13 @@ func (v *view) newOperation(
 func (v *view) step(op *ag.Operation, phase ag.OperationPhase, format string, args ...any) *ag.Operation {
 	c := *op
 	c.Phase = phase
+
 	c.Owner = v.in.Observer
 	c.Steps = append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: fmt.Sprintf(format, args...)})
 	if len(c.Steps) > maxSteps {
 		c.Steps = append(c.Steps[:1:1], c.Steps[len(c.Steps)-maxSteps+1:]...)
 	}
+
 	return &c
 }
 

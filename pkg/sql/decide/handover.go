@@ -15,17 +15,21 @@ func ruleHandover(v *view, d *draft) bool {
 	if p == nil {
 		return false
 	}
+
 	why, limit := v.leaving(p)
 	if why == "" {
 		return false
 	}
+
 	target := v.plannedTarget()
 	if target == "" {
 		d.find(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
 			why, v.readinessText(p.Name))
 		d.soon("a replica that can take over")
+
 		return false
 	}
+
 	return v.startSwitchover(d, ag.OperationHandover, target, why, limit, nil)
 }
 
@@ -38,16 +42,20 @@ func (v *view) leaving(p *ag.Replica) (why string, limit time.Duration) {
 		if pol := v.policyOf(p.Name); pol != nil && pol.FencedWhy != "" {
 			why += " " + pol.FencedWhy
 		}
+
 		return why, v.pol.SwitchoverMax
 	case p.Pod.Terminating && v.pol.Handover && v.pol.External:
 		why = advice.PodTerminating(p.Name)
 		if p.Pod.NodeDraining {
 			why = drainCause(p) + ", and " + why
 		}
+
 		if p.Pod.EndedBy != "" {
 			why += " (" + p.Pod.EndedBy + ")"
 		}
+
 		return why, v.pol.HandoverMax
 	}
+
 	return "", 0
 }

@@ -31,26 +31,32 @@ func ruleIsolated(v *view, d *draft) bool {
 	if p == nil || !v.pol.External || !v.pol.AutoFailover || !v.isolated(p) {
 		return false
 	}
+
 	b := v.elect(question{without: []string{p.Name}})
+
 	patience, together := v.othersTogether(p, b.answers)
 	if !together {
 		return false
 	}
+
 	d.d.Watch.Isolated = cmp.Or(v.watch.Isolated, v.in.Clock.Ended)
 	if left := patience - v.since(d.d.Watch.Isolated); left > 0 {
 		d.wait(left, "a failover away from %s, which is cut off from its secondaries", p.Name)
 		return false
 	}
+
 	if last := v.in.Memory.IsolatedAt; !last.IsZero() && elapsed(last, v.now) < isolationPause {
 		return v.staysIsolated(d, p,
 			"before "+humanize.RFC3339(last.Add(isolationPause))+
 				", ten minutes after the last failover for this reason")
 	}
+
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit", p.Name, v.pol.EndpointPort())
 	if b.winner != "" {
 		d.d.Memory.IsolatedAt = v.now
 		return v.nominate(d, b, ag.OperationFailover, cause, nil, false)
 	}
+
 	// The record says that commits may have waited for no secondary. Only a comparison with the primary
 	// itself (R20) can prove another replica complete, and a switchover repeats it after OFFLINE.
 	for _, t := range v.secondaries(p) {
@@ -63,6 +69,7 @@ func ruleIsolated(v *view, d *draft) bool {
 			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.pol.SwitchoverMax, nil)
 		}
 	}
+
 	return v.staysIsolated(d, p, "because no other replica is proven to have every commit")
 }
 
@@ -70,6 +77,7 @@ func ruleIsolated(v *view, d *draft) bool {
 func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
 	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetwork(v.pol))
+
 	return false
 }
 
@@ -77,19 +85,23 @@ func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
 // and that it waits for a quorum. For one that only renews its Lease, the instance managers of the others say so.
 func (v *view) isolated(p *ag.Replica) bool {
 	voters := v.voters()
+
 	disconnected := 0
 	cutOff := 0
 	for _, r := range voters {
 		if r.Name != p.Name && r.Remote != nil && !r.Remote.Connected {
 			disconnected++
 		}
+
 		if r.Manager.CutOffFrom == p.Name {
 			cutOff++
 		}
 	}
+
 	if v.standing() == holderSilent {
 		return v.watch.Reads.Counted == 1 && !v.auth.NoWriteLease && v.auth.Rule.K > 0 && cutOff > len(voters)/2
 	}
+
 	return v.primary() != nil && p.Local.CommitPendingFor > 0 && len(voters)-disconnected <= len(voters)/2
 }
 
@@ -106,13 +118,16 @@ func (v *view) othersTogether(p *ag.Replica, successors []string) (patience time
 				votes++
 			}
 		}
+
 		if votes <= len(voters)/2 {
 			return 0, false
 		}
+
 		if m.CutOffFrom != p.Name {
 			patience = silentPatience
 		}
 	}
+
 	return patience, len(successors) > 0
 }
 
@@ -124,5 +139,6 @@ func (v *view) voters() []*ag.Replica {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }

@@ -14,15 +14,18 @@ func ruleLabels(v *view, d *draft) bool {
 		p.Pod.RoleLabel != ag.RolePrimary {
 		d.label(primary, ag.RolePrimary)
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if r.Pod.Exists && r.Name != primary {
 			v.labelOther(d, r)
 		}
 	}
+
 	if p := v.snap.Find(primary); p != nil && p.Pod.Exists && p.Pod.RoleLabel != ag.RolePrimary {
 		d.label(primary, ag.RolePrimary)
 	}
+
 	// After a manual failover there is no operation that asks for the next pass.
 	if p := v.primary(); p != nil &&
 		primary == "" &&
@@ -30,6 +33,7 @@ func ruleLabels(v *view, d *draft) bool {
 		elapsed(v.in.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
 		d.soon("the databases of %s to come ONLINE", p.Name)
 	}
+
 	return false
 }
 
@@ -39,13 +43,16 @@ func (v *view) publishable() string {
 	if p == nil {
 		return ""
 	}
+
 	if op := v.auth.Operation; op != nil && (op.Phase == ag.PhaseDemoting || op.Phase == ag.PhaseFencing) {
 		return ""
 	}
+
 	// One that carries it keeps it while a database is in trouble: clients of the others need it.
 	if !v.serving(p) && p.Pod.RoleLabel != ag.RolePrimary && !v.without("online first") {
 		return ""
 	}
+
 	return p.Name
 }
 
@@ -61,6 +68,7 @@ func (v *view) labelOther(d *draft, r *ag.Replica) {
 	case r.Pod.RoleLabel == ag.RolePrimary && !sameRun(r, v.auth.Holder):
 		want = ag.RoleUnknown
 	}
+
 	if want != r.Pod.RoleLabel {
 		d.label(r.Name, want)
 	}

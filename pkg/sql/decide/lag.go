@@ -21,18 +21,22 @@ func ruleLag(v *view, d *draft) bool {
 		w.NotWriting, w.Died = v.lastAuthority()
 		return false
 	}
+
 	w.NotWriting = 0
 	w.Died = false
 	w.Lags = nil
+
 	if v.pol.MaxLag <= 0 {
 		return false
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if seconds, known := v.lagNow(r); known {
 			w.Lags = append(w.Lags, ag.LagSighting{Replica: r.Name, Seconds: seconds, Seen: v.in.Clock.Began})
 		}
 	}
+
 	return false
 }
 
@@ -45,7 +49,9 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized }) {
 		return seconds, known
 	}
+
 	reported, known := report.Behind[r.Name]
+
 	return max(seconds, reported), known
 }
 
@@ -54,24 +60,30 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 // the Lease or its peers confirm it.
 func (v *view) lastAuthority() (until time.Duration, died bool) {
 	now := v.in.Clock.Ended
+
 	w := v.watch
 	dead, wrote := v.dead(v.auth.Holder) != "", contains(v.mayHaveWritten(), v.auth.Holder.Replica)
 	if w.NotWriting == 0 {
 		return now, dead && wrote
 	}
+
 	until = w.NotWriting
 	if w.Died && (dead || !wrote) { // else a later run of it may be promoted
 		return until, true
 	}
+
 	if wrote {
 		until = max(until, w.Seen)
 	}
+
 	if vouched := v.vouchedUntil(); !vouched.IsZero() {
 		until = max(until, now-v.now.Sub(vouched)-v.tm.A)
 	}
+
 	if v.livesOn() != "" {
 		until = now
 	}
+
 	return until, false
 }
 
@@ -80,11 +92,13 @@ func (v *view) tooFarBehind(r *ag.Replica) string {
 	if v.pol.MaxLag <= 0 {
 		return ""
 	}
+
 	most, unknown := v.reportedLoss(r.Name)
 	if seen, known := v.seenLoss(r.Name); known && (unknown != "" || seen < most) {
 		most = seen
 		unknown = ""
 	}
+
 	switch {
 	case unknown != "":
 		return fmt.Sprintf("how far it was behind is not known, because %s; maxReplicationLagSeconds allows %d",
@@ -93,6 +107,7 @@ func (v *view) tooFarBehind(r *ag.Replica) string {
 		return fmt.Sprintf("it may lack up to %ds of commits; maxReplicationLagSeconds allows %d",
 			(most+second-1)/second, v.pol.MaxLag/second)
 	}
+
 	return ""
 }
 
@@ -103,12 +118,15 @@ func (v *view) seenLoss(replica string) (time.Duration, bool) {
 	if i < 0 || len(v.auth.MaybePrimary) > 0 || len(v.auth.ByHand) > 0 {
 		return 0, false
 	}
+
 	s := v.watch.Lags[i]
+
 	until, died := v.lastAuthority()
 	most := time.Duration(s.Seconds)*second + max(until-s.Seen, 0)
 	if !died {
 		most += v.tm.D()
 	}
+
 	return most, died || !v.auth.NoWriteLease
 }
 
@@ -124,13 +142,16 @@ func (v *view) reportedLoss(replica string) (most time.Duration, unknown string)
 	case v.auth.NoWriteLease:
 		return 0, "the group has no write lease"
 	}
+
 	seconds, known := r.Behind[replica]
 	if !known {
 		return 0, r.Replica + " has not reported it"
 	}
+
 	if why := v.provenUnheard(r); why != "" && !v.without("lag witnesses") {
 		return 0, why
 	}
+
 	return time.Duration(seconds)*second + v.tm.D(), ""
 }
 
@@ -144,6 +165,7 @@ func (v *view) newestReport() *ag.LagReport {
 			newest = m.Lag.Report
 		}
 	}
+
 	return newest
 }
 
@@ -160,7 +182,9 @@ func (v *view) writerAfter(r *ag.LagReport) bool {
 		slices.ContainsFunc(a.GivenUp, func(g ag.GivenUp) bool { return g.Epoch > r.Epoch }):
 		return true
 	}
+
 	recorded := v.recordedSequence(r.Replica)
+
 	return !a.Rule.Has(r.Replica) || recorded == 0 || recorded > r.Sequence
 }
 
@@ -170,6 +194,7 @@ func (v *view) provenUnheard(r *ag.LagReport) string {
 	if r.Need == 0 {
 		return r.Replica + " can keep writing without the API server and without any other replica"
 	}
+
 	var mute []string
 	asked := 0
 	for i := range v.snap.Replicas {
@@ -180,10 +205,12 @@ func (v *view) provenUnheard(r *ag.LagReport) string {
 			mute = append(mute, o.Name)
 		}
 	}
+
 	recorded := slices.DeleteFunc(slices.Clone(mute), func(name string) bool { return !v.auth.Rule.Has(name) })
 	if len(r.Peers)-asked < r.Need && v.together(r.Replica, recorded) == "" {
 		return ""
 	}
+
 	return fmt.Sprintf("%s may have kept writing with the confirmation of %s, whose instance manager is down, "+
 		"has restarted or is older",
 		r.Replica, cmp.Or(strings.Join(mute, " or "), "a former replica"))

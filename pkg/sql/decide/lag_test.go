@@ -12,6 +12,7 @@ import (
 func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 	t.Parallel()
 	peer := func(in *Input) *ag.Manager { return &in.Snapshot.Find("mssql-2").Manager }
+
 	nominated := func(in *Input) { in.Authority.Epoch++ }
 	const vouched, later = "may have kept writing with the confirmation of mssql-2", "another promotion has followed"
 	for name, tt := range map[string]struct {
@@ -88,6 +89,7 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		}
 		in.Snapshot.Find("mssql-1").Manager.Lag.Complete, peer(&in).Lag.Complete = true, true
 		tt.change(&in)
+
 		v := newView(in)
 		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) ||
 			(tt.want == "" && got != "") {

@@ -16,6 +16,7 @@ func unmarked(r *ag.Replica) string {
 			return db.Name
 		}
 	}
+
 	return ""
 }
 
@@ -31,9 +32,11 @@ func refuseUnmarked(r *ag.Replica) refusal {
 func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
 	wrote := v.mayHaveWritten()
 	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
+
 	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
 		complete := o.Name != r.Name &&
 			(contains(wrote, o.Name) || (unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence))
+
 		return onlyBehind(r, o) || (complete && !newest)
 	})
 }
@@ -50,10 +53,12 @@ func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
 			len(r.Local.Databases) > 0 {
 			out = unmarked(r) != ""
 		}
+
 		if out {
 			names = append(names, s.Replica)
 		}
 	}
+
 	return names
 }
 

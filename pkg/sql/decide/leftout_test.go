@@ -10,11 +10,13 @@ import (
 // that was waited for to the end lacks only what no client was told of.
 func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 	t.Parallel()
+
 	for marked, winner := range map[bool]string{false: "", true: "mssql-2"} {
 		in := settledInput(t)
 		in.Policy.Replicas[1].Auto = false
 		db := &in.Snapshot.Replicas[2].Local.Databases[0]
 		db.HardenedLSN = "1"
+
 		db.FailoverReady = marked
 		if b := newView(in).elect(question{without: []string{"mssql-0"}}); b.winner != winner {
 			t.Errorf("marked as synchronized: %t; elected %q, want %q: %s", marked, b.winner, winner, b.why)
@@ -26,6 +28,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 // neither before the nomination nor after it, when it is stale.
 func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change func(in *Input, last, own *ag.Database)
 		winner string
@@ -64,6 +67,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 			r[0].Local.Role, r[0].Pod.Terminating, r[2].Pod.Terminating = ag.RoleResolving, true, true
 			r[1].Local.Databases[0].FailoverReady = false
 			tt.change(&in, &r[0].Local.Databases[0], &r[1].Local.Databases[0])
+
 			if b := newView(in).elect(question{}); b.winner != tt.winner {
 				t.Errorf("%s, stale %v: elected %q, want %q: %s", name, stale, b.winner, tt.winner, b.why)
 			}

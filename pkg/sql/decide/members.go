@@ -12,6 +12,7 @@ func (v *view) recordedPVC(name string) (string, bool) {
 			return m.PVCUID, true
 		}
 	}
+
 	return "", false
 }
 
@@ -21,6 +22,7 @@ func (v *view) recordedSequence(name string) int64 {
 			return s.Sequence
 		}
 	}
+
 	return 0
 }
 
@@ -32,6 +34,7 @@ func (v *view) sequences() []ag.ReplicaSequence {
 		if r.Mode == ag.ModeAsynchronous || !reached(r) || !v.identity(r).none() || v.beyond(r) {
 			continue
 		}
+
 		found := false
 		for j := range out {
 			if out[j].Replica == r.Name {
@@ -39,10 +42,12 @@ func (v *view) sequences() []ag.ReplicaSequence {
 				found = true
 			}
 		}
+
 		if !found {
 			out = append(out, ag.ReplicaSequence{Replica: r.Name, Sequence: r.Local.Sequence})
 		}
 	}
+
 	return out
 }
 
@@ -56,6 +61,7 @@ func reachedNumber(list []ag.ReplicaSequence, r *ag.Replica) []ag.ReplicaSequenc
 			out[i].Sequence = r.Local.Sequence
 		}
 	}
+
 	return out
 }
 
@@ -69,9 +75,11 @@ func (v *view) caughtUp(r *ag.Replica) bool {
 		r.Local.Sequence <= 0 {
 		return false
 	}
+
 	if r.Remote != nil && len(r.Remote.Databases) == 0 && len(v.pol.Databases) > 0 {
 		return false
 	}
+
 	return v.notSynchronized(r).none()
 }
 
@@ -91,6 +99,7 @@ func (v *view) staleAbsent(next *ag.Authority, to *ag.Replica) {
 	if (to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0) || v.without("absent") {
 		return
 	}
+
 	for _, name := range v.auth.Rule.Names() {
 		if name != to.Name && !v.answersOwnVolume(v.snap.Find(name)).none() {
 			next.Stale = with(next.Stale, name)

@@ -213,9 +213,11 @@ func newWorld(n int, opts ...func(*world)) *world {
 	for i := range n {
 		w.servers = append(w.servers, w.newServer(i, ag.ModeSynchronous))
 	}
+
 	for _, o := range opts {
 		o(w)
 	}
+
 	for _, s := range w.servers {
 		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
 			Name:    s.name,
@@ -224,7 +226,9 @@ func newWorld(n int, opts ...func(*world)) *world {
 			Auto:    s.auto,
 		})
 	}
+
 	w.bootstrap()
+
 	return w
 }
 
@@ -249,6 +253,7 @@ func (w *world) newServer(i int, mode ag.Mode) *server {
 		lastSeen: map[string]time.Duration{},
 	}
 	w.newPod(s)
+
 	return s
 }
 
@@ -275,11 +280,13 @@ func (w *world) newContainer(s *server) {
 	s.pending = 0
 	s.waiting = nil
 	s.suspend = false
+
 	s.lostOne = false
 	s.proposed = nil
 	if s.selfPrimary {
 		s.role = ag.RolePrimary // CLUSTER_TYPE = NONE: it comes back by itself (FG 4.1)
 	}
+
 	s.keeper = lease.Keeper{}
 	s.epochs++
 	run := ag.Run{Replica: s.name, PodUID: s.podUID, Nonce: fmt.Sprintf("n%d", s.epochs)}
@@ -294,6 +301,7 @@ func (w *world) instant() lease.Instant {
 // bootstrap makes the group on the first server and seats the others.
 func (w *world) bootstrap() {
 	p := w.servers[0]
+
 	var synced []string
 	var sync int
 	for _, s := range w.servers {
@@ -302,17 +310,20 @@ func (w *world) bootstrap() {
 			sync++
 		}
 	}
+
 	k := lease.TargetK(lease.RuleWant{K: w.policy.K}, sync)
 	for _, s := range w.servers {
 		s.cfg = config{seq: w.firstNumber(), k: k, synced: append([]string(nil), synced...)}
 		s.role = ag.RoleSecondary
 		s.mgr = lease.NewState(s.mgr.Self, crUID, w.policy.Timing, w.instant(), s.disk)
 	}
+
 	p.role = ag.RolePrimary
 	p.leaseEnd = w.policy.Timing.L
 	p.order = 1
 	p.label = ag.RolePrimary
 	w.promotions = 1
+
 	w.lease = ag.Authority{
 		Exists:      true,
 		AGUID:       crUID,
@@ -329,19 +340,23 @@ func (w *world) bootstrap() {
 			s.label = ag.RoleSecondary
 			p.lastSeen[s.name] = w.now
 		}
+
 		if s.mode == ag.ModeSynchronous {
 			w.lease.Rule.Set = append(w.lease.Rule.Set, ag.Member{Replica: s.name, PVCUID: s.pvc})
 		}
+
 		if s.mode != ag.ModeAsynchronous {
 			w.lease.Sequences = append(w.lease.Sequences, ag.ReplicaSequence{Replica: s.name, Sequence: s.cfg.seq})
 		}
 	}
+
 	w.bump()
 }
 
 func (w *world) run(s *server) ag.Run {
 	r := s.mgr.Self
 	r.ContainerID, r.Node, r.BootID = s.containerID, s.node, fmt.Sprintf("boot-%d", s.boot)
+
 	return r
 }
 
@@ -349,6 +364,7 @@ func (w *world) firstNumber() int64 {
 	if w.flat {
 		return 1
 	}
+
 	return 1<<32 + 1
 }
 
@@ -363,6 +379,7 @@ func (w *world) find(name string) *server {
 			return s
 		}
 	}
+
 	return nil
 }
 
@@ -371,6 +388,7 @@ func link(a, b string) string {
 	if a > b {
 		a, b = b, a
 	}
+
 	return a + "|" + b
 }
 
@@ -398,9 +416,11 @@ func (w *world) follows(p, f *server) bool {
 		(w.flat && f.cfg.seq > p.cfg.seq) {
 		return false
 	}
+
 	if w.stays && f.calls != "" && f.calls != p.name {
 		return false
 	}
+
 	return f.primary == "" || f.primary == p.name
 }
 
@@ -410,14 +430,18 @@ func (w *world) attach(f *server) {
 	if w.resolvesAlone {
 		w.resolveAlone(f)
 	}
+
 	if f.role != ag.RoleSecondary {
 		f.primary = ""
 		f.calls = ""
+
 		return
 	}
+
 	if p := w.find(f.primary); p != nil && p.role == ag.RolePrimary && w.follows(p, f) {
 		return
 	}
+
 	f.primary = ""
 	var newest *server
 	for _, p := range w.servers {
@@ -425,6 +449,7 @@ func (w *world) attach(f *server) {
 			newest = p
 		}
 	}
+
 	if newest != nil {
 		f.primary = newest.name
 		f.calls = newest.name
@@ -449,6 +474,7 @@ func (w *world) resolveAlone(f *server) {
 				return
 			}
 		}
+
 		f.role = ag.RoleResolving
 	default:
 		f.lostOne = false
@@ -462,6 +488,7 @@ func (w *world) voters() int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -471,48 +498,61 @@ func (w *world) commitConfig(p *server, change func(*config), promotion bool) bo
 	if p.proposed != nil && !promotion {
 		next = p.proposed.clone() // what waits is part of what follows
 	}
+
 	next.seq = p.cfg.seq + 1
 	change(&next)
+
 	votes := []*server{}
 	for _, f := range w.servers {
 		if f == p || f.mode == ag.ModeAsynchronous {
 			continue
 		}
+
 		takes := w.follows(p, f)
 		if promotion {
 			// A voter that follows nobody takes the promotion of a new primary.
 			takes = w.connected(p, f) && f.role != ag.RolePrimary && f.cfg.seq < next.seq
 		}
+
 		if takes {
 			votes = append(votes, f)
 		}
 	}
+
 	need := w.voters()/2 + 1
 	required := next.k
 	if w.oldQuorum {
 		required = max(required, p.cfg.k) // a change is judged by the value that it changes, too
 	}
+
 	if (w.voters() == 2 && (required == 0 || promotion)) || (promotion && (p.forced || w.promoteAlone)) {
 		need = 1
 	}
+
 	if promotion && w.promoteAlone {
 		votes = nil
 	}
+
 	if len(votes)+1 < need {
 		if p.pending == 0 {
 			p.pending = w.now
 		}
+
 		if !promotion {
 			p.proposed = &next // persisted by the primary, not committed
 		}
+
 		return false
 	}
+
 	p.pending = 0
 	p.proposed = nil
+
 	p.cfg = next
 	for _, f := range votes {
 		f.cfg = next.clone()
 	}
+
 	return true
 }
 
@@ -524,9 +564,11 @@ func (w *world) join(s *server) bool {
 			if w.joinResolving {
 				s.role = ag.RoleResolving
 			}
+
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -536,15 +578,19 @@ func (w *world) step() {
 	for _, s := range w.servers {
 		w.restart(s)
 	}
+
 	for _, s := range w.servers {
 		w.managerBeat(s)
 	}
+
 	for _, s := range w.servers {
 		w.serverBeat(s)
 	}
+
 	for _, s := range w.servers {
 		w.attach(s)
 	}
+
 	for _, s := range w.servers {
 		if w.alive(s) && !s.frozen && s.role == ag.RolePrimary {
 			w.primaryBeat(s)
@@ -556,11 +602,14 @@ func (w *world) restart(s *server) {
 	if s.up || s.downUntil < 0 || w.now < s.downUntil {
 		return
 	}
+
 	if s.gone {
 		s.gone = false
 		w.newPod(s)
+
 		return
 	}
+
 	w.newContainer(s)
 }
 
@@ -570,6 +619,7 @@ func (w *world) kill(s *server, down time.Duration) {
 	s.role = ag.RoleUnknown
 	s.becoming = 0
 	s.terminated = s.containerID
+
 	s.reason = "Error"
 	s.downUntil = w.now + down
 	if down < 0 {
@@ -581,12 +631,15 @@ func (w *world) serverBeat(s *server) {
 	if !w.alive(s) || s.frozen {
 		return
 	}
+
 	if s.role == ag.RoleNone {
 		w.join(s) // the setup's part of the way back
 	}
+
 	if s.becoming > 0 && w.now >= s.becoming {
 		w.becomePrimary(s)
 	}
+
 	if s.role == ag.RolePrimary && !w.noLease && w.policy.External && w.now > s.leaseEnd {
 		s.role = ag.RoleResolving
 		s.waiting = nil
@@ -600,27 +653,33 @@ func (w *world) becomePrimary(s *server) {
 		if w.flat {
 			c.seq = s.cfg.seq + 1
 		}
+
 		if s.proposed != nil {
 			c.k = s.proposed.k
 		}
+
 		c.synced = []string{s.name}
 	}, true)
 	if !ok {
 		s.becoming = w.now + beat
 		return
 	}
+
 	s.becoming = 0
 	if w.policy.External && !w.noLease && w.now > s.leaseEnd {
 		return // its write lease ended while it waited: it acknowledges nothing as PRIMARY (FG 5.5)
 	}
+
 	s.role = ag.RolePrimary
 	w.promotions++
 	s.order = w.promotions
+
 	s.lastSeen = map[string]time.Duration{}
 	have := map[int]bool{}
 	for _, x := range s.log {
 		have[x] = true
 	}
+
 	for x := range w.acked {
 		if !have[x] && !w.lost[x] {
 			w.violation("I2: %s became PRIMARY without the acknowledged commit %d", s.name, x)
@@ -641,9 +700,11 @@ func (w *world) primaryBeat(p *server) {
 		if f == p || f.mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		if !w.follows(p, f) || f.broken {
 			continue
 		}
+
 		p.lastSeen[f.name] = w.now
 		following = append(following, f.name)
 		if f.mode == ag.ModeSynchronous {
@@ -651,14 +712,18 @@ func (w *world) primaryBeat(p *server) {
 			f.cfg = p.cfg.clone()
 		}
 	}
+
 	if p.proposed != nil {
 		w.commitConfig(p, func(*config) {}, false)
 	}
+
 	for _, f := range w.servers {
 		if f == p || f.mode != ag.ModeSynchronous {
 			continue
 		}
+
 		in := p.cfg.has(f.name)
+
 		there := contains(following, f.name)
 		lost := w.now-p.lastSeen[f.name] >= sessionTimeout || !w.alive(f)
 		switch {
@@ -670,8 +735,10 @@ func (w *world) primaryBeat(p *server) {
 			}
 		}
 	}
+
 	if w.writes && len(p.waiting) == 0 && p.dbState == ag.DatabaseOnline {
 		p.log = append(p.log, w.next)
+
 		p.waiting = append(p.waiting, w.next)
 		w.next++
 		for _, name := range following {
@@ -680,6 +747,7 @@ func (w *world) primaryBeat(p *server) {
 			}
 		}
 	}
+
 	w.acknowledge(p, following)
 }
 
@@ -687,27 +755,34 @@ func (w *world) acknowledge(p *server, following []string) {
 	if len(p.waiting) == 0 {
 		return
 	}
+
 	others := 0
 	for _, name := range p.cfg.synced {
 		if name == p.name {
 			continue
 		}
+
 		if !contains(following, name) {
 			return // a member of the set does not harden
 		}
+
 		others++
 	}
+
 	if int32(others) < p.cfg.k {
 		return
 	}
+
 	for _, x := range p.waiting {
 		for _, q := range w.servers {
 			if q.order > p.order && !containsInt(q.log, x) && q.order > 0 && !q.suspend {
 				w.violation("I1: %s acknowledged %d, which the newer primary %s lacks", p.name, x, q.name)
 			}
 		}
+
 		w.acked[x] = true
 	}
+
 	p.waiting = nil
 }
 
@@ -717,6 +792,7 @@ func containsInt(list []int, x int) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -725,11 +801,13 @@ func (w *world) managerBeat(s *server) {
 	if !w.alive(s) {
 		return
 	}
+
 	var jumped bool
 	s.mgr, jumped = s.mgr.Tick(w.instant())
 	if jumped {
 		w.violation("the model's clock jumped")
 	}
+
 	srv := w.serverView(s)
 	if w.canAPI(s.name) {
 		var st lease.Standing
@@ -743,17 +821,21 @@ func (w *world) managerBeat(s *server) {
 	} else {
 		w.askPeers(s)
 	}
+
 	s.disk = s.mgr.Persisted
 	if s.frozen {
 		if v := s.mgr.Kill(lease.KillInput{Now: w.now, Server: srv}); v.OK {
 			w.kill(s, 20*time.Second)
 		}
+
 		return
 	}
+
 	if s.mgr.MayRenewWriteLease(srv, w.now).OK && !w.noLease {
 		s.mgr = s.mgr.WriteLeaseSent(w.now)
 		s.leaseEnd = max(s.leaseEnd, w.now+s.mgr.Timing.L)
 	}
+
 	if s.role == ag.RolePrimary && s.mgr.Record != nil && w.canAPI(s.name) {
 		w.keep(s)
 	}
@@ -764,6 +846,7 @@ func (w *world) serverView(s *server) lease.Server {
 	if s.frozen {
 		v.Role = ag.RoleUnknown
 	}
+
 	return v
 }
 
@@ -772,6 +855,7 @@ func (w *world) askPeers(s *server) {
 	if !ok || s.mgr.Record == nil {
 		return
 	}
+
 	ask, need := lease.Peers(s.name, w.configured(), min(s.cfg.k, s.mgr.Record.Rule.K))
 	var answers []lease.Answer
 	for _, name := range ask {
@@ -779,11 +863,13 @@ func (w *world) askPeers(s *server) {
 		if f == nil || !w.alive(f) || !w.linked(s.name, name) {
 			continue
 		}
+
 		var a lease.Answer
 		f.mgr, a = f.mgr.AnswerFailsafe(q, lease.Follows{Role: f.role, GroupID: groupID}, w.now)
 		f.disk = f.mgr.Persisted
 		answers = append(answers, a)
 	}
+
 	s.mgr, _ = s.mgr.FailsafeProven(q, w.now, ask, need, answers)
 }
 
@@ -792,6 +878,7 @@ func (w *world) configured() []ag.ConfiguredReplica {
 	for _, s := range w.servers {
 		out = append(out, ag.ConfiguredReplica{Server: s.name, Mode: s.mode})
 	}
+
 	return out
 }
 
@@ -800,12 +887,14 @@ func (w *world) keep(s *server) {
 	if !w.lease.Holder.Same(s.mgr.Self) || w.lease.Operation != nil {
 		return
 	}
+
 	var synced []string
 	for _, name := range s.cfg.synced {
 		if f := w.find(name); f != s && w.follows(s, f) {
 			synced = append(synced, name)
 		}
 	}
+
 	want := lease.RuleWant{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
 	seen := lease.RuleSeen{
 		Record:        w.lease.Rule,
@@ -821,8 +910,10 @@ func (w *world) keep(s *server) {
 			seen.Disconnected = append(seen.Disconnected, f.name)
 		}
 	}
+
 	seen.Stale = w.lease.Stale
 	seen.Pending = s.pending > 0
+
 	var steps []lease.RuleStep
 	s.keeper, steps = s.keeper.Plan(want, seen, w.now)
 	for _, st := range steps {

@@ -22,15 +22,18 @@ func (w *world) snapshot() ag.Snapshot {
 			primary = s // of several the one that the Lease names, as it is observed
 		}
 	}
+
 	for _, s := range w.servers {
 		snap.Replicas = append(snap.Replicas, w.replica(s, primary))
 		snap.Nodes = append(snap.Nodes, ag.Node{Name: s.node, Ready: true, BootID: fmt.Sprintf("boot-%d", s.boot)})
 	}
+
 	return snap
 }
 
 func (w *world) replica(s, primary *server) ag.Replica {
 	r := ag.Replica{Name: s.name, Ordinal: s.ordinal, Mode: s.mode, Auto: s.auto, Fenced: s.fenced}
+
 	reach := w.alive(s) && w.linked("controller", s.name)
 	r.Pod = ag.Pod{
 		Exists:       !s.gone,
@@ -47,6 +50,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 	if s.gone {
 		r.Pod = ag.Pod{}
 	}
+
 	r.Pod.Container = ag.Container{
 		ID:               s.containerID,
 		Running:          s.up,
@@ -60,6 +64,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		r.Pod.Container.Running = true
 		r.Pod.Container.TerminatedID = ""
 	}
+
 	switch {
 	case reach:
 		r.Manager = s.mgr.Manager(w.now)
@@ -71,6 +76,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 	default:
 		r.Manager.Reach = ag.ReachTimeout
 	}
+
 	switch {
 	case reach && !s.frozen:
 		r.Local = w.local(s)
@@ -81,12 +87,14 @@ func (w *world) replica(s, primary *server) ag.Replica {
 	default:
 		r.Local.Reach = ag.ReachTimeout
 	}
+
 	if primary != nil && primary != s {
 		there := w.follows(primary, s)
 		rem := &ag.Remote{Connected: there, Role: s.role, Seeding: s.seeding != ""}
 		if s.seeding == "goes" {
 			rem.SeededBytes = int64(w.now)
 		}
+
 		if s.mode != ag.ModeConfigurationOnly {
 			state := ag.SyncNotSynchronizing
 			switch {
@@ -96,27 +104,33 @@ func (w *world) replica(s, primary *server) ag.Replica {
 			case there:
 				state = ag.SyncSynchronizing
 			}
+
 			rem.Databases = []ag.Database{{Name: "orders", Sync: state, FailoverReady: primary.cfg.has(s.name)}}
 			if primary.audit != "" {
 				if primary.audit != ag.DatabaseOnline {
 					state = ag.SyncNotSynchronizing
 				}
+
 				rem.Databases = append(rem.Databases, ag.Database{
 					Name:          "audit",
 					Sync:          state,
 					FailoverReady: primary.cfg.has(s.name),
 				})
 			}
+
 			if s.suspend && w.held {
 				rem.Connected, rem.Databases[0].Suspended, rem.Databases[0].SuspendReason = w.connected(primary, s),
 					true, ag.SuspendedByPartner
 			}
 		}
+
 		if w.hidden {
 			rem.Databases = nil
 		}
+
 		r.Remote = rem
 	}
+
 	return r
 }
 
@@ -126,14 +140,17 @@ func (w *world) probe(s *server, m *ag.Manager) {
 	if a == nil || a.Holder.Replica == s.name {
 		return
 	}
+
 	resolving := s.role == ag.RoleResolving
 	adrift := resolving || (s.role == ag.RoleSecondary && s.primary == "")
 	if !adrift || (w.oldManagers && (!resolving || len(a.Stale) == 0)) {
 		return
 	}
+
 	if !w.linked(s.name, a.Holder.Replica) && !w.proxied {
 		m.CutOffFrom = a.Holder.Replica
 	}
+
 	for _, o := range w.servers {
 		if o != s && o.name != a.Holder.Replica && w.alive(o) && w.linked(s.name, o.name) && !w.oldManagers {
 			m.Reaches = append(m.Reaches, o.name)
@@ -157,26 +174,33 @@ func (w *world) local(s *server) ag.Local {
 	if s.role == ag.RoleResolving && s.becoming == 0 && w.showsOffline {
 		l.OperationalState = ag.OperationalOffline
 	}
+
 	if s.becoming > 0 && w.showsPending {
 		l.OperationalState = "PENDING_FAILOVER"
 	}
+
 	if w.named && len(s.cfg.synced) > 0 && s.cfg.synced[0] == s.name {
 		l.PrimaryName = s.name
 	}
+
 	if s.role == ag.RolePrimary {
 		if s.pending > 0 {
 			l.CommitPendingFor = w.now - s.pending
 		}
+
 		l.LeaseRemaining = max(s.leaseEnd-w.now, 0)
 	}
+
 	if s.mode != ag.ModeConfigurationOnly {
 		lsn := 0
 		if len(s.log) > 0 {
 			lsn = s.log[len(s.log)-1]
 		}
+
 		if s.tail && s.role == ag.RoleResolving {
 			lsn++
 		}
+
 		db := ag.Database{
 			Name:          "orders",
 			State:         ag.DatabaseOnline,
@@ -188,13 +212,16 @@ func (w *world) local(s *server) ag.Local {
 		if s.role == ag.RolePrimary || s.damaged {
 			db.State = s.dbState
 		}
+
 		if s.suspend && !w.held {
 			db.Suspended = true
 			db.SuspendReason = ag.SuspendedByPartner
 		}
+
 		if w.showsRedo {
 			db.RedoQueueKB = max(s.becoming-w.now, 0).Milliseconds()
 		}
+
 		l.Databases = []ag.Database{db}
 		if s.audit != "" {
 			l.Databases = append(l.Databases, ag.Database{
@@ -204,11 +231,14 @@ func (w *world) local(s *server) ag.Local {
 				FailoverReady: db.FailoverReady,
 			})
 		}
+
 		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, Grouped: !s.leftBehind}}
 	}
+
 	if w.hidden {
 		l.Databases = nil
 	}
+
 	return l
 }
 
@@ -224,6 +254,8 @@ func sortedCuts(w *world) []string {
 			out = append(out, k)
 		}
 	}
+
 	sort.Strings(out)
+
 	return out
 }

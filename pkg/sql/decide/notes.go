@@ -31,6 +31,7 @@ func (v *view) mayHoldMore(r *ag.Replica) bool {
 	case v.auth.Notes != nil && contains(v.auth.Notes.MayHoldMore, r.Name):
 		return true
 	}
+
 	// Who has granted last did not know the notes, but has recorded who caught up since.
 	return (v.hasLost() || len(v.in.Memory.History) >= maxHistory) && v.notSeenFollowing(r)
 }
@@ -45,6 +46,7 @@ func (v *view) unchecked(r *ag.Replica) bool {
 	if v.without("unchecked") {
 		return false
 	}
+
 	return v.lost() != "" ||
 		(v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name)) ||
 		(!v.kept() && v.notSeenFollowing(r))
@@ -65,11 +67,13 @@ func (v *view) forcedUnseen(r *ag.Replica) bool {
 	if !v.pol.External || v.forcedTerm() || v.without("unchecked") {
 		return false
 	}
+
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
 		own := v.onPrimary(db.Name)
 		if own == nil || own.Suspended {
 			return false
 		}
+
 		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
 			(reasonHidden(r, db) && ag.OtherFork(own, &db))
 	})
@@ -80,6 +84,7 @@ func suspendedByForce(r *ag.Replica, db ag.Database) bool {
 	if db.Suspended {
 		return leftBehind(db) || db.SuspendReason == ""
 	}
+
 	return r.Remote != nil && slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
 		return there.Name == db.Name && there.Suspended && there.SuspendReason == ag.SuspendedByPartner
 	})
@@ -102,6 +107,7 @@ func (v *view) onPrimary(name string) *ag.Database {
 	if p := v.primary(); p != nil {
 		return database(p.Local.Databases, name)
 	}
+
 	return nil
 }
 
@@ -141,6 +147,7 @@ func (v *view) statement(op *ag.Operation, next *ag.Authority, to *ag.Replica) a
 	if force {
 		v.forces(next, to)
 	}
+
 	return v.failoverStatement(to, next.Epoch, force, op.Kind != ag.OperationForced)
 }
 
@@ -150,6 +157,7 @@ func (v *view) overwrites(r *ag.Replica) bool {
 	empty := reached(r) &&
 		len(r.Local.UserDatabases) == 0 &&
 		!slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
+
 	return v.pol.External && v.mayHoldMore(r) && !empty && !v.forcedTerm() && !v.without("only forced")
 }
 
@@ -158,6 +166,7 @@ func (v *view) noted(next *ag.Authority) {
 	if !v.kept() || next.Notes == nil || forcing(next.Operation) {
 		return
 	}
+
 	next.Notes = next.Notes.Clone()
 	if next.Notes.Term.Epoch != next.Epoch {
 		next.Notes.Term = ag.Term{Epoch: next.Epoch}
@@ -171,6 +180,7 @@ func (v *view) forces(next *ag.Authority, to *ag.Replica) {
 	last := to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) <= len(v.auth.ByHand)
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
 		_, chosen := v.byHand(r.Name)
+
 		return r.Name != to.Name &&
 			(!last || chosen || v.mayHoldMore(r) || (v.pol.External && contains(v.auth.Stale, r.Name)))
 	})
@@ -189,6 +199,7 @@ func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 			n.Unchecked = append(n.Unchecked, r.Name)
 		}
 	}
+
 	return n
 }
 
@@ -200,6 +211,7 @@ func (v *view) stillMore(p *ag.Replica) *ag.Notes {
 		return name == p.Name || v.follows(v.snap.Find(name))
 	})
 	n.Term.Forced = v.forcedTerm()
+
 	return n
 }
 
@@ -208,6 +220,7 @@ func (v *view) follows(r *ag.Replica) bool {
 	if r.Mode == ag.ModeSynchronous {
 		return v.caughtUp(r)
 	}
+
 	if !reached(r) ||
 		r.Local.Role != ag.RoleSecondary ||
 		r.Remote == nil ||
@@ -215,15 +228,18 @@ func (v *view) follows(r *ag.Replica) bool {
 		len(r.Remote.Databases) == 0 {
 		return false
 	}
+
 	for _, db := range r.Remote.Databases {
 		if (db.Sync != ag.SyncSynchronizing && db.Sync != ag.SyncSynchronized) || db.Suspended || !db.Joined {
 			return false
 		}
 	}
+
 	for _, db := range r.Local.Databases {
 		if db.Suspended {
 			return false
 		}
 	}
+
 	return true
 }

@@ -14,11 +14,14 @@ func ruleOperation(v *view, d *draft) bool {
 	if op == nil {
 		return false
 	}
+
 	if !v.mine(op) && (!v.overdue(op) || v.without("R2")) {
 		d.find("", ag.SymptomNone, "%s to %s is driven by %s", op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
 		d.soon("the %s of %s", op.Kind, op.Owner)
+
 		return true
 	}
+
 	switch op.Phase {
 	case ag.PhaseDemoting:
 		return v.demoting(d, op)
@@ -31,6 +34,7 @@ func ruleOperation(v *view, d *draft) bool {
 	case ag.PhaseCreating:
 		return v.creating(d, op)
 	}
+
 	return v.cancel(d, op, "its phase "+string(op.Phase)+" is unknown")
 }
 
@@ -55,10 +59,13 @@ func (v *view) creating(d *draft, op *ag.Operation) bool {
 	if t := v.snap.Find(op.Target); isPrimary(t) && sameRun(t, v.auth.Holder) {
 		return v.finish(d, op, t)
 	}
+
 	if v.overdue(op) {
 		return v.cancel(d, op, "the group was not created in time")
 	}
+
 	d.soon("the group to be created on %s", op.Target)
+
 	return true
 }
 
@@ -75,43 +82,53 @@ func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) bool {
 // cancelWith cancels the operation, and stores the other changes of next in the same write.
 func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) bool {
 	next.Operation = nil
+
 	result := v.failedResult(op, why)
 	if result != nil {
 		result.Reason = reason
 	}
+
 	d.do(ag.Swap{Next: next, Why: string(op.Kind) + " cancelled: " + why, Result: result})
 	d.event(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, why)
 	d.soon("the next check")
+
 	return true
 }
 
 // finish ends an operation whose target is PRIMARY.
 func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	next := v.confirmed(t)
+
 	done := ag.ChangeDone
 	result := v.doneResult(op, t.Name)
 	if op.Aborted != "" {
 		if t.Name == op.From {
 			done = ag.ChangeAborted
 		}
+
 		if q := v.in.Request; q == nil || q.ID != op.RequestID || q.Target != t.Name {
 			result = v.failedResult(op, op.Aborted)
 		}
 	}
+
 	next.Operation = nil
+
 	why := t.Name + " is PRIMARY and ONLINE"
 	rest := ""
 	if !online(t) {
 		rest = "; " + notOnlineText(t)
 		why = t.Name + " is PRIMARY" + rest
 	}
+
 	if result != nil {
 		result.Message += rest
 	}
+
 	d.do(ag.Swap{Next: next, Why: why, Change: v.change(op, t.Name, done, v.auth.Epoch), Result: result})
 	d.event(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
 		t.Name, op.Kind, v.auth.Epoch, publishedCause(op)+rest)
 	d.soon("the labels")
+
 	return true
 }
 
@@ -120,6 +137,7 @@ func publishedCause(op *ag.Operation) string {
 	if why := cmp.Or(op.Aborted, op.Cause); why != "" {
 		return ": " + why
 	}
+
 	return ""
 }
 
@@ -130,6 +148,7 @@ func (v *view) change(op *ag.Operation, primary, result string, epoch int64) *ag
 	if result == ag.ChangeAborted {
 		to = cmp.Or(op.First, op.Target)
 	}
+
 	return &ag.RoleChange{
 		Kind:        changeKind(op.Kind),
 		From:        op.From,
@@ -155,6 +174,7 @@ func changeKind(k ag.OperationKind) string {
 		return ag.ChangeForced
 	case ag.OperationFailover:
 	}
+
 	return ag.ChangeAutomatic
 }
 
@@ -162,6 +182,7 @@ func (v *view) running(op *ag.Operation) *ag.Result {
 	if op == nil || op.RequestID == "" {
 		return nil
 	}
+
 	return &ag.Result{ID: op.RequestID, Kind: requestFailover, Target: op.Target, Result: ResultRunning}
 }
 
@@ -169,6 +190,7 @@ func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
 	}
+
 	return &ag.Result{
 		ID:          op.RequestID,
 		Kind:        requestFailover,
@@ -183,6 +205,7 @@ func (v *view) failedResult(op *ag.Operation, why string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
 	}
+
 	return &ag.Result{
 		ID:          op.RequestID,
 		Kind:        requestFailover,

@@ -24,14 +24,17 @@ func firstMove(in Input) (after time.Duration, target string) {
 				return after, s.Next.Operation.Target
 			}
 		}
+
 		in.Now = in.Now.Add(time.Minute)
 		in.Watch = d.Watch
 	}
+
 	return after, ""
 }
 
 func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 	t.Parallel()
+
 	healthy := overdueDrain(t)
 	for move, tt := range map[string]struct {
 		cause func(*Input, *ag.Pod)
@@ -58,12 +61,14 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 			in.Snapshot = newView(healthy).snap // a copy
 			tt.cause(&in, &in.Snapshot.Replicas[0].Pod)
 			redoQueue(&in, megabytes[0], 1, 2)
+
 			in.Snapshot.Replicas[0].Manager.Backlog = &ag.Backlog{
 				Open: &ag.OpenTransactions{LogBytes: megabytes[1] << 20, OldestSeconds: 9000},
 			}
 			if megabytes[0] == 100 {
 				want = 0
 			}
+
 			if after, _ := firstMove(in); after != want {
 				t.Errorf("%s with redo and open log of %v MB: moves after %s, want %s", move, megabytes, after, want)
 			}
@@ -73,17 +78,21 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 
 func TestClearlyLessRedoWinsAmongEquals(t *testing.T) {
 	t.Parallel()
+
 	for megabytes, want := range map[int64]string{100: "mssql-1", 20000: "mssql-2"} {
 		in := overdueDrain(t)
 		in.Snapshot.Replicas[1].Pod.Container.StartedAt = in.Now
 		redoQueue(&in, megabytes, 1)
+
 		if after, to := firstMove(in); after != 0 || to != want {
 			t.Errorf("%d MB: a drain moves to %s after %s", megabytes, to, after)
 		}
+
 		failover := question{without: []string{"mssql-0"}}
 		if got := newView(in).elect(failover).winner; got != want {
 			t.Errorf("%d MB: a failover elects %s", megabytes, got)
 		}
+
 		in.Snapshot.Replicas[1].Local.Databases[0].HardenedLSN = "99999999999"
 		if got := newView(in).elect(failover).winner; got != "mssql-1" {
 			t.Errorf("%d MB: %s wins with less log", megabytes, got)

@@ -25,11 +25,14 @@ func rulePending(v *view, d *draft) bool {
 	q := v.in.Request
 	m := v.in.Memory
 	op := v.auth.Operation
+
 	if q == nil || q.Kind != requestFailover || q.ID == m.HandledRequest {
 		d.d.Watch.Request = ag.RequestSighting{}
 		return false
 	}
+
 	begun := op != nil && op.RequestID == q.ID
+
 	running := m.LastResult != nil && m.LastResult.ID == q.ID && m.LastResult.Result == ResultRunning
 	w := v.in.Watch.Request
 	if w.ID != q.ID {
@@ -42,9 +45,11 @@ func rulePending(v *view, d *draft) bool {
 			w.LossNeeded = v.wasBlocked()
 		}
 	}
+
 	if w.Passes == 0 {
 		w.Seen = v.in.Clock.Ended
 	}
+
 	overdue := w.Passes >= requestPasses && v.since(w.Seen) >= requestPatience
 	w.Passes++
 	switch {
@@ -62,7 +67,9 @@ func rulePending(v *view, d *draft) bool {
 		reason, why := v.obstacle()
 		d.dismiss(q, ResultRefused, reason, why)
 	}
+
 	d.d.Watch.Request = w
+
 	return false
 }
 
@@ -90,6 +97,7 @@ func (v *view) obstacle() (reason, why string) {
 		if missing := v.unread(); missing != "" {
 			why += " because " + missing + " does not respond" + v.wayWithoutRecord(missing)
 		}
+
 		return ag.ReasonAuthorityLost, why
 	case op != nil:
 		return ag.ReasonOperationInFlight, "a role change to " + cmp.Or(op.Target, "another replica") +
@@ -101,6 +109,7 @@ func (v *view) obstacle() (reason, why string) {
 	case len(v.strays()) > 0 && len(blocks) > 0:
 		return blocks[0].Reason, strings.TrimPrefix(blocks[0].Replica+": "+blocks[0].Message, ": ")
 	}
+
 	return ag.ReasonNoSafeCandidate, "the operator could not carry it out within " +
 		humanize.Duration(requestPatience) + "; its log has the cause"
 }
@@ -111,11 +120,13 @@ func (v *view) situation() string {
 	if p := v.primary(); p != nil {
 		b.WriteString(p.Name)
 	}
+
 	for i := range v.snap.Replicas {
 		if r := &v.snap.Replicas[i]; reached(r) {
 			b.WriteString(" " + r.Name)
 		}
 	}
+
 	return b.String()
 }
 
@@ -124,10 +135,12 @@ func (v *view) losslessWinner() string {
 	if !v.pol.External || v.lost() != "" {
 		return ""
 	}
+
 	winner := v.elect(question{again: !v.pol.AutoFailover}).winner
 	if winner == "" || v.forceUnfinished(winner) {
 		return ""
 	}
+
 	return winner
 }
 
@@ -138,6 +151,7 @@ func (v *view) wasBlocked() bool {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
 			return true
 		}
+
 		return b.Reason == ag.ReasonAutomaticFailoverOff && v.standing() != holderSilent
 	})
 }
@@ -152,11 +166,14 @@ func (v *view) outdatedConsent(p *ag.Replica) string {
 			v.wasBlocked() {
 			return "the loss was accepted while no primary responded, and " + p.Name + " is the primary now"
 		}
+
 		return ""
 	}
+
 	if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
 		return noLossNeeded(winner)
 	}
+
 	return ""
 }
 
@@ -171,9 +188,11 @@ func (v *view) lapse(d *draft, op *ag.Operation) bool {
 	if op.RequestID == "" || w.ID != op.RequestID || !w.LossNeeded || w.Situation == v.situation() {
 		return false
 	}
+
 	winner := v.losslessWinner()
 	if winner == "" {
 		return false
 	}
+
 	return v.cancelFor(d, op, ag.ReasonStaleView, noLossNeeded(winner)+". "+lookAgain(v))
 }

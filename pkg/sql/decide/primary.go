@@ -30,15 +30,19 @@ func rulePrimary(v *view, d *draft) bool {
 	if st == holderWriting {
 		m.HeadlessSince = time.Time{}
 		v.cutOffButWriting(d)
+
 		return v.storageLost(d)
 	}
+
 	if st != holderSilent {
 		v.headless(d)
 	}
+
 	cause, act := v.suspect(d, st)
 	if !act {
 		return false
 	}
+
 	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes
 	// primary again: that moves nothing.
 	again := !v.pol.AutoFailover
@@ -47,26 +51,34 @@ func rulePrimary(v *view, d *draft) bool {
 		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
 			cause, cmp.Or(v.auth.Holder.Replica, "the last primary"), v.other())
+
 		return false
 	}
+
 	if st == holderSilent && v.auth.NoWriteLease {
 		d.block(ag.ReasonWriteLeaseUnusable, "R9", v.auth.Holder.Replica,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
+
 		return true
 	}
+
 	if left := v.crashLoopDelay(m); left > 0 {
 		return v.awaitRestart(d, cause, left)
 	}
+
 	b := v.elect(question{again: again})
 	if b.winner == "" {
 		v.blockBallot(d, b)
 		return v.forcedByPolicy(d)
 	}
+
 	if left := v.handMayCome(st, m.HeadlessSince); left > 0 {
 		d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s: a person may be moving the primary", cause)
 		d.wait(left, "a manual FAILOVER to show")
+
 		return true
 	}
+
 	return v.startFailover(d, b, ag.OperationFailover, cause, nil)
 }
 
@@ -75,9 +87,11 @@ func (v *view) other() string {
 	if v.pol.External {
 		return ": " + v.commands().Failover()
 	}
+
 	if r := v.fullest(); r != nil {
 		return v.force(r.Name)
 	}
+
 	return v.saveCopy("; ")
 }
 
@@ -85,6 +99,7 @@ func (v *view) other() string {
 // promoted since: it may have written until now, unseen.
 func (v *view) headless(d *draft) {
 	m := &d.d.Memory
+
 	op := v.auth.Operation
 	promoted := op != nil &&
 		op.Phase == ag.PhasePromoting &&
@@ -107,6 +122,7 @@ func (v *view) suspect(d *draft, st standing) (cause string, act bool) {
 		return fmt.Sprintf("%s says %s", name, v.holder().Local.Role), true
 	case holderSilent, holderWriting:
 	}
+
 	return v.silent(d)
 }
 
@@ -114,6 +130,7 @@ func (v *view) suspect(d *draft, st standing) (cause string, act bool) {
 // neither answers nor renews.
 func (v *view) silent(d *draft) (string, bool) {
 	m := &d.d.Memory
+
 	name := v.auth.Holder.Replica
 	f := m.PrimaryFailure
 	if f != nil && f.Renewals != v.auth.Renewals {
@@ -127,13 +144,17 @@ func (v *view) silent(d *draft) (string, bool) {
 		}
 		d.find(name, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", reachText(v.holder()))
 		d.wait(strikeRenewals*v.tm.Renew, "the next reading of %s", name)
+
 		return "", false
 	}
+
 	gap := max(strikeGap*v.tm.Renew, 10*second)
 	fresh := false
+
 	if slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
 		gap += v.in.Clock.Ended - v.in.Clock.Began // the pass has kept looking at the primary while it waited
 	}
+
 	switch {
 	case f == nil || elapsed(f.LastStrikeAt, v.now) > gap:
 		fresh = true
@@ -144,6 +165,7 @@ func (v *view) silent(d *draft) (string, bool) {
 		c.LastStrikeAt = v.now
 		f = &c
 	}
+
 	f.Evidence = reachText(v.holder())
 	m.PrimaryFailure = f
 	// The Lease's readings count from before this suspicion too: also those that were made
@@ -157,24 +179,30 @@ func (v *view) silent(d *draft) (string, bool) {
 	default:
 		left = max(left, strikeRenewals*v.tm.Renew)
 	}
+
 	if left > 0 {
 		d.find(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
 			reachText(v.holder()), humanize.RFC3339(f.Since))
 		d.wait(left, "%s to be confirmed down", name)
+
 		if fresh {
 			d.event(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", name, f.Evidence)
 		}
+
 		return "", false
 	}
+
 	if by := v.failsafeWitness(); by != "" {
 		if hold := v.pol.FailsafeHold - elapsed(f.Since, v.now); hold > 0 {
 			d.block(ag.ReasonPrimaryCutOff, "", name,
 				"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
 					"failover after %s, or on request", by, humanize.Duration(v.pol.FailsafeHold))
 			d.wait(hold, "%s to come back", name)
+
 			return "", false
 		}
 	}
+
 	mayWrite := v.since(v.watch.Seen) < v.outlived()
 	if left := v.pol.MinBetween - elapsed(m.LastRoleChangeAt, v.now); left > 0 &&
 		!m.LastRoleChangeAt.IsZero() &&
@@ -182,8 +210,10 @@ func (v *view) silent(d *draft) (string, bool) {
 		d.find(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago",
 			humanize.Duration(v.pol.MinBetween))
 		d.wait(left, "minTimeBetweenFailovers")
+
 		return "", false
 	}
+
 	return fmt.Sprintf("%s: %s and its Lease is not renewed", name, f.Evidence), true
 }
 
@@ -198,6 +228,7 @@ func (v *view) cutOffButWriting(d *draft) {
 	if v.auth.Operation != nil || v.since(v.watch.Seen) < v.tm.A {
 		return
 	}
+
 	if by := v.failsafeWitness(); by != "" {
 		d.block(ag.ReasonPrimaryCutOff, "", v.auth.Holder.Replica,
 			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
@@ -213,6 +244,7 @@ func (v *view) failsafeWitness() string {
 			return v.snap.Replicas[i].Name
 		}
 	}
+
 	return ""
 }
 
@@ -225,40 +257,49 @@ func (v *view) storageLost(d *draft) bool {
 		m.PrimaryFailure = nil
 		return false
 	}
+
 	evidence := fmt.Sprintf("database %s is %s", db, database(p.Local.Databases, db).State)
 	f := m.PrimaryFailure
 	if f == nil || f.Renewals != storageMark {
 		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageMark}
 		d.event(ag.EventWarning, ag.EventSuspected, "%s: %s", p.Name, evidence)
 	}
+
 	c := *f
 	if c.Strikes == 0 || elapsed(c.LastStrikeAt, v.now) >= strikeRenewals*v.tm.Renew {
 		c.Strikes = min(c.Strikes+1, 1000)
 		c.LastStrikeAt = v.now
 	}
+
 	c.Evidence = evidence
 	m.PrimaryFailure = &c
 	d.find(p.Name, ag.SymptomNone, "%s on the primary since %s", evidence, humanize.RFC3339(c.Since))
+
 	if !v.pol.External || !v.pol.AutoFailover {
 		return false
 	}
+
 	left := max(v.pol.Threshold-elapsed(c.Since, v.now), 0)
 	if !m.LastRoleChangeAt.IsZero() {
 		left = max(left, v.pol.MinBetween-elapsed(m.LastRoleChangeAt, v.now))
 	}
+
 	if lostDatabase(p) == "" && !m.LastRoleChangeAt.IsZero() {
 		left = max(left, startPatience-elapsed(m.LastRoleChangeAt, v.now))
 	}
+
 	if left > 0 || c.Strikes < minStrikes {
 		d.wait(max(min(left, strikeRenewals*v.tm.Renew), second), "%s to be confirmed down", p.Name)
 		return false
 	}
+
 	b := v.elect(question{without: []string{p.Name}, live: true})
 	t := v.snap.Find(b.winner)
 	if b.winner == "" || !v.healthyCopy(t, db) {
 		d.find(p.Name, ag.SymptomNone, "no other replica can take over without data loss")
 		return false
 	}
+
 	return v.startFailover(d, b, ag.OperationFailover, p.Name+": "+evidence, nil)
 }
 
@@ -267,6 +308,7 @@ func stuckDatabase(p *ag.Replica) string {
 	if !p.Manager.Backlog.Advancing() {
 		return badDatabase(p)
 	}
+
 	rest := *p
 	rest.Local.Databases = slices.DeleteFunc(slices.Clone(p.Local.Databases), func(d ag.Database) bool {
 		return d.State == ag.DatabaseRecoveryPending &&
@@ -274,6 +316,7 @@ func stuckDatabase(p *ag.Replica) string {
 				return w.Database == d.Name && w.Advancing
 			})
 	})
+
 	return badDatabase(&rest)
 }
 
@@ -288,5 +331,6 @@ func (v *view) healthyCopy(t *ag.Replica, db string) bool {
 	if t == nil || badDatabase(t) != "" {
 		return false
 	}
+
 	return database(t.Local.Databases, db) != nil
 }

@@ -18,6 +18,7 @@ func (v *view) promised(r *ag.Replica) bool {
 	if !reached(r) || r.Local.Role != ag.RoleResolving {
 		return false
 	}
+
 	return v.answered(r) || v.without("R11 answer")
 }
 
@@ -51,11 +52,14 @@ func (v *view) promise(to *ag.Replica, fences []fence) promise {
 			old = cmp.Or(f.grant.Run.Replica, "the old primary")
 		}
 	}
+
 	if old == "" || v.without("R11") {
 		return promise{kept: true}
 	}
+
 	p := promise{old: old}
 	have := 0
+
 	broken := false
 	var resolving []string
 	for _, r := range v.followers() {
@@ -64,22 +68,27 @@ func (v *view) promise(to *ag.Replica, fences []fence) promise {
 			if r.Mode == ag.ModeSynchronous {
 				have++
 			}
+
 			continue
 		case !mayFollow(r):
 			continue
 		case r.Local.Role == ag.RoleResolving:
 			resolving = append(resolving, r.Name)
 		}
+
 		p.ask = append(p.ask, r.Name)
 		broken = broken || v.answered(r)
 	}
+
 	need := v.promisesNeeded()
 	p.kept = v.promised(to) && have >= need && !v.witnessFollows() && !broken
+
 	p.why = fmt.Sprintf("%d of %d needed synchronous secondaries have stopped following %s", have, need, old)
 	p.await = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have", old, have, need)
 	if v.auth.Operation.Promises.Epoch != v.auth.Epoch && v.enoughWith(to, resolving) {
 		p.ask = resolving // the first round: readers elsewhere keep their connections
 	}
+
 	return p
 }
 
@@ -101,6 +110,7 @@ func (v *view) enoughWith(to *ag.Replica, resolving []string) bool {
 			return false
 		}
 	}
+
 	return have >= v.promisesNeeded()
 }
 
@@ -114,6 +124,7 @@ func (v *view) followers() []*ag.Replica {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -126,6 +137,7 @@ func mayFollow(r *ag.Replica) bool {
 // and records who has answered. It continues during the wait for the write lease to end.
 func (v *view) askPromises(d *draft, op *ag.Operation, p promise) {
 	next := v.auth.Clone()
+
 	next.Operation = v.step(op, op.Phase, "%s told to stop following %s", strings.Join(p.ask, ", "), p.old)
 	given := ag.Promises{Epoch: v.auth.Epoch}
 	for i := range v.snap.Replicas {
@@ -133,12 +145,15 @@ func (v *view) askPromises(d *draft, op *ag.Operation, p promise) {
 			given.Replicas = append(given.Replicas, r.Name)
 		}
 	}
+
 	next.Operation.Promises = given
 	d.do(ag.Promise{Replicas: p.ask})
 	d.do(ag.Swap{Next: next, Why: "stopped following " + p.old})
+
 	if v.inPhase() > offlinePatience {
 		d.block(ag.ReasonPromiseMissing, "R11", "", "%s", p.why)
 	}
+
 	d.soon("%s", p.await)
 }
 
@@ -154,10 +169,12 @@ func (v *view) rival(r, primary *ag.Replica) string {
 	if r.Local.Role != ag.RoleResolving || !repair.CutOff(r, primary) || v.without("R11 reach") {
 		return ""
 	}
+
 	for _, name := range v.auth.Stale {
 		if old := v.snap.Find(name); old != nil && name != primary.Name && !notPrimary(old) {
 			return name
 		}
 	}
+
 	return ""
 }

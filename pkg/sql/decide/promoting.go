@@ -18,9 +18,11 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	} else {
 		d.d.Memory.HeadlessSince = time.Time{} // it may be PRIMARY and write, unseen
 	}
+
 	if isPrimary(t) && sameRun(t, v.auth.Holder) {
 		return v.arrived(d, op, t)
 	}
+
 	answer := v.answerOf(t)
 	refused := v.refusedPromotion(t)
 	if refused != "" {
@@ -28,6 +30,7 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 			"%s. Remove the cause, and the operator tries again. The server's log has details: %s",
 			refused, v.commands().Logs())
 	}
+
 	switch {
 	case answer != nil && answer.Msg == ag.MsgNotSynchronized && notPrimary(t):
 		return v.giveBack(d, op, t)
@@ -41,6 +44,7 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	case v.outOfTime(op):
 		v.countTimeout(d)
 		v.failAway(d, op, "it did not become PRIMARY in time", ag.ProofNone)
+
 		if d.swapped || !v.worthRepeating(t, answer) {
 			return true
 		}
@@ -56,9 +60,12 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 		} else {
 			d.block(ag.ReasonPromotionPending, "", v.auth.Holder.Replica, "%s", text)
 		}
+
 		d.soon("%s to become PRIMARY", v.auth.Holder.Replica)
+
 		return true
 	}
+
 	return v.promoteAgain(d, op, t)
 }
 
@@ -70,11 +77,13 @@ func (v *view) refusedPromotion(t *ag.Replica) string {
 		a.Msg == ag.MsgNotSynchronized || a.Msg == ag.MsgFailoverPending || a.Msg == ag.MsgAlreadyPrimary {
 		return ""
 	}
+
 	why := fmt.Sprintf("SQL Server refuses the promotion (Msg %d): %s",
 		a.Msg, strings.TrimRight(humanize.Shorten(a.Message, 300), "."))
 	if !online(t) {
 		why = notOnlineText(t) + ", and " + why
 	}
+
 	return why
 }
 
@@ -118,9 +127,11 @@ func (v *view) silentOnes() string {
 			s += " " + r.Name
 		}
 	}
+
 	if s == "" {
 		return ""
 	}
+
 	return "; not answering:" + s
 }
 
@@ -134,6 +145,7 @@ func (v *view) answerOf(t *ag.Replica) *ag.Promotion {
 	if p == nil || t == nil || p.Replica != t.Name || p.Epoch != v.auth.Epoch {
 		return nil
 	}
+
 	return p
 }
 
@@ -143,23 +155,28 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	if !certainlyRun(t, v.auth.Holder) {
 		return v.failAway(d, op, "the target restarted", ag.ProofNone)
 	}
+
 	if a := v.answerOf(t); a != nil && elapsed(a.At, v.now) < v.statementsExpired() {
 		d.wait(v.statementsExpired()-elapsed(a.At, v.now), "the last FAILOVER on %s to expire", t.Name)
 		return true
 	}
+
 	next := v.auth.Clone()
 	what := "promote " + t.Name + " again"
 	if v.refusedPromotion(t) != "" {
 		what = fmt.Sprintf("%s refused the promotion (Msg %d); trying again", t.Name, v.answerOf(t).Msg)
 	}
+
 	// a repetition is no progress, and gets no further line
 	if n := len(op.Steps) - 1; n > 0 && op.Steps[n].What == what {
 		next.Operation.Steps = next.Operation.Steps[:n]
 	}
+
 	next.Operation = v.step(next.Operation, ag.PhasePromoting, "%s", what)
 	d.do(ag.Swap{Next: next, Why: "promote " + t.Name + " again"})
 	d.do(v.failoverStatement(t, v.auth.Epoch, v.mustForce(op, t), op.Kind != ag.OperationForced))
 	d.soon("%s to become PRIMARY", t.Name)
+
 	return true
 }
 
@@ -174,13 +191,16 @@ func (v *view) arrived(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	if online(t) {
 		return v.finish(d, op, t)
 	}
+
 	next := v.confirmed(t)
 	next.Operation = v.step(op, ag.PhasePublishing, "%s is PRIMARY", t.Name)
 	if v.overdue(op) {
 		v.extend(op, next.Operation)
 	}
+
 	d.do(ag.Swap{Next: next, Why: t.Name + " is PRIMARY, its databases are not ONLINE yet"})
 	d.soon("the databases of %s to be ONLINE", t.Name)
+
 	return true
 }
 
@@ -194,11 +214,14 @@ func (v *view) publishing(d *draft, op *ag.Operation) bool {
 	case isPrimary(t) && sameRun(t, v.auth.Holder):
 		d.find(t.Name, ag.SymptomNone, "database %s is not ONLINE yet", cmp.Or(recovering(t), badDatabase(t)))
 		d.soon("the databases of %s to be ONLINE", t.Name)
+
 		return true
 	case notPrimary(t) || v.dead(v.auth.Holder) != "" || v.late(op):
 		return v.cancel(d, op, cmp.Or(v.auth.Holder.Replica, "the target")+" is no longer PRIMARY")
 	}
+
 	d.soon("%s to answer", v.auth.Holder.Replica)
+
 	return true
 }
 
@@ -212,6 +235,7 @@ func (v *view) late(op *ag.Operation) bool {
 // the next candidate is chosen only if its number equals the highest.
 func (v *view) giveBack(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	w := v.after(func(a *ag.Authority) { undo(a, withoutThis(a, op, t.Name)) })
+
 	b := w.elect(question{planned: op.RequestID != "", again: v.onlyAgain(op)})
 	why := t.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 	if b.winner == "" || b.winner == t.Name {
@@ -222,8 +246,10 @@ func (v *view) giveBack(d *draft, op *ag.Operation, t *ag.Replica) bool {
 		d.do(ag.Swap{Next: next, Why: why, Result: v.failedResult(op, why)})
 		v.blockBallot(d, b)
 		d.soon("the next election")
+
 		return true
 	}
+
 	return w.nominateAfter(d, op, b, why, ag.ProofRefused)
 }
 
@@ -231,28 +257,36 @@ func (v *view) giveBack(d *draft, op *ag.Operation, t *ag.Replica) bool {
 // primary, so that it is stale, and unfenced until proven; then the election decides.
 func (v *view) failAway(d *draft, op *ag.Operation, why string, proof ag.Proof) bool {
 	t := v.auth.Holder.Replica
+
 	w := v.withoutTarget()
 	b := w.electAfter(op)
 	if v.without("R21") {
 		b.winner = op.From
 	}
+
 	if b.winner == "" && op.Kind == ag.OperationForced {
 		// What was ordered has failed, and no other replica can be elected: a person, or the
 		// policy, may order again. The office stays where it is.
 		return v.cancel(d, op, why)
 	}
+
 	if q := v.orderedMeanwhile(op); b.winner == "" && q != nil {
 		return v.requestForced(d, q, nil)
 	}
+
 	if b.winner == "" {
 		v.blockBallot(d, b)
+
 		if v.forcedByPolicy(d) {
 			return true
 		}
+
 		d.find(t, ag.SymptomNone, "%s", why)
 		d.soon("another candidate, or %s to become PRIMARY", t)
+
 		return true
 	}
+
 	return w.nominateAfter(d, op, b, why, proof)
 }
 
@@ -274,6 +308,7 @@ func (v *view) after(change func(*ag.Authority)) *view {
 	w := *v
 	w.auth = v.auth.Clone()
 	change(&w.auth)
+
 	return &w
 }
 
@@ -285,6 +320,7 @@ func (v *view) nominateAfter(d *draft, op *ag.Operation, b ballot, why string, p
 		next.Unfenced = nil
 		next.GivenUp = nil
 	}
+
 	next.Operation = v.step(op, ag.PhaseFencing, "%s; %s nominated", why, to.Name)
 	next.Operation.Aborted = why
 	next.Operation.Target = to.Name
@@ -293,5 +329,6 @@ func (v *view) nominateAfter(d *draft, op *ag.Operation, b ballot, why string, p
 	d.do(ag.Swap{Next: next, Why: why + "; " + to.Name + " nominated"})
 	d.event(ag.EventWarning, ag.EventAborted, "%s; %s is nominated", why, to.Name)
 	d.soon("the grant to %s", to.Name)
+
 	return true
 }

@@ -20,6 +20,7 @@ type topology struct {
 func topologies() []topology {
 	k := func(k int32) func(*world) { return func(w *world) { w.policy.K = k } }
 	alone := func(w *world) { w.promoteAlone = true }
+
 	return []topology{
 		{name: "three synchronous", make: func() *world { return newWorld(3) }},
 		{name: "three synchronous, promotion without majority", make: func() *world { return newWorld(3, alone) }},
@@ -50,17 +51,20 @@ func (w *world) fault(draw draw) string {
 			s = h
 		}
 	}
+
 	o := w.servers[draw(len(w.servers), "other")]
 	switch draw(16, "fault") {
 	case 0, 1:
 		if s.up {
 			w.kill(s, time.Duration(1+draw(40, "down"))*time.Second)
 		}
+
 		return "kill " + s.name
 	case 2:
 		if s.up {
 			w.kill(s, -1)
 		}
+
 		return "kill " + s.name + " for long"
 	case 3, 4:
 		w.silence(s, true)
@@ -93,9 +97,11 @@ func (w *world) fault(draw draw) string {
 		w.slow = time.Duration(1+draw(30, "slow")) * time.Second
 		return "promotions take " + w.slow.String()
 	}
+
 	if s.up && s.role != ag.RoleNone {
 		w.offline(s)
 	}
+
 	return "OFFLINE by hand on " + s.name
 }
 
@@ -110,12 +116,14 @@ func (w *world) silence(s *server, on bool) {
 // healAll ends every fault.
 func (w *world) healAll() {
 	w.cuts = map[string]bool{}
+
 	w.apiOff = false
 	w.slow = recoveryTime
 	for _, s := range w.servers {
 		if !s.up {
 			s.downUntil = w.now
 		}
+
 		s.frozen = false
 		s.latched = false
 	}
@@ -125,11 +133,13 @@ func (w *world) healAll() {
 // was acknowledged; and when the faults are over the group is writable again.
 func TestRandomSchedules(t *testing.T) {
 	t.Parallel()
+
 	for _, top := range topologies() {
 		t.Run(top.name, func(t *testing.T) {
 			t.Parallel()
 			rapid.Check(t, func(t *rapid.T) {
 				w := top.make()
+
 				w.sparse = 10
 				story := w.schedule(func(n int, what string) int { return rapid.IntRange(0, n-1).Draw(t, what) })
 				if v := w.violations; len(v) > 0 {
@@ -147,27 +157,35 @@ func (w *world) schedule(draw draw) []string {
 	var story []string
 	note := func(l string) { story = append(story, l) }
 	w.runFor(5*time.Second, note)
+
 	for range 1 + draw(12, "faults") {
 		note(clock(w.now) + " * " + w.fault(draw))
 		w.runFor(time.Duration([]int{0, 1, 2, 3, 5, 8, 15, 30, 45}[draw(9, "pause")])*time.Second, note)
+
 		if len(w.violations) > 0 {
 			return story
 		}
 	}
+
 	w.healAll()
 	note(clock(w.now) + " * healed")
+
 	for range 40 {
 		w.runFor(15*time.Second, note)
+
 		if len(w.violations) > 0 || w.writable() {
 			return story
 		}
 	}
+
 	in, ok := w.input()
 	if ok {
 		note(Explain(Decide(in)))
 	}
+
 	note(w.line() + w.table())
 	w.violation("I3: not writable ten minutes after every fault was over")
+
 	return story
 }
 
@@ -181,6 +199,7 @@ func (w *world) writable() bool {
 // switched off. With k = 0 there is no second lock, so that only time is tried there.
 func TestEachLockAlone(t *testing.T) {
 	t.Parallel()
+
 	for _, lock := range []struct {
 		name, off string
 		kAtLeast  int32
@@ -189,10 +208,12 @@ func TestEachLockAlone(t *testing.T) {
 			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast || (lock.off == "R9" && probe.promoteAlone) {
 				continue
 			}
+
 			t.Run(lock.name+"/"+top.name, func(t *testing.T) {
 				t.Parallel()
 				rapid.Check(t, func(t *rapid.T) {
 					w := top.make()
+
 					w.sparse, w.omit = 50, ag.OmitRules(lock.off)
 					story := w.schedule(func(n int, what string) int { return rapid.IntRange(0, n-1).Draw(t, what) })
 					for _, v := range w.violations {

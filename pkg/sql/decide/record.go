@@ -38,6 +38,7 @@ func Record(m ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
 			// Seen in the next snapshot.
 		}
 	}
+
 	return m
 }
 
@@ -47,14 +48,17 @@ func recordSwap(m *ag.Memory, a ag.Swap, now time.Time) {
 		if c.CompletedAt.IsZero() {
 			c.CompletedAt = now
 		}
+
 		m.History = append([]ag.RoleChange{c}, m.History...)
 		if len(m.History) > maxHistory {
 			m.History = m.History[:maxHistory]
 		}
+
 		m.LastRoleChangeAt = c.CompletedAt
 		m.Promotion = nil
 		m.Refusals = nil
 	}
+
 	if a.Result != nil {
 		r := *a.Result
 		m.LastResult = &r
@@ -68,6 +72,7 @@ func recordPromote(m *ag.Memory, a ag.Promote, err *ag.Error, now time.Time) {
 	p := &ag.Promotion{Replica: a.Replica, Epoch: a.Epoch, At: now, Accepted: err == nil}
 	if err != nil {
 		p.Kind = err.Kind
+
 		p.Msg = err.Number
 		p.Message = err.Message
 		if err.Has(ag.MsgNotSynchronized) {
@@ -76,6 +81,7 @@ func recordPromote(m *ag.Memory, a ag.Promote, err *ag.Error, now time.Time) {
 				ag.Refusal{Replica: a.Replica, Epoch: a.Epoch, Sequence: a.Guard.Sequence, At: now})
 		}
 	}
+
 	m.Promotion = p
 }
 
@@ -85,9 +91,11 @@ func recordAttempt(m *ag.Memory, replica string, err *ag.Error) {
 		if m.Recoveries[i].Replica != replica {
 			continue
 		}
+
 		if m.Recoveries[i].LastMsg != repair.MsgOlderVersion {
 			m.Recoveries[i].LastMsg = 0
 		}
+
 		if err != nil {
 			m.Recoveries[i].LastMsg = err.Number
 			if err.Has(ag.MsgResourcePreviousError) {
@@ -104,6 +112,7 @@ func withoutRefusal(list []ag.Refusal, replica string) []ag.Refusal {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -112,17 +121,21 @@ func cloneMemory(m ag.Memory) ag.Memory {
 		f := *m.PrimaryFailure
 		m.PrimaryFailure = &f
 	}
+
 	if m.LastResult != nil {
 		r := *m.LastResult
 		m.LastResult = &r
 	}
+
 	if m.Promotion != nil {
 		p := *m.Promotion
 		m.Promotion = &p
 	}
+
 	m.Recoveries = append([]ag.Recovery(nil), m.Recoveries...)
 	m.Blocks = append([]ag.Block(nil), m.Blocks...)
 	m.History = append([]ag.RoleChange(nil), m.History...)
 	m.Refusals = append([]ag.Refusal(nil), m.Refusals...)
+
 	return m
 }

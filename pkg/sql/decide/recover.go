@@ -14,16 +14,20 @@ func ruleRecover(v *view, d *draft) bool {
 	for _, a := range plan.Actions {
 		d.do(a)
 	}
+
 	for _, b := range plan.Blocks {
 		d.block(b.Reason, b.Rule, b.Replica, "%s", b.Message)
 	}
+
 	for _, f := range plan.Findings {
 		d.find(f.Replica, f.Symptom, "%s", f.Message)
 	}
+
 	d.d.Events = append(d.d.Events, plan.Events...)
 	for _, w := range plan.Waits {
 		d.wait(w.Left, "%s", w.For)
 	}
+
 	return false // no rule comes after it
 }
 
@@ -43,6 +47,7 @@ func (v *view) toRepair(d *draft) repair.Group {
 	if v.auth.Operation == nil {
 		g.Primary = v.primary()
 	}
+
 	g.Helping = g.Primary != nil && v.serving(g.Primary) && len(v.auth.Unfenced) == 0 && !d.disrupted
 	for i := range v.snap.Replicas {
 		r := repair.Replica{Replica: inServedDatabases(&v.snap.Replicas[i], g.Primary)}
@@ -52,16 +57,20 @@ func (v *view) toRepair(d *draft) repair.Group {
 			r.Synchronized = v.notSynchronized(r.Replica).none()
 			whole := &v.snap.Replicas[i]
 			r.Contested = v.contested(whole)
+
 			r.MayHoldMore, r.Overwritten = v.mayHoldMore(whole), v.overwrites(whole)
 			r.Needed, r.Rival = v.needed(whole, g.Primary), v.rival(whole, g.Primary)
 			if r.Needed == "" && !online(g.Primary) {
 				r.Needed = "it keeps its copies until all databases of the primary are ONLINE: " +
 					notOnlineText(g.Primary)
 			}
+
 			r.Needed = cmp.Or(r.Needed, v.in.Memory.Certificates.Unfit(whole))
 		}
+
 		g.Replicas = append(g.Replicas, r)
 	}
+
 	return g
 }
 

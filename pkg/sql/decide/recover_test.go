@@ -12,14 +12,17 @@ import (
 // it before goes on where its ladder stood, else it would never come to the last steps.
 func TestAPromotionOntoItselfBeginsNoLadderAnew(t *testing.T) {
 	t.Parallel()
+
 	for from, want := range map[string]int32{"mssql-0": 5, "mssql-2": 1} {
 		w := newWorld(3)
 		w.runQuietly(5 * time.Second)
 		w.find("mssql-1").broken = true
+
 		in, ok := w.input()
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
+
 		in.Memory.History = []ag.RoleChange{{
 			Kind:        ag.ChangePlanned,
 			From:        from,
@@ -27,6 +30,7 @@ func TestAPromotionOntoItselfBeginsNoLadderAnew(t *testing.T) {
 			Result:      ag.ChangeDone,
 			CompletedAt: in.Now,
 		}}
+
 		in.Memory.LastRoleChangeAt = in.Now
 		in.Memory.Recoveries = []ag.Recovery{{
 			Replica:       "mssql-1",
@@ -44,6 +48,7 @@ func TestAPromotionOntoItselfBeginsNoLadderAnew(t *testing.T) {
 
 func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		change func(old, p, r *ag.Replica)
 		held   bool
@@ -71,16 +76,21 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 	} {
 		w := newWorld(3, func(w *world) { w.promoteAlone = true })
 		w.runQuietly(5 * time.Second)
+
 		for _, other := range []string{"api", "controller", "mssql-1", "mssql-2"} {
 			w.cuts[link("mssql-0", other)] = true
 		}
+
 		w.cuts[link("mssql-1", "mssql-2")] = true
 		w.runQuietly(40 * time.Second)
+
 		in, ok := w.input()
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
+
 		tt.change(in.Snapshot.Find("mssql-0"), in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2"))
+
 		d := Decide(in)
 		told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool { return a.String() == "re-seat mssql-2" })
 		if told == tt.held {
@@ -92,6 +102,7 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 // A replica that a person has rebuilt is still listed until it follows. It has nothing that following could undo.
 func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 	t.Parallel()
+
 	for _, rebuilt := range []bool{false, true} {
 		in := settledInput(t)
 		r := &in.Snapshot.Replicas[1]
@@ -102,12 +113,14 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 			Rung:    ag.RungBlocked,
 			Since:   in.Now.Add(-2 * time.Minute),
 		}}
+
 		r.Local.Role = ag.RoleResolving
 		r.Remote.Connected = false
 		if rebuilt {
 			r.Local.Databases = []ag.Database{{Name: "orders", Joined: true}}
 			r.Local.UserDatabases = nil
 		}
+
 		d := Decide(in)
 		if told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool {
 			return a.String() == "re-seat mssql-1"

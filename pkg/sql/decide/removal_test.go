@@ -50,20 +50,26 @@ func comesBack(w *world) {
 	w.slow = 5 * time.Second
 	w.runQuietly(10 * time.Second)
 	w.silence(w.find("mssql-0"), true)
+
 	for range 30 {
 		w.runQuietly(time.Second)
+
 		if op := w.lease.Operation; op != nil && op.Phase == ag.PhasePromoting {
 			break
 		}
 	}
+
 	for _, n := range []string{"mssql-2", "mssql-3"} {
 		w.cuts[link("mssql-0", n)] = false
 		w.cuts[link(w.lease.Holder.Replica, n)] = true
 	}
+
 	w.runQuietly(3 * time.Second)
+
 	for _, n := range []string{"mssql-2", "mssql-3"} {
 		w.cuts[link(w.lease.Holder.Replica, n)] = false
 	}
+
 	w.runQuietly(60 * time.Second)
 }
 
@@ -149,6 +155,7 @@ func removals() map[string]removal {
 					// The API server is slow: between the swap and OFFLINE the target's session ends,
 					// the primary drops it, and commits with mssql-2.
 					w.beforeOffline = nil
+
 					w.cuts[link(p.name, "mssql-1")] = true
 					p.lastSeen["mssql-1"] = w.now - sessionTimeout
 					for range 3 {
@@ -180,9 +187,11 @@ func removals() map[string]removal {
 				w.runQuietly(5 * time.Second)
 				w.kill(w.find("mssql-0"), -1)
 				w.runQuietly(2 * time.Second)
+
 				for _, n := range []string{"mssql-2", "mssql-3", "mssql-4"} {
 					w.cuts[link("mssql-1", n)] = true
 				}
+
 				w.runQuietly(time.Second)
 				w.find("mssql-1").cfg.seq += 2 << 32 // promoted again and again, followed by nobody
 				w.kill(w.find("mssql-1"), -1)
@@ -212,6 +221,7 @@ func (w *world) move(target string) {
 
 func TestRuleRemoval(t *testing.T) {
 	t.Parallel()
+
 	for name, r := range removals() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -223,15 +233,19 @@ func TestRuleRemoval(t *testing.T) {
 			off.sparse = 10
 			r.play(on)
 			r.play(off)
+
 			if len(on.violations) > 0 {
 				t.Errorf("with the rule: %s", strings.Join(on.violations, "; "))
 			}
+
 			if r.want == "" {
 				if !on.writable() || off.writable() {
 					t.Errorf("writable with the rule %v, without it %v", on.writable(), off.writable())
 				}
+
 				return
 			}
+
 			if got := strings.Join(off.violations, "; "); !strings.Contains(got, r.want+":") {
 				t.Errorf("without %s nothing is caught: %q; the rule is not shown to be needed", r.rule, got)
 			}

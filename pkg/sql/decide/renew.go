@@ -41,6 +41,7 @@ func ruleRenew(v *view, d *draft) bool {
 	if p == nil || v.auth.Operation != nil || !v.pol.External || len(v.auth.Unfenced) > 0 || v.openByHand() {
 		return false
 	}
+
 	hope := v.unfollowed(p)
 	cause := fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 		humanize.Duration(commitPatience))
@@ -58,33 +59,41 @@ func ruleRenew(v *view, d *draft) bool {
 			"a configuration change is waiting for quorum again, and promoting it %s has not helped",
 			timesMore(v.renewals()),
 		))
+
 		return false
 	default:
 		return false
 	}
+
 	if !v.pol.AutoFailover {
 		hope = ""
 	}
+
 	if hope == "" {
 		v.blockCommits(d, p, cause)
 		return false
 	}
+
 	if n := v.renewals(); n > 0 {
 		left := renewPause<<(n-1) - elapsed(v.in.Memory.LastRoleChangeAt, v.now)
 		if v.outnumbered(p) {
 			left = 0
 		}
+
 		if n >= maxRenewals || left > 0 {
 			v.blockCommits(d, p, fmt.Sprintf("%s, and promoting it %s has not helped", cause, timesMore(n)))
 		}
+
 		if n >= maxRenewals {
 			return false
 		}
+
 		if left > 0 {
 			d.wait(left, "the next attempt to promote %s again", p.Name)
 			return false
 		}
 	}
+
 	return v.startRenewal(d, p, ag.OperationSwitchover, cause+": "+hope, nil)
 }
 
@@ -102,6 +111,7 @@ func timesMore(n int) string {
 	if n == 1 {
 		return "once more"
 	}
+
 	return fmt.Sprintf("%d more times", n)
 }
 
@@ -129,12 +139,14 @@ func (v *view) deserted(p *ag.Replica) bool {
 	}) {
 		return false
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if r.Name != p.Name && r.Mode == ag.ModeSynchronous && (r.Remote == nil || r.Remote.Connected) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -142,6 +154,7 @@ func (v *view) deserted(p *ag.Replica) bool {
 // configuration and is not known to be cut off, and yet a whole round of the ladder has not let it follow.
 func (v *view) turnedAway(r, p *ag.Replica) bool {
 	rec := v.in.Memory.Recovery(r.Name)
+
 	return rec != nil && rec.Attempts >= renewAfterSteps && v.unchecked(r) && r.Mode == ag.ModeSynchronous &&
 		r.Local.Role == ag.RoleResolving && r.Local.Sequence == p.Local.Sequence && !repair.CutOff(r, p)
 }
@@ -151,6 +164,7 @@ func (v *view) twoAlone() string {
 	if len(v.auth.Rule.Set) == 2 && v.witness() == nil && v.auth.Rule.K == 0 {
 		return "with two replicas and no required secondary it needs no other replica"
 	}
+
 	return ""
 }
 
@@ -179,16 +193,20 @@ func (v *view) majority(p *ag.Replica, text string, counts func(*ag.Replica) boo
 		if r.Name == p.Name || r.Mode == ag.ModeAsynchronous {
 			continue
 		}
+
 		voters++
+
 		if notPrimary(r) &&
 			r.Local.Role != ag.RoleNone &&
 			((r.Local.Sequence <= p.Local.Sequence && counts(r)) || v.passedOver(r, p)) {
 			here++
 		}
 	}
+
 	if voters == 1 || here < voters/2+1 {
 		return ""
 	}
+
 	return fmt.Sprintf(text, here-1, voters-1)
 }
 
@@ -216,7 +234,9 @@ func (v *view) spurned(p *ag.Replica) bool {
 		if rec == nil || elapsed(rec.Since, v.now) < spurnedPatience {
 			return false
 		}
+
 		_, promoted := v.byHand(r.Name)
+
 		return (v.passedOver(&r, p) && rec.Attempts > 0) ||
 			(promoted && notPrimary(&r) && rec.Attempts >= renewAfterSteps)
 	})
@@ -231,9 +251,11 @@ func (v *view) quorumMissing(p *ag.Replica) string {
 			missing = append(missing, r.Name)
 		}
 	}
+
 	if len(missing) == 0 {
 		return ""
 	}
+
 	return "enough of " + strings.Join(missing, ", ") + " follow it again"
 }
 
@@ -247,8 +269,10 @@ func (v *view) renewals() int {
 			elapsed(h.CompletedAt, v.now) > renewalsCount {
 			break
 		}
+
 		n++
 	}
+
 	return n
 }
 
@@ -263,6 +287,7 @@ func (v *view) startRenewal(d *draft, p *ag.Replica, kind ag.OperationKind, caus
 	})
 	d.event(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", p.Name, cause)
 	v.demote(d, p, "to be promoted again")
+
 	return true
 }
 
@@ -274,19 +299,23 @@ func (v *view) renew(d *draft, op *ag.Operation, p *ag.Replica) bool {
 	if v.awaitEarlier(d, p) {
 		return true
 	}
+
 	next := v.auth.Clone()
 	next.Unfenced = nil
 	next.Operation = v.step(op, ag.PhasePromoting, "%s is offline; promote it again", p.Name)
 	v.extend(op, next.Operation)
+
 	f := v.statement(op, &next, p)
 	f.Lossless = len(v.auth.ByHand) == 0
 	if op.Kind == ag.OperationForced {
 		v.staleButFor(&next, p)
 		next.ByHand = nil // a person has chosen this one
 	}
+
 	d.do(ag.Swap{Next: next, Why: p.Name + " is offline and is promoted again"})
 	d.do(f)
 	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", p.Name, v.auth.Epoch)
 	d.soon("%s to become PRIMARY", p.Name)
+
 	return true
 }

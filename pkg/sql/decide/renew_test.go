@@ -12,6 +12,7 @@ import (
 // minute; a wait of some seconds without one is nothing to tell yet.
 func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 	t.Parallel()
+
 	onto := ag.RoleChange{Kind: "planned", From: "mssql-0", To: "mssql-0", Result: "done"}
 	automatic := ag.RoleChange{Kind: "automatic", From: "mssql-0", To: "mssql-0", Result: "done"}
 	for name, tt := range map[string]struct {
@@ -59,10 +60,12 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			in := settledInput(t)
 			for i := range tt.history {
 				tt.history[i].CompletedAt = in.Now.Add(-tt.ago)
 			}
+
 			in.Memory.History = tt.history
 			in.Memory.LastRoleChangeAt = in.Now.Add(-tt.ago)
 			for i := range in.Snapshot.Replicas {
@@ -70,11 +73,13 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 					r.Local.CommitPendingFor = tt.pending
 				}
 			}
+
 			v := newView(in)
 			d := newDraft(v)
 			if ruleRenew(v, d) || len(d.d.Actions) > 0 {
 				t.Fatalf("it does something: %v", d.d.Actions)
 			}
+
 			if got := d.blocked(ag.ReasonCommitPending); got != tt.want {
 				t.Errorf("blocked: %v (%v), want %v", got, d.d.Blocks, tt.want)
 			}
@@ -86,6 +91,7 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 // of the same number, never follow it: another promotion of it onto itself ends that at once.
 func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		ahead int64
 		stale []string
@@ -109,6 +115,7 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 			}}
 			in.Memory.LastRoleChangeAt = in.Now.Add(-ago)
 			in.Authority.Stale = tt.stale
+
 			p := in.Snapshot.Find("mssql-0")
 			p.Local.RequiredToCommit = 1
 			for _, n := range []string{"mssql-1", "mssql-2"} {
@@ -116,6 +123,7 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 				r.Local.Sequence = p.Local.Sequence + tt.ahead
 				r.Remote = &ag.Remote{}
 			}
+
 			v := newView(in)
 			d := newDraft(v)
 			if got := ruleRenew(v, d); got != tt.want {
@@ -129,6 +137,7 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 // with "is primary already".
 func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		pending time.Duration
 		ahead   int64 // of the two others, which do not follow
@@ -151,6 +160,7 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 			}
 			in.Memory.History = []ag.RoleChange{done, done, done}
 			in.Memory.LastRoleChangeAt = done.CompletedAt
+
 			p := in.Snapshot.Find("mssql-0")
 			p.Local.CommitPendingFor = tt.pending
 			if tt.deaf {
@@ -162,16 +172,20 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 					r.Remote = &ag.Remote{}
 				}
 			}
+
 			v := newView(in)
 			d := newDraft(v)
 			ruleRenew(v, d)
+
 			if got := d.blocked(ag.ReasonCommitPending); got != tt.blocked {
 				t.Fatalf("blocked: %v (%v), want %v", got, d.d.Blocks, tt.blocked)
 			}
+
 			in.Request = &ag.Request{ID: "r1", Kind: "failover", Target: "mssql-0", AllowDataLoss: true}
 			v = newView(in)
 			d = newDraft(v)
 			ruleRequest(v, d)
+
 			if r := d.d.Memory.LastResult; tt.blocked == (r != nil && r.Reason == ag.ReasonAlreadyPrimary) {
 				t.Errorf("blocked: %v, answer: %+v", tt.blocked, r)
 			}
@@ -183,11 +197,13 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 // they were joined anew, and have its own number now, does not end it: another promotion does, at once.
 func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) {
 	t.Parallel()
+
 	for name, told := range map[string]bool{"they were of a later promotion": true, "they never were": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
 			p := in.Snapshot.Find("mssql-0")
+
 			p.Local.RequiredToCommit = 1
 			in.Authority.Sequences = nil
 			for _, n := range []string{"mssql-1", "mssql-2"} {
@@ -195,6 +211,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 				r.Local.Role = ag.RoleResolving
 				r.Local.Sequence = p.Local.Sequence
 				r.Remote = &ag.Remote{}
+
 				if told {
 					in.Authority.Sequences = append(in.Authority.Sequences, ag.ReplicaSequence{
 						Replica:  n,
@@ -202,6 +219,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 					})
 				}
 			}
+
 			v := newView(in)
 			if got := ruleRenew(v, newDraft(v)); got != told {
 				t.Errorf("promoted onto itself: %v, want %v", got, told)
@@ -214,6 +232,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 // follow: the primary was told of that promotion, and acknowledges nothing, though the other one is in step.
 func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		byHand   bool
 		attempts int32
@@ -227,21 +246,25 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			in := settledInput(t)
 			for i := range tt.others {
 				more := *in.Snapshot.Find("mssql-2")
 				more.Name = fmt.Sprintf("mssql-%d", 3+i)
 				in.Snapshot.Replicas = append(in.Snapshot.Replicas, more)
 			}
+
 			p := in.Snapshot.Find("mssql-0")
 			x := in.Snapshot.Find("mssql-1")
 			p.Local.RequiredToCommit = 1
 			x.Local.Role = ag.RoleResolving
+
 			x.Local.Sequence = p.Local.Sequence
 			x.Remote = &ag.Remote{}
 			if tt.byHand {
 				in.Authority.ByHand = []ag.ByHand{{Replica: x.Name, Before: p.Local.Sequence}}
 			}
+
 			in.Memory.Recoveries = []ag.Recovery{{
 				Replica:  x.Name,
 				Symptom:  ag.SymptomResolving,
@@ -249,6 +272,7 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 				Attempts: tt.attempts,
 				LastMsg:  41104,
 			}}
+
 			v := newView(in)
 			d := newDraft(v)
 			if got := ruleRenew(v, d); got != tt.want {
@@ -261,6 +285,7 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 // With k = 0 a primary without followers may be writing alone: it is left alone unless it turns them away.
 func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*Input, *ag.Replica){
 		"deserted":                    func(*Input, *ag.Replica) {},
 		"the record was not lost":     func(in *Input, _ *ag.Replica) { in.Authority.Notes.Unchecked = nil },
@@ -275,6 +300,7 @@ func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing
 		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
 		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: renewAfterSteps}}
 		change(&in, &r[1])
+
 		if got := newView(in).deserted(&r[0]); got != (name == "deserted") {
 			t.Errorf("%s: deserted %t", name, got)
 		}

@@ -12,6 +12,7 @@ import (
 func (p Pass) Irreplaceable(replica string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
 	r := v.snap.Find(replica)
+
 	primary := v.primary()
 	_, byHand := v.byHand(replica)
 	switch {
@@ -26,6 +27,7 @@ func (p Pass) Irreplaceable(replica string) string {
 	case v.auth.Notes != nil && slices.Contains(v.auth.Notes.Unchecked, replica):
 		return "it has not followed the primary since the Lease was recreated"
 	}
+
 	return ""
 }
 
@@ -37,5 +39,6 @@ func suspectDatabase(r *ag.Replica) string {
 	}); i >= 0 {
 		return r.Local.Databases[i].Name
 	}
+
 	return ""
 }

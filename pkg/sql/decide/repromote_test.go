@@ -14,12 +14,14 @@ import (
 // until a person requests more, and no acknowledged commit is lost.
 func TestWithoutAutomaticFailoverNothingMoves(t *testing.T) {
 	t.Parallel()
+
 	for _, top := range topologies() {
 		t.Run(top.name, func(t *testing.T) {
 			t.Parallel()
 			rapid.Check(t, func(t *rapid.T) {
 				w := top.make()
 				w.sparse = 10
+
 				w.policy.AutoFailover = false
 				story := w.schedule(func(n int, what string) int { return rapid.IntRange(0, n-1).Draw(t, what) })
 				for _, v := range w.violations {
@@ -28,6 +30,7 @@ func TestWithoutAutomaticFailoverNothingMoves(t *testing.T) {
 						t.Fatalf("%s\nVIOLATION %s", strings.Join(story, "\n"), v)
 					}
 				}
+
 				for _, h := range w.memory.History {
 					if h.Kind == ag.ChangeAutomatic && h.From != h.To && w.request == nil {
 						t.Fatalf("%s\nmoved from %s to %s: %s", strings.Join(story, "\n"), h.From, h.To, h.Cause)
@@ -42,6 +45,7 @@ func TestWithoutAutomaticFailoverNothingMoves(t *testing.T) {
 // come counts all its time again: the next failover does not wait for that.
 func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 	t.Parallel()
+
 	for ago, want := range map[time.Duration]bool{5 * time.Second: false, 2 * time.Minute: true} {
 		in := settledInput(t)
 		op := &ag.Operation{
@@ -61,6 +65,7 @@ func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 		v.watch.OperationPhase = v.in.Clock.Ended - ago
 		d := newDraft(v)
 		v.publishing(d, op)
+
 		if got := len(d.d.Actions) > 0; got != want {
 			t.Errorf("after %s: the operation ends: %v, want %v (%+v)", ago, got, want, d.d.Actions)
 		}

@@ -20,9 +20,11 @@ func ruleRequest(v *view, d *draft) bool {
 	if q == nil || q.Kind != requestFailover || q.ID == v.in.Memory.HandledRequest {
 		return false
 	}
+
 	if last := v.in.Memory.LastResult; last != nil && last.ID == q.ID && last.Result == ResultRunning {
 		return v.settle(d, q)
 	}
+
 	p := v.primary()
 	if (p == nil &&
 		v.auth.Holder.Replica != "" &&
@@ -32,14 +34,17 @@ func ruleRequest(v *view, d *draft) bool {
 		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s",
 			cmp.Or(v.auth.Holder.Replica, "unknown"), q.ExpectedPrimary)
 	}
+
 	if p != nil && q.ExpectedSequence > 0 && p.Local.Sequence > 0 && q.ExpectedSequence != p.Local.Sequence {
 		return d.answer(q, ResultRefused, ag.ReasonStaleView,
 			"the group's configuration has sequence number %d now, not %d: look again",
 			p.Local.Sequence, q.ExpectedSequence)
 	}
+
 	if q.Target != "" && v.snap.Find(q.Target) == nil {
 		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s", q.Target)
 	}
+
 	if p != nil &&
 		q.Target == p.Name &&
 		q.AllowDataLoss &&
@@ -47,19 +52,24 @@ func ruleRequest(v *view, d *draft) bool {
 		v.pol.External {
 		return v.startRenewal(d, p, ag.OperationForced, requestCause(q), q)
 	}
+
 	if p != nil && q.Target == p.Name {
 		return d.answer(q, ResultDone, ag.ReasonAlreadyPrimary, "%s is primary already", p.Name)
 	}
+
 	if q.AllowDataLoss {
 		if why := v.outdatedConsent(p); why != "" {
 			d.d.Memory.Blocks = nil // they are over, and must not refuse the next request too
 			return d.answer(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, lookAgain(v))
 		}
+
 		return v.requestForced(d, q, p)
 	}
+
 	if p != nil {
 		return !v.in.FailoverOnly && v.requestPlanned(d, q, p)
 	}
+
 	return v.requestNow(d, q)
 }
 
@@ -74,6 +84,7 @@ func (v *view) orderedForce() *ag.Request {
 		(m.LastResult != nil && m.LastResult.ID == q.ID) {
 		return nil
 	}
+
 	return q
 }
 
@@ -85,9 +96,11 @@ func (v *view) settle(d *draft, q *ag.Request) bool {
 	if p != nil && (p.Name == q.Target || p.Name == target) {
 		return d.answer(q, ResultDone, "", "%s is primary", p.Name)
 	}
+
 	if p == nil && v.standing() == holderSilent {
 		return false // cannot tell yet
 	}
+
 	return d.answer(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
 		cmp.Or(target, q.Target))
 }
@@ -98,13 +111,16 @@ func (v *view) requestPlanned(d *draft, q *ag.Request, p *ag.Replica) bool {
 	if target == "" {
 		target = v.plannedTarget()
 	}
+
 	if target == "" {
 		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate,
 			"no replica can take over without data loss now: %s", v.readinessText(p.Name))
 	}
+
 	if x := v.plannedRefusal(v.snap.Find(target)); !x.none() {
 		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", target, x.rule, x.why)
 	}
+
 	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(q), v.pol.SwitchoverMax, q)
 }
 
@@ -114,18 +130,21 @@ func (v *view) plannedTarget() string {
 	if name := v.lastingTarget(); name != "" {
 		return name
 	}
+
 	same := func(r *ag.Replica) bool { return !r.Upgrades(v.holder()) }
 	for _, fits := range []func(*ag.Replica) bool{same, staying} {
 		if name := v.targetAmong(fits); name != "" {
 			return name
 		}
 	}
+
 	return v.targetAmong(func(*ag.Replica) bool { return true })
 }
 
 // targetAmong is the best target of a switchover among the replicas that pass the test, or nothing.
 func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 	p := v.holder()
+
 	b := v.elect(question{without: []string{p.Name}, live: true})
 	best := ""
 	for i := range v.snap.Replicas {
@@ -133,18 +152,22 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 		if r.Name == p.Name || r.Mode != ag.ModeSynchronous || !fits(r) || !v.plannedRefusal(r).none() {
 			continue
 		}
+
 		if pol := v.policyOf(r.Name); pol == nil || !pol.Auto {
 			continue
 		}
+
 		if r.Name == b.winner && !r.Upgrades(p) {
 			return r.Name
 		}
+
 		if was := v.snap.Find(best); was == nil ||
 			was.Upgrades(r) ||
 			((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
 			best = r.Name
 		}
 	}
+
 	return best
 }
 
@@ -156,16 +179,20 @@ func (v *view) requestNow(d *draft, q *ag.Request) bool {
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
 				"loss is possible")
 	}
+
 	b := v.elect(question{planned: true})
 	if b.winner == "" {
 		return d.answer(q, ResultRefused, b.reason, "%s: %s", b.rule, b.why)
 	}
+
 	if q.Target != "" && q.Target != b.winner {
 		x, _ := b.refusalOf(q.Target)
+
 		return d.answer(
 			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, colon(x),
 		)
 	}
+
 	return v.startFailover(d, b, ag.OperationFailover, requestCause(q), q)
 }
 
@@ -176,27 +203,33 @@ func (v *view) requestForced(d *draft, q *ag.Request, p *ag.Replica) bool {
 		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica,
 			"a failover that accepts data loss must name its target")
 	}
+
 	if x := v.forcible(t); !x.none() {
 		if p == nil && v.fullest() == nil {
 			x.why += v.saveCopy("; bring back another replica; if that is not possible, ")
 		}
+
 		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", q.Target, x.rule, x.why)
 	}
+
 	if p != nil && v.plannedRefusal(t).none() {
 		// Nothing need be lost: the planned path.
 		return v.startSwitchover(d, ag.OperationSwitchover, t.Name, requestCause(q), v.pol.SwitchoverMax, q)
 	}
+
 	if q.MaxLossSeconds > 0 {
 		lag, known := lagOf(t)
 		if !known {
 			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
 				"%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
 		}
+
 		if lag > int64(q.MaxLossSeconds) {
 			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
 				"%s is %ds behind, and at most %ds may be lost", t.Name, lag, q.MaxLossSeconds)
 		}
 	}
+
 	return v.startForced(d, t, requestCause(q), q)
 }
 
@@ -205,6 +238,7 @@ func lagOf(t *ag.Replica) (int64, bool) {
 	if t.Remote == nil {
 		return 0, false
 	}
+
 	return ag.WorstLag(t.Remote.Databases)
 }
 
@@ -213,9 +247,11 @@ func requestCause(q *ag.Request) string {
 	if q.By != "" {
 		s = advice.RequestedBy + q.By
 	}
+
 	if q.Reason != "" {
 		s += ": " + q.Reason
 	}
+
 	return s
 }
 
@@ -223,6 +259,7 @@ func colon(r refusal) string {
 	if r.none() {
 		return ""
 	}
+
 	return ": " + string(r.rule) + ": " + r.why
 }
 
@@ -230,6 +267,7 @@ func colon(r refusal) string {
 func (d *draft) answer(q *ag.Request, result, reason, format string, args ...any) bool {
 	events := answer(&d.d.Memory, q, result, reason, fmt.Sprintf(format, args...), d.v.now)
 	d.d.Events = append(d.d.Events, events...)
+
 	return false
 }
 
@@ -244,9 +282,11 @@ func answer(m *ag.Memory, q *ag.Request, result, reason, message string, now tim
 		CompletedAt: now,
 	}
 	m.HandledRequest = q.ID
+
 	if result != ResultRefused {
 		return nil
 	}
+
 	return []ag.Event{{
 		Type:    ag.EventWarning,
 		Reason:  ag.EventRefused,
@@ -260,9 +300,11 @@ func Refuse(m *ag.Memory, q *ag.Request, blocks []ag.Block, now time.Time) []ag.
 	if q == nil || q.Kind != requestFailover || q.ID == m.HandledRequest {
 		return nil
 	}
+
 	if len(blocks) == 0 {
 		return answer(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
 	}
+
 	return answer(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
 }
 

@@ -13,19 +13,23 @@ func ruleScaleDown(v *view, d *draft) bool {
 	if p == nil || !v.pol.Leaves(p.Name) || !online(p) {
 		return false
 	}
+
 	g := scaling.Group{Policy: v.pol, Memory: v.in.Memory, Snapshot: v.snap, Authority: v.auth, Primary: p}
 	if g.Next().Step != scaling.SwitchOver {
 		return false
 	}
+
 	target := v.targetAmong(func(r *ag.Replica) bool { return !v.pol.Leaves(r.Name) && staying(r) && !r.Upgrades(p) })
 	if target == "" || !v.pol.External {
 		d.findNoSuccessor(p.Name, v.noSuccessor())
 		return false
 	}
+
 	if why := v.unsettled(p, v.snap.Find(target)); why != "" {
 		d.findNoSuccessor(p.Name, "the switchover waits: "+why)
 		return false
 	}
+
 	// A switchover that was aborted is not repeated at once, and neither follows one directly upon a failover.
 	if h := v.in.Memory.History; len(h) > 0 && (h[0].Kind != ag.ChangePlanned || h[0].Result != ag.ChangeDone) {
 		if left := v.pol.MinBetween - elapsed(v.in.Memory.LastRoleChangeAt, v.now); left > 0 {
@@ -33,6 +37,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 			return false
 		}
 	}
+
 	return v.startSwitchover(d, ag.OperationSwitchover, target, p.Name+" is being removed from the group",
 		v.pol.SwitchoverMax, nil)
 }
@@ -46,6 +51,7 @@ func (v *view) noSuccessor() string {
 		if v.pol.Leaves(r.Name) {
 			continue
 		}
+
 		x := v.plannedRefusal(r)
 		switch {
 		case !x.none():
@@ -56,8 +62,10 @@ func (v *view) noSuccessor() string {
 		default:
 			return r.Name + " takes over only on request: " + v.commands().FailoverTo(r.Name)
 		}
+
 		why += "; " + r.Name + ": " + ag.RefusalText(x.rule, x.why)
 	}
+
 	return why
 }
 
@@ -67,6 +75,7 @@ func (v *view) outOfCommits(r *ag.Replica) refusal {
 	if c := r.Lists(r.Name); v.pol.Leaves(r.Name) && c != nil && c.Mode != ag.ModeSynchronous && !v.returns(r) {
 		return refuse("R12", "it is being removed, and commits no longer wait for it")
 	}
+
 	return refusal{}
 }
 
@@ -79,6 +88,7 @@ func (v *view) formerWitness(w *ag.Replica) refusal {
 	if (omitted || v.in.Memory.Returning(w.Name)) && !v.without("former witness") {
 		return refuse("R13", "it is being removed or added, and has no vote")
 	}
+
 	return refusal{}
 }
 
@@ -96,5 +106,6 @@ func (v *view) removedBefore(r, holder *ag.Replica) bool {
 	if holder == nil {
 		holder = scaling.Newest(v.snap)
 	}
+
 	return holder != nil && holder.Name != r.Name && holder.Omits(r.Name)
 }

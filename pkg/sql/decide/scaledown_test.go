@@ -12,11 +12,14 @@ import (
 func restingInput(t *testing.T, w *world) Input {
 	t.Helper()
 	w.runQuietly(5 * time.Second)
+
 	in, ok := w.input()
 	if !ok {
 		t.Fatal("the controller cannot read the Lease")
 	}
+
 	in.Policy.Replicas = slices.Clone(in.Policy.Replicas)
+
 	return in
 }
 
@@ -25,11 +28,13 @@ func restingInput(t *testing.T, w *world) Input {
 func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(2, withWitness))
+
 	in.Authority.Rule.K = 0
 	lost := question{without: []string{in.Authority.Holder.Replica}, live: true}
 	if newView(in).elect(lost).winner == "" {
 		t.Fatal("the witness of a healthy group does not count")
 	}
+
 	in.Memory.Replicas = []ag.KnownReplica{{Name: newView(in).witness().Name, Returning: true}}
 	if b := newView(in).elect(lost); b.winner != "" {
 		t.Errorf("%s is elected", b.winner)
@@ -40,11 +45,13 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(3))
 	in.Policy.Replicas[2].Leaves = true
+
 	v := newView(in)
 	r := &v.snap.Replicas[2]
 	if x := v.mayWin(r, false); !x.none() {
 		t.Errorf("synchronous: %s", x.why)
 	}
+
 	r.Local.Configured = []ag.ConfiguredReplica{{Server: r.Name, Mode: ag.ModeAsynchronous}}
 	if v.mayWin(r, false).none() {
 		t.Error("it may win although it is asynchronous")
@@ -54,15 +61,18 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 func TestARetainedVolumeIsSuggestedOnlyAfterItHasRejoined(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(2))
+
 	in.Authority.Rule.Set = in.Authority.Rule.Set[:1]
 	in.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 	if newView(in).fullest() == nil {
 		t.Fatal("a replica outside the recorded set cannot be forced at all")
 	}
+
 	in.Memory.Replicas = []ag.KnownReplica{{Name: in.Snapshot.Replicas[1].Name, Returning: true}}
 	if newView(in).fullest() == nil {
 		t.Error("a replica with the present configuration is not suggested")
 	}
+
 	in.Snapshot.Replicas[1].Local.Sequence--
 	if r := newView(in).fullest(); r != nil {
 		t.Errorf("%s is chosen", r.Name)
@@ -71,6 +81,7 @@ func TestARetainedVolumeIsSuggestedOnlyAfterItHasRejoined(t *testing.T) {
 
 func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*Input){
 		"clusterType NONE":    func(in *Input) { in.Policy.External = false },
 		"failoverMode Manual": func(in *Input) { in.Policy.Replicas[1].Auto = false },
@@ -78,6 +89,7 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 		in := restingInput(t, newWorld(2))
 		in.Policy.Replicas[0].Leaves = true
 		change(&in)
+
 		v := newView(in)
 		d := newDraft(v)
 		if ruleScaleDown(v, d) ||

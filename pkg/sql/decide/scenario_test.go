@@ -58,10 +58,13 @@ func TestScenarios(t *testing.T) {
 				out += "VIOLATION " + v + "\n"
 				t.Errorf("%s: %s: %s", path, d.Pos, v)
 			}
+
 			w.violations = nil
+
 			if out == "" {
 				return "ok\n"
 			}
+
 			return out
 		})
 	})
@@ -75,9 +78,11 @@ func word(d *datadriven.TestData, i int) string {
 			if n == i {
 				return a.Key
 			}
+
 			n++
 		}
 	}
+
 	return ""
 }
 
@@ -87,6 +92,7 @@ func value(d *datadriven.TestData, key string) (string, bool) {
 			return a.Vals[0], true
 		}
 	}
+
 	return "", false
 }
 
@@ -96,20 +102,24 @@ func has(d *datadriven.TestData, key string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
 func duration(t *testing.T, text string) time.Duration {
 	t.Helper()
+
 	v, err := time.ParseDuration(text)
 	if err != nil {
 		t.Fatalf("duration %q: %v", text, err)
 	}
+
 	return v
 }
 
 func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
+
 	s := w.find(word(d, 0))
 	switch d.Cmd {
 	case "ag":
@@ -122,11 +132,13 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		} else if ok {
 			down = duration(t, v)
 		}
+
 		w.kill(s, down)
 	case "delete":
 		w.kill(s, 20*time.Second)
 		s.gone = true
 		s.terminated = ""
+
 		s.terminating = false
 		s.label = ag.RoleUnknown
 		if has(d, "forever") {
@@ -149,6 +161,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		for _, o := range append([]string{"api", "controller"}, w.names()...) {
 			w.cuts[link(s.name, o)] = false
 		}
+
 		w.kill(s, 15*time.Second)
 		s.terminated = ""
 	case "freeze", "thaw":
@@ -213,6 +226,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 			Authority: in.Authority,
 			Memory:    in.Memory,
 		}.Writes()
+
 		return string(x.State) + ": " + x.Why + "\n"
 	case "writes":
 		w.writes = word(d, 0) == "on"
@@ -237,9 +251,11 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		if !ok {
 			return "the controller cannot read the Lease\n"
 		}
+
 		if d.Cmd == "readiness" {
 			return ExplainReadiness(Decide(in))
 		}
+
 		return Explain(Decide(in))
 	case "succession":
 		return w.succession()
@@ -248,6 +264,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	default:
 		t.Fatalf("%s: unknown command %s", d.Pos, d.Cmd)
 	}
+
 	return ""
 }
 
@@ -256,32 +273,39 @@ func (w *world) names() []string {
 	for _, s := range w.servers {
 		out = append(out, s.name)
 	}
+
 	return out
 }
 
 func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 	t.Helper()
+
 	n := 3
 	if v, ok := value(d, "replicas"); ok {
 		n, _ = strconv.Atoi(v)
 	}
+
 	var opts []func(*world)
 	if has(d, "witness") {
 		opts = append(opts, withWitness)
 	}
+
 	if has(d, "async") {
 		opts = append(opts, withAsync)
 	}
+
 	opts = append(opts, func(w *world) {
 		if v, ok := value(d, "k"); ok {
 			k, _ := strconv.Atoi(v)
 			w.policy.K = int32(k)
 		}
+
 		if v, ok := value(d, "manual"); ok {
 			for _, s := range w.servers {
 				s.auto = s.auto && s.name != v
 			}
 		}
+
 		w.policy.External = !has(d, "none")
 		w.noLease = has(d, "nolease")
 		w.promoteAlone = has(d, "alone")
@@ -289,17 +313,20 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 		w.resolvesAlone = has(d, "resolves")
 		w.flat = has(d, "flat")
 		w.oldManagers, w.proxied = has(d, "old"), has(d, "proxied")
+
 		w.named, w.showsOffline = has(d, "named"), has(d, "showsoffline")
 		w.stays, w.hidden, w.tail, w.held = has(d, "stays"), has(d, "hidden"), has(d, "tail"), has(d, "held")
 		if v, ok := value(d, "auto"); ok {
 			w.policy.AutoFailover = v == "true"
 		}
 	})
+
 	return newWorld(n, opts...)
 }
 
 func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 	t.Helper()
+
 	switch what := word(d, 1); what {
 	case "offline":
 		w.offline(s)
@@ -311,6 +338,7 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 				o.suspend = o != s
 			}
 		}
+
 		s.leaseEnd = w.now + w.policy.Timing.L
 		s.role = ag.RoleResolving
 		s.becoming = w.now + beat
@@ -328,18 +356,22 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 			o.suspend = false
 		}
 	}
+
 	if v, ok := value(d, "k"); ok {
 		k, _ := strconv.Atoi(v)
 		s.cfg.k = int32(k)
 	}
+
 	if v, ok := value(d, "db"); ok {
 		s.dbState = ag.DatabaseState(v)
 		s.damaged = s.role != ag.RolePrimary
 	}
+
 	if v, ok := value(d, "drop"); ok {
 		s.cfg.synced = less(s.cfg.synced, v)
 		s.cfg.seq++
 	}
+
 	if v, ok := value(d, "seq"); ok {
 		n, _ := strconv.ParseInt(v, 10, 64)
 		s.cfg.seq += n
@@ -364,34 +396,42 @@ func (w *world) spoil(how string) {
 	case "uncounted":
 		w.lease.Swaps = 0 // written by a release that did not count
 	}
+
 	w.bump()
 }
 
 func (w *world) order(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
+
 	q := &ag.Request{ID: "r1", Kind: word(d, 0), By: "alice"}
 	if v, ok := value(d, "id"); ok {
 		q.ID = v
 	}
+
 	q.Target, _ = value(d, "target")
+
 	q.ExpectedPrimary, _ = value(d, "expect")
 	q.AllowDataLoss = has(d, "loss")
 	if v, ok := value(d, "max"); ok {
 		q.MaxLossSeconds, _ = strconv.Atoi(v)
 	}
+
 	if v, ok := value(d, "seq"); ok {
 		q.ExpectedSequence, _ = strconv.ParseInt(v, 10, 64)
 	}
+
 	w.request = q
 }
 
 func (w *world) change(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
+
 	for _, a := range d.CmdArgs {
 		v := ""
 		if len(a.Vals) > 0 {
 			v = a.Vals[0]
 		}
+
 		switch a.Key {
 		case "allowloss":
 			w.policy.AllowDataLoss, w.policy.ForceAfter = true, duration(t, v)
@@ -457,12 +497,14 @@ func (w *world) runText(d time.Duration, quiet bool) string {
 	end := w.now + d
 	for w.now < end {
 		w.step()
+
 		in, ok := w.input()
 		if ok {
 			said := ""
 			for _, x := range Decide(in).Blocks {
 				said += clock(w.now) + " blocked: " + blockText(x) + "\n"
 			}
+
 			if key := stripTime(said); key != w.lastActed && said != "" && !quiet {
 				b.WriteString(said)
 				w.lastActed = key
@@ -470,20 +512,25 @@ func (w *world) runText(d time.Duration, quiet bool) string {
 				w.lastActed = ""
 			}
 		}
+
 		before := w.memory.LastResult
 		for _, l := range w.pass() {
 			if !quiet && !strings.HasPrefix(l, "seal ") {
 				b.WriteString(clock(w.now) + " " + l + "\n")
 			}
 		}
+
 		if r := w.memory.LastResult; r != nil && (before == nil || *before != *r) {
 			fmt.Fprintf(&b, "%s request %s: %s%s\n", clock(w.now), r.ID, r.Result, orDash(r.Message))
 		}
+
 		if len(w.violations) > 0 {
 			break
 		}
 	}
+
 	b.WriteString(w.line())
+
 	return b.String()
 }
 
@@ -494,6 +541,7 @@ func stripTime(s string) string {
 			lines[i] = l[6:]
 		}
 	}
+
 	return strings.Join(lines, "\n")
 }
 
@@ -502,9 +550,11 @@ func blockText(x ag.Block) string {
 	if x.Rule != "" {
 		s += " " + string(x.Rule)
 	}
+
 	if x.Replica != "" {
 		s += " " + x.Replica
 	}
+
 	return s + ": " + x.Message
 }
 
@@ -512,6 +562,7 @@ func orDash(s string) string {
 	if s == "" {
 		return ""
 	}
+
 	return ": " + s
 }
 
@@ -528,18 +579,22 @@ func (w *world) line() string {
 		case s.role == ag.RoleUnknown:
 			role = "?"
 		}
+
 		parts = append(parts, s.name+" "+role)
 	}
+
 	writable := "not writable"
 	for _, s := range w.servers {
 		if w.alive(s) && s.role == ag.RolePrimary && len(s.waiting) == 0 {
 			writable = "writable"
 		}
 	}
+
 	op := ""
 	if o := w.lease.Operation; o != nil {
 		op = fmt.Sprintf("; %s %s", o.Kind, o.Phase)
 	}
+
 	return fmt.Sprintf("%s %s: %s%s\n", clock(w.now), writable, strings.Join(parts, ", "), op)
 }
 
@@ -550,24 +605,31 @@ func (w *world) table() string {
 			s.name, cmp.Or(string(s.role), "-"), s.cfg.seq>>32, s.cfg.seq&0xffffffff,
 			strings.Join(s.cfg.synced, " "), cmp.Or(strings.ToLower(string(s.label)), "-"))
 	}
+
 	a := w.lease
 	fmt.Fprintf(&b, "lease: holder=%s epoch=%d k=%d of [%s]",
 		cmp.Or(a.Holder.Replica, "-"), a.Epoch, a.Rule.K, strings.Join(a.Rule.Names(), " "))
+
 	if a.LastPrimary != "" {
 		fmt.Fprintf(&b, " last=%s", a.LastPrimary)
 	}
+
 	if len(a.MaybePrimary) > 0 {
 		fmt.Fprintf(&b, " maybe=[%s]", strings.Join(a.MaybePrimary, " "))
 	}
+
 	if len(a.Stale) > 0 {
 		fmt.Fprintf(&b, " stale=[%s]", strings.Join(a.Stale, " "))
 	}
+
 	if len(a.Unfenced) > 0 {
 		fmt.Fprintf(&b, " unfenced=%d", len(a.Unfenced))
 	}
+
 	if a.Operation != nil {
 		fmt.Fprintf(&b, " op=%s/%s", a.Operation.Kind, a.Operation.Phase)
 	}
+
 	return b.String() + "\n"
 }
 
@@ -577,5 +639,6 @@ func (w *world) history() string {
 		fmt.Fprintf(&b, "%s %s -> %s: %s (epoch %d): %s\n",
 			h.Kind, cmp.Or(h.From, "-"), h.To, h.Result, h.Epoch, h.Cause)
 	}
+
 	return b.String()
 }

@@ -17,6 +17,7 @@ func (v *view) serving(p *ag.Replica) bool {
 	op := v.auth.Operation
 	// a slow reading was that wait
 	waited := op == nil || (op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil))
+
 	return online(p) || (waited && someOnline(p) && len(v.auth.Unfenced) == 0 && v.withoutCopy(p) == "")
 }
 
@@ -32,6 +33,7 @@ func notOnline(r *ag.Replica) []string {
 			out = append(out, "database "+db.Name+" is "+string(db.State))
 		}
 	}
+
 	return out
 }
 
@@ -43,6 +45,7 @@ func inServedDatabases(r, p *ag.Replica) *ag.Replica {
 	if p == nil || r.Remote == nil || online(p) || !someOnline(p) {
 		return r
 	}
+
 	c := *r
 	remote := *r.Remote
 	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
@@ -50,5 +53,6 @@ func inServedDatabases(r, p *ag.Replica) *ag.Replica {
 		return own != nil && own.NotOnline()
 	})
 	c.Remote = &remote
+
 	return &c
 }

@@ -15,8 +15,10 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	if p == nil {
 		w.SlowCommits = 0
 		w.Unacknowledged = nil
+
 		return false
 	}
+
 	w.Unacknowledged = v.unacknowledged(p)
 	// A commit whose client gave up before any pass saw it wait shows only in the log, and in the locks that it keeps.
 	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool {
@@ -30,6 +32,7 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	default:
 		w.SlowCommits = max(v.watch.SlowCommits-1, 0)
 	}
+
 	return false
 }
 
@@ -41,6 +44,7 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil {
 			continue
 		}
+
 		for _, c := range r.Remote.Databases {
 			// A primary may show the least position of its secondaries as its own, so the secondary's counts too.
 			if c.Sync != ag.SyncSynchronized ||
@@ -48,15 +52,18 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 				(!hardenedBeyond(p, c) && !hardenedBeyond(r, c)) {
 				continue
 			}
+
 			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.in.Clock.Ended}
 			for _, old := range v.watch.Unacknowledged {
 				if old.Replica == u.Replica && old.Database == u.Database && old.After == u.After {
 					u = old
 				}
 			}
+
 			out = append(out, u)
 		}
 	}
+
 	return out
 }
 
@@ -78,6 +85,8 @@ func logEnds(r *ag.Replica) string {
 	for i, db := range r.Local.Databases {
 		ends[i] = db.HardenedLSN
 	}
+
 	slices.Sort(ends)
+
 	return strings.Join(ends, " ")
 }

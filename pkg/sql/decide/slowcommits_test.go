@@ -10,6 +10,7 @@ import (
 // No request waits for a secondary in these readings: the client of the commit has given up before the first one.
 func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 	t.Parallel()
+
 	type positions struct{ primary, secondary, acknowledged string }
 	stuck := positions{primary: "20", secondary: "10", acknowledged: "10"}
 	for name, tt := range map[string]struct {
@@ -90,6 +91,7 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			in := settledInput(t)
 			var got ag.Writes
 			for _, at := range []positions{tt.first, tt.second} {
@@ -102,11 +104,13 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 							at.acknowledged
 					}
 				}
+
 				d := Decide(in)
 				got = Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: d}.Writes()
 				in.Watch = d.Watch
 				in.Clock = ag.Clock{Began: in.Clock.Ended + tt.apart, Ended: in.Clock.Ended + tt.apart}
 			}
+
 			if got.State != tt.want {
 				t.Errorf("got %s (%s), want %s", got.State, got.Why, tt.want)
 			}
@@ -118,10 +122,12 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 	t.Parallel()
 	in := settledInput(t)
+
 	primary := in.Snapshot.Find(in.Authority.Holder.Replica)
 	primary.Local.Databases[0].HardenedLSN = "20"
 	for i, wait := range []time.Duration{second, 3 * second, time.Millisecond, time.Millisecond, time.Millisecond} {
 		primary.Local.LockWait = wait
+
 		in.Snapshot.Find("mssql-2").Remote.Databases[0].HardenedLSN = "1"
 		d := Decide(in)
 		if got := (Pass{
@@ -132,6 +138,7 @@ func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 		}).Writes(); i > 0 && got.State != ag.WritesSlow {
 			t.Errorf("pass %d: %s", i, got.State)
 		}
+
 		in.Watch = d.Watch
 		in.Clock = ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
 	}

@@ -22,7 +22,9 @@ func (v *view) failoverPending() bool {
 	if !notPrimary(t) || !sameRun(t, v.auth.Holder) {
 		return false
 	}
+
 	l := t.Local
+
 	return l.FailoverWaits ||
 		l.OperationalState == ag.OperationalPendingFailover ||
 		l.OperationalState == ag.OperationalPending
@@ -35,24 +37,29 @@ func (v *view) lookAtPromotion() {
 	if op == nil && v.primary() != nil {
 		v.watch.Timeouts = ag.PromotionTimeouts{}
 	}
+
 	if op == nil || op.Phase != ag.PhasePromoting || !notPrimary(t) || !sameRun(t, v.auth.Holder) {
 		return
 	}
+
 	var redo int64
 	for _, db := range t.Local.Databases {
 		redo += db.RedoQueueKB
 	}
+
 	lower := func(least *int64, now int64) {
 		if now > 0 && now < *least {
 			w.Progressed = v.in.Clock.Ended
 			w.Active = v.in.Clock.Ended
 		}
+
 		if now > 0 && (*least == 0 || now < *least) { // a server that does not know shows 0
 			*least = now
 		}
 	}
 	lower(&w.RedoKB, redo)
 	lower(&w.NotOnline, int64(len(notOnline(t))))
+
 	if v.failoverPending() {
 		w.Progressed = cmp.Or(w.Progressed, v.in.Clock.Ended) // earlier statements of this phase may have been refused
 		w.Active = v.in.Clock.Ended
@@ -65,6 +72,7 @@ func (v *view) doubled(first time.Duration) time.Duration {
 	if n > 0 && v.watch.Timeouts.Epoch == v.auth.Epoch {
 		n--
 	}
+
 	return first << min(n, maxDoublings)
 }
 
@@ -79,6 +87,7 @@ func (v *view) countTimeout(d *draft) {
 // mayBeWorking: the target responds, and nothing shows that its FAILOVER has ended.
 func (v *view) mayBeWorking() bool {
 	t := v.holder()
+
 	return v.failoverPending() ||
 		(notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == "")
 }
@@ -95,7 +104,9 @@ func (v *view) outOfTime(op *ag.Operation) bool {
 	case v.failoverPending() || (w.Active > 0 && v.since(w.Active) < promotionPatience):
 		return v.since(w.Progressed) >= v.doubled(stallPatience)
 	}
+
 	first := v.tm.D() + recoverySlack*second
+
 	return v.doubled(first) == first || !v.mayBeWorking() || v.inPhase() >= v.doubled(first)
 }
 

@@ -10,7 +10,9 @@ func AwaitsSlowViews(in Input) bool {
 	if !in.Snapshot.Partial() {
 		return false
 	}
+
 	v := newView(in)
+
 	op := v.auth.Operation
 	slow := func(r *ag.Replica) bool { return r != nil && r.Local.RoleOnly() }
 	switch {
@@ -25,5 +27,6 @@ func AwaitsSlowViews(in Input) bool {
 	case op.Phase == ag.PhaseDemoting:
 		return slow(v.snap.Find(op.Target))
 	}
+
 	return v.primary() == nil && (v.dead(v.auth.Holder) != "" || v.outOfTime(op))
 }

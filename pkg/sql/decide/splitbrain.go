@@ -16,29 +16,37 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 	if len(strays) == 0 {
 		return v.settleByHand(d)
 	}
+
 	if v.knownToOperation(strays) || v.restartedDuringDemotion(strays) {
 		return false
 	}
+
 	if claimed, known := v.chosenByHand(d, strays); known {
 		return claimed
 	}
+
 	st := v.standing()
 	if len(strays) == 1 && st != holderWriting && v.holderIsOut(st) {
 		return v.follow(d, strays[0])
 	}
+
 	x := v.loser(strays)
 	if x == nil {
 		d.block(ag.ReasonTwoPrimaries, "", "",
 			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
 				"take the wrong one offline manually", len(strays))
+
 		return true
 	}
+
 	if !contains(v.auth.Stale, x.Name) && v.auth.Exists {
 		next := v.auth.Clone()
 		next.Stale = with(next.Stale, x.Name)
 		d.do(ag.Swap{Next: next, Why: x.Name + " reports PRIMARY without the Lease: stale"})
 	}
+
 	v.demoteStray(d, x)
+
 	return true
 }
 
@@ -59,11 +67,13 @@ func (v *view) knownToOperation(strays []*ag.Replica) bool {
 	if op == nil || op.Phase != ag.PhaseFencing {
 		return false
 	}
+
 	for _, r := range strays {
 		if !v.unfenced(r.Name) && !v.unknownHolder() {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -90,9 +100,11 @@ func (v *view) loser(strays []*ag.Replica) *ag.Replica {
 	if len(strays) == 1 {
 		return strays[0]
 	}
+
 	if v.standing() == holderWriting {
 		return strays[0]
 	}
+
 	lowest := strays[0]
 	tie := false
 	for _, r := range strays[1:] {
@@ -104,9 +116,11 @@ func (v *view) loser(strays []*ag.Replica) *ag.Replica {
 			tie = true
 		}
 	}
+
 	if tie {
 		return nil
 	}
+
 	return lowest
 }
 
@@ -117,6 +131,7 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	if !v.pol.External && v.lacksNothing(x) {
 		forced = "" // FORCE is the only statement there, and the operator's own promotions leave the same traces
 	}
+
 	confirmed := v.in.Request != nil && v.in.Request.Kind == requestFailover && v.in.Request.AllowDataLoss &&
 		v.in.Request.Target == x.Name && v.in.Request.ID != v.in.Memory.HandledRequest
 	r := v.followRefusal(x)
@@ -128,34 +143,42 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	case runOf(x).Zero():
 		d.block(ag.ReasonPrimaryNotFollowed, "R12", x.Name,
 			"it was promoted manually, and its instance manager does not answer")
+
 		return true
 	case confirmed:
 	case forced != "":
 		d.block(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s); to confirm it%s",
 			forced, v.force(x.Name))
+
 		return v.staleOthers(d, x)
 	case !r.none():
 		way := ""
 		if !x.Fenced && !contains(r.offers, x.Name) {
 			way = "; to follow it all the same" + v.force(x.Name)
 		}
+
 		d.block(ag.ReasonPrimaryNotFollowed, r.rule, x.Name, "it was promoted manually and is not followed: %s%s",
 			r.why, way)
+
 		return true
 	}
+
 	g := grant{to: x, previous: ag.ProofDemoted}
 	if v.dead(v.auth.Holder) != "" {
 		g.previous = ag.ProofDeath
 	}
+
 	next := v.grant(g)
 	next.Operation = nil
 	next.LastPrimary, next.MaybePrimary, next.Stale = x.Name, nil, less(next.Stale, x.Name)
 	next.ByHand = nil
 	v.staleRivals(&next, x)
+
 	cause := "manual FAILOVER"
 	if x.Name == v.auth.LastPrimary {
 		cause = "it restarted and came back PRIMARY" // CLUSTER_TYPE = NONE (FG 4.1)
 	}
+
 	op := &ag.Operation{
 		Kind:      ag.OperationFailover,
 		From:      v.auth.LastPrimary,
@@ -164,6 +187,7 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 		StartedAt: v.now,
 	}
 	c := v.change(op, x.Name, ag.ChangeDone, next.Epoch)
+
 	c.Kind = ag.ChangeManual
 	var res *ag.Result
 	if confirmed {
@@ -180,13 +204,16 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 			CompletedAt: v.now,
 		}
 	}
+
 	if c.From == c.To && !confirmed {
 		c = nil // the primary is the one that it was
 	}
+
 	d.do(ag.Swap{Next: next, Why: x.Name + " is PRIMARY and is followed: " + cause, Change: c, Result: res})
 	d.event(ag.EventNormal, ag.EventPublished, "%s is PRIMARY and is followed: %s (epoch %d)",
 		x.Name, cause, next.Epoch)
 	d.soon("the labels")
+
 	return true
 }
 
@@ -195,31 +222,39 @@ func (v *view) followRefusal(x *ag.Replica) refusal {
 	if v.lacksNothing(x) {
 		return refusal{}
 	}
+
 	if r := v.answers(x); !r.none() {
 		return r
 	}
+
 	if r := v.mayBeForced(x); !r.none() {
 		return r
 	}
+
 	if x.Fenced {
 		return refuse("R12", "it is fenced")
 	}
+
 	n := 0
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if r.Mode != ag.ModeSynchronous || !v.answers(r).none() {
 			continue
 		}
+
 		n++
+
 		if r.Local.Sequence > x.Local.Sequence {
 			return refuse("R12", "the sequence number of %s is %d, above its %d",
 				r.Name, r.Local.Sequence, x.Local.Sequence)
 		}
 	}
+
 	_, wx := v.witnessAnswers()
 	if needed, ok := v.enough(n, wx.none()); !ok {
 		return refuse("R13", "no quorum: %d of %d required replicas available", n, needed)
 	}
+
 	return refusal{}
 }
 
@@ -236,6 +271,7 @@ func (v *view) forcedEvidence(x *ag.Replica) string {
 		if r.Name == x.Name {
 			continue
 		}
+
 		for _, db := range r.Local.Databases {
 			own := database(x.Local.Databases, db.Name)
 			sameFork := own != nil && own.RecoveryFork != "" && own.RecoveryFork == db.RecoveryFork
@@ -244,6 +280,7 @@ func (v *view) forcedEvidence(x *ag.Replica) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -251,10 +288,12 @@ func (v *view) forcedEvidence(x *ag.Replica) string {
 func (v *view) staleOthers(d *draft, x *ag.Replica) bool {
 	next := v.auth.Clone()
 	v.staleButFor(&next, x)
+
 	if len(next.Stale) != len(v.auth.Stale) {
 		v.forces(&next, x)
 		next.Notes.Term.Forced = false // that of the present grant did not begin so
 		d.do(ag.Swap{Next: next, Why: x.Name + " was forced manually: the others are stale"})
 	}
+
 	return true
 }

@@ -29,17 +29,21 @@ func (v *view) noteSuccession(next *ag.Authority) {
 		} else {
 			s.Previous = v.auth.Epoch
 		}
+
 		s.Epoch, s.Holder = next.Epoch, next.Holder.Identity()
 	}
+
 	// A second promotion within a grant has no start: the replica may have written since the first.
 	t := v.snap.Find(next.Holder.Replica)
 	promotes := phaseOf(*next) == ag.PhasePromoting && (granted || phaseOf(v.auth) == ag.PhaseFencing)
 	if next.Notes == nil || !v.pol.External || v.lost() != "" || (!noted && !granted && !promotes) {
 		return
 	}
+
 	if t != nil && (promotes || (granted && next.Operation == nil && isPrimary(t) && v.lacksNothing(t))) {
 		s.Starts = append(s.Starts, v.termStart(s, next, t))
 	}
+
 	s.Starts = v.keptStarts(s.Starts)
 	next.Notes = next.Notes.Clone()
 	next.Notes.Succession = s
@@ -49,6 +53,7 @@ func phaseOf(a ag.Authority) ag.OperationPhase {
 	if a.Operation == nil {
 		return ""
 	}
+
 	return a.Operation.Phase
 }
 
@@ -63,8 +68,10 @@ func (v *view) hadNoPrimary() bool {
 	case phaseOf(v.auth) == ag.PhaseFencing:
 		return !isPrimary(t) && len(v.auth.ByHand) == 0 && !v.unknownHolder()
 	}
+
 	start, started := s.Start(s.Epoch)
 	answer := v.answerOf(t)
+
 	return started && phaseOf(v.auth) == ag.PhasePromoting && answer != nil && answer.Msg == ag.MsgNotSynchronized &&
 		notPrimary(t) && t.Local.Sequence == start.Sequence
 }
@@ -82,8 +89,10 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	if !isPrimary(t) {
 		start.Sequence = t.Local.Sequence
 	}
+
 	before, recorded := s.Start(s.Previous)
 	writers := v.mayHaveWritten()
+
 	unconfirmed := len(v.auth.MaybePrimary) > 0
 	followed := true
 	switch newest := len(writers) - 1; {
@@ -96,17 +105,21 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	default:
 		followed = !recorded || (!unconfirmed && t.Local.Sequence > before.Sequence)
 	}
+
 	var positions []byte
 	for _, db := range t.Local.Databases {
 		lsn := received(db)
 		if !followed {
 			lsn = slices.MinFunc([]string{lsn, before.Positions.Of(db.Name)}, ag.CompareLSN)
 		}
+
 		if entry := ag.Position(db.Name, lsn); lsn != "" && len(positions)+len(entry) <= busyPositions {
 			positions = append(positions, entry...)
 		}
 	}
+
 	start.Positions = ag.Positions(positions)
+
 	return start
 }
 
@@ -118,6 +131,7 @@ func received(db ag.Database) (lsn string) {
 			lsn = l
 		}
 	}
+
 	return lsn
 }
 
@@ -131,12 +145,14 @@ func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 		elapsed(starts[n-1].At, v.now) >= positionsNeeded {
 		room = restingPositions
 	}
+
 	for i := range slices.Backward(starts) {
 		room -= len(starts[i].Positions)
 		if room < 0 {
 			starts[i].Positions = ""
 		}
 	}
+
 	return starts
 }
 

@@ -16,6 +16,7 @@ func (w *world) succession() (out string) {
 		out += fmt.Sprintf("epoch %d: %s continues epoch %d from %q, again=%t forced=%t\n",
 			t.Epoch, t.Replica, t.Previous, t.Positions.Of("orders"), t.Again, t.Forced)
 	}
+
 	return out
 }
 
@@ -43,6 +44,7 @@ func nominated(t *testing.T) (Input, *ag.Replica) {
 			},
 		},
 	}
+
 	return in, to
 }
 
@@ -50,11 +52,13 @@ func promotedRecord(in Input) ag.Authority {
 	next := in.Authority.Clone()
 	next.Operation.Phase = ag.PhasePromoting
 	newView(in).noteSuccession(&next)
+
 	return next
 }
 
 func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change   func(*ag.Authority, *ag.Local)
 		previous int64
@@ -120,6 +124,7 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 	} {
 		in, to := nominated(t)
 		c.change(&in.Authority, &to.Local)
+
 		s, _ := promotedRecord(in).Succession()
 		if got, _ := s.Start(s.Epoch); got.Previous != c.previous || got.Positions.Of("orders") != c.lsn || got.Again {
 			t.Errorf("%s: %+v, want epoch %d up to %q", name, got, c.previous, c.lsn)
@@ -129,9 +134,11 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 
 func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 	t.Parallel()
+
 	for raised, want := range []bool{true, false} {
 		in, to := nominated(t)
 		in.Authority = promotedRecord(in)
+
 		in.Memory.Promotion = &ag.Promotion{Replica: to.Name, Epoch: 3, Msg: ag.MsgNotSynchronized}
 		to.Local.Sequence += int64(raised)
 		if got := newView(in).hadNoPrimary(); got != want {
@@ -142,11 +149,13 @@ func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 
 func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	t.Parallel()
+
 	in, to := nominated(t)
 	const lsn = "1234567890123456789000001"
 	for i := range 800 {
 		to.Local.Databases = append(to.Local.Databases, ag.Database{Name: fmt.Sprintf("%0128d", i), HardenedLSN: lsn})
 	}
+
 	size := func(a ag.Authority) int {
 		text, _ := json.Marshal(a.Notes)
 		return len(text)
@@ -154,6 +163,7 @@ func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	one := promotedRecord(in)
 	start := one.Notes.Succession.Starts[1]
 	in.Authority.Notes.Succession.Starts = slices.Repeat([]ag.TermStart{start}, 10)
+
 	many := promotedRecord(in)
 	starts := many.Notes.Succession.Starts
 	if size(one) > 29_000 ||
@@ -161,12 +171,14 @@ func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 		starts[len(starts)-1].Positions.Of(to.Local.Databases[800].Name) != lsn {
 		t.Errorf("%d bytes after one promotion, %d after many", size(one), size(many))
 	}
+
 	w := newWorld(3)
 	w.runQuietly(5 * time.Second)
 	w.lease.Notes.Succession = ag.Succession{Epoch: w.lease.Epoch, Holder: w.lease.Holder.Identity(), Starts: starts}
 	w.runQuietly(9 * time.Minute)
 	before := size(w.lease)
 	w.runQuietly(2 * time.Minute)
+
 	if before < 28_000 || size(w.lease) > 1000 {
 		t.Errorf("%d bytes after 9 minutes, %d after 11", before, size(w.lease))
 	}

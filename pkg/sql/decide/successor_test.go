@@ -12,6 +12,7 @@ import (
 // What a rollout is told before it deletes the primary's pod is what then happens.
 func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T) {
 	t.Parallel()
+
 	manual := func(w *world) {
 		for _, s := range w.servers[1:] {
 			s.auto = false
@@ -51,29 +52,37 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 			t.Parallel()
 			w := c.make()
 			w.runQuietly(10 * time.Second)
+
 			in, ok := w.input()
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
+
 			said := Decide(in).Successor
 			was := in.Authority.Holder.Replica
+
 			if (said != "") != c.moves {
 				t.Fatalf("successor %q", said)
 			}
+
 			old := w.find(was)
 			old.terminating = true
 			w.runQuietly(20 * time.Second)
+
 			if old.role == ag.RolePrimary {
 				w.kill(old, 20*time.Second)
 				old.terminating = false // the pod that comes back is another one
 				w.runQuietly(5 * time.Minute)
 			}
+
 			if now := w.lease.Holder.Replica; (now != was) != c.moves {
 				t.Errorf("%s was to take over, and %s is the primary", cmp.Or(said, "nobody"), now)
 			}
+
 			if p := w.find(w.lease.Holder.Replica); p.role != ag.RolePrimary {
 				t.Errorf("%s holds the Lease and is %s", p.name, cmp.Or(string(p.role), "not there"))
 			}
+
 			if len(w.violations) > 0 {
 				t.Error(w.violations)
 			}
@@ -90,14 +99,18 @@ func TestManualIsTheLastReasonAgainstAReplica(t *testing.T) {
 		if !ok {
 			t.Fatal("the controller cannot read the Lease")
 		}
+
 		return Decide(in).Readiness[1].Message
 	}
 	w.runQuietly(10 * time.Second)
+
 	if got := said(); got != advice.FailoverModeManual {
 		t.Errorf("a synchronized replica: %q", got)
 	}
+
 	w.cuts[link("mssql-0", "mssql-1")] = true
 	w.runQuietly(15 * time.Second)
+
 	if got := said(); got == "" || got == advice.FailoverModeManual {
 		t.Errorf("a replica without the primary: %q", got)
 	}

@@ -31,12 +31,15 @@ func (v *view) promotedHere(name string) bool {
 			return true
 		}
 	}
+
 	for _, g := range v.auth.GivenUp {
 		if g.Run.Replica == name {
 			return true
 		}
 	}
+
 	op := v.auth.Operation
+
 	return op != nil &&
 		(op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing) &&
 		v.auth.Holder.Replica == name
@@ -49,6 +52,7 @@ func (v *view) unfenced(name string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -59,6 +63,7 @@ func (v *view) unknownHolder() bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -70,6 +75,7 @@ func (v *view) givenUp(name string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -85,6 +91,7 @@ func (v *view) explained(r *ag.Replica) bool {
 			return true // it has not come back to tell its number; one promotion raises the high word by one (FG 5.1)
 		}
 	}
+
 	return false
 }
 
@@ -94,6 +101,7 @@ func (v *view) byHand(name string) (ag.ByHand, bool) {
 			return e, true
 		}
 	}
+
 	return ag.ByHand{}, false
 }
 
@@ -105,6 +113,7 @@ func (v *view) confirmed(t *ag.Replica) ag.Authority {
 	next.Stale = less(next.Stale, t.Name)
 	next.GivenUp = withoutGivenUp(next.GivenUp, t.Name)
 	next.Sequences = v.sequences()
+
 	return next
 }
 
@@ -114,11 +123,13 @@ func undo(a *ag.Authority, maybe []string) {
 	if len(maybe) == len(a.MaybePrimary) {
 		return
 	}
+
 	a.MaybePrimary = maybe
 	newest := a.LastPrimary
 	if len(maybe) > 0 {
 		newest = maybe[len(maybe)-1]
 	}
+
 	a.Stale = less(a.Stale, newest)
 }
 
@@ -137,6 +148,7 @@ func withoutThis(a *ag.Authority, op *ag.Operation, target string) []string {
 		(target == a.LastPrimary || contains(list[:n], target)):
 		return list[:n]
 	}
+
 	return list // release 0.1.0 kept one place of each
 }
 
@@ -149,6 +161,7 @@ func lastOfEach(list []string) []string {
 			out = append(out, name)
 		}
 	}
+
 	return out
 }
 
@@ -159,6 +172,7 @@ func withoutGivenUp(list []ag.GivenUp, replica string) []ag.GivenUp {
 			out = append(out, g)
 		}
 	}
+
 	return out
 }
 
@@ -170,5 +184,6 @@ func (v *view) stillByHand(p *ag.Replica) (entries []ag.ByHand, names []string) 
 			names = append(names, e.Replica)
 		}
 	}
+
 	return entries, names
 }

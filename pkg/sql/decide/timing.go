@@ -20,6 +20,7 @@ func (v *view) longerTimings() []ag.RunTiming {
 			out = append(out, ag.RunTiming{PodUID: m.PodUID, Nonce: m.Nonce, Timing: ag.Timing{}.Longest(m.Timing)})
 		}
 	}
+
 	for _, t := range v.in.Memory.Timings {
 		said := slices.ContainsFunc(out, func(o ag.RunTiming) bool {
 			return o.PodUID == t.PodUID && o.Nonce == t.Nonce
@@ -28,7 +29,9 @@ func (v *view) longerTimings() []ag.RunTiming {
 			out = append(out, t)
 		}
 	}
+
 	slices.SortFunc(out, func(a, b ag.RunTiming) int { return strings.Compare(a.PodUID+a.Nonce, b.PodUID+b.Nonce) })
+
 	return out
 }
 
@@ -36,6 +39,7 @@ func (v *view) longerTimings() []ag.RunTiming {
 // not proven. Without a record that proves anything it may be any run.
 func (v *view) mayHoldWriteLease(t ag.RunTiming) bool {
 	run := ag.Run{PodUID: t.PodUID, Nonce: t.Nonce}
+
 	return v.lost() != "" || v.auth.Holder.Same(run) ||
 		slices.ContainsFunc(v.auth.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
 }
@@ -48,5 +52,6 @@ func (v *view) longestTiming() ag.Timing {
 			longest = longest.Longest(t.Timing)
 		}
 	}
+
 	return longest
 }

@@ -14,6 +14,7 @@ func (v *view) mayBeForced(seen *ag.Replica) refusal {
 	if x := v.disputed(); !x.none() {
 		return x
 	}
+
 	return v.unseen(seen)
 }
 
@@ -25,10 +26,13 @@ func (v *view) unseen(seen *ag.Replica) refusal {
 	if !v.pol.External || len(v.auth.ByHand) > 0 || v.without("unseen") {
 		return refusal{}
 	}
+
 	if v.auth.LastPrimary == "" {
 		return v.forcedLast()
 	}
+
 	last := v.snap.Find(v.auth.LastPrimary)
+
 	ended := v.recordedSequence(v.auth.LastPrimary)
 	highest := ended
 	for _, name := range v.mayHaveWritten() {
@@ -40,9 +44,11 @@ func (v *view) unseen(seen *ag.Replica) refusal {
 			return refusal{} // the promotion may be its own
 		}
 	}
+
 	if reached(last) && (seen == nil || last.Local.Sequence < seen.Local.Sequence) { // else it follows that one
 		ended = max(ended, last.Local.Sequence)
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		before := v.recordedSequence(r.Name)
@@ -63,10 +69,12 @@ func (v *view) unseen(seen *ag.Replica) refusal {
 			if seen != nil {
 				doubt = "it had fallen behind before; if it was forced"
 			}
+
 			return v.refuseUntilChosen(r.Name, v.closest(last, ended), "%s, it lacks what %s has acknowledged",
 				doubt, v.auth.LastPrimary)
 		}
 	}
+
 	return refusal{}
 }
 
@@ -77,6 +85,7 @@ func (v *view) forcedLast() refusal {
 	if x := v.forked(); !x.none() {
 		return x
 	}
+
 	var newest *ag.Replica
 	for i := range v.snap.Replicas {
 		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous &&
@@ -85,6 +94,7 @@ func (v *view) forcedLast() refusal {
 			newest = r
 		}
 	}
+
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if newest != nil &&
@@ -95,13 +105,16 @@ func (v *view) forcedLast() refusal {
 					"%s has the newest configuration%s",
 				r.Name, newest.Name, v.force(newest.Name))
 			x.offers = []string{newest.Name}
+
 			return x
 		}
+
 		if newest != nil && len(v.auth.MaybePrimary) == 0 && twins(r, newest) {
 			return v.refuseUntilChosen(newest.Name, r.Name,
 				"%s and %s each say that they were primary last, and their sequence numbers are equal",
 				newest.Name, r.Name)
 		}
+
 		if newest != nil &&
 			r.Mode == ag.ModeAsynchronous &&
 			v.identity(r).none() &&
@@ -111,6 +124,7 @@ func (v *view) forcedLast() refusal {
 				"%s is asynchronous and was primary last, after a forced failover", r.Name)
 		}
 	}
+
 	return refusal{}
 }
 
@@ -126,6 +140,7 @@ func (v *view) forked() refusal {
 	if name == "" {
 		return refusal{}
 	}
+
 	return v.refuseUntilChosen(sides[0][0], sides[1][0],
 		"one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
 		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), name)
@@ -138,5 +153,6 @@ func (v *view) closest(last *ag.Replica, sequence int64) string {
 			return r.Name
 		}
 	}
+
 	return v.auth.LastPrimary
 }

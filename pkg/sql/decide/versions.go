@@ -11,6 +11,7 @@ func (v *view) primaryVersion() string {
 	if p := v.primary(); p != nil && p.Local.Version != "" {
 		return p.Local.Version
 	}
+
 	return v.pol.PrimaryVersion
 }
 
@@ -20,6 +21,7 @@ func (v *view) tooOld(r *ag.Replica) refusal {
 	if !ag.NewerMajor(v.primaryVersion(), r.Local.Version) {
 		return refusal{}
 	}
+
 	return refuse("R12", "it runs %s, and the databases were upgraded to %s",
 		ag.ProductName(r.Local.Version), ag.ProductName(v.primaryVersion()))
 }

@@ -33,8 +33,10 @@ func newView(in Input) *view {
 		if a.Ordinal != b.Ordinal {
 			return a.Ordinal < b.Ordinal
 		}
+
 		return a.Name < b.Name
 	})
+
 	for i := range v.snap.Replicas {
 		v.snap.Replicas[i].Local.Databases = sortedDatabases(v.snap.Replicas[i].Local.Databases)
 		if r := v.snap.Replicas[i].Remote; r != nil {
@@ -43,6 +45,7 @@ func newView(in Input) *view {
 			v.snap.Replicas[i].Remote = &c
 		}
 	}
+
 	v.pol.Replicas = append([]ag.ReplicaPolicy(nil), in.Policy.Replicas...)
 	sort.SliceStable(v.pol.Replicas, func(i, j int) bool {
 		return v.pol.Replicas[i].Ordinal < v.pol.Replicas[j].Ordinal
@@ -52,6 +55,7 @@ func newView(in Input) *view {
 	v.watch = v.look()
 	v.lookAtSeals()
 	v.lookAtPromotion()
+
 	return v
 }
 
@@ -61,5 +65,6 @@ func (v *view) without(rule string) bool { return v.in.Omit.Has(rule) }
 func sortedDatabases(in []ag.Database) []ag.Database {
 	out := append([]ag.Database(nil), in...)
 	sort.SliceStable(out, func(i, j int) bool { return out[i].Name < out[j].Name })
+
 	return out
 }

@@ -25,11 +25,13 @@ const (
 // guess it. It changes nothing: what brings the secondaries back is the ladder's.
 func ruleCommitsWait(v *view, d *draft) bool {
 	w := &d.d.Watch
+
 	p := v.primary()
 	why := ""
 	if p != nil && v.auth.Operation == nil {
 		why = cmp.Or(v.withoutCopy(p), v.tooFew(p))
 	}
+
 	switch op := v.auth.Operation; {
 	case op != nil && op.Target == v.auth.LastPrimary:
 		return false // the last primary is promoted again: commits have waited since before
@@ -39,13 +41,16 @@ func ruleCommitsWait(v *view, d *draft) bool {
 	case w.CommitsWait == 0:
 		w.CommitsWait = v.in.Clock.Ended
 	}
+
 	if left := v.commitsPatience() - v.since(w.CommitsWait); left > 0 {
 		d.wait(left, "the secondaries that commits wait for")
 		return false
 	}
+
 	if !d.blocked(ag.ReasonCommitPending) && !d.blocked(ag.ReasonCommitsWait) && !v.commitStuck(p) {
 		d.block(ag.ReasonCommitsWait, "", p.Name, "%s", why)
 	}
+
 	return false
 }
 
@@ -53,6 +58,7 @@ func (v *view) commitsPatience() time.Duration {
 	if v.neverLowered() {
 		return commitsPatience
 	}
+
 	return max(v.pol.RelaxAfter, commitsPatience) + loweringTakes
 }
 
@@ -66,13 +72,16 @@ func (v *view) withoutCopy(p *ag.Replica) string {
 		if db.State != ag.DatabaseRestoring || grouped(p, db.Name) {
 			continue
 		}
+
 		way := "bring back a replica that has it, and force a failover to that one"
 		if r := v.fullest(); r != nil {
 			way = "force a failover to a replica that has it" + v.force(r.Name)
 		}
+
 		return fmt.Sprintf(commitsAreBlocked+"database %s is RESTORING outside the group on the primary; %s",
 			db.Name, way)
 	}
+
 	return ""
 }
 
@@ -80,15 +89,18 @@ func (v *view) withoutCopy(p *ag.Replica) string {
 func (v *view) tooFew(p *ag.Replica) string {
 	k := int(p.Local.RequiredToCommit)
 	have := 0
+
 	if k < 1 || len(p.Local.Databases) == 0 {
 		return ""
 	}
+
 	var missing []string
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if r.Name == p.Name || r.Mode != ag.ModeSynchronous {
 			continue
 		}
+
 		switch x := v.notSynchronized(inServedDatabases(r, p)); {
 		case x.none():
 			have++
@@ -98,9 +110,11 @@ func (v *view) tooFew(p *ag.Replica) string {
 			missing = append(missing, r.Name+": "+x.why)
 		}
 	}
+
 	if have >= k {
 		return ""
 	}
+
 	way := "the durability can be lowered in the spec"
 	switch {
 	case !v.pol.External: // removing the field leaves the number as it is
@@ -110,6 +124,7 @@ func (v *view) tooFew(p *ag.Replica) string {
 		way = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
 			"must be connected"
 	}
+
 	return fmt.Sprintf(commitsAreBlocked+"%d synchronized secondaries required, %d available; %s; %s%s",
 		k, have, strings.Join(missing, "; "), way, disconnected(v.pol, v.snap, p))
 }

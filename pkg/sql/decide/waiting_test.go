@@ -10,11 +10,13 @@ import (
 func TestAPrimaryWhoseCopyIsOutsideTheGroupNamesAnotherReplica(t *testing.T) {
 	t.Parallel()
 	in := settledInput(t)
+
 	p := &in.Snapshot.Replicas[0]
 	p.Local.Databases[0].State = ag.DatabaseRestoring
 	if why := newView(in).withoutCopy(p); why != "" {
 		t.Errorf("a copy in the group comes ONLINE by itself: %s", why)
 	}
+
 	p.Local.UserDatabases[0].Grouped = false
 	if why := newView(in).withoutCopy(p); !strings.Contains(why, "--to mssql-1 --allow-data-loss") {
 		t.Errorf("no way out: %q", why)

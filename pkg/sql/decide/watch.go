@@ -40,12 +40,14 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 		Drain:       old.Drain,
 		Reads:       ag.Reads{From: end, Last: end, Counted: 1, CountedAt: end},
 	}
+
 	w.Move = old.Move
 	w.Unacknowledged = old.Unacknowledged
 	if old.Epoch == w.Epoch && old.Renewals == w.Renewals && old.Seen <= end {
 		w.Seen = old.Seen
 		w.Reads = again(old.Reads, w.Reads, c, renew)
 	}
+
 	for _, g := range a.Unfenced {
 		s := ag.Sighting{Epoch: g.Epoch, Seen: end, From: end}
 		known := false
@@ -55,17 +57,21 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 				known = true
 			}
 		}
+
 		// The holder's last renewal is the text on which it was taken away: when this
 		// process has seen that very text before, the holder had no later proof.
 		if !known && g.Renewals != "" && old.Epoch == g.Epoch && old.Renewals == g.Renewals && old.Seen <= end {
 			s.From = old.Seen
 		}
+
 		w.Unfenced = append(w.Unfenced, s)
 	}
+
 	w.Timeouts = old.Timeouts
 	if op := a.Operation; op != nil {
 		phase := fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, a.Epoch)
 		w.Operation = phase
+
 		w.OperationSeen = end
 		w.OperationPhase = end
 		if operationID(old.Operation) == op.ID && old.OperationSeen <= end {
@@ -77,6 +83,7 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 			}
 		}
 	}
+
 	return w
 }
 
@@ -89,7 +96,9 @@ func again(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
 		row.Counted = min(row.Counted+1, 1000)
 		row.CountedAt = c.Ended
 	}
+
 	row.Last = c.Ended
+
 	return row
 }
 
@@ -99,6 +108,7 @@ func operationID(phase string) string {
 			return phase[:i]
 		}
 	}
+
 	return ""
 }
 

@@ -37,9 +37,11 @@ func (p Pass) Holder() string {
 	if p.Authority.Exists || p.Policy.External {
 		return p.Authority.Holder.Replica
 	}
+
 	if primaries := p.Snapshot.Primaries(); len(primaries) == 1 {
 		return primaries[0]
 	}
+
 	return ""
 }
 
@@ -62,16 +64,20 @@ func (p Pass) Writes() ag.Writes {
 	case p.tookOffline(holder):
 		return p.noPrimary("primary " + holder + " was taken offline for a role change")
 	}
+
 	for _, d := range r.Local.Databases {
 		if d.NotOnline() && someOnline(r) && p.labeled(r) {
 			why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s",
 				len(notOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
+
 			return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
 		}
+
 		if d.NotOnline() {
 			return p.noPrimary("database " + d.Name + " on primary " + holder + " is " + string(d.State))
 		}
 	}
+
 	waited := max(r.Local.CommitWait, r.Local.CommitPendingFor).Truncate(second)
 	if why := p.commitsBlocked(r); why != "" {
 		return ag.Writes{
@@ -80,6 +86,7 @@ func (p Pass) Writes() ag.Writes {
 			Since: p.Now.Add(-waited),
 		}
 	}
+
 	if !p.labeled(r) {
 		return ag.Writes{
 			State: ag.WritesNotRouted,
@@ -87,6 +94,7 @@ func (p Pass) Writes() ag.Writes {
 			Since: p.Now,
 		}
 	}
+
 	if p.commitsSlow(r) {
 		return ag.Writes{
 			State: ag.WritesSlow,
@@ -94,6 +102,7 @@ func (p Pass) Writes() ag.Writes {
 			Since: p.Now.Add(-waited),
 		}
 	}
+
 	return ag.Writes{State: ag.WritesOK, Why: holder + " is the primary"}
 }
 
@@ -103,12 +112,14 @@ func (p Pass) noPrimary(why string) ag.Writes {
 	if f := p.Memory.PrimaryFailure; f != nil {
 		signs = append(signs, f.Since)
 	}
+
 	since := p.Now
 	for _, t := range signs {
 		if !t.IsZero() && t.Before(since) {
 			since = t
 		}
 	}
+
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
@@ -121,6 +132,7 @@ func (p Pass) unreached(r *ag.Replica) ag.Writes {
 		!p.Memory.HeadlessSince.IsZero() {
 		return p.noPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
 	}
+
 	return ag.Writes{
 		State: ag.WritesUnknown,
 		Why:   "primary " + r.Name + " did not respond (" + string(r.Local.Reach) + ")",
@@ -136,6 +148,7 @@ func (p Pass) tookOffline(name string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -147,6 +160,7 @@ func (p Pass) labeled(r *ag.Replica) bool {
 			role = a.Role
 		}
 	}
+
 	return role == ag.RolePrimary
 }
 
@@ -157,6 +171,7 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 			return strings.TrimPrefix(b.Message, commitsAreBlocked)
 		}
 	}
+
 	l := r.Local
 	facts := ag.CommitFacts{
 		Databases:    len(l.Databases),
@@ -166,6 +181,7 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 	if r.Mode != ag.ModeAsynchronous {
 		facts.Required = int(l.RequiredToCommit)
 	}
+
 	var closed []string
 	for _, db := range l.Databases {
 		n := p.synchronized(db.Name)
@@ -174,6 +190,7 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 			closed = append(closed, db.Name)
 		}
 	}
+
 	switch why := facts.Refusal(); {
 	case len(l.Databases) == 0:
 	case facts.LeaseExpired:
@@ -185,6 +202,7 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 	case l.CommitWait >= blockedAfter:
 		return "secondaries do not acknowledge them. " + checkNetwork(p.Policy)
 	}
+
 	return ""
 }
 
@@ -220,12 +238,14 @@ func (p Pass) synchronized(name string) int {
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil || !r.Remote.Connected {
 			continue
 		}
+
 		if c := database(r.Remote.Databases, name); c == nil ||
 			c.Sync == ag.SyncSynchronized ||
 			(c.Sync == ag.SyncUnknown && c.Joined) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -238,6 +258,7 @@ func onlyIn(closed []string, all int) string {
 	case 1:
 		return " (only database " + closed[0] + ")"
 	}
+
 	return fmt.Sprintf(" (%d of %d databases, such as %s)", len(closed), all, closed[0])
 }
 
@@ -248,6 +269,7 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -270,9 +292,11 @@ func disconnected(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
 			names = append(names, r.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return misplaced
 	}
+
 	return misplaced + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
 		strings.Join(names, " and "), checkNetwork(policy))
 }

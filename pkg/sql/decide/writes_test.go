@@ -10,11 +10,13 @@ import (
 // seedingSince is a pass that decided on a healthy group, with a newer snapshot in which a database is being seeded.
 func seedingSince(t *testing.T) Pass {
 	t.Helper()
+
 	in := settledInput(t)
 	p := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: Decide(in)}
 	if got := p.NoLongerReady(); len(got) > 0 {
 		t.Fatalf("nothing has changed, and these are no longer ready: %+v", got)
 	}
+
 	for i := range p.Snapshot.Replicas {
 		if r := &p.Snapshot.Replicas[i]; r.Name == p.Holder() {
 			r.Local.Databases = append(r.Local.Databases, ag.Database{
@@ -26,11 +28,13 @@ func seedingSince(t *testing.T) Pass {
 			r.Remote.Databases = append(r.Remote.Databases, ag.Database{Name: "new"})
 		}
 	}
+
 	return p
 }
 
 func TestBlockedCommitsNameTheDatabaseThatLacksSecondaries(t *testing.T) {
 	t.Parallel()
+
 	p := seedingSince(t)
 	if w := p.Writes(); w.State != ag.WritesBlocked || !strings.HasSuffix(w.Why, "0 available (only database new)") {
 		t.Errorf("%s: %s", w.State, w.Why)
@@ -39,10 +43,12 @@ func TestBlockedCommitsNameTheDatabaseThatLacksSecondaries(t *testing.T) {
 
 func TestANewerReadingOfThePrimaryWithdrawsReadiness(t *testing.T) {
 	t.Parallel()
+
 	p := seedingSince(t)
 	if got := p.NoLongerReady(); len(got) != 2 || got[0].Ready || !strings.Contains(got[0].Message, "database new") {
 		t.Errorf("both secondaries lack a database: %+v", got)
 	}
+
 	p.Snapshot.Find(p.Holder()).Local = ag.Local{Reach: ag.ReachTimeout}
 	if got := p.NoLongerReady(); len(got) > 0 {
 		t.Errorf("a primary that does not respond says nothing against its secondaries: %+v", got)
@@ -51,6 +57,7 @@ func TestANewerReadingOfThePrimaryWithdrawsReadiness(t *testing.T) {
 
 func TestAMisplacedVolumeIsNotBlamedOnTheNetwork(t *testing.T) {
 	t.Parallel()
+
 	s := ag.Snapshot{Replicas: []ag.Replica{
 		{
 			Name:  "a",

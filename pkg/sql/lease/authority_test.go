@@ -9,6 +9,7 @@ import (
 
 func TestLearn(t *testing.T) {
 	t.Parallel()
+
 	tests := map[string]struct {
 		change func(*ag.Authority)
 		want   Standing
@@ -61,13 +62,16 @@ func TestLearn(t *testing.T) {
 			s := holder()
 			a := lease3()
 			tt.change(&a)
+
 			next, got := s.Learn(a, 12*time.Second)
 			if got != tt.want {
 				t.Fatalf("standing %s, want %s", got, tt.want)
 			}
+
 			if may := next.MayRenewLease(primary()); may.OK != (tt.want == StandingHolder) {
 				t.Errorf("may renew: %+v under standing %s", may, got)
 			}
+
 			if got == StandingOther && next.Proof.Valid {
 				t.Error("a run that does not hold the Lease kept its proof")
 			}
@@ -81,6 +85,7 @@ func TestLearn_AnOvertakenAnswerChangesNothing(t *testing.T) {
 	newer := lease3()
 	newer.Epoch, newer.Holder = 4, other()
 	s, _ = s.Learn(newer, 20*time.Second)
+
 	late := newer
 	late.Holder = self()
 	if _, st := s.Learn(late, 15*time.Second); st != StandingOther {
@@ -93,13 +98,16 @@ func TestLearn_ANewEpochVoidsTheProofOfTheOld(t *testing.T) {
 	s := holder()
 	a := lease3()
 	a.Epoch = 5
+
 	s, st := s.Learn(a, 12*time.Second)
 	if st != StandingHolder || s.Proof.Valid {
 		t.Fatalf("standing %s with proof %+v: a proof of epoch 3 is none in epoch 5", st, s.Proof)
 	}
+
 	if v := s.MayRenewWriteLease(primary(), 12*time.Second); v.OK {
 		t.Error("the write lease may be renewed without a proof of this epoch")
 	}
+
 	s = s.Renewed(a, 13*time.Second)
 	if v := s.MayRenewWriteLease(primary(), 14*time.Second); !v.OK {
 		t.Errorf("a renewal of this epoch is a proof: %s", v.Why)
@@ -111,11 +119,13 @@ func TestRestart_HasNoAuthority(t *testing.T) {
 	s := holder()
 	run := self()
 	run.Nonce = "n2"
+
 	next := NewState(run, uid, timing(), at(0), s.Persisted)
 	next, st := next.Learn(lease3(), time.Second)
 	if st != StandingOther || next.MayRenewLease(primary()).OK || next.MayRenewWriteLease(primary(), time.Second).OK {
 		t.Errorf("a restarted run has authority: %s", st)
 	}
+
 	if foreign := NewState(run, "cr-2", timing(), at(0), s.Persisted); foreign.Persisted.Epoch != 0 {
 		t.Error("what was seen under another custom resource is believed")
 	}
@@ -123,6 +133,7 @@ func TestRestart_HasNoAuthority(t *testing.T) {
 
 func TestMayRenewLease(t *testing.T) {
 	t.Parallel()
+
 	op := &ag.Operation{Kind: ag.OperationFailover}
 	tests := map[string]struct {
 		server Server
@@ -156,6 +167,7 @@ func TestMayRenewLease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := lease3()
+
 			a.Operation = tt.op
 			s := holder().Renewed(a, 11*time.Second)
 			if v := s.MayRenewLease(tt.server); v.OK != tt.want {
@@ -169,6 +181,7 @@ func TestMayRenewLease(t *testing.T) {
 // fence; from phase promoting on it keeps the lease that the FAILOVER's batch has begun.
 func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 	t.Parallel()
+
 	for name, tt := range map[string]struct {
 		role  ag.Role
 		phase ag.OperationPhase
@@ -192,10 +205,12 @@ func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 			a := lease3()
 			a.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: tt.phase}
 			s := holder().Renewed(a, 11*time.Second)
+
 			v := s.MayRenewWriteLease(Server{Running: true, Role: tt.role}, 12*time.Second)
 			if v.OK != tt.want || v.OK == v.Expected {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
+
 			if l := s.MayRenewLease(Server{Running: true, Role: ag.RoleResolving}); !l.OK {
 				t.Errorf("the Lease itself is not renewed: %s", l.Why)
 			}
@@ -205,6 +220,7 @@ func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 
 func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 	t.Parallel()
+
 	s := holder() // proof sent at 10 s
 	for _, tt := range []struct {
 		now  time.Duration
@@ -219,17 +235,21 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 		if v.OK != tt.want {
 			t.Errorf("at %s: %+v, want %v", tt.now, v, tt.want)
 		}
+
 		if v.OK && v.NotAfter != 15*time.Second {
 			t.Errorf("at %s it may be used until %s, want 15s", tt.now, v.NotAfter)
 		}
 	}
+
 	// An older answer that arrives late does not make the proof older.
 	if late := s.Renewed(lease3(), 8*time.Second); late.Proof.Sent != 10*time.Second {
 		t.Errorf("a late answer moved the proof to %s", late.Proof.Sent)
 	}
+
 	if v := s.MayRenewWriteLease(Server{Running: true, Role: ag.RoleResolving}, 11*time.Second); v.OK {
 		t.Error("a RESOLVING server's write lease is renewed while no operation runs")
 	}
+
 	if v := s.MayRenewWriteLease(Server{
 		Running:      true,
 		Role:         ag.RolePrimary,
@@ -241,6 +261,7 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 
 func TestClockJump(t *testing.T) {
 	t.Parallel()
+
 	tests := map[string]struct {
 		jump time.Duration
 		want bool
@@ -259,22 +280,27 @@ func TestClockJump(t *testing.T) {
 			s := holder()
 			s.Last = at(10 * time.Second)
 			now := at(11 * time.Second)
+
 			now.Wall = now.Wall.Add(tt.jump)
 			next, jumped := s.Tick(now)
 			if jumped != tt.want || next.Proof.Valid == tt.want {
 				t.Fatalf("jumped %v, proof %+v; want jumped %v", jumped, next.Proof, tt.want)
 			}
+
 			if !jumped {
 				return
 			}
+
 			// What was asked before the jump is no proof, what is asked after it is.
 			if s := next.Renewed(lease3(), 10500*time.Millisecond); s.Proof.Valid {
 				t.Error("a renewal sent before the jump counts")
 			}
+
 			after := next.Renewed(lease3(), 12*time.Second)
 			if !after.Proof.Valid || after.MayRenewWriteLease(primary(), 12*time.Second).OK {
 				t.Error("after a jump the remaining write lease is to be read before it is renewed")
 			}
+
 			if v := after.Kill(KillInput{
 				Now:            12 * time.Second,
 				Server:         primary(),
@@ -283,6 +309,7 @@ func TestClockJump(t *testing.T) {
 			}); !v.OK {
 				t.Error("R6: a remaining lease above L survives a jump")
 			}
+
 			ok := after.JumpChecked(14*time.Second, 12*time.Second)
 			if !ok.MayRenewWriteLease(primary(), 12*time.Second).OK ||
 				ok.Kill(KillInput{
@@ -302,6 +329,7 @@ func TestKill(t *testing.T) {
 	// The newest proof was sent at 10 s: nothing may write after 10 + A + q + L = 32 s.
 	base := holder().WriteLeaseSent(15 * time.Second)
 	frozen := Server{Running: true, LastRole: ag.RolePrimary}
+
 	tests := map[string]struct {
 		in   KillInput
 		want bool
@@ -359,6 +387,7 @@ func TestKill(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if v := base.Kill(tt.in); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
@@ -372,6 +401,7 @@ func TestStepDown(t *testing.T) {
 	proven := holder() // at 10 s
 	before := holder()
 	before.Proof = Proof{}
+
 	before.ProvenUntil = 0
 	before = before.WriteLeaseSeen(15*time.Second, 12*time.Second) // by the batch that promoted it
 	for name, tt := range map[string]struct {
@@ -419,6 +449,7 @@ func TestStepDown(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if v := tt.s.StepDown(Server{Running: true, Role: tt.role, LastRole: tt.role}, tt.now); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
@@ -432,6 +463,7 @@ func TestKill_AfterAClockJump(t *testing.T) {
 	jumped.JumpUnchecked = true
 	unknown := jumped
 	unknown.WriteLease = WriteLease{}
+
 	tests := map[string]struct {
 		s         State
 		remaining time.Duration
@@ -459,6 +491,7 @@ func TestKill_AfterAClockJump(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			in := KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: tt.remaining}
 			if v := tt.s.Kill(in); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
@@ -469,6 +502,7 @@ func TestKill_AfterAClockJump(t *testing.T) {
 
 func TestDiagnosticsBad(t *testing.T) {
 	t.Parallel()
+
 	tests := map[string]struct {
 		d    ag.Diagnostics
 		t    Threshold
@@ -508,6 +542,7 @@ func TestDiagnosticsBad(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if got := DiagnosticsBad(tt.d, tt.t); got != tt.want {
 				t.Errorf("%v, want %v", got, tt.want)
 			}
@@ -517,6 +552,7 @@ func TestDiagnosticsBad(t *testing.T) {
 
 func TestPendingCommit(t *testing.T) {
 	t.Parallel()
+
 	s := holder()
 	for _, tt := range []struct {
 		pending, now time.Duration
@@ -537,6 +573,7 @@ func TestPendingCommit(t *testing.T) {
 func TestAManagerSaysWhenItBegan(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 3, 1, 12, 0, 5, 280_000_000, time.FixedZone("CET", 3600))
+
 	s := NewState(
 		ag.Run{Replica: "a", PodUID: "pod", Nonce: "run"},
 		"uid",

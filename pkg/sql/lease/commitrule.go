@@ -35,6 +35,7 @@ func (s RuleStep) String() string {
 	if s.Kind == StepAlter {
 		return fmt.Sprintf("alter k=%d: %s", s.K, s.Why)
 	}
+
 	return fmt.Sprintf("record k=%d of [%s]: %s", s.Rule.K, strings.Join(s.Rule.Names(), " "), s.Why)
 }
 
@@ -103,6 +104,7 @@ func TargetK(want RuleWant, ns int) int32 {
 	if want.K >= 0 {
 		return min(want.K, most)
 	}
+
 	return min(max(1, int32(ns/2)), most)
 }
 
@@ -120,12 +122,14 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 			record(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined"),
 		}
 	}
+
 	// R19: a hand, or an old configuration, made the server's value lower than the record.
 	if seen.ServerK < seen.Record.K && !want.Omit.Has("R19") {
 		return k, []RuleStep{
 			record(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
 		}
 	}
+
 	desired := target
 	if !want.Required && want.K < 0 && synced < target {
 		if leaving := synced < int32(len(seen.syncedOf(seen.synchronous()))); leaving || k.relaxed(want, seen, now) {
@@ -134,6 +138,7 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 			desired = max(min(seen.ServerK, target), synced)
 		}
 	}
+
 	// A value above what the group can ever meet is lowered whatever the durability.
 	switch {
 	case seen.ServerK > desired && seen.inMinority() && !want.Omit.Has("majority"):
@@ -162,6 +167,7 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 			}
 		}
 	}
+
 	return k, nil
 }
 
@@ -170,6 +176,7 @@ func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
 		k.Met = false
 		k.PromotedAt = seen.PromotedAt
 	}
+
 	switch {
 	case !short:
 		k.Counting = false
@@ -179,6 +186,7 @@ func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
 		k.Counting = true
 		k.Short = now
 	}
+
 	return k
 }
 
@@ -188,6 +196,7 @@ func (k Keeper) leave(left []string, now time.Duration) Keeper {
 		k.Leaving = names
 		k.LeavingSince = now
 	}
+
 	return k
 }
 
@@ -196,6 +205,7 @@ func (k Keeper) relaxed(want RuleWant, seen RuleSeen, now time.Duration) bool {
 	if seen.PromotedKnown && !k.Met && !want.Omit.Has("at once") {
 		return now-seen.PromotedAt >= followTime
 	}
+
 	return k.Counting && now-k.Short >= want.RelaxAfter
 }
 
@@ -208,6 +218,7 @@ func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 	if next.K != old.K || !slices.Equal(next.Set, old.Set) {
 		next.Number++
 	}
+
 	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
 }
 
@@ -215,23 +226,29 @@ func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 // the others are enough to elect a new primary. After a forced failover neither holds, and k is lowered without them.
 func (s RuleSeen) inMinority() bool {
 	voters := 0
+
 	connected := 1
 	electors := 0
 	for _, c := range s.Configured {
 		if c.Mode == ag.ModeAsynchronous {
 			continue
 		}
+
 		voters++
+
 		if strings.EqualFold(c.Server, s.Self) {
 			continue
 		}
+
 		if !named(s.Disconnected, c.Server) {
 			connected++
 		}
+
 		if !named(s.Stale, c.Server) {
 			electors++
 		}
 	}
+
 	return s.Pending && connected <= voters/2 && electors > voters/2
 }
 
@@ -248,6 +265,7 @@ func (s RuleSeen) staying() int32 {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -267,6 +285,7 @@ func (s RuleSeen) synchronous() []string {
 			names = append(names, c.Server)
 		}
 	}
+
 	return names
 }
 
@@ -277,10 +296,12 @@ func (s RuleSeen) syncedOf(names []string) []string {
 		if strings.EqualFold(n, s.Self) {
 			continue
 		}
+
 		if named(s.Synchronized, n) {
 			out = append(out, n)
 		}
 	}
+
 	return out
 }
 
@@ -293,11 +314,13 @@ func (s RuleSeen) sets() (union []ag.Member, left []string) {
 			union = append(union, ag.Member{Replica: strings.ToLower(n)})
 		}
 	}
+
 	for _, m := range s.Record.Set {
 		if !named(sync, m.Replica) {
 			left = append(left, m.Replica)
 		}
 	}
+
 	return union, left
 }
 
@@ -308,5 +331,6 @@ func without(set []ag.Member, names []string) []ag.Member {
 			out = append(out, m)
 		}
 	}
+
 	return out
 }

@@ -16,6 +16,7 @@ func rule(k int32, names ...string) ag.CommitRule {
 	for _, n := range names {
 		r.Set = append(r.Set, ag.Member{Replica: n, PVCUID: "pvc-" + n})
 	}
+
 	return r
 }
 
@@ -23,6 +24,7 @@ var all3 = []string{"mssql-0", "mssql-1", "mssql-2"}
 
 func TestTargetK(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		k    int32
 		ns   int
@@ -55,6 +57,7 @@ func TestPlan(t *testing.T) {
 		"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
 		"alter k=0: 0 of 1 SYNCHRONIZED",
 	}
+
 	tests := map[string]struct {
 		keeper Keeper
 		want   RuleWant
@@ -296,6 +299,7 @@ func TestPlan(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tt.seen.Self = "mssql-0"
+
 			_, steps := tt.keeper.Plan(tt.want, tt.seen, 110*time.Second)
 			var got []string
 			for _, s := range steps {
@@ -306,10 +310,12 @@ func TestPlan(t *testing.T) {
 				if s.Rule.K == tt.seen.Record.K && cmp.Equal(s.Rule.Set, tt.seen.Record.Set) {
 					want = 7
 				}
+
 				if s.Kind == StepRecord && s.Rule.Number != want {
 					t.Errorf("rule number %d, want %d", s.Rule.Number, want)
 				}
 			}
+
 			if diff := cmp.Diff(tt.plan, got); diff != "" {
 				t.Error(diff)
 			}
@@ -324,11 +330,13 @@ func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 	k, _ := Keeper{}.Plan(want, seen, 0)
 	full := seen
 	full.Synchronized = []string{"mssql-1"}
+
 	k, _ = k.Plan(want, full, 14*time.Second)
 	k, _ = k.Plan(want, seen, 15*time.Second)
 	if _, steps := k.Plan(want, seen, 29*time.Second); len(steps) != 0 {
 		t.Errorf("14 s after the second shortage began: %v", steps)
 	}
+
 	if _, steps := k.Plan(want, seen, 30*time.Second); len(steps) != 2 {
 		t.Errorf("15 s after it began: %v", steps)
 	}
@@ -341,6 +349,7 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := RuleWant{K: -1, Required: rapid.Bool().Draw(t, "required"), RelaxAfter: 5 * time.Second}
 		seen := RuleSeen{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
+
 		keeper := Keeper{}
 		var story []string
 		for i := range rapid.IntRange(1, 40).Draw(t, "rounds") {
@@ -350,11 +359,14 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 					seen.Synchronized = append(seen.Synchronized, n)
 				}
 			}
+
 			if rapid.IntRange(0, 9).Draw(t, "hand") == 0 {
 				seen.ServerK = rapid.Int32Range(0, 2).Draw(t, "k")
 				// The window between a hand's ALTER and the next round is the hand's.
 			}
+
 			handed := seen.ServerK < seen.Record.K
+
 			var steps []RuleStep
 			keeper, steps = keeper.Plan(want, seen, time.Duration(i)*3*time.Second)
 			for _, s := range steps {
@@ -364,18 +376,22 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 						t.Fatalf("raised record that is not in force or not met: %s\n%s", s, strings.Join(story, "\n"))
 					}
 				}
+
 				if s.Kind == StepAlter && s.K < seen.Record.K {
 					t.Fatalf("lowered before it was recorded: %s\n%s", s, strings.Join(story, "\n"))
 				}
+
 				if rapid.IntRange(0, 3).Draw(t, "fails") == 0 {
 					break
 				}
+
 				if s.Kind == StepRecord {
 					seen.Record = s.Rule
 				} else {
 					seen.ServerK = s.K
 				}
 			}
+
 			if seen.Record.K > seen.ServerK && !handed {
 				t.Fatalf("the record claims k=%d, in force is %d\n%s",
 					seen.Record.K, seen.ServerK, strings.Join(story, "\n"))

@@ -9,6 +9,7 @@ import (
 
 func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 	const s = time.Second
+
 	proven := State{
 		Timing:      ag.Timing{A: 5 * s, Q: 2 * s, L: 15 * s},
 		Proof:       Proof{Valid: true, Sent: 100 * s},

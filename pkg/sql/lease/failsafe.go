@@ -41,6 +41,7 @@ func (s State) Ask(groupID string) (Question, bool) {
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
 		return Question{}, false
 	}
+
 	return Question{AGUID: s.AGUID, GroupID: groupID, Epoch: s.GrantedEpoch, Holder: s.Self}, true
 }
 
@@ -72,7 +73,9 @@ func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State
 	case own.Primary != "" && !strings.EqualFold(own.Primary, q.Holder.Replica):
 		return no("the server here follows %s", own.Primary)
 	}
+
 	s.Answered, s.AnsweredAt, s.Heard = true, now, s.Heard.Hear(q.Lag)
+
 	return s, Answer{Replica: s.Self.Replica, OK: true}
 }
 
@@ -86,6 +89,7 @@ func (s State) laterThan(q Question) *Tell {
 	if !replaced || s.Omit.Has("R22") || s.Omit.Has(omitLater) {
 		return nil
 	}
+
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
@@ -102,6 +106,7 @@ func Peers(self string, configured []ag.ConfiguredReplica, k int32) (ask []strin
 		if strings.EqualFold(c.Server, self) {
 			continue
 		}
+
 		switch c.Mode {
 		case ag.ModeSynchronous:
 			ask = append(ask, c.Server)
@@ -114,9 +119,11 @@ func Peers(self string, configured []ag.ConfiguredReplica, k int32) (ask []strin
 		case ag.ModeAsynchronous, ag.ModeUnknown:
 		}
 	}
+
 	if k >= 1 {
 		return ask, int(k)
 	}
+
 	return ask, all
 }
 
@@ -131,6 +138,7 @@ func Counted(ask []string, answers []Answer) int {
 			}
 		}
 	}
+
 	return n
 }
 
@@ -143,14 +151,17 @@ func (s State) FailsafeProven(q Question, sent time.Duration, ask []string, need
 			s = s.Hear(*a.Later)
 		}
 	}
+
 	if Counted(ask, answers) < need ||
 		q.Epoch != s.GrantedEpoch ||
 		q.Epoch != s.Persisted.Epoch ||
 		!q.Holder.Same(s.Self) {
 		return s, false
 	}
+
 	if sent < s.JumpedAt {
 		return s, false
 	}
+
 	return s.prove(Proof{Valid: true, Sent: sent, Epoch: q.Epoch, Failsafe: true}), true
 }

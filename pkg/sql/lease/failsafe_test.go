@@ -13,15 +13,18 @@ import (
 func peer() State {
 	s := NewState(other(), uid, timing(), at(0), Persisted{})
 	s, _ = s.Learn(lease3(), time.Second)
+
 	return s
 }
 
 func TestAnswerFailsafe(t *testing.T) {
 	t.Parallel()
+
 	sealed, answer := peer().TakeSeal(Seal{AGUID: uid, Epoch: 4, Version: "v10"}, 2*time.Second)
 	if !answer.OK {
 		t.Fatalf("the seal was refused: %s", answer.Why)
 	}
+
 	q := Question{AGUID: uid, GroupID: "g1", Epoch: 3, Holder: self()}
 	tests := map[string]struct {
 		state State
@@ -113,10 +116,12 @@ func TestAnswerFailsafe(t *testing.T) {
 			t.Parallel()
 			ask := q
 			tt.ask(&ask)
+
 			next, got := tt.state.AnswerFailsafe(ask, tt.own, 9*time.Second)
 			if got.OK != tt.want {
 				t.Fatalf("%+v, want %v", got, tt.want)
 			}
+
 			if m := next.Manager(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) ||
 				(!tt.want && m.LastFailsafeAgo != -1) {
 				t.Errorf("last answer %s ago", m.LastFailsafeAgo)
@@ -133,24 +138,28 @@ func TestSeal(t *testing.T) {
 	lost.Version = "v11"
 	t.Run("stays while the version is the one it names", func(t *testing.T) {
 		t.Parallel()
+
 		if next, _ := s.Learn(lease3(), 3*time.Second); next.Persisted.Seal == nil {
 			t.Error("it fell")
 		}
 	})
 	t.Run("falls when a later version has a lower epoch", func(t *testing.T) {
 		t.Parallel()
+
 		if next, _ := s.Learn(lost, 3*time.Second); next.Persisted.Seal != nil {
 			t.Error("it stayed: the swap that it belongs to has lost")
 		}
 	})
 	t.Run("stays when that version was read before it was taken", func(t *testing.T) {
 		t.Parallel()
+
 		if next, _ := s.Learn(lost, 1500*time.Millisecond); next.Persisted.Seal == nil {
 			t.Error("it fell by an answer to an older question")
 		}
 	})
 	t.Run("survives a restart", func(t *testing.T) {
 		t.Parallel()
+
 		next := NewState(other(), uid, timing(), at(0), s.Persisted)
 		if _, a := next.AnswerFailsafe(Question{AGUID: uid, Epoch: 3, Holder: self()}, Follows{}, time.Second); a.OK {
 			t.Error("a restarted manager answers against its seal")
@@ -158,12 +167,15 @@ func TestSeal(t *testing.T) {
 	})
 	t.Run("is refused below what was seen, and for another resource", func(t *testing.T) {
 		t.Parallel()
+
 		if _, a := peer().TakeSeal(Seal{AGUID: uid, Epoch: 2}, 0); a.OK {
 			t.Error("a seal below the seen epoch was taken")
 		}
+
 		if _, a := peer().TakeSeal(Seal{AGUID: "x", Epoch: 9}, 0); a.OK {
 			t.Error("a seal of another resource was taken")
 		}
+
 		if _, a := s.TakeSeal(Seal{AGUID: uid, Epoch: 3}, 0); !a.OK {
 			t.Error("a seal for the epoch that is here already is implied")
 		}
@@ -174,6 +186,7 @@ func TestPeers(t *testing.T) {
 	t.Parallel()
 	witness := append(three()[:2:2], ag.ConfiguredReplica{Server: "MSSQL-2", Mode: ag.ModeConfigurationOnly})
 	async := append(three()[:1:1], ag.ConfiguredReplica{Server: "MSSQL-1", Mode: ag.ModeAsynchronous})
+
 	tests := map[string]struct {
 		configured []ag.ConfiguredReplica
 		k          int32
@@ -211,6 +224,7 @@ func TestPeers(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			ask, need := Peers("mssql-0", tt.configured, tt.k)
 			if diff := cmp.Diff(tt.ask, ask); diff != "" || need != tt.need {
 				t.Errorf("need %d of %v, want %d of %v", need, ask, tt.need, tt.ask)
@@ -222,10 +236,12 @@ func TestPeers(t *testing.T) {
 func TestFailsafeProven(t *testing.T) {
 	t.Parallel()
 	s := holder()
+
 	q, ok := s.Ask("g1")
 	if !ok {
 		t.Fatal("the holder may not ask")
 	}
+
 	ask := []string{"mssql-1", "mssql-2"}
 	yes := []Answer{{Replica: "MSSQL-1", OK: true}}
 	if next, ok := s.FailsafeProven(q, 20*time.Second, ask, 1, yes); !ok ||
@@ -233,6 +249,7 @@ func TestFailsafeProven(t *testing.T) {
 		next.Proof.Sent != 20*time.Second {
 		t.Errorf("one of one: %v %+v", ok, next.Proof)
 	}
+
 	twice := []Answer{
 		{Replica: "mssql-1", OK: true},
 		{Replica: "mssql-1", OK: true},
@@ -242,12 +259,15 @@ func TestFailsafeProven(t *testing.T) {
 	if _, ok := s.FailsafeProven(q, 20*time.Second, ask, 2, twice); ok {
 		t.Error("the same one twice, a stranger and a no made two")
 	}
+
 	granted := lease3()
 	granted.Epoch, granted.Holder = 4, other()
+
 	moved, _ := s.Learn(granted, 19*time.Second)
 	if _, ok := moved.FailsafeProven(q, 20*time.Second, ask, 1, yes); ok {
 		t.Error("answers to a question of an epoch that is over are a proof")
 	}
+
 	if _, ok := peer().Ask("g1"); ok {
 		t.Error("a run that does not hold the Lease may ask")
 	}
@@ -257,6 +277,7 @@ func TestFailsafeProven(t *testing.T) {
 func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 	t.Parallel()
 	q, _ := holder().Ask("g1")
+
 	forced := ag.Run{Replica: "mssql-2", PodUID: "p2", Nonce: "n2"}
 	sealed, _ := peer().TakeSeal(Seal{AGUID: uid, Epoch: 4, Version: "v10"}, 2*time.Second)
 	for name, tt := range map[string]struct {
@@ -282,7 +303,9 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 		if no.OK {
 			t.Fatalf("%s: the old holder was confirmed", name)
 		}
+
 		no.Replica = "mssql-2"
+
 		s, proven := holder().FailsafeProven(q, 20*time.Second, []string{"mssql-1", "mssql-2"}, 1, []Answer{
 			{Replica: "mssql-1", OK: true},
 			no,
@@ -295,20 +318,25 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 
 func TestHear(t *testing.T) {
 	t.Parallel()
+
 	s := peer().Hear(Tell{AGUID: uid, Epoch: 5, Rule: 9, Holder: self()})
 	if s.Persisted.Epoch != 5 || s.Persisted.Rule != 9 {
 		t.Errorf("not remembered: %+v", s.Persisted)
 	}
+
 	if _, st := s.Learn(lease3(), 9*time.Second); st != StandingNoProof {
 		t.Errorf("an older Lease is %s", st)
 	}
+
 	moment := peer().Hear(Tell{AGUID: uid, Epoch: 3, Rule: 7, Swaps: 21})
 	if _, st := moment.Learn(lease3(), 9*time.Second); st != StandingNoProof || moment.Tell().Swaps != 21 {
 		t.Errorf("a Lease of an earlier moment is %s; passed on as %+v", st, moment.Tell())
 	}
+
 	if f := peer().Hear(Tell{AGUID: "x", Epoch: 50, Rule: 90}); f.Persisted.Epoch != 3 {
 		t.Error("another resource's numbers were remembered")
 	}
+
 	if l := s.Hear(Tell{AGUID: uid, Epoch: 4, Rule: 8}); l.Persisted.Epoch != 5 || l.Persisted.Rule != 9 {
 		t.Error("the highest numbers went back")
 	}
@@ -319,6 +347,7 @@ func TestHear(t *testing.T) {
 func TestAnswerFailsafe_NotWhileItsMemoryIsDamaged(t *testing.T) {
 	t.Parallel()
 	s := NewState(other(), uid, timing(), at(0), Persisted{AGUID: uid, Damaged: true})
+
 	q := Question{AGUID: uid, Epoch: 3, Holder: self()}
 	held := ag.Authority{Exists: true, AGUID: uid, Epoch: 3, Holder: self()}
 	for _, tt := range []struct {

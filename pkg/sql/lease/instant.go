@@ -33,6 +33,8 @@ func (s State) Tick(now Instant) (next State, jumped bool) {
 		s.JumpUnchecked = true
 		jumped = true
 	}
+
 	s.Last = now
+
 	return s, jumped
 }

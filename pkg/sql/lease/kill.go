@@ -30,6 +30,7 @@ func DiagnosticsBad(d ag.Diagnostics, t Threshold) bool {
 	case t != ThresholdSystem && d.Resource >= stateError:
 		return true
 	}
+
 	return t == ThresholdQueryProcessing && d.QueryProcessing >= stateError
 }
 
@@ -51,15 +52,18 @@ func (s State) Kill(in KillInput) Verdict {
 	if !in.Server.Running {
 		return Verdict{Why: "the server does not run"}
 	}
+
 	if in.MaxBadDiagnostics > 0 && in.BadDiagnostics >= in.MaxBadDiagnostics {
 		return Verdict{
 			OK:  true,
 			Why: fmt.Sprintf("R7: %d bad answers of sp_server_diagnostics in a row", in.BadDiagnostics),
 		}
 	}
+
 	if in.Server.NoWriteLease {
 		return Verdict{Why: "the group has no external write lease"}
 	}
+
 	if s.JumpUnchecked && in.RemainingKnown && in.Remaining > s.Timing.L {
 		return Verdict{
 			OK: true,
@@ -67,6 +71,7 @@ func (s State) Kill(in KillInput) Verdict {
 				in.Remaining, s.Timing.L),
 		}
 	}
+
 	if s.JumpUnchecked && in.RemainingKnown && s.WriteLease.Known && in.Now+in.Remaining > s.WriteLease.MayLastUntil {
 		return Verdict{
 			OK: true,
@@ -76,10 +81,13 @@ func (s State) Kill(in KillInput) Verdict {
 			),
 		}
 	}
+
 	if s.Omit.Has("R7") {
 		return Verdict{}
 	}
+
 	end, known := s.writesEnd()
+
 	late := known && in.Now >= end
 	silent := in.Server.Role == ag.RoleUnknown && in.Server.LastRole == ag.RolePrimary
 	switch {
@@ -95,6 +103,7 @@ func (s State) Kill(in KillInput) Verdict {
 			Why: "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer",
 		}
 	}
+
 	return Verdict{}
 }
 
@@ -107,6 +116,7 @@ func (s State) writesEnd() (time.Duration, bool) {
 		end = max(end, s.WriteLease.MayLastUntil)
 		known = true
 	}
+
 	return end, known
 }
 
@@ -129,6 +139,7 @@ func (s State) StepDown(server Server, now time.Duration) Verdict {
 	case !known || now < end-s.Timing.Q:
 		return Verdict{}
 	}
+
 	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: end}
 }
 
@@ -140,6 +151,7 @@ func (s State) NextLook(now time.Duration) (time.Duration, bool) {
 			return t, true
 		}
 	}
+
 	return 0, false
 }
 
@@ -149,6 +161,7 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 		s.JumpUnchecked = false
 		s.WriteLease = WriteLease{Known: true, MayLastUntil: now + remaining}
 	}
+
 	return s
 }
 
@@ -164,6 +177,7 @@ func (s State) PendingCommit(pending, now time.Duration) Pending {
 	case s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A:
 		return PendingCondition
 	}
+
 	return PendingTakeOffline
 }
 

@@ -56,20 +56,25 @@ const (
 // The caller adds what it knows of the server's configuration.
 func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.watchClock(now)
+
 	if role == ag.RolePrimary && s.GrantedEpoch != l.epoch {
 		l.epoch = s.GrantedEpoch
 		l.until = map[string]time.Duration{}
 	}
+
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != l.epoch {
 		return nil
 	}
+
 	if role == ag.RolePrimary && reading.AskedAt > l.askedAt {
 		l.enter(reading)
 	}
+
 	r := &ag.LagReport{Replica: s.Self.Replica, Epoch: l.epoch, At: now.Mono, Behind: map[string]int64{}}
 	for name, until := range l.until {
 		r.Behind[name] = int64((now.Mono - until + time.Second - 1) / time.Second)
 	}
+
 	return r
 }
 
@@ -78,6 +83,7 @@ func (l *Lags) enter(reading LagReading) {
 	if slices.ContainsFunc(reading.Databases, func(name string) bool { return !slices.Contains(l.databases, name) }) {
 		clear(l.until) // a new database brings commits of any age
 	}
+
 	l.askedAt = reading.AskedAt
 	l.databases = reading.Databases
 	for _, name := range slices.Sorted(maps.Keys(reading.Replicas)) {
@@ -102,6 +108,7 @@ func (l *Lags) hidden(replica string) time.Duration {
 			sum += j.by
 		}
 	}
+
 	return sum
 }
 
@@ -110,10 +117,12 @@ func (l *Lags) watchClock(now Instant) {
 		by > leastJump {
 		l.jumps = append(l.jumps, jumpBack{seen: now.Mono, by: by})
 	}
+
 	if len(l.jumps) > mostJumps { // counted later than it was, a jump hides no less
 		l.jumps[1].by += l.jumps[0].by
 		l.jumps = slices.Delete(l.jumps, 0, 1)
 	}
+
 	l.last = now
 }
 
@@ -134,6 +143,7 @@ func (h Heard) Hear(r *ag.LagReport) Heard {
 	if !r.Newer(h.newest) {
 		return h
 	}
+
 	return Heard{newest: r, count: min(h.count+1, completeAfter)}
 }
 

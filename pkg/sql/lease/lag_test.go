@@ -16,6 +16,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 		second   bool          // the group has a second database
 		want     int64
 	}
+
 	const s = time.Second
 	behind := func(seconds int64) *ReplicaLag { return &ReplicaLag{Behind: true, Seconds: seconds} }
 	for name, readings := range map[string][]reading{
@@ -48,10 +49,13 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 			if r.second {
 				in.Databases = []string{"a", "b"}
 			}
+
 			if r.replica != nil {
 				in.Replicas = map[string]ReplicaLag{"b": *r.replica}
 			}
+
 			now := r.at + s/2
+
 			got, known := l.Report(State{GrantedEpoch: 1}, ag.RolePrimary, in, Instant{
 				Mono: now,
 				Wall: time.Unix(1e9, 0).Add(now + r.jump),
@@ -59,6 +63,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 			if !known {
 				got = unknown
 			}
+
 			if got != r.want {
 				t.Errorf("%s, at %s: got %d, want %d", name, r.at, got, r.want)
 			}
@@ -68,6 +73,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 
 func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 	t.Parallel()
+
 	var l Lags
 	for i, tt := range []struct {
 		epoch int64
@@ -88,6 +94,7 @@ func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 
 func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 	t.Parallel()
+
 	var h Heard
 	for i, r := range []*ag.LagReport{
 		nil,
@@ -102,6 +109,7 @@ func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 			t.Fatalf("complete after report %d", i)
 		}
 	}
+
 	if got := h.Hear(&ag.LagReport{Epoch: 2, At: 1}).Told(); !got.Complete || got.Report.Epoch != 2 {
 		t.Errorf("got %+v", got)
 	}

@@ -12,6 +12,7 @@ import (
 func TestPersistedIsEqualWhenEveryPartIs(t *testing.T) {
 	t.Parallel()
 	seal := func(epoch int64) *Seal { return &Seal{AGUID: uid, Epoch: epoch, Version: "v1"} }
+
 	all := []Persisted{
 		{},
 		{AGUID: uid},
@@ -29,6 +30,7 @@ func TestPersistedIsEqualWhenEveryPartIs(t *testing.T) {
 		for k, b := range all {
 			t.Run(fmt.Sprint(i, k), func(t *testing.T) {
 				t.Parallel()
+
 				if got, want := a.Equal(b), reflect.DeepEqual(a, b); got != want {
 					t.Errorf("%+v and %+v: %t, want %t", a, b, got, want)
 				}

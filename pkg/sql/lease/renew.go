@@ -50,6 +50,7 @@ func (s State) MayRenewLease(server Server) Verdict {
 	case server.Role != ag.RolePrimary && !s.Omit.Has("R3 renewal"):
 		return Verdict{Why: "the server is " + string(server.Role) + " and no operation is in flight"}
 	}
+
 	return Verdict{OK: true, Why: "holder and PRIMARY"}
 }
 
@@ -59,6 +60,7 @@ func (s State) Renewed(a ag.Authority, sent time.Duration) State {
 	if st != StandingHolder || sent < s.JumpedAt {
 		return s
 	}
+
 	return s.prove(Proof{Valid: true, Sent: sent, Epoch: a.Epoch})
 }
 
@@ -68,6 +70,7 @@ func (s State) prove(p Proof) State {
 		s.Proof = p
 		s.ProvenUntil = max(s.ProvenUntil, p.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)
 	}
+
 	return s
 }
 
@@ -98,5 +101,6 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 	case server.Role != ag.RolePrimary && s.Record.Operation.Phase != ag.PhasePromoting:
 		return Verdict{Why: "the server is not PRIMARY, and is not being promoted yet", Expected: true}
 	}
+
 	return Verdict{OK: true, Why: "proof of authority", NotAfter: s.Proof.Sent + s.Timing.A}
 }

@@ -43,9 +43,11 @@ func (s State) TakeSeal(q Seal, now time.Duration) (State, SealAnswer) {
 			SealedEpoch: s.Persisted.Seal.Epoch,
 		}
 	}
+
 	seal := q
 	s.Persisted.Seal = &seal
 	s.SealedAt = now
+
 	return s, SealAnswer{OK: true, SealedEpoch: q.Epoch}
 }
 
@@ -57,8 +59,10 @@ func (s State) dropLostSeal(a ag.Authority, sent time.Duration) State {
 	if seal == nil || sent < s.SealedAt {
 		return s
 	}
+
 	if a.Epoch < seal.Epoch && a.Version != seal.Version {
 		s.Persisted.Seal = nil
 	}
+
 	return s
 }

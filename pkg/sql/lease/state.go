@@ -29,8 +29,10 @@ func (p Persisted) Equal(o Persisted) bool {
 	if (seal == nil) != (other == nil) || (seal != nil && *seal != *other) {
 		return false
 	}
+
 	p.Seal = nil
 	o.Seal = nil
+
 	return p == o
 }
 
@@ -100,6 +102,7 @@ func NewState(self ag.Run, agUID string, t ag.Timing, started Instant, p Persist
 	if p.AGUID != agUID {
 		p = Persisted{AGUID: agUID}
 	}
+
 	return State{
 		Self:      self,
 		AGUID:     agUID,
@@ -131,28 +134,34 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 		s.Incredible = true
 		return s, StandingNoProof
 	}
+
 	if s.Record != nil && sent < s.RecordSent {
 		return s, s.standing(*s.Record) // overtaken by a newer answer
 	}
+
 	s.Incredible, s.Heard = false, s.Heard.Hear(a.Lag)
 	rec := a.Clone()
 	s.Record = &rec
 	s.RecordSent = sent
 	s.Persisted.Epoch = a.Epoch
 	s.Persisted.Rule = a.Rule.Number
+
 	s.Persisted.Holder = a.Holder
 	s.Persisted.Swaps = max(s.Persisted.Swaps, a.Swaps)
 	if sent-s.Started >= s.Timing.D() {
 		s.Persisted.Damaged = false // whatever was promised before this run, its swap has been made or given up
 	}
+
 	s = s.dropLostSeal(a, sent)
 	st := s.standing(a)
 	if st != StandingHolder {
 		s.Proof = Proof{}
 		s.GrantedEpoch = 0
 		s.GrantedAt = 0
+
 		return s, st
 	}
+
 	s = s.notePromotion(a, sent)
 	if s.GrantedEpoch != a.Epoch {
 		// What was proven in another epoch is no proof in this one.
@@ -161,6 +170,7 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 		s.Proof = Proof{}
 		s.ProvenUntil = 0
 	}
+
 	return s, st
 }
 
@@ -169,6 +179,7 @@ func (s State) credible(a ag.Authority) bool {
 	if s.Omit.Has("R4") {
 		return a.Exists
 	}
+
 	return a.Exists &&
 		a.AGUID == s.AGUID &&
 		a.Epoch >= s.Persisted.Epoch &&
@@ -186,6 +197,7 @@ func (s State) standing(a ag.Authority) Standing {
 	if a.Holder.Same(s.Self) {
 		return StandingHolder
 	}
+
 	return StandingOther
 }
 
@@ -194,12 +206,15 @@ func (s State) Hear(t Tell) State {
 	if t.AGUID != s.AGUID {
 		return s
 	}
+
 	if t.Epoch > s.Persisted.Epoch {
 		s.Persisted.Epoch = t.Epoch
 		s.Persisted.Holder = t.Holder
 	}
+
 	s.Persisted.Rule = max(s.Persisted.Rule, t.Rule)
 	s.Persisted.Swaps = max(s.Persisted.Swaps, t.Swaps)
+
 	return s
 }
 
@@ -242,11 +257,14 @@ func (s State) Manager(now time.Duration) ag.Manager {
 	if s.GrantedEpoch > 0 {
 		m.GrantedAgo = now - s.GrantedAt
 	}
+
 	if s.Answered {
 		m.LastFailsafeAgo = now - s.AnsweredAt
 	}
+
 	if s.Persisted.Seal != nil {
 		m.SealedEpoch = s.Persisted.Seal.Epoch
 	}
+
 	return m
 }

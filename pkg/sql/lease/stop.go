@@ -56,6 +56,7 @@ func PlanStop(in StopInput) (StopStep, string) {
 	if step == StopServer && in.Stopping == 0 && in.Aside {
 		return StopAside, "the primary is to go on without this replica"
 	}
+
 	return step, why
 }
 
@@ -80,5 +81,6 @@ func planStop(in StopInput) (StopStep, string) {
 	case in.SinceSignal >= in.HandoverMax:
 		return StopServer, "the hand-over took more than " + in.HandoverMax.String()
 	}
+
 	return StopWait, "waiting for another replica to become primary"
 }

@@ -9,6 +9,7 @@ import (
 
 func TestPlanStop(t *testing.T) {
 	t.Parallel()
+
 	base := StopInput{
 		Server:      primary(),
 		Holder:      true,
@@ -72,6 +73,7 @@ func TestPlanStop(t *testing.T) {
 			t.Parallel()
 			in := base
 			tt.change(&in)
+
 			if got, why := PlanStop(in); got != tt.want {
 				t.Errorf("%s (%s), want %s", got, why, tt.want)
 			}

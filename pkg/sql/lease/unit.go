@@ -29,12 +29,14 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 		now-s.RenewedAt > s.Timing.L/2 {
 		return s
 	}
+
 	for _, unit := range leaseUnits {
 		if left := inUnit(ticks, unit); left >= s.Timing.L/4 && left <= s.Timing.L+s.Timing.Q {
 			s.LeaseUnit = unit
 			break
 		}
 	}
+
 	return s
 }
 
@@ -44,11 +46,13 @@ func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	if s.LeaseUnit > 0 || ticks <= 0 {
 		return inUnit(ticks, max(s.LeaseUnit, 1)), true
 	}
+
 	for _, unit := range leaseUnits {
 		if left := inUnit(ticks, unit); left <= s.Timing.L {
 			return left, false
 		}
 	}
+
 	return s.Timing.L, false
 }
 
@@ -57,6 +61,7 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 	if s.WriteLease.Known {
 		return s
 	}
+
 	return s.WriteLeaseSeen(left, now)
 }
 
@@ -66,5 +71,6 @@ func (s State) LongerThanRenewed() Verdict {
 	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
 		return Verdict{}
 	}
+
 	return Verdict{OK: true, Why: "R6: after a clock jump the write lease lasts longer than " + s.Timing.L.String()}
 }

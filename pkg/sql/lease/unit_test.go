@@ -8,6 +8,7 @@ import (
 func TestMeasureUnit(t *testing.T) {
 	t.Parallel()
 	jumped := holder().WriteLeaseRenewed(20 * time.Second)
+
 	jumped.JumpedAt = 21 * time.Second
 	renewed := holder().WriteLeaseRenewed(20 * time.Second)
 	for name, tt := range map[string]struct {
@@ -44,6 +45,7 @@ func TestMeasureUnit(t *testing.T) {
 // A day instead of 15 seconds would let a primary write on without authority.
 func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 	t.Parallel()
+
 	s := holder()
 	s.ProvenUntil = 0 // before the first proof, the promotion's own lease counts
 	for _, unit := range leaseUnits {
@@ -51,14 +53,17 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 		if known || left != 13*time.Second {
 			t.Errorf("unit %s: %s left, known: %t", unit, left, known)
 		}
+
 		guessed := s.WriteLeaseGuessed(left, 12*time.Second).WriteLeaseGuessed(s.Timing.L, 20*time.Second)
 		if end, known := guessed.writesEnd(); !known || end != 25*time.Second {
 			t.Errorf("unit %s: writes end at %s", unit, end)
 		}
 	}
+
 	if left, known := s.WriteLeaseLeft(0); left != 0 || !known {
 		t.Errorf("0 is 0 in each unit: %s, known: %t", left, known)
 	}
+
 	s.LeaseUnit = time.Millisecond
 	if left, known := s.WriteLeaseLeft(3_600_000); left != time.Hour || !known {
 		t.Errorf("%s left, known: %t", left, known)

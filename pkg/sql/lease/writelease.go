@@ -26,6 +26,7 @@ func (s State) writeLeaseUntil(t time.Duration) State {
 	if !s.WriteLease.Known || t > s.WriteLease.MayLastUntil {
 		s.WriteLease = WriteLease{Known: true, MayLastUntil: t}
 	}
+
 	return s
 }
 

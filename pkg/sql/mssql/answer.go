@@ -50,26 +50,31 @@ func ofSink(err error) error {
 	if err == nil {
 		return nil
 	}
+
 	return &sinkError{err}
 }
 
 // read hands the answer over until its end. The driver's last messages may remain; they tell nothing.
 func (a *answer) read(ctx context.Context) error {
 	a.start(ctx, callNext)
+
 	for {
 		m := a.messages.Message(ctx)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
+
 		end, isEnd := m.(returned)
 		if isEnd {
 			a.call = callNone
 		} else {
 			a.held = append(a.held, m)
 		}
+
 		if err := a.handOver(ctx, end.last); err != nil {
 			return err
 		}
+
 		switch {
 		case !end.last:
 		case end.err != nil:
@@ -92,6 +97,7 @@ func (a *answer) start(ctx context.Context, c call) {
 		} else {
 			r.last = !a.rows.NextResultSet()
 		}
+
 		_ = sqlexp.ReturnMessageEnqueue(ctx, &a.messages, r) // fails only when the answer is read no longer
 	})
 }
@@ -106,11 +112,13 @@ func (a *answer) handOver(ctx context.Context, last bool) error {
 				return nil
 			}
 		}
+
 		a.held = a.held[1:]
 		if err := a.take(ctx, m, last); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -130,25 +138,31 @@ func (a *answer) take(ctx context.Context, m sqlexp.RawMessage, last bool) error
 		if !a.counted {
 			return ofSink(a.into.Affected(m.Count))
 		}
+
 		a.counted = false
 	case sqlexp.MsgNotice:
 		if e, ok := m.Message.(driver.Error); ok {
 			return ofSink(a.into.Notice(notice(e)))
 		}
+
 		return ofSink(a.into.Notice(Notice{Text: m.Message.String()}))
 	case sqlexp.MsgError:
 		e, ok := m.Error.(driver.Error) //nolint:errorlint // the driver hands over its own type, not a chain
 		if !ok {
 			return m.Error
 		}
+
 		if a.failed == nil {
 			a.failed = &driver.Error{}
 		}
+
 		all := append(a.failed.All, e)
 		*a.failed = e
 		a.failed.All = all
+
 		return ofSink(a.into.Notice(notice(e)))
 	}
+
 	return nil
 }
 
@@ -170,14 +184,17 @@ func (a *answer) columns() ([]Column, error) {
 	for i, name := range names {
 		columns[i].Name = name
 	}
+
 	if a.raw || err != nil {
 		return columns, err
 	}
+
 	types, err := a.rows.ColumnTypes()
 	for i, t := range types {
 		_, scale, _ := t.DecimalSize()
 		columns[i].Type, columns[i].Scale = t.DatabaseTypeName(), int(scale)
 	}
+
 	return columns, err
 }
 
@@ -187,18 +204,22 @@ func (a *answer) result() error {
 	if err != nil {
 		return err
 	}
+
 	if err := a.into.Columns(columns); err != nil {
 		return ofSink(err)
 	}
+
 	values := make([]any, len(columns))
 	refs := make([]any, len(columns))
 	for i := range values {
 		refs[i] = &values[i]
 	}
+
 	for a.rows.Next() {
 		if err := a.rows.Scan(refs...); err != nil {
 			return err
 		}
+
 		row := make([]any, len(columns))
 		for i, v := range values {
 			row[i] = v
@@ -206,12 +227,15 @@ func (a *answer) result() error {
 				row[i] = plain(v, columns[i].Type)
 			}
 		}
+
 		if err := a.into.Row(row); err != nil {
 			return ofSink(err)
 		}
 	}
+
 	if err := a.rows.Err(); err != nil {
 		return err
 	}
+
 	return ofSink(a.into.End())
 }

@@ -39,6 +39,7 @@ func (r Result) All() []Row {
 	for i := range r.Rows {
 		rows[i] = r.Row(i)
 	}
+
 	return rows
 }
 
@@ -47,6 +48,7 @@ func Rows(results []Result, err error) ([]Row, error) {
 	if err != nil || len(results) == 0 {
 		return nil, err
 	}
+
 	return results[0].All(), nil
 }
 
@@ -55,6 +57,7 @@ func FirstRow(results []Result, err error) (*Row, error) {
 	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
 		return nil, err
 	}
+
 	return new(results[0].Row(0)), nil
 }
 
@@ -64,6 +67,7 @@ func (r Row) value(column string) any {
 			return r.values[i]
 		}
 	}
+
 	return nil
 }
 
@@ -78,6 +82,7 @@ func (r Row) Text(column string) string {
 	case []byte:
 		return string(v)
 	}
+
 	return ""
 }
 
@@ -95,6 +100,7 @@ func (r Row) Int(column string) int64 {
 			return 1
 		}
 	}
+
 	return 0
 }
 
@@ -119,5 +125,6 @@ func Word[T ~string](r Row, column string, words []T) T {
 	if n := r.Int(column); !r.Null(column) && n >= 0 && n < int64(len(words)) {
 		return words[n]
 	}
+
 	return ""
 }

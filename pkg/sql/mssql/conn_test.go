@@ -30,6 +30,7 @@ func (h handler) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session
 			Messages: []tds.Message{{Number: 18456, Class: 14, State: 1, Text: "Login failed for user."}},
 		}
 	}
+
 	return session{h}, tds.LoginResult{Database: "master"}, nil
 }
 
@@ -42,6 +43,7 @@ func (s session) Execute(ctx context.Context, r tds.Request, out *tds.Response) 
 			return
 		}
 	}
+
 	_ = out.Done(tds.Done{})
 }
 func (s session) State() tds.SessionState     { return tds.SessionState{Database: "master"} }
@@ -51,14 +53,17 @@ func (s session) Close()                      {}
 // serve starts a server with a certificate for "ag1-0.ag1.ns.svc" and returns its address and a login that verifies it.
 func serve(t *testing.T, h tds.Handler) (string, mssql.Login) {
 	t.Helper()
+
 	certificate, err := tds.SelfSigned(time.Now(), "ag1-0.ag1.ns.svc")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
@@ -67,11 +72,14 @@ func serve(t *testing.T, h tds.Handler) (string, mssql.Login) {
 	}()
 	t.Cleanup(func() { cancel(); <-done })
 	roots := x509.NewCertPool()
+
 	leaf, err := x509.ParseCertificate(certificate.Certificate[0])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	roots.AddCert(leaf)
+
 	return l.Addr().String(), mssql.Login{
 		User:     user,
 		Password: func(context.Context) (string, error) { return secret, nil },
@@ -83,16 +91,20 @@ func within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	t.Cleanup(cancel)
+
 	return ctx
 }
 
 func dial(t *testing.T, address string, login mssql.Login) mssql.Conn {
 	t.Helper()
+
 	c, err := (&mssql.Dialer{}).Dial(within(t, 10*time.Second), address, login)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = c.Close() })
+
 	return c
 }
 
@@ -100,6 +112,7 @@ func fail(out *tds.Response, numbers ...int32) {
 	for _, n := range numbers {
 		_ = out.Message(tds.Message{Number: n, Class: 16, State: 3, Text: "text"})
 	}
+
 	_ = out.Done(tds.Done{})
 }
 
@@ -111,16 +124,20 @@ func one(out *tds.Response, name string, typ sqltypes.Type, v sqltypes.Value) {
 
 func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 	t.Parallel()
+
 	address, login := serve(t, handler{})
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // accepts, and says nothing: a stopped process
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = silent.Close() })
+
 	closed, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = closed.Close()
 
 	wrongPassword := login
@@ -191,18 +208,22 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			started := time.Now()
+
 			c, err := (&mssql.Dialer{LoginTimeout: time.Second}).Dial(context.Background(), tt.address, tt.login)
 			if c != nil || err == nil {
 				t.Fatal("logged in")
 			}
+
 			e := mssql.AsError(err)
 			if e.Kind != tt.kind || e.Number != tt.number || mssql.Reach(err) != tt.reach {
 				t.Errorf("kind %s, number %d, reach %s: %v", e.Kind, e.Number, mssql.Reach(err), err)
 			}
+
 			if strings.Contains(err.Error(), secret) ||
 				(strings.Contains(err.Error(), "other") && tt.kind == ag.ErrLogin) {
 				t.Errorf("the error tells the password: %v", err)
 			}
+
 			if took := time.Since(started); took > 5*time.Second {
 				t.Errorf("took %s, its deadline was 1 s", took)
 			}
@@ -229,22 +250,27 @@ func TestEveryErrorOfAnAnswerIsKept(t *testing.T) {
 		},
 	})
 	c := dial(t, address, login)
+
 	err := c.Exec(within(t, 5*time.Second), "JOIN it")
 	want := &ag.Error{Kind: ag.ErrMsg, Number: 41158, State: 3, All: []int32{35250, 41158}, Message: "text | text"}
 	if d := cmp.Diff(want, mssql.AsError(err)); d != "" {
 		t.Errorf("JOIN (-want +got)\n%s", d)
 	}
+
 	if !mssql.AsError(err).Has(35250) {
 		t.Error("the inner error is not found")
 	}
+
 	if err := c.Exec(within(t, 5*time.Second), "INFO it"); err != nil {
 		t.Errorf("a message of severity 10 is an error: %v", err)
 	}
+
 	for _, batch := range []string{"LATER", "FIRST"} {
 		if err := c.Exec(within(t, 5*time.Second), batch+" it"); mssql.AsError(err) == nil {
 			t.Errorf("%s: an error before or between result sets is lost", batch)
 		}
 	}
+
 	if err := c.Exec(within(t, 5*time.Second), "NOTHING at all"); err != nil {
 		t.Errorf("the session is of no use after an error: %v", err)
 	}
@@ -254,6 +280,7 @@ func TestDeadlineHoldsAgainstAServerThatDoesNotAnswer(t *testing.T) {
 	t.Parallel()
 	address, login := serve(t, handler{"HANG": func(ctx context.Context, _ *tds.Response) {
 		<-ctx.Done()
+
 		if errors.Is(context.Cause(ctx), tds.ErrAttention) {
 			// A server that is beyond hearing does not answer the attention either.
 			<-time.After(3 * time.Second)
@@ -261,10 +288,12 @@ func TestDeadlineHoldsAgainstAServerThatDoesNotAnswer(t *testing.T) {
 	}})
 	c := dial(t, address, login)
 	started := time.Now()
+
 	err := c.Exec(within(t, 300*time.Millisecond), "HANG on")
 	if e := mssql.AsError(err); e == nil || e.Kind != ag.ErrTimeout {
 		t.Errorf("got %v", err)
 	}
+
 	if took := time.Since(started); took > 2*time.Second {
 		t.Errorf("took %s, its deadline was 300 ms", took)
 	}
@@ -272,6 +301,7 @@ func TestDeadlineHoldsAgainstAServerThatDoesNotAnswer(t *testing.T) {
 
 func TestLostConnectionLeavesTheStatementInDoubt(t *testing.T) {
 	t.Parallel()
+
 	address, login := serve(t, handler{"DIE": func(_ context.Context, out *tds.Response) {
 		_ = out.Message(tds.Message{Number: 596, Class: 21, Text: "killed"})
 		_ = out.Done(tds.Done{})
@@ -280,6 +310,7 @@ func TestLostConnectionLeavesTheStatementInDoubt(t *testing.T) {
 	if err := c.Exec(within(t, 5*time.Second), "DIE now"); err == nil {
 		t.Fatal("no error")
 	}
+
 	if e := mssql.AsError(c.Exec(within(t, 5*time.Second), "AGAIN now")); e == nil || e.Kind != ag.ErrTimeout {
 		t.Errorf("after the connection was lost: %v", e)
 	}
@@ -292,6 +323,7 @@ func TestRefusedBatchesAreErrorsOfTheirOwnKind(t *testing.T) {
 			one(out, tsql.RefusedColumn, sqltypes.TNVarChar(20), sqltypes.NewNVarChar(why))
 		}
 	}
+
 	address, login := serve(t, handler{
 		"LATE":   refuse(tsql.RefusedExpired),
 		"GUARD":  refuse(tsql.RefusedGuard),
@@ -303,6 +335,7 @@ func TestRefusedBatchesAreErrorsOfTheirOwnKind(t *testing.T) {
 			t.Errorf("%s: %v", batch, e)
 		}
 	}
+
 	if err := mssql.ExecGuarded(within(t, 5*time.Second), c, "SELECT it"); err != nil {
 		t.Errorf("another result set was taken for a refusal: %v", err)
 	}
@@ -312,6 +345,7 @@ func TestRefusedBatchesAreErrorsOfTheirOwnKind(t *testing.T) {
 // its own answer.
 func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 	t.Parallel()
+
 	address, login := serve(t, handler{
 		"FAILS": func(ctx context.Context, out *tds.Response) {
 			_ = out.Message(tds.Message{Number: 50000, Class: 16, State: 3, Text: "text"})
@@ -321,6 +355,7 @@ func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 				_ = out.Row([]sqltypes.Value{sqltypes.NewInt(i)})
 				_ = out.Done(tds.Done{Count: 1, Counted: true})
 			}
+
 			_ = out.Done(tds.Done{})
 		},
 		"SELECT": func(_ context.Context, out *tds.Response) { one(out, "x", sqltypes.TInt, sqltypes.NewInt(1)) },
@@ -330,11 +365,14 @@ func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 		if err := c.Exec(within(t, 10*time.Second), "FAILS now"); err == nil {
 			t.Fatalf("round %d: the statement did not fail", i)
 		}
+
 		_ = c.Close()
+
 		next := dial(t, address, login)
 		if _, err := next.Query(within(t, 10*time.Second), "SELECT 1"); err != nil {
 			t.Fatal(err)
 		}
+
 		_ = next.Close()
 	}
 }
@@ -343,12 +381,15 @@ func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 // waited for good.
 func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 	t.Parallel()
+
 	statements := func(before, after int) func(context.Context, *tds.Response) {
 		return func(_ context.Context, out *tds.Response) {
 			for range before {
 				one(out, "before", sqltypes.TInt, sqltypes.NewInt(1))
 			}
+
 			fail(out, 5807)
+
 			for range after {
 				_ = out.Done(tds.Done{})
 				one(out, "after", sqltypes.TInt, sqltypes.NewInt(2))
@@ -366,18 +407,22 @@ func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if results, err := c.Query(ctx, batch); !mssql.AsError(err).Has(5807) || len(results) != before {
 			t.Errorf("%s: %d results, %v", batch, len(results), err)
 		}
+
 		answered := make(chan struct{})
 		go func() {
 			defer close(answered)
+
 			if results, err := c.Query(ctx, "SELECT 7"); err != nil ||
 				len(results) != 1 ||
 				results[0].Row(0).Int("x") != 7 {
 				t.Errorf("after %s: %v, %v", batch, results, err)
 			}
 		}()
+
 		select {
 		case <-answered:
 			_ = c.Close()

@@ -62,10 +62,12 @@ const hangUpAfter = 250 * time.Millisecond
 // Dial logs in at address (host:port) and returns the session.
 func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, error) {
 	const op = "log in"
+
 	timeout := d.LoginTimeout
 	if timeout <= 0 {
 		timeout = defaultLoginTimeout
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
@@ -73,6 +75,7 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	if err != nil {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s: address %q: %v", op, address, err)}
 	}
+
 	port, err := strconv.ParseUint(portText, 10, 16)
 	if err != nil {
 		return nil, &ag.Error{
@@ -80,16 +83,20 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 			Message: fmt.Sprintf("%s: address %q has no port number", op, address),
 		}
 	}
+
 	if login.Password == nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: op + ": no password for " + login.User}
 	}
+
 	password, err := login.Password(ctx)
 	if err != nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: fmt.Sprintf("%s: password of %s: %v", op, login.User, err)}
 	}
+
 	if login.Database == "" && !login.OwnDatabase {
 		login.Database = "master"
 	}
+
 	config := msdsn.Config{
 		Host:                      host,
 		Port:                      port,
@@ -115,15 +122,19 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	stop := context.AfterFunc(ctx, link.cut)
 	conn, err := db.Conn(ctx)
 	stop()
+
 	if err == nil && ctx.Err() != nil { // the deadline passed in the last moment: the line may be cut
 		_ = conn.Close()
 		err = ctx.Err()
 	}
+
 	if err != nil {
 		_ = db.Close()
 		link.cut()
+
 		return nil, loginError(op, address, err, ctx.Err())
 	}
+
 	return &session{db: db, conn: conn, link: link, address: address}, nil
 }
 
@@ -145,11 +156,13 @@ func clientTLS(given *tls.Config) *tls.Config {
 			CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384, tls.CurveP521},
 		}
 	}
+
 	c := given.Clone()
 	c.DynamicRecordSizingDisabled = true
 	if c.MinVersion == 0 {
 		c.MinVersion = tls.VersionTLS12
 	}
+
 	return c
 }
 
@@ -165,10 +178,12 @@ func (c connector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	own, ok := conn.(*driver.Conn)
 	if !ok {
 		return conn, nil
 	}
+
 	return &wire{Conn: own, link: c.link}, nil
 }
 
@@ -202,17 +217,22 @@ func (l *link) DialContext(ctx context.Context, network, address string) (net.Co
 	if dialer == nil {
 		dialer = &net.Dialer{}
 	}
+
 	conn, err := dialer.DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.closed {
 		_ = conn.Close()
 		return nil, net.ErrClosed
 	}
+
 	l.conn = conn
+
 	return conn, nil
 }
 
@@ -223,6 +243,7 @@ func (l *link) HostName() string { return l.host }
 func (l *link) cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.closed = true
 	if l.conn != nil {
 		_ = l.conn.Close()
@@ -254,10 +275,12 @@ func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 	})
 	defer stop()
 	defer close(hungUp)
+
 	results, err := s.read(ctx, batch)
 	if err != nil {
 		return results, statementError(s.address, err, ctx.Err())
 	}
+
 	return results, nil
 }
 
@@ -265,11 +288,13 @@ func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 // and leaves the rest unread, and the next batch of the session would then wait for good.
 func (s *session) read(ctx context.Context, batch string) ([]Result, error) {
 	var all collector
+
 	a := &answer{into: &all, raw: true}
 	err := s.stream(ctx, batch, a)
 	if a.failed != nil {
 		err = *a.failed // it tells more than the end of the connection that may follow
 	}
+
 	return all.results, err
 }
 
@@ -288,8 +313,10 @@ func (c *collector) Columns(columns []Column) error {
 		for i, column := range columns {
 			r.Columns[i] = column.Name
 		}
+
 		c.results = append(c.results, r)
 	}
+
 	return nil
 }
 
@@ -298,6 +325,7 @@ func (c *collector) Row(values []any) error {
 		r := &c.results[len(c.results)-1]
 		r.Rows = append(r.Rows, values)
 	}
+
 	return nil
 }
 
@@ -315,5 +343,6 @@ func (s *session) Close() error {
 	_ = s.conn.Close()
 	err := s.db.Close()
 	s.link.cut()
+
 	return err
 }

@@ -26,13 +26,16 @@ func loginError(op, address string, err, ctxErr error) *ag.Error {
 				e.Kind = ag.ErrLogin
 			}
 		}
+
 		return e
 	}
+
 	e := &ag.Error{Kind: ag.ErrUnreachable, Message: fmt.Sprintf("%s at %s: %v", op, address, err)}
 	if ctxErr != nil || timedOut(err) {
 		e.Kind = ag.ErrTimeout
 		e.Message = fmt.Sprintf("%s at %s: no answer in time", op, address)
 	}
+
 	return e
 }
 
@@ -42,9 +45,11 @@ func statementError(address string, err, ctxErr error) *ag.Error {
 	if e := msgError(err); e != nil {
 		return e
 	}
+
 	if ctxErr != nil || timedOut(err) {
 		return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no answer from %s in time", address)}
 	}
+
 	return &ag.Error{
 		Kind:    ag.ErrTimeout,
 		Message: fmt.Sprintf("connection to %s lost while waiting for the answer: %v", address, err),
@@ -59,17 +64,21 @@ func msgError(err error) *ag.Error {
 	if !errors.As(err, &m) {
 		return nil
 	}
+
 	e := &ag.Error{Kind: ag.ErrMsg, Number: m.Number, State: m.State}
 	all := m.All
 	if len(all) == 0 {
 		all = []driver.Error{m}
 	}
+
 	texts := make([]string, 0, len(all))
 	for _, x := range all {
 		e.All = append(e.All, x.Number)
 		texts = append(texts, x.Message)
 	}
+
 	e.Message = strings.Join(texts, " | ")
+
 	return e
 }
 
@@ -80,7 +89,9 @@ func timedOut(err error) bool {
 		errors.Is(err, syscall.ETIMEDOUT) {
 		return true
 	}
+
 	var n net.Error
+
 	return errors.As(err, &n) && n.Timeout()
 }
 
@@ -89,10 +100,12 @@ func AsError(err error) *ag.Error {
 	if err == nil {
 		return nil
 	}
+
 	var e *ag.Error
 	if errors.As(err, &e) {
 		return e
 	}
+
 	return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 }
 
@@ -101,6 +114,7 @@ func Reach(err error) ag.Reach {
 	if err == nil {
 		return ag.ReachOK
 	}
+
 	switch AsError(err).Kind {
 	case ag.ErrTimeout:
 		return ag.ReachTimeout
@@ -110,5 +124,6 @@ func Reach(err error) ag.Reach {
 		return ag.ReachLoginFailed
 	case ag.ErrUnknown, ag.ErrMsg, ag.ErrGuard, ag.ErrExpired, ag.ErrConflict, ag.ErrAPI, ag.ErrPerson:
 	}
+
 	return ag.ReachError
 }

@@ -18,6 +18,7 @@ func (l logins) Login(_ context.Context, _ *tds.Conn, got tds.Login) (tds.Sessio
 
 func TestALoginArrivesAsItIsWritten(t *testing.T) {
 	t.Parallel()
+
 	got := make(logins, 1)
 	address, login := serve(t, got)
 	for _, want := range []struct{ user, password, database string }{
@@ -28,9 +29,11 @@ func TestALoginArrivesAsItIsWritten(t *testing.T) {
 		login.Database = want.database
 		login.Password = func(context.Context) (string, error) { return want.password, nil }
 		dial(t, address, login)
+
 		if want.database == "" {
 			want.database = "master"
 		}
+
 		if l := <-got; l.User != want.user || l.Password != want.password || l.Database != want.database {
 			t.Errorf("%q %q %q arrived, want %q", l.User, l.Password, l.Database, want)
 		}

@@ -16,9 +16,11 @@ func ServerTime(ctx context.Context, c Conn) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 || results[0].Row(0).Time(tsql.ServerTimeColumn).IsZero() {
 		return time.Time{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not tell its time"}
 	}
+
 	return results[0].Row(0).Time(tsql.ServerTimeColumn), nil
 }
 
@@ -29,17 +31,21 @@ func ExecGuarded(ctx context.Context, c Conn, batch string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, r := range results {
 		if len(r.Columns) != 1 || r.Columns[0] != tsql.RefusedColumn || len(r.Rows) == 0 {
 			continue
 		}
+
 		if r.Row(0).Text(tsql.RefusedColumn) == tsql.RefusedExpired {
 			return &ag.Error{
 				Kind:    ag.ErrExpired,
 				Message: "the statement reached the server after its expiry: nothing was done",
 			}
 		}
+
 		return &ag.Error{Kind: ag.ErrGuard, Message: "the replica has changed since it was observed: nothing was done"}
 	}
+
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 func TestRows_AreThoseOfTheFirstResultOfABatchThatSucceeded(t *testing.T) {
 	t.Parallel()
+
 	two := Result{Columns: []string{"n"}, Rows: [][]any{{1}, {2}}}
 	for name, tt := range map[string]struct {
 		results []Result
@@ -21,6 +22,7 @@ func TestRows_AreThoseOfTheFirstResultOfABatchThatSucceeded(t *testing.T) {
 		if rows, err := Rows(tt.results, tt.err); len(rows) != tt.want || !errors.Is(err, tt.err) {
 			t.Errorf("%s: Rows gives %v, %v", name, rows, err)
 		}
+
 		if row, err := FirstRow(tt.results, tt.err); (row != nil) != (tt.want > 0) ||
 			(row != nil && row.Int("n") != 1) ||
 			!errors.Is(err, tt.err) {

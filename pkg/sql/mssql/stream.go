@@ -65,6 +65,7 @@ func (s *session) Stream(ctx context.Context, batch string, into Sink) error {
 	stop := context.AfterFunc(ctx, func() {
 		patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), streamHangUp)
 		defer cancel()
+
 		select {
 		case <-over:
 		case <-patience.Done():
@@ -73,13 +74,16 @@ func (s *session) Stream(ctx context.Context, batch string, into Sink) error {
 	})
 	defer stop()
 	defer close(over)
+
 	err := s.stream(ctx, batch, &answer{into: into})
 	if own := (*sinkError)(nil); errors.As(err, &own) {
 		return own.err
 	}
+
 	if err != nil {
 		return statementError(s.address, err, ctx.Err())
 	}
+
 	return nil
 }
 
@@ -90,17 +94,21 @@ const streamHangUp = 10 * time.Second
 func (s *session) stream(ctx context.Context, batch string, a *answer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	rows, err := s.conn.QueryContext(ctx, batch, &a.messages)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = rows.Close() }()
 	defer a.calls.Wait()
 	defer cancel() // ends the call that waits for data
+
 	a.rows = rows
 	if err := a.read(ctx); err != nil {
 		return err
 	}
+
 	return rows.Err()
 }
 
@@ -110,6 +118,7 @@ func plain(v any, typ string) any {
 	if !ok {
 		return v
 	}
+
 	switch typ {
 	case "DECIMAL", "NUMERIC", "MONEY", "SMALLMONEY":
 		return json.Number(b)
@@ -119,5 +128,6 @@ func plain(v any, typ string) any {
 			return id.String()
 		}
 	}
+
 	return append([]byte(nil), b...)
 }

@@ -34,15 +34,18 @@ func (h *heard) Notice(n mssql.Notice) error {
 	if h.notices != nil {
 		h.notices <- n.Text
 	}
+
 	return h.add("%s", n.Text)
 }
 
 func stream(t *testing.T, c mssql.Conn, batch string, into mssql.Sink) error {
 	t.Helper()
+
 	s, ok := c.(mssql.Streamer)
 	if !ok {
 		t.Fatalf("%T is no Streamer", c)
 	}
+
 	return s.Stream(within(t, 5*time.Second), batch, into)
 }
 
@@ -51,6 +54,7 @@ func row(out *tds.Response, n int32, first, last bool) {
 	if first {
 		_ = out.Columns([]tds.Column{{Name: "n", Type: sqltypes.TInt}})
 	}
+
 	_ = out.Row([]sqltypes.Value{sqltypes.NewInt(n)})
 	if last {
 		_ = out.Done(tds.Done{Count: int64(n), Counted: true})
@@ -71,6 +75,7 @@ func percents(from, to int) []string {
 	for i := from; i <= to; i++ {
 		all = append(all, percent(i))
 	}
+
 	return all
 }
 
@@ -82,11 +87,13 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 			row(out, 1, true, true)
 			say(out, 1, 1)
 			_ = out.Flush()
+
 			select { // the rest is sent only when the first message is shown
 			case <-shown:
 			case <-ctx.Done():
 				return
 			}
+
 			say(out, 2, 20)
 			_ = out.Done(tds.Done{})
 		},
@@ -116,6 +123,7 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 			_ = out.Done(tds.Done{})
 		},
 	})
+
 	c := dial(t, address, login)
 	one := []string{"columns n", "row 1", "end"}
 	for _, tc := range []struct {
@@ -135,14 +143,17 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 		{batch: "KILLED", want: [][]string{one, percents(1, 20), {"killed"}}, number: 596}, // ends the session
 	} {
 		got := &heard{notices: shown}
+
 		err := stream(t, c, tc.batch+" it", got)
 		if e := mssql.AsError(err); (e == nil) != (tc.number == 0) || (e != nil && e.Number != tc.number) {
 			t.Errorf("%s: %v", tc.batch, err)
 		}
+
 		var want []string
 		for _, w := range tc.want {
 			want = append(want, w...)
 		}
+
 		if d := cmp.Diff(want, got.all); d != "" {
 			t.Errorf("%s (-want +got)\n%s", tc.batch, d)
 		}
@@ -152,6 +163,7 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 func TestStream_EndsWhenTheConnectionIsLost(t *testing.T) {
 	t.Parallel()
 	lost := errors.New("the server is gone")
+
 	address, login := serve(t, handler{
 		"REBUILD": func(_ context.Context, out *tds.Response) { out.Abort(lost) },
 		"SELECT": func(_ context.Context, out *tds.Response) {
@@ -172,10 +184,12 @@ func TestStream_EndsWhenTheConnectionIsLost(t *testing.T) {
 		"BACKUP":  append([]string{"columns n", "row 1", "end"}, percents(1, 20)...),
 	} {
 		got := &heard{}
+
 		err := stream(t, dial(t, address, login), batch+" it", got)
 		if e := mssql.AsError(err); e == nil || e.Kind != ag.ErrTimeout || !strings.Contains(e.Message, "lost") {
 			t.Errorf("%s: %v", batch, err)
 		}
+
 		if d := cmp.Diff(want, got.all); d != "" {
 			t.Errorf("%s (-want +got)\n%s", batch, d)
 		}
@@ -190,16 +204,19 @@ func TestStream_LeavesAUsableSessionWhenItEndsEarly(t *testing.T) {
 		_ = out.Flush()
 		<-ctx.Done() // only an attention ends it
 	}})
+
 	c := dial(t, address, login)
 	full := errors.New("the disk is full")
 	if err := stream(t, c, "BACKUP it", &broken{err: full}); !errors.Is(err, full) {
 		t.Errorf("the sink failed: %v", err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	if err := c.(mssql.Streamer).Stream(ctx, "BACKUP it", &broken{end: cancel}); mssql.AsError(err) == nil ||
 		errors.Is(err, full) {
 		t.Errorf("interrupted: %v", err)
 	}
+
 	if err := stream(t, c, "SELECT it", &heard{}); err != nil {
 		t.Errorf("the session is of no use: %v", err)
 	}
@@ -216,5 +233,6 @@ func (b *broken) Notice(mssql.Notice) error {
 	if b.end != nil {
 		b.end()
 	}
+
 	return b.err
 }

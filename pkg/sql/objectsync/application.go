@@ -63,6 +63,7 @@ func (f FoundLogin) Refusal(t ag.LoginTask) LoginStep {
 	case !strings.EqualFold(f.Name, t.Name):
 		return LoginOtherName
 	}
+
 	return ""
 }
 
@@ -82,6 +83,7 @@ func ApplicationLogin(t ag.LoginTask, f FoundLogin) LoginStep {
 	case f.Earlier, (t.Asked || t.Unused) && t.SID != "" && t.SID == f.SID:
 		return LoginPassword
 	}
+
 	return LoginForeign
 }
 
@@ -110,7 +112,9 @@ func (f FoundUser) RolesOf(user string) []string {
 			roles = append(roles, m.Role)
 		}
 	}
+
 	slices.Sort(roles)
+
 	return roles
 }
 
@@ -136,21 +140,26 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 	if f.Owner || f.Taken {
 		return c
 	}
+
 	user := f.User
+
 	c.Create = user == "" && !f.Orphan
 	c.Adopt = user == "" && f.Orphan
 	if user == "" {
 		user = login
 	}
+
 	var has []string
 	if !c.Create {
 		has = f.RolesOf(user)
 	}
+
 	if i := slices.IndexFunc(has, func(role string) bool { return rules(f.Members, role) }); i >= 0 &&
 		c.Adopt &&
 		f.Trusted {
 		return UserChange{Refused: has[i]}
 	}
+
 	for _, role := range want.Roles {
 		switch {
 		case containsFold(has, role):
@@ -162,11 +171,13 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 			c.Roles = append(c.Roles, role)
 		}
 	}
+
 	for _, role := range has {
 		if !containsFold(want.Roles, role) {
 			c.Differences = append(c.Differences, "user "+user+" is also in role "+role+" of database "+want.Name)
 		}
 	}
+
 	return c
 }
 
@@ -181,11 +192,13 @@ func rules(members []RoleMember, role string) bool {
 		if containsFold(rulingRoles, seen[i]) {
 			return true
 		}
+
 		for _, m := range members {
 			if strings.EqualFold(m.Member, seen[i]) && !containsFold(seen, m.Role) {
 				seen = append(seen, m.Role)
 			}
 		}
 	}
+
 	return false
 }

@@ -14,12 +14,14 @@ func Revoked(declared *ag.LoginDatabase, granted ag.LoginGrant, f FoundUser) (ro
 	if f.User == "" {
 		return nil, false
 	}
+
 	has := f.RolesOf(f.User)
 	for _, role := range has {
 		if containsFold(granted.Roles, role) && (declared == nil || !containsFold(declared.Roles, role)) {
 			roles = append(roles, role)
 		}
 	}
+
 	return roles, declared == nil && granted.User && len(roles) == len(has) && !f.Permitted
 }
 
@@ -33,6 +35,7 @@ func StillGranted(granted ag.LoginGrant, f FoundUser) ag.LoginGrant {
 			return !containsFold(granted.Roles, role)
 		})
 	}
+
 	return left
 }
 
@@ -44,13 +47,16 @@ func JoinGrants(lists ...[]ag.LoginGrant) []ag.LoginGrant {
 		if !g.User && len(g.Roles) == 0 {
 			continue
 		}
+
 		i := slices.IndexFunc(all, func(x ag.LoginGrant) bool { return x.Database == g.Database })
 		if i < 0 {
 			all, i = append(all, ag.LoginGrant{Database: g.Database}), len(all)
 		}
+
 		all[i].User = all[i].User || g.User
 		all[i].Roles = JoinRoles(all[i].Roles, g.Roles)
 	}
+
 	return all
 }
 
@@ -62,6 +68,7 @@ func JoinRoles(lists ...[]string) []string {
 			all = append(all, role)
 		}
 	}
+
 	return all
 }
 
@@ -74,6 +81,7 @@ func AnyUndeclared(granted []ag.LoginGrant, declared []ag.LoginDatabase) bool {
 				roles = JoinRoles(roles, d.Roles)
 			}
 		}
+
 		return len(JoinRoles(roles, g.Roles)) > len(roles)
 	})
 }

@@ -18,6 +18,7 @@ func loosely(name string) string {
 		case unicode.IsSpace(r):
 			return ' '
 		}
+
 		return unicode.ToLower(r)
 	}, name), " ")
 }
@@ -38,5 +39,6 @@ func PlainRole(role string) string {
 	if plain := loosely(role); slices.Contains(rulingRoles, plain) {
 		return plain
 	}
+
 	return role
 }

@@ -27,6 +27,7 @@ func (p PendingGrants) Of(object, sid string) []ag.LoginGrant {
 			return x.Granted
 		}
 	}
+
 	return nil
 }
 
@@ -36,6 +37,7 @@ func (p PendingGrants) With(object, sid string, granted []ag.LoginGrant) Pending
 	if len(granted) > 0 {
 		p = append(p, PendingGrant{Object: object, SID: sid, Granted: granted})
 	}
+
 	return p[max(0, len(p)-mostPending):]
 }
 
@@ -50,5 +52,6 @@ func Unreported(granted, reported []ag.LoginGrant) []ag.LoginGrant {
 			}
 		}
 	}
+
 	return JoinGrants(left)
 }

@@ -10,6 +10,7 @@ import (
 
 func TestApplicationLogin(t *testing.T) {
 	t.Parallel()
+
 	known := ag.LoginTask{SID: "AA"}
 	asked := ag.LoginTask{SID: "AA", Asked: true}
 	for name, x := range map[string]struct {
@@ -76,6 +77,7 @@ func TestApplicationLogin(t *testing.T) {
 
 func TestApplicationUser(t *testing.T) {
 	t.Parallel()
+
 	want := ag.LoginDatabase{Name: "orders", Roles: []string{"db_datareader", "auditors"}}
 	reader := RoleMember{Role: "db_datareader", Member: "web"}
 	for name, x := range map[string]struct {

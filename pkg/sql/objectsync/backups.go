@@ -19,10 +19,12 @@ func LastFullBackup(name string, primary ag.BackupHistory, others []ag.BackupHis
 		if d.Name != name {
 			continue
 		}
+
 		histories := []ag.BackupHistory{primary}
 		if d.Family != "" {
 			histories = append(histories, others...)
 		}
+
 		for _, h := range histories {
 			for _, b := range h.Full {
 				if b.Name == name && (d.Family == "" || strings.EqualFold(b.Family, d.Family)) && b.At.After(last) {
@@ -31,5 +33,6 @@ func LastFullBackup(name string, primary ag.BackupHistory, others []ag.BackupHis
 			}
 		}
 	}
+
 	return last
 }

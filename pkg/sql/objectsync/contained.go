@@ -15,6 +15,7 @@ func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 			return x.Kind == l.Kind &&
 				((l.Kind == ag.LoginRole && x.Name == l.Name) || (l.Kind != ag.LoginRole && x.SID == l.SID))
 		}
+
 		return !slices.ContainsFunc(inside, same) && !slices.ContainsFunc(needed, same)
 	}
 	for _, l := range outside {
@@ -22,6 +23,7 @@ func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 			needed = append(needed, l)
 		}
 	}
+
 	for i := 0; i < len(needed); i++ { // the list grows
 		for _, r := range outside {
 			if r.Kind == ag.LoginRole && slices.Contains(needed[i].Roles, r.Name) && lacks(r) {
@@ -29,6 +31,7 @@ func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 			}
 		}
 	}
+
 	for i := range needed {
 		needed[i].Permissions = slices.DeleteFunc(slices.Clone(needed[i].Permissions),
 			func(p ag.ServerPermission) bool {
@@ -38,6 +41,7 @@ func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 				return p.On != "" && (there < 0 || lacks(outside[there]))
 			})
 	}
+
 	return needed
 }
 
@@ -49,5 +53,6 @@ func InsideSA(inside, outside ag.Login) ag.Login {
 	if outside.Name != "sa" {
 		inside.Name = outside.Name
 	}
+
 	return inside
 }

@@ -30,14 +30,17 @@ func TestAdmitted(t *testing.T) {
 		web,
 	}
 	inside := []ag.Login{login("renamed", "BB"), login("other", "DD", "sysadmin")}
+
 	got := Admitted(outside, inside, []string{ag.SIDOfSA, "AA", "BB", "EE"})
 	var names []string
 	for _, l := range got {
 		names = append(names, l.Name)
 	}
+
 	if !reflect.DeepEqual(names, []string{"web", "readers", "base"}) {
 		t.Fatalf("copied: %q", names)
 	}
+
 	if !reflect.DeepEqual(got[0].Permissions, web.Permissions[:1]) {
 		t.Errorf("web must keep its denial, and must not impersonate another login of the same name: %+v",
 			got[0].Permissions)
@@ -46,11 +49,13 @@ func TestAdmitted(t *testing.T) {
 
 func TestInsideSA_FollowsThePasswordAndIsNeverOpened(t *testing.T) {
 	t.Parallel()
+
 	open := ag.Login{Name: "sa", Hash: ag.PasswordHash("old")}
 	closed := ag.Login{Name: "root", Hash: ag.PasswordHash("new"), Disabled: true}
 	if got := InsideSA(open, closed); !reflect.DeepEqual(got, closed) {
 		t.Errorf("%+v", got)
 	}
+
 	if got := InsideSA(closed, open); got.Name != "root" || !got.Disabled || string(got.Hash) != "old" {
 		t.Errorf("%+v", got)
 	}
@@ -58,6 +63,7 @@ func TestInsideSA_FollowsThePasswordAndIsNeverOpened(t *testing.T) {
 
 func TestTheSystemDatabasesOfAContainedGroupNeedNoDeclaration(t *testing.T) {
 	t.Parallel()
+
 	primary := &ag.Replica{
 		Local: ag.Local{UserDatabases: []ag.UserDatabase{{Name: "shop_master", Grouped: true}, {Name: "shop_msdb"}}},
 	}

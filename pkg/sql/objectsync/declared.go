@@ -70,5 +70,6 @@ func Declared(w Wish, f Found) Step {
 	case f.Replaces && f.AgeMinutes < settledAfter:
 		return StepSettle
 	}
+
 	return StepJoin
 }

@@ -4,6 +4,7 @@ import "testing"
 
 func TestDeclared_FoundAndDone(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range []struct {
 		name string
 		wish Wish

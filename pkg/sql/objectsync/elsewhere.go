@@ -25,6 +25,7 @@ func Taken(others []Elsewhere) (taken *Elsewhere, silent []string) {
 			taken = x
 		}
 	}
+
 	return taken, silent
 }
 
@@ -37,6 +38,7 @@ func WasDeleted(r ag.DatabaseRecord, d ag.PeerDatabase) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -48,5 +50,6 @@ func LastLogBackup(others []Elsewhere) (replica string, last ag.LogBackup) {
 			last = *b
 		}
 	}
+
 	return replica, last
 }

@@ -13,6 +13,7 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 	has := func(replica string, empty bool) Elsewhere {
 		return Elsewhere{Replica: replica, PeerDatabase: ag.PeerDatabase{Name: "crm", Empty: empty}}
 	}
+
 	none := Elsewhere{Replica: "shop-1"}
 	away := Elsewhere{Replica: "shop-2", Silent: "does not respond"}
 	for name, x := range map[string]struct {
@@ -35,6 +36,7 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 		if taken != nil {
 			got = taken.Replica
 		}
+
 		if got != x.taken || !slices.Equal(silent, x.silent) {
 			t.Errorf("%s: taken by %q, silent %q", name, got, silent)
 		}
@@ -43,6 +45,7 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 
 func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 	t.Parallel()
+
 	r := ag.DatabaseRecord{
 		Databases: []ag.RecordedDatabase{
 			{Name: "crm", Family: "F1", Deleted: true},
@@ -66,6 +69,7 @@ func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 
 func TestLastLogBackup_OfAllReplicas(t *testing.T) {
 	t.Parallel()
+
 	at := func(replica, by string, hour int) Elsewhere {
 		return Elsewhere{
 			Replica: replica,
@@ -81,6 +85,7 @@ func TestLastLogBackup_OfAllReplicas(t *testing.T) {
 	}); replica != "shop-1" || b.By != "bob" {
 		t.Errorf("%s on %s", b.By, replica)
 	}
+
 	if replica, _ := LastLogBackup([]Elsewhere{{Replica: "shop-2"}}); replica != "" {
 		t.Errorf("there is none, and not on %s", replica)
 	}

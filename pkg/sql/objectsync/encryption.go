@@ -16,6 +16,7 @@ const certificatePrefix = "encryption_"
 func CertificateName(newest, random string) string {
 	var generation int
 	_, _ = fmt.Sscanf(newest, certificatePrefix+"%d", &generation) // 0 if there is none
+
 	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(random))
 }
 
@@ -31,6 +32,7 @@ func NewestCertificate(p ag.EncryptionPolicy, names map[string]string) (newest s
 			newest = thumbprint
 		}
 	}
+
 	return newest
 }
 
@@ -79,6 +81,7 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 				!slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) })) {
 			continue
 		}
+
 		plan := TDEPlan{
 			PendingDatabase: ag.PendingDatabase{
 				Name:     d.Name,
@@ -110,8 +113,10 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 			plan.Why = "waits for its turn"
 			plan.Step = step
 		}
+
 		plans = append(plans, plan)
 	}
+
 	for _, name := range p.Databases {
 		if !isPattern(name) && !matchesAny(name, databases) {
 			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{
@@ -123,6 +128,7 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 			}})
 		}
 	}
+
 	return plans
 }
 
@@ -158,5 +164,6 @@ func (d TDE) step(certificate string) TDEStep {
 	case d.State == Unencrypted:
 		return TurnEncryptionOn
 	}
+
 	return NoTDEStep
 }

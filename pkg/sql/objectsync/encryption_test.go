@@ -11,19 +11,23 @@ import (
 
 func TestNewestCertificate(t *testing.T) {
 	t.Parallel()
+
 	names := map[string]string{"AA": "encryption_key", "BB": "imported_BB", "CC": "tde", "DD": "encryption_9_x"}
 	if got := objectsync.NewestCertificate(ag.EncryptionPolicy{}, names); got != "" {
 		t.Fatalf("took %s, which a person has made", names[got])
 	}
+
 	newest := ""
 	for i := range 12 { // the random parts fall, and the generation gains a digit
 		thumbprint := fmt.Sprint("0", i)
+
 		names[thumbprint] = objectsync.CertificateName(names[newest], string(rune('Z'-i)))
 		newest = objectsync.NewestCertificate(ag.EncryptionPolicy{}, names)
 		if newest != thumbprint || !objectsync.Copied(names[newest]) {
 			t.Fatalf("after %s the newest is %s", names[thumbprint], names[newest])
 		}
 	}
+
 	for brought, want := range map[string]string{"BB": "BB", "EE": "", "": ""} {
 		if got := objectsync.NewestCertificate(ag.EncryptionPolicy{
 			FromSecret: true,
@@ -37,6 +41,7 @@ func TestNewestCertificate(t *testing.T) {
 func TestPlanTDE(t *testing.T) {
 	t.Parallel()
 	type db = objectsync.TDE
+
 	app := func(state int, certificate string) db {
 		return db{Name: "App", Online: true, Grouped: true, State: state, Certificate: certificate}
 	}
@@ -126,8 +131,10 @@ func TestPlanTDE(t *testing.T) {
 			} else if p.Why == "" {
 				step = "done"
 			}
+
 			got = append(got, p.Name+" "+step)
 		}
+
 		if strings.Join(got, ", ") != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

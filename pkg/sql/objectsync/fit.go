@@ -17,12 +17,14 @@ func (s Server) Coming(l []ag.Login) map[string]bool {
 	for _, x := range s.Logins {
 		here[s.fold(x.Name)] = true
 	}
+
 	coming := map[string]bool{}
 	for _, x := range l {
 		if name := s.fold(x.Name); !here[name] {
 			coming[name] = true
 		}
 	}
+
 	return coming
 }
 
@@ -33,12 +35,14 @@ func (s Server) Fit(l ag.Login, coming map[string]bool) ag.Login {
 	if l.Kind != ag.LoginRole && !slices.ContainsFunc(s.Databases, there) {
 		l.Database = "master"
 	}
+
 	if len(coming) > 0 {
 		l.Roles = slices.DeleteFunc(slices.Clone(l.Roles), func(r string) bool { return coming[s.fold(r)] })
 		l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool {
 			return p.On != "" && coming[s.fold(p.On)]
 		})
 	}
+
 	return l
 }
 
@@ -54,15 +58,18 @@ func (r Record) AtHome(l []ag.Login) []ag.Login {
 	for _, h := range r.Homes {
 		homes[h.SID] = h.Database
 	}
+
 	if len(homes) == 0 {
 		return l
 	}
+
 	l = slices.Clone(l)
 	for i := range l {
 		if home := homes[l[i].SID]; home != "" && l[i].Database == "master" {
 			l[i].Database = home
 		}
 	}
+
 	return l
 }
 
@@ -77,5 +84,6 @@ func stillAway(homes []Home, l []ag.Login) []Home {
 func AsideName(l ag.Login) string {
 	end := " (replaced " + strings.ToLower(l.SID[:min(len(l.SID), 8)]) + ")"
 	units := utf16.Encode([]rune(l.Name))
+
 	return string(utf16.Decode(units[:min(len(units), longestName-len(end))])) + end
 }

@@ -29,6 +29,7 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 		ours = slices.Concat(ours, here.Inventory.Names)
 		theirs = slices.Concat(theirs, primary.Inventory.Names)
 	}
+
 	var out []string
 	lacks := slices.DeleteFunc(Lacking(theirs, ours), func(name string) bool {
 		return slices.ContainsFunc(told, func(o string) bool { return name == InMaster(o) })
@@ -36,20 +37,24 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 	if len(lacks) > 0 {
 		out = append(out, "lacks "+Some(lacks)+", which nothing copies: set it up there too"+inSpec(lacks))
 	}
+
 	if !primary.Known {
 		return out
 	}
+
 	if more := Lacking(ours, theirs); len(more) > 0 {
 		out = append(out,
 			"has "+Some(more)+", which the primary lacks and nothing copies: "+
 				"set it up on the primary too, or remove it"+
 				inSpec(more))
 	}
+
 	if here.MaxDOP != primary.MaxDOP {
 		out = append(out,
 			"has max degree of parallelism "+here.MaxDOP+", and the primary has "+primary.MaxDOP+
 				": set one value for all replicas in spec.serverSettings")
 	}
+
 	return out
 }
 
@@ -58,6 +63,7 @@ func inSpec(names []string) string {
 	if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "sp_configure ") }) {
 		return " (spec.serverSettings sets an option on all replicas)"
 	}
+
 	return ""
 }
 

@@ -9,6 +9,7 @@ import (
 func TestDifferences_OfOptionsLeadToTheSpec(t *testing.T) {
 	t.Parallel()
 	option := []string{"sp_configure setting clr enabled"}
+
 	other := []string{"credential mail"}
 	known := Inventory{Known: true}
 	for name, c := range map[string]struct {

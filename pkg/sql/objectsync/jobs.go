@@ -34,6 +34,7 @@ var Jobs = Sort[ag.Job]{
 				a.Local != b.Local,
 			"options",
 		)
+
 		return l
 	},
 }
@@ -45,6 +46,7 @@ var Messages = Sort[ag.UserMessage]{
 		if a == b {
 			return nil
 		}
+
 		return []string{"text or severity"}
 	},
 }
@@ -70,6 +72,7 @@ func CopiedJob(name string) bool {
 func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []string) {
 	known := ids(r.Known)
 	there := byRef(primary, Jobs.ref)
+
 	next = r
 	next.Waiting = nil
 	for _, j := range here {
@@ -77,14 +80,17 @@ func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []str
 		if !known[id] {
 			continue // it belongs to this server
 		}
+
 		p, ok := there[id]
 		if (ok && p.Enabled) || (!ok && (j.Enabled || slices.Contains(r.Waiting, j.Name))) {
 			next.Waiting = append(next.Waiting, j.Name)
 		}
+
 		if j.Enabled {
 			disable = append(disable, j.Name)
 		}
 	}
+
 	return next, disable
 }
 
@@ -95,6 +101,7 @@ func Due(here []ag.Job, r Record) []ag.Job {
 	for i := range here {
 		here[i].Enabled = here[i].Enabled || slices.Contains(r.Waiting, here[i].Name)
 	}
+
 	return here
 }
 
@@ -104,6 +111,7 @@ func Running(here []ag.Job, r Record) []ag.Job {
 	for i := range here {
 		here[i].Enabled = slices.Contains(r.Waiting, here[i].Name)
 	}
+
 	return here
 }
 
@@ -123,5 +131,6 @@ func AskForBackups(jobs []ag.Job) []string {
 			names = append(names, j.Name)
 		}
 	}
+
 	return names
 }

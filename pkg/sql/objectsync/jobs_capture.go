@@ -22,6 +22,7 @@ func (c Capture) Job(database, kind string) (j ag.CaptureJob, found bool) {
 			return j, true
 		}
 	}
+
 	return ag.CaptureJob{Database: database, Kind: kind}, false
 }
 
@@ -54,6 +55,7 @@ func (c Capture) Cleanup(database string, here bool) (CleanupStep, ag.CaptureJob
 	case runs:
 		return CleanupRuns, want
 	}
+
 	return CleanupRests, want
 }
 
@@ -67,7 +69,9 @@ func CaptureJobs(jobs []string, database string) (capture, cleanup string) {
 				return j
 			}
 		}
+
 		return ""
 	}
+
 	return find("capture"), find("cleanup")
 }

@@ -9,6 +9,7 @@ import (
 
 func TestCaptureJobs(t *testing.T) {
 	t.Parallel()
+
 	capture, cleanup := objectsync.CaptureJobs([]string{
 		"cdc.orders2_capture", "CDC.Orders_capture.A1ACBDED", "cdc.orders_capturex", "nightly",
 	}, "orders")
@@ -22,6 +23,7 @@ func TestCapture_CleanupKeepsWhatTheLastPrimaryKept(t *testing.T) {
 	t.Parallel()
 	told := func(jobs ...ag.CaptureJob) objectsync.Capture { return objectsync.Capture{Known: true, Jobs: jobs} }
 	cleanup := ag.CaptureJob{Database: "Orders", Kind: "cleanup", Retention: 20160}
+
 	disabled := cleanup
 	disabled.Disabled = true
 	for name, x := range map[string]struct {

@@ -17,6 +17,7 @@ func Used(jobs []ag.Job, master []string) []string {
 	if len(master) == 0 {
 		return nil
 	}
+
 	words := map[string]bool{}
 	for _, j := range jobs {
 		for _, s := range j.Steps {
@@ -27,12 +28,14 @@ func Used(jobs []ag.Job, master []string) []string {
 			}
 		}
 	}
+
 	var used []string
 	for _, o := range master {
 		if _, name, _ := strings.Cut(o, "."); words[strings.ToLower(name)] && len(used) < mostUsed {
 			used = append(used, o)
 		}
 	}
+
 	return used
 }
 

@@ -14,13 +14,16 @@ func TestUsed_OnlyWhatJobsNameInMasterIsMissed(t *testing.T) {
 		job("backup", "EXECUTE [dbo].[databasebackup] @Databases = 'USER_DATABASES', @LogToTable = 'Y'", true),
 		job("old", "SELECT * FROM sp_Blitz2", true),
 	}
+
 	used := objectsync.Used(jobs, []string{"dbo.CommandLog", "dbo.DatabaseBackup", "dbo.sp_Blitz"})
 	if !slices.Equal(used, []string{"dbo.DatabaseBackup"}) {
 		t.Errorf("jobs use %q", used)
 	}
+
 	if l := objectsync.Lacking(used, []string{"DBO.DatabaseBackup"}); len(l) > 0 {
 		t.Errorf("a server that has it lacks %q", l)
 	}
+
 	if l := objectsync.Lacking(used, []string{"dbo.CommandLog"}); !slices.Equal(l, used) {
 		t.Errorf("a server without it lacks %q", l)
 	}

@@ -31,6 +31,7 @@ func TestJobs_Plan(t *testing.T) {
 		Begun: true,
 		Known: []objectsync.Ref{{Name: "hourly", Role: "hourly"}, {Name: "old", Role: "old"}},
 	}
+
 	incomplete := source
 	incomplete.Complete = false
 	for name, x := range map[string]struct {
@@ -72,6 +73,7 @@ func TestJobs_Plan(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			changes, differences, _ := objectsync.Jobs.Plan(x.source, 3, here, x.record, x.mode)
 			var got []string
 			for _, c := range changes {
@@ -84,9 +86,11 @@ func TestJobs_Plan(t *testing.T) {
 					got = append(got, "change "+c.New.Name)
 				}
 			}
+
 			for _, d := range differences {
 				got = append(got, d.Login+" "+d.What)
 			}
+
 			if d := cmp.Diff(x.want, got); d != "" {
 				t.Error(d)
 			}
@@ -103,6 +107,7 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 	}
 	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "paused", Role: "paused"}}
 	records := []objectsync.Record{{Begun: true, Known: known}, {Begun: true, Known: known}}
+
 	set := func(i int, names []string, enabled bool) {
 		for j := range servers[i] {
 			if slices.Contains(names, servers[i][j].Name) {
@@ -116,19 +121,23 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 		var off []string
 		records[other], off = objectsync.Rest(servers[other], records[other], servers[primary])
 		set(other, off, false)
+
 		if turn == 4 { // a person, just before a crash: the secondary has seen it
 			set(primary, []string{"nightly"}, false)
 			set(primary, []string{"paused"}, true)
 			records[other], _ = objectsync.Rest(servers[other], records[other], servers[primary])
 		}
+
 		want := []string{"nightly"}
 		if turn >= 4 {
 			want = []string{"paused"}
 		}
+
 		// The old primary does not know yet who is the next one.
 		records[primary], off = objectsync.Rest(servers[primary], records[primary], nil)
 		set(primary, off, false)
 		set(other, records[other].Waiting, true)
+
 		records[other].Waiting = nil
 		for i, l := range servers {
 			var runs []string
@@ -137,13 +146,16 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 					runs = append(runs, j.Name)
 				}
 			}
+
 			if (i == other && !slices.Equal(runs, want)) || (i != other && len(runs) > 0) {
 				t.Fatalf("turn %d: on server %d, with the primary %d, these run: %q", turn, i, other, runs)
 			}
 		}
+
 		if i := slices.IndexFunc(servers[1], func(j ag.Job) bool { return j.Name == "own" }); !servers[1][i].Enabled {
 			t.Fatal("a job of the server itself was disabled")
 		}
+
 		primary = other
 	}
 }
@@ -157,6 +169,7 @@ func TestDue_AJobThatWaitsIsNotDisabled(t *testing.T) {
 		{Name: "hourly", Role: "hourly"},
 		{Name: "paused", Role: "paused"},
 	}
+
 	primary := objectsync.Due(here, objectsync.Record{Waiting: []string{"nightly"}})
 	next, _ := objectsync.Rest(here, objectsync.Record{Known: known, Waiting: []string{"nightly", "hourly"}}, primary)
 	if !slices.Equal(next.Waiting, []string{"nightly", "hourly"}) {

@@ -29,14 +29,18 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 			Changed:  primary.Changed,
 		}, here, secondary, objectsync.Sync)
 		secondary = r.Record
+
 		return told(r)
 	}
+
 	primary, _ = primary.Watch(objectsync.Watched{FirstSinceStart: true, Now: []ag.Login{web, app}, Epoch: 1})
 	left := []string{"app differs in password", "web differs in password"}
 	if d := cmp.Diff(left, compare(1, web, app)); d != "" {
 		t.Fatal(d)
 	}
+
 	changed := login("web", "A1", password("new"))
+
 	primary, _ = primary.Watch(objectsync.Watched{
 		Before: []ag.Login{web, app},
 		Now:    []ag.Login{changed, app},
@@ -47,11 +51,13 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	if d := cmp.Diff(follows, compare(1, changed, app)); d != "" {
 		t.Errorf("the new password of web would be unknown after a failover: %s", d)
 	}
+
 	// The next primary knows it too, so that a replica that was away gets it from there.
 	primary, secondary = secondary, objectsync.Record{
 		Begun: true,
 		Left:  []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
 	}
+
 	primary, _ = primary.Watch(objectsync.Watched{FirstSinceStart: true, Now: []ag.Login{changed, app}, Epoch: 2})
 	if d := cmp.Diff(follows, compare(2, changed, app)); d != "" {
 		t.Error(d)
@@ -67,21 +73,25 @@ func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 		FirstSinceStart: true,
 		Epoch:           1,
 	}, nil, []ag.Job{was})
+
 	changes, differences, secondary := objectsync.Jobs.Plan(
 		objectsync.Jobs.Tell(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync,
 	)
 	if len(changes) != 0 || len(differences) != 1 {
 		t.Fatalf("at first: %d changes, %v", len(changes), differences)
 	}
+
 	primary, _ = objectsync.Jobs.Watch(
 		primary, objectsync.Watched{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now},
 	)
+
 	changes, differences, secondary = objectsync.Jobs.Plan(
 		objectsync.Jobs.Tell(primary, []ag.Job{now}), 1, here, secondary, objectsync.Sync,
 	)
 	if len(changes) != 1 || len(differences) != 0 {
 		t.Errorf("after a change on the primary: %d changes, %v", len(changes), differences)
 	}
+
 	if _, off := objectsync.Rest(here, secondary, []ag.Job{now}); len(off) != 1 {
 		t.Error("the job goes on running on two servers")
 	}
@@ -95,6 +105,7 @@ func TestLogins_ThatWereOnlyShownStayWhenCopyingBegins(t *testing.T) {
 		Logins:    []ag.Login{login("web", "A1", password("their own")), login("app", "C3")},
 		Databases: []string{"master"},
 	}
+
 	shown := objectsync.Plan(source, here, objectsync.Record{}, objectsync.Report)
 	want := told(objectsync.Plan(source, here, objectsync.Record{}, objectsync.Sync))
 	if d := cmp.Diff(want, told(objectsync.Plan(source, here, shown.Record, objectsync.Sync))); d != "" {

@@ -35,6 +35,7 @@ func newRef(l ag.Login, epoch int64) Ref {
 		r.SID = ""
 		r.Role = strings.ToLower(l.Name)
 	}
+
 	return r
 }
 
@@ -81,6 +82,7 @@ func ids(refs []Ref) map[string]bool {
 	for _, r := range refs {
 		m[r.id()] = true
 	}
+
 	return m
 }
 
@@ -88,7 +90,9 @@ func without(refs, gone []Ref) []Ref {
 	if len(gone) == 0 {
 		return slices.Clone(refs)
 	}
+
 	index := ids(gone)
+
 	return slices.DeleteFunc(slices.Clone(refs), func(r Ref) bool { return index[r.id()] })
 }
 
@@ -97,6 +101,7 @@ func byRef[T any](l []T, ref func(T, int64) Ref) map[string]T {
 	for _, x := range l {
 		m[ref(x, 0).id()] = x
 	}
+
 	return m
 }
 
@@ -110,6 +115,7 @@ func Copied(name string) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -132,6 +138,7 @@ type Watched struct {
 func (r Record) Watch(w Watched) (next Record, held []string) {
 	next, held = watch(r, w, w.Before, w.Now, newRef, func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 })
 	next.Homes = stillAway(r.Homes, w.Now)
+
 	return next, held
 }
 
@@ -144,6 +151,7 @@ func watch[T any](
 ) (next Record, held []string) {
 	next = r
 	now := byRef(present, ref)
+
 	before := byRef(then, ref)
 	missing := func(id string) bool { _, ok := now[id]; return !ok }
 	if w.FirstSinceStart {
@@ -157,7 +165,9 @@ func watch[T any](
 				gone = append(gone, one)
 			}
 		}
+
 		slices.SortFunc(gone, func(a, b Ref) int { return strings.Compare(a.Name, b.Name) })
+
 		next.Known = without(next.Known, gone)
 		if w.Proven && len(gone) <= max(10, len(before)/5) {
 			next.Dropped = append(without(next.Dropped, gone), gone...)
@@ -166,6 +176,7 @@ func watch[T any](
 				held = append(held, g.Name)
 			}
 		}
+
 		changed = gone
 		for _, x := range present {
 			one := ref(x, w.Epoch)
@@ -173,14 +184,17 @@ func watch[T any](
 			if ok && equal(old, x) {
 				continue
 			}
+
 			changed = append(changed, one)
 			if ok {
 				altered = append(altered, one)
 			}
 		}
+
 		next.Changed = append(without(next.Changed, altered), altered...)
 		next.Unsent = append(without(next.Unsent, changed), changed...)
 	}
+
 	next.Begun = true
 	next.Epoch = max(r.Epoch, w.Epoch)
 	next.Known = know(next.Known, present, w.Epoch, ref)
@@ -189,6 +203,7 @@ func watch[T any](
 	})
 	next.Left = slices.DeleteFunc(slices.Clone(next.Left), func(l Ref) bool { return missing(l.id()) })
 	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), func(c Ref) bool { return missing(c.id()) })
+
 	return next, held
 }
 
@@ -202,6 +217,7 @@ func know[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref 
 			known = append(known, one)
 		}
 	}
+
 	return known
 }
 
@@ -210,26 +226,31 @@ func know[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref 
 func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b List) int { return int(b.Epoch - a.Epoch) })
+
 	have := byID(own)
 	names := map[string]bool{}
 	for _, l := range own {
 		names[strings.ToLower(l.Name)] = true
 	}
+
 	var lost []ag.Login
 	for _, o := range others {
 		if !o.Complete {
 			continue
 		}
+
 		for _, l := range o.Logins {
 			id := idOf(l)
 			name := strings.ToLower(l.Name)
 			if _, ok := have[id]; ok || names[name] || has(r.Dropped, id) || has(o.Dropped, id) {
 				continue
 			}
+
 			have[id], names[name] = l, true
 			lost = append(lost, l)
 		}
 	}
+
 	return lost
 }
 
@@ -237,5 +258,6 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 func (r Record) Recovered(now []ag.Login) Record {
 	r.Known = know(nil, now, r.Epoch, newRef)
 	r.Complete = true
+
 	return r
 }

@@ -19,9 +19,11 @@ func UnsavedLogs(names []string, sizes []int64, volume int64) []ag.UnsavedLog {
 		if volume <= 0 || len(out) == mostLogs {
 			break
 		}
+
 		if percent := min(sizes[i]/max(volume/100, 1), 100); percent >= muchLog {
 			out = append(out, ag.UnsavedLog{Database: name, Percent: int(percent / logStep * logStep)})
 		}
 	}
+
 	return out
 }

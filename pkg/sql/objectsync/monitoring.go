@@ -19,6 +19,7 @@ func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) 
 	if t.Delete {
 		return want, nil
 	}
+
 	want.Name = t.Name
 	for _, right := range monitoringRights {
 		if slices.Contains(have.Permissions, ag.ServerPermission{State: "DENY", Name: right}) {
@@ -27,7 +28,9 @@ func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) 
 			want.Permissions = append(want.Permissions, ag.ServerPermission{State: "GRANT", Name: right})
 		}
 	}
+
 	want.Sort()
+
 	return want, denied
 }
 

@@ -38,6 +38,7 @@ func (s Sort[T]) ref(x T, epoch int64) Ref {
 func (s Sort[T]) Watch(r Record, w Watched, before, now []T) (next Record, held []string) {
 	next, held = watch(r, w, before, now, s.ref, func(a, b T) bool { return len(s.Differences(a, b)) == 0 })
 	next.Unsent = nil
+
 	return next, held
 }
 
@@ -53,6 +54,7 @@ func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next R
 		if !o.Complete {
 			continue
 		}
+
 		dropped := ids(slices.Concat(r.Dropped, o.Dropped))
 		for _, x := range o.Objects {
 			id := s.ref(x, 0).id()
@@ -62,8 +64,10 @@ func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next R
 			}
 		}
 	}
+
 	r.Complete = true
 	r.Known = know(nil, slices.Concat(own, lost), r.Epoch, s.ref)
+
 	return lost, r
 }
 
@@ -82,30 +86,36 @@ func (s Sort[T]) Plan(
 	wanted := byRef(source.Objects, s.ref)
 	left := ids(slices.Concat(r.Left, source.Left))
 	known := ids(r.Known)
+
 	dropped := ids(source.Dropped)
 	changed := ids(source.Changed)
 	if mode != Report && source.IsZero() {
 		return nil, nil, r // the primary has not read them yet
 	}
+
 	differs := func(name, what string) {
 		differences = append(differences, ag.LoginDifference{Login: name, What: what})
 	}
 	next = r
+
 	next.Left = nil
 	var followed []T
 	for _, want := range source.Objects {
 		one := s.ref(want, epoch)
+
 		old, ok := have[one.id()]
 		var what []string
 		if ok {
 			what = s.Differences(old, want)
 		}
+
 		switch {
 		case ok &&
 			len(what) > 0 &&
 			(mode == Report || (mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()]))):
 			next.Left = append(next.Left, one)
 			differs(one.Name, "has other "+strings.Join(what, ", "))
+
 			continue
 		case !ok && mode == Report:
 			differs(one.Name, "is missing")
@@ -114,31 +124,39 @@ func (s Sort[T]) Plan(
 		case len(what) > 0:
 			changes = append(changes, Change[T]{Old: &old, New: &want})
 		}
+
 		followed = append(followed, want)
 	}
+
 	for _, x := range here {
 		one := s.ref(x, 0)
 		if _, ok := wanted[one.id()]; ok {
 			continue
 		}
+
 		if mode != Report && source.Complete && dropped[one.id()] && known[one.id()] {
 			changes = append(changes, Change[T]{Old: &x})
 			continue
 		}
+
 		differs(one.Name, "is only here")
 	}
+
 	if mode == Report { // the record begins when something is copied
 		return nil, differences, Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
+
 	next.Begun = true
 	next.Epoch = max(r.Epoch, epoch)
 	next.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
 		_, ok := have[k.id()]
 		_, there := wanted[k.id()]
+
 		return !ok && !there
 	})
 	next.Known = know(next.Known, followed, epoch, s.ref)
 	next.Dropped = slices.Clone(source.Dropped)
 	next.Changed = slices.Clone(source.Changed)
+
 	return changes, differences, next
 }

@@ -22,6 +22,7 @@ func Some(names []string) string {
 	if len(names) > most+1 {
 		return humanize.Some(names, most)
 	}
+
 	return strings.Join(names, ", ")
 }
 
@@ -31,9 +32,11 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 	if len(names) == 0 {
 		return r
 	}
+
 	names = humanize.First(names, mostNamed)
 	r.Notices = append(r.Notices, ag.LoginNotice{Reason: reason, Names: names, At: now.UTC().Truncate(time.Second)})
 	r.Notices = r.Notices[max(0, len(r.Notices)-mostNotices):]
+
 	return r
 }
 
@@ -45,5 +48,6 @@ func (r Record) Told(now time.Time) []ag.LoginNotice {
 			l = append(l, n)
 		}
 	}
+
 	return l
 }

@@ -14,6 +14,7 @@ func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
 	// A login of the same name is locked out now. The others are mostly leftovers.
 	locked := slices.DeleteFunc(slices.Clone(users), func(u ag.Orphan) bool { return u.Login == "" })
 	rest := slices.DeleteFunc(slices.Clone(users), func(u ag.Orphan) bool { return u.Login != "" })
+
 	return ag.DatabaseOrphans{
 		Database: database,
 		Users:    slices.Concat(locked, rest)[:min(len(users), mostOrphansNamed)],

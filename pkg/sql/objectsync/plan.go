@@ -61,6 +61,7 @@ func (s Server) fold(name string) string {
 	if s.CaseSensitive {
 		return name
 	}
+
 	return strings.ToLower(name)
 }
 
@@ -111,6 +112,7 @@ func Plan(source List, here Server, r Record, mode Mode) Result {
 	for _, l := range here.Logins {
 		p.names[here.fold(l.Name)] = l
 	}
+
 	p.coming = here.Coming(source.Logins)
 	logins := slices.Clone(source.Logins)
 	// Roles first: others become their members.
@@ -120,18 +122,22 @@ func Plan(source List, here Server, r Record, mode Mode) Result {
 			strings.Compare(a.Name, b.Name),
 		)
 	})
+
 	for _, l := range logins {
 		p.plan(l)
 	}
+
 	for _, l := range here.Logins {
 		if _, ok := p.wanted[idOf(l)]; !ok && !p.moved[idOf(l)] {
 			p.surplus(l)
 		}
 	}
+
 	// A directory that does not respond must not delay the rest.
 	waits := func(a Action) int { return boolean(a.Do == Create && a.Login.InDirectory()) }
 	slices.SortStableFunc(p.out.Actions, func(a, b Action) int { return waits(a) - waits(b) })
 	p.out.Record = p.record()
+
 	return p.out
 }
 
@@ -139,6 +145,7 @@ func boolean(b bool) int {
 	if b {
 		return 1
 	}
+
 	return 0
 }
 
@@ -164,12 +171,14 @@ func (p *planner) leave(l ag.Login) bool {
 	if p.mode == Report {
 		return true
 	}
+
 	if p.mode == Sync &&
 		!has(p.source.Changed, idOf(l)) &&
 		(!p.old.Begun || has(p.old.Left, idOf(l)) || has(p.source.Left, idOf(l))) {
 		p.left = append(p.left, newRef(l, 0))
 		return true
 	}
+
 	return false
 }
 
@@ -178,10 +187,12 @@ func (p *planner) plan(want ag.Login) {
 	local, same := p.local[id]
 	other, taken := p.names[p.here.fold(want.Name)]
 	taken = taken && idOf(other) != id
+
 	fitting := p.fit(want, local)
 	if fitting.Database != want.Database && want.SID != ag.SIDOfSA {
 		p.homes = append(p.homes, Home{SID: want.SID, Database: want.Database})
 	}
+
 	want = fitting
 	changes := Differences(local, want)
 	switch {
@@ -190,6 +201,7 @@ func (p *planner) plan(want ag.Login) {
 	case same && p.leave(local):
 		p.lost(id, want.Name)
 		p.differs(want, "differs in "+strings.Join(changes, ", "))
+
 		return
 	case taken && p.leave(other):
 		p.differs(want, "has another SID, so that databases do not know it")
@@ -198,14 +210,18 @@ func (p *planner) plan(want ag.Login) {
 		p.differs(want, "is missing")
 		return
 	}
+
 	p.lost(id, want.Name)
+
 	if taken {
 		p.aside(other, want)
 	}
+
 	if same {
 		p.out.Actions = append(p.out.Actions, Action{Do: Alter, Login: want, Local: local})
 		return
 	}
+
 	p.out.Actions = append(p.out.Actions, Action{Do: Create, Login: want})
 }
 
@@ -219,10 +235,12 @@ func (p *planner) lost(id, name string) {
 // there: it gets that one in the next pass.
 func (p *planner) aside(other, want ag.Login) {
 	id := idOf(other)
+
 	_, stays := p.wanted[id]
 	if p.moved == nil {
 		p.moved = map[string]bool{}
 	}
+
 	p.moved[id] = true
 	known := has(p.old.Known, id)
 	dropped := known && p.source.Complete && has(p.source.Dropped, id)
@@ -255,6 +273,7 @@ func (p *planner) surplus(l ag.Login) {
 		p.out.Actions = append(p.out.Actions, Action{Do: Drop, Local: l})
 		return
 	}
+
 	p.differs(l, OnlyHere)
 }
 
@@ -265,30 +284,36 @@ func (p *planner) fit(want, local ag.Login) ag.Login {
 		local.Name = want.Name
 		local.Disabled = want.Disabled
 		local.Hash = want.Hash
+
 		return local
 	}
+
 	return p.here.Fit(want, p.coming)
 }
 
 func (p *planner) record() Record {
 	r := p.old
+
 	r.Epoch = max(r.Epoch, p.source.Epoch)
 	r.Unsent = nil
 	if p.mode == Report {
 		return r // it begins when something is copied
 	}
+
 	r.Begun = true
 	r.Left = p.left
 	left := func(l ag.Login) bool { return has(p.left, idOf(l)) }
 	r.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
 		_, here := p.local[k.id()]
 		_, wanted := p.wanted[k.id()]
+
 		return !here && !wanted
 	})
 	r.Known = know(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newRef)
 	r.Dropped = slices.Clone(p.source.Dropped)
 	r.Changed = slices.Clone(p.source.Changed)
 	r.Homes = p.homes
+
 	return r
 }
 
@@ -308,5 +333,6 @@ func Differences(a, b ag.Login) []string {
 	add(a.Language != b.Language, "default language")
 	add(!slices.Equal(a.Roles, b.Roles), "server roles")
 	add(!slices.Equal(a.Permissions, b.Permissions), "permissions")
+
 	return l
 }

@@ -24,7 +24,9 @@ func login(name, sid string, change ...func(*ag.Login)) ag.Login {
 	for _, f := range change {
 		f(&l)
 	}
+
 	l.Sort()
+
 	return l
 }
 
@@ -43,6 +45,7 @@ func TestPlan(t *testing.T) {
 	}
 	dropped := source()
 	dropped.Dropped = []objectsync.Ref{{Name: "web", SID: "A1", Epoch: 3}}
+
 	incomplete := dropped
 	incomplete.Complete = false
 	for name, x := range map[string]struct {
@@ -161,9 +164,11 @@ func TestPlan(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if x.mode == "" {
 				x.mode = objectsync.Sync
 			}
+
 			r := objectsync.Plan(x.source, objectsync.Server{
 				Logins:    x.here,
 				Databases: []string{"master"},
@@ -182,16 +187,20 @@ func told(r objectsync.Result) []string {
 		if a.Do == objectsync.Alter {
 			text = string(a.Do) + " " + a.Login.Name
 		}
+
 		if a.MayDrop {
 			text += ", drop"
 		} else if a.Disable {
 			text += ", disable"
 		}
+
 		l = append(l, text)
 	}
+
 	for _, d := range r.Differences {
 		l = append(l, d.Login+" "+d.What)
 	}
+
 	return l
 }
 
@@ -204,6 +213,7 @@ func TestPlan_TellsWhatTheLastPrimaryHasChangedTooLate(t *testing.T) {
 		Unsent:   []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
 	}
 	source := objectsync.List{Epoch: 4, Complete: true, Logins: []ag.Login{login("web", "A1"), login("app", "B2")}}
+
 	out := objectsync.Plan(source, objectsync.Server{
 		Logins:    []ag.Login{login("web", "A1", password("newer")), login("app", "B2")},
 		Databases: []string{"master"},
@@ -216,10 +226,12 @@ func TestPlan_TellsWhatTheLastPrimaryHasChangedTooLate(t *testing.T) {
 // A manager that has lost a right sees fewer logins, and a primary without proof may be none any more.
 func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 	t.Parallel()
+
 	var many []ag.Login
 	for i := range 60 {
 		many = append(many, login(fmt.Sprintf("l%02d", i), fmt.Sprintf("%02X", i+16)))
 	}
+
 	begun := objectsync.Record{Begun: true, Complete: true, Epoch: 3}
 	for name, x := range map[string]struct {
 		w             objectsync.Watched
@@ -253,6 +265,7 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			r, _ := begun.Watch(objectsync.Watched{FirstSinceStart: true, Now: many, Epoch: 3})
 			r, held := r.Watch(x.w)
 			if len(r.Dropped) != x.dropped || len(held) != x.held || r.Complete != x.complete {
@@ -264,6 +277,7 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 
 func TestHash_IsNotPrinted(t *testing.T) {
 	t.Parallel()
+
 	l := login("web", "A1", password("hidden"))
 	a := objectsync.Action{Do: objectsync.Create, Login: l}
 	if text := fmt.Sprintf("%v %+v %s %x %v", l, a, l.Hash, l.Hash, []ag.Login{l}); strings.Contains(text, "hidden") ||
@@ -275,6 +289,7 @@ func TestHash_IsNotPrinted(t *testing.T) {
 
 func TestAsideName_IsNotTooLong(t *testing.T) {
 	t.Parallel()
+
 	for name, want := range map[string]string{
 		"web":                    "web (replaced 1a2b3c4d)",
 		strings.Repeat("x", 128): strings.Repeat("x", 108) + " (replaced 1a2b3c4d)",

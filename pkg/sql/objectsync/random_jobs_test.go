@@ -45,6 +45,7 @@ func (g *agents) tell(i int) objectsync.Named[ag.Job] {
 	if i == g.primary {
 		return objectsync.Jobs.Tell(a.record, slices.Clone(a.jobs))
 	}
+
 	return objectsync.Jobs.Tell(a.record, objectsync.Running(a.jobs, a.record))
 }
 
@@ -58,6 +59,7 @@ func (g *agents) watch() {
 	}, p.before, p.jobs)
 	if !p.record.Complete {
 		var others []objectsync.Named[ag.Job]
+
 		silent := false
 		complete := false
 		for i, a := range g.servers {
@@ -68,17 +70,20 @@ func (g *agents) watch() {
 				complete = complete || a.record.Complete
 			}
 		}
+
 		if complete || !silent {
 			var lost []ag.Job
 			lost, p.record = objectsync.Jobs.Recover(p.record, p.jobs, others)
 			p.jobs = append(p.jobs, lost...)
 		}
 	}
+
 	if p.record.Follows {
 		p.enable(p.record.Waiting, true)
 		p.record.Follows = false
 		p.record.Waiting = nil
 	}
+
 	p.before = slices.Clone(p.jobs)
 	p.fresh = false
 }
@@ -98,21 +103,25 @@ func (g *agents) follow(i int) (differences []ag.LoginDifference) {
 			a.jobs[a.find(c.Old.Name)].Steps = c.New.Steps
 		}
 	}
+
 	next.Complete = source.Complete
 	next.Follows = true
 	var off []string
 	a.record, off = objectsync.Rest(a.jobs, next, source.Objects)
 	a.enable(off, false)
+
 	return differences
 }
 
 func (g *agents) round() {
 	g.watch()
+
 	for i, a := range g.servers {
 		if i != g.primary && !a.cut && !g.servers[g.primary].cut {
 			g.follow(i)
 		}
 	}
+
 	for _, j := range g.servers[g.primary].jobs {
 		if !slices.ContainsFunc(g.servers, func(a *agent) bool { return a.find(j.Name) < 0 }) {
 			g.safe[j.Name] = true
@@ -122,6 +131,7 @@ func (g *agents) round() {
 
 func (g *agents) act(t *rapid.T, n int) {
 	p := g.servers[g.primary]
+
 	other := rapid.IntRange(0, len(g.servers)-1).Draw(t, "server")
 	some := rapid.IntRange(0, 9).Draw(t, "job")
 	switch rapid.SampledFrom([]string{
@@ -139,10 +149,12 @@ func (g *agents) act(t *rapid.T, n int) {
 		}
 	case "drop":
 		g.watch()
+
 		if some < len(p.jobs) {
 			delete(g.safe, p.jobs[some].Name)
 			p.jobs = slices.Delete(p.jobs, some, some+1)
 		}
+
 		g.watch()
 	case "round":
 		g.round()
@@ -172,6 +184,7 @@ func (g *agents) act(t *rapid.T, n int) {
 			}
 		}
 	}
+
 	g.at = g.at.Add(time.Minute)
 }
 
@@ -185,25 +198,31 @@ func TestJobs_RunOnOneServerAndNoneDisappears(t *testing.T) {
 			safe:    map[string]bool{},
 		}
 		g.round()
+
 		for n := range rapid.IntRange(1, 40).Draw(t, "steps") {
 			g.act(t, n)
 		}
+
 		for _, a := range g.servers {
 			a.cut = false
 		}
+
 		for range 3 {
 			g.round()
 		}
+
 		p := g.servers[g.primary]
 		for name := range g.safe {
 			if p.find(name) < 0 {
 				t.Fatalf("%s is gone from the primary", name)
 			}
 		}
+
 		for i, a := range g.servers {
 			if i == g.primary {
 				continue
 			}
+
 			differences := g.follow(i)
 			for _, j := range p.jobs {
 				named := slices.ContainsFunc(differences, func(d ag.LoginDifference) bool { return d.Login == j.Name })

@@ -27,6 +27,7 @@ type server struct {
 func (s *server) list() []ag.Login {
 	l := slices.Collect(maps.Values(s.logins))
 	slices.SortFunc(l, func(a, b ag.Login) int { return strings.Compare(a.SID, b.SID) })
+
 	return l
 }
 
@@ -36,6 +37,7 @@ func (s *server) named(name string) (ag.Login, bool) {
 			return l, true
 		}
 	}
+
 	return ag.Login{}, false
 }
 
@@ -45,6 +47,7 @@ func (s *server) carry(a objectsync.Action, busy bool) {
 		if !busy {
 			delete(s.logins, a.Local.SID)
 		}
+
 		return !busy
 	}
 	switch a.Do {
@@ -77,6 +80,7 @@ type group struct {
 
 func (g *group) answer(i int) objectsync.List {
 	s := g.servers[i]
+
 	return objectsync.List{
 		Epoch:    s.record.Epoch,
 		Primary:  i == g.primary,
@@ -99,12 +103,15 @@ func (g *group) watch() {
 		Proven:          true,
 	}
 	p.record, _ = p.record.Watch(w)
+
 	p.before = w.Now
 	p.fresh = false
 	if p.record.Complete {
 		return
 	}
+
 	var others []objectsync.List
+
 	silent := false
 	complete := false
 	for i, s := range g.servers {
@@ -117,9 +124,11 @@ func (g *group) watch() {
 			complete = complete || s.record.Complete
 		}
 	}
+
 	for _, l := range p.record.Recover(p.list(), others) {
 		p.carry(objectsync.Action{Do: objectsync.Create, Login: l}, false)
 	}
+
 	p.before = p.list()
 	if complete || !silent {
 		p.record = p.record.Recovered(p.before)
@@ -129,6 +138,7 @@ func (g *group) watch() {
 func (g *group) follow(i int, busy bool) objectsync.Result {
 	s := g.servers[i]
 	source := g.answer(g.primary)
+
 	r := objectsync.Plan(source, objectsync.Server{
 		Logins:    s.list(),
 		Databases: []string{"master"},
@@ -137,17 +147,21 @@ func (g *group) follow(i int, busy bool) objectsync.Result {
 	for _, a := range r.Actions {
 		s.carry(a, busy)
 	}
+
 	s.record.Complete = source.Complete
+
 	return r
 }
 
 func (g *group) round(busy bool) {
 	g.watch()
+
 	for i, s := range g.servers {
 		if i != g.primary && !s.cut && !g.servers[g.primary].cut {
 			g.follow(i, busy)
 		}
 	}
+
 	for sid := range g.servers[g.primary].logins {
 		if !slices.ContainsFunc(g.servers, func(s *server) bool { return s.logins[sid].SID == "" }) {
 			g.safe[sid] = true
@@ -171,9 +185,11 @@ func (g *group) act() {
 		if l := s.list(); len(l) > 0 {
 			return rapid.SampledFrom(l).Draw(t, "login")
 		}
+
 		return ag.Login{}
 	}
 	name := rapid.SampledFrom([]string{"a", "b", "c", "d"}).Draw(t, "name")
+
 	create := func(s *server) {
 		if _, taken := s.named(name); !taken {
 			g.next++
@@ -203,10 +219,12 @@ func (g *group) act() {
 		}
 	case "drop":
 		g.watch() // seen before, and missed after
+
 		if l := some(p); l.SID != "" {
 			delete(p.logins, l.SID)
 			delete(g.safe, l.SID)
 		}
+
 		g.watch()
 	case "by hand":
 		if any != g.primary {
@@ -237,6 +255,7 @@ func (g *group) act() {
 			g.givenUp()
 		}
 	}
+
 	g.at = g.at.Add(time.Minute)
 }
 
@@ -247,30 +266,38 @@ func TestLogins_NoneDisappearsThatNobodyHasDropped(t *testing.T) {
 		for range 3 {
 			g.servers = append(g.servers, &server{logins: map[string]ag.Login{}, fresh: true})
 		}
+
 		g.round(false)
+
 		for range rapid.IntRange(1, 40).Draw(t, "steps") {
 			g.act()
 		}
+
 		for _, s := range g.servers {
 			s.cut = false
 		}
+
 		for range 4 { // quiet
 			g.round(false)
 		}
+
 		p := g.servers[g.primary]
 		for sid := range g.safe {
 			if !g.anywhere(sid) {
 				t.Fatalf("the login %s is gone", sid)
 			}
 		}
+
 		for i, s := range g.servers {
 			if i == g.primary {
 				continue
 			}
+
 			r := g.follow(i, false)
 			if len(r.Actions) > 0 {
 				t.Fatalf("server %d is never done: %q", i, told(r))
 			}
+
 			for _, l := range g.servers[i].list() {
 				named := slices.ContainsFunc(r.Differences, func(d ag.LoginDifference) bool {
 					return d.Login == l.Name
@@ -279,6 +306,7 @@ func TestLogins_NoneDisappearsThatNobodyHasDropped(t *testing.T) {
 					t.Fatalf("server %d: %s differs, and nobody is told", i, l.Name)
 				}
 			}
+
 			if len(s.logins) < len(p.logins) {
 				t.Fatalf("server %d lacks logins", i)
 			}

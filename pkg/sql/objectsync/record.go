@@ -26,6 +26,7 @@ func Lookup(r ag.DatabaseRecord, name, family string) Found {
 			f.Replaces = true
 		}
 	}
+
 	return f
 }
 
@@ -39,10 +40,14 @@ func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
 			d.Epoch = was.Epoch
 			d.DatabaseSettings = was.DatabaseSettings
 		}
+
 		r.Databases[i] = d
+
 		return r
 	}
+
 	r.Databases = append(r.Databases, d)
+
 	return forget(r, func(d ag.RecordedDatabase) bool { return d.Deleted })
 }
 
@@ -55,6 +60,7 @@ func forget(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.Databas
 			}
 		}
 	}
+
 	return r
 }
 
@@ -64,6 +70,7 @@ func Restored(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	r.Databases = slices.DeleteFunc(slices.Clone(r.Databases), func(d ag.RecordedDatabase) bool {
 		return d.Name == name || (d.Family == family && strings.EqualFold(d.Name, name))
 	})
+
 	return Enter(r, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
 }
 
@@ -73,6 +80,7 @@ func Leave(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	if i := indexOf(r, name, family); i >= 0 {
 		r.Databases[i].Joined = false
 	}
+
 	return r
 }
 
@@ -84,10 +92,12 @@ func Delete(r ag.DatabaseRecord, name, family string, now time.Time) ag.Database
 	if i < 0 {
 		return r
 	}
+
 	r.Databases[i].Deleted, r.Databases[i].DeletedAt = true, now.UTC()
 	r.Databases = slices.DeleteFunc(r.Databases, func(d ag.RecordedDatabase) bool {
 		return d.Family != family && strings.EqualFold(d.Name, name)
 	})
+
 	return r
 }
 
@@ -108,6 +118,7 @@ func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []strin
 			slices.ContainsFunc(busy, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
 			continue
 		}
+
 		i := indexOf(r, d.Name, d.Family)
 		if i >= 0 &&
 			r.Databases[i].Epoch != 0 &&
@@ -119,8 +130,10 @@ func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []strin
 				Was:    r.Databases[i].DatabaseSettings,
 				Now:    d.DatabaseSettings,
 			})
+
 			continue
 		}
+
 		next := ag.RecordedDatabase{
 			Name:             d.Name,
 			Family:           d.Family,
@@ -132,7 +145,9 @@ func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []strin
 			r = Enter(r, next)
 		}
 	}
+
 	r.Epoch = epoch
+
 	return forget(r, func(d ag.RecordedDatabase) bool {
 		return !slices.ContainsFunc(seen, func(s ag.SeenDatabase) bool {
 			return (s.Family == "" || s.Family == d.Family) && strings.EqualFold(s.Name, d.Name)
@@ -146,12 +161,15 @@ func Follow(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
 	if primary.AGUID != own.AGUID || primary.Epoch < own.Epoch {
 		return own
 	}
+
 	if primary.Complete {
 		return primary
 	}
+
 	complete := own.Complete
 	own = Merge(own, primary)
 	own.Complete = complete
+
 	return own
 }
 
@@ -160,13 +178,16 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	if other.AGUID != own.AGUID {
 		return own
 	}
+
 	for _, d := range other.Databases {
 		i := indexOf(own, d.Name, d.Family)
 		if i < 0 || own.Databases[i].Epoch < d.Epoch {
 			own = Enter(own, d)
 		}
 	}
+
 	own.Complete = own.Complete || other.Complete
+
 	return own
 }
 
@@ -189,5 +210,6 @@ func Removed(r ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
 			out = append(out, d.Name)
 		}
 	}
+
 	return out
 }

@@ -26,6 +26,7 @@ func Undeclared(p ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 			out = append(out, d)
 		}
 	}
+
 	return out
 }
 
@@ -37,6 +38,7 @@ func NotJoined(seen []ag.SeenDatabase, ignored []string) int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -52,6 +54,7 @@ func NotDeclared(p ag.Policy, primary *ag.Replica) []string {
 			out = append(out, d.Name)
 		}
 	}
+
 	return out
 }
 
@@ -61,6 +64,7 @@ func Ignored(list []string, name string) bool {
 		if begin, ok := strings.CutSuffix(x, "*"); ok {
 			return strings.HasPrefix(strings.ToLower(name), strings.ToLower(begin))
 		}
+
 		return strings.EqualFold(x, name)
 	})
 }
@@ -69,6 +73,7 @@ func Ignored(list []string, name string) bool {
 func LeaveToObjects(p ag.Policy, names []string) ag.Policy {
 	p.OwnObjects = names
 	p.Databases = slices.DeleteFunc(slices.Clone(p.Databases), func(x string) bool { return HasObject(p, x) })
+
 	return p
 }
 

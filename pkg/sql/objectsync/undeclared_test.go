@@ -10,15 +10,18 @@ import (
 func TestUndeclared_NamesWhatIsOnThePrimaryOnly(t *testing.T) {
 	t.Parallel()
 	p := ag.Policy{Databases: []string{"Orders"}, IgnoredDatabases: []string{"scratch", "TMP_*"}}
+
 	primary := &ag.Replica{}
 	for _, name := range []string{"Orders", "orders", "Scratch", "scratch2", "tmp_1", "tm", "crm"} {
 		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name})
 	}
+
 	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "billing", Grouped: true})
 	var got []string
 	for _, d := range Undeclared(p, primary) {
 		got = append(got, d.Name)
 	}
+
 	if want := []string{"orders", "scratch2", "tm", "crm"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -26,11 +29,13 @@ func TestUndeclared_NamesWhatIsOnThePrimaryOnly(t *testing.T) {
 
 func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 	t.Parallel()
+
 	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 10}
 	join := ag.Policy{JoinUndeclared: true}
 	if !JoinsUndeclared(join, settled) || JoinsUndeclared(ag.Policy{}, settled) {
 		t.Error("a settled database joins exactly when the group says so")
 	}
+
 	for name, change := range map[string]func(*ag.UserDatabase){
 		"restoring":   func(d *ag.UserDatabase) { d.State = ag.DatabaseRestoring },
 		"single user": func(d *ag.UserDatabase) { d.MultiUser = false },
@@ -39,6 +44,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 	} {
 		d := settled
 		change(&d)
+
 		if JoinsUndeclared(join, d) {
 			t.Errorf("%s: it joins", name)
 		}
@@ -47,6 +53,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 
 func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	t.Parallel()
+
 	p := LeaveToObjects(ag.Policy{
 		Databases:      []string{"Orders", "billing"},
 		JoinUndeclared: true,
@@ -54,6 +61,7 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	if !slices.Equal(p.Databases, []string{"billing"}) {
 		t.Errorf("the short form still has %q", p.Databases)
 	}
+
 	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 10}
 	for name, joins := range map[string]bool{"Crm": false, "web": true} {
 		settled.Name = name
@@ -61,12 +69,14 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 			t.Errorf("%s joins by itself: %t", name, got)
 		}
 	}
+
 	primary := &ag.Replica{Local: ag.Local{UserDatabases: []ag.UserDatabase{
 		{Name: "orders", Grouped: true}, {Name: "Billing", Grouped: true}, {Name: "old", Grouped: true}, {Name: "web"},
 	}}}
 	if got := NotDeclared(p, primary); got != nil {
 		t.Errorf("what joins by itself is not declared either: %q", got)
 	}
+
 	p.JoinUndeclared = false
 	if got := NotDeclared(p, primary); !slices.Equal(got, []string{"old"}) {
 		t.Errorf("not declared: %q", got)
@@ -75,6 +85,7 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 
 func TestUnsavedLogs_AreNamedOnceTheyFillMuchOfTheVolume(t *testing.T) {
 	t.Parallel()
+
 	got := UnsavedLogs([]string{"small", "large", "huge"}, []int64{9 << 30, 27 << 30, 500 << 30}, 100<<30)
 	if want := []ag.UnsavedLog{
 		{Database: "large", Percent: 20},

@@ -10,6 +10,7 @@ import (
 
 func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 	t.Parallel()
+
 	for startedAgo, want := range map[time.Duration]string{
 		time.Minute:   "re-seat mssql-1\n",
 		2 * time.Hour: "AttemptsUsedUp",
@@ -18,6 +19,7 @@ func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 			r.Local.Role = ag.RoleResolving
 			r.Manager = ag.Manager{Reach: ag.ReachOK, StartedAgo: startedAgo}
 		})
+
 		g.Memory = ill(ag.SymptomResolving, rejoinStep+2, 0)
 		g.Policy.AllowReseed = false
 		if got := text(Next(g)); !strings.HasPrefix(got, want) {
@@ -33,6 +35,7 @@ func TestResumeIsRepeatedAfterItsAttemptsAreUsedUp(t *testing.T) {
 		r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, "SUSPEND_FROM_REDO"
 	})
 	g.Memory = ill(ag.SymptomSuspended, 0, resumeRounds)
+
 	g.Policy.AllowReseed = false
 	sent := 0
 	for range 60 {
@@ -40,10 +43,12 @@ func TestResumeIsRepeatedAfterItsAttemptsAreUsedUp(t *testing.T) {
 		if got := text(p); !strings.Contains(got, "CopySuspended") {
 			t.Fatalf("the problem is not reported: %q", got)
 		}
+
 		sent += len(p.Actions)
 		g.Memory.Recoveries = p.Recoveries
 		g.Now = g.Now.Add(time.Minute)
 	}
+
 	if sent != 6 {
 		t.Errorf("%d statements in an hour, want 6", sent)
 	}

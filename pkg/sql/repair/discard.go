@@ -14,6 +14,7 @@ func (p *pass) notRejoined(r *Replica) string {
 		return fmt.Sprintf("the network between it and %s: port %s must be open both ways",
 			p.Primary.Name, p.Policy.EndpointPort())
 	}
+
 	return r.Needed
 }
 
@@ -25,6 +26,7 @@ func (p *pass) notReseeded(r *Replica) string {
 	case !p.Policy.AllowReseed:
 		return "set spec.automaticReseed to have its copies dropped and reseeded, or reseed them manually, or fence it"
 	}
+
 	return p.notRejoined(r)
 }
 
@@ -44,5 +46,6 @@ func (p *pass) rejoining(but string) string {
 			return rec.Replica
 		}
 	}
+
 	return ""
 }

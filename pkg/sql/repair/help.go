@@ -16,6 +16,7 @@ func (p *pass) helpOne() {
 			p.wait(10*time.Second, "the next check of the seeding of %s", r.Name)
 		}
 	}
+
 	for i := range p.Recoveries {
 		if p.help(&p.Recoveries[i]) {
 			return
@@ -29,85 +30,105 @@ func (p *pass) help(rec *ag.Recovery) bool {
 	if s, known := p.symptom(r); !known || s == ag.SymptomNone || r.Contested || p.seeded(r) || p.older(r) {
 		return false
 	}
+
 	if r.Foreign != "" {
 		// Whose copies these are is not known: they may be what a forced failover has lost.
 		return p.usedUp(rec,
 			r.Foreign+": it is not helped before its own volume is back. "+
 				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(r.Name))
 	}
+
 	if rec.Symptom == ag.SymptomSuspended {
 		p.resume(r, rec)
 		return false
 	}
+
 	if r.Overwritten {
 		return p.usedUp(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s "+
 			"alone: following %s would undo it. "+
 			"To keep it, force %s to primary; when nothing on it is needed: %s",
 			r.Name, p.Primary.Name, r.Name, p.Policy.Commands().Reinit(r.Name)))
 	}
+
 	if rec.Symptom == ag.SymptomRecovering || r.Reverting() {
 		p.awaitRecovery(r)
 		return false
 	}
+
 	if p.leftToPerson(r) {
 		return false
 	}
+
 	if p.outdated(r) {
 		return p.reseedOutdated(r, rec)
 	}
+
 	if rec.Attempts > 0 && r.Rival == "" && CutOff(r.Replica, p.Primary) && !p.Omit.Has("caps") {
 		p.awaitNetwork(r, rec)
 		return false
 	}
+
 	if left := p.mayStart(r, rec); left > 0 {
 		p.wait(left, "recovery of %s to start", r.Name)
 		return false
 	}
+
 	if s, ok := p.again(rec); ok {
 		if left := latchPause - p.since(rec.LastAttemptAt); left > 0 {
 			p.wait(left, "the next re-seat of %s", r.Name)
 			return false
 		}
+
 		return p.climb(r, rec, s)
 	}
+
 	steps, n := p.way(r, rec)
 	if p.Omit.Has("caps") {
 		rec.Attempts++
 		return p.climb(r, rec, steps[int(n)%len(steps)]) // at once, and forever
 	}
+
 	if done := int(rec.Attempts); done > 0 && done <= len(steps) {
 		if left := steps[done-1].pause - min(p.since(rec.LastAttemptAt), p.since(rec.Since)); left > 0 {
 			p.wait(left, "%s to rejoin as a secondary", r.Name)
 			return false
 		}
 	}
+
 	if int(n) >= len(steps) {
 		return p.usedUp(rec, "reseed it manually, or fence it")
 	}
+
 	if steps[n].rung == ag.RungRejoin || steps[n].rung == ag.RungReseed {
 		why := p.notRejoined(r)
 		if steps[n].rung == ag.RungReseed {
 			why = p.notReseeded(r)
 		}
+
 		if why != "" {
 			return p.usedUp(rec, why)
 		}
+
 		if other := p.rejoining(r.Name); other != "" {
 			p.wait(settleTime, "%s to be back before %s is rejoined", other, r.Name)
 			return false
 		}
 	}
+
 	if !p.climb(r, rec, steps[n]) {
 		return false
 	}
+
 	if rec.Attempts == 0 {
 		rec.Since = p.Now // from now on its ladder counts
 	}
+
 	rec.Attempts = n + 1
 	if rec.Attempts > 1 {
 		p.event(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
 			r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
 	}
+
 	return true
 }
 
@@ -118,10 +139,13 @@ func (p *pass) usedUp(rec *ag.Recovery, what string) bool {
 	if rec.Attempts > 0 {
 		after = fmt.Sprintf(" after %d steps of the ladder", rec.Attempts)
 	}
+
 	if rec.LastMsg != 0 {
 		after += fmt.Sprintf(" (last Msg %d)", rec.LastMsg)
 	}
+
 	p.block(ag.ReasonAttemptsUsedUp, rec.Replica, "%s%s: %s", symptomText(rec.Symptom), after, what)
+
 	return false
 }
 
@@ -132,16 +156,20 @@ func (p *pass) mayStart(r *Replica, rec *ag.Recovery) time.Duration {
 	if rec.Attempts > 0 {
 		return 0
 	}
+
 	changed := p.Memory.LastRoleChangeAt
+
 	wait := formerPrimaryWait
 	calls := rec.Symptom == ag.SymptomNotSynchronizing && p.since(changed) < bystanderTime
 	if (rec.Symptom == ag.SymptomResolving || calls) && !r.Stale {
 		wait = 0
 	}
+
 	left := wait - p.since(rec.Since)
 	if wait > 0 && !changed.IsZero() {
 		left = max(left, wait-p.since(changed))
 	}
+
 	return left
 }
 
@@ -150,6 +178,7 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 	if r.Rival != "" && s.follows() {
 		return p.holdBack(r, rec)
 	}
+
 	guard := ag.Guard{Role: r.Local.Role}
 	var a ag.Action
 	switch s.rung {
@@ -164,6 +193,7 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 		if !p.mayInterrupt() {
 			both = both[:1]
 		}
+
 		a = ag.RestartEndpoints{Replicas: both}
 	case ag.RungRejoin:
 		a = ag.Rejoin{Replica: r.Name, Guard: guard}
@@ -172,16 +202,20 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 		for _, db := range p.Primary.Local.Databases {
 			databases = append(databases, db.Name)
 		}
+
 		a = ag.Reseed{Replica: r.Name, Databases: databases, Guard: guard}
 	case ag.RungWait, ag.RungResume, ag.RungBlocked:
 		return false
 	}
+
 	if !p.do(a) {
 		return false
 	}
+
 	rec.Rung = s.rung
 	rec.LastAttemptAt = p.Now
 	p.wait(s.pause, "%s to rejoin as a secondary", r.Name)
+
 	return true
 }
 
@@ -192,6 +226,7 @@ func (p *pass) holdBack(r *Replica, rec *ag.Recovery) bool {
 		"Check the network and DNS between %s and %s; recovery then continues automatically",
 		p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+
 	return p.usedUp(rec, why)
 }
 
@@ -204,6 +239,7 @@ func (p *pass) mayInterrupt() bool {
 			return false
 		}
 	}
+
 	return p.Primary.Local.RequiredToCommit == 0 || p.closed()
 }
 
@@ -215,5 +251,6 @@ func (p *pass) closed() bool {
 			synchronized++
 		}
 	}
+
 	return synchronized < p.Primary.Local.RequiredToCommit
 }

@@ -63,6 +63,7 @@ func (p *pass) again(rec *ag.Recovery) (step, bool) {
 	case rec.Rung == ag.RungOffline, rec.Rung == ag.RungReseatAgain && refused:
 		return step{rung: ag.RungReseatAgain, pause: latchPause}, true
 	}
+
 	return step{}, false
 }
 
@@ -86,16 +87,20 @@ func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 	case rec.Symptom == ag.SymptomAhead && p.notRejoined(r) == "":
 		return aheadLadder(), n
 	}
+
 	steps = ladder()
 	latched := r.Local.Role == ag.RoleResolving && rec.LastMsg == ag.MsgResourcePreviousError && !p.mayInterrupt()
+
 	lacksLog := keptBack(r) && (n >= twoRounds || (n >= OneRound && r.Mode == ag.ModeSynchronous && p.closed()))
 	lacksCopy := dropped(r.Replica) && n >= 1
 	if ((latched && n >= OneRound) || lacksLog || lacksCopy) && n < rejoinStep && p.notRejoined(r) == "" {
 		n = rejoinStep
 	}
+
 	if latched && r.MayHoldMore && n >= OneRound {
 		n = max(n, rejoinStep)
 	}
+
 	return steps, n
 }
 
@@ -118,6 +123,7 @@ func CopyDropped(r *ag.Replica, database string) bool {
 		return d.Name == database && d.State != ag.DatabaseUnknown
 	})
 	onServer := slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == database })
+
 	return listed && !inGroup && !onServer
 }
 
@@ -126,11 +132,13 @@ func keptBack(r *Replica) bool {
 	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
 		return false
 	}
+
 	for _, db := range r.Remote.Databases {
 		if db.Sync == ag.SyncNotSynchronizing && !db.Suspended {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -153,6 +161,7 @@ func ladder() []step {
 		)
 		pause = min(2*pause, bothMost)
 	}
+
 	return append(steps,
 		step{rung: ag.RungRejoin, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute},
 		step{rung: ag.RungReseed, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute})
@@ -167,5 +176,6 @@ func aheadLadder() []step {
 		steps = append(steps, step{rung: ag.RungReseat, pause: pause}, step{rung: ag.RungRejoin, pause: settleTime})
 		pause *= 2
 	}
+
 	return append(steps, step{rung: ag.RungReseat, pause: pause})
 }

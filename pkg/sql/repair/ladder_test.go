@@ -16,16 +16,20 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 		for _, s := range steps {
 			out = append(out, s.rung)
 		}
+
 		return out
 	}
+
 	want := []ag.Rung{ag.RungReseat, ag.RungEndpointOne, ag.RungReseat}
 	for range 5 {
 		want = append(want, ag.RungOffline, ag.RungBoth, ag.RungReseat)
 	}
+
 	want = append(want, ag.RungRejoin, ag.RungReseat, ag.RungReseed, ag.RungReseat)
 	if got := rungs(ladder()); !slices.Equal(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
+
 	ahead := []ag.Rung{
 		ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat,
 		ag.RungRejoin, ag.RungReseat,
@@ -38,6 +42,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 // The primary's endpoint carries its other secondaries, too: a restart disconnects healthy ones.
 func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name        string
 		k           int32
@@ -60,6 +65,7 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			g := group(func(sick *Replica) { sick.Synchronized = tt.sick })
+
 			g.Primary.Local.RequiredToCommit = tt.k
 			g.Replicas[2].Synchronized = tt.other
 			if got := (&pass{Group: g}).mayInterrupt(); got != tt.want {
@@ -72,12 +78,14 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 // While the primary's endpoint has to stay, nothing but the rejoin ends Msg 41104.
 func TestAReplicaThatIsRefusedIsRejoinedSoonerWhereThePrimarysEndpointStays(t *testing.T) {
 	t.Parallel()
+
 	for _, healthy := range []bool{true, false} {
 		g := group(func(sick *Replica) {
 			sick.Local.Role = ag.RoleResolving
 			sick.Synchronized = false
 		})
 		g.Replicas[2].Synchronized = healthy
+
 		g.Memory = ill(ag.SymptomResolving, OneRound, 0)
 		g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
 		if got := text(Next(g)); strings.Contains(got, "rejoin mssql-1") != healthy {
@@ -95,6 +103,7 @@ func TestAPersonIsAskedSoonWhereOnlyTheRejoinIsLeft(t *testing.T) {
 		sick.MayHoldMore = true
 		sick.Needed = "it is needed"
 	})
+
 	g.Memory = ill(ag.SymptomResolving, OneRound, 0)
 	g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
 	if p := Next(g); len(p.Actions) > 0 || !strings.Contains(text(p), "it is needed") {

@@ -27,7 +27,9 @@ func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
 	if r.Local.Role == ag.RoleResolving && p.since(rec.LastAttemptAt) >= cutReseatPause {
 		p.climb(r, rec, step{rung: ag.RungReseat, pause: cutReseatPause})
 	}
+
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+
 	if p.since(rec.Since) >= networkPatience {
 		p.block(ag.ReasonAttemptsUsedUp, r.Name,
 			"%s: it cannot connect to port %s of %s. Check the network and DNS between "+

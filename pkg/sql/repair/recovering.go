@@ -18,7 +18,9 @@ func (p *pass) recovers(r *Replica) bool {
 	if recovering(r.Replica) != "" {
 		return r.Reverting() || !p.standsStill(r)
 	}
+
 	rec := p.Memory.Recovery(r.Name)
+
 	return r.Manager.Backlog.Advancing() && (keptBack(r) || (rec != nil && rec.Attempts > 0))
 }
 
@@ -40,6 +42,7 @@ func (p *pass) standsStill(r *Replica) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -49,12 +52,14 @@ func recovering(r *ag.Replica) string {
 	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
 		return ""
 	}
+
 	var copies []string
 	for _, db := range r.Local.Databases {
 		if db.State == ag.DatabaseRecovering || db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing {
 			copies = append(copies, fmt.Sprintf("%s %s %s %d", db.Name, db.State, db.Sync, db.RedoQueueKB))
 		}
 	}
+
 	return strings.Join(copies, ", ")
 }
 
@@ -72,13 +77,16 @@ func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
 				x = old
 			}
 		}
+
 		if r.Manager.Backlog.Advancing() {
 			x.Seen = c.Ended
 		}
+
 		if x.Copies != "" {
 			out = append(out, x)
 		}
 	}
+
 	return out
 }
 
@@ -87,10 +95,12 @@ func follows(r *ag.Replica) bool {
 	if r.Remote == nil || !r.Remote.Connected {
 		return false
 	}
+
 	for _, db := range r.Remote.Databases {
 		if db.Sync == ag.SyncNotSynchronizing {
 			return false
 		}
 	}
+
 	return true
 }

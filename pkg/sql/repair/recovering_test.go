@@ -11,6 +11,7 @@ import (
 // A large database recovers for minutes after a restart, and each step of the ladder would begin that again.
 func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 	t.Parallel()
+
 	for name, copy := range map[string]ag.Database{
 		"RECOVERING":   {Name: "app", State: ag.DatabaseRecovering, Sync: ag.SyncNotSynchronizing},
 		"INITIALIZING": {Name: "app", State: ag.DatabaseOnline, Sync: ag.SyncInitializing},
@@ -31,6 +32,7 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 				w.Recoveries = g.Recovering
 				p := Next(g)
 				g.Memory.Recoveries = p.Recoveries
+
 				return p
 			}
 			for _, after := range []time.Duration{0, time.Minute, recoveryPatience - time.Second} {
@@ -39,13 +41,17 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 					t.Errorf("after %s: %q, and it tells %+v", after, got, p.Findings)
 				}
 			}
+
 			at(recoveryPatience)
+
 			if got := text(at(recoveryPatience + formerPrimaryWait)); got != "re-seat mssql-1\n" {
 				t.Errorf("without any change for an hour: %q", got)
 			}
+
 			snap.Replicas[0].Local.Role = ag.RoleResolving // by that step
 			at(recoveryPatience + formerPrimaryWait + time.Second)
 			snap.Replicas[0].Local.Role = ag.RoleSecondary
+
 			if got := text(at(recoveryPatience + formerPrimaryWait +
 				endpointOneAfter)); got != "restart endpoints [mssql-1]\n" {
 				t.Errorf("the step has not helped: %q", got)
@@ -59,6 +65,7 @@ func TestAReplicaThatHasRecoveredGetsTimeToFollow(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 	g.Memory = ill(ag.SymptomRecovering, 1, 0)
+
 	p := Next(g)
 	if got := text(p); got != "" || len(p.Waits) != 1 || p.Waits[0].Left != endpointOneAfter {
 		t.Errorf("at once: %q, and it waits %+v", got, p.Waits)
@@ -68,6 +75,7 @@ func TestAReplicaThatHasRecoveredGetsTimeToFollow(t *testing.T) {
 // A network that is cut keeps a copy from ever recovering.
 func TestAReplicaThatRecoversWithoutThePrimaryIsHelped(t *testing.T) {
 	t.Parallel()
+
 	g := group(func(r *Replica) {
 		r.Remote.Connected = false
 		r.Local.Databases[0].State = ag.DatabaseRecovering
@@ -91,11 +99,13 @@ func threeHours(g Group, each func(*ag.Replica)) (all string) {
 		p := Next(g)
 		g.Memory.Recoveries, all = p.Recoveries, all+text(p)
 	}
+
 	return all
 }
 
 func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 	t.Parallel()
+
 	advancing := &ag.Backlog{Work: []ag.Work{{Database: "app", Advancing: true}}}
 	for name, tt := range map[string]struct {
 		each func(*ag.Replica)
@@ -145,6 +155,7 @@ func TestARevertThatStandsStillIsLeftToAPerson(t *testing.T) {
 	g := group(func(r *Replica) {
 		r.Remote.Databases[0].Sync, r.Local.Databases[0].Sync = ag.SyncNotSynchronizing, ag.SyncReverting
 	})
+
 	got := threeHours(g, func(*ag.Replica) {})
 	if strings.Count(got, "is REVERTING") != 120 || strings.Count(got, "\n") != 120 {
 		t.Errorf("want a block in each pass after the first hour, and no step: %.200q", got)
@@ -155,6 +166,7 @@ func TestTheRepairOfAnotherReplicaSparesARevert(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Remote.Connected = false })
 	g.Primary.Local.RequiredToCommit = 0
+
 	g.Replicas[2].Local.Databases[0].Sync = ag.SyncReverting
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0)
 	if got := text(Next(g)); got != "restart endpoints [mssql-1]\n" {
@@ -166,6 +178,7 @@ func TestTheRepairOfAnotherReplicaSparesARevert(t *testing.T) {
 // stream has ended.
 func TestASeedingAdvancesWithoutAStream(t *testing.T) {
 	t.Parallel()
+
 	for name, step := range map[string]func(copies []ag.Database, i int){
 		"databases join": func(copies []ag.Database, i int) { copies[i].Joined = true },
 		"log arrives":    func(copies []ag.Database, _ int) { copies[0].HardenedLSN += "1" },
@@ -177,6 +190,7 @@ func TestASeedingAdvancesWithoutAStream(t *testing.T) {
 			step(r.Remote.Databases, i)
 			w.Seedings = Seedings(ag.Snapshot{Replicas: []ag.Replica{*r.Replica}}, w, ag.Clock{Began: at, Ended: at})
 		}
+
 		if len(Stalled(w, 10*time.Minute)) != 0 || len(Stalled(w, time.Hour)) != 1 {
 			t.Errorf("%s: %+v", name, w.Seedings)
 		}

@@ -82,9 +82,11 @@ type Wait struct {
 func Next(g Group) Plan {
 	p := &pass{Group: g}
 	p.diagnose()
+
 	if g.Helping && g.Primary != nil {
 		p.helpOne()
 	}
+
 	return p.Plan
 }
 
@@ -101,7 +103,9 @@ func (p *pass) do(a ag.Action) bool {
 			return false
 		}
 	}
+
 	p.Actions = append(p.Actions, a)
+
 	return true
 }
 
@@ -130,5 +134,6 @@ func (p *pass) replica(name string) *Replica {
 			return &p.Replicas[i]
 		}
 	}
+
 	return nil
 }

@@ -38,17 +38,21 @@ func group(change func(*Replica)) Group {
 				Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized, Joined: true}},
 			}
 		}
+
 		g.Replicas = append(g.Replicas, r)
 	}
+
 	g.Primary = g.Replicas[0].Replica
 	g.Primary.Local.Role = ag.RolePrimary
 	change(&g.Replicas[1])
+
 	return g
 }
 
 // ill is the memory of a replica that has been ill for long, with so many steps behind it.
 func ill(s ag.Symptom, attempts, resumes int32) ag.Memory {
 	long := now.Add(-time.Hour)
+
 	return ag.Memory{
 		Recoveries: []ag.Recovery{{
 			Replica:       "mssql-1",
@@ -68,9 +72,11 @@ func text(p Plan) string {
 	for _, a := range p.Actions {
 		b.WriteString(a.String() + "\n")
 	}
+
 	for _, x := range p.Blocks {
 		b.WriteString(x.Reason + ": " + x.Message + "\n")
 	}
+
 	return b.String()
 }
 
@@ -78,6 +84,7 @@ func text(p Plan) string {
 func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 	t.Parallel()
 	connected := func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing }
+
 	suspended := func(r *Replica) {
 		r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, ag.SuspendedByPartner
 	}
@@ -153,12 +160,15 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := group(tt.sick)
+
 			g.Memory = tt.memory
 			g.Policy.AllowReseed = !tt.reseedNo
 			if got := text(Next(g)); !strings.Contains(got, tt.without) {
 				t.Errorf("a copy that nobody needs: got %q, want %q", got, tt.without)
 			}
+
 			tt.fact(&g.Replicas[1])
+
 			p := Next(g)
 			if got := text(p); !strings.Contains(got, tt.with) || len(p.Actions) > 0 {
 				t.Errorf("one that may be needed: got %q, want %q and no action", got, tt.with)
@@ -170,12 +180,14 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 // RESUME on a secondary is of no use while the primary's own copy is suspended.
 func TestACopyIsNotResumedWhileThePrimarySendsNothing(t *testing.T) {
 	t.Parallel()
+
 	for _, primary := range []bool{false, true} {
 		g := group(func(r *Replica) {
 			r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, "SUSPEND_FROM_REDO"
 		})
 		g.Primary.Local.Databases[0].Suspended, g.Primary.Local.Databases[0].SuspendReason = primary, ag.SuspendedByUser
 		g.Memory = ill(ag.SymptomSuspended, 0, 0)
+
 		got := text(Next(g))
 		if strings.Contains(got, "resume it on mssql-0 first") != primary ||
 			strings.Contains(got, "resume app on mssql-1") == primary {
@@ -189,6 +201,7 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
 	g.Helping = false
+
 	p := Next(g)
 	if len(p.Recoveries) != 1 ||
 		p.Recoveries[0].Symptom != ag.SymptomResolving ||
@@ -196,6 +209,7 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 		len(p.Actions) > 0 {
 		t.Errorf("got %+v", p)
 	}
+
 	g.Primary = nil
 	if len(Next(g).Recoveries) > 0 {
 		t.Error("without a primary nobody can tell who is ill")
@@ -205,6 +219,7 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 // A replica that might follow an earlier primary takes no step that lets it follow, and loses none of its ladder.
 func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	t.Parallel()
+
 	for attempts, action := range map[int32]string{
 		0:              "re-seat",
 		2:              "re-seat",
@@ -216,11 +231,13 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 			r.Remote.Connected = false
 			r.Rival = "mssql-2"
 		})
+
 		g.Memory = ill(ag.SymptomResolving, attempts, 0)
 		p := Next(g)
 		if got := text(p); len(p.Actions) > 0 || !strings.Contains(got, "does not follow mssql-2") {
 			t.Errorf("after %d steps: got %q", attempts, got)
 		}
+
 		g.Replicas[1].Rival = ""
 		g.Memory.Recoveries = p.Recoveries
 		if got := text(Next(g)); !strings.HasPrefix(got, action+" mssql-1") {
@@ -231,6 +248,7 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 
 func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
 	t.Parallel()
+
 	for k, want := range map[int32][2]string{1: {"re-seat", "take offline"}, 2: {"restart endpoints", "rejoin"}} {
 		latched := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
 		latched.Memory = ill(ag.SymptomResolving, 1, 0)
@@ -238,6 +256,7 @@ func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
 		rec.Since = now.Add(-time.Minute)
 		rec.Rung = ag.RungReseatAgain
 		rec.LastMsg = ag.MsgResourcePreviousError
+
 		behind := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 		behind.Memory = ill(ag.SymptomNotSynchronizing, OneRound, 0)
 		for i, g := range []Group{latched, behind} {

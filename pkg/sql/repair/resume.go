@@ -32,19 +32,23 @@ func heldBack(r *Replica, db ag.Database) bool {
 func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 	due := rec.Resumes == 0 || p.since(rec.LastAttemptAt) >= resumePause<<(min(rec.Resumes, resumeRounds)-1)
 	later := r.Needed == "" && p.since(rec.LastAttemptAt) >= resumeLater
+
 	sent := false
 	why := ""
 	for _, db := range r.Local.Databases {
 		if r.SuspendedForStop(db) || (rec.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart) {
 			db.SuspendReason = ag.SuspendedByPartner // no person did it, and it is no error of the copy
 		}
+
 		held := heldBack(r, db)
 		if held {
 			db.SuspendReason = ag.SuspendedByPartner
 		}
+
 		if !db.Suspended && !held {
 			continue
 		}
+
 		x := p.notResumed(r, db)
 		if x == "" && rec.Resumes >= resumeRounds {
 			if db.SuspendReason != ag.SuspendedByPartner &&
@@ -55,34 +59,43 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 				p.climb(r, rec, step{rung: ag.RungReseed, pause: settleTime})
 				return
 			}
+
 			if later {
 				p.do(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
 				rec.LastAttemptAt = p.Now
 			}
+
 			x = fmt.Sprintf("%d RESUME have not helped; the server's log tells why", rec.Resumes)
 		}
+
 		if x != "" && held {
 			x += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
 		}
+
 		if x != "" {
 			why = fmt.Sprintf("database %s is suspended (%s): %s",
 				db.Name, cmp.Or(db.SuspendReason, "no reason given"), x)
+
 			continue
 		}
+
 		if due {
 			p.do(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
 			sent = true
 		}
 	}
+
 	if sent {
 		rec.Resumes++
 		rec.Rung = ag.RungResume
 		rec.LastAttemptAt = p.Now
 		p.wait(resumePause, "data movement of %s to resume", r.Name)
 	}
+
 	if !sent && p.Memory.Certificates.Unfit(r.Replica) != "" {
 		rec.Resumes = 0 // attempts before the certificate was missed do not delay the one after it has come
 	}
+
 	if why != "" {
 		p.block(ag.ReasonCopySuspended, r.Name, "%s", why)
 	}
@@ -95,11 +108,13 @@ func (p *pass) notResumed(r *Replica, db ag.Database) string {
 		if own.Name == db.Name && own.NotOnline() {
 			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there", own.State)
 		}
+
 		if own.Name == db.Name && own.Suspended { // FORCE leaves so what was suspended there before
 			return fmt.Sprintf("it is suspended on the primary too (%s), which sends nothing: resume it on %s first",
 				cmp.Or(own.SuspendReason, "no reason given"), p.Primary.Name)
 		}
 	}
+
 	switch {
 	case r.MayHoldMore:
 		return "resume it when nothing on it is needed any more, RESUME discards what the primary does not have. " +
@@ -113,5 +128,6 @@ func (p *pass) notResumed(r *Replica, db ag.Database) string {
 			"and SQL Server no longer shows why. "+
 			"If it need not stay suspended, run ALTER DATABASE … SET HADR RESUME on %s", r.Name)
 	}
+
 	return ""
 }

@@ -21,6 +21,7 @@ func (p *pass) outdated(r *Replica) bool {
 		r.Remote.Seeding {
 		return false
 	}
+
 	return keptBack(r) || slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
 		return !there.Joined && slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool {
 			return d.Name == there.Name && d.Grouped && d.State == ag.DatabaseRestoring
@@ -45,8 +46,10 @@ func (p *pass) reseedOutdated(r *Replica, rec *ag.Recovery) bool {
 	case !p.climb(r, rec, ladder()[reseedStep]):
 		return false
 	}
+
 	rec.Attempts = reseedStep + 1
 	p.event(ag.EventRecoveryStep,
 		"%s: the copies on its retained volume are too old to follow the primary, and are reseeded", r.Name)
+
 	return true
 }

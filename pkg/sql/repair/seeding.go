@@ -26,6 +26,7 @@ func SeedingPatience(streams bool, size int64) time.Duration {
 	if !streams {
 		return seedingPatience
 	}
+
 	return streamPatience + time.Duration(float64(size)/slowDisk)*time.Second
 }
 
@@ -47,6 +48,7 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 		if r.Remote == nil || (!r.Remote.Seeding && (!lacks(r) || r.Rebuilding())) {
 			continue
 		}
+
 		x := ag.SeedingSighting{
 			Replica:  r.Name,
 			Bytes:    r.Remote.SeededBytes,
@@ -58,18 +60,22 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 		if i := slices.IndexFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Replica == r.Name }); i >= 0 {
 			old = w.Seedings[i]
 		}
+
 		if !r.Remote.Seeding && (old.Patience <= startPatience || (old.Patience >= streamPatience && hasNothing(r))) {
 			// it has neither started nor been restarted; a stream that has ended was another one
 			x.Patience = startPatience
 		}
+
 		if old.Bytes == x.Bytes &&
 			(old.Copies == x.Copies || old.Copies == "") &&
 			old.Patience == x.Patience &&
 			old.Seen <= x.Seen {
 			x.Seen = old.Seen
 		}
+
 		out = append(out, x)
 	}
+
 	return out
 }
 
@@ -81,6 +87,7 @@ func arriving(r *ag.Replica) string {
 			ends = append(ends, db.HardenedLSN)
 		}
 	}
+
 	return fmt.Sprint(len(ends), ends)
 }
 
@@ -92,6 +99,7 @@ func lacks(r *ag.Replica) bool {
 		(r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
 		return false
 	}
+
 	return dropped(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
 }
 
@@ -114,6 +122,7 @@ func Stalled(w ag.Watch, now time.Duration) []string {
 			out = append(out, s.Replica)
 		}
 	}
+
 	return out
 }
 
@@ -122,5 +131,6 @@ func Restarted(w ag.Watch, replica string, now time.Duration) []ag.SeedingSighti
 	others := slices.DeleteFunc(slices.Clone(w.Seedings), func(s ag.SeedingSighting) bool {
 		return s.Replica == replica
 	})
+
 	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingPatience})
 }

@@ -16,6 +16,7 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 		Mode:   ag.ModeSynchronous,
 		Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
 	}}}
+
 	remote := snap.Replicas[0].Remote
 	var w ag.Watch
 	for _, x := range []struct {
@@ -50,6 +51,7 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 	} {
 		remote.Seeding = x.stream
 		remote.SeededBytes = x.copied
+
 		remote.SeedingSize = x.size
 		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
 		if got := slices.Contains(Stalled(w, x.after), "mssql-1"); got != x.stalled {
@@ -67,6 +69,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
 		}
 	}
+
 	snap := ag.Snapshot{Replicas: []ag.Replica{lacking("mssql-1"), lacking("mssql-2")}}
 	var w ag.Watch
 	for _, x := range []struct {
@@ -86,6 +89,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 		if got := slices.Contains(Stalled(w, x.after), "mssql-1"); got != x.stalled {
 			t.Errorf("%s: stalled %t after %s", x.name, got, x.after)
 		}
+
 		if x.stalled {
 			w.Seedings = Restarted(w, "mssql-1", x.after)
 		}
@@ -96,6 +100,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
+
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0) // the next step restarts both endpoints
 	g.Primary.Local.RequiredToCommit = 0
 	for seeded, want := range map[int]string{
@@ -106,6 +111,7 @@ func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 		for i := 1; i < 3; i++ {
 			g.Replicas[i].Remote.Seeding = i == seeded
 		}
+
 		g.Seedings = []ag.SeedingSighting{
 			{Replica: "mssql-1", Patience: time.Hour},
 			{Replica: "mssql-2", Patience: time.Hour},
@@ -118,6 +124,7 @@ func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 
 func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 	t.Parallel()
+
 	for _, x := range []struct {
 		name    string
 		reach   ag.Reach
@@ -138,6 +145,7 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		if early := Stalled(w, startPatience-time.Second); len(early) > 0 {
 			t.Errorf("%s: %v stalled before the seeding could start", x.name, early)
 		}
+
 		if got := slices.Contains(Stalled(w, startPatience), r.Name); got != x.stalled {
 			t.Errorf("%s: stalled %t, want %t", x.name, got, x.stalled)
 		}

@@ -14,6 +14,7 @@ func (p *pass) diagnose() {
 		if p.awaitsUpgrade(r, old) {
 			continue
 		}
+
 		s, known := p.symptom(r)
 		switch {
 		case !known && old != nil:
@@ -28,6 +29,7 @@ func (p *pass) diagnose() {
 				old.Resumes = 0
 				old.Rung = ag.RungWait
 			}
+
 			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 &&
 				old.LastAttemptAt.Before(at) &&
 				!p.ontoItself() {
@@ -37,15 +39,18 @@ func (p *pass) diagnose() {
 				old.Rung = ag.RungWait
 				old.Since = p.Now
 			}
+
 			if up := r.Manager.StartedAgo; old.Attempts > 0 && up > 0 && up < p.since(old.LastAttemptAt) {
 				// a restart undoes the steps, and may end what made them fail
 				old.Attempts = 0
 				old.Rung = ag.RungWait
 				old.Since = p.Now
 			}
+
 			if old.Symptom == ag.SymptomRecovering && s != old.Symptom {
 				old.Since = p.Now // it gets the time to follow by itself
 			}
+
 			old.Symptom = s
 			p.Recoveries = append(p.Recoveries, *old)
 			p.find(r.Name, s, symptomText(s))
@@ -93,39 +98,49 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 	case r.Local.Role == ag.RoleResolving:
 		return ag.SymptomResolving, true
 	}
+
 	for _, db := range r.Local.Databases {
 		if db.Suspended {
 			return ag.SymptomSuspended, true
 		}
 	}
+
 	if r.Remote == nil {
 		return ag.SymptomNone, false
 	}
+
 	if !r.Remote.Connected && p.recovers(r) {
 		return ag.SymptomRecovering, true
 	}
+
 	if !r.Remote.Connected {
 		return ag.SymptomNotSynchronizing, true
 	}
+
 	for _, db := range r.Local.Databases {
 		if heldBack(r, db) {
 			return ag.SymptomSuspended, true
 		}
 	}
+
 	if r.Rebuilding() {
 		return ag.SymptomNone, true
 	}
+
 	for _, db := range r.Remote.Databases {
 		if db.Sync == ag.SyncNotSynchronizing && p.recovers(r) {
 			return ag.SymptomRecovering, true
 		}
+
 		if db.Sync == ag.SyncNotSynchronizing {
 			return ag.SymptomNotSynchronizing, true
 		}
 	}
+
 	if p.outdated(r) {
 		return ag.SymptomNotSynchronizing, true
 	}
+
 	return ag.SymptomNone, true
 }
 
@@ -136,14 +151,17 @@ func Ahead(r, primary *ag.Replica) bool {
 	if primary.Local.Sequence <= 0 || r.Local.Sequence <= primary.Local.Sequence || r.Remote == nil {
 		return false
 	}
+
 	if !r.Remote.Connected {
 		return true
 	}
+
 	for _, db := range r.Remote.Databases {
 		if db.Sync == ag.SyncNotSynchronizing {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -157,6 +175,7 @@ func Describe(rec ag.Recovery) string {
 	case rec.Attempts == 0 || rec.Rung == ag.RungBlocked:
 		return symptomText(rec.Symptom) + "; " + rec.Rung.Text()
 	}
+
 	return fmt.Sprintf("%s; repair attempt %d: %s", symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
 }
 
@@ -174,5 +193,6 @@ func symptomText(s ag.Symptom) string {
 		return "SQL Server is recovering its databases, and is not interrupted"
 	case ag.SymptomNone, ag.SymptomStalePrimary, ag.SymptomNotJoined, ag.SymptomUnreachable, ag.SymptomSeeding:
 	}
+
 	return string(s)
 }

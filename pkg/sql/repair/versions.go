@@ -25,6 +25,7 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	if !p.older(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
 		return false
 	}
+
 	rec := ag.Recovery{
 		Replica: r.Name,
 		Symptom: ag.SymptomNotSynchronizing,
@@ -35,6 +36,7 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	if old != nil {
 		rec.Since = old.Since
 	}
+
 	if slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
 		return db.Suspended &&
 			!r.SuspendedForStop(db) &&
@@ -42,7 +44,9 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	}) {
 		rec.LastMsg = 0 // what a person may have suspended stays so
 	}
+
 	p.Recoveries = append(p.Recoveries, rec)
 	p.find(r.Name, rec.Symptom, olderText)
+
 	return true
 }

@@ -23,6 +23,7 @@ func Servers(s ag.Snapshot) string {
 			runs = append(runs, r.Name+"/"+r.Manager.Nonce)
 		}
 	}
+
 	return strings.Join(runs, " ")
 }
 
@@ -42,6 +43,7 @@ func (in Input) primary() *ag.Replica {
 		(in.Policy.External && names[0] != in.Authority.Holder.Replica) {
 		return nil
 	}
+
 	return in.Snapshot.Find(names[0])
 }
 
@@ -53,6 +55,7 @@ func (in Input) secondaries() []*ag.Replica {
 			all = append(all, r)
 		}
 	}
+
 	return all
 }
 
@@ -62,6 +65,7 @@ func (in Input) pending() []*ag.Replica {
 	for _, name := range in.Snapshot.Primaries() {
 		all = append(all, in.Snapshot.Find(name))
 	}
+
 	return slices.DeleteFunc(all, func(r *ag.Replica) bool {
 		return !Due(r.Local.EndpointCertificate, r.Name, r.Local.EndpointCertExpiry, in.Policy, in.Now)
 	})
@@ -80,6 +84,7 @@ func (in Input) unready() string {
 	if in.primary() == nil {
 		return "waiting for a primary"
 	}
+
 	for i := range in.Snapshot.Replicas {
 		r := &in.Snapshot.Replicas[i]
 		switch {
@@ -97,9 +102,11 @@ func (in Input) unready() string {
 			return "waiting for " + r.Name + " to catch up"
 		}
 	}
+
 	if in.Busy != "" {
 		return "waiting for other work to finish: " + in.Busy
 	}
+
 	return ""
 }
 
@@ -112,6 +119,7 @@ func (in Input) olderManager() string {
 			return message + ", so commits must wait during a reconnect. To continue: " + hint
 		}
 	}
+
 	return ""
 }
 
@@ -123,6 +131,7 @@ func (in Input) spare(primary *ag.Replica, without string) int32 {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -143,6 +152,7 @@ func (in Input) tester(primary, r *ag.Replica) *ag.Replica {
 			best = x
 		}
 	}
+
 	return best
 }
 
@@ -151,6 +161,7 @@ func connectError(r *ag.Replica) string {
 	if r.Remote == nil || r.Remote.LastConnectError == 0 {
 		return "SQL Server reports no error"
 	}
+
 	return fmt.Sprintf("error %d, %s", r.Remote.LastConnectError,
 		cmp.Or(strings.TrimRight(r.Remote.LastConnectText, ". "), "no text"))
 }

@@ -33,6 +33,7 @@ func Created(name, server string) (time.Time, bool) {
 	if !ok || err != nil {
 		return time.Time{}, false
 	}
+
 	return time.Unix(int64(seconds), 0).UTC(), true //nolint:gosec // 40 bits
 }
 
@@ -58,13 +59,16 @@ func Successor(r *ag.Replica, stored []Stored, p ag.Policy, now time.Time) strin
 		if ours && created.After(present) && !Due(c.Name, r.Name, c.Expiry, p, now) {
 			return c.Name
 		}
+
 		if ours && created.Unix() >= at.Unix() {
 			at = created.Add(time.Second)
 		}
 	}
+
 	if at.Before(p.RotateBefore) {
 		at = p.RotateBefore
 	}
+
 	return Name(r.Name, at)
 }
 
@@ -79,5 +83,6 @@ func Obsolete(name string, s ag.Snapshot, upTo time.Time) bool {
 				!strings.EqualFold(name, r.Local.EndpointCertificate)
 		}
 	}
+
 	return false
 }

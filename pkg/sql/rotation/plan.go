@@ -63,6 +63,7 @@ func Next(in Input) Plan {
 	if in.Ended != nil {
 		p.record(*in.Ended)
 	}
+
 	switch {
 	case in.Running != nil:
 		p.say("%s", in.Running)
@@ -73,7 +74,9 @@ func Next(in Input) Plan {
 	case !p.trial():
 		p.renew()
 	}
+
 	p.listPending()
+
 	return p.out
 }
 
@@ -110,11 +113,14 @@ func (p *planner) renew() {
 		p.say("the next attempt is at %s", humanize.RFC3339(p.out.Rotation.FailedAt.Add(RetryAfter)))
 		return
 	}
+
 	if len(due) == 0 {
 		p.finish()
 		return
 	}
+
 	p.out.Rotation.Leftovers = true
+
 	p.out.Rotation.ConnectedAt = time.Time{}
 	r := due[0]
 	if i := slices.IndexFunc(due, p.expired); i >= 0 {
@@ -122,16 +128,19 @@ func (p *planner) renew() {
 	} else if i := slices.IndexFunc(due, p.urgent); i >= 0 {
 		r = due[i]
 	}
+
 	if why := p.waits(r); why != "" {
 		p.say("%s", why)
 		return
 	}
+
 	if ready := p.out.Seen.prepared; ready.replica != r.Name ||
 		ready.servers != Servers(p.Snapshot) ||
 		!ready.request.Equal(p.Policy.RotateBefore) {
 		p.do(Step{Kind: Prepare, Replica: r.Name, servers: Servers(p.Snapshot), request: p.Policy.RotateBefore})
 		return
 	}
+
 	p.change(r, p.out.Seen.prepared.certificate)
 }
 
@@ -145,17 +154,20 @@ func (p *planner) waits(r *ag.Replica) string {
 	case p.urgent(r):
 		return ""
 	}
+
 	why := p.unready()
 	if why == "" &&
 		slices.ContainsFunc(p.secondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.primary(), x) }) {
 		why = p.olderManager()
 	}
+
 	return why
 }
 
 // change makes the endpoint of r offer a certificate that all others trust.
 func (p *planner) change(r *ag.Replica, certificate string) {
 	p.out.Seen = Seen{errors: p.out.Seen.errors}
+
 	p.out.Rotation.Trial = ag.Trial{}
 	primary := p.primary()
 	if primary == nil || p.expired(r) || p.tester(primary, r) == nil {
@@ -163,13 +175,16 @@ func (p *planner) change(r *ag.Replica, certificate string) {
 		p.do(Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
 		return
 	}
+
 	p.out.Rotation.FailedAt = time.Time{}
+
 	p.out.Rotation.Error = ""
 	p.out.Rotation.Trial = ag.Trial{Replica: r.Name, Certificate: certificate, Previous: r.Local.EndpointCertificate}
 	if r == primary {
 		p.interrupt("", Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
 		return
 	}
+
 	p.reconnect(primary, r, certificate)
 }
 
@@ -179,10 +194,12 @@ func (p *planner) finish() {
 	if *rotation == (ag.Rotation{}) {
 		return
 	}
+
 	if why := p.unready(); why != "" {
 		p.say("%s", why)
 		return
 	}
+
 	switch {
 	case rotation.ConnectedAt.IsZero():
 		*rotation = ag.Rotation{Leftovers: true, ConnectedAt: p.Now}

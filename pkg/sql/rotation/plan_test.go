@@ -14,6 +14,7 @@ var created = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // healthy is a group of synchronous replicas, a year after its creation. demo-0 is the primary.
 func healthy(n int) Input {
 	in := Input{Now: created.AddDate(1, 0, 0), Policy: ag.Policy{Name: "demo", External: true}}
+
 	in.Authority.Holder.Replica = "demo-0"
 	in.Authority.Epoch = 1
 	for i := range n {
@@ -35,8 +36,10 @@ func healthy(n int) Input {
 			r.Local.Role = ag.RolePrimary
 			r.Remote = nil
 		}
+
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, r)
 	}
+
 	return in
 }
 
@@ -48,14 +51,17 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 		in.Seen = last.Seen
 		in.Ended = nil
 		in.Now = in.Now.Add(time.Second)
+
 		s := last.Step
 		if s == nil {
 			continue
 		}
+
 		text := strings.TrimSpace(string(s.Kind) + " " + s.Replica)
 		if s.Aside {
 			text += " aside"
 		}
+
 		steps, in.Ended = append(steps, text), &Outcome{Step: *s, Err: result(*s)}
 		switch r := in.Snapshot.Find(s.Replica); {
 		case in.Ended.Err != nil:
@@ -67,6 +73,7 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 			r.Local.EndpointCertExpiry = at.AddDate(10, 0, 0)
 		}
 	}
+
 	return steps, last
 }
 
@@ -75,6 +82,7 @@ func succeed(Step) *ag.Error { return nil }
 func TestStepsAndWaits(t *testing.T) {
 	t.Parallel()
 	request := func(in *Input) { in.Policy.RotateBefore = in.Now }
+
 	left := func(in *Input, days int) { in.Now = created.AddDate(10, 0, -days) }
 	const (
 		aside  = "prepare demo-1, reconnect demo-1 aside, prepare demo-0, offer demo-0, reconnect demo-1 aside"
@@ -177,6 +185,7 @@ func TestStepsAndWaits(t *testing.T) {
 			t.Parallel()
 			in := healthy(c.replicas)
 			c.change(&in)
+
 			steps, last := play(&in, 100, succeed)
 			if got := strings.Join(steps, ", "); got != c.steps ||
 				!strings.Contains(last.Progress.Doing, c.doing) ||
@@ -191,10 +200,12 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 	t.Parallel()
 	in := healthy(3)
 	in.Policy.RotateBefore = in.Now
+
 	refuse := func(s Step) *ag.Error {
 		if s.Kind == Prepare {
 			return nil
 		}
+
 		return &ag.Error{Kind: ag.ErrMsg, Message: "no permission"}
 	}
 	steps, last := play(&in, 3000, refuse)
@@ -202,11 +213,13 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 		!strings.Contains(last.Rotation.Error, "reconnecting demo-2 has failed: no permission") {
 		t.Errorf("%q, %+v", steps, last.Rotation)
 	}
+
 	again := in
 	again.Policy.RotateBefore = in.Now
 	if Next(again).Step == nil {
 		t.Error("a new request waits for the hour")
 	}
+
 	_, last = play(&in, 1000, succeed)
 	if len(last.Progress.Pending) > 0 || last.Rotation.Error != "" {
 		t.Errorf("%+v", last)
@@ -215,12 +228,14 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 
 func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 	t.Parallel()
+
 	for replicas, want := range map[int]time.Duration{2: blockedPatience, 3: patience} {
 		in := healthy(replicas)
 		in.Policy.RotateBefore = in.Now
 		r := &in.Snapshot.Replicas[replicas-1]
 		play(&in, 2, succeed)
 		r.Remote.Connected = false
+
 		early, _ := play(&in, int(want.Seconds()), succeed)
 		steps, last := play(&in, 100, succeed)
 		if len(early) > 0 ||
@@ -235,6 +250,7 @@ func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 
 func TestOnlyOldCertificatesOfTheGroupAreObsolete(t *testing.T) {
 	t.Parallel()
+
 	in := healthy(2)
 	for name, want := range map[string]bool{
 		Name("DEMO-1", created.Add(-day)): true,
@@ -251,6 +267,7 @@ func TestOnlyOldCertificatesOfTheGroupAreObsolete(t *testing.T) {
 
 func TestTheSuccessorIsOneThatACrashHasLeftIfThatIsFit(t *testing.T) {
 	t.Parallel()
+
 	in := healthy(1)
 	r, spare := &in.Snapshot.Replicas[0], Stored{
 		Name:   Name("demo-0", in.Now.Add(-day)),
@@ -259,6 +276,7 @@ func TestTheSuccessorIsOneThatACrashHasLeftIfThatIsFit(t *testing.T) {
 	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); got != spare.Name {
 		t.Errorf("got %s", got)
 	}
+
 	in.Policy.RotateBefore = in.Now.Add(time.Minute) // by a clock that is ahead
 	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); Due(got, r.Name, spare.Expiry, in.Policy, in.Now) {
 		t.Errorf("%s is due at once", got)

@@ -52,6 +52,7 @@ func (s Step) String() string {
 	case Drop:
 		return "dropping the old endpoint certificates"
 	}
+
 	return string(s.Kind)
 }
 
@@ -93,6 +94,7 @@ func (p *planner) record(o Outcome) {
 		p.recordError(o)
 		return
 	}
+
 	if o.Step.Kind == Prepare {
 		// This does not reset the errors: the step after it may be the one that keeps failing.
 		seen.prepared = prepared{
@@ -101,8 +103,10 @@ func (p *planner) record(o Outcome) {
 			servers:     o.Step.servers,
 			request:     o.Step.request,
 		}
+
 		return
 	}
+
 	seen.errors = 0
 	switch o.Step.Kind {
 	case Reconnect:
@@ -115,11 +119,13 @@ func (p *planner) record(o Outcome) {
 
 func (p *planner) recordError(o Outcome) {
 	seen := &p.out.Seen
+
 	seen.errors++
 	seen.retryAt, seen.lastError = p.Now.Add(errorPause), fmt.Sprintf("%s has failed: %s", o.Step, o.Err.Error())
 	if seen.errors < mostErrors || o.Step.Kind == FallBack {
 		return
 	}
+
 	p.out.Rotation.FailedAt = p.Now
 	p.out.Rotation.Error = seen.lastError
 	*seen = Seen{}

@@ -36,15 +36,18 @@ func (p *planner) trial() bool {
 			p.say("waiting for %s to change its certificate", r.Name)
 			return true
 		}
+
 		return p.endTrial()
 	case !Responds(r) || p.primary() == nil:
 		p.out.Seen.downSince = time.Time{}
 		p.say("%s", p.unready())
+
 		return p.holdUnlessUrgent()
 	case !p.out.Rotation.FailedAt.IsZero():
 		p.fallBack(r)
 		return true
 	}
+
 	return p.judge(p.primary(), r)
 }
 
@@ -52,6 +55,7 @@ func (p *planner) endTrial() bool {
 	p.out.Rotation.Trial = ag.Trial{}
 	p.out.Seen.reconnectedAt = time.Time{}
 	p.out.Seen.downSince = time.Time{}
+
 	return false
 }
 
@@ -66,10 +70,12 @@ func (p *planner) judge(primary, r *ag.Replica) bool {
 	if p.out.Rotation.Trial.Epoch != p.Authority.Epoch {
 		seen.reconnectedAt = time.Time{} // that was a handshake with another primary
 	}
+
 	if down := p.disconnected(primary, r); down != nil {
 		p.awaitConnection(primary, r, down)
 		return true
 	}
+
 	seen.downSince = time.Time{}
 	via := p.tester(primary, r)
 	switch {
@@ -83,6 +89,7 @@ func (p *planner) judge(primary, r *ag.Replica) bool {
 	default:
 		p.reconnect(primary, via, "")
 	}
+
 	return true
 }
 
@@ -95,9 +102,11 @@ func (p *planner) disconnected(primary, r *ag.Replica) *ag.Replica {
 			return x
 		}
 	}
+
 	if r == primary && len(others) > 0 && !slices.ContainsFunc(others, connected) {
 		return others[0]
 	}
+
 	return nil
 }
 
@@ -107,14 +116,17 @@ func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
 	if seen.downSince.IsZero() {
 		seen.downSince = p.Now
 	}
+
 	limit := patience
 	if p.spare(primary, "") < 0 {
 		limit = blockedPatience
 	}
+
 	if p.Now.Sub(seen.downSince) < limit {
 		p.say("waiting for %s to reconnect", down.Name)
 		return
 	}
+
 	p.out.Rotation.FailedAt = p.Now
 	p.out.Rotation.Error = fmt.Sprintf(
 		"%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",

@@ -39,6 +39,7 @@ func (g Group) copiesAre(r *ag.Replica, states ...ag.SyncState) bool {
 	if !connected(r) {
 		return false
 	}
+
 	return r.Mode == ag.ModeConfigurationOnly ||
 		!slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool {
 			return !slices.ContainsFunc(r.Remote.Databases, func(c ag.Database) bool {
@@ -67,5 +68,6 @@ func Newest(s ag.Snapshot) *ag.Replica {
 			newest = r
 		}
 	}
+
 	return newest
 }

@@ -14,9 +14,11 @@ func (g Group) Known() []ag.KnownReplica {
 	if len(known) == 0 {
 		return g.Memory.Replicas
 	}
+
 	for i := range known {
 		known[i].Returning = g.returning(known[i], i)
 	}
+
 	return append(known, g.forgotten(len(known))...)
 }
 
@@ -35,7 +37,9 @@ func (g Group) returning(k ag.KnownReplica, ordinal int) bool {
 				return d.State == ag.DatabaseRestoring
 			})
 	}
+
 	recorded := len(g.Memory.Replicas)
+
 	return k.Returning || (g.Memory.Initialized && recorded > 0 && ordinal >= recorded)
 }
 
@@ -46,6 +50,7 @@ func (g Group) forgotten(from int) []ag.KnownReplica {
 	if source == nil && !g.Authority.Exists {
 		source = Newest(g.Snapshot)
 	}
+
 	var list []ag.KnownReplica
 	found := 0
 	for ordinal := from; ordinal < MaxReplicas; ordinal++ {
@@ -61,8 +66,10 @@ func (g Group) forgotten(from int) []ag.KnownReplica {
 			k.Mode = ag.ModeSynchronous
 			found = len(list) + 1
 		}
+
 		list = append(list, k)
 	}
+
 	return list[:found]
 }
 
@@ -72,6 +79,7 @@ func (g Group) Before(r *ag.Replica) string {
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
 	}
+
 	for i := range g.Snapshot.Replicas {
 		o := &g.Snapshot.Replicas[i]
 		c := g.Primary.Lists(o.Name)
@@ -81,6 +89,7 @@ func (g Group) Before(r *ag.Replica) string {
 			(c == nil || c.Mode != o.Mode) {
 			return o.Name // beside the primary alone, the witness would have to vote for its own addition
 		}
+
 		if o.Ordinal >= r.Ordinal ||
 			o == g.Primary ||
 			c == nil ||
@@ -88,6 +97,7 @@ func (g Group) Before(r *ag.Replica) string {
 			o.Local.Reach != ag.ReachOK {
 			continue
 		}
+
 		lacks := connected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
 		if o.Local.Role == ag.RoleNone ||
 			lacks ||
@@ -96,6 +106,7 @@ func (g Group) Before(r *ag.Replica) string {
 			return o.Name
 		}
 	}
+
 	return ""
 }
 
@@ -107,5 +118,6 @@ func (g Group) Adding() string {
 			return name
 		}
 	}
+
 	return ""
 }

@@ -53,8 +53,10 @@ func (g Group) Next() Removal {
 	if r == nil {
 		return Removal{}
 	}
+
 	x := g.step(r)
 	x.Replica = r.Name
+
 	return x
 }
 
@@ -75,8 +77,10 @@ func (g Group) next() *ag.Replica {
 		case g.Primary != nil && r.Mode == ag.ModeConfigurationOnly && !g.Primary.Omits(r.Name):
 			witness = r
 		}
+
 		highest = r
 	}
+
 	return cmp.Or(down, witness, highest)
 }
 
@@ -89,15 +93,18 @@ func (g Group) step(r *ag.Replica) Removal {
 	case g.Primary == nil:
 		return Removal{Text: "waiting for the group to have a primary"}
 	}
+
 	if x := g.hold(r); x.Text != "" {
 		return x
 	}
+
 	c := g.Primary.Lists(r.Name)
 	if c != nil || g.Primary.Local.CommitPendingFor > 0 { // the pending change can be its removal
 		if x := g.unsettled(); x.Text != "" {
 			return x
 		}
 	}
+
 	switch {
 	case r == g.Primary:
 		return Removal{Step: SwitchOver, Text: "switching over to a replica that stays"}
@@ -114,6 +121,7 @@ func (g Group) step(r *ag.Replica) Removal {
 	case HasGroup(r):
 		return Removal{Step: DropGroup, Text: "dropping the group on its server"}
 	}
+
 	return Removal{Step: Release, Text: "revoking its certificate"}
 }
 
@@ -130,6 +138,7 @@ func (g Group) leaveCommits(r *ag.Replica) Removal {
 			"Bring it back, or rebuild it: %s",
 			g.Policy.Commands().Reinit(r.Name))
 	}
+
 	if g.Primary.Local.RequiredToCommit > remaining {
 		if !g.Policy.External {
 			return Removal{
@@ -138,10 +147,12 @@ func (g Group) leaveCommits(r *ag.Replica) Removal {
 				Text:     "lowering the number of required secondaries",
 			}
 		}
+
 		if why, command := ag.OlderManager(g.Primary, ag.LevelTasks, g.Policy.Commands()); why != "" {
 			return blocked("%s, which cannot lower the number of required secondaries. To update it: %s", why, command)
 		}
 	}
+
 	return Removal{Step: MakeAsynchronous, Text: "making it asynchronous"}
 }
 
@@ -152,6 +163,7 @@ func (g Group) synchronous() (n int32) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -173,14 +185,17 @@ func (g Group) hold(r *ag.Replica) Removal {
 	case !a.Noted():
 		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
 	}
+
 	if database := g.outside(r); database != "" {
 		return blocked("it has database %s, which is not in the group. Add that database to the group, drop it, "+
 			"or list it in spec.ignoredDatabases "+
 			"to leave it on the volume: %s", database, g.Policy.Commands().Status())
 	}
+
 	if g.losesFilesWithoutConsent(r) {
 		return g.awaitConsentForFiles(r)
 	}
+
 	if why, stuck := g.Memory.Certificates.LastCopy(r.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
 		return Removal{
 			Blocked: stuck,
@@ -188,6 +203,7 @@ func (g Group) hold(r *ag.Replica) Removal {
 				g.Policy.Commands().Reinit(r.Name),
 		}
 	}
+
 	if s := r.Manager.Archive; r != g.Primary && !r.Fenced && s != nil && s.SpoolFiles > 0 {
 		return Removal{
 			Blocked: !s.NextTry.IsZero(),
@@ -195,6 +211,7 @@ func (g Group) hold(r *ag.Replica) Removal {
 				"To remove it without them, which leaves a gap in the backups: " + g.Policy.Commands().Fence(r.Name),
 		}
 	}
+
 	return Removal{}
 }
 
@@ -205,6 +222,7 @@ func (g Group) outside(r *ag.Replica) string {
 			return d.Name
 		}
 	}
+
 	return ""
 }
 
@@ -222,6 +240,7 @@ func (g Group) unsettled() Removal {
 	if p.Pod.Terminating || p.Fenced || p.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0 {
 		return Removal{Text: "waiting for a change on primary " + p.Name + " to complete"}
 	}
+
 	return cmp.Or(g.awaited(), g.noQuorum())
 }
 
@@ -229,6 +248,7 @@ func (g Group) unsettled() Removal {
 // waits for a replica that stays, and commits and failovers need another one meanwhile.
 func (g Group) StandsIn(r *ag.Replica) bool {
 	c := g.Primary.Lists(r.Name)
+
 	return g.Policy.Leaves(r.Name) &&
 		r.Mode == ag.ModeSynchronous &&
 		c != nil &&
@@ -250,6 +270,7 @@ func (g Group) lacksPartner() bool {
 		g.Primary.Local.RequiredToCommit > 0 &&
 		!slices.ContainsFunc(g.Snapshot.Replicas, func(r ag.Replica) bool {
 			c := g.Primary.Lists(r.Name)
+
 			return r.Name != g.Primary.Name &&
 				c != nil &&
 				c.Mode != ag.ModeAsynchronous &&
@@ -265,26 +286,31 @@ func (g Group) awaited() (x Removal) {
 			x = cmp.Or(x, g.behind(r, g.Primary.Lists(r.Name)))
 		}
 	}
+
 	return x
 }
 
 func (g Group) noQuorum() Removal {
 	p := g.Primary
+
 	voters := 0
 	votes := 0
 	for i := range g.Snapshot.Replicas {
 		r := &g.Snapshot.Replicas[i]
 		if c := p.Lists(r.Name); c != nil && c.Mode != ag.ModeAsynchronous {
 			voters++
+
 			if r == p || up(r) {
 				votes++
 			}
 		}
 	}
+
 	if g.Policy.External && voters > 2 && votes <= voters/2 {
 		return blocked("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
 			voters/2+1, voters, votes, g.Policy.Commands().Status())
 	}
+
 	return Removal{}
 }
 
@@ -300,6 +326,7 @@ func (g Group) behind(r *ag.Replica, c *ag.ConfiguredReplica) Removal {
 	case c == nil || c.Mode != ag.ModeSynchronous || !g.copiesAre(r, ag.SyncSynchronized):
 		return Removal{Text: "waiting for " + r.Name + " to catch up"}
 	}
+
 	return Removal{}
 }
 

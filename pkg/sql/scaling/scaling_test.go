@@ -24,10 +24,12 @@ func group(n, stay int) *scaling.Group {
 			Rule:   ag.CommitRule{K: 1},
 		},
 	}
+
 	var configured []ag.ConfiguredReplica
 	for i := range n {
 		configured = append(configured, ag.ConfiguredReplica{Server: fmt.Sprintf("G-%d", i), Mode: ag.ModeSynchronous})
 	}
+
 	for i := range n {
 		name := fmt.Sprintf("g-%d", i)
 		copies := []ag.Database{{Name: "app", Joined: true, Sync: ag.SyncSynchronized}}
@@ -51,9 +53,11 @@ func group(n, stay int) *scaling.Group {
 			Remote: &ag.Remote{Connected: true, Databases: slices.Clone(copies)},
 		})
 	}
+
 	g.Memory.Replicas = slices.Clone(g.Policy.Known)
 	g.Primary = &g.Snapshot.Replicas[0]
 	g.Primary.Local.Role = ag.RolePrimary
+
 	return g
 }
 
@@ -81,6 +85,7 @@ func TestNext(t *testing.T) {
 	outside := func(state ag.DatabaseState) func(G) {
 		return func(g G) { at(g, 2).Local.UserDatabases = []ag.UserDatabase{{Name: "own", State: state}} }
 	}
+
 	certificate := func(holders ...string) func(G) {
 		return func(g G) {
 			at(g, 0).Manager.Keys, at(g, 1).Manager.Keys = &ag.Keys{}, &ag.Keys{}
@@ -357,6 +362,7 @@ func TestNext(t *testing.T) {
 	} {
 		g := group(c.n, c.stay)
 		c.change(g)
+
 		if x := g.Next(); x.Replica != c.replica ||
 			x.Step != c.step ||
 			x.Blocked != (c.blocked != "") ||
@@ -376,6 +382,7 @@ func shorten(g *scaling.Group, n int) {
 
 func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*scaling.Group)
 		want   int
@@ -409,6 +416,7 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 		g := group(4, 4)
 		shorten(g, 2)
 		c.change(g)
+
 		known := g.Known()
 		if last := known[len(known)-1]; len(known) != c.want ||
 			(c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8})) {
@@ -421,17 +429,21 @@ func TestGone_NeedsThePrimaryAndTheLease(t *testing.T) {
 	t.Parallel()
 	g := group(3, 3)
 	shorten(g, 2)
+
 	if g.Gone("g-2") {
 		t.Error("gone although the primary lists it")
 	}
+
 	g.Primary.Local.Configured = g.Primary.Local.Configured[:2]
 	if g.Gone("g-2") {
 		t.Error("gone although the Lease records it")
 	}
+
 	g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
 	if !g.Gone("g-2") {
 		t.Error("not gone")
 	}
+
 	g.Primary = nil
 	if g.Gone("g-2") {
 		t.Error("gone without a primary")
@@ -441,11 +453,13 @@ func TestGone_NeedsThePrimaryAndTheLease(t *testing.T) {
 func TestAReplicaReturnsUntilItFollowsAndHoldsUpTheNext(t *testing.T) {
 	t.Parallel()
 	g := group(3, 3)
+
 	g.Memory.Replicas, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas[:1], ag.SyncNotSynchronizing
 	g.Memory.Replicas = g.Known()
 	if !g.Memory.Returning("g-1") || g.Before(at(g, 2)) != "g-1" {
 		t.Errorf("before it follows: %+v", g.Memory.Replicas)
 	}
+
 	g.Policy.Known, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas, ag.SyncSynchronized
 	g.Memory.Replicas = g.Known()
 	if g.Memory.Returning("g-1") || g.Before(at(g, 2)) != "" {
@@ -456,6 +470,7 @@ func TestAReplicaReturnsUntilItFollowsAndHoldsUpTheNext(t *testing.T) {
 func TestStandsIn(t *testing.T) {
 	t.Parallel()
 	type G = *scaling.Group
+
 	pair := func(g G) {
 		at(g, 2).Mode, g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous, ag.ModeAsynchronous
 	}

@@ -55,6 +55,7 @@ func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
 			if !next.Blocked {
 				t.Fatalf("the removal continues: %+v", next)
 			}
+
 			for _, want := range []string{"/tmp/scratch.mdf", g.Policy.Commands().Scale(2)} {
 				if !strings.Contains(next.Text, want) {
 					t.Errorf("%q is missing in %q", want, next.Text)

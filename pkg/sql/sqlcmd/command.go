@@ -12,6 +12,7 @@ func isCommand(line string) bool {
 	if strings.HasPrefix(line, ":") {
 		return !strings.HasPrefix(line, "::")
 	}
+
 	return strings.HasPrefix(line, "!!") || strings.EqualFold(line, "quit") || isExit(line)
 }
 
@@ -20,7 +21,9 @@ func isExit(line string) bool {
 	if len(line) < 4 || !strings.EqualFold(line[:4], "exit") {
 		return false
 	}
+
 	rest := strings.TrimSpace(line[4:])
+
 	return rest == "" || rest[0] == '('
 }
 
@@ -30,6 +33,7 @@ func withoutRemark(line string) string {
 	if !isCommand(text) && (len(text) < 4 || !strings.EqualFold(text[:4], "exit")) {
 		return line
 	}
+
 	word, _ := cut(text)
 	// The value of a variable and the name of a file may look like a comment.
 	words := map[string]int{":setvar": 2, ":r": 1}[strings.ToLower(word)]
@@ -49,9 +53,11 @@ func withoutRemark(line string) string {
 			if command := strings.TrimSpace(text[:i]); isCommand(command) {
 				return command
 			}
+
 			return line
 		}
 	}
+
 	return line
 }
 
@@ -71,6 +77,7 @@ func (r *Reader) command(line string, within []string) error {
 	case strings.EqualFold(bare, "quit"):
 		return r.exit("")
 	}
+
 	word, rest := cut(line)
 	switch strings.ToLower(word) {
 	case ":setvar":
@@ -86,6 +93,7 @@ func (r *Reader) command(line string, within []string) error {
 		default:
 			return fmt.Errorf("expected :on error exit or :on error ignore, got %s", line)
 		}
+
 		return nil
 	case ":reset":
 		r.reset()
@@ -93,6 +101,7 @@ func (r *Reader) command(line string, within []string) error {
 	case ":exit", ":quit":
 		return fmt.Errorf("expected nothing behind %s", word)
 	}
+
 	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", word)
 }
 
@@ -107,13 +116,17 @@ func (r *Reader) exit(parentheses string) error {
 		case !closed:
 			return errors.New("expected :exit(query) on one line")
 		}
+
 		if err := r.add(query); err != nil {
 			return err
 		}
+
 		r.end(Batch{Count: 1, Exit: strings.TrimSpace(query) != ""})
 	}
+
 	r.reset()
 	r.ended = true
+
 	return nil
 }
 
@@ -122,13 +135,16 @@ func (r *Reader) include(rest string, within []string) error {
 	if strings.Count(rest, `"`)%2 != 0 {
 		return errors.New("expected a closing double quote in the name of the file")
 	}
+
 	file := strings.ReplaceAll(rest, `"`, "")
 	if file == "" {
 		return errors.New("expected :r FILE")
 	}
+
 	s, err := r.Open(file, within[len(within)-1])
 	if err != nil {
 		return err
 	}
+
 	return r.file(s, within)
 }

@@ -17,20 +17,25 @@ func GoLine(line string) (count int, err error) {
 	if len(line) < 2 || !strings.EqualFold(line[:2], "GO") {
 		return 0, nil
 	}
+
 	rest, end := withoutComments(line[2:])
 	if rest != "" && !strings.ContainsAny(rest[:1], " \t;") {
 		return 0, nil
 	}
+
 	if end.kind == comment {
 		return 0, errors.New("end the comment behind GO on the same line")
 	}
+
 	f := strings.Fields(rest)
 	if len(f) == 0 {
 		return 1, nil
 	}
+
 	if n, err := strconv.Atoi(f[0]); err == nil && len(f) == 1 && n > 0 && n <= maxRepeat {
 		return n, nil
 	}
+
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
 }
 
@@ -43,9 +48,11 @@ func (s State) Go(line string) (comments string, count int, err error) {
 			count, err = GoLine(line[i:])
 			return strings.TrimRight(line[:i], " \t"), count, err
 		}
+
 		s = next
 		i = i + n
 	}
+
 	return "", 0, nil
 }
 
@@ -61,9 +68,11 @@ func withoutComments(text string) (string, State) {
 		case !s.inComment():
 			b.WriteByte(' ')
 		}
+
 		s = next
 		i = i + n
 	}
+
 	return b.String(), s
 }
 
@@ -100,10 +109,12 @@ func (s State) After(text string) State {
 			i++
 			continue
 		}
+
 		var n int
 		s, n = s.step(text[i:])
 		i += n
 	}
+
 	return s
 }
 
@@ -149,5 +160,6 @@ func (s State) step(text string) (State, int) {
 			return State{kind: comment, depth: s.depth - 1}, 2
 		}
 	}
+
 	return s, 1
 }

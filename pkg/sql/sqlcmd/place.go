@@ -49,5 +49,6 @@ func (p Places) Of(line int) Place {
 	if line < 1 || line > p.lines {
 		return p.first
 	}
+
 	return p.runs[sort.Search(len(p.runs), func(i int) bool { return p.runs[i].from > line })-1].at(line)
 }

@@ -96,12 +96,15 @@ func (r *Reader) Each(take func(Batch, Places) error, scripts ...Source) error {
 		if r.ended {
 			break
 		}
+
 		if err := r.file(s, nil); err != nil {
 			return err
 		}
+
 		r.end(Batch{Count: 1})
 		r.state = State{}
 	}
+
 	return cmp.Or(r.stopped, r.undefined())
 }
 
@@ -113,6 +116,7 @@ func (r *Reader) Read(name, script string) (batches []Batch, err error) {
 	if err := r.Each(r.collect(&batches), Text(name, script)); err != nil {
 		return nil, err
 	}
+
 	return batches, nil
 }
 
@@ -122,6 +126,7 @@ func (r *Reader) Part(name, script string) (batches []Batch, rest string, err er
 	if err := cmp.Or(r.file(Text(name, script), nil), r.undefined()); err != nil {
 		return nil, "", err
 	}
+
 	return batches, r.batch.String(), nil
 }
 
@@ -139,6 +144,7 @@ func (r *Reader) undefined() error {
 	if err := r.Variables.Undefined(r.unknown); err != nil {
 		return &Error{Place: r.unknownAt, Err: err}
 	}
+
 	return nil
 }
 
@@ -146,30 +152,38 @@ func (r *Reader) file(s Source, within []string) error {
 	if slices.Contains(within, s.Path) {
 		return fmt.Errorf("%s includes itself", s.Path)
 	}
+
 	if r.files++; r.files > maxFiles {
 		return fmt.Errorf("the script includes more than %d files", maxFiles)
 	}
+
 	within = append(slices.Clip(within), s.Path)
 	at := Place{File: s.Path}
 	for line, err := range s.Lines {
 		if err != nil {
 			return err
 		}
+
 		at.Line++
 		r.at = at
+
 		if !strings.HasSuffix(line, "\n") { // what follows the file is another line
 			line += "\n"
 		}
+
 		if err := r.line(line, within); err != nil {
 			if _, placed := errors.AsType[*Error](err); placed {
 				return err
 			}
+
 			return &Error{Place: at, Err: err}
 		}
+
 		if r.ended {
 			break
 		}
 	}
+
 	return nil
 }
 
@@ -178,14 +192,17 @@ func (r *Reader) line(line string, within []string) error {
 		// Files that were joined, as by cat, keep their byte order marks.
 		line = withoutRemark(strings.TrimPrefix(line, "\ufeff"))
 	}
+
 	expanded, unknown := r.Variables.Expand(line, r.state)
 	if r.Variables.exceeded() {
 		return ErrTooLarge
 	}
+
 	if unknown != "" && r.unknown == "" {
 		r.unknown = unknown
 		r.unknownAt = r.at
 	}
+
 	switch comments, count, err := r.state.Go(expanded); {
 	case err != nil:
 		return cmp.Or(r.Variables.Undefined(unknown), err)
@@ -193,16 +210,21 @@ func (r *Reader) line(line string, within []string) error {
 		err := r.add(comments)
 		r.end(Batch{Count: count})
 		r.state = State{}
+
 		return err
 	}
+
 	if text := strings.TrimSpace(expanded); r.state.InCode() && isCommand(text) {
 		if err := r.command(text, within); err != nil {
 			return cmp.Or(r.Variables.Undefined(unknown), err)
 		}
+
 		return nil
 	}
+
 	// The state follows the unexpanded line, so that a quote in a variable's value does not open a string.
 	r.state = r.state.After(line)
+
 	return r.add(expanded)
 }
 
@@ -211,6 +233,7 @@ func (r *Reader) add(text string) error {
 	if r.places.first.Line == 0 && strings.TrimSpace(text) != "" {
 		r.places.first = r.at
 	}
+
 	if r.MostBatch > 0 {
 		r.size += wideSize(text)
 		if r.size > r.MostBatch {
@@ -221,12 +244,15 @@ func (r *Reader) add(text string) error {
 			}
 		}
 	}
+
 	if r.take != nil {
 		r.batch.WriteString(text)
+
 		for range strings.Lines(text) {
 			r.places.add(r.at)
 		}
 	}
+
 	return nil
 }
 
@@ -238,6 +264,7 @@ func wideSize(text string) (size int) {
 			size += 2
 		}
 	}
+
 	return size
 }
 
@@ -251,6 +278,7 @@ func (r *Reader) end(b Batch) {
 			r.ended = true
 		}
 	}
+
 	r.reset()
 }
 

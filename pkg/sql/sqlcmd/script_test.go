@@ -13,15 +13,18 @@ import (
 // split reads a script without variables and files.
 func split(t *testing.T, script string) []Batch {
 	t.Helper()
+
 	b, err := (&Reader{Variables: &Variables{}}).Read("a.sql", script)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return b
 }
 
 func TestSplit_CutsAtGoLinesOnly(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		script string
 		want   []Batch
@@ -97,11 +100,13 @@ func (f folder) open(file, _ string) (Source, error) {
 	if !ok {
 		return Source{}, errors.New("no file " + file)
 	}
+
 	return Text(file, text), nil
 }
 
 func TestRead_KnowsTheCommandsOfSqlcmd(t *testing.T) {
 	t.Parallel()
+
 	files := folder{
 		"t.sql":       "CREATE TABLE $(T) (a int)", // without a line end
 		"two.sql":     ":setvar T u\nSELECT 1\nGO\nSELECT 2\n",
@@ -248,10 +253,12 @@ func TestRead_KnowsTheCommandsOfSqlcmd(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		got, err := r.Read("a.sql", tc.script)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if diff := cmp.Diff(tc.want, got); diff != "" {
 			t.Errorf("%s:\n%s", name, diff)
 		}
@@ -260,6 +267,7 @@ func TestRead_KnowsTheCommandsOfSqlcmd(t *testing.T) {
 
 func TestRead_NamesTheLineThatItRefuses(t *testing.T) {
 	t.Parallel()
+
 	files := folder{
 		"b.sql":    "SELECT 1\n:out x\n",
 		"self.sql": ":r self.sql",
@@ -305,6 +313,7 @@ func TestRead_NamesTheLineThatItRefuses(t *testing.T) {
 
 func TestEach_RefusesABatchAboveTheLimitInUTF16(t *testing.T) {
 	t.Parallel()
+
 	for script, want := range map[string]string{
 		"äää\nGO\nabc\n":       "",
 		"a\nGO\n\na\nb\n":      "a.sql, line 4: the batch that begins here is larger",
@@ -326,27 +335,34 @@ func FuzzRead_NeverLosesText(f *testing.F) {
 	f.Add("SELECT 1\n:reset\nSELECT 2\nGO\nSELECT 3\nexit\nSELECT 4", "")
 	f.Fuzz(func(t *testing.T, script, value string) {
 		r := &Reader{Variables: &Variables{}, Open: folder{}.open}
+
 		batches, err := r.Read("a.sql", script)
 		if err != nil {
 			return
 		}
+
 		total := 0
 		for _, b := range batches {
 			if b.Count < 1 || strings.TrimSpace(b.Text) == "" {
 				t.Errorf("batch %q × %d", b.Text, b.Count)
 			}
+
 			total += len(b.Text)
 		}
+
 		if !r.Variables.used && total > len(script) {
 			t.Errorf("%d bytes out of %d", total, len(script))
 		}
+
 		if line := firstLostLine(script, batches); line != "" && !r.Variables.used {
 			t.Errorf("line %q of %q is in no batch", line, script)
 		}
+
 		v := &Variables{}
 		if err := v.Set("a", value); err != nil {
 			t.Fatal(err)
 		}
+
 		plain := strings.ReplaceAll(script, "(", "")
 		if got, _ := v.Expand("$(A)"+plain, State{}); !strings.HasPrefix(got, value) ||
 			len(got) != len(value)+len(plain) {
@@ -374,6 +390,7 @@ func firstLostLine(script string, batches []Batch) string {
 		if !found {
 			return line
 		}
+
 		sent = rest
 	}
 

@@ -14,17 +14,20 @@ func Incomplete(text string) bool {
 	if len(w) > 3 && w[0] == "CREATE" && w[1] == "OR" && w[2] == "ALTER" {
 		w = w[2:]
 	}
+
 	if len(w) > 1 &&
 		(w[0] == "CREATE" || w[0] == "ALTER") &&
 		slices.Contains([]string{"PROC", "PROCEDURE", "FUNCTION", "TRIGGER"}, w[1]) {
 		return true
 	}
+
 	open := 0
 	for i, word := range w {
 		next := ""
 		if i+1 < len(w) {
 			next = w[i+1]
 		}
+
 		switch {
 		case word == "CASE",
 			word == "BEGIN" &&
@@ -34,6 +37,7 @@ func Incomplete(text string) bool {
 			open--
 		}
 	}
+
 	return open > 0
 }
 
@@ -48,9 +52,11 @@ func words(text string) []string {
 		} else {
 			b.WriteByte(' ')
 		}
+
 		s = next
 		i = i + n
 	}
+
 	return strings.FieldsFunc(strings.ToUpper(b.String()), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_@#$", r)
 	})

@@ -7,6 +7,7 @@ import (
 
 func TestIncomplete_KnowsWhatEndsOnlyPartOfAStatement(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]bool{
 		"SELECT 1;":                                                  false,
 		"BEGIN\nDELETE a;":                                           true,
@@ -67,6 +68,7 @@ func FuzzIncomplete_CountsOnlyTheBlocksOfTheCode(f *testing.F) {
 		if got := Incomplete(text); got != (open > 0) {
 			t.Errorf("%q has %d open blocks, and Incomplete is %t", text, open, got)
 		}
+
 		if !Incomplete("/* " + inComment + " */ CREATE OR ALTER PROC p AS " + noise) {
 			t.Errorf("a procedure with the body %q is complete before GO", noise)
 		}

@@ -36,6 +36,7 @@ type Variables struct {
 func (v *Variables) Clone() *Variables {
 	c := *v
 	c.values = maps.Clone(v.values)
+
 	return &c
 }
 
@@ -46,11 +47,14 @@ func (v *Variables) Set(n, value string) error {
 	if !name.MatchString(n) {
 		return fmt.Errorf("%q is no name of a variable: use letters, digits, _ and -", n)
 	}
+
 	if v.values == nil {
 		v.values = map[string]string{}
 	}
+
 	v.values[strings.ToLower(n)] = value
 	v.used = true
+
 	return nil
 }
 
@@ -61,12 +65,15 @@ func (v *Variables) Define(text string) error {
 	if value == "" {
 		delete(v.values, strings.ToLower(n))
 		v.used = true
+
 		return nil
 	}
+
 	value, err := unquote(value)
 	if err != nil {
 		return err
 	}
+
 	return v.Set(n, value)
 }
 
@@ -76,6 +83,7 @@ func cut(line string) (word, rest string) {
 	if i := strings.IndexAny(line, " \t"); i >= 0 {
 		return line[:i], strings.TrimSpace(line[i:])
 	}
+
 	return line, ""
 }
 
@@ -86,12 +94,15 @@ func unquote(s string) (string, error) {
 		if strings.ContainsAny(s, " \t\"") {
 			return "", errors.New("expected one word, or a text in double quotes")
 		}
+
 		return s, nil
 	}
+
 	inner, ok := strings.CutSuffix(s[1:], `"`)
 	if !ok || strings.Contains(strings.ReplaceAll(inner, `""`, ""), `"`) {
 		return "", errors.New("expected one text in double quotes, with each double quote in it doubled")
 	}
+
 	return strings.ReplaceAll(inner, `""`, `"`), nil
 }
 
@@ -101,6 +112,7 @@ func (v *Variables) Parse(s string) error {
 	if !ok {
 		return fmt.Errorf("expected NAME=value, got %q", n)
 	}
+
 	return v.Set(n, value)
 }
 
@@ -116,6 +128,7 @@ func (v *Variables) Undefined(n string) error {
 	if n == "" || (!v.used && v.Environment == nil) {
 		return nil
 	}
+
 	return &UndefinedError{n}
 }
 
@@ -124,6 +137,7 @@ func (v *Variables) value(n string) (string, bool) {
 	if !ok && v.Environment != nil {
 		return v.Environment(n)
 	}
+
 	return value, ok
 }
 
@@ -132,6 +146,7 @@ func referenceAt(text string) []string {
 	if text[0] != '$' {
 		return nil
 	}
+
 	return reference.FindStringSubmatch(text)
 }
 
@@ -141,6 +156,7 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 	if v.Off || !strings.Contains(text, "$(") {
 		return text, ""
 	}
+
 	var b strings.Builder
 	for i := 0; i < len(text); {
 		if m := referenceAt(text[i:]); m != nil {
@@ -148,24 +164,30 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 			if !ok {
 				value = m[0]
 			}
+
 			if !ok && !s.inComment() {
 				unknown = cmp.Or(unknown, m[1])
 				if v.Kept != nil {
 					v.Kept(m[1])
 				}
 			}
+
 			v.inserted += len(value)
 			if v.exceeded() {
 				break
 			}
+
 			b.WriteString(value)
 			i += len(m[0])
+
 			continue
 		}
+
 		next, n := s.step(text[i:])
 		b.WriteString(text[i : i+n])
 		s = next
 		i = i + n
 	}
+
 	return b.String(), unknown
 }

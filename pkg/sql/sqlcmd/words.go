@@ -29,10 +29,12 @@ func Words(text string) iter.Seq[Word] {
 					if !yield(w) {
 						return
 					}
+
 					next = s
 					n = size
 				}
 			}
+
 			line += strings.Count(text[i:i+n], "\n")
 			s = next
 			i = i + n
@@ -52,11 +54,14 @@ func wordAt(text string, next State) (w Word, size int) {
 				return Word{Text: strings.ReplaceAll(text[1:size], end+end, end), Quoted: true}, size + 1
 			}
 		}
+
 		return Word{}, 0
 	}
+
 	for size < len(text) && inWord(text[size]) {
 		size++
 	}
+
 	return Word{Text: text[:size]}, size
 }
 

@@ -30,6 +30,7 @@ func CreateApplicationLogin(name, password, sid string) Secret {
 	if sid != "" {
 		with += ", SID = 0x" + strings.ToUpper(plainHex(sid))
 	}
+
 	return secret("CREATE LOGIN " + Ident(name) + " WITH " + with + ", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF")
 }
 
@@ -67,6 +68,7 @@ const DatabaseUserSets = 2
 // members. An orphan was mapped to a login that this server does not have.
 func DatabaseUser(database, login string, sid []byte) string {
 	in := Ident(database) + ".sys."
+
 	return batch("SET NOCOUNT ON",
 		`SELECT p.name,
   CASE WHEN p.principal_id = 1 THEN 1 ELSE 0 END AS is_owner,
@@ -94,6 +96,7 @@ func SpelledRoles(database string, roles []string) string {
 		all[i] = "SELECT name AS role_name FROM " + Ident(database) +
 			".sys.database_principals WHERE type = 'R' AND name = " + Literal(role)
 	}
+
 	return batch(all...)
 }
 
@@ -129,5 +132,6 @@ func ChangeUser(steps ...UserStep) InDatabase {
 	for i, s := range steps {
 		all[i] = s.text
 	}
+
 	return InDatabase{batch(allOrNothing(all...))}
 }

@@ -23,18 +23,23 @@ func SurveyForBackups(s BackupSurvey) string {
 	if !s.Grouped {
 		which += " AND d.replica_id IS NULL"
 	}
+
 	if !s.Closed {
 		which += " AND " + notAutoClose
 	}
+
 	seedings := ""
 	progress := ""
+
 	if s.Grouped {
 		seedings = unjoinedSeedings()
 	}
+
 	if s.Progress {
 		progress = "SELECT r.database_id, CONVERT(int, r.percent_complete) AS done FROM sys.dm_exec_requests AS r " +
 			"WHERE r.command = N'BACKUP DATABASE'"
 	}
+
 	return batch("SET NOCOUNT ON", boundedWaits,
 		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,

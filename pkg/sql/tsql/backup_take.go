@@ -33,9 +33,11 @@ func backupName(id string) string { return Literal(OwnBackupPrefix + " " + id) }
 func TakeBackup(b Backup) string {
 	what := "DATABASE"
 	options := []string(nil)
+
 	if b.Log {
 		what = "LOG"
 	}
+
 	for _, o := range []struct {
 		on   bool
 		text string
@@ -55,6 +57,7 @@ func TakeBackup(b Backup) string {
 			options = append(options, o.text)
 		}
 	}
+
 	return onPrimaryOf(b.Group).Wrap("BACKUP " + what + " " + Ident(b.Database) + " TO DISK = " + Literal(b.File) +
 		" WITH " + strings.Join(options, ", "))
 }

@@ -18,6 +18,7 @@ func switchBroker(name string, on bool) string {
 		was = "0"
 		option = "ENABLE_BROKER"
 	}
+
 	return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
 		") AND d.is_broker_enabled = "+was+")",
 		set(name, option+endingSessions))
@@ -28,5 +29,6 @@ func (r Replacement) switchBroker(name string, on bool) string {
 	if !r.Broker {
 		return ""
 	}
+
 	return "BEGIN TRY\n" + indent(batch(switchBroker(name, on))) + "\nEND TRY\nBEGIN CATCH\nEND CATCH"
 }

@@ -23,6 +23,7 @@ ORDER BY c.name`)
 // ExportKeyedCertificate reads a certificate into [ExportedColumn], and its private key, encrypted with the password.
 func ExportKeyedCertificate(name string, password ag.Password) Secret {
 	id := "CERT_ID(" + Literal(name) + ")"
+
 	return secret("SELECT CERTENCODED(" + id + ") AS " + ExportedColumn + ", CERTPRIVATEKEY(" + id + ", " +
 		Literal(string(password)) + ") AS " + CertificatePrivateKey)
 }

@@ -11,6 +11,7 @@ func containment(g Group) []string {
 	case g.Contained:
 		return []string{"CONTAINED"}
 	}
+
 	return nil
 }
 

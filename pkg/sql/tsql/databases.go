@@ -68,6 +68,7 @@ func onOff(on bool) string {
 	if on {
 		return "ON"
 	}
+
 	return "OFF"
 }
 
@@ -111,12 +112,15 @@ func CreateDatabase(group, name string, n NewDatabase) string {
 			" LOG ON (NAME = " + Literal(file+"_log") + ", FILENAME = " +
 			Literal(strings.TrimSuffix(n.LogFolder, "/")+"/"+file+"_log.ldf") + ")"
 	}
+
 	if n.Collation != "" {
 		create += " COLLATE " + n.Collation
 	}
+
 	if n.Owner != "" {
 		return onPrimaryOf(group).Wrap("EXECUTE AS LOGIN = "+Literal(n.Owner), create, "REVERT")
 	}
+
 	return onPrimaryOf(group).Wrap(create)
 }
 
@@ -124,6 +128,7 @@ func onPrimaryOf(group string) Guard {
 	if group == "" {
 		return Guard{}
 	}
+
 	return Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}
 }
 

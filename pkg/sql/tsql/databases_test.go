@@ -10,6 +10,7 @@ import (
 // A snapshot would be told as a database that a failover leaves behind, and join a group again and again in vain.
 func TestDatabaseSnapshotsAreNoDatabasesOfPeople(t *testing.T) {
 	t.Parallel()
+
 	for name, text := range map[string]string{
 		"observe":        tsql.Observe("ag1"),
 		"user databases": tsql.UserDatabases(),

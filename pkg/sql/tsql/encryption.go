@@ -48,6 +48,7 @@ const EncryptionLogin = "kubectl_mssql_encryption"
 // CreateEncryptionLogin creates that login in master. It can see one certificate, and not its private key.
 func CreateEncryptionLogin(password, certificate string) Secret {
 	l := Ident(EncryptionLogin)
+
 	return secret("CREATE LOGIN "+l+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"CREATE USER "+l+" FOR LOGIN "+l,
 		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+l)
@@ -78,6 +79,7 @@ func HasEncryptionUser(database string) string {
 // AdmitEncryptionLogin gives that login control of the current database.
 func AdmitEncryptionLogin() InDatabase {
 	l := Ident(EncryptionLogin)
+
 	return InDatabase{
 		batch(boundedWaits, dropEncryptionUser(), "CREATE USER "+l+" FOR LOGIN "+l, "GRANT CONTROL TO "+l),
 	}

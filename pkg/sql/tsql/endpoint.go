@@ -23,6 +23,7 @@ func CreateEndpoint(e Endpoint) string {
 	if e.Witness {
 		role = "WITNESS"
 	}
+
 	return when("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
 		fmt.Sprintf("CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d)"+
 			" FOR DATABASE_MIRRORING (ROLE = %s, AUTHENTICATION = CERTIFICATE %s, ENCRYPTION = REQUIRED ALGORITHM AES)",
@@ -55,6 +56,7 @@ func ReconnectEndpoint(group, endpoint, certificate string) string {
 		statements = slices.Insert(statements, 0,
 			strings.TrimSuffix(SetEndpointCertificate(endpoint, certificate), ";"))
 	}
+
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary, ag.RoleResolving}}.Wrap(statements...)
 }
 

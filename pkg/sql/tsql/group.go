@@ -39,6 +39,7 @@ func CreateGroup(g Group, until time.Time) string {
 	if g.External && g.Lease > 0 {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(g.Lease)))
 	}
+
 	return Guard{Group: g.Name, Until: until, Roles: []ag.Role{ag.RoleNone}}.Wrap(
 		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
 			Ident(g.Name), strings.Join(options, ", "), replicaSpec(g.First, g.External)))
@@ -108,6 +109,7 @@ func Failover(guard Guard, force bool) string {
 	if force {
 		verb = "FORCE_FAILOVER_ALLOW_DATA_LOSS"
 	}
+
 	return guard.Wrap(
 		asExternal,
 		alter(guard.Group, verb),
@@ -175,6 +177,7 @@ func clusterType(external bool) string {
 	if external {
 		return "EXTERNAL"
 	}
+
 	return "NONE"
 }
 

@@ -46,19 +46,24 @@ func ServerTime() string {
 func (g Guard) Wrap(statements ...string) string {
 	var b strings.Builder
 	b.WriteString("SET NOCOUNT ON;\nSET XACT_ABORT OFF;\n")
+
 	if c := g.condition(); c != "" {
 		fmt.Fprintf(&b, "IF NOT (%s)\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n", c, RefusedGuard, RefusedColumn)
 	}
+
 	if !g.Until.IsZero() {
 		fmt.Fprintf(&b, "IF SYSUTCDATETIME() >= %s\nBEGIN\n  SELECT N'%s' AS %s;\n  RETURN;\nEND;\n",
 			Time(g.Until), RefusedExpired, RefusedColumn)
 	}
+
 	b.WriteString(batch(statements...))
+
 	return b.String()
 }
 
 func (g Guard) condition() string {
 	var tests []string
+
 	none := false
 	var roles []string
 	for _, r := range g.Roles {
@@ -66,18 +71,22 @@ func (g Guard) condition() string {
 			none = true
 			continue
 		}
+
 		roles = append(roles, Literal(string(r)))
 	}
+
 	if len(roles) > 0 {
 		tests = append(tests, "EXISTS (SELECT 1 FROM sys.availability_groups AS g"+
 			" JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id"+
 			" WHERE g.name = "+Literal(g.Group)+" AND rs.is_local = 1 AND rs.role_desc IN ("+strings.Join(roles, ", ")+
 			"))")
 	}
+
 	if none {
 		tests = append(tests,
 			"NOT EXISTS (SELECT 1 FROM sys.availability_groups AS g WHERE g.name = "+Literal(g.Group)+")")
 	}
+
 	c := strings.Join(tests, " OR ")
 	if g.Sequence != 0 {
 		s := fmt.Sprintf(
@@ -93,5 +102,6 @@ func (g Guard) condition() string {
 			c += " AND " + s
 		}
 	}
+
 	return c
 }

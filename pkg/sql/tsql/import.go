@@ -6,6 +6,7 @@ func ofSet(position int) string {
 	if position == 0 {
 		return ""
 	}
+
 	return " WITH FILE = " + strconv.Itoa(position)
 }
 
@@ -48,6 +49,7 @@ func ImportTarget() string {
 // no code of the database runs.
 func ImportedDatabase(name string) string {
 	d := Ident(name)
+
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
   10 * CONVERT(int, SERVERPROPERTY('ProductMajorVersion')) AS newest_level,
   d.collation_name AS own_collation,
@@ -72,6 +74,7 @@ func OpenImported(name string, writable bool) string {
 	if writable {
 		statements = append(statements, where("d.is_read_only = 1", "READ_WRITE"))
 	}
+
 	return batch(statements...)
 }
 

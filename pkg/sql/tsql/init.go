@@ -42,6 +42,7 @@ func InitDatabases(name string) string {
 	if name != "" {
 		only = " AND d.database_id = DB_ID(" + Literal(name) + ")"
 	}
+
 	return batch(boundedWaits, `SELECT d.name,
   d.state,
   SUSER_SNAME(d.owner_sid) AS owner_name,
@@ -69,6 +70,7 @@ func SetInitRecord(record string) InDatabase {
 	arguments := " @name = " + Literal(initProperty) + ", @value = " + Literal(record)
 	exists := "EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = " +
 		Literal(initProperty) + ")"
+
 	return InDatabase{
 		batch(
 			boundedWaits,

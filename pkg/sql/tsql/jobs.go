@@ -134,6 +134,7 @@ func bit(b bool) string {
 	if b {
 		return "1"
 	}
+
 	return "0"
 }
 
@@ -144,8 +145,10 @@ func call(procedure string, pairs ...string) string {
 		if i > 0 {
 			text += ","
 		}
+
 		text += argument(pairs[i], pairs[i+1])
 	}
+
 	return text
 }
 
@@ -154,6 +157,7 @@ func orNull(text string) string {
 	if text == "" {
 		return "NULL"
 	}
+
 	return Literal(text)
 }
 
@@ -174,6 +178,7 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 			Literal(j.Category)+")",
 			call("sp_add_category", "class", "N'JOB'", "type", "N'LOCAL'", "name", Literal(j.Category))))
 	}
+
 	if o := j.Operator; o.Name != "" {
 		l = append(l, when("NOT EXISTS (SELECT * FROM msdb.dbo.sysoperators WHERE name = "+Literal(o.Name)+")",
 			call("sp_add_operator", "name", Literal(o.Name))),
@@ -187,6 +192,7 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 				Literal(o.Email),
 			))
 	}
+
 	if old == nil {
 		l = append(l, call("sp_add_job", "job_name", name, "enabled", "0"))
 	} else {
@@ -195,6 +201,7 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 			l = append(l, detachSchedules(name))
 		}
 	}
+
 	for i, s := range j.Steps {
 		l = append(l,
 			call("sp_add_jobstep", "job_name", name, "step_id", strconv.Itoa(i+1), "step_name", Literal(s.Name),
@@ -205,6 +212,7 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 				number(s.Retries),
 				"retry_interval", number(s.RetryInterval), "flags", number(s.Flags)))
 	}
+
 	options := []string{
 		"job_name",
 		name,
@@ -219,18 +227,22 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	if j.Category != "" {
 		options = append(options, "category_name", Literal(j.Category))
 	}
+
 	if j.Operator.Name != "" || (old != nil && old.Operator.Name != "") {
 		options = append(options, "notify_email_operator_name", Literal(j.Operator.Name))
 	}
+
 	if j.StartStep > 0 && len(j.Steps) > 0 {
 		options = append(options, "start_step_id", number(j.StartStep))
 	}
+
 	l = append(l, call("sp_update_job", options...))
 	for i, s := range j.Steps {
 		if s.DatabaseUser != "" {
 			l = append(l, runAs(name, i+1, s.DatabaseUser))
 		}
 	}
+
 	for _, s := range j.Schedules {
 		l = append(l, call("sp_add_jobschedule", "job_name", name, "name", Literal(s.Name), "enabled", bit(s.Enabled),
 			"freq_type", number(s.Type), "freq_interval", number(s.Interval), "freq_subday_type", number(s.SubdayType),
@@ -240,9 +252,11 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 			"active_end_date", number(s.EndDate), "active_start_time", number(s.StartTime), "active_end_time",
 			number(s.EndTime)))
 	}
+
 	if j.Local && (old == nil || !old.Local) {
 		l = append(l, call("sp_add_jobserver", "job_name", name, "server_name", "N'(LOCAL)'"))
 	}
+
 	return secret(allOrNothing(l...))
 }
 

@@ -29,10 +29,12 @@ func captureJob(procedure string, j ag.CaptureJob) string {
 	} else if j.MaxTrans > 0 { // its settings are known
 		add("maxtrans", j.MaxTrans)
 		add("maxscans", j.MaxScans)
+
 		text += "," + argument("continuous", bit(j.Continuous))
 		if j.Continuous { // otherwise there is no pause between scans
 			text += "," + argument("pollinginterval", number(j.PollingInterval))
 		}
 	}
+
 	return batch("USE "+Ident(j.Database), text, "USE [master]")
 }

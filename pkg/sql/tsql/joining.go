@@ -126,6 +126,7 @@ func FirstCopy(group, name string) string {
 		return "(SELECT MAX(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
 			ofServer("p.local_database_name") + " = d.name)"
 	}
+
 	return batch(`SELECT (SELECT COUNT(*) FROM sys.availability_groups AS g
     JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
     JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.replica_id = r.replica_id
@@ -164,6 +165,7 @@ const seededAgain = 3
 func DropSeededCopy(group, name string) string {
 	const seedings = " FROM sys.dm_hadr_automatic_seeding AS s WHERE s.ag_db_id = a.group_database_id AND " +
 		"s.is_source = 0 AND s.performed_seeding = 1"
+
 	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(when("EXISTS (SELECT 1 FROM sys.databases AS d"+
 		" JOIN sys.availability_databases_cluster AS a ON "+ofServer("a.database_name")+" = d.name"+
 		" JOIN sys.availability_groups AS g ON g.group_id = a.group_id"+

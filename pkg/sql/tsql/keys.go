@@ -15,6 +15,7 @@ const (
 //  4. the families of the databases for which sp_control_dbmasterkey_password has stored a password
 func Keys() string {
 	const hasKey = "d.is_master_key_encrypted_by_server = 1 AND d.group_database_id IS NOT NULL"
+
 	return batch("SET NOCOUNT ON", boundedWaits, `SELECT c.name,
   c.thumbprint,
   c.expiry_date

@@ -11,6 +11,7 @@ package tsql
 func OperatorLogin(login, password, masterKeyPassword string) []string {
 	l := Ident(login)
 	grant := func(right string) string { return batch("GRANT " + right + " TO " + l) }
+
 	return []string{
 		CreateMasterKey(masterKeyPassword),
 		when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+")",
@@ -62,6 +63,7 @@ func ResetLoginPassword(login, password string) Secret {
 func ManagerLogin(login, password string) Secret {
 	l := Ident(login)
 	with := l + " WITH PASSWORD = " + Literal(password) + ", CHECK_POLICY = OFF"
+
 	return secret(
 		"IF NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login)+") CREATE LOGIN "+with+
 			" ELSE ALTER LOGIN "+with,

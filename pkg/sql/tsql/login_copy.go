@@ -59,6 +59,7 @@ func LoginsDigest() string {
 		return `SELECT COUNT_BIG(*) AS n, CHECKSUM_AGG(CONVERT(int, SUBSTRING(h.digest, 1, 4))) AS a, CHECKSUM_AGG(CONVERT(int, SUBSTRING(h.digest, 5, 4))) AS b
   FROM (SELECT HASHBYTES('SHA2_256', CONCAT(` + columns + `)) AS digest FROM ` + from + `) AS h`
 	}
+
 	return batch(
 		"SET NOCOUNT ON",
 		boundedWaits,
@@ -91,6 +92,7 @@ var connectSQL = ag.ServerPermission{State: "GRANT", Name: "CONNECT SQL"}
 // CreateLogin makes a login or role with all that belongs to it, or nothing of it.
 func CreateLogin(l ag.Login) Secret {
 	name := Ident(l.Name)
+
 	made := ag.Login{
 		Name:        l.Name,
 		Kind:        l.Kind,
@@ -104,6 +106,7 @@ func CreateLogin(l ag.Login) Secret {
 	if l.Language != "" {
 		with += ", DEFAULT_LANGUAGE = " + Ident(l.Language)
 	}
+
 	var create string
 	switch l.Kind {
 	case ag.LoginRole:
@@ -118,10 +121,12 @@ func CreateLogin(l ag.Login) Secret {
 		create = "CREATE LOGIN " + name + " WITH PASSWORD = " + Binary(l.Hash) + " HASHED, SID = 0x" +
 			strings.ToUpper(plainHex(l.SID)) + ", " + with + ", CHECK_POLICY = OFF"
 	}
+
 	whole, memberships := changes(made, l)
 	if l.InDirectory() {
 		whole = append([]string{sameAccount(l)}, whole...)
 	}
+
 	return atOnce(append([]string{create}, whole...), memberships)
 }
 
@@ -132,6 +137,7 @@ func sameAccount(l ag.Login) string {
 		"which must not get the rights of the old one. " +
 		"Drop the old login where it exists. If the new account needs access, create its login on the primary and " +
 		"grant its rights"
+
 	return when("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+
 		strings.ToUpper(plainHex(l.SID))+")",
 		"THROW 51000, "+Literal(why)+", 1")
@@ -147,6 +153,7 @@ func atOnce(whole, memberships []string) Secret {
 	if len(whole) > 0 {
 		text = allOrNothing(whole...)
 	}
+
 	return secret(append([]string{text}, memberships...)...)
 }
 
@@ -155,6 +162,7 @@ func plainHex(text string) string {
 	if _, err := hex.DecodeString(text); err != nil {
 		return ""
 	}
+
 	return text
 }
 
@@ -162,9 +170,11 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 	l := whole
 	name := Ident(to.Name)
 	alter := "ALTER LOGIN " + name
+
 	if from.Name != to.Name {
 		l = append(l, rename(from, to.Name))
 	}
+
 	policy := from.CheckPolicy
 	expiration := from.CheckExpiration
 	if !slices.Equal(from.Hash, to.Hash) {
@@ -173,6 +183,7 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 		policy = false
 		expiration = false
 	}
+
 	if policy != to.CheckPolicy || expiration != to.CheckExpiration {
 		if to.CheckPolicy {
 			l = append(l, alter+" WITH CHECK_POLICY = ON, CHECK_EXPIRATION = "+onOff(to.CheckExpiration))
@@ -180,38 +191,47 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 			l = append(l, alter+" WITH CHECK_EXPIRATION = OFF, CHECK_POLICY = OFF")
 		}
 	}
+
 	if from.Database != to.Database {
 		l = append(l, alter+" WITH DEFAULT_DATABASE = "+Ident(to.Database))
 	}
+
 	if from.Language != to.Language && to.Language != "" {
 		l = append(l, alter+" WITH DEFAULT_LANGUAGE = "+Ident(to.Language))
 	}
+
 	if from.Disabled != to.Disabled {
 		l = append(l, alter+map[bool]string{true: " DISABLE", false: " ENABLE"}[to.Disabled])
 	}
+
 	for _, r := range from.Roles {
 		if !slices.Contains(to.Roles, r) {
 			memberships = append(memberships, "ALTER SERVER ROLE "+Ident(r)+" DROP MEMBER "+name)
 		}
 	}
+
 	for _, r := range to.Roles {
 		if !slices.Contains(from.Roles, r) {
 			memberships = append(memberships, "ALTER SERVER ROLE "+Ident(r)+" ADD MEMBER "+name)
 		}
 	}
+
 	for _, p := range from.Permissions {
 		if !slices.Contains(to.Permissions, p) && words(p.Name) {
 			end := ""
 			if p.State == "GRANT_WITH_GRANT_OPTION" {
 				end = " CASCADE"
 			}
+
 			l = append(l, "REVOKE "+p.Name+on(p)+" FROM "+name+end)
 		}
 	}
+
 	for _, p := range to.Permissions {
 		if slices.Contains(from.Permissions, p) || !words(p.Name) {
 			continue
 		}
+
 		switch p.State {
 		case "GRANT":
 			l = append(l, "GRANT "+p.Name+on(p)+" TO "+name)
@@ -221,6 +241,7 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 			l = append(l, "DENY "+p.Name+on(p)+" TO "+name)
 		}
 	}
+
 	return l, memberships
 }
 
@@ -236,6 +257,7 @@ func on(p ag.ServerPermission) string {
 	case p.OnRole:
 		return " ON SERVER ROLE::" + Ident(p.On)
 	}
+
 	return " ON LOGIN::" + Ident(p.On)
 }
 
@@ -243,6 +265,7 @@ func object(l ag.Login) string {
 	if l.Kind == ag.LoginRole {
 		return "SERVER ROLE " + Ident(l.Name)
 	}
+
 	return "LOGIN " + Ident(l.Name)
 }
 

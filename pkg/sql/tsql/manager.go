@@ -13,6 +13,7 @@ import "strconv"
 // Views: FG 3.2–3.5.
 func ManagerState(group string) string {
 	g := Literal(group)
+
 	return batch(
 		"SET NOCOUNT ON",
 		"SELECT SYSUTCDATETIME() AS "+ServerTimeColumn,
@@ -56,6 +57,7 @@ func OldestAlter() string { return "SELECT " + oldestAlter }
 // Views: FG 3.4–3.6.
 func ManagerDatabases(group string) string {
 	g := Literal(group)
+
 	return batch(
 		"SET NOCOUNT ON",
 		`SELECT r.replica_server_name,
@@ -92,6 +94,7 @@ const ManagerDatabasesSets = 2
 //  4. streams of seeding that run now, with sizes and rates in bytes (FG 3.8)
 func ManagerCopies(group string) string {
 	g := Literal(group)
+
 	return batch(
 		"SET NOCOUNT ON",
 		`SELECT r.replica_server_name,
@@ -183,5 +186,6 @@ func RenameServer(registered, name string) string {
 	if registered != "" {
 		drop = "EXEC sp_dropserver " + Literal(registered)
 	}
+
 	return batch(drop, "EXEC sp_addserver "+Literal(name)+", N'local'")
 }

@@ -11,6 +11,7 @@ import (
 
 func TestServerName_IsRegisteredAnew(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct{ name, registered, want string }{
 		{
 			name:       "with an old name",
@@ -27,6 +28,7 @@ func TestServerName_IsRegisteredAnew(t *testing.T) {
 
 func TestManagersReadings_AskForTheirSetsOfOneGroup(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name, text    string
 		sets, ofGroup int
@@ -38,9 +40,11 @@ func TestManagersReadings_AskForTheirSetsOfOneGroup(t *testing.T) {
 		if got := strings.Count(tt.text, "SELECT ") - strings.Count(tt.text, "(SELECT "); got != tt.sets {
 			t.Errorf("%s: %d result sets, want %d", tt.name, got, tt.sets)
 		}
+
 		if got := strings.Count(tt.text, "WHERE g.name = N'a''g'"); got != tt.ofGroup {
 			t.Errorf("%s: the group is named %d times:\n%s", tt.name, got, tt.text)
 		}
+
 		if strings.Contains(tt.text, "ALTER") || strings.Contains(tt.text, "INSERT") {
 			t.Errorf("%s: reading changes something", tt.name)
 		}
@@ -50,6 +54,7 @@ func TestManagersReadings_AskForTheirSetsOfOneGroup(t *testing.T) {
 // The write lease waits for this answer, and that view has a row for each database and replica.
 func TestManagerState_DoesNotReadTheStatesOfDatabases(t *testing.T) {
 	t.Parallel()
+
 	if text := tsql.ManagerState("ag1"); strings.Contains(text, "database_replica") ||
 		strings.Contains(text, "availability_databases") {
 		t.Errorf("it takes longer with each database:\n%s", text)

@@ -32,6 +32,7 @@ WHERE d.database_id = DB_ID(`+Literal(database)+")")
 func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 	const triggered = `EXISTS (SELECT 1 FROM sys.triggers AS t JOIN sys.trigger_events AS e ON e.object_id = t.object_id
   WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'CREATE_MASTER_KEY')`
+
 	return InDatabase{
 		batch(boundedWaits, when("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
 			when(triggered,

@@ -19,6 +19,7 @@ const ObserveRoleSets = 2
 
 func observation(group string) []string {
 	g := Literal(group)
+
 	return []string{
 		"SET NOCOUNT ON",
 		// 1 server, under the name by which groups know it: SERVERPROPERTY('ServerName') follows a new
@@ -120,6 +121,7 @@ func seedings(group string) string {
 		return "(SELECT SUM(p." + what + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
 			ofServer("p.local_database_name") + " = d.database_name)"
 	}
+
 	return `SELECT TOP (200) r.replica_server_name,
   d.database_name,
   s.current_state,

@@ -6,6 +6,7 @@ const Marker = "kubectl-mssql.marker"
 // SetMarker sets [Marker] in the current database.
 func SetMarker(value string) InDatabase {
 	const name = "@name = N'" + Marker + "'"
+
 	return InDatabase{batch(boundedWaits,
 		when("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")",
 			"EXEC sys.sp_dropextendedproperty "+name),
@@ -25,6 +26,7 @@ func CheckDatabase(name string, physicalOnly bool) string {
 	if physicalOnly {
 		options += ", PHYSICAL_ONLY"
 	}
+
 	return batch("DBCC CHECKDB (" + Literal(name) + ") WITH " + options)
 }
 

@@ -76,15 +76,19 @@ func batch(statements ...string) string {
 	for _, s := range statements {
 		size += len(s) + len(";\n")
 	}
+
 	var b strings.Builder
 	b.Grow(size)
+
 	for _, s := range statements {
 		if s == "" {
 			continue
 		}
+
 		b.WriteString(s)
 		b.WriteString(";\n")
 	}
+
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
@@ -99,10 +103,12 @@ func when(condition string, statements ...string) string {
 func indent(text string) string {
 	var b strings.Builder
 	b.WriteString("  ")
+
 	var closing byte // of the literal or the name that is open
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		b.WriteByte(c)
+
 		switch {
 		case closing == 0 && c == '\n':
 			b.WriteString("  ")
@@ -118,5 +124,6 @@ func indent(text string) string {
 			closing = 0
 		}
 	}
+
 	return b.String()
 }

@@ -11,5 +11,6 @@ import (
 func DropFormerGroup(group string, until time.Time) string {
 	exists := "EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = " + Literal(group) + ")"
 	primary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.condition()
+
 	return Guard{Group: group, Until: until}.Wrap(when(exists+" AND NOT ("+primary+")", dropGroup(group)))
 }

@@ -29,7 +29,9 @@ func Identities(names ...string) string {
 		ids[i] = "DB_ID(" + Literal(name) + ")"
 		asked += " WHEN d.database_id = " + ids[i] + " THEN " + Literal(name)
 	}
+
 	const online = "d.state = 0"
+
 	return batch(boundedWaits, `SELECT CASE`+asked+` END AS asked, d.name, d.recovery_model, d.owner_sid,
   CONVERT(nvarchar(36), `+recovery("database_guid", online)+`) AS guid,
   CONVERT(nvarchar(36), COALESCE(d.group_database_id, `+recovery("database_guid", online)+`)) AS shared_guid,
@@ -63,6 +65,7 @@ func (r Replacement) Prepare() string {
 	if r.Group != "" {
 		statements = append(statements, SetAutoCloseOff(r.Staged), SetRecoveryFull(r.Staged))
 	}
+
 	return onlyIf(outside(r.Staged, r.New), untilError(statements...))
 }
 
@@ -81,9 +84,12 @@ func (r Replacement) Swap(until time.Time) string {
 				alter(r.Group, "REMOVE DATABASE "+Ident(r.Name)),
 			))
 		}
+
 		statements = append(statements, r.setAside())
 	}
+
 	statements = append(statements, when(free(r.Name), r.putInPlace(r.Staged)))
+
 	return r.guard(until).Wrap(refuseUnless(allowed), untilError(statements...))
 }
 
@@ -92,6 +98,7 @@ func (r Replacement) putInPlace(from string) string {
 	if r.Group != "" {
 		return alone(from, r.Name, true)
 	}
+
 	return alone(from, r.Name, false, r.switchBroker(r.Name, true))
 }
 
@@ -133,6 +140,7 @@ func (r Replacement) DropNew(name string) string {
 func (r Replacement) guard(until time.Time) Guard {
 	g := onPrimaryOf(r.Group)
 	g.Until = until
+
 	return g
 }
 
@@ -147,10 +155,12 @@ func alone(name, to string, readOnly bool, afterRename ...string) string {
 	if to != name {
 		statements = append(statements, "ALTER DATABASE "+Ident(name)+" MODIFY NAME = "+Ident(to))
 	}
+
 	statements = append(statements, afterRename...)
 	if readOnly {
 		statements = append(statements, set(to, "READ_ONLY"))
 	}
+
 	return "EXEC (" + Literal(batch(append(statements, set(to, "MULTI_USER"))...)) + ")"
 }
 

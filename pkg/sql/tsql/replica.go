@@ -78,8 +78,10 @@ func replicaSpec(r Replica, external bool) string {
 		if external {
 			failover = "EXTERNAL"
 		}
+
 		options = append(options, "FAILOVER_MODE = "+failover, "SEEDING_MODE = AUTOMATIC", secondaryRole(r))
 	}
+
 	return fmt.Sprintf("%s WITH (%s)", Literal(r.Server), strings.Join(options, ", "))
 }
 
@@ -91,5 +93,6 @@ func secondaryRole(r Replica) string {
 	case r.Readable:
 		allow = "ALL"
 	}
+
 	return "SECONDARY_ROLE (ALLOW_CONNECTIONS = " + allow + ")"
 }

@@ -39,19 +39,24 @@ func Restore(s RestoreStep) string {
 	} else {
 		options = append(options, "STATS = 1")
 	}
+
 	if s.Position > 0 {
 		options = append(options, "FILE = "+strconv.Itoa(s.Position))
 	}
+
 	for _, m := range s.Moves {
 		options = append(options, "MOVE "+Literal(m.Logical)+" TO "+Literal(m.Path))
 	}
+
 	if s.StopAt != "" {
 		options = append(options, "STOPAT = "+Literal(s.StopAt))
 	}
+
 	allowed := createdBy(s.Database, s.FirstFile, "d.state = 1")
 	if s.Creates {
 		allowed = "DB_ID(" + Literal(s.Database) + ") IS NULL"
 	}
+
 	return onlyIf(allowed,
 		"RESTORE "+what+" "+Ident(s.Database)+" FROM "+disks(s.Devices)+" WITH "+strings.Join(options, ", "))
 }
@@ -63,6 +68,7 @@ func RecoverRestored(database, firstFile string, keepChanges bool) string {
 	if keepChanges {
 		statement += ", KEEP_CDC"
 	}
+
 	return onlyIf(createdBy(database, firstFile, "d.state = 1"), statement)
 }
 
@@ -91,6 +97,7 @@ func disks(files []string) string {
 	for i, f := range files {
 		all[i] = "DISK = " + Literal(f)
 	}
+
 	return strings.Join(all, ", ")
 }
 

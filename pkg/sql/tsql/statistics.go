@@ -28,6 +28,7 @@ func Statistics(counters []string) string {
 	for i, c := range counters {
 		names[i] = Literal(c)
 	}
+
 	return batch(
 		"SET NOCOUNT ON",
 		"SET DEADLOCK_PRIORITY -10",

@@ -102,6 +102,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		}},
 	}
 	message := ag.UserMessage{Number: 50001, Language: "us_english", Severity: 16, Logged: true, Text: "it's %s"}
+
 	texts := []struct{ name, text string }{
 		{
 			name: "create group external",
@@ -455,16 +456,19 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 	for _, x := range texts {
 		fmt.Fprintf(&b, "=== %s\n%s\n", x.name, x.text)
 	}
+
 	const golden = "testdata/statements.golden"
 	if *update {
 		if err := os.WriteFile(golden, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(golden)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if d := cmp.Diff(string(want), b.String()); d != "" {
 		t.Errorf("statements differ (-golden +now); go test -update writes them anew\n%s", d)
 	}
@@ -472,6 +476,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 
 func TestLeaseIsRoundedDownNeverUp(t *testing.T) {
 	t.Parallel()
+
 	for d, want := range map[time.Duration]string{
 		15*time.Second + 999*time.Millisecond: "= 15)",
 		300 * time.Millisecond:                "= 1)",
@@ -491,13 +496,17 @@ func unquote(text string, closing byte) (value, rest string, ok bool) {
 			b.WriteByte(text[i])
 			continue
 		}
+
 		if i+1 < len(text) && text[i+1] == closing {
 			b.WriteByte(closing)
 			i++
+
 			continue
 		}
+
 		return b.String(), text[i+1:], true
 	}
+
 	return "", "", false
 }
 
@@ -516,11 +525,13 @@ func FuzzQuoting(f *testing.F) {
 	} {
 		f.Add(s)
 	}
+
 	f.Fuzz(func(t *testing.T, s string) {
 		q := tsql.Ident(s)
 		if v, rest, ok := unquote(q[1:], ']'); !ok || v != s || rest != "" || q[0] != '[' {
 			t.Errorf("Ident(%q) = %q reads back as %q and leaves %q", s, q, v, rest)
 		}
+
 		l := tsql.Literal(s)
 		if v, rest, ok := unquote(l[2:], '\''); !ok || v != s || rest != "" || l[:2] != "N'" {
 			t.Errorf("Literal(%q) = %q reads back as %q and leaves %q", s, l, v, rest)
@@ -536,10 +547,12 @@ func FuzzTimeReadsBack(f *testing.F) {
 		if in.Year() < 1 || in.Year() > 9999 {
 			t.Skip()
 		}
+
 		got, err := time.Parse("'2006-01-02T15:04:05.9999999'", tsql.Time(in))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if d := in.Sub(got); d < 0 || d >= 100*time.Nanosecond {
 			t.Errorf("%s is written as %s: an expiry may only be rounded down", in, tsql.Time(in))
 		}

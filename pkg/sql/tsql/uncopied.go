@@ -13,6 +13,7 @@ func Uncopied() string {
 	known := func(object, kind, from string) string {
 		return when("OBJECT_ID("+Literal(object)+") IS NOT NULL", of(kind, "FROM "+object+from))
 	}
+
 	return batch(
 		"SET NOCOUNT ON",
 		of("linked server", "FROM sys.servers\nWHERE is_linked = 1"),
@@ -45,6 +46,7 @@ WHERE p.principal_id > 4 AND p.type IN ('S', 'U', 'G', 'E', 'X')
   AND NOT EXISTS (SELECT 1 FROM ` + database + `.sys.certificates AS c WHERE c.principal_id = p.principal_id)
 ORDER BY p.name`
 	}
+
 	return batch("SET NOCOUNT ON", users("master"), users("msdb"),
 		"SELECT CONVERT(nvarchar(20), value_in_use) AS max_dop\nFROM sys.configurations\n"+
 			"WHERE name = N'max degree of parallelism'")

@@ -177,6 +177,7 @@ func FuzzNewCertificateTask_GivesOnlyCleanFiles(f *testing.F) {
 	for _, name := range []string{"first.cer", "first.pem", "first-trusted.pem", "first.pfx", "ca.pem"} {
 		f.Add([]byte(sample(name)), key, []byte(certfiles.Password+"\r\n"))
 	}
+
 	f.Add([]byte(sample("ca.pem")+sample("first.pem")), key, []byte(asUTF16(mark+certfiles.Password)))
 	f.Add(certificate, key[:30], []byte("x"))
 

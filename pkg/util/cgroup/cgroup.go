@@ -17,11 +17,14 @@ func MemoryLimit(read func(string) ([]byte, error)) (int64, bool) {
 		if err != nil {
 			continue
 		}
+
 		n, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64)
 		if err != nil || n <= 0 || n >= noMemoryLimit {
 			return 0, false // "max" means unlimited
 		}
+
 		return n, true
 	}
+
 	return 0, false
 }

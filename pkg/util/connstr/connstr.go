@@ -34,8 +34,10 @@ func ParseDriver(name string) (Driver, error) {
 		if string(d) == name {
 			return d, nil
 		}
+
 		names = append(names, string(d))
 	}
+
 	return "", fmt.Errorf("expected one of %s, got %q", strings.Join(names, ", "), name)
 }
 
@@ -74,6 +76,7 @@ func (t Target) For(d Driver) (string, error) {
 		t.Login = ""
 		t.Password = ""
 	}
+
 	switch d {
 	case Go:
 		return t.url(), nil
@@ -88,6 +91,7 @@ func (t Target) For(d Driver) (string, error) {
 	case Sqlcmd:
 		return t.sqlcmd(), nil
 	}
+
 	return "", fmt.Errorf("unknown driver %q", d)
 }
 
@@ -95,6 +99,7 @@ func (t Target) file(name string) string {
 	if t.Dir == "" {
 		return ""
 	}
+
 	return strings.TrimSuffix(t.Dir, "/") + "/" + name
 }
 
@@ -103,6 +108,7 @@ func (t Target) address(scheme string) string {
 	if t.Integrated {
 		return scheme + "://" + net.JoinHostPort(t.Host, strconv.Itoa(int(t.Port)))
 	}
+
 	return fmt.Sprintf(
 		"%s://%s:%s@%s",
 		scheme,
@@ -117,6 +123,7 @@ func (t Target) integrated(value string) string {
 	if t.Integrated {
 		return value
 	}
+
 	return ""
 }
 
@@ -130,6 +137,7 @@ func (t Target) goDatabase() string {
 	if t.ReadOnly {
 		return cmp.Or(t.Database, master)
 	}
+
 	return t.Database
 }
 
@@ -140,9 +148,11 @@ func (t Target) url() string {
 	q.add("encrypt", "true")
 	q.add("certificate", escaped(t.file(FileCAPEM)))
 	q.add("hostnameincertificate", t.CertificateName)
+
 	if t.ReadOnly {
 		q.add("applicationintent", "ReadOnly")
 	}
+
 	return t.address("sqlserver") + "?" + strings.Join(q, "&")
 }
 
@@ -157,9 +167,11 @@ func (t Target) python() string {
 	q.add("HostNameInCertificate", t.CertificateName)
 	q.add("ConnectRetryCount", "3")
 	q.add("ConnectRetryInterval", "5")
+
 	if t.ReadOnly {
 		q.add("ApplicationIntent", "ReadOnly")
 	}
+
 	return t.address("mssql+pyodbc") + "?" + strings.Join(q, "&")
 }
 
@@ -186,10 +198,12 @@ func (t Target) dotnet() string {
 	p.add("ConnectRetryInterval", "5")
 	// Otherwise a pool repeats its last error for up to a minute after a failover.
 	p.add("PoolBlockingPeriod", "NeverBlock")
+
 	if t.ReadOnly {
 		p.add("ApplicationIntent", "ReadOnly")
 		p.add("Load Balance Timeout", "300")
 	}
+
 	return strings.Join(p, ";")
 }
 
@@ -204,9 +218,11 @@ func (t Target) odbc() string {
 	p.add("HostNameInCertificate", t.CertificateName)
 	p.add("ConnectRetryCount", "3")
 	p.add("ConnectRetryInterval", "5")
+
 	if t.ReadOnly {
 		p.add("ApplicationIntent", "ReadOnly")
 	}
+
 	return strings.Join(p, ";")
 }
 
@@ -215,20 +231,25 @@ func (t Target) jdbc() string {
 	if !strings.ContainsAny(t.Database, "{}") { // older drivers cannot escape a brace
 		p.add("databaseName", braced(t.Database))
 	}
+
 	p.add("integratedSecurity", t.integrated("true"))
 	p.add("authenticationScheme", t.integrated("JavaKerberos"))
 	p.add("encrypt", "true")
 	p.add("hostNameInCertificate", t.CertificateName)
+
 	if t.Dir != "" {
 		p.add("trustStore", t.file(FileTrustStore))
 		p.add("trustStoreType", "PKCS12")
 	}
+
 	p.add("loginTimeout", "30")
 	p.add("connectRetryCount", "3")
 	p.add("connectRetryInterval", "5")
+
 	if t.ReadOnly {
 		p.add("applicationIntent", "ReadOnly")
 	}
+
 	return strings.Join(p, ";")
 }
 
@@ -237,14 +258,17 @@ func (t Target) sqlcmd() string {
 	if t.CertificateName != "" {
 		s += " -F " + t.CertificateName
 	}
+
 	for _, o := range [][2]string{{"-d", t.goDatabase()}, {"-U", t.Login}} {
 		if o[1] != "" {
 			s += " " + o[0] + " '" + strings.ReplaceAll(o[1], "'", `'\''`) + "'"
 		}
 	}
+
 	if t.ReadOnly {
 		s += " -K ReadOnly"
 	}
+
 	return s
 }
 
@@ -256,6 +280,7 @@ func quoted(s string) string {
 	if s == "" {
 		return ""
 	}
+
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
@@ -264,5 +289,6 @@ func braced(s string) string {
 	if s == "" {
 		return ""
 	}
+
 	return "{" + strings.ReplaceAll(s, "}", "}}") + "}"
 }

@@ -15,6 +15,7 @@ func printable() string {
 	for c := ' '; c <= '~'; c++ {
 		b.WriteRune(c)
 	}
+
 	return b.String() + "äß😀"
 }
 
@@ -26,14 +27,17 @@ func TestGoReadsWhatIsWritten(t *testing.T) {
 		Login:    "web" + printable(),
 		Password: printable(),
 	}
+
 	s, err := want.For(connstr.Go)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := msdsn.Parse(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got.Host != want.Host ||
 		got.Port != 1433 ||
 		got.Database != want.Database ||
@@ -42,6 +46,7 @@ func TestGoReadsWhatIsWritten(t *testing.T) {
 		t.Errorf("read\n%q %q %q, want\n%q %q %q",
 			got.Database, got.User, got.Password, want.Database, want.Login, want.Password)
 	}
+
 	if got.Encryption != msdsn.EncryptionRequired {
 		t.Errorf("encryption is %v", got.Encryption)
 	}
@@ -82,10 +87,12 @@ func TestAShellReadsWhatSqlcmdGets(t *testing.T) {
 		Login:           "web" + printable(),
 		CertificateName: "x",
 	}
+
 	line, err := to.For(connstr.Sqlcmd)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `sqlcmd() { printf '%s\n' "$@"; }; `+line).Output()
 	want := strings.Join([]string{
 		"-S", "tcp:demo-rw.data.svc,1433", "-N", "-F", "x", "-d", to.Database, "-U", to.Login, "",

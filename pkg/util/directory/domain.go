@@ -35,6 +35,7 @@ func Parse(text []byte) *Domain {
 	if json.Unmarshal(text, &d) != nil || d.Account == "" {
 		return nil
 	}
+
 	return &d
 }
 
@@ -63,6 +64,7 @@ func (d *Domain) Krb5Conf() string {
 	for _, host := range d.Controllers {
 		kdcs += "    kdc = " + host + "\n"
 	}
+
 	return fmt.Sprintf(`[libdefaults]
 default_realm = %[1]s
 default_keytab_name = %[3]s
@@ -89,5 +91,6 @@ func (d *Domain) Settings(dir string) map[string]string {
 	if len(d.Controllers) > 0 {
 		s["network.enablekdcfromkrb5conf"] = "true"
 	}
+
 	return s
 }

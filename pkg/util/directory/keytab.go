@@ -85,11 +85,13 @@ func readEntry(record cryptobyte.String) (_ entry, isWhole bool) {
 		if !record.ReadUint16LengthPrefixed(&part) {
 			return entry{}, false
 		}
+
 		name = append(name, string(part))
 	}
 
 	const typeAndTime = 8
 	var shortVersion uint8
+
 	hasVersion := record.Skip(typeAndTime) && record.ReadUint8(&shortVersion)
 	if !hasVersion || !record.ReadUint16(&keyType) || !record.ReadUint16LengthPrefixed(&key) {
 		return entry{}, false
@@ -112,6 +114,7 @@ func listNames(all []entry) string {
 	for _, e := range all {
 		names = append(names, fmt.Sprintf("%.80q", e.name+"@"+e.realm))
 	}
+
 	slices.Sort(names)
 
 	return humanize.Shorten(cmp.Or(humanize.Names(slices.Compact(names)), "none"), 250)
@@ -125,6 +128,7 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 	if err != nil {
 		return 0, nil, err
 	}
+
 	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != account || e.realm != realm })
 	if len(own) == 0 {
 		return 0, nil, fmt.Errorf(
@@ -132,20 +136,24 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 			account, realm, listNames(all),
 		)
 	}
+
 	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
 	if !slices.Contains(own, entry{name: account, realm: realm, version: newest, aes: true}) {
 		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96",
 			account, newest)
 	}
+
 	for _, e := range all {
 		if strings.HasPrefix(e.name, Service) && e == (entry{name: e.name, realm: realm, version: newest, aes: true}) {
 			services = append(services, strings.ToValidUTF8(e.name, "?"))
 		}
 	}
+
 	if len(services) == 0 {
 		return 0, nil, fmt.Errorf("has no AES key of a name %sHOST:PORT in version %d (it has %s); "+
 			"add one for each name that clients use, with %s in exactly these letters and the realm in capitals",
 			Service, newest, listNames(all), Service)
 	}
+
 	return int64(newest), slices.Compact(slices.Sorted(slices.Values(services))), nil
 }

@@ -20,11 +20,13 @@ func rotated(t testing.TB) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return file
 }
 
 func TestReadKeytab_TakesTheNewestVersion(t *testing.T) {
 	t.Parallel()
+
 	hole := []byte{0xff, 0xff, 0xff, 0xfd, 1, 2, 3}
 	for name, file := range map[string][]byte{
 		"as written":           rotated(t),
@@ -44,6 +46,7 @@ func TestReadKeytab_SaysWhatToDo(t *testing.T) {
 	key := func(name string, version uint8, kind int32) keytabs.Key {
 		return keytabs.Key{Name: name, Version: version, Type: kind}
 	}
+
 	const aes, rc4, damaged = keytabs.AES256, keytabs.RC4, "not a whole keytab"
 	whole := rotated(t)
 	for name, c := range map[string]struct {
@@ -96,10 +99,12 @@ func FuzzReadKeytab_GivesShortText(f *testing.F) {
 func TestKrb5Conf_IsReadByAKerberosLibrary(t *testing.T) {
 	t.Parallel()
 	d := Domain{Realm: "CORP.TEST", Account: "sqluser", Controllers: []string{"dc1.corp.test", "dc2.corp.test"}}
+
 	c, err := config.NewFromString(d.Krb5Conf())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if c.LibDefaults.DefaultRealm != d.Realm ||
 		c.ResolveRealm("db.corp.test") != d.Realm ||
 		!slices.Equal(c.Realms[0].KDC, []string{"dc1.corp.test:88", "dc2.corp.test:88"}) {

@@ -20,6 +20,7 @@ func TestReleased_TheLastUsableKeytabIsReadWhole(t *testing.T) {
 			r.Broken("domain.json", "it counts as absent, so new pods get no keytab")
 			return
 		}
+
 		r.KeepRead("domain.json", secret.Data[FileDomain], domain, nil)
 
 		version, _, err := ReadKeytab(secret.Data[FileKeytab], domain.Realm, domain.Account)

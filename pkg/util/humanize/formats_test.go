@@ -8,6 +8,7 @@ import (
 
 func TestFormats(t *testing.T) {
 	t.Parallel()
+
 	at := time.Date(2026, 12, 18, 0, 2, 31, 25e7, time.FixedZone("CET", 3600))
 	abc := []string{"a", "b", "c"}
 	for _, c := range [][2]string{

@@ -11,6 +11,7 @@ func Names(names []string) string {
 	if n < 2 {
 		return strings.Join(names, "")
 	}
+
 	return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 }
 
@@ -20,6 +21,7 @@ func CutEnd(s string, n int) string {
 	if len(r) <= n || n < 3 {
 		return s
 	}
+
 	return string(r[:n-1]) + "…"
 }
 
@@ -29,7 +31,9 @@ func CutMiddle(s string, n int) string {
 	if len(r) <= n || n < 3 {
 		return s
 	}
+
 	head := n / 2
+
 	return string(r[:head]) + "…" + string(r[len(r)-(n-head-1):])
 }
 
@@ -38,6 +42,7 @@ func Shorten(text string, most int) string {
 	if len(text) <= most {
 		return text
 	}
+
 	return strings.ToValidUTF8(text[:most], "") + " …"
 }
 
@@ -46,6 +51,7 @@ func Some(names []string, most int) string {
 	if len(names) <= most {
 		return strings.Join(names, ", ")
 	}
+
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }
 
@@ -54,6 +60,7 @@ func First(items []string, most int) []string {
 	if len(items) <= most {
 		return items
 	}
+
 	return append(items[:most:most], fmt.Sprintf("and %d more", len(items)-most))
 }
 
@@ -67,5 +74,6 @@ func Plural[N int | int32](n N, one, many string) string {
 	if n == 1 {
 		return one
 	}
+
 	return many
 }

@@ -4,6 +4,7 @@ import "testing"
 
 func TestNames_AreAPartOfASentence(t *testing.T) {
 	t.Parallel()
+
 	for want, names := range map[string][]string{
 		"":           nil,
 		"a":          {"a"},

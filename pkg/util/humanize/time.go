@@ -24,10 +24,12 @@ func Age(d time.Duration) string {
 		if m := int(d % time.Hour / time.Minute); m > 0 {
 			return fmt.Sprintf("%dh%dm", int(d/time.Hour), m)
 		}
+
 		return fmt.Sprintf("%dh", int(d/time.Hour))
 	case d < 3*day && d%day >= time.Hour:
 		return fmt.Sprintf("%dd%dh", int(d/day), int(d%day/time.Hour))
 	}
+
 	return fmt.Sprintf("%dd", int(d/day))
 }
 
@@ -36,6 +38,7 @@ func Duration(d time.Duration) string {
 	if d > 0 && d < time.Second {
 		return d.Round(time.Millisecond).String()
 	}
+
 	return Age(d)
 }
 
@@ -59,6 +62,7 @@ func Zone(now time.Time) string {
 	if _, offset := now.Zone(); offset == 0 {
 		return now.Format("MST")
 	}
+
 	return now.Format("MST (UTC-07:00)")
 }
 
@@ -67,5 +71,6 @@ func Instant(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}
+
 	return new(t.UTC())
 }

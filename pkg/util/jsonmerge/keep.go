@@ -28,10 +28,12 @@ func Marshal[T ~string | ~[]byte](old T, v any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write %T: %w", v, err)
 	}
+
 	t := reflect.TypeOf(v)
 	if len(old) == 0 || t == nil || knowsAll(t, []byte(old)) {
 		return next, nil
 	}
+
 	return merge(t, []byte(old), next), nil
 }
 
@@ -39,6 +41,7 @@ func Marshal[T ~string | ~[]byte](old T, v any) ([]byte, error) {
 func knowsAll(t reflect.Type, text []byte) bool {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
+
 	return d.Decode(reflect.New(t).Interface()) == nil
 }
 
@@ -48,6 +51,7 @@ func merge(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	switch {
 	case reflect.PointerTo(t).Implements(unmarshaler): // one value, such as a time
 	case t.Kind() == reflect.Struct:
@@ -55,6 +59,7 @@ func merge(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	case t.Kind() == reflect.Slice:
 		return mergeList(t.Elem(), old, next)
 	}
+
 	return next
 }
 
@@ -66,6 +71,7 @@ func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 		identity(t, old) != identity(t, next) {
 		return next
 	}
+
 	kept := false
 	for _, name := range slices.Sorted(maps.Keys(was)) {
 		value := was[name]
@@ -74,12 +80,15 @@ func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 			if !ok {
 				continue
 			}
+
 			name = known
 			value = merge(field, value, written)
 		}
+
 		kept = kept || !bytes.Equal(now[name], value)
 		now[name] = value
 	}
+
 	return text(now, kept, next)
 }
 
@@ -87,6 +96,7 @@ func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	var was, now []json.RawMessage
 	if t.Kind() != reflect.Struct ||
 		json.Unmarshal(old, &was) != nil ||
@@ -94,12 +104,14 @@ func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 		now == nil {
 		return next
 	}
+
 	byID := map[string][]json.RawMessage{}
 	for _, o := range was {
 		if id := identity(t, o); id != "" {
 			byID[id] = append(byID[id], o)
 		}
 	}
+
 	kept := false
 	for i, o := range now {
 		id := identity(t, o)
@@ -108,6 +120,7 @@ func mergeList(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 			kept = kept || !bytes.Equal(now[i], o)
 		}
 	}
+
 	return text(now, kept, next)
 }
 
@@ -117,10 +130,12 @@ func text(merged any, kept bool, next json.RawMessage) json.RawMessage {
 	if !kept {
 		return next
 	}
+
 	b, err := json.Marshal(merged)
 	if err != nil { // parts that were parsed can be written
 		return next
 	}
+
 	return b
 }
 
@@ -132,11 +147,14 @@ func identity(t reflect.Type, object json.RawMessage) string {
 		if f.Tag.Get("keep") != "id" {
 			continue
 		}
+
 		if id == nil && json.Unmarshal(object, v.Interface()) != nil {
 			return ""
 		}
+
 		id = append(id, v.Elem().FieldByIndex(f.Index).Interface())
 	}
+
 	return string(text(id, id != nil, nil))
 }
 
@@ -149,10 +167,12 @@ func fieldOf(t reflect.Type, member string) (string, reflect.Type) {
 		if name == "" {
 			name = f.Name
 		}
+
 		promotes := f.Anonymous && (tag == "" || tag[0] == ',') // its own fields are visible
 		if f.IsExported() && !promotes && tag != "-" && strings.EqualFold(name, member) {
 			return name, f.Type
 		}
 	}
+
 	return "", nil
 }

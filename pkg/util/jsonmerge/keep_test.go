@@ -36,6 +36,7 @@ type doc struct {
 
 func TestMarshal(t *testing.T) {
 	t.Parallel()
+
 	tests := map[string]struct {
 		old  string
 		v    any
@@ -102,12 +103,14 @@ func TestMarshal(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			got, err := jsonmerge.Marshal(tt.old, tt.v)
 			if err != nil || string(got) != tt.want {
 				t.Errorf("%s, %v\nwant %s", got, err, tt.want)
 			}
 		})
 	}
+
 	if _, err := jsonmerge.Marshal("", make(chan int)); err == nil {
 		t.Error("a channel was written")
 	}
@@ -130,21 +133,26 @@ func FuzzMarshal(f *testing.F) {
 		if json.Unmarshal([]byte(next), &want) != nil {
 			return
 		}
+
 		plain, err := json.Marshal(want)
 		if err != nil {
 			return // a year that no text can hold
 		}
+
 		once, err := jsonmerge.Marshal(old, want)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var a, b doc
 		if err := json.Unmarshal(plain, &a); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := json.Unmarshal(once, &b); err != nil || !reflect.DeepEqual(a, b) {
 			t.Fatalf("read back %+v (%v), want %+v\nfrom %s", b, err, a, once)
 		}
+
 		twice, err := jsonmerge.Marshal(once, want)
 		if err != nil || string(twice) != string(once) {
 			t.Fatalf("the same write again: %s, %v\nafter %s", twice, err, once)

@@ -43,10 +43,12 @@ func Redact(text string) string { return shape.ReplaceAllString(text, "[redacted
 // writer of from never blocks.
 func Copy(to io.Writer, from io.Reader) {
 	const longestLine = 1 << 20
+
 	lines := bufio.NewReaderSize(from, longestLine)
 	for {
 		line, err := lines.ReadSlice('\n')
 		_, _ = io.WriteString(to, Redact(string(line)))
+
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			return
 		}

@@ -10,6 +10,7 @@ const key = "AAAAA-22222-bbbbb-33333-CCCCC"
 
 func TestParse_AcceptsOnlyAWholeKey(t *testing.T) {
 	t.Parallel()
+
 	for value, want := range map[string]string{
 		key:                key,
 		" " + key + "\r\n": key,
@@ -31,6 +32,7 @@ func FuzzCopy_LeavesNoKey(f *testing.F) {
 	f.Fuzz(func(t *testing.T, before, after string) {
 		var out strings.Builder
 		Copy(&out, iotest.OneByteReader(strings.NewReader(before+key+after)))
+
 		if got := out.String(); strings.Contains(got, key) || got != Redact(before+key+after) {
 			t.Errorf("copied %q", got)
 		}

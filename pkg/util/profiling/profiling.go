@@ -33,11 +33,14 @@ func (f *Flag) Set(text string) error {
 		*f = Flag{}
 		return nil
 	}
+
 	address, err := netip.ParseAddrPort(text)
 	if err != nil || !address.Addr().IsLoopback() || address.Port() == 0 {
 		return fmt.Errorf("expected a loopback address with a port, such as 127.0.0.1:6060, got %q", text)
 	}
+
 	f.address = address
+
 	return nil
 }
 
@@ -46,6 +49,7 @@ func (f *Flag) String() string {
 	if !f.address.IsValid() {
 		return ""
 	}
+
 	return f.address.String()
 }
 
@@ -57,15 +61,18 @@ func (f *Flag) Serve(ctx context.Context) (stop func(), err error) {
 	if !f.address.IsValid() {
 		return func() {}, nil
 	}
+
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", f.String())
 	if err != nil {
 		return nil, fmt.Errorf("cannot serve profiles at --%s: %w", flagName, err)
 	}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: headerTimeout}
 	go func() { _ = server.Serve(listener) }() // the process does its work without profiles, too
+
 	return func() { _ = server.Close() }, nil
 }

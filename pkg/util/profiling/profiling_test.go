@@ -15,11 +15,13 @@ import (
 func parse(args ...string) (*Flag, *pflag.FlagSet, error) {
 	f, flags := &Flag{}, pflag.NewFlagSet("", pflag.ContinueOnError)
 	f.AddTo(flags)
+
 	return f, flags, flags.Parse(args)
 }
 
 func TestFlag_AcceptsOnlyLoopback(t *testing.T) {
 	t.Parallel()
+
 	for address, accepted := range map[string]bool{
 		"":               true,
 		"127.0.0.1:6060": true,
@@ -41,6 +43,7 @@ func TestFlag_AcceptsOnlyLoopback(t *testing.T) {
 
 func TestFlag_IsHiddenAndOffByDefault(t *testing.T) {
 	t.Parallel()
+
 	f, flags, err := parse()
 	if err != nil || f.String() != "" || flags.FlagUsages() != "" {
 		t.Errorf("address %q, help %q, error %v", f, flags.FlagUsages(), err)
@@ -49,34 +52,43 @@ func TestFlag_IsHiddenAndOffByDefault(t *testing.T) {
 
 func TestServe_AnswersUntilItIsStopped(t *testing.T) {
 	t.Parallel()
+
 	free, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f, _, err := parse(fmt.Sprintf("--pprof-addr=127.0.0.1:%d", free[0]))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	stop, err := f.Serve(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := f.Serve(t.Context()); err == nil || !strings.Contains(err.Error(), "--pprof-addr") {
 		t.Errorf("a port in use: %v", err)
 	}
+
 	get := func() (string, error) {
 		answer, err := http.Get("http://" + f.String() + "/debug/pprof/goroutine?debug=1")
 		if err != nil {
 			return "", err
 		}
+
 		defer answer.Body.Close()
 		b, err := io.ReadAll(answer.Body)
+
 		return string(b), err
 	}
 	if text, err := get(); err != nil || !strings.Contains(text, t.Name()) {
 		t.Errorf("the profile does not show this test: %v\n%s", err, text)
 	}
+
 	stop()
+
 	if _, err := get(); err == nil {
 		t.Error("profiles are served after the stop")
 	}

@@ -42,6 +42,7 @@ func FuzzDecode_WithAnEncoding_GivesTheWholeTextOrRefuses(f *testing.F) {
 		}
 
 		named := namedEncodings[int(choice)%len(namedEncodings)]
+
 		want, err := named.encoding.NewDecoder().String(string(file))
 		if err != nil {
 			t.Fatal(err)
@@ -60,6 +61,7 @@ func FuzzDecode_WithAnEncoding_GivesTheWholeTextOrRefuses(f *testing.F) {
 		if (err == nil) != isText {
 			t.Fatalf("%q in %s: is text: %t, and the error is %v", file, named.name, isText, err)
 		}
+
 		if err == nil && got != want {
 			t.Errorf("%q in %s is %q, want %q", file, named.name, got, want)
 		}

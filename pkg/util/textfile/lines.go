@@ -35,12 +35,14 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 			yield("", err)
 			return
 		}
+
 		for number, more := 1, true; more; {
 			text, err := readLine(f.text)
 			more = err == nil
 			if !more && number == 1 { // only in a file without a line feed does a carriage return end a line
 				text = strings.ReplaceAll(text, "\r", "\n")
 			}
+
 			for more || text != "" || !errors.Is(err, io.EOF) {
 				end := strings.IndexByte(text, '\n') + 1
 				var failed error
@@ -48,15 +50,19 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 					end = len(text)
 					failed = err
 				}
+
 				if err := f.check(text[:end], number, failed); err != nil {
 					yield("", err)
 					return
 				}
+
 				if !yield(text[:end], nil) {
 					return
 				}
+
 				text = text[end:]
 				number = number + 1
+
 				if more {
 					break
 				}
@@ -74,18 +80,22 @@ type file struct {
 
 func open(name string, r io.Reader, encodingName string) (*file, error) {
 	raw := bufio.NewReaderSize(r, 32<<10)
+
 	head, err := raw.Peek(4)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("cannot read %s: %w", name, err)
 	}
+
 	f := &file{name: name, encoding: encodingName, text: raw, startsWithZero: len(head) > 0 && head[0] == 0}
 	for _, m := range marks {
 		if bytes.HasPrefix(head, []byte(m.bytes)) {
 			f.encoding = m.encoding
 			_, _ = raw.Discard(len(m.bytes)) // they are in the buffer
+
 			break
 		}
 	}
+
 	enc, err := find(f.encoding)
 	switch {
 	case err != nil:
@@ -95,6 +105,7 @@ func open(name string, r io.Reader, encodingName string) (*file, error) {
 	default:
 		f.text = bufio.NewReader(transform.NewReader(raw, strict{Transformer: enc.NewDecoder(), encoding: enc}))
 	}
+
 	return f, nil
 }
 
@@ -104,10 +115,12 @@ func readLine(r *bufio.Reader) (string, error) {
 	for line.Len() <= mostLine {
 		part, err := r.ReadSlice('\n')
 		line.Write(part)
+
 		if !errors.Is(err, bufio.ErrBufferFull) {
 			return line.String(), err
 		}
 	}
+
 	return "", errLongLine
 }
 
@@ -117,11 +130,13 @@ func (f *file) check(line string, number int, failed error) error {
 	if failed != nil && !undecodable && !errors.Is(failed, io.EOF) {
 		return fmt.Errorf("cannot read %s, line %d: %w", f.name, number, failed)
 	}
+
 	before, _, zero := strings.Cut(line, "\x00")
 	valid := utf8.ValidString(before)
 	if valid && !zero && !undecodable {
 		return nil
 	}
+
 	e := &Error{Name: f.name, Line: number, Encoding: f.encoding, zero: zero && valid}
 	switch {
 	case e.zero && f.startsWithZero:
@@ -131,6 +146,7 @@ func (f *file) check(line string, number int, failed error) error {
 	case f.encoding == utf8Name:
 		e.Guess = "windows-1252"
 	}
+
 	return e
 }
 
@@ -148,5 +164,6 @@ func (s strict) Transform(dst, src []byte, atEOF bool) (written, read int, err e
 			return i, read, errUndecodable
 		}
 	}
+
 	return written, read, err
 }

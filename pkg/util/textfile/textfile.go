@@ -28,6 +28,7 @@ func (e *Error) Error() string {
 		return fmt.Sprintf("cannot read %s: line %d contains a zero byte, which is not text in %s",
 			e.Name, e.Line, e.Encoding)
 	}
+
 	return fmt.Sprintf("cannot read %s: line %d is not %s", e.Name, e.Line, e.Encoding)
 }
 
@@ -49,8 +50,10 @@ func Decode(name string, b []byte, encodingName string) (string, error) {
 		if err != nil {
 			return "", err
 		}
+
 		text.WriteString(line)
 	}
+
 	return text.String(), nil
 }
 
@@ -84,12 +87,15 @@ func find(given string) (encoding.Encoding, error) {
 	if number := strings.TrimPrefix(strings.ToLower(name), "cp"); strings.Trim(number, "0123456789") == "" {
 		name = cmp.Or(codePages[number], "cp"+number)
 	}
+
 	enc, err := htmlindex.Get(name)
 	if err != nil {
 		enc, err = ianaindex.IANA.Encoding(name)
 	}
+
 	if err != nil || enc == nil || enc == encoding.Replacement {
 		return nil, fmt.Errorf("unknown encoding %q", given)
 	}
+
 	return enc, nil
 }

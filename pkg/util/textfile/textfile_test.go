@@ -16,11 +16,13 @@ func utf16(text string, bigEndian bool) string {
 			b.Write([]byte{c, 0})
 		}
 	}
+
 	return b.String()
 }
 
 func TestDecode_ReadsWhatEditorsSave(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct{ bytes, encoding, want string }{
 		"UTF-8":             {bytes: "Zürich\n", encoding: "", want: "Zürich\n"},
 		"UTF-8 with a mark": {bytes: "\xef\xbb\xbfZürich\n", encoding: "", want: "Zürich\n"},
@@ -64,6 +66,7 @@ func TestDecode_ReadsWhatEditorsSave(t *testing.T) {
 
 func TestDecode_NamesTheLineThatItCannotRead(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct{ bytes, encoding, want, guess string }{
 		"not UTF-8": {
 			bytes:    "SELECT 1\r\nGO\r\nSELECT 'Z\xfcrich'",
@@ -124,11 +127,13 @@ func TestDecode_NamesTheLineThatItCannotRead(t *testing.T) {
 
 func TestDecode_RefusesAnEncodingThatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
+
 	for _, name := range []string{"klingon", "replacement"} {
 		if err := Known(name); err == nil || !strings.Contains(err.Error(), `unknown encoding "`+name+`"`) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+
 	if err := Known("latin1"); err != nil {
 		t.Error(err)
 	}

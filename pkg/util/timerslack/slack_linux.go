@@ -12,5 +12,6 @@ func Relax() error {
 	); errno != 0 {
 		return fmt.Errorf("set the timer slack: %w", errno)
 	}
+
 	return nil
 }

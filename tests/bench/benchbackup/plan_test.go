@@ -23,6 +23,7 @@ func (b bench) open(t *testing.T, endpoint string) store.Store {
 	l.S3.Endpoint = endpoint
 	s, err := cloud.Open(l, stores.ReadWrite.For(l))
 	must(t, err)
+
 	return s
 }
 
@@ -40,6 +41,7 @@ func (b bench) counting(t *testing.T, requests *atomic.Int64) string {
 		},
 	})
 	t.Cleanup(proxy.Close)
+
 	return proxy.URL
 }
 
@@ -56,12 +58,14 @@ func (b bench) plan(t *testing.T) {
 		_, err := archivetest.Fill(t.Context(), b.open(t, b.weed.Endpoint), s, 16)
 		must(t, err)
 		t.Logf("wrote %d days of %d databases in %s", days, databases, time.Since(begin).Round(time.Second))
+
 		return s
 	}
 	small := shape("demo-small1", 2, 1)
 	large := shape("demo-large1", setting(t, "BENCH_DAYS", 30), setting(t, "BENCH_DATABASES", 10))
 	var requests atomic.Int64
 	endpoint := b.counting(t, &requests)
+
 	measure := func(s archivetest.Shape, at time.Time) int64 {
 		requests.Store(0)
 		begin := time.Now()
@@ -72,9 +76,11 @@ func (b bench) plan(t *testing.T) {
 		took := time.Since(begin).Round(time.Millisecond)
 		t.Logf("%2d days: %3d steps to %s, %3d requests, %s",
 			s.Days, len(plan.Steps), plan.Until.Format(time.DateTime), requests.Load(), took)
+
 		if took >= 10*time.Second {
 			t.Error("the limit is 10s")
 		}
+
 		return requests.Load()
 	}
 	const slack = 10 // for a differential, terms and a further page
@@ -84,6 +90,7 @@ func (b bench) plan(t *testing.T) {
 			t.Errorf("the requests grow with the archive: %d instead of %d", got, base)
 		}
 	}
+
 	if base, got := measure(small, time.Time{}), measure(large, time.Time{}); got > base+slack {
 		t.Errorf("the requests for the latest moment grow with the archive: %d instead of %d", got, base)
 	}

@@ -43,10 +43,12 @@ func (b bench) restore(t *testing.T) {
 	r := restores.New(t, b.open(t, b.weed.Endpoint))
 	r.Create("orders")
 	r.BackUp("orders", chain.Full)
+
 	for i := range chainLogs {
 		r.Insert("orders", i)
 		r.BackUp("orders", chain.Log)
 	}
+
 	r.Run("DROP DATABASE orders")
 	dir := t.TempDir()
 	downloadAll(t, r, dir)
@@ -61,6 +63,7 @@ func (b bench) restore(t *testing.T) {
 	t.Logf("%d logs: downloading alone %s, restoring alone %s, the restore with its plan and checks %s: "+
 		"%.2f of the longer (limit %.1f)",
 		chainLogs, downloading, restoring, both, ratio, overlapLimit)
+
 	if rows := len(r.Rows("orders")); rows != chainLogs || ratio > overlapLimit {
 		t.Errorf("%d rows, ratio %.2f", rows, ratio)
 	}
@@ -69,6 +72,7 @@ func (b bench) restore(t *testing.T) {
 func timed(work func()) time.Duration {
 	began := time.Now()
 	work()
+
 	return time.Since(began).Round(time.Millisecond)
 }
 
@@ -79,6 +83,7 @@ func downloadAll(t *testing.T, r *restores.Rig, dir string) {
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
+
 			object := s.Files[0]
 			object.Key = r.Archive.Key(object.Key)
 			if err := r.Remote.Mover.Download(t.Context(), object, dir+"/"+s.ID, nil); err != nil {
@@ -86,6 +91,7 @@ func downloadAll(t *testing.T, r *restores.Rig, dir string) {
 			}
 		})
 	}
+
 	all.Wait()
 }
 
@@ -96,8 +102,10 @@ func restoreAll(r *restores.Rig, dir string) {
 	r.Run("RESTORE DATABASE alone FROM DISK = N'%s' WITH NORECOVERY, MOVE N'%s' TO N'/d/alone.mdf', "+
 		"MOVE N'%s' TO N'/d/alone.ldf'",
 		full, files[0].Text(tsql.FileLogical), files[1].Text(tsql.FileLogical))
+
 	for _, s := range r.Sets[1:] {
 		r.Run("RESTORE LOG alone FROM DISK = N'%s/%s' WITH NORECOVERY", dir, s.ID)
 	}
+
 	r.Run("RESTORE DATABASE alone WITH RECOVERY")
 }

@@ -31,6 +31,7 @@ func TestBackup(t *testing.T) {
 	if os.Getenv("KUBECTL_MSSQL_BENCH_BACKUP") == "" {
 		t.Skip("make bench-backup runs it")
 	}
+
 	b := bench{weed: stores.StartSeaweedFS(t), program: filepath.Join(t.TempDir(), "kubectl-mssql")}
 	must(t, programs.Build(t.Context(), "cmd/kubectl-mssql", b.program))
 	t.Run("Binary", b.binary)
@@ -47,6 +48,7 @@ type bench struct {
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,8 +58,10 @@ func setting(t *testing.T, name string, usual int) int {
 	if os.Getenv(name) == "" {
 		return usual
 	}
+
 	n, err := strconv.Atoi(os.Getenv(name))
 	must(t, err)
+
 	return n
 }
 
@@ -65,6 +69,7 @@ func (b bench) binary(t *testing.T) {
 	info, err := os.Stat(b.program)
 	must(t, err)
 	t.Logf("the stripped binary has %.1f MiB", float64(info.Size())/mib)
+
 	if info.Size() >= 90*mib {
 		t.Error("the limit is 90 MiB")
 	}
@@ -92,6 +97,7 @@ func (b bench) inChild(t *testing.T, work func(transfer.Mover)) cost {
 			defer close(exited)
 			return fmt.Sprint("ended: ", c.Wait())
 		}
+
 		return wait, func() { _ = c.Process.Kill() }, c.Start()
 	})
 	defer child.Close()
@@ -107,10 +113,13 @@ func (b bench) inChild(t *testing.T, work func(transfer.Mover)) cost {
 	must(t, err)
 	child.Close()
 	<-exited
+
 	if !c.ProcessState.Success() {
 		t.Errorf("at the end of its input, the child ends with %s", c.ProcessState)
 	}
+
 	used.peak, used.processor = used.peak>>10, processorTime(c)
+
 	return used
 }
 
@@ -123,9 +132,11 @@ func (b bench) rclone(t *testing.T, from, to string) cost {
 		"RCLONE_S3_SECRET_ACCESS_KEY=" + stores.ReadWrite.SecretKey(),
 	}
 	begin := time.Now()
+
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	return cost{elapsed: time.Since(begin).Round(time.Millisecond), processor: processorTime(c)}
 }
 
@@ -135,6 +146,7 @@ func randomFile(t *testing.T, size int) *os.File {
 	t.Cleanup(func() { f.Close() })
 	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), int64(size))
 	must(t, err)
+
 	return f
 }
 
@@ -142,6 +154,7 @@ func randomFile(t *testing.T, size int) *os.File {
 func cold(t *testing.T, f *os.File) string {
 	unix.Sync()
 	must(t, unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED))
+
 	return f.Name()
 }
 
@@ -150,16 +163,19 @@ func cached(t *testing.T, f *os.File, size int) int {
 	mapped, err := unix.Mmap(int(f.Fd()), 0, size, unix.PROT_READ, unix.MAP_SHARED)
 	must(t, err)
 	defer func() { _ = unix.Munmap(mapped) }()
+
 	pages := make([]byte, size/os.Getpagesize())
 	if _, _, errno := unix.Syscall(
 		unix.SYS_MINCORE, uintptr(unsafe.Pointer(&mapped[0])), uintptr(size), uintptr(unsafe.Pointer(&pages[0])),
 	); errno != 0 {
 		t.Fatal(errno)
 	}
+
 	var n int
 	for _, p := range pages {
 		n += int(p & 1)
 	}
+
 	return n * os.Getpagesize() / mib
 }
 
@@ -180,6 +196,7 @@ func (b bench) transfers(t *testing.T) {
 			must(t, err)
 		})
 		t.Logf("page cache of the upload: at most %d MiB, then %d", cache, cached(t, f, size*mib))
+
 		return used
 	}
 	small := upload(randomFile(t, smallSize*mib), smallSize)
@@ -190,6 +207,7 @@ func (b bench) transfers(t *testing.T) {
 		os.Remove(name)
 		os.Remove(name + transfer.JournalSuffix)
 		unix.Sync()
+
 		return name
 	}
 	peak := compare(t, "upload", size, func() cost { return upload(file, size) }, func() cost {
@@ -200,6 +218,7 @@ func (b bench) transfers(t *testing.T) {
 		t.Errorf("memory is %d MiB for %d MiB and %d MiB for %d MiB; it must be the same",
 			small.peak, smallSize, peak, size)
 	}
+
 	compare(t, "download", size, func() cost {
 		name := back()
 		return b.inChild(t, func(m transfer.Mover) { must(t, m.Download(t.Context(), "large", name, content, nil)) })
@@ -217,17 +236,21 @@ func compare(t *testing.T, way string, size int, child, rclone func() cost) (pea
 				append(processor[who], used.processor), max(peak, used.peak)
 		}
 	}
+
 	median := func(all []time.Duration) float64 { return slices.Sorted(slices.Values(all))[rounds/2].Seconds() }
 	for who, name := range []string{"child", "rclone"} {
 		t.Logf("%s of %d MiB, %-6s: %.0f MiB/s, processor %.2f s per GiB; rounds %v",
 			way, size, name, float64(size)/median(elapsed[who]), median(processor[who])*1024/float64(size),
 			elapsed[who])
 	}
+
 	ratio := median(elapsed[1]) / median(elapsed[0])
 	t.Logf("%s: %.2f times the speed of rclone, in %d MiB", way, ratio, peak)
+
 	if ratio < 1 || peak > 128 {
 		t.Error("it must be as fast as rclone, in at most 128 MiB")
 	}
+
 	return peak
 }
 
@@ -245,6 +268,7 @@ func (b bench) smallFiles(t *testing.T) {
 				}
 			})
 		}
+
 		wg.Wait()
 	})
 	t.Logf("%d files of 128 KiB in %s, processor %s, memory %d MiB", files, used.elapsed, used.processor, used.peak)

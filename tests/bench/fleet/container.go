@@ -62,27 +62,34 @@ func (p *pod) startContainer(ctx context.Context, nonce string) (*container, err
 			BootID:  bootID(p.Spec.NodeName),
 		},
 	}
+
 	err := errors.Join(p.mount(ctx), os.MkdirAll(c.options.StateDir(), 0o700))
 	if err != nil {
 		return nil, err
 	}
+
 	if c.config, err = config.Load(c.options.ConfigFile); err != nil {
 		return nil, err
 	}
+
 	if c.loops, err = c.newLoops(); err != nil {
 		return nil, err
 	}
+
 	listener, err := net.Listen("tcp", c.address(v1alpha1.PortManager))
 	if err != nil {
 		return nil, err
 	}
+
 	if c.server, err = c.startServer(); err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
+
 	c.ctx, c.kill = context.WithCancel(ctx)
 	c.stopRounds = c.start(append(c.loops.Rounds(), c.loops.Duties()...))
 	c.serving.Go(func() { c.serveManager(listener) })
 	c.serving.Go(c.supervise)
+
 	return c, nil
 }
 
@@ -95,7 +102,9 @@ func optionsBelow(root string) config.Options {
 	} {
 		*path = filepath.Join(root, *path)
 	}
+
 	o.Ephemeral = nil
+
 	return o
 }
 
@@ -105,17 +114,21 @@ func (c *container) address(port int32) string {
 
 func (c *container) startServer() (*simserver.Server, error) {
 	f := c.pod.farm
+
 	certificate, err := tls.LoadX509KeyPair(
 		filepath.Join(c.options.TLSDir, "tls.crt"), filepath.Join(c.options.TLSDir, "tls.key"),
 	)
 	if err != nil {
 		return nil, err
 	}
+
 	password, err := local.ReadPassword(c.options.SAPasswordFile)
 	if err != nil {
 		return nil, err
 	}
+
 	data := filepath.Join(c.options.DataDir, "data")
+
 	return simserver.Start(simserver.Config{
 		Dir:         c.options.DataDir,
 		Address:     c.address(c.config.Port),
@@ -139,7 +152,9 @@ func (c *container) startServer() (*simserver.Server, error) {
 			if !strings.Contains(l.App, "controller/") {
 				return nil
 			}
+
 			f.logins.Add(1)
+
 			return func(tds.Request) { f.batches.Add(1) }
 		},
 	})
@@ -148,18 +163,22 @@ func (c *container) startServer() (*simserver.Server, error) {
 func (c *container) newLoops() (*instance.Loops, error) {
 	p, state := c.pod, c.options.StateDir()
 	remembered := map[string][]byte{}
+
 	files, err := os.ReadDir(state)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, file := range files {
 		if remembered[file.Name()], err = os.ReadFile(filepath.Join(state, file.Name())); err != nil {
 			return nil, err
 		}
 	}
+
 	dial := p.farm.dialerOf(p)
 	peers := &managerapi.Client{Credentials: c.options.Credentials(), Dial: dial}
 	c.lists = &managerapi.Follower{Client: peers}
+
 	return instance.NewLoops(instance.Ports{
 		Options: c.options,
 		Config:  c.config,
@@ -181,10 +200,12 @@ func (c *container) newLoops() (*instance.Loops, error) {
 		Dial: func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			ctx, cancel := finishing(ctx)
 			defer cancel()
+
 			conn, err := c.logIn(ctx, user, password, "")
 			if err != nil {
 				return nil, err
 			}
+
 			return finishingConn{conn}, nil
 		},
 		Reach: func(ctx context.Context, address string) error {
@@ -192,6 +213,7 @@ func (c *container) newLoops() (*instance.Loops, error) {
 			if err != nil {
 				return err
 			}
+
 			return conn.Close()
 		},
 		Remembered: remembered,
@@ -212,6 +234,7 @@ func (c *container) logInAsSA(ctx context.Context, database string) (mssql.Conn,
 	if err != nil {
 		return nil, err
 	}
+
 	return c.logIn(ctx, local.SALogin, password, database)
 }
 
@@ -222,6 +245,7 @@ func (c *container) start(loops []func(context.Context)) (stop func()) {
 	for _, loop := range loops {
 		running.Go(func() { loop(ctx) })
 	}
+
 	return func() {
 		cancel()
 		running.Wait()
@@ -252,6 +276,7 @@ func (h onVolume) Status(ctx context.Context) ag.Manager {
 		UsedBytes:      1 << 30,
 		AvailableBytes: 7 << 30,
 	}}
+
 	return s
 }
 
@@ -264,6 +289,7 @@ func (c *container) supervise() {
 		c.pod.log.Error("The server has exited", "why", exit.Reason)
 	case <-c.ctx.Done():
 	}
+
 	c.kill()
 	c.server.Kill()
 }

@@ -49,10 +49,12 @@ func startController(ctx context.Context, cp *controlPlane, o options, flags ...
 	}, &d); err != nil {
 		return nil, err
 	}
+
 	free, err := ports.Free(3)
 	if err != nil {
 		return nil, err
 	}
+
 	address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", free[i]) }
 	c := &controller{ended: make(chan struct{}), metrics: address(0), profile: address(1), started: time.Now()}
 	installed := d.Spec.Template.Spec.Containers[0]
@@ -68,22 +70,27 @@ func startController(ctx context.Context, cp *controlPlane, o options, flags ...
 			c.cmd.Env = append(c.cmd.Env, v.Name+"="+v.Value)
 		}
 	}
+
 	log, err := os.OpenFile(filepath.Join(o.out, controllerLog), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
+
 	defer log.Close()
 	c.cmd.Stdout = log
+
 	c.cmd.Stderr = log
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := c.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the controller: %w", err)
 	}
+
 	c.process = process(c.cmd.Process.Pid)
 	go func() {
 		_ = c.cmd.Wait() // its log says why
 		close(c.ended)
 	}()
+
 	return c, nil
 }
 
@@ -92,6 +99,7 @@ func (c *controller) stop(signal syscall.Signal) {
 	if c == nil {
 		return
 	}
+
 	_ = c.cmd.Process.Signal(signal) // fails only after the exit
 	select {
 	case <-c.ended:
@@ -113,6 +121,7 @@ func (c *controller) await(ctx context.Context, gauge string, groups int, limit 
 		if n := int(text.total(gauge)); err == nil && n < groups {
 			err = fmt.Errorf("%s is %d, not %d", gauge, n, groups)
 		}
+
 		return err
 	})
 }
@@ -124,27 +133,34 @@ func (c *controller) saveProfiles(ctx context.Context, prefix string, d time.Dur
 		if err != nil {
 			return err
 		}
+
 		if err := os.WriteFile(prefix+"."+p[0]+".pprof", b, 0o600); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
 func get(ctx context.Context, url string, limit time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := isolate.Client.Do(request)
 	if err != nil {
 		return nil, err
 	}
+
 	defer answer.Body.Close()
+
 	if answer.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("GET %s: %s", url, answer.Status)
 	}
+
 	return io.ReadAll(answer.Body)
 }

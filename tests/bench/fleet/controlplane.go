@@ -43,6 +43,7 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, err
 	}
+
 	c := &controlPlane{
 		env: &envtest.Environment{
 			Scheme:                   scheme,
@@ -62,25 +63,31 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 	if err := os.Setenv("GOGC", "400"); err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = os.Unsetenv("GOGC") }()
 	defer func() {
 		if err != nil {
 			err = errors.Join(fmt.Errorf("start the control plane: %w", err), c.env.Stop())
 		}
 	}()
+
 	if c.config, err = c.env.Start(); err != nil {
 		return nil, err
 	}
+
 	c.config.QPS = -1
 	c.config.Proxy = isolate.NoProxy
 	if c.client, err = client.New(c.config, client.Options{Scheme: scheme}); err != nil {
 		return nil, err
 	}
+
 	set, err := kubernetes.NewForConfig(c.config)
 	if err != nil {
 		return nil, err
 	}
+
 	c.raw = set.RESTClient()
+
 	return c, c.install(ctx)
 }
 
@@ -97,28 +104,34 @@ func (c *controlPlane) install(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		text, err := added.KubeConfig()
 		if err != nil {
 			return err
 		}
+
 		if err := os.WriteFile(file, text, 0o600); err != nil {
 			return err
 		}
 	}
+
 	kubectl := c.env.ControlPlane.KubectlPath
 	if _, err := c.run(
 		ctx, kubectl, "apply", "--server-side", "--validate=false", "-f", "deploy/install.yaml",
 	); err != nil {
 		return err
 	}
+
 	if _, err := c.run(
 		ctx, kubectl, "wait", "crd", "--all", "--for=condition=Established", "--timeout=1m",
 	); err != nil {
 		return err
 	}
+
 	// The plugin judges the operator by this status.
 	_, err := c.run(ctx, kubectl, "patch", "deployment", controllerName, "-n", ns, "--subresource=status", "-p",
 		`{"status": {"replicas": 2, "readyReplicas": 2}}`)
+
 	return err
 }
 
@@ -128,10 +141,12 @@ func (c *controlPlane) run(ctx context.Context, program string, args ...string) 
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Env = isolate.Environ("KUBECONFIG="+c.adminFile, "HOME="+filepath.Dir(c.adminFile))
+
 	out, err := cmd.Output()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		err = fmt.Errorf("%s %v: %w: %s", filepath.Base(program), args, err, exit.Stderr)
 	}
+
 	return out, err
 }
 
@@ -139,10 +154,12 @@ func (c *controlPlane) run(ctx context.Context, program string, args ...string) 
 func (c *controlPlane) requests(ctx context.Context) (counts, error) {
 	ctx, cancel := context.WithTimeout(ctx, scrapeLimit)
 	defer cancel()
+
 	text, err := c.raw.Get().AbsPath("/metrics").DoRaw(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("read the API server's metrics: %w", err)
 	}
+
 	return exposition(text).sumBy("apiserver_request_total", func(l map[string]string) string {
 		return l["verb"] + " " + filepath.Join(l["resource"], l["subresource"])
 	}), nil

@@ -28,14 +28,17 @@ func (e exposition) sumBy(metric string, key func(labels map[string]string) stri
 		if !ok || (!strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ")) {
 			continue
 		}
+
 		labels := map[string]string{}
 		for _, l := range labelPair.FindAllStringSubmatch(rest, -1) {
 			labels[l[1]] = l[2]
 		}
+
 		if n, err := strconv.ParseFloat(strings.TrimSpace(rest[strings.LastIndexByte(rest, ' '):]), 64); err == nil {
 			sums[key(labels)] += n
 		}
 	}
+
 	return sums
 }
 
@@ -49,6 +52,7 @@ func (c counts) sum() (n float64) {
 	for _, v := range c {
 		n += v
 	}
+
 	return n
 }
 
@@ -60,6 +64,7 @@ func (c counts) since(before counts) counts {
 			grown[name] = n - before[name]
 		}
 	}
+
 	return grown
 }
 
@@ -68,5 +73,6 @@ func (c counts) times(factor float64) counts {
 	for name := range out {
 		out[name] *= factor
 	}
+
 	return out
 }

@@ -31,9 +31,11 @@ func (b *bench) failovers(ctx context.Context) error {
 	if len(groups) == 0 {
 		return errors.New("no group has real instance managers")
 	}
+
 	var was, is []zoneLoss
 	present := b.program
 	defer func() { b.program = present }()
+
 	for round := range b.rounds {
 		for i, turn := range []struct {
 			name, program string
@@ -45,13 +47,16 @@ func (b *bench) failovers(ctx context.Context) error {
 					return err
 				}
 			}
+
 			z, err := b.loseZone(ctx, turn.name, groups)
 			if err != nil {
 				return err
 			}
+
 			*turn.turns = append(*turn.turns, z)
 		}
 	}
+
 	last := fmt.Sprintf("last of %d failovers at once among %d groups, mean of %d turns, compared with ",
 		len(groups), len(b.groups), b.rounds)
 	before := mean(was)
@@ -59,6 +64,7 @@ func (b *bench) failovers(ctx context.Context) error {
 	b.report.goal(last+"the median of single ones", now.last/now.single, 3, "")
 	b.report.atMost(last+"0.3.0", now.last/before.last, mostSlower, "")
 	b.report.atMost("a single failover, compared with 0.3.0", now.single/before.single, mostSlower, "")
+
 	return nil
 }
 
@@ -69,6 +75,7 @@ func mean(turns []zoneLoss) (m zoneLoss) {
 		m.single += z.single / float64(len(turns))
 		m.last += z.last / float64(len(turns))
 	}
+
 	return m
 }
 
@@ -81,9 +88,11 @@ func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zo
 		single = append(single, times...)
 		errs = append(errs, err)
 	}
+
 	if err := errors.Join(append(errs, b.restartServers(ctx))...); err != nil {
 		return zoneLoss{}, err
 	}
+
 	slices.Sort(single)
 	b.report.note("%s: one primary killed, until the next commit: %v.", build, single)
 	measured := b.awaitRest(ctx)
@@ -92,13 +101,16 @@ func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zo
 	before, errBefore := b.plane.requests(ctx)
 	times, used, err := b.killPrimaries(ctx, groups)
 	measured()
+
 	after, errAfter := b.plane.requests(ctx)
 	if err = errors.Join(err, errBefore, errAfter); err != nil {
 		return zoneLoss{}, errors.Join(err, b.restartServers(ctx))
 	}
+
 	b.report.note("%s: %d primaries killed at once: first %v, median %v, last %v. That took %s. "+
 		"Requests to the API server meanwhile: %v.",
 		build, len(times), times[0], times[len(times)/2], slices.Max(times), used, after.since(before))
+
 	return zoneLoss{single: single[len(single)/2].Seconds(), last: slices.Max(times).Seconds()}, b.restartServers(ctx)
 }
 
@@ -111,8 +123,10 @@ func (b *bench) killPrimaries(ctx context.Context, groups []*group) (times []tim
 		if err = errors.Join(err, g.write(ctx, nil)); err != nil {
 			return nil, load{}, fmt.Errorf("before the kill: %w", err)
 		}
+
 		primaries[g] = c
 	}
+
 	var mu sync.Mutex
 	loadSince := b.startLoad()
 	began := time.Now()
@@ -124,9 +138,11 @@ func (b *bench) killPrimaries(ctx context.Context, groups []*group) (times []tim
 		mu.Lock()
 		defer mu.Unlock()
 		times = append(times, time.Since(began).Round(10*time.Millisecond))
+
 		return err
 	})
 	used, _, errLoad := loadSince()
+
 	return times, used, errors.Join(err, errLoad)
 }
 
@@ -137,5 +153,6 @@ func (b *bench) restartServers(ctx context.Context) error {
 			p.held.Store(false)
 		}
 	}
+
 	return b.settle(ctx, len(b.groups))
 }

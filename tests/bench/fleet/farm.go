@@ -58,6 +58,7 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 	if err != nil {
 		return nil, err
 	}
+
 	mgr, err := ctrl.NewManager(cp.config, ctrl.Options{
 		Scheme:  cp.env.Scheme,
 		Metrics: metricsserver.Options{BindAddress: "0"},
@@ -65,6 +66,7 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 	if err != nil {
 		return nil, err
 	}
+
 	f := &farm{
 		live:     cp.client,
 		cached:   mgr.GetClient(),
@@ -77,6 +79,7 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 		routes:   map[client.ObjectKey][]string{},
 	}
 	parallel := crcontroller.Options{MaxConcurrentReconciles: 16}
+
 	err = errors.Join(
 		f.createNodes(ctx),
 		ctrl.NewControllerManagedBy(mgr).For(&corev1.Pod{}).WithOptions(parallel).Complete(reconcile.Func(f.syncPod)),
@@ -91,36 +94,43 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 	if err != nil {
 		return nil, err
 	}
+
 	f.running.Go(func() {
 		if err := mgr.Start(ctx); err != nil {
 			log.Error("The farm has stopped", "err", err)
 		}
 	})
+
 	if !mgr.GetCache().WaitForCacheSync(ctx) {
 		return nil, errors.New("the farm's caches were not filled")
 	}
+
 	return f, nil
 }
 
 func (f *farm) pod(namespace, name string) *pod {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return f.pods[client.ObjectKey{Namespace: namespace, Name: name}]
 }
 
 // dialerOf connects from a pod to POD.SERVICE.NAMESPACE.svc:PORT. It asks no name server.
 func (f *farm) dialerOf(from *pod) func(ctx context.Context, network, address string) (net.Conn, error) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from.ip)}}
+
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		host, port, err := net.SplitHostPort(address)
 		if err != nil {
 			return nil, err
 		}
+
 		name, _, _ := strings.Cut(host, ".")
 		to := f.pod(from.Namespace, name)
 		if to == nil {
 			return nil, &net.DNSError{Name: host, Err: "no such host", IsNotFound: true}
 		}
+
 		return d.DialContext(ctx, network, net.JoinHostPort(to.ip, port))
 	}
 }
@@ -139,5 +149,6 @@ func (l countingListener) Accept() (net.Conn, error) {
 	if err == nil && strings.HasPrefix(c.RemoteAddr().String(), "127.0.0.1:") {
 		l.count.Add(1)
 	}
+
 	return c, err
 }

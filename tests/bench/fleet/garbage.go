@@ -24,18 +24,22 @@ func (b *bench) keepGarbage() (resume func()) {
 		b.report.fail("read the available memory", fmt.Errorf("/proc/meminfo: %w", err))
 		return func() {}
 	}
+
 	runtime.GC()
 	var before runtime.MemStats
 	runtime.ReadMemStats(&before)
 	debug.SetMemoryLimit(int64(before.Sys-before.HeapReleased) + kiB*1024/4*3)
 	debug.SetGCPercent(-1)
+
 	return func() {
 		var after runtime.MemStats
 		runtime.ReadMemStats(&after)
+
 		if n := after.NumGC - before.NumGC; n > 0 {
 			b.report.note("Memory ran short, so the farm collected its garbage during that measurement (collections: "+
 				"%d). Each stalls all servers; a lower --real makes less garbage.", n)
 		}
+
 		debug.SetGCPercent(usualGCPercent)
 		debug.SetMemoryLimit(math.MaxInt64)
 	}

@@ -55,6 +55,7 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	); err != nil {
 		return nil, err
 	}
+
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: name}
 	database.Spec.ServerRef.Name = g.Name
 	database.Spec.Name = databaseName
@@ -70,12 +71,15 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, object := range append(secrets, manifest, database, login) {
 		object.SetOwnerReferences(nil) // the group has no UID yet
+
 		if err := f.live.Create(ctx, object); err != nil {
 			return nil, fmt.Errorf("create %T %s: %w", object, object.GetName(), err)
 		}
 	}
+
 	return &group{farm: f, key: client.ObjectKeyFromObject(g)}, nil
 }
 
@@ -85,6 +89,7 @@ func newRSAKey(bits int) (*rsa.PrivateKey, error) {
 	if bits == 2048 {
 		bits = 1024
 	}
+
 	return rsakeys.New(bits)
 }
 
@@ -92,18 +97,22 @@ func newRSAKey(bits int) (*rsa.PrivateKey, error) {
 // second for each group.
 func certificates(s desired.Server) ([]client.Object, error) {
 	now := time.Now()
+
 	cert, key, err := certs.NewAuthority(certs.AuthorityPrefix+s.Namespace+"/"+s.Name, now)
 	if err != nil {
 		return nil, err
 	}
+
 	authority, err := certs.ParseAuthority(cert, key)
 	if err != nil {
 		return nil, err
 	}
+
 	secrets := []client.Object{s.CASecret(cert, key)}
 	for _, replica := range s.Replicas {
 		t, names := desired.ReplicaTLS{CA: authority.PEM()}, s.DNSNames(replica, desired.DefaultDomain)
 		var errServer, errManager error
+
 		t.ServerCert, t.ServerKey, errServer = authority.Issue(certs.Leaf{
 			CommonName: s.HostName(replica),
 			DNSNames:   names,
@@ -122,8 +131,10 @@ func certificates(s desired.Server) ([]client.Object, error) {
 		if err := errors.Join(errServer, errManager); err != nil {
 			return nil, err
 		}
+
 		secrets = append(secrets, s.ReplicaTLSSecret(replica, t))
 	}
+
 	return secrets, nil
 }
 
@@ -135,6 +146,7 @@ func (g *group) pods() []*pod {
 			pods = append(pods, p)
 		}
 	}
+
 	return pods
 }
 
@@ -144,12 +156,14 @@ func (g *group) routed(ctx context.Context) (*container, error) {
 	if err := g.farm.cached.Get(ctx, g.key, &object); err != nil {
 		return nil, err
 	}
+
 	names := g.farm.routesOf(client.ObjectKey{Namespace: g.key.Namespace, Name: object.ListenerName()})
 	if len(names) == 1 {
 		if c := g.farm.pod(g.key.Namespace, names[0]).current.Load(); c != nil {
 			return c, nil
 		}
 	}
+
 	return nil, fmt.Errorf("the write Service of %s routes to no running server (pods: %v)", g.key.Name, names)
 }
 
@@ -166,15 +180,19 @@ func (g *group) unready(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
+
 	if object.Status.Phase != v1alpha1.PhaseHealthy {
 		return fmt.Errorf("%s is %s: %s", g.key.Name, object.Status.Phase, object.Status.Reason)
 	}
+
 	for _, p := range g.pods() {
 		if c := p.current.Load(); c == nil || c.ctx.Err() != nil {
 			return fmt.Errorf("%s is not running", p.Name)
 		}
 	}
+
 	_, err := g.routed(ctx)
+
 	return errors.Join(err,
 		g.lacks("the group", object.Status.Conditions, v1alpha1.ConditionFailoverReady),
 		g.lacks("the group", object.Status.Conditions, v1alpha1.ConditionServerObjectsInSync),
@@ -186,6 +204,7 @@ func (g *group) lacks(what string, conditions []metav1.Condition, wanted string)
 	if meta.IsStatusConditionTrue(conditions, wanted) {
 		return nil
 	}
+
 	return fmt.Errorf("%s %s is not %s: %v", what, g.key.Name, wanted, meta.FindStatusCondition(conditions, wanted))
 }
 
@@ -197,6 +216,7 @@ func (g *group) age(ctx context.Context) error {
 		if err := g.farm.cached.Get(ctx, g.key, &object); err != nil {
 			return err
 		}
+
 		young := false
 		for i := range object.Status.Conditions {
 			if at := &object.Status.Conditions[i].LastTransitionTime; time.Since(at.Time) < time.Hour {
@@ -204,9 +224,11 @@ func (g *group) age(ctx context.Context) error {
 				young = true
 			}
 		}
+
 		if !young {
 			return nil
 		}
+
 		return g.farm.live.Status().Update(ctx, &object)
 	})
 }
@@ -218,18 +240,23 @@ func (g *group) standIn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	var containers []*container
 	for _, p := range g.pods() {
 		c := p.current.Load()
 		if c == nil || c.loops.Handler().Status(ctx).MeasuredAgo > c.config.Timing.AG().Renew {
 			return fmt.Errorf("%s has no recent reading of its server", p.Name)
 		}
+
 		containers = append(containers, c)
 	}
+
 	g.standsIn.Store(true)
+
 	for _, c := range containers {
 		c.standIn(g, c == primary)
 	}
+
 	return g.age(ctx)
 }
 
@@ -238,7 +265,9 @@ func (g *group) revive(why error) {
 	if !g.standsIn.Swap(false) {
 		return
 	}
+
 	g.farm.log.Warn("Stand-ins are replaced with instance managers", "group", g.key.Name, "why", why)
+
 	for _, p := range g.pods() {
 		if c := p.current.Load(); c != nil {
 			c.kill()
@@ -252,19 +281,24 @@ func (g *group) write(ctx context.Context, except *container) error {
 	if err != nil {
 		return err
 	}
+
 	if c == except {
 		return fmt.Errorf("the write Service still routes to %s", c.pod.Name)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	conn, err := c.logInAsSA(ctx, databaseName)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
+
 	if err := conn.Exec(ctx,
 		"USE "+databaseName+"; IF OBJECT_ID(N'dbo.ledger') IS NULL CREATE TABLE dbo.ledger (n int)"); err != nil {
 		return err
 	}
+
 	return conn.Exec(ctx, "INSERT INTO dbo.ledger (n) VALUES (1)")
 }

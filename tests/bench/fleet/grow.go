@@ -30,9 +30,11 @@ func (b *bench) grow(ctx context.Context, size int) (err error) {
 	for err == nil && len(b.groups) < min(size, b.full) {
 		err = b.wave(ctx, min(size, len(b.groups)+inWave))
 	}
+
 	b.controller.stop(syscall.SIGTERM)
 	b.park(0)
 	pause(ctx, afterParking)
+
 	return errors.Join(err, b.restartController(ctx, syscall.SIGTERM), b.settle(ctx, len(b.groups)))
 }
 
@@ -46,18 +48,23 @@ func (b *bench) wave(ctx context.Context, size int) error {
 		if err := b.plane.client.Create(ctx, ns); client.IgnoreAlreadyExists(err) != nil {
 			return err
 		}
+
 		namespaces = append(namespaces, ns.Name)
 	}
+
 	b.controller.stop(syscall.SIGTERM)
 	b.park(first)
+
 	if err := b.startController(ctx, "--watch-namespaces="+strings.Join(namespaces, ",")); err != nil {
 		return err
 	}
+
 	loadSince := b.startLoad()
 	err := b.settle(ctx, size)
 	used, took, errLoad := loadSince()
 	b.setUp += took
 	b.say("%d groups after %s, with %s", len(b.groups), took.Round(time.Second), used)
+
 	return errors.Join(err, errLoad)
 }
 
@@ -75,30 +82,36 @@ func (b *bench) park(n int) {
 func (b *bench) settle(ctx context.Context, size int) error {
 	began := time.Now()
 	told := time.Now()
+
 	limit := time.Now().Add(settleLimit)
 	unreadySince := map[*group]time.Time{}
 	for {
 		if b.setUp+time.Since(began) > b.setupLimit && len(b.groups) < size {
 			b.full = min(b.full, len(b.groups)+b.real)
 		}
+
 		size = min(size, b.full)
 		unready := b.tend(ctx, unreadySince)
 		if len(unready) == 0 && len(b.groups) >= size {
 			return each(b.groups, func(g *group) error { return g.age(ctx) })
 		}
+
 		// A few at a time, so that their steps do not coincide.
 		for range min(inSetup/5, inSetup-len(unready), size-len(b.groups)) {
 			g, err := b.farm.createGroup(ctx, len(b.groups))
 			if err != nil {
 				return err
 			}
+
 			b.groups = append(b.groups, g)
 			limit = time.Now().Add(settleLimit)
 		}
+
 		if time.Since(told) > 30*time.Second && len(unready) > 0 {
 			told = time.Now()
 			b.say("%d of %d groups are ready; %v", len(b.groups)-len(unready), size, unready[0])
 		}
+
 		if !pause(ctx, time.Second) || time.Now().After(limit) {
 			return fmt.Errorf("%d of %d groups are not ready: %w",
 				len(unready), len(b.groups), errors.Join(append(unready[:min(3, len(unready))], ctx.Err())...))
@@ -112,16 +125,20 @@ func (b *bench) tend(ctx context.Context, unreadySince map[*group]time.Time) (un
 		if g.parked.Load() {
 			continue
 		}
+
 		err := g.unready(ctx)
 		if err == nil {
 			delete(unreadySince, g)
+
 			if i < b.full-b.real && !g.standsIn.Load() {
 				err = g.standIn(ctx)
 			}
 		}
+
 		if err == nil {
 			continue
 		}
+
 		unready = append(unready, err)
 		if since, ok := unreadySince[g]; !ok {
 			unreadySince[g] = time.Now()
@@ -129,6 +146,7 @@ func (b *bench) tend(ctx context.Context, unreadySince map[*group]time.Time) (un
 			g.revive(err)
 		}
 	}
+
 	return unready
 }
 
@@ -138,9 +156,11 @@ func each(groups []*group, do func(*group) error) error {
 	for _, g := range groups {
 		go func() { errs <- do(g) }()
 	}
+
 	var all error
 	for range groups {
 		all = errors.Join(all, <-errs)
 	}
+
 	return all
 }

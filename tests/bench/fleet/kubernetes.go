@@ -37,6 +37,7 @@ func (f *farm) createNodes(ctx context.Context) error {
 				corev1.LabelOSStable:     "linux",
 			},
 		}}
+
 		node.Status.NodeInfo.BootID = bootID(name)
 		node.Status.Conditions = []corev1.NodeCondition{{
 			Type:               corev1.NodeReady,
@@ -46,11 +47,13 @@ func (f *farm) createNodes(ctx context.Context) error {
 		if err := f.live.Create(ctx, node); err != nil {
 			return err
 		}
+
 		node.Spec.Taints = nil // admission has added not-ready
 		if err := f.live.Update(ctx, node); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -60,12 +63,14 @@ func (f *farm) syncPod(ctx context.Context, r reconcile.Request) (reconcile.Resu
 	if err := f.cached.Get(ctx, r.NamespacedName, object); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
+
 	p := f.pod(r.Namespace, r.Name)
 	switch {
 	case object.DeletionTimestamp != nil:
 		if p != nil {
 			p.stop()
 		}
+
 		return reconcile.Result{}, client.IgnoreNotFound(
 			f.live.Delete(ctx, object, client.GracePeriodSeconds(0), client.Preconditions{UID: &object.UID}),
 		)
@@ -74,6 +79,7 @@ func (f *farm) syncPod(ctx context.Context, r reconcile.Request) (reconcile.Resu
 		if _, err := fmt.Sscanf(object.Name, groupName+"-%d", &group, &ordinal); err != nil {
 			return reconcile.Result{}, reconcile.TerminalError(fmt.Errorf("the farm runs only replicas: %w", err))
 		}
+
 		err := f.live.SubResource("binding").Create(ctx, object, &corev1.Binding{
 			ObjectMeta: metav1.ObjectMeta{Name: object.Name},
 			Target:     corev1.ObjectReference{Name: nodeName(group*replicas + ordinal)},
@@ -85,8 +91,10 @@ func (f *farm) syncPod(ctx context.Context, r reconcile.Request) (reconcile.Resu
 		if p != nil {
 			p.stop()
 		}
+
 		f.startPod(object)
 	}
+
 	return reconcile.Result{}, nil
 }
 
@@ -107,6 +115,7 @@ func (b binder) Reconcile(ctx context.Context, claim *corev1.PersistentVolumeCla
 		}
 		err = b.Status().Update(ctx, claim)
 	}
+
 	return reconcile.Result{}, err
 }
 
@@ -119,6 +128,7 @@ func (f *farm) servicesOf(ctx context.Context, pod client.Object) []reconcile.Re
 	}, g) != nil {
 		return nil
 	}
+
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: g.Namespace, Name: g.ListenerName()}}}
 }
 
@@ -129,12 +139,14 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 	if service.Spec.Selector[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return reconcile.Result{}, nil
 	}
+
 	var pods corev1.PodList
 	if err := r.cached.List(
 		ctx, &pods, client.InNamespace(service.Namespace), client.MatchingLabels(service.Spec.Selector),
 	); err != nil {
 		return reconcile.Result{}, err
 	}
+
 	slice := &discoveryv1.EndpointSlice{
 		AddressType: discoveryv1.AddressTypeIPv4,
 		ObjectMeta: metav1.ObjectMeta{
@@ -147,7 +159,9 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 	for i := range pods.Items {
 		names = append(names, pods.Items[i].Name)
 	}
+
 	slices.Sort(names)
+
 	for i, name := range names {
 		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{
 			// The API server refuses loopback addresses here. These are reserved for documentation, and
@@ -157,24 +171,29 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 			TargetRef:  &corev1.ObjectReference{Kind: "Pod", Namespace: service.Namespace, Name: name},
 		})
 	}
+
 	key := client.ObjectKeyFromObject(service)
 	if slices.Equal(names, r.routesOf(key)) {
 		return reconcile.Result{}, nil
 	}
+
 	err := r.live.Update(ctx, slice.DeepCopy())
 	if apierrors.IsNotFound(err) {
 		err = r.live.Create(ctx, slice)
 	}
+
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.routes[key] = names
 	}
+
 	return reconcile.Result{}, err
 }
 
 func (f *farm) routesOf(service client.ObjectKey) []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return f.routes[service]
 }

@@ -33,6 +33,7 @@ func readClock(id int32) (time.Duration, error) {
 	if err := unix.ClockGettime(id, &t); err != nil {
 		return 0, fmt.Errorf("read the processor time: %w", err)
 	}
+
 	return time.Duration(t.Nano()), nil
 }
 
@@ -54,6 +55,7 @@ func procField(file, name string) string {
 			return strings.TrimSpace(value)
 		}
 	}
+
 	return ""
 }
 
@@ -63,18 +65,23 @@ func idle() (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	_, seconds, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
+
 	return time.ParseDuration(seconds + "s")
 }
 
 // stolen returns how long a hypervisor has withheld the cores since the boot.
 func stolen() (time.Duration, error) {
 	const column, tick = 8, 10 * time.Millisecond // proc_stat(5)
+
 	text, err := os.ReadFile("/proc/stat")
 	if err != nil {
 		return 0, err
 	}
+
 	ticks, err := strconv.ParseInt(strings.Fields(string(text))[column], 10, 64)
+
 	return time.Duration(ticks) * tick, err
 }
 
@@ -90,18 +97,24 @@ func yardstick() (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	digest := sha256.Sum256(nil)
+
 	signature, err := ecdsa.SignASN1(rand.Reader, key, digest[:])
 	if err != nil {
 		return 0, err
 	}
+
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	before, errBefore := readClock(unix.CLOCK_THREAD_CPUTIME_ID)
+
 	for range 1000 {
 		ecdsa.VerifyASN1(&key.PublicKey, digest[:], signature)
 	}
+
 	after, err := readClock(unix.CLOCK_THREAD_CPUTIME_ID)
+
 	return after - before, errors.Join(errBefore, err)
 }
 
@@ -109,6 +122,7 @@ func yardstick() (time.Duration, error) {
 func pause(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return true
@@ -121,11 +135,13 @@ func pause(ctx context.Context, d time.Duration) bool {
 func until(ctx context.Context, limit, every time.Duration, try func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	for {
 		err := try()
 		if err == nil {
 			return nil
 		}
+
 		if !pause(ctx, every) {
 			return fmt.Errorf("not within %s: %w", limit, err)
 		}

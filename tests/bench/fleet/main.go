@@ -60,22 +60,27 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a closed output must not skip the cleanup
 	ctx, cancel := context.WithTimeout(ctx, o.limit())
 	defer cancel()
+
 	stopProfiles, err := o.farmProfiles.Serve(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer stopProfiles()
 	certs.NewRSAKey = newRSAKey
 	debug.SetGCPercent(usualGCPercent)
+
 	verifications, err := yardstick()
 	if err != nil {
 		return err
 	}
+
 	b := &bench{
 		options: o,
 		full:    o.sizes[len(o.sizes)-1],
@@ -84,19 +89,24 @@ func run(args []string) error {
 	}
 	b.say("%s; 1,000 P-256 verifications take %s; logs and report are in %s",
 		b.report.Hardware, verifications.Round(time.Millisecond), o.out)
+
 	if o.has(partFailover) {
 		if b.release, err = programs.Release(ctx, programs.Commit030, o.cache); err != nil {
 			return err
 		}
 	}
+
 	if err := b.withFleet(ctx, b.phases); err != nil {
 		return err
 	}
+
 	b.say("finished")
 	fmt.Print("\n", b.report.markdown())
+
 	if b.report.failed() {
 		return errors.New("checks have failed")
 	}
+
 	return nil
 }
 
@@ -107,23 +117,29 @@ func (b *bench) withFleet(ctx context.Context, do func(context.Context)) (err er
 		return err
 	}
 	defer closeLog()
+
 	dir, err := os.MkdirTemp("/dev/shm", "kubectl-mssql-fleet-")
 	if err != nil {
 		return fmt.Errorf("create a directory in memory for etcd and the servers: %w", err)
 	}
 	defer os.RemoveAll(dir)
+
 	if b.plane, err = startControlPlane(ctx, dir); err != nil {
 		return err
 	}
+
 	defer func() { b.report.fail("stop the control plane", b.plane.env.Stop()) }()
 	pods, stopPods := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopPods()
+
 	if b.farm, err = startFarm(pods, b.plane, dir, log); err != nil {
 		return err
 	}
+
 	defer func() { stopPods(); b.farm.running.Wait() }()
 	defer func() { b.controller.stop(syscall.SIGKILL) }()
 	do(ctx)
+
 	return b.report.save(b.out)
 }
 
@@ -131,13 +147,16 @@ func (b *bench) openLogs() (_ *slog.Logger, closeLog func(), _ error) {
 	if err := errors.Join(os.MkdirAll(b.out, 0o750), os.RemoveAll(filepath.Join(b.out, controllerLog))); err != nil {
 		return nil, nil, err
 	}
+
 	file, err := os.Create(filepath.Join(b.out, farmLog))
 	if err != nil {
 		return nil, nil, err
 	}
+
 	log := slog.New(slog.NewTextHandler(file, nil))
 	ctrl.SetLogger(logr.FromSlogHandler(log.Handler()))
 	klog.SetSlogLogger(log)
+
 	return log, func() { _ = file.Close() }, nil
 }
 
@@ -154,6 +173,7 @@ func (b *bench) phases(ctx context.Context) {
 	b.phase(ctx, partManager, b.managers) // first, because it has a cluster of its own
 	first := b.smallerSizes(ctx)
 	b.report.note("Setting up %d groups took %s.", len(b.groups), b.setUp.Round(time.Second))
+
 	if len(b.groups) > 0 {
 		b.phase(ctx, partRestart, b.restart)
 		b.phase(ctx, partRest, func(ctx context.Context) error { return b.restAtFullSize(ctx, first) })
@@ -161,6 +181,7 @@ func (b *bench) phases(ctx context.Context) {
 		b.phase(ctx, partList, b.list)
 		b.phase(ctx, partFailover, b.failovers)
 	}
+
 	b.report.fail("the run is complete", ctx.Err())
 }
 
@@ -170,14 +191,18 @@ func (b *bench) smallerSizes(ctx context.Context) (first window) {
 	for i, size := range b.sizes {
 		b.say("growing to %d groups", size)
 		b.report.fail(fmt.Sprintf("%d groups are ready", size), b.grow(ctx, size))
+
 		if ctx.Err() != nil {
 			break
 		}
+
 		if len(b.groups) < size {
 			b.report.fail(fmt.Sprintf("%d groups", size),
 				fmt.Errorf("this machine set up %d groups in %s", len(b.groups), b.setUp.Round(time.Second)))
+
 			break
 		}
+
 		if (b.has(partSizes) && i < len(b.sizes)-1) || (b.has(partModes) && i == 0) {
 			w, err := b.measureRest(ctx, "at rest", b.window)
 			if b.report.fail("measure the rest", err); err == nil && i == 0 {
@@ -186,6 +211,7 @@ func (b *bench) smallerSizes(ctx context.Context) (first window) {
 			}
 		}
 	}
+
 	return first
 }
 

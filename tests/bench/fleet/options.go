@@ -68,25 +68,32 @@ func parseOptions(args []string) (o options, err error) {
 	f.StringArrayVar(&o.controllerFlags, "controller-flag", nil,
 		"A further flag of the controller, such as --log-level=debug")
 	o.farmProfiles.AddTo(f)
+
 	if err := f.Parse(args); err != nil {
 		return o, err
 	}
+
 	if len(o.sizes) == 0 || o.sizes[0] < 1 || !slices.IsSorted(o.sizes) {
 		return o, fmt.Errorf("--groups must be ascending numbers above 0, got %v", o.sizes)
 	}
+
 	if o.window < time.Second || o.rest < time.Second {
 		return o, fmt.Errorf("--window and --rest must be at least 1s, got %s and %s", o.window, o.rest)
 	}
+
 	if o.rounds < 1 {
 		return o, fmt.Errorf("--rounds must be at least 1, got %d", o.rounds)
 	}
+
 	for _, p := range o.parts {
 		if !slices.Contains(allParts, p) {
 			return o, fmt.Errorf("--parts must be among %v, got %q", allParts, p)
 		}
 	}
+
 	o.sizes = slices.Compact(o.sizes)
 	o.program, err = filepath.Abs(o.program)
+
 	return o, err
 }
 
@@ -95,6 +102,7 @@ func (o options) has(p part) bool { return slices.Contains(o.parts, string(p)) }
 // limit is the time after which a run is aborted.
 func (o options) limit() time.Duration {
 	const phases = 20 * time.Minute
+
 	return time.Duration(1+o.rounds)*phases + o.setupLimit + o.rest + 2*o.manager +
 		time.Duration(len(o.sizes)+2)*(o.window+o.profile)
 }

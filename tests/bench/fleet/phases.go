@@ -51,10 +51,13 @@ func (b *bench) awaitRest(ctx context.Context) (measured func()) {
 	pause(ctx, time.Until(b.controller.started.Add(afterStart)))
 	measured = b.keepGarbage()
 	pause(ctx, afterPasses) // the collection may have woken groups
+
 	if err := b.controller.await(ctx, metricResting, len(b.groups), restLimit); err != nil {
 		b.report.fail("all groups rest", err)
 	}
+
 	pause(ctx, afterPasses)
+
 	return measured
 }
 
@@ -70,14 +73,17 @@ func (b *bench) startController(ctx context.Context, flags ...string) error {
 	if err == nil {
 		b.controller = c
 	}
+
 	return err
 }
 
 func (b *bench) restartController(ctx context.Context, signal syscall.Signal, flags ...string) error {
 	b.controller.stop(signal)
+
 	if err := b.startController(ctx, flags...); err != nil {
 		return err
 	}
+
 	return b.controller.await(ctx, metricWatched, len(b.groups), 3*time.Minute)
 }
 
@@ -86,25 +92,32 @@ func (b *bench) modes(ctx context.Context, usual window) (err error) {
 	if len(b.sizes) == 1 { // otherwise the next step of growth replaces the controller
 		defer func() { err = errors.Join(err, b.restartController(ctx, syscall.SIGTERM)) }()
 	}
+
 	if err := b.restartController(ctx, syscall.SIGTERM, "--rest-interval=2s"); err != nil {
 		return err
 	}
+
 	loop, err := b.measure(ctx, "a pass every 2 s", min(b.window, loopWindow))
 	if err != nil {
 		return err
 	}
+
 	b.report.goal("CPU at rest, compared with a pass every 2 s", usual.Controller/loop.Controller, 1.0/12, "")
 	b.report.atMost("the same, as a check", usual.Controller/loop.Controller, mostAtRest, "")
+
 	if err := b.restartController(ctx, syscall.SIGTERM, "--glance-by-sql"); err != nil {
 		return err
 	}
+
 	bySQL, err := b.measureRest(ctx, "older instance managers", b.window)
 	if err != nil {
 		return err
 	}
+
 	b.report.goal("CPU with older instance managers, compared with a pass every 2 s",
 		bySQL.Controller/loop.Controller, 1.0/5, "")
 	b.report.atMost("the same, as a check", bySQL.Controller/loop.Controller, mostBySQL, "")
+
 	return nil
 }
 
@@ -114,10 +127,13 @@ func (b *bench) restAtFullSize(ctx context.Context, first window) error {
 	if err != nil {
 		return err
 	}
+
 	b.checkRest(w)
+
 	if first.Groups > 0 && w.Groups > first.Groups {
 		b.checkGrowth(first, w)
 	}
+
 	return nil
 }
 
@@ -128,6 +144,7 @@ func (b *bench) checkRest(w window) {
 	r.goal("logins"+of, w.Logins, 0, "")
 	r.atMost("passes per group and minute", w.Passes, mostPasses, "")
 	r.atMost("writes other than Lease renewals", w.Writes.sum(), 0, "")
+
 	if renewals := w.Requests["PUT leases"]; renewals < 25 {
 		r.fail("the Leases are renewed every 2 s",
 			fmt.Errorf("the API server counted %.1f renewals per group and minute", renewals))
@@ -153,15 +170,19 @@ func (b *bench) list(ctx context.Context) error {
 	var times []time.Duration
 	for range 3 {
 		began := time.Now()
+
 		out, err := b.plane.run(ctx, b.program, "list", "-A")
 		if err != nil {
 			return err
 		}
+
 		if n := len(listedGroup.FindAll(out, -1)); n != len(b.groups) {
 			return fmt.Errorf("list shows %d of %d groups: %.500s", n, len(b.groups), out)
 		}
+
 		times = append(times, time.Since(began))
 	}
+
 	b.report.goal(
 		fmt.Sprintf("`list -A` of %d groups, slowest of three", len(b.groups)),
 		slices.Max(times).Seconds(),
@@ -169,6 +190,7 @@ func (b *bench) list(ctx context.Context) error {
 		" s",
 	)
 	b.report.absolute("the same, as a check", slices.Max(times).Seconds(), slowestList, " s")
+
 	return nil
 }
 
@@ -176,9 +198,11 @@ func (b *bench) list(ctx context.Context) error {
 func (b *bench) restart(ctx context.Context) error {
 	defer b.awaitRest(ctx)()
 	began := time.Now()
+
 	if err := b.restartController(ctx, syscall.SIGKILL); err != nil {
 		return err
 	}
+
 	b.report.goal(
 		fmt.Sprintf("controller killed, until a new one watches %d groups", len(b.groups)),
 		time.Since(began).Seconds(),
@@ -189,6 +213,7 @@ func (b *bench) restart(ctx context.Context) error {
 	cpu, errCPU := b.controller.cpu()
 	peak, errPeak := b.controller.peakMiB()
 	b.report.note("Until then the new controller used %.1f s of CPU and at most %.0f MiB.", cpu.Seconds(), peak)
+
 	return errors.Join(errCPU, errPeak)
 }
 
@@ -205,23 +230,28 @@ func (b *bench) managers(ctx context.Context) error {
 	out, err := cmd.CombinedOutput()
 	b.report.fail("save the log of the instance managers' check",
 		os.WriteFile(filepath.Join(b.out, "manager.log"), out, 0o600))
+
 	figures := managerFigure.FindAllString(string(out), -1)
 	if err == nil && len(figures) == 0 {
 		err = errors.New("it has printed no figure")
 	}
+
 	if len(figures) > 0 {
 		b.report.note("| One group at rest | 0.3.0 | This build | Ratio | Goal |\n| --- | --- | --- | --- | --- |\n%s",
 			strings.Join(figures, "\n"))
 	}
+
 	if err != nil {
 		return fmt.Errorf("make bench-manager, whose output is in manager.log: %w", err)
 	}
+
 	b.report.record(check{
 		Name:    "cost of one group at rest",
 		Result:  "see below",
 		Goal:    "that of `make bench-manager`",
 		Verdict: passed,
 	})
+
 	return nil
 }
 
@@ -229,6 +259,7 @@ func (b *bench) saveProfiles(ctx context.Context, name string) error {
 	if b.profile == 0 {
 		return nil
 	}
+
 	return b.controller.saveProfiles(
 		ctx, filepath.Join(b.out, fmt.Sprintf("%d-%s", len(b.groups), strings.ReplaceAll(name, " ", "-"))), b.profile,
 	)

@@ -76,12 +76,15 @@ func (p *pod) run(ctx context.Context) {
 	}
 	for ctx.Err() == nil {
 		started := metav1.Now() // a container that seems younger than its manager is no proof of that manager's end
+
 		c, err := p.startContainer(ctx, fmt.Sprintf("%.8s-%d", p.UID, s.RestartCount))
 		if err != nil {
 			p.log.Warn("Cannot start the container", "err", err)
 			pause(ctx, time.Second)
+
 			continue
 		}
+
 		s.ContainerID, s.Started = "farm://"+c.run.Nonce, ptr.To(true)
 		s.LastTerminationState = s.State
 		s.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}
@@ -89,9 +92,11 @@ func (p *pod) run(ctx context.Context) {
 		p.probe(c, s)
 		p.current.Store(nil)
 		c.close()
+
 		if !pause(ctx, relist) {
 			return
 		}
+
 		s.Started, s.State = ptr.To(false), corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 			ExitCode:    137,
 			Reason:      "Error",
@@ -100,9 +105,11 @@ func (p *pod) run(ctx context.Context) {
 			FinishedAt:  metav1.Now(),
 		}}
 		p.report(ctx, s)
+
 		for waits := true; waits; {
 			waits = pause(ctx, time.Second) && p.held.Load()
 		}
+
 		s.RestartCount++
 	}
 }
@@ -114,16 +121,20 @@ func (p *pod) probe(c *container, s corev1.ContainerStatus) {
 	// of its container, and then its exit is no proof that it has stopped.
 	for wait := time.Second; pause(c.ctx, wait); {
 		wait = min(wait, relist)
+
 		if ready := c.loops.Ready() == nil; ready != s.Ready {
 			s.Ready = ready
 			p.report(c.ctx, s)
 		}
+
 		if s.Ready {
 			wait = probeEvery
 		}
+
 		if c.clock.isStopped() {
 			continue
 		}
+
 		if err := p.mount(c.ctx); err != nil {
 			p.log.Warn("Cannot update the mounted files", "err", err)
 		}
@@ -135,6 +146,7 @@ func (p *pod) report(ctx context.Context, s corev1.ContainerStatus) {
 	if s.Ready {
 		ready = corev1.ConditionTrue
 	}
+
 	status := corev1.PodStatus{
 		Phase:             corev1.PodRunning,
 		PodIP:             p.ip,
@@ -153,6 +165,7 @@ func (p *pod) report(ctx context.Context, s corev1.ContainerStatus) {
 		if err != nil {
 			return err
 		}
+
 		return p.farm.live.Status().Patch(
 			ctx,
 			&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name}},
@@ -170,25 +183,32 @@ func (p *pod) mount(ctx context.Context) error {
 	for _, m := range p.Spec.Containers[0].VolumeMounts {
 		paths[m.Name] = filepath.Join(p.root, m.MountPath)
 	}
+
 	for i := range p.Spec.Volumes {
 		v := &p.Spec.Volumes[i]
+
 		version, files, err := p.filesOf(ctx, v.VolumeSource)
 		if err != nil {
 			return err
 		}
+
 		if version == p.mounted[v.Name] {
 			continue
 		}
+
 		if err := os.MkdirAll(paths[v.Name], 0o700); err != nil {
 			return err
 		}
+
 		for name, content := range files {
 			if err := replaceFile(filepath.Join(paths[v.Name], name), content); err != nil {
 				return err
 			}
 		}
+
 		p.mounted[v.Name] = version
 	}
+
 	return nil
 }
 
@@ -202,6 +222,7 @@ func (p *pod) filesOf(ctx context.Context, v corev1.VolumeSource) (version strin
 		); ptr.Deref(v.Secret.Optional, false) {
 			err = client.IgnoreNotFound(err)
 		}
+
 		version = s.ResourceVersion
 		files = s.Data
 		items = v.Secret.Items
@@ -211,17 +232,21 @@ func (p *pod) filesOf(ctx context.Context, v corev1.VolumeSource) (version strin
 		version = m.ResourceVersion
 		files = map[string][]byte{}
 		items = v.ConfigMap.Items
+
 		for key, text := range m.Data {
 			files[key] = []byte(text)
 		}
 	}
+
 	if len(items) == 0 {
 		return version, files, err
 	}
+
 	chosen := map[string][]byte{}
 	for _, item := range items {
 		chosen[item.Path] = files[item.Key]
 	}
+
 	return version, chosen, err
 }
 
@@ -229,5 +254,6 @@ func replaceFile(path string, content []byte) error {
 	if err := os.WriteFile(path+".new", content, 0o600); err != nil {
 		return err
 	}
+
 	return os.Rename(path+".new", path)
 }

@@ -99,6 +99,7 @@ func (r *report) goal(name string, got, most float64, unit string) {
 	if c.Verdict == failed {
 		c.Verdict = notMet
 	}
+
 	r.record(c)
 }
 
@@ -108,6 +109,7 @@ func (r *report) absolute(name string, got, most float64, unit string) {
 	if c.Verdict == failed && r.Yardstick > slowestYardstick.Seconds() {
 		c.Verdict = tooSlow
 	}
+
 	r.record(c)
 }
 
@@ -121,6 +123,7 @@ func compare(name string, got, most float64, unit string) check {
 	if got <= most {
 		c.Verdict = passed
 	}
+
 	return c
 }
 
@@ -133,21 +136,27 @@ func (r *report) markdown() string {
 	fmt.Fprintf(&b, "%s. 1,000 P-256 verifications take %.3f s.\n\n", r.Hardware, r.Yardstick)
 	b.WriteString("Figures are the controller's. Passes, glances, batches, handshakes and API calls are per group " +
 		"and minute; logins and writes are totals.\n\n" + windowHead)
+
 	for _, w := range r.Windows {
 		b.WriteString(w.row())
 	}
+
 	b.WriteString("\n" + checkHead)
+
 	for _, c := range r.Checks {
 		b.WriteString(c.row())
 	}
+
 	for _, n := range r.Notes {
 		b.WriteString("\n" + n + "\n")
 	}
+
 	return b.String()
 }
 
 func (r *report) save(dir string) error {
 	text, err := json.MarshalIndent(r, "", "  ")
+
 	return errors.Join(err,
 		os.WriteFile(filepath.Join(dir, "report.json"), text, 0o600),
 		os.WriteFile(filepath.Join(dir, "report.md"), []byte(r.markdown()), 0o600))

@@ -28,6 +28,7 @@ func (c *stoppableClock) now() lease.Instant {
 	if at := c.stopped.Load(); at != nil {
 		return *at
 	}
+
 	return local.SystemClock{}.Now()
 }
 
@@ -40,16 +41,20 @@ func (c *stoppableClock) isStopped() bool { return c.stopped.Load() != nil }
 func (c *container) standIn(g *group, primary bool) {
 	now := c.clock.now()
 	c.clock.stopped.Store(&now)
+
 	if primary {
 		go func() {
 			c.stopRounds()
+
 			if err := c.keepLeases(c.ctx, g); c.ctx.Err() == nil {
 				g.revive(err)
 			}
 		}()
 	}
+
 	go func() {
 		c.stopRounds()
+
 		for _, loop := range c.loops.TaskRounds() {
 			go loop(c.ctx)
 		}
@@ -61,20 +66,24 @@ func (c *container) keepLeases(ctx context.Context, g *group) error {
 	if err != nil {
 		return err
 	}
+
 	defer conn.Close()
 	every := c.config.Timing.AG().Renew
 	l := &coordinationv1.Lease{}
 	// Groups that become stand-ins together must not renew together, so the second renewal comes early by chance.
 	for wait := rand.N(every); ; wait = every {
 		next := time.Now().Add(wait)
+
 		if err := c.renewWriteLease(ctx, conn); err != nil {
 			return fmt.Errorf("renew the write lease: %w", err)
 		}
+
 		if !g.parked.Load() {
 			if err := c.renewLease(ctx, l); err != nil {
 				return fmt.Errorf("renew the Lease: %w", err)
 			}
 		}
+
 		if !pause(ctx, time.Until(next)) {
 			return ctx.Err()
 		}
@@ -84,19 +93,23 @@ func (c *container) keepLeases(ctx context.Context, g *group) error {
 // renewLease updates l, which is empty or what the last renewal has left.
 func (c *container) renewLease(ctx context.Context, l *coordinationv1.Lease) error {
 	live := c.pod.farm.live
+
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		if l.ResourceVersion == "" {
 			if err := live.Get(ctx, client.ObjectKey{Namespace: c.pod.Namespace, Name: c.config.Lease}, l); err != nil {
 				return err
 			}
 		}
+
 		if err := state.Renew(l, c.run, time.Now()); err != nil {
 			return err
 		}
+
 		err := live.Update(ctx, l)
 		if err != nil {
 			l.ResourceVersion = ""
 		}
+
 		return err
 	})
 }
@@ -105,6 +118,7 @@ func (c *container) renewWriteLease(ctx context.Context, conn mssql.Conn) error 
 	valid := c.config.Timing.AG().L
 	ctx, cancel := context.WithTimeout(ctx, valid)
 	defer cancel()
+
 	return mssql.ExecGuarded(ctx, conn,
 		tsql.RenewWriteLease(tsql.Guard{Group: c.config.Group, Until: time.Now().Add(valid).UTC()}, valid))
 }
@@ -116,6 +130,7 @@ func finishing(ctx context.Context) (context.Context, context.CancelFunc) {
 	if !ok {
 		deadline = time.Now().Add(time.Minute)
 	}
+
 	return context.WithDeadline(context.WithoutCancel(ctx), deadline)
 }
 
@@ -124,12 +139,14 @@ type finishingConn struct{ mssql.Conn }
 func (c finishingConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	ctx, cancel := finishing(ctx)
 	defer cancel()
+
 	return c.Conn.Query(ctx, batch)
 }
 
 func (c finishingConn) Exec(ctx context.Context, batch string) error {
 	ctx, cancel := finishing(ctx)
 	defer cancel()
+
 	return c.Conn.Exec(ctx, batch)
 }
 
@@ -138,5 +155,6 @@ type finishingLister struct{ *managerapi.Follower }
 func (l finishingLister) Objects(ctx context.Context, p managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
 	ctx, cancel := finishing(ctx)
 	defer cancel()
+
 	return l.Follower.Objects(ctx, p, r)
 }

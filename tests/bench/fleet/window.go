@@ -72,14 +72,17 @@ func (b *bench) startLoad() func() (load, time.Duration, error) {
 		t[1], errs[1] = process(os.Getpid()).cpu()
 		t[2], errs[2] = idle()
 		t[3], errs[3] = stolen()
+
 		return t, errors.Join(errs[:]...)
 	}
 	began := time.Now()
 	before, errBefore := read()
+
 	return func() (load, time.Duration, error) {
 		after, err := read()
 		took := time.Since(began)
 		cores := func(i int) float64 { return (after[i] - before[i]).Seconds() / took.Seconds() }
+
 		return load{
 			Controller: cores(0),
 			Farm:       cores(1),
@@ -109,44 +112,54 @@ func (b *bench) read(ctx context.Context) (r reading, err error) {
 	}
 	r.requests, errs[1] = b.plane.requests(ctx)
 	errs[2] = b.plane.client.List(ctx, &r.leases, client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})
+
 	return r, errors.Join(errs[:]...)
 }
 
 // measure watches the fleet for a while.
 func (b *bench) measure(ctx context.Context, name string, d time.Duration) (window, error) {
 	b.say("measuring for %s: %s, %d groups", d, name, len(b.groups))
+
 	before, err := b.read(ctx)
 	if err = errors.Join(err, b.controller.resetPeak()); err != nil {
 		return window{}, err
 	}
+
 	loadSince := b.startLoad()
 	logins := b.farm.logins.Load()
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		if !pause(ctx, min(time.Until(end), scrapeEvery/2)) {
 			return window{}, ctx.Err()
 		}
+
 		if time.Now().Before(end) {
 			if _, err := b.controller.scrape(ctx); err != nil {
 				return window{}, err
 			}
+
 			pause(ctx, min(time.Until(end), scrapeEvery/2))
 		}
+
 		if now := b.farm.logins.Load(); now != logins { // the time leads to the cause in the controller's log
 			b.say("%d logins in the %s before %s", now-logins, scrapeEvery, time.Now().Format(time.TimeOnly))
 			logins = now
 		}
 	}
+
 	used, _, errLoad := loadSince()
+
 	peak, errPeak := b.controller.peakMiB()
 	after, err := b.read(ctx)
 	if err = errors.Join(err, errLoad, errPeak); err != nil {
 		return window{}, err
 	}
+
 	w := between(before, after, len(b.groups))
 	w.Name = name
 	w.load = used
 	w.PeakMiB = peak
 	b.report.add(w)
+
 	return w, b.saveProfiles(ctx, name)
 }
 
@@ -157,6 +170,7 @@ func between(before, after reading, groups int) window {
 		return after.metrics.by(metric, label).since(before.metrics.by(metric, label))
 	}
 	farm := after.farm.since(before.farm)
+
 	return window{
 		Groups:     groups,
 		Seconds:    took.Seconds(),
@@ -177,17 +191,21 @@ func writesBetween(before, after reading) counts {
 	writes := after.requests.since(before.requests)
 	maps.DeleteFunc(writes, func(request string, _ float64) bool {
 		verb, _, _ := strings.Cut(request, " ")
+
 		return request == "PUT leases" ||
 			!slices.Contains([]string{"POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION"}, verb)
 	})
+
 	old := map[string]*coordinationv1.Lease{}
 	for i := range before.leases.Items {
 		old[before.leases.Items[i].Name] = &before.leases.Items[i]
 	}
+
 	for i := range after.leases.Items {
 		if l := &after.leases.Items[i]; old[l.Name] != nil && !state.SameAnnotations(old[l.Name], l) {
 			writes["changed Lease records"]++
 		}
 	}
+
 	return writes
 }

@@ -65,6 +65,7 @@ const (
 func (l *ledger) ack(n int64, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.count++
 	if !l.lastAck.IsZero() {
 		d := now.Sub(l.lastAck)
@@ -72,37 +73,45 @@ func (l *ledger) ack(n int64, now time.Time) {
 		if d >= noticed {
 			l.waited += d
 		}
+
 		if d >= longGap {
 			l.gaps = append(l.gaps, Gap{From: l.lastAck, Seconds: d.Seconds(), Failed: l.failed})
 		}
 	}
+
 	l.lastAck = now
 	l.failed = time.Time{}
 	if k := len(l.acked); k > 0 && l.acked[k-1].Last == n-1 {
 		l.acked[k-1].Last = n
 		return
 	}
+
 	l.acked = append(l.acked, Range{First: n, Last: n})
 }
 
 func (l *ledger) fail(n int64, sent bool, err error, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.failed.IsZero() {
 		l.failed = now
 	}
+
 	if sent {
 		l.unknown = append(l.unknown, n)
 	}
+
 	l.lastErr = err.Error()
 }
 
 func (l *ledger) read(server string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.reads == nil {
 		l.reads = map[string]int{}
 	}
+
 	l.reads[server]++
 }
 
@@ -119,6 +128,7 @@ func (l *ledger) report(now time.Time) Report {
 		LastError:    l.lastErr,
 		Readings:     maps.Clone(l.reads),
 	}
+
 	longest := l.longest
 	waited := l.waited
 	if !l.lastAck.IsZero() {
@@ -128,8 +138,10 @@ func (l *ledger) report(now time.Time) Report {
 			waited += present
 		}
 	}
+
 	r.LongestGap = longest.Seconds()
 	r.Waited = waited.Seconds()
+
 	return r
 }
 
@@ -139,6 +151,7 @@ func (l *ledger) reset(now time.Time) {
 	defer l.mu.Unlock()
 	l.gaps = nil
 	l.longest = 0
+
 	l.waited = 0
 	l.reads = nil
 	if !l.lastAck.IsZero() {

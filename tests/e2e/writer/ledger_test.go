@@ -17,6 +17,7 @@ func TestLedger_KeepsRangesGapsAndUnknownRows(t *testing.T) {
 	l.fail(3, true, errors.New("broken"), at.Add(time.Second))
 	l.fail(4, false, errors.New("refused"), at.Add(2*time.Second))
 	l.ack(4, at.Add(5*time.Second))
+
 	got := l.report(at.Add(6 * time.Second))
 	want := Report{
 		Client:       "a",
@@ -32,10 +33,13 @@ func TestLedger_KeepsRangesGapsAndUnknownRows(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
+
 	if got := l.report(at.Add(15 * time.Second)).LongestGap; got != 10 {
 		t.Errorf("the running gap is %v, want 10", got)
 	}
+
 	l.reset(at.Add(20 * time.Second))
+
 	if got := l.report(at.Add(21 * time.Second)); got.LongestGap != 1 || len(got.Gaps) != 0 {
 		t.Errorf("after a reset: %+v", got)
 	}

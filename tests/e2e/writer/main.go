@@ -53,18 +53,22 @@ func run() error {
 	flag.DurationVar(&s.timeout, "timeout", 3*time.Second, "how long one row may take")
 	flag.StringVar(&listen, "listen", ":8080", "address of the report")
 	flag.Parse()
+
 	if s.binding == "" {
 		b, err := os.ReadFile(passwordFile)
 		if err != nil {
 			return err
 		}
+
 		s.password = strings.TrimSpace(string(b))
 	}
+
 	if environment {
 		if err := sameEnvironment(s.binding); err != nil {
 			return err
 		}
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
@@ -81,12 +85,15 @@ func run() error {
 		_ = srv.Close()
 	}()
 	go write(ctx, s, l)
+
 	if s.binding != "" {
 		go read(ctx, s, l)
 	}
+
 	if err := srv.ListenAndServe(); err != http.ErrServerClosed {
 		return err
 	}
+
 	return nil
 }
 
@@ -96,16 +103,19 @@ func sameEnvironment(dir string) error {
 	if err != nil || len(files) == 0 {
 		return fmt.Errorf("no files in %s: %w", dir, err)
 	}
+
 	for _, f := range files {
 		b, err := os.ReadFile(f)
 		if err != nil {
 			return err
 		}
+
 		if value, ok := os.LookupEnv(filepath.Base(f)); !ok || value != string(b) {
 			return fmt.Errorf("the environment variable %s exists: %v, and is not the same as its file",
 				filepath.Base(f), ok)
 		}
 	}
+
 	return nil
 }
 
@@ -115,6 +125,7 @@ func (s settings) uri(key string) (string, error) {
 		b, err := os.ReadFile(filepath.Join(s.binding, key))
 		return string(b), err
 	}
+
 	q := url.Values{
 		"database":               {s.database},
 		"encrypt":                {"true"},
@@ -123,6 +134,7 @@ func (s settings) uri(key string) (string, error) {
 		"connection timeout":     {"5"},
 		"app name":               {"writer " + s.client},
 	}
+
 	return (&url.URL{
 		Scheme:   "sqlserver",
 		User:     url.UserPassword("sa", s.password),
@@ -136,6 +148,7 @@ func (s settings) open(key string) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return sql.Open("sqlserver", uri)
 }
 
@@ -146,13 +159,16 @@ func read(ctx context.Context, s settings, l *ledger) {
 		if err != nil {
 			continue
 		}
+
 		rowCtx, cancel := context.WithTimeout(ctx, s.timeout)
+
 		var server string
 		var rows int64
 		if err = db.QueryRowContext(rowCtx,
 			`SELECT @@SERVERNAME, COUNT_BIG(*) FROM dbo.written`).Scan(&server, &rows); err == nil {
 			l.read(server)
 		}
+
 		cancel()
 		_ = db.Close() // each reading has a connection of its own
 	}
@@ -168,9 +184,11 @@ func write(ctx context.Context, s settings, l *ledger) {
 			err = session(ctx, db, s, l, &next)
 			_ = db.Close() // the connection is broken anyway
 		}
+
 		if err != nil && ctx.Err() == nil {
 			l.fail(next, false, err, time.Now())
 		}
+
 		pause(ctx, 100*time.Millisecond)
 	}
 }
@@ -178,10 +196,12 @@ func write(ctx context.Context, s settings, l *ledger) {
 func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64) error {
 	connectCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	conn, err := db.Conn(connectCtx)
 	if err != nil {
 		return err
 	}
+
 	defer conn.Close()
 	// The driver resets a new session with its first request. Where the database has closed since the login, the
 	// simulated server continues in master: rows that are acknowledged there would count as lost.
@@ -189,33 +209,40 @@ func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64
 	if err := conn.QueryRowContext(connectCtx, `SELECT DB_NAME()`).Scan(&database); err != nil {
 		return err
 	}
+
 	if database != s.database {
 		return fmt.Errorf("the session is in database %s, not in %s", database, s.database)
 	}
+
 	const table = `IF OBJECT_ID(N'dbo.written') IS NULL CREATE TABLE dbo.written (client nvarchar(64) NOT NULL, n bigint NOT NULL, PRIMARY KEY (client, n))`
 	if _, err := conn.ExecContext(connectCtx, table); err != nil &&
 		!strings.Contains(err.Error(), "already an object") {
 		return err
 	}
+
 	for ctx.Err() == nil {
 		n := *next
 		*next++
 		rowCtx, cancel := context.WithTimeout(ctx, s.timeout)
 		_, err := conn.ExecContext(rowCtx, `INSERT dbo.written (client, n) VALUES (@p1, @p2)`, s.client, n)
 		cancel()
+
 		if err != nil {
 			l.fail(n, true, err, time.Now())
 			return err
 		}
+
 		l.ack(n, time.Now())
 		pause(ctx, s.interval)
 	}
+
 	return nil
 }
 
 func pause(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 	case <-ctx.Done():

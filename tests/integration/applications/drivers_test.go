@@ -27,10 +27,12 @@ func printable(without string) string {
 	for c := '!'; c <= '~'; c++ {
 		text += string(c)
 	}
+
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(without, r) {
 			return -1
 		}
+
 		return r
 	}, text)
 }
@@ -43,6 +45,7 @@ type answer struct{ Login, DB string }
 // check compares the answer with the target. A login without a database arrives in master.
 func check(t *testing.T, name string, to connstr.Target, got answer) {
 	t.Helper()
+
 	if want := (answer{Login: to.Login, DB: cmp.Or(to.Database, "master")}); got != want {
 		t.Errorf("%s: logged in as %q, want %q", name, got, want)
 	}
@@ -58,6 +61,7 @@ func variants(to connstr.Target) map[string]connstr.Target {
 			out[fmt.Sprintf("database=%t,read-only=%t", database != "", readOnly)] = to
 		}
 	}
+
 	return out
 }
 
@@ -65,16 +69,19 @@ func variants(to connstr.Target) map[string]connstr.Target {
 func outside(to connstr.Target) connstr.Target {
 	to.Host = "127.0.0.1"
 	to.CertificateName = applications.Host
+
 	return to
 }
 
 // text of the target for a driver.
 func text(t *testing.T, to connstr.Target, d connstr.Driver) string {
 	t.Helper()
+
 	s, err := to.For(d)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
@@ -93,6 +100,7 @@ func TestGo(t *testing.T) {
 	// The driver counts characters where SQL Server counts UTF-16 units, so that it cannot log in with an emoji.
 	l := odd("😀")
 	to := applications.Start(t, 1, l)[0]
+
 	all := variants(to)
 	all["by another address"] = outside(to)
 	for name, to := range all {
@@ -101,20 +109,27 @@ func TestGo(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
+
 		defer func() { _ = db.Close() }()
+
 		var got answer
 		if err := db.QueryRowContext(t.Context(), whoAmI).Scan(&got.Login, &got.DB); err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
+
 		check(t, name, to, got)
 	}
+
 	to.Host = "127.0.0.1" // a name that the certificate does not have
+
 	db, err := sql.Open("sqlserver", text(t, to, connstr.Go))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = db.Close() }()
+
 	if err := db.PingContext(t.Context()); err == nil || !strings.Contains(err.Error(), "certificate") {
 		t.Errorf("a server under a wrong name: %v", err)
 	}
@@ -129,15 +144,18 @@ func run(t *testing.T, env []string, input, program string, args ...string) answ
 	c.Env = append(os.Environ(), env...)
 	c.Stdin = strings.NewReader(input)
 	var out, errs bytes.Buffer
+
 	c.Stdout = &out
 	c.Stderr = &errs
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s: %v\n%s%s", filepath.Base(program), err, out.String(), errs.String())
 	}
+
 	var got answer
 	if err := json.Unmarshal(out.Bytes(), &got); err != nil {
 		t.Fatalf("%s: %v\n%s", filepath.Base(program), err, out.String())
 	}
+
 	return got
 }
 
@@ -146,6 +164,7 @@ func TestDotNet(t *testing.T) {
 	t.Parallel()
 	programs := clients.Conda(t, "powershell=7.6.6")
 	l := odd("")
+
 	to := applications.Start(t, 1, l)[0]
 	for name, to := range variants(to) {
 		env := []string{
@@ -162,11 +181,13 @@ func TestDotNet_Node(t *testing.T) {
 	t.Parallel()
 	modules := clients.NPM(t, "mssql@12.8.9", "tedious@19.2.2")
 	l := odd("")
+
 	to := applications.Start(t, 1, l)[0]
 	for name, to := range variants(to) {
 		env := []string{"NODE_PATH=" + modules, "NODE_EXTRA_CA_CERTS=" + filepath.Join(to.Dir, connstr.FileCA)}
 		check(t, name, to, run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, "node", "testdata/dotnet.js"))
 	}
+
 	to = outside(to)
 	env := []string{
 		"NODE_PATH=" + modules,
@@ -181,24 +202,30 @@ func TestDotNet_Node(t *testing.T) {
 // brace in a value: it does not know that it is doubled.
 func TestODBC(t *testing.T) {
 	t.Parallel()
+
 	driver, err := filepath.Glob("/usr/lib/*/odbc/libtdsodbc.so")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(driver) == 0 {
 		clients.Missing(t, "FREETDS' ODBC DRIVER", "Install tdsodbc.")
 	}
+
 	const python = "/usr/bin/python3" // Debian's, for which its packages are
 	if err := exec.CommandContext(t.Context(), python, "-c", "import pyodbc, sqlalchemy").Run(); err != nil {
 		clients.Missing(t, "PYODBC OR SQLALCHEMY", "Install python3-pyodbc and python3-sqlalchemy.")
 	}
+
 	dir := t.TempDir()
 	registered := "[ODBC Driver 18 for SQL Server]\nDriver = " + driver[0] + "\n"
 	if err := os.WriteFile(filepath.Join(dir, "odbcinst.ini"), []byte(registered), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	env := []string{"ODBCSYSINI=" + dir, "ODBCINSTINI=odbcinst.ini", "LC_ALL=C.UTF-8"}
 	l := odd("}")
+
 	to := applications.Start(t, 1, l)[0]
 	for _, d := range []connstr.Driver{connstr.ODBC, connstr.Python} {
 		for name, to := range variants(to) {
@@ -227,8 +254,10 @@ func TestSqlcmd(t *testing.T) {
 		}
 		c.Stdin = strings.NewReader("PRINT SUSER_SNAME()\nPRINT DB_NAME()\nGO\n")
 		out, err := c.CombinedOutput()
+
 		return string(out), err
 	}
+
 	all := variants(to)
 	all["by another address"] = outside(to)
 	for name, to := range all {
@@ -237,9 +266,11 @@ func TestSqlcmd(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, out)
 			continue
 		}
+
 		login, db, _ := strings.Cut(strings.TrimSpace(out), "\n")
 		check(t, name, to, answer{Login: login, DB: db})
 	}
+
 	to.Host = "127.0.0.1" // a name that the certificate does not have
 	if out, err := sqlcmd(to); err == nil || !strings.Contains(out, "certificate") {
 		t.Errorf("a server under a wrong name: %v\n%s", err, out)

@@ -31,14 +31,17 @@ type Login struct{ Name, Password, Database string }
 func Start(t testing.TB, n int, l Login) []connstr.Target {
 	t.Helper()
 	now := time.Now()
+
 	certPEM, keyPEM, err := certs.NewAuthority("demo", now)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ca, err := certs.ParseAuthority(certPEM, keyPEM)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	leaf, key, err := ca.Issue(certs.Leaf{
 		CommonName: Host,
 		DNSNames:   []string{Host, ReadOnlyHost, "localhost"},
@@ -49,16 +52,19 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pair, err := tls.X509KeyPair(leaf, key)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	for _, name := range []string{connstr.FileCA, connstr.FileCAPEM} {
 		if err := os.WriteFile(filepath.Join(dir, name), ca.PEM(), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	var out []connstr.Target
 	for _, node := range simserver.StartCluster(t, n, simserver.ClusterOptions{
 		Name:   "demo",
@@ -76,6 +82,7 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 				t.Fatalf("%s: %v", batch, err)
 			}
 		}
+
 		out = append(out, connstr.Target{
 			Host:     "localhost",
 			Port:     int32(node.Port),
@@ -85,5 +92,6 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 			Dir:      dir,
 		})
 	}
+
 	return out
 }

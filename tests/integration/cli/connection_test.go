@@ -30,11 +30,13 @@ var web = applications.Login{Name: "we]b;😀", Password: ` p"}';😀`, Database
 // group is demo in the namespace data: demo-0 is the primary, demo-1 a readable secondary, and web has its Secret.
 func group(t *testing.T) (*clitest.API, []connstr.Target) {
 	t.Helper()
+
 	servers := applications.Start(t, 2, web)
 	ca, err := os.ReadFile(filepath.Join(servers[0].Dir, connstr.FileCA))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a := clitest.Start(t)
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
@@ -54,6 +56,7 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 			connstr.FileCA: ca,
 		},
 	})
+
 	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary} {
 		name := fmt.Sprintf("demo-%d", i)
 		a.Add(t, &corev1.Pod{
@@ -69,12 +72,14 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 		})
 		a.Forward(name, fmt.Sprintf("127.0.0.1:%d", servers[i].Port))
 	}
+
 	for name, role := range map[string]string{"demo-rw": v1alpha1.RolePrimary, "demo-ro": v1alpha1.RoleSecondary} {
 		s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}}
 		s.Spec.Selector = map[string]string{v1alpha1.LabelRole: role}
 		s.Spec.Ports = []corev1.ServicePort{{Port: 1433}}
 		a.Add(t, s)
 	}
+
 	return a, servers
 }
 
@@ -91,6 +96,7 @@ func TestConnectionString_OfAnInstance(t *testing.T) {
 	s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single-client"}}
 	s.Spec.Selector = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
 	a.Add(t, l, s, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
+
 	for _, d := range connstr.Drivers() {
 		want, err := connstr.Target{
 			Host:     applications.Host,
@@ -103,11 +109,13 @@ func TestConnectionString_OfAnInstance(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if code, out, errOut := connect(t, a, "connection-string", "single", "--for", string(d)); code != 0 ||
 			out != want+"\n" {
 			t.Errorf("--for %s: exit %d\n%swant\n%s\n%s", d, code, out, want, errOut)
 		}
 	}
+
 	if code, _, errOut := connect(t, a, "connection-string", "single", "--read-only"); code != 2 ||
 		!strings.Contains(errOut, "no replicas to read from") {
 		t.Errorf("exit %d\n%s", code, errOut)
@@ -119,11 +127,13 @@ func connect(t *testing.T, a *clitest.API, args ...string) (code int, out, errOu
 	t.Helper()
 	root, s, o, e := newRoot()
 	args = append(args, "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "data"))
+
 	before := len(a.Requests())
 	c := cli.Execute(t.Context(), root, s, args)
 	if beyond := beyondRights(args, a.Requests()[before:]); beyond != "" {
 		t.Error(beyond)
 	}
+
 	return int(c), o.String(), e.String()
 }
 
@@ -153,6 +163,7 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 			t.Error(err)
 		}
 	})
+
 	for _, d := range connstr.Drivers() {
 		for flags, want := range map[string]struct {
 			to  connstr.Target
@@ -167,6 +178,7 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if code != 0 ||
 				out != text+"\n" ||
 				!strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name) ||
@@ -179,6 +191,7 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 
 func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
+
 	a, _ := group(t)
 	secret := func(key, value string) func() {
 		return func() {
@@ -240,6 +253,7 @@ func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
 		if c.before != nil {
 			c.before()
 		}
+
 		code, out, errOut := connect(t, a, strings.Fields(c.args)...)
 		if code != c.code || out != "" || !strings.Contains(errOut, c.says) {
 			t.Errorf("%s: exit %d, want %d and %q\n%s%s", c.args, code, c.code, c.says, out, errOut)
@@ -270,24 +284,30 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 	}()
 	await := func(what string, b *clitest.Buffer, pattern string) []string {
 		t.Helper()
+
 		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 			if m := regexp.MustCompile(pattern).FindStringSubmatch(b.String()); m != nil {
 				return m
 			}
 		}
+
 		t.Fatalf("%s: no %s in\n%s%s", what, pattern, out.String(), errOut.String())
+
 		return nil
 	}
 	address := await("the string", &out,
 		`@(127\.0\.0\.1:\d+)\?database=.*&certificate=\.%2Fca\.pem&hostnameincertificate=demo-rw\.data\.svc\n$`)[1]
 	login := func() mssql.Conn {
 		t.Helper()
+
 		ca, err := os.ReadFile(filepath.Join(servers[0].Dir, connstr.FileCA))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		roots := x509.NewCertPool()
 		roots.AppendCertsFromPEM(ca)
+
 		c, err := (&mssql.Dialer{Net: &net.Dialer{}}).Dial(ctx, address, mssql.Login{
 			User:     web.Name,
 			Database: web.Database,
@@ -297,37 +317,48 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, errOut.String())
 		}
+
 		return c
 	}
+
 	on := func(c mssql.Conn) any {
 		t.Helper()
+
 		r, err := c.Query(ctx, "SELECT @@SERVERNAME AS server")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return r[0].Rows[0][0]
 	}
 	first := login()
 	if server := on(first); server != "demo-0" {
 		t.Errorf("the first session is on %v", server)
 	}
+
 	// the old label goes before the new one comes
 	for i, role := range []string{v1alpha1.RoleSecondary, v1alpha1.RolePrimary} {
 		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) {
 			u.SetLabels(map[string]string{v1alpha1.LabelRole: role})
 		})
 	}
+
 	await("the end of the session", &errOut, "closed the connections to demo-0")
+
 	if _, err := first.Query(ctx, "SELECT 1 AS one"); err == nil {
 		t.Error("the session on the former primary goes on")
 	}
+
 	second := login()
 	if server := on(second); server != "demo-1" {
 		t.Errorf("the second session is on %v", server)
 	}
+
 	stop()
+
 	if code := <-ended; code != 0 {
 		t.Errorf("Ctrl-C ends it with %d", code)
 	}
+
 	_, _ = first.Close(), second.Close()
 }

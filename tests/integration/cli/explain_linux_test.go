@@ -8,6 +8,7 @@ import (
 
 func TestSQL_PointsToTheExplanationOfAnError(t *testing.T) {
 	t.Parallel()
+
 	env := sqlServer(t)
 	for _, c := range []struct {
 		env, args []string

@@ -19,13 +19,16 @@ import (
 // of this test stays out of it. The folders named are real ones.
 func linked(t *testing.T, from, to string, real ...string) {
 	t.Helper()
+
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, e := range entries {
 		a := filepath.Join(from, e.Name())
 		b := filepath.Join(to, e.Name())
@@ -48,14 +51,17 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), program, args...)
 		cmd.Dir, cmd.Env = in, append(os.Environ(), env...)
+
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s %s: %v\n%s", program, strings.Join(args, " "), err, out)
 		}
+
 		return string(out)
 	}
 	url := func(path string) string { return "file://" + filepath.ToSlash(path) }
 	root := strings.TrimSpace(run(".", "git", nil, "rev-parse", "--show-toplevel"))
+
 	cache := strings.TrimSpace(run(root, "go", nil, "env", "GOMODCACHE"))
 	others := url(filepath.Join(cache, "cache", "download"))
 	for _, from := range []struct {
@@ -69,8 +75,10 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 				if err := os.MkdirAll(at, 0o755); err != nil {
 					t.Fatal(err)
 				}
+
 				run(root, "git", nil, "archive", "--format=zip", "--prefix="+module+"@v"+release+"/", "-o",
 					filepath.Join(at, "v"+release+".zip"), "HEAD")
+
 				for name, text := range map[string]string{
 					"v" + release + ".mod":  run(root, "git", nil, "show", "HEAD:go.mod"),
 					"v" + release + ".info": `{"Version":"v` + release + `"}`,
@@ -80,6 +88,7 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
+
 				return []string{"GOPROXY=" + url(filepath.Join(dir, "proxy")) + "," + others, "GONOPROXY=none"}
 			},
 		},
@@ -118,6 +127,7 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 				_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhaseHealthy), "status", "phase")
 			}
 		})
+
 		env := []string{"HOME=" + dir, "KUBECONFIG=" + a.Kubeconfig(t, dir, "default")}
 		for _, c := range []struct{ args, want string }{
 			{args: "version --client", want: release},

@@ -31,6 +31,7 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "error:", err)
 		code = 1
 	}
+
 	os.Exit(code)
 }
 
@@ -44,17 +45,22 @@ func run(m *testing.M) (int, error) {
 			return 0, err
 		}
 	}
+
 	dir, err := os.MkdirTemp("", "kubectl-mssql-cli")
 	if err != nil {
 		return 0, err
 	}
+
 	defer os.RemoveAll(dir)
+
 	binary = filepath.Join(dir, "kubectl-mssql")
 	if runtime.GOOS == "windows" {
 		binary += ".exe"
 	}
+
 	if err := programs.Build(context.Background(), "cmd/kubectl-mssql", binary); err != nil {
 		return 0, err
 	}
+
 	return m.Run(), nil
 }

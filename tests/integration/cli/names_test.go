@@ -28,25 +28,30 @@ func oddNames() map[string]string {
 // pasted is what a shell makes of a printed command: the plugin's arguments.
 func pasted(t *testing.T, text, verb string) []string {
 	t.Helper()
+
 	at := strings.Index(text, "kubectl mssql "+verb)
 	if at < 0 {
 		t.Fatalf("there is no %s in\n%s", verb, text)
 	}
+
 	line, _, _ := strings.Cut(text[at:], "\n")
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `kubectl() { shift; printf '%s\n' "$@"; }; `+line).Output()
 	if err != nil {
 		t.Fatalf("%s: %v", line, err)
 	}
+
 	return strings.Split(strings.TrimSuffix(string(out), "\n"), "\n")
 }
 
 // there leaves out the file that connect names in every call: its path is another one each time.
 func there(t *testing.T, args []string) []string {
 	t.Helper()
+
 	at := slices.Index(args, "--kubeconfig")
 	if at < 0 || at+2 > len(args) {
 		t.Fatalf("there is no --kubeconfig in %q", args)
 	}
+
 	return slices.Delete(slices.Clone(args), at, at+2)
 }
 
@@ -58,6 +63,7 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Status.InitializationComplete = true
 	a.Add(t, g)
+
 	for _, c := range []struct {
 		args []string
 		verb string
@@ -84,6 +90,7 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 // Every verb takes every name, on groups and on instances, and the commands that they print work.
 func TestNames_ThroughEveryVerb(t *testing.T) {
 	t.Parallel()
+
 	for name, object := range oddNames() {
 		for _, server := range []string{"demo", "single"} {
 			t.Run(object+" on "+server, func(t *testing.T) {
@@ -110,6 +117,7 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 		if kind := u.GetKind(); kind != "SQLServerLogin" && kind != "SQLServerDatabase" {
 			return
 		}
+
 		status := map[string]any{"conditions": []any{map[string]any{
 			"type":               "Ready",
 			"status":             "True",
@@ -121,14 +129,17 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 		if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil {
 			status["lastRequest"] = map[string]any{"id": q.ID, "result": v1alpha1.RequestDone}
 		}
+
 		u.Object["status"] = status
 	})
 	run := func(want int, args ...string) (out, errOut string) {
 		t.Helper()
+
 		code, out, errOut := connect(t, a, args...)
 		if code != want {
 			t.Fatalf("%q: exit %d, want %d\n%s%s", args, code, want, out, errOut)
 		}
+
 		return out, errOut
 	}
 
@@ -139,8 +150,10 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 	}; !slices.Equal(add, want) {
 		t.Fatalf("pasted: %q, want %q", add, want)
 	}
+
 	add[slices.Index(add, "DATABASE")] = name
 	run(0, add...)
+
 	database := []string{"database", "add", server, name, "-n", "data"}
 	if server == "demo" {
 		_, out, _ := connect(t, a, "status", server)
@@ -148,15 +161,19 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 			t.Errorf("pasted: %q, want %q", got, database)
 		}
 	}
+
 	run(0, database...)
 	run(0, "rotate", "password", server, name, "--yes")
+
 	for kind, resource := range map[string]string{"login": "sqlserverlogins", "database": "sqlserverdatabases"} {
 		if a.Get(resource, "data", object) == nil {
 			t.Errorf("there is no object %s for the %s", object, kind)
 		}
+
 		if out, _ := run(0, kind, "list", server); !strings.Contains(out, name) {
 			t.Errorf("%s list:\n%s", kind, out)
 		}
+
 		out, _ := run(0, kind, "list", server, "-o", "json")
 		var doc struct{ Items []struct{ Name string } }
 		if err := json.Unmarshal([]byte(out), &doc); err != nil || len(doc.Items) != 1 || doc.Items[0].Name != name {

@@ -44,10 +44,12 @@ func answerRequest(u *unstructured.Unstructured, result, message string) {
 	if !has {
 		return
 	}
+
 	req, err := v1alpha1.ParseRequest(text)
 	if err != nil || req == nil {
 		return
 	}
+
 	last := map[string]any{
 		"id":      req.ID,
 		"kind":    string(req.Kind),
@@ -66,8 +68,10 @@ func set(ts *testscript.TestScript, a *clitest.API, args []string) {
 	ns, name, _ := strings.Cut(args[1], "/")
 	var value any
 	ts.Check(yaml.Unmarshal([]byte(args[3]), &value))
+
 	ok := a.Change(args[0], ns, name, func(u *unstructured.Unstructured) {
 		path := strings.Split(args[2], ".")
+
 		if list, ok := value.([]any); ok {
 			b, err := json.Marshal(list)
 			ts.Check(err)
@@ -75,6 +79,7 @@ func set(ts *testscript.TestScript, a *clitest.API, args []string) {
 			ts.Check(json.Unmarshal(b, &plain))
 			value = plain
 		}
+
 		ts.Check(unstructured.SetNestedField(u.Object, value, path...))
 	})
 	if !ok {

@@ -20,6 +20,7 @@ func newRoot() (*cobra.Command, *iostreams.IOStreams, *strings.Builder, *strings
 	var out, errOut strings.Builder
 	s.Out = &out
 	s.ErrOut = &errOut
+
 	return cli.NewRoot("kubectl-mssql", s), s, &out, &errOut
 }
 
@@ -31,15 +32,18 @@ func beyondRights(args []string, requests []clitest.Request) string {
 	if err != nil || cmd == root || cmd.HasSubCommands() {
 		return ""
 	}
+
 	need, ok := rights.Of(cmd)
 	if !ok {
 		return fmt.Sprintf("%q has no row in pkg/cli/rights/table.go", rights.Path(cmd))
 	}
+
 	everywhere := slices.Contains(args, "-A") || slices.Contains(args, "--all-namespaces")
 	for _, r := range requests {
 		if strings.HasPrefix(r.Resource, "selfsubject") {
 			continue // every user may ask about themselves
 		}
+
 		if !slices.ContainsFunc(need.Rules, func(rule rights.Rule) bool {
 			return rule.Group == r.Group && rule.Resource == r.Resource && slices.Contains(rule.Verbs, r.Verb) &&
 				(rule.Scope == rights.InCluster || r.Namespace != "" || everywhere)
@@ -47,6 +51,7 @@ func beyondRights(args []string, requests []clitest.Request) string {
 			return fmt.Sprintf("%q sent %s, which pkg/cli/rights/table.go does not name", rights.Path(cmd), r)
 		}
 	}
+
 	return ""
 }
 
@@ -54,6 +59,7 @@ func TestRights_NameOnlyCommandsThatExist(t *testing.T) {
 	t.Parallel()
 	root, _, _, _ := newRoot()
 	root.InitDefaultHelpCmd()
+
 	for _, path := range rights.Paths() {
 		if cmd, rest, err := root.Find(strings.Fields(path)); err != nil || len(rest) > 0 || cmd == root {
 			t.Errorf("pkg/cli/rights/table.go has a row for %q, which is no command", path)
@@ -63,21 +69,25 @@ func TestRights_NameOnlyCommandsThatExist(t *testing.T) {
 
 func TestRights_HaveReasonsAndVerbsOfTheAPI(t *testing.T) {
 	t.Parallel()
+
 	known := []string{"get", "list", "watch", "create", "update", "patch", "delete"}
 	for _, path := range rights.Paths() {
 		need, _ := rights.Lookup(path)
 		if len(need.Rules) == 0 && need.None == "" {
 			t.Errorf("%s: neither rules nor the reason why there are none", path)
 		}
+
 		for _, r := range need.Rules {
 			if r.Why == "" || len(r.Verbs) == 0 {
 				t.Errorf("%s: %s has no reason or no verbs", path, r.Name())
 			}
+
 			for _, v := range r.Verbs {
 				if !slices.Contains(known, v) {
 					t.Errorf("%s: %q is no verb", path, v)
 				}
 			}
+
 			// no ready-made role has it
 			if r.Resource == "pods/exec" && (path != "database import" || r.At != rights.Install) {
 				t.Errorf("%s asks for pods/exec", path)

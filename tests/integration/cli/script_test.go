@@ -37,18 +37,22 @@ func TestScripts(t *testing.T) {
 			if !ok {
 				return errors.New("no testing.TB behind the script")
 			}
+
 			a := clitest.Start(tb)
 			e.Values[apiKey{}] = a
+
 			home := filepath.Join(e.WorkDir, ".home")
 			if err := os.MkdirAll(home, 0o755); err != nil {
 				return err
 			}
+
 			e.Setenv("HOME", home)
 			e.Setenv("KUBECONFIG", a.Kubeconfig(tb, home, "default"))
 			e.Setenv("API", a.URL())
 			e.Setenv("PATH", filepath.Dir(binary)+string(os.PathListSeparator)+e.Getenv("PATH"))
 			e.Setenv("LANG", "C.UTF-8")
 			e.Setenv("OBJECTS", objectsDir(tb))
+
 			return nil
 		},
 		Condition: func(cond string) (bool, error) {
@@ -56,7 +60,9 @@ func TestScripts(t *testing.T) {
 			if !ok {
 				return false, errors.New("unknown condition")
 			}
+
 			_, err := exec.LookPath(name)
+
 			return err == nil, nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
@@ -75,6 +81,7 @@ func objectsDir(tb testing.TB) string {
 	if err != nil {
 		tb.Fatal(err)
 	}
+
 	return dir
 }
 
@@ -83,6 +90,7 @@ func server(ts *testscript.TestScript) *clitest.API {
 	if !ok {
 		ts.Fatalf("no API server")
 	}
+
 	return a
 }
 
@@ -91,6 +99,7 @@ func number(ts *testscript.TestScript, s string) int {
 	if err != nil {
 		ts.Fatalf("%q is no number", s)
 	}
+
 	return n
 }
 
@@ -102,6 +111,7 @@ func exitCode(err error) int {
 	case errors.As(err, &e):
 		return e.ExitCode()
 	}
+
 	return -1
 }
 
@@ -110,12 +120,15 @@ func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE program [args…]")
 	}
+
 	want := number(ts, args[0])
 	a := server(ts)
 	before := len(a.Requests())
+
 	if got := exitCode(ts.Exec(args[1], args[2:]...)); got != want {
 		ts.Fatalf("exit status %d, want %d", got, want)
 	}
+
 	if args[1] == "kubectl-mssql" {
 		if beyond := beyondRights(args[2:], a.Requests()[before:]); beyond != "" {
 			ts.Fatalf("%s", beyond)
@@ -129,6 +142,7 @@ func cmdAPI(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) == 0 {
 		usage()
 	}
+
 	a := server(ts)
 	switch verb, rest := args[0], args[1:]; {
 	case verb == "add":
@@ -172,6 +186,7 @@ func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 4 {
 		ts.Fatalf("usage: interrupt CODE VERBS RESOURCE program [args…]")
 	}
+
 	want := number(ts, args[0])
 	verbs := strings.Split(args[1], ",")
 	resource := args[2]
@@ -185,6 +200,7 @@ func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 	a := server(ts)
 	a.Forget()
 	ts.Check(cmd.Start())
+
 	inOrder := func(all []clitest.Request) bool {
 		done := 0
 		for _, r := range all {
@@ -192,6 +208,7 @@ func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 				done++
 			}
 		}
+
 		return done == len(verbs)
 	}
 	if !a.AwaitAll(patience, inOrder) {
@@ -199,8 +216,10 @@ func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 		_ = cmd.Wait()
 		ts.Fatalf("no %s of %s within %s; stderr: %s", args[1], resource, patience, errOut.String())
 	}
+
 	ts.Check(cmd.Process.Signal(os.Interrupt))
 	got := exitCode(cmd.Wait())
+
 	_, _ = io.Copy(ts.Stdout(), &out)
 	_, _ = io.Copy(ts.Stderr(), &errOut)
 	if got != want {
@@ -214,11 +233,13 @@ func cmdJSON(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: json FILE")
 	}
+
 	dec := json.NewDecoder(strings.NewReader(ts.ReadFile(args[0])))
 	var doc any
 	if err := dec.Decode(&doc); err != nil {
 		ts.Fatalf("%s is no JSON: %v", args[0], err)
 	}
+
 	if err := dec.Decode(&doc); !errors.Is(err, io.EOF) {
 		ts.Fatalf("%s holds more than one document", args[0])
 	}
@@ -231,6 +252,7 @@ func cmdNarrower(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: narrower N FILE")
 	}
+
 	for _, l := range strings.Split(ansi.ReplaceAllString(ts.ReadFile(args[1]), ""), "\n") {
 		if n := len([]rune(l)); n > number(ts, args[0]) {
 			ts.Fatalf("a line has %d columns: %q", n, l)
@@ -246,6 +268,7 @@ func lookPath(ts *testscript.TestScript, name string) (string, error) {
 			return p, nil
 		}
 	}
+
 	return exec.LookPath(name)
 }
 
@@ -258,5 +281,6 @@ func environment(ts *testscript.TestScript) []string {
 			env = append(env, name+"="+v)
 		}
 	}
+
 	return env
 }

@@ -48,29 +48,36 @@ func shells() map[string]shell {
 // is run in the end works only with the words that Tab has put in.
 func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 	t.Parallel()
+
 	for name, sh := range shells() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			path := clients.Program(t, name, name)
 			if sh.needs != "" {
 				if _, err := os.Stat(sh.needs); err != nil {
 					clients.Missing(t, "BASH-COMPLETION", "Install bash-completion.")
 				}
 			}
+
 			a := clitest.Start(t)
 			text, err := os.ReadFile("testdata/objects/demo.yaml")
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if err := a.AddYAML(string(text)); err != nil {
 				t.Fatal(err)
 			}
+
 			a.Log("demo-0", "2026-08-10T08:00:00Z the log of nought\n")
 			a.Log("demo-1", "2026-08-10T08:00:00Z the log of one\n")
+
 			home := t.TempDir()
 			if err := os.WriteFile(filepath.Join(home, sh.file), []byte(sh.start), 0o600); err != nil {
 				t.Fatal(err)
 			}
+
 			env := []string{
 				"HOME=" + home,
 				"ZDOTDIR=" + home,
@@ -83,13 +90,16 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			t.Cleanup(func() {
 				_ = term.cmd.Process.Kill() // it may have ended
 				_ = term.wait()
 			})
+
 			if err := term.await(prompt, 0); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, line := range []struct{ tab, rest, want string }{
 				{
 					tab:  "kubectl-mssql stat\tde\t",
@@ -100,17 +110,21 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 			} {
 				from := len(term.text())
 				a.Forget()
+
 				if err := term.send(line.tab); err != nil {
 					t.Fatal(err)
 				}
+
 				if !a.Await(patience, func(r clitest.Request) bool {
 					return r.Resource == "sqlserveravailabilitygroups"
 				}) {
 					t.Fatalf("Tab after %q asked the cluster nothing; shown: %q", line.tab, term.text())
 				}
+
 				if err := term.send(line.rest); err != nil {
 					t.Fatal(err)
 				}
+
 				if err := term.await(line.want, from); err != nil {
 					t.Error(err)
 				}

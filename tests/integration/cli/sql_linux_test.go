@@ -25,19 +25,23 @@ func sqlServer(t *testing.T) []string {
 // behindPod returns the environment in which the pod demo-0 forwards to a local port.
 func behindPod(t *testing.T, port int) []string {
 	t.Helper()
+
 	a := clitest.Start(t)
 	text, err := os.ReadFile("testdata/objects/demo.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	password := base64.StdEncoding.EncodeToString([]byte(simserver.SAPassword))
 	if err := a.AddYAML(strings.Replace(
 		string(text), "SA_PASSWORD: UGFzc3cwcmQh", "SA_PASSWORD: "+password, 1,
 	)); err != nil {
 		t.Fatal(err)
 	}
+
 	a.Forward("demo-0", fmt.Sprintf("127.0.0.1:%d", port))
 	home := t.TempDir()
+
 	return []string{
 		"HOME=" + home,
 		"KUBECONFIG=" + a.Kubeconfig(t, home, "default"),
@@ -57,6 +61,7 @@ func runSQL(t *testing.T, env []string, args ...string) (code int, out, errOut s
 	cmd.Stdout = &o
 	cmd.Stderr = &e
 	code = exitCode(cmd.Run())
+
 	return code, o.String(), e.String()
 }
 
@@ -65,15 +70,18 @@ func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 	env := sqlServer(t)
 	const query = "PRINT N'hello'; SELECT CAST(1.50 AS decimal(10,2)) AS price, CAST('2026-08-22' AS date) AS d, " +
 		"0x0AFF AS b, NULL AS n, N'NULL' AS t; SELECT 2 AS two"
+
 	code, out, errOut := runSQL(t, env, "-Q", query)
 	for _, want := range []string{"hello", "1.50", "2026-08-22", "0x0AFF", "(1 row)", "two"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is not shown", want)
 		}
 	}
+
 	if code != 0 || strings.Contains(out, "00:00:00") {
 		t.Errorf("exit %d\n%s\n%s", code, out, errOut)
 	}
+
 	code, out, errOut = runSQL(t, env, "-Q", query, "-o", "json", "-d", "master")
 	var doc struct {
 		Kind    string
@@ -82,12 +90,14 @@ func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &doc); err != nil || code != 0 {
 		t.Fatalf("exit %d, %v\n%s\n%s", code, err, out, errOut)
 	}
+
 	if len(doc.Results) != 2 ||
 		doc.Results[0].Rows[0]["price"] != 1.5 ||
 		doc.Results[0].Rows[0]["n"] != nil ||
 		doc.Results[0].Rows[0]["d"] != "2026-08-22" {
 		t.Errorf("%+v", doc)
 	}
+
 	if !strings.Contains(errOut, "hello") {
 		t.Errorf("PRINT is lost: %q", errOut)
 	}
@@ -95,6 +105,7 @@ func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 
 func TestSQL_TakesEveryName(t *testing.T) {
 	t.Parallel()
+
 	env := sqlServer(t)
 	const password = ` !"#$%&'()*+,-./:;<=>?@[\]^_{|}~Aa1` + "`ä"
 	for name := range oddNames() {
@@ -104,9 +115,11 @@ func TestSQL_TakesEveryName(t *testing.T) {
 				", CHECK_POLICY = OFF"); code != 0 {
 			t.Fatalf("%s: %s", name, errOut)
 		}
+
 		if code, _, errOut := runSQL(t, env, "-d", name, "-Q", "CREATE USER "+login+" FOR LOGIN "+login); code != 0 {
 			t.Fatalf("%s: %s", name, errOut)
 		}
+
 		code, out, errOut := runSQL(t, append(env, "MSSQL_PASSWORD="+password), "--login", name, "-d", name, "-o",
 			"json", "-Q", "SELECT DB_NAME() AS db, SUSER_SNAME() AS login")
 		var doc struct {
@@ -123,6 +136,7 @@ func TestSQL_TakesEveryName(t *testing.T) {
 
 func TestSQL_AnErrorEndsTheScriptWithItsNumberAndAnExitStatus(t *testing.T) {
 	t.Parallel()
+
 	env := sqlServer(t)
 	file := t.TempDir() + "/s.sql"
 	if err := os.WriteFile(
@@ -130,14 +144,17 @@ func TestSQL_AnErrorEndsTheScriptWithItsNumberAndAnExitStatus(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	code, out, errOut := runSQL(t, env, "-i", file)
 	if code != 1 || !strings.Contains(out, "first") || strings.Contains(out, "third") {
 		t.Errorf("exit %d, %q", code, out)
 	}
+
 	if !strings.Contains(errOut, "Msg 208, Level 16") ||
 		!strings.Contains(errOut, "error: the batch failed with Msg 208") {
 		t.Errorf("stderr %q", errOut)
 	}
+
 	if code, _, _ := runSQL(t, env, "-Q", "WAITFOR DELAY '00:00:20'", "--timeout", "1s"); code != 124 {
 		t.Errorf("a batch that takes too long ends with %d", code)
 	}
@@ -148,12 +165,15 @@ func TestSQL_OnATerminalCtrlCCancelsTheQueryAndNotTheSession(t *testing.T) {
 	env := sqlServer(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
+
 	term, err := startTerminal(ctx, 100, t.TempDir(), env, binary, "sql", "demo")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	must := func(err error) {
 		t.Helper()
+
 		if err != nil {
 			t.Fatalf("%v\nall: %q", err, term.text())
 		}
@@ -171,6 +191,7 @@ func TestSQL_OnATerminalCtrlCCancelsTheQueryAndNotTheSession(t *testing.T) {
 	must(term.send("SELECT 6 * 7 AS again;\r"))
 	must(term.await("(1 row)", from))
 	must(term.send(":q\r"))
+
 	if code := term.wait(); code != 0 {
 		t.Errorf("exit status %d", code)
 	}

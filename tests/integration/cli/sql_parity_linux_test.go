@@ -148,15 +148,18 @@ func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 	long.OnlyCI(t, "it downloads and runs sqlcmd")
 
 	sqlcmd := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
+
 	s := startScripts(t, parityFiles)
 	s.env = append(s.env, "FromEnvironment=outside", "SQLCMDPASSWORD="+simserver.SAPassword)
 	for _, c := range parityCases {
 		if !c.sample && !long.Run() {
 			continue
 		}
+
 		s.write("s.sql", c.script)
 		args := append([]string{"-i", "s.sql"}, c.both...)
 		ours := s.sql(slices.Concat(args, c.ours)...)
+
 		theirs := s.run(sqlcmd, slices.Concat(sqlcmdTo(s.port), args, c.theirs)...)
 		same := ours.code == theirs.code && slices.Equal(ours.batches, theirs.batches)
 		if text := fmt.Sprintf("%s %s: %q\n  plugin: %s\n  sqlcmd: %s",
@@ -174,20 +177,24 @@ func sqlcmdTo(port int) []string {
 
 func TestSQL_TheManualListsTheDifferencesFromSqlcmd(t *testing.T) {
 	t.Parallel()
+
 	page, err := os.ReadFile("../../../docs/tasks/scripts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, table, _ := strings.Cut(string(page), "| Difference |")
 	var listed, tested []string
 	for _, m := range regexp.MustCompile(`(?m)^\| ([^-|][^|]*) \|`).FindAllStringSubmatch(table, -1) {
 		listed = append(listed, m[1])
 	}
+
 	for _, c := range parityCases {
 		if c.differs != "" {
 			tested = append(tested, c.differs)
 		}
 	}
+
 	tested = slices.Compact(tested)
 	if !slices.Equal(listed, tested) {
 		t.Errorf("the manual lists\n%q\nand the cases show\n%q", listed, tested)
@@ -208,6 +215,7 @@ type scripts struct {
 func startScripts(t *testing.T, files map[string]string) *scripts {
 	t.Helper()
 	s := &scripts{t: t, dir: t.TempDir()}
+
 	s.port = simserver.StartCluster(t, 1, simserver.ClusterOptions{
 		Change: func(_ int, c *simserver.Config) { c.Heard = s.hear },
 	}).Nodes[0].Port
@@ -215,6 +223,7 @@ func startScripts(t *testing.T, files map[string]string) *scripts {
 	for name, text := range files {
 		s.write(name, text)
 	}
+
 	return s
 }
 
@@ -223,6 +232,7 @@ func startScripts(t *testing.T, files map[string]string) *scripts {
 func (s *scripts) hear(r tds.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	switch text := strings.Trim(r.SQL, "\n"); {
 	case r.Proc != "":
 		s.heard = append(s.heard, "procedure "+r.Proc)
@@ -233,10 +243,12 @@ func (s *scripts) hear(r tds.Request) {
 
 func (s *scripts) write(name, text string) {
 	s.t.Helper()
+
 	path := filepath.Join(s.dir, name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		s.t.Fatal(err)
 	}
+
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
@@ -271,5 +283,6 @@ func (s *scripts) run(program string, args ...string) scriptResult {
 	defer s.mu.Unlock()
 	r := scriptResult{code: code, batches: s.heard, output: out.String()}
 	s.heard = nil
+
 	return r
 }

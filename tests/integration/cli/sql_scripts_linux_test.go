@@ -15,12 +15,14 @@ import (
 // Each line is a result of 0.2.0 that was wrong. The verb's own tests have the cases around them.
 func TestSQL_ScriptsLoseNothingSilently(t *testing.T) {
 	t.Parallel()
+
 	s := startScripts(t, map[string]string{"b.sql": "PRINT 'b'"})
 	if r := s.sql("-Q", "CREATE DATABASE orders", "-Q",
 		"CREATE LOGIN deploy WITH PASSWORD = 'x', CHECK_POLICY = OFF, DEFAULT_DATABASE = orders",
 		"-Q", "ALTER SERVER ROLE sysadmin ADD MEMBER deploy"); r.code != 0 || len(r.batches) != 3 {
 		t.Errorf("three -Q: %s", r)
 	}
+
 	env := slices.Clip(append(s.env, "AppPassword=intended"))
 	var corrected []string
 	for _, c := range []struct {
@@ -70,6 +72,7 @@ func TestSQL_ScriptsLoseNothingSilently(t *testing.T) {
 		},
 	} {
 		s.write("s.sql", c.script)
+
 		s.env = append(env, strings.Fields(c.env)...)
 		r := s.sql(append([]string{"-i", "s.sql"}, strings.Fields(c.args)...)...)
 		if r.code != c.code || len(r.batches) != c.batches || !strings.Contains(r.output, c.shows) {
@@ -78,6 +81,7 @@ func TestSQL_ScriptsLoseNothingSilently(t *testing.T) {
 			corrected = append(corrected, c.corrected)
 		}
 	}
+
 	released.Check(t, "scripts", func(_ *testing.T, r *released.Release) {
 		for _, thing := range corrected {
 			r.Broken(thing, "the result is another")
@@ -96,19 +100,24 @@ func TestSQL_CtrlCNamesWhereTheScriptStopped(t *testing.T) {
 	cmd.Stdin = strings.NewReader(
 		"BEGIN TRANSACTION\nGO\n\nRAISERROR('waits', 0, 1) WITH NOWAIT\nWAITFOR DELAY '00:01:00'\nGO\nPRINT 3",
 	)
+
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
 		t.Error(err)
 	}
+
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Error(err)
 	}
+
 	code := exitCode(cmd.Wait())
 	for _, want := range []string{
 		"begins at standard input, line 4",

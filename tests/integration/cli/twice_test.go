@@ -45,11 +45,13 @@ func classOf(verb, flag string) string {
 			}
 		}
 	}
+
 	return ""
 }
 
 func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 	t.Parallel()
+
 	plain := map[string][2]string{
 		"bool":     {"true", "false"},
 		"duration": {"1s", "2s"},
@@ -65,11 +67,13 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 		cmd.InheritedFlags()
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			seen++
+
 			values, class := [2]string{"first=1", "second=2"}, classOf(path, f.Name)
 			if v, ok := plain[f.Value.Type()]; ok {
 				values = v
 				class = settings
 			}
+
 			err := cmd.ParseFlags([]string{"--" + f.Name + "=" + values[0], "--" + f.Name + "=" + values[1]})
 			switch got := f.Value.String(); {
 			case class == "":
@@ -84,6 +88,7 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 			}
 		})
 	}
+
 	if seen < 500 {
 		t.Errorf("only %d flags were found", seen)
 	}
@@ -91,6 +96,7 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 
 func TestFlags_BothValuesReachTheResult(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	const patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: kubectl-mssql-controller\n" +
 		"  labels: {VALUE: a}\n"
@@ -103,6 +109,7 @@ func TestFlags_BothValuesReachTheResult(t *testing.T) {
 			}
 		}
 	}
+
 	for verb, flags := range map[string][]string{
 		"install": {
 			"patch=" + filepath.Join(dir, "VALUE.yaml"),
@@ -133,6 +140,7 @@ func TestFlags_BothValuesReachTheResult(t *testing.T) {
 			}
 		}
 	}
+
 	code, _, errOut, a := call(t, strings.Fields("backup create demo --database a --database b"))
 	if code != exit.Usage ||
 		!strings.Contains(errOut, `it takes one value, and already has "a"`) ||

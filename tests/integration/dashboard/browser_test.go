@@ -34,10 +34,12 @@ func (c cluster) start(t *testing.T, args ...string) string {
 		in.Close()
 	}()
 	t.Cleanup(func() { stop(); <-ended })
+
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
 		t.Fatalf("%v: %v\n%s", args, err, streams.ErrOut)
 	}
+
 	return strings.TrimSpace(line)
 }
 
@@ -56,10 +58,13 @@ func TestInChromium(t *testing.T) {
 	step := func(name string, run func(t *testing.T)) {
 		t.Run(name, func(t *testing.T) {
 			run(t)
+
 			if browser.Eval[bool](t, tab, `document.querySelector("img") !== null`) {
 				t.Error("a name has become an element")
 			}
+
 			tab.Inspect(t, "fake-"+name)
+
 			for _, complaint := range tab.Complaints() {
 				t.Error(complaint)
 			}
@@ -73,9 +78,11 @@ func TestInChromium(t *testing.T) {
 		browser.Eval[bool](t, tab, `window.notReloaded = true`)
 		c.promote(t, "sales-1")
 		tab.WaitText(t, "#verdict", "primary sales-1")
+
 		if !browser.Eval[bool](t, tab, `"notReloaded" in window`) {
 			t.Error("the page was reloaded")
 		}
+
 		c.keepsTheUsersPlace(t, tab)
 	})
 	step("fleet", func(t *testing.T) {
@@ -110,6 +117,7 @@ func TestInChromium(t *testing.T) {
 		tab.WaitText(t, "#events", markup)
 	})
 	t.Run("not live", func(t *testing.T) { c.tellsWhenItIsNotLive(t, tab) })
+
 	if writes := c.Writes(); len(writes) > 0 {
 		t.Errorf("the dashboard writes: %v", writes)
 	}
@@ -124,11 +132,13 @@ func (c cluster) chooseMoments(t *testing.T, tab *browser.Tab) {
 	chosen := func(want, within time.Duration) {
 		t.Helper()
 		tab.WaitText(t, "#restore-answer code", "--database orders")
+
 		command := tab.Text(t, "#restore-answer code")
 		match := commandOfOrders.FindStringSubmatch(command)
 		if match == nil {
 			t.Fatalf("the command is %s", command)
 		}
+
 		if at, err := time.Parse(time.RFC3339, match[1]); err != nil || (c.now.Sub(at)-want).Abs() > within {
 			t.Errorf("%s: want %s before %s (%v)", command, want, c.now, err)
 		}
@@ -138,9 +148,11 @@ func (c cluster) chooseMoments(t *testing.T, tab *browser.Tab) {
 	chosen(8*day+12*time.Hour, time.Hour)
 
 	tab.Click(t, orders+" .hole", 0.5)
+
 	if tab.WaitText(t, "#restore-answer", "in a hole"); tab.Text(t, "#restore-answer code") != "" {
 		t.Error("a moment in a hole has a command")
 	}
+
 	tab.Type(t, "#restore-answer [data-moment]", "\r")
 	chosen(7*day, 0)
 

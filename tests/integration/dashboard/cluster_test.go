@@ -43,6 +43,7 @@ func newCluster(t *testing.T) cluster {
 		},
 		Status: appsv1.DeploymentStatus{ReadyReplicas: 1},
 	})
+
 	for i, message := range []string{
 		"promoted sales-2: container of sales-1 exited with code 137",
 		"database " + markup + " has joined the group",
@@ -56,6 +57,7 @@ func newCluster(t *testing.T) cluster {
 			InvolvedObject: corev1.ObjectReference{Kind: "SQLServerAvailabilityGroup", Name: "sales"},
 		})
 	}
+
 	for i := range 3 {
 		c.Add(t, &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
@@ -72,8 +74,10 @@ func newCluster(t *testing.T) cluster {
 			},
 		})
 	}
+
 	c.Add(t, c.group("sales-0"))
 	c.managers(t, "sales-0")
+
 	return c
 }
 
@@ -89,6 +93,7 @@ func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
 	for _, name := range databases {
 		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: name})
 	}
+
 	s := &g.Status
 	s.Phase, s.PrimaryReplica, s.InitializationComplete, s.History = v1alpha1.PhaseHealthy, primary, true, c.history()
 	s.Conditions = []metav1.Condition{{
@@ -102,6 +107,7 @@ func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
 		Cause:     "the container of sales-1 exited with code 137",
 	}}
 	proven := c.ago(20 * time.Hour)
+
 	s.RestoreTest = &v1alpha1.RestoreTestStatus{
 		LastSuccess: &v1alpha1.RestoreTestResult{
 			Result:      v1alpha1.RestoreTestSucceeded,
@@ -115,6 +121,7 @@ func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
 			AvailabilityMode: v1alpha1.SynchronousCommit,
 			FailoverMode:     v1alpha1.FailoverAutomatic,
 		})
+
 		r := v1alpha1.ReplicaStatus{
 			Name:                 g.ReplicaName(i),
 			Role:                 "SECONDARY",
@@ -132,14 +139,17 @@ func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
 			r.State = "online"
 			r.FailoverReady = false
 		}
+
 		s.ReplicaStatuses = append(s.ReplicaStatuses, r)
 	}
+
 	return g
 }
 
 func (c cluster) history() []v1alpha1.RoleChange {
 	change := func(epoch int64, kind, from, to, cause string, ago time.Duration) v1alpha1.RoleChange {
 		after := func(seconds int) metav1.Time { return c.ago(ago - time.Duration(seconds)*time.Second) }
+
 		return v1alpha1.RoleChange{
 			Kind:        kind,
 			From:        from,
@@ -156,6 +166,7 @@ func (c cluster) history() []v1alpha1.RoleChange {
 			},
 		}
 	}
+
 	return []v1alpha1.RoleChange{
 		change(4, ag.ChangePlanned, "sales-2", "sales-0", "requested by alice: "+markup, 4*time.Minute),
 		change(3, ag.ChangeAutomatic, "sales-1", "sales-2", "its container exited with code 137", 9*time.Minute),
@@ -167,6 +178,7 @@ func (c cluster) history() []v1alpha1.RoleChange {
 // managers lets all instance managers agree on the primary.
 func (c cluster) managers(t *testing.T, primary string) {
 	t.Helper()
+
 	for i := range 3 {
 		c.manager(t, fmt.Sprint("sales-", i), primary)
 	}
@@ -185,6 +197,7 @@ func (c cluster) manager(t *testing.T, pod, primary string) {
 	var metrics strings.Builder
 	metrics.WriteString("mssql_batch_requests 100\nmssql_connections{db=\"orders\"} 7\n" +
 		"mssql_volume_size_bytes{volume=\"data\"} 100\nmssql_volume_available_bytes{volume=\"data\"} 58\n")
+
 	if pod == primary {
 		r.Role = ag.RolePrimary
 		r.Holder = true
@@ -198,10 +211,12 @@ func (c cluster) manager(t *testing.T, pod, primary string) {
 			Until:     c.now.Add(-time.Minute),
 		}
 		metrics.WriteString("mssql_replica_role{role=\"primary\"} 1\n")
+
 		for _, db := range databases {
 			fmt.Fprintf(&metrics,
 				"mssql_log_used_bytes{database=%q} 3e6\nmssql_log_size_bytes{database=%[1]q} 8e6\n"+
 					"mssql_log_reuse_wait{database=%[1]q,reason=\"LOG_BACKUP\"} 1\n", db)
+
 			for _, replica := range []string{"sales-0", "sales-1", "sales-2"} {
 				zero := new(int64(0))
 				r.Copies = append(r.Copies, managerapi.Copy{
@@ -219,6 +234,7 @@ func (c cluster) manager(t *testing.T, pod, primary string) {
 			}
 		}
 	}
+
 	c.Page(pod, v1alpha1.PortProbes, "/metrics", metrics.String())
 	c.Page(pod, v1alpha1.PortProbes, managerapi.PathReport, encode(t, r))
 	c.Page(pod, v1alpha1.PortProbes, managerapi.PathBackups, encode(t, c.timeline()))
@@ -231,6 +247,7 @@ func (c cluster) timeline() backup.Timeline {
 	}
 	abandoned := window(3*day+time.Hour, 3*day)
 	abandoned.Abandoned = true
+
 	windows := [][]backup.Window{
 		{window(10*day, time.Minute)},
 		{window(10*day, 7*day), window(6*day, 3*day+time.Hour), abandoned, window(3*day, time.Minute)},
@@ -242,16 +259,20 @@ func (c cluster) timeline() backup.Timeline {
 		for at := windows[i][0].From; at.Before(c.now); at = at.Add(2 * day) {
 			d.Fulls = append(d.Fulls, at)
 		}
+
 		t.Databases = append(t.Databases, d)
 	}
+
 	return t
 }
 
 func encode[T managerapi.Report | backup.Timeline](t *testing.T, v T) string {
 	t.Helper()
+
 	text, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return string(text)
 }

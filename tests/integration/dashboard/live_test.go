@@ -19,10 +19,12 @@ func (c cluster) promote(t *testing.T, primary string) {
 // announce names the primary in the status, and leaves the instance managers as they are.
 func (c cluster) announce(t *testing.T, primary string) {
 	t.Helper()
+
 	moved, err := runtime.DefaultUnstructuredConverter.ToUnstructured(c.group(primary))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		u.Object["status"] = moved["status"]
 	})
@@ -30,6 +32,7 @@ func (c cluster) announce(t *testing.T, primary string) {
 
 func holds(t *testing.T, tab *browser.Tab, conditions ...string) {
 	t.Helper()
+
 	for _, condition := range conditions {
 		if !browser.Eval[bool](t, tab, "Boolean("+condition+")") {
 			t.Errorf("not true: %s", condition)
@@ -94,8 +97,10 @@ func (c cluster) tellsWhenItIsNotLive(t *testing.T, tab *browser.Tab) {
 		tab.WaitText(t, "head title", "✔ Healthy")
 	})
 	tab.WaitText(t, `[data-state="disconnected"] #trouble`, "The dashboard is not responding")
+
 	if title := tab.Text(t, "head title"); strings.Contains(title, "Healthy") {
 		t.Errorf("without the dashboard, the title is %q", title)
 	}
+
 	holds(t, tab, `getComputedStyle(document.querySelector("main")).filter === "grayscale(1)"`)
 }

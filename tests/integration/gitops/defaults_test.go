@@ -17,22 +17,28 @@ func TestThePageHasEveryDefaultInsideAList(t *testing.T) {
 	must(t, err)
 	all, err := os.ReadFile("../../../deploy/install.yaml")
 	must(t, err)
+
 	seen := 0
 	for text := range strings.SplitSeq(string(all), "\n---\n") {
 		if !strings.Contains(text, "\nkind: CustomResourceDefinition\n") {
 			continue
 		}
+
 		var crd apiextensionsv1.CustomResourceDefinition
 		must(t, yaml.Unmarshal([]byte(text), &crd))
+
 		for list, schema := range crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"].Properties {
 			if schema.Items == nil {
 				continue
 			}
+
 			for name, field := range schema.Items.Schema.Properties {
 				if field.Default == nil || string(field.Default.Raw) == `""` { // a reference always has its name
 					continue
 				}
+
 				seen++
+
 				if want := fmt.Sprintf(".spec.%s[].%s | select(. == %s)",
 					list, name, field.Default.Raw); !strings.Contains(string(page), want) {
 					t.Errorf("%s: the page lacks %s", crd.Name, want)
@@ -40,6 +46,7 @@ func TestThePageHasEveryDefaultInsideAList(t *testing.T) {
 			}
 		}
 	}
+
 	if seen < 2 {
 		t.Errorf("only %d defaults were found", seen)
 	}

@@ -22,6 +22,7 @@ func Flux(u *unstructured.Unstructured) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("compute the status of %s: %w", u.GetName(), err)
 	}
+
 	return r.Status.String(), nil
 }
 
@@ -31,18 +32,22 @@ func Argo(u *unstructured.Unstructured) (health, message string, err error) {
 	if err != nil {
 		return "", "", err
 	}
+
 	// Without useOpenLibs, Argo CD opens base, package, table and a part of os. The script must do with the first.
 	l := lua.NewState(lua.Options{SkipOpenLibs: true})
 	defer l.Close()
 	lua.OpenBase(l)
 	l.SetGlobal("obj", value(l, u.Object))
+
 	if err := l.DoString(script); err != nil {
 		return "", "", fmt.Errorf("run the health check: %w", err)
 	}
+
 	result, ok := l.Get(-1).(*lua.LTable)
 	if !ok {
 		return "", "", fmt.Errorf("the health check returns a %s", l.Get(-1).Type())
 	}
+
 	return lua.LVAsString(result.RawGetString("status")), lua.LVAsString(result.RawGetString("message")), nil
 }
 
@@ -51,14 +56,17 @@ func scriptFor(u *unstructured.Unstructured) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the health checks: %w", err)
 	}
+
 	var patch corev1.ConfigMap
 	if err := yaml.UnmarshalStrict(text, &patch); err != nil {
 		return "", fmt.Errorf("read %s: %w", Patch, err)
 	}
+
 	key := "resource.customizations.health." + u.GroupVersionKind().Group + "_" + u.GetKind()
 	if patch.Data[key] == "" {
 		return "", fmt.Errorf("%s lacks %s", Patch, key)
 	}
+
 	return patch.Data[key], nil
 }
 
@@ -78,13 +86,16 @@ func value(l *lua.LState, v any) lua.LValue {
 		for _, item := range v {
 			t.Append(value(l, item))
 		}
+
 		return t
 	case map[string]any:
 		t := l.NewTable()
 		for key, item := range v {
 			t.RawSetString(key, value(l, item))
 		}
+
 		return t
 	}
+
 	return lua.LNil
 }

@@ -25,6 +25,7 @@ import (
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,6 +45,7 @@ func toolsSay(t *testing.T, kind string, o metav1.Object) string {
 	}
 	must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &stored))
 	must(t, metavalidation.ValidateConditions(stored.Status.Conditions, nil).ToAggregate())
+
 	var met []string
 	for _, name := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded} {
 		switch c := meta.FindStatusCondition(stored.Status.Conditions, name); {
@@ -56,22 +58,27 @@ func toolsSay(t *testing.T, kind string, o metav1.Object) string {
 			met = append(met, name+":"+c.Reason)
 		}
 	}
+
 	flux, err := gitops.Flux(u)
 	must(t, err)
 	argo, message, err := gitops.Argo(u)
 	must(t, err)
+
 	if message == "" {
 		t.Errorf("Argo CD shows %s without a message", argo)
 	}
+
 	return strings.Join(met, " ") + " | " + flux + " | " + argo
 }
 
 func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
 	t.Parallel()
+
 	files, _ := filepath.Glob("../../../pkg/manifests/crd/*.yaml")
 	if len(files) != 4 {
 		t.Fatalf("CRDs: %v", files)
 	}
+
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		must(t, err)
@@ -79,11 +86,13 @@ func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
 		must(t, yaml.Unmarshal(text, &crd))
 		u := &unstructured.Unstructured{}
 		u.SetGeneration(1)
+
 		if given := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Default; given != nil {
 			var status map[string]any
 			must(t, utiljson.Unmarshal(given.Raw, &status))
 			u.Object["status"] = status
 		}
+
 		if got, want := toolsSay(t, crd.Spec.Names.Kind, u), " | InProgress | Progressing"; got != want {
 			t.Errorf("%s: %s, want %s", crd.Spec.Names.Kind, got, want)
 		}
@@ -93,8 +102,10 @@ func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
 // The steps share one status.
 func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 	t.Parallel()
+
 	for _, o := range []declared.Object{&v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}} {
 		o.SetGeneration(1)
+
 		for _, step := range []struct {
 			ready metav1.Condition
 			want  string
@@ -138,6 +149,7 @@ func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 			{ready: declared.Yes("it is there"), want: "Ready | Current | Healthy"},
 		} {
 			declared.Fill(o, step.ready, nil, statustest.Now)
+
 			if got := toolsSay(t, o.Declaration().Kind, o); got != step.want {
 				t.Errorf("%s: %s, want %s", o.Declaration().Kind, got, step.want)
 			}
@@ -150,6 +162,7 @@ func TestThePatchWorksWithKustomize(t *testing.T) {
 	t.Parallel()
 	patch, err := os.ReadFile(gitops.Patch)
 	must(t, err)
+
 	fs := filesys.MakeFsInMemory()
 	for name, text := range map[string]string{
 		"health.yaml":        string(patch),
@@ -158,8 +171,10 @@ func TestThePatchWorksWithKustomize(t *testing.T) {
 	} {
 		must(t, fs.WriteFile("/"+name, []byte(text)))
 	}
+
 	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(fs, "/")
 	must(t, err)
+
 	data := built.Resources()[0].GetDataMap()
 	scripts := 0
 	for _, value := range data {
@@ -167,6 +182,7 @@ func TestThePatchWorksWithKustomize(t *testing.T) {
 			scripts++
 		}
 	}
+
 	if scripts != 4 || data["url"] != "mine" {
 		t.Errorf("%d scripts in %v", scripts, data)
 	}

@@ -40,14 +40,17 @@ func groupSays(t *testing.T, f *facts) string {
 	later, next := *f, g.Status.DeepCopy()
 	later.Now = f.Now.Add(time.Second)
 	later.Fill(next)
+
 	if diff := cmp.Diff(&g.Status, next); diff != "" {
 		t.Errorf("a pass without news writes:\n%s", diff)
 	}
+
 	d := screen.Build(screen.Input{Group: g, Now: f.Now})
 	if d.Phase == string(v1alpha1.PhaseDegraded) &&
 		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionDegraded) {
 		t.Error("status calls the group degraded, and the condition does not")
 	}
+
 	return fmt.Sprintf("%s %s | %s", d.Phase, d.Level, toolsSay(t, "SQLServerAvailabilityGroup", g))
 }
 
@@ -81,6 +84,7 @@ func fullVolume(sc *scope.Scope, replica string) []ag.VolumeUse {
 	claim.Spec.Resources.Requests = size
 	claim.Status.Capacity = size
 	sc.Claims[replica] = claim
+
 	return []ag.VolumeUse{{Kind: "data", TotalBytes: 1 << 30, UsedBytes: 1 << 30}}
 }
 
@@ -98,6 +102,7 @@ func restoring(reason string) func(*facts) {
 
 func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*facts)
 		want   string
@@ -246,6 +251,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			t.Parallel()
 			f := healthyGroup()
 			c.change(f)
+
 			if got := groupSays(t, f); !strings.HasSuffix(got, c.want) {
 				t.Errorf("\n got: %s\nwant: %s", got, c.want)
 			}
@@ -256,6 +262,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 // The steps share one status, because a condition that is left over from an earlier step would make a tool wait.
 func TestTheLifeOfAGroup(t *testing.T) {
 	t.Parallel()
+
 	var conditions []metav1.Condition
 	for i, step := range []struct {
 		change func(*facts)
@@ -276,9 +283,11 @@ func TestTheLifeOfAGroup(t *testing.T) {
 		f := healthyGroup()
 		f.Group.Status.Conditions = conditions
 		step.change(f)
+
 		if got := groupSays(t, f); !strings.HasSuffix(got, step.want) {
 			t.Errorf("step %d: %s, want %s", i, got, step.want)
 		}
+
 		conditions = f.Group.Status.Conditions
 	}
 }
@@ -287,12 +296,15 @@ func TestToolsWaitForAChangedSpecAndForDoubtfulWrites(t *testing.T) {
 	t.Parallel()
 	f := healthyGroup()
 	groupSays(t, f)
+
 	changed := f.Group.DeepCopy()
 	changed.Generation++
 	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", changed), " | InProgress | Progressing"; got != want {
 		t.Errorf("a changed spec: %s, want %s", got, want)
 	}
+
 	status.MarkDoubtful(&f.Group.Status, ag.Writes{State: ag.WritesSlow, Why: "a commit waits"}, f.Now)
+
 	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", f.Group),
 		"Degraded:CommitsSlow | InProgress | Degraded"; got != want {
 		t.Errorf("doubtful writes: %s, want %s", got, want)
@@ -302,6 +314,7 @@ func TestToolsWaitForAChangedSpecAndForDoubtfulWrites(t *testing.T) {
 func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 	t.Parallel()
 	type facts = status.InstanceFacts
+
 	for name, c := range map[string]struct {
 		change func(*facts)
 		want   string
@@ -355,15 +368,18 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		f.Scope.Pods["solo-0"] = healthyGroup().Scope.Pods["shop-0"]
 		c.change(&f)
 		f.Fill(&i.Status)
+
 		d := screen.BuildInstance(screen.InstanceInput{Instance: i, Now: f.Now})
 		if got := d.Phase + " | " + toolsSay(t, "SQLServerInstance", i); got != c.want {
 			t.Errorf("%s:\n got: %s\nwant: %s", name, got, c.want)
 		}
+
 		if pending := f.Scope.Window.Scheduled; pending != "" {
 			fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(i)
 			must(t, err)
 			u := &unstructured.Unstructured{Object: fields}
 			u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
+
 			if _, message, err := gitops.Argo(u); message != pending ||
 				meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionProgressing).Message != pending {
 				t.Errorf("the change looks applied: %s, %v, %+v", message, err, i.Status.Conditions)

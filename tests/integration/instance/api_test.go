@@ -40,6 +40,7 @@ func newAPIServer(t *testing.T, a ag.Authority) *apiServer {
 	s.put(t, a)
 	s.srv = httptest.NewServer(s)
 	t.Cleanup(s.srv.Close)
+
 	return s
 }
 
@@ -48,15 +49,18 @@ func (s *apiServer) put(t *testing.T, a ag.Authority) {
 	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	l := &coordinationv1.Lease{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}}
 	if s.lease != nil {
 		l = s.lease.DeepCopy()
 	}
+
 	l.Namespace = namespace
 	l.Name = group + "-primary"
 	if err := state.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	s.version++
 	l.ResourceVersion = strconv.Itoa(s.version)
 	s.lease = l
@@ -71,6 +75,7 @@ func (s *apiServer) setDown(down bool) {
 func (s *apiServer) renewed() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return s.renewals
 }
 
@@ -78,6 +83,7 @@ func (s *apiServer) record() ag.Authority {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, _ := state.Decode(s.lease, agUID)
+
 	return a
 }
 
@@ -86,6 +92,7 @@ func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
+
 	switch {
 	case s.down:
 		s.status(w, http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable)
@@ -110,15 +117,18 @@ func (s *apiServer) serveLease(w http.ResponseWriter, r *http.Request) {
 			s.status(w, http.StatusBadRequest, metav1.StatusReasonBadRequest)
 			return
 		}
+
 		if l.ResourceVersion != s.lease.ResourceVersion {
 			s.status(w, http.StatusConflict, metav1.StatusReasonConflict)
 			return
 		}
+
 		s.version++
 		s.renewals++
 		l.ResourceVersion = strconv.Itoa(s.version)
 		s.lease = &l
 	}
+
 	_ = json.NewEncoder(w).Encode(s.lease)
 }
 

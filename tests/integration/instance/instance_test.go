@@ -49,11 +49,13 @@ var built = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	for _, pkg := range []string{"cmd/kubectl-mssql", "tests/mssqlsim/cmd/sqlservr"} {
 		if err := programs.Build(context.Background(), pkg, filepath.Join(dir, filepath.Base(pkg))); err != nil {
 			return dir, err
 		}
 	}
+
 	return dir, nil
 })
 
@@ -62,10 +64,13 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "4"); err != nil {
 		panic(err)
 	}
+
 	code := m.Run()
+
 	if dir, _ := built(); dir != "" {
 		_ = os.RemoveAll(dir)
 	}
+
 	os.Exit(code)
 }
 
@@ -89,9 +94,11 @@ type container struct {
 // replicas; the server's own group has the first one only.
 func newContainer(t *testing.T, replicas int) *container {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("runs real processes for about a minute")
 	}
+
 	c := &container{t: t, dir: t.TempDir(), port: freePort(t)}
 	c.api = newAPIServer(t, ag.Authority{AGUID: agUID})
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -104,10 +111,12 @@ func newContainer(t *testing.T, replicas int) *container {
 	g.Spec.AutomaticFailover.HealthCheckFailures = 2
 	g.Spec.TerminationGracePeriodSeconds = 20
 	g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "2000"}
+
 	text, err := config.ForGroup(g, 0).Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c.write("instance.json", text)
 	c.write("sa", saSecret)
 	c.write("operator", opSecret)
@@ -118,16 +127,19 @@ clusters: [{name: c, cluster: {server: %q}}]
 contexts: [{name: c, context: {cluster: c, user: u}}]
 users: [{name: u, user: {token: t}}]
 `, c.api.srv.URL))
+
 	for _, sub := range []string{"mssql", "tls"} {
 		if err := os.Mkdir(filepath.Join(c.dir, sub), 0o770); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return c
 }
 
 func (c *container) write(name, content string) {
 	c.t.Helper()
+
 	if err := os.WriteFile(filepath.Join(c.dir, name), []byte(content), 0o600); err != nil {
 		c.t.Fatal(err)
 	}
@@ -135,20 +147,24 @@ func (c *container) write(name, content string) {
 
 func freePort(t *testing.T) int32 {
 	t.Helper()
+
 	free, err := ports.Free(1)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return int32(free[0]) //nolint:gosec // a port
 }
 
 // start runs the container until it ends.
 func (c *container) start() {
 	c.t.Helper()
+
 	bin, err := built()
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	in := func(name string) string { return filepath.Join(c.dir, name) }
 	c.cmd = exec.Command(filepath.Join(bin, "kubectl-mssql"), "instance", "run", //nolint:gosec // built above
 		"--config", in("instance.json"), "--data-dir", in("mssql"), "--sqlservr", filepath.Join(bin, "sqlservr"),
@@ -165,11 +181,13 @@ func (c *container) start() {
 	c.log = nil
 	c.mu.Unlock()
 	r, w := io.Pipe()
+
 	c.cmd.Stdout = w
 	c.cmd.Stderr = w
 	if err := c.cmd.Start(); err != nil {
 		c.t.Fatal(err)
 	}
+
 	go func() {
 		for s := bufio.NewScanner(r); s.Scan(); {
 			c.mu.Lock()
@@ -189,9 +207,11 @@ func (c *container) start() {
 			if pid := c.server(); pid > 0 {
 				_ = syscall.Kill(-pid, syscall.SIGKILL)
 			}
+
 			_ = c.cmd.Process.Kill()
 			<-c.done
 		}
+
 		if c.t.Failed() {
 			c.t.Log(strings.Join(c.lines(), "\n"))
 		}
@@ -205,6 +225,7 @@ func (c *container) start() {
 func (c *container) lines() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return append([]string(nil), c.log...)
 }
 
@@ -217,6 +238,7 @@ func (c *container) field(key string) string {
 			value = fmt.Sprint(entry[key])
 		}
 	}
+
 	return value
 }
 
@@ -226,6 +248,7 @@ func (c *container) server() int {
 	if err != nil {
 		return 0
 	}
+
 	return int(pid)
 }
 
@@ -235,6 +258,7 @@ func (c *container) eventually(what string, ok func() bool) {
 	defer deadline.Stop()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	for !ok() {
 		select {
 		case <-deadline.C:
@@ -248,11 +272,13 @@ func (c *container) eventually(what string, ok func() bool) {
 
 func (c *container) ended() int {
 	c.t.Helper()
+
 	select {
 	case <-c.done:
 	case <-time.After(90 * time.Second):
 		c.t.Fatal("the container did not end")
 	}
+
 	return c.cmd.ProcessState.ExitCode()
 }
 
@@ -261,11 +287,14 @@ func (c *container) probe(path string) (int, string) {
 	if err != nil {
 		return 0, err.Error()
 	}
+
 	defer func() { _ = resp.Body.Close() }()
+
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return 0, err.Error()
 	}
+
 	return resp.StatusCode, string(b)
 }
 
@@ -279,6 +308,7 @@ func (c *container) sessionOf(user, password string) mssql.Conn {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
 	defer cancel()
+
 	conn, err := (&mssql.Dialer{}).Dial(ctx, fmt.Sprintf("127.0.0.1:%d", c.port), mssql.Login{
 		User:     user,
 		Password: func(context.Context) (string, error) { return password, nil },
@@ -286,16 +316,20 @@ func (c *container) sessionOf(user, password string) mssql.Conn {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	c.t.Cleanup(func() { _ = conn.Close() })
+
 	return conn
 }
 
 func (c *container) exec(conn mssql.Conn, batches ...string) {
 	c.t.Helper()
+
 	for _, b := range batches {
 		ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
 		err := conn.Exec(ctx, b)
 		cancel()
+
 		if err != nil {
 			c.t.Fatalf("%s: %v", b, err)
 		}
@@ -307,14 +341,18 @@ func (c *container) role(conn mssql.Conn) (ag.Role, time.Duration) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
 	defer cancel()
+
 	results, err := conn.Query(ctx, tsql.ManagerState(group))
 	if err != nil || len(results) != tsql.ManagerStateSets {
 		c.t.Fatalf("read the server's state: %v (%d sets)", err, len(results))
 	}
+
 	if len(results[1].Rows) == 0 {
 		return ag.RoleNone, 0
 	}
+
 	row := results[1].Row(0)
+
 	return mssql.Word(row, "role", ag.Roles), time.Duration(row.Int("lease_ticks")) * time.Millisecond
 }
 
@@ -348,6 +386,7 @@ func (c *container) primary() mssql.Conn {
 	c.api.put(c.t, now)
 	before := c.api.renewed()
 	c.eventually("the grant is used", func() bool { return c.api.renewed() > before })
+
 	return conn
 }
 
@@ -363,12 +402,14 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 		if role != ag.RolePrimary || left < 3*time.Second || left > 10*time.Second {
 			t.Fatalf("the server is %s, its write lease lasts %s", role, left)
 		}
+
 		select {
 		case <-time.After(500 * time.Millisecond):
 		case <-c.done:
 			t.Fatal("the container ended")
 		}
 	}
+
 	for _, want := range []string{
 		"mssql_up 1", `mssql_replica_role{role="primary"} 1`, "mssql_lease_holder 1", "mssql_endpoint_started 1",
 		`mssql_diagnostics_state{component="system"} 1`, `mssql_database_state{database="master",state="ONLINE"} 1`,
@@ -377,24 +418,30 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 			t.Errorf("/metrics (%d) lacks %s", code, want)
 		}
 	}
+
 	if n := c.api.renewed() - before; n < 10 {
 		t.Errorf("the Lease was renewed %d times", n)
 	}
+
 	// The operator takes the grant away: the server fences itself, and nobody is killed.
 	next := c.api.record()
 	next.Epoch = 2
 	next.Holder = ag.Run{}
 	c.api.put(t, next)
 	c.eventually("the write lease ends", func() bool { r, _ := c.role(conn); return r == ag.RoleResolving })
+
 	if code, body := c.probe("/ready"); code != http.StatusOK {
 		t.Errorf("/ready of a resolving replica: %d %s", code, body)
 	}
+
 	if err := c.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
+
 	if code := c.ended(); code != exit.Clean {
 		t.Errorf("exit code %d", code)
 	}
+
 	// The next run has no authority, whatever the Lease says of the last one.
 	next.Epoch = 3
 	next.Holder = ag.Run{Replica: replica, PodUID: podUID, Nonce: c.nonce}
@@ -405,9 +452,11 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 		code, _ := c.probe("/ready")
 		return code == http.StatusOK
 	})
+
 	if role, _ := c.role(c.session()); role != ag.RoleResolving {
 		t.Errorf("a restarted server is %s", role)
 	}
+
 	if n := c.api.renewed() - renewed; n != 0 {
 		t.Errorf("a new run renewed the old run's Lease %d times", n)
 	}
@@ -421,16 +470,19 @@ func TestManager_WithoutProofItsServerStopsWriting(t *testing.T) {
 	c.eventually("the Lease is renewed", func() bool { return c.api.renewed() > 3 })
 	// A single replica has nobody to ask, and nobody to lose to: it stays.
 	c.api.setDown(true)
+
 	for end := time.Now().Add(25 * time.Second); time.Now().Before(end); {
 		if role, left := c.role(conn); role != ag.RolePrimary {
 			t.Fatalf("a single replica demoted itself for want of an API server: %s, %s", role, left)
 		}
+
 		select {
 		case <-time.After(500 * time.Millisecond):
 		case <-c.done:
 			t.Fatal("the container ended")
 		}
 	}
+
 	c.api.setDown(false)
 	before := c.api.renewed()
 	c.eventually("the Lease is renewed again", func() bool { return c.api.renewed() > before })
@@ -441,17 +493,22 @@ func TestManager_KillsAFrozenPrimary(t *testing.T) {
 	c := newContainer(t, 1)
 	c.start()
 	c.primary()
+
 	if err := syscall.Kill(-c.server(), syscall.SIGSTOP); err != nil { // both processes
 		t.Fatal(err)
 	}
+
 	began := time.Now()
+
 	code := c.ended()
 	if code != exit.LeaseKill && code != exit.HealthKill {
 		t.Errorf("exit code %d", code)
 	}
+
 	if took := time.Since(began); took > 60*time.Second {
 		t.Errorf("it took %s", took)
 	}
+
 	if conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", c.port)); err == nil {
 		_ = conn.Close()
 		t.Error("the server is still there")
@@ -463,17 +520,21 @@ func TestManager_ServersEndEndsTheContainer(t *testing.T) {
 	c := newContainer(t, 1)
 	c.start()
 	c.primary()
+
 	if err := syscall.Kill(c.server(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+
 	if code := c.ended(); code != 128+int(syscall.SIGKILL) {
 		t.Errorf("exit code %d", code)
 	}
+
 	c.start()
 	c.eventually("the server is ready again", func() bool {
 		code, _ := c.probe("/ready")
 		return code == http.StatusOK
 	})
+
 	if role, _ := c.role(c.session()); role != ag.RoleResolving {
 		t.Errorf("a restarted server is %s", role)
 	}
@@ -484,10 +545,12 @@ func TestManager_KeepsMemoryForWhatTheServersOwnManagerDoesNotCount(t *testing.T
 	c := newContainer(t, 1)
 	c.start()
 	c.eventually("the server is ready", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
+
 	results, err := c.session().Query(t.Context(), tsql.MaxServerMemory())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if mb := results[0].Row(0).Int(tsql.MaxServerMemoryColumn); mb != 1800 {
 		t.Errorf("of 2000 MB its memory manager may take %d", mb)
 	}
@@ -497,10 +560,12 @@ func TestManager_HandsOverBeforeItStops(t *testing.T) {
 	t.Parallel()
 	c := newContainer(t, 2)
 	c.start()
+
 	conn := c.primary()
 	if err := c.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
+
 	c.eventually("it waits for the hand-over", func() bool { return c.field("step") == "WaitForHandover" })
 	before := c.api.renewed()
 	c.eventually("both leases are still renewed", func() bool { return c.api.renewed() > before+2 })
@@ -517,14 +582,17 @@ func TestManager_HandsOverBeforeItStops(t *testing.T) {
 	c.eventually("the group is offline here", func() bool { r, _ := c.role(conn); return r == ag.RoleResolving })
 	before = c.api.renewed()
 	c.eventually("it goes on while its numbers may be asked for", func() bool { return c.api.renewed() > before+1 })
+
 	if role, _ := c.role(conn); role != ag.RoleResolving {
 		t.Errorf("the server is %s", role)
 	}
+
 	now = c.api.record()
 	now.Operation.Phase = ag.PhasePublishing
 	now.Epoch = 2
 	now.Holder = ag.Run{Replica: "ag1-1", PodUID: "other", Nonce: "n"}
 	c.api.put(t, now)
+
 	if code := c.ended(); code != exit.Clean {
 		t.Errorf("exit code %d", code)
 	}
@@ -536,24 +604,29 @@ func TestManager_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	c.start()
 	c.eventually("the server is ready", func() bool { code, _ := c.probe("/ready"); return code == http.StatusOK })
 	c.exec(c.sessionOf("sa", saSecret), "ALTER LOGIN [sa] WITH NAME = [boss]", "ALTER LOGIN [boss] DISABLE")
+
 	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		if err := syscall.Kill(c.server(), signal); err != nil {
 			t.Fatal(err)
 		}
+
 		c.ended()
 		c.start()
 		c.eventually("the server is ready again", func() bool {
 			code, _ := c.probe("/ready")
 			return code == http.StatusOK
 		})
+
 		results, err := c.session().Query(t.Context(),
 			"SELECT name, is_disabled FROM sys.server_principals WHERE sid = 0x01")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if row := results[0].Row(0); row.Text("name") != "boss" || !row.Bool("is_disabled") {
 			t.Errorf("after %s sa is %s, disabled: %t", signal, row.Text("name"), row.Bool("is_disabled"))
 		}
+
 		if log := strings.Join(c.lines(), "\n"); strings.Contains(log, "ManagerLoginFailed") ||
 			strings.Contains(log, "Login failed for user 'sa'") {
 			t.Errorf("the manager has asked for sa:\n%s", log)

@@ -19,6 +19,7 @@ func (w *world) hasBroker(name string) bool {
 
 func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		wasOff, sourceRuns, beside, test, want bool
 		note                                   string
@@ -38,16 +39,20 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 				}
 				w.Config.RestoreTest = c.test
 				w.Create("orders")
+
 				if w.play("F"); c.wasOff {
 					w.Run("ALTER DATABASE orders SET DISABLE_BROKER")
 				}
+
 				if w.play(".L"); !c.sourceRuns {
 					w.Drop("orders")
 				}
+
 				task := latest("orders")
 				if !c.beside {
 					task.Outcome = ag.RestoreOrdinary
 				}
+
 				notes := strings.Join(w.Restored(task).Notes, "\n")
 				if on := w.hasBroker(task.Name); on != c.want ||
 					!strings.Contains(notes, c.note) ||
@@ -63,8 +68,10 @@ func TestImport_TurnsServiceBrokerOnOrSaysThatItIsOff(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, windows.Options{})
 	m.backUp(windows.Full, "f")
+
 	for name, enable := range map[string]bool{"plain": false, "queues": true} {
 		m.ship(name, "f")
+
 		task := importOf(name)
 		task.Import.EnableBroker = enable
 		if said := text(m.await(task, done)); m.hasBroker(name) != enable ||

@@ -23,11 +23,14 @@ func (w *world) grown(ask func() ag.TaskAnswer) (a ag.TaskAnswer, expansions int
 			w.Disk.Limit.Store(&spool.Space{Total: size, Free: was.Free + size - was.Total})
 			expansions++
 		}
+
 		return a.State != ag.TaskRunning
 	})
+
 	if size := w.Site.Awaited("data"); size > 0 {
 		w.t.Errorf("%d bytes are still awaited", size)
 	}
+
 	return a, expansions
 }
 
@@ -40,16 +43,19 @@ func TestRestore_WaitsForAVolumeThatCanGrow(t *testing.T) {
 
 	w.Disk.MaxSize.Store(24 << 30)
 	wants(t, w.Restore(w.task(0, "orders")), ag.TaskRefused, "already has a database")
+
 	plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", Name: "copy"})
 	if err != nil ||
 		len(plan.Obstacles) > 0 ||
 		!strings.Contains(strings.Join(plan.Notes, ""), "first expands the volumes") {
 		t.Errorf("%+v, %v", plan, err)
 	}
+
 	a, expansions := w.grown(func() ag.TaskAnswer { return w.Ask(w.task(0, "copy")) })
 	if wants(t, a, ag.TaskDone); expansions != 1 {
 		t.Errorf("%d expansions", expansions)
 	}
+
 	w.has("copy", 0)
 }
 
@@ -64,10 +70,12 @@ func TestImport_WaitsForAVolumeThatCanGrow(t *testing.T) {
 	// The folders are named after what lacks room.
 	for _, folder := range []string{"database", "header"} {
 		m.Disk.Limit.Store(&spool.Space{Total: 100 << 20, Free: 11 << 20})
+
 		a, expansions := m.grown(func() ag.TaskAnswer { return m.Importer.Ask(importOf(folder)) })
 		if a.State != ag.TaskDone || expansions != 1 || m.downloads.Swap(0) != 1 {
 			t.Fatalf("%s: %d expansions: %s", folder, expansions, text(a))
 		}
+
 		m.has(folder, 0)
 	}
 }

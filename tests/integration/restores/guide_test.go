@@ -58,11 +58,13 @@ func (r reader) manifests(folder string) (all []manifest) {
 			text, _ := r.files.Peek(key)
 			var m manifest
 			r.server.Must(json.Unmarshal(text, &m))
+
 			if m.Database == "orders" {
 				all = append(all, m)
 			}
 		}
 	}
+
 	return all
 }
 
@@ -72,8 +74,10 @@ func (r reader) copy(m manifest) string {
 	if len(data) != m.Files[0].Bytes || fmt.Sprintf("%x", sha256.Sum256(data)) != m.Files[0].SHA256 {
 		r.t.Errorf("%s is not what its manifest says", m.Files[0].Key)
 	}
+
 	path := r.t.TempDir() + "/backup"
 	r.server.Must(os.WriteFile(path, data, 0o600))
+
 	return path
 }
 
@@ -81,6 +85,7 @@ func (r reader) restore(name string, at time.Time) {
 	fill := func(statement int, m manifest) string {
 		text := strings.NewReplacer("<new name>", name, "<T>",
 			at.UTC().Format("2006-01-02T15:04:05.000")).Replace(r.statements[statement])
+
 		return regexp.MustCompile(`<\w+ backup>`).ReplaceAllStringFunc(text, func(string) string { return r.copy(m) })
 	}
 	// Steps 1 and 2. All backups have one epoch and one fork, so step 3 sets none aside.
@@ -90,11 +95,13 @@ func (r reader) restore(name string, at time.Time) {
 
 	// Step 4.
 	data = slices.DeleteFunc(data, func(m manifest) bool { return m.Finish.After(at) })
+
 	start := slices.MaxFunc(data, func(a, b manifest) int { return a.Finish.Compare(b.Finish) })
 	full := start
 	if start.Kind == "Differential" {
 		full = data[slices.IndexFunc(data, func(m manifest) bool { return m.SetGUID == start.BaseGUID })]
 	}
+
 	var moves []string
 	const move = "MOVE N'<logical name>' TO N'<new file>'"
 	for i, row := range r.server.Run("%s", fill(0, full)) {
@@ -102,6 +109,7 @@ func (r reader) restore(name string, at time.Time) {
 			"<logical name>", row.Text("LogicalName"), "<new file>", fmt.Sprintf("/var/opt/mssql/data/%s.%d", name, i),
 		).Replace(move))
 	}
+
 	r.server.Run("%s", strings.Replace(fill(1, full), move, strings.Join(moves, ", "), 1))
 
 	// Step 5.
@@ -119,6 +127,7 @@ func (r reader) restore(name string, at time.Time) {
 		} else {
 			r.server.Run("%s", fill(4, next))
 		}
+
 		p = lsn(next.LastLSN)
 	}
 
@@ -130,6 +139,7 @@ func TestGuide_RestoresWithTheFilesAndTSQLAlone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "..L.D..L.L.F.L")
 	guide, _ := w.memory.Peek(ArchiveID + "/RESTORE.txt")
+
 	other := &world{Rig: New(t, storetest.New()), t: t}
 	r := reader{
 		t:          t,
@@ -140,6 +150,7 @@ func TestGuide_RestoresWithTheFilesAndTSQLAlone(t *testing.T) {
 	if len(r.statements) != 6 {
 		t.Fatalf("the guide has other statements than this test follows: %q", r.statements)
 	}
+
 	for row, at := range w.moments {
 		name := fmt.Sprint("orders_", row)
 		r.restore(name, at)
@@ -149,21 +160,25 @@ func TestGuide_RestoresWithTheFilesAndTSQLAlone(t *testing.T) {
 
 func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 	t.Parallel()
+
 	for _, program := range []string{"age", "jq", "openssl"} {
 		clients.Program(t, program, program)
 	}
+
 	key, _ := age.GenerateX25519Identity()
 	files := storetest.New()
 	source := New(t, files)
 	other := New(t, storetest.New())
 	source.Create("orders")
 	source.Run("%s", tsql.CreateMasterKey("Fir5t-Passw0rd"))
+
 	for row, kind := range []chain.Kind{chain.Full, chain.Log} { // with a rotation in between
 		source.Certificate = fmt.Sprint("encryption_", row)
 		source.Run("%s", tsql.CreateEncryptionCertificate(source.Certificate))
 		source.Insert("orders", row)
 		source.BackUp("orders", kind)
 	}
+
 	at := source.Insert("orders", 2)
 	source.Insert("orders", 3)
 	source.BackUp("orders", chain.Log)
@@ -178,16 +193,20 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 
 	dir := t.TempDir()
 	source.Must(os.WriteFile(dir+"/recovery.key", []byte(key.String()+"\n"), 0o600))
+
 	for _, name := range files.Keys() {
 		if text, _ := files.Peek(name); strings.HasPrefix(name, ArchiveID+"/server/") {
 			source.Must(os.WriteFile(dir+"/server.json", text, 0o600))
 		}
 	}
+
 	guide, _ := files.Peek(ArchiveID + "/RESTORE.txt")
+
 	steps := regexp.MustCompile(`(?m)^ {5}(jq|CREATE) .*$`).FindAllString(string(guide), -1)
 	if len(steps) != 4 {
 		t.Fatalf("the guide has other commands than this test follows: %q", steps)
 	}
+
 	shell := func(step int, thumbprint string) (string, error) {
 		line := strings.NewReplacer(
 			"<server file>", "server.json", "<key file>", "recovery.key", "<thumbprint>", thumbprint,
@@ -195,6 +214,7 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
+
 		return string(out), err
 	}
 	if _, err := shell(0, "00"); err == nil {
@@ -212,7 +232,9 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 		!strings.Contains(err.Error(), "Cannot find server certificate") {
 		t.Fatalf("a restore without the certificate: %v", err)
 	}
+
 	other.Run("%s", strings.Replace(steps[2], "<new password>", "Sec0nd-Passw0rd", 1))
+
 	for _, m := range []manifest{full, r.manifests("l")[0]} {
 		var printed [4]string
 		for _, step := range []int{0, 1, 3} {
@@ -221,12 +243,16 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 				t.Fatalf("%s: %v: %s", steps[step], err, printed[step])
 			}
 		}
+
 		if !strings.HasSuffix(strings.ReplaceAll(printed[1], ":", ""), "="+strings.ToUpper(m.Encryptor)+"\n") {
 			t.Errorf("openssl prints %q for %s", printed[1], m.Encryptor)
 		}
+
 		other.Run("%s", printed[3])
 	}
+
 	r.restore("orders", at)
+
 	if got := other.Rows("orders"); !slices.Equal(got, []int{0, 1, 2}) {
 		t.Errorf("restored the rows %v", got)
 	}

@@ -134,6 +134,7 @@ func TestImport_ThatMeetsAnotherCertificate_SaysSo_AndContinuesWithIt(t *testing
 	}
 
 	m.addSecondCertificate(&task)
+
 	if stale := m.Importer.Ask(task).Restore.Stall; stale != nil {
 		t.Errorf("with the certificate, it still says: %s", stale.Message)
 	}

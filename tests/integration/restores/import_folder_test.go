@@ -19,6 +19,7 @@ import (
 // eachReading runs a test with both answers of SQL Server about a backup that lacks its end.
 func eachReading(t *testing.T, test func(t *testing.T, m *move, startHasHeader bool)) {
 	t.Parallel()
+
 	for _, has := range []bool{false, true} {
 		t.Run(fmt.Sprint("StartHasHeader=", has), func(t *testing.T) {
 			t.Parallel()
@@ -33,11 +34,13 @@ func (m *move) month(folder string, logsADay int) {
 	for _, name := range names {
 		m.old.Create(name, "FULL")
 	}
+
 	for m.rows = 0; m.rows < 30*(logsADay+1); m.rows++ {
 		offset := time.Duration(m.rows) * 24 * time.Hour / time.Duration(logsADay+1)
 		m.old.Exec(fmt.Sprintf("EXEC mssqlsim.fault @kind = N'clock', @offset = N'%s'", offset))
 		m.old.Insert("Shop", m.rows)
 		kind := windows.Log
+
 		word := "LOG"
 		bytes := int64(8 << 10)
 		if m.rows%(7*(logsADay+1)) == 0 {
@@ -49,6 +52,7 @@ func (m *move) month(folder string, logsADay int) {
 			word = "DIFF"
 			bytes = 100 << 10
 		}
+
 		for _, name := range names {
 			file := fmt.Sprintf("%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s.bak", name, word,
 				time.Now().UTC().Add(offset+time.Hour).Format("20060102_150405"))
@@ -63,6 +67,7 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 	t.Parallel()
 	m := newMove(t, windows.Options{})
 	m.month("all", long.Pick(1, 5))
+
 	for _, readAll := range long.Pick([]bool{false}, []bool{false, true}) {
 		var mu sync.Mutex
 		requests := 0
@@ -71,9 +76,11 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 		m.memory.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 			mu.Lock()
 			defer mu.Unlock()
+
 			if content, _ := m.memory.Peek(key); op == storetest.OpDownload {
 				requests, files[key], bytes = requests+1, true, bytes+len(content)
 			}
+
 			return nil
 		}})
 		task := importOf(fmt.Sprint("all", readAll))
@@ -85,12 +92,15 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 		total := 5 * m.rows
 		ratio := float64(bytes) / float64(a.Restore.TotalBytes)
 		t.Logf("%d downloads of %d of %d files, %.2f times the restored bytes", requests, len(files), total, ratio)
+
 		if requests != len(files) || (readAll && requests != total) || (!readAll && ratio > 1.2) {
 			t.Errorf("with readAll %t, the downloads are wrong", readAll)
 		}
+
 		if !readAll {
 			m.says(a, fmt.Sprintf("%d of %d files were not read", total-requests, total), "--read-all")
 		}
+
 		if left, _ := m.Disk.List(""); len(left) > 0 {
 			t.Errorf("the spool has %v", left)
 		}
@@ -102,6 +112,7 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 	m := newMove(t, windows.Options{})
 	m.old.Create("Shop", "FULL")
 	m.old.Create("HR", "FULL")
+
 	for i, b := range []struct {
 		database, named string
 		kind            windows.Kind
@@ -116,6 +127,7 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 		m.old.Inflate(file, 1<<20)
 		m.ship("all", file)
 	}
+
 	for trust, rows := range map[bool]int{false: 2, true: 1} {
 		task := importOf(fmt.Sprint("all", trust))
 		task.Source.Database = "Shop"
@@ -175,6 +187,7 @@ func TestImport_DoesNotFillTheVolumeToReadAHeader(t *testing.T) {
 	m.old.Inflate("f", 2<<20)
 	m.ship("s", "f")
 	m.Disk.Limit.Store(&spool.Space{Total: 100 << 20, Free: 11 << 20})
+
 	if m.says(m.await(importOf("s"), refused), "no room for a file of 2.0MB", "--storage 1Gi"); m.downloads.Load() > 0 {
 		t.Error("the file was downloaded")
 	}

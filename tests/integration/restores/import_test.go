@@ -51,9 +51,11 @@ func newMove(t *testing.T, o windows.Options, readings ...func(*engine.Readings)
 		} else if op != storetest.OpList && op != storetest.OpStat {
 			t.Errorf("the source got the request %v for %s", op, key)
 		}
+
 		return nil
 	}})
 	m.old.Create(sales, "FULL")
+
 	return m
 }
 
@@ -94,6 +96,7 @@ func (m *move) await(t ag.RestoreTask, part string) (a ag.TaskAnswer) {
 		a = m.Importer.Ask(t)
 		return a.State != ag.TaskRunning || strings.Contains(text(a), part)
 	})
+
 	return a
 }
 
@@ -106,6 +109,7 @@ const done, refused, failed = `"state":"Done"`, `"state":"Refused"`, `"state":"F
 
 func (m *move) says(a ag.TaskAnswer, parts ...string) {
 	m.t.Helper()
+
 	for _, part := range parts {
 		if !strings.Contains(text(a), part) {
 			m.t.Errorf("want %q in %s", part, text(a))
@@ -123,6 +127,7 @@ func eachFileChanged(t *testing.T, m *move, startHasHeader bool) {
 	m.backUp(windows.Log, files[3])
 	m.backUp(windows.Log, files[3])
 	m.backUp(windows.Log, files[4])
+
 	for _, i := range long.Pick([]int{1, 3}, []int{0, 1, 2, 3, 4}) {
 		file := files[i]
 		content := m.old.Read(file)
@@ -158,6 +163,7 @@ func eachFileChanged(t *testing.T, m *move, startHasHeader bool) {
 			}
 		}
 	}
+
 	if owner := m.Run(
 		"SELECT SUSER_SNAME(owner_sid) AS owner FROM sys.databases WHERE name = N'doubled1'",
 	)[0].Text("owner"); owner != "sa" {
@@ -171,6 +177,7 @@ func TestImport_ContinuesAfterACrashAtEachDownload(t *testing.T) {
 	m.backUp(windows.Full, "f")
 	m.backUp(windows.Differential, "d")
 	m.backUp(windows.Log, "l")
+
 	for _, crash := range long.Pick([]int64{2}, []int64{0, 1, 2}) {
 		task := importOf(fmt.Sprint("crash", crash))
 		m.ship(task.Name, "f", "d", "l")
@@ -179,6 +186,7 @@ func TestImport_ContinuesAfterACrashAtEachDownload(t *testing.T) {
 			if op == storetest.OpDownload && count.Add(1) > crash {
 				return &store.Error{Reason: store.ReasonUnavailable, Message: "the store is busy"}
 			}
+
 			return nil
 		}})
 		m.await(task, "the store is busy")
@@ -255,6 +263,7 @@ func TestImport_ChoosesAmongDatabases_AndFindsSetsBehindLargeOnes(t *testing.T) 
 	task.Identity = "again"
 	task.Source.Database = "sales"
 	m.await(task, done)
+
 	if got := m.Rows("two"); !slices.Equal(got, []int{1, 2, 3}) {
 		t.Errorf("rows %v", got)
 	}
@@ -323,6 +332,7 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 		m.Must(m.Disk.Prepare("upload-" + u.ID))
 		m.Must(m.Disk.Write(u.Name(0), content[:received]))
 		m.Must(m.Disk.Write("upload-"+u.ID+"/index.json", index))
+
 		return u
 	}
 	m.Config.Group = "ag1"
@@ -332,6 +342,7 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 		Outcome:  ag.RestoreOrdinary,
 		Import:   &ag.ImportTask{Owner: "uid"},
 	}
+
 	for size, obstacles := range map[int]int{len(content): 0, 3 * upload.HeadBytes / 2: 1} {
 		if p, err := m.Importer.Plan(t.Context(), send(size, upload.HeadBytes), "", ""); err != nil ||
 			(p.Database == sales) != startHasHeader ||
@@ -339,12 +350,14 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 			t.Errorf("plan for %d bytes: %+v, %v", size, p, err)
 		}
 	}
+
 	// SQL Server cannot read so short a start, which says nothing about the whole file.
 	if p, err := m.Importer.Plan(t.Context(), send(len(content), 30), "", sales); err != nil ||
 		p.Database != "" ||
 		len(p.Obstacles) > 0 {
 		t.Errorf("plan for an unreadable start: %+v, %v", p, err)
 	}
+
 	m.await(task, `"awaitsFiles":true`)
 	send(upload.HeadBytes, upload.HeadBytes)
 	m.says(m.await(task, refused), "My.bak", "is cut short")
@@ -358,6 +371,7 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 	m.Stop()
 	m.Start()
 	m.says(m.await(task, done), `"file":"My.bak"`)
+
 	if left, _ := m.Disk.List(""); len(left) > 0 {
 		t.Errorf("the spool has %v", left)
 	}
@@ -386,12 +400,14 @@ func TestImport_WithTheCertificateOfItsSource(t *testing.T) {
 	}
 	m.Must(m.Disk.Prepare("upload-" + u.ID))
 	m.Must(m.Disk.Write(u.Name(0), content))
+
 	if p, err := m.Importer.Plan(t.Context(), u, "", sales); err != nil ||
 		p.Database != sales ||
 		len(p.Obstacles) != 1 ||
 		p.Obstacles[0].Reason != backup.ObstacleCertificate {
 		t.Errorf("plan for an upload: %+v, %v", p, err)
 	}
+
 	files := ag.CertificateTask{
 		Certificate: m.old.Read("cer"),
 		PrivateKey:  m.old.Read("pvk"),
@@ -404,18 +420,23 @@ func TestImport_WithTheCertificateOfItsSource(t *testing.T) {
 	if err := m.Server.WithSysadmin(t.Context(), install); err == nil || strings.Contains(err.Error(), "Passw0rd") {
 		t.Errorf("with a wrong password: %v", err)
 	}
+
 	files.Password = "Key;Passw0rd"
+
 	for range 2 {
 		m.Must(m.Server.WithSysadmin(t.Context(), install))
 	}
+
 	// The server has the certificate now, so only a proof notices a wrong password.
 	files.Prove = true
 	m.Must(m.Server.WithSysadmin(t.Context(), install))
 	files.Password = "Wrong;Passw0rd"
+
 	if err := m.Server.WithSysadmin(t.Context(), install); err == nil ||
 		!strings.Contains(err.Error(), "does not fit") {
 		t.Errorf("the proof of a wrong password: %v", err)
 	}
+
 	task.Identity = "again"
 	m.await(task, done)
 	m.has("secret", 0)
@@ -438,6 +459,7 @@ func TestImport_FollowsUntilTheNamedLastBackup(t *testing.T) {
 	before := m.downloads.Load()
 	lists := m.memory.Requests().List
 	m.Until("it has looked again", func() bool { m.Importer.Ask(task); return m.memory.Requests().List > lists+3 })
+
 	if n := m.downloads.Load() - before; n > 0 {
 		t.Errorf("%d downloads without a new file", n)
 	}
@@ -461,6 +483,7 @@ func TestImport_FollowsUntilTheNamedLastBackup(t *testing.T) {
 	for _, f := range []string{"f", "1", "2"} {
 		m.memory.Remove("s/" + f)
 	}
+
 	m.Stop()
 	m.Start()
 	m.old.Exec(tsql.CloseSourceManually(sales, "cutover 0", "rehearsal"))
@@ -482,6 +505,7 @@ func TestImport_FollowsUntilTheNamedLastBackup(t *testing.T) {
 	a := m.await(task, done)
 	m.says(a, `"complete":true`, `"file":"tail"`)
 	m.has("s", m.rows)
+
 	if access := m.Run("SELECT user_access FROM sys.databases WHERE name = N's'")[0].Int("user_access"); access != 0 ||
 		len(a.Restore.Notes) > 0 {
 		t.Errorf("user_access %d, notes %q", access, a.Restore.Notes)
@@ -493,22 +517,27 @@ func TestImport_CutoverWithDataLoss_AndCancel(t *testing.T) {
 	m := newMove(t, windows.Options{})
 	m.backUp(windows.Full, "f")
 	m.backUp(windows.Log, "1")
+
 	for _, name := range []string{"gone", "lossy"} {
 		m.ship(name, "f")
 		task := importOf(name)
 		task.Import.Follow = true
 		m.await(task, `"following":true`)
 		m.ship(name, "1")
+
 		task.Cancel = name == "gone"
 		if task.Cancel {
 			m.await(task, done)
 			m.clean(name)
+
 			continue
 		}
+
 		task.Import.Cutover = &ag.ImportCutover{BackupName: "cutover 1", AllowDataLoss: true}
 		if m.await(task, done).Restore.Import.Complete {
 			t.Error("a cutover without the last backup counts as complete")
 		}
+
 		m.has(name, 1)
 	}
 }
@@ -536,14 +565,17 @@ func TestImport_FollowsARenamedSource_AndNotItsCopy(t *testing.T) {
 	plain := importOf("s")
 	plain.Identity = "plain"
 	plain.Name = "plain"
+
 	choice := regexp.MustCompile(`(@\w+) from ` +
 		regexp.QuoteMeta(windows.Name)).FindStringSubmatch(m.await(plain, refused).Restore.Obstacles[0].Message)
 	if choice == nil {
 		t.Fatal("the refusal does not offer the original")
 	}
+
 	if len(m.Run("%s", tsql.DatabaseFacts("plain"))) > 0 {
 		t.Error("the refused import has left a database")
 	}
+
 	plain.Identity = "chosen"
 	plain.Source.Database = sales + choice[1]
 	m.await(plain, done)

@@ -34,6 +34,7 @@ func TestCopy_RefusesABackupWithoutAMAC_WhichOtherRestoresTake(t *testing.T) {
 	if a.State != ag.TaskRefused || !strings.Contains(a.Error.Message, w.Sets[1].ID) {
 		t.Fatalf("%s: %v", a.State, a.Error)
 	}
+
 	w.clean("copy")
 
 	if _, err := w.Reaches(t.Context(), backup.Source{Database: "orders"}); !errors.Is(err, archive.ErrNoMAC) {

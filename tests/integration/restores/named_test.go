@@ -14,6 +14,7 @@ import (
 func byName(name, as string) ag.RestoreTask {
 	t := Task("orders", backup.NoMoment(), as, ag.RestoreBeside)
 	t.Source.Backup = name
+
 	return t
 }
 
@@ -23,6 +24,7 @@ func TestNamed_HasExactlyTheRowsOfItsBackup(t *testing.T) {
 	w.Must(w.Archive.PutNamed(t.Context(), "old", "r1", time.Now().Add(time.Hour), w.Sets[2:3]))
 	q, err := managerapi.ParsePlanQuery(managerapi.PlanQuery{Database: "orders", Backup: "old"}.Values())
 	w.Must(err)
+
 	if p, err := w.Plan(t.Context(), q); err != nil ||
 		p.Backup != "old" ||
 		p.LogFirst ||
@@ -30,6 +32,7 @@ func TestNamed_HasExactlyTheRowsOfItsBackup(t *testing.T) {
 		len(p.Obstacles) > 0 {
 		t.Errorf("%+v, %v", p, err)
 	}
+
 	w.Restored(byName("old", "copy"))
 	w.has("copy", 1)
 	wants(t, w.Restore(byName("older", "a")), ag.TaskRefused, "no backup named older", "it has: old")

@@ -27,10 +27,12 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 		w.ServePlan(answer, httptest.NewRequestWithContext(
 			t.Context(), http.MethodGet, managerapi.PathRestorePlan+"?"+q.Values().Encode(), nil,
 		))
+
 		return answer
 	}
 	var p backup.RestorePlan
 	w.Must(json.Unmarshal(get().Body.Bytes(), &p))
+
 	if !p.Live ||
 		!p.LogFirst ||
 		!p.Until.Equal(w.moments[3]) ||
@@ -44,13 +46,16 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 		!slices.Equal(p.Leftovers, []string{"ag1-2"}) {
 		t.Errorf("got %+v", p)
 	}
+
 	if !slices.Equal(before, w.memory.Keys()) || w.memory.Requests().Download > 0 {
 		t.Errorf("the plan has used the store: %+v", w.memory.Requests())
 	}
+
 	w.clean("copy")
 	w.Until("a request is turned away", func() bool { return get().Code == http.StatusTooManyRequests })
 
 	w.Drop("orders")
+
 	p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: time.Now()})
 	if err != nil || p.Live || p.LogFirst || len(p.Obstacles) != 1 || !p.Obstacles[0].Before.Equal(p.Windows[0].Until) {
 		t.Errorf("after the last log of a dropped database: %+v, %v", p, err)

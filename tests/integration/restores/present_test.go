@@ -28,6 +28,7 @@ func (w *world) rename() {
 
 func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		event func(*world)
 		last  chain.Kind
@@ -56,6 +57,7 @@ func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 			c.event(w)
 			w.play(".")
 			w.Restored(latest("orders"))
+
 			if got, want, last := w.Rows("copy"), w.Rows("orders"),
 				w.Sets[len(w.Sets)-1].Kind; !slices.Equal(got, want) || last != c.last {
 				t.Errorf("got the rows %v from a %s backup, want %v from a %s backup", got, last, want, c.last)
@@ -71,12 +73,15 @@ func TestNow_IsRefusedWhileTheStoreTakesNoBackup(t *testing.T) {
 		if op == storetest.OpUpload {
 			return &store.Error{Reason: store.ReasonUnavailable, Message: "the store is busy"}
 		}
+
 		return nil
 	}})
+
 	a := w.Restore(latest("orders"))
 	if wants(t, a, ag.TaskRefused, "the store is busy", "--at "); t.Failed() {
 		return
 	}
+
 	w.clean("copy")
 	w.Restored(Task("orders", a.Restore.Obstacles[0].Before, "offered", ag.RestoreBeside))
 	w.has("offered", 0)
@@ -99,6 +104,7 @@ func TestPlan_FindsANameInAnotherLetterCase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L")
 	w.Drop("orders")
+
 	if p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "ORDERS"}); err != nil ||
 		p.Database != "orders" ||
 		len(p.Obstacles) > 0 {
@@ -111,13 +117,16 @@ func TestPlan_NamesTheLaterNameOfARenamedDatabase(t *testing.T) {
 	w := newWorld(t, ".L.")
 	w.rename()
 	w.BackUp("orders_old", chain.Log)
+
 	for _, history := range []string{"", "F.L"} {
 		w.play(history)
+
 		p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: w.moments[1]})
 		if err != nil || len(p.Obstacles) != 1 || !strings.Contains(p.Obstacles[0].String(), "renamed to orders_old") {
 			t.Errorf("after %q: got %+v, %v", history, p.Obstacles, err)
 		}
 	}
+
 	w.Restored(Task("orders_old", w.moments[1], "copy", ag.RestoreBeside))
 	w.has("copy", 1)
 }

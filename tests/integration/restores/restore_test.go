@@ -37,11 +37,13 @@ func newWorld(t *testing.T, history string) *world {
 	w.Rig = New(t, w.memory)
 	w.Create("orders")
 	w.play("F" + history)
+
 	return w
 }
 
 func (w *world) play(history string) {
 	w.t.Helper()
+
 	for _, event := range history {
 		if event == '.' {
 			w.moments = append(w.moments, w.Insert("orders", len(w.moments)))
@@ -58,10 +60,12 @@ func (w *world) task(row int, name string) ag.RestoreTask {
 // has checks that a database has the rows up to one.
 func (w *world) has(name string, row int) {
 	w.t.Helper()
+
 	var want []int
 	for i := range row + 1 {
 		want = append(want, i)
 	}
+
 	if got := w.Rows(name); !slices.Equal(got, want) {
 		w.t.Errorf("%s has the rows %v, want %v", name, got, want)
 	}
@@ -70,6 +74,7 @@ func (w *world) has(name string, row int) {
 // clean checks that a restore has left nothing behind.
 func (w *world) clean(name string) {
 	w.t.Helper()
+
 	folders, err := w.Disk.List("")
 	if d := w.Run("%s", tsql.DatabaseFacts(name)); len(d) > 0 ||
 		len(folders) > 0 ||
@@ -89,29 +94,35 @@ func (w *world) hold(set int) (release func()) {
 		if op == storetest.OpDownload && k == key {
 			return &store.Error{Reason: store.ReasonUnavailable, Message: "the store is busy"}
 		}
+
 		return nil
 	}})
+
 	return func() { w.memory.SetFaults(storetest.Faults{}) }
 }
 
 // reach sends a task until all sets before one are restored.
 func (w *world) reach(t ag.RestoreTask, set int) {
 	w.t.Helper()
+
 	var bytes int64
 	for _, s := range w.Sets[:set] {
 		bytes += s.Bytes()
 	}
+
 	w.Until("the restore waits for a file", func() bool {
 		a := w.Ask(t)
 		if a.State != ag.TaskRunning {
 			w.t.Fatalf("%s: %v", a.State, a.Error)
 		}
+
 		return a.Restore.Bytes == bytes && strings.Contains(a.Step, "the store is busy")
 	})
 }
 
 func wants(t *testing.T, a ag.TaskAnswer, state ag.TaskState, texts ...string) {
 	t.Helper()
+
 	for _, text := range texts {
 		if a.State != state || a.Error == nil || !strings.Contains(a.Error.Error(), text) {
 			t.Errorf("got %s: %v\nwant %s with %q", a.State, a.Error, state, text)
@@ -121,6 +132,7 @@ func wants(t *testing.T, a ag.TaskAnswer, state ag.TaskState, texts ...string) {
 
 func TestRestore_HasWhatWasCommittedAtTheMoment(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, "..L.L.D..L.F.L..")
 	for row := range w.moments {
 		name := fmt.Sprint("orders_", row)
@@ -129,8 +141,10 @@ func TestRestore_HasWhatWasCommittedAtTheMoment(t *testing.T) {
 			len(report.Notes) > 0 {
 			t.Errorf("%s: %+v", name, report)
 		}
+
 		w.has(name, row)
 	}
+
 	w.play(".")
 	w.Restored(Task("orders", time.Time{}, "latest", ag.RestoreBeside))
 	w.has("latest", len(w.moments)-1)
@@ -145,12 +159,14 @@ func TestRestore_TakesAnyName(t *testing.T) {
 	r.Create(source)
 	r.BackUp(source, chain.Full)
 	r.Insert(source, 7)
+
 	for _, name := range []string{
 		"a]; DROP DATABASE x --'/..",
 		"a]; DROP DATABASE x --'/._",
 		strings.Repeat("é", 128),
 	} {
 		r.Restored(Task(source, time.Time{}, name, ag.RestoreBeside))
+
 		if got := r.Rows(name); !slices.Equal(got, []int{7}) {
 			t.Errorf("%s has %v", name, got)
 		}
@@ -162,12 +178,14 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 	w := newWorld(t, "")
 	w.Run("ALTER DATABASE orders SET TRUSTWORTHY ON; ALTER DATABASE orders SET DB_CHAINING ON")
 	w.play(".F.L")
+
 	state := func(name string) string {
 		row := w.Run("SELECT state_desc, recovery_model_desc, is_trustworthy_on, is_db_chaining_on, "+
 			"SUSER_SNAME(owner_sid) AS o FROM sys.databases WHERE name = N'%s'", name)[0]
 		if row.Text("state_desc") != "ONLINE" {
 			return row.Text("state_desc")
 		}
+
 		return fmt.Sprintln(
 			row.Text("recovery_model_desc"),
 			row.Text("o"),
@@ -182,17 +200,21 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 		ag.RestoreCopy:     "RESTORING",
 	} {
 		w.Restored(Task("orders", w.moments[1], string(outcome), outcome))
+
 		if got := state(string(outcome)); got != want {
 			t.Errorf("%s is %q, want %q", outcome, got, want)
 		}
 	}
+
 	if got := w.Objects.Get().Restores.Names(); !slices.Equal(got.Beside, []string{"Beside"}) ||
 		!slices.Equal(got.Running, []string{"Copy"}) {
 		t.Errorf("the manager reports %+v", got)
 	}
+
 	if beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true}); !beside || err != nil {
 		t.Errorf("with joinMode Manual: beside %v, %v", beside, err)
 	}
+
 	beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true, Agreed: true})
 	if got := state("Beside"); beside ||
 		err != nil ||
@@ -208,11 +230,13 @@ func TestRestore_RunsNoTriggerOfTheBackupAsSysadmin(t *testing.T) {
 	w.Run("USE orders; EXEC (N'CREATE TRIGGER audit ON DATABASE FOR ALTER_AUTHORIZATION_DATABASE AS CREATE LOGIN " +
 		"gained WITH PASSWORD = N''Gained;Passw0rd'''); USE master")
 	w.play(".F.L")
+
 	report := w.Restored(w.task(1, "copy"))
 	if len(w.Run("SELECT 1 FROM sys.server_principals WHERE name = N'gained'")) > 0 ||
 		!strings.Contains(strings.Join(report.Notes, "\n"), "DDL trigger audit") {
 		t.Errorf("the trigger ran, or is not named in %q", report.Notes)
 	}
+
 	w.has("copy", 1)
 }
 
@@ -221,6 +245,7 @@ func TestRestore_GivesNoCopyOfASystemDatabase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "")
 	w.BackUp("msdb", chain.Full)
+
 	for i, name := range []string{"msdb", "MSDB", "master"} {
 		wants(t, w.Restore(Task(name, time.Time{}, "copy"+strconv.Itoa(i), ag.RestoreBeside)), ag.TaskRefused,
 			"is a system database", "RESTORE.txt")
@@ -229,10 +254,12 @@ func TestRestore_GivesNoCopyOfASystemDatabase(t *testing.T) {
 
 func TestRestore_NamesEachFileThatIsMissingCutOrDamaged(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, ".L.L.L")
 	for set := range w.Sets {
 		key := w.key(set)
 		whole, _ := w.memory.Peek(key)
+
 		damaged := slices.Clone(whole)
 		damaged[len(damaged)/2] ^= 1
 		for how, x := range map[string]struct {
@@ -256,9 +283,11 @@ func TestRestore_NamesEachFileThatIsMissingCutOrDamaged(t *testing.T) {
 			task.Source.Store = &backup.Location{}
 			task.Source.Archive = ArchiveID
 			wants(t, w.Restore(task), x.state, key, x.text)
+
 			if n := w.memory.Requests().Download; x.state == ag.TaskRefused && n > 0 {
 				t.Errorf("%s: %d downloads before the refusal", name, n)
 			}
+
 			w.clean(name)
 			w.memory.Poke(key, whole)
 		}
@@ -270,9 +299,11 @@ func TestRestore_GoesAroundADamagedBackup(t *testing.T) {
 	w := newWorld(t, ".L.D.L")
 	whole, _ := w.memory.Peek(w.key(2))
 	w.memory.Poke(w.key(2), make([]byte, len(whole)))
+
 	if report := w.Restored(w.task(2, "copy")); !strings.Contains(strings.Join(report.Notes, "\n"), w.key(2)) {
 		t.Errorf("the notes %q do not name the differential", report.Notes)
 	}
+
 	w.has("copy", 2)
 }
 
@@ -282,17 +313,21 @@ func TestRestore_GoesAroundABackupThatTheServerRefuses(t *testing.T) {
 	// The differential rests on a full backup of another tool, and its manifest names ours.
 	w.Run("BACKUP DATABASE orders TO DISK = N'%s/other.bak'", t.TempDir())
 	w.play(".D.L")
+
 	wrong := w.Sets[2]
 	for _, key := range w.memory.Keys() {
 		if strings.Contains(key, "/catalog/") && strings.Contains(key, wrong.ID) {
 			w.memory.Remove(key)
 		}
 	}
+
 	wrong.BaseGUID = w.Sets[0].SetGUID
 	w.Must(w.Archive.PutSet(t.Context(), wrong))
+
 	if report := w.Restored(w.task(2, "copy")); !strings.Contains(strings.Join(report.Notes, "\n"), "Msg 3136") {
 		t.Errorf("the notes %q do not name the refusal", report.Notes)
 	}
+
 	w.has("copy", 2)
 }
 
@@ -313,10 +348,12 @@ func TestRestore_ContinuesAfterARestart(t *testing.T) {
 	task := w.task(3, "copy")
 	release := w.hold(3)
 	w.reach(task, 3)
+
 	if _, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "copy"}); err == nil ||
 		!strings.Contains(err.Error(), "is being restored") {
 		t.Errorf("a task that joins it gets %v", err)
 	}
+
 	w.Stop()
 	w.Node.Kill()
 	w.Must(w.Node.Start())
@@ -325,6 +362,7 @@ func TestRestore_ContinuesAfterARestart(t *testing.T) {
 	w.memory.ResetRequests()
 	finished := w.Restored(task).Finished
 	w.has("copy", 3)
+
 	if n := w.memory.Requests().Download; n != 2 {
 		t.Errorf("%d files were downloaded after the restart, want the last 2", n)
 	}
@@ -332,6 +370,7 @@ func TestRestore_ContinuesAfterARestart(t *testing.T) {
 	w.Drop("copy")
 	w.Stop()
 	w.Start()
+
 	if again := w.Restored(task).Finished; !again.Equal(finished) || len(w.Run("%s", tsql.DatabaseFacts("copy"))) > 0 {
 		t.Errorf("the restore was repeated at %s", again)
 	}
@@ -358,21 +397,28 @@ func TestRestore_ACanceledOneLeavesNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L.L")
 	w.hold(2)
+
 	for _, restarts := range []bool{false, true} {
 		w.reach(w.task(1, "copy"), 2)
+
 		if restarts {
 			w.Stop()
 			w.Start()
 		}
+
 		if a := w.Restore(ag.RestoreTask{Identity: "copy", Cancel: true}); a.State != ag.TaskDone || a.Restore != nil {
 			t.Errorf("got %+v", a)
 		}
+
 		w.clean("copy")
 	}
+
 	w.Restored(w.task(0, "done"))
+
 	if a := w.Restore(ag.RestoreTask{Identity: "done", Cancel: true}); a.Restore == nil || a.Restore.Finished.IsZero() {
 		t.Errorf("canceling a finished restore gives %+v", a)
 	}
+
 	w.has("done", 0)
 }
 
@@ -386,6 +432,7 @@ func TestRestore_NeverTouchesADatabaseThatItDidNotCreate(t *testing.T) {
 	// continues one with any log.
 	file := t.TempDir() + "/own.bak"
 	w.Run("BACKUP DATABASE orders TO DISK = N'%s' WITH COPY_ONLY", file)
+
 	logical := w.Run("%s", tsql.BackupFiles([]string{file}, 0))
 	ownRestore := func(name string) {
 		w.Run("RESTORE DATABASE %[1]s FROM DISK = N'%[2]s' WITH NORECOVERY, MOVE N'%[3]s' TO N'/d/%[1]s.mdf', "+
@@ -429,6 +476,7 @@ func TestRestore_ReportsAllObstaclesTogether(t *testing.T) {
 	foreign := w.task(0, "d")
 	foreign.Source.Archive = "prod-aaaaaa"
 	wants(t, w.Restore(foreign), ag.TaskRefused, "not an archive of this server")
+
 	if n := w.memory.Requests().Download; n > 0 || len(w.Sets) != 2 {
 		t.Errorf("%d downloads, %d backups", n, len(w.Sets))
 	}
@@ -442,18 +490,22 @@ func TestRestore_DownloadsAheadOnlyAsFarAsThereIsRoom(t *testing.T) {
 	w.memory.SetFaults(storetest.Faults{Before: func(op storetest.Op, _ string) error {
 		mu.Lock()
 		defer mu.Unlock()
+
 		folders, _ := w.Disk.List("")
 		for _, f := range folders {
 			files, _ := w.Disk.List(f.Name)
 			most.Store(max(most.Load(), int64(len(files))))
 		}
+
 		return nil
 	}})
 	w.Disk.Limit.Store(&spool.Space{Total: 100 << 30, Free: 9 << 30})
 	w.Restored(w.task(4, "tight"))
+
 	if most.Load() != 1 {
 		t.Errorf("%d files were in the spool of a volume that is 91 %% full", most.Load())
 	}
+
 	w.Disk.Limit.Store(nil)
 	w.memory.ResetRequests()
 	w.hold(0)
@@ -461,6 +513,7 @@ func TestRestore_DownloadsAheadOnlyAsFarAsThereIsRoom(t *testing.T) {
 	w.Until("all logs are there before the full backup", func() bool {
 		folders, _ := w.Disk.List("")
 		files, _ := w.Disk.List(folders[0].Name)
+
 		return len(files) >= 5
 	})
 }

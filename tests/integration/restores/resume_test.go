@@ -37,9 +37,11 @@ func (h *halfway) Download(ctx context.Context, object chain.File, path string, 
 	} else if object.Key == h.key {
 		h.resumed.Store(errors.Join(os.Remove(journal), os.Remove(partial)) == nil)
 	}
+
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+
 	return h.Mover.Download(ctx, object, path, progress)
 }
 
@@ -53,16 +55,19 @@ func (w *world) restartDuring(task ag.RestoreTask, set int) *halfway {
 	})
 	w.Stop()
 	w.Start()
+
 	return h
 }
 
 func TestRestore_KeepsItsDownloadOverARestart(t *testing.T) {
 	t.Parallel()
+
 	for set := range 2 {
 		w := newWorld(t, ".L")
 		h := w.restartDuring(w.task(0, "copy"), set)
 		w.Restored(w.task(0, "copy"))
 		w.has("copy", 0)
+
 		if left, _ := w.Disk.List(""); !h.resumed.Load() || len(left) > 0 {
 			t.Errorf("set %d: resumed: %t; left: %v", set, h.resumed.Load(), left)
 		}
@@ -76,6 +81,7 @@ func TestRestore_CountsItsOwnDownloadAsFreeSpace(t *testing.T) {
 	w.Disk.Limit.Store(&spool.Space{Total: 5 << 30, Free: 1 << 20})
 	// This volume does not follow its files, so the check just before RESTORE ends the restore.
 	wants(t, w.Restore(w.task(0, "copy")), ag.TaskFailed, "1.0MB are free")
+
 	if !h.resumed.Load() {
 		t.Error("the download was not resumed")
 	}
@@ -102,6 +108,7 @@ func TestImport_KeepsItsDownloadOverARestart(t *testing.T) {
 	m.Disk.Limit.Store(&spool.Space{Total: 5 << 30, Free: 1 << 20})
 	m.Start()
 	m.await(importOf("in"), refused) // the file is no backup
+
 	if m.clean("in"); !h.resumed.Load() {
 		t.Error("the download was not resumed")
 	}

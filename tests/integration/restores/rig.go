@@ -73,15 +73,18 @@ func (d *Disk) Space() (spool.Space, error) {
 	if s := d.Limit.Load(); s != nil {
 		return *s, nil
 	}
+
 	return spool.Space{Total: 100 << 30, Free: 90 << 30}, nil
 }
 
 // New starts a rig whose archive is in a store.
 func New(t testing.TB, s store.Store, readings ...func(*engine.Readings)) *Rig {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	r := &Rig{T: t, dir: t.TempDir(), Remote: spool.InProcess(s)}
 	r.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{
 		Name: "ag1",
@@ -97,6 +100,7 @@ func New(t testing.TB, s store.Store, readings ...func(*engine.Readings)) *Rig {
 	r.Must(err)
 	r.Start()
 	t.Cleanup(r.Stop)
+
 	return r
 }
 
@@ -106,6 +110,7 @@ const ManifestKey backup.ManifestKey = "key of the rig"
 // Must ends the test at an error.
 func (r *Rig) Must(err error) {
 	r.T.Helper()
+
 	if err != nil {
 		r.T.Fatal(err)
 	}
@@ -158,13 +163,16 @@ func (r *Rig) Try(batch string) ([]mssql.Row, error) {
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	results, err := r.conn.Query(ctx, batch)
 	if err != nil {
 		return nil, fmt.Errorf("%w in %s", err, batch)
 	}
+
 	if len(results) == 0 {
 		return nil, nil
 	}
+
 	return results[len(results)-1].All(), nil
 }
 
@@ -173,6 +181,7 @@ func (r *Rig) Run(format string, args ...any) []mssql.Row {
 	r.T.Helper()
 	rows, err := r.Try(fmt.Sprintf(format, args...))
 	r.Must(err)
+
 	return rows
 }
 
@@ -203,6 +212,7 @@ func (r *Rig) Insert(name string, v int) time.Time {
 	r.Run("INSERT INTO %s.dbo.t VALUES (%d)", tsql.Ident(name), v)
 	local.Sleep(context.Background(), tick)
 	defer local.Sleep(context.Background(), tick)
+
 	return time.Now().Truncate(time.Millisecond)
 }
 
@@ -212,10 +222,13 @@ const tick = 8 * time.Millisecond
 // Rows returns the values of a database's table, in order.
 func (r *Rig) Rows(name string) (values []int) {
 	r.T.Helper()
+
 	for _, row := range r.Run("SELECT v FROM %s.dbo.t", tsql.Ident(name)) {
 		values = append(values, int(row.Int("v")))
 	}
+
 	slices.Sort(values)
+
 	return values
 }
 
@@ -224,6 +237,7 @@ func (r *Rig) BackUp(name string, kind chain.Kind) chain.Set {
 	r.T.Helper()
 	s, err := r.take(name, kind)
 	r.Must(err)
+
 	return s
 }
 
@@ -231,6 +245,7 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 	s := chain.Set{ID: archive.NewSetID(), Kind: kind, Database: name, Start: time.Now()}
 	file := r.dir + "/" + s.ID
 	defer func() { _ = os.Remove(file) }()
+
 	rows, err := r.Try(tsql.TakeBackup(tsql.Backup{
 		Database:     name,
 		File:         file,
@@ -242,6 +257,7 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 	if err != nil {
 		return s, err
 	}
+
 	row := rows[0]
 	s.End = s.Start
 	s.Finish = time.Now().Add(time.Millisecond)
@@ -253,17 +269,20 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 	s.LastLSN, _ = chain.ParseLSN(row.Text("LastLSN"))
 	s.RawBytes, s.Broker = row.Int("BackupSize"), new(row.Bool(tsql.BrokerOn))
 	s.Encryptor = hex.EncodeToString(row.Bytes("EncryptorThumbprint"))
+
 	key := archive.DataKey(s)
 	object, err := r.Remote.Mover.Upload(context.Background(), file, r.Archive.Key(key), nil)
 	if err != nil {
 		return s, err
 	}
+
 	object.Key = key
 	s.Files = []chain.File{object}
 	s.MAC = r.Archive.MAC(ManifestKey, s)
 	r.mu.Lock()
 	r.Sets = append(r.Sets, s)
 	r.mu.Unlock()
+
 	return s, r.Archive.PutSet(context.Background(), s)
 }
 
@@ -282,6 +301,7 @@ func (r *Rig) Until(what string, holds func() bool) {
 	r.T.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
+
 	for !holds() {
 		if !local.Sleep(ctx, 5*time.Millisecond) {
 			r.T.Fatalf("timeout while waiting until %s", what)
@@ -296,15 +316,18 @@ func (r *Rig) Restore(t ag.RestoreTask) (a ag.TaskAnswer) {
 		a = r.Ask(t)
 		return a.State != ag.TaskRunning
 	})
+
 	return a
 }
 
 // Restored is Restore for a task that must succeed.
 func (r *Rig) Restored(t ag.RestoreTask) backup.RestoreReport {
 	r.T.Helper()
+
 	a := r.Restore(t)
 	if a.State != ag.TaskDone || a.Restore.Finished.IsZero() {
 		r.T.Fatalf("restore to %s: %s: %v", t.Name, a.State, a.Error)
 	}
+
 	return *a.Restore
 }

@@ -19,6 +19,7 @@ func TestRow01FreshGroupWithoutDatabaseIsNotHealthy(t *testing.T) {
 	b := c.add("b")
 	d := c.add("c")
 	c.group(external(), a, b, d)
+
 	for _, n := range []*node{a, b, d} {
 		r := a.state(n)
 		if r.SynchronizationDesc.V != "NOT_HEALTHY" || r.ConnectedState.V != 1 || r.RecoveryHealth.OK {
@@ -39,6 +40,7 @@ func TestRow02FailoverWithoutTheKeyIsRefused(t *testing.T) {
 		return in.Failover(now, id, "ag", true)
 	})
 	wantNumber(t, "FORCE", err, 47104)
+
 	if b.role("ag") != 2 {
 		t.Fatal("the role changed")
 	}
@@ -85,12 +87,15 @@ func TestRow06ASynchronisedSecondaryOfADeadPrimaryCanFailOver(t *testing.T) {
 	c, a, b, _ := trio(t, external())
 	a.kill()
 	c.run(12 * time.Second)
+
 	if got := b.sync(b); got != "NOT SYNCHRONIZING" {
 		t.Fatalf("b says %s", got)
 	}
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 }
 
@@ -99,9 +104,11 @@ func TestRow10ARestartedPrimaryIsResolving(t *testing.T) {
 	_, a, _, _ := trio(t, external())
 	a.kill()
 	a.start()
+
 	if a.role("ag") != 0 {
 		t.Fatalf("role %d", a.role("ag"))
 	}
+
 	_, err := a.sa().rows("db")
 	wantNumber(t, "read", err, 983)
 	a.do(a.run, func(in *engine.Instance) {
@@ -111,14 +118,17 @@ func TestRow10ARestartedPrimaryIsResolving(t *testing.T) {
 				t.Errorf("db is %s", r.StateDesc)
 			}
 		}
+
 		rows, _ := in.GroupStates(a.c.now, s)
 		if rows[0].PrimaryReplica.V != "a" {
 			t.Errorf("a restarted primary shows %q as primary, want itself (stale)", rows[0].PrimaryReplica.V)
 		}
 	})
+
 	if err := a.offline(); err != nil {
 		t.Fatal(err)
 	}
+
 	a.do(a.run, func(in *engine.Instance) {
 		s, _ := in.Login(a.c.now, engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 		if rows, _ := in.GroupStates(a.c.now, s); rows[0].PrimaryReplica.V != "" {
@@ -135,18 +145,22 @@ func TestRow11TheLatchNeedsOfflineAndBothEndpoints(t *testing.T) {
 	})
 	a.kill()
 	c.run(12 * time.Second)
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 	a.start()
 	c.run(3 * time.Second)
 	wantNumber(t, "first SET", a.setSecondary(), 41104)
 	c.run(60 * time.Second)
 	wantNumber(t, "SET a minute later", a.setSecondary(), 41104)
+
 	if err := a.offline(); err != nil {
 		t.Fatal(err)
 	}
+
 	wantNumber(t, "SET after OFFLINE", a.setSecondary(), 41104)
 	a.kill()
 	a.start()
@@ -161,9 +175,11 @@ func TestRow11TheLatchNeedsOfflineAndBothEndpoints(t *testing.T) {
 	restart(a)
 	wantNumber(t, "SET after the own endpoint", a.setSecondary(), 41104)
 	restart(b)
+
 	if err := a.setSecondary(); err != nil {
 		t.Fatalf("SET after OFFLINE and both endpoints: %v", err)
 	}
+
 	c.until("a SECONDARY", 10*time.Second, func() bool { return a.role("ag") == 2 })
 }
 
@@ -171,30 +187,42 @@ func TestRow12StickyOldPrimaryKeepsItsRoleAndAcknowledgesNothing(t *testing.T) {
 	t.Parallel()
 	c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Readings.Planned = engine.PlannedSticky })
 	a.sa().mustInsert("db", 1)
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
+
 	if a.role("ag") != 1 {
 		t.Fatalf("a: role %d, want PRIMARY still", a.role("ag"))
 	}
+
 	if r := b.state(a); r.RoleDesc.V != "SECONDARY" || r.ConnectedStateDesc.V != "DISCONNECTED" {
 		t.Errorf("b calls a %+v: a primary shows no other one", r)
 	}
+
 	s := a.sa()
+
 	w, err := s.insert("db", 2)
 	if err == nil && w == 0 {
 		t.Fatal("the old primary acknowledged a commit")
 	}
+
 	wantNumber(t, "SET", a.setSecondary(), 41104)
+
 	if err := a.offline(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(time.Second)
+
 	if err := a.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.until("a SECONDARY", 10*time.Second, func() bool { return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED" })
+
 	if got, err := a.sa().rows("db"); err != nil || !slices.Equal(got, []int{1}) {
 		t.Fatalf("a has %v %v: the divergent row must be gone", got, err)
 	}
@@ -203,6 +231,7 @@ func TestRow12StickyOldPrimaryKeepsItsRoleAndAcknowledgesNothing(t *testing.T) {
 func leased(n int64) engine.GroupOptions {
 	o := external()
 	o.WriteLeaseSeconds = &n
+
 	return o
 }
 
@@ -215,42 +244,52 @@ func (n *node) renew(seconds int64) error {
 // What KM saw with CLUSTER_TYPE = EXTERNAL on 2025: the role stays, and nobody gets in.
 func TestRow13AnExpiredLeaseFencesThePrimary(t *testing.T) {
 	t.Parallel()
+
 	c, a, _, _ := trio(t, leased(60))
 	s := a.sa()
 	for range 10 {
 		if err := a.renew(60); err != nil {
 			t.Fatal(err)
 		}
+
 		c.run(10 * time.Second)
 	}
+
 	s.mustInsert("db", 1)
 	c.run(49 * time.Second)
 	s.mustInsert("db", 2)
 	c.run(2 * time.Second)
+
 	if st := a.state(a); a.role("ag") != 1 ||
 		st.OperationalStateDesc.V != "ONLINE" ||
 		st.WriteLeaseRemainingTicks.V != 0 {
 		t.Fatalf("after the lease: role %d, %s, %d left",
 			a.role("ag"), st.OperationalStateDesc.V, st.WriteLeaseRemainingTicks.V)
 	}
+
 	_, err := s.insert("db", 3)
 	wantNumber(t, "a write", err, 988)
 	_, err = a.sa().rows("db")
 	wantNumber(t, "a read", err, 988)
+
 	if err := a.renew(60); err != nil {
 		t.Fatal(err)
 	}
+
 	a.sa().mustInsert("db", 4)
 }
 
 func TestRow14ALeaseCannotBeShortened(t *testing.T) {
 	t.Parallel()
+
 	_, a, b, _ := trio(t, leased(60))
 	if err := a.renew(60); err != nil {
 		t.Fatal(err)
 	}
+
 	wantNumber(t, "shorter", a.renew(10), 47119)
 	wantNumber(t, "zero", a.renew(0), 47118)
+
 	if err := b.renew(30); err != nil {
 		t.Fatalf("a candidate's renewal: %v", err)
 	}
@@ -260,6 +299,7 @@ func TestRow15AGroupWithoutTheLeaseFeature(t *testing.T) {
 	t.Parallel()
 	_, a, _, _ := trio(t, external())
 	wantNumber(t, "renewal", a.renew(60), 47116)
+
 	if got := a.state(a).WriteLeaseRemainingTicks.V; got != 1<<63-1 {
 		t.Fatalf("write_lease_remaining_ticks %d", got)
 	}
@@ -272,27 +312,36 @@ func TestRow17RemoveReplicaBlocksWithoutItsQuorum(t *testing.T) {
 	d.kill()
 	c.run(time.Second)
 	s := a.sa()
+
 	w, err := s.start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.RemoveReplica(now, id, "ag", []string{"c"})
 	})
 	if err != nil || w == 0 {
 		t.Fatalf("REMOVE REPLICA: %v %v, want a wait", w, err)
 	}
+
 	c.run(30 * time.Second)
+
 	if _, done := a.done[w]; done {
 		t.Fatal("REMOVE REPLICA ended without a quorum")
 	}
+
 	if r := a.state(a); !r.ConfigurationCommitStart.OK {
 		t.Fatal("current_configuration_commit_start_time_utc is NULL")
 	}
+
 	b.start()
+
 	if err := b.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := s.wait(w, 20*time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(time.Second)
+
 	if r := a.state(a); r.ConfigurationCommitStart.OK {
 		t.Fatal("the commit start stays")
 	}
@@ -300,40 +349,52 @@ func TestRow17RemoveReplicaBlocksWithoutItsQuorum(t *testing.T) {
 
 func TestRow18TooFewSecondariesCloseTheDatabase(t *testing.T) {
 	t.Parallel()
+
 	c, a, b, d := trio(t, external())
 	if err := a.setRequired(1); err != nil {
 		t.Fatal(err)
 	}
+
 	b.kill()
 	c.run(time.Second)
 	d.freeze(true) // it is waited for until its session ends
 	s := a.sa()
+
 	w, err := s.insert("db", 1)
 	if err != nil || w == 0 {
 		t.Fatalf("insert: %v %v, want a wait", w, err)
 	}
+
 	c.run(5 * time.Second)
+
 	if _, done := a.done[w]; done {
 		t.Fatal("acknowledged without a secondary")
 	}
+
 	a.do(a.run, func(in *engine.Instance) {
 		in.BeginRequest(c.now, s.id, "INSERT", "")
+
 		rows, _ := in.Requests(c.now, s.id)
 		if len(rows) != 1 || rows[0].WaitType.V != "HADR_SYNC_COMMIT" {
 			t.Errorf("requests: %+v", rows)
 		}
 	})
 	c.run(10 * time.Second)
+
 	if err := a.done[w]; number(err) != 596 || engine.Messages(err)[0].Number != 3303 {
 		t.Fatalf("the commit that waited: %v, want 3303 and 596", err)
 	}
+
 	_, err = a.sa().rows("db")
 	wantNumber(t, "a read", err, 988)
 	b.start()
+
 	if err := b.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(10 * time.Second)
+
 	if got, err := a.sa().rows("db"); err != nil || len(got) != 1 {
 		t.Fatalf("the row of the commit that failed: %v %v", got, err)
 	}
@@ -345,19 +406,24 @@ func TestRow19AFrozenSecondaryStallsCommitsForTheSessionTimeOut(t *testing.T) {
 	b.freeze(true)
 	s := a.sa()
 	start := c.now
+
 	w, err := s.insert("db", 1)
 	if err != nil || w == 0 {
 		t.Fatalf("insert: %v %v", w, err)
 	}
+
 	if err := s.wait(w, 20*time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	if d := c.now.Sub(start); d < 6*time.Second || d > 11*time.Second {
 		t.Fatalf("the commit waited %v, want up to 10 s", d)
 	}
+
 	if a.state(b).ConnectedState.V != 0 {
 		t.Fatal("b still counts as connected")
 	}
+
 	b.freeze(false)
 	c.until("b back", 30*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 }
@@ -365,6 +431,7 @@ func TestRow19AFrozenSecondaryStallsCommitsForTheSessionTimeOut(t *testing.T) {
 // Seen on real servers: 10.1 s, and none where its copies were suspended before.
 func TestASecondaryThatIsShutDownStallsCommits(t *testing.T) {
 	t.Parallel()
+
 	for _, suspended := range []bool{false, true} {
 		c, a, b, _ := trio(t, external())
 		if suspended {
@@ -373,17 +440,21 @@ func TestASecondaryThatIsShutDownStallsCommits(t *testing.T) {
 			})
 			c.until("b suspended", 5*time.Second, func() bool { return a.sync(b) == "NOT SYNCHRONIZING" })
 		}
+
 		b.do(b.run, func(in *engine.Instance) { in.Stop(c.now) })
 		c.run(time.Second)
 		start := c.now
 		s := a.sa()
+
 		w, err := s.insert("db", 1)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := s.wait(w, 20*time.Second); err != nil {
 			t.Fatal(err)
 		}
+
 		if d := c.now.Sub(start); suspended != (d < time.Second) || d > 11*time.Second {
 			t.Errorf("suspended %t: the commit waited %v", suspended, d)
 		}
@@ -395,15 +466,18 @@ func TestRow20AStoppedEndpointDisconnects(t *testing.T) {
 	c, a, b, _ := trio(t, external())
 	b.endpointState(engine.EndpointStopped)
 	c.until("b disconnected", 12*time.Second, func() bool { return a.state(b).ConnectedState.V == 0 })
+
 	if b.role("ag") != 2 {
 		t.Fatal("b lost its role")
 	}
+
 	logged := func(n *node, part string) bool {
 		return slices.ContainsFunc(n.lines, func(l string) bool { return strings.Contains(l, part) })
 	}
 	if !logged(b, "database mirroring endpoint was either disabled or stopped") || !logged(a, "lost") {
 		t.Fatal("35204 or 35206 is missing in the logs")
 	}
+
 	b.endpointState(engine.EndpointStarted)
 	c.until("b connected", 12*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 }
@@ -432,9 +506,11 @@ func TestRow21AddDatabaseChecksRecoveryModelAndBackup(t *testing.T) {
 	model(engine.RecoveryFull)
 	wantNumber(t, "backup from before FULL", add(), 1475)
 	s.backup("x")
+
 	if err := add(); err != nil {
 		t.Fatal(err)
 	}
+
 	wantNumber(t, "again", add(), 35244)
 	wantNumber(t, "unknown",
 		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -469,23 +545,29 @@ func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 		return in.AddDatabase(now, id, "ag", []string{"db"})
 	})
 	c.run(20 * time.Second)
+
 	if !slices.ContainsFunc(b.lines, func(l string) bool {
 		return strings.Contains(l, "has not been granted permission to create databases")
 	}) {
 		t.Fatal("19506 is not in b's log")
 	}
+
 	if n := len(b.seeding()); n != 0 {
 		t.Fatalf("%d seeding rows without the grant", n)
 	}
+
 	if a.state(b).SynchronizationDesc.V != "NOT_HEALTHY" {
 		t.Fatal("a database that has not joined leaves the replica NOT_HEALTHY")
 	}
+
 	b.grant()
 	c.until("b synchronised", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	rows := b.seeding()
 	if len(rows) != 1 || rows[0].CurrentState != "COMPLETED" || !rows[0].PerformedSeeding || rows[0].IsSource {
 		t.Fatalf("history on b: %+v", rows)
 	}
+
 	if rows := a.seeding(); len(rows) != 1 || !rows[0].IsSource || rows[0].CurrentState != "COMPLETED" {
 		t.Fatalf("history on a: %+v", rows)
 	}
@@ -494,6 +576,7 @@ func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 func (n *node) seeding() (l []engine.AutomaticSeedingRow) {
 	s := n.sa()
 	n.do(n.run, func(in *engine.Instance) { l, _ = in.AutomaticSeeding(n.c.now, s.id) })
+
 	return l
 }
 
@@ -514,18 +597,24 @@ func TestRow23SetSecondaryCancelsASeeding(t *testing.T) {
 	var physical []engine.PhysicalSeedingRow
 	sb := b.sa()
 	b.do(b.run, func(in *engine.Instance) { physical, _ = in.PhysicalSeeding(c.now, sb.id) })
+
 	if len(physical) != 1 || physical[0].RoleDesc != "Destination" || physical[0].TransferredBytes == 0 {
 		t.Fatalf("physical seeding: %+v", physical)
 	}
+
 	if err := b.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(time.Second)
+
 	rows := b.seeding()
 	if len(rows) == 0 || rows[0].CurrentState != "FAILED" || !rows[0].FailureState.OK {
 		t.Fatalf("history: %+v", rows)
 	}
+
 	c.until("the retry", 90*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	if n := len(b.seeding()); n < 2 {
 		t.Fatalf("%d rows in the history, want the failed one and the retry", n)
 	}
@@ -533,6 +622,7 @@ func TestRow23SetSecondaryCancelsASeeding(t *testing.T) {
 
 func TestRow24AnExpiredCertificateKeepsLinksAndRefusesNewOnes(t *testing.T) {
 	t.Parallel()
+
 	c, a, b, _ := trio(t, external())
 	for _, n := range c.nodes {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -540,17 +630,22 @@ func TestRow24AnExpiredCertificateKeepsLinksAndRefusesNewOnes(t *testing.T) {
 			return in.Fault(now, id, "clock", map[string]string{"offset": "9000h"})
 		})
 	}
+
 	c.run(30 * time.Second)
+
 	if a.sync(b) != "SYNCHRONIZED" {
 		t.Fatal("an existing link was cut by the expiry")
 	}
+
 	b.endpointState(engine.EndpointStopped)
 	c.run(3 * time.Second)
 	b.endpointState(engine.EndpointStarted)
 	c.run(60 * time.Second)
+
 	if a.state(b).ConnectedState.V != 0 {
 		t.Fatal("a new link was accepted with an expired certificate")
 	}
+
 	if r := a.state(b); !r.LastConnectErrorNumber.OK {
 		t.Fatal("no last_connect_error_number")
 	}
@@ -567,6 +662,7 @@ func TestRow25SecondCreateAndJoin(t *testing.T) {
 		})
 	})
 	wantNumber(t, "CREATE", err, 41106)
+
 	err = b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
 	})
@@ -587,6 +683,7 @@ func TestRow26Diagnostics(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var names []string
 		for _, r := range rows {
 			names = append(names, r.ComponentName)
@@ -594,6 +691,7 @@ func TestRow26Diagnostics(t *testing.T) {
 				t.Errorf("%s: state %d", r.ComponentName, r.State)
 			}
 		}
+
 		if want := []string{
 			"system", "resource", "query_processing", "io_subsystem", "events", "ag",
 		}; !slices.Equal(names, want) {
@@ -614,12 +712,15 @@ func TestRow28ALoginWithoutRightsSeesNoGroup(t *testing.T) {
 		if m, err = in.Login(a.c.now, engine.LoginRequest{User: "mon", Password: "Passw0rd!mon"}); err != nil {
 			t.Fatal(err)
 		}
+
 		if rows := in.AvailabilityGroups(a.c.now, m); len(rows) != 0 {
 			t.Errorf("a login without rights sees %v", rows)
 		}
+
 		if _, err := in.ReplicaStates(a.c.now, m); number(err) != 297 {
 			t.Errorf("dynamic view: %v", err)
 		}
+
 		if _, err := in.Offline(a.c.now, m, "ag"); number(err) != 15151 {
 			t.Errorf("OFFLINE: %v", err)
 		}
@@ -641,9 +742,11 @@ func TestRow28ALoginWithoutRightsSeesNoGroup(t *testing.T) {
 		if rows := in.AvailabilityGroups(a.c.now, m); len(rows) != 1 {
 			t.Errorf("after the grants: %v", rows)
 		}
+
 		if rows, err := in.ReplicaStates(a.c.now, m); err != nil || len(rows) != 3 {
 			t.Errorf("dynamic view: %v %v", rows, err)
 		}
+
 		if _, err := in.Offline(a.c.now, m, "ag"); err != nil {
 			t.Errorf("OFFLINE: %v", err)
 		}
@@ -661,14 +764,18 @@ func TestForceLeavesWhatAPersonHasSuspended(t *testing.T) {
 	set(engine.HADRSuspend)
 	a.kill()
 	c.run(12 * time.Second)
+
 	if err := b.failover(true); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 	c.run(30 * time.Second)
+
 	if r := b.copyOn(b); !r.IsSuspended || r.SuspendReason.V != 0 || b.sync(d) == "SYNCHRONIZED" {
 		t.Fatalf("the new primary's copy: %+v, the other one %s", r, b.sync(d))
 	}
+
 	set(engine.HADRResume)
 	c.until("the other copy", time.Minute, func() bool { return b.sync(d) == "SYNCHRONIZED" })
 }
@@ -687,9 +794,11 @@ func TestForceGivesEachDatabaseItsOwnRecoveryFork(t *testing.T) {
 	c.run(30 * time.Second)
 	a.kill()
 	c.run(12 * time.Second)
+
 	if err := b.failover(true); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 	forks := map[engine.GUID]bool{}
 	id := b.sa().id
@@ -700,6 +809,7 @@ func TestForceGivesEachDatabaseItsOwnRecoveryFork(t *testing.T) {
 			}
 		}
 	})
+
 	if len(forks) != 2 {
 		t.Errorf("two databases have the new forks %v", forks)
 	}
@@ -712,16 +822,20 @@ func TestRow29ForceSuspendsTheOthersUntilResume(t *testing.T) {
 	s.mustInsert("db", 1)
 	c.isolate(a, true)
 	c.run(15 * time.Second)
+
 	w, err := s.insert("db", 2) // the divergent tail
 	if err != nil || w == 0 {
 		t.Fatalf("insert on the cut-off primary: %v %v", w, err)
 	}
+
 	if err := b.failover(true); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 	c.until("c follows b", 20*time.Second, func() bool { return b.state(d).ConnectedState.V == 1 })
 	b.sa().mustInsert("db", 3)
+
 	suspended := func(n *node) (bool, uint8) {
 		var r engine.DatabaseReplicaStateRow
 		sn := n.sa()
@@ -733,11 +847,13 @@ func TestRow29ForceSuspendsTheOthersUntilResume(t *testing.T) {
 				}
 			}
 		})
+
 		return r.IsSuspended, r.SuspendReason.V
 	}
 	if on, why := suspended(d); !on || why != 1 {
 		t.Fatalf("c: suspended %v, reason %d", on, why)
 	}
+
 	resume := func(n *node) {
 		n.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.SetDatabaseHADR(now, id, "db", engine.HADRResume, "")
@@ -749,18 +865,24 @@ func TestRow29ForceSuspendsTheOthersUntilResume(t *testing.T) {
 	c.isolate(a, false)
 	a.start()
 	c.run(5 * time.Second)
+
 	if err := a.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.until("a SECONDARY", 10*time.Second, func() bool { return a.role("ag") == 2 })
+
 	if on, why := suspended(a); !on || why != 1 {
 		t.Fatalf("a: suspended %v, reason %d", on, why)
 	}
+
 	if got, _ := a.sa().rows("db"); !slices.Equal(got, []int{1, 2}) {
 		t.Fatalf("before RESUME a must keep its tail: %v", got)
 	}
+
 	resume(a)
 	c.until("a synchronised", 20*time.Second, func() bool { return b.sync(a) == "SYNCHRONIZED" })
+
 	if got, _ := a.sa().rows("db"); !slices.Equal(got, []int{1, 3}) {
 		t.Fatalf("after RESUME a has %v", got)
 	}
@@ -773,17 +895,21 @@ func TestRow30ACancelledAlterLeavesTheSessionUsable(t *testing.T) {
 	d.kill()
 	c.run(time.Second)
 	s := a.sa()
+
 	w, err := s.start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(1)})
 	})
 	if err != nil || w == 0 {
 		t.Fatalf("ALTER: %v %v, want a wait", w, err)
 	}
+
 	a.do(a.run, func(in *engine.Instance) { in.CancelWait(c.now, w) })
 	c.run(time.Second)
+
 	if _, done := a.done[w]; done {
 		t.Fatal("a cancelled wait was completed")
 	}
+
 	if _, err := s.rows("db"); number(err) != 988 { // the value counts at once, and nobody meets it
 		t.Fatalf("the session is not usable: %v", err)
 	}
@@ -791,6 +917,7 @@ func TestRow30ACancelledAlterLeavesTheSessionUsable(t *testing.T) {
 
 func TestRow31AJoinedDatabaseAnswersWithAnInformationalMessage(t *testing.T) {
 	t.Parallel()
+
 	_, _, b, _ := trio(t, external())
 	err := b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.SetDatabaseHADR(now, id, "db", engine.HADRJoin, "ag")

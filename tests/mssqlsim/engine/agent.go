@@ -104,6 +104,7 @@ func (a Agent) clone() Agent {
 	a.Operators = slices.Clone(a.Operators)
 	a.Activity = slices.Clone(a.Activity)
 	a.History = slices.Clone(a.History)
+
 	return a
 }
 
@@ -119,11 +120,14 @@ func newAgent() Agent {
 		"Data Collector",
 	} {
 		id := i
+
 		if n == "[Uncategorized]" {
 			continue
 		}
+
 		a.Categories = append(a.Categories, &Category{ID: id, Class: 1, Type: 1, Name: n})
 	}
+
 	return a
 }
 
@@ -133,6 +137,7 @@ func (a *Agent) Job(id GUID) *Job {
 	if i < 0 {
 		return nil
 	}
+
 	return a.Jobs[i]
 }
 
@@ -142,6 +147,7 @@ func (a *Agent) Schedule(id int) *Schedule {
 	if i < 0 {
 		return nil
 	}
+
 	return a.Schedules[i]
 }
 
@@ -149,20 +155,24 @@ func (a *Agent) Schedule(id int) *Schedule {
 // of sysadmin.
 func (in *Instance) ReadAgent(now time.Time, id SessionID, object string) (*Agent, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if object == "sp_start_job" {
 		if err := in.refuseStart(s); err != nil {
 			return nil, err
 		}
 	}
+
 	if !in.isSysadmin(s) {
 		right := "SELECT"
 		if strings.HasPrefix(object, "sp_") {
 			right = "EXECUTE"
 		}
+
 		return nil, msg(229, 14, 5, "The %s permission was denied on the object '%s', database 'msdb', schema 'dbo'.",
 			right, object)
 	}
+
 	return &in.server(s).Agent, nil
 }
 
@@ -177,6 +187,7 @@ func (in *Instance) NewID(id SessionID) int {
 	s := in.session(id)
 	n := in.drawn(s).Agent.NextID
 	in.draw(s, func(st *ServerState) { st.Agent.NextID++ })
+
 	return n
 }
 
@@ -193,6 +204,7 @@ func (a *Agent) PutJob(j *Job) {
 		a.Jobs = append(a.Jobs, j)
 		return
 	}
+
 	a.Jobs[i] = j
 }
 
@@ -203,6 +215,7 @@ func (a *Agent) PutSchedule(s *Schedule) {
 		a.Schedules = append(a.Schedules, s)
 		return
 	}
+
 	a.Schedules[i] = s
 }
 
@@ -226,8 +239,10 @@ func (in *Instance) startAgent() {
 	if !in.cfg.Agent {
 		return
 	}
+
 	in.agent = &agent{running: map[GUID]*jobRun{}}
 	in.changeServer(func(st *ServerState) { st.Agent.Session++ })
+
 	for _, j := range in.srv.Agent.Jobs {
 		for _, id := range j.Schedules {
 			if s := in.srv.Agent.Schedule(id); s != nil &&
@@ -248,31 +263,39 @@ func (in *Instance) planJobs() {
 	if g == nil || (g.timer != nil && g.timer.pos >= 0 && !g.timer.at.After(in.now)) {
 		return // off, or what is due now is about to start and plans anew
 	}
+
 	g.next = map[GUID]time.Time{}
+
 	local := in.LocalTime(in.wall())
 	first := time.Time{}
 	for _, j := range in.runnableJobs() {
 		if !j.Enabled || !j.Local {
 			continue
 		}
+
 		for _, id := range j.Schedules {
 			s := j.agent.Schedule(id)
 			if s == nil || !s.Enabled {
 				continue
 			}
+
 			t := s.Next(local)
 			if t.IsZero() {
 				continue
 			}
+
 			if old := g.next[j.ID]; old.IsZero() || t.Before(old) {
 				g.next[j.ID] = t
 			}
+
 			if first.IsZero() || t.Before(first) {
 				first = t
 			}
 		}
 	}
+
 	in.stop(g.timer)
+
 	g.timer = nil
 	if !first.IsZero() {
 		due := first
@@ -292,6 +315,7 @@ func (in *Instance) runDue(due time.Time) {
 			in.launch(j.home, j.Job, 0)
 		}
 	}
+
 	in.planJobs()
 }
 
@@ -300,6 +324,7 @@ func (in *Instance) launch(home *group, j *Job, step int) {
 	if step == 0 {
 		step = j.StartStep
 	}
+
 	a := &JobActivity{Session: in.stateOf(home).Agent.Session, Job: j.ID, Requested: in.wall(), Start: in.wall()}
 	in.agent.running[j.ID] = &jobRun{activity: a, home: home}
 	in.putActivity(home, a)
@@ -320,6 +345,7 @@ func (in *Instance) putActivity(home *group, a *JobActivity) {
 // the job runs).
 func (in *Instance) StartJob(now time.Time, id SessionID, job GUID, step int) error {
 	in.begin(now)
+
 	s := in.session(id)
 	j := in.committed(s).Agent.Job(job)
 	switch {
@@ -338,40 +364,49 @@ func (in *Instance) StartJob(now time.Time, id SessionID, job GUID, step int) er
 			"SQLServerAgent Error: Request to run job %s (from User %s) refused because the job is already running "+
 				"from a request by User %s.", j.Name, s.principal.Name, s.principal.Name)
 	}
+
 	in.launch(s.inside, j, step)
+
 	return nil
 }
 
 // StopJob is sp_stop_job.
 func (in *Instance) StopJob(now time.Time, id SessionID, job GUID) error {
 	in.begin(now)
+
 	if in.agent == nil {
 		return msg(22022, 16, 1, "SQLServerAgent is not currently running so it cannot be notified of this action.")
 	}
+
 	r := in.agent.running[job]
 	if r == nil {
 		return msg(22022, 16, 1,
 			"SQLServerAgent Error: Request to stop job %s (from User %s) refused because the job is not "+
 				"currently running.", job, in.session(id).principal.Name)
 	}
+
 	r.canceled = true
 	if r.session != 0 {
 		in.kill(func(s *session) bool { return s.id == r.session }, killedError())
 	}
+
 	return nil
 }
 
 // JobSession opens the session of a step: as the job's owner, which is the agent itself for a member of sysadmin.
 func (in *Instance) JobSession(now time.Time, job *Job, step int) (SessionID, error) {
 	in.begin(now)
+
 	r := in.agent.running[job.ID]
 	if r == nil || r.canceled || (r.home != nil && !r.home.runsJobs()) {
 		return 0, killedError()
 	}
+
 	owner := in.stateOf(r.home).principalBySID(job.Owner)
 	if owner == nil {
 		return 0, msg(15404, 16, 19, "The job failed. The owner of job %s does not have server access.", job.Name)
 	}
+
 	st := job.Steps[step-1]
 	s := &session{
 		req:       LoginRequest{User: owner.Name, AppName: "SQLAgent - TSQL JobStep"},
@@ -387,57 +422,72 @@ func (in *Instance) JobSession(now time.Time, job *Job, step int) (SessionID, er
 		if err := in.enter(s, d, st.Database); err != nil {
 			return 0, err
 		}
+
 		s.db = s.idOf(d)
 	}
+
 	in.admit(s)
 	r.session = s.id
+
 	return s.id, nil
 }
 
 // EndJobStep notes how a step ended. It tells whether the job was stopped meanwhile.
 func (in *Instance) EndJobStep(now time.Time, h JobHistory) (canceled bool) {
 	in.begin(now)
+
 	r := in.agent.running[h.Job]
 	if r == nil {
 		return true
 	}
+
 	r.session = 0
 	a := *r.activity
+
 	a.LastStep = h.Step
 	r.activity = &a
 	if r.canceled {
 		h.Status = 3
 	}
+
 	in.putActivity(r.home, &a)
 	in.noteJob(r.home, h)
+
 	return r.canceled
 }
 
 // EndJob notes the outcome of a job, and drops it where it says so.
 func (in *Instance) EndJob(now time.Time, h JobHistory) {
 	in.begin(now)
+
 	r := in.agent.running[h.Job]
 	if r == nil {
 		return
 	}
+
 	delete(in.agent.running, h.Job)
+
 	if r.canceled {
 		h.Status = 3
 	}
+
 	a := *r.activity
 	a.End = in.wall()
 	in.putActivity(r.home, &a)
 	in.noteJob(r.home, h)
+
 	j := in.stateOf(r.home).Agent.Job(h.Job)
 	if j == nil {
 		return
 	}
+
 	met := func(level int) bool {
 		return level == 3 || (level == 1 && h.Status == 1) || (level == 2 && h.Status != 1)
 	}
 	if met(j.NotifyEventLog) {
 		in.log(0, "SQLAgent", "Job '%s' : %s", j.Name, h.Message)
 	}
+
 	if met(j.DeleteLevel) {
 		in.changeState(r.home, func(st *ServerState) { st.Agent.DropJob(j.ID) })
 	}
@@ -455,6 +505,7 @@ func (in *Instance) noteJob(home *group, h JobHistory) {
 	in.changeState(home, func(st *ServerState) {
 		a := &st.Agent
 		h.ID = a.NextHistory
+
 		a.NextHistory++
 		a.History = append(a.History, &h)
 		if len(a.History) > keptHistory {
@@ -468,6 +519,7 @@ func (in *Instance) NextRun(job GUID) time.Time {
 	if in.agent == nil {
 		return time.Time{}
 	}
+
 	return in.agent.next[job]
 }
 
@@ -478,6 +530,7 @@ func (a *Agent) Users(schedule int) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -487,6 +540,7 @@ func (a *Agent) DropSchedules(which func(*Schedule) bool) {
 		if !which(s) {
 			continue
 		}
+
 		for i, j := range a.Jobs {
 			if slices.Contains(j.Schedules, s.ID) {
 				n := *j
@@ -494,6 +548,7 @@ func (a *Agent) DropSchedules(which func(*Schedule) bool) {
 				a.Jobs[i] = &n
 			}
 		}
+
 		a.Schedules = slices.DeleteFunc(a.Schedules, func(o *Schedule) bool { return o.ID == s.ID })
 	}
 }

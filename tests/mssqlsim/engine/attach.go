@@ -7,6 +7,7 @@ func (g *group) consider(p *peer) {
 	if p.link == nil || !p.known || p.status.Role != RolePrimary {
 		return
 	}
+
 	switch {
 	case g.role == RolePrimary || g.failingOver:
 		return
@@ -17,13 +18,16 @@ func (g *group) consider(p *peer) {
 	case g.role == RoleSecondary && g.in.cfg.Readings.BystandersStay && g.known != "" && g.known != p.replica().Server:
 		return
 	}
+
 	newer := p.status.Sequence > g.st.Config.Sequence
 	if g.upstream != nil && !newer {
 		return
 	}
+
 	if len(g.wanting) > 0 && g.latched(p) {
 		return
 	}
+
 	g.follow(p)
 }
 
@@ -33,9 +37,12 @@ func (g *group) follow(p *peer) {
 		if g.upstream.link != nil {
 			g.in.send(g.upstream.link, Detach{Group: g.id()})
 		}
+
 		g.primaryGone()
 	}
+
 	g.upstream = p
+
 	g.attached = false
 	a := Attach{Group: g.id(), Replica: g.st.Replica, Sequence: g.st.Config.Sequence, Explicit: g.want}
 	for _, m := range g.members {
@@ -43,6 +50,7 @@ func (g *group) follow(p *peer) {
 			a.Copies = append(a.Copies, m.offer())
 		}
 	}
+
 	g.in.send(p.link, a)
 }
 
@@ -60,6 +68,7 @@ func (m *member) offer() CopyState {
 	if m.db.state.Restored {
 		c.Reach = m.db.reach()
 	}
+
 	return c
 }
 
@@ -70,6 +79,7 @@ func (g *group) attach(p *peer, a Attach) {
 		refuse()
 		return
 	}
+
 	if a.Sequence > g.st.Config.Sequence {
 		// A replica that was told to follow may hold versions that it proposed itself as a primary whose
 		// promotion nobody voted for: they go under. A higher promotion than ours is not ours to judge.
@@ -79,20 +89,25 @@ func (g *group) attach(p *peer, a Attach) {
 		if !orphan {
 			g.supersede()
 			refuse()
+
 			return
 		}
+
 		g.proposeConfig(g.st.Config.clone(), g.nextSequence(false, a.Sequence), nil)
 	} else if a.Sequence == g.st.Config.Sequence && g.in.cfg.Readings.FlatSequence {
 		g.proposeConfig(g.st.Config.clone(), g.nextSequence(false, a.Sequence), nil)
 	}
+
 	first := !p.attached
 	p.attached = true
 	p.acked = 0
 	p.missing = g.in.now.Add(-1)
 	plans := make([]Plan, 0, len(a.Copies))
+
 	for _, c := range p.copies {
 		*c = copyState{suspended: c.suspended && c.reason == suspendUser, reason: c.reason}
 	}
+
 	for _, c := range a.Copies {
 		if m := g.member(c.DB); m != nil {
 			// whether a copy is suspended is what it says itself: its RESUME may have been lost with the link
@@ -104,11 +119,14 @@ func (g *group) attach(p *peer, a Attach) {
 				pl.Suspend = true
 				pl.Held = g.in.cfg.Readings.HeldAfterForce
 				plans = append(plans, pl)
+
 				continue
 			}
+
 			plans = append(plans, g.plan(p, m, c))
 		}
 	}
+
 	if first {
 		g.in.log(35202, "Server",
 			"A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id "+
@@ -116,6 +134,7 @@ func (g *group) attach(p *peer, a Attach) {
 				"No user action is required.",
 			g.st.Config.Name, g.in.srv.ServerName, g.st.Replica, p.replica().Server, p.id)
 	}
+
 	g.in.send(p.link, Attached{Group: g.id(), Config: g.st.Config, Committed: g.committed.Sequence, Plans: plans})
 	g.notSynchronised()
 	g.enrol(p)
@@ -127,15 +146,18 @@ func (g *group) forcedBetween(m *member, forks []Fork) bool {
 	if m.db == nil || m.db.content == nil {
 		return false
 	}
+
 	own := m.db.forks()
 	for i, f := range own {
 		if g.in.cfg.Readings.OnlyForceSuspends && i < len(own)-1 {
 			continue
 		}
+
 		if i > 0 && f.Forced && !slices.ContainsFunc(forks, func(x Fork) bool { return x.ID == f.ID }) {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -148,9 +170,11 @@ func (g *group) enrol(p *peer) {
 			joined = append(joined, m.id)
 		}
 	}
+
 	if r.Joined && r.Voter && len(joined) == 0 {
 		return
 	}
+
 	g.propose(func(c *Configuration) {
 		n := c.replica(p.id)
 		n.Joined = true
@@ -166,21 +190,26 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 	if m.db == nil {
 		return Plan{DB: m.id, Broken: true}
 	}
+
 	userHere := m.db.state.Suspended && m.db.state.Suspend == suspendUser
 	if c.Suspended || cs.suspended || userHere {
 		cs.live = false
 		cs.suspended = true
 		cs.reason = c.Reason
+
 		return Plan{DB: m.id, Common: c.End}
 	}
+
 	if p.tooOld() {
 		cs.live = false
 		if g.in.cfg.Readings.OlderCopySuspends {
 			cs.suspended = true
 			cs.reason = suspendPartner
 		}
+
 		return Plan{DB: m.id, Common: c.End, TooOld: true, Suspend: cs.suspended}
 	}
+
 	common, ok := commonPoint(m.db.forks(), m.db.end, c.Forks, c.End)
 	if !ok || common < m.db.image.LSN || common < c.Start {
 		cs.live = false
@@ -188,20 +217,26 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 		g.in.log(1412, "Server",
 			"The remote copy of database \"%s\" on '%s' has not been rolled forward to a point in time that is "+
 				"encompassed in the local copy of the database log.", m.name, p.replica().Server)
+
 		return Plan{DB: m.id, Broken: true}
 	}
+
 	if c.Reach > m.db.state.LogBackup {
 		cs.live = false
 		cs.broken = true
+
 		return Plan{DB: m.id, Broken: true, BreaksChain: true}
 	}
+
 	if m.backingUp == p.link { // that was in another role, or before its copy stopped
 		m.backingUp = nil
 	}
+
 	if c.RevertsAfter > common {
 		*cs = copyState{}
 		return Plan{DB: m.id, Common: common, Reverts: true}
 	}
+
 	*cs = copyState{live: true, sent: common, hardened: common, redone: common, met: m.db.end}
 	pl := Plan{DB: m.id, Common: common, Marks: m.db.state.BackupMarks}
 	if c.End > common && m.db.end > common {
@@ -210,10 +245,12 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 		pl.UndoTo = m.db.end
 		cs.undoTo = m.db.end
 	}
+
 	g.in.log(35266, "Server",
 		"Always On Availability Groups connection with secondary database established for primary database '%s' on "+
 			"the availability replica '%s' with Replica ID: {%s}. This is an informational message only. "+
 			"No user action is required.", m.name, p.replica().Server, p.id)
+
 	return pl
 }
 
@@ -222,10 +259,12 @@ func (g *group) accepted(p *peer, a Attached) {
 	if g.upstream != p || g.role == RolePrimary || g.failingOver {
 		return
 	}
+
 	if a.Config.replica(g.st.Replica) == nil {
 		g.configure(p, Configure{Config: a.Config})
 		return
 	}
+
 	g.attached = true
 	g.known = p.replica().Server
 	g.adopt(a.Config, a.Committed)
@@ -234,16 +273,20 @@ func (g *group) accepted(p *peer, a Attached) {
 		"A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id [%s] "+
 			"has been successfully established.  This is an informational message only. No user action is required.",
 		g.st.Config.Name, g.in.srv.ServerName, g.st.Replica, p.replica().Server, p.id)
+
 	for _, m := range g.members {
 		m.live = false
 		m.asked = m.db != nil
 	}
+
 	for _, pl := range a.Plans {
 		g.planned(pl)
 	}
+
 	if g.role == RoleResolving {
 		g.secondarySoon()
 	}
+
 	g.seekCopies()
 }
 
@@ -253,15 +296,19 @@ func (g *group) planned(pl Plan) {
 	if m == nil || m.db == nil {
 		return
 	}
+
 	m.asked = false
 	if !pl.Broken {
 		m.judged(pl)
 	}
+
 	if pl.Suspend && !m.db.state.Suspended {
 		m.live = false
+
 		if pl.Held {
 			return
 		}
+
 		m.db.suspendedAtStart = false
 		g.in.setState(m.db, func(st *DatabaseState) {
 			st.Suspended = true
@@ -272,8 +319,10 @@ func (g *group) planned(pl Plan) {
 				"reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, "+
 				"you will need to resume the database manually.",
 			m.name, suspendText(suspendPartner), suspendPartner, suspendReasons[suspendPartner])
+
 		return
 	}
+
 	if pl.Broken {
 		m.broken = true
 		m.judged(pl)
@@ -281,36 +330,45 @@ func (g *group) planned(pl Plan) {
 			"The attempt to join database '%s' to availability group '%s' was rejected by the primary database with "+
 				"error '1412'. For more information, see the SQL Server error log for the primary replica.",
 			m.name, g.st.Config.Name)
+
 		return
 	}
+
 	if m.db.state.Suspended || pl.TooOld {
 		return
 	}
+
 	m.broken = false
 	if pl.Reverts {
 		m.startReverting(pl.Common)
 		return
 	}
+
 	m.stopReverting()
+
 	if m.db.state.Reverting || m.db.state.Uncommitted > 0 {
 		g.in.setState(m.db, func(st *DatabaseState) {
 			st.Reverting = false
 			st.Uncommitted = 0
 		})
 	}
+
 	if pl.UndoTo != 0 {
 		g.in.log(35278, "Server",
 			"Availability database '%s', which is in the secondary role, is being restarted to resynchronize with "+
 				"the current primary database. This is an informational message only. No user action is required.",
 			m.name)
 	}
+
 	if !g.in.revert(m.db, pl.Common) {
 		m.broken = true
 		return
 	}
+
 	m.backingUp = nil
 	g.in.unlearn(m.db)
 	g.in.learn(m.db, pl.Marks)
+
 	m.live, m.undoTo, m.received = true, pl.UndoTo, g.in.wall()
 	m.db.recovering = false
 	if m.db.state.Restoring {
@@ -319,6 +377,7 @@ func (g *group) planned(pl Plan) {
 			st.Restored = false
 		})
 	}
+
 	g.in.log(35267, "Server",
 		"Always On Availability Groups connection with primary database established for secondary database '%s' on "+
 			"the availability replica '%s'. This is an informational message only. No user action is required.",
@@ -331,6 +390,7 @@ func (g *group) followerLost(p *peer) {
 	if !p.attached {
 		return
 	}
+
 	p.attached = false
 	p.acked = 0
 	for i, c := range p.copies {
@@ -341,18 +401,24 @@ func (g *group) followerLost(p *peer) {
 					"This is an informational message only. No user action is required.",
 				g.members[i].name, p.replica().Server, p.id)
 		}
+
 		c.live = false
 		c.marking = false
 	}
+
 	g.in.log(35206, "Server", "The connection to availability replica '%s' with id [%s] was lost: %s",
 		p.replica().Server, p.id, p.lostBy("the replica left the session"))
+
 	for _, m := range g.members {
 		m.dropJobs(p)
 	}
+
 	if g.role != RolePrimary {
 		return
 	}
+
 	g.notSynchronised()
+
 	for _, m := range g.members {
 		m.acknowledge() // Readings.AckBeforeDropCommitted
 		m.giveUp()
@@ -368,11 +434,13 @@ func (g *group) primaryGone() {
 					"'%s' on the availability replica '%s'. This is an informational message only. "+
 					"No user action is required.", m.name, g.known)
 		}
+
 		m.live = false
 		m.asked = false
 		m.stopReverting()
 		m.loseSeeding()
 	}
+
 	g.upstream = nil
 	g.attached = false
 }
@@ -382,29 +450,37 @@ func (g *group) primaryLost() {
 	if g.upstream == nil {
 		return
 	}
+
 	p := g.upstream
 	was := g.attached
 	g.primaryGone()
+
 	if !was {
 		return
 	}
+
 	g.in.log(35206, "Server", "The connection to the primary replica '%s' was lost: %s",
 		p.replica().Server, p.lostBy("the primary left the session"))
+
 	if g.failingOver {
 		if g.handover != nil {
 			g.in.stop(g.handover)
 			g.handover = nil
 			g.promoteSoon()
 		}
+
 		return
 	}
+
 	if g.role == RoleSecondary &&
 		g.in.cfg.Readings.SecondaryResolvesOnPrimaryLoss &&
 		g.st.Config.ClusterType == ClusterExternal {
 		g.resolve("SECONDARY_NORMAL")
 		g.want = true
+
 		return
 	}
+
 	for _, x := range g.peers {
 		g.consider(x)
 	}

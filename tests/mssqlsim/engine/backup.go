@@ -41,13 +41,17 @@ func (in *Instance) Backup(now time.Time, id SessionID, b BackupSpec) (WaitID, e
 	if err != nil {
 		return 0, err
 	}
+
 	defer in.EndTransfer(now, t)
+
 	if _, err = in.SealBackup(now, t); err == nil {
 		err = in.FinishBackup(now, t)
 	}
+
 	if Failed(err) {
 		return 0, err
 	}
+
 	return 0, nil
 }
 
@@ -56,12 +60,15 @@ func (in *Instance) Backup(now time.Time, id SessionID, b BackupSpec) (WaitID, e
 func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Transfer, error) {
 	in.begin(now)
 	s := in.session(id)
+
 	d := in.databaseNamed(in.session(id), b.Database)
 	b.CopyOnly = (b.CopyOnly && b.Kind != BackupDifferential) || b.NoTruncate
 	if err := in.mayBackUp(s, d, b); err != nil {
 		return nil, terminated(b.Kind.Command("BACKUP"), err)
 	}
+
 	d.redo(d.acknowledged())
+
 	run := &backupRun{spec: b, set: in.describe(s, d, b), from: d.end, to: d.end}
 	switch b.Kind {
 	case BackupLog:
@@ -74,9 +81,11 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 	case BackupFull:
 		run.set.Bytes = in.dataBytes(d)
 	}
+
 	if b.Kind != BackupLog && in.mark(d, b) { // the checkpoint with which it begins
 		run.from = d.end - lsnBlock
 	}
+
 	t := in.beginTransfer(&Transfer{
 		session: s,
 		db:      d,
@@ -92,6 +101,7 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 			m.announce()
 		}
 	}
+
 	return t, nil
 }
 
@@ -101,11 +111,14 @@ func (in *Instance) mark(d *database, b BackupSpec) bool {
 	if b.Discards() || d.state.ReadOnly || (m != nil && m.group.role != RolePrimary) {
 		return false
 	}
+
 	in.appendRecord(d, nil)
 	d.redo(d.acknowledged())
+
 	if m != nil {
 		m.ship()
 	}
+
 	return true
 }
 
@@ -113,12 +126,14 @@ func recordBytes(l []*LogRecord) (n int64) {
 	for _, r := range l {
 		n += int64(r.Bytes)
 	}
+
 	return n
 }
 
 // describe fills what is known of a set at its start.
 func (in *Instance) describe(s *session, d *database, b BackupSpec) BackupSetRow {
 	st := d.state
+
 	set := BackupSetRow{
 		UUID:                  in.freshGUID(),
 		MediaGUID:             in.freshGUID(),
@@ -154,16 +169,20 @@ func (in *Instance) describe(s *session, d *database, b BackupSpec) BackupSetRow
 	if b.Checksum != nil {
 		set.HasChecksums = *b.Checksum
 	}
+
 	if c := b.Compression; (c != nil && *c) || (c == nil && in.srv.Running[optionCompression] != 0 && in.compresses()) {
 		set.Compression = cmp.Or(b.Algorithm, "MS_XPRESS")
 	}
+
 	set.TDE = d.keys().Encryptor
 	if b.Certificate != "" {
 		set.KeyAlgorithm, set.Encryptor = strings.ToLower(b.KeyAlgorithm), in.certificate(b.Certificate).Thumbprint
 	}
+
 	if strings.Contains(b.Devices[0], "://") {
 		set.DeviceType = 9
 	}
+
 	return set
 }
 
@@ -177,56 +196,73 @@ func (in *Instance) SealBackup(now time.Time, t *Transfer) ([][]byte, error) {
 	run := t.backup
 	d := t.db
 	set := &run.set
+
 	if err := in.stillBackingUp(t); err != nil {
 		return nil, err
 	}
+
 	if in.faults.diskFull && !run.spec.Discards() {
 		return nil, t.failed(msg(3202, 16, 1, "Write on \"%s\" failed: 112(There is not enough space on the disk.)",
 			set.Devices[0]))
 	}
+
 	if err := damageFound(d, set); err != nil {
 		if !run.spec.ContinueAfterError {
 			return nil, t.failed(err)
 		}
+
 		set.IsDamaged = true
 	}
+
 	if set.Type != typeLog {
 		run.to = d.end
 	}
+
 	run.bytes = d.content.bytes
+
 	if in.sized() {
 		set.Bytes += t.logMeanwhile()
 	}
+
 	set.Finish = in.LocalTime(in.wall())
 	set.CompressedBytes = set.Bytes
 	run.place(d)
 	state := *d.state
+
 	state.BackupMarks = run.marks(&state)
 	body := backupBody{State: &state}
 	if set.Type == typeLog {
 		in.packLog(d, run, &body)
 	}
+
 	if run.spec.Discards() {
 		return nil, nil
 	}
+
 	if set.Type != typeLog {
 		body.Image = d.imageWithLog(run.from, run.to)
 	}
+
 	if d.state.ID == MasterID {
 		body.Server = in.srv
 	}
+
 	content, err := json.Marshal(body)
 	if err != nil {
 		return nil, t.failed(msg(3202, 16, 1, "Write on \"%s\" failed: %v", set.Devices[0], err))
 	}
+
 	if in.sized() {
 		set.CompressedBytes = in.compressed(t, set.Bytes)
 		return run.declare(run.write(content), set.CompressedBytes), nil
 	}
+
 	if set.Compression != "" {
 		set.CompressedBytes = int64(len(content))
 	}
+
 	in.cfg.Foreign.describe(set, content)
+
 	return run.write(content), nil
 }
 
@@ -235,9 +271,11 @@ func (in *Instance) stillBackingUp(t *Transfer) error {
 	if t.session.dead {
 		return killedError()
 	}
+
 	if m := t.db.member; m != nil && m.group.role == RoleSecondary && (!m.live || t.db.end < t.backup.to) {
 		return t.failed(notSynchronizing())
 	}
+
 	return nil
 }
 
@@ -248,6 +286,7 @@ func (run *backupRun) place(d *database) {
 	if set.Type == typeLog {
 		set.CheckpointLSN = beyond(max(d.state.Base, d.state.FullBackup))
 	}
+
 	set.FirstForkGUID, set.LastForkGUID = forkAt(forks, run.from, Fork.recovers).ID,
 		forkAt(forks, run.to, Fork.recovers).ID
 	if i := slices.IndexFunc(forks, func(f Fork) bool {
@@ -262,10 +301,12 @@ func (in *Instance) packLog(d *database, run *backupRun, body *backupBody) {
 	for _, r := range body.Log {
 		body.Offsets = append(body.Offsets, in.offset(r.Time))
 	}
+
 	if n := len(body.Log); n > 0 {
 		run.set.LastValidTime = in.LocalTime(body.Log[n-1].Time)
 		run.set.HasBulkLogged = d.state.Bulk
 	}
+
 	run.set.BeginsLogChain = run.from == d.state.FullBackup && d.state.LogTime.IsZero()
 }
 
@@ -275,10 +316,12 @@ func (run *backupRun) marks(st *DatabaseState) BackupMarks {
 	if run.spec.CopyOnly {
 		return m
 	}
+
 	switch run.spec.Kind {
 	case BackupLog:
 		m.LogBackup = max(m.LogBackup, run.to)
 		m.LogTime = run.set.Start
+
 		return m
 	case BackupFull:
 		m.Base = run.from
@@ -287,11 +330,13 @@ func (run *backupRun) marks(st *DatabaseState) BackupMarks {
 		m.BaseBytes = run.bytes
 	case BackupDifferential:
 	}
+
 	if m.FullBackup == 0 && st.Recovery != RecoverySimple {
 		m.FullBackup = run.from
 		m.LogBackup = run.from
 		m.LogTime = time.Time{}
 	}
+
 	return m
 }
 
@@ -299,11 +344,13 @@ func (run *backupRun) marks(st *DatabaseState) BackupMarks {
 // the messages of the success, or with them 3009 if the history cannot be written.
 func (in *Instance) FinishBackup(now time.Time, t *Transfer) error {
 	in.begin(now)
+
 	run := t.backup
 	d := t.db
 	if err := in.stillBackingUp(t); err != nil {
 		return err
 	}
+
 	said := in.processed(t, &run.set)
 	if in.faults.noHistory {
 		said = append(said, msg(3009, 16, 1,
@@ -313,23 +360,28 @@ func (in *Instance) FinishBackup(now time.Time, t *Transfer) error {
 	} else {
 		in.addBackup(run.set)
 	}
+
 	truncates := run.spec.Kind == BackupLog && !run.spec.CopyOnly
 	in.setState(d, func(st *DatabaseState) {
 		st.BackupMarks = run.marks(st)
 		if truncates {
 			st.Bulk = st.Recovery == RecoveryBulkLogged
 		}
+
 		if run.spec.NoRecovery {
 			st.Restoring = true
 			st.Restored = true
 		}
 	})
+
 	if truncates {
 		in.truncateLog(d, run.to)
 	} else if run.spec.Kind != BackupLog {
 		in.mark(d, run.spec)
 	}
+
 	in.logBackup(&run.set)
+
 	return said
 }
 
@@ -337,6 +389,7 @@ func (in *Instance) logBackup(set *BackupSetRow) {
 	if slices.Contains(in.traceFlags, quietBackups) {
 		return
 	}
+
 	number := int32(18264)
 	what := "Database backed up"
 	switch set.Type {
@@ -347,6 +400,7 @@ func (in *Instance) logBackup(set *BackupSetRow) {
 		number = 18265
 		what = "Log was backed up"
 	}
+
 	in.log(number, "Backup",
 		"%s. Database: %s, creation date(time): %s, pages dumped: %d, first LSN: %d, last LSN: "+
 			"%d, number of dump devices: %d, device information: (FILE=%d, TYPE=DISK: {'%s'}). "+
@@ -360,5 +414,6 @@ func (d *database) acknowledged() LSN {
 	if len(d.commits) > 0 {
 		return d.applied
 	}
+
 	return d.end
 }

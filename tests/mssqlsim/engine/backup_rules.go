@@ -22,12 +22,15 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 			"You can only perform a full backup of the master database. "+
 				"Use BACKUP DATABASE to back up the entire master database.")
 	}
+
 	if err := in.backupOptions(b); err != nil {
 		return err
 	}
+
 	if err := in.backupState(s, d, b); err != nil {
 		return err
 	}
+
 	switch log := b.Kind == BackupLog; {
 	case log && d.state.Recovery == RecoverySimple:
 		return msg(4208, 16, 1,
@@ -46,6 +49,7 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 	case b.NoRecovery:
 		return in.exclusive(s, d)
 	}
+
 	return nil
 }
 
@@ -68,12 +72,14 @@ func (in *Instance) backupOptions(b BackupSpec) error {
 	case !in.compresses():
 		return msg(1844, 16, 1, "%s WITH ENCRYPTION is not supported on %s.", b.Kind.Command("BACKUP"), in.cfg.Edition)
 	}
+
 	switch c := in.certificate(b.Certificate); {
 	case c == nil || len(c.Key) == 0:
 		return cannotFind("certificate", b.Certificate)
 	case c.End.Before(in.wall()):
 		return msg(3096, 16, 1, "The Certificate specified for backup encryption has expired.")
 	}
+
 	return nil
 }
 
@@ -86,12 +92,14 @@ func (in *Instance) backupState(s *session, d *database, b BackupSpec) error {
 			return err
 		}
 	}
+
 	switch {
 	case b.NoTruncate && (broken || d.state.Emergency):
 		return nil
 	case d.state.Emergency:
 		return msg(3033, 16, 1, "BACKUP DATABASE cannot be used on a database opened in emergency mode.")
 	}
+
 	return in.usable(s, d, false)
 }
 
@@ -108,15 +116,18 @@ func (m *member) backupAllowed(b BackupSpec) error {
 	case g.role == RolePrimary:
 		return nil
 	}
+
 	movesBase := (b.Kind == BackupFull && !b.CopyOnly) || b.Kind == BackupDifferential
 	enterprise := g.in.Property("EngineEdition") == 3
 	if g.st.Config.Basic || (movesBase && (g.in.cfg.Major < 17 || !enterprise)) || (b.Kind == BackupLog && b.CopyOnly) {
 		return msg(3059, 16, 1,
 			"This BACKUP or RESTORE command is not supported on a database mirror or secondary replica.")
 	}
+
 	if !g.attached || !m.live {
 		return notSynchronizing()
 	}
+
 	return nil
 }
 
@@ -142,6 +153,7 @@ func damageFound(d *database, set *BackupSetRow) error {
 		return msg(3043, 16, 1, "BACKUP '%s' detected an error on page (1:312) in file '%s'.",
 			d.state.Name, d.state.DataPath)
 	}
+
 	return nil
 }
 
@@ -152,9 +164,11 @@ func (in *Instance) exclusive(s *session, d *database) error {
 			"RESTORE cannot process database '%s' because it is in use by this session. "+
 				"It is recommended that the master database be used when performing this operation.", d.state.Name)
 	}
+
 	if in.usedByOthers(s, d) {
 		return msg(3101, 16, 1, "Exclusive access could not be obtained because the database is in use.")
 	}
+
 	return nil
 }
 
@@ -164,5 +178,6 @@ func (in *Instance) usedByOthers(s *session, d *database) bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -31,36 +31,44 @@ func BenchmarkTenMinutesOfThreeReplicas(b *testing.B) {
 		})
 		b.StartTimer()
 		before := cpuTime()
+
 		acked := 0
 		var open engine.WaitID
 		for k := range 6000 {
 			x.do(x.run, func(in *engine.Instance) {
 				in.Begin(c.now, s.id)
+
 				if _, err := in.LockTable(c.now, s.id, d, table, engine.LockExclusive); err != nil {
 					b.Fatal(err)
 				}
+
 				if _, err := in.Insert(c.now, s.id, d, table, engine.Row{
 					sqltypes.NewInt(int32(k)),
 					sqltypes.NewInt(1),
 				}); err != nil {
 					b.Fatal(err)
 				}
+
 				var err error
 				if open, err = in.Commit(c.now, s.id); err != nil {
 					b.Fatal(err)
 				}
 			})
 			c.run(100 * time.Millisecond)
+
 			if err, ok := x.done[open]; ok && err == nil {
 				acked++
 				delete(x.done, open)
 			}
 		}
+
 		if acked != 6000 {
 			b.Fatalf("%d of 6000 commits acknowledged", acked)
 		}
+
 		spent += cpuTime() - before
 	}
+
 	b.ReportMetric(float64(spent.Microseconds())/float64(b.N)/1000, "cpu-ms/op")
 }
 
@@ -70,6 +78,7 @@ func cpuTime() time.Duration {
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		return 0
 	}
+
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 

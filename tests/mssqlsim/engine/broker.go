@@ -16,5 +16,6 @@ func (in *Instance) maySetBroker(d *database, on *bool) *Error {
 			"The Service Broker in database \"%s\" cannot be enabled because there is already an enabled Service "+
 				"Broker with the same ID.", d.state.Name)
 	}
+
 	return nil
 }

@@ -13,11 +13,13 @@ func capturesChanges(d *database) bool {
 	if d.content == nil {
 		return false
 	}
+
 	for _, p := range d.content.principals {
 		if p.Name == captureUser {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -25,6 +27,7 @@ func capturesChanges(d *database) bool {
 func (in *Instance) Captures(now time.Time, id SessionID) bool {
 	in.begin(now)
 	current := in.session(id).db
+
 	return slices.ContainsFunc(in.dbs, func(d *database) bool { return d.state.ID == current && capturesChanges(d) })
 }
 

@@ -14,6 +14,7 @@ func beyond(l LSN) LSN {
 	if l == 0 {
 		return 0
 	}
+
 	return l + lsnBlock
 }
 
@@ -47,6 +48,7 @@ func forkAt(forks []Fork, l LSN, which func(Fork) bool) Fork {
 			return f
 		}
 	}
+
 	return Fork{}
 }
 
@@ -57,6 +59,7 @@ func (d *database) reach() LSN {
 	if d.image.KeptAfter != 0 {
 		return d.image.KeptAfter
 	}
+
 	return d.image.LSN
 }
 
@@ -73,13 +76,16 @@ func (d *database) imageAt(l LSN) *Image {
 	if len(records) > 0 {
 		last = records[len(records)-1].LSN
 	}
+
 	if last == d.applied {
 		return d.content.image(last)
 	}
+
 	c := contentOf(d.image)
 	for _, r := range records {
 		c.apply(r)
 	}
+
 	return c.image(last)
 }
 
@@ -90,6 +96,7 @@ func (d *database) imageWithLog(from, l LSN) *Image {
 	if from < im.LSN {
 		im.KeptAfter, im.Kept = from, d.logBetween(from, im.LSN)
 	}
+
 	return im
 }
 
@@ -98,6 +105,7 @@ func (in *Instance) truncateLog(d *database, l LSN) {
 	if (d.member != nil && !d.member.truncatable()) || d.busy(anyTransfer) || d.open > 0 {
 		return
 	}
+
 	in.freeLog(d, l)
 }
 
@@ -105,6 +113,7 @@ func (in *Instance) freeLog(d *database, l LSN) {
 	if d.content == nil || d.applied != d.end || d.log.after(l) == 0 {
 		return
 	}
+
 	in.keepLogFile(d)
 	in.done.checkpointPages += recordBytes(d.log[:d.log.after(l)])/pageBytes + 1
 	d.image = d.imageAt(l)
@@ -121,16 +130,20 @@ func (in *Instance) learn(d *database, o BackupMarks) bool {
 		m.LogBackup = o.LogBackup
 		m.LogTime = o.LogTime
 	}
+
 	if o.Base <= d.end && (o.Base > m.Base || (o.Base == m.Base && o.BaseTime.After(m.BaseTime))) {
 		m.Base = o.Base
 		m.BaseGUID = o.BaseGUID
 		m.BaseTime = o.BaseTime
 		m.BaseBytes = o.BaseBytes
 	}
+
 	if m == d.state.BackupMarks {
 		return false
 	}
+
 	in.setState(d, func(st *DatabaseState) { st.BackupMarks = m })
+
 	return true
 }
 
@@ -139,6 +152,7 @@ func (in *Instance) unlearn(d *database) {
 	if d.state.LogBackup <= d.end && d.state.Base <= d.end {
 		return
 	}
+
 	in.setState(d, func(st *DatabaseState) {
 		st.LogBackup = min(st.LogBackup, d.end)
 		if st.Base > d.end {
@@ -157,6 +171,7 @@ func (m *member) announce() {
 	if g.in.sized() {
 		note.Freed = m.db.image.LSN
 	}
+
 	for _, p := range g.peers {
 		if m.exchanges(p) {
 			g.in.send(p.link, note)
@@ -170,6 +185,7 @@ func (m *member) exchanges(p *peer) bool {
 	if g.role == RolePrimary {
 		return p.attached && p.copyOf(m).live
 	}
+
 	return g.upstream == p && g.attached && m.live
 }
 
@@ -178,15 +194,18 @@ func (g *group) backupNoted(p *peer, n BackupNote) {
 	if m == nil || m.db == nil || !m.exchanges(p) {
 		return
 	}
+
 	if n.Running {
 		m.backingUp = p.link
 	} else if m.backingUp == p.link {
 		m.backingUp = nil
 	}
+
 	if g.role != RolePrimary {
 		g.in.slowIO(func() { // behind the log that came before it
 			if m.db != nil && m.live {
 				g.in.learn(m.db, n.Marks)
+
 				if n.Freed > 0 && m.db.content != nil {
 					m.db.redo(m.db.end)
 					g.in.freeLog(m.db, n.Freed)
@@ -202,6 +221,7 @@ func (g *group) backupNoted(p *peer, n BackupNote) {
 // backedUpElsewhere tells whether a connected replica is known to take a full or differential backup.
 func (d *database) backedUpElsewhere() bool {
 	m := d.member
+
 	return m != nil && m.backingUp != nil &&
 		slices.ContainsFunc(m.group.peers, func(p *peer) bool { return p.link == m.backingUp && m.exchanges(p) })
 }
@@ -214,6 +234,7 @@ func (in *Instance) recoveryLSN(d *database) LSN {
 	case in.cfg.Readings.RecoveryLSNBehind || d.content == nil:
 		return firstLSN
 	}
+
 	return beyond(max(forkAt(d.forks(), d.end, anyFork).Before, firstLSN))
 }
 
@@ -222,5 +243,6 @@ func (in *Instance) hardenedLSN(end LSN) LSN {
 	if in.cfg.Readings.HardenedIsLastBlock {
 		return end
 	}
+
 	return beyond(end)
 }

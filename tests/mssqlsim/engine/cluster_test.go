@@ -71,6 +71,7 @@ func (h eventHeap) less(i, j int) bool {
 	if d := h[i].at.Compare(h[j].at); d != 0 {
 		return d < 0
 	}
+
 	return h[i].seq < h[j].seq
 }
 
@@ -78,12 +79,14 @@ func (h eventHeap) less(i, j int) bool {
 // element, which would dominate the benchmark.
 func (h *eventHeap) push(e event) {
 	*h = append(*h, e)
+
 	l := *h
 	for i := len(l) - 1; i > 0; {
 		p := (i - 1) / 2
 		if !l.less(i, p) {
 			return
 		}
+
 		l[i], l[p] = l[p], l[i]
 		i = p
 	}
@@ -94,6 +97,7 @@ func (h *eventHeap) pop() event {
 	e := l[0]
 	n := len(l) - 1
 	l[0], l[n] = l[n], event{}
+
 	l = l[:n]
 	*h = l
 	for i := 0; ; {
@@ -101,12 +105,15 @@ func (h *eventHeap) pop() event {
 		if c >= n {
 			return e
 		}
+
 		if c+1 < n && l.less(c+1, c) {
 			c++
 		}
+
 		if !l.less(c, i) {
 			return e
 		}
+
 		l[i], l[c] = l[c], l[i]
 		i = c
 	}
@@ -133,9 +140,11 @@ func (c *cluster) add(name string, change ...func(*engine.Config)) *node {
 	for _, f := range change {
 		f(&cfg)
 	}
+
 	n := &node{c: c, name: name, cfg: cfg, disk: engine.NewDisk()}
 	c.nodes = append(c.nodes, n)
 	n.start()
+
 	return n
 }
 
@@ -153,6 +162,7 @@ func (n *node) start() {
 // kill is kill -9: everything but the disk is gone, its connections are reset.
 func (n *node) kill() {
 	n.run++
+
 	n.dead = true
 	n.listen = false
 	for _, w := range n.c.links {
@@ -166,14 +176,17 @@ func (n *node) kill() {
 func (c *cluster) shut(w *wire, by *node) {
 	w.open = false
 	other := w.b
+
 	id := w.ib
 	run := w.rb
 	if by == w.b {
 		other, id, run = w.a, w.ia, w.ra
 	}
+
 	if c.isCut(w.a, w.b) {
 		return
 	}
+
 	c.at(c.now.Add(c.delay), func() {
 		other.do(run, func(in *engine.Instance) { in.LinkDown(c.now, id, "") })
 	})
@@ -183,6 +196,7 @@ func key(a, b *node) [2]string {
 	if a.name < b.name {
 		return [2]string{a.name, b.name}
 	}
+
 	return [2]string{b.name, a.name}
 }
 
@@ -195,6 +209,7 @@ func (c *cluster) partition(a, b *node, on bool) {
 	if on {
 		return
 	}
+
 	for _, w := range c.links {
 		if key(w.a, w.b) == key(a, b) {
 			held := w.held
@@ -220,10 +235,12 @@ func (n *node) do(run int, f func(in *engine.Instance)) {
 	if n.dead || n.run != run {
 		return
 	}
+
 	if n.frozen {
 		n.thawed = append(n.thawed, func() { n.do(run, f) })
 		return
 	}
+
 	f(n.in)
 	n.apply()
 }
@@ -233,9 +250,11 @@ func (n *node) freeze(on bool) {
 	if on {
 		return
 	}
+
 	l := n.thawed
 	n.thawed = nil
 	n.do(n.run, func(in *engine.Instance) { in.Tick(n.c.now) })
+
 	for _, f := range l {
 		f()
 	}
@@ -247,6 +266,7 @@ func (c *cluster) byURL(url string) *node {
 			return n
 		}
 	}
+
 	return nil
 }
 
@@ -260,24 +280,30 @@ func (n *node) apply() {
 		if len(l) == 0 {
 			break
 		}
+
 		for _, e := range l {
 			if c.traced {
 				c.trace = append(c.trace, fmt.Sprintf("%s %s %T %s", c.now.Format("05.000000"), n.name, e, describe(e)))
 			}
+
 			switch e := e.(type) {
 			case engine.Persist:
 				if c.onPersist != nil && c.onPersist(n, true) {
 					n.kill()
 					return
 				}
+
 				if n.record != nil {
 					b, err := engine.EncodeRecords(e.Records)
 					if err != nil {
 						c.t.Fatal(err)
 					}
+
 					n.record.Write(b)
 				}
+
 				n.disk.Apply(e.Records...)
+
 				if c.onPersist != nil && c.onPersist(n, false) {
 					n.kill()
 					return
@@ -308,6 +334,7 @@ func (n *node) apply() {
 			}
 		}
 	}
+
 	if w := n.in.NextWake(); !w.IsZero() && (n.wakeAt.IsZero() || w.Before(n.wakeAt) || !n.wakeAt.After(c.now)) {
 		n.wakeAt = w
 		run := n.run
@@ -315,6 +342,7 @@ func (n *node) apply() {
 			if n.wakeAt.Equal(w) {
 				n.wakeAt = time.Time{}
 			}
+
 			n.do(run, func(in *engine.Instance) { in.Tick(c.now) })
 		})
 	}
@@ -331,6 +359,7 @@ func describe(e engine.Effect) string {
 	case engine.Dial:
 		return e.URL
 	}
+
 	return ""
 }
 
@@ -339,8 +368,10 @@ func (c *cluster) send(n *node, e engine.Send) {
 		if !w.open {
 			continue
 		}
+
 		to := w.b
 		id := w.ib
+
 		run := w.rb
 		dir := 0
 		switch {
@@ -350,22 +381,27 @@ func (c *cluster) send(n *node, e engine.Send) {
 		default:
 			continue
 		}
+
 		c.lanes = c.lanes || e.Lane != 0
 		at := c.now.Add(c.delay)
 		if at.Before(w.last[dir][e.Lane]) {
 			at = w.last[dir][e.Lane]
 		}
+
 		w.last[dir][e.Lane] = at
+
 		m := e.Message
 		if n.record != nil {
 			b, err := engine.EncodeMessage(m)
 			if err != nil {
 				c.t.Fatal(err)
 			}
+
 			if m, err = engine.DecodeMessage(b); err != nil {
 				c.t.Fatal(err)
 			}
 		}
+
 		_, last := m.(engine.Lingers) // it is followed by the end of the connection
 		var deliver func()
 		deliver = func() {
@@ -383,8 +419,10 @@ func (c *cluster) send(n *node, e engine.Send) {
 			}
 		}
 		c.at(at, deliver)
+
 		return
 	}
+
 	// The other end has closed it: a reset comes back.
 	run := n.run
 	c.at(c.now.Add(c.delay), func() { n.do(run, func(in *engine.Instance) { in.LinkDown(c.now, e.Link, "") }) })
@@ -396,17 +434,20 @@ func (c *cluster) dial(n *node, e engine.Dial) {
 	if to != nil && c.isCut(n, to) {
 		return // silence: the engine's own time-out ends it
 	}
+
 	c.at(c.now.Add(c.delay), func() {
 		if to == nil || to.dead || !to.listen || n.dead || n.run != run {
 			n.do(run, func(in *engine.Instance) { in.LinkFailed(c.now, e.Link, 10061, "connection refused") })
 			return
 		}
+
 		mine, ok1 := n.in.EndpointIdentity()
 		theirs, ok2 := to.in.EndpointIdentity()
 		if !ok1 || !ok2 {
 			n.do(run, func(in *engine.Instance) { in.LinkFailed(c.now, e.Link, 10061, "no certificate") })
 			return
 		}
+
 		w := &wire{a: n, b: to, ia: e.Link, ib: c.nextID, ra: n.run, rb: to.run, open: true}
 		c.nextID += 2
 		c.links = slices.DeleteFunc(c.links, func(w *wire) bool { return !w.open })
@@ -424,24 +465,30 @@ func (c *cluster) run(d time.Duration) {
 		c.now = e.at
 		e.run()
 	}
+
 	c.now = end
 }
 
 // until runs until the condition holds, at most for d.
 func (c *cluster) until(what string, d time.Duration, ok func() bool) {
 	c.t.Helper()
+
 	end := c.now.Add(d)
 	for !ok() {
 		if len(c.events) == 0 || c.events[0].at.After(end) {
 			c.now = end
+
 			if ok() {
 				return
 			}
+
 			for _, n := range c.nodes {
 				c.t.Logf("%s: role %v\n  %s", n.name, n.role("ag"), strings.Join(last(n.lines, 12), "\n  "))
 			}
+
 			c.t.Fatalf("after %v: %s did not happen", d, what)
 		}
+
 		e := c.events.pop()
 		c.now = e.at
 		e.run()
@@ -464,9 +511,11 @@ func (n *node) sa() *session {
 	n.do(n.run, func(in *engine.Instance) {
 		id, err = in.Login(n.c.now, engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 	})
+
 	if err != nil {
 		n.c.t.Fatalf("log in to %s: %v", n.name, err)
 	}
+
 	return &session{n: n, id: id}
 }
 
@@ -476,6 +525,7 @@ func (s *session) call(f func(in *engine.Instance, now time.Time, id engine.Sess
 	if w == 0 {
 		return err
 	}
+
 	return s.wait(w, time.Minute)
 }
 
@@ -485,6 +535,7 @@ func (s *session) start(
 	var w engine.WaitID
 	var err error
 	s.n.do(s.n.run, func(in *engine.Instance) { w, err = f(in, s.n.c.now, s.id) })
+
 	return w, err
 }
 
@@ -495,14 +546,17 @@ func (s *session) wait(w engine.WaitID, d time.Duration) error {
 		_, ok := s.n.done[w]
 		return ok || s.n.run != run
 	})
+
 	if s.n.run != run {
 		return fmt.Errorf("connection to %s lost", s.n.name)
 	}
+
 	return s.n.done[w]
 }
 
 func (s *session) must(f func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error)) {
 	s.n.c.t.Helper()
+
 	if err := s.call(f); engine.Failed(err) {
 		s.n.c.t.Fatalf("statement on %s: %v", s.n.name, err)
 	}
@@ -513,13 +567,16 @@ func (n *node) role(ag string) int {
 	if n.dead {
 		return -1
 	}
+
 	role := -1
 	n.do(n.run, func(in *engine.Instance) {
 		id, err := in.Login(n.c.now, engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 		if err != nil {
 			return
 		}
+
 		defer in.Logout(n.c.now, id)
+
 		rows, _ := in.ReplicaStates(n.c.now, id)
 		for _, r := range rows {
 			if r.IsLocal {
@@ -527,5 +584,6 @@ func (n *node) role(ag string) int {
 			}
 		}
 	})
+
 	return role
 }

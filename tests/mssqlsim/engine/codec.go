@@ -20,12 +20,14 @@ func encodeTagged(kind string, v any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode %s: %w", kind, err)
 	}
+
 	return json.Marshal(tagged{Kind: kind, Body: body})
 }
 
 func decodeAs[T any](body []byte) (T, error) {
 	var v T
 	err := json.Unmarshal(body, &v)
+
 	return v, err
 }
 
@@ -54,6 +56,7 @@ func recordKind(r Record) string {
 	case ForgetHistory:
 		return "forget"
 	}
+
 	return ""
 }
 
@@ -82,6 +85,7 @@ func decodeRecord(t tagged) (r Record, err error) {
 	case "forget":
 		return decodeAs[ForgetHistory](t.Body)
 	}
+
 	return nil, fmt.Errorf("decode a write-ahead record: unknown kind %q", t.Kind)
 }
 
@@ -99,10 +103,12 @@ func EncodeRecords(records []Record) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		out = binary.LittleEndian.AppendUint32(out, uint32(len(b)))
 		out = binary.LittleEndian.AppendUint32(out, crc32.ChecksumIEEE(b))
 		out = append(out, b...)
 	}
+
 	return out, nil
 }
 
@@ -119,24 +125,30 @@ func (d *Disk) ReadRecords(r io.Reader) (valid int64, err error) {
 			if errors.Is(err, io.EOF) {
 				return valid, nil
 			}
+
 			return valid, ErrTorn
 		}
+
 		n := binary.LittleEndian.Uint32(head[:])
 		if n > maxFrame {
 			return valid, ErrTorn
 		}
+
 		b := make([]byte, n)
 		if _, err := io.ReadFull(r, b); err != nil || crc32.ChecksumIEEE(b) != binary.LittleEndian.Uint32(head[4:]) {
 			return valid, ErrTorn
 		}
+
 		var t tagged
 		if err := json.Unmarshal(b, &t); err != nil {
 			return valid, ErrTorn
 		}
+
 		rec, err := decodeRecord(t)
 		if err != nil {
 			return valid, err
 		}
+
 		d.Apply(rec)
 		valid += frameHeader + int64(n)
 	}
@@ -148,6 +160,7 @@ func (d *Disk) Snapshot() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the volume: %w", err)
 	}
+
 	return b, nil
 }
 
@@ -157,6 +170,7 @@ func RestoreDisk(b []byte) (*Disk, error) {
 	if err := json.Unmarshal(b, d); err != nil {
 		return nil, fmt.Errorf("read a volume snapshot: %w", err)
 	}
+
 	return d, nil
 }
 
@@ -215,6 +229,7 @@ func messageKind(m Message) string {
 	case SeedFailed:
 		return "seed-failed"
 	}
+
 	return ""
 }
 
@@ -227,10 +242,12 @@ func DecodeMessage(b []byte) (Message, error) {
 	if err := json.Unmarshal(b, &t); err != nil {
 		return nil, fmt.Errorf("decode a message: %w", err)
 	}
+
 	m, err := decodeMessage(t)
 	if err != nil {
 		return nil, fmt.Errorf("decode a message of kind %q: %w", t.Kind, err)
 	}
+
 	return m, nil
 }
 
@@ -275,6 +292,7 @@ func decodeMessage(t tagged) (Message, error) {
 					return false
 				}
 			}
+
 			return true
 		})
 	case "backup":
@@ -296,6 +314,7 @@ func decodeMessage(t tagged) (Message, error) {
 	case "seed-failed":
 		return decodeAs[SeedFailed](t.Body)
 	}
+
 	return nil, errors.New("unknown kind")
 }
 
@@ -305,9 +324,11 @@ func complete[T Message](m T, err error) func(func(T) bool) (Message, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if !ok(m) {
 			return nil, errors.New("incomplete")
 		}
+
 		return m, nil
 	}
 }

@@ -23,7 +23,9 @@ func (in *Instance) DatabaseCertificateID(id SessionID, name string) (int, bool)
 	if d == nil {
 		return 0, false
 	}
+
 	i := slices.IndexFunc(d.keys().Certificates, func(c string) bool { return equalName(c, name) })
+
 	return firstDatabaseCertificate + i, i >= 0
 }
 
@@ -31,24 +33,30 @@ func (in *Instance) DatabaseCertificateID(id SessionID, name string) (int, bool)
 // name before the text. Decrypting needs the private key, and so the master key.
 func (in *Instance) CryptByCertificate(id SessionID, certificate int, text []byte, decrypt bool) ([]byte, error) {
 	s := in.session(id)
+
 	d := in.database(s.db)
 	if d == nil {
 		return nil, nil
 	}
+
 	k := d.keys()
 	i := certificate - firstDatabaseCertificate
 	if i < 0 || i >= len(k.Certificates) {
 		return nil, nil
 	}
+
 	mark := []byte(k.Certificates[i] + "\x00")
 	if !decrypt {
 		return append(mark, text...), nil
 	}
+
 	if err := in.openMasterKey(s, d, &k); err != nil {
 		return nil, err
 	}
+
 	if plain, ok := bytes.CutPrefix(text, mark); ok {
 		return plain, nil
 	}
+
 	return nil, nil
 }

@@ -19,28 +19,35 @@ type proposal struct {
 func (g *group) propose(change func(*Configuration), w *wait) *proposal {
 	cfg := g.st.Config.clone()
 	change(cfg)
+
 	return g.proposeConfig(cfg, g.nextSequence(false, 0), w)
 }
 
 func (g *group) proposeConfig(cfg *Configuration, sequence int64, w *wait) *proposal {
 	cfg.Sequence = sequence
 	cfg.Primary = g.st.Replica
+
 	p := &proposal{config: cfg}
 	if w != nil {
 		p.waits = append(p.waits, w)
 	}
+
 	g.put(func(st *GroupState) { st.Config = cfg })
 	g.in.crashPoint("propose")
+
 	g.proposals = append(g.proposals, p)
 	if g.commitStart.IsZero() {
 		g.commitStart = g.in.wall()
 	}
+
 	g.rewire()
+
 	for _, x := range g.peers {
 		if x.attached && x.link != nil {
 			g.in.send(x.link, Configure{Config: cfg, Committed: g.committed.Sequence})
 		}
 	}
+
 	return p
 }
 
@@ -51,6 +58,7 @@ func (c *Configuration) voters() (all, sync int, witness bool) {
 		if !r.Voter {
 			continue
 		}
+
 		switch r.Availability {
 		case SynchronousCommit:
 			all++
@@ -60,6 +68,7 @@ func (c *Configuration) voters() (all, sync int, witness bool) {
 			witness = true
 		}
 	}
+
 	return all, sync, witness
 }
 
@@ -72,20 +81,26 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 		if !r.Voter {
 			continue
 		}
+
 		if r.ID == g.st.Replica {
 			votes++
+
 			if r.Availability != SynchronousCommit { // an asynchronous primary counts itself
 				n++
 			}
+
 			continue
 		}
+
 		if r.Availability == AsynchronousCommit {
 			continue
 		}
+
 		if x := g.peer(r.ID); x != nil && x.acked >= p.config.Sequence {
 			votes++
 		}
 	}
+
 	need := n/2 + 1
 	rd := &g.in.cfg.Readings
 	if required == 0 &&
@@ -93,6 +108,7 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 		((sync == 2 && n == 2 && !rd.TwoReplicasNeedMajority) || (sync == 3 && n == 3 && rd.ThreeReplicasCommitAlone)) {
 		need = 1
 	}
+
 	return votes >= need
 }
 
@@ -103,10 +119,12 @@ func (g *group) decided(p *proposal) bool {
 		(p.promotion && (g.in.cfg.Readings.PromotionWithoutQuorum || g.in.cfg.Readings.PersistedCountsAsCommitted)) {
 		return true
 	}
+
 	required := p.config.Required
 	if g.in.cfg.Readings.ConfigurationJudgedByOldQuorum {
 		required = max(required, g.committed.Required)
 	}
+
 	return g.quorum(p.config, p, required) && g.quorum(g.committed, p, required) && g.told(p)
 }
 
@@ -119,6 +137,7 @@ func (g *group) told(p *proposal) bool {
 		if x == nil || x.acked >= p.config.Sequence {
 			continue
 		}
+
 		old := g.committed.replica(r.ID)
 		for _, db := range r.SyncDBs {
 			if old == nil || !old.synchronised(db) {
@@ -126,6 +145,7 @@ func (g *group) told(p *proposal) bool {
 			}
 		}
 	}
+
 	return true
 }
 
@@ -134,34 +154,43 @@ func (g *group) judge() {
 	if g.role != RolePrimary || g.superseded {
 		return
 	}
+
 	for i := len(g.proposals) - 1; i >= 0; i-- {
 		if !g.decided(g.proposals[i]) {
 			continue
 		}
+
 		done := g.proposals[:i+1]
 		g.proposals = slices.Clone(g.proposals[i+1:])
 		p := done[i]
+
 		g.committed = p.config
 		g.commitStart = time.Time{}
 		if len(g.proposals) > 0 {
 			g.commitStart = g.in.wall()
 		}
+
 		g.put(func(st *GroupState) { st.Committed = p.config.Sequence })
+
 		if g.promoting != 0 && p.config.Sequence >= g.promoting {
 			g.promoting = 0
 		}
+
 		for _, d := range done {
 			for _, w := range d.waits {
 				g.in.complete(w, nil)
 			}
 		}
+
 		for _, x := range g.peers {
 			if x.attached && x.link != nil {
 				g.in.send(x.link, Committed{Group: g.id(), Sequence: p.config.Sequence})
 			}
 		}
+
 		g.configured()
 		g.renewLate()
+
 		return
 	}
 }
@@ -177,7 +206,9 @@ func (g *group) configured() {
 			}
 		}
 	}
+
 	g.notSynchronised()
+
 	for _, m := range g.members {
 		m.catchUp()
 		m.acknowledge()
@@ -189,6 +220,7 @@ func (g *group) notSynchronised() {
 	if g.role != RolePrimary || g.superseded {
 		return
 	}
+
 	type lost struct{ replica, db GUID }
 	var l []lost
 	for _, p := range g.peers {
@@ -201,9 +233,11 @@ func (g *group) notSynchronised() {
 			}
 		}
 	}
+
 	if len(l) == 0 {
 		return
 	}
+
 	g.propose(func(c *Configuration) {
 		for _, x := range l {
 			c.replica(x.replica).mark(x.db, false)
@@ -229,9 +263,11 @@ func (g *group) receive(l *link, m Message) {
 			p = x
 		}
 	}
+
 	if p == nil {
 		return
 	}
+
 	switch m := m.(type) {
 	case Attach:
 		g.attach(p, m)
@@ -272,6 +308,7 @@ func (g *group) receive(l *link, m Message) {
 		if p.attached {
 			g.followerLost(p)
 		}
+
 		if g.upstream == p {
 			g.primaryLost()
 		}
@@ -299,19 +336,24 @@ func (g *group) configure(p *peer, m Configure) {
 	if g.upstream != p || !g.attached {
 		return
 	}
+
 	if m.Config.Sequence < g.st.Config.Sequence && !g.in.cfg.Readings.FlatSequence {
 		return
 	}
+
 	if m.Config.replica(g.st.Replica) == nil {
 		g.in.log(41096, "Server",
 			"Always On: The local replica of availability group '%s' is being removed. "+
 				"The instance of SQL Server failed to validate the integrity of the availability group configuration "+
 				"or the replica was removed from it.", g.st.Config.Name)
+
 		if !g.in.cfg.Readings.RemovedKeepsGroup {
 			g.remove()
 		}
+
 		return
 	}
+
 	g.adopt(m.Config, m.Committed)
 	g.in.crashPoint("configure")
 	g.in.send(p.link, Configured{Group: g.id(), Sequence: m.Config.Sequence})

@@ -19,11 +19,13 @@ func (g *group) own(suffix string) *database {
 	if !g.st.Config.Contained {
 		return nil
 	}
+
 	for _, m := range g.members {
 		if m.db != nil && equalName(m.name, g.st.Config.Name+suffix) && m.db.content.server != nil {
 			return m.db
 		}
 	}
+
 	return nil
 }
 
@@ -37,6 +39,7 @@ func (d *database) container() *group {
 	if d == nil || d.member == nil || !d.member.group.st.Config.Contained {
 		return nil
 	}
+
 	return d.member.group
 }
 
@@ -65,6 +68,7 @@ func (in *Instance) mayContain(c CreateGroup) error {
 		return msg(47123, 16, 1,
 			"Cannot create contained availability group '%s', because another availability group exists.", c.Name)
 	}
+
 	for _, suffix := range []string{masterSuffix, msdbSuffix} {
 		name := c.Name + suffix
 		switch d := in.databaseByName(name); {
@@ -84,6 +88,7 @@ func (in *Instance) mayContain(c CreateGroup) error {
 				name)
 		}
 	}
+
 	return nil
 }
 
@@ -117,6 +122,7 @@ func (in *Instance) refuseJoin(c *Configuration) *Error {
 		slices.ContainsFunc(in.dbs, func(d *database) bool { return !d.isSystem() }):
 		return msg(47126, 16, 1, "Cannot join contained availability group '%s', because user databases exist.", c.Name)
 	}
+
 	return nil
 }
 
@@ -125,6 +131,7 @@ func (in *Instance) systemDatabases(c *Configuration) []*database {
 	if !c.Contained {
 		return nil
 	}
+
 	master := in.databaseByName(c.Name + masterSuffix)
 	msdb := in.databaseByName(c.Name + msdbSuffix)
 	switch {
@@ -137,9 +144,11 @@ func (in *Instance) systemDatabases(c *Configuration) []*database {
 		in.copyAdministrators(st)
 		master.redo(in.appendRecord(master, []Change{{Op: OpPutServer, Server: st}}).LSN)
 	}
+
 	if msdb == nil {
 		msdb = in.newSystemDatabase(c.Name+msdbSuffix, &ServerState{Agent: newAgent()}, agentUserRole)
 	}
+
 	return []*database{master, msdb}
 }
 
@@ -147,6 +156,7 @@ func (in *Instance) newSystemDatabase(name string, server *ServerState, roles ..
 	st := in.newDatabaseState(name)
 	st.Family, st.Owner = st.GUID, in.srv.principalByID(1).SID
 	c := newContent(st.Owner, in.wall())
+
 	c.forks = []Fork{{ID: in.rnd.guid(), Start: firstLSN, Forced: true}}
 	c.server = server
 	for _, role := range roles {
@@ -163,6 +173,7 @@ func (in *Instance) newSystemDatabase(name string, server *ServerState, roles ..
 			}},
 		})
 	}
+
 	return in.install(st, c.image(firstLSN))
 }
 
@@ -181,13 +192,16 @@ func (in *Instance) copyAdministrators(st *ServerState) {
 				n.ID = st.NextPrincipal
 				st.NextPrincipal++
 			}
+
 			st.putPrincipal(&n)
 			st.putPermission(&Permission{Class: ClassServer, Name: "CONNECT SQL", Grantee: n.ID, Grantor: 1})
+
 			if n.ID != 1 && !st.memberOf(n.ID, sysadminRole) {
 				st.Members = append(st.Members, RoleMemberRow{RoleID: sysadminRole, MemberID: n.ID})
 			}
 		}
 	}
+
 	st.putPermission(&Permission{Class: ClassServer, Name: "VIEW ANY DATABASE", Grantee: publicRole, Grantor: 1})
 }
 
@@ -213,5 +227,6 @@ func (in *Instance) mayEncrypt(s *session) error {
 	if in.otherMachineKey(in.committed(s)) {
 		return msg(15466, 16, 1, "An error occurred during decryption.")
 	}
+
 	return nil
 }

@@ -102,7 +102,9 @@ func newTableData(def *Table) *tableData {
 			t.identity = c.Seed - c.Step
 		}
 	}
+
 	t.buildKeys()
+
 	return t
 }
 
@@ -112,6 +114,7 @@ func (t *tableData) buildKeys() {
 		if !k.Unique && !k.Primary {
 			continue
 		}
+
 		t.keys[i] = make(map[string]RowID, len(t.rows))
 		for _, r := range t.rows {
 			if r.row != nil {
@@ -123,10 +126,12 @@ func (t *tableData) buildKeys() {
 
 func keyOf(k Key, r Row) string {
 	var buf [64]byte
+
 	b := buf[:0]
 	for _, c := range k.Columns {
 		b = r[c].AppendKey(b)
 	}
+
 	return string(b)
 }
 
@@ -139,6 +144,7 @@ func (t *tableData) get(id RowID) Row {
 	if i, ok := t.index(id); ok {
 		return t.rows[i].row
 	}
+
 	return nil
 }
 
@@ -151,14 +157,17 @@ func (t *tableData) insert(id RowID, r Row) {
 			if t.rows[i].row == nil {
 				t.dead--
 			}
+
 			t.rows[i].row = r
 		} else {
 			t.rows = slices.Insert(t.rows, i, tableRow{id: id, row: r})
 		}
 	}
+
 	if id >= t.nextRow {
 		t.nextRow = id + 1
 	}
+
 	for i := range t.keys {
 		if t.keys[i] != nil {
 			t.keys[i][keyOf(t.def.Keys[i], r)] = id
@@ -171,7 +180,9 @@ func (t *tableData) remove(id RowID) {
 	if !ok {
 		return
 	}
+
 	t.dropKeys(id, t.rows[i].row)
+
 	t.rows[i].row = nil
 	t.dead++
 	if t.dead > 32 && t.dead > len(t.rows)/2 {
@@ -185,6 +196,7 @@ func (t *tableData) dropKeys(id RowID, r Row) {
 		if t.keys[i] == nil {
 			continue
 		}
+
 		k := keyOf(t.def.Keys[i], r)
 		if t.keys[i][k] == id {
 			delete(t.keys[i], k)
@@ -197,7 +209,9 @@ func (t *tableData) update(id RowID, r Row) {
 	if !ok {
 		return
 	}
+
 	t.dropKeys(id, t.rows[i].row)
+
 	t.rows[i].row = r
 	for k := range t.keys {
 		if t.keys[k] != nil {
@@ -211,6 +225,7 @@ func (c *content) find(id ObjectID) (int, *tableData) {
 	if i < len(c.tables) && c.tables[i].def.ID == id {
 		return i, c.tables[i]
 	}
+
 	return i, nil
 }
 
@@ -233,6 +248,7 @@ func (c *content) change(ch *Change) {
 	case OpInsert:
 		if t := c.table(ch.Object); t != nil {
 			t.insert(ch.Row, ch.Values)
+
 			if ch.Identity != 0 {
 				t.identity = ch.Identity
 			}
@@ -255,6 +271,7 @@ func (c *content) change(ch *Change) {
 		if t == nil {
 			c.tables = slices.Insert(c.tables, i, newTableData(ch.Table))
 		}
+
 		c.nextObject = max(c.nextObject, ch.Table.ID+1)
 	case OpAlterTable: // the rows follow as inserts, in their new shape
 		if i, t := c.find(ch.Table.ID); t != nil {
@@ -275,6 +292,7 @@ func (c *content) change(ch *Change) {
 				return
 			}
 		}
+
 		c.modules = append(c.modules, ch.Module)
 	case OpDropModule:
 		c.modules = slices.DeleteFunc(c.modules, func(m *Module) bool { return m.ID == ch.Object })
@@ -286,6 +304,7 @@ func (c *content) change(ch *Change) {
 				return
 			}
 		}
+
 		c.principals = append(c.principals, ch.Principal)
 	case OpDropPrincipal:
 		id := PrincipalID(ch.Object)
@@ -301,6 +320,7 @@ func (c *content) change(ch *Change) {
 				return
 			}
 		}
+
 		c.permissions = append(c.permissions, ch.Permission)
 	case OpDropPermission:
 		c.permissions = slices.DeleteFunc(c.permissions, func(p *Permission) bool { return p.same(ch.Permission) })
@@ -346,8 +366,10 @@ func (c *content) image(l LSN) *Image {
 				ti.Rows = append(ti.Rows, r.row)
 			}
 		}
+
 		im.Tables = append(im.Tables, ti)
 	}
+
 	return im
 }
 
@@ -372,9 +394,11 @@ func contentOf(im *Image) *content {
 		for i := range ti.Rows {
 			t.rows[i] = tableRow{id: ti.IDs[i], row: ti.Rows[i]}
 		}
+
 		t.buildKeys()
 		c.tables = append(c.tables, t)
 	}
+
 	return c
 }
 

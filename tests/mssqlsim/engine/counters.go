@@ -55,9 +55,11 @@ const (
 // readers must tell from them.
 func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
+
 	var rows []CounterRow
 	add := func(object, counter, instance string, value int64, kind int) {
 		rows = append(rows, CounterRow{
@@ -91,6 +93,7 @@ func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) 
 		allSize, allUsed, allGrowths = allSize+size, allUsed+used, allGrowths+growths
 	}
 	addLog("mssqlsystemresource", 1<<20, 1<<19, 0)
+
 	for _, d := range in.dbs {
 		if in.filesOpen(d) {
 			used := d.used.of(d.log)
@@ -98,7 +101,9 @@ func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) 
 			addLog(d.state.Name, in.logBytes(d), used, d.load.longestLog/logGrowth)
 		}
 	}
+
 	addLog("_Total", allSize, allUsed, allGrowths)
+
 	return append(in.replicaCounters(rows), CounterRow{
 		Object:  "SQLPAL:Host Memory",
 		Counter: "Total",
@@ -127,15 +132,18 @@ type FileStatsRow struct {
 // only logs are written.
 func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	var rows []FileStatsRow
 	for _, d := range in.listed(s) {
 		if !in.filesOpen(d) {
 			continue
 		}
+
 		data := FileStatsRow{
 			DatabaseID: s.idOf(d),
 			FileID:     1,
@@ -148,6 +156,7 @@ func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, erro
 		log.FileID, log.Size = 2, in.logBytes(d)
 		log.Writes = d.load.writes
 		log.WrittenBytes = d.load.writtenBytes
+
 		log.WriteStall = d.load.writeStall
 		rows = append(rows, data, log)
 		for i, f := range d.state.MoreFiles {
@@ -156,6 +165,7 @@ func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, erro
 			rows = append(rows, data)
 		}
 	}
+
 	return rows, nil
 }
 
@@ -169,5 +179,6 @@ func (in *Instance) Memory(now time.Time, id SessionID) (MemoryRow, error) {
 	for _, d := range in.dbs {
 		resident += in.dataBytes(d) >> 10
 	}
+
 	return MemoryRow{Total: info.MemoryKB, Resident: min(resident, info.CommittedTargetKB)}, err
 }

@@ -6,11 +6,13 @@ import "time"
 // 988, 3906, 916 and the database state errors.
 func (in *Instance) CheckAccess(now time.Time, id SessionID, db DatabaseID, write bool) error {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseOf(s, db)
 	if err := in.enter(s, d, ""); err != nil {
 		return err
 	}
+
 	return in.usable(s, d, write)
 }
 
@@ -19,6 +21,7 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 	if s.dead {
 		return killedError()
 	}
+
 	name := d.state.Name
 	switch in.status(d) {
 	case dbOffline:
@@ -28,11 +31,13 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 			"Database '%s' cannot be opened. It has been marked SUSPECT by recovery. "+
 				"See the SQL Server errorlog for more information.", name)
 	}
+
 	if d.pending || in.locked(d) {
 		return msg(945, 14, 2,
 			"Database '%s' cannot be opened due to inaccessible files or insufficient memory or disk space.  See the "+
 				"SQL Server errorlog for details.", name)
 	}
+
 	if m := d.member; m != nil {
 		if err := m.usable(s, write); err != nil {
 			return err
@@ -42,12 +47,15 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 	} else if d.state.Restoring {
 		return msg(927, 14, 2, "Database '%s' cannot be opened. It is in the middle of a restore.", name)
 	}
+
 	if d.recovering || d.state.Reverting {
 		return msg(922, 14, 1, "Database '%s' is being recovered. Waiting until recovery is finished.", name)
 	}
+
 	if write && (d.state.ReadOnly || d.state.Emergency) {
 		return readOnly(d, 1)
 	}
+
 	return nil
 }
 
@@ -58,17 +66,21 @@ func readOnly(d *database, state uint8) error {
 // open gives the session's view of a database after the checks.
 func (in *Instance) open(now time.Time, id SessionID, db DatabaseID, write bool) (*session, view, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseOf(s, db)
 	if d == nil {
 		return s, view{}, msg(911, 16, 1, "Database id %d does not exist.", db)
 	}
+
 	if err := in.usable(s, d, write); err != nil {
 		return s, view{}, err
 	}
+
 	if write && s.txn == nil {
 		return s, view{}, msg(3902, 16, 1, "There is no transaction to change database '%s' in.", d.state.Name)
 	}
+
 	return s, in.view(s, d), nil
 }
 
@@ -78,6 +90,7 @@ func (in *Instance) Tables(now time.Time, id SessionID, db DatabaseID) ([]*Table
 	if err != nil {
 		return nil, err
 	}
+
 	return v.tables(), nil
 }
 
@@ -87,6 +100,7 @@ func (in *Instance) LookupTable(now time.Time, id SessionID, db DatabaseID, sche
 	if err != nil {
 		return nil, err
 	}
+
 	return v.lookup(schema, name), nil
 }
 
@@ -96,6 +110,7 @@ func (v view) lookup(schema, name string) *Table {
 			return t
 		}
 	}
+
 	return nil
 }
 
@@ -109,9 +124,11 @@ func (in *Instance) Scan(now time.Time, id SessionID, db DatabaseID, table Objec
 	if err != nil {
 		return nil, err
 	}
+
 	if v.def(table) == nil {
 		return nil, noObject(table)
 	}
+
 	return v.scan(table), nil
 }
 
@@ -129,24 +146,30 @@ func (in *Instance) Seek(
 	if err != nil {
 		return 0, nil, err
 	}
+
 	def := v.def(table)
 	if def == nil || key < 0 || key >= len(def.Keys) || len(values) != len(def.Keys[key].Columns) {
 		return 0, nil, noObject(table)
 	}
+
 	var b []byte
 	for _, x := range values {
 		b = x.AppendKey(b)
 	}
+
 	if o := v.own(table); o != nil {
 		if r, ok := o.lookup(key, string(b)); ok {
 			return r, o.get(r), nil
 		}
+
 		return 0, nil, nil
 	}
+
 	t := v.db.content.table(table)
 	if r, ok := t.keys[key][string(b)]; ok {
 		return r, t.get(r), nil
 	}
+
 	return 0, nil, nil
 }
 
@@ -156,14 +179,18 @@ func (in *Instance) change(now time.Time, id SessionID, db DatabaseID, table Obj
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if err := in.lockNow(s, v.db, table); err != nil {
 		return nil, nil, err
 	}
+
 	p := s.txn.part(v.db)
+
 	o := p.overlay(table)
 	if o == nil {
 		return nil, nil, noObject(table)
 	}
+
 	return p, o, nil
 }
 
@@ -173,10 +200,13 @@ func (in *Instance) lockNow(s *session, d *database, table ObjectID) error {
 	if h := t.held(s.txn); h != nil && h.mode == LockExclusive {
 		return nil
 	}
+
 	if !t.compatible(s.txn, LockExclusive) || len(t.queue) > 0 {
 		return msg(1222, 16, 51, "Lock request time out period exceeded.")
 	}
+
 	t.grant(s.txn, LockExclusive)
+
 	return nil
 }
 
@@ -187,9 +217,11 @@ func (in *Instance) Insert(now time.Time, id SessionID, db DatabaseID, table Obj
 	if err != nil {
 		return 0, err
 	}
+
 	if err := o.conflict(0, r); err != nil {
 		return 0, err
 	}
+
 	row := o.nextRow
 	c := Change{Op: OpInsert, Object: table, Row: row, Values: r}
 	for i := range o.def.Columns {
@@ -197,7 +229,9 @@ func (in *Instance) Insert(now time.Time, id SessionID, db DatabaseID, table Obj
 			c.Identity = p.db.identity(o.def, r[i].Int64())
 		}
 	}
+
 	p.replay(c)
+
 	return row, nil
 }
 
@@ -206,6 +240,7 @@ func (d *database) identity(def *Table, v int64) int64 {
 	if t := d.content.table(def.ID); t != nil {
 		return t.identity
 	}
+
 	return v
 }
 
@@ -215,13 +250,17 @@ func (in *Instance) Update(now time.Time, id SessionID, db DatabaseID, table Obj
 	if err != nil {
 		return err
 	}
+
 	if o.get(row) == nil {
 		return nil
 	}
+
 	if err := o.conflict(row, r); err != nil {
 		return err
 	}
+
 	p.replay(Change{Op: OpUpdate, Object: table, Row: row, Values: r})
+
 	return nil
 }
 
@@ -231,10 +270,13 @@ func (in *Instance) Delete(now time.Time, id SessionID, db DatabaseID, table Obj
 	if err != nil {
 		return err
 	}
+
 	if o.get(row) == nil {
 		return nil
 	}
+
 	p.replay(Change{Op: OpDelete, Object: table, Row: row})
+
 	return nil
 }
 
@@ -244,7 +286,9 @@ func (in *Instance) Truncate(now time.Time, id SessionID, db DatabaseID, table O
 	if err != nil {
 		return err
 	}
+
 	p.replay(Change{Op: OpTruncate, Object: table})
+
 	return nil
 }
 
@@ -256,11 +300,13 @@ func (in *Instance) NextIdentity(id SessionID, db DatabaseID, table ObjectID) in
 	if c == nil {
 		return 0
 	}
+
 	for i := range def.Columns {
 		if def.Columns[i].Identity {
 			*c += def.Columns[i].Step
 		}
 	}
+
 	return *c
 }
 
@@ -269,14 +315,18 @@ func (in *Instance) identityCounter(id SessionID, db DatabaseID, table ObjectID)
 	if d == nil || d.content == nil {
 		return nil, nil
 	}
+
 	v := in.view(in.session(id), d)
+
 	def := v.def(table)
 	if def == nil {
 		return nil, nil
 	}
+
 	if t := d.content.table(table); t != nil {
 		return &t.identity, def
 	}
+
 	o := v.own(table)
 	if !o.counting {
 		o.counting = true
@@ -286,6 +336,7 @@ func (in *Instance) identityCounter(id SessionID, db DatabaseID, table ObjectID)
 			}
 		}
 	}
+
 	return &o.identity, def
 }
 
@@ -301,6 +352,7 @@ func (in *Instance) IdentityValue(id SessionID, db DatabaseID, table ObjectID) i
 	if c, _ := in.identityCounter(id, db, table); c != nil {
 		return *c
 	}
+
 	return 0
 }
 
@@ -310,10 +362,13 @@ func (in *Instance) catalog(now time.Time, id SessionID, db DatabaseID) (*part, 
 	if err != nil {
 		return nil, v, err
 	}
+
 	if err := in.lockNow(s, v.db, 0); err != nil {
 		return nil, v, err
 	}
+
 	p := s.txn.part(v.db)
+
 	return p, view{db: v.db, part: p}, nil
 }
 
@@ -324,12 +379,14 @@ func (v view) nextObject() ObjectID {
 		for id := range v.part.tables {
 			n = max(n, id+1)
 		}
+
 		for i := range v.part.changes {
 			if m := v.part.changes[i].Module; m != nil {
 				n = max(n, m.ID+1)
 			}
 		}
 	}
+
 	return n
 }
 
@@ -339,14 +396,18 @@ func (in *Instance) CreateTable(now time.Time, id SessionID, db DatabaseID, t Ta
 	if err != nil {
 		return 0, err
 	}
+
 	if v.lookup(t.Schema, t.Name) != nil || v.module(t.Schema, t.Name) != nil {
 		return 0, msg(2714, 16, 6, "There is already an object named '%s' in the database.", t.Name)
 	}
+
 	t.ID = v.nextObject()
 	if err := in.lockNow(in.session(id), v.db, t.ID); err != nil {
 		return 0, err
 	}
+
 	p.replay(Change{Op: OpCreateTable, Table: &t})
+
 	return t.ID, nil
 }
 
@@ -355,34 +416,43 @@ func (in *Instance) AlterTable(now time.Time, id SessionID, db DatabaseID, t Tab
 	if _, _, err := in.change(now, id, db, t.ID); err != nil {
 		return err
 	}
+
 	p, v, err := in.catalog(now, id, db)
 	if err != nil {
 		return err
 	}
+
 	var rows []tableRow
 	for rid, r := range v.scan(t.ID) {
 		if convert != nil {
 			r = convert(r)
 		}
+
 		rows = append(rows, tableRow{id: rid, row: r})
 	}
+
 	mark := len(p.changes)
 	before := p.tables[t.ID]
 	p.replay(Change{Op: OpAlterTable, Table: &t})
+
 	for _, r := range rows {
 		if err := p.overlay(t.ID).conflict(0, r.row); err != nil {
 			p.changes = p.changes[:mark]
 			p.tables[t.ID] = before
+
 			return err
 		}
+
 		c := Change{Op: OpInsert, Object: t.ID, Row: r.id, Values: r.row}
 		for i := range t.Columns {
 			if t.Columns[i].Identity {
 				c.Identity = v.db.identity(&t, r.row[i].Int64())
 			}
 		}
+
 		p.replay(c)
 	}
+
 	return nil
 }
 
@@ -392,7 +462,9 @@ func (in *Instance) DropTable(now time.Time, id SessionID, db DatabaseID, table 
 	if err != nil {
 		return err
 	}
+
 	p.replay(Change{Op: OpDropTable, Object: table})
+
 	return nil
 }
 
@@ -402,12 +474,14 @@ func (v view) modules() []*Module {
 	if v.part == nil {
 		return l
 	}
+
 	c := content{modules: l}
 	for i := range v.part.changes {
 		if op := v.part.changes[i].Op; op == OpPutModule || op == OpDropModule {
 			c.change(&v.part.changes[i])
 		}
 	}
+
 	return c.modules
 }
 
@@ -417,6 +491,7 @@ func (v view) module(schema, name string) *Module {
 			return m
 		}
 	}
+
 	return nil
 }
 
@@ -426,6 +501,7 @@ func (in *Instance) Modules(now time.Time, id SessionID, db DatabaseID) ([]*Modu
 	if err != nil {
 		return nil, err
 	}
+
 	return v.modules(), nil
 }
 
@@ -435,13 +511,17 @@ func (in *Instance) PutModule(now time.Time, id SessionID, db DatabaseID, m Modu
 	if err != nil {
 		return 0, err
 	}
+
 	if m.ID == 0 {
 		if v.module(m.Schema, m.Name) != nil || v.lookup(m.Schema, m.Name) != nil {
 			return 0, msg(2714, 16, 6, "There is already an object named '%s' in the database.", m.Name)
 		}
+
 		m.ID = v.nextObject()
 	}
+
 	p.replay(Change{Op: OpPutModule, Module: &m})
+
 	return m.ID, nil
 }
 
@@ -451,6 +531,8 @@ func (in *Instance) DropModule(now time.Time, id SessionID, db DatabaseID, modul
 	if err != nil {
 		return err
 	}
+
 	p.replay(Change{Op: OpDropModule, Object: module})
+
 	return nil
 }

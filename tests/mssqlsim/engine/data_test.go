@@ -19,6 +19,7 @@ func lone(t *testing.T) (*node, *session) {
 	s := a.sa()
 	s.createDatabase("db")
 	s.createTable("db")
+
 	return a, s
 }
 
@@ -34,30 +35,38 @@ func TestKeysAreUniqueAcrossCommittedAndOwnRows(t *testing.T) {
 		tb, _ := in.LookupTable(now, s.id, d, "dbo", "T")
 		row := func(k int32) engine.Row { return engine.Row{sqltypes.NewInt(k), sqltypes.NewInt(0)} }
 		in.Begin(now, s.id)
+
 		r, err := in.Insert(now, s.id, d, tb.ID, row(2))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := in.Insert(now, s.id, d, tb.ID, row(2)); number(err) != 2627 {
 			t.Errorf("own duplicate: %v", err)
 		}
+
 		if err := in.Update(now, s.id, d, tb.ID, r, row(1)); number(err) != 2627 {
 			t.Errorf("update to a duplicate: %v", err)
 		}
+
 		id, found, err := in.Seek(now, s.id, d, tb.ID, 0, engine.Row{sqltypes.NewInt(1)})
 		if err != nil || found == nil {
 			t.Fatalf("seek: %v %v", found, err)
 		}
+
 		if err := in.Delete(now, s.id, d, tb.ID, id); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := in.Update(now, s.id, d, tb.ID, r, row(1)); err != nil {
 			t.Errorf("the freed key is taken: %v", err)
 		}
+
 		if _, err := in.Commit(now, s.id); err != nil {
 			t.Fatal(err)
 		}
 	})
+
 	if got, _ := s.rows("db"); !slices.Equal(got, []int{1}) {
 		t.Fatalf("rows %v", got)
 	}
@@ -82,17 +91,22 @@ func TestSavepointsAndRollback(t *testing.T) {
 		add(1)
 		in.Savepoint(s.id, "sp")
 		add(2)
+
 		if !in.RollbackTo(s.id, "SP") || in.RollbackTo(s.id, "other") {
 			t.Error("savepoint names")
 		}
+
 		add(3)
+
 		if _, err := in.Commit(now, s.id); err != nil {
 			t.Fatal(err)
 		}
+
 		in.Begin(now, s.id)
 		add(4)
 		in.Rollback(now, s.id)
 	})
+
 	if got, _ := s.rows("db"); !slices.Equal(got, []int{1, 3}) {
 		t.Fatalf("rows %v", got)
 	}
@@ -107,12 +121,14 @@ func TestWritersQueueAndACycleHasAVictim(t *testing.T) {
 			d, _ := in.LookupDatabase("db")
 			w, err = in.LockTable(a.c.now, x.id, d, table, engine.LockExclusive)
 		})
+
 		return w, err
 	}
 	a.do(a.run, func(in *engine.Instance) {
 		in.Begin(a.c.now, s.id)
 		in.Begin(a.c.now, o.id)
 	})
+
 	for _, l := range []struct {
 		x *session
 		t engine.ObjectID
@@ -121,12 +137,15 @@ func TestWritersQueueAndACycleHasAVictim(t *testing.T) {
 			t.Fatalf("free lock: %v %v", w, err)
 		}
 	}
+
 	w, err := lock(s, 2)
 	if w == 0 || err != nil {
 		t.Fatalf("taken lock: %v %v", w, err)
 	}
+
 	_, err = lock(o, 1)
 	wantNumber(t, "cycle", err, 1205)
+
 	if e, done := a.done[w]; !done || e != nil {
 		t.Fatal("the victim's lock did not pass on")
 	}
@@ -141,15 +160,18 @@ func TestIdentityContinuesOnTheNewPrimary(t *testing.T) {
 	s := a.sa()
 	s.createDatabase("db")
 	s.backup("db")
+
 	insert := func(n *node) (v int64) {
 		x := n.sa()
 		x.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			d, _ := in.LookupDatabase("db")
 			in.Begin(now, id)
+
 			tb, err := in.LookupTable(now, id, d, "dbo", "i")
 			if err != nil {
 				return 0, err
 			}
+
 			if tb == nil {
 				oid, err := in.CreateTable(now, id, d, engine.Table{
 					Schema:  "dbo",
@@ -159,30 +181,39 @@ func TestIdentityContinuesOnTheNewPrimary(t *testing.T) {
 				if err != nil {
 					return 0, err
 				}
+
 				tb = &engine.Table{ID: oid}
 			}
+
 			v = in.NextIdentity(id, d, tb.ID)
 			if _, err := in.Insert(now, id, d, tb.ID, engine.Row{sqltypes.NewInt(int32(v))}); err != nil {
 				return 0, err
 			}
+
 			return in.Commit(now, id)
 		})
+
 		return v
 	}
 	if v := insert(a); v != 10 {
 		t.Fatalf("first value %d", v)
 	}
+
 	s.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.AddDatabase(now, id, "ag", []string{"db"})
 	})
 	c.until("b synchronised", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	if v := insert(a); v != 15 {
 		t.Fatalf("second value %d", v)
 	}
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
+
 	if v := insert(b); v != 20 {
 		t.Fatalf("value on the new primary %d, want 20", v)
 	}
@@ -214,9 +245,11 @@ func TestLogins(t *testing.T) {
 		Password: "Passw0rd!u",
 		Admin:    true,
 	}), 18456)
+
 	if err := login(engine.LoginRequest{User: "U", Password: "Passw0rd!u"}); err != nil {
 		t.Fatalf("names are case-insensitive: %v", err)
 	}
+
 	s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		return errors.Join(
 			in.UseDatabase(now, id, "db"),
@@ -235,19 +268,24 @@ func TestLogins(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
+
 		d, _ := in.LookupDatabase("db")
 		if !in.DatabasePermitted(u, d, 0, "SELECT") || in.DatabasePermitted(u, d, 0, "INSERT") {
 			t.Error("db_datareader must read and not write")
 		}
+
 		if err := in.DropLogin(a.c.now, s.id, "u"); number(err) != 15434 {
 			t.Errorf("drop of a logged-in login: %v", err)
 		}
+
 		if err := in.Shutdown(a.c.now, u, true); number(err) != 6004 {
 			t.Errorf("SHUTDOWN without right: %v", err)
 		}
+
 		if err := in.Fault(a.c.now, u, "crash", nil); number(err) != 229 {
 			t.Errorf("fault without right: %v", err)
 		}
+
 		in.Logout(a.c.now, u)
 	})
 	s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -258,22 +296,27 @@ func TestLogins(t *testing.T) {
 
 func TestPVKCarriesAKeyThereAndBack(t *testing.T) {
 	t.Parallel()
+
 	k, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p8, err := x509.MarshalPKCS8PrivateKey(k)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b, err := engine.EncodePVK(p8, "secret", make([]byte, 16))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := engine.DecodePVK(b, "secret")
 	if err != nil || !slices.Equal(got, p8) {
 		t.Fatalf("decoded %d bytes, %v", len(got), err)
 	}
+
 	if _, err := engine.DecodePVK(b, "wrong"); err == nil {
 		t.Fatal("a wrong password opened it")
 	}
@@ -301,16 +344,19 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 		}); number(err) != 15581 {
 			t.Errorf("without a master key: %v", err)
 		}
+
 		err := errors.Join(in.CreateMasterKey(now, id, "Passw0rd!key"),
 			in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", Subject: "CN=c"}))
 		cid, _ := in.CertificateID("c")
 		der, pvk = in.CertificateEncoded(id, cid), in.CertificatePrivateKey(now, id, cid, "Passw0rd!pvk")
+
 		return err
 	})
 	b.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		if err := in.CreateMasterKey(now, id, "Passw0rd!key"); err != nil {
 			return err
 		}
+
 		if err := in.CreateCertificate(now, id, engine.CertificateSpec{
 			Name:       "c",
 			DER:        der,
@@ -319,6 +365,7 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 		}); number(err) != 15465 {
 			t.Errorf("wrong password: %v", err)
 		}
+
 		return in.CreateCertificate(now, id, engine.CertificateSpec{
 			Name:       "c",
 			DER:        der,
@@ -326,6 +373,7 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 			Password:   "Passw0rd!pvk",
 		})
 	})
+
 	for _, n := range []*node{a, b} {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 			return in.CreateEndpoint(now, id, engine.EndpointSpec{
@@ -336,6 +384,7 @@ func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 			})
 		})
 	}
+
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{
 			Name:     "ag",
@@ -362,15 +411,19 @@ func TestAPeerWithoutConnectRightIsRefused(t *testing.T) {
 		})
 	})
 	c.run(time.Second)
+
 	if a.state(b).ConnectedState.V != 1 {
 		t.Fatal("REVOKE cut an existing link")
 	}
+
 	b.endpointState(engine.EndpointStopped)
 	b.endpointState(engine.EndpointStarted)
 	c.run(20 * time.Second)
+
 	if a.state(b).ConnectedState.V != 0 {
 		t.Fatal("a peer without CONNECT came in")
 	}
+
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		return in.GrantPermission(now, id, engine.GrantSpec{
 			Permissions: []string{"CONNECT"},
@@ -385,6 +438,7 @@ func TestAPeerWithoutConnectRightIsRefused(t *testing.T) {
 func TestCertificateRotationWithoutOutage(t *testing.T) {
 	t.Parallel()
 	c, a, b, d := trio(t, external())
+
 	nodes := []*node{a, b, d}
 	for _, n := range nodes {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -394,6 +448,7 @@ func TestCertificateRotationWithoutOutage(t *testing.T) {
 			})
 		})
 	}
+
 	for _, n := range nodes {
 		for _, o := range nodes {
 			if o != n {
@@ -401,6 +456,7 @@ func TestCertificateRotationWithoutOutage(t *testing.T) {
 			}
 		}
 	}
+
 	for _, n := range []*node{b, d, a} {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 			return in.AlterEndpoint(now, id, engine.EndpointSpec{Name: "hadr", Certificate: ptr("new_" + n.name)})
@@ -410,6 +466,7 @@ func TestCertificateRotationWithoutOutage(t *testing.T) {
 		})
 		a.sa().mustInsert("db", int(n.name[0]))
 	}
+
 	for _, n := range nodes {
 		n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 			return in.DropCertificate(now, id, "cert_"+n.name)

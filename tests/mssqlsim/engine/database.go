@@ -62,6 +62,7 @@ func (in *Instance) database(id DatabaseID) *database {
 	if !ok {
 		return nil
 	}
+
 	return in.dbs[i]
 }
 
@@ -71,11 +72,13 @@ func (in *Instance) databaseByName(name string) *database {
 			return d
 		}
 	}
+
 	for _, d := range in.dbs {
 		if equalName(d.state.Name, name) {
 			return d
 		}
 	}
+
 	return nil
 }
 
@@ -84,6 +87,7 @@ func (in *Instance) LookupDatabase(name string) (DatabaseID, bool) {
 	if d := in.databaseByName(name); d != nil {
 		return d.state.ID, true
 	}
+
 	return 0, false
 }
 
@@ -124,9 +128,11 @@ func (in *Instance) status(d *database) uint8 {
 	case d.state.Emergency:
 		return dbEmergency
 	}
+
 	if m := d.member; m != nil {
 		return m.databaseState()
 	}
+
 	switch {
 	case in.leftOnline(d):
 		return dbOnline
@@ -135,6 +141,7 @@ func (in *Instance) status(d *database) uint8 {
 	case d.recovering:
 		return dbRecovering
 	}
+
 	return dbOnline
 }
 
@@ -147,6 +154,7 @@ func (in *Instance) leftOnline(d *database) bool {
 func (in *Instance) appendRecord(d *database, changes []Change) *LogRecord {
 	r := &LogRecord{LSN: d.next, Time: in.wall(), Bytes: changeBytes(changes), Changes: changes}
 	in.harden(d, r)
+
 	return r
 }
 
@@ -167,6 +175,7 @@ func (d *database) redo(l LSN) {
 	if l <= d.applied {
 		return
 	}
+
 	for _, r := range d.log[d.log.after(d.applied):d.log.after(l)] {
 		d.content.apply(r)
 		d.applied = r.LSN
@@ -179,15 +188,19 @@ func (in *Instance) revert(d *database, l LSN) bool {
 	if l < d.image.LSN {
 		return false
 	}
+
 	cut := d.log.after(l)
 	if cut < len(d.log) {
 		d.log = d.log[:cut:cut]
 		in.persist(CutLog{DB: d.state.ID, After: l})
 	}
+
 	d.recount()
+
 	if d.applied > d.end {
 		d.rebuild()
 	}
+
 	return true
 }
 
@@ -200,6 +213,7 @@ func (d *database) recount() {
 	d.declared = 0
 	d.forking = nil
 	d.note(d.log)
+
 	if n := len(d.log); n > 0 {
 		r := d.log[n-1]
 		d.end = r.LSN
@@ -225,6 +239,7 @@ func (d *database) forks() []Fork {
 			}
 		}
 	}
+
 	return f
 }
 
@@ -233,15 +248,18 @@ func (d *database) recoveryFork() (current, first GUID) {
 	if d.content == nil {
 		return
 	}
+
 	forks := d.forks()
 	for _, f := range forks {
 		if f.recovers() {
 			current = f.ID
 		}
 	}
+
 	if len(forks) > 0 {
 		first = forks[0].ID
 	}
+
 	return current, first
 }
 
@@ -257,12 +275,15 @@ func (in *Instance) checkpoint(d *database, force bool) {
 	if d.content == nil || d.member != nil || d.state.Restoring || d.applied != d.end || len(d.log) == 0 || d.open > 0 {
 		return
 	}
+
 	if d.state.Recovery != RecoverySimple && d.state.FullBackup != 0 && len(d.log) < keptRecords {
 		return // a log backup will want it
 	}
+
 	if (!force && len(d.log) < checkpointRecords) || d.busy(anyTransfer) {
 		return
 	}
+
 	in.done.checkpointPages += recordBytes(d.log)/pageBytes + 1
 	in.keepLogFile(d)
 	d.image = d.content.image(d.applied)
@@ -280,6 +301,7 @@ func newContent(owner []byte, now time.Time) *content {
 			typ = "R"
 			desc = "DATABASE_ROLE"
 		}
+
 		p := &Principal{PrincipalRow: PrincipalRow{
 			ID:         PrincipalID(i),
 			Name:       n,
@@ -293,8 +315,10 @@ func newContent(owner []byte, now time.Time) *content {
 			p.SID = owner
 			p.DefaultSchema = "dbo"
 		}
+
 		c.principals = append(c.principals, p)
 	}
+
 	for i, n := range []string{
 		"db_owner", "db_accessadmin", "db_securityadmin", "db_ddladmin", "", "db_backupoperator",
 		"db_datareader", "db_datawriter", "db_denydatareader", "db_denydatawriter",
@@ -302,6 +326,7 @@ func newContent(owner []byte, now time.Time) *content {
 		if n == "" {
 			continue
 		}
+
 		c.principals = append(c.principals, &Principal{
 			PrincipalRow: PrincipalRow{
 				ID:          PrincipalID(16384 + i),
@@ -315,7 +340,9 @@ func newContent(owner []byte, now time.Time) *content {
 			},
 		})
 	}
+
 	c.members = []RoleMemberRow{{RoleID: 16384, MemberID: 1}}
+
 	return c
 }
 
@@ -327,6 +354,7 @@ func (in *Instance) install(st *DatabaseState, im *Image) *database {
 	i, _ := slices.BinarySearchFunc(in.dbs, st.ID, func(d *database, id DatabaseID) int { return int(d.state.ID - id) })
 	in.dbs = slices.Insert(in.dbs, i, d)
 	in.persist(PutDatabase{State: st}, PutImage{DB: st.ID, Image: im, Reset: true})
+
 	return d
 }
 
@@ -339,6 +367,7 @@ func (in *Instance) uninstall(d *database) {
 func (in *Instance) newDatabaseState(name string) *DatabaseState {
 	id := in.srv.NextDatabase
 	in.changeServer(func(s *ServerState) { s.NextDatabase++ })
+
 	return &DatabaseState{
 		ID:            id,
 		Name:          name,
@@ -358,16 +387,20 @@ func (in *Instance) newDatabaseState(name string) *DatabaseState {
 // CreateDatabase is CREATE DATABASE: 1801, 262.
 func (in *Instance) CreateDatabase(now time.Time, s SessionID, c CreateDatabaseSpec) (WaitID, error) {
 	in.begin(now)
+
 	ss := in.session(s)
 	if !in.can(ss, "CREATE ANY DATABASE") {
 		return 0, msg(262, 14, 1, "CREATE DATABASE permission denied in database 'master'.")
 	}
+
 	if c.Name == "" || len(utf16.Encode([]rune(c.Name))) > 128 || strings.ContainsRune(c.Name, 0) {
 		return 0, msg(1038, 15, 4, "An object or column name is missing or empty.")
 	}
+
 	if in.databaseByName(c.Name) != nil {
 		return 0, msg(1801, 16, 3, "Database '%s' already exists. Choose a different database name.", c.Name)
 	}
+
 	st := in.newDatabaseState(c.Name)
 	st.Family, st.Owner, st.DataSize, st.MoreFiles = st.GUID, ss.sid(), c.DataSize, c.MoreFiles
 	for _, f := range []struct {
@@ -384,20 +417,24 @@ func (in *Instance) CreateDatabase(now time.Time, s SessionID, c CreateDatabaseS
 			*f.to = f.v
 		}
 	}
+
 	if in.cfg.Edition == editionExpress {
 		st.Recovery = RecoverySimple
 		st.AutoClose = true
 	}
+
 	ct := newContent(st.Owner, in.wall())
 	ct.forks = []Fork{{ID: in.rnd.guid(), Start: firstLSN, Forced: true}}
 	in.install(st, ct.image(firstLSN))
 	in.log(0, ss.process(), "Starting up database '%s'.", c.Name)
+
 	return 0, nil
 }
 
 // DropDatabase is DROP DATABASE: 3701, 3702 (in use), 3708 (system), 3752 (in an AG).
 func (in *Instance) DropDatabase(now time.Time, s SessionID, name string) (WaitID, error) {
 	in.begin(now)
+
 	ss := in.session(s)
 	d := in.databaseByName(name)
 	switch {
@@ -411,25 +448,31 @@ func (in *Instance) DropDatabase(now time.Time, s SessionID, name string) (WaitI
 			"The database '%s' is currently joined to an availability group.  Before you can drop the database, "+
 				"you need to remove it from the availability group.", name)
 	}
+
 	inUse := msg(3702, 16, 3, "Cannot drop database \"%s\" because it is currently in use.", name)
 	if in.scanning(d) {
 		return 0, inUse
 	}
+
 	for _, o := range in.sessions {
 		if (o.db == d.state.ID || o.transfers(d)) && !o.dead {
 			return 0, inUse
 		}
 	}
+
 	if d.member != nil {
 		d.member.detach()
 	}
+
 	in.uninstall(d)
+
 	return 0, nil
 }
 
 // AlterDatabase is ALTER DATABASE … SET: 1468 where a group forbids it.
 func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o DatabaseOptions) (WaitID, error) {
 	in.begin(now)
+
 	ss := in.session(s)
 	d := in.databaseByName(name)
 	if d == nil || !in.mayAlter(ss, d) {
@@ -437,10 +480,12 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 			"User does not have permission to alter database '%s', the database does not exist, "+
 				"or the database is not in a state that allows access checks.", name)
 	}
+
 	failed := msg(5069, 16, 1, "ALTER DATABASE statement failed.")
 	if d.isSystem() && (o.State != nil || o.ReadOnly != nil || o.UserAccess != nil) {
 		return 0, Errors{msg(5058, 16, 1, "Option cannot be set in database '%s'.", name), failed}
 	}
+
 	if d.member != nil &&
 		(o.Broker != nil ||
 			(o.Recovery != nil && *o.Recovery != RecoveryFull) ||
@@ -450,38 +495,48 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 			(o.UserAccess != nil && *o.UserAccess == 1)) {
 		return 0, Errors{inGroup(name), failed}
 	}
+
 	if d.state.Restored {
 		return 0, beingRestored()
 	}
+
 	if err := in.refuseOptionsDuringScan(d, o); err != nil {
 		return 0, Errors{err, failed}
 	}
+
 	if (o.File != "" || o.Recovery != nil) && d.busy(anyTransfer) {
 		return 0, Errors{serialized(), failed}
 	}
+
 	if o.File != "" && !equalName(o.File, d.state.DataName) && !equalName(o.File, d.state.LogName) {
 		return 0, msg(5041, 16, 1, "MODIFY FILE failed. File '%s' does not exist.", o.File)
 	}
+
 	if o.Trustworthy != nil || o.Chaining != nil {
 		if err := in.mayTrust(ss, d, o); err != nil {
 			return 0, append(Errors(Messages(err)), failed)
 		}
 	}
+
 	if err := in.maySetBroker(d, o.Broker); err != nil {
 		return 0, Errors{err, failed}
 	}
+
 	if o.RollbackImmediate || (o.State != nil && *o.State == dbOffline) {
 		in.kill(func(x *session) bool { return x.id != s && x.uses(d) }, killedError())
 	}
+
 	in.setState(d, func(st *DatabaseState) {
 		if o.Recovery != nil {
 			if (st.Recovery == RecoverySimple && *o.Recovery != RecoverySimple) || *o.Recovery == RecoverySimple {
 				st.FullBackup = 0
 				st.LogBackup = 0
 			}
+
 			st.Recovery = *o.Recovery
 			st.Bulk = (st.Bulk && st.Recovery != RecoverySimple) || st.Recovery == RecoveryBulkLogged
 		}
+
 		set(&st.ReadOnly, o.ReadOnly)
 		set(&st.AutoClose, o.AutoClose)
 		set(&st.UserAccess, o.UserAccess)
@@ -490,6 +545,7 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 		set(&st.Broker, o.Broker)
 		set(&st.Chaining, o.Chaining)
 		set(&st.Compatibility, o.Compatibility)
+
 		switch {
 		case o.File == "":
 		case equalName(o.File, st.LogName):
@@ -499,15 +555,18 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 			st.DataSize = cmp.Or(o.FileSize, st.DataSize)
 			st.DataPath = cmp.Or(o.FilePath, st.DataPath)
 		}
+
 		if o.State != nil {
 			st.Offline = *o.State == dbOffline
 			st.Emergency = *o.State == dbEmergency
 		}
 	})
+
 	if o.State != nil && *o.State == dbOnline {
 		d.suspect = false
 		d.pending = false
 	}
+
 	return 0, nil
 }
 
@@ -523,6 +582,7 @@ func (in *Instance) mayTrust(s *session, d *database, o DatabaseOptions) error {
 	case m != nil && (m.group.role != RolePrimary || in.cfg.Readings.MembersKeepTrust):
 		return inGroup(d.state.Name)
 	}
+
 	return nil
 }
 
@@ -532,6 +592,7 @@ func (in *Instance) mayTrust(s *session, d *database, o DatabaseOptions) error {
 func (in *Instance) SetDatabaseOwner(now time.Time, id SessionID, name, login string) error {
 	in.begin(now)
 	s := in.session(id)
+
 	d := in.databaseByName(name)
 	l := in.server(s).login(login)
 	switch {
@@ -542,10 +603,12 @@ func (in *Instance) SetDatabaseOwner(now time.Time, id SessionID, name, login st
 	case d.isSystem() && d.state.ID != MSDBID:
 		return msg(15109, 16, 1, "Cannot change the owner of the master, model, tempdb or distribution database.")
 	}
+
 	err := in.buffered(now, s, d.state.ID, func(p *part, v view) error {
 		if u := v.userOf(l.SID); u != nil && u.ID != 1 {
 			return msg(15110, 16, 1, "The proposed new database owner is already a user or aliased in the database.")
 		}
+
 		for _, u := range v.principals() {
 			if u.ID == 1 {
 				dbo := *u
@@ -553,12 +616,15 @@ func (in *Instance) SetDatabaseOwner(now time.Time, id SessionID, name, login st
 				p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: &dbo})
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	in.setState(d, func(st *DatabaseState) { st.Owner = l.SID })
+
 	return nil
 }
 
@@ -571,17 +637,22 @@ func set[T any](to *T, v *T) {
 // Checkpoint is CHECKPOINT.
 func (in *Instance) Checkpoint(now time.Time, s SessionID) error {
 	in.begin(now)
+
 	d := in.databaseOf(in.session(s), in.session(s).db)
 	if d == nil {
 		return nil
 	}
+
 	if m := d.member; m != nil && m.group.role == RolePrimary && in.status(d) == dbOnline {
 		r := in.appendRecord(d, nil) // sent like all other records, also behind commits that wait
 		if len(d.commits) == 0 {
 			d.redo(r.LSN)
 		}
+
 		m.ship()
 	}
+
 	in.checkpoint(d, true)
+
 	return nil
 }

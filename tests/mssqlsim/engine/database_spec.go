@@ -63,6 +63,7 @@ func (k BackupKind) Command(verb string) string {
 	if k == BackupLog {
 		return verb + " LOG"
 	}
+
 	return verb + " DATABASE"
 }
 

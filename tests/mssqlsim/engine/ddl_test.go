@@ -24,14 +24,17 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 	with := func(n *node, f func(*engine.ReplicaSpec)) engine.ReplicaSpec {
 		r := spec(n, sync)
 		f(&r)
+
 		return r
 	}
 	opt := func(f func(*engine.GroupOptions)) engine.GroupOptions {
 		o := external()
 		f(&o)
+
 		return o
 	}
 	witness := spec(w, engine.ConfigurationOnly)
+
 	cases := []struct {
 		name string
 		on   *node
@@ -200,6 +203,7 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 			t.Errorf("%s: %v, want Msg %d", tc.name, err, tc.want)
 		}
 	}
+
 	s := a.sa()
 	wantNumber(t, "a name of 65 characters",
 		s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -228,6 +232,7 @@ func TestAlterAvailabilityGroupRefuses(t *testing.T) {
 	c, a, b, _ := trio(t, external())
 	lone := c.add("lone")
 	type stmt = func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error)
+
 	none := func(err error) (engine.WaitID, error) { return 0, err }
 	cases := []struct {
 		name string
@@ -369,6 +374,7 @@ func TestJoinWithTheWrongClusterType(t *testing.T) {
 			Replicas: []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit)},
 		})
 	})
+
 	err := b.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterNone))
 	})
@@ -382,25 +388,32 @@ func TestDropAndRejoinNeedsNoSeeding(t *testing.T) {
 	c, a, b, _ := trio(t, external())
 	s := a.sa()
 	s.mustInsert("db", 1)
+
 	if err := b.offline(); err != nil {
 		t.Fatal(err)
 	}
+
 	b.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.DropAvailabilityGroup(now, id, "ag")
 	})
+
 	if b.role("ag") != -1 {
 		t.Fatal("the group is still there")
 	}
+
 	s.mustInsert("db", 2)
 	b.join()
 	b.grant()
 	c.until("b synchronised", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	for _, r := range b.seeding()[1:] {
 		if r.PerformedSeeding {
 			t.Fatalf("the copy was seeded again: %+v", r)
 		}
 	}
+
 	c.run(time.Second)
+
 	if got, err := b.sa().rows("db"); err != nil || len(got) != 2 {
 		t.Fatalf("b has %v %v", got, err)
 	}
@@ -463,14 +476,18 @@ func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
 	})
 	c.addDatabase(a)
 	c.until("b SYNCHRONIZING", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZING" })
+
 	if r := a.state(b); r.SynchronizationDesc.V != "HEALTHY" {
 		t.Fatalf("b is %s", r.SynchronizationDesc.V)
 	}
+
 	b.freeze(true)
+
 	w, err := a.sa().insert("db", 1)
 	if err != nil || w != 0 {
 		t.Fatalf("a commit waited for an asynchronous replica: %v %v", w, err)
 	}
+
 	b.freeze(false)
 	c.run(5 * time.Second)
 	wantNumber(t, "FAILOVER on an asynchronous replica", b.failover(false), 41142)
@@ -481,8 +498,10 @@ func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
 		})
 	})
 	c.until("b SYNCHRONIZED", 10*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
 }

@@ -40,6 +40,7 @@ func (d *Disk) Clone() *Disk {
 		n.Log = append([]*LogRecord(nil), db.Log...)
 		c.Databases = append(c.Databases, &n)
 	}
+
 	return c
 }
 
@@ -52,7 +53,9 @@ func (d *Disk) LogReaches(database string, other *Disk) bool {
 	if mine == nil || theirs == nil {
 		return false
 	}
+
 	common, ok := commonPoint(mine.forks(), mine.end(), theirs.forks(), theirs.end())
+
 	return ok && common >= max(mine.Image.LSN, theirs.Image.LSN)
 }
 
@@ -62,7 +65,9 @@ func (d *Disk) Forced(database string) bool {
 	if db == nil {
 		return false
 	}
+
 	forks := db.forks()
+
 	return len(forks) > 1 && forks[len(forks)-1].Forced
 }
 
@@ -79,6 +84,7 @@ func (d *Disk) named(database string) *DiskDatabase {
 			return db
 		}
 	}
+
 	return nil
 }
 
@@ -86,6 +92,7 @@ func (db *DiskDatabase) end() LSN {
 	if n := len(db.Log); n > 0 {
 		return max(db.Image.LSN, db.Log[n-1].LSN)
 	}
+
 	return db.Image.LSN
 }
 
@@ -98,6 +105,7 @@ func (db *DiskDatabase) forks() []Fork {
 			}
 		}
 	}
+
 	return f
 }
 
@@ -123,8 +131,10 @@ func (d *Disk) apply(r Record) {
 			d.Databases = append(d.Databases, nil)
 			copy(d.Databases[i+1:], d.Databases[i:])
 			d.Databases[i] = &DiskDatabase{State: r.State}
+
 			return
 		}
+
 		d.Databases[i].State = r.State
 	case RemoveDatabaseRecord:
 		if i, ok := d.find(r.ID); ok {
@@ -137,6 +147,7 @@ func (d *Disk) apply(r Record) {
 				return
 			}
 		}
+
 		d.Groups = append(d.Groups, r.State)
 	case RemoveGroup:
 		for i, g := range d.Groups {
@@ -162,6 +173,7 @@ func (d *Disk) apply(r Record) {
 				db.Log = nil
 				return
 			}
+
 			db.Log = append([]*LogRecord(nil), db.Log[logTail(db.Log).after(r.Image.LSN):]...)
 		}
 	case AddBackup:

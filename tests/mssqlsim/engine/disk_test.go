@@ -12,6 +12,7 @@ func TestWhetherTheLogOfAPrimaryReachesBackToACopy(t *testing.T) {
 	t.Parallel()
 	first := engine.Fork{ID: engine.GUID{1}}
 	second := engine.Fork{ID: engine.GUID{2}, Start: 31, Before: 30}
+
 	third := engine.Fork{ID: engine.GUID{3}, Start: 26, Before: 25}
 	volume := func(image engine.LSN, end engine.LSN, forks ...engine.Fork) *engine.Disk {
 		return &engine.Disk{Databases: []*engine.DiskDatabase{{
@@ -62,6 +63,7 @@ func TestWhetherTheLogOfAPrimaryReachesBackToACopy(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if got := tt.primary.LogReaches("db", tt.copied); got != tt.want {
 				t.Errorf("the log reaches back: %v, want %v", got, tt.want)
 			}

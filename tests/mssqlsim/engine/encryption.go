@@ -32,6 +32,7 @@ func (d *database) keys() DatabaseKeys {
 	if d.content == nil || d.content.keys == nil {
 		return DatabaseKeys{}
 	}
+
 	return *d.content.keys
 }
 
@@ -46,20 +47,25 @@ func (in *Instance) changeKeys(
 ) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		if !in.dbCan(s, v.db, "", "CONTROL") {
 			return notPermitted()
 		}
+
 		k := v.db.keys()
 		for _, ch := range p.changes {
 			if ch.Keys != nil {
 				k = *ch.Keys
 			}
 		}
+
 		if err := change(s, v.db, &k); err != nil {
 			return err
 		}
+
 		p.changes = append(p.changes, Change{Op: OpPutKeys, Keys: &k})
+
 		return nil
 	})
 }
@@ -72,6 +78,7 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 	if !in.InUserDatabase(id) {
 		return msg(33102, 16, 1, "Cannot encrypt a system database.")
 	}
+
 	return in.changeTDE(now, id, func(s *session, d *database, k *DatabaseKeys) error {
 		switch err := in.mayChangeTDE(d, k, msg(33110, 16, 1,
 			"Cannot change database encryption key while an encryption, decryption, "+
@@ -93,12 +100,15 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 			k.Encryptor = nil
 			k.Algorithm = ""
 		}
+
 		if spec.Algorithm != "" {
 			k.Algorithm = spec.Algorithm
 		}
+
 		if spec.Certificate == "" {
 			return nil
 		}
+
 		c := in.certificate(spec.Certificate)
 		switch {
 		case c == nil || !in.maySeeCertificate(s, c):
@@ -108,10 +118,12 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 				"Cannot use certificate '%s', because its private key is not present or it is not protected by the "+
 					"database master key.", c.Name)
 		}
+
 		k.Encryptor = c.Thumbprint
 		if spec.Verb == "ALTER" {
 			return in.alterEncryptionKey(d, k)
 		}
+
 		return nil
 	})
 }
@@ -120,19 +132,23 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 func (in *Instance) SetEncryption(now time.Time, id SessionID, name, verb string) error {
 	in.begin(now)
 	s := in.session(id)
+
 	d := in.databaseByName(name)
 	if d == nil {
 		return msg(5011, 14, 5,
 			"User does not have permission to alter database '%s', the database does not exist, "+
 				"or the database is not in a state that allows access checks.", name)
 	}
+
 	defer func(was DatabaseID) { s.db = was }(s.db)
 	s.db = d.state.ID
+
 	return in.changeTDE(now, id, func(_ *session, _ *database, k *DatabaseKeys) error {
 		if k.Encryptor == nil {
 			return msg(33106, 16, 1,
 				"Cannot change database encryption state because no database encryption key is set.")
 		}
+
 		return in.switchTDE(d, k, verb)
 	})
 }
@@ -144,6 +160,7 @@ func (in *Instance) lacksCertificate(thumbprint []byte) *Error {
 	if thumbprint == nil || slices.ContainsFunc(in.srv.Certificates, opens) {
 		return nil
 	}
+
 	return msg(33111, 16, 3, "Cannot find server certificate with thumbprint '0x%X'.", thumbprint)
 }
 
@@ -156,6 +173,7 @@ func (in *Instance) logLacking(thumbprint []byte) bool {
 	if e != nil {
 		in.log(33111, "Server", "Cannot find server certificate with thumbprint '0x%X'.", thumbprint)
 	}
+
 	return e != nil
 }
 
@@ -166,6 +184,7 @@ func (m *member) redoKeys(records []*LogRecord) {
 		if !slices.ContainsFunc(r.Changes, func(ch Change) bool { return ch.Op == OpPutKeys }) {
 			continue
 		}
+
 		if m.db.redo(r.LSN); m.group.in.logLacking(m.db.keys().Encryptor) {
 			m.suspend(suspendRedo)
 			return
@@ -184,9 +203,11 @@ type EncryptionKeyRow struct {
 // a database is encrypted.
 func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionKeyRow, _ error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
+
 	for _, d := range in.dbs {
 		if k := d.keys(); k.Encryptor != nil && !in.locked(d) {
 			l = append(l, EncryptionKeyRow{
@@ -196,6 +217,7 @@ func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionK
 			})
 		}
 	}
+
 	if slices.ContainsFunc(l, func(r EncryptionKeyRow) bool { return r.On }) {
 		l = slices.Insert(l, 0, EncryptionKeyRow{
 			DatabaseID:         TempDBID,
@@ -203,6 +225,7 @@ func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionK
 			EncryptionProgress: EncryptionProgress{State: 3, EncryptorType: "ASYMMETRIC KEY"},
 		})
 	}
+
 	return l, nil
 }
 
@@ -212,6 +235,7 @@ func (in *Instance) serviceKey(d *database) string {
 	if g := d.container(); g != nil {
 		return "group " + g.st.Config.Name
 	}
+
 	return fmt.Sprint(in.srv.ServerName, "/", in.srv.Seed, "/", in.database(MasterID).state.Created.UnixNano())
 }
 
@@ -232,6 +256,7 @@ func (in *Instance) openMasterKey(s *session, d *database, k *DatabaseKeys) erro
 		k.ServiceKey = in.serviceKey(d)
 		return nil
 	}
+
 	return noMasterKey()
 }
 
@@ -246,12 +271,15 @@ func (in *Instance) ChangeMasterKey(now time.Time, id SessionID, verb, password 
 		case verb == "CREATE":
 			k.Password, k.ServiceKey, k.KeyCreated, k.KeyModified = passwordDigest(password), in.serviceKey(d),
 				in.wall(), in.wall()
+
 			return weakPassword(password)
 		case verb == "DROP" && k.Password != nil:
 			k.Password = nil
 			k.ServiceKey = ""
+
 			return nil
 		}
+
 		err := in.openMasterKey(s, d, k)
 		switch {
 		case verb == "REGENERATE":
@@ -261,6 +289,7 @@ func (in *Instance) ChangeMasterKey(now time.Time, id SessionID, verb, password 
 		case verb == "DROP ENCRYPTION" && password == "":
 			k.ServiceKey = ""
 		}
+
 		return err
 	})
 }
@@ -276,7 +305,9 @@ func (in *Instance) OpenMasterKey(now time.Time, id SessionID, password string) 
 	case !bytes.Equal(v.db.keys().Password, passwordDigest(password)):
 		return msg(15313, 16, 1, "The key is not encrypted using the specified decryptor.")
 	}
+
 	s.openKey = s.db
+
 	return nil
 }
 
@@ -286,6 +317,7 @@ func (in *Instance) DatabaseSymmetricKeys(now time.Time, id SessionID, db Databa
 	if err != nil || v.db.keys().Password == nil || !in.dbCan(s, v.db, "", "VIEW DEFINITION") {
 		return nil, err
 	}
+
 	return []SymmetricKeyRow{{
 		Name:        "##MS_DatabaseMasterKey##",
 		ID:          101,
@@ -304,15 +336,19 @@ func (in *Instance) CloseMasterKey(id SessionID) { in.session(id).openKey = 0 }
 // ControlMasterKeyPassword is sp_control_dbmasterkey_password. It does not check that the password opens the key.
 func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, database, password string, add bool) error {
 	in.begin(now)
+
 	d := in.databaseByName(database)
 	if !in.can(in.session(id), "CONTROL SERVER") {
 		return notPermitted()
 	}
+
 	if d == nil || d.isSystem() {
 		return cannotFind("database", database)
 	}
+
 	c := Credential{Family: d.state.Family, Password: passwordDigest(password), Created: in.wall(), Modified: in.wall()}
 	c.Name = fmt.Sprintf("##DBMKEY_%s_%s##", c.Family, in.rnd.guid())
+
 	i := slices.IndexFunc(in.srv.Credentials, func(o Credential) bool {
 		return o.Family == c.Family && bytes.Equal(o.Password, c.Password)
 	})
@@ -323,16 +359,19 @@ func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, databa
 		return msg(15595, 16, 1, "The password cannot be dropped because it is not provisioned for the database '%s'",
 			database)
 	}
+
 	in.changeServer(func(st *ServerState) {
 		st.Credentials = slices.Clone(st.Credentials)
 		if !add {
 			st.Credentials = slices.Delete(st.Credentials, i, i+1)
 			return
 		}
+
 		c.ID = 65536 + st.NextCert
 		st.NextCert++
 		st.Credentials = append(st.Credentials, c)
 	})
+
 	return nil
 }
 
@@ -340,18 +379,22 @@ func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, databa
 // DECRYPTION BY, which leaves the key to the master key. The password is not kept.
 func (in *Instance) ProtectPrivateKey(now time.Time, id SessionID, name string, byPassword bool) error {
 	in.begin(now)
+
 	c := in.certificate(name)
 	if c == nil || len(c.Key) == 0 || !in.mayControlCertificate(in.session(id), c) {
 		return cannotFind("certificate", name)
 	}
+
 	n := *c
 	n.KeyType = "MK"
 	if byPassword {
 		n.KeyType = "PW"
 	}
+
 	in.changeServer(func(st *ServerState) {
 		st.Certificates = slices.Clone(st.Certificates)
 		st.Certificates[slices.Index(st.Certificates, c)] = &n
 	})
+
 	return nil
 }

@@ -17,6 +17,7 @@ func (s EncryptionScan) left(now time.Time) time.Duration {
 	if s.Left > 0 || !now.Before(s.Ends) {
 		return s.Left
 	}
+
 	return s.Ends.Sub(now)
 }
 
@@ -31,6 +32,7 @@ func (in *Instance) changeTDE(
 			"Cannot enable or modify database encryption on a database that is read-only, has read-only files or is "+
 				"not recovered.")
 	}
+
 	return in.changeKeys(now, id, change)
 }
 
@@ -42,6 +44,7 @@ func (in *Instance) mayChangeTDE(d *database, k *DatabaseKeys, busy *Error) erro
 	case k.Scan.left(in.wall()) > 0:
 		return busy
 	}
+
 	return nil
 }
 
@@ -56,7 +59,9 @@ func (in *Instance) alterEncryptionKey(d *database, k *DatabaseKeys) error {
 				"However, the database has changes from previous "+
 				"encryption scans that are pending log backup. Take a log backup and retry the command.", d.state.Name)
 	}
+
 	k.Altered = [2]LSN{k.Altered[1], d.end}
+
 	return nil
 }
 
@@ -70,12 +75,14 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 	case verb == "RESUME":
 		k.Scan.Ends = now.Add(left)
 		k.Scan.Left = 0
+
 		return nil
 	case verb == "ON" && k.On:
 		return msg(33107, 16, 1, "Cannot enable database encryption because it is already enabled.")
 	case verb == "OFF" && !k.On:
 		return msg(33108, 16, 1, "Cannot disable database encryption because it is already disabled.")
 	}
+
 	if err := in.mayChangeTDE(d, k, msg(
 		33109,
 		16,
@@ -84,9 +91,11 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 	)); err != nil {
 		return err
 	}
+
 	takes := in.cfg.Timings.EncryptionScan
 	k.On = verb == "ON"
 	k.Scan = EncryptionScan{Ends: now.Add(takes), Takes: takes, After: d.end}
+
 	return nil
 }
 
@@ -102,6 +111,7 @@ func (in *Instance) encryptionProgress(k DatabaseKeys) EncryptionProgress {
 	if in.cfg.Major >= 17 {
 		p.EncryptorType = "CERTIFICATE_OAEP_256"
 	}
+
 	switch {
 	case left > 0 && k.On:
 		p.State = 2
@@ -113,11 +123,14 @@ func (in *Instance) encryptionProgress(k DatabaseKeys) EncryptionProgress {
 		p.State = 3
 		p.ScanState = 4
 	}
+
 	if left > 0 {
 		p.Percent = max(100-100*float64(left)/float64(k.Scan.Takes), 0)
 	}
+
 	if k.Scan.Left > 0 {
 		p.ScanState = 2
 	}
+
 	return p
 }

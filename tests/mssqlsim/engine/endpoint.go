@@ -8,15 +8,18 @@ const mirroringEndpointID = 65536
 // CreateEndpoint is CREATE ENDPOINT: 7862 second mirroring endpoint (FG 2.1).
 func (in *Instance) CreateEndpoint(now time.Time, id SessionID, e EndpointSpec) error {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.can(s, "CREATE ENDPOINT") {
 		return msg(15247, 16, 1, "User does not have permission to perform this action.")
 	}
+
 	if in.srv.Endpoint != nil {
 		return msg(7862, 16, 1,
 			"An endpoint of the requested type already exists. Only one endpoint of this type is supported. "+
 				"Use ALTER ENDPOINT or DROP the existing endpoint and execute the CREATE ENDPOINT statement.")
 	}
+
 	n := &MirroringEndpoint{
 		ID:         mirroringEndpointID,
 		Name:       e.Name,
@@ -28,17 +31,22 @@ func (in *Instance) CreateEndpoint(now time.Time, id SessionID, e EndpointSpec) 
 	if e.Port == nil || *e.Port < 1 || *e.Port > 65535 {
 		return msg(102, 15, 1, "Incorrect syntax near 'LISTENER_PORT'.")
 	}
+
 	if err := in.fillEndpoint(s, n, e); err != nil {
 		return err
 	}
+
 	if in.cfg.Edition == editionExpress && n.Role != 2 {
 		return msg(7878, 16, 1, "This \"CREATE ENDPOINT\" statement is not supported on this edition of SQL Server.")
 	}
+
 	if n.State == EndpointStarted {
 		n.Restarts = 1
 	}
+
 	in.changeServer(func(st *ServerState) { st.Endpoint = n })
 	in.listen()
+
 	return nil
 }
 
@@ -48,16 +56,20 @@ func (in *Instance) fillEndpoint(s *session, n *MirroringEndpoint, e EndpointSpe
 		if c == nil || !in.maySeeCertificate(s, c) {
 			return cannotFind("certificate", *e.Certificate)
 		}
+
 		if len(c.Key) == 0 {
 			return msg(15297, 16, 1, "The certificate, asymmetric key, or private key data is invalid.")
 		}
+
 		n.Certificate = c.ID
 	}
+
 	set(&n.State, e.State)
 	set(&n.Port, e.Port)
 	set(&n.IP, e.IP)
 	set(&n.Role, e.Role)
 	set(&n.Encryption, e.Encryption)
+
 	return nil
 }
 
@@ -70,18 +82,22 @@ func (in *Instance) mayAlterEndpoint(s *session, e *MirroringEndpoint) bool {
 // AlterEndpoint is ALTER ENDPOINT. STOPPED closes all links; a change of the certificate reconnects.
 func (in *Instance) AlterEndpoint(now time.Time, id SessionID, e EndpointSpec) error {
 	in.begin(now)
+
 	s := in.session(id)
 	o := in.srv.Endpoint
 	if o == nil || !equalName(o.Name, e.Name) || !in.mayAlterEndpoint(s, o) {
 		return cannotFind("endpoint", e.Name)
 	}
+
 	n := *o
 	if err := in.fillEndpoint(s, &n, e); err != nil {
 		return err
 	}
+
 	if n.State == EndpointStarted && o.State != EndpointStarted {
 		n.Restarts++
 	}
+
 	moved := (n.Certificate != o.Certificate && !in.cfg.Readings.CertificateKeepsLinks) ||
 		n.Port != o.Port ||
 		n.IP != o.IP ||
@@ -89,6 +105,7 @@ func (in *Instance) AlterEndpoint(now time.Time, id SessionID, e EndpointSpec) e
 	if moved && o.State == EndpointStarted {
 		in.emit(Listen{Port: o.Port, IP: o.IP})
 		in.closeAllLinks("the endpoint was stopped")
+
 		if n.State != EndpointStarted {
 			in.log(35204, s.process(),
 				"The connection between server instances has been disabled because the database mirroring endpoint "+
@@ -96,28 +113,35 @@ func (in *Instance) AlterEndpoint(now time.Time, id SessionID, e EndpointSpec) e
 					"statement with STATE = STARTED.")
 		}
 	}
+
 	in.changeServer(func(st *ServerState) { st.Endpoint = &n })
+
 	if moved || o.State != EndpointStarted {
 		in.listen()
 	}
+
 	if n.State == EndpointStarted && (o.State != EndpointStarted || moved) {
 		in.dialAll()
 	}
+
 	return nil
 }
 
 // DropEndpoint is DROP ENDPOINT.
 func (in *Instance) DropEndpoint(now time.Time, id SessionID, name string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	o := in.srv.Endpoint
 	if o == nil || !equalName(o.Name, name) || !in.mayAlterEndpoint(s, o) {
 		return cannotFind("endpoint", name)
 	}
+
 	if o.State == EndpointStarted {
 		in.emit(Listen{Port: o.Port, IP: o.IP})
 		in.closeAllLinks("the endpoint was dropped")
 	}
+
 	in.changeServer(func(st *ServerState) {
 		st.Endpoint = nil
 		kept := st.Permissions[:0]
@@ -126,8 +150,10 @@ func (in *Instance) DropEndpoint(now time.Time, id SessionID, name string) error
 				kept = append(kept, p)
 			}
 		}
+
 		st.Permissions = kept
 	})
+
 	return nil
 }
 
@@ -146,10 +172,12 @@ func (in *Instance) EndpointIdentity() (KeyPair, bool) {
 	if e == nil || e.State != EndpointStarted {
 		return KeyPair{}, false
 	}
+
 	c := in.certificateByID(e.Certificate)
 	if c == nil || len(c.Key) == 0 {
 		return KeyPair{}, false
 	}
+
 	return KeyPair{DER: c.DER, PKCS8: c.Key}, true
 }
 
@@ -171,6 +199,7 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 			Port:         port,
 		}
 	}
+
 	l := []EndpointRow{
 		row(1, "Dedicated Admin Connection", 2, "TCP", true, 0),
 		row(2, "TSQL Local Machine", 4, "SHARED_MEMORY", false, 0),
@@ -185,6 +214,7 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 			!in.canOn(s, ClassEndpoint, foldName(e.Name), "CONNECT", "VIEW DEFINITION")) {
 		return l
 	}
+
 	return append(l, EndpointRow{
 		Name:                    e.Name,
 		ID:                      e.ID,
@@ -211,9 +241,11 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 // TCPListeners is sys.dm_tcp_listener_states.
 func (in *Instance) TCPListeners(now time.Time, id SessionID) ([]ListenerStateRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
+
 	l := []ListenerStateRow{{
 		ListenerID: 1,
 		IPAddress:  "::",
@@ -234,5 +266,6 @@ func (in *Instance) TCPListeners(now time.Time, id SessionID) ([]ListenerStateRo
 			StartTime:  in.started,
 		})
 	}
+
 	return l, nil
 }

@@ -29,8 +29,10 @@ func (l Errors) Error() string {
 		if i > 0 {
 			b.WriteString("; ")
 		}
+
 		b.WriteString(e.Error())
 	}
+
 	return b.String()
 }
 
@@ -41,10 +43,12 @@ func Messages(err error) []*Error {
 	if errors.As(err, &l) {
 		return l
 	}
+
 	var e *Error
 	if errors.As(err, &e) {
 		return []*Error{e}
 	}
+
 	return nil
 }
 
@@ -53,15 +57,18 @@ func Failed(err error) bool {
 	if err == nil {
 		return false
 	}
+
 	m := Messages(err)
 	if m == nil {
 		return true
 	}
+
 	for _, e := range m {
 		if e.Class > 10 {
 			return true
 		}
 	}
+
 	return false
 }
 

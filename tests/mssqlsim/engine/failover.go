@@ -12,11 +12,13 @@ func (in *Instance) alterable(id SessionID, name string) (*group, error) {
 	if err := in.groupStatement(s); err != nil {
 		return nil, err
 	}
+
 	g := in.groupByName(name)
 	if g == nil || !in.mayAlterGroup(s, g.id()) {
 		return nil, msg(15151, 16, 1,
 			"Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
 	}
+
 	return g, nil
 }
 
@@ -37,6 +39,7 @@ func (in *Instance) groupStatement(s *session) error {
 				"For information about how to enable and disable Always On Availability Groups, "+
 				"see SQL Server Books Online.")
 	}
+
 	return nil
 }
 
@@ -44,10 +47,12 @@ func (in *Instance) groupStatement(s *session) error {
 // change is accepted: 47104, 41122, 41142, 47109, 41113.
 func (in *Instance) Failover(now time.Time, id SessionID, name string, force bool) (WaitID, error) {
 	in.begin(now)
+
 	g, err := in.alterable(id, name)
 	if err != nil {
 		return 0, err
 	}
+
 	if g.st.Config.ClusterType == ClusterExternal {
 		if v, ok := in.SessionContext(id, "external_cluster"); !ok || !strings.EqualFold(v, "yes") {
 			return 0, msg(47104, 16, 1,
@@ -55,15 +60,18 @@ func (in *Instance) Failover(now time.Time, id SessionID, name string, force boo
 					"type. Use the cluster management tools to perform the operation.", name)
 		}
 	}
+
 	if g.st.Config.ClusterType == ClusterNone && !force {
 		return 0, msg(47122, 16, 1,
 			"Cannot failover an availability replica for availability group '%s' since it has CLUSTER_TYPE = NONE. "+
 				"Only force failover is supported in this version of SQL Server.", name)
 	}
+
 	left := g.recovered.Sub(now)
 	if in.cfg.Readings.FailoverWaitsForRedo {
 		left = max(left, g.redoTime())
 	}
+
 	if left > 0 && g.role == RoleSecondary {
 		var begin *timer
 		w := in.newWait(in.session(id), waitForRecovery, func() {
@@ -74,8 +82,10 @@ func (in *Instance) Failover(now time.Time, id SessionID, name string, force boo
 		begin = in.after(left, func() { in.complete(w, g.failover(force)) })
 		g.awaited = task{began: in.now, timer: begin}
 		g.awaitedBy = w
+
 		return w.id, nil
 	}
+
 	return 0, g.failover(force)
 }
 
@@ -112,6 +122,7 @@ func (g *group) failover(force bool) error {
 				"and synchronized, you can perform a planned manual failover to this secondary replica (without data "+
 				"loss). For more information, see SQL Server Books Online.", name)
 	}
+
 	for _, m := range g.members {
 		if m.db != nil && (m.db.suspect || m.db.pending) && !force {
 			return Errors{
@@ -127,7 +138,9 @@ func (g *group) failover(force bool) error {
 			}
 		}
 	}
+
 	g.beginFailover(force)
+
 	return nil
 }
 
@@ -138,6 +151,7 @@ func (g *group) failoverReady() bool {
 	if r.Availability != SynchronousCommit || !r.Joined {
 		return false
 	}
+
 	for _, m := range g.members {
 		if m.db == nil ||
 			m.db.content == nil ||
@@ -147,13 +161,16 @@ func (g *group) failoverReady() bool {
 			m.db.state.Reverting {
 			return false
 		}
+
 		if m.undoTo != 0 && m.db.end < m.undoTo {
 			return false
 		}
+
 		if !r.synchronised(m.id) && !g.in.cfg.Readings.FailoverIgnoresSyncMark {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -164,13 +181,16 @@ func (g *group) beginFailover(force bool) {
 	up := g.upstream
 	attached := g.attached
 	g.stopRole()
+
 	for _, m := range g.members {
 		m.stopSeeding(5)
 	}
+
 	g.failingOver = true
 	g.forced = force
 	g.cutOff()
 	g.setRole(RoleResolving, from, "RESOLVING_PENDING_FAILOVER")
+
 	if !force && attached && up.link != nil {
 		// Both ends are alive: the primary lets go first, and its log arrives before its answer.
 		in.send(up.link, Handover{Group: g.id()})
@@ -178,8 +198,10 @@ func (g *group) beginFailover(force bool) {
 			g.handover = nil
 			g.promoteSoon()
 		})
+
 		return
 	}
+
 	g.promoteSoon()
 	g.broadcast()
 }
@@ -190,16 +212,20 @@ func (g *group) promoteSoon() {
 	if up := g.upstream; up != nil && up.link != nil {
 		in.send(up.link, Detach{Group: g.id()})
 	}
+
 	g.primaryGone()
+
 	for _, m := range g.members {
 		if m.db != nil {
 			in.resumeRedo(m.db, 0)
 		}
 	}
+
 	takes := in.rnd.between(in.cfg.Timings.PromotionMin, in.cfg.Timings.PromotionMax) + in.faults.slowPromote
 	if in.cfg.Readings.RedoBeforeRole {
 		takes += g.redoTime()
 	}
+
 	g.promotion = in.startTask(0, takes, func() {
 		g.change = nil
 		g.become(g.forced, false)
@@ -212,14 +238,18 @@ func (g *group) letGo(p *peer) {
 	if g.role != RolePrimary || !p.attached {
 		return
 	}
+
 	for _, m := range g.members {
 		m.shipAt(p, p.copyOf(m), 0)
 	}
+
 	g.in.send(p.link, HandoverReady{Group: g.id()})
+
 	if g.in.cfg.Readings.Planned == PlannedSticky {
 		g.supersede()
 		return
 	}
+
 	g.resolve("PRIMARY_NORMAL")
 	g.want = true
 }
@@ -227,19 +257,23 @@ func (g *group) letGo(p *peer) {
 // Offline is OFFLINE: the local replica goes to RESOLVING (FG 1.3, 11 nos. 7 and 16).
 func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, error) {
 	in.begin(now)
+
 	g, err := in.alterable(id, name)
 	if err != nil {
 		return 0, err
 	}
+
 	was := g.role
 	for _, m := range g.members {
 		if m.db != nil {
 			m.db.offlined = true
 		}
 	}
+
 	g.resolve(g.stateName())
 	g.leaseEnd = time.Time{}
 	g.leaseExpired = false
+
 	g.leaseOver = false
 	g.offlined = true
 	if was == RolePrimary && in.cfg.Readings.OfflineWrites {
@@ -249,21 +283,26 @@ func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, e
 			}
 		}
 	}
+
 	if was == RoleSecondary && in.cfg.Readings.OfflineClearsSyncMark {
 		cfg := g.st.Config.clone()
 		cfg.replica(g.st.Replica).SyncDBs = nil
 		g.put(func(st *GroupState) { st.Config = cfg })
 	}
+
 	if l := g.st.Latch; l != nil && !l.Offlined {
 		n := *l
 		n.Offlined = true
 		g.put(func(st *GroupState) { st.Latch = &n })
 	}
+
 	if left := g.rollbackTime(); left > 0 && in.cfg.Readings.OfflineWaitsForRollback {
 		w := in.newWait(in.session(id), "HADR_DB_COMMAND", nil)
 		in.after(left, func() { in.complete(w, nil) })
+
 		return w.id, nil
 	}
+
 	return 0, nil
 }
 
@@ -271,10 +310,12 @@ func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, e
 // accepted this replica, before the role has changed; 41104 when none does (FG 4.7).
 func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (WaitID, error) {
 	in.begin(now)
+
 	g, err := in.alterable(id, name)
 	if err != nil {
 		return 0, err
 	}
+
 	switch g.role {
 	case RoleSecondary:
 		g.reseat()
@@ -283,25 +324,32 @@ func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (
 		if g.st.Config.ClusterType == ClusterNone && in.cfg.Major >= 16 {
 			g.resolve("PRIMARY_NORMAL")
 			g.secondary()
+
 			return 0, nil
 		}
+
 		return 0, g.err41104()
 	}
+
 	if g.failingOver {
 		return 0, msg(41138, 17, 1,
 			"Cannot accept the operation on availability group '%s' because it is currently processing another "+
 				"operation. Retry the operation later.", name)
 	}
+
 	if g.st.Latch != nil && !g.latchFree() {
 		return 0, g.err41104()
 	}
+
 	if g.change != nil {
 		return 0, nil
 	}
+
 	if g.st.Config.ClusterType == ClusterNone {
 		g.secondary()
 		return 0, nil
 	}
+
 	var w *wait
 	w = in.newWait(in.session(id), "HADR_AG_MUTEX", func() {
 		g.wanting = slices.DeleteFunc(g.wanting, func(x *wait) bool { return x == w })
@@ -309,24 +357,30 @@ func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (
 	g.wanting = append(g.wanting, w)
 	g.want = true
 	g.connect()
+
 	for _, p := range g.peers {
 		g.consider(p)
 	}
+
 	if w.done {
 		return 0, in.withdraw(w)
 	}
+
 	if g.want && g.wantUntil == nil {
 		g.wantUntil = in.after(in.cfg.Timings.AttachWait, func() {
 			g.wantUntil = nil
 			if g.attached {
 				return
 			}
+
 			if g.upstream != nil {
 				g.primaryGone()
 			}
+
 			g.stopWanting(true)
 		})
 	}
+
 	return w.id, nil
 }
 
@@ -337,13 +391,16 @@ func (g *group) reseat() {
 			m.stopSeeding(15)
 		}
 	}
+
 	g.known = "" // it looks for any primary again
 	if p := g.upstream; p != nil && p.link != nil {
 		g.in.send(p.link, Detach{Group: g.id()})
 		g.primaryGone()
 		g.consider(p)
+
 		return
 	}
+
 	for _, p := range g.peers {
 		g.consider(p)
 	}
@@ -357,10 +414,13 @@ func (g *group) latched(p *peer) bool {
 	if window == 0 || g.st.LastRole != RolePrimary || g.st.Latch != nil {
 		return false
 	}
+
 	if p.status.PrimaryFor+in.now.Sub(p.statusAt) >= window {
 		return false
 	}
+
 	g.latch(p)
+
 	return true
 }
 
@@ -370,9 +430,11 @@ func (g *group) latch(p *peer) {
 	if in.srv.Endpoint != nil {
 		l.Own = in.srv.Endpoint.Restarts
 	}
+
 	if p.link != nil {
 		l.Peer = p.link.restarts
 	}
+
 	g.put(func(st *GroupState) { st.Latch = l })
 	in.log(35207, "Server",
 		"Connection attempt on availability group id '%s' from replica id '%s' to replica id '%s' failed because of "+
@@ -388,11 +450,13 @@ const latchLasts = 30 * time.Second
 // one that counts, which has not failed.
 func (g *group) latchFree() bool {
 	in := g.in
+
 	l := g.st.Latch
 	free := !in.cfg.Readings.LatchSticks && l.Offlined && in.now.Sub(l.Since) >= latchLasts
 	if p := g.peerOn(l.Primary); p != nil && p.link != nil && in.srv.Endpoint != nil {
 		free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own && p.link.restarts > l.Peer)
 	}
+
 	for _, p := range g.peers {
 		if p.link != nil &&
 			p.known &&
@@ -402,8 +466,10 @@ func (g *group) latchFree() bool {
 			free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own)
 		}
 	}
+
 	if free {
 		g.put(func(st *GroupState) { st.Latch = nil; st.LastRole = RoleResolving })
 	}
+
 	return free
 }

@@ -40,12 +40,15 @@ func (in *Instance) stale(l *link) bool {
 		if !equalName(s.server, l.server) {
 			continue
 		}
+
 		if in.srv.Endpoint != nil && in.srv.Endpoint.Restarts > s.own && l.restarts > s.peer {
 			in.faults.stale = slices.Delete(in.faults.stale, i, i+1)
 			return false
 		}
+
 		return true
 	}
+
 	return false
 }
 
@@ -103,17 +106,21 @@ func (in *Instance) SetDiskFull(full bool) { in.faults.diskFull = full }
 // @on is '1' by default. Anything else is 102.
 func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[string]string) error {
 	in.begin(now)
+
 	if !in.isSysadmin(in.session(id)) {
 		return msg(229, 14, 5,
 			"The EXECUTE permission was denied on the object 'fault', database 'mssqlsim', schema 'dbo'.")
 	}
+
 	bad := func(what string) error { return msg(102, 15, 1, "Incorrect syntax near '%s'.", what) }
 	on := args["on"] != "0"
+
 	duration := func(key string) (time.Duration, error) {
 		d, err := time.ParseDuration(args[key])
 		if err != nil {
 			return 0, bad(args[key])
 		}
+
 		return d, nil
 	}
 	db := func() (*database, error) {
@@ -122,6 +129,7 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 			return nil, msg(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.",
 				args["database"])
 		}
+
 		return d, nil
 	}
 	switch strings.ToLower(kind) {
@@ -130,6 +138,7 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if err != nil {
 			return err
 		}
+
 		in.faults.clockOffset = d
 		for _, g := range in.groups {
 			g.armLease()
@@ -141,24 +150,28 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if err != nil {
 			return err
 		}
+
 		in.faults.slowIO = d
 	case "slowpromotion":
 		d, err := duration("delay")
 		if err != nil {
 			return err
 		}
+
 		in.faults.slowPromote = d
 	case "slowviews":
 		d, err := duration("delay")
 		if err != nil {
 			return err
 		}
+
 		in.faults.slowViews = d
 	case "slowbackup":
 		n, err := strconv.ParseInt(args["rate"], 10, 64)
 		if err != nil || n < 0 {
 			return bad(args["rate"])
 		}
+
 		in.faults.deviceRate = n
 	case "nohistory":
 		in.faults.noHistory = on
@@ -167,6 +180,7 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if err != nil {
 			return err
 		}
+
 		in.setState(d, func(st *DatabaseState) {
 			if strings.EqualFold(kind, "damage") {
 				st.DamagedPages = on
@@ -179,23 +193,28 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if err != nil {
 			return err
 		}
+
 		if strings.EqualFold(kind, "suspect") {
 			d.suspect = on
 		} else {
 			d.pending = on
 		}
+
 		if on {
 			in.kill(func(s *session) bool { return s.uses(d) && s.id != id }, killedError())
 		}
+
 		if d.member != nil {
 			d.member.group.broadcast()
 		}
 	case "diagnostics":
 		n, err := strconv.Atoi(args["state"])
 		names := []string{"unknown", "clean", "warning", "error"}
+
 		if err != nil || n < 0 || n > 3 {
 			return bad(args["state"])
 		}
+
 		c := args["component"]
 		in.faults.components = slices.DeleteFunc(in.faults.components, func(r DiagnosticsRow) bool {
 			return r.ComponentName == c
@@ -214,6 +233,7 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if err != nil || n < 0 || n > 25 {
 			return bad(args["code"])
 		}
+
 		in.faults.seedFail = n
 	case "seedstall":
 		in.faults.seedStall = on
@@ -228,12 +248,14 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 				"Cannot alter the availability group '%s', because it does not exist or you do not have permission.",
 				args["ag"])
 		}
+
 		p := g.peers[0]
 		for _, x := range g.peers {
 			if x.known && x.status.Role == RolePrimary {
 				p = x
 			}
 		}
+
 		g.latch(p)
 	case "resetlinks":
 		in.closeAllLinks("reset by fault")
@@ -243,14 +265,17 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if in.srv.Endpoint != nil {
 			st.own = in.srv.Endpoint.Restarts
 		}
+
 		l := in.linkTo(st.server)
 		if l != nil {
 			st.peer = l.restarts
 		}
+
 		in.faults.stale = append(in.faults.stale, st)
 		if l != nil {
 			in.closeLink(l, 10054, "the transport went stale")
 		}
+
 		in.dialAll()
 	case "crash":
 		switch args["at"] {
@@ -261,17 +286,20 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		default:
 			return bad(args["at"])
 		}
+
 		in.exited = true
 		in.emit(Exit{Code: 137, Reason: "crash by fault"})
 	case "freeze":
 		if d, err := duration("for"); err != nil || d <= 0 {
 			return bad(args["for"])
 		}
+
 		in.emit(HostFault{Kind: "freeze", Args: args})
 	case "delaylinks":
 		if _, err := duration("delay"); err != nil {
 			return err
 		}
+
 		in.emit(HostFault{Kind: "delaylinks", Args: args})
 	case "workers":
 		in.emit(HostFault{Kind: "workers", Args: args})
@@ -281,20 +309,24 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		if d, err := duration("every"); err != nil || d <= 0 {
 			return bad(args["every"])
 		}
+
 		for _, key := range []string{"step", "upto"} {
 			if n, err := strconv.ParseInt(args[key], 10, 64); err != nil || n < 0 {
 				return bad(args[key])
 			}
 		}
+
 		in.emit(HostFault{Kind: "fill", Args: args})
 	case "crashat":
 		if p := args["point"]; p != "before" && p != "torn" && p != "after" {
 			return bad(p)
 		}
+
 		in.emit(HostFault{Kind: "crashat", Args: args})
 	default:
 		return bad(kind)
 	}
+
 	return nil
 }
 

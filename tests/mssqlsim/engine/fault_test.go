@@ -21,12 +21,15 @@ func TestAStaleTransportNeedsBothEndpoints(t *testing.T) {
 	c, a, b, d := trio(t, external())
 	b.fault("stale", map[string]string{"server": "a"})
 	c.run(30 * time.Second)
+
 	if a.state(b).ConnectedState.V != 0 || b.role("ag") != 2 {
 		t.Fatalf("b: connected %d, role %d", a.state(b).ConnectedState.V, b.role("ag"))
 	}
+
 	if a.sync(d) != "SYNCHRONIZED" {
 		t.Fatal("a bystander was hit")
 	}
+
 	restart := func(n *node) {
 		n.endpointState(engine.EndpointStopped)
 		c.run(3 * time.Second)
@@ -34,23 +37,29 @@ func TestAStaleTransportNeedsBothEndpoints(t *testing.T) {
 		c.run(10 * time.Second)
 	}
 	restart(b)
+
 	if a.state(b).ConnectedState.V != 0 {
 		t.Fatal("the secondary's endpoint alone cleared it")
 	}
+
 	restart(a)
 	c.until("b back", 30*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 }
 
 func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 	t.Parallel()
+
 	for _, at := range []string{"commit", "harden", "propose", "configure", "promote", "promoted"} {
 		t.Run(at, func(t *testing.T) {
 			t.Parallel()
+
 			c, a, b, d := trio(t, external())
 			if err := a.setRequired(1); err != nil {
 				t.Fatal(err)
 			}
+
 			a.sa().mustInsert("db", 1)
+
 			victim := b
 			heir := d
 			switch at {
@@ -58,7 +67,9 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 				victim = a
 				heir = b
 			}
+
 			victim.fault("crash", map[string]string{"at": at})
+
 			switch at {
 			case "commit", "harden":
 				w, err := a.sa().insert("db", 2)
@@ -76,30 +87,38 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 			default:
 				a.kill()
 				c.run(time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			c.run(5 * time.Second)
+
 			if !victim.dead {
 				t.Fatalf("%s did not crash at %q", victim.name, at)
 			}
+
 			for _, n := range []*node{a, b, d} {
 				if n.dead {
 					n.start()
 				}
 			}
+
 			p := a
 			if a.role("ag") != 1 {
 				p = heir
 				if p.sequence() < b.sequence() {
 					p = b
 				}
+
 				if err := p.failover(false); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			p.waitPrimary()
+
 			for _, n := range []*node{a, b, d} {
 				if n != p && n.role("ag") == 0 {
 					if err := n.setSecondary(); err != nil {
@@ -107,6 +126,7 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 					}
 				}
 			}
+
 			for _, n := range []*node{a, b, d} {
 				if n != p {
 					c.until(n.name+" synchronised", 30*time.Second, func() bool {
@@ -114,6 +134,7 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 					})
 				}
 			}
+
 			if got, err := p.sa().rows("db"); err != nil || !slices.Contains(got, 1) {
 				t.Fatalf("rows %v %v", got, err)
 			}
@@ -123,43 +144,58 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 
 func TestAnOrphanPromotionGoesUnder(t *testing.T) {
 	t.Parallel()
+
 	c, a, b, d := trio(t, external())
 	if err := a.setRequired(1); err != nil {
 		t.Fatal(err)
 	}
+
 	a.kill()
 	c.partition(b, d, true)
 	c.run(12 * time.Second)
+
 	if err := b.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	b.waitPrimary()
+
 	for i := range 5 { // versions that nobody votes for
 		_, _ = b.sa().start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{FailureLevel: ptr(1 + i%5)})
 		})
 	}
+
 	orphan := b.sequence()
 	b.kill()
 	c.partition(b, d, false)
 	a.start()
+
 	if err := d.failover(false); err != nil {
 		t.Fatal(err)
 	}
+
 	d.waitPrimary()
+
 	if err := a.setSecondary(); err != nil {
 		t.Fatal(err)
 	}
+
 	c.until("a synchronised", 30*time.Second, func() bool { return d.sync(a) == "SYNCHRONIZED" })
+
 	if d.sequence() >= orphan {
 		t.Fatalf("the orphan %x is not ahead of %x", orphan, d.sequence())
 	}
+
 	b.start()
+
 	if err := b.setSecondary(); err != nil {
 		t.Fatalf("b with the orphan configuration: %v", err)
 	}
+
 	c.until("b synchronised", 30*time.Second, func() bool { return b.role("ag") == 2 && d.sync(b) == "SYNCHRONIZED" })
 	d.sa().mustInsert("db", 1)
+
 	if d.sequence() <= orphan {
 		t.Fatalf("sequence %x is not above the orphan's %x", d.sequence(), orphan)
 	}
@@ -175,9 +211,11 @@ func TestASlowDiskDelaysCommits(t *testing.T) {
 	a.fault("slowio", map[string]string{"delay": "300ms"})
 	start := c.now
 	s.mustInsert("db", 1)
+
 	if d := c.now.Sub(start); d < 300*time.Millisecond || d > 400*time.Millisecond {
 		t.Fatalf("the commit took %v", d)
 	}
+
 	a.fault("slowio", map[string]string{"delay": "0s"})
 	a.fault("diskfull", nil)
 	_, err := s.insert("db", 2)
@@ -188,6 +226,7 @@ func TestASlowDiskDelaysCommits(t *testing.T) {
 
 func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 	t.Parallel()
+
 	for code, retried := range map[int]bool{6: true, 2: false} {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			t.Parallel()
@@ -208,12 +247,15 @@ func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 			})
 			a.fault("seedfail", map[string]string{"code": "0"})
 			c.run(30 * time.Second)
+
 			if done := a.sync(b) == "SYNCHRONIZED"; done != retried {
 				t.Fatalf("synchronised %v, want %v", done, retried)
 			}
+
 			if retried {
 				return
 			}
+
 			seeding := func(automatic bool) {
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{
@@ -224,9 +266,11 @@ func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 			}
 			seeding(true) // it is AUTOMATIC already: nothing happens
 			c.run(20 * time.Second)
+
 			if a.sync(b) == "SYNCHRONIZED" {
 				t.Fatal("AUTOMATIC over AUTOMATIC started a seeding")
 			}
+
 			seeding(false)
 			seeding(true)
 			c.until("the re-triggered seeding", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
@@ -258,6 +302,7 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 	content := func(kind engine.BackupKind) (f []engine.Device) {
 		s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) (err error) {
 			f = []engine.Device{{Name: "/backup/db"}}
+
 			run, err := in.BeginBackup(now, id, engine.BackupSpec{
 				Database: "db",
 				Kind:     kind,
@@ -267,16 +312,21 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 				return err
 			}
 			defer in.EndTransfer(now, run)
+
 			if _, err := run.Open(f); err != nil {
 				return err
 			}
+
 			written, err := in.SealBackup(now, run)
 			if err != nil {
 				return err
 			}
+
 			f[0].Content = written[0]
+
 			return failure(in.FinishBackup(now, run))
 		})
+
 		return f
 	}
 	full := content(engine.BackupFull)
@@ -291,15 +341,19 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 	restore := func(r engine.RestoreSpec) error {
 		return sb.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			r.Database = "db"
+
 			run, err := in.BeginRestore(now, id, r)
 			if err != nil {
 				return 0, err
 			}
+
 			defer in.EndTransfer(now, run)
+
 			return 0, failure(in.FinishRestore(now, run))
 		})
 	}
 	wantNumber(t, "log without full", restore(engine.RestoreSpec{Kind: engine.BackupLog, Devices: logs}), 3013)
+
 	for _, r := range []engine.RestoreSpec{
 		{Devices: full, NoRecovery: true},
 		{Kind: engine.BackupLog, Devices: logs, NoRecovery: true},
@@ -308,13 +362,16 @@ func TestRestoreAndManualSeeding(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	sb.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.SetDatabaseHADR(now, id, "db", engine.HADRJoin, "ag")
 	})
 	c.until("b synchronised", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 	if got, err := sb.rows("db"); err != nil || !slices.Equal(got, []int{1, 2, 3}) {
 		t.Fatalf("b has %v %v", got, err)
 	}
+
 	if m := engine.Messages(restore(engine.RestoreSpec{Devices: full, Replace: true})); len(m) != 2 ||
 		m[0].Number != 3104 {
 		t.Fatalf("RESTORE over a member: %v", m)
@@ -326,5 +383,6 @@ func failure(err error) error {
 	if engine.Failed(err) {
 		return err
 	}
+
 	return nil
 }

@@ -24,10 +24,12 @@ type MemoryFiles struct {
 func (m *MemoryFiles) ReadFile(path string) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	b, ok := m.files[path]
 	if !ok {
 		return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrNotExist}
 	}
+
 	return bytes.Clone(b), nil
 }
 
@@ -35,6 +37,7 @@ func (m *MemoryFiles) ReadFile(path string) ([]byte, error) {
 func (m *MemoryFiles) WriteFile(path string, data []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.write(path, data)
 }
 
@@ -42,9 +45,11 @@ func (m *MemoryFiles) WriteFile(path string, data []byte) error {
 func (m *MemoryFiles) CreateFile(path string, data []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if _, ok := m.files[path]; ok {
 		return &fs.PathError{Op: "open", Path: path, Err: fs.ErrExist}
 	}
+
 	return m.write(path, data)
 }
 
@@ -53,10 +58,13 @@ func (m *MemoryFiles) write(path string, data []byte) error {
 	if m.capacity > 0 && m.used()+more > m.capacity {
 		return &fs.PathError{Op: "write", Path: path, Err: syscall.ENOSPC}
 	}
+
 	if m.files == nil {
 		m.files = map[string][]byte{}
 	}
+
 	m.files[path], m.stored = bytes.Clone(data), m.stored+more
+
 	return nil
 }
 
@@ -66,6 +74,7 @@ func (m *MemoryFiles) used() int64 { return m.stored + m.databases }
 func (m *MemoryFiles) Refused() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.refused
 }
 
@@ -81,6 +90,7 @@ func (m *MemoryFiles) Remove(path string) {
 func (m *MemoryFiles) List(prefix string) []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.files)), func(p string) bool {
 		return !strings.HasPrefix(p, prefix)
 	})
@@ -97,11 +107,13 @@ func (m *MemoryFiles) SetCapacity(n int64) {
 func (m *MemoryFiles) Space() (used, capacity int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.used(), m.capacity
 }
 
 func (m *MemoryFiles) clone() *MemoryFiles {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return &MemoryFiles{files: maps.Clone(m.files), capacity: m.capacity, stored: m.stored, databases: m.databases}
 }

@@ -43,6 +43,7 @@ func (f *Foreign) describe(set *BackupSetRow, content []byte) {
 		if f.TDE != nil {
 			set.TDE = f.TDE
 		}
+
 		set.Bytes = int64(len(content))
 		set.CompressedBytes = int64(len(content))
 	}
@@ -58,6 +59,7 @@ func (in *Instance) Containers(
 	if _, _, err := in.open(now, id, db, false); err != nil {
 		return nil, err
 	}
+
 	return slices.DeleteFunc(slices.Clone(in.database(db).state.Containers), func(c Container) bool {
 		return !slices.Contains(kinds, c.Kind)
 	}), nil
@@ -70,6 +72,7 @@ func (in *Instance) MayOpen(set *BackupSetRow) error {
 			return e
 		}
 	}
+
 	return nil
 }
 
@@ -79,11 +82,13 @@ func unplaced(set *BackupSetRow, r RestoreSpec, paths []string) (l Errors) {
 	for i, path := range paths {
 		all = append(all, Container{Name: set.Files[i].Name, Path: path})
 	}
+
 	for _, c := range set.Containers {
 		if !slices.ContainsFunc(r.Moves, func(m [2]string) bool { return equalName(m[0], c.Name) }) {
 			all = append(all, c)
 		}
 	}
+
 	for _, f := range all {
 		if strings.Contains(f.Path, `:\`) {
 			l = append(l,
@@ -95,6 +100,7 @@ func unplaced(set *BackupSetRow, r RestoreSpec, paths []string) (l Errors) {
 					f.Name, f.Path))
 		}
 	}
+
 	return l
 }
 
@@ -107,22 +113,27 @@ func Inflate(w io.WriterAt, content []byte, filler io.Reader, n int64) error {
 	if err != nil {
 		return err
 	}
+
 	b := appendJSON(nil, frameLabel, m.Label)
 	for i, set := range m.Sets {
 		if i > 0 {
 			b = appendFrame(b, frameEnd, nil)
 		}
+
 		if i == len(m.Sets)-1 {
 			set.Header.Bytes = set.Header.Bytes + n
 			set.Header.CompressedBytes = set.Header.CompressedBytes + n
 		}
+
 		b = appendFrame(appendJSON(b, frameSet, set.Header), frameBody, set.body)
 	}
+
 	sum := crc32.NewIEEE()
 	out := io.NewOffsetWriter(w, int64(len(b)+frameHead))
 	if _, err := io.CopyBuffer(io.MultiWriter(out, sum), io.LimitReader(filler, n), make([]byte, 1<<20)); err != nil {
 		return err
 	}
+
 	_, end := out.Write(appendFrame(nil, frameEnd, nil))
 	_, err = w.WriteAt(
 		binary.LittleEndian.AppendUint32(
@@ -130,6 +141,7 @@ func Inflate(w io.WriterAt, content []byte, filler io.Reader, n int64) error {
 		),
 		0,
 	)
+
 	return errors.Join(end, err)
 }
 
@@ -139,6 +151,7 @@ func Condense(r io.ReaderAt, size int64, verify bool) ([]byte, error) {
 	read := func(from, until int64) ([]byte, error) {
 		b := make([]byte, until-from)
 		_, err := io.ReadFull(io.NewSectionReader(r, from, until-from), b)
+
 		return b, err
 	}
 	for at := int64(0); at+frameHead <= size; {
@@ -146,18 +159,23 @@ func Condense(r io.ReaderAt, size int64, verify bool) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		kind, n := string(head[:4]), int64(binary.LittleEndian.Uint32(head[4:]))
 		if kind != frameFill {
 			if !slices.Contains([]string{frameLabel, frameSet, frameBody, frameEnd}, kind) {
 				return read(0, min(size, at+1<<20))
 			}
+
 			at += frameHead + n
+
 			continue
 		}
+
 		before, err := read(0, at)
 		if err != nil || at+frameHead+n >= size {
 			return before, err
 		}
+
 		after, err := read(at+frameHead+n, size)
 		if err == nil && verify {
 			sum := crc32.NewIEEE()
@@ -167,7 +185,9 @@ func Condense(r io.ReaderAt, size int64, verify bool) ([]byte, error) {
 				after[len(after)-1]++
 			}
 		}
+
 		return append(before, after...), err
 	}
+
 	return read(0, size)
 }

@@ -127,6 +127,7 @@ func (in *Instance) group(id GUID) *group {
 			return g
 		}
 	}
+
 	return nil
 }
 
@@ -136,6 +137,7 @@ func (in *Instance) groupByName(name string) *group {
 			return g
 		}
 	}
+
 	return nil
 }
 
@@ -145,6 +147,7 @@ func (p *peer) replica() *Replica {
 	if r := p.group.st.Config.replica(p.id); r != nil {
 		return r
 	}
+
 	return &Replica{ID: p.id}
 }
 
@@ -154,6 +157,7 @@ func (c *Configuration) replica(id GUID) *Replica {
 			return &c.Replicas[i]
 		}
 	}
+
 	return nil
 }
 
@@ -163,6 +167,7 @@ func (c *Configuration) replicaOn(server string) *Replica {
 			return &c.Replicas[i]
 		}
 	}
+
 	return nil
 }
 
@@ -174,8 +179,10 @@ func (c *Configuration) clone() *Configuration {
 		n.Replicas[i].JoinedDBs = slices.Clone(n.Replicas[i].JoinedDBs)
 		n.Replicas[i].SyncDBs = slices.Clone(n.Replicas[i].SyncDBs)
 	}
+
 	n.Databases = slices.Clone(c.Databases)
 	n.Listeners = slices.Clone(c.Listeners)
+
 	return &n
 }
 
@@ -191,6 +198,7 @@ func (r *Replica) mark(db GUID, on bool) {
 func (in *Instance) newGroup(st *GroupState) *group {
 	g := &group{in: in, st: st, metadataID: len(in.groups) + 65536, committed: st.Config, roleSince: in.now}
 	g.rewire()
+
 	return g
 }
 
@@ -203,18 +211,23 @@ func (g *group) rewire() {
 		if r.ID == g.st.Replica {
 			continue
 		}
+
 		p := g.peer(r.ID)
 		if p == nil {
 			p = &peer{group: g, id: r.ID, link: g.in.linkTo(r.Server)}
 		}
+
 		peers = append(peers, p)
 	}
+
 	same := slices.Equal(g.peers, peers) &&
 		slices.EqualFunc(g.wired, cfg.Databases, func(id GUID, d GroupDatabase) bool { return id == d.ID })
 	g.peers = peers
+
 	if same {
 		return
 	}
+
 	var members []*member
 	for _, d := range cfg.Databases {
 		m := g.member(d.ID)
@@ -227,17 +240,21 @@ func (g *group) rewire() {
 				}
 			}
 		}
+
 		members = append(members, m)
 	}
+
 	for _, m := range g.members {
 		if !slices.Contains(members, m) {
 			d := m.db
 			m.leave()
+
 			if d != nil && g.role != RolePrimary {
 				g.in.setState(d, func(st *DatabaseState) { st.Removed = true })
 			}
 		}
 	}
+
 	g.members = members
 	for _, p := range g.peers {
 		old := p.copies
@@ -251,6 +268,7 @@ func (g *group) rewire() {
 			}
 		}
 	}
+
 	g.wired = nil
 	for _, m := range members {
 		g.wired = append(g.wired, m.id)
@@ -263,6 +281,7 @@ func (g *group) peer(id GUID) *peer {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -272,6 +291,7 @@ func (g *group) peerOn(server string) *peer {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -281,6 +301,7 @@ func (g *group) member(id GUID) *member {
 			return m
 		}
 	}
+
 	return nil
 }
 
@@ -308,6 +329,7 @@ func (g *group) setRole(r Role, from, to string) {
 			"state changed because the local replica changed its role. For more information, "+
 			"see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.",
 		g.st.Config.Name, from, to)
+
 	if old != r {
 		for _, m := range g.members {
 			if m.db != nil {
@@ -318,6 +340,7 @@ func (g *group) setRole(r Role, from, to string) {
 			}
 		}
 	}
+
 	if g.st.LastRole != r && r != RoleResolving {
 		g.put(func(st *GroupState) { st.LastRole = r })
 	}
@@ -326,6 +349,7 @@ func (g *group) setRole(r Role, from, to string) {
 // start runs when the process has come up: RESOLVING for EXTERNAL whatever the role was (FG 4.1).
 func (g *group) start() {
 	g.setRole(RoleResolving, "NOT_AVAILABLE", "RESOLVING_NORMAL")
+
 	keeps := g.st.Config.ClusterType == ClusterNone || g.in.cfg.Readings.RestartKeepsPrimary
 	switch {
 	case keeps && g.st.LastRole == RolePrimary:
@@ -353,6 +377,7 @@ func (g *group) status() GroupStatus {
 			}
 		}
 	}
+
 	return s
 }
 
@@ -361,15 +386,18 @@ func (g *group) connect() {
 	if g.role != RolePrimary && (!g.want || g.in.cfg.Readings.PrimariesDial) {
 		return
 	}
+
 	open := false
 	for _, p := range g.peers {
 		if p.link != nil {
 			continue
 		}
+
 		open = true
 		r := p.replica()
 		g.in.dial(r.Server, r.EndpointURL)
 	}
+
 	if open && g.redial == nil && g.role == RolePrimary {
 		g.redial = g.in.after(g.in.cfg.Timings.Redial, func() {
 			g.redial = nil
@@ -395,6 +423,7 @@ func (p *peer) lostBy(leaving string) string {
 	if p.link != nil {
 		return leaving
 	}
+
 	return orText(p.errText, leaving)
 }
 
@@ -404,6 +433,7 @@ func (g *group) linked(l *link) {
 	if p == nil {
 		return
 	}
+
 	p.link = l
 	if st, ok := l.status(g.id()); ok {
 		g.peerStatus(l, st)
@@ -416,15 +446,18 @@ func (g *group) linkLost(l *link, number int, text string) {
 		if p.link != l {
 			continue
 		}
+
 		p.link = nil
 		p.errNum, p.errText, p.errAt = number, text, g.in.wall()
 		if p.attached {
 			g.followerLost(p)
 		}
+
 		if g.upstream == p {
 			g.primaryLost()
 		}
 	}
+
 	g.connect()
 }
 
@@ -434,26 +467,33 @@ func (g *group) peerStatus(l *link, st GroupStatus) {
 	if p == nil || p.link != l {
 		return
 	}
+
 	if st.Gone {
 		p.known = false
 		if p.attached {
 			g.followerLost(p)
 		}
+
 		return
 	}
+
 	p.status = st
+
 	p.statusAt = g.in.now
 	p.known = true
 	if p.attached && st.Role == RoleResolving {
 		g.followerLost(p)
 	}
+
 	if g.upstream == p && st.Role != RolePrimary {
 		g.primaryLost()
 	}
+
 	if st.Role == RolePrimary {
 		if g.role == RolePrimary && st.Sequence > g.st.Config.Sequence {
 			g.supersede()
 		}
+
 		g.consider(p)
 	}
 }
@@ -474,6 +514,7 @@ func (g *group) nextSequence(promotion bool, atLeast int64) int64 {
 	if promotion && !g.in.cfg.Readings.FlatSequence {
 		return (s>>32 + 1) << 32
 	}
+
 	return s + 1
 }
 
@@ -481,17 +522,21 @@ func (g *group) remove() {
 	in := g.in
 	g.stopTimers()
 	in.kill(func(s *session) bool { return s.inside == g }, killedError())
+
 	for _, m := range g.members {
 		m.leave()
 	}
+
 	in.groups = slices.DeleteFunc(in.groups, func(x *group) bool { return x == g })
 	in.persist(RemoveGroup{ID: g.id()})
+
 	gone := GroupStatus{Group: g.id(), Name: g.st.Config.Name, Replica: g.st.Replica, Gone: true}
 	for _, l := range in.links {
 		if l.ready() {
 			in.send(l, gone)
 		}
 	}
+
 	key := g.id().String()
 	if slices.ContainsFunc(in.srv.Permissions, func(p *Permission) bool {
 		return p.Class == ClassGroup && p.Object == key
@@ -508,6 +553,7 @@ func (g *group) stopTimers() {
 	for _, t := range []*timer{g.redial, g.leaseTimer, g.handover, g.change, g.wantUntil} {
 		g.in.stop(t)
 	}
+
 	g.redial = nil
 	for _, m := range g.members {
 		m.stopSeeding(1)

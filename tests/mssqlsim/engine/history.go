@@ -48,6 +48,7 @@ func (b *BackupSetRow) setsBefore(t time.Time) int64 {
 	if !b.Finish.Before(t) {
 		return 0
 	}
+
 	return 1 + min(b.Followers, int64((t.Sub(b.Finish)-1)/max(b.Every, 1)))
 }
 
@@ -82,6 +83,7 @@ func (h *History) forget(before time.Time) {
 		b.Finish = b.Finish.Add(time.Duration(n) * b.Every)
 		b.Followers = b.Followers - n
 	}
+
 	h.Backups = slices.DeleteFunc(h.Backups, func(b BackupSetRow) bool { return b.Finish.Before(before) })
 	h.Restores = slices.DeleteFunc(h.Restores, func(r RestoreRow) bool { return r.Date.Before(before) })
 }
@@ -94,6 +96,7 @@ func (h History) Sets() (n int64) {
 	for i := range h.Backups {
 		n += 1 + h.Backups[i].Followers
 	}
+
 	return n
 }
 
@@ -118,6 +121,7 @@ func (in *Instance) HistoryDelay(before time.Time) time.Duration {
 	for i := range in.history.Backups {
 		delay += time.Duration(in.history.Backups[i].setsBefore(before)) * in.cfg.Timings.DeleteBackupSet
 	}
+
 	return delay
 }
 
@@ -131,9 +135,11 @@ func (in *Instance) addBackup(set BackupSetRow) int {
 			set.MediaID = in.history.Backups[i].MediaID
 		}
 	}
+
 	in.history.Backups = append(in.history.Backups, set)
 	in.changeServer(func(st *ServerState) { st.NextBackup++ })
 	in.persist(AddBackup{Set: set})
+
 	return set.ID
 }
 
@@ -142,11 +148,13 @@ func (in *Instance) addRestore(row RestoreRow, set *BackupSetRow) {
 	if l := in.history.Restores; len(l) > 0 {
 		row.ID = l[len(l)-1].ID + 1
 	}
+
 	if i := slices.IndexFunc(in.history.Backups, func(b BackupSetRow) bool { return b.UUID == set.UUID }); i >= 0 {
 		row.BackupSet = in.history.Backups[i].ID
 	} else if in.cfg.Readings.RestoreAddsBackupSet {
 		row.BackupSet = in.addBackup(*set)
 	}
+
 	in.history.Restores = append(in.history.Restores, row)
 	in.persist(AddRestore{Row: row})
 }
@@ -154,12 +162,15 @@ func (in *Instance) addRestore(row RestoreRow, set *BackupSetRow) {
 // DeleteBackupHistory is sp_delete_backuphistory, with a local time: 229.
 func (in *Instance) DeleteBackupHistory(now time.Time, id SessionID, before time.Time) error {
 	in.begin(now)
+
 	if !in.dbCan(in.session(id), in.database(MSDBID), "", "EXECUTE") {
 		return msg(229, 14, 5,
 			"The EXECUTE permission was denied on the object 'sp_delete_backuphistory', database 'msdb', schema 'dbo'.")
 	}
+
 	in.history.forget(before)
 	in.persist(ForgetHistory{Before: before})
+
 	return nil
 }
 
@@ -175,10 +186,12 @@ type LogStatsRow struct {
 // LogStats is sys.dm_db_log_stats; ok is false where there is no such database, or it is being restored.
 func (in *Instance) LogStats(now time.Time, id SessionID, db DatabaseID) (row LogStatsRow, ok bool) {
 	in.begin(now)
+
 	d := in.databaseOf(in.session(id), db)
 	if d == nil || d.state.Restoring || !in.maySee(in.session(id), d) {
 		return row, false
 	}
+
 	return LogStatsRow{
 		DatabaseRow: in.databaseRow(d),
 		Min:         beyond(d.image.LSN),
@@ -203,6 +216,7 @@ func (in *Instance) Space(now time.Time, id SessionID, db DatabaseID) (SpaceRow,
 	if err != nil {
 		return SpaceRow{}, err
 	}
+
 	return SpaceRow{
 		DatabaseID: db,
 		Pages:      in.dataBytes(v.db) / pageBytes,

@@ -27,6 +27,7 @@ func (g *GUID) UnmarshalText(b []byte) error {
 	if err != nil || n != len(g) {
 		return fmt.Errorf("read GUID %q: want 32 hex digits", b)
 	}
+
 	return nil
 }
 

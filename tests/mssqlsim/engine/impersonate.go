@@ -34,6 +34,7 @@ func (s *session) original() PrincipalID {
 	if len(s.before) > 0 {
 		return s.before[0].login
 	}
+
 	return s.login
 }
 
@@ -42,6 +43,7 @@ func (s *session) renew(st *ServerState) {
 	if p := st.principalByID(s.login); p != nil {
 		s.principal = p
 	}
+
 	for i := range s.before {
 		if p := st.principalByID(s.before[i].login); p != nil {
 			s.before[i].principal = p
@@ -53,6 +55,7 @@ func (s *session) renew(st *ServerState) {
 // otherwise: 15406.
 func (in *Instance) ExecuteAsLogin(now time.Time, id SessionID, login string, noRevert bool) error {
 	in.begin(now)
+
 	s := in.session(id)
 	p := in.committed(s).login(login)
 	if p == nil ||
@@ -63,7 +66,9 @@ func (in *Instance) ExecuteAsLogin(now time.Time, id SessionID, login string, no
 			"Cannot execute as the server principal because the principal \"%s\" does not exist, "+
 				"this type of principal cannot be impersonated, or you do not have permission.", login)
 	}
+
 	s.become(p, noRevert)
+
 	return nil
 }
 
@@ -71,12 +76,15 @@ func (in *Instance) mayImpersonate(s *session, p *Principal) bool {
 	if s.confined != 0 {
 		return false
 	}
+
 	if p.ID == s.login || in.isSysadmin(s) {
 		return true
 	}
+
 	if p.ID == 1 || in.committed(s).memberOf(p.ID, sysadminRole) {
 		return in.canOn(s, ClassLogin, principalKey(p.ID), "IMPERSONATE")
 	}
+
 	return in.can(s, "IMPERSONATE ANY LOGIN") || in.canOn(s, ClassLogin, principalKey(p.ID), "IMPERSONATE")
 }
 
@@ -84,10 +92,12 @@ func (in *Instance) mayImpersonate(s *session, p *Principal) bool {
 // it does nothing.
 func (in *Instance) Revert(now time.Time, id SessionID) error {
 	in.begin(now)
+
 	s := in.session(id)
 	if len(s.before) == 0 {
 		return nil
 	}
+
 	b := s.before[len(s.before)-1]
 	switch {
 	case b.fixed:
@@ -97,7 +107,9 @@ func (in *Instance) Revert(now time.Time, id SessionID) error {
 			"The current security context cannot be reverted. Please switch to the original database where 'Execute "+
 				"As' was called and try it again.")
 	}
+
 	s.revert()
+
 	return nil
 }
 
@@ -118,9 +130,11 @@ func (in *Instance) ExecuteModuleAs(now time.Time, id SessionID, db DatabaseID, 
 	if err != nil {
 		return err
 	}
+
 	if user == "" {
 		user = "dbo"
 	}
+
 	return in.actAs(in.session(id), v, user, false)
 }
 
@@ -128,13 +142,16 @@ func (in *Instance) ExecuteModuleAs(now time.Time, id SessionID, db DatabaseID, 
 func (in *Instance) ExecuteAsUser(now time.Time, id SessionID, user string, noRevert bool) error {
 	in.begin(now)
 	s := in.session(id)
+
 	_, v, err := in.open(now, id, s.db, false)
 	if err != nil {
 		return err
 	}
+
 	if u, _ := in.user(s, v.db); u != 1 && !in.dbCan(s, v.db, "", "CONTROL") && !equalName(in.UserName(id), user) {
 		return notImpersonated(user)
 	}
+
 	return in.actAs(s, v, user, noRevert)
 }
 
@@ -150,6 +167,7 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 	if u == nil || u.Type != "S" {
 		return notImpersonated(user)
 	}
+
 	l := in.committed(s).principalBySID(u.SID)
 	withoutLogin := len(u.SID) > 16
 	if withoutLogin {
@@ -157,6 +175,7 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 		n.ID = -1 // of no login
 		l = &n
 	}
+
 	switch {
 	case u.ID == 1 && !slices.Equal(u.SID, v.db.state.Owner):
 		return msg(33009, 16, 2,
@@ -166,12 +185,15 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 	case l == nil:
 		return notImpersonated(user)
 	}
+
 	s.become(l, fixed)
+
 	s.confined = v.db.state.ID
 	s.user = u.ID
 	if v.db.state.Trustworthy && !withoutLogin {
 		s.confined = 0
 	}
+
 	return nil
 }
 
@@ -180,6 +202,7 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 func (in *Instance) Chained(from, to DatabaseID) bool {
 	a := in.database(from)
 	b := in.database(to)
+
 	return from == to ||
 		(a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner))
 }
@@ -201,5 +224,6 @@ func (in *Instance) OriginalLogin(id SessionID) string {
 	if len(s.before) > 0 {
 		return s.before[0].principal.Name
 	}
+
 	return s.principal.Name
 }

@@ -18,9 +18,12 @@ func (g *group) inner() *ServerState {
 		if d == nil {
 			return nil
 		}
+
 		d.redo(d.acknowledged())
+
 		return d.content.server
 	}
+
 	master := read(masterSuffix)
 	msdb := read(msdbSuffix)
 	if c := &g.state; c.both == nil || c.master != master || c.msdb != msdb {
@@ -31,6 +34,7 @@ func (g *group) inner() *ServerState {
 			}
 		}
 	}
+
 	return g.state.both
 }
 
@@ -39,9 +43,11 @@ func joined(master, msdb *ServerState) *ServerState {
 	if master != nil {
 		st = *master
 	}
+
 	if msdb != nil {
 		st.Agent = msdb.Agent
 	}
+
 	return &st
 }
 
@@ -54,6 +60,7 @@ func (d *database) newest() *ServerState {
 			}
 		}
 	}
+
 	return d.content.server
 }
 
@@ -62,6 +69,7 @@ func (in *Instance) stateOf(g *group) *ServerState {
 	if g == nil {
 		return in.srv
 	}
+
 	return g.inner()
 }
 
@@ -75,16 +83,20 @@ func (g *group) record(change func(*ServerState), put func(*database, Change)) e
 	if master == nil || msdb == nil {
 		return notInRole(g.st.Config.Name + msdbSuffix)
 	}
+
 	st := joined(master.newest(), msdb.newest()).clone()
 	change(st)
+
 	jobs := &ServerState{Agent: st.Agent}
 	st.Agent = Agent{}
 	if !reflect.DeepEqual(st, master.newest()) {
 		put(master, Change{Op: OpPutServer, Server: st})
 	}
+
 	if !reflect.DeepEqual(jobs, msdb.newest()) {
 		put(msdb, Change{Op: OpPutServer, Server: jobs})
 	}
+
 	return nil
 }
 
@@ -95,7 +107,9 @@ func (t *transaction) recordInside() error {
 	if g == nil || len(t.server.list) == 0 {
 		return nil
 	}
+
 	defer t.server.keep(0)
+
 	return g.record(t.server.apply, func(d *database, c Change) {
 		p := t.part(d)
 		p.changes = append(p.changes, c)
@@ -109,9 +123,11 @@ func (in *Instance) changeState(g *group, change func(*ServerState)) {
 		in.changeServer(change)
 		return
 	}
+
 	if g.role != RolePrimary {
 		return
 	}
+
 	_ = g.record(change, func(d *database, c Change) { // a primary has both databases
 		in.appendRecord(d, []Change{c})
 		d.member.ship()
@@ -124,6 +140,7 @@ func (in *Instance) mayChange(s *session) error {
 	if s.inside == nil {
 		return nil
 	}
+
 	return in.usable(s, in.databaseOf(s, MasterID), true)
 }
 
@@ -135,6 +152,7 @@ func (in *Instance) databaseOf(s *session, id DatabaseID) *database {
 	case s.inside != nil && id == MSDBID:
 		return s.inside.own(msdbSuffix)
 	}
+
 	return in.database(id)
 }
 
@@ -143,6 +161,7 @@ func (in *Instance) databaseNamed(s *session, name string) *database {
 	if d := in.databaseByName(name); d != nil {
 		return in.databaseOf(s, d.state.ID)
 	}
+
 	return nil
 }
 
@@ -156,6 +175,7 @@ func (s *session) idOf(d *database) DatabaseID {
 			return MSDBID
 		}
 	}
+
 	return d.state.ID
 }
 
@@ -165,10 +185,12 @@ func (in *Instance) listed(s *session) []*database {
 	if s.inside == nil {
 		return in.dbs
 	}
+
 	l := slices.DeleteFunc(slices.Clone(in.dbs), func(d *database) bool {
 		return d.state.ID != TempDBID && d.container() != s.inside
 	})
 	slices.SortFunc(l, func(a, b *database) int { return int(s.idOf(a) - s.idOf(b)) })
+
 	return l
 }
 
@@ -177,6 +199,7 @@ func (in *Instance) shownRow(s *session, d *database) DatabaseRow {
 	r := in.databaseRow(d)
 	r.PhysicalName, r.DatabaseID = r.Name, s.idOf(d)
 	r.Name = in.database(r.DatabaseID).state.Name
+
 	return r
 }
 
@@ -185,6 +208,7 @@ func (in *Instance) databaseSeen(s, o *session) DatabaseID {
 	if d := in.databaseOf(o, o.db); d != nil {
 		return s.idOf(d)
 	}
+
 	return o.db
 }
 
@@ -196,10 +220,12 @@ func (in *Instance) entrance(r LoginRequest) (*group, error) {
 	if g == nil || r.Admin {
 		return nil, nil
 	}
+
 	master := g.own(masterSuffix)
 	if master == nil {
 		return nil, notInRole(g.st.Config.Name + masterSuffix)
 	}
+
 	return g, in.usable(&session{req: r, since: in.wall()}, master, false)
 }
 
@@ -223,6 +249,7 @@ func RefusedInside(what string) error {
 func (in *Instance) MayCreateInside(id SessionID) bool {
 	const cu1 = "17.0.4006"
 	v, _ := in.SessionContext(id, "allow_cag_create_db")
+
 	return v == "1" && in.cfg.Version >= cu1 // builds have four digits
 }
 
@@ -232,6 +259,7 @@ func (in *Instance) drawn(s *session) *ServerState {
 	if s.inside == nil {
 		return in.srv
 	}
+
 	return in.server(s)
 }
 
@@ -240,5 +268,6 @@ func (in *Instance) draw(s *session, advance func(*ServerState)) {
 		in.changeServer(advance)
 		return
 	}
+
 	in.changeSecurity(s, advance)
 }

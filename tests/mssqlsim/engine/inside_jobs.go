@@ -22,11 +22,13 @@ func (in *Instance) runnableJobs() []homedJob {
 		}
 	}
 	add(nil)
+
 	for _, g := range in.groups {
 		if g.runsJobs() {
 			add(g)
 		}
 	}
+
 	return l
 }
 
@@ -48,12 +50,14 @@ func (in *Instance) refuseStart(s *session) error {
 	if s.inside == nil || s.inside.role == RolePrimary || msdb == nil {
 		return nil
 	}
+
 	user, _ := in.user(s, msdb)
 	if user != 1 && !slices.ContainsFunc(msdb.content.principals, func(p *Principal) bool {
 		return p.Name == agentUserRole && msdb.content.inRole(user, p.ID)
 	}) {
 		return nil
 	}
+
 	return msg(47149, 16, 1, "Cannot start a job of contained availability group '%s' on a secondary replica.",
 		s.inside.st.Config.Name)
 }

@@ -67,9 +67,11 @@ func (c Config) withDefaults() Config {
 		}
 	}
 	def(&c.MachineName, c.ServerName)
+
 	if c.Major == 0 {
 		c.Major = 16
 	}
+
 	def(&c.Version, map[int]string{14: "14.0.3456.2", 15: "15.0.4375.4", 16: "16.0.4165.4", 17: "17.0.1000.7"}[c.Major])
 	def(&c.Edition, "Developer Edition (64-bit)")
 	def(&c.Collation, "SQL_Latin1_General_CP1_CI_AS")
@@ -78,21 +80,27 @@ func (c Config) withDefaults() Config {
 	def(&c.BackupPath, "/var/opt/mssql/data")
 	def(&c.HostDistribution, "Ubuntu")
 	def(&c.HostRelease, "22.04")
+
 	if c.CPUCount == 0 {
 		c.CPUCount = 2
 	}
+
 	if c.MemoryKB == 0 {
 		c.MemoryKB = 4 << 20
 	}
+
 	if c.TCPPort == 0 {
 		c.TCPPort = 1433
 	}
+
 	if c.PasswordRounds == 0 {
 		c.PasswordRounds = 1
 	}
+
 	if c.Keys == nil {
 		c.Keys = SeededKeys{}
 	}
+
 	d := DefaultTimings()
 	for _, f := range []struct{ v, def *time.Duration }{
 		{v: &c.Timings.PromotionMin, def: &d.PromotionMin},
@@ -110,6 +118,7 @@ func (c Config) withDefaults() Config {
 			*f.v = *f.def
 		}
 	}
+
 	return c
 }
 
@@ -117,6 +126,7 @@ func (c Config) withDefaults() Config {
 // records to the same disk. An empty disk is initialised first.
 func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 	cfg = cfg.withDefaults()
+
 	in := &Instance{
 		cfg:        cfg,
 		volume:     disk.Files,
@@ -140,37 +150,48 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 			if st.Agent.NextID == 0 {  // a volume from before there were jobs
 				st.Agent = newAgent()
 			}
+
 			if st.PendingName != "" {
 				st.ServerName = st.PendingName
 				st.PendingName = ""
 			}
+
 			if cfg.ResetSA {
 				in.resetSA(st)
 			}
 		})
 		in.load(disk)
 	}
+
 	in.log(0, "Server", "Microsoft SQL Server (%s) - %s, %s on Linux (%s %s)",
 		ProductYear(cfg.Major), cfg.Version, cfg.Edition, cfg.HostDistribution, cfg.HostRelease)
 	in.log(0, "Server", "Server process ID is %d.", cfg.ProcessID)
+
 	for _, d := range in.dbs {
 		in.reopen(d)
+
 		if d.member != nil {
 			in.log(35262, "Server",
 				"Skipping the default startup of database '%s' because the database belongs to an availability group "+
 					"(Group ID: %s). The database will be started by the availability group. "+
 					"This is an informational message only. No user action is required.", d.state.Name, d.state.Group)
+
 			continue
 		}
+
 		in.log(0, "Server", "Starting up database '%s'.", d.state.Name)
 	}
+
 	in.listen()
+
 	for _, g := range in.groups {
 		g.start()
 	}
+
 	in.startAgent()
 	in.log(0, "Server",
 		"SQL Server is now ready for client connections. This is an informational message; no user action is required.")
+
 	return in
 }
 
@@ -210,6 +231,7 @@ func (in *Instance) initialise() {
 	sa.PasswordHash = in.NewPasswordHash(in.cfg.SAPassword)
 	in.accept(sa.PasswordHash, in.cfg.SAPassword)
 	st.Principals = append(st.Principals, sa)
+
 	public := PrincipalRow{
 		ID:         publicRole,
 		Name:       "public",
@@ -229,12 +251,14 @@ func (in *Instance) initialise() {
 		row.IsFixedRole = true
 		st.Principals = append(st.Principals, &Principal{PrincipalRow: row})
 	}
+
 	st.Permissions = []*Permission{
 		{Class: ClassServer, Name: "CONNECT SQL", Grantee: 1, Grantor: 1},
 		{Class: ClassServer, Name: "VIEW ANY DATABASE", Grantee: publicRole, Grantor: 1},
 	}
 	in.srv = st
 	in.persist(PutServer{State: st})
+
 	for i, n := range []string{"master", "tempdb", "model", "msdb"} {
 		d := &DatabaseState{
 			ID:            DatabaseID(i + 1),
@@ -254,6 +278,7 @@ func (in *Instance) initialise() {
 		if n == "model" {
 			d.Recovery = RecoveryFull
 		}
+
 		d.Trustworthy = n == "msdb"
 		d.Chaining = n != "model"
 		c := newContent(sa.SID, in.started)
@@ -280,6 +305,7 @@ func (in *Instance) load(disk *Disk) {
 		if dd.Image == nil {
 			continue
 		}
+
 		d := &database{
 			state:   dd.State,
 			image:   dd.Image,
@@ -292,9 +318,11 @@ func (in *Instance) load(disk *Disk) {
 		d.redo(d.end)
 		in.dbs = append(in.dbs, d)
 	}
+
 	for _, gs := range disk.Groups {
 		in.groups = append(in.groups, in.newGroup(gs))
 	}
+
 	if t := in.database(TempDBID); t != nil { // tempdb starts empty
 		c := newContent(t.state.Owner, in.started)
 		c.forks = t.image.Forks
@@ -314,6 +342,7 @@ func (in *Instance) TakeEffects() []Effect {
 	if len(e) > 0 {
 		in.account()
 	}
+
 	return e
 }
 
@@ -321,6 +350,7 @@ func (in *Instance) emit(e Effect) {
 	if in.effects == nil {
 		in.effects = make([]Effect, 0, 8)
 	}
+
 	in.effects = append(in.effects, e)
 }
 
@@ -331,7 +361,9 @@ func (in *Instance) LocalTime(t time.Time) time.Time {
 	if in.cfg.TimeZone == nil || t.IsZero() {
 		return t
 	}
+
 	_, offset := t.In(in.cfg.TimeZone).Zone()
+
 	return t.UTC().Add(time.Duration(offset) * time.Second)
 }
 
@@ -352,9 +384,11 @@ const errorLogLines = 20000
 // log writes a line of the error log; number 0 is free text.
 func (in *Instance) log(number int32, process, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
+
 	if len(in.errorLog) >= errorLogLines {
 		in.errorLog = slices.Clone(in.errorLog[errorLogLines/2:])
 	}
+
 	t := in.wall()
 	in.errorLog = append(in.errorLog, ErrorLogRow{Date: t, Process: process, Text: text})
 	in.emit(LogLine{Time: t, Process: process, Number: number, Text: text})

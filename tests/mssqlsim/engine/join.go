@@ -33,26 +33,33 @@ func (in *Instance) JoinAvailabilityGroup(
 	clusterType *ClusterType,
 ) (WaitID, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.groupStatement(s); err != nil {
 		return 0, err
 	}
+
 	if !in.mayMakeGroup(s) {
 		return 0, msg(15151, 16, 1,
 			"Cannot alter the availability group '%s', because it does not exist or you do not have permission.", name)
 	}
+
 	g := in.groupByName(name)
 	if g != nil && !g.dropped {
 		return 0, joinFailed(name, exists(name))
 	}
+
 	late := slices.ContainsFunc(in.dropping, func(x string) bool { return equalName(x, name) })
+
 	if g != nil {
 		return 0, joinFailed(name, uninitialised(g.id()))
 	}
+
 	j := &join{name: name, clusterType: clusterType, owner: s.login}
 	if !late {
 		j.wait = in.newWait(s, "HADR_AG_MUTEX", func() { in.dropJoin(j) })
 	}
+
 	in.joins = append(in.joins, j)
 	refuse := func(e *Error) {
 		in.dropJoin(j)
@@ -64,8 +71,10 @@ func (in *Instance) JoinAvailabilityGroup(
 		if !in.linkedToPrimary(name) {
 			refuse(msg(35250, 16, 7,
 				"The connection to the primary replica is not active.  The command cannot be processed."))
+
 			return
 		}
+
 		j.timer = in.after(in.cfg.Timings.JoinWait, func() {
 			refuse(msg(47106, 16, 1,
 				"Cannot join availability group '%s'. The operation timed out while fetching the configuration from "+
@@ -75,9 +84,11 @@ func (in *Instance) JoinAvailabilityGroup(
 	for _, l := range in.links {
 		in.tryJoins(l)
 	}
+
 	if late { // refused, and carried out all the same
 		return 0, joinFailed(name, uninitialised(GUID{}))
 	}
+
 	return j.wait.id, nil
 }
 
@@ -106,6 +117,7 @@ func (in *Instance) mayMakeGroup(s *session) bool {
 	if in.cfg.Readings.GroupNeedsSysadmin {
 		return in.isSysadmin(s)
 	}
+
 	return in.can(s, "CREATE AVAILABILITY GROUP")
 }
 
@@ -128,6 +140,7 @@ func (in *Instance) tryJoins(l *link) {
 	if !l.ready() {
 		return
 	}
+
 	for _, j := range slices.Clone(in.joins) {
 		for _, st := range l.groups {
 			if st.Role == RolePrimary && equalName(st.Name, j.name) {
@@ -142,12 +155,15 @@ func (in *Instance) joinRequested(l *link, r JoinRequest) {
 	if !l.ready() {
 		return
 	}
+
 	g := in.groupByName(r.Group)
+
 	reply := JoinReply{Group: r.Group}
 	given := ClusterWSFC
 	if r.ClusterType != nil {
 		given = *r.ClusterType
 	}
+
 	switch {
 	case g == nil || g.role != RolePrimary:
 		return
@@ -162,6 +178,7 @@ func (in *Instance) joinRequested(l *link, r JoinRequest) {
 		reply.Config = g.st.Config
 		reply.Committed = g.committed.Sequence
 	}
+
 	in.send(l, reply)
 }
 
@@ -171,18 +188,23 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 		if !equalName(j.name, r.Group) {
 			continue
 		}
+
 		if r.Err == nil {
 			r.Err = in.refuseJoin(r.Config)
 		}
+
 		if r.Err != nil {
 			in.dropJoin(j)
 			in.complete(j.wait, joinFailed(j.name, r.Err))
+
 			return
 		}
+
 		rep := r.Config.replicaOn(in.srv.ServerName)
 		if rep == nil || in.group(r.Config.GroupID) != nil {
 			return
 		}
+
 		in.dropJoin(j)
 		st := &GroupState{Config: r.Config, Committed: r.Committed, Replica: rep.ID, Created: in.wall(), Owner: j.owner}
 		in.persist(PutGroup{State: st})
@@ -190,6 +212,7 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 		in.groups = append(in.groups, g)
 		in.complete(j.wait, nil)
 		g.setRole(RoleResolving, "NOT_AVAILABLE", "RESOLVING_NORMAL")
+
 		for _, p := range g.peers {
 			if p.link != nil {
 				if ps, ok := p.link.status(g.id()); ok {
@@ -199,7 +222,9 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 				}
 			}
 		}
+
 		g.broadcast()
+
 		if in.cfg.Readings.JoinRole == JoinSecondary ||
 			st.Config.ClusterType == ClusterNone ||
 			rep.Availability == ConfigurationOnly {
@@ -208,6 +233,7 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 				g.consider(p)
 			}
 		}
+
 		return
 	}
 }

@@ -36,15 +36,18 @@ type SeededKeys struct{}
 // Make implements KeyMaker.
 func (SeededKeys) Make(t CertTemplate, seed [32]byte) (KeyPair, error) {
 	key := ed25519.NewKeyFromSeed(seed[:])
+
 	tmpl := t.X509()
 	der, err := x509.CreateCertificate(nil, tmpl, tmpl, key.Public(), key)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("make a certificate for %q: %w", t.Subject, err)
 	}
+
 	p8, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("encode the key of %q: %w", t.Subject, err)
 	}
+
 	return KeyPair{DER: der, PKCS8: p8}, nil
 }
 
@@ -68,8 +71,10 @@ func (t CertTemplate) X509() *x509.Certificate {
 			name.CommonName = t.Subject
 		}
 	}
+
 	serial := new(big.Int).SetBytes(t.Serial[:])
 	serial.SetBit(serial, 127, 0)
+
 	return &x509.Certificate{
 		SerialNumber: serial,
 		Subject:      name,

@@ -62,6 +62,7 @@ func Languages() []Language {
 			l[i].Messages = 1033
 		}
 	}
+
 	return l
 }
 
@@ -74,5 +75,6 @@ func officialLanguage(name string) (string, bool) {
 			return l[0], true
 		}
 	}
+
 	return "", false
 }

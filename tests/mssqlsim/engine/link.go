@@ -35,6 +35,7 @@ func (l *link) status(group GUID) (GroupStatus, bool) {
 			return s, true
 		}
 	}
+
 	return GroupStatus{}, false
 }
 
@@ -44,6 +45,7 @@ func (in *Instance) link(id LinkID) *link {
 			return l
 		}
 	}
+
 	return nil
 }
 
@@ -54,6 +56,7 @@ func (in *Instance) linkTo(server string) *link {
 			return l
 		}
 	}
+
 	return nil
 }
 
@@ -67,6 +70,7 @@ func (in *Instance) send(l *link, m Message) {
 			lane = 1
 		}
 	}
+
 	l.sent = in.now
 	in.emit(Send{Link: l.id, Message: m, Lane: lane})
 }
@@ -78,11 +82,13 @@ func (in *Instance) dial(server, url string) {
 	if _, ok := in.EndpointIdentity(); !ok || in.linkTo(server) != nil {
 		return
 	}
+
 	for _, l := range in.links {
 		if l.dialed && strings.EqualFold(l.url, url) {
 			return
 		}
 	}
+
 	l := &link{id: in.nextLink, dialed: true, url: url, since: in.now}
 	in.nextLink += 2
 	in.links = append(in.links, l)
@@ -96,6 +102,7 @@ func (in *Instance) dial(server, url string) {
 // LinkFailed answers a Dial that did not succeed. number is the operating system's error number.
 func (in *Instance) LinkFailed(now time.Time, id LinkID, number int, text string) {
 	in.begin(now)
+
 	if l := in.link(id); l != nil {
 		in.linkFailed(l, number, text)
 	}
@@ -103,6 +110,7 @@ func (in *Instance) LinkFailed(now time.Time, id LinkID, number int, text string
 
 func (in *Instance) linkFailed(l *link, number int, text string) {
 	in.forget(l)
+
 	for _, g := range in.groups {
 		for _, p := range g.peers {
 			if strings.EqualFold(p.replica().EndpointURL, l.url) {
@@ -124,22 +132,28 @@ func (in *Instance) forget(l *link) {
 // listener. peer is the certificate that the other end proved to own, in DER.
 func (in *Instance) LinkUp(now time.Time, id LinkID, peer []byte) {
 	in.begin(now)
+
 	l := in.link(id)
 	if l == nil {
 		if id%2 == 1 { // a dial that was given up
 			in.emit(CloseLink{Link: id})
 			return
 		}
+
 		l = &link{id: id}
 		in.links = append(in.links, l)
 	}
+
 	in.stop(l.dialing)
+
 	if why := in.refusePeer(peer); why != nil {
 		in.emit(CloseLink{Link: id})
 		in.log(28047, "Logon", "Database Mirroring login attempt failed with error: '%s'.", why.Message)
 		in.linkFailed(l, int(why.Number), why.Message)
+
 		return
 	}
+
 	l.up = true
 	l.since = in.now
 	l.received = in.now
@@ -156,23 +170,29 @@ func (in *Instance) refusePeer(der []byte) *Error {
 	if e == nil || e.State != EndpointStarted {
 		return fail(1, "The endpoint is not started.")
 	}
+
 	own := in.certificateByID(e.Certificate)
 	now := in.wall()
+
 	if own == nil || len(own.Key) == 0 {
 		return fail(88, "The local endpoint has no certificate.")
 	}
+
 	if in.otherMachineKey(in.srv) {
 		return fail(88, "The private key of the local endpoint cannot be opened: 15581.")
 	}
+
 	if now.Before(own.Start) || now.After(own.End) {
 		return fail(87, "The certificate used by this endpoint was not found or is not valid now: "+own.Name+".")
 	}
+
 	var c *Certificate
 	for _, k := range in.srv.Certificates {
 		if bytes.Equal(k.DER, der) {
 			c = k
 		}
 	}
+
 	switch {
 	case c == nil:
 		return fail(89,
@@ -183,17 +203,21 @@ func (in *Instance) refusePeer(der []byte) *Error {
 			"The certificate used by the peer is invalid due to the following reason: "+
 				"it is not in its period of validity.")
 	}
+
 	for _, p := range in.srv.Principals {
 		if p.Type == "R" || (p.IsDisabled && p.Type != "C") {
 			continue
 		}
+
 		if (in.cfg.Readings.PeerIsItsLogin && p.Certificate != c.ID) ||
 			(!in.cfg.Readings.PeerIsItsLogin && !in.ownsCertificate(p, c)) {
 			continue
 		}
+
 		if p.ID == 1 || in.memberOf(p.ID, sysadminRole) || (p.ID == e.Owner && c.Owner != 1) {
 			return nil
 		}
+
 		// each by a grantor of its own; DENY wins
 		granted := false
 		denied := false
@@ -206,10 +230,12 @@ func (in *Instance) refusePeer(der []byte) *Error {
 				denied = denied || x.Verb == Deny
 			}
 		}
+
 		if granted && !denied {
 			return nil
 		}
 	}
+
 	return fail(84, "The login of the certificate's owner does not have CONNECT permission on the endpoint.")
 }
 
@@ -218,11 +244,13 @@ func (in *Instance) ownsCertificate(p *Principal, c *Certificate) bool {
 	if c.Owner == 1 {
 		return p.ID == 1
 	}
+
 	for _, u := range in.database(MasterID).content.principals {
 		if u.ID == c.Owner {
 			return bytes.Equal(u.SID, p.SID)
 		}
 	}
+
 	return false
 }
 
@@ -231,12 +259,14 @@ func (in *Instance) hello() Hello {
 	for _, g := range in.groups {
 		h.Groups = append(h.Groups, g.status())
 	}
+
 	return h
 }
 
 // LinkDown tells that a link ended (reset by the other side or the network).
 func (in *Instance) LinkDown(now time.Time, id LinkID, text string) {
 	in.begin(now)
+
 	if l := in.link(id); l != nil && !l.lingers {
 		in.drop(l, 10054, orText(text, "An existing connection was forcibly closed by the remote host."))
 	}
@@ -246,10 +276,12 @@ func (in *Instance) LinkDown(now time.Time, id LinkID, text string) {
 func (in *Instance) drop(l *link, number int, text string) {
 	ready := l.ready()
 	in.forget(l)
+
 	if !ready {
 		in.linkFailed(l, number, text)
 		return
 	}
+
 	for _, g := range in.groups {
 		g.linkLost(l, number, text)
 	}
@@ -276,6 +308,7 @@ func (in *Instance) timeout(l *link) time.Duration {
 			}
 		}
 	}
+
 	return t
 }
 
@@ -289,6 +322,7 @@ func (in *Instance) watch(l *link) {
 			l.alive = in.at(due, alive)
 			return
 		}
+
 		in.send(l, Ping{})
 		l.alive = in.after(quiet, alive)
 	}
@@ -300,13 +334,17 @@ func (in *Instance) watch(l *link) {
 			// This process stood still: what the peer sent meanwhile is looked at first.
 			expected = in.now.Add(time.Second)
 			l.dead = in.at(expected, dead)
+
 			return
 		}
+
 		if due := l.received.Add(limit); due.After(in.now) {
 			expected = due
 			l.dead = in.at(due, dead)
+
 			return
 		}
+
 		in.log(35206, "Server",
 			"A connection timeout has occurred on a previously established connection to availability replica '%s'.  "+
 				"Either a networking or a firewall issue exists or the availability replica has transitioned to the "+
@@ -320,10 +358,12 @@ func (in *Instance) watch(l *link) {
 // Receive delivers a message from the other end of a link.
 func (in *Instance) Receive(now time.Time, id LinkID, m Message) {
 	in.begin(now)
+
 	l := in.link(id)
 	if l == nil || !l.up {
 		return
 	}
+
 	l.received = in.now
 	switch m := m.(type) {
 	case Hello:
@@ -335,9 +375,11 @@ func (in *Instance) Receive(now time.Time, id LinkID, m Message) {
 		l.lingers = true
 		return
 	}
+
 	if l.ready() && in.stale(l) {
 		return
 	}
+
 	switch m := m.(type) {
 	case JoinRequest:
 		in.joinRequested(l, m)
@@ -349,6 +391,7 @@ func (in *Instance) Receive(now time.Time, id LinkID, m Message) {
 		if !l.ready() {
 			return
 		}
+
 		i := slices.IndexFunc(l.groups, func(s GroupStatus) bool { return s.Group == m.Group })
 		switch {
 		case i < 0 && !m.Gone:
@@ -358,15 +401,20 @@ func (in *Instance) Receive(now time.Time, id LinkID, m Message) {
 		case i >= 0:
 			l.groups[i] = m
 		}
+
 		if g := in.group(m.Group); g != nil {
 			g.peerStatus(l, m)
 		}
+
 		in.tryJoins(l)
+
 		return
 	}
+
 	if !l.ready() {
 		return
 	}
+
 	if g := in.group(groupOf(m)); g != nil {
 		g.receive(l, m)
 	}
@@ -415,6 +463,7 @@ func groupOf(m Message) GUID {
 	case SeedFailed:
 		return m.Group
 	}
+
 	return GUID{}
 }
 
@@ -429,17 +478,22 @@ func (in *Instance) introduced(l *link, h Hello) {
 			in.closeLink(l, 10054, "replaced")
 			return
 		}
+
 		in.closeLink(old, 10054, "replaced by a new connection")
 	}
+
 	l.server = h.Server
+
 	l.groups = slices.Clone(h.Groups)
 	l.restarts = h.Restarts
 	if in.stale(l) {
 		l.groups = nil
 	}
+
 	for _, g := range in.groups {
 		g.linked(l)
 	}
+
 	in.tryJoins(l)
 }
 
@@ -466,14 +520,17 @@ func parseEndpointURL(url string) (host string, port int, ok bool) {
 	if !found {
 		return "", 0, false
 	}
+
 	i := strings.LastIndexByte(rest, ':')
 	if i <= 0 {
 		return "", 0, false
 	}
+
 	port, err := strconv.Atoi(rest[i+1:])
 	if err != nil || port < 1 || port > 65535 || strings.ContainsAny(rest[:i], " /'\"") {
 		return "", 0, false
 	}
+
 	return rest[:i], port, true
 }
 
@@ -481,5 +538,6 @@ func cutPrefixFold(s, prefix string) (string, bool) {
 	if len(s) < len(prefix) || !strings.EqualFold(s[:len(prefix)], prefix) {
 		return s, false
 	}
+
 	return s[len(prefix):], true
 }

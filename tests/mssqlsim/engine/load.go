@@ -33,6 +33,7 @@ type stream struct {
 // ends the one before. A load waits while commits would, and ends with the role or the process.
 func (in *Instance) Load(now time.Time, id SessionID, l LoadSpec) error {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseByName(l.Database)
 	switch {
@@ -45,17 +46,21 @@ func (in *Instance) Load(now time.Time, id SessionID, l LoadSpec) error {
 		return msg(50000, 16, 1, "mssqlsim.load needs a @rate from 1 to %d, and @seconds of 0 or more.",
 			int64(maxLoadRate))
 	}
+
 	if err := in.usable(s, d, true); err != nil {
 		return err
 	}
+
 	st := &d.steady
 	if l.Open {
 		st = &d.long
 		in.commitLoad(d)
 	}
+
 	in.stop(st.timer)
 	*st = stream{began: in.wall(), first: d.next}
 	in.runLoad(d, st, l)
+
 	return nil
 }
 
@@ -63,22 +68,27 @@ func (in *Instance) runLoad(d *database, st *stream, l LoadSpec) {
 	if in.database(d.state.ID) != d {
 		return
 	}
+
 	step := max(1, min(l.Every, l.Seconds))
 	if in.takesLoad(d, st.last) && (l.Seconds == 0 || !in.logIsFull(d, l.Rate*step)) {
 		if l.Seconds == 0 {
 			if l.Open {
 				in.commitLoad(d)
 			}
+
 			return
 		}
+
 		open := d.open
 		if l.Open {
 			open += l.Rate * step
 		}
+
 		l.Seconds -= step
 		st.last = d.next
 		in.declare(d, l.Rate*step, open, max(0, l.Modifies)*step)
 	}
+
 	st.timer = in.after(time.Duration(step)*time.Second, func() { in.runLoad(d, st, l) })
 }
 
@@ -87,11 +97,14 @@ func (in *Instance) takesLoad(d *database, last LSN) bool {
 	if in.status(d) != dbOnline || in.faults.diskFull {
 		return false
 	}
+
 	m := d.member
 	if m == nil {
 		return true
 	}
+
 	hardened, _ := m.acknowledged()
+
 	return hardened >= last && !m.short() && !m.group.overdue() && !m.group.superseded
 }
 
@@ -106,6 +119,7 @@ func (in *Instance) declare(d *database, bytes, open, modifies int64) {
 	if open != d.state.Uncommitted {
 		in.setState(d, func(st *DatabaseState) { st.Uncommitted = open })
 	}
+
 	in.markRedoStart(d)
 	in.harden(d, &LogRecord{
 		LSN:      d.next,
@@ -115,12 +129,15 @@ func (in *Instance) declare(d *database, bytes, open, modifies int64) {
 		Open:     open,
 		Modifies: modifies,
 	})
+
 	if len(d.commits) == 0 {
 		d.redo(d.end)
 	}
+
 	if d.member != nil {
 		d.member.ship()
 	}
+
 	in.checkpoint(d, false)
 }
 
@@ -144,6 +161,7 @@ func declaredBytes(records []*LogRecord) (n int64) {
 			n += int64(r.Bytes)
 		}
 	}
+
 	return n
 }
 
@@ -153,6 +171,7 @@ func (in *Instance) abortLoad(d *database) {
 		in.rollBackLoad(d, d.open)
 		d.open = 0
 	}
+
 	in.stop(d.steady.timer)
 	in.stop(d.long.timer)
 	d.long.timer = nil
@@ -171,5 +190,6 @@ func (g *group) rollbackTime() (longest time.Duration) {
 			longest = max(longest, m.db.rollback.left(g.in.now))
 		}
 	}
+
 	return longest
 }

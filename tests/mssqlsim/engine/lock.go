@@ -38,8 +38,10 @@ func (l *lockTable) get(id ObjectID) *tableLock {
 			return t
 		}
 	}
+
 	t := &tableLock{object: id}
 	l.locks = append(l.locks, t)
+
 	return t
 }
 
@@ -49,6 +51,7 @@ func (t *tableLock) held(x *transaction) *heldLock {
 			return h
 		}
 	}
+
 	return nil
 }
 
@@ -58,6 +61,7 @@ func (t *tableLock) compatible(x *transaction, m LockMode) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -66,6 +70,7 @@ func (t *tableLock) grant(x *transaction, m LockMode) {
 		h.mode = max(h.mode, m)
 		return
 	}
+
 	h := &heldLock{lock: t, txn: x, mode: m}
 	t.holders = append(t.holders, h)
 	x.locks = append(x.locks, h)
@@ -76,6 +81,7 @@ func (t *tableLock) grant(x *transaction, m LockMode) {
 // LimitLockWait.
 func (in *Instance) LockTable(now time.Time, id SessionID, db DatabaseID, table ObjectID, m LockMode) (WaitID, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseOf(s, db)
 	if s.txn == nil || d == nil {
@@ -83,26 +89,32 @@ func (in *Instance) LockTable(now time.Time, id SessionID, db DatabaseID, table 
 			"The instance of the SQL Server Database Engine cannot obtain a LOCK resource at this time: "+
 				"there is no transaction.")
 	}
+
 	t := d.locks.get(table)
 	if h := t.held(s.txn); h != nil && h.mode >= m {
 		return 0, nil
 	}
+
 	if t.compatible(s.txn, m) && (len(t.queue) == 0 || t.held(s.txn) != nil) {
 		t.grant(s.txn, m)
 		return 0, nil
 	}
+
 	if in.wouldDeadlock(s.txn, t, m) {
 		in.rollback(s)
 		in.done.deadlocks++
+
 		return 0, msg(1205, 13, 51,
 			"Transaction (Process ID %d) was deadlocked on lock resources with another process and has been chosen "+
 				"as the deadlock victim. Rerun the transaction.", s.id)
 	}
+
 	r := &lockRequest{txn: s.txn, mode: m}
 	kind := "LCK_M_X"
 	if m == LockShared {
 		kind = "LCK_M_S"
 	}
+
 	r.wait = in.newWait(s, kind, func() {
 		t.queue = slices.DeleteFunc(t.queue, func(q *lockRequest) bool { return q == r })
 		in.serve(t)
@@ -113,7 +125,9 @@ func (in *Instance) LockTable(now time.Time, id SessionID, db DatabaseID, table 
 			break
 		}
 	}
+
 	t.queue = append(t.queue, r)
+
 	return r.wait.id, nil
 }
 
@@ -126,19 +140,24 @@ func (in *Instance) wouldDeadlock(x *transaction, t *tableLock, m LockMode) bool
 			if h.txn == by || (m != LockExclusive && h.mode != LockExclusive) {
 				continue
 			}
+
 			if h.txn == x {
 				return true
 			}
+
 			if seen[h.txn] {
 				continue
 			}
+
 			seen[h.txn] = true
 			if nt, q := in.waitsFor(h.txn); nt != nil && blocked(nt, h.txn, q.mode) {
 				return true
 			}
 		}
+
 		return false
 	}
+
 	return blocked(t, x, m)
 }
 
@@ -152,6 +171,7 @@ func (in *Instance) waitsFor(x *transaction) (*tableLock, *lockRequest) {
 			}
 		}
 	}
+
 	return nil, nil
 }
 
@@ -171,11 +191,13 @@ func (in *Instance) unlock(x *transaction) {
 		t.queue = slices.DeleteFunc(t.queue, func(r *lockRequest) bool { return r == q })
 		defer in.serve(t)
 	}
+
 	locks := x.locks
 	x.locks = nil
 	for _, h := range locks {
 		h.lock.holders = slices.DeleteFunc(h.lock.holders, func(o *heldLock) bool { return o == h })
 	}
+
 	for _, h := range locks {
 		in.serve(h.lock)
 	}

@@ -86,6 +86,7 @@ func changeBytes(changes []Change) int {
 			n += 8 + len(v.Text())
 		}
 	}
+
 	return n
 }
 
@@ -97,6 +98,7 @@ func (t logTail) after(l LSN) int {
 	if n := len(t); n == 0 || t[n-1].LSN <= l {
 		return n
 	}
+
 	return sort.Search(len(t), func(i int) bool { return t[i].LSN > l })
 }
 
@@ -111,10 +113,13 @@ func (s *runningSum) of(t logTail) int64 {
 	if len(t) == 0 {
 		return 0
 	}
+
 	if t[0] != s.first || len(t) < s.count || t[s.count-1] != s.last {
 		*s = runningSum{}
 	}
+
 	*s = runningSum{first: t[0], last: t[len(t)-1], count: len(t), bytes: s.bytes + recordBytes(t[s.count:])}
+
 	return s.bytes
 }
 
@@ -125,14 +130,18 @@ func commonPoint(a []Fork, aEnd LSN, b []Fork, bEnd LSN) (LSN, bool) {
 	for n < len(a) && n < len(b) && a[n].ID == b[n].ID {
 		n++
 	}
+
 	if n == 0 {
 		return 0, false
 	}
+
 	if n < len(a) {
 		aEnd = min(aEnd, a[n].Before)
 	}
+
 	if n < len(b) {
 		bEnd = min(bEnd, b[n].Before)
 	}
+
 	return min(aEnd, bEnd), true
 }

@@ -25,18 +25,22 @@ func (in *Instance) mayAlterLogin(s *session, p *Principal) bool {
 	if in.can(s, "CONTROL SERVER") {
 		return true
 	}
+
 	if !in.can(s, "ALTER ANY LOGIN") && !in.canOn(s, ClassLogin, principalKey(p.ID), "ALTER") {
 		return false
 	}
+
 	st := in.committed(s)
 	if p.ID == 1 || st.memberOf(p.ID, sysadminRole) || st.memberOf(p.ID, securityadminRole) {
 		return false
 	}
+
 	for _, name := range [...]string{"CONTROL SERVER", "ALTER ANY LOGIN", "IMPERSONATE ANY LOGIN"} {
 		if st.holds(p.ID, name) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -53,14 +57,17 @@ func notPermitted() error {
 // a policy, 33062 and 33064 too weak, 15010 no such default database.
 func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error {
 	in.begin(now)
+
 	s := in.session(id)
 	st := in.server(s)
 	if !in.can(s, "CREATE LOGIN") {
 		return notPermitted()
 	}
+
 	if st.principal(l.Name) != nil {
 		return msg(15025, 16, 1, "The server principal '%s' already exists.", l.Name)
 	}
+
 	p := &Principal{
 		PrincipalRow: PrincipalRow{
 			Name:            l.Name,
@@ -78,6 +85,7 @@ func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error 
 		if c == nil {
 			return cannotFind("certificate", *l.Certificate)
 		}
+
 		p.Type = "C"
 		p.TypeDesc = "CERTIFICATE_MAPPED_LOGIN"
 		p.Certificate = c.ID
@@ -98,22 +106,27 @@ func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error 
 		if err := in.setPassword(p, nil, l, in.cfg.Readings.HashedNeedsNoPolicy); err != nil {
 			return err
 		}
+
 		p.SID = l.SID
 		if p.SID == nil {
 			p.SID = in.rnd.bytes(16)
 		}
 	}
+
 	if st.principalBySID(p.SID) != nil {
 		return msg(15433, 16, 1, "Supplied parameter sid is in use.")
 	}
+
 	if err := in.loginDefaults(p, l); err != nil {
 		return err
 	}
+
 	p.ID = in.newPrincipalID(s)
 	in.changeSecurity(s, func(st *ServerState) {
 		st.putPrincipal(p)
 		st.putPermission(&Permission{Class: ClassServer, Name: "CONNECT SQL", Grantee: p.ID, Grantor: 1})
 	})
+
 	return nil
 }
 
@@ -122,6 +135,7 @@ func (in *Instance) lookUp(p *Principal, entra bool) error {
 	if in.cfg.Directory != nil {
 		p.SID, p.Type = in.cfg.Directory(p.Name)
 	}
+
 	p.TypeDesc = map[string]string{
 		"U": "WINDOWS_LOGIN",
 		"G": "WINDOWS_GROUP",
@@ -134,6 +148,7 @@ func (in *Instance) lookUp(p *Principal, entra bool) error {
 	case entra:
 		return msg(33130, 16, 1, "Principal '%s' could not be found or this principal type is not supported.", p.Name)
 	}
+
 	return msg(15401, 16, 1, "Windows NT user or group '%s' not found. Check the name again.", p.Name)
 }
 
@@ -142,6 +157,7 @@ func (in *Instance) DirectorySID(name string) (sid []byte) {
 	if in.cfg.Directory != nil && strings.Contains(name, `\`) {
 		sid, _ = in.cfg.Directory(name)
 	}
+
 	return sid
 }
 
@@ -154,15 +170,19 @@ func (in *Instance) loginDefaults(p *Principal, l LoginSpec) error {
 				"The database '%s' does not exist. Supply a valid database name. To see available databases, "+
 					"use sys.databases.", *l.DefaultDatabase)
 		}
+
 		p.DefaultDatabase = d.state.Name
 	}
+
 	if l.DefaultLanguage != nil {
 		name, ok := officialLanguage(*l.DefaultLanguage)
 		if !ok {
 			return msg(15033, 16, 1, "'%s' is not a valid official language name.", *l.DefaultLanguage)
 		}
+
 		p.DefaultLanguage = name
 	}
+
 	return nil
 }
 
@@ -170,10 +190,13 @@ func (in *Instance) loginDefaults(p *Principal, l LoginSpec) error {
 // refuses a hash under CHECK_POLICY = ON.
 func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPolicy bool) error {
 	set(&p.PolicyChecked, l.CheckPolicy)
+
 	if l.CheckPolicy != nil && !*l.CheckPolicy && l.CheckExpiration == nil {
 		p.ExpirationChecked = false
 	}
+
 	set(&p.ExpirationChecked, l.CheckExpiration)
+
 	pending := p.MustChange // a new password in the same statement does not help
 	switch {
 	case p.ExpirationChecked && !p.PolicyChecked:
@@ -184,14 +207,17 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 		return msg(15128, 16, 1,
 			"The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON.")
 	}
+
 	switch {
 	case l.PasswordHash != nil:
 		if !in.takesHash(l.PasswordHash) {
 			return msg(15021, 16, 2, "Invalid value given for parameter PASSWORD. Specify a valid parameter value.")
 		}
+
 		if (p.PolicyChecked && hashedNeedsNoPolicy) || l.MustChange {
 			return msg(33020, 16, 1, "A HASHED password cannot be set for a login that has CHECK_POLICY turned on.")
 		}
+
 		p.PasswordHash = l.PasswordHash
 	case l.Password != nil:
 		if len([]rune(*l.Password)) > longestPassword {
@@ -199,10 +225,12 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 				"The password that you specified is too long. The password should have no more than %d characters.",
 				longestPassword)
 		}
+
 		if p.PolicyChecked {
 			if err := weakPassword(*l.Password); err != nil {
 				return err
 			}
+
 			if old != nil && (l.OldPassword != nil || !in.cfg.Readings.ResetSparesPolicy) {
 				switch {
 				case in.cfg.PasswordHistory > 0 && in.passwordIs(old, *l.Password):
@@ -213,13 +241,16 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 				}
 			}
 		}
+
 		p.PasswordHash = in.NewPasswordHash(*l.Password)
 		in.accept(p.PasswordHash, *l.Password)
 	default:
 		return nil
 	}
+
 	p.PasswordSet = in.wall()
 	p.MustChange = l.MustChange
+
 	return nil
 }
 
@@ -228,10 +259,12 @@ func (in *Instance) AlterLogin(now time.Time, id SessionID, l LoginSpec) error {
 	in.begin(now)
 	s := in.session(id)
 	st := in.server(s)
+
 	old := st.login(l.Name)
 	if old == nil {
 		return cannot("alter", "login", l.Name)
 	}
+
 	// Everybody may give his own login another password, language and database.
 	own := old.ID == s.login &&
 		l.Disabled == nil &&
@@ -244,27 +277,35 @@ func (in *Instance) AlterLogin(now time.Time, id SessionID, l LoginSpec) error {
 	if (!own && !in.mayAlterLogin(s, old)) || (l.OldPassword != nil && !in.passwordIs(old, *l.OldPassword)) {
 		return cannot("alter", "login", l.Name)
 	}
+
 	n := *old
 	if old.Type == "S" {
 		if err := in.setPassword(&n, old, l, true); err != nil {
 			return err
 		}
 	}
+
 	if err := in.loginDefaults(&n, l); err != nil {
 		return err
 	}
+
 	set(&n.IsDisabled, l.Disabled)
+
 	if l.NewName != nil {
 		if o := st.principal(*l.NewName); o != nil && o.ID != n.ID {
 			return msg(15025, 16, 1, "The server principal '%s' already exists.", *l.NewName)
 		}
+
 		if old.Type == "S" && strings.Contains(*l.NewName, `\`) {
 			return msg(15006, 16, 1, "'%s' is not a valid name because it contains invalid characters.", *l.NewName)
 		}
+
 		n.Name = *l.NewName
 	}
+
 	n.ModifyDate = in.wall()
 	in.changeSecurity(s, func(st *ServerState) { st.putPrincipal(&n) })
+
 	return nil
 }
 
@@ -273,19 +314,23 @@ func (in *Instance) AlterLogin(now time.Time, id SessionID, l LoginSpec) error {
 func (in *Instance) DropLogin(now time.Time, id SessionID, name string) error {
 	in.begin(now)
 	s := in.session(id)
+
 	st := in.server(s)
 	p := st.login(name)
 	if p == nil || !in.mayAlterLogin(s, p) {
 		return cannot("drop", "login", name)
 	}
+
 	if p.ID == 1 {
 		return msg(15405, 11, 1, "Cannot use the special principal '%s'.", name)
 	}
+
 	for _, o := range in.sessions {
 		if !o.dead && o.inside == s.inside && (o.login == p.ID || o.original() == p.ID) {
 			return msg(15434, 16, 1, "Could not drop login '%s' as the user is currently logged in.", name)
 		}
 	}
+
 	for _, d := range in.dbs {
 		if string(d.state.Owner) == string(p.SID) {
 			return msg(15174, 16, 1,
@@ -293,20 +338,24 @@ func (in *Instance) DropLogin(now time.Time, id SessionID, name string) error {
 					"Change the owner of the database(s) before dropping the login.", name)
 		}
 	}
+
 	jobs := 0
 	for _, j := range st.Agent.Jobs {
 		if string(j.Owner) == string(p.SID) {
 			jobs++
 		}
 	}
+
 	if jobs > 0 {
 		return msg(15170, 16, 1,
 			"This login is the owner of %d job(s). You must delete or reassign these jobs before the login "+
 				"can be dropped.", jobs)
 	}
+
 	if what := in.owned(s, st, p.ID); what != "" {
 		return msg(15141, 16, 1, "The server principal owns one or more %s(s) and cannot be dropped.", what)
 	}
+
 	for _, x := range st.Permissions {
 		if x.Grantor == p.ID && x.Grantee != p.ID {
 			return msg(15173, 16, 1,
@@ -314,7 +363,9 @@ func (in *Instance) DropLogin(now time.Time, id SessionID, name string) error {
 					"Revoke the permission(s) before dropping the server principal.", name)
 		}
 	}
+
 	in.changeSecurity(s, func(st *ServerState) { st.dropPrincipal(p.ID) })
+
 	return nil
 }
 
@@ -323,16 +374,19 @@ func (in *Instance) owned(s *session, st *ServerState, id PrincipalID) string {
 	if st.Endpoint != nil && st.Endpoint.Owner == id {
 		return "endpoint"
 	}
+
 	for _, g := range in.groups {
 		if s.inside == nil && g.st.Owner == id {
 			return "availability group"
 		}
 	}
+
 	for _, p := range st.Principals {
 		if p.Type == "R" && p.OwnerID == id {
 			return "server role"
 		}
 	}
+
 	return ""
 }
 
@@ -352,21 +406,25 @@ func (in *Instance) seesHashes(s *session) bool {
 	if in.cfg.Major < 16 {
 		return in.can(s, "CONTROL SERVER")
 	}
+
 	return in.can(s, "VIEW ANY CRYPTOGRAPHICALLY SECURED DEFINITION")
 }
 
 // LoginProperty is LOGINPROPERTY: int, string, []byte, time.Time, or nil for NULL.
 func (in *Instance) LoginProperty(now time.Time, id SessionID, login, property string) any {
 	in.begin(now)
+
 	s := in.session(id)
 	p := in.server(s).login(login)
 	if p == nil || p.Type != "S" || !in.seesLogin(s, p) {
 		return nil
 	}
+
 	flag := func(b bool) any {
 		if b {
 			return 1
 		}
+
 		return 0
 	}
 	bad := in.wrong[p.ID]
@@ -375,6 +433,7 @@ func (in *Instance) LoginProperty(now time.Time, id SessionID, login, property s
 		if !in.seesHashes(s) {
 			return nil
 		}
+
 		return p.PasswordHash
 	case "passwordhashalgorithm":
 		return int(p.PasswordHash[0])
@@ -398,12 +457,15 @@ func (in *Instance) LoginProperty(now time.Time, id SessionID, login, property s
 		if bad.last.IsZero() || strings.EqualFold(property, "lockouttime") {
 			return time.Date(1900, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
+
 		return bad.last
 	case "daysuntilexpiration":
 		if !p.PolicyChecked || !p.ExpirationChecked {
 			return nil
 		}
+
 		return int(max(passwordAge-in.wall().Sub(p.PasswordSet), 0) / (24 * time.Hour))
 	}
+
 	return nil
 }

@@ -9,11 +9,13 @@ func (in *Instance) checkMaster(r RestoreSpec) error {
 				"For information on starting in single-user mode, see \"How to: "+
 				"Start an Instance of SQL Server (sqlservr.exe)\" in Books Online.")
 	}
+
 	if r.Kind != BackupFull || len(r.Devices) == 0 {
 		return msg(3109, 16, 1,
 			"Master can only be restored and fully recovered in a single step using a full database backup. "+
 				"Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
 	}
+
 	return nil
 }
 
@@ -25,6 +27,7 @@ func (in *Instance) restoreMaster(d *database, f *backupBody, r RestoreSpec) err
 			"Master can only be restored and fully recovered in a single step using a full database backup. "+
 				"Options such as NORECOVERY, STANDBY, and STOPAT are not supported.")
 	}
+
 	state := *d.state
 	in.uninstall(d)
 	in.install(&state, f.Image)
@@ -43,5 +46,6 @@ func (in *Instance) restoreMaster(d *database, f *backupBody, r RestoreSpec) err
 	})
 	in.log(3150, "Backup", "The master database has been successfully restored. Shutting down SQL Server.")
 	in.stopServer(true)
+
 	return nil
 }

@@ -66,6 +66,7 @@ var errChecksum = errors.New("wrong checksum")
 func appendFrame(b []byte, kind string, content []byte) []byte {
 	b = binary.LittleEndian.AppendUint32(append(b, kind...), uint32(len(content)))
 	b = binary.LittleEndian.AppendUint32(b, crc32.ChecksumIEEE(content))
+
 	return append(b, content...)
 }
 
@@ -79,18 +80,22 @@ func cutFrame(b []byte, kind string) (content, rest []byte, err error) {
 	if len(b) < frameHead {
 		return nil, nil, io.ErrUnexpectedEOF
 	}
+
 	if string(b[:4]) != kind {
 		return nil, nil, errChecksum
 	}
+
 	n := int64(binary.LittleEndian.Uint32(b[4:]))
 	if n > int64(len(b)-frameHead) {
 		return nil, nil, io.ErrUnexpectedEOF
 	}
+
 	content = b[frameHead : frameHead+n]
 	rest = b[frameHead+n:]
 	if crc32.ChecksumIEEE(content) != binary.LittleEndian.Uint32(b[8:]) {
 		return nil, rest, errChecksum
 	}
+
 	return content, rest, nil
 }
 
@@ -110,6 +115,7 @@ func ReadMedia(dev Device) (*Media, error) {
 	if len(dev.Content) == 0 {
 		return nil, msg(3254, 16, 1, "The volume on device '%s' is empty.", dev.Name)
 	}
+
 	m := &Media{Name: dev.Name}
 	rest, ok := cutJSON(dev.Content, frameLabel, &m.Label)
 	for ok && len(rest) > 0 {
@@ -117,6 +123,7 @@ func ReadMedia(dev Device) (*Media, error) {
 		if rest, ok = cutJSON(rest, frameSet, &set.Header); !ok {
 			break
 		}
+
 		set.body, rest, set.flaw = cutFrame(rest, frameBody)
 		var err error
 		if _, rest, err = cutFrame(rest, frameEnd); err == nil {
@@ -124,11 +131,14 @@ func ReadMedia(dev Device) (*Media, error) {
 		} else if set.flaw == nil {
 			set.flaw = err
 		}
+
 		m.Sets = append(m.Sets, set)
 	}
+
 	if len(m.Sets) == 0 {
 		return nil, malformed(dev.Name)
 	}
+
 	return m, nil
 }
 
@@ -138,12 +148,14 @@ func (m *Media) Set(position int) (*MediaSet, error) {
 		return nil, msg(3287, 16, 1, "The file ID %d on device '%s' is incorrectly formed and can not be read.",
 			position, m.Name)
 	}
+
 	set := &m.Sets[position-1]
 	if set.Header.Incomplete {
 		return nil, msg(3256, 16, 1,
 			"The backup set on device '%s' was terminated while it was being created and is incomplete. "+
 				"RESTORE sequence is terminated abnormally.", m.Name)
 	}
+
 	return set, nil
 }
 
@@ -152,6 +164,7 @@ func (in *Instance) Shown(set MediaSet) MediaSet {
 	if errors.Is(set.flaw, io.ErrUnexpectedEOF) && !in.cfg.Readings.StartHasHeader {
 		set.Header.Incomplete = true
 	}
+
 	return set
 }
 
@@ -165,9 +178,11 @@ func readFamilies(devices []Device) ([]*Media, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if first == nil {
 			first = m
 		}
+
 		switch n := m.Label.Family; {
 		case m.Label.ID != first.Label.ID:
 			return nil, msg(3230, 16, 1,
@@ -181,8 +196,10 @@ func readFamilies(devices []Device) ([]*Media, error) {
 				"The backup media on \"%s\" is part of media family %d which has already been processed. "+
 					"Ensure that backup devices are correctly specified.", m.Name, n)
 		}
+
 		l[m.Label.Family-1] = m
 	}
+
 	return l, nil
 }
 
@@ -199,8 +216,10 @@ func readBody(families []*Media, position int, damaged error) (*backupBody, erro
 		case set.flaw != nil:
 			return nil, damaged
 		}
+
 		parts = append(parts, set.body)
 	}
+
 	var b backupBody
 	data := families[0].Sets[position-1].Header.Type != typeLog
 	if json.Unmarshal(bytes.Join(parts, nil), &b) != nil ||
@@ -209,6 +228,7 @@ func readBody(families []*Media, position int, damaged error) (*backupBody, erro
 		len(b.Offsets) != len(b.Log) {
 		return nil, malformed(families[0].Name)
 	}
+
 	return &b, nil
 }
 
@@ -230,14 +250,18 @@ func (t *Transfer) Open(devices []Device) ([][]byte, error) {
 			b.kept[i] = appendJSON(nil, frameLabel, label)
 			continue
 		}
+
 		m, err := ReadMedia(dev)
 		if err == nil {
 			err = b.fits(m, len(devices))
 		}
+
 		if err != nil {
 			return nil, t.failed(err)
 		}
+
 		b.set.MediaGUID = m.Label.ID
+
 		b.set.Compression = m.Label.Compression
 		b.kept[i] = appendJSON(nil, frameLabel, m.Label)
 		if !b.spec.Init && m.whole > 0 {
@@ -248,6 +272,7 @@ func (t *Transfer) Open(devices []Device) ([][]byte, error) {
 			}
 		}
 	}
+
 	return b.incomplete(), nil
 }
 
@@ -256,6 +281,7 @@ func (b *backupRun) incomplete() [][]byte {
 	for i, kept := range b.kept {
 		out[i] = appendJSON(bytes.Clone(kept), frameSet, BackupSetRow{Incomplete: true, Position: b.set.Position})
 	}
+
 	return out
 }
 
@@ -276,6 +302,7 @@ func (b *backupRun) fits(m *Media, devices int) error {
 			"The backup cannot be performed because 'ENCRYPTION' was requested after the media was formatted with an "+
 				"incompatible structure. Create a new media set by using WITH FORMAT in your BACKUP statement.")
 	}
+
 	return nil
 }
 
@@ -288,5 +315,6 @@ func (b *backupRun) write(body []byte) [][]byte {
 			appendFrame(appendJSON(bytes.Clone(kept), frameSet, b.set), frameBody, share), frameEnd, nil,
 		)
 	}
+
 	return out
 }

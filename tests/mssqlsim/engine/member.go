@@ -21,6 +21,7 @@ func (d *database) shownReason() uint8 {
 	if d.suspendedAtStart {
 		return suspendRestart
 	}
+
 	return d.state.Suspend
 }
 
@@ -30,18 +31,22 @@ func (m *member) leave() {
 	g := m.group
 	m.stopSeeding(1)
 	m.stopReverting()
+
 	d := m.db
 	if d == nil {
 		return
 	}
+
 	m.db = nil
 	m.live = false
 	d.member = nil
+
 	pending := d.commits
 	d.commits = nil
 	for _, c := range pending {
 		g.in.settle(d, c)
 	}
+
 	primary := g.role == RolePrimary
 	g.in.setState(d, func(st *DatabaseState) {
 		st.Group = GUID{}
@@ -51,10 +56,12 @@ func (m *member) leave() {
 		st.Suspend = 0
 		st.Restoring = st.Restoring || !primary
 	})
+
 	if primary {
 		d.recovering = false
 		return
 	}
+
 	g.in.kill(func(s *session) bool { return s.uses(d) }, killedError())
 }
 
@@ -62,9 +69,11 @@ func (m *member) leave() {
 func (m *member) detach() {
 	m.stopSeeding(1)
 	m.stopReverting()
+
 	if m.db != nil {
 		m.db.member = nil
 	}
+
 	m.db = nil
 	m.live = false
 	m.broken = false
@@ -79,19 +88,23 @@ func (in *Instance) SetDatabaseHADR(
 	group string,
 ) (WaitID, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.cfg.HADR {
 		return 0, in.groupStatement(&session{db: MasterID})
 	}
+
 	d := in.databaseByName(name)
 	if d == nil || (!in.mayAlter(s, d) && !in.can(s, "ALTER ANY DATABASE")) {
 		return 0, msg(5011, 14, 5,
 			"User does not have permission to alter database '%s', the database does not exist, "+
 				"or the database is not in a state that allows access checks.", name)
 	}
+
 	if a == HADRJoin {
 		return in.joinDatabase(s, d, name, group)
 	}
+
 	m := d.member
 	if m == nil {
 		return 0, msg(35242, 16, 16,
@@ -99,6 +112,7 @@ func (in *Instance) SetDatabaseHADR(
 				"The database is not joined to an availability group.  After the database has joined the "+
 				"availability group, retry the command.", name)
 	}
+
 	g := m.group
 	switch a {
 	case HADRSuspend:
@@ -114,12 +128,15 @@ func (in *Instance) SetDatabaseHADR(
 					"This operation is not supported on the primary replica of the availability group.",
 				name, g.st.Config.Name)
 		}
+
 		if up := g.upstream; up != nil && up.link != nil {
 			in.send(up.link, CopySuspended{Group: g.id(), DB: m.id, Reason: suspendUser})
 		}
+
 		m.leave()
 		m.off = true
 	}
+
 	return 0, nil
 }
 
@@ -130,22 +147,26 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 	if g == nil {
 		return 0, msg(41131+2, 16, 1, "Availability group '%s' does not exist on this instance.", group)
 	}
+
 	if g.role == RolePrimary {
 		return 0, msg(35240, 16, 14,
 			"Database '%s' cannot be joined to or unjoined from availability group '%s'. "+
 				"This operation is not supported on the primary replica of the availability group.", name, group)
 	}
+
 	if (d.member != nil && d.member.group == g) || in.faults.membership {
 		return 0, msg(41145, 10, 1,
 			"Cannot join database '%s' to availability group '%s'.  The database has already joined the availability "+
 				"group.  This is an informational message.  No user action is required.", name, group)
 	}
+
 	var m *member
 	for _, x := range g.members {
 		if equalName(x.name, name) {
 			m = x
 		}
 	}
+
 	switch {
 	case m == nil:
 		return 0, msg(41148, 16, 1,
@@ -162,20 +183,24 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 			"Database \"%s\" is not in a restoring state, which is required for a mirror database or secondary "+
 				"database. The remote database must be restored using WITH NORECOVERY.", name)
 	}
+
 	if d.state.Interrupted || d.busy(anyTransfer) {
 		return 0, msg(1408, 16, 0,
 			"The remote copy of database \"%s\" is not recovered far enough to enable database mirroring or to join "+
 				"it to the availability group. You need to apply missing log records to the remote database by "+
 				"restoring the current log backups from the principal/primary database.", name)
 	}
+
 	if in.faults.logTaken {
 		return 0, lacksLog(name)
 	}
+
 	m.off = false
 	if !in.cfg.Readings.RefusedStaysOut && !d.state.Restored {
 		m.take(d)
 		return 0, nil
 	}
+
 	w := in.newWait(s, "HADR_DB_COMMAND", nil)
 	m.joins = w
 	in.after(linkWait, func() {
@@ -183,6 +208,7 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 			msg(35250, 16, 7, "The connection to the primary replica is not active.  The command cannot be processed."))
 	})
 	m.take(d)
+
 	return w.id, nil
 }
 
@@ -195,10 +221,12 @@ func lacksLog(name string) *Error {
 // judged ends a JOIN of a copy with the primary's answer: one that is refused stays out.
 func (m *member) judged(pl Plan) {
 	in := m.group.in
+
 	var err error
 	m.refused = pl.Broken && m.joining && (in.cfg.Readings.RefusedStaysOut || m.db.state.Restored)
 	if m.refused {
 		m.leave()
+
 		m.broken, err = false, lacksLog(m.name)
 		if pl.BreaksChain {
 			err = msg(1478, 16, 0,
@@ -207,6 +235,7 @@ func (m *member) judged(pl Plan) {
 					"been taken or has not been restored on the mirror database.", m.name)
 		}
 	}
+
 	m.joining = false
 	in.complete(m.joins, err)
 }
@@ -223,6 +252,7 @@ func (m *member) take(d *database) {
 	})
 	m.db = d
 	d.member = m
+
 	m.asked = true
 	m.joining = true
 	if g.upstream != nil && g.attached {
@@ -244,14 +274,18 @@ func (m *member) suspend(reason uint8) {
 			"\"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, "+
 			"you will need to resume the database manually.",
 		m.name, suspendText(reason), reason, suspendReasons[reason])
+
 	if g.role != RolePrimary {
 		m.live = false
 		m.stopReverting()
+
 		if up := g.upstream; up != nil && up.link != nil && g.attached {
 			in.send(up.link, CopySuspended{Group: g.id(), DB: m.id, Reason: reason})
 		}
+
 		return
 	}
+
 	i := m.index()
 	for _, p := range g.peers {
 		c := p.copies[i]
@@ -263,6 +297,7 @@ func (m *member) suspend(reason uint8) {
 			c.reason = suspendPartner
 		}
 	}
+
 	g.notSynchronised()
 }
 
@@ -273,6 +308,7 @@ func suspendText(reason uint8) string {
 	case suspendPartner:
 		return "failover partner"
 	}
+
 	return "system"
 }
 
@@ -284,6 +320,7 @@ func (m *member) resume() {
 		m.suspend(suspendRedo)
 		return
 	}
+
 	was := m.db.state.Suspended
 	if was {
 		in.setState(m.db, func(st *DatabaseState) {
@@ -294,6 +331,7 @@ func (m *member) resume() {
 			"Always On Availability Groups data movement for database '%s' has been resumed. "+
 				"This is an informational message only. No user action is required.", m.name)
 	}
+
 	if g.role == RolePrimary {
 		i := m.index()
 		for _, p := range g.peers {
@@ -301,8 +339,10 @@ func (m *member) resume() {
 				in.send(p.link, SuspendCopy{Group: g.id(), DB: m.id, Resume: true})
 			}
 		}
+
 		return
 	}
+
 	if was && g.upstream != nil && g.attached {
 		m.asked = true
 		in.send(g.upstream.link, CopyReady{Group: g.id(), Copy: m.offer()})
@@ -315,6 +355,7 @@ func (g *group) copySuspended(p *peer, s CopySuspended) {
 	if m == nil || !p.attached || g.role != RolePrimary {
 		return
 	}
+
 	c := p.copyOf(m)
 	c.live = false
 	c.marking = false
@@ -330,6 +371,7 @@ func (g *group) suspendTold(p *peer, s SuspendCopy) {
 	if m == nil || m.db == nil || g.upstream != p || !g.attached {
 		return
 	}
+
 	switch {
 	case s.Resume:
 		m.resume()
@@ -344,6 +386,7 @@ func (g *group) copyReady(p *peer, r CopyReady) {
 	if m == nil || g.role != RolePrimary || !p.attached {
 		return
 	}
+
 	c := p.copyOf(m)
 	c.suspended = r.Copy.Suspended
 	pl := g.plan(p, m, r.Copy)
@@ -357,6 +400,7 @@ func (in *Instance) IsPrimaryReplica(database string) Opt[bool] {
 	if d := in.databaseByName(database); d != nil && d.member != nil {
 		return Some(d.member.group.role == RolePrimary)
 	}
+
 	return Opt[bool]{}
 }
 
@@ -366,8 +410,10 @@ func (in *Instance) IsPreferredBackupReplica(database string) bool {
 	if d == nil || d.member == nil {
 		return true
 	}
+
 	g := d.member.group
 	primary := g.known
+
 	isPrimary := func(r *Replica) bool { return equalName(r.Server, primary) }
 	var best *Replica
 	for i := range g.st.Config.Replicas {
@@ -375,6 +421,7 @@ func (in *Instance) IsPreferredBackupReplica(database string) bool {
 		if r.Availability == ConfigurationOnly || r.BackupPriority == 0 {
 			continue
 		}
+
 		switch g.st.Config.BackupPreference {
 		case 0:
 			if !isPrimary(r) {
@@ -389,16 +436,19 @@ func (in *Instance) IsPreferredBackupReplica(database string) bool {
 				best = r
 				continue
 			}
+
 			if best != nil && isPrimary(r) && !isPrimary(best) {
 				continue
 			}
 		}
+
 		if best == nil ||
 			r.BackupPriority > best.BackupPriority ||
 			(r.BackupPriority == best.BackupPriority && foldName(r.Server) < foldName(best.Server)) {
 			best = r
 		}
 	}
+
 	return best != nil && best.ID == g.st.Replica
 }
 
@@ -408,8 +458,10 @@ func (g *group) seekCopies() {
 	if g.role == RolePrimary || g.upstream == nil || !g.attached || g.local().Availability == ConfigurationOnly {
 		return
 	}
+
 	for _, m := range g.members {
 		m.endHung()
+
 		if m.db == nil && m.seed == nil && !m.off {
 			m.seek()
 		}
@@ -419,17 +471,21 @@ func (g *group) seekCopies() {
 func (m *member) seek() {
 	g := m.group
 	in := g.in
+
 	r := g.local()
 	if (!r.SeedingAutomatic && !m.alwaysSeeded()) || m.awaitsMaster() {
 		return
 	}
+
 	if r.SeedGeneration != m.seedGen {
 		m.seedGen = r.SeedGeneration
 		m.failed = false
 	}
+
 	if m.failed || g.role == RoleResolving {
 		return
 	}
+
 	if !g.st.CreateAny {
 		if !m.granted {
 			m.granted = true
@@ -438,9 +494,12 @@ func (m *member) seek() {
 					"has not been granted permission to create databases. Use ALTER AVAILABILITY GROUP ... "+
 					"GRANT CREATE ANY DATABASE.", m.name, g.st.Config.Name)
 		}
+
 		m.failed = in.cfg.Readings.DeniedSeedingStays
+
 		return
 	}
+
 	if d := in.databaseByName(m.name); d != nil {
 		if d.state.Restoring &&
 			!d.state.Removed &&
@@ -452,8 +511,10 @@ func (m *member) seek() {
 			row := in.seedRow(m, g.upstream.id, false, in.rnd.guid())
 			row.CurrentState, row.CompletionTime = "COMPLETED", Some(in.wall())
 			m.take(d)
+
 			return
 		}
+
 		if !m.conflict {
 			m.conflict = true
 			row := in.seedRow(m, g.upstream.id, false, in.rnd.guid())
@@ -463,8 +524,10 @@ func (m *member) seek() {
 					"unrecoverable error. Correct the problem, then issue an ALTER AVAILABILITY GROUP command to set "+
 					"SEEDING_MODE = AUTOMATIC on the replica to restart seeding.", m.name, g.st.Config.Name)
 		}
+
 		return
 	}
+
 	m.conflict = false
 	m.refused = false
 	m.seed = &seedJob{member: m, op: in.rnd.guid(), peer: g.upstream}

@@ -19,15 +19,18 @@ type Metadata struct {
 // contained group, and with more than one group.
 func (in *Instance) Metadata(now time.Time, id SessionID) (m Metadata, ok bool) {
 	in.begin(now)
+
 	s := in.session(id)
 	if len(in.groups) > 1 || s.inside != nil || !in.can(s, "VIEW ANY DEFINITION") {
 		return Metadata{}, false
 	}
+
 	m = Metadata{server: in.srv, login: s.login}
 	for _, g := range in.groups {
 		m.group = g
 		m.config = g.st.Config
 		m.role = g.role
 	}
+
 	return m, true
 }

@@ -32,6 +32,7 @@ func HashPassword(version byte, salt []byte, password string, rounds int) []byte
 	for _, c := range utf16.Encode([]rune(password)) {
 		text = append(text, byte(c), byte(c>>8))
 	}
+
 	head := append([]byte{version, 0}, salt...)
 	switch version {
 	case hashSHA1:
@@ -45,8 +46,10 @@ func HashPassword(version byte, salt []byte, password string, rounds int) []byte
 		if err != nil {
 			return nil
 		}
+
 		return append(head, d...)
 	}
+
 	return nil
 }
 
@@ -55,6 +58,7 @@ func (in *Instance) PasswordMatches(hash []byte, password string) bool {
 	if len(hash) < hashHead+saltLength || hash[1] != 0 {
 		return false
 	}
+
 	return subtle.ConstantTimeCompare(hash,
 		HashPassword(hash[0], hash[hashHead:hashHead+saltLength], password, in.cfg.PasswordRounds)) == 1
 }
@@ -65,6 +69,7 @@ func (in *Instance) NewPasswordHash(password string) []byte {
 	if in.cfg.Major >= 17 {
 		version = hashPBKDF2
 	}
+
 	return HashPassword(version, in.rnd.bytes(saltLength), password, in.cfg.PasswordRounds)
 }
 
@@ -74,6 +79,7 @@ func (in *Instance) takesHash(hash []byte) bool {
 	if len(hash) < hashHead || hash[1] != 0 {
 		return false
 	}
+
 	switch hash[0] {
 	case hashSHA1:
 		return len(hash) == hashHead+saltLength+sha1.Size
@@ -81,10 +87,12 @@ func (in *Instance) takesHash(hash []byte) bool {
 		if in.cfg.Major < 16 || (in.cfg.Major == 16 && in.cfg.Readings.NewHashesRefused) {
 			return false
 		}
+
 		fallthrough
 	case hashSHA512:
 		return len(hash) == hashHead+saltLength+sha512.Size
 	}
+
 	return false
 }
 
@@ -94,13 +102,17 @@ func (in *Instance) passwordIs(p *Principal, password string) bool {
 	if len(p.PasswordHash) == 0 || p.PasswordHash[0] != hashPBKDF2 {
 		return in.PasswordMatches(p.PasswordHash, password)
 	}
+
 	if known, ok := in.accepted[string(p.PasswordHash)]; ok && known == sha256.Sum256([]byte(password)) {
 		return true
 	}
+
 	if !in.PasswordMatches(p.PasswordHash, password) {
 		return false
 	}
+
 	in.accept(p.PasswordHash, password)
+
 	return true
 }
 
@@ -109,12 +121,14 @@ func (in *Instance) accept(hash []byte, password string) {
 	if in.accepted == nil || len(in.accepted) > 1000 {
 		in.accepted = map[string][sha256.Size]byte{}
 	}
+
 	in.accepted[string(hash)] = sha256.Sum256([]byte(password))
 }
 
 // weakPassword is the password policy of SQL Server on Linux (FG 7.6); nil means acceptable.
 func weakPassword(password string) error {
 	const shortest = 8
+
 	classes := map[int]bool{}
 	for _, r := range password {
 		switch {
@@ -128,6 +142,7 @@ func weakPassword(password string) error {
 			classes[3] = true
 		}
 	}
+
 	switch {
 	case len([]rune(password)) < shortest:
 		return msg(33062, 16, 1,
@@ -140,6 +155,7 @@ func weakPassword(password string) error {
 				"from three of the following four sets: Uppercase letters, Lowercase letters, "+
 				"Base 10 digits, and Symbols.", shortest)
 	}
+
 	return nil
 }
 

@@ -19,6 +19,7 @@ func TestPasswordHashesAreThoseOfRealServers(t *testing.T) {
 			PasswordRounds: rounds,
 		}, engine.NewDisk(), time.Unix(0, 0))
 	}
+
 	in := server(engine.ProductRounds)
 	for name, text := range map[string]string{
 		"2005": "010018102152f8f28c8499d8ef263c53f8be369d799f931b2fbe",
@@ -28,10 +29,12 @@ func TestPasswordHashesAreThoseOfRealServers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if !in.PasswordMatches(hash, "hashcat") || in.PasswordMatches(hash, "Hashcat") {
 			t.Errorf("%s: the password is not the one of the example", name)
 		}
 	}
+
 	hash := in.NewPasswordHash("Passw0rd!")
 	if len(hash) != 70 ||
 		hash[0] != 3 ||

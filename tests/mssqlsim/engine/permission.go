@@ -44,6 +44,7 @@ func serverPermission(name string) (implied []string, ok bool) {
 	case "VIEW ANY ERROR LOG", "VIEW ANY CRYPTOGRAPHICALLY SECURED DEFINITION":
 		return nil, true
 	}
+
 	return nil, false
 }
 
@@ -55,6 +56,7 @@ func since2022(name string) bool {
 		"VIEW ANY ERROR LOG", "VIEW ANY CRYPTOGRAPHICALLY SECURED DEFINITION", "CREATE LOGIN":
 		return true
 	}
+
 	return false
 }
 
@@ -164,11 +166,13 @@ func permissionType(name string) string {
 	case "VIEW SERVER STATE":
 		return "VWSS"
 	}
+
 	// The other codes are the beginnings of the words.
 	code := ""
 	for _, w := range strings.Fields(name) {
 		code += w[:min(2, len(w))]
 	}
+
 	return code[:min(4, len(code))]
 }
 
@@ -185,6 +189,7 @@ func databasePermission(name string) bool {
 		"VIEW DATABASE PERFORMANCE STATE", "VIEW DATABASE SECURITY STATE", "VIEW CHANGE TRACKING":
 		return true
 	}
+
 	return false
 }
 
@@ -197,20 +202,24 @@ func (in *Instance) can(s *session, name string) bool {
 	if s == in.nobody {
 		return false
 	}
+
 	if s.confined != 0 {
 		return in.committed(s).holds(publicRole, name)
 	}
+
 	// Views ask again and again; the answer stays while the server's metadata does.
 	if st := in.committed(s); in.rightsOf != st {
 		in.rightsOf = st
 		in.rights = map[right]bool{}
 	}
+
 	key := right{login: s.login, name: name}
 	may, known := in.rights[key]
 	if !known {
 		may = in.decideRight(s, name)
 		in.rights[key] = may
 	}
+
 	return may
 }
 
@@ -230,29 +239,37 @@ func (st *ServerState) holds(id PrincipalID, name string) bool {
 	if id == 1 || st.memberOf(id, sysadminRole) {
 		return true
 	}
+
 	implied, _ := serverPermission(name)
+
 	names := append([]string{name, "CONTROL SERVER"}, implied...)
 	granted := false
 	for _, p := range st.Permissions {
 		if p.Class != ClassServer || !slices.Contains(names, p.Name) || !st.appliesTo(p, id) {
 			continue
 		}
+
 		if p.Verb == Deny {
 			return false
 		}
+
 		granted = true
 	}
+
 	for _, r := range serverRoles() {
 		if granted {
 			break
 		}
+
 		if !slices.ContainsFunc(r.grants, func(g string) bool { return slices.Contains(names, g) }) {
 			continue
 		}
+
 		if rp := st.principal(r.name); rp != nil && st.memberOf(id, rp.ID) {
 			granted = true
 		}
 	}
+
 	return granted
 }
 
@@ -265,20 +282,25 @@ func (in *Instance) canOn(s *session, class SecurableClass, object string, names
 	if s == in.nobody {
 		return false
 	}
+
 	if in.isSysadmin(s) {
 		return true
 	}
+
 	ok := false
 	for _, p := range in.committed(s).Permissions {
 		if p.Class != class || p.Object != object || !in.committed(s).appliesTo(p, s.login) {
 			continue
 		}
+
 		hit := p.Name == "CONTROL" || slices.Contains(names, p.Name)
 		if p.Verb == Deny && hit {
 			return false
 		}
+
 		ok = ok || hit
 	}
+
 	return ok
 }
 
@@ -287,6 +309,7 @@ func (in *Instance) mayAlterGroup(s *session, id GUID) bool {
 	if g := in.group(id); g != nil && s.inside == nil && g.st.Owner != 0 && g.st.Owner == s.login {
 		return true
 	}
+
 	return in.can(s, "ALTER ANY AVAILABILITY GROUP") || in.canOn(s, ClassGroup, id.String(), "ALTER")
 }
 
@@ -304,9 +327,11 @@ func (in *Instance) viewState(s *session) error {
 	if in.cfg.Major >= 16 {
 		name = "VIEW SERVER PERFORMANCE STATE"
 	}
+
 	if in.can(s, name) {
 		return nil
 	}
+
 	return Errors{
 		msg(300, 14, 1, "%s permission was denied on object 'server', database 'master'.", name),
 		msg(297, 16, 1, "The user does not have permission to perform this action."),
@@ -318,20 +343,25 @@ func (in *Instance) user(s *session, d *database) (PrincipalID, bool) {
 	if s == in.nobody {
 		return 0, false
 	}
+
 	id := s.idOf(d)
 	open := id == MasterID || id == TempDBID || id == MSDBID // to guest
 	if s.confined != 0 {
 		if s.confined == d.state.ID {
 			return s.user, true
 		}
+
 		return 2, open
 	}
+
 	if in.isSysadmin(s) || slices.Equal(d.state.Owner, s.sid()) {
 		return 1, true
 	}
+
 	if m := d.member; m != nil && m.group.role == RoleSecondary {
 		d.redo(d.end)
 	}
+
 	if d.content != nil && !in.shutOut(s, d) {
 		for _, p := range d.content.principals {
 			if p.Type != "R" && len(p.SID) > 0 && slices.Equal(p.SID, s.sid()) {
@@ -339,6 +369,7 @@ func (in *Instance) user(s *session, d *database) (PrincipalID, bool) {
 			}
 		}
 	}
+
 	return 2, open || in.can(s, "CONNECT ANY DATABASE")
 }
 
@@ -362,11 +393,13 @@ func (c *content) inRole(id PrincipalID, role PrincipalID) bool {
 	if role == 0 {
 		return true
 	}
+
 	for _, m := range c.members {
 		if m.MemberID == id && (m.RoleID == role || c.inRole(m.RoleID, role)) {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -376,6 +409,7 @@ func (c *content) principal(name string) *Principal {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -397,6 +431,7 @@ func roleAllows(role, perm string) bool {
 	case "db_backupoperator":
 		return perm == "BACKUP DATABASE" || perm == "BACKUP LOG" || perm == "CHECKPOINT"
 	}
+
 	return false
 }
 
@@ -406,40 +441,50 @@ func (in *Instance) dbCan(s *session, d *database, object, perm string) bool {
 	if !ok || d.content == nil {
 		return ok && id == 1
 	}
+
 	if id == 1 {
 		return true
 	}
+
 	c := d.content
 	if c.inRole(id, 16384) {
 		return true
 	}
+
 	ok = false
 	for _, p := range c.permissions {
 		if p.Grantee != id && !c.inRole(id, p.Grantee) {
 			continue
 		}
+
 		if p.Object != "" && p.Object != object {
 			continue
 		}
+
 		hit := p.Name == perm || p.Name == "CONTROL" ||
 			(perm == "VIEW DEFINITION" && p.Name == "ALTER") || (perm == "ALTER" && object != "" && p.Name == "ALTER")
 		if p.Verb == Deny && p.Name == perm {
 			return false
 		}
+
 		ok = ok || (hit && p.Verb == Grant)
 	}
+
 	for _, p := range c.principals {
 		if p.IsFixedRole && c.inRole(id, p.ID) {
 			if (p.Name == "db_denydatareader" && perm == "SELECT") ||
 				(p.Name == "db_denydatawriter" && roleAllows("db_datawriter", perm)) {
 				return false
 			}
+
 			ok = ok || roleAllows(p.Name, perm)
 		}
 	}
+
 	if perm == "SELECT" && in.can(s, "SELECT ALL USER SECURABLES") {
 		return true
 	}
+
 	return ok
 }
 
@@ -450,10 +495,12 @@ func (in *Instance) DatabasePermitted(id SessionID, db DatabaseID, object Object
 	if d == nil {
 		return false
 	}
+
 	o := ""
 	if object != 0 {
 		o = objectKey(object)
 	}
+
 	return in.dbCan(in.session(id), d, o, perm)
 }
 
@@ -473,6 +520,7 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 		if object != "" {
 			d = in.databaseNamed(s, object)
 		}
+
 		return d != nil && in.dbCan(s, d, "", permission)
 	case ClassGroup:
 		if g := in.groupByName(object); g != nil {
@@ -482,6 +530,7 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 		return in.can(s, "ALTER ANY ENDPOINT") || in.canOn(s, class, foldName(object), permission)
 	case ClassLogin, ClassServerRole:
 		p := in.committed(s).principal(object)
+
 		return p != nil &&
 			(in.can(s, "CONTROL SERVER") ||
 				(permission != "IMPERSONATE" && in.mayAlterLogin(s, p)) ||
@@ -489,6 +538,7 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 	case ClassCertificate:
 		return in.dbCan(s, in.database(MasterID), "CERTIFICATE::"+foldName(object), permission)
 	}
+
 	return false
 }
 
@@ -496,12 +546,14 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 // database's own permissions are changes of the session's transaction.
 func (in *Instance) GrantPermission(now time.Time, id SessionID, g GrantSpec) error {
 	in.begin(now)
+
 	s := in.session(id)
 	for _, perm := range g.Permissions {
 		perm = strings.ToUpper(perm)
 		if perm == "ALL" || strings.HasPrefix(perm, "ALL ") {
 			return msg(102, 15, 1, "Incorrect syntax near 'ALL'.")
 		}
+
 		class := g.Class
 		if class == "" {
 			class = ClassDatabase
@@ -509,6 +561,7 @@ func (in *Instance) GrantPermission(now time.Time, id SessionID, g GrantSpec) er
 				class = ClassServer
 			}
 		}
+
 		var err error
 		switch class {
 		case ClassServer, ClassEndpoint, ClassLogin, ClassServerRole, ClassGroup:
@@ -516,10 +569,12 @@ func (in *Instance) GrantPermission(now time.Time, id SessionID, g GrantSpec) er
 		default:
 			err = in.grantDatabase(now, s, class, perm, g)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -531,18 +586,22 @@ func cannotFind(kind, name string) error {
 // grantServer: 4613 the caller may not grant it, 15151 unknown, 4624 to oneself or sa.
 func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g GrantSpec) error {
 	object := foldName(g.Object)
+
 	st := in.server(s)
 	allowed := in.can(s, "CONTROL SERVER")
 	switch class {
 	case ClassServer:
 		object = ""
+
 		if _, ok := serverPermission(perm); !ok || (in.cfg.Major < 16 && since2022(perm)) {
 			return msg(102, 15, 1, "Incorrect syntax near '%s'.", perm)
 		}
+
 		if s.db != MasterID {
 			return msg(4621, 16, 10,
 				"Permissions at the server scope can only be granted when the current database is master")
 		}
+
 		allowed = allowed || (in.committed(s).memberOf(s.login, securityadminRole) && perm != "CONTROL SERVER")
 		for _, p := range in.committed(s).Permissions {
 			allowed = allowed ||
@@ -557,12 +616,14 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 		if ag == nil || !in.maySeeGroup(s, ag.id()) {
 			return cannotFind("availability group", g.Object)
 		}
+
 		object = ag.id().String()
 		allowed = allowed || in.canOn(s, class, object, "CONTROL")
 	case ClassEndpoint:
 		if in.srv.Endpoint == nil || foldName(in.srv.Endpoint.Name) != object {
 			return cannotFind("endpoint", g.Object)
 		}
+
 		allowed = allowed ||
 			in.can(s, "ALTER ANY ENDPOINT") ||
 			in.canOn(s, class, object, "CONTROL") ||
@@ -572,29 +633,36 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 		if p == nil || (p.Type == "R") != (class == ClassServerRole) {
 			return cannotFind(strings.ToLower(string(class)), g.Object)
 		}
+
 		object = principalKey(p.ID)
 		allowed = allowed || in.mayAlterLogin(s, p)
 	}
+
 	if !allowed {
 		return msg(4613, 16, 1, "Grantor does not have GRANT permission.")
 	}
+
 	grantor := s.login
 	if in.isSysadmin(s) {
 		grantor = 1
 	}
+
 	for _, to := range g.To {
 		p := st.principal(to)
 		if p == nil {
 			return cannotFind("login", to)
 		}
+
 		if p.ID == 1 || (p.ID == s.login && g.Verb != Revoke) {
 			return msg(4624, 16, 1,
 				"Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, "+
 					"sys, or yourself.")
 		}
+
 		if p.IsFixedRole {
 			return msg(4617, 16, 1, "Cannot grant, deny or revoke permissions to or from special roles.")
 		}
+
 		n := &Permission{
 			Class:   class,
 			Object:  object,
@@ -607,8 +675,10 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 		if old := st.permission(n); old != nil && old.Option && g.Verb != Grant && !g.Cascade {
 			return msg(4611, 16, 1, "To revoke or deny grantable privileges, specify the CASCADE option.")
 		}
+
 		in.changeSecurity(s, func(st *ServerState) { st.grant(n, g) })
 	}
+
 	return nil
 }
 
@@ -616,6 +686,7 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 	if !databasePermission(perm) {
 		return msg(102, 15, 1, "Incorrect syntax near '%s'.", perm)
 	}
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		d := p.db
 		object := ""
@@ -626,6 +697,7 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 				schema = "dbo"
 				name = g.Object
 			}
+
 			if t := v.lookup(schema, name); t != nil {
 				object = objectKey(t.ID)
 			} else if m := v.module(schema, name); m != nil {
@@ -639,21 +711,26 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 			if d.state.ID != MasterID || in.certificate(g.Object) == nil {
 				return cannotFind("certificate", g.Object)
 			}
+
 			object = "CERTIFICATE::" + foldName(g.Object)
 		}
+
 		if !in.dbCan(s, d, object, "CONTROL") && !in.dbCan(s, d, "", "ALTER ANY ROLE") {
 			return msg(4613, 16, 1, "Grantor does not have GRANT permission.")
 		}
+
 		for _, to := range g.To {
 			u := v.principal(to)
 			if u == nil {
 				return cannotFind("user", to)
 			}
+
 			if u.ID == 1 {
 				return msg(4624, 16, 1,
 					"Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, "+
 						"sys, or yourself.")
 			}
+
 			c := Change{
 				Op: OpPutPermission,
 				Permission: &Permission{
@@ -669,8 +746,10 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 			if g.Verb == Revoke {
 				c.Op = OpDropPermission
 			}
+
 			p.changes = append(p.changes, c)
 		}
+
 		return nil
 	})
 }

@@ -17,6 +17,7 @@ import (
 // run with DDL and inserts, restarts it on its disk and looks for every acknowledged row.
 func TestKillAtEveryPersistLosesNothingAcknowledged(t *testing.T) {
 	t.Parallel()
+
 	for at := 0; ; at++ {
 		c := newCluster(t)
 		a := c.add("a")
@@ -25,6 +26,7 @@ func TestKillAtEveryPersistLosesNothingAcknowledged(t *testing.T) {
 		c.onPersist = func(n *node, before bool) bool {
 			count++
 			crashed = crashed || count-1 == at
+
 			return count-1 == at
 		}
 		var acked []int
@@ -35,42 +37,54 @@ func TestKillAtEveryPersistLosesNothingAcknowledged(t *testing.T) {
 			a.do(a.run, func(in *engine.Instance) {
 				_, _ = in.CreateDatabase(c.now, s.id, engine.CreateDatabaseSpec{Name: "db"})
 			})
+
 			if !alive() {
 				return
 			}
+
 			a.do(a.run, func(in *engine.Instance) {
 				d, _ := in.LookupDatabase("db")
 				in.Begin(c.now, s.id)
 				_, _ = in.CreateTable(c.now, s.id, d, table())
 				_, _ = in.Commit(c.now, s.id)
 			})
+
 			if !alive() {
 				return
 			}
+
 			made = true
+
 			for k := range 5 {
 				w, err := s.insert("db", k)
 				if err != nil || w != 0 {
 					t.Fatalf("insert: %v %v", w, err)
 				}
+
 				if !alive() {
 					return
 				}
+
 				acked = append(acked, k)
 			}
 		}()
 		c.onPersist = nil
+
 		if !crashed {
 			if at < 8 {
 				t.Fatalf("only %d boundaries seen", at)
 			}
+
 			return
 		}
+
 		a.start()
+
 		got, err := a.sa().rows("db")
 		if made && err != nil {
 			t.Fatalf("boundary %d: %v", at, err)
 		}
+
 		for _, k := range acked {
 			if !slices.Contains(got, k) {
 				t.Fatalf("boundary %d: acknowledged row %d is gone: %v", at, k, got)
@@ -81,20 +95,25 @@ func TestKillAtEveryPersistLosesNothingAcknowledged(t *testing.T) {
 
 func TestGroupSurvivesAKillOfThePrimaryAtEveryPersist(t *testing.T) {
 	t.Parallel()
+
 	for at := 0; at < 60; at++ {
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
 			t.Parallel()
+
 			c, a, b, _ := trio(t, external())
 			if err := a.setRequired(1); err != nil {
 				t.Fatal(err)
 			}
+
 			count := 0
 			c.onPersist = func(n *node, before bool) bool {
 				if n == a {
 					count++
 				}
+
 				return n == a && count-1 == at
 			}
+
 			var acked []int
 			s := a.sa()
 			for k := 0; !a.dead && k < 40; k++ {
@@ -103,38 +122,51 @@ func TestGroupSurvivesAKillOfThePrimaryAtEveryPersist(t *testing.T) {
 					if a.dead {
 						break
 					}
+
 					err = s.wait(w, time.Minute)
 				}
+
 				if err == nil && !a.dead {
 					acked = append(acked, k)
 				}
 			}
+
 			c.onPersist = nil
+
 			if !a.dead {
 				t.Fatal("the boundary was not reached")
 			}
+
 			c.run(12 * time.Second)
+
 			if err := b.failover(false); err != nil {
 				t.Fatal(err)
 			}
+
 			b.waitPrimary()
+
 			got, err := b.sa().rows("db")
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for _, k := range acked {
 				if !slices.Contains(got, k) {
 					t.Fatalf("acknowledged row %d is not on the new primary", k)
 				}
 			}
+
 			a.start()
 			c.run(3 * time.Second)
+
 			if err := a.setSecondary(); err != nil {
 				t.Fatal(err)
 			}
+
 			c.until("a synchronised", 30*time.Second, func() bool {
 				return a.role("ag") == 2 && b.sync(a) == "SYNCHRONIZED"
 			})
+
 			mine, err := a.sa().rows("db")
 			if err != nil || !slices.Equal(mine, got) {
 				t.Fatalf("a has %v, b has %v (%v)", mine, got, err)
@@ -145,6 +177,7 @@ func TestGroupSurvivesAKillOfThePrimaryAtEveryPersist(t *testing.T) {
 
 func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 	t.Parallel()
+
 	trace := func() []string {
 		c := newCluster(t)
 		c.traced = true
@@ -153,14 +186,18 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 		d := c.add("c")
 		c.group(external(), a, b, d)
 		c.addDatabase(a, b, d)
+
 		for i := range 10 {
 			a.sa().mustInsert("db", i)
 		}
+
 		if err := b.failover(false); err != nil {
 			t.Fatal(err)
 		}
+
 		b.waitPrimary()
 		c.run(10 * time.Second)
+
 		return c.trace
 	}
 	if diff := cmp.Diff(trace(), trace()); diff != "" {
@@ -176,43 +213,55 @@ func TestADiskReadFromItsWriteAheadFileIsTheSame(t *testing.T) {
 	a := c.add("a")
 	b := c.add("b")
 	d := c.add("c")
+
 	base, err := a.disk.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a.record = &wal
 	c.group(external(), a, b, d)
 	c.addDatabase(a, b, d)
+
 	for i := range 10 {
 		a.sa().mustInsert("db", i)
 	}
+
 	got, err := engine.RestoreDisk(base)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	whole := bytes.Clone(wal.Bytes())
 	if n, err := got.ReadRecords(bytes.NewReader(whole)); err != nil || n != int64(len(whole)) {
 		t.Fatalf("read %d of %d: %v", n, len(whole), err)
 	}
+
 	x, err := got.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	y, err := a.disk.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !bytes.Equal(x, y) {
 		t.Fatal("the replayed disk differs")
 	}
+
 	torn, _ := engine.RestoreDisk(base)
+
 	n, err := torn.ReadRecords(bytes.NewReader(whole[:len(whole)-3]))
 	if !errors.Is(err, engine.ErrTorn) || n >= int64(len(whole)-3) {
 		t.Fatalf("a torn file: %d, %v", n, err)
 	}
+
 	a.kill()
 	a.disk = got
 	a.start()
+
 	if a.role("ag") != 0 {
 		t.Fatal("a reopened from its write-ahead file is not RESOLVING")
 	}
@@ -229,17 +278,21 @@ func FuzzMessage(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
+
 		f.Add(b)
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := engine.DecodeMessage(b)
 		if err != nil {
 			return
 		}
+
 		again, err := engine.EncodeMessage(m)
 		if err != nil {
 			t.Fatalf("decoded but not encoded: %v", err)
 		}
+
 		if _, err := engine.DecodeMessage(again); err != nil {
 			t.Fatalf("encoded but not decoded: %v", err)
 		}

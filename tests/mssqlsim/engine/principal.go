@@ -24,18 +24,23 @@ func (in *Instance) buffered(now time.Time, s *session, db DatabaseID, f func(*p
 	if own {
 		in.Begin(now, s.id)
 	}
+
 	p, v, err := in.catalog(now, s.id, db)
 	if err == nil {
 		err = f(p, v)
 	}
+
 	if !own {
 		return err
 	}
+
 	if err != nil {
 		in.rollback(s)
 		return err
 	}
+
 	_, err = in.Commit(now, s.id)
+
 	return err
 }
 
@@ -50,6 +55,7 @@ func (v view) security() *content {
 	if v.part == nil {
 		return c
 	}
+
 	n := &content{
 		principals:    slices.Clone(c.principals),
 		permissions:   slices.Clone(c.permissions),
@@ -62,6 +68,7 @@ func (v view) security() *content {
 			n.change(&v.part.changes[i])
 		}
 	}
+
 	return n
 }
 
@@ -70,13 +77,16 @@ func (v view) security() *content {
 func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		if !in.dbCan(s, p.db, "", "ALTER ANY USER") {
 			return notPermitted()
 		}
+
 		if v.principal(c.Name) != nil {
 			return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.", c.Name)
 		}
+
 		u := &Principal{
 			PrincipalRow: PrincipalRow{
 				ID:            v.security().nextPrincipal,
@@ -89,6 +99,7 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 			},
 		}
 		set(&u.DefaultSchema, c.Schema)
+
 		if c.Login == nil {
 			u.SID = in.rnd.bytes(28)
 		} else {
@@ -96,9 +107,11 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 			if l == nil {
 				return msg(15007, 16, 1, "'%s' is not a valid login or you do not have permission.", *c.Login)
 			}
+
 			if v.userOf(l.SID) != nil {
 				return msg(15063, 16, 1, "The login already has an account under a different user name.")
 			}
+
 			u.SID = l.SID
 			u.Certificate = l.Certificate
 			if desc := map[string]string{
@@ -110,11 +123,13 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 				u.TypeDesc = desc
 			}
 		}
+
 		p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: u},
 			Change{
 				Op:         OpPutPermission,
 				Permission: &Permission{Class: ClassDatabase, Name: "CONNECT", Grantee: u.ID, Grantor: 1},
 			})
+
 		return nil
 	})
 }
@@ -126,6 +141,7 @@ func (v view) userOf(sid []byte) *Principal {
 			return u
 		}
 	}
+
 	return nil
 }
 
@@ -134,14 +150,17 @@ func (v view) userOf(sid []byte) *Principal {
 func (in *Instance) AlterUser(now time.Time, id SessionID, c UserSpec) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		old := v.principal(c.Name)
 		if old == nil || old.Type == "R" || !in.dbCan(s, p.db, "", "ALTER ANY USER") {
 			return cannot("alter", "user", c.Name)
 		}
+
 		if old.ID <= 4 {
 			return msg(15150, 16, 1, "Cannot alter the user '%s'.", c.Name)
 		}
+
 		u := *old
 		if c.Login != nil {
 			l := in.server(s).login(*c.Login)
@@ -158,23 +177,29 @@ func (in *Instance) AlterUser(now time.Time, id SessionID, c UserSpec) error {
 						"For example, a SQL user must be mapped to a SQL login; "+
 						"it cannot be remapped to a Windows login.")
 			}
+
 			if o := v.userOf(l.SID); o != nil && o.ID != u.ID {
 				return msg(33018, 16, 1,
 					"Cannot remap user to login '%s', because the login is already mapped to a user in the database.",
 					*c.Login)
 			}
+
 			u.SID = l.SID
 		}
+
 		if c.NewName != nil {
 			if o := v.principal(*c.NewName); o != nil && o.ID != u.ID {
 				return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.",
 					*c.NewName)
 			}
+
 			u.Name = *c.NewName
 		}
+
 		set(&u.DefaultSchema, c.Schema)
 		u.ModifyDate = in.wall()
 		p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: &u})
+
 		return nil
 	})
 }
@@ -183,14 +208,17 @@ func (in *Instance) AlterUser(now time.Time, id SessionID, c UserSpec) error {
 func (in *Instance) DropUser(now time.Time, id SessionID, name string) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		u := v.principal(name)
 		if u == nil || u.Type == "R" || !in.dbCan(s, p.db, "", "ALTER ANY USER") {
 			return cannot("drop", "user", name)
 		}
+
 		if u.ID <= 4 {
 			return msg(15150, 16, 1, "Cannot drop the user '%s'.", name)
 		}
+
 		if p.db.state.ID == MasterID {
 			for _, c := range in.srv.Certificates {
 				if c.Owner == u.ID {
@@ -199,7 +227,9 @@ func (in *Instance) DropUser(now time.Time, id SessionID, name string) error {
 				}
 			}
 		}
+
 		p.changes = append(p.changes, Change{Op: OpDropPrincipal, Object: ObjectID(u.ID)})
+
 		return nil
 	})
 }
@@ -209,23 +239,29 @@ func (in *Instance) CreateRole(now time.Time, id SessionID, name, owner string) 
 	in.begin(now)
 	s := in.session(id)
 	row := PrincipalRow{Name: name, Type: "R", TypeDesc: "DATABASE_ROLE", CreateDate: in.wall(), ModifyDate: in.wall()}
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		if !in.dbCan(s, p.db, "", "CREATE ROLE") {
 			return notPermitted()
 		}
+
 		if v.principal(name) != nil {
 			return msg(15023, 16, 1, "User, group, or role '%s' already exists in the current database.", name)
 		}
+
 		row.OwnerID, _ = in.user(s, p.db)
 		if owner != "" {
 			o := v.principal(owner)
 			if o == nil {
 				return cannot("find", "user", owner)
 			}
+
 			row.OwnerID = o.ID
 		}
+
 		row.ID, row.SID = v.security().nextPrincipal, in.rnd.bytes(28)
 		p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: &Principal{PrincipalRow: row}})
+
 		return nil
 	})
 }
@@ -234,15 +270,19 @@ func (in *Instance) CreateRole(now time.Time, id SessionID, name, owner string) 
 func (in *Instance) DropRole(now time.Time, id SessionID, name string) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		r := v.principal(name)
 		if r == nil || r.Type != "R" || r.IsFixedRole || r.ID == 0 || !in.dbCan(s, p.db, "", "ALTER ANY ROLE") {
 			return cannot("drop", "role", name)
 		}
+
 		if slices.ContainsFunc(v.security().members, func(m RoleMemberRow) bool { return m.RoleID == r.ID }) {
 			return msg(15144, 16, 1, "The role has members. It must be empty before it can be dropped.")
 		}
+
 		p.changes = append(p.changes, Change{Op: OpDropPrincipal, Object: ObjectID(r.ID)})
+
 		return nil
 	})
 }
@@ -251,33 +291,43 @@ func (in *Instance) DropRole(now time.Time, id SessionID, name string) error {
 func (in *Instance) AlterRole(now time.Time, id SessionID, role, member string, add bool) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
 		r := v.principal(role)
 		m := v.principal(member)
+
 		if r == nil || r.Type != "R" || !in.dbCan(s, p.db, "", "ALTER ANY ROLE") {
 			return cannot("alter", "role", role)
 		}
+
 		verb := "add"
 		if !add {
 			verb = "drop"
 		}
+
 		if m == nil {
 			return cannot(verb, "principal", member)
 		}
+
 		if r.ID == 0 {
 			return msg(15081, 16, 1, "Membership of the public role cannot be changed.")
 		}
+
 		if m.ID == 1 {
 			return msg(15405, 11, 1, "Cannot use the special principal '%s'.", member)
 		}
+
 		if add && (m.ID == r.ID || (m.Type == "R" && v.security().inRole(r.ID, m.ID))) {
 			return msg(15413, 11, 1, "Cannot make a role a member of itself.")
 		}
+
 		c := Change{Op: OpAddMember, Member: &RoleMemberRow{RoleID: r.ID, MemberID: m.ID}}
 		if !add {
 			c.Op = OpDropMember
 		}
+
 		p.changes = append(p.changes, c)
+
 		return nil
 	})
 }
@@ -286,39 +336,49 @@ func (in *Instance) AlterRole(now time.Time, id SessionID, role, member string, 
 // session's own.
 func (in *Instance) IsServerRoleMember(id SessionID, role, login string) (member, ok bool) {
 	s := in.session(id)
+
 	r := in.committed(s).principal(role)
 	if r == nil || r.Type != "R" {
 		return false, false
 	}
+
 	if login == "" && s.confined != 0 {
 		return r.ID == publicRole, true
 	}
+
 	who := s.login
 	if login != "" {
 		p := in.committed(s).login(login)
 		if p == nil {
 			return false, false
 		}
+
 		who = p.ID
 	}
+
 	if who == 1 && r.ID == sysadminRole {
 		return true, true
 	}
+
 	return in.committed(s).memberOf(who, r.ID), true
 }
 
 // IsDatabaseRoleMember is IS_ROLEMEMBER / IS_MEMBER in the session's database.
 func (in *Instance) IsDatabaseRoleMember(id SessionID, role string) (member, ok bool) {
 	s := in.session(id)
+
 	d := in.databaseOf(s, s.db)
 	if d == nil || d.content == nil {
 		return false, false
 	}
+
 	r := d.content.principal(role)
 	if r == nil || r.Type != "R" {
 		return false, false
 	}
+
 	u, _ := in.user(s, d)
+
 	return (u == 1 && strings.EqualFold(role, "db_owner")) || d.content.inRole(u, r.ID), true
 }
 
@@ -331,16 +391,19 @@ func (in *Instance) LoginSID(id SessionID) []byte { return in.session(id).princi
 // UserName is the session's user in its current database.
 func (in *Instance) UserName(id SessionID) string {
 	s := in.session(id)
+
 	d := in.databaseOf(s, s.db)
 	if d == nil || d.content == nil {
 		return "guest"
 	}
+
 	u, _ := in.user(s, d)
 	for _, p := range d.content.principals {
 		if p.ID == u {
 			return p.Name
 		}
 	}
+
 	return "guest"
 }
 
@@ -348,17 +411,20 @@ func (in *Instance) UserName(id SessionID) string {
 func (in *Instance) ServerPrincipals(now time.Time, id SessionID) []PrincipalRow {
 	in.begin(now)
 	s := in.session(id)
+
 	hashes := in.seesHashes(s)
 	var l []PrincipalRow
 	for _, p := range in.server(s).Principals {
 		if !in.seesLogin(s, p) {
 			continue
 		}
+
 		l = append(l, p.PrincipalRow)
 		if !hashes {
 			l[len(l)-1].PasswordHash = nil
 		}
 	}
+
 	return l
 }
 
@@ -374,10 +440,12 @@ func (in *Instance) DatabasePrincipals(now time.Time, id SessionID, db DatabaseI
 	if err != nil {
 		return nil
 	}
+
 	var l []PrincipalRow
 	for _, p := range v.principals() {
 		l = append(l, p.PrincipalRow)
 	}
+
 	return l
 }
 
@@ -387,6 +455,7 @@ func (in *Instance) DatabaseRoleMembers(now time.Time, id SessionID, db Database
 	if err != nil {
 		return nil
 	}
+
 	return slices.Clone(v.security().members)
 }
 
@@ -419,6 +488,7 @@ func permissionRow(p *Permission) PermissionRow {
 	case ClassCertificate:
 		r.Class = 25
 	}
+
 	switch {
 	case p.Verb == Deny:
 		r.State = "D"
@@ -427,7 +497,9 @@ func permissionRow(p *Permission) PermissionRow {
 		r.State = "W"
 		r.StateDesc = "GRANT_WITH_GRANT_OPTION"
 	}
+
 	r.Type = permissionType(p.Name)
+
 	return r
 }
 
@@ -435,12 +507,14 @@ func permissionRow(p *Permission) PermissionRow {
 func (in *Instance) ServerPermissions(now time.Time, id SessionID) []PermissionRow {
 	in.begin(now)
 	s := in.session(id)
+
 	all := in.can(s, "VIEW ANY SECURITY DEFINITION") || in.can(s, "VIEW ANY DEFINITION") || in.can(s, "ALTER ANY LOGIN")
 	var l []PermissionRow
 	for _, p := range in.server(s).Permissions {
 		if !all && !in.committed(s).appliesTo(p, s.login) {
 			continue
 		}
+
 		r := permissionRow(p)
 		switch p.Class {
 		case ClassEndpoint:
@@ -452,8 +526,10 @@ func (in *Instance) ServerPermissions(now time.Time, id SessionID) []PermissionR
 				}
 			}
 		}
+
 		l = append(l, r)
 	}
+
 	return l
 }
 
@@ -463,9 +539,11 @@ func (in *Instance) DatabasePermissions(now time.Time, id SessionID, db Database
 	if err != nil {
 		return nil
 	}
+
 	var l []PermissionRow
 	for _, p := range v.security().permissions {
 		l = append(l, permissionRow(p))
 	}
+
 	return l
 }

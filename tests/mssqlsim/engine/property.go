@@ -31,6 +31,7 @@ func changeProperty(l []*ExtendedProperty, ch *Change) []*ExtendedProperty {
 	if ch.Op == OpPutProperty {
 		l = append(l, ch.Property)
 	}
+
 	return l
 }
 
@@ -43,6 +44,7 @@ func (v view) properties() []*ExtendedProperty {
 			}
 		}
 	}
+
 	return l
 }
 
@@ -52,6 +54,7 @@ func (in *Instance) ExtendedProperties(now time.Time, id SessionID, db DatabaseI
 	if err != nil {
 		return nil, err
 	}
+
 	return v.properties(), nil
 }
 
@@ -60,6 +63,7 @@ func (in *Instance) ExtendedProperties(now time.Time, id SessionID, db DatabaseI
 func (in *Instance) SetExtendedProperty(now time.Time, id SessionID, verb PropertyVerb, p ExtendedProperty) error {
 	in.begin(now)
 	s := in.session(id)
+
 	return in.buffered(now, s, s.db, func(part *part, v view) error {
 		exists := slices.ContainsFunc(v.properties(), func(o *ExtendedProperty) bool {
 			return equalName(o.Name, p.Name)
@@ -77,7 +81,9 @@ func (in *Instance) SetExtendedProperty(now time.Time, id SessionID, verb Proper
 		case verb == PropertyDrop:
 			op = OpDropProperty
 		}
+
 		part.changes = append(part.changes, Change{Op: op, Property: &p})
+
 		return nil
 	})
 }

@@ -13,6 +13,7 @@ func (r *random) next() uint64 {
 	z := r.s
 	z = (z ^ z>>30) * 0xbf58476d1ce4e5b9
 	z = (z ^ z>>27) * 0x94d049bb133111eb
+
 	return z ^ z>>31
 }
 
@@ -23,6 +24,7 @@ func (r *random) guid() GUID {
 	binary.BigEndian.PutUint64(g[8:], r.next())
 	g[6] = g[6]&0x0f | 0x40
 	g[8] = g[8]&0x3f | 0x80
+
 	return g
 }
 
@@ -31,6 +33,7 @@ func (r *random) bytes(n int) []byte {
 	for len(b) < n {
 		b = binary.BigEndian.AppendUint64(b, r.next())
 	}
+
 	return b[:n]
 }
 
@@ -39,6 +42,7 @@ func (r *random) between(lo, hi time.Duration) time.Duration {
 	if hi <= lo {
 		return lo
 	}
+
 	return lo + time.Duration(r.next()%uint64(hi-lo+1))
 }
 
@@ -55,5 +59,6 @@ func hashName(s string) uint64 {
 		h ^= uint64(s[i])
 		h *= 1099511628211
 	}
+
 	return h
 }

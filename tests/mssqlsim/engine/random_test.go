@@ -17,6 +17,7 @@ import (
 // come together again.
 func TestRandomFaultsLoseNothingUnderACarefulManager(t *testing.T) {
 	t.Parallel()
+
 	for seed := range long.Pick[uint64](10, 60) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
@@ -26,20 +27,26 @@ func TestRandomFaultsLoseNothingUnderACarefulManager(t *testing.T) {
 			m.c.delay = time.Duration(1+m.r.IntN(30)) * time.Millisecond
 			m.primary = m.c.nodes[0]
 			m.renew()
+
 			if err := m.primary.setRequired(1); err != nil {
 				t.Fatal(err)
 			}
+
 			for range 40 {
 				m.fault()
+
 				for range 4 {
 					m.write()
 					m.c.run(time.Duration(m.r.IntN(1500)) * time.Millisecond)
 					m.renew()
 					m.collect()
 				}
+
 				m.manage()
 			}
+
 			m.heal()
+
 			for range 60 {
 				m.write()
 				m.c.run(2 * time.Second)
@@ -47,6 +54,7 @@ func TestRandomFaultsLoseNothingUnderACarefulManager(t *testing.T) {
 				m.manage()
 				m.collect()
 			}
+
 			m.check()
 		})
 	}
@@ -81,6 +89,7 @@ func (m *manager) fault() {
 	switch m.r.IntN(14) {
 	case 0:
 		m.say("kill %s", n.name)
+
 		if !n.dead {
 			n.kill()
 		}
@@ -92,6 +101,7 @@ func (m *manager) fault() {
 		}
 	case 2:
 		m.say("freeze %s %v", n.name, !n.frozen)
+
 		if !n.dead {
 			n.freeze(!n.frozen)
 		}
@@ -103,6 +113,7 @@ func (m *manager) fault() {
 		}
 	case 4:
 		m.say("reset the links of %s", n.name)
+
 		if !n.dead && !n.frozen {
 			n.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 				return in.Fault(now, id, "resetlinks", nil)
@@ -131,9 +142,11 @@ func (m *manager) mend(n *node) {
 
 func (m *manager) heal() {
 	m.say("heal")
+
 	for _, n := range m.c.nodes {
 		m.c.isolate(n, false)
 	}
+
 	for _, n := range m.c.nodes {
 		m.mend(n)
 	}
@@ -146,6 +159,7 @@ func (m *manager) write() {
 		if !n.answers() || n.role("ag") != 1 {
 			continue
 		}
+
 		m.next++
 		w, err := n.sa().insert("db", m.next)
 		switch {
@@ -164,10 +178,12 @@ func (m *manager) collect() {
 		if o.n.run != o.run {
 			return true
 		}
+
 		err, done := o.n.done[o.w]
 		if done && err == nil {
 			m.acked = append(m.acked, o.k)
 		}
+
 		return done
 	})
 }
@@ -191,27 +207,34 @@ func (m *manager) manage() {
 		case 1:
 			m.lost = time.Time{}
 			m.reseat()
+
 			return
 		case 2: // it follows somebody else: cannot be, the manager alone promotes
 			m.t.Fatalf("the primary became SECONDARY by itself\n%v", m.trace)
 		}
 	}
+
 	if m.lost.IsZero() {
 		m.lost = m.c.now
 	}
+
 	// Fence: a dead process, one that says RESOLVING, or one whose lease has run out on its own.
 	fenced := p.dead || (p.answers() && p.role("ag") == 0) || m.c.now.Sub(m.lost) > 25*time.Second
 	if !fenced {
 		return
 	}
+
 	var best *node
+
 	answers := 0
 	var bestLSN engine.LSN
 	for _, n := range m.c.nodes {
 		if !n.answers() || n.role("ag") == 1 {
 			continue
 		}
+
 		answers++
+
 		seq := n.sequence()
 		lsn := n.hardened()
 		if best == nil || seq > best.sequence() || (seq == best.sequence() && lsn > bestLSN) {
@@ -219,26 +242,34 @@ func (m *manager) manage() {
 			bestLSN = lsn
 		}
 	}
+
 	if answers < 2 {
 		return
 	}
+
 	if err := best.renew(20); err != nil && number(err) != 47119 {
 		m.t.Fatalf("renew on the candidate: %v", err)
 	}
+
 	err := best.failover(false)
 	m.say("failover to %s (%x): %v", best.name, best.sequence(), err)
+
 	if err != nil {
 		return
 	}
+
 	end := m.c.now.Add(8 * time.Second)
 	for best.answers() && best.role("ag") != 1 && m.c.now.Before(end) {
 		m.c.run(100 * time.Millisecond)
 	}
+
 	if !best.answers() || best.role("ag") != 1 {
 		m.primary = best
 		m.lost = time.Time{}
+
 		return
 	}
+
 	m.collect()
 	m.primary = best
 	m.lost = time.Time{}
@@ -248,21 +279,26 @@ func (m *manager) manage() {
 // complete compares everything acknowledged so far with a new primary.
 func (m *manager) complete(n *node) {
 	m.c.run(time.Second)
+
 	if n.role("ag") != 1 {
 		return
 	}
+
 	got, err := n.sa().rows("db")
 	if err != nil {
 		m.t.Fatalf("read on the new primary %s: %v", n.name, err)
 	}
+
 	for _, k := range m.acked {
 		if !slices.Contains(got, k) {
 			for _, x := range m.c.nodes {
 				m.t.Logf("%s: role %d, seq %x\n%v", x.name, x.role("ag"), x.sequence(), last(x.lines, 10))
 			}
+
 			for _, l := range m.trace {
 				m.t.Log(l)
 			}
+
 			m.t.Fatalf("row %d was acknowledged and is not on the new primary %s", k, n.name)
 		}
 	}
@@ -273,6 +309,7 @@ func (m *manager) reseat() {
 		if n == m.primary || !n.answers() {
 			continue
 		}
+
 		switch n.role("ag") {
 		case 1:
 			m.say("OFFLINE %s", n.name)
@@ -297,6 +334,7 @@ func (n *node) hardened() (l engine.LSN) {
 			}
 		}
 	})
+
 	return l
 }
 
@@ -306,21 +344,27 @@ func (m *manager) check() {
 		for _, l := range m.trace {
 			m.t.Log(l)
 		}
+
 		m.t.Fatalf("in the end %s is not PRIMARY: %d", p.name, p.role("ag"))
 	}
+
 	for _, n := range m.c.nodes {
 		if n != p && p.sync(n) != "SYNCHRONIZED" {
 			for _, x := range m.c.nodes {
 				m.t.Logf("%s: role %d, seq %x, %s\n%v",
 					x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
 			}
+
 			for _, l := range m.trace {
 				m.t.Log(l)
 			}
+
 			m.t.Fatalf("in the end %s is %s", n.name, p.sync(n))
 		}
 	}
+
 	m.complete(p)
+
 	want, _ := p.sa().rows("db")
 	for _, n := range m.c.nodes {
 		got, err := n.sa().rows("db")
@@ -329,12 +373,15 @@ func (m *manager) check() {
 				m.t.Logf("%s: role %d, seq %x, %s\n%v",
 					x.name, x.role("ag"), x.sequence(), x.sync(x), last(x.lines, 10))
 			}
+
 			for _, l := range m.trace {
 				m.t.Log(l)
 			}
+
 			m.t.Fatalf("%s differs from the primary: %v %v, want %v", n.name, got, err, want)
 		}
 	}
+
 	if len(m.acked) < 10 {
 		m.t.Fatalf("only %d commits were acknowledged", len(m.acked))
 	}

@@ -10,15 +10,19 @@ import (
 // acked tells whether an insert on n is acknowledged within d.
 func (n *node) acked(k int, d time.Duration) bool {
 	s := n.sa()
+
 	w, err := s.insert("db", k)
 	if err != nil {
 		return false
 	}
+
 	if w == 0 {
 		return true
 	}
+
 	n.c.run(d)
 	e, done := n.done[w]
+
 	return done && e == nil && !n.dead
 }
 
@@ -35,6 +39,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 		b = c.add("b", set)
 		c.group(external(), a, b)
 		c.addDatabase(a, b)
+
 		return c, a, b
 	}
 	observable(t, []reading{
@@ -44,6 +49,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := three(t, set)
 				c.isolate(a, true)
+
 				return a.acked(1, time.Minute)
 			},
 		},
@@ -55,10 +61,13 @@ func TestEachReadingIsObservable(t *testing.T) {
 				a.kill()
 				d.kill()
 				c.run(time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
+
 				b.waitPrimary()
+
 				return b.acked(1, time.Minute)
 			},
 		},
@@ -70,10 +79,13 @@ func TestEachReadingIsObservable(t *testing.T) {
 				a.kill()
 				d.kill()
 				c.run(time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
+
 				b.waitPrimary()
+
 				return b.acked(1, time.Minute)
 			},
 		},
@@ -85,17 +97,21 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
 				}
+
 				s := a.sa()
+
 				w, err := s.insert("db", 1)
 				if err != nil || w == 0 {
 					t.Fatalf("insert: %v %v", w, err)
 				}
+
 				a.freeze(true)
 				c.run(time.Second) // the acknowledgements of b and c arrive meanwhile
 				_, _ = b, d
 				c.run(25 * time.Second)
 				a.freeze(false)
 				e, done := a.done[w]
+
 				return done && e == nil
 			},
 		},
@@ -107,11 +123,13 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
 				}
+
 				a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					return in.Fault(now, id, "clock", map[string]string{"offset": "-1m"})
 				})
 				c.run(30 * time.Second)
 				_, err := a.sa().rows("db")
+
 				return err == nil
 			},
 		},
@@ -123,10 +141,12 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
 				}
+
 				left := a.state(a).WriteLeaseRemainingTicks.V
 				if left != 20_000 && left != 200_000_000 {
 					t.Fatalf("%d left of 20 s", left)
 				}
+
 				return left > 20_000
 			},
 		},
@@ -136,13 +156,17 @@ func TestEachReadingIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), func(c *engine.Config) { c.Readings.LapseResolves = true }, set)
 				c.run(30 * time.Second)
+
 				if a.role("ag") != 0 {
 					t.Fatal("the lease did not end")
 				}
+
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(5 * time.Second)
+
 				return a.role("ag") == 1
 			},
 		},
@@ -154,13 +178,16 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
 				}
+
 				b.kill()
 				d.kill()
 				c.run(time.Second)
+
 				w, err := a.sa().insert("db", 1)
 				if err != nil && number(err) != 988 {
 					t.Fatal(err)
 				}
+
 				return err == nil && w != 0
 			},
 		},
@@ -170,10 +197,12 @@ func TestEachReadingIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				c.run(30 * time.Second)
+
 				_, err := a.sa().rows("db")
 				if want := map[bool]int32{true: 983, false: 988}[a.role("ag") == 0]; number(err) != want {
 					t.Fatalf("reading: %v, want %d", err, want)
 				}
+
 				return a.role("ag") == 0
 			},
 		},
@@ -184,10 +213,13 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, _, _ := trio(t, leased(20), set)
 				s := a.sa()
 				c.run(30 * time.Second)
+
 				if _, err := a.sa().insert("db", 1); number(err) != 988 {
 					t.Fatalf("a new session: %v", err)
 				}
+
 				_, err := s.insert("db", 2)
+
 				return err == nil
 			},
 		},
@@ -199,6 +231,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(5 * time.Second)
 				b.freeze(true)
 				d.freeze(true)
+
 				if _, err := a.sa().start(func(
 					in *engine.Instance,
 					now time.Time,
@@ -208,25 +241,32 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}); err != nil {
 					t.Fatal(err)
 				}
+
 				s := a.sa()
+
 				w, err := s.start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.RenewWriteLease(now, id, "ag", 20)
 				})
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(2 * time.Second)
+
 				if w != 0 {
 					a.do(a.run, func(in *engine.Instance) { in.CancelWait(c.now, w) })
 				}
+
 				c.run(5 * time.Second)
 				b.freeze(false)
 				d.freeze(false)
 				c.run(2 * time.Second)
+
 				left := a.state(a).WriteLeaseRemainingTicks.V
 				if left != 11_000 && left < 17_900 {
 					t.Fatalf("the lease lasts %d ms", left)
 				}
+
 				return left > 11_000 // it has begun when the configuration was committed
 			},
 		},
@@ -237,15 +277,19 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, b, _ := three(t, set)
 				b.freeze(true)
 				s := a.sa()
+
 				w, err := s.insert("db", 1)
 				if err != nil || w == 0 {
 					t.Fatalf("insert: %v %v", w, err)
 				}
+
 				if err := a.setRequired(2); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(time.Minute)
 				err, done := a.done[w]
+
 				return done && err == nil
 			},
 		},
@@ -256,6 +300,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, b := two(t, set)
 				b.kill()
 				c.run(time.Second)
+
 				return !a.acked(1, time.Minute)
 			},
 		},
@@ -267,6 +312,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				b.kill()
 				d.kill()
 				c.run(time.Second)
+
 				return a.acked(1, time.Minute)
 			},
 		},
@@ -278,8 +324,10 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
 				}
+
 				b.kill()
 				c.run(time.Second)
+
 				aw, err := a.sa().start(func(
 					in *engine.Instance,
 					now time.Time,
@@ -290,12 +338,15 @@ func TestEachReadingIsObservable(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(time.Minute)
+
 				_, err = a.sa().rows("db")
 				_, altered := a.done[aw]
 				if (err == nil) != (altered || aw == 0) {
 					t.Fatalf("reading: %v, ALTER done %v", err, altered)
 				}
+
 				return err != nil
 			},
 		},
@@ -311,6 +362,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(time.Second)
 				a.kill()
 				c.run(time.Second)
+
 				return b.failover(false) == nil
 			},
 		},
@@ -322,10 +374,13 @@ func TestEachReadingIsObservable(t *testing.T) {
 				before := a.sequence()
 				a.kill()
 				c.run(time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
+
 				b.waitPrimary()
+
 				return b.sequence()>>32 == before>>32
 			},
 		},
@@ -337,6 +392,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				a.kill()
 				a.start()
 				c.run(time.Second)
+
 				return a.role("ag") == 1
 			},
 		},
@@ -355,9 +411,11 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, b, _ := three(t, set)
 				a.kill()
 				c.run(time.Second)
+
 				if err := b.offline(); err != nil {
 					t.Fatal(err)
 				}
+
 				return number(b.failover(false)) == 41142
 			},
 		},
@@ -368,6 +426,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, b, _ := three(t, set)
 				a.kill()
 				c.run(12 * time.Second)
+
 				return b.role("ag") == 0
 			},
 		},
@@ -386,6 +445,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c, a, _, _ := trio(t, leased(30), set)
 				c.run(time.Minute)
 				_, err := a.sa().rows("db")
+
 				return err == nil
 			},
 		},
@@ -409,6 +469,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				})
 				b.join()
 				c.run(5 * time.Second)
+
 				return b.role("ag") == 0
 			},
 		},
@@ -421,6 +482,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 					return in.RemoveReplica(now, id, "ag", []string{"b"})
 				})
 				c.run(5 * time.Second)
+
 				return len(b.in.AvailabilityGroups(c.now, b.sa().id)) > 0
 			},
 		},
@@ -434,6 +496,7 @@ func TestEachReadingIsObservable(t *testing.T) {
 				})
 				c.run(time.Second)
 				_, err := b.sa().rows("db")
+
 				return number(err) == 927
 			},
 		},
@@ -450,12 +513,15 @@ type reading struct {
 
 func observable(t *testing.T, cases []reading) {
 	t.Helper()
+
 	for _, tc := range cases {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+
 			if tc.seen(t, func(*engine.Config) {}) {
 				t.Error("the working assumption behaves like the other reading")
 			}
+
 			if !tc.seen(t, func(c *engine.Config) { tc.set(&c.Readings) }) {
 				t.Error("the other reading does not show")
 			}
@@ -476,18 +542,22 @@ func TestTwoSynchronousReplicasAndAWitness(t *testing.T) {
 		spec(w, engine.ConfigurationOnly),
 	})
 	c.addDatabase(a, b)
+
 	if a.sequence() != w.sequence() {
 		t.Fatalf("the witness is at %x, the primary at %x", w.sequence(), a.sequence())
 	}
+
 	wantNumber(t, "FAILOVER on the witness", w.failover(false), 47109)
 	wantNumber(t, "GRANT on the witness",
 		w.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return 0, in.GrantCreateAnyDatabase(now, id, "ag", true)
 		}), 47111)
 	b.kill()
+
 	if !a.acked(1, 12*time.Second) {
 		t.Fatal("a with the witness must drop b and go on")
 	}
+
 	b.start()
 	wantNumber(t, "FAILOVER on b, which was dropped only after it died", b.failover(false), 0)
 	c.run(5 * time.Second)
@@ -503,12 +573,15 @@ func TestConfigurationPersistedButUncommittedSurvivesARestart(t *testing.T) {
 	before := a.sequence()
 	c.isolate(a, true)
 	c.run(15 * time.Second)
+
 	after := a.sequence()
 	if after <= before || !a.state(a).ConfigurationCommitStart.OK {
 		t.Fatalf("a proposed nothing: %x, %x", before, after)
 	}
+
 	a.kill()
 	a.start()
+
 	if a.sequence() != after {
 		t.Fatalf("the persisted version is gone: %x, want %x", a.sequence(), after)
 	}

@@ -31,6 +31,7 @@ func checkOptions(stored map[int]int64, override bool) error {
 			"Recovery intervals above %d minutes not recommended. Use the RECONFIGURE WITH OVERRIDE statement to "+
 				"force this configuration.", 60)
 	}
+
 	return nil
 }
 
@@ -38,10 +39,12 @@ func checkOptions(stored map[int]int64, override bool) error {
 func (st *ServerState) installOptions() {
 	running := map[int]int64{}
 	maps.Copy(running, st.Running)
+
 	for option, value := range st.Configured {
 		if !NeedsRestart(option) {
 			running[option] = value
 		}
 	}
+
 	st.Running = running
 }

@@ -20,6 +20,7 @@ func (in *Instance) redoQueue(d *database) int64 {
 	if b.bytes == 0 || b.since.IsZero() {
 		return b.bytes
 	}
+
 	return max(0, b.bytes-bytesIn(in.now.Sub(b.since), in.cfg.Timings.RedoGigabyte))
 }
 
@@ -55,9 +56,11 @@ func (in *Instance) markRedoStart(d *database) {
 	if in.cfg.Timings.RedoGigabyte == 0 || d.backlog.checkpoint.runs() {
 		return
 	}
+
 	if !d.recovery.runs() {
 		in.setState(d, func(st *DatabaseState) { st.RedoAfter = in.redone(d) })
 	}
+
 	d.backlog.checkpoint = in.startTask(0, checkpointEvery, func() {
 		switch {
 		case in.database(d.state.ID) != d:
@@ -81,6 +84,7 @@ func (m *member) report() {
 		Redone:    g.in.redone(d),
 		RedoQueue: queue,
 	})
+
 	if queue > 0 && !d.backlog.report.runs() {
 		d.backlog.report = g.in.startTask(0, min(time.Second, g.in.redoTime(d)+time.Millisecond), func() {
 			if m.db == d && m.live && g.attached {
@@ -97,6 +101,7 @@ func (g *group) redoTime() (longest time.Duration) {
 			longest = max(longest, g.in.redoTime(m.db))
 		}
 	}
+
 	return longest
 }
 
@@ -104,24 +109,29 @@ func (g *group) redoTime() (longest time.Duration) {
 // any such work, it takes the base time more.
 func (in *Instance) startRecovery(d *database, open int64, base time.Duration) {
 	in.resumeRedo(d, 0)
+
 	if d.state.Uncommitted > 0 {
 		in.setState(d, func(st *DatabaseState) { st.Uncommitted = 0 })
 	}
+
 	takes := in.redoTime(d) + d.rollback.left(in.now)
 	if in.cfg.Readings.UndoBeforeOnline {
 		takes = takes + timeFor(open, in.cfg.Timings.UndoGigabyte)
 		open = 0
 	}
+
 	if takes == 0 {
 		in.rollBackLoad(d, open)
 		return
 	}
+
 	d.recovering = true
 	d.recovery = in.startTask(in.redoQueue(d), base+takes, func() {
 		d.recovering = false
 		in.rollBackLoad(d, open)
 		in.log(3421, "Server", "Recovery completed for database %s (database ID %d) in %d second(s).",
 			d.state.Name, d.state.ID, int(takes.Seconds()))
+
 		if m := d.member; m != nil {
 			m.group.broadcast()
 		}
@@ -134,6 +144,7 @@ func (in *Instance) reopen(d *database) {
 		d.backlog.bytes = declaredBytes(d.log[d.log.after(d.state.RedoAfter):])
 		in.markRedoStart(d)
 	}
+
 	if d.member == nil && !d.state.Restoring {
 		d.open = 0
 		in.startRecovery(d, d.state.Uncommitted, 0)

@@ -24,6 +24,7 @@ func (r RestoreSpec) Command() string {
 	if r.Verify {
 		return "VERIFY DATABASE"
 	}
+
 	return r.Kind.Command("RESTORE")
 }
 
@@ -39,6 +40,7 @@ type restoreRun struct {
 func (in *Instance) BeginRestore(now time.Time, id SessionID, r RestoreSpec) (*Transfer, error) {
 	in.begin(now)
 	r.Position = max(r.Position, 1)
+
 	t := &Transfer{session: in.session(id), command: r.Command(), restore: &restoreRun{spec: r}}
 	var err error
 	if !r.Verify {
@@ -48,19 +50,24 @@ func (in *Instance) BeginRestore(now time.Time, id SessionID, r RestoreSpec) (*T
 			err = RefusedInside("RESTORE")
 		}
 	}
+
 	if err == nil && len(r.Devices) > 0 {
 		err = in.openSet(t.restore)
 	}
+
 	if err == nil && !r.Verify {
 		err = in.prepareRestore(t)
 	}
+
 	if err != nil {
 		return nil, t.failed(err)
 	}
+
 	if set := t.restore.set; set != nil {
 		t.total = set.Bytes
 		t.filling = in.fillTime(r, set)
 	}
+
 	return in.beginTransfer(t), nil
 }
 
@@ -69,6 +76,7 @@ func (in *Instance) MayReadBackups(id SessionID) error {
 	if !in.can(in.session(id), "CREATE ANY DATABASE") {
 		return msg(262, 14, 1, "CREATE DATABASE permission denied in database 'master'.")
 	}
+
 	return nil
 }
 
@@ -88,6 +96,7 @@ func (in *Instance) mayRestore(s *session, d *database, r RestoreSpec) error {
 				"an availability group. If you intend to restore the database, use ALTER DATABASE to remove "+
 				"mirroring or to remove the database from its availability group.", r.Database)
 	}
+
 	return in.exclusive(s, d)
 }
 
@@ -96,10 +105,12 @@ func (in *Instance) openSet(run *restoreRun) (err error) {
 	if run.families, err = readFamilies(run.spec.Devices); err != nil {
 		return err
 	}
+
 	found, err := run.families[0].Set(run.spec.Position)
 	if err != nil {
 		return err
 	}
+
 	set := &found.Header
 	switch {
 	case len(set.Files) < 2:
@@ -116,12 +127,15 @@ func (in *Instance) openSet(run *restoreRun) (err error) {
 		return msg(3187, 16, 1,
 			"RESTORE WITH CHECKSUM cannot be specified because the backup set does not contain checksum information.")
 	}
+
 	run.set = set
+
 	return nil
 }
 
 func (in *Instance) prepareRestore(t *Transfer) error {
 	d := t.db
+
 	r := t.restore.spec
 	set := t.restore.set
 	switch {
@@ -157,6 +171,7 @@ func (in *Instance) prepareRestore(t *Transfer) error {
 	case set.LastLSN < beyond(d.end):
 		return wrongBase(3)
 	}
+
 	return in.stopsAfter(r, set)
 }
 
@@ -177,6 +192,7 @@ func (in *Instance) stopsAfter(r RestoreSpec, set *BackupSetRow) error {
 			"The STOPAT clause specifies a point too early to allow this backup set to be restored. "+
 				"Choose a different stop point or use RESTORE DATABASE WITH RECOVERY to recover at the current point.")
 	}
+
 	return nil
 }
 
@@ -185,6 +201,7 @@ func mayOverwrite(d *database, r RestoreSpec, set *BackupSetRow) error {
 	if d == nil || r.Replace {
 		return nil
 	}
+
 	unsaved := !d.state.Restoring && d.state.FullBackup != 0 && d.end > d.state.LogBackup
 	switch {
 	case set.FamilyGUID != d.state.Family:
@@ -201,6 +218,7 @@ func mayOverwrite(d *database, r RestoreSpec, set *BackupSetRow) error {
 				"changes that must be backed up to reach the target point in time. "+
 				"The tail of the log for the database \"%s\" has not been backed up.", r.Database)
 	}
+
 	return nil
 }
 
@@ -211,18 +229,22 @@ func (in *Instance) placeFiles(d *database, r RestoreSpec, set *BackupSetRow) ([
 	if d != nil {
 		copy(paths, pathsOf(in.files(d)))
 	}
+
 	for _, m := range r.Moves {
 		i := slices.IndexFunc(set.Files, func(f FileRow) bool { return equalName(f.Name, m[0]) })
 		if slices.ContainsFunc(set.Containers, func(c Container) bool { return equalName(c.Name, m[0]) }) {
 			continue
 		}
+
 		if i < 0 {
 			return paths, msg(3234, 16, 2,
 				"Logical file '%s' is not part of database '%s'. "+
 					"Use RESTORE FILELISTONLY to list the logical file names.", m[0], r.Database)
 		}
+
 		paths[i] = m[1]
 	}
+
 	l := unplaced(set, r, paths)
 	for i, path := range paths {
 		if first := slices.Index(paths, path); first < i {
@@ -230,6 +252,7 @@ func (in *Instance) placeFiles(d *database, r RestoreSpec, set *BackupSetRow) ([
 				"File '%s' is claimed by '%s'(%d) and '%s'(%d). The WITH MOVE clause can be used to relocate one "+
 					"or more files.", path, set.Files[i].Name, i+1, set.Files[first].Name, first+1))
 		}
+
 		for _, o := range in.dbs {
 			if o != d && slices.Contains(pathsOf(in.files(o)), path) {
 				l = append(l,
@@ -241,10 +264,12 @@ func (in *Instance) placeFiles(d *database, r RestoreSpec, set *BackupSetRow) ([
 			}
 		}
 	}
+
 	if l != nil {
 		return paths, append(l, msg(3119, 16, 1,
 			"Problems were identified while planning for the RESTORE statement. Previous messages provide details."))
 	}
+
 	return paths, nil
 }
 
@@ -252,6 +277,7 @@ func pathsOf(files []FileRow) (paths []string) {
 	for i := range files {
 		paths = append(paths, files[i].PhysicalName)
 	}
+
 	return paths
 }
 
@@ -259,17 +285,20 @@ func pathsOf(files []FileRow) (paths []string) {
 func (in *Instance) prepareFull(t *Transfer) error {
 	d := t.db
 	r := t.restore.spec
+
 	set := t.restore.set
 	paths, misplaced := in.placeFiles(d, r, set)
 	if err := cmp.Or(mayOverwrite(d, r, set), in.stopsAfter(r, set), misplaced); err != nil {
 		return err
 	}
+
 	if in.faults.diskFull {
 		return msg(3257, 16, 1,
 			"There is insufficient free space on disk volume '/' to create the database. "+
 				"The database requires %d additional free bytes, while only 0 bytes are available.",
 			(set.Files[0].Pages+set.Files[1].Pages)*pageBytes)
 	}
+
 	st := &DatabaseState{
 		Name:          r.Database,
 		GUID:          in.freshGUID(),
@@ -292,9 +321,11 @@ func (in *Instance) prepareFull(t *Transfer) error {
 		st.DataSize = set.Files[0].Pages * pageBytes
 		st.LogSize = set.Files[1].Pages * pageBytes
 	}
+
 	for i, f := range set.Files[2:] {
 		st.MoreFiles = append(st.MoreFiles, DataFile{Name: f.Name, Path: paths[2+i], Size: f.Pages * pageBytes})
 	}
+
 	if d != nil {
 		st.ID = d.state.ID
 		st.Name = d.state.Name
@@ -305,17 +336,22 @@ func (in *Instance) prepareFull(t *Transfer) error {
 		st.ID = in.srv.NextDatabase
 		in.changeServer(func(s *ServerState) { s.NextDatabase++ })
 	}
+
 	t.db = in.install(st, newContent(st.Owner, in.wall()).image(firstLSN))
+
 	return nil
 }
 
 // FinishRestore reads the body of the set and applies it. It returns the messages of the statement.
 func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 	in.begin(now)
+
 	if t.session.dead {
 		return killedError()
 	}
+
 	r := t.restore.spec
+
 	set := t.restore.set
 	var early bool // the set ends before STOPAT
 	if set != nil {
@@ -334,11 +370,14 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 			early = r.StopAt != nil
 			in.restoreData(t.db, set, body)
 		}
+
 		if err != nil {
 			return t.failed(err)
 		}
+
 		in.noteRestore(t, !r.NoRecovery && !early)
 	}
+
 	said := in.processed(t, set)
 	if early {
 		said = slices.Insert(said, 1, msg(4322, 0, 1,
@@ -349,10 +388,12 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 		}
 	} else if !r.NoRecovery {
 		in.recover(t.db, r.RestrictedUser)
+
 		if !r.KeepCDC {
 			in.endCapture(t.db)
 		}
 	}
+
 	return said
 }
 
@@ -362,15 +403,18 @@ func (run *restoreRun) body() (*backupBody, error) {
 	if run.spec.Verify {
 		damaged = msg(3189, 16, 1, "Damage to the backup set was detected.")
 	}
+
 	if run.set.IsDamaged && !run.spec.ContinueAfterError {
 		return nil, damaged
 	}
+
 	return readBody(run.families, run.spec.Position, damaged)
 }
 
 func (in *Instance) noteRestore(t *Transfer, recovery bool) {
 	r := t.restore.spec
 	set := t.restore.set
+
 	row := RestoreRow{
 		Date:     in.LocalTime(in.wall()),
 		Database: t.db.state.Name,
@@ -382,16 +426,20 @@ func (in *Instance) noteRestore(t *Transfer, recovery bool) {
 	if r.StopAt != nil {
 		row.StopAt = *r.StopAt
 	}
+
 	in.addRestore(row, set)
+
 	if slices.Contains(in.traceFlags, quietBackups) {
 		return
 	}
+
 	number := int32(18267)
 	what := "Database was restored"
 	if set.Type == typeLog {
 		number = 18268
 		what = "Log was restored"
 	}
+
 	in.log(number, "Backup",
 		"%s: Database: %s, creation date(time): %s, first LSN: %d, last LSN: %d. Informational message. "+
 			"No user action required.",

@@ -19,10 +19,12 @@ func (m *member) startReverting(common LSN) {
 	d := m.db
 	in := g.in
 	m.stopReverting()
+
 	if d.rollback.runs() {
 		m.revertSoon = in.after(d.rollback.left(in.now), func() { m.startReverting(common) })
 		return
 	}
+
 	in.setState(d, func(st *DatabaseState) { st.Reverting = true })
 	bytes := max(d.state.Uncommitted, declaredBytes(d.log[d.log.after(common):]))
 	m.reverting = in.startTask(bytes, timeFor(bytes, in.cfg.Timings.UndoGigabyte), func() {

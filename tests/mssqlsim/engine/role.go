@@ -16,6 +16,7 @@ func (m *member) databaseState() uint8 {
 		if g.in.cfg.Readings.ResolvingDatabasesRestoring || m.db.offlined {
 			return dbRestoring
 		}
+
 		return dbRecoveryPending
 	case m.db.state.Reverting:
 		return dbRecovering
@@ -24,12 +25,14 @@ func (m *member) databaseState() uint8 {
 	case m.db.recovering, g.awaitsUpgrade() && !g.in.cfg.Readings.NewerCopyOnline:
 		return dbRecovering
 	}
+
 	return dbOnline
 }
 
 // usable is the access rule of a database in a group (FG 1.11).
 func (m *member) usable(s *session, write bool) error {
 	g := m.group
+
 	name := m.name
 	r := g.local()
 	switch g.role {
@@ -45,13 +48,16 @@ func (m *member) usable(s *session, write bool) error {
 					"group.  For more information, see the ALTER AVAILABILITY GROUP statement in SQL "+
 					"Server Books Online.", name)
 		}
+
 		if r.SecondaryConnections == 1 && !s.req.ReadOnlyIntent {
 			return msg(978, 14, 1,
 				"The target database ('%s') is in an availability group and is currently accessible for connections "+
 					"when the application intent is set to read only. For more information about application intent, "+
 					"see SQL Server Books Online.", name)
 		}
+
 		m.db.redo(m.db.end)
+
 		if write {
 			return readOnly(m.db, 2)
 		}
@@ -59,12 +65,14 @@ func (m *member) usable(s *session, write bool) error {
 		if g.lapsed(s) || m.short() {
 			return lacksQuorum(name)
 		}
+
 		if r.PrimaryConnections == 3 && s.req.ReadOnlyIntent {
 			return msg(979, 14, 1,
 				"The target database ('%s') is in an availability group and currently does not allow read only "+
 					"connections. For more information about application intent, see SQL Server Books Online.", name)
 		}
 	}
+
 	return nil
 }
 
@@ -82,20 +90,24 @@ func (g *group) cutOff() {
 		if m.db == nil {
 			continue
 		}
+
 		d := m.db
 		in.abortLoad(d)
 		in.haltRedo(d)
 		in.kill(func(s *session) bool { return s.uses(d) }, killedError())
 		pending := d.commits
 		d.commits = nil
+
 		for _, c := range pending {
 			// In the log, but nobody was told: the outcome is unknown to the client.
 			if w := c.wait; w != nil {
 				if s := w.session; s != nil && !w.done {
 					in.kill(func(x *session) bool { return x == s }, killedError())
 				}
+
 				in.complete(w, killedError())
 			}
+
 			in.release(c)
 		}
 	}
@@ -104,6 +116,7 @@ func (g *group) cutOff() {
 // resolve takes the local replica to RESOLVING.
 func (g *group) resolve(from string) {
 	g.stopRole()
+
 	if g.role == RolePrimary {
 		for _, p := range g.peers {
 			if p.attached {
@@ -112,25 +125,31 @@ func (g *group) resolve(from string) {
 					c.live = false
 					c.marking = false
 				}
+
 				for _, m := range g.members {
 					m.dropJobs(p)
 				}
 			}
 		}
+
 		for _, p := range g.proposals {
 			for _, w := range p.waits {
 				g.in.complete(w, g.notProcessed())
 			}
 		}
+
 		g.proposals = nil
 		g.commitStart = time.Time{}
 		g.promoting = 0
 	}
+
 	up := g.upstream
 	g.primaryGone()
+
 	if up != nil && up.link != nil {
 		g.in.send(up.link, Detach{Group: g.id()})
 	}
+
 	g.cutOff()
 	g.superseded = false
 	g.setRole(RoleResolving, from, "RESOLVING_NORMAL")
@@ -164,6 +183,7 @@ func (g *group) stopWanting(failed bool) {
 	g.want = false
 	g.in.stop(g.wantUntil)
 	g.wantUntil = nil
+
 	l := g.wanting
 	g.wanting = nil
 	for _, w := range l {
@@ -190,9 +210,11 @@ func (g *group) stateName() string {
 	case RoleSecondary:
 		return "SECONDARY_NORMAL"
 	}
+
 	if g.failingOver {
 		return "RESOLVING_PENDING_FAILOVER"
 	}
+
 	return "RESOLVING_NORMAL"
 }
 
@@ -201,11 +223,14 @@ func (g *group) secondarySoon() {
 	if g.change != nil {
 		return
 	}
+
 	g.stopWanting(false)
+
 	takes := g.in.cfg.Timings.RoleChange
 	if g.in.cfg.Readings.RollbackBeforeRole {
 		takes += g.rollbackTime()
 	}
+
 	g.change = g.in.after(takes, func() {
 		g.change = nil
 		if g.role == RoleResolving {
@@ -216,6 +241,7 @@ func (g *group) secondarySoon() {
 
 func (g *group) secondary() {
 	g.setRole(RoleSecondary, g.stateName(), "SECONDARY_NORMAL")
+
 	g.recovered = g.in.now.Add(g.in.cfg.Timings.CopyRecovery)
 	for _, m := range g.members {
 		if m.db != nil {
@@ -224,13 +250,17 @@ func (g *group) secondary() {
 			g.in.resumeRedo(m.db, 0)
 		}
 	}
+
 	if g.st.Latch != nil {
 		g.put(func(st *GroupState) { st.Latch = nil })
 	}
+
 	g.broadcast()
+
 	for _, p := range g.peers {
 		g.consider(p)
 	}
+
 	g.seekCopies()
 }
 
@@ -239,23 +269,27 @@ func (g *group) secondary() {
 func (g *group) become(forced, restarted bool) {
 	in := g.in
 	in.crashPoint("promote")
+
 	from := g.stateName()
 	if g.failingOver {
 		g.setRole(RoleResolving, from, "RESOLVING_NORMAL")
 		from = "RESOLVING_NORMAL"
 	}
+
 	g.failingOver = false
 	in.log(19406, "Server",
 		"The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The "+
 			"state changed because the local replica changed its role. For more information, "+
 			"see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.",
 		g.st.Config.Name, from, "PRIMARY_PENDING")
+
 	fork := in.rnd.guid()
 	for _, m := range g.members {
 		d := m.db
 		if d == nil || d.content == nil {
 			continue
 		}
+
 		d.redo(d.end)
 		d.suspect = d.suspect || d.state.Reverting
 		in.startRecovery(d, d.open, in.cfg.Timings.Recovery)
@@ -266,6 +300,7 @@ func (g *group) become(forced, restarted bool) {
 			Fork: &Fork{ID: fork, Start: d.next, Before: d.end, Forced: forced, Shown: in.cfg.Readings.FailoverForks},
 		}})
 		d.redo(r.LSN)
+
 		d.offlined = false
 		d.recovering = true
 		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring ||
@@ -279,9 +314,11 @@ func (g *group) become(forced, restarted bool) {
 				}
 			})
 		}
+
 		m.broken = false
 		m.undoTo = 0
 	}
+
 	g.committed = g.st.Config
 	g.proposals = nil
 	g.commitStart = time.Time{}
@@ -289,10 +326,12 @@ func (g *group) become(forced, restarted bool) {
 	g.leaseExpired = false
 	g.leaseOver = false
 	g.setRole(RolePrimary, "PRIMARY_PENDING", "PRIMARY_NORMAL")
+
 	g.known = in.srv.ServerName
 	if g.st.Latch != nil {
 		g.put(func(st *GroupState) { st.Latch = nil })
 	}
+
 	cfg := g.st.Config.clone()
 	cfg.Major = max(cfg.Major, in.cfg.Major)
 	for i := range cfg.Replicas {
@@ -301,19 +340,24 @@ func (g *group) become(forced, restarted bool) {
 			r.SyncDBs = nil
 			for _, m := range g.members {
 				r.mark(m.id, true)
+
 				if !slices.Contains(r.JoinedDBs, m.id) {
 					r.JoinedDBs = append(r.JoinedDBs, m.id)
 				}
 			}
+
 			r.Joined = true
 			r.Voter = true
+
 			continue
 		}
+
 		r.SyncDBs = nil
 		if forced {
 			r.Voter = false
 		}
 	}
+
 	p := g.proposeConfig(cfg, g.nextSequence(true, 0), nil)
 	p.promotion = true
 	p.forced = forced || (restarted && g.st.Config.ClusterType == ClusterNone)
@@ -330,13 +374,16 @@ func (g *group) become(forced, restarted bool) {
 					"Recovery is complete. This is an informational message only. No user action is required.")
 			}
 		}
+
 		g.startJobs()
 		g.broadcast()
 	})
 	g.judge()
+
 	if g.role != RolePrimary {
 		return
 	}
+
 	g.broadcast()
 	g.connect()
 }
@@ -348,6 +395,7 @@ func (g *group) leaseClock() time.Time {
 	if g.in.cfg.Readings.LeaseWallClock {
 		return g.in.wall()
 	}
+
 	return g.in.now
 }
 
@@ -363,24 +411,29 @@ func (g *group) startLease() {
 	if !g.leaseOn() {
 		return
 	}
+
 	if g.leaseEnd.IsZero() && !g.in.cfg.Readings.LeaseUnlimitedUntilRenewed {
 		g.leaseEnd = g.leaseClock().Add(time.Duration(g.st.Config.WriteLease) * time.Second)
 	}
+
 	g.armLease()
 }
 
 func (g *group) armLease() {
 	in := g.in
 	in.stop(g.leaseTimer)
+
 	g.leaseTimer = nil
 	if g.role != RolePrimary || !g.leaseOn() || g.leaseEnd.IsZero() {
 		return
 	}
+
 	if in.cfg.Readings.LeaseByTimer {
 		every := in.cfg.Readings.LeasePoll
 		if every == 0 {
 			every = time.Second
 		}
+
 		var poll func()
 		due := in.now.Add(every)
 		poll = func() {
@@ -388,20 +441,25 @@ func (g *group) armLease() {
 			if in.now.Sub(due) < every && !g.leaseValid() {
 				g.leaseTimer = nil
 				g.leaseRanOut()
+
 				return
 			}
+
 			due = in.now.Add(every)
 			g.leaseTimer = in.at(due, poll)
 		}
 		g.leaseTimer = in.at(due, poll)
+
 		return
 	}
+
 	g.leaseTimer = in.after(g.leaseEnd.Sub(g.leaseClock()), func() {
 		g.leaseTimer = nil
 		if g.leaseValid() {
 			g.armLease()
 			return
 		}
+
 		g.leaseRanOut()
 	})
 }
@@ -421,12 +479,15 @@ func (g *group) leaseRanOut() {
 	if g.role != RolePrimary {
 		return
 	}
+
 	if rd := &g.in.cfg.Readings; !rd.LapseResolves && !rd.RenewalRevivesPrimary {
 		if !g.leaseOver {
 			g.leaseOver, g.lapsedAt = true, g.in.wall()
 		}
+
 		return
 	}
+
 	g.in.log(41091, "Server",
 		"Always On: The local replica of availability group '%s' is going offline because either the lease expired "+
 			"or lease renewal failed. This is an informational message only. No user action is required.",
@@ -439,15 +500,19 @@ func (g *group) leaseRanOut() {
 // RenewWriteLease is SET (WRITE_LEASE_VALIDITY = seconds): 47116–47119, 47121 (FG 5.5).
 func (in *Instance) RenewWriteLease(now time.Time, id SessionID, name string, seconds int64) (WaitID, error) {
 	in.begin(now)
+
 	g, err := in.alterable(id, name)
 	if err != nil {
 		return 0, err
 	}
+
 	if in.cfg.Readings.RenewalsQueue && g.changing() {
 		w := in.newWait(in.session(id), "HADR_AG_MUTEX", nil) // carried out although its client has gone
 		g.renewals = append(g.renewals, func() { in.complete(w, g.renewWriteLease(seconds)) })
+
 		return w.id, nil
 	}
+
 	return 0, g.renewWriteLease(seconds)
 }
 
@@ -461,8 +526,10 @@ func (g *group) renewLate() {
 	if g.changing() {
 		return
 	}
+
 	late := g.renewals
 	g.renewals = nil
+
 	for _, renew := range late {
 		renew()
 	}
@@ -470,11 +537,13 @@ func (g *group) renewLate() {
 
 func (g *group) renewWriteLease(seconds int64) error {
 	in := g.in
+
 	name := g.st.Config.Name
 	refused := func(e *Error) error {
 		if in.cfg.Readings.LeaseRefusedTwice {
 			return Errors{e, g.notProcessed()}
 		}
+
 		return e
 	}
 	switch {
@@ -488,34 +557,42 @@ func (g *group) renewWriteLease(seconds int64) error {
 	case seconds <= 0 || seconds > 1<<31-1:
 		return msg(47118, 16, 1, "The write lease validity %d of availability group '%s' is invalid.", seconds, name)
 	}
+
 	end := g.leaseClock().Add(time.Duration(seconds) * time.Second)
 	if g.leaseEnd.After(g.leaseClock()) && end.Before(g.leaseEnd) {
 		return refused(msg(47119, 16, 1,
 			"The current write lease of the availability group '%s' is still valid. "+
 				"The lease expiration time cannot be set to an earlier time than its current value.", name))
 	}
+
 	if g.role == RolePrimary && !g.leaseValid() {
 		g.leaseRanOut()
 	}
+
 	if g.role == RoleResolving && g.leaseExpired && in.cfg.Readings.RenewalRevivesPrimary && !g.failingOver {
 		g.leaseEnd = end
 		g.become(false, false)
+
 		return nil
 	}
+
 	g.leaseEnd = end
 	g.leaseOver = false
 	g.armLease()
+
 	if g.role == RolePrimary {
 		for _, m := range g.members {
 			m.acknowledge() // what waited since the lease ran out
 		}
 	}
+
 	return nil
 }
 
 // MayChangeGroup is what a lapsed write lease refuses: 19407 until it is renewed.
 func (in *Instance) MayChangeGroup(now time.Time, id SessionID, name string) error {
 	in.begin(now)
+
 	if g := in.groupByName(name); g != nil && g.overdue() {
 		return msg(19407, 16, 1,
 			"The lease between availability group '%s' and the Windows Server Failover Cluster has expired. "+
@@ -523,6 +600,7 @@ func (in *Instance) MayChangeGroup(now time.Time, id SessionID, name string) err
 				"Cluster. To determine whether the availability group is failing over correctly, "+
 				"check the corresponding availability group resource in the Windows Server Failover Cluster.", name)
 	}
+
 	return nil
 }
 
@@ -530,9 +608,11 @@ func (g *group) leaseRemaining() int64 {
 	if !g.leaseOn() || (g.leaseEnd.IsZero() && g.role == RolePrimary) {
 		return noLease
 	}
+
 	left := max(0, g.leaseEnd.Sub(g.leaseClock()))
 	if g.in.cfg.Readings.LeaseIn100ns {
 		return int64(left / 100)
 	}
+
 	return left.Milliseconds()
 }

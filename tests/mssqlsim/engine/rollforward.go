@@ -14,11 +14,13 @@ func (in *Instance) restoreData(d *database, set *BackupSetRow, body *backupBody
 	st.Broker = src.Broker
 	st.DataSize = src.DataSize
 	st.LogSize = src.LogSize
+
 	st.DamagedPages = src.DamagedPages
 	st.Mixed = src.Mixed
 	if in.sized() {
 		st.LogSize = set.Files[1].Pages * pageBytes
 	}
+
 	st.BackupMarks, st.Interrupted, st.Point = src.BackupMarks, false, in.stopClock(set.Finish, set.Offset)
 	d.state = &st
 	d.image = body.Image
@@ -40,6 +42,7 @@ func logFits(d *database, set *BackupSetRow) error {
 			"The log in this backup set terminates at LSN %d, which is too early to apply to the database. "+
 				"A more recent log backup that includes LSN %d can be restored.", set.LastLSN, at)
 	}
+
 	return nil
 }
 
@@ -48,6 +51,7 @@ func (in *Instance) stopClock(local time.Time, offset int) time.Time {
 	if in.cfg.Readings.StopAtInOwnZone {
 		return in.LocalTime(local.Add(-time.Duration(offset) * time.Second))
 	}
+
 	return local
 }
 
@@ -70,6 +74,7 @@ func (in *Instance) restoreLog(
 				"database to match a recovery point within this backup set, which will restore the database to a "+
 				"different point in time. For more information about recovery paths, see SQL Server Books Online.")
 	}
+
 	early = stop != nil && !stop.Before(in.stopClock(set.Start, set.Offset))
 	switch {
 	case stop == nil || early:
@@ -81,23 +86,30 @@ func (in *Instance) restoreLog(
 		return false, msg(4341, 16, 1,
 			"This log backup contains bulk-logged changes. It cannot be used to stop at an arbitrary point in time.")
 	}
+
 	first := logTail(body.Log).after(d.end)
+
 	point := d.state.Point
 	last := first
 	for ; last < len(body.Log); last++ {
 		offset := body.Offsets[last]
+
 		at := in.stopClock(body.Log[last].Time.Add(time.Duration(offset)*time.Second), offset)
 		if stop != nil && !early && at.After(*stop) {
 			break
 		}
+
 		point = at
 	}
+
 	if set.IsForceOffline && last == len(body.Log) { // the SINGLE_USER before such a backup is in its log
 		in.setState(d, func(st *DatabaseState) { st.UserAccess = body.State.UserAccess })
 	}
+
 	if last == first {
 		return early, nil
 	}
+
 	mixed := forkAt(own, d.end, anyFork).ID != forkAt(body.Forks, d.end, anyFork).ID
 	in.harden(d, body.Log[first:last]...)
 	d.redo(d.end)
@@ -109,9 +121,11 @@ func (in *Instance) restoreLog(
 		}
 	})
 	in.learn(d, body.State.BackupMarks)
+
 	if d.state.Broker != body.State.Broker {
 		in.setState(d, func(st *DatabaseState) { st.Broker = body.State.Broker })
 	}
+
 	return early, nil
 }
 
@@ -121,11 +135,13 @@ func (in *Instance) recover(d *database, restricted bool) {
 		st.Restoring = false
 		st.Restored = false
 		st.Point = time.Time{}
+
 		st.Broker = st.Broker && in.cfg.Readings.RestoreKeepsBroker && !in.brokerTaken(d)
 		st.Compatibility = max(st.Compatibility, oldestCompatibility)
 		if st.FullBackup != 0 {
 			st.LogBackup = d.end
 		}
+
 		if restricted {
 			st.UserAccess = restrictedUser
 		}

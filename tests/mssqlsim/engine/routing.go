@@ -13,28 +13,34 @@ import (
 // list names this replica first (FG 1.2, 10.3).
 func (in *Instance) ReadOnlyRoute(now time.Time, database, address string) (url string, ok bool) {
 	in.begin(now)
+
 	d := in.databaseByName(database)
 	if d == nil || d.member == nil || d.member.group.role != RolePrimary {
 		return "", false
 	}
+
 	g := d.member.group
 	if !slices.ContainsFunc(g.st.Config.Listeners, func(l Listener) bool { return l.hears(address) }) {
 		return "", false
 	}
+
 	for _, set := range g.local().ReadOnlyRoutingList {
 		for _, server := range set {
 			if equalName(server, g.local().Server) {
 				return "", false
 			}
+
 			p := g.peerOn(server)
 			if p == nil || !p.attached || !p.link.ready() {
 				continue
 			}
+
 			if r := p.replica(); r != nil && r.SecondaryConnections != 0 && r.ReadOnlyRoutingURL != "" {
 				return r.ReadOnlyRoutingURL, true
 			}
 		}
 	}
+
 	return "", false
 }
 

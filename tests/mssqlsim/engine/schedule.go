@@ -45,30 +45,38 @@ func (s *Schedule) Next(t time.Time) time.Time {
 	if s.FreqType == FreqAgentStart || s.FreqType == FreqIdle || s.FreqType == 0 {
 		return time.Time{}
 	}
+
 	first := dateOf(s.StartDate)
 	last := dateOf(s.EndDate)
+
 	day := t.Truncate(24 * time.Hour)
 	if day.Before(first) {
 		day = first
 	}
+
 	// A window that ends after midnight belongs to the day before.
 	if s.EndTime < s.StartTime && day.After(first) {
 		day = day.AddDate(0, 0, -1)
 	}
+
 	for range searchDays {
 		if day.After(last) {
 			return time.Time{}
 		}
+
 		if s.on(day, first) {
 			if at := s.within(day, t); !at.IsZero() {
 				return at
 			}
 		}
+
 		if s.FreqType == FreqOnce {
 			return time.Time{}
 		}
+
 		day = day.AddDate(0, 0, 1)
 	}
+
 	return time.Time{}
 }
 
@@ -89,6 +97,7 @@ func (s *Schedule) on(day, first time.Time) bool {
 	case FreqMonthlyRelative:
 		return months%every == 0 && s.relative(day)
 	}
+
 	return false
 }
 
@@ -103,22 +112,26 @@ func (s *Schedule) relative(day time.Time) bool {
 		case 10:
 			return d.Weekday() == time.Saturday || d.Weekday() == time.Sunday
 		}
+
 		return int(d.Weekday()) == s.Interval-1
 	}
 	if !fits(day) {
 		return false
 	}
+
 	count := func(step int) (n int) {
 		for d := day; d.Month() == day.Month(); d = d.AddDate(0, 0, step) {
 			if fits(d) {
 				n++
 			}
 		}
+
 		return n
 	}
 	if s.Relative == 16 {
 		return count(1) == 1
 	}
+
 	return s.Relative == 1<<(count(-1)-1)
 }
 
@@ -129,15 +142,20 @@ func (s *Schedule) within(day, t time.Time) time.Time {
 	if end.Before(start) {
 		end = end.AddDate(0, 0, 1)
 	}
+
 	step := time.Duration(s.Subday) * map[int]time.Duration{2: time.Second, 4: time.Minute, 8: time.Hour}[s.SubdayType]
+
 	if start.After(t) {
 		return start
 	}
+
 	if step <= 0 || s.FreqType == FreqOnce {
 		return time.Time{}
 	}
+
 	if at := t.Add(step - t.Sub(start)%step); !at.After(end) {
 		return at
 	}
+
 	return time.Time{}
 }

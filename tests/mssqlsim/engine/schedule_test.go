@@ -9,6 +9,7 @@ import (
 
 func TestSchedulesKnowTheirNextStart(t *testing.T) {
 	t.Parallel()
+
 	base := engine.Schedule{StartDate: 20260101, EndDate: 99991231, EndTime: 235959} // a Thursday
 	for name, c := range map[string]struct {
 		set         func(*engine.Schedule)
@@ -136,14 +137,17 @@ func TestSchedulesKnowTheirNextStart(t *testing.T) {
 			t.Parallel()
 			s := base
 			c.set(&s)
+
 			after, err := time.Parse("2006-01-02 15:04", c.after)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			got := ""
 			if at := s.Next(after); !at.IsZero() {
 				got = at.Format("2006-01-02 15:04")
 			}
+
 			if got != c.want {
 				t.Errorf("after %s: %q, want %q", c.after, got, c.want)
 			}

@@ -11,11 +11,13 @@ func (in *Instance) changeServer(change func(*ServerState)) {
 	change(n)
 	in.srv = n
 	in.persist(PutServer{State: in.srv})
+
 	for _, s := range in.sessions {
 		if s.inside == nil {
 			s.renew(n)
 		}
 	}
+
 	in.planJobs()
 }
 
@@ -27,6 +29,7 @@ func (st *ServerState) clone() *ServerState {
 	n.Permissions = slices.Clone(n.Permissions)
 	n.Certificates = slices.Clone(n.Certificates)
 	n.Agent = n.Agent.clone()
+
 	return &n
 }
 
@@ -60,11 +63,13 @@ func (in *Instance) server(s *session) *ServerState {
 	if s.txn == nil || len(s.txn.server.list) == 0 {
 		return base
 	}
+
 	c := &s.txn.server
 	if c.base != base {
 		c.base, c.state = base, base.clone()
 		c.apply(c.state)
 	}
+
 	return c.state
 }
 
@@ -75,6 +80,7 @@ func (in *Instance) changeSecurity(s *session, change func(*ServerState)) {
 		in.changeState(s.inside, change)
 		return
 	}
+
 	s.txn.server.add(change)
 }
 
@@ -82,6 +88,7 @@ func (in *Instance) changeSecurity(s *session, change func(*ServerState)) {
 func (in *Instance) newPrincipalID(s *session) PrincipalID {
 	id := in.drawn(s).NextPrincipal
 	in.draw(s, func(st *ServerState) { st.NextPrincipal++ })
+
 	return id
 }
 
@@ -91,6 +98,7 @@ func (st *ServerState) principal(name string) *Principal {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -100,6 +108,7 @@ func (st *ServerState) principalByID(id PrincipalID) *Principal {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -109,6 +118,7 @@ func (st *ServerState) principalBySID(sid []byte) *Principal {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -117,6 +127,7 @@ func (st *ServerState) login(name string) *Principal {
 	if p := st.principal(name); p != nil && p.Type != "R" {
 		return p
 	}
+
 	return nil
 }
 
@@ -127,6 +138,7 @@ func (st *ServerState) putPrincipal(p *Principal) {
 			return
 		}
 	}
+
 	st.Principals = append(st.Principals, p)
 }
 
@@ -146,6 +158,7 @@ func (st *ServerState) permission(n *Permission) *Permission {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -173,6 +186,7 @@ func (st *ServerState) grant(n *Permission, g GrantSpec) {
 			}
 		}
 	}
+
 	old := st.permission(n)
 	switch {
 	case g.OptionOnly && old != nil && old.Option:

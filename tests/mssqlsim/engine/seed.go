@@ -71,10 +71,13 @@ func (in *Instance) seedRow(m *member, remote GUID, source bool, op GUID) *Autom
 			r.NumberOfAttempts++
 		}
 	}
+
 	if len(in.seeding) > 500 {
 		in.seeding = slices.Clone(in.seeding[250:])
 	}
+
 	in.seeding = append(in.seeding, r)
+
 	return r
 }
 
@@ -102,6 +105,7 @@ func (m *member) loseSeeding() {
 		j.running = false
 		j.hung = true
 	}
+
 	if m.seed == nil || !m.seed.hung {
 		m.stopSeeding(6)
 	}
@@ -133,6 +137,7 @@ func (g *group) seedRequested(p *peer, r SeedRequest) {
 	if g.role != RolePrimary || !p.attached || m == nil || m.db == nil {
 		return
 	}
+
 	m.dropJobs(p)
 	j := &seedJob{member: m, op: r.Operation, peer: p, row: g.in.seedRow(m, p.id, true, r.Operation)}
 	m.jobs = append(m.jobs, j)
@@ -150,15 +155,18 @@ func (g *group) runSeeds() {
 			}
 		}
 	}
+
 	for _, m := range g.members {
 		for _, j := range m.jobs {
 			if j.running {
 				continue
 			}
+
 			if n >= seedStreams {
 				j.row.CurrentState = "LIMIT_CONCURRENT_BACKUPS"
 				continue
 			}
+
 			n++
 			j.running, j.started, j.total = true, in.wall(), in.dataBytes(m.db)
 			j.row.CurrentState = "SENDING_FILE_LIST"
@@ -174,6 +182,7 @@ func (j *seedJob) pace() (steps int64, each time.Duration) {
 	t := &j.member.group.in.cfg.Timings
 	whole := timeFor(j.total, t.SeedGigabyte)
 	steps = max(seedSteps, int64(whole/(10*time.Second)))
+
 	return steps, max(t.SeedStep*seedSteps, whole) / time.Duration(steps)
 }
 
@@ -186,13 +195,16 @@ func (j *seedJob) step() {
 			j.step()
 			return
 		}
+
 		g := j.member.group
 		if in.faults.seedFail != 0 {
 			code := in.faults.seedFail
 			in.send(j.peer.link, SeedFailed{Group: g.id(), DB: j.member.id, Operation: j.op, Code: code})
 			j.finish(100 + code)
+
 			return
 		}
+
 		j.row.CurrentState = "SEEDING"
 		j.row.PerformedSeeding = true
 		j.done = min(j.total, j.done+(j.total+steps-1)/steps)
@@ -204,17 +216,22 @@ func (j *seedJob) step() {
 			Total:       j.total,
 			Encryptor:   j.member.db.keys().Encryptor,
 		})
+
 		d := j.member.db
 		if j.done < j.total {
 			if j.image == nil && j.done*seedSteps >= j.total*(seedSteps-1) && !in.cfg.Readings.SeedingKeepsLog {
 				j.image = d.imageWithLog(d.state.LogBackup, d.applied)
 			}
+
 			j.step()
+
 			return
 		}
+
 		if j.image == nil || j.image.LSN >= d.image.LSN { // the log since then is still there
 			j.image = d.imageWithLog(d.state.LogBackup, d.applied)
 		}
+
 		in.send(j.peer.link, SeedImage{Group: g.id(), DB: j.member.id, Operation: j.op, State: d.state, Image: j.image})
 		j.finish(0)
 	})
@@ -226,9 +243,11 @@ func (j *seedJob) finish(code int) {
 	in := m.group.in
 	in.stop(j.timer)
 	m.jobs = slices.DeleteFunc(m.jobs, func(x *seedJob) bool { return x == j })
+
 	if !j.row.CompletionTime.OK {
 		in.seedEnd(j.row, code)
 	}
+
 	if m.group.role == RolePrimary {
 		m.group.runSeeds()
 	}
@@ -250,19 +269,25 @@ func (m *member) stopSeeding(code int) {
 		if j.peer.link != nil {
 			in.send(j.peer.link, SeedFailed{Group: m.group.id(), DB: m.id, Operation: j.op, Code: code})
 		}
+
 		j.finish(100 + code)
 	}
+
 	if j := m.seed; j != nil {
 		m.seed = nil
+
 		if !j.row.CompletionTime.OK {
 			in.seedEnd(j.row, 200+code)
 		}
+
 		in.log(19494, "Server",
 			"Automatic seeding of availability database '%s' in availability group '%s' failed with a transient "+
 				"error. The operation will be retried.", m.name, m.group.st.Config.Name)
+
 		if j.peer.link != nil && j.peer == m.group.upstream {
 			in.send(j.peer.link, SeedFailed{Group: m.group.id(), DB: m.id, Operation: j.op, Code: code})
 		}
+
 		m.retrySeed()
 	}
 }
@@ -273,6 +298,7 @@ func (m *member) retrySeed() {
 	if m.retry != nil {
 		return
 	}
+
 	m.retry = in.after(seedRetry, func() {
 		m.retry = nil
 		m.group.seekCopies()
@@ -285,14 +311,17 @@ func (g *group) seedFailed(p *peer, f SeedFailed) {
 	if m == nil {
 		return
 	}
+
 	for _, j := range slices.Clone(m.jobs) {
 		if j.peer == p && j.op == f.Operation {
 			j.finish(100 + f.Code)
 		}
 	}
+
 	if j := m.seed; j != nil && j.op == f.Operation {
 		m.seed = nil
 		g.in.seedEnd(j.row, 200+f.Code)
+
 		switch f.Code {
 		case 5, 6, 7, 15, 21, 22, 24, 25:
 			g.in.log(19494, "Server",
@@ -314,18 +343,22 @@ func (g *group) seedProgress(p *peer, s SeedProgress) {
 	if m == nil || m.seed == nil || m.seed.op != s.Operation {
 		return
 	}
+
 	j := m.seed
 	if g.in.logLacking(s.Encryptor) {
 		failed := SeedFailed{Group: g.id(), DB: m.id, Operation: j.op, Code: 2}
 		g.in.send(p.link, failed)
 		g.seedFailed(p, failed)
+
 		return
 	}
+
 	if !j.running {
 		j.running, j.started = true, g.in.wall()
 		j.row.CurrentState = "SEEDING"
 		j.row.PerformedSeeding = true
 	}
+
 	j.done = s.Transferred
 	j.total = s.Total
 }
@@ -337,18 +370,23 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 	if m == nil || m.seed == nil || m.seed.op != s.Operation || g.upstream != p || !g.attached {
 		return
 	}
+
 	j := m.seed
 	m.seed = nil
 	if in.databaseByName(m.name) != nil {
 		in.seedEnd(j.row, 223)
 		m.failed = true
+
 		return
 	}
+
 	if k := s.Image.Keys; k != nil && in.logLacking(k.Encryptor) {
 		in.seedEnd(j.row, 202)
 		m.failed = true
+
 		return
 	}
+
 	st := in.newDatabaseState(m.name)
 	src := s.State
 	st.GUID, st.Family, st.Recovery, st.Collation, st.Compatibility, st.Created = src.GUID, src.Family, src.Recovery,
@@ -360,6 +398,7 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 	st.DataName = src.DataName
 	st.LogName = src.LogName
 	st.DataPath = src.DataPath
+
 	st.LogPath = src.LogPath
 	st.DataSize = src.DataSize
 	for _, o := range in.srv.Principals {
@@ -367,16 +406,21 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 			st.Owner = o.SID
 		}
 	}
+
 	st.Restoring = true
+
 	j.row.CurrentState = "CATCHUP"
 	d := in.install(st, s.Image)
 	if in.faults.logTaken { // nobody tries again
 		m.failed = true
 		in.seedEnd(j.row, 202)
+
 		return
 	}
+
 	m.take(d)
 	in.seedEnd(j.row, 0)
+
 	if d == g.own(masterSuffix) {
 		g.seekCopies() // the others have waited for it
 	}
@@ -385,27 +429,34 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 // AutomaticSeeding is sys.dm_hadr_automatic_seeding.
 func (in *Instance) AutomaticSeeding(now time.Time, id SessionID) ([]AutomaticSeedingRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
+
 	var l []AutomaticSeedingRow
 	for _, r := range in.seeding {
 		l = append(l, *r)
 	}
+
 	return l, nil
 }
 
 // PhysicalSeeding is sys.dm_hadr_physical_seeding_stats.
 func (in *Instance) PhysicalSeeding(now time.Time, id SessionID) ([]PhysicalSeedingRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return nil, err
 	}
+
 	var l []PhysicalSeedingRow
+
 	add := func(j *seedJob, role string) {
 		if !j.running {
 			return
 		}
+
 		r := PhysicalSeedingRow{
 			LocalID:           j.op,
 			RemoteID:          j.op,
@@ -420,12 +471,15 @@ func (in *Instance) PhysicalSeeding(now time.Time, id SessionID) ([]PhysicalSeed
 		if role == "Destination" {
 			r.InternalStateDesc = "WritingBackupStream"
 		}
+
 		if d := j.member.db; d != nil {
 			r.LocalDatabaseID = d.state.ID
 		}
+
 		if t := in.wall().Sub(j.started).Seconds(); t > 0 {
 			r.BytesPerSecond = int64(float64(j.done) / t)
 		}
+
 		l = append(l, r)
 	}
 	for _, g := range in.groups {
@@ -433,10 +487,12 @@ func (in *Instance) PhysicalSeeding(now time.Time, id SessionID) ([]PhysicalSeed
 			for _, j := range m.jobs {
 				add(j, "Source")
 			}
+
 			if m.seed != nil {
 				add(m.seed, "Destination")
 			}
 		}
 	}
+
 	return l, nil
 }

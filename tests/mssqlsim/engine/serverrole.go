@@ -73,6 +73,7 @@ func fixedServerRoles(major int) []serverRole {
 	if major < 16 {
 		l = slices.DeleteFunc(l, func(r serverRole) bool { return r.name[0] == '#' })
 	}
+
 	return l
 }
 
@@ -83,11 +84,13 @@ func (st *ServerState) memberOf(login, role PrincipalID) bool {
 	if role == publicRole {
 		return true
 	}
+
 	for _, m := range st.Members {
 		if m.MemberID == login && (m.RoleID == role || st.memberOf(m.RoleID, role)) {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -103,20 +106,24 @@ func (in *Instance) serverRole(s *session, name string) *Principal {
 	if p := in.server(s).principal(name); p != nil && p.Type == "R" {
 		return p
 	}
+
 	return nil
 }
 
 // CreateServerRole is CREATE SERVER ROLE; owner "" is the caller: 15025.
 func (in *Instance) CreateServerRole(now time.Time, id SessionID, name, owner string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	st := in.server(s)
 	if !in.can(s, "CREATE SERVER ROLE") {
 		return notPermitted()
 	}
+
 	if st.principal(name) != nil {
 		return msg(15025, 16, 1, "The server principal '%s' already exists.", name)
 	}
+
 	r := &Principal{
 		PrincipalRow: PrincipalRow{
 			Name:       name,
@@ -133,48 +140,61 @@ func (in *Instance) CreateServerRole(now time.Time, id SessionID, name, owner st
 		if o == nil {
 			return cannot("find", "login", owner)
 		}
+
 		r.OwnerID = o.ID
 	}
+
 	r.ID = in.newPrincipalID(s)
 	in.changeSecurity(s, func(st *ServerState) { st.putPrincipal(r) })
+
 	return nil
 }
 
 // DropServerRole is DROP SERVER ROLE: 15151, 15150 (fixed), 15144 (has members).
 func (in *Instance) DropServerRole(now time.Time, id SessionID, name string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	r := in.serverRole(s, name)
 	if r == nil || !in.mayAlterServerRole(s, r) {
 		return cannot("drop", "server role", name)
 	}
+
 	if r.IsFixedRole || r.ID == publicRole {
 		return msg(15150, 16, 1, "Cannot drop the server role '%s'.", name)
 	}
+
 	if slices.ContainsFunc(in.server(s).Members, func(m RoleMemberRow) bool { return m.RoleID == r.ID }) {
 		return msg(15144, 16, 1, "The role has members. It must be empty before it can be dropped.")
 	}
+
 	in.changeSecurity(s, func(st *ServerState) { st.dropPrincipal(r.ID) })
+
 	return nil
 }
 
 // RenameServerRole is ALTER SERVER ROLE … WITH NAME.
 func (in *Instance) RenameServerRole(now time.Time, id SessionID, name, to string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	r := in.serverRole(s, name)
 	if r == nil || !in.mayAlterServerRole(s, r) {
 		return cannot("alter", "server role", name)
 	}
+
 	if r.IsFixedRole || r.ID == publicRole {
 		return msg(15150, 16, 1, "Cannot alter the server role '%s'.", name)
 	}
+
 	if o := in.server(s).principal(to); o != nil && o.ID != r.ID {
 		return msg(15025, 16, 1, "The server principal '%s' already exists.", to)
 	}
+
 	n := *r
 	n.Name, n.ModifyDate = to, in.wall()
 	in.changeSecurity(s, func(st *ServerState) { st.putPrincipal(&n) })
+
 	return nil
 }
 
@@ -186,10 +206,12 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 	st := in.server(s)
 	r := in.serverRole(s, role)
 	m := st.principal(member)
+
 	verb := "add"
 	if !add {
 		verb = "drop"
 	}
+
 	// Members of a fixed role may add others to it.
 	if r == nil ||
 		(!in.isSysadmin(s) &&
@@ -197,6 +219,7 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 				(!in.mayAlterServerRole(s, r) && !(r.IsFixedRole && st.memberOf(s.login, r.ID))))) {
 		return cannot("alter", "server role", role)
 	}
+
 	switch {
 	case r.ID == publicRole:
 		return msg(15081, 16, 1, "Membership of the public role cannot be changed.")
@@ -211,6 +234,7 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 	case add && in.cfg.Major < 16 && equalName(r.Name, "bulkadmin"):
 		return msg(16202, 15, 1, "Keyword or statement option 'bulkadmin' is not supported on the 'Linux' platform.")
 	}
+
 	row := RoleMemberRow{RoleID: r.ID, MemberID: m.ID}
 	in.changeSecurity(s, func(st *ServerState) {
 		st.Members = slices.DeleteFunc(st.Members, func(x RoleMemberRow) bool { return x == row })
@@ -218,5 +242,6 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 			st.Members = append(st.Members, row)
 		}
 	})
+
 	return nil
 }

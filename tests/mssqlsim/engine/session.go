@@ -60,6 +60,7 @@ func (in *Instance) session(id SessionID) *session {
 	if !ok {
 		return in.nobody
 	}
+
 	return in.sessions[i]
 }
 
@@ -73,23 +74,28 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 	denied := func(state int, why string) *Error {
 		in.log(0, "Logon", "Error: 18456, Severity: 14, State: %d.", state)
 		in.log(18456, "Logon", "Login failed for user '%s'. Reason: %s [CLIENT: %s]", r.User, why, client)
+
 		return msg(18456, 14, 1, "Login failed for user '%s'.", r.User)
 	}
 	refused := func(number int32, why string) error {
 		in.log(0, "Logon", "Error: %d, Severity: 14, State: 1.", number)
 		in.log(number, "Logon", "Login failed for user '%s'. Reason: %s [CLIENT: %s]", r.User, why, client)
+
 		return msg(number, 14, 1, "Login failed for user '%s'. Reason: %s", r.User, why)
 	}
+
 	inside, err := in.entrance(r)
 	if err != nil {
 		return 0, append(Errors(Messages(err)),
 			msg(4060, 11, 1, "Cannot open database \"%s\" requested by the login. The login failed.", r.Database),
 			denied(38, fmt.Sprintf("Failed to open the explicitly specified database '%s'.", r.Database)))
 	}
+
 	p := in.stateOf(inside).login(r.User)
 	if r.SIDs != nil {
 		p = in.stateOf(inside).admits(r)
 	}
+
 	switch {
 	case p == nil:
 		return 0, denied(5, "Could not find a login matching the name provided.")
@@ -99,11 +105,13 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 		if in.wrong == nil {
 			in.wrong = map[PrincipalID]badPasswords{}
 		}
+
 		in.wrong[p.ID] = badPasswords{count: in.wrong[p.ID].count + 1, last: in.wall()}
 		state := 8
 		if p.IsDisabled {
 			state = 7
 		}
+
 		return 0, denied(state, "Password did not match that for the login provided.")
 	case p.IsDisabled:
 		return 0, refused(18470, "The account is disabled.")
@@ -115,20 +123,26 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 		return 0, denied(12,
 			"Login-based server access validation failed with an infrastructure error. Check for previous errors.")
 	}
+
 	if in.cfg.SingleUser && len(in.sessions) > 0 {
 		return 0, refused(18461, "Server is in single user mode. Only one administrator can connect at this time.")
 	}
+
 	delete(in.wrong, p.ID)
+
 	s := &session{req: r, login: p.ID, principal: p, since: in.wall(), db: MasterID, ended: in.wall(), inside: inside}
 	if r.Admin && !in.isSysadmin(s) {
 		return 0, denied(12, "Only members of sysadmin can use the dedicated administrator connection.")
 	}
+
 	if r.Admin && slices.ContainsFunc(in.sessions, func(x *session) bool { return x.req.Admin }) {
 		return 0, msg(17810, 20, 2,
 			"Could not connect because the maximum number of '1' dedicated administrator connections already exists.")
 	}
+
 	name := r.Database
 	state := 38
+
 	why := "Failed to open the explicitly specified database '%s'."
 	unopened := msg(4060, 11, 1, "Cannot open database \"%s\" requested by the login. The login failed.", name)
 	if name == "" {
@@ -137,6 +151,7 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 		why = "Failed to open the database '%s' specified in the login properties."
 		unopened = msg(4064, 11, 1, "Cannot open user default database. Login failed.")
 	}
+
 	if name != "" {
 		d := in.databaseByName(name)
 		if err := in.enter(s, d, name); err != nil {
@@ -144,11 +159,15 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 			if d != nil && d.member != nil {
 				l = append(l, Messages(err)...)
 			}
+
 			return 0, append(l, unopened, denied(state, fmt.Sprintf(why, name)))
 		}
+
 		s.db = s.idOf(d)
 	}
+
 	in.admit(s)
+
 	return s.id, nil
 }
 
@@ -159,9 +178,11 @@ func (st *ServerState) admits(r LoginRequest) *Principal {
 		if p := st.principalBySID(sid); p != nil && (p.Type == "U" || p.Type == "G") {
 			named := *p
 			named.Name = r.User
+
 			return &named
 		}
 	}
+
 	return nil
 }
 
@@ -171,6 +192,7 @@ func (in *Instance) admit(s *session) {
 	for s.id = firstUserSession; i < len(in.sessions) && in.sessions[i].id == s.id; i++ {
 		s.id++
 	}
+
 	s.firstDB = s.db
 	in.sessions = slices.Insert(in.sessions, i, s)
 }
@@ -179,20 +201,24 @@ func orText(s, other string) string {
 	if s == "" {
 		return other
 	}
+
 	return s
 }
 
 // Logout ends a session and rolls back its transaction.
 func (in *Instance) Logout(now time.Time, id SessionID) {
 	in.begin(now)
+
 	s := in.session(id)
 	if s == in.nobody {
 		return
 	}
+
 	s.dead = true
 	if s.wait != nil {
 		in.CancelWait(now, s.wait.id)
 	}
+
 	in.rollback(s)
 	in.sessions = slices.DeleteFunc(in.sessions, func(x *session) bool { return x == s })
 }
@@ -203,17 +229,20 @@ func (in *Instance) ResetSession(now time.Time, id SessionID) error {
 	in.begin(now)
 	s := in.session(id)
 	in.rollback(s)
+
 	if len(s.before) > 0 {
 		return msg(18059, 16, 1,
 			"The connection has been dropped because the principal that opened it subsequently assumed a new "+
 				"security context, and then tried to reset the connection under its impersonated security context. "+
 				"This scenario is not supported. See \"Impersonation Overview\" in Books Online.")
 	}
+
 	s.context = nil
 	s.db = s.firstDB
 	if d := in.databaseOf(s, s.db); d == nil || in.enter(s, d, "") != nil {
 		s.db = MasterID
 	}
+
 	return nil
 }
 
@@ -222,26 +251,32 @@ func (in *Instance) enter(s *session, d *database, name string) error {
 	if d == nil {
 		return msg(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.", name)
 	}
+
 	if err := in.usable(s, d, false); err != nil {
 		return err
 	}
+
 	if !in.isUser(s, d) {
 		return msg(916, 14, 2,
 			"The server principal \"%s\" is not able to access the database \"%s\" under the current security context.",
 			s.principal.Name, d.state.Name)
 	}
+
 	return in.admitted(s, d)
 }
 
 // UseDatabase is USE: 911, 916, 976, 978, 983 and the database state errors of FG 1.11.
 func (in *Instance) UseDatabase(now time.Time, id SessionID, name string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseNamed(s, name)
 	if err := in.enter(s, d, name); err != nil {
 		return err
 	}
+
 	s.db = s.idOf(d)
+
 	return nil
 }
 
@@ -251,6 +286,7 @@ func (in *Instance) CurrentDatabase(id SessionID) (DatabaseID, string) {
 	if d := in.database(s.db); d != nil {
 		return s.db, d.state.Name
 	}
+
 	return MasterID, "master"
 }
 
@@ -258,16 +294,20 @@ func (in *Instance) CurrentDatabase(id SessionID) (DatabaseID, string) {
 // set read-only before.
 func (in *Instance) SetSessionContext(now time.Time, id SessionID, key, value string, isNull, readOnly bool) error {
 	in.begin(now)
+
 	s := in.session(id)
 	k := foldName(key)
 	if s.context[k].readOnly {
 		return msg(15664, 16, 1,
 			"Cannot set key '%s' in the session context. The key has been set as read_only for this session.", key)
 	}
+
 	if s.context == nil {
 		s.context = map[string]contextValue{}
 	}
+
 	s.context[k] = contextValue{text: value, null: isNull, readOnly: readOnly}
+
 	return nil
 }
 
@@ -303,17 +343,21 @@ func (in *Instance) kill(which func(*session) bool, why *Error) {
 		if s.dead || !which(s) {
 			continue
 		}
+
 		s.dead = true
 		ids = append(ids, s.id)
 		if w := s.wait; w != nil {
 			if w.cancel != nil {
 				w.cancel()
 			}
+
 			in.complete(w, why)
 		}
+
 		in.rollback(s)
 		s.db = MasterID
 	}
+
 	if len(ids) > 0 {
 		in.emit(Kill{Sessions: ids, Err: why})
 	}
@@ -322,12 +366,15 @@ func (in *Instance) kill(which func(*session) bool, why *Error) {
 // Shutdown is SHUTDOWN [WITH NOWAIT]; it ends in an Exit effect.
 func (in *Instance) Shutdown(now time.Time, id SessionID, nowait bool) error {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.can(s, "SHUTDOWN") {
 		return msg(6004, 10, 1, "User does not have permission to perform this action.")
 	}
+
 	in.log(0, s.process(), "Server shut down by request from login %s.", s.principal.Name)
 	in.stopServer(nowait)
+
 	return nil
 }
 
@@ -342,16 +389,19 @@ func (in *Instance) stopServer(nowait bool) {
 	if !nowait {
 		for _, d := range in.dbs {
 			in.checkpoint(d, true)
+
 			if d.state.RedoAfter != 0 && in.redoQueue(d) == 0 {
 				in.setState(d, func(st *DatabaseState) { st.RedoAfter = 0 })
 			}
 		}
+
 		for _, g := range in.groups {
 			if l := in.linkTo(g.known); g.role == RoleSecondary && l != nil {
 				in.send(l, Lingers{})
 			}
 		}
 	}
+
 	in.exited = true
 	in.emit(Exit{Code: 0, Reason: "shutdown"})
 }

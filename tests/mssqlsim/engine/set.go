@@ -24,9 +24,11 @@ func setNamed(fields reflect.Value, name, value string) error {
 	if !f.IsValid() {
 		return fmt.Errorf("there is no %q", name)
 	}
+
 	if err := setField(f, value); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+
 	return nil
 }
 
@@ -35,18 +37,22 @@ func setField(f reflect.Value, value string) error {
 	case *bool:
 		b, err := strconv.ParseBool(value)
 		*x = b
+
 		return err
 	case *time.Duration:
 		d, err := time.ParseDuration(value)
 		*x = d
+
 		return err
 	case *PlannedMode:
 		n, err := choose(value, "inplace", "sticky")
 		*x = PlannedMode(n)
+
 		return err
 	case *JoinRole:
 		n, err := choose(value, "secondary", "resolving")
 		*x = JoinRole(n)
+
 		return err
 	default:
 		return errors.New("cannot be set")
@@ -59,5 +65,6 @@ func choose(value string, names ...string) (uint8, error) {
 			return uint8(i), nil //nolint:gosec // two names
 		}
 	}
+
 	return 0, fmt.Errorf("%q is none of %s", value, strings.Join(names, ", "))
 }

@@ -17,6 +17,7 @@ func (m *member) ship() {
 	if m.group.role != RolePrimary || m.db == nil {
 		return
 	}
+
 	i := m.index()
 	for _, p := range m.group.peers {
 		m.shipTo(p, p.copies[i])
@@ -35,6 +36,7 @@ func (m *member) shipAt(p *peer, c *copyState, gigabyte time.Duration) {
 	if !p.attached || !c.live || m.db == nil || c.sent >= m.db.end {
 		return
 	}
+
 	l := m.db.log
 	records := l[l.after(c.sent):len(l):len(l)]
 	if gigabyte > 0 {
@@ -43,11 +45,14 @@ func (m *member) shipAt(p *peer, c *copyState, gigabyte time.Duration) {
 		for ; n < len(records) && takes < time.Second; n++ {
 			takes += timeFor(declaredBytes(records[n:n+1]), gigabyte)
 		}
+
 		records = records[:n:n]
+
 		if takes > 0 {
 			c.sending = m.group.in.startTask(0, takes, func() { m.shipTo(p, c) })
 		}
 	}
+
 	m.group.in.send(p.link, LogData{
 		Group:   m.group.id(),
 		DB:      m.id,
@@ -55,6 +60,7 @@ func (m *member) shipAt(p *peer, c *copyState, gigabyte time.Duration) {
 		Records: records,
 		Marks:   m.db.state.BackupMarks,
 	})
+
 	c.sent, c.sentAt = m.db.end, m.group.in.wall()
 	if len(records) > 0 {
 		c.sent = records[len(records)-1].LSN
@@ -67,29 +73,36 @@ func (g *group) logReceived(p *peer, d LogData) {
 	if g.upstream != p || !g.attached || m == nil || m.db == nil || !m.live {
 		return
 	}
+
 	if len(d.Records) == 0 {
 		return
 	}
+
 	g.in.slowIO(func() {
 		if g.upstream != p || !g.attached || !m.live || m.db == nil {
 			return
 		}
+
 		if d.Prev != m.db.end {
 			// A gap: the link is not in order any more. A new one starts with a new plan.
 			g.in.closeLink(p.link, 10054, "the log that arrived does not follow the log that is there")
 			return
 		}
+
 		if n := declaredBytes(d.Records); n > 0 {
 			g.in.markRedoStart(m.db)
 			g.in.resumeRedo(m.db, n)
 		}
+
 		g.in.harden(m.db, d.Records...)
 		g.in.learn(m.db, d.Marks)
 		g.in.crashPoint("harden")
+
 		m.received = g.in.wall()
 		if m.undoTo != 0 && m.db.end >= m.undoTo {
 			m.undoTo = 0
 		}
+
 		m.report()
 		m.redoKeys(d.Records)
 	})
@@ -101,18 +114,22 @@ func (g *group) logAcked(p *peer, a LogAck) {
 	if g.role != RolePrimary || !p.attached || m == nil || m.db == nil {
 		return
 	}
+
 	c := p.copyOf(m)
 	if !c.live || a.Hardened > c.sent {
 		return
 	}
+
 	if a.Hardened > c.hardened {
 		c.hardened, c.hardenedAt = a.Hardened, g.in.wall()
 	}
+
 	c.redone = max(c.redone, a.Redone)
 	c.redoQueue = a.RedoQueue
 	if c.undoTo != 0 && c.hardened >= c.undoTo {
 		c.undoTo = 0
 	}
+
 	m.catchUp()
 	m.acknowledge()
 	g.in.checkpointMember(m)
@@ -130,6 +147,7 @@ func (m *member) catchUp() {
 		g.local().Availability != SynchronousCommit {
 		return
 	}
+
 	i := m.index()
 	var ready []GUID
 	for _, p := range g.peers {
@@ -143,18 +161,22 @@ func (m *member) catchUp() {
 			r.synchronised(m.id) {
 			continue
 		}
+
 		// A database that waits for this copy takes no log that could end its waiting.
 		if g.in.cfg.Readings.IdleStaysSynchronizing && c.hardened <= c.met && !m.short() {
 			continue
 		}
+
 		if c.hardened >= m.db.applied && slices.Contains(r.JoinedDBs, m.id) {
 			c.marking = true
 			ready = append(ready, p.id)
 		}
 	}
+
 	if len(ready) == 0 {
 		return
 	}
+
 	g.propose(func(c *Configuration) {
 		for _, id := range ready {
 			c.replica(id).mark(m.id, true)
@@ -170,6 +192,7 @@ func (m *member) required() int {
 	for _, p := range m.group.proposals {
 		k = max(k, p.config.Required)
 	}
+
 	return k
 }
 
@@ -183,17 +206,20 @@ func (m *member) participant(id GUID) bool {
 	if marked(m.group.committed) {
 		return true
 	}
+
 	for _, p := range m.group.proposals {
 		if marked(p.config) {
 			return true
 		}
 	}
+
 	return false
 }
 
 // acknowledged counts the secondaries that are SYNCHRONIZED and finds the log that every participant has.
 func (m *member) acknowledged() (limit LSN, counted int) {
 	g := m.group
+
 	limit = m.db.end
 	i := m.index()
 	for _, p := range g.peers {
@@ -202,13 +228,16 @@ func (m *member) acknowledged() (limit LSN, counted int) {
 			if g.in.cfg.Readings.AckBeforeDropCommitted && (!p.attached || !c.live) {
 				continue
 			}
+
 			limit = min(limit, c.hardened)
 		}
+
 		r := g.committed.replica(p.id)
 		if p.attached && c.live && r != nil && r.synchronised(m.id) && r.Availability == SynchronousCommit {
 			counted++
 		}
 	}
+
 	return limit, counted
 }
 
@@ -220,13 +249,17 @@ func (m *member) acknowledge() {
 	if d == nil || len(d.commits) == 0 || g.role != RolePrimary || g.superseded || g.promoting != 0 {
 		return
 	}
+
 	if g.leaseOver || (!g.in.cfg.Readings.LeaseByTimer && !g.leaseValid()) {
 		g.leaseRanOut()
+
 		if g.role != RolePrimary || !g.in.cfg.Readings.LapseSparesSessions {
 			return
 		}
 	}
+
 	limit := d.end
+
 	counted := 0
 	required := m.required()
 	if g.local().Availability == SynchronousCommit {
@@ -234,28 +267,35 @@ func (m *member) acknowledge() {
 	} else {
 		required = 0 // an asynchronous primary waits for nobody (FG 4.8)
 	}
+
 	n := 0
 	for n < len(d.commits) && d.commits[n].record.LSN <= limit && !d.commits[n].ready.After(g.in.now) {
 		k := required
 		if g.in.cfg.Readings.RaiseSparesWaiting {
 			k = min(k, d.commits[n].required)
 		}
+
 		if counted < k {
 			break
 		}
+
 		n++
 	}
+
 	if n == 0 {
 		return
 	}
+
 	done := d.commits[:n:n]
 	d.commits = d.commits[n:]
 	for _, c := range done {
 		g.in.settle(d, c)
 	}
+
 	if len(d.commits) == 0 {
 		d.redo(d.end) // what checkpoints wrote behind them
 	}
+
 	m.catchUp()
 }
 
@@ -269,11 +309,14 @@ func (m *member) short() bool {
 		g.local().Availability != SynchronousCommit {
 		return false
 	}
+
 	required := m.required()
 	if required == 0 {
 		return false
 	}
+
 	_, counted := m.acknowledged()
+
 	return counted < required
 }
 
@@ -289,8 +332,10 @@ func (m *member) giveUp() {
 	if m.db == nil || len(m.db.commits) == 0 || !m.short() {
 		return
 	}
+
 	in := m.group.in
 	_, counted := m.acknowledged()
+
 	pending := m.db.commits
 	m.db.commits = nil
 	for _, c := range pending {
@@ -298,6 +343,7 @@ func (m *member) giveUp() {
 			m.db.commits = append(m.db.commits, c)
 			continue
 		}
+
 		if w := c.wait; w != nil && !w.done {
 			s := w.session
 			in.complete(
@@ -319,8 +365,10 @@ func (m *member) giveUp() {
 			) //nolint:gosec // numbers to look at
 			in.kill(func(x *session) bool { return x == s }, killedError())
 		}
+
 		in.release(c)
 	}
+
 	if len(m.db.commits) == 0 {
 		m.db.redo(m.db.end)
 	}
@@ -331,6 +379,7 @@ func (in *Instance) checkpointMember(m *member) {
 	if len(m.db.log) < keptRecords || m.db.state.Recovery != RecoveryFull || len(m.jobs) > 0 || !m.truncatable() {
 		return
 	}
+
 	in.truncateLog(m.db, m.db.end)
 }
 
@@ -343,6 +392,7 @@ func (m *member) truncatable() bool {
 		slices.ContainsFunc(m.jobs, func(j *seedJob) bool { return j.image == nil }) {
 		return false
 	}
+
 	for _, p := range g.peers {
 		c := p.copyOf(m)
 		if p.replica().Availability != ConfigurationOnly &&
@@ -351,6 +401,7 @@ func (m *member) truncatable() bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -365,5 +416,6 @@ func (in *Instance) slowIO(write func()) {
 		write()
 		return
 	}
+
 	in.after(in.faults.slowIO, write)
 }

@@ -39,10 +39,12 @@ func (s *session) createTable(db string) {
 	s.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		d, _ := in.LookupDatabase(db)
 		in.Begin(now, id)
+
 		_, err := in.CreateTable(now, id, d, table())
 		if err != nil {
 			return 0, err
 		}
+
 		return in.Commit(now, id)
 	})
 }
@@ -63,19 +65,25 @@ func (s *session) insert(db string, k int) (engine.WaitID, error) {
 		if !ok {
 			return 0, errors.New("no database " + db)
 		}
+
 		t, err := in.LookupTable(now, id, d, "dbo", "t")
 		if err != nil {
 			return 0, err
 		}
+
 		if t == nil {
 			return 0, errors.New("no table")
 		}
+
 		in.Begin(now, id)
+
 		if w, err := in.LockTable(now, id, d, t.ID, engine.LockExclusive); err != nil || w != 0 {
 			in.CancelWait(now, w)
 			in.Rollback(now, id)
+
 			return 0, errors.Join(err, errors.New("the table is locked"))
 		}
+
 		if _, err := in.Insert(now, id, d, t.ID, engine.Row{
 			sqltypes.NewInt(int32(k)),
 			sqltypes.NewInt(int32(k)),
@@ -83,16 +91,19 @@ func (s *session) insert(db string, k int) (engine.WaitID, error) {
 			in.Rollback(now, id)
 			return 0, err
 		}
+
 		return in.Commit(now, id)
 	})
 }
 
 func (s *session) mustInsert(db string, k int) {
 	s.n.c.t.Helper()
+
 	w, err := s.insert(db, k)
 	if err == nil && w != 0 {
 		err = s.wait(w, time.Minute)
 	}
+
 	if err != nil {
 		s.n.c.t.Fatalf("insert %d on %s: %v", k, s.n.name, err)
 	}
@@ -104,23 +115,28 @@ func (s *session) rows(db string) ([]int, error) {
 	var err error
 	s.n.do(s.n.run, func(in *engine.Instance) {
 		now := s.n.c.now
+
 		d, ok := in.LookupDatabase(db)
 		if !ok {
 			err = errors.New("no database")
 			return
 		}
+
 		var t *engine.Table
 		if t, err = in.LookupTable(now, s.id, d, "dbo", "t"); err != nil || t == nil {
 			return
 		}
+
 		var seq engine.RowSeq
 		if seq, err = in.Scan(now, s.id, d, t.ID); err != nil {
 			return
 		}
+
 		for _, r := range seq {
 			l = append(l, int(r[0].Int64()))
 		}
 	})
+
 	return l, err
 }
 
@@ -128,6 +144,7 @@ func (s *session) rows(db string) ([]int, error) {
 // so far and later (trust).
 func (c *cluster) endpoints(nodes ...*node) {
 	c.t.Helper()
+
 	for _, n := range nodes {
 		s := n.sa()
 		s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -142,6 +159,7 @@ func (c *cluster) endpoints(nodes ...*node) {
 				}))
 		})
 	}
+
 	for _, n := range nodes {
 		for _, o := range nodes {
 			if o != n {
@@ -158,6 +176,7 @@ func (n *node) trust(o *node, cert string) {
 	o.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		cid, _ := in.CertificateID(cert)
 		der = in.CertificateEncoded(id, cid)
+
 		return nil
 	})
 	user := "peer_" + cert
@@ -185,16 +204,19 @@ func spec(n *node, mode engine.AvailabilityMode) engine.ReplicaSpec {
 	if mode != engine.ConfigurationOnly {
 		r.Failover, r.SeedingAutomatic, r.SecondaryConnections = ptr(engine.FailoverExternal), ptr(true), ptr(uint8(2))
 	}
+
 	return r
 }
 
 // group makes the group "ag" on the nodes, all synchronous, the first as primary, and joins the others.
 func (c *cluster) group(o engine.GroupOptions, nodes ...*node) {
 	c.t.Helper()
+
 	var l []engine.ReplicaSpec
 	for _, n := range nodes {
 		l = append(l, spec(n, engine.SynchronousCommit))
 	}
+
 	c.groupOf(o, nodes, l)
 }
 
@@ -204,14 +226,17 @@ func (c *cluster) groupOf(o engine.GroupOptions, nodes []*node, l []engine.Repli
 	nodes[0].sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: o, Replicas: l})
 	})
+
 	for i, n := range nodes {
 		if i > 0 {
 			n.join()
 		}
+
 		if *l[i].Availability != engine.ConfigurationOnly {
 			n.grant()
 		}
 	}
+
 	for i, n := range nodes {
 		if i > 0 {
 			c.until(n.name+" SECONDARY", 20*time.Second, func() bool { return n.role("ag") == 2 })
@@ -243,6 +268,7 @@ func (c *cluster) addDatabase(p *node, others ...*node) {
 	s.must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.AddDatabase(now, id, "ag", []string{"db"})
 	})
+
 	for _, o := range others {
 		c.until(o.name+" SYNCHRONIZED", 30*time.Second, func() bool { return p.sync(o) == "SYNCHRONIZED" })
 	}
@@ -258,13 +284,16 @@ func (n *node) sync(o *node) string {
 		for _, r := range in.AvailabilityReplicas(n.c.now, s.id) {
 			names[r.ReplicaID] = r.ReplicaServerName
 		}
+
 		for _, r := range rows {
 			if names[r.ReplicaID] == o.name {
 				state = r.SynchronizationStateDesc
 			}
 		}
+
 		in.Logout(n.c.now, s.id)
 	})
+
 	return state
 }
 
@@ -277,13 +306,16 @@ func (n *node) state(o *node) (row engine.ReplicaStateRow) {
 		for _, r := range in.AvailabilityReplicas(n.c.now, s.id) {
 			names[r.ReplicaID] = r.ReplicaServerName
 		}
+
 		for _, r := range rows {
 			if names[r.ReplicaID] == o.name {
 				row = r
 			}
 		}
+
 		in.Logout(n.c.now, s.id)
 	})
+
 	return row
 }
 
@@ -293,18 +325,22 @@ func (n *node) sequence() (seq int64) {
 		for _, r := range in.AvailabilityGroups(n.c.now, s.id) {
 			seq = r.SequenceNumber
 		}
+
 		in.Logout(n.c.now, s.id)
 	})
+
 	return seq
 }
 
 // failover sets the key and runs FAILOVER, or FORCE, in a session of its own.
 func (n *node) failover(force bool) error {
 	s := n.sa()
+
 	return s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		if err := in.SetSessionContext(now, id, "external_cluster", "yes", false, false); err != nil {
 			return 0, err
 		}
+
 		return in.Failover(now, id, "ag", force)
 	})
 }
@@ -339,15 +375,18 @@ func number(err error) int32 {
 	if err == nil {
 		return 0
 	}
+
 	m := engine.Messages(err)
 	if len(m) == 0 {
 		return -1
 	}
+
 	return m[len(m)-1].Number
 }
 
 func wantNumber(t *testing.T, what string, err error, n int32) {
 	t.Helper()
+
 	if number(err) != n {
 		t.Fatalf("%s: got %v, want Msg %d", what, err, n)
 	}
@@ -369,5 +408,6 @@ func trio(t *testing.T, o engine.GroupOptions, change ...func(*engine.Config)) (
 	d = c.add("c", change...)
 	c.group(o, a, b, d)
 	c.addDatabase(a, b, d)
+
 	return c, a, b, d
 }

@@ -9,5 +9,6 @@ func (in *Instance) DamagedDatabases() []DatabaseID {
 			ids = append(ids, d.state.ID)
 		}
 	}
+
 	return ids
 }

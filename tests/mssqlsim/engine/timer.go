@@ -20,6 +20,7 @@ func (h timerHeap) Less(i, j int) bool {
 	if !h[i].at.Equal(h[j].at) {
 		return h[i].at.Before(h[j].at)
 	}
+
 	return h[i].seq < h[j].seq
 }
 
@@ -41,6 +42,7 @@ func (h *timerHeap) Pop() any {
 	old[len(old)-1] = nil
 	*h = old[:len(old)-1]
 	t.pos = -1
+
 	return t
 }
 
@@ -51,6 +53,7 @@ func (in *Instance) at(t time.Time, fire func()) *timer {
 	in.timerSeq++
 	tm := &timer{at: t, seq: in.timerSeq, fire: fire}
 	heap.Push(&in.timers, tm)
+
 	return tm
 }
 
@@ -67,6 +70,7 @@ func (in *Instance) begin(now time.Time) {
 	if now.After(in.now) {
 		in.now = now
 	}
+
 	for len(in.timers) > 0 && !in.timers[0].at.After(in.now) {
 		t := heap.Pop(&in.timers).(*timer)
 		t.fire()
@@ -78,6 +82,7 @@ func (in *Instance) NextWake() time.Time {
 	if len(in.timers) == 0 || in.exited {
 		return time.Time{}
 	}
+
 	return in.timers[0].at
 }
 

@@ -52,6 +52,7 @@ type overlay struct {
 // Begin opens a transaction; it is an error of the caller if one is open.
 func (in *Instance) Begin(now time.Time, id SessionID) {
 	in.begin(now)
+
 	s := in.session(id)
 	if s.txn == nil && s != in.nobody {
 		s.txn = &transaction{session: s, began: in.wall()}
@@ -67,6 +68,7 @@ func (t *transaction) find(d *database) *part {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -74,9 +76,11 @@ func (t *transaction) part(d *database) *part {
 	if p := t.find(d); p != nil {
 		return p
 	}
+
 	p := &part{db: d, tables: map[ObjectID]*overlay{}}
 	t.parts = append(t.parts, p)
 	slices.SortFunc(t.parts, func(a, b *part) int { return int(a.db.state.ID - b.db.state.ID) })
+
 	return p
 }
 
@@ -85,6 +89,7 @@ func (in *Instance) rollback(s *session) {
 	if t == nil {
 		return
 	}
+
 	s.txn = nil
 	in.unlock(t)
 }
@@ -101,15 +106,19 @@ func (in *Instance) Rollback(now time.Time, id SessionID) {
 func (in *Instance) Commit(now time.Time, id SessionID) (WaitID, error) {
 	in.begin(now)
 	s := in.session(id)
+
 	t := s.txn
 	if t == nil {
 		return 0, msg(3902, 16, 1, "The COMMIT TRANSACTION request has no corresponding BEGIN TRANSACTION.")
 	}
+
 	s.txn = nil
+
 	if err := t.recordInside(); err != nil {
 		in.unlock(t)
 		return 0, err
 	}
+
 	t.parts = slices.DeleteFunc(t.parts, func(p *part) bool { return len(p.changes) == 0 })
 	for _, p := range t.parts {
 		err := in.usable(s, p.db, true)
@@ -118,63 +127,78 @@ func (in *Instance) Commit(now time.Time, id SessionID) (WaitID, error) {
 				"The transaction log for database '%s' is full due to 'NOTHING' and the holdup lsn is (%d).",
 				p.db.state.Name, p.db.applied)
 		}
+
 		if err != nil {
 			in.unlock(t)
 			return 0, err
 		}
 	}
+
 	if len(t.server.list) > 0 {
 		in.changeServer(t.server.apply)
 	}
+
 	if len(t.parts) == 0 {
 		in.unlock(t)
 		return 0, nil
 	}
+
 	t.committing = true
 	var w *wait
 	for _, p := range t.parts {
 		r := in.appendRecord(p.db, p.changes)
 		in.crashPoint("commit")
+
 		if p.db.member == nil && in.faults.slowIO == 0 && len(p.db.commits) == 0 {
 			p.db.redo(r.LSN)
 			in.checkpoint(p.db, p.db.isSystem() && len(p.db.log) > 64)
+
 			continue
 		}
+
 		if w == nil {
 			kind := "HADR_SYNC_COMMIT"
 			if p.db.member == nil {
 				kind = "WRITELOG"
 			}
+
 			w = in.newWait(s, kind, nil)
 			w.left = 0
 		}
+
 		w.left++
 		t.open++
+
 		c := &pendingCommit{record: r, wait: w, txn: t, since: in.now, ready: in.now.Add(in.faults.slowIO)}
 		if m := p.db.member; m != nil {
 			c.required = m.required()
 		}
+
 		p.db.commits = append(p.db.commits, c)
 		if in.faults.slowIO > 0 {
 			d := p.db
 			in.after(in.faults.slowIO, func() { in.flushed(d) })
 		}
 	}
+
 	if w == nil {
 		in.unlock(t)
 		return 0, nil
 	}
+
 	for _, p := range t.parts {
 		if m := p.db.member; m != nil {
 			m.ship()
 			m.acknowledge()
 		}
 	}
+
 	if w.done {
 		// Acknowledged at once: the Complete effect is withdrawn, nobody waits for it.
 		_ = in.withdraw(w)
 		return 0, nil
 	}
+
 	return w.id, nil
 }
 
@@ -184,6 +208,7 @@ func (in *Instance) flushed(d *database) {
 		d.member.acknowledge()
 		return
 	}
+
 	for len(d.commits) > 0 && !d.commits[0].ready.After(in.now) {
 		c := d.commits[0]
 		d.commits = d.commits[1:]
@@ -199,15 +224,18 @@ func (in *Instance) withdraw(w *wait) error {
 			return c.Err
 		}
 	}
+
 	return nil
 }
 
 // settle ends a pending commit: its rows become visible and its locks go.
 func (in *Instance) settle(d *database, c *pendingCommit) {
 	d.redo(c.record.LSN)
+
 	if d.content.server != nil {
 		in.planJobs()
 	}
+
 	in.release(c)
 	in.part(c.wait)
 }
@@ -216,6 +244,7 @@ func (in *Instance) release(c *pendingCommit) {
 	if c.txn == nil {
 		return
 	}
+
 	c.txn.open--
 	if c.txn.open == 0 {
 		in.unlock(c.txn)
@@ -228,10 +257,12 @@ func (in *Instance) Savepoint(id SessionID, name string) {
 	if t == nil {
 		return
 	}
+
 	sp := savepoint{name: name, server: len(t.server.list)}
 	for _, p := range t.parts {
 		sp.changes = append(sp.changes, len(p.changes))
 	}
+
 	t.saves = append(t.saves, sp)
 }
 
@@ -241,27 +272,34 @@ func (in *Instance) RollbackTo(id SessionID, name string) bool {
 	if t == nil {
 		return false
 	}
+
 	for i := len(t.saves) - 1; i >= 0; i-- {
 		if !equalName(t.saves[i].name, name) {
 			continue
 		}
+
 		keep := t.saves[i].changes
 		t.server.keep(t.saves[i].server)
+
 		t.saves = t.saves[:i+1]
 		for k, p := range t.parts {
 			n := 0
 			if k < len(keep) {
 				n = keep[k]
 			}
+
 			old := p.changes[:n]
+
 			p.changes = nil
 			p.tables = map[ObjectID]*overlay{}
 			for c := range old {
 				p.replay(old[c])
 			}
 		}
+
 		return true
 	}
+
 	return false
 }
 
@@ -273,13 +311,16 @@ func (p *part) overlay(id ObjectID) *overlay {
 		if b == nil {
 			return nil
 		}
+
 		o = newOverlay(b.def, b)
 		o.nextRow = b.nextRow
 		p.tables[id] = o
 	}
+
 	if o.gone {
 		return nil
 	}
+
 	return o
 }
 
@@ -298,13 +339,17 @@ func (o *overlay) lookup(key int, k string) (RowID, bool) {
 	if id, ok := o.added[key][k]; ok {
 		return id, true
 	}
+
 	if o.base == nil || o.removed[key][k] {
 		return 0, false
 	}
+
 	if key >= len(o.base.keys) {
 		return 0, false
 	}
+
 	id, ok := o.base.keys[key][k]
+
 	return id, ok
 }
 
@@ -312,16 +357,20 @@ func (o *overlay) get(id RowID) Row {
 	if r, ok := o.updated[id]; ok {
 		return r
 	}
+
 	if o.deleted[id] {
 		return nil
 	}
+
 	i, ok := slices.BinarySearchFunc(o.inserted, id, func(r tableRow, id RowID) int { return int(r.id - id) })
 	if ok {
 		return o.inserted[i].row
 	}
+
 	if o.base != nil {
 		return o.base.get(id)
 	}
+
 	return nil
 }
 
@@ -330,9 +379,11 @@ func (o *overlay) addKeys(id RowID, r Row) {
 		if !k.Unique && !k.Primary {
 			continue
 		}
+
 		if o.added[i] == nil {
 			o.added[i] = map[string]RowID{}
 		}
+
 		o.added[i][keyOf(k, r)] = id
 	}
 }
@@ -342,11 +393,14 @@ func (o *overlay) dropKeys(r Row) {
 		if !k.Unique && !k.Primary {
 			continue
 		}
+
 		v := keyOf(k, r)
 		delete(o.added[i], v)
+
 		if o.removed[i] == nil {
 			o.removed[i] = map[string]bool{}
 		}
+
 		o.removed[i][v] = true
 	}
 }
@@ -357,35 +411,42 @@ func (o *overlay) conflict(id RowID, r Row) error {
 		if !k.Unique && !k.Primary {
 			continue
 		}
+
 		other, ok := o.lookup(i, keyOf(k, r))
 		if !ok || other == id {
 			continue
 		}
+
 		text := ""
 		for n, c := range k.Columns {
 			if n > 0 {
 				text += ", "
 			}
+
 			if r[c].IsNull() {
 				text += "<NULL>"
 			} else {
 				text += r[c].String()
 			}
 		}
+
 		table := o.def.Schema + "." + o.def.Name
 		if k.Primary || (k.Unique && k.Name != "" && !k.isIndex()) {
 			kind := "UNIQUE KEY"
 			if k.Primary {
 				kind = "PRIMARY KEY"
 			}
+
 			return msg(2627, 14, 1,
 				"Violation of %s constraint '%s'. Cannot insert duplicate key in object '%s'. "+
 					"The duplicate key value is (%s).", kind, k.Name, table, text)
 		}
+
 		return msg(2601, 14, 1,
 			"Cannot insert duplicate key row in object '%s' with unique index '%s'. The duplicate key value is (%s).",
 			table, k.Name, text)
 	}
+
 	return nil
 }
 
@@ -403,6 +464,7 @@ func (p *part) replay(c Change) {
 	case OpUpdate:
 		o := p.overlay(c.Object)
 		o.dropKeys(o.get(c.Row))
+
 		i, ok := slices.BinarySearchFunc(o.inserted, c.Row, func(r tableRow, id RowID) int { return int(r.id - id) })
 		if ok {
 			o.inserted[i].row = c.Values
@@ -410,20 +472,26 @@ func (p *part) replay(c Change) {
 			if o.updated == nil {
 				o.updated = map[RowID]Row{}
 			}
+
 			o.updated[c.Row] = c.Values
 		}
+
 		o.addKeys(c.Row, c.Values)
 	case OpDelete:
 		o := p.overlay(c.Object)
 		o.dropKeys(o.get(c.Row))
+
 		i, ok := slices.BinarySearchFunc(o.inserted, c.Row, func(r tableRow, id RowID) int { return int(r.id - id) })
 		if ok {
 			o.inserted = slices.Delete(o.inserted, i, i+1)
 		}
+
 		delete(o.updated, c.Row)
+
 		if o.deleted == nil {
 			o.deleted = map[RowID]bool{}
 		}
+
 		o.deleted[c.Row] = true
 	case OpTruncate:
 		o := p.overlay(c.Object)
@@ -437,6 +505,7 @@ func (p *part) replay(c Change) {
 		if o := p.overlay(c.Table.ID); o != nil {
 			next = o.nextRow
 		}
+
 		n := newOverlay(c.Table, nil)
 		n.nextRow = next
 		p.tables[c.Table.ID] = n
@@ -456,6 +525,7 @@ func (in *Instance) view(s *session, d *database) view {
 	if s.txn != nil {
 		v.part = s.txn.find(d)
 	}
+
 	return v
 }
 
@@ -463,6 +533,7 @@ func (v view) own(id ObjectID) *overlay {
 	if v.part == nil {
 		return nil
 	}
+
 	return v.part.tables[id]
 }
 
@@ -471,11 +542,14 @@ func (v view) def(id ObjectID) *Table {
 		if o.gone {
 			return nil
 		}
+
 		return o.def
 	}
+
 	if t := v.db.content.table(id); t != nil {
 		return t.def
 	}
+
 	return nil
 }
 
@@ -486,6 +560,7 @@ func (v view) tables() []*Table {
 			l = append(l, d)
 		}
 	}
+
 	if v.part != nil {
 		for _, id := range slices.Sorted(maps.Keys(v.part.tables)) {
 			if o := v.part.tables[id]; !o.gone && v.db.content.table(id) == nil {
@@ -493,6 +568,7 @@ func (v view) tables() []*Table {
 			}
 		}
 	}
+
 	return l
 }
 
@@ -503,27 +579,33 @@ func (v view) scan(id ObjectID) RowSeq {
 	if o != nil {
 		base = o.base
 	}
+
 	return func(yield func(RowID, Row) bool) {
 		if base != nil {
 			for i := range base.rows {
 				r := &base.rows[i]
+
 				row := r.row
 				if row == nil {
 					continue
 				}
+
 				if o != nil {
 					if o.deleted[r.id] {
 						continue
 					}
+
 					if u, ok := o.updated[r.id]; ok {
 						row = u
 					}
 				}
+
 				if !yield(r.id, row) {
 					return
 				}
 			}
 		}
+
 		if o != nil {
 			for _, r := range o.inserted {
 				if !yield(r.id, r.row) {

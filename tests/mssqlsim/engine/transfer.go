@@ -26,11 +26,13 @@ const pageBytes = 8192
 
 func (in *Instance) beginTransfer(t *Transfer) *Transfer {
 	t.began = in.now
+
 	t.total = max(t.total, 1)
 	t.session.transfer = t
 	if t.db != nil {
 		t.db.transfers = append(t.db.transfers, t)
 	}
+
 	return t
 }
 
@@ -64,9 +66,11 @@ func (in *Instance) deviceRate() float64 {
 	if in.faults.deviceRate > 0 {
 		return float64(in.faults.deviceRate)
 	}
+
 	if d := in.cfg.Timings.BackupGigabyte; d > 0 {
 		return (1 << 30) / d.Seconds()
 	}
+
 	return 0
 }
 
@@ -76,6 +80,7 @@ func (in *Instance) Advance(now time.Time, t *Transfer) (wait WaitID, percent in
 	in.begin(now)
 	rate := in.deviceRate()
 	piece := t.total - t.done
+
 	took := time.Duration(0)
 	kind := "BACKUPIO"
 	switch {
@@ -95,12 +100,14 @@ func (in *Instance) Advance(now time.Time, t *Transfer) (wait WaitID, percent in
 		piece = max(1, min(piece, (t.total+99)/100, int64(rate)))
 		took = time.Duration(float64(piece) / rate * float64(time.Second))
 	}
+
 	var step *timer
 	w := in.newWait(t.session, kind, func() { in.stop(step) })
 	step = in.after(took, func() {
 		t.done += piece
 		in.complete(w, nil)
 	})
+
 	return w.id, int((t.done + piece) * 100 / t.total)
 }
 
@@ -108,19 +115,24 @@ func (in *Instance) Advance(now time.Time, t *Transfer) (wait WaitID, percent in
 func (in *Instance) EndTransfer(now time.Time, t *Transfer) {
 	in.begin(now)
 	t.session.transfer = nil
+
 	d := t.db
 	if d == nil {
 		return
 	}
+
 	d.transfers = slices.DeleteFunc(d.transfers, func(x *Transfer) bool { return x == t })
+
 	if t.backup == nil || in.exited {
 		return
 	}
+
 	if !t.succeeded {
 		in.logError("Backup", msg(3041, 16, 1,
 			"BACKUP failed to complete the command %s %s. Check the backup application log for detailed messages.",
 			t.command, d.state.Name))
 	}
+
 	if t.backup.announced && d.member != nil {
 		d.member.announce()
 	}
@@ -133,6 +145,7 @@ func (in *Instance) progress(t *Transfer, r *RequestRow) {
 	if t.backup != nil { // a restore runs in the session's database
 		r.DatabaseID = t.db.state.ID
 	}
+
 	if rate := in.deviceRate(); rate > 0 {
 		r.EstimatedCompletion = time.Duration(float64(t.total-t.done) / rate * float64(time.Second))
 	}
@@ -141,6 +154,7 @@ func (in *Instance) progress(t *Transfer, r *RequestRow) {
 // processed are the messages of a success: 4035 for the file that was moved, and 3014.
 func (in *Instance) processed(t *Transfer, set *BackupSetRow) Errors {
 	t.succeeded = true
+
 	var l Errors
 	pages := int64(0)
 	if set != nil {
@@ -149,14 +163,18 @@ func (in *Instance) processed(t *Transfer, set *BackupSetRow) Errors {
 		if set.Type == typeLog {
 			file = set.Files[1].Name
 		}
+
 		l = append(l, msg(4035, 0, 1, "Processed %d pages for database '%s', file '%s' on file %d.",
 			pages, t.db.state.Name, file, set.Position))
 	}
+
 	what := t.command
 	if t.backup != nil && set.Type == typeDifferential {
 		what += " WITH DIFFERENTIAL"
 	}
+
 	seconds := max(in.now.Sub(t.began).Seconds(), 0.001)
+
 	return append(l, msg(3014, 0, 1, "%s successfully processed %d pages in %.3f seconds (%.3f MB/sec).",
 		what, pages, seconds, float64(pages)/128/seconds))
 }
@@ -168,6 +186,7 @@ func (in *Instance) freshGUID() GUID {
 	r := random{
 		s: mix(mix(in.srv.Seed, uint64(in.srv.Starts)<<32+in.fresh), mix(uint64(in.now.UnixNano()), in.cfg.Seed)),
 	}
+
 	return r.guid()
 }
 
@@ -182,10 +201,12 @@ func (in *Instance) SetTraceFlag(id SessionID, flag int, on bool) error {
 	if s := in.session(id); !in.isSysadmin(s) {
 		return msg(2571, 14, 3, "User '%s' does not have permission to run DBCC TRACEON.", s.principal.Name)
 	}
+
 	in.traceFlags = slices.DeleteFunc(slices.Clone(in.traceFlags), func(f int) bool { return f == flag })
 	if on {
 		in.traceFlags = append(in.traceFlags, flag)
 	}
+
 	return nil
 }
 

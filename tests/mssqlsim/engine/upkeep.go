@@ -18,6 +18,7 @@ func (in *Instance) admitted(s *session, d *database) error {
 			"Database '%s' is in restricted mode. Only the database owner and members of the dbcreator and sysadmin "+
 				"roles can access it.", d.state.Name)
 	}
+
 	return nil
 }
 
@@ -26,6 +27,7 @@ func (in *Instance) Admitted(id SessionID, db DatabaseID) error {
 	if d := in.database(db); d != nil {
 		return in.admitted(in.session(id), d)
 	}
+
 	return nil
 }
 
@@ -40,6 +42,7 @@ func beingRestored() error {
 // files keep their names.
 func (in *Instance) RenameDatabase(now time.Time, id SessionID, name, to string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseByName(name)
 	switch other := in.databaseByName(to); {
@@ -56,30 +59,37 @@ func (in *Instance) RenameDatabase(now time.Time, id SessionID, name, to string)
 	case in.usedByOthers(s, d):
 		return msg(5030, 16, 2, "The database could not be exclusively locked to perform the operation.")
 	}
+
 	in.setState(d, func(st *DatabaseState) { st.Name = to })
+
 	return msg(5021, 0, 2, "The database name '%s' has been set.", to)
 }
 
 // CheckDatabase is DBCC CHECKDB; "" is the session's database. It returns the errors that it finds, and its summary.
 func (in *Instance) CheckDatabase(now time.Time, id SessionID, name string) error {
 	in.begin(now)
+
 	s := in.session(id)
 	d := in.databaseOf(s, s.db)
 	if name != "" {
 		d = in.databaseNamed(s, name)
 	}
+
 	if d == nil {
 		return msg(2520, 16, 5,
 			"Could not find database '%s'. The database either does not exist, or was dropped before a statement "+
 				"tried to use it. Verify if the database exists by querying the sys.databases catalog view.", name)
 	}
+
 	if err := in.enter(s, d, name); err != nil {
 		return err
 	}
+
 	if !in.dbCan(s, d, "", "CONTROL") {
 		return msg(7983, 14, 36, "User '%s' does not have permission to run DBCC checkdb for database '%s'.",
 			s.principal.Name, d.state.Name)
 	}
+
 	var l Errors
 	if d.state.DamagedPages || d.state.Mixed {
 		l = Errors{
@@ -92,10 +102,12 @@ func (in *Instance) CheckDatabase(now time.Time, id SessionID, name string) erro
 					"pBUF->bstat)) failed. Values are 133129 and -4."),
 		}
 	}
+
 	found := len(l)
 	if found == 0 {
 		in.setState(d, func(st *DatabaseState) { st.Checked = in.wall() })
 	}
+
 	l = append(l, msg(8989, 0, 1, "CHECKDB found 0 allocation errors and %d consistency errors in database '%s'.",
 		found, d.state.Name))
 	if found > 0 {
@@ -103,5 +115,6 @@ func (in *Instance) CheckDatabase(now time.Time, id SessionID, name string) erro
 			"repair_allow_data_loss is the minimum repair level for the errors found by DBCC CHECKDB (%s).",
 			d.state.Name))
 	}
+
 	return l
 }

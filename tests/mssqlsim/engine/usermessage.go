@@ -22,6 +22,7 @@ func (in *Instance) UserMessages(now time.Time, id SessionID) []UserMessage {
 // AddMessage is sp_addmessage: 15040, 15041, 15043 (exists).
 func (in *Instance) AddMessage(now time.Time, id SessionID, m UserMessage, replace bool) error {
 	in.begin(now)
+
 	s := in.session(id)
 	known := slices.ContainsFunc(in.server(s).Messages, func(o UserMessage) bool { return o.ID == m.ID })
 	switch {
@@ -34,16 +35,19 @@ func (in *Instance) AddMessage(now time.Time, id SessionID, m UserMessage, repla
 	case known && !replace:
 		return msg(15043, 16, 1, "You must specify 'REPLACE' to overwrite an existing message.")
 	}
+
 	in.changeSecurity(s, func(st *ServerState) {
 		st.dropMessage(m.ID)
 		st.Messages = append(st.Messages, m)
 	})
+
 	return nil
 }
 
 // DropMessage is sp_dropmessage: 15178, 15179.
 func (in *Instance) DropMessage(now time.Time, id SessionID, number int32) error {
 	in.begin(now)
+
 	s := in.session(id)
 	switch {
 	case !in.isSysadmin(s) && !in.committed(s).memberOf(s.login, serveradminRole):
@@ -53,7 +57,9 @@ func (in *Instance) DropMessage(now time.Time, id SessionID, number int32) error
 	case !slices.ContainsFunc(in.server(s).Messages, func(o UserMessage) bool { return o.ID == number }):
 		return msg(15179, 16, 1, "The message number %d or specified language version does not exist.", number)
 	}
+
 	in.changeSecurity(s, func(st *ServerState) { st.dropMessage(number) })
+
 	return nil
 }
 

@@ -28,18 +28,21 @@ func availabilityName(m AvailabilityMode) string {
 	case ConfigurationOnly:
 		return "CONFIGURATION_ONLY"
 	}
+
 	return "ASYNCHRONOUS_COMMIT"
 }
 
 // AvailabilityGroups is sys.availability_groups.
 func (in *Instance) AvailabilityGroups(now time.Time, id SessionID) []AvailabilityGroupRow {
 	in.begin(now)
+
 	s := in.session(id)
 	var l []AvailabilityGroupRow
 	for _, g := range in.groups {
 		if !in.maySeeGroup(s, g.id()) {
 			continue
 		}
+
 		c := g.st.Config
 		l = append(l, AvailabilityGroupRow{
 			GroupID:               c.GroupID,
@@ -63,6 +66,7 @@ func (in *Instance) AvailabilityGroups(now time.Time, id SessionID) []Availabili
 			IsDistributed:               c.Distributed,
 		})
 	}
+
 	return l
 }
 
@@ -72,6 +76,7 @@ func (in *Instance) clusterTypeDesc(t ClusterType) string {
 	if in.cfg.Readings.ClusterTypeInCapitals {
 		return strings.ToUpper(name)
 	}
+
 	return name
 }
 
@@ -79,6 +84,7 @@ func (in *Instance) clusterTypeDesc(t ClusterType) string {
 func (in *Instance) AvailabilityReplicas(now time.Time, id SessionID) []AvailabilityReplicaRow {
 	in.begin(now)
 	s := in.session(id)
+
 	url := func(u string) Opt[string] { return Opt[string]{V: u, OK: u != ""} }
 	var l []AvailabilityReplicaRow
 	for _, g := range in.groups {
@@ -86,8 +92,10 @@ func (in *Instance) AvailabilityReplicas(now time.Time, id SessionID) []Availabi
 		if !in.maySeeGroup(s, g.id()) {
 			continue
 		}
+
 		for i := range g.st.Config.Replicas {
 			r := &g.st.Config.Replicas[i]
+
 			local := r.ID == g.st.Replica
 			row := AvailabilityReplicaRow{
 				ReplicaID:                r.ID,
@@ -113,15 +121,19 @@ func (in *Instance) AvailabilityReplicas(now time.Time, id SessionID) []Availabi
 				row.SeedingMode = 0
 				row.SeedingModeDesc = "AUTOMATIC"
 			}
+
 			if local || g.role == RolePrimary {
 				row.CreateDate, row.ModifyDate, row.OwnerSID = Some(r.Created), Some(r.Modified), []byte{1}
 			}
+
 			if local {
 				row.ReplicaMetadataID = Some(g.metadataID)
 			}
+
 			l = append(l, row)
 		}
 	}
+
 	return l
 }
 
@@ -133,11 +145,13 @@ func (m *member) syncState(p *peer) uint8 {
 		if m.db == nil || m.db.content == nil {
 			return syncNone
 		}
+
 		switch g.role {
 		case RolePrimary:
 			if in := g.in; in.status(m.db) != dbOnline {
 				return syncNone
 			}
+
 			return synchronised
 		case RoleSecondary:
 			switch {
@@ -154,10 +168,13 @@ func (m *member) syncState(p *peer) uint8 {
 			case g.local().Availability == SynchronousCommit && g.local().synchronised(m.id):
 				return synchronised
 			}
+
 			return syncing
 		}
+
 		return syncNone
 	}
+
 	c := p.copyOf(m)
 	switch {
 	case !p.attached || !c.live:
@@ -165,12 +182,14 @@ func (m *member) syncState(p *peer) uint8 {
 	case c.undoTo != 0:
 		return syncInitialising
 	}
+
 	if r := g.committed.replica(p.id); r != nil &&
 		r.synchronised(m.id) &&
 		r.Availability == SynchronousCommit &&
 		cfg.replica(p.id).synchronised(m.id) {
 		return synchronised
 	}
+
 	return syncing
 }
 
@@ -183,8 +202,10 @@ func syncHealth(mode AvailabilityMode, state uint8) uint8 {
 		if mode == SynchronousCommit {
 			return 1
 		}
+
 		return 2
 	}
+
 	return 0
 }
 
@@ -193,7 +214,9 @@ func (m *member) joinedOn(id GUID) bool {
 	if id == m.group.st.Replica {
 		return m.db != nil
 	}
+
 	r := m.group.st.Config.replica(id)
+
 	return r != nil && slices.Contains(r.JoinedDBs, m.id)
 }
 
@@ -204,21 +227,27 @@ func (g *group) health(r *Replica, p *peer) (health uint8, recovery Opt[uint8]) 
 		if connected {
 			return 2, recovery
 		}
+
 		return 0, recovery
 	}
+
 	joined := 0
+
 	health = 2
 	online := true
 	for _, m := range g.members {
 		if !m.joinedOn(r.ID) {
 			continue
 		}
+
 		joined++
+
 		health = min(health, syncHealth(r.Availability, m.syncState(p)))
 		if p == nil && (m.db == nil || g.in.status(m.db) != dbOnline) {
 			online = false
 		}
 	}
+
 	switch {
 	case joined == 0:
 		return 0, recovery
@@ -226,12 +255,14 @@ func (g *group) health(r *Replica, p *peer) (health uint8, recovery Opt[uint8]) 
 		health = 0
 		online = false
 	}
+
 	if p == nil {
 		recovery = Some(uint8(0))
 		if online {
 			recovery = Some(uint8(1))
 		}
 	}
+
 	return health, recovery
 }
 
@@ -239,16 +270,19 @@ func recoveryName(v Opt[uint8]) Opt[string] {
 	if !v.OK {
 		return Opt[string]{}
 	}
+
 	return Some([...]string{"ONLINE_IN_PROGRESS", "ONLINE"}[v.V])
 }
 
 // ReplicaStates is sys.dm_hadr_availability_replica_states. The rows are valid until the next call.
 func (in *Instance) ReplicaStates(now time.Time, id SessionID) ([]ReplicaStateRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	l := in.scratch.replicas[:0]
 	for _, g := range in.groups {
 		for i := range g.st.Config.Replicas {
@@ -257,13 +291,17 @@ func (in *Instance) ReplicaStates(now time.Time, id SessionID) ([]ReplicaStateRo
 				l = append(l, g.localState(r))
 				continue
 			}
+
 			if g.role != RolePrimary && !(in.cfg.Readings.AllReplicaRowsOnSecondary && g.role == RoleSecondary) {
 				continue
 			}
+
 			l = append(l, g.remoteState(r, g.peer(r.ID)))
 		}
 	}
+
 	in.scratch.replicas = l
+
 	return l, nil
 }
 
@@ -278,6 +316,7 @@ func (g *group) localState(r *Replica) ReplicaStateRow {
 	case g.role == RoleResolving:
 		op = 3
 	}
+
 	row := ReplicaStateRow{
 		ReplicaID:        r.ID,
 		GroupID:          g.id(),
@@ -299,19 +338,23 @@ func (g *group) localState(r *Replica) ReplicaStateRow {
 	if g.role == RoleResolving && g.leaseOn() && g.leaseEnd.IsZero() {
 		row.WriteLeaseRemainingTicks = Opt[int64]{} // after a restart
 	}
+
 	if g.in.cfg.Readings.OwnConnectionUnknown {
 		row.ConnectedState = Opt[uint8]{}
 		row.ConnectedStateDesc = Opt[string]{}
 	}
+
 	if g.role == RoleSecondary && !g.attached {
 		row.ConnectedState, row.ConnectedStateDesc = Some(uint8(0)), Some("DISCONNECTED")
 		for _, p := range g.peers {
 			row.fillError(p)
 		}
 	}
+
 	if g.role == RolePrimary && !g.commitStart.IsZero() && g.in.cfg.Major >= 15 {
 		row.ConfigurationCommitStart = Some(g.commitStart)
 	}
+
 	return row
 }
 
@@ -326,10 +369,12 @@ func (g *group) remoteState(r *Replica, p *peer) ReplicaStateRow {
 	row := ReplicaStateRow{ReplicaID: r.ID, GroupID: g.id()}
 	h, _ := g.health(r, p)
 	row.SynchronizationHealth, row.SynchronizationDesc = Some(h), Some(healthNames[h])
+
 	connected := uint8(0)
 	if p.attached {
 		connected = 1
 	}
+
 	row.ConnectedState, row.ConnectedStateDesc = Some(connected),
 		Some([...]string{"DISCONNECTED", "CONNECTED"}[connected])
 	// A primary never calls another replica PRIMARY, nor one that it has lost RESOLVING.
@@ -337,8 +382,10 @@ func (g *group) remoteState(r *Replica, p *peer) ReplicaStateRow {
 	if !p.attached && p.link != nil && p.known && p.status.Role == RoleResolving {
 		role = RoleResolving
 	}
+
 	row.Role, row.RoleDesc = Some(uint8(role)), Some(roleNames[role])
 	row.fillError(p)
+
 	return row
 }
 
@@ -346,10 +393,12 @@ func (g *group) remoteState(r *Replica, p *peer) ReplicaStateRow {
 // itself (FG 3.5); OFFLINE clears that.
 func (in *Instance) GroupStates(now time.Time, id SessionID) ([]GroupStateRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	var l []GroupStateRow
 	for _, g := range in.groups {
 		row := GroupStateRow{GroupID: g.id()}
@@ -357,16 +406,20 @@ func (in *Instance) GroupStates(now time.Time, id SessionID) ([]GroupStateRow, e
 		if g.role == RoleSecondary && !g.attached {
 			known = ""
 		}
+
 		if g.role == RoleResolving && !g.offlined && g.st.LastRole == RolePrimary && g.change == nil && !g.failingOver {
 			known = in.srv.ServerName
 		}
+
 		row.PrimaryReplica = Opt[string]{V: known, OK: known != ""}
 		h := uint8(0)
+
 		lh, rec := g.health(g.local(), nil)
 		h = lh
 		switch g.role {
 		case RolePrimary:
 			row.PrimaryRecoveryHealth, row.PrimaryRecoveryHealthDesc = rec, recoveryName(rec)
+
 			all := lh == 2
 			some := lh == 2
 			for i := range g.st.Config.Replicas {
@@ -376,6 +429,7 @@ func (in *Instance) GroupStates(now time.Time, id SessionID) ([]GroupStateRow, e
 					some = some || rh == 2
 				}
 			}
+
 			h = 0
 			if all {
 				h = 2
@@ -385,28 +439,34 @@ func (in *Instance) GroupStates(now time.Time, id SessionID) ([]GroupStateRow, e
 		default:
 			row.SecondaryRecoveryHealth, row.SecondaryRecoveryHealthDesc = rec, recoveryName(rec)
 		}
+
 		row.SynchronizationHealth, row.SynchronizationHealthDesc = Some(h), Some(healthNames[h])
 		l = append(l, row)
 	}
+
 	return l, nil
 }
 
 // DatabaseReplicaStates is sys.dm_hadr_database_replica_states. The rows are valid until the next call.
 func (in *Instance) DatabaseReplicaStates(now time.Time, id SessionID) ([]DatabaseReplicaStateRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	l := in.scratch.copies[:0]
 	for _, g := range in.groups {
 		for _, m := range g.members {
 			if m.db != nil {
 				l = append(l, m.localRow())
 			}
+
 			if g.role != RolePrimary || m.db == nil {
 				continue
 			}
+
 			for _, p := range g.peers {
 				if p.replica().Availability != ConfigurationOnly && m.joinedOn(p.id) {
 					l = append(l, m.remoteRow(p))
@@ -414,7 +474,9 @@ func (in *Instance) DatabaseReplicaStates(now time.Time, id SessionID) ([]Databa
 			}
 		}
 	}
+
 	in.scratch.copies = l
+
 	return l, nil
 }
 
@@ -425,6 +487,7 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 	h := syncHealth(g.local().Availability, st)
 	status := g.in.status(d)
 	primary := g.role == RolePrimary
+
 	row := DatabaseReplicaStateRow{
 		DatabaseID:                d.state.ID,
 		GroupID:                   g.id(),
@@ -453,15 +516,18 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 	if d.state.Suspended {
 		row.SuspendReason, row.SuspendReasonDesc = Some(d.shownReason()), Some(suspendReasons[d.shownReason()])
 	}
+
 	if g.in.cfg.Readings.HardenedIsLeast && (primary || (g.offlined && g.st.LastRole == RolePrimary)) {
 		row.LastHardenedLSN = optLSN(g.in.hardenedLSN(m.leastHardened()))
 	}
+
 	if primary {
 		row.QuorumCommitLSN, row.QuorumCommitTime = optLSN(d.applied), Some(d.appliedTime)
 	} else {
 		row.LastReceivedLSN, row.LastRedoneLSN, row.LastRedoneTime = optLSN(d.next), optLSN(g.in.redone(d)),
 			Some(d.endTime)
 		row.LastCommitLSN, row.LastCommitTime = optLSN(d.end), Some(d.endTime)
+
 		row.LogSendQueueSize, row.LogSendRate, row.RedoQueueSize, row.RedoRate = Some(int64(0)), Some(int64(0)),
 			Some(g.in.redoQueue(d)>>10), Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
 		row.SecondaryLagSeconds = Some(int64(0))
@@ -469,6 +535,7 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 			row.LastReceivedTime = Some(m.received)
 		}
 	}
+
 	return row
 }
 
@@ -479,8 +546,10 @@ func (m *member) leastHardened() LSN {
 		if p.replica().Availability != SynchronousCommit {
 			continue
 		}
+
 		l = min(l, max(p.copyOf(m).hardened, m.db.image.LSN))
 	}
+
 	return l
 }
 
@@ -490,6 +559,7 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 	c := p.copyOf(m)
 	st := m.syncState(p)
 	h := syncHealth(p.replica().Availability, st)
+
 	row := DatabaseReplicaStateRow{
 		DatabaseID:                d.state.ID,
 		GroupID:                   g.id(),
@@ -507,14 +577,17 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 	if c.suspended {
 		row.SuspendReason, row.SuspendReasonDesc = Some(c.reason), Some(suspendReasons[c.reason])
 	}
+
 	queue := int64(0)
 	for _, r := range d.log[d.log.after(c.hardened):] {
 		queue += int64(r.Bytes)
 	}
+
 	if c.hardened != 0 {
 		row.LastSentLSN, row.LastReceivedLSN, row.LastHardenedLSN = optLSN(c.sent), optLSN(c.hardened),
 			optLSN(c.hardened)
 		row.LastRedoneLSN, row.LastCommitLSN, row.EndOfLogLSN = optLSN(c.redone), optLSN(c.redone), optLSN(c.hardened)
+
 		row.LogSendQueueSize, row.RedoQueueSize = Some(queue/1024), Some(c.redoQueue/1024)
 		row.LogSendRate, row.RedoRate = Some(rateKB(g.in.cfg.Timings.ShipGigabyte)),
 			Some(rateKB(g.in.cfg.Timings.RedoGigabyte))
@@ -522,15 +595,19 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 			row.LastHardenedTime, row.LastReceivedTime, row.LastRedoneTime, row.LastCommitTime = Some(c.hardenedAt),
 				Some(c.hardenedAt), Some(c.hardenedAt), Some(c.hardenedAt)
 		}
+
 		if !c.sentAt.IsZero() {
 			row.LastSentTime = Some(c.sentAt)
 		}
+
 		lag := int64(0)
 		if i := d.log.after(c.hardened); i < len(d.log) {
 			lag = int64(g.in.wall().Sub(d.log[i].Time).Seconds())
 		}
+
 		row.SecondaryLagSeconds = Some(max(0, lag))
 	}
+
 	// Nobody measures a copy that nothing is sent to: the queue to send is unknown, and a suspended
 	// one is said to be 0 s behind.
 	none := Opt[int64]{}
@@ -542,6 +619,7 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 	case c.suspended:
 		row.LogSendQueueSize, row.SecondaryLagSeconds = none, Some(int64(0))
 	}
+
 	return row
 }
 
@@ -549,20 +627,24 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 // next call.
 func (in *Instance) DatabaseClusterStates(now time.Time, id SessionID) ([]DatabaseClusterStateRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	l := in.scratch.members[:0]
 	for _, g := range in.groups {
 		if in.cfg.Readings.HidesCopies && g.st.Config.ClusterType == ClusterNone {
 			continue
 		}
+
 		for i := range g.st.Config.Replicas {
 			r := &g.st.Config.Replicas[i]
 			if r.Availability == ConfigurationOnly {
 				continue
 			}
+
 			for _, m := range g.members {
 				row := DatabaseClusterStateRow{
 					ReplicaID:        r.ID,
@@ -574,21 +656,26 @@ func (in *Instance) DatabaseClusterStates(now time.Time, id SessionID) ([]Databa
 				if r.ID == g.st.Replica && m.db != nil {
 					row.RecoveryLSN, row.TruncationLSN = optLSN(in.recoveryLSN(m.db)), optLSN(m.db.image.LSN)
 				}
+
 				l = append(l, row)
 			}
 		}
 	}
+
 	in.scratch.members = l
+
 	return l, nil
 }
 
 // ReplicaClusterStates is sys.dm_hadr_availability_replica_cluster_states.
 func (in *Instance) ReplicaClusterStates(now time.Time, id SessionID) ([]ReplicaClusterStateRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	var l []ReplicaClusterStateRow
 	for _, g := range in.groups {
 		for i := range g.st.Config.Replicas {
@@ -603,37 +690,44 @@ func (in *Instance) ReplicaClusterStates(now time.Time, id SessionID) ([]Replica
 				row.JoinState = 1
 				row.JoinStateDesc = "JOINED_STANDALONE_INSTANCE"
 			}
+
 			l = append(l, row)
 		}
 	}
+
 	return l, nil
 }
 
 // GroupDatabases is sys.availability_databases_cluster.
 func (in *Instance) GroupDatabases(now time.Time, id SessionID) []GroupDatabaseRow {
 	in.begin(now)
+
 	s := in.session(id)
 	var l []GroupDatabaseRow
 	for _, g := range in.groups {
 		if !in.maySeeGroup(s, g.id()) {
 			continue
 		}
+
 		for _, d := range g.st.Config.Databases {
 			l = append(l, GroupDatabaseRow{GroupID: g.id(), GroupDatabaseID: d.ID, DatabaseName: d.Name})
 		}
 	}
+
 	return l
 }
 
 // GroupListeners is sys.availability_group_listeners.
 func (in *Instance) GroupListeners(now time.Time, id SessionID) []ListenerRow {
 	in.begin(now)
+
 	s := in.session(id)
 	var l []ListenerRow
 	for _, g := range in.groups {
 		if !in.maySeeGroup(s, g.id()) {
 			continue
 		}
+
 		for _, x := range g.st.Config.Listeners {
 			l = append(l, ListenerRow{
 				GroupID:      g.id(),
@@ -644,6 +738,7 @@ func (in *Instance) GroupListeners(now time.Time, id SessionID) []ListenerRow {
 			})
 		}
 	}
+
 	return l
 }
 
@@ -651,6 +746,7 @@ func (in *Instance) GroupListeners(now time.Time, id SessionID) []ListenerRow {
 // executor's (Host.Sleep).
 func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.can(s, "VIEW SERVER STATE") {
 		return nil, Errors{
@@ -658,7 +754,9 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 			msg(297, 16, 1, "The user does not have permission to perform this action."),
 		}
 	}
+
 	t := in.wall()
+
 	data := map[string]string{
 		"system":   `<system spinlockBackoffs="0" sickSpinlockType="none" sickSpinlockTypeAfterAv="none" latchWarnings="0" isAccessViolationOccurred="0" writeAccessViolationCount="0" totalDumpRequests="0" intervalDumpRequests="0" nonYieldingTasksReported="0" pageFaults="0" systemCpuUtilization="1" sqlCpuUtilization="1" BadPagesDetected="0" BadPagesFixed="0"/>`,
 		"resource": `<resource lastNotification="RESOURCE_MEMPHYSICAL_HIGH" outOfMemoryExceptions="0" isAnyPoolOutOfMemory="0" processOutOfMemoryPeriod="0"><memoryReport name="Process/System Counts" unit="Value"/></resource>`,
@@ -683,14 +781,17 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 			r.State = 0
 			r.StateDesc = "unknown"
 		}
+
 		for _, c := range in.faults.components {
 			if c.ComponentName == n {
 				r.State = c.State
 				r.StateDesc = c.StateDesc
 			}
 		}
+
 		l = append(l, r)
 	}
+
 	for _, g := range in.groups {
 		if g.role == RolePrimary {
 			l = append(l, DiagnosticsRow{
@@ -704,5 +805,6 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 			})
 		}
 	}
+
 	return l, nil
 }

@@ -9,6 +9,7 @@ func (in *Instance) SeedingHistory(now time.Time, id SessionID) ([]AutomaticSeed
 		r := &l[i]
 		r.StartTime, r.CompletionTime.V = in.LocalTime(r.StartTime), in.LocalTime(r.CompletionTime.V)
 	}
+
 	return l, err
 }
 
@@ -24,5 +25,6 @@ func (in *Instance) SeedingStreams(now time.Time, id SessionID) ([]PhysicalSeedi
 			}
 		}
 	}
+
 	return l, err
 }

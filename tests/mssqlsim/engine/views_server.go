@@ -13,6 +13,7 @@ func copyGUID(g GUID) Opt[GUID] { return Opt[GUID]{V: g, OK: !g.IsZero()} }
 // Databases is sys.databases.
 func (in *Instance) Databases(now time.Time, id SessionID) []DatabaseRow {
 	in.begin(now)
+
 	s := in.session(id)
 	l := make([]DatabaseRow, 0, len(in.dbs))
 	for _, d := range in.listed(s) {
@@ -20,6 +21,7 @@ func (in *Instance) Databases(now time.Time, id SessionID) []DatabaseRow {
 			l = append(l, in.shownRow(s, d))
 		}
 	}
+
 	return l
 }
 
@@ -59,11 +61,13 @@ func (in *Instance) databaseRow(d *database) DatabaseRow {
 		LogBytes:           in.logBytes(d),
 		UnsavedBytes:       d.unsaved.of(d.log[d.log.after(d.state.LogBackup):]),
 	}
+
 	r.IsEncrypted, r.HasServiceKey = d.keys().On, d.keys().ServiceKey != ""
 	m := d.member
 	if m != nil {
 		r.ReplicaID, r.GroupDatabaseID = copyGUID(m.group.st.Replica), copyGUID(d.state.GroupDB)
 	}
+
 	switch {
 	case m != nil && m.pinned():
 		r.LogReuseWait = 9
@@ -78,6 +82,7 @@ func (in *Instance) databaseRow(d *database) DatabaseRow {
 		r.LogReuseWait = 2
 		r.LogReuseWaitDesc = "LOG_BACKUP"
 	}
+
 	return r
 }
 
@@ -86,6 +91,7 @@ func (in *Instance) dataBytes(d *database) int64 {
 	for _, f := range d.state.MoreFiles {
 		n += f.Size
 	}
+
 	return n
 }
 
@@ -95,6 +101,7 @@ func (d *database) firstFileBytes() int64 {
 	if d.content != nil {
 		n += d.content.bytes - d.content.rewritten
 	}
+
 	return max(n, d.state.DataSize)
 }
 
@@ -107,10 +114,12 @@ func (in *Instance) logBytes(d *database) int64 {
 // RecoveryStatus is sys.database_recovery_status.
 func (in *Instance) RecoveryStatus(now time.Time, id SessionID) []RecoveryStatusRow {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.can(s, "VIEW ANY DEFINITION") {
 		return nil
 	}
+
 	l := make([]RecoveryStatusRow, 0, len(in.dbs))
 	for _, d := range in.listed(s) {
 		fork, first := d.recoveryFork()
@@ -124,11 +133,14 @@ func (in *Instance) RecoveryStatus(now time.Time, id SessionID) []RecoveryStatus
 		if !d.state.Restored {
 			r.LastLogBackupLSN = optLSN(beyond(d.state.LogBackup))
 		}
+
 		if fork != first {
 			r.ForkPointLSN = optLSN(beyond(forkAt(d.forks(), d.end, Fork.recovers).Before))
 		}
+
 		l = append(l, r)
 	}
+
 	return l
 }
 
@@ -137,17 +149,20 @@ func optLSN(l LSN) Opt[LSN] { return Opt[LSN]{V: l, OK: l != 0} }
 // Files is sys.master_files.
 func (in *Instance) Files(now time.Time, id SessionID) []FileRow {
 	in.begin(now)
+
 	s := in.session(id)
 	var l []FileRow
 	for _, d := range in.listed(s) {
 		if !in.can(s, "VIEW ANY DEFINITION") && !in.isUser(s, d) {
 			continue
 		}
+
 		for _, f := range in.files(d) {
 			f.DatabaseID = s.idOf(d)
 			l = append(l, f)
 		}
 	}
+
 	return l
 }
 
@@ -171,6 +186,7 @@ func (in *Instance) files(d *database) []FileRow {
 		data.RedoLSN = beyond(d.end)
 		data.RedoFork, _ = d.recoveryFork()
 	}
+
 	l := []FileRow{
 		data,
 		{
@@ -192,6 +208,7 @@ func (in *Instance) files(d *database) []FileRow {
 		data.Pages = f.Size / pageBytes
 		l = append(l, data)
 	}
+
 	return l
 }
 
@@ -199,12 +216,14 @@ func (in *Instance) files(d *database) []FileRow {
 func (in *Instance) Sessions(now time.Time, id SessionID) ([]SessionRow, error) {
 	in.begin(now)
 	s := in.session(id)
+
 	all := in.viewState(s) == nil
 	var l []SessionRow
 	for _, o := range in.sessions {
 		if o.dead || (!all && o != s) {
 			continue
 		}
+
 		r := SessionRow{
 			ID:               o.id,
 			LoginTime:        o.since,
@@ -226,16 +245,20 @@ func (in *Instance) Sessions(now time.Time, id SessionID) ([]SessionRow, error) 
 		if o.inside != nil {
 			r.ContainedGroup = Some(o.inside.id())
 		}
+
 		if o.running {
 			r.Status = "running"
 		} else if !o.ended.IsZero() {
 			r.LastRequestEnd = Some(o.ended)
 		}
+
 		if o.txn != nil {
 			r.OpenTransactions = 1
 		}
+
 		l = append(l, r)
 	}
+
 	return l, nil
 }
 
@@ -243,12 +266,14 @@ func (in *Instance) Sessions(now time.Time, id SessionID) ([]SessionRow, error) 
 func (in *Instance) Requests(now time.Time, id SessionID) ([]RequestRow, error) {
 	in.begin(now)
 	s := in.session(id)
+
 	all := in.viewState(s) == nil
 	var l []RequestRow
 	for _, o := range in.sessions {
 		if o.dead || !o.running || (!all && o != s) {
 			continue
 		}
+
 		r := RequestRow{
 			SessionID:  o.id,
 			StartTime:  o.began,
@@ -261,62 +286,77 @@ func (in *Instance) Requests(now time.Time, id SessionID) ([]RequestRow, error) 
 		if o.transfer != nil {
 			in.progress(o.transfer, &r)
 		}
+
 		if w := o.wait; w != nil {
 			r.Status, r.WaitType, r.WaitStart, r.WaitTime = "suspended", Some(w.kind), w.since, in.now.Sub(w.since)
 			if w.blocker != nil {
 				r.BlockingSession = w.blocker.id
 			}
+
 			if w.kind == waitForRecovery {
 				r.Command = alterGroupCommand
 			}
 		}
+
 		l = append(l, r)
 	}
+
 	if all {
 		l = append(l, in.backgroundRequests()...)
 	}
+
 	return l, nil
 }
 
 // KillSession is KILL: 6106 (not active), 6104 (own).
 func (in *Instance) KillSession(now time.Time, id, victim SessionID) error {
 	in.begin(now)
+
 	s := in.session(id)
 	if !in.can(s, "ALTER ANY CONNECTION") {
 		return msg(6102, 14, 1, "User does not have permission to use the KILL statement.")
 	}
+
 	if victim == id {
 		return msg(6104, 16, 1, "Cannot use KILL to kill your own process.")
 	}
+
 	if in.session(victim) == in.nobody || in.session(victim).dead {
 		return msg(6106, 16, 2, "Process ID %d is not an active process ID.", victim)
 	}
+
 	in.kill(func(o *session) bool { return o.id == victim }, killedError())
+
 	return nil
 }
 
 // ReadErrorLog is sp_readerrorlog: log 0 is the current one; both filters must match, "" matches all.
 func (in *Instance) ReadErrorLog(now time.Time, id SessionID, log int, filter1, filter2 string) ([]ErrorLogRow, error) {
 	in.begin(now)
+
 	if !in.can(in.session(id), "VIEW ANY ERROR LOG") {
 		return nil, msg(229, 14, 5,
 			"The EXECUTE permission was denied on the object 'xp_readerrorlog', "+
 				"database 'mssqlsystemresource', schema 'sys'.")
 	}
+
 	lines := in.errorLog
 	if log > 0 {
 		if log > len(in.oldLogs) {
 			return nil, msg(22004, 16, 1,
 				"Failed to open loopback connection. Please see event log for more information.")
 		}
+
 		lines = in.oldLogs[log-1]
 	}
+
 	var l []ErrorLogRow
 	for _, r := range lines {
 		if containsFold(r.Text, filter1) && containsFold(r.Text, filter2) {
 			l = append(l, r)
 		}
 	}
+
 	return l, nil
 }
 
@@ -327,13 +367,16 @@ func containsFold(s, part string) bool {
 // CycleErrorLog is sp_cycle_errorlog.
 func (in *Instance) CycleErrorLog(now time.Time, id SessionID) error {
 	in.begin(now)
+
 	if !in.isSysadmin(in.session(id)) {
 		return msg(229, 14, 5,
 			"The EXECUTE permission was denied on the object 'sp_cycle_errorlog', database 'master', schema 'sys'.")
 	}
+
 	in.oldLogs = append([][]ErrorLogRow{in.errorLog}, in.oldLogs[:min(5, len(in.oldLogs))]...)
 	in.errorLog = nil
 	in.log(0, in.session(id).process(), "The error log has been reinitialized. See the previous log for older entries.")
+
 	return nil
 }
 
@@ -346,9 +389,11 @@ func (in *Instance) RaiseLog(now time.Time, id SessionID, number int32, text str
 // SysInfo is sys.dm_os_sys_info.
 func (in *Instance) SysInfo(now time.Time, id SessionID) (SysInfoRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return SysInfoRow{}, err
 	}
+
 	return SysInfoRow{
 		StartTime:         in.started,
 		MillisecondTicks:  in.wall().Sub(in.started).Milliseconds(),
@@ -366,13 +411,16 @@ func (in *Instance) SysInfo(now time.Time, id SessionID) (SysInfoRow, error) {
 // HostInfo is sys.dm_os_host_info.
 func (in *Instance) HostInfo(now time.Time, id SessionID) (HostInfoRow, error) {
 	in.begin(now)
+
 	if err := in.viewState(in.session(id)); err != nil {
 		return HostInfoRow{}, err
 	}
+
 	arch := "X64"
 	if runtime.GOARCH == "arm64" {
 		arch = "ARM64"
 	}
+
 	return HostInfoRow{
 		Platform:        "Linux",
 		Distribution:    in.cfg.HostDistribution,
@@ -388,6 +436,7 @@ func (in *Instance) Property(name string) any {
 		if b {
 			return 1
 		}
+
 		return 0
 	}
 	switch strings.ToLower(name) {
@@ -405,6 +454,7 @@ func (in *Instance) Property(name string) any {
 		if p := strings.Split(in.cfg.Version, "."); len(p) > 2 {
 			return p[2]
 		}
+
 		return nil
 	case "productlevel":
 		return "RTM"
@@ -421,6 +471,7 @@ func (in *Instance) Property(name string) any {
 		case strings.HasPrefix(in.cfg.Edition, "Enterprise"):
 			return 1804890536
 		}
+
 		return -2117995310
 	case "engineedition":
 		switch {
@@ -429,6 +480,7 @@ func (in *Instance) Property(name string) any {
 		case strings.HasPrefix(in.cfg.Edition, "Standard"), strings.HasPrefix(in.cfg.Edition, "Web"):
 			return 2
 		}
+
 		return 3
 	case "ishadrenabled":
 		return flag(in.cfg.HADR)
@@ -436,6 +488,7 @@ func (in *Instance) Property(name string) any {
 		if !in.cfg.HADR {
 			return 2
 		}
+
 		return 1
 	case "isclustered", "issingleuser", "isintegratedsecurityonly", "isxtpsupported", "isfulltextinstalled",
 		"ispolybaseinstalled", "islocaldb",
@@ -471,5 +524,6 @@ func (in *Instance) Property(name string) any {
 	case "buildclrversion":
 		return "v4.0.30319"
 	}
+
 	return nil
 }

@@ -17,12 +17,14 @@ func ask[T any](n *node, view func(in *engine.Instance, now time.Time, id engine
 		v = view(in, n.c.now, s.id)
 		in.Logout(n.c.now, s.id)
 	})
+
 	return v
 }
 
 // copyOn is what n says of o's copy of db.
 func (n *node) copyOn(o *node) engine.DatabaseReplicaStateRow {
 	id := n.state(o).ReplicaID
+
 	return ask(n, func(in *engine.Instance, now time.Time, s engine.SessionID) (row engine.DatabaseReplicaStateRow) {
 		rows, _ := in.DatabaseReplicaStates(now, s)
 		for _, r := range rows {
@@ -30,6 +32,7 @@ func (n *node) copyOn(o *node) engine.DatabaseReplicaStateRow {
 				row = r
 			}
 		}
+
 		return row
 	})
 }
@@ -50,25 +53,32 @@ func TestNobodyMeasuresACopyThatGetsNothing(t *testing.T) {
 		return err
 	})
 	c.run(time.Second)
+
 	before := a.copyOn(b)
 	for k := range 20 {
 		a.sa().mustInsert("db", k)
 	}
+
 	c.run(time.Minute)
+
 	if r := a.copyOn(b); !r.IsSuspended ||
 		r.LogSendQueueSize.OK ||
 		r.SecondaryLagSeconds != engine.Some(int64(0)) ||
 		r.RedoQueueSize != before.RedoQueueSize {
 		t.Errorf("a suspended copy, behind for a minute: %+v", r)
 	}
+
 	d.kill()
 	c.run(12 * time.Second)
+
 	if r := a.copyOn(d); r.LogSendQueueSize.OK || r.RedoQueueSize.OK || r.SecondaryLagSeconds.OK {
 		t.Errorf("a copy that is not connected: %+v", r)
 	}
+
 	if r := a.state(d); r.RoleDesc.V != "SECONDARY" || r.ConnectedStateDesc.V != "DISCONNECTED" {
 		t.Errorf("a lost replica: %+v", r)
 	}
+
 	reuse := ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) engine.DatabaseRow {
 		return newest(in.Databases(now, s))
 	})
@@ -85,11 +95,14 @@ func TestAnOldPrimaryAfterItsRestartKnowsNoLease(t *testing.T) {
 	a.kill()
 	a.start()
 	c.run(time.Second)
+
 	if r := a.state(a); r.RoleDesc.V != "RESOLVING" || r.WriteLeaseRemainingTicks.OK {
 		t.Errorf("after a restart: %+v", r)
 	}
+
 	a.kill()
 	c.run(12 * time.Second)
+
 	if p := ask(b, func(in *engine.Instance, now time.Time, s engine.SessionID) engine.Opt[string] {
 		rows, _ := in.GroupStates(now, s)
 		return rows[0].PrimaryReplica
@@ -105,6 +118,7 @@ func TestSeedingsWaitForTheirTurn(t *testing.T) {
 	a := c.add("a", slow)
 	b := c.add("b", slow)
 	c.group(external(), a, b)
+
 	s := a.sa()
 	for i := range 6 {
 		name := "db" + string(rune('0'+i))
@@ -114,23 +128,31 @@ func TestSeedingsWaitForTheirTurn(t *testing.T) {
 			return in.AddDatabase(now, id, "ag", []string{name})
 		})
 	}
+
 	states := func(n *node) string {
 		var l []string
 		for _, r := range n.seeding() {
 			l = append(l, r.CurrentState)
 		}
+
 		slices.Sort(l)
+
 		return strings.Join(slices.Compact(l), " ")
 	}
 	c.run(time.Second)
+
 	if got := states(a) + ", " + states(b); got != "LIMIT_CONCURRENT_BACKUPS SENDING_FILE_LIST, PENDING" {
 		t.Errorf("at first: %s", got)
 	}
+
 	c.run(3 * time.Second)
+
 	if got := states(a) + ", " + states(b); got != "LIMIT_CONCURRENT_BACKUPS SEEDING, PENDING SEEDING" {
 		t.Errorf("then: %s", got)
 	}
+
 	c.run(time.Minute)
+
 	if got := states(a) + ", " + states(b); got != "COMPLETED, COMPLETED" {
 		t.Errorf("in the end: %s", got)
 	}
@@ -143,10 +165,13 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		c, a, b, d = trio(t, external(), set)
 		a.kill()
 		c.run(12 * time.Second)
+
 		if err := b.failover(false); err != nil {
 			t.Fatal(err)
 		}
+
 		c.until("b PRIMARY", 20*time.Second, func() bool { return b.role("ag") == 1 })
+
 		return c, a, b, d
 	}
 	observable(t, []reading{
@@ -163,6 +188,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 			set:  func(r *engine.Readings) { r.SeedingChecksEnd = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, _, b, _ := promoted(t, set)
+
 				return !slices.ContainsFunc(b.seeding(), func(r engine.AutomaticSeedingRow) bool {
 					return r.CurrentState == "CHECK_IF_SEEDING_NEEDED" && !r.CompletionTime.OK
 				})
@@ -174,6 +200,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, b, d := promoted(t, set)
 				c.run(30 * time.Second)
+
 				return !b.state(d).ConnectedState.OK || b.state(d).ConnectedState.V == 0
 			},
 		},
@@ -187,6 +214,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.group(external(), a, b)
 				c.addDatabase(a)
 				c.run(30 * time.Second)
+
 				return a.sync(b) == "SYNCHRONIZING"
 			},
 		},
@@ -206,6 +234,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				) (engine.WaitID, error) {
 					return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
 				})
+
 				return err != nil && engine.Messages(err)[0].Number == 41180
 			},
 		},
@@ -217,6 +246,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				a.kill()
 				a.start()
 				c.run(time.Second)
+
 				return a.databaseState() == "RESTORING"
 			},
 		},
@@ -233,19 +263,24 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				d.kill()
 				c.addDatabase(a, b)
 				d.start()
+
 				if err := d.setSecondary(); err != nil {
 					t.Fatal(err)
 				}
+
 				c.until("the seeding of c", time.Minute, func() bool {
 					rows := d.seeding()
 					return len(rows) > 0 && rows[0].CurrentState == "SEEDING"
 				})
 				a.kill()
 				c.run(12 * time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(10 * time.Minute)
+
 				hung := b.sync(d) == ""
 				for _, automatic := range []bool{false, true} {
 					b.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -255,7 +290,9 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 						})
 					})
 				}
+
 				c.until("the copy on c", time.Minute, func() bool { return b.sync(d) == "SYNCHRONIZED" })
+
 				return hung
 			},
 		},
@@ -266,9 +303,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Timings.Redial = 2 * time.Minute }, set)
 				a.kill()
 				c.run(12 * time.Second)
+
 				if err := b.failover(false); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(30 * time.Second)
 				a.start()
 				c.run(time.Second)
@@ -276,6 +315,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.until("a in step", 5*time.Minute, func() bool {
 					return a.setSecondary() == nil && b.sync(a) == "SYNCHRONIZED"
 				})
+
 				return number(err) == 41104
 			},
 		},
@@ -287,9 +327,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
 				}
+
 				s := a.sa()
 				s.createDatabase("new")
 				s.backup("new")
+
 				return number(s.call(func(
 					in *engine.Instance,
 					now time.Time,
@@ -306,22 +348,29 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c, a, b, _ := trio(t, external(), set)
 				a.kill()
 				c.run(12 * time.Second)
+
 				for _, force := range []bool{true, false} {
 					if err := b.offline(); err != nil {
 						t.Fatal(err)
 					}
+
 					if err := b.failover(force); err != nil {
 						t.Fatal(err)
 					}
+
 					c.until("b PRIMARY", 20*time.Second, func() bool { return b.role("ag") == 1 })
 					c.run(20 * time.Second)
 				}
+
 				a.start()
 				c.run(5 * time.Second)
+
 				if err := a.setSecondary(); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(20 * time.Second)
+
 				return !a.copyOn(a).IsSuspended
 			},
 		},
@@ -332,9 +381,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c, a, b, d := trio(t, external(), set)
 				a.kill()
 				c.run(12 * time.Second)
+
 				if err := b.failover(true); err != nil {
 					t.Fatal(err)
 				}
+
 				c.until("b PRIMARY", 20*time.Second, func() bool { return b.role("ag") == 1 })
 				c.run(20 * time.Second)
 				data := func(action engine.HADRAction) {
@@ -344,19 +395,25 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					})
 					c.run(2 * time.Second)
 				}
+
 				if r := b.copyOn(d); !r.IsSuspended || r.SuspendReasonDesc.V != "SUSPEND_FROM_PARTNER" {
 					t.Errorf("the new primary does not hold it back: %+v", r)
 				}
+
 				held := !d.copyOn(d).IsSuspended
 				data(engine.HADRResume)
+
 				if (b.sync(d) != "SYNCHRONIZED") != held {
 					t.Errorf("after RESUME it is %s", b.sync(d))
 				}
+
 				data(engine.HADRSuspend)
 				data(engine.HADRResume)
+
 				if b.sync(d) != "SYNCHRONIZED" {
 					t.Errorf("after SUSPEND and RESUME it is %s", b.sync(d))
 				}
+
 				return held
 			},
 		},
@@ -368,7 +425,9 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				if err := a.offline(); err != nil {
 					t.Fatal(err)
 				}
+
 				c.run(time.Second)
+
 				return a.copyOn(a).LastHardenedLSN.V > b.copyOn(b).LastHardenedLSN.V
 			},
 		},
@@ -384,13 +443,16 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(time.Second)
 				a.sa().mustInsert("db", 1)
 				c.run(time.Second)
+
 				before := a.copyOn(a).LastHardenedLSN.V < d.copyOn(d).LastHardenedLSN.V
 				if err := a.offline(); err != nil {
 					t.Fatal(err)
 				}
+
 				if after := a.copyOn(a).LastHardenedLSN.V < d.copyOn(d).LastHardenedLSN.V; after != before {
 					t.Errorf("before OFFLINE %v, after it %v", before, after)
 				}
+
 				return before
 			},
 		},
@@ -407,6 +469,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 			set:  func(r *engine.Readings) { r.ClusterTypeInCapitals = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
+
 				return ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) string {
 					return in.AvailabilityGroups(now, s)[0].ClusterTypeDesc
 				}) == "EXTERNAL"
@@ -432,6 +495,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 						Databases: []string{"db"},
 					})
 				})
+
 				return ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) int {
 					rows, _ := in.DatabaseClusterStates(now, s)
 					return len(rows)
@@ -454,6 +518,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					return in.AddDatabase(now, id, "ag", []string{"db"})
 				})
 				c.run(5 * time.Second)
+
 				machine := ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) string {
 					rows, _ := in.SeedingStreams(now, s)
 					return rows[0].RemoteMachineName
@@ -461,6 +526,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				if machine != "b" && machine != urlOf("b") {
 					t.Fatalf("the stream goes to %q", machine)
 				}
+
 				return machine == "b"
 			},
 		},
@@ -473,6 +539,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				if l[0].Number != 47116 {
 					t.Fatalf("refused with %v", l)
 				}
+
 				return len(l) == 2
 			},
 		},
@@ -501,9 +568,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 						_, err = in.AddDatabase(a.c.now, id, "ag", []string{"new"})
 					}
 				})
+
 				if err != nil && number(err) != 15247 {
 					t.Fatal(err)
 				}
+
 				return err != nil
 			},
 		},
@@ -532,6 +601,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				) (engine.WaitID, error) {
 					return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
 				})
+
 				return err != nil && engine.Messages(err)[0].Number == 35250
 			},
 		},
@@ -543,9 +613,11 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					c.Timings.CopyRecovery = 30 * time.Second
 				}, set)
 				c.run(time.Minute)
+
 				if err := errors.Join(b.offline(), b.setSecondary()); err != nil {
 					t.Fatal(err)
 				}
+
 				c.until("b in step again", 10*time.Second, func() bool {
 					return b.role("ag") == 2 && a.sync(b) == "SYNCHRONIZED"
 				})
@@ -553,15 +625,18 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					return in.SetSessionContext(now, id, "external_cluster", "yes", false, false)
 				})
+
 				w, err := s.start(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.Failover(now, id, "ag", false)
 				})
 				if err != nil || w == 0 {
 					t.Fatalf("FAILOVER did not wait: %v", err)
 				}
+
 				c.run(15 * time.Second)
 				b.do(b.run, func(in *engine.Instance) { in.CancelWait(c.now, w) })
 				c.run(30 * time.Second)
+
 				return b.role("ag") == 1
 			},
 		},
@@ -574,12 +649,14 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					return in.CreateLogin(now, id, login)
 				})
+
 				err := s.call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return 0, in.AlterLogin(now, id, login)
 				})
 				if err != nil && number(err) != 15115 {
 					t.Fatal(err)
 				}
+
 				return err == nil
 			},
 		},
@@ -606,6 +683,7 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(5 * time.Second)
 				b.grant()
 				c.run(time.Minute)
+
 				denied := a.sync(b) == ""
 				for _, automatic := range []bool{false, true} {
 					a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -615,7 +693,9 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 						})
 					})
 				}
+
 				c.until("the copy on b", time.Minute, func() bool { return a.sync(b) == "SYNCHRONIZED" })
+
 				return denied
 			},
 		},

@@ -19,7 +19,9 @@ func (in *Instance) backgroundRequests() (l []RequestRow) {
 		if t.runs() {
 			r.PercentComplete, r.EstimatedCompletion = 100*(1-t.share(in.now)), t.left(in.now)
 		}
+
 		l = append(l, r)
+
 		return &l[len(l)-1]
 	}
 	for _, d := range in.dbs {
@@ -29,16 +31,19 @@ func (in *Instance) backgroundRequests() (l []RequestRow) {
 		case m != nil && m.group.role != RolePrimary && !d.backlog.since.IsZero(): // the redo thread, which has no end
 			add("DB STARTUP", d.state.ID, task{began: m.group.roleSince})
 		}
+
 		if d.rollback.runs() {
 			add("KILLED/ROLLBACK", d.state.ID, d.rollback).Status = "rollback"
 		}
 	}
+
 	for _, g := range in.groups {
 		if g.awaited.runs() && g.awaitedBy.done {
 			r := add(alterGroupCommand, MasterID, task{began: g.awaited.began})
 			r.Status, r.WaitType, r.WaitTime = "suspended", Some(waitForRecovery), r.Elapsed
 		}
 	}
+
 	return l
 }
 
@@ -62,15 +67,18 @@ type TransactionRow struct {
 // Transactions is sys.dm_tran_database_transactions: those that have written. A rollback uses up the reserved bytes.
 func (in *Instance) Transactions(now time.Time, id SessionID) ([]TransactionRow, error) {
 	in.begin(now)
+
 	s := in.session(id)
 	if err := in.viewState(s); err != nil {
 		return nil, err
 	}
+
 	var l []TransactionRow
 	for _, o := range in.sessions {
 		if o.txn == nil {
 			continue
 		}
+
 		for _, p := range o.txn.parts {
 			if n := int64(changeBytes(p.changes)); len(p.changes) > 0 {
 				l = append(l, TransactionRow{
@@ -83,6 +91,7 @@ func (in *Instance) Transactions(now time.Time, id SessionID) ([]TransactionRow,
 			}
 		}
 	}
+
 	for _, d := range in.dbs {
 		key := int64(d.state.ID) << 16
 		if d.long.timer != nil && d.open > 0 {
@@ -94,6 +103,7 @@ func (in *Instance) Transactions(now time.Time, id SessionID) ([]TransactionRow,
 				Reserved:   d.open,
 			})
 		}
+
 		if t := d.rollback; t.runs() {
 			left := t.bytesLeft(in.now)
 			l = append(l, TransactionRow{
@@ -106,12 +116,14 @@ func (in *Instance) Transactions(now time.Time, id SessionID) ([]TransactionRow,
 			})
 		}
 	}
+
 	return l, nil
 }
 
 // replicaCounters are those of the object Database Replica, in kilobytes.
 func (in *Instance) replicaCounters(rows []CounterRow) []CounterRow {
 	var total [3]int64
+
 	add := func(instance string, bytes [3]int64) {
 		for i, name := range [...]string{"Log remaining for undo", "Total Log requiring undo", "Recovery Queue"} {
 			rows = append(rows, CounterRow{
@@ -133,8 +145,10 @@ func (in *Instance) replicaCounters(rows []CounterRow) []CounterRow {
 			add(d.state.Name, [3]int64{2: in.redoQueue(d)})
 		}
 	}
+
 	if len(in.groups) > 0 {
 		add("_Total", total)
 	}
+
 	return rows
 }

@@ -12,6 +12,7 @@ func Length(content []byte) int64 {
 	if n, _, err := cutFrame(content[max(0, len(content)-frameHead-8):], frameLength); err == nil && len(n) == 8 {
 		return max(int64(binary.LittleEndian.Uint64(n)), int64(len(content)))
 	}
+
 	return int64(len(content))
 }
 
@@ -22,6 +23,7 @@ func (in *Instance) Written(t *Transfer) [][]byte {
 	if !in.sized() || t.backup == nil {
 		return nil
 	}
+
 	return t.backup.declare(t.backup.incomplete(), in.compressed(t, t.done+t.logMeanwhile()))
 }
 
@@ -30,6 +32,7 @@ func (t *Transfer) logMeanwhile() int64 {
 	if !dataBackup(t) {
 		return 0
 	}
+
 	return bytesBetween(t.backup.from, max(t.backup.from, t.db.end))
 }
 
@@ -37,6 +40,7 @@ func (in *Instance) compressed(t *Transfer, bytes int64) int64 {
 	if t.backup.set.Compression == "" {
 		return bytes
 	}
+
 	return int64(float64(bytes) * in.cfg.BackupRatio)
 }
 
@@ -46,6 +50,7 @@ func (b *backupRun) declare(devices [][]byte, bytes int64) [][]byte {
 		devices[i] = appendFrame(devices[i], frameLength,
 			binary.LittleEndian.AppendUint64(nil, uint64(b.before+bytes)/uint64(len(devices))))
 	}
+
 	return devices
 }
 
@@ -54,9 +59,11 @@ func (in *Instance) account() {
 	if !in.sized() {
 		return
 	}
+
 	m := in.volume
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.databases = 0
 	if m.capacity > 0 {
 		for _, d := range in.dbs {
@@ -70,13 +77,16 @@ func (in *Instance) logIsFull(d *database, bytes int64) bool {
 	if !in.sized() || emptyLog+d.used.of(d.log)+bytes <= d.state.LogSize {
 		return false
 	}
+
 	m := in.volume
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	full := m.capacity > 0 && m.used()+bytes > m.capacity
 	if full {
 		m.refused++
 	}
+
 	return full
 }
 

@@ -17,11 +17,13 @@ type wait struct {
 
 func (in *Instance) newWait(s *session, kind string, cancel func()) *wait {
 	in.nextWait++
+
 	w := &wait{id: in.nextWait, session: s, kind: kind, since: in.now, cancel: cancel, left: 1}
 	in.waits[w.id] = w
 	if s != nil {
 		s.wait = w
 	}
+
 	return w
 }
 
@@ -30,14 +32,18 @@ func (in *Instance) complete(w *wait, err error) {
 	if w == nil || w.done {
 		return
 	}
+
 	if err == nil && w.answer != nil {
 		err = w.answer()
 	}
+
 	w.done = true
 	delete(in.waits, w.id)
+
 	if w.session != nil && w.session.wait == w {
 		w.session.wait = nil
 	}
+
 	in.emit(Complete{Wait: w.id, Err: err})
 }
 
@@ -46,6 +52,7 @@ func (in *Instance) part(w *wait) {
 	if w == nil || w.done {
 		return
 	}
+
 	w.left--
 	if w.left == 0 {
 		in.complete(w, nil)
@@ -56,15 +63,19 @@ func (in *Instance) part(w *wait) {
 // changed stays: a commit that is in the log may still be acknowledged by the replicas.
 func (in *Instance) CancelWait(now time.Time, id WaitID) {
 	in.begin(now)
+
 	w := in.waits[id]
 	if w == nil {
 		return
 	}
+
 	w.done = true
 	delete(in.waits, id)
+
 	if w.session != nil && w.session.wait == w {
 		w.session.wait = nil
 	}
+
 	if w.cancel != nil {
 		w.cancel()
 	}
@@ -73,15 +84,19 @@ func (in *Instance) CancelWait(now time.Time, id WaitID) {
 // LimitLockWait ends a wait for a lock with 1222 after d (SET LOCK_TIMEOUT).
 func (in *Instance) LimitLockWait(now time.Time, id WaitID, d time.Duration) {
 	in.begin(now)
+
 	w := in.waits[id]
 	if w == nil {
 		return
 	}
+
 	in.after(d, func() {
 		if w.done {
 			return
 		}
+
 		in.complete(w, msg(1222, 16, 51, "Lock request time out period exceeded."))
+
 		if w.cancel != nil {
 			w.cancel()
 		}

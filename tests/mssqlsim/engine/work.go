@@ -32,6 +32,7 @@ func rateKB(gigabyte time.Duration) int64 {
 	if gigabyte == 0 {
 		return 1024
 	}
+
 	return bytesIn(time.Second, gigabyte) >> 10
 }
 
@@ -57,6 +58,7 @@ func (t task) left(now time.Time) time.Duration {
 	if !t.runs() {
 		return 0
 	}
+
 	return t.timer.at.Sub(now)
 }
 
@@ -65,6 +67,7 @@ func (t task) share(now time.Time) float64 {
 	if t.left(now) <= 0 {
 		return 0
 	}
+
 	return float64(t.left(now)) / float64(t.timer.at.Sub(t.began))
 }
 
@@ -103,15 +106,19 @@ func (in *Instance) Work() (l []Work) {
 	for _, d := range in.dbs {
 		add(WorkRecovery, d.state.Name, d.recovery)
 		add(WorkRollback, d.state.Name, d.rollback)
+
 		if !d.backlog.since.IsZero() && in.redoQueue(d) > 0 {
 			l = append(l, Work{Kind: WorkRedo, Database: d.state.Name, Ends: in.now.Add(in.redoTime(d))})
 		}
 	}
+
 	for _, g := range in.groups {
 		add(WorkPromotion, "", g.promotion)
 		add(WorkPromotion, "", g.awaited)
+
 		for i, m := range g.members {
 			add(WorkReverting, m.name, m.reverting)
+
 			for _, j := range m.jobs {
 				if j.running && !in.faults.seedStall {
 					steps, each := j.pace()
@@ -125,6 +132,7 @@ func (in *Instance) Work() (l []Work) {
 					})
 				}
 			}
+
 			for _, p := range g.peers {
 				if c := p.copies[i]; c.live && c.sending.runs() && m.db != nil && c.sent < m.db.end {
 					queue := bytesBetween(c.sent, m.db.next)
@@ -138,5 +146,6 @@ func (in *Instance) Work() (l []Work) {
 			}
 		}
 	}
+
 	return l
 }

@@ -31,10 +31,12 @@ type target struct {
 
 func targetOf(t *testing.T, addr, user, password string) target {
 	t.Helper()
+
 	a, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return target{Host: a.IP.String(), Port: a.Port, User: user, Password: password, Encrypt: true}
 }
 
@@ -75,6 +77,7 @@ type answer struct {
 // node runs steps on one connection of tedious.
 func node(t *testing.T, to target, steps ...step) []answer {
 	t.Helper()
+
 	modules := clients.NPM(t, "tedious@"+tediousVersion)
 	request, err := json.Marshal(struct {
 		target
@@ -83,31 +86,39 @@ func node(t *testing.T, to target, steps ...step) []answer {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
+
 	script, err := filepath.Abs(filepath.Join("testdata", "query.js"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := exec.CommandContext(ctx, "node", script)
 	c.Env = append(os.Environ(), "NODE_PATH="+modules)
 	c.Stdin = bytes.NewReader(request)
 	var out, errs bytes.Buffer
+
 	c.Stdout = &out
 	c.Stderr = &errs
 	if err := c.Run(); err != nil {
 		t.Fatalf("node: %v\n%s", err, errs.String())
 	}
+
 	if out.Len() == 0 {
 		t.Fatalf("node said nothing: the connection ended early\n%s", errs.String())
 	}
+
 	var answers []answer
 	if err := json.Unmarshal(out.Bytes(), &answers); err != nil {
 		t.Fatalf("node: %v\n%s", err, out.String())
 	}
+
 	if len(answers) != len(steps) {
 		t.Fatalf("node: %d answers to %d steps", len(answers), len(steps))
 	}
+
 	return answers
 }
 
@@ -116,27 +127,34 @@ func tsql(t *testing.T, to target, script string) string {
 	t.Helper()
 	program := clients.Program(t, "tsql", "freetds-bin")
 	conf := filepath.Join(t.TempDir(), "freetds.conf")
+
 	encryption := "require"
 	if !to.Encrypt {
 		encryption = "off"
 	}
+
 	text := fmt.Sprintf("[sim]\nhost = %s\nport = %d\ntds version = 7.4\nencryption = %s\nclient charset = UTF-8\n",
 		to.Host, to.Port, encryption)
 	if err := os.WriteFile(conf, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
+
 	args := []string{"-S", "sim", "-U", to.User, "-P", to.Password, "-o", "q"}
 	if to.Database != "" {
 		args = append(args, "-D", to.Database)
 	}
+
 	c := exec.CommandContext(ctx, program, args...)
 	c.Env = append(os.Environ(), "FREETDSCONF="+conf, "TDSDUMP=")
 	c.Stdin = strings.NewReader(script)
+
 	out, err := c.CombinedOutput()
 	if err != nil {
 		t.Fatalf("tsql: %v\n%s", err, out)
 	}
+
 	return string(out)
 }

@@ -29,6 +29,7 @@ func (echo) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session, tds
 			}},
 		}
 	}
+
 	return &echo{}, tds.LoginResult{
 		Database: "master",
 		Language: "us_english",
@@ -100,6 +101,7 @@ func everyType() ([]tds.Column, []sqltypes.Value, []any) {
 		{name: "null variant", typ: sqltypes.TVariant, v: sqltypes.Null(sqltypes.TVariant), want: nil},
 	}
 	var columns []tds.Column
+
 	var values []sqltypes.Value
 	var want []any
 	for _, r := range rows {
@@ -107,6 +109,7 @@ func everyType() ([]tds.Column, []sqltypes.Value, []any) {
 		values = append(values, r.v)
 		want = append(want, r.want)
 	}
+
 	return columns, values, want
 }
 
@@ -115,6 +118,7 @@ func mustDecimal(n int64) sqltypes.Value {
 	if err != nil {
 		panic(err) // the test's own constant
 	}
+
 	return v
 }
 
@@ -134,6 +138,7 @@ func (e *echo) Execute(ctx context.Context, r tds.Request, out *tds.Response) {
 			columns = append(columns, tds.Column{Name: p.Name, Type: p.Type, Nullable: true})
 			values = append(values, p.Value)
 		}
+
 		_ = out.Columns(columns)
 		_ = out.Row(values)
 		_ = out.Done(tds.Done{Count: 1, Counted: true, Command: 0xC1})
@@ -168,14 +173,17 @@ func (e *echo) Execute(ctx context.Context, r tds.Request, out *tds.Response) {
 
 func startEcho(t *testing.T) target {
 	t.Helper()
+
 	cert, err := tds.SelfSigned(time.Now(), "localhost", "127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() {
@@ -187,12 +195,14 @@ func startEcho(t *testing.T) target {
 		}).Serve(ctx, l)
 	}()
 	t.Cleanup(func() { cancel(); <-done })
+
 	return targetOf(t, l.Addr().String(), "sa", "Pässwörd1{}")
 }
 
 func TestTedious_Protocol(t *testing.T) {
 	t.Parallel()
 	to := startEcho(t)
+
 	answers := node(t, to,
 		step{How: "batch", SQL: "SELECT types"},
 		step{
@@ -224,22 +234,27 @@ func TestTedious_Protocol(t *testing.T) {
 	if diff := cmp.Diff([][]any{want, want}, answers[0].Rows); diff != "" {
 		t.Errorf("types (-want +got):\n%.2000s", diff)
 	}
+
 	if diff := cmp.Diff([]any{
 		7.0, "ä€", true, 2.5, "2026-11-29T23:05:07.123Z", nil, "01020304-0506-0708-090A-0B0C0D0E0F10",
 	}, answers[1].Rows[0]); diff != "" {
 		t.Errorf("parameters (-want +got):\n%s", diff)
 	}
+
 	if diff := cmp.Diff([][]any{{8.0}}, answers[2].Rows); diff != "" {
 		t.Errorf("prepared (-want +got):\n%s", diff)
 	}
+
 	if diff := cmp.Diff(map[string]any{"o": 42.0}, answers[3].Outputs); diff != "" {
 		t.Errorf("outputs (-want +got):\n%s", diff)
 	}
+
 	for i, want := range map[int]float64{5: 7, 7: 0, 10: 0, 13: 0} {
 		if diff := cmp.Diff([][]any{{want}}, answers[i].Rows); diff != "" {
 			t.Errorf("transaction at step %d (-want +got):\n%s", i, diff)
 		}
 	}
+
 	if e := answers[11]; len(e.Errors) != 1 ||
 		e.Errors[0].Number != 102 ||
 		e.Errors[0].Class != 15 ||
@@ -247,6 +262,7 @@ func TestTedious_Protocol(t *testing.T) {
 		e.Infos[0].Number != 41145 {
 		t.Errorf("errors %+v, infos %+v", e.Errors, e.Infos)
 	}
+
 	if e := answers[12]; len(e.Errors) != 1 || e.Errors[0].Code != "ECANCEL" {
 		t.Errorf("a cancelled request ended in %+v", e.Errors)
 	}
@@ -254,15 +270,18 @@ func TestTedious_Protocol(t *testing.T) {
 
 func TestFreeTDS_Protocol(t *testing.T) {
 	t.Parallel()
+
 	for _, encrypt := range []bool{true, false} {
 		name := "plain"
 		if encrypt {
 			name = "over TLS"
 		}
+
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			to := startEcho(t)
 			to.Encrypt = encrypt
+
 			out := tsql(t, to, "SELECT types\nGO\nnonsense\nGO\nSELECT transaction\nGO\n")
 			for _, want := range []string{
 				"1\t9\t-9\t-70000\t1099511627776\t1.5\t-12.34\t37000000008000001\tNOT SYNCHRONIZING ä\tä€\t",

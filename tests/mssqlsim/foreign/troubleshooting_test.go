@@ -113,10 +113,12 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 
 	t.Run("tedious", func(t *testing.T) {
 		t.Parallel()
+
 		var steps []step
 		for _, q := range troubleshooting() {
 			steps = append(steps, step{How: "batch", SQL: q.sql}, step{SQL: q.sql})
 		}
+
 		answers := node(t, to, steps...)
 		for i, q := range troubleshooting() {
 			for _, a := range answers[2*i : 2*i+2] {
@@ -124,11 +126,14 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 					if len(a.Errors) == 0 || a.Errors[len(a.Errors)-1].Number != q.number {
 						t.Errorf("%s: errors %+v, want %d", q.name, a.Errors, q.number)
 					}
+
 					continue
 				}
+
 				if len(a.Errors) > 0 {
 					t.Errorf("%s: %+v", q.name, a.Errors)
 				}
+
 				if diff := cmp.Diff(q.want, a.Rows); diff != "" {
 					t.Errorf("%s (-want +got):\n%s", q.name, diff)
 				}
@@ -137,17 +142,21 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 	})
 	t.Run("FreeTDS", func(t *testing.T) {
 		t.Parallel()
+
 		for _, q := range troubleshooting() {
 			out := tsql(t, to, q.sql+"\nGO\n")
 			if q.number != 0 {
 				if want := fmt.Sprintf("Msg %d (severity 16", q.number); !strings.Contains(out, want) {
 					t.Errorf("%s: %q is missing from\n%s", q.name, want, out)
 				}
+
 				continue
 			}
+
 			if strings.Contains(out, "Msg ") {
 				t.Errorf("%s:\n%s", q.name, out)
 			}
+
 			for _, row := range q.want {
 				if !strings.Contains(out, line(row, "\t")) {
 					t.Errorf("%s: the row %v is missing from\n%s", q.name, row, out)
@@ -157,10 +166,12 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 	})
 	t.Run("sqlcmd", func(t *testing.T) {
 		t.Parallel()
+
 		program := filepath.Join(t.TempDir(), "sqlcmd")
 		if err := programs.Build(t.Context(), "tests/mssqlsim/cmd/sqlcmd", program); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, q := range troubleshooting() {
 			command := exec.CommandContext(t.Context(), program, "-S", fmt.Sprintf("localhost,%d", to.Port), "-U", "sa",
 				"-P", to.Password, "-C", "-b", "-h", "-1", "-W", "-s", "|", "-Q", q.sql)
@@ -169,13 +180,17 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 				if err == nil || !strings.Contains(string(out), fmt.Sprintf("Msg %d, Level 16", q.number)) {
 					t.Errorf("%s: %v\n%s", q.name, err, out)
 				}
+
 				continue
 			}
+
 			var want strings.Builder
 			for _, row := range q.want {
 				want.WriteString(line(row, "|") + "\n")
 			}
+
 			fmt.Fprintf(&want, "\n(%d rows affected)\n", len(q.want))
+
 			if diff := cmp.Diff(want.String(), string(out)); diff != "" || err != nil {
 				t.Errorf("%s: %v (-want +got):\n%s", q.name, err, diff)
 			}
@@ -189,7 +204,9 @@ func line(row []any, separator string) string {
 		if v == nil {
 			v = "NULL"
 		}
+
 		cells = append(cells, fmt.Sprint(v))
 	}
+
 	return strings.Join(cells, separator)
 }

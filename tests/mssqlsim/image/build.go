@@ -62,28 +62,35 @@ func Build(w io.Writer, o Options) error {
 	if len(o.Tags) == 0 {
 		return errors.New("build image: no tag")
 	}
+
 	for i, t := range o.Tags {
 		if !strings.Contains(t, ":") {
 			return fmt.Errorf("build image: tag %d is %q, want name:tag", i, t)
 		}
 	}
+
 	files, err := withParents(o.Files)
 	if err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	digest := sha256.New()
 	size := &counter{}
 	if err := writeLayer(io.MultiWriter(digest, size), files); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	layer := hex.EncodeToString(digest.Sum(nil))
+
 	config, err := json.Marshal(configOf(o, layer))
 	if err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	sum := sha256.Sum256(config)
 	configName := hex.EncodeToString(sum[:]) + ".json"
 	layerName := layer + "/layer.tar"
+
 	manifest, err := json.Marshal([]map[string]any{{
 		"Config":   configName,
 		"RepoTags": o.Tags,
@@ -107,10 +114,12 @@ func Build(w io.Writer, o Options) error {
 		}); err != nil {
 			return fmt.Errorf("build image: %w", err)
 		}
+
 		if _, err := tw.Write(part.content); err != nil {
 			return fmt.Errorf("build image: %w", err)
 		}
 	}
+
 	if err := tw.WriteHeader(&tar.Header{
 		Name:     layer + "/",
 		Typeflag: tar.TypeDir,
@@ -120,6 +129,7 @@ func Build(w io.Writer, o Options) error {
 	}); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	if err := tw.WriteHeader(&tar.Header{
 		Name:    layerName,
 		Mode:    0o644,
@@ -129,16 +139,20 @@ func Build(w io.Writer, o Options) error {
 	}); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	again := sha256.New()
 	if err := writeLayer(io.MultiWriter(tw, again), files); err != nil {
 		return fmt.Errorf("build image: a file changed meanwhile: %w", err)
 	}
+
 	if hex.EncodeToString(again.Sum(nil)) != layer {
 		return errors.New("build image: a file changed meanwhile; build again")
 	}
+
 	if err := tw.Close(); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	return nil
 }
 
@@ -148,13 +162,16 @@ func BuildFile(name string, o Options) error {
 	if err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
+
 	err = Build(f, o)
 	if closeErr := f.Close(); err == nil && closeErr != nil {
 		err = fmt.Errorf("build image: %w", closeErr)
 	}
+
 	if err != nil {
 		_ = os.Remove(name)
 	}
+
 	return err
 }
 
@@ -173,12 +190,15 @@ func withParents(files []File) ([]File, error) {
 		if !path.IsAbs(f.Path) || clean == "/" {
 			return nil, fmt.Errorf("path %q is not absolute", f.Path)
 		}
+
 		if _, twice := all[clean]; twice {
 			return nil, fmt.Errorf("path %s is listed twice", clean)
 		}
+
 		f.Path = clean
 		all[clean] = f
 	}
+
 	for _, f := range files {
 		for dir := path.Dir(path.Clean(f.Path)); dir != "/"; dir = path.Dir(dir) {
 			if _, ok := all[dir]; !ok {
@@ -186,11 +206,14 @@ func withParents(files []File) ([]File, error) {
 			}
 		}
 	}
+
 	out := make([]File, 0, len(all))
 	for _, f := range all {
 		out = append(out, f)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].Path < out[j].Path })
+
 	return out, nil
 }
 
@@ -201,6 +224,7 @@ func writeLayer(w io.Writer, files []File) error {
 			return fmt.Errorf("add %s: %w", f.Path, err)
 		}
 	}
+
 	return tw.Close()
 }
 
@@ -209,6 +233,7 @@ func writeEntry(tw *tar.Writer, f File) error {
 	if f.Mode&fs.ModeSticky != 0 {
 		mode |= 0o1000
 	}
+
 	h := &tar.Header{
 		Name:     strings.TrimPrefix(f.Path, "/"),
 		Mode:     mode,
@@ -232,26 +257,34 @@ func writeEntry(tw *tar.Writer, f File) error {
 		if err != nil {
 			return err
 		}
+
 		defer func() { _ = src.Close() }()
+
 		info, err := src.Stat()
 		if err != nil {
 			return err
 		}
+
 		h.Size = info.Size()
 		content = src
 	default:
 		h.Size = int64(len(f.Content))
 	}
+
 	if f.Capabilities != 0 {
 		h.PAXRecords = map[string]string{"SCHILY.xattr.security.capability": fileCapability(f.Capabilities)}
 	}
+
 	if err := tw.WriteHeader(h); err != nil {
 		return err
 	}
+
 	if h.Typeflag != tar.TypeReg {
 		return nil
 	}
+
 	_, err := io.Copy(tw, content)
+
 	return err
 }
 
@@ -261,6 +294,7 @@ func fileCapability(permitted uint32) string {
 	b := make([]byte, 20)
 	binary.LittleEndian.PutUint32(b, 0x02000001)
 	binary.LittleEndian.PutUint32(b[4:], permitted)
+
 	return string(b)
 }
 
@@ -270,6 +304,7 @@ func configOf(o Options, layer string) map[string]any {
 	if arch == "" {
 		arch = "amd64"
 	}
+
 	run := map[string]any{}
 	set := func(key string, value []string) {
 		if len(value) > 0 {
@@ -279,21 +314,26 @@ func configOf(o Options, layer string) map[string]any {
 	set("Env", o.Env)
 	set("Entrypoint", o.Entrypoint)
 	set("Cmd", o.Cmd)
+
 	for key, value := range map[string]string{"User": o.User, "WorkingDir": o.WorkingDir, "StopSignal": o.StopSignal} {
 		if value != "" {
 			run[key] = value
 		}
 	}
+
 	if len(o.Ports) > 0 {
 		ports := map[string]any{}
 		for _, p := range o.Ports {
 			ports[p] = struct{}{}
 		}
+
 		run["ExposedPorts"] = ports
 	}
+
 	if len(o.Labels) > 0 {
 		run["Labels"] = o.Labels
 	}
+
 	return map[string]any{
 		"architecture": arch,
 		"os":           "linux",

@@ -21,15 +21,18 @@ import (
 
 func write(t *testing.T, name, content string) string {
 	t.Helper()
+
 	p := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(p, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return p
 }
 
 func simulator(t *testing.T) image.Options {
 	t.Helper()
+
 	return image.Simulator(image.SimulatorFiles{
 		SQLServr: write(t, "sqlservr", "server"),
 		SQLCmd:   write(t, "sqlcmd", "client"),
@@ -39,6 +42,7 @@ func simulator(t *testing.T) image.Options {
 
 func entries(t *testing.T, r io.Reader) map[string]*tar.Header {
 	t.Helper()
+
 	headers := map[string]*tar.Header{}
 	var order []string
 	for tr := tar.NewReader(r); ; {
@@ -46,13 +50,16 @@ func entries(t *testing.T, r io.Reader) map[string]*tar.Header {
 		if errors.Is(err, io.EOF) {
 			break
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		body, err := io.ReadAll(tr)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		h.PAXRecords = map[string]string{
 			"test.body":  string(body),
 			"capability": h.PAXRecords["SCHILY.xattr.security.capability"],
@@ -60,12 +67,14 @@ func entries(t *testing.T, r io.Reader) map[string]*tar.Header {
 		headers[h.Name] = h
 		order = append(order, h.Name)
 	}
+
 	for i, name := range order { // a directory stands before what is in it
 		dir, _ := strings.CutSuffix(name[:strings.LastIndex(strings.TrimSuffix(name, "/"), "/")+1], "/")
 		if dir != "" && !slices.Contains(order[:i], dir+"/") {
 			t.Errorf("%s stands before its directory", name)
 		}
 	}
+
 	return headers
 }
 
@@ -73,6 +82,7 @@ func body(h *tar.Header) string { return h.PAXRecords["test.body"] }
 
 func TestBuild_TheSimulatorImage(t *testing.T) {
 	t.Parallel()
+
 	o := simulator(t)
 	var a, b bytes.Buffer
 	for _, w := range []io.Writer{&a, &b} {
@@ -80,9 +90,11 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if !bytes.Equal(a.Bytes(), b.Bytes()) {
 		t.Error("two builds differ")
 	}
+
 	archive := entries(t, &a)
 	var manifest []struct {
 		Config           string
@@ -91,15 +103,19 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 	if err := json.Unmarshal([]byte(body(archive["manifest.json"])), &manifest); err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff([]string{"mssqlsim:2022"}, manifest[0].RepoTags); diff != "" {
 		t.Error(diff)
 	}
+
 	config := body(archive[manifest[0].Config])
 	if sum := sha256.Sum256([]byte(config)); hex.EncodeToString(sum[:])+".json" != manifest[0].Config {
 		t.Error("the configuration is not named by its digest")
 	}
+
 	layer := body(archive[manifest[0].Layers[0]])
 	sum := sha256.Sum256([]byte(layer))
+
 	var c struct {
 		OS, Architecture string
 		Config           struct {
@@ -113,17 +129,20 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 	if err := json.Unmarshal([]byte(config), &c); err != nil {
 		t.Fatal(err)
 	}
+
 	if c.OS != "linux" || c.Architecture != "amd64" || c.Config.User != "mssql" ||
 		!slices.Equal(c.Config.Cmd, []string{"/opt/mssql/bin/sqlservr"}) ||
 		!slices.Equal(c.RootFS.DiffIDs, []string{"sha256:" + hex.EncodeToString(sum[:])}) {
 		t.Errorf("configuration = %+v", c)
 	}
+
 	files := entries(t, strings.NewReader(layer))
 	// What setcap cap_net_bind_service+ep writes.
 	const bind = "\x01\x00\x00\x02\x00\x04\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"
 	if got := files["opt/mssql/bin/sqlservr"].PAXRecords["capability"]; got != bind {
 		t.Errorf("sqlservr has the file capability %x", got)
 	}
+
 	for name, want := range map[string]struct {
 		mode     int64
 		uid, gid int
@@ -142,6 +161,7 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 			t.Errorf("%s is missing", name)
 			continue
 		}
+
 		if h.Mode != want.mode ||
 			h.Uid != want.uid ||
 			h.Gid != want.gid ||
@@ -171,18 +191,22 @@ func TestBuild_RefusesWhatCannotBeAnImage(t *testing.T) {
 			change: func(o *image.Options) { o.Files = []image.File{{Path: "/a", Source: "/nonexistent/file"}} },
 		},
 	}
+
 	if err := image.Build(io.Discard, ok); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			o := ok
 			c.change(&o)
+
 			name := filepath.Join(t.TempDir(), "image.tar")
 			if err := image.BuildFile(name, o); err == nil {
 				t.Error("no error")
 			}
+
 			if _, err := os.Stat(name); !os.IsNotExist(err) {
 				t.Errorf("a failed build left its file: %v", err)
 			}
@@ -192,6 +216,7 @@ func TestBuild_RefusesWhatCannotBeAnImage(t *testing.T) {
 
 func TestPause_HoldsOnlyItsBinary(t *testing.T) {
 	t.Parallel()
+
 	o := image.Pause(write(t, "pause", "x"), "pause:test")
 	if err := image.BuildFile(filepath.Join(t.TempDir(), "image.tar"), o); err != nil || len(o.Files) != 1 {
 		t.Errorf("%v, %v", o.Files, err)

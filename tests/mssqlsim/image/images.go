@@ -34,6 +34,7 @@ type SimulatorFiles struct {
 func Simulator(f SimulatorFiles, tags ...string) Options {
 	const passwd = "root:x:0:0:root:/root:/bin/sh\n" +
 		"mssql:x:10001:10001:Microsoft SQL Server:/var/opt/mssql:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n"
+
 	files := []File{
 		{Path: "/opt/mssql/bin/sqlservr", Source: f.SQLServr, Mode: 0o755, Capabilities: 1 << netBindService},
 		{Path: "/opt/mssql-tools18/bin/sqlcmd", Source: f.SQLCmd, Mode: 0o755},
@@ -61,6 +62,7 @@ func Simulator(f SimulatorFiles, tags ...string) Options {
 	} else if f.Tar != "" {
 		files = append(files, File{Path: "/bin/tar", Source: f.Tar, Mode: 0o755})
 	}
+
 	return Options{
 		Tags:  tags,
 		Files: files,
@@ -96,6 +98,7 @@ func shell(busybox string) []File {
 	for _, name := range strings.Fields(applets) {
 		files = append(files, File{Path: "/bin/" + name, Link: "busybox"})
 	}
+
 	return files
 }
 
@@ -120,6 +123,7 @@ func Pause(binary string, tags ...string) Options {
 // Store is the image of the demo's S3 server, a static binary of tests/support/stores/cmd/s3.
 func Store(binary string, tags ...string) Options {
 	const user = 65532
+
 	return Options{
 		Tags: tags,
 		Files: []File{

@@ -39,6 +39,7 @@ func (d *Domain) keys() (*keytab.Keytab, error) {
 	if err != nil {
 		return nil, errors.New("cannot read the keytab " + d.Keytab) // the library's error quotes the keys
 	}
+
 	return kt, nil
 }
 
@@ -48,39 +49,47 @@ func (d *Domain) Accept(token []byte) (name string, sids [][]byte, err error) {
 	if outer.Unmarshal(token) == nil && outer.Init {
 		token = outer.NegTokenInit.MechTokenBytes
 	}
+
 	var inner spnego.KRB5Token
 	if inner.Unmarshal(token) != nil || !inner.IsAPReq() {
 		return "", nil, errors.New("the client has sent no Kerberos ticket")
 	}
+
 	kt, err := d.keys()
 	if err != nil {
 		return "", nil, err
 	}
+
 	ok, who, err := service.VerifyAPREQ(&inner.APReq, service.NewSettings(kt))
 	if !ok {
 		return "", nil, fmt.Errorf("the ticket is not valid: %w", err)
 	}
+
 	pac := who.GetADCredentials()
 	if pac.LogonDomainID == "" {
 		return "", nil, errors.New("the ticket has no PAC")
 	}
+
 	for _, sid := range append([]string{
 		pac.LogonDomainID + "-" + strconv.Itoa(pac.UserID),
 	}, pac.GroupMembershipSIDs...) {
 		sids = append(sids, binarySID(sid))
 	}
+
 	return pac.LogonDomainName + `\` + pac.EffectiveName, sids, nil
 }
 
 // binarySID converts a SID such as S-1-5-21-1-2-3-1105.
 func binarySID(text string) []byte {
 	parts := strings.Split(text, "-")[2:]
+
 	authority, _ := strconv.ParseUint(parts[0], 10, 8)
 	sid := []byte{1, byte(len(parts) - 1), 0, 0, 0, 0, 0, byte(authority)}
 	for _, part := range parts[1:] {
 		n, _ := strconv.ParseUint(part, 10, 32)
 		sid = binary.LittleEndian.AppendUint32(sid, uint32(n))
 	}
+
 	return sid
 }
 
@@ -92,8 +101,10 @@ func (d *Domain) LookUp(ctx context.Context, name string) (sid []byte, kind stri
 		if err != nil {
 			d.Log(fmt.Sprintf("Could not look up %s: %v", name, err))
 		}
+
 		found <- e
 	}()
+
 	select {
 	case <-ctx.Done():
 	case e := <-found:
@@ -103,6 +114,7 @@ func (d *Domain) LookUp(ctx context.Context, name string) (sid []byte, kind stri
 			)]
 		}
 	}
+
 	return nil, ""
 }
 
@@ -113,37 +125,48 @@ func (d *Domain) search(name string) (*ldap.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	realm := conf.LibDefaults.DefaultRealm
+
 	short, _, _ := strings.Cut(realm, ".")
 	domain, account, _ := strings.Cut(name, `\`)
 	if !strings.EqualFold(domain, realm) && !strings.EqualFold(domain, short) {
 		return nil, errors.New("the domain is not " + realm)
 	}
+
 	if len(conf.Realms) == 0 || len(conf.Realms[0].KDC) == 0 {
 		return nil, errors.New(d.Krb5Conf + " names no KDC")
 	}
+
 	host, _, _ := net.SplitHostPort(conf.Realms[0].KDC[0])
+
 	c, err := ldap.DialURL("ldap://"+host, ldap.DialWithDialer(&net.Dialer{Timeout: patience}))
 	if err != nil {
 		return nil, err
 	}
+
 	defer c.Close()
 	c.SetTimeout(patience)
+
 	root, err := c.Search(&ldap.SearchRequest{Filter: "(objectClass=*)", Attributes: []string{"defaultNamingContext"}})
 	if err != nil {
 		return nil, err
 	}
+
 	self, err := d.logIn(conf)
 	if err != nil {
 		return nil, err
 	}
+
 	defer self.Destroy()
+
 	bind := &ldap.GSSAPIBindRequest{ServicePrincipalName: "ldap/" + host}
 	if err := c.GSSAPIBindRequestWithAPOptions(
 		&gssapi.Client{Client: self}, bind, []int{flags.APOptionMutualRequired},
 	); err != nil {
 		return nil, err
 	}
+
 	r, err := c.Search(&ldap.SearchRequest{
 		BaseDN:     root.Entries[0].GetAttributeValue("defaultNamingContext"),
 		Scope:      ldap.ScopeWholeSubtree,
@@ -153,6 +176,7 @@ func (d *Domain) search(name string) (*ldap.Entry, error) {
 	if err != nil || len(r.Entries) == 0 {
 		return nil, err
 	}
+
 	return r.Entries[0], nil
 }
 
@@ -162,28 +186,36 @@ func (d *Domain) logIn(conf *config.Config) (*client.Client, error) {
 	if d.stale.Load() {
 		return nil, errors.New("the password has changed before the keytab, and the server was not restarted")
 	}
+
 	kt, err := d.keys()
 	if err != nil {
 		return nil, err
 	}
+
 	conf.LibDefaults.UDPPreferenceLimit = 1
+
 	versions := map[uint32]*keytab.Keytab{}
 	for _, e := range kt.Entries {
 		if versions[e.KVNO] == nil {
 			versions[e.KVNO] = keytab.New()
 		}
+
 		versions[e.KVNO].Entries = append(versions[e.KVNO].Entries, e)
 	}
+
 	refused := 0
 	for _, keys := range versions {
 		self := client.NewWithKeytab(d.Account, conf.LibDefaults.DefaultRealm, keys, conf, client.DisablePAFXFAST(true))
 		if err = self.Login(); err == nil {
 			return self, nil
 		}
+
 		if strings.Contains(err.Error(), "KDC_ERR_PREAUTH_FAILED") { // the library has no type for it
 			refused++
 		}
 	}
+
 	d.stale.Store(refused == len(versions))
+
 	return nil, fmt.Errorf("no key of %s is accepted: %w", d.Account, err)
 }

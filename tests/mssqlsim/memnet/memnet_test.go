@@ -35,6 +35,7 @@ func TestVirtualTimePassesWhileAClientWaits(t *testing.T) {
 			if err != nil {
 				return
 			}
+
 			defer conn.Close()
 
 			time.Sleep(time.Hour)

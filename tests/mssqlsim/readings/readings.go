@@ -45,26 +45,33 @@ func Seen() fs.FS { return seen }
 func Of(files fs.FS, major int) (engine.Readings, error) {
 	var r engine.Readings
 	version := engine.ProductYear(major)
+
 	text, err := fs.ReadFile(files, Name(version))
 	if errors.Is(err, fs.ErrNotExist) {
 		return r, nil
 	}
+
 	if err != nil {
 		return r, fmt.Errorf("what SQL Server %s has answered: %w", version, err)
 	}
+
 	var f File
 	strict := json.NewDecoder(bytes.NewReader(text))
 	strict.DisallowUnknownFields()
+
 	if err := strict.Decode(&f); err != nil {
 		return r, fmt.Errorf("%s: %w", Name(version), err)
 	}
+
 	if f.Version != version {
 		return r, fmt.Errorf("%s is about version %q", Name(version), f.Version)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(f.Readings)) {
 		if err := r.Set(name, f.Readings[name]); err != nil {
 			return r, fmt.Errorf("%s: %w", Name(version), err)
 		}
 	}
+
 	return r, nil
 }

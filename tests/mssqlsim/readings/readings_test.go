@@ -17,6 +17,7 @@ func folder(name, text string) fs.FS { return fstest.MapFS{name: {Data: []byte(t
 
 func TestOf_EachVersionHasItsOwn(t *testing.T) {
 	t.Parallel()
+
 	files := folder(
 		"2022.json",
 		`{"version": "2022", "build": "16.0.4215.2", "readings": {"DropTakes": "3s", "JoinRole": "resolving", "UnmetWaits": "false"}}`,
@@ -34,6 +35,7 @@ func TestOf_EachVersionHasItsOwn(t *testing.T) {
 
 func TestOf_NamesWhatItDoesNotUnderstand(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		`{"version": "2022", "readings": {"LeaseByMoon": "true"}}`:      `2022.json: there is no "LeaseByMoon"`,
 		`{"version": "2022", "readings": {"UnmetWaits": "sometimes"}}`:  "2022.json: UnmetWaits: ",
@@ -50,10 +52,12 @@ func TestOf_NamesWhatItDoesNotUnderstand(t *testing.T) {
 // TestSeen_IsUnderstood reads every file that is here: none is left out because of its name.
 func TestSeen_IsUnderstood(t *testing.T) {
 	t.Parallel()
+
 	names, err := fs.Glob(readings.Seen(), "*.json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := map[string]bool{}
 	for major := 14; engine.ProductYear(major) != ""; major++ {
 		files[readings.Name(engine.ProductYear(major))] = true
@@ -61,6 +65,7 @@ func TestSeen_IsUnderstood(t *testing.T) {
 			t.Error(err)
 		}
 	}
+
 	for _, name := range names {
 		if !files[name] {
 			t.Errorf("%s: the simulator has no such version", name)

@@ -25,6 +25,7 @@ func (s *Server) runJob(ctx context.Context, e engine.RunJob) {
 			ctx, cancel := context.WithCancel(ctx)
 			one := &jobSession{t: t, cancel: cancel}
 			s.sessions.add(t.ID(), one)
+
 			return ctx, func() {
 				s.sessions.remove(t.ID(), one)
 				cancel()

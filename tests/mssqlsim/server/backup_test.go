@@ -12,18 +12,22 @@ import (
 
 func TestABackupThatItsClientCancelsLeavesAnIncompleteFile(t *testing.T) {
 	t.Parallel()
+
 	db := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Open(t, nil)
 	file := filepath.Join(t.TempDir(), "model.bak")
 	if _, err := db.ExecContext(t.Context(), "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'1000'"); err != nil {
 		t.Fatal(err)
 	}
+
 	running := func(want int) {
 		t.Helper()
+
 		if err := simserver.Poll(t.Context(), "the backup", func(ctx context.Context) (bool, error) {
 			n := 0
 			err := db.QueryRowContext(ctx,
 				"SELECT COUNT(*) FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE' AND "+
 					"percent_complete > 0").Scan(&n)
+
 			return n == want, err
 		}); err != nil {
 			t.Fatal(err)
@@ -38,14 +42,18 @@ func TestABackupThatItsClientCancelsLeavesAnIncompleteFile(t *testing.T) {
 	}()
 	running(1)
 	cancel()
+
 	if <-ended == nil {
 		t.Error("it has succeeded")
 	}
+
 	running(0)
+
 	content, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if m, err := engine.ReadMedia(engine.Device{Content: content}); err != nil || !m.Sets[0].Header.Incomplete {
 		t.Errorf("%+v, %v", m, err)
 	}

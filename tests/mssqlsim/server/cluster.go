@@ -65,24 +65,31 @@ type Node struct {
 // StartCluster starts n instances and stops them at the end of the test.
 func StartCluster(t testing.TB, n int, o ClusterOptions) *Cluster {
 	t.Helper()
+
 	if o.Name == "" {
 		o.Name = "mssql"
 	}
+
 	if o.Seen == nil {
 		o.Seen = readings.Seen()
 	}
+
 	if o.Network == nil {
 		o.Network = machineNetwork{}
 	}
+
 	seen, err := readings.Of(o.Seen, major)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := &Cluster{options: o, readings: seen, cut: map[[2]int]bool{}, conns: map[*cutConn]struct{}{}}
+
 	free, err := o.Network.FreePorts(2 * n)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range n {
 		node := &Node{
 			Index:        i,
@@ -96,8 +103,10 @@ func StartCluster(t testing.TB, n int, o ClusterOptions) *Cluster {
 		if err := node.Start(); err != nil {
 			t.Fatalf("start %s: %v", node.Name, err)
 		}
+
 		t.Cleanup(node.Kill)
 	}
+
 	return c
 }
 
@@ -123,6 +132,7 @@ func (n *Node) Start() error {
 	if n.cluster.options.Change != nil {
 		n.cluster.options.Change(n.Index, &config)
 	}
+
 	// The port of a killed instance may be in use for another moment.
 	for deadline := time.Now().Add(10 * time.Second); ; {
 		s, err := Start(config)
@@ -130,8 +140,10 @@ func (n *Node) Start() error {
 			n.mu.Lock()
 			n.server = s
 			n.mu.Unlock()
+
 			return nil
 		}
+
 		if time.Now().After(deadline) || !errors.Is(err, syscall.EADDRINUSE) {
 			return err
 		}
@@ -142,6 +154,7 @@ func (n *Node) Start() error {
 func (n *Node) Server() *Server {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	return n.server
 }
 
@@ -151,6 +164,7 @@ func (n *Node) Kill() {
 	s := n.server
 	n.server = nil
 	n.mu.Unlock()
+
 	if s != nil {
 		s.Kill()
 	}
@@ -162,9 +176,11 @@ func (n *Node) Stop(ctx context.Context) error {
 	s := n.server
 	n.server = nil
 	n.mu.Unlock()
+
 	if s == nil {
 		return nil
 	}
+
 	return s.Stop(ctx)
 }
 
@@ -180,31 +196,37 @@ func (n *Node) DSN(options url.Values) string {
 	for k, v := range options {
 		query[k] = v
 	}
+
 	u := url.URL{
 		Scheme:   "sqlserver",
 		User:     url.UserPassword("sa", SAPassword),
 		Host:     "127.0.0.1:" + strconv.Itoa(n.Port),
 		RawQuery: query.Encode(),
 	}
+
 	return u.String()
 }
 
 // Open gives a pool of connections for sa, closed at the end of the test.
 func (n *Node) Open(t testing.TB, options url.Values) *sql.DB {
 	t.Helper()
+
 	connector, err := driver.NewConnector(n.DSN(options))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	connector.Dialer = n.Network()
 	db := sql.OpenDB(connector)
 	t.Cleanup(func() { _ = db.Close() })
+
 	return db
 }
 
 // Replicas are the nodes as MakeGroup wants them.
 func (c *Cluster) Replicas(t testing.TB) []Replica {
 	t.Helper()
+
 	var out []Replica
 	for _, n := range c.Nodes {
 		out = append(out, Replica{
@@ -214,6 +236,7 @@ func (c *Cluster) Replicas(t testing.TB) []Replica {
 			DB:           n.Open(t, nil),
 		})
 	}
+
 	return out
 }
 
@@ -222,10 +245,12 @@ func (c *Cluster) MakeGroup(t testing.TB, g Group) []Replica {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
+
 	replicas := c.Replicas(t)
 	if err := MakeGroup(ctx, replicas, g); err != nil {
 		t.Fatal(err)
 	}
+
 	return replicas
 }
 
@@ -240,6 +265,7 @@ func (c *Cluster) Heal(i, j int) { c.setCut(i, j, false) }
 func (c *Cluster) setCut(i, j int, cut bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for _, pair := range [][2]int{{i, j}, {j, i}} {
 		c.cut[pair] = cut
 		for conn := range c.conns {
@@ -260,17 +286,21 @@ func (c *Cluster) dialer(from int) Dialer {
 				to = n.Index
 			}
 		}
+
 		c.mu.Lock()
 		cut := c.cut[[2]int{from, to}]
 		c.mu.Unlock()
+
 		if cut {
 			<-ctx.Done()
 			return nil, fmt.Errorf("dial %s: %w: %w", address, errCut, ctx.Err())
 		}
+
 		raw, err := c.options.Network.DialContext(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}
+
 		conn := &cutConn{Conn: raw, from: from, to: to}
 		conn.open.L = &conn.mu
 		conn.forget = func() {
@@ -281,6 +311,7 @@ func (c *Cluster) dialer(from int) Dialer {
 		c.mu.Lock()
 		c.conns[conn] = struct{}{}
 		c.mu.Unlock()
+
 		return conn, nil
 	}
 }
@@ -303,9 +334,11 @@ func (c *cutConn) set(cut bool) {
 	was := c.cut
 	c.cut = cut
 	c.mu.Unlock()
+
 	if was && !cut {
 		_ = c.Conn.Close()
 	}
+
 	c.open.Broadcast()
 }
 
@@ -313,6 +346,7 @@ func (c *cutConn) set(cut bool) {
 func (c *cutConn) pass() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for c.cut && !c.closed {
 		c.open.Wait()
 	}
@@ -321,6 +355,7 @@ func (c *cutConn) pass() {
 func (c *cutConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.pass()
+
 	return n, err
 }
 
@@ -335,5 +370,6 @@ func (c *cutConn) Close() error {
 	c.mu.Unlock()
 	c.open.Broadcast()
 	c.once.Do(func() { go c.forget() })
+
 	return c.Conn.Close()
 }

@@ -33,6 +33,7 @@ func (s *Server) lookUp(ctx context.Context, batch string) {
 	if s.config.Domain == nil || !strings.Contains(batch, `\`) {
 		return
 	}
+
 	for _, m := range domainNames.FindAllStringSubmatch(batch, -1) {
 		name := m[1] + strings.ReplaceAll(m[2], "''", "'")
 		sid, kind := s.config.Domain.LookUp(ctx, name)
@@ -44,6 +45,7 @@ func (s *Server) lookUp(ctx context.Context, batch string) {
 func (s *Server) account(name string) ([]byte, string) {
 	found, _ := s.accounts.Load(name)
 	a, _ := found.(account)
+
 	return a.sid, a.kind
 }
 
@@ -53,10 +55,13 @@ func (s *Server) authenticate(r *engine.LoginRequest, token []byte) error {
 	if s.config.Domain != nil {
 		r.User, r.SIDs, err = s.config.Domain.Accept(token)
 	}
+
 	if err == nil {
 		return nil
 	}
+
 	s.log.line("Logon", "SSPI handshake failed: "+err.Error())
+
 	return &tds.LoginError{Messages: []tds.Message{{
 		Number: 18452,
 		State:  1,

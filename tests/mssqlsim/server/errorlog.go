@@ -26,6 +26,7 @@ func (l *errorLog) at(t time.Time, process, text string) {
 	if l.w == nil {
 		return
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	_, _ = fmt.Fprintf(l.w, "%s %-11s %s\n", t.Local().Format("2006-01-02 15:04:05.00"), process, text)

@@ -37,6 +37,7 @@ func (s *Server) fault(e engine.HostFault) {
 		if err != nil || n < 1 {
 			n = 1
 		}
+
 		s.host.crash.set(e.Args["point"], n)
 	}
 }
@@ -68,6 +69,7 @@ type gate struct {
 func (g *gate) close(shut bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	switch {
 	case shut && g.opened == nil && !g.gone:
 		g.opened = make(chan struct{})
@@ -97,9 +99,11 @@ func (g *gate) pass() {
 		g.mu.Lock()
 		opened := g.opened
 		g.mu.Unlock()
+
 		if opened == nil {
 			return
 		}
+
 		<-opened
 	}
 }
@@ -108,6 +112,7 @@ func (g *gate) wait() {
 	g.mu.Lock()
 	d := g.delay
 	g.mu.Unlock()
+
 	if d > 0 {
 		time.Sleep(d)
 	}
@@ -124,6 +129,7 @@ func (c *gatedConn) Read(b []byte) (int, error) {
 	for _, g := range c.gates {
 		g.pass()
 	}
+
 	return n, err
 }
 
@@ -132,6 +138,7 @@ func (c *gatedConn) Write(b []byte) (int, error) {
 		g.pass()
 		g.wait()
 	}
+
 	return c.Conn.Write(b)
 }
 
@@ -145,6 +152,7 @@ func (l gatedListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return &gatedConn{Conn: c, gates: l.gates}, nil
 }
 
@@ -166,11 +174,14 @@ func (c *crashPoint) set(point string, after int) {
 func (c *crashPoint) due() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.left == 0 {
 		return ""
 	}
+
 	if c.left--; c.left > 0 {
 		return ""
 	}
+
 	return c.point
 }

@@ -20,11 +20,14 @@ func (h *host) ReadDevice(path string, verify bool) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = f.Close() }()
+
 	info, err := f.Stat()
 	if err != nil {
 		return nil, err
 	}
+
 	return engine.Condense(f, info.Size(), verify)
 }
 
@@ -34,13 +37,16 @@ func (h *host) CreateFile(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(data)
 	if c := f.Close(); err == nil {
 		err = c
 	}
+
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
+
 	return nil
 }
 
@@ -50,13 +56,16 @@ func (h *host) WriteFile(path string, data []byte) error {
 	if h.isStopped() {
 		return errStopped
 	}
+
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o660)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(data)
 	if err := errors.Join(err, f.Truncate(int64(len(data))), f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
+
 	return nil
 }

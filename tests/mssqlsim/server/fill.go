@@ -21,18 +21,22 @@ const fillReserve = 4 << 20
 func (s *Server) fill(args map[string]string) {
 	step, _ := strconv.ParseInt(args["step"], 10, 64) // the engine has checked them
 	upTo, _ := strconv.ParseInt(args["upto"], 10, 64)
+
 	every, _ := time.ParseDuration(args["every"])
 	path := filepath.Join(s.config.Dir, "filled.mdf")
 	if args["folder"] == "log" {
 		path = filepath.Join(s.config.Engine.LogPath, "filled.ldf")
 	}
+
 	turn := s.fills.Add(1)
 	go func() {
 		ticker := time.NewTicker(every)
 		defer ticker.Stop()
+
 		for s.fills.Load() == turn {
 			full := !growFile(path, step, upTo)
 			s.host.post(func(_ time.Time, in *engine.Instance) { in.SetDiskFull(full) })
+
 			select {
 			case <-ticker.C:
 			case <-s.host.stopped:
@@ -48,18 +52,24 @@ func growFile(path string, step, upTo int64) bool {
 	if err != nil {
 		return false
 	}
+
 	defer func() { _ = f.Close() }()
+
 	info, err := f.Stat()
 	var space unix.Statfs_t
 	if err != nil || unix.Fstatfs(int(f.Fd()), &space) != nil {
 		return false
 	}
+
 	if info.Size()+step > upTo {
 		return true
 	}
+
 	if space.Bavail*uint64(space.Bsize) < uint64(step+fillReserve) {
 		return false
 	}
+
 	_, err = f.WriteAt(make([]byte, step), info.Size())
+
 	return err == nil
 }

@@ -40,22 +40,28 @@ func MakeGroup(ctx context.Context, replicas []Replica, g Group) error {
 	if g.Name == "" {
 		g.Name = "ag1"
 	}
+
 	if g.Options == "" {
 		g.Options = "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"
 	}
+
 	clusterType := "EXTERNAL"
 	if strings.Contains(g.Options, "CLUSTER_TYPE = NONE") {
 		clusterType = "NONE"
 	}
+
 	if g.Mode == nil {
 		g.Mode = func(int) string { return "SYNCHRONOUS_COMMIT" }
 	}
+
 	if err := exchangeCertificates(ctx, replicas); err != nil {
 		return err
 	}
+
 	if err := execute(ctx, replicas[0], createGroup(replicas, g, clusterType)); err != nil {
 		return err
 	}
+
 	grant := "ALTER AVAILABILITY GROUP " + bracket(g.Name) + " GRANT CREATE ANY DATABASE"
 	for i, r := range replicas {
 		if i > 0 {
@@ -64,13 +70,16 @@ func MakeGroup(ctx context.Context, replicas []Replica, g Group) error {
 				return err
 			}
 		}
+
 		if g.Mode(i) == "CONFIGURATION_ONLY" {
 			continue
 		}
+
 		if err := execute(ctx, r, grant); err != nil {
 			return err
 		}
 	}
+
 	for _, d := range g.Databases {
 		for _, statement := range []string{
 			"CREATE DATABASE " + bracket(d),
@@ -83,9 +92,11 @@ func MakeGroup(ctx context.Context, replicas []Replica, g Group) error {
 			}
 		}
 	}
+
 	if len(g.Databases) == 0 {
 		return nil
 	}
+
 	return AwaitSynchronized(ctx, replicas[0].DB, g.Name)
 }
 
@@ -95,6 +106,7 @@ func execute(ctx context.Context, r Replica, statement string) error {
 	if _, err := r.DB.ExecContext(ctx, statement); err != nil {
 		return fmt.Errorf("%s on %s: %w", firstWords(statement), r.Name, err)
 	}
+
 	return nil
 }
 
@@ -117,22 +129,26 @@ func exchangeCertificates(ctx context.Context, replicas []Replica) error {
 				return err
 			}
 		}
+
 		if err := r.DB.QueryRowContext(ctx, "SELECT CERTENCODED(CERT_ID('"+cert+"'))").Scan(&public[i]); err != nil {
 			return fmt.Errorf("export the certificate of %s: %w", r.Name, err)
 		}
 	}
+
 	for i, r := range replicas {
 		var statements []string
 		for j, peer := range replicas {
 			if j == i {
 				continue
 			}
+
 			statements = append(statements,
 				"CREATE LOGIN "+bracket(peer.Name+"_login")+" WITH PASSWORD = 'P33r;Login'",
 				"CREATE USER "+bracket(peer.Name+"_user")+" FOR LOGIN "+bracket(peer.Name+"_login"),
 				"CREATE CERTIFICATE "+bracket(peer.Name+"_cert")+" AUTHORIZATION "+bracket(peer.Name+"_user")+
 					" FROM BINARY = 0x"+hex.EncodeToString(public[j]))
 		}
+
 		statements = append(statements, fmt.Sprintf(
 			"CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d, LISTENER_IP = ALL) "+
 				"FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE %s, "+
@@ -144,12 +160,14 @@ func exchangeCertificates(ctx context.Context, replicas []Replica) error {
 					"GRANT CONNECT ON ENDPOINT::"+endpointName+" TO "+bracket(peer.Name+"_login"))
 			}
 		}
+
 		for _, statement := range statements {
 			if err := execute(ctx, r, statement); err != nil {
 				return err
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -158,19 +176,25 @@ func createGroup(replicas []Replica, g Group, clusterType string) string {
 	if clusterType == "NONE" {
 		failoverMode = "MANUAL"
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "CREATE AVAILABILITY GROUP %s WITH (%s) FOR REPLICA ON", bracket(g.Name), g.Options)
+
 	for i, r := range replicas {
 		if i > 0 {
 			b.WriteByte(',')
 		}
+
 		fmt.Fprintf(&b, " N'%s' WITH (ENDPOINT_URL = N'%s', AVAILABILITY_MODE = %s", r.Name, r.EndpointURL, g.Mode(i))
+
 		if g.Mode(i) != "CONFIGURATION_ONLY" {
 			b.WriteString(", FAILOVER_MODE = " + failoverMode +
 				", SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL)")
 		}
+
 		b.WriteByte(')')
 	}
+
 	return b.String()
 }
 
@@ -182,9 +206,11 @@ func AwaitSynchronized(ctx context.Context, primary *sql.DB, group string) error
 		JOIN sys.availability_databases_cluster d ON d.group_id = g.group_id
 		LEFT JOIN sys.dm_hadr_database_replica_states s ON s.replica_id = r.replica_id AND s.group_database_id = d.group_database_id
 		WHERE g.name = '%s' AND (s.synchronization_state IS NULL OR s.synchronization_state <> 2)`
+
 	return Poll(ctx, "every database is SYNCHRONIZED", func(ctx context.Context) (bool, error) {
 		var left int
 		err := primary.QueryRowContext(ctx, fmt.Sprintf(query, strings.ReplaceAll(group, "'", "''"))).Scan(&left)
+
 		return left == 0, err
 	})
 }
@@ -193,11 +219,13 @@ func AwaitSynchronized(ctx context.Context, primary *sql.DB, group string) error
 func AwaitRole(ctx context.Context, db *sql.DB, role string) error {
 	return Poll(ctx, "the role is "+role, func(ctx context.Context) (bool, error) {
 		var got string
+
 		err := db.QueryRowContext(ctx,
 			"SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1").Scan(&got)
 		if errors.Is(err, sql.ErrNoRows) {
 			err = nil
 		}
+
 		return got == role, err
 	})
 }
@@ -207,6 +235,7 @@ func Failover(ctx context.Context, target *sql.DB, group string) error {
 	_, err := target.ExecContext(ctx,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP "+
 			bracket(group)+" FAILOVER")
+
 	return err
 }
 
@@ -221,9 +250,11 @@ func Poll(ctx context.Context, what string, ask func(context.Context) (bool, err
 		if err == nil && ok {
 			return nil
 		}
+
 		if err != nil {
 			last = err
 		}
+
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait until %s: %w (last error: %w)", what, ctx.Err(), orNone(last))
@@ -236,6 +267,7 @@ func orNone(err error) error {
 	if err == nil {
 		return errors.New("none")
 	}
+
 	return err
 }
 
@@ -245,5 +277,6 @@ func Number(err error) int32 {
 	if errors.As(err, &e) {
 		return e.Number
 	}
+
 	return 0
 }

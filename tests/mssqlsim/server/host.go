@@ -54,6 +54,7 @@ func newHost(s *store, disk *engine.Disk) *host {
 		more:    make(chan struct{}, 1),
 	}
 	h.applied.L = &h.mu
+
 	return h
 }
 
@@ -76,15 +77,19 @@ func (h *host) Now() time.Time { return time.Now() }
 func (h *host) Do(f func(now time.Time, in *engine.Instance)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if h.closed {
 		// The instance is a memory now. Its answers reach nobody: sessions look at isStopped
 		// before they tell a client anything.
 		f(time.Now(), h.in)
 		h.in.TakeEffects()
+
 		return
 	}
+
 	f(time.Now(), h.in)
 	h.collect()
+
 	for target := h.taken; h.carried < target && !h.closed; {
 		h.applied.Wait()
 	}
@@ -96,12 +101,15 @@ func (h *host) post(f func(now time.Time, in *engine.Instance)) {
 	const backlog = 4096
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for h.taken-h.carried > backlog && !h.closed {
 		h.applied.Wait()
 	}
+
 	if h.closed {
 		return
 	}
+
 	f(time.Now(), h.in)
 	h.collect()
 }
@@ -117,6 +125,7 @@ func (h *host) collect() {
 		default:
 		}
 	}
+
 	if next := h.in.NextWake(); next.IsZero() {
 		h.wake.Stop()
 	} else {
@@ -136,22 +145,28 @@ func (h *host) apply() {
 		h.queue = nil
 		closed := h.closed
 		h.mu.Unlock()
+
 		if closed {
 			return
 		}
+
 		if len(batch) == 0 {
 			select {
 			case <-h.more:
 			case <-h.stopped:
 				return
 			}
+
 			continue
 		}
+
 		if err := h.persist(batch); err != nil {
 			h.stop()
 			h.failed(err)
+
 			return
 		}
+
 		for _, e := range batch {
 			switch e := e.(type) {
 			case engine.Persist:
@@ -161,6 +176,7 @@ func (h *host) apply() {
 				h.carry(e)
 			}
 		}
+
 		h.mu.Lock()
 		h.carried += uint64(len(batch))
 		h.applied.Broadcast()
@@ -176,15 +192,19 @@ func (h *host) persist(batch []engine.Effect) error {
 		if !ok {
 			continue
 		}
+
 		b, err := engine.EncodeRecords(p.Records)
 		if err != nil {
 			return fmt.Errorf("encode records: %w", err)
 		}
+
 		payloads = append(payloads, b)
 	}
+
 	if len(payloads) == 0 {
 		return nil
 	}
+
 	crash := h.crash.due()
 	switch crash {
 	case "before":
@@ -193,35 +213,44 @@ func (h *host) persist(batch []engine.Effect) error {
 		h.store.tear(payloads[0])
 		return errCrash
 	}
+
 	if err := h.store.append(payloads...); err != nil {
 		return err
 	}
+
 	if crash == "after" {
 		return errCrash
 	}
+
 	for _, e := range batch {
 		if p, ok := e.(engine.Persist); ok {
 			h.disk.Apply(p.Records...)
 		}
 	}
+
 	if h.store.size < h.rotate {
 		return nil
 	}
+
 	b, err := h.disk.Snapshot()
 	if err != nil {
 		return fmt.Errorf("encode snapshot: %w", err)
 	}
+
 	return h.store.rotate(b)
 }
 
 func (h *host) complete(e engine.Complete) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if c, ok := h.waits[e.Wait]; ok {
 		delete(h.waits, e.Wait)
 		c <- e.Err
+
 		return
 	}
+
 	h.ended[e.Wait] = e.Err
 }
 
@@ -230,19 +259,24 @@ func (h *host) Wait(ctx context.Context, id engine.WaitID) error {
 	if id == 0 {
 		return nil
 	}
+
 	h.mu.Lock()
 	if err, ok := h.ended[id]; ok {
 		delete(h.ended, id)
 		h.mu.Unlock()
+
 		return err
 	}
+
 	if h.closed {
 		h.mu.Unlock()
 		return errStopped
 	}
+
 	c := make(chan error, 1)
 	h.waits[id] = c
 	h.mu.Unlock()
+
 	select {
 	case err := <-c:
 		return err
@@ -250,18 +284,22 @@ func (h *host) Wait(ctx context.Context, id engine.WaitID) error {
 		return errStopped
 	case <-ctx.Done():
 	}
+
 	h.mu.Lock()
 	delete(h.waits, id)
 	h.mu.Unlock()
+
 	select {
 	case err := <-c: // completed at the same moment: the outcome is known
 		return err
 	default:
 	}
+
 	h.Do(func(now time.Time, in *engine.Instance) { in.CancelWait(now, id) })
 	h.mu.Lock()
 	delete(h.ended, id)
 	h.mu.Unlock()
+
 	return ctx.Err()
 }
 
@@ -269,6 +307,7 @@ func (h *host) Wait(ctx context.Context, id engine.WaitID) error {
 func (h *host) Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return nil
@@ -284,13 +323,16 @@ func (h *host) Sleep(ctx context.Context, d time.Duration) error {
 func (h *host) stop() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	if h.closed {
 		return
 	}
+
 	h.closed = true
 	if h.wake != nil {
 		h.wake.Stop()
 	}
+
 	close(h.stopped)
 	h.applied.Broadcast()
 }

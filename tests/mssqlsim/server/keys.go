@@ -27,6 +27,7 @@ func (k rsaKeys) key() (*rsa.PrivateKey, error) {
 	if k.quick {
 		return rsakeys.New(rsaBits)
 	}
+
 	return rsa.GenerateKey(rand.Reader, rsaBits)
 }
 
@@ -36,14 +37,17 @@ func (k rsaKeys) Make(t engine.CertTemplate, _ [32]byte) (engine.KeyPair, error)
 	if err != nil {
 		return engine.KeyPair{}, fmt.Errorf("make a key for %q: %w", t.Subject, err)
 	}
+
 	template := t.X509()
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		return engine.KeyPair{}, fmt.Errorf("make a certificate for %q: %w", t.Subject, err)
 	}
+
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return engine.KeyPair{}, fmt.Errorf("encode the key of %q: %w", t.Subject, err)
 	}
+
 	return engine.KeyPair{DER: der, PKCS8: private}, nil
 }

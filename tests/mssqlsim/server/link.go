@@ -70,6 +70,7 @@ type transport struct {
 
 func newTransport(h *host, dial Dialer, listen ListenFunc, gates []*gate, log func(string)) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
+
 	return &transport{
 		host:   h,
 		dial:   dial,
@@ -104,6 +105,7 @@ type sendQueue struct {
 func (q *sendQueue) push(b []byte) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	q.frames = append(q.frames, b)
 	select {
 	case q.ready <- struct{}{}:
@@ -116,6 +118,7 @@ func (q *sendQueue) take() [][]byte {
 	defer q.mu.Unlock()
 	f := q.frames
 	q.frames = nil
+
 	return f
 }
 
@@ -133,22 +136,27 @@ func (t *transport) listen(e engine.Listen) {
 	t.listener = nil
 	t.opened++
 	t.mu.Unlock()
+
 	if old != nil {
 		_ = old.Close()
 	}
+
 	if !e.Open || t.cut || t.ctx.Err() != nil {
 		return
 	}
+
 	address := net.JoinHostPort(e.IP, strconv.Itoa(e.Port))
 	t.mu.Lock()
 	t.opened++
 	mine := t.opened
 	t.mu.Unlock()
+
 	l, err := t.open(t.ctx, "tcp", address)
 	if err == nil {
 		t.listening(l, mine)
 		return
 	}
+
 	// A former owner of the port may still be going away; the applier must not wait for it.
 	t.spawn(func() {
 		deadline := time.Now().Add(30 * time.Second)
@@ -158,11 +166,13 @@ func (t *transport) listen(e engine.Listen) {
 				return
 			case <-time.After(20 * time.Millisecond):
 			}
+
 			if l, err = t.open(t.ctx, "tcp", address); err == nil {
 				t.listening(l, mine)
 				return
 			}
 		}
+
 		t.log(fmt.Sprintf("The Database Mirroring endpoint cannot listen on port %d: %v", e.Port, err))
 	})
 }
@@ -171,10 +181,12 @@ func (t *transport) listen(e engine.Listen) {
 func (t *transport) listening(l net.Listener, opened int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.opened != opened || t.ctx.Err() != nil {
 		_ = l.Close()
 		return
 	}
+
 	t.listener = l
 	t.spawn(func() { t.accept(l) })
 }
@@ -186,13 +198,16 @@ func (t *transport) accept(l net.Listener) {
 			if errors.Is(err, net.ErrClosed) || t.ctx.Err() != nil {
 				return
 			}
+
 			select {
 			case <-t.ctx.Done():
 				return
 			case <-time.After(50 * time.Millisecond):
 			}
+
 			continue
 		}
+
 		if !t.spawn(func() { t.accepted(conn) }) {
 			_ = conn.Close()
 		}
@@ -207,8 +222,10 @@ func (t *transport) accepted(raw net.Conn) {
 			t.log(fmt.Sprintf("Database Mirroring login attempt failed with error: '%v'. [CLIENT: %s]",
 				err, raw.RemoteAddr()))
 		}
+
 		return
 	}
+
 	ctx, cancel := context.WithCancel(t.ctx)
 	l := &link{conn: conn, cancel: cancel}
 	t.mu.Lock()
@@ -230,13 +247,17 @@ func (t *transport) start(e engine.Dial) {
 		conn, peer, err := t.connect(ctx, e.URL)
 		if err != nil {
 			t.forget(l)
+
 			if ctx.Err() == nil {
 				number, text := osError(err)
 				t.host.post(func(now time.Time, in *engine.Instance) { in.LinkFailed(now, e.Link, number, text) })
 			}
+
 			cancel()
+
 			return
 		}
+
 		t.mu.Lock()
 		l.conn = conn
 		t.mu.Unlock()
@@ -249,17 +270,21 @@ func (t *transport) connect(ctx context.Context, endpoint string) (net.Conn, []b
 	if err != nil || !strings.EqualFold(u.Scheme, "tcp") || u.Port() == "" {
 		return nil, nil, fmt.Errorf("endpoint URL %q is not TCP://host:port", endpoint)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
+
 	raw, err := t.dial(ctx, "tcp", u.Host)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	conn, peer, err := t.secure(ctx, raw, true)
 	if err != nil {
 		_ = raw.Close()
 		return nil, nil, err
 	}
+
 	return conn, peer, nil
 }
 
@@ -269,13 +294,16 @@ func (t *transport) secure(ctx context.Context, raw net.Conn, client bool) (net.
 	var pair engine.KeyPair
 	var ok bool
 	t.host.post(func(_ time.Time, in *engine.Instance) { pair, ok = in.EndpointIdentity() })
+
 	if !ok {
 		return nil, nil, errors.New("the endpoint has no certificate with a private key, or is not started")
 	}
+
 	key, err := x509.ParsePKCS8PrivateKey(pair.PKCS8)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the endpoint's key: %w", err)
 	}
+
 	config := &tls.Config{
 		Certificates:           []tls.Certificate{{Certificate: [][]byte{pair.DER}, PrivateKey: key}},
 		MinVersion:             tls.VersionTLS12,
@@ -284,23 +312,29 @@ func (t *transport) secure(ctx context.Context, raw net.Conn, client bool) (net.
 		InsecureSkipVerify:     true, // trust is by certificate in master, which the engine checks
 		SessionTicketsDisabled: true,
 	}
+
 	raw = &gatedConn{Conn: raw, gates: t.gates}
 	conn := tls.Server(raw, config)
 	if client {
 		conn = tls.Client(raw, config)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
+
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return nil, nil, err
 	}
+
 	peers := conn.ConnectionState().PeerCertificates
 	if len(peers) == 0 {
 		return nil, nil, errors.New("the peer shows no certificate")
 	}
+
 	if err := usableKey(peers[0]); err != nil {
 		return nil, nil, err
 	}
+
 	return conn, bytes.Clone(peers[0].Raw), nil
 }
 
@@ -316,9 +350,11 @@ func usableKey(c *x509.Certificate) error {
 // serve runs an established link until it ends.
 func (t *transport) serve(ctx context.Context, l *link, peer []byte) {
 	defer l.cancel()
+
 	if l.out.ready == nil {
 		l.out.ready = make(chan struct{}, 1)
 	}
+
 	t.mu.Lock()
 	t.links[l.id] = l
 	t.mu.Unlock()
@@ -332,6 +368,7 @@ func (t *transport) serve(ctx context.Context, l *link, peer []byte) {
 	t.spawn(func() { t.write(ctx, l) })
 	err := t.read(l)
 	t.forget(l)
+
 	if ctx.Err() == nil { // not closed by the engine itself
 		_, text := osError(err)
 		t.host.post(func(now time.Time, in *engine.Instance) { in.LinkDown(now, l.id, text) })
@@ -345,18 +382,22 @@ func (t *transport) read(l *link) error {
 		if _, err := io.ReadFull(in, header[:]); err != nil {
 			return err
 		}
+
 		n := binary.LittleEndian.Uint32(header[:])
 		if n > maxEndpointFrame {
 			return fmt.Errorf("message of %d bytes from a peer", n)
 		}
+
 		b := make([]byte, n)
 		if _, err := io.ReadFull(in, b); err != nil {
 			return err
 		}
+
 		m, err := engine.DecodeMessage(b)
 		if err != nil {
 			return fmt.Errorf("message from a peer: %w", err)
 		}
+
 		t.host.post(func(now time.Time, in *engine.Instance) { in.Receive(now, l.id, m) })
 	}
 }
@@ -369,22 +410,28 @@ func (t *transport) write(ctx context.Context, l *link) {
 			if !l.lingers.Load() {
 				return
 			}
+
 			defer func() { _ = l.conn.Close() }()
 		case <-l.out.ready:
 		}
+
 		ended := ctx.Err() != nil
+
 		for _, b := range l.out.take() {
 			var header [4]byte
 			binary.LittleEndian.PutUint32(header[:], uint32(len(b)))
+
 			if _, err := out.Write(header[:]); err != nil {
 				_ = l.conn.Close()
 				return
 			}
+
 			if _, err := out.Write(b); err != nil {
 				_ = l.conn.Close()
 				return
 			}
 		}
+
 		if err := out.Flush(); err != nil || ended {
 			_ = l.conn.Close()
 			return
@@ -397,9 +444,11 @@ func (t *transport) send(e engine.Send) {
 	t.mu.Lock()
 	l := t.links[e.Link]
 	t.mu.Unlock()
+
 	if l == nil {
 		return
 	}
+
 	b, err := engine.EncodeMessage(e.Message)
 	if err != nil {
 		t.log(fmt.Sprintf("encode a message for a peer: %v", err))
@@ -407,12 +456,16 @@ func (t *transport) send(e engine.Send) {
 		if l.conn != nil {
 			_ = l.conn.Close() // the reader reports the link as down
 		}
+
 		t.mu.Unlock()
+
 		return
 	}
+
 	if _, last := e.Message.(engine.Lingers); last {
 		l.lingers.Store(true)
 	}
+
 	l.out.push(b)
 }
 
@@ -422,6 +475,7 @@ func (t *transport) end(e engine.CloseLink) {
 	l := t.links[e.Link]
 	delete(t.links, e.Link)
 	t.mu.Unlock()
+
 	if l != nil {
 		l.cancel()
 	}
@@ -430,6 +484,7 @@ func (t *transport) end(e engine.CloseLink) {
 func (t *transport) forget(l *link) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.links[l.id] == l {
 		delete(t.links, l.id)
 	}
@@ -442,6 +497,7 @@ func (t *transport) stop() {
 	if t.listener != nil {
 		_ = t.listener.Close()
 	}
+
 	t.mu.Unlock()
 	t.spawning.Lock()
 	t.ended = true
@@ -473,9 +529,12 @@ func osError(err error) (int, string) {
 func (t *transport) spawn(f func()) bool {
 	t.spawning.Lock()
 	defer t.spawning.Unlock()
+
 	if t.ended {
 		return false
 	}
+
 	t.wait.Go(f)
+
 	return true
 }

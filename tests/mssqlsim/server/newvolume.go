@@ -14,6 +14,7 @@ func (c *Cluster) ReplaceVolume(t testing.TB, index int) {
 
 	must := func(err error) {
 		t.Helper()
+
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -101,31 +101,38 @@ type Server struct {
 func Start(config Config) (*Server, error) {
 	s := &Server{config: config, exit: make(chan Exit, 1), sessions: sessions{byID: map[engine.SessionID]killable{}}}
 	s.log = &errorLog{w: config.ErrorLog}
+
 	store := config.Store
 	if store == "" {
 		store = StoreDir
 	}
+
 	disk, st, err := openDisk(filepath.Join(config.Dir, store))
 	if err != nil {
 		return nil, err
 	}
+
 	st.noSync = config.NoSync
 	if config.TempDBFiles {
 		if err := createTempDB(disk, config.Engine); err != nil {
 			return nil, errors.Join(err, st.close())
 		}
 	}
+
 	listen := config.Listen
 	if listen == nil {
 		listen = machineNetwork{}.Listen
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
 	if s.listener, err = listen(ctx, "tcp", config.Address); err != nil {
 		cancel()
 		_ = st.close()
+
 		return nil, fmt.Errorf("listen for clients: %w", err)
 	}
+
 	if config.Admin != "" {
 		if s.admin, err = listen(ctx, "tcp", config.Admin); err != nil {
 			s.log.line("Server",
@@ -138,18 +145,22 @@ func Start(config Config) (*Server, error) {
 	if config.RotateBytes > 0 {
 		s.host.rotate = config.RotateBytes
 	}
+
 	s.host.carry = func(e engine.Effect) {
 		if job, ok := e.(engine.RunJob); ok {
 			s.runJob(ctx, job)
 			return
 		}
+
 		s.carry(e)
 	}
 	s.host.failed = s.diskFailed
+
 	dial := config.Dial
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext
 	}
+
 	s.transport = newTransport(s.host, dial, listen, []*gate{&s.gates.process, &s.gates.links}, func(text string) {
 		s.log.line("Logon", text)
 	})
@@ -158,18 +169,23 @@ func Start(config Config) (*Server, error) {
 	if engineConfig.Keys == nil {
 		engineConfig.Keys = rsaKeys{}
 	}
+
 	if config.Domain != nil {
 		engineConfig.Directory = s.account
 	}
+
 	if a, ok := s.listener.Addr().(*net.TCPAddr); ok {
 		engineConfig.TCPPort = a.Port
 	}
+
 	s.host.run(engine.Open(engineConfig, disk, time.Now()))
 	s.host.Do(func(_ time.Time, in *engine.Instance) { s.name = in.ServerName() }) // returns once the start is durable
+
 	if err := s.serve(ctx); err != nil {
 		s.Kill()
 		return nil, err
 	}
+
 	return s, nil
 }
 
@@ -182,12 +198,14 @@ func openDisk(dir string) (*engine.Disk, *store, error) {
 			if err == nil {
 				disk = d
 			}
+
 			return err
 		},
 		func(b []byte) error { // one Persist: whole, or not there at all
 			_, err := disk.ReadRecords(bytes.NewReader(b))
 			return err
 		})
+
 	return disk, st, err
 }
 
@@ -205,12 +223,15 @@ func (s *Server) serve(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		config.Certificate = cert
 	}
+
 	s.host.Do(func(_ time.Time, in *engine.Instance) {
 		v, _ := in.Property("ProductVersion").(string)
 		config.Version = wireVersion(v)
 	})
+
 	for _, l := range []struct {
 		listener net.Listener
 		admin    bool
@@ -218,13 +239,16 @@ func (s *Server) serve(ctx context.Context) error {
 		if l.listener == nil {
 			continue
 		}
+
 		server := tds.NewServer(logins{server: s, admin: l.admin}, config)
 		gated := gatedListener{Listener: l.listener, gates: []*gate{&s.gates.process}}
 		if !l.admin {
 			gated.gates = append(gated.gates, &s.gates.workers)
 		}
+
 		s.wait.Go(func() { _ = server.Serve(ctx, mortalListener{Listener: gated, died: s.outOfFiles}) })
 	}
+
 	return nil
 }
 
@@ -236,10 +260,12 @@ func wireVersion(v string) [4]byte {
 		n, _ := strconv.ParseUint(parts[i], 10, 8)
 		out[i] = byte(n)
 	}
+
 	if len(parts) > 2 {
 		n, _ := strconv.ParseUint(parts[2], 10, 16)
 		binary.BigEndian.PutUint16(out[2:], uint16(n))
 	}
+
 	return out
 }
 
@@ -271,6 +297,7 @@ func (s *Server) diskFailed(err error) {
 		s.end(Exit{Code: 137, Reason: err.Error()})
 		return
 	}
+
 	s.log.line("Server", fmt.Sprintf("The log of the instance cannot be written: %v. The instance ends.", err))
 	s.end(Exit{Code: 1, Reason: "disk", Err: err})
 }
@@ -292,6 +319,7 @@ func (l mortalListener) Accept() (net.Conn, error) {
 	if errors.Is(err, syscall.EMFILE) {
 		l.died(err)
 	}
+
 	return c, err
 }
 
@@ -331,14 +359,18 @@ func (s *Server) Stop(ctx context.Context) error {
 		s.host.Do(func(now time.Time, in *engine.Instance) { in.Stop(now) })
 		close(stopped)
 	}()
+
 	select {
 	case <-stopped:
 	case <-ctx.Done():
 	}
+
 	s.Kill()
+
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("stop the instance: %w", err)
 	}
+
 	return nil
 }
 
@@ -346,10 +378,12 @@ func (s *Server) Stop(ctx context.Context) error {
 // everything is closed, so that the volume can be opened again.
 func (s *Server) Kill() {
 	s.end(Exit{Code: 137, Reason: "killed"})
+
 	_ = s.listener.Close()
 	if s.admin != nil {
 		_ = s.admin.Close()
 	}
+
 	s.transport.stop()
 	s.wait.Wait()
 	s.host.finished()

@@ -36,6 +36,7 @@ func (s *sessions) add(id engine.SessionID, one killable) {
 func (s *sessions) remove(id engine.SessionID, one killable) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.byID[id] == one {
 		delete(s.byID, id)
 	}
@@ -45,6 +46,7 @@ func (s *sessions) remove(id engine.SessionID, one killable) {
 func (s *sessions) kill(e engine.Kill) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for _, id := range e.Sessions {
 		if one := s.byID[id]; one != nil {
 			one.kill(e.Err)
@@ -65,8 +67,10 @@ func (l logins) Login(ctx context.Context, conn *tds.Conn, login tds.Login) (tds
 			return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{message(err)}}
 		}
 	}
+
 	address, portText, _ := net.SplitHostPort(login.ClientAddr)
 	port, _ := strconv.Atoi(portText)
+
 	request := engine.LoginRequest{
 		User:            login.User,
 		Password:        login.Password,
@@ -85,27 +89,34 @@ func (l logins) Login(ctx context.Context, conn *tds.Conn, login tds.Login) (tds
 			return nil, tds.LoginResult{}, err
 		}
 	}
+
 	t, err := tsql.NewSession(l.server.host, request)
 	if err != nil {
 		var messages []tds.Message
 		for _, m := range engine.Messages(err) {
 			messages = append(messages, message(m))
 		}
+
 		if messages == nil {
 			return nil, tds.LoginResult{}, err
 		}
+
 		return nil, tds.LoginResult{}, &tds.LoginError{Messages: messages}
 	}
+
 	if to := l.route(t, request, login.ServerAddr); to != nil {
 		t.Close()
 		return gone{}, tds.LoginResult{Database: "master", Language: "us_english", Routing: to}, nil
 	}
+
 	s := &session{server: l.server, conn: conn, t: t}
 	if loggedIn := l.server.config.LoggedIn; loggedIn != nil {
 		s.heard = loggedIn(login)
 	}
+
 	l.server.sessions.add(t.ID(), s)
 	database := t.State().Database
+
 	return s, tds.LoginResult{
 		SPID:     int(t.ID()),
 		Database: database,
@@ -122,22 +133,27 @@ func (l logins) route(t *tsql.Session, r engine.LoginRequest, server string) *td
 	if !r.ReadOnlyIntent || l.admin {
 		return nil
 	}
+
 	database := t.State().Database
 	address, _, _ := net.SplitHostPort(server)
 	var target string
 	var ok bool
 	l.server.host.Do(func(now time.Time, in *engine.Instance) { target, ok = in.ReadOnlyRoute(now, database, address) })
+
 	if !ok {
 		return nil
 	}
+
 	u, err := url.Parse(target)
 	if err != nil {
 		return nil
 	}
+
 	port, err := strconv.ParseUint(u.Port(), 10, 16)
 	if err != nil {
 		return nil
 	}
+
 	return &tds.Routing{Host: u.Hostname(), Port: uint16(port)}
 }
 
@@ -182,10 +198,12 @@ func (s *session) kill(err *engine.Error) {
 	s.isKill = true
 	s.killed = err
 	s.t.Kill()
+
 	if s.running {
 		s.cancel(errKilled)
 		return
 	}
+
 	s.conn.Kill(errKilled)
 }
 
@@ -226,10 +244,13 @@ func (s *session) Execute(ctx context.Context, r tds.Request, out *tds.Response)
 	if heard := s.server.config.Heard; heard != nil {
 		heard(r)
 	}
+
 	if s.heard != nil {
 		s.heard(r)
 	}
+
 	s.server.lookUp(ctx, r.SQL)
+
 	var err error
 	if !killed {
 		request := tsql.Request{SQL: r.SQL, Declaration: r.Declaration, Proc: r.Proc}
@@ -237,10 +258,13 @@ func (s *session) Execute(ctx context.Context, r tds.Request, out *tds.Response)
 			if p.Default {
 				continue
 			}
+
 			request.Params = append(request.Params, tsql.Param{Name: p.Name, Value: p.Value, Output: p.Output})
 		}
+
 		err = s.t.Run(ctx, request, sink{out: out, params: r.Params, host: s.server.host})
 	}
+
 	if s.server.host.isStopped() {
 		out.Abort(errStopped)
 		return
@@ -250,11 +274,13 @@ func (s *session) Execute(ctx context.Context, r tds.Request, out *tds.Response)
 	isKill := s.isKill
 	why := s.killed
 	s.mu.Unlock()
+
 	switch {
 	case isKill:
 		if why != nil {
 			_ = out.Message(message(why))
 		}
+
 		out.Break()
 	case errors.Is(err, tsql.ErrBroken), errors.Is(err, errStopped):
 		out.Break()
@@ -275,6 +301,7 @@ func (s sink) open() bool {
 		s.out.Abort(errStopped)
 		return false
 	}
+
 	return true
 }
 
@@ -283,10 +310,12 @@ func (s sink) Columns(columns []tsql.Column) {
 	if !s.open() {
 		return
 	}
+
 	out := make([]tds.Column, len(columns))
 	for i, c := range columns {
 		out[i] = tds.Column{Name: c.Name, Type: c.Type, Nullable: c.Nullable, Identity: c.Identity}
 	}
+
 	_ = s.out.Columns(out)
 }
 
@@ -302,6 +331,7 @@ func (s sink) Message(m tsql.Message) {
 	if !s.open() {
 		return
 	}
+
 	_ = s.out.Message(tds.Message{
 		Number: m.Number,
 		State:  m.State,
@@ -320,6 +350,7 @@ func (s sink) Done(d tsql.Done) {
 	if !s.open() {
 		return
 	}
+
 	_ = s.out.Done(tds.Done{
 		Count:   d.Count,
 		Counted: d.Counted,
@@ -343,14 +374,17 @@ func (s sink) ReturnValue(name string, v sqltypes.Value) {
 	if !s.open() {
 		return
 	}
+
 	t := v.Type()
 	for _, p := range s.params {
 		if p.Name == name && v.IsNull() {
 			t = p.Type
 		}
 	}
+
 	if v.IsVariant() {
 		t = sqltypes.TVariant
 	}
+
 	_ = s.out.ReturnValue(tds.Param{Name: name, Type: t, Value: v})
 }

@@ -49,10 +49,12 @@ func openStore(dir string, snapshot, replay func([]byte) error) (*store, error) 
 	if err := os.MkdirAll(dir, 0o770); err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
+
 	names, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
+
 	s := &store{dir: dir}
 	for _, n := range names {
 		if number, ok := strings.CutPrefix(n.Name(), snapshotPrefix); ok {
@@ -61,24 +63,30 @@ func openStore(dir string, snapshot, replay func([]byte) error) (*store, error) 
 			}
 		}
 	}
+
 	if s.gen > 0 {
 		b, err := os.ReadFile(s.name(snapshotPrefix, s.gen))
 		if err != nil {
 			return nil, fmt.Errorf("open store: %w", err)
 		}
+
 		payload, rest, err := readFrame(b)
 		if err != nil || len(rest) > 0 {
 			return nil, fmt.Errorf("open store: %s is damaged: restore the volume from a backup",
 				s.name(snapshotPrefix, s.gen))
 		}
+
 		if err := snapshot(payload); err != nil {
 			return nil, fmt.Errorf("open store: read snapshot: %w", err)
 		}
 	}
+
 	if err := s.openLog(replay); err != nil {
 		return nil, err
 	}
+
 	s.sweep(names)
+
 	return s, nil
 }
 
@@ -92,34 +100,42 @@ func (s *store) openLog(replay func([]byte) error) error {
 	if err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
+
 	b, err := io.ReadAll(f)
 	if err != nil {
 		_ = f.Close()
 		return fmt.Errorf("open store: %w", err)
 	}
+
 	rest := b
 	for len(rest) > 0 {
 		payload, after, err := readFrame(rest)
 		if err != nil {
 			break
 		}
+
 		if err := replay(payload); err != nil {
 			_ = f.Close()
 			return fmt.Errorf("open store: replay at byte %d: %w", len(b)-len(rest), err)
 		}
+
 		rest = after
 	}
+
 	s.f = f
 	s.size = int64(len(b) - len(rest))
 	if err := f.Truncate(s.size); err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
+
 	if _, err := f.Seek(s.size, io.SeekStart); err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
+
 	if err := f.Sync(); err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
+
 	return syncDir(s.dir)
 }
 
@@ -138,21 +154,25 @@ func readFrame(b []byte) (payload, rest []byte, err error) {
 	if len(b) < frameHeader {
 		return nil, nil, errTorn
 	}
+
 	n := binary.LittleEndian.Uint32(b)
 	if n > maxFrame || int64(n) > int64(len(b)-frameHeader) {
 		return nil, nil, errTorn
 	}
+
 	payload = b[frameHeader : frameHeader+n]
 	rest = b[frameHeader+n:]
 	if crc32.Checksum(payload, castagnoli) != binary.LittleEndian.Uint32(b[4:]) {
 		return nil, nil, errTorn
 	}
+
 	return payload, rest, nil
 }
 
 func appendFrame(b, payload []byte) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(payload)))
 	b = binary.LittleEndian.AppendUint32(b, crc32.Checksum(payload, castagnoli))
+
 	return append(b, payload...)
 }
 
@@ -163,16 +183,20 @@ func (s *store) append(payloads ...[]byte) error {
 	for _, p := range payloads {
 		b = appendFrame(b, p)
 	}
+
 	if _, err := s.f.Write(b); err != nil {
 		return fmt.Errorf("write log: %w", err)
 	}
+
 	s.size += int64(len(b))
 	if s.noSync {
 		return nil
 	}
+
 	if err := s.f.Sync(); err != nil {
 		return fmt.Errorf("sync log: %w", err)
 	}
+
 	return nil
 }
 
@@ -186,14 +210,17 @@ func (s *store) tear(payload []byte) {
 // rotate starts a new generation whose snapshot is given.
 func (s *store) rotate(snapshot []byte) error {
 	next := s.gen + 1
+
 	f, err := os.OpenFile(s.name(logPrefix, next), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o660)
 	if err != nil {
 		return fmt.Errorf("rotate log: %w", err)
 	}
+
 	if err := writeDurably(s.name(snapshotPrefix, next), appendFrame(nil, snapshot)); err != nil {
 		_ = f.Close()
 		return fmt.Errorf("rotate log: %w", err)
 	}
+
 	old := s.gen
 	_ = s.f.Close()
 	s.f = f
@@ -201,6 +228,7 @@ func (s *store) rotate(snapshot []byte) error {
 	s.size = 0
 	_ = os.Remove(s.name(logPrefix, old))
 	_ = os.Remove(s.name(snapshotPrefix, old))
+
 	return nil
 }
 
@@ -209,24 +237,30 @@ func (s *store) close() error { return s.f.Close() }
 // writeDurably makes a file appear whole under its name.
 func writeDurably(name string, content []byte) error {
 	temp := filepath.Join(filepath.Dir(name), ".new-"+filepath.Base(name))
+
 	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o660)
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(content)
 	if err == nil {
 		err = f.Sync()
 	}
+
 	if closeErr := f.Close(); err == nil {
 		err = closeErr
 	}
+
 	if err == nil {
 		err = os.Rename(temp, name)
 	}
+
 	if err != nil {
 		_ = os.Remove(temp)
 		return err
 	}
+
 	return syncDir(filepath.Dir(name))
 }
 
@@ -235,6 +269,8 @@ func syncDir(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = d.Close() }()
+
 	return d.Sync()
 }

@@ -15,6 +15,7 @@ func createTempDB(disk *engine.Disk, config engine.Config) error {
 		if d.State.Name != "tempdb" {
 			continue
 		}
+
 		for _, path := range []string{d.State.DataPath, d.State.LogPath} {
 			err := os.WriteFile(path, nil, 0o660)
 			if folder := filepath.Dir(path); err != nil && folder != config.DataPath && folder != config.LogPath {
@@ -22,5 +23,6 @@ func createTempDB(disk *engine.Disk, config engine.Config) error {
 			}
 		}
 	}
+
 	return nil
 }

@@ -12,11 +12,13 @@ func ArithType(op byte, a, b Type) (Type, error) {
 	if a.ID == Unknown && b.ID == Unknown {
 		return TInt, nil
 	}
+
 	if a.ID == Unknown {
 		a = b
 	} else if b.ID == Unknown {
 		b = a
 	}
+
 	if op == '+' && ((a.IsString() && b.IsString()) || (a.IsBinary() && b.IsBinary())) {
 		t := Unify(a, b)
 		if t.Len != Max && a.Len != Max && b.Len != Max {
@@ -24,14 +26,18 @@ func ArithType(op byte, a, b Type) (Type, error) {
 			if t.IsUnicode() {
 				limit = 4000
 			}
+
 			t.Len = min(a.Len+b.Len, limit)
 		}
+
 		switch t.ID {
 		case SysName, XML:
 			t.ID = NVarChar
 		}
+
 		return t, nil
 	}
+
 	if (op == '+' || op == '-') && (a.IsTemporal() || b.IsTemporal()) {
 		ok := func(x Type) bool {
 			return x.ID == DateTime || x.ID == SmallDateTime || x.IsNumber() || x.IsString()
@@ -41,32 +47,40 @@ func ArithType(op byte, a, b Type) (Type, error) {
 				return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.",
 					a.ID.Name(), opName(op))
 			}
+
 			return Type{}, errClash(a, b)
 		}
+
 		if (a.ID == SmallDateTime && b.ID != DateTime) || (b.ID == SmallDateTime && a.ID != DateTime) {
 			return TSmallDateTime, nil
 		}
+
 		return TDateTime, nil
 	}
+
 	if a.IsBinary() && b.IsNumber() {
 		a = b
 	} else if b.IsBinary() && a.IsNumber() {
 		b = a
 	}
+
 	if a.IsString() && b.IsNumber() {
 		a = b
 	} else if b.IsString() && a.IsNumber() {
 		b = a
 	}
+
 	for _, t := range [2]Type{a, b} {
 		if !t.IsNumber() {
 			if a.ID != b.ID && a.ID.precedence() > 8 && b.ID.precedence() > 8 {
 				return Type{}, errClash(a, b)
 			}
+
 			return Type{}, Errf(8117, 16, 1, "Operand data type %s is invalid for %s operator.",
 				t.ID.Name(), opName(op))
 		}
 	}
+
 	switch op {
 	case '&', '|', '^', '%':
 		if a.IsFloat() || b.IsFloat() || (op != '%' && (a.IsDecimal() || b.IsDecimal())) {
@@ -74,30 +88,38 @@ func ArithType(op byte, a, b Type) (Type, error) {
 				a.ID.Name(), b.ID.Name(), string(op))
 		}
 	}
+
 	if a.ID == Bit && b.ID == Bit {
 		if op == '&' || op == '|' || op == '^' {
 			return TBit, nil
 		}
+
 		return Type{}, Errf(402, 16, 1, "The data types bit and bit are incompatible in the %s operator.", opName(op))
 	}
+
 	if a.IsFloat() || b.IsFloat() {
 		return TFloat, nil
 	}
+
 	if a.IsInteger() && b.IsInteger() {
 		if a.ID > b.ID {
 			return a, nil
 		}
+
 		return b, nil
 	}
+
 	id := Numeric
 	if a.ID == Decimal || b.ID == Decimal {
 		id = Decimal
 	}
+
 	x := asDecimalType(a)
 	y := asDecimalType(b)
 	p1 := int(x.Prec)
 	s1 := int(x.Scale)
 	p2 := int(y.Prec)
+
 	s2 := int(y.Scale)
 	var p, s int
 	switch op {
@@ -114,11 +136,13 @@ func ArithType(op byte, a, b Type) (Type, error) {
 		s = max(s1, s2)
 		p = max(p1-s1, p2-s2) + 1 + s
 	}
+
 	if p > 38 {
 		whole := p - s
 		s = max(min(s, 38-whole), min(s, 6))
 		p = 38
 	}
+
 	return Type{ID: id, Prec: uint8(p), Scale: uint8(s)}, nil
 }
 
@@ -135,6 +159,7 @@ func opName(op byte) string {
 	case '%':
 		return "modulo"
 	}
+
 	return "'" + string(op) + "'"
 }
 
@@ -144,25 +169,30 @@ func Arith(op byte, a, b Value) (Value, error) {
 		return Value{}, Errf(402, 16, 1,
 			"The data types sql_variant and sql_variant are incompatible in the %s operator.", opName(op))
 	}
+
 	t, err := ArithType(op, a.typ, b.typ)
 	if err != nil {
 		return Value{}, err
 	}
+
 	if !a.ok || !b.ok {
 		return Null(t), nil
 	}
+
 	switch {
 	case t.IsString():
 		s := a.s + b.s
 		if t.Len != Max && textLen(s) > int(t.Len) {
 			s = CutText(s, int(t.Len))
 		}
+
 		return NewText(t, s), nil
 	case t.IsBinary():
 		s := a.s + b.s
 		if t.Len != Max && len(s) > int(t.Len) {
 			s = s[:t.Len]
 		}
+
 		return Value{typ: t, ok: true, s: s}, nil
 	case t.IsTemporal():
 		return arithTime(op, a, b, t)
@@ -172,11 +202,14 @@ func Arith(op byte, a, b Value) (Value, error) {
 		if a, err = Cast(a, t, 0); err != nil {
 			return Value{}, err
 		}
+
 		if b, err = Cast(b, t, 0); err != nil {
 			return Value{}, err
 		}
+
 		return arithInt(op, int64(a.lo), int64(b.lo), t)
 	}
+
 	return arithDecimal(op, a, b, t)
 }
 
@@ -194,16 +227,19 @@ func arithInt(op byte, x, y int64, t Type) (Value, error) {
 		over = (x >= 0 && y < 0 && n < 0) || (x < 0 && y > 0 && n >= 0)
 	case '*':
 		hi, lo := bits.Mul64(absU(x), absU(y))
+
 		n = x * y
 		limit := uint64(math.MaxInt64)
 		if (x < 0) != (y < 0) {
 			limit++
 		}
+
 		over = hi != 0 || lo > limit
 	case '/', '%':
 		if y == 0 {
 			return Value{}, errDivide()
 		}
+
 		if x == math.MinInt64 && y == -1 {
 			over = op == '/'
 		} else if op == '/' {
@@ -218,10 +254,12 @@ func arithInt(op byte, x, y int64, t Type) (Value, error) {
 	case '^':
 		n = x ^ y
 	}
+
 	lo, hi := intRange(t.ID)
 	if over || n < lo || n > hi {
 		return Value{}, errOverflow(t)
 	}
+
 	return Value{typ: t, ok: true, lo: uint64(n)}, nil
 }
 
@@ -229,6 +267,7 @@ func absU(x int64) uint64 {
 	if x < 0 {
 		return uint64(-(x + 1)) + 1
 	}
+
 	return uint64(x)
 }
 
@@ -237,10 +276,12 @@ func arithFloat(op byte, a, b Value) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
+
 	y, err := castFloat(b, TFloat)
 	if err != nil {
 		return Value{}, err
 	}
+
 	f := x.Float64()
 	g := y.Float64()
 	switch op {
@@ -254,11 +295,14 @@ func arithFloat(op byte, a, b Value) (Value, error) {
 		if g == 0 {
 			return Value{}, errDivide()
 		}
+
 		f /= g
 	}
+
 	if math.IsInf(f, 0) || math.IsNaN(f) {
 		return Value{}, errOverflow(TFloat)
 	}
+
 	return NewFloat(f), nil
 }
 
@@ -267,21 +311,27 @@ func arithTime(op byte, a, b Value, t Type) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
+
 	y, err := Cast(b, TDateTime, 0)
 	if err != nil {
 		return Value{}, err
 	}
+
 	n := int64(x.lo) - origin1900
+
 	m := int64(y.lo) - origin1900
 	if op == '-' {
 		m = -m
 	}
+
 	n += m + origin1900
 	if n < dateTimeMin || n >= maxTicks {
 		return Value{}, errOverflow(t)
 	}
+
 	v := Value{typ: t, ok: true, lo: uint64(n)}
 	v.roundTicks()
+
 	return v, nil
 }
 
@@ -293,13 +343,16 @@ func arithDecimal(op byte, a, b Value, t Type) (Value, error) {
 			return Value{}, err
 		}
 	}
+
 	if b.typ.IsString() || b.typ.IsBinary() {
 		if b, err = Cast(b, a.typ, 0); err != nil {
 			return Value{}, err
 		}
 	}
+
 	x, sx := decimalParts(a)
 	y, sy := decimalParts(b)
+
 	n := new(big.Int)
 	s := max(sx, sy)
 	switch op {
@@ -310,6 +363,7 @@ func arithDecimal(op byte, a, b Value, t Type) (Value, error) {
 		if y.Sign() == 0 {
 			return Value{}, errDivide()
 		}
+
 		// one more digit than the result keeps, cut rather than rounded as the product does
 		k := int(t.Scale) + sy - sx
 		if k >= 0 {
@@ -317,6 +371,7 @@ func arithDecimal(op byte, a, b Value, t Type) (Value, error) {
 		} else {
 			y.Mul(y, pow10(-k))
 		}
+
 		n.Quo(x, y)
 		s = int(t.Scale)
 	default:
@@ -331,15 +386,19 @@ func arithDecimal(op byte, a, b Value, t Type) (Value, error) {
 			if y.Sign() == 0 {
 				return Value{}, errDivide()
 			}
+
 			n.Rem(x, y)
 		}
 	}
+
 	n = rescale(n, s, int(t.Scale))
 	if n.CmpAbs(pow10(int(t.Prec))) >= 0 {
 		return Value{}, errOverflow(t)
 	}
+
 	v := Value{typ: t, ok: true}
 	v.setBig(n)
+
 	return v, nil
 }
 
@@ -353,10 +412,12 @@ func Negate(v Value) (Value, error) {
 	case v.typ.IsDecimal():
 		w := v
 		w.setBig(new(big.Int).Neg(v.Unscaled()))
+
 		return w, nil
 	case v.typ.IsFloat():
 		return Value{typ: v.typ, ok: true, lo: math.Float64bits(-v.Float64())}, nil
 	}
+
 	return Value{}, Errf(8117, 16, 1, "Operand data type %s is invalid for minus operator.", v.typ.ID.Name())
 }
 
@@ -373,6 +434,7 @@ func Complement(v Value) (Value, error) {
 		v.lo = ^v.lo
 		return v, nil
 	}
+
 	return Value{}, Errf(8117, 16, 1, "Operand data type %s is invalid for '~' operator.", v.typ.ID.Name())
 }
 
@@ -384,19 +446,24 @@ func ParseNumber(lit string) (Value, error) {
 		if last := s[len(s)-1]; last == 'e' || last == 'E' || last == '+' || last == '-' {
 			s += "0"
 		}
+
 		return castFloat(NewVarChar(s), TFloat)
 	}
+
 	n, scale, ok := parseDecimal(lit)
 	if !ok {
 		return Value{}, Errf(102, 15, 1, "Incorrect syntax near '%s'.", lit)
 	}
+
 	if !strings.Contains(lit, ".") && n.IsInt64() && n.Int64() <= math.MaxInt32 && n.Int64() >= math.MinInt32 {
 		return NewInt(int32(n.Int64())), nil
 	}
+
 	digits := max(len(strings.TrimLeft(n.String(), "-")), scale)
 	if scale > 38 || digits > 38 {
 		return Value{}, Errf(1007, 15, 1,
 			"The number '%s' is out of the range for numeric representation (maximum precision 38).", lit)
 	}
+
 	return NewDecimal(Type{ID: Numeric, Prec: uint8(max(digits, 1)), Scale: uint8(scale)}, n)
 }

@@ -5,11 +5,13 @@ func Assign(v Value, t Type) (Value, error) {
 	if v.Type() == t && !v.IsVariant() {
 		return v, nil
 	}
+
 	if v.IsVariant() && t.ID != SQLVariant && !v.IsNull() {
 		return v, Errf(257, 16, 3,
 			"Implicit conversion from data type sql_variant to %s is not allowed. "+
 				"Use the CONVERT function to run this query.", t.ID.Name())
 	}
+
 	if !v.IsNull() && !ImplicitOK(v.Type(), t) {
 		from := v.Type()
 		if (from.IsTemporal() && t.IsNumber()) || (from.IsString() && t.IsBinary()) {
@@ -17,8 +19,10 @@ func Assign(v Value, t Type) (Value, error) {
 				"Implicit conversion from data type %s to %s is not allowed. "+
 					"Use the CONVERT function to run this query.", from.ID.Name(), t.ID.Name())
 		}
+
 		return v, Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s", from.ID.Name(), t.ID.Name())
 	}
+
 	return Cast(v, t, 0)
 }
 
@@ -28,14 +32,18 @@ func Coerce(v Value, t Type) (Value, error) {
 	if vt == t || (v.IsVariant() && t.ID == SQLVariant) {
 		return v, nil
 	}
+
 	if v.IsNull() {
 		return Null(t), nil
 	}
+
 	if vt.ID == t.ID && (t.IsString() || t.IsBinary()) {
 		return v, nil
 	}
+
 	if !ImplicitOK(vt, t) {
 		return v, Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s", vt.ID.Name(), t.ID.Name())
 	}
+
 	return Cast(v, t, 0)
 }

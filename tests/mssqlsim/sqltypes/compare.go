@@ -14,25 +14,31 @@ func Compare(a, b Value) (int, error) {
 		(a.typ.IsBinary() && b.typ.IsBinary()) || (a.typ.IsDecimal() && b.typ.IsDecimal()) {
 		return compareSame(a, b), nil
 	}
+
 	if a.vari && b.vari && family(a.typ) != family(b.typ) {
 		// sql_variants of different families order by family, they do not convert
 		return cmpInt(int64(family(a.typ)), int64(family(b.typ))), nil
 	}
+
 	t := Unify(a.typ, b.typ)
 	if t.IsFloat() {
 		t = TFloat
 	}
+
 	ca, err := comparand(a, t)
 	if err != nil {
 		return 0, err
 	}
+
 	cb, err := comparand(b, t)
 	if err != nil {
 		return 0, err
 	}
+
 	if ca.typ.ID != cb.typ.ID && ca.typ.IsNumber() && cb.typ.IsNumber() {
 		return cmpNumbers(ca, cb), nil
 	}
+
 	return compareSame(ca, cb), nil
 }
 
@@ -40,17 +46,21 @@ func comparand(v Value, t Type) (Value, error) {
 	if v.typ.ID == t.ID {
 		return v, nil
 	}
+
 	if v.typ.IsNumber() && t.IsDecimal() && !v.typ.IsFloat() {
 		return v, nil // compared exactly by cmpNumbers, without fitting it into t first
 	}
+
 	if t.IsTemporal() && v.typ.IsNumber() {
 		if t.ID != DateTime && t.ID != SmallDateTime {
 			return Value{}, errClash(v.typ, t)
 		}
 	}
+
 	if !ImplicitOK(v.typ, t) {
 		return Value{}, errClash(v.typ, t)
 	}
+
 	return Cast(v, t, 0)
 }
 
@@ -65,6 +75,7 @@ func family(t Type) int {
 	case t.IsString():
 		return 2
 	}
+
 	return 1
 }
 
@@ -75,6 +86,7 @@ func cmpInt(a, b int64) int {
 	case a > b:
 		return 1
 	}
+
 	return 0
 }
 
@@ -86,6 +98,7 @@ func cmpNumbers(a, b Value) int {
 	} else if sb < sa {
 		ub.Mul(ub, pow10(sa-sb))
 	}
+
 	return ua.Cmp(ub)
 }
 
@@ -94,6 +107,7 @@ func decimalParts(v Value) (*big.Int, int) {
 	if v.typ.IsDecimal() {
 		return v.Unscaled(), int(v.typ.Scale)
 	}
+
 	return big.NewInt(int64(v.lo)), 0
 }
 
@@ -112,20 +126,24 @@ func compareSame(a, b Value) int {
 		case x > y:
 			return 1
 		}
+
 		return 0
 	case a.typ.IsDecimal():
 		if a.typ.Scale == b.typ.Scale {
 			if a.hi != b.hi {
 				return cmpInt(a.hi, b.hi)
 			}
+
 			switch {
 			case a.lo < b.lo:
 				return -1
 			case a.lo > b.lo:
 				return 1
 			}
+
 			return 0
 		}
+
 		return cmpNumbers(a, b)
 	case a.typ.IsBinary():
 		// trailing zero bytes are not significant
@@ -135,6 +153,7 @@ func compareSame(a, b Value) int {
 	case a.typ.ID == DateTimeOffset:
 		return cmpInt(int64(a.lo)-a.hi*60*tickSecond, int64(b.lo)-b.hi*60*tickSecond)
 	}
+
 	return cmpInt(int64(a.lo), int64(b.lo))
 }
 
@@ -147,6 +166,7 @@ func compareGUID(a, b [16]byte) int {
 			return cmpInt(int64(a[i]), int64(b[i]))
 		}
 	}
+
 	return 0
 }
 
@@ -161,10 +181,12 @@ func Order(a, b Value) int {
 	case !b.ok:
 		return 1
 	}
+
 	c, err := Compare(a, b)
 	if err != nil {
 		return cmpInt(int64(family(a.typ)), int64(family(b.typ)))
 	}
+
 	return c
 }
 
@@ -174,45 +196,55 @@ func Collate(a, b string) int {
 	if a == b {
 		return 0
 	}
+
 	a = trimSpaces(a)
 	b = trimSpaces(b)
 	i := 0
+
 	j := 0
 	accent := 0
 	for i < len(a) && j < len(b) {
 		var ra, rb rune
 		wa := 1
 		wb := 1
+
 		if c := a[i]; c < utf8.RuneSelf {
 			ra = rune(c)
 		} else {
 			ra, wa = utf8.DecodeRuneInString(a[i:])
 		}
+
 		if c := b[j]; c < utf8.RuneSelf {
 			rb = rune(c)
 		} else {
 			rb, wb = utf8.DecodeRuneInString(b[j:])
 		}
+
 		i += wa
 		j += wb
+
 		if ra == rb {
 			continue
 		}
+
 		ca := weight(ra)
 		cb := weight(rb)
 		if ca.primary != cb.primary {
 			return cmpInt(int64(ca.primary), int64(cb.primary))
 		}
+
 		if accent == 0 && ca.accent != cb.accent {
 			accent = cmpInt(int64(ca.accent), int64(cb.accent))
 		}
 	}
+
 	switch {
 	case i < len(a):
 		return 1
 	case j < len(b):
 		return -1
 	}
+
 	return accent
 }
 
@@ -223,6 +255,7 @@ func trimSpaces(s string) string {
 	for len(s) > 0 && s[len(s)-1] == ' ' {
 		s = s[:len(s)-1]
 	}
+
 	return s
 }
 
@@ -238,18 +271,23 @@ func weight(r rune) charWeight {
 		case r >= '0' && r <= '9':
 			return charWeight{primary: 1<<22 + r}
 		}
+
 		return charWeight{primary: r}
 	}
+
 	l := foldRune(r)
 	if l < utf8.RuneSelf {
 		return weight(l)
 	}
+
 	if base, ok := latinBase(l); ok {
 		return charWeight{primary: 1<<23 + base<<4, accent: l}
 	}
+
 	if unicode.IsLetter(l) {
 		return charWeight{primary: 1<<24 + l}
 	}
+
 	return charWeight{primary: 1<<10 + l}
 }
 
@@ -258,6 +296,7 @@ func foldRune(r rune) rune {
 	if r >= '！' && r <= '～' {
 		r -= '！' - '!'
 	}
+
 	return unicode.ToLower(r)
 }
 
@@ -281,6 +320,7 @@ func latinBase(r rune) (rune, bool) {
 	case r == 'ý', r == 'ÿ':
 		return 'y', true
 	}
+
 	return 0, false
 }
 
@@ -293,6 +333,7 @@ func Fold(s string) string {
 			return strings.Map(foldRune, s)
 		}
 	}
+
 	return s
 }
 
@@ -305,6 +346,7 @@ func (v Value) AppendKey(b []byte) []byte {
 	if !v.ok {
 		return append(b, 0)
 	}
+
 	switch {
 	case v.typ.IsString():
 		return appendKeyText(append(b, 's'), Fold(v.s))
@@ -312,28 +354,35 @@ func (v Value) AppendKey(b []byte) []byte {
 		return appendKeyText(append(b, 'b'), strings.TrimRight(v.s, "\x00"))
 	case v.typ.IsDecimal():
 		n, s := decimalParts(v)
+
 		var q, r big.Int
 		ten := big.NewInt(10)
 		for s > 0 {
 			q.QuoRem(n, ten, &r)
+
 			if r.Sign() != 0 {
 				break
 			}
+
 			n.Set(&q)
 			s--
 		}
+
 		if s == 0 && n.IsInt64() {
 			return appendKeyInt(append(b, 'i'), n.Int64(), 0)
 		}
+
 		return appendKeyText(append(b, 'd', byte(s)), n.String())
 	case v.typ.IsFloat():
 		f := v.Float64()
 		if f == 0 {
 			f = 0 // minus zero
 		}
+
 		if n := int64(f); float64(n) == f {
 			return appendKeyInt(append(b, 'i'), n, 0)
 		}
+
 		return appendKeyInt(append(b, 'f'), int64(v.lo), 0)
 	case v.typ.IsInteger():
 		return appendKeyInt(append(b, 'i'), int64(v.lo), 0)
@@ -342,12 +391,14 @@ func (v Value) AppendKey(b []byte) []byte {
 	case v.typ.ID == DateTimeOffset:
 		return appendKeyInt(append(b, 't'), int64(v.lo)-v.hi*60*tickSecond, 0)
 	}
+
 	return appendKeyInt(append(b, 't'), int64(v.lo), 0)
 }
 
 func appendKeyText(b []byte, s string) []byte {
 	n := len(s)
 	b = append(b, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
+
 	return append(b, s...)
 }
 
@@ -355,8 +406,10 @@ func appendKeyInt(b []byte, lo, hi int64) []byte {
 	for i := 56; i >= 0; i -= 8 {
 		b = append(b, byte(hi>>i))
 	}
+
 	for i := 56; i >= 0; i -= 8 {
 		b = append(b, byte(lo>>i))
 	}
+
 	return b
 }

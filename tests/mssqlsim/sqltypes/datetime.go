@@ -25,7 +25,9 @@ func ticksOf(t time.Time) (int64, bool) {
 	if y < 1 || y > 9999 {
 		return 0, false
 	}
+
 	_, off := t.Zone()
+
 	return (t.Unix()+int64(off)+unixOrigin)*tickSecond + int64(t.Nanosecond())/100, true
 }
 
@@ -43,14 +45,17 @@ func (v *Value) roundTicks() {
 		if v.typ.ID == Time {
 			n %= tickDay
 		}
+
 		unit := int64(1)
 		for i := int(v.typ.Scale); i < 7; i++ {
 			unit *= 10
 		}
+
 		up := (n + unit/2) / unit * unit
 		if up >= maxTicks || (v.typ.ID == Time && up >= tickDay) {
 			up -= unit
 		}
+
 		n = up
 	case DateTime:
 		// 1/300 s, shown as .000, .003 and .007
@@ -58,6 +63,7 @@ func (v *Value) roundTicks() {
 		in := n % tickDay
 		t300 := (in*3 + 50_000) / 100_000
 		ms := (t300*10 + 1) / 3
+
 		n = day + ms*10_000
 		if n >= maxTicks {
 			n -= 3 * 10_000
@@ -66,18 +72,21 @@ func (v *Value) roundTicks() {
 		m := int64(60 * tickSecond)
 		n = (n + m/2) / m * m
 	}
+
 	v.lo = uint64(n)
 }
 
 // Ticks300 splits a datetime into days since 1900-01-01 and 1/300 s ticks, the wire form.
 func (v Value) Ticks300() (days int32, ticks uint32) {
 	n := int64(v.lo) - origin1900
+
 	d := n / tickDay
 	in := n % tickDay
 	if in < 0 {
 		d--
 		in += tickDay
 	}
+
 	return int32(d), uint32((in*3 + 50_000) / 100_000)
 }
 
@@ -95,13 +104,16 @@ func parseTemporal(s string) (ticks int64, offset int, hasZone, ok bool) {
 	if s == "" {
 		return origin1900, 0, false, true
 	}
+
 	p := &timeParser{s: s}
 	date, okd := p.date()
 	if !okd {
 		p.i = 0
 		date = origin1900
 	}
+
 	p.sep()
+
 	tod := int64(0)
 	if p.i < len(p.s) {
 		var okt bool
@@ -109,15 +121,18 @@ func parseTemporal(s string) (ticks int64, offset int, hasZone, ok bool) {
 		if !okt {
 			return 0, 0, false, false
 		}
+
 		p.spaces()
 		offset, hasZone = p.zone()
 		p.spaces()
 	} else if !okd {
 		return 0, 0, false, false
 	}
+
 	if p.i != len(p.s) {
 		return 0, 0, false, false
 	}
+
 	return date + tod, offset, hasZone, true
 }
 
@@ -137,6 +152,7 @@ func (p *timeParser) sep() {
 		p.i++
 		return
 	}
+
 	p.spaces()
 }
 
@@ -147,6 +163,7 @@ func (p *timeParser) digits(limit int) (n, width int) {
 		p.i++
 		width++
 	}
+
 	return n, width
 }
 
@@ -155,6 +172,7 @@ func (p *timeParser) eat(c byte) bool {
 		p.i++
 		return true
 	}
+
 	return false
 }
 
@@ -162,13 +180,16 @@ func (p *timeParser) month() int {
 	if len(p.s)-p.i < 3 {
 		return 0
 	}
+
 	k := strings.Index("janfebmaraprmayjunjulaugsepoctnovdec", strings.ToLower(p.s[p.i:p.i+3]))
 	if k < 0 || k%3 != 0 {
 		return 0
 	}
+
 	for p.i < len(p.s) && (p.s[p.i]|0x20) >= 'a' && (p.s[p.i]|0x20) <= 'z' {
 		p.i++
 	}
+
 	return k/3 + 1
 }
 
@@ -178,19 +199,24 @@ func (p *timeParser) date() (int64, bool) {
 	if m > 0 {
 		// Mon dd[,] yyyy
 		p.spaces()
+
 		d, w = p.digits(2)
 		if w == 0 {
 			return 0, false
 		}
+
 		p.spaces()
 		p.eat(',')
 		p.spaces()
+
 		y, w = p.digits(4)
 		if w != 4 {
 			return 0, false
 		}
+
 		return ymd(y, m, d)
 	}
+
 	a, wa := p.digits(8)
 	switch {
 	case wa == 8:
@@ -200,41 +226,52 @@ func (p *timeParser) date() (int64, bool) {
 	case wa == 0 || wa > 4 || p.i >= len(p.s):
 		return 0, false
 	}
+
 	c := p.s[p.i]
 	if c == ' ' {
 		// dd Mon yyyy
 		p.spaces()
+
 		m = p.month()
 		if m == 0 {
 			return 0, false
 		}
+
 		p.spaces()
+
 		y, w = p.digits(4)
 		if w != 4 {
 			return 0, false
 		}
+
 		return ymd(y, m, a)
 	}
+
 	if c != '-' && c != '/' && c != '.' {
 		return 0, false
 	}
+
 	p.i++
 	b, wb := p.digits(2)
 	if wb == 0 || !p.eat(c) {
 		return 0, false
 	}
+
 	e, we := p.digits(4)
 	if we == 0 {
 		return 0, false
 	}
+
 	if wa == 4 {
 		return ymd(a, b, e)
 	}
+
 	if we == 2 {
 		e = century(e)
 	} else if we != 4 {
 		return 0, false
 	}
+
 	return ymd(e, a, b)
 }
 
@@ -243,6 +280,7 @@ func century(y int) int {
 	if y < 50 {
 		return 2000 + y
 	}
+
 	return 1900 + y
 }
 
@@ -250,11 +288,14 @@ func ymd(y, m, d int) (int64, bool) {
 	if y < 1 || y > 9999 || m < 1 || m > 12 || d < 1 || d > 31 {
 		return 0, false
 	}
+
 	t := time.Date(y, time.Month(m), d, 0, 0, 0, 0, time.UTC)
 	if t.Day() != d {
 		return 0, false
 	}
+
 	n, ok := ticksOf(t)
+
 	return n, ok
 }
 
@@ -263,38 +304,47 @@ func (p *timeParser) clock() (int64, bool) {
 	if w == 0 {
 		return 0, false
 	}
+
 	var m, s, frac int
+
 	unit := tickSecond
 	colons := 0
 	if p.eat(':') {
 		colons++
+
 		m, w = p.digits(2)
 		if w == 0 {
 			return 0, false
 		}
+
 		if p.eat(':') {
 			s, w = p.digits(2)
 			if w == 0 {
 				return 0, false
 			}
+
 			if p.eat('.') || p.eat(':') {
 				var fw int
 				frac, fw = p.digits(7)
 				if fw == 0 {
 					return 0, false
 				}
+
 				for range fw {
 					unit /= 10
 				}
 			}
 		}
 	}
+
 	p.spaces()
+
 	pm := p.word("pm")
 	am := false
 	if !pm {
 		am = p.word("am")
 	}
+
 	switch {
 	case pm && (h < 1 || h > 12), am && h > 12, colons == 0 && !am && !pm:
 		return 0, false
@@ -303,9 +353,11 @@ func (p *timeParser) clock() (int64, bool) {
 	case am && h == 12:
 		h = 0
 	}
+
 	if h > 23 || m > 59 || s > 59 {
 		return 0, false
 	}
+
 	return int64(h*3600+m*60+s)*tickSecond + int64(frac)*int64(unit), true
 }
 
@@ -314,6 +366,7 @@ func (p *timeParser) word(w string) bool {
 		p.i += len(w)
 		return true
 	}
+
 	return false
 }
 
@@ -321,6 +374,7 @@ func (p *timeParser) zone() (int, bool) {
 	if p.eat('Z') || p.eat('z') {
 		return 0, true
 	}
+
 	sign := 1
 	switch {
 	case p.eat('+'):
@@ -329,11 +383,13 @@ func (p *timeParser) zone() (int, bool) {
 	default:
 		return 0, false
 	}
+
 	h, w := p.digits(2)
 	if w == 0 || h > 14 {
 		p.i = 0
 		return 0, false
 	}
+
 	m := 0
 	if p.eat(':') {
 		m, w = p.digits(2)
@@ -342,5 +398,6 @@ func (p *timeParser) zone() (int, bool) {
 			return 0, false
 		}
 	}
+
 	return sign * (h*60 + m), true
 }

@@ -14,6 +14,7 @@ func (v Value) Format() string {
 	if !v.ok {
 		return "NULL"
 	}
+
 	switch v.typ.ID {
 	case SmallDateTime, DateTime, Date, Time, DateTime2, DateTimeOffset:
 		return formatISO(v, " ")
@@ -22,10 +23,12 @@ func (v Value) Format() string {
 	case Float, Real:
 		return formatFloat(v.Float64(), 15)
 	}
+
 	s, err := textOf(v, TNVarCharMax, 0)
 	if err != nil {
 		return ""
 	}
+
 	return s
 }
 
@@ -40,8 +43,10 @@ func formatFloat(f float64, digits int) string {
 		for len(e) < 3 {
 			e = "0" + e
 		}
+
 		return m + "e" + sign + e
 	}
+
 	return s
 }
 
@@ -52,11 +57,14 @@ func formatDecimal(v Value) string {
 		if len(s) <= k {
 			s = strings.Repeat("0", k-len(s)+1) + s
 		}
+
 		s = s[:len(s)-k] + "." + s[len(s)-k:]
 	}
+
 	if n.Sign() < 0 {
 		return "-" + s
 	}
+
 	return s
 }
 
@@ -69,6 +77,7 @@ func formatGUID(g [16]byte) string {
 func formatISO(v Value, sep string) string {
 	t := timeOfTicks(int64(v.lo))
 	date := fmt.Sprintf("%04d-%02d-%02d", t.Year(), int(t.Month()), t.Day())
+
 	clock := fmt.Sprintf("%02d:%02d:%02d", t.Hour(), t.Minute(), t.Second())
 	frac := fraction(v)
 	switch v.typ.ID {
@@ -79,6 +88,7 @@ func formatISO(v Value, sep string) string {
 	case DateTimeOffset:
 		return date + sep + clock + frac + " " + zoneText(v.hi)
 	}
+
 	return date + sep + clock + frac
 }
 
@@ -88,6 +98,7 @@ func zoneText(min int64) string {
 		sign = '-'
 		min = -min
 	}
+
 	return fmt.Sprintf("%c%02d:%02d", sign, min/60, min%60)
 }
 
@@ -101,9 +112,11 @@ func fraction(v Value) string {
 	case Time, DateTime2, DateTimeOffset:
 		digits = int(v.typ.Scale)
 	}
+
 	if digits == 0 {
 		return ""
 	}
+
 	return "." + fmt.Sprintf("%07d", in)[:digits]
 }
 
@@ -125,6 +138,7 @@ func textOf(v Value, t Type, style int) (string, error) {
 		case 3:
 			return formatFloat(v.Float64(), 17), nil
 		}
+
 		return formatFloat(v.Float64(), 6), nil
 	case v.typ.ID == UniqueIdentifier:
 		return formatGUID(v.GUID()), nil
@@ -143,27 +157,34 @@ func textOf(v Value, t Type, style int) (string, error) {
 					if i+1 < len(b) {
 						c |= uint16(b[i+1]) << 8
 					}
+
 					u = append(u, c)
 				}
+
 				return string(utf16.Decode(u)), nil
 			}
+
 			return decode1252(v.s), nil
 		}
+
 		return "", errStyle(style, v.typ)
 	case v.typ.IsTemporal():
 		return formatStyle(v, style)
 	}
+
 	return "", errExplicit(v.typ, t)
 }
 
 func formatFloat8(f float64, digits int) string {
 	s := strconv.FormatFloat(f, 'e', digits, 64)
 	m, e, _ := strings.Cut(s, "e")
+
 	sign := e[:1]
 	e = strings.TrimLeft(e[1:], "0")
 	for len(e) < 3 {
 		e = "0" + e
 	}
+
 	return m + "e" + sign + e
 }
 
@@ -180,12 +201,15 @@ func formatStyle(v Value, style int) (string, error) {
 	mon := t.Month().String()[:3]
 	h12 := t.Hour() % 12
 	ap := "AM"
+
 	if h12 == 0 {
 		h12 = 12
 	}
+
 	if t.Hour() >= 12 {
 		ap = "PM"
 	}
+
 	frac := fraction(v)
 	clock := fmt.Sprintf("%02d:%02d:%02d", t.Hour(), t.Minute(), t.Second())
 	both := func(date, tod string) string {
@@ -195,22 +219,26 @@ func formatStyle(v Value, style int) (string, error) {
 		case hasDate:
 			return date
 		}
+
 		return tod
 	}
 	y := t.Year()
 	m := int(t.Month())
 	d := t.Day()
+
 	newTypes := v.typ.ID == Date || v.typ.ID == Time || v.typ.ID == DateTime2 || v.typ.ID == DateTimeOffset
 	zone := ""
 	if v.typ.ID == DateTimeOffset {
 		zone = " " + zoneText(v.hi)
 	}
+
 	switch style {
 	case 0, 100:
 		if newTypes && style == 0 {
 			// the newer types default to style 121
 			return formatISO(v, " "), nil
 		}
+
 		return both(fmt.Sprintf("%s %2d %04d", mon, d, y), fmt.Sprintf("%2d:%02d%s", h12, t.Minute(), ap)) + zone, nil
 	case 1, 101:
 		return fmt.Sprintf("%02d/%02d/%s", m, d, yearText(y, style)), nil
@@ -253,12 +281,14 @@ func formatStyle(v Value, style int) (string, error) {
 		if v.typ.ID == DateTime && strings.Trim(f, ".0") == "" {
 			f = ""
 		}
+
 		switch {
 		case !hasTime:
 			return fmt.Sprintf("%04d-%02d-%02d", y, m, d), nil
 		case !hasDate:
 			return clock + f, nil
 		}
+
 		z := ""
 		if v.typ.ID == DateTimeOffset {
 			z = zoneText(v.hi)
@@ -266,8 +296,10 @@ func formatStyle(v Value, style int) (string, error) {
 				z = "Z"
 			}
 		}
+
 		return fmt.Sprintf("%04d-%02d-%02dT%s%s%s", y, m, d, clock, f, z), nil
 	}
+
 	return "", errStyle(style, v.typ)
 }
 
@@ -275,6 +307,7 @@ func colonFor(v Value) string {
 	if v.typ.ID == DateTime {
 		return ":"
 	}
+
 	return "."
 }
 
@@ -282,6 +315,7 @@ func yearText(y, style int) string {
 	if style < 100 {
 		return fmt.Sprintf("%02d", y%100)
 	}
+
 	return fmt.Sprintf("%04d", y)
 }
 
@@ -301,11 +335,14 @@ func encode1252(s string) string {
 					c = i
 					break
 				}
+
 				i++
 			}
+
 			b = append(b, c)
 		}
 	}
+
 	return string(b)
 }
 
@@ -320,6 +357,7 @@ func decode1252(s string) string {
 			sb.WriteRune(rune(c))
 		}
 	}
+
 	return sb.String()
 }
 

@@ -15,10 +15,12 @@ import (
 
 func mustType(t *testing.T, s string) Type {
 	t.Helper()
+
 	ty, err := ParseType(s)
 	if err != nil {
 		t.Fatalf("ParseType(%q): %v", s, err)
 	}
+
 	return ty
 }
 
@@ -27,18 +29,22 @@ func number(err error) int32 {
 	if errors.As(err, &e) {
 		return e.Number
 	}
+
 	if err != nil {
 		return -1
 	}
+
 	return 0
 }
 
 func num(t *testing.T, s string) Value {
 	t.Helper()
+
 	v, err := ParseNumber(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return v
 }
 
@@ -46,6 +52,7 @@ var day = time.Date(2026, 11, 29, 23, 5, 7, 123_456_700, time.UTC)
 
 func TestCastGivesTheProductsValuesAndErrorNumbers(t *testing.T) {
 	t.Parallel()
+
 	guid, _ := ParseGUID("6F9619FF-8B86-D011-B42D-00C04FC964FF")
 	for _, c := range []struct {
 		name  string
@@ -240,14 +247,17 @@ func TestCastGivesTheProductsValuesAndErrorNumbers(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			ty := mustType(t, c.to)
 			got, err := Cast(c.in, ty, c.style)
 			if n := number(err); n != c.errNo {
 				t.Fatalf("error %v, want number %d", err, c.errNo)
 			}
+
 			if err == nil && got.Format() != c.want {
 				t.Errorf("got %q, want %q", got.Format(), c.want)
 			}
+
 			if err == nil && got.Type() != ty {
 				t.Errorf("type %v, want %v", got.Type(), ty)
 			}
@@ -257,6 +267,7 @@ func TestCastGivesTheProductsValuesAndErrorNumbers(t *testing.T) {
 
 func TestArithmeticFollowsTheProductsTypesAndLimits(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		a, b  Value
 		op    byte
@@ -287,10 +298,12 @@ func TestArithmeticFollowsTheProductsTypesAndLimits(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%v %c %v", c.a, c.op, c.b), func(t *testing.T) {
 			t.Parallel()
+
 			got, err := Arith(c.op, c.a, c.b)
 			if n := number(err); n != c.errNo {
 				t.Fatalf("error %v, want number %d", err, c.errNo)
 			}
+
 			if err == nil && (got.Format() != c.want || got.Type().String() != c.typ) {
 				t.Errorf("got %s %q, want %s %q", got.Type(), got.Format(), c.typ, c.want)
 			}
@@ -300,6 +313,7 @@ func TestArithmeticFollowsTheProductsTypesAndLimits(t *testing.T) {
 
 func TestComparisonIgnoresCaseAndTrailingSpacesButNotAccents(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		a, b Value
 		want int
@@ -322,10 +336,12 @@ func TestComparisonIgnoresCaseAndTrailingSpacesButNotAccents(t *testing.T) {
 		if err != nil || got != c.want {
 			t.Errorf("Compare(%v, %v) = %d, %v; want %d", c.a, c.b, got, err, c.want)
 		}
+
 		if c.want == 0 && c.a.Type().ID == c.b.Type().ID && c.a.Key() != c.b.Key() {
 			t.Errorf("keys of equal values %v and %v differ", c.a, c.b)
 		}
 	}
+
 	if _, err := Compare(NewVarChar("x"), NewInt(1)); number(err) != 245 {
 		t.Errorf("comparing letters with an int: %v, want 245", err)
 	}
@@ -333,10 +349,12 @@ func TestComparisonIgnoresCaseAndTrailingSpacesButNotAccents(t *testing.T) {
 
 func samples(t *testing.T) []Value {
 	guid, _ := ParseGUID("6F9619FF-8B86-D011-B42D-00C04FC964FF")
+
 	neg, err := NewDecimal(TNumeric(38, 4), new(big.Int).Neg(pow10(37)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return []Value{
 		{},
 		Null(TSysName), NewBit(true), NewTinyInt(200), NewSmallInt(-5), NewInt(-1), NewBigInt(1 << 62),
@@ -353,26 +371,32 @@ func samples(t *testing.T) []Value {
 func TestValuesSurviveBinaryGobAndJSON(t *testing.T) {
 	t.Parallel()
 	same := cmp.Comparer(func(a, b Value) bool { return a == b })
+
 	want := samples(t)
 	var buf bytes.Buffer
 	if err := gob.NewEncoder(&buf).Encode(want); err != nil {
 		t.Fatal(err)
 	}
+
 	var got []Value
 	if err := gob.NewDecoder(&buf).Decode(&got); err != nil {
 		t.Fatal(err)
 	}
+
 	if d := cmp.Diff(want, got, same); d != "" {
 		t.Errorf("gob:\n%s", d)
 	}
+
 	j, err := json.Marshal(want)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got = nil
 	if err := json.Unmarshal(j, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	if d := cmp.Diff(want, got, same); d != "" {
 		t.Errorf("json %s:\n%s", j, d)
 	}
@@ -380,10 +404,12 @@ func TestValuesSurviveBinaryGobAndJSON(t *testing.T) {
 
 func TestDateTimeWireFormHasTicksOfAThreeHundredth(t *testing.T) {
 	t.Parallel()
+
 	v := NewTime(TDateTime, time.Date(1900, 1, 2, 0, 0, 1, 7_000_000, time.UTC))
 	if d, n := v.Ticks300(); d != 1 || n != 302 {
 		t.Errorf("got day %d tick %d, want 1 and 302", d, n)
 	}
+
 	v = NewTime(TDateTime, time.Date(1899, 12, 31, 23, 59, 59, 0, time.UTC))
 	if d, n := v.Ticks300(); d != -1 || n != 86399*300 {
 		t.Errorf("got day %d tick %d, want -1 and %d", d, n, 86399*300)
@@ -392,6 +418,7 @@ func TestDateTimeWireFormHasTicksOfAThreeHundredth(t *testing.T) {
 
 func TestTypeNamesRoundTrip(t *testing.T) {
 	t.Parallel()
+
 	for _, s := range []string{
 		"int", "nvarchar(60)", "nvarchar(max)", "sysname", "numeric(25,0)", "decimal(18,2)", "datetime", "datetime2(7)",
 		"varbinary(85)", "uniqueidentifier", "sql_variant", "bit", "float", "real",
@@ -400,6 +427,7 @@ func TestTypeNamesRoundTrip(t *testing.T) {
 			t.Errorf("ParseType(%q).String() = %q", s, got)
 		}
 	}
+
 	for in, no := range map[string]int32{
 		"nvarchar(5000)": 131,
 		"money":          2715,
@@ -418,13 +446,16 @@ func FuzzDecodeValueNeverPanicsAndRoundTrips(f *testing.F) {
 		b, _ := v.AppendBinary(nil)
 		f.Add(b)
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		v, _, err := DecodeValue(b)
 		if err != nil {
 			return
 		}
+
 		_ = v.Format()
 		_ = v.Key()
+
 		out, _ := v.AppendBinary(nil)
 		w, rest, err := DecodeValue(out)
 		if err != nil || len(rest) != 0 || w != v {
@@ -439,19 +470,23 @@ func FuzzCastTextNeverPanics(f *testing.F) {
 	} {
 		f.Add(s, 0)
 	}
+
 	f.Fuzz(func(t *testing.T, s string, style int) {
 		for id := Bit; id < idCount; id++ {
 			ty, err := NewType(id, nil, 30)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			v, err := Cast(NewNVarChar(s), ty, style)
 			if err != nil {
 				continue
 			}
+
 			if ty.ID == SQLVariant {
 				continue
 			}
+
 			// what a value prints as must read back as the same value
 			if ty.IsTemporal() || ty.IsDecimal() || ty.IsInteger() || ty.ID == UniqueIdentifier {
 				w, err := Cast(NewNVarChar(v.Format()), ty, 0)
@@ -472,9 +507,11 @@ func FuzzCollateIsAnOrderAndAgreesWithFold(f *testing.F) {
 		if ab != -ba {
 			t.Fatalf("Collate(%q,%q)=%d but reversed %d", a, b, ab, ba)
 		}
+
 		if (ab == 0) != (Fold(a) == Fold(b)) {
 			t.Fatalf("Collate(%q,%q)=%d, folds %q %q", a, b, ab, Fold(a), Fold(b))
 		}
+
 		if ab <= 0 && Collate(b, c) <= 0 && Collate(a, c) > 0 {
 			t.Fatalf("not transitive: %q %q %q", a, b, c)
 		}

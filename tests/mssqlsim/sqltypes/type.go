@@ -104,6 +104,7 @@ func (id ID) Name() string {
 	if id >= idCount {
 		return "unknown"
 	}
+
 	return idNames[id]
 }
 
@@ -120,11 +121,13 @@ func LookupID(name string) (ID, bool) {
 	case "rowversion", "timestamp", "image", "text", "ntext", "money", "smallmoney":
 		return Unknown, false
 	}
+
 	for id := Bit; id < idCount; id++ {
 		if idNames[id] == n {
 			return id, true
 		}
 	}
+
 	return Unknown, false
 }
 
@@ -160,12 +163,14 @@ func (t Type) String() string {
 		if t.Len == Max {
 			return n + "(max)"
 		}
+
 		return n + "(" + strconv.Itoa(int(t.Len)) + ")"
 	case Decimal, Numeric:
 		return n + "(" + strconv.Itoa(int(t.Prec)) + "," + strconv.Itoa(int(t.Scale)) + ")"
 	case Time, DateTime2, DateTimeOffset:
 		return n + "(" + strconv.Itoa(int(t.Scale)) + ")"
 	}
+
 	return n
 }
 
@@ -177,6 +182,7 @@ func ParseType(s string) (Type, error) {
 	if !ok {
 		return Type{}, Errf(2715, 16, 6, "Cannot find data type %s.", strings.TrimSpace(name))
 	}
+
 	var a []int
 	args = strings.TrimSuffix(strings.TrimSpace(args), ")")
 	if args != "" {
@@ -186,13 +192,16 @@ func ParseType(s string) (Type, error) {
 				a = append(a, Max)
 				continue
 			}
+
 			n, err := strconv.Atoi(p)
 			if err != nil || n < 0 {
 				return Type{}, Errf(102, 15, 1, "Incorrect syntax near '%s'.", p)
 			}
+
 			a = append(a, n)
 		}
 	}
+
 	return NewType(id, a, 1)
 }
 
@@ -200,6 +209,7 @@ func ParseType(s string) (Type, error) {
 // of character and binary types when none is given (1 in definitions, 30 in CAST and CONVERT).
 func NewType(id ID, args []int, defLen int) (Type, error) {
 	t := Type{ID: id}
+
 	bad := func() (Type, error) {
 		return Type{}, Errf(2716, 16, 1,
 			"Column, parameter, or variable #1: Cannot specify a column width on data type %s.", id.Name())
@@ -208,6 +218,7 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		if i < len(args) {
 			return args[i]
 		}
+
 		return def
 	}
 	switch id {
@@ -215,10 +226,12 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		if len(args) > 1 {
 			return bad()
 		}
+
 		limit := 8000
 		if id == NChar || id == NVarChar {
 			limit = 4000
 		}
+
 		n := arg(0, defLen)
 		isVar := id == VarChar || id == NVarChar || id == VarBinary
 		switch {
@@ -230,27 +243,33 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 				"The size (%d) given to the type '%s' exceeds the maximum allowed for any data type (%d).",
 				n, id.Name(), 8000)
 		}
+
 		t.Len = int32(n)
 	case SysName:
 		if len(args) > 0 {
 			return bad()
 		}
+
 		t.Len = 128
 	case XML:
 		if len(args) > 0 {
 			return bad()
 		}
+
 		t.Len = Max
 	case Decimal, Numeric:
 		p := arg(0, 18)
 		s := arg(1, 0)
+
 		if len(args) > 2 || p < 1 || p > 38 {
 			return Type{}, Errf(2750, 16, 1,
 				"Column or parameter #1: Specified column precision %d is greater than the maximum precision of 38.", p)
 		}
+
 		if s < 0 || s > p {
 			return Type{}, Errf(183, 15, 1, "The scale (%d) for column '' must be within the range 0 to %d.", s, p)
 		}
+
 		t.Prec = uint8(p)
 		t.Scale = uint8(s)
 	case Float:
@@ -264,12 +283,14 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		if len(args) > 1 || s < 0 || s > 7 {
 			return Type{}, Errf(1002, 16, 1, "Line 1: Specified scale %d is invalid.", s)
 		}
+
 		t.Scale = uint8(s)
 	default:
 		if len(args) > 0 {
 			return bad()
 		}
 	}
+
 	return t, nil
 }
 
@@ -323,6 +344,7 @@ func (id ID) precedence() int {
 	case Binary:
 		return 3
 	}
+
 	return 0
 }
 
@@ -332,15 +354,18 @@ func Unify(a, b Type) Type {
 	if a.ID == Unknown {
 		return b
 	}
+
 	if b.ID == Unknown || a == b {
 		return a
 	}
+
 	hi := a
 	lo := b
 	if b.ID.precedence() > a.ID.precedence() {
 		hi = b
 		lo = a
 	}
+
 	switch {
 	case hi.IsString() && lo.IsString(), hi.IsBinary() && lo.IsBinary():
 		id := hi.ID
@@ -350,30 +375,37 @@ func Unify(a, b Type) Type {
 		case id == SysName, id == NChar && lo.ID == VarChar:
 			id = NVarChar
 		}
+
 		if (hi.ID == Char && lo.ID == Char) ||
 			(hi.ID == NChar && lo.ID == NChar) ||
 			(hi.ID == Binary && lo.ID == Binary) {
 			return Type{ID: id, Len: max(hi.Len, lo.Len)}
 		}
+
 		if hi.Len == Max || lo.Len == Max {
 			return Type{ID: id, Len: Max}
 		}
+
 		n := max(hi.Len, lo.Len)
 		if id == NVarChar || id == NChar {
 			n = min(n, 4000)
 		}
+
 		return Type{ID: id, Len: n}
 	case hi.IsDecimal():
 		l := asDecimalType(lo)
 		if !lo.IsNumber() {
 			return hi
 		}
+
 		s := max(hi.Scale, l.Scale)
 		p := max(hi.Prec-hi.Scale, l.Prec-l.Scale) + s
+
 		return Type{ID: hi.ID, Prec: min(p, 38), Scale: s}
 	case hi.ID == lo.ID && hi.IsTemporal():
 		hi.Scale = max(hi.Scale, lo.Scale)
 	}
+
 	return hi
 }
 
@@ -391,5 +423,6 @@ func asDecimalType(t Type) Type {
 	case BigInt:
 		return Type{ID: Decimal, Prec: 19}
 	}
+
 	return t
 }

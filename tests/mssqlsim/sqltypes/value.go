@@ -31,6 +31,7 @@ func NewBit(b bool) Value {
 	if b {
 		return Value{typ: TBit, ok: true, lo: 1}
 	}
+
 	return Value{typ: TBit, ok: true}
 }
 
@@ -51,6 +52,7 @@ func NewFloat(f float64) Value {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		return Null(TFloat)
 	}
+
 	return Value{typ: TFloat, ok: true, lo: math.Float64bits(f)}
 }
 
@@ -70,6 +72,7 @@ func newText(id ID, s string, limit int) Value {
 	} else if n == 0 {
 		n = 1
 	}
+
 	return Value{typ: Type{ID: id, Len: int32(n)}, ok: true, s: s}
 }
 
@@ -84,6 +87,7 @@ func NewBinary(b []byte) Value {
 	} else if n == 0 {
 		n = 1
 	}
+
 	return Value{typ: Type{ID: VarBinary, Len: int32(n)}, ok: true, s: string(b)}
 }
 
@@ -94,6 +98,7 @@ func NewGUID(g [16]byte) Value {
 		v.hi = v.hi<<8 | int64(g[i])
 		v.lo = v.lo<<8 | uint64(g[i+8])
 	}
+
 	return v
 }
 
@@ -102,15 +107,19 @@ func NewGUID(g [16]byte) Value {
 // datetimeoffset the zone is ignored: pass UTC for UTC. Out of range years become NULL.
 func NewTime(t Type, tm time.Time) Value {
 	_, off := tm.Zone()
+
 	ticks, ok := ticksOf(tm)
 	if !ok {
 		return Null(t)
 	}
+
 	v := Value{typ: t, ok: true, lo: uint64(ticks)}
 	if t.ID == DateTimeOffset {
 		v.hi = int64(off / 60)
 	}
+
 	v.roundTicks()
+
 	return v
 }
 
@@ -119,6 +128,7 @@ func NewDateTime(tm time.Time) Value {
 	if tm.IsZero() {
 		return Null(TDateTime)
 	}
+
 	return NewTime(TDateTime, tm.UTC())
 }
 
@@ -127,6 +137,7 @@ func NewDateTime2(tm time.Time) Value {
 	if tm.IsZero() {
 		return Null(TDateTime2)
 	}
+
 	return NewTime(TDateTime2, tm.UTC())
 }
 
@@ -136,8 +147,10 @@ func NewDecimal(t Type, unscaled *big.Int) (Value, error) {
 	if unscaled.CmpAbs(pow10(int(t.Prec))) >= 0 {
 		return Value{}, errOverflow(t)
 	}
+
 	v := Value{typ: t, ok: true}
 	v.setBig(unscaled)
+
 	return v, nil
 }
 
@@ -158,7 +171,9 @@ func (v Value) AsVariant() Value {
 	if !v.ok {
 		return Null(TVariant)
 	}
+
 	v.vari = true
+
 	return v
 }
 
@@ -167,6 +182,7 @@ func (v Value) Int64() int64 {
 	if v.typ.IsInteger() {
 		return int64(v.lo)
 	}
+
 	return 0
 }
 
@@ -188,6 +204,7 @@ func (v Value) GUID() (g [16]byte) {
 		g[i] = byte(v.hi >> (56 - 8*i))
 		g[i+8] = byte(v.lo >> (56 - 8*i))
 	}
+
 	return g
 }
 
@@ -198,6 +215,7 @@ func (v Value) Time() time.Time {
 		z := time.FixedZone("", int(v.hi)*60)
 		return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), z)
 	}
+
 	return t
 }
 
@@ -205,6 +223,7 @@ func (v Value) Time() time.Time {
 func (v Value) Unscaled() *big.Int {
 	n := new(big.Int).SetInt64(v.hi)
 	n.Lsh(n, 64)
+
 	return n.Or(n, new(big.Int).SetUint64(v.lo))
 }
 
@@ -216,6 +235,7 @@ func (v *Value) setBig(n *big.Int) {
 	} else {
 		w.Set(n)
 	}
+
 	v.lo = new(big.Int).And(&w, maxUint64Big()).Uint64()
 	v.hi = int64(new(big.Int).Rsh(&w, 64).Uint64())
 }
@@ -233,12 +253,15 @@ func textLen(s string) int {
 		if s[i] < utf8.RuneSelf {
 			i++
 			n++
+
 			continue
 		}
+
 		r, w := utf8.DecodeRuneInString(s[i:])
 		i += w
 		n += max(utf16.RuneLen(r), 1)
 	}
+
 	return n
 }
 
@@ -250,9 +273,11 @@ func CutText(s string, n int) string {
 	if n <= 0 {
 		return ""
 	}
+
 	if len(s) <= n {
 		return s
 	}
+
 	c := 0
 	for i := 0; i < len(s); {
 		r, w := utf8.DecodeRuneInString(s[i:])
@@ -260,8 +285,10 @@ func CutText(s string, n int) string {
 		if c+k > n {
 			return s[:i]
 		}
+
 		c += k
 		i += w
 	}
+
 	return s
 }

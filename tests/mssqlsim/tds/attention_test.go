@@ -28,6 +28,7 @@ func (s *slow) State() SessionState {
 		<-s.release
 	default:
 	}
+
 	return SessionState{Database: "master"}
 }
 
@@ -53,11 +54,13 @@ func loggedIn(t *testing.T, h Handler) (client net.Conn, replies <-chan message)
 	got := make(chan message, 16)
 	go func() {
 		defer close(got)
+
 		for {
 			m, err := readMessage(client, 1<<20)
 			if err != nil {
 				return
 			}
+
 			got <- m
 		}
 	}()
@@ -65,11 +68,13 @@ func loggedIn(t *testing.T, h Handler) (client net.Conn, replies <-chan message)
 	<-got
 	write(t, client, packet(typeLogin7, login7("sa", "Password1!", nil)))
 	<-got
+
 	return client, got
 }
 
 func write(t *testing.T, w io.Writer, b []byte) {
 	t.Helper()
+
 	if _, err := w.Write(b); err != nil {
 		t.Fatal(err)
 	}
@@ -84,6 +89,7 @@ func batch(sql string) []byte {
 func wantAcknowledged(t *testing.T, replies <-chan message) {
 	t.Helper()
 	<-replies
+
 	m := <-replies
 	if len(m.payload) < 3 || m.payload[0] != tokDone || m.payload[1]&doneAttention == 0 {
 		t.Fatalf("behind the reply came % x, not the acknowledgement of the attention", m.payload)
@@ -101,6 +107,7 @@ func TestAttention_CancelsARequestThatCameBeforeItAndHasNotBegunYet(t *testing.T
 		synctest.Wait() // the server has read the attention
 		close(s.release)
 		synctest.Wait()
+
 		select {
 		case cause := <-s.causes:
 			if !errors.Is(cause, ErrAttention) {
@@ -109,6 +116,7 @@ func TestAttention_CancelsARequestThatCameBeforeItAndHasNotBegunYet(t *testing.T
 		default:
 			t.Fatal("the request runs on: the attention was kept until its end")
 		}
+
 		wantAcknowledged(t, replies)
 	})
 }
@@ -126,16 +134,20 @@ func TestAttention_OfOneRequestDoesNotReachTheNext(t *testing.T) {
 		<-s.causes
 		// One that comes when nothing runs is acknowledged by itself.
 		write(t, client, packet(typeAttention, nil))
+
 		if m := <-replies; m.payload[1]&doneAttention == 0 {
 			t.Errorf("% x", m.payload)
 		}
+
 		write(t, client, batch("WAIT"))
 		synctest.Wait()
+
 		select {
 		case cause := <-s.causes:
 			t.Errorf("the next request ended with %v", cause)
 		default:
 		}
+
 		write(t, client, packet(typeAttention, nil))
 		wantAcknowledged(t, replies)
 	})

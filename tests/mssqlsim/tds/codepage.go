@@ -17,6 +17,7 @@ func encode1252(s string) []byte {
 	for _, r := range s {
 		out = append(out, byte1252(r))
 	}
+
 	return out
 }
 
@@ -24,11 +25,13 @@ func byte1252(r rune) byte {
 	if r < 0x80 || (r >= 0xA0 && r <= 0xFF) {
 		return byte(r)
 	}
+
 	for i, h := range high1252 {
 		if h == r || (h == 0 && rune(0x80+i) == r) {
 			return byte(0x80 + i)
 		}
 	}
+
 	return '?'
 }
 
@@ -36,12 +39,15 @@ func byte1252(r rune) byte {
 func decode1252(b []byte) string {
 	var out strings.Builder
 	out.Grow(len(b))
+
 	for _, c := range b {
 		r := rune(c)
 		if c >= 0x80 && c < 0xA0 && high1252[c-0x80] != 0 {
 			r = high1252[c-0x80]
 		}
+
 		out.WriteRune(r)
 	}
+
 	return out.String()
 }

@@ -51,6 +51,7 @@ func (c deadlineConn) Write(b []byte) (int, error) {
 	if err := c.Conn.SetWriteDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}
+
 	return c.Conn.Write(b)
 }
 
@@ -58,21 +59,27 @@ func (c *Conn) serve(ctx context.Context) error {
 	if err := c.raw.SetDeadline(time.Now().Add(c.server.LoginTimeout)); err != nil {
 		return err
 	}
+
 	c.stream = deadlineConn{Conn: c.raw, timeout: c.server.WriteTimeout}
 	if err := c.handshake(ctx); err != nil {
 		if errors.Is(err, io.EOF) { // a port probe: connect and leave
 			return nil
 		}
+
 		return err
 	}
+
 	ok, err := c.logIn(ctx)
 	if err != nil || !ok {
 		return err
 	}
+
 	defer c.session.Close()
+
 	if err := c.raw.SetDeadline(time.Time{}); err != nil {
 		return err
 	}
+
 	return c.requests(ctx)
 }
 
@@ -85,12 +92,14 @@ func (c *Conn) handshake(ctx context.Context) error {
 	if _, err := io.ReadFull(c.stream, first[:]); err != nil {
 		return err
 	}
+
 	c.stream = &prefixConn{Conn: c.stream, prefix: first[:]}
 	if first[0] == firstTLSByte {
 		t := tls.Server(c.stream, c.server.TLS.restrict(strictTLSConfig(c.server.Certificate)))
 		if err := t.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS handshake: %w", err)
 		}
+
 		c.stream = t
 		c.encrypted = true
 		c.strict = true
@@ -102,34 +111,44 @@ func (c *Conn) handshake(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read PRELOGIN: %w", err)
 	}
+
 	if m.kind != typePrelogin {
 		return fmt.Errorf("packet type 0x%02x where PRELOGIN is due", m.kind)
 	}
+
 	p, err := parsePrelogin(m.payload)
 	if err != nil {
 		return err
 	}
+
 	if c.strict {
 		return c.reply(preloginReply(c.server.Version, p.encryption))
 	}
+
 	answer, useTLS, ok := negotiateEncryption(p.encryption, c.server.ForceEncryption)
 	if err := c.reply(preloginReply(c.server.Version, answer)); err != nil {
 		return err
 	}
+
 	if !ok {
 		return fmt.Errorf("the client's encryption setting %d does not fit the server's", p.encryption)
 	}
+
 	if !useTLS {
 		return nil
 	}
+
 	wrapped := &handshakeConn{Conn: c.stream, size: defaultPacketSize}
+
 	t := tls.Server(wrapped, c.server.TLS.restrict(wrappedTLSConfig(c.server.Certificate)))
 	if err := t.HandshakeContext(ctx); err != nil {
 		return fmt.Errorf("TLS handshake: %w", err)
 	}
+
 	wrapped.done = true
 	c.stream = t
 	c.encrypted = true
+
 	return nil
 }
 
@@ -139,6 +158,7 @@ func (c *Conn) reply(payload []byte) error {
 	if _, err := w.Write(payload); err != nil {
 		return err
 	}
+
 	return w.end()
 }
 
@@ -150,15 +170,19 @@ func (c *Conn) logIn(ctx context.Context) (ok bool, err error) {
 		if errors.Is(err, io.EOF) {
 			return false, nil
 		}
+
 		return false, fmt.Errorf("read LOGIN7: %w", err)
 	}
+
 	if m.kind != typeLogin7 {
 		return false, fmt.Errorf("packet type 0x%02x where LOGIN7 is due", m.kind)
 	}
+
 	login, err := parseLogin7(m.payload)
 	if err != nil {
 		return false, err
 	}
+
 	version := login.TDSVersion
 	switch {
 	case c.strict:
@@ -166,12 +190,14 @@ func (c *Conn) logIn(ctx context.Context) (ok bool, err error) {
 	case version>>24 < 0x72 || version > tdsVersion74:
 		version = tdsVersion74
 	}
+
 	login.ClientAddr, login.ServerAddr, login.Encrypted = c.raw.RemoteAddr().String(), c.raw.LocalAddr().String(),
 		c.encrypted
 	c.login = login
 
 	ctx, cancel := context.WithTimeout(ctx, c.server.LoginTimeout)
 	defer cancel()
+
 	session, result, err := c.server.handler.Login(ctx, c, login)
 	var refused *LoginError
 	if errors.As(err, &refused) {
@@ -179,28 +205,36 @@ func (c *Conn) logIn(ctx context.Context) (ok bool, err error) {
 		for _, m := range refused.Messages {
 			b = appendMessage(b, m, c.server.ServerName())
 		}
+
 		return false, c.reply(appendDone(b, tokDone, doneError, 0, 0))
 	}
+
 	if err != nil {
 		return false, fmt.Errorf("log in: %w", err)
 	}
+
 	c.session = session
 	if result.SPID != 0 {
 		c.spid = uint16(result.SPID)
 	}
+
 	old := c.packetSize
 	if err := c.reply(c.loginReply(result, version)); err != nil {
 		session.Close()
 		return false, fmt.Errorf("answer LOGIN7: %w", err)
 	}
+
 	if result.Routing != nil {
 		session.Close()
 		c.session = nil
 		c.packetSize = old
 		c.drain()
+
 		return false, nil
 	}
+
 	c.packetSize = c.wantedPacketSize()
+
 	return true, nil
 }
 
@@ -214,24 +248,29 @@ func (c *Conn) wantedPacketSize() int {
 	if c.login.PacketSize < minPacketSize {
 		return defaultPacketSize
 	}
+
 	return min(c.login.PacketSize, maxPacketSize)
 }
 
 func (c *Conn) loginReply(result LoginResult, version uint32) []byte {
 	server := c.server.ServerName()
+
 	var b []byte
 	b = appendEnvString(b, envDatabase, result.Database, "master")
 	for _, m := range result.Messages {
 		b = appendMessage(b, m, server)
 	}
+
 	b = appendEnvBytes(b, envCollation, collation[:], nil)
 	if result.Language != "" {
 		b = appendEnvString(b, envLanguage, result.Language, "")
 	}
+
 	b = appendLoginAck(b, version, c.server.Version)
 	b = appendEnvString(b, envPacketSize, strconv.Itoa(c.wantedPacketSize()), strconv.Itoa(c.packetSize))
 	if r := result.Routing; r != nil {
 		b = appendEnvRouting(b, r.Host, r.Port)
 	}
+
 	return appendDone(b, tokDone, 0, 0, 0)
 }

@@ -12,6 +12,7 @@ import (
 // readValue reads a parameter's value of the wire type w.
 func readValue(r *reader, w wireType) sqltypes.Value {
 	t := w.sqlType()
+
 	null := sqltypes.Null(t)
 	var raw []byte
 	switch w.token {
@@ -25,29 +26,36 @@ func readValue(r *reader, w wireType) sqltypes.Value {
 			if !ok {
 				return null
 			}
+
 			raw = b
+
 			break
 		}
+
 		n := r.u16()
 		if n == varNull {
 			return null
 		}
+
 		raw = r.take(int(n))
 	case tXML:
 		b, ok := readPLP(r)
 		if !ok {
 			return null
 		}
+
 		raw = b
 	case tText, tNText, tImage:
 		n := r.u32()
 		if n == math.MaxUint32 {
 			return null
 		}
+
 		if int64(n) > int64(r.left()) {
 			r.fail("parameter announces %d bytes, the message has %d left", n, r.left())
 			return null
 		}
+
 		raw = r.take(int(n))
 	case tVariant:
 		return readVariant(r)
@@ -56,11 +64,14 @@ func readValue(r *reader, w wireType) sqltypes.Value {
 		if n == 0 {
 			return null
 		}
+
 		raw = r.take(int(n))
 	}
+
 	if r.err != nil {
 		return null
 	}
+
 	return decodeValue(r, w, raw)
 }
 
@@ -70,20 +81,24 @@ func readPLP(r *reader) (out []byte, ok bool) {
 	if total == plpNull || r.err != nil {
 		return nil, false
 	}
+
 	if total != plpUnknown && total > uint64(r.left()) {
 		r.fail("parameter announces %d bytes, the message has %d left", total, r.left())
 		return nil, false
 	}
+
 	out = []byte{}
 	for {
 		n := r.u32()
 		if n == 0 || r.err != nil {
 			return out, r.err == nil
 		}
+
 		if int64(n) > int64(r.left()) {
 			r.fail("parameter chunk announces %d bytes, the message has %d left", n, r.left())
 			return nil, false
 		}
+
 		out = append(out, r.take(int(n))...)
 	}
 }
@@ -94,11 +109,14 @@ func readVariant(r *reader) sqltypes.Value {
 	if total == 0 || r.err != nil {
 		return null
 	}
+
 	if int64(total) > int64(r.left()) {
 		r.fail("sql_variant announces %d bytes, the message has %d left", total, r.left())
 		return null
 	}
+
 	inner := reader{b: r.take(int(total))}
+
 	w := wireType{token: inner.u8()}
 	props := reader{b: inner.take(int(inner.u8()))}
 	switch w.token {
@@ -122,14 +140,17 @@ func readVariant(r *reader) sqltypes.Value {
 	default:
 		inner.fail("sql_variant holds type 0x%02x", w.token)
 	}
+
 	for _, err := range []error{inner.err, props.err} {
 		if err != nil && r.err == nil {
 			r.err = err
 		}
 	}
+
 	if r.err != nil {
 		return null
 	}
+
 	return decodeValue(r, w, inner.b).AsVariant()
 }
 
@@ -151,6 +172,7 @@ func decodeValue(r *reader, w wireType, raw []byte) sqltypes.Value {
 		case 8:
 			return sqltypes.NewFloat(math.Float64frombits(binary.LittleEndian.Uint64(raw)))
 		}
+
 		return bad()
 	case w.token == tMoney || w.token == tMoney4 || w.token == tMoneyN:
 		return decodeMoney(t, raw, bad)
@@ -158,19 +180,23 @@ func decodeValue(r *reader, w wireType, raw []byte) sqltypes.Value {
 		if len(raw) < 5 || len(raw) > 17 {
 			return bad()
 		}
+
 		magnitude := make([]byte, len(raw)-1)
 		for i := range magnitude {
 			magnitude[i] = raw[len(raw)-1-i]
 		}
+
 		n := new(big.Int).SetBytes(magnitude)
 		if raw[0] == 0 {
 			n.Neg(n)
 		}
+
 		v, err := sqltypes.NewDecimal(t, n)
 		if err != nil {
 			r.fail("parameter: %v", err)
 			return sqltypes.Null(t)
 		}
+
 		return v
 	case w.token == tText || w.token == tBigVarChar || w.token == tBigChar:
 		return sqltypes.NewText(t, decode1252(raw))
@@ -178,9 +204,11 @@ func decodeValue(r *reader, w wireType, raw []byte) sqltypes.Value {
 		if len(raw)%2 != 0 {
 			return bad()
 		}
+
 		if w.token == tXML && len(raw) >= 2 && raw[0] == 0xFF && raw[1] == 0xFE {
 			raw = raw[2:]
 		}
+
 		return sqltypes.NewText(t, decodeUCS2(raw))
 	case t.IsBinary():
 		return sqltypes.NewBinary(raw)
@@ -188,6 +216,7 @@ func decodeValue(r *reader, w wireType, raw []byte) sqltypes.Value {
 		if len(raw) != 16 {
 			return bad()
 		}
+
 		return sqltypes.NewGUID([16]byte(wireGUID([16]byte(raw))))
 	default:
 		return decodeTemporal(t, raw, bad)
@@ -207,6 +236,7 @@ func decodeInteger(t sqltypes.Type, raw []byte, bad func() sqltypes.Value) sqlty
 	case len(raw) == 8:
 		return sqltypes.NewBigInt(int64(binary.LittleEndian.Uint64(raw)))
 	}
+
 	return bad()
 }
 
@@ -221,10 +251,12 @@ func decodeMoney(t sqltypes.Type, raw []byte, bad func() sqltypes.Value) sqltype
 	default:
 		return bad()
 	}
+
 	v, err := sqltypes.NewDecimal(t, big.NewInt(n))
 	if err != nil {
 		return bad()
 	}
+
 	return v
 }
 
@@ -241,49 +273,61 @@ func decodeTemporal(t sqltypes.Type, raw []byte, bad func() sqltypes.Value) sqlt
 		case 4:
 			days := binary.LittleEndian.Uint16(raw)
 			minutes := binary.LittleEndian.Uint16(raw[2:])
+
 			return sqltypes.NewTime(t, origin.AddDate(0, 0, int(days)).Add(time.Duration(minutes)*time.Minute))
 		case 8:
 			days, ticks := int32(binary.LittleEndian.Uint32(raw)), binary.LittleEndian.Uint32(raw[4:])
 			if days < -53_690 || days > 2_958_463 || ticks >= 300*86_400 {
 				return bad()
 			}
+
 			ms := (int64(ticks)*10 + 1) / 3
+
 			return sqltypes.NewTime(t, origin.AddDate(0, 0, int(days)).Add(time.Duration(ms)*time.Millisecond))
 		}
+
 		return bad()
 	case sqltypes.Date:
 		if len(raw) != 3 || days24(raw) > maxDays {
 			return bad()
 		}
+
 		return sqltypes.NewTime(t, dayTime(days24(raw), 0))
 	case sqltypes.Time:
 		ticks, ok := ticksAt(raw, t.Scale)
 		if !ok || len(raw) != timeSize(t.Scale) {
 			return bad()
 		}
+
 		return sqltypes.NewTime(t, dayTime(0, ticks))
 	}
+
 	tail := 3
 	if t.ID == sqltypes.DateTimeOffset {
 		tail = 5
 	}
+
 	n := timeSize(t.Scale)
 	if len(raw) != n+tail {
 		return bad()
 	}
+
 	ticks, ok := ticksAt(raw[:n], t.Scale)
 	days := days24(raw[n:])
 	if !ok || days > maxDays {
 		return bad()
 	}
+
 	at := dayTime(days, ticks)
 	if t.ID == sqltypes.DateTimeOffset {
 		offset := int16(binary.LittleEndian.Uint16(raw[n+3:]))
 		if offset < -14*60 || offset > 14*60 {
 			return bad()
 		}
+
 		at = at.In(time.FixedZone("", int(offset)*60))
 	}
+
 	return sqltypes.NewTime(t, at)
 }
 
@@ -295,9 +339,11 @@ func ticksAt(b []byte, scale uint8) (int64, bool) {
 	for i := len(b) - 1; i >= 0; i-- {
 		n = n<<8 | int64(b[i])
 	}
+
 	for s := scale; s < 7; s++ {
 		n *= 10
 	}
+
 	return n, n < ticksOfDay
 }
 

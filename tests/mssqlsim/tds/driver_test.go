@@ -22,44 +22,54 @@ import (
 
 func open(t *testing.T, addr string, options ...string) *sql.DB {
 	t.Helper()
+
 	query := url.Values{"TrustServerCertificate": {"true"}, "dial timeout": {"10"}}
 	for _, o := range options {
 		k, v, _ := strings.Cut(o, "=")
 		query.Set(k, v)
 	}
+
 	u := url.URL{
 		Scheme:   "sqlserver",
 		User:     url.UserPassword(fakeUser, fakePassword),
 		Host:     addr,
 		RawQuery: query.Encode(),
 	}
+
 	db, err := sql.Open("sqlserver", u.String())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = db.Close() })
+
 	return db
 }
 
 func TestLogin_EveryEncryptionModeOfTheDriver(t *testing.T) {
 	t.Parallel()
+
 	for _, mode := range []string{"disable", "false", "true", "strict"} {
 		t.Run("encrypt is "+mode, func(t *testing.T) {
 			t.Parallel()
 			h := &fakeHandler{}
+
 			addr := start(t, h, nil)
 			options := []string{"encrypt=" + mode, "database=sales", "app name=probe"}
 			if mode == "strict" {
 				options = append(options, "TrustServerCertificate=false", "certificate="+h.certificate)
 			}
+
 			db := open(t, addr, options...)
 			var got string
 			if err := db.QueryRowContext(t.Context(), "SELECT DB").Scan(&got); err != nil {
 				t.Fatal(err)
 			}
+
 			if got != "sales" {
 				t.Errorf("database = %q, want sales", got)
 			}
+
 			l := h.logins[0]
 			if l.App != "probe" || l.Encrypted != (mode != "disable") || l.ReadOnlyIntent {
 				t.Errorf("login = %+v", l)
@@ -70,12 +80,15 @@ func TestLogin_EveryEncryptionModeOfTheDriver(t *testing.T) {
 
 func TestLogin_RefusalsReachTheClient(t *testing.T) {
 	t.Parallel()
+
 	addr := start(t, &fakeHandler{}, nil)
 	db, err := sql.Open("sqlserver", "sqlserver://bob:x@"+addr+"?TrustServerCertificate=true")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = db.Close() }()
+
 	var e driver.Error
 	err = db.PingContext(t.Context())
 	if !errors.As(err, &e) || e.Number != 18456 || e.Class != 14 || e.State != 1 || e.ServerName != "mssql-0" {
@@ -85,10 +98,12 @@ func TestLogin_RefusalsReachTheClient(t *testing.T) {
 
 func TestLogin_ForcedEncryptionRefusesPlainText(t *testing.T) {
 	t.Parallel()
+
 	addr := start(t, &fakeHandler{}, func(c *tds.Config) { c.ForceEncryption = true })
 	if err := open(t, addr, "encrypt=disable").PingContext(t.Context()); err == nil {
 		t.Error("a plain-text login went through")
 	}
+
 	var s string
 	if err := open(t, addr, "encrypt=true").QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
 		t.Errorf("an encrypted login: %v", err)
@@ -98,10 +113,12 @@ func TestLogin_ForcedEncryptionRefusesPlainText(t *testing.T) {
 func TestLogin_ForcedStrictRefusesTDS7(t *testing.T) {
 	t.Parallel()
 	h := &fakeHandler{}
+
 	addr := start(t, h, func(c *tds.Config) { c.ForceStrict = true })
 	if err := open(t, addr, "encrypt=true").PingContext(t.Context()); err == nil {
 		t.Error("a TDS 7.4 login went through")
 	}
+
 	var s string
 	if err := open(t, addr, "encrypt=strict", "TrustServerCertificate=false", "certificate="+h.certificate).
 		QueryRowContext(t.Context(), "SELECT DB").
@@ -113,12 +130,15 @@ func TestLogin_ForcedStrictRefusesTDS7(t *testing.T) {
 func TestLogin_ReadIntentIsRouted(t *testing.T) {
 	t.Parallel()
 	second := start(t, &fakeHandler{}, nil)
+
 	host, port, _ := strings.Cut(second, ":")
 	var p uint16
 	if _, err := fmt.Sscan(port, &p); err != nil {
 		t.Fatal(err)
 	}
+
 	h := &fakeHandler{routing: &tds.Routing{Host: host, Port: p}}
+
 	first := start(t, h, nil)
 	var s string
 	if err := open(t, first, "ApplicationIntent=ReadOnly", "database=ro").
@@ -126,6 +146,7 @@ func TestLogin_ReadIntentIsRouted(t *testing.T) {
 		Scan(&s); err != nil {
 		t.Fatal(err)
 	}
+
 	if len(h.logins) != 1 || !h.logins[0].ReadOnlyIntent || len(h.requests) != 0 {
 		t.Errorf("first server saw %v and %v", h.logins, h.requests)
 	}
@@ -133,14 +154,17 @@ func TestLogin_ReadIntentIsRouted(t *testing.T) {
 
 func mustDecimal(t *testing.T, typ sqltypes.Type, s string) sqltypes.Value {
 	t.Helper()
+
 	n, ok := new(big.Int).SetString(s, 10)
 	if !ok {
 		t.Fatal(s)
 	}
+
 	v, err := sqltypes.NewDecimal(typ, n)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return v
 }
 
@@ -244,12 +268,14 @@ func TestTypes_EveryTypeArrivesAsTheDriverShowsIt(t *testing.T) {
 		{name: "null datetime2", typ: sqltypes.TDateTime2, in: sqltypes.Null(sqltypes.TDateTime2), want: nil},
 		{name: "untyped null", typ: sqltypes.TUnknown, in: sqltypes.Null(sqltypes.TUnknown), want: nil},
 	}
+
 	var columns []tds.Column
 	var row []sqltypes.Value
 	for _, c := range cases {
 		columns = append(columns, tds.Column{Name: c.name, Type: c.typ, Nullable: true})
 		row = append(row, c.in)
 	}
+
 	h := &fakeHandler{execute: map[string]func(context.Context, tds.Request, *tds.Response){
 		"TYPES": func(_ context.Context, _ tds.Request, out *tds.Response) {
 			_ = out.Columns(columns)
@@ -258,14 +284,18 @@ func TestTypes_EveryTypeArrivesAsTheDriverShowsIt(t *testing.T) {
 					t.Errorf("Row: %v", err)
 				}
 			}
+
 			_ = out.Done(tds.Done{Count: 3, Counted: true})
 		},
 	}}
+
 	rows, err := open(t, start(t, h, nil)).QueryContext(t.Context(), "TYPES")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = rows.Close() }()
+
 	n := 0
 	for rows.Next() {
 		got := make([]any, len(cases))
@@ -273,23 +303,29 @@ func TestTypes_EveryTypeArrivesAsTheDriverShowsIt(t *testing.T) {
 		for i := range got {
 			into[i] = &got[i]
 		}
+
 		if err := rows.Scan(into...); err != nil {
 			t.Fatal(err)
 		}
+
 		for i, c := range cases {
 			want := c.want
 			if w, ok := want.(time.Time); ok {
 				if g, ok := got[i].(time.Time); !ok || !g.Equal(w) {
 					t.Errorf("%s = %v, want %v", c.name, got[i], w)
 				}
+
 				continue
 			}
+
 			if diff := cmp.Diff(want, got[i]); diff != "" {
 				t.Errorf("%s (-want +got):\n%.300s", c.name, diff)
 			}
 		}
+
 		n++
 	}
+
 	if err := rows.Err(); err != nil || n != 3 {
 		t.Fatalf("%d rows, %v", n, err)
 	}
@@ -305,6 +341,7 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 			_ = out.Done(tds.Done{Count: 7, Counted: true})
 		},
 	}}
+
 	db := open(t, start(t, h, nil))
 	result, err := db.ExecContext(t.Context(), "SELECT @p1",
 		int64(-5), "text ä", []byte{1, 2}, true, 2.5, at, nil, strings.Repeat("x", 9000), driver.VarChar("v"),
@@ -314,9 +351,11 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if n, _ := result.RowsAffected(); n != 7 {
 		t.Errorf("rows affected = %d, want 7", n)
 	}
+
 	var names []string
 	var values []any
 	for _, p := range got.Params {
@@ -338,10 +377,12 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 			values = append(values, v.GUID())
 		}
 	}
+
 	wantNames := []string{"@p1", "@p2", "@p3", "@p4", "@p5", "@p6", "@p7", "@p8", "@p9", "@p10", "@p11", "@named"}
 	if diff := cmp.Diff(wantNames, names); diff != "" {
 		t.Errorf("names (-want +got):\n%s", diff)
 	}
+
 	want := []any{
 		int64(-5),
 		"text ä",
@@ -359,6 +400,7 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 	if diff := cmp.Diff(want, values); diff != "" {
 		t.Errorf("values (-want +got):\n%s", diff)
 	}
+
 	if !strings.Contains(got.Declaration, "@p1 bigint") {
 		t.Errorf("declaration = %q", got.Declaration)
 	}
@@ -371,6 +413,7 @@ func TestRPC_ProcedureReturnsStatusAndOutput(t *testing.T) {
 			if r.Params[0].Name != "@in" || !r.Params[1].Output {
 				t.Errorf("params = %+v", r.Params)
 			}
+
 			_ = out.Done(tds.Done{})
 			_ = out.ReturnStatus(3)
 			_ = out.ReturnValue(tds.Param{
@@ -382,6 +425,7 @@ func TestRPC_ProcedureReturnsStatusAndOutput(t *testing.T) {
 	}}
 	db := open(t, start(t, h, nil))
 	var out string
+
 	var status driver.ReturnStatus
 	_, err := db.ExecContext(
 		t.Context(), "sp_thing", sql.Named("in", 1), sql.Named("out", sql.Out{Dest: &out}), &status,
@@ -415,17 +459,21 @@ func TestMessages_ErrorsInfosAndLaterResults(t *testing.T) {
 		},
 	}}
 	db := open(t, start(t, h, nil))
+
 	_, err := db.ExecContext(t.Context(), "MIXED")
 	var e driver.Error
 	if !errors.As(err, &e) || e.Number != 41158 || len(e.All) != 2 || e.All[0].Number != 1408 || e.All[0].State != 211 {
 		t.Errorf("MIXED = %#v", err)
 	}
+
 	if _, err := db.ExecContext(t.Context(), "INFO"); err != nil {
 		t.Errorf("severity 10 is an error to the client: %v", err)
 	}
+
 	if _, err := db.ExecContext(t.Context(), "BREAK"); err == nil {
 		t.Error("severity 21 is no error")
 	}
+
 	if h.closedSessions() == 0 {
 		waitFor(t, "the session to close", func() bool { return h.closedSessions() > 0 })
 	}
@@ -434,29 +482,36 @@ func TestMessages_ErrorsInfosAndLaterResults(t *testing.T) {
 func TestTransactions_DescriptorFollowsTheSession(t *testing.T) {
 	t.Parallel()
 	h := &fakeHandler{}
+
 	db := open(t, start(t, h, nil))
 	tx, err := db.BeginTx(t.Context(), &sql.TxOptions{Isolation: sql.LevelSnapshot})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var s string
 	if err := tx.QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := tx.Commit(); err != nil {
 		t.Fatal(err)
 	}
+
 	tx, err = db.BeginTx(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := tx.Rollback(); err != nil {
 		t.Fatal(err)
 	}
+
 	var sqls []string
 	for _, r := range h.requests {
 		sqls = append(sqls, r.SQL)
 	}
+
 	want := []string{
 		"SET TRANSACTION ISOLATION LEVEL SNAPSHOT; BEGIN TRANSACTION",
 		"SELECT DB",
@@ -473,9 +528,11 @@ func TestReset_ReturnsTheSessionToItsStart(t *testing.T) {
 	t.Parallel()
 	db := open(t, start(t, &fakeHandler{}, nil))
 	db.SetMaxOpenConns(1)
+
 	if _, err := db.ExecContext(t.Context(), "USE other"); err != nil {
 		t.Fatal(err)
 	}
+
 	var s string
 	if err := db.QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil || s != "master" {
 		t.Fatalf("database after reset = %q, %v", s, err)
@@ -492,6 +549,7 @@ func TestAttention_EndsTheStatementAndKeepsTheSession(t *testing.T) {
 			_ = out.Flush()
 			running <- struct{}{}
 			<-ctx.Done()
+
 			if !errors.Is(context.Cause(ctx), tds.ErrAttention) {
 				t.Errorf("cause = %v", context.Cause(ctx))
 			}
@@ -499,20 +557,25 @@ func TestAttention_EndsTheStatementAndKeepsTheSession(t *testing.T) {
 	}}
 	db := open(t, start(t, h, nil))
 	db.SetMaxOpenConns(1)
+
 	conn, err := db.Conn(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = conn.Close() }()
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-running; cancel() }()
+
 	if _, err := conn.ExecContext(ctx, "WAIT"); !errors.Is(err, context.Canceled) {
 		t.Fatalf("WAIT = %v", err)
 	}
+
 	var s string
 	if err := conn.QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
 		t.Fatalf("the session is not usable after an attention: %v", err)
 	}
+
 	if len(h.logins) != 1 {
 		t.Errorf("%d logins, want 1", len(h.logins))
 	}
@@ -521,6 +584,7 @@ func TestAttention_EndsTheStatementAndKeepsTheSession(t *testing.T) {
 func TestKill_BreaksTheConnectionAndClosesTheSession(t *testing.T) {
 	t.Parallel()
 	h := &fakeHandler{}
+
 	h.execute = map[string]func(context.Context, tds.Request, *tds.Response){
 		"WAIT": func(ctx context.Context, _ tds.Request, _ *tds.Response) {
 			h.mu.Lock()
@@ -533,5 +597,6 @@ func TestKill_BreaksTheConnectionAndClosesTheSession(t *testing.T) {
 	if _, err := db.ExecContext(t.Context(), "WAIT"); err == nil {
 		t.Fatal("no error from a killed session")
 	}
+
 	waitFor(t, "the session to close", func() bool { return h.closedSessions() == 1 })
 }

@@ -16,12 +16,15 @@ func appendValue(b []byte, t sqltypes.Type, v sqltypes.Value) ([]byte, error) {
 	if t.ID == sqltypes.SQLVariant {
 		return appendVariant(b, v)
 	}
+
 	if v.IsNull() {
 		return appendNull(b, t), nil
 	}
+
 	if !sameFamily(t, v.Type()) {
 		return b, fmt.Errorf("tds: a value of type %s in a column of type %s", v.Type(), t)
 	}
+
 	raw := rawValue(t, v)
 	switch {
 	case isPLP(t):
@@ -30,6 +33,7 @@ func appendValue(b []byte, t sqltypes.Type, v sqltypes.Value) ([]byte, error) {
 			b = binary.LittleEndian.AppendUint32(b, uint32(len(raw)))
 			b = append(b, raw...)
 		}
+
 		return binary.LittleEndian.AppendUint32(b, 0), nil
 	case t.IsString() || t.IsBinary():
 		raw = raw[:min(len(raw), maxVarBytes)]
@@ -37,6 +41,7 @@ func appendValue(b []byte, t sqltypes.Type, v sqltypes.Value) ([]byte, error) {
 	default:
 		b = append(b, byte(len(raw)))
 	}
+
 	return append(b, raw...), nil
 }
 
@@ -77,6 +82,7 @@ func rawValue(t sqltypes.Type, v sqltypes.Value) []byte {
 		if v.Bool() {
 			return []byte{1}
 		}
+
 		return []byte{0}
 	case sqltypes.TinyInt:
 		return []byte{byte(v.Int64())}
@@ -118,20 +124,25 @@ func rawDecimal(t sqltypes.Type, v sqltypes.Value) []byte {
 		n = v.Unscaled()
 		scale = v.Type().Scale
 	}
+
 	for ; scale < t.Scale; scale++ {
 		n.Mul(n, big.NewInt(10))
 	}
+
 	for ; scale > t.Scale; scale-- {
 		n.Quo(n, big.NewInt(10))
 	}
+
 	out := make([]byte, decimalSize(t.Prec))
 	if n.Sign() >= 0 {
 		out[0] = 1
 	}
+
 	magnitude := n.Bytes()
 	for i := range min(len(magnitude), len(out)-1) {
 		out[1+i] = magnitude[len(magnitude)-1-i]
 	}
+
 	return out
 }
 
@@ -155,6 +166,7 @@ func rawTemporal(t sqltypes.Type, v sqltypes.Value) []byte {
 		total := int64(days)*day + ticks - int64(offset)*60*1e7
 		total = max(total, 0)
 		out := appendDays(appendTicks(nil, total%day, t.Scale), int32(total/day))
+
 		return binary.LittleEndian.AppendUint16(out, uint16(offset))
 	}
 }
@@ -168,9 +180,11 @@ func appendTicks(b []byte, ticks int64, scale uint8) []byte {
 	for s := scale; s < 7; s++ {
 		ticks /= 10
 	}
+
 	for i := range timeSize(scale) {
 		b = append(b, byte(ticks>>(8*i)))
 	}
+
 	return b
 }
 
@@ -180,11 +194,13 @@ func appendVariant(b []byte, v sqltypes.Value) ([]byte, error) {
 	if v.IsNull() {
 		return binary.LittleEndian.AppendUint32(b, 0), nil
 	}
+
 	t := v.Type()
 	var token byte
 	var props []byte
 	raw := rawValue(t, v)
 	raw = raw[:min(len(raw), maxVarBytes)]
+
 	size := binary.LittleEndian.AppendUint16(nil, uint16(min(max(len(raw), 2), maxVarBytes)))
 	switch t.ID {
 	case sqltypes.Bit:
@@ -236,8 +252,10 @@ func appendVariant(b []byte, v sqltypes.Value) ([]byte, error) {
 	default:
 		return b, fmt.Errorf("tds: a sql_variant cannot hold %s", t)
 	}
+
 	b = binary.LittleEndian.AppendUint32(b, uint32(2+len(props)+len(raw)))
 	b = append(b, token, byte(len(props)))
 	b = append(b, props...)
+
 	return append(b, raw...), nil
 }

@@ -36,6 +36,7 @@ type fakeHandler struct {
 func (h *fakeHandler) closedSessions() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	return h.closed
 }
 
@@ -45,6 +46,7 @@ func waitFor(t *testing.T, what string, ok func() bool) {
 	defer deadline.Stop()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
+
 	for !ok() {
 		select {
 		case <-deadline.C:
@@ -66,15 +68,18 @@ func (h *fakeHandler) Login(_ context.Context, c *tds.Conn, l tds.Login) (tds.Se
 	defer h.mu.Unlock()
 	h.logins = append(h.logins, l)
 	h.conns = append(h.conns, c)
+
 	if l.User != fakeUser || l.Password != fakePassword {
 		return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{
 			{Number: 18456, Class: 14, State: 1, Line: 1, Text: "Login failed for user '" + l.User + "'."},
 		}}
 	}
+
 	db := l.Database
 	if db == "" {
 		db = "master"
 	}
+
 	result := tds.LoginResult{
 		Database: db,
 		Language: "us_english",
@@ -83,6 +88,7 @@ func (h *fakeHandler) Login(_ context.Context, c *tds.Conn, l tds.Login) (tds.Se
 	if l.ReadOnlyIntent {
 		result.Routing = h.routing
 	}
+
 	return &fakeSession{h: h, home: db, state: tds.SessionState{Database: db}}, result, nil
 }
 
@@ -102,10 +108,12 @@ func (s *fakeSession) Execute(ctx context.Context, r tds.Request, out *tds.Respo
 	s.h.requests = append(s.h.requests, r)
 	run := s.h.execute[r.SQL+r.Proc]
 	s.h.mu.Unlock()
+
 	if run != nil {
 		run(ctx, r, out)
 		return
 	}
+
 	switch {
 	case strings.Contains(r.SQL, "BEGIN TRAN"):
 		s.tran++
@@ -137,15 +145,18 @@ func (s *fakeSession) Execute(ctx context.Context, r tds.Request, out *tds.Respo
 // start serves h on a loopback port and returns the address.
 func start(t *testing.T, h *fakeHandler, change func(*tds.Config)) string {
 	t.Helper()
+
 	cert, err := tds.SelfSigned(time.Now(), "localhost", "127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	h.certificate = filepath.Join(t.TempDir(), "server.pem")
 	block := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Certificate[0]})
 	if err := os.WriteFile(h.certificate, block, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	config := tds.Config{
 		Certificate: cert,
 		ServerName:  func() string { return "mssql-0" },
@@ -154,18 +165,22 @@ func start(t *testing.T, h *fakeHandler, change func(*tds.Config)) string {
 	if change != nil {
 		change(&config)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- tds.NewServer(h, config).Serve(ctx, l) }()
 	t.Cleanup(func() {
 		cancel()
+
 		if err := <-done; err != nil {
 			t.Errorf("Serve: %v", err)
 		}
 	})
+
 	return l.Addr().String()
 }

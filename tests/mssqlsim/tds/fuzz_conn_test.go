@@ -28,9 +28,11 @@ func (mirror) Execute(_ context.Context, r Request, out *Response) {
 		if p.Value.IsVariant() {
 			t = sqltypes.TVariant
 		}
+
 		columns = append(columns, Column{Name: p.Name, Type: t})
 		row = append(row, p.Value)
 	}
+
 	_ = out.Columns(columns)
 	_ = out.Row(row)
 	_ = out.Done(Done{Count: 1, Counted: true})
@@ -41,6 +43,7 @@ func packet(kind byte, payload []byte) []byte {
 	w := newPacketWriter(&b, kind, 0, defaultPacketSize)
 	_, _ = w.Write(payload)
 	_ = w.end()
+
 	return b.Bytes()
 }
 
@@ -63,12 +66,15 @@ func FuzzConnection(f *testing.F) {
 			close(ended)
 		}()
 		go func() { _, _ = io.Copy(io.Discard, client) }()
+
 		if loggedIn {
 			_, _ = client.Write(packet(typePrelogin, preloginReply([4]byte{}, encryptNotSupported)))
 			_, _ = client.Write(packet(typeLogin7, login7("sa", "Password1!", nil)))
 		}
+
 		_, _ = client.Write(b)
 		_ = client.Close()
+
 		select {
 		case <-ended:
 		case <-time.After(20 * time.Second):

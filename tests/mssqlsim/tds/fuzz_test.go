@@ -16,6 +16,7 @@ func mustDecimal(t sqltypes.Type, n int64) sqltypes.Value {
 	if err != nil {
 		panic(err) // the test's own constant
 	}
+
 	return v
 }
 
@@ -28,6 +29,7 @@ func FuzzPrelogin(f *testing.F) {
 		if err == nil && p.hasEncryption && len(b) < 6 {
 			t.Errorf("an encryption option in %d bytes", len(b))
 		}
+
 		if _, tls, ok := negotiateEncryption(p.encryption, true); ok && !tls {
 			t.Errorf("client option %d was let in without the encryption that the server requires", p.encryption)
 		}
@@ -53,6 +55,7 @@ func FuzzAllHeaders(f *testing.F) {
 		if err == nil && !bytes.HasSuffix(b, body) {
 			t.Error("the body is not the end of the message")
 		}
+
 		if body != nil {
 			_, _ = parseTransaction(body)
 		}
@@ -72,15 +75,18 @@ func FuzzRPC(f *testing.F) {
 		if err != nil {
 			return
 		}
+
 		for _, c := range calls {
 			if len(c.params) > maxParams {
 				t.Errorf("%d parameters", len(c.params))
 			}
+
 			for _, p := range c.params {
 				typ := p.Type
 				if p.Value.IsVariant() {
 					typ = sqltypes.TVariant
 				}
+
 				if _, err := appendReturnValue(nil, 0, Param{Name: p.Name, Type: typ, Value: p.Value}); err != nil {
 					t.Errorf("%s %s: %v", p.Name, p.Type, err)
 				}
@@ -97,6 +103,7 @@ func FuzzTemporal(f *testing.F) {
 		if at.Year() < 1900 || at.Year() > 9990 || offset < -840 || offset > 840 {
 			return
 		}
+
 		for _, typ := range []sqltypes.Type{
 			sqltypes.TDate, sqltypes.TDateTime,
 			{ID: sqltypes.Time, Scale: scale % 8},
@@ -104,10 +111,12 @@ func FuzzTemporal(f *testing.F) {
 			{ID: sqltypes.DateTimeOffset, Scale: scale % 8},
 		} {
 			v := sqltypes.NewTime(typ, at.In(time.FixedZone("", int(offset)*60)))
+
 			b, err := appendValue(appendTypeInfo(nil, typ), typ, v)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			r := &reader{b: b}
 			got := readValue(r, readTypeInfo(r))
 			if r.err != nil || got != v {
@@ -124,11 +133,13 @@ func FuzzDecodeUCS2(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		units := make([]uint16, len(b)/2)
 		for i := range units {
 			units[i] = binary.LittleEndian.Uint16(b[2*i:])
 		}
+
 		if got, want := decodeUCS2(b), string(utf16.Decode(units)); got != want {
 			t.Errorf("% x is decoded as %q, want %q", b, got, want)
 		}

@@ -39,6 +39,7 @@ func (e *LoginError) Error() string {
 	for i := range e.Messages {
 		texts[i] = e.Messages[i].Error()
 	}
+
 	return "login refused: " + strings.Join(texts, "; ")
 }
 

@@ -46,9 +46,11 @@ func parseLogin7(b []byte) (Login, error) {
 	if len(b) < login7FixedSize {
 		return l, fmt.Errorf("parse LOGIN7: %w", errShort)
 	}
+
 	if total := binary.LittleEndian.Uint32(b); int64(total) != int64(len(b)) {
 		return l, fmt.Errorf("parse LOGIN7: length says %d, message has %d bytes", total, len(b))
 	}
+
 	l.TDSVersion = binary.LittleEndian.Uint32(b[4:])
 	l.PacketSize = int(binary.LittleEndian.Uint32(b[8:]))
 	l.optFlags1b = b[24]
@@ -62,14 +64,17 @@ func parseLogin7(b []byte) (Login, error) {
 		if err != nil || chars == 0 {
 			return nil
 		}
+
 		if chars > limit {
 			err = fmt.Errorf("parse LOGIN7: field at %d has %d characters, the limit is %d", at, chars, limit)
 			return nil
 		}
+
 		if offset+2*chars > len(b) {
 			err = fmt.Errorf("parse LOGIN7: field at %d lies outside the message", at)
 			return nil
 		}
+
 		return b[offset : offset+2*chars]
 	}
 	l.Host = decodeUCS2(field(36, login7MaxField))
@@ -81,21 +86,26 @@ func parseLogin7(b []byte) (Login, error) {
 	l.Language = decodeUCS2(field(64, login7MaxField))
 	l.Database = decodeUCS2(field(68, login7MaxField))
 	l.NewPassword = decodeUCS2(unmangle(field(86, login7MaxField)))
+
 	if err != nil {
 		return Login{}, err
 	}
+
 	if offset, size := int(binary.LittleEndian.Uint16(b[78:])), int(binary.LittleEndian.Uint16(b[80:])); l.Integrated &&
 		size > 0 {
 		if offset+size > len(b) {
 			return Login{}, fmt.Errorf("parse LOGIN7: the SSPI token lies outside the message")
 		}
+
 		l.SSPI = b[offset : offset+size]
 	}
+
 	if extension {
 		if l.features, err = parseFeatures(b); err != nil {
 			return Login{}, err
 		}
 	}
+
 	return l, nil
 }
 
@@ -105,10 +115,12 @@ func parseFeatures(b []byte) (map[byte][]byte, error) {
 	if at+4 > len(b) {
 		return nil, fmt.Errorf("parse LOGIN7: extension lies outside the message")
 	}
+
 	start := int64(binary.LittleEndian.Uint32(b[at:]))
 	if start > int64(len(b)) {
 		return nil, fmt.Errorf("parse LOGIN7: feature list lies outside the message")
 	}
+
 	r := reader{b: b[start:]}
 	features := map[byte][]byte{}
 	for {
@@ -116,13 +128,16 @@ func parseFeatures(b []byte) (map[byte][]byte, error) {
 		if r.err != nil {
 			return nil, fmt.Errorf("parse LOGIN7 features: %w", r.err)
 		}
+
 		if id == 0xFF {
 			return features, nil
 		}
+
 		n := r.u32()
 		if int64(n) > int64(r.left()) {
 			r.err = errShort
 		}
+
 		features[id] = r.take(int(n))
 		if r.err != nil {
 			return nil, fmt.Errorf("parse LOGIN7 features: %w", r.err)
@@ -137,5 +152,6 @@ func unmangle(b []byte) []byte {
 		c ^= 0xA5
 		out[i] = c<<4 | c>>4
 	}
+
 	return out
 }

@@ -34,10 +34,12 @@ func (c *Conn) requests(ctx context.Context) error {
 	defer func() { // the reader leaves once the socket is closed
 		c.cancel(net.ErrClosed)
 		_ = c.raw.Close()
+
 		for range messages {
 			continue
 		}
 	}()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -46,6 +48,7 @@ func (c *Conn) requests(ctx context.Context) error {
 			if !open {
 				return <-readErr
 			}
+
 			goOn, err := c.handle(ctx, m)
 			if err != nil || !goOn {
 				return err
@@ -60,18 +63,23 @@ func (c *Conn) readRequests(ctx context.Context, messages chan<- arrival) error 
 		if err != nil {
 			// A client that goes away ends its running statement.
 			c.endRequest(net.ErrClosed)
+
 			if errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) {
 				return nil
 			}
+
 			return err
 		}
+
 		if m.kind == typeAttention && c.interrupt() {
 			continue
 		}
+
 		a := arrival{message: m}
 		if m.kind != typeAttention && !m.ignored {
 			a.request = c.arrived(ctx)
 		}
+
 		select {
 		case messages <- a:
 		case <-ctx.Done():
@@ -88,6 +96,7 @@ func (c *Conn) arrived(ctx context.Context) *underway {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.request = r
+
 	return r
 }
 
@@ -95,10 +104,13 @@ func (c *Conn) arrived(ctx context.Context) *underway {
 func (c *Conn) executed(r *underway) (attention bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.request == r {
 		c.request = nil
 	}
+
 	r.cancel(nil)
+
 	return r.attention
 }
 
@@ -106,17 +118,21 @@ func (c *Conn) executed(r *underway) (attention bool) {
 func (c *Conn) interrupt() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.request == nil {
 		return false
 	}
+
 	c.request.attention = true
 	c.request.cancel(ErrAttention)
+
 	return true
 }
 
 func (c *Conn) endRequest(cause error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.request != nil {
 		c.request.cancel(cause)
 	}
@@ -135,6 +151,7 @@ func (c *Conn) handle(ctx context.Context, m arrival) (goOn bool, err error) {
 		r.failed = true
 		return true, r.finish(c.session.State())
 	}
+
 	r.before = c.session.State()
 	if m.status&(statusReset|statusResetKeepingTxn) != 0 {
 		c.session.Reset(ctx, m.status&statusResetKeepingTxn != 0)
@@ -143,11 +160,13 @@ func (c *Conn) handle(ctx context.Context, m arrival) (goOn bool, err error) {
 		r.stateChanges(now)
 		r.buf = appendEnvBytes(r.buf, envReset, nil, nil)
 	}
+
 	run, err := c.plan(m.message, r)
 	if err != nil {
 		c.executed(m.request)
 		return false, err
 	}
+
 	run(m.request.ctx)
 	attention := c.executed(m.request)
 
@@ -155,11 +174,13 @@ func (c *Conn) handle(ctx context.Context, m arrival) (goOn bool, err error) {
 	if err := r.finish(now); err != nil {
 		return false, fmt.Errorf("send reply: %w", err)
 	}
+
 	if attention {
 		if err := r.acknowledge(now); err != nil {
 			return false, fmt.Errorf("acknowledge attention: %w", err)
 		}
 	}
+
 	return !r.fatal, nil
 }
 
@@ -171,34 +192,43 @@ func (c *Conn) plan(m message, r *Response) (func(context.Context), error) {
 		if err != nil {
 			return nil, err
 		}
+
 		sql := decodeUCS2(body)
+
 		return func(ctx context.Context) { c.session.Execute(ctx, Request{SQL: sql}, r) }, nil
 	case typeTransaction:
 		body, err := stripHeaders(m.payload)
 		if err != nil {
 			return nil, err
 		}
+
 		sql, err := parseTransaction(body)
 		if err != nil {
 			return nil, err
 		}
+
 		return func(ctx context.Context) { c.session.Execute(ctx, Request{SQL: sql}, r) }, nil
 	case typeRPC:
 		body, err := stripHeaders(m.payload)
 		if err != nil {
 			return nil, err
 		}
+
 		calls, err := parseRPC(body)
 		if err != nil {
 			return nil, err
 		}
+
 		r.inProc = true
+
 		return func(ctx context.Context) {
 			for i, call := range calls {
 				if i > 0 {
 					r.endProc(doneMore)
 				}
+
 				c.call(ctx, call, r)
+
 				if ctx.Err() != nil {
 					return
 				}

@@ -60,28 +60,34 @@ func readMessage(r io.Reader, limit int) (message, error) {
 			if first && errors.Is(err, io.EOF) {
 				return m, io.EOF
 			}
+
 			return m, fmt.Errorf("read packet header: %w", err)
 		}
+
 		size := int(binary.BigEndian.Uint16(header[2:]))
 		if size < headerSize || size > maxWirePacket {
 			return m, fmt.Errorf("read packet header: length %d is not between %d and %d",
 				size, headerSize, maxWirePacket)
 		}
+
 		if first {
 			m.kind = header[0]
 			m.status = header[1]
 		} else if header[0] != m.kind {
 			return m, fmt.Errorf("read packet header: type 0x%02x inside a message of type 0x%02x", header[0], m.kind)
 		}
+
 		body := size - headerSize
 		if len(m.payload)+body > limit {
 			return m, errMessageTooLarge
 		}
+
 		at := len(m.payload)
 		m.payload = append(m.payload, make([]byte, body)...)
 		if _, err := io.ReadFull(r, m.payload[at:]); err != nil {
 			return m, fmt.Errorf("read packet body: %w", err)
 		}
+
 		if header[1]&statusEOM != 0 {
 			m.ignored = header[1]&statusIgnore != 0
 			return m, nil
@@ -103,6 +109,7 @@ type packetWriter struct {
 func newPacketWriter(w io.Writer, kind byte, spid uint16, size int) *packetWriter {
 	p := &packetWriter{w: w, kind: kind, spid: spid, size: size}
 	p.buf = append(make([]byte, 0, size), make([]byte, headerSize)...)
+
 	return p
 }
 
@@ -113,10 +120,12 @@ func (p *packetWriter) Write(b []byte) (int, error) {
 		if len(p.buf) == p.size {
 			p.send(0)
 		}
+
 		room := min(p.size-len(p.buf), len(b))
 		p.buf = append(p.buf, b[:room]...)
 		b = b[room:]
 	}
+
 	return n, p.err
 }
 
@@ -125,6 +134,7 @@ func (p *packetWriter) flush() error {
 	if len(p.buf) > headerSize {
 		p.send(0)
 	}
+
 	return p.err
 }
 
@@ -132,6 +142,7 @@ func (p *packetWriter) flush() error {
 func (p *packetWriter) end() error {
 	p.send(statusEOM)
 	p.id = 0
+
 	return p.err
 }
 
@@ -139,6 +150,7 @@ func (p *packetWriter) send(status byte) {
 	if p.err != nil {
 		return
 	}
+
 	p.id++
 	p.buf[0], p.buf[1] = p.kind, status
 	binary.BigEndian.PutUint16(p.buf[2:], uint16(len(p.buf)))

@@ -25,30 +25,38 @@ func login7(user, password string, features []byte) []byte {
 		b = append(b, data...)
 	}
 	put(40, encodeUCS2(user))
+
 	mangled := encodeUCS2(password)
 	for i, c := range mangled {
 		mangled[i] = (c<<4 | c>>4) ^ 0xA5
 	}
+
 	put(44, mangled)
+
 	if features != nil {
 		b[27] |= 0x10
 		binary.LittleEndian.PutUint16(b[56:], uint16(len(b)))
 		b = binary.LittleEndian.AppendUint32(b, uint32(len(b)+4))
 		b = append(b, features...)
 	}
+
 	binary.LittleEndian.PutUint32(b, uint32(len(b)))
+
 	return b
 }
 
 func TestParseLogin7(t *testing.T) {
 	t.Parallel()
+
 	l, err := parseLogin7(login7("sä", "P@ss{}wörd", []byte{0x0A, 1, 0, 0, 0, 1, 0xFF}))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if l.User != "sä" || l.Password != "P@ss{}wörd" || !l.ReadOnlyIntent || !bytes.Equal(l.features[0x0A], []byte{1}) {
 		t.Errorf("login = %+v", l)
 	}
+
 	if text := l.String(); strings.Contains(text, "P@ss") {
 		t.Errorf("the text of a login shows its password: %s", text)
 	}
@@ -58,6 +66,7 @@ func TestParseLogin7_RefusesFieldsOutsideTheMessage(t *testing.T) {
 	t.Parallel()
 	b := login7("sa", "x", nil)
 	binary.LittleEndian.PutUint16(b[40:], uint16(len(b)-2))
+
 	if l, err := parseLogin7(b); err == nil {
 		t.Errorf("login = %+v, want an error", l)
 	}
@@ -68,13 +77,16 @@ func TestReadMessage(t *testing.T) {
 	var wire bytes.Buffer
 	w := newPacketWriter(&wire, typeBatch, 51, 512)
 	payload := bytes.Repeat([]byte("abc"), 700)
+
 	_, _ = w.Write(payload)
 	if err := w.end(); err != nil {
 		t.Fatal(err)
 	}
+
 	whole := wire.Bytes()
 	t.Run("joins the packets of a message", func(t *testing.T) {
 		t.Parallel()
+
 		m, err := readMessage(bytes.NewReader(whole), 1<<20)
 		if err != nil || m.kind != typeBatch || !bytes.Equal(m.payload, payload) {
 			t.Errorf("message of type %d with %d bytes, %v", m.kind, len(m.payload), err)
@@ -82,12 +94,14 @@ func TestReadMessage(t *testing.T) {
 	})
 	t.Run("refuses more than the limit", func(t *testing.T) {
 		t.Parallel()
+
 		if _, err := readMessage(bytes.NewReader(whole), 1000); !errors.Is(err, errMessageTooLarge) {
 			t.Errorf("error = %v", err)
 		}
 	})
 	t.Run("reports a message cut short", func(t *testing.T) {
 		t.Parallel()
+
 		if _, err := readMessage(bytes.NewReader(whole[:len(whole)-1]), 1<<20); err == nil ||
 			(errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF)) {
 			t.Errorf("error = %v", err)
@@ -99,6 +113,7 @@ func TestReadMessage(t *testing.T) {
 		w := newPacketWriter(&b, typeReply, 51, 512)
 		_, _ = w.Write(make([]byte, 2*(512-headerSize)))
 		_ = w.end()
+
 		m, err := readMessage(&b, 1<<20)
 		if err != nil || len(m.payload) != 2*(512-headerSize) || b.Len() != 0 {
 			t.Errorf("%d bytes, %d left, %v", len(m.payload), b.Len(), err)
@@ -108,6 +123,7 @@ func TestReadMessage(t *testing.T) {
 
 func TestDeclaredNames(t *testing.T) {
 	t.Parallel()
+
 	got := declaredNames("@p1 numeric(10, 2), @Näme nvarchar(max) = N'a', @_x int output")
 	if diff := cmp.Diff([]string{"@p1", "@Näme", "@_x"}, got); diff != "" {
 		t.Errorf("names (-want +got):\n%s", diff)
@@ -116,13 +132,16 @@ func TestDeclaredNames(t *testing.T) {
 
 func TestCodePage_EveryByteRoundTrips(t *testing.T) {
 	t.Parallel()
+
 	all := make([]byte, 256)
 	for i := range all {
 		all[i] = byte(i)
 	}
+
 	if got := encode1252(decode1252(all)); !bytes.Equal(got, all) {
 		t.Errorf("bytes changed: %x", got)
 	}
+
 	if got := encode1252("a→b"); string(got) != "a?b" {
 		t.Errorf("a character outside the code page became %q", got)
 	}
@@ -130,6 +149,7 @@ func TestCodePage_EveryByteRoundTrips(t *testing.T) {
 
 func TestParseTransaction(t *testing.T) {
 	t.Parallel()
+
 	name := encodeUCS2("a]b")
 	cases := []struct {
 		name string
@@ -156,6 +176,7 @@ func TestParseTransaction(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			if got, err := parseTransaction(c.in); err != nil || got != c.want {
 				t.Errorf("= %q, %v; want %q", got, err, c.want)
 			}
@@ -170,11 +191,13 @@ func rpc(typeAndValue ...byte) []byte {
 	b = appendTypeInfo(b, sqltypes.TNVarChar(20))
 	b, _ = appendValue(b, sqltypes.TNVarChar(20), sqltypes.NewNVarChar("SELECT @p1"))
 	b = append(append(b, 3), encodeUCS2("@p1")...)
+
 	return append(append(b, 0), typeAndValue...)
 }
 
 func TestParseRPC_ValuesOfOtherClients(t *testing.T) {
 	t.Parallel()
+
 	cases := []struct {
 		name string
 		in   []byte
@@ -212,10 +235,12 @@ func TestParseRPC_ValuesOfOtherClients(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			calls, err := parseRPC(rpc(c.in...))
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if got := calls[0].params[1].Value; got != c.want {
 				t.Errorf("value = %+v, want %+v", got, c.want)
 			}

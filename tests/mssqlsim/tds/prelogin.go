@@ -44,25 +44,31 @@ func parsePrelogin(b []byte) (prelogin, error) {
 		if i >= len(b) {
 			return p, fmt.Errorf("parse PRELOGIN: %w", errShort)
 		}
+
 		if b[i] == preEnd {
 			return p, nil
 		}
+
 		if n == maxPreloginOptions {
 			return p, fmt.Errorf("parse PRELOGIN: more than %d options", maxPreloginOptions)
 		}
+
 		if i+5 > len(b) {
 			return p, fmt.Errorf("parse PRELOGIN: %w", errShort)
 		}
+
 		offset, length := int(binary.BigEndian.Uint16(b[i+1:])), int(binary.BigEndian.Uint16(b[i+3:]))
 		if offset+length > len(b) {
 			return p, fmt.Errorf("parse PRELOGIN: option 0x%02x lies outside the message", b[i])
 		}
+
 		data := b[offset : offset+length]
 		switch b[i] {
 		case preEncryption:
 			if length < 1 {
 				return p, fmt.Errorf("parse PRELOGIN: empty ENCRYPTION option")
 			}
+
 			p.encryption = data[0]
 			p.hasEncryption = true
 		case preInstance:
@@ -72,6 +78,7 @@ func parsePrelogin(b []byte) (prelogin, error) {
 					break
 				}
 			}
+
 			p.instance = string(data)
 		case preFedAuth:
 			p.fedAuth = length > 0 && data[0] != 0
@@ -91,6 +98,7 @@ func preloginReply(version [4]byte, encryption byte) []byte {
 		{token: preThread, data: nil},
 		{token: preMARS, data: []byte{0}},
 	}
+
 	offset := 5*len(options) + 1
 	var head, body []byte
 	for _, o := range options {
@@ -99,6 +107,7 @@ func preloginReply(version [4]byte, encryption byte) []byte {
 		head = binary.BigEndian.AppendUint16(head, uint16(len(o.data)))
 		body = append(body, o.data...)
 	}
+
 	return append(append(head, preEnd), body...)
 }
 
@@ -115,6 +124,7 @@ func negotiateEncryption(client byte, required bool) (answer byte, tls, ok bool)
 		if required {
 			return encryptRequired, false, false
 		}
+
 		return encryptNotSupported, false, true
 	case encryptRequired:
 		return encryptOn, true, true
@@ -122,6 +132,7 @@ func negotiateEncryption(client byte, required bool) (answer byte, tls, ok bool)
 		if required {
 			return encryptRequired, true, true
 		}
+
 		return encryptOn, true, true
 	default:
 		return encryptNotSupported, false, false

@@ -26,11 +26,14 @@ func (p *preparedSet) add(s statement) (int32, bool) {
 	if len(p.statements) >= maxPrepared {
 		return 0, false
 	}
+
 	if p.statements == nil {
 		p.statements = map[int32]statement{}
 	}
+
 	p.last++
 	p.statements[p.last] = s
+
 	return p.last, true
 }
 
@@ -40,6 +43,7 @@ func (p *preparedSet) clear() { p.statements = nil }
 // session sees the others by name.
 func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 	name := strings.ToLower(call.proc)
+
 	name = strings.TrimPrefix(strings.TrimPrefix(name, "master."), "sys.")
 	args := arguments{params: call.params}
 	switch name {
@@ -49,6 +53,7 @@ func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 		if args.left() > 0 {
 			declaration = args.text("params", "parameters")
 		}
+
 		c.statement(ctx, r, &args, name, statement{sql: sql, declaration: declaration})
 	case "sp_prepare":
 		args.skip("handle")
@@ -56,6 +61,7 @@ func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 		c.prepare(r, &args, statement{sql: args.text("stmt"), declaration: declaration})
 	case "sp_prepexec":
 		args.skip("handle")
+
 		declaration := args.text("params")
 		s := statement{sql: args.text("stmt"), declaration: declaration}
 		if c.prepare(r, &args, s) {
@@ -73,8 +79,10 @@ func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 				Proc:   "sp_execute",
 				Text:   fmt.Sprintf("Could not find prepared statement with handle %d.", handle),
 			})
+
 			return
 		}
+
 		c.statement(ctx, r, &args, name, s)
 	case "sp_unprepare":
 		handle := args.integer("handle")
@@ -87,9 +95,12 @@ func (c *Conn) call(ctx context.Context, call rpcCall, r *Response) {
 				Proc:   "sp_unprepare",
 				Text:   fmt.Sprintf("Could not find prepared statement with handle %d.", handle),
 			})
+
 			return
 		}
+
 		delete(c.prepared.statements, handle)
+
 		if !args.report(r, name) {
 			_ = r.ReturnStatus(0)
 		}
@@ -104,6 +115,7 @@ func (c *Conn) prepare(r *Response, args *arguments, s statement) bool {
 	if args.report(r, "sp_prepare") {
 		return false
 	}
+
 	handle, ok := c.prepared.add(s)
 	if !ok {
 		_ = r.Message(Message{
@@ -114,9 +126,12 @@ func (c *Conn) prepare(r *Response, args *arguments, s statement) bool {
 			Proc:   "sp_prepare",
 			Text:   "There is insufficient system memory in resource pool 'internal' to run this query.",
 		})
+
 		return false
 	}
+
 	_ = r.ReturnValue(Param{Name: args.handleName, Type: sqltypes.TInt, Value: sqltypes.NewInt(handle)})
+
 	return true
 }
 
@@ -125,6 +140,7 @@ func (c *Conn) statement(ctx context.Context, r *Response, args *arguments, proc
 	if args.report(r, proc) {
 		return
 	}
+
 	params := args.params
 	names := declaredNames(s.declaration)
 	for i := range params {
@@ -132,6 +148,7 @@ func (c *Conn) statement(ctx context.Context, r *Response, args *arguments, proc
 			params[i].Name = names[i]
 		}
 	}
+
 	c.session.Execute(ctx, Request{SQL: s.sql, Declaration: s.declaration, Params: params}, r)
 }
 
@@ -150,10 +167,13 @@ func (a *arguments) take(name string) (Param, bool) {
 		if a.bad == "" {
 			a.bad = name
 		}
+
 		return Param{}, false
 	}
+
 	p := a.params[0]
 	a.params = a.params[1:]
+
 	return p, true
 }
 
@@ -167,9 +187,11 @@ func (a *arguments) text(names ...string) string {
 	if !ok {
 		return ""
 	}
+
 	if !p.Type.IsString() && !p.Value.IsNull() {
 		a.bad = names[0]
 	}
+
 	return p.Value.Text()
 }
 
@@ -178,9 +200,11 @@ func (a *arguments) integer(name string) int32 {
 	if !ok {
 		return 0
 	}
+
 	if !p.Type.IsInteger() || p.Value.IsNull() {
 		a.bad = name
 	}
+
 	return int32(p.Value.Int64())
 }
 
@@ -189,6 +213,7 @@ func (a *arguments) report(r *Response, proc string) bool {
 	if a.bad == "" {
 		return false
 	}
+
 	_ = r.Message(Message{
 		Number: 214,
 		Class:  16,
@@ -197,6 +222,7 @@ func (a *arguments) report(r *Response, proc string) bool {
 		Proc:   proc,
 		Text:   fmt.Sprintf("Procedure expects parameter '@%s' of type 'ntext/nchar/nvarchar'.", a.bad),
 	})
+
 	return true
 }
 
@@ -204,6 +230,7 @@ func (a *arguments) report(r *Response, proc string) bool {
 // parentheses belong to a type.
 func declaredNames(declaration string) []string {
 	var names []string
+
 	depth := 0
 	start := true
 	for i := 0; i < len(declaration); i++ {
@@ -219,11 +246,13 @@ func declaredNames(declaration string) []string {
 			for j < len(declaration) && isNameByte(declaration[j]) {
 				j++
 			}
+
 			names = append(names, declaration[i:j])
 			i = j - 1
 			start = false
 		}
 	}
+
 	return names
 }
 

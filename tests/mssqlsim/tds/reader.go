@@ -23,12 +23,15 @@ func (r *reader) take(n int) []byte {
 	if r.err != nil {
 		return nil
 	}
+
 	if n < 0 || n > len(r.b) {
 		r.err = errShort
 		return nil
 	}
+
 	out := r.b[:n:n]
 	r.b = r.b[n:]
+
 	return out
 }
 
@@ -44,6 +47,7 @@ func (r *reader) u8() byte {
 	if b := r.take(1); b != nil {
 		return b[0]
 	}
+
 	return 0
 }
 
@@ -51,6 +55,7 @@ func (r *reader) u16() uint16 {
 	if b := r.take(2); b != nil {
 		return binary.LittleEndian.Uint16(b)
 	}
+
 	return 0
 }
 
@@ -58,6 +63,7 @@ func (r *reader) u32() uint32 {
 	if b := r.take(4); b != nil {
 		return binary.LittleEndian.Uint32(b)
 	}
+
 	return 0
 }
 
@@ -65,6 +71,7 @@ func (r *reader) u64() uint64 {
 	if b := r.take(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
 	}
+
 	return 0
 }
 
@@ -82,6 +89,7 @@ func (r *reader) usVarChar() string { return r.ucs2(int(r.u16())) }
 func decodeUCS2(b []byte) string {
 	var text strings.Builder
 	text.Grow(len(b) / 2)
+
 	for ; len(b) >= 2; b = b[2:] {
 		r := rune(binary.LittleEndian.Uint16(b))
 		if utf16.IsSurrogate(r) && len(b) >= 4 {
@@ -90,8 +98,10 @@ func decodeUCS2(b []byte) string {
 				b = b[2:]
 			}
 		}
+
 		text.WriteRune(r) // half of a pair becomes the replacement character
 	}
+
 	return text.String()
 }
 
@@ -104,17 +114,21 @@ func encodeUCS2(s string) []byte {
 			break
 		}
 	}
+
 	if ascii {
 		out := make([]byte, 2*len(s))
 		for i := range len(s) {
 			out[2*i] = s[i]
 		}
+
 		return out
 	}
+
 	units := utf16.Encode([]rune(s))
 	out := make([]byte, 2*len(units))
 	for i, u := range units {
 		binary.LittleEndian.PutUint16(out[2*i:], u)
 	}
+
 	return out
 }

@@ -26,20 +26,25 @@ func stripHeaders(b []byte) ([]byte, error) {
 	if len(b) < 4 {
 		return nil, fmt.Errorf("parse ALL_HEADERS: %w", errShort)
 	}
+
 	total := int64(binary.LittleEndian.Uint32(b))
 	if total < 4 || total > int64(len(b)) {
 		return nil, fmt.Errorf("parse ALL_HEADERS: total length %d in a message of %d bytes", total, len(b))
 	}
+
 	for rest := b[4:total]; len(rest) > 0; {
 		if len(rest) < 6 {
 			return nil, fmt.Errorf("parse ALL_HEADERS: %w", errShort)
 		}
+
 		n := int64(binary.LittleEndian.Uint32(rest))
 		if n < 6 || n > int64(len(rest)) {
 			return nil, fmt.Errorf("parse ALL_HEADERS: header of %d bytes", n)
 		}
+
 		rest = rest[n:]
 	}
+
 	return b[total:], nil
 }
 
@@ -83,6 +88,7 @@ func parseRPC(b []byte) ([]rpcCall, error) {
 		if r.err != nil {
 			return nil, fmt.Errorf("parse RPC: %w", r.err)
 		}
+
 		calls = append(calls, c)
 		if r.left() == 0 {
 			return calls, nil
@@ -98,36 +104,45 @@ func readCall(r *reader) rpcCall {
 		if !ok {
 			r.fail("procedure number %d is not known", id)
 		}
+
 		c.proc = name
 	} else {
 		if n > 4*128+3 {
 			r.fail("procedure name of %d characters", n)
 		}
+
 		c.proc = r.ucs2(int(n))
 	}
+
 	r.u16() // option flags: recompile, no metadata
+
 	for r.err == nil && r.left() > 0 {
 		if next := r.b[0]; next == batchFlag || next == batchFlag72 || next == noExecFlag {
 			r.u8()
 			return c
 		}
+
 		if len(c.params) == maxParams {
 			r.fail("more than %d parameters", maxParams)
 			return c
 		}
+
 		var p Param
 		p.Name = r.bVarChar()
 		status := r.u8()
 		p.Output = status&0x01 != 0
 		p.Default = status&0x02 != 0
+
 		w := readTypeInfo(r)
 		if r.err != nil {
 			return c
 		}
+
 		p.Type = w.sqlType()
 		p.Value = readValue(r, w)
 		c.params = append(c.params, p)
 	}
+
 	return c
 }
 
@@ -151,6 +166,7 @@ var isolationLevels = map[byte]string{
 // the T-SQL that does the same. name is quoted as an identifier.
 func parseTransaction(b []byte) (string, error) {
 	r := &reader{b: b}
+
 	kind := r.u16()
 	var sql string
 	switch kind {
@@ -165,6 +181,7 @@ func parseTransaction(b []byte) (string, error) {
 				sql += " " + quoteName(name)
 			}
 		}
+
 		if r.left() > 0 && r.u8()&1 != 0 { // begin the next one at once
 			sql += "; " + beginSQL(r)
 		}
@@ -173,9 +190,11 @@ func parseTransaction(b []byte) (string, error) {
 	default:
 		r.fail("transaction manager request %d is not supported", kind)
 	}
+
 	if r.err != nil {
 		return "", fmt.Errorf("parse transaction manager request: %w", r.err)
 	}
+
 	return sql, nil
 }
 
@@ -184,9 +203,11 @@ func beginSQL(r *reader) string {
 	if level, ok := isolationLevels[r.u8()]; ok {
 		sql = "SET TRANSACTION ISOLATION LEVEL " + level + "; " + sql
 	}
+
 	if name := r.bVarCharBytes(); name != "" {
 		sql += " " + quoteName(name)
 	}
+
 	return sql
 }
 
@@ -199,7 +220,9 @@ func quoteName(s string) string {
 		if c == ']' {
 			out = append(out, ']')
 		}
+
 		out = append(out, c)
 	}
+
 	return string(append(out, ']'))
 }

@@ -44,11 +44,14 @@ func (r *Response) settle(more bool) {
 	if r.pending == nil {
 		return
 	}
+
 	d := *r.pending
 	r.pending = nil
+
 	if more {
 		d.status |= doneMore
 	}
+
 	r.buf = appendDone(r.buf, d.token, d.status, d.command, d.rows)
 }
 
@@ -56,6 +59,7 @@ func (r *Response) push() {
 	if len(r.buf) < flushAt || r.err != nil {
 		return
 	}
+
 	r.send()
 }
 
@@ -63,15 +67,18 @@ func (r *Response) send() {
 	if r.err == nil {
 		_, r.err = r.out.Write(r.buf)
 	}
+
 	r.buf = r.buf[:0]
 }
 
 // Flush sends what was written so far, so that the client sees it before the request ends.
 func (r *Response) Flush() error {
 	r.send()
+
 	if r.err == nil {
 		r.err = r.out.flush()
 	}
+
 	return r.err
 }
 
@@ -81,6 +88,7 @@ func (r *Response) Columns(columns []Column) error {
 	r.columns = columns
 	r.buf = appendColumns(r.buf, columns)
 	r.push()
+
 	return r.err
 }
 
@@ -89,11 +97,14 @@ func (r *Response) Row(values []sqltypes.Value) error {
 	if r.err != nil {
 		return r.err
 	}
+
 	if len(values) != len(r.columns) {
 		r.err = errors.New("tds: a row of " + strconv.Itoa(len(values)) + " values in a result of " +
 			strconv.Itoa(len(r.columns)) + " columns")
+
 		return r.err
 	}
+
 	r.buf = append(r.buf, tokRow)
 	for i, v := range values {
 		r.buf, r.err = appendValue(r.buf, r.columns[i].Type, v)
@@ -101,21 +112,27 @@ func (r *Response) Row(values []sqltypes.Value) error {
 			return r.err
 		}
 	}
+
 	r.push()
+
 	return r.err
 }
 
 // Message writes an error or, for severity up to 10, an information message.
 func (r *Response) Message(m Message) error {
 	r.settle(true)
+
 	if m.Class > 10 {
 		r.failed = true
 	}
+
 	if m.Class >= 20 {
 		r.fatal = true
 	}
+
 	r.buf = appendMessage(r.buf, m, r.conn.server.ServerName())
 	r.push()
+
 	return r.err
 }
 
@@ -132,27 +149,33 @@ type Done struct {
 // Done ends one statement.
 func (r *Response) Done(d Done) error {
 	r.settle(true)
+
 	t := &doneToken{token: tokDone, command: d.Command}
 	switch {
 	case d.Proc:
 		t.token = tokDoneProc
+
 		if r.inProc && !r.returned {
 			_ = r.ReturnStatus(0)
 		}
 	case d.InProc, r.inProc:
 		t.token = tokDoneInProc
 	}
+
 	if d.Counted {
 		t.status |= doneCount
 		t.rows = uint64(d.Count)
 	}
+
 	if r.failed || d.Failed {
 		t.status |= doneError
 		r.failed = false
 	}
+
 	r.columns = nil
 	r.pending = t
 	r.push()
+
 	return r.err
 }
 
@@ -162,6 +185,7 @@ func (r *Response) Abort(cause error) {
 	if r.err == nil {
 		r.err = cause
 	}
+
 	r.buf = r.buf[:0]
 }
 
@@ -173,17 +197,21 @@ func (r *Response) ReturnStatus(code int32) error {
 	r.settle(true)
 	r.returned = true
 	r.buf = binary.LittleEndian.AppendUint32(append(r.buf, tokReturnStatus), uint32(code))
+
 	return r.err
 }
 
 // ReturnValue writes the value of an output parameter.
 func (r *Response) ReturnValue(p Param) error {
 	r.settle(true)
+
 	if r.err != nil {
 		return r.err
 	}
+
 	r.buf, r.err = appendReturnValue(r.buf, r.returnOrdinal, p)
 	r.returnOrdinal++
+
 	return r.err
 }
 
@@ -195,21 +223,26 @@ func (r *Response) stateChanges(now SessionState) {
 	kept := r.pending // the last DONE of the reply stays behind the changes
 	r.pending = nil
 	defer func() { r.pending = kept }()
+
 	if now.Database != r.before.Database {
 		r.buf = appendEnvString(r.buf, envDatabase, now.Database, r.before.Database)
 	}
+
 	if now.Transaction != r.before.Transaction {
 		if old := r.before.Transaction; old != 0 {
 			kind := byte(envCommit)
 			if now.RolledBack {
 				kind = envRollback
 			}
+
 			r.buf = appendEnvBytes(r.buf, kind, nil, descriptor(old))
 		}
+
 		if now.Transaction != 0 {
 			r.buf = appendEnvBytes(r.buf, envBegin, descriptor(now.Transaction), nil)
 		}
 	}
+
 	r.before = now
 }
 
@@ -221,6 +254,7 @@ func (r *Response) endProc(status uint16) {
 	if r.pending == nil || r.pending.token != tokDoneProc {
 		_ = r.Done(Done{Proc: true, Command: commandExecute})
 	}
+
 	r.pending.status |= status
 	r.settle(status&doneMore != 0)
 	r.returned = false
@@ -231,6 +265,7 @@ func (r *Response) endProc(status uint16) {
 func (r *Response) finish(now SessionState) error {
 	status := r.status(now)
 	r.stateChanges(now)
+
 	if r.inProc {
 		r.endProc(status)
 	} else {
@@ -240,9 +275,11 @@ func (r *Response) finish(now SessionState) error {
 				r.pending.status |= doneError
 			}
 		}
+
 		r.pending.status |= status
 		r.settle(false)
 	}
+
 	return r.end()
 }
 
@@ -257,16 +294,20 @@ func (r *Response) status(now SessionState) (status uint16) {
 	if now.Transaction != 0 {
 		status |= doneInXact
 	}
+
 	if r.fatal {
 		status |= doneServerError
 	}
+
 	return status
 }
 
 func (r *Response) end() error {
 	r.send()
+
 	if r.err == nil {
 		r.err = r.out.end()
 	}
+
 	return r.err
 }

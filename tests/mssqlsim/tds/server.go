@@ -59,20 +59,26 @@ func NewServer(handler Handler, config Config) *Server {
 	if config.ServerName == nil {
 		config.ServerName = func() string { return "" }
 	}
+
 	if config.MaxMessage == 0 {
 		config.MaxMessage = defaultMaxMessage
 	}
+
 	if config.LoginTimeout == 0 {
 		config.LoginTimeout = defaultLoginTimeout
 	}
+
 	if config.WriteTimeout == 0 {
 		config.WriteTimeout = defaultWriteTimeout
 	}
+
 	if config.Log == nil {
 		config.Log = func(string) {}
 	}
+
 	s := &Server{Config: config, handler: handler, conns: map[*Conn]struct{}{}}
 	s.spid.Store(firstSPID - 1)
+
 	return s
 }
 
@@ -84,6 +90,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	defer stop()
 	defer s.wait.Wait()
 	defer func() { _ = l.Close() }()
+
 	var delay time.Duration
 	for {
 		c, err := l.Accept()
@@ -91,23 +98,29 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 			if ctx.Err() != nil {
 				return nil
 			}
+
 			var ne net.Error
 			if errors.As(err, &ne) && ne.Timeout() {
 				continue
 			}
+
 			if errors.Is(err, net.ErrClosed) {
 				return fmt.Errorf("accept: %w", err)
 			}
+
 			// Out of descriptors or an aborted connection: the listener itself still works.
 			delay = min(max(2*delay, 5*time.Millisecond), time.Second)
 			s.Log(fmt.Sprintf("accept: %v", err))
+
 			select {
 			case <-ctx.Done():
 				return nil
 			case <-time.After(delay):
 			}
+
 			continue
 		}
+
 		delay = 0
 		s.wait.Go(func() { s.ServeConn(ctx, c) })
 	}
@@ -130,6 +143,7 @@ func (s *Server) ServeConn(ctx context.Context, nc net.Conn) {
 		delete(s.conns, c)
 		s.mu.Unlock()
 	}()
+
 	if err := c.serve(ctx); err != nil && ctx.Err() == nil {
 		s.Log(fmt.Sprintf("connection from %s: %v", nc.RemoteAddr(), err))
 	}

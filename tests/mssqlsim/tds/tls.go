@@ -26,10 +26,12 @@ func SelfSigned(now time.Time, names ...string) (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make self-signed certificate: %w", err)
 	}
+
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make self-signed certificate: %w", err)
 	}
+
 	template := &x509.Certificate{
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: "SSL_Self_Signed_Fallback"},
@@ -45,10 +47,12 @@ func SelfSigned(now time.Time, names ...string) (tls.Certificate, error) {
 			template.DNSNames = append(template.DNSNames, name)
 		}
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make self-signed certificate: %w", err)
 	}
+
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, nil
 }
 
@@ -65,10 +69,13 @@ func (t TLS) restrict(c *tls.Config) *tls.Config {
 	if t.Min != 0 {
 		c.MinVersion = t.Min
 	}
+
 	if t.Max != 0 && (c.MaxVersion == 0 || t.Max < c.MaxVersion) {
 		c.MaxVersion = t.Max
 	}
+
 	c.CipherSuites = t.Suites
+
 	return c
 }
 
@@ -112,19 +119,24 @@ func (c *handshakeConn) Read(b []byte) (int, error) {
 	if c.done && c.pending.Len() == 0 {
 		return c.Conn.Read(b)
 	}
+
 	if c.pending.Len() == 0 {
 		m, err := readMessage(c.Conn, maxLoginSize)
 		if err != nil {
 			return 0, err
 		}
+
 		if m.kind != typePrelogin {
 			return 0, fmt.Errorf("tds: packet type 0x%02x inside the TLS handshake", m.kind)
 		}
+
 		if len(m.payload) == 0 {
 			return 0, io.ErrUnexpectedEOF
 		}
+
 		c.pending.Reset(m.payload)
 	}
+
 	return c.pending.Read(b)
 }
 
@@ -132,13 +144,16 @@ func (c *handshakeConn) Write(b []byte) (int, error) {
 	if c.done {
 		return c.Conn.Write(b)
 	}
+
 	w := newPacketWriter(c.Conn, typePrelogin, 0, c.size)
 	if _, err := w.Write(b); err != nil {
 		return 0, err
 	}
+
 	if err := w.end(); err != nil {
 		return 0, err
 	}
+
 	return len(b), nil
 }
 
@@ -152,7 +167,9 @@ func (c *prefixConn) Read(b []byte) (int, error) {
 	if len(c.prefix) > 0 {
 		n := copy(b, c.prefix)
 		c.prefix = c.prefix[n:]
+
 		return n, nil
 	}
+
 	return c.Conn.Read(b)
 }

@@ -88,6 +88,7 @@ func cut(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
+
 	units := 0
 	for i, r := range s {
 		units += max(utf16.RuneLen(r), 1)
@@ -95,6 +96,7 @@ func cut(s string, n int) string {
 			return s[:i]
 		}
 	}
+
 	return s
 }
 
@@ -110,11 +112,13 @@ func appendMessage(b []byte, m Message, server string) []byte {
 	body = appendUSVarChar(body, m.Text, maxMessageText)
 	body = appendBVarChar(body, server)
 	body = appendBVarChar(body, m.Proc)
+
 	body = binary.LittleEndian.AppendUint32(body, uint32(m.Line))
 	token := byte(tokInfo)
 	if m.Class > 10 {
 		token = tokError
 	}
+
 	return sized(b, token, body)
 }
 
@@ -125,6 +129,7 @@ func appendEnvString(b []byte, kind byte, now, old string) []byte {
 func appendEnvBytes(b []byte, kind byte, now, old []byte) []byte {
 	body := append([]byte{kind, byte(len(now))}, now...)
 	body = append(append(body, byte(len(old))), old...)
+
 	return sized(b, tokEnvChange, body)
 }
 
@@ -134,18 +139,21 @@ func appendEnvRouting(b []byte, host string, port uint16) []byte {
 	route = appendUSVarChar(route, host, 255)
 	body := binary.LittleEndian.AppendUint16([]byte{envRouting}, uint16(len(route)))
 	body = append(body, route...)
+
 	return sized(b, tokEnvChange, append(body, 0, 0))
 }
 
 func appendLoginAck(b []byte, tdsVersion uint32, version [4]byte) []byte {
 	body := binary.BigEndian.AppendUint32([]byte{1}, tdsVersion)
 	body = appendBVarChar(body, programName)
+
 	return sized(b, tokLoginAck, append(body, version[:]...))
 }
 
 func appendDone(b []byte, token byte, status, command uint16, rows uint64) []byte {
 	b = binary.LittleEndian.AppendUint16(append(b, token), status)
 	b = binary.LittleEndian.AppendUint16(b, command)
+
 	return binary.LittleEndian.AppendUint64(b, rows)
 }
 
@@ -161,17 +169,21 @@ func appendColumns(b []byte, columns []Column) []byte {
 	b = binary.LittleEndian.AppendUint16(append(b, tokColMetadata), uint16(len(columns)))
 	for _, c := range columns {
 		b = binary.LittleEndian.AppendUint32(b, userTypeNone)
+
 		flags := uint16(columnUpdateable)
 		if c.Nullable {
 			flags |= columnNullable
 		}
+
 		if c.Identity {
 			flags |= columnIdentity
 		}
+
 		b = binary.LittleEndian.AppendUint16(b, flags)
 		b = appendTypeInfo(b, c.Type)
 		b = appendBVarChar(b, c.Name)
 	}
+
 	return b
 }
 
@@ -182,5 +194,6 @@ func appendReturnValue(b []byte, ordinal int, p Param) ([]byte, error) {
 	b = binary.LittleEndian.AppendUint32(b, userTypeNone)
 	b = binary.LittleEndian.AppendUint16(b, 0)
 	b = appendTypeInfo(b, p.Type)
+
 	return appendValue(b, p.Type, p.Value)
 }

@@ -110,12 +110,14 @@ func appendTypeInfo(b []byte, t sqltypes.Type) []byte {
 		if t.ID == sqltypes.Char {
 			token = tBigChar
 		}
+
 		return append(appendSizedType(b, token, t.Len, 1), collation[:]...)
 	case sqltypes.NChar, sqltypes.NVarChar, sqltypes.SysName:
 		token := byte(tNVarChar)
 		if t.ID == sqltypes.NChar {
 			token = tNChar
 		}
+
 		return append(appendSizedType(b, token, t.Len, 2), collation[:]...)
 	case sqltypes.XML:
 		return append(b, tXML, 0)
@@ -151,6 +153,7 @@ func appendSizedType(b []byte, token byte, length int32, unit int) []byte {
 	if length != sqltypes.Max {
 		size = min(max(int(length), 1)*unit, maxVarBytes)
 	}
+
 	return binary.LittleEndian.AppendUint16(append(b, token), uint16(size))
 }
 
@@ -202,6 +205,7 @@ func readTypeInfo(r *reader) wireType {
 		r.take(len(collation))
 	case tXML:
 		w.size = plpMax
+
 		if r.u8() != 0 { // schema present: database, owner, collection
 			r.bVarChar()
 			r.bVarChar()
@@ -217,6 +221,7 @@ func readTypeInfo(r *reader) wireType {
 	default:
 		r.fail("parameter type 0x%02x is not supported", w.token)
 	}
+
 	return w
 }
 
@@ -241,6 +246,7 @@ func (w wireType) sqlType() sqltypes.Type {
 		if w.size == plpMax {
 			return sqltypes.Type{ID: id, Len: sqltypes.Max}
 		}
+
 		return sqltypes.Type{ID: id, Len: int32(max(w.size/unit, 1))}
 	}
 	switch w.token {
@@ -259,6 +265,7 @@ func (w wireType) sqlType() sqltypes.Type {
 		case 8:
 			return sqltypes.TBigInt
 		}
+
 		return sqltypes.TInt
 	case tBit, tBitN:
 		return sqltypes.TBit
@@ -270,6 +277,7 @@ func (w wireType) sqlType() sqltypes.Type {
 		if w.size == 4 {
 			return sqltypes.TSmallDateTime
 		}
+
 		return sqltypes.TDateTime
 	case tDate:
 		return sqltypes.TDate

@@ -18,27 +18,34 @@ type JobSessions func(ctx context.Context, s *Session) (context.Context, func())
 func RunJob(ctx context.Context, host engine.Host, run engine.RunJob, sessions JobSessions) {
 	r := &jobRunner{ctx: ctx, host: host, job: run.Job, sessions: sessions}
 	began := wallOf(host)
+
 	step := run.Step
 	ok := false
 	for step >= 1 && step <= len(r.job.Steps) {
 		r.last = step
+
 		failed, canceled := r.step(step)
 		if canceled || ctx.Err() != nil {
 			break
 		}
+
 		step, ok = follow(&r.job.Steps[step-1], step, failed)
 	}
+
 	message := "The job failed."
 	if ok {
 		message = "The job succeeded."
 	}
+
 	if r.last > 0 {
 		message += fmt.Sprintf("  The last step to run was step %d (%s).", r.last, r.job.Steps[r.last-1].Name)
 	}
+
 	h := engine.JobHistory{Job: r.job.ID, StepName: "(Job outcome)", Message: message, Start: began}
 	if ok {
 		h.Status = 1
 	}
+
 	host.Do(func(now time.Time, in *engine.Instance) { in.EndJob(now, h) })
 }
 
@@ -63,6 +70,7 @@ func follow(s *engine.JobStep, step int, failed bool) (next int, ok bool) {
 		action = s.OnFail
 		to = s.OnFailStep
 	}
+
 	switch action {
 	case 1:
 		return 0, true
@@ -71,6 +79,7 @@ func follow(s *engine.JobStep, step int, failed bool) (next int, ok bool) {
 	case 4:
 		return to, !failed
 	}
+
 	return 0, false
 }
 
@@ -80,15 +89,19 @@ func (r *jobRunner) step(n int) (failed, canceled bool) {
 	for try := 0; ; try++ {
 		h := engine.JobHistory{Job: r.job.ID, Step: n, StepName: s.Name, Start: wallOf(r.host), Retries: try}
 		r.attempt(n, &h)
+
 		failed = h.Status != 1
 		again := failed && try < s.RetryAttempts
 		if again {
 			h.Status = 2
 		}
+
 		r.host.Do(func(now time.Time, in *engine.Instance) { canceled = in.EndJobStep(now, h) })
+
 		if !again || canceled {
 			return failed, canceled
 		}
+
 		if r.host.Sleep(r.ctx, time.Duration(s.RetryInterval)*time.Minute) != nil {
 			return true, true
 		}
@@ -101,9 +114,12 @@ func (r *jobRunner) attempt(n int, h *engine.JobHistory) {
 	if !strings.EqualFold(s.Subsystem, "TSQL") {
 		h.Message = fmt.Sprintf("The step did not run: the subsystem %s is not there on Linux.  The step failed.",
 			s.Subsystem)
+
 		return
 	}
+
 	login := engine.LoginRequest{AppName: "SQLAgent - TSQL JobStep"}
+
 	session, err := openSession(r.host, login, func(now time.Time, in *engine.Instance) (engine.SessionID, error) {
 		return in.JobSession(now, r.job, n)
 	})
@@ -111,21 +127,26 @@ func (r *jobRunner) attempt(n int, h *engine.JobHistory) {
 		failStep(h, err)
 		return
 	}
+
 	defer session.Close()
 	ctx, done := r.sessions(r.ctx, session)
 	defer done()
+
 	var out Results
 	if err = session.Execute(ctx, s.Command, nil, &out); err != nil {
 		failStep(h, err)
 		return
 	}
+
 	for _, m := range out.Messages {
 		if m.Class > 10 {
 			h.Number, h.Severity, h.Message = m.Number, int32(m.Class), fmt.Sprintf("%s (Error %d).  The step failed.",
 				m.Text, m.Number)
+
 			return
 		}
 	}
+
 	h.Status = 1
 	h.Message = "The step succeeded."
 }
@@ -139,5 +160,6 @@ func failStep(h *engine.JobHistory, err error) {
 		h.Number = last.Number
 		h.Severity = int32(last.Class)
 	}
+
 	h.Message += "  The step failed."
 }

@@ -25,18 +25,24 @@ func (ex *exec) alter(o parse.ObjName, fn alteration) error {
 			if m == nil {
 				return errAlter(o)
 			}
+
 			t := copyTable(m.Def())
+
 			conv, err := fn(t, func() ([]engine.Row, error) { return m.Snapshot(), nil })
 			if err != nil {
 				return err
 			}
+
 			m.Alter(t, conv)
+
 			return nil
 		})
 	}
+
 	if ex.s.doomed {
 		return errDoomed()
 	}
+
 	auto := false
 	var lock engine.WaitID
 	find := func() (engine.DatabaseID, *engine.Table, error) {
@@ -44,42 +50,53 @@ func (ex *exec) alter(o parse.ObjName, fn alteration) error {
 		if err != nil {
 			return 0, nil, errAlter(o)
 		}
+
 		if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, true); engine.Failed(err) {
 			return 0, nil, err
 		}
+
 		schema := o.Schema
 		if schema == "" {
 			schema = "dbo"
 		}
+
 		t, err := ex.in.LookupTable(ex.hst, ex.s.id, db, schema, o.Name)
 		if err != nil {
 			return 0, nil, err
 		}
+
 		if t == nil || !ex.in.DatabasePermitted(ex.s.id, db, t.ID, "ALTER") {
 			return 0, nil, errAlter(o)
 		}
+
 		return db, t, nil
 	}
+
 	err := ex.do(func() error {
 		db, t, err := find()
 		if err != nil {
 			return err
 		}
+
 		auto = ex.begin()
 		lock, err = ex.in.LockTable(ex.hst, ex.s.id, db, t.ID, engine.LockExclusive)
+
 		return err
 	})
 	if err == nil {
 		err = ex.waitLock(lock)
 	}
+
 	if err == nil {
 		err = ex.do(func() error {
 			db, t, err := find()
 			if err != nil {
 				return err
 			}
+
 			t = copyTable(t)
 			st := &engineTable{ex: ex, db: db, def: t}
+
 			conv, err := fn(t, func() ([]engine.Row, error) {
 				_, rows, err := st.Scan()
 				return rows, err
@@ -87,9 +104,11 @@ func (ex *exec) alter(o parse.ObjName, fn alteration) error {
 			if err != nil {
 				return err
 			}
+
 			return ex.in.AlterTable(ex.hst, ex.s.id, db, *t, conv)
 		})
 	}
+
 	return ex.finish(auto, err)
 }
 
@@ -104,6 +123,7 @@ func copyTable(t *engine.Table) *engine.Table {
 	c.Keys = append([]engine.Key(nil), t.Keys...)
 	c.Checks = append([]engine.Check(nil), t.Checks...)
 	c.Foreign = append([]engine.ForeignKey(nil), t.Foreign...)
+
 	return &c
 }
 
@@ -119,20 +139,24 @@ func (ex *exec) alterTable(s *parse.AlterTableStmt) error {
 					return nil, errs.New(1752, 16, 0,
 						"Column '%s' in table '%s' is invalid for creating a default constraint.", d.Name, t.Name)
 				}
+
 				if t.Columns[at].Default != "" {
 					return nil, errs.New(1781, 16, 1, "Column already has a DEFAULT bound to it.")
 				}
+
 				t.Columns[at].Default, t.Columns[at].DefaultName = d.DfltText, d.DfltName
 				if d.DfltName == "" {
 					t.Columns[at].DefaultName = constraintName("DF", t.Name, d.Name)
 				}
 			}
+
 			return nil, nil
 		case "DROP COLUMN":
 			return dropColumns(t, s)
 		case "DROP CONSTRAINT":
 			return nil, dropConstraints(t, s)
 		}
+
 		return alterColumn(t, &s.Cols[0], rows)
 	})
 }
@@ -145,15 +169,18 @@ func (ex *exec) addColumns(
 	var fill []value
 	for i := range s.Cols {
 		d := &s.Cols[i]
+
 		c, err := columnOf(t, d)
 		if err != nil {
 			return nil, err
 		}
+
 		if findColumn(t, c.Name) >= 0 {
 			return nil, errs.New(2705, 16, 4,
 				"Column names in each table must be unique. "+
 					"Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
 		}
+
 		v := sqltypes.Null(c.Type)
 		switch {
 		case c.Identity:
@@ -165,8 +192,10 @@ func (ex *exec) addColumns(
 				if err != nil {
 					return nil, err
 				}
+
 				break
 			}
+
 			return nil, errs.New(4901, 16, 1,
 				"ALTER TABLE only allows columns to be added that can contain nulls, or have a DEFAULT definition "+
 					"specified, or the column being added is an identity or timestamp column, "+
@@ -177,34 +206,43 @@ func (ex *exec) addColumns(
 			if v, err = ex.defaultOf(&c); err == nil {
 				v, err = sqltypes.Assign(v, c.Type)
 			}
+
 			if err != nil {
 				return nil, err
 			}
 		}
+
 		fill = append(fill, v)
 		t.Columns = append(t.Columns, c)
 	}
+
 	for i := range s.Constraints {
 		if s.Constraints[i].Kind == "FOREIGN KEY" {
 			db, _, err := ex.database(s.Obj)
 			if err != nil {
 				return nil, err
 			}
+
 			if err := ex.addForeignKey(db, t, &s.Constraints[i]); err != nil {
 				return nil, err
 			}
+
 			continue
 		}
+
 		if err := addConstraint(t, &s.Constraints[i]); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := ex.valid(s, t, rows, fill); err != nil {
 		return nil, err
 	}
+
 	if len(fill) == 0 {
 		return nil, nil
 	}
+
 	return func(r engine.Row) engine.Row {
 		return append(append(make(engine.Row, 0, len(r)+len(fill)), r...), fill...)
 	}, nil
@@ -215,23 +253,28 @@ func (ex *exec) valid(s *parse.AlterTableStmt, t *engine.Table, rows rowReader, 
 	if len(s.Constraints) == 0 {
 		return nil
 	}
+
 	db, name, err := ex.database(s.Obj)
 	if err != nil {
 		return err
 	}
+
 	ck, err := ex.checker("ALTER TABLE", &bind.Object{DB: db, Database: name, Table: t}, t)
 	if err != nil {
 		return err
 	}
+
 	l, err := rows()
 	if err != nil {
 		return err
 	}
+
 	for _, r := range l {
 		if err := ck.row(append(append(engine.Row(nil), r...), fill...), nil); err != nil {
 			return err
 		}
 	}
+
 	return ck.done()
 }
 
@@ -243,9 +286,11 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 			if s.IfExists {
 				continue
 			}
+
 			return nil, errs.New(4924, 16, 1,
 				"ALTER TABLE DROP COLUMN failed because column '%s' does not exist in table '%s'.", n, t.Name)
 		}
+
 		for _, k := range t.Keys {
 			for _, c := range k.Columns {
 				if c == at {
@@ -253,23 +298,29 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 				}
 			}
 		}
+
 		if t.Columns[at].Default != "" {
 			return nil, errs.New(5074, 16, 1, "The object '%s' is dependent on column '%s'.",
 				t.Columns[at].DefaultName, n)
 		}
+
 		for _, fk := range t.Foreign {
 			if slices.Contains(fk.Columns, at) {
 				return nil, errs.New(5074, 16, 1, "The object '%s' is dependent on column '%s'.", fk.Name, n)
 			}
 		}
+
 		gone[at] = true
 	}
+
 	if len(gone) >= len(t.Columns) {
 		return nil, errs.New(4923, 16, 1,
 			"ALTER TABLE DROP COLUMN failed because '%s' is the only data column in table '%s'. "+
 				"A table must have at least one data column.", s.Names[0], t.Name)
 	}
+
 	var keep []int
+
 	moved := make([]int, len(t.Columns))
 	var cols []engine.Column
 	for i, c := range t.Columns {
@@ -279,26 +330,32 @@ func dropColumns(t *engine.Table, s *parse.AlterTableStmt) (func(engine.Row) eng
 			cols = append(cols, c)
 		}
 	}
+
 	t.Columns = cols
 	for i, k := range t.Keys {
 		l := make([]int, len(k.Columns))
 		for j, c := range k.Columns {
 			l[j] = moved[c]
 		}
+
 		t.Keys[i].Columns = l
 	}
+
 	for i, fk := range t.Foreign {
 		l := make([]int, len(fk.Columns))
 		for j, c := range fk.Columns {
 			l[j] = moved[c]
 		}
+
 		t.Foreign[i].Columns = l
 	}
+
 	return func(r engine.Row) engine.Row {
 		out := make(engine.Row, len(keep))
 		for i, k := range keep {
 			out[i] = r[k]
 		}
+
 		return out
 	}, nil
 }
@@ -312,28 +369,33 @@ names:
 				continue names
 			}
 		}
+
 		for i, k := range t.Checks {
 			if equalName(k.Name, n) {
 				t.Checks = append(t.Checks[:i:i], t.Checks[i+1:]...)
 				continue names
 			}
 		}
+
 		for i, k := range t.Foreign {
 			if equalName(k.Name, n) {
 				t.Foreign = append(t.Foreign[:i:i], t.Foreign[i+1:]...)
 				continue names
 			}
 		}
+
 		for i := range t.Columns {
 			if t.Columns[i].Default != "" && equalName(t.Columns[i].DefaultName, n) {
 				t.Columns[i].Default, t.Columns[i].DefaultName = "", ""
 				continue names
 			}
 		}
+
 		if !s.IfExists {
 			return errs.New(3728, 16, 1, "'%s' is not a constraint.", n)
 		}
 	}
+
 	return nil
 }
 
@@ -343,13 +405,16 @@ func alterColumn(t *engine.Table, d *parse.ColumnDef, rows rowReader) (func(engi
 		return nil, errs.New(4924, 16, 1,
 			"ALTER TABLE ALTER COLUMN failed because column '%s' does not exist in table '%s'.", d.Name, t.Name)
 	}
+
 	c := &t.Columns[at]
 	c.Type = d.Typ
 	c.Nullable = !d.NotNull
+
 	l, err := rows()
 	if err != nil {
 		return nil, err
 	}
+
 	// every value is converted before anything changes, so the mapping cannot fail
 	converted := make(map[value]value, len(l))
 	for _, r := range l {
@@ -357,11 +422,14 @@ func alterColumn(t *engine.Table, d *parse.ColumnDef, rows rowReader) (func(engi
 		if err != nil {
 			return nil, err
 		}
+
 		converted[r[at]] = v
 	}
+
 	return func(r engine.Row) engine.Row {
 		out := append(engine.Row(nil), r...)
 		out[at] = converted[r[at]]
+
 		return out
 	}, nil
 }

@@ -25,6 +25,7 @@ func (ex *exec) credential(s *parse.CredentialStmt) error {
 		if s.Verb == "DROP" {
 			return ex.in.DropCredential(ex.hst, ex.s.id, s.Name)
 		}
+
 		return ex.in.PutCredential(ex.hst, ex.s.id, s.Name, s.Identity, s.Verb == "CREATE")
 	})
 }
@@ -46,10 +47,13 @@ func (ex *exec) devicePaths(command string, devices []parse.Expr, urls bool) ([]
 				dir, _ := ex.in.Property("InstanceDefaultBackupPath").(string)
 				name = strings.TrimSuffix(dir, "/") + "/" + name
 			}
+
 			paths = append(paths, name)
 		}
+
 		return nil
 	})
+
 	return paths, err
 }
 
@@ -59,9 +63,11 @@ func (ex *exec) checkURL(u string) error {
 	if (!strings.HasPrefix(l, "s3://") && !strings.HasPrefix(l, "https://")) || len(u) > 259 {
 		return errDevice(u, "0x80070057(The parameter is incorrect.)")
 	}
+
 	if !ex.in.HasCredentialFor(u) {
 		return errDevice(u, notSupported)
 	}
+
 	return nil
 }
 
@@ -85,6 +91,7 @@ func errFile(device string, err error, missing string) error {
 	case errors.Is(err, fs.ErrPermission):
 		return errDevice(device, accessDenied)
 	}
+
 	return errDevice(device, missing)
 }
 
@@ -93,6 +100,7 @@ func terminated(command string, err error) *errs.Error {
 	cause := errs.Of(err)
 	e := errs.New(3013, 16, 1, "%s is terminating abnormally.", command)
 	e.Before = append(slices.Clone(cause.Before), cause.Msg)
+
 	return e
 }
 
@@ -102,11 +110,13 @@ func (ex *exec) outsideTransaction(command string) error {
 		return terminated(command,
 			errs.New(3021, 16, 0, "Cannot perform a backup or restore operation within a transaction."))
 	}
+
 	return nil
 }
 
 func (ex *exec) backup(s *parse.BackupStmt) error {
 	spec := s.Spec
+
 	command := spec.Kind.Command("BACKUP")
 	err := ex.outsideTransaction(command)
 	for _, x := range []struct {
@@ -121,30 +131,39 @@ func (ex *exec) backup(s *parse.BackupStmt) error {
 			*x.to, err = ex.text(x.from)
 		}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if spec.Devices, err = ex.devicePaths(command, s.Devices, s.URLs); err != nil {
 		return err
 	}
+
 	var t *engine.Transfer
 	if err := ex.do(func() (err error) { t, err = ex.in.BeginBackup(ex.hst, ex.s.id, spec); return err }); err != nil {
 		return err
 	}
+
 	defer ex.endTransfer(t)
+
 	if err := ex.openDevices(t, spec); err != nil {
 		return err
 	}
+
 	if err := ex.transfer(t, command, s.Stats); err != nil {
 		return err
 	}
+
 	var contents [][]byte
 	if err := ex.do(func() (err error) { contents, err = ex.in.SealBackup(ex.hst, t); return err }); err != nil {
 		return err
 	}
+
 	if err := ex.writeDevices(spec, contents); err != nil {
 		return err
 	}
+
 	return ex.infos(ex.do(func() error { return ex.in.FinishBackup(ex.hst, t) }))
 }
 
@@ -153,10 +172,12 @@ func (ex *exec) openDevices(t *engine.Transfer, spec engine.BackupSpec) error {
 	if spec.Discards() {
 		return nil
 	}
+
 	files, ok := ex.s.host.(Files)
 	if !ok {
 		return terminated(spec.Kind.Command("BACKUP"), errDevice(spec.Devices[0], notSupported))
 	}
+
 	devices := make([]engine.Device, len(spec.Devices))
 	for i, name := range spec.Devices {
 		devices[i].Name = name
@@ -164,10 +185,12 @@ func (ex *exec) openDevices(t *engine.Transfer, spec engine.BackupSpec) error {
 			devices[i].Content, _ = files.ReadFile(name) // what cannot be read is new, or cannot be written either
 		}
 	}
+
 	contents, err := t.Open(devices)
 	if err != nil {
 		return err
 	}
+
 	return ex.writeDevices(spec, contents)
 }
 
@@ -178,6 +201,7 @@ func (ex *exec) writeDevices(spec engine.BackupSpec, contents [][]byte) error {
 			return terminated(spec.Kind.Command("BACKUP"), errFile(spec.Devices[i], err, noPath))
 		}
 	}
+
 	return nil
 }
 
@@ -186,24 +210,30 @@ func (ex *exec) transfer(t *engine.Transfer, command string, stats int) error {
 	for percent, told := 0, 0; percent < 100; {
 		var wait engine.WaitID
 		var written [][]byte
+
 		_ = ex.do(func() error {
 			wait, percent = ex.in.Advance(ex.hst, t)
 			written = ex.in.Written(t)
+
 			return nil
 		})
 		err := ex.wait(wait)
 		if err == nil && written != nil {
 			err = ex.writeDevices(t.Spec(), written)
 		}
+
 		if err == nil && ex.ctx.Err() != nil {
 			err = &errQuit{ex.ctx.Err()}
 		}
+
 		if quit := (*errQuit)(nil); errors.As(err, &quit) {
 			ex.report(terminated(command, errs.New(3204, 16, 1, "The backup or restore was aborted.")))
 		}
+
 		if err != nil {
 			return err
 		}
+
 		for stats > 0 && told < 100 && min(told+stats, 100) <= percent {
 			told = min(told+stats, 100)
 			m := ex.placed(*sqltypes.Errf(3211, 0, 1, "%d percent processed.", told), 0, "")
@@ -211,6 +241,7 @@ func (ex *exec) transfer(t *engine.Transfer, command string, stats int) error {
 			ex.out.Message(m)
 		}
 	}
+
 	return nil
 }
 
@@ -223,22 +254,27 @@ func (ex *exec) spDeleteBackupHistory(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	if a[0].Default {
 		return errs.New(201, 16, 4,
 			"Procedure or function 'sp_delete_backuphistory' expects parameter '@oldest_date', which was not supplied.")
 	}
+
 	before, err := param.Convert(a[0].Value, sqltypes.TDateTime)
 	if err != nil || before.IsNull() {
 		return err
 	}
+
 	// It is one transaction, so a call that is canceled has deleted nothing.
 	var takes time.Duration
 	if err = ex.do(func() error { takes = ex.in.HistoryDelay(before.Time()); return nil }); takes > 0 {
 		err = ex.sleep(takes)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return ex.do(func() error { return ex.in.DeleteBackupHistory(ex.hst, ex.s.id, before.Time()) })
 }
 
@@ -248,15 +284,18 @@ func soughtSet(q *parse.Query) string {
 	if !ok || s.Top == nil || len(s.From) != 1 {
 		return ""
 	}
+
 	table, _ := s.From[0].(*parse.TableName)
 	where, _ := s.Where.(*parse.CmpExpr)
 	if table == nil || table.Obj.Name != "backupset" || where == nil || where.Op != "=" {
 		return ""
 	}
+
 	column, _ := where.L.(*parse.ColExpr)
 	text, _ := where.R.(*parse.LitExpr)
 	if column == nil || column.Name != "name" || text == nil {
 		return ""
 	}
+
 	return text.V.Format()
 }

@@ -17,6 +17,7 @@ const moveToCopy = "MOVE 'shop' TO '/c.mdf', MOVE 'shop_log' TO '/c.ldf'"
 // is checks the rows of the last result, written as a|b;c|d.
 func (n *vnode) is(t *testing.T, query, want string) {
 	t.Helper()
+
 	if got := n.ask(t, query); got != want {
 		t.Errorf("%s: %s: got %s, want %s", n.name, query, got, want)
 	}
@@ -24,6 +25,7 @@ func (n *vnode) is(t *testing.T, query, want string) {
 
 func (n *vnode) ask(t *testing.T, query string) string {
 	t.Helper()
+
 	sets := n.sql(t, query).Sets
 	var rows []string
 	for _, row := range sets[len(sets)-1].Rows {
@@ -31,8 +33,10 @@ func (n *vnode) ask(t *testing.T, query string) string {
 		for _, v := range row {
 			cells = append(cells, v.Format())
 		}
+
 		rows = append(rows, strings.Join(cells, "|"))
 	}
+
 	return strings.Join(rows, ";")
 }
 
@@ -42,6 +46,7 @@ func (q *request) count(number int32) (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -50,6 +55,7 @@ func (n *vnode) says(t *testing.T, number int32, batch string) {
 	t.Helper()
 	s := n.sa(t)
 	defer s.Close()
+
 	if q, err := n.exec(s, tsql.Request{SQL: batch}, time.Hour); err != nil || q.count(number) == 0 {
 		t.Errorf("%s: %s: want %d, got %v\n%s", n.name, batch, number, err, show(&q.res, false))
 	}
@@ -66,6 +72,7 @@ func shop(t *testing.T, change func(*engine.Config)) (*vcluster, *vnode) {
 	a.sql(t,
 		"CREATE TABLE shop.dbo.t (v int); INSERT shop.dbo.t VALUES (1); "+
 			"BACKUP DATABASE shop TO DISK = '/full' WITH CHECKSUM")
+
 	return c, a
 }
 
@@ -73,6 +80,7 @@ func TestBackup_BadFilesGiveTheirErrors(t *testing.T) {
 	t.Parallel()
 	c, a := shop(t, nil)
 	whole := c.files["/full"]
+
 	flipped := bytes.Clone(whole)
 	flipped[len(flipped)-100] ^= 1
 	for name, x := range map[string]struct {
@@ -90,6 +98,7 @@ func TestBackup_BadFilesGiveTheirErrors(t *testing.T) {
 		a.says(t, x.verify, "RESTORE VERIFYONLY FROM DISK = '/"+name+"'")
 		a.says(t, x.restore, "RESTORE DATABASE copy FROM DISK = '/"+name+"' WITH "+moveToCopy)
 	}
+
 	a.sql(t, "RESTORE HEADERONLY FROM DISK = '/short'")
 	a.says(t, 4333, "RESTORE DATABASE copy WITH RECOVERY")
 	a.is(t, "RESTORE DATABASE copy FROM DISK = '/full' WITH "+moveToCopy+"; SELECT v FROM copy.dbo.t", "1")
@@ -108,8 +117,10 @@ func FuzzReadMedia(f *testing.F) {
 
 func TestBackup_MediaSets(t *testing.T) {
 	t.Parallel()
+
 	for major, width := range map[int]int{15: 56, 16: 59, 17: 59} {
 		_, a := shop(t, func(c *engine.Config) { c.Major = major })
+
 		headers := a.sql(t, "BACKUP LOG shop TO DISK = '/full'; RESTORE HEADERONLY FROM DISK = '/full'").Sets[0]
 		files := a.sql(t, "RESTORE FILELISTONLY FROM DISK = '/full'").Sets[0]
 		if len(headers.Columns) != width || len(headers.Rows) != 2 || len(files.Columns) != 22 {
@@ -117,6 +128,7 @@ func TestBackup_MediaSets(t *testing.T) {
 				major, len(headers.Rows), len(headers.Columns), len(files.Columns))
 		}
 	}
+
 	c, a := shop(t, nil)
 	a.says(t, 3098, "BACKUP LOG shop TO DISK = '/full' WITH COMPRESSION")
 	a.is(t, "BACKUP LOG shop TO DISK = '/full'; SELECT position, media_set_id FROM msdb.dbo.backupset", "1|1;2|1")
@@ -182,9 +194,11 @@ func TestBackup_OnASlowDevice(t *testing.T) {
 	a.says(t, 3702, "DROP DATABASE shop")
 	a.is(t, "INSERT shop.dbo.t VALUES (2); BACKUP LOG shop TO DISK = '/log'; "+unsaved, "1")
 	c.wait(time.Minute)
+
 	if full.count(3211) != 4 || full.count(3014) != 1 {
 		t.Error(show(&full.res, false))
 	}
+
 	a.is(t, "BACKUP LOG shop TO DISK = '/log'; "+unsaved, "0")
 	a.is(t, "RESTORE DATABASE copy FROM DISK = '/slow' WITH "+moveToCopy+"; SELECT v FROM copy.dbo.t", "1;2")
 
@@ -195,9 +209,11 @@ func TestBackup_OnASlowDevice(t *testing.T) {
 	c.wait(100 * time.Millisecond)
 	log.task.cancel()
 	c.wait(time.Minute)
+
 	if log.count(3204) != 1 {
 		t.Error(show(&log.res, false))
 	}
+
 	a.is(t, facts, before)
 	a.says(t, 3256, "RESTORE VERIFYONLY FROM DISK = '/log' WITH FILE = 3")
 	a.says(t, 3262, "BACKUP LOG shop TO DISK = '/log'; RESTORE VERIFYONLY FROM DISK = '/log' WITH FILE = 3")
@@ -232,6 +248,7 @@ func TestBackup_TraceFlagKeepsSuccessesOutOfTheErrorLog(t *testing.T) {
 	a.sql(t,
 		"DBCC TRACEON (3226, -1); BACKUP LOG shop TO DISK = 'NUL'; DBCC TRACEOFF (3226, -1); "+
 			"BACKUP LOG shop TO DISK = 'NUL'")
+
 	if n := len(a.sql(t, "EXEC sp_readerrorlog 0, 1, 'Log was backed up'").Sets[0].Rows); n != 1 {
 		t.Errorf("%d lines", n)
 	}
@@ -264,6 +281,7 @@ const promote = "EXEC sp_set_session_context 'external_cluster', 'yes'; ALTER AV
 // A primary backs up a commit that no secondary has, and dies.
 func TestBackup_OfLogThatAFailoverLoses(t *testing.T) {
 	t.Parallel()
+
 	for _, forks := range []bool{false, true} {
 		c := newVCluster()
 		c.readings.FailoverForks = forks
@@ -289,6 +307,7 @@ func TestBackup_OfLogThatAFailoverLoses(t *testing.T) {
 			for _, l := range logs {
 				text += fmt.Sprintf("; RESTORE LOG shop FROM DISK = '/%s' WITH NORECOVERY", l)
 			}
+
 			return text + "; RESTORE DATABASE shop WITH RECOVERY; DBCC CHECKDB (shop); SELECT v FROM shop.dbo.t"
 		}
 		d.is(t, restore("1", "2"), "1;3")
@@ -311,13 +330,16 @@ func TestBackup_ASeededCopyContinuesTheChain(t *testing.T) {
 	a.sql(t, "EXEC mssqlsim.fault @kind = 'slowbackup', @rate = '1000'")
 	full := a.begin(a.sa(t), tsql.Request{SQL: "BACKUP DATABASE late TO DISK = '/interrupted'"})
 	b.sql(t, promote)
+
 	if !full.task.ended ||
 		full.count(3014) != 0 ||
 		!slices.ContainsFunc(a.log, func(l string) bool { return strings.Contains(l, "BACKUP failed") }) {
 		t.Errorf("a role change does not end the backup: %s", show(&full.res, false))
 	}
+
 	b.says(t, 3256, "RESTORE VERIFYONLY FROM DISK = '/interrupted'")
 	b.sql(t, "BACKUP LOG late TO DISK = '/log'; BACKUP DATABASE late TO DISK = '/diff' WITH DIFFERENTIAL")
+
 	for _, next := range []string{"LOG late FROM DISK = '/log'", "DATABASE late FROM DISK = '/diff'"} {
 		c.add("to"+next[:3], nil).is(t,
 			"RESTORE DATABASE late FROM DISK = '/full' WITH NORECOVERY; RESTORE "+next+"; SELECT v FROM late.dbo.t",

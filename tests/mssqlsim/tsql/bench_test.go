@@ -24,6 +24,7 @@ func newGroup(t testing.TB, c *vcluster, names ...string) {
 // trust starts servers whose endpoints accept each other.
 func trust(t testing.TB, c *vcluster, change func(*engine.Config), names ...string) {
 	t.Helper()
+
 	for _, n := range names {
 		c.add(n, change).sql(t,
 			"CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key-Passw0rd'; CREATE CERTIFICATE own WITH SUBJECT = 'own'; "+
@@ -32,6 +33,7 @@ func trust(t testing.TB, c *vcluster, change func(*engine.Config), names ...stri
 				"DATABASE_MIRRORING (ROLE = ALL, "+
 				"AUTHENTICATION = CERTIFICATE own)")
 	}
+
 	for _, n := range names {
 		for _, p := range names {
 			if p != n {
@@ -51,14 +53,17 @@ func makeGroup(t testing.TB, c *vcluster, options string, names ...string) {
 		return "'" + n + "' WITH (ENDPOINT_URL = 'TCP://" + n + ":5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, " +
 			"FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC, SECONDARY_ROLE (ALLOW_CONNECTIONS = ALL))"
 	}
+
 	first := c.nodes[names[0]]
 	specs := make([]string, len(names))
 	for i, n := range names {
 		specs[i] = spec(n)
 	}
+
 	first.sql(t,
 		"CREATE AVAILABILITY GROUP ag1 WITH ("+options+
 			"CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 3600) FOR REPLICA ON "+strings.Join(specs, ", "))
+
 	for _, n := range names[1:] {
 		c.nodes[n].sql(t,
 			"ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP ag1 GRANT "+
@@ -72,11 +77,14 @@ func golden(title string) string {
 	if err != nil {
 		return ""
 	}
+
 	_, text, ok := strings.Cut(string(b), "=== "+title+"\n")
 	if !ok {
 		return ""
 	}
+
 	text, _, _ = strings.Cut(text, "\n=== ")
+
 	return text
 }
 
@@ -84,6 +92,7 @@ func BenchmarkGroup(b *testing.B) {
 	c := newVCluster()
 	newGroup(b, c, "a", "b", "c")
 	c.nodes["a"].sql(b, "USE shop; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT t VALUES (1, 0)")
+
 	for _, q := range []struct{ name, text string }{
 		{name: "manager state", text: golden("manager state")},
 		{name: "observe", text: golden("observe")},
@@ -93,14 +102,18 @@ func BenchmarkGroup(b *testing.B) {
 		if q.text == "" {
 			continue
 		}
+
 		b.Run(q.name, func(b *testing.B) {
 			n := c.nodes["a"]
+
 			s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			defer s.Close()
 			b.ReportAllocs()
+
 			for b.Loop() {
 				q, err := n.exec(s, tsql.Request{SQL: q.text}, time.Minute)
 				if err != nil || q.res.Err() != nil {

@@ -15,10 +15,12 @@ func (ex *exec) enableCapture(args []param.Arg) error {
 	if _, err := param.Named("sp_cdc_enable_db", args); err != nil {
 		return err
 	}
+
 	captured, name := ex.captures()
 	if captured {
 		return errs.New(22902, 16, 1, "Database '%s' is already enabled for Change Data Capture.", name)
 	}
+
 	return ex.ddl(func() error { return ex.in.CreateUser(ex.hst, ex.s.id, engine.UserSpec{Name: "cdc"}) })
 }
 
@@ -26,8 +28,10 @@ func (ex *exec) captures() (captured bool, database string) {
 	_ = ex.do(func() error {
 		captured = ex.in.Captures(ex.hst, ex.s.id)
 		_, database = ex.in.CurrentDatabase(ex.s.id)
+
 		return nil
 	})
+
 	return captured, database
 }
 
@@ -40,26 +44,31 @@ func setCapture(j *engine.CaptureJob, a param.List) error {
 		if a[i].Default || a[i].Value.IsNull() {
 			continue
 		}
+
 		if (i >= 4) != (j.Kind == "cleanup") {
 			if j.Kind == "cleanup" {
 				return errs.New(22996, 16, 1,
 					"When adding or modifying the CDC cleanup job, @pollinginterval, @maxtrans, @maxscans, "+
 						"and @continuous may not be assigned non-null values.")
 			}
+
 			return errs.New(22995, 16, 1,
 				"A value for the parameter @retention cannot be specified when the job type is 'capture'. "+
 					"Specify NULL for the parameter, or omit the parameter from the statement.")
 		}
+
 		n, err := a.Int(i, 0)
 		if err != nil {
 			return err
 		}
+
 		if to == nil {
 			j.Continuous = n != 0
 		} else {
 			*to = int(n)
 		}
 	}
+
 	return nil
 }
 
@@ -70,12 +79,14 @@ func (ex *exec) addCaptureJob(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	captured, database := ex.captures()
 	if !captured {
 		return errs.New(22901, 16, 1,
 			"The database '%s' is not enabled for Change Data Capture. "+
 				"Ensure that the correct database context is set and retry the operation.", database)
 	}
+
 	settings := engine.CaptureJob{
 		Kind:            strings.ToLower(a.Text(0)),
 		MaxTrans:        500,
@@ -86,19 +97,23 @@ func (ex *exec) addCaptureJob(args []param.Arg) error {
 	if settings.Kind == "cleanup" {
 		settings = engine.CaptureJob{Kind: "cleanup", Retention: 4320, Threshold: 5000}
 	}
+
 	if err := setCapture(&settings, a[2:]); err != nil {
 		return err
 	}
+
 	var job *engine.Job
 	err = ex.serverDDL(func() (err error) {
 		settings.Database, _ = ex.in.CurrentDatabase(ex.s.id)
 		job, err = jobs.AddCapture(ex.hst, ex.in, ex.s.id, database, settings)
+
 		return err
 	})
 	if err == nil && settings.Kind == "capture" {
 		// without an agent it starts later
 		_ = ex.do(func() error { return ex.in.StartJob(ex.hst, ex.s.id, job.ID, 0) })
 	}
+
 	return err
 }
 
@@ -108,10 +123,13 @@ func (ex *exec) changeCaptureJob(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	kind := strings.ToLower(a.Text(0))
+
 	return ex.serverDDL(func() error {
 		id, _ := ex.in.CurrentDatabase(ex.s.id)
 		var wrong error
+
 		found, err := jobs.ChangeCapture(ex.hst, ex.in, ex.s.id, id, kind, func(j *engine.CaptureJob) {
 			wrong = setCapture(j, a[1:])
 		})
@@ -120,9 +138,11 @@ func (ex *exec) changeCaptureJob(args []param.Arg) error {
 				"The Change Data Capture '%s' job does not exist in the system table 'msdb.dbo.cdc_jobs'. "+
 					"Use the stored procedure 'sys.sp_cdc_add_job' to add the Change Data Capture job.", kind)
 		}
+
 		if err == nil {
 			err = wrong
 		}
+
 		return err
 	})
 }

@@ -21,6 +21,7 @@ func (ex *exec) controlMasterKeyPassword(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	return ex.do(func() error {
 		return ex.in.ControlMasterKeyPassword(ex.hst, ex.s.id, a.Text(0), a.Text(1), equalName(a.Text(2), "add"))
 	})
@@ -31,9 +32,12 @@ func (ex *exec) masterKey(s *parse.MasterKeyStmt) error {
 		if s.Verb == "OPEN" {
 			return ex.in.OpenMasterKey(ex.hst, ex.s.id, s.Password)
 		}
+
 		ex.in.CloseMasterKey(ex.s.id)
+
 		return nil
 	}
+
 	switch s.Verb {
 	case "CREATE":
 		return ex.in.CreateMasterKey(ex.hst, ex.s.id, s.Password)
@@ -42,12 +46,14 @@ func (ex *exec) masterKey(s *parse.MasterKeyStmt) error {
 	case "DROP":
 		return ex.in.DropMasterKey(ex.hst, ex.s.id)
 	}
+
 	// OPEN, CLOSE, ADD and DROP ENCRYPTION: the key is always open through the service master key
 	for _, k := range ex.in.SymmetricKeys(ex.hst, ex.s.id) {
 		if k.Name == "##MS_DatabaseMasterKey##" {
 			return nil
 		}
 	}
+
 	return errs.New(15151, 16, 1,
 		"Cannot find the symmetric key 'master key', because it does not exist or you do not have permission.")
 }
@@ -57,11 +63,14 @@ func certificateDate(text string) (*time.Time, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	v, err := sqltypes.Cast(sqltypes.NewVarChar(text), sqltypes.TDateTime, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	t := v.Time()
+
 	return &t, nil
 }
 
@@ -70,19 +79,23 @@ func (ex *exec) createCertificate(s *parse.CreateCertStmt) error {
 	if ex.inUserDatabase() && spec.DER == nil && s.File == "" && spec.EncryptBy == "" { // it uses the master key there
 		return ex.ddl(func() error { return ex.in.CreateDatabaseCertificate(ex.hst, ex.s.id, spec.Name) })
 	}
+
 	var err error
 	if spec.Start, err = certificateDate(s.Start); err != nil {
 		return err
 	}
+
 	if spec.Expiry, err = certificateDate(s.Expiry); err != nil {
 		return err
 	}
+
 	read := func(path string, valid func([]byte) bool) ([]byte, error) {
 		if f, ok := ex.s.host.(Files); ok {
 			if b, err := f.ReadFile(path); err == nil && valid(b) {
 				return b, nil
 			}
 		}
+
 		return nil, errs.New(15208, 16, 6,
 			"The certificate, asymmetric key, or private key file is not valid or does not exist; "+
 				"or you do not have permissions for it.")
@@ -95,11 +108,13 @@ func (ex *exec) createCertificate(s *parse.CreateCertStmt) error {
 			return err
 		}
 	}
+
 	if s.KeyFile != "" {
 		if spec.PrivateKey, err = read(s.KeyFile, func(b []byte) bool { return len(b) > 0 }); err != nil {
 			return err
 		}
 	}
+
 	return ex.do(func() error { return ex.infos(ex.in.CreateCertificate(ex.hst, ex.s.id, spec)) })
 }
 
@@ -110,25 +125,31 @@ func (ex *exec) backupCertificate(s *parse.BackupCertStmt) error {
 		if ok {
 			der = ex.in.CertificateEncoded(ex.s.id, id)
 		}
+
 		if der == nil {
 			return errs.New(15151, 16, 1,
 				"Cannot find the certificate '%s', because it does not exist or you do not have permission.", s.Name)
 		}
+
 		if s.KeyFile == "" {
 			return nil
 		}
+
 		key = ex.in.CertificatePrivateKey(ex.hst, ex.s.id, id, s.Password)
 		if key == nil {
 			return errs.New(15466, 16, 1, "An error occurred during decryption.")
 		}
+
 		return nil
 	}); err != nil {
 		return err
 	}
+
 	write := func(path string, b []byte) error {
 		if f, ok := ex.s.host.(Files); ok && f.CreateFile(path, b) == nil {
 			return nil
 		}
+
 		return errs.New(15240, 16, 1,
 			"Cannot write into file '%s'. Verify that you have write permissions, that the file path is valid, "+
 				"and that the file does not already exist.", path)
@@ -136,8 +157,10 @@ func (ex *exec) backupCertificate(s *parse.BackupCertStmt) error {
 	if err := write(s.File, der); err != nil {
 		return err
 	}
+
 	if s.KeyFile != "" {
 		return write(s.KeyFile, key)
 	}
+
 	return nil
 }

@@ -14,18 +14,23 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	name := a.Text(0)
+
 	var options []views.Option
 	if err := ex.do(func() error { options = ex.rd.Configuration(); return nil }); err != nil {
 		return err
 	}
+
 	advanced := false
 	for _, o := range options {
 		advanced = advanced || (o.ID == 518 && o.Running == 1)
 	}
+
 	if !a[1].Default {
 		return ex.configure(options, advanced, name, a)
 	}
+
 	cols := []Column{
 		{Name: "name", Type: sqltypes.TNVarChar(35)},
 		{Name: "minimum", Type: sqltypes.TInt},
@@ -38,6 +43,7 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 		if (name != "" && !equalName(o.Name, name)) || (o.Advanced && !advanced) {
 			continue
 		}
+
 		rows = append(rows, engine.Row{
 			sqltypes.NewNVarChar(o.Name),
 			sqltypes.NewInt(int32(o.Min)),
@@ -46,11 +52,14 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 			sqltypes.NewInt(int32(o.Running)),
 		})
 	}
+
 	if name != "" && len(rows) == 0 {
 		return errNoOption(name)
 	}
+
 	ex.rowsOut(cols, rows)
 	ex.done(cmdSelect, int64(len(rows)), true)
+
 	return nil
 }
 
@@ -64,21 +73,26 @@ func (ex *exec) configure(options []views.Option, advanced bool, name string, a 
 		if !equalName(o.Name, name) || (o.Advanced && !advanced) {
 			continue
 		}
+
 		v, err := a.Int(1, 0)
 		if err != nil {
 			return err
 		}
+
 		if o.WindowsOnly {
 			return errs.New(15392, 16, 2,
 				"The specified option '%s' is not supported by this edition of SQL Server and cannot be changed "+
 					"using sp_configure.", o.Name)
 		}
+
 		if (v < o.Min || v > o.Max) && (v != 0 || !o.Automatic) {
 			return errs.New(15129, 16, 1, "'%d' is not a valid value for configuration option '%s'.", v, o.Name)
 		}
+
 		if err := ex.do(func() error { return ex.in.Configure(ex.hst, ex.s.id, o.ID, v) }); err != nil {
 			return err
 		}
+
 		ex.message(
 			*sqltypes.Errf(15457, 0, 1,
 				"Configuration option '%s' changed from %d to %d. Run the RECONFIGURE statement to install.",
@@ -86,8 +100,10 @@ func (ex *exec) configure(options []views.Option, advanced bool, name string, a 
 			0,
 			"",
 		)
+
 		return nil
 	}
+
 	return errNoOption(name)
 }
 
@@ -102,19 +118,24 @@ func (ex *exec) spServer(proc string, args []param.Arg) error {
 		if err != nil {
 			return err
 		}
+
 		return ex.do(func() error { return ex.in.DropServer(ex.hst, ex.s.id, a.Text(0)) })
 	}
+
 	a, err := param.Named(proc, args, "@server", "@local", "@duplicate_ok")
 	if err != nil {
 		return err
 	}
+
 	if name := a.Text(0); name == "" || sqltypes.TextLen(name) > 128 {
 		return errs.New(15015, 16, 1, "The server '%s' does not exist. Use sp_helpserver to show available servers.",
 			name)
 	}
+
 	if !equalName(a.Text(1), "local") {
 		return errs.New(15663, 16, 1,
 			"Feature \"sp_addserver\" is no longer supported. Replace remote servers by using linked servers.")
 	}
+
 	return ex.do(func() error { return ex.in.AddServer(ex.hst, ex.s.id, a.Text(0)) })
 }

@@ -34,15 +34,19 @@ func (ex *exec) checker(verb string, r *bind.Object, t *engine.Table) (*checker,
 		if perr != nil {
 			return nil, perr
 		}
+
 		violated, err := bind.NewCheck(ex, t, b.Body[0].S.(*parse.IfStmt).Cond)
 		if err != nil {
 			// the line is that of the statement, not of the stored text
 			se := errs.Of(err)
 			se.Line = 0
+
 			return nil, se
 		}
+
 		c.checks = append(c.checks, boundCheck{name: k.Name, violated: violated})
 	}
+
 	return c, nil
 }
 
@@ -51,6 +55,7 @@ func (c *checker) conflict(kind, constraint, table string, t *engine.Table, cols
 	if len(cols) == 1 {
 		column = ", column '" + t.Columns[cols[0]].Name + "'"
 	}
+
 	return errs.New(547, 16, 0,
 		"The %s statement conflicted with the %s constraint \"%s\". The conflict occurred in database \"%s\", "+
 			"table \"%s\"%s.", c.verb, kind, constraint, c.r.Database, table, column)
@@ -63,16 +68,20 @@ func (c *checker) row(row, old engine.Row) error {
 		if err != nil {
 			return err
 		}
+
 		if bad {
 			return c.conflict("CHECK", k.name, c.t.Schema+"."+c.t.Name, c.t, nil)
 		}
 	}
+
 	if len(c.t.Foreign) > 0 {
 		c.added = append(c.added, row)
 	}
+
 	if old != nil {
 		c.gone = append(c.gone, old)
 	}
+
 	return nil
 }
 
@@ -84,18 +93,22 @@ func (c *checker) done() error {
 	if c.r.Table == nil {
 		return nil
 	}
+
 	for _, fk := range c.t.Foreign {
 		if err := c.parents(fk); err != nil {
 			return err
 		}
 	}
+
 	if len(c.gone) == 0 {
 		return nil
 	}
+
 	tables, err := c.ex.in.Tables(c.ex.hst, c.ex.s.id, c.r.DB)
 	if err != nil {
 		return err
 	}
+
 	for _, child := range tables {
 		for _, fk := range child.Foreign {
 			if equalName(fk.RefTable, c.t.Name) && equalName(fk.RefSchema, c.t.Schema) {
@@ -105,6 +118,7 @@ func (c *checker) done() error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -114,12 +128,14 @@ func (c *checker) rowSet(t *engine.Table, cols []int) (map[string]bool, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	set := make(map[string]bool, len(rows))
 	for _, r := range rows {
 		if k, ok := partKey(r, cols); ok {
 			set[k] = true
 		}
 	}
+
 	return set, nil
 }
 
@@ -130,8 +146,10 @@ func partKey(r engine.Row, cols []int) (string, bool) {
 		if r[i].IsNull() {
 			return "", false
 		}
+
 		b = r[i].AppendKey(b)
 	}
+
 	return string(b), true
 }
 
@@ -139,19 +157,23 @@ func (c *checker) parents(fk engine.ForeignKey) error {
 	if len(c.added) == 0 {
 		return nil
 	}
+
 	parent, err := c.ex.in.LookupTable(c.ex.hst, c.ex.s.id, c.r.DB, fk.RefSchema, fk.RefTable)
 	if err != nil || parent == nil {
 		return err
 	}
+
 	have, err := c.rowSet(parent, fk.RefColumns)
 	if err != nil {
 		return err
 	}
+
 	for _, r := range c.added {
 		if k, ok := partKey(r, fk.Columns); ok && !have[k] {
 			return c.conflict("FOREIGN KEY", fk.Name, parent.Schema+"."+parent.Name, parent, fk.RefColumns)
 		}
 	}
+
 	return nil
 }
 
@@ -160,15 +182,18 @@ func (c *checker) children(child *engine.Table, fk engine.ForeignKey) error {
 	if err != nil {
 		return err
 	}
+
 	used, err := c.rowSet(child, fk.Columns)
 	if err != nil {
 		return err
 	}
+
 	for _, r := range c.gone {
 		if k, ok := partKey(r, fk.RefColumns); ok && used[k] && !still[k] {
 			return c.conflict("REFERENCE", fk.Name, child.Schema+"."+child.Name, child, fk.Columns)
 		}
 	}
+
 	return nil
 }
 
@@ -178,55 +203,69 @@ func (ex *exec) addForeignKey(db engine.DatabaseID, t *engine.Table, d *parse.Co
 	if d.Ref.Schema != "" {
 		fk.RefSchema = d.Ref.Schema
 	}
+
 	if fk.Name == "" {
 		fk.Name = constraintName("FK", t.Name, strings.Join(d.Cols, ","))
 	}
+
 	parent := t
 	if !equalName(fk.RefTable, t.Name) || !equalName(fk.RefSchema, t.Schema) {
 		p, err := ex.in.LookupTable(ex.hst, ex.s.id, db, fk.RefSchema, fk.RefTable)
 		if err != nil {
 			return err
 		}
+
 		if p == nil {
 			return errs.New(1767, 16, 0, "Foreign key '%s' references invalid table '%s'.", fk.Name, d.Ref.String())
 		}
+
 		parent = p
 	}
+
 	for _, n := range d.Cols {
 		at := findColumn(t, n)
 		if at < 0 {
 			return errs.New(1769, 16, 1, "Foreign key '%s' references invalid column '%s' in referencing table '%s'.",
 				fk.Name, n, t.Name)
 		}
+
 		fk.Columns = append(fk.Columns, at)
 	}
+
 	for _, n := range d.RefCols {
 		at := findColumn(parent, n)
 		if at < 0 {
 			return errs.New(1770, 16, 0, "Foreign key '%s' references invalid column '%s' in referenced table '%s'.",
 				fk.Name, n, parent.Name)
 		}
+
 		fk.RefColumns = append(fk.RefColumns, at)
 	}
+
 	key := false
 	for _, k := range parent.Keys {
 		if d.RefCols == nil && k.Primary {
 			fk.RefColumns = k.Columns
 		}
+
 		key = key ||
 			((k.Primary || k.Unique) && len(k.Columns) == len(fk.RefColumns) && sameSet(k.Columns, fk.RefColumns))
 	}
+
 	if !key {
 		return errs.New(1776, 16, 0,
 			"There are no primary or candidate keys in the referenced table '%s' that match the referencing column "+
 				"list in the foreign key '%s'.", parent.Name, fk.Name)
 	}
+
 	if len(fk.Columns) != len(fk.RefColumns) {
 		return errs.New(8139, 16, 0,
 			"Number of referencing columns in foreign key differs from number of referenced columns, table '%s'.",
 			t.Name)
 	}
+
 	t.Foreign = append(t.Foreign, fk)
+
 	return nil
 }
 
@@ -236,10 +275,12 @@ func sameSet(a, b []int) bool {
 		for _, y := range b {
 			found = found || x == y
 		}
+
 		if !found {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -249,15 +290,18 @@ func (ex *exec) referenced(db engine.DatabaseID, t *engine.Table) (bool, error) 
 	if err != nil {
 		return false, err
 	}
+
 	for _, o := range tables {
 		if o.ID == t.ID {
 			continue
 		}
+
 		for _, fk := range o.Foreign {
 			if equalName(fk.RefTable, t.Name) && equalName(fk.RefSchema, t.Schema) {
 				return true, nil
 			}
 		}
 	}
+
 	return false, nil
 }

@@ -20,6 +20,7 @@ func ofInstance(n *parse.Node) string {
 	case *parse.CreateCertStmt, *parse.DropCertStmt, *parse.BackupCertStmt:
 		return "In the simulated server, a statement about certificates"
 	}
+
 	return ""
 }
 
@@ -29,11 +30,14 @@ func (ex *exec) refuseInside(n *parse.Node) error {
 	if what == "" {
 		return nil
 	}
+
 	_, creates := n.S.(*parse.CreateDatabaseStmt)
+
 	return ex.do(func() error {
 		if !ex.in.Inside(ex.s.id) || (creates && ex.in.MayCreateInside(ex.s.id)) {
 			return nil
 		}
+
 		return engine.RefusedInside(what)
 	})
 }

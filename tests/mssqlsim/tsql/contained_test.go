@@ -15,27 +15,34 @@ import (
 // of its errors.
 func (n *vnode) answer(who, text string) string {
 	user, database, _ := strings.Cut(who, "@")
+
 	s, err := n.login(engine.LoginRequest{User: user, Password: "Passw0rd!", Database: database})
 	var words []string
 	if err != nil {
 		for _, m := range engine.Messages(err) {
 			words = append(words, fmt.Sprint(m.Number))
 		}
+
 		return "login " + strings.Join(words, " ")
 	}
+
 	defer s.Close()
+
 	q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
 	if err = cmp.Or(err, q.err); err != nil {
 		return err.Error()
 	}
+
 	for _, m := range q.res.Messages {
 		if m.Class > 10 {
 			words = append(words, fmt.Sprint(m.Number))
 		}
 	}
+
 	if len(words) > 0 {
 		return "error " + strings.Join(words, " ")
 	}
+
 	if last := len(q.res.Sets) - 1; last >= 0 {
 		for _, row := range q.res.Sets[last].Rows {
 			for _, v := range row {
@@ -43,6 +50,7 @@ func (n *vnode) answer(who, text string) string {
 			}
 		}
 	}
+
 	return strings.Join(words, " ")
 }
 
@@ -50,6 +58,7 @@ type exchange struct{ node, who, text, want string }
 
 func (c *vcluster) expect(t *testing.T, steps ...exchange) {
 	t.Helper()
+
 	for _, s := range steps {
 		if got := c.nodes[s.node].answer(s.who, s.text); got != s.want {
 			t.Errorf("%s on %s: %s\n got: %s\nwant: %s", s.who, s.node, s.text, got, s.want)
@@ -77,6 +86,7 @@ func newContained(t *testing.T, change func(*engine.Config), names ...string) *v
 	trust(t, c, change, names...)
 	makeGroup(t, c, "CONTAINED, ", names...)
 	c.nodes[names[0]].sql(t, newShop)
+
 	return c
 }
 
@@ -231,6 +241,7 @@ func TestContained_IsRestoredToAPointOnOtherServers(t *testing.T) {
 
 func TestContained_CreateIsRefused(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct{ edition, before, name, options, databases, want string }{
 		{name: "g", options: "REUSE_SYSTEM_DATABASES", want: "error 47143"},
 		{name: "g", options: "AUTOSEEDING_SYSTEM_DATABASES", want: "error 47144"},
@@ -262,6 +273,7 @@ func TestContained_CreateIsRefused(t *testing.T) {
 
 func TestContained_ManualSeedingSparesTheSystemDatabasesFrom2025On(t *testing.T) {
 	t.Parallel()
+
 	for major, want := range map[int][2]string{16: {"", "error 47148"}, 17: {"ag1_master ag1_msdb", ""}} {
 		c := newVCluster()
 		trust(t, c, func(c *engine.Config) { c.Major = major }, "a", "b")
@@ -298,6 +310,7 @@ func TestContained_ManualSeedingSparesTheSystemDatabasesFrom2025On(t *testing.T)
 
 func TestContained_AnotherMachineKeyOpensNoSecret(t *testing.T) {
 	t.Parallel()
+
 	const secret = "CREATE CREDENTIAL c WITH IDENTITY = 'i', SECRET = 's'"
 	for key, want := range map[string]string{"a": "", "other": "error 15466"} {
 		c := newContained(t, func(c *engine.Config) {
@@ -317,6 +330,7 @@ func TestContained_AnotherMachineKeyOpensNoSecret(t *testing.T) {
 
 func TestAMachineKeyThatChangesAfterTheFirstStartKeepsPeersOut(t *testing.T) {
 	t.Parallel()
+
 	for key, want := range map[string]string{"first": "2", "second": "1"} {
 		c := newContained(t, func(c *engine.Config) { c.MachineKey = "first" }, "a", "b")
 		b := c.nodes["b"]

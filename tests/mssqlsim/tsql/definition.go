@@ -16,10 +16,12 @@ func constraintName(kind, table, column string) string {
 	cut := func(s string, n int) string { return sqltypes.CutText(strings.TrimPrefix(s, "#"), n) }
 	h := fnv.New32a()
 	fmt.Fprintf(h, "%s|%s|%s", kind, table, column)
+
 	parts := kind + "__" + cut(table, 9)
 	if column != "" {
 		parts += "__" + cut(column, 5)
 	}
+
 	return fmt.Sprintf("%s__%08X", parts, h.Sum32())
 }
 
@@ -29,35 +31,43 @@ func (ex *exec) tableOf(o parse.ObjName, d *parse.TableDef) (*engine.Table, erro
 	if o.Schema != "" {
 		t.Schema = o.Schema
 	}
+
 	identity := false
 	for i := range d.Cols {
 		c, err := columnOf(t, &d.Cols[i])
 		if err != nil {
 			return nil, err
 		}
+
 		if c.Identity {
 			if identity {
 				return nil, errs.Bind(o.Line, 2744, 16, 2,
 					"Multiple identity columns specified for table '%s'. "+
 						"Only one identity column per table is allowed.", t.Name)
 			}
+
 			identity = true
 		}
+
 		if findColumn(t, c.Name) >= 0 {
 			return nil, errs.Bind(o.Line, 2705, 16, 3,
 				"Column names in each table must be unique. "+
 					"Column name '%s' in table '%s' is specified more than once.", c.Name, t.Name)
 		}
+
 		t.Columns = append(t.Columns, c)
 	}
+
 	for i := range d.Constraints {
 		if d.Constraints[i].Kind == "FOREIGN KEY" {
 			continue
 		}
+
 		if err := addConstraint(t, &d.Constraints[i]); err != nil {
 			return nil, err
 		}
 	}
+
 	return t, nil
 }
 
@@ -70,6 +80,7 @@ func (ex *exec) foreignKeys(db engine.DatabaseID, t *engine.Table, l []parse.Con
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -91,14 +102,18 @@ func columnOf(t *engine.Table, d *parse.ColumnDef) (engine.Column, error) {
 				"Identity column '%s' must be of data type int, bigint, smallint, tinyint, "+
 					"or decimal or numeric with a scale of 0, unencrypted, and constrained to be nonnullable.", d.Name)
 		}
+
 		if c.Step == 0 {
 			return c, errs.Bind(d.Line, 2717, 16, 1, "The increment of an identity column must not be 0.")
 		}
+
 		c.Nullable = false
 	}
+
 	if c.Default != "" && c.DefaultName == "" {
 		c.DefaultName = constraintName("DF", t.Name, d.Name)
 	}
+
 	return c, nil
 }
 
@@ -108,40 +123,50 @@ func addConstraint(t *engine.Table, d *parse.ConstraintDef) error {
 		if c.Name == "" {
 			c.Name = constraintName("CK", t.Name, strings.Join(d.Cols, ","))
 		}
+
 		t.Checks = append(t.Checks, c)
+
 		return nil
 	}
+
 	k := engine.Key{Name: d.Name, Primary: d.Kind == "PRIMARY KEY", Unique: d.Kind != "INDEX", Clustered: d.Clustered}
 	for _, n := range d.Cols {
 		at := findColumn(t, n)
 		if at < 0 {
 			return errs.Bind(0, 1911, 16, 1, "Column name '%s' does not exist in the target table or view.", n)
 		}
+
 		k.Columns = append(k.Columns, at)
 		if k.Primary {
 			t.Columns[at].Nullable = false
 		}
 	}
+
 	for _, o := range t.Keys {
 		if o.Primary && k.Primary {
 			return errs.Bind(0, 8110, 16, 0, "Cannot add multiple PRIMARY KEY constraints to table '%s'.", t.Name)
 		}
+
 		if k.Name != "" && equalName(o.Name, k.Name) {
 			return errs.Bind(0, 1913, 16, 1,
 				"The operation failed because an index or statistics with name '%s' already exists on table '%s'.",
 				k.Name, t.Name)
 		}
 	}
+
 	if k.Name == "" {
 		kind := "UQ"
 		if k.Primary {
 			kind = "PK"
 		}
+
 		k.Name = constraintName(kind, t.Name, strings.Join(d.Cols, ","))
 		if k.Primary {
 			k.Name = constraintName(kind, t.Name, "")
 		}
 	}
+
 	t.Keys = append(t.Keys, k)
+
 	return nil
 }

@@ -67,14 +67,17 @@ func (ex *exec) do(f func() error) error {
 	if ex.in != nil {
 		return f()
 	}
+
 	s := ex.s
 	s.held = held{ex: ex, f: f}
 	if s.hold == nil {
 		s.hold = s.held.run // one function for all: it is called again and again
 	}
+
 	s.host.Do(s.hold)
 	err := s.held.err
 	s.held = held{}
+
 	return err
 }
 
@@ -100,10 +103,12 @@ func (ex *exec) wait(id engine.WaitID) error {
 	if id == 0 {
 		return nil
 	}
+
 	err := ex.s.host.Wait(ex.ctx, id)
 	if err != nil && len(engine.Messages(err)) == 0 {
 		return &errQuit{err}
 	}
+
 	return err
 }
 
@@ -111,6 +116,7 @@ func (ex *exec) sleep(d time.Duration) error {
 	if err := ex.s.host.Sleep(ex.ctx, d); err != nil {
 		return &errQuit{err}
 	}
+
 	return nil
 }
 
@@ -121,12 +127,15 @@ func (ex *exec) Step() error {
 	if s.steps&1023 != 0 {
 		return nil
 	}
+
 	if err := ex.ctx.Err(); err != nil {
 		return &errQuit{err}
 	}
+
 	if s.Limit > 0 && s.steps > s.Limit*100 {
 		return &errQuit{ErrStatementLimit}
 	}
+
 	return nil
 }
 
@@ -137,6 +146,7 @@ func (ex *exec) outerTry() bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -148,6 +158,7 @@ func (ex *exec) list(body []parse.Node) (signal, error) {
 			return sig, err
 		}
 	}
+
 	return sigNone, nil
 }
 
@@ -157,12 +168,15 @@ func (ex *exec) one(n *parse.Node) (signal, error) {
 	if err := ex.ctx.Err(); err != nil {
 		return sigAbort, &errQuit{err}
 	}
+
 	if ex.s.broken.Load() {
 		return sigAbort, &errQuit{ErrBroken}
 	}
+
 	if err := ex.s.spend(); err != nil {
 		return sigAbort, err
 	}
+
 	ex.line = n.Line
 	sig, err := ex.statement(n)
 	if err == nil {
@@ -171,19 +185,24 @@ func (ex *exec) one(n *parse.Node) (signal, error) {
 		default:
 			ex.s.lastError = 0
 		}
+
 		return sig, nil
 	}
+
 	var q *errQuit
 	if errors.As(err, &q) {
 		return sigAbort, err
 	}
+
 	se := errs.Of(err)
 	if se.Line == 0 {
 		se.Line = n.Line
 	}
+
 	if se.Proc == "" {
 		se.Proc = ex.proc
 	}
+
 	return ex.failed(se)
 }
 
@@ -193,31 +212,40 @@ func (ex *exec) failed(se *errs.Error) (signal, error) {
 		ex.message(se.Msg, se.Line, se.Proc)
 		return sigNone, nil
 	}
+
 	ex.s.lastError = se.Msg.Number
 	ex.s.rowCount = 0
 	if se.Msg.Class >= 20 {
 		ex.report(se)
 		ex.s.broken.Store(true)
+
 		return sigAbort, &errQuit{ErrBroken}
 	}
+
 	inTxn := ex.s.tranCount > 0
 	if (ex.trying > 0 && !se.Uncatchable) || ex.outerTry() {
 		if inTxn && ((ex.s.opts.xactAbort && !se.Raised) || (se.Abort && !se.Uncatchable && !se.Raised)) {
 			ex.s.doomed = true
 		}
+
 		return sigAbort, se
 	}
+
 	ex.report(se)
+
 	if (ex.s.opts.xactAbort && !se.Raised) || (se.Abort && !se.Uncatchable && !se.Raised) {
 		if inTxn {
 			ex.rollbackAll()
 		}
+
 		return sigAbort, nil
 	}
+
 	if se.Abort || se.Uncatchable {
 		ex.scopeOnly = se.Uncatchable
 		return sigAbort, nil
 	}
+
 	return sigNone, nil
 }
 
@@ -229,9 +257,12 @@ func (ex *exec) condition(x parse.Expr) (bool, error) {
 		if err != nil {
 			return err
 		}
+
 		ok, err = p.Holds(ex)
+
 		return err
 	})
+
 	return ok, err
 }
 
@@ -240,14 +271,18 @@ func (ex *exec) scalar(x parse.Expr) (v value, err error) {
 	if l, ok := x.(*parse.LitExpr); ok {
 		return l.V, nil
 	}
+
 	err = ex.do(func() error {
 		p, err := ex.planFor(x, func() (*bind.Plan, error) { return bind.NewExpression(ex, x) })
 		if err != nil {
 			return err
 		}
+
 		v, err = p.Value(ex)
+
 		return err
 	})
+
 	return v, err
 }
 
@@ -257,5 +292,6 @@ func (ex *exec) text(x parse.Expr) (string, error) {
 	if err == nil {
 		v, err = sqltypes.Cast(v, sqltypes.TNVarCharMax, 0)
 	}
+
 	return v.Text(), err
 }

@@ -17,6 +17,7 @@ func nvOrNull(s string) value {
 	if s == "" {
 		return sqltypes.Null(sqltypes.TNVarChar(128))
 	}
+
 	return sqltypes.NewNVarChar(s)
 }
 
@@ -32,10 +33,12 @@ func metaFuncs(m map[string]builtin) {
 			_, n := ex.in.CurrentDatabase(ex.s.id)
 			return nvOrNull(n), nil
 		}
+
 		n, err := funcs.Int(a[0])
 		if err != nil {
 			return value{}, err
 		}
+
 		return nvOrNull(ex.rd.DatabaseName(engine.DatabaseID(n))), nil
 	})
 	m["db_id"] = builtin{
@@ -48,9 +51,11 @@ func metaFuncs(m map[string]builtin) {
 				n, _ := ex.in.CurrentDatabase(ex.s.id)
 				return sqltypes.NewSmallInt(int16(n)), nil
 			}
+
 			if n, ok := ex.in.LookupDatabase(funcs.Text(a[0])); ok {
 				return sqltypes.NewSmallInt(int16(n)), nil
 			}
+
 			return sqltypes.Null(sqltypes.TSmallInt), nil
 		},
 	}
@@ -70,15 +75,18 @@ func metaFuncs(m map[string]builtin) {
 		if len(a) == 0 {
 			return sqltypes.NewNVarChar("dbo"), nil
 		}
+
 		n, err := funcs.Int(a[0])
 		if err != nil {
 			return value{}, err
 		}
+
 		for _, s := range views.Schemas() {
 			if int64(s.ID) == n {
 				return sqltypes.NewNVarChar(s.Name), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 	})
 	m["schema_id"] = id(0, 1, func(_ *exec, a []value) (value, error) {
@@ -86,11 +94,13 @@ func metaFuncs(m map[string]builtin) {
 		if len(a) > 0 {
 			want = funcs.Text(a[0])
 		}
+
 		for _, s := range views.Schemas() {
 			if equalName(s.Name, want) {
 				return sqltypes.NewInt(int32(s.ID)), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TInt), nil
 	})
 	m["type_name"] = name(1, 1, func(_ *exec, a []value) (value, error) {
@@ -98,11 +108,13 @@ func metaFuncs(m map[string]builtin) {
 		if err != nil {
 			return value{}, err
 		}
+
 		for _, t := range views.Types() {
 			if int64(t.User) == n {
 				return sqltypes.NewNVarChar(t.Name), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 	})
 	m["type_id"] = id(1, 1, func(_ *exec, a []value) (value, error) {
@@ -111,6 +123,7 @@ func metaFuncs(m map[string]builtin) {
 				return sqltypes.NewInt(int32(t.User)), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TInt), nil
 	})
 	m["col_length"] = builtin{
@@ -124,14 +137,17 @@ func metaFuncs(m map[string]builtin) {
 			if !ok {
 				return null, nil
 			}
+
 			r, err := ex.Resolve(o)
 			if err != nil || r.Table == nil {
 				return null, nil
 			}
+
 			at := findColumn(r.Table, funcs.Text(a[1]))
 			if at < 0 {
 				return null, nil
 			}
+
 			return sqltypes.NewSmallInt(int16(views.MaxLength(r.Table.Columns[at].Type))), nil
 		},
 	}
@@ -140,20 +156,25 @@ func metaFuncs(m map[string]builtin) {
 		if err != nil {
 			return value{}, err
 		}
+
 		o, err := funcs.Int(a[0])
 		if err != nil {
 			return value{}, err
 		}
+
 		db, _ := ex.in.CurrentDatabase(ex.s.id)
+
 		l, err := ex.in.Tables(ex.hst, ex.s.id, db)
 		if err != nil {
 			return value{}, err
 		}
+
 		for _, t := range l {
 			if int64(t.ID) == o && n >= 1 && n <= int64(len(t.Columns)) {
 				return sqltypes.NewNVarChar(t.Columns[n-1].Name), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 	})
 	m["databasepropertyex"] = builtin{
@@ -170,24 +191,29 @@ func metaFuncs(m map[string]builtin) {
 		if err != nil || n == "" {
 			return sqltypes.Null(sqltypes.TInt), err
 		}
+
 		isTable := int32(0)
 		o, _ := funcs.Int(a[0])
 		db, _ := ex.in.CurrentDatabase(ex.s.id)
+
 		l, err := ex.in.Tables(ex.hst, ex.s.id, db)
 		if err != nil {
 			return value{}, err
 		}
+
 		for _, t := range l {
 			if int64(t.ID) == o {
 				isTable = 1
 			}
 		}
+
 		switch strings.ToLower(funcs.Text(a[1])) {
 		case "istable", "isusertable":
 			return sqltypes.NewInt(isTable), nil
 		case "ismsshipped":
 			return sqltypes.NewInt(0), nil
 		}
+
 		return sqltypes.Null(sqltypes.TInt), nil
 	})
 	m["ident_current"] = builtin{
@@ -201,10 +227,12 @@ func metaFuncs(m map[string]builtin) {
 			if !ok {
 				return null, nil
 			}
+
 			r, err := ex.Resolve(o)
 			if err != nil || r.Table == nil || memtable.IdentityColumn(r.Table) < 0 {
 				return null, nil
 			}
+
 			return sqltypes.Cast(
 				sqltypes.NewBigInt(ex.in.IdentityValue(ex.s.id, r.DB, r.Table.ID)), sqltypes.TNumeric(38, 0), 0,
 			)
@@ -223,55 +251,68 @@ func objectID(ex *exec, a []value) (value, error) {
 	if !ok {
 		return null, nil
 	}
+
 	want := ""
 	if len(a) == 2 {
 		want = strings.ToUpper(strings.TrimSpace(funcs.Text(a[1])))
 	}
+
 	if strings.HasPrefix(o.Name, "#") {
 		if t := ex.s.temp[strings.ToLower(o.Name)]; t != nil &&
 			(o.DB == "" || equalName(o.DB, "tempdb")) &&
 			(want == "" || want == "U") {
 			return sqltypes.NewInt(int32(t.Def().ID)), nil
 		}
+
 		return null, nil
 	}
+
 	db, _, err := ex.database(o)
 	if err != nil {
 		return null, nil
 	}
+
 	if v := ex.systemViews().Find(db, strings.ToLower(o.Schema), strings.ToLower(o.Name)); v != nil &&
 		(want == "" || want == "V") &&
 		(v.Name != "cdc_jobs" || ex.hasCaptureJobs()) {
 		return sqltypes.NewInt(v.ID()), nil
 	}
+
 	if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, false); engine.Failed(err) {
 		return null, nil
 	}
+
 	schema := o.Schema
 	if schema == "" {
 		schema = "dbo"
 	}
+
 	if want == "" || want == "U" {
 		t, err := ex.in.LookupTable(ex.hst, ex.s.id, db, schema, o.Name)
 		if err != nil {
 			return null, nil
 		}
+
 		if t != nil {
 			return sqltypes.NewInt(int32(t.ID)), nil
 		}
 	}
+
 	for _, typ := range [...]string{"V", "P", "FN", "TR"} {
 		if want != "" && want != typ {
 			continue
 		}
+
 		m, err := ex.module(db, schema, o.Name, typ)
 		if err != nil {
 			return null, nil
 		}
+
 		if m != nil {
 			return sqltypes.NewInt(int32(m.ID)), nil
 		}
 	}
+
 	return null, nil
 }
 
@@ -281,38 +322,47 @@ func (ex *exec) objectByID(a []value) (schema, name string, err error) {
 	if err != nil {
 		return "", "", err
 	}
+
 	db, _ := ex.in.CurrentDatabase(ex.s.id)
 	if len(a) == 2 {
 		d, err := funcs.Int(a[1])
 		if err != nil {
 			return "", "", err
 		}
+
 		db = engine.DatabaseID(d)
 	}
+
 	if v := ex.systemViews().ByID(int32(n)); v != nil {
 		return v.Schema, v.Name, nil
 	}
+
 	if engine.Failed(ex.in.CheckAccess(ex.hst, ex.s.id, db, false)) {
 		return "", "", nil
 	}
+
 	l, err := ex.in.Tables(ex.hst, ex.s.id, db)
 	if err != nil {
 		return "", "", nil
 	}
+
 	for _, t := range l {
 		if int64(t.ID) == n {
 			return t.Schema, t.Name, nil
 		}
 	}
+
 	mods, err := ex.in.Modules(ex.hst, ex.s.id, db)
 	if err != nil {
 		return "", "", nil
 	}
+
 	for _, m := range mods {
 		if int64(m.ID) == n {
 			return m.Schema, m.Name, nil
 		}
 	}
+
 	return "", "", nil
 }
 
@@ -322,11 +372,13 @@ func (ex *exec) databaseProperty(db, property string) value {
 		if !equalName(d.Name, db) {
 			continue
 		}
+
 		text := func(s string) value { return sqltypes.NewNVarChar(s).AsVariant() }
 		bit := func(b bool) value {
 			if b {
 				return sqltypes.NewInt(1).AsVariant()
 			}
+
 			return sqltypes.NewInt(0).AsVariant()
 		}
 		switch property {
@@ -338,6 +390,7 @@ func (ex *exec) databaseProperty(db, property string) value {
 			if d.IsReadOnly || engine.Failed(ex.in.CheckAccess(ex.hst, ex.s.id, d.DatabaseID, true)) {
 				return text("READ_ONLY")
 			}
+
 			return text("READ_WRITE")
 		case "useraccess":
 			return text(d.UserAccessDesc)
@@ -349,6 +402,7 @@ func (ex *exec) databaseProperty(db, property string) value {
 			if d.Checked.IsZero() {
 				return sqltypes.NewDateTime(time.Date(1900, 1, 1, 0, 0, 0, 0, time.UTC)).AsVariant()
 			}
+
 			return sqltypes.NewDateTime(ex.in.LocalTime(d.Checked)).AsVariant()
 		case "isautoclose":
 			return bit(d.IsAutoClose)
@@ -357,7 +411,9 @@ func (ex *exec) databaseProperty(db, property string) value {
 		case "isautoshrink", "ispublished", "issubscribed", "istornpagedetectionenabled":
 			return bit(false)
 		}
+
 		return null
 	}
+
 	return null
 }

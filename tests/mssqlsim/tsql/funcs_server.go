@@ -18,6 +18,7 @@ func (s *Session) random64() uint64 {
 	binary.BigEndian.PutUint64(b[:8], s.random)
 	binary.BigEndian.PutUint64(b[8:], uint64(s.id))
 	h := sha256.Sum256(append([]byte(s.server), b[:]...))
+
 	return binary.BigEndian.Uint64(h[:8])
 }
 
@@ -71,6 +72,7 @@ func serverFuncs(m map[string]builtin) {
 			case int:
 				return sqltypes.NewInt(int32(v)).AsVariant(), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVariant), nil
 		},
 	}
@@ -87,6 +89,7 @@ func serverFuncs(m map[string]builtin) {
 			var g [16]byte
 			copy(g[:], h[:16])
 			g[6], g[8] = g[6]&0x0F|0x40, g[8]&0x3F|0x80
+
 			return sqltypes.NewGUID(g), nil
 		},
 	}
@@ -105,14 +108,17 @@ func serverFuncs(m map[string]builtin) {
 		if len(a) == 0 {
 			return login(ex, a)
 		}
+
 		for _, p := range ex.in.ServerPrincipals(ex.hst, ex.s.id) {
 			if a[0].Type().IsBinary() && string(p.SID) == string(a[0].Bytes()) {
 				return sqltypes.NewNVarChar(p.Name), nil
 			}
+
 			if n, err := funcs.Int(a[0]); !a[0].Type().IsBinary() && err == nil && int64(p.ID) == n {
 				return sqltypes.NewNVarChar(p.Name), nil
 			}
 		}
+
 		return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 	}
 	m["suser_sname"] = builtin{min: 0, max: 1, fixed: sqltypes.TNVarChar(128), strict: true, eval: byName}
@@ -126,17 +132,21 @@ func serverFuncs(m map[string]builtin) {
 			if len(a) == 0 {
 				return sqltypes.NewBinary(ex.in.LoginSID(ex.s.id)), nil
 			}
+
 			for _, p := range ex.in.ServerPrincipals(ex.hst, ex.s.id) {
 				if equalName(p.Name, funcs.Text(a[0])) {
 					return sqltypes.NewBinary(p.SID), nil
 				}
 			}
+
 			if sid := ex.in.DirectorySID(funcs.Text(a[0])); sid != nil {
 				return sqltypes.NewBinary(sid), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVarBinary(85)), nil
 		},
 	}
+
 	m["suser_id"] = builtin{
 		min:    0,
 		max:    1,
@@ -147,11 +157,13 @@ func serverFuncs(m map[string]builtin) {
 			if len(a) > 0 {
 				want = funcs.Text(a[0])
 			}
+
 			for _, p := range ex.in.ServerPrincipals(ex.hst, ex.s.id) {
 				if equalName(p.Name, want) {
 					return sqltypes.NewInt(int32(p.ID)), nil
 				}
 			}
+
 			return sqltypes.Null(sqltypes.TInt), nil
 		},
 	}
@@ -164,22 +176,26 @@ func serverFuncs(m map[string]builtin) {
 			if len(a) == 0 {
 				return nvOrNull(ex.in.UserName(ex.s.id)), nil
 			}
+
 			n, err := funcs.Int(a[0])
 			if err != nil {
 				return value{}, err
 			}
+
 			db, _ := ex.in.CurrentDatabase(ex.s.id)
 			for _, p := range ex.in.DatabasePrincipals(ex.hst, ex.s.id, db) {
 				if int64(p.ID) == n {
 					return sqltypes.NewNVarChar(p.Name), nil
 				}
 			}
+
 			return sqltypes.Null(sqltypes.TNVarChar(128)), nil
 		},
 	}
 	for _, n := range [...]string{"user_name", "current_user", "session_user", "user"} {
 		m[n] = user
 	}
+
 	m["user_id"] = builtin{min: 0, max: 1, fixed: sqltypes.TInt, strict: true, eval: principalID}
 	m["database_principal_id"] = m["user_id"]
 	m["host_name"] = builtin{
@@ -201,6 +217,7 @@ func serverFuncs(m map[string]builtin) {
 			if len(a) == 2 {
 				who = funcs.Text(a[1])
 			}
+
 			return boolOrNull(ex.in.IsServerRoleMember(ex.s.id, funcs.Text(a[0]), who)), nil
 		},
 	}
@@ -214,6 +231,7 @@ func serverFuncs(m map[string]builtin) {
 		},
 	}
 	m["is_member"], m["is_rolemember"] = member, member
+
 	m["has_perms_by_name"] = builtin{min: 3, max: 5, fixed: sqltypes.TInt, eval: hasPermission}
 	m["has_dbaccess"] = builtin{
 		min:    1,
@@ -225,6 +243,7 @@ func serverFuncs(m map[string]builtin) {
 			if !ok {
 				return sqltypes.Null(sqltypes.TInt), nil
 			}
+
 			return boolOrNull(!engine.Failed(ex.in.CheckAccess(ex.hst, ex.s.id, db, false)), true), nil
 		},
 	}
@@ -239,18 +258,22 @@ func serverFuncs(m map[string]builtin) {
 				if err != nil {
 					return value{}, err
 				}
+
 				text, err := sqltypes.Cast(a[1], sqltypes.TVarBinary(8000), 0)
 				if err != nil {
 					return value{}, err
 				}
+
 				b, err := ex.in.CryptByCertificate(ex.s.id, int(n), text.Bytes(), decrypt)
 				if b == nil {
 					return sqltypes.Null(sqltypes.TVarBinary(8000)), err
 				}
+
 				return sqltypes.NewBinary(b), nil
 			},
 		}
 	}
+
 	m["cert_id"] = builtin{
 		min:    1,
 		max:    1,
@@ -260,9 +283,11 @@ func serverFuncs(m map[string]builtin) {
 			if n, ok := ex.in.DatabaseCertificateID(ex.s.id, funcs.Text(a[0])); ok {
 				return sqltypes.NewInt(int32(n)), nil
 			}
+
 			if n, ok := ex.in.CertificateID(funcs.Text(a[0])); ok {
 				return sqltypes.NewInt(int32(n)), nil
 			}
+
 			return sqltypes.Null(sqltypes.TInt), nil
 		},
 	}
@@ -276,9 +301,11 @@ func serverFuncs(m map[string]builtin) {
 			if err != nil {
 				return value{}, err
 			}
+
 			if b := ex.in.CertificateEncoded(ex.s.id, int(n)); b != nil {
 				return sqltypes.NewBinary(b), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVarBinary(8000)), nil
 		},
 	}
@@ -292,9 +319,11 @@ func serverFuncs(m map[string]builtin) {
 			if err != nil {
 				return value{}, err
 			}
+
 			if b := ex.in.CertificatePrivateKey(ex.hst, ex.s.id, int(n), funcs.Text(a[1])); b != nil {
 				return sqltypes.NewBinary(b), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVarBinary(8000)), nil
 		},
 	}
@@ -307,6 +336,7 @@ func serverFuncs(m map[string]builtin) {
 			if r := ex.in.IsPrimaryReplica(funcs.Text(a[0])); r.OK {
 				return sqltypes.NewBit(r.V), nil
 			}
+
 			return sqltypes.Null(sqltypes.TBit), nil
 		},
 	}
@@ -328,6 +358,7 @@ func serverFuncs(m map[string]builtin) {
 			if s, ok := ex.in.SessionContext(ex.s.id, funcs.Text(a[0])); ok {
 				return sqltypes.NewNVarChar(s).AsVariant(), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVariant), nil
 		},
 	}
@@ -349,6 +380,7 @@ func serverFuncs(m map[string]builtin) {
 			case "client_net_address":
 				return text(l.Address)
 			}
+
 			return sqltypes.Null(sqltypes.TVariant), nil
 		},
 	}
@@ -368,6 +400,7 @@ func serverFuncs(m map[string]builtin) {
 			default:
 				return sqltypes.Null(sqltypes.TVariant), nil
 			}
+
 			return boolOrNull(on, true).AsVariant(), nil
 		},
 	}
@@ -381,6 +414,7 @@ func boolOrNull(b, ok bool) value {
 	case b:
 		return sqltypes.NewInt(1)
 	}
+
 	return sqltypes.NewInt(0)
 }
 
@@ -392,11 +426,13 @@ func principalID(ex *exec, a []value) (value, error) {
 	} else {
 		want = ex.in.UserName(ex.s.id)
 	}
+
 	for _, p := range ex.in.DatabasePrincipals(ex.hst, ex.s.id, db) {
 		if equalName(p.Name, want) {
 			return sqltypes.NewInt(int32(p.ID)), nil
 		}
 	}
+
 	return sqltypes.Null(sqltypes.TInt), nil
 }
 
@@ -405,17 +441,21 @@ func hasPermission(ex *exec, a []value) (value, error) {
 	if a[2].IsNull() {
 		return sqltypes.Null(sqltypes.TInt), nil
 	}
+
 	class := engine.SecurableClass("")
+
 	object := ""
 	if !a[0].IsNull() {
 		object = funcs.Text(a[0])
 	}
+
 	if !a[1].IsNull() {
 		class = engine.SecurableClass(strings.ToUpper(funcs.Text(a[1])))
 		if object == "" && class == engine.ClassDatabase {
 			_, object = ex.in.CurrentDatabase(ex.s.id)
 		}
 	}
+
 	return boolOrNull(ex.in.HasPermission(ex.s.id, class, object, strings.ToUpper(funcs.Text(a[2]))), true), nil
 }
 
@@ -428,6 +468,7 @@ func errorFuncs(m map[string]builtin) {
 				if len(l) == 0 {
 					return sqltypes.Null(t), nil
 				}
+
 				return get(l[len(l)-1]), nil
 			},
 		}
@@ -452,6 +493,7 @@ func errorFuncs(m map[string]builtin) {
 			case s.tranCount > 0:
 				return sqltypes.NewSmallInt(1), nil
 			}
+
 			return sqltypes.NewSmallInt(0), nil
 		},
 	}

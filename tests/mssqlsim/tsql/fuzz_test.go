@@ -29,15 +29,18 @@ func FuzzExecutor(f *testing.F) {
 	} {
 		f.Add(s)
 	}
+
 	scripts, err := filepath.Glob("testdata/scripts/*.txt")
 	if err != nil || len(scripts) == 0 {
 		f.Fatalf("no scripts: %v", err)
 	}
+
 	for _, p := range scripts {
 		b, err := os.ReadFile(p)
 		if err != nil {
 			f.Fatal(err)
 		}
+
 		for _, part := range strings.Split(string(b), "\n\n") {
 			if body, _, ok := strings.Cut(part, "\n----"); ok {
 				if _, text, ok := strings.Cut(body, "\n"); ok {
@@ -46,34 +49,43 @@ func FuzzExecutor(f *testing.F) {
 			}
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		c := newVCluster()
 		n := c.add("a", nil)
+
 		s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s.Limit = 300
+
 		q, err := n.exec(s, tsql.Request{SQL: text}, 100*24*time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if q.err != nil {
 			if errors.Is(q.err, tsql.ErrBroken) || errors.Is(q.err, tsql.ErrStatementLimit) {
 				return
 			}
+
 			t.Fatal(q.err)
 		}
+
 		for _, m := range q.res.Messages {
 			if m.Text == "" {
 				t.Errorf("message %d without text", m.Number)
 			}
 		}
+
 		for _, set := range q.res.Sets {
 			for _, row := range set.Rows {
 				if len(row) != len(set.Columns) {
 					t.Fatalf("row of %d values in %d columns", len(row), len(set.Columns))
 				}
+
 				for i, v := range row {
 					if ct := set.Columns[i].Type; !v.IsNull() && v.Type().ID != ct.ID && ct.ID != sqltypes.SQLVariant {
 						t.Fatalf("column %q is %s but holds %s", set.Columns[i].Name, ct, v.Type())
@@ -81,6 +93,7 @@ func FuzzExecutor(f *testing.F) {
 				}
 			}
 		}
+
 		q, err = n.exec(s, tsql.Request{SQL: "IF @@TRANCOUNT > 0 ROLLBACK; SELECT 1 AS one"}, time.Hour)
 		if err != nil || q.err != nil || len(q.res.Sets) != 1 || len(q.res.Sets[0].Rows) != 1 {
 			t.Fatalf("the session does not answer any more: %v %v %+v", err, q.err, q.res)
@@ -93,12 +106,15 @@ func FuzzQuoting(f *testing.F) {
 	for _, s := range []string{"a", "a]b", "x'y", "select", "a b", "日本", "]]", "''", "-- no comment", "/* */"} {
 		f.Add(s)
 	}
+
 	c := newVCluster()
 	n := c.add("a", nil)
+
 	s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	f.Fuzz(func(t *testing.T, name string) {
 		if name == "" ||
 			sqltypes.TextLen(name) > 128 ||
@@ -106,19 +122,23 @@ func FuzzQuoting(f *testing.F) {
 			strings.ContainsRune(name, 0) {
 			return
 		}
+
 		text := "SELECT N'" + strings.ReplaceAll(name, "'", "''") + "' AS [" + strings.ReplaceAll(name, "]", "]]") +
 			"], QUOTENAME(N'" + strings.ReplaceAll(name, "'", "''") + "') AS q"
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
 		if err != nil || q.res.Err() != nil {
 			t.Fatalf("%s: %v %v", text, err, q.res.Err())
 		}
+
 		set := q.res.Sets[0]
 		if got := set.Columns[0].Name; got != name {
 			t.Errorf("column is named %q, want %q", got, name)
 		}
+
 		if got := set.Rows[0][0].Text(); got != name {
 			t.Errorf("literal is %q, want %q", got, name)
 		}
+
 		if got, want := set.Rows[0][1].Text(), "["+strings.ReplaceAll(name, "]", "]]")+"]"; got != want {
 			t.Errorf("QUOTENAME is %q, want %q", got, want)
 		}
@@ -130,6 +150,7 @@ func BenchmarkBatches(b *testing.B) {
 	n := c.add("a", nil)
 	n.sql(b, "CREATE DATABASE d")
 	n.sql(b, "USE d; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT t VALUES (1, 0), (2, 0), (3, 0)")
+
 	for _, q := range []struct{ name, text string }{
 		{name: "select1", text: "SELECT 1"},
 		{
@@ -150,8 +171,10 @@ func BenchmarkBatches(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			defer s.Close()
 			b.ReportAllocs()
+
 			for b.Loop() {
 				q, err := n.exec(s, tsql.Request{SQL: q.text}, time.Minute)
 				if err != nil || q.res.Err() != nil {

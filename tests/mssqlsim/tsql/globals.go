@@ -46,6 +46,7 @@ func global(name string) (builtin, bool) {
 			if ex.s.opts.lockTimeout < 0 {
 				return -1
 			}
+
 			return ex.s.opts.lockTimeout.Milliseconds()
 		})
 	case "@@language":
@@ -58,9 +59,11 @@ func global(name string) (builtin, bool) {
 			if ex.s.opts.nocount {
 				n |= 512
 			}
+
 			if ex.s.opts.xactAbort {
 				n |= 16384
 			}
+
 			return n
 		})
 	case "@@identity":
@@ -73,6 +76,7 @@ func global(name string) (builtin, bool) {
 	case "@@dbts":
 		return get(sqltypes.TVarBinary(8), func(*exec) value { return sqltypes.NewBinary(make([]byte, 8)) })
 	}
+
 	return builtin{}, false
 }
 
@@ -80,15 +84,18 @@ func global(name string) (builtin, bool) {
 func (ex *exec) version() string {
 	major, full := ex.major()
 	year := map[int]string{14: "2017", 15: "2019", 16: "2022", 17: "2025"}[major]
+
 	edition, _ := ex.in.Property("Edition").(string)
 	level, _ := ex.in.Property("ProductLevel").(string)
 	if u, ok := ex.in.Property("ProductUpdateLevel").(string); ok && u != "" {
 		level += "-" + u
 	}
+
 	host := ""
 	if h, err := ex.in.HostInfo(ex.hst, ex.s.id); err == nil {
 		host = h.Platform + " (" + h.Distribution + " " + h.Release + ")"
 	}
+
 	return "Microsoft SQL Server " + year + " (" + level + ") - " + full +
 		" (X64) \n\tCopyright (C) Microsoft Corporation\n\t" + edition + " on " + host + " <X64>"
 }

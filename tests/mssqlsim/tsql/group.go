@@ -12,12 +12,14 @@ func (ex *exec) groupContext(what string) error {
 	if ex.s.tranCount > 0 {
 		return errs.New(574, 16, 0, "%s statement cannot be used inside a user transaction.", what)
 	}
+
 	return ex.do(func() error {
 		if db, _ := ex.in.CurrentDatabase(ex.s.id); db != engine.MasterID {
 			return errs.New(35208, 16, 1,
 				"Availability-group DDL operations are permitted only when you are using the master database. "+
 					"Run the USE master statement, and retry your availability-group DDL command.")
 		}
+
 		return nil
 	})
 }
@@ -39,10 +41,12 @@ func (ex *exec) known(keywords []string, line int) error {
 		case "CLUSTER_CONNECTION_OPTIONS":
 			since = 17
 		}
+
 		if major < since {
 			return errs.Syntax(102, 15, 1, line, "Incorrect syntax near '%s'.", k)
 		}
 	}
+
 	return nil
 }
 
@@ -50,15 +54,18 @@ func (ex *exec) createGroup(s *parse.CreateGroupStmt) error {
 	if err := ex.known(s.Keywords, s.Line); err != nil {
 		return err
 	}
+
 	if err := ex.groupContext("CREATE AVAILABILITY GROUP"); err != nil {
 		return err
 	}
+
 	if s.C.Options.Distributed {
 		return errs.New(41199, 16, 1,
 			"The specified command is invalid because the Always On Availability Groups feature 'distributed "+
 				"availability group' is not supported by this edition of SQL Server. "+
 				"For information about features supported by the editions of SQL Server, see SQL Server Books Online.")
 	}
+
 	return ex.blocking(func() (engine.WaitID, error) { return ex.in.CreateAvailabilityGroup(ex.hst, ex.s.id, s.C) })
 }
 
@@ -66,10 +73,13 @@ func (ex *exec) alterGroup(s *parse.AlterGroupStmt) error {
 	if err := ex.known(s.Keywords, s.Line); err != nil {
 		return err
 	}
+
 	if err := ex.groupContext("ALTER AVAILABILITY GROUP"); err != nil {
 		return err
 	}
+
 	id := ex.s.id
+
 	return ex.blocking(func() (engine.WaitID, error) {
 		in := ex.in
 		now := ex.hst
@@ -80,6 +90,7 @@ func (ex *exec) alterGroup(s *parse.AlterGroupStmt) error {
 				return 0, err
 			}
 		}
+
 		switch s.Verb {
 		case "SET":
 			return in.SetGroupOptions(now, id, s.Name, s.Opts)
@@ -97,6 +108,7 @@ func (ex *exec) alterGroup(s *parse.AlterGroupStmt) error {
 			if len(s.Replicas) != 1 {
 				break
 			}
+
 			return in.ModifyReplica(now, id, s.Name, s.Replicas[0])
 		case "REMOVE REPLICA":
 			return in.RemoveReplica(now, id, s.Name, s.Names)
@@ -119,6 +131,7 @@ func (ex *exec) alterGroup(s *parse.AlterGroupStmt) error {
 		case "REMOVE LISTENER":
 			return in.AlterListener(now, id, s.Name, engine.ListenerRemove, s.Listener)
 		}
+
 		return 0, errs.New(102, 15, 1, "Incorrect syntax near ','.")
 	})
 }

@@ -17,6 +17,7 @@ func columnsOf(t *engine.Table, names []string, line int) ([]int, error) {
 		if at < 0 {
 			return nil, errs.Bind(line, 207, 16, 1, "Invalid column name '%s'.", n)
 		}
+
 		for _, o := range out {
 			if o == at {
 				return nil, errs.Bind(line, 264, 16, 1,
@@ -27,8 +28,10 @@ func columnsOf(t *engine.Table, names []string, line int) ([]int, error) {
 						"duplication in your code.", n)
 			}
 		}
+
 		out = append(out, at)
 	}
+
 	return out, nil
 }
 
@@ -38,6 +41,7 @@ func findColumn(t *engine.Table, name string) int {
 			return i
 		}
 	}
+
 	return -1
 }
 
@@ -49,8 +53,10 @@ func storeValue(t *engine.Table, c *engine.Column, v value) (value, error) {
 				"Cannot insert the value NULL into column '%s', table '%s'; column does not allow nulls. INSERT fails.",
 				c.Name, t.Name)
 		}
+
 		return sqltypes.Null(c.Type), nil
 	}
+
 	if c.Type.Len != sqltypes.Max &&
 		((c.Type.IsString() && v.Type().IsString() && sqltypes.TextLen(v.Text()) > int(c.Type.Len)) ||
 			(c.Type.IsBinary() && v.Type().IsBinary() && len(v.Bytes()) > int(c.Type.Len))) {
@@ -62,10 +68,12 @@ func storeValue(t *engine.Table, c *engine.Column, v value) (value, error) {
 				return sqltypes.Assign(v, c.Type)
 			}
 		}
+
 		return v, errs.New(2628, 16, 1,
 			"String or binary data would be truncated in table '%s', column '%s'. Truncated value: '%s'.",
 			t.Name, c.Name, sqltypes.CutText(text, int(c.Type.Len)))
 	}
+
 	return sqltypes.Assign(v, c.Type)
 }
 
@@ -73,24 +81,30 @@ func trimRight(s string) string {
 	for len(s) > 0 && s[len(s)-1] == ' ' {
 		s = s[:len(s)-1]
 	}
+
 	return s
 }
 
 func (ex *exec) insert(s *parse.InsertStmt) error {
 	var source []engine.Row
 	width := -1
+
 	if s.Exec != nil {
 		rows, err := ex.insertExec(s)
 		if err != nil {
 			return err
 		}
+
 		source = rows
 	}
+
 	n := int64(0)
 	var out *outputRows
+
 	err := ex.write(s.Target, "INSERT", func(r *bind.Object, st store) error {
 		t := st.Def()
 		identityInsert := r.Table != nil && ex.s.opts.identityIns == tableKey(r)
+
 		var cols []int
 		var err error
 		if s.Cols != nil {
@@ -104,6 +118,7 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 				}
 			}
 		}
+
 		for _, c := range cols {
 			if t.Columns[c].Identity && !identityInsert {
 				return errs.New(544, 16, 1,
@@ -111,14 +126,17 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 						"is set to OFF.", t.Name)
 			}
 		}
+
 		if out, err = ex.bindOutput(s.Output, t, false); err != nil {
 			return err
 		}
+
 		rows := source
 		if s.Q != nil {
 			if rows, width, err = ex.insertRows(s, t, cols); err != nil {
 				return err
 			}
+
 			if width != len(cols) {
 				return errWidth(s, width, len(cols))
 			}
@@ -126,14 +144,17 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 			rows = []engine.Row{{}}
 			cols = nil
 		}
+
 		deflts, err := ex.defaults(t, cols)
 		if err != nil {
 			return err
 		}
+
 		ck, err := ex.checker("INSERT", r, t)
 		if err != nil {
 			return err
 		}
+
 		for _, src := range rows {
 			row := make(engine.Row, len(t.Columns))
 			for i := range row {
@@ -141,12 +162,15 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 					return err
 				}
 			}
+
 			for i, c := range cols {
 				if isDefaultMark(src[i]) {
 					continue
 				}
+
 				row[c] = src[i]
 			}
+
 			for i := range row {
 				c := &t.Columns[i]
 				if c.Identity {
@@ -155,40 +179,51 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 						if err != nil {
 							return err
 						}
+
 						row[i] = v
 					} else {
 						st.SetIdentity(wholeNumber(row[i]))
 					}
 				}
+
 				if row[i], err = storeValue(t, c, row[i]); err != nil {
 					return err
 				}
 			}
+
 			if err := ck.row(row, nil); err != nil {
 				return err
 			}
+
 			if err := st.Insert(row); err != nil {
 				return err
 			}
+
 			if at := memtable.IdentityColumn(t); at >= 0 {
 				if v, err := sqltypes.Cast(row[at], sqltypes.TNumeric(38, 0), 0); err == nil {
 					ex.s.identity = v
 				}
 			}
+
 			if err := out.add(ex, row, nil); err != nil {
 				return err
 			}
+
 			n++
 		}
+
 		return ck.done()
 	})
 	if err != nil {
 		return err
 	}
+
 	if err := ex.sendOutput(out); err != nil {
 		return err
 	}
+
 	ex.done(cmdInsert, n, true)
+
 	return nil
 }
 
@@ -197,10 +232,12 @@ func errWidth(s *parse.InsertStmt, have, want int) error {
 		return errs.Bind(s.ColLine, 213, 16, 1,
 			"Column name or number of supplied values does not match table definition.")
 	}
+
 	if s.Cols == nil {
 		return errs.Bind(s.ColLine, 213, 16, 1,
 			"Column name or number of supplied values does not match table definition.")
 	}
+
 	if _, ok := s.Q.Body.(*parse.ValuesBody); ok {
 		if have < want {
 			return errs.Bind(s.ColLine, 109, 15, 1,
@@ -208,16 +245,19 @@ func errWidth(s *parse.InsertStmt, have, want int) error {
 					"The number of values in the VALUES clause must match the number of columns specified in the "+
 					"INSERT statement.")
 		}
+
 		return errs.Bind(s.ColLine, 110, 15, 1,
 			"There are fewer columns in the INSERT statement than values specified in the VALUES clause. "+
 				"The number of values in the VALUES clause must match the number of columns specified in the "+
 				"INSERT statement.")
 	}
+
 	if have < want {
 		return errs.Bind(s.ColLine, 120, 15, 1,
 			"The select list for the INSERT statement contains fewer items than the insert list. "+
 				"The number of SELECT values must match the number of INSERT columns.")
 	}
+
 	return errs.Bind(s.ColLine, 121, 15, 1,
 		"The select list for the INSERT statement contains more items than the insert list. "+
 			"The number of SELECT values must match the number of INSERT columns.")
@@ -238,9 +278,12 @@ func (ex *exec) insertRows(s *parse.InsertStmt, t *engine.Table, cols []int) ([]
 		if err != nil {
 			return nil, 0, err
 		}
+
 		rows, err := bq.All(ex)
+
 		return rows, len(bq.Columns), err
 	}
+
 	rows := make([]engine.Row, len(vb.Rows))
 	for i, r := range vb.Rows {
 		row := make(engine.Row, len(r))
@@ -249,14 +292,18 @@ func (ex *exec) insertRows(s *parse.InsertStmt, t *engine.Table, cols []int) ([]
 				row[j] = defaultMark()
 				continue
 			}
+
 			v, err := bind.Evaluate(ex, x)
 			if err != nil {
 				return nil, 0, err
 			}
+
 			row[j] = v
 		}
+
 		rows[i] = row
 	}
+
 	return rows, len(vb.Rows[0]), nil
 }
 
@@ -267,11 +314,14 @@ func (ex *exec) defaults(t *engine.Table, given []int) ([]func() (value, error),
 		c := &t.Columns[i]
 		null := sqltypes.Null(c.Type)
 		out[i] = func() (value, error) { return null, nil }
+
 		if c.Default == "" {
 			continue
 		}
+
 		out[i] = func() (value, error) { return ex.defaultOf(c) }
 	}
+
 	return out, nil
 }
 
@@ -281,15 +331,19 @@ func (ex *exec) defaultOf(c *engine.Column) (value, error) {
 	if perr != nil {
 		return value{}, perr
 	}
+
 	q := b.Body[0].S.(*parse.SelectStmt).Q
+
 	bq, err := ex.bindCached(q)
 	if err != nil {
 		return value{}, err
 	}
+
 	rows, err := bq.All(ex)
 	if err != nil || len(rows) != 1 {
 		return value{}, err
 	}
+
 	return rows[0][0], nil
 }
 
@@ -303,34 +357,43 @@ func (ex *exec) insertExec(s *parse.InsertStmt) ([]engine.Row, error) {
 		if err != nil {
 			return err
 		}
+
 		if s.Cols != nil {
 			width = len(s.Cols)
 			return nil
 		}
+
 		for _, c := range st.Def().Columns {
 			if !c.Identity {
 				width++
 			}
 		}
+
 		return nil
 	}); err != nil {
 		return nil, err
 	}
+
 	for e := ex; e != nil; e = e.parent {
 		if e.collect != nil {
 			return nil, errs.New(8164, 16, 1, "An INSERT EXEC statement cannot be nested.")
 		}
 	}
+
 	c := &collector{width: width}
 	ex.collect = c
 	sig, err := ex.execute(s.Exec)
 	ex.collect = nil
+
 	if err != nil {
 		return nil, err
 	}
+
 	_ = sig
+
 	if c.bad {
 		return nil, errs.New(213, 16, 7, "Column name or number of supplied values does not match table definition.")
 	}
+
 	return c.rows, nil
 }

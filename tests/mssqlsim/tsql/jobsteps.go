@@ -24,57 +24,71 @@ func (t *stepTable) Scan() (ids []engine.RowID, rows []engine.Row, err error) {
 	for i := range t.rows {
 		ids = append(ids, engine.RowID(i+1))
 	}
+
 	return ids, t.rows, nil
 }
 
 func (ex *exec) updateSteps(s *parse.UpdateStmt, target *parse.TableName) error {
 	n := int64(0)
+
 	err := ex.serverDDL(func() error {
 		a, err := ex.in.ReadAgent(ex.hst, ex.s.id, "sysjobsteps")
 		if err != nil {
 			return err
 		}
+
 		r, err := ex.Resolve(target.Obj)
 		if err != nil {
 			return err
 		}
+
 		cells, width, count, err := r.View.Read(&ex.rd, r.DB, nil, nil)
 		if err != nil {
 			return err
 		}
+
 		t := &stepTable{def: &engine.Table{Name: r.Name}}
 		for i := range count {
 			t.rows = append(t.rows, cells[i*width:(i+1)*width])
 		}
+
 		p, err := ex.change(bind.ChangeStmt{Target: s.Target, From: s.From, With: s.With, Where: s.Where}, r, t)
 		if err != nil {
 			return err
 		}
+
 		if len(s.Sets) != 1 || !equalName(s.Sets[0].Col, "database_user_name") || s.Sets[0].Op != 0 {
 			return errs.New(40515, 16, 1, "This change of msdb.dbo.sysjobsteps is not modeled.")
 		}
+
 		user, err := p.Expr(s.Sets[0].X)
 		if err != nil {
 			return err
 		}
+
 		users := map[engine.GUID]string{}
 		if err := p.Each(ex, -1, func(id engine.RowID, _ engine.Row) error {
 			v, err := user()
 			if err == nil {
 				v, err = sqltypes.Cast(v, sqltypes.TSysName, 0)
 			}
+
 			at := int(id) - 1
 			for _, j := range a.Jobs {
 				if at >= 0 && at < len(j.Steps) {
 					users[j.Steps[at].UID] = v.Text()
 				}
+
 				at -= len(j.Steps)
 			}
+
 			n++
+
 			return err
 		}); err != nil {
 			return err
 		}
+
 		ex.in.ChangeAgent(ex.s.id, func(a *engine.Agent) {
 			for _, j := range a.Jobs {
 				c := *j
@@ -84,14 +98,18 @@ func (ex *exec) updateSteps(s *parse.UpdateStmt, target *parse.TableName) error 
 						c.Steps[i].DatabaseUser = user
 					}
 				}
+
 				a.PutJob(&c)
 			}
 		})
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	ex.done(cmdUpdate, n, true)
+
 	return nil
 }

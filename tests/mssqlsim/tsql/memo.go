@@ -39,6 +39,7 @@ func (ex *exec) answer(p *plan) ([]engine.Row, int64, error) {
 	m := &p.memo
 	ex.reads = m
 	defer func() { ex.reads = nil }()
+
 	m.metadata, m.metadataOK = ex.in.Metadata(ex.hst, ex.s.id)
 	pure := p.Pure && p.Query.Into == nil && !p.Query.Assigns
 	if pure && m.known {
@@ -46,30 +47,37 @@ func (ex *exec) answer(p *plan) ([]engine.Row, int64, error) {
 		if err != nil {
 			return nil, 0, err
 		}
+
 		if same {
 			return m.rows, m.n, nil
 		}
 	} else {
 		m.count = 0
 	}
+
 	m.known = false
 	m.timed = false
+
 	var rows []engine.Row
 	n := int64(0)
 	if err := p.Query.Each(ex, func(r engine.Row) error {
 		n++
+
 		if r != nil {
 			rows = append(rows, r)
 		}
+
 		return nil
 	}); err != nil {
 		return nil, 0, err
 	}
+
 	if pure && !m.timed {
 		m.rows = rows
 		m.n = n
 		m.known = true
 	}
+
 	return rows, n, nil
 }
 
@@ -89,21 +97,27 @@ func (m *memo) same(ex *exec) (bool, error) {
 		if m.current(r) {
 			continue
 		}
+
 		cells, width, count, err := r.view.Read(&ex.rd, r.db, r.used, r.spare[:0])
 		r.spare = cells
+
 		if err != nil {
 			m.known = false
 			return false, err
 		}
+
 		r.metadata = m.metadata
 		if count == len(r.rows) && slices.Equal(cells, r.cells) {
 			continue
 		}
+
 		r.cells, r.spare = cells, r.cells
 		r.slice(width, count)
 		m.count = i + 1
+
 		return false, nil
 	}
+
 	return true, nil
 }
 
@@ -127,31 +141,40 @@ func (ex *exec) viewRows(v *views.View, db engine.DatabaseID, used []bool) ([]en
 	if m == nil {
 		m = &memo{}
 	}
+
 	at := 0
 	for at < len(m.reads) {
 		if r := &m.reads[at]; r.view == v && r.db == db && &r.used[0] == &used[0] {
 			break
 		}
+
 		at++
 	}
+
 	if at < m.count {
 		return m.reads[at].rows, nil
 	}
+
 	if at == len(m.reads) {
 		m.reads = append(m.reads, viewRead{view: v, db: db, used: used})
 	}
+
 	r := &m.reads[m.count]
 	*r, m.reads[at] = m.reads[at], *r
 	if !m.current(r) {
 		cells, width, count, err := v.Read(&ex.rd, db, used, r.cells[:0])
 		r.cells = cells
 		r.metadata = engine.Metadata{}
+
 		if err != nil {
 			return nil, err
 		}
+
 		r.metadata = m.metadata
 		r.slice(width, count)
 	}
+
 	m.count++
+
 	return r.rows, nil
 }

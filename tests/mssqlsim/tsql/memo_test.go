@@ -17,6 +17,7 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	t.Parallel()
 	c := newVCluster()
 	newGroup(t, c, "a", "b", "c")
+
 	questions := []string{
 		"SELECT name, state_desc, recovery_model_desc FROM sys.databases ORDER BY name",
 		"SELECT COUNT(*) AS n FROM sys.availability_replicas AS r WHERE EXISTS (SELECT 1 FROM " +
@@ -38,11 +39,13 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 			questions = append(questions, q)
 		}
 	}
+
 	logIn := func(n *vnode, user, password string) *tsql.Session {
 		s, err := n.login(engine.LoginRequest{User: user, Password: password})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return s
 	}
 	for _, n := range c.order {
@@ -50,6 +53,7 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 			"CREATE LOGIN watcher WITH PASSWORD = 'Watch-Passw0rd'; GRANT VIEW SERVER STATE TO watcher; "+
 				"GRANT VIEW ANY DEFINITION TO watcher")
 	}
+
 	type asker struct {
 		n              *vnode
 		user, password string
@@ -64,12 +68,15 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 			s:        logIn(n, "watcher", "Watch-Passw0rd"),
 		})
 	}
+
 	ask := func(n *vnode, s *tsql.Session, text string) tsql.Results {
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
 		if err != nil || q.err != nil {
 			t.Fatal(text, err, q.err)
 		}
+
 		q.res.Dones = nil // SET NOCOUNT ON stays with a session
+
 		return q.res
 	}
 	changed := 0
@@ -77,29 +84,36 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	same := cmp.Comparer(func(a, b sqltypes.Value) bool { return a == b })
 	compare := func(after string) {
 		t.Helper()
+
 		for _, k := range askers {
 			for i, text := range questions {
 				before := k.n.c.now
 				got := ask(k.n, k.s, text)
+
 				fresh := logIn(k.n, k.user, k.password)
 				want := ask(k.n, fresh, text)
 				if !k.n.c.now.Equal(before) {
 					t.Fatalf("time went on during %q", text)
 				}
+
 				fresh.Close()
+
 				if d := cmp.Diff(want, got, same); d != "" {
 					t.Errorf("after %s, %s on %s asks question %d (-first -again):\n%s", after, k.user, k.n.name, i, d)
 				}
+
 				key := k.user + k.n.name + text
 				if old, ok := last[key]; ok && !cmp.Equal(old, got, same) {
 					changed++
 				}
+
 				last[key] = got
 			}
 		}
 	}
 	compare("the start")
 	compare("nothing")
+
 	a := c.nodes["a"]
 	b := c.nodes["b"]
 	for _, step := range []struct {
@@ -131,6 +145,7 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 		step.n.sql(t, step.text)
 		compare(step.text)
 	}
+
 	if changed < 20 {
 		t.Errorf("only %d answers differed from the one before: the changes are not in the questions", changed)
 	}

@@ -22,6 +22,7 @@ func (ex *exec) planFor(key any, fresh func() (*bind.Plan, error)) (*plan, error
 	if p, err := ex.kept(key); p != nil || err != nil {
 		return p, err
 	}
+
 	return ex.bound(key, fresh)
 }
 
@@ -31,27 +32,35 @@ func (ex *exec) kept(key any) (*plan, error) {
 	if p == nil {
 		return nil, nil
 	}
+
 	if db, _ := ex.in.CurrentDatabase(ex.s.id); p.db != db {
 		return nil, nil
 	}
+
 	if ok, err := p.Current(ex); !ok {
 		return nil, err
 	}
+
 	return p, nil
 }
 
 // bound makes a plan and keeps it.
 func (ex *exec) bound(key any, fresh func() (*bind.Plan, error)) (*plan, error) {
 	db, _ := ex.in.CurrentDatabase(ex.s.id)
+
 	b, err := fresh()
 	if err != nil {
 		return nil, err
 	}
+
 	p := &plan{Plan: b, db: db}
+
 	if len(ex.s.plans) >= maxPlans || ex.s.plans == nil {
 		ex.s.plans = make(map[any]*plan, 16)
 	}
+
 	ex.s.plans[key] = p
+
 	return p, nil
 }
 
@@ -60,6 +69,7 @@ func (ex *exec) planOf(q *parse.Query) (*plan, error) {
 	if p, err := ex.kept(q); p != nil || err != nil {
 		return p, err
 	}
+
 	return ex.bound(q, func() (*bind.Plan, error) { return bind.NewQuery(ex, q) })
 }
 
@@ -69,5 +79,6 @@ func (ex *exec) bindCached(q *parse.Query) (*bind.Query, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return p.Query, nil
 }

@@ -25,30 +25,37 @@ func (ex *exec) execute(s *parse.ExecStmt) (signal, error) {
 		if err != nil {
 			return sigNone, err
 		}
+
 		return ex.dynamic(t, varScope{}, "")
 	}
+
 	obj := s.Proc
 	if s.ProcVar != "" {
 		v := ex.vars.get(s.ProcVar)
 		if v == nil {
 			return sigNone, errs.Bind(s.Line, 137, 15, 2, "Must declare the scalar variable \"%s\".", s.ProcVar)
 		}
+
 		o, ok := parse.SplitName(v.Value.Text())
 		if !ok {
 			return sigNone, errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", v.Value.Text())
 		}
+
 		obj = o
 	}
+
 	args := make([]param.Arg, len(s.Args))
 	for i, a := range s.Args {
 		args[i] = param.Arg{Name: a.Name, Default: a.Deflt}
 		if a.Deflt {
 			continue
 		}
+
 		v, err := ex.scalar(a.X)
 		if err != nil {
 			return sigNone, err
 		}
+
 		args[i].Value = v
 		if a.Output {
 			if vx, ok := a.X.(*parse.VarExpr); ok {
@@ -56,14 +63,17 @@ func (ex *exec) execute(s *parse.ExecStmt) (signal, error) {
 			}
 		}
 	}
+
 	end, sig, err := ex.call(obj, args)
 	if err != nil || sig == sigAbort {
 		return sig, err
 	}
+
 	for _, a := range args {
 		if a.Output == "" {
 			continue
 		}
+
 		for name, v := range end.outputs {
 			if name == a.Name {
 				if err := ex.Assign(a.Output, 0, v); err != nil {
@@ -72,15 +82,18 @@ func (ex *exec) execute(s *parse.ExecStmt) (signal, error) {
 			}
 		}
 	}
+
 	if s.Ret != "" {
 		if err := ex.Assign(s.Ret, 0, sqltypes.NewInt(end.status)); err != nil {
 			return sigNone, err
 		}
 	}
+
 	if ex.depth == 0 && ex.collect == nil {
 		ex.out.ReturnStatus(end.status)
 		ex.out.Done(Done{Command: cmdExec, Proc: true})
 	}
+
 	return sigNone, nil
 }
 
@@ -94,6 +107,7 @@ func (ex *exec) level(proc string, vars varScope) (*exec, error) {
 			Abort: true,
 		}
 	}
+
 	return &exec{s: ex.s, ctx: ex.ctx, out: ex.out, vars: vars, parent: ex, depth: ex.depth + 1, proc: proc}, nil
 }
 
@@ -103,17 +117,21 @@ func (ex *exec) dynamic(text string, vars varScope, proc string) (signal, error)
 	if err != nil {
 		return sigNone, err
 	}
+
 	b, perr := ex.s.cache.Parse(text)
 	if perr == nil {
 		perr = in.unknownVariable(b)
 	}
+
 	if perr != nil {
 		// to the caller a syntax error of the text is an ordinary error
 		e := *perr
 		e.Abort = false
 		e.Uncatchable = false
+
 		return sigNone, &e
 	}
+
 	return in.body(b.Body)
 }
 
@@ -124,6 +142,7 @@ func (ex *exec) body(l []parse.Node) (signal, error) {
 	_ = ex.do(func() error {
 		_, db = ex.in.CurrentDatabase(ex.s.id)
 		acting = ex.in.Impersonations(ex.s.id)
+
 		return nil
 	})
 	nocount := ex.s.opts.nocount
@@ -134,11 +153,14 @@ func (ex *exec) body(l []parse.Node) (signal, error) {
 	// USE and EXECUTE AS inside dynamic text end with it
 	_ = ex.do(func() error {
 		ex.in.RevertTo(ex.s.id, acting)
+
 		if _, now := ex.in.CurrentDatabase(ex.s.id); now != db && db != "" {
 			_ = ex.in.UseDatabase(ex.hst, ex.s.id, db)
 		}
+
 		return nil
 	})
+
 	if se := (*errs.Error)(nil); errors.As(err, &se) {
 		// crossing the level makes a binding error catchable
 		e := *se
@@ -146,17 +168,22 @@ func (ex *exec) body(l []parse.Node) (signal, error) {
 			e.Uncatchable = false
 			e.Abort = false
 		}
+
 		return sigAbort, &e
 	}
+
 	if err != nil {
 		return sigAbort, err
 	}
+
 	if sig == sigAbort {
 		if ex.scopeOnly {
 			return sigNone, nil
 		}
+
 		return sigAbort, nil
 	}
+
 	return sigNone, nil
 }
 
@@ -169,15 +196,18 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 		if fn == nil && ex.inDatabase(o, engine.MSDBID) {
 			fn = msdbProcedure(name)
 		}
+
 		if fn != nil {
 			leave, err := ex.enterNamed(o)
 			if err != nil {
 				return callEnd{}, sigNone, err
 			}
+
 			ex.inSys++
 			end, sig, err := fn(ex, args)
 			ex.inSys--
 			leave()
+
 			if quit := (*errQuit)(nil); err != nil &&
 				!errors.As(err, &quit) &&
 				name != "sp_executesql" &&
@@ -188,12 +218,16 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 					se.Proc = name
 					se.Line = 1
 				}
+
 				err = &se
 			}
+
 			return end, sig, err
 		}
 	}
+
 	var m *engine.Module
+
 	dbName := ""
 	home := engine.DatabaseID(0)
 	if err := ex.do(func() error {
@@ -201,47 +235,61 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 		if err != nil {
 			return errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", o.String())
 		}
+
 		dbName = n
+
 		home = db
 		if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, false); engine.Failed(err) {
 			return err
 		}
+
 		if m, err = ex.module(db, o.Schema, o.Name, "P"); err != nil {
 			return err
 		}
+
 		if m == nil {
 			return nil
 		}
+
 		return ex.allowed(&bind.Object{DB: db, Database: dbName, Schema: m.Schema, Name: m.Name, Module: m}, "EXECUTE")
 	}); err != nil {
 		return callEnd{}, sigNone, err
 	}
+
 	if m == nil {
 		return callEnd{}, sigNone, errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", o.String())
 	}
+
 	b, perr := ex.s.cache.Parse(m.Text)
 	if perr != nil {
 		return callEnd{}, sigNone, perr
 	}
+
 	def, ok := b.Body[0].S.(*parse.CreateModuleStmt)
 	if !ok {
 		return callEnd{}, sigNone, errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", o.String())
 	}
+
 	vars, err := ex.bindArgs(m.Name, def.Params, args)
 	if err != nil {
 		return callEnd{}, sigNone, err
 	}
+
 	in, err := ex.level(m.Name, vars)
 	if err != nil {
 		return callEnd{}, sigNone, err
 	}
+
 	in.chain = home
+
 	leave, err := ex.enterModule(home, dbName, def.ExecuteAs)
 	if err != nil {
 		return callEnd{}, sigNone, err
 	}
+
 	sig, err := in.body(def.Body)
 	leave()
+
 	end := callEnd{status: in.status, outputs: map[string]value{}}
 	for i := range args {
 		name := args[i].Name
@@ -249,12 +297,14 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 			name = def.Params[i].Name
 			args[i].Name = name
 		}
+
 		for _, p := range def.Params {
 			if p.Output && p.Name == name {
 				end.outputs[name] = vars[name].Value
 			}
 		}
 	}
+
 	return end, sig, err
 }
 
@@ -263,11 +313,13 @@ func (ex *exec) enterNamed(o parse.ObjName) (leave func(), err error) {
 	if o.DB == "" {
 		return func() {}, nil
 	}
+
 	var home engine.DatabaseID
 	name := ""
 	if err := ex.do(func() (err error) { home, name, err = ex.database(o); return err }); err != nil {
 		return nil, errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", o.String())
 	}
+
 	return ex.enterModule(home, name, "")
 }
 
@@ -278,12 +330,15 @@ func (ex *exec) enterModule(home engine.DatabaseID, name, as string) (leave func
 	leave = func() {
 		_ = ex.do(func() error {
 			ex.in.RevertTo(ex.s.id, acting)
+
 			if id, _ := ex.in.CurrentDatabase(ex.s.id); id == home && !equalName(from, name) {
 				return ex.in.UseDatabase(ex.hst, ex.s.id, from)
 			}
+
 			return nil
 		})
 	}
+
 	return leave, ex.do(func() error {
 		_, from = ex.in.CurrentDatabase(ex.s.id)
 		acting = ex.in.Impersonations(ex.s.id)
@@ -292,18 +347,22 @@ func (ex *exec) enterModule(home engine.DatabaseID, name, as string) (leave func
 				return err
 			}
 		}
+
 		switch strings.ToUpper(as) {
 		case "", "CALLER":
 			return nil
 		case "OWNER", "SELF":
 			as = ""
 		}
+
 		if err := ex.in.ExecuteModuleAs(ex.hst, ex.s.id, home, as); err != nil {
 			if !equalName(from, name) {
 				_ = ex.in.UseDatabase(ex.hst, ex.s.id, from)
 			}
+
 			return err
 		}
+
 		return nil
 	})
 }
@@ -311,9 +370,11 @@ func (ex *exec) enterModule(home engine.DatabaseID, name, as string) (leave func
 // bindArgs makes the variables of a procedure from its parameters and a call's arguments.
 func (ex *exec) bindArgs(proc string, params []parse.ProcParam, args []param.Arg) (varScope, error) {
 	vars := varScope{}
+
 	if len(args) > len(params) {
 		return nil, errs.New(8144, 16, 2, "Procedure or function %s has too many arguments specified.", proc)
 	}
+
 	given := map[string]param.Arg{}
 	named := false
 	for i, a := range args {
@@ -324,19 +385,26 @@ func (ex *exec) bindArgs(proc string, params []parse.ProcParam, args []param.Arg
 						"After the form '@name = value' has been used, all subsequent parameters must be passed in "+
 						"the form '@name = value'.", i+1)
 			}
+
 			given[params[i].Name] = a
+
 			continue
 		}
+
 		named = true
+
 		known := false
 		for _, p := range params {
 			known = known || p.Name == a.Name
 		}
+
 		if !known {
 			return nil, errs.New(8145, 16, 1, "%s is not a parameter for procedure %s.", a.Name, proc)
 		}
+
 		given[a.Name] = a
 	}
+
 	for _, p := range params {
 		a, ok := given[p.Name]
 		v := a.Value
@@ -345,16 +413,20 @@ func (ex *exec) bindArgs(proc string, params []parse.ProcParam, args []param.Arg
 				return nil, errs.New(201, 16, 4,
 					"Procedure or function '%s' expects parameter '%s', which was not supplied.", proc, p.Name)
 			}
+
 			var err error
 			if v, err = ex.scalar(p.Deflt); err != nil {
 				return nil, err
 			}
 		}
+
 		w, err := param.Convert(v, p.Typ)
 		if err != nil {
 			return nil, err
 		}
+
 		vars[p.Name] = &bind.Variable{Type: p.Typ, Value: w}
 	}
+
 	return vars, nil
 }

@@ -14,17 +14,21 @@ func TestTheProductLeavesAGroupBesideAnotherOne(t *testing.T) {
 	c := newVCluster()
 	newGroup(t, c, "a") // ag1, with the database shop
 	n := c.nodes["a"]
+
 	left := func() int64 {
 		t.Helper()
+
 		q, err := n.exec(n.sa(t), tsql.Request{SQL: golden("left")}, time.Minute)
 		if err != nil || q.res.Err() != nil {
 			t.Fatal(err, q.res.Err())
 		}
+
 		return q.res.Sets[0].Rows[0][0].Int64()
 	}
 	if left() == 0 {
 		t.Error("the server is in ag1")
 	}
+
 	n.sql(t, `CREATE AVAILABILITY GROUP other WITH (CLUSTER_TYPE = NONE) FOR REPLICA ON N'a'
 WITH (ENDPOINT_URL = N'TCP://a:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = MANUAL, SEEDING_MODE = AUTOMATIC)`)
 	n.sql(t,
@@ -32,6 +36,7 @@ WITH (ENDPOINT_URL = N'TCP://a:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FA
 			"ALTER AVAILABILITY GROUP other ADD DATABASE theirs")
 	n.sql(t, "DROP AVAILABILITY GROUP ag1")
 	n.sql(t, "WAITFOR DELAY '00:01:00'")
+
 	if rest := left(); rest != 0 {
 		t.Errorf("%d things tie the server to ag1, which it has left", rest)
 	}

@@ -14,11 +14,13 @@ func TestTheProductKeepsAwayFromADatabaseThatIsBeingRestored(t *testing.T) {
 	n := newVCluster().add("a", nil)
 	n.sql(t, "CREATE DATABASE [app's [db]]]")
 	n.sql(t, "BACKUP DATABASE [app's [db]]] TO DISK = '/app.bak'")
+
 	for _, restoring := range []bool{false, true} {
 		if restoring {
 			n.sql(t,
 				"DROP DATABASE [app's [db]]]; RESTORE DATABASE [app's [db]]] FROM DISK = '/app.bak' WITH NORECOVERY")
 		}
+
 		for title, column := range map[string]string{
 			"observe":        "recovery_fork",
 			"user databases": "family",
@@ -28,6 +30,7 @@ func TestTheProductKeepsAwayFromADatabaseThatIsBeingRestored(t *testing.T) {
 			if err != nil || q.res.Err() != nil {
 				t.Fatal(title, err, q.res.Err())
 			}
+
 			read := 0
 			for _, set := range q.res.Sets {
 				for i, c := range set.Columns {
@@ -36,6 +39,7 @@ func TestTheProductKeepsAwayFromADatabaseThatIsBeingRestored(t *testing.T) {
 					}
 				}
 			}
+
 			if want := map[bool]int{false: 1}[restoring]; read != want {
 				t.Errorf("%s, restoring %v: %s was read %d times, want %d", title, restoring, column, read, want)
 			}

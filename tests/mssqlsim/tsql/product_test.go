@@ -15,36 +15,44 @@ import (
 // server: the answers differ, but none may be an error of syntax or of a name.
 func TestTheProductsStatementsAreInTheSubset(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile("../../../pkg/sql/tsql/testdata/statements.golden")
 	if errors.Is(err, os.ErrNotExist) {
 		t.Skip("the product's golden statements are not there")
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	parts := strings.Split("\n"+string(b), "\n=== ")
 	if len(parts) < 20 {
 		t.Fatalf("only %d statements", len(parts))
 	}
+
 	for _, p := range parts[1:] {
 		title, text, _ := strings.Cut(p, "\n")
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
 			n := newVCluster().add("a", nil)
+
 			s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			// The databases that some of them name.
 			if _, err := n.exec(s, tsql.Request{
 				SQL: "CREATE DATABASE [app's [db]]]; CREATE DATABASE app",
 			}, time.Hour); err != nil {
 				t.Fatal(err)
 			}
+
 			q, err := n.exec(s, tsql.Request{SQL: text}, time.Hour)
 			if err != nil || q.err != nil {
 				t.Fatal(err, q.err)
 			}
+
 			for _, m := range q.res.Messages {
 				switch m.Number {
 				case 102, 105, 137, 156, 195, 207, 208, 209, 468, 2812, 4104, 40515:

@@ -32,19 +32,24 @@ func (ex *exec) Rows(r *bind.Object, used []bool) ([]engine.Row, error) {
 		if t == nil {
 			return nil, errs.New(208, 16, 0, "Invalid object name '%s'.", strings.ToLower(r.Name))
 		}
+
 		return t.Snapshot(), nil
 	}
+
 	if err := ex.in.CheckAccess(ex.hst, ex.s.id, r.DB, false); engine.Failed(err) {
 		return nil, err
 	}
+
 	seq, err := ex.in.Scan(ex.hst, ex.s.id, r.DB, r.Table.ID)
 	if err != nil {
 		return nil, err
 	}
+
 	var rows []engine.Row
 	for _, r := range seq {
 		rows = append(rows, r)
 	}
+
 	return rows, nil
 }
 
@@ -78,6 +83,7 @@ func makeBuiltins() map[string]builtin {
 	for _, add := range [...]func(map[string]builtin){clockFuncs, metaFuncs, serverFuncs, errorFuncs} {
 		add(m)
 	}
+
 	return m
 }
 

@@ -22,6 +22,7 @@ func (ex *exec) systemViews() views.Catalog {
 		major, _ := ex.rd.Version()
 		ex.s.views = views.Of(major)
 	}
+
 	return ex.s.views
 }
 
@@ -37,14 +38,17 @@ func (ex *exec) database(o parse.ObjName) (engine.DatabaseID, string, error) {
 				"If necessary, execute the stored procedure sp_addlinkedserver to add the server to sys.servers.",
 			o.Server)
 	}
+
 	if o.DB == "" {
 		id, name := ex.in.CurrentDatabase(ex.s.id)
 		return id, name, nil
 	}
+
 	id, ok := ex.in.LookupDatabase(o.DB)
 	if !ok {
 		return 0, "", errObject(o)
 	}
+
 	return id, o.DB, nil
 }
 
@@ -53,8 +57,10 @@ func (ex *exec) inDatabase(o parse.ObjName, want engine.DatabaseID) (is bool) {
 	_ = ex.do(func() error {
 		id, _, err := ex.database(o)
 		is = err == nil && id == want
+
 		return nil
 	})
+
 	return is
 }
 
@@ -70,29 +76,37 @@ func (ex *exec) Resolve(o parse.ObjName) (*bind.Object, error) {
 				Columns:  bind.ColumnsOf(t.Def()),
 			}, nil
 		}
+
 		return nil, errObject(o)
 	}
+
 	db, dbName, err := ex.database(o)
 	if err != nil {
 		return nil, err
 	}
+
 	schema := strings.ToLower(o.Schema)
 	if v := ex.systemViews().Find(db, schema, strings.ToLower(o.Name)); v != nil {
 		return &bind.Object{DB: db, Database: dbName, Schema: v.Schema, Name: v.Name, View: v, Columns: v.Columns}, nil
 	}
+
 	if schema == "sys" || schema == "information_schema" {
 		return nil, errObject(o)
 	}
+
 	if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, false); engine.Failed(err) {
 		return nil, err
 	}
+
 	if schema == "" {
 		schema = "dbo"
 	}
+
 	t, err := ex.in.LookupTable(ex.hst, ex.s.id, db, schema, o.Name)
 	if err != nil {
 		return nil, err
 	}
+
 	if t != nil {
 		return &bind.Object{
 			DB:       db,
@@ -103,13 +117,16 @@ func (ex *exec) Resolve(o parse.ObjName) (*bind.Object, error) {
 			Columns:  bind.ColumnsOf(t),
 		}, nil
 	}
+
 	m, err := ex.module(db, schema, o.Name, "V")
 	if err != nil {
 		return nil, err
 	}
+
 	if m != nil {
 		return &bind.Object{DB: db, Database: dbName, Schema: m.Schema, Name: m.Name, Module: m}, nil
 	}
+
 	return nil, errObject(o)
 }
 
@@ -119,14 +136,17 @@ func (ex *exec) module(db engine.DatabaseID, schema, name, typ string) (*engine.
 	if err != nil {
 		return nil, err
 	}
+
 	if schema == "" {
 		schema = "dbo"
 	}
+
 	for _, m := range l {
 		if strings.TrimSpace(m.Type) == typ && equalName(m.Name, name) && equalName(m.Schema, schema) {
 			return m, nil
 		}
 	}
+
 	return nil, nil
 }
 
@@ -141,9 +161,11 @@ func (ex *exec) allowed(r *bind.Object, permission string) error {
 	default:
 		return nil
 	}
+
 	if (ex.chain != 0 && ex.in.Chained(ex.chain, r.DB)) || ex.in.DatabasePermitted(ex.s.id, r.DB, id, permission) {
 		return nil
 	}
+
 	return errs.New(229, 14, 5, "The %s permission was denied on the object '%s', database '%s', schema '%s'.",
 		permission, r.Name, r.Database, r.Schema)
 }

@@ -13,38 +13,49 @@ func (ex *exec) restore(s *parse.RestoreStmt) error {
 	if s.Standby {
 		return errUnsupported(command + " WITH STANDBY")
 	}
+
 	if err := ex.outsideTransaction(command); err != nil {
 		return err
 	}
+
 	spec, err := ex.restoreSpec(s)
 	if spec.Verify {
 		command = spec.Command()
 	}
+
 	if err == nil && s.DB == nil {
 		err = ex.do(func() error { return ex.in.MayReadBackups(ex.s.id) })
 	}
+
 	if err != nil {
 		return terminated(command, err)
 	}
+
 	if spec.Devices, err = ex.readDevices(command, s); err != nil {
 		return err
 	}
+
 	if s.DB == nil && !spec.Verify {
 		if err := ex.describeMedia(s.Kind, spec); err != nil {
 			return terminated(command, err)
 		}
+
 		return nil
 	}
+
 	var t *engine.Transfer
 	if err := ex.do(func() (err error) { t, err = ex.in.BeginRestore(ex.hst, ex.s.id, spec); return err }); err != nil {
 		return err
 	}
+
 	defer ex.endTransfer(t)
+
 	if len(spec.Devices) > 0 {
 		if err := ex.transfer(t, command, s.Stats); err != nil {
 			return err
 		}
 	}
+
 	return ex.infos(ex.do(func() error { return ex.in.FinishRestore(ex.hst, t) }))
 }
 
@@ -55,26 +66,31 @@ func (ex *exec) restoreSpec(s *parse.RestoreStmt) (spec engine.RestoreSpec, err 
 	if s.Kind == "LOG" {
 		spec.Kind = engine.BackupLog
 	}
+
 	text := func(x parse.Expr) (t string) {
 		if err == nil && x != nil {
 			t, err = ex.text(x)
 		}
+
 		return t
 	}
 	spec.Database = text(s.DB)
 	for _, m := range s.Moves {
 		spec.Moves = append(spec.Moves, [2]string{text(m[0]), text(m[1])})
 	}
+
 	if err == nil && s.File != nil {
 		var v value
 		v, err = ex.option("FILE", s.File, sqltypes.TInt)
 		spec.Position = int(v.Int64())
 	}
+
 	if err == nil && s.StopAt != nil {
 		var v value
 		v, err = ex.option("STOPAT", s.StopAt, sqltypes.TDateTime2)
 		spec.StopAt = new(v.Time())
 	}
+
 	return spec, err
 }
 
@@ -84,9 +100,11 @@ func (ex *exec) option(name string, x parse.Expr, t sqltypes.Type) (value, error
 	if err == nil {
 		v, err = sqltypes.Cast(v, t, 0)
 	}
+
 	if err != nil || v.IsNull() {
 		return v, errs.New(3217, 16, 1, "Invalid value specified for %s parameter.", name)
 	}
+
 	return v, nil
 }
 
@@ -100,24 +118,29 @@ func (ex *exec) readDevices(command string, s *parse.RestoreStmt) ([]engine.Devi
 	if err != nil {
 		return nil, err
 	}
+
 	var devices []engine.Device
 	for _, path := range paths {
 		files, ok := ex.s.host.(Files)
 		if !ok {
 			return nil, terminated(command, errDevice(path, notSupported))
 		}
+
 		read := files.ReadFile
 		if large, ok := files.(LargeFiles); ok {
 			read = func(path string) ([]byte, error) {
 				return large.ReadDevice(path, s.DB != nil || s.Kind == "VERIFYONLY")
 			}
 		}
+
 		content, err := read(path)
 		if err != nil {
 			return nil, terminated(command, errFile(path, err, noFile))
 		}
+
 		devices = append(devices, engine.Device{Name: path, Content: content})
 	}
+
 	return devices, nil
 }
 
@@ -127,14 +150,17 @@ func (ex *exec) describeMedia(kind string, spec engine.RestoreSpec) error {
 	if err != nil {
 		return err
 	}
+
 	sets := media.Sets
 	if kind == "FILELISTONLY" || (kind == "HEADERONLY" && spec.Position > 0) {
 		set, err := media.Set(max(spec.Position, 1))
 		if err != nil {
 			return err
 		}
+
 		sets = []engine.MediaSet{*set}
 	}
+
 	var columns []Column
 	var rows []engine.Row
 	switch kind {
@@ -149,17 +175,21 @@ func (ex *exec) describeMedia(kind string, spec engine.RestoreSpec) error {
 				return err
 			}
 		}
+
 		major, _ := ex.major()
 		columns, rows = views.Headers(major, sets)
 	case "FILELISTONLY":
 		if err := ex.do(func() error { return ex.in.MayOpen(&sets[0].Header) }); err != nil {
 			return err
 		}
+
 		columns, rows = views.FileList(&sets[0].Header)
 	default:
 		columns, rows = views.Label(media.Label)
 	}
+
 	ex.rowsOut(columns, rows)
 	ex.done(cmdSelect, int64(len(rows)), true)
+
 	return nil
 }

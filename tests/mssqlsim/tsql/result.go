@@ -129,6 +129,7 @@ func (r *Results) ReturnValue(name string, v sqltypes.Value) {
 	if r.Outputs == nil {
 		r.Outputs = map[string]sqltypes.Value{}
 	}
+
 	r.Outputs[name] = v
 }
 
@@ -140,6 +141,7 @@ func (r *Results) Err() error {
 			return r.Messages[i]
 		}
 	}
+
 	return nil
 }
 
@@ -151,6 +153,7 @@ func (r *Results) Affected() int64 {
 			n += d.Count
 		}
 	}
+
 	return n
 }
 

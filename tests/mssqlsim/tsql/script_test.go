@@ -20,47 +20,61 @@ func show(r *tsql.Results, types bool) string {
 			if i > 0 {
 				b.WriteString("|")
 			}
+
 			name := c.Name
 			if name == "" {
 				name = "-"
 			}
+
 			b.WriteString(name)
+
 			if types {
 				b.WriteString(" " + c.Type.String())
 			}
 		}
+
 		b.WriteString("\n")
+
 		for _, row := range s.Rows {
 			for i, v := range row {
 				if i > 0 {
 					b.WriteString("|")
 				}
+
 				text := v.Format()
 				if text == "" {
 					text = "''"
 				}
+
 				b.WriteString(text)
 			}
+
 			b.WriteString("\n")
 		}
+
 		fmt.Fprintf(&b, "(%d rows)\n", len(s.Rows))
 	}
+
 	for _, m := range r.Messages {
 		proc := ""
 		if m.Procedure != "" {
 			proc = ", Procedure " + m.Procedure
 		}
+
 		if m.Number == 0 {
 			fmt.Fprintf(&b, "%s\n", m.Text)
 			continue
 		}
+
 		fmt.Fprintf(&b, "Msg %d, Level %d, State %d%s, Line %d: %s\n", m.Number, m.Class, m.State, proc, m.Line, m.Text)
 	}
+
 	for _, d := range r.Dones {
 		if d.Counted && d.Command != 0xC1 {
 			fmt.Fprintf(&b, "(%d rows affected)\n", d.Count)
 		}
 	}
+
 	return b.String()
 }
 
@@ -85,9 +99,11 @@ func TestScripts(t *testing.T) {
 					name = a.Key
 				}
 			}
+
 			if c.nodes[name] == nil {
 				c.add(name, nil)
 			}
+
 			return c.nodes[name]
 		}
 		arg := func(d *datadriven.TestData, key, def string) string {
@@ -96,6 +112,7 @@ func TestScripts(t *testing.T) {
 					return a.Vals[0]
 				}
 			}
+
 			return def
 		}
 		has := func(d *datadriven.TestData, key string) bool {
@@ -104,15 +121,18 @@ func TestScripts(t *testing.T) {
 					return true
 				}
 			}
+
 			return false
 		}
 		session := func(d *datadriven.TestData, n *vnode) (string, *tsql.Session, error) {
 			user := arg(d, "u", "sa")
 			password := arg(d, "p", "Passw0rd!")
+
 			key := n.name + "/" + arg(d, "s", "") + "/" + user
 			if s := sessions[key]; s != nil {
 				return key, s, nil
 			}
+
 			s, err := n.login(engine.LoginRequest{
 				User:           user,
 				Password:       password,
@@ -124,20 +144,24 @@ func TestScripts(t *testing.T) {
 			if err == nil {
 				sessions[key] = s
 			}
+
 			return key, s, err
 		}
 		run := func(d *datadriven.TestData, params []tsql.Param) string {
 			n := node(d)
+
 			key, s, err := session(d, n)
 			if err != nil {
 				return fmt.Sprintf("login: %v\n", err)
 			}
+
 			out := ""
 			if q := running[key]; q != nil {
 				c.pass(c.now.Add(10*time.Minute), func() bool { return q.task.ended })
 				out += "earlier: " + show(&q.res, false)
 				delete(running, key)
 			}
+
 			q, err := n.exec(s, tsql.Request{SQL: d.Input, Params: params}, 10*time.Minute)
 			out += show(&q.res, has(d, "types"))
 			if err != nil {
@@ -146,9 +170,11 @@ func TestScripts(t *testing.T) {
 				out += "session: " + q.err.Error() + "\n"
 				delete(sessions, key)
 			}
+
 			if out == "" {
 				out = "ok\n"
 			}
+
 			return out
 		}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -162,6 +188,7 @@ func TestScripts(t *testing.T) {
 						}
 					}
 				})
+
 				return ""
 			case "sql":
 				return run(d, nil)
@@ -173,24 +200,31 @@ func TestScripts(t *testing.T) {
 						if n, err := sqltypes.Cast(v, sqltypes.TInt, 0); err == nil {
 							v = n
 						}
+
 						params = append(params, tsql.Param{Name: a.Key, Value: v})
 					}
 				}
+
 				return run(d, params)
 			case "bg":
 				n := node(d)
+
 				key, s, err := session(d, n)
 				if err != nil {
 					return err.Error()
 				}
+
 				running[key] = n.begin(s, tsql.Request{SQL: d.Input})
+
 				return "started\n"
 			case "run":
 				dur, err := time.ParseDuration(d.CmdArgs[0].Key)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				c.pass(c.now.Add(dur), func() bool { return false })
+
 				return ""
 			case "kill", "start":
 				n := c.nodes[d.CmdArgs[0].Key]
@@ -199,18 +233,22 @@ func TestScripts(t *testing.T) {
 						delete(sessions, k)
 					}
 				}
+
 				if d.Cmd == "kill" {
 					n.kill()
 				} else {
 					n.cfg.SingleUser = has(d, "single")
 					n.start()
 				}
+
 				return ""
 			case "cut", "heal":
 				c.cut[d.CmdArgs[0].Key] = d.Cmd == "cut"
 				return ""
 			}
+
 			t.Fatalf("unknown command %s", d.Cmd)
+
 			return ""
 		})
 	})

@@ -15,27 +15,34 @@ func (ex *exec) serverDDL(fn func() error) error {
 	if ex.s.doomed {
 		return errDoomed()
 	}
+
 	var auto bool
+
 	var lock engine.WaitID
 	err := ex.do(func() (err error) {
 		auto = ex.begin()
 		lock, err = ex.in.LockTable(ex.hst, ex.s.id, engine.MasterID, engine.ServerCatalog, engine.LockExclusive)
+
 		return err
 	})
 	if err == nil {
 		err = ex.waitLock(lock)
 	}
+
 	if err == nil {
 		err = ex.do(func() error {
 			const mark = "\x00statement"
 			ex.in.Savepoint(ex.s.id, mark)
+
 			err := ex.infos(fn())
 			if err != nil {
 				ex.in.RollbackTo(ex.s.id, mark)
 			}
+
 			return err
 		})
 	}
+
 	return ex.finish(auto, err)
 }
 
@@ -46,6 +53,7 @@ func (ex *exec) serverRole(s *parse.RoleStmt) error {
 	case "RENAME":
 		return ex.in.RenameServerRole(ex.hst, ex.s.id, s.Name, s.NewName)
 	}
+
 	return ex.in.DropServerRole(ex.hst, ex.s.id, s.Name)
 }
 
@@ -56,9 +64,11 @@ func (ex *exec) role(s *parse.RoleStmt) error {
 	case "RENAME":
 		return errUnsupported("ALTER ROLE … WITH NAME")
 	}
+
 	if s.IfExists && !ex.userExists(s.Name) {
 		return nil
 	}
+
 	return ex.infos(ex.in.DropRole(ex.hst, ex.s.id, s.Name))
 }
 
@@ -67,10 +77,12 @@ func (ex *exec) executeAs(s *parse.ExecuteAsStmt) error {
 	if err != nil {
 		return err
 	}
+
 	return ex.do(func() error {
 		if s.Kind == "USER" {
 			return ex.in.ExecuteAsUser(ex.hst, ex.s.id, name, s.NoRevert)
 		}
+
 		return ex.in.ExecuteAsLogin(ex.hst, ex.s.id, name, s.NoRevert)
 	})
 }
@@ -87,6 +99,7 @@ func passwordFuncs(m map[string]builtin) {
 			if err != nil {
 				return h, err
 			}
+
 			return boolOrNull(ex.in.PasswordMatches(h.Bytes(), funcs.Text(a[0])), true), nil
 		},
 	}
@@ -115,6 +128,7 @@ func passwordFuncs(m map[string]builtin) {
 			case time.Time:
 				return sqltypes.NewDateTime(v).AsVariant(), nil
 			}
+
 			return sqltypes.Null(sqltypes.TVariant), nil
 		},
 	}

@@ -16,9 +16,11 @@ func (ex *exec) placed(m sqltypes.Error, line int, proc string) Message {
 	if line == 0 {
 		line = ex.line
 	}
+
 	if proc == "" {
 		proc = ex.proc
 	}
+
 	return Message{
 		Number:    m.Number,
 		State:     m.State,
@@ -36,6 +38,7 @@ func (ex *exec) done(cmd uint16, count int64, counted bool) {
 	if counted {
 		ex.s.rowCount = count
 	}
+
 	ex.out.Done(Done{Count: count, Counted: counted && !ex.s.opts.nocount, Command: cmd, InProc: ex.depth+ex.inSys > 0})
 }
 
@@ -45,9 +48,11 @@ func (ex *exec) infos(err error) error {
 	if err == nil || engine.Failed(err) {
 		return err
 	}
+
 	for _, m := range engine.Messages(err) {
 		ex.message(sqltypes.Error{Number: m.Number, Class: m.Class, State: m.State, Message: m.Message}, 0, "")
 	}
+
 	return nil
 }
 
@@ -56,6 +61,7 @@ func (ex *exec) report(se *errs.Error) {
 	for _, m := range se.Before {
 		ex.message(m, se.Line, se.Proc)
 	}
+
 	m := ex.placed(se.Msg, se.Line, se.Proc)
 	m.NoWait = se.NoWait
 	if m.Class >= 20 {
@@ -63,6 +69,7 @@ func (ex *exec) report(se *errs.Error) {
 	} else {
 		ex.s.errors.user++
 	}
+
 	ex.out.Message(m)
 	ex.out.Done(Done{Failed: true, Command: cmdOther, InProc: ex.depth > 0})
 }
@@ -75,11 +82,14 @@ func (ex *exec) rowsOut(cols []Column, rows []engine.Row) {
 			return
 		}
 	}
+
 	if s, ok := ex.out.(SetSink); ok {
 		s.Set(cols, rows)
 		return
 	}
+
 	ex.out.Columns(cols)
+
 	for _, r := range rows {
 		ex.out.Row(r)
 	}
@@ -97,5 +107,6 @@ func (c *collector) add(cols []Column, rows []engine.Row) {
 		c.bad = true
 		return
 	}
+
 	c.rows = append(c.rows, rows...)
 }

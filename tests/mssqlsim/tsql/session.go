@@ -152,9 +152,11 @@ func openSession(
 		s.user = running[views.UserOptions]
 	})
 	s.opts = defaultOptions(s.user)
+
 	if err != nil && engine.Failed(err) {
 		return nil, err
 	}
+
 	return s, nil
 }
 
@@ -173,6 +175,7 @@ func (s *Session) Run(ctx context.Context, r Request, out ResultSink) error {
 	if s.broken.Load() {
 		return ErrBroken
 	}
+
 	s.spent = 0
 	s.steps = 0
 	ex := &exec{s: s, ctx: ctx, out: out, vars: varScope{}}
@@ -181,28 +184,34 @@ func (s *Session) Run(ctx context.Context, r Request, out ResultSink) error {
 		in.BeginRequest(now, s.id, command, r.SQL)
 		s.server = in.ServerName()
 	})
+
 	err := ex.request(r)
 	if err != nil && s.opts.xactAbort && s.tranCount > 0 && !s.broken.Load() {
 		// an attention under XACT_ABORT rolls back
 		ex.rollbackAll()
 	}
+
 	s.host.Do(func(now time.Time, in *engine.Instance) {
 		if in.Exited() {
 			s.broken.Store(true)
 			return
 		}
+
 		in.CountErrors(s.errors.user, s.errors.fatal)
 		s.errors.user = 0
 		s.errors.fatal = 0
 		in.EndRequest(now, s.id)
 	})
+
 	var q *errQuit
 	if errors.As(err, &q) {
 		err = q.err
 	}
+
 	if s.broken.Load() {
 		return ErrBroken
 	}
+
 	return err
 }
 
@@ -212,10 +221,12 @@ func commandOf(r Request) string {
 	if text == "" {
 		return "EXECUTE"
 	}
+
 	t := strings.TrimSpace(text)
 	if n := strings.IndexAny(t, " \t\r\n;("); n > 0 {
 		t = t[:n]
 	}
+
 	switch t = strings.ToUpper(t); t {
 	case "EXEC":
 		return "EXECUTE"
@@ -226,11 +237,14 @@ func commandOf(r Request) string {
 				return t + " " + w
 			}
 		}
+
 		return t
 	}
+
 	if len(t) > 32 || !parse.Reserved(t) {
 		return "SELECT"
 	}
+
 	return t
 }
 
@@ -247,11 +261,13 @@ func (s *Session) parse(text string) (*parse.Batch, *errs.Error) {
 			return c.b, c.b.Err
 		}
 	}
+
 	b, err := s.cache.Parse(text)
 	if b != nil {
 		s.recent[s.next%len(s.recent)] = recentBatch{text: text, b: b}
 		s.next++
 	}
+
 	return b, err
 }
 
@@ -261,6 +277,7 @@ func (s *Session) spend() error {
 	if s.Limit > 0 && s.spent > s.Limit {
 		return &errQuit{ErrStatementLimit}
 	}
+
 	return nil
 }
 
@@ -270,11 +287,13 @@ func (s *Session) State() State {
 	if s.tranCount > 0 {
 		st.Transaction = s.tranID
 	}
+
 	s.host.Do(func(_ time.Time, in *engine.Instance) {
 		if !in.Exited() && !s.broken.Load() {
 			_, st.Database = in.CurrentDatabase(s.id)
 		}
 	})
+
 	return st
 }
 
@@ -284,21 +303,26 @@ func (s *Session) Reset(ctx context.Context, keepTransaction bool) error {
 	if s.broken.Load() {
 		return ErrBroken
 	}
+
 	if s.tranCount > 0 && !keepTransaction {
 		(&exec{s: s, ctx: ctx, out: Discard{}, vars: varScope{}}).rollbackAll()
 	}
+
 	s.opts = defaultOptions(s.user)
 	s.temp = map[string]*memtable.Table{}
 	s.lastError = 0
+
 	s.rowCount = 0
 	var err error
 	if s.tranCount == 0 {
 		s.host.Do(func(now time.Time, in *engine.Instance) { err = in.ResetSession(now, s.id) })
 	}
+
 	if engine.Failed(err) {
 		s.broken.Store(true)
 		return ErrBroken
 	}
+
 	return nil
 }
 

@@ -32,12 +32,15 @@ func costlyPair(t *testing.T, costs engine.Costs, readings engine.Readings) (c *
 	c.readings = readings
 	trust(t, c, func(cfg *engine.Config) { cfg.Timings.Costs = costs }, "a", "b")
 	makeGroup(t, c, "", "a", "b")
+
 	for _, name := range []string{"shop", "tiny"} {
 		c.nodes["a"].sql(t,
 			"CREATE DATABASE "+name+"; BACKUP DATABASE "+name+
 				" TO DISK = 'NUL'; ALTER AVAILABILITY GROUP ag1 ADD DATABASE "+name)
 	}
+
 	c.wait(20 * time.Second)
+
 	return c, c.nodes["a"], c.nodes["b"]
 }
 
@@ -67,6 +70,7 @@ func TestSize_QueuesDrainAtTheirRates(t *testing.T) {
 
 func TestSize_APromotionWaitsForRedo(t *testing.T) {
 	t.Parallel()
+
 	for role, readings := range map[string]engine.Readings{
 		"PRIMARY":   {},
 		"RESOLVING": {RedoBeforeRole: true},
@@ -77,6 +81,7 @@ func TestSize_APromotionWaitsForRedo(t *testing.T) {
 		b.begin(b.sa(t), tsql.Request{SQL: takeOver})
 		c.wait(45 * time.Second)
 		b.is(t, ownRole, role)
+
 		switch role {
 		case "PRIMARY":
 			b.is(t, userStates, "RECOVERING;ONLINE")
@@ -85,6 +90,7 @@ func TestSize_APromotionWaitsForRedo(t *testing.T) {
 			b.is(t, "SELECT command FROM sys.dm_exec_requests WHERE wait_type = 'HADR_DATABASE_WAIT_FOR_RECOVERY'",
 				"ALTER AVAILABILITY GROUP")
 		}
+
 		c.wait(50 * time.Second)
 		b.is(t, ownRole, "PRIMARY")
 		b.is(t, userStates, "ONLINE;ONLINE")
@@ -93,6 +99,7 @@ func TestSize_APromotionWaitsForRedo(t *testing.T) {
 
 func TestSize_AnOpenTransactionIsRolledBackAndReverted(t *testing.T) {
 	t.Parallel()
+
 	for role, readings := range map[string]engine.Readings{"SECONDARY": {}, "RESOLVING": {RollbackBeforeRole: true}} {
 		c, a, b := costlyPair(t, engine.Costs{UndoGigabyte: 10 * time.Second}, readings)
 		a.sql(t, stillOpen)
@@ -127,6 +134,7 @@ func TestSize_OfflineCanWaitForTheRollback(t *testing.T) {
 		OfflineWaitsForRollback: true,
 	})
 	a.sql(t, stillOpen)
+
 	began := c.now
 	if a.sql(t, takeOffline); c.now.Sub(began) != 100*time.Second {
 		t.Errorf("OFFLINE took %s, want 100 s", c.now.Sub(began))
@@ -152,6 +160,7 @@ func TestSize_CrashRecoveryOfAnInstance(t *testing.T) {
 
 func TestSize_OnlyViewsOfDatabasesAreSlow(t *testing.T) {
 	t.Parallel()
+
 	c, a, _ := costlyPair(t, engine.Costs{ViewDatabase: time.Second}, engine.Readings{})
 	for query, want := range map[string]time.Duration{ownRole: 0, "SELECT 1" + ofShop: 2 * time.Second} {
 		began := c.now

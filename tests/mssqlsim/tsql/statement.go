@@ -22,12 +22,15 @@ func (ex *exec) statement(n *parse.Node) (signal, error) {
 		if err != nil {
 			return sigNone, err
 		}
+
 		if ok {
 			return ex.one(s.Then)
 		}
+
 		if s.Els != nil {
 			return ex.one(s.Els)
 		}
+
 		return sigNone, nil
 	case *parse.WhileStmt:
 		return ex.while(s)
@@ -41,17 +44,21 @@ func (ex *exec) statement(n *parse.Node) (signal, error) {
 			if err == nil {
 				v, err = sqltypes.Cast(v, sqltypes.TInt, 0)
 			}
+
 			if err != nil {
 				return sigNone, err
 			}
+
 			ex.status = int32(v.Int64())
 		}
+
 		return sigReturn, nil
 	case *parse.TryStmt:
 		return ex.try(s)
 	case *parse.ExecStmt:
 		return ex.execute(s)
 	}
+
 	return sigNone, ex.simple(n)
 }
 
@@ -60,17 +67,21 @@ func (ex *exec) while(s *parse.WhileStmt) (signal, error) {
 		if err := ex.ctx.Err(); err != nil {
 			return sigAbort, &errQuit{err}
 		}
+
 		if err := ex.s.spend(); err != nil {
 			return sigAbort, err
 		}
+
 		ok, err := ex.condition(s.Cond)
 		if err != nil || !ok {
 			return sigNone, err
 		}
+
 		sig, err := ex.one(s.Body)
 		if err != nil {
 			return sig, err
 		}
+
 		switch sig {
 		case sigBreak:
 			return sigNone, nil
@@ -84,16 +95,20 @@ func (ex *exec) try(s *parse.TryStmt) (signal, error) {
 	ex.trying++
 	sig, err := ex.list(s.Try)
 	ex.trying--
+
 	if err == nil {
 		return sig, nil
 	}
+
 	var se *errs.Error
 	if !errors.As(err, &se) || se.Uncatchable {
 		return sig, err
 	}
+
 	ex.s.caught = append(ex.s.caught, se)
 	sig, err = ex.list(s.Catch)
 	ex.s.caught = ex.s.caught[:len(ex.s.caught)-1]
+
 	return sig, err
 }
 
@@ -107,6 +122,7 @@ func (ex *exec) simple(n *parse.Node) error {
 		if err != nil {
 			return err
 		}
+
 		return ex.Assign(s.Name, s.Op, v)
 	case *parse.DeclareStmt:
 		return ex.declare(s)
@@ -115,10 +131,13 @@ func (ex *exec) simple(n *parse.Node) error {
 		if err != nil {
 			return err
 		}
+
 		if t == "" {
 			t = " "
 		}
+
 		ex.message(sqltypes.Error{Number: 0, Class: 0, State: 1, Message: sqltypes.CutText(t, 4000)}, 0, "")
+
 		return nil
 	case *parse.RaiseStmt:
 		return ex.raiserror(s)
@@ -157,6 +176,7 @@ func (ex *exec) simple(n *parse.Node) error {
 	case *parse.EmptyStmt:
 		return nil
 	}
+
 	return ex.serverStatement(n)
 }
 
@@ -165,25 +185,32 @@ func (ex *exec) selectStatement(s *parse.SelectStmt) error {
 	if err := ex.do(sel.run); err != nil {
 		return err
 	}
+
 	if sel.takes > 0 {
 		if err := ex.sleep(sel.takes); err != nil {
 			return err
 		}
 	}
+
 	bq := sel.q
 	rows := sel.rows
 	n := sel.n
+
 	if bq.Into != nil {
 		return ex.selectInto(bq, rows)
 	}
+
 	if !bq.Assigns {
 		if limit := ex.s.opts.rowCount; limit > 0 && int64(len(rows)) > limit {
 			rows = rows[:limit]
 			n = limit
 		}
+
 		ex.rowsOut(bq.Columns, rows)
 	}
+
 	ex.done(cmdSelect, n, true)
+
 	return nil
 }
 
@@ -202,16 +229,19 @@ func (sel *selecting) run() error {
 	if err != nil {
 		return err
 	}
+
 	sel.q, sel.ex.rd.SetName = p.Query, soughtSet(sel.s.Q)
 	sel.rows, sel.n, err = sel.ex.answer(p)
 	for i := range p.memo.count {
 		if p.memo.reads[i].view.OpensDatabases {
 			sel.takes = sel.ex.in.ViewDelay()
 		}
+
 		if p.memo.reads[i].view.Name == "backupset" && (sel.ex.rd.SetName == "" || sel.n == 0) {
 			sel.takes = max(sel.takes, sel.ex.in.HistoryDelay(time.Time{}))
 		}
 	}
+
 	return err
 }
 
@@ -220,10 +250,12 @@ func (ex *exec) waitfor(s *parse.WaitforStmt) error {
 	if err != nil {
 		return err
 	}
+
 	v, err := sqltypes.Cast(sqltypes.NewVarChar(t), sqltypes.TTime, 0)
 	if err != nil || strings.TrimSpace(t) == "" {
 		return errs.New(148, 15, 1, "Incorrect time syntax in time string '%s' used with WAITFOR.", t)
 	}
+
 	_, ticks, _ := v.DayTicks()
 	d := time.Duration(ticks) * 100
 	if s.Time {
@@ -231,15 +263,19 @@ func (ex *exec) waitfor(s *parse.WaitforStmt) error {
 		if err := ex.do(func() error {
 			_, n, _ := sqltypes.NewTime(sqltypes.TTime, ex.now).DayTicks()
 			now = time.Duration(n) * 100
+
 			return nil
 		}); err != nil {
 			return err
 		}
+
 		if d < now {
 			d += 24 * time.Hour
 		}
+
 		d -= now
 	}
+
 	return ex.sleep(d)
 }
 
@@ -248,15 +284,18 @@ func (ex *exec) use(db string) error {
 	if err := ex.do(func() error {
 		err := ex.infos(ex.in.UseDatabase(ex.hst, ex.s.id, db))
 		_, name = ex.in.CurrentDatabase(ex.s.id)
+
 		return err
 	}); err != nil {
 		return err
 	}
+
 	ex.message(sqltypes.Error{
 		Number:  5701,
 		Class:   0,
 		State:   1,
 		Message: "Changed database context to '" + name + "'.",
 	}, 0, "")
+
 	return nil
 }

@@ -10,6 +10,7 @@ func TestAResumeThatIsLostWithTheLinkIsToldAgain(t *testing.T) {
 		"ALTER DATABASE shop SET HADR SUSPEND; WAITFOR DELAY '00:00:01'; ALTER DATABASE shop SET HADR RESUME; "+
 			"ALTER ENDPOINT e STATE = STOPPED; "+
 			"WAITFOR DELAY '00:00:03'; ALTER ENDPOINT e STATE = STARTED; WAITFOR DELAY '00:00:20'")
+
 	r := c.nodes["a"].sql(t,
 		"SELECT r.replica_server_name, s.synchronization_state_desc, "+
 			"s.is_suspended FROM sys.dm_hadr_database_replica_states s JOIN sys.availability_replicas r ON "+

@@ -23,6 +23,7 @@ func plain(f func(ex *exec, args []param.Arg) error) sysProc {
 		if err != nil {
 			end.status = 1
 		}
+
 		return end, sigNone, err
 	}
 }
@@ -36,8 +37,10 @@ func systemProcedure(schema, name string) sysProc {
 		case "load":
 			return plain((*exec).load)
 		}
+
 		return nil
 	}
+
 	switch name {
 	case "sp_executesql":
 		return (*exec).spExecuteSQL
@@ -59,6 +62,7 @@ func systemProcedure(schema, name string) sysProc {
 			if err != nil {
 				return err
 			}
+
 			return ex.serverDDL(func() error {
 				return ex.in.AlterServerRole(ex.hst, ex.s.id, a.Text(1), a.Text(0), name == "sp_addsrvrolemember")
 			})
@@ -69,6 +73,7 @@ func systemProcedure(schema, name string) sysProc {
 			if err != nil {
 				return err
 			}
+
 			return ex.ddl(func() error {
 				return ex.infos(ex.in.AlterRole(ex.hst, ex.s.id, a.Text(0), a.Text(1), name == "sp_addrolemember"))
 			})
@@ -96,6 +101,7 @@ func systemProcedure(schema, name string) sysProc {
 	case "sp_who", "sp_who2":
 		return plain((*exec).spWho)
 	}
+
 	return nil
 }
 
@@ -105,40 +111,49 @@ func (ex *exec) spExecuteSQL(args []param.Arg) (callEnd, signal, error) {
 		return end, sigNone, errs.New(201, 16, 10,
 			"Procedure or function 'sp_executesql' expects parameter '@statement', which was not supplied.")
 	}
+
 	stmt := args[0]
 	rest := args[1:]
+
 	if !stmt.Value.Type().IsUnicode() && !stmt.Value.IsNull() {
 		return end, sigNone, errs.New(214, 16, 2,
 			"Procedure expects parameter '@statement' of type 'ntext/nchar/nvarchar'.")
 	}
+
 	vars := varScope{}
 	if len(rest) > 0 {
 		if !rest[0].Value.Type().IsUnicode() && !rest[0].Value.IsNull() {
 			return end, sigNone, errs.New(214, 16, 3,
 				"Procedure expects parameter '@params' of type 'ntext/nchar/nvarchar'.")
 		}
+
 		params, err := parse.Declaration(rest[0].Value.Text())
 		if err != nil {
 			se := *errs.Of(err)
 			se.Abort = false
+
 			return end, sigNone, &se
 		}
+
 		vals := rest[1:]
 		if vars, err = ex.bindArgs("sp_executesql", params, vals); err != nil {
 			return end, sigNone, err
 		}
+
 		for i := range vals {
 			if vals[i].Name == "" && i < len(params) {
 				vals[i].Name = params[i].Name
 			}
 		}
 	}
+
 	sig, err := ex.dynamic(stmt.Value.Text(), vars, "")
 	for i := range args {
 		if v := vars[args[i].Name]; v != nil && args[i].Output != "" && v.Table == nil {
 			end.outputs[args[i].Name] = v.Value
 		}
 	}
+
 	return end, sig, err
 }
 
@@ -147,6 +162,7 @@ func (ex *exec) spSetSessionContext(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	switch key := a.Text(0); {
 	case a[0].Default || a[0].Value.IsNull() || key == "":
 		return errs.New(225, 16, 1,
@@ -155,14 +171,17 @@ func (ex *exec) spSetSessionContext(args []param.Arg) error {
 		return errs.New(15666, 16, 1,
 			"Cannot set key '%s' in the session context. The size of the key cannot exceed 256 bytes.", key)
 	}
+
 	if a[1].Default {
 		return errs.New(201, 16, 4,
 			"Procedure or function 'sp_set_session_context' expects parameter '@value', which was not supplied.")
 	}
+
 	ro, err := a.Int(2, 0)
 	if err != nil {
 		return err
 	}
+
 	return ex.do(func() error {
 		return ex.infos(ex.in.SetSessionContext(ex.hst, ex.s.id, a.Text(0), a.Text(1), a[1].Value.IsNull(), ro != 0))
 	})
@@ -173,6 +192,7 @@ func msdbProcedure(name string) sysProc {
 	if name == "sp_delete_backuphistory" {
 		return plain((*exec).spDeleteBackupHistory)
 	}
+
 	return agentProcedure(name)
 }
 
@@ -181,6 +201,7 @@ func agentProcedure(name string) sysProc {
 	if !jobs.Known(name) {
 		return nil
 	}
+
 	return func(ex *exec, args []param.Arg) (callEnd, signal, error) {
 		c, err := jobs.New(name, args)
 		if err == nil {
@@ -188,10 +209,12 @@ func agentProcedure(name string) sysProc {
 				return c.Run(ex.hst, ex.in, ex.s.id, func(m *sqltypes.Error) { ex.message(*m, 0, "") })
 			})
 		}
+
 		end := callEnd{outputs: c.Outputs}
 		if err != nil {
 			end.status = 1
 		}
+
 		return end, sigNone, err
 	}
 }
@@ -204,14 +227,17 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	interval, err := a.Int(0, 0)
 	if err != nil {
 		return err
 	}
+
 	if interval < 0 || (interval > 0 && interval < 5) {
 		return errs.New(15600, 15, 1,
 			"An invalid parameter or option was specified for procedure 'sp_server_diagnostics'.")
 	}
+
 	cols := []Column{
 		{Name: "create_time", Type: sqltypes.TDateTime},
 		{Name: "component_type", Type: sqltypes.TSysName},
@@ -227,11 +253,13 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 	}); err != nil {
 		return err
 	}
+
 	pause := diagnosticsTime
 	for {
 		if err := ex.sleep(pause); err != nil {
 			return err
 		}
+
 		var rows []engine.Row
 		if err := ex.do(func() error {
 			l, err := ex.in.Diagnostics(ex.hst, ex.s.id)
@@ -245,15 +273,19 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 					sqltypes.NewText(sqltypes.TVarCharMax, d.Data),
 				})
 			}
+
 			return err
 		}); err != nil {
 			return err
 		}
+
 		ex.rowsOut(cols, rows)
 		ex.done(cmdSelect, int64(len(rows)), true)
+
 		if interval == 0 {
 			return nil
 		}
+
 		pause = time.Duration(interval) * time.Second
 	}
 }
@@ -263,14 +295,17 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	log, err := a.Int(0, 0)
 	if err != nil {
 		return err
 	}
+
 	typ, err := a.Int(1, 1)
 	if err != nil {
 		return err
 	}
+
 	cols := []Column{
 		{Name: "LogDate", Type: sqltypes.TDateTime, Nullable: true},
 		{Name: "ProcessInfo", Type: sqltypes.TNVarChar(12), Nullable: true},
@@ -280,10 +315,13 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 		// no agent log
 		ex.rowsOut(cols, nil)
 		ex.done(cmdSelect, 0, true)
+
 		return nil
 	}
+
 	from := a[4].Value
 	to := a[5].Value
+
 	desc := strings.EqualFold(a.Text(6), "desc")
 	var rows []engine.Row
 	if err := ex.do(func() error {
@@ -293,19 +331,24 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 			if (!from.IsNull() && sqltypes.Order(d, from) < 0) || (!to.IsNull() && sqltypes.Order(d, to) > 0) {
 				continue
 			}
+
 			rows = append(rows, engine.Row{d, sqltypes.NewNVarChar(r.Process), sqltypes.NewNVarChar(r.Text)})
 		}
+
 		return err
 	}); err != nil {
 		return err
 	}
+
 	if desc {
 		for i, j := 0, len(rows)-1; i < j; i, j = i+1, j-1 {
 			rows[i], rows[j] = rows[j], rows[i]
 		}
 	}
+
 	ex.rowsOut(cols, rows)
 	ex.done(cmdSelect, int64(len(rows)), true)
+
 	return nil
 }
 
@@ -320,8 +363,10 @@ func (ex *exec) fault(args []param.Arg) error {
 			if err != nil {
 				return err
 			}
+
 			text = v.Text()
 		}
+
 		switch {
 		case a.Name == "@kind" || (a.Name == "" && i == 0):
 			kind = text
@@ -334,6 +379,7 @@ func (ex *exec) fault(args []param.Arg) error {
 			rest[strings.TrimPrefix(a.Name, "@")] = text
 		}
 	}
+
 	return ex.do(func() error { return ex.infos(ex.in.Fault(ex.hst, ex.s.id, kind, rest)) })
 }
 
@@ -343,6 +389,7 @@ func (ex *exec) load(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
+
 	var n [5]int64
 	for i := range n {
 		if text := a.Text(i + 1); text != "" {
@@ -351,6 +398,7 @@ func (ex *exec) load(args []param.Arg) error {
 			}
 		}
 	}
+
 	return ex.do(func() error {
 		return ex.in.Load(ex.hst, ex.s.id, engine.LoadSpec{
 			Database: a.Text(0),
@@ -367,6 +415,7 @@ func (ex *exec) spWho(args []param.Arg) error {
 	if len(args) > 1 {
 		return errs.New(8144, 16, 2, "Procedure or function sp_who has too many arguments specified.")
 	}
+
 	cols := []Column{
 		{Name: "spid", Type: sqltypes.TSmallInt},
 		{Name: "ecid", Type: sqltypes.TSmallInt},
@@ -384,10 +433,12 @@ func (ex *exec) spWho(args []param.Arg) error {
 		if err != nil {
 			return err
 		}
+
 		names := map[engine.DatabaseID]string{}
 		for _, d := range ex.in.Databases(ex.hst, ex.s.id) {
 			names[d.DatabaseID] = d.Name
 		}
+
 		for _, s := range l {
 			rows = append(rows, engine.Row{
 				sqltypes.NewSmallInt(int16(s.ID)),
@@ -398,11 +449,14 @@ func (ex *exec) spWho(args []param.Arg) error {
 				sqltypes.NewNVarChar("AWAITING COMMAND"), sqltypes.NewInt(0),
 			})
 		}
+
 		return nil
 	}); err != nil {
 		return err
 	}
+
 	ex.rowsOut(cols, rows)
 	ex.done(cmdSelect, int64(len(rows)), true)
+
 	return nil
 }

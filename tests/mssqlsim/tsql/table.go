@@ -31,12 +31,14 @@ func (e *engineTable) Scan() ([]engine.RowID, []engine.Row, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var ids []engine.RowID
 	var rows []engine.Row
 	for id, r := range seq {
 		ids = append(ids, id)
 		rows = append(rows, r)
 	}
+
 	return ids, rows, nil
 }
 
@@ -67,5 +69,6 @@ func wholeNumber(v value) int64 {
 	if err != nil {
 		return 0
 	}
+
 	return w.Int64()
 }

@@ -41,6 +41,7 @@ func (*exec) TableFunction(schema, name string) (bind.TableFunction, bool) {
 		columns, _ := views.FileStats(nil)
 		return bind.TableFunction{Min: 2, Max: 2, Columns: columns, Rows: fileStats}, true
 	}
+
 	return bind.TableFunction{}, false
 }
 
@@ -48,75 +49,93 @@ func stringSplit(_ bind.Session, a []value) ([]engine.Row, error) {
 	if a[0].IsNull() || a[1].IsNull() {
 		return nil, nil
 	}
+
 	s, err := sqltypes.Cast(a[0], sqltypes.TNVarCharMax, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	sep, err := sqltypes.Cast(a[1], sqltypes.TNVarCharMax, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	if sqltypes.TextLen(sep.Text()) != 1 {
 		return nil, errs.New(214, 16, 11, "Procedure expects parameter 'separator' of type 'nchar(1)/nvarchar(1)'.")
 	}
+
 	var rows []engine.Row
 	for _, p := range strings.Split(s.Text(), sep.Text()) {
 		rows = append(rows, engine.Row{sqltypes.NewNVarChar(p)})
 	}
+
 	return rows, nil
 }
 
 // logStats is sys.dm_db_log_stats, of the database with an ID.
 func logStats(s bind.Session, a []value) ([]engine.Row, error) {
 	ex := s.(*exec)
+
 	id, err := sqltypes.Cast(a[0], sqltypes.TInt, 0)
 	if err != nil || id.IsNull() {
 		return nil, err
 	}
+
 	stats, ok := ex.in.LogStats(ex.hst, ex.s.id, engine.DatabaseID(id.Int64()))
 	if !ok {
 		return nil, nil
 	}
+
 	if err := ex.in.Admitted(ex.s.id, stats.DatabaseID); err != nil {
 		return nil, err
 	}
+
 	_, rows := views.LogStats([]engine.LogStatsRow{stats})
+
 	return rows, nil
 }
 
 // fileStats is sys.dm_io_virtual_file_stats, of a database and a file by their IDs. NULL stands for all.
 func fileStats(s bind.Session, a []value) ([]engine.Row, error) {
 	ex := s.(*exec)
+
 	db, err := sqltypes.Cast(a[0], sqltypes.TInt, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	file, err := sqltypes.Cast(a[1], sqltypes.TInt, 0)
 	if err != nil {
 		return nil, err
 	}
+
 	stats, err := ex.in.FileStats(ex.hst, ex.s.id)
 	_, rows := views.FileStats(slices.DeleteFunc(stats, func(r engine.FileStatsRow) bool {
 		return (!db.IsNull() && db.Int64() != int64(r.DatabaseID)) ||
 			(!file.IsNull() && file.Int64() != int64(r.FileID))
 	}))
+
 	return rows, err
 }
 
 // sqlText is sys.dm_exec_sql_text: handles are made by sys.dm_exec_requests and carry the session.
 func sqlText(s bind.Session, a []value) ([]engine.Row, error) {
 	ex := s.(*exec)
+
 	if a[0].IsNull() {
 		return nil, nil
 	}
+
 	h, err := sqltypes.Cast(a[0], sqltypes.TVarBinary(64), 0)
 	if err != nil {
 		return nil, err
 	}
+
 	reqs, err := ex.in.Requests(ex.hst, ex.s.id)
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range reqs {
 		if string(views.SQLHandle(&reqs[i])) == string(h.Bytes()) {
 			return []engine.Row{{
@@ -125,5 +144,6 @@ func sqlText(s bind.Session, a []value) ([]engine.Row, error) {
 			}}, nil
 		}
 	}
+
 	return nil, nil
 }

@@ -28,6 +28,7 @@ func (ex *exec) rollbackAll() {
 		if ex.in.InTransaction(ex.s.id) {
 			ex.in.Rollback(ex.hst, ex.s.id)
 		}
+
 		return nil
 	})
 	ex.s.ended(true)
@@ -40,18 +41,23 @@ func (ex *exec) transaction(s *parse.TranStmt) error {
 		if v == nil {
 			return errs.Bind(0, 137, 15, 2, "Must declare the scalar variable \"%s\".", name)
 		}
+
 		name = v.Value.Text()
 	}
+
 	switch s.Op {
 	case "BEGIN":
 		if ex.s.tranCount > 0 {
 			ex.s.tranCount++
 			return nil
 		}
+
 		if err := ex.do(func() error { ex.in.Begin(ex.hst, ex.s.id); return nil }); err != nil {
 			return err
 		}
+
 		ex.s.started()
+
 		return nil
 	case "COMMIT":
 		switch {
@@ -63,27 +69,35 @@ func (ex *exec) transaction(s *parse.TranStmt) error {
 			ex.s.tranCount--
 			return nil
 		}
+
 		ex.s.ended(false)
+
 		return ex.commit()
 	case "SAVE":
 		if ex.s.tranCount == 0 {
 			return errs.New(628, 16, 0, "Cannot issue SAVE TRANSACTION when there is no active transaction.")
 		}
+
 		return ex.do(func() error { ex.in.Savepoint(ex.s.id, name); return nil })
 	}
+
 	if ex.s.tranCount == 0 {
 		return errs.New(3903, 16, 1, "The ROLLBACK TRANSACTION request has no corresponding BEGIN TRANSACTION.")
 	}
+
 	if name != "" && !ex.s.doomed {
 		found := false
 		if err := ex.do(func() error { found = ex.in.RollbackTo(ex.s.id, name); return nil }); err != nil {
 			return err
 		}
+
 		if found {
 			return nil
 		}
 	}
+
 	ex.rollbackAll()
+
 	return nil
 }
 
@@ -102,23 +116,28 @@ func (ex *exec) setOption(s *parse.SetOptStmt) error {
 		if err != nil {
 			return err
 		}
+
 		o.lockTimeout = time.Duration(n) * time.Millisecond
 		if n < 0 {
 			o.lockTimeout = -1
 		}
+
 		return nil
 	case "ROWCOUNT":
 		n, err := ex.intOption(s.Value)
 		o.rowCount = max(n, 0)
+
 		return err
 	case "TEXTSIZE":
 		n, err := ex.intOption(s.Value)
 		o.textSize = n
+
 		return err
 	case "LANGUAGE":
 		o.language = strings.Trim(s.Value, "'")
 		return nil
 	}
+
 	for _, n := range s.Names {
 		switch n {
 		case "NOCOUNT":
@@ -135,6 +154,7 @@ func (ex *exec) setOption(s *parse.SetOptStmt) error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -144,12 +164,15 @@ func (ex *exec) intOption(text string) (int64, error) {
 			w, err := sqltypes.Cast(v.Value, sqltypes.TBigInt, 0)
 			return w.Int64(), err
 		}
+
 		return 0, errs.Bind(0, 137, 15, 2, "Must declare the scalar variable \"%s\".", text)
 	}
+
 	n, err := strconv.ParseInt(strings.ReplaceAll(text, " ", ""), 10, 32)
 	if err != nil {
 		return 0, errs.New(102, 15, 1, "Incorrect syntax near '%s'.", text)
 	}
+
 	return n, nil
 }
 
@@ -160,20 +183,25 @@ func (ex *exec) setIdentityInsert(s *parse.SetOptStmt) error {
 			return errs.New(1088, 16, 11,
 				"Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Names[3])
 		}
+
 		if (r.Table == nil && r.Mem == nil) || (r.Table != nil && memtable.IdentityColumn(r.Table) < 0) {
 			return errs.New(8106, 16, 1,
 				"Table '%s' does not have the identity property. Cannot perform SET operation.", s.Names[3])
 		}
+
 		if s.Value != "ON" {
 			ex.s.opts.identityIns = ""
 			return nil
 		}
+
 		if old := ex.s.opts.identityIns; old != "" && old != tableKey(r) {
 			return errs.New(8107, 16, 1,
 				"IDENTITY_INSERT is already ON for table '%s'. Cannot perform SET operation for table '%s'.",
 				strings.ReplaceAll(old, "\x00", "."), s.Names[3])
 		}
+
 		ex.s.opts.identityIns = tableKey(r)
+
 		return nil
 	})
 }

@@ -24,17 +24,20 @@ func (ex *exec) createTrigger(s *parse.CreateTriggerStmt) error {
 			return errUnsupported("A trigger for " + event)
 		}
 	}
+
 	return ex.ddl(func() error {
 		db, _ := ex.in.CurrentDatabase(ex.s.id)
 		if !ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER") {
 			return errs.New(2104, 14, 1, "Cannot create the trigger '%s', because you do not have permission.", s.Name)
 		}
+
 		_, err := ex.in.PutModule(ex.hst, ex.s.id, db, engine.Module{
 			Name:   s.Name,
 			Type:   engine.DatabaseTrigger,
 			Text:   s.Text,
 			Events: s.Events,
 		})
+
 		return err
 	})
 }
@@ -44,10 +47,12 @@ const keyEvent = "_DATABASE_ENCRYPTION_KEY"
 
 func (ex *exec) dropTrigger(s *parse.DropObjectStmt, o parse.ObjName) error {
 	db, _ := ex.in.CurrentDatabase(ex.s.id)
+
 	all, err := ex.in.DatabaseTriggers(ex.hst, ex.s.id, db)
 	if err != nil {
 		return err
 	}
+
 	i := slices.IndexFunc(all, func(m *engine.Module) bool { return equalName(m.Name, o.Name) })
 	switch {
 	case i >= 0 && ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER"):
@@ -55,6 +60,7 @@ func (ex *exec) dropTrigger(s *parse.DropObjectStmt, o parse.ObjName) error {
 	case s.IfExists:
 		return nil
 	}
+
 	return errDrop("trigger", o.Name)
 }
 
@@ -65,19 +71,23 @@ func (ex *exec) triggering(event string, change func() error) error {
 	if err != nil {
 		return err
 	}
+
 	run := func() error { return ex.ddl(func() error { return ex.infos(change()) }) }
 	if len(triggers) == 0 {
 		return run()
 	}
+
 	if err := ex.transaction(&parse.TranStmt{Op: "BEGIN"}); err != nil {
 		return err
 	}
+
 	err = run()
 	for _, t := range triggers {
 		if err == nil {
 			err = ex.fire(t)
 		}
 	}
+
 	switch {
 	case err == nil:
 		return ex.transaction(&parse.TranStmt{Op: "COMMIT"})
@@ -86,6 +96,7 @@ func (ex *exec) triggering(event string, change func() error) error {
 	default:
 		ex.rollbackAll()
 	}
+
 	return err
 }
 
@@ -98,12 +109,15 @@ func (ex *exec) triggersOf(event string) (found []*parse.CreateTriggerStmt, err 
 			if wrong != nil {
 				return wrong
 			}
+
 			if t, ok := b.Body[0].S.(*parse.CreateTriggerStmt); ok && !m.Disabled && slices.Contains(t.Events, event) {
 				found = append(found, t)
 			}
 		}
+
 		return err
 	})
+
 	return found, err
 }
 
@@ -113,14 +127,18 @@ func (ex *exec) fire(t *parse.CreateTriggerStmt) error {
 	if err != nil {
 		return err
 	}
+
 	was := ex.s.opts.xactAbort
 	ex.s.opts.xactAbort = true
+
 	sig, err := in.body(t.Body)
 	ex.s.opts.xactAbort = was
 	if err == nil && (sig == sigAbort || ex.s.tranCount == 0) {
 		ended := errs.Of(errs.New(3609, 16, 2, "The transaction ended in the trigger. The batch has been aborted."))
 		ended.Abort = true
+
 		return ended
 	}
+
 	return err
 }

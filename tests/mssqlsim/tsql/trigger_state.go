@@ -9,10 +9,12 @@ import (
 func (ex *exec) switchTrigger(s *parse.SwitchTriggerStmt) error {
 	return ex.ddl(func() error {
 		db, _ := ex.in.CurrentDatabase(ex.s.id)
+
 		all, err := ex.in.DatabaseTriggers(ex.hst, ex.s.id, db)
 		if err != nil {
 			return err
 		}
+
 		permitted := ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER")
 		found := s.Name == ""
 		for _, m := range all {
@@ -20,15 +22,18 @@ func (ex *exec) switchTrigger(s *parse.SwitchTriggerStmt) error {
 				next := *m
 				next.Disabled = !s.Enable
 				found = true
+
 				if _, err := ex.in.PutModule(ex.hst, ex.s.id, db, next); err != nil {
 					return err
 				}
 			}
 		}
+
 		if !permitted || !found {
 			return errs.New(1088, 16, 119,
 				"Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Name)
 		}
+
 		return nil
 	})
 }

@@ -18,16 +18,20 @@ func (ex *exec) checkDatabase(s *parse.DBCCStmt) (err error) {
 			return err
 		}
 	}
+
 	if name == "0" {
 		name = ""
 	}
+
 	err = ex.do(func() error { return ex.in.CheckDatabase(ex.hst, ex.s.id, name) })
 	if !engine.Failed(err) {
 		if s.Quiet {
 			return nil
 		}
+
 		return ex.infos(err)
 	}
+
 	// A statement fails with its last message, so the summary comes first.
 	var summary, found engine.Errors
 	for _, m := range engine.Messages(err) {
@@ -37,6 +41,7 @@ func (ex *exec) checkDatabase(s *parse.DBCCStmt) (err error) {
 			summary = append(summary, m)
 		}
 	}
+
 	return append(summary, found...)
 }
 
@@ -49,19 +54,23 @@ func (ex *exec) traceFlags(s *parse.DBCCStmt) error {
 			if err != nil {
 				return err
 			}
+
 			if v.Int64() >= 0 {
 				flags = append(flags, int(v.Int64()))
 			}
 		}
+
 		if s.Verb == "TRACESTATUS" {
 			ex.traceStatus(flags)
 			return nil
 		}
+
 		for _, f := range flags {
 			if err := ex.in.SetTraceFlag(ex.s.id, f, s.Verb == "TRACEON"); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -71,14 +80,17 @@ func (ex *exec) traceStatus(flags []int) {
 	if len(flags) == 0 {
 		flags = on
 	}
+
 	var rows []engine.Row
 	for _, f := range flags {
 		status := sqltypes.NewSmallInt(0)
 		if slices.Contains(on, f) {
 			status = sqltypes.NewSmallInt(1)
 		}
+
 		rows = append(rows, engine.Row{sqltypes.NewSmallInt(int16(f)), status, status, sqltypes.NewSmallInt(0)})
 	}
+
 	small := sqltypes.TSmallInt
 	ex.rowsOut([]Column{
 		{Name: "TraceFlag", Type: small},
@@ -97,15 +109,18 @@ func extendedProperty(proc string, verb engine.PropertyVerb) sysProc {
 	if verb == engine.PropertyDrop {
 		params = slices.Delete(params, 1, 2)
 	}
+
 	return plain(func(ex *exec, args []param.Arg) error {
 		a, err := param.Named(proc, args, params...)
 		if err != nil {
 			return err
 		}
+
 		p := engine.ExtendedProperty{Name: a.Text(0), Value: sqltypes.Null(sqltypes.TVariant)}
 		if verb != engine.PropertyDrop && !a[1].Default && !a[1].Value.IsNull() {
 			p.Value = a[1].Value
 		}
+
 		switch {
 		case p.Name == "":
 			return errs.New(15600, 15, 1, "An invalid parameter or option was specified for procedure '%s'.", proc)
@@ -114,6 +129,7 @@ func extendedProperty(proc string, verb engine.PropertyVerb) sysProc {
 		case p.Value.Type().Len == sqltypes.Max:
 			return errs.New(206, 16, 2, "Operand type clash: %s is incompatible with sql_variant", p.Value.Type())
 		}
+
 		return ex.ddl(func() error { return ex.in.SetExtendedProperty(ex.hst, ex.s.id, verb, p) })
 	})
 }

@@ -19,17 +19,21 @@ func (ex *exec) Assign(name string, op byte, v value) error {
 	if vr == nil || vr.Table != nil {
 		return errs.Bind(0, 137, 15, 1, "Must declare the scalar variable \"%s\".", name)
 	}
+
 	if op != 0 {
 		var err error
 		if v, err = sqltypes.Arith(op, vr.Value, v); err != nil {
 			return err
 		}
 	}
+
 	w, err := sqltypes.Assign(v, vr.Type)
 	if err != nil {
 		return err
 	}
+
 	vr.Value = w
+
 	return nil
 }
 
@@ -40,21 +44,27 @@ func (ex *exec) declare(s *parse.DeclareStmt) error {
 			if err != nil {
 				return err
 			}
+
 			ex.vars[d.Name] = &bind.Variable{Table: memtable.New(t)}
+
 			continue
 		}
+
 		if ex.vars[d.Name] == nil || d.Init != nil {
 			ex.vars[d.Name] = &bind.Variable{Type: d.Typ, Value: sqltypes.Null(d.Typ)}
 		}
+
 		if d.Init != nil {
 			v, err := ex.scalar(d.Init)
 			if err != nil {
 				return err
 			}
+
 			if err := ex.Assign(d.Name, 0, v); err != nil {
 				return err
 			}
 		}
 	}
+
 	return nil
 }

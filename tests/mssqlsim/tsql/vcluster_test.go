@@ -79,6 +79,7 @@ func (h vheap) Less(i, j int) bool {
 	if !h[i].at.Equal(h[j].at) {
 		return h[i].at.Before(h[j].at)
 	}
+
 	return h[i].seq < h[j].seq
 }
 func (h vheap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
@@ -87,6 +88,7 @@ func (h *vheap) Pop() any {
 	o := *h
 	e := o[len(o)-1]
 	*h = o[:len(o)-1]
+
 	return e
 }
 
@@ -118,9 +120,11 @@ func (c *vcluster) add(name string, change func(*engine.Config)) *vnode {
 	if change != nil {
 		change(&n.cfg)
 	}
+
 	c.nodes[name] = n
 	c.order = append(c.order, n)
 	n.start()
+
 	return n
 }
 
@@ -141,15 +145,19 @@ func (n *vnode) kill() {
 	if n.dead {
 		return
 	}
+
 	n.run++
+
 	n.dead = true
 	n.listen = false
 	for _, s := range n.sessions {
 		s.Kill()
 	}
+
 	for _, t := range n.tasks {
 		t.cancel()
 	}
+
 	for _, l := range n.c.links {
 		if l.open && (l.a == n || l.b == n) {
 			n.c.shut(l, n)
@@ -160,14 +168,17 @@ func (n *vnode) kill() {
 func (c *vcluster) shut(l *vlink, by *vnode) {
 	l.open = false
 	other := l.b
+
 	id := l.ib
 	run := l.rb
 	if by == l.b {
 		other, id, run = l.a, l.ia, l.ra
 	}
+
 	if c.cut[l.a.name] || c.cut[l.b.name] {
 		return
 	}
+
 	c.at(c.now.Add(time.Millisecond), func() {
 		other.input(run, func(in *engine.Instance) { in.LinkDown(c.now, id, "") })
 	})
@@ -177,6 +188,7 @@ func (n *vnode) input(run int, f func(in *engine.Instance)) {
 	if n.dead || n.run != run {
 		return
 	}
+
 	f(n.in)
 	n.apply()
 }
@@ -189,6 +201,7 @@ func (n *vnode) apply() {
 		if len(l) == 0 {
 			break
 		}
+
 		for _, e := range l {
 			switch e := e.(type) {
 			case engine.Persist:
@@ -215,6 +228,7 @@ func (n *vnode) apply() {
 					if s := n.sessions[id]; s != nil {
 						s.Kill()
 					}
+
 					if t := n.tasks[id]; t != nil {
 						t.cancel()
 						c.at(c.now, t.step)
@@ -230,6 +244,7 @@ func (n *vnode) apply() {
 			}
 		}
 	}
+
 	if w := n.in.NextWake(); !w.IsZero() && (n.wake.IsZero() || w.Before(n.wake)) {
 		n.wake = w
 		run := n.run
@@ -237,6 +252,7 @@ func (n *vnode) apply() {
 			if n.wake.Equal(w) {
 				n.wake = time.Time{}
 			}
+
 			n.input(run, func(in *engine.Instance) { in.Tick(c.now) })
 		})
 	}
@@ -247,7 +263,9 @@ func (c *vcluster) send(n *vnode, e engine.Send) {
 		if !l.open {
 			continue
 		}
+
 		to := l.b
+
 		id := l.ib
 		run := l.rb
 		switch {
@@ -257,11 +275,13 @@ func (c *vcluster) send(n *vnode, e engine.Send) {
 		default:
 			continue
 		}
+
 		c.at(c.now.Add(time.Millisecond), func() {
 			if l.open && !c.cut[l.a.name] && !c.cut[l.b.name] {
 				to.input(run, func(in *engine.Instance) { in.Receive(c.now, id, e.Message) })
 			}
 		})
+
 		return
 	}
 }
@@ -270,21 +290,25 @@ func (c *vcluster) dial(n *vnode, e engine.Dial) {
 	run := n.run
 	host := strings.TrimPrefix(strings.ToLower(e.URL), "tcp://")
 	host, _, _ = strings.Cut(host, ":")
+
 	to := c.nodes[host]
 	if to != nil && (c.cut[n.name] || c.cut[to.name]) {
 		return
 	}
+
 	c.at(c.now.Add(time.Millisecond), func() {
 		if to == nil || to.dead || !to.listen || n.dead || n.run != run {
 			n.input(run, func(in *engine.Instance) { in.LinkFailed(c.now, e.Link, 10061, "connection refused") })
 			return
 		}
+
 		mine, ok1 := n.in.EndpointIdentity()
 		theirs, ok2 := to.in.EndpointIdentity()
 		if !ok1 || !ok2 {
 			n.input(run, func(in *engine.Instance) { in.LinkFailed(c.now, e.Link, 10061, "no certificate") })
 			return
 		}
+
 		l := &vlink{a: n, b: to, ia: e.Link, ib: c.nextID, ra: n.run, rb: to.run, open: true}
 		c.nextID += 2
 		c.links = slices.DeleteFunc(c.links, func(l *vlink) bool { return !l.open })
@@ -301,6 +325,7 @@ func (c *vcluster) pass(end time.Time, stop func() bool) {
 		c.now = e.at
 		e.run()
 	}
+
 	if !stop() {
 		c.now = end
 	}
@@ -309,6 +334,7 @@ func (c *vcluster) pass(end time.Time, stop func() bool) {
 // Do implements engine.Host.
 func (n *vnode) Do(f func(now time.Time, in *engine.Instance)) {
 	f(n.c.now, n.in)
+
 	if !n.dead {
 		n.apply()
 	}
@@ -324,24 +350,30 @@ func (n *vnode) Wait(ctx context.Context, id engine.WaitID) error {
 	if id == 0 {
 		return nil
 	}
+
 	t := n.current
 	if t == nil {
 		return errNoTask
 	}
+
 	n.waiting[id] = t
 	defer delete(n.waiting, id)
+
 	for {
 		if err, ok := n.done[id]; ok {
 			delete(n.done, id)
 			return err
 		}
+
 		if err := ctx.Err(); err != nil {
 			if !n.dead {
 				n.in.CancelWait(n.c.now, id)
 				n.apply()
 			}
+
 			return err
 		}
+
 		t.park(n)
 	}
 }
@@ -352,14 +384,18 @@ func (n *vnode) Sleep(ctx context.Context, d time.Duration) error {
 	if t == nil {
 		return errNoTask
 	}
+
 	end := n.c.now.Add(d)
 	n.c.at(end, t.step)
+
 	for n.c.now.Before(end) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+
 		t.park(n)
 	}
+
 	return nil
 }
 
@@ -368,6 +404,7 @@ func (n *vnode) ReadFile(path string) ([]byte, error) {
 	if b, ok := n.files[path]; ok {
 		return b, nil
 	}
+
 	return nil, fs.ErrNotExist
 }
 
@@ -382,7 +419,9 @@ func (n *vnode) CreateFile(path string, b []byte) error {
 	if _, ok := n.files[path]; ok {
 		return errors.New("file exists")
 	}
+
 	n.files[path] = b
+
 	return nil
 }
 
@@ -395,6 +434,7 @@ func (t *vtask) step() {
 	if t.ended {
 		return
 	}
+
 	if _, more := t.resume(); !more {
 		t.ended = true
 	}
@@ -406,6 +446,7 @@ func (n *vnode) login(r engine.LoginRequest) (*tsql.Session, error) {
 	if err == nil {
 		n.sessions[s.ID()] = s
 	}
+
 	return s, err
 }
 
@@ -430,6 +471,7 @@ func (n *vnode) begin(s *tsql.Session, r tsql.Request) *request {
 	})
 	n.tasks[s.ID()] = t
 	t.step()
+
 	return q
 }
 
@@ -442,6 +484,7 @@ func (n *vnode) runJob(e engine.RunJob) {
 		n.current = t
 		tsql.RunJob(ctx, n, e, func(ctx context.Context, s *tsql.Session) (context.Context, func()) {
 			n.sessions[s.ID()], n.tasks[s.ID()] = s, t
+
 			return ctx, func() {
 				delete(n.sessions, s.ID())
 				delete(n.tasks, s.ID())
@@ -456,29 +499,36 @@ func (n *vnode) runJob(e engine.RunJob) {
 func (n *vnode) exec(s *tsql.Session, r tsql.Request, limit time.Duration) (*request, error) {
 	q := n.begin(s, r)
 	n.c.pass(n.c.now.Add(limit), func() bool { return q.task.ended })
+
 	if !q.task.ended {
 		return q, fmt.Errorf("still running after %v of virtual time", limit)
 	}
+
 	return q, nil
 }
 
 // sql runs a batch as sa on a session of its own and fails the test on any error.
 func (n *vnode) sql(t testing.TB, text string) *tsql.Results {
 	t.Helper()
+
 	s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
 	if err != nil {
 		t.Fatalf("%s: login: %v", n.name, err)
 	}
 	defer s.Close()
+
 	q, err := n.exec(s, tsql.Request{SQL: text}, 10*time.Minute)
 	if err == nil {
 		err = q.err
 	}
+
 	if err == nil {
 		err = q.res.Err()
 	}
+
 	if err != nil {
 		t.Fatalf("%s: %s: %v", n.name, text, err)
 	}
+
 	return &q.res
 }

@@ -16,12 +16,14 @@ func (ex *exec) writeTarget(ref parse.TableRef, permission string) (*bind.Object
 		if v == nil || v.Table == nil {
 			return nil, nil, errs.Bind(ref.Line, 1087, 15, 2, "Must declare the table variable \"%s\".", ref.Name)
 		}
+
 		return &bind.Object{Name: ref.Name, Mem: v.Table, Columns: bind.ColumnsOf(v.Table.Def())}, v.Table, nil
 	case *parse.TableName:
 		r, err := ex.Resolve(ref.Obj)
 		if err != nil {
 			return nil, nil, err
 		}
+
 		switch {
 		case r.Mem != nil:
 			return r, r.Mem, nil
@@ -29,16 +31,20 @@ func (ex *exec) writeTarget(ref parse.TableRef, permission string) (*bind.Object
 			if err := ex.in.CheckAccess(ex.hst, ex.s.id, r.DB, true); engine.Failed(err) {
 				return nil, nil, err
 			}
+
 			if err := ex.allowed(r, permission); err != nil {
 				return nil, nil, err
 			}
+
 			return r, &engineTable{ex: ex, db: r.DB, def: r.Table}, nil
 		case r.View != nil:
 			return nil, nil, errs.New(259, 16, 1, "Ad hoc updates to system catalogs are not allowed.")
 		}
+
 		return nil, nil, errs.New(4406, 16, 1,
 			"Update or insert of view or function '%s' failed because it contains a derived or constant field.", r.Name)
 	}
+
 	return nil, nil, errs.Bind(0, 102, 15, 1, "Incorrect syntax near ','.")
 }
 
@@ -48,20 +54,25 @@ func (ex *exec) write(ref parse.TableRef, permission string, fn func(r *bind.Obj
 	if ex.s.doomed {
 		return errDoomed()
 	}
+
 	var auto bool
 	var lock engine.WaitID
+
 	var mem *memtable.Table
 	err := ex.do(func() error {
 		r, _, err := ex.writeTarget(ref, permission)
 		if err != nil {
 			return err
 		}
+
 		if r.Mem != nil {
 			mem = r.Mem
 			return nil
 		}
+
 		auto = ex.begin()
 		lock, err = ex.in.LockTable(ex.hst, ex.s.id, r.DB, r.Table.ID, engine.LockExclusive)
+
 		return err
 	})
 	if mem != nil {
@@ -71,31 +82,39 @@ func (ex *exec) write(ref parse.TableRef, permission string, fn func(r *bind.Obj
 			if err != nil {
 				return err
 			}
+
 			return fn(r, st)
 		})
 		if err != nil {
 			mem.CopyFrom(saved)
 		}
+
 		return err
 	}
+
 	if err == nil {
 		err = ex.waitLock(lock)
 	}
+
 	if err == nil {
 		err = ex.do(func() error {
 			r, st, err := ex.writeTarget(ref, permission)
 			if err != nil {
 				return err
 			}
+
 			const mark = "\x00statement"
 			ex.in.Savepoint(ex.s.id, mark)
+
 			if err := fn(r, st); err != nil {
 				ex.in.RollbackTo(ex.s.id, mark)
 				return err
 			}
+
 			return nil
 		})
 	}
+
 	return ex.finish(auto, err)
 }
 
@@ -105,11 +124,14 @@ func (ex *exec) begin() bool {
 	if ex.s.tranCount > 0 {
 		return false
 	}
+
 	ex.in.Begin(ex.hst, ex.s.id)
+
 	if ex.s.opts.implicitTxn {
 		ex.s.started()
 		return false
 	}
+
 	return true
 }
 
@@ -119,15 +141,19 @@ func (ex *exec) finish(auto bool, err error) error {
 		ex.forgetTransaction()
 		return err
 	}
+
 	if !auto {
 		return err
 	}
+
 	if err != nil {
 		if e := ex.do(func() error { ex.in.Rollback(ex.hst, ex.s.id); return nil }); e != nil {
 			return e
 		}
+
 		return err
 	}
+
 	return ex.commit()
 }
 
@@ -138,6 +164,7 @@ func lost(err error) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -145,10 +172,12 @@ func (ex *exec) forgetTransaction() {
 	if ex.s.tranCount > 0 {
 		ex.s.ended(true)
 	}
+
 	_ = ex.do(func() error {
 		if ex.in.InTransaction(ex.s.id) {
 			ex.in.Rollback(ex.hst, ex.s.id)
 		}
+
 		return nil
 	})
 }
@@ -162,6 +191,7 @@ func (ex *exec) commit() error {
 	}); err != nil {
 		return err
 	}
+
 	return ex.wait(id)
 }
 
@@ -174,12 +204,14 @@ func (ex *exec) waitLock(id engine.WaitID) error {
 		if err := ex.do(func() error { ex.in.CancelWait(ex.hst, id); return nil }); err != nil {
 			return err
 		}
+
 		return errLockTimeout()
 	default:
 		if err := ex.do(func() error { ex.in.LimitLockWait(ex.hst, id, limit); return nil }); err != nil {
 			return err
 		}
 	}
+
 	return ex.wait(id)
 }
 

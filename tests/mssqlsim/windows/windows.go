@@ -39,9 +39,11 @@ type Server struct {
 // Start starts a server, and stops it at the end of the test.
 func Start(t testing.TB, o Options) *Server {
 	t.Helper()
+
 	if o.Major == 0 {
 		o.Major = 13
 	}
+
 	s := &Server{t: t, Dir: t.TempDir()}
 	s.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		e := &c.Engine
@@ -52,6 +54,7 @@ func Start(t testing.TB, o Options) *Server {
 		e.Seed = rand.Uint64() //nolint:gosec // two servers must not draw the same GUIDs
 	}}).Nodes[0]
 	s.DB = s.Node.Open(t, nil)
+
 	return s
 }
 
@@ -65,6 +68,7 @@ func (s *Server) Exec(batches ...string) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+
 	for _, b := range batches {
 		if _, err := s.DB.ExecContext(ctx, b); err != nil {
 			s.t.Fatalf("%s on %s: %v", b, Name, err)
@@ -93,6 +97,7 @@ func (s *Server) AddUser(database, login, password string) {
 // Insert commits one row for each value.
 func (s *Server) Insert(database string, values ...int) {
 	s.t.Helper()
+
 	for _, v := range values {
 		s.Exec(fmt.Sprintf("INSERT INTO %s.dbo.t VALUES (%d)", Ident(database), v))
 	}
@@ -112,14 +117,18 @@ const (
 func (s *Server) BackUp(database string, kind Kind, files ...string) string {
 	s.t.Helper()
 	what, options, _ := strings.Cut(string(kind), " ")
+
 	var devices []string
 	for _, f := range files {
 		if err := os.MkdirAll(filepath.Dir(s.Path(f)), 0o750); err != nil {
 			s.t.Fatal(err)
 		}
+
 		devices = append(devices, "DISK = "+literal(s.Path(f)))
 	}
+
 	s.Exec(fmt.Sprintf("BACKUP %s %s TO %s WITH %s", what, Ident(database), strings.Join(devices, ", "), options))
+
 	return s.Path(files[0])
 }
 
@@ -129,10 +138,12 @@ func (s *Server) Path(file string) string { return filepath.Join(s.Dir, file) }
 // Read returns the content of a small file in Dir.
 func (s *Server) Read(file string) []byte {
 	s.t.Helper()
+
 	content, err := os.ReadFile(s.Path(file))
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	return content
 }
 
@@ -141,17 +152,21 @@ func (s *Server) Read(file string) []byte {
 // wrong. No set can be appended afterwards.
 func (s *Server) Inflate(file string, bytes int64) string {
 	s.t.Helper()
+
 	content := s.Read(file)
 	f, err := os.Create(s.Path(file))
 	if err == nil {
 		err = engine.Inflate(f, content, rand.NewChaCha8([32]byte{}), bytes)
 	}
+
 	if err == nil {
 		err = f.Close()
 	}
+
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	return s.Path(file)
 }
 
@@ -162,5 +177,6 @@ func (s *Server) Sales() string {
 	s.Create("Sales", "SIMPLE")
 	s.AddUser("Sales", "web", "Web;Passw0rd")
 	s.Insert("Sales", 1, 2, 3)
+
 	return s.BackUp("Sales", Full, "Sales.bak")
 }

@@ -22,6 +22,7 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 	db := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Open(t, nil)
 	const moves = ", MOVE N'Sales_Data' TO N'/d/s.mdf', MOVE N'Sales_Log' TO N'/d/s.ldf'"
 	const all = moves + ", MOVE N'docs' TO N'/d/docs'"
+
 	damaged := append([]byte{}, whole...)
 	damaged[len(whole)/2]++
 	for _, c := range []struct {
@@ -38,11 +39,13 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 		if err := os.WriteFile(file, c.content, 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		_, err := db.ExecContext(t.Context(), "RESTORE DATABASE s FROM DISK = "+literal(file)+" WITH REPLACE"+c.moves)
 		if (err == nil) != c.restores {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
+
 	var facts string
 	err := db.QueryRowContext(t.Context(),
 		`SELECT CONCAT((SELECT SUM(v) FROM s.dbo.t), ' ', compatibility_level, ' ', recovery_model_desc, ' ',

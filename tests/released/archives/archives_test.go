@@ -21,10 +21,12 @@ import (
 
 func TestArchives_GiveTheSameSteps(t *testing.T) {
 	t.Parallel()
+
 	releases, err := filepath.Glob("[0-9]*")
 	if err != nil || len(releases) == 0 {
 		t.Fatalf("no release is there: %v", err)
 	}
+
 	for _, release := range releases {
 		_, a := open(t, release)
 		if timeline, problems, err := a.Timeline(t.Context()); err != nil ||
@@ -32,11 +34,14 @@ func TestArchives_GiveTheSameSteps(t *testing.T) {
 			len(timeline.Databases) == 0 {
 			t.Errorf("%s: the time line is %v, with %v and %v", release, timeline, problems, err)
 		}
+
 		checkServerSet(t, release, a)
+
 		plans, err := os.ReadFile(filepath.Join(release, "plans.txt"))
 		if err != nil || len(plans) == 0 {
 			t.Fatalf("%s has no plans: %v", release, err)
 		}
+
 		for line := range strings.Lines(string(plans)) {
 			question, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
 			if got := answer(t, a, question); got != want {
@@ -51,32 +56,39 @@ func open(t *testing.T, release string) (*storetest.Memory, *archive.Archive) {
 	t.Helper()
 	s := storetest.New()
 	files := os.DirFS(filepath.Join(release, "store"))
+
 	err := fs.WalkDir(files, ".", func(key string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
+
 		data, err := fs.ReadFile(files, key)
 		s.Poke(key, data)
+
 		return err
 	})
 	all, listErr := archive.List(t.Context(), s)
 	if err != nil || listErr != nil || len(all) != 1 || all[0].Release != filepath.Base(release) {
 		t.Fatalf("%s has the archives %+v: %v, %v", release, all, err, listErr)
 	}
+
 	a, err := archive.Open(t.Context(), s, all[0].ID)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s, a
 }
 
 // moment returns zero for "latest".
 func moment(t *testing.T, when string) time.Time {
 	t.Helper()
+
 	at, err := time.Parse(time.RFC3339, when)
 	if err != nil && when != "latest" {
 		t.Fatal(err)
 	}
+
 	return at
 }
 
@@ -84,20 +96,25 @@ func moment(t *testing.T, when string) time.Time {
 func answer(t *testing.T, a *archive.Archive, question string) string {
 	t.Helper()
 	when, database, _ := strings.Cut(question, " ")
+
 	p, err := planFor(t, a, when, database)
 	if u, ok := errors.AsType[*chain.Unreachable](err); ok {
 		return string(u.Reason)
 	}
+
 	if err != nil || len(p.Problems) > 0 {
 		return fmt.Sprint(err, p.Problems)
 	}
+
 	var words []string
 	for _, step := range p.Steps {
 		words = append(words, strings.TrimSuffix(step.Set.ID+"@"+step.StopAt, "@"))
 	}
+
 	if p.Loss != nil {
 		words = append(words, fmt.Sprintf("(abandoned: %t)", p.Loss.Abandoned))
 	}
+
 	return strings.Join(words, " ")
 }
 
@@ -113,6 +130,7 @@ func planFor(t *testing.T, a *archive.Archive, when, database string) (archive.P
 	if err != nil {
 		return archive.Plan{}, err
 	}
+
 	return a.PlanNamed(t.Context(), named, database)
 }
 
@@ -120,15 +138,18 @@ func planFor(t *testing.T, a *archive.Archive, when, database string) (archive.P
 // protects nothing else.
 func checkServerSet(t *testing.T, release string, a *archive.Archive) {
 	t.Helper()
+
 	text, _ := os.ReadFile(filepath.Join(release, "example-key.txt"))
 	key, err := serverset.ParseKey(string(text))
 	if err != nil {
 		t.Fatalf("%s: %v", release, err)
 	}
+
 	o, err := serverplan.ObjectsAt(t.Context(), a, time.Time{}, key)
 	if err != nil {
 		t.Fatalf("%s: %v", release, err)
 	}
+
 	// What this release writes about the objects that it has read must have every member of the old document.
 	data, _ := json.Marshal(struct {
 		Set     serverset.Set
@@ -140,6 +161,7 @@ func checkServerSet(t *testing.T, release string, a *archive.Archive) {
 			t.Errorf("%s: the server set has lost %s", release, member)
 		}
 	}
+
 	if len(members) == 0 {
 		t.Errorf("%s has no server-set.txt", release)
 	}

@@ -83,6 +83,7 @@ func TestArchives_NeedTheCertificatesOfBothSidesOfARotation(t *testing.T) {
 		ofTDE := map[string]bool{}
 		for line := range strings.Lines(string(lines)) {
 			when, _, _ := strings.Cut(line, " ")
+
 			plan, err := a.Plan(t.Context(), archive.Request{Database: "orders", At: moment(t, when)})
 			if err != nil {
 				t.Fatal(err)
@@ -93,11 +94,13 @@ func TestArchives_NeedTheCertificatesOfBothSidesOfARotation(t *testing.T) {
 				ofTDE[step.Set.TDE] = true
 			}
 		}
+
 		delete(ofTDE, "") // the first backup can precede TDE
 
 		if ofBackups[""] || len(ofBackups) != 2 {
 			t.Errorf("the backups are encrypted with %v, want two certificates", ofBackups)
 		}
+
 		if len(ofTDE) != 2 {
 			t.Errorf("TDE uses %v, want two certificates", ofTDE)
 		}

@@ -24,10 +24,12 @@ import (
 // Each line of rows.txt has a moment and the rows that the release's server returned then.
 func TestArchives_RestoreTheRowsOfEachMoment(t *testing.T) {
 	t.Parallel()
+
 	releases, err := filepath.Glob("restorable/[0-9]*")
 	if err != nil || len(releases) == 0 {
 		t.Fatalf("no release is there: %v", err)
 	}
+
 	for _, release := range releases {
 		t.Run(filepath.Base(release), func(t *testing.T) { restoreMoments(t, release) })
 	}
@@ -40,22 +42,27 @@ func restoreMoments(t *testing.T, release string) {
 	installCertificates(t, rig, release, a)
 	moments, err := os.ReadFile(filepath.Join(release, "rows.txt"))
 	rig.Must(err)
+
 	var differential, switchover bool
 	for i, line := range strings.Split(strings.TrimSpace(string(moments)), "\n") {
 		when, want, _ := strings.Cut(line, " ")
 		task := restoreTask(a, moment(t, when), fmt.Sprintf("orders_%d", i))
 		rig.Restored(task)
+
 		if got := fmt.Sprint(rig.Rows(task.Name)); got != "["+want+"]" {
 			t.Errorf("%s has the rows %s, and had [%s]", when, got, want)
 		}
+
 		plan, err := a.Plan(t.Context(), archive.Request{Database: "orders", At: task.Source.At})
 		rig.Must(err)
+
 		for j, step := range plan.Steps[1:] {
 			before := plan.Steps[j].Set
 			differential = differential || before.Kind == chain.Differential
 			switchover = switchover || before.Epoch != step.Set.Epoch
 		}
 	}
+
 	if !differential || !switchover {
 		t.Errorf("a restore has used logs after a differential backup: %t; backups of two primaries: %t",
 			differential, switchover)
@@ -68,6 +75,7 @@ func restoreTask(a *archive.Archive, at time.Time, name string) ag.RestoreTask {
 	task.Source.Archive = a.Info().ID
 	task.Source.Store = &backup.Location{}
 	task.Source.Credentials = &backup.Credentials{}
+
 	return task
 }
 
@@ -99,6 +107,7 @@ func installCertificates(t *testing.T, rig *restores.Rig, release string, a *arc
 		if len(report.Obstacles) > 0 || len(report.Notes) > 0 {
 			t.Fatalf("the certificates are refused: %v %v", report.Obstacles, report.Notes)
 		}
+
 		return report.Stage == backup.RecoveryDone
 	})
 }

@@ -14,6 +14,7 @@ func TestSuggestedCommands_AreBuiltInOnePackage(t *testing.T) {
 		if exempt.MatchString(path) {
 			return
 		}
+
 		for i, line := range strings.Split(text, "\n") {
 			if code, _, _ := strings.Cut(line, "// "); strings.Contains(code, "kubectl ") {
 				t.Errorf("%s:%d spells a command: use a builder of pkg/messages/advice", path, i+1)

@@ -49,18 +49,22 @@ var terminalCode = []string{
 // which shows that none of them is misspelled or out of date.
 func TestStatusModel_DependsOnNothingThatPrints(t *testing.T) {
 	t.Parallel()
+
 	deps := map[string][]string{}
 	for _, p := range packages(t) {
 		deps[strings.TrimPrefix(p.ImportPath, module)] = p.Deps
 	}
+
 	if len(deps["pkg/cli/status"]) == 0 {
 		t.Fatal("pkg/cli/status was not found")
 	}
+
 	for _, code := range terminalCode {
 		is := func(dep string) bool { return dep == code || strings.HasPrefix(dep, code+"/") }
 		if slices.ContainsFunc(deps["pkg/cli/status"], is) {
 			t.Errorf("pkg/cli/status depends on %s: printing belongs in pkg/cli/cmd/status", code)
 		}
+
 		if !slices.ContainsFunc(deps["pkg/cli/cmd/status"], is) {
 			t.Errorf("pkg/cli/cmd/status does not depend on %s: update the list", code)
 		}

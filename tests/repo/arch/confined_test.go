@@ -69,8 +69,10 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 				ways = append(ways, f.Name)
 			}
 		}
+
 		return true
 	})
+
 	return ways
 }
 
@@ -79,25 +81,31 @@ func confinedBatch(f *ast.FuncDecl) bool {
 	if f.Type.Results == nil || len(f.Type.Results.List) != 1 {
 		return false
 	}
+
 	result, ok := f.Type.Results.List[0].Type.(*ast.Ident)
+
 	return ok && result.Name == "InDatabase"
 }
 
 func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 	t.Parallel()
 	used := map[string]bool{}
+
 	err := filepath.WalkDir("../../../pkg", func(file string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 			return err
 		}
+
 		pkg := path.Dir(strings.TrimPrefix(filepath.ToSlash(file), "../../../"))
 		if strings.HasPrefix(pkg, "pkg/cli") || pkg == "pkg/messages/reasons" {
 			return nil // they send, or print, what people run with their own rights
 		}
+
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
+
 		for _, decl := range parsed.Decls {
 			name := pkg + " " + path.Base(file)
 			if f, ok := decl.(*ast.FuncDecl); ok {
@@ -106,6 +114,7 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 					continue
 				}
 			}
+
 			if ways := waysIn(pkg, decl); len(ways) > 0 {
 				used[name] = true
 				if unconfined[name] == "" {
@@ -115,11 +124,13 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 				}
 			}
 		}
+
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name := range unconfined {
 		if !used[name] {
 			t.Errorf("%s needs no exception any more", name)
@@ -129,6 +140,7 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 
 func TestUsersDatabases_EachWayInIsFound(t *testing.T) {
 	t.Parallel()
+
 	for code, found := range map[string]bool{
 		`"USE " + Ident(d)`:                            true,
 		`"SET NOCOUNT ON;\nUSE [orders]"`:              true,
@@ -147,6 +159,7 @@ func TestUsersDatabases_EachWayInIsFound(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if ways := waysIn("pkg/sql/tsql", parsed.Decls[0]); len(ways) > 0 != found {
 			t.Errorf("%s: found %q", code, ways)
 		}

@@ -45,13 +45,16 @@ func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 		module + "pkg/controller/status",
 		module + "pkg/controller/status/summary",
 	}
+
 	forbidden := []string{"context", "net", "os", "database/sql", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
 	found := 0
 	for _, p := range packages(t) {
 		if !slices.Contains(pure, p.ImportPath) {
 			continue
 		}
+
 		found++
+
 		for _, imp := range p.Imports {
 			if slices.ContainsFunc(forbidden, func(f string) bool {
 				return imp == f || strings.HasPrefix(imp, f+"/")
@@ -61,6 +64,7 @@ func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 			}
 		}
 	}
+
 	if found != len(pure) {
 		t.Errorf("found %d of the packages %v", found, pure)
 	}

@@ -32,9 +32,11 @@ func floorOf(name string) int {
 	if name == "pkg/cli" {
 		name = "pkg/cli/root" // the package that hangs the verbs together, not the folder
 	}
+
 	if name == "pkg/backup" {
 		name = "pkg/backup/vocabulary" // the package, not the folder
 	}
+
 	floor := -1
 	longest := 0
 	for i, packages := range floors {
@@ -45,6 +47,7 @@ func floorOf(name string) int {
 			}
 		}
 	}
+
 	return floor
 }
 
@@ -54,7 +57,9 @@ func verbOf(name string) string {
 	if !ok {
 		return ""
 	}
+
 	verb, _, _ := strings.Cut(rest, "/")
+
 	return verb
 }
 
@@ -68,20 +73,24 @@ func forbidden(name, imported string) string {
 	case verbOf(imported) != "" && verbOf(name) != "" && verbOf(name) != verbOf(imported):
 		return fmt.Sprintf("%s imports %s: what verbs share lies in pkg/cli, not in a verb", name, imported)
 	}
+
 	return ""
 }
 
 func TestImports_NeverRunUp(t *testing.T) {
 	t.Parallel()
+
 	verbs := 0
 	for _, p := range packages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		if strings.HasPrefix(name, "tests/") {
 			continue
 		}
+
 		if verbOf(name) != "" {
 			verbs++
 		}
+
 		for _, imp := range p.Imports {
 			if own, isOwn := strings.CutPrefix(imp, module); isOwn {
 				if why := forbidden(name, own); why != "" {
@@ -90,6 +99,7 @@ func TestImports_NeverRunUp(t *testing.T) {
 			}
 		}
 	}
+
 	if verbs < 20 {
 		t.Errorf("only %d verbs were found", verbs)
 	}
@@ -97,6 +107,7 @@ func TestImports_NeverRunUp(t *testing.T) {
 
 func TestForbidden_TellsUpFromDown(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name, imported string
 		forbidden      bool

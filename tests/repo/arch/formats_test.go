@@ -67,6 +67,7 @@ func (o *ownTypes) Import(name string) (*types.Package, error) {
 		config := types.Config{Importer: o, Error: func(error) {}}
 		o.checked[name], _ = config.Check(name, o.set, o.files[name], &o.Info) // the libraries are missing
 	}
+
 	return o.checked[name], nil
 }
 
@@ -91,12 +92,15 @@ func (o *ownTypes) formats(n ast.Node) bool {
 			((f.Sel.Name == "Format" && len(n.Args) == 1) || (f.Sel.Name == "String" && o.isTime(f.X))) {
 			return true
 		}
+
 		i := slices.IndexFunc(n.Args, func(e ast.Expr) bool {
 			v := o.Types[e].Value
 			return v != nil && printsValue.MatchString(v.ExactString())
 		})
+
 		return i >= 0 && slices.ContainsFunc(n.Args[i:], o.isTime)
 	}
+
 	return false
 }
 
@@ -109,16 +113,19 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		o.files[path.Dir(file)] = append(o.files[path.Dir(file)], parsed)
 	}
 	add("time/time.go", timeAPI)
 	goFiles(t, add)
+
 	seen := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
 		folder, ok := strings.CutPrefix(name, "pkg/")
 		if !ok || folder == "util/humanize" {
 			continue
 		}
+
 		_, _ = o.Import(name)
 		for _, file := range o.files[name] {
 			for _, d := range file.Decls {
@@ -126,10 +133,12 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 				if f, ok := d.(*ast.FuncDecl); ok {
 					place += "." + f.Name.Name
 				}
+
 				for n := range ast.Preorder(d) {
 					if !o.formats(n) {
 						continue
 					}
+
 					seen[place], seen[folder] = true, true
 					if !slices.Contains(otherFormats, place) && !slices.Contains(otherFormats, folder) {
 						t.Errorf("%s: %s: use pkg/util/humanize for %s",
@@ -139,6 +148,7 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 			}
 		}
 	}
+
 	for _, place := range otherFormats {
 		if !seen[place] {
 			t.Errorf("%s formats nothing: remove it from the list", place)

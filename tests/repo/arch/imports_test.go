@@ -42,6 +42,7 @@ func packages(t *testing.T) []pkg {
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
+
 	var all []pkg
 	dec := json.NewDecoder(bytes.NewReader(out))
 	for {
@@ -79,6 +80,7 @@ var choices = map[string][]string{
 // mayChoose tells whether a choice may import a package: it has no client.
 func mayChoose(name, imp string) bool {
 	own := strings.TrimPrefix(imp, module)
+
 	return isStd(imp) || strings.HasPrefix(imp, "k8s.io/api/") || strings.HasPrefix(imp, "k8s.io/apimachinery/") ||
 		own == "api/v1alpha1" || slices.Contains(choices[name], own)
 }
@@ -87,10 +89,12 @@ func isStd(path string) bool { return !strings.Contains(strings.SplitN(path, "/"
 
 func TestImports_FollowTheLayers(t *testing.T) {
 	t.Parallel()
+
 	all := packages(t)
 	if len(all) < 10 {
 		t.Fatalf("go list found only %d packages", len(all))
 	}
+
 	for _, p := range all {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		for _, imp := range p.Imports {
@@ -134,10 +138,12 @@ func TestImports_FollowTheLayers(t *testing.T) {
 				t.Errorf("%s imports the API: procedures speak the vocabulary only", name)
 			}
 		}
+
 		if name == "tests/simulation" && slices.Contains(p.Deps, module+"tests/mssqlsim/readings") {
 			t.Errorf("%s depends on what real servers have answered: a seed would no longer give the same schedule",
 				name)
 		}
+
 		if name == "pkg/sql/agops" || name == "pkg/sql/adapters/resting" {
 			for _, dep := range p.Deps {
 				if strings.HasPrefix(dep, "sigs.k8s.io/controller-runtime") ||
@@ -152,24 +158,29 @@ func TestImports_FollowTheLayers(t *testing.T) {
 // goFiles walks the module's Go files outside tests.
 func goFiles(t *testing.T, visit func(path, text string)) {
 	t.Helper()
+
 	seen := 0
 	for _, root := range []string{"../../../pkg", "../../../api", "../../../cmd"} {
 		err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
 			if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 				return err
 			}
+
 			b, err := os.ReadFile(path)
 			if err != nil {
 				return err
 			}
+
 			seen++
 			visit(filepath.ToSlash(strings.TrimPrefix(path, "../../../")), string(b))
+
 			return nil
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if seen < 20 {
 		t.Fatalf("only %d files were read", seen)
 	}
@@ -184,6 +195,7 @@ func TestTSQL_IsWrittenInOnePackageOnly(t *testing.T) {
 		if strings.HasPrefix(path, "pkg/sql/tsql/") {
 			return
 		}
+
 		if m := statement.FindString(text); m != "" {
 			t.Errorf("%s holds T-SQL text %q: it belongs in pkg/sql/tsql", path, m)
 		}
@@ -218,20 +230,24 @@ func TestRepair_CannotGrantFenceOrPromote(t *testing.T) {
 		if path != "pkg/sql/ag/action.go" {
 			return
 		}
+
 		for _, m := range actions.FindAllStringSubmatch(text, -1) {
 			if !slices.Contains(helps, m[1]) {
 				not = append(not, m[1])
 			}
 		}
 	})
+
 	if !slices.Contains(not, "Swap") || !slices.Contains(not, "Promote") {
 		t.Fatalf("pkg/sql/ag/action.go was not understood: %v", not)
 	}
+
 	not = append(not, "Authority", "Grant", "Operation")
 	goFiles(t, func(path, text string) {
 		if !strings.HasPrefix(path, "pkg/sql/repair/") {
 			return
 		}
+
 		for _, m := range used.FindAllStringSubmatch(text, -1) {
 			if slices.Contains(not, m[1]) {
 				t.Errorf("%s uses ag.%s: that belongs in pkg/sql/decide", path, m[1])

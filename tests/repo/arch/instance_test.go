@@ -32,11 +32,13 @@ func TestInstance_PackagesImportWhatTheTableAllows(t *testing.T) {
 // Code that copies jobs or joins databases reaches neither, whatever the table above comes to allow.
 func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T) {
 	t.Parallel()
+
 	canKill := []string{module + "pkg/instance/ha/authority", module + "pkg/instance/sqlservr"}
 	for _, p := range packages(t) {
 		if !strings.HasPrefix(p.ImportPath, module+"pkg/instance/") {
 			continue
 		}
+
 		for _, dep := range p.Deps {
 			if slices.Contains(canKill, dep) {
 				t.Errorf("%s depends on %s, which can kill the server: pass it the methods that it needs",
@@ -55,9 +57,11 @@ func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T)
 		if !ok {
 			return
 		}
+
 		if found := signals.FindString(text); found != "" && !strings.HasPrefix(file, "sqlservr/") {
 			t.Errorf("%s uses %s: processes are started and ended in pkg/instance/sqlservr", path, found)
 		}
+
 		if !strings.Contains(file, "/") {
 			uses = append(uses, kill.FindAllString(text, -1)...)
 		}

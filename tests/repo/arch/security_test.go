@@ -11,6 +11,7 @@ import (
 // with the word "cannot" ends in a comment with its tests: <!-- DIRECTORY TestName, DIRECTORY TestName -->.
 func TestSecurity_EachCannotNamesATestThatExists(t *testing.T) {
 	t.Parallel()
+
 	if promises := checkPromises(t, "docs/concepts/security.md") +
 		checkPromises(t, "docs/internals/security.md"); promises < 10 {
 		t.Errorf("only %d promises were found", promises)
@@ -20,11 +21,14 @@ func TestSecurity_EachCannotNamesATestThatExists(t *testing.T) {
 // checkPromises returns how many promises the page has.
 func checkPromises(t *testing.T, name string) int {
 	t.Helper()
+
 	page, err := os.ReadFile("../../../" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cannot := regexp.MustCompile(`(?i)\b(cannot|can't|can not|never)\b`)
+
 	comment := regexp.MustCompile(`<!-- (.+) -->$`)
 	promises := 0
 	for i, line := range strings.Split(string(page), "\n") {
@@ -35,6 +39,7 @@ func checkPromises(t *testing.T, name string) int {
 			t.Errorf("%s:%d needs one promise, and its tests in a comment at the end: %s", name, i+1, line)
 		default:
 			promises++
+
 			for _, test := range strings.Split(tests[1], ", ") {
 				if missing := missingTest(t, test); missing != "" {
 					t.Errorf("%s:%d: %s", name, i+1, missing)
@@ -42,5 +47,6 @@ func checkPromises(t *testing.T, name string) int {
 			}
 		}
 	}
+
 	return promises
 }

@@ -21,9 +21,11 @@ func (s siblings) allows(name, imported string) bool {
 // a row without a package.
 func (s siblings) check(t *testing.T, folder string) {
 	t.Helper()
+
 	below := func(path string) (string, bool) {
 		rest, ok := strings.CutPrefix(path, module+folder+"/")
 		name, _, _ := strings.Cut(rest, "/")
+
 		return name, ok
 	}
 	seen := map[string]bool{}
@@ -32,16 +34,19 @@ func (s siblings) check(t *testing.T, folder string) {
 		if !ok {
 			continue
 		}
+
 		seen[name] = true
 		if _, listed := s[name]; !listed {
 			t.Errorf("%s/%s has no row in the table", folder, name)
 		}
+
 		for _, imp := range p.Imports {
 			if other, ok := below(imp); ok && other != name && !s.allows(name, other) {
 				t.Errorf("%s/%s imports %s, which its row does not allow", folder, name, other)
 			}
 		}
 	}
+
 	for name := range s {
 		if !seen[name] {
 			t.Errorf("the table names %s/%s, which does not exist", folder, name)
@@ -51,6 +56,7 @@ func (s siblings) check(t *testing.T, folder string) {
 
 func TestSiblings_AllowWhatTheirImportsMayImport(t *testing.T) {
 	t.Parallel()
+
 	s := siblings{"low": nil, "middle": {"low"}, "high": {"middle"}, "beside": {"low"}}
 	if !s.allows("high", "low") || s.allows("low", "high") || s.allows("high", "beside") {
 		t.Error("the table is not read as a chain of imports")

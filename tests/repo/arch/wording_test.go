@@ -56,6 +56,7 @@ func readsWording(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.BinaryExpr:
 		literal, ok := n.Y.(*ast.BasicLit)
+
 		return ok &&
 			(n.Op == token.EQL || n.Op == token.NEQ) &&
 			messageName.MatchString(types.ExprString(n.X)) &&
@@ -65,14 +66,17 @@ func readsWording(n ast.Node) bool {
 		if stringSearch.MatchString(name) {
 			text := types.ExprString(n.Args[0])
 			sought := types.ExprString(n.Args[1])
+
 			return !strings.Contains(sought, "advice.") &&
 				!separator.MatchString(sought) &&
 				(messageName.MatchString(text) || hasProse(n.Args[1]))
 		}
+
 		return patternSearch.MatchString(name) &&
 			len(n.Args) > 0 &&
 			messageName.MatchString(types.ExprString(n.Args[0]))
 	}
+
 	return false
 }
 
@@ -82,6 +86,7 @@ func hasProse(e ast.Expr) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -93,19 +98,23 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 		if !ok || folder == "messages/advice" {
 			return
 		}
+
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, text, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, d := range parsed.Decls {
 			place := folder
 			if f, ok := d.(*ast.FuncDecl); ok {
 				place += "." + f.Name.Name
 			}
+
 			for n := range ast.Preorder(d) {
 				if !readsWording(n) {
 					continue
 				}
+
 				seen[place] = true
 				if !slices.Contains(otherSearches, place) {
 					t.Errorf("%s: %s: pass a value or, between processes, use a phrase of pkg/messages/advice",
@@ -114,6 +123,7 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 			}
 		}
 	})
+
 	for _, place := range otherSearches {
 		if !seen[place] {
 			t.Errorf("%s searches nothing: remove it from the list", place)
@@ -123,6 +133,7 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 
 func TestReadsWording(t *testing.T) {
 	t.Parallel()
+
 	for code, want := range map[string]bool{
 		`strings.Contains(e.Message, lacksLog)`:        true,
 		`strings.HasSuffix(err.Error(), "busy")`:       true,

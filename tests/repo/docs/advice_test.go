@@ -33,9 +33,11 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 			commands[name] = []string{method.Call(args)[0].String()}
 		}
 	}
+
 	for name, lines := range commands {
 		for _, line := range lines {
 			streams, _, _, _ := iostreams.Test()
+
 			cmd, rest, err := cli.NewRoot("kubectl-mssql", streams).Find(words(line)[2:])
 			if err == nil {
 				err = errors.Join(
@@ -45,6 +47,7 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 					cmd.ValidateFlagGroups(),
 				)
 			}
+
 			if err != nil {
 				t.Errorf("%s: %s: %v", name, line, err)
 			} else if cmd.Flags().Arg(0) != "sales" || cmd.Flag("namespace").Value.String() != "prod" {
@@ -57,6 +60,7 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 // The commands of a runbook are templates with NAME and REPLICA.
 func TestAdvice_OfTheRunbooksIsParsed(t *testing.T) {
 	t.Parallel()
+
 	command := regexp.MustCompile(`(?:^|: )kubectl mssql (.*)`)
 	for _, e := range reasons.All() {
 		for _, line := range slices.Concat(e.Look, e.Do, []string{advice.Explain(e.Name)}) {

@@ -28,28 +28,34 @@ func missingFiles(comment string, paths []string) []string {
 			missing = append(missing, m[1])
 		}
 	}
+
 	return missing
 }
 
 func TestComments_CiteOnlyFilesOfTheRepository(t *testing.T) {
 	t.Parallel()
+
 	sources, err := Files(".go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	pages, err := Files(".md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	paths := slices.Concat(sources, pages)
 	for _, name := range sources {
 		set := token.NewFileSet()
+
 		file, err := parser.ParseFile(
 			set, filepath.Join(Root, name), nil, parser.ParseComments|parser.SkipObjectResolution,
 		)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, c := range file.Comments {
 			for _, missing := range missingFiles(c.Text(), paths) {
 				t.Errorf("%s:%d cites %s, which is not in the repository", name, set.Position(c.Pos()).Line, missing)
@@ -60,6 +66,7 @@ func TestComments_CiteOnlyFilesOfTheRepository(t *testing.T) {
 
 func TestMissingFiles(t *testing.T) {
 	t.Parallel()
+
 	got := missingFiles(
 		"See docs/a.md, a.md and (gone.md §2), b.go or x/b.go; not master.mdf, *_test.go or https://example.com/c.md.",
 		[]string{"docs/a.md", "pkg/b.go"},

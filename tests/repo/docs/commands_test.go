@@ -28,6 +28,7 @@ func newRoot() *cobra.Command {
 // TestCommands_OfThePagesAreParsed parses every command that the pages show. Nothing is run.
 func TestCommands_OfThePagesAreParsed(t *testing.T) {
 	t.Parallel()
+
 	seen := map[bool]int{}
 	for name, page := range manual(t) {
 		for _, c := range calls(page, "kubectl mssql") {
@@ -37,6 +38,7 @@ func TestCommands_OfThePagesAreParsed(t *testing.T) {
 			}
 		}
 	}
+
 	if seen[true] < 100 || seen[false] < 100 {
 		t.Errorf("only %d commands and %d mentions found", seen[true], seen[false])
 	}
@@ -45,6 +47,7 @@ func TestCommands_OfThePagesAreParsed(t *testing.T) {
 // The examples are taken from the screen, so that a wrong line break is found too.
 func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
 	t.Parallel()
+
 	examples := func(text string) (out [][]string) {
 		for _, c := range calls(
 			"```sh\n"+strings.ReplaceAll(text, "kubectl-mssql ", "kubectl mssql ")+"\n```", "kubectl mssql",
@@ -53,6 +56,7 @@ func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
 				out = append(out, c.args)
 			}
 		}
+
 		return out
 	}
 	for todo := []*cobra.Command{newRoot()}; len(todo) > 0; todo = slices.Concat(todo[1:], todo[0].Commands()) {
@@ -61,17 +65,20 @@ func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
 		if len(want) == 0 && cmd.Runnable() {
 			t.Errorf("%q has no example", path)
 		}
+
 		for _, args := range want {
 			if why := refused(args, true); why != "" {
 				t.Errorf("%s: the example %q: %s", path, args, why)
 			}
 		}
+
 		for _, width := range []int{40, 100} {
 			streams, _, out, _ := iostreams.Test()
 			streams.Width = width
 			cli.Execute(
 				t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(strings.Fields(path), "--help"),
 			)
+
 			shown := regexp.MustCompile(`\nExamples:\n(?:(?:  .*)?\n)*`).FindString(out.String())
 			if got := examples(shown); !slices.EqualFunc(got, want, slices.Equal) {
 				t.Errorf("%s on %d columns shows %q, want %q", path, width, got, want)
@@ -92,22 +99,28 @@ func refused(args []string, complete bool) string {
 			args[i] = strings.TrimRight(args[i], ".,:")
 		}
 	}
+
 	cmd, rest, err := newRoot().Find(args)
 	if err != nil {
 		return err.Error()
 	}
+
 	cmd.InitDefaultHelpFlag()
 	fl := cmd.Flags()
+
 	err = fl.ParseAll(rest, func(f *pflag.Flag, value string) error {
 		if err := fl.Set(f.Name, value); err != nil && complete && !placeholder.MatchString(value) {
 			return err
 		}
+
 		f.Changed = true
+
 		return nil
 	})
 	if _, open := errors.AsType[*pflag.ValueRequiredError](err); open && !complete {
 		err = nil
 	}
+
 	switch {
 	case err != nil:
 		return err.Error()
@@ -118,16 +131,19 @@ func refused(args []string, complete bool) string {
 	case !complete || cmd.HasSubCommands() || fl.Changed("help"):
 		return ""
 	}
+
 	if err := errors.Join(
 		cmd.ValidateArgs(fl.Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(),
 	); err != nil {
 		return err.Error()
 	}
+
 	for _, r := range refusals {
 		if why := r.applies(cmd); why != "" {
 			return why
 		}
 	}
+
 	return ""
 }
 
@@ -176,35 +192,43 @@ func (r refusal) applies(cmd *cobra.Command) string {
 	if rights.Path(cmd) != r.verb || slices.ContainsFunc(strings.Fields(r.unless), cmd.Flags().Changed) {
 		return ""
 	}
+
 	subject := r.verb
 	for _, m := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(r.sample, -1) {
 		if !cmd.Flags().Changed(m[1]) {
 			return ""
 		}
+
 		subject += " " + m[0]
 	}
+
 	if r.unless == "" {
 		return subject + " cannot be combined"
 	}
+
 	return subject + " needs --" + strings.ReplaceAll(r.unless, " ", " or --")
 }
 
 func TestRefusals_AreThoseOfTheVerbs(t *testing.T) {
 	t.Parallel()
+
 	objects, err := os.ReadFile("../../integration/cli/testdata/objects/demo.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	api := clitest.Start(t)
 	if err := api.AddYAML(string(objects)); err != nil {
 		t.Fatal(err)
 	}
+
 	kubeconfig := api.Kubeconfig(t, t.TempDir(), "default")
 	for _, r := range refusals {
 		args := words(r.verb + " " + r.sample)
 		if refused(args, true) == "" {
 			t.Errorf("%q passes its own rule", args)
 		}
+
 		streams, _, _, errOut := iostreams.Test()
 		code := cli.Execute(
 			t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(args, "--kubeconfig", kubeconfig),
@@ -217,6 +241,7 @@ func TestRefusals_AreThoseOfTheVerbs(t *testing.T) {
 
 func TestCommands_MistakesAreFound(t *testing.T) {
 	t.Parallel()
+
 	block := func(language, text string) string { return "```" + language + "\n" + text + "\n```\n" }
 	for page, want := range map[string]string{
 		block("sh", "kubectl mssql failover demo --to demo-1 --yes   # a comment --none"): "",
@@ -267,34 +292,42 @@ func unknownTargets(page, makefile string) (unknown []string, seen int) {
 				(i > 0 && c.args[i-1] == "-C") {
 				continue
 			}
+
 			if seen++; !regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(word) + `:`).MatchString(makefile) {
 				unknown = append(unknown, fmt.Sprintf("%d: make %s", c.line, word))
 			}
 		}
 	}
+
 	return unknown, seen
 }
 
 func TestMake_TargetsOfThePagesExist(t *testing.T) {
 	t.Parallel()
+
 	makefile, err := os.ReadFile(filepath.Join(Root, "Makefile"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	total := 0
 	for name, page := range manual(t) {
 		unknown, seen := unknownTargets(page, string(makefile))
 		total += seen
+
 		for _, u := range unknown {
 			if name == "docs/coming-from-another-operator.md" && strings.HasSuffix(u, "make undeploy") {
 				continue // a target of the other operator
 			}
+
 			t.Errorf("%s:%s: the Makefile has no such target", name, u)
 		}
 	}
+
 	if total < 30 {
 		t.Errorf("only %d targets found", total)
 	}
+
 	got, _ := unknownTargets(
 		"We make it: `make one A=b`.\n```sh\nmake -C ../x build && A=b make build two # make sure\n```\n",
 		"build: deps\n",

@@ -14,28 +14,34 @@ const factsPage = "docs/contributing/sqlserver-facts.md"
 // for a row of its open points.
 func TestFacts_HaveASectionForEachCitation(t *testing.T) {
 	t.Parallel()
+
 	b, err := os.ReadFile(filepath.Join(Root, factsPage))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page := string(b)
 	sections := map[string]bool{}
 	for _, m := range regexp.MustCompile(`(?m)^##+ (\d+(?:\.\d+)?) `).FindAllStringSubmatch(page, -1) {
 		sections[m[1]] = true
 	}
+
 	files, err := Files(".go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cited := regexp.MustCompile(`\bFG (\d+(?:\.\d+)?)(?: no\. (\d+))?`)
 	for _, name := range files {
 		if strings.HasPrefix(name, "tests/repo/docs/") {
 			continue
 		}
+
 		b, err := os.ReadFile(filepath.Join(Root, name))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		// This search is much faster than the expression's.
 		if !strings.Contains(string(b), "FG ") {
 			continue
@@ -45,6 +51,7 @@ func TestFacts_HaveASectionForEachCitation(t *testing.T) {
 			if !sections[m[1]] {
 				t.Errorf("%s cites %q, and %s has no such section", name, m[0], factsPage)
 			}
+
 			if m[1] == "11" && m[2] != "" && !strings.Contains(page, "\n| "+m[2]+" | ") {
 				t.Errorf("%s cites %q, and %s has no such row", name, m[0], factsPage)
 			}

@@ -26,29 +26,35 @@ const anyValue = "0"
 func hints(t *testing.T, methods []string, visit func(at token.Position, args []string, whole bool)) {
 	t.Helper()
 	set := token.NewFileSet()
+
 	found := 0
 	err := filepath.WalkDir("../../../pkg/cli", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
+
 		file, err := parser.ParseFile(set, path, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
+
 		for n := range ast.Preorder(file) {
 			call, ok := n.(*ast.CallExpr)
 			if !ok {
 				continue
 			}
+
 			f, ok := call.Fun.(*ast.SelectorExpr)
 			if !ok || !slices.Contains(methods, f.Sel.Name) || types.ExprString(f.X) == "exec" {
 				continue
 			}
+
 			if args, whole := literals(call); len(args) > 0 && args[0] != anyValue {
 				found++
 				visit(set.Position(call.Pos()), args, whole)
 			}
 		}
+
 		return nil
 	})
 	if err != nil || found < 30 {
@@ -65,8 +71,10 @@ func literals(call *ast.CallExpr) (args []string, whole bool) {
 			text = anyValue
 			whole = whole && !strings.HasPrefix(source, `"--`)
 		}
+
 		args = append(args, text)
 	}
+
 	return args, whole
 }
 
@@ -75,11 +83,13 @@ func TestHints_AreParsedByTheCommandTree(t *testing.T) {
 	hints(t, []string{"Command", "Elsewhere"}, func(at token.Position, args []string, whole bool) {
 		line := slices.Concat(strings.Fields(args[0]), args[1:])
 		streams, _, _, _ := iostreams.Test()
+
 		cmd, rest, err := cli.NewRoot("kubectl-mssql", streams).Find(line)
 		if err == nil {
 			cmd.InitDefaultHelpFlag()
 			err = cmd.ParseFlags(rest)
 		}
+
 		switch {
 		case err != nil:
 		case !cmd.HasParent():
@@ -91,6 +101,7 @@ func TestHints_AreParsedByTheCommandTree(t *testing.T) {
 				cmd.ValidateArgs(cmd.Flags().Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(),
 			)
 		}
+
 		if err != nil {
 			t.Errorf("%s: %q: %v", at, line, err)
 		}

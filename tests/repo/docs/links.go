@@ -29,6 +29,7 @@ func Broken(pages map[string]*Page) []string {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -42,22 +43,28 @@ func broken(pages map[string]*Page, from *Page, link string) string {
 	case strings.HasPrefix(u.Path, "/"):
 		return "begin with the folder of this page, not with /"
 	}
+
 	target := from.Name
 	if u.Path != "" {
 		target = path.Join(path.Dir(from.Name), u.Path)
 	}
+
 	if _, err := os.Stat(filepath.Join(Root, target)); err != nil {
 		return "there is no such file"
 	}
+
 	if u.Fragment == "" {
 		return ""
 	}
+
 	page := pages[target]
 	if page == nil {
 		return "only Markdown pages have headings to link to"
 	}
+
 	if !page.Anchors[u.Fragment] {
 		return "the page has no such heading"
 	}
+
 	return ""
 }

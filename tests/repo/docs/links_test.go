@@ -8,13 +8,16 @@ import (
 
 func TestLinks_LeadToFilesAndHeadings(t *testing.T) {
 	t.Parallel()
+
 	pages, err := Pages()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(pages) < 50 {
 		t.Fatalf("%d pages found", len(pages))
 	}
+
 	for _, b := range slices.Sorted(slices.Values(Broken(pages))) {
 		t.Error(b)
 	}
@@ -47,6 +50,7 @@ func TestBroken(t *testing.T) {
 
 func TestAnchors_AreThoseOfGitHub(t *testing.T) {
 	t.Parallel()
+
 	p := Parse("x.md",
 		"# What's *new*, in 2.0?\n## `spec.storage`\n## A [link](b.md)\n## Twice\n## Twice\n<a id=\"own\"></a>\n```\n"+
 			"# not one\n```\n")
@@ -55,6 +59,7 @@ func TestAnchors_AreThoseOfGitHub(t *testing.T) {
 			t.Errorf("%s is missing in %v", want, p.Anchors)
 		}
 	}
+
 	if len(p.Anchors) != 6 {
 		t.Errorf("got %v", p.Anchors)
 	}

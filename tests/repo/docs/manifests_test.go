@@ -23,15 +23,18 @@ var (
 // undecodable decodes the complete manifests of our kinds as strictly as the API server does.
 func undecodable(t *testing.T, page string) (problems []string, seen int) {
 	t.Helper()
+
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
+
 	decoder := serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDeserializer()
 	for _, s := range snippets(page) {
 		if s.inline || s.language == "text" { // a sentence, or output
 			continue
 		}
+
 		for _, text := range separator.Split(s.text, -1) {
 			text = "\n" + strings.TrimLeft(text, "\n")
 			// removes the indent
@@ -39,25 +42,31 @@ func undecodable(t *testing.T, page string) (problems []string, seen int) {
 			if !ours.MatchString(text) || !strings.Contains(text, "\napiVersion:") || elided.MatchString(text) {
 				continue
 			}
+
 			seen++
+
 			if _, _, err := decoder.Decode([]byte(text), nil, nil); err != nil {
 				problems = append(problems, fmt.Sprintf("%d: %v", s.line, err))
 			}
 		}
 	}
+
 	return problems, seen
 }
 
 func TestManifests_OfThePagesDecodeStrictly(t *testing.T) {
 	t.Parallel()
+
 	total := 0
 	for name, page := range manual(t) {
 		problems, seen := undecodable(t, page)
 		total += seen
+
 		for _, p := range problems {
 			t.Errorf("%s:%s", name, p)
 		}
 	}
+
 	if total < 5 {
 		t.Errorf("only %d manifests found", total)
 	}
@@ -65,6 +74,7 @@ func TestManifests_OfThePagesDecodeStrictly(t *testing.T) {
 
 func TestManifests_MistakesAreFound(t *testing.T) {
 	t.Parallel()
+
 	const good = "apiVersion: kubectl-mssql.io/v1alpha1\nkind: SQLServerDatabase\nspec: {serverRef: {name: demo}}\n"
 	for _, mistake := range [][2]string{
 		{"", ""},

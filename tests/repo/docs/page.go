@@ -30,14 +30,17 @@ func Pages() (map[string]*Page, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	out := map[string]*Page{}
 	for _, name := range names {
 		b, err := os.ReadFile(filepath.Join(Root, name))
 		if err != nil {
 			return nil, err
 		}
+
 		out[name] = Parse(name, string(b))
 	}
+
 	return out, nil
 }
 
@@ -48,11 +51,14 @@ func Files(ending string) ([]string, error) {
 		if d != nil && d.IsDir() && slices.Contains([]string{".git", "bin", "dist"}, name) {
 			return fs.SkipDir
 		}
+
 		if err == nil && !d.IsDir() && strings.HasSuffix(name, ending) {
 			out = append(out, name)
 		}
+
 		return err
 	})
+
 	return out, err
 }
 
@@ -70,11 +76,15 @@ func Parse(name, text string) *Page {
 			if strings.HasPrefix(mark, fence) {
 				fence = ""
 			}
+
 			l = ""
 		}
+
 		p.Lines = append(p.Lines, l)
 	}
+
 	p.Anchors = anchors(p.Lines)
+
 	return p
 }
 
@@ -90,18 +100,23 @@ func anchors(lines []string) map[string]bool {
 		if !strings.HasPrefix(l, "#") && !strings.Contains(l, "<a ") {
 			continue
 		}
+
 		for _, m := range named.FindAllStringSubmatch(l, -1) {
 			out[m[1]] = true
 		}
+
 		m := heading.FindStringSubmatch(l)
 		if m == nil {
 			continue
 		}
+
 		name := toc.Anchor(m[1])
 		for n, first := 1, name; out[name]; n++ {
 			name = fmt.Sprintf("%s-%d", first, n)
 		}
+
 		out[name] = true
 	}
+
 	return out
 }

@@ -12,21 +12,26 @@ import (
 // manual is the text of each page that describes today's product.
 func manual(t *testing.T) map[string]string {
 	t.Helper()
+
 	names, err := Files(".md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out := map[string]string{}
 	for _, name := range names {
 		if strings.HasPrefix(name, "docs/adr/") || name == "CHANGELOG.md" {
 			continue // both tell of their own time
 		}
+
 		b, err := os.ReadFile(filepath.Join(Root, name))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		out[name] = string(b)
 	}
+
 	return out
 }
 
@@ -49,12 +54,14 @@ func snippets(page string) []snippet {
 	for _, m := range fenced.FindAllStringSubmatchIndex(page, -1) {
 		out = append(out, snippet{line: line(m[4]), language: page[m[2]:m[3]], text: page[m[4]:m[5]]})
 	}
+
 	page = strings.Join(Parse("", page).Lines, "\n")
 	for _, m := range indented.FindAllStringSubmatchIndex(page, -1) {
 		if text := page[m[2]:m[3]]; !strings.Contains(text, "`") { // else it is a paragraph of a list
 			out = append(out, snippet{line: line(m[2]), text: text})
 		}
 	}
+
 	for _, m := range span.FindAllStringSubmatchIndex(page, -1) {
 		out = append(out, snippet{
 			line:   line(m[2]),
@@ -62,6 +69,7 @@ func snippets(page string) []snippet {
 			inline: true,
 		})
 	}
+
 	return out
 }
 
@@ -92,17 +100,21 @@ func calls(page, program string) []call {
 			before := joined[strings.LastIndex(joined[:m[0]], "\n")+1 : m[0]]
 			rest := joined[m[1]:]
 			starts := commandStart.MatchString(before)
+
 			shell := slices.Contains([]string{"sh", "bash", "shell"}, s.language) || prompt.MatchString(before)
 			runs := !s.inline && !comment.MatchString(before) && (shell || starts)
 			if !strings.Contains(program, " ") && (!starts || (!runs && !s.inline)) {
 				continue
 			}
+
 			if strings.HasSuffix(before, `'`) || strings.HasSuffix(before, `"`) {
 				rest, _, _ = strings.Cut(rest, before[len(before)-1:])
 			}
+
 			if !runs {
 				rest, _, _ = strings.Cut(rest, "\n")
 			}
+
 			args := words(rest)
 			out = append(out, call{
 				line:     s.line + strings.Count(s.text[:m[0]], "\n"),
@@ -111,6 +123,7 @@ func calls(page, program string) []call {
 			})
 		}
 	}
+
 	return out
 }
 
@@ -133,10 +146,12 @@ func words(text string) []string {
 		if !strings.HasPrefix(text, "<(") {
 			operator = redirection.FindString(text)
 		}
+
 		word := shellWord.FindString(text[len(operator):])
 		if word == "" || word[0] == '#' {
 			return out
 		}
+
 		text = text[len(operator)+len(word):]
 		if operator == "" {
 			out = append(out, quoted.ReplaceAllString(word, "$1$2$3"))
@@ -146,6 +161,7 @@ func words(text string) []string {
 
 func TestWords(t *testing.T) {
 	t.Parallel()
+
 	for text, want := range map[string]string{
 		`a  'b c' "d 'e'" f\ g # h`:    `a|b c|d 'e'|f g`,
 		"a \\\n  b\nc":                 "a|b",

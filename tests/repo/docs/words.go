@@ -31,6 +31,7 @@ var phrases = func() *regexp.Regexp {
 	for p := range plain {
 		all = append(all, strings.ReplaceAll(p, " ", `\s+`))
 	}
+
 	return regexp.MustCompile(`(?i)\b(` + strings.Join(all, "|") + `)\b`)
 }()
 
@@ -51,6 +52,7 @@ func find(file string, line int, text string) []Finding {
 		phrase := strings.Join(strings.Fields(strings.ToLower(text[at[0]:at[1]])), " ")
 		out = append(out, Finding{File: file, Line: line + strings.Count(text[:at[0]], "\n"), Phrase: phrase})
 	}
+
 	return out
 }
 
@@ -67,13 +69,16 @@ func InPage(p *Page) []Finding {
 	if p.Name == stylePage {
 		return nil
 	}
+
 	lines := make([]string, len(p.Lines))
 	for i, l := range p.Lines {
 		if p.Name == "CHANGELOG.md" && released.MatchString(l) {
 			break
 		}
+
 		lines[i] = tag.ReplaceAllString(code.ReplaceAllString(l, "``"), "")
 	}
+
 	return find(p.Name, 1, strings.Join(lines, "\n"))
 }
 
@@ -84,6 +89,7 @@ func InCode(name string) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return inSource(name, string(src))
 }
 
@@ -120,21 +126,27 @@ func stringLiterals(set *token.FileSet, file *ast.File, src string) (texts []sou
 
 func inSource(name, src string) ([]Finding, error) {
 	set := token.NewFileSet()
+
 	file, err := parser.ParseFile(set, name, src, parser.ParseComments)
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Finding
+
 	look := func(n ast.Node, text string) {
 		out = append(out, find(name, set.Position(n.Pos()).Line, text)...)
 	}
 	for _, c := range file.Comments {
 		look(c, c.Text())
 	}
+
 	for _, text := range stringLiterals(set, file, src) {
 		look(text.first, text.value)
 	}
+
 	slices.SortStableFunc(out, func(a, b Finding) int { return a.Line - b.Line })
+
 	return out, nil
 }
 
@@ -144,23 +156,29 @@ func Findings() ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Finding
 	for _, p := range pages {
 		out = append(out, InPage(p)...)
 	}
+
 	files, err := Files(".go")
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range files {
 		if strings.HasPrefix(name, "tests/") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
+
 		found, err := InCode(name)
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(out, found...)
 	}
+
 	return out, nil
 }

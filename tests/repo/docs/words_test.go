@@ -9,10 +9,12 @@ import (
 // TestWords_ArePlain: no page, string or comment has a phrase of the list.
 func TestWords_ArePlain(t *testing.T) {
 	t.Parallel()
+
 	found, err := Findings()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range found {
 		t.Error(f)
 	}
@@ -43,16 +45,20 @@ type T struct {
 	b int
 }
 `
+
 	found, err := inSource("x.go", src)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page := Parse("x.md", "# Nobody\n`by hand` and by\nhand\n```\nanew\n```\nmanually, in steps\n")
+
 	changelog := Parse("CHANGELOG.md", "## [Unreleased]\nin step\n## [0.1.0] - 2026-11-30\nby hand\n")
 	var got []string
 	for _, f := range slices.Concat(found, InPage(page), InPage(changelog)) {
 		got = append(got, f.String())
 	}
+
 	want := []string{
 		`x.go:1: "anew"; write: again; recreate, reseed`,
 		`x.go:6: "goes on"; write: continues, keeps running`,

@@ -23,11 +23,13 @@ const manifest = "krew/mssql.yaml"
 // dist is what make release-snapshot has built. Without it, goreleaser builds the archive of this machine alone.
 func dist(t *testing.T) string {
 	t.Helper()
+
 	root := printed.Root(t)
 	if _, err := os.Stat(filepath.Join(root, "dist", manifest)); err == nil {
 		t.Log("installing the snapshot in dist/")
 		return filepath.Join(root, "dist")
 	}
+
 	t.Log("dist/ has no snapshot: building the archive of this machine")
 	goreleaser := filepath.Join(clients.Conda(t, "goreleaser=2.11.2"), "goreleaser")
 	// The configuration passes through unchanged, so only the fields that the test narrows have a type.
@@ -44,6 +46,7 @@ func dist(t *testing.T) string {
 	if err := yaml.Unmarshal([]byte(printed.Read(t, ".goreleaser.yaml")), &whole); err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	whole.Dist = filepath.Join(dir, "dist")
 	whole.Builds[0]["goos"], whole.Builds[0]["goarch"] = []string{runtime.GOOS}, []string{runtime.GOARCH}
@@ -52,41 +55,52 @@ func dist(t *testing.T) string {
 	whole.Archives[0]["files"] = slices.DeleteFunc(files, func(f any) bool {
 		file, _ := f.(map[string]any)
 		src, _ := file["src"].(string)
+
 		return strings.HasPrefix(src, "bin/")
 	})
+
 	text, err := yaml.Marshal(whole)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	config := filepath.Join(dir, "goreleaser.yaml")
 	if err := os.WriteFile(config, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	c := exec.CommandContext(t.Context(), goreleaser, "release", "--snapshot", "--config", config)
 	c.Dir, c.Env = root, append(os.Environ(), "VERSION=0.99.0", "GITHUB_TOKEN=", "GITLAB_TOKEN=", "GITEA_TOKEN=",
 		"RELEASE_OWNER=Some-Corp", "RELEASE_NAME=operator", "RELEASE_IMAGE=ghcr.io/some-corp/kubectl-mssql")
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("goreleaser: %v\n%s", err, out)
 	}
+
 	return whole.Dist
 }
 
 // The real kubectl and the real krew run the commands of the installation page. krew fetches nothing.
 func TestKrew_InstallsThePluginAsDocumented(t *testing.T) {
 	t.Parallel()
+
 	if _, err := os.Stat(filepath.Join(printed.Root(t), "dist", manifest)); err != nil {
 		long.Only(t, "it builds a release")
 	}
+
 	const page = "docs/installation.md"
+
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		clients.Program(t, "kubectl", "kubectl")
 	}
+
 	program := filepath.Join(clients.Go(t, "sigs.k8s.io/krew/cmd/krew@v0.4.3"), "krew")
+
 	built := dist(t)
 	text, err := os.ReadFile(filepath.Join(built, manifest))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m, err := krew.Check(manifest, text)
 	if err != nil {
 		t.Fatal(err)
@@ -100,6 +114,7 @@ func TestKrew_InstallsThePluginAsDocumented(t *testing.T) {
 	s.Env = append(s.Env, "KREW_ROOT="+filepath.Dir(plugins), "KREW_NO_UPGRADE_CHECK=1")
 	// an empty index, instead of the one that krew's own installation fetches
 	s.Run(t, "git init --quiet $KREW_ROOT/index/default")
+
 	install := strings.Replace(
 		printed.Command(t, page, "kubectl krew install --manifest"), "linux_amd64", runtime.GOOS+"_"+runtime.GOARCH, 1,
 	)
@@ -107,14 +122,18 @@ func TestKrew_InstallsThePluginAsDocumented(t *testing.T) {
 	if out := s.Run(t, install); !strings.Contains(out, completion) {
 		t.Errorf("krew does not advise %s:\n%s", completion, out)
 	}
+
 	version := strings.TrimPrefix(m.Spec.Version, "v")
 	if out := s.Run(t, "kubectl mssql version"); !strings.Contains(out, version) {
 		t.Errorf("the plugin is not of version %s:\n%s", version, out)
 	}
+
 	s.Run(t, completion)
+
 	if out := s.Run(t, "kubectl __complete mssql failo"); !strings.Contains(out, "failover") {
 		t.Errorf("kubectl does not complete the plugin's verbs:\n%s", out)
 	}
+
 	// The documented upgrade.
 	s.Run(t, printed.Command(t, page, "rm .*kubectl krew uninstall"))
 	s.Run(t, install)

@@ -24,6 +24,7 @@ type fakes string
 // add writes programs that then run a script.
 func (f fakes) add(t *testing.T, script string, names ...string) {
 	t.Helper()
+
 	for _, name := range names {
 		text := "#!/bin/sh\necho \"" + name + " $*\" >>\"${0%/*}/calls\"\n" + script + "\n"
 		if err := os.WriteFile(filepath.Join(string(f), name), []byte(text), 0o700); err != nil {
@@ -44,6 +45,7 @@ func shell(t *testing.T, line string, env ...string) (string, error) {
 	c := exec.CommandContext(t.Context(), "/bin/bash", "-ec", line)
 	c.Dir, c.Env = printed.Root(t), isolate.Environ(append(env, "MAKEFLAGS=", "CGO_ENABLED=0")...)
 	out, err := c.CombinedOutput()
+
 	return string(out), err
 }
 
@@ -56,6 +58,7 @@ func publish(t *testing.T, v, skopeo string) (fakes, string, error) {
 	f.add(t, `env | grep -E '^(RELEASE_|GORELEASER_CURRENT_TAG)' >"${0%/*}/environment" || true`, "goreleaser")
 	out, err := shell(t, `PATH="$FAKES:$PATH" make release GORELEASER="$FAKES/goreleaser" VERSION=`+v,
 		"FAKES="+string(f), "GITHUB_REPOSITORY=Some-Corp/SQL.Operator")
+
 	return f, out, err
 }
 
@@ -85,16 +88,19 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 	long.OnlyCI(t, "it links the product with the flags of a release")
 	const repository = "ghcr.io/some-corp/kubectl-mssql"
 	v := version.Get().Version + "-rc.1"
+
 	image := repository + ":" + v
 	f, out, err := publish(t, v, "")
 	if err != nil || !strings.Contains(f.read("calls"), " docker://"+image+"\n") {
 		t.Errorf("%s is not pushed: %v\n%s", image, err, out)
 	}
+
 	env := map[string]string{}
 	for _, entry := range strings.Fields(f.read("environment")) {
 		name, value, _ := strings.Cut(entry, "=")
 		env[name] = value
 	}
+
 	// render fills in a value of the configuration as GoReleaser does, and keeps its files out of the tree.
 	render := func(text string) string {
 		var b strings.Builder
@@ -109,6 +115,7 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 			Parse(text)).Execute(&b, fields); err != nil {
 			t.Fatal(err)
 		}
+
 		return strings.ReplaceAll(b.String(), "bin/release", string(f))
 	}
 	run := func(line string) string {
@@ -116,6 +123,7 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)
 		}
+
 		return out
 	}
 	names := func(what, text, want string) {
@@ -132,6 +140,7 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 				return run("cat " + file.Glob)
 			}
 		}
+
 		return ""
 	}
 
@@ -140,11 +149,13 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 		env["GORELEASER_CURRENT_TAG"]; got != "Some-Corp/SQL.Operator v"+v {
 		t.Errorf("the archives go to %s", got)
 	}
+
 	for _, hook := range c.Before.Hooks {
 		if !strings.Contains(hook, " completions ") {
 			run(hook)
 		}
 	}
+
 	names(
 		"the plugin",
 		run(`go run -trimpath -ldflags "`+c.Builds[0].Ldflags[0]+`" ./cmd/kubectl-mssql install --help`),
@@ -152,13 +163,16 @@ func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
 	)
 	names("the manual", strings.ReplaceAll(run("cat bin/release/man/*-install.1"), `\-`, "-"), image)
 	names("install.yaml", attached("/install.yaml"), image)
+
 	z, err := gzip.NewReader(strings.NewReader(attached(".tgz")))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	chart, err := io.ReadAll(z)
 	if err != nil || !strings.Contains(string(chart), `appVersion: "`+v+`"`) {
 		t.Errorf("the chart is not of version %s: %v", v, err)
 	}
+
 	names("the chart", string(chart), repository)
 }

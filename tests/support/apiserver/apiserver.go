@@ -90,6 +90,7 @@ func Start(env *envtest.Environment) error {
 	if err != nil {
 		return err
 	}
+
 	defer os.RemoveAll(dir)
 
 	token := rand.Text()
@@ -98,6 +99,7 @@ func Start(env *envtest.Environment) error {
 	if err := os.WriteFile(tokenFile, []byte(token+",admin,admin,system:masters\n"), 0o600); err != nil {
 		return err
 	}
+
 	env.ControlPlane.GetAPIServer().Configure().Set("token-auth-file", tokenFile)
 
 	if err := startWithRuntimeSettings(env); err != nil {
@@ -122,6 +124,7 @@ func startWithRuntimeSettings(env *envtest.Environment) error {
 		if err := os.Setenv(name, value); err != nil {
 			return err
 		}
+
 		defer func() { _ = os.Unsetenv(name) }()
 	}
 

@@ -171,18 +171,21 @@ func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target t
 	if err != nil || (response.StatusCode != http.StatusOK && response.StatusCode != http.StatusNotFound) {
 		return response, err
 	}
+
 	defer response.Body.Close()
 
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
 		return nil, err
 	}
+
 	fresh := answer{status: response.StatusCode, header: response.Header, body: body}
 
 	c.mu.Lock()
 	if noWriteOverlapped := objects.writesBegun == writesBefore; noWriteOverlapped {
 		objects.answers[asked] = fresh
 	}
+
 	c.mu.Unlock()
 
 	return fresh.responseTo(request), nil

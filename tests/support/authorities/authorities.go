@@ -26,13 +26,16 @@ type Authority struct {
 // one. change can be nil.
 func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change func(*x509.Certificate)) *Authority {
 	t.Helper()
+
 	var err error
 	if key == nil {
 		if key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	now := time.Now() // real servers check these dates
+
 	template := &x509.Certificate{
 		SerialNumber:          big.NewInt(now.UnixNano()),
 		Subject:               pkix.Name{CommonName: name},
@@ -45,32 +48,39 @@ func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change
 	if change != nil {
 		change(template)
 	}
+
 	a := &Authority{Key: key}
 	signer := parent
 	if parent == nil {
 		signer = &Authority{Cert: template, Key: key}
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, signer.Cert, key.Public(), signer.Key)
 	if err == nil {
 		a.Cert, err = x509.ParseCertificate(der)
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a.Root = signer.Root
 	if parent == nil {
 		a.Root = a.Cert
 	}
+
 	return a
 }
 
 // Data returns the keys tls.crt, tls.key and ca.crt.
 func (a *Authority) Data(t testing.TB) map[string][]byte {
 	t.Helper()
+
 	der, err := x509.MarshalPKCS8PrivateKey(a.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return map[string][]byte{
 		"tls.crt": PEM("CERTIFICATE", a.Cert.Raw),
 		"tls.key": PEM("PRIVATE KEY", der),

@@ -35,6 +35,7 @@ func Start(t testing.TB) *Tab {
 	t.Helper()
 	path := clients.Program(t, cmp.Or(os.Getenv("KUBECTL_MSSQL_CHROMIUM"), "chromium"), "chromium")
 	home := t.TempDir()
+
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path), chromedp.DisableGPU, chromedp.WindowSize(Wide, height),
 		chromedp.NoInheritEnv, chromedp.Env(isolate.Environ("XDG_CONFIG_HOME="+home, "XDG_CACHE_HOME="+home)...),
@@ -50,6 +51,7 @@ func Start(t testing.TB) *Tab {
 	} {
 		options = append(options, chromedp.Flag(name, true))
 	}
+
 	allocated, stopBrowser := chromedp.NewExecAllocator(context.WithoutCancel(t.Context()), options...)
 	t.Cleanup(stopBrowser)
 	ctx, closeTab := chromedp.NewContext(allocated)
@@ -57,9 +59,11 @@ func Start(t testing.TB) *Tab {
 	// The browser lives as long as the context of the first call, so that one cannot have a deadline.
 	late := time.AfterFunc(2*patience, closeTab)
 	defer late.Stop()
+
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatalf("cannot start %s: %v", path, err)
 	}
+
 	tab := &Tab{ctx: ctx}
 	messages := chromedp.Console(ctx)
 	go func() {
@@ -71,6 +75,7 @@ func Start(t testing.TB) *Tab {
 			}
 		}
 	}()
+
 	return tab
 }
 
@@ -81,21 +86,25 @@ func (b *Tab) Complaints() []string {
 	defer b.mu.Unlock()
 	all := b.complaints
 	b.complaints = nil
+
 	return all
 }
 
 func run[T any](b *Tab, a chromedp.Action[T]) (T, error) {
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
+
 	return chromedp.Run(ctx, a)
 }
 
 func must[T any](t testing.TB, b *Tab, what string, a chromedp.Action[T]) T {
 	t.Helper()
+
 	v, err := run(b, a)
 	if err != nil {
 		t.Fatalf("cannot %.200s: %v", what, err)
 	}
+
 	return v
 }
 
@@ -140,10 +149,12 @@ func (b *Tab) Text(t testing.TB, selector string) string {
 func (b *Tab) Until(timeout time.Duration, condition string) bool {
 	pause := time.NewTicker(100 * time.Millisecond)
 	defer pause.Stop()
+
 	for deadline := time.Now().Add(timeout); ; <-pause.C {
 		if ok, err := run(b, evaluate[bool]("Boolean("+condition+")")); err == nil && ok {
 			return true
 		}
+
 		if time.Now().After(deadline) {
 			return false
 		}
@@ -156,6 +167,7 @@ func Has(selector, text string) string { return textOf(selector) + ".includes(" 
 // WaitText fails the test unless the elements of a selector come to contain a text.
 func (b *Tab) WaitText(t testing.TB, selector, text string) {
 	t.Helper()
+
 	if !b.Until(patience, Has(selector, text)) {
 		t.Fatalf("%s does not show %q; it shows %q", selector, text, b.Text(t, selector))
 	}

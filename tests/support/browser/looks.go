@@ -31,6 +31,7 @@ func (l Look) scheme() string {
 	if l.Dark {
 		return "dark"
 	}
+
 	return "light"
 }
 
@@ -39,6 +40,7 @@ func (l Look) String() string {
 	if l.Width <= Narrow {
 		return "narrow-" + l.scheme()
 	}
+
 	return "wide-" + l.scheme()
 }
 
@@ -46,6 +48,7 @@ func (l Look) String() string {
 func (b *Tab) SetLook(t testing.TB, l Look) {
 	t.Helper()
 	must(t, b, "resize the window", chromedp.EmulateViewport(l.Width, height))
+
 	media := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
 		{Name: "prefers-color-scheme", Value: l.scheme()}, {Name: "prefers-reduced-motion", Value: "reduce"},
 	}}
@@ -63,13 +66,16 @@ func (b *Tab) Overflow(t testing.TB) int {
 // Barriers returns the serious and critical findings of axe-core on the open page.
 func (b *Tab) Barriers(t testing.TB) []string {
 	t.Helper()
+
 	if !Eval[bool](t, b, `"axe" in window`) {
 		source, err := os.ReadFile(filepath.Join(clients.NPM(t, axePackage), "axe-core", "axe.min.js"))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		Eval[bool](t, b, string(source)+";true")
 	}
+
 	// With preload, axe-core fetches the style sheets again, which a content security policy may forbid.
 	return Eval[[]string](t, b, `axe.run({preload: false, resultTypes: ["violations"]}).then(r => r.violations
 		.filter(v => v.impact === "serious" || v.impact === "critical")
@@ -79,10 +85,12 @@ func (b *Tab) Barriers(t testing.TB) []string {
 // Screenshot writes the whole page to a PNG file.
 func (b *Tab) Screenshot(t testing.TB, file string) {
 	t.Helper()
+
 	picture := must(t, b, "take a screenshot", chromedp.FullScreenshot(100))
 	if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := os.WriteFile(file, picture, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -95,6 +103,7 @@ func Screenshots() string { return os.Getenv("KUBECTL_MSSQL_SCREENSHOTS") }
 // both widths and both schemes. With Screenshots, it also writes NAME-LOOK.png for all four.
 func (b *Tab) Inspect(t testing.TB, name string) {
 	t.Helper()
+
 	for _, l := range []Look{
 		{Width: Narrow, Dark: true},
 		{Width: Narrow, Dark: false},
@@ -105,16 +114,21 @@ func (b *Tab) Inspect(t testing.TB, name string) {
 		if !checked && Screenshots() == "" {
 			continue
 		}
+
 		b.SetLook(t, l)
+
 		if Screenshots() != "" {
 			b.Screenshot(t, filepath.Join(Screenshots(), name+"-"+l.String()+".png"))
 		}
+
 		if !checked {
 			continue
 		}
+
 		if pixels := b.Overflow(t); pixels > 0 {
 			t.Errorf("%s, %s: the page is %d pixels wider than the window", name, l, pixels)
 		}
+
 		for _, barrier := range b.Barriers(t) {
 			t.Errorf("%s, %s: %s", name, l, barrier)
 		}

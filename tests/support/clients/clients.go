@@ -21,10 +21,12 @@ const Sqlcmd = "go-sqlcmd=1.10.0"
 // Missing ends the test where a client is not installed; in CI that is a failure.
 func Missing(t testing.TB, what, how string) {
 	t.Helper()
+
 	text := fmt.Sprintf("%s IS MISSING: nothing is checked against it. %s", what, how)
 	if os.Getenv("CI") != "" {
 		t.Fatal(text)
 	}
+
 	noteLeftOut(t, what+": "+how)
 	t.Skip(text)
 }
@@ -68,10 +70,12 @@ func noteLeftOut(t testing.TB, why string) {
 // Program is the path of a program, which a package of Debian brings.
 func Program(t testing.TB, name, pkg string) string {
 	t.Helper()
+
 	found, err := exec.LookPath(name)
 	if err != nil {
 		Missing(t, strings.ToUpper(name), "Install "+pkg+".")
 	}
+
 	return found
 }
 
@@ -81,6 +85,7 @@ func NPM(t testing.TB, packages ...string) string {
 	t.Helper()
 	Program(t, "node", "nodejs")
 	Program(t, "npm", "npm")
+
 	return filepath.Join(install(t, strings.Join(packages, " "), func(ctx context.Context, dir string) *exec.Cmd {
 		args := []string{"install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", dir}
 		return exec.CommandContext(ctx, "npm", append(args, packages...)...)
@@ -90,9 +95,11 @@ func NPM(t testing.TB, packages ...string) string {
 // Conda installs a package of conda-forge, such as powershell=7.6.6, and returns the directory of its programs.
 func Conda(t testing.TB, pkg string) string {
 	t.Helper()
+
 	if _, err := exec.LookPath("micromamba"); err != nil {
 		Missing(t, pkg, "Install micromamba, which gets it from conda-forge.")
 	}
+
 	return filepath.Join(install(t, pkg, func(ctx context.Context, dir string) *exec.Cmd {
 		return exec.CommandContext(ctx, "micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel",
 			"conda-forge", "--prefix", dir, pkg)
@@ -102,9 +109,11 @@ func Conda(t testing.TB, pkg string) string {
 // Go compiles a program of another module, such as sigs.k8s.io/krew/cmd/krew@v0.4.3, and returns its directory.
 func Go(t testing.TB, pkg string) string {
 	t.Helper()
+
 	return install(t, path.Base(pkg), func(ctx context.Context, dir string) *exec.Cmd {
 		c := exec.CommandContext(ctx, "go", "install", pkg)
 		c.Env = append(os.Environ(), "GOBIN="+dir, "CGO_ENABLED=0")
+
 		return c
 	})
 }
@@ -113,37 +122,48 @@ func Go(t testing.TB, pkg string) string {
 // packages run at the same time, so a lock on a file keeps a second installer waiting.
 func install(t testing.TB, name string, installer func(ctx context.Context, dir string) *exec.Cmd) string {
 	t.Helper()
+
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := filepath.Join(cache, "kubectl-mssql", strings.NewReplacer("@", "-", "=", "-", " ", "-").Replace(name))
 	if err := os.MkdirAll(filepath.Dir(dir), 0o750); err != nil {
 		t.Fatal(err)
 	}
+
 	held, err := os.Create(dir + ".lock")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer held.Close()
+
 	if err := lock(held); err != nil {
 		t.Fatal(err)
 	}
+
 	complete := filepath.Join(dir, "complete")
 	if _, err := os.Stat(complete); err == nil {
 		return dir
 	}
+
 	if err := os.RemoveAll(dir); err != nil { // what an interrupted installer has left
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
+
 	c := installer(ctx, dir)
 	if out, err := c.CombinedOutput(); err != nil {
 		Missing(t, name, fmt.Sprintf("%s: %v\n%s", c.Args[0], err, out))
 	}
+
 	if err := os.WriteFile(complete, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return dir
 }

@@ -35,6 +35,7 @@ func TestConda_WithoutMicromambaSkipsButFailsInCI(t *testing.T) {
 			clients.Conda(e, "go-sqlcmd=1.10.0")
 		}()
 		<-done
+
 		if !strings.HasPrefix(e.how, want) || !strings.Contains(e.how, "go-sqlcmd=1.10.0") {
 			t.Errorf("CI=%s: %q, want %q and the name of the package", ci, e.how, want)
 		}

@@ -12,23 +12,29 @@ import (
 // same time must not choose the same.
 func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
 	dir := filepath.Dir(l.layout.root)
+
 	unlock, err := lockDir(ctx, dir, func() {})
 	if err != nil {
 		return nil, err
 	}
+
 	defer unlock()
+
 	networks, err := machineNetworks()
 	if err != nil {
 		return nil, err
 	}
+
 	others, taken, err := neighbours(dir)
 	if err != nil {
 		return nil, err
 	}
+
 	st := &state{Version: stateVersion, BootID: boot, NoSidecars: l.options.NoSidecars}
 	if st.Octet, err = freeOctet(append(networks, others...)); err != nil {
 		return nil, err
 	}
+
 	preferred := ports{
 		API:               16443,
 		EtcdClient:        12379,
@@ -43,8 +49,10 @@ func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
 		if *port, err = freePort(*want, taken); err != nil {
 			return nil, err
 		}
+
 		taken = append(taken, *port)
 	}
+
 	return st, st.save(l.layout.state())
 }
 
@@ -59,6 +67,7 @@ func neighbours(dir string) ([]netip.Prefix, []int, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("look for other clusters: %w", err)
 	}
+
 	var networks []netip.Prefix
 	var taken []int
 	for _, f := range files {
@@ -67,10 +76,12 @@ func neighbours(dir string) ([]netip.Prefix, []int, error) {
 			// A cluster with a state that cannot be read is only good for down.
 			continue
 		}
+
 		networks = append(networks, network{Octet: st.Octet}.prefix())
 		for _, p := range st.Ports.all() {
 			taken = append(taken, *p)
 		}
 	}
+
 	return networks, taken, nil
 }

@@ -8,6 +8,7 @@ import (
 
 func attacherTools() toolset {
 	const module = "github.com/kubernetes-csi/external-attacher/v4"
+
 	return toolset{
 		name:     "external-attacher",
 		version:  attacherVersion,
@@ -22,20 +23,25 @@ func (l *Local) AttachVolumes(ctx context.Context) error {
 	if err := l.binaries().ensure(ctx, attacherTools(), "csi-attacher"); err != nil {
 		return err
 	}
+
 	return l.locked(ctx, func(s *session) error {
 		client, err := s.client()
 		if err != nil {
 			return err
 		}
+
 		drivers := client.StorageV1().CSIDrivers()
+
 		driver := s.plan.objects().driver
 		driver.Spec.AttachRequired = new(true) // the field is immutable
 		if err := drivers.Delete(ctx, driver.Name, metav1.DeleteOptions{}); err != nil {
 			return err
 		}
+
 		if _, err := drivers.Create(ctx, driver, metav1.CreateOptions{}); err != nil {
 			return err
 		}
+
 		return s.control("csi-attacher", []string{
 			s.plan.bins.path(attacherTools(), "csi-attacher"),
 			"--csi-address=" + s.layout.csiSocket(),

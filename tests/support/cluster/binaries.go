@@ -48,6 +48,7 @@ func corednsTools() toolset {
 	for _, p := range []string{"bind", "errors", "kubernetes", "ready"} {
 		fmt.Fprintf(&imports, "\t_ \"github.com/coredns/coredns/plugin/%s\"\n", p)
 	}
+
 	return toolset{
 		name:     "coredns",
 		version:  corednsVersion,
@@ -79,6 +80,7 @@ func main() { etcdmain.Main(os.Args) }
 
 func provisionerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-provisioner/v6"
+
 	return toolset{
 		name:     "external-provisioner",
 		version:  provisionerVersion,
@@ -89,6 +91,7 @@ func provisionerTools() toolset {
 
 func resizerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-resizer/v2"
+
 	return toolset{
 		name:     "external-resizer",
 		version:  resizerVersion,
@@ -118,41 +121,51 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 				out = append(out, n)
 			}
 		}
+
 		return out
 	}
 	if len(missing()) == 0 {
 		return nil
 	}
+
 	dir := filepath.Join(b.cache, t.name+"-"+t.version)
 	if err := os.MkdirAll(filepath.Join(dir, "bin"), 0o755); err != nil {
 		return fmt.Errorf("make the cache of %s: %w", t.name, err)
 	}
+
 	unlock, err := lockFile(ctx, filepath.Join(dir, ".lock"), func() {
 		b.say("waiting for another run that builds %s", t.name)
 	})
 	if err != nil {
 		return err
 	}
+
 	defer unlock()
+
 	todo := missing()
 	if len(todo) == 0 {
 		return nil
 	}
+
 	if err := b.generate(ctx, t, dir); err != nil {
 		return err
 	}
+
 	if len(t.calls) == 0 {
 		return b.build(ctx, t, dir, todo)
 	}
+
 	only := slices.Sorted(maps.Keys(t.binaries))[0]
 	if err := b.build(ctx, t, dir, []string{only}); err != nil {
 		return err
 	}
+
 	for _, n := range t.calls {
 		if err := replaceLink(only, b.path(t, n)); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -200,18 +213,22 @@ func (b binaries) fetch(ctx context.Context, t toolset, dir string) (moduleSourc
 	if err != nil {
 		return moduleSource{}, fmt.Errorf("fetch %s %s: %w", t.module, t.version, err)
 	}
+
 	var got struct{ GoMod, Dir string }
 	if err := json.Unmarshal(out, &got); err != nil {
 		return moduleSource{}, fmt.Errorf("fetch %s: read the answer of go mod download: %w", t.module, err)
 	}
+
 	var m moduleSource
 	if m.goMod, err = goCommand(ctx, dir, nil, "mod", "edit", "-json", got.GoMod); err != nil {
 		return m, fmt.Errorf("read the go.mod of %s: %w", t.module, err)
 	}
+
 	// The module's own checksums spare most look-ups of the checksum database.
 	if m.sums, err = os.ReadFile(filepath.Join(got.Dir, "go.sum")); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return m, fmt.Errorf("read the go.sum of %s: %w", t.module, err)
 	}
+
 	return m, nil
 }
 
@@ -220,32 +237,40 @@ func (b binaries) fetch(ctx context.Context, t toolset, dir string) (moduleSourc
 // have in common are compiled once.
 func (b binaries) generate(ctx context.Context, t toolset, dir string) error {
 	b.say("fetching the source of %s %s", t.name, t.version)
+
 	source, err := b.fetch(ctx, t, dir)
 	if err != nil {
 		return err
 	}
+
 	kubernetes, err := b.fetch(ctx, kubernetesSource(), dir)
 	if err != nil {
 		return err
 	}
+
 	product, err := productSource(ctx)
 	if err != nil {
 		return err
 	}
+
 	sums := mergeSums(source.sums, mergeSums(kubernetes.sums, product.sums))
+
 	mod, err := generatedModule(t, source.goMod, product.goMod, kubernetes.goMod)
 	if err != nil {
 		return err
 	}
+
 	files := [][2]string{{"go.mod", mod}, {"go.sum", string(sums)}}
 	if t.main != "" {
 		files = append(files, [2]string{"main.go", t.main})
 	}
+
 	for _, f := range files {
 		if err := writeFileAtomic(filepath.Join(dir, f[0]), []byte(f[1]), 0o644); err != nil {
 			return err
 		}
 	}
+
 	return requirePins(ctx, dir)
 }
 
@@ -255,6 +280,7 @@ func mergeSums(a, b []byte) []byte {
 	lines := strings.Split(string(a)+"\n"+string(b), "\n")
 	slices.Sort(lines)
 	lines = slices.DeleteFunc(slices.Compact(lines), func(l string) bool { return l == "" })
+
 	return []byte(strings.Join(lines, "\n") + "\n")
 }
 
@@ -276,15 +302,19 @@ func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 	if err := json.Unmarshal(own, &m); err != nil {
 		return "", fmt.Errorf("read the go.mod of %s: %w", t.module, err)
 	}
+
 	for _, text := range pins {
 		var p goMod
 		if err := json.Unmarshal(text, &p); err != nil {
 			return "", fmt.Errorf("read the versions for %s: %w", t.module, err)
 		}
+
 		k.Require = append(k.Require, p.Require...)
 		k.Replace = append(k.Replace, p.Replace...)
 	}
+
 	const stagingDir = "./staging/"
+
 	staging := strings.Replace(kubernetesVersion, "v1.", "v0.", 1)
 	replaced := map[string]string{}
 	for _, r := range slices.Concat(m.Replace, k.Replace) {
@@ -292,29 +322,36 @@ func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 			replaced[r.Old.Path] = r.Old.Path + " " + staging
 		}
 	}
+
 	for _, r := range k.Require {
 		if replaced[r.Path] == "" && r.Path != t.module {
 			replaced[r.Path] = r.Path + " " + r.Version
 		}
 	}
+
 	for _, r := range m.Replace {
 		old := strings.TrimSpace(r.Old.Path + " " + r.Old.Version)
 		if r.New.Version != "" && replaced[r.Old.Path] == "" {
 			replaced[old] = r.New.Path + " " + r.New.Version
 		}
 	}
+
 	var s strings.Builder
 	fmt.Fprintf(&s, "module %s\n\ngo %s\n\nrequire %s %s\n", t.name, m.Go, t.module, t.version)
+
 	for _, r := range m.Require {
 		v := r.Version
 		if v == "v0.0.0" && replaced[r.Path] != "" {
 			v = staging
 		}
+
 		fmt.Fprintf(&s, "require %s %s // indirect\n", r.Path, v)
 	}
+
 	for _, old := range slices.Sorted(maps.Keys(replaced)) {
 		fmt.Fprintf(&s, "replace %s => %s\n", old, replaced[old])
 	}
+
 	return s.String(), nil
 }
 
@@ -335,11 +372,14 @@ func foreignLibraries() []string {
 // The flags are those of the product's build, whose compiled libraries it takes from the build cache.
 func (b binaries) build(ctx context.Context, t toolset, dir string, names []string) error {
 	begin := time.Now()
+
 	fresh := filepath.Join(dir, "bin", ".new")
 	if err := errors.Join(os.RemoveAll(fresh), os.MkdirAll(fresh, 0o755)); err != nil {
 		return fmt.Errorf("build %s: %w", t.name, err)
 	}
+
 	b.say("building %s %s: %s", t.name, t.version, strings.Join(names, ", "))
+
 	args := []string{
 		"build",
 		"-mod=mod",
@@ -355,30 +395,38 @@ func (b binaries) build(ctx context.Context, t toolset, dir string, names []stri
 			args = append(args, "-gcflags="+library+"/...=-N -l -dwarf=false")
 		}
 	}
+
 	for _, n := range names {
 		args = append(args, t.binaries[n])
 	}
+
 	stop := b.stillBusy(t.name, begin, func() int {
 		done, err := os.ReadDir(fresh)
 		if err != nil {
 			return 0
 		}
+
 		return len(done)
 	}, len(names))
 	_, err := goCommand(ctx, dir, []string{"CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB"}, args...)
 	stop()
+
 	if err != nil {
 		return fmt.Errorf("build %s %s in %s: %w", t.name, t.version, dir, err)
 	}
+
 	for _, n := range names {
 		if err := os.Rename(filepath.Join(fresh, n), b.path(t, n)); err != nil {
 			return fmt.Errorf("put %s into the cache: %w", n, err)
 		}
 	}
+
 	if err := os.RemoveAll(fresh); err != nil {
 		return fmt.Errorf("build %s: %w", t.name, err)
 	}
+
 	b.say("built %s in %s", t.name, time.Since(begin).Round(time.Second))
+
 	return nil
 }
 
@@ -389,6 +437,7 @@ func (b binaries) stillBusy(name string, begin time.Time, done func() int, all i
 	go func() {
 		t := time.NewTicker(20 * time.Second)
 		defer t.Stop()
+
 		for {
 			select {
 			case <-end:
@@ -398,6 +447,7 @@ func (b binaries) stillBusy(name string, begin time.Time, done func() int, all i
 			}
 		}
 	}()
+
 	return func() { close(end) }
 }
 
@@ -408,10 +458,12 @@ func goCommand(ctx context.Context, dir string, env []string, args ...string) ([
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), append([]string{"GOWORK=off", "GOFLAGS="}, env...)...)
 	var stderr strings.Builder
+
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go %s: %w: %s", args[0], err, strings.TrimSpace(tail([]byte(stderr.String()), 3000)))
 	}
+
 	return out, nil
 }

@@ -38,15 +38,19 @@ func openPKI(dir string, now time.Time) (*pki, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the certificate authority: %w", err)
 	}
+
 	cert, key, err := p.read("ca")
 	if err == nil {
 		p.cert = cert
 		p.key = key
+
 		return p, nil
 	}
+
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	template := &x509.Certificate{
 		Subject:               pkix.Name{CommonName: "kubectl-mssql test cluster"},
 		IsCA:                  true,
@@ -56,6 +60,7 @@ func openPKI(dir string, now time.Time) (*pki, error) {
 	if p.cert, p.key, err = p.make("ca", template); err != nil {
 		return nil, err
 	}
+
 	return p, nil
 }
 
@@ -70,6 +75,7 @@ func (p *pki) issue(name, commonName string, organisations []string, hosts ...st
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+
 	template := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: commonName, Organization: organisations},
 		KeyUsage:    x509.KeyUsageDigitalSignature,
@@ -82,7 +88,9 @@ func (p *pki) issue(name, commonName string, organisations []string, hosts ...st
 			template.DNSNames = append(template.DNSNames, h)
 		}
 	}
+
 	_, _, err := p.make(name, template)
+
 	return err
 }
 
@@ -91,10 +99,12 @@ func (p *pki) signingKey(name string) error {
 	if _, err := os.Stat(p.keyFile(name)); err == nil {
 		return nil
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return fmt.Errorf("make the key %s: %w", name, err)
 	}
+
 	return p.writeKey(name, key)
 }
 
@@ -103,36 +113,44 @@ func (p *pki) make(name string, template *x509.Certificate) (*x509.Certificate, 
 	if err != nil {
 		return nil, nil, fmt.Errorf("make the key of %s: %w", name, err)
 	}
+
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
 		return nil, nil, fmt.Errorf("make the certificate of %s: %w", name, err)
 	}
+
 	template.SerialNumber = serial
 	// An hour back, for a machine whose clock is set while the cluster runs.
 	template.NotBefore = p.now.Add(-time.Hour)
 	template.NotAfter = p.now.Add(certValidity)
+
 	parent := p.cert
 	signer := p.key
 	if parent == nil {
 		parent = template
 		signer = key
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {
 		return nil, nil, fmt.Errorf("sign the certificate of %s: %w", name, err)
 	}
+
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read back the certificate of %s: %w", name, err)
 	}
+
 	// The certificate last: read takes its presence for a finished pair.
 	if err := p.writeKey(name, key); err != nil {
 		return nil, nil, err
 	}
+
 	data := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	if err := writeFileAtomic(p.certFile(name), data, 0o644); err != nil {
 		return nil, nil, err
 	}
+
 	return cert, key, nil
 }
 
@@ -141,6 +159,7 @@ func (p *pki) writeKey(name string, key *ecdsa.PrivateKey) error {
 	if err != nil {
 		return fmt.Errorf("encode the key of %s: %w", name, err)
 	}
+
 	return writeFileAtomic(p.keyFile(name), pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), 0o600)
 }
 
@@ -149,23 +168,28 @@ func (p *pki) read(name string) (*x509.Certificate, crypto.Signer, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the certificate of %s: %w", name, err)
 	}
+
 	keyPEM, err := os.ReadFile(p.keyFile(name))
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the key of %s: %w", name, err)
 	}
+
 	cb, _ := pem.Decode(certPEM)
 	kb, _ := pem.Decode(keyPEM)
 	if cb == nil || kb == nil {
 		return nil, nil, fmt.Errorf("read the certificate and key of %s in %s: not PEM", name, p.dir)
 	}
+
 	cert, err := x509.ParseCertificate(cb.Bytes)
 	if err != nil {
 		return nil, nil, fmt.Errorf("parse the certificate of %s: %w", name, err)
 	}
+
 	key, err := x509.ParseECPrivateKey(kb.Bytes)
 	if err != nil {
 		return nil, nil, fmt.Errorf("parse the key of %s: %w", name, err)
 	}
+
 	return cert, key, nil
 }
 
@@ -177,11 +201,14 @@ func (p *pki) kubeconfig(path, name, server string) error {
 		if err != nil {
 			return fmt.Errorf("write the kubeconfig of %s: %w", name, err)
 		}
+
 		parts[i] = data
 	}
+
 	named := func(kind string, value any) []map[string]any {
 		return []map[string]any{{"name": contextName, kind: value}}
 	}
+
 	data, err := yaml.Marshal(map[string]any{
 		"apiVersion":      "v1",
 		"kind":            "Config",
@@ -196,10 +223,12 @@ func (p *pki) kubeconfig(path, name, server string) error {
 	if err != nil {
 		return fmt.Errorf("write the kubeconfig of %s: %w", name, err)
 	}
+
 	// Unchanged files stay untouched: coredns and others watch them.
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, data) {
 		return nil
 	}
+
 	return writeFileAtomic(path, data, 0o600)
 }
 

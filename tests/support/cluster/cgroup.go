@@ -33,7 +33,9 @@ func readCgroups() (cgroups, error) {
 	if err != nil {
 		return cgroups{}, fmt.Errorf("find the cgroups: %w", err)
 	}
+
 	defer f.Close()
+
 	return parseCgroups(f)
 }
 
@@ -42,11 +44,13 @@ func parseCgroups(r io.Reader) (cgroups, error) {
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {
 		left, right, ok := strings.Cut(lines.Text(), " - ")
+
 		l := strings.Fields(left)
 		rest := strings.Fields(right)
 		if !ok || len(l) < 5 || len(rest) < 3 {
 			continue
 		}
+
 		switch rest[0] {
 		case "cgroup":
 			for _, o := range strings.Split(rest[2], ",") {
@@ -62,12 +66,15 @@ func parseCgroups(r io.Reader) (cgroups, error) {
 			g.v2 = l[4]
 		}
 	}
+
 	if err := lines.Err(); err != nil {
 		return g, fmt.Errorf("read the mounts: %w", err)
 	}
+
 	if len(g.v1) == 0 && g.v2 == "" {
 		return g, errors.New("no cgroup hierarchy is mounted: a kubelet cannot run here")
 	}
+
 	return g, nil
 }
 
@@ -76,13 +83,16 @@ func (g cgroups) mounts() []string {
 	if len(g.v1) == 0 {
 		return []string{g.v2}
 	}
+
 	var out []string
 	for _, m := range g.v1 {
 		if !slices.Contains(out, m) {
 			out = append(out, m)
 		}
 	}
+
 	slices.Sort(out)
+
 	return out
 }
 
@@ -92,6 +102,7 @@ func (g cgroups) dirs(path string) []string {
 	for _, m := range g.mounts() {
 		out = append(out, filepath.Join(m, path))
 	}
+
 	return out
 }
 
@@ -101,6 +112,7 @@ func (g cgroups) allDirs(path string) []string {
 	if len(g.v1) > 0 && g.v2 != "" {
 		out = append(out, filepath.Join(g.v2, path))
 	}
+
 	return out
 }
 
@@ -114,11 +126,13 @@ func (g cgroups) create(path string) ([]string, error) {
 					return nil, err
 				}
 			}
+
 			parent := dir
 			dir = filepath.Join(dir, part)
 			if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 				return nil, fmt.Errorf("make the cgroup %s: %w", path, err)
 			}
+
 			if m == g.v1["cpuset"] {
 				// A cpuset of version 1 starts empty and takes no process.
 				for _, file := range []string{"cpuset.cpus", "cpuset.mems"} {
@@ -129,6 +143,7 @@ func (g cgroups) create(path string) ([]string, error) {
 			}
 		}
 	}
+
 	return g.dirs(path), nil
 }
 
@@ -136,6 +151,7 @@ func (g cgroups) create(path string) ([]string, error) {
 // cluster that shares equally with each of those misses its own deadlines.
 func (g cgroups) prefer(path string) error {
 	root := g.v1["cpu"]
+
 	file := "cpu.shares"
 	weight := "32768" // 32 times the default, as below
 	if len(g.v1) == 0 {
@@ -143,10 +159,12 @@ func (g cgroups) prefer(path string) error {
 		file = "cpu.weight"
 		weight = "3200"
 	}
+
 	err := os.WriteFile(filepath.Join(root, path, file), []byte(weight), 0)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) { // no such controller here
 		return fmt.Errorf("raise the processor weight of the cgroup %s: %w", path, err)
 	}
+
 	return nil
 }
 
@@ -155,16 +173,20 @@ func inheritCpuset(parent, dir, file string) error {
 	if err != nil {
 		return fmt.Errorf("set up the cpuset: %w", err)
 	}
+
 	if strings.TrimSpace(string(own)) != "" {
 		return nil
 	}
+
 	data, err := os.ReadFile(filepath.Join(parent, file))
 	if err != nil {
 		return fmt.Errorf("set up the cpuset: %w", err)
 	}
+
 	if err := os.WriteFile(filepath.Join(dir, file), data, 0o644); err != nil {
 		return fmt.Errorf("set up the cpuset: %w", err)
 	}
+
 	return nil
 }
 
@@ -175,11 +197,13 @@ func delegateAll(dir string) error {
 	if err != nil {
 		return fmt.Errorf("delegate the controllers of %s: %w", dir, err)
 	}
+
 	for _, c := range strings.Fields(string(data)) {
 		// One at a time: a controller that cannot be delegated (cpu with real-time
 		// processes) must not keep the others away; the kubelet names what it lacks.
 		_ = os.WriteFile(filepath.Join(dir, "cgroup.subtree_control"), []byte("+"+c), 0o644)
 	}
+
 	return nil
 }
 
@@ -192,11 +216,14 @@ func (g cgroups) pids(path string) ([]int, error) {
 				if errors.Is(err, fs.ErrNotExist) {
 					return nil
 				}
+
 				return err
 			}
+
 			if !d.IsDir() {
 				return nil
 			}
+
 			data, err := os.ReadFile(filepath.Join(p, "cgroup.procs"))
 			if err != nil &&
 				!errors.Is(err, fs.ErrNotExist) &&
@@ -204,61 +231,75 @@ func (g cgroups) pids(path string) ([]int, error) {
 				!errors.Is(err, syscall.EOPNOTSUPP) {
 				return err
 			}
+
 			for _, f := range strings.Fields(string(data)) {
 				// 0 stands for a process of another pid namespace.
 				if pid, err := strconv.Atoi(f); err == nil && pid > 1 {
 					seen[pid] = true
 				}
 			}
+
 			return nil
 		})
 		if err != nil {
 			return nil, fmt.Errorf("list the processes of the cgroup %s: %w", path, err)
 		}
 	}
+
 	var out []int
 	for pid := range seen {
 		out = append(out, pid)
 	}
+
 	slices.Sort(out)
+
 	return out, nil
 }
 
 // kill ends every process of the cgroup, frozen or not, and waits for it.
 func (g cgroups) kill(ctx context.Context, path string) error {
 	killed := map[int]process{}
+
 	err := waitFor(ctx, 30*time.Second, "the end of the processes of "+path, nil, func(context.Context) error {
 		pids, err := g.pids(path)
 		if err != nil {
 			return err
 		}
+
 		alive := 0
 		for _, pid := range pids {
 			s, err := procStat(pid)
 			if err != nil {
 				continue
 			}
+
 			killed[pid] = process{Name: path, PID: pid, Start: s.start}
 			if !killed[pid].alive() {
 				continue
 			}
+
 			alive++
+
 			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
 				return fmt.Errorf("kill pid %d: %w", pid, err)
 			}
 		}
+
 		// The signal waits for a frozen process; thawed it dies before it runs.
 		if err := g.thawTree(path); err != nil {
 			return err
 		}
+
 		if alive > 0 {
 			return fmt.Errorf("%d processes are left", alive)
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	// A dead process shows until its parent, init for most, has asked for its
 	// result. An init that never asks must not hold us up.
 	_ = waitFor(ctx, 5*time.Second, "init", nil, func(context.Context) error {
@@ -267,8 +308,10 @@ func (g cgroups) kill(ctx context.Context, path string) error {
 				return fmt.Errorf("pid %d is a zombie", p.PID)
 			}
 		}
+
 		return nil
 	})
+
 	return ctx.Err()
 }
 
@@ -279,12 +322,14 @@ func (g cgroups) freeze(path string, frozen bool) error {
 	switch {
 	case g.v1["freezer"] != "":
 		file = filepath.Join(g.v1["freezer"], path, "freezer.state")
+
 		word = "THAWED"
 		if frozen {
 			word = "FROZEN"
 		}
 	case g.v2 != "":
 		file = filepath.Join(g.v2, path, "cgroup.freeze")
+
 		word = "0"
 		if frozen {
 			word = "1"
@@ -292,13 +337,16 @@ func (g cgroups) freeze(path string, frozen bool) error {
 	default:
 		return errors.New("the machine has no cgroup freezer")
 	}
+
 	err := os.WriteFile(file, []byte(word), 0o644)
 	if errors.Is(err, fs.ErrNotExist) && !frozen {
 		return nil
 	}
+
 	if err != nil {
 		return fmt.Errorf("freeze or thaw %s: %w", path, err)
 	}
+
 	return nil
 }
 
@@ -309,23 +357,28 @@ func (g cgroups) thawTree(path string) error {
 	if mount == "" {
 		mount = g.v2
 	}
+
 	top := filepath.Join(mount, path)
 	err := filepath.WalkDir(top, func(dir string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
+
 		if err != nil || !d.IsDir() {
 			return err
 		}
+
 		rel, err := filepath.Rel(mount, dir)
 		if err != nil {
 			return err
 		}
+
 		return g.freeze(rel, false)
 	})
 	if err != nil {
 		return fmt.Errorf("thaw all of %s: %w", path, err)
 	}
+
 	return nil
 }
 
@@ -336,12 +389,15 @@ func (g cgroups) frozen(path string) (bool, error) {
 		if err != nil {
 			return false, fmt.Errorf("read the freezer of %s: %w", path, err)
 		}
+
 		return strings.TrimSpace(string(data)) == "FROZEN", nil
 	}
+
 	data, err := os.ReadFile(filepath.Join(g.v2, path, "cgroup.events"))
 	if err != nil {
 		return false, fmt.Errorf("read the freezer of %s: %w", path, err)
 	}
+
 	return strings.Contains(string(data), "frozen 1"), nil
 }
 
@@ -352,16 +408,20 @@ func (g cgroups) remove(ctx context.Context, path string) error {
 		var errs []error
 		for _, dir := range g.allDirs(path) {
 			var found []string
+
 			err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
 				if err != nil {
 					if errors.Is(err, fs.ErrNotExist) {
 						return nil
 					}
+
 					return err
 				}
+
 				if d.IsDir() {
 					found = append(found, p)
 				}
+
 				return nil
 			})
 			errs = append(errs, err)
@@ -371,6 +431,7 @@ func (g cgroups) remove(ctx context.Context, path string) error {
 				}
 			}
 		}
+
 		return errors.Join(errs...)
 	})
 }

@@ -30,6 +30,7 @@ func (p plan) pkiFile(name string) string { return p.layout.pki() + "/" + name }
 func (p plan) etcdArgs() []string {
 	client := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdPeer)
+
 	return []string{
 		p.programs.etcd, "--name=" + p.network.Name, "--data-dir=" + p.layout.etcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,

@@ -26,14 +26,18 @@ func (c *current) Up(ctx context.Context, _ int) error {
 	if _, err := os.Stat(c.Kubeconfig()); err != nil {
 		return fmt.Errorf("CLUSTER=current uses a cluster that is there already: set KUBECONFIG to one file: %w", err)
 	}
+
 	client, err := clientThrough(c.Kubeconfig(), nil)
 	if err != nil {
 		return err
 	}
+
 	if err := client.RESTClient().Get().AbsPath("/readyz").Do(ctx).Error(); err != nil {
 		return fmt.Errorf("reach the cluster of %s: %w", c.Kubeconfig(), err)
 	}
+
 	c.say("CLUSTER=current: using the cluster of %s as it is", c.Kubeconfig())
+
 	return nil
 }
 
@@ -48,6 +52,7 @@ func (c *current) Status(ctx context.Context) (Status, error) {
 		out.Up = true
 		out.Nodes = append(out.Nodes, NodeStatus{Name: name, State: "running", Ready: ready})
 	}
+
 	return out, nil
 }
 
@@ -55,10 +60,12 @@ func (c *current) Kubeconfig() string {
 	if c.options.Kubeconfig != "" {
 		return c.options.Kubeconfig
 	}
+
 	home, err := os.UserHomeDir()
 	if err != nil {
 		return ""
 	}
+
 	return filepath.Join(home, ".kube", "config")
 }
 
@@ -67,14 +74,18 @@ func (c *current) LoadImage(ctx context.Context, archive string) error {
 	if command == "" {
 		c.say("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, "+
 			"or set %s to a command that loads it", archive, EnvLoadImage)
+
 		return nil
 	}
+
 	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", command+` "$1"`, "sh", archive)
+
 	cmd.Stdout = c.options.Out
 	cmd.Stderr = c.options.Out
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("load %s with %s: %w", archive, EnvLoadImage, err)
 	}
+
 	return nil
 }
 

@@ -20,13 +20,16 @@ const (
 func freeDisk(root string) (uint64, error) {
 	for dir := root; ; dir = filepath.Dir(dir) {
 		var st syscall.Statfs_t
+
 		err := syscall.Statfs(dir, &st)
 		if errors.Is(err, fs.ErrNotExist) && dir != filepath.Dir(dir) {
 			continue
 		}
+
 		if err != nil {
 			return 0, fmt.Errorf("see how much of the disk of %s is free: %w", dir, err)
 		}
+
 		return st.Bavail * uint64(st.Bsize), nil
 	}
 }
@@ -35,6 +38,7 @@ func enoughDisk(root string, free uint64) error {
 	if free >= minFreeDisk {
 		return nil
 	}
+
 	return fmt.Errorf("%d MiB are free on the disk of %s, and a cluster wants %d: its nodes would take no pods; "+
 		"make room (old build caches are `go clean -cache -testcache`) or choose another disk with %s",
 		free>>20, root, minFreeDisk>>20, EnvRoot)

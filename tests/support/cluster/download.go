@@ -177,6 +177,7 @@ func unpackPrograms(archive, dir string, programs ...string) error {
 	if err != nil {
 		return err
 	}
+
 	defer file.Close()
 
 	uncompressed, err := gzip.NewReader(file)

@@ -57,15 +57,19 @@ func replaceLink(target, link string) error {
 	if old, err := os.Readlink(link); err == nil && old == target {
 		return nil
 	}
+
 	if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 		return fmt.Errorf("link %s: %w", link, err)
 	}
+
 	tmp := link + "." + rand.Text()
 	if err := os.Symlink(target, tmp); err != nil {
 		return fmt.Errorf("link %s: %w", link, err)
 	}
+
 	if err := os.Rename(tmp, link); err != nil {
 		return fmt.Errorf("link %s: %w", link, err)
 	}
+
 	return nil
 }

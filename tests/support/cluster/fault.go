@@ -44,21 +44,27 @@ func (c Cut) normalise(node string) (Cut, error) {
 	if c.From == "" {
 		c.From = PeerAll
 	}
+
 	if c.Direction == "" {
 		c.Direction = Both
 	}
+
 	if !slices.Contains([]Direction{Both, In, Out}, c.Direction) {
 		return c, fmt.Errorf("direction %q: want %s, %s or %s", c.Direction, Both, In, Out)
 	}
+
 	if c.From == PeerAll || c.From == PeerAPI {
 		return c, nil
 	}
+
 	if c.From == node {
 		return c, fmt.Errorf("%s cannot be cut from itself", node)
 	}
+
 	if _, err := nodeIndex(c.From); err != nil {
 		return c, fmt.Errorf("cut from %q: want a node, %s or %s", c.From, PeerAPI, PeerAll)
 	}
+
 	return c, nil
 }
 
@@ -92,37 +98,49 @@ func (p plan) faultRules(cuts []Cut) string {
 			if err != nil {
 				continue
 			}
+
 			set := fmt.Sprintf("{ %s, %s } ", p.network.nodeIP(i), p.network.podCIDR(i))
 			matchIn = []string{"ip saddr " + set}
 			matchOut = []string{"ip daddr " + set}
 		}
+
 		if c.Port != 0 {
 			matchIn = ofPort(matchIn, c.Port)
 			matchOut = ofPort(matchOut, c.Port)
 		}
+
 		if c.Direction != Out {
 			in = append(in, matchIn...)
 		}
+
 		if c.Direction != In {
 			out = append(out, matchOut...)
 		}
 	}
+
 	var b strings.Builder
 	// Adding first makes the deletion work when there is no such table.
 	fmt.Fprintf(&b, "add table inet %s\ndelete table inet %s\n", faultTable, faultTable)
+
 	if len(in)+len(out) == 0 {
 		return b.String()
 	}
+
 	fmt.Fprintf(&b, "table inet %s {\n\tchain in {\n\t\ttype filter hook prerouting priority -450; policy accept;\n",
 		faultTable)
+
 	for _, m := range in {
 		fmt.Fprintf(&b, "\t\tiifname \"eth0\" %sdrop\n", m)
 	}
+
 	b.WriteString("\t}\n\tchain out {\n\t\ttype filter hook postrouting priority 350; policy accept;\n")
+
 	for _, m := range out {
 		fmt.Fprintf(&b, "\t\toifname \"eth0\" %sdrop\n", m)
 	}
+
 	b.WriteString("\t}\n}\n")
+
 	return b.String()
 }
 
@@ -132,6 +150,7 @@ func ofPort(matches []string, port uint16) []string {
 	for _, m := range matches {
 		out = append(out, fmt.Sprintf("%stcp dport %d ", m, port), fmt.Sprintf("%stcp sport %d ", m, port))
 	}
+
 	return out
 }
 
@@ -147,13 +166,17 @@ func (l *Local) Kill(ctx context.Context, node string) error {
 	return l.change(ctx, node, func(s *session, n *nodeState) error {
 		n.Killed = true
 		n.Frozen = false
+
 		if err := s.save(); err != nil {
 			return err
 		}
+
 		if err := s.stopNode(ctx, n.Index); err != nil {
 			return err
 		}
+
 		l.say("%s is dead", node)
+
 		return nil
 	})
 }
@@ -162,17 +185,22 @@ func (l *Local) Kill(ctx context.Context, node string) error {
 func (l *Local) Start(ctx context.Context, node string) error {
 	return l.change(ctx, node, func(s *session, n *nodeState) error {
 		n.Killed = false
+
 		if err := s.save(); err != nil {
 			return err
 		}
+
 		since := time.Now()
+
 		if err := s.startNode(ctx, n.Index); err != nil {
 			return err
 		}
+
 		if len(n.Cuts) > 0 || n.Frozen {
 			l.say("%s runs, but is still cut off or frozen", node)
 			return nil
 		}
+
 		return s.waitNodesReady(ctx, since, node)
 	})
 }
@@ -183,25 +211,32 @@ func (l *Local) Freeze(ctx context.Context, node string) error {
 		if n.Killed {
 			return fmt.Errorf("freeze %s: it is dead; start it first", node)
 		}
+
 		n.Frozen = true
+
 		if err := s.save(); err != nil {
 			return err
 		}
+
 		path := s.plan.cgroup(node)
 		if err := s.cgroups.freeze(path, true); err != nil {
 			return err
 		}
+
 		err := waitFor(ctx, 10*time.Second, "the freezing of "+node, nil, func(context.Context) error {
 			frozen, err := s.cgroups.frozen(path)
 			if err == nil && !frozen {
 				err = errors.New("some processes still run")
 			}
+
 			return err
 		})
 		if err != nil {
 			return err
 		}
+
 		l.say("%s is frozen", node)
+
 		return nil
 	})
 }
@@ -212,8 +247,10 @@ func (l *Local) Thaw(ctx context.Context, node string) error {
 		if err := s.cgroups.freeze(s.plan.cgroup(node), false); err != nil {
 			return err
 		}
+
 		n.Frozen = false
 		l.say("%s runs again", node)
+
 		return s.save()
 	})
 }
@@ -224,20 +261,26 @@ func (l *Local) Partition(ctx context.Context, node string, cut Cut) error {
 	if err != nil {
 		return fmt.Errorf("partition %s: %w", node, err)
 	}
+
 	return l.change(ctx, node, func(s *session, n *nodeState) error {
 		if n.Killed {
 			return fmt.Errorf("partition %s: it is dead; start it first", node)
 		}
+
 		if !slices.Contains(n.Cuts, cut) {
 			n.Cuts = append(n.Cuts, cut)
 		}
+
 		if err := s.save(); err != nil {
 			return err
 		}
+
 		if err := s.applyCuts(ctx, n); err != nil {
 			return err
 		}
+
 		l.say("%s is cut from %s (%s)", node, cut.From, cut.Direction)
+
 		return nil
 	})
 }
@@ -246,16 +289,21 @@ func (l *Local) Partition(ctx context.Context, node string, cut Cut) error {
 func (l *Local) Heal(ctx context.Context, node string) error {
 	return l.change(ctx, node, func(s *session, n *nodeState) error {
 		n.Cuts = nil
+
 		if err := s.save(); err != nil {
 			return err
 		}
+
 		if n.Killed {
 			return nil
 		}
+
 		if err := s.applyCuts(ctx, n); err != nil {
 			return err
 		}
+
 		l.say("%s has its network back", node)
+
 		return nil
 	})
 }
@@ -267,14 +315,18 @@ func (l *Local) StopAPI(ctx context.Context) error {
 		if !ok {
 			return errors.New("stop the API server: it does not run")
 		}
+
 		if err := p.kill(); err != nil {
 			return err
 		}
+
 		l.say("the API server is down")
+
 		return waitFor(ctx, 10*time.Second, "the end of the API server", nil, func(context.Context) error {
 			if p.alive() {
 				return errors.New("it still runs")
 			}
+
 			return nil
 		})
 	})
@@ -287,6 +339,7 @@ func (l *Local) StopKubelet(ctx context.Context, node string) error {
 		if !ok {
 			return fmt.Errorf("stop the kubelet of %s: it does not run", node)
 		}
+
 		return p.kill()
 	})
 }
@@ -297,7 +350,9 @@ func (l *Local) StartAPI(ctx context.Context) error {
 		if err := s.startAPIServer(ctx); err != nil {
 			return err
 		}
+
 		l.say("the API server is up")
+
 		return nil
 	})
 }
@@ -310,15 +365,19 @@ func (l *Local) AddNode(ctx context.Context) (string, error) {
 		for s.state.node(index) != nil {
 			index++
 		}
+
 		if index > maxNodes {
 			return fmt.Errorf("add a node: the cluster has %d already, which is the most", maxNodes)
 		}
+
 		name = nodeName(index)
 		if err := s.addNode(ctx, index); err != nil {
 			return err
 		}
+
 		return s.waitNodesReady(ctx, time.Time{}, name)
 	})
+
 	return name, err
 }
 
@@ -328,11 +387,13 @@ func (l *Local) change(ctx context.Context, node string, f func(*session, *nodeS
 	if err != nil {
 		return err
 	}
+
 	return l.locked(ctx, func(s *session) error {
 		n := s.state.node(index)
 		if n == nil {
 			return fmt.Errorf("there is no %s in the cluster %s", node, l.options.Name)
 		}
+
 		return f(s, n)
 	})
 }

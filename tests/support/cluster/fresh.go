@@ -11,5 +11,6 @@ func Fresh(ctx context.Context, c Cluster, nodes int) error {
 	if err := c.Down(ctx); err != nil {
 		return fmt.Errorf("remove what an earlier run has left: %w", err)
 	}
+
 	return c.Up(ctx, nodes)
 }

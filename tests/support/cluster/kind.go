@@ -44,6 +44,7 @@ func kindConfig(nodes int) (string, error) {
 	for range nodes {
 		list = append(list, map[string]string{"role": "worker"})
 	}
+
 	data, err := yaml.Marshal(map[string]any{
 		"kind":       "Cluster",
 		"apiVersion": "kind.x-k8s.io/v1alpha4",
@@ -56,6 +57,7 @@ func kindConfig(nodes int) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("render kind's configuration: %w", err)
 	}
+
 	return string(data), nil
 }
 
@@ -84,17 +86,21 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	if _, err := runAsUser(ctx, "docker", "info"); err != nil {
 		return fmt.Errorf("CLUSTER=kind needs a Docker engine that answers: %w", err)
 	}
+
 	clusters, err := k.clusters(ctx)
 	if err != nil {
 		return err
 	}
+
 	if slices.Contains(clusters, k.options.Name) {
 		k.local.say("the kind cluster %s is there", k.options.Name)
+
 		_, err := k.run(ctx, "export", "kubeconfig", "--name", k.options.Name, "--kubeconfig", k.Kubeconfig())
 		if ready := slices.Collect(maps.Values(nodeConditions(ctx, k.Kubeconfig(), nil))); err == nil &&
 			(len(ready) <= nodes || !slices.Contains(ready, "True")) {
 			err = fmt.Errorf("the kind cluster %s is stopped, or its creation was interrupted", k.options.Name)
 		}
+
 		return err
 	}
 
@@ -106,18 +112,23 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	if err != nil {
 		return err
 	}
+
 	file := filepath.Join(k.options.Cache, "kind-"+k.options.Name+".yaml")
 	if err := writeFileAtomic(file, []byte(config), 0o644); err != nil {
 		return err
 	}
+
 	k.local.say("kind makes the cluster %s; the first time, it downloads its node image for some minutes",
 		k.options.Name)
+
 	_, err = k.run(ctx, "create", "cluster", "--name", k.options.Name, "--config", file, "--kubeconfig", k.Kubeconfig(),
 		"--wait", "3m")
 	if err != nil {
 		return err
 	}
+
 	k.local.say("the cluster %s is up: export KUBECONFIG=%s", k.options.Name, k.Kubeconfig())
+
 	return nil
 }
 
@@ -126,6 +137,7 @@ func (k *kind) Down(ctx context.Context) error {
 	if _, err := k.run(ctx, "delete", "cluster", "--name", k.options.Name, "--kubeconfig", k.Kubeconfig()); err != nil {
 		return err
 	}
+
 	return errors.Join(
 		os.RemoveAll(k.Kubeconfig()),
 		os.RemoveAll(filepath.Join(k.options.Cache, "kind-"+k.options.Name+".yaml")),
@@ -144,11 +156,14 @@ func (k *kind) Status(ctx context.Context) (Status, error) {
 	if err != nil || !slices.Contains(clusters, k.options.Name) {
 		return out, err
 	}
+
 	out.Up = true
 	for name, ready := range nodeConditions(ctx, k.Kubeconfig(), nil) {
 		out.Nodes = append(out.Nodes, NodeStatus{Name: name, State: "running", Ready: ready})
 	}
+
 	slices.SortFunc(out.Nodes, func(a, b NodeStatus) int { return strings.Compare(a.Name, b.Name) })
+
 	return out, nil
 }
 
@@ -205,6 +220,7 @@ func (k kindFaults) Partition(ctx context.Context, node string, cut Cut) error {
 		return fmt.Errorf("cut %s from %s (%s): %w; kind can only cut a node from everything",
 			node, cut.From, cut.Direction, ErrNotSupported)
 	}
+
 	// Not "network disconnect", after which the node would get another address.
 	return k.docker(ctx, "exec", node, "ip", "link", "set", "eth0", "down")
 }

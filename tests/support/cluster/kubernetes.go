@@ -17,6 +17,7 @@ func kubernetesCalls() []string {
 func kubernetesSource() toolset {
 	const v = "k8s.io/component-base/version"
 	minor := strings.Split(kubernetesVersion, ".")[1]
+
 	return toolset{
 		name:     "kubernetes",
 		version:  kubernetesVersion,

@@ -71,32 +71,39 @@ func TestLive(t *testing.T) {
 	if os.Getenv("KUBECTL_MSSQL_E2E") != "1" {
 		t.Skip("set KUBECTL_MSSQL_E2E=1 to make a cluster on this machine")
 	}
+
 	o := cluster.OptionsFromEnv()
 	o.Mode = cluster.ModeLocal
 	o.Name = liveName
 	o.Root = ""
 	o.Out = os.Stderr
+
 	c, err := cluster.New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	l := &live{Local: c.(*cluster.Local), t: t}
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), 2*time.Minute)
 		defer cancel()
+
 		if err := c.Down(ctx); err != nil {
 			t.Error(err)
 		}
+
 		nothingLeft(t)
 	})
 	l.must(cluster.Fresh(ctx, c, 2))
 	l.must(c.LoadImage(ctx, buildProbe(ctx, t)))
 	l.apply(ctx, probes)
+
 	if _, err := l.try(ctx, "wait", "--for=condition=Ready", "pod/web", "pod/peer", "--timeout=120s"); err != nil {
 		t.Fatal(err, "\n", l.kubectl(ctx, "describe", "pods"))
 	}
+
 	web := l.podIP(ctx, "web")
 	peer := l.podIP(ctx, "peer")
 
@@ -105,6 +112,7 @@ func TestLive(t *testing.T) {
 			_, err := fetch(ctx, http.MethodPost, web, "/file", "kept")
 			return err
 		})
+
 		if got := l.kubectl(ctx, "logs", "web"); !strings.Contains(got, "probe runs as 10001:10001") {
 			t.Errorf("logs: %q", got)
 		}
@@ -114,6 +122,7 @@ func TestLive(t *testing.T) {
 			!strings.Contains(err.Error(), "address already in use") {
 			t.Errorf("a second probe in the pod: got %v, want it to find the first one's port taken", err)
 		}
+
 		l.portForward(ctx, t, "kept")
 	})
 	t.Run("names and Services work from another node and from the pod itself", func(t *testing.T) {
@@ -123,6 +132,7 @@ func TestLive(t *testing.T) {
 				if err == nil && !strings.HasPrefix(got, "10.") {
 					err = fmt.Errorf("got %q", got)
 				}
+
 				return err
 			})
 			l.within(t, "get", func() error { return want(ctx, from, "http://site/file", "kept") })
@@ -134,15 +144,18 @@ func TestLive(t *testing.T) {
 	})
 	t.Run("a one-way cut loses one way only", func(t *testing.T) {
 		l.must(l.Partition(ctx, "node2", cluster.Cut{From: "node1", Direction: cluster.Out}))
+
 		for to, from := range map[string]string{web: peer, peer: web} {
 			_, err := ask(ctx, from, "/send", "to", to+":9000", "text", "during")
 			l.must(err)
 		}
+
 		l.within(t, "datagram to node2", func() error { return received(ctx, peer, "during") })
 		l.must(l.Heal(ctx, "node2"))
 		_, err := ask(ctx, peer, "/send", "to", web+":9000", "text", "after")
 		l.must(err)
 		l.within(t, "datagram to node1", func() error { return received(ctx, web, "after") })
+
 		if err := received(ctx, web, "during"); err == nil {
 			t.Error("the datagram that should be lost arrived")
 		}
@@ -156,23 +169,28 @@ func TestLive(t *testing.T) {
 	})
 	t.Run("a frozen node is silent and then goes on", func(t *testing.T) {
 		l.must(l.Freeze(ctx, "node1"))
+
 		if err := want(ctx, peer, "http://"+web+":8080/file", "kept"); err == nil {
 			t.Error("a frozen pod answered")
 		}
+
 		l.must(l.Thaw(ctx, "node1"))
 		l.within(t, "get", func() error { return want(ctx, peer, "http://"+web+":8080/file", "kept") })
 	})
 	t.Run("a killed node comes back with its volumes", func(t *testing.T) {
 		l.must(l.Kill(ctx, "node1"))
+
 		if err := want(ctx, peer, "http://"+web+":8080/file", "kept"); err == nil {
 			t.Error("a pod of a dead node answered")
 		}
+
 		l.must(l.Start(ctx, "node1"))
 		l.within(t, "file after the restart", func() error {
 			got, err := fetch(ctx, http.MethodGet, l.podIP(ctx, "web"), "/file", "")
 			if err == nil && got != "kept" {
 				err = fmt.Errorf("got %q", got)
 			}
+
 			return err
 		})
 	})
@@ -188,6 +206,7 @@ func TestLive(t *testing.T) {
 
 func (l *live) must(err error) {
 	l.t.Helper()
+
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -196,10 +215,12 @@ func (l *live) must(err error) {
 func (l *live) try(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, l.Kubectl(), append([]string{"--kubeconfig", l.Kubeconfig()}, args...)...)
 	cmd.Env = isolate.Environ()
+
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, out)
 	}
+
 	return string(out), err
 }
 
@@ -207,12 +228,14 @@ func (l *live) kubectl(ctx context.Context, args ...string) string {
 	l.t.Helper()
 	out, err := l.try(ctx, args...)
 	l.must(err)
+
 	return out
 }
 
 func (l *live) apply(ctx context.Context, manifest string) {
 	l.t.Helper()
 	cmd := exec.CommandContext(ctx, l.Kubectl(), "--kubeconfig", l.Kubeconfig(), "apply", "-f", "-")
+
 	cmd.Env = isolate.Environ()
 	cmd.Stdin = strings.NewReader(manifest)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -244,11 +267,13 @@ func (l *live) portForward(ctx context.Context, t *testing.T, content string) {
 	if len(f) < 3 {
 		t.Fatalf("port-forward said %q", line[:n])
 	}
+
 	l.within(t, "get through the forwarded port", func() error {
 		got, err := fetchURL(ctx, http.MethodGet, "http://"+f[2]+"/file", "")
 		if err == nil && got != content {
 			err = fmt.Errorf("got %q", got)
 		}
+
 		return err
 	})
 }
@@ -258,11 +283,13 @@ func (l *live) within(t *testing.T, what string, f func() error) {
 	t.Helper()
 	tick := time.NewTicker(300 * time.Millisecond)
 	defer tick.Stop()
+
 	for deadline := time.Now().Add(60 * time.Second); ; <-tick.C {
 		err := f()
 		if err == nil {
 			return
 		}
+
 		if time.Now().After(deadline) {
 			t.Fatalf("%s: %v", what, err)
 		}
@@ -275,6 +302,7 @@ func ask(ctx context.Context, ip, path string, query ...string) (string, error) 
 	for i := 0; i+1 < len(query); i += 2 {
 		v.Set(query[i], query[i+1])
 	}
+
 	return fetch(ctx, http.MethodGet, ip, path+"?"+v.Encode(), "")
 }
 
@@ -284,6 +312,7 @@ func want(ctx context.Context, from, page, content string) error {
 	if err == nil && got != content {
 		err = fmt.Errorf("got %q, want %q", got, content)
 	}
+
 	return err
 }
 
@@ -293,6 +322,7 @@ func received(ctx context.Context, at, text string) error {
 	if err == nil && !strings.Contains(got, text) {
 		err = fmt.Errorf("got the datagrams %q, want %q", got, text)
 	}
+
 	return err
 }
 
@@ -303,31 +333,39 @@ func fetch(ctx context.Context, method, ip, path, body string) (string, error) {
 func fetchURL(ctx context.Context, method, address, body string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, method, address, strings.NewReader(body))
 	if err != nil {
 		return "", err
 	}
+
 	resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Do(req)
 	if err != nil {
 		return "", err
 	}
+
 	defer resp.Body.Close()
+
 	data, err := io.ReadAll(resp.Body)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		err = fmt.Errorf("%s: %s", resp.Status, data)
 	}
+
 	return string(data), err
 }
 
 func buildProbe(ctx context.Context, t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
+
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", filepath.Join(dir, "probe"), "./cmd/probe")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("build the probe: %v: %s", err, out)
 	}
+
 	archive := filepath.Join(dir, "probe.tar")
+
 	err := image.BuildFile(archive, image.Options{
 		Tags:       []string{probeImage},
 		Entrypoint: []string{"/probe"},
@@ -336,37 +374,45 @@ func buildProbe(ctx context.Context, t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return archive
 }
 
 // nothingLeft checks the machine after Down.
 func nothingLeft(t *testing.T) {
 	t.Helper()
+
 	links, err := filepath.Glob("/sys/class/net/" + liveName + "*")
 	if err != nil || len(links) > 0 {
 		t.Errorf("links: %v, %v", links, err)
 	}
+
 	err = filepath.WalkDir("/sys/fs/cgroup", func(p string, _ fs.DirEntry, err error) error {
 		if err == nil && strings.HasPrefix(filepath.Base(p), liveName) {
 			t.Errorf("cgroup: %s", p)
 		}
+
 		return nil
 	})
 	if err != nil {
 		t.Error(err)
 	}
+
 	const root = "/var/opt/kubectl-mssql/" + liveName
 	if found, err := filepath.Glob(root + "*"); err != nil || len(found) > 0 {
 		t.Errorf("files: %v, %v", found, err)
 	}
+
 	mounts, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil || strings.Contains(string(mounts), root) {
 		t.Errorf("mounts below %s are left (%v)", root, err)
 	}
+
 	commands, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {
 		t.Error(err)
 	}
+
 	for _, c := range commands {
 		line, err := os.ReadFile(c)
 		if err == nil && strings.Contains(string(line), root) {

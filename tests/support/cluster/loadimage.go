@@ -24,11 +24,13 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 		if err != nil {
 			return err
 		}
+
 		kept := filepath.Join(s.layout.images(),
 			regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(tags[0], "_")+".tar")
 		if err := copyFile(archive, kept); err != nil {
 			return fmt.Errorf("keep the image %s: %w", tags[0], err)
 		}
+
 		if err := writeFileAtomic(kept+".sum", []byte(sum), 0o644); err != nil {
 			return err
 		}
@@ -43,6 +45,7 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 				l.say("%s gets %s when it runs again", name, tags[0])
 				continue
 			}
+
 			imports.Go(func() { errs[i] = s.importImages(ctx, name, holder.PID) })
 		}
 
@@ -53,6 +56,7 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 		}
 
 		l.say("loaded %s", strings.Join(tags, ", "))
+
 		return nil
 	})
 }
@@ -64,28 +68,34 @@ func (s *session) importImages(ctx context.Context, name string, holder int) err
 	if err != nil {
 		return fmt.Errorf("list the images: %w", err)
 	}
+
 	snapshotter, err := snapshotterFor(s.layout.root)
 	if err != nil {
 		return err
 	}
+
 	for _, a := range archives {
 		sum, err := os.ReadFile(a + ".sum")
 		if err != nil {
 			return fmt.Errorf("read the checksum of an image: %w", err)
 		}
+
 		mark := s.layout.node(name, "images", filepath.Base(a))
 		if has, err := os.ReadFile(mark); err == nil && string(has) == string(sum) {
 			continue
 		}
+
 		argv := append(enterNamespaces(holder), "ctr", "--namespace", "k8s.io", "images", "import", "--snapshotter",
 			snapshotter, a)
 		if _, err := run(ctx, "", argv...); err != nil {
 			return fmt.Errorf("load %s into %s: %w", filepath.Base(a), name, err)
 		}
+
 		if err := writeFileAtomic(mark, sum, 0o644); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -98,36 +108,44 @@ func inspectArchive(file string) (tags []string, sum string, err error) {
 	defer f.Close()
 	h := sha256.New()
 	whole := io.TeeReader(f, h)
+
 	t := tar.NewReader(whole)
 	for {
 		header, err := t.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}
+
 		if err != nil {
 			return nil, "", fmt.Errorf("read the image %s: %w", file, err)
 		}
+
 		if header.Name != "manifest.json" {
 			continue
 		}
+
 		var manifest []struct{ RepoTags []string }
 		if err := json.NewDecoder(t).Decode(&manifest); err != nil {
 			return nil, "", fmt.Errorf("read the manifest of %s: %w", file, err)
 		}
+
 		for _, m := range manifest {
 			tags = append(tags, m.RepoTags...)
 		}
 	}
+
 	// What follows the archive's end belongs to the checksum too.
 	if _, err := io.Copy(io.Discard, whole); err != nil {
 		return nil, "", fmt.Errorf("read the image %s: %w", file, err)
 	}
+
 	if len(tags) == 0 {
 		return nil, "", fmt.Errorf(
 			"%s is no docker-archive with a tagged image: write it with \"docker save NAME:TAG\" or Image.WriteFile",
 			file,
 		)
 	}
+
 	return tags, hex.EncodeToString(h.Sum(nil)), nil
 }
 
@@ -135,21 +153,27 @@ func copyFile(from, to string) error {
 	if from == to {
 		return nil
 	}
+
 	in, err := os.Open(from)
 	if err != nil {
 		return err
 	}
+
 	defer in.Close()
+
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
+
 	out, err := os.Create(to + ".new")
 	if err != nil {
 		return err
 	}
+
 	_, err = io.Copy(out, in)
 	if err = errors.Join(err, out.Close()); err != nil {
 		return err
 	}
+
 	return os.Rename(to+".new", to)
 }

@@ -59,6 +59,7 @@ type session struct {
 func (s *session) save() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return s.state.save(s.layout.state())
 }
 
@@ -69,6 +70,7 @@ func (l *Local) lock(ctx context.Context) (func(), error) {
 			"a local cluster makes network namespaces and mounts: run it as root, or set CLUSTER=kind",
 		)
 	}
+
 	return lockFile(ctx, l.layout.lock(), func() {
 		l.say("waiting for another operation on the cluster %s", l.options.Name)
 	})
@@ -81,22 +83,27 @@ func (l *Local) locked(ctx context.Context, f func(*session) error) error {
 	if _, err := os.Stat(l.layout.state()); errors.Is(err, fs.ErrNotExist) {
 		return notUp
 	}
+
 	unlock, err := l.lock(ctx)
 	if err != nil {
 		return err
 	}
 	defer unlock()
+
 	st, err := loadState(l.layout.state())
 	if err != nil {
 		return err
 	}
+
 	if st == nil {
 		return notUp
 	}
+
 	s, err := l.session(st)
 	if err != nil {
 		return err
 	}
+
 	return f(s)
 }
 
@@ -105,10 +112,12 @@ func (l *Local) session(st *state) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	authority, err := openPKI(l.layout.pki(), time.Now())
 	if err != nil {
 		return nil, err
 	}
+
 	return &session{
 		Local:   l,
 		state:   st,
@@ -132,15 +141,19 @@ func (l *Local) Down(ctx context.Context) error {
 		return err
 	}
 	defer unlock()
+
 	if err := l.down(ctx); err != nil {
 		return err
 	}
+
 	// The lock's file last, while the lock is held.
 	if err := os.Remove(l.layout.lock()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove the lock: %w", err)
 	}
+
 	// The shared parent goes when it was the last cluster.
 	_ = os.Remove(filepath.Dir(l.options.Root))
+
 	return nil
 }
 
@@ -150,10 +163,13 @@ func (l *Local) down(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	l.say("taking the cluster %s down", l.options.Name)
+
 	if err := groups.kill(ctx, l.options.Name); err != nil {
 		return err
 	}
+
 	var errs []error
 	// The cgroup has all of them; the records are for a machine on which somebody
 	// moved a process elsewhere.
@@ -164,17 +180,22 @@ func (l *Local) down(ctx context.Context) error {
 			}
 		}
 	}
+
 	n := network{Name: l.options.Name}
 	for i := 1; i <= maxNodes; i++ {
 		errs = append(errs, deleteLink(ctx, n.nodeVeth(i)))
 	}
+
 	errs = append(errs, deleteLink(ctx, n.bridge()))
+
 	errs = append(errs, groups.remove(ctx, l.options.Name))
 	errs = append(errs, removeTree(l.options.Root))
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("take the cluster %s down: %w", l.options.Name, err)
 	}
+
 	l.say("nothing of the cluster %s is left", l.options.Name)
+
 	return nil
 }
 
@@ -187,10 +208,12 @@ func deleteLink(ctx context.Context, name string) error {
 	if !linkExists(name) {
 		return nil
 	}
+
 	_, err := run(ctx, "", "ip", "link", "delete", name)
 	if err != nil && !linkExists(name) {
 		return nil
 	}
+
 	return err
 }
 
@@ -201,15 +224,18 @@ func removeTree(root string) error {
 	if err != nil {
 		return err
 	}
+
 	const detach = 2 // MNT_DETACH of Linux; the package must also compile on macOS, for kind
 	for i := len(mounts) - 1; i >= 0; i-- {
 		if err := syscall.Unmount(mounts[i], detach); err != nil {
 			return fmt.Errorf("unmount %s: %w", mounts[i], err)
 		}
 	}
+
 	if err := os.RemoveAll(root); err != nil {
 		return fmt.Errorf("remove the cluster's files: %w", err)
 	}
+
 	return nil
 }
 
@@ -219,6 +245,7 @@ func mountsBelow(root string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the mounts: %w", err)
 	}
+
 	return parseMountsBelow(string(data), root), nil
 }
 
@@ -228,16 +255,21 @@ func (l *Local) Logs(_ context.Context, component string, w io.Writer) error {
 	if !within(file, filepath.Join(l.layout.root, "log")) {
 		return fmt.Errorf("%q is no component's name", component)
 	}
+
 	f, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("there is no log of %q; status lists the components", component)
 	}
+
 	if err != nil {
 		return fmt.Errorf("open the log of %s: %w", component, err)
 	}
+
 	defer f.Close()
+
 	if _, err := io.Copy(w, f); err != nil {
 		return fmt.Errorf("read the log of %s: %w", component, err)
 	}
+
 	return nil
 }

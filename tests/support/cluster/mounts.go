@@ -12,9 +12,11 @@ func parseMountsBelow(mountinfo, root string) []string {
 		if len(f) < 5 {
 			continue
 		}
+
 		if point := unescape.Replace(f[4]); within(point, root) {
 			out = append(out, point)
 		}
 	}
+
 	return out
 }

@@ -39,6 +39,7 @@ func nodeIndex(name string) (int, error) {
 	if _, err := fmt.Sscanf(name, "node%d", &i); err != nil || nodeName(i) != name || i < 1 || i > maxNodes {
 		return 0, fmt.Errorf("%q is no node's name: want node1 to node%d", name, maxNodes)
 	}
+
 	return i, nil
 }
 
@@ -50,13 +51,16 @@ func (n network) peerRoutes(self int) string {
 		if i == self {
 			continue
 		}
+
 		fmt.Fprintf(&b, "route replace %s via %s\n", n.podCIDR(i), n.nodeIP(i))
 	}
+
 	if self == 0 {
 		// Services seen from the machine: node1's kube-proxy translates and, since
 		// the machine's address is no pod's, masquerades.
 		fmt.Fprintf(&b, "route replace %s via %s\n", n.serviceCIDR(), n.nodeIP(1))
 	}
+
 	return b.String()
 }
 
@@ -73,6 +77,7 @@ func freeOctet(taken []netip.Prefix) (int, error) {
 			return x, nil
 		}
 	}
+
 	return 0, fmt.Errorf(
 		"every network from 10.210.0.0/16 to 10.249.0.0/16 overlaps one of this machine's: take one away",
 	)
@@ -84,12 +89,14 @@ func machineNetworks() ([]netip.Prefix, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list this machine's addresses: %w", err)
 	}
+
 	var out []netip.Prefix
 	for _, a := range addrs {
 		if p, err := netip.ParsePrefix(a.String()); err == nil {
 			out = append(out, p.Masked())
 		}
 	}
+
 	return out, nil
 }
 
@@ -101,17 +108,21 @@ func freePort(preferred int, taken []int) (int, error) {
 		if attempt == 0 {
 			port = preferred
 		}
+
 		l, err := net.Listen("tcp", fmt.Sprintf(":%d", port))
 		if err != nil {
 			continue
 		}
+
 		port = l.Addr().(*net.TCPAddr).Port
 		if err := l.Close(); err != nil {
 			return 0, fmt.Errorf("close the probe of port %d: %w", port, err)
 		}
+
 		if !slices.Contains(taken, port) {
 			return port, nil
 		}
 	}
+
 	return 0, fmt.Errorf("find a free port instead of %d: none to be had", preferred)
 }

@@ -69,6 +69,7 @@ func (p plan) kubeletConfig(name string, index int) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("render the kubelet's configuration: %w", err)
 	}
+
 	return string(data), nil
 }
 
@@ -102,6 +103,7 @@ func (p plan) kubeProxyConfig(name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("render kube-proxy's configuration: %w", err)
 	}
+
 	return string(data), nil
 }
 
@@ -166,5 +168,6 @@ func (p plan) cniConfig(index int) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("render the CNI configuration: %w", err)
 	}
+
 	return string(data), nil
 }

@@ -39,17 +39,21 @@ func clientThrough(kubeconfig string, proxy proxyFunc) (*kubernetes.Clientset, e
 	if err != nil {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
+
 	if proxy != nil {
 		config.Proxy = proxy
 	}
+
 	config.Timeout = 30 * time.Second
 	config.QPS = 50
 	config.Burst = 100
 	config.WarningHandler = rest.NoWarnings{}
+
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("make a client of the cluster: %w", err)
 	}
+
 	return client, nil
 }
 
@@ -75,6 +79,7 @@ func (p plan) objects() objects {
 	tcp := corev1.ProtocolTCP
 	nameUDP := "dns"
 	nameTCP := "dns-tcp"
+
 	return objects{
 		driver: &storagev1.CSIDriver{
 			ObjectMeta: metav1.ObjectMeta{Name: csi.DriverName},
@@ -135,6 +140,7 @@ func (s *session) applyObjects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	o := s.plan.objects()
 	opts := metav1.CreateOptions{}
 	for _, create := range []func() error{
@@ -148,6 +154,7 @@ func (s *session) applyObjects(ctx context.Context) error {
 			if apierrors.IsNotFound(err) {
 				_, err = services.Create(ctx, o.dnsService, opts)
 			}
+
 			return err
 		},
 		func() error {
@@ -160,12 +167,14 @@ func (s *session) applyObjects(ctx context.Context) error {
 			if err := create(); err != nil && !apierrors.IsAlreadyExists(err) {
 				return err
 			}
+
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -176,15 +185,19 @@ func readySince(n *corev1.Node, since time.Time) (ready bool, why string) {
 		if c.Type != corev1.NodeReady {
 			continue
 		}
+
 		if c.Status != corev1.ConditionTrue {
 			return false, c.Message
 		}
+
 		// The API server keeps whole seconds.
 		if c.LastHeartbeatTime.Time.Before(since.Truncate(time.Second)) {
 			return false, "it has not reported since its start"
 		}
+
 		return true, ""
 	}
+
 	return false, "it has not reported yet"
 }
 
@@ -193,35 +206,43 @@ func readySince(n *corev1.Node, since time.Time) (ready bool, why string) {
 // A report from before since does not count.
 func (s *session) waitNodesReady(ctx context.Context, since time.Time, names ...string) error {
 	s.say("waiting for %d node(s) to be Ready", len(names))
+
 	client, err := s.client()
 	if err != nil {
 		return err
 	}
+
 	for _, name := range names {
 		gone := func() error {
 			return errors.Join(s.gone("kubelet/"+name)(), s.gone("kube-proxy/"+name)(), s.gone("csi-driver/"+name)())
 		}
+
 		err := waitFor(ctx, 3*time.Minute, name, gone, func(ctx context.Context) error {
 			n, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
 			if err != nil {
 				return err
 			}
+
 			if ready, why := readySince(n, since); !ready {
 				return fmt.Errorf("%s is not Ready: %s", name, why)
 			}
+
 			drivers, err := client.StorageV1().CSINodes().Get(ctx, name, metav1.GetOptions{})
 			if err != nil {
 				return err
 			}
+
 			if len(drivers.Spec.Drivers) == 0 {
 				return fmt.Errorf("the CSI driver is not registered on %s", name)
 			}
+
 			return nil
 		})
 		if err != nil {
 			return fmt.Errorf("%w\nthe end of its kubelet's log:\n%s", err, logTail(s.layout.log("kubelet/"+name)))
 		}
 	}
+
 	return waitFor(ctx, time.Minute, "the default service account", nil, func(ctx context.Context) error {
 		_, err := client.CoreV1().ServiceAccounts(metav1.NamespaceDefault).Get(ctx, "default", metav1.GetOptions{})
 		return err
@@ -231,28 +252,35 @@ func (s *session) waitNodesReady(ctx context.Context, since time.Time, names ...
 func getOK(ctx context.Context, url string) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
 	}
+
 	resp, err := isolate.Client.Do(req)
 	if err != nil {
 		return err
 	}
+
 	if err := resp.Body.Close(); err != nil {
 		return err
 	}
+
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("GET %s: %s", url, resp.Status)
 	}
+
 	return nil
 }
 
 func dial(ctx context.Context, network, address string) error {
 	var d net.Dialer
+
 	conn, err := d.DialContext(ctx, network, address)
 	if err != nil {
 		return err
 	}
+
 	return conn.Close()
 }

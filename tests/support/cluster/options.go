@@ -117,6 +117,7 @@ func New(o Options) (Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	switch o.Mode {
 	case ModeLocal:
 		return newLocal(o), nil
@@ -134,20 +135,25 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Mode == "" {
 		o.Mode = ModeLocal
 	}
+
 	if o.Name == "" {
 		o.Name = "kmssql"
 	}
+
 	// A link's name has at most 15 characters; "<name>-n16" and "<name>br" must fit.
 	if !regexp.MustCompile(`^[a-z][a-z0-9]{0,7}$`).MatchString(o.Name) {
 		return o, fmt.Errorf("cluster name %q: want 1 to 8 lower-case letters and digits, a letter first", o.Name)
 	}
+
 	if o.Root == "" {
 		o.Root = filepath.Join("/var/opt/kubectl-mssql", o.Name)
 	}
+
 	root, err := filepath.Abs(o.Root)
 	if err != nil {
 		return o, fmt.Errorf("resolve the cluster's root %s: %w", o.Root, err)
 	}
+
 	o.Root = root
 	for _, masked := range maskedDirs() {
 		if within(o.Root, masked) {
@@ -157,19 +163,24 @@ func (o Options) withDefaults() (Options, error) {
 			)
 		}
 	}
+
 	if o.Cache == "" {
 		base, err := os.UserCacheDir()
 		if err != nil {
 			return o, fmt.Errorf("find the cache directory: %w; set %s", err, EnvCache)
 		}
+
 		o.Cache = filepath.Join(base, "kubectl-mssql")
 	}
+
 	if o.Cache, err = filepath.Abs(o.Cache); err != nil {
 		return o, fmt.Errorf("resolve the cache %s: %w", o.Cache, err)
 	}
+
 	if o.Out == nil {
 		o.Out = io.Discard
 	}
+
 	return o, nil
 }
 

@@ -112,6 +112,7 @@ func (b binaries) fetchFrom(ctx context.Context, o origin, programs []string) er
 	if err != nil {
 		return err
 	}
+
 	defer unlock()
 
 	missing := o.missingPrograms(programs)
@@ -124,6 +125,7 @@ func (b binaries) fetchFrom(ctx context.Context, o origin, programs []string) er
 	if err := errors.Join(os.RemoveAll(scratch), os.Mkdir(scratch, 0o755)); err != nil {
 		return err
 	}
+
 	defer os.RemoveAll(scratch)
 
 	begin := time.Now()

@@ -23,6 +23,7 @@ func systemPath(path string) string {
 			parts = append(parts, d)
 		}
 	}
+
 	return strings.Join(parts, string(filepath.ListSeparator))
 }
 

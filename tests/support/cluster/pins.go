@@ -17,13 +17,16 @@ func productSource(ctx context.Context) (moduleSource, error) {
 	if err == nil {
 		m.goMod, err = goCommand(ctx, "", nil, "mod", "edit", "-json")
 	}
+
 	if err == nil {
 		m.sums, err = os.ReadFile(filepath.Join(strings.TrimSpace(string(dir)), "go.sum"))
 	}
+
 	if err != nil {
 		return m, fmt.Errorf("read the product's go.mod, which needs the working directory to be in the project: %w",
 			err)
 	}
+
 	return m, nil
 }
 
@@ -34,15 +37,19 @@ func requirePins(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	graph, err := goCommand(ctx, dir, []string{"GOFLAGS=-mod=mod"}, "mod", "graph")
 	if err != nil {
 		return err
 	}
+
 	edits, err := pinEdits(mod, string(graph))
 	if err != nil {
 		return err
 	}
+
 	_, err = goCommand(ctx, dir, nil, append([]string{"mod", "edit"}, edits...)...)
+
 	return err
 }
 
@@ -53,18 +60,22 @@ func pinEdits(mod []byte, graph string) ([]string, error) {
 	if err := json.Unmarshal(mod, &m); err != nil {
 		return nil, fmt.Errorf("read the generated go.mod: %w", err)
 	}
+
 	pins := map[string]string{}
 	for _, r := range m.Replace {
 		if r.Old.Path == r.New.Path && r.Old.Version == "" {
 			pins[r.Old.Path] = r.New.Version
 		}
 	}
+
 	var edits []string
 	for _, node := range strings.Fields(graph) {
 		if path, version, _ := strings.Cut(node, "@"); pins[path] != "" && pins[path] != version {
 			edits = append(edits, "-exclude="+node, "-require="+path+"@"+pins[path])
 		}
 	}
+
 	slices.Sort(edits)
+
 	return slices.Compact(edits), nil
 }

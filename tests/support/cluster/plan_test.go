@@ -14,6 +14,7 @@ import (
 
 func TestOptions_AreChecked(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		name string
 		in   Options
@@ -27,6 +28,7 @@ func TestOptions_AreChecked(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+
 			tc.in.Cache = "/cache"
 			_, err := New(tc.in)
 			switch {
@@ -41,6 +43,7 @@ func TestOptions_AreChecked(t *testing.T) {
 
 func TestWithin(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		path, dir string
 		want      bool
@@ -60,10 +63,12 @@ func TestWithin(t *testing.T) {
 
 func TestFreeOctet_AvoidsTheMachinesNetworks(t *testing.T) {
 	t.Parallel()
+
 	got, err := freeOctet([]netip.Prefix{netip.MustParsePrefix("10.210.3.0/24"), netip.MustParsePrefix("192.0.2.0/24")})
 	if err != nil || got != 211 {
 		t.Errorf("got %d, %v, want 211", got, err)
 	}
+
 	if got, err := freeOctet([]netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}); err == nil {
 		t.Errorf("got %d in a machine that has all of 10/8", got)
 	}
@@ -71,6 +76,7 @@ func TestFreeOctet_AvoidsTheMachinesNetworks(t *testing.T) {
 
 func TestNetwork_AddressesDoNotOverlap(t *testing.T) {
 	t.Parallel()
+
 	n := network{Name: "kmssql", Octet: 210}
 	all := []string{n.serviceCIDR(), n.gateway() + "/24"}
 	for i := 1; i <= maxNodes; i++ {
@@ -79,6 +85,7 @@ func TestNetwork_AddressesDoNotOverlap(t *testing.T) {
 			t.Errorf("%s is too long for a link's name", veth)
 		}
 	}
+
 	for i, a := range all {
 		for _, b := range all[i+1:] {
 			if netip.MustParsePrefix(a).Overlaps(netip.MustParsePrefix(b)) {
@@ -86,6 +93,7 @@ func TestNetwork_AddressesDoNotOverlap(t *testing.T) {
 			}
 		}
 	}
+
 	if routes := n.peerRoutes(2); strings.Contains(routes, n.podCIDR(2)) || strings.Count(routes, "\n") != maxNodes-1 {
 		t.Errorf("routes of node2:\n%s", routes)
 	}
@@ -93,6 +101,7 @@ func TestNetwork_AddressesDoNotOverlap(t *testing.T) {
 
 func TestParseCgroups(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		name, in string
 		want     []string
@@ -110,16 +119,20 @@ func TestParseCgroups(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+
 			g, err := parseCgroups(strings.NewReader(tc.in))
 			if tc.bad {
 				if err == nil {
 					t.Error("no error")
 				}
+
 				return
 			}
+
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if diff := cmp.Diff(tc.want, g.dirs("k/node1")); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -129,6 +142,7 @@ func TestParseCgroups(t *testing.T) {
 
 func TestParseMountsBelow(t *testing.T) {
 	t.Parallel()
+
 	in := "1 0 8:1 / / rw - ext4 x rw\n2 1 0:4 / /r/a\\040b rw - tmpfs x rw\n3 2 0:5 / /r/a\\040b/c rw - tmpfs x rw\n" +
 		"4 1 0:6 / /rx rw - tmpfs x rw\nshort\n"
 	if diff := cmp.Diff([]string{"/r/a b", "/r/a b/c"}, parseMountsBelow(in, "/r")); diff != "" {
@@ -142,10 +156,12 @@ const kubernetesGoMod = `{"Go": "1.26.0",
 
 func TestGeneratedModule_ReplacesStagingByWhatWasPublished(t *testing.T) {
 	t.Parallel()
+
 	got, err := generatedModule(kubernetesSource(), []byte(kubernetesGoMod))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := "module kubernetes\n\ngo 1.26.0\n\nrequire k8s.io/kubernetes v1.37.2\n" +
 		"require k8s.io/api v0.37.2 // indirect\n" +
 		"require example.org/x v1.2.3 // indirect\nreplace k8s.io/api => k8s.io/api v0.37.2\n"
@@ -159,6 +175,7 @@ func TestGeneratedModule_PinsToTheVersionsOfKubernetes(t *testing.T) {
 	own := `{"Go": "1.26.0",
 		"Require": [{"Path": "k8s.io/api", "Version": "v0.36.1"}, {"Path": "example.org/x", "Version": "v1.9.0"}, {"Path": "example.org/y", "Version": "v1.0.0"}],
 		"Replace": [{"Old": {"Path": "example.org/z"}, "New": {"Path": "example.org/zz", "Version": "v2.0.0"}}]}`
+
 	got, err := generatedModule(toolset{
 		name:    "tool",
 		module:  "example.org/tool",
@@ -167,6 +184,7 @@ func TestGeneratedModule_PinsToTheVersionsOfKubernetes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := "module tool\n\ngo 1.26.0\n\nrequire example.org/tool v6.4.0\nrequire k8s.io/api v0.36.1 // indirect\n" +
 		"require example.org/x v1.9.0 // indirect\nrequire example.org/y v1.0.0 // indirect\n" +
 		"replace example.org/x => example.org/x v1.2.3\nreplace example.org/z => example.org/zz v2.0.0\n" +
@@ -179,6 +197,7 @@ func TestGeneratedModule_PinsToTheVersionsOfKubernetes(t *testing.T) {
 func TestGeneratedModule_PrefersTheVersionsOfTheProduct(t *testing.T) {
 	t.Parallel()
 	product := `{"Require": [{"Path": "example.org/x", "Version": "v1.4.0"}]}`
+
 	got, err := generatedModule(kubernetesSource(), []byte(kubernetesGoMod), []byte(product), []byte(kubernetesGoMod))
 	if err != nil || !strings.Contains(got, "replace example.org/x => example.org/x v1.4.0\n") {
 		t.Errorf("%v\n%s", err, got)
@@ -192,6 +211,7 @@ func TestPinEdits_LeaveOnlyThePinnedVersion(t *testing.T) {
 		{"Old": {"Path": "example.org/z"}, "New": {"Path": "example.org/zz", "Version": "v2.0.0"}}]}`
 	graph := "tool example.org/x@v1.9.0\ntool example.org/z@v1.0.0\nexample.org/z@v1.0.0 example.org/x@v1.2.3\n" +
 		"example.org/x@v1.9.0 go@1.26.0\n"
+
 	got, err := pinEdits([]byte(mod), graph)
 	if diff := cmp.Diff([]string{"-exclude=example.org/x@v1.9.0", "-require=example.org/x@v1.2.3"}, got); err != nil ||
 		diff != "" {
@@ -201,6 +221,7 @@ func TestPinEdits_LeaveOnlyThePinnedVersion(t *testing.T) {
 
 func TestMergeSums_HasEachLineOnce(t *testing.T) {
 	t.Parallel()
+
 	got := string(mergeSums([]byte("b 1\na 1\n"), []byte("a 1\nc 1\n")))
 	if want := "a 1\nb 1\nc 1\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -209,6 +230,7 @@ func TestMergeSums_HasEachLineOnce(t *testing.T) {
 
 func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	now := time.Now()
 	for range 2 {
@@ -216,26 +238,33 @@ func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := p.issue("node1", "system:node:node1", []string{"system:nodes"}, "10.0.0.1", "node1"); err != nil {
 			t.Fatal(err)
 		}
+
 		cert, _, err := p.read("node1")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := cert.CheckSignatureFrom(p.cert); err != nil {
 			t.Error(err)
 		}
+
 		if err := cert.VerifyHostname("10.0.0.1"); err != nil {
 			t.Error(err)
 		}
+
 		if cert.Subject.CommonName != "system:node:node1" || cert.Subject.Organization[0] != "system:nodes" {
 			t.Errorf("subject %v", cert.Subject)
 		}
+
 		config := filepath.Join(dir, "kubeconfig")
 		if err := p.kubeconfig(config, "node1", "https://127.0.0.1:1"); err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := clientFor(config); err != nil {
 			t.Error(err)
 		}
@@ -244,6 +273,7 @@ func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 
 func TestReadySince_DoesNotTakeAnOldReport(t *testing.T) {
 	t.Parallel()
+
 	start := time.Date(2026, 1, 2, 3, 4, 5, 600, time.UTC)
 	node := func(status corev1.ConditionStatus, at time.Time) *corev1.Node {
 		return &corev1.Node{Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{
@@ -267,6 +297,7 @@ func TestReadySince_DoesNotTakeAnOldReport(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+
 			if got, why := readySince(tc.node, start); got != tc.want {
 				t.Errorf("got %t (%s), want %t", got, why, tc.want)
 			}
@@ -277,6 +308,7 @@ func TestReadySince_DoesNotTakeAnOldReport(t *testing.T) {
 func TestCgroups_ThawTreeReachesEveryLevel(t *testing.T) {
 	t.Parallel()
 	mount := t.TempDir()
+
 	g := cgroups{v1: map[string]string{"freezer": mount}}
 	dirs := []string{"k", "k/node1", "k/node1/daemons"}
 	for _, d := range dirs {
@@ -284,14 +316,17 @@ func TestCgroups_ThawTreeReachesEveryLevel(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if err := g.thawTree("k"); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, d := range dirs {
 		if frozen, err := g.frozen(d); err != nil || frozen {
 			t.Errorf("%s: frozen %t, %v", d, frozen, err)
 		}
 	}
+
 	if err := g.thawTree("missing"); err != nil {
 		t.Errorf("a cgroup that is not there: %v", err)
 	}
@@ -299,6 +334,7 @@ func TestCgroups_ThawTreeReachesEveryLevel(t *testing.T) {
 
 func TestSystemPath_KeepsTheOrderAndAddsWhatIsMissing(t *testing.T) {
 	t.Parallel()
+
 	if got, want := systemPath("/x:/usr/sbin:/bin"), "/x:/usr/sbin:/bin:/usr/local/sbin:/sbin"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -40,6 +40,7 @@ func (c command) args() []string {
 	if c.inside != 0 {
 		argv = append(enterNamespaces(c.inside), argv...)
 	}
+
 	return append([]string{"/bin/sh", "-c", enterScript, "sh", strings.Join(c.cgroups, " ")}, argv...)
 }
 
@@ -54,28 +55,34 @@ func spawn(c command) (process, error) {
 	if err := os.MkdirAll(filepath.Dir(c.log), 0o755); err != nil {
 		return process{}, fmt.Errorf("start %s: %w", c.name, err)
 	}
+
 	log, err := os.OpenFile(c.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return process{}, fmt.Errorf("start %s: %w", c.name, err)
 	}
+
 	defer log.Close()
 	args := c.args()
 	// The process has to outlive this program: no context ends it, Down does.
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir, cmd.Env = "/", isolate.Environ()
 	cmd.Stdout = log
+
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return process{}, fmt.Errorf("start %s: %w", c.name, err)
 	}
+
 	start, err := startTime(cmd.Process.Pid)
 	// Reap it, should it end while this program still runs. Its result is read
 	// from the log and from /proc by whoever waits for the component.
 	go func() { _ = cmd.Wait() }()
+
 	if err != nil {
 		return process{}, fmt.Errorf("start %s: it ended at once (%w), see %s", c.name, err, c.log)
 	}
+
 	return process{Name: c.name, PID: cmd.Process.Pid, Start: start}, nil
 }
 
@@ -84,7 +91,9 @@ func (p process) alive() bool {
 	if p.PID <= 1 {
 		return false
 	}
+
 	stat, err := procStat(p.PID)
+
 	return err == nil && stat.start == p.Start && stat.state != 'Z' && stat.state != 'X'
 }
 
@@ -94,9 +103,11 @@ func (p process) kill() error {
 	if !p.alive() {
 		return nil
 	}
+
 	if err := syscall.Kill(p.PID, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return fmt.Errorf("kill %s (pid %d): %w", p.Name, p.PID, err)
 	}
+
 	return nil
 }
 
@@ -115,6 +126,7 @@ func procStat(pid int) (stat, error) {
 	if err != nil {
 		return stat{}, fmt.Errorf("read the start time of pid %d: %w", pid, err)
 	}
+
 	return parseStat(data)
 }
 
@@ -125,15 +137,18 @@ func parseStat(data []byte) (stat, error) {
 	if end < 0 {
 		return stat{}, fmt.Errorf("parse a process's stat: no command name in %q", data)
 	}
+
 	f := strings.Fields(string(data[end+1:]))
 	// Field 3 of the manual page is f[0], field 22 is f[19].
 	if len(f) < 20 || len(f[0]) != 1 {
 		return stat{}, fmt.Errorf("parse a process's stat: too short: %q", data)
 	}
+
 	start, err := strconv.ParseUint(f[19], 10, 64)
 	if err != nil {
 		return stat{}, fmt.Errorf("parse a process's start time: %w", err)
 	}
+
 	return stat{state: f[0][0], start: start}, nil
 }
 
@@ -142,6 +157,7 @@ func bootID() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the machine's boot id: %w", err)
 	}
+
 	return strings.TrimSpace(string(data)), nil
 }
 
@@ -161,10 +177,12 @@ func runIn(ctx context.Context, env []string, stdin string, argv ...string) (str
 	if stdin != "" {
 		cmd.Stdin = strings.NewReader(stdin)
 	}
+
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		return string(out), fmt.Errorf("%s: %w: %s", strings.Join(argv, " "), err, strings.TrimSpace(tail(out, 2000)))
 	}
+
 	return string(out), nil
 }
 
@@ -172,6 +190,7 @@ func tail(b []byte, n int) string {
 	if len(b) > n {
 		b = b[len(b)-n:]
 	}
+
 	return string(b)
 }
 
@@ -188,16 +207,19 @@ func waitFor(
 	defer cancel()
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
+
 	for {
 		err := cond(ctx)
 		if err == nil {
 			return nil
 		}
+
 		if gone != nil {
 			if g := gone(); g != nil {
 				return fmt.Errorf("wait for %s: %w", what, g)
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait for %s: not there after %s: %w", what, limit, err)
@@ -212,12 +234,15 @@ func logTail(path string) string {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "(no log)"
 	}
+
 	if err != nil {
 		return err.Error()
 	}
+
 	lines := strings.Split(strings.TrimSpace(tail(data, 6000)), "\n")
 	if len(lines) > 12 {
 		lines = lines[len(lines)-12:]
 	}
+
 	return strings.Join(lines, "\n")
 }

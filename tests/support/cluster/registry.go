@@ -18,7 +18,9 @@ func (l *Local) AllowRegistry(ctx context.Context) (address string, err error) {
 		address = net.JoinHostPort(s.plan.network.gateway(), strconv.Itoa(registryPort))
 		hosts := fmt.Sprintf("server = %[1]q\n\n[host.%[1]q]\n  capabilities = [\"pull\", \"resolve\"]\n",
 			"http://"+address)
+
 		return writeFileAtomic(filepath.Join(s.layout.registries(), address, "hosts.toml"), []byte(hosts), 0o644)
 	})
+
 	return address, err
 }

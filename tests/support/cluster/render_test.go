@@ -38,17 +38,21 @@ func testPlan() plan {
 // golden compares with testdata; -update writes it.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
+
 	file := filepath.Join("testdata", name)
 	if flag.Lookup("update") != nil && flag.Lookup("update").Value.String() == "true" {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
+
 		return
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(string(want), got); diff != "" {
 		t.Errorf("%s differs; -update rewrites it (-want +got):\n%s", file, diff)
 	}
@@ -61,9 +65,11 @@ func TestPlan_RendersTheConfigurationOfANode(t *testing.T) {
 	p := testPlan()
 	render := func(text string, err error) string {
 		t.Helper()
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return text
 	}
 	golden(t, "kubelet.yaml", render(p.kubeletConfig("node2", 2)))
@@ -75,6 +81,7 @@ func TestPlan_RendersTheConfigurationOfANode(t *testing.T) {
 
 func TestPlan_RendersTheCommandsOfTheControlPlane(t *testing.T) {
 	t.Parallel()
+
 	p := testPlan()
 	var b strings.Builder
 	for _, argv := range [][]string{
@@ -84,11 +91,13 @@ func TestPlan_RendersTheCommandsOfTheControlPlane(t *testing.T) {
 	} {
 		fmt.Fprintln(&b, strings.Join(argv, "\n    "))
 	}
+
 	golden(t, "commands.txt", b.String())
 }
 
 func TestFaultRules_LoseWhatTheCutsSay(t *testing.T) {
 	t.Parallel()
+
 	p := testPlan()
 	for _, tc := range []struct {
 		name string
@@ -106,6 +115,7 @@ func TestFaultRules_LoseWhatTheCutsSay(t *testing.T) {
 			t.Parallel()
 			rules := p.faultRules(tc.cuts)
 			golden(t, "faults-"+tc.name+".nft", rules)
+
 			if nft, err := exec.LookPath("nft"); err == nil && os.Geteuid() == 0 {
 				// --check parses and asks the kernel, and changes nothing.
 				cmd := exec.CommandContext(t.Context(), nft, "--check", "-f", "-")
@@ -120,6 +130,7 @@ func TestFaultRules_LoseWhatTheCutsSay(t *testing.T) {
 
 func TestCut_IsChecked(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		name string
 		in   Cut
@@ -135,10 +146,12 @@ func TestCut_IsChecked(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
+
 			got, err := tc.in.normalise("node1")
 			if (err != nil) != tc.bad {
 				t.Fatalf("error %v, want one: %t", err, tc.bad)
 			}
+
 			if !tc.bad && got != tc.want {
 				t.Errorf("got %v, want %v", got, tc.want)
 			}
@@ -148,9 +161,11 @@ func TestCut_IsChecked(t *testing.T) {
 
 func TestLinkDown_OnlyForAPulledCable(t *testing.T) {
 	t.Parallel()
+
 	if linkDown([]Cut{{From: PeerAll, Direction: Out}, {From: PeerAPI, Direction: Both}}) {
 		t.Error("a one-way cut pulled the cable")
 	}
+
 	if !linkDown([]Cut{{From: "node1", Direction: Out}, {From: PeerAll, Direction: Both}}) {
 		t.Error("a cut from everything left the cable in")
 	}
@@ -158,11 +173,13 @@ func TestLinkDown_OnlyForAPulledCable(t *testing.T) {
 
 func TestNodeIndex(t *testing.T) {
 	t.Parallel()
+
 	for i := 1; i <= maxNodes; i++ {
 		if got, err := nodeIndex(nodeName(i)); got != i || err != nil {
 			t.Errorf("%s: got %d, %v", nodeName(i), got, err)
 		}
 	}
+
 	for _, bad := range []string{"", "node", "node0", "node17", "node01", "node1x", "x", "Node1"} {
 		if got, err := nodeIndex(bad); err == nil {
 			t.Errorf("%q: got %d, want an error", bad, got)
@@ -172,10 +189,12 @@ func TestNodeIndex(t *testing.T) {
 
 func TestKindConfig_HasOneControlPlane(t *testing.T) {
 	t.Parallel()
+
 	got, err := kindConfig(3)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if c, w := strings.Count(got, "role: control-plane"), strings.Count(got, "role: worker"); c != 1 || w != 3 {
 		t.Errorf("got %d control planes and %d workers, want 1 and 3:\n%s", c, w, got)
 	}

@@ -67,6 +67,7 @@ func (s *state) node(index int) *nodeState {
 			return &s.Nodes[i]
 		}
 	}
+
 	return nil
 }
 
@@ -76,6 +77,7 @@ func (s *state) process(name string) (process, bool) {
 			return p, true
 		}
 	}
+
 	return process{}, false
 }
 
@@ -98,17 +100,21 @@ func loadState(path string) (*state, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read the cluster's state: %w", err)
 	}
+
 	var s state
 	if err := json.Unmarshal(data, &s); err != nil {
 		return nil, fmt.Errorf("read the cluster's state %s: %w; run down, which does without it", path, err)
 	}
+
 	if s.Version != stateVersion {
 		return nil, fmt.Errorf("the cluster's state %s has version %d, want %d: run down, which does without it",
 			path, s.Version, stateVersion)
 	}
+
 	return &s, nil
 }
 
@@ -118,6 +124,7 @@ func (s *state) save(path string) error {
 	if err != nil {
 		return fmt.Errorf("encode the cluster's state: %w", err)
 	}
+
 	return writeFileAtomic(path, append(data, '\n'), 0o600)
 }
 
@@ -126,17 +133,21 @@ func writeFileAtomic(path string, data []byte, mode fs.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
+
 	tmp, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
+
 	_, err = tmp.Write(data)
 	err = errors.Join(err, tmp.Chmod(mode), tmp.Close())
 	if err == nil {
 		err = os.Rename(tmp.Name(), path)
 	}
+
 	if err != nil {
 		return errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(tmp.Name()))
 	}
+
 	return nil
 }

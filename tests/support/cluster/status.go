@@ -50,11 +50,14 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 	if err != nil || st == nil {
 		return out, err
 	}
+
 	out.Up = true
 	for _, p := range st.Processes {
 		out.Components = append(out.Components, ComponentStatus{Name: p.Name, PID: p.PID, Running: p.alive()})
 	}
+
 	slices.SortFunc(out.Components, func(a, b ComponentStatus) int { return strings.Compare(a.Name, b.Name) })
+
 	ready := nodeConditions(ctx, l.Kubeconfig(), isolate.NoProxy)
 	for _, n := range st.Nodes {
 		name := nodeName(n.Index)
@@ -70,11 +73,14 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 		} else if n.Frozen {
 			ns.State = "frozen"
 		}
+
 		if ns.Ready == "" {
 			ns.Ready = "Unknown"
 		}
+
 		out.Nodes = append(out.Nodes, ns)
 	}
+
 	return out, nil
 }
 
@@ -82,15 +88,18 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 func nodeConditions(ctx context.Context, kubeconfig string, proxy proxyFunc) map[string]string {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	out := map[string]string{}
 	client, err := clientThrough(kubeconfig, proxy)
 	if err != nil {
 		return out
 	}
+
 	nodes, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return out
 	}
+
 	for _, n := range nodes.Items {
 		for _, c := range n.Status.Conditions {
 			if c.Type == "Ready" {
@@ -98,6 +107,7 @@ func nodeConditions(ctx context.Context, kubeconfig string, proxy proxyFunc) map
 			}
 		}
 	}
+
 	return out
 }
 
@@ -107,20 +117,26 @@ func (s Status) Write(w io.Writer) error {
 		_, err := fmt.Fprintf(w, "The %s cluster %s is not up.\n", s.Mode, s.Name)
 		return err
 	}
+
 	t := tabwriter.NewWriter(w, 0, 4, 2, ' ', 0)
 	fmt.Fprintf(t, "KUBECONFIG=%s\n\nNODE\tSTATE\tREADY\tADDRESS\tCUT FROM\n", s.Kubeconfig)
+
 	for _, n := range s.Nodes {
 		var cuts []string
 		for _, c := range n.Cuts {
 			cuts = append(cuts, fmt.Sprintf("%s (%s)", c.From, c.Direction))
 		}
+
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", n.Name, n.State, n.Ready, n.Address, strings.Join(cuts, ", "))
 	}
+
 	if len(s.Components) > 0 {
 		fmt.Fprint(t, "\nCOMPONENT\tPID\tRUNNING\n")
 	}
+
 	for _, c := range s.Components {
 		fmt.Fprintf(t, "%s\t%d\t%t\n", c.Name, c.PID, c.Running)
 	}
+
 	return t.Flush()
 }

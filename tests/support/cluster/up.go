@@ -36,25 +36,32 @@ func (l *Local) Up(ctx context.Context, nodes int) error {
 	if nodes < 1 || nodes > maxNodes {
 		return fmt.Errorf("%d nodes: want 1 to %d", nodes, maxNodes)
 	}
+
 	unlock, err := l.lock(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer unlock()
+
 	if err := l.Build(ctx); err != nil {
 		return err
 	}
+
 	free, err := freeDisk(l.options.Root)
 	if err != nil {
 		return err
 	}
+
 	if err := enoughDisk(l.options.Root, free); err != nil {
 		return err
 	}
+
 	s, err := l.openOrCreate(ctx)
 	if err != nil {
 		return err
 	}
+
 	steps := []func(context.Context) error{
 		s.prepare, s.startEtcd, s.startAPIServer, s.startControllers,
 		func(ctx context.Context) error { return s.startNodes(ctx, nodes) },
@@ -65,10 +72,13 @@ func (l *Local) Up(ctx context.Context, nodes int) error {
 			return err
 		}
 	}
+
 	l.say("the cluster %s is up: export KUBECONFIG=%s", l.options.Name, l.Kubeconfig())
+
 	if !haveFile("kubectl") {
 		l.say("there is a kubectl in %s", filepath.Dir(l.Kubectl()))
 	}
+
 	return nil
 }
 
@@ -78,10 +88,12 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	st, err := loadState(l.layout.state())
 	if err != nil {
 		return nil, err
 	}
+
 	switch {
 	case st == nil:
 		// What a crashed run left without a state would only be in the way.
@@ -90,6 +102,7 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 				return nil, err
 			}
 		}
+
 		if st, err = l.allocate(ctx, boot); err != nil {
 			return nil, err
 		}
@@ -101,9 +114,11 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 			st.Nodes[i].Frozen, st.Nodes[i].Killed, st.Nodes[i].Cuts = false, false, nil
 		}
 	}
+
 	if err := st.save(l.layout.state()); err != nil {
 		return nil, err
 	}
+
 	return l.session(st)
 }
 
@@ -116,36 +131,45 @@ func (s *session) prepare(ctx context.Context) error {
 		s.say("note: this machine filters bridges (br_netfilter); should nodes not reach each other, "+
 			"its FORWARD chain drops their packets: allow %s there, or use CLUSTER=kind", n.cidr())
 	}
+
 	if !linkExists(n.bridge()) {
 		s.say("making the bridge %s with %s", n.bridge(), n.cidr())
+
 		batch := fmt.Sprintf("link add %s type bridge\nlink set %s up\naddr add %s/24 dev %s\n",
 			n.bridge(), n.bridge(), n.gateway(), n.bridge())
 		if _, err := run(ctx, batch, "ip", "-batch", "-"); err != nil {
 			return fmt.Errorf("make the bridge: %w", err)
 		}
 	}
+
 	if _, err := run(ctx, n.peerRoutes(0), "ip", "-batch", "-"); err != nil {
 		return fmt.Errorf("route to the pods: %w", err)
 	}
+
 	if _, err := s.cgroups.create(s.plan.cgroup("control")); err != nil {
 		return err
 	}
+
 	if err := s.cgroups.prefer(s.plan.network.Name); err != nil {
 		return err
 	}
+
 	if err := s.writeIdentities(); err != nil {
 		return err
 	}
+
 	for _, f := range [][2]string{{"Corefile", s.plan.corefile()}, {"resolv.conf", ""}} {
 		if err := writeFileAtomic(s.layout.etc(f[0]), []byte(f[1]), 0o644); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
 func (s *session) writeIdentities() error {
 	gw := s.plan.network.gateway()
+
 	err := errors.Join(
 		s.pki.signingKey("service-account"),
 		s.pki.issue("apiserver", "kube-apiserver", nil, gw, "127.0.0.1", "localhost", s.plan.network.apiServiceIP(),
@@ -156,17 +180,21 @@ func (s *session) writeIdentities() error {
 	if err != nil {
 		return err
 	}
+
 	if err := s.pki.kubeconfig(s.layout.kubeconfig(), "admin", s.plan.hostURL()); err != nil {
 		return err
 	}
+
 	for _, i := range identities() {
 		if err := s.pki.issue(i.name, i.user, i.groups); err != nil {
 			return err
 		}
+
 		if err := s.pki.kubeconfig(s.layout.config(i.name), i.name, s.plan.apiURL()); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -174,15 +202,20 @@ func (s *session) writeIdentities() error {
 func (s *session) ensureRunning(c command) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if p, ok := s.state.process(c.name); ok && p.alive() {
 		return nil
 	}
+
 	c.log = s.layout.log(c.name)
+
 	p, err := spawn(c)
 	if err != nil {
 		return err
 	}
+
 	s.state.put(p)
+
 	return s.state.save(s.layout.state())
 }
 
@@ -197,9 +230,11 @@ func (s *session) gone(name string) func() error {
 		s.mu.Lock()
 		p, ok := s.state.process(name)
 		s.mu.Unlock()
+
 		if ok && p.alive() {
 			return nil
 		}
+
 		return fmt.Errorf("%s ended; the end of its log:\n%s", name, logTail(s.layout.log(name)))
 	}
 }
@@ -208,6 +243,7 @@ func (s *session) startEtcd(ctx context.Context) error {
 	if err := s.control("etcd", s.plan.etcdArgs()); err != nil {
 		return err
 	}
+
 	return waitFor(ctx, time.Minute, "etcd", s.gone("etcd"), func(ctx context.Context) error {
 		return getOK(ctx, fmt.Sprintf("http://127.0.0.1:%d/health", s.plan.ports.EtcdClient))
 	})
@@ -218,20 +254,25 @@ const apiServer = "kube-apiserver"
 
 func (s *session) startAPIServer(ctx context.Context) error {
 	s.say("starting the control plane")
+
 	if err := s.control(apiServer, s.plan.apiserverArgs()); err != nil {
 		return err
 	}
+
 	// While it starts: the small programs.
 	if err := s.buildOwn(ctx); err != nil {
 		return err
 	}
+
 	client, err := s.client()
 	if err != nil {
 		return err
 	}
+
 	return waitFor(ctx, 3*time.Minute, "the API server", s.gone(apiServer), func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
+
 		return client.RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 	})
 }
@@ -247,9 +288,11 @@ func (s *session) buildOwn(ctx context.Context) error {
 		if _, err := os.Stat(out); err == nil {
 			continue
 		}
+
 		if err := os.MkdirAll(s.layout.bin(), 0o755); err != nil {
 			return fmt.Errorf("build %s: %w", name, err)
 		}
+
 		cmd := exec.CommandContext(
 			ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out+".new", ownPackage+name,
 		)
@@ -258,13 +301,16 @@ func (s *session) buildOwn(ctx context.Context) error {
 			return fmt.Errorf("build %s, which needs the working directory to be in the project: %w: %s",
 				name, err, tail(text, 2000))
 		}
+
 		if err := os.Rename(out+".new", out); err != nil {
 			return fmt.Errorf("build %s: %w", name, err)
 		}
 	}
+
 	if _, err := os.Stat(archive + ".sum"); err == nil {
 		return nil
 	}
+
 	if err := os.MkdirAll(s.layout.images(), 0o755); err != nil {
 		return fmt.Errorf("make the pause image: %w", err)
 	}
@@ -275,10 +321,12 @@ func (s *session) buildOwn(ctx context.Context) error {
 	if err := image.BuildFile(archive, pause); err != nil {
 		return fmt.Errorf("make the pause image: %w", err)
 	}
+
 	_, sum, err := inspectArchive(archive)
 	if err != nil {
 		return err
 	}
+
 	return writeFileAtomic(archive+".sum", []byte(sum), 0o644)
 }
 
@@ -301,6 +349,7 @@ func (s *session) startAddons(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
+
 	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.gone("csi-controller"),
 		func(ctx context.Context) error {
 			return dial(ctx, "unix", s.layout.csiSocket())
@@ -308,6 +357,7 @@ func (s *session) startAddons(ctx context.Context) error {
 	if err != nil || s.state.NoSidecars {
 		return err
 	}
+
 	return errors.Join(
 		s.control("csi-provisioner", s.plan.provisionerArgs()),
 		s.control("csi-resizer", s.plan.resizerArgs()),
@@ -323,7 +373,9 @@ func (s *session) waitUsable(ctx context.Context) error {
 			names = append(names, nodeName(n.Index))
 		}
 	}
+
 	slices.Sort(names)
+
 	if err := s.waitNodesReady(ctx, s.begin, names...); err != nil {
 		return err
 	}
@@ -338,6 +390,7 @@ func (s *session) waitUsable(ctx context.Context) error {
 			return err
 		}
 	}
+
 	s.say("waiting for DNS")
 	resolver := &net.Resolver{
 		PreferGo: true,
@@ -346,16 +399,20 @@ func (s *session) waitUsable(ctx context.Context) error {
 			return d.DialContext(ctx, network, fmt.Sprintf("%s:%d", s.plan.network.gateway(), s.plan.ports.DNS))
 		},
 	}
+
 	return waitFor(ctx, time.Minute, "DNS", s.gone("coredns"), func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 		defer cancel()
+
 		got, err := resolver.LookupHost(ctx, "kubernetes.default.svc.cluster.local.")
 		if err != nil {
 			return fmt.Errorf("look the API server up: %w", err)
 		}
+
 		if !slices.Contains(got, s.plan.network.apiServiceIP()) {
 			return fmt.Errorf("DNS has %v for the API server, want %s", got, s.plan.network.apiServiceIP())
 		}
+
 		return nil
 	})
 }

@@ -21,6 +21,7 @@ func Foreign(name string) bool {
 	prefixes := []string{
 		"KUBERNETES_", "HELM_KUBE", "CONTAINERD_", "ETCD_", "AWS_", "AZURE_", "GOOGLE_", "GCE_", "CLOUDSDK_",
 	}
+
 	return slices.Contains(exact, name) ||
 		slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
 }

@@ -24,6 +24,7 @@ type Key struct {
 // File returns a keytab with these entries.
 func File(t testing.TB, keys ...Key) []byte {
 	t.Helper()
+
 	kt := keytab.New()
 	for _, k := range keys {
 		if err := kt.AddEntry(
@@ -32,16 +33,19 @@ func File(t testing.TB, keys ...Key) []byte {
 			t.Fatal(err)
 		}
 	}
+
 	file, err := kt.Marshal()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return file
 }
 
 // Usable returns a keytab of the account sqluser with one service principal name.
 func Usable(t testing.TB, service string, version uint8) []byte {
 	t.Helper()
+
 	return File(t, Key{Name: "sqluser", Version: version, Type: AES256}, Key{
 		Name:    service,
 		Version: version,

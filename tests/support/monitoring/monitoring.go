@@ -16,13 +16,16 @@ import (
 // Program returns the path of prometheus or promtool. Without it the test is skipped, or fails with CI=true.
 func Program(t *testing.T, name string) string {
 	t.Helper()
+
 	path, err := exec.LookPath(name)
 	if err != nil && os.Getenv("CI") == "true" {
 		t.Fatalf("%v; tests/deps.sh installs it", err)
 	}
+
 	if err != nil {
 		t.Skipf("%v; tests/deps.sh installs it", err)
 	}
+
 	return path
 }
 
@@ -34,41 +37,50 @@ func Render(t *testing.T) Installation {
 	t.Helper()
 	o := manifests.Default()
 	o.Monitoring = true
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return objects
 }
 
 func decode[T any](t *testing.T, text []byte) T {
 	t.Helper()
+
 	var out T
 	if err := json.Unmarshal(text, &out); err != nil {
 		t.Fatal(err)
 	}
+
 	return out
 }
 
 // specOf returns the spec of an object as JSON, which Prometheus reads as YAML.
 func specOf(t *testing.T, u *unstructured.Unstructured) []byte {
 	t.Helper()
+
 	text, err := json.Marshal(u.Object["spec"])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return text
 }
 
 // RuleFile returns the alerts as a rule file.
 func (i Installation) RuleFile(t *testing.T) []byte {
 	t.Helper()
+
 	for _, u := range i {
 		if u.GetKind() == "PrometheusRule" {
 			return specOf(t, u)
 		}
 	}
+
 	t.Fatal("there is no PrometheusRule")
+
 	return nil
 }
 
@@ -81,10 +93,12 @@ type Rule struct {
 // Rules returns the alerting rules.
 func (i Installation) Rules(t *testing.T) []Rule {
 	t.Helper()
+
 	var all []Rule
 	for _, g := range decode[struct{ Groups []struct{ Rules []Rule } }](t, i.RuleFile(t)).Groups {
 		all = append(all, g.Rules...)
 	}
+
 	return all
 }
 
@@ -114,18 +128,22 @@ type Panel struct {
 // Dashboards returns what Grafana's sidecar finds.
 func (i Installation) Dashboards(t *testing.T) []Dashboard {
 	t.Helper()
+
 	var all []Dashboard
 	for _, u := range i {
 		if u.GetKind() != "ConfigMap" || u.GetLabels()["grafana_dashboard"] != "1" {
 			continue
 		}
+
 		files, _, _ := unstructured.NestedStringMap(u.Object, "data")
 		for _, text := range files {
 			all = append(all, decode[Dashboard](t, []byte(text)))
 		}
 	}
+
 	if len(all) == 0 {
 		t.Fatal("there is no dashboard")
 	}
+
 	return all
 }

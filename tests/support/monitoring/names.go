@@ -17,12 +17,14 @@ func (v Variable) Selector() (series, label string) {
 	if m == nil {
 		return "", ""
 	}
+
 	return m[1], m[2]
 }
 
 // Queries returns those of all alerts, variables and panels.
 func (i Installation) Queries(t *testing.T) []Query {
 	t.Helper()
+
 	var all []Query
 	for _, r := range i.Rules(t) {
 		all = append(all, Query{
@@ -31,18 +33,21 @@ func (i Installation) Queries(t *testing.T) []Query {
 			Template: r.Annotations["summary"] + r.Annotations["command"],
 		})
 	}
+
 	for _, d := range i.Dashboards(t) {
 		for _, v := range d.Templating.List {
 			if series, label := v.Selector(); v.Type == "query" {
 				all = append(all, Query{Where: d.Title + ": $" + v.Name, Expr: series, Template: "{{" + label + "}}"})
 			}
 		}
+
 		for _, p := range d.Panels {
 			for _, q := range p.Targets {
 				all = append(all, Query{Where: d.Title + ": " + p.Title, Expr: q.Expr, Template: q.LegendFormat})
 			}
 		}
 	}
+
 	return all
 }
 
@@ -72,13 +77,16 @@ func (m Metrics) Lacks(q Query) []string {
 		known = append(known, r[1])
 		used = append(used, r[2:]...)
 	}
+
 	for _, r := range templated.FindAllStringSubmatch(q.Template, -1) {
 		used = append(used, r[1:]...)
 	}
+
 	bare := ranges.ReplaceAllString(quoted.ReplaceAllString(q.Expr, ""), "")
 	for _, g := range grouping.FindAllStringSubmatch(bare, -1) {
 		used = append(used, word.FindAllString(g[2], -1)...)
 	}
+
 	var lacks []string
 	for _, s := range selector.FindAllStringSubmatch(grouping.ReplaceAllString(bare, "()"), -1) {
 		name := s[1]
@@ -86,10 +94,12 @@ func (m Metrics) Lacks(q Query) []string {
 		if strings.HasSuffix(matchers, "(") || slices.Contains([]string{"and", "or", "unless"}, name) {
 			continue
 		}
+
 		labels, ok := m[name]
 		if !ok {
 			lacks = append(lacks, "metric "+name)
 		}
+
 		known = append(known, labels...)
 		for _, l := range word.FindAllString(matchers, -1) {
 			if ok && !slices.Contains(labels, l) && !slices.Contains(targetLabels, l) {
@@ -97,11 +107,13 @@ func (m Metrics) Lacks(q Query) []string {
 			}
 		}
 	}
+
 	for _, l := range used {
 		if l != "" && !slices.Contains(known, l) {
 			lacks = append(lacks, "label "+l)
 		}
 	}
+
 	return slices.Compact(slices.Sorted(slices.Values(lacks)))
 }
 
@@ -117,5 +129,6 @@ func (m Metrics) Clashes(honored ...string) []string {
 			}
 		}
 	}
+
 	return out
 }

@@ -50,16 +50,19 @@ type relabeling struct {
 // Jobs translates the PodMonitors for these pods, with the target labels that the Prometheus operator sets.
 func (i Installation) Jobs(t *testing.T, pods []corev1.Pod) []Job {
 	t.Helper()
+
 	var jobs []Job
 	for _, u := range i {
 		if u.GetKind() != "PodMonitor" {
 			continue
 		}
+
 		m := decode[podMonitor](t, specOf(t, u))
 		selected, err := metav1.LabelSelectorAsSelector(&m.Selector)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, e := range m.PodMetricsEndpoints {
 			job := Job{
 				Name:        u.GetNamespace() + "/" + u.GetName(),
@@ -70,15 +73,18 @@ func (i Installation) Jobs(t *testing.T, pods []corev1.Pod) []Job {
 			for _, r := range e.Relabelings {
 				job.Relabelings = append(job.Relabelings, relabeling(r))
 			}
+
 			for _, p := range pods {
 				if (m.NamespaceSelector.Any || p.Namespace == u.GetNamespace()) &&
 					selected.Matches(labels.Set(p.Labels)) {
 					job.Targets = append(job.Targets, targetsOf(p, e.Port)...)
 				}
 			}
+
 			jobs = append(jobs, job)
 		}
 	}
+
 	return jobs
 }
 
@@ -101,5 +107,6 @@ func targetsOf(p corev1.Pod, port string) []target {
 			}
 		}
 	}
+
 	return out
 }

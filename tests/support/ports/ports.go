@@ -29,6 +29,7 @@ var own = sync.OnceValues(func() (net.Listener, error) {
 			return l, nil
 		}
 	}
+
 	return nil, fmt.Errorf("%d other runs hold all ports", blocks)
 })
 
@@ -40,19 +41,24 @@ func Free(n int) ([]int, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	from := block.Addr().(*net.TCPAddr).Port + 1 //nolint:forcetypeassert // a TCP listener's
 	var free []int
 	for range size - 1 {
 		port := from + int(next.Add(1))%(size-1)
+
 		l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
 		if err != nil {
 			continue
 		}
+
 		_ = l.Close()
+
 		free = append(free, port)
 		if len(free) == n {
 			return free, nil
 		}
 	}
+
 	return nil, errors.New("no port is free")
 }

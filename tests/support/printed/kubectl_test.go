@@ -45,10 +45,12 @@ func TestCI_Kubectl(t *testing.T) {
 
 func parse(t *testing.T, file string) []*unstructured.Unstructured {
 	t.Helper()
+
 	objects, err := manifests.Parse([]byte(printed.Read(t, file)))
 	if err != nil || len(objects) == 0 {
 		t.Fatalf("%s: %d objects, %v", file, len(objects), err)
 	}
+
 	return objects
 }
 
@@ -58,6 +60,7 @@ func (u user) samples(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no samples: %v", err)
 	}
+
 	for _, file := range files {
 		file = strings.TrimPrefix(file, "../../../")
 		for _, m := range regexp.MustCompile(
@@ -65,13 +68,16 @@ func (u user) samples(t *testing.T) {
 		).FindAllStringSubmatch(printed.Read(t, file), -1) {
 			u.Run(t, m[1])
 		}
+
 		if out := u.Run(t, "kubectl apply -f "+file); strings.Contains(out, "Warning") {
 			t.Errorf("%s: %s", file, out)
 		}
+
 		o := parse(t, file)[0]
 		if image, set, _ := unstructured.NestedString(o.Object, "spec", "image"); set && image != create.ServerImage {
 			t.Errorf("%s has the image %s, and create writes %s", file, image, create.ServerImage)
 		}
+
 		if ref, set, _ := unstructured.NestedStringMap(o.Object, "spec", "saPasswordSecretRef"); set {
 			var s corev1.Secret
 			err := u.Client.Get(t.Context(), client.ObjectKey{Namespace: o.GetNamespace(), Name: ref["name"]}, &s)
@@ -94,16 +100,19 @@ func ofRunbooks() []string {
 			}
 		}
 	}
+
 	return out
 }
 
 // ofPages are the calls of kubectl in the manual that name fields, labels or annotations.
 func ofPages(t *testing.T) []string {
 	t.Helper()
+
 	names, err := docs.Files(".md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out []string
 	for _, name := range names {
 		// these tell of their own time
@@ -112,12 +121,14 @@ func ofPages(t *testing.T) []string {
 				`kubectl (?:patch|annotate|label|taint) \w+ \w|kubectl explain \w`)...)
 		}
 	}
+
 	return out
 }
 
 // fresh creates what the commands name, unless it is there.
 func (u user) fresh(t *testing.T) {
 	t.Helper()
+
 	for _, o := range parse(t, "tests/support/printed/testdata/objects.yaml") {
 		if err := u.Client.Create(t.Context(), o); client.IgnoreAlreadyExists(err) != nil {
 			t.Fatal(err)
@@ -130,23 +141,28 @@ func (u user) commands(t *testing.T) {
 	if len(all) < 30 {
 		t.Errorf("only %d commands found", len(all))
 	}
+
 	u.fresh(t)
+
 	for _, command := range all {
 		line := strings.Replace(command, "VERB RESOURCE", "get pods", 1)
 		line = regexp.MustCompile(`\b[A-Z]{3,}\b`).ReplaceAllString(line, "demo")
 		if strings.HasSuffix(line, " -w") {
 			line += " --request-timeout=1s" // instead of Ctrl-C
 		}
+
 		out, err := u.Try(t, line)
 		// These answers show that kubectl took the command: the test has neither a kubelet nor the Prometheus operator.
 		if strings.Contains(out, "does not have a host assigned") ||
 			strings.Contains(out, `resource type "prometheusrules"`) {
 			continue
 		}
+
 		if err != nil || strings.Contains(out, "Warning:") {
 			t.Errorf("%s: %v\n%sIf the command needs another object, add it to testdata/objects.yaml.",
 				command, err, out)
 		}
+
 		if strings.HasPrefix(line, "kubectl delete") {
 			u.fresh(t)
 		}
@@ -158,6 +174,7 @@ func (u user) commands(t *testing.T) {
 func (u user) files(t *testing.T) {
 	u.fresh(t)
 	c := connection.Connection{Server: "demo", Namespace: "demo", Secret: "demo"}
+
 	c.CertificateName = "demo-rw.demo.svc"
 	c.Dir = "."
 	for d, want := range map[connstr.Driver]string{
@@ -167,6 +184,7 @@ func (u user) files(t *testing.T) {
 	} {
 		file, line, _ := strings.Cut(c.Needs(d)[0], ": ")
 		u.Run(t, line)
+
 		if got, err := os.ReadFile(filepath.Join(u.Dir, file)); err != nil || string(got) != want {
 			t.Errorf("%s: %s has %q, want %q: %v", line, file, got, want, err)
 		}

@@ -16,26 +16,32 @@ import (
 // Root is the top of the checkout.
 func Root(t testing.TB) string {
 	t.Helper()
+
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
 			return dir
 		}
 	}
+
 	t.Fatal("the test does not run inside the checkout")
+
 	return ""
 }
 
 // Read is the text of a file, by its path from the top of the checkout.
 func Read(t testing.TB, file string) string {
 	t.Helper()
+
 	text, err := os.ReadFile(filepath.Join(Root(t), file))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return string(text)
 }
 
@@ -48,16 +54,19 @@ func Commands(text, begin string) []string {
 	).FindAllStringSubmatch(text, -1) {
 		out = append(out, m[1]+m[2])
 	}
+
 	return out
 }
 
 // Command is the one command of a file whose beginning matches a regular expression.
 func Command(t testing.TB, file, begin string) string {
 	t.Helper()
+
 	found := Commands(Read(t, file), begin)
 	if len(found) != 1 {
 		t.Fatalf("expected 1 command in %s that begins with %s, got %q", file, begin, found)
 	}
+
 	return found[0]
 }
 
@@ -73,16 +82,19 @@ type Shell struct {
 // NewShell opens one in an empty directory. Its kubectl is the one beside the API server of the tests, if there is one.
 func NewShell(t testing.TB, kubeconfig string) *Shell {
 	t.Helper()
+
 	s := &Shell{Dir: t.TempDir(), Env: []string{"KUBECONFIG=" + kubeconfig}}
 	if assets := os.Getenv("KUBEBUILDER_ASSETS"); assets != "" {
 		s.Path = []string{assets}
 	}
+
 	return s
 }
 
 // Link makes a file or a directory appear in the working directory.
 func (s *Shell) Link(t testing.TB, target, name string) {
 	t.Helper()
+
 	if err := os.Symlink(target, filepath.Join(s.Dir, name)); err != nil {
 		t.Fatal(err)
 	}
@@ -101,41 +113,49 @@ func (s *Shell) Try(t testing.TB, line string) (string, error) {
 	begin := time.Now()
 	out, err := c.CombinedOutput()
 	t.Logf("%s (%s)", line, time.Since(begin).Round(10*time.Millisecond))
+
 	return string(out), err
 }
 
 // Run is Try for a command line that must succeed.
 func (s *Shell) Run(t testing.TB, line string) string {
 	t.Helper()
+
 	out, err := s.Try(t, line)
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", line, err, out)
 	}
+
 	return out
 }
 
 // YAML are the fenced blocks of YAML in a file that begin with a text.
 func YAML(t testing.TB, file, begin string) []string {
 	t.Helper()
+
 	var out []string
 	for _, m := range regexp.MustCompile(
 		"(?ms)^```yaml\n("+regexp.QuoteMeta(begin)+".*?)^```$",
 	).FindAllStringSubmatch(Read(t, file), -1) {
 		out = append(out, m[1])
 	}
+
 	if len(out) == 0 {
 		t.Fatalf("%s has no block of YAML that begins with %q", file, begin)
 	}
+
 	return out
 }
 
 // Section are the commands in the first shell block below a heading of a file.
 func Section(t testing.TB, file, heading string) []string {
 	t.Helper()
+
 	m := regexp.MustCompile("(?ms)^#+ " + regexp.QuoteMeta(heading) +
 		"\n.*?^```sh\n(.*?)\n```$").FindStringSubmatch(Read(t, file))
 	if m == nil {
 		t.Fatalf("%s has no commands below the heading %q", file, heading)
 	}
+
 	return strings.Split(strings.ReplaceAll(m[1], "\\\n", ""), "\n")
 }

@@ -26,9 +26,11 @@ func (u user) kustomize(t *testing.T) {
 	u.Run(t,
 		"mkdir overlay && for f in availabilitygroup instance; do echo ---; "+
 			"sed 's/server:[^ ]*/server:old/' deploy/samples/$f.yaml; done >overlay/group.yaml")
+
 	for _, file := range []string{"kustomization.yaml", "images.yaml"} {
 		u.Run(t, fmt.Sprintf("cat >overlay/%s <<'END'\n%sEND", file, printed.YAML(t, translationsPage, "# "+file)[0]))
 	}
+
 	if out := u.Run(t, "kubectl kustomize overlay"); strings.Count(out, "mssql/server:2025") != 2 {
 		t.Errorf("the two images were not replaced:\n%s", out)
 	}

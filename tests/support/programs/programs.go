@@ -20,5 +20,6 @@ func Build(ctx context.Context, pkg, file string) error {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w\n%s", pkg, err, out)
 	}
+
 	return nil
 }

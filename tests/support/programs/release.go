@@ -19,20 +19,25 @@ func Release(ctx context.Context, commit, cache string) (string, error) {
 	if _, err := os.Stat(binary); err == nil {
 		return binary, nil
 	}
+
 	root, err := exec.CommandContext(ctx, "git", "rev-parse", "--show-cdup").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the checkout: %w", err)
 	}
+
 	if out, err := exec.CommandContext(ctx, "git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("commit %s is not in this clone: %w\n%sget the whole history: git fetch --unshallow",
 			commit[:12], err, out)
 	}
+
 	dir, err := os.MkdirTemp("", "kubectl-mssql-release-")
 	if err != nil {
 		return "", err
 	}
+
 	defer os.RemoveAll(dir)
 	source := filepath.Join(dir, "source")
+
 	archive := filepath.Join(dir, "source.tar")
 	made := filepath.Join(dir, "kubectl-mssql")
 	for _, args := range [][]string{
@@ -48,5 +53,6 @@ func Release(ctx context.Context, commit, cache string) (string, error) {
 			return "", fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, out)
 		}
 	}
+
 	return binary, nil
 }

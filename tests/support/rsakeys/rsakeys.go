@@ -29,9 +29,11 @@ func New(bits int) (*rsa.PrivateKey, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		const exponent = 65537
 		one := big.NewInt(1)
 		order := new(big.Int).Mul(new(big.Int).Sub(p, one), new(big.Int).Sub(q, one))
+
 		key := &rsa.PrivateKey{
 			PublicKey: rsa.PublicKey{N: new(big.Int).Mul(p, q), E: exponent},
 			D:         new(big.Int).ModInverse(big.NewInt(exponent), order),
@@ -47,23 +49,28 @@ func New(bits int) (*rsa.PrivateKey, error) {
 func next(bits int) (p, q *big.Int, err error) {
 	mu.Lock()
 	defer mu.Unlock()
+
 	s := bySize[bits]
 	if s == nil {
 		s = &pairs{larger: 1}
 		bySize[bits] = s
 	}
+
 	if s.larger >= len(s.primes) {
 		key, err := rsa.GenerateKey(rand.Reader, bits)
 		if err != nil {
 			return nil, nil, err
 		}
+
 		s.primes = append(s.primes, key.Primes...)
 	}
+
 	p = s.primes[s.larger]
 	q = s.primes[s.less]
 	if s.less++; s.less == s.larger {
 		s.larger = s.larger + 1
 		s.less = 0
 	}
+
 	return p, q, nil
 }

@@ -26,16 +26,21 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 				"REGISTRY and PULL_SECRET are not used: with CLUSTER=%s the images are loaded into the nodes.\n",
 				s.Mode)
 		}
+
 		s.Registry = ""
 		s.PullSecret = ""
 		s.checkDocker(ctx)
+
 		return nil
 	}
+
 	defer s.progress.Stop()
 	s.progress.Step("looking at the cluster of context %s", s.Context)
+
 	if s.found, err = s.survey(ctx); err != nil {
 		return err
 	}
+
 	for _, check := range []func(context.Context) error{
 		s.checkNamespaces, s.checkOperator, s.checkNodes, s.checkStorage, s.checkRegistry,
 	} {
@@ -43,8 +48,10 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	s.progress.Stop()
 	s.showPlan()
+
 	return s.confirm()
 }
 
@@ -60,6 +67,7 @@ func (s *Sandbox) checkNodes(ctx context.Context) error {
 	}
 
 	s.warnOfMemory("the nodes have", room)
+
 	return nil
 }
 
@@ -68,8 +76,10 @@ func (s *Sandbox) checkDocker(ctx context.Context) {
 	if s.Mode != cluster.ModeKind || s.ServerImage == "" {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+
 	text, _ := exec.CommandContext(ctx, "docker", "info", "--format", "{{.MemTotal}}").Output()
 	if bytes, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil {
 		s.warnOfMemory("Docker has", serversIn(bytes))
@@ -91,6 +101,7 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 	if err := s.Client.List(ctx, &classes); err != nil {
 		return fmt.Errorf("list the storage classes: %w", err)
 	}
+
 	var names []string
 	for _, c := range classes.Items {
 		isDefault := c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" ||
@@ -98,21 +109,27 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 		if c.Name == s.StorageClass || (s.StorageClass == "" && isDefault) {
 			return nil
 		}
+
 		names = append(names, c.Name)
 	}
+
 	hint := fmt.Sprintf("set STORAGE_CLASS to one of %q", names)
 	missing := "default StorageClass"
+
 	if len(names) == 0 {
 		hint = "install a provisioner of volumes first"
 	}
+
 	if s.StorageClass != "" {
 		missing = fmt.Sprintf("StorageClass %q", s.StorageClass)
 	}
+
 	return exit.Errorf(exit.Usage, hint, "context %s has no %s", s.Context, missing)
 }
 
 func (s *Sandbox) checkRegistry(ctx context.Context) (err error) {
 	home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
+
 	s.images, err = deploy.NewImages(ctx, deploy.Options{
 		Registry:      s.Registry,
 		PullSecret:    s.PullSecret,
@@ -126,6 +143,7 @@ func (s *Sandbox) checkRegistry(ctx context.Context) (err error) {
 			"add REGISTRY=registry.example.com/team, and PULL_SECRET=registry if the nodes need your login there",
 			"%s", err.Error())
 	}
+
 	return err
 }
 
@@ -134,12 +152,15 @@ func (s *Sandbox) showPlan() {
 		fmt.Fprintf(s.Streams.ErrOut, "  %-9s %s\n", label, fmt.Sprintf(format, args...))
 	}
 	fmt.Fprintf(s.Streams.ErrOut, "Run make %s on the cluster of context %s (%s)\n", s.Name, s.Context, s.Config.Host)
+
 	if s.Fresh && len(s.found.own) > 0 {
 		row("delete", "namespace %s of an earlier run, with its data", s.Namespace)
 	}
+
 	row("create", "namespace %s: up to %d servers with 2Gi of memory and a volume of %s each, and an S3 server",
 		s.Namespace, s.Servers, s.volumeSize())
 	row("servers", "%s", s.Describe())
+
 	switch o := s.found.operator; {
 	case o != nil:
 		row("operator", "the one in namespace %s is used as it is: %s", o.Namespace, o.Image)
@@ -149,12 +170,15 @@ func (s *Sandbox) showPlan() {
 		row("operator", "its own in namespace %s, which watches only %s; and the CRDs",
 			s.OperatorNamespace, s.Namespace)
 	}
+
 	if s.Registry != "" {
 		row("images", "pushed to %s, where they stay", s.Registry)
 	}
+
 	if s.PullSecret != "" {
 		row("login", "yours for that registry is stored in the Secret %s of each new namespace", s.PullSecret)
 	}
+
 	row("undo", "%s", s.DownCommand())
 }
 
@@ -165,5 +189,6 @@ func (s *Sandbox) confirm() error {
 		return exit.Errorf(exit.NotConfirmed, "switch the context, or use "+repeat,
 			"CONFIRM is %q, but the current context is %q; nothing was changed", s.Confirm, s.Context)
 	}
+
 	return ui.ConfirmYesNo(s.Streams, s.Confirm != "", repeat)
 }

@@ -32,6 +32,7 @@ func Main(o Options, up func(context.Context, *Sandbox) error) int {
 	root := &cobra.Command{Use: o.Name, SilenceErrors: true, SilenceUsage: true}
 	root.PersistentFlags().StringVar(&o.LDFlags, "ldflags", "", "Linker flags of the operator")
 	root.PersistentFlags().BoolVar(&o.ClusterIsUp, "cluster-is-up", false, "The cluster has just been started")
+
 	down := func(ctx context.Context, s *Sandbox) error { return s.Down(ctx) }
 	for verb, run := range map[string]func(context.Context, *Sandbox) error{"up": up, "down": down} {
 		root.AddCommand(&cobra.Command{
@@ -41,21 +42,26 @@ func Main(o Options, up func(context.Context, *Sandbox) error) int {
 				if o.Bin, err = filepath.Abs("bin"); err != nil {
 					return err
 				}
+
 				s, err := New(o)
 				if err != nil {
 					return err
 				}
 				defer s.progress.Stop()
+
 				if err = run(cmd.Context(), s); err != nil && cmd.Context().Err() != nil {
 					return exit.Errorf(exit.Interrupted,
 						"run the same command again, or remove what is left: "+s.DownCommand(), "interrupted")
 				}
+
 				return err
 			},
 		})
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second interrupt ends the program at once
+
 	return int(cli.Execute(ctx, root, o.Streams, os.Args[1:]))
 }

@@ -17,14 +17,18 @@ func (s *Sandbox) Down(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		if len(found.own) == 0 {
 			fmt.Fprintf(s.Streams.ErrOut, "The cluster of context %s has nothing that make %s has created.\n",
 				s.Context, s.Name)
+
 			return nil
 		}
+
 		fmt.Fprintf(s.Streams.ErrOut,
 			"Delete from the cluster of context %s (%s), with all servers and data: namespace %s\n",
 			s.Context, s.Config.Host, strings.Join(slices.Sorted(maps.Keys(found.own)), " and "))
+
 		if err := s.confirm(); err != nil {
 			return err
 		}
@@ -44,22 +48,29 @@ func (s *Sandbox) Remove(ctx context.Context) (err error) {
 	if s.Cluster != nil {
 		return s.Cluster.Down(ctx)
 	}
+
 	defer s.progress.Stop()
+
 	if s.found, err = s.survey(ctx); err != nil || len(s.found.own) == 0 {
 		return err
 	}
+
 	// The operator goes last, because it removes the finalizers in the namespace.
 	if err := s.deleteNamespace(ctx, s.Namespace); err != nil {
 		return err
 	}
+
 	if err := s.uninstall(ctx); err != nil {
 		return err
 	}
+
 	if err := s.deleteNamespace(ctx, s.OperatorNamespace); err != nil {
 		return err
 	}
+
 	s.warnOfVolumes(ctx)
 	s.found, err = s.survey(ctx)
+
 	return err
 }
 
@@ -69,6 +80,7 @@ func (s *Sandbox) warnOfVolumes(ctx context.Context) {
 	if err := s.Client.List(ctx, &volumes); err != nil {
 		s.progress.Warn("cannot tell whether volumes are left: %v", err)
 	}
+
 	for _, v := range volumes.Items {
 		if c := v.Spec.ClaimRef; c != nil &&
 			c.Namespace == s.Namespace &&

@@ -51,10 +51,12 @@ func staticBusyBox(architecture string) string {
 	if err != nil {
 		return ""
 	}
+
 	f, err := elf.Open(path)
 	if err != nil {
 		return ""
 	}
+
 	defer f.Close()
 
 	machines := map[string]elf.Machine{amd64: elf.EM_X86_64, arm64: elf.EM_AARCH64}
@@ -63,6 +65,7 @@ func staticBusyBox(architecture string) string {
 	if f.Machine != machines[architecture] || needsLibraries {
 		return ""
 	}
+
 	return path
 }
 
@@ -70,6 +73,7 @@ func (s *Sandbox) storeImage(ctx context.Context) (string, error) {
 	if err := s.compile(ctx, "the S3 server", "./tests/support/stores/cmd/s3"); err != nil {
 		return "", err
 	}
+
 	return s.buildAndDeliver(ctx, "demo-s3", image.Store(s.path("linux/s3"), image.StoreTag))
 }
 
@@ -82,18 +86,23 @@ func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
 	if s.OperatorImage != "" {
 		return s.OperatorImage, nil
 	}
+
 	binary := filepath.Join(s.Bin, "kubectl-mssql")
 	if runtime.GOOS != "linux" || runtime.GOARCH != s.architecture {
 		if err := s.compile(ctx, "the operator", "./cmd/kubectl-mssql"); err != nil {
 			return "", err
 		}
+
 		binary = s.path("linux/kubectl-mssql")
 	}
+
 	product, err := operatorimage.New(binary, s.architecture)
 	if err != nil {
 		return "", err
 	}
+
 	tag := manifests.Default().Image
+
 	return s.deliver(ctx, version.Get().Version, tag, func(w io.Writer) error {
 		return operatorimage.WriteArchive(w, tag, product)
 	})
@@ -103,11 +112,13 @@ func (s *Sandbox) compile(ctx context.Context, what string, packages ...string) 
 	s.progress.Step("compiling %s", what)
 	cmd := exec.CommandContext(ctx, "go",
 		append([]string{"build", "-trimpath", "-ldflags", s.LDFlags, "-o", s.path("linux") + "/"}, packages...)...)
+
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB")
 	cmd.Env = append(cmd.Env, "GOOS=linux", "GOARCH="+s.architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("compile %s: %w\n%s", what, err, out)
 	}
+
 	return nil
 }
 
@@ -118,16 +129,20 @@ func (s *Sandbox) deliver(ctx context.Context, label, tag string, write func(io.
 	if err != nil {
 		return "", err
 	}
+
 	if err := errors.Join(write(archive), archive.Close()); err != nil {
 		return "", err
 	}
+
 	if s.Cluster != nil {
 		s.progress.Stop()
 		return tag, s.Cluster.LoadImage(ctx, archive.Name())
 	}
+
 	read, err := tarball.ImageFromPath(archive.Name(), nil)
 	if err != nil {
 		return "", err
 	}
+
 	return s.images.Deliver(ctx, label, read, s.path(""))
 }

@@ -46,6 +46,7 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 			"check that kubectl get namespaces works: this needs the rights of a cluster administrator",
 			"cannot read the cluster of context %s: %w", s.Context, err)
 	}
+
 	for i, n := range namespaces.Items {
 		found.sandboxed = found.sandboxed ||
 			(n.Labels[labelSandbox] != "" && n.Annotations[annotationDefinitions] == "true")
@@ -57,24 +58,29 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 			found.taken = n.Name
 		}
 	}
+
 	operators, err := installation.Find(ctx, s.Client)
 	if err != nil {
 		return found, err
 	}
+
 	for i, o := range operators {
 		if found.own[o.Namespace] != nil {
 			continue
 		}
+
 		if found.others++; o.Watches(s.Namespace) {
 			found.operator = &operators[i]
 		}
 	}
+
 	err = s.Client.Get(
 		ctx,
 		client.ObjectKey{Name: "sqlserveravailabilitygroups." + v1alpha1.Group},
 		&apiextensionsv1.CustomResourceDefinition{},
 	)
 	found.definitions = err == nil
+
 	return found, client.IgnoreNotFound(err)
 }
 
@@ -83,12 +89,14 @@ func (s *Sandbox) checkNamespaces(context.Context) error {
 		return exit.Errorf(exit.Refused, "delete it if nobody needs it, or use another context",
 			"context %s has a namespace %s that make %s has not created", s.Context, s.found.taken, s.Name)
 	}
+
 	for name, n := range s.found.own {
 		if n.DeletionTimestamp != nil && !s.Fresh {
 			return exit.Errorf(exit.Conflict, "finish that first: "+s.DownCommand(),
 				"namespace %s is being deleted", name)
 		}
 	}
+
 	return nil
 }
 
@@ -106,6 +114,7 @@ func (s *Sandbox) createNamespace(ctx context.Context, name string, annotations 
 			return fmt.Errorf("create namespace %s: %w", name, err)
 		}
 	}
+
 	return s.images.StorePullSecret(ctx, name)
 }
 
@@ -115,12 +124,15 @@ func (s *Sandbox) deleteNamespace(ctx context.Context, name string) error {
 	if n == nil {
 		return nil
 	}
+
 	s.progress.Step("deleting namespace %s", name)
+
 	if n.DeletionTimestamp == nil {
 		if err := s.Client.Delete(ctx, n, client.Preconditions{UID: &n.UID}); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("delete namespace %s: %w", name, err)
 		}
 	}
+
 	if err := s.WaitGone(ctx, n); err != nil {
 		return exit.With(
 			exit.Timeout,
@@ -128,7 +140,9 @@ func (s *Sandbox) deleteNamespace(ctx context.Context, name string) error {
 			err,
 		)
 	}
+
 	s.progress.Done("deleted namespace %s", name)
+
 	return nil
 }
 
@@ -141,6 +155,7 @@ func (s *Sandbox) WaitGone(ctx context.Context, o client.Object) error {
 		} else if apierrors.IsNotFound(err) {
 			return nil
 		}
+
 		return err
 	})
 }

@@ -24,19 +24,24 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 			return exit.Errorf(exit.Incompatible, hint,
 				"the operator in namespace %s has version %s, which takes no backups", o.Namespace, o.Version)
 		}
+
 		if ready, _ := o.Replicas(); ready == 0 {
 			return exit.Errorf(exit.Refused, "bin/kubectl-mssql check says why",
 				"the operator in namespace %s would manage the servers, and it is not running", o.Namespace)
 		}
+
 		return nil
 	}
+
 	if !s.found.definitions || (s.found.sandboxed && s.found.others == 0) {
 		return nil
 	}
+
 	definitions, err := manifests.CRDs()
 	if err != nil {
 		return err
 	}
+
 	tried, err := manifests.Apply(ctx, s.Client, definitions, manifests.ApplyOptions{
 		DryRun:         true,
 		ForceConflicts: true,
@@ -44,6 +49,7 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, a := range tried {
 		if a.Before == nil || !equality.Semantic.DeepEqual(a.Before.Object["spec"], a.Object.Object["spec"]) {
 			return exit.Errorf(exit.Refused, "let an operator watch that namespace too, "+hint,
@@ -51,20 +57,24 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 					"which another installation has created", s.Namespace, manifests.Describe(a.Object))
 		}
 	}
+
 	return nil
 }
 
 // InstallOperator installs this checkout's operator, unless one of the user watches the namespace.
 func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 	defer s.progress.Stop()
+
 	if o := s.found.operator; o != nil {
 		fmt.Fprintf(out, "Using the operator in namespace %s as it is: %s\n", o.Namespace, o.Image)
 		return nil
 	}
+
 	image, err := s.operatorImage(ctx)
 	if err != nil {
 		return err
 	}
+
 	args := append([]string{"install", "--image", image}, s.pullFlags()...)
 	if s.Cluster == nil {
 		created := strconv.FormatBool(!s.found.definitions || s.found.sandboxed)
@@ -73,6 +83,7 @@ func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 		}); err != nil {
 			return err
 		}
+
 		args = append(args, "-n", s.OperatorNamespace, "--watch-namespaces", s.Namespace)
 		args = append(args, s.nodeSelectorFlags()...)
 	}
@@ -85,6 +96,7 @@ func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 	if err := s.Plugin(ctx, out, args...).Run(); err != nil {
 		return fmt.Errorf("install the operator: %w", err)
 	}
+
 	return nil
 }
 
@@ -94,6 +106,7 @@ func (s *Sandbox) uninstall(ctx context.Context) error {
 	if s.found.own[s.OperatorNamespace] == nil {
 		return nil
 	}
+
 	args := []string{"uninstall", "-n", s.OperatorNamespace, "--watch-namespaces", s.Namespace, "--yes"}
 	if s.found.sandboxed {
 		cmd := s.Plugin(ctx, nil, append(args, "--delete-crds", "--confirm", s.OperatorNamespace)...)
@@ -102,13 +115,17 @@ func (s *Sandbox) uninstall(ctx context.Context) error {
 			s.progress.Done("removed the operator and the CRDs")
 			return nil
 		}
+
 		if cmd.ProcessState.ExitCode() != int(exit.Refused) {
 			return fmt.Errorf("remove the operator: %w\n%s", err, said)
 		}
 	}
+
 	if said, err := s.Plugin(ctx, nil, args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("remove the operator: %w\n%s", err, said)
 	}
+
 	s.progress.Done("removed the operator; the CRDs stay, because they were there before or are in use")
+
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 // What cannot run is refused before anything is compiled, with a line that can.
 func TestMake_SaysWhichLineCanRun(t *testing.T) {
 	const mac = `[ "$1" = -s ] && echo Darwin || echo `
+
 	const realServer = "SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y"
 	appleSilicon := map[string]string{"uname": mac + "arm64", "docker": ""}
 	for name, c := range map[string]struct {
@@ -56,12 +57,15 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 			"go":     "echo go was called; exit 1",
 		}
 		maps.Copy(programs, c.programs)
+
 		for program, text := range programs {
 			if err := os.WriteFile(filepath.Join(sh.Dir, program), []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		sh.Link(t, printed.Root(t), "checkout")
+
 		if said, err := sh.Try(t, "make -C checkout "+c.line); err == nil || !strings.Contains(said, c.want) {
 			t.Errorf("%s: want %q, got %v:\n%s", name, c.want, err, said)
 		}
@@ -70,6 +74,7 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 
 func TestPrograms_CompileForMacOS(t *testing.T) {
 	long.Only(t, "it compiles all libraries once more")
+
 	cmd := exec.CommandContext(
 		t.Context(), "go", "build", "-trimpath", "../../demo", "../../smoke", "../../../cmd/kubectl-mssql",
 	)

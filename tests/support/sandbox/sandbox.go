@@ -86,8 +86,10 @@ func New(o Options) (*Sandbox, error) {
 		s.Namespace = "mssql-" + o.Name
 		s.StoreNamespace = s.Namespace
 		s.OperatorNamespace = s.Namespace + "-system"
+
 		return s, s.connect()
 	}
+
 	s.Namespace = "default"
 	s.StoreNamespace = "demo-store"
 	s.OperatorNamespace = manifests.DefaultNamespace
@@ -98,6 +100,7 @@ func New(o Options) (*Sandbox, error) {
 	c.NoSidecars = true
 	var err error
 	s.Cluster, err = cluster.New(c)
+
 	return s, err
 }
 
@@ -110,16 +113,20 @@ func (s *Sandbox) connect() (err error) {
 			return c
 		}
 	}
+
 	f := factory.New(flags, "kubectl mssql")
 	if s.Config, err = f.RESTConfig(); err != nil {
 		return err
 	}
+
 	s.Context, _ = f.Pinned()
 	if s.Context == "" {
 		return exit.Errorf(exit.Usage, "choose one: kubectl config use-context NAME",
 			"the kubeconfig has no current context")
 	}
+
 	s.Client, err = f.Client()
+
 	return err
 }
 
@@ -130,20 +137,25 @@ func (s *Sandbox) Open(ctx context.Context) (err error) {
 	if err := os.WriteFile(s.path(s.Name+".cluster"), []byte(s.Mode), 0o644); err != nil {
 		return err
 	}
+
 	if s.Fresh {
 		if err := s.Remove(ctx); err != nil {
 			return err
 		}
 	}
+
 	if s.Cluster == nil {
 		err = s.createNamespace(ctx, s.Namespace, nil)
 	} else {
 		err = s.startCluster(ctx)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	s.server, err = s.serverImage(ctx)
+
 	return err
 }
 
@@ -178,12 +190,14 @@ func (s *Sandbox) path(name string) string { return filepath.Join(s.Bin, "sandbo
 // Plugin returns a command of the plugin in the sandbox's context and namespace. A flag -n among args wins.
 func (s *Sandbox) Plugin(ctx context.Context, out io.Writer, args ...string) *exec.Cmd {
 	s.progress.Stop()
+
 	cmd := exec.CommandContext(ctx, filepath.Join(s.Bin, "kubectl-mssql"))
 	if s.Cluster == nil {
 		cmd.Args, cmd.Env = append(cmd.Args, "--context", s.Context, "-n", s.Namespace), os.Environ()
 	} else {
 		cmd.Env = isolate.Environ("KUBECONFIG=" + s.Cluster.Kubeconfig())
 	}
+
 	// The user's own password would take the place of that of sa.
 	cmd.Env = slices.DeleteFunc(cmd.Env, func(entry string) bool {
 		return entry == "MSSQL_PASSWORD="+os.Getenv("MSSQL_PASSWORD")
@@ -192,6 +206,7 @@ func (s *Sandbox) Plugin(ctx context.Context, out io.Writer, args ...string) *ex
 	cmd.Stdout = out
 	cmd.Stderr = out
 	cmd.WaitDelay = 5 * time.Second
+
 	return cmd
 }
 
@@ -211,9 +226,11 @@ func (s *Sandbox) ServerFlags() []string {
 	if s.StorageClass != "" {
 		flags = append(flags, "--storage-class", s.StorageClass)
 	}
+
 	if s.architecture != amd64 {
 		flags = append(flags, s.nodeSelectorFlags()...)
 	}
+
 	return append(flags, s.pullFlags()...)
 }
 
@@ -221,6 +238,7 @@ func (s *Sandbox) volumeSize() string {
 	if s.ServerImage == "" {
 		return "1Gi"
 	}
+
 	return "4Gi"
 }
 
@@ -228,6 +246,7 @@ func (s *Sandbox) pullFlags() []string {
 	if s.PullSecret == "" {
 		return nil
 	}
+
 	return []string{"--image-pull-secret", s.PullSecret}
 }
 
@@ -242,15 +261,18 @@ func (s *Sandbox) DownCommand() string {
 // Until repeats try until it succeeds. After the time limit it returns the last error that the limit has not caused.
 func Until(ctx context.Context, limit time.Duration, try func(context.Context) error) error {
 	var last error
+
 	err := wait.PollUntilContextTimeout(ctx, time.Second, limit, true, func(ctx context.Context) (bool, error) {
 		err := try(ctx)
 		if ctx.Err() == nil {
 			last = err
 		}
+
 		return err == nil, nil
 	})
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
+
 	return fmt.Errorf("after %s: %w", limit, cmp.Or(last, err))
 }

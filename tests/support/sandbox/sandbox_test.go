@@ -38,18 +38,22 @@ func newUser(t *testing.T) *user {
 	if err := programs.Build(t.Context(), "cmd/kubectl-mssql", filepath.Join(u.Dir, "plugin")); err != nil {
 		t.Fatal(err)
 	}
+
 	// No pod starts here, so install must not wait for one.
 	const wrapper = "#!/bin/sh\ncase \" $* \" in *' install '*) set -- \"$@\" --wait=false --preflight=false ;; " +
 		"esac\nexec \"$(dirname \"$0\")/plugin\" \"$@\"\n"
 	if err := os.WriteFile(filepath.Join(u.Dir, "kubectl-mssql"), []byte(wrapper), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
 	t.Setenv("KUBECONFIG", c.Kubeconfig)
+
 	for _, name := range []string{"HOME", "DOCKER_CONFIG", "XDG_RUNTIME_DIR", "XDG_CONFIG_HOME"} {
 		t.Setenv(name, u.Dir)
 	}
+
 	t.Setenv("REGISTRY_AUTH_FILE", "")
 	u.Run(
 		t,
@@ -66,6 +70,7 @@ func newUser(t *testing.T) *user {
 		Registry:      strings.TrimPrefix(images.URL, "http://"),
 	}
 	u.options.Streams, _, _, u.said = iostreams.Test()
+
 	return u
 }
 
@@ -76,11 +81,14 @@ func (c finalizing) Delete(ctx context.Context, o client.Object, options ...clie
 	if err := c.Client.Delete(ctx, o, options...); err != nil {
 		return err
 	}
+
 	n := &corev1.Namespace{}
 	if err := c.Get(ctx, client.ObjectKeyFromObject(o), n); err != nil {
 		return err
 	}
+
 	n.Spec.Finalizers = nil
+
 	return c.SubResource("finalize").Update(ctx, n)
 }
 
@@ -88,16 +96,20 @@ func (u *user) sandbox(t *testing.T, name string) *Sandbox {
 	t.Helper()
 	u.options.Name = name
 	u.said.Reset()
+
 	s, err := New(u.options)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s.Client = finalizing{s.Client}
+
 	return s
 }
 
 func (u *user) up(t *testing.T, name string) {
 	t.Helper()
+
 	s := u.sandbox(t, name)
 	for _, step := range []func(context.Context) error{
 		s.Agree,
@@ -112,6 +124,7 @@ func (u *user) up(t *testing.T, name string) {
 
 func (u *user) down(t *testing.T, name string) {
 	t.Helper()
+
 	if err := u.sandbox(t, name).Down(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, u.said)
 	}
@@ -119,6 +132,7 @@ func (u *user) down(t *testing.T, name string) {
 
 func (u *user) refused(t *testing.T, s *Sandbox, code exit.Code, text string) {
 	t.Helper()
+
 	if err := s.Agree(t.Context()); err == nil || exit.Of(err) != code || !strings.Contains(err.Error(), text) {
 		t.Errorf("want exit code %d and %q, got %d: %v", code, text, exit.Of(err), err)
 	}
@@ -128,8 +142,10 @@ func (u *user) refused(t *testing.T, s *Sandbox, code exit.Code, text string) {
 func (u *user) unchanged(t *testing.T) func() {
 	const list = `kubectl get ns,crd,clusterrole,clusterrolebinding,deploy,role -A -o custom-columns=K:.kind,S:.metadata.namespace,N:.metadata.name,V:.metadata.resourceVersion | tr -s ' '`
 	before := strings.Split(u.Run(t, list), "\n")
+
 	return func() {
 		t.Helper()
+
 		after := strings.Split(u.Run(t, list), "\n")
 		for _, line := range slices.Concat(before, after) {
 			if slices.Contains(before, line) != slices.Contains(after, line) {
@@ -145,6 +161,7 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 	u := newUser(t)
 	t.Run("nothing changes without consent, or with a wrong variable", func(t *testing.T) {
 		defer u.unchanged(t)()
+
 		for text, c := range map[string]struct {
 			change func(*Sandbox)
 			code   exit.Code
@@ -168,10 +185,12 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 	t.Run("two sandboxes leave nothing, whichever has created the CRDs", func(t *testing.T) {
 		defer u.unchanged(t)()
 		u.up(t, "demo")
+
 		if !strings.Contains(u.said.String(), "context "+u.options.Confirm) ||
 			!strings.Contains(u.said.String(), "memory for 0 servers") {
 			t.Errorf("the plan does not name the context, or the lack of memory:\n%s", u.said)
 		}
+
 		for namespace, want := range map[string]string{"mssql-demo": "yes", "default": "no"} {
 			if got, _ := u.Try(t,
 				"kubectl auth can-i get secrets --as "+
@@ -180,6 +199,7 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 				t.Errorf("may the operator read the Secrets of %s? %s", namespace, got)
 			}
 		}
+
 		u.up(t, "demo")
 		u.up(t, "smoke")
 		u.down(t, "demo")
@@ -212,10 +232,12 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 	})
 	t.Run("the store is in the sandbox's namespace, with a key of its own", func(t *testing.T) {
 		t.Chdir(printed.Root(t))
+
 		st, err := u.sandbox(t, "demo").readStore("example.com/s3:1")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for kind, o := range map[string]client.Object{
 			"Secret":                &st.keys,
 			"PersistentVolumeClaim": &st.volume,
@@ -226,6 +248,7 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 				t.Errorf("the %s is a %s in namespace %s", kind, got, o.GetNamespace())
 			}
 		}
+
 		if strings.Contains(printed.Read(t, storeManifest), st.keys.StringData[backup.KeySecretAccessKey]) {
 			t.Error("the key is the published one")
 		}

@@ -54,31 +54,38 @@ func (s *Sandbox) StartStore(ctx context.Context) error {
 // run stay.
 func (s *Sandbox) CreateStore(ctx context.Context) error {
 	defer s.progress.Stop()
+
 	image, err := s.storeImage(ctx)
 	if err != nil {
 		return err
 	}
+
 	st, err := s.readStore(image)
 	if err != nil {
 		return err
 	}
+
 	if err := s.fitStore(ctx, st); err != nil {
 		return err
 	}
+
 	objects := []client.Object{&st.keys, &st.volume, &st.service}
 	if s.Cluster != nil {
 		keys := st.keys.DeepCopy()
 		keys.Namespace = s.Namespace
 		objects = append([]client.Object{&st.namespace, keys}, objects...)
 	}
+
 	for _, o := range objects {
 		if err := s.Client.Create(ctx, o); client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("create the S3 server: %w", err)
 		}
 	}
+
 	if err = s.Client.Create(ctx, &st.deployment); apierrors.IsAlreadyExists(err) {
 		err = s.Client.Update(ctx, &st.deployment)
 	}
+
 	if err != nil {
 		return fmt.Errorf("create the S3 server: %w", err)
 	}
@@ -93,27 +100,34 @@ func (s *Sandbox) readStore(image string) (*store, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	st, documents := &store{}, yaml.NewYAMLToJSONDecoder(bytes.NewReader(text))
 	for _, o := range []client.Object{&st.namespace, &st.keys, &st.volume, &st.service, &st.deployment} {
 		if err := documents.Decode(o); err != nil {
 			return nil, fmt.Errorf("%s: %w", storeManifest, err)
 		}
+
 		if o.GetNamespace() != "" {
 			o.SetNamespace(s.StoreNamespace)
 		}
 	}
+
 	pod := &st.deployment.Spec.Template.Spec
+
 	pod.Containers[0].Image = image
 	pod.NodeSelector = map[string]string{corev1.LabelArchStable: s.architecture, corev1.LabelOSStable: "linux"}
 	if s.PullSecret != "" {
 		pod.ImagePullSecrets = []corev1.LocalObjectReference{{Name: s.PullSecret}}
 	}
+
 	if s.StorageClass != "" {
 		st.volume.Spec.StorageClassName = &s.StorageClass
 	}
+
 	if s.Cluster == nil { // other people's pods can reach the store
 		st.keys.StringData[backup.KeySecretAccessKey] = rand.Text()
 	}
+
 	return st, nil
 }
 
@@ -124,6 +138,7 @@ func (s *Sandbox) fitStore(ctx context.Context, st *store) error {
 		namespace.Annotations["openshift.io/sa.scc.uid-range"] != "" {
 		st.deployment.Spec.Template.Spec.SecurityContext.FSGroup = nil // OpenShift assigns one
 	}
+
 	var earlier corev1.PersistentVolumeClaim
 	if s.StorageClass != "" &&
 		s.Client.Get(ctx, client.ObjectKeyFromObject(&st.volume), &earlier) == nil &&
@@ -131,6 +146,7 @@ func (s *Sandbox) fitStore(ctx context.Context, st *store) error {
 		return exit.Errorf(exit.Conflict, "remove it first: "+s.DownCommand(),
 			"an earlier run has volumes of another StorageClass than %s", s.StorageClass)
 	}
+
 	return nil
 }
 
@@ -144,8 +160,10 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 	d := s.storeDeployment
 	s.progress.Step("waiting for the S3 server")
 	var pulls imagepull.Watch
+
 	err := wait.PollUntilContextTimeout(ctx, time.Second, limit, true, func(ctx context.Context) (bool, error) {
 		var pods corev1.PodList
+
 		read := s.Client.Get(ctx, client.ObjectKeyFromObject(d), d) == nil &&
 			s.Client.List(
 				ctx, &pods, client.InNamespace(d.Namespace), client.MatchingLabels(d.Spec.Selector.MatchLabels),
@@ -155,14 +173,17 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 				s.progress.Step("waiting for the S3 server: %s", c.Message)
 			}
 		}
+
 		if !read || d.Status.ObservedGeneration < d.Generation || d.Status.UpdatedReplicas == 0 {
 			return false, nil
 		}
+
 		if failure, verdict := pulls.See(pods.Items, time.Now()); verdict == imagepull.Hopeless {
 			return false, exit.With(exit.Unexpected,
 				"the nodes must reach REGISTRY under the same name; if they need your login there, "+
 					"add PULL_SECRET=registry", failure)
 		}
+
 		return d.Status.ReadyReplicas > 0, nil
 	})
 	if wait.Interrupted(err) {
@@ -171,5 +192,6 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 			"the S3 server is not ready after %s",
 			limit)
 	}
+
 	return err
 }

@@ -35,18 +35,22 @@ func StartAzurite(t testing.TB) *Azurite {
 	main := filepath.Join(clients.NPM(t, AzuritePackage), "azurite/dist/src/blob/main.js")
 	port := freePorts(t, 1)[0]
 	secret := base64.StdEncoding.EncodeToString([]byte("the key of the account"))
+
 	a := &Azurite{AccountURL: "http://" + address(port) + "/" + account}
 	var err error
 	if a.key, err = container.NewSharedKeyCredential(account, secret); err != nil {
 		t.Fatal(err)
 	}
+
 	options := &container.ClientOptions{}
 	options.Retry.MaxRetries = -1
 	options.Transport = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
 	client, err := container.NewClientWithSharedKeyCredential(a.AccountURL+"/"+Bucket, a.key, options)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	serve(t, t.TempDir(), []string{"AZURITE_ACCOUNTS=" + account + ":" + secret}, []string{
 		clients.Program(t, "node", "nodejs"), main, "--blobHost", loopback, "--blobPort", fmt.Sprint(port),
 		"--disableTelemetry", "--skipApiVersionCheck", "--silent",
@@ -55,8 +59,10 @@ func StartAzurite(t testing.TB) *Azurite {
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
 		_, err := client.Create(ctx, nil)
+
 		return err
 	})
+
 	return a
 }
 
@@ -68,6 +74,7 @@ func (a *Azurite) Location(prefix string) backup.Location {
 // SAS returns a token for a container with permissions such as "rwdl".
 func (a *Azurite) SAS(t testing.TB, name, permissions string, from, to time.Time) string {
 	t.Helper()
+
 	q, err := sas.BlobSignatureValues{
 		ContainerName: name,
 		Permissions:   permissions,
@@ -77,6 +84,7 @@ func (a *Azurite) SAS(t testing.TB, name, permissions string, from, to time.Time
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return q.Encode()
 }
 
@@ -84,5 +92,6 @@ func (a *Azurite) SAS(t testing.TB, name, permissions string, from, to time.Time
 func (a *Azurite) Credentials(t testing.TB, l backup.Location, permissions string) backup.Credentials {
 	t.Helper()
 	token := a.SAS(t, Bucket, permissions, time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour))
+
 	return backup.Credentials{SASToken: token, Origin: "Secret sas", For: l}
 }

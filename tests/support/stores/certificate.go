@@ -20,9 +20,11 @@ func Certificate(t testing.TB) (ca, certificate, key []byte) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 		}
 	}
+
 	var keys [2]*ecdsa.PrivateKey
 	for i := range keys {
 		var err error
@@ -30,6 +32,7 @@ func Certificate(t testing.TB) (ca, certificate, key []byte) {
 			t.Fatal(err)
 		}
 	}
+
 	from := time.Now().Add(-time.Hour)
 	to := time.Now().Add(24 * time.Hour)
 	root := &x509.Certificate{
@@ -46,6 +49,7 @@ func Certificate(t testing.TB) (ca, certificate, key []byte) {
 		NotAfter:    to,
 		IPAddresses: []net.IP{net.ParseIP(loopback)},
 	}
+
 	return encode("CERTIFICATE")(x509.CreateCertificate(rand.Reader, root, root, keys[0].Public(), keys[0])),
 		encode("CERTIFICATE")(x509.CreateCertificate(rand.Reader, leaf, root, keys[1].Public(), keys[0])),
 		encode("PRIVATE KEY")(x509.MarshalPKCS8PrivateKey(keys[1]))

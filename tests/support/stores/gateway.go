@@ -35,6 +35,7 @@ type sampleContainer struct {
 
 func containerOf(t testing.TB, sample string) sampleContainer {
 	t.Helper()
+
 	var workload struct {
 		Spec struct {
 			Template struct {
@@ -45,6 +46,7 @@ func containerOf(t testing.TB, sample string) sampleContainer {
 	if err := yaml.Unmarshal([]byte(printed.Read(t, "deploy/samples/share/"+sample)), &workload); err != nil {
 		t.Fatal(err)
 	}
+
 	return workload.Spec.Template.Spec.Containers[0]
 }
 
@@ -53,6 +55,7 @@ func GatewayProgram(t testing.TB) (file, image string) {
 	t.Helper()
 	image = containerOf(t, "gateway.yaml").Image
 	_, version, _ := strings.Cut(image, ":")
+
 	return filepath.Join(clients.Go(t, "github.com/versity/versitygw/cmd/versitygw@"+version), "versitygw"), image
 }
 
@@ -62,12 +65,15 @@ func StartGateway(t testing.TB) *Gateway {
 	g := &Gateway{Share: t.TempDir(), address: address(freePorts(t, 1)[0])}
 	g.Objects = filepath.Join(g.Share, "buckets", shareBucket)
 	argv := containerOf(t, "folders.yaml").Command
+
 	c := exec.CommandContext(t.Context(), argv[0], argv[1:]...)
 	c.Dir, c.Env = g.Share, []string{"PATH=" + os.Getenv("PATH")}
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("%q: %v\n%s", argv, err, out)
 	}
+
 	g.Start(t)
+
 	return g
 }
 
@@ -85,6 +91,7 @@ func (g *Gateway) Start(t testing.TB) {
 		if err != nil {
 			return err
 		}
+
 		return c.Close()
 	})
 }
@@ -99,14 +106,17 @@ func (g *Gateway) Credentials(prefix string) backup.Credentials {
 // PeakMiB is the most resident memory that the gateway has had.
 func (g *Gateway) PeakMiB(t testing.TB) int {
 	t.Helper()
+
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", g.os.Pid))
 	if err != nil {
 		t.Skip("this system does not tell a program's peak memory:", err)
 	}
+
 	var kib int
 	_, rest, _ := strings.Cut(string(status), "VmHWM:")
 	if _, err := fmt.Sscan(rest, &kib); err != nil {
 		t.Fatal(err)
 	}
+
 	return kib >> 10
 }

@@ -34,6 +34,7 @@ func TestTransferProcess(t *testing.T) {
 	if os.Getenv(asChild) == "" {
 		t.Skip("another test starts it")
 	}
+
 	must(t, transfer.Serve(t.Context(), os.Stdin, os.Stdout, cloud.Open))
 }
 
@@ -58,11 +59,13 @@ type counted struct {
 func (c counted) Read(p []byte) (int, error) {
 	n, err := c.ReadCloser.Read(p)
 	c.bytes.Add(int64(n))
+
 	return n, err
 }
 
 func partOf(r *http.Request) string {
 	q := r.URL.Query()
+
 	return strings.TrimSuffix(
 		q.Get("partNumber")+q.Get("blockid")+r.Header.Get("Range")+r.Header.Get("X-Ms-Range"), "bytes=0-0",
 	)
@@ -71,6 +74,7 @@ func partOf(r *http.Request) string {
 func (l *line) admits(part string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if part != "" && !l.down && !l.seen[part] {
 		l.down = l.passed[part] == 0 && len(l.passed) == l.cutAt
 		if l.down {
@@ -80,6 +84,7 @@ func (l *line) admits(part string) bool {
 			l.seen[part] = true
 		}
 	}
+
 	return !l.down
 }
 
@@ -96,6 +101,7 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 		if r.Request.Method == http.MethodGet && r.ContentLength > 1<<20 {
 			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
 		}
+
 		return nil
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -103,14 +109,17 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 			http.NotFound(w, r)
 			return
 		}
+
 		r = r.Clone(r.Context())
 		if r.Method == http.MethodPut && r.ContentLength > 1<<20 {
 			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
 		}
+
 		proxy.ServeHTTP(w, r)
 	}))
 	t.Cleanup(server.Close)
 	*address = server.URL + u.Path
+
 	return server
 }
 
@@ -127,6 +136,7 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 		cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = stdin, stdout, os.Stderr, append(isolate.Environ(), asChild+"=1")
 		err := cmd.Start()
 		process.Store(cmd.Process)
+
 		return func() string { return fmt.Sprint(cmd.Wait()) }, func() { _ = cmd.Process.Kill() }, err
 	})
 	defer child.Close()
@@ -134,6 +144,7 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 
 	interrupted := func(way string, move func() error) {
 		l.bytes.Store(0)
+
 		passed := map[string]int{}
 		repeated := 0
 		for i := 1; i <= interruptions+1; i++ {
@@ -141,28 +152,37 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 			l.passed = passed
 			l.cutAt = 1 + i*parts/(interruptions+1)
 			l.down = false
+
 			l.onCut = server.CloseClientConnections
 			l.seen = make(map[string]bool)
 			if i == interruptions {
 				l.onCut = func() { _ = process.Load().Kill() }
 			}
+
 			l.mu.Unlock()
+
 			if err := move(); (err == nil) != (i > interruptions) {
 				t.Fatalf("%s, attempt %d: %v", way, i, err)
 			}
+
 			l.mu.Lock()
+
 			before := repeated
 			repeated = 0
 			for _, n := range passed {
 				repeated += n - 1
 			}
+
 			l.mu.Unlock()
+
 			if repeated-before > inFlight {
 				t.Errorf("%s, attempt %d: %d parts were sent again", way, i, repeated-before)
 			}
 		}
+
 		again := l.bytes.Load() - size
 		t.Logf("%s of %d bytes: %d bytes in %d parts were sent again", way, size, again, repeated)
+
 		if again < 0 || again > interruptions*inFlight*store.PartBytes {
 			t.Error("only the parts in flight may be")
 		}
@@ -186,6 +206,7 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 	must(t, err)
 	defer f.Close()
 	sum.Reset()
+
 	if _, err = io.Copy(sum, f); err != nil || got != want || fmt.Sprintf("%x", sum.Sum(nil)) != want.SHA256 {
 		t.Errorf("uploaded %v, downloaded %x, %v; want %v", got, sum.Sum(nil), err, want)
 	}
@@ -207,15 +228,19 @@ func neverJoinsVersions(t *testing.T, direct store.Store, c backup.Credentials, 
 		l.passed, l.seen, l.cutAt, l.down, l.onCut = map[string]int{}, map[string]bool{}, parts-1, false,
 			func() { l.down = !atLast() }
 		l.mu.Unlock()
+
 		return mover.Download(t.Context(), "a", file, transfer.Content{Bytes: size}, nil)
 	}
 	must(t, put(1))
+
 	err := download(func() bool { return false })
 	if journal, _ := os.ReadFile(file + transfer.JournalSuffix); err == nil || bytes.Count(journal, []byte("\n")) < 2 {
 		t.Fatalf("no download is left to resume: %v, %q", err, journal)
 	}
+
 	must(t, put(2))
 	must(t, download(func() bool { return true }))
+
 	if got, _ := os.ReadFile(file); bytes.Count(got, []byte{2}) != size {
 		t.Errorf("%d of %d bytes are of the new version", bytes.Count(got, []byte{2}), len(got))
 	}

@@ -94,6 +94,7 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 		"-s3.cert.file=" + writeFile(t, s.dir, "tls.crt", certificate),
 		"-s3.key.file=" + writeFile(t, s.dir, "tls.key", key),
 	}
+
 	flags := []string{
 		"s3.port", "s3.port.https", "master.port", "master.port.grpc",
 		"s3.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc",
@@ -106,8 +107,10 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 			t.Cleanup(func() { os.Remove(fmt.Sprintf("/tmp/seaweedfs-%s-grpc-%d.sock", part, p[i])) })
 		}
 	}
+
 	s.Endpoint, s.TLSEndpoint, s.CA = "http://"+address(p[0]), "https://"+address(p[1]), string(ca)
 	s.master = fmt.Sprintf("%s.%d", address(p[2]), p[3])
+
 	var err error
 	s.Client, err = minio.NewCore(address(p[0]), &minio.Options{
 		Creds:      credentials.NewStaticV4(string(Admin), Admin.SecretKey(), ""),
@@ -117,9 +120,11 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	serve(t, s.dir, []string{"WEED_MASTER_VOLUME_GROWTH_COPY_1=1"}, argv, func() error {
 		return s.CreateBucket(t.Context(), Bucket)
 	})
+
 	return s
 }
 
@@ -127,6 +132,7 @@ func StartSeaweedFS(t testing.TB) *SeaweedFS {
 func (s *SeaweedFS) CreateBucket(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
+
 	err := s.Client.MakeBucket(ctx, name, minio.MakeBucketOptions{})
 	if err == nil || minio.ToErrorResponse(err).Code == minio.BucketAlreadyOwnedByYou {
 		const size = 2 << 20
@@ -134,6 +140,7 @@ func (s *SeaweedFS) CreateBucket(ctx context.Context, name string) error {
 			ctx, name, "ready", bytes.NewReader(make([]byte, size)), size, minio.PutObjectOptions{},
 		)
 	}
+
 	return err
 }
 
@@ -145,11 +152,13 @@ func (s *SeaweedFS) Shell(t testing.TB, commands ...string) string {
 	c := exec.CommandContext(ctx, s.program, "shell", "-master="+s.master)
 	c.Dir = s.dir
 	c.Env = []string{"HOME=" + s.dir, "TMPDIR=" + s.dir}
+
 	c.Stdin = strings.NewReader(strings.Join(commands, "\n") + "\n")
 	out, err := c.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%q: %v\n%s", commands, err, out)
 	}
+
 	return string(out)
 }
 
@@ -167,9 +176,11 @@ func identities(t testing.TB) []byte {
 			Actions:     allowed,
 		})
 	}
+
 	text, err := json.Marshal(map[string][]identity{"identities": all})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return text
 }

@@ -18,10 +18,12 @@ const loopback = "127.0.0.1"
 
 func freePorts(t testing.TB, n int) []int {
 	t.Helper()
+
 	free, err := ports.Free(n)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return free
 }
 
@@ -29,10 +31,12 @@ func address(port int) string { return fmt.Sprintf("%s:%d", loopback, port) }
 
 func writeFile(t testing.TB, dir, name string, data []byte) string {
 	t.Helper()
+
 	file := filepath.Join(dir, name)
 	if err := os.WriteFile(file, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	return file
 }
 
@@ -40,10 +44,12 @@ func writeFile(t testing.TB, dir, name string, data []byte) string {
 // variables, so it finds no proxy, cloud account or configuration of the user.
 func serve(t testing.TB, dir string, env, argv []string, ready func() error) *process {
 	t.Helper()
+
 	log, err := os.Create(filepath.Join(dir, "server.log"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer log.Close()
 	c := exec.Command(argv[0], argv[1:]...)
 	c.Dir = dir
@@ -51,9 +57,11 @@ func serve(t testing.TB, dir string, env, argv []string, ready func() error) *pr
 	c.Stdout = log
 	c.Stderr = log
 	dieWithParent(c)
+
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	exited := make(chan struct{})
 	go func() {
 		_ = c.Wait()
@@ -62,10 +70,12 @@ func serve(t testing.TB, dir string, env, argv []string, ready func() error) *pr
 	p := &process{os: c.Process, exited: exited}
 	t.Cleanup(func() {
 		p.Kill()
+
 		if text, _ := os.ReadFile(log.Name()); t.Failed() {
 			t.Logf("the log of %s ends:\n%s", argv[0], text[max(0, len(text)-4000):])
 		}
 	})
+
 	limit := time.After(3 * time.Minute)
 	for err = ready(); err != nil; err = ready() {
 		select {
@@ -74,8 +84,10 @@ func serve(t testing.TB, dir string, env, argv []string, ready func() error) *pr
 		case <-exited:
 		case <-limit:
 		}
+
 		t.Fatalf("%s is not ready: %v", argv[0], err)
 	}
+
 	return p
 }
 

@@ -31,11 +31,13 @@ func open(t *testing.T, c backup.Credentials) store.Store {
 	s, err := cloud.Open(c.For, c)
 	must(t, err)
 	t.Cleanup(func() { s.(io.Closer).Close() })
+
 	return s
 }
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,6 +54,7 @@ type mistake struct {
 func (m mistake) expect(t *testing.T, c backup.Credentials, err error) {
 	t.Helper()
 	t.Logf("%v\n\tfix: %s", err, store.RemedyOf(err))
+
 	want := strings.ReplaceAll(m.message, "HOST", c.For.Host())
 	if store.ReasonOf(err) != m.reason || err.Error() != want || !strings.Contains(store.RemedyOf(err), m.remedy) {
 		t.Errorf("got %s; want %s: %s\n\tfix: …%s…", store.ReasonOf(err), m.reason, want, m.remedy)
@@ -69,9 +72,11 @@ func tryMistakes(t *testing.T, good func(prefix string) backup.Credentials, mist
 			m.change(&c)
 			s := open(t, c)
 			m.expect(t, c, checkRights(t, s))
+
 			if _, err := s.Stat(t.Context(), "ledger"); errors.Is(err, store.ErrNotFound) {
 				t.Errorf("the mistake looks like a missing object: %v", err)
 			}
+
 			if data, err := ledger.Get(t.Context(), "ledger", 10); string(data) != "kept" {
 				t.Errorf("the object is now %q, %v", data, err)
 			}
@@ -85,16 +90,20 @@ func manyKeys(t *testing.T, s store.Store, n int) {
 	var want, got []string
 	var g errgroup.Group
 	g.SetLimit(8)
+
 	for i := range n {
 		key := fmt.Sprintf("l/%05d", i)
 		want = append(want, key)
 		g.Go(func() error { return s.Put(t.Context(), key, nil) })
 	}
+
 	must(t, g.Wait())
+
 	for o, err := range s.List(t.Context(), store.Query{Prefix: "l/", StartAfter: want[2]}) {
 		must(t, err)
 		got = append(got, o.Key)
 	}
+
 	if !slices.Equal(got, want[3:]) {
 		t.Errorf("listed %d keys, want %d in order", len(got), n-3)
 	}
@@ -109,6 +118,7 @@ func TestSeaweedFS(t *testing.T) {
 			c := good("/prod//" + rand.Text() + "/")
 			c.For.S3.Endpoint = weed.TLSEndpoint + "/"
 			c.CA = weed.CA
+
 			return open(t, c)
 		})
 	})
@@ -132,6 +142,7 @@ func TestSeaweedFS(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			err := checkRights(t, open(t, good("clock")))
 			t.Log(err)
+
 			if store.ReasonOf(err) != store.ReasonClock || !strings.Contains(err.Error(), " behind that of 127.0.0.1") {
 				t.Errorf("got %s", store.ReasonOf(err))
 			}
@@ -149,6 +160,7 @@ func TestSeaweedFS(t *testing.T) {
 				"s3.bucket.quota.enforce -apply", "unlock")
 			err = checkRights(t, s)
 		}
+
 		mistake{
 			reason:  store.ReasonUnavailable,
 			message: "HOST fails to write to bucket small (500 InternalError)",
@@ -164,6 +176,7 @@ func TestSeaweedFS(t *testing.T) {
 			)
 			must(t, err)
 		}
+
 		s := open(t, good("abort"))
 		for _, step := range []struct {
 			age  time.Duration
@@ -179,6 +192,7 @@ func TestSeaweedFS(t *testing.T) {
 func closedPort(t *testing.T) string {
 	p, err := ports.Free(1)
 	must(t, err)
+
 	return fmt.Sprint("http://127.0.0.1:", p[0])
 }
 
@@ -194,6 +208,7 @@ func s3Mistakes(t *testing.T, weed *stores.SeaweedFS) []mistake {
 	}
 	otherCA, _, _ := stores.Certificate(t)
 	const denied = "HOST does not allow the key in Secret s3-keys to %s bucket sql (403 AccessDenied)"
+
 	return []mistake{
 		{
 			name:    "KeyID",
@@ -319,6 +334,7 @@ func azureMistakes(t *testing.T, a *stores.Azurite) []mistake {
 	year := func(y int) time.Time { return time.Date(y, 1, 1, 0, 0, 0, 0, time.UTC) }
 	token := func(container, permissions string, from, to int) func(*backup.Credentials) {
 		sas := a.SAS(t, container, permissions, year(from), year(to))
+
 		return func(c *backup.Credentials) {
 			c.SASToken = sas
 			c.For.Azure.ContainerURL = a.AccountURL + "/" + container
@@ -329,6 +345,7 @@ func azureMistakes(t *testing.T, a *stores.Azurite) []mistake {
 	}
 	const denied = "HOST does not allow the SAS token in Secret sas to %s container sql (403 " +
 		"AuthorizationPermissionMismatch)"
+
 	return []mistake{
 		{
 			name:    "Signature",

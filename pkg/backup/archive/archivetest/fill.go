@@ -61,6 +61,7 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 	if s.FailoverEvery > 0 {
 		index = max(n-1, 0) / s.FailoverEvery
 	}
+
 	first := index * s.FailoverEvery
 	t = chain.Term{
 		Epoch:         int64(index + 1),
@@ -71,6 +72,7 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 	if index > 0 {
 		t.Since = s.Start.Add(time.Duration(first)*s.LogInterval + time.Second)
 	}
+
 	return t, lsn(first).Block()
 }
 
@@ -78,10 +80,12 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 	d := Database(database)
 	perDay := s.logs() / s.Days
+
 	return func(yield func(chain.Set) bool) {
 		var base string
 		for n := 0; n <= s.logs(); n++ {
 			t, start := s.term(n)
+
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
 				ID:              fmt.Sprintf("l%dx%d", database, n),
@@ -108,12 +112,15 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 			if n > 0 && !yield(set) {
 				return
 			}
+
 			if n%perDay != 0 || n == s.logs() {
 				continue
 			}
+
 			set.ID = fmt.Sprintf("d%dx%d", database, n)
 			set.Kind = chain.Differential
 			set.BaseGUID = base
+
 			set.SetGUID = set.ID
 			set.FirstLSN = set.LastLSN
 			if n/perDay%7 == 0 {
@@ -121,6 +128,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				set.BaseGUID = ""
 				base = set.SetGUID
 			}
+
 			if !yield(set) {
 				return
 			}
@@ -139,6 +147,7 @@ func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (
 	if err := to.Put(ctx, a.Key(s.Files[0].Key), data); err != nil {
 		return s, err
 	}
+
 	return s, a.PutSet(ctx, s)
 }
 
@@ -153,8 +162,10 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	if err != nil {
 		return nil, err
 	}
+
 	g, fillCtx := errgroup.WithContext(ctx)
 	g.SetLimit(parallel)
+
 	for n := 1; n <= s.logs(); n++ {
 		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
 			t, start := s.term(n)
@@ -166,9 +177,11 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 					Fork:     fork(d),
 				})
 			}
+
 			g.Go(func() error { return quick.PutTerm(fillCtx, t) })
 		}
 	}
+
 	for d := 0; d < s.Databases && fillCtx.Err() == nil; d++ {
 		for set := range s.Sets(d) {
 			g.Go(func() error {
@@ -177,9 +190,11 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 			})
 		}
 	}
+
 	if err := cmp.Or(g.Wait(), ctx.Err()); err != nil {
 		return nil, err
 	}
+
 	return archive.Open(ctx, to, s.ID)
 }
 
@@ -190,6 +205,7 @@ func (u unchecked) Get(ctx context.Context, key string, limit int64) ([]byte, er
 	if strings.Contains(key, "/catalog/") {
 		return nil, store.NotFound("the store", key)
 	}
+
 	return u.Store.Get(ctx, key, limit)
 }
 

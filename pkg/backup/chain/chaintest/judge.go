@@ -23,11 +23,13 @@ func (w *World) Moment() time.Time {
 	if len(w.Archive.Sets) == 0 || w.chance(2) {
 		return w.Begin.Add(time.Duration(w.draw(int(w.Now.Sub(w.Begin)/time.Second))) * time.Second)
 	}
+
 	s := w.Archive.Sets[w.draw(len(w.Archive.Sets))]
 	at := []time.Time{s.End, s.Finish, s.TermSince}[w.draw(3)]
 	if at.IsZero() {
 		at = s.End
 	}
+
 	return at.Add(time.Duration(w.draw(5)-3) * time.Second)
 }
 
@@ -36,6 +38,7 @@ func (w *World) NameAt(at time.Time) string {
 	if all := w.told(at); len(all) > 0 {
 		return all[w.draw(len(all))].name
 	}
+
 	return Name
 }
 
@@ -45,6 +48,7 @@ func (w *World) told(at time.Time) []database {
 			return m.databases
 		}
 	}
+
 	return nil
 }
 
@@ -55,7 +59,9 @@ func commits(b *block, until time.Time) (ids []int) {
 			ids = append(ids, b.id)
 		}
 	}
+
 	slices.Reverse(ids)
+
 	return ids
 }
 
@@ -65,6 +71,7 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var end *block
 	for i, step := range steps {
 		s := step.Set
@@ -83,6 +90,7 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 		case !end.leadsTo(next):
 			return nil, fmt.Errorf("%w: %s is of another history than the steps before it", ErrMixed, s.ID)
 		}
+
 		for ; end.depth < next.depth; end = next.at(end.depth + 1) {
 			if c := next.at(end.depth + 1).commit; step.StopAt != "" &&
 				!c.IsZero() &&
@@ -91,6 +99,7 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 			}
 		}
 	}
+
 	return end, nil
 }
 
@@ -102,24 +111,30 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 	if err != nil {
 		return nil, err
 	}
+
 	if last := r.Steps[len(r.Steps)-1].Set; at.IsZero() && last.Finish.After(r.Until) {
 		r.Until = last.Finish // The latest moment has all that was committed during the last backup.
 	}
+
 	got := commits(end, w.Now)
 	if !slices.Equal(got, commits(end, r.Until)) {
 		return got, fmt.Errorf("%w: it has commits after %v", ErrWrong, r.Until)
 	}
+
 	number := w.contents[r.Steps[len(r.Steps)-1].Set.ID].database
 	told := w.told(r.Until)
 	if number >= len(told) {
 		return got, fmt.Errorf("%w: the database did not exist yet", ErrWrong)
 	}
+
 	if told[number].name != name && !strings.Contains(strings.Join(r.Notes, " "), "still had the name") {
 		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, told[number].name)
 	}
+
 	if w.right(number, end, r.Until) {
 		return got, nil
 	}
+
 	// What survived a forced failover has at least what the plan does not name as lost.
 	if l := r.Loss; l != nil && !l.Abandoned {
 		for _, m := range w.moments {
@@ -129,6 +144,7 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 			}
 		}
 	}
+
 	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v",
 		ErrWrong, got, commits(told[number].end, r.Until))
 }
@@ -141,12 +157,14 @@ func (w *World) right(number int, end *block, at time.Time) bool {
 	if len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 		return false
 	}
+
 	for b := end; b != nil; b = b.previous {
 		if slices.Contains(got[len(want):], b.id) &&
 			slices.ContainsFunc(w.moments, func(m moment) bool { return m.at.After(b.commit) && !m.at.After(at) }) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -155,8 +173,10 @@ func (w *World) right(number int, end *block, at time.Time) bool {
 func (w *World) Possible(name string, at time.Time) bool {
 	told := w.told(at)
 	number := slices.IndexFunc(told, func(d database) bool { return d.name == name })
+
 	return slices.ContainsFunc(w.Archive.Sets, func(head chain.Set) bool {
 		c := w.contents[head.ID]
+
 		return head.Kind == chain.Log && head.Database == name && !head.End.Before(at) && c.database == number &&
 			w.right(number, c.end, at) && w.reaches(c, at)
 	})
@@ -180,6 +200,7 @@ func (w *World) reaches(head content, at time.Time) bool {
 			}
 		}
 	}
+
 	return depth == end.depth
 }
 
@@ -187,5 +208,6 @@ func (w *World) reaches(head content, at time.Time) bool {
 func (w *World) Continues(from, to chain.Set) bool {
 	end := w.contents[from.ID].end
 	next := w.contents[to.ID].end
+
 	return end.depth <= next.depth && end.leadsTo(next)
 }

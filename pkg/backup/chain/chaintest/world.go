@@ -35,6 +35,7 @@ func (b *block) at(depth int) *block {
 	for b.depth > depth {
 		b = b.previous
 	}
+
 	return b
 }
 
@@ -94,6 +95,7 @@ func New(draw func(n int) int, events int) *World {
 	w.startingFork = w.chance(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
 	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
+
 	w.pace = 7 * time.Minute
 	w.Now = w.Begin
 	if w.chance(4) {
@@ -101,18 +103,24 @@ func New(draw func(n int) int, events int) *World {
 	} else if w.chance(2) {
 		w.pace = 97 * time.Minute
 	}
+
 	first := &database{name: Name, born: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
+
 	w.databases = []*database{first}
 	if !w.instance {
 		w.beginTerm(false)
 	}
+
 	w.record()
 	w.backUp(first, chain.Full, w.term)
+
 	for range events {
 		w.Now = w.Now.Add(w.pace)
 		w.event(w.databases[draw(len(w.databases))])
 	}
+
 	w.Now = w.Now.Add(w.pace)
+
 	return w
 }
 
@@ -121,6 +129,7 @@ func (w *World) chance(n int) bool { return w.draw(n) == n-1 }
 func (w *World) lost(n int) bool {
 	lost := w.loses && w.chance(n)
 	w.LostAnything = w.LostAnything || lost
+
 	return lost
 }
 
@@ -133,6 +142,7 @@ func (w *World) record() {
 	for _, d := range w.databases {
 		m.databases = append(m.databases, *d)
 	}
+
 	w.moments = append(w.moments, m)
 }
 
@@ -171,6 +181,7 @@ func (w *World) event(d *database) {
 // primary's is a copy.
 func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	w.tick()
+
 	s := chain.Set{
 		ID:            fmt.Sprint("s", w.id()),
 		Kind:          kind,
@@ -190,10 +201,12 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	if slices.Contains(w.databases, d) && w.chance(5) {
 		w.commit(d)
 	}
+
 	w.tick()
 	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsn(d.end.depth), lsn(d.end.depth)
 	s.FirstFork = d.end.fork.id
 	s.LastFork = d.end.fork.id
+
 	w.contents[s.ID] = content{database: d.number, end: d.end}
 	after := *d.end
 	switch kind {
@@ -202,6 +215,7 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 		if s.FirstFork != s.LastFork {
 			s.ForkPointLSN = lsn(d.end.fork.point)
 		}
+
 		after.backedUp = d.end.depth
 	case chain.Differential:
 		s.BaseGUID = d.end.base
@@ -211,6 +225,7 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 			after.base = s.ID
 		}
 	}
+
 	// The note of a backup is a block of its own, which a successor can lack. A quiet log does not move.
 	if kind == chain.Log && w.chance(4) {
 		d.end = &after
@@ -219,6 +234,7 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 		d.end.backedUp = after.backedUp
 		d.end.base = after.base
 	}
+
 	if !w.lost(15) {
 		w.Archive.Sets = append(w.Archive.Sets, s)
 	}
@@ -242,18 +258,22 @@ func (w *World) failOver(forced bool) {
 				w.tick()
 				w.write(&last, w.Now)
 			}
+
 			dying = append(dying, &last)
 		}
+
 		if forced {
 			d.end = d.end.at(max(d.end.depth-w.draw(5), d.born))
 		}
 	}
+
 	late := w.chance(3)
 	for _, d := range dying {
 		if !late {
 			w.backUp(d, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
 		}
 	}
+
 	w.tick()
 	// Nothing can tell that a primary was deposed if its successor left no trace at all.
 	if known := w.beginTerm(forced); late && known {
@@ -276,6 +296,7 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 		if t.PreviousEpoch > 0 && (forced || w.failoverForks) {
 			w.beginFork(d)
 		}
+
 		entry := chain.TermDatabase{
 			Database:   d.name,
 			Family:     "family",
@@ -286,26 +307,33 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 		if w.startingFork {
 			entry.ParentFork = d.end.at(d.end.backedUp).fork.id
 		}
+
 		if d.end.fork.parent != "" {
 			entry.ForkPointLSN = lsn(d.end.fork.point)
 		}
+
 		t.Databases = append(t.Databases, entry)
 	}
+
 	w.term = t
 	w.record()
+
 	recorded = !w.lost(5)
 	if recorded {
 		w.Archive.Terms = append(w.Archive.Terms, t)
 	}
+
 	return recorded
 }
 
 func (w *World) rename(d *database, name string) {
 	w.tick()
+
 	d.name = name
 	if !slices.Contains(w.Names, name) {
 		w.Names = append(w.Names, name)
 	}
+
 	w.record()
 }
 
@@ -314,12 +342,14 @@ func (w *World) restoreCopy(d *database) {
 	if len(w.Archive.Sets) == 0 {
 		return
 	}
+
 	from := w.contents[w.Archive.Sets[w.draw(len(w.Archive.Sets))].ID].end
 	c := &database{number: len(w.databases), end: from}
 	w.beginFork(c)
 	w.databases = append(w.databases, c)
 	w.rename(c, fmt.Sprint("copy", w.id()))
 	w.backUp(c, chain.Full, w.term)
+
 	c.born = c.end.depth
 	if name := d.name; w.chance(2) {
 		// All replicas have its first log backup before it takes the name. A log that crossed the forks of both the

@@ -24,18 +24,22 @@ type azure struct{ client *container.Client }
 
 func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper, id *identity) (*azure, error) {
 	const field, example = "store.azure.containerURL", "https://account.blob.core.windows.net/container"
+
 	u, err := parseAddress(l.ContainerURL, field, example)
 	if err != nil {
 		return nil, err
 	}
+
 	// An emulator has the account in the path, before the container.
 	if u.Path == "" || (strings.Contains(u.Host, ".blob.") && strings.Count(u.Path, "/") > 1) {
 		return nil, invalid(field+" does not end with the name of a container",
 			"write "+field+" like "+example+", and folders in prefix")
 	}
+
 	o := &container.ClientOptions{}
 	o.Retry.RetryDelay = 200 * time.Millisecond
 	o.PerCallPolicies = append(o.PerCallPolicies, startFromPolicy{})
+
 	o.Transport = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -44,22 +48,28 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 	if c.SASToken != "" {
 		u.RawQuery = c.SASToken
 		a.client, err = container.NewClientWithNoCredential(u.String(), o)
+
 		return a, err
 	}
+
 	if u.Scheme != "https" {
 		return nil, invalid("a cloud identity cannot be used without TLS", "write "+field+" with https://")
 	}
+
 	token, err := id.azure()
 	if err != nil {
 		return nil, err
 	}
+
 	a.client, err = container.NewClient(u.String(), token, o)
+
 	return a, err
 }
 
 func (a *azure) put(ctx context.Context, key string, body *part) error {
 	_, err := a.client.NewBlockBlobClient(key).Upload(ctx, streaming.NopCloser(body),
 		&blockblob.UploadOptions{TransactionalValidation: blob.TransferValidationTypeMD5(body.md5)})
+
 	return err
 }
 
@@ -67,6 +77,7 @@ func (a *azure) get(ctx context.Context, key string, offset, end int64) (content
 	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{
 		Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)},
 	})
+
 	return content{
 		ReadCloser: r.Body,
 		length:     value(r.ContentLength),
@@ -77,6 +88,7 @@ func (a *azure) get(ctx context.Context, key string, offset, end int64) (content
 
 func (a *azure) stat(ctx context.Context, key string) (store.Object, error) {
 	r, err := a.client.NewBlobClient(key).GetProperties(ctx, nil)
+
 	return store.Object{
 		Size:      value(r.ContentLength),
 		Modified:  value(r.LastModified),
@@ -93,14 +105,18 @@ func (a *azure) remove(ctx context.Context, key string) error {
 func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	if q.Folders {
 		pager := a.client.NewListBlobsHierarchyPager("/", &container.ListBlobsHierarchyOptions{Prefix: &q.Prefix})
+
 		return pages(ctx, pager, func(page container.ListBlobsHierarchyResponse) (found []store.Object) {
 			for _, p := range value(page.Segment).BlobPrefixes {
 				found = append(found, store.Object{Key: value(p.Name)})
 			}
+
 			return found
 		})
 	}
+
 	pager := a.client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &q.Prefix})
+
 	return pages(withStartFrom(ctx, q), pager, func(page container.ListBlobsFlatResponse) (found []store.Object) {
 		for _, b := range value(page.Segment).BlobItems {
 			// An account with a hierarchical namespace lists its folders too.
@@ -113,6 +129,7 @@ func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object,
 				})
 			}
 		}
+
 		return found
 	})
 }
@@ -129,6 +146,7 @@ func pages[P any](
 				yield(store.Object{}, err)
 				return
 			}
+
 			for _, o := range objects(page) {
 				if !yield(o, nil) {
 					return
@@ -148,6 +166,7 @@ func (a *azure) putPart(ctx context.Context, key, id string, number int, body *p
 	block := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%s%06d", id, number))
 	_, err := a.client.NewBlockBlobClient(key).StageBlock(ctx, block, streaming.NopCloser(body),
 		&blockblob.StageBlockOptions{TransactionalValidation: blob.TransferValidationTypeMD5(body.md5)})
+
 	return block, err
 }
 
@@ -162,5 +181,6 @@ func value[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
 	}
+
 	return v
 }

@@ -21,12 +21,14 @@ func TestList_AzureSendsNoEarlierKeys(t *testing.T) {
 		query := r.URL.Query()
 
 		fmt.Fprint(w, "<EnumerationResults><Blobs>")
+
 		for _, key := range []string{"prod/l/1", "prod/l/2", "prod/l/3", "prod/l/4"} {
 			if strings.HasPrefix(key, query.Get("prefix")) && key >= query.Get("startFrom") {
 				sent.Add(1)
 				fmt.Fprintf(w, "<Blob><Name>%s</Name></Blob>", key)
 			}
 		}
+
 		fmt.Fprint(w, "</Blobs></EnumerationResults>")
 	})
 
@@ -40,6 +42,7 @@ func TestList_AzureSendsNoEarlierKeys(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		listed = append(listed, o.Key)
 	}
 

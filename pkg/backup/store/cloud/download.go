@@ -14,8 +14,10 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 	if err := store.CheckKey(key); err != nil {
 		return 0, err
 	}
+
 	out := &sink{to: to, meter: &meter{progress: progress}}
 	err := s.read(ctx, key, "", out, 0)
+
 	return out.at, err
 }
 
@@ -36,18 +38,22 @@ func (s *remote) ResumeDownload(
 			(a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
 			return err
 		}
+
 		version = c.version()
 		if version == "" || c.span != fmt.Sprint("bytes 0-0/", size) {
 			return ownError{store.ErrNoRanges}
 		}
+
 		return nil
 	})
 	if session, _ := j.Recorded(); err == nil && session != version {
 		err = j.Begin(version)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	m := &meter{progress: progress}
 	_, err = moveParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
 		return "", s.read(ctx, key, version, &sink{
@@ -56,6 +62,7 @@ func (s *remote) ResumeDownload(
 			meter: m,
 		}, p.Offset+p.Bytes)
 	})
+
 	return err
 }
 
@@ -63,13 +70,16 @@ func (s *remote) ResumeDownload(
 // itself, because not all stores heed If-Match.
 func (s *remote) read(ctx context.Context, key, version string, out *sink, end int64) error {
 	op := operation{right: read, key: key}
+
 	return s.persist(ctx, out.total, func() error {
 		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {
 			c, err := s.backend.get(ctx, s.prefix+key, out.at, end)
 			if err != nil {
 				return err
 			}
+
 			defer c.Close()
+
 			switch {
 			case out.at == 0 && end == 0:
 				version = c.version()
@@ -81,9 +91,11 @@ func (s *remote) read(ctx context.Context, key, version string, out *sink, end i
 						"%s changed on its way from %s", key, s.host()),
 				}
 			}
+
 			if _, err = io.CopyBuffer(out, c, make([]byte, 256<<10)); err == nil && end > 0 && out.at != end {
 				return store.ErrNoRanges
 			}
+
 			return err
 		})
 	})
@@ -92,6 +104,7 @@ func (s *remote) read(ctx context.Context, key, version string, out *sink, end i
 func (c content) startsAt(offset int64) bool {
 	var first int64
 	_, err := fmt.Sscanf(c.span, "bytes %d-", &first)
+
 	return err == nil && first == offset
 }
 
@@ -106,8 +119,10 @@ func (s *sink) Write(p []byte) (int, error) {
 	n, err := s.to.Write(p)
 	s.at += int64(n)
 	s.add(int64(n))
+
 	if err != nil {
 		return n, ownError{err}
 	}
+
 	return n, nil
 }

@@ -54,6 +54,7 @@ func (p place) explain(op operation, c *call, err error) *store.Error {
 		return failure(store.ReasonOther, "check the network to the store",
 			"the download of %s broke, and %s cannot continue it", op.key, p.host())
 	}
+
 	return failure(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
 		p.host(), p.choose("an S3 store", "Azure Blob Storage"))
 }
@@ -66,12 +67,14 @@ func (p place) withoutIdentity(e *identityError) *store.Error {
 	if e.silent == nil {
 		return failure(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
 	}
+
 	reason := store.ReasonUnreachable
 	remedy := "check that the network policies and any proxy let the pod reach " + *e.silent
 	if e.ofNode {
 		reason = store.ReasonKey
 		remedy = give + "; to use the node's identity, " + remedy
 	}
+
 	return failure(reason, remedy, "%s: %s does not answer", what, *e.silent)
 }
 
@@ -84,6 +87,7 @@ func identityCode(err error) string {
 	if code := identityCodes.FindString(err.Error()); code != "" {
 		return " (" + code + ")"
 	}
+
 	return ""
 }
 
@@ -97,6 +101,7 @@ func (p place) disconnected(err error) *store.Error {
 		timeout     net.Error
 	)
 	host := p.host()
+
 	field := p.addressField()
 	reach := "check that the store runs, and that " + field + " and the network policies lead to it"
 	switch {
@@ -113,6 +118,7 @@ func (p place) disconnected(err error) *store.Error {
 		if p.location.S3 != nil && strings.HasPrefix(dns.Name, p.location.S3.Bucket+".") {
 			remedy += ", or set store.s3.addressingStyle to Path"
 		}
+
 		return failure(store.ReasonDNS, remedy, "the host name %s does not exist", dns.Name)
 	case errors.As(err, &dns):
 		return failure(store.ReasonDNS, "check the cluster's DNS", "the DNS server does not resolve %s", dns.Name)
@@ -126,6 +132,7 @@ func (p place) disconnected(err error) *store.Error {
 		// A server that expects TLS can close the connection without an answer.
 		reach += "; if the store uses TLS, write https://"
 	}
+
 	return failure(store.ReasonUnreachable, reach, "the connection to %s broke", host)
 }
 
@@ -133,6 +140,7 @@ func (p place) address() string {
 	if p.location.S3 != nil {
 		return p.location.S3.Endpoint
 	}
+
 	return p.location.Azure.ContainerURL
 }
 
@@ -148,11 +156,13 @@ func (p place) untrusted(err error) *store.Error {
 			"the certificate of %s is valid only from %s to %s",
 			p.host(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
 	}
+
 	remedy := p.choose("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 		"check store.azure.containerURL and any proxy that inspects TLS")
 	if p.credentials.CA != "" {
 		return failure(store.ReasonCertificate, remedy,
 			"the certificate of %s is signed by another CA than the configured one", p.host())
 	}
+
 	return failure(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA", p.host())
 }

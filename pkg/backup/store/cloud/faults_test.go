@@ -40,6 +40,7 @@ func noEnv(string) string { return "" }
 func serve(t *testing.T, h http.HandlerFunc) string {
 	server := httptest.NewServer(h)
 	t.Cleanup(server.Close)
+
 	return server.URL
 }
 
@@ -48,15 +49,18 @@ func mustOpen(t *testing.T, c backup.Credentials, getenv func(string) string) *r
 	l := defaultLimits
 	l.pause = time.Millisecond
 	l.partSize = 1000
+
 	s, err := open(c.For, c, l, getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
 func wantFailure(t *testing.T, err error, reason store.Reason, says string) {
 	t.Helper()
+
 	text := fmt.Sprint(err, "; ", store.RemedyOf(err))
 	if store.ReasonOf(err) != reason || !strings.Contains(text, says) || strings.Contains(text, secret) {
 		t.Errorf("got %s: %s\nwant %s: …%s…", store.ReasonOf(err), text, reason, says)
@@ -70,6 +74,7 @@ func refuse(w http.ResponseWriter, status int, code, more string) {
 
 func TestRefusals(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		in         func(string) backup.Credentials
 		status     int
@@ -191,6 +196,7 @@ func TestRefusals(t *testing.T) {
 
 func eachKind(t *testing.T, test func(*testing.T, func(string) backup.Credentials)) {
 	t.Parallel()
+
 	for name, in := range map[string]func(string) backup.Credentials{"S3": inS3, "Azure": inAzure} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -206,6 +212,7 @@ func TestAWebServerIsNoStore(t *testing.T) {
 		_, err := s.Stat(t.Context(), "a")
 		wantFailure(t, err, store.ReasonProtocol, "does not answer like")
 		wantFailure(t, s.Delete(t.Context(), "a"), store.ReasonProtocol, "does not answer like")
+
 		s = mustOpen(t, in(serve(t, func(w http.ResponseWriter, _ *http.Request) {
 			fmt.Fprint(w, "<html><body>Welcome</body></html>")
 		})), noEnv)
@@ -213,6 +220,7 @@ func TestAWebServerIsNoStore(t *testing.T) {
 		for _, err := range s.List(t.Context(), store.Query{}) {
 			listed = err
 		}
+
 		wantFailure(t, listed, store.ReasonProtocol, "does not answer like")
 	})
 }
@@ -243,6 +251,7 @@ func TestProxyVariablesApply(t *testing.T) {
 		if "http://"+address != proxy {
 			return nil, errors.New("not the proxy")
 		}
+
 		return new(net.Dialer).DialContext(ctx, network, address)
 	}
 	wantFailure(t, s.Put(t.Context(), "a", nil), store.ReasonOther, "(400 store.test)")
@@ -272,17 +281,22 @@ func TestDownload_ContinuesWithTheSameObject(t *testing.T) {
 			if n := requests.Add(1); replaced.Load() {
 				version = n
 			}
+
 			w.Header().Set("ETag", fmt.Sprintf(`"%d"`, version))
+
 			if from := r.Header.Get("X-Ms-Range"); from != "" {
 				r.Header.Set("Range", from)
 			}
+
 			http.ServeContent(&cutOff{ResponseWriter: w, left: 1000}, r, "", time.Now(), bytes.NewReader(data))
 		})
+
 		s := mustOpen(t, in(url), noEnv)
 		var got bytes.Buffer
 		if _, err := s.Download(t.Context(), "a", &got, nil); err != nil || !bytes.Equal(got.Bytes(), data) {
 			t.Errorf("%d bytes, %v", got.Len(), err)
 		}
+
 		replaced.Store(true)
 		_, err := s.Download(t.Context(), "a", io.Discard, nil)
 		wantFailure(t, err, store.ReasonDamaged, "a changed on its way")
@@ -298,6 +312,7 @@ type cutOff struct {
 func (c *cutOff) Write(p []byte) (int, error) {
 	n, err := c.ResponseWriter.Write(p[:min(len(p), c.left)])
 	c.left -= n
+
 	return n, err
 }
 
@@ -310,6 +325,7 @@ func TestUpload_OutlastsTheRetriesOfTheClient(t *testing.T) {
 		body, _ := io.ReadAll(r.Body)
 		mu.Lock()
 		defer mu.Unlock()
+
 		switch number := r.URL.Query().Get("partNumber"); {
 		case r.URL.Query().Has("uploads"):
 			fmt.Fprint(w, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>")
@@ -329,6 +345,7 @@ func TestUpload_OutlastsTheRetriesOfTheClient(t *testing.T) {
 	})
 	mu.Lock()
 	defer mu.Unlock()
+
 	if err != nil || done != 2500 || !bytes.Equal(slices.Concat(parts["1"], parts["2"], parts["3"]), data) {
 		t.Errorf("%d parts, progress %d, %v", len(parts), done, err)
 	}
@@ -344,12 +361,14 @@ func TestPartSize_KeepsTheNumberOfPartsAllowed(t *testing.T) {
 
 func TestList_FallsBackToVersion1(t *testing.T) {
 	t.Parallel()
+
 	for _, refuses := range []bool{true, false} {
 		url := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			if refuses && r.URL.Query().Has("list-type") {
 				refuse(w, 501, "NotImplemented", "")
 				return
 			}
+
 			next := map[string]string{"": "a", "a": "b"}[r.URL.Query().Get("marker")]
 			fmt.Fprintf(w,
 				"<ListBucketResult><IsTruncated>%t</IsTruncated><Contents><Key>%s</Key></Contents></ListBucketResult>",
@@ -359,6 +378,7 @@ func TestList_FallsBackToVersion1(t *testing.T) {
 		for o, err := range mustOpen(t, inS3(url), noEnv).List(t.Context(), store.Query{}) {
 			got += fmt.Sprint(o.Key, err)
 		}
+
 		if got != "a<nil>b<nil>" {
 			t.Errorf("refuses version 2: %t; listed %s", refuses, got)
 		}
@@ -368,6 +388,7 @@ func TestList_FallsBackToVersion1(t *testing.T) {
 // Azurite needs minutes to take the 5001 objects of two pages.
 func TestList_FollowsThePagesOfAzure(t *testing.T) {
 	t.Parallel()
+
 	url := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		page := map[string][2]string{"": {"a", "2"}, "2": {"b", "3"}, "3": {"c", ""}}[r.URL.Query().Get("marker")]
 		fmt.Fprintf(
@@ -381,6 +402,7 @@ func TestList_FollowsThePagesOfAzure(t *testing.T) {
 	for o, err := range mustOpen(t, inAzure(url), noEnv).List(t.Context(), store.Query{StartAfter: "a"}) {
 		got += fmt.Sprint(o.Key, err)
 	}
+
 	if got != "b<nil>c<nil>" {
 		t.Errorf("listed %s", got)
 	}
@@ -406,6 +428,7 @@ func TestOpen_RefusesWhatCannotWork(t *testing.T) {
 		_, err := Open(c.For, c)
 		wantFailure(t, err, store.ReasonInvalid, says)
 	}
+
 	_, err := Open(inS3(local+":1").For, inS3(local+":2"))
 	wantFailure(t, err, store.ReasonInvalid, "have not arrived")
 }
@@ -419,6 +442,7 @@ func TestTiersAndVersionsShow(t *testing.T) {
 			h.Set("X-Amz-Version-Id", "1")
 			h.Set("X-Ms-Version-Id", "1")
 			h.Set("X-Amz-Storage-Class", "GLACIER") // a restored copy keeps its class
+
 			switch {
 			case r.URL.Query().Has("list-type"):
 				fmt.Fprint(
@@ -438,13 +462,16 @@ func TestTiersAndVersionsShow(t *testing.T) {
 		})), noEnv)
 		_, err := s.Stat(t.Context(), "cold")
 		wantFailure(t, err, store.ReasonArchived, "archive tier")
+
 		o, err := s.Stat(t.Context(), "restored")
 		if err != nil || !o.Versioned {
 			t.Errorf("restored: %+v, %v", o, err)
 		}
+
 		for o, err = range s.List(t.Context(), store.Query{}) {
 			break
 		}
+
 		if !o.Cold {
 			t.Errorf("listed: %+v, %v", o, err)
 		}

@@ -77,12 +77,15 @@ func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	if testing.Testing() && !isLoopback(r.URL.Hostname()) {
 		return nil, errors.New("a test can ask only loopback addresses for an identity")
 	}
+
 	resp, err := id.transport.RoundTrip(r)
 	var silent *string
 	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); err != nil && !untrusted {
 		silent = new(r.URL.Host)
 	}
+
 	id.silent.Store(silent)
+
 	return resp, err
 }
 
@@ -95,6 +98,7 @@ func (id *identity) allowMetadata(endpoint, field string) error {
 	if !strings.EqualFold(id.getenv(EnvNoMetadata), "true") && (endpoint != "" || !testing.Testing()) {
 		return nil
 	}
+
 	return &store.Error{
 		Reason:  store.ReasonKey,
 		Message: "the store has no Secret with credentials, and the pod has no cloud identity",
@@ -118,6 +122,7 @@ func (id *identity) aws(region string) (*credentials.Credentials, error) {
 			return nil, err
 		}
 	}
+
 	return credentials.New(p), nil
 }
 
@@ -131,12 +136,14 @@ func (p *awsIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (cred
 	if err != nil {
 		return v, p.failed(err)
 	}
+
 	return v, nil
 }
 
 func (id *identity) azure() (azcore.TokenCredential, error) {
 	options := azcore.ClientOptions{Transport: id.client()}
 	clientID := id.getenv("AZURE_CLIENT_ID")
+
 	c := azureIdentity{provider: provider{id: id}}
 	var err error
 	if id.getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
@@ -148,19 +155,23 @@ func (id *identity) azure() (azcore.TokenCredential, error) {
 		if err := id.allowMetadata(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
 			return nil, err
 		}
+
 		o := &azidentity.ManagedIdentityCredentialOptions{ClientOptions: options}
 		o.Retry.MaxRetries = 2 // the default outlasts the deadline of a call
 		if clientID != "" {
 			o.ID = azidentity.ClientID(clientID)
 		}
+
 		c.source = "the managed identity of the node"
 		c.ofNode = true
 		c.next, err = azidentity.NewManagedIdentityCredential(o)
 	}
+
 	if err != nil {
 		return nil, invalid(fmt.Sprintf("the cloud identity of the pod is incomplete: %v", err),
 			"check the annotations of the pod's ServiceAccount, or name a Secret in store.azure.credentialsSecretRef")
 	}
+
 	return c, nil
 }
 
@@ -174,5 +185,6 @@ func (c azureIdentity) GetToken(ctx context.Context, o policy.TokenRequestOption
 	if err != nil {
 		return token, c.failed(err)
 	}
+
 	return token, nil
 }

@@ -48,10 +48,12 @@ func fakeCloud(w http.ResponseWriter, r *http.Request) {
 func TestCloudIdentities(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(fakeCloud))
 	defer server.Close()
+
 	url, token := server.URL, filepath.Join(t.TempDir(), "token")
 	if err := os.WriteFile(token, []byte(secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	irsa := []string{"AWS_WEB_IDENTITY_TOKEN_FILE=" + token, "AWS_ENDPOINT_URL_STS=" + url}
 	profile := "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + url
@@ -60,6 +62,7 @@ func TestCloudIdentities(t *testing.T) {
 		panic(http.ErrAbortHandler)
 	}))
 	defer silent.Close()
+
 	blocked := "network policies and any proxy let the pod reach " + silent.Listener.Addr().String()
 	for _, c := range []struct {
 		name    string
@@ -140,15 +143,19 @@ func TestCloudIdentities(t *testing.T) {
 					t.Setenv(name, "")
 				}
 			}
+
 			for _, v := range c.env {
 				name, value, _ := strings.Cut(v, "=")
 				t.Setenv(name, value)
 			}
+
 			l := c.in(url).For
+
 			s, err := Open(l, backup.Credentials{CA: ca, For: l})
 			if err == nil {
 				err = s.Put(t.Context(), "a", nil)
 			}
+
 			if strings.HasPrefix(c.name, "Unreachable") {
 				wantFailure(t, err, store.ReasonUnreachable, c.refusal)
 			} else if c.refusal != "" {

@@ -39,6 +39,7 @@ func Open(location backup.Location, credentials backup.Credentials) (store.Store
 	if err != nil {
 		return nil, err
 	}
+
 	return s, nil
 }
 
@@ -51,15 +52,19 @@ func open(
 	if (location.S3 == nil) == (location.Azure == nil) {
 		return nil, invalid("the store must have exactly one of s3 and azure", "set store.s3 or store.azure")
 	}
+
 	if !sameService(location, credentials.For) {
 		return nil, invalid("the credentials for "+location.Host()+" have not arrived yet",
 			"wait a minute for the kubelet to deliver them")
 	}
+
 	base, err := newTransport(credentials.CA, getenv)
 	if err != nil {
 		return nil, err
 	}
+
 	s := &remote{place: place{location: location, credentials: credentials}, limits: l, connections: base}
+
 	id := &identity{getenv: getenv, transport: base}
 	var prefix string
 	if location.S3 != nil {
@@ -69,10 +74,13 @@ func open(
 		prefix = location.Azure.Prefix
 		s.backend, err = newAzure(*location.Azure, credentials, watched{base}, id)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	s.prefix, err = store.CleanPrefix(prefix)
+
 	return s, err
 }
 
@@ -81,6 +89,7 @@ func sameService(a, b backup.Location) bool {
 	if a.S3 != nil {
 		return b.S3 != nil && a.S3.Endpoint == b.S3.Endpoint
 	}
+
 	return b.Azure != nil && a.Azure.ContainerURL == b.Azure.ContainerURL
 }
 
@@ -94,6 +103,7 @@ func parseAddress(address, field, example string) (*url.URL, error) {
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
 		return nil, invalid(field+" has a user or a query, and credentials belong in a Secret", remedy)
 	}
+
 	return u, nil
 }
 
@@ -121,6 +131,7 @@ func (p place) user() string {
 	case p.location.Azure != nil:
 		return "the SAS token in " + p.origin()
 	}
+
 	return "the key in " + p.origin()
 }
 
@@ -128,7 +139,9 @@ func (p place) bucket() string {
 	if p.location.S3 != nil {
 		return "bucket " + p.location.S3.Bucket
 	}
+
 	address := strings.TrimRight(p.location.Azure.ContainerURL, "/")
+
 	return "container " + address[strings.LastIndex(address, "/")+1:]
 }
 
@@ -137,6 +150,7 @@ func (p place) choose(s3, azure string) string {
 	if p.location.S3 != nil {
 		return s3
 	}
+
 	return azure
 }
 

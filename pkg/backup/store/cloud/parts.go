@@ -25,21 +25,27 @@ func moveParts(
 	tags := make([]string, (size+each-1)/each)
 	g, parts := errgroup.WithContext(ctx)
 	g.SetLimit(partsAtOnce)
+
 	for i := 0; i < len(tags) && parts.Err() == nil; i++ {
 		p := store.Part{Offset: int64(i) * each, Bytes: min(each, size-int64(i)*each)}
 		if old := done[p.Offset]; old.Bytes == p.Bytes {
 			tags[i] = old.Tag
 			m.add(p.Bytes)
+
 			continue
 		}
+
 		g.Go(func() (err error) {
 			if p.Tag, err = move(parts, p); err != nil {
 				return err
 			}
+
 			tags[i] = p.Tag
+
 			return j.Add(parts, p)
 		})
 	}
+
 	return tags, cmp.Or(g.Wait(), ctx.Err())
 }
 
@@ -49,14 +55,17 @@ func (s *remote) persist(ctx context.Context, moved func() int64, step func() er
 	const mostFailures = 6
 	for failures, before := 0, moved(); ; failures++ {
 		err := step()
+
 		now := moved()
 		if now > before {
 			failures = 0
 			before = now
 		}
+
 		if !isTransient(err) || now == 0 || failures == mostFailures-1 || ctx.Err() != nil {
 			return err
 		}
+
 		pause := time.NewTimer(s.limits.pause << failures)
 		select {
 		case <-pause.C:
@@ -69,6 +78,7 @@ func (s *remote) persist(ctx context.Context, moved func() int64, step func() er
 
 func isTransient(err error) bool {
 	r := store.ReasonOf(err)
+
 	return r == store.ReasonUnreachable ||
 		r == store.ReasonTimeout ||
 		r == store.ReasonUnavailable ||
@@ -92,5 +102,6 @@ func (m *meter) add(n int64) {
 func (m *meter) total() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.done
 }

@@ -68,12 +68,14 @@ func (a *answer) brief() string {
 	if plain.MatchString(a.Code) {
 		return fmt.Sprintf("%d %s", a.status, a.Code)
 	}
+
 	return fmt.Sprint(a.status)
 }
 
 func (p place) reason(op operation, a *answer) store.Reason {
 	forbidden := a.status == http.StatusForbidden || a.status == http.StatusUnauthorized
 	changes := op.right == write || op.right == remove
+
 	switch {
 	case wantsTLS.MatchString(a.text), a.Code == "AccountRequiresHttps":
 		return store.ReasonProtocol
@@ -84,11 +86,13 @@ func (p place) reason(op operation, a *answer) store.Reason {
 	case a.Code == "AuthorizationHeaderMalformed" && (a.Region != "" || a.says("region", "scope")):
 		return store.ReasonRegion
 	}
+
 	for reason, known := range codes {
 		if slices.Contains(known, a.Code) {
 			return reason
 		}
 	}
+
 	switch {
 	case changes && a.says("object lock", "worm protected"):
 		return store.ReasonLocked
@@ -109,6 +113,7 @@ func (p place) reason(op operation, a *answer) store.Reason {
 	case a.Code == "":
 		return store.ReasonProtocol
 	}
+
 	return store.ReasonOther
 }
 
@@ -137,6 +142,7 @@ func (p place) refused(op operation, a *answer) *store.Error {
 			return failure(r, "set store.s3.region to "+a.Region,
 				"%s in %s is in the region %s", bucket, host, a.Region)
 		}
+
 		return failure(r, "set store.s3.region to the region of the bucket",
 			"%s refuses the region for %s (%s)", host, bucket, a.brief())
 	case store.ReasonFull:
@@ -150,6 +156,7 @@ func (p place) refused(op operation, a *answer) *store.Error {
 			return failure(r, "delete the snapshots of the blob, or break its lease",
 				"%s in %s has snapshots or a lease (%s)", op.key, host, a.brief())
 		}
+
 		return failure(r, "keep backup.retentionDays above the period of the lock",
 			"%s in %s is protected by a lock", op.key, host)
 	case store.ReasonArchived:
@@ -167,11 +174,13 @@ func (p place) refused(op operation, a *answer) *store.Error {
 				"check the free space of the store, the quota of the bucket, and that it is not read-only",
 				"%s fails to write to %s (%s)", host, bucket, a.brief())
 		}
+
 		return failure(r, "check the health of the store", "%s is failing or overloaded (%s)", host, a.brief())
 	case store.ReasonProtocol:
 		if wantsTLS.MatchString(a.text) || a.Code != "" {
 			return failure(r, "write "+p.addressField()+" with https://", "%s requires TLS", host)
 		}
+
 		return failure(r, "check the host and the port in "+p.addressField(),
 			"%s does not answer like %s (%s)", host, p.choose("an S3 store", "Azure Blob Storage"), a.brief())
 	default:
@@ -182,6 +191,7 @@ func (p place) refused(op operation, a *answer) *store.Error {
 				"%s no longer has the uploaded parts of %s (%s)", host, op.key, a.brief())
 		}
 	}
+
 	return failure(store.ReasonOther, "look for this code in the store's documentation and log",
 		"%s refuses to %s %s (%s)", host, op.verb, bucket, a.brief())
 }
@@ -198,9 +208,11 @@ func (p place) wrongKey(a *answer) *store.Error {
 	case a.Code == "SignatureDoesNotMatch":
 		remedy = "correct AWS_SECRET_ACCESS_KEY in " + p.origin()
 	}
+
 	if a.Code == "AuthorizationFailure" {
 		remedy += ", or allow the cluster in the network rules of the storage account"
 	}
+
 	return failure(store.ReasonKey, remedy, "%s refuses %s (%s)", p.host(), p.user(), a.brief())
 }
 
@@ -217,6 +229,7 @@ func (p place) grant(r right, a *answer) string {
 		return "put a SAS token for the container with the permissions r, w, d and l in " + p.origin() +
 			"; this request needs " + r.sas
 	}
+
 	return "give the identity the role Storage Blob Data Contributor on the container"
 }
 
@@ -227,10 +240,12 @@ func (p place) sasPeriod(now time.Time) string {
 		if end, err := time.Parse(layout, q.Get("se")); err == nil && now.After(end) {
 			return "expired at " + humanize.RFC3339(end)
 		}
+
 		if start, err := time.Parse(layout, q.Get("st")); err == nil && !now.IsZero() && now.Before(start) {
 			return "is not valid before " + humanize.RFC3339(start)
 		}
 	}
+
 	return ""
 }
 
@@ -243,5 +258,6 @@ func skew(a *answer) string {
 	case a.ahead > 0:
 		return fmt.Sprintf("is %s behind", humanize.Age(off))
 	}
+
 	return fmt.Sprintf("is %s ahead of", humanize.Age(off))
 }

@@ -43,6 +43,7 @@ func (c content) version() string {
 	if strings.HasPrefix(c.etag, "W/") {
 		return ""
 	}
+
 	return c.etag
 }
 
@@ -69,10 +70,12 @@ func (s *remote) do(
 	requests func(context.Context) error,
 ) error {
 	c := &call{silence: silence, lists: op.right == list}
+
 	err := requests(context.WithValue(ctx, callKey{}, c))
 	if err == nil {
 		return nil
 	}
+
 	var own ownError
 	switch {
 	case errors.As(err, &own):
@@ -82,6 +85,7 @@ func (s *remote) do(
 	case ctx.Err() != nil:
 		return expired{s.explain(op, c, errors.Join(err, ctx.Err()))}
 	}
+
 	return s.explain(op, c, err)
 }
 
@@ -90,8 +94,10 @@ func (s *remote) small(ctx context.Context, op operation, requests func(context.
 	if err := store.CheckKey(op.key); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.limits.call)
 	defer cancel()
+
 	return s.do(ctx, op, s.limits.silence, requests)
 }
 
@@ -121,16 +127,19 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 			return err
 		}
 		defer c.Close()
+
 		if c.length <= limit {
 			if data, err = io.ReadAll(io.LimitReader(c, max(limit, limit+1))); err != nil || int64(len(data)) <= limit {
 				return err
 			}
 		}
+
 		return ownError{store.TooLarge(s.host(), key, limit)}
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	return data, nil
 }
 
@@ -142,10 +151,13 @@ func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err erro
 	if err != nil {
 		return store.Object{}, err
 	}
+
 	if o.Cold {
 		return store.Object{}, store.Archived(s.host(), key)
 	}
+
 	o.Key = key
+
 	return o, nil
 }
 
@@ -156,6 +168,7 @@ func (s *remote) Delete(ctx context.Context, key string) error {
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
+
 	return err
 }
 
@@ -164,22 +177,26 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 	if q.StartAfter > q.Prefix {
 		whole.StartAfter = s.prefix + q.StartAfter
 	}
+
 	return func(yield func(store.Object, error) bool) {
 		err := s.do(ctx, operation{right: list, key: q.Prefix}, s.limits.silence, func(ctx context.Context) error {
 			for o, err := range s.backend.list(ctx, whole) {
 				if err != nil {
 					return err
 				}
+
 				// An object whose key ends with "/" is how some consoles mark a folder.
 				rest, ok := strings.CutPrefix(o.Key, whole.Prefix)
 				if !ok || strings.HasSuffix(o.Key, "/") != q.Folders || (q.Folders && rest == "") {
 					continue
 				}
+
 				o.Key = o.Key[len(s.prefix):]
 				if o.Key > q.StartAfter && !yield(o, nil) {
 					return nil
 				}
 			}
+
 			return ctx.Err() // the S3 client ends a listing silently when the context ends
 		})
 		if err != nil {
@@ -195,5 +212,6 @@ func (s *remote) AbortUploads(ctx context.Context, prefix string, before time.Ti
 		n, err = s.backend.abortUploads(ctx, s.prefix+prefix, before)
 		return err
 	})
+
 	return n, err
 }

@@ -23,6 +23,7 @@ import (
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,24 +105,31 @@ func TestResumeDownload(t *testing.T) {
 					err := transfer.Direct{Store: s}.Download(
 						t.Context(), "a", file, transfer.Content{Bytes: store.PartBytes + 1}, nil,
 					)
+
 					return int(requests.Load()), err
 				}
 				_, err := download(atLastRange(http.NotFound))
 				wantFailure(t, err, store.ReasonProtocol, "")
 				os.Remove(file + c.lose)
+
 				requests, err := download(c.then)
 				if c.reason != "" {
 					wantFailure(t, err, c.reason, "changed on its way")
+
 					if left, _ := filepath.Glob(file + "*"); len(left) > 0 {
 						t.Errorf("left: %v", left)
 					}
+
 					return
 				}
+
 				must(t, err)
+
 				if got, _ := os.ReadFile(file); requests > c.requests || !bytes.Equal(got, twoVersions()[c.version]) {
 					t.Errorf("%d bytes after %d requests; want version %d after at most %d",
 						len(got), requests, c.version, c.requests)
 				}
+
 				if c.version == 0 {
 					if requests, err = download(c.then); requests != 1 || err != nil {
 						t.Errorf("the complete file costs %d requests, %v", requests, err)
@@ -146,6 +154,7 @@ func TestDownload_DoesNotContinueWithoutAVersion(t *testing.T) {
 // This store can neither list nor abort uploads. It takes all parts, and refuses to join them a number of times.
 func TestResumeUpload(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		code              string
 		refusals, uploads int
@@ -200,14 +209,17 @@ func TestResumeUpload(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "a")
 			data := storetest.Bytes(2500)
 			must(t, os.WriteFile(file, data, 0o600))
+
 			for range c.refusals {
 				if _, err := mover.Upload(t.Context(), file, "a", nil); !strings.Contains(fmt.Sprint(err), c.code) {
 					t.Fatal(err)
 				}
 			}
+
 			if c.between != nil {
 				must(t, c.between(file))
 			}
+
 			got, err := mover.Upload(t.Context(), file, "a", nil)
 			if err != nil ||
 				got.SHA256 != fmt.Sprintf("%x", sha256.Sum256(data)) ||
@@ -230,10 +242,12 @@ func TestAbortUploads_SparesLiveOnes(t *testing.T) {
 			w.WriteHeader(http.StatusNoContent)
 		case id == "":
 			fmt.Fprint(w, "<ListMultipartUploadsResult>")
+
 			for id, age := range map[string]int{"live": 9, "idle": 3, "hidden": 6, "hidden-old": 8} {
 				fmt.Fprintf(w, "<Upload><Key>a</Key><UploadId>%s</UploadId><Initiated>%s</Initiated></Upload>", id,
 					daysAgo(age))
 			}
+
 			fmt.Fprint(w, "</ListMultipartUploadsResult>")
 		case strings.HasPrefix(id, "hidden"):
 			refuse(w, 403, "AccessDenied", "")
@@ -244,11 +258,13 @@ func TestAbortUploads_SparesLiveOnes(t *testing.T) {
 				daysAgo(map[bool]int{true: 2}[first || id == "idle"]))
 		}
 	})
+
 	n, err := mustOpen(t, inS3(url), noEnv).AbortUploads(t.Context(), "", time.Now().AddDate(0, 0, -1))
 	var got []string
 	for range n {
 		got = append(got, <-aborted)
 	}
+
 	if slices.Sort(got); err != nil || !slices.Equal(got, []string{"hidden-old", "idle"}) {
 		t.Errorf("aborted %q, %v", got, err)
 	}

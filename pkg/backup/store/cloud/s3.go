@@ -36,10 +36,12 @@ var addressingStyles = map[string]minio.BucketLookupType{
 
 func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *identity) (*s3, error) {
 	const field, example = "store.s3.endpoint", "https://s3.example.com:9000"
+
 	u, err := parseAddress(cmp.Or(l.Endpoint, "https://s3.amazonaws.com"), field, example)
 	if err != nil {
 		return nil, err
 	}
+
 	style, known := addressingStyles[l.AddressingStyle]
 	switch {
 	case u.Path != "":
@@ -50,12 +52,14 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 	case s3utils.CheckValidBucketName(l.Bucket) != nil:
 		return nil, invalid(fmt.Sprintf("%q is not a valid name for a bucket", l.Bucket), "correct store.s3.bucket")
 	}
+
 	keys := credentials.NewStaticV4(c.AccessKeyID, c.SecretAccessKey, c.SessionToken)
 	if c.AccessKeyID == "" {
 		if keys, err = id.aws(l.Region); err != nil {
 			return nil, err
 		}
 	}
+
 	client, err := minio.NewCore(u.Host, &minio.Options{
 		Creds:        keys,
 		Secure:       u.Scheme == "https",
@@ -67,9 +71,11 @@ func newS3(l backup.S3, c backup.Credentials, transport http.RoundTripper, id *i
 	if err != nil {
 		return nil, invalid(field+" does not have a valid host name", "write "+field+" like "+example)
 	}
+
 	// The client would replace each of Amazon's hosts with its dual-stack name, which the private DNS of a VPC endpoint
 	// and a firewall's list of hosts do not cover.
 	client.SetS3EnableDualstack(strings.Contains(u.Host, "dualstack"))
+
 	return &s3{client: client, bucket: l.Bucket}, nil
 }
 
@@ -78,6 +84,7 @@ func (s *s3) put(ctx context.Context, key string, body *part) error {
 	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(),
 		base64.StdEncoding.EncodeToString(body.md5), "",
 		minio.PutObjectOptions{DisableContentSha256: true})
+
 	return err
 }
 
@@ -88,7 +95,9 @@ func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, e
 	} else if offset > 0 {
 		o.Set("Range", fmt.Sprintf("bytes=%d-", offset))
 	}
+
 	body, info, header, err := s.client.GetObject(ctx, s.bucket, key, o)
+
 	return content{ReadCloser: body, length: info.Size, etag: info.ETag, span: header.Get("Content-Range")}, err
 }
 
@@ -103,9 +112,12 @@ func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {
 		if err != nil {
 			return store.Object{}, err
 		}
+
 		_ = body.Close()
+
 		return objectOf(found), nil
 	}
+
 	return objectOf(info), err
 }
 
@@ -139,8 +151,10 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 					s.listV1.Store(true)
 					o.UseV1 = true
 					again = true
+
 					break
 				}
+
 				if !yield(store.Object{
 					Key:      info.Key,
 					Size:     info.Size,
@@ -176,19 +190,23 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 		} else if err != nil {
 			return aborted, err
 		}
+
 		for _, u := range page.Uploads {
 			if !s.idle(ctx, u, before) {
 				continue
 			}
+
 			if err := s.abort(ctx, u.Key, u.UploadID); err == nil {
 				aborted++
 			} else if minio.ToErrorResponse(err).Code != minio.NoSuchUpload {
 				return aborted, err
 			}
 		}
+
 		if !page.IsTruncated || (page.NextKeyMarker == key && page.NextUploadIDMarker == id) {
 			return aborted, nil
 		}
+
 		key = page.NextKeyMarker
 		id = page.NextUploadIDMarker
 	}
@@ -209,8 +227,10 @@ func (s *s3) idle(ctx context.Context, u minio.ObjectMultipartInfo, since time.T
 		case !page.IsTruncated || page.NextPartNumberMarker <= marker:
 			return !u.Initiated.IsZero() || marker+len(page.ObjectParts) > 0
 		}
+
 		marker = page.NextPartNumberMarker
 	}
+
 	return false
 }
 
@@ -221,6 +241,7 @@ func (s *s3) begin(ctx context.Context, key string) (string, error) {
 func (s *s3) putPart(ctx context.Context, key, id string, number int, body *part) (string, error) {
 	p, err := s.client.PutObjectPart(ctx, s.bucket, key, id, number+1, body, body.section.Size(),
 		minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(body.md5), DisableContentSha256: true})
+
 	return p.ETag, err
 }
 
@@ -229,7 +250,9 @@ func (s *s3) finish(ctx context.Context, key, id string, tags []string) error {
 	for i, tag := range tags {
 		parts[i] = minio.CompletePart{PartNumber: i + 1, ETag: tag}
 	}
+
 	_, err := s.client.CompleteMultipartUpload(ctx, s.bucket, key, id, parts, minio.PutObjectOptions{})
+
 	return err
 }
 
@@ -242,5 +265,6 @@ func s3Refusal(err error) *answer {
 	if e := minio.ToErrorResponse(err); e.Code != "" && e.StatusCode == http.StatusOK {
 		return &answer{status: e.StatusCode, Code: e.Code, Message: e.Message}
 	}
+
 	return nil
 }

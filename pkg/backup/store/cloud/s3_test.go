@@ -17,6 +17,7 @@ func (h *hostRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestS3_UsesAmazonsDualStackHostsOnlyIfTheEndpointIsOne(t *testing.T) {
 	t.Parallel()
+
 	for endpoint, want := range map[string]string{
 		"":                                   "sql.s3.eu-west-1.amazonaws.com",
 		"https://s3.eu-west-1.amazonaws.com": "sql.s3.eu-west-1.amazonaws.com",
@@ -24,10 +25,12 @@ func TestS3_UsesAmazonsDualStackHostsOnlyIfTheEndpointIsOne(t *testing.T) {
 	} {
 		var seen hostRecorder
 		keys := backup.Credentials{AccessKeyID: "id", SecretAccessKey: "hush"}
+
 		s, err := newS3(backup.S3{Bucket: "sql", Region: "eu-west-1", Endpoint: endpoint}, keys, &seen, &identity{})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := s.remove(t.Context(), "key"); err != nil || seen.host != want {
 			t.Errorf("endpoint %q: got %s, %v; want %s", endpoint, seen.host, err, want)
 		}

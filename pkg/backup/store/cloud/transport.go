@@ -32,11 +32,14 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 		if err != nil {
 			return nil, err
 		}
+
 		if config.RootCAs, err = x509.SystemCertPool(); err != nil {
 			config.RootCAs = x509.NewCertPool()
 		}
+
 		config.RootCAs.AppendCertsFromPEM([]byte(pem))
 	}
+
 	env := func(name string) string { return cmp.Or(getenv(name), getenv(strings.ToLower(name))) }
 	proxy := (&httpproxy.Config{
 		HTTPProxy:  env("HTTP_PROXY"),
@@ -49,6 +52,7 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 			if isOnNode(r.URL.Hostname()) {
 				return nil, nil
 			}
+
 			return proxy(r.URL)
 		},
 		DialContext:           (&net.Dialer{Timeout: connectTimeout}).DialContext,
@@ -95,33 +99,43 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !ok {
 		c = &call{silence: defaultLimits.silence}
 	}
+
 	caller := r.Context()
 	ctx, cancel := context.WithCancelCause(caller)
 	watchdog := time.AfterFunc(c.silence, func() { cancel(errStalled) })
+
 	r = r.Clone(ctx)
 	sent := &requestBody{ReadCloser: r.Body, moved: func() { watchdog.Reset(c.silence) }}
 	if r.Body != nil && r.Body != http.NoBody {
 		r.Body = sent
 	}
+
 	if r.ContentLength > 1<<20 {
 		// Otherwise a refusal can look like a broken connection.
 		r.Header.Set("Expect", "100-continue")
 	}
+
 	resp, err := w.next.RoundTrip(r)
 	sent.detach(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
+
 	if err != nil {
 		if errors.Is(context.Cause(ctx), errStalled) {
 			err = errStalled
 		}
+
 		if caller.Err() == nil {
 			c.refusal = nil
 			c.failure = err
 		}
+
 		cancel(nil)
+
 		return nil, err
 	}
+
 	c.refusal = nil
+
 	c.failure = nil
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
 	if resp.StatusCode >= 300 {
@@ -132,6 +146,7 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	} else if c.lists && !r.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}
+
 	return resp, nil
 }
 
@@ -144,10 +159,12 @@ func requireListing(resp *http.Response) *http.Response {
 	if head, _ := buffered.Peek(1 << 10); !listing.Match(head) { // the call has the error of the read
 		body = strings.NewReader("<")
 	}
+
 	resp.Body = struct {
 		io.Reader
 		io.Closer
 	}{Reader: body, Closer: resp.Body}
+
 	return resp
 }
 
@@ -155,17 +172,20 @@ func requireListing(resp *http.Response) *http.Response {
 func readAnswer(resp *http.Response, now time.Time) *answer {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status is enough if the body is cut short
 	_ = resp.Body.Close()
+
 	resp.Body = io.NopCloser(bytes.NewReader(body))
 	a := &answer{status: resp.StatusCode}
 	if xml.Unmarshal(body, a) != nil {
 		a.text = string(body[:min(len(body), 1<<10)])
 	}
+
 	a.Code = cmp.Or(a.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
 	a.Region = cmp.Or(a.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		a.date = date
 		a.ahead = date.Sub(now)
 	}
+
 	return a
 }
 
@@ -179,11 +199,14 @@ type requestBody struct {
 func (b *requestBody) Read(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.failed {
 		return 0, io.ErrClosedPipe
 	}
+
 	n, err := b.ReadCloser.Read(p)
 	b.moved()
+
 	return n, err
 }
 
@@ -208,12 +231,15 @@ func (b *responseBody) Read(p []byte) (int, error) {
 	b.watchdog.Reset(b.call.silence)
 	n, err := b.ReadCloser.Read(p)
 	b.watchdog.Stop()
+
 	if err != nil && !errors.Is(err, io.EOF) {
 		if errors.Is(context.Cause(b.ctx), errStalled) {
 			err = errStalled
 		}
+
 		b.call.failure = err
 	}
+
 	return n, err
 }
 

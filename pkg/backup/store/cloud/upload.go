@@ -47,7 +47,9 @@ func (s *remote) ResumeUpload(
 	if err := store.CheckKey(key); err != nil {
 		return err
 	}
+
 	op := operation{right: write, key: key}
+
 	m := &meter{progress: progress}
 	each := partSize(size, s.limits.partSize)
 	if size <= each {
@@ -55,6 +57,7 @@ func (s *remote) ResumeUpload(
 			return send(from, 0, size, m, func(p *part) error { return s.backend.put(ctx, s.prefix+key, p) })
 		})
 	}
+
 	id, _ := j.Recorded()
 	if id == "" {
 		err := s.small(ctx, op, func(ctx context.Context) (err error) {
@@ -65,16 +68,19 @@ func (s *remote) ResumeUpload(
 			return err
 		}
 	}
+
 	tags, err := moveParts(ctx, size, each, j, m, func(ctx context.Context, p store.Part) (tag string, err error) {
 		err = send(from, p.Offset, p.Bytes, m, func(body *part) error {
 			return s.persist(ctx, m.total, func() error {
 				body.rewind()
+
 				return s.do(ctx, op, s.limits.silence, func(ctx context.Context) (err error) {
 					tag, err = s.backend.putPart(ctx, s.prefix+key, id, int(p.Offset/each), body)
 					return err
 				})
 			})
 		})
+
 		return tag, err
 	})
 	if err == nil {
@@ -83,11 +89,13 @@ func (s *remote) ResumeUpload(
 			return s.backend.finish(ctx, s.prefix+key, id, tags)
 		})
 	}
+
 	if err != nil && ctx.Err() == nil && s.hopeless(ctx, key, j, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
 		defer cancel()
 		_, _ = j.Begin(""), s.backend.abort(ctx, s.prefix+key, id) // AbortUploads finds what is left
 	}
+
 	return err
 }
 
@@ -122,12 +130,15 @@ func send(from io.ReaderAt, offset, size int64, m *meter, put func(*part) error)
 	} else if err != nil {
 		return ownError{err}
 	}
+
 	p.md5 = sum.Sum(nil)
 	p.rewind()
+
 	err := put(p)
 	if err != nil && p.failure != nil {
 		return ownError{p.failure}
 	}
+
 	return err
 }
 
@@ -140,9 +151,11 @@ func (p *part) Read(b []byte) (int, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		p.failure = err
 	}
+
 	if at, _ := p.Seek(0, io.SeekCurrent); at > p.counted {
 		p.meter.add(at - p.counted)
 		p.counted = at
 	}
+
 	return n, err
 }

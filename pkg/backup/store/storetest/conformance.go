@@ -42,11 +42,13 @@ func Conformance(t *testing.T, large int, open func(*testing.T) store.Store) {
 func Bytes(n int) []byte {
 	data := make([]byte, n)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(data)
+
 	return data
 }
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,11 +56,13 @@ func must(t *testing.T, err error) {
 
 func wantKeys(t *testing.T, s store.Store, q store.Query, want ...string) {
 	t.Helper()
+
 	var got []string
 	for o, err := range s.List(t.Context(), q) {
 		must(t, err)
 		got = append(got, o.Key)
 	}
+
 	if !slices.Equal(got, want) {
 		t.Errorf("%+v lists %q, want %q", q, got, want)
 	}
@@ -74,18 +78,22 @@ func smallObjects(t *testing.T, s store.Store) {
 		"odd/a b+c%20&é]#?": "odd",
 	} {
 		must(t, s.Put(ctx, key, []byte(text)))
+
 		got, err := s.Get(ctx, key, int64(len(text)))
 		if err != nil || string(got) != text {
 			t.Errorf("%s is %q, %v; want %q", key, got, err, text)
 		}
+
 		o, err := s.Stat(ctx, key)
 		if err != nil || o.Key != key || o.Size != int64(len(text)) || o.Modified.IsZero() {
 			t.Errorf("%s is described as %+v, %v", key, o, err)
 		}
 	}
+
 	if _, err := s.Get(ctx, "orders", 4); store.ReasonOf(err) != store.ReasonTooLarge {
 		t.Errorf("5 bytes with a limit of 4: %v", err)
 	}
+
 	must(t, s.Delete(ctx, "orders"))
 	wantKeys(t, s, store.Query{}, "Orders", "a/b.json", "empty", "odd/a b+c%20&é]#?")
 }
@@ -93,6 +101,7 @@ func smallObjects(t *testing.T, s store.Store) {
 func missing(t *testing.T, s store.Store) {
 	ctx := t.Context()
 	_, get := s.Get(ctx, "a/none", 1)
+
 	_, stat := s.Stat(ctx, "a/none")
 	_, download := s.Download(ctx, "a/none", io.Discard, nil)
 	for i, err := range []error{get, stat, download} {
@@ -100,6 +109,7 @@ func missing(t *testing.T, s store.Store) {
 			t.Errorf("call %d: %v, want ErrNotFound", i, err)
 		}
 	}
+
 	must(t, s.Delete(ctx, "a/none"))
 	wantKeys(t, s, store.Query{Prefix: "a/"})
 }
@@ -109,6 +119,7 @@ func listing(t *testing.T, s store.Store) {
 	for _, key := range slices.Backward(keys) {
 		must(t, s.Put(t.Context(), key, []byte(key)))
 	}
+
 	wantKeys(t, s, store.Query{}, keys...)
 	wantKeys(t, s, store.Query{Prefix: "c/db1/"}, keys[:4]...)
 	wantKeys(t, s, store.Query{Prefix: "c/db1/l/1"}, keys[1:3]...)
@@ -123,10 +134,12 @@ func listing(t *testing.T, s store.Store) {
 	wantKeys(t, s, store.Query{Prefix: "c/", Folders: true}, "c/db1/", "c/db2/")
 	wantKeys(t, s, store.Query{Prefix: "c/db", Folders: true}, "c/db1/", "c/db2/")
 	wantKeys(t, s, store.Query{Prefix: "c/", StartAfter: "c/db1/", Folders: true}, "c/db2/")
+
 	for o, err := range s.List(t.Context(), store.Query{}) {
 		if err != nil || o.Size != int64(len(o.Key)) || o.Modified.IsZero() {
 			t.Errorf("listed %+v, %v", o, err)
 		}
+
 		break
 	}
 }
@@ -134,6 +147,7 @@ func listing(t *testing.T, s store.Store) {
 func badKeys(t *testing.T, s store.Store) {
 	for _, key := range []string{"", "/a", "a/", "a//b", "../a", "a/./b", "a\\b", "a\nb"} {
 		_, get := s.Get(t.Context(), key, 1)
+
 		_, download := s.Download(t.Context(), key, io.Discard, nil)
 		upload := s.Upload(t.Context(), key, bytes.NewReader(nil), 0, nil)
 		for i, err := range []error{get, download, upload, s.Put(t.Context(), key, nil), s.Delete(t.Context(), key)} {
@@ -148,10 +162,12 @@ func badKeys(t *testing.T, s store.Store) {
 func canceled(t *testing.T, s store.Store) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	var list error
 	for _, err := range s.List(ctx, store.Query{}) {
 		list = err
 	}
+
 	if put := s.Put(ctx, "a", nil); !errors.Is(put, context.Canceled) || !errors.Is(list, context.Canceled) {
 		t.Errorf("Put: %v; List: %v", put, list)
 	}
@@ -166,11 +182,13 @@ func transfers(t *testing.T, s store.Store, large int) {
 			if done < seen {
 				t.Errorf("progress fell from %d to %d", seen, done)
 			}
+
 			seen = done
 		}
 		must(t, s.Upload(t.Context(), key, bytes.NewReader(data), int64(size), progress))
 		uploaded := seen
 		seen = 0
+
 		var got bytes.Buffer
 		n, err := s.Download(t.Context(), key, &got, progress)
 		if want := int64(size); err != nil ||
@@ -181,6 +199,7 @@ func transfers(t *testing.T, s store.Store, large int) {
 			t.Errorf("%d bytes: %d came back, %v; progress ended at %d and %d", size, n, err, uploaded, seen)
 		}
 	}
+
 	if _, err := s.Download(t.Context(), "data/1000", brokenDisk{}, nil); !errors.Is(err, errDisk) {
 		t.Errorf("a download to a broken disk: %v", err)
 	}
@@ -198,13 +217,16 @@ func failedUpload(t *testing.T, s store.Store, large int) {
 		if err := s.Upload(t.Context(), "a", brokenDisk{}, size, nil); !errors.Is(err, errDisk) {
 			t.Errorf("%d bytes from a broken disk: %v", size, err)
 		}
+
 		if err := s.Upload(
 			t.Context(), "a", bytes.NewReader(make([]byte, 10)), size, nil,
 		); !errors.Is(err, io.ErrUnexpectedEOF) {
 			t.Errorf("%d bytes from a source of 10: %v", size, err)
 		}
 	}
+
 	wantKeys(t, s, store.Query{})
+
 	if n, err := s.AbortUploads(t.Context(), "", time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)); n != 0 || err != nil {
 		t.Errorf("%d uploads were left, %v", n, err)
 	}

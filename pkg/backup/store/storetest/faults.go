@@ -71,6 +71,7 @@ func (m *Memory) SetFaults(f Faults) {
 func (m *Memory) Requests() Requests {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.requests
 }
 
@@ -88,24 +89,30 @@ func (m *Memory) request(ctx context.Context, op Op, key string, size int64) err
 			return err
 		}
 	}
+
 	if delay := m.count(op, size); delay > 0 {
 		timer := time.NewTimer(delay)
 		defer timer.Stop()
+
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
 		}
 	}
+
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+
 	_, missing := m.find(key)
+
 	return m.currentFaults().of(op, key, missing == nil)
 }
 
 func (m *Memory) currentFaults() Faults {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.faults
 }
 
@@ -114,6 +121,7 @@ func (m *Memory) answer(op Op, key string) error {
 	if f := m.currentFaults(); f.LoseAnswer != nil && f.LoseAnswer(op, key) {
 		return &store.Error{Reason: store.ReasonTimeout, Message: Host + " does not answer"}
 	}
+
 	return nil
 }
 
@@ -123,11 +131,13 @@ func (f Faults) listed(page []store.Object) []store.Object {
 	for i := range page {
 		page[i].Cold = f.Cold != nil && f.Cold(page[i].Key)
 	}
+
 	if f.Unordered {
 		slices.SortStableFunc(page, func(a, b store.Object) int {
 			return cmp.Compare(crc32.ChecksumIEEE([]byte(a.Key)), crc32.ChecksumIEEE([]byte(b.Key)))
 		})
 	}
+
 	return page
 }
 
@@ -145,9 +155,11 @@ func (m *Memory) count(op Op, size int64) (delay time.Duration) {
 		OpDelete:   &r.Delete,
 		OpAbort:    &r.Abort,
 	}[op]++
+
 	if rate := m.faults.BytesPerSecond; rate > 0 {
 		delay = time.Duration(float64(size) / float64(rate) * float64(time.Second))
 	}
+
 	return delay + m.faults.Latency
 }
 
@@ -179,5 +191,6 @@ func (f Faults) of(op Op, key string, exists bool) error {
 	case f.Before != nil:
 		return f.Before(op, key)
 	}
+
 	return nil
 }

@@ -50,6 +50,7 @@ func New() *Memory { return &Memory{} }
 func (m *Memory) Keys() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return slices.Clone(m.keys())
 }
 
@@ -63,14 +64,17 @@ func (m *Memory) Peek(key string) ([]byte, bool) {
 func (m *Memory) Poke(key string, data []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.objects == nil {
 		m.objects = map[string]object{}
 	}
+
 	if _, ok := m.objects[key]; ok {
 		m.requests.Overwrites++
 	} else {
 		m.sorted = nil
 	}
+
 	m.objects[key] = object{
 		data:     bytes.Clone(data),
 		modified: time.Now(),
@@ -89,6 +93,7 @@ func (m *Memory) size(o object) int64 {
 	if m.Length != nil {
 		return m.Length(o.data)
 	}
+
 	return int64(len(o.data))
 }
 
@@ -96,16 +101,19 @@ func (m *Memory) keys() []string {
 	if m.sorted == nil {
 		m.sorted = slices.Sorted(maps.Keys(m.objects))
 	}
+
 	return m.sorted
 }
 
 func (m *Memory) find(key string) (object, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	o, ok := m.objects[key]
 	if !ok {
 		return o, store.NotFound(Host, key)
 	}
+
 	return o, nil
 }
 
@@ -114,7 +122,9 @@ func (m *Memory) Put(ctx context.Context, key string, data []byte) error {
 	if err := m.request(ctx, OpPut, key, int64(len(data))); err != nil {
 		return err
 	}
+
 	m.Poke(key, data)
+
 	return m.answer(OpPut, key)
 }
 
@@ -124,6 +134,7 @@ func (m *Memory) Get(ctx context.Context, key string, limit int64) ([]byte, erro
 	if int64(len(data)) > limit {
 		return nil, store.TooLarge(Host, key, limit)
 	}
+
 	return data, err
 }
 
@@ -132,6 +143,7 @@ func (m *Memory) read(ctx context.Context, op Op, key string) ([]byte, error) {
 	if err := m.request(ctx, op, key, int64(len(o.data))); err != nil {
 		return nil, err
 	}
+
 	return bytes.Clone(o.data), missing
 }
 
@@ -140,12 +152,15 @@ func (m *Memory) Upload(ctx context.Context, key string, from io.ReaderAt, size 
 	if err := m.request(ctx, OpUpload, key, size); err != nil {
 		return err
 	}
+
 	data := make([]byte, size)
 	if _, err := io.ReadFull(io.NewSectionReader(from, 0, size), data); err != nil {
 		return err
 	}
+
 	m.Poke(key, data)
 	progress.Report(size)
+
 	return m.answer(OpUpload, key)
 }
 
@@ -155,8 +170,10 @@ func (m *Memory) Download(ctx context.Context, key string, to io.Writer, progres
 	if err != nil {
 		return 0, err
 	}
+
 	n, err := to.Write(data)
 	progress.Report(int64(n))
+
 	return int64(n), err
 }
 
@@ -165,10 +182,12 @@ func (m *Memory) Stat(ctx context.Context, key string) (store.Object, error) {
 	if err := m.request(ctx, OpStat, key, 0); err != nil {
 		return store.Object{}, err
 	}
+
 	o, err := m.find(key)
 	if err != nil {
 		return store.Object{}, err
 	}
+
 	return store.Object{Key: key, Size: m.size(o), Modified: o.modified}, nil
 }
 
@@ -180,11 +199,13 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 				yield(store.Object{}, err)
 				return
 			}
+
 			var page []store.Object
 			page, more = m.page(q)
 			if more {
 				q.StartAfter = page[len(page)-1].Key
 			}
+
 			for _, o := range m.currentFaults().listed(page) {
 				if !yield(o, nil) {
 					return
@@ -197,6 +218,7 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	keys := m.keys()
 	first, _ := slices.BinarySearch(keys, max(q.Prefix, q.StartAfter))
 	for _, key := range keys[first:] {
@@ -204,23 +226,29 @@ func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
 		if !ok {
 			break
 		}
+
 		o := store.Object{Key: key, Size: m.size(m.objects[key]), Modified: m.objects[key].modified}
 		if q.Folders {
 			name, _, inFolder := strings.Cut(rest, "/")
 			if !inFolder {
 				continue
 			}
+
 			o = store.Object{Key: q.Prefix + name + "/"}
 		}
+
 		if o.Key <= q.StartAfter {
 			continue
 		}
+
 		if len(page) == pageSize {
 			return page, true
 		}
+
 		page = append(page, o)
 		q.StartAfter = o.Key
 	}
+
 	return page, false
 }
 
@@ -229,7 +257,9 @@ func (m *Memory) Delete(ctx context.Context, key string) error {
 	if err := m.request(ctx, OpDelete, key, 0); err != nil {
 		return err
 	}
+
 	m.Remove(key)
+
 	return m.answer(OpDelete, key)
 }
 

@@ -21,7 +21,9 @@ func TestMemory_CountsEachPageOfAListing(t *testing.T) {
 		keys = append(keys, fmt.Sprintf("%05d/a", i))
 		m.Poke(keys[i], nil)
 	}
+
 	wantKeys(t, m, store.Query{}, keys...)
+
 	if got := m.Requests(); got != (Requests{List: 3}) {
 		t.Errorf("counted %+v", got)
 	}
@@ -33,6 +35,7 @@ func TestMemory_IsSlowInVirtualTime(t *testing.T) {
 		begin := time.Now()
 		m.SetFaults(Faults{Latency: time.Minute, BytesPerSecond: 1})
 		must(t, m.Put(t.Context(), "a", Bytes(60)))
+
 		if took := time.Since(begin); took != 2*time.Minute {
 			t.Errorf("took %s", took)
 		}
@@ -44,6 +47,7 @@ func TestCheck_TellsFaultsApart(t *testing.T) {
 		if op == OpPut || op == OpDelete {
 			return &store.Error{Reason: store.ReasonLocked}
 		}
+
 		return nil
 	}
 	m := New()
@@ -59,10 +63,12 @@ func TestCheck_TellsFaultsApart(t *testing.T) {
 		{faults: Faults{}, want: "", onlyDeletes: false},
 	} {
 		m.SetFaults(c.faults)
+
 		if _, err := store.Check(t.Context(), m, "probe"); store.ReasonOf(err) != c.want ||
 			errors.Is(err, store.ErrCannotDelete) != c.onlyDeletes {
 			t.Errorf("%+v: %v", c.faults, err)
 		}
 	}
+
 	wantKeys(t, m, store.Query{})
 }

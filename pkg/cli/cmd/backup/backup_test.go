@@ -31,15 +31,18 @@ type outcome struct {
 // want checks the exit code, and that the output has each text, however its lines are broken.
 func (o outcome) want(t *testing.T, code exit.Code, texts ...string) outcome {
 	t.Helper()
+
 	all := strings.Join(strings.Fields(o.out+o.errOut), " ")
 	if o.code != code {
 		t.Errorf("exit %d, want %d\n%s%s", o.code, code, o.out, o.errOut)
 	}
+
 	for _, text := range texts {
 		if !strings.Contains(all, text) {
 			t.Errorf("want %q in\n%s%s", text, o.out, o.errOut)
 		}
 	}
+
 	return o
 }
 
@@ -47,13 +50,16 @@ func (o outcome) want(t *testing.T, code exit.Code, texts ...string) outcome {
 func run(t *testing.T, a *clitest.API, line string) outcome {
 	t.Helper()
 	s, _, out, errOut := iostreams.Test()
+
 	kubeconfig := t.TempDir() + "/none"
 	if a != nil {
 		kubeconfig = a.Kubeconfig(t, t.TempDir(), "prod")
 	}
+
 	code := cli.Execute(
 		t.Context(), cli.NewRoot("kubectl-mssql", s), s, append(strings.Fields(line), "--kubeconfig", kubeconfig),
 	)
+
 	return outcome{code: code, out: out.String(), errOut: errOut.String()}
 }
 
@@ -84,6 +90,7 @@ func cluster(t *testing.T, p *v1alpha1.BackupSpec) *clitest.API {
 		Data:       map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")},
 	})
 	a.React(func(_ string, u *unstructured.Unstructured) { set(t, u, int64(99), "status", "observedGeneration") })
+
 	return a
 }
 
@@ -95,10 +102,12 @@ func set(t *testing.T, u *unstructured.Unstructured, value any, path ...string) 
 
 func page(t *testing.T, a *clitest.API, pod, path string, v any) {
 	t.Helper()
+
 	text, err := json.Marshal(v)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a.Page(pod, v1alpha1.PortProbes, path, string(text))
 }
 
@@ -114,6 +123,7 @@ func reports(t *testing.T, a *clitest.API, pod string, level ag.Level, s *backup
 
 func unchanged(t *testing.T, a *clitest.API) {
 	t.Helper()
+
 	if w := a.Writes(); len(w) > 0 {
 		t.Errorf("wrote %v", w)
 	}
@@ -121,6 +131,7 @@ func unchanged(t *testing.T, a *clitest.API) {
 
 func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		line, result string
 		code         exit.Code
@@ -145,6 +156,7 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 				t.Errorf("the request is %v, %v", q, err)
 				return
 			}
+
 			set(t, u, map[string]any{
 				"id":      q.ID,
 				"result":  c.result,
@@ -152,6 +164,7 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 			}, "status", "lastRequest")
 		})
 		run(t, a, "backup create "+c.line).want(t, c.code, c.says)
+
 		if c.result == v1alpha1.RequestRunning {
 			a.Forget()
 			run(t, a, "backup create sales --wait=false").want(t, exit.OK)
@@ -159,6 +172,7 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 			unchanged(t, a)
 		}
 	}
+
 	a := cluster(t, nil)
 	run(t, a, "backup create sales").want(t, exit.Refused, "backup mode is External", "backup configure sales")
 	unchanged(t, a)
@@ -168,11 +182,13 @@ func place(bucket string) string {
 	s := v1alpha1.StoreSpec{
 		S3: &v1alpha1.S3StoreSpec{Bucket: bucket, Prefix: "prod", Endpoint: "https://s3.example.com"},
 	}
+
 	return s.Location().Digest()
 }
 
 func TestConfigure_ChecksAnotherBucketOfTheSameHost(t *testing.T) {
 	t.Parallel()
+
 	const command = "backup configure sales --backup-store s3://slq/prod --yes --timeout "
 	for timeout, c := range map[string]struct {
 		summary backup.Summary
@@ -197,6 +213,7 @@ func TestConfigure_ChecksAnotherBucketOfTheSameHost(t *testing.T) {
 
 func TestConfigure_WaitsForTheFirstBackups(t *testing.T) {
 	t.Parallel()
+
 	const flags = " --backup-store s3://sql/prod --backup-endpoint https://s3.example.com --backup-secret keys"
 	summary := func(waiting int, problems ...backup.Problem) *backup.Summary {
 		return &backup.Summary{
@@ -269,6 +286,7 @@ func TestConfigure_WaitsForTheFirstBackups(t *testing.T) {
 
 func TestConfigure_AsksBeforeItLosesAnything(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, policy())
 	for flags, says := range map[string]string{
 		"--backup-retention-days 7": "keep 30 days -> 7 days risk backups that only a restore to more than 7 days " +
@@ -280,10 +298,12 @@ func TestConfigure_AsksBeforeItLosesAnything(t *testing.T) {
 	} {
 		run(t, a, "backup configure sales "+flags).want(t, exit.NotConfirmed, says)
 	}
+
 	run(t, a,
 		"backup configure sales --backup-retention-days 7 --dry-run=server").want(t, exit.OK, "nothing was changed")
 	unchanged(t, a)
 	run(t, a, "backup configure sales --backup-retention-days 60").want(t, exit.OK, "accepted the policy")
+
 	spec, _, _ := unstructured.NestedMap(a.Get("sqlserveravailabilitygroups", "prod", "sales").Object, "spec", "backup")
 	if fmt.Sprint(spec["retentionDays"]) != "60" || spec["store"] == nil {
 		t.Errorf("spec.backup is %v", spec)
@@ -300,6 +320,7 @@ func TestConfigure_ShowsThatTLSIsTurnedOff(t *testing.T) {
 
 func TestConfigure_FailsOnlyIfTheOperatorRejectsThePolicy(t *testing.T) {
 	t.Parallel()
+
 	for message, code := range map[string]exit.Code{
 		"Secret keys has no keys. The last valid backup policy stays in force": exit.Refused,
 		"cannot pull the image example.com/backups/mssql":                      exit.OK,
@@ -328,6 +349,7 @@ func TestConfigure_NoticesThatAnOlderCRDDropsThePolicy(t *testing.T) {
 
 func TestPolicy_MistakesAreCaughtBeforeAnythingIsWritten(t *testing.T) {
 	t.Parallel()
+
 	for _, verb := range []string{
 		"backup configure sales",
 		"create ag new --accept-eula",
@@ -355,6 +377,7 @@ func TestCreateServer_WritesThePolicyAndNamesTheNextStep(t *testing.T) {
 	run(t, a,
 		"create ag new --accept-eula --wait=false --backup-store s3://sql/prod --backup-secret keys "+
 			"--backup-exclude a:#b").want(t, exit.OK, "backup key new")
+
 	got, err := json.Marshal(a.Get(
 		"sqlserveravailabilitygroups", "prod", "new",
 	).Object["spec"].(map[string]any)["backup"])
@@ -362,6 +385,7 @@ func TestCreateServer_WritesThePolicyAndNamesTheNextStep(t *testing.T) {
 		string(got) != want {
 		t.Errorf("got %s, %v", got, err)
 	}
+
 	run(t, a,
 		"create instance bare --accept-eula --wait=false").want(
 		t, exit.OK, "no backups are taken", "backup configure bare",
@@ -373,23 +397,29 @@ func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
 	const key, reminder = "AGE-SECRET-KEY-1HUSH", "recovery key is not saved yet"
 	a := cluster(t, policy())
 	run(t, a, "backup key sales").want(t, exit.NotFound, "no recovery key in Secret sales-recovery")
+
 	for _, name := range []string{"sales", "deleted"} {
 		a.Add(t, &corev1.Secret{
 			ObjectMeta: named(name + "-recovery"),
 			Data:       map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(key)},
 		})
+
 		if o := run(t, a, "backup key "+name).want(t, exit.OK, "--saved"); o.out != key+"\n" ||
 			strings.Contains(o.errOut, key) {
 			t.Errorf("got %+v", o)
 		}
 	}
+
 	unchanged(t, a)
 	run(t, a, "status sales").want(t, exit.OK, reminder)
+
 	if o := run(t, a, "backup key sales --saved").want(t, exit.OK, "recorded as saved"); o.out != "" {
 		t.Errorf("--saved prints %q", o.out)
 	}
+
 	run(t, a, "status sales -o jsonpath={.backups.recoveryKeySaved}").want(t, exit.OK, "true")
 	a.Forbid("get", "secrets")
+
 	if o := run(t, a, "status sales").want(t, exit.OK); strings.Contains(o.out, "recovery") ||
 		strings.Contains(o.out, "secrets") {
 		t.Errorf("without the right to read Secrets:\n%s", o.out)
@@ -437,6 +467,7 @@ func TestOverview_NamesFailingBackups(t *testing.T) {
 			"reason": v1alpha1.ReasonBackupsFailing,
 		}}, "status", "conditions")
 	})
+
 	if o := run(t, a, "list").want(t, exit.OK); strings.Count(o.out, "backups failing") != 1 {
 		t.Errorf("got\n%s", o.out)
 	}
@@ -496,6 +527,7 @@ func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
 
 func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 	t.Parallel()
+
 	answer := func(origin string, p *backup.Problem) *backup.Access {
 		return &backup.Access{Checked: true, Origin: "Secret " + origin, Versioned: true, Problem: p}
 	}
@@ -537,6 +569,7 @@ func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 
 func TestANameIsGivenAndReleased(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, policy())
 	for _, flags := range []string{
 		"--name old",
@@ -547,6 +580,7 @@ func TestANameIsGivenAndReleased(t *testing.T) {
 	} {
 		run(t, a, "backup create sales "+flags).want(t, exit.Usage)
 	}
+
 	run(t, a, "backup release sales --name old --yes").want(t, exit.NotConfirmed)
 	unchanged(t, a)
 	a.React(func(_ string, u *unstructured.Unstructured) {

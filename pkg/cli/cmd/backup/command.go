@@ -32,6 +32,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		newKey(f, s),
 		newDelete(f, s),
 	)
+
 	return cmd
 }
 
@@ -50,9 +51,12 @@ func open(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, 
 	if err == nil && id != "" {
 		err = exit.With(exit.Usage, "backup list with the same --store shows the archives", archive.CheckID(id))
 	}
+
 	if err != nil {
 		return nil, nil, err
 	}
+
 	s, err := access.Open(spec)
+
 	return spec, s, err
 }

@@ -60,6 +60,7 @@ if it is, the command waits until all is encrypted, and otherwise it ends with t
 	}
 	o.AddTo(cmd, time.Hour)
 	o.policy.AddTo(cmd)
+
 	return cmd
 }
 
@@ -68,65 +69,82 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Usage, backups.SetUp(o.Factory.Program(), o.Name),
 			"expected at least one flag that begins with --backup- or --encrypt-")
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	server := backups.Of(&o.Call)
 	was := server.Spec.Backup
+
 	next, err := o.policy.Apply(o.Name, was)
 	if err != nil {
 		return err
 	}
+
 	spec := server.Spec.DeepCopy()
 	spec.Backup = next
 	if err := o.policy.ApplyEncryption(spec); err != nil {
 		return err
 	}
+
 	sameTDE := equality.Semantic.DeepEqual(server.Spec.Encryption, spec.Encryption)
 	if sameTDE && equality.Semantic.DeepEqual(was.Effective(), next.Effective()) {
 		r.Result = change.ResultAlreadySo
 		r.Message = o.Name + " already has this backup policy"
 		done(o.Streams, r.Message)
+
 		return nil
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	warnings, err := backups.CheckReferences(ctx, o.Client, o.Factory.Program(), o.Namespace, next.Effective().Store)
 	if err == nil && spec.Encrypts() {
 		err = installation.RequireRequestAPI(
 			ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption,
 		)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	store := next.Effective().Store
 	newStore := store != nil &&
 		(was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
 	p := plan(server, next, warnings, o.needsRestart(ctx, server, next))
 	o.planEncryption(ctx, p, server.Spec, spec, newStore)
+
 	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
 		s.Backup = next
 		s.Encryption = spec.Encryption
 	}); err != nil {
 		return err
 	}
+
 	r.Plan = p.Lines
 	r.Request = next
+
 	text, err := json.Marshal(next)
 	if err != nil {
 		return fmt.Errorf("write the policy: %w", err)
 	}
+
 	if !sameTDE {
 		text = fmt.Appendf(text, ", spec.encryption.databases: %q", spec.EncryptedDatabases())
 	}
+
 	if applied, err := o.Apply(r, p, "spec.backup: "+string(text), func() error {
 		return o.write(ctx, spec)
 	}); !applied {
 		return err
 	}
+
 	encrypts := spec.Encrypts() && (newStore || !sameTDE || was.Encrypts() != next.Encrypts())
+
 	return o.follow(ctx, r, newStore, store != nil && !newStore && origin(was.Store) != origin(store), encrypts)
 }
 
@@ -136,13 +154,16 @@ func (o *configureOptions) write(ctx context.Context, next *v1alpha1.ServerSpec)
 	err := o.PatchServer(ctx, "change the backup policy of", func(s server.View) error {
 		stored = s.ServerSpec()
 		stored.Backup, stored.Encryption = next.Backup.DeepCopy(), next.Encryption.DeepCopy()
+
 		return nil
 	})
 	if err == nil && stored.Backup == nil && next.Backup != nil {
 		return backups.Unsupported(o.Factory.Program())
 	}
+
 	if err == nil && stored.Encrypts() != next.Encrypts() {
 		return backups.CannotEncrypt(o.Factory.Program())
 	}
+
 	return err
 }

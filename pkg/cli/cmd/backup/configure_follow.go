@@ -43,6 +43,7 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 			err = o.awaitPolicy(ctx, t, r, true, false)
 		}
 	}
+
 	switch {
 	case o.keyWait != "":
 		r.Reason = cmp.Or(r.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
@@ -50,6 +51,7 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 	case err == nil && newStore && cluster.HasRecoveryKey(policy) && !encrypts:
 		t.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
 	}
+
 	return err
 }
 
@@ -66,25 +68,31 @@ func (o *configureOptions) awaitPolicy(
 	if err != nil {
 		return err
 	}
+
 	r.Result = change.ResultRunning
+
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
 		if s.ObservedGeneration < s.GetGeneration() {
 			t.Step("waiting for the operator to accept the policy")
 			return false, nil
 		}
+
 		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionConfigured); c != nil &&
 			c.Status == metav1.ConditionFalse &&
 			advice.RejectsBackupPolicy(c.Message) {
 			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name),
 				"the operator cannot use the policy: %s", c.Message)
 		}
+
 		switch {
 		case (!newStore && !newSecret) || !s.Spec.Backup.Managed():
 			r.Result = change.ResultDone
 		case o.Wait:
 			return o.hear(t, r, s, cluster.AskManagers(ctx, managers, o.Namespace, s.Pods[:1])[s.Pods[0]], newSecret)
 		}
+
 		t.Done("the operator has accepted the policy; to see its effect: %s", o.Command("status", o.Name))
+
 		return true, nil
 	})
 }
@@ -107,7 +115,9 @@ func (o *configureOptions) hear(
 		if newSecret {
 			r.Result = change.ResultDone
 		}
+
 		t.Warn("the backups are not checked, because %v; see: %s", a.Err, o.Command("status", o.Name))
+
 		return true, nil
 	case takesNoBackups(a):
 		return true, exit.Errorf(exit.Incompatible, "backups begin after: "+o.Command("restart", o.Name),
@@ -123,6 +133,7 @@ func (o *configureOptions) hear(
 	default:
 		return o.judge(t, r, summary)
 	}
+
 	return false, nil
 }
 
@@ -132,6 +143,7 @@ func (o *configureOptions) judge(t *change.Trail, r *change.Result, s *backup.Su
 			return true, err
 		}
 	}
+
 	switch {
 	case s.Running != nil && s.Waiting > 0:
 		t.Step("%s: %s %d%%", backups.Printable(s.Running.Database), s.Running.Step, s.Running.Percent)
@@ -143,8 +155,10 @@ func (o *configureOptions) judge(t *change.Trail, r *change.Result, s *backup.Su
 		r.Result = change.ResultDone
 		t.Done("%s backed up to %s, archive %s", humanize.Count(s.Databases, "database"), s.Store, s.Archive)
 		warnOfVersions(t, s)
+
 		return true, nil
 	}
+
 	return false, nil
 }
 
@@ -153,6 +167,7 @@ func origin(s *v1alpha1.StoreSpec) string {
 	if keys, _ := s.References(); keys != nil {
 		return "Secret " + keys.Name
 	}
+
 	return ""
 }
 
@@ -176,10 +191,13 @@ func (o *configureOptions) judgeAccess(
 				return err != nil, err
 			}
 		}
+
 		t.Done("%s accepts the new credentials", s.Store)
 		warnOfVersions(t, s)
 	}
+
 	r.Result = change.ResultDone
+
 	return true, nil
 }
 
@@ -189,7 +207,9 @@ func showProblem(t *change.Trail, r *change.Result, p backup.Problem) error {
 		r.Reason = p.Reason
 		return exit.Errorf(exit.Unexpected, p.Remedy, "the policy is set, but backups fail: %s", p.Message)
 	}
+
 	t.Warn("%s", strings.TrimSuffix(p.Message+"; "+p.Remedy, "; "))
+
 	return nil
 }
 

@@ -60,6 +60,7 @@ It has the databases of the primary, each as of the end of its own backup.`,
 			if cmd.Flags().Changed("name") || cmd.Flags().Changed("keep-until") {
 				o.kind = v1alpha1.RequestNamedBackup
 			}
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
@@ -72,6 +73,7 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	arguments.Once(cmd.Flags(), "database", "name", "keep-until")
 	complete.Flag(cmd, "name")
 	complete.Flag(cmd, "keep-until")
+
 	return cmd
 }
 
@@ -80,27 +82,34 @@ func (o *createOptions) readName() error {
 	if o.kind == v1alpha1.RequestBackup {
 		return nil
 	}
+
 	if err := backup.CheckName(o.named.Name); err != nil || o.kind == v1alpha1.RequestReleaseBackup {
 		return exit.With(exit.Usage, "set it with --name", err)
 	}
+
 	now := o.Factory.Clock().Now()
 	text := o.keepUntil
 	if day, err := time.Parse(time.DateOnly, text); err == nil {
 		text = backups.Exact(time.Date(day.Year(), day.Month(), day.Day(), 23, 59, 59, 0, now.Location()))
 	}
+
 	until, err := backups.ParseTime("--keep-until", text, now)
 	if err != nil || !until.At.After(now) {
 		rule := "a date in the future"
 		if err != nil {
 			rule = "a valid date in the form YYYY-MM-DD"
 		}
+
 		return exit.Errorf(exit.Usage, "for example: --keep-until "+now.AddDate(0, 3, 0).Format(time.DateOnly),
 			"--keep-until must be %s, got %q", rule, o.keepUntil)
 	}
+
 	if last := time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC); until.At.After(last) {
 		until.At = last // RFC 3339 has no later year
 	}
+
 	o.named.KeepUntil.Time = until.At.Truncate(time.Second)
+
 	return nil
 }
 
@@ -108,12 +117,15 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.readName(); err != nil {
 		return err
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
 		return err
 	}
+
 	q, err := o.Attach(func(p *v1alpha1.Request) bool {
 		return p.Kind == o.kind &&
 			p.Target == o.database &&
@@ -127,14 +139,17 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 		r.Result = change.ResultAlreadySo
 		r.Message = "already in progress: " + q.ID
 		done(o.Streams, r.Message)
+
 		return nil
 	case q == nil:
 		if q, err = o.send(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
+
 	r.Request = q
 	r.RequestID = q.ID
+
 	return o.follow(ctx, r, q)
 }
 
@@ -142,6 +157,7 @@ func (o *createOptions) what() string {
 	if o.database == "" {
 		return "every database"
 	}
+
 	return "database " + backups.Printable(o.database)
 }
 
@@ -151,9 +167,11 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 	if o.kind == v1alpha1.RequestBackup {
 		need = manifests.RequestAPIBackup
 	}
+
 	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), need); err != nil {
 		return nil, err
 	}
+
 	p := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	if o.kind == v1alpha1.RequestReleaseBackup {
 		p.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
@@ -165,10 +183,13 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 	} else {
 		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.what())
 	}
+
 	if o.kind == v1alpha1.RequestNamedBackup {
 		p.Add("name", "%s, kept until %s", o.named.Name, backups.Exact(o.named.KeepUntil.Time))
 	}
+
 	p.Add("store", "%s", backups.Describe(backups.Of(&o.Call).Spec.Backup.Store))
+
 	return o.Submit(ctx, r, p, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
 }
 
@@ -176,14 +197,17 @@ func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
+
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result = a.Result
 		r.Reason = a.Reason
+
 		r.Message = a.Message
 		hint := o.Command("status", o.Name)
 		if a.Reason != "" {
 			hint += "; " + o.Factory.Name() + " explain " + a.Reason
 		}
+
 		switch {
 		case a.Result == v1alpha1.RequestDone:
 			t.Done("%s", cmp.Or(a.Message, "the full backup of "+o.what()+" is in the store"))
@@ -198,7 +222,9 @@ func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha
 			t.Done("accepted; the %s continues in the background", o.noun)
 			return true, nil
 		}
+
 		t.Step("%s", cmp.Or(a.Message, "backing up "+o.what()))
+
 		return false, nil
 	})
 }

@@ -57,6 +57,7 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 			o.Name = args[0]
 			o.Yes = o.yes
 			o.Confirm = o.confirm
+
 			return backups.Explain(o.run(cmd.Context()))
 		},
 	}
@@ -68,6 +69,7 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 	fl.BoolVar(&o.dry, "dry-run", false, "Show what would be deleted; change nothing")
 	fl.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false,
 		"Delete an archive that has changed in the last 25 hours; you must know that its server is gone")
+
 	return cmd
 }
 
@@ -83,32 +85,40 @@ func (o *deleteOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	s := &countingStore{Store: opened}
 	a, err := archive.Open(ctx, s, o.Name)
 	if store.ReasonOf(err) == store.ReasonNotFound {
 		if err := refuseServerName(ctx, s, o.Name); err != nil {
 			return err
 		}
+
 		done(o.Streams, fmt.Sprintf("nothing to delete: %s has no archive %s", backups.Describe(spec), o.Name))
+
 		return nil
 	} else if err != nil {
 		return err
 	}
+
 	found, err := survey(ctx, s, a)
 	if err != nil {
 		return err
 	}
+
 	p, err := o.plan(ctx, spec, a.Info(), found)
 	if err != nil {
 		return err
 	}
+
 	if o.dry {
 		o.ShowDryRun(p, &change.Result{}, "")
 		return nil
 	}
+
 	if err := o.Ask(p); err != nil {
 		return err
 	}
+
 	return o.delete(ctx, a, s, found)
 }
 
@@ -118,12 +128,14 @@ func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, e
 		if err != nil {
 			return c, err
 		}
+
 		c.objects = c.objects + 1
 		c.bytes = c.bytes + x.Size
 		if x.Modified.After(c.newest) {
 			c.newest = x.Modified
 		}
 	}
+
 	return c, nil
 }
 
@@ -138,12 +150,14 @@ func (o *deleteOptions) plan(
 	if err != nil {
 		return nil, err
 	}
+
 	age := o.Factory.Clock().Since(found.newest)
 	if age < quietTime && !o.ignoreRecent {
 		return nil, exit.Errorf(exit.Refused, "if you know that its server is gone, add --ignore-recent-writes",
 			"cannot delete archive %s: it was written to %s ago, so a server may still use it",
 			o.Name, humanize.Age(age))
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
 		Level: change.Copy,
@@ -152,11 +166,13 @@ func (o *deleteOptions) plan(
 	if info.Name != "" {
 		p.Add("server", "%s", backups.Printable(info.Namespace+"/"+info.Name))
 	}
+
 	p.Add("content", "%s, %s; last written to %s ago",
 		humanize.Count(found.objects, "object"), humanize.Size(found.bytes), humanize.Age(age))
 	p.Add("cluster", "%s", inCluster)
 	p.Add("effect", "none of its databases can be restored any more, to any time")
 	p.Add("undo", "none, unless the store keeps versions of deleted objects")
+
 	return p, nil
 }
 
@@ -167,6 +183,7 @@ func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *count
 		progress.Step("deleting %s (%d%% done)",
 			humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
 	}
+
 	objects, bytes, err := a.Delete(ctx)
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -176,12 +193,15 @@ func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *count
 		progress.Warn("%d of %d objects are deleted; run the command again to delete the rest", objects, found.objects)
 		return err
 	}
+
 	progress.Done("archive %s deleted: %s, %s", o.Name, humanize.Count(objects, "object"), humanize.Size(bytes))
+
 	left, err := survey(ctx, s, a)
 	if left.objects > 0 {
 		progress.Warn("left in its folder, because they are new or are no backups: %s",
 			humanize.Count(left.objects, "object"))
 	}
+
 	return err
 }
 
@@ -198,5 +218,6 @@ func (s *countingStore) Delete(ctx context.Context, key string) error {
 	if err == nil {
 		s.report(s.deleted.Add(1))
 	}
+
 	return err
 }

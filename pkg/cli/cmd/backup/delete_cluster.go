@@ -26,16 +26,19 @@ const clusterTimeout = 10 * time.Second
 func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
+
 	where := "the current cluster"
 	servers, err := o.servers(ctx, "")
 	if apierrors.IsForbidden(err) && info.Namespace != "" {
 		where = "namespace " + backups.Printable(info.Namespace) + " of the current cluster"
 		servers, err = o.servers(ctx, info.Namespace)
 	}
+
 	found := "no server in " + where + " writes to it; other clusters are not checked"
 	if err != nil {
 		found = "not checked: " + status.Brief(err)
 	}
+
 	for _, s := range servers {
 		name := s.GetNamespace() + "/" + s.GetName()
 		switch {
@@ -43,12 +46,14 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 			stop := o.Factory.Program().In(s.GetNamespace()).Command(
 				"backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
 			)
+
 			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop,
 				"cannot delete archive %s: %s writes to it", o.Name, name)
 		case s.Status.Archive == o.Name || slices.Contains(s.Status.EarlierArchives, o.Name):
 			found = name + " still exists, and has written to an archive of this name"
 		}
 	}
+
 	return found, nil
 }
 
@@ -58,21 +63,26 @@ func (o *deleteOptions) servers(ctx context.Context, namespace string) ([]backup
 	if err != nil {
 		return nil, err
 	}
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
 		return nil, err
 	}
+
 	var instances v1alpha1.SQLServerInstanceList
 	if err = c.List(ctx, &instances, client.InNamespace(namespace)); meta.IsNoMatchError(err) {
 		err = nil
 	}
+
 	var all []backups.Server
 	for i := range groups.Items {
 		all = append(all, backups.OfServer(&groups.Items[i]))
 	}
+
 	for i := range instances.Items {
 		all = append(all, backups.OfServer(&instances.Items[i]))
 	}
+
 	return all, err
 }
 
@@ -88,5 +98,6 @@ func folder(s *v1alpha1.StoreSpec) string {
 			return path.Join(path.Base(u.Path), l.Azure.Prefix)
 		}
 	}
+
 	return ""
 }

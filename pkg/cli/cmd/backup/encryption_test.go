@@ -24,6 +24,7 @@ const (
 func encrypted() *v1alpha1.BackupSpec {
 	p := policy()
 	p.Encryption = true
+
 	return p
 }
 
@@ -36,9 +37,11 @@ func keySaved(t *testing.T, a *clitest.API, server string) {
 // says writes the status of an operator that has seen the spec. Without a reason it knows no encryption.
 func says(t *testing.T, u *unstructured.Unstructured, certificate, reason string) {
 	set(t, u, int64(99), "status", "observedGeneration")
+
 	if reason == "" {
 		return
 	}
+
 	status := map[bool]string{true: "True", false: "False"}[reason == v1alpha1.ReasonAsExpected]
 	set(t, u, certificate, "status", "encryption", "certificate")
 	set(t, u, []any{map[string]any{
@@ -52,6 +55,7 @@ func says(t *testing.T, u *unstructured.Unstructured, certificate, reason string
 
 func (o outcome) lacks(t *testing.T, text string) {
 	t.Helper()
+
 	if strings.Contains(o.out+o.errOut, text) {
 		t.Errorf("do not want %q in\n%s%s", text, o.out, o.errOut)
 	}
@@ -59,6 +63,7 @@ func (o outcome) lacks(t *testing.T, text string) {
 
 func (o outcome) endsWithTheKey(t *testing.T, name string) {
 	t.Helper()
+
 	lines := strings.Split(strings.TrimSpace(o.errOut), "\n")
 	last := strings.Join(lines[max(len(lines)-2, 0):], "\n")
 	if first, second, _ := strings.Cut(last, "\n"); !strings.Contains(first, "backup key "+name) ||
@@ -78,12 +83,14 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 		Waiting: 3,
 		Access:  &backup.Access{Checked: true, Origin: "Secret keys"},
 	})
+
 	const line = "backup configure one --encrypt-backups --timeout 10s" + toStore
 	if o := run(t, a, line); o.code == exit.OK {
 		t.Error("it did not ask")
 	} else {
 		o.want(t, o.code, noBackups)
 	}
+
 	unchanged(t, a)
 	run(t, a, line+ownKey+" --dry-run").want(t, exit.OK, "no confirmation needed").lacks(t, "is saved")
 	run(t, a, line+" --yes").want(t, exit.OK, noBackups, "accepts the new credentials").endsWithTheKey(t, "one")
@@ -95,15 +102,18 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 	)
 	o.endsWithTheKey(t, "sales")
 	o.lacks(t, noBackups)
+
 	spec := fmt.Sprint(a.Get("sqlserveravailabilitygroups", "prod", "sales").Object["spec"])
 	if !strings.Contains(spec, "encryption:true") || !strings.Contains(spec, "encryption:map[databases:[a* b]]") {
 		t.Errorf("the spec is %s", spec)
 	}
+
 	run(t, a, "backup configure sales --encrypt-backups").want(t, exit.OK, "already has")
 	run(t, a, "backup configure sales --backup-mode External").want(t, exit.Usage, "TDE needs a backup store")
 	run(t, a, "backup configure sales --encrypt-backups=false --encrypt-databases= --yes").
 		want(t, exit.OK, "new backups are not encrypted", "decrypts nothing").
 		lacks(t, "--saved")
+
 	if spec := fmt.Sprint(a.Get(
 		"sqlserveravailabilitygroups", "prod", "sales",
 	).Object["spec"]); strings.Contains(spec, "encryption") {
@@ -113,6 +123,7 @@ func TestEncryption_ConfigureLeadsThroughSavingTheKey(t *testing.T) {
 
 func TestEncryption_ConfigureFollowsTheCondition(t *testing.T) {
 	t.Parallel()
+
 	for reason, c := range map[string]struct {
 		code exit.Code
 		text string
@@ -199,6 +210,7 @@ func TestEncryption_Rotate(t *testing.T) {
 		}
 	}
 	usesOld := blockedElsewhere("AA", v1alpha1.CertificateUseComplete)
+
 	usesNew := blockedElsewhere("BB", v1alpha1.CertificateUseComplete)
 	usesBoth := blockedElsewhere("BB", v1alpha1.CertificateUsePartial)
 	for name, c := range map[string]struct {
@@ -344,6 +356,7 @@ func TestEncryption_Rotate(t *testing.T) {
 			if c.code == exit.Timeout && server == "one" {
 				continue
 			}
+
 			t.Run(name+" "+server, func(t *testing.T) {
 				t.Parallel()
 				a := cluster(t, encrypted())
@@ -353,6 +366,7 @@ func TestEncryption_Rotate(t *testing.T) {
 						t.Errorf("it wrote the annotation %q", got)
 						return
 					}
+
 					c.after(u)
 				})
 				run(t, a, "rotate encryption "+server+" --timeout 10s "+c.flags).want(t, c.code, c.text)

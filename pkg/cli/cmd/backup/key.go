@@ -48,6 +48,7 @@ Only the key goes to standard output. It can still be printed after the group or
 	}
 	cmd.Flags().BoolVar(&o.saved, "saved", false,
 		"Record that the key is stored outside the cluster, and do not print it")
+
 	return cmd
 }
 
@@ -57,9 +58,11 @@ func (o *keyOptions) run(ctx context.Context) error {
 	if missing != nil && exit.Of(missing) != exit.NotFound {
 		return missing
 	}
+
 	secret := &corev1.Secret{}
 	name := v1alpha1.RecoverySecretName(o.Name)
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
+
 	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[v1alpha1.RecoveryKeyPrivate]))
 	public := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
 	switch {
@@ -76,16 +79,20 @@ func (o *keyOptions) run(ctx context.Context) error {
 	case len(key) == 0:
 		return o.noKey(name)
 	}
+
 	if _, err := fmt.Fprintf(o.Streams.Out, "%s\n", key); err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
+
 	if missing == nil && o.ownKey() {
 		warn(o.Streams,
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
+
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		warn(o.Streams, "store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
 	}
+
 	return nil
 }
 
@@ -97,10 +104,12 @@ func (o *keyOptions) noKey(secret string) error {
 	if err := backups.Managed(&o.Call); err != nil {
 		return err
 	}
+
 	if o.ownKey() {
 		return exit.Errorf(exit.NotFound, "use the private half of that key, which only you have",
 			"the cluster has no recovery key of %s: spec.backup.recoveryPublicKey names your own", o.Name)
 	}
+
 	return exit.Errorf(exit.NotFound, "see whether the operator has created it: "+o.Command("status", o.Name),
 		"there is no recovery key in Secret %s in namespace %s", secret, o.Namespace)
 }
@@ -109,6 +118,7 @@ func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
+
 		err := o.Client.Patch(
 			ctx,
 			secret,
@@ -118,10 +128,13 @@ func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
 		if err != nil {
 			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true",
 				secret.Name, o.Namespace, v1alpha1.AnnotationRecoveryKeySaved)
+
 			return exit.With(exit.Of(err), "an administrator can run: "+annotate,
 				fmt.Errorf("cannot annotate Secret %s: %w", secret.Name, err))
 		}
 	}
+
 	done(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")
+
 	return nil
 }

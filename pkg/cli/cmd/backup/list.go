@@ -53,12 +53,14 @@ folder with the backups of one group or instance.
 			if o.access.Given() {
 				return arguments.Between(0, 1, "archive")(cmd, args)
 			}
+
 			return arguments.Between(1, 1, "group or instance name; or use --store")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				o.Name = args[0]
 			}
+
 			return o.run(cmd.Context())
 		},
 	}
@@ -67,6 +69,7 @@ folder with the backups of one group or instance.
 	cmd.Flags().StringVar(&o.database, "database", "",
 		"Show only the database with exactly this name, and all of its history")
 	arguments.Once(cmd.Flags(), "database")
+
 	return cmd
 }
 
@@ -74,26 +77,33 @@ func (o *listOptions) run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
 	}
+
 	read := o.ofServer
 	if o.access.Given() {
 		read = o.ofStore
 	}
+
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), !o.Streams.StderrTTY)
 	l, err := read(ctx, progress)
 	progress.Stop()
+
 	if err != nil {
 		return err
 	}
+
 	if o.database != "" && !l.hasDatabases() && l.unread() == 0 {
 		return exit.Errorf(exit.NotFound, "leave out --database to see the names",
 			"%s has no backups of a database %s", l.Store, backups.Printable(o.database))
 	}
+
 	if err := o.print(l); err != nil {
 		return err
 	}
+
 	if n := l.unread(); n > 0 {
 		return exit.Errorf(exit.Unexpected, "", "the list is incomplete: cannot read %s", humanize.Count(n, "archive"))
 	}
+
 	return nil
 }
 
@@ -102,10 +112,12 @@ func (o *listOptions) print(l listing) error {
 		_, err := io.WriteString(o.Streams.Out, o.Streams.Plain(l.text(o.Factory.Clock().Now(), o.Streams.Width)))
 		return err
 	}
+
 	var names []string
 	for _, a := range l.Archives {
 		names = append(names, a.Archive)
 	}
+
 	return o.Output.Write(o.Streams.Out, l, false, names...)
 }
 
@@ -114,15 +126,20 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 	if err := o.LoadAny(ctx); err != nil {
 		return listing{}, err
 	}
+
 	if err := backups.Managed(&o.Call); err != nil {
 		return listing{}, err
 	}
+
 	progress.Step("reading the backups of %s", o.Name)
+
 	t, err := backups.Timeline(ctx, &o.Call, o.database)
 	if err != nil {
 		return listing{}, err
 	}
+
 	s := backups.Of(&o.Call)
+
 	l := newListing(backups.Describe(s.Spec.Backup.Store))
 	l.Archives = append(l.Archives, listedArchive{
 		Archive:   t.Archive,
@@ -135,16 +152,19 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 	for i, d := range l.Archives[0].Databases {
 		l.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&s.Tests, d.Name)
 	}
+
 	for _, problem := range s.Status.Problems {
 		if problem.Reason == rules.ReasonCertificateDropped {
 			progress.Warn("%s; %s", backups.Printable(problem.Message), backups.Printable(problem.Remedy))
 		}
 	}
+
 	l.EarlierArchives = append(l.EarlierArchives, s.Status.EarlierArchives...)
 	if len(l.EarlierArchives) > 0 {
 		progress.Warn("earlier times are in other archives; to list the newest: %s",
 			backups.ListCommand(o.Factory.Program(), s.Spec.Backup.Store, l.EarlierArchives[0]))
 	}
+
 	return l, nil
 }
 
@@ -154,26 +174,32 @@ func (o *listOptions) ofStore(ctx context.Context, progress *ui.Progress) (listi
 	if err != nil {
 		return listing{}, err
 	}
+
 	l := newListing(backups.Describe(spec))
 	ids := []string{o.Name}
 	if o.Name == "" {
 		progress.Step("listing the archives in %s", l.Store)
+
 		all, err := archive.List(ctx, s)
 		if err != nil {
 			return l, backups.Explain(err)
 		}
+
 		if len(all) == 0 {
 			return l, exit.Errorf(exit.NotFound,
 				"the URL must end with the prefix of spec.backup.store, without the archive",
 				"there is no archive in %s", l.Store)
 		}
+
 		ids = nil
 		for _, a := range all {
 			ids = append(ids, a.ID)
 		}
 	}
+
 	for _, id := range ids {
 		progress.Step("reading archive %s", id)
+
 		a, err := o.readArchive(ctx, s, id)
 		if _, newer := errors.AsType[*archive.NewerFormat](err); newer {
 			a.Error = err.Error()
@@ -182,8 +208,10 @@ func (o *listOptions) ofStore(ctx context.Context, progress *ui.Progress) (listi
 		} else if err != nil {
 			return l, backups.Explain(err)
 		}
+
 		l.Archives = append(l.Archives, a)
 	}
+
 	return l, nil
 }
 
@@ -193,12 +221,15 @@ func (o *listOptions) readArchive(ctx context.Context, s store.Store, id string)
 	if err != nil {
 		return out, err
 	}
+
 	out.Namespace, out.Name = a.Info().Namespace, a.Info().Name
+
 	t, problems, err := a.Listing(ctx, o.database)
 	out.Databases, out.Named = databasesOf(t.Timeline, o.database), namedOf(t, o.database)
 	for _, p := range problems {
 		out.Unusable = append(out.Unusable, p.Error())
 	}
+
 	return out, err
 }
 
@@ -211,9 +242,11 @@ func refuseServerName(ctx context.Context, s store.Store, name string) error {
 			found = append(found, fmt.Sprintf("%s (%s)", a.ID, backups.Printable(a.Namespace+"/"+a.Name)))
 		}
 	}
+
 	if len(found) == 0 {
 		return err
 	}
+
 	return exit.Errorf(exit.NotFound, "name one of its archives: "+strings.Join(found, ", "),
 		"%s is the name of a server, not of an archive", name)
 }

@@ -76,6 +76,7 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 		if name != "" && d.Name != name {
 			continue
 		}
+
 		out = append(out, listedDatabase{
 			Name:             d.Name,
 			Family:           d.Family,
@@ -93,6 +94,7 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 			ListedFrom:       humanize.Instant(d.ListedFrom),
 		})
 	}
+
 	return out
 }
 
@@ -110,6 +112,7 @@ func spans(windows []backup.Window, abandoned bool) []span {
 			out = append(out, span{From: w.From.UTC(), Until: w.Until.UTC()})
 		}
 	}
+
 	return out
 }
 
@@ -120,6 +123,7 @@ func (l listing) unread() (n int) {
 			n++
 		}
 	}
+
 	return n
 }
 

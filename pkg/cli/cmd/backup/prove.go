@@ -41,6 +41,7 @@ If the command is interrupted, the test continues; run it again to follow it.`,
 		},
 	}
 	o.AddTo(cmd, 0)
+
 	return cmd
 }
 
@@ -48,9 +49,11 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
 		return err
 	}
+
 	server := backups.Of(&o.Call)
 	dry := o.Dry()
 	switch asked := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
@@ -63,12 +66,15 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
+
 	if dry {
 		r.Result = change.ResultAlreadySo
 		r.Message = "a restore test is already requested or in progress"
 		done(o.Streams, r.Message)
+
 		return nil
 	}
+
 	return o.follow(ctx, r)
 }
 
@@ -79,6 +85,7 @@ func (o *testOptions) send(ctx context.Context, r *change.Result, server backups
 	); err != nil {
 		return err
 	}
+
 	p := &change.Plan{Title: fmt.Sprintf("Test the backups of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("effect", "up to %s of databases get a marker, and are restored and checked; clients keep writing",
 		server.Spec.Backup.Effective().RestoreTest.MaxSize)
@@ -88,6 +95,7 @@ func (o *testOptions) send(ctx context.Context, r *change.Result, server backups
 	_, err = o.Apply(r, p, "", func() error {
 		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, r.RequestID)
 	})
+
 	return err
 }
 
@@ -95,6 +103,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	run := ""
+
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
 		tests := s.Tests
 		begun := run != "" || tests.Request == r.RequestID
@@ -109,6 +118,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 		case !o.Wait && (tests.Current != nil || tests.Waiting != ""):
 			r.Result = v1alpha1.RequestRunning
 			t.Done("accepted; the test continues in the background")
+
 			return true, nil
 		case begun:
 			run = tests.Current.ID
@@ -116,6 +126,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 		default:
 			t.Step("%s", cmp.Or(tests.Waiting, "waiting for the operator to begin the test"))
 		}
+
 		return false, nil
 	})
 }
@@ -126,24 +137,31 @@ func (o *testOptions) report(t *change.Trail, r *change.Result, tests v1alpha1.R
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",
 	})
+
 	r.Message = last.Message
 	message := backups.Printable(last.Message)
 	if last.Result == v1alpha1.RestoreTestSkipped {
 		r.Result = v1alpha1.RequestRefused
 		r.Reason = v1alpha1.ReasonRestoreUnproven
+
 		return exit.Errorf(exit.Refused, "remove the cause, and run the command again",
 			"the restore test was skipped: %s", message)
 	}
+
 	if last.Result != v1alpha1.RestoreTestSucceeded {
 		r.Result = v1alpha1.RequestFailed
 		r.Reason = v1alpha1.ReasonRestoreUnproven
+
 		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s",
 			message)
 	}
+
 	r.Result = v1alpha1.RequestDone
 	t.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)
+
 	for _, line := range backups.Unproven(tests.Proofs()) {
 		t.Warn("%s", line)
 	}
+
 	return nil
 }

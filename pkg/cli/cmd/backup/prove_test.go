@@ -13,6 +13,7 @@ import (
 
 func TestTest_EndsAsTheTestDoes(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		line, result string
 		code         exit.Code
@@ -44,17 +45,20 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 			if c.result == "" {
 				s["current"] = map[string]any{"id": "x", "phase": "Preparing"}
 			}
+
 			set(t, u, s, "status", "restoreTest")
 		})
 		run(t, a, "backup test sales --dry-run").want(t, exit.OK, "one more server of the edition Developer")
 		unchanged(t, a)
 		run(t, a, "backup test "+c.line).want(t, c.code, c.says)
+
 		if c.result == "" {
 			a.Forget()
 			run(t, a, "backup test "+c.line).want(t, c.code, c.says)
 			unchanged(t, a)
 		}
 	}
+
 	run(t, cluster(t, nil), "backup test sales").want(t, exit.Refused, "backup mode is External")
 }
 
@@ -69,6 +73,7 @@ func TestTest_ItsInstanceIsNotListedOrChecked(t *testing.T) {
 		Controller: new(true),
 	}}
 	a.Add(t, i)
+
 	for _, line := range []string{"list -o json", "check -o json"} {
 		if o := run(t, a, line); !strings.Contains(o.out, `one"`) || strings.Contains(o.out, i.Name) {
 			t.Errorf("%s: %s%s", line, o.out, o.errOut)

@@ -39,5 +39,6 @@ The name is free again at once. The files expire like those of any other backup:
 	cmd.Flags().StringVar(&o.named.Name, "name", "", "Name of the backup, as backup list shows it (required)")
 	arguments.Once(cmd.Flags(), "name")
 	complete.Flag(cmd, "name")
+
 	return cmd
 }

@@ -37,9 +37,11 @@ type bucket struct {
 // newBucket puts the keys into the environment. The archives were written age ago.
 func newBucket(t *testing.T, age time.Duration) *bucket {
 	t.Helper()
+
 	for _, name := range []string{"AWS_SESSION_TOKEN", "AWS_CA_BUNDLE", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"} {
 		t.Setenv(name, "")
 	}
+
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "hush\n")
 	t.Setenv("AWS_REGION", "us-east-1")
@@ -53,6 +55,7 @@ func newBucket(t *testing.T, age time.Duration) *bucket {
 			http.Error(w, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
 			return
 		}
+
 		s3.ServeHTTP(w, r)
 	}))
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
@@ -72,6 +75,7 @@ func newBucket(t *testing.T, age time.Duration) *bucket {
 		CA:              string(ca),
 	})
 	check(t, err)
+
 	for _, id := range []string{"sales-k3v9x2", "sales-k3v9x2a"} {
 		_, err := archivetest.Fill(t.Context(), b, archivetest.Shape{
 			ID:          id,
@@ -82,11 +86,13 @@ func newBucket(t *testing.T, age time.Duration) *bucket {
 		}, 2)
 		check(t, err)
 	}
+
 	return b
 }
 
 func check(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,10 +100,12 @@ func check(t *testing.T, err error) {
 
 func (b *bucket) keys(t *testing.T, prefix string) (keys []string) {
 	t.Helper()
+
 	for o, err := range b.List(t.Context(), store.Query{Prefix: prefix}) {
 		check(t, err)
 		keys = append(keys, o.Key)
 	}
+
 	return keys
 }
 
@@ -145,6 +153,7 @@ func TestDelete_RefusesAnArchiveThatIsInUse(t *testing.T) {
 	)
 	run(t, nil, "backup delete sales-k3v9x2 --yes --confirm=sales"+flags).want(t, exit.NotConfirmed)
 	run(t, nil, "backup delete ../sales"+flags).want(t, exit.Usage)
+
 	if after := len(b.keys(t, "")); after != before {
 		t.Errorf("%d of %d objects are left", after, before)
 	}
@@ -158,6 +167,7 @@ func TestDelete_CanBeRepeated_AndLeavesOtherArchives(t *testing.T) {
 	b.deletes.Store(1000)
 	run(t, nil, deleteSales+b.flags).want(t, exit.OK, "server data/demo", "archive sales-k3v9x2 deleted")
 	run(t, nil, deleteSales+b.flags).want(t, exit.OK, "nothing to delete")
+
 	if left := b.keys(t, ""); len(left) != others || others == 0 {
 		t.Errorf("left: %v", left)
 	}

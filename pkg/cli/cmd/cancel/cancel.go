@@ -48,6 +48,7 @@ the operator aborts it and the old primary stays the primary.`,
 		},
 	}
 	o.AddTo(cmd, time.Minute)
+
 	return cmd
 }
 
@@ -76,14 +77,17 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	o.Name = g.name
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if g.database != nil {
 		r.Target = g.database.DatabaseName()
 		return o.database(ctx, r, g.database)
 	}
+
 	r.Target = g.request.Target
 	status := o.Command("status", o.Name)
 	switch {
@@ -91,12 +95,15 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n",
 			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.last))
 		r.Result, r.Message = change.ResultAlreadySo, answerText(g.last)
+
 		return nil
 	case g.moving:
 		return exit.Errorf(exit.Refused, "follow it: "+status+" -w",
 			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
+
 	p := o.plan(g)
+
 	r.Plan = p.Lines
 	r.Request = g.request
 	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error {
@@ -104,6 +111,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}); !applied {
 		return err
 	}
+
 	return o.follow(ctx, r)
 }
 
@@ -111,6 +119,7 @@ func answerText(a *v1alpha1.LastRequestStatus) string {
 	if a.Message == "" {
 		return a.Result
 	}
+
 	return a.Result + ", " + a.Message
 }
 
@@ -120,48 +129,59 @@ func (o *Options) find(ctx context.Context) (given, error) {
 	if err != nil {
 		return given{}, err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return given{}, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 		if meta.IsNoMatchError(err) {
 			return given{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
 		}
+
 		return given{}, fmt.Errorf("list availability groups: %w", err)
 	}
+
 	for i := range groups.Items {
 		g := &groups.Items[i]
 		if q := o.mine(g); q != nil {
 			last := server.Of(g).Answer(o.ID)
 			moving := q.Kind == v1alpha1.RequestFailover && last != nil && last.Result == v1alpha1.RequestRunning
+
 			return given{name: g.Name, request: q, last: last, moving: moving}, nil
 		}
 	}
+
 	var instances v1alpha1.SQLServerInstanceList
 	if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil {
 		return given{}, fmt.Errorf("list instances: %w", err)
 	}
+
 	for i := range instances.Items {
 		x := &instances.Items[i]
 		if q := o.mine(x); q != nil {
 			return given{name: x.Name, request: q, last: server.Of(x).Answer(o.ID)}, nil
 		}
 	}
+
 	hint := "status shows the IDs of running work; a request replaced by a newer one can no longer be canceled"
 	var databases v1alpha1.SQLServerDatabaseList
 	if err := change.ListObjects(ctx, c, ns, "databases", &databases); err != nil {
 		hint = "restores and imports were not checked: " + err.Error()
 	}
+
 	for i := range databases.Items {
 		if noun, _ := o.workOf(&databases.Items[i]); noun != "" {
 			return given{name: databases.Items[i].Spec.ServerRef.Name, database: &databases.Items[i]}, nil
 		}
 	}
+
 	return given{}, exit.Errorf(exit.NotFound, hint, "no group or instance in namespace %s has a request %s", ns, o.ID)
 }
 
@@ -171,6 +191,7 @@ func (o *Options) mine(x client.Object) *v1alpha1.Request {
 	if q == nil || q.ID != o.ID {
 		return nil
 	}
+
 	return q
 }
 
@@ -183,6 +204,7 @@ func (o *Options) plan(g given) *change.Plan {
 	if g.request.By != "" {
 		p.Add("request", "sent by %s", g.request.By)
 	}
+
 	switch {
 	case g.last == nil:
 		p.Add("effect", "the operator has not started it: nothing has changed")
@@ -196,6 +218,7 @@ func (o *Options) plan(g given) *change.Plan {
 		p.Add("effect", "a replica that is restarting comes back; the remaining ones are not restarted")
 		p.Add("so far", "%s", answerText(g.last))
 	}
+
 	return p
 }
 
@@ -205,7 +228,9 @@ func (o *Options) takeBack(ctx context.Context) error {
 		if o.mine(s.Object()) == nil {
 			return exit.Errorf(exit.Conflict, "", "it has been replaced by another request")
 		}
+
 		delete(s.Meta().Annotations, v1alpha1.AnnotationRequest)
+
 		return nil
 	})
 }
@@ -217,6 +242,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	defer t.Stop()
 	t.Done("%s canceled", o.ID)
 	began := o.Factory.Clock().Now()
+
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		a := s.Answer(o.ID)
 		running := a != nil && a.Result == v1alpha1.RequestRunning
@@ -232,12 +258,15 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			r.Reason = a.Reason
 			r.Message = a.Message
 			t.Done("the operator answered: %s", answerText(a))
+
 			return true, nil
 		case !o.Wait || o.Factory.Clock().Since(began) >= settled:
 			r.Result = change.ResultDone
 			return true, nil
 		}
+
 		t.Step("checking that the operator had not started it")
+
 		return false, nil
 	})
 }

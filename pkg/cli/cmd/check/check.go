@@ -77,9 +77,11 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 			if len(args) == 1 {
 				o.Name = args[0]
 			}
+
 			if err := o.Validate(); err != nil {
 				return err
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -93,6 +95,7 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 	fl.BoolVar(&o.Strict, "strict", false, "Exit with 10 if there are warnings")
 	fl.BoolVar(&o.Wait, "wait", false, "Repeat until no check fails (with --strict: until there are no warnings)")
 	fl.DurationVar(&o.Timeout, "timeout", o.Timeout, "Time limit of --wait")
+
 	return cmd
 }
 
@@ -103,6 +106,7 @@ func (o *Options) Validate() error {
 	default:
 		return exit.Errorf(exit.Usage, "use -o text, -o short or -o json", "unknown output format %q", o.Output)
 	}
+
 	switch {
 	case o.Pre && o.Name != "":
 		return exit.Errorf(exit.Usage, "leave out the name", "--pre checks the cluster, not %s", o.Name)
@@ -112,6 +116,7 @@ func (o *Options) Validate() error {
 	case o.AllNamespaces && o.Name != "":
 		return exit.Errorf(exit.Usage, "use -n", "a name and --all-namespaces cannot be combined")
 	}
+
 	return nil
 }
 
@@ -121,17 +126,20 @@ func (o *Options) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	rows := o.rows(ctx, ch)
 	if o.Wait {
 		if rows, err = o.wait(ctx, ch, rows); err != nil {
 			return err
 		}
 	}
+
 	r := check.Summarize(rows)
 	r.ExitCode = int(o.code(r))
 	if err := write(o.Streams, o.Output, r, rows, o.Factory.Name()); err != nil {
 		return err
 	}
+
 	switch exit.Code(r.ExitCode) {
 	case exit.OK:
 		return nil
@@ -147,20 +155,25 @@ func (o *Options) checker() (*check.Checker, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
 	}
+
 	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
+
 	render := manifests.Default()
 	render.Namespace = o.OperatorNamespace
+
 	return &check.Checker{
 		Client:        c,
 		Server:        check.AskServer(config, o.Factory.Clock()),
@@ -175,14 +188,17 @@ func (o *Options) rows(ctx context.Context, ch *check.Checker) []check.Row {
 	if o.Pre {
 		return ch.Pre(ctx)
 	}
+
 	namespace := ch.Namespace
 	if o.AllNamespaces {
 		namespace = ""
 	}
+
 	rows := ch.Installed(ctx, namespace, o.Name)
 	if o.Production {
 		return check.ForProduction(rows)
 	}
+
 	return rows
 }
 
@@ -193,6 +209,7 @@ func (o *Options) code(r check.Report) exit.Code {
 	case r.Warnings > 0 && o.Strict:
 		return exit.Warnings
 	}
+
 	return exit.OK
 }
 
@@ -204,20 +221,25 @@ func (o *Options) wait(ctx context.Context, ch *check.Checker, rows []check.Row)
 	defer report.Stop()
 	ticker := o.Factory.Clock().NewTicker(2 * time.Second)
 	defer ticker.Stop()
+
 	for {
 		r := check.Summarize(rows)
 		if o.code(r) == exit.OK {
 			return rows, nil
 		}
+
 		report.Step("%d failed, %d warnings; first: %s", r.Failed, r.Warnings, first(rows))
+
 		select {
 		case <-waiting.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return nil, exit.Errorf(exit.Interrupted, "", "interrupted")
 			}
+
 			return rows, nil
 		case <-ticker.C():
 		}
+
 		if next := o.rows(waiting, ch); waiting.Err() == nil {
 			rows = next
 		}
@@ -232,5 +254,6 @@ func first(rows []check.Row) string {
 			}
 		}
 	}
+
 	return ""
 }

@@ -24,10 +24,12 @@ import (
 func call(t *testing.T, a *clitest.API, args ...string) (string, error) {
 	t.Helper()
 	flags := genericclioptions.NewConfigFlags(true)
+
 	path := filepath.Join(t.TempDir(), "none")
 	if a != nil {
 		path = a.Kubeconfig(t, t.TempDir(), "default")
 	}
+
 	flags.KubeConfig = &path
 	s, _, out, _ := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
@@ -36,6 +38,7 @@ func call(t *testing.T, a *clitest.API, args ...string) (string, error) {
 	cmd.SilenceUsage = true
 	cmd.SetArgs(append([]string{}, args...)) // without any, cobra would take those of the test
 	err := cmd.ExecuteContext(t.Context())
+
 	return out.String(), err
 }
 
@@ -72,6 +75,7 @@ func rows() []check.Row {
 
 func TestScreens(t *testing.T) {
 	t.Parallel()
+
 	note := check.Row{
 		Group:   "Instance default/one",
 		Name:    "edition",
@@ -101,25 +105,31 @@ func TestScreens(t *testing.T) {
 		if tc.color {
 			s.Color = iostreams.ColorAlways
 		}
+
 		if err := write(s, tc.format, check.Summarize(tc.rows), tc.rows, "kubectl mssql"); err != nil {
 			t.Fatal(err)
 		}
+
 		path := filepath.Join("testdata", tc.file)
 		if *update {
 			if err := os.WriteFile(path, out.Bytes(), 0o644); err != nil { //nolint:gosec // a golden file
 				t.Fatal(err)
 			}
 		}
+
 		want, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if diff := cmp.Diff(string(want), out.String()); diff != "" {
 			t.Errorf("%s: %s", tc.file, diff)
 		}
+
 		if errOut.Len() > 0 {
 			t.Errorf("%s: something on standard error: %s", tc.file, errOut)
 		}
+
 		if tc.format == formatJSON && !json.Valid(out.Bytes()) {
 			t.Errorf("%s is no JSON", tc.file)
 		}
@@ -148,15 +158,19 @@ metadata: {name: default}
 
 func TestCheck_ExitCodes(t *testing.T) {
 	t.Parallel()
+
 	installed := func(t *testing.T, a *clitest.API) {
 		t.Helper()
+
 		objects, err := manifests.Render(manifests.Default())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, u := range objects {
 			a.Add(t, u)
 		}
+
 		a.Add(t, &unstructured.Unstructured{
 			Object: map[string]any{
 				"apiVersion": "coordination.k8s.io/v1",
@@ -260,13 +274,16 @@ func TestCheck_ExitCodes(t *testing.T) {
 		if err := a.AddYAML(nodeAndClass); err != nil {
 			t.Fatal(err)
 		}
+
 		if tc.prepare != nil {
 			tc.prepare(t, a)
 		}
+
 		out, err := call(t, a, tc.args...)
 		if exit.Of(err) != tc.code || !strings.Contains(out, tc.want) {
 			t.Errorf("%s: exit code %d, %v\n%s", name, exit.Of(err), err, out)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -276,11 +293,13 @@ func TestCheck_ExitCodes(t *testing.T) {
 func TestCheck_JSONIsWholeWhenSomethingFailed(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
+
 	out, err := call(t, a, "-o", "json")
 	var r check.Report
 	if jerr := json.Unmarshal([]byte(out), &r); jerr != nil {
 		t.Fatalf("%v\n%s", jerr, out)
 	}
+
 	if exit.Of(err) != exit.Unexpected ||
 		r.ExitCode != 1 ||
 		r.Status != check.Fail ||
@@ -288,6 +307,7 @@ func TestCheck_JSONIsWholeWhenSomethingFailed(t *testing.T) {
 		r.Kind != "CheckReport" {
 		t.Errorf("%v, %+v", err, r)
 	}
+
 	for _, row := range r.Rows {
 		if (row.Status == check.OK) != (row.Code == "") {
 			t.Errorf("%s: status %s, code %q", row.Name, row.Status, row.Code)

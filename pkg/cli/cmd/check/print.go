@@ -22,18 +22,22 @@ func write(s *iostreams.IOStreams, format string, r check.Report, rows []check.R
 	case formatJSON:
 		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
 		enc.SetIndent("", "  ")
+
 		if err := enc.Encode(r); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
+
 		return nil
 	case formatShort:
 		text = short(r)
 	default:
 		text = screen(s, rows) + summary(s, r, len(rows), self)
 	}
+
 	if _, err := fmt.Fprint(s.Out, text); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
+
 	return nil
 }
 
@@ -45,15 +49,18 @@ func short(r check.Report) string {
 			fmt.Fprintf(&b, "%s %s %s: %s: %s\n", row.Status, row.Code, row.Group, row.Name, oneLine(row.Message))
 		}
 	}
+
 	return b.String()
 }
 
 func screen(s *iostreams.IOStreams, rows []check.Row) string {
 	var b strings.Builder
+
 	width := 0
 	for _, row := range rows {
 		width = max(width, len([]rune(row.Name)))
 	}
+
 	color := s.ColorOut()
 	group := ""
 	for _, row := range rows {
@@ -61,9 +68,11 @@ func screen(s *iostreams.IOStreams, rows []check.Row) string {
 			if group != "" {
 				b.WriteString("\n")
 			}
+
 			group = row.Group
 			b.WriteString(iostreams.Paint(color, iostreams.StyleBold, group) + "\n")
 		}
+
 		mark := s.Mark(iostreams.MarkOK)
 		style := iostreams.StyleGreen
 		switch row.Status {
@@ -78,18 +87,23 @@ func screen(s *iostreams.IOStreams, rows []check.Row) string {
 			style = iostreams.StyleRed
 		case check.OK:
 		}
+
 		pad := strings.Repeat(" ", width-len([]rune(row.Name)))
 		fmt.Fprintf(
 			&b, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad, s.Plain(oneLine(row.Message)),
 		)
+
 		if row.Code != "" {
 			fmt.Fprintf(&b, "  (%s)", row.Code)
 		}
+
 		b.WriteString("\n")
+
 		if row.Hint != "" {
 			fmt.Fprintf(&b, "      %s\n", s.Plain("hint: "+oneLine(row.Hint)))
 		}
 	}
+
 	return b.String()
 }
 
@@ -98,6 +112,7 @@ func noteMark(s *iostreams.IOStreams) string {
 	if s.ASCII {
 		return "[--]"
 	}
+
 	return "·"
 }
 
@@ -108,12 +123,14 @@ func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) st
 	}
 	notes := ""
 	details := "; details: " + self + " explain CODE"
+
 	switch n := len(r.Notes); {
 	case n == 1:
 		notes = "; 1 note to resolve before production"
 	case n > 1:
 		notes = fmt.Sprintf("; %d notes to resolve before production", n)
 	}
+
 	switch {
 	case r.Failed > 0:
 		return line(iostreams.StyleRed, s.Mark(iostreams.MarkBad),
@@ -127,6 +144,7 @@ func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) st
 	case notes != "":
 		return line(iostreams.StyleNone, noteMark(s), "no warnings, no failures"+notes+details)
 	}
+
 	return line(iostreams.StyleGreen, s.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checks))
 }
 

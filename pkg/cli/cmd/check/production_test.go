@@ -37,31 +37,38 @@ func withOperator(t *testing.T, monitoring bool) *clitest.API {
 	a := clitest.Start(t)
 	options := manifests.Default()
 	options.Monitoring = monitoring
+
 	objects, err := manifests.Render(options)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		a.Add(t, u)
 	}
+
 	if err := a.AddYAML(firstTry); err != nil {
 		t.Fatal(err)
 	}
+
 	return a
 }
 
 func report(t *testing.T, a *clitest.API, args ...string) check.Report {
 	t.Helper()
+
 	out, _ := call(t, a, append(args, "-o", "json")...)
 	var r check.Report
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	return r
 }
 
 func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 	t.Parallel()
+
 	a := withOperator(t, false)
 	for name, want := range map[string][]string{
 		"demo": {
@@ -71,6 +78,7 @@ func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 		"one": {check.CodeNoMemoryLimit, check.CodeEdition, "MSSQL3041", check.CodeNoAlerts},
 	} {
 		plain := report(t, a, name)
+
 		production := report(t, a, name, "--production")
 		var codes []string
 		for _, n := range plain.Notes {
@@ -82,14 +90,17 @@ func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 				t.Errorf("%s: %s must be a warning with --production only", name, n.Code)
 			}
 		}
+
 		if !slices.Equal(codes, want) || len(production.Notes) > 0 || production.Warnings != plain.Warnings+len(want) {
 			t.Errorf("%s: notes %q; %d warnings, and %d with --production",
 				name, codes, plain.Warnings, production.Warnings)
 		}
+
 		if slices.ContainsFunc(plain.Rows, func(r check.Row) bool { return r.Status == check.Note }) {
 			t.Errorf("%s: a row has a status that 0.2.0 does not know", name)
 		}
 	}
+
 	if _, err := call(t, a, "--pre", "--production"); exit.Of(err) != exit.Usage {
 		t.Errorf("--pre --production: %v", err)
 	}
@@ -99,6 +110,7 @@ func TestProduction_NotesChangeNoExitCode(t *testing.T) {
 	t.Parallel()
 	notes := []check.Row{{Status: check.Note, Code: check.CodeEdition}}
 	strict, warnings := &Options{Strict: true}, check.Summarize(check.ForProduction(notes))
+
 	got := []exit.Code{strict.code(check.Summarize(notes)), (&Options{}).code(warnings), strict.code(warnings)}
 	if want := []exit.Code{exit.OK, exit.OK, exit.Warnings}; !slices.Equal(got, want) {
 		t.Errorf("--strict, --production, and both: got %v, want %v", got, want)
@@ -107,6 +119,7 @@ func TestProduction_NotesChangeNoExitCode(t *testing.T) {
 
 func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		monitoring bool
 		prepare    func(*clitest.API)
@@ -140,11 +153,13 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 	} {
 		a := withOperator(t, tc.monitoring)
 		tc.prepare(a)
+
 		r := report(t, a)
 		rows := slices.DeleteFunc(slices.Concat(r.Rows, r.Notes), func(r check.Row) bool { return r.Name != "alerts" })
 		if len(rows) != 2 {
 			t.Fatalf("%s: %+v", name, rows)
 		}
+
 		for _, row := range rows {
 			if row.Code != tc.code ||
 				!strings.Contains(row.Message, tc.says) ||
@@ -157,6 +172,7 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 
 func TestProduction_ANamespaceWithoutServersIsNoAllClear(t *testing.T) {
 	t.Parallel()
+
 	a := withOperator(t, false)
 	if plain, production := report(t, a, "-n", "typo"),
 		report(t, a, "-n", "typo", "--production"); production.Warnings != plain.Warnings+1 {
@@ -178,12 +194,14 @@ func TestCheck_NamesWhatStopsTheNextPod(t *testing.T) {
 		text, _, _ := unstructured.NestedString(u.Object, "data", "settings.yaml")
 		_ = unstructured.SetNestedField(u.Object, text+"imagePullSecrets: [registry]\n", "data", "settings.yaml")
 	})
+
 	r := report(t, a, "demo")
 	if !slices.ContainsFunc(r.Rows, func(x check.Row) bool {
 		return x.Status == check.Warn && strings.Contains(x.Message, "rollout has not finished")
 	}) {
 		t.Errorf("a rollout that is stuck passes: %+v", r.Rows)
 	}
+
 	if !slices.ContainsFunc(r.Notes, func(x check.Row) bool {
 		return strings.Contains(x.Hint,
 			`patch sqlag/demo --type merge -p '{"spec":{"imagePullSecrets":[{"name":"registry"}]}}'`)

@@ -64,6 +64,7 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 				if d {
 					return r.GenZshCompletion(w)
 				}
+
 				return r.GenZshCompletionNoDesc(w)
 			},
 			load: "source <(kubectl-mssql completion zsh)",
@@ -77,6 +78,7 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 				if d {
 					return r.GenPowerShellCompletionWithDesc(w)
 				}
+
 				return r.GenPowerShellCompletion(w)
 			},
 			load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression",
@@ -92,13 +94,16 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 				if err := how.write(cmd.Root(), iostreams.Verbatim(s.Out), !bare); err != nil {
 					return fmt.Errorf("write the script: %w", err)
 				}
+
 				return nil
 			},
 		}
 		child.Flags().BoolVar(&bare, "no-descriptions", false, "Complete without descriptions")
 		cmd.AddCommand(child)
 	}
+
 	cmd.AddCommand(newKubectl(argv0, pathList, name, s))
+
 	return cmd
 }
 
@@ -119,6 +124,7 @@ func newKubectl(argv0 string, pathList []string, name string, s *iostreams.IOStr
 	fl.BoolVar(&o.install, "install", false, "Create the link kubectl_complete-mssql next to the plugin")
 	fl.StringVar(&o.dir, "dir", "", "With --install: directory for the link; by default that of the plugin")
 	fl.BoolVar(&o.force, "force", false, "With --install: replace an existing file")
+
 	return cmd
 }
 
@@ -127,26 +133,34 @@ func (o *options) run() error {
 		if o.dir != "" || o.force {
 			return exit.Errorf(exit.Usage, "add --install", "--dir and --force need --install")
 		}
+
 		_, err := io.WriteString(o.streams.Out, Shim)
+
 		return err
 	}
+
 	plugin, err := o.plugin()
 	if err != nil {
 		return err
 	}
+
 	dir := o.dir
 	if dir == "" {
 		dir = filepath.Dir(plugin)
 	}
+
 	link, state, err := Install(dir, plugin, o.force)
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(o.streams.Out, "%s %s\n", link, state)
+
 	if !o.onPath(dir) {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s is not on PATH: kubectl will not find the link there\n",
 			o.streams.Mark(iostreams.MarkWarn), dir)
 	}
+
 	return nil
 }
 
@@ -160,12 +174,15 @@ func (o *options) plugin() (string, error) {
 			return "", exit.With(exit.Usage, "name a directory with --dir, and start the plugin by its path",
 				fmt.Errorf("find the plugin: %w", err))
 		}
+
 		path = found
 	}
+
 	abs, err := filepath.Abs(path)
 	if err != nil {
 		return "", fmt.Errorf("find the plugin: %w", err)
 	}
+
 	return abs, nil
 }
 
@@ -175,6 +192,7 @@ func (o *options) onPath(dir string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -182,5 +200,6 @@ func exeSuffix() string {
 	if runtime.GOOS == "windows" {
 		return ".exe"
 	}
+
 	return ""
 }

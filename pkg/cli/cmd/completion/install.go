@@ -21,14 +21,17 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 		return "", "", exit.With(exit.Usage, "name an existing directory with --dir",
 			fmt.Errorf("install the link: %w", err))
 	}
+
 	if !info.IsDir() {
 		return "", "", exit.Errorf(exit.Usage, "name a directory with --dir", "%s is not a directory", dir)
 	}
+
 	path = filepath.Join(dir, LinkName+exeSuffix())
 	target := plugin
 	if filepath.Dir(plugin) == filepath.Clean(dir) {
 		target = filepath.Base(plugin) // survives a move of the directory
 	}
+
 	state = "created"
 	if _, err := os.Lstat(path); err == nil {
 		switch {
@@ -38,17 +41,21 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 			return "", "", exit.Errorf(exit.Refused, "check it; --force replaces it",
 				"%s already exists and does not belong to the plugin", path)
 		}
+
 		state = "replaced"
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return "", "", fmt.Errorf("install the link: %w", err)
 	}
+
 	if err := place(path, target, plugin); err != nil {
 		hint := ""
 		if errors.Is(err, fs.ErrPermission) {
 			hint = "run it as the owner of the directory, or choose another directory on PATH with --dir"
 		}
+
 		return "", "", exit.With(exit.Unexpected, hint, fmt.Errorf("install the link: %w", err))
 	}
+
 	return path, state, nil
 }
 
@@ -56,6 +63,7 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 func same(path, plugin string) bool {
 	a, errA := os.Stat(path)
 	b, errB := os.Stat(plugin)
+
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
@@ -65,10 +73,13 @@ func ours(path string) bool {
 	if to, err := os.Readlink(path); err == nil {
 		return filepath.Base(to) == "kubectl-mssql"+exeSuffix()
 	}
+
 	if runtime.GOOS == "windows" {
 		return true
 	}
+
 	b, err := os.ReadFile(path)
+
 	return err == nil && string(b) == Shim
 }
 
@@ -77,17 +88,21 @@ func ours(path string) bool {
 func place(path, target, plugin string) error {
 	temp := fmt.Sprintf("%s.%d", path, os.Getpid())
 	defer func() { _ = os.Remove(temp) }() // gone already when the rename has worked
+
 	if runtime.GOOS != "windows" {
 		if err := os.Symlink(target, temp); err != nil {
 			return err
 		}
+
 		return os.Rename(temp, path)
 	}
+
 	if err := os.Link(plugin, temp); err != nil {
 		if err := copyFile(plugin, temp); err != nil {
 			return err
 		}
 	}
+
 	return os.Rename(temp, path)
 }
 
@@ -96,14 +111,18 @@ func copyFile(from, to string) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = in.Close() }()
+
 	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o755)
 	if err != nil {
 		return err
 	}
+
 	if _, err := io.Copy(out, in); err != nil {
 		_ = out.Close() // the copy's error is the one to report
 		return err
 	}
+
 	return out.Close()
 }

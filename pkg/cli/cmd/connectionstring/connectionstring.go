@@ -51,6 +51,7 @@ Applications in the cluster need no string if they mount the connection Secret, 
 	o.AddTo(cmd)
 	cmd.Flags().BoolVar(&o.external, "external", false,
 		"Use the address outside the cluster, of a Service of type LoadBalancer")
+
 	return cmd
 }
 
@@ -59,27 +60,35 @@ func (o *options) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	c, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
 	if err != nil {
 		return err
 	}
+
 	if o.external {
 		host, port, err := route.External(ctx)
 		if err != nil {
 			return err
 		}
+
 		c.Outside(host, port)
 	}
+
 	if c.Integrated {
 		fmt.Fprintf(o.Streams.ErrOut, "%s not tried: a Windows login needs the Kerberos ticket of its application\n",
 			o.Streams.Mark(iostreams.MarkWarn))
+
 		return c.Print(o.Streams, driver)
 	}
+
 	pod, err := o.try(ctx, c, route)
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "%s logged in to %s as %s\n", o.Streams.Mark(iostreams.MarkOK), pod, c.Login)
+
 	return c.Print(o.Streams, driver)
 }
 
@@ -89,13 +98,16 @@ func (o *options) try(ctx context.Context, c *connection.Connection, route conne
 	if err != nil {
 		return "", err
 	}
+
 	pods, err := route.Pods(ctx)
 	if err != nil {
 		return "", err
 	}
+
 	if len(pods) == 0 {
 		return "", exit.Errorf(exit.Refused, "see why: "+o.Command("status", o.Name),
 			"Service %s leads to no server now", route.Service)
 	}
+
 	return pods[0], c.Try(ctx, config, pods[0], route.Port)
 }

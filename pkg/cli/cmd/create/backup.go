@@ -32,6 +32,7 @@ func (o *options) checkBackup(ctx context.Context, c client.Reader) error {
 	for _, w := range warnings {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), w)
 	}
+
 	return err
 }
 
@@ -42,12 +43,15 @@ func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj clie
 	if !o.createKey || !o.keepsKey() { // the key of a file is stored as saved
 		o.keyWait, _ = backups.KeyWait(ctx, c, client.ObjectKeyFromObject(obj), spec, true)
 	}
+
 	if o.keyWait != "" {
 		o.warn("%s", o.keyWait)
 	}
+
 	if c == nil || !spec.Encrypts() {
 		return nil
 	}
+
 	return installation.RequireRequestAPI(
 		ctx, c, obj.GetNamespace(), o.factory.Program(), manifests.RequestAPIEncryption,
 	)
@@ -61,15 +65,19 @@ func (o *options) hintBackup() {
 	hint := func(text string) {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkPending), text)
 	}
+
 	if o.quiet {
 		return
 	}
+
 	if policy == nil {
 		hint("no backups are taken; to set them up: " + o.restore.SetUp(self, name))
 	}
+
 	if policy.Managed() {
 		hint("see whether the backups reach the store: " + self.Command("status", name))
 	}
+
 	if cluster.HasRecoveryKey(policy) && !o.keepsKey() && !policy.Encrypts() && o.group.Encryption == nil {
 		hint("save the recovery key outside the cluster: " + self.Command("backup key", name))
 	}

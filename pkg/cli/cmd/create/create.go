@@ -71,6 +71,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newGroup(f, s), newInstance(f, s))
+
 	return cmd
 }
 
@@ -112,6 +113,7 @@ func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	fl.StringVar(&o.group.Required, "durability", "Preferred",
 		"What happens without enough secondaries. Preferred: commits continue; Required: they wait")
 	o.serverFlags(cmd)
+
 	return cmd
 }
 
@@ -133,6 +135,7 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		`Cron schedule in UTC, such as "0 3 * * 6", for restarts that a change needs; by default they begin at once`)
 	cmd.Flags().DurationVar(&o.group.WindowLength, "restart-window-duration", 0,
 		"Time in which such a restart can begin; by default 1h")
+
 	return cmd
 }
 
@@ -192,39 +195,48 @@ func (o *options) validate() error {
 	case o.output != "" && o.dryRun == "":
 		return usage("add --dry-run=client", "-o yaml needs --dry-run")
 	}
+
 	if g.PullPolicy != "" &&
 		g.PullPolicy != string(corev1.PullAlways) &&
 		g.PullPolicy != string(corev1.PullIfNotPresent) &&
 		g.PullPolicy != string(corev1.PullNever) {
 		return usage("use Always, IfNotPresent or Never", "unknown image pull policy %q", g.PullPolicy)
 	}
+
 	for flag, v := range map[string]string{"memory": g.Memory, "cpu": g.CPU} {
 		if _, err := resource.ParseQuantity(v); err != nil {
 			return usage("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, v, err)
 		}
 	}
+
 	if err := validateNodeSelector(g.NodeSelector); err != nil {
 		return err
 	}
+
 	if err := cmp.Or(o.parseEdition(), o.parseVolumes()); err != nil {
 		return err
 	}
+
 	if g.CPULimit != "" {
 		limit, err := resource.ParseQuantity(g.CPULimit)
 		if err != nil {
 			return usage("write it as 2 or 1500m", "--cpu-limit %q is not a quantity: %v", g.CPULimit, err)
 		}
+
 		if limit.Cmp(resource.MustParse(g.CPU)) < 0 {
 			return usage("", "--cpu-limit %s is less than --cpu %s", g.CPULimit, g.CPU)
 		}
 	}
+
 	if m := resource.MustParse(g.Memory); m.Cmp(resource.MustParse("2000Mi")) < 0 {
 		return usage("use at least --memory 2000Mi",
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", g.Memory)
 	}
+
 	if o.instance {
 		return g.validateWindow()
 	}
+
 	switch {
 	case g.Replicas < 1 || g.Replicas > 9:
 		return usage("choose 1 to 9", "an availability group has 1 to 9 replicas, not %d", g.Replicas)
@@ -239,19 +251,23 @@ func (o *options) validate() error {
 	case g.Witness && g.Replicas >= 9:
 		return usage("", "a witness would be the tenth replica")
 	}
+
 	if err := g.validatePreferred(); err != nil {
 		return err
 	}
+
 	switch g.Profile {
 	case "Balanced", "Fast", "Tolerant":
 	default:
 		return usage("use Balanced, Fast or Tolerant", "unknown profile %q", g.Profile)
 	}
+
 	switch g.Required {
 	case "Preferred", "Required":
 	default:
 		return usage("use Preferred or Required", "unknown durability %q", g.Required)
 	}
+
 	return nil
 }
 
@@ -260,49 +276,63 @@ func (o *options) run(ctx context.Context, name string) error {
 	if err := cmp.Or(o.validate(), o.restore.ShareStore()); err != nil {
 		return err
 	}
+
 	policy, err := o.policy.Apply(name, nil)
 	if err != nil {
 		return err
 	}
+
 	spec := &v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.group.Edition), Backup: policy}
 	if err := o.policy.ApplyEncryption(spec); err != nil {
 		return err
 	}
+
 	o.group.Backup = policy
+
 	o.group.Encryption = spec.Encryption
 	ns, _, err := o.factory.Namespace()
 	if err != nil && o.dryRun != "client" {
 		return err
 	}
+
 	if ns == "" {
 		ns = "default"
 	}
+
 	o.group.Namespace = ns
 	if err := o.readRestoreFlags(); err != nil {
 		return err
 	}
+
 	if err := o.checkEdition(); err != nil {
 		return err
 	}
+
 	var c client.Client
 	if o.dryRun != "client" {
 		if c, err = o.factory.Client(); err != nil {
 			return err
 		}
+
 		if err := o.checkSAPassword(ctx, c); err != nil {
 			return err
 		}
+
 		if err := o.checkBackup(ctx, c); err != nil {
 			return err
 		}
+
 		if err := o.checkRestore(ctx, c); err != nil {
 			return err
 		}
+
 		if err := o.fitQuota(ctx, c); err != nil {
 			return explain(err, o.factory.Program(), name)
 		}
+
 		o.warnOfImmovableVolumes(ctx, c)
 	}
+
 	var text []byte
 	var obj client.Object
 	if o.instance {
@@ -310,47 +340,62 @@ func (o *options) run(ctx context.Context, name string) error {
 	} else {
 		text, obj, err = wrap(o.group.manifest())
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if unused := server.BeyondEdition(server.Of(obj).ServerSpec(), ""); unused != "" && !o.quiet {
 		o.warn("%s", unused)
 	}
+
 	if err := o.checkEncryption(ctx, c, obj); err != nil {
 		return err
 	}
+
 	if o.dryRun == "client" {
 		_, err := iostreams.Verbatim(o.streams.Out).Write(text)
 		return err
 	}
+
 	opts := []client.CreateOption{client.FieldOwner("kubectl-mssql"), client.FieldValidation("Strict")}
 	if o.dryRun == "server" {
 		opts = append(opts, client.DryRunAll)
 	}
+
 	if err := o.storeKey(ctx, c, obj); err != nil {
 		return err
 	}
+
 	if err := send(ctx, c, obj, opts...); err != nil {
 		return explain(err, o.factory.Program(), name)
 	}
+
 	if o.dryRun == "server" {
 		if o.output == "yaml" {
 			_, err := iostreams.Verbatim(o.streams.Out).Write(text)
 			return err
 		}
+
 		fmt.Fprintf(o.streams.Out, "%s/%s created (server dry run)\n", kindWord(o.instance), name)
+
 		return nil
 	}
+
 	fmt.Fprintf(o.streams.Out, "%s/%s created\n", kindWord(o.instance), name)
+
 	if o.keyWait != "" {
 		defer o.warn("%s:%s", o.keyWait, backups.SaveKey(o.factory.Program(), name))
 	}
+
 	if o.wait {
 		if err := o.waitUp(ctx, c, obj); err != nil {
 			return err
 		}
 	}
+
 	o.hintBackup()
+
 	return nil
 }
 
@@ -358,6 +403,7 @@ func (o *options) run(ctx context.Context, name string) error {
 // lacks spec.rollout, and the group works without both.
 func send(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
 	err := c.Create(ctx, obj, opts...)
+
 	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
 	unknown := func(field string) bool {
 		return ok && apierrors.IsBadRequest(err) && strings.Contains(err.Error(), `unknown field "`+field+`"`)
@@ -371,6 +417,7 @@ func send(ctx context.Context, c client.Client, obj client.Object, opts ...clien
 	default:
 		return err
 	}
+
 	return c.Create(ctx, obj, opts...)
 }
 
@@ -382,6 +429,7 @@ func kindWord(instance bool) string {
 	if instance {
 		return "sqlserverinstance"
 	}
+
 	return "sqlserveravailabilitygroup"
 }
 
@@ -406,6 +454,7 @@ func explain(err error, program cmdline.Program, name string) error {
 	case apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
 		return exit.With(exit.Usage, "", err)
 	}
+
 	return err
 }
 
@@ -415,16 +464,19 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 	defer report.Stop()
 	clk := o.factory.Clock()
 	begin := clk.Now()
+
 	if o.timeout > 0 && (o.group.RestoreFrom == nil || o.timeoutGiven()) {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.timeout)
 		defer cancel()
 	}
+
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
 	status := o.factory.Program().Command("status", obj.GetName())
 	follow := "the operator continues in the background; to watch: " +
 		o.factory.Program().Command("status", obj.GetName(), "-w")
+
 	last := "waiting for the operator"
 	var images imagepull.Watch
 	for {
@@ -433,26 +485,32 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 			if apierrors.IsNotFound(err) {
 				return exit.Errorf(exit.NotFound, "", "%s was deleted while it was being created", obj.GetName())
 			}
+
 			report.Step("cannot read the status: %v", err)
 		}
+
 		shown := server.Of(obj).Status()
 		phase := shown.Phase
 		reason := shown.Reason
 		conditions := shown.Conditions
 		restore := shown.Restore
+
 		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil &&
 			c.Reason == v1alpha1.ReasonInvalidSpec &&
 			phase == v1alpha1.PhasePending {
 			remove := o.factory.Program().Kubectl(
 				"-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName(),
 			)
+
 			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove,
 				"%s cannot start: %s", obj.GetName(), c.Message)
 		}
+
 		restoring, err := o.restoreStep(restore)
 		if err != nil {
 			return err
 		}
+
 		switch {
 		case restoring != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
 			last = restoring
@@ -461,18 +519,22 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 			if restore != nil {
 				o.restored(report, restore)
 			}
+
 			report.Done(
 				"%s is %s after %s", obj.GetName(), strings.ToLower(string(phase)), humanize.Age(clk.Since(begin)),
 			)
+
 			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil &&
 				c.Status == metav1.ConditionFalse {
 				o.warn("it cannot move if its node is lost: %s", c.Message)
 			}
+
 			return nil
 		case phase == v1alpha1.PhaseStandby:
 			report.Done("%s is a standby of %s after %s; to open it: %s",
 				obj.GetName(), restore.Archive, humanize.Age(clk.Since(begin)),
 				o.factory.Program().Command("cutover", obj.GetName()))
+
 			return nil
 		case phase == v1alpha1.PhaseFailed:
 			report.Fail("%s", reason)
@@ -485,6 +547,7 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 				last += ": " + m
 			}
 		}
+
 		switch failure, verdict := images.See(imagepull.ServerPods(ctx, c, obj), clk.Now()); verdict {
 		case imagepull.Hopeless:
 			return exit.With(
@@ -495,11 +558,13 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		case imagepull.Fine:
 			report.Step("%s", last)
 		}
+
 		select {
 		case <-ctx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return exit.Errorf(exit.Interrupted, follow, "interrupted at %q", last)
 			}
+
 			return exit.Errorf(exit.Timeout, follow, "not ready after %s: %s", humanize.Duration(o.timeout), last)
 		case <-ticker.C():
 		}

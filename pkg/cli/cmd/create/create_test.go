@@ -31,6 +31,7 @@ func valid() *options {
 
 func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		change func(*options)
 		want   string
@@ -86,14 +87,17 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 	} {
 		o := valid()
 		tc.change(o)
+
 		err := o.validate()
 		if err == nil || !strings.Contains(err.Error()+hint(err), tc.want) {
 			t.Errorf("%s: got %v, want a refusal with %q", name, err, tc.want)
 		}
+
 		if err != nil && exit.Of(err) != exit.Usage {
 			t.Errorf("%s: exit code %d", name, exit.Of(err))
 		}
 	}
+
 	if err := valid().validate(); err != nil {
 		t.Errorf("the defaults are refused: %v", err)
 	}
@@ -103,6 +107,7 @@ func hint(err error) string {
 	if e, ok := err.(*exit.Error); ok { //nolint:errorlint // the test wants the outermost
 		return " " + e.Hint
 	}
+
 	return ""
 }
 
@@ -115,32 +120,40 @@ func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 	o.group.Databases = []string{"orders", `odd "name]: #`}
 	o.group.SASecret = "mine/PASSWORD"
 	o.group.PullSecrets = []string{"mirror", "other"}
+
 	text, g, err := o.group.manifest()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
+
 	if g.Name != "demo" || g.Namespace != "prod" || g.Spec.AcceptEula != "Y" {
 		t.Errorf("name, namespace or licence are wrong:\n%s", text)
 	}
+
 	var modes []string
 	for _, r := range g.Spec.Replicas {
 		modes = append(modes, string(r.AvailabilityMode))
 	}
+
 	if got := strings.Join(modes, " "); got != "SynchronousCommit SynchronousCommit AsynchronousCommit "+
 		"ConfigurationOnly" {
 		t.Errorf("modes: %s", got)
 	}
+
 	if g.Spec.Databases[1].Name != o.group.Databases[1] {
 		t.Errorf("the database name did not survive: %q", g.Spec.Databases[1].Name)
 	}
+
 	_, i, err := o.group.instanceManifest()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := []corev1.LocalObjectReference{{Name: "mirror"}, {Name: "other"}}
 	if !slices.Equal(g.Spec.ImagePullSecrets, want) || !slices.Equal(i.Spec.ImagePullSecrets, want) {
 		t.Errorf("pull secrets of the group %v, of an instance %v", g.Spec.ImagePullSecrets, i.Spec.ImagePullSecrets)
 	}
+
 	if name, key := g.Spec.SAPasswordSecret("demo"); name != "mine" || key != "PASSWORD" {
 		t.Errorf("sa password from %s/%s", name, key)
 	}
@@ -153,13 +166,16 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 		if database == "" || image == "" {
 			t.Skip()
 		}
+
 		o := valid()
 		o.group.Databases = []string{database}
 		o.group.Image = image
+
 		text, g, err := o.group.manifest()
 		if err != nil {
 			return // a text that YAML cannot carry is refused, not misread
 		}
+
 		if len(g.Spec.Databases) != 1 || len(g.Spec.Replicas) != 3 || g.Spec.ClusterType != "" {
 			t.Errorf("a value changed the shape of the manifest:\n%s", text)
 		}
@@ -168,6 +184,7 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 
 func TestReplicaList_FirstIsThePrimary(t *testing.T) {
 	t.Parallel()
+
 	o := groupOptions{Replicas: 2, Async: 1}
 	if got := o.ReplicaList()[0].Mode; got != string(v1alpha1.SynchronousCommit) {
 		t.Errorf("the first replica is %s", got)

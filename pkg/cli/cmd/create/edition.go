@@ -29,7 +29,9 @@ func (o *options) parseEdition() error {
 		return exit.Errorf(exit.Usage, "use one of "+strings.Join(editions, ", "),
 			"--edition must name an edition of SQL Server")
 	}
+
 	o.group.Edition = editions[i]
+
 	return nil
 }
 
@@ -45,6 +47,7 @@ func (o *options) checkEdition() error {
 	case !o.instance && !e.HasGroups():
 		return exit.Errorf(exit.Unexpected, o.insteadOfGroup(), "cannot create group %s: %s", g.Name, e.WhyNoGroups())
 	}
+
 	return nil
 }
 
@@ -58,6 +61,7 @@ func (o *options) insteadOfGroup() string {
 		if known.Lookup(f.Name) == nil || f.Name == backups.SameStoreFlag { // that one has set the other flags
 			return
 		}
+
 		moving = append(moving, written(f.Name, f)...)
 		kind, rest, _ := strings.Cut(f.Name, "-")
 		switch source := "restore-" + strings.Replace(rest, "store", "from", 1); {
@@ -67,6 +71,7 @@ func (o *options) insteadOfGroup() string {
 			standby = append(standby, written(f.Name, f)...)
 		}
 	})
+
 	lines := []string{
 		"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " +
 			v1alpha1.AnnotationDetachFences + ":",
@@ -75,14 +80,17 @@ func (o *options) insteadOfGroup() string {
 	for _, name := range g.Databases {
 		lines = append(lines, "  "+self.Command("database add", g.Name, name))
 	}
+
 	lines = append(lines, "against the loss of its disk, add a standby after the first backup:")
 	if !g.Backup.Managed() {
 		lines = append(lines, "  "+backups.SetUp(self, g.Name))
 		standby = append(standby, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
 	}
+
 	if !g.Backup.Managed() || cluster.HasRecoveryKey(g.Backup) {
 		standby = append(standby, "--recovery-key-secret", v1alpha1.RecoverySecretName(g.Name))
 	}
+
 	return strings.Join(append(lines, "  "+self.Command("create instance", standby...)), "\n       ")
 }
 
@@ -92,6 +100,7 @@ func written(name string, f *pflag.Flag) (args []string) {
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		values = list.GetSlice()
 	}
+
 	for _, v := range values {
 		if v == f.NoOptDefVal && v != "" {
 			args = append(args, "--"+name)
@@ -99,5 +108,6 @@ func written(name string, f *pflag.Flag) (args []string) {
 			args = append(args, "--"+name+"="+v)
 		}
 	}
+
 	return args
 }

@@ -46,6 +46,7 @@ func (o serverOptions) saKey() string {
 	if _, key, ok := strings.Cut(o.SASecret, "/"); ok {
 		return key
 	}
+
 	return v1alpha1.SAPasswordKey
 }
 
@@ -79,12 +80,14 @@ func (o groupOptions) ReplicaList() []replica {
 		if i == 0 {
 			comment = "the first primary"
 		}
+
 		list = append(list, replica{
 			Mode:     string(v1alpha1.SynchronousCommit),
 			Failover: string(v1alpha1.FailoverAutomatic),
 			Comment:  comment,
 		})
 	}
+
 	for range o.Async {
 		list = append(list, replica{
 			Mode:     string(v1alpha1.AsynchronousCommit),
@@ -92,6 +95,7 @@ func (o groupOptions) ReplicaList() []replica {
 			Comment:  "never promoted automatically",
 		})
 	}
+
 	if o.Witness {
 		list = append(list, replica{
 			Mode:     string(v1alpha1.ConfigurationOnly),
@@ -99,6 +103,7 @@ func (o groupOptions) ReplicaList() []replica {
 			Comment:  "stores only the configuration: the third vote",
 		})
 	}
+
 	return list
 }
 
@@ -272,13 +277,16 @@ func render(text string, data any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse the manifest's template: %w", err)
 	}
+
 	if t, err = t.New("main").Parse(text); err != nil {
 		return nil, fmt.Errorf("parse the manifest's template: %w", err)
 	}
+
 	var b bytes.Buffer
 	if err := t.Execute(&b, data); err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)
 	}
+
 	return b.Bytes(), nil
 }
 
@@ -288,10 +296,12 @@ func quote(s string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	one := strings.TrimSuffix(string(b), "\n")
 	if strings.Contains(one, "\n") { // a block scalar: fall back to JSON, which YAML contains
 		return fmt.Sprintf("%q", s), nil
 	}
+
 	return one, nil
 }
 
@@ -301,10 +311,12 @@ func (o groupOptions) manifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, 
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := yaml.UnmarshalStrict(text, &g); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}
+
 	return text, &g, nil
 }
 
@@ -313,9 +325,11 @@ func (o serverOptions) instanceManifest() ([]byte, *v1alpha1.SQLServerInstance, 
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var i v1alpha1.SQLServerInstance
 	if err := yaml.UnmarshalStrict(text, &i); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}
+
 	return text, &i, nil
 }

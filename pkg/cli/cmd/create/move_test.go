@@ -49,6 +49,7 @@ func TestCreate_WarnsOfAClassOnWhichAnInstanceCannotMove(t *testing.T) {
 			if err := server.AddYAML(classesOfEKS); err != nil {
 				t.Fatal(err)
 			}
+
 			if test.forbidden {
 				server.Forbid("list", "storageclasses")
 			}
@@ -60,6 +61,7 @@ func TestCreate_WarnsOfAClassOnWhichAnInstanceCannotMove(t *testing.T) {
 			if code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, args); code != exit.OK {
 				t.Fatalf("exit %d: %s", code, errOut)
 			}
+
 			if warns := strings.Contains(errOut.String(), "kubernetes.io/aws-ebs"); warns != test.warns {
 				t.Errorf("the user reads %q", errOut)
 			}

@@ -14,11 +14,13 @@ func (o groupOptions) validatePreferred() error {
 	for i := range o.Replicas - o.Async {
 		synchronous = append(synchronous, fmt.Sprintf("%s-%d", o.Name, i))
 	}
+
 	for _, name := range o.Preferred {
 		if !slices.Contains(synchronous, name) {
 			return exit.Errorf(exit.Usage, "choose from "+strings.Join(synchronous, ", "),
 				"--preferred-primary must name a synchronous replica, got %q", name)
 		}
 	}
+
 	return nil
 }

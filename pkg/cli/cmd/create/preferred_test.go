@@ -12,19 +12,23 @@ import (
 func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	o := valid()
+
 	o.group.Async = 1
 	o.group.Preferred = []string{"demo-2"}
 	if o.validate() == nil {
 		t.Error("an asynchronous replica is accepted")
 	}
+
 	o.group.Preferred = []string{"demo-1", "demo-0"}
 	if err := o.validate(); err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := render(groupTemplate, o.group)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := yaml.UnmarshalStrict(text, &g); err != nil ||
 		!slices.Equal(g.Spec.PreferredPrimaries, o.group.Preferred) {

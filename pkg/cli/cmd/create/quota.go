@@ -21,22 +21,27 @@ func (o *options) fitQuota(ctx context.Context, c client.Client) error {
 	if g.CPULimit != "" {
 		return nil
 	}
+
 	quota, err := quotaOnCPU(ctx, c, g.Namespace)
 	if apierrors.IsForbidden(err) {
 		return nil
 	}
+
 	if err != nil || quota == "" {
 		return err
 	}
+
 	g.CPULimit = leastCores
 	if cpu := resource.MustParse(g.CPU); cpu.Cmp(resource.MustParse(leastCores)) > 0 {
 		g.CPULimit = g.CPU
 	}
+
 	if !o.quiet {
 		fmt.Fprintf(o.streams.ErrOut,
 			"each server gets a CPU limit of %s, because ResourceQuota %s requires one; --cpu-limit sets another\n",
 			g.CPULimit, quota)
 	}
+
 	return nil
 }
 
@@ -47,6 +52,7 @@ func quotaOnCPU(ctx context.Context, c client.Client, namespace string) (string,
 	if err := c.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
 		return "", err
 	}
+
 	name := ""
 	for _, q := range quotas.Items {
 		// A scope selector is for pods of certain priority classes.
@@ -54,13 +60,16 @@ func quotaOnCPU(ctx context.Context, c client.Client, namespace string) (string,
 			name = q.Name
 		}
 	}
+
 	if name == "" {
 		return "", nil
 	}
+
 	var ranges corev1.LimitRangeList
 	if err := c.List(ctx, &ranges, client.InNamespace(namespace)); err != nil {
 		return "", err
 	}
+
 	for _, r := range ranges.Items {
 		for _, l := range r.Spec.Limits {
 			if _, filled := l.Default[corev1.ResourceCPU]; filled && l.Type == corev1.LimitTypeContainer {
@@ -68,5 +77,6 @@ func quotaOnCPU(ctx context.Context, c client.Client, namespace string) (string,
 			}
 		}
 	}
+
 	return name, nil
 }

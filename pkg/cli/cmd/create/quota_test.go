@@ -14,6 +14,7 @@ import (
 
 func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 	t.Parallel()
+
 	const (
 		quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {namespace: prod, name: team}, spec: {hard: " +
 			"{limits.cpu: '8'}}}"
@@ -39,13 +40,16 @@ func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			a := clitest.Start(t)
 			if err := a.AddYAML(c.objects); c.objects != "" && err != nil {
 				t.Fatal(err)
 			}
+
 			if c.forbidden != "" {
 				a.Forbid("list", c.forbidden)
 			}
+
 			for kind, resource := range map[string]string{
 				"ag":       "sqlserveravailabilitygroups",
 				"instance": "sqlserverinstances",
@@ -63,12 +67,14 @@ func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 				if code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args); code != exit.OK {
 					t.Fatalf("exit %d: %s", code, errOut)
 				}
+
 				got, _, err := unstructured.NestedString(
 					a.Get(resource, "prod", "demo").Object, "spec", "resources", "limits", "cpu",
 				)
 				if err != nil || got != c.want {
 					t.Errorf("%s has the CPU limit %q, want %q; %v", kind, got, c.want, err)
 				}
+
 				if told := strings.Contains(errOut.String(),
 					"ResourceQuota team requires one"); told != (c.want != "" &&
 					!strings.Contains(c.flags, "--cpu-limit")) {

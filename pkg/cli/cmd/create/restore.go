@@ -38,25 +38,30 @@ func (o *options) readRestoreFlags() (err error) {
 	if g.RestoreFrom, err = o.restore.Spec(g.Name, o.factory.Clock().Now()); err != nil || g.RestoreFrom == nil {
 		return err
 	}
+
 	g.IgnoredArchive = o.restore.IgnoredArchive
 	if o.restore.KeyFile == "" {
 		return nil
 	}
+
 	if o.key, err = readKey(o.restore.KeyFile); err != nil {
 		return exit.With(exit.Usage, "name the file to which you saved the output of backup key",
 			fmt.Errorf("cannot use --recovery-key-file: %w", err))
 	}
+
 	// The new server continues with this key, so that one key opens its old and its new backups.
 	name := v1alpha1.RecoverySecretName(g.Name)
 	if !cluster.HasRecoveryKey(g.Backup) {
 		name = otherKeySecret(g.Name)
 	}
+
 	g.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: name}
 	if o.dryRun == "client" {
 		o.warn("the manifest does not have the recovery key; before you apply it: %s",
 			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
 				name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
+
 	return nil
 }
 
@@ -70,9 +75,11 @@ func readKey(file string) (serverset.Key, error) {
 		defer func() { _ = f.Close() }()
 		data, err = io.ReadAll(io.LimitReader(f, mostKeyBytes))
 	}
+
 	if path, ok := errors.AsType[*os.PathError](err); ok {
 		return nil, path.Err
 	}
+
 	return serverset.ParseKey(string(data))
 }
 
@@ -82,25 +89,30 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 	if from == nil {
 		return nil
 	}
+
 	if backups.URL(&from.Store) != backups.URL(o.group.Backup.Effective().Store) ||
 		!sameSecret(&from.Store, o.group.Backup.Effective().Store) {
 		warnings, err := backups.CheckReferences(ctx, c, o.factory.Program(), o.group.Namespace, &from.Store)
 		for _, w := range warnings {
 			o.warn("%s", w)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	if err := o.findKeySecret(ctx, c); err != nil {
 		return err
 	}
+
 	return o.showPlan(ctx, c)
 }
 
 func sameSecret(a, b *v1alpha1.StoreSpec) bool {
 	one, _ := a.References()
 	two, _ := b.References()
+
 	return one == two || (one != nil && two != nil && *one == *two)
 }
 
@@ -111,8 +123,10 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 	if ref == nil {
 		return nil
 	}
+
 	for _, name := range []string{ref.Name, otherKeySecret(o.group.Name)} {
 		var secret corev1.Secret
+
 		err := c.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
 		has, bad := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
 		switch ref.Name = name; {
@@ -135,6 +149,7 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 			return nil
 		}
 	}
+
 	return exit.Errorf(exit.Conflict,
 		"if you do not need it: "+o.factory.Program().Kubectl("delete secret %s -n %s", ref.Name, o.group.Namespace),
 		"Secret %s has another recovery key", ref.Name)
@@ -145,10 +160,12 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	if !o.createKey || o.dryRun != "" {
 		return nil
 	}
+
 	trial, _ := server.DeepCopyObject().(client.Object)
 	if err := send(ctx, c, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
 		return explain(err, o.factory.Program(), o.group.Name)
 	}
+
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:   o.group.Namespace,
@@ -160,13 +177,16 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	if err := c.Create(ctx, secret, client.FieldOwner("kubectl-mssql")); err != nil {
 		return fmt.Errorf("cannot store the recovery key in Secret %s: %w", secret.Name, err)
 	}
+
 	fmt.Fprintf(o.streams.Out, "secret/%s created\n", secret.Name)
+
 	return nil
 }
 
 // keepsKey reports whether the new server's backups use the recovery key that the user already has.
 func (o *options) keepsKey() bool {
 	from := o.group.RestoreFrom
+
 	return from != nil &&
 		from.RecoveryKeySecretRef != nil &&
 		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
@@ -193,6 +213,7 @@ func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err
 	case r.Phase == v1alpha1.ServerRestoreJoining && !o.instance:
 		return "the data is back; the databases are joining the group", nil
 	}
+
 	return "", nil
 }
 
@@ -201,6 +222,7 @@ func (o *options) restored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus)
 	report.Done("restored %s from archive %s to %s",
 		humanize.Count(int(r.RestoredDatabases), "database"), r.Archive,
 		backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
+
 	for _, note := range r.Notes {
 		report.Warn("%s", backups.Printable(note))
 	}

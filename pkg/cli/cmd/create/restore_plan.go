@@ -29,10 +29,12 @@ const reachTimeout = 10 * time.Second
 // showPlan plans the restore as the instance manager will, if this machine can read the store.
 func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	from := o.group.RestoreFrom
+
 	s, err := backups.OpenAsPods(ctx, c, o.group.Namespace, &from.Store)
 	if err == nil {
 		err = reach(ctx, s)
 	}
+
 	switch reason := store.ReasonOf(err); {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -42,8 +44,10 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	case err != nil:
 		o.warn("no plan is shown, because this machine cannot read the store (%v); "+
 			"the server checks everything before it restores", err)
+
 		return nil
 	}
+
 	request := serverplan.Request{
 		Namespace: o.group.Namespace,
 		Name:      o.group.Name,
@@ -55,23 +59,28 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 			IgnoredArchive: o.group.IgnoredArchive,
 		},
 	}
+
 	request.Contained = ag.ContainedIf(o.group.Contained,
 		(&v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
 	request.At, _ = time.Parse(time.RFC3339, from.PointInTime) // zero if there is none
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		request.Backup = name
 	}
+
 	// it takes longer with each database, and each request has a deadline
 	plan, objects, err := serverplan.Make(ctx, s, request)
 	if err != nil {
 		return refusal(err)
 	}
+
 	if err := o.checkRoom(plan); err != nil {
 		return err
 	}
+
 	if o.quiet {
 		return nil
 	}
+
 	return o.printPlan(plan, objects)
 }
 
@@ -79,9 +88,11 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 func reach(ctx context.Context, s store.Store) error {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
+
 	for _, err := range s.List(ctx, store.Query{Folders: true}) {
 		return err
 	}
+
 	return nil
 }
 
@@ -105,6 +116,7 @@ func refusal(err error) error {
 	case r.Reason == backup.ObstacleArchive, r.Reason == backup.ObstacleDatabase:
 		return exit.Errorf(exit.NotFound, r.Remedy, "%s", r.Message)
 	}
+
 	return exit.Errorf(exit.Refused, r.Remedy, "%s", r.Message)
 }
 
@@ -114,71 +126,89 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	fmt.Fprintf(w, "Restore of %s from archive %s in %s\n", o.group.Name, plan.Archive, backups.Describe(&from.Store))
 	fmt.Fprintf(w, "  Moment     %s, %s ago\n",
 		humanize.Stamp(plan.Until, now.Location()), humanize.Age(now.Sub(plan.Until)))
+
 	more := "   (-v lists them)"
 	if o.verbose {
 		more = ""
 	}
+
 	fmt.Fprintf(w, "  Databases  %d: %s to download, %s on each server%s\n",
 		len(plan.Databases), humanize.Size(download), humanize.Size(files), more)
+
 	if names := objects.Administrators(); len(names) > 0 {
 		fmt.Fprintf(w, "  Admins     %s\n", backups.Printable(strings.Join(names, ", ")))
 	}
+
 	fmt.Fprintf(w, "  Server     %s\n", o.objectsText(objects))
+
 	if b := o.group.Backup; b == nil {
 		fmt.Fprintf(w, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
 	} else if b.Managed() {
 		fmt.Fprintf(w, "  Backups    go to a new archive in %s; %s is only read\n",
 			backups.Describe(b.Store), plan.Archive)
 	}
+
 	if err := o.printDatabases(plan); err != nil {
 		return err
 	}
+
 	for _, d := range plan.Databases {
 		if d.Failure != "" {
 			o.warn("%s cannot be restored, so the server will wait for your decision: %s",
 				backups.Printable(d.Name), backups.Printable(d.Failure))
 		}
 	}
+
 	if b := o.group.Backup; b.Managed() &&
 		!b.Encrypts() &&
 		slices.ContainsFunc(plan.Databases, func(d serverplan.Database) bool { return d.Encrypted }) {
 		o.warn("the source has encrypted backups or TDE; without --encrypt-backups, the new backups are encrypted " +
 			"only by TDE, where a database has it")
 	}
+
 	if o.key == nil && from.RecoveryKeySecretRef != nil {
 		return nil // the notes assume that there is no key
 	}
+
 	for _, note := range plan.Notes {
 		o.warn("%s", backups.Printable(note))
 	}
+
 	return nil
 }
 
 // printDatabases lists each database with -v, and otherwise only those that stop before the moment of the plan.
 func (o *options) printDatabases(plan serverplan.Plan) error {
 	w, zone := o.streams.ErrOut, o.factory.Clock().Now().Location()
+
 	var rows [][]string
 	var earlier []string
 	for _, d := range plan.Databases {
 		if d.Failure != "" {
 			continue
 		}
+
 		name := backups.Printable(d.Name)
+
 		until := humanize.Stamp(d.Until, zone)
 		rows = append(rows, []string{name, until, humanize.Size(d.Bytes), humanize.Size(d.FileBytes)})
 		if d.Until.Unix() < plan.Until.Unix() {
 			earlier = append(earlier, name+" ("+until+")")
 		}
 	}
+
 	if o.verbose {
 		fmt.Fprintln(w)
 		defer fmt.Fprintln(w)
+
 		return ui.WriteTable(w, []string{"DATABASE", "RESTORED TO", "DOWNLOAD", "SIZE"}, rows)
 	}
+
 	if len(earlier) > 0 {
 		fmt.Fprintf(w, "  Earlier    these end before that moment, as idle databases do: %s\n",
 			serverplan.Some(earlier))
 	}
+
 	return nil
 }
 
@@ -189,14 +219,17 @@ func (o *options) objectsText(objects serverplan.Objects) string {
 			logins++
 		}
 	}
+
 	from := o.group.RestoreFrom
 	if from.RecoveryKeySecretRef == nil {
 		return humanize.Count(logins, "login") + " without passwords; for those, add --recovery-key-file"
 	}
+
 	jobs := humanize.Count(objects.Jobs, "job")
 	if objects.Jobs > 0 && from.Jobs != v1alpha1.JobsEnabled {
 		jobs += " (disabled)"
 	}
+
 	return fmt.Sprintf(
 		"%s, %s, %s", humanize.Count(logins, "login"), jobs, humanize.Count(objects.Certificates, "certificate"),
 	)

@@ -45,6 +45,7 @@ type ruin struct {
 
 func must(t *testing.T, err error) {
 	t.Helper()
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,6 +56,7 @@ func keyFile(t *testing.T) (*age.X25519Identity, string) {
 	key, _ := age.GenerateX25519Identity()
 	file := filepath.Join(t.TempDir(), "demo.key")
 	must(t, os.WriteFile(file, []byte(key.String()+"\r\n"), 0o600))
+
 	return key, file
 }
 
@@ -75,6 +77,7 @@ func newRuin(t *testing.T) ruin {
 	at := backup.Location{S3: &backup.S3{Bucket: "sql", Endpoint: server.URL, Region: "us-east-1"}}
 	s, err := cloud.Open(at, backup.Credentials{For: at, AccessKeyID: "id", SecretAccessKey: "hush"})
 	must(t, err)
+
 	r := ruin{
 		t:   t,
 		API: clitest.Start(t),
@@ -107,10 +110,12 @@ func newRuin(t *testing.T) ruin {
 		_, err = a.PutServer(t.Context(), start, data)
 		must(t, err)
 	}
+
 	r.Add(t, secret("keys", map[string][]byte{
 		backup.KeyAccessKeyID:     []byte("id"),
 		backup.KeySecretAccessKey: []byte("hush"),
 	}))
+
 	return r
 }
 
@@ -124,12 +129,15 @@ func (r ruin) create(args string, code exit.Code, says ...string) string {
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(strings.Fields("ag demo --accept-eula" + r.flags + " " + args))
+
 	err := cmd.ExecuteContext(r.t.Context())
 	text := errOut.String() + out.String()
 	if err != nil {
 		text += err.Error() + hint(err)
 	}
+
 	r.t.Log(text)
+
 	for _, want := range says {
 		if exit.Of(err) != code ||
 			!strings.Contains(text, want) ||
@@ -137,6 +145,7 @@ func (r ruin) create(args string, code exit.Code, says ...string) string {
 			r.t.Errorf("%s: got exit code %d, want %d and %q", args, exit.Of(err), code, want)
 		}
 	}
+
 	return text
 }
 
@@ -157,9 +166,11 @@ func TestRestore_CatchesMistakesBeforeAnythingIsCreated(t *testing.T) {
 	elsewhere.flags = strings.Replace(r.flags, "s3://sql", "s3://other", 1)
 	elsewhere.create("", exit.NotFound, "no bucket other")
 	r.create("--restore-jobs Enabled", exit.Usage, "only with the recovery key")
+
 	if w := r.Writes(); len(w) > 0 {
 		t.Errorf("written: %v", w)
 	}
+
 	r.create("--restore-archive demo-older1 --restore-ignore-archive demo-newer1 --dry-run=server -o yaml", exit.OK,
 		"from archive demo-older1", "random passwords", "ignore-newer-archive: demo-newer1", "    archive: demo-older1")
 }
@@ -183,6 +194,7 @@ func TestRestore_ShowsThePlanStoresTheKeyAndWaits(t *testing.T) {
 	r.create("--recovery-key-file "+r.keyFile+" --backup-store s3://sql --backup-secret keys -v", exit.OK,
 		"from archive demo-newer1", "1 login, 1 job (disabled)",
 		"Admins     web\n", "db1 ", "secret/demo-recovery created", "restored 2 databases", "a note", "demo is healthy")
+
 	name, _, _ := unstructured.NestedString(
 		r.Get(groups, "data", "demo").Object, "spec", "restoreFrom", "recoveryKeySecretRef", "name",
 	)
@@ -206,6 +218,7 @@ func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 	r := newRuin(t)
 	const flags = " --backup-store s3://sql --backup-secret keys --encrypt-backups --dry-run=server -o yaml"
 	r.create("--restore-follow"+flags, exit.OK, "NO BACKUPS", "encryption: true")
+
 	if text := r.create(
 		"--recovery-key-file "+r.keyFile+flags, exit.OK, "encryption: true",
 	); strings.Contains(text, "NO BACKUPS") {
@@ -215,6 +228,7 @@ func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 
 func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct{ source, own, warns bool }{
 		{source: true, own: false, warns: true},
 		{source: true, own: true, warns: false},
@@ -228,6 +242,7 @@ func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 		must(t, o.printPlan(serverplan.Plan{
 			Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}},
 		}, serverplan.Objects{}))
+
 		if strings.Contains(errOut.String(), "--encrypt-backups") != c.warns {
 			t.Errorf("%+v: %s", c, errOut)
 		}
@@ -236,10 +251,12 @@ func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 
 func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 	t.Parallel()
+
 	plan := serverplan.Plan{Archive: "demo-k3v9x2", Until: time.Now(), Notes: []string{"hr is not restored"}}
 	for i := range 30 {
 		plan.Databases = append(plan.Databases, serverplan.Database{Name: fmt.Sprint("db", i), Until: plan.Until})
 	}
+
 	plan.Databases[25].Until, plan.Databases[26].Failure = plan.Until.Add(-time.Hour), "a backup is damaged"
 	for _, verbose := range []bool{false, true} {
 		streams, _, _, errOut := iostreams.Test()
@@ -252,6 +269,7 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 			Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
 		}
 		must(t, o.printPlan(plan, serverplan.Objects{}))
+
 		text := errOut.String()
 		for part, want := range map[string]bool{
 			"db25":                    true,
@@ -270,24 +288,29 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	t.Parallel()
 	r := newRuin(t)
+
 	spec := func(args string) (s v1alpha1.SQLServerAvailabilityGroupSpec) {
 		var g v1alpha1.SQLServerAvailabilityGroup
 		must(t, yaml.Unmarshal([]byte(r.create("--backup-same-store --dry-run=client "+args, exit.OK, "backup:")), &g))
+
 		return g.Spec
 	}
 	s := spec("--restore-addressing-style Path --restore-ca-configmap ca/root --backup-retention-days 9")
 	if !s.Backup.Managed() || !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) || s.Backup.RetentionDays != 9 {
 		t.Errorf("got %+v from %+v", s.Backup, s.RestoreFrom)
 	}
+
 	s = spec("--backup-secret writer")
 	if s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" ||
 		s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
 		t.Errorf("got %+v from %+v", s.Backup.Store.S3, s.RestoreFrom.Store.S3)
 	}
+
 	r.create("--backup-same-store --dry-run=server --encrypt-backups --recovery-key-file "+r.keyFile+" -o yaml",
 		exit.OK,
 		"Backups    go to a new archive in s3://sql",
 		"demo-newer1 is only read", "name: demo-recovery", "encryption: true")
+
 	for _, flag := range []string{
 		"store=s3://other", "endpoint=https://s3.example.com", "region=eu-west-1", "addressing-style=Path",
 		"ca-configmap=ca",
@@ -296,6 +319,7 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 		r.create("--backup-same-store --backup-"+flag, exit.Usage,
 			"--backup-same-store must not be combined with --backup-"+name)
 	}
+
 	r.create("--backup-same-store --backup-mode External", exit.Usage,
 		"--backup-same-store has no effect with the backup mode External")
 	r.create("--backup-same-store --restore-secret demo-recovery", exit.Usage,
@@ -303,14 +327,17 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	r.create("--backup-same-store=false --dry-run=server", exit.OK,
 		"Backups    none; to back up to this store, add --backup-same-store")
 	r.flags = " --restore-from https://acme.blob.core.windows.net/sql/prod"
+
 	s = spec("")
 	if !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) {
 		t.Errorf("got %+v", s.Backup.Store)
 	}
+
 	if text := r.create("--backup-same-store --edition Standard --dry-run=client",
 		exit.Unexpected, "--backup-store=https://acme"); strings.Contains(text, "--backup-same-store") {
 		t.Error("the commands for an instance contradict themselves")
 	}
+
 	r.create("--backup-same-store --restore-region eu-west-1", exit.Usage,
 		"--restore-region and --restore-addressing-style are for S3")
 	r.flags = ""

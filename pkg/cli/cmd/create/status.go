@@ -13,10 +13,12 @@ func firstProblem(conditions []metav1.Condition) string {
 			return c.Message
 		}
 	}
+
 	for _, c := range conditions {
 		if c.Type == v1alpha1.ConditionBootstrapFailed && c.Status == metav1.ConditionTrue {
 			return c.Message
 		}
 	}
+
 	return ""
 }

@@ -16,17 +16,21 @@ import (
 // parseVolumes reads the flags for the volumes and for their growth.
 func (o *options) parseVolumes() error {
 	g := &o.group
+
 	size, err := volumeflags.ParseSize("storage", g.Storage)
 	if err != nil {
 		return err
 	}
+
 	wishes, err := o.volumes.Parse()
 	if err != nil {
 		return err
 	}
+
 	if len(wishes) == 0 || wishes[0].Kind != v1alpha1.VolumeData {
 		wishes = slices.Insert(wishes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
 	}
+
 	wishes[0].Size = size
 	g.Volumes = nil
 	for _, w := range wishes {
@@ -42,6 +46,7 @@ func (o *options) parseVolumes() error {
 		default:
 			g.Volumes = append(g.Volumes, w)
 		}
+
 		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{
 			Kind:    w.Kind,
 			Size:    *w.Size,
@@ -50,6 +55,7 @@ func (o *options) parseVolumes() error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -64,6 +70,7 @@ func (o *options) checkRoom(plan serverplan.Plan) error {
 			}
 		}
 	}
+
 	return fit("databases", need, v1alpha1.VolumeData, o.group.Storage)
 }
 
@@ -71,6 +78,7 @@ func fit(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
 	if fits(need, size) {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused, fmt.Sprintf("use at least --%s %dGi", kind.SizeFlag(), need*3/2>>30+1),
 		"the %s need %s, and --%s is %s", what, humanize.Size(need), kind.SizeFlag(), size)
 }

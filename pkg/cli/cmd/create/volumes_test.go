@@ -14,6 +14,7 @@ import (
 
 func TestCreate_TheFlagsForVolumes(t *testing.T) {
 	t.Parallel()
+
 	kubeconfig := clitest.Start(t).Kubeconfig(t, t.TempDir(), "data")
 	for _, c := range []struct {
 		flags string
@@ -59,11 +60,13 @@ func TestCreate_TheFlagsForVolumes(t *testing.T) {
 			cmd.SilenceErrors = true
 			cmd.SilenceUsage = true
 			cmd.SetArgs(strings.Fields(kind + " demo --accept-eula --dry-run=client -o yaml " + c.flags))
+
 			err := cmd.ExecuteContext(t.Context())
 			text := strings.Join(strings.Fields(strings.ReplaceAll(out.String(), `"`, "")), " ")
 			if err != nil {
 				text = err.Error() + hint(err)
 			}
+
 			if exit.Of(err) != c.code || !strings.Contains(text, c.says) {
 				t.Errorf("%s %s: want exit code %d and %q, got %d: %s",
 					kind, c.flags, c.code, c.says, exit.Of(err), text)

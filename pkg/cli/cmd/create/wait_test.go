@@ -19,6 +19,7 @@ import (
 
 func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	t.Parallel()
+
 	group := func(conditions ...metav1.Condition) *v1alpha1.SQLServerAvailabilityGroup {
 		g := &v1alpha1.SQLServerAvailabilityGroup{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"},
@@ -26,6 +27,7 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 		g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 		g.Status.Phase = v1alpha1.PhasePending
 		g.Status.Conditions = conditions
+
 		return g
 	}
 	pod := &corev1.Pod{
@@ -62,10 +64,12 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 		flags.KubeConfig = ptr.To(a.Kubeconfig(t, t.TempDir(), "sales"))
 		o := &options{factory: factory.New(flags, "kubectl mssql"), timeout: time.Minute}
 		o.streams, _, _, _ = iostreams.Test()
+
 		c, err := o.factory.Client()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err = o.waitUp(t.Context(), c, group()); err == nil || !strings.Contains(err.Error()+" |"+hint(err), want) {
 			t.Errorf("got %v | %s, want %s", err, hint(err), want)
 		}
@@ -89,10 +93,12 @@ func TestWait_SaysThatAnInstanceCannotMove(t *testing.T) {
 	flags.KubeConfig = ptr.To(a.Kubeconfig(t, t.TempDir(), "sales"))
 	streams, _, _, errOut := iostreams.Test()
 	o := &options{factory: factory.New(flags, "kubectl mssql"), streams: streams, timeout: time.Minute, instance: true}
+
 	c, err := o.factory.Client()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err = o.waitUp(t.Context(), c, i); err != nil ||
 		!strings.Contains(errOut.String(), "cannot move if its node is lost: the volume is local") {
 		t.Errorf("got %v: %s", err, errOut)

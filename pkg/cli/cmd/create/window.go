@@ -21,8 +21,10 @@ func (o serverOptions) validateWindow() error {
 	case length != 0 && (length < time.Minute || length > 7*24*time.Hour):
 		return exit.Errorf(exit.Usage, example, "--restart-window-duration must be between 1m and 168h")
 	}
+
 	if _, err := cron.ParseWindows(o.Window, "", o.WindowLength); err != nil {
 		return exit.Errorf(exit.Usage, example, "--restart-window: %v", err)
 	}
+
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		schedule string
 		length   time.Duration
@@ -25,6 +26,7 @@ func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 	} {
 		o := valid()
 		o.instance = true
+
 		o.group.Window = c.schedule
 		o.group.WindowLength = c.length
 		if err := o.validate(); c.refusal != "" {

@@ -58,6 +58,7 @@ If the command is interrupted, run it again; it continues where it stopped.`,
 	fl.BoolVar(&o.allowDataLoss, "allow-data-loss", false,
 		"Open without the source, and lose what it has committed since its last backups")
 	fl.StringArrayVar(&o.without, "without", nil, "Database to give up, because it cannot be opened; can be repeated")
+
 	return cmd
 }
 
@@ -70,25 +71,31 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Usage, "add --source-context",
 			"--source-namespace and --source-name need the context of the source")
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	s := backups.Of(&o.Call)
 	if s.Restore != nil && s.Restore.Standby != nil && s.Restore.Standby.Opened {
 		return o.opened(ctx, r)
 	}
+
 	if err := cmp.Or(o.checkStandby(s), o.Held()); err != nil {
 		return err
 	}
+
 	if _, err := o.Attach(func(q *v1alpha1.Request) bool { return q.Kind == v1alpha1.RequestCutover }); err != nil {
 		return err
 	}
+
 	switch {
 	case o.sourceContext != "":
 		return o.planned(ctx, r)
 	case o.allowDataLoss:
 		return o.forced(ctx, r)
 	}
+
 	return exit.Errorf(exit.Refused,
 		"if the source still runs: "+o.Command("cutover", o.Name, "--source-context", "CONTEXT")+"; if it is lost: "+
 			o.Command("cutover", o.Name, "--allow-data-loss"),
@@ -106,6 +113,7 @@ func (o *options) checkStandby(s backups.Server) error {
 	case s.Restore == nil || s.Restore.Standby == nil:
 		return exit.Errorf(exit.Refused, status, "%s has not restored anything yet", o.Name)
 	}
+
 	all := s.Restore.Databases
 	for _, name := range o.without {
 		// A planned cutover also gives up databases that only the source has.
@@ -113,6 +121,7 @@ func (o *options) checkStandby(s backups.Server) error {
 			return exit.Errorf(exit.NotFound, status, "%s has no database %s", o.Name, backups.Printable(name))
 		}
 	}
+
 	for _, d := range all {
 		if d.State != string(backup.DatabaseRestored) && !slices.Contains(o.without, d.Name) {
 			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+status,
@@ -120,6 +129,7 @@ func (o *options) checkStandby(s backups.Server) error {
 				backups.Printable(d.Name), backups.Printable(cmp.Or(d.Message, "its restore has not begun")))
 		}
 	}
+
 	return nil
 }
 
@@ -137,11 +147,13 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 	if err != nil || q == nil {
 		return err
 	}
+
 	r.Request = q
 	r.RequestID = q.ID
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
+
 	return o.follow(ctx, r, t, time.Time{})
 }
 
@@ -149,12 +161,15 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 func (o *options) opened(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	if o.Dry() || backups.Of(&o.Call).Restore.Phase == v1alpha1.ServerRestoreDone {
 		r.Result = change.ResultAlreadySo
 		r.Message = "the cutover of " + o.Name + " has already happened"
 		t.Done("%s", r.Message)
+
 		return nil
 	}
+
 	return o.follow(ctx, r, t, time.Time{})
 }
 

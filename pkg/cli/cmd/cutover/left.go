@@ -30,11 +30,13 @@ func (l loss) describe() []string {
 // leftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
 func (h *handover) leftBehind(ctx context.Context) loss {
 	standby := backups.Of(&h.Call)
+
 	excluded := backups.Of(h.source).Spec.Backup.ExcludedDatabases
 	names, known := h.groupDatabases(ctx)
 	if !known {
 		names = append(names, excluded...)
 	}
+
 	left := slices.Clone(h.without)
 	chosen := standby.Spec.RestoreFrom.Databases
 	for _, name := range names {
@@ -46,6 +48,7 @@ func (h *handover) leftBehind(ctx context.Context) loss {
 			left = append(left, name)
 		}
 	}
+
 	slices.Sort(left)
 
 	needsTypedName := len(left) > 0 || !known
@@ -58,18 +61,24 @@ func (h *handover) groupDatabases(ctx context.Context) (names []string, known bo
 	if h.source.Instance != nil {
 		return nil, false
 	}
+
 	for _, d := range h.source.Group.Spec.Databases {
 		names = append(names, d.Name)
 	}
+
 	managers, err := backups.Managers(h.source)
 	if err != nil {
 		return names, false
 	}
+
 	primary := backups.Of(h.source).Pods[:1]
+
 	copies := cluster.AskManagers(ctx, managers, h.source.Namespace, primary)[primary[0]].Report.Copies
 	for _, c := range copies {
 		names = append(names, c.Database)
 	}
+
 	system := ag.ContainedIf(h.source.Group.Spec.Contained, h.source.Group.TSQLName()).System
+
 	return slices.DeleteFunc(names, system), len(copies) > 0
 }

@@ -24,16 +24,20 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	if h.closure.Stage != "" {
 		return false, nil
 	}
+
 	if h.operatorSilent(ctx) {
 		return false, exit.Errorf(exit.Refused, "see "+h.source.Command("check"),
 			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
 	}
+
 	managers, err := backups.Managers(h.source)
 	if err != nil {
 		return false, err
 	}
+
 	primary := backups.Of(h.source).Pods[:1]
 	report := cluster.AskManagers(ctx, managers, h.source.Namespace, primary)[primary[0]].Report
+
 	s := cmp.Or(report.Backups, &backup.Summary{})
 	older := report.Level < ag.LevelNamedBackups
 	for _, p := range s.Problems {
@@ -41,12 +45,14 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 			s.Obstacles = append(s.Obstacles, p)
 		}
 	}
+
 	for _, p := range s.Obstacles {
 		if hint := h.wayAround(p); hint != "" {
 			return false, exit.Errorf(exit.Refused, hint,
 				"the source was not closed, because it cannot take its last backups: %s", backups.Printable(p.Message))
 		}
 	}
+
 	return older || !s.Known || len(s.Obstacles) >= backup.MaxProblems, nil
 }
 
@@ -63,6 +69,7 @@ func (h *handover) operatorSilent(ctx context.Context) bool {
 	}); err != nil || len(all.Items) == 0 {
 		return silent(manifests.DefaultNamespace)
 	}
+
 	return !slices.ContainsFunc(all.Items, func(d appsv1.Deployment) bool { return !silent(d.Namespace) })
 }
 
@@ -76,18 +83,22 @@ func (h *handover) wayAround(p backup.Problem) string {
 		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
 			status
 	}
+
 	r := backups.Of(&h.Call).Restore
 	followed := len(r.Databases) < int(r.TotalDatabases) ||
 		slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == p.Database })
 	if !followed || slices.Contains(h.without, p.Database) {
 		return ""
 	}
+
 	args := []string{h.Name, "--source-context", h.sourceContext}
 	if h.sourceNamespace+h.sourceName != "" {
 		args = append(args, "--source-namespace", h.source.Namespace, "--source-name", h.source.Name)
 	}
+
 	for _, name := range append(slices.Clip(h.without), p.Database) {
 		args = append(args, "--without", name)
 	}
+
 	return "bring the database online, or give it up: " + h.Command("cutover", args...)
 }

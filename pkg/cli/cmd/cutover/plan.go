@@ -16,10 +16,12 @@ import (
 // moment formats a time of the status with its age.
 func (o *options) moment(text string) string {
 	now := o.Factory.Clock().Now()
+
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return "an unknown time"
 	}
+
 	return fmt.Sprintf("%s (%s ago)", backups.InZone(text, now), humanize.Age(max(now.Sub(at), 0)))
 }
 
@@ -33,6 +35,7 @@ func (o *options) forcedPlan() *change.Plan {
 	}
 	p.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
 		source, o.moment(s.Restore.RestoredTo))
+
 	now := o.Factory.Clock().Now()
 	var earlier []string
 	for _, d := range s.Restore.Databases {
@@ -41,18 +44,22 @@ func (o *options) forcedPlan() *change.Plan {
 			earlier = append(earlier, fmt.Sprintf("%s (%s)", backups.Printable(d.Name), at))
 		}
 	}
+
 	if len(earlier) > 0 {
 		p.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
 			serverplan.Some(earlier))
 	}
+
 	if s.Restore.Reason != v1alpha1.ReasonStandby {
 		p.Add("state", "%s", backups.Printable(s.Restore.Message))
 	}
+
 	p.Add("source",
 		"nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it",
 		source)
 	o.addCommon(p, s)
 	p.Add("undo", "none: an open database takes no more backups of the source")
+
 	return p
 }
 
@@ -69,6 +76,7 @@ func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
 	p.Add("source",
 		"%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, "+
 			"also those of sysadmins", name)
+
 	if len(left) > 0 {
 		p.Level = change.Loss
 		p.Word = o.Name
@@ -80,15 +88,19 @@ func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
 		p.Add("loss", "none of what was committed through those Services: %s opens only when it has the last backups",
 			o.Name)
 	}
+
 	p.Add("limit",
 		"a client that connects straight to a pod of the source, a job or a Service Broker procedure can "+
 			"still commit there "+
 			"before its session is ended. Such a commit can be lost, so stop them first")
+
 	if names := s.Spec.RestoreFrom.Databases; len(names) > 0 {
 		p.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
 	}
+
 	o.addCommon(p, s)
 	p.Add("undo", "until the standby opens: %s", source.Command("reopen", source.Name))
+
 	return p
 }
 
@@ -99,12 +111,15 @@ func (o *options) addCommon(p *change.Plan, s backups.Server) {
 		p.Level = change.Loss
 		p.Word = o.Name
 	}
+
 	for _, note := range s.Restore.Notes {
 		p.Add("note", "%s", backups.Printable(note))
 	}
+
 	if s.Spec.RestoreFrom.Jobs != v1alpha1.JobsEnabled {
 		p.Add("jobs", "SQL Server Agent jobs stay disabled")
 	}
+
 	if !s.Spec.Backup.Managed() {
 		p.Add("backups", "the operator takes no backups of %s", o.Name)
 	}

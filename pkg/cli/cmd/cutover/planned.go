@@ -33,38 +33,49 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 	if h.source, err = o.loadSource(ctx); err != nil {
 		return err
 	}
+
 	if h.closure, err = h.check(ctx); err != nil {
 		return err
 	}
+
 	unsure, err := h.canFinish(ctx)
 	if err != nil {
 		return err
 	}
+
 	h.loss = h.leftBehind(ctx)
+
 	p := o.plannedPlan(h.source, h.loss.describe())
 	if unsure {
 		p.Add("risk",
 			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
 				"is starting, or runs an older instance manager")
 	}
+
 	r.Plan = p.Lines
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
 	}
+
 	if _, err := h.canFinish(ctx); err != nil { // the confirmation can have taken long
 		return err
 	}
+
 	h.trail = o.Trail(r)
 	defer h.trail.Stop()
+
 	if h.closure.Stage != v1alpha1.ClosureHandedOver {
 		err = h.closeSource(ctx)
 	}
+
 	if err == nil {
 		err = h.send(ctx, false)
 	}
+
 	if err != nil {
 		return h.stopped(err)
 	}
+
 	return o.follow(ctx, r, h.trail, h.closure.Since.Time)
 }
 
@@ -75,21 +86,26 @@ func (h *handover) stopped(err error) error {
 		hint = "the source stays closed, and nothing takes writes; to continue, " +
 			"run the same command again; to go back: " + h.source.Command("reopen", h.source.Name)
 	}
+
 	if errors.Is(err, errReopened) {
 		return err
 	}
+
 	h.result.Result = change.ResultFailed
+
 	return exit.Errorf(exit.Of(err), hint, "%s", err.Error())
 }
 
 func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 	namespace, name, _ := strings.Cut(backups.Of(&o.Call).Restore.Standby.Source, "/")
+
 	namespace, name = cmp.Or(o.sourceNamespace, namespace), cmp.Or(o.sourceName, name)
 	kube, ok := o.Factory.(*factory.Kube)
 	if !ok || namespace == "" || name == "" {
 		return nil, exit.Errorf(exit.Usage, "add --source-namespace and --source-name",
 			"the archive does not name its server")
 	}
+
 	source := &change.Call{
 		Flags:   o.Flags,
 		Factory: kube.Other(o.sourceContext, namespace),
@@ -102,6 +118,7 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 			"check --source-context; if the source is lost: "+o.Command("cutover", o.Name, "--allow-data-loss"),
 			"cannot read the source in context %s: %v", o.sourceContext, err)
 	}
+
 	return source, nil
 }
 
@@ -109,11 +126,13 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 // one without a stage.
 func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 	s := backups.Of(&h.Call)
+
 	source := backups.Of(h.source)
 	name, status := h.source.Namespace+"/"+h.source.Name, "see "+h.source.Command("status", h.source.Name)
 	if err := cmp.Or(backups.Managed(h.source), h.source.Held()); err != nil {
 		return v1alpha1.Closure{}, err
 	}
+
 	closure := v1alpha1.Closed(source.GetAnnotations())
 	switch {
 	case source.Status.Archive != s.Restore.Archive:
@@ -134,6 +153,7 @@ func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 			status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
 			"%s is not available, so it cannot take its last backups", name)
 	}
+
 	return v1alpha1.Closure{
 		ID:         change.NewID("closure"),
 		Standby:    h.Namespace + "/" + h.Name,
@@ -148,28 +168,36 @@ func (h *handover) closeSource(ctx context.Context) error {
 	if err := h.send(ctx, true); err != nil {
 		return err
 	}
+
 	err := backups.Follow(ctx, &h.Call, h.trail, func(s backups.Server) (bool, error) {
 		why, err := waitsFor(s, h.result.RequestID)
 		h.trail.Step("%s", cmp.Or(why, "the standby is ready"))
+
 		return s.Restore.Standby.Request == h.result.RequestID, err
 	})
 	if err == nil && h.closure.Stage == "" {
 		h.closure.Since = h.Now()
 		err = h.mark(ctx, v1alpha1.ClosureBegun)
 	}
+
 	if err == nil && h.closure.Stage == v1alpha1.ClosureBegun {
 		if err = h.awaitServices(ctx); err == nil {
 			err = h.mark(ctx, v1alpha1.ClosureFinal)
 		}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	h.trail.Done("%s/%s is closed", h.source.Namespace, h.source.Name)
+
 	if err := h.awaitLastBackups(ctx); err != nil {
 		return err
 	}
+
 	h.trail.Done("%s has the last backups of the source", h.Name)
+
 	return h.mark(ctx, v1alpha1.ClosureHandedOver)
 }
 
@@ -181,6 +209,7 @@ func (h *handover) send(ctx context.Context, hold bool) error {
 	q.Cutover.WithoutUnlisted = h.loss.unlisted
 	h.result.Request = q
 	h.result.RequestID = q.ID
+
 	return h.Place(ctx, q)
 }
 
@@ -192,6 +221,7 @@ func (h *handover) stillOurs(source client.Object) error {
 	if (now == nil && h.closure.Stage == "") || (now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage) {
 		return nil
 	}
+
 	return exit.With(exit.Conflict, "see "+h.source.Command("status", h.source.Name), errReopened)
 }
 
@@ -201,17 +231,21 @@ func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error 
 	if err := h.source.LoadAny(ctx); err != nil { // the primary can have changed
 		return err
 	}
+
 	next := h.closure
+
 	next.Stage = stage
 	err := setClosure(ctx, h.source, "close", next.String(), func(o client.Object) error {
 		if o.GetUID() != uid {
 			return fmt.Errorf("%s was deleted and created again", o.GetName())
 		}
+
 		return h.stillOurs(o)
 	})
 	if err == nil || (exit.Of(err) == exit.Interrupted && h.closure.Stage == "") {
 		h.closure = next
 	}
+
 	return err
 }
 
@@ -219,6 +253,7 @@ func (h *handover) awaitServices(ctx context.Context) error {
 	return backups.Follow(ctx, h.source, h.trail, func(s backups.Server) (bool, error) {
 		h.trail.Step("waiting for the source's operator to close its Services")
 		available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable)
+
 		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, h.stillOurs(s)
 	})
 }
@@ -230,25 +265,30 @@ func (h *handover) awaitLastBackups(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	return backups.Follow(ctx, &h.Call, h.trail, func(s backups.Server) (bool, error) {
 		why, err := waitsFor(s, h.result.RequestID)
 		if err != nil {
 			return false, err
 		}
+
 		if h.source.LoadAny(ctx) == nil {
 			source := backups.Of(h.source)
 			if err := h.stillOurs(source); err != nil {
 				return false, err
 			}
+
 			if report, err := managers.Report(ctx, h.source.Namespace, source.Pods[0]); err == nil &&
 				report.Closing != nil &&
 				report.Closing.Finished.IsZero() {
 				why = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
 			}
 		}
+
 		if why != "" {
 			h.trail.Step("%s", why)
 		}
+
 		return why == "", nil
 	})
 }

@@ -39,6 +39,7 @@ If the standby may have opened, both servers would take writes, so you must type
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
+
 	return cmd
 }
 
@@ -46,6 +47,7 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	seen := backups.Of(&o.Call).GetAnnotations()
 	closure := v1alpha1.Closed(seen)
 	if closure == nil {
@@ -54,26 +56,32 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
+
 		return nil
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	p := o.plan(closure)
 	r.Plan = p.Lines
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
 	}
+
 	err := setClosure(ctx, &o.Call, "reopen", "", func(now client.Object) error {
 		if now.GetAnnotations()[v1alpha1.AnnotationClosed] != seen[v1alpha1.AnnotationClosed] {
 			return exit.Errorf(exit.Conflict, "run the command again",
 				"the cutover of %s has moved on since the plan was shown", o.Name)
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	return o.follow(ctx, r)
 }
 
@@ -81,30 +89,36 @@ func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 	standby := cmp.Or(c.Standby, "the standby")
 	p := &change.Plan{Title: fmt.Sprintf("Reopen %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("effect", "its Services route clients again; sessions are no longer ended after up to 5 seconds")
+
 	if c.Stage != v1alpha1.ClosureHandedOver {
 		p.Add("standby", "%s has not opened, and keeps following", standby)
 		return p
 	}
+
 	p.Level = change.Loss
 	p.Word = o.Name
 	p.Add("danger",
 		"%s has taken over, so there would be two writers. %s lacks all that was committed there, "+
 			"and nothing merges the two", standby, o.Name)
 	p.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
+
 	return p
 }
 
 func (o *reopenOptions) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
 		if o.Wait && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
 			t.Step("waiting for the operator to open the Services")
 			return false, nil
 		}
+
 		r.Result = change.ResultDone
 		r.Message = o.Name + " is no longer closed"
 		t.Done("%s", r.Message)
+
 		return true, nil
 	})
 }
@@ -115,9 +129,11 @@ func setClosure(ctx context.Context, c *change.Call, what, text string, check fu
 		if err := check(s.Object()); err != nil {
 			return err
 		}
+
 		if delete(s.Meta().Annotations, v1alpha1.AnnotationClosed); text != "" {
 			metav1.SetMetaDataAnnotation(s.Meta(), v1alpha1.AnnotationClosed, text)
 		}
+
 		return nil
 	})
 }

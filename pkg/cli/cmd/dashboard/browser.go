@@ -14,12 +14,16 @@ func browse(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
+
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), words[0], append(words[1:], address)...)
 	detach(cmd)
+
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	go func() { _ = cmd.Wait() }() // the address is printed in any case
+
 	return nil
 }
 
@@ -35,5 +39,6 @@ func opener(system string, env func(string) string) ([]string, error) {
 	case env("DISPLAY") == "" && env("WAYLAND_DISPLAY") == "" && env("BROWSER") == "":
 		return nil, errors.New("this session has no display")
 	}
+
 	return []string{"xdg-open"}, nil
 }

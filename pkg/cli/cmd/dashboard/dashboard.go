@@ -64,13 +64,16 @@ The address goes to standard output. Its token lets anyone on this machine see t
 			if len(args) == 1 {
 				o.name = args[0]
 			}
+
 			o.portChosen = cmd.Flags().Changed("port")
+
 			return o.run(cmd.Context())
 		},
 	}
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
 	cmd.Flags().BoolVar(&o.open, "open", true, "Open the address in the default browser")
+
 	return cmd
 }
 
@@ -78,33 +81,40 @@ func (o *options) run(ctx context.Context) error {
 	if o.port < 0 || o.port > 65535 {
 		return exit.Errorf(exit.Usage, "", "--port must be between 0 and 65535, got %d", o.port)
 	}
+
 	c, err := status.NewCollector(o.factory)
 	if err != nil {
 		return err
 	}
+
 	if err := o.check(ctx, c); err != nil {
 		return err
 	}
+
 	l, err := o.listen(ctx)
 	if err != nil {
 		return err
 	}
+
 	site := pages(c)
 	site.Context, site.Self = o.factory.Pinned()
 	if !o.all {
 		site.Namespace = c.Namespace
 	}
+
 	server := web.NewServer(ctx, site, l.Addr().(*net.TCPAddr).Port)
 	path := web.Target{Namespace: c.Namespace, Name: o.name}.Path("")
 	fmt.Fprintf(o.streams.ErrOut, "%s the dashboard is at this address; Ctrl-C stops it\n",
 		o.streams.Mark(iostreams.MarkOK))
 	fmt.Fprintln(o.streams.Out, server.Address(path))
+
 	if o.open {
 		if err := browse(ctx, server.AddressOnce(path)); err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
 				o.streams.Mark(iostreams.MarkWarn), err)
 		}
 	}
+
 	return server.Serve(l)
 }
 
@@ -113,6 +123,7 @@ func (o *options) check(ctx context.Context, c *status.Collector) error {
 	if o.name != "" {
 		return c.Exists(ctx, o.name)
 	}
+
 	return c.Listable(ctx, o.all)
 }
 
@@ -127,9 +138,11 @@ func (o *options) listen(ctx context.Context) (net.Listener, error) {
 			o.streams.Mark(iostreams.MarkWarn), o.port)
 		l, err = on(0)
 	}
+
 	if err != nil {
 		return nil, exit.With(exit.Conflict, "choose another port, or --port 0 for a free one",
 			fmt.Errorf("cannot open the local port: %w", err))
 	}
+
 	return l, nil
 }

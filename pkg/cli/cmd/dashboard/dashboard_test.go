@@ -37,6 +37,7 @@ func cluster(t *testing.T) *clitest.API {
 	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "sales-0", Node: "node1"}}
 	a := clitest.Start(t)
 	a.Add(t, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "test", Name: "single"}})
+
 	return a
 }
 
@@ -59,6 +60,7 @@ func start(t *testing.T, a *clitest.API, args ...string) (address string, stop f
 		out.Close()
 	}()
 	line, _ := bufio.NewReader(printed).ReadString('\n')
+
 	return strings.TrimSpace(line), func() error {
 		cancel()
 		return <-done
@@ -68,19 +70,24 @@ func start(t *testing.T, a *clitest.API, args ...string) (address string, stop f
 // follow opens the stream of an address. await reads until a line has all the texts.
 func follow(t *testing.T, address string) (await func(texts ...string)) {
 	jar, _ := cookiejar.New(nil)
+
 	resp, err := (&http.Client{Jar: jar, Timeout: time.Minute}).Get(address + "&stream")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { resp.Body.Close() })
 	lines := bufio.NewReader(resp.Body)
+
 	return func(texts ...string) {
 		t.Helper()
+
 		for {
 			line, err := lines.ReadString('\n')
 			if err != nil {
 				t.Fatalf("no update has %q: %v", texts, err)
 			}
+
 			if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(line, text) }) {
 				return
 			}
@@ -90,11 +97,13 @@ func follow(t *testing.T, address string) (await func(texts ...string)) {
 
 func TestDashboard_ServesUntilCtrlC_WithTheRightsOfItsRow(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t)
 	address, stop := start(t, a, "sales", "-A")
 	if !strings.HasPrefix(address, "http://127.0.0.1:") || !strings.Contains(address, "/mssql/prod/sales/?token=") {
 		t.Fatalf("the address is %q: %v", address, stop())
 	}
+
 	follow(t, address)("kubectl mssql resume sales -n prod --context test --kubeconfig ")
 	fleet := follow(t, strings.Replace(address, "prod/sales/", "", 1))
 	fleet("/mssql/prod/sales/", "/mssql/test/single/")
@@ -102,9 +111,11 @@ func TestDashboard_ServesUntilCtrlC_WithTheRightsOfItsRow(t *testing.T) {
 		u.Object["status"] = map[string]any{"phase": "Blocked"}
 	})
 	fleet("Failover blocked")
+
 	if err := stop(); err != nil {
 		t.Errorf("Ctrl-C with open tabs gives %v", err)
 	}
+
 	need, _ := rights.Lookup("dashboard")
 	for _, r := range a.Requests() {
 		if !slices.ContainsFunc(need.Rules, func(x rights.Rule) bool {
@@ -117,11 +128,14 @@ func TestDashboard_ServesUntilCtrlC_WithTheRightsOfItsRow(t *testing.T) {
 
 func TestDashboard_FailsInTheTerminal(t *testing.T) {
 	t.Parallel()
+
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer taken.Close()
+
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
 	for arg, want := range map[string]exit.Code{
 		"--port=" + port: exit.Conflict,
@@ -139,14 +153,17 @@ func TestDashboard_FailsInTheTerminal(t *testing.T) {
 	if err != nil || !strings.Contains(errOut.String(), "port "+port+" is not available") {
 		t.Fatalf("a default port that is in use gives %v and %q", err, errOut)
 	}
+
 	l.Close()
 }
 
 func TestOpener_StartsNoBrowserInATerminal(t *testing.T) {
 	t.Parallel()
+
 	if words, err := opener("linux", func(string) string { return "" }); err == nil {
 		t.Errorf("without a display: %q", words)
 	}
+
 	if words, _ := opener("linux", func(name string) string {
 		return map[string]string{"DISPLAY": ":0"}[name]
 	}); !slices.Equal(words, []string{"xdg-open"}) {

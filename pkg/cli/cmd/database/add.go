@@ -37,6 +37,7 @@ func (o *addOptions) Run(ctx context.Context) error {
 			return o.scripts.write(ctx, &o.Call, d)
 		}
 	}
+
 	return add.Run(ctx, &o.Call, o.database)
 }
 
@@ -45,22 +46,27 @@ func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *v1alpha
 	if seen, want, err = o.object(ctx); err != nil {
 		return nil, nil, err
 	}
+
 	if run := want.Status.Init; run != nil && run.Phase == v1alpha1.InitFailed {
 		what := "its init scripts have failed"
 		if c := meta.FindStatusCondition(want.Status.Conditions, v1alpha1.ConditionReady); c != nil &&
 			c.Reason == v1alpha1.ReasonInitFailed {
 			what = status.FirstSentence(c.Message)
 		}
+
 		again := append([]string{o.Name, o.database, "--again", "--init"}, o.scripts.paths...)
 		if o.scripts.encoding != "" {
 			again = append(again, "--encoding", o.scripts.encoding)
 		}
+
 		return nil, nil, exit.Errorf(exit.Refused,
 			"to drop the unfinished database and run these scripts: "+o.Command("database init", again...),
 			"cannot add database %s again: %s", o.database, what)
 	}
+
 	want = want.DeepCopy()
 	want.Spec.InitScripts = o.scripts.refs(want.Name)
+
 	return seen, want, nil
 }
 
@@ -70,15 +76,18 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if i := slices.IndexFunc(all, func(x v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(x.DatabaseName(), o.database)
 	}); i >= 0 {
 		return &all[i], &all[i], nil
 	}
+
 	name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	return nil, &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
 		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own},
@@ -88,9 +97,11 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 	p.Add("effect", "a database that exists keeps its data, owner and users; one that does not is created")
 	o.scripts.plan(p, d)
+
 	if len(d.Spec.InitScripts) > 0 {
 		p.Add("scripts", "they run once, and only if the database is created")
 	}
+
 	if o.Group != nil {
 		p.Add("settings",
 			"a group needs the recovery model FULL and AUTO_CLOSE OFF: the database gets them if it has others")
@@ -98,6 +109,7 @@ func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServe
 			"an existing database without a log chain is first backed up to the server's folder for backups")
 		p.Add("after", "%s", o.backups())
 	}
+
 	// The real call shows the price when it asks for consent.
 	if ready := change.ReadyOf(d); ready != nil && asksFor(ready.Reason) && o.Dry() {
 		o.price(p, ready)
@@ -117,6 +129,7 @@ func (o *addOptions) backups() string {
 	case b.Mode == v1alpha1.BackupDiscardLog:
 		return "the operator discards its transaction log, so nothing can be restored"
 	}
+
 	return "the operator backs it up, like the other databases"
 }
 
@@ -124,9 +137,11 @@ func (o *addOptions) backups() string {
 // which is left out.
 func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 	p.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
+
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
 		p.Add("effect", "a new, empty database %s is created", o.database)
 	}
+
 	p.Raise(change.Outage)
 }
 
@@ -144,6 +159,7 @@ func blocked(reason string) bool {
 		v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
 		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline,
 	}
+
 	return reason == v1alpha1.ReasonConflict ||
 		slices.Contains(final, reason) ||
 		(ag.NeedsPerson(reason) && !asksFor(reason))
@@ -161,19 +177,23 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 	// The limit also covers the request.
 	ctx, cancel := o.Limit(ctx)
 	defer cancel()
+
 	var id, before string
 	if existed {
 		before = d.Status.JoinBackup
 	}
+
 	return change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		ready := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionReady)
 		last := now.Status.LastRequest
 		heard := last != nil && last.ID == id
 		answered := heard && last.Result != v1alpha1.RequestRunning
+
 		fresh := heard || (id == "" && (!existed || o.Factory.Clock().Since(began) >= checkedAgain))
 		if b := now.Status.JoinBackup; b != "" && b != before {
 			t.Warn("keep %s on the server until there is a newer full backup of database %s", b, o.database)
 		}
+
 		switch {
 		case ready == nil || ready.ObservedGeneration != now.Generation:
 			t.Step("waiting for the operator to look for the database")
@@ -183,12 +203,15 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 			for _, x := range now.Status.Differences {
 				t.Warn("%s", x)
 			}
+
 			t.Done("%s", ready.Message)
 			r.Result = change.ResultDone
 			r.Message = ready.Message
+
 			return true, nil
 		case id == "" && (asksFor(ready.Reason) || ready.Status == metav1.ConditionTrue):
 			t.Stop()
+
 			var err error
 			if id, err = o.request(ctx, r, now, ready); err != nil {
 				return true, err
@@ -203,10 +226,12 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 		default:
 			t.Step("%s", ready.Message)
 		}
+
 		if !o.Wait && ready != nil {
 			r.Result = change.ResultRunning
 			return true, nil
 		}
+
 		return false, nil
 	})
 }
@@ -216,6 +241,7 @@ func (o *addOptions) outside(d *v1alpha1.SQLServerDatabase) bool {
 	if r := d.Status.Restore; r != nil && r.Beside {
 		return true
 	}
+
 	return o.Group != nil &&
 		d.Spec.JoinMode == v1alpha1.JoinManual &&
 		slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x v1alpha1.OutsideDatabase) bool {
@@ -232,16 +258,21 @@ func (o *addOptions) request(
 ) (string, error) {
 	p := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
 	o.price(p, ready)
+
 	if err := o.Ask(p); err != nil {
 		return "", err
 	}
+
 	id := change.NewID("join")
+
 	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestJoin, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
 	if err := o.Request(ctx, d, q); err != nil {
 		return "", err
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "%s requested %s\n", o.Streams.Mark(iostreams.MarkOK), id)
 	r.RequestID = id
 	r.Request = q
+
 	return id, nil
 }

@@ -39,10 +39,12 @@ A database whose import has finished is never dropped.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
+
 	return cmd
 }
 
@@ -51,9 +53,11 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	w := newImportWatch(&o.Call, r)
 	name := backups.Printable(d.DatabaseName())
 	defer w.trail.Stop()
+
 	switch w.note(d); {
 	case phaseOf(d) == v1alpha1.RestoreDone:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
@@ -64,10 +68,12 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 			"cannot cancel the import of %s: its object has deletionPolicy Delete, and can drop a complete database",
 			name)
 	}
+
 	p := cancelPlan(&o.Call, d)
 	o.PlanDeletion(p, d)
 	r.Plan = p.Lines
 	_, err = o.Apply(r, p, "", func() error { return o.remove(ctx, w, d) })
+
 	return err
 }
 
@@ -75,16 +81,21 @@ func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *v1alpha1.
 	if o.Dry() {
 		return o.Client.Delete(ctx, d, client.DryRunAll)
 	}
+
 	w.result.Result = change.ResultRunning
+
 	if !o.Wait {
 		return o.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
 	}
+
 	if err := removeObject(ctx, &o.Call, w.trail, d); err != nil {
 		return err
 	}
+
 	w.result.Result, w.result.Message = change.ResultDone, "the import of "+backups.Printable(d.DatabaseName())+
 		" is canceled"
 	w.trail.Done("%s", w.result.Message)
+
 	return nil
 }
 
@@ -98,10 +109,13 @@ func cancelPlan(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
 	p.Add("effect",
 		"the object %s, the unfinished database and the files that were sent are removed; "+
 			"a database that is complete by then stays", d.Name)
+
 	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
 		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
 			backups.Printable(i.Cutover.Undo))
 	}
+
 	p.Add("undo", "import it again, from the start")
+
 	return p
 }

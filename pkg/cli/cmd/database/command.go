@@ -45,10 +45,12 @@ The scripts of --init are checked, and written to ConfigMaps. They run once, and
 			if err := o.scripts.read(o.database, args[2:]); err != nil {
 				return err
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
 	o.scripts.addTo(cmd)
 	o.AddTo(cmd, 10*time.Minute)
+
 	return cmd
 }

@@ -53,12 +53,14 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
 	o.AddTo(cmd, 0)
 	cmd.Flags().BoolVar(&o.allowDataLoss, "allow-data-loss", false,
 		"Recover the database without a last backup; later commits of the other server are lost")
+
 	return cmd
 }
 
@@ -67,10 +69,12 @@ func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1
 	if err := c.LoadAny(ctx); err != nil {
 		return nil, err
 	}
+
 	all, err := objects(ctx, c)
 	if err != nil {
 		return nil, err
 	}
+
 	d := named(all, database)
 	if d == nil || d.Spec.ImportFrom == nil {
 		hint := c.Command("database list", c.Name)
@@ -80,9 +84,11 @@ func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1
 		} else if d != nil && (d.RestoreAsked() || d.Restoring()) {
 			hint = "it is being restored; to cancel that: " + backups.CancelRestoreCommand(c.Factory.Program(), d)
 		}
+
 		return nil, exit.Errorf(exit.NotFound, hint, "%s has no import of a database %s",
 			c.Name, backups.Printable(database))
 	}
+
 	return d, c.Held()
 }
 
@@ -91,9 +97,11 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	o.importWatch = newImportWatch(&o.Call, r)
 	defer o.trail.Stop()
 	o.note(d)
+
 	name := backups.Printable(d.DatabaseName())
 	finished := phaseOf(d) == v1alpha1.RestoreDone
 	switch {
@@ -104,12 +112,14 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 		r.Result = change.ResultAlreadySo
 		r.Message = "the cutover of " + name + " has happened"
 		o.trail.Done("%s", r.Message)
+
 		return nil
 	case !finished:
 		if err := o.submit(ctx, d); err != nil || o.Dry() {
 			return err
 		}
 	}
+
 	d, err = o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return o.step(ctx, now) })
 	if e, is := errors.AsType[*exit.Error](err); is &&
 		r.Result == change.ResultRunning &&
@@ -117,9 +127,11 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 		e.Hint = lines("the cutover still waits for its backup; to follow it, run the same command again",
 			"to withdraw it: "+o.withdrawCommand(d))
 	}
+
 	if finished && r.Result == change.ResultDone {
 		r.Result = change.ResultAlreadySo
 	}
+
 	return err
 }
 
@@ -133,6 +145,7 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
 			"cannot cut over %s: %s", backups.Printable(d.DatabaseName()), lines(status.ImportOf(d).Text()))
 	}
+
 	running := server.Unanswered(server.Request(d), d.Status.LastRequest)
 	if running != nil &&
 		running.Kind == v1alpha1.RequestCutover &&
@@ -141,8 +154,10 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 		o.result.RequestID = running.ID
 		return nil
 	}
+
 	p := o.plan(d)
 	o.result.Plan = p.Lines
+
 	q := v1alpha1.Request{
 		ID:            change.NewID("cutover"),
 		Kind:          v1alpha1.RequestCutover,
@@ -157,6 +172,7 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 	if sent {
 		o.result.RequestID = q.ID
 	}
+
 	return err
 }
 
@@ -168,11 +184,14 @@ func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase
 			return false, exit.Errorf(exit.Conflict, "run the command again",
 				"cannot change the object %s: it has changed since it was read", d.Name)
 		}
+
 		if err := o.Request(ctx, now, q); exit.Of(err) != exit.Conflict {
 			return true, err
 		}
+
 		return false, nil
 	})
+
 	return err
 }
 
@@ -186,24 +205,30 @@ func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
 	}
 	p.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s",
 		backups.Printable(i.LastBackup.File), i.LastBackup.FinishedAt, server)
+
 	if i.Gap != "" {
 		p.Add("gap", "%s", backups.Printable(strings.ReplaceAll(i.Gap, "\n", "; ")))
 	}
+
 	if o.allowDataLoss {
 		p.Level, p.Word = change.Loss, d.DatabaseName()
 		p.Add("loss", "everything that %s has committed after the newest backup that the copy can reach", server)
 		p.Add("effect", "nothing here stops %s: it can still accept writes, and those never arrive", server)
 		p.Add("undo", "none: a recovered database takes no further backup")
+
 		return p
 	}
+
 	p.Add("downtime", "writes stop when you run the statement on %s, until the database is ready here", server)
 	p.Add("loss", "none: the database is recovered only after the backup of that statement")
 	p.Add("undo", "until you run the statement: %s", o.withdrawCommand(d))
+
 	return p
 }
 
 func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready, last, name := change.ReadyOf(d), d.Status.LastRequest, backups.Printable(d.DatabaseName())
+
 	heard := last != nil && last.ID == o.result.RequestID
 	now := server.Request(d)
 	switch {
@@ -221,19 +246,25 @@ func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase
 			o.result.RequestID)
 	case heard:
 		o.showStatement(d.Import())
+
 		if ready.Reason == v1alpha1.ReasonWaitingForLastBackup {
 			waits, _, _ := strings.Cut(ready.Message, advice.OnTheSource) // the rest repeats the statement
 			ready = &metav1.Condition{Message: waits}
 		} else if d.Import().Cutover == nil {
 			ready = &metav1.Condition{Message: last.Message}
 		}
+
 		o.progress(d, ready)
+
 		if !o.Wait {
 			o.result.Result = change.ResultRunning
 		}
+
 		return !o.Wait, nil
 	}
+
 	o.trail.Step("waiting for the operator to accept request %s", o.result.RequestID)
+
 	return false, nil
 }
 
@@ -242,18 +273,23 @@ func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
 	if o.allowDataLoss || i.Cutover == nil || i.Cutover.Statement == o.shown {
 		return
 	}
+
 	o.shown = i.Cutover.Statement
 	o.trail.Stop()
+
 	out := o.Streams.Out
 	if !o.Output.Text() {
 		out = o.Streams.ErrOut
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut,
 		"\nRun this on %s. It closes the database there, and its file must reach the source:\n\n",
 		backups.Printable(i.Server))
+
 	for line := range strings.Lines(o.shown) {
 		fmt.Fprintln(out, backups.Printable(strings.TrimSuffix(line, "\n")))
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "\nTo go back before the cutover has ended, withdraw it, and run there: %s\n\n",
 		lines(i.Cutover.Undo))
 }
@@ -265,15 +301,18 @@ func (o *cutoverOptions) reopen(d *v1alpha1.SQLServerDatabase) string {
 			"if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo,
 		)
 	}
+
 	return o.Command("database list", o.Name)
 }
 
 // took says, once the database is ready, whether it has everything and how long the cutover took.
 func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
 	s, c := d.Status.Restore, d.Import().Cutover
+
 	if !ready || o.result.RequestID == "" {
 		return
 	}
+
 	if c == nil || !c.Complete {
 		o.trail.Warn(
 			"recovered without a last backup: what the other server has committed after the newest one is missing",
@@ -281,6 +320,7 @@ func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
 	} else {
 		o.trail.Done("every commit of %s has arrived", backups.Printable(d.Import().Server))
 	}
+
 	now, known := o.Factory.ServerTime()
 	if known && c != nil && s.CompletedAt != nil {
 		o.trail.Done("ready at %s, %s after the request and %s after the recovery",

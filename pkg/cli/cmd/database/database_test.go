@@ -23,6 +23,7 @@ func run(t *testing.T, a *clitest.API, args ...string) (code exit.Code, out, err
 	s.ASCII = true
 	args = append([]string{args[0], "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}, args[1:]...)
 	code = cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args)
+
 	return code, o.String(), e.String()
 }
 
@@ -34,6 +35,7 @@ func sales() *v1alpha1.SQLServerAvailabilityGroup {
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "billing"}}
 	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly}}
+
 	return g
 }
 
@@ -43,6 +45,7 @@ func declared(name string) *v1alpha1.SQLServerDatabase {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
 	}
 	d.Spec.ServerRef.Name = "sales"
+
 	return d
 }
 
@@ -52,6 +55,7 @@ func operator(a *clitest.API, reason string) {
 		if u.GetKind() != "SQLServerDatabase" {
 			return
 		}
+
 		ready := map[string]any{
 			"type":               "Ready",
 			"status":             "True",
@@ -60,6 +64,7 @@ func operator(a *clitest.API, reason string) {
 			"observedGeneration": int64(1),
 			"lastTransitionTime": "2026-01-01T00:00:00Z",
 		}
+
 		status := map[string]any{}
 		q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		switch {
@@ -68,6 +73,7 @@ func operator(a *clitest.API, reason string) {
 		case reason != "":
 			ready["status"], ready["reason"], ready["message"] = "False", reason, "it has 40.0 GiB"
 		}
+
 		status["conditions"] = []any{ready}
 		u.Object["status"] = status
 	})
@@ -75,6 +81,7 @@ func operator(a *clitest.API, reason string) {
 
 func TestAdd(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args, reason string
 		there        string
@@ -127,19 +134,24 @@ func TestAdd(t *testing.T) {
 			a := clitest.Start(t)
 			operator(a, c.reason)
 			a.Add(t, sales())
+
 			if c.there != "" {
 				a.Add(t, declared(c.there))
 			}
+
 			code, out, errOut := run(t, a, strings.Fields(c.args)...)
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(errOut), " "), c.says) {
 				t.Errorf("exit %d, want %d and %q\n%s%s", code, c.code, c.says, out, errOut)
 			}
+
 			if c.object == "" {
 				if len(a.Writes()) > 0 {
 					t.Errorf("wrote %v", a.Writes())
 				}
+
 				return
 			}
+
 			u := a.Get("sqlserverdatabases", "prod", c.object)
 			if u == nil || (u.GetAnnotations()[v1alpha1.AnnotationRequest] != "") != c.requested {
 				t.Errorf("the object is %+v", u)
@@ -150,6 +162,7 @@ func TestAdd(t *testing.T) {
 
 func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 	t.Parallel()
+
 	store := &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
 	for want, spec := range map[string]*v1alpha1.BackupSpec{
 		"the operator schedules none":     nil,
@@ -162,6 +175,7 @@ func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 		g.Spec.Backup = spec
 		operator(a, "")
 		a.Add(t, g)
+
 		if _, out, errOut := run(
 			t, a, "database", "add", "sales", "crm",
 		); !strings.Contains(oneLine(out+errOut), want) {
@@ -174,6 +188,7 @@ func TestAdd_PrintsTheObjectForGit(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales())
+
 	code, out, errOut := run(t, a, "database", "add", "sales", "Orders", "--dry-run=client", "-o", "yaml")
 	want := "apiVersion: kubectl-mssql.io/v1alpha1\nkind: SQLServerDatabase\nmetadata:\n  name: orders\n" +
 		"  namespace: prod\nspec:\n  name: Orders\n  serverRef:\n    name: sales\n"
@@ -186,11 +201,13 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(), declared("orders"))
+
 	code, out, errOut := run(t, a, "database", "list", "sales")
 	var got []string
 	for l := range strings.Lines(out) {
 		got = append(got, strings.Join(strings.Fields(l), " "))
 	}
+
 	want := []string{
 		"DATABASE REPLICAS DECLARED BY REASON",
 		"billing - spec.databases -",
@@ -214,6 +231,7 @@ func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 		Reason: v1alpha1.ReasonDatabaseUnusable,
 	}}
 	a.Add(t, i)
+
 	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out),
 		"shop - - DatabaseUnusable") ||
 		!strings.Contains(errOut, "SUSPECT") {
@@ -229,6 +247,7 @@ func reports(a *clitest.API, status, reason, message string, more map[string]any
 		if u.GetKind() != "SQLServerDatabase" {
 			return
 		}
+
 		s := map[string]any{"conditions": []any{map[string]any{
 			"type":               "Ready",
 			"status":             status,
@@ -250,6 +269,7 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 		"differences": []any{"user ann has no login"},
 	})
 	a.Add(t, sales())
+
 	code, _, errOut := run(t, a, "database", "add", "sales", "crm")
 	for _, want := range []string{
 		"recovery model FULL",
@@ -262,10 +282,12 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 			t.Errorf("exit %d, want %q\n%s", code, want, errOut)
 		}
 	}
+
 	_, _, errOut = run(t, a, "database", "add", "sales", "crm")
 	if strings.Contains(errOut, "crm.bak") {
 		t.Errorf("a second call names the backup of the first\n%s", errOut)
 	}
+
 	if _, out, errOut := run(
 		t, a, "database", "list", "sales",
 	); !strings.Contains(errOut, "crm: user ann has no login") {
@@ -280,6 +302,7 @@ func TestAdd_ThePriceIsInTheDryRunAndDoesNotAdviseThisCommand(t *testing.T) {
 		"database crm was dropped. No empty one takes its place until a person asks for it: "+
 			"kubectl mssql database add sales crm", nil)
 	a.Add(t, sales())
+
 	_, _, asked := run(t, a, "database", "add", "sales", "crm")
 	_, dry, _ := run(t, a, "database", "add", "sales", "crm", "--dry-run")
 	for _, text := range []string{oneLine(asked), oneLine(dry)} {
@@ -303,6 +326,7 @@ func TestAdd_ATimeoutNamesTheLastStep(t *testing.T) {
 			a.Delay(3 * time.Second)
 		}
 	}()
+
 	code, _, errOut := run(t, a, "database", "add", "sales", "crm", "--timeout=2s")
 	if code != exit.Timeout || strings.Contains(errOut, "has not responded") {
 		t.Errorf("exit %d\n%s", code, errOut)
@@ -314,6 +338,7 @@ func TestAdd_ShowsTheConditionUntilATaskHasAStep(t *testing.T) {
 	a := clitest.Start(t)
 	reports(a, "False", v1alpha1.ReasonJoining, "in progress on sales-0", map[string]any{"step": "beginning"})
 	a.Add(t, sales())
+
 	if _, _, errOut := run(
 		t, a, "database", "add", "sales", "crm", "--wait=false",
 	); !strings.Contains(errOut, "in progress on sales-0") {
@@ -327,6 +352,7 @@ func TestCancel_NamesTheCommandForARestore(t *testing.T) {
 	d := declared("copy")
 	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders"}
 	a.Add(t, sales(), d)
+
 	if code, _, said := run(t, a, "database", "cancel", "sales", "copy"); code != exit.NotFound ||
 		!strings.Contains(said, "delete sqldb copy -n prod") {
 		t.Errorf("exit %d: %s", code, said)
@@ -339,6 +365,7 @@ func TestAdd_KeepsWaitingAfterAFailedRead(t *testing.T) {
 	operator(a, "")
 	a.Add(t, sales())
 	a.FailOnceAfterWrite("get", "sqlserverdatabases")
+
 	if code, _, errOut := run(t, a, "database", "add", "sales", "crm"); code != exit.OK ||
 		!strings.Contains(errOut, "cannot read the status") {
 		t.Errorf("exit %d\n%s", code, errOut)

@@ -41,10 +41,12 @@ Any other database is refused, also a copy that was kept with database add. The 
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
+
 	return cmd
 }
 
@@ -52,6 +54,7 @@ func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, er
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
+
 	all, err := objects(ctx, &o.Call)
 	switch d, name := named(all, o.database), backups.Printable(o.database); {
 	case err != nil:
@@ -63,6 +66,7 @@ func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, er
 				"changed since): " +
 				o.Command("sql", o.Name, "-Q", tsql.DropManually(o.database))
 		}
+
 		return nil, exit.Errorf(exit.NotFound, hint, "%s has no restored copy %s", o.Name, name)
 	case d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()):
 		return nil, exit.Errorf(exit.Refused, "to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), d),
@@ -81,6 +85,7 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
 	p := &change.Plan{
 		Title: fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name),
@@ -91,25 +96,31 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 	p.Add("lost", "the copy and all that was written to it: it has no backups")
 	p.Add("object", "%s is deleted", d.Name)
 	o.PlanDeletion(p, d)
+
 	admin, err := connection.AsAdmin(ctx, &o.Call)
 	if err != nil {
 		return err
 	}
+
 	r.Plan = p.Lines
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
 	}
+
 	if err := o.drop(ctx, admin, s.Replica, d.DatabaseName()); err != nil {
 		return err
 	}
+
 	if err := o.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("database %s is dropped, but its object %s cannot be deleted: %w", name, d.Name, err)
 	}
+
 	t := o.Trail(r)
 	defer t.Stop()
 	r.Result, r.Message = change.ResultDone, fmt.Sprintf("dropped database %s on %s, and deleted its object",
 		name, s.Replica)
 	t.Done("%s", r.Message)
+
 	return nil
 }
 
@@ -119,18 +130,23 @@ func (o *dropOptions) drop(ctx context.Context, admin *connection.Admin, replica
 	if row != nil && err == nil {
 		err = admin.Exec(ctx, replica, tsql.DropRestoredCopy(name))
 	}
+
 	if err == nil {
 		return nil
 	}
+
 	args := []string{o.Name, "-Q", tsql.DropManually(name)}
 	if o.Group != nil {
 		args = append(args, "--replica", replica)
 	}
+
 	if mssql.AsError(err).Kind == ag.ErrGuard {
 		return exit.Errorf(exit.Refused, "if you need nothing in it: "+o.Command("sql", args...),
 			"cannot drop %s: it is in the group, or is no longer marked as a restored copy", backups.Printable(name))
 	}
+
 	const hint = "if it is in use, close its sessions, or wait for the end of its encryption scan; " +
 		"then run the command again"
+
 	return exit.With(exit.Of(err), hint, fmt.Errorf("cannot drop %s on %s: %w", backups.Printable(name), replica, err))
 }

@@ -77,11 +77,13 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveDefault
 			}
+
 			return complete.Names(f, complete.Any)(cmd, args, prefix)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.paths = args[1:]
+
 			return o.Do(cmd.Context(), &change.Result{}, o.run)
 		},
 	}
@@ -105,9 +107,11 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	fl.BoolVar(&o.from.TrustNames, "trust-names", false,
 		"Skip newer files that are named like another database's backups; if a name misleads, the import lacks data")
 	o.store.AddTo(cmd)
+
 	for _, flag := range []string{"database", "new-name", "certificate-secret", "source", "path"} {
 		complete.Flag(cmd, flag)
 	}
+
 	return cmd
 }
 
@@ -128,11 +132,14 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 	if err = cmp.Or(err, o.complete(store)); err != nil {
 		return err
 	}
+
 	im := &importer{importOptions: o, importWatch: newImportWatch(&o.Call, r)}
 	defer im.trail.Stop()
+
 	if o.from.Upload != nil {
 		return im.fromFiles(ctx)
 	}
+
 	return im.fromSource(ctx, store)
 }
 
@@ -142,7 +149,9 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 	if err := refuseSecretList(o.certificateSecrets); err != nil {
 		return err
 	}
+
 	setCertificateSecrets(from, o.certificateSecrets)
+
 	switch files := len(o.paths) > 0; {
 	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):
 		return exit.Errorf(exit.Usage, "name files, or a source",
@@ -157,6 +166,7 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 		return exit.Errorf(exit.Usage, "for example: "+o.Command("database import", o.Name, "./Sales.bak"),
 			"expected files, a folder or --source")
 	}
+
 	// The object needs a name before the headers are read. The operator refuses a name that they do not have.
 	if from.Database == "" && o.newName == "" {
 		from.Database = path.Base("/" + from.Path)
@@ -164,10 +174,12 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 			from.Database = strings.TrimSuffix(from.Database, extension)
 		}
 	}
+
 	if from.Database == "/" {
 		return exit.Errorf(exit.Usage, "add --database with its name on the source",
 			"a source without --path needs --database")
 	}
+
 	return nil
 }
 
@@ -175,7 +187,9 @@ func (im *importer) load(ctx context.Context) (err error) {
 	if err := im.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	im.objects, err = objects(ctx, &im.Call)
+
 	return cmp.Or(err, im.Held(), im.checkCertificates(ctx))
 }
 
@@ -187,5 +201,6 @@ func lines(texts ...string) string {
 			all = append(all, backups.Printable(line))
 		}
 	}
+
 	return strings.Join(all, "\n       ")
 }

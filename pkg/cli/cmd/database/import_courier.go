@@ -82,12 +82,15 @@ func (c *courier) sendHeads(ctx context.Context) error {
 // sendAll sends the files before an object exists. It stops if the primary moves, and then turns to that pod.
 func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 	c.startAll(ctx)
+
 	pod := c.pod
 	err := c.wait(func() {
 		if pod != c.pod {
 			return
 		}
+
 		c.show()
+
 		pod = c.primary(ctx)
 		if pod != c.pod {
 			c.cancel()
@@ -96,7 +99,9 @@ func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 	if pod == c.pod {
 		return false, err
 	}
+
 	c.moveTo(ctx, pod)
+
 	return true, nil
 }
 
@@ -104,10 +109,12 @@ func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 func (c *courier) primary(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, cluster.ManagerTimeout)
 	defer cancel()
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if c.call.Group == nil || c.call.Client.Get(ctx, client.ObjectKeyFromObject(c.call.Group), &g) != nil {
 		return c.pod
 	}
+
 	return cmp.Or(g.Status.PrimaryReplica, c.pod)
 }
 
@@ -117,6 +124,7 @@ func (c *courier) moveTo(ctx context.Context, pod string) {
 		c.trail.Warn("the primary is now %s, so the files are sent again from their start", pod)
 		c.remove(ctx)
 	}
+
 	c.pod, c.arrived, c.sentElsewhere = pod, time.Time{}, c.sender.Sent.Load()
 }
 
@@ -148,16 +156,20 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 			progressed = clock.Now()
 			found = now
 		}
+
 		refusal, refused := errors.AsType[*upload.Refusal](err)
 		if refused && (refusal.Reason == upload.ReasonFailed || refusal.Reason == upload.ReasonDamaged) {
 			failures++
 		}
+
 		if err == nil || final(err) || failures == mostFailures || clock.Since(progressed) > patience {
 			return err
 		}
+
 		if ctx.Err() == nil {
 			c.trouble.Store(&err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -169,6 +181,7 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 func final(err error) bool {
 	_, local := errors.AsType[*upload.FileError](err)
 	refusal, refused := errors.AsType[*upload.Refusal](err)
+
 	return local || errors.Is(err, cluster.ErrExecForbidden) || errors.Is(err, cluster.ErrOldManager) ||
 		(refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken))
 }
@@ -176,6 +189,7 @@ func final(err error) bool {
 func (c *courier) wait(show func()) error {
 	ticker := c.call.Factory.Clock().NewTicker(look)
 	defer ticker.Stop()
+
 	for {
 		select {
 		case err := <-c.result:
@@ -191,6 +205,7 @@ func (c *courier) ended(err error) error {
 	c.result = nil
 	c.cancel = nil
 	c.showTrouble()
+
 	return c.explain(err)
 }
 
@@ -199,7 +214,9 @@ func (c *courier) stop() bool {
 	if c.result == nil {
 		return false
 	}
+
 	c.cancel()
+
 	return c.ended(<-c.result) != nil
 }
 
@@ -209,15 +226,18 @@ func (c *courier) tend(ctx context.Context, d *v1alpha1.SQLServerDatabase) (ther
 	if s := d.Status.Restore; !d.ImportAsked() && s.Replica != "" && s.Replica != c.pod {
 		c.moveTo(ctx, s.Replica)
 	}
+
 	if c.result == nil && (c.arrived.IsZero() || c.call.Factory.Clock().Since(c.arrived) > lostAfter) {
 		c.owner = string(d.UID)
 		c.startAll(ctx)
 	}
+
 	select {
 	case err := <-c.result:
 		if err = c.ended(err); err != nil {
 			return false, err
 		}
+
 		c.arrived = c.call.Factory.Clock().Now()
 		c.announce()
 	default:
@@ -225,6 +245,7 @@ func (c *courier) tend(ctx context.Context, d *v1alpha1.SQLServerDatabase) (ther
 			c.show()
 		}
 	}
+
 	return c.result == nil, nil
 }
 
@@ -240,6 +261,7 @@ func (c *courier) announce() {
 	if c.sender.Restarted.Load() {
 		c.trail.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
 	}
+
 	if sent := c.sender.Sent.Load() - c.sentElsewhere; sent > 0 {
 		c.trail.Done("%s sent to %s", humanize.Size(sent), c.pod)
 	}
@@ -262,17 +284,21 @@ func (c *courier) showTrouble() {
 // show draws a bar on a terminal. Elsewhere it prints a line for each tenth.
 func (c *courier) show() {
 	c.showTrouble()
+
 	s := c.sender
 	if s.Comparing.Load() {
 		c.trail.Step("comparing the files with what %s has of them", c.pod)
 		return
 	}
+
 	total := s.Bytes()
 	reached := s.Reached.Load()
+
 	sent := s.Sent.Load() - c.sentBefore
 	if sent == 0 {
 		return
 	}
+
 	percent, speed := reached*100/total, float64(sent)/max(c.call.Factory.Clock().Since(c.began).Seconds(), 0.001)
 	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left",
 		humanize.Size(reached), humanize.Size(total), c.pod, humanize.Size(int64(speed)),
@@ -290,14 +316,17 @@ func (c *courier) remove(ctx context.Context) {
 	const limit, pause = 5 * time.Second, 200 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	for {
 		err := upload.Remove(ctx, c.exec(), c.sender.ID, c.owner)
 		if refusal, refused := errors.AsType[*upload.Refusal](err); !refused || refusal.Reason != upload.ReasonBusy {
 			if err != nil {
 				c.trail.Warn("%s may still have a part of the files, and deletes that within a day", c.pod)
 			}
+
 			return
 		}
+
 		<-c.call.Factory.Clock().After(pause)
 	}
 }
@@ -305,6 +334,7 @@ func (c *courier) remove(ctx context.Context) {
 // explain gives the failure of a delivery its exit code and its hint.
 func (c *courier) explain(err error) error {
 	const again = "run the same command again; it continues where it stopped"
+
 	call := c.call
 	refusal, refused := errors.AsType[*upload.Refusal](err)
 	switch {
@@ -325,6 +355,7 @@ func (c *courier) explain(err error) error {
 	case refused && refusal.Room != nil:
 		r := refusal.Room
 		size := (r.Total+r.Needed-r.Spare)*5/4>>30 + 1
+
 		return exit.Errorf(exit.Refused,
 			"enlarge it, with room for the database too: "+call.Command(
 				"resize", call.Name, "--"+v1alpha1.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size),
@@ -335,5 +366,6 @@ func (c *courier) explain(err error) error {
 		return exit.Errorf(exit.Conflict, call.Command("database list", call.Name), "cannot send the files to %s: %w",
 			c.pod, err)
 	}
+
 	return exit.Errorf(exit.Unexpected, again, "cannot send the files to %s: %w", c.pod, err)
 }

@@ -29,17 +29,21 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if err := im.load(ctx); err != nil {
 		return err
 	}
+
 	if im.Group != nil && im.Group.Status.PrimaryReplica == "" {
 		return exit.Errorf(exit.Refused, im.Command("status", im.Name), "cannot import into %s: it has no primary now",
 			im.Name)
 	}
+
 	id := im.uploadID(files)
 	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
 		return err
 	}
+
 	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
 		return d.Annotations[annotationUpload] == id &&
 			d.DeletionTimestamp == nil &&
@@ -48,14 +52,17 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	if i >= 0 {
 		return im.again(ctx, &im.objects[i])
 	}
+
 	d, err := im.start(ctx)
 	if d != nil {
 		return im.watch(ctx, d)
 	}
+
 	// What an interrupted command has sent stays for the next one, and a dry run leaves that alone.
 	if ctx.Err() == nil && im.files.sender.Sent.Load()+im.files.sender.Found.Load() > 0 && (!im.Dry() || !im.resumed) {
 		im.files.remove(ctx)
 	}
+
 	return err
 }
 
@@ -74,9 +81,11 @@ func (im *importer) choose() ([]upload.Local, error) {
 	case len(c.Files) == 0:
 		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.LeftOut, mostNamed)...))
 	}
+
 	for _, text := range humanize.First(c.LeftOut, mostNamed) {
 		im.trail.Warn("left out: %s", backups.Printable(text))
 	}
+
 	return c.Files, nil
 }
 
@@ -87,16 +96,20 @@ func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) er
 		if changed == nil {
 			return err
 		}
+
 		return im.watch(ctx, changed)
 	}
+
 	if !im.Dry() {
 		return im.watch(ctx, d)
 	}
+
 	im.note(d)
 	p := im.newPlan(d.DatabaseName())
 	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
 		d.Name)
 	im.ShowDryRun(p, im.result, "")
+
 	return nil
 }
 
@@ -105,9 +118,11 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 	im.trail.Step("checking the files on %s", im.files.pod)
 	err := im.files.sendHeads(ctx)
 	im.resumed = im.files.sender.Found.Load() > 0
+
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	plan, err := im.ask(ctx)
 	if err != nil ||
 		plan.Database != "" ||
@@ -115,13 +130,16 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 		(!im.Dry() && im.newName+im.from.Database != "") {
 		return plan, err
 	}
+
 	im.trail.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
+
 	switch moved, err := im.files.sendAll(ctx); {
 	case err != nil:
 		return plan, err
 	case moved: // the request for a plan also tells the new primary's instance manager of the upload
 		return im.check(ctx)
 	}
+
 	return im.ask(ctx)
 }
 
@@ -131,17 +149,21 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 	if err != nil {
 		return nil, err
 	}
+
 	name := cmp.Or(im.newName, plan.Database, foreign.NameIn(im.from.Database))
+
 	im.request.Plan = &plan
 	im.result.Target = name
 	if err := im.refusal(plan, named(im.objects, name)); err != nil {
 		return nil, err
 	}
+
 	if name == "" {
 		return nil, exit.Errorf(exit.Usage, "add --database with its name on the source",
 			"cannot read the name of the database: the backup is encrypted, and the certificate is installed only "+
 				"when the import starts")
 	}
+
 	return im.declare(ctx, name, im.describe(plan, name), func() error { return nil })
 }
 
@@ -150,6 +172,7 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	plan, err := managers.ImportPlan(ctx, im.Namespace, im.files.pod, upload.PlanQuery{
 		ID:       im.files.sender.ID,
 		Name:     im.newName,
@@ -163,6 +186,7 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 			"run the same command again; if the server is not ready: "+im.Command("status", im.Name),
 			fmt.Errorf("cannot check the files on %s: %w", im.files.pod, err))
 	}
+
 	return plan, nil
 }
 
@@ -181,12 +205,15 @@ func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDat
 		case o.Reason == backup.ObstacleName:
 			o.Remedy = "an import never replaces a database; choose another name with --new-name"
 		}
+
 		im.result.Reason = cmp.Or(im.result.Reason, string(o.Reason))
 		texts, hints = append(texts, o.Message), append(hints, asFlags(o.Remedy))
 	}
+
 	if len(texts) == 0 {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused, lines(slices.Compact(hints)...), "%s", lines(texts...))
 }
 
@@ -208,6 +235,7 @@ func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan 
 	report := cmp.Or(plan.Import, &backup.ImportReport{})
 	p.Add("files", "%s with %s, sent to %s and deleted there afterwards",
 		humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
+
 	if plan.Import == nil && len(plan.Obstacles) == 0 {
 		p.Add("checks", "SQL Server reads the headers once the whole files are sent")
 	} else if plan.Import == nil {
@@ -221,12 +249,16 @@ func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan 
 		p.Detail("space", "%s for the database on %s, which has %s free",
 			humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
 	}
+
 	for _, text := range report.LeftOut {
 		p.Add("left out", "%s", backups.Printable(text))
 	}
+
 	for _, text := range plan.Notes {
 		p.Add("note", "%s", backups.Printable(text))
 	}
+
 	im.addOutcome(p, name)
+
 	return p
 }

@@ -49,6 +49,7 @@ func newReceiving(t *testing.T, plan backup.RestorePlan) *receiving {
 // newReceivingFrom gives a new object the state first.
 func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha1.SQLServerDatabase)) *receiving {
 	t.Helper()
+
 	w := &receiving{
 		world: newWorld(t, first),
 		file:  filepath.Join(t.TempDir(), "export 1.bak"),
@@ -58,7 +59,9 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha
 	if err := os.WriteFile(w.file, append([]byte("TAPE"), make([]byte, fileBytes-4)...), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	w.plan(plan)
+
 	var sessions atomic.Int32
 	for _, pod := range []string{"sales-0", "sales-1"} {
 		disk := roomy{spool.In(t.TempDir())}
@@ -67,15 +70,18 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha
 			if w.wrap != nil {
 				in = w.wrap(sessions.Add(1), in)
 			}
+
 			err := uploads.Receiver{Disk: disk, Volume: v1alpha1.VolumeData, Now: time.Now}.Serve(ctx, in, out)
 			if d := w.object(); d != nil && d.Status.Restore.Replica == pod {
 				if u, _ := uploads.OwnedBy(disk, string(d.UID)); u != nil && u.Complete() {
 					w.change(w.after)
 				}
 			}
+
 			return err
 		})
 	}
+
 	return w
 }
 
@@ -86,6 +92,7 @@ func (w *receiving) plan(plan backup.RestorePlan) {
 
 func (w *receiving) wantNothingLeft() {
 	w.t.Helper()
+
 	if left, _ := w.disks["sales-0"].List(""); len(left) > 0 || w.object() != nil {
 		w.t.Errorf("left the files %v and the object %v", left, w.object())
 	}
@@ -105,18 +112,22 @@ var goodPlan = backup.RestorePlan{
 
 func TestImport_TakesTheNameFromTheHeader_AndActsOnce(t *testing.T) {
 	t.Parallel()
+
 	w := newReceiving(t, goodPlan)
 	out := w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "Import database Shop", "SIMPLE becomes FULL",
 		"missing what the other server", "nothing was changed")
 	if plan, _, _ := strings.Cut(out, "no confirmation needed"); strings.Count(plan, "\n") > 10 {
 		t.Errorf("the plan is too long:\n%s", plan)
 	}
+
 	w.wantNothingLeft()
 	w.wants(exit.OK, []string{"import", w.file}, "2.0MB sent to sales-0", "Shop imported on sales-0",
 		"user web has no login", "sql sales -d Shop", "backup configure")
+
 	if d := w.object(); d.Spec.Name != "Shop" || d.Spec.ImportFrom.Upload == nil {
 		t.Errorf("the object has %+v", d.Spec)
 	}
+
 	w.wants(exit.OK, []string{"import", w.file, "-o", "json"}, `"result": "AlreadySo"`, `"sentBytes": 0`)
 	w.wants(exit.Refused, []string{"import", w.file, "--new-name", "SHOP"}, "never replaces", "--new-name")
 }
@@ -144,6 +155,7 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 
 func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 	t.Parallel()
+
 	for says, c := range map[string]struct {
 		code    exit.Code
 		prepare func(*receiving)
@@ -214,6 +226,7 @@ func TestImport_SendsTheWholeFileIfItsStartTellsNothing(t *testing.T) {
 		if session == 2 {
 			w.plan(goodPlan)
 		}
+
 		return in
 	}
 	w.wants(exit.OK, []string{"import", w.file, "-o", "json"}, "Shop imported", `"sentBytes": 2097157`)
@@ -226,6 +239,7 @@ func TestImport_OfAFileWhoseStartTellsNothing_HasADryRun_AndIsDeclaredFirstWithA
 		if session == 2 {
 			w.plan(goodPlan)
 		}
+
 		return in
 	}
 	w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "needs the whole files", "Import database Shop",
@@ -247,10 +261,12 @@ func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 				w.change(func(d *v1alpha1.SQLServerDatabase) { d.Status.Restore.Replica = "sales-1" })
 			}))
 		}
+
 		return in
 	}
 	w.wants(exit.OK, []string{"import", w.file}, "trying again", "the primary is now sales-1",
 		"Shop imported on sales-1")
+
 	if left, _ := w.disks["sales-0"].List(""); len(left) > 0 {
 		t.Errorf("the former primary has %v", left)
 	}
@@ -263,6 +279,7 @@ func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 		d.Status.Restore.Replica = "sales-1"
 	})
 	w.wants(exit.OK, []string{"import", w.file}, "the primary is now sales-1", "Shop imported on sales-1")
+
 	if left, _ := w.disks["sales-0"].List(""); len(left) > 0 {
 		t.Errorf("the former primary has %v", left)
 	}

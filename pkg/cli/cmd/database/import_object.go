@@ -30,6 +30,7 @@ func named(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDat
 	}); i >= 0 {
 		return &all[i]
 	}
+
 	return nil
 }
 
@@ -41,6 +42,7 @@ func phaseOf(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	case d.ImportAsked():
 		return v1alpha1.RestoreRunning
 	}
+
 	return d.Status.Restore.Phase
 }
 
@@ -59,10 +61,12 @@ func (im *importer) declare(
 	before func() error,
 ) (*v1alpha1.SQLServerDatabase, error) {
 	seen := named(im.objects, name)
+
 	want, err := im.object(ctx, seen, name)
 	if err != nil {
 		return nil, err
 	}
+
 	return im.applyObject(ctx, p, seen, want, before)
 }
 
@@ -84,14 +88,17 @@ func (im *importer) applyObject(
 	} else {
 		p.Detail("object", "%s declares it", want.Name)
 	}
+
 	im.trail.Stop()
 	im.result.Plan = p.Lines
+
 	applied, err := im.Apply(im.result, p, "", func() error {
 		if replaced && !im.Dry() {
 			if err := removeObject(ctx, &im.Call, im.trail, seen); err != nil {
 				return err
 			}
 		}
+
 		switch err := before(); {
 		case err != nil, replaced && im.Dry():
 			return err
@@ -101,13 +108,16 @@ func (im *importer) applyObject(
 			if err := im.PatchObject(ctx, want, seen); err != nil {
 				return err
 			}
+
 			return im.checkSecretsAreKept(want.Spec.ImportFrom)
 		}
+
 		return nil
 	})
 	if !applied {
 		return nil, err
 	}
+
 	return want, nil
 }
 
@@ -150,9 +160,11 @@ func (im *importer) object(
 		err = exit.Errorf(exit.Refused, "choose another name with --new-name",
 			"cannot import %s: %s has a database of that name, and an import never replaces one", printed, im.Name)
 	}
+
 	if im.files != nil {
 		metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationUpload, im.files.sender.ID)
 	}
+
 	return d, err
 }
 
@@ -169,6 +181,7 @@ func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 		// Certificates can be added, so they do not tell imports apart.
 		asked := im.from
 		asked.CertificateSecretRef = has.CertificateSecretRef
+
 		return has.Same(&asked)
 	default:
 		// An object from Git names the database and the certificate itself. One that has got other files
@@ -185,19 +198,24 @@ func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) e
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older, and cannot import databases")
 	}
+
 	if from := trial.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older, and does not know --enable-broker")
 	}
+
 	if err := im.checkSecretsAreKept(trial.Spec.ImportFrom); err != nil {
 		return err
 	}
+
 	im.created = true
+
 	err := im.Create(ctx, d)
 	if exit.Of(err) == exit.Conflict {
 		return exit.Errorf(exit.Conflict, "run the command again",
 			"cannot create the object %s: another command has just created it", d.Name)
 	}
+
 	return err
 }
 
@@ -210,8 +228,10 @@ func removeObject(ctx context.Context, c *change.Call, t *change.Trail, d *v1alp
 			return false, nil
 		})
 	}
+
 	if err == nil || exit.Of(err) == exit.NotFound {
 		return nil
 	}
+
 	return fmt.Errorf("delete the object %s: %w", d.Name, err)
 }

@@ -18,22 +18,28 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 	if err := im.load(ctx); err != nil {
 		return err
 	}
+
 	store, isNew, err := im.source(ctx, store)
 	if err != nil {
 		return err
 	}
+
 	name := cmp.Or(im.newName, foreign.NameIn(im.from.Database))
 	p := im.newPlan(name)
 	p.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
+
 	if isNew {
 		p.Add("source",
 			"%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; "+
 				"nothing restarts", im.from.Source, im.Name)
 	}
+
 	if seen := named(im.objects, name); !im.from.ReadAll && (seen == nil || phaseOf(seen) == v1alpha1.RestoreFailed) {
 		im.addUnread(ctx, p, store, cmp.Or(foreign.NameIn(im.from.Database), name))
 	}
+
 	im.addOutcome(p, name)
+
 	entry := v1alpha1.SourceSpec{Name: im.from.Source, StoreSpec: *store}
 	if isNew {
 		if err := im.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
@@ -42,15 +48,18 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 			return err
 		}
 	}
+
 	d, err := im.declare(ctx, name, p, func() error {
 		if !isNew {
 			return nil
 		}
+
 		return im.addSource(ctx, entry)
 	})
 	if d == nil {
 		return err
 	}
+
 	return im.watch(ctx, d)
 }
 
@@ -75,12 +84,15 @@ func (im *importer) source(
 		for _, s := range all {
 			hints = append(hints, "or use --source "+s.Name+", which is "+backups.Describe(&s.StoreSpec))
 		}
+
 		return nil, false, exit.Errorf(exit.NotFound, lines(hints...), "%s has no source %s", im.Name, im.from.Source)
 	}
+
 	warnings, err := backups.CheckReferences(ctx, im.Client, im.Factory.Program(), im.Namespace, given)
 	for _, text := range warnings {
 		im.trail.Warn("%s", text)
 	}
+
 	return given, true, err
 }
 
@@ -90,6 +102,7 @@ func sameStore(a, b *v1alpha1.StoreSpec) bool {
 		ref, _ := s.References()
 		return *cmp.Or(ref, &v1alpha1.SecretReference{})
 	}
+
 	return backups.Describe(a) == backups.Describe(b) && secret(a) == secret(b)
 }
 
@@ -121,9 +134,11 @@ func (im *importer) addOutcome(p *change.Plan, name string) {
 	default:
 		p.Add("result", "%s is restored on %s", printed, im.Name)
 	}
+
 	if !im.from.Follow {
 		p.Add("missing", "what the other server has committed after its newest backup; its logins and jobs")
 	}
+
 	p.Detail("effect", "no downtime, and no database is overwritten")
 	p.Add("undo", "until it has finished: %s", im.Command("database cancel", im.Name, name))
 }

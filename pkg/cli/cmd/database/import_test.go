@@ -31,13 +31,16 @@ func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 			if d.Status.Restore == nil && d.Spec.ImportFrom != nil {
 				first(d)
 			}
+
 			q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest])
 			if q == nil || (d.Status.LastRequest != nil && d.Status.LastRequest.ID == q.ID) {
 				return
 			}
+
 			d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestRunning}
 			set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonWaitingForLastBackup,
 				"no last backup yet")
+
 			d.Import().Cutover = &v1alpha1.ImportCutoverStatus{
 				Statement:   "BACKUP LOG [Shop] WITH NORECOVERY;",
 				Undo:        "RESTORE DATABASE [Shop];",
@@ -48,6 +51,7 @@ func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 			}
 		})
 	})
+
 	return w
 }
 
@@ -55,12 +59,14 @@ func (w *world) edit(u *unstructured.Unstructured, f func(*v1alpha1.SQLServerDat
 	if u.GetKind() != "SQLServerDatabase" {
 		return
 	}
+
 	d := &v1alpha1.SQLServerDatabase{}
 	err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, d)
 	if err == nil {
 		f(d)
 		u.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(d)
 	}
+
 	if err != nil {
 		w.t.Error(err)
 	}
@@ -74,17 +80,20 @@ func (w *world) object() (d *v1alpha1.SQLServerDatabase) {
 	if u := w.Get("sqlserverdatabases", "prod", "shop"); u != nil {
 		w.edit(u, func(x *v1alpha1.SQLServerDatabase) { d = x })
 	}
+
 	return d
 }
 
 // wants runs a subcommand of database for the group, and returns its standard output.
 func (w *world) wants(code exit.Code, args []string, parts ...string) string {
 	w.t.Helper()
+
 	got, out, errOut := run(w.t, w.API, slices.Concat([]string{"database", args[0], "sales"}, args[1:])...)
 	said := strings.Join(strings.Fields(errOut+out), " ")
 	if got != code || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(said, part) }) {
 		w.t.Errorf("%q: exit %d, want %d and %q\n%s%s", args, got, code, parts, errOut, out)
 	}
+
 	return out
 }
 
@@ -101,6 +110,7 @@ func set(
 			Import:  &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom, Server: "WIN1", LastBackup: last},
 		}
 	}
+
 	d.Status.Restore.Phase, d.Import().Stage = phase, stage
 	d.Status.Conditions = []metav1.Condition{{
 		Type:               v1alpha1.ConditionReady,
@@ -144,6 +154,7 @@ func TestImport_Usage(t *testing.T) {
 		v1alpha1.LabelUsable+"=true",
 	)
 	w.wants(exit.OK, fromSource("--dry-run"), "old is added to spec.sources", "nothing was changed")
+
 	if len(w.Writes()) > 0 {
 		t.Errorf("wrote %v", w.Writes())
 	}
@@ -151,23 +162,28 @@ func TestImport_Usage(t *testing.T) {
 
 func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, following)
 	for range 2 {
 		w.wants(exit.OK, fromSource("--follow"), "up to 9.trn", "database cutover sales Shop")
 	}
+
 	if sources, _, _ := unstructured.NestedSlice(
 		w.Get("sqlserveravailabilitygroups", "prod", "sales").Object, "spec", "sources",
 	); len(sources) != 1 {
 		t.Errorf("the sources are %v", sources)
 	}
+
 	w.wants(exit.Conflict, fromSource(), "has another import", "database cancel sales Shop")
 	w.wants(exit.Conflict, []string{
 		"import", "--source", "old", "--source-url", "s3://other", "-d", "Shop",
 	}, "has a source old already")
+
 	if _, out, _ := run(t, w.API, "status", "sales"); !strings.Contains(out, "Imports") ||
 		!strings.Contains(out, "up to 9.trn") {
 		t.Errorf("status says:\n%s", out)
 	}
+
 	w.wants(exit.OK, []string{"list"}, "Shop: it has the backups up to 9.trn")
 
 	if out := w.wants(
@@ -175,13 +191,16 @@ func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 	); out != "BACKUP LOG [Shop] WITH NORECOVERY;\n" {
 		t.Errorf("standard output is not the statement alone: %q", out)
 	}
+
 	request := w.object().Status.LastRequest.ID
 	w.wants(exit.Timeout, []string{"cutover", "Shop", "--timeout=1s"},
 		"annotate sqldb shop -n prod "+v1alpha1.AnnotationRequest+"-")
 	w.wants(exit.NotConfirmed, []string{"cutover", "Shop", "--allow-data-loss", "--yes"}, "--confirm=Shop")
+
 	if w.object().Status.LastRequest.ID != request {
 		t.Error("the request was sent again")
 	}
+
 	w.wants(exit.OK, []string{"cutover", "Shop", "--allow-data-loss", "--confirm=Shop"},
 		"recovered without a last backup", "after the request", "it is in the group")
 	w.wants(exit.Refused, []string{"cancel", "Shop", "--yes"}, "it has finished")
@@ -191,6 +210,7 @@ func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, following)
 	w.wants(exit.OK, fromSource("--follow", "--database", "Shop@0A1B2C3D"), "Import database Shop into")
+
 	if d := w.object(); d.DatabaseName() != "Shop" || d.Spec.ImportFrom.Database != "Shop@0A1B2C3D" {
 		t.Errorf("the object has %+v", d.Spec)
 	}
@@ -198,6 +218,7 @@ func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 
 func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
 		set(d, v1alpha1.RestoreRunning, v1alpha1.ImportBlocked, v1alpha1.ReasonImportBlocked,
 			"there are no files; check importFrom.path")
@@ -205,6 +226,7 @@ func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	if w.wants(exit.Refused, fromSource(), "there are no files; check --path"); w.object() != nil {
 		t.Fatal("the object is left")
 	}
+
 	d := declared("shop")
 	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "old", Path: "WIN1/Shop/", Database: "Shop"}
 	d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
@@ -214,6 +236,7 @@ func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	w.wants(exit.Refused, []string{"cancel", "Shop", "--yes"}, "deletionPolicy Delete")
 	w.change(func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = "" })
 	w.wants(exit.NotConfirmed, []string{"cancel", "Shop"}, "there are no files")
+
 	if w.wants(exit.OK, []string{"cancel", "Shop", "--yes"}, "is canceled"); w.object() != nil {
 		t.Error("the object is left")
 	}
@@ -234,10 +257,12 @@ func TestImport_AsksForThePriceOfJoining(t *testing.T) {
 
 func TestImport_EnableBrokerIsNeverIgnored(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t, following)
 	if w.wants(exit.OK, fromSource("--follow", "--enable-broker")); !w.object().Spec.ImportFrom.EnableBroker {
 		t.Error("the object does not ask for it")
 	}
+
 	w = newWorld(t, following)
 	w.wants(exit.OK, fromSource("--follow"))
 	w.wants(exit.Conflict, fromSource("--follow", "--enable-broker"), "other flags")

@@ -23,16 +23,19 @@ const listTimeout = 15 * time.Second
 func (im *importer) list(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	inCluster := strings.Contains(strings.ReplaceAll(source.Location().Host(), ":", ".")+".", ".svc.")
 	if keys, _ := source.References(); inCluster ||
 		keys == nil ||
 		im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: keys.Name}, &corev1.Secret{}) != nil {
 		return nil, false
 	}
+
 	s, err := backups.OpenAsPods(ctx, im.Client, im.Namespace, source)
 	if err == nil {
 		files, err = foreign.List(ctx, s, im.from.Path)
 	}
+
 	return files, err == nil
 }
 
@@ -47,6 +50,7 @@ func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *v1alp
 	if !listed {
 		p.Add("unread", "files whose names suggest older backups; they are counted later, "+
 			"because this machine cannot list the source; "+all)
+
 		if im.from.TrustNames {
 			p.Add("risk", "newer files that are named like the backups of other databases stay unread. "+risk)
 		}
@@ -59,6 +63,7 @@ func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *v1alp
 	if readsNewer {
 		forecast.Unread -= len(forecast.Newer)
 	}
+
 	p.Add("unread", "up to %d of %s, whose names suggest older backups or other databases; "+all,
 		forecast.Unread, humanize.Count(len(files), "file"))
 

@@ -17,6 +17,7 @@ import (
 
 func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t *testing.T) {
 	t.Parallel()
+
 	memory := s3mem.New()
 	err := memory.CreateBucket("sql")
 	for _, name := range []string{
@@ -26,11 +27,14 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t 
 			_, err = memory.PutObject("sql", "old/"+name, map[string]string{}, strings.NewReader("backup"), 6, nil)
 		}
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	store := httptest.NewServer(gofakes3.New(memory).Server())
 	t.Cleanup(store.Close)
+
 	for flags, c := range map[string]struct {
 		says    []string
 		trusted bool
@@ -61,10 +65,12 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t 
 				"--source-endpoint "+store.URL+" --source-url "+flags),
 			c.says...,
 		)
+
 		d := w.object()
 		if (d != nil && d.Spec.ImportFrom.TrustNames) != c.trusted {
 			t.Errorf("%q: the object is %+v", flags, d)
 		}
+
 		if (d != nil && d.TrustsNames()) != c.trusted {
 			t.Errorf("%q: the operator finds another consent in %+v", flags, d)
 		}

@@ -35,17 +35,20 @@ type importWatch struct {
 func newImportWatch(c *change.Call, r *change.Result) *importWatch {
 	w := &importWatch{call: c, result: r, trail: c.Trail(r), request: importRequest{Differences: []string{}}}
 	r.Request = &w.request
+
 	return w
 }
 
 // note enters an object into the result.
 func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
 	w.result.Target = d.DatabaseName()
+
 	w.request.Object = d.Name
 	w.request.Spec = d.Spec
 	if !d.ImportAsked() {
 		w.request.Status = d.Status.Restore
 	}
+
 	if ready := change.ReadyOf(d); ready != nil {
 		w.result.Reason = ready.Reason
 	}
@@ -67,31 +70,38 @@ func (w *importWatch) poll(
 	look func(*v1alpha1.SQLServerDatabase) (bool, error),
 ) (*v1alpha1.SQLServerDatabase, error) {
 	w.note(d)
+
 	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
 		if d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
 			return false, errCanceled
 		}
+
 		w.note(d)
+
 		return look(d)
 	})
 	if errors.Is(err, errCanceled) || exit.Of(err) == exit.NotFound {
 		err = exit.Errorf(exit.Refused, "", "the import of %s %w", backups.Printable(d.DatabaseName()), errCanceled)
 	}
+
 	return d, err
 }
 
 // watch follows an import, and removes one that fails.
 func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	finished := phaseOf(d) == v1alpha1.RestoreDone
+
 	d, err := w.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return w.look(ctx, now) })
 	if w.files != nil {
 		w.files.stop()
+
 		w.request.Upload = w.files.report()
 		if w.hopeless || errors.Is(err, errCanceled) {
 			w.files.remove(ctx)
 		}
 	}
+
 	e, _ := errors.AsType[*exit.Error](err)
 	switch {
 	case e == nil && finished && w.result.Result == change.ResultDone:
@@ -104,8 +114,10 @@ func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 		if w.files != nil && awaitsFiles(d) && w.files.arrived.IsZero() {
 			onward = "run the same command again within a day; it continues where it stopped"
 		}
+
 		e.Hint = lines(onward, "to cancel the import: "+w.cancelCommand(d))
 	}
+
 	return err
 }
 
@@ -119,14 +131,17 @@ func (w *importWatch) tidy(ctx context.Context, d *v1alpha1.SQLServerDatabase) s
 	defer cancel()
 	result := w.result.Result
 	defer func() { w.result.Result = result }()
+
 	if disposable(d) && removeObject(ctx, w.call, w.trail, d) == nil {
 		return ""
 	}
+
 	return "before another attempt, remove the object " + d.Name + ": " + w.cancelCommand(d)
 }
 
 func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(d)
+
 	name := backups.Printable(d.DatabaseName())
 	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
 	if w.files != nil && awaitsFiles(d) && !blocked {
@@ -138,6 +153,7 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 	} else if w.files != nil && phaseOf(d) != v1alpha1.RestoreFailed && !blocked {
 		w.files.finish()
 	}
+
 	switch phase := phaseOf(d); {
 	case ready == nil:
 		w.trail.Step("waiting for the operator to start the import")
@@ -153,21 +169,26 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 		if w.hopeless {
 			hint = ""
 		}
+
 		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
 	case ready.Reason == v1alpha1.ReasonImportNeedsCertificate:
 		hint := lines(
 			"run the same command again with one more --certificate-secret; the import keeps what it has restored",
 			"to cancel the import: "+w.cancelCommand(d),
 		)
+
 		return false, exit.Errorf(exit.Refused, hint, "%s", lines(asFlags(ready.Message)))
 	case !d.ImportAsked() && d.Import().Stage == v1alpha1.ImportFollowing:
 		w.following(d, ready)
 		return true, nil
 	}
+
 	w.progress(d, ready)
+
 	if !w.call.Wait {
 		w.result.Result = change.ResultRunning
 	}
+
 	return !w.call.Wait, nil
 }
 
@@ -197,6 +218,7 @@ func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 	for _, text := range d.Import().LeftOut {
 		texts = append(texts, "left out: "+text)
 	}
+
 	for _, text := range texts {
 		if !slices.ContainsFunc(w.result.Plan, func(l change.Line) bool {
 			return l.Text == text || l.Label+": "+l.Text == text
@@ -208,6 +230,7 @@ func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 
 func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	w.remarks(d)
+
 	w.result.Result = change.ResultDone
 	w.result.Message = ready.Message
 	if ready.Reason == v1alpha1.ReasonFollowing {
@@ -215,6 +238,7 @@ func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Con
 	} else {
 		w.trail.Warn("%s", lines(ready.Message))
 	}
+
 	w.next("watch it", w.call.Command("status", w.call.Name, "-w"))
 	w.next("cut over", w.call.Command("database cutover", w.call.Name, d.DatabaseName()))
 }
@@ -230,21 +254,26 @@ func (w *importWatch) imported(
 	if b := d.Import().LastBackup; b != nil {
 		w.result.Message += backups.Printable(fmt.Sprintf(", up to the backup in %s of %s", b.File, b.FinishedAt))
 	}
+
 	w.trail.Done("%s", w.result.Message)
 	w.remarks(d)
+
 	switch {
 	case ready.Status == metav1.ConditionTrue:
 		w.trail.Done("%s", ready.Message)
 	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
 		w.trail.Stop()
+
 		if w.joinID, err = (&addOptions{
 			Call:     *c,
 			database: d.DatabaseName(),
 		}).request(ctx, &change.Result{}, d, ready); err != nil {
 			w.result.Message = ""
+
 			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()),
 				fmt.Errorf("%s is imported, but on the primary only: %w", name, err))
 		}
+
 		return false, nil
 	case last != nil &&
 		last.ID == w.joinID &&
@@ -252,6 +281,7 @@ func (w *importWatch) imported(
 		last.Result != v1alpha1.RequestDone,
 		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (asksFor(ready.Reason) || blocked(ready.Reason)):
 		w.result.Message = ""
+
 		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason,
 			"%s was imported, and is not ready: %s", name, lines(ready.Message))
 	case !c.Wait:
@@ -262,9 +292,11 @@ func (w *importWatch) imported(
 		w.trail.Step("waiting for %s to be ready", name)
 		return false, nil
 	}
+
 	w.result.Result = change.ResultDone
 	w.request.Differences = append(w.request.Differences, d.Status.Differences...)
 	w.closing(d)
+
 	return true, nil
 }
 
@@ -274,10 +306,13 @@ func (w *importWatch) closing(d *v1alpha1.SQLServerDatabase) {
 	if b := d.Status.JoinBackup; b != "" {
 		w.trail.Warn("keep %s on the server until there is a newer full backup", b)
 	}
+
 	for _, text := range d.Status.Differences {
 		w.trail.Warn("%s", backups.Printable(text))
 	}
+
 	w.next("query it", c.Command("sql", c.Name, "-d", d.DatabaseName()))
+
 	if backups.Managed(c) == nil {
 		w.next("backups", c.Command("backup list", c.Name))
 	} else {

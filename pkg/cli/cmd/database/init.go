@@ -48,15 +48,18 @@ With --init, corrected files take the place of spec.initScripts.`,
 					"for the first run: "+f.Program().Command("database add", o.Name, o.database, "--init", "FILE"),
 					"expected --again")
 			}
+
 			if err := o.scripts.read(o.database, args[2:]); err != nil {
 				return err
 			}
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
 	cmd.Flags().BoolVar(&o.again, "again", false, "Drop the unfinished database, and run the scripts again")
 	o.scripts.addTo(cmd)
 	o.AddTo(cmd, 10*time.Minute)
+
 	return cmd
 }
 
@@ -64,10 +67,12 @@ func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDataba
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
+
 	all, err := objects(ctx, &o.Call)
 	if err != nil {
 		return nil, err
 	}
+
 	i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(d.DatabaseName(), o.database) && d.InitUnfinished()
 	})
@@ -76,6 +81,7 @@ func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDataba
 			"to run a script in it: "+o.Command("sql", o.Name, "-d", o.database, "-i", "FILE"),
 			"cannot run the init scripts again: %s has no database %s with unfinished init scripts", o.Name, o.database)
 	}
+
 	return &all[i], o.Held()
 }
 
@@ -84,6 +90,7 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Run the init scripts of database %s on %s/%s again", o.database, o.Namespace, o.Name),
 		Level: change.Outage,
@@ -91,20 +98,25 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	if d.Status.Init.Phase == v1alpha1.InitRunning {
 		p.Add("stop", "a script that is still running is interrupted")
 	}
+
 	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone",
 		o.database, d.Status.Init.Replica)
 	o.scripts.plan(p, d)
 	p.Add("effect", "the database is created again on the primary, and all scripts run from the first")
+
 	want := d.DeepCopy()
 	if len(o.scripts.paths) > 0 {
 		want.Spec.InitScripts = o.scripts.refs(d.Name)
 	}
+
 	if err := o.PlanSpec(p, d, want); err != nil {
 		return err
 	}
+
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
 	}
+
 	id := change.NewID("init")
 	q := v1alpha1.Request{
 		ID:     id,
@@ -115,21 +127,26 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 		By:     o.WhoAmI(ctx),
 	}
 	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
+
 	if err := o.scripts.write(ctx, &o.Call, want); err != nil {
 		return err
 	}
+
 	if err := o.PatchObject(ctx, want, d); err != nil {
 		return err
 	}
+
 	r.Plan = p.Lines
 	r.RequestID = id
 	r.Request = q
+
 	return o.follow(ctx, r, want)
 }
 
 func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	return change.FollowObject(ctx, &o.Call, t, d, func(d *v1alpha1.SQLServerDatabase) (bool, error) {
 		last, ready := d.Status.LastRequest, change.ReadyOf(d)
 		switch {
@@ -146,6 +163,7 @@ func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.
 			t.Done("%s", ready.Message)
 			r.Result = change.ResultDone
 			r.Message = ready.Message
+
 			return true, nil
 		case blocked(ready.Reason) || asksFor(ready.Reason):
 			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
@@ -155,6 +173,7 @@ func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.
 		default:
 			t.Step("%s", ready.Message)
 		}
+
 		return false, nil
 	})
 }

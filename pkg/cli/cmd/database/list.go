@@ -48,6 +48,7 @@ var list = declared.List[Item]{
 		if err != nil {
 			return nil, err
 		}
+
 		var there []managerapi.Copy
 		if c.Instance == nil && c.Group.Status.PrimaryReplica != "" {
 			if there, err = copies(ctx, c); err != nil {
@@ -55,12 +56,14 @@ var list = declared.List[Item]{
 					c.Streams.Mark(iostreams.MarkWarn), c.Group.Status.PrimaryReplica, err)
 			}
 		}
+
 		found := items(c.View, there, all)
 		for _, x := range found {
 			for _, text := range x.remarks() {
 				fmt.Fprintf(c.Streams.ErrOut, "%s %s: %s\n", c.Streams.Mark(iostreams.MarkWarn), x.Name, text)
 			}
 		}
+
 		return found, nil
 	},
 }
@@ -71,9 +74,11 @@ func (x Item) remarks() []string {
 	if x.Import != nil {
 		return []string{x.Import.Text()}
 	}
+
 	if x.Reason == v1alpha1.ReasonStranded || x.Reason == v1alpha1.ReasonDatabaseUnusable {
 		return append([]string{x.Message}, x.Differences...)
 	}
+
 	return x.Differences
 }
 
@@ -83,12 +88,15 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
+
 	primary := c.Group.Status.PrimaryReplica
 	a := cluster.AskManagers(ctx, asker, c.Namespace, []string{primary})[primary]
+
 	return a.Report.Copies, a.Err
 }
 
@@ -96,6 +104,7 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
 	err := change.ListObjects(ctx, c.Client, c.Namespace, "databases", &all)
+
 	return slices.DeleteFunc(all.Items, func(x v1alpha1.SQLServerDatabase) bool {
 		return x.Spec.ServerRef.Name != c.Name
 	}), err
@@ -104,11 +113,13 @@ func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase,
 // items joins what is declared, what is in the group and what is outside of it, by name.
 func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
 	var out []Item
+
 	at := func(name string) *Item {
 		i := slices.IndexFunc(out, func(x Item) bool { return strings.EqualFold(x.Name, name) })
 		if i < 0 {
 			out, i = append(out, Item{Name: name, Replicas: []string{}}), len(out)
 		}
+
 		return &out[i]
 	}
 	for _, c := range copies {
@@ -117,23 +128,28 @@ func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServer
 			x.Replicas = append(x.Replicas, c.Replica)
 		}
 	}
+
 	if g := v.Group; g != nil {
 		for _, d := range g.Status.OutsideDatabases {
 			x := at(d.Name)
 			x.Reason = d.Reason
 			x.Message = d.Message
 		}
+
 		for _, d := range g.Spec.Databases {
 			at(d.Name).DeclaredBy = "spec.databases"
 		}
+
 		if own := ag.Contained(g.Contained()); own != "" {
 			at(own.Master()).DeclaredBy = "spec.contained"
 			at(own.MSDB()).DeclaredBy = "spec.contained"
 		}
 	}
+
 	for i := range objects {
 		x := at(objects[i].DatabaseName())
 		x.DeclaredBy = objects[i].Name
+
 		x.Differences = objects[i].Status.Differences
 		x.Import = status.ImportOf(&objects[i])
 		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil &&
@@ -143,13 +159,17 @@ func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServer
 			x.Message = c.Message
 		}
 	}
+
 	for _, d := range v.UnavailableDatabases() {
 		x := at(d.Name)
 		x.Reason, x.Message = d.Reason, d.Message()
 	}
+
 	slices.SortFunc(out, func(a, b Item) int { return strings.Compare(a.Name, b.Name) })
+
 	if out == nil {
 		out = []Item{}
 	}
+
 	return out
 }

@@ -21,6 +21,7 @@ func TestAdd_PrintsNoObjectThatWouldReplaceAnother(t *testing.T) {
 	other.Spec.Name = "old_orders"
 	a.Add(t, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}, other)
 	s, _, out, errOut := iostreams.Test()
+
 	args := []string{
 		"database",
 		"add",

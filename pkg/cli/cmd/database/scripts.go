@@ -63,33 +63,40 @@ func (f *scriptFiles) read(database string, more []string) error {
 	case f.encoding != "" && len(f.paths) == 0:
 		return exit.Errorf(exit.Usage, "", "--encoding needs --init")
 	}
+
 	f.paths = append(f.paths, more...)
 	if len(f.paths) > initscript.MostScripts {
 		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d",
 			initscript.MostScripts, len(f.paths))
 	}
+
 	size := 0
 	for _, path := range f.paths {
 		text, err := f.text(path)
 		if err != nil {
 			return err
 		}
+
 		size += len(text)
 		if len(text) > corev1.MaxSecretSize || size > initscript.MostBytes {
 			return tooLarge(path)
 		}
+
 		s, err := initscript.Read(database, []byte(text))
 		if r, ok := errors.AsType[*initscript.Refusal](err); ok && r.Detail != nil {
 			err = fmt.Errorf("line %d: %w", r.Line, r.Detail)
 		}
+
 		if err != nil {
 			return exit.With(exit.Usage, "nothing was changed", fmt.Errorf("cannot run %s: %w", path, err))
 		}
+
 		f.texts = append(f.texts, text)
 		if slices.ContainsFunc(s.Batches, setsPassword) {
 			f.passwords = append(f.passwords, path)
 		}
 	}
+
 	return nil
 }
 
@@ -104,7 +111,9 @@ func (f *scriptFiles) text(path string) (string, error) {
 	if err != nil {
 		return "", exit.With(exit.Usage, "", fmt.Errorf("read the script: %w", err))
 	}
+
 	defer func() { _ = file.Close() }()
+
 	b, err := io.ReadAll(io.LimitReader(file, initscript.MostBytes+1))
 	switch {
 	case err != nil:
@@ -112,7 +121,9 @@ func (f *scriptFiles) text(path string) (string, error) {
 	case len(b) > initscript.MostBytes:
 		return "", tooLarge(path)
 	}
+
 	text, err := textfile.Decode(path, b, f.encoding)
+
 	return text, exit.With(exit.Usage, "save it as UTF-8, or name its encoding, such as --encoding windows-1252", err)
 }
 
@@ -122,8 +133,10 @@ func setsPassword(b initscript.Batch) bool {
 		if w.Is("PASSWORD") && (last.Is("WITH") || last.Is("BY")) {
 			return true
 		}
+
 		last = w
 	}
+
 	return false
 }
 
@@ -137,6 +150,7 @@ func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
 			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key},
 		})
 	}
+
 	return refs
 }
 
@@ -152,6 +166,7 @@ func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.C
 			Data: map[string]string{ref.ConfigMapKeyRef.Key: f.texts[i]},
 		})
 	}
+
 	return all
 }
 
@@ -159,10 +174,12 @@ func (f *scriptFiles) plan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 	for i, ref := range f.refs(d.Name) {
 		p.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
 	}
+
 	if owner := gitops.OwnerOf(d); owner != nil && len(f.paths) > 0 {
 		p.Add("script",
 			"if %s manages these ConfigMaps too, it can set the earlier scripts again: change them there first", owner)
 	}
+
 	if len(f.passwords) > 0 {
 		p.Add("warning",
 			"a ConfigMap does not keep the password in %s secret; spec.initScripts can name a Secret instead",
@@ -175,6 +192,7 @@ func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQL
 	if len(f.paths) == 0 {
 		return nil
 	}
+
 	// An older CRD drops the field, and its operator would create an empty database.
 	probe := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)},
@@ -184,10 +202,12 @@ func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQL
 		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older and does not know init scripts")
 	}
+
 	to := c.Client
 	if c.DryRun == change.DryRunServer {
 		to = client.NewDryRunClient(to)
 	}
+
 	for _, want := range f.configMaps(d) {
 		var seen corev1.ConfigMap
 		err := to.Get(ctx, client.ObjectKeyFromObject(want), &seen)
@@ -202,9 +222,11 @@ func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQL
 			seen.Data = want.Data
 			err = to.Update(ctx, &seen)
 		}
+
 		if err != nil {
 			return fmt.Errorf("write ConfigMap %s: %w", want.Name, err)
 		}
 	}
+
 	return nil
 }

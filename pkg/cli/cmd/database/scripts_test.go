@@ -18,6 +18,7 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 	a := clitest.Start(t)
 	dir := t.TempDir()
 	a.Add(t, sales())
+
 	for name, text := range map[string]string{
 		"é 1.sql":   "\xff\xfeS\x00E\x00L\x00E\x00C\x00T\x00 \x001\x00",
 		"old.sql":   "SELECT 'caf\xe9'",
@@ -28,6 +29,7 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for _, c := range []struct {
 		args []string
 		code exit.Code
@@ -45,12 +47,15 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 			if strings.HasSuffix(arg, ".sql") {
 				arg = filepath.Join(dir, arg)
 			}
+
 			args = append(args, arg)
 		}
+
 		if code, out, errOut := run(t, a, args...); code != c.code || !strings.Contains(out+errOut, c.says) {
 			t.Errorf("%v: exit %d\n%s%s", c.args, code, out, errOut)
 		}
 	}
+
 	if code, _, errOut := run(t, a, "database", "init", "sales", "shop", "--again", "--yes"); code != exit.Refused {
 		t.Errorf("without an unfinished database: exit %d, %s", code, errOut)
 	}
@@ -58,11 +63,13 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 
 func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 	t.Parallel()
+
 	a := clitest.Start(t)
 	file := filepath.Join(t.TempDir(), "good.sql")
 	if err := os.WriteFile(file, []byte("SELECT 1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: sales().Namespace, Name: "shop"}}
 	d.Spec.ServerRef.Name = "sales"
 	d.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
@@ -73,6 +80,7 @@ func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 		Message: "bad.sql failed",
 	}}
 	a.Add(t, sales(), d)
+
 	code, _, said := run(t, a, "database", "add", "sales", "shop", "--init", file, "--yes", "--timeout=2s")
 	if code != exit.Refused ||
 		!strings.Contains(said, "bad.sql failed") ||

@@ -81,6 +81,7 @@ see history.`,
 	fl.DurationVar(&o.Since, "since", 0, "Show only events newer than this")
 	fl.BoolVar(&o.Warnings, "warnings", false, "Show only warnings")
 	fl.BoolVar(&o.NoOperator, "no-operator", false, "Leave out the operator's own events")
+
 	return cmd
 }
 
@@ -89,6 +90,7 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
 	}
+
 	switch {
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
@@ -96,21 +98,26 @@ func (o *Options) Run(ctx context.Context) error {
 		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
 			o.Timeout)
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
+
 	d, err := o.look(ctx, c, ns)
 	if err != nil {
 		return err
 	}
+
 	if err := o.write(d); err != nil || !o.Watch {
 		return err
 	}
+
 	return o.follow(ctx, c, ns, d)
 }
 
@@ -121,6 +128,7 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
+
 	ticker := o.Factory.Clock().NewTicker(o.Interval)
 	defer ticker.Stop()
 	seen := map[string]int32{}
@@ -129,11 +137,14 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 			if n, ok := seen[e.UID]; !ok || n != e.Count {
 				fresh = append(fresh, e)
 			}
+
 			seen[e.UID] = e.Count
 		}
+
 		return fresh
 	}
 	remember(last)
+
 	failed := ""
 	for {
 		select {
@@ -141,20 +152,25 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 			return nil // Ctrl-C, or the time that was asked for
 		case <-ticker.C():
 		}
+
 		d, err := o.look(ctx, c, ns)
 		if err != nil {
 			if ctx.Err() == nil && err.Error() != failed {
 				fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 				failed = err.Error()
 			}
+
 			continue
 		}
+
 		failed = ""
+
 		d.Errors = []string{}
 		d.Items = remember(d)
 		if len(d.Items) == 0 {
 			continue
 		}
+
 		if err := o.write(d); err != nil {
 			return err
 		}
@@ -165,6 +181,7 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 func (o *Options) look(ctx context.Context, c client.Client, ns string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
+
 	d := Document{
 		APIVersion: cmdline.APIVersion,
 		Kind:       "Events",
@@ -181,17 +198,20 @@ func (o *Options) look(ctx context.Context, c client.Client, ns string) (Documen
 	case err != nil:
 		return d, err
 	}
+
 	d.Items = append(d.Items, about...)
 	if !o.NoOperator {
 		own, unseen := cluster.OperatorEvents(ctx, c, ns)
 		d.Items = append(d.Items, own...)
 		d.Errors = append(d.Errors, unseen...)
 	}
+
 	now := o.Factory.Clock().Now()
 	d.Items = slices.DeleteFunc(d.Items, func(e cluster.Event) bool {
 		return (o.Warnings && e.Type != corev1.EventTypeWarning) || (o.Since > 0 && now.Sub(e.Time) > o.Since)
 	})
 	cluster.SortEvents(d.Items)
+
 	return d, nil
 }
 
@@ -202,25 +222,33 @@ func (o *Options) write(d Document) error {
 		for _, e := range d.Items {
 			names = append(names, e.Object)
 		}
+
 		return o.Output.Write(s.Out, d, o.Watch, names...)
 	}
+
 	for _, e := range d.Errors {
 		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e)
 	}
+
 	if len(d.Items) == 0 && !o.Watch {
 		fmt.Fprintf(s.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n",
 			d.Name, d.Namespace)
+
 		return nil
 	}
+
 	width := 0
 	for _, e := range d.Items {
 		width = max(width, len(e.Object))
 	}
+
 	var b strings.Builder
 	for _, e := range d.Items {
 		b.WriteString(o.line(e, width))
 	}
+
 	_, err := io.WriteString(s.Out, iostreams.Wrap(s.Plain(b.String()), s.Width, ""))
+
 	return err
 }
 
@@ -230,15 +258,19 @@ func (o *Options) line(e cluster.Event, width int) string {
 	if e.Type == corev1.EventTypeWarning {
 		kind = iostreams.Paint(on, iostreams.StyleYellow, kind)
 	}
+
 	times := ""
 	if e.Count > 1 {
 		times = fmt.Sprintf(" (%d times since %s)", e.Count, humanize.RFC3339(e.First))
 	}
+
 	code := ""
 	if e.Code != "" && e.Type == corev1.EventTypeWarning {
 		code = " [" + e.Code + "]"
 	}
+
 	message := iostreams.EscapeLine(strings.ReplaceAll(e.Message, "\n", " "))
+
 	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n",
 		iostreams.Paint(on, iostreams.StyleDim, humanize.RFC3339(e.Time)), kind, width, e.Object,
 		e.Reason, message, times, code)

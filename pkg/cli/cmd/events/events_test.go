@@ -44,6 +44,7 @@ func start(
 	cmd.SetArgs(args)
 	done = make(chan error, 1)
 	go func() { done <- cmd.ExecuteContext(ctx) }()
+
 	return out, errOut, done
 }
 
@@ -51,6 +52,7 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 	t.Helper()
 	out, errOut, done := start(t.Context(), t, a, args...)
 	err := <-done
+
 	return out.String(), errOut.String(), err
 }
 
@@ -96,15 +98,18 @@ func withEvents(t *testing.T) *clitest.API {
 		event("system", "o1", "Pod", "controller-abc", "Warning", "BackOff", "restarting", 4*time.Minute, 2),
 		event("system", "o2", "Pod", "something-else", "Normal", "Pulled", "an image", 4*time.Minute, 1),
 	)
+
 	return a
 }
 
 func TestEvents_AreThoseOfTheGroupInTimeOrder(t *testing.T) {
 	t.Parallel()
+
 	out, errOut, err := run(t, withEvents(t), "sales")
 	if err != nil {
 		t.Fatal(err, errOut)
 	}
+
 	want := `2026-08-22T12:00:00Z  Normal   pod/sales-1                   Scheduled: to node-b
 2026-08-22T12:01:00Z  Normal   lease/sales-primary           LeaseGranted: to sales-1
 2026-08-22T12:02:00Z  Warning  pvc/data-sales-0              FailedMount: no such device (7 times since 2026-08-22T12:00:00Z)
@@ -118,6 +123,7 @@ func TestEvents_AreThoseOfTheGroupInTimeOrder(t *testing.T) {
 
 func TestEvents_Filters(t *testing.T) {
 	t.Parallel()
+
 	a := withEvents(t)
 	for args, want := range map[string]int{
 		"sales --warnings":               3,
@@ -130,10 +136,12 @@ func TestEvents_Filters(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", args, err)
 		}
+
 		var d events.Document
 		if err := json.Unmarshal([]byte(out), &d); err != nil {
 			t.Fatal(err)
 		}
+
 		if len(d.Items) != want {
 			t.Errorf("%s: %d events, want %d: %+v", args, len(d.Items), want, d.Items)
 		}
@@ -144,9 +152,11 @@ func TestEvents_WithoutTheRightToListThemIsForbidden(t *testing.T) {
 	t.Parallel()
 	a := withEvents(t)
 	a.Forbid("list", "events")
+
 	if _, _, err := run(t, a, "sales"); exit.Of(err) != exit.Forbidden {
 		t.Errorf("got %v", err)
 	}
+
 	for _, args := range []string{"sales -o xml", "a b", "sales --timeout 3s", "sales -w --interval 1ms"} {
 		if _, _, err := run(t, a, strings.Fields(args)...); exit.Of(err) != exit.Usage {
 			t.Errorf("%s: got %v", args, err)
@@ -161,6 +171,7 @@ func TestWatch_PrintsWhatIsNew(t *testing.T) {
 	out, _, done := start(ctx, t, a, "sales", "-w", "--interval", "500ms", "--no-operator")
 	await := func(text string) {
 		t.Helper()
+
 		for deadline := time.Now().Add(20 *
 			time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
 			if time.Now().After(deadline) {
@@ -172,9 +183,11 @@ func TestWatch_PrintsWhatIsNew(t *testing.T) {
 	a.Add(t, event("prod", "e9", "Pod", "sales-0", "Normal", "Started", "the container", 5*time.Minute, 1))
 	await("Started: the container")
 	cancel()
+
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	if n := strings.Count(out.String(), "NoSafeCandidate"); n != 1 {
 		t.Errorf("an old event was printed %d times", n)
 	}

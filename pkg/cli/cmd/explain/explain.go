@@ -48,21 +48,26 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
 			if err := out.Validate(); err != nil {
 				return err
 			}
+
 			if len(args) == 0 {
 				return run(name, s, out, reasons.All(), true)
 			}
+
 			what := strings.Join(args, " ")
 			if strings.EqualFold(what, "Msg") {
 				return run(name, s, out, reasons.ServerErrors(), true)
 			}
+
 			entries, err := find(name, what)
 			if err != nil {
 				return err
 			}
+
 			return run(name, s, out, entries, false)
 		},
 	}
 	out.AddTo(cmd)
+
 	return cmd
 }
 
@@ -71,6 +76,7 @@ func oneSubject(cmd *cobra.Command, args []string) error {
 	if _, ok := reasons.ServerErrorNumber(strings.Join(args, " ")); ok {
 		return nil
 	}
+
 	return arguments.Between(0, 1, "code, reason, rule or error number")(cmd, args)
 }
 
@@ -80,22 +86,27 @@ func find(name, what string) (entries []reasons.Entry, _ error) {
 	if e, ok := reasons.Find(what); ok {
 		entries = append(entries, e)
 	}
+
 	number, isNumber := reasons.ServerErrorNumber(what)
 	if e, ok := reasons.ServerError(number); ok {
 		entries = append(entries, e)
 	}
+
 	if len(entries) > 0 {
 		return entries, nil
 	}
+
 	hint := name + " explain lists all codes"
 	if near := reasons.Near(what); len(near) > 0 {
 		hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}
+
 	if isNumber {
 		return nil, exit.Errorf(exit.NotFound,
 			hint+"; "+name+" explain Msg lists the errors of SQL Server that concern a group",
 			"there is no explanation of number %d", number)
 	}
+
 	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", what)
 }
 
@@ -103,12 +114,14 @@ func complete(_ *cobra.Command, args []string, prefix string) ([]cobra.Completio
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
+
 	var words []cobra.Completion
 	for _, e := range reasons.ServerErrors() {
 		if number := strings.TrimPrefix(e.Code, "Msg "); prefix != "" && strings.HasPrefix(number, prefix) {
 			words = append(words, cobra.CompletionWithDesc(number, e.Title))
 		}
 	}
+
 	for _, e := range reasons.All() {
 		for _, w := range []string{e.Code, e.Name} {
 			if strings.HasPrefix(strings.ToLower(w), strings.ToLower(prefix)) {
@@ -117,6 +130,7 @@ func complete(_ *cobra.Command, args []string, prefix string) ([]cobra.Completio
 			}
 		}
 	}
+
 	return words, cobra.ShellCompDirectiveNoFileComp
 }
 
@@ -126,12 +140,14 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 		for _, e := range entries {
 			names = append(names, e.Code)
 		}
+
 		return out.Write(s.Out, Document{
 			APIVersion: cmdline.APIVersion,
 			Kind:       "Explanation",
 			Items:      entries,
 		}, false, names...)
 	}
+
 	var b strings.Builder
 	if list {
 		codes := 0
@@ -140,6 +156,7 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 			codes = max(codes, len(e.Code))
 			width = max(width, len(e.Name))
 		}
+
 		for _, e := range entries {
 			fmt.Fprintf(&b, "%-*s  %-*s  %s\n", codes, e.Code, width, e.Name, e.Title)
 		}
@@ -148,20 +165,25 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 			fmt.Fprintf(&b, "This number is both a code of the operator (%s) and an error of SQL Server (%s).\n\n",
 				entries[0].Code, entries[1].Code)
 		}
+
 		for i, e := range entries {
 			if i > 0 {
 				b.WriteString("\n")
 			}
+
 			one(&b, s, e)
 		}
 	}
+
 	_, err := io.WriteString(s.Out, s.Plain(strings.ReplaceAll(b.String(), "kubectl mssql", name)))
+
 	return err
 }
 
 func one(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
 	fmt.Fprintf(b, "%s  %s\n%s\n\n%s\n", iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Code), e.Name,
 		iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Title), iostreams.Wrap(e.Summary, s.Width, ""))
+
 	for _, part := range []struct {
 		title string
 		lines []string
@@ -169,7 +191,9 @@ func one(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
 		if len(part.lines) == 0 {
 			continue
 		}
+
 		fmt.Fprintf(b, "\n%s\n", part.title)
+
 		for _, l := range part.lines {
 			fmt.Fprintf(b, "%s\n", iostreams.Wrap("  "+l, s.Width, ""))
 		}

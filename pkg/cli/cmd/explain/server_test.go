@@ -10,6 +10,7 @@ import (
 
 func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 	t.Parallel()
+
 	list, _ := explain(t, "msg")
 	for number := range strings.FieldsSeq("976 978 983 988 1468 3752 3906 4060 5133 9002 18456 18470 35250 41142") {
 		for _, args := range [][]string{
@@ -28,6 +29,7 @@ func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 				t.Errorf("%q: %v\n%s", args, err, got)
 			}
 		}
+
 		words, _ := complete(nil, nil, number[:2])
 		if !strings.Contains(list, "Msg "+number+" ") ||
 			!slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, number+"\t") }) {
@@ -38,6 +40,7 @@ func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 
 func TestANumberOfBothKinds_KeepsItsCodeFirst(t *testing.T) {
 	t.Parallel()
+
 	for what, want := range map[string]string{
 		"9002":      "MSSQL9002\nMsg 9002\n",
 		"3104":      "MSSQL3104\nMsg 3104\n",
@@ -49,6 +52,7 @@ func TestANumberOfBothKinds_KeepsItsCodeFirst(t *testing.T) {
 			t.Errorf("%s: %q, %v", what, got, err)
 		}
 	}
+
 	for _, what := range []string{"Msg 2001", "MSSQL0976", "Msg 9760", "0"} {
 		if got, err := explain(t, what); exit.Of(err) != exit.NotFound {
 			t.Errorf("%s: %v\n%s", what, err, got)

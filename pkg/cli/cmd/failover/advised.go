@@ -23,11 +23,13 @@ func offeredByStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionFailoverBlocked); c != nil {
 		names = advice.ForceTargets(c.Message)
 	}
+
 	if m := g.Status.Memory; m != nil { // the message of a condition may be cut short
 		for _, b := range m.Blocks {
 			names = append(names, advice.ForceTargets(b.Message)...)
 		}
 	}
+
 	return names
 }
 
@@ -37,5 +39,6 @@ func offeredBy(blocks []ag.Block) []string {
 	for _, b := range blocks {
 		names = append(names, advice.ForceTargets(b.Message)...)
 	}
+
 	return names
 }

@@ -31,6 +31,7 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 	}
 	taken := foreign
 	taken.Decision.Blocks = blocks
+
 	itself := seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary)
 	itself.Decision.Blocks = blocks
 	for name, tt := range map[string]struct {
@@ -71,12 +72,15 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 				order, _ = v1alpha1.ParseRequest(c.api.Get(
 					"sqlserveravailabilitygroups", "prod", "sales",
 				).GetAnnotations()[v1alpha1.AnnotationRequest])
+
 				return "fo-1"
 			}
+
 			c.engine.passes = func(id string) []agops.Report {
 				if order == nil {
 					return tt.before
 				}
+
 				return []agops.Report{
 					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
 						v1alpha1.RequestDone, ""),

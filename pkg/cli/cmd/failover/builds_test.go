@@ -11,6 +11,7 @@ import (
 
 func TestPlan_NamesATargetWithAnotherBuild(t *testing.T) {
 	t.Parallel()
+
 	for to, named := range map[string]bool{"": true, "a-1": true, "a-2": false} {
 		o := &Options{To: to}
 		p := &change.Plan{}
@@ -21,6 +22,7 @@ func TestPlan_NamesATargetWithAnotherBuild(t *testing.T) {
 			{Name: "a-2", Version: "16.0.4200.1"},
 		}
 		o.addUpgrade(p)
+
 		if text := fmt.Sprint(p.Lines); strings.Contains(text, "a-1 runs SQL Server 16.0.4100.1") != named ||
 			strings.Contains(text, "a-2") {
 			t.Errorf("--to %q: %s", to, text)

@@ -12,6 +12,7 @@ import (
 
 func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 	t.Parallel()
+
 	r := agops.Report{}
 	r.Memory.Certificates = ag.Certificates{
 		{
@@ -29,6 +30,7 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 		o := &Options{To: to, maxLoss: -1}
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
 		overlay(o.Group, r)
+
 		text := fmt.Sprint(o.plan(t.Context()).Lines)
 		if strings.Contains(text, "crm, orders will not open on "+to+" without certificate 0xAA") != named ||
 			strings.Contains(text, "BB") {

@@ -83,41 +83,51 @@ func (o *Options) lookMyself(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	host, err := os.Hostname()
 	if err != nil {
 		host = "unknown"
 	}
+
 	who := o.WhoAmI(ctx)
 	if who == "" {
 		who = "unknown"
 	}
+
 	o.engine = o.Engine(config, o.Client, o.Factory.Clock(), "direct/"+who+"@"+host, o.told)
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
+
 	report, err := o.engine.Look(ctx, o.key(), o.Factory.Clock())
 	if err != nil {
 		o.engine.Close()
 		return fmt.Errorf("read the state of %s: %w", o.Name, err)
 	}
+
 	if !report.Memory.Initialized {
 		o.engine.Close()
 		return exit.Errorf(exit.Refused, "", "%s is not initialized yet: there is no primary to replace", o.Name)
 	}
+
 	overlay(o.Group, report)
+
 	if report.Authority.Operation == nil { // else the look has stopped at the operation of another owner
 		o.offered = offeredBy(report.Decision.Blocks)
 	}
+
 	return nil
 }
 
 // overlay writes what was seen over the copy of the status that this call decides by.
 func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	s := &g.Status
+
 	s.PrimaryReplica = ""
 	s.TargetPrimary = ""
 	if s.Authority == nil {
 		s.Authority = &v1alpha1.AuthorityStatus{}
 	}
+
 	s.Authority.Holder = r.Authority.Holder.Replica
 	s.Authority.Operation = nil
 	if op := r.Authority.Operation; op != nil {
@@ -130,7 +140,9 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 			Target: op.Target,
 		}
 	}
+
 	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
+
 	s.Memory.Certificates = state.CertificateStatuses(r.Memory.Certificates)
 	s.ReplicaStatuses = nil
 	for _, x := range r.Snapshot.Replicas {
@@ -144,9 +156,11 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 		if x.Mode == ag.ModeSynchronous {
 			out.AvailabilityMode = v1alpha1.SynchronousCommit
 		}
+
 		if x.Local.Role == ag.RolePrimary && (x.Name == r.Authority.Holder.Replica || !r.Authority.Exists) {
 			s.PrimaryReplica = x.Name
 		}
+
 		for _, d := range r.Decision.Readiness {
 			if d.Replica == x.Name {
 				out.FailoverReady = d.Ready
@@ -156,6 +170,7 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 				}
 			}
 		}
+
 		s.ReplicaStatuses = append(s.ReplicaStatuses, out)
 	}
 }
@@ -165,10 +180,12 @@ func (o *Options) told(d agops.Done) {
 	if o.trail == nil {
 		return
 	}
+
 	if d.Err != nil {
 		o.trail.Warn("%s: %v", d.What, d.Err)
 		return
 	}
+
 	o.trail.Done("%s", d.What)
 }
 
@@ -178,21 +195,26 @@ func (o *Options) told(d agops.Done) {
 func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
 	o.trail = o.Trail(r)
 	defer o.trail.Stop()
+
 	if err := o.noController(ctx); err != nil {
 		return err
 	}
+
 	o.trail.Stop()
+
 	if pending == nil && change.Operation(o.Group) != nil {
 		if blocked, err := o.finishOperation(ctx, r); !blocked {
 			return err
 		}
 	}
+
 	if pending == nil {
 		var err error
 		if pending, err = o.order(ctx, r); err != nil {
 			return err
 		}
 	}
+
 	r.RequestID = pending.ID
 	r.Request = pending
 	o.trail.Done("request %s sent; performing it from here", pending.ID)
@@ -200,25 +222,30 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 	defer cancel()
 	clk := o.Factory.Clock()
 	var answered time.Time
+
 	report, err := o.engine.Drive(drive, o.key(), clk, func(p agops.Report) bool {
 		last := p.Memory.LastResult
 		if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
 			o.show(p)
 			return false
 		}
+
 		if last.Result != v1alpha1.RequestDone {
 			return true
 		}
+
 		if answered.IsZero() {
 			answered = clk.Now()
 			o.trail.Step("waiting for the old primary to rejoin as a secondary")
 		}
+
 		return settled(p) || clk.Since(answered) > settleLimit
 	})
 	last := report.Memory.LastResult
 	if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
 		return o.abandoned(drive, r, err)
 	}
+
 	g := o.Group.DeepCopy()
 	g.Status.History = nil
 	for _, h := range report.Memory.History {
@@ -228,6 +255,7 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
 		}
 	}
+
 	return o.finish(g, v1alpha1.LastRequestStatus{
 		ID:      last.ID,
 		Target:  last.Target,
@@ -245,25 +273,31 @@ func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocke
 	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
 	drive, cancel := o.limited(ctx)
 	defer cancel()
+
 	report, err := o.engine.Drive(drive, o.key(), o.Factory.Clock(), func(p agops.Report) bool {
 		o.show(p)
 		o.offered = offeredBy(p.Decision.Blocks)
+
 		return settled(p) || o.blockedFor()
 	})
 	if err == nil && o.blockedFor() {
 		overlay(o.Group, report)
 		return true, nil
 	}
+
 	if report.Authority.Operation != nil || err != nil {
 		return false, o.abandoned(drive, r, err)
 	}
+
 	r.To = report.Authority.Holder.Replica
 	r.Result = change.ResultDone
 	o.trail.Done("%s is the primary", cmp.Or(r.To, "-"))
+
 	if o.To != "" && r.To != o.To {
 		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To),
 			"the primary is %s, not %s", cmp.Or(r.To, "-"), o.To)
 	}
+
 	return false, nil
 }
 
@@ -272,6 +306,7 @@ func (o *Options) limited(ctx context.Context) (context.Context, context.CancelF
 	if o.Timeout <= 0 {
 		return context.WithCancel(ctx)
 	}
+
 	return context.WithTimeoutCause(ctx, o.Timeout, errDirectTimeout)
 }
 
@@ -282,6 +317,7 @@ func (o *Options) show(p agops.Report) {
 	} else {
 		o.trail.Step("checking the group")
 	}
+
 	for _, b := range p.Decision.Blocks {
 		o.trail.Step("blocked: %s %s", b.Rule, b.Message)
 	}
@@ -294,11 +330,13 @@ func settled(p agops.Report) bool {
 	if p.Authority.Operation != nil || len(p.Outcomes) > 0 {
 		return false
 	}
+
 	for _, x := range p.Snapshot.Replicas {
 		if x.Local.Reach == ag.ReachOK && x.Local.Role != ag.RolePrimary && x.Local.Role != ag.RoleSecondary {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -310,9 +348,11 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 	// Its own context has ended: what is given away here must be given all the same.
 	release, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseLimit)
 	defer cancel()
+
 	if _, err := o.engine.Release(release, o.key()); err != nil {
 		o.trail.Warn("could not release the operation (%v): the next run must wait until its deadline", err)
 	}
+
 	switch {
 	case errors.Is(context.Cause(ctx), errDirectTimeout):
 		return exit.Errorf(exit.Timeout, hint,
@@ -322,6 +362,7 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 		return exit.Errorf(exit.Interrupted, hint,
 			"interrupted: the failover is incomplete and the group may have no primary")
 	}
+
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
 }
 
@@ -330,6 +371,7 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 // Lease keeps two processes from acting against each other.
 func (o *Options) noController(ctx context.Context) error {
 	var first coordinationv1.Lease
+
 	key := client.ObjectKey{Namespace: o.OperatorNamespace, Name: manifests.Name}
 	err := o.Client.Get(ctx, key, &first)
 	switch {
@@ -338,40 +380,49 @@ func (o *Options) noController(ctx context.Context) error {
 	case apierrors.IsForbidden(err):
 		o.trail.Warn("cannot tell whether an operator is running: you are not allowed to read Lease %s in namespace %s",
 			manifests.Name, o.OperatorNamespace)
+
 		return nil
 	case err != nil:
 		return fmt.Errorf("check whether an operator is running: %w", err)
 	}
+
 	if first.Spec.HolderIdentity == nil || *first.Spec.HolderIdentity == "" {
 		return nil
 	}
+
 	wait := lockDuration
 	if s := first.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
 		wait = time.Duration(*s) * time.Second
 	}
+
 	clk := o.Factory.Clock()
 	end := clk.Now().Add(wait + lockMargin)
 	ticker := clk.NewTicker(time.Second)
 	defer ticker.Stop()
 	o.trail.Step("checking for %s whether operator %s is still active",
 		humanize.Duration(wait+lockMargin), *first.Spec.HolderIdentity)
+
 	for clk.Now().Before(end) {
 		select {
 		case <-ctx.Done():
 			return exit.Errorf(exit.Interrupted, "", "interrupted; nothing was changed")
 		case <-ticker.C():
 		}
+
 		var now coordinationv1.Lease
 		if err := o.Client.Get(ctx, key, &now); err != nil {
 			continue // the API server is asked again before anything is done
 		}
+
 		if now.Spec.HolderIdentity == nil || *now.Spec.HolderIdentity == "" {
 			return nil
 		}
+
 		if now.ResourceVersion != first.ResourceVersion {
 			return exit.Errorf(exit.Refused, "run it without --direct: "+o.Command("failover", o.Name),
 				"cannot use --direct: operator %s is active", *now.Spec.HolderIdentity)
 		}
 	}
+
 	return nil
 }

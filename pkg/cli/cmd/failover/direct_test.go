@@ -43,11 +43,14 @@ type fastTicker struct {
 
 func (t fastTicker) C() <-chan time.Time {
 	t.clock.Step(t.every)
+
 	if t.clock.tick != nil {
 		t.clock.tick(t.clock.Now())
 	}
+
 	ch := make(chan time.Time, 1)
 	ch <- t.clock.Now()
+
 	return ch
 }
 
@@ -73,6 +76,7 @@ func (f testFactory) Client() (client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return client.New(f.a.Config(), client.Options{Scheme: s})
 }
 
@@ -102,14 +106,17 @@ func (e *fakeEngine) Drive(
 	for _, p := range e.passes(e.request()) {
 		e.driven++
 		e.progress(agops.Done{What: fmt.Sprintf("pass %d", e.driven)})
+
 		last = p
 		if done(p) {
 			return p, nil
 		}
 	}
+
 	if err := ctx.Err(); err != nil {
 		return last, err
 	}
+
 	return last, errors.New("the API server does not answer")
 }
 
@@ -129,12 +136,14 @@ func seen(primary string, roles ...ag.Role) agops.Report {
 		x := ag.Replica{Name: fmt.Sprintf("sales-%d", i)}
 		x.Local.Reach = ag.ReachOK
 		x.Local.Role = role
+
 		x.Local.Sequence = 9
 		r.Snapshot.Replicas = append(r.Snapshot.Replicas, x)
 		if x.Name != primary {
 			r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, Ready: true})
 		}
 	}
+
 	return r
 }
 
@@ -164,10 +173,12 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	a.Add(t, g)
 	s, _, _, errOut := iostreams.Test()
 	s.ASCII = true
+
 	clk := fastClock{FakeClock: clocktesting.NewFakeClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))}
 	if tick != nil {
 		clk.tick = func(time.Time) { tick(a) }
 	}
+
 	c := directCase{
 		api:    a,
 		errOut: errOut,
@@ -181,9 +192,11 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 			t.Errorf("no order stands in the group: %v", err)
 			return ""
 		}
+
 		if q.ExpectedPrimary != "sales-0" || q.ExpectedSequence != 9 {
 			t.Errorf("the order carries what a stale status says: %+v", q)
 		}
+
 		return q.ID
 	}
 	c.options = &Options{
@@ -208,16 +221,20 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 			if !strings.HasPrefix(identity, "direct/") {
 				t.Errorf("identity %q", identity)
 			}
+
 			c.engine.progress = progress
+
 			return c.engine
 		},
 	}
+
 	return c
 }
 
 func lock(holder string, version int) *coordinationv1.Lease {
 	seconds := int32(15)
 	renewed := metav1.NewMicroTime(time.Date(2020, 1, 1, 0, 0, version, 0, time.UTC))
+
 	return &coordinationv1.Lease{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "mssql-system", Name: manifests.Name},
@@ -231,6 +248,7 @@ func lock(holder string, version int) *coordinationv1.Lease {
 
 func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 	t.Parallel()
+
 	c := directOptions(t, nil)
 	c.engine.passes = func(id string) []agops.Report {
 		moving := seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)
@@ -238,6 +256,7 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 		moved := answered(
 			seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "",
 		)
+
 		return []agops.Report{
 			moving,
 			moved,
@@ -247,9 +266,11 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 	if err := c.options.Run(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, c.errOut)
 	}
+
 	if c.engine.driven != 3 || !c.engine.closed {
 		t.Errorf("%d passes, closed %v: it must stay until the old primary is back", c.engine.driven, c.engine.closed)
 	}
+
 	for _, want := range []string{"sales-0 -> sales-1", "pass 1", "demoting: sales-0 -> sales-1", "sales-1 promoted"} {
 		if !strings.Contains(c.errOut.String(), want) {
 			t.Errorf("it does not say %q:\n%s", want, c.errOut)
@@ -265,6 +286,7 @@ func TestDirectIsRefusedWhileAnOperatorActs(t *testing.T) {
 		a.Add(t, lock("mssql-7_x", n))
 	})
 	c.api.Add(t, lock("mssql-7_x", 0))
+
 	err := c.options.Run(t.Context())
 	if exit.Of(err) != exit.Refused ||
 		!strings.Contains(err.Error(), "mssql-7_x is active") ||
@@ -276,6 +298,7 @@ func TestDirectIsRefusedWhileAnOperatorActs(t *testing.T) {
 
 func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 	t.Parallel()
+
 	for name, prepare := range map[string]func(directCase){
 		"never renewed again": func(c directCase) { c.api.Add(t, lock("mssql-7_x", 0)) },
 		"given up":            func(c directCase) { c.api.Add(t, lock("", 0)) },
@@ -286,6 +309,7 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 			t.Parallel()
 			c := directOptions(t, nil)
 			prepare(c)
+
 			c.engine.passes = func(id string) []agops.Report {
 				return []agops.Report{
 					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
@@ -301,6 +325,7 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 
 func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		cancel bool
 		result string
@@ -341,18 +366,22 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 				if c.cancel {
 					cancel()
 				}
+
 				return []agops.Report{
 					answered(seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary), id, c.result,
 						"sales-1: R12: behind"),
 				}
 			}
+
 			err := d.options.Run(ctx)
 			if exit.Of(err) != c.code || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("exit %d: %v", exit.Of(err), err)
 			}
+
 			if d.engine.released != (c.result == v1alpha1.RequestRunning) {
 				t.Errorf("what was begun was given away: %v", d.engine.released)
 			}
+
 			var e *exit.Error
 			if c.result == v1alpha1.RequestRunning &&
 				(!errors.As(err, &e) || !strings.Contains(e.Hint, "failover sales --direct")) {
@@ -364,6 +393,7 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 
 func TestDirectLooksForItselfAndNotAtTheStatus(t *testing.T) {
 	t.Parallel()
+
 	c := directOptions(t, nil)
 	c.options.To = "sales-0" // the status says sales-2 is primary
 	if err := c.options.Run(t.Context()); err != nil ||
@@ -371,6 +401,7 @@ func TestDirectLooksForItselfAndNotAtTheStatus(t *testing.T) {
 		!strings.Contains(c.errOut.String(), "sales-0 is already the primary") {
 		t.Errorf("%v\n%s", err, c.errOut)
 	}
+
 	c = directOptions(t, nil)
 	c.engine.err = errors.New("secrets is forbidden")
 	if err := c.options.Run(t.Context()); err == nil ||
@@ -382,6 +413,7 @@ func TestDirectLooksForItselfAndNotAtTheStatus(t *testing.T) {
 
 func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		to   string
 		code exit.Code
@@ -405,6 +437,7 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 			}
 			d.engine.look = moving
 			d.engine.request = func() string { return "" }
+
 			d.engine.passes = func(string) []agops.Report {
 				return []agops.Report{moving, seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary)}
 			}

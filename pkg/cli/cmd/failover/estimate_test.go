@@ -14,6 +14,7 @@ import (
 
 func TestThePlanEstimatesTheOutage(t *testing.T) {
 	t.Parallel()
+
 	const queue = `{"replica":"sales-1","redoQueueBytes":2097152000`
 	for want, report := range map[string]string{
 		"redo time on sales-1 unknown, rollback time unknown": `"copies":[` + queue + `},{"replica":"sales-1"}]`,
@@ -29,9 +30,11 @@ func TestThePlanEstimatesTheOutage(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"},
 		})
 		c.api.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-2",`+report+`}`)
+
 		if err := c.options.Load(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		c.options.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
 			{Name: "sales-1", FailoverReady: true},
 			{Name: "sales-2", Reachable: true},

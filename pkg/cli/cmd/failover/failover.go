@@ -93,6 +93,7 @@ run or the operator can finish it.`,
 	fl.BoolVar(&o.Direct, "direct", false, "Perform the failover from here, when no operator is running")
 	fl.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace,
 		"With --direct: namespace of the operator")
+
 	return cmd
 }
 
@@ -106,57 +107,73 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if o.maxLoss, err = maxLoss(o.DataLoss); err != nil {
 		return err
 	}
+
 	if o.maxLoss != 0 && o.To == "" {
 		return exit.Errorf(exit.Usage, "add --to REPLICA", "--allow-data-loss needs a target replica")
 	}
+
 	if err := o.Load(ctx); err != nil {
 		return err
 	}
+
 	if o.To != "" {
 		if err := o.Replica(o.To); err != nil {
 			return err
 		}
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	o.offered = offeredByStatus(o.Group)
 	if o.Direct {
 		if err := o.lookMyself(ctx); err != nil {
 			return err
 		}
+
 		defer o.engine.Close()
 	}
+
 	g := o.Group
+
 	r.From = g.Status.PrimaryReplica
 	busy := o.Intend(ctx, o.intent())
 	if o.Dry() {
 		return o.dryRun(ctx, r)
 	}
+
 	if o.alreadyPrimary() && g.Status.TargetPrimary == "" {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
 		r.To = o.To
 		r.Result = change.ResultAlreadySo
 		r.Message = "already the primary"
+
 		return nil
 	}
+
 	pending, err := o.Attach(o.same)
 	if err != nil {
 		return err
 	}
+
 	if busy != nil && pending == nil && !o.blockedFor() && (!o.Direct || o.otherMove()) {
 		return busy
 	}
+
 	if o.Direct {
 		return o.direct(ctx, r, pending)
 	}
+
 	if pending == nil {
 		if pending, err = o.order(ctx, r); err != nil {
 			return err
 		}
 	}
+
 	r.RequestID = pending.ID
 	r.Request = pending
+
 	return o.follow(ctx, r, pending.ID)
 }
 
@@ -170,6 +187,7 @@ func (o *Options) intent() running.Change {
 		meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
 		c.Kind = running.Failover
 	}
+
 	return c
 }
 
@@ -178,6 +196,7 @@ func (o *Options) intent() running.Change {
 func (o *Options) alreadyPrimary() bool {
 	s := o.Group.Status
 	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionConfigurationCommitPending)
+
 	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.advised()
 }
 
@@ -200,14 +219,17 @@ func maxLoss(text string) (int, error) {
 	case "unlimited":
 		return -1, nil
 	}
+
 	d, err := time.ParseDuration(text)
 	if err != nil {
 		d, err = time.ParseDuration(text + "s")
 	}
+
 	if err != nil || d < time.Second {
 		return 0, exit.Errorf(exit.Usage, "write it as --allow-data-loss=60, or --allow-data-loss=unlimited",
 			"%q is not a number of seconds", text)
 	}
+
 	return int(d / time.Second), nil
 }
 
@@ -229,10 +251,12 @@ func (o *Options) order(ctx context.Context, r *change.Result) (*v1alpha1.Reques
 	if err := o.Ask(p); err != nil {
 		return nil, err
 	}
+
 	q := o.request(ctx)
 	if err := o.Place(ctx, q); err != nil {
 		return nil, err
 	}
+
 	return &q, nil
 }
 
@@ -241,13 +265,16 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		a := server.Of(g).Answer(id)
 		if a == nil {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		t.Operation(g)
+
 		switch {
 		case a.Result == v1alpha1.RequestDone && g.Status.PrimaryReplica == "":
 			// The answer is written a moment before the status names the new primary, which the next command looks for.
@@ -258,8 +285,10 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			t.Done("accepted; the operator continues in the background")
 			r.To = a.Target
 			r.Result = a.Result
+
 			return true, nil
 		}
+
 		return false, nil
 	})
 }
@@ -274,32 +303,39 @@ func (o *Options) finish(
 	r.To = a.Target
 	r.Result = a.Result
 	r.Reason = a.Reason
+
 	r.Message = a.Message
 	took := ""
 	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool {
 		return h.RequestID == a.ID
 	}); i >= 0 {
 		h := g.Status.History[i]
+
 		r.From = h.From
 		r.To = h.To
 		for _, s := range h.Timeline {
 			t.Done("%s", s.What)
 		}
+
 		if !h.CompletedAt.IsZero() {
 			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt.Time, h.CompletedAt.Time).Seconds()
 			took = " in " + humanize.Age(h.CompletedAt.Sub(h.StartedAt.Time))
 		}
 	}
+
 	switch a.Result {
 	case v1alpha1.RequestDone:
 		if r.To == "" {
 			r.To = g.Status.PrimaryReplica
 		}
+
 		t.Done("%s promoted%s", r.To, took)
+
 		return nil
 	case v1alpha1.RequestRefused:
 		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica",
 			"the operator refused the request: %s", a.Message)
 	}
+
 	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", a.Message)
 }

@@ -21,14 +21,17 @@ const lookAround = 3 * time.Second
 func (o *Options) outdated(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, lookAround)
 	defer cancel()
+
 	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil &&
 		lock.Silent() {
 		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(lock.Age))
 	}
+
 	g := o.Group
 	if g.Status.PrimaryReplica == "" || g.Status.TargetPrimary != "" {
 		return "" // the status already says that there is no primary, or that a promotion is in progress
 	}
+
 	var l coordinationv1.Lease
 	if err := o.Client.Get(ctx, client.ObjectKey{
 		Namespace: g.Namespace,
@@ -36,9 +39,11 @@ func (o *Options) outdated(ctx context.Context) string {
 	}, &l); err != nil {
 		return ""
 	}
+
 	limit := 2 * g.Spec.AutomaticFailover.Timing.Effective().A
 	if silent, known := cluster.LeaseAge(&l, o.Factory); known && silent > limit {
 		return fmt.Sprintf("primary %s has not renewed its Lease for %s", g.Status.PrimaryReplica, humanize.Age(silent))
 	}
+
 	return ""
 }

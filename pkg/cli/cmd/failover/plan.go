@@ -24,12 +24,15 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	g := o.Group
 	to := o.target()
 	verb := "Switch over"
+
 	if to == "" {
 		to = "the best candidate"
 	}
+
 	if o.maxLoss != 0 {
 		verb = "Force failover of"
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"), to),
 		Level: change.Outage,
@@ -39,6 +42,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		if r.Name == g.Status.PrimaryReplica || (o.To != "" && r.Name != o.To) {
 			continue
 		}
+
 		switch {
 		case !r.Ready:
 			p.Add("checks", "%s cannot take over without data loss: %s", r.Name, r.Refusal)
@@ -46,9 +50,11 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 			p.Add("checks", "%s has every commit and can be promoted", r.Name)
 		}
 	}
+
 	if o.Direct {
 		p.Add("direct", "this command performs the failover: do not interrupt it")
 	}
+
 	if o.maxLoss == 0 {
 		p.Add("effect", "writes stop %s; sessions on %s are closed",
 			change.Expected(g), cmp.Or(g.Status.PrimaryReplica, "-"))
@@ -56,16 +62,20 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable {
 			o.AddOutage(ctx, p, o.choice(candidates(g, o.To)))
 		}
+
 		p.Add("loss", "none: the switchover is refused unless the target has every commit")
 		p.Add("after", "%s becomes a secondary", cmp.Or(g.Status.PrimaryReplica, "-"))
 		o.addUpgrade(p)
 		o.AddLeftBehind(p)
+
 		return p
 	}
+
 	p.Raise(change.Loss)
 	p.Add("effect", "sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s",
 		humanize.Duration(g.Spec.AutomaticFailover.Timing.Effective().D()))
 	p.Add("loss", "%s", o.lossText(g))
+
 	for _, c := range cmp.Or(g.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates {
 		if c.Grouped && !slices.Contains(c.Holders, o.To) {
 			p.Add("risk",
@@ -75,18 +85,23 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 				strings.Join(c.Holders, " or "))
 		}
 	}
+
 	if why := o.secondWriter(g); why != "" {
 		p.Add("risk", "%s", why)
 	}
+
 	after := "the other replicas are suspended and cannot take over until they are resumed or reseeded"
 	if o.canSwitchOver(g) {
 		after = "if it is forced, " + after
 	}
+
 	p.Add("after", "%s", after)
 	o.addUpgrade(p)
+
 	if o.To != g.Status.PrimaryReplica {
 		o.AddLeftBehind(p)
 	}
+
 	return p
 }
 
@@ -96,24 +111,30 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		if slices.ContainsFunc(o.offered, func(name string) bool { return name != o.To }) {
 			return "the commits that only the replica has that was promoted manually"
 		}
+
 		return "none: it is the last primary and has every acknowledged commit"
 	}
+
 	known := "an unknown number of acknowledged commits"
 	if o.maxLoss > 0 {
 		known = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLoss)
 	}
+
 	if o.canSwitchOver(g) {
 		return fmt.Sprintf("none if %s is still synchronized, because the operator then switches over; otherwise %s",
 			o.To, known)
 	}
+
 	if g.Status.PrimaryReplica == "" {
 		since := ""
 		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable); c != nil &&
 			c.Status != metav1.ConditionTrue {
 			since = " since " + humanize.RFC3339(c.LastTransitionTime.Time)
 		}
+
 		return known + "; no primary" + since
 	}
+
 	var databases []string
 	if t := change.StatusOf(g, o.To); t != nil {
 		for _, d := range t.Databases {
@@ -121,9 +142,11 @@ func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 				fmt.Sprintf("%s is %s", d.Name, cmp.Or(d.SynchronizationState, "in an unknown state")))
 		}
 	}
+
 	if len(databases) > 0 {
 		known += "; on " + o.To + " " + strings.Join(databases, ", ")
 	}
+
 	return known
 }
 
@@ -145,6 +168,7 @@ func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if a := g.Status.Authority; a != nil && a.Holder != "" {
 		holder = a.Holder
 	}
+
 	silent := false
 	var others []string
 	for _, r := range g.Status.ReplicaStatuses {
@@ -156,14 +180,17 @@ func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			others = append(others, r.Name)
 		}
 	}
+
 	if holder == "" && len(others) > 0 {
 		return fmt.Sprintf("the last primary is not known and may be %s: if only the network is down, "+
 			"it may keep accepting writes beside %s, and those are lost too. First make sure that it is stopped",
 			strings.Join(others, " or "), o.To)
 	}
+
 	if !silent || len(others) == 0 {
 		return ""
 	}
+
 	return fmt.Sprintf("%[1]s and %[2]s do not respond: if only the network is down, %[1]s keeps accepting writes "+
 		"beside %[3]s, and those are lost too. First make sure that %[1]s is stopped",
 		holder, strings.Join(others, ", "), o.To)
@@ -183,14 +210,17 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 		if !row.Ready {
 			row.Refusal = r.FailoverRefusal
 		}
+
 		if r.Name == g.Status.PrimaryReplica {
 			row.Ready = false
 			row.Refusal = "already the primary"
 		} else if !row.Ready && row.Refusal == "" {
 			row.Refusal = "no status yet"
 		}
+
 		rows = append(rows, row)
 	}
+
 	return rows
 }
 
@@ -199,62 +229,80 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 	g := o.Group
 	r.Replicas = candidates(g, o.To)
+
 	r.Result = change.ResultDryRun
 	r.To, r.UnderWay = o.choice(r.Replicas), underWay(g)
 	if !o.Direct { // else everything was looked at just now
 		r.Outdated = o.outdated(ctx)
 	}
+
 	q := o.request(ctx)
 	p := o.plan(ctx)
 	o.AddRunning(p)
+
 	r.Request = q
 	r.Plan = p.Lines
 	if o.Output.Text() {
 		fmt.Fprintf(o.Streams.Out, "%s/%s: primary %s\n", g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"))
+
 		if r.Outdated != "" {
 			fmt.Fprintf(o.Streams.Out, "possibly out of date: %s\n", r.Outdated)
 		}
+
 		for _, c := range r.Replicas {
 			what := "can take over without data loss"
 			if !c.Ready {
 				what = "refused  " + c.Refusal
 			}
+
 			fmt.Fprintf(o.Streams.Out, "  %-15s  %-10s  %s\n", c.Name, cmp.Or(c.Role, "-"), what)
 		}
+
 		for _, l := range underWayLines(r.UnderWay, o.Factory.Clock().Now()) {
 			fmt.Fprintf(o.Streams.Out, "%s\n", l)
 		}
+
 		if o.DryRun == change.DryRunClient {
 			fmt.Fprintf(o.Streams.Out, "would send: %s\n", q.String())
 		}
 	}
+
 	if o.alreadyPrimary() {
 		if o.Output.Text() {
 			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
 		}
+
 		r.To = o.To
+
 		return nil
 	}
+
 	if o.Output.Text() && (r.To != "" || o.maxLoss != 0) {
 		o.WritePlan(o.Streams.Out, p)
 	}
+
 	if o.DryRun == change.DryRunServer {
 		if err := o.Place(ctx, q); err != nil {
 			return err
 		}
 	}
+
 	if r.To == "" && o.maxLoss == 0 {
 		return exit.Errorf(exit.Refused, "", "no replica can take over without data loss")
 	}
+
 	if o.Output.Text() {
 		what := "would promote " + r.To
 		if op := change.Operation(g); op != nil && o.To == "" {
 			what = "the request would wait: " + r.To + " is being promoted"
 		}
+
 		if o.maxLoss != 0 {
 			what = "would force failover to " + o.To + " after you confirm with the name of the group"
 		}
+
 		fmt.Fprintf(o.Streams.Out, "%s; nothing was changed\n", what)
 	}
+
 	return nil
 }

@@ -19,6 +19,7 @@ func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 	if op == nil && w == nil && len(g.Status.Findings) == 0 {
 		return nil
 	}
+
 	out := &change.UnderWay{Findings: []string{}}
 	if op != nil {
 		out.Kind = op.Kind
@@ -26,6 +27,7 @@ func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 		out.From = op.From
 		out.Target = op.Target
 	}
+
 	if w != nil {
 		out.WaitsFor = w.For
 		if w.Until != nil {
@@ -33,13 +35,16 @@ func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 			out.Until = &until
 		}
 	}
+
 	for _, f := range g.Status.Findings {
 		text := f.Message
 		if f.Replica != "" && !strings.Contains(text, f.Replica) {
 			text = f.Replica + ": " + text
 		}
+
 		out.Findings = append(out.Findings, text)
 	}
+
 	return out
 }
 
@@ -48,21 +53,26 @@ func underWayLines(u *change.UnderWay, now time.Time) []string {
 	if u == nil {
 		return nil
 	}
+
 	var lines []string
 	if u.Phase != "" {
 		lines = append(lines, fmt.Sprintf("in progress: %s from %s to %s, phase %s",
 			u.Kind, cmp.Or(u.From, "-"), cmp.Or(u.Target, "-"), u.Phase))
 	}
+
 	for _, f := range u.Findings {
 		lines = append(lines, "found: "+f)
 	}
+
 	if u.WaitsFor != "" {
 		text := "waiting for " + u.WaitsFor
 		if u.Until != nil {
 			text += fmt.Sprintf(", %s left", humanize.Age(u.Until.Sub(now)))
 		}
+
 		lines = append(lines, text)
 	}
+
 	return lines
 }
 
@@ -73,6 +83,7 @@ func (o *Options) choice(rows []change.Candidate) string {
 	if op := change.Operation(g); op != nil && o.To == "" {
 		return op.Target
 	}
+
 	first := ""
 	for _, c := range rows {
 		switch {
@@ -83,5 +94,6 @@ func (o *Options) choice(rows []change.Candidate) string {
 			first = c.Name
 		}
 	}
+
 	return first
 }

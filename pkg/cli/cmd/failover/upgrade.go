@@ -17,6 +17,7 @@ func (o *Options) target() string {
 		}) {
 		return o.To
 	}
+
 	return o.choice(candidates(g, ""))
 }
 
@@ -31,15 +32,20 @@ func (o *Options) addUpgrade(p *change.Plan) {
 					r.Name, r.Version, g.Status.Version)
 			}
 		}
+
 		return
 	}
+
 	p.AddUpgrade(g.Status.Version, change.StatusOf(g, to).Version, g.Status.Backup)
+
 	if g.ManualMajorVersion() {
 		// Otherwise the operator is about to take this step itself, and --yes is enough, as in the
 		// scripts of earlier releases.
 		p.Raise(change.Copy)
 	}
+
 	p.Add("next", "the operator upgrades the other replicas at once, because they cannot follow a newer primary")
+
 	if g.NeedsEverySecondary() {
 		p.Add("writes",
 			"blocked until those replicas are back, which takes minutes: commits need every secondary. "+

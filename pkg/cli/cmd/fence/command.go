@@ -29,11 +29,13 @@ fenced the replica, when and why is recorded in an annotation of the group.`,
 				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
 					"unknown verb %q: expected on, off or list", args[0])
 			}
+
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newOn(f, s), newOff(f, s), newList(f, s))
+
 	return cmd
 }
 
@@ -52,12 +54,14 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.Target = args[1]
+
 			return o.Run(cmd.Context(), o.on, o.instanceOn)
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
 	cmd.Flags().StringVar(&o.OperatorNamespace, "operator-namespace", defaultOperatorNamespace,
 		"Namespace of the operator")
+
 	return cmd
 }
 
@@ -72,9 +76,11 @@ func newOff(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.Target = args[1]
+
 			return o.Run(cmd.Context(), o.off, o.instanceOff)
 		},
 	}
 	o.AddTo(cmd, 5*time.Minute)
+
 	return cmd
 }

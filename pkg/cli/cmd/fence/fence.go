@@ -45,22 +45,28 @@ func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) e
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if o.Instance != nil && o.Target != o.Instance.ReplicaName() {
 		return exit.Errorf(exit.NotFound, "use the name of that server",
 			"%s is an instance, and its only server is %s", o.Name, o.Instance.ReplicaName())
 	}
+
 	if o.Instance == nil {
 		if err := o.Replica(o.Target); err != nil {
 			return err
 		}
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	if o.Instance != nil {
 		return instance(ctx, r)
 	}
+
 	r.From = o.Group.Status.PrimaryReplica
+
 	return do(ctx, r)
 }
 
@@ -72,12 +78,14 @@ func (o *Options) fenced(x client.Object) ([]v1alpha1.FencedReplica, error) {
 		if o.Instance != nil {
 			kind = "sqli"
 		}
+
 		return nil, exit.With(
 			exit.Unexpected,
 			"show it: "+o.Factory.Program().Kubectl("get %s -n %s %s -o yaml", kind, o.Namespace, o.Name),
 			err,
 		)
 	}
+
 	return list, nil
 }
 
@@ -87,25 +95,32 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	if f := change.FindFence(list, o.Target); f != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
 		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
+
 		if s := change.StatusOf(o.Group, o.Target); (s != nil && s.State == ag.StateFenced) || o.Dry() {
 			return nil
 		}
+
 		return o.untilFenced(ctx, r)
 	}
+
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 		return err
 	}
+
 	w := change.Judge(o.Group, o.Target)
 	if err := o.refuse(ctx, w); err != nil {
 		return err
 	}
+
 	p := o.plan(ctx, w)
 	if applied, err := o.fence(ctx, r, p, "fence a replica of"); !applied {
 		return err
 	}
+
 	return o.untilFenced(ctx, r)
 }
 
@@ -114,16 +129,19 @@ func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, w
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
 	r.Plan = p.Lines
 	r.Request = entry
+
 	text, err := json.Marshal([]v1alpha1.FencedReplica{entry})
 	if err != nil {
 		return false, fmt.Errorf("write the fence: %w", err)
 	}
+
 	return o.Apply(r, p, v1alpha1.AnnotationFenced+"="+string(text), func() error {
 		return o.PatchServer(ctx, what, func(s server.View) error {
 			now, err := o.fenced(s.Object())
 			if err != nil {
 				return err
 			}
+
 			return change.WriteFences(s.Object(), append(now, entry))
 		})
 	})
@@ -150,6 +168,7 @@ func (o *Options) refuse(ctx context.Context, w change.Without) error {
 	case w.Primary && g.Status.PrimaryReplica != "":
 		return o.operatorActs(ctx)
 	}
+
 	return nil
 }
 
@@ -160,6 +179,7 @@ func (o *Options) operatorActs(ctx context.Context) error {
 	if err != nil || !lock.Silent() {
 		return nil //nolint:nilerr // a courtesy: without the right to read it nothing is known
 	}
+
 	return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name, "--direct"),
 		"cannot fence %s: it is the primary, and there has been no heartbeat for %s from the operator, "+
 			"which has to switch over first", o.Target, humanize.Age(lock.Age.Truncate(time.Second)))
@@ -185,24 +205,29 @@ func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
 	default:
 		p.Add("effect", "SQL Server on %s is stopped; its readers are disconnected", o.Target)
 	}
+
 	if text := w.Describe(); text != "" {
 		p.Add("writes", "%s", text)
 		p.Raise(change.Outage)
 	}
+
 	if w.Headless {
 		p.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)
 		p.Raise(change.Copy)
 	}
+
 	if w.LastCandidate {
 		p.Add("risk", "afterwards no replica can take over from the primary: if it fails, writes stop until you act")
 		p.Raise(change.Copy)
 	}
+
 	p.Add("after",
 		"the pod and its data are kept; until %s is back, the primary cannot truncate its transaction log: "+
 			"watch its disk space", o.Target)
 	p.Add("undo", "%s", p.Undo)
+
 	return p
 }
 
@@ -213,36 +238,45 @@ func (o *Options) untilFenced(ctx context.Context, r *change.Result) error {
 	defer t.Stop()
 	before := r.From
 	t.Done("fence of %s requested", o.Target)
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		list, err := o.fenced(g)
 		if err != nil {
 			return false, err
 		}
+
 		if change.FindFence(list, o.Target) == nil {
 			return false, exit.Errorf(exit.Conflict, "", "%s was unfenced by someone else", o.Target)
 		}
+
 		t.Operation(g)
+
 		s := change.StatusOf(g, o.Target)
 		if before == o.Target && g.Status.PrimaryReplica != "" && g.Status.PrimaryReplica != before {
 			r.To = g.Status.PrimaryReplica
 			t.Done("%s promoted", r.To)
 		}
+
 		switch {
 		case s == nil || !s.Fenced:
 			t.Step("waiting for the operator to notice")
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		case s.State == ag.StateFenced && !s.Ready && g.Status.PrimaryReplica != o.Target:
 			t.Done("%s fenced: SQL Server is stopped", o.Target)
+
 			if r.Result == "" {
 				r.Result = change.ResultDone
 			}
+
 			return true, nil
 		case change.Operation(g) == nil:
 			t.Step("%s is stopping", o.Target)
 		}
+
 		return false, nil
 	})
 }
@@ -253,21 +287,26 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	if change.FindFence(list, o.Target) == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
 		r.Result = change.ResultAlreadySo
 		r.Message = "not fenced"
+
 		return nil
 	}
+
 	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}
 	p.Add("was", "%s", change.FenceText(*change.FindFence(list, o.Target)))
 	p.Add("effect", "SQL Server starts and catches up; then the replica can take over again")
+
 	r.Plan = p.Lines
 	apply := func(g *v1alpha1.SQLServerAvailabilityGroup) error {
 		now, err := o.fenced(g)
 		if err != nil {
 			return err
 		}
+
 		return change.WriteFences(g, slices.DeleteFunc(now, func(f v1alpha1.FencedReplica) bool {
 			return f.Replica == o.Target
 		}))
@@ -277,9 +316,11 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 	}); !applied {
 		return err
 	}
+
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s unfenced", o.Target)
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		s := change.StatusOf(g, o.Target)
 		switch {
@@ -288,14 +329,17 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 		case !o.Wait:
 			t.Done("accepted; SQL Server is starting")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		case change.InStep(s):
 			t.Done("%s is back: %s", o.Target, s.State)
 			r.Result = change.ResultDone
+
 			return true, nil
 		default:
 			t.Step("%s", change.Joining(s))
 		}
+
 		return false, nil
 	})
 }

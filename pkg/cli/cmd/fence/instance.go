@@ -24,17 +24,22 @@ func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	if f := change.FindFence(list, o.Target); f != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
 		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
+
 		if o.Dry() || !up(o.Instance) {
 			return nil
 		}
+
 		return o.instanceFollow(ctx, r, false)
 	}
+
 	if err := o.Intend(ctx, running.Change{Kind: running.Fence}); err != nil {
 		return err
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target),
 		Level: change.Outage,
@@ -43,9 +48,11 @@ func (o *Options) instanceOn(ctx context.Context, r *change.Result) error {
 	p.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
 	p.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
 	p.Add("undo", "%s", p.Undo)
+
 	if applied, err := o.fence(ctx, r, p, "fence"); !applied {
 		return err
 	}
+
 	return o.instanceFollow(ctx, r, false)
 }
 
@@ -55,21 +62,26 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
+
 	f := change.FindFence(list, o.Target)
 	if f == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
 		r.Result = change.ResultAlreadySo
 		r.Message = "not fenced"
+
 		return nil
 	}
+
 	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}
 	p.Add("was", "%s", change.FenceText(*f))
 	p.Add("effect", "SQL Server starts")
+
 	r.Plan = p.Lines
 	apply := func(s server.View) error { return change.WriteFences(s.Instance, nil) } // it has one server
 	if applied, err := o.Apply(r, p, "", func() error { return o.PatchServer(ctx, "unfence", apply) }); !applied {
 		return err
 	}
+
 	return o.instanceFollow(ctx, r, true)
 }
 
@@ -77,27 +89,35 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp bool) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	word := "%s fenced: SQL Server is stopped"
 	doing := "stopping"
 	if wantUp {
 		word = "%s is back: it accepts logins"
 		doing = "starting"
 	}
+
 	t.Done("change of %s requested", o.Target)
+
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		switch {
 		case up(i) == wantUp:
 			t.Done(word, o.Target)
+
 			if r.Result == "" {
 				r.Result = change.ResultDone
 			}
+
 			return true, nil
 		case !o.Wait:
 			t.Done("the instance manager acts within seconds")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		}
+
 		t.Step("%s is %s", o.Target, doing)
+
 		return false, nil
 	})
 }

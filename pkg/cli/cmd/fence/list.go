@@ -58,11 +58,13 @@ func newList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			if len(args) == 1 {
 				o.name = args[0]
 			}
+
 			return o.run(cmd.Context())
 		},
 	}
 	o.output.AddTo(cmd)
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "List the fenced replicas of all namespaces")
+
 	return cmd
 }
 
@@ -70,10 +72,12 @@ func (o *listOptions) run(ctx context.Context) error {
 	if err := o.output.Validate(); err != nil {
 		return err
 	}
+
 	objects, err := o.objects(ctx)
 	if err != nil {
 		return err
 	}
+
 	doc := List{APIVersion: cmdline.APIVersion, Kind: "FenceList", Items: []Item{}}
 	var names []string
 	for _, x := range objects {
@@ -87,8 +91,10 @@ func (o *listOptions) run(ctx context.Context) error {
 				x.GetName(),
 				err,
 			)
+
 			continue
 		}
+
 		for _, f := range fenced {
 			it := Item{
 				Namespace: x.GetNamespace(),
@@ -101,21 +107,26 @@ func (o *listOptions) run(ctx context.Context) error {
 			if f.Since != nil {
 				it.Since = f.Since.UTC().Format(time.RFC3339)
 			}
+
 			doc.Items = append(doc.Items, it)
 			names = append(names, "replica/"+f.Replica)
 		}
 	}
+
 	if !o.output.Text() {
 		return o.output.Write(o.streams.Out, doc, false, names...)
 	}
+
 	if len(doc.Items) == 0 {
 		fmt.Fprintln(o.streams.ErrOut, "No replica is fenced.")
 		return nil
 	}
+
 	rows := make([][]string, 0, len(doc.Items))
 	for _, it := range doc.Items {
 		rows = append(rows, []string{it.Namespace + "/" + it.Group, it.Replica, it.State, it.Since, it.By, it.Reason})
 	}
+
 	return ui.WriteTable(o.streams.Out, []string{"GROUP", "REPLICA", "STATE", "SINCE", "BY", "REASON"}, rows)
 }
 
@@ -129,6 +140,7 @@ func stateOf(x client.Object, replica string) string {
 	case *v1alpha1.SQLServerInstance:
 		return strings.ToLower(string(x.Status.Phase))
 	}
+
 	return ""
 }
 
@@ -138,55 +150,69 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c, err := o.factory.Client()
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
+
 	if o.name != "" {
 		return o.named(ctx, c, ns)
 	}
+
 	var opts []client.ListOption
 	if !o.all {
 		opts = append(opts, client.InNamespace(ns))
 	}
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, opts...); err != nil {
 		if meta.IsNoMatchError(err) {
 			return nil, exit.Errorf(exit.NotFound, o.factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
 		}
+
 		return nil, fmt.Errorf("list availability groups: %w", err)
 	}
+
 	var out []client.Object
 	for i := range groups.Items {
 		out = append(out, &groups.Items[i])
 	}
+
 	var instances v1alpha1.SQLServerInstanceList
 	if err := c.List(ctx, &instances, opts...); err != nil {
 		fmt.Fprintf(o.streams.ErrOut, "%s instances are not included: %v\n", o.streams.Mark(iostreams.MarkWarn), err)
 	}
+
 	for i := range instances.Items {
 		out = append(out, &instances.Items[i])
 	}
+
 	return out, nil
 }
 
 func (o *listOptions) named(ctx context.Context, c client.Client, ns string) ([]client.Object, error) {
 	key := client.ObjectKey{Namespace: ns, Name: o.name}
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := c.Get(ctx, key, g)
 	if err == nil {
 		return []client.Object{g}, nil
 	}
+
 	if !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("read availability group %s: %w", o.name, err)
 	}
+
 	i := &v1alpha1.SQLServerInstance{}
 	if err := c.Get(ctx, key, i); err != nil {
 		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", o.name, ns)
 	}
+
 	return []client.Object{i}, nil
 }

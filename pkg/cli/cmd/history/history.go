@@ -67,6 +67,7 @@ again. An outage may begin long before a role change, end after it, or have none
 	}
 	o.Output.AddTo(cmd)
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "Show the steps of each change")
+
 	return cmd
 }
 
@@ -75,16 +76,20 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
+
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g); err != nil {
 		switch {
@@ -95,16 +100,20 @@ func (o *Options) Run(ctx context.Context) error {
 			return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances",
 				"there is no availability group %s in namespace %s", o.Name, ns)
 		}
+
 		return fmt.Errorf("read the availability group %s: %w", o.Name, err)
 	}
+
 	d := rolechanges.Build(&g)
 	if !o.Output.Text() {
 		var names []string
 		for _, i := range d.Items {
 			names = append(names, fmt.Sprintf("%d", i.Epoch))
 		}
+
 		return o.Output.Write(o.Streams.Out, d, false, names...)
 	}
+
 	return o.text(o.Streams.Out, d)
 }
 
@@ -114,10 +123,12 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 		fmt.Fprintf(s.ErrOut, "No role changes of %s are recorded.\n", d.Name)
 		return nil
 	}
+
 	width := s.Width
 	if o.Output.Format() == "wide" {
 		width = 0
 	}
+
 	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(s.ColorOut(), st, text) }
 	grid := ui.Table{
 		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
@@ -133,6 +144,7 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 			case col == "WHEN" || cell == "-":
 				return paint(iostreams.StyleDim, cell)
 			}
+
 			return cell
 		},
 	}
@@ -150,6 +162,7 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 			cmp.Or(x.Cause, "-"),
 		})
 	}
+
 	var b strings.Builder
 	if !o.Verbose {
 		b.WriteString(grid.String())
@@ -158,10 +171,13 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 			o.change(&b, d.Items[i], paint)
 		}
 	}
+
 	if len(d.Outages) > 0 {
 		b.WriteString("\n" + outages(d.Outages, width))
 	}
+
 	_, err := io.WriteString(w, iostreams.Wrap(s.Plain(b.String()), width, ""))
+
 	return err
 }
 
@@ -178,8 +194,10 @@ func outages(list []rolechanges.Outage, width int) string {
 		if o.Ended != nil {
 			length = humanize.Age(max(0, o.Ended.Sub(o.Started)))
 		}
+
 		grid.Rows = append(grid.Rows, []string{humanize.RFC3339(o.Started), length, cmp.Or(o.Cause, "-")})
 	}
+
 	return grid.String()
 }
 
@@ -187,6 +205,7 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 	if b.Len() > 0 {
 		b.WriteString("\n")
 	}
+
 	fmt.Fprintf(
 		b,
 		"%s  %s  %s -> %s  %s\n",
@@ -198,6 +217,7 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 	)
 	fmt.Fprintf(b, "  why   %s\n", cmp.Or(x.Cause, "-"))
 	fmt.Fprintf(b, "  took  %s · loss %s · epoch %d\n", x.Took(), x.Loss, x.Epoch)
+
 	for _, s := range x.Steps {
 		fmt.Fprintf(
 			b, "  %s %6s  %s\n", paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.AfterSeconds)), s.What,
@@ -210,8 +230,10 @@ func when(x rolechanges.Change) string {
 	if t == nil {
 		t = x.Completed
 	}
+
 	if t == nil {
 		return "?"
 	}
+
 	return humanize.RFC3339(*t)
 }

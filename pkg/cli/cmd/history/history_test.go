@@ -30,6 +30,7 @@ func run(t *testing.T, a *clitest.API, width int, args ...string) (string, strin
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
+
 	return out.String(), errOut.String(), err
 }
 
@@ -77,15 +78,18 @@ func withHistory(t *testing.T) *clitest.API {
 	}
 	a := clitest.Start(t)
 	a.Add(t, g, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "fresh"}})
+
 	return a
 }
 
 func TestTable_HasTheNewestLast(t *testing.T) {
 	t.Parallel()
+
 	out, _, err := run(t, withHistory(t), 0, "sales")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := `  WHEN                  KIND        FROM     TO       TOOK  LOSS      RESULT   WHY
   2026-08-22T07:15:17Z  switchover  sales-0  sales-1     ?  none      aborted  requested
   2026-08-22T08:15:17Z  automatic   sales-0  sales-2    4s  none      done     its container ended (exit code 137)
@@ -110,6 +114,7 @@ func TestOutages_AreCountedFromTheirStart(t *testing.T) {
 	}
 	a := clitest.Start(t)
 	a.Add(t, g)
+
 	out, _, err := run(t, a, 0, "cut")
 	want := `  WRITES DOWN SINCE         FOR  WHY
   2026-08-22T08:14:45Z      42s  there is no primary
@@ -122,10 +127,12 @@ func TestOutages_AreCountedFromTheirStart(t *testing.T) {
 
 func TestTable_FitsTheTerminal(t *testing.T) {
 	t.Parallel()
+
 	out, _, err := run(t, withHistory(t), 100, "sales")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, l := range strings.Split(out, "\n") {
 		if n := len([]rune(l)); n > 100 {
 			t.Errorf("%d columns: %q", n, l)
@@ -135,10 +142,12 @@ func TestTable_FitsTheTerminal(t *testing.T) {
 
 func TestVerbose_ShowsTheSteps(t *testing.T) {
 	t.Parallel()
+
 	out, _, err := run(t, withHistory(t), 0, "sales", "-v")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"2026-08-22T08:15:17Z  automatic failover  sales-0 -> sales-2  done\n" +
 			"  why   its container ended (exit code 137)\n  took  4s · loss none · epoch 8\n" +
@@ -153,20 +162,24 @@ func TestVerbose_ShowsTheSteps(t *testing.T) {
 
 func TestJSON_KnowsWhoAndNeverInventsATime(t *testing.T) {
 	t.Parallel()
+
 	out, _, err := run(t, withHistory(t), 0, "sales", "-o", "json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var d rolechanges.Document
 	if err := json.Unmarshal([]byte(out), &d); err != nil {
 		t.Fatal(err)
 	}
+
 	if d.Items[0].By != "alice@example.com" ||
 		*d.Items[1].TookSeconds != 4 ||
 		d.Items[2].TookSeconds != nil ||
 		len(d.Items[1].Steps) != 3 {
 		t.Errorf("got %+v", d.Items)
 	}
+
 	if strings.Contains(out, `"steps": null`) {
 		t.Error("a list is null")
 	}
@@ -174,6 +187,7 @@ func TestJSON_KnowsWhoAndNeverInventsATime(t *testing.T) {
 
 func TestErrors_HaveTheirCodes(t *testing.T) {
 	t.Parallel()
+
 	a := withHistory(t)
 	for args, want := range map[string]exit.Code{
 		"nobody":       exit.NotFound,
@@ -185,6 +199,7 @@ func TestErrors_HaveTheirCodes(t *testing.T) {
 			t.Errorf("%q: got %v, want code %d", args, err, want)
 		}
 	}
+
 	if _, errOut, _ := run(t, a, 0, "fresh"); !strings.Contains(errOut, "No role changes of fresh are recorded") {
 		t.Errorf("an empty history says %q", errOut)
 	}

@@ -22,19 +22,23 @@ func (o *Options) keep(
 	report *ui.Progress,
 ) error {
 	program := o.Factory.Program()
+
 	last, err := installation.Earlier(ctx, c, o.Render.Namespace, present, program)
 	if last == nil {
 		return err
 	}
+
 	if present != nil && present.Settings == nil {
 		report.Warn("%s", present.UnknownOptions())
 	}
+
 	last.Image, _ = installation.NextImage(last.Image)
 	var kept, dropped []string
 	for _, option := range installation.AsFlags(*last) {
 		if o.flags.Given(option.Name) || (option.Name == "image" && o.flags.Given("registry")) {
 			continue
 		}
+
 		switch option.Name {
 		case "image":
 			o.Render.Image = last.Image
@@ -50,19 +54,24 @@ func (o *Options) keep(
 			dropped = append(dropped, option.String())
 			continue
 		}
+
 		kept = append(kept, option.String())
 	}
+
 	if len(kept) > 0 {
 		report.Done("kept from the last installation: %s", strings.Join(kept, " "))
 	}
+
 	if len(dropped) > 0 {
 		report.Warn("install drops these options of the last installation, which upgrade would keep: %s",
 			strings.Join(dropped, " "))
 	}
+
 	if narrower(o.Render.WatchNamespaces, last.WatchNamespaces) {
 		report.Warn("install leaves the operator its rights in the namespaces that it no longer watches; "+
 			"to remove them afterwards: %s", program.Command("upgrade"))
 	}
+
 	return nil
 }
 

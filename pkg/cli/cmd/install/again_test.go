@@ -22,22 +22,26 @@ func limited(image string) manifests.Options {
 	o.Image = image
 	o.ImagePullSecrets = []string{"mirror"}
 	o.WatchNamespaces = []string{"default"}
+
 	return o
 }
 
 // clusterWith has an installation, without the objects of some kinds.
 func clusterWith(t *testing.T, o manifests.Options, without ...string) *clitest.API {
 	t.Helper()
+
 	a := cluster(t)
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		if !slices.Contains(without, u.GetKind()) {
 			a.Add(t, u)
 		}
 	}
+
 	return a
 }
 
@@ -45,6 +49,7 @@ func spoilSettings(a *clitest.API) *clitest.API {
 	a.Change("configmaps", manifests.DefaultNamespace, manifests.SettingsName, func(u *unstructured.Unstructured) {
 		u.Object["data"] = map[string]any{"settings.yaml": "{"}
 	})
+
 	return a
 }
 
@@ -56,6 +61,7 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 	monitored := mirror
 	older := manifests.Default()
 	monitored.Monitoring = true
+
 	older.Image = manifests.Repository + ":0.1.0"
 	kept := "--image=" + mirror.Image + " --image-pull-secret=mirror --watch-namespaces=default"
 	for name, c := range map[string]struct {
@@ -120,6 +126,7 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 		if r.err != nil || !strings.Contains(r.errOut, c.says) {
 			t.Errorf("%s: %v, want %q in\n%s", name, r.err, c.says, r.errOut)
 		}
+
 		data, _, _ := unstructured.NestedStringMap(
 			c.cluster.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data",
 		)
@@ -127,6 +134,7 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 		if diff := cmp.Diff(c.want, got.Options); err != nil || diff != "" {
 			t.Errorf("%s: %v (-want +got):\n%s", name, err, diff)
 		}
+
 		if wider := strings.Contains(r.out,
 			"clusterrole/"+manifests.Name+" created"); wider != (name == "wider on purpose") {
 			t.Errorf("%s: the rights for all namespaces:\n%s", name, r.out)
@@ -143,6 +151,7 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 	o.NetworkPolicy = true
 	o.Monitoring = true
 	o.NodeSelector = map[string]string{"b": "2", "a": "1"}
+
 	o.Tolerations = []corev1.Toleration{{Key: "k", Value: "v", Effect: corev1.TaintEffectNoSchedule}}
 	o.Patches = []string{
 		"{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + manifests.Name + ", labels: {a: b}}}",
@@ -152,12 +161,14 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 			t.Errorf("the test lacks the option %s", field.Name)
 		}
 	}
+
 	const dropped = "--image-pull-policy=Never --replicas=3 --log-level=debug --node-selector=a=1,b=2 " +
 		"--tolerations=k=v:NoSchedule --network-policy=true --monitoring=true"
 	if r := call(t, clusterWith(t, o), "--quiet", "--wait=false"); r.err != nil ||
 		!strings.Contains(r.errOut, ": "+dropped+" --patch=FILE") {
 		t.Errorf("%v\n%s", r.err, r.errOut)
 	}
+
 	if r := call(t, clusterWith(t, o), strings.Fields(dropped)...); r.err != nil ||
 		!strings.Contains(r.errOut, ": --patch=FILE") {
 		t.Errorf("with the flags that it has listed: %v\n%s", r.err, r.errOut)
@@ -166,6 +177,7 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 
 func TestInstall_RefusesWhatItCannotKeep(t *testing.T) {
 	t.Parallel()
+
 	for says, a := range map[string]*clitest.API{
 		"cannot downgrade":     clusterWith(t, limited("mirror/op:9.0.0@sha256:00")),
 		"earlier installation": spoilSettings(clusterWith(t, limited("mirror/op:dev"), "Deployment")),

@@ -74,12 +74,15 @@ running, without automatic failover.`,
 			if ns := cmd.Flag("namespace"); ns != nil && ns.Changed {
 				o.Render.Namespace = ns.Value.String()
 			}
+
 			if err := o.Validate(); err != nil {
 				return err
 			}
+
 			if err := o.flags.Apply(&o.Render); err != nil {
 				return err
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -94,6 +97,7 @@ running, without automatic failover.`,
 	fl.BoolVar(&o.Preflight, "preflight", true, "Run the checks of check --pre first")
 	fl.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+
 	return cmd
 }
 
@@ -105,6 +109,7 @@ func (o *Options) Validate() error {
 		return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
 			"--dry-run must be client or server, got %q", o.DryRun)
 	}
+
 	switch {
 	case o.Output != "" && o.Output != "yaml":
 		return exit.Errorf(exit.Usage, "use -o yaml", "unknown output format %q", o.Output)
@@ -114,6 +119,7 @@ func (o *Options) Validate() error {
 		return exit.Errorf(exit.Usage, "use only one of them",
 			"--record and --dry-run cannot be combined: a dry run applies nothing")
 	}
+
 	return nil
 }
 
@@ -124,43 +130,56 @@ func (o *Options) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		text, err := manifests.YAML(objects)
 		if err != nil {
 			return err
 		}
+
 		_, err = iostreams.Verbatim(o.Streams.Out).Write(text)
+
 		return err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
+
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
+
 	if err := o.before(ctx, c, report); err != nil {
 		return err
 	}
+
 	objects, err := manifests.Render(o.Render)
 	if err != nil {
 		return err
 	}
+
 	changed, err := o.apply(ctx, c, objects)
 	if err != nil {
 		return installation.Explain(err)
 	}
+
 	if o.DryRun != "" {
 		report.Done("dry run: nothing was changed")
 		return nil
 	}
+
 	if err := installation.Record(o.Record, objects); err != nil {
 		return err
 	}
+
 	if o.Wait {
 		if err := installation.Wait(ctx, c, o.Factory, o.Render.Namespace, o.Timeout, report); err != nil {
 			return err
 		}
 	}
+
 	installation.WarnOfPullSecrets(ctx, c, o.Render, o.Factory.Program(), report)
+
 	switch {
 	case changed == 0:
 		report.Done("unchanged: the operator is already installed in namespace %s", o.Render.Namespace)
@@ -170,15 +189,18 @@ func (o *Options) Run(ctx context.Context) error {
 	default:
 		report.Done("manifests applied; the controllers are starting in namespace %s", o.Render.Namespace)
 	}
+
 	if !o.Quiet {
 		p := o.Factory.Program()
 		create := []string{"demo", "--replicas", "3", "--accept-eula"}
 		for _, secret := range o.Render.ImagePullSecrets {
 			create = append(create, "--image-pull-secret", secret)
 		}
+
 		fmt.Fprintf(o.Streams.ErrOut, "\nNext\n  %s\n  %s\n  %s\n",
 			p.Elsewhere("check"), p.Elsewhere("create ag", create...), p.Elsewhere("status"))
 	}
+
 	return nil
 }
 
@@ -195,9 +217,11 @@ func (o *Options) apply(
 			if a.Result != manifests.Unchanged {
 				changed++
 			}
+
 			fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
 		},
 	})
+
 	return changed, err
 }
 
@@ -207,41 +231,51 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 	if err := installation.NeedMonitoring(c, o.Render); err != nil {
 		return err
 	}
+
 	present, err := installation.Get(ctx, c, o.Render.Namespace)
 	if err != nil {
 		return installation.Explain(err)
 	}
+
 	if !o.ForceConflicts {
 		if err := installation.RefuseForeign(present); err != nil {
 			return err
 		}
 	}
+
 	if err := installation.RefuseStepBack(
 		present, manifests.ImageVersion(o.Render.Image), o.Factory.Program(),
 	); err != nil {
 		return err
 	}
+
 	// Only now: a kept image would hide that the plugin, with its CRDs, is older than the operator.
 	if err := o.keep(ctx, c, present, report); err != nil {
 		return err
 	}
+
 	if err := installation.KeepVolumes(ctx, c, o.Render); err != nil {
 		return err
 	}
+
 	if err := installation.KeepDefinitions(ctx, c, o.Render.Namespace); err != nil {
 		return err
 	}
+
 	if !o.Preflight {
 		return nil
 	}
+
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
+
 	report.Step("checking the cluster")
 	ch := check.Checker{
 		Client:    c,
@@ -250,6 +284,7 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 		Self:      o.Factory.Program(),
 		Render:    o.Render,
 	}
+
 	return o.judge(ch.Pre(ctx), report)
 }
 
@@ -258,6 +293,7 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
 	var stopped *check.Row
 	code := exit.Refused
+
 	for i := range rows {
 		r := rows[i]
 		switch {
@@ -265,25 +301,30 @@ func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
 			continue
 		case r.Status == check.Fail && stops(r.Code) && !(o.ForceConflicts && r.Code == check.CodeForeignOwner):
 			report.Fail("%s: %s (%s)", r.Name, r.Message, r.Code)
+
 			if stopped == nil {
 				stopped = &rows[i]
 			}
 		default:
 			report.Warn("%s: %s (%s)", r.Name, r.Message, r.Code)
 		}
+
 		if r.Hint != "" && !o.Quiet {
 			fmt.Fprintf(o.Streams.ErrOut, "    hint: %s\n", r.Hint)
 		}
 	}
+
 	if stopped == nil {
 		return nil
 	}
+
 	switch stopped.Code {
 	case check.CodePermission:
 		code = exit.Forbidden
 	case check.CodeUnreachable:
 		code = exit.Unexpected
 	}
+
 	return exit.Errorf(code, "see "+o.Factory.Name()+" explain "+stopped.Code+"; --preflight=false skips these checks",
 		"cannot install the operator, nothing was changed: %s: %s", stopped.Name, stopped.Message)
 }
@@ -295,5 +336,6 @@ func stops(code string) bool {
 		check.CodeCRDConflict, check.CodeOtherOperator, check.CodeNamespaceGone:
 		return true
 	}
+
 	return false
 }

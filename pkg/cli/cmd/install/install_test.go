@@ -28,10 +28,12 @@ type result struct {
 func call(t *testing.T, a *clitest.API, args ...string) result {
 	t.Helper()
 	flags := genericclioptions.NewConfigFlags(true)
+
 	path := filepath.Join(t.TempDir(), "none")
 	if a != nil {
 		path = a.Kubeconfig(t, t.TempDir(), "default")
 	}
+
 	flags.KubeConfig = &path
 	s, _, out, errOut := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
@@ -40,6 +42,7 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
+
 	return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 }
 
@@ -54,22 +57,27 @@ func cluster(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
 	a.Add(t, namespace("default"))
+
 	return a
 }
 
 func TestInstall_PrintsDeployInstallYAMLWithoutACluster(t *testing.T) {
 	t.Parallel()
+
 	r := call(t, nil, "--dry-run=client", "-o", "yaml")
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
+
 	want, err := os.ReadFile("../../../../deploy/install.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff(string(want), r.out); diff != "" {
 		t.Error(diff)
 	}
+
 	if r.errOut != "" {
 		t.Errorf("something on standard error: %s", r.errOut)
 	}
@@ -78,18 +86,22 @@ func TestInstall_PrintsDeployInstallYAMLWithoutACluster(t *testing.T) {
 func TestInstall_TheSecondRunChangesNothingAndSaysSo(t *testing.T) {
 	t.Parallel()
 	a := cluster(t)
+
 	record := filepath.Join(t.TempDir(), "applied.yaml")
 	r := call(t, a, "--record", record)
 	if r.err != nil || !strings.Contains(r.out, "deployment/"+manifests.Name+" -n mssql-system created") {
 		t.Fatalf("%v\n%s%s", r.err, r.out, r.errOut)
 	}
+
 	text, err := os.ReadFile(record)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if want := call(t, nil, "--dry-run=client").out; string(text) != want {
 		t.Error("the record is not what was applied")
 	}
+
 	r = call(t, a)
 	if r.err != nil ||
 		strings.Contains(r.out, "created") ||
@@ -101,11 +113,13 @@ func TestInstall_TheSecondRunChangesNothingAndSaysSo(t *testing.T) {
 
 func TestInstall_ServerDryRunWritesNothing(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t)
 	r := call(t, a, "--dry-run=server")
 	if r.err != nil || len(a.Writes()) > 0 {
 		t.Errorf("%v, wrote %v", r.err, a.Writes())
 	}
+
 	if !strings.Contains(r.errOut, "nothing was changed") || !strings.Contains(r.out, "created") {
 		t.Errorf("%s%s", r.out, r.errOut)
 	}
@@ -113,6 +127,7 @@ func TestInstall_ServerDryRunWritesNothing(t *testing.T) {
 
 func TestInstall_OptionsReachTheManifests(t *testing.T) {
 	t.Parallel()
+
 	patch := filepath.Join(t.TempDir(), "patch.yaml")
 	if err := os.WriteFile(
 		patch,
@@ -122,6 +137,7 @@ func TestInstall_OptionsReachTheManifests(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	r := call(t, nil, "--dry-run=client", "-n", "ops", "--registry", "mirror.example.com", "--image-pull-secret",
 		"mirror", "--replicas", "1",
 		"--watch-namespaces", "b,a", "--node-selector", "pool=infra", "--tolerations", "dedicated=infra:NoSchedule",
@@ -129,6 +145,7 @@ func TestInstall_OptionsReachTheManifests(t *testing.T) {
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
+
 	for _, want := range []string{
 		"image: mirror.example.com/kubectl-mssql:", "- name: mirror", "replicas: 1", "--watch-namespaces=a,b",
 		"pool: infra", "value: infra",
@@ -145,6 +162,7 @@ func TestInstall_MonitoringNeedsThePrometheusOperator(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Remove("podmonitors")
+
 	r := call(t, a, "--monitoring", "--preflight=false", "--wait=false")
 	if exit.Of(r.err) != exit.Refused || !strings.Contains(r.err.Error(), "PodMonitor") || len(a.Writes()) > 0 {
 		t.Errorf("%v, wrote %v", r.err, a.Writes())
@@ -157,18 +175,22 @@ func TestInstall_RefusalsComeBeforeAnyWrite(t *testing.T) {
 		return func(t *testing.T, a *clitest.API) {
 			o := manifests.Default()
 			o.Namespace = ns
+
 			objects, err := manifests.Render(o)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for _, u := range objects {
 				if u.GetKind() == "Deployment" && edit != nil {
 					edit(u)
 				}
+
 				a.Add(t, u)
 			}
 		}
 	}
+
 	argo := func(u *unstructured.Unstructured) {
 		u.SetAnnotations(map[string]string{"argocd.argoproj.io/tracking-id": "sql:x"})
 	}
@@ -278,10 +300,12 @@ func TestInstall_RefusalsComeBeforeAnyWrite(t *testing.T) {
 		if tc.prepare != nil {
 			tc.prepare(t, a)
 		}
+
 		r := call(t, a, tc.args...)
 		if r.code != tc.code || r.err == nil || !strings.Contains(r.err.Error(), tc.want) {
 			t.Errorf("%s: exit code %d, %v", name, r.code, r.err)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -320,10 +344,12 @@ func TestInstall_TimeOutSaysWhatThePodsWaitFor(t *testing.T) {
 		Message:        "Error: ErrImagePull",
 	}
 	a.Add(t, pod, event)
+
 	r := call(t, a, "--timeout", "600ms")
 	if r.code != exit.Timeout {
 		t.Fatalf("exit code %d, %v", r.code, r.err)
 	}
+
 	for _, want := range []string{
 		"c-1: ErrImagePull: no such host",
 		"last event: Failed on Pod c-1: Error: ErrImagePull",
@@ -333,6 +359,7 @@ func TestInstall_TimeOutSaysWhatThePodsWaitFor(t *testing.T) {
 			t.Errorf("%q is not in %q", want, r.err)
 		}
 	}
+
 	if a.Get("deployments", manifests.DefaultNamespace, manifests.Name) == nil {
 		t.Error("the evidence was taken away")
 	}

@@ -30,6 +30,7 @@ func (o *addOptions) Run(ctx context.Context) error {
 	if len(o.roles) > 0 && len(o.databases) == 0 {
 		return exit.Errorf(exit.Usage, "add --database DATABASE", "--role needs --database: roles belong to databases")
 	}
+
 	return declared.Add[*v1alpha1.SQLServerLogin]{
 		Object: o.object,
 		Plan:   o.plan,
@@ -43,6 +44,7 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 	if err != nil {
 		return nil, nil, err
 	}
+
 	seen = declared.LoginNamed(all, o.login)
 	if seen != nil {
 		want = seen.DeepCopy()
@@ -51,6 +53,7 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 		if err != nil {
 			return nil, nil, err
 		}
+
 		want = &v1alpha1.SQLServerLogin{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
 			Spec: v1alpha1.SQLServerLoginSpec{
@@ -68,7 +71,9 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 				o.Streams.Mark(iostreams.MarkWarn), o.login, advice.Quote(domain+`\`+user))
 		}
 	}
+
 	want.Spec.Databases = grant(want.Spec.Databases, o.databases, o.roles)
+
 	return seen, want, o.checkPassword(ctx, want)
 }
 
@@ -91,12 +96,14 @@ func grant(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.
 		if i < 0 {
 			have, i = append(have, v1alpha1.LoginDatabase{Name: name}), len(have)
 		}
+
 		for _, r := range roles {
 			if !slices.Contains(have[i].Roles, r) {
 				have[i].Roles = append(have[i].Roles, r)
 			}
 		}
 	}
+
 	return have
 }
 
@@ -104,9 +111,11 @@ func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServe
 	if l.LoginName() != o.login {
 		p.Add("login", "%s, which differs from %s only in case", l.LoginName(), o.login)
 	}
+
 	if access := databasesOf(l.Spec.Databases); access != "" {
 		p.Add("access", "%s", access)
 	}
+
 	p.Add("secret", "%s, for the application to connect", l.ConnectionSecretName())
 	r.Plan = p.Lines // also when the object cannot be written
 }
@@ -115,12 +124,14 @@ func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServe
 func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
 		ready := change.ReadyOf(now)
 		switch {
 		case !o.Wait:
 			r.Result = change.ResultRunning
 			t.Done("object %s is in place; the operator continues in the background", now.Name)
+
 			return true, nil
 		case ready == nil:
 			t.Step("waiting for the operator to check the login")
@@ -128,11 +139,14 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.S
 			r.Result = change.ResultDone
 			r.Message = ready.Message
 			t.Done("%s", ready.Message)
+
 			for _, difference := range now.Status.Differences {
 				t.Warn("%s", difference)
 			}
+
 			t.Done("applications connect with Secret %s, mounted at %s",
 				now.ConnectionSecretName(), connection.Bindings+now.ConnectionSecretName())
+
 			return true, nil
 		case declared.LoginStuck(ready) != "":
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s",
@@ -140,6 +154,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.S
 		default:
 			t.Step("%s", ready.Message)
 		}
+
 		return false, nil
 	})
 }

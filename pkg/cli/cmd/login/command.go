@@ -41,6 +41,7 @@ A new object has rights: Exact, so that the operator revokes a role that you lat
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.login = args[1]
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -51,5 +52,6 @@ A new object has rights: Exact, so that the operator revokes a role that you lat
 		"db_securityadmin",
 		"db_backupoperator", "db_denydatareader", "db_denydatawriter")
 	o.AddTo(cmd, 5*time.Minute)
+
 	return cmd
 }

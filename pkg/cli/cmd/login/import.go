@@ -58,6 +58,7 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.names = args[1:]
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.source.from}, o.run)
 		},
 	}
@@ -68,6 +69,7 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 	fl.BoolVar(&o.overwrite, "overwrite", false,
 		"Give logins that were imported before the source's password and settings again")
 	o.AddTo(cmd, time.Minute)
+
 	return cmd
 }
 
@@ -75,38 +77,49 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 	if o.all == (len(o.names) > 0) {
 		return exit.Errorf(exit.Usage, "", "expected either the names of logins or --all")
 	}
+
 	if err := o.source.check(); err != nil {
 		return err
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := o.target.prepare(ctx); err != nil {
 		return err
 	}
+
 	from, err := o.source.read(ctx, o.Streams)
 	if err != nil {
 		return err
 	}
+
 	to, err := o.target.read(ctx, o.target.primary)
 	if err != nil {
 		return err
 	}
+
 	if o.all {
 		o.names = from.SQLLogins()
 		if len(o.names) == 0 {
 			return exit.Errorf(exit.NotFound, "", "%s shows %s no SQL login but sa", o.source.from, o.source.login)
 		}
 	}
+
 	steps := loginimport.Plan(from, to, o.names, o.overwrite)
+
 	p, err := o.plan(steps)
 	if err != nil {
 		return err
 	}
+
 	if confirmed, err := o.Propose(r, p); !confirmed {
 		return err
 	}
+
 	r.Plan = p.Lines
+
 	return o.apply(ctx, r, steps)
 }
 
@@ -124,22 +137,27 @@ func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
 		if s.Action == loginimport.Refuse {
 			refused = append(refused, s.Name+" "+s.Notes[0])
 		}
+
 		p.DetailIf(
 			i >= mostShown && s.Action != loginimport.Change && len(s.Notes) == 0,
 			string(s.Action),
 			"%s",
 			strings.Join(append([]string{s.Name}, s.Notes...), "; it "),
 		)
+
 		if s.Action != loginimport.Keep {
 			p.Raise(change.Outage) // it lets people in, or changes the password of a login in use
 		}
 	}
+
 	if len(refused) > 0 {
 		return nil, exit.Errorf(exit.Refused, "name only the other logins; nothing was changed",
 			"cannot import the logins:\n%s", strings.Join(refused, "\n"))
 	}
+
 	p.Add("source", "is only read")
 	p.Add("undo", "DROP LOGIN on the primary removes a new login; a replaced password cannot be brought back")
+
 	return p, nil
 }
 
@@ -147,35 +165,44 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 	t := o.Trail(r)
 	defer t.Stop()
 	changed := 0
+
 	err := o.target.with(ctx, o.target.primary, func(c mssql.Conn) error {
 		for _, s := range steps {
 			if s.Action == loginimport.Keep {
 				continue
 			}
+
 			ctx, cancel := context.WithTimeout(ctx, callTimeout)
 			err := c.Exec(ctx, s.Statement().Text())
 			cancel()
+
 			if err != nil {
 				return exit.Errorf(exit.Unexpected, "the command can be repeated",
 					"cannot import login %s after %d others: %s", s.Name, changed, withoutText(err))
 			}
+
 			changed++
 		}
+
 		return nil
 	})
 	if err != nil {
 		return err
 	}
+
 	where, err := o.spread(ctx, t, steps)
 	if err != nil {
 		return err
 	}
+
 	r.Result, r.Message = change.ResultDone, fmt.Sprintf("logins imported: %d, there before: %d; %s",
 		changed, len(steps)-changed, where)
 	if changed == 0 {
 		r.Result = change.ResultAlreadySo
 	}
+
 	t.Done("%s", r.Message)
+
 	return nil
 }
 
@@ -184,6 +211,7 @@ func withoutText(err error) string {
 	if e := mssql.AsError(err); len(e.All) > 0 {
 		return fmt.Sprintf("SQL Server answered with Msg %d", e.All[0])
 	}
+
 	return err.Error()
 }
 
@@ -193,13 +221,16 @@ func (o *importOptions) spread(ctx context.Context, t *change.Trail, steps []log
 	if len(lacking) == 0 {
 		return where, nil
 	}
+
 	if !o.Wait {
 		return "the other replicas were not checked", nil
 	}
+
 	ctx, cancel := o.Limit(ctx)
 	defer cancel()
 	ticker := o.Factory.Clock().NewTicker(time.Second)
 	defer ticker.Stop()
+
 	for {
 		lacking = slices.DeleteFunc(lacking, func(replica string) bool {
 			s, err := o.target.read(ctx, replica)
@@ -208,7 +239,9 @@ func (o *importOptions) spread(ctx context.Context, t *change.Trail, steps []log
 		if len(lacking) == 0 {
 			return where, nil
 		}
+
 		t.Step("waiting for %s to copy the logins", strings.Join(lacking, " and "))
+
 		select {
 		case <-ticker.C():
 		case <-ctx.Done():

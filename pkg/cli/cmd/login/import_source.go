@@ -57,19 +57,23 @@ func (s *source) check() error {
 		host = h
 		port = p
 	}
+
 	host, instance, named := strings.Cut(strings.Trim(host, " []"), `\`)
 	if named && port == "" {
 		return exit.Errorf(exit.Usage, "SQL Server Configuration Manager shows it under TCP/IP",
 			"--from needs the port of the instance %s, as HOST,PORT", instance)
 	}
+
 	port = cmp.Or(strings.TrimSpace(port), "1433")
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil || host == "" {
 		return exit.Errorf(exit.Usage, "", "--from must be HOST or HOST,PORT, got %q", s.from)
 	}
+
 	if s.trust && (s.caFile != "" || s.certificateName != "") {
 		return exit.Errorf(exit.Usage, "",
 			"--trust-source-certificate cannot be combined with --source-ca-file or --source-certificate-name")
 	}
+
 	s.address = net.JoinHostPort(host, port)
 	s.tls = &tls.Config{
 		ServerName:         cmp.Or(s.certificateName, host),
@@ -81,15 +85,19 @@ func (s *source) check() error {
 		for _, suite := range tls.CipherSuites() {
 			s.tls.CipherSuites = append(s.tls.CipherSuites, suite.ID)
 		}
+
 		s.tls.CipherSuites = append(
 			s.tls.CipherSuites, tls.TLS_RSA_WITH_AES_256_CBC_SHA, tls.TLS_RSA_WITH_AES_128_CBC_SHA,
 		)
 	}
+
 	if s.caFile == "" {
 		return nil
 	}
+
 	roots, err := readAuthorities(s.caFile)
 	s.tls.RootCAs = roots
+
 	return err
 }
 
@@ -138,10 +146,12 @@ func (s *source) password(streams *iostreams.IOStreams) (string, error) {
 	if s.passwordFile != "" {
 		return readPasswordFile(streams, s.passwordFile)
 	}
+
 	if v := os.Getenv(sourcePasswordVariable); v != "" {
 		ui.WarnOfPasswordFlaw(streams, sourcePasswordVariable, v)
 		return v, nil
 	}
+
 	return ui.Password(streams, s.login+" on "+s.from, sourcePasswordVariable)
 }
 
@@ -150,9 +160,11 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 	if err != nil {
 		return loginimport.Server{}, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	d := &mssql.Dialer{AppName: appName}
+
 	c, err := d.Dial(ctx, s.address, mssql.Login{User: s.login, Password: given(password), TLS: s.tls})
 	if err != nil {
 		code := exit.Of(err)
@@ -161,14 +173,18 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 			code = exit.NotFound
 			hint = "check the host and the port in --from, and that this machine can reach them"
 		}
+
 		return loginimport.Server{}, exit.With(code, hint,
 			fmt.Errorf("cannot log in to %s as %s: %w", s.from, s.login, err))
 	}
+
 	defer func() { _ = c.Close() }()
+
 	server, err := loginimport.Read(ctx, c)
 	if err != nil {
 		err = fmt.Errorf("cannot read the logins of %s: %w", s.from, err)
 	}
+
 	return server, err
 }
 
@@ -181,5 +197,6 @@ func tlsHint(err error) string {
 	case strings.Contains(text, "TLS"):
 		return "a server of 2014 or older without updates needs --allow-old-tls"
 	}
+
 	return ""
 }

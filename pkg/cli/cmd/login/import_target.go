@@ -51,6 +51,7 @@ func (t *target) prepare(ctx context.Context) (err error) {
 		t.port = t.Instance.Spec.Port
 		secret, key = t.Instance.Spec.SAPasswordSecret(t.Name)
 	}
+
 	switch t.password = os.Getenv(targetPasswordVariable); {
 	case t.primary == "":
 		return exit.Errorf(exit.Refused, t.Command("status", t.Name, "-w"), "%s has no primary now", t.Name)
@@ -63,8 +64,10 @@ func (t *target) prepare(ctx context.Context) (err error) {
 		if err := t.Client.Get(ctx, client.ObjectKey{Namespace: t.Namespace, Name: secret}, &s); err != nil {
 			return fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
+
 		t.password = textfile.SharedPassword(s.Data[key])
 	}
+
 	return err
 }
 
@@ -78,6 +81,7 @@ func (t *target) secondaries() (names []string, where string) {
 	case t.Group.Spec.ServerObjects != nil && t.Group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport:
 		return nil, "they are on " + t.primary + " only, because spec.serverObjects.logins is Report"
 	}
+
 	for i, r := range t.Group.Replicas() {
 		if name := t.Group.ReplicaNames()[i]; name != t.primary &&
 			!t.Group.Leaves(i) &&
@@ -85,6 +89,7 @@ func (t *target) secondaries() (names []string, where string) {
 			names = append(names, name)
 		}
 	}
+
 	return names, "they are on every replica"
 }
 
@@ -95,23 +100,30 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+
 	tunnel, err := cluster.OpenTunnel(ctx, config, t.Namespace, replica, cmp.Or(t.port, v1alpha1.PortTDS))
 	if err != nil {
 		return err
 	}
+
 	defer tunnel.Close()
+
 	login := mssql.Login{User: t.login, Password: given(t.password)}
 	if t.contained != "" {
 		login.Database = t.contained.Master()
 	}
+
 	c, err := (&mssql.Dialer{AppName: appName}).Dial(ctx, tunnel.Addr(), login)
 	if err != nil {
 		return exit.With(exit.Of(err), "--target-login names another login",
 			fmt.Errorf("cannot log in to %s as %s: %w", replica, t.login, err))
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if t.contained != "" {
 		if row, err := mssql.FirstRow(c.Query(ctx, tsql.Inside())); err != nil ||
 			row == nil ||
@@ -120,6 +132,7 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 				"the session on %s is not inside the contained group", replica))
 		}
 	}
+
 	return do(c)
 }
 
@@ -127,10 +140,13 @@ func (t *target) read(ctx context.Context, replica string) (s loginimport.Server
 	err = t.with(ctx, replica, func(c mssql.Conn) error {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
+
 		if s, err = loginimport.Read(ctx, c); err != nil {
 			return fmt.Errorf("cannot read the logins of %s: %w", replica, err)
 		}
+
 		return nil
 	})
+
 	return s, err
 }

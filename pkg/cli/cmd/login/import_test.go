@@ -15,21 +15,26 @@ import (
 
 func TestImport_ThePlanIsShortAndHidesNoChangedLogin(t *testing.T) {
 	t.Parallel()
+
 	var steps []loginimport.Step
 	for i := range 40 {
 		steps = append(steps, loginimport.Step{Name: fmt.Sprint("app", i), Action: loginimport.Create})
 	}
+
 	steps[20].Action, steps[30].Notes = loginimport.Change, []string{"is disabled on the source"}
 	s, _, out, _ := iostreams.Test()
 	s.Width = 120
 	o := &importOptions{
 		Call: change.Call{Factory: factory.New(genericclioptions.NewConfigFlags(false), "m"), Streams: s},
 	}
+
 	p, err := o.plan(steps)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o.WritePlan(out, p)
+
 	for _, want := range []string{
 		"Import 40 logins",
 		"-v shows 33 more rows",

@@ -41,6 +41,7 @@ var list = declared.List[Item]{
 		for i := range all {
 			out = append(out, item(&all[i]))
 		}
+
 		return out, err
 	},
 }
@@ -55,15 +56,18 @@ func item(l *v1alpha1.SQLServerLogin) Item {
 	if x.Databases == nil {
 		x.Databases = []v1alpha1.LoginDatabase{}
 	}
+
 	if r := l.Status.Rights; r != nil && r.Known {
 		x.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(r.Databases))
 		for _, d := range r.Databases {
 			x.ActualDatabases = append(x.ActualDatabases, v1alpha1.LoginDatabase(d))
 		}
 	}
+
 	if b := l.Status.Binding; b != nil {
 		x.Secret = b.Name
 	}
+
 	switch r := change.ReadyOf(l); {
 	case r == nil:
 		x.Reason = "NotChecked"
@@ -74,6 +78,7 @@ func item(l *v1alpha1.SQLServerLogin) Item {
 		x.Reason = r.Reason
 		x.Message = r.Message
 	}
+
 	return x
 }
 
@@ -82,6 +87,7 @@ func (x Item) access() string {
 	if x.ActualDatabases == nil && len(x.Databases) > 0 {
 		return "declared: " + databasesOf(x.Databases)
 	}
+
 	return databasesOf(x.ActualDatabases)
 }
 
@@ -93,7 +99,9 @@ func databasesOf(all []v1alpha1.LoginDatabase) string {
 		if len(d.Roles) > 0 {
 			text += " (" + strings.Join(d.Roles, ", ") + ")"
 		}
+
 		out = append(out, text)
 	}
+
 	return strings.Join(out, ", ")
 }

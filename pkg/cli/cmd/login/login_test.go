@@ -23,12 +23,14 @@ func run(t *testing.T, a *clitest.API, args ...string) (code exit.Code, out, err
 	s.ASCII = true
 	args = append(slices.Clone(args), "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod"))
 	code = cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args)
+
 	return code, o.String(), e.String()
 }
 
 func sales() *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+
 	return g
 }
 
@@ -39,6 +41,7 @@ func web() *v1alpha1.SQLServerLogin {
 		ServerRef: v1alpha1.ServerReference{Name: "sales"},
 		Databases: []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 	}
+
 	return l
 }
 
@@ -48,6 +51,7 @@ func operator(a *clitest.API, reason, message string) {
 		if u.GetKind() != "SQLServerLogin" {
 			return
 		}
+
 		ready := map[string]any{
 			"type":               "Ready",
 			"status":             "True",
@@ -59,6 +63,7 @@ func operator(a *clitest.API, reason, message string) {
 		if reason != "" {
 			ready["status"], ready["reason"] = "False", reason
 		}
+
 		u.Object["status"] = map[string]any{
 			"conditions": []any{ready},
 			"binding":    map[string]any{"name": u.GetName() + "-connection"},
@@ -68,6 +73,7 @@ func operator(a *clitest.API, reason, message string) {
 
 func TestAdd(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args            string
 		there           bool
@@ -136,26 +142,33 @@ func TestAdd(t *testing.T) {
 			a := clitest.Start(t)
 			a.Add(t, sales())
 			operator(a, c.reason, c.message)
+
 			if c.there {
 				a.Add(t, web())
 			}
+
 			if c.message == "older" {
 				a.Remove("sqlserverlogins")
 			}
+
 			code, out, errOut := run(t, a, strings.Fields(c.args)...)
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(errOut), " "), c.says) {
 				t.Errorf("exit %d, want %d and %q\n%s%s", code, c.code, c.says, out, errOut)
 			}
+
 			if c.object == "" {
 				if len(a.Writes()) > 0 {
 					t.Errorf("wrote %v", a.Writes())
 				}
+
 				return
 			}
+
 			u := a.Get("sqlserverlogins", "prod", c.object)
 			if u == nil {
 				t.Fatal("there is no object")
 			}
+
 			all, _, _ := unstructured.NestedSlice(u.Object, "spec", "databases")
 			var got []string
 			for _, x := range all {
@@ -163,6 +176,7 @@ func TestAdd(t *testing.T) {
 				roles, _, _ := unstructured.NestedStringSlice(d, "roles")
 				got = append(got, strings.Join(append([]string{d["name"].(string)}, roles...), " "))
 			}
+
 			if strings.Join(got, ", ") != c.databases {
 				t.Errorf("the databases are %q", got)
 			}
@@ -174,6 +188,7 @@ func TestAdd_PrintsTheObjectForGit(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales())
+
 	code, out, errOut := run(t, a,
 		strings.Fields("login add sales web --database orders --role db_owner --dry-run=client -o yaml")...)
 	want := `apiVersion: kubectl-mssql.io/v1alpha1
@@ -221,11 +236,13 @@ func TestList(t *testing.T) {
 	elsewhere.Name = "far"
 	elsewhere.Spec.ServerRef.Name = "other"
 	a.Add(t, sales(), ready, other, elsewhere)
+
 	code, out, errOut := run(t, a, "login", "list", "sales")
 	var got []string
 	for l := range strings.Lines(out) {
 		got = append(got, strings.Join(strings.Fields(l), " "))
 	}
+
 	want := []string{
 		"LOGIN DATABASES SECRET REASON",
 		"App - - Conflict",
@@ -238,6 +255,7 @@ func TestList(t *testing.T) {
 
 func TestRotatePassword(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		args, result string
 		own, sent    bool
@@ -290,10 +308,12 @@ func TestRotatePassword(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
+
 			l := web()
 			if c.own {
 				l.Spec.PasswordSecretRef = ownSecret()
 			}
+
 			a.Add(t, sales(), l)
 			a.React(func(_ string, u *unstructured.Unstructured) {
 				if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil &&
@@ -305,10 +325,12 @@ func TestRotatePassword(t *testing.T) {
 					}
 				}
 			})
+
 			code, out, errOut := run(t, a, strings.Fields(c.args)...)
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(errOut), " "), c.says) {
 				t.Errorf("exit %d, want %d and %q\n%s%s", code, c.code, c.says, out, errOut)
 			}
+
 			if sent := a.Get(
 				"sqlserverlogins", "prod", "web",
 			).GetAnnotations()[v1alpha1.AnnotationRequest] != ""; sent != c.sent {
@@ -333,9 +355,11 @@ func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 	elsewhere.Spec.ServerRef.Name = "other"
 	a.Add(t, sales(), first, elsewhere)
 	operator(a, "", "it can be used")
+
 	objects := map[string]bool{"app-user": true, "web": true}
 	for _, name := range []string{"app-user", "App.User", "web"} {
 		add := []string{"login", "add", "sales", name, "--database", "orders", "--role", "db_owner"}
+
 		_, out, _ := run(t, a, append(slices.Clone(add), "--dry-run=client", "-o", "yaml")...)
 		var printed v1alpha1.SQLServerLogin
 		if err := yaml.Unmarshal([]byte(out), &printed); err != nil ||
@@ -343,6 +367,7 @@ func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 			objects[printed.Name] {
 			t.Fatalf("%s: %v\n%s", name, err, out)
 		}
+
 		objects[printed.Name] = true
 		for range 2 {
 			if code, _, errOut := run(t, a, add...); code != exit.OK ||
@@ -351,6 +376,7 @@ func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 			}
 		}
 	}
+
 	if got := a.Writes(); len(got) != 3 ||
 		slices.ContainsFunc(got, func(r clitest.Request) bool { return r.Verb != "create" }) {
 		t.Errorf("wrote %v", got)
@@ -369,10 +395,12 @@ func TestList_ShowsTheRealRights(t *testing.T) {
 		},
 	}
 	a.Add(t, sales(), l)
+
 	if _, out, _ := run(t, a, "login", "list", "sales"); !strings.Contains(out,
 		" orders (db_datareader, db_owner), billing ") {
 		t.Errorf("the list is\n%s", out)
 	}
+
 	if _, out, _ := run(t, a, "login", "list", "sales", "-o", "json"); !strings.Contains(out, `"billing"`) ||
 		!strings.Contains(out, `"Additive"`) {
 		t.Errorf("the list is\n%s", out)
@@ -391,6 +419,7 @@ func TestAdd_NamesRightsThatAreNotDeclaredAndKeepsTheModeOfAnObject(t *testing.T
 	}}
 	l.Status.Differences = []string{"user web is also in role db_owner of database orders"}
 	a.Add(t, sales(), l)
+
 	if code, _, errOut := run(t, a, "login", "add", "sales", "web"); code != exit.OK ||
 		!strings.Contains(errOut, l.Status.Differences[0]) ||
 		len(a.Writes()) > 0 {
@@ -400,6 +429,7 @@ func TestAdd_NamesRightsThatAreNotDeclaredAndKeepsTheModeOfAnObject(t *testing.T
 
 func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 	t.Parallel()
+
 	for args, warns := range map[string]bool{
 		"bob@corp":                          true,
 		"bob@corp.example.com -q":           true,
@@ -412,6 +442,7 @@ func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 		known := web()
 		known.Spec.Name = "known@corp"
 		a.Add(t, sales(), known)
+
 		code, out, errOut := run(t, a, strings.Fields("login add sales --wait=false "+args)...)
 		if code != exit.OK ||
 			strings.Contains(errOut,

@@ -30,21 +30,27 @@ func Parse(source, raw string) Line {
 			l.Text = rest
 		}
 	}
+
 	m, msg := document(l.Text)
 	if m == nil {
 		l.Server = true
 		return l
 	}
+
 	level, _ := m["level"].(string)
 	l.Level = strings.ToLower(level)
+
 	for _, skip := range []string{"msg", "level", "ts", "time", "stacktrace", "caller", "logger"} {
 		delete(m, skip)
 	}
+
 	keys := make([]string, 0, len(m))
 	for k := range m {
 		keys = append(keys, k)
 	}
+
 	slices.Sort(keys)
+
 	for _, k := range keys {
 		switch v := m[k].(type) {
 		case string:
@@ -56,7 +62,9 @@ func Parse(source, raw string) Line {
 			}
 		}
 	}
+
 	l.Text = msg
+
 	return l
 }
 
@@ -65,10 +73,12 @@ func document(text string) (m map[string]any, msg string) {
 	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &m) != nil {
 		return nil, ""
 	}
+
 	msg, _ = m["msg"].(string)
 	if msg == "" {
 		return nil, ""
 	}
+
 	return m, msg
 }
 
@@ -82,6 +92,7 @@ func severity(level string) int {
 	case "debug", "trace":
 		return 0
 	}
+
 	return 1
 }
 
@@ -99,6 +110,7 @@ func (c *classifier) classify(l Line, pattern *regexp.Regexp) Line {
 	if !l.Server {
 		return l
 	}
+
 	session := sessionOf(l.Text)
 	if m := pattern.FindStringSubmatch(l.Text); m != nil {
 		c.session = ""
@@ -106,12 +118,16 @@ func (c *classifier) classify(l Line, pattern *regexp.Regexp) Line {
 			l.Level = "error"
 			c.session = session
 		}
+
 		return l
 	}
+
 	if c.session != "" && c.session == session {
 		l.Level = "error"
 	}
+
 	c.session = ""
+
 	return l
 }
 
@@ -126,6 +142,7 @@ func sessionOf(text string) string {
 	if len(words) < 3 {
 		return ""
 	}
+
 	return words[2]
 }
 
@@ -137,6 +154,7 @@ func withoutTime(text string) string {
 			return strings.TrimLeft(text[len(layout):], " ")
 		}
 	}
+
 	return text
 }
 
@@ -147,13 +165,16 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 	if at < 0 {
 		return false
 	}
+
 	m, _ := document(strings.TrimRight(raw[at:], "\r\n"))
 	if m == nil {
 		return false
 	}
+
 	if ns, ok := m["namespace"].(string); ok && ns != "" && ns != namespace {
 		return false
 	}
+
 	return mentions(m, func(s string) bool {
 		if s == name ||
 			s == namespace+"/"+name ||
@@ -161,7 +182,9 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 			slices.Contains(replicas, strings.TrimPrefix(s, namespace+"/")) {
 			return true
 		}
+
 		rest, ok := strings.CutPrefix(s, name+"-")
+
 		return ok && len(replicas) == 0 && number(rest)
 	})
 }
@@ -188,5 +211,6 @@ func mentions(v any, is func(string) bool) bool {
 			}
 		}
 	}
+
 	return false
 }

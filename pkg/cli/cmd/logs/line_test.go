@@ -4,6 +4,7 @@ import "testing"
 
 func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct{ raw, level, text string }{
 		"our JSON": {
 			raw:   `2026-08-22T08:15:17.5Z {"level":"error","ts":"x","msg":"renew failed","replica":"demo-0","attempt":2}` + "\n",
@@ -37,6 +38,7 @@ func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 
 func TestKeep_ErrorsPassEveryFilter(t *testing.T) {
 	t.Parallel()
+
 	if !Keep(Line{Level: "error"}, "error") ||
 		Keep(Line{Level: "info"}, "error") ||
 		Keep(Line{}, "error") ||
@@ -48,6 +50,7 @@ func TestKeep_ErrorsPassEveryFilter(t *testing.T) {
 
 func TestClassifier_AnErrorIsItsNumberAndItsText(t *testing.T) {
 	t.Parallel()
+
 	var c classifier
 	for i, tt := range []struct{ text, want string }{
 		{text: "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", want: "error"},
@@ -66,6 +69,7 @@ func TestClassifier_AnErrorIsItsNumberAndItsText(t *testing.T) {
 
 func TestConcerns_FindsTheGroupAndItsReplicasOnly(t *testing.T) {
 	t.Parallel()
+
 	for raw, want := range map[string]bool{
 		`{"msg":"x","ag":"demo"}`:                                                     true,
 		`2026-08-22T08:15:17.5Z {"msg":"x","replica":"demo-1"}`:                       true,

@@ -68,6 +68,7 @@ only the latter. With -f, restarted containers and new replicas are followed too
 			if len(args) == 2 {
 				o.Replica = args[1]
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -81,6 +82,7 @@ only the latter. With -f, restarted containers and new replicas are followed too
 	fl.BoolVarP(&o.Previous, "previous", "p", false, "Show the previous run of the container")
 	fl.BoolVar(&o.Timestamps, "timestamps", true, "Show the time of each line")
 	complete.Flag(cmd, "level", "debug", "info", "warn", "error")
+
 	return cmd
 }
 
@@ -106,13 +108,16 @@ func (o *Options) validate() error {
 	default:
 		return exit.Errorf(exit.Usage, "use debug, info, warn or error", "unknown level %q", o.Level)
 	}
+
 	if o.Follow && o.Previous {
 		return exit.Errorf(exit.Usage, "use only one of them",
 			"-f and --previous cannot be combined: a finished run has no new lines")
 	}
+
 	if o.Since < 0 || o.Tail < -1 {
 		return exit.Errorf(exit.Usage, "use --since 10m, --tail 100", "--since and --tail must not be negative")
 	}
+
 	return nil
 }
 
@@ -121,34 +126,42 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
+
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return err
 	}
+
 	following := rest.CopyConfig(config)
 	following.Timeout = 0 // a followed log has no end
+
 	cs, err := kubernetes.NewForConfig(following)
 	if err != nil {
 		return fmt.Errorf("create a client: %w", err)
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
+
 	seen, err := o.find(ctx, c, ns)
 	if err != nil {
 		return err
 	}
+
 	r := &reader{o: o, client: cs, namespace: ns, replicas: seen.replicas, pattern: errorPattern()}
 	p := newPrinter(o, seen.streams)
 	if !o.Follow {
 		_, err := o.once(ctx, r, seen.streams, p)
 		return err
 	}
+
 	return o.follow(ctx, r, seen.streams, p, func(ctx context.Context) ([]stream, error) {
 		again, err := o.find(ctx, c, ns)
 		return again.streams, err
@@ -159,6 +172,7 @@ func (o *Options) Run(ctx context.Context) error {
 func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
+
 	var pods corev1.PodList
 	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{
 		v1alpha1.LabelInstance:  o.Name,
@@ -166,6 +180,7 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	}); err != nil {
 		return found{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
 	}
+
 	var out found
 	for i := range pods.Items {
 		p := &pods.Items[i]
@@ -174,21 +189,27 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 			out.streams = append(out.streams, containers(p)...)
 		}
 	}
+
 	if len(out.replicas) == 0 {
 		return found{}, exit.Errorf(exit.NotFound,
 			o.Factory.Program().Command("list")+" shows all groups and instances",
 			"%s has no pods in namespace %s", o.Name, ns)
 	}
+
 	slices.Sort(out.replicas)
+
 	if len(out.streams) == 0 {
 		return found{}, exit.Errorf(
 			exit.NotFound, "replicas: "+strings.Join(out.replicas, ", "), "%s has no replica %s", o.Name, o.Replica,
 		)
 	}
+
 	slices.SortStableFunc(out.streams, func(a, b stream) int { return strings.Compare(a.source, b.source) })
+
 	if o.NoOperator || o.Replica != "" || o.ErrorLog {
 		return out, nil
 	}
+
 	ops, err := operatorPods(ctx, c)
 	if err != nil {
 		if apierrors.IsForbidden(err) {
@@ -196,10 +217,13 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 				fmt.Fprintln(o.Streams.ErrOut,
 					"Not available  the operator's log: you are not allowed to list pods in its namespace")
 			}
+
 			return out, nil
 		}
+
 		return found{}, fmt.Errorf("list the operator's pods: %w", err)
 	}
+
 	for i := range ops {
 		p := &ops[i]
 		if len(p.Spec.Containers) > 0 {
@@ -213,6 +237,7 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 			})
 		}
 	}
+
 	return out, nil
 }
 
@@ -230,8 +255,10 @@ func containers(p *corev1.Pod) []stream {
 		if c.Name == v1alpha1.ContainerName {
 			s.source = p.Name
 		}
+
 		out = append(out, s)
 	}
+
 	if len(out) == 0 {
 		out = append(out, stream{
 			namespace: p.Namespace,
@@ -241,5 +268,6 @@ func containers(p *corev1.Pod) []stream {
 			run:       string(p.UID),
 		})
 	}
+
 	return out
 }

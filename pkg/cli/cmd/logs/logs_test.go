@@ -43,6 +43,7 @@ func start(
 	cmd.SetArgs(args)
 	done = make(chan error, 1)
 	go func() { done <- cmd.ExecuteContext(ctx) }()
+
 	return out, errOut, done
 }
 
@@ -50,6 +51,7 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 	t.Helper()
 	out, errOut, done := start(t.Context(), t, a, iostreams.ColorNever, args...)
 	err := <-done
+
 	return out.String(), errOut.String(), err
 }
 
@@ -65,6 +67,7 @@ func pod(name, container string, init ...string) *corev1.Pod {
 	for _, n := range init {
 		p.Spec.InitContainers = append(p.Spec.InitContainers, corev1.Container{Name: n})
 	}
+
 	return p
 }
 
@@ -90,15 +93,18 @@ func withLogs(t *testing.T) *clitest.API {
 			"2026-08-22T08:00:03Z {\"msg\":\"slow\",\"level\":\"WARN\"}\n")
 	a.Log("controller-1", "2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"demo-1\"}\n"+
 		"2026-08-22T08:00:04Z {\"msg\":\"promoted\",\"level\":\"info\",\"replica\":\"other-1\"}\n")
+
 	return a
 }
 
 func TestLogs_OfAllContainersAreMergedInTimeOrder(t *testing.T) {
 	t.Parallel()
+
 	out, errOut, err := run(t, withLogs(t), "demo")
 	if err != nil {
 		t.Fatal(err, errOut)
 	}
+
 	want := `2026-08-22T08:00:00.100Z  demo-0/controller  installed
 2026-08-22T08:00:01.000Z  demo-1             renewal failed attempt=2
 2026-08-22T08:00:02.000Z  demo-0             spid9s      Error: 9002, Severity: 17, State: 9.
@@ -113,6 +119,7 @@ func TestLogs_OfAllContainersAreMergedInTimeOrder(t *testing.T) {
 
 func TestLogs_Filters(t *testing.T) {
 	t.Parallel()
+
 	a := withLogs(t)
 	for args, want := range map[string]string{
 		"demo --level error":        "renewal failed|Error: 9002|is full",
@@ -129,10 +136,12 @@ func TestLogs_Filters(t *testing.T) {
 			t.Errorf("%s: %v", args, err)
 			continue
 		}
+
 		parts := strings.Split(want, "|")
 		if n := strings.Count(out, "\n"); n != len(parts) {
 			t.Errorf("%s: %d lines, want %d\n%s", args, n, len(parts), out)
 		}
+
 		for _, p := range parts {
 			if !strings.Contains(out, p) {
 				t.Errorf("%s: %q is missing\n%s", args, p, out)
@@ -143,16 +152,19 @@ func TestLogs_Filters(t *testing.T) {
 
 func TestLogs_ColourTheReplicas(t *testing.T) {
 	t.Parallel()
+
 	out, _, done := start(t.Context(), t, withLogs(t), iostreams.ColorAlways, "demo")
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	colors := map[string]bool{}
 	for _, l := range strings.Split(strings.TrimSpace(out.String()), "\n") {
 		_, rest, _ := strings.Cut(l, "  ")
 		code, _, _ := strings.Cut(rest, "m")
 		colors[code] = true
 	}
+
 	if len(colors) != 4 {
 		t.Errorf("%d colours for four sources:\n%q", len(colors), out.String())
 	}
@@ -160,6 +172,7 @@ func TestLogs_ColourTheReplicas(t *testing.T) {
 
 func TestLogs_ErrorsHaveTheirCodes(t *testing.T) {
 	t.Parallel()
+
 	a := withLogs(t)
 	for args, want := range map[string]exit.Code{
 		"nobody":             exit.NotFound,
@@ -173,7 +186,9 @@ func TestLogs_ErrorsHaveTheirCodes(t *testing.T) {
 			t.Errorf("%q: got %v, want %d", args, err, want)
 		}
 	}
+
 	a.Forbid("get", "pods/log")
+
 	if _, _, err := run(t, a, "demo", "--no-operator"); exit.Of(err) != exit.Forbidden {
 		t.Errorf("without pods/log: %v", err)
 	}
@@ -186,6 +201,7 @@ func TestFollow_GoesOnThroughRunsAndWithNewPodsAndRepeatsNothing(t *testing.T) {
 	out, _, done := start(ctx, t, a, iostreams.ColorNever, "demo", "-f")
 	await := func(text string) {
 		t.Helper()
+
 		for deadline := time.Now().Add(30 *
 			time.Second); !strings.Contains(out.String(), text); time.Sleep(5 * time.Millisecond) {
 			if time.Now().After(deadline) {
@@ -204,9 +220,11 @@ func TestFollow_GoesOnThroughRunsAndWithNewPodsAndRepeatsNothing(t *testing.T) {
 		time.Now().Add(time.Hour).UTC().Format(time.RFC3339)+" {\"msg\":\"third replica\",\"level\":\"info\"}\n")
 	await("third replica")
 	cancel()
+
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	for _, text := range []string{"renewal failed", "slow", "started anew", "third replica", "is full"} {
 		if n := strings.Count(out.String(), text); n != 1 {
 			t.Errorf("%q was printed %d times\n%s", text, n, out.String())

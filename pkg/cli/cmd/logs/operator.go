@@ -14,15 +14,18 @@ import (
 // operatorPods lists them in all namespaces, or else in those of the operators: the ready-made roles allow only that.
 func operatorPods(ctx context.Context, c client.Client) ([]corev1.Pod, error) {
 	part := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
+
 	var list corev1.PodList
 	everywhere := c.List(ctx, &list, part)
 	if !apierrors.IsForbidden(everywhere) {
 		return list.Items, everywhere
 	}
+
 	operators, err := installation.Find(ctx, c)
 	if err != nil {
 		return nil, everywhere
 	}
+
 	var pods []corev1.Pod
 	for _, operator := range operators {
 		var here corev1.PodList
@@ -30,10 +33,13 @@ func operatorPods(ctx context.Context, c client.Client) ([]corev1.Pod, error) {
 			!apierrors.IsForbidden(err) {
 			return nil, err
 		}
+
 		pods = append(pods, here.Items...)
 	}
+
 	if len(pods) == 0 {
 		return nil, err
 	}
+
 	return pods, nil
 }

@@ -18,6 +18,7 @@ import (
 
 func TestOperatorPods_NeedRightsInTheOperatorsNamespaceOnly(t *testing.T) {
 	t.Parallel()
+
 	operator := metav1.ObjectMeta{
 		Namespace: "system",
 		Name:      manifests.Name,
@@ -37,6 +38,7 @@ func TestOperatorPods_NeedRightsInTheOperatorsNamespaceOnly(t *testing.T) {
 					(&client.ListOptions{}).ApplyOptions(opts).Namespace != allowed {
 					return apierrors.NewForbidden(corev1.Resource("pods"), "", errors.New("no role"))
 				}
+
 				return c.List(ctx, list, opts...)
 			},
 		}).Build()

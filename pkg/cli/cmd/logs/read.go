@@ -52,11 +52,13 @@ func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogO
 			sec := int64(max(r.o.Since/time.Second, 1))
 			opts.SinceSeconds = &sec
 		}
+
 		if r.o.Tail >= 0 {
 			tail := r.o.Tail
 			opts.TailLines = &tail
 		}
 	}
+
 	return opts
 }
 
@@ -66,7 +68,9 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
+
 	defer func() { _ = body.Close() }()
+
 	br := bufio.NewReaderSize(body, 64<<10)
 	var c classifier
 	for {
@@ -77,10 +81,12 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 				each(l)
 			}
 		}
+
 		if err != nil {
 			if errors.Is(err, io.EOF) || ctx.Err() != nil {
 				return nil
 			}
+
 			return fmt.Errorf("%s: %w", s.source, err)
 		}
 	}
@@ -93,6 +99,7 @@ func (r *reader) keep(s stream, l Line, raw string) bool {
 	case r.o.ErrorLog && !l.Server:
 		return false
 	}
+
 	return Keep(l, r.o.Level)
 }
 
@@ -103,43 +110,54 @@ func nothing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsB
 // line. A stream that cannot be read costs one line.
 func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *printer) (map[string]time.Time, error) {
 	all := make([][]Line, len(streams))
+
 	errs := make([]error, len(streams))
 	var wg sync.WaitGroup
 	for i, s := range streams {
 		wg.Go(func() { errs[i] = r.read(ctx, s, false, time.Time{}, func(l Line) { all[i] = append(all[i], l) }) })
 	}
+
 	wg.Wait()
+
 	newest := map[string]time.Time{}
 	for i, s := range streams {
 		if n := len(all[i]); n > 0 {
 			newest[s.key()] = all[i][n-1].At
 		}
 	}
+
 	lines := slices.Concat(all...)
 	slices.SortStableFunc(lines, func(a, b Line) int { return a.At.Compare(b.At) })
+
 	for _, l := range lines {
 		p.print(l)
 	}
+
 	failed := 0
 	var forbidden error
 	for _, err := range errs {
 		if err == nil {
 			continue
 		}
+
 		failed++
+
 		if apierrors.IsForbidden(err) {
 			forbidden = err
 		}
+
 		if !nothing(err) || o.Previous {
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 	}
+
 	switch {
 	case failed < len(streams) || o.Follow:
 		return newest, nil
 	case forbidden != nil:
 		return nil, exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
 	}
+
 	return nil, exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
 		"no logs available")
 }
@@ -157,9 +175,11 @@ func (o *Options) follow(
 	if err != nil {
 		return err
 	}
+
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	running := map[string]context.CancelFunc{}
+
 	start := func(s stream) {
 		after := newest[s.key()]
 		sctx, cancel := context.WithCancel(ctx)
@@ -169,21 +189,26 @@ func (o *Options) follow(
 	for _, s := range streams {
 		start(s)
 	}
+
 	ticker := o.Factory.Clock().NewTicker(findAgain)
 	defer ticker.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
 			for _, cancel := range running {
 				cancel()
 			}
+
 			return nil // Ctrl-C is how a person ends it
 		case <-ticker.C():
 		}
+
 		again, err := find(ctx)
 		if err != nil {
 			continue // the streams go on as they are
 		}
+
 		now := map[string]bool{}
 		for _, s := range again {
 			now[s.key()] = true
@@ -192,6 +217,7 @@ func (o *Options) follow(
 				start(s)
 			}
 		}
+
 		for key, cancel := range running {
 			if !now[key] {
 				cancel()
@@ -209,15 +235,18 @@ func (o *Options) tail(ctx context.Context, r *reader, s stream, after time.Time
 			if l.At.After(after) {
 				after = l.At
 			}
+
 			p.print(l)
 		})
 		if ctx.Err() != nil {
 			return
 		}
+
 		if err != nil && !nothing(err) && err.Error() != told {
 			told = err.Error()
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return
@@ -240,6 +269,7 @@ func newPrinter(o *Options, streams []stream) *printer {
 		p.width = max(p.width, len(s.source))
 		p.color(s.source)
 	}
+
 	return p
 }
 
@@ -247,6 +277,7 @@ func (p *printer) print(l Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	on := p.o.Streams.ColorOut()
+
 	stamp := ""
 	text := iostreams.EscapeLine(l.Text)
 	if p.o.Timestamps && !l.At.IsZero() {
@@ -255,12 +286,14 @@ func (p *printer) print(l Line) {
 			text = withoutTime(text)
 		}
 	}
+
 	switch severity(l.Level) {
 	case 3:
 		text = iostreams.Paint(on, iostreams.StyleRed, text)
 	case 2:
 		text = iostreams.Paint(on, iostreams.StyleYellow, text)
 	}
+
 	fmt.Fprintf(p.o.Streams.Out, "%s%s  %s\n", stamp,
 		iostreams.Paint(on, p.color(l.Source), fmt.Sprintf("%-*s", p.width, l.Source)), text)
 }
@@ -270,11 +303,13 @@ func (p *printer) color(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
 	}
+
 	palette := []iostreams.Style{
 		iostreams.StyleCyan, iostreams.StyleMagenta, iostreams.StyleBlue, iostreams.StyleGreen, iostreams.StyleYellow,
 	}
 	if _, ok := p.colors[source]; !ok {
 		p.colors[source] = palette[len(p.colors)%len(palette)]
 	}
+
 	return p.colors[source]
 }

@@ -25,6 +25,7 @@ These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1
 				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
 					"unknown verb %q: expected on or off", args[0])
 			}
+
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -41,5 +42,6 @@ These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1
 			Example: fmt.Sprintf(`  %[1]s maintenance off demo`, f.Name()),
 		}, f, s, "maintenance off", false),
 	)
+
 	return cmd
 }

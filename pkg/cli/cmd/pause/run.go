@@ -36,10 +36,12 @@ func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name
 		return o.Run(cmd.Context())
 	}
 	o.AddTo(cmd, time.Minute)
+
 	if on {
 		cmd.Flags().BoolVar(&o.now, "now", false,
 			"Do not wait for a replica that a rollout has stopped; it stays down until you resume")
 	}
+
 	return cmd
 }
 
@@ -52,6 +54,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	note, paused := v1alpha1.Paused(o.Meta().Annotations)
 	if paused == o.on && (!o.now || running.Paused(o.View)) {
 		r.Message = "not paused"
@@ -60,36 +63,46 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		} else if paused {
 			r.Message = "to be paused when " + running.Replaced(o.View) + " is back"
 		}
+
 		r.Result = change.ResultAlreadySo
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Name, r.Message)
+
 		if o.Dry() || o.reached(o.Status().Phase) {
 			return nil
 		}
+
 		return o.follow(ctx, r)
 	}
+
 	if o.on {
 		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.now}); err != nil {
 			return err
 		}
 	}
+
 	entry := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.now}
 	if o.on {
 		entry.By = o.WhoAmI(ctx)
 	}
+
 	text, err := json.Marshal(entry)
 	if err != nil {
 		return fmt.Errorf("write the note about the pause: %w", err)
 	}
+
 	p := o.plan(note)
+
 	r.Plan = p.Lines
 	would := v1alpha1.AnnotationPaused + "-"
 	if o.on {
 		r.Request = entry
 		would = v1alpha1.AnnotationPaused + "=true"
 	}
+
 	if applied, err := o.Apply(r, p, would, func() error { return o.write(ctx, string(text)) }); !applied {
 		return err
 	}
+
 	return o.follow(ctx, r)
 }
 
@@ -104,8 +117,10 @@ func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
 		p.Add("was", "%s", change.PausedText(note))
 		p.Add("effect",
 			"the operator reconciles it again and starts at once with what is due: recovery, rollouts, a failover")
+
 		return p
 	}
+
 	p := &change.Plan{Title: "Pause " + what, Level: change.Reversible, Undo: o.Command("resume", o.Name)}
 	if o.Group != nil {
 		p.Add("effect", "SQL Server keeps running; the operator does nothing: no failover, no recovery, no rollout")
@@ -113,8 +128,10 @@ func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
 	} else {
 		p.Add("effect", "SQL Server keeps running; the operator does nothing")
 	}
+
 	p.Add("pods", "pods that terminate are not recreated")
 	p.Add("undo", "%s", p.Undo)
+
 	return p
 }
 
@@ -124,6 +141,7 @@ func (o *Options) write(ctx context.Context, note string) error {
 	if o.on {
 		what = "pause"
 	}
+
 	return o.PatchServer(ctx, what, func(s server.View) error {
 		if m := s.Meta(); o.on {
 			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPaused, "true")
@@ -132,6 +150,7 @@ func (o *Options) write(ctx context.Context, note string) error {
 			delete(m.Annotations, v1alpha1.AnnotationPaused)
 			delete(m.Annotations, v1alpha1.AnnotationPauseNote)
 		}
+
 		return nil
 	})
 }
@@ -140,11 +159,13 @@ func (o *Options) write(ctx context.Context, note string) error {
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
+
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		switch {
 		case o.on && !running.Paused(s) && running.Replaced(s) != "":
 			t.Step("the pause begins when %s is back; to leave it down: %s",
 				running.Replaced(s), o.Command(o.Verb, o.Name, "--now"))
+
 			return false, nil
 		case !o.reached(s.Status().Phase):
 			t.Step("waiting for the operator to notice")
@@ -159,9 +180,11 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 		default:
 			t.Done("%s resumed", o.Name)
 		}
+
 		if r.Result == "" {
 			r.Result = change.ResultDone
 		}
+
 		return true, nil
 	})
 }

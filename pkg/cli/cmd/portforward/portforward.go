@@ -49,12 +49,15 @@ output if the group has a declared login; with another login, such as sa, connec
 				if err != nil {
 					return exit.Errorf(exit.Usage, "", "expected a port between 1 and 65535, got %q", args[1])
 				}
+
 				o.port = uint16(port)
 			}
+
 			return o.run(cmd.Context())
 		},
 	}
 	o.AddTo(cmd)
+
 	return cmd
 }
 
@@ -63,39 +66,48 @@ func (o *options) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err := route.Pods(ctx); err != nil { // none is no error: a failover may be in progress
 		return err
 	}
+
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return err
 	}
+
 	c, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
 	if err != nil && o.Login != "" {
 		return err
 	}
+
 	why := err
 	if err == nil && c.Integrated {
 		why = errors.New("a Windows login works only with a host name that is in the keytab")
 	}
+
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(int(o.port))))
 	if err != nil {
 		return exit.With(exit.Conflict, "choose another port, or leave it out for a free one",
 			fmt.Errorf("cannot open the local port: %w", err))
 	}
+
 	defer func() { _ = l.Close() }()
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s leads to %s; Ctrl-C ends it\n",
 		o.Streams.Mark(iostreams.MarkOK), l.Addr(), route.Host())
+
 	if why != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s no connection string: %v\n", o.Streams.Mark(iostreams.MarkWarn), why)
 	} else {
 		if a, ok := l.Addr().(*net.TCPAddr); ok {
 			c.Outside(a.IP.String(), int32(a.Port))
 		}
+
 		if err := c.Print(o.Streams, driver); err != nil {
 			return err
 		}
 	}
+
 	dial := cluster.PodDialer(config)
 	r := &relay{
 		pods:    route.Pods,
@@ -105,5 +117,6 @@ func (o *options) run(ctx context.Context) error {
 			return dial(ctx, o.Namespace, pod, "", route.Port)
 		},
 	}
+
 	return r.serve(ctx, l)
 }

@@ -48,6 +48,7 @@ func (r *relay) serve(ctx context.Context, l net.Listener) error {
 	ticker := r.clk.NewTicker(every)
 	defer ticker.Stop()
 	all.Go(func() { r.watch(ctx, ticker) })
+
 	for {
 		c, err := l.Accept()
 		switch {
@@ -56,8 +57,10 @@ func (r *relay) serve(ctx context.Context, l net.Listener) error {
 		case err != nil:
 			return fmt.Errorf("accept a connection on %s: %w", l.Addr(), err)
 		}
+
 		all.Go(func() {
 			defer func() { _ = c.Close() }()
+
 			if err := r.connect(ctx, c); err != nil && ctx.Err() == nil {
 				r.say(iostreams.MarkWarn, "%v", err)
 			}
@@ -71,13 +74,16 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	if len(pods) == 0 {
 		return errors.New("no server takes connections now; the application must try again")
 	}
+
 	remote, err := r.dial(ctx, pods[0])
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = remote.Close() }()
 	r.mu.Lock()
 	r.open[local] = pods[0]
@@ -87,10 +93,13 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 		delete(r.open, local)
 		r.mu.Unlock()
 	}()
+
 	if ctx.Err() != nil {
 		return nil
 	}
+
 	r.say(iostreams.MarkOK, "connected to %s", pods[0])
+
 	done := make(chan struct{}, 2)
 	for _, way := range [][2]net.Conn{{remote, local}, {local, remote}} {
 		go func() {
@@ -98,9 +107,11 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 			done <- struct{}{}
 		}()
 	}
+
 	<-done
 	_, _ = remote.Close(), local.Close()
 	<-done
+
 	return nil
 }
 
@@ -112,16 +123,20 @@ func (r *relay) watch(ctx context.Context, ticker clock.Ticker) {
 			return
 		case <-ticker.C():
 		}
+
 		r.mu.Lock()
 		idle := len(r.open) == 0
 		r.mu.Unlock()
+
 		if idle {
 			continue
 		}
+
 		pods, err := r.pods(ctx)
 		if err != nil {
 			continue // what is not known ends nothing
 		}
+
 		if left := r.end(func(pod string) bool { return !slices.Contains(pods, pod) }); len(left) > 0 {
 			r.say(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server",
 				strings.Join(left, ", "))
@@ -133,6 +148,7 @@ func (r *relay) watch(ctx context.Context, ticker clock.Ticker) {
 func (r *relay) end(to func(pod string) bool) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	var pods []string
 	for c, pod := range r.open {
 		if to(pod) {
@@ -140,7 +156,9 @@ func (r *relay) end(to func(pod string) bool) []string {
 			pods = append(pods, pod)
 		}
 	}
+
 	slices.Sort(pods)
+
 	return slices.Compact(pods)
 }
 
@@ -149,6 +167,7 @@ func (r *relay) say(mark iostreams.Mark, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if text != r.said {
 		r.said = text
 		fmt.Fprintf(r.streams.ErrOut, "%s %s\n", r.streams.Mark(mark), text)

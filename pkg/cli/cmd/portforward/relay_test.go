@@ -37,6 +37,7 @@ func (c *fakeCluster) lead(err error, pods ...string) {
 func (c *fakeCluster) now(context.Context) ([]string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return c.pods, c.err
 }
 
@@ -47,6 +48,7 @@ func (c *fakeCluster) dial(_ context.Context, pod string) (net.Conn, error) {
 		_, _ = io.Copy(far, far)
 		_ = far.Close()
 	}()
+
 	return near, nil
 }
 
@@ -65,31 +67,38 @@ func TestRelay(t *testing.T) {
 	var said clitest.Buffer
 	s.ErrOut = &said
 	s.ASCII = true
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- (&relay{pods: c.now, dial: c.dial, clk: clk, streams: s}).serve(ctx, l) }()
 	connect := func(pod string) session {
 		t.Helper()
+
 		conn, err := net.Dial("tcp", l.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
 			t.Fatal(err)
 		}
+
 		x := session{Conn: conn, Reader: bufio.NewReader(conn)}
 		if name, err := x.ReadString('\n'); strings.TrimSpace(name) != pod || (err != nil) != (pod == "") {
 			t.Errorf("connected to %q, %v, want %q", name, err, pod)
 		}
+
 		return x
 	}
 	echoes := func(x session) bool {
 		fmt.Fprintln(x, "hello")
 		text, err := x.ReadString('\n')
+
 		return err == nil && text == "hello\n"
 	}
 	over := func(x session) bool { // the deadline is not the end
@@ -102,11 +111,14 @@ func TestRelay(t *testing.T) {
 	// What is not known ends nothing.
 	c.lead(errors.New("the API server does not respond"))
 	clk.Step(every)
+
 	if !echoes(first) || !echoes(second) {
 		t.Error("a session ended without a failover")
 	}
+
 	c.lead(nil)
 	clk.Step(every)
+
 	if !over(first) || !over(second) {
 		t.Error("a session outlived its primary")
 	}
@@ -123,9 +135,11 @@ func TestRelay(t *testing.T) {
 	c.lead(nil, "demo-1")
 	third := connect("demo-1")
 	stop()
+
 	if err := <-ended; err != nil || !over(third) {
 		t.Errorf("it ends with %v, and the sessions go on", err)
 	}
+
 	want := []string{
 		"connected to demo-0", "closed the connections to demo-0: new ones reach another server",
 		"no server takes connections now; the application must try again", "connected to demo-1",

@@ -12,6 +12,7 @@ func (o *Options) lastCertificate() string {
 		s := change.StatusOf(o.Group, other)
 		return s != nil && s.Reachable
 	})
+
 	return why
 }
 
@@ -24,5 +25,6 @@ func (o *Options) refuseLastCertificate() error {
 				o.Command("status", o.Name),
 			"cannot reinitialize %s: %s", o.Target, why)
 	}
+
 	return nil
 }

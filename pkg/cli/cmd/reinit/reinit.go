@@ -33,6 +33,7 @@ func reason(claim, why string) string {
 	if why != "" {
 		text += ": " + why
 	}
+
 	return text
 }
 
@@ -40,6 +41,7 @@ func reason(claim, why string) string {
 func claimOf(f *v1alpha1.FencedReplica) (string, bool) {
 	rest, ours := strings.CutPrefix(f.Reason, advice.ReinitOfVolume)
 	uid, _, _ := strings.Cut(rest, ":")
+
 	return uid, ours && uid != ""
 }
 
@@ -82,10 +84,12 @@ until it has confirmed the fence.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.Target = args[1]
+
 			return o.Run(cmd.Context())
 		},
 	}
 	o.AddTo(cmd, 0)
+
 	return cmd
 }
 
@@ -98,44 +102,55 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if o.Instance != nil {
 		return exit.Errorf(exit.Refused, "",
 			"cannot reinitialize %s: it is a standalone instance, and no other replica has its data", o.Name)
 	}
+
 	if err := o.Replica(o.Target); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	f, err := o.fenced(o.Group)
 	if err != nil {
 		return err
 	}
+
 	ours := false
 	if f != nil {
 		_, ours = claimOf(f)
 	}
+
 	if f != nil && !ours {
 		return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, o.Target), "cannot reinitialize %s: it is %s",
 			o.Target, change.FenceText(*f))
 	}
+
 	if o.old, err = o.volumes(ctx); err != nil {
 		return err
 	}
+
 	if err := o.refuseRunning(o.old); err != nil {
 		return err
 	}
+
 	o.out = o.alreadyOut(f)
 	w := change.Judge(o.Group, o.Target)
 	if err := o.refuse(w); err != nil {
 		return err
 	}
+
 	o.spool, o.restored = o.spoolLoss(ctx), o.RestoredOn(ctx, o.Target)
 	if f == nil {
 		if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 			return err
 		}
+
 		done, err := o.begin(ctx, r, w)
 		if done || err != nil {
 			return err
@@ -146,6 +161,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
+
 	return o.follow(ctx, r)
 }
 
@@ -159,6 +175,7 @@ func (o *Options) resume(
 ) (done bool, err error) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
 		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
+
 	uid, _ := claimOf(f)
 	deleted := !o.old.has(uid) ||
 		!slices.ContainsFunc(o.old, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
@@ -166,27 +183,34 @@ func (o *Options) resume(
 		if !deleted {
 			o.ShowDryRun(o.plan(w, true), r, "")
 		}
+
 		r.Result, r.Message = change.ResultAlreadySo, "already in progress: "+change.FenceText(*f)
+
 		return true, nil
 	}
+
 	if deleted {
 		o.certificate = o.lastCertificate() // it was accepted with the deletion
 		return false, nil
 	}
+
 	p := o.plan(w, true)
 	r.Plan = p.Lines
 	if err := o.Ask(p); err != nil {
 		return true, err
 	}
+
 	// The fence is written again. When the operator shows it in the status, that proves that the operator is running.
 	return false, o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
 		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
+
 		if x := change.FindFence(list, o.Target); x != nil {
 			x.Since = o.Now()
 		}
+
 		return change.WriteFences(g, list)
 	})
 }
@@ -201,6 +225,7 @@ func (o *Options) fenced(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.Fenc
 			err,
 		)
 	}
+
 	return change.FindFence(list, o.Target), nil
 }
 
@@ -226,6 +251,7 @@ func (o *Options) refuse(w change.Without) error {
 	case w.Stalls() && w.Required:
 		return exit.Errorf(exit.Refused, status, "cannot reinitialize %s: %s", o.Target, w.Describe())
 	}
+
 	return o.refuseLastCertificate()
 }
 
@@ -235,10 +261,13 @@ func (o *Options) alreadyOut(f *v1alpha1.FencedReplica) bool {
 	if s := change.StatusOf(o.Group, o.Target); s == nil || s.Connected {
 		return false
 	}
+
 	if f == nil {
 		return true
 	}
+
 	uid, _ := claimOf(f)
+
 	return !o.old.has(uid) || v1alpha1.ParseLostVolume(o.old[0].Annotations) != nil
 }
 
@@ -251,6 +280,7 @@ func (o *Options) mayHoldMore() string {
 	case slices.Contains(a.Stale, o.Target):
 		return "is a former primary"
 	}
+
 	return ""
 }
 
@@ -258,6 +288,7 @@ func (o *Options) mayHoldMore() string {
 // ready to take over for want of its answer: then only their copies count.
 func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	g := o.Group
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Reinitialize %s/%s: %s", g.Namespace, g.Name, o.Target),
 		Level: change.Copy,
@@ -268,26 +299,32 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
 		claims = "PVC " + strings.Join(names, ", PVC ")
 	}
+
 	p.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s",
 		claims, g.Status.PrimaryReplica)
+
 	if g.Spec.Storage.ReclaimPolicy == corev1.PersistentVolumeReclaimDelete {
 		p.Add("volume", "reclaimPolicy is Delete: the old volume and its data are deleted permanently")
 	} else {
 		p.Add("volume",
 			"reclaimPolicy is Retain: the old volume is released and stays in the cluster until you delete it")
 	}
+
 	if names := slices.Compact(slices.Sorted(
 		slices.Values(append(change.OutsideOn(g, o.Target), o.restored...)),
 	)); len(names) > 0 {
 		p.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
 			o.Target, strings.Join(names, ", "))
 	}
+
 	if o.spool != "" {
 		p.Add("backups", "%s", o.spool)
 	}
+
 	if text := w.Describe(); text != "" {
 		p.Add("writes", "%s", text)
 	}
+
 	if w.Synchronized <= 0 || (!fenced && len(w.Successors) == 0) {
 		p.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
@@ -295,10 +332,12 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
+
 	if node := o.old.goneNode(); node != "" {
 		p.Add("risk",
 			"node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
+
 	if why := o.mayHoldMore(); why != "" {
 		p.Add("risk",
 			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
@@ -306,6 +345,7 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
+
 	o.certificate = o.lastCertificate()
 	if o.certificate != "" {
 		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
@@ -313,8 +353,10 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
+
 	p.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
 	o.loss = p.Level == change.Loss
+
 	return p
 }
 
@@ -334,6 +376,7 @@ func (o *Options) again(done string) error {
 	default:
 		return nil
 	}
+
 	return exit.With(
 		exit.Refused,
 		fmt.Sprintf("%s; %s stays fenced; to unfence it: %s", done, o.Target, o.Command("fence off", o.Name, o.Target)),
@@ -347,6 +390,7 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),
 			"%s has no volume: the operator creates one without this command", o.Target)
 	}
+
 	claim := o.old[0]
 	dry := o.DryRun
 	if dry != change.DryRunClient {
@@ -354,7 +398,9 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 			return true, err
 		}
 	}
+
 	p := o.plan(w, false)
+
 	r.Plan = p.Lines
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: reason(string(claim.UID), o.Reason), Since: o.Now()}
 	if dry == change.DryRunNone {
@@ -362,24 +408,29 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 			return true, err
 		}
 	}
+
 	if dry != change.DryRunClient {
 		entry.By = o.WhoAmI(ctx)
+
 		err := o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
 			list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 			if err != nil {
 				return err
 			}
+
 			return change.WriteFences(g, append(list, entry))
 		})
 		if err != nil {
 			return true, err
 		}
 	}
+
 	r.Request = entry
 	if dry != change.DryRunNone {
 		o.ShowDryRun(p, r, "")
 		return true, nil
 	}
+
 	return false, nil
 }
 
@@ -394,11 +445,13 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 		if err != nil {
 			return false, err
 		}
+
 		s := change.StatusOf(g, o.Target)
 		if f == nil {
 			o.holding = false
 			return o.filled(t, r, s), nil
 		}
+
 		uid, ours := claimOf(f)
 		switch {
 		case !ours:
@@ -407,27 +460,35 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			return false, exit.Errorf(exit.Refused, "unfence it: "+o.Command("fence off", o.Name, o.Target),
 				"%s has just become the primary; nothing was deleted", o.Target)
 		}
+
 		o.holding = true
+
 		if s == nil || s.Fence == nil || s.Fence.Reason != f.Reason || !s.Fence.Since.Equal(f.Since) {
 			t.Step("waiting for the operator to confirm the fence before anything is deleted")
 			return false, nil
 		}
+
 		fresh, err := o.replace(ctx, t, uid, s)
 		if err != nil || !fresh {
 			return false, err
 		}
+
 		t.Done("new volume of %s created", o.Target)
+
 		return false, o.unfence(ctx)
 	})
+
 	code := exit.Of(err)
 	missing := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
 	if !o.holding || (code != exit.Timeout && code != exit.Interrupted && !missing) {
 		return err
 	}
+
 	hint := "run the same command again to continue"
 	if e := (*exit.Error)(nil); r.Result != change.ResultRunning && errors.As(err, &e) {
 		hint = e.Hint // it names the permission that is missing
 	}
+
 	return exit.With(
 		code,
 		fmt.Sprintf("%s; until then %s stays fenced; to unfence it: %s",
@@ -443,12 +504,15 @@ func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeC
 	if err := o.Client.Delete(ctx, claim.DeepCopy(), client.DryRunAll); apierrors.IsForbidden(err) {
 		return o.notAllowed(err, "delete", "persistentvolumeclaims")
 	}
+
 	if err := o.Client.Delete(ctx, pod, client.DryRunAll); apierrors.IsForbidden(err) {
 		return o.notAllowed(err, "delete", "pods")
 	}
+
 	if err := o.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); apierrors.IsForbidden(err) {
 		return o.notAllowed(err, "get", "pods")
 	}
+
 	return nil // all else is told when it is done
 }
 
@@ -479,6 +543,7 @@ func (o *Options) replace(
 			return false, err
 		}
 	}
+
 	return false, o.deletePod(ctx, t, s)
 }
 
@@ -487,7 +552,9 @@ func readAgain(t *change.Trail, err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 		return err
 	}
+
 	t.Step("cannot %v", err)
+
 	return nil
 }
 
@@ -508,23 +575,29 @@ func (o *Options) deletePod(ctx context.Context, t *change.Trail, s *v1alpha1.Re
 		t.Step("waiting for the pod to stop")
 		return nil
 	}
+
 	if err := o.again("the pod was not deleted, and its volume exists until it stops"); err != nil {
 		return err
 	}
+
 	if err := o.delete(ctx, pod, "pods"); err != nil {
 		return err
 	}
+
 	t.Done("pod %s deleted", o.Target)
+
 	return nil
 }
 
 // delete exactly the object that was looked at.
 func (o *Options) delete(ctx context.Context, x client.Object, resource string) error {
 	uid := x.GetUID()
+
 	err := o.Client.Delete(ctx, x, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return o.notAllowed(err, "delete", resource)
 	}
+
 	return nil
 }
 
@@ -537,6 +610,7 @@ func (o *Options) notAllowed(err error, verb, resource string) error {
 			err,
 		)
 	}
+
 	return fmt.Errorf("%s %s of %s: %w", verb, resource, o.Target, err)
 }
 
@@ -551,6 +625,7 @@ func (o *Options) unfence(ctx context.Context) (err error) {
 			break
 		}
 	}
+
 	return err
 }
 
@@ -558,17 +633,20 @@ func (o *Options) removeFence(ctx context.Context) error {
 	if err := o.Load(ctx); err != nil { // the group has changed since it was judged, by ourselves
 		return err
 	}
+
 	return o.Patch(ctx, "unfence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
 		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
+
 		var rest []v1alpha1.FencedReplica
 		for _, f := range list {
 			if f.Replica != o.Target {
 				rest = append(rest, f)
 			}
 		}
+
 		return change.WriteFences(g, rest)
 	})
 }
@@ -582,12 +660,16 @@ func (o *Options) filled(t *change.Trail, r *change.Result, s *v1alpha1.ReplicaS
 	case change.InStep(s):
 		t.Done("%s reinitialized: %s", o.Target, s.State)
 		r.Result = change.ResultDone
+
 		return true
 	case !o.Wait:
 		t.Done("accepted; the operator continues in the background")
 		r.Result = change.ResultRunning
+
 		return true
 	}
+
 	t.Step("%s", change.Joining(s))
+
 	return false
 }

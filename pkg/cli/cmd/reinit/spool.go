@@ -20,13 +20,16 @@ func (o *Options) spoolLoss(ctx context.Context) string {
 	if !o.Group.Spec.Backup.Managed() || kept {
 		return ""
 	}
+
 	const effect = "lost with the volume, and the times that they cover cannot be restored"
+
 	var a cluster.Answer
 	if managers, err := backups.Managers(&o.Call); err != nil {
 		a.Err = err
 	} else {
 		a = cluster.AskManagers(ctx, managers, o.Namespace, []string{o.Target})[o.Target]
 	}
+
 	switch s := a.Report.Backups; {
 	case a.Err != nil:
 		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s",

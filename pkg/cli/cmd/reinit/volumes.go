@@ -26,6 +26,7 @@ func (o *Options) volumes(ctx context.Context) (volumes, error) {
 	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), of); err != nil {
 		return nil, o.notAllowed(err, "list", "persistentvolumeclaims")
 	}
+
 	var v volumes
 	for _, kind := range v1alpha1.VolumeKinds() {
 		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
@@ -38,6 +39,7 @@ func (o *Options) volumes(ctx context.Context) (volumes, error) {
 			v = append(v, &claims.Items[i])
 		}
 	}
+
 	return v, nil
 }
 
@@ -56,6 +58,7 @@ func (v volumes) names() []string {
 	for i, c := range v {
 		names[i] = c.Name
 	}
+
 	return names
 }
 
@@ -66,6 +69,7 @@ func (v volumes) goneNode() string {
 			return lost.Node
 		}
 	}
+
 	return ""
 }
 
@@ -77,6 +81,7 @@ func (o *Options) refuseRunning(v volumes) error {
 			"cannot reinitialize %s: node %s is gone from Kubernetes, but its SQL Server is still connected "+
 				"to the primary", o.Target, v.goneNode())
 	}
+
 	return nil
 }
 
@@ -87,14 +92,18 @@ func (o *Options) deleteVolumes(ctx context.Context, t *change.Trail, v volumes)
 		if c.DeletionTimestamp != nil {
 			continue
 		}
+
 		if err := o.again(done); err != nil {
 			return err
 		}
+
 		if err := o.delete(ctx, c, "persistentvolumeclaims"); err != nil {
 			return err
 		}
+
 		done = fmt.Sprintf("PVC %s deleted", c.Name)
 		t.Done("%s", done)
 	}
+
 	return nil
 }

@@ -60,6 +60,7 @@ func (a *Archive) Errors() []string {
 	defer a.mu.Unlock()
 	out := slices.Clone(a.errs)
 	slices.Sort(out)
+
 	return out
 }
 
@@ -67,11 +68,14 @@ func (a *Archive) Errors() []string {
 func (a *Archive) Paths() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	out := make([]string, 0, len(a.files))
 	for p := range a.files {
 		out = append(out, p)
 	}
+
 	slices.Sort(out)
+
 	return out
 }
 
@@ -81,11 +85,13 @@ func (a *Archive) Index() string {
 	paths := a.Paths()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, p := range paths {
 		if f := a.files[p]; f.about != "" {
 			fmt.Fprintf(&b, "  %-34s %s\n", p, f.about)
 		}
 	}
+
 	return b.String()
 }
 
@@ -95,6 +101,7 @@ func safePath(path string) string {
 	parts := slices.DeleteFunc(strings.Split(path, "/"), func(p string) bool {
 		return p == "" || p == "." || p == ".."
 	})
+
 	return strings.Join(parts, "/")
 }
 
@@ -105,6 +112,7 @@ func (a *Archive) WriteTar(path string) (err error) {
 	if err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
+
 	defer func() {
 		if err != nil {
 			err = errors.Join(fmt.Errorf("write the report: %w", err), os.Remove(tmp.Name()))
@@ -115,8 +123,10 @@ func (a *Archive) WriteTar(path string) (err error) {
 	paths := a.Paths()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, p := range paths {
 		text := a.files[p].text
+
 		h := &tar.Header{
 			Name:     a.root + "/" + p,
 			Mode:     0o600,
@@ -127,13 +137,16 @@ func (a *Archive) WriteTar(path string) (err error) {
 		if err := w.WriteHeader(h); err != nil {
 			return errors.Join(err, tmp.Close())
 		}
+
 		if _, err := w.Write(text); err != nil {
 			return errors.Join(err, tmp.Close())
 		}
 	}
+
 	if err := errors.Join(w.Close(), z.Close(), tmp.Chmod(0o600), tmp.Close()); err != nil {
 		return err
 	}
+
 	return os.Rename(tmp.Name(), path)
 }
 
@@ -143,17 +156,21 @@ func (a *Archive) WriteDir(dir string) error {
 	if _, err := os.Lstat(root); err == nil {
 		return fmt.Errorf("write the report: %s already exists", root)
 	}
+
 	paths := a.Paths()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, p := range paths {
 		path := filepath.Join(root, filepath.FromSlash(p))
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
+
 		if err := os.WriteFile(path, a.files[p].text, 0o600); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
 	}
+
 	return nil
 }

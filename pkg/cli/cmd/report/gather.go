@@ -38,10 +38,12 @@ func (f *facts) replicas() []string {
 	case f.instance != nil:
 		return []string{f.instance.ReplicaName()}
 	}
+
 	var names []string
 	for _, p := range f.pods {
 		names = append(names, p.Name)
 	}
+
 	return names
 }
 
@@ -52,6 +54,7 @@ func (f *facts) spec() *v1alpha1.ServerSpec {
 	case f.instance != nil:
 		return &f.instance.Spec.ServerSpec
 	}
+
 	return nil
 }
 
@@ -60,22 +63,27 @@ func (g *gatherer) gather(ctx context.Context) error {
 	if err := g.resource(ctx); err != nil {
 		return err
 	}
+
 	operators, err := installation.Find(ctx, g.client)
 	if err != nil {
 		g.archive.Fail("operators", err)
 	}
+
 	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool {
 		return !i.Watches(g.namespace)
 	})
 	// Secrets first: what they hold must be known before any text goes in.
 	g.secrets(ctx)
+
 	var pods corev1.PodList
 	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.labels()); err != nil {
 		g.archive.Fail("pods", err)
 	}
+
 	g.facts.pods = pods.Items
 	g.declared(ctx)
 	g.parts(ctx)
+
 	return nil
 }
 
@@ -98,6 +106,7 @@ func (g *gatherer) parts(ctx context.Context) {
 		{name: "servers", run: g.servers},
 		{name: "status and checks", run: g.overview},
 	}
+
 	finished := make(chan int, len(all))
 	running := map[int]string{}
 	for i, part := range all {
@@ -107,6 +116,7 @@ func (g *gatherer) parts(ctx context.Context) {
 			finished <- i
 		}()
 	}
+
 	var late <-chan time.Time
 	ended := ctx.Done()
 	for len(running) > 0 {
@@ -120,6 +130,7 @@ func (g *gatherer) parts(ctx context.Context) {
 			for _, name := range running {
 				g.archive.Fail(name, errors.New("not finished when the time was up"))
 			}
+
 			return
 		}
 	}
@@ -128,33 +139,40 @@ func (g *gatherer) parts(ctx context.Context) {
 // resource reads the group or instance.
 func (g *gatherer) resource(ctx context.Context) error {
 	key := client.ObjectKey{Namespace: g.namespace, Name: g.o.Name}
+
 	var group v1alpha1.SQLServerAvailabilityGroup
 	groupErr := g.client.Get(ctx, key, &group)
 	if groupErr == nil {
 		g.facts.group = &group
 		return nil
 	}
+
 	var instance v1alpha1.SQLServerInstance
 	instanceErr := g.client.Get(ctx, key, &instance)
 	if instanceErr == nil {
 		g.facts.instance = &instance
 		return nil
 	}
+
 	if manifests.NoSuchKind(groupErr) && manifests.NoSuchKind(instanceErr) {
 		return exit.Errorf(exit.NotFound, g.o.Factory.Program().Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", g.o.Name, g.namespace)
 	}
+
 	if ctx.Err() != nil {
 		return fmt.Errorf("read %s: %w", g.o.Name, errors.Join(groupErr, instanceErr))
 	}
+
 	for _, err := range []error{groupErr, instanceErr} {
 		if !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("read %s: %w", g.o.Name, err)
 		}
+
 		if apierrors.IsForbidden(err) {
 			g.archive.Fail("the resource itself", err)
 		}
 	}
+
 	return nil
 }
 
@@ -174,14 +192,17 @@ func (g *gatherer) secrets(ctx context.Context) {
 			namespaces = append(namespaces, i.Namespace)
 		}
 	}
+
 	var b strings.Builder
 	for _, ns := range namespaces {
 		var list corev1.SecretList
 		if err := g.client.List(ctx, &list, client.InNamespace(ns)); err != nil {
 			g.archive.Fail("Secrets of namespace "+ns+" (their values are removed only where they look like secrets)",
 				err)
+
 			continue
 		}
+
 		for i := range list.Items {
 			s := &list.Items[i]
 			for key, value := range s.Data {
@@ -189,20 +210,26 @@ func (g *gatherer) secrets(ctx context.Context) {
 					g.archive.redact.Learn(value)
 				}
 			}
+
 			g.archive.redact.LearnStoreKeys(s.Data[backup.CredentialsFile])
+
 			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.o.Name || g.refersTo(s.Name)) {
 				fmt.Fprintf(&b, "%s (%s)\n", s.Name, s.Type)
+
 				keys := make([]string, 0, len(s.Data))
 				for k := range s.Data {
 					keys = append(keys, k)
 				}
+
 				slices.Sort(keys)
+
 				for _, k := range keys {
 					fmt.Fprintf(&b, "  %s  %d bytes\n", k, len(s.Data[k]))
 				}
 			}
 		}
 	}
+
 	if b.Len() > 0 {
 		g.archive.Add("resources/secrets.txt", "names and sizes of Secrets; never their contents", []byte(b.String()))
 	}
@@ -213,6 +240,7 @@ func (g *gatherer) dull(key string, value []byte) bool {
 	if len(value) > largestSecret || string(value) == g.o.Name || string(value) == g.namespace {
 		return true
 	}
+
 	return slices.Contains([]string{
 		"namespace", "username", "user", "host", "hostname", "port", "database", "dbname", "type", "provider",
 	}, strings.ToLower(key))
@@ -223,12 +251,15 @@ func (g *gatherer) refersTo(secret string) bool {
 	if spec == nil {
 		return false
 	}
+
 	if name, _ := spec.SAPasswordSecret(g.o.Name); name == secret {
 		return true
 	}
+
 	if keys, _ := spec.Backup.Effective().Store.References(); keys != nil && keys.Name == secret {
 		return true
 	}
+
 	return slices.ContainsFunc(spec.ImagePullSecrets, func(r corev1.LocalObjectReference) bool {
 		return r.Name == secret
 	})
@@ -243,15 +274,19 @@ func (g *gatherer) list(
 	l := &unstructured.UnstructuredList{}
 	l.SetAPIVersion(apiVersion)
 	l.SetKind(kind + "List")
+
 	if err := g.client.List(ctx, l, opts...); err != nil {
 		return nil, err
 	}
+
 	out := make([]*unstructured.Unstructured, len(l.Items))
 	for i := range l.Items {
 		out[i] = &l.Items[i]
 		out[i].SetAPIVersion(apiVersion)
 		out[i].SetKind(kind)
 	}
+
 	slices.SortFunc(out, func(a, b *unstructured.Unstructured) int { return strings.Compare(a.GetName(), b.GetName()) })
+
 	return out, nil
 }

@@ -29,6 +29,7 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 	limit := make(chan struct{}, 6)
 	for i := range pods {
 		p := &pods[i]
+
 		restarted := map[string]bool{}
 		started := map[string]bool{}
 		for _, list := range [][]corev1.ContainerStatus{
@@ -39,14 +40,17 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 				started[s.Name] = s.State.Waiting == nil || restarted[s.Name]
 			}
 		}
+
 		for _, name := range containers(p) {
 			if seen, known := started[name]; known && !seen {
 				continue // it has not begun: there is no log
 			}
+
 			for _, previous := range []bool{false, true} {
 				if previous && !restarted[name] {
 					continue
 				}
+
 				wg.Go(func() {
 					limit <- struct{}{}
 					defer func() { <-limit }()
@@ -55,6 +59,7 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 			}
 		}
 	}
+
 	wg.Wait()
 }
 
@@ -63,12 +68,15 @@ func containers(p *corev1.Pod) []string {
 	for _, c := range p.Spec.InitContainers {
 		names = append(names, c.Name)
 	}
+
 	for _, c := range p.Spec.Containers {
 		names = append(names, c.Name)
 	}
+
 	for _, c := range p.Spec.EphemeralContainers {
 		names = append(names, c.Name)
 	}
+
 	return names
 }
 
@@ -79,6 +87,7 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 		path = fmt.Sprintf("%s/%s/%s.previous.log", folder, pod, container)
 		what = "previous " + what
 	}
+
 	opts := &corev1.PodLogOptions{
 		Container:  container,
 		Previous:   previous,
@@ -88,16 +97,20 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 	if g.o.Since > 0 {
 		opts.SinceSeconds = ptr.To(int64(max(g.o.Since/time.Second, 1)))
 	}
+
 	r, err := g.clientset.CoreV1().Pods(namespace).GetLogs(pod, opts).Stream(ctx)
 	if err != nil {
 		g.archive.Fail(what, err)
 		return
 	}
+
 	defer func() { _ = r.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(r, largestLog))
 	if err != nil {
 		g.archive.Fail(what+" (cut off)", err)
 	}
+
 	g.archive.Add(path, "", text)
 }
 
@@ -114,14 +127,17 @@ func (g *gatherer) operator(ctx context.Context) {
 			u.SetKind("Deployment")
 			g.addObjects(folder+"/deployment.yaml", "the operator", []*unstructured.Unstructured{u})
 		}
+
 		lease := &unstructured.Unstructured{}
 		lease.SetAPIVersion("coordination.k8s.io/v1")
 		lease.SetKind("Lease")
+
 		if err := g.client.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: manifests.Name}, lease); err != nil {
 			g.archive.Fail("the leader Lease in "+i.Namespace, err)
 		} else {
 			g.addObjects(folder+"/leader.yaml", "which controller is active", []*unstructured.Unstructured{lease})
 		}
+
 		part := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
 		if list, err := g.list(ctx, "v1", "ConfigMap", client.InNamespace(i.Namespace), part); err != nil {
 			g.archive.Fail("settings of the operator in "+i.Namespace, err)
@@ -129,12 +145,15 @@ func (g *gatherer) operator(ctx context.Context) {
 			g.addObjects(folder+"/settings.yaml", "the options of the installation",
 				slices.DeleteFunc(list, manifests.IsDashboard))
 		}
+
 		list, err := g.list(ctx, "v1", "Pod", client.InNamespace(i.Namespace), part)
 		if err != nil {
 			g.archive.Fail("pods of the operator in "+i.Namespace, err)
 			continue
 		}
+
 		g.addObjects(folder+"/pods.yaml", "the controllers' pods", list)
+
 		var pods []corev1.Pod
 		for _, u := range list {
 			var p corev1.Pod
@@ -142,8 +161,10 @@ func (g *gatherer) operator(ctx context.Context) {
 				g.archive.Fail(manifests.Describe(u), err)
 				continue
 			}
+
 			pods = append(pods, p)
 		}
+
 		g.podLogs(ctx, folder+"/logs", pods)
 		g.eventsOf(ctx, i.Namespace, folder+"/events.txt", "events about the operator",
 			func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })

@@ -28,18 +28,22 @@ func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstru
 	if len(objects) == 0 {
 		return
 	}
+
 	var b bytes.Buffer
 	for _, u := range objects {
 		clean := u.DeepCopy()
 		g.archive.redact.Object(clean)
+
 		text, err := yaml.Marshal(clean.Object)
 		if err != nil {
 			g.archive.Fail(manifests.Describe(u), err)
 			continue
 		}
+
 		b.WriteString("---\n")
 		b.Write(text)
 	}
+
 	g.archive.Add(path, about, b.Bytes())
 }
 
@@ -49,6 +53,7 @@ func (g *gatherer) addJSON(path, about string, v any) {
 		g.archive.Fail(path, err)
 		return
 	}
+
 	g.archive.Add(path, about, append(text, '\n'))
 }
 
@@ -65,20 +70,24 @@ func (g *gatherer) objects(ctx context.Context) {
 			(g.facts.instance == nil && o.kind == "SQLServerInstance") {
 			continue
 		}
+
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o.object)
 		if err != nil {
 			g.archive.Fail(o.kind, err)
 			continue
 		}
+
 		u := &unstructured.Unstructured{Object: m}
 		u.SetAPIVersion(v1alpha1.GroupVersion.String())
 		u.SetKind(o.kind)
 		g.addObjects("resources/resource.yaml", "the resource with its spec and status",
 			[]*unstructured.Unstructured{u})
 	}
+
 	lease := &unstructured.Unstructured{}
 	lease.SetAPIVersion("coordination.k8s.io/v1")
 	lease.SetKind("Lease")
+
 	if g.facts.group != nil {
 		if err := g.client.Get(ctx, client.ObjectKey{
 			Namespace: g.namespace,
@@ -90,6 +99,7 @@ func (g *gatherer) objects(ctx context.Context) {
 				[]*unstructured.Unstructured{lease})
 		}
 	}
+
 	for _, k := range []struct{ apiVersion, kind, file, about string }{
 		{apiVersion: "v1", kind: "Pod", file: "pods", about: "the pods"},
 		{
@@ -126,12 +136,15 @@ func (g *gatherer) objects(ctx context.Context) {
 		if k.kind == "NetworkPolicy" { // those of other people cut connections, too
 			opts = opts[:1]
 		}
+
 		list, err := g.list(ctx, k.apiVersion, k.kind, opts...)
 		if err != nil {
 			g.archive.Fail(k.file, err)
 			continue
 		}
+
 		g.addObjects("resources/"+k.file+".yaml", k.about, list)
+
 		if k.kind == "PersistentVolumeClaim" {
 			g.volumes(ctx, list)
 		}
@@ -149,8 +162,10 @@ func (g *gatherer) declared(ctx context.Context) {
 			if !manifests.NoSuchKind(err) { // an older installation has none
 				g.archive.Fail(about, err)
 			}
+
 			continue
 		}
+
 		list = slices.DeleteFunc(list, func(u *unstructured.Unstructured) bool {
 			server, _, _ := unstructured.NestedString(u.Object, "spec", "serverRef", "name")
 			return server != g.o.Name
@@ -158,6 +173,7 @@ func (g *gatherer) declared(ctx context.Context) {
 		for _, u := range list {
 			g.facts.declared = append(g.facts.declared, kind+"/"+u.GetName())
 		}
+
 		g.addObjects("resources/"+strings.ToLower(kind)+"s.yaml", about, list)
 	}
 }
@@ -169,15 +185,19 @@ func (g *gatherer) volumes(ctx context.Context, claims []*unstructured.Unstructu
 		if name == "" {
 			continue
 		}
+
 		u := &unstructured.Unstructured{}
 		u.SetAPIVersion("v1")
 		u.SetKind("PersistentVolume")
+
 		if err := g.client.Get(ctx, client.ObjectKey{Name: name}, u); err != nil {
 			g.archive.Fail("PersistentVolume "+name, err)
 			continue
 		}
+
 		volumes = append(volumes, u)
 	}
+
 	g.addObjects("resources/persistentvolumes.yaml", "the volumes", volumes)
 }
 
@@ -188,11 +208,13 @@ func (g *gatherer) cluster(ctx context.Context) {
 	} else {
 		g.addObjects("cluster/storageclasses.yaml", "the storage classes", list)
 	}
+
 	var nodes corev1.NodeList
 	if err := g.client.List(ctx, &nodes); err != nil {
 		g.archive.Fail("nodes", err)
 		return
 	}
+
 	var b strings.Builder
 	for _, n := range nodes.Items {
 		i := n.Status.NodeInfo
@@ -201,14 +223,17 @@ func (g *gatherer) cluster(ctx context.Context) {
 		fmt.Fprintf(&b, "  allocatable cpu %s, memory %s; zone %s; unschedulable %v\n",
 			n.Status.Allocatable.Cpu(), n.Status.Allocatable.Memory(), n.Labels[corev1.LabelTopologyZone],
 			n.Spec.Unschedulable)
+
 		for _, t := range n.Spec.Taints {
 			fmt.Fprintf(&b, "  taint %s\n", t.ToString())
 		}
+
 		for _, c := range n.Status.Conditions {
 			fmt.Fprintf(&b, "  %s=%s since %s %s %s\n",
 				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
 	}
+
 	g.archive.Add("cluster/nodes.txt", "a summary of the nodes", []byte(b.String()))
 }
 
@@ -217,6 +242,7 @@ func (g *gatherer) events(ctx context.Context) {
 	g.eventsOf(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first",
 		func(o corev1.ObjectReference) bool {
 			name := o.Name
+
 			return slices.Contains(g.facts.declared, o.Kind+"/"+name) ||
 				name == g.o.Name ||
 				strings.HasPrefix(name, g.o.Name+"-") ||
@@ -236,8 +262,10 @@ func (g *gatherer) eventsOf(
 		g.archive.Fail("events of namespace "+namespace, err)
 		return
 	}
+
 	events := slices.DeleteFunc(list.Items, func(e corev1.Event) bool { return !match(e.InvolvedObject) })
 	slices.SortStableFunc(events, func(a, b corev1.Event) int { return eventTime(&a).Compare(eventTime(&b)) })
+
 	var b strings.Builder
 	for i := range events {
 		e := &events[i]
@@ -245,13 +273,16 @@ func (g *gatherer) eventsOf(
 		if e.Count > 1 {
 			times = fmt.Sprintf(" (%d times since %s)", e.Count, humanize.RFC3339(e.FirstTimestamp.Time))
 		}
+
 		from := e.Source.Component
 		if from == "" {
 			from = e.ReportingController
 		}
+
 		fmt.Fprintf(&b, "%s %-7s %-24s %s/%s: %s [%s]%s\n", humanize.RFC3339(eventTime(e)), e.Type, e.Reason,
 			e.InvolvedObject.Kind, e.InvolvedObject.Name, strings.Join(strings.Fields(e.Message), " "), from, times)
 	}
+
 	g.archive.Add(path, about, []byte(b.String()))
 }
 
@@ -264,12 +295,14 @@ func eventTime(e *corev1.Event) time.Time {
 	case !e.EventTime.IsZero():
 		return e.EventTime.Time
 	}
+
 	return e.CreationTimestamp.Time
 }
 
 // overview: status, versions and checks, as the verbs of those names show them.
 func (g *gatherer) overview(ctx context.Context) {
 	self := g.o.Factory.Program()
+
 	self.Cluster = "" // files and contexts of this machine mean nothing where the archive is read
 	c, err := status.NewCollector(g.o.Factory)
 	if err == nil {
@@ -280,13 +313,16 @@ func (g *gatherer) overview(ctx context.Context) {
 			if seen.Instance != nil {
 				doc = seen.Instance
 			}
+
 			g.addJSON("status.json", "the output of status", doc)
 			g.page(ctx, seen, self)
 		}
 	}
+
 	if err != nil {
 		g.archive.Fail("status", err)
 	}
+
 	ask := check.AskServer(g.config, g.o.Factory.Clock())
 	if managers, err := cluster.NewManagers(g.config); err != nil {
 		g.archive.Fail("versions", err)
@@ -295,6 +331,7 @@ func (g *gatherer) overview(ctx context.Context) {
 		v.Read(ctx, g.client, ask, managers, g.namespace)
 		g.addJSON("versions.json", "all versions", v)
 	}
+
 	render := manifests.Default()
 	checker := check.Checker{Client: g.client, Server: ask, Namespace: g.namespace, Self: self, Render: render}
 	g.addJSON("checks.json", "the output of check", checker.Installed(ctx, g.namespace, g.o.Name))

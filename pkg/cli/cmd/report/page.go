@@ -27,6 +27,7 @@ func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Prog
 	facts := history.Facts{Group: g.facts.group}
 	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.o.Name)
 	state, stateErr := overview.GroupView(seen, t, now)
+
 	past, pastErr := history.View(facts, t, now)
 	text, err := web.Static(t, now, web.Section{Title: "Overview", Style: overview.Style, View: state}, web.Section{
 		Title: "History",
@@ -37,6 +38,7 @@ func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Prog
 		g.archive.Fail(pageFile, err)
 		return
 	}
+
 	g.archive.put(pageFile, "the state and the history as pictures, for a browser", g.archive.redact.HTML(string(text)))
 }
 
@@ -55,8 +57,10 @@ func (r *Redactor) HTML(page string) []byte {
 		if len(text) < shortest {
 			return escaped
 		}
+
 		return html.EscapeString(string(r.Text([]byte(text))))
 	}
+
 	return []byte(htmlPiece.ReplaceAllStringFunc(page, func(piece string) string {
 		switch {
 		case strings.HasPrefix(piece, "<style>"):
@@ -66,6 +70,7 @@ func (r *Redactor) HTML(page string) []byte {
 				return `"` + clean(v[1:len(v)-1]) + `"`
 			})
 		}
+
 		return clean(piece)
 	}))
 }

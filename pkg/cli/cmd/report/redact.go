@@ -54,6 +54,7 @@ func (r *Redactor) learnText(text string) {
 			r.by = nil
 		}
 	}
+
 	forms := []string{text}
 	if strings.Contains(strings.TrimSpace(text), "\n") { // a key: its lines may stand alone
 		for line := range strings.SplitSeq(text, "\n") {
@@ -62,10 +63,12 @@ func (r *Redactor) learnText(text string) {
 			}
 		}
 	}
+
 	for _, f := range append(forms, strings.TrimRight(text, "\r\n")) {
 		if len(strings.TrimSpace(f)) < shortest {
 			continue
 		}
+
 		add(f)
 		add(base64.StdEncoding.EncodeToString([]byte(f)))
 		add(base64.RawURLEncoding.EncodeToString([]byte(f)))
@@ -74,6 +77,7 @@ func (r *Redactor) learnText(text string) {
 		add(strings.ReplaceAll(f, "'", "''"))
 		add(strings.ReplaceAll(f, "]", "]]"))
 		add(strings.ReplaceAll(f, "}", "}}"))
+
 		if q, err := json.Marshal(f); err == nil {
 			add(strings.Trim(string(q), `"`))
 		}
@@ -87,6 +91,7 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 	if json.Unmarshal(document, &c) != nil {
 		return
 	}
+
 	for _, key := range []string{c.AccessKeyID, c.SecretAccessKey, c.SessionToken, c.SASToken, string(c.ManifestKey)} {
 		r.Learn([]byte(key))
 	}
@@ -95,15 +100,19 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 func (r *Redactor) replacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.by == nil {
 		// The longest first: one secret may be part of another.
 		slices.SortFunc(r.known, func(a, b string) int { return len(b) - len(a) })
+
 		pairs := make([]string, 0, 2*len(r.known))
 		for _, k := range r.known {
 			pairs = append(pairs, k, mark)
 		}
+
 		r.by = strings.NewReplacer(pairs...)
 	}
+
 	return r.by
 }
 
@@ -173,6 +182,7 @@ func (r *Redactor) Text(text []byte) []byte {
 	s = connection.ReplaceAllString(s, "$1$2"+mark+";")
 	s = flagValue.ReplaceAllString(s, "$1$2"+mark)
 	s = keyValue.ReplaceAllStringFunc(s, redactPair)
+
 	return []byte(s)
 }
 
@@ -182,20 +192,25 @@ func blocks(s string) string {
 	if !strings.Contains(s, "|") && !strings.Contains(s, ">") {
 		return s
 	}
+
 	lines := strings.SplitAfter(s, "\n")
 	var b strings.Builder
 	for i := 0; i < len(lines); i++ {
 		b.WriteString(lines[i])
+
 		m := block.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
 		if m == nil {
 			continue
 		}
+
 		depth := len(m[1])
 		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indent(lines[i+1]) > depth) {
 			i++
 		}
+
 		b.WriteString(strings.Repeat(" ", depth+2) + mark + "\n")
 	}
+
 	return b.String()
 }
 
@@ -206,11 +221,13 @@ func redactPair(pair string) string {
 	if m == nil || reference.MatchString(m[1]) || harmless.MatchString(m[3]) {
 		return pair
 	}
+
 	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API
 	// server refuses a request.
 	if m[3]+"]" == mark || m[2]+m[3] == " is forbidden:" {
 		return pair
 	}
+
 	quote := ""
 	switch {
 	case strings.HasPrefix(m[3], `\`):
@@ -218,6 +235,7 @@ func redactPair(pair string) string {
 	case strings.HasPrefix(m[3], `"`), strings.HasPrefix(m[3], `'`):
 		quote = m[3][:1]
 	}
+
 	return m[1] + m[2] + quote + mark + quote
 }
 
@@ -236,17 +254,20 @@ func plainVariables() []string {
 // last applied configuration, a copy of everything), managed fields. The object is changed.
 func (r *Redactor) Object(u *unstructured.Unstructured) {
 	unstructured.RemoveNestedField(u.Object, "metadata", "managedFields")
+
 	if u.GetKind() == "Secret" {
 		for _, field := range []string{"data", "stringData"} {
 			m, _, _ := unstructured.NestedMap(u.Object, field)
 			for k := range m {
 				m[k] = mark
 			}
+
 			if len(m) > 0 {
 				u.Object[field] = m
 			}
 		}
 	}
+
 	walk(u.Object)
 }
 
@@ -262,6 +283,7 @@ func walk(v any) {
 			case "stringData":
 				x[key] = mark
 			}
+
 			walk(value)
 		}
 	case []any:
@@ -276,6 +298,7 @@ func annotations(v any) {
 	if !ok {
 		return
 	}
+
 	for key := range m {
 		domain, name, _ := strings.Cut(key, "/")
 		known := domain == "kubectl-mssql.io" ||
@@ -293,11 +316,13 @@ func variables(v any) {
 	if !ok {
 		return
 	}
+
 	for _, e := range list {
 		m, ok := e.(map[string]any)
 		if !ok {
 			continue
 		}
+
 		name, _ := m["name"].(string)
 		if value, has := m["value"]; has && value != "" && !slices.Contains(plainVariables(), name) {
 			m["value"] = mark

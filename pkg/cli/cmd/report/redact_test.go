@@ -11,6 +11,7 @@ import (
 
 func TestText_TakesOutWhatLooksLikeASecret(t *testing.T) {
 	t.Parallel()
+
 	const planted = "Hunter2!x9"
 	key := "-----BEGIN EC PRIVATE KEY-----\nMHcCAQEEIPlantedKeyMaterial0123456789\n-----END EC PRIVATE KEY-----"
 	for name, text := range map[string]string{
@@ -65,6 +66,7 @@ func TestText_TakesOutWhatLooksLikeASecret(t *testing.T) {
 
 func TestText_LeavesWhatAReaderNeeds(t *testing.T) {
 	t.Parallel()
+
 	for _, text := range []string{
 		"saPasswordSecretRef:\n  name: demo-sa\n  key: SA_PASSWORD\n",
 		"volumes:\n- name: tls\n  secret:\n    defaultMode: 288\n    secretName: demo-0-tls\n- projected:\n" +
@@ -95,6 +97,7 @@ func TestLearn_FindsAKnownValueInEveryForm(t *testing.T) {
 	r := &Redactor{}
 	r.Learn([]byte(value + "\n"))
 	r.Learn([]byte("abc")) // too short to be looked for
+
 	for name, text := range map[string]string{
 		"plain":                    value,
 		"base64":                   base64.StdEncoding.EncodeToString([]byte(value)),
@@ -108,6 +111,7 @@ func TestLearn_FindsAKnownValueInEveryForm(t *testing.T) {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
+
 	if got := string(r.Text([]byte("abc"))); got != "abc" {
 		t.Errorf("a short value was replaced: %q", got)
 	}
@@ -117,6 +121,7 @@ func TestLearn_FindsTheLinesOfAKey(t *testing.T) {
 	t.Parallel()
 	r := &Redactor{}
 	r.Learn([]byte("-----BEGIN X-----\nMHcCAQEEIPlantedKeyMaterial0123456789\n-----END X-----\n"))
+
 	if got := string(r.Text([]byte(
 		"line MHcCAQEEIPlantedKeyMaterial0123456789 alone",
 	))); strings.Contains(got, "Planted") {
@@ -126,6 +131,7 @@ func TestLearn_FindsTheLinesOfAKey(t *testing.T) {
 
 func TestObject_TakesOutSecretsByTheirPlace(t *testing.T) {
 	t.Parallel()
+
 	const text = `
 apiVersion: v1
 kind: Pod
@@ -149,21 +155,26 @@ spec:
 	if err := yaml.Unmarshal([]byte(text), &u.Object); err != nil {
 		t.Fatal(err)
 	}
+
 	(&Redactor{}).Object(u)
+
 	out, err := yaml.Marshal(u.Object)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, bad := range []string{"planted", "manager: x"} {
 		if strings.Contains(string(out), bad) {
 			t.Errorf("%q is left:\n%s", bad, out)
 		}
 	}
+
 	for _, good := range []string{"Developer", "secretKeyRef", `"id":"r1"`, "SOMETHING"} {
 		if !strings.Contains(string(out), good) {
 			t.Errorf("%q is gone:\n%s", good, out)
 		}
 	}
+
 	secret := &unstructured.Unstructured{
 		Object: map[string]any{
 			"kind":       "Secret",
@@ -172,6 +183,7 @@ spec:
 		},
 	}
 	(&Redactor{}).Object(secret)
+
 	if out, err := yaml.Marshal(secret.Object); err != nil || strings.Contains(string(out), "planted") {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -183,8 +195,10 @@ func FuzzText_NeverLeavesAKnownValue(f *testing.F) {
 		if len(strings.TrimSpace(value)) < 12 || strings.Contains(before+after, value) {
 			t.Skip()
 		}
+
 		r := &Redactor{}
 		r.Learn([]byte(value))
+
 		got := string(r.Text([]byte(before + value + after)))
 		if strings.Contains(got, strings.TrimSpace(value)) && !strings.Contains(mark, strings.TrimSpace(value)) {
 			t.Errorf("%q is left in %q", value, got)

@@ -74,6 +74,7 @@ before you share it: it contains names of databases, hosts and people.`,
 			"the pods' logs have their lines too")
 	fl.DurationVar(&o.Timeout, "timeout", 3*time.Minute, "Time limit; what is missing by then is left out")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+
 	return cmd
 }
 
@@ -97,10 +98,12 @@ func (o *Options) Run(ctx context.Context) error {
 	if o.File != "" && o.Dir != "" {
 		return exit.Errorf(exit.Usage, "use only one of them", "--file and --dir cannot be combined")
 	}
+
 	g, err := o.gatherer()
 	if err != nil {
 		return err
 	}
+
 	now := o.Factory.Clock().Now().UTC()
 	root := o.Name + "-report-" + now.Format("20060102-150405")
 	g.archive = newArchive(root, &Redactor{}, now)
@@ -109,28 +112,37 @@ func (o *Options) Run(ctx context.Context) error {
 	report.Step("collecting data about %s", o.Name)
 	gathering, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
+
 	if err := g.gather(gathering); err != nil {
 		return err
 	}
+
 	if ctx.Err() != nil {
 		return exit.Errorf(exit.Interrupted, "", "interrupted; nothing was written")
 	}
+
 	if gathering.Err() != nil {
 		g.archive.Fail("gathering",
 			fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
 	}
+
 	g.finish(now)
+
 	path, err := o.write(g.archive, root)
 	if err != nil {
 		return err
 	}
+
 	report.Done("%d files collected; %d items could not be collected (errors.txt)",
 		len(g.archive.Paths()), len(g.archive.Errors()))
+
 	if !o.Quiet {
 		fmt.Fprintln(o.Streams.ErrOut,
 			"Review it before you share it: it contains names of databases, hosts and people.")
 	}
+
 	_, err = fmt.Fprintln(o.Streams.Out, path)
+
 	return err
 }
 
@@ -139,18 +151,22 @@ func (o *Options) gatherer() (*gatherer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, err
 	}
+
 	c, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
 	}
+
 	cs, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
+
 	return &gatherer{o: o, client: c, clientset: cs, config: config, namespace: ns}, nil
 }
 
@@ -158,9 +174,11 @@ func (o *Options) write(a *Archive, root string) (string, error) {
 	if o.Dir != "" {
 		return filepath.Join(o.Dir, root), a.WriteDir(o.Dir)
 	}
+
 	path := o.File
 	if path == "" {
 		path = root + ".tar.gz"
 	}
+
 	return path, a.WriteTar(path)
 }

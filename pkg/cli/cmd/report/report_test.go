@@ -47,6 +47,7 @@ func forbiddenForms() []string {
 	} {
 		out = append(out, s, base64.StdEncoding.EncodeToString([]byte(s)))
 	}
+
 	return append(out, `Pl4nted\u0026SA'secret`, "Pl4nted&SA''secret", "Pl4nted%26SA%27secret", "Pl4nted", "pl4nted")
 }
 
@@ -64,13 +65,16 @@ func fakeCluster(t *testing.T) *clitest.API {
 	a := clitest.Start(t)
 	o := manifests.Default()
 	o.Monitoring = true
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		a.Add(t, u)
 	}
+
 	meta := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{
 			Namespace: "prod",
@@ -141,6 +145,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 		for k, v := range data {
 			s.Data[k] = []byte(v)
 		}
+
 		return s
 	}
 	config := &corev1.ConfigMap{
@@ -166,12 +171,14 @@ func fakeCluster(t *testing.T) *clitest.API {
 		Message:        "somebody else",
 		InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "billing-0"},
 	}
+
 	database := func(name, server string) *v1alpha1.SQLServerDatabase {
 		d := &v1alpha1.SQLServerDatabase{
 			TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
 		}
 		d.Spec.ServerRef.Name = server
+
 		return d
 	}
 	refused := &corev1.Event{
@@ -200,6 +207,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 	} {
 		a.Add(t, o)
 	}
+
 	a.Log("sales-0", strings.Join([]string{
 		`2026-08-22T08:15:17Z {"level":"info","msg":"up","password":"` + plantedUnknown + `"}`,
 		"2026-08-22T08:15:18Z 2026-08-22 08:15:18.00 Logon Login failed for 'sa' with " + plantedSA,
@@ -210,6 +218,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 			plantedRecovery,
 		"2026-08-22T08:15:22Z operator " + plantedOperator, "2026-08-22T08:15:23Z Recovery is complete.",
 	}, "\n"))
+
 	return a
 }
 
@@ -224,27 +233,33 @@ func call(t *testing.T, a *clitest.API, args ...string) (string, error) {
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
+
 	err := cmd.ExecuteContext(t.Context())
 	for _, bad := range forbiddenForms() {
 		if strings.Contains(out.String()+errOut.String(), bad) {
 			t.Errorf("%q is on the screen", bad)
 		}
 	}
+
 	return strings.TrimSpace(out.String()), err
 }
 
 // files of an archive, without its root.
 func files(t *testing.T, path string) map[string]string {
 	t.Helper()
+
 	f, err := os.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = f.Close() }()
+
 	z, err := gzip.NewReader(f)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out := map[string]string{}
 	r := tar.NewReader(z)
 	for {
@@ -252,13 +267,16 @@ func files(t *testing.T, path string) map[string]string {
 		if errors.Is(err, io.EOF) {
 			return out
 		}
+
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := io.ReadAll(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_, name, _ := strings.Cut(h.Name, "/")
 		out[name] = string(text)
 	}
@@ -281,10 +299,12 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 	} {
 		a := fakeCluster(t)
 		tc.prepare(a)
+
 		path, err := call(t, a, "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"), "--errorlog", "--timeout", "30s")
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+
 		all := files(t, path)
 		for file, text := range all {
 			for _, bad := range tc.forbidden {
@@ -293,6 +313,7 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 				}
 			}
 		}
+
 		for _, want := range []string{
 			"README.txt", "errors.txt", "history.txt", "dashboard.html", "events.txt", "status.json", "versions.json",
 			"checks.json", "cluster/nodes.txt",
@@ -303,27 +324,34 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 				t.Errorf("%s: %s is missing", name, want)
 			}
 		}
+
 		if options := all["operator/mssql-system/settings.yaml"]; !strings.Contains(options, manifests.SettingsName) ||
 			strings.Contains(options, "grafana_dashboard") {
 			t.Errorf("%s: the options of the installation are missing, or have the dashboards", name)
 		}
+
 		if declared := all["resources/sqlserverdatabases.yaml"]; !strings.Contains(declared, "orders") ||
 			strings.Contains(declared, "invoices") {
 			t.Errorf("%s: the declared databases are %q", name, declared)
 		}
+
 		if !strings.Contains(all["events.txt"], "orders is on sales-1") {
 			t.Errorf("%s: an event about a declared database is missing", name)
 		}
+
 		if name == "without it" && !strings.Contains(all["errors.txt"], "logs/POD/mssql.log has the same lines") {
 			t.Errorf("nothing says where the error log is: %s", all["errors.txt"])
 		}
+
 		if strings.Contains(all["events.txt"], "somebody else") {
 			t.Errorf("%s: events of others are in it", name)
 		}
+
 		if !strings.Contains(all["resources/pods.yaml"], "Developer") ||
 			!strings.Contains(all["logs/sales-0/mssql.log"], "Recovery is complete.") {
 			t.Errorf("%s: too much was taken out", name)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -332,10 +360,12 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 
 func TestReport_TellsKeysAndSizesOfSecretsButNotTheirContents(t *testing.T) {
 	t.Parallel()
+
 	path, err := call(t, fakeCluster(t), "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := files(t, path)["resources/secrets.txt"]
 	if !strings.Contains(text, "sales-sa") || !strings.Contains(text, "SA_PASSWORD  17 bytes") {
 		t.Errorf("got %q", text)
@@ -344,6 +374,7 @@ func TestReport_TellsKeysAndSizesOfSecretsButNotTheirContents(t *testing.T) {
 
 func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 	t.Parallel()
+
 	a := fakeCluster(t)
 	for _, r := range []string{
 		"pods/log", "events", "nodes", "storageclasses", "secrets", "configmaps", "leases", "persistentvolumeclaims",
@@ -351,10 +382,12 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 		a.Forbid("list", r)
 		a.Forbid("get", r)
 	}
+
 	path, err := call(t, a, "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all := files(t, path)
 	for _, want := range []string{
 		"log of sales-0/mssql:",
@@ -369,12 +402,15 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 			t.Errorf("%q is not in errors.txt:\n%s", want, all["errors.txt"])
 		}
 	}
+
 	if !strings.Contains(all["README.txt"], "errors.txt lists them with the reason") {
 		t.Error("the README does not name errors.txt")
 	}
+
 	a = fakeCluster(t)
 	a.Forbid("get", "sqlserveravailabilitygroups")
 	a.Forbid("get", "sqlserverinstances")
+
 	if _, err := call(t, a, "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz")); err != nil {
 		t.Errorf("without the right to read the resource: %v", err)
 	}
@@ -382,15 +418,18 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 
 func TestReport_CanBeReadWithoutUs(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	path, err := call(t, fakeCluster(t), "sales", "-o", dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text, err := os.ReadFile(filepath.Join(path, "README.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"Report of prod/sales",
 		"phase Blocked: nobody answers",
@@ -405,19 +444,23 @@ func TestReport_CanBeReadWithoutUs(t *testing.T) {
 			t.Errorf("%q is not in the README:\n%s", want, text)
 		}
 	}
+
 	err = filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
+
 		info, err := d.Info()
 		if err == nil && p != dir && info.Mode().Perm()&0o077 != 0 {
 			t.Errorf("others may read %s", p)
 		}
+
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := call(t, fakeCluster(t), "sales", "-o", dir, "-f", "x"); exit.Of(err) != exit.Usage {
 		t.Errorf("-o and -f: %v", err)
 	}
@@ -425,10 +468,12 @@ func TestReport_CanBeReadWithoutUs(t *testing.T) {
 
 func TestReport_OfNothingIsNotFound(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	if _, err := call(t, fakeCluster(t), "other", "-f", filepath.Join(dir, "r.tar.gz")); exit.Of(err) != exit.NotFound {
 		t.Errorf("%v", err)
 	}
+
 	if left, _ := os.ReadDir(dir); len(left) > 0 {
 		t.Errorf("something was written: %v", left)
 	}
@@ -439,6 +484,7 @@ func TestArchive_NamesFromTheClusterStayInside(t *testing.T) {
 	a := newArchive("r", &Redactor{}, metav1.Now().Time)
 	a.Add("logs/../../../etc/passwd", "", []byte("x"))
 	a.Add(`logs\..\x`, "", []byte("x"))
+
 	for _, p := range a.Paths() {
 		if slices.Contains(strings.Split(p, "/"), "..") || strings.Contains(p, `\`) {
 			t.Errorf("%q leads out", p)

@@ -33,11 +33,13 @@ func (g *gatherer) managers(ctx context.Context) {
 		g.archive.Fail("instance managers", err)
 		return
 	}
+
 	for replica, a := range cluster.AskManagers(ctx, asker, g.namespace, g.facts.replicas()) {
 		if a.Err != nil {
 			g.archive.Fail("instance manager of "+replica, a.Err)
 			continue
 		}
+
 		g.addJSON("managers/"+replica+".json", "the report of the instance manager of "+replica, a.Report)
 	}
 }
@@ -48,9 +50,11 @@ func (g *gatherer) servers(ctx context.Context) {
 	if g.o.ErrorLog {
 		g.errorLogs(ctx)
 	}
+
 	if g.facts.group == nil {
 		return
 	}
+
 	system := wiring.New(wiring.Options{
 		Client:   g.client,
 		Reader:   g.client,
@@ -60,28 +64,34 @@ func (g *gatherer) servers(ctx context.Context) {
 	})
 	defer system.Close()
 	system.Observer.Timeout = patience
+
 	key := ag.Key{Namespace: g.namespace, Name: g.o.Name}
 	r, err := system.Look(ctx, key, g.o.Factory.Clock())
 	if err != nil {
 		g.archive.Fail("reading the state of the servers", err)
 		return
 	}
+
 	g.decision(r)
+
 	var wg sync.WaitGroup
 	for _, replica := range r.Snapshot.Replicas {
 		if replica.Local.Reach != ag.ReachOK {
 			g.archive.Fail("server of "+replica.Name,
 				fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
 		}
+
 		if replica.Pod.IP == "" {
 			continue
 		}
+
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
 			g.queries(ctx, system, key, r.Policy.Group, replica)
 		})
 	}
+
 	wg.Wait()
 }
 
@@ -89,6 +99,7 @@ func orUnknown(e *ag.Error) error {
 	if e == nil {
 		return fmt.Errorf("no response")
 	}
+
 	return e
 }
 
@@ -102,15 +113,18 @@ func (g *gatherer) decision(r agops.Report) {
 			Policy    ag.Policy    `json:"policy"`
 			Memory    ag.Memory    `json:"memory"`
 		}{Snapshot: r.Snapshot, Authority: r.Authority, NoProof: r.NoProof, Policy: r.Policy, Memory: r.Memory})
+
 	if !r.Memory.Initialized {
 		return
 	}
+
 	verdict := decide.Explain(r.Decision) + decide.ExplainReadiness(r.Decision)
 	g.mu.Lock()
 	g.verdict = verdict
 	g.mu.Unlock()
 	g.archive.Add("decision/decision.txt", "the current decision of the rules, and which replica they would promote",
 		[]byte(verdict))
+
 	text, err := scenario.Format(scenario.Captured{
 		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.o.Name, humanize.RFC3339(r.Now)),
 		Input: decide.Input{
@@ -126,6 +140,7 @@ func (g *gatherer) decision(r agops.Report) {
 		g.archive.Fail("decision/scenario.txt", err)
 		return
 	}
+
 	g.archive.Add("decision/scenario.txt", "the same as a test case of the rules", text)
 }
 
@@ -136,7 +151,9 @@ func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, gr
 		g.archive.Fail("queries to "+replica.Name, err)
 		return
 	}
+
 	defer func() { _ = conn.Close() }()
+
 	var b strings.Builder
 	for _, q := range []struct{ title, batch string }{
 		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(group)},
@@ -144,15 +161,18 @@ func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, gr
 		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
 		fmt.Fprintf(&b, "== %s\n", q.title)
+
 		results, err := conn.Query(ctx, q.batch)
 		for _, r := range results {
 			writeResult(&b, r)
 		}
+
 		if err != nil {
 			g.archive.Fail("query "+q.title+" on "+replica.Name, err)
 			break
 		}
 	}
+
 	g.archive.Add("queries/"+replica.Name+".txt",
 		"what the server of "+replica.Name+" reports about itself and the group", []byte(b.String()))
 }
@@ -162,7 +182,9 @@ func writeResult(b *strings.Builder, r mssql.Result) {
 	if len(r.Columns) == 0 {
 		return
 	}
+
 	fmt.Fprintf(b, "-- %s: %d rows\n", strings.Join(r.Columns, ", "), len(r.Rows))
+
 	for _, row := range r.Rows {
 		texts := make([]string, len(row))
 		for i, v := range row {
@@ -177,8 +199,10 @@ func writeResult(b *strings.Builder, r mssql.Result) {
 				texts[i] = fmt.Sprint(x)
 			}
 		}
+
 		b.WriteString(strings.Join(texts, " | ") + "\n")
 	}
+
 	b.WriteString("\n")
 }
 
@@ -189,6 +213,7 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 		g.archive.Fail("error logs", fmt.Errorf("the resource could not be read, so the password of sa is unknown"))
 		return
 	}
+
 	name, key := spec.SAPasswordSecret(g.o.Name)
 	var secret corev1.Secret
 	if err := g.client.Get(ctx, types.NamespacedName{Namespace: g.namespace, Name: name}, &secret); err != nil {
@@ -196,24 +221,30 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 			"%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started",
 			err, v1alpha1.ContainerName,
 		))
+
 		return
 	}
+
 	password := textfile.SharedPassword(secret.Data[key])
 	g.archive.redact.Learn([]byte(password))
+
 	port := spec.Port
 	if port == 0 {
 		port = v1alpha1.PortTDS
 	}
+
 	var wg sync.WaitGroup
 	for _, replica := range g.facts.replicas() {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
+
 			if err := g.errorLog(ctx, replica, port, password); err != nil {
 				g.archive.Fail("error log of "+replica, err)
 			}
 		})
 	}
+
 	wg.Wait()
 }
 
@@ -222,8 +253,10 @@ func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, pas
 	if err != nil {
 		return err
 	}
+
 	defer t.Close()
 	d := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: patience}
+
 	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
 		User:     "sa",
 		Password: func(context.Context) (string, error) { return password, nil },
@@ -231,12 +264,15 @@ func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, pas
 	if err != nil {
 		return fmt.Errorf("log in as sa: %w", err)
 	}
+
 	defer func() { _ = conn.Close() }()
+
 	for archive, file := range []string{"ERRORLOG", "ERRORLOG.1"} {
 		results, err := conn.Query(ctx, tsql.ErrorLog(archive))
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
+
 		var b strings.Builder
 		for _, r := range results {
 			for _, row := range r.All() {
@@ -249,7 +285,9 @@ func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, pas
 				)
 			}
 		}
+
 		g.archive.Add("errorlog/"+replica+"/"+file, "", []byte(b.String()))
 	}
+
 	return nil
 }

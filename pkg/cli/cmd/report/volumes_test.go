@@ -11,6 +11,7 @@ import (
 
 func TestReport_HasTheEventsOfEveryVolume(t *testing.T) {
 	t.Parallel()
+
 	a := fakeCluster(t)
 	wanted := map[string]bool{
 		"data-sales-0":   true,
@@ -28,10 +29,12 @@ func TestReport_HasTheEventsOfEveryVolume(t *testing.T) {
 			InvolvedObject: corev1.ObjectReference{Kind: "PersistentVolumeClaim", Name: claim},
 		})
 	}
+
 	path := filepath.Join(t.TempDir(), "report.tar.gz")
 	if _, err := call(t, a, "sales", "-f", path); err != nil {
 		t.Fatal(err)
 	}
+
 	events := files(t, path)["events.txt"]
 	for claim, want := range wanted {
 		if strings.Contains(events, "no room for "+claim) != want {

@@ -27,6 +27,7 @@ func (c claim) className() string {
 	if c.class == nil {
 		return ""
 	}
+
 	return *c.class
 }
 
@@ -39,6 +40,7 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 	}); err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
+
 	for _, s := range shown(o.Group, o.Instance, v.Kind) {
 		c := claim{requested: v.Size, class: v.StorageClassName}
 		capacity := resource.Quantity{}
@@ -51,16 +53,20 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 		} else if q, err := resource.ParseQuantity(s.Requested); err == nil {
 			c.requested, capacity = q, s.capacity()
 		}
+
 		// An expansion that has not finished can be lowered.
 		c.has = c.requested
 		if !capacity.IsZero() && capacity.Cmp(c.has) < 0 {
 			c.has = capacity
 		}
+
 		all = append(all, c)
 	}
+
 	if len(all) == 0 {
 		all = append(all, claim{requested: v.Size, has: v.Size, class: v.StorageClassName})
 	}
+
 	return all, nil
 }
 
@@ -89,22 +95,26 @@ func shown(
 		} else if kind == v1alpha1.VolumeData && data != nil {
 			s.VolumeStatus = *data
 		}
+
 		all = append(all, s)
 	}
 	if i != nil {
 		add(i.ReplicaName(), i.Status.Volume, i.Status.Volumes)
 		return all
 	}
+
 	for _, name := range g.ReplicaNames() {
 		if !slices.ContainsFunc(g.VolumesOf(name), func(v v1alpha1.Volume) bool { return v.Kind == kind }) {
 			continue
 		}
+
 		if s := change.StatusOf(g, name); s != nil {
 			add(name, s.Volume, s.Volumes)
 		} else {
 			add(name, nil, nil)
 		}
 	}
+
 	return all
 }
 
@@ -119,25 +129,31 @@ func (o *Options) expansions(
 		if w.Size == nil {
 			continue
 		}
+
 		for _, s := range shown(g, i, w.Kind) {
 			volume := "volume of " + s.replica
 			name := s.replica
 			if w.Kind != v1alpha1.VolumeData {
 				volume, name = string(w.Kind)+" "+volume, w.Kind.ClaimName(s.replica)
 			}
+
 			if has := s.capacity(); has.Cmp(*w.Size) >= 0 {
 				done = append(done, volume+" expanded to "+s.Capacity)
 				continue
 			}
+
 			text := cmp.Or(s.Message, "waiting to be expanded")
 			if waiting[text] == nil {
 				texts = append(texts, text)
 			}
+
 			waiting[text] = append(waiting[text], name)
 		}
 	}
+
 	for at, text := range texts {
 		texts[at] = strings.Join(waiting[text], ", ") + ": " + text
 	}
+
 	return done, strings.Join(texts, "; ")
 }

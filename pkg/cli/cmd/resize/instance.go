@@ -19,25 +19,32 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	if err := o.refuseMissing(&i.Spec.ServerSpec); err != nil {
 		return err
 	}
+
 	window, err := o.windowLine(i)
 	if err != nil {
 		return err
 	}
+
 	want := i.DeepCopy()
 	o.apply(&want.Spec.ServerSpec)
+
 	rolls := resourcesDiffer(&i.Spec.ServerSpec, &want.Spec.ServerSpec)
 	grows := o.storageDiffers(&i.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.instanceReached(i) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
+
 			return o.followInstance(ctx, r)
 		}
+
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
 		r.Result = change.ResultAlreadySo
 		r.Message = "no change needed"
+
 		return nil
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.wish()),
 		Level: change.Outage,
@@ -48,23 +55,29 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
+
 	if rolls {
 		if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
 			return err
 		}
+
 		o.memoryLine(p, &want.Spec.ServerSpec)
 		editionLine(p, &want.Spec.ServerSpec, i.Status.Version)
 		p.Add("effect", "the pod is replaced: the server is down until it has restarted")
 	}
+
 	if window != "" {
 		p.Add("waits", "%s", window)
 	}
+
 	if err := o.PlanServerSpec(p, o.apply); err != nil {
 		return err
 	}
+
 	if applied, err := o.write(ctx, r, p); !applied {
 		return err
 	}
+
 	return o.followInstance(ctx, r)
 }
 
@@ -73,10 +86,13 @@ func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
 	if _, pending := o.expansions(nil, i); i.Status.ObservedGeneration != i.Generation || pending != "" {
 		return false
 	}
+
 	if o.cpu == nil && o.memory == nil {
 		return true
 	}
+
 	c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange)
+
 	return c != nil &&
 		c.Status == metav1.ConditionFalse &&
 		c.ObservedGeneration == i.Generation &&
@@ -87,11 +103,13 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
+
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		if i.Status.ObservedGeneration != i.Generation {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		_, pending := o.expansions(nil, i)
 		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil &&
 			pending != "" {
@@ -99,26 +117,31 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 				return false, err
 			}
 		}
+
 		switch c := scheduled(i, pending != ""); {
 		case c != nil && !o.instanceReached(i):
 			t.Warn("%s", c.Message)
 			r.Result = change.ResultRunning
 			r.Reason = c.Reason
 			r.Message = c.Message
+
 			return true, nil
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		case o.instanceReached(i):
 			t.Done("%s resized: %s", i.Name, o.wish())
 			r.Result = change.ResultDone
+
 			return true, nil
 		case pending != "":
 			t.Step("%s", pending)
 		case i.Status.Reason != "":
 			t.Step("%s", i.Status.Reason)
 		}
+
 		return false, nil
 	})
 }

@@ -33,25 +33,32 @@ func (o *Options) judge(
 			return nil, err
 		}
 	}
+
 	if rolls {
 		editionLine(p, &want.Spec.ServerSpec, g.Status.Version)
+
 		if err := o.judgeRolling(ctx, p, want); err != nil {
 			return nil, err
 		}
 	}
+
 	p.Detail("after", "the operator continues without this command")
+
 	return p, o.PlanServerSpec(p, o.apply)
 }
 
 // expandable asks the StorageClass. A user who may not read it gets the answer from the operator.
 func (o *Options) expandable(ctx context.Context, name *string) (text string, checked bool, err error) {
 	var classes []storagev1.StorageClass
+
 	if name != nil && *name == "" {
 		return "", false, exit.Errorf(exit.Refused, "",
 			"cannot resize: the PVCs have no StorageClass that can expand them")
 	}
+
 	if name != nil {
 		var class storagev1.StorageClass
+
 		err := o.Client.Get(ctx, client.ObjectKey{Name: *name}, &class)
 		switch {
 		case apierrors.IsNotFound(err):
@@ -63,6 +70,7 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 		case err != nil:
 			return "", false, fmt.Errorf("read StorageClass %s: %w", *name, err)
 		}
+
 		classes = append(classes, class)
 	} else {
 		// The claims have the class that was the default when they were made; the operator knows which.
@@ -70,15 +78,18 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 		if err := o.Client.List(ctx, &list); err != nil {
 			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it", false, nil //nolint:nilerr // a courtesy
 		}
+
 		for _, c := range list.Items {
 			if c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" {
 				classes = append(classes, c)
 			}
 		}
 	}
+
 	if len(classes) == 0 {
 		return "the operator checks whether the StorageClass of the PVCs allows expansion", false, nil
 	}
+
 	class := classes[0]
 	if class.AllowVolumeExpansion == nil || !*class.AllowVolumeExpansion {
 		return "", false, exit.Errorf(exit.Refused,
@@ -86,6 +97,7 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 				o.Factory.Program().Kubectl(`patch storageclass %s -p '{"allowVolumeExpansion":true}'`, class.Name),
 			"cannot resize: StorageClass %s does not set allowVolumeExpansion", class.Name)
 	}
+
 	return "StorageClass " + class.Name + " allows expansion", true, nil
 }
 
@@ -95,8 +107,10 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 		p.Add("effect", "the servers start with these resources")
 		return nil
 	}
+
 	primary := g.Status.PrimaryReplica
 	o.memoryLine(p, &want.Spec.ServerSpec)
+
 	switch {
 	case change.DataReplicas(g) == 1:
 		p.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
@@ -115,8 +129,10 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 	default:
 		o.AddMove(ctx, p, false)
 	}
+
 	p.Add("order", "%s", change.OrderText(g))
 	change.AddFailoverGap(p, g, change.Order(g))
+
 	for _, name := range change.Order(g) {
 		w := change.Judge(g, name)
 		if text := w.Describe(); text != "" && !w.Primary {
@@ -124,11 +140,13 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 			break
 		}
 	}
+
 	for _, s := range g.Status.ReplicaStatuses {
 		if s.Fenced {
 			p.Add("waits", "%s is fenced: the others are replaced after you unfence it", s.Name)
 		}
 	}
+
 	return nil
 }
 
@@ -137,11 +155,14 @@ func (o *Options) memoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
 	if o.memory == nil {
 		return
 	}
+
 	if fixed, ok := want.MSSQLConf["memory.memorylimitmb"]; ok {
 		p.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change",
 			o.memory.String(), fixed)
+
 		return
 	}
+
 	p.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), want.MemoryLimitMB())
 }
 
@@ -159,16 +180,20 @@ func (o *Options) wish() string {
 		if w.Size != nil {
 			parts = append(parts, w.Kind.SizeFlag()+" "+w.Size.String())
 		}
+
 		if w.MaxSize != nil {
 			parts = append(parts, w.Kind.MaxSizeFlag()+" "+w.MaxSize.String())
 		}
 	}
+
 	if o.cpu != nil {
 		parts = append(parts, "cpu "+o.cpu.String())
 	}
+
 	if o.memory != nil {
 		parts = append(parts, "memory "+o.memory.String())
 	}
+
 	return strings.Join(parts, ", ")
 }
 
@@ -178,27 +203,33 @@ func (o *Options) patch(was *v1alpha1.ServerSpec) map[string]any {
 	if len(o.volumes) > 0 {
 		spec["storage"] = o.storagePatch()
 	}
+
 	requests := map[string]any{}
 	limits := map[string]any{}
 	if o.memory != nil {
 		requests["memory"], limits["memory"] = o.memory.String(), o.memory.String()
 	}
+
 	if o.cpu != nil {
 		requests["cpu"] = o.cpu.String()
 		if _, limited := was.Resources.Limits["cpu"]; limited {
 			limits["cpu"] = o.cpu.String()
 		}
 	}
+
 	resources := map[string]any{}
 	if len(requests) > 0 {
 		resources["requests"] = requests
 	}
+
 	if len(limits) > 0 {
 		resources["limits"] = limits
 	}
+
 	if len(resources) > 0 {
 		spec["resources"] = resources
 	}
+
 	return map[string]any{"spec": spec}
 }
 
@@ -207,5 +238,6 @@ func (o *Options) patchText(was *v1alpha1.ServerSpec) string {
 	if err != nil { // maps of strings always marshal
 		return ""
 	}
+
 	return string(b)
 }

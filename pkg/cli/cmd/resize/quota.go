@@ -19,6 +19,7 @@ func addDemand(demand change.Demand, claims []claim, size resource.Quantity) (gr
 			demand.AddStorage(more, c.className())
 		}
 	}
+
 	return grows
 }
 
@@ -29,6 +30,7 @@ func (o *Options) judgeQuota(ctx context.Context, p *change.Plan, demand change.
 	if s == nil {
 		return err
 	}
+
 	return exit.Errorf(exit.Refused,
 		fmt.Sprintf("ask for less, or have %s of that quota raised to %s", s.Name, &s.Total),
 		"cannot resize: the volumes need %s more, and ResourceQuota %s allows %s, of which %s are used",

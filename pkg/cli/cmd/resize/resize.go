@@ -62,6 +62,7 @@ switchover, the old primary last. SQL Server's own memory limit follows that of 
 	o.Volumes.AddForResize(fl)
 	fl.StringVar(&o.CPU, "cpu", "", "CPU request of each server; an existing CPU limit is changed too")
 	fl.StringVar(&o.Memory, "memory", "", "Memory request and limit of each server, at least 2000Mi")
+
 	return cmd
 }
 
@@ -74,52 +75,66 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.parse(); err != nil {
 		return err
 	}
+
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	if o.Instance != nil {
 		return o.instance(ctx, r)
 	}
+
 	if err := o.refuseMissing(&o.Group.Spec.ServerSpec); err != nil {
 		return err
 	}
+
 	r.From, r.Order = o.Group.Status.PrimaryReplica, change.Order(o.Group)
 	want := o.Group.DeepCopy()
 	o.apply(&want.Spec.ServerSpec)
+
 	rolls := resourcesDiffer(&o.Group.Spec.ServerSpec, &want.Spec.ServerSpec)
 	grows := o.storageDiffers(&o.Group.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.reached(o.Group) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
+
 			return o.follow(ctx, r)
 		}
+
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
 		r.Result = change.ResultAlreadySo
 		r.Message = "no change needed"
+
 		return nil
 	}
+
 	p, err := o.judge(ctx, want, rolls, grows)
 	if err != nil {
 		return err
 	}
+
 	if !rolls {
 		r.Order = nil
 	} else if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
 		return err
 	}
+
 	if applied, err := o.write(ctx, r, p); !applied {
 		return err
 	}
+
 	return o.follow(ctx, r)
 }
 
 // write applies the plan to the spec of a group or an instance.
 func (o *Options) write(ctx context.Context, r *change.Result, p *change.Plan) (applied bool, err error) {
 	r.Plan, r.Request = p.Lines, o.patch(o.ServerSpec())
+
 	return o.Apply(r, p, o.patchText(o.ServerSpec()), func() error {
 		return o.PatchServer(ctx, "resize", func(s server.View) error {
 			o.apply(s.ServerSpec())
@@ -133,6 +148,7 @@ func (o *Options) parse() (err error) {
 	if o.volumes, err = o.Volumes.Parse(); err != nil {
 		return err
 	}
+
 	for _, x := range []struct {
 		flag, text string
 		to         **resource.Quantity
@@ -140,20 +156,25 @@ func (o *Options) parse() (err error) {
 		if x.text == "" {
 			continue
 		}
+
 		q, err := resource.ParseQuantity(x.text)
 		if err != nil || q.Sign() <= 0 {
 			return exit.Errorf(exit.Usage, "write it as --memory 8Gi or --cpu 2",
 				"--%s must be a quantity above zero, got %q", x.flag, x.text)
 		}
+
 		*x.to = &q
 	}
+
 	if len(o.volumes) == 0 && o.cpu == nil && o.memory == nil {
 		return exit.Errorf(exit.Usage, "use --storage, --cpu or --memory", "nothing to change")
 	}
+
 	if o.memory != nil && o.memory.Cmp(minMemory()) < 0 {
 		return exit.Errorf(exit.Refused, "use at least --memory 2000Mi",
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", o.Memory)
 	}
+
 	return nil
 }
 
@@ -165,10 +186,12 @@ func (o *Options) apply(spec *v1alpha1.ServerSpec) {
 	for _, w := range o.volumes {
 		applyVolume(&spec.Storage, w)
 	}
+
 	set := func(list *corev1.ResourceList, name corev1.ResourceName, q resource.Quantity) {
 		if *list == nil {
 			*list = corev1.ResourceList{}
 		}
+
 		(*list)[name] = q
 	}
 	res := &spec.Resources
@@ -176,8 +199,10 @@ func (o *Options) apply(spec *v1alpha1.ServerSpec) {
 		set(&res.Requests, corev1.ResourceMemory, *o.memory)
 		set(&res.Limits, corev1.ResourceMemory, *o.memory)
 	}
+
 	if o.cpu != nil {
 		set(&res.Requests, corev1.ResourceCPU, *o.cpu)
+
 		if _, limited := res.Limits[corev1.ResourceCPU]; limited {
 			set(&res.Limits, corev1.ResourceCPU, *o.cpu)
 		}
@@ -196,6 +221,7 @@ func equal(a, b corev1.ResourceList) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -205,21 +231,26 @@ func (o *Options) reached(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if g.Status.ObservedGeneration != g.Generation {
 		return false
 	}
+
 	if _, pending := o.expansions(g, nil); pending != "" {
 		return false
 	}
+
 	if o.cpu == nil && o.memory == nil {
 		return true
 	}
+
 	c := change.Condition(g, v1alpha1.ConditionRollingChange)
 	if !change.RolledOut(c) || c.ObservedGeneration != g.Generation {
 		return false
 	}
+
 	for _, s := range g.Status.ReplicaStatuses {
 		if s.Outdated {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -228,27 +259,35 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if g.Status.ObservedGeneration != g.Generation {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		if err := o.growth(t, g); err != nil {
 			return false, err
 		}
+
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		}
+
 		if o.cpu != nil || o.memory != nil {
 			r.To = change.Rolling(t, g, r.Order, r.From)
 		}
+
 		if !o.reached(g) {
 			return false, nil
 		}
+
 		t.Done("%s resized: %s", o.Name, o.wish())
 		r.Result = change.ResultDone
+
 		return true, nil
 	})
 }
@@ -259,13 +298,17 @@ func (o *Options) growth(t *change.Trail, g *v1alpha1.SQLServerAvailabilityGroup
 	for _, text := range done {
 		t.Done("%s", text)
 	}
+
 	if pending == "" {
 		return nil
 	}
+
 	if err := o.unsupported(change.Condition(g, v1alpha1.ConditionStorageResizing), g.Generation); err != nil {
 		return err
 	}
+
 	t.Step("%s", pending) // one step for all: what is repeated unchanged is not printed again
+
 	return nil
 }
 
@@ -274,6 +317,7 @@ func (o *Options) unsupported(c metav1.Condition, generation int64) error {
 	if c.Reason != v1alpha1.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
 		return nil
 	}
+
 	return exit.Errorf(exit.Refused,
 		fmt.Sprintf("%s explain %s", o.Factory.Name(), v1alpha1.ReasonExpansionUnsupported),
 		"cannot resize: %s. The spec has the new size, and the operator continues when the cause is gone", c.Message)

@@ -20,6 +20,7 @@ func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Vo
 			return v, true
 		}
 	}
+
 	return v1alpha1.Volume{}, false
 }
 
@@ -37,6 +38,7 @@ func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
 	case w.MaxSize != nil:
 		spec.Growth = &v1alpha1.GrowthSpec{MaxSize: w.MaxSize}
 	}
+
 	if w.Size != nil {
 		*size = *w.Size
 	}
@@ -51,20 +53,26 @@ func (o *Options) storagePatch() map[string]any {
 		if w.MaxSize != nil {
 			fields["maxSize"] = w.MaxSize.String()
 		}
+
 		if w.Kind != v1alpha1.VolumeData {
 			if w.Size != nil {
 				fields["size"] = w.Size.String()
 			}
+
 			others[string(w.Kind)], storage["volumes"] = fields, others
+
 			continue
 		}
+
 		if w.Size != nil {
 			storage["dataVolumeSize"] = w.Size.String()
 		}
+
 		if len(fields) > 0 {
 			storage["growth"] = fields
 		}
 	}
+
 	return storage
 }
 
@@ -78,6 +86,7 @@ func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
 	return slices.ContainsFunc(o.volumes, func(w volumeflags.Wish) bool {
 		v, _ := volumeOf(&spec.Storage, w.Kind)
 		size, limit := changes(w, v)
+
 		return size || limit
 	})
 }
@@ -88,58 +97,73 @@ func (o *Options) refuseMissing(spec *v1alpha1.ServerSpec) error {
 		if _, has := volumeOf(&spec.Storage, w.Kind); has {
 			continue
 		}
+
 		hint := "those files are on the data volume: use --storage"
 		if w.Kind != v1alpha1.VolumeLog {
 			hint += fmt.Sprintf(", or add spec.storage.volumes.%s, which restarts the servers", w.Kind)
 		}
+
 		return exit.Errorf(exit.Refused, hint, "%s has no %s volume", o.Name, w.Kind)
 	}
+
 	return nil
 }
 
 // judgeStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
 func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
 	want := spec.Storage.DeepCopy()
+
 	more := change.Demand{}
 	grows := false
 	for _, w := range o.volumes {
 		was, _ := volumeOf(&spec.Storage, w.Kind)
 		applyVolume(want, w)
+
 		now, _ := volumeOf(want, w.Kind)
 		if err := volumeflags.CheckLimit(exit.Refused, now); err != nil {
 			return err
 		}
+
 		size, limit := changes(w, was)
 		if !size && !limit {
 			continue
 		}
+
 		claims, err := o.claims(ctx, was)
 		if err != nil {
 			return err
 		}
+
 		whose := fmt.Sprintf("the %s volume%s", w.Kind, suffix)
 		if size {
 			if err := o.judgeSize(p, whose, claims, now.Size); err != nil {
 				return err
 			}
 		}
+
 		if limit {
 			addGrowth(p, whose, claims, now)
 		}
+
 		if !limit && !slices.ContainsFunc(claims, func(c claim) bool { return c.requested.Cmp(now.Size) < 0 }) {
 			continue
 		}
+
 		if err := o.judgeClasses(ctx, p, claims); err != nil {
 			return err
 		}
+
 		grows = addDemand(more, claims, now.Size) || grows
 	}
+
 	if !grows {
 		return nil
 	}
+
 	p.Add("effect",
 		"no downtime if the CSI driver expands volumes online; otherwise pods are restarted one at a time; "+
 			"if the driver rejects the request, its error is shown")
+
 	return o.judgeQuota(ctx, p, more)
 }
 
@@ -148,8 +172,10 @@ func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) 
 	if has := smallest(claims); has.Cmp(*v.MaxSize) >= 0 {
 		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
 			whose, &has, v.MaxSize)
+
 		return
 	}
+
 	p.Add("growth", "%s is expanded automatically up to %s", whose, v.MaxSize)
 }
 
@@ -174,6 +200,7 @@ func (o *Options) judgeSize(p *change.Plan, whose string, claims []claim, size r
 	default:
 		p.Add("storage", "%s grows from %s to %s; it cannot shrink later", whose, &has, &size)
 	}
+
 	return nil
 }
 
@@ -183,14 +210,18 @@ func (o *Options) judgeClasses(ctx context.Context, p *change.Plan, claims []cla
 		if seen[c.className()] {
 			continue
 		}
+
 		seen[c.className()] = true
+
 		expansion, checked, err := o.expandable(ctx, c.class)
 		if err != nil {
 			return err
 		}
+
 		if !slices.ContainsFunc(p.Lines, func(l change.Line) bool { return l.Text == expansion }) {
 			p.DetailIf(checked, "checks", "%s", expansion)
 		}
 	}
+
 	return nil
 }

@@ -16,6 +16,7 @@ func (o *Options) windowLine(i *v1alpha1.SQLServerInstance) (string, error) {
 	if spec == nil {
 		return "", nil
 	}
+
 	restart := o.Command("restart", i.Name)
 	all, err := cron.ParseWindows(spec.Schedule, i.Spec.Timezone, spec.Duration())
 	switch now := o.Now().Time; {
@@ -43,5 +44,6 @@ func scheduled(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition 
 			return c
 		}
 	}
+
 	return nil
 }

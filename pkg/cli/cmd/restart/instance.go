@@ -19,6 +19,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.NotFound, "leave out the second argument",
 			"%s is an instance, and its only server is %s", i.Name, i.ReplicaName())
 	}
+
 	r.Order = []string{i.ReplicaName()}
 	id := ""
 	if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil &&
@@ -29,6 +30,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		i.Status.LastRequest.Result == v1alpha1.RequestRunning {
 		id = q.ID
 	}
+
 	if id == "" {
 		if err := o.Intend(ctx, running.Change{
 			Kind:      running.Restart,
@@ -38,26 +40,33 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		}); err != nil {
 			return err
 		}
+
 		p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s", i.Namespace, i.Name), Level: change.Outage, Word: i.Name}
 		p.Add("effect", "the server is down until it has restarted: there is no other replica")
 		o.addUpgrade(p, i.Status.Version, i.Status.Image, i.Status.Backup)
+
 		q, err := o.place(ctx, r, p)
 		if err != nil || q == nil {
 			return err
 		}
+
 		id = q.ID
 	}
+
 	r.RequestID = id
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
+
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		a := i.Status.LastRequest
 		if a == nil || a.ID != id {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		r.Result = a.Result
+
 		r.Reason = a.Reason
 		r.Message = a.Message
 		switch {
@@ -70,7 +79,9 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
+
 		t.Step("%s", instanceStep(i))
+
 		return false, o.pulls(ctx, t, "sqlserverinstance", i)
 	})
 }
@@ -81,5 +92,6 @@ func instanceStep(i *v1alpha1.SQLServerInstance) string {
 		c.Reason == v1alpha1.ReasonRolloutWaits {
 		return c.Message
 	}
+
 	return i.Status.Reason
 }

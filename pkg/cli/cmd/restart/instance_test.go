@@ -10,11 +10,13 @@ import (
 
 func TestInstanceStep_NamesWhatTheRestartWaitsFor(t *testing.T) {
 	t.Parallel()
+
 	for reason, want := range map[string]string{
 		v1alpha1.ReasonRolloutWaits:      "its volume is being deleted",
 		v1alpha1.ReasonRolloutInProgress: "starting",
 	} {
 		i := &v1alpha1.SQLServerInstance{}
+
 		i.Status.Reason = "starting"
 		i.Status.Conditions = []metav1.Condition{{
 			Type:    v1alpha1.ConditionRollingChange,

@@ -23,5 +23,6 @@ func (o *Options) pulls(ctx context.Context, t *change.Trail, kind string, resou
 		t.Warn("%s", failure.Retrying())
 	case imagepull.Fine:
 	}
+
 	return nil
 }

@@ -59,10 +59,12 @@ continues if this command, or the operator itself, is interrupted.`,
 						"the name of the replica is empty")
 				}
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
 	o.AddTo(cmd, 15*time.Minute)
+
 	return cmd
 }
 
@@ -75,35 +77,44 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	if o.Instance != nil {
 		return o.instance(ctx, r)
 	}
+
 	if o.Target != "" {
 		if err := o.Replica(o.Target); err != nil {
 			return err
 		}
 	}
+
 	r.From, r.Order = o.Group.Status.PrimaryReplica, o.order()
+
 	pending, err := o.Attach(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
 	})
 	if err != nil {
 		return err
 	}
+
 	if pending == nil {
 		p, err := o.judge(ctx)
 		if err != nil {
 			return err
 		}
+
 		if pending, err = o.place(ctx, r, p); err != nil || pending == nil {
 			return err
 		}
 	}
+
 	r.RequestID = pending.ID
 	r.Request = pending
+
 	return o.follow(ctx, r, pending.ID)
 }
 
@@ -112,6 +123,7 @@ func (o *Options) order() []string {
 	if o.Target != "" {
 		return []string{o.Target}
 	}
+
 	return change.Order(o.Group)
 }
 
@@ -128,6 +140,7 @@ func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (
 		})
 		q.AllowDataLoss = losesFiles
 		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
+
 		return q
 	}, func(q v1alpha1.Request) error { return o.Place(ctx, q) })
 }
@@ -138,15 +151,19 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	if err := o.refuse(ctx); err != nil {
 		return nil, err
 	}
+
 	what := o.Target
 	level := change.Reversible
+
 	if what == "" {
 		what = "all replicas, one at a time"
 	}
+
 	p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s: %s", g.Namespace, g.Name, what), Level: level, Word: g.Name}
 	if o.Target == "" && len(o.order()) > 1 {
 		p.Add("order", "%s", change.OrderText(g))
 	}
+
 	moves := o.Target == "" || o.Target == g.Status.PrimaryReplica
 	switch {
 	case moves && change.DataReplicas(g) == 1:
@@ -158,12 +175,15 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	default:
 		p.Add("effect", "its readers are disconnected; writes continue")
 	}
+
 	change.AddFailoverGap(p, g, o.order())
+
 	if moves {
 		if err := o.addPrimaryUpgrade(p); err != nil {
 			return nil, err
 		}
 	}
+
 	stalled := map[string]bool{}
 	for _, name := range o.order() {
 		w := change.Judge(g, name)
@@ -173,7 +193,9 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 			p.Raise(change.Outage)
 		}
 	}
+
 	p.Add("after", "each replica catches up before the next one restarts; the operator continues without this command")
+
 	return p, nil
 }
 
@@ -184,24 +206,29 @@ func (o *Options) refuse(ctx context.Context) error {
 	if !g.Status.InitializationComplete {
 		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
 	}
+
 	for _, s := range g.Status.ReplicaStatuses {
 		if s.Fenced && (o.Target == "" || o.Target == s.Name) {
 			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, s.Name),
 				"cannot restart %s: it is fenced, and its SQL Server is kept stopped", s.Name)
 		}
 	}
+
 	intent := running.Change{Kind: running.Restart}
 	if o.Target != "" || change.DataReplicas(g) == 1 {
 		intent.Replicas = o.order()
 	}
+
 	if err := o.Intend(ctx, intent); err != nil {
 		return err
 	}
+
 	p := g.Status.PrimaryReplica
 	if o.Target == "" && p == "" {
 		return exit.Errorf(exit.Refused, status+"; you can restart a single replica by name",
 			"cannot restart all replicas: there is no primary")
 	}
+
 	if (o.Target == "" || o.Target == p) &&
 		p != "" &&
 		change.DataReplicas(g) > 1 &&
@@ -211,11 +238,13 @@ func (o *Options) refuse(ctx context.Context) error {
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot restart primary %s: no replica can take over without data loss: %s", p, refusals(g))
 	}
+
 	return nil
 }
 
 func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	const mostNamed = 3
+
 	var out []string
 	for _, d := range g.Status.OutsideDatabases {
 		// one that is still outside the group prevents no promotion
@@ -223,12 +252,14 @@ func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 			out = append(out, "database "+d.Name+" is still joining the group")
 		}
 	}
+
 	out = humanize.First(out, mostNamed)
 	for _, s := range g.Status.ReplicaStatuses {
 		if s.Name != g.Status.PrimaryReplica && s.FailoverRefusal != "" {
 			out = append(out, s.Name+": "+s.FailoverRefusal)
 		}
 	}
+
 	return strings.Join(out, "; ")
 }
 
@@ -237,28 +268,34 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		a := server.Of(g).Answer(id)
 		if a == nil {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		r.Result = a.Result
+
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result == v1alpha1.RequestRefused || a.Result == v1alpha1.RequestFailed {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s",
 				a.Message)
 		}
+
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
+
 		r.To = change.Rolling(t, g, r.Order, r.From)
 		if a.Result == v1alpha1.RequestDone && o.back(g) {
 			t.Done("%s restarted", strings.Join(r.Order, ", "))
 			return true, nil
 		}
+
 		return false, o.pulls(ctx, t, "sqlserveravailabilitygroup", g)
 	})
 }
@@ -270,5 +307,6 @@ func (o *Options) back(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return false
 		}
 	}
+
 	return o.Target != "" || change.RolledOut(change.Condition(g, v1alpha1.ConditionRollingChange))
 }

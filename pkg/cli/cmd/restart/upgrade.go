@@ -31,6 +31,7 @@ func (o *Options) addPrimaryUpgrade(p *change.Plan) error {
 		o.addUpgrade(p, g.Status.Version, g.Status.Image, g.Status.Backup)
 		return nil
 	}
+
 	if slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
 		return change.Upgraded(g, r.Name)
 	}) {
@@ -38,5 +39,6 @@ func (o *Options) addPrimaryUpgrade(p *change.Plan) error {
 			"cannot restart primary %s: a secondary has a newer major version, and a switchover to it cannot be undone",
 			primary)
 	}
+
 	return nil
 }

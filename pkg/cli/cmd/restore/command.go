@@ -62,7 +62,9 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
 			); err != nil {
 				return err
 			}
+
 			o.Name = args[0]
+
 			return o.Do(cmd.Context(), &change.Result{}, o.run)
 		},
 	}
@@ -85,5 +87,6 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
 	complete.Flag(cmd, "new-name")
 	complete.Flag(cmd, "backup")
 	complete.Backups(cmd, f)
+
 	return cmd
 }

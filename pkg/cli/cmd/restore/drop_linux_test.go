@@ -26,9 +26,11 @@ type servers struct {
 
 func newServers(t *testing.T) servers {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	s := servers{
 		world: newWorld(t, func(p *backup.RestorePlan) {
@@ -40,12 +42,14 @@ func newServers(t *testing.T) servers {
 	for i, pod := range []string{"demo-1", "demo-0"} {
 		s.Forward(pod, fmt.Sprint("127.0.0.1:", c.Nodes[i].Port))
 	}
+
 	name, key := new(v1alpha1.SQLServerAvailabilityGroup).Spec.SAPasswordSecret("demo")
 	s.Add(t, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
 		Data:       map[string][]byte{key: []byte(simserver.SAPassword)},
 	})
 	s.sql(0, tsql.RemoveDatabase("demo", "orders"))
+
 	if err := wait.PollUntilContextTimeout(
 		t.Context(),
 		10*time.Millisecond,
@@ -55,11 +59,13 @@ func newServers(t *testing.T) servers {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
 func (s servers) sql(i int, batch string) {
 	s.t.Helper()
+
 	if _, err := s.replicas[i].DB.ExecContext(s.t.Context(), batch); err != nil {
 		s.t.Fatal(err)
 	}
@@ -67,17 +73,20 @@ func (s servers) sql(i int, batch string) {
 
 func (s servers) has(i int, name string) bool {
 	s.t.Helper()
+
 	var n int
 	if err := s.replicas[i].DB.QueryRowContext(s.t.Context(),
 		"SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NULL AND name = "+
 			tsql.Literal(name)).Scan(&n); err != nil {
 		s.t.Fatal(err)
 	}
+
 	return n > 0
 }
 
 func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		before func(servers)
 		code   exit.Code
@@ -134,6 +143,7 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 			s.operator(v1alpha1.RestoreDone, v1alpha1.ReasonCopyInTheWay, "")
 			c.before(s)
 			s.run(c.code, "--yes --confirm=orders", c.says)
+
 			if left := s.has(1, "orders"); left == (c.code == exit.OK) {
 				t.Errorf("the copy is left: %v", left)
 			}
@@ -154,9 +164,11 @@ func TestDrop_RemovesOnlyARestoredCopy(t *testing.T) {
 	s.sql(0,
 		"USE copy; EXEC sys.sp_addextendedproperty @name = N'"+tsql.RestoredMark+"', @value = N'orders'; USE master")
 	s.command(exit.NotConfirmed, drop+"--yes")
+
 	if s.command(exit.OK, drop+"--confirm=copy --dry-run"); !s.has(0, "copy") {
 		t.Fatal("it was dropped too early")
 	}
+
 	if s.command(exit.OK, drop+"--confirm=copy"); s.has(0, "copy") ||
 		s.Get("sqlserverdatabases", "prod", "copy") != nil {
 		t.Error("the copy or its object is left")

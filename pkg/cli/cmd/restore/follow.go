@@ -29,35 +29,42 @@ func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) err
 	r.request.Object, r.request.Spec, r.result.Request, r.result.Target = d.Name, d.Spec, &r.request, d.DatabaseName()
 	f := &follower{restore: r, trail: r.Trail(r.result)}
 	defer f.trail.Stop()
+
 	finished := !d.RestoreAsked() && !d.Restoring()
 	err := change.FollowObject(ctx, &r.Call, f.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
 		if gone := d.DeletionTimestamp != nil || d.Spec.RestoreFrom == nil; gone {
 			return false, exit.Errorf(exit.Refused, "", "the restore to %s was canceled", d.DatabaseName())
 		}
+
 		return f.look(ctx, d)
 	})
 	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning && underWay(d) {
 		e.Hint = hints("the restore continues; to follow it, run the same command again",
 			"to cancel it: "+r.cancelCommand(d))
 	}
+
 	if finished && r.left.dropped.IsZero() && r.result.Result == change.ResultDone {
 		r.result.Result = change.ResultAlreadySo
 	}
+
 	return err
 }
 
 func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(d)
 	name := backups.Printable(d.DatabaseName())
+
 	if ready == nil {
 		f.trail.Step("waiting for the operator to start the restore")
 		return false, nil
 	}
+
 	f.result.Reason = ready.Reason
 	if !d.RestoreAsked() {
 		f.request.Status = d.Status.Restore
 	}
+
 	switch s := f.request.Status; {
 	case ready.Reason == v1alpha1.ReasonRestoreBlocked || ready.Reason == v1alpha1.ReasonConflict:
 		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d),
@@ -68,6 +75,7 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 		return f.restored(ctx, d, ready)
 	case s.Phase != v1alpha1.RestoreRunning:
 		f.result.Result = change.ResultFailed
+
 		return false, exit.Errorf(exit.Unexpected,
 			"no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason,
 			"the restore to %s has failed: %s", name, indented(ready.Message))
@@ -76,9 +84,11 @@ func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (don
 	default:
 		f.progress(d)
 	}
+
 	if !f.Wait {
 		f.result.Result = change.ResultRunning
 	}
+
 	return !f.Wait, nil
 }
 
@@ -93,6 +103,7 @@ func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
 		f.trail.Step("%s", d.Status.Step)
 		return
 	}
+
 	left := "about " + humanize.Seconds(s.SecondsLeft) + " left"
 	if f.Streams.StderrTTY {
 		f.trail.Step("%s  %s  %s", f.trail.Bar(int(percent)), left, d.Status.Step)
@@ -108,8 +119,10 @@ func (r *restore) due(step string, percent int32) bool {
 	if strings.HasPrefix(step, advice.Restoring) || strings.HasPrefix(step, advice.Downloading) {
 		step = ""
 	}
+
 	last := r.printed
 	r.printed = fmt.Sprint(step, percent/25)
+
 	return r.Streams.StderrTTY || r.printed != last
 }
 
@@ -123,9 +136,11 @@ func (f *follower) restored(
 	at, _ := time.Parse(time.RFC3339, s.RestoredTo)
 	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.shown(at))
 	f.trail.Done("%s", f.result.Message)
+
 	for _, text := range s.Notes {
 		f.trail.Warn("%s", backups.Printable(text))
 	}
+
 	if ready.Reason == v1alpha1.ReasonCopyInTheWay {
 		if cleared, err := f.clearWay(ctx, d); err != nil {
 			return false, err
@@ -134,6 +149,7 @@ func (f *follower) restored(
 			return false, nil
 		}
 	}
+
 	switch {
 	case ready.Status == metav1.ConditionTrue || (s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
 	case ag.NeedsPerson(ready.Reason):
@@ -150,15 +166,19 @@ func (f *follower) restored(
 		f.trail.Step("%s", ready.Message)
 		return false, nil
 	}
+
 	for _, text := range d.Status.Differences {
 		f.trail.Warn("%s", text)
 	}
+
 	if !s.Beside && ready.Status == metav1.ConditionTrue {
 		f.trail.Done("%s", ready.Message)
 	}
+
 	f.trail.Stop()
 	f.result.Result = change.ResultDone
 	f.closing(d)
+
 	return true, nil
 }
 
@@ -167,16 +187,19 @@ func (f *follower) closing(d *v1alpha1.SQLServerDatabase) {
 	if !f.Output.Text() {
 		return
 	}
+
 	s, name := d.Status.Restore, d.DatabaseName()
 	line := func(label, command string) { fmt.Fprintf(f.Streams.Out, "  %-9s %s\n", label, command) }
 	if !s.Beside {
 		line("query it", f.Command("sql", f.Name, "-d", name))
 		return
 	}
+
 	there := []string{f.Name}
 	if f.Group != nil {
 		there = append(there, "--replica", s.Replica)
 	}
+
 	line("query it", f.Command("sql", append(there, "-d", name)...))
 	line("keep it", f.Command("database add", f.Name, name))
 	line("drop it", f.Command("database drop", f.Name, name))

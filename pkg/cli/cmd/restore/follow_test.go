@@ -10,6 +10,7 @@ import (
 
 func TestDue_ALogGetsEachQuarterAndEachOtherStep(t *testing.T) {
 	t.Parallel()
+
 	for terminal, want := range map[bool]int{false: 4, true: 100} {
 		r := &restore{options: &options{Call: change.Call{Streams: &iostreams.IOStreams{StderrTTY: terminal}}}}
 		lines := 0
@@ -18,6 +19,7 @@ func TestDue_ALogGetsEachQuarterAndEachOtherStep(t *testing.T) {
 				lines++
 			}
 		}
+
 		if lines != want || !r.due("waiting for the store", 99) {
 			t.Errorf("terminal %v: %d lines, want %d and the wait", terminal, lines, want)
 		}

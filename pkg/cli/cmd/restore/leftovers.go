@@ -44,7 +44,9 @@ func (r *restore) mayDrop(ctx context.Context, name string) (err error) {
 	case r.Yes && r.Confirm == "":
 		return fmt.Errorf("to drop them, add --confirm=%s", backups.Printable(name))
 	}
+
 	r.left.admin, err = connection.AsAdmin(ctx, &r.Call)
+
 	return err
 }
 
@@ -54,10 +56,12 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 		"an old copy of %s is left on %s. It may be the only one with the commits since the last log backup, "+
 			"and keeps the restored database out of the group",
 		backups.Printable(name), strings.Join(replicas, " and "))
+
 	if err := r.mayDrop(ctx, name); err != nil {
 		p.Add("kept", "these copies are not dropped: %v", err)
 		return
 	}
+
 	p.Add("lost", "these copies are dropped once the database is restored; if the restore fails, they stay")
 	p.Add("instead", "to open such a copy with all its commits, answer no and run: %s",
 		r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(name)))
@@ -71,12 +75,15 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 // database can be expected to join.
 func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
 	s, name := d.Status.Restore, d.DatabaseName()
+
 	if !f.left.dropped.IsZero() {
 		return f.Factory.Clock().Since(f.left.dropped) < noticedWithin, nil
 	}
+
 	if f.Group == nil || s.StartedAt == nil {
 		return false, nil
 	}
+
 	keep := func(why error) (bool, error) {
 		f.trail.Warn("old copies are left: %v", why)
 		return false, ctx.Err()
@@ -84,18 +91,22 @@ func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 	if err := f.mayDrop(ctx, name); err != nil {
 		return keep(err)
 	}
+
 	if len(f.left.replicas) == 0 {
 		if err := f.askAboutLeftovers(ctx, name, s.Replica); err != nil || len(f.left.replicas) == 0 {
 			return false, err
 		}
 	}
+
 	if err := f.dropLeftovers(ctx, name, s); err != nil {
 		return keep(err)
 	}
+
 	f.left.dropped = f.Factory.Clock().Now()
 	next := d.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationDropped, backups.Exact(f.left.dropped))
 	_ = f.PatchObject(ctx, next, d) // without it, the operator checks within a minute
+
 	return true, nil
 }
 
@@ -104,6 +115,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 	if f.Confirm == "" && !f.Streams.CanPrompt() {
 		return nil
 	}
+
 	var replicas []string
 	for _, replica := range f.Group.ReplicaNames() {
 		if row, err := f.left.admin.Database(ctx, replica, name); err != nil {
@@ -112,9 +124,11 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 			replicas = append(replicas, replica)
 		}
 	}
+
 	if len(replicas) == 0 {
 		return nil
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Drop the old copies of database %s of %s/%s", backups.Printable(name), f.Namespace, f.Name),
 		Level: change.Reversible,
@@ -122,6 +136,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 	f.planLeftovers(ctx, p, name, replicas)
 	f.trail.Stop()
 	f.result.Plan = append(f.result.Plan, p.Lines...)
+
 	return f.Ask(p)
 }
 
@@ -131,9 +146,11 @@ func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.D
 	if err != nil {
 		return err
 	}
+
 	if restored == nil || mssql.Word(*restored, tsql.DatabaseState, ag.DatabaseStates) != ag.DatabaseOnline {
 		return fmt.Errorf("the restored database is no longer online on %s", s.Replica)
 	}
+
 	drop := tsql.DropLeftCopy(f.Group.TSQLName(), ag.RecordedDatabase{
 		Name:      name,
 		Family:    restored.Text(tsql.DatabaseFamily),
@@ -147,7 +164,9 @@ func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.D
 		} else if err != nil {
 			return fmt.Errorf("on %s: %w", replica, err)
 		}
+
 		f.trail.Done("dropped the old copy on %s", replica)
 	}
+
 	return nil
 }

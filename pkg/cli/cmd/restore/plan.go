@@ -37,12 +37,15 @@ func (r *restore) commandFor(database string, at time.Time) string {
 	if r.newName != "" {
 		args = append(args, "--new-name", r.newName)
 	}
+
 	if r.archive != "" {
 		args = append(args, "--archive", r.archive)
 	}
+
 	if r.replace && database == r.database {
 		args = append(args, "--replace")
 	}
+
 	return backups.RestoreCommand(r.Factory.Program(), r.Name, database, at, args...)
 }
 
@@ -59,6 +62,7 @@ func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabas
 		Level: change.Outage,
 	}
 	p.Add("result", "%s", r.outcome(plan, d))
+
 	if plan.LogFirst && r.moment.At.IsZero() {
 		p.Add("time", "the moment at which the restore starts")
 		p.Add("missing", "what is committed in %s after that moment", source)
@@ -66,15 +70,18 @@ func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabas
 		p.Add("time", "%s, %s ago", r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 		p.Add("missing", "everything that was committed in %s after that time", source)
 	}
+
 	r.describeSource(p, plan)
 	p.DetailIf(len(plan.Leftovers) > 0, "effect",
 		"nothing that runs is touched: no database is overwritten, and logins and jobs stay as they are")
 	r.describeTDE(p, plan, d.Spec.JoinMode == v1alpha1.JoinManual)
+
 	if declared {
 		p.Detail("object", "%s declares it, and gets spec.restoreFrom", d.Name)
 	} else {
 		p.Detail("object", "%s is created, of the kind SQLServerDatabase", d.Name)
 	}
+
 	return p
 }
 
@@ -88,19 +95,24 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 			humanize.Stamp(r.moment.At, other.Location()), plan.Zone, humanize.Stamp(other, other.Location()),
 			humanize.Stamp(other, now.Location()), backups.Exact(other))
 	}
+
 	if skew := now.Sub(plan.Now).Abs(); skew >= clocksDiffer && strings.HasSuffix(r.at, " ago") {
 		p.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
 			plan.Replica, humanize.Age(skew))
 	}
+
 	for _, note := range plan.Notes {
 		p.Add("note", "%s", backups.Printable(note))
 	}
+
 	for _, line := range r.windows(plan) {
 		p.DetailIf(!backups.IsLoss(line), "window", "%s", strings.Join(strings.Fields(line), " "))
 	}
+
 	if plan.LogFirst && !plan.FullFirst {
 		p.Detail("window", "and from then until now, with the log backup that is taken first")
 	}
+
 	p.DetailIf(!plan.FullFirst, "backups", "%s", r.chain(plan))
 	p.Detail("space", "%s on %s, which has %s free",
 		humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
@@ -113,6 +125,7 @@ func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart boo
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
 	declared := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
+
 	known := r.Group != nil && slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates,
 		func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) })
 	const then = "if it had no TDE at that time, the restored database "
@@ -143,6 +156,7 @@ func (r *restore) outcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase
 	case r.Group != nil:
 		return fmt.Sprintf("database %s is on %s again; then it joins the group and is backed up", name, plan.Replica)
 	}
+
 	return fmt.Sprintf("database %s is on %s again, and is backed up", name, plan.Replica)
 }
 
@@ -150,6 +164,7 @@ func (r *restore) windows(plan backup.RestorePlan) []string {
 	if len(plan.Windows) == 0 {
 		return nil
 	}
+
 	lines := backups.WindowLines(plan.Windows, time.Time{}, plan.Now.In(r.Factory.Clock().Now().Location()))
 	if !plan.ListedFrom.IsZero() {
 		return append(
@@ -157,11 +172,13 @@ func (r *restore) windows(plan backup.RestorePlan) []string {
 			lines[max(0, len(lines)-mostWindows):]...,
 		)
 	}
+
 	if more := len(lines) - mostWindows; more > 0 {
 		return append([]string{
 			fmt.Sprintf("%d earlier ones: %s", more, r.Command("backup list", r.Name)),
 		}, lines[more:]...)
 	}
+
 	return lines
 }
 
@@ -170,24 +187,31 @@ func (r *restore) chain(plan backup.RestorePlan) string {
 		return "a full backup is taken first, because no log backup leads to the present; " +
 			"the figures below are from older backups, and do not include it"
 	}
+
 	now := r.Factory.Clock().Now()
+
 	text := "the full backup of " + humanize.Stamp(plan.Full, now.Location())
 	if plan.Backup != "" {
 		text += ", named " + plan.Backup
 	}
+
 	if !plan.Differential.IsZero() {
 		text += ", the differential of " + humanize.Stamp(plan.Differential, now.Location())
 	}
+
 	if plan.Logs > 0 {
 		text += " and " + humanize.Count(plan.Logs, "log backup")
 	}
+
 	text += fmt.Sprintf(": %s from archive %s", humanize.Size(plan.Bytes), plan.Archive)
 	if plan.LogFirst {
 		text += "; one more log backup is taken first"
 	}
+
 	if plan.LogFirst && r.moment.At.IsZero() {
 		text += ", and a full backup if the log chain is broken"
 	}
+
 	return text
 }
 
@@ -197,6 +221,7 @@ func (r *restore) needsOffset(plan backup.RestorePlan) error {
 	if other.IsZero() || r.Dry() || (!r.Yes && r.Confirm == "" && r.Streams.CanPrompt()) {
 		return nil
 	}
+
 	return exit.Errorf(exit.NotConfirmed,
 		hints("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),
 		"--at %q needs an offset with --yes or without a terminal: your zone is %s, and the server's is %s",
@@ -208,7 +233,9 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 	if len(plan.Obstacles) == 0 {
 		return nil
 	}
+
 	code := exit.Refused
+
 	zone := r.Factory.Clock().Now().Location()
 	var lines, remedies []string
 	for _, o := range plan.Obstacles {
@@ -224,16 +251,21 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 			if o.RenamedTo != "" {
 				remedies = append(remedies, "under its later name: "+r.commandFor(o.RenamedTo, r.moment.At))
 			}
+
 			if !o.Before.IsZero() {
 				remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(o.Before.In(zone)))
 			}
+
 			if !o.After.IsZero() {
 				remedies = append(remedies, "the nearest later moment: "+r.commandAt(o.After.In(zone)))
 			}
+
 			if other := r.moment.Elsewhere(plan.Zone); !other.IsZero() {
 				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(other))
 			}
+
 			lines = append(lines, r.windows(plan)...)
+
 			fallthrough
 		default:
 			if o.Remedy != "" && o.Before.IsZero() {
@@ -241,7 +273,9 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 			}
 		}
 	}
+
 	r.result.Reason = string(plan.Obstacles[0].Reason)
+
 	return exit.Errorf(code, hints(remedies...), "%s", hints(append(lines, "nothing was changed")...))
 }
 

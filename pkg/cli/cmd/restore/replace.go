@@ -30,30 +30,39 @@ func (r *restore) replaceLive(ctx context.Context) error {
 	if id, running := pendingReplacement(d); running {
 		return r.resume(ctx, d, id)
 	}
+
 	if err := r.free(d); err != nil {
 		return err
 	}
+
 	names := ag.ReplaceTask{Source: backup.Source{Database: r.database}, At: r.Now().Time}
+
 	plan, err := r.ask(ctx, names.StagedName())
 	if err != nil {
 		return err
 	}
+
 	if d != nil && d.DatabaseName() != r.database {
 		return exit.Errorf(exit.Refused, "", "cannot replace %s: its object %s spells the name as %s",
 			r.database, d.Name, d.DatabaseName())
 	}
+
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, r.database
 	if err := r.replaceable(plan); err != nil {
 		return err
 	}
+
 	p := r.describeReplacement(plan, names, d)
 	if err := r.needsOffset(plan); err != nil {
 		return err
 	}
+
 	if confirmed, err := r.Propose(r.result, p); !confirmed {
 		return err
 	}
+
 	r.result.Plan = p.Lines
+
 	return r.send(ctx, d, plan, names.At)
 }
 
@@ -62,13 +71,16 @@ func pendingReplacement(d *v1alpha1.SQLServerDatabase) (id string, pending bool)
 	if d == nil {
 		return "", false
 	}
+
 	if d.Replacing() {
 		return d.Status.Replacement.ID, true
 	}
+
 	q := server.Request(d) // the operator reports an invalid one
 	if last := d.Status.LastRequest; q == nil || q.Kind != v1alpha1.RequestRestore || (last != nil && last.ID == q.ID) {
 		return "", false
 	}
+
 	return q.ID, true
 }
 
@@ -78,6 +90,7 @@ func (r *restore) resume(ctx context.Context, d *v1alpha1.SQLServerDatabase, id 
 		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.withdrawCommand(d),
 			"cannot replace %s: the replacement %s has not ended", r.database, id)
 	}
+
 	return r.followReplacement(ctx, d, id)
 }
 
@@ -96,6 +109,7 @@ func (r *restore) replaceable(plan backup.RestorePlan) error {
 		return exit.Errorf(exit.Refused, "to restore beside it, run the command without --replace",
 			"cannot replace %s: it is not online on %s, so it cannot be renamed and kept", r.database, plan.Replica)
 	}
+
 	return nil
 }
 
@@ -118,6 +132,7 @@ func (r *restore) describeReplacement(
 		p.Add("lost", "every commit in %s after %s: the last %s, and all until the swap",
 			name, r.shown(plan.Until), humanize.Age(plan.Now.Sub(plan.Until)))
 	}
+
 	p.Add("kept", "the present database stays on %s as %s, read-only and without backups, until you drop it",
 		plan.Replica, backups.Printable(names.KeptName()))
 	r.describeSource(p, plan)
@@ -126,6 +141,7 @@ func (r *restore) describeReplacement(
 		"it is restored and backed up as %s; until the swap, a failure or a cancellation changes nothing",
 		backups.Printable(names.StagedName()))
 	p.Add("swap", "all sessions in %s are closed, and their open transactions are rolled back", name)
+
 	if plan.Replaces.InGroup {
 		p.Add("group",
 			"the secondaries drop their copies and are seeded, for about %s over 1 Gbit/s. Writes to %s pause, "+
@@ -133,9 +149,11 @@ func (r *restore) describeReplacement(
 				"without data loss until a secondary has the new copy",
 			humanize.Seconds(plan.DatabaseBytes/seedingRate+1), name)
 	}
+
 	if d == nil {
 		p.Detail("object", "a SQLServerDatabase is created for it, which carries the request")
 	}
+
 	return p
 }
 
@@ -147,11 +165,13 @@ func (r *restore) send(
 	at time.Time,
 ) (err error) {
 	id := change.NewID("restore")
+
 	if d == nil {
 		if d, err = r.adopt(ctx, plan); err != nil {
 			return err
 		}
 	}
+
 	q := v1alpha1.Request{
 		ID:     id,
 		Kind:   v1alpha1.RequestRestore,
@@ -167,23 +187,28 @@ func (r *restore) send(
 			NotBefore:    r.notBefore,
 		},
 	}
+
 	t := r.Trail(&change.Result{})
 	err = change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if other, pending := pendingReplacement(now); pending {
 			return false, exit.Errorf(exit.Conflict, "",
 				"cannot replace %s: the replacement %s was requested meanwhile", r.database, other)
 		}
+
 		next := now.DeepCopy()
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationAt, r.at)
+
 		if err := r.PatchObject(ctx, next, now); exit.Of(err) != exit.Conflict {
 			return err == nil, err
 		}
+
 		return false, nil // the operator has written the status
 	})
 	if t.Stop(); err != nil {
 		return err
 	}
+
 	return r.followReplacement(ctx, d, id)
 }
 
@@ -193,6 +218,7 @@ func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1
 	if err != nil {
 		return nil, err
 	}
+
 	d := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace},
 		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
@@ -200,6 +226,7 @@ func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1
 	if r.Group != nil && !plan.Replaces.InGroup {
 		d.Spec.JoinMode = v1alpha1.JoinManual
 	}
+
 	return d, r.Create(ctx, d)
 }
 
@@ -208,6 +235,7 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 		&r.request, id, r.database
 	t := r.Trail(r.result)
 	defer t.Stop()
+
 	err := change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		switch last, ready := now.Status.LastRequest, change.ReadyOf(now); {
 		case last == nil || last.ID != id:
@@ -223,46 +251,56 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 		case ready != nil:
 			t.Step("%s", ready.Message)
 		}
+
 		if !r.Wait {
 			r.result.Result = change.ResultRunning
 		}
+
 		return !r.Wait, nil
 	})
 	if e, is := errors.AsType[*exit.Error](err); is && r.result.Result == change.ResultRunning {
 		e.Hint = hints("the replacement continues; to follow it, run the same command again",
 			"to cancel it before its swap: "+r.withdrawCommand(d))
 	}
+
 	return err
 }
 
 // replaced reports the end of a replacement.
 func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
 	r.result.Reason = last.Reason
+
 	r.result.Message = last.Message
 	s := d.Status.Replacement
 	switch {
 	case last.Result == v1alpha1.RequestFailed:
 		r.result.Result = change.ResultFailed
+
 		return exit.Errorf(exit.Unexpected, r.Command("status", r.Name), "the replacement of %s has failed: %s",
 			r.database, indented(last.Message))
 	case last.Result != v1alpha1.RequestDone || s == nil:
 		r.result.Result = change.ResultRefused
 		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indented(last.Message))
 	}
+
 	r.result.Result = change.ResultDone
 	r.request.Replacement = s
 	t.Done("%s", backups.Printable(last.Message))
+
 	for _, text := range s.Notes {
 		t.Warn("%s", backups.Printable(text))
 	}
+
 	if t.Stop(); r.Output.Text() && s.KeptAs != "" {
 		there := []string{r.Name}
 		if r.Group != nil {
 			there = append(there, "--replica", s.KeptOn)
 		}
+
 		fmt.Fprintf(r.Streams.Out, "  query the old one  %s\n", r.Command("sql", append(there, "-d", s.KeptAs)...))
 		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n",
 			r.Command("sql", append(there, "-Q", "DROP DATABASE "+tsql.Ident(s.KeptAs))...))
 	}
+
 	return nil
 }

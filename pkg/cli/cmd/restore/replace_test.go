@@ -19,6 +19,7 @@ func (w world) replacer(result, message string) {
 		if q == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 			return
 		}
+
 		d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: result, Message: message}
 		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{
 			ID:     q.ID,
@@ -45,6 +46,7 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	w.wrote(0)
 	w.run(exit.OK, args+" --confirm=orders", "replaced database orders",
 		"--replica demo-1 -Q 'DROP DATABASE [orders_before_1]'")
+
 	d := w.object("orders")
 	want := v1alpha1.ReplaceRequest{
 		ObjectUID:    string(d.UID),
@@ -59,6 +61,7 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 		d.Spec.RestoreFrom != nil {
 		t.Errorf("request %+v, spec %+v", q, d.Spec)
 	}
+
 	w.replacer(v1alpha1.RequestFailed, "x.trn is damaged")
 	w.run(exit.Unexpected, args+" --confirm=orders", "x.trn is damaged")
 }
@@ -98,13 +101,16 @@ func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 	w.plan(named)
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	w.run(exit.OK, "--backup pre-2 --yes")
+
 	if from := w.object("orders-pre-2").Spec.RestoreFrom; from.PointInTime != "backup:pre-2" {
 		t.Errorf("%+v", from)
 	}
+
 	w = newWorld(t, named)
 	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--backup pre-2 --replace --confirm=orders --wait=false")
 	w.run(exit.Conflict, "--backup pre-3 --replace --confirm=orders --wait=false")
+
 	if q, _ := v1alpha1.ParseRequest(
 		w.object("orders").Annotations[v1alpha1.AnnotationRequest],
 	); q.Replace.PointInTime != "backup:pre-2" {

@@ -39,11 +39,13 @@ func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 	g.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	w.Add(t, g)
 	w.plan(change)
+
 	return w
 }
 
 func (w world) plan(change func(*backup.RestorePlan)) {
 	until := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
+
 	p := backup.RestorePlan{
 		Replica:          "demo-1",
 		Zone:             "Pacific/Chatham",
@@ -63,6 +65,7 @@ func (w world) plan(change func(*backup.RestorePlan)) {
 	if change != nil {
 		change(&p)
 	}
+
 	text, _ := json.Marshal(p)
 	w.Page("demo-1", v1alpha1.PortProbes, managerapi.PathRestorePlan, string(text))
 }
@@ -75,6 +78,7 @@ func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 			runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 			return
 		}
+
 		ready := metav1.Condition{
 			Type:               v1alpha1.ConditionReady,
 			Status:             "False",
@@ -86,6 +90,7 @@ func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 			ready.Status = "True"
 			ready.Reason = v1alpha1.ReasonAsExpected
 		}
+
 		d.Status.Conditions = []metav1.Condition{ready}
 		d.Status.Step = "restoring the full backup"
 		d.Status.ProgressPercent = 42
@@ -111,34 +116,41 @@ func (w world) command(want exit.Code, args string, texts ...string) string {
 	w.t.Helper()
 	s, _, out, errOut := iostreams.Test()
 	s.ASCII = true
+
 	all := append(strings.Fields(args), "--kubeconfig", w.Kubeconfig(w.t, w.t.TempDir(), "prod"))
 	for i := range all {
 		all[i] = strings.ReplaceAll(all[i], "~", " ")
 	}
+
 	code := cli.Execute(w.t.Context(), cli.NewRoot("kubectl-mssql", s), s, all)
 	said := strings.Join(strings.Fields(errOut.String()+out.String()), " ")
 	if code != want {
 		w.t.Errorf("%s: exit %d, want %d:\n%s", args, code, want, errOut)
 	}
+
 	for _, text := range texts {
 		if !strings.Contains(said, text) {
 			w.t.Errorf("%s: %q is missing in:\n%s%s", args, text, errOut, out)
 		}
 	}
+
 	return out.String()
 }
 
 func (w world) object(name string) (d v1alpha1.SQLServerDatabase) {
 	w.t.Helper()
+
 	u := w.Get("sqlserverdatabases", "prod", name)
 	if u == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 		w.t.Fatalf("there is no object %s", name)
 	}
+
 	return d
 }
 
 func (w world) wrote(n int) {
 	w.t.Helper()
+
 	if got := w.Writes(); len(got) != n {
 		w.t.Errorf("want %d writes, got %v", n, got)
 	}
@@ -155,11 +167,13 @@ func TestRestore_BesideTheLiveOne(t *testing.T) {
 	w.wrote(0)
 	w.run(exit.OK, args+" --yes", "orders_1400 restored on demo-1",
 		"sql demo --replica demo-1 -d orders_1400", "database add demo orders_1400", "database drop demo orders_1400")
+
 	if s := w.object("orders-1400").Spec; s.JoinMode != v1alpha1.JoinManual ||
 		s.Name != "orders_1400" ||
 		*s.RestoreFrom != (v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: at}) {
 		t.Errorf("got %+v", s)
 	}
+
 	w.plan(func(p *backup.RestorePlan) { p.Obstacles = []backup.Obstacle{{Reason: backup.ObstacleName}} })
 	w.run(exit.OK, args+" -o json", `"result": "AlreadySo"`, `"restoredTo": "`+at)
 	w.wrote(1)
@@ -199,9 +213,11 @@ func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 	w.run(exit.Refused, "--yes", "then it joins the group",
 		"old copy of orders is left on demo-0",
 		"orders restored on demo-1", "DROP DATABASE [orders]", "then: kubectl mssql database add demo orders")
+
 	if s := w.object("mine").Spec; s.RestoreFrom == nil || s.ImportFrom != nil || s.JoinMode != "" {
 		t.Errorf("got %+v", s)
 	}
+
 	// It was dropped once more: the earlier restoreFrom is removed first.
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "it is in the group")
 	w.Forget()
@@ -266,6 +282,7 @@ func TestRestore_IsRefusedBeforeAnythingIsCreated(t *testing.T) {
 
 func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 	t.Parallel()
+
 	const now = "2026-12-17T15:00:00Z"
 	for binding, want := range map[bool][2]string{true: {"", now}, false: {now, ""}} {
 		w := newWorld(t, func(p *backup.RestorePlan) {
@@ -278,6 +295,7 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 		w.run(exit.OK, "--new-name copy --wait=false --yes")
 		w.run(exit.OK, "--new-name copy --wait=false", "42%")
 		w.run(exit.OK, "--replace --confirm=orders --wait=false")
+
 		from := w.object("copy").Spec.RestoreFrom
 		q, _ := v1alpha1.ParseRequest(w.object("orders").Annotations[v1alpha1.AnnotationRequest])
 		if [2]string{from.PointInTime, from.NotBefore} != want ||

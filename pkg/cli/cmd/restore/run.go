@@ -64,24 +64,30 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 		return exit.Errorf(exit.Usage, "see what can be restored: "+o.Command("backup list", o.Name),
 			"--database must name the database to restore")
 	}
+
 	if o.replace && o.newName != "" {
 		return exit.Errorf(exit.Usage, "", "--replace must not be combined with --new-name")
 	}
+
 	at, err := backups.ParseTime("--at", o.at, o.Factory.Clock().Now())
 	if err != nil {
 		return err
 	}
+
 	at.Backup = o.backup
 	if at.Backup != "" {
 		o.at = at.PointInTime() // for annotationAt
 	}
+
 	r := &restore{options: o, result: result, moment: at}
 	if err := r.load(ctx); err != nil {
 		return err
 	}
+
 	if err := r.carryOut(ctx); !errors.Is(err, errRespelled) {
 		return err
 	}
+
 	return r.carryOut(ctx)
 }
 
@@ -92,18 +98,22 @@ func (r *restore) carryOut(ctx context.Context) error {
 	if r.replace {
 		return r.replaceLive(ctx)
 	}
+
 	dry := r.Dry()
 	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return underWay(d) && r.asked(d) }); d != nil && !dry {
 		return r.follow(ctx, d)
 	}
+
 	name, plan, err := r.plan(ctx)
 	if err != nil {
 		return err
 	}
+
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, name
 	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return r.done(d, name, plan) }); d != nil && !dry {
 		return r.follow(ctx, d)
 	}
+
 	return r.start(ctx, name, plan)
 }
 
@@ -111,6 +121,7 @@ func (r *restore) load(ctx context.Context) error {
 	if err := r.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if r.backup != "" {
 		if err := installation.RequireRequestAPI(
 			ctx, r.Client, r.Namespace, r.Factory.Program(), manifests.RequestAPINamedBackup,
@@ -118,13 +129,16 @@ func (r *restore) load(ctx context.Context) error {
 			return err
 		}
 	}
+
 	var all v1alpha1.SQLServerDatabaseList
 	if err := change.ListObjects(ctx, r.Client, r.Namespace, "databases", &all); err != nil {
 		return err
 	}
+
 	r.objects = slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool {
 		return d.Spec.ServerRef.Name != r.Name
 	})
+
 	return errors.Join(backups.Managed(&r.Call), r.Held())
 }
 
@@ -134,12 +148,14 @@ func (r *restore) find(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLS
 			return &r.objects[i]
 		}
 	}
+
 	return nil
 }
 
 // underWay reports whether the operator is working on an object's restore, or is about to.
 func underWay(d *v1alpha1.SQLServerDatabase) bool {
 	ready := change.ReadyOf(d)
+
 	return d.DeletionTimestamp == nil &&
 		d.Spec.RestoreFrom != nil &&
 		(d.RestoreAsked() || d.Restoring()) &&
@@ -149,6 +165,7 @@ func underWay(d *v1alpha1.SQLServerDatabase) bool {
 // asked reports whether an object has the restore that this call asks for.
 func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
 	from := d.Spec.RestoreFrom
+
 	return from != nil &&
 		from.Database == r.database &&
 		from.Archive == r.archive &&
@@ -165,12 +182,15 @@ func (r *restore) done(d *v1alpha1.SQLServerDatabase, name string, plan backup.R
 	if !r.asked(d) || d.RestoreAsked() || d.Status.Restore.Phase != v1alpha1.RestoreDone {
 		return false
 	}
+
 	if d.DatabaseName() == name {
 		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleName
 		})
 	}
+
 	ready := change.ReadyOf(d)
+
 	return d.DatabaseName() == r.database &&
 		plan.Live &&
 		ready != nil &&
@@ -184,12 +204,14 @@ func (r *restore) plan(ctx context.Context) (string, backup.RestorePlan, error) 
 		strings.NewReplacer("-", "_", ".", "_").Replace(r.backup),
 		cmp.Or(r.moment.At, now).In(now.Location()).Format("20060102_150405"),
 	)
+
 	name := cmp.Or(r.newName, fmt.Sprintf("%.56s_%s", r.database, suffix))
 	plan, err := r.ask(ctx, name)
 	if err == nil && r.newName == "" && !plan.Live && len(plan.Databases) == 0 {
 		name = r.database
 		plan, err = r.ask(ctx, name)
 	}
+
 	return name, plan, err
 }
 
@@ -209,6 +231,7 @@ func (r *restore) ask(ctx context.Context, name string) (backup.RestorePlan, err
 		r.moment.At = plan.Now.Truncate(time.Millisecond)
 		return r.askManager(ctx, name)
 	}
+
 	return plan, err
 }
 
@@ -217,15 +240,19 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name),
 			"cannot restore on %s: it has no primary now", r.Name)
 	}
+
 	managers, err := backups.Managers(&r.Call)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	t := r.Trail(&change.Result{})
 	defer t.Stop()
+
 	if r.Streams.StderrTTY {
 		t.Step("checking the backups of %s", backups.Printable(r.database))
 	}
+
 	pod := backups.Of(&r.Call).Pods[0]
 	plan, err := managers.RestorePlan(ctx, r.Namespace, pod, managerapi.PlanQuery{
 		Archive:  r.archive,
@@ -237,6 +264,7 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 	if err == nil && plan.Backup != r.backup {
 		err = cluster.ErrOldManager
 	}
+
 	code := exit.Unexpected
 	hint := r.Command("status", r.Name)
 	switch {
@@ -249,6 +277,7 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		code = exit.Incompatible
 		hint = "to update it: " + r.Command("restart", r.Name)
 	}
+
 	return plan, exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
 }
 
@@ -258,38 +287,47 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 	if err := r.free(seen); err != nil {
 		return err
 	}
+
 	if err := r.refusal(plan); err != nil {
 		return err
 	}
+
 	want, err := r.object(ctx, seen, name)
 	if err != nil {
 		return err
 	}
+
 	r.request.Object = want.Name
+
 	r.request.Spec = want.Spec
 	p := r.describe(plan, want, seen != nil)
 	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != v1alpha1.JoinManual {
 		r.planLeftovers(ctx, p, name, plan.Leftovers)
 	}
+
 	if seen != nil {
 		if err := r.PlanSpec(p, seen, want); err != nil {
 			return err
 		}
 	}
+
 	if err := r.needsOffset(plan); err != nil {
 		return err
 	}
+
 	applied, err := r.Apply(r.result, p, "", func() error {
 		if !r.Dry() {
 			r.result.Plan = p.Lines
 		} else if seen != nil && seen.Spec.RestoreFrom != nil {
 			return nil
 		}
+
 		return r.write(ctx, seen, want)
 	})
 	if !applied {
 		return err
 	}
+
 	return r.follow(ctx, want)
 }
 
@@ -308,6 +346,7 @@ func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(d),
 			"cannot restore to %s: its object %s has a restore that has not ended", d.DatabaseName(), d.Name)
 	}
+
 	return nil
 }
 
@@ -323,6 +362,7 @@ func (r *restore) object(
 		if err != nil {
 			return nil, err
 		}
+
 		d = &v1alpha1.SQLServerDatabase{
 			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace},
 			Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
@@ -331,7 +371,9 @@ func (r *restore) object(
 			d.Spec.JoinMode = v1alpha1.JoinManual
 		}
 	}
+
 	r.declare(d)
+
 	return d, nil
 }
 
@@ -344,6 +386,7 @@ func (r *restore) declare(d *v1alpha1.SQLServerDatabase) {
 		Archive:     r.archive,
 	}
 	metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
+
 	if delete(d.Annotations, annotationReason); r.Reason != "" {
 		d.Annotations[annotationReason] = r.Reason
 	}
@@ -358,8 +401,10 @@ func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatab
 	case r.DryRun == change.DryRunServer:
 		return r.PatchObject(ctx, want, seen)
 	}
+
 	t := r.Trail(&change.Result{})
 	defer t.Stop()
+
 	return change.FollowObject(ctx, &r.Call, t, seen, func(now *v1alpha1.SQLServerDatabase) (done bool, err error) {
 		next := now.DeepCopy()
 		switch past := now.Status.Restore; {
@@ -375,10 +420,13 @@ func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatab
 			r.declare(next)
 			done = true
 		}
+
 		if err = r.PatchObject(ctx, next, now); exit.Of(err) == exit.Conflict {
 			return false, nil // the operator has written the status
 		}
+
 		*want = *next
+
 		return done, err
 	})
 }

@@ -43,6 +43,7 @@ The certificate authority stays. If the command is interrupted, the rotation con
 		},
 	}
 	o.AddTo(cmd, 15*time.Minute)
+
 	return cmd
 }
 
@@ -50,9 +51,11 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotateCertificates })
 	switch {
 	case err != nil:
@@ -63,14 +66,17 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
+
 		return nil
 	case q == nil:
 		if q, err = o.send(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
+
 	r.Request = q
 	r.RequestID = q.ID
+
 	return o.follow(ctx, r, q)
 }
 
@@ -81,6 +87,7 @@ func (o *certificateOptions) send(ctx context.Context, r *change.Result) (*v1alp
 	); err != nil {
 		return nil, err
 	}
+
 	return o.Submit(ctx, r, o.plan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
@@ -93,11 +100,14 @@ func (o *certificateOptions) plan() *change.Plan {
 		p.Add("downtime", "none")
 		o.planClients(p, o.Instance.Spec.TLS)
 		p.Add("undo", "not needed: the old certificates stay valid")
+
 		return p
 	}
+
 	planEndpoints(p, o.Group)
 	o.planClients(p, o.Group.Spec.TLS)
 	p.Add("undo", "not needed: old certificates stay valid until all replicas use the new ones")
+
 	return p
 }
 
@@ -106,6 +116,7 @@ func (o *certificateOptions) planClients(p *change.Plan, tls *v1alpha1.TLSSpec) 
 		p.Add("clients", "keep getting your certificate from Secret %s", tls.SecretName)
 		return
 	}
+
 	p.Add("clients", "get the new server certificate after the next restart; the CA stays")
 }
 
@@ -113,21 +124,27 @@ func (o *certificateOptions) planClients(p *change.Plan, tls *v1alpha1.TLSSpec) 
 func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 	order := g.ReplicaNames()
 	primary := g.Status.PrimaryReplica
+
 	if len(order) == 1 {
 		p.Add("downtime", "none")
 		return
 	}
+
 	slices.Reverse(order)
+
 	if i := slices.Index(order, primary); i >= 0 {
 		order = append(slices.Delete(order, i, i+1), primary)
 	}
+
 	p.Add("order", "%s: one reconnect each", strings.Join(order, ", "))
+
 	synchronous := 0
 	for _, r := range g.Replicas() {
 		if cmp.Or(r.AvailabilityMode, v1alpha1.SynchronousCommit) == v1alpha1.SynchronousCommit {
 			synchronous++
 		}
 	}
+
 	switch {
 	case synchronous < 2:
 		p.Add("downtime", "none")
@@ -142,10 +159,12 @@ func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 	default:
 		p.Add("downtime",
 			"none for the secondaries; commits can wait or fail for a moment when the primary changes its certificate")
+
 		if synchronous == 2 {
 			p.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
 		}
 	}
+
 	if g.Status.Phase != v1alpha1.PhaseHealthy {
 		p.Add("start", "when every replica follows the primary; the group is %s now",
 			cmp.Or(g.Status.Phase, v1alpha1.PhasePending))
@@ -156,8 +175,10 @@ func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
+
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result = a.Result
+
 		r.Reason = a.Reason
 		r.Message = a.Message
 		switch {
@@ -177,7 +198,9 @@ func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1
 			t.Done("accepted; the rotation continues in the background")
 			return true, nil
 		}
+
 		t.Step("%s", a.Message)
+
 		return false, nil
 	})
 }

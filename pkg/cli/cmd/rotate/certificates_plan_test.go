@@ -12,6 +12,7 @@ import (
 func TestCertificates_ThePlanNamesWhatWritersNotice(t *testing.T) {
 	t.Parallel()
 	type group = v1alpha1.SQLServerAvailabilityGroup
+
 	for name, c := range map[string]struct {
 		replicas int
 		change   func(*group)
@@ -69,6 +70,7 @@ func TestCertificates_ThePlanNamesWhatWritersNotice(t *testing.T) {
 		c.change(g)
 		p := &change.Plan{Level: change.Reversible}
 		planEndpoints(p, g)
+
 		if text := fmt.Sprint(p.Lines); !strings.Contains(text, c.want) || p.Level != c.level {
 			t.Errorf("%s: level %d, %s", name, p.Level, text)
 		}

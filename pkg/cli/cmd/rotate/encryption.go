@@ -35,6 +35,7 @@ The old certificate is kept, on the servers and in the backup store, because old
 		},
 	}
 	o.AddTo(cmd, 30*time.Minute)
+
 	return cmd
 }
 
@@ -43,6 +44,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	old, before := cmp.Or(
 		o.Status().Encryption, &v1alpha1.EncryptionStatus{},
 	).Certificate, backups.Encrypted(o.View).Message
@@ -53,6 +55,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	); err != nil {
 		return err
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
@@ -64,6 +67,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	p.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	p.Add("downtime", "none; no pod restarts")
 	r.Plan = p.Lines
+
 	r.Target = old
 	write := func() error {
 		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, old)
@@ -71,9 +75,11 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	if applied, err := o.Apply(r, p, v1alpha1.AnnotationReplaceCertificate+": "+old, write); !applied {
 		return err
 	}
+
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("asked for a successor of the certificate 0x%s", old)
+
 	return backups.FollowEncryption(ctx, &o.Call, t, r, old, before)
 }
 
@@ -82,6 +88,7 @@ func (o *options) whyKept(certificate string) error {
 	refuse := func(hint, why string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
+
 	c := backups.Encrypted(o.View)
 	watch := "to watch: " + o.Command("status", o.Name, "-w")
 	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]; {
@@ -102,5 +109,6 @@ func (o *options) whyKept(certificate string) error {
 	case c.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
 		return refuse(watch, "the new certificate 0x"+certificate+" is still being applied; "+c.Message)
 	}
+
 	return nil
 }

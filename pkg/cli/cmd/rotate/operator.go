@@ -22,9 +22,11 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotatePassword })
 	begun := q != nil || o.Status().PasswordRotation != nil
 	switch {
@@ -36,19 +38,23 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
+
 		return nil
 	case !begun:
 		if q, err = o.sendOperator(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
+
 	t := o.Trail(r)
 	defer t.Stop()
+
 	if q == nil {
 		t.Warn("a rotation is already in progress: following it instead of starting another")
 	} else if err := o.awaitAnswer(ctx, t, r, q); err != nil {
 		return err
 	}
+
 	return o.awaitServers(ctx, t, r)
 }
 
@@ -59,6 +65,7 @@ func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1
 	); err != nil {
 		return nil, err
 	}
+
 	p := &change.Plan{
 		Title: fmt.Sprintf("New password for the operator's login %s of %s/%s", operatorLogin, o.Namespace, o.Name),
 		Level: change.Reversible,
@@ -67,6 +74,7 @@ func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1
 		v1alpha1.OperatorSecretName(o.Name))
 	p.Add("downtime", "none; no data is lost, and the logins of applications stay as they are")
 	p.Add("undo", "not needed: the operator keeps the old password until every server has the new one")
+
 	return o.Submit(ctx, r, p, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
 }
 
@@ -74,15 +82,19 @@ func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1
 func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Result, q *v1alpha1.Request) error {
 	r.Request = q
 	t.Done("request %s sent", q.ID)
+
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result = a.Result
+
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result != v1alpha1.RequestDone {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s",
 				operatorLogin, cmp.Or(a.Message, a.Result))
 		}
+
 		t.Done("Secret %s has the new password", v1alpha1.OperatorSecretName(o.Name))
+
 		return true, nil
 	})
 }
@@ -95,16 +107,21 @@ func (o *options) awaitServers(ctx context.Context, t *change.Trail, r *change.R
 			r.Result = v1alpha1.RequestDone
 			r.Message = "every server has the new password of " + operatorLogin
 			t.Done("%s", r.Message)
+
 			return true, nil
 		}
+
 		r.Result = v1alpha1.RequestRunning
 		r.Message = "waiting for " + strings.Join(p.WaitingFor, ", ") +
 			" to set the new password; a stopped or fenced server sets it when it starts"
+
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
+
 		t.Step("%s", r.Message)
+
 		return false, nil
 	})
 }

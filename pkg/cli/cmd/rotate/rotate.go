@@ -27,6 +27,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newCertificates(f, s), newEncryption(f, s), newPassword(f, s))
+
 	return cmd
 }
 
@@ -57,11 +58,14 @@ Without LOGIN, the operator's own login kubectl_mssql gets a new password. Appli
 			if len(args) == 1 {
 				return o.Do(cmd.Context(), &change.Result{Target: operatorLogin}, o.rotateOperator)
 			}
+
 			o.login = args[1]
+
 			return o.Do(cmd.Context(), &change.Result{Target: o.login}, o.run)
 		},
 	}
 	o.AddTo(cmd, 5*time.Minute)
+
 	return cmd
 }
 
@@ -69,30 +73,37 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
+
 	l, err := declared.FindLogin(ctx, &o.Call, o.login)
 	if err != nil {
 		return err
 	}
+
 	o.login = l.LoginName() // the argument may be the name of its object
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	if l.IsWindows() {
 		return exit.Errorf(exit.Refused, "change it in Active Directory",
 			"cannot choose a password for login %s: it is a Windows login", o.login)
 	}
+
 	if secret, key, ours := l.PasswordSecret(); !ours {
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf("write the new password into the key %s of Secret %s: the operator then sets it", key, secret),
 			"cannot choose a password for login %s: spec.passwordSecretRef names your own Secret", o.login)
 	}
+
 	q := pending(l)
 	if q == nil {
 		if q, err = o.send(ctx, r, l); err != nil || q == nil {
 			return err
 		}
 	}
+
 	r.Request = q
+
 	return o.follow(ctx, r, l, q.ID)
 }
 
@@ -101,6 +112,7 @@ func pending(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
 	if q := server.Request(l); q != nil && q.Kind == v1alpha1.RequestRotate {
 		return server.Unanswered(q, l.Status.LastRequest)
 	}
+
 	return nil
 }
 
@@ -114,6 +126,7 @@ func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLSer
 		"new connections with the old password fail until the application reads Secret %s again; open ones stay",
 		l.ConnectionSecretName())
 	p.Add("pods", "those that take the Secret as environment variables must restart")
+
 	return o.Send(r, p, func() v1alpha1.Request {
 		return v1alpha1.Request{
 			ID:     change.NewID("rotate"),
@@ -130,19 +143,23 @@ func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLS
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("requested %s", id)
+
 	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
 		a := now.Status.LastRequest
 		if a == nil || a.ID != id {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		r.Result = a.Result
+
 		r.Reason = a.Reason
 		r.Message = a.Message
 		if a.Result != v1alpha1.RequestRunning {
 			// not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
 			r.RequestID = id
 		}
+
 		switch {
 		case a.Result == v1alpha1.RequestDone:
 			t.Done("login %s has a new password, and Secret %s too", o.login, now.ConnectionSecretName())
@@ -154,7 +171,9 @@ func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLS
 			t.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
+
 		t.Step("%s", a.Message)
+
 		return false, nil
 	})
 }

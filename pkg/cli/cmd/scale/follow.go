@@ -16,6 +16,7 @@ import (
 // replicas that stay.
 func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 	c := change.Condition(g, v1alpha1.ConditionRollingChange)
+
 	scaling := c.Status == metav1.ConditionTrue &&
 		(c.Reason == v1alpha1.ReasonScalingInProgress || c.Reason == v1alpha1.ReasonScalingWaits)
 	names := g.ReplicaNames()
@@ -27,6 +28,7 @@ func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 	case removal:
 		return ""
 	}
+
 	for _, name := range names {
 		switch s := change.StatusOf(g, name); {
 		case caughtUp(s):
@@ -38,6 +40,7 @@ func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 			return name + " is being created"
 		}
 	}
+
 	return ""
 }
 
@@ -46,8 +49,10 @@ func caughtUp(s *v1alpha1.ReplicaStatus) bool {
 	if s == nil {
 		return false
 	}
+
 	current := *s
 	current.Outdated = false
+
 	return change.InStep(&current)
 }
 
@@ -58,33 +63,42 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1
 	defer t.Stop()
 	t.Done("%s requested", humanize.Count(o.Replicas, "replica"))
 	removal := o.Replicas < len(before.Replicas())
+
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if n := len(g.Spec.Replicas); n != o.Replicas {
 			return false, exit.Errorf(exit.Conflict, "if Git manages the group, change spec.replicas there first",
 				"another change has set spec.replicas of %s to %s", o.Name, humanize.Count(n, "replica"))
 		}
+
 		if g.Status.ObservedGeneration < g.Generation {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
+
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			r.Result = change.ResultRunning
+
 			return true, nil
 		}
+
 		progress(t, before, g)
+
 		if what := pending(g, removal); what != "" {
 			t.Step("%s", what)
 			return false, nil
 		}
+
 		if removal {
 			t.Done("scaled to %s", humanize.Count(o.Replicas, "replica"))
 		} else {
 			t.Done("scaled to %s, all caught up", humanize.Count(o.Replicas, "replica"))
 		}
+
 		if r.Result == "" {
 			r.Result = change.ResultDone
 		}
+
 		return true, nil
 	})
 }
@@ -96,6 +110,7 @@ func progress(t *change.Trail, before, now *v1alpha1.SQLServerAvailabilityGroup)
 		p != before.Status.PrimaryReplica {
 		t.Done("%s promoted", p)
 	}
+
 	for _, name := range slices.Backward(before.ReplicaNames()) {
 		if !slices.Contains(now.ReplicaNames(), name) {
 			t.Done("%s removed; its volumes are kept", name)

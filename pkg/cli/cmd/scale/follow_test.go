@@ -8,6 +8,7 @@ import (
 
 func TestPending_IsAboutTheNewReplica(t *testing.T) {
 	t.Parallel()
+
 	for want, added := range map[string]v1alpha1.ReplicaStatus{
 		"": {
 			Ready:                true,

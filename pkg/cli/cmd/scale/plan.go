@@ -24,6 +24,7 @@ func count(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaSpec) boo
 
 func (o *Options) newPlan() *change.Plan {
 	g := o.Group
+
 	return &change.Plan{
 		Title: fmt.Sprintf("Scale %s/%s from %d to %s",
 			g.Namespace, g.Name, len(g.Replicas()), humanize.Count(o.Replicas, "replica")),
@@ -38,23 +39,28 @@ func (o *Options) back(n int) string {
 
 func (o *Options) planUp() *change.Plan {
 	g, p := o.Group, o.newPlan()
+
 	have := len(g.Replicas())
 	var names []string
 	for i := have; i < o.Replicas; i++ {
 		names = append(names, g.ReplicaName(i))
 	}
+
 	mode := "synchronous"
 	if !synchronous(o.added(g)[0]) {
 		mode = "asynchronous"
 	}
+
 	p.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
 		strings.Join(names, ", "), mode, newVolumes(g))
 	p.Add("effect",
 		"every database is seeded from the primary, one replica at a time; clients keep writing, "+
 			"and the primary cannot truncate its transaction log until the new replicas have caught up")
+
 	if mode == "synchronous" {
 		p.Add("commits", "once they have caught up, commits may wait for them")
 	}
+
 	fenced, _ := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	for _, f := range fenced {
 		if slices.Contains(names, f.Replica) {
@@ -62,7 +68,9 @@ func (o *Options) planUp() *change.Plan {
 				f.Replica, o.Command("fence off", o.Name, f.Replica))
 		}
 	}
+
 	p.Add("undo", "%s", o.back(have))
+
 	return p
 }
 
@@ -77,6 +85,7 @@ func (o *Options) planKeep() *change.Plan {
 	p.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed",
 		humanize.Names(g.ReplicaNames()[len(g.Spec.Replicas):]))
 	p.Add("undo", "%s", p.Undo)
+
 	return p
 }
 
@@ -85,16 +94,21 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	for _, name := range slices.Backward(leaving) {
 		p.Add("leaves", "%s", leaver(g, name))
 	}
+
 	p.Add("downtime", "%s", o.downtime())
+
 	leaves := func(name string) bool { return slices.Contains(leaving, name) }
 	if primary := g.Status.PrimaryReplica; leaves(primary) {
 		o.AddOutage(ctx, p, slices.DeleteFunc(change.Judge(g, primary).Successors, leaves)...)
 	}
+
 	o.givesUpFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(p, "removal")
 	if !o.givesUpFiles {
 		p.Add("loss", "none")
 	}
+
 	o.addRedundancy(p)
+
 	for _, d := range g.Status.OutsideDatabases {
 		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool {
 			return !slices.Contains(leaving, name)
@@ -102,18 +116,22 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 		if d.Reason == v1alpha1.ReasonOnPrimaryOnly && slices.Contains(leaving, g.Status.PrimaryReplica) {
 			on = append(on, g.Status.PrimaryReplica)
 		}
+
 		if len(on) > 0 {
 			p.Add("waits",
 				"database %s on %s is not in the group: while that server responds, it is removed only after you "+
 					"add, drop or ignore the database", d.Name, humanize.Names(on))
 		}
 	}
+
 	if slices.Contains(leaving, g.Spec.PreferredPrimary) {
 		p.Add("spec", "preferredPrimary is %s, and is removed from the spec", g.Spec.PreferredPrimary)
 	} else if preferred := o.preferredThatLeave(g); len(preferred) > 0 {
 		p.Add("spec", "preferredPrimaries loses %s", humanize.Names(preferred))
 	}
+
 	p.Add("undo", "with the same volumes: %s", o.back(len(g.Replicas())))
+
 	return p
 }
 
@@ -123,13 +141,16 @@ func leaver(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
 	if s == nil {
 		return name
 	}
+
 	state := s.State
 	if name == g.Status.PrimaryReplica {
 		state = "primary"
 	}
+
 	if state != "" {
 		name += " (" + state + ")"
 	}
+
 	return name + "; " + retainedVolumes(g, s)
 }
 
@@ -144,6 +165,7 @@ func (o *Options) downtime() string {
 	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone || count(o.list(g), automatic) == 0:
 		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", g.ReplicaName(0))
 	}
+
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(g), primary)
 }
 
@@ -157,6 +179,7 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	g := o.Group
 	before := g.Replicas()
 	after := o.list(g)
+
 	n := count(after, synchronous)
 	first := g.ReplicaName(0)
 	switch {
@@ -172,12 +195,14 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	default:
 		p.Add("failover", "%d secondaries can still take over", n-1)
 	}
+
 	if n == 2 &&
 		count(after, witness) == 0 &&
 		count(before, synchronous)+count(before, witness) > 2 &&
 		g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		p.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
+
 	required := g.Spec.Durability == v1alpha1.DurabilityRequired
 	k := g.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {

@@ -24,6 +24,7 @@ func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 	}); err != nil && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
+
 	s, err := o.Shortage(ctx, p, o.demand(claims.Items))
 	if s != nil {
 		p.Add("quota",
@@ -31,6 +32,7 @@ func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 				"not all can start until it is raised to %s",
 			&s.Need, s.Name, s.Quota, &s.Hard, &s.Used, &s.Total)
 	}
+
 	return err
 }
 
@@ -39,21 +41,26 @@ func (o *Options) demand(claims []corev1.PersistentVolumeClaim) change.Demand {
 	g, demand, one := o.Group, change.Demand{}, *resource.NewQuantity(1, resource.DecimalSI)
 	for i := len(g.Replicas()); i < o.Replicas; i++ {
 		demand.Add(one, corev1.ResourcePods)
+
 		for name, q := range g.Spec.Resources.Requests {
 			demand.Add(q, name, "requests."+name)
 		}
+
 		for name, q := range g.Spec.Resources.Limits {
 			demand.Add(q, "limits."+name)
 		}
+
 		for _, v := range grownVolumes(g) {
 			if slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool {
 				return c.Name == v.Kind.ClaimName(g.ReplicaName(i))
 			}) {
 				continue
 			}
+
 			demand.Add(one, corev1.ResourcePersistentVolumeClaims)
 			demand.AddStorage(v.Size, ptr.Deref(v.StorageClassName, ""))
 		}
 	}
+
 	return demand
 }

@@ -61,6 +61,7 @@ over first. Their volumes are kept, and are used again when the group grows.`,
 	o.AddTo(cmd, 0)
 	cmd.Flags().IntVar(&o.Replicas, "replicas", 0, "New number of replicas, including a witness")
 	cmd.Flags().BoolVar(&o.Async, "async", false, "Add asynchronous replicas with manual failover")
+
 	return cmd
 }
 
@@ -74,17 +75,21 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Usage, fmt.Sprintf("use --replicas with 1 to %d", scaling.MaxReplicas),
 			"an availability group cannot have %d replicas", o.Replicas)
 	}
+
 	if err := o.Load(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Held(); err != nil {
 		return err
 	}
+
 	g, have := o.Group, len(o.Group.Replicas())
 	if why := g.Reordered(); why != "" {
 		return exit.Errorf(exit.Refused, "restore the order of spec.replicas first",
 			"cannot scale %s: in its spec, %s", o.Name, why)
 	}
+
 	switch {
 	case o.Replicas == len(g.Spec.Replicas) && o.needsConsentForFiles():
 		return o.apply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leaving()})
@@ -95,16 +100,20 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		if err := o.addQuota(ctx, p); err != nil {
 			return err
 		}
+
 		return o.apply(ctx, r, p, map[string]any{"replicas": o.Replicas, "added": o.added(g)})
 	case o.Replicas == have:
 		return o.apply(ctx, r, o.planKeep(), map[string]any{"replicas": o.Replicas})
 	}
+
 	if err := o.mayRemove(ctx); err != nil {
 		return err
 	}
+
 	if err := o.Intend(ctx, running.Change{Kind: running.Scaling, Replicas: o.leaving()}); err != nil {
 		return err
 	}
+
 	return o.apply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leaving()})
 }
 
@@ -115,23 +124,27 @@ func (o *Options) mayRemove(ctx context.Context) error {
 		return exit.Errorf(exit.Usage, "leave out --async", "--async applies only to new replicas, and %s has %d",
 			o.Name, len(g.Replicas()))
 	}
+
 	// Release 0.2.0 would stop observing the replicas that the spec lacks, and leave them in the group.
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
 		return err
 	}
+
 	if g.Status.InitializationComplete && len(g.KnownReplicas()) == 0 {
 		return exit.Errorf(exit.Incompatible,
 			"check that the operator runs, and has version 0.3.0 or later: "+o.Command("version"),
 			"cannot remove replicas of %s: the operator has not recorded them", o.Name)
 	}
+
 	if all := g.Replicas(); count(all, witness) > count(o.list(g), witness) &&
 		count(all, synchronous) < 2 &&
 		g.Status.InitializationComplete {
 		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
 			o.Name, o.Replicas, scaling.LoneWitness)
 	}
+
 	secondaries := count(o.list(g), synchronous) - 1
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && int(*k) > secondaries {
 		return exit.Errorf(exit.Refused,
@@ -139,6 +152,7 @@ func (o *Options) mayRemove(ctx context.Context) error {
 			"cannot scale %s to %d: each commit must wait for %d of its synchronous secondaries, and it would have %d",
 			o.Name, o.Replicas, *k, secondaries)
 	}
+
 	return nil
 }
 
@@ -148,27 +162,33 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 	if err := o.edit(want, ""); err != nil {
 		return err
 	}
+
 	if err := o.PlanSpec(p, o.Group, want); err != nil {
 		return err
 	}
+
 	r.Plan = p.Lines
 	r.Request = request
+
 	before := o.Group
 	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s",
 		o.Replicas, v1alpha1.AnnotationScaleDown)
 	if more := o.Replicas - len(before.Spec.Replicas); more > 0 {
 		would = fmt.Sprintf("spec.replicas: %d more", more)
 	}
+
 	applied, err := o.Apply(r, p, would, func() error {
 		by := ""
 		if o.Replicas < len(before.Replicas()) {
 			by = o.WhoAmI(ctx)
 		}
+
 		return o.Patch(ctx, "scale", func(g *v1alpha1.SQLServerAvailabilityGroup) error { return o.edit(g, by) })
 	})
 	if !applied {
 		return err
 	}
+
 	return o.follow(ctx, r, before)
 }
 
@@ -176,30 +196,36 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 // that it produces is known.
 func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
 	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
+
 	consent.AllowDataLoss = o.givesUpFiles
 	removes, preferred := o.Replicas < len(g.Replicas()), o.preferredThatLeave(g)
 	if len(preferred) > 0 || o.Replicas != len(g.Spec.Replicas) {
 		consent.Generation++
 	}
+
 	if len(preferred) > 0 {
 		g.Spec.PreferredPrimary = ""
 		g.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(g.Spec.PreferredPrimaries), func(name string) bool {
 			return slices.Contains(preferred, name)
 		})
 	}
+
 	g.Spec.Replicas = o.list(g)
 	if !removes {
 		delete(g.Annotations, v1alpha1.AnnotationScaleDown)
 		return nil
 	}
+
 	text, err := json.Marshal(consent)
 	metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.AnnotationScaleDown, string(text))
+
 	return err
 }
 
 // preferredThatLeave returns the preferred primaries among the replicas that are removed.
 func (o *Options) preferredThatLeave(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, _ := g.Spec.Preference()
+
 	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool {
 		return !slices.Contains(o.leaving(), name)
 	})
@@ -211,10 +237,13 @@ func (o *Options) already(ctx context.Context, r *change.Result) error {
 	if len(o.leaving()) > 0 {
 		r.Message = fmt.Sprintf("%s is already being scaled to %d", o.Name, o.Replicas)
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), r.Message)
+
 	if o.Dry() || pending(o.Group, false) == "" {
 		return nil
 	}
+
 	return o.follow(ctx, r, o.Group)
 }
 
@@ -234,11 +263,13 @@ func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGRep
 			like = x
 		}
 	}
+
 	like.Name = ""
 	if o.Async {
 		like.AvailabilityMode = v1alpha1.AsynchronousCommit
 		like.FailoverMode = v1alpha1.FailoverManual
 	}
+
 	return slices.Repeat([]v1alpha1.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
 }
 

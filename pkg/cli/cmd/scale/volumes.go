@@ -23,6 +23,7 @@ func grownVolumes(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -34,8 +35,10 @@ func newVolumes(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		if len(all) == 1 {
 			return "a volume of " + v.Size.String()
 		}
+
 		texts = append(texts, fmt.Sprintf("%s (%s)", v.Kind, &v.Size))
 	}
+
 	return "volumes for " + humanize.Names(texts)
 }
 
@@ -55,6 +58,7 @@ func retainedVolumes(g *v1alpha1.SQLServerAvailabilityGroup, s *v1alpha1.Replica
 			texts = append(texts, fmt.Sprintf("%s (%s)", v.Kind, size))
 		}
 	}
+
 	return "its volumes for " + humanize.Names(texts) + " are retained"
 }
 
@@ -63,10 +67,12 @@ func volumeOf(s *v1alpha1.ReplicaStatus, kind v1alpha1.VolumeKind) v1alpha1.Volu
 	if kind == v1alpha1.VolumeData && s.Volume != nil {
 		return *s.Volume
 	}
+
 	for _, v := range s.Volumes {
 		if v.Name == kind {
 			return v.VolumeStatus
 		}
 	}
+
 	return v1alpha1.VolumeStatus{}
 }

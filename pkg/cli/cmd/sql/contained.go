@@ -22,6 +22,7 @@ func (o *Options) firstDatabase() string {
 	case o.Replica != "": // the statement is about that server
 		return ""
 	}
+
 	return o.contained.Master()
 }
 
@@ -37,6 +38,7 @@ func (o *Options) otherSide(e *ag.Error) string {
 		return "with --replica the login is one of that server; for a login of the contained group, add -d " +
 			o.contained.Master()
 	}
+
 	return "a contained group has logins of its own; for a login of the server, add --outside"
 }
 
@@ -46,6 +48,7 @@ func (o *Options) onlyOutside(batch string) string {
 	if o.firstDatabase() == "" {
 		return ""
 	}
+
 	var before sqlcmd.Word
 	for w := range sqlcmd.Words(batch) {
 		if w.Is("sp_configure") ||
@@ -53,7 +56,9 @@ func (o *Options) onlyOutside(batch string) string {
 			return "a contained group refuses most changes of databases and of the server's options; " +
 				"for those, add --outside"
 		}
+
 		before = w
 	}
+
 	return ""
 }

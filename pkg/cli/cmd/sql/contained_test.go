@@ -9,6 +9,7 @@ import (
 
 func TestFirstDatabase_DecidesWhetherTheSessionIsInside(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		o    Options
 		want string
@@ -32,6 +33,7 @@ func TestFirstDatabase_DecidesWhetherTheSessionIsInside(t *testing.T) {
 
 func TestOtherSide_DoesNotBlameTheLoginForADatabase(t *testing.T) {
 	t.Parallel()
+
 	o := Options{contained: "my_shop", Database: "my-shop_master"}
 	if hint := o.otherSide(&ag.Error{Kind: ag.ErrLogin, Number: 4060}); !strings.Contains(hint, "my_shop_master") ||
 		strings.Contains(hint, "--outside") {
@@ -41,6 +43,7 @@ func TestOtherSide_DoesNotBlameTheLoginForADatabase(t *testing.T) {
 
 func TestOnlyOutside_NamesTheFlagForStatementsThatAGroupRefuses(t *testing.T) {
 	t.Parallel()
+
 	inside := Options{contained: "shop"}
 	for batch, want := range map[string]bool{
 		"create database reports":                 true,
@@ -54,6 +57,7 @@ func TestOnlyOutside_NamesTheFlagForStatementsThatAGroupRefuses(t *testing.T) {
 			t.Errorf("%s: %q", batch, hint)
 		}
 	}
+
 	for _, o := range []Options{{}, {contained: "shop", Outside: true}} {
 		if hint := o.onlyOutside("CREATE DATABASE reports"); hint != "" {
 			t.Errorf("outside: %q", hint)

@@ -46,16 +46,20 @@ func (o *Options) interact(ctx context.Context, conn mssql.Streamer, pod string)
 	edit.SetCtrlCAborts(true)
 	edit.SetMultiLineMode(true)
 	edit.SetWordCompleter(keepTab)
+
 	history := o.historyFile()
 	if f, err := os.Open(history); err == nil {
 		_, _ = edit.ReadHistory(f) // a history that cannot be read is an empty one
 		_ = f.Close()
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "Connected to %s. End a statement with ; or GO; :help shows more.\n", pod)
+
 	err := o.loop(ctx, edit, conn, pod)
 	if history != "" {
 		o.saveHistory(edit, history)
 	}
+
 	return err
 }
 
@@ -72,16 +76,20 @@ func (o *Options) historyFile() string {
 		if v == "off" {
 			return ""
 		}
+
 		return v
 	}
+
 	dir := o.Getenv("XDG_STATE_HOME")
 	if dir == "" {
 		home, err := os.UserHomeDir()
 		if err != nil {
 			return ""
 		}
+
 		dir = filepath.Join(home, ".local", "state")
 	}
+
 	return filepath.Join(dir, "kubectl-mssql", "sql_history")
 }
 
@@ -95,6 +103,7 @@ func (o *Options) saveHistory(edit *liner.State, file string) {
 			err = errors.Join(err, f.Close())
 		}
 	}
+
 	if err != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s the history cannot be saved: %v\n", o.Streams.Mark(iostreams.MarkWarn), err)
 	}
@@ -116,6 +125,7 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 		if len(batch) > 0 {
 			prompt = fmt.Sprintf("%*d> ", len(pod), len(batch)+1)
 		}
+
 		line, err := edit.Prompt(prompt)
 		switch {
 		case errors.Is(err, liner.ErrPromptAborted):
@@ -127,51 +137,63 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 		case err != nil:
 			return fmt.Errorf("read a line: %w", err)
 		}
+
 		word := strings.ToLower(strings.TrimSpace(line))
 		if word != "" && !secret(line) {
 			edit.AppendHistory(line)
 		}
+
 		state := stateAfter(batch)
 		if state.InCode() {
 			done, end := o.command(ctx, conn, strings.TrimSpace(line), &batch)
 			if end {
 				return nil
 			}
+
 			if done {
 				continue
 			}
 		}
+
 		comments, count, err := state.Go(line)
 		if err != nil {
 			o.complain(err)
 			continue
 		}
+
 		if count > 0 && comments != "" {
 			batch = append(batch, comments)
 		}
+
 		if count == 0 {
 			batch = append(batch, line)
 			count = 1
+
 			if !strings.HasSuffix(word, ";") ||
 				!stateAfter(batch).InCode() ||
 				sqlcmd.Incomplete(strings.Join(batch, "\n")) {
 				continue
 			}
 		}
+
 		text := strings.Join(batch, "\n")
 		batch = nil
+
 		if strings.TrimSpace(text) == "" {
 			continue
 		}
+
 		warnings := o.keptWarnings(&o.variables, func() string { return typed })
 		text, unknown := o.variables.Expand(text, sqlcmd.State{})
 		if err := o.variables.Undefined(unknown); err != nil {
 			o.complain(err)
 			continue
 		}
+
 		o.warnAll(*warnings)
 		_ = o.ask(ctx, conn, sqlcmd.Batch{Text: text, Count: count}, sqlcmd.Places{}) // it has shown the error
 	}
+
 	return o.lost
 }
 
@@ -180,6 +202,7 @@ func stateAfter(batch []string) sqlcmd.State {
 	for _, l := range batch {
 		s = s.After(l + "\n")
 	}
+
 	return s
 }
 
@@ -208,6 +231,7 @@ func (o *Options) command(ctx context.Context, conn mssql.Streamer, line string,
 	default:
 		return false, false
 	}
+
 	return true, false
 }
 
@@ -217,19 +241,23 @@ func (o *Options) file(ctx context.Context, conn mssql.Streamer, line string, ba
 	defer files.Close()
 	r := reader(files, &o.variables)
 	r.ExitQueries = false
+
 	warnings := o.keptWarnings(&o.variables, func() string { return r.At().String() })
 	batches, rest, err := r.Part(typed, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
 		o.complain(err)
 		return
 	}
+
 	*batch = nil
 	o.warnAll(*warnings)
+
 	for i, b := range batches {
 		if err := o.ask(ctx, conn, b, r.Places(i)); err != nil && (!b.GoOn || !reported(err)) {
 			return
 		}
 	}
+
 	if strings.TrimSpace(rest) != "" {
 		*batch = strings.Split(strings.TrimRight(strings.ReplaceAll(rest, "\r\n", "\n"), "\n"), "\n")
 		fmt.Fprintf(o.Streams.ErrOut, "%d lines in the batch; GO runs it\n", len(*batch))
@@ -240,11 +268,13 @@ func (o *Options) file(ctx context.Context, conn mssql.Streamer, line string, ba
 func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places) error {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	defer stop()
+
 	w := newWriter(o.format(), o.Streams)
 	var err error
 	for n := 0; n < b.Count && err == nil; n++ {
 		err = o.send(ctx, conn, b, at, w)
 	}
+
 	err = errors.Join(err, w.Close())
 	var lost *lostError
 	switch {
@@ -260,6 +290,7 @@ func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, 
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
 		}
 	}
+
 	return err
 }
 

@@ -26,23 +26,29 @@ func (o *Options) otherLogin(secret string, err error) string {
 	if e.Has(defaultDatabaseClosed) {
 		return "the default database of the login is unavailable on this replica: add -d master"
 	}
+
 	if e.Has(msgDisabled) && o.Login == "sa" && o.firstDatabase() != "" {
 		return o.enableInside()
 	}
+
 	if hint := o.otherSide(e); hint != "" &&
 		(o.Login != "sa" || (o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
 		return hint
 	}
+
 	if o.Login != "sa" || e.Kind != ag.ErrLogin {
 		return ""
 	}
+
 	other := "use another login: " + o.Factory.Program().Command("sql", o.Name, "--login", "NAME")
 	if e.Has(18456) && o.Getenv(PasswordVariable) != "" {
 		return fmt.Sprintf("the password came from %s: unset it to use the one in Secret %s", PasswordVariable, secret)
 	}
+
 	if e.Has(18456) {
 		return fmt.Sprintf("sa was renamed, or its password is not the one in Secret %s; %s", secret, other)
 	}
+
 	return other
 }
 
@@ -55,6 +61,7 @@ func (o *Options) enableInside() string {
 	namespace, _, _ := o.Factory.Namespace() // the group was found in it
 	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'",
 		v1alpha1.MachineKeySecretName(o.Name), namespace, v1alpha1.MachineKeyLoginEntry)
+
 	return fmt.Sprintf(
 		`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
 		PasswordVariable,
@@ -70,16 +77,20 @@ func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key
 		ui.WarnOfPasswordFlaw(o.Streams, PasswordVariable, v)
 		return v, nil
 	}
+
 	if o.Login == "sa" {
 		var s corev1.Secret
 		if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: secret}, &s); err != nil {
 			return "", fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
+
 		v, ok := s.Data[key]
 		if !ok {
 			return "", exit.Errorf(exit.NotFound, "", "Secret %s has no key %s", secret, key)
 		}
+
 		return textfile.SharedPassword(v), nil
 	}
+
 	return ui.Password(o.Streams, o.Login, PasswordVariable)
 }

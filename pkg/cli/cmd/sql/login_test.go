@@ -15,6 +15,7 @@ func (named) Program() cmdline.Program { return cmdline.Program{Name: "kubectl m
 
 func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name, login string
 		err         *ag.Error
@@ -60,6 +61,7 @@ func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			o := &Options{
 				Name:    "shop",
 				Login:   c.login,
@@ -72,6 +74,7 @@ func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 					t.Errorf("hint %q does not say %q", got, w)
 				}
 			}
+
 			if c.want == nil && got != "" {
 				t.Errorf("hint %q, want none", got)
 			}
@@ -90,12 +93,14 @@ func TestOtherLogin_NamesTheWayIntoAContainedGroupWhoseSAIsDisabled(t *testing.T
 		Getenv:    func(string) string { return "" },
 		contained: "shop",
 	}
+
 	disabled := &ag.Error{Kind: ag.ErrLogin, Number: 18470}
 	want := `MSSQL_PASSWORD="$(kubectl get secret shop-machine-key -n prod -o jsonpath='{.data.password}' | base64 -d)" ` +
 		`kubectl mssql sql shop --login kubectl_mssql_contained -Q 'ALTER LOGIN sa ENABLE'`
 	if got := o.otherLogin("shop-sa", disabled); !strings.HasSuffix(got, want) {
 		t.Errorf("inside: %s", got)
 	}
+
 	o.Outside = true
 	if got := o.otherLogin("shop-sa", disabled); strings.Contains(got, "machine-key") {
 		t.Errorf("outside: %s", got)

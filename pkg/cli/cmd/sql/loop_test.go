@@ -26,11 +26,14 @@ func (l *typist) Prompt(string) (string, error) {
 	if len(l.lines) == 0 {
 		return "", io.EOF
 	}
+
 	line := l.lines[0]
 	l.lines = l.lines[1:]
+
 	if line == "^C" {
 		return "", liner.ErrPromptAborted
 	}
+
 	return line, nil
 }
 
@@ -47,28 +50,35 @@ func (r *recorder) Stream(_ context.Context, batch string, into mssql.Sink) erro
 		_ = into.Notice(mssql.Notice{Number: 208, Class: 16, Line: int32(strings.Count(batch, "\n") + 1), Text: "no"})
 		return &ag.Error{Kind: ag.ErrMsg, Number: 208}
 	}
+
 	if strings.HasPrefix(batch, "DROP") {
 		return &ag.Error{Kind: ag.ErrMsg, Number: 3752}
 	}
+
 	if strings.HasPrefix(batch, "STOP") {
 		return into.Notice(mssql.Notice{Number: 50000, State: stopState, Line: 1})
 	}
+
 	if strings.HasPrefix(batch, "LOSE") {
 		return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 	}
+
 	return into.Affected(1)
 }
 
 func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 	t.Parallel()
+
 	file := filepath.Join(t.TempDir(), "s.sql")
 	if err := os.WriteFile(file, []byte("SELECT 7\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	two := filepath.Join(t.TempDir(), "two.sql")
 	if err := os.WriteFile(two, []byte("SELECT 8\nGO\nSELECT 9;\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for name, tc := range map[string]struct {
 		typed string
 		want  []string
@@ -125,11 +135,13 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 		"a missing file does not end the loop": {typed: ":r /no/such/file\nSELECT 1;", want: []string{"SELECT 1;"}},
 	} {
 		s, _, _, _ := iostreams.Test()
+
 		o := &Options{Output: "text", Streams: s, LookupEnv: func(string) (string, bool) { return "", false }}
 		r := &recorder{}
 		if err := o.loop(t.Context(), &typist{lines: strings.Split(tc.typed, "\n")}, r, "demo-0"); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if diff := cmp.Diff(tc.want, r.batches); diff != "" {
 			t.Errorf("%s:\n%s", name, diff)
 		}
@@ -139,6 +151,7 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 	t.Parallel()
 	s, _, _, _ := iostreams.Test()
+
 	o := &Options{Output: "text", Streams: s}
 	typed := &typist{
 		lines: []string{"CREATE LOGIN a WITH PASSWORD = 'x';", "select 1;", "alter login a with password='y';"},
@@ -146,6 +159,7 @@ func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 	if err := o.loop(t.Context(), typed, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)
 	}
+
 	if diff := cmp.Diff([]string{"select 1;"}, typed.history); diff != "" {
 		t.Error(diff)
 	}
@@ -154,6 +168,7 @@ func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 // Without this, a tab in pasted text vanishes: it is the key for completion.
 func TestKeepTab_KeepsItWhereItIsTyped(t *testing.T) {
 	t.Parallel()
+
 	head, list, tail := keepTab("SELECT äWHERE", 8)
 	if got := head + strings.Join(list, "|") + tail; got != "SELECT ä\tWHERE" {
 		t.Errorf("%q", got)
@@ -162,19 +177,23 @@ func TestKeepTab_KeepsItWhereItIsTyped(t *testing.T) {
 
 func TestLoop_EndsWithItsConnection(t *testing.T) {
 	t.Parallel()
+
 	file := filepath.Join(t.TempDir(), "s.sql")
 	if err := os.WriteFile(file, []byte(":on error ignore\nLOSE it\nGO\nSELECT 1\nGO\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, typed := range []string{"LOSE it;", ":r " + file} {
 		s, _, _, _ := iostreams.Test()
 		r := &recorder{}
+
 		err := (&Options{Output: "text", Streams: s}).loop(
 			t.Context(), &typist{lines: []string{typed, "SELECT 2;"}}, r, "demo-0",
 		)
 		if err == nil || !strings.Contains(err.Error(), "unknown whether the batch") {
 			t.Errorf("%s: %v", typed, err)
 		}
+
 		if len(r.batches) != 1 {
 			t.Errorf("%s: sent %q", typed, r.batches)
 		}
@@ -184,12 +203,14 @@ func TestLoop_EndsWithItsConnection(t *testing.T) {
 func TestLoop_PointsToExplainForAnErrorThatItKnows(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
+
 	o := &Options{program: "kubectl mssql", Output: "text", Streams: s}
 	if err := o.loop(t.Context(), &typist{
 		lines: []string{"FAIL here;", "DROP DATABASE orders;"},
 	}, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := errOut.String(); strings.Count(got, "hint:") != 1 ||
 		!strings.Contains(got, "kubectl mssql explain Msg 3752") {
 		t.Error(got)

@@ -41,6 +41,7 @@ func newWriter(f format, s *iostreams.IOStreams) writer {
 		return &jsonWriter{talk: talk, w: out}
 	case formatText:
 	}
+
 	return &textWriter{talk: talk, w: out}
 }
 
@@ -63,12 +64,14 @@ func (t talk) Notice(n mssql.Notice) error {
 		if n.Procedure != "" {
 			head += "Procedure " + n.Procedure + ", "
 		}
+
 		head += fmt.Sprintf("Line %d:", n.Line)
 		head = iostreams.Paint(t.s.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
 		fmt.Fprintf(t.s.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
 	default:
 		fmt.Fprintln(t.s.ErrOut, iostreams.EscapeText(n.Text))
 	}
+
 	return nil
 }
 
@@ -91,11 +94,13 @@ func (c *csvWriter) Columns(cols []mssql.Column) error {
 			return err
 		}
 	}
+
 	c.cols = cols
 	names := make([]any, len(cols))
 	for i, col := range cols {
 		names[i] = col.Name
 	}
+
 	return c.line(names)
 }
 
@@ -108,13 +113,16 @@ func (c *csvWriter) line(row []any) error {
 				return err
 			}
 		}
+
 		if v == nil {
 			continue
 		}
+
 		if _, err := c.w.WriteString(csvCell(c.checkFormula(text(v, c.cols[i]), i))); err != nil {
 			return err
 		}
 	}
+
 	return c.w.WriteByte('\n')
 }
 
@@ -123,6 +131,7 @@ func csvCell(s string) string {
 	if s != "" && !strings.ContainsAny(s, ",\"\r\n") && strings.TrimSpace(s) == s {
 		return s
 	}
+
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
@@ -155,15 +164,19 @@ func (j *jsonWriter) Columns(cols []mssql.Column) error {
 			return err
 		}
 	}
+
 	if j.sets == 0 {
 		err = j.open()
 	} else {
 		err = j.w.WriteByte(',')
 	}
+
 	if err != nil {
 		return err
 	}
+
 	j.sets, j.rows, j.cols, j.names = j.sets+1, 0, cols, unique(cols)
+
 	type column struct {
 		Name string `json:"name"`
 		Type string `json:"type"`
@@ -172,12 +185,15 @@ func (j *jsonWriter) Columns(cols []mssql.Column) error {
 	for i, c := range cols {
 		list = append(list, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
 	}
+
 	text, err := json.Marshal(list)
 	if err != nil {
 		return err
 	}
+
 	j.inSet = true
 	_, err = fmt.Fprintf(j.w, `{"columns":%s,"rows":[`, text)
+
 	return err
 }
 
@@ -190,13 +206,16 @@ func unique(cols []mssql.Column) []string {
 		if base == "" {
 			base = fmt.Sprintf("column%d", i+1)
 		}
+
 		name := base
 		for n := 2; used[name]; n++ {
 			name = fmt.Sprintf("%s_%d", base, n)
 		}
+
 		used[name] = true
 		out = append(out, name)
 	}
+
 	return out
 }
 
@@ -205,32 +224,40 @@ func (j *jsonWriter) Row(row []any) error {
 	if j.rows > 0 {
 		b.WriteByte(',')
 	}
+
 	j.rows++
 	b.WriteString("\n{")
+
 	for i, v := range row {
 		if i > 0 {
 			b.WriteByte(',')
 		}
+
 		name, err := json.Marshal(j.names[i])
 		if err != nil {
 			return err
 		}
+
 		value, err := json.Marshal(jsonValue(v, j.cols[i]))
 		if err != nil {
 			return fmt.Errorf("column %s: %w", j.names[i], err)
 		}
+
 		b.Write(name)
 		b.WriteByte(':')
 		b.Write(value)
 	}
+
 	b.WriteByte('}')
 	_, err := io.WriteString(j.w, b.String())
+
 	return err
 }
 
 func (j *jsonWriter) End() error {
 	j.inSet = false
 	_, err := j.w.WriteString("]}")
+
 	return err
 }
 
@@ -243,13 +270,16 @@ func (j *jsonWriter) Close() error {
 			return err
 		}
 	}
+
 	if j.inSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
+
 	if _, err := j.w.WriteString("]}\n"); err != nil {
 		return err
 	}
+
 	return j.w.Flush()
 }

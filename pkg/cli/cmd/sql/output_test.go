@@ -19,6 +19,7 @@ func col(name, typ string) mssql.Column { return mssql.Column{Name: name, Type: 
 func answer(t *testing.T, w writer) {
 	t.Helper()
 	at := time.Date(2026, 8, 22, 8, 15, 35, 120_000_000, time.FixedZone("", 2*3600))
+
 	sets := []struct {
 		columns []mssql.Column
 		rows    [][]any
@@ -54,11 +55,14 @@ func answer(t *testing.T, w writer) {
 	}
 	for _, s := range sets {
 		check(w.Columns(s.columns))
+
 		for _, r := range s.rows {
 			check(w.Row(r))
 		}
+
 		check(w.End())
 	}
+
 	check(w.Notice(mssql.Notice{Number: 5701, Class: 0, Text: "Changed database context to 'x'."}))
 	check(w.Notice(mssql.Notice{Text: "hello"}))
 	check(w.Affected(1))
@@ -68,6 +72,7 @@ func answer(t *testing.T, w writer) {
 
 func TestWriters_ShowNullsDatesBinariesAndSeveralSets(t *testing.T) {
 	t.Parallel()
+
 	const failed = "Msg 208, Level 16, State 1, Line 3: Invalid object name 'x'.\n"
 	for f, want := range map[format][2]string{
 		formatText: {`name     name          price  on
@@ -106,9 +111,11 @@ nothing
 	} {
 		s, _, out, errOut := iostreams.Test()
 		answer(t, newWriter(f, s))
+
 		if diff := cmp.Diff(want[0], out.String()); diff != "" {
 			t.Errorf("%s, standard output:\n%s", f, diff)
 		}
+
 		if diff := cmp.Diff(want[1], errOut.String()); diff != "" {
 			t.Errorf("%s, standard error:\n%s", f, diff)
 		}
@@ -117,12 +124,14 @@ nothing
 
 func TestJSON_StaysADocumentWhenASetIsCutShort(t *testing.T) {
 	t.Parallel()
+
 	for name, feed := range map[string]func(writer) error{
 		"nothing at all": func(writer) error { return nil },
 		"an error after one row": func(w writer) error {
 			if err := w.Columns([]mssql.Column{col("a", "INT")}); err != nil {
 				return err
 			}
+
 			return w.Row([]any{int64(1)})
 		},
 		"a set after one that was cut short": func(w writer) error {
@@ -130,21 +139,26 @@ func TestJSON_StaysADocumentWhenASetIsCutShort(t *testing.T) {
 				if err := w.Columns([]mssql.Column{col("a", "INT")}); err != nil {
 					return err
 				}
+
 				if err := w.Row([]any{int64(1)}); err != nil {
 					return err
 				}
 			}
+
 			return nil
 		},
 	} {
 		s, _, out, _ := iostreams.Test()
+
 		w := newWriter(formatJSON, s)
 		if err := feed(w); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
+
 		if !json.Valid(out.Bytes()) {
 			t.Errorf("%s: %s", name, out)
 		}
@@ -154,24 +168,29 @@ func TestJSON_StaysADocumentWhenASetIsCutShort(t *testing.T) {
 func TestText_ManyRowsStreamWithTheWidthsOfTheFirst(t *testing.T) {
 	t.Parallel()
 	s, _, out, _ := iostreams.Test()
+
 	w := newWriter(formatText, s)
 	if err := w.Columns([]mssql.Column{col("n", "INT"), col("m", "INT")}); err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range looked + 5 {
 		if err := w.Row([]any{int64(i), int64(i)}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if err := w.End(); err != nil {
 		t.Fatal(err)
 	}
+
 	lines := 0
 	for _, b := range out.Bytes() {
 		if b == '\n' {
 			lines++
 		}
 	}
+
 	if lines != looked+5+3 {
 		t.Errorf("%d lines", lines)
 	}
@@ -182,17 +201,21 @@ func TestText_ALongValueWidensNoOtherLine(t *testing.T) {
 	s, _, out, _ := iostreams.Test()
 	w := newWriter(formatText, s)
 	plan := strings.Repeat("x", 1<<16)
+
 	if err := w.Columns([]mssql.Column{col("plan", "XML"), col("n", "INT")}); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, v := range []string{"short", plan, "shorter"} {
 		if err := w.Row([]any{v, int64(1)}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if err := w.End(); err != nil {
 		t.Fatal(err)
 	}
+
 	want := "plan     n\n-------  -\nshort    1\n" + plan + "  1\nshorter  1\n(3 rows)\n"
 	if out.String() != want {
 		t.Errorf("%d bytes, want %d:\n%.200s", out.Len(), len(want), out)
@@ -201,6 +224,7 @@ func TestText_ALongValueWidensNoOtherLine(t *testing.T) {
 
 func TestText_ShowsTheRowsOfASetThatIsCutShort(t *testing.T) {
 	t.Parallel()
+
 	const rows = "n\n-\n1\n2\n"
 	for name, tc := range map[string]struct {
 		then func(writer) error
@@ -217,14 +241,17 @@ func TestText_ShowsTheRowsOfASetThatIsCutShort(t *testing.T) {
 		},
 	} {
 		s, _, out, _ := iostreams.Test()
+
 		w := newWriter(formatText, s)
 		err := w.Columns([]mssql.Column{col("n", "INT")})
 		for n := range 2 {
 			err = errors.Join(err, w.Row([]any{int64(n + 1)}))
 		}
+
 		if err := errors.Join(err, tc.then(w), w.Close()); err != nil {
 			t.Fatal(err)
 		}
+
 		if diff := cmp.Diff(tc.want, out.String()); diff != "" {
 			t.Errorf("%s:\n%s", name, diff)
 		}

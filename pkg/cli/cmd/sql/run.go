@@ -21,24 +21,30 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 	if err := s.files.Seal(); err != nil {
 		return o.refused(err)
 	}
+
 	w := newWriter(o.format(), o.Streams)
 	failed := 0
+
 	sendErr := error(nil)
 	err := reader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
 		for n := range b.Count {
 			if n == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
+
 			sendErr = o.send(ctx, conn, b, at, w)
 			if b.GoOn && !b.Exit && reported(sendErr) {
 				failed = failed + 1
 				sendErr = nil
 			}
+
 			if sendErr != nil {
 				return sendErr
 			}
 		}
+
 		s.done = at.Last()
+
 		return nil
 	}, s.sources...)
 	switch {
@@ -48,12 +54,15 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 	default:
 		err = exit.With(exit.Unexpected, s.progress(), err)
 	}
+
 	if cerr := w.Close(); cerr != nil && err == nil {
 		return fmt.Errorf("write the result: %w", cerr)
 	}
+
 	if failed > 0 {
 		o.warn("batches that failed: %d; the script says :on error ignore", failed)
 	}
+
 	return err
 }
 
@@ -62,6 +71,7 @@ func (s *script) progress() string {
 	if s.done.Line == 0 {
 		return "nothing was sent"
 	}
+
 	return fmt.Sprintf("the script has run up to and including %s", s.done)
 }
 
@@ -74,9 +84,11 @@ func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch,
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
+
 	if !strings.ContainsAny(b.Text, " \n") { // the driver calls a single word, such as RETURN, as a procedure
 		b.Text += "\n"
 	}
+
 	a := &watcher{writer: w, at: at}
 	err := conn.Stream(ctx, b.Text, a)
 	switch {
@@ -103,6 +115,7 @@ func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch,
 	case b.Exit:
 		return a.exitCode()
 	}
+
 	return nil
 }
 
@@ -111,6 +124,7 @@ func placed(words string, p sqlcmd.Place) string {
 	if p.Line == 0 {
 		return ""
 	}
+
 	return " " + words + " " + p.String()
 }
 
@@ -120,6 +134,7 @@ func earlier(at sqlcmd.Places) string {
 	if at.First().Line == 0 {
 		return ""
 	}
+
 	return fmt.Sprintf("all earlier batches have run, and nothing after %s was sent", at.Last())
 }
 
@@ -142,6 +157,7 @@ func (a *watcher) Row(row []any) error {
 	if a.first == nil {
 		a.first = row
 	}
+
 	return a.writer.Row(row)
 }
 
@@ -150,12 +166,14 @@ func (a *watcher) Notice(n mssql.Notice) error {
 	if n.State == stopState && a.stop == nil {
 		a.stop = new(n)
 	}
+
 	if n.Class > 10 {
 		a.failure = n
 		if place := a.place(n); place != "" {
 			n.Text += " (" + place[1:] + ")"
 		}
 	}
+
 	return a.writer.Notice(n)
 }
 
@@ -164,6 +182,7 @@ func (a *watcher) place(n mssql.Notice) string {
 	if n.Procedure != "" {
 		return inBatch(a.at)
 	}
+
 	return placed("at", a.at.Of(int(n.Line)))
 }
 
@@ -173,6 +192,7 @@ func (a *watcher) exitCode() error {
 	if len(a.first) == 0 {
 		return exit.Errorf(exit.Unexpected, "", "%s: the query of :exit returned no row", at)
 	}
+
 	code, err := strconv.Atoi(text(a.first[0], mssql.Column{}))
 	switch {
 	case err != nil:
@@ -180,6 +200,7 @@ func (a *watcher) exitCode() error {
 	case code == 0:
 		return nil
 	}
+
 	// An exit code has 8 bits, and 256 must not look like success.
 	return exit.Errorf(max(exit.Code(code&0xff), exit.Unexpected), "", "%s: the script exits with %d", at, code)
 }

@@ -22,11 +22,13 @@ func call(t *testing.T, o *Options, stdin string) (sent, errOut string, err erro
 	in.WriteString(stdin)
 	o.Streams = s
 	o.Output = "text"
+
 	o.Variables = cmp.Or(o.Variables, variablesAuto)
 	o.LookupEnv = func(name string) (string, bool) { return "outside", name == "Outer" }
 	if err := o.defineVariables(); err != nil {
 		return "", "", err
 	}
+
 	script, err := o.script(t.Context())
 	if err != nil {
 		return "", messages.String(), err
@@ -34,12 +36,14 @@ func call(t *testing.T, o *Options, stdin string) (sent, errOut string, err erro
 	defer script.files.Close()
 	r := &recorder{}
 	err = o.run(t.Context(), r, script)
+
 	return strings.Join(r.batches, "|"), messages.String(), err
 }
 
 func TestRun_SendsAllInputOrSaysWhereItStopped(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
+
 	for name, text := range map[string]string{
 		"a.sql":    ":setvar v 1\nA",
 		"b.sql":    "B $(v)",
@@ -52,6 +56,7 @@ func TestRun_SendsAllInputOrSaysWhereItStopped(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	files := func(f ...string) Options { return Options{Files: f} }
 	for name, c := range map[string]struct {
 		o           Options
@@ -159,6 +164,7 @@ func TestRun_SendsAllInputOrSaysWhereItStopped(t *testing.T) {
 		if err != nil {
 			said += err.Error()
 		}
+
 		if sent != c.sent || exit.Of(err) != c.code || !strings.Contains(said, c.says) {
 			t.Errorf("%s: sent %q, exit %d, %s", name, sent, exit.Of(err), said)
 		}
@@ -176,6 +182,7 @@ func answers(batch, column string, value any) mssqltest.Rule {
 func TestLeave_ReleasesTheDatabaseAndKeepsTheScriptsError(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
+
 	conn := mssqltest.New(answers(tsql.OpenTransactions, "open_transactions", int64(1)))
 	err := (&Options{Streams: s}).leave(t.Context(), conn, &script{}, &batchError{number: 208})
 	if !reported(err) ||
@@ -187,6 +194,7 @@ func TestLeave_ReleasesTheDatabaseAndKeepsTheScriptsError(t *testing.T) {
 
 func TestEnter_UsesTheDefaultDatabaseInsideAContainedGroup(t *testing.T) {
 	t.Parallel()
+
 	conn := mssqltest.New(answers(tsql.DefaultDatabase, "name", "orders"))
 	if err := (&Options{contained: "shop"}).enter(t.Context(), conn); err != nil ||
 		!slices.Contains(conn.Sent(), "USE [orders]") {

@@ -30,13 +30,17 @@ func (o *Options) script(ctx context.Context) (*script, error) {
 	if err == nil {
 		err = o.check(s)
 	}
+
 	if err == nil {
 		return s, nil
 	}
+
 	s.files.Close()
+
 	if ctx.Err() != nil {
 		return nil, exit.Errorf(exit.Interrupted, "", "interrupted; nothing was sent")
 	}
+
 	return nil, o.refused(err)
 }
 
@@ -50,17 +54,21 @@ func (o *Options) open(s *script) error {
 	case len(o.Queries) > 0 && len(o.Files) > 0:
 		return exit.Errorf(exit.Usage, "use only one of them", "-Q and -i cannot be combined")
 	}
+
 	for i, query := range o.Queries {
 		name := "the text of -Q"
 		if len(o.Queries) > 1 {
 			name += fmt.Sprintf(" number %d", i+1)
 		}
+
 		text, err := textfile.Decode(name, []byte(query), "")
 		if err != nil {
 			return exit.With(exit.Usage, "save it as a file, and use -i with --encoding", err)
 		}
+
 		s.sources = append(s.sources, sqlcmd.Text(name, text))
 	}
+
 	paths := o.paths()
 	for i, path := range paths {
 		var source sqlcmd.Source
@@ -73,11 +81,14 @@ func (o *Options) open(s *script) error {
 		default:
 			source, err = s.files.Keep("standard input", o.Streams.In)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		s.sources = append(s.sources, source)
 	}
+
 	return nil
 }
 
@@ -86,6 +97,7 @@ func (o *Options) paths() (paths []string) {
 	if len(o.Queries)+len(o.Files) == 0 {
 		return []string{"-"}
 	}
+
 	for _, f := range o.Files {
 		if _, err := os.Stat(f); err == nil {
 			paths = append(paths, f)
@@ -93,6 +105,7 @@ func (o *Options) paths() (paths []string) {
 			paths = append(paths, strings.Split(f, ",")...)
 		}
 	}
+
 	return paths
 }
 
@@ -103,7 +116,9 @@ func (o *Options) check(s *script) error {
 	if err := r.Each(nil, s.sources...); err != nil {
 		return err
 	}
+
 	o.warnAll(*warnings)
+
 	return nil
 }
 
@@ -116,8 +131,10 @@ func (o *Options) refused(err error) error {
 	if exit.Of(err) == exit.Usage {
 		return err
 	}
+
 	if e, ok := errors.AsType[*textfile.Error](err); ok && e.Guess != "" {
 		return exit.With(exit.Usage, "save it as UTF-8, or name its encoding, such as --encoding "+e.Guess, err)
 	}
+
 	return exit.With(exit.Usage, "nothing was sent"+o.undefinedHint(err), err)
 }

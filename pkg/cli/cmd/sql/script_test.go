@@ -19,6 +19,7 @@ func wide(text string) string {
 
 func TestScript_IsTheSameHoweverAnEditorSavedIt(t *testing.T) {
 	t.Parallel()
+
 	for name, saved := range map[string]string{
 		"UTF-8":             "GO\nSELECT 1\nGO\nSELECT 2\n",
 		"with line ends":    "GO\r\nSELECT 1\r\nGO\r\nSELECT 2\r\n",
@@ -29,19 +30,23 @@ func TestScript_IsTheSameHoweverAnEditorSavedIt(t *testing.T) {
 		if err := os.WriteFile(file, []byte(saved), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, from := range []string{file, "-"} {
 			s, in, _, _ := iostreams.Test()
 			in.WriteString(saved)
 			o := &Options{Files: []string{from}, Variables: variablesAuto, Output: "text", Streams: s}
+
 			script, err := o.script(t.Context())
 			if err != nil {
 				t.Errorf("%s: %v", name, err)
 				continue
 			}
+
 			r := &recorder{}
 			if err := o.run(t.Context(), r, script); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
+
 			if diff := cmp.Diff([]string{"SELECT 1", "SELECT 2"}, r.batches); diff != "" {
 				t.Errorf("%s, from %s:\n%s", name, from, diff)
 			}
@@ -51,16 +56,19 @@ func TestScript_IsTheSameHoweverAnEditorSavedIt(t *testing.T) {
 
 func TestScript_ThatIsNotTextIsRefusedBeforeAnythingIsSent(t *testing.T) {
 	t.Parallel()
+
 	file := filepath.Join(t.TempDir(), "s.sql")
 	if err := os.WriteFile(file, []byte("SELECT 1\nGO\nSELECT 'Z\xfcrich'\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	s, _, _, _ := iostreams.Test()
 	// Without a factory Run cannot connect: it must have ended before.
 	err := (&Options{Files: []string{file}, Variables: variablesAuto, Output: "text", Streams: s}).Run(t.Context())
 	if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), file+": line 3 is not UTF-8") {
 		t.Errorf("%v", err)
 	}
+
 	if err := (&Options{
 		Queries:   []string{"SELECT '\xfc'"},
 		Variables: variablesAuto,
@@ -69,6 +77,7 @@ func TestScript_ThatIsNotTextIsRefusedBeforeAnythingIsSent(t *testing.T) {
 	}).Run(t.Context()); exit.Of(err) != exit.Usage {
 		t.Errorf("%v", err)
 	}
+
 	if err := (&Options{
 		Files:     []string{file},
 		Variables: variablesAuto,
@@ -78,6 +87,7 @@ func TestScript_ThatIsNotTextIsRefusedBeforeAnythingIsSent(t *testing.T) {
 	}).Run(t.Context()); exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), "klingon") {
 		t.Errorf("%v", err)
 	}
+
 	if sent, _, err := call(t, &Options{Files: []string{file}, Encoding: "1252"}, ""); err != nil ||
 		sent != "SELECT 1|SELECT 'Zürich'" {
 		t.Errorf("%v, %v", sent, err)
@@ -86,6 +96,7 @@ func TestScript_ThatIsNotTextIsRefusedBeforeAnythingIsSent(t *testing.T) {
 
 func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"deploy.sql": ":setvar Db \"orders\"\n:on error exit\nGO\nUSE [$(Db)];\nGO\n" +
@@ -100,11 +111,14 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	s, _, _, _ := iostreams.Test()
+
 	o := &Options{
 		Files:     []string{filepath.Join(dir, "deploy.sql")},
 		Variables: variablesAuto,
@@ -114,17 +128,21 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 	if err := o.variables.Parse("Schema=dbo"); err != nil {
 		t.Fatal(err)
 	}
+
 	script, err := o.script(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := &recorder{}
 	if err := o.run(t.Context(), r, script); err != nil {
 		t.Error(err)
 	}
+
 	if diff := cmp.Diff([]string{"USE [orders];", "CREATE TABLE dbo.one (a int)"}, r.batches); diff != "" {
 		t.Error(diff)
 	}
+
 	for file, want := range map[string]string{
 		"bad.sql":             "line 3: file tables/none.sql is neither in the working directory nor beside the script",
 		"names-a-bad-one.sql": "windows.sql: line 1 is not UTF-8",
@@ -146,17 +164,21 @@ func TestScript_GoesOnAfterAnErrorOnlyWhereItSaysSo(t *testing.T) {
 	s, in, _, errOut := iostreams.Test()
 	in.WriteString(":on error ignore\nFAIL 1\nGO 2\nSELECT 1\nGO\n:on error exit\nFAIL 2\nGO\nSELECT 2")
 	o := &Options{Files: []string{"-"}, Variables: variablesAuto, Output: "text", Streams: s}
+
 	script, err := o.script(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := &recorder{}
 	if err := o.run(t.Context(), r, script); exit.Of(err) != exit.Unexpected {
 		t.Errorf("%v", err)
 	}
+
 	if diff := cmp.Diff([]string{"FAIL 1", "FAIL 1", "SELECT 1", "FAIL 2"}, r.batches); diff != "" {
 		t.Error(diff)
 	}
+
 	if !strings.Contains(errOut.String(), "batches that failed: 2") {
 		t.Error(errOut)
 	}

@@ -27,6 +27,7 @@ func (o *Options) ownDatabase() bool { return o.Database == "" && o.contained ==
 func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
+
 	database := o.Database
 	hint := ""
 	if database == "" && o.firstDatabase() != "" {
@@ -34,17 +35,21 @@ func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 		if err != nil {
 			return fmt.Errorf("read the default database of %s: %w", o.Login, err)
 		}
+
 		if row != nil && row.Text("name") != "master" {
 			database = row.Text("name")
 			hint = "it is the default database of the login: name another one with -d"
 		}
 	}
+
 	if database == "" || database == o.firstDatabase() {
 		return nil
 	}
+
 	if err := conn.Exec(ctx, "USE "+tsql.Ident(database)); err != nil {
 		return exit.With(exit.Of(err), hint, fmt.Errorf("use the database %s: %w", database, err))
 	}
+
 	return nil
 }
 
@@ -54,14 +59,18 @@ func (o *Options) leave(ctx context.Context, conn mssql.Conn, s *script, ran err
 	if _, lost := errors.AsType[*lostError](ran); lost {
 		return ran
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
 	defer cancel()
+
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OpenTransactions))
 	if err != nil {
 		o.warn("cannot check for an open transaction, which the server rolls back: %v", err)
 		return ran
 	}
+
 	_ = conn.Exec(ctx, tsql.ReleaseSession) // the end of the connection does the same, later
+
 	switch {
 	case row == nil || row.Int("open_transactions") == 0:
 	case ran == nil && s != nil:
@@ -70,6 +79,7 @@ func (o *Options) leave(ctx context.Context, conn mssql.Conn, s *script, ran err
 	default:
 		o.warn("a transaction is still open: its changes are rolled back")
 	}
+
 	return ran
 }
 

@@ -24,6 +24,7 @@ func writeColumn(t *testing.T, o *Options, name string, values ...any) (out, err
 	for _, v := range values {
 		err = errors.Join(err, w.Row([]any{v}))
 	}
+
 	if err := errors.Join(err, w.End(), w.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -76,6 +77,7 @@ func TestCSV_WarnsOnceOfFormulas_OrDefusesThem(t *testing.T) {
 		if out != cell+cell {
 			t.Errorf("%q became %q", formula, out)
 		}
+
 		if strings.Count(errOut, "--for-spreadsheet") != 1 {
 			t.Errorf("%q: the warnings are %q", formula, errOut)
 		}

@@ -131,6 +131,7 @@ file, or off), except those that contain a password.`,
 		"With -o csv, put an apostrophe before each cell that a spreadsheet would run as a formula")
 	fl.DurationVar(&o.Timeout, "timeout", 0, "Time limit of one batch; 0 for no limit")
 	complete.Flag(cmd, "variables", variablesAuto, variablesOn, variablesOff)
+
 	return cmd
 }
 
@@ -141,18 +142,22 @@ func (o *Options) Run(ctx context.Context) error {
 	default:
 		return exit.Errorf(exit.Usage, "use text, csv or json", "unknown output format %q", o.Output)
 	}
+
 	if o.ForSpreadsheet && format(o.Output) != formatCSV {
 		return exit.Errorf(exit.Usage, "add -o csv", "--for-spreadsheet is only for CSV output")
 	}
+
 	if o.Encoding != "" {
 		if err := textfile.Known(o.Encoding); err != nil {
 			return exit.With(exit.Usage,
 				"use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
 		}
 	}
+
 	if err := o.defineVariables(); err != nil {
 		return err
 	}
+
 	interactive := o.Streams.StdinTTY && len(o.Queries)+len(o.Files) == 0
 	var s *script
 	if !interactive {
@@ -160,25 +165,31 @@ func (o *Options) Run(ctx context.Context) error {
 		if s, err = o.script(ctx); err != nil {
 			return err
 		}
+
 		defer s.files.Close()
 	}
+
 	conn, pod, closeAll, err := o.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer closeAll()
+
 	if err := o.enter(ctx, conn); err != nil {
 		return err
 	}
+
 	stream, ok := conn.(mssql.Streamer)
 	if !ok {
 		return fmt.Errorf("the connection to %s cannot return results", pod)
 	}
+
 	if interactive {
 		err = o.interact(ctx, stream, pod)
 	} else {
 		err = o.run(ctx, stream, s)
 	}
+
 	return o.leave(ctx, conn, s, err)
 }
 
@@ -196,19 +207,23 @@ func (o *Options) target(
 		if pod == "" {
 			pod = g.Status.PrimaryReplica
 		}
+
 		if pod == "" {
 			return "", 0, "", "", exit.Errorf(exit.Refused,
 				fmt.Sprintf("choose one with --replica (%s), or wait: %s",
 					strings.Join(g.ReplicaNames(), ", "), o.Factory.Program().Command("status", o.Name, "-w")),
 				"%s has no primary now", o.Name)
 		}
+
 		if !slices.Contains(g.ReplicaNames(), pod) {
 			return "", 0, "", "", exit.Errorf(
 				exit.NotFound, "replicas: "+strings.Join(g.ReplicaNames(), ", "), "%s has no replica %s", o.Name, pod,
 			)
 		}
+
 		o.secondary = pod != g.Status.PrimaryReplica
 		secret, key = g.Spec.SAPasswordSecret(g.Name)
+
 		return pod, portOr(g.Spec.Port), secret, key, nil
 	case meta.IsNoMatchError(err):
 		return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
@@ -216,6 +231,7 @@ func (o *Options) target(
 	case !apierrors.IsNotFound(err):
 		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
 	}
+
 	var i v1alpha1.SQLServerInstance
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &i); err != nil {
 		if apierrors.IsNotFound(err) {
@@ -223,9 +239,12 @@ func (o *Options) target(
 				o.Factory.Program().Command("status")+" lists all groups and instances",
 				"there is no availability group or instance %s in namespace %s", o.Name, ns)
 		}
+
 		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
 	}
+
 	secret, key = i.Spec.SAPasswordSecret(i.Name)
+
 	return i.Name + "-0", portOr(i.Spec.Port), secret, key, nil
 }
 
@@ -233,6 +252,7 @@ func portOr(p int32) int32 {
 	if p == 0 {
 		return v1alpha1.PortTDS
 	}
+
 	return p
 }
 
@@ -241,31 +261,39 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	pod, port, secret, key, err := o.target(ctx, c, ns)
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	password, err := o.password(ctx, c, ns, secret, key)
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
+
 	tun, err := cluster.OpenTunnel(dialCtx, config, ns, pod, port)
 	if err != nil {
 		return nil, "", nil, err
 	}
+
 	// The tunnel ends on the pod's own loopback and is authenticated by the API server
 	// and the kubelet, so the server's certificate adds nothing here.
 	d := &mssql.Dialer{AppName: "kubectl mssql sql", LoginTimeout: 15 * time.Second}
+
 	conn, err := d.Dial(dialCtx, tun.Addr(), mssql.Login{
 		User:           o.Login,
 		Database:       o.firstDatabase(),
@@ -275,10 +303,12 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 	})
 	if err != nil {
 		tun.Close()
+
 		return nil, "", nil, exit.With(
 			exit.Of(err), o.otherLogin(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err),
 		)
 	}
+
 	return conn, pod, func() {
 		_ = conn.Close() // the session ends with its tunnel in any case
 		tun.Close()

@@ -32,10 +32,12 @@ func (t *textWriter) Columns(c []mssql.Column) error {
 	if err := t.received(); err != nil {
 		return err
 	}
+
 	t.columns = c
 	t.rows = nil
 	t.widths = nil
 	t.count = 0
+
 	return nil
 }
 
@@ -44,16 +46,19 @@ func (t *textWriter) Row(row []any) error {
 	if t.widths != nil {
 		return t.line(row)
 	}
+
 	t.rows = append(t.rows, row)
 	if len(t.rows) == looked {
 		return t.begin()
 	}
+
 	return nil
 }
 
 // begin decides the widths and writes the head and the rows seen so far.
 func (t *textWriter) begin() error {
 	t.widths = make([]int, len(t.columns))
+
 	head := make([]any, len(t.columns))
 	rule := make([]any, len(t.columns))
 	for i, c := range t.columns {
@@ -64,14 +69,18 @@ func (t *textWriter) begin() error {
 				t.widths[i] = max(t.widths[i], n)
 			}
 		}
+
 		rule[i] = strings.Repeat("-", max(t.widths[i], 1))
 	}
+
 	for _, row := range append([][]any{head, rule}, t.rows...) {
 		if err := t.line(row); err != nil {
 			return err
 		}
 	}
+
 	t.rows = nil
+
 	return nil
 }
 
@@ -80,6 +89,7 @@ func (t *textWriter) received() error {
 	if len(t.rows) == 0 {
 		return nil
 	}
+
 	return t.begin()
 }
 
@@ -96,13 +106,16 @@ func (t *textWriter) line(row []any) error {
 		if i < len(row)-1 {
 			fill = strings.Repeat(" ", max(t.widths[i]-utf8.RuneCountInString(cell), 0)) + "  "
 		}
+
 		if v == nil { // NULL is no text that reads NULL
 			cell = iostreams.Paint(t.s.ColorOut(), iostreams.StyleDim, cell)
 		}
+
 		if _, err := t.w.WriteString(cell + fill); err != nil {
 			return err
 		}
 	}
+
 	return t.w.WriteByte('\n')
 }
 
@@ -112,6 +125,7 @@ func (t *textWriter) End() error {
 			return err
 		}
 	}
+
 	return t.tail(t.count, "")
 }
 
@@ -122,7 +136,9 @@ func (t *textWriter) tail(n int, what string) error {
 	if n == 1 {
 		plural = ""
 	}
+
 	fmt.Fprintf(t.w, "(%d row%s%s)\n", n, plural, what)
+
 	return t.w.Flush()
 }
 
@@ -131,10 +147,13 @@ func (t *textWriter) Notice(n mssql.Notice) error {
 	if err := errors.Join(t.received(), t.w.Flush()); err != nil {
 		return err
 	}
+
 	if n.Class > 10 || n.Number == changedDatabase || n.Number == changedLanguage {
 		return t.talk.Notice(n)
 	}
+
 	_, err := fmt.Fprintln(t.s.Out, iostreams.EscapeText(n.Text))
+
 	return err
 }
 

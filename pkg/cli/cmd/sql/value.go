@@ -28,12 +28,14 @@ func text(v any, c mssql.Column) string {
 		if v {
 			return "1"
 		}
+
 		return "0"
 	case float64:
 		return float(v, c.Type)
 	case json.Number:
 		return v.String()
 	}
+
 	return fmt.Sprint(v)
 }
 
@@ -41,12 +43,15 @@ func text(v any, c mssql.Column) string {
 func float(v float64, typ string) string {
 	bits := 64
 	format := byte('f')
+
 	if typ == typeReal {
 		bits = 32
 	}
+
 	if size := math.Abs(v); size != 0 && (size < 1e-6 || size >= 1e21) {
 		format = 'e'
 	}
+
 	return strconv.FormatFloat(v, format, -1, bits)
 }
 
@@ -66,6 +71,7 @@ func layout(c mssql.Column, between rune) string {
 	case "DATETIME":
 		return date + string(between) + clock(3)
 	}
+
 	return date + string(between) + "15:04:05.9999999" // a sql_variant does not tell its scale
 }
 
@@ -85,5 +91,6 @@ func jsonValue(v any, c mssql.Column) any {
 			return float32(v)
 		}
 	}
+
 	return v
 }

@@ -10,6 +10,7 @@ import (
 
 func TestValue_FloatsAreReadable(t *testing.T) {
 	t.Parallel()
+
 	for _, tc := range []struct {
 		v            float64
 		typ          string
@@ -28,6 +29,7 @@ func TestValue_FloatsAreReadable(t *testing.T) {
 		if got := text(tc.v, col("", tc.typ)); got != tc.text {
 			t.Errorf("%s %g as text: %s, want %s", tc.typ, tc.v, got, tc.text)
 		}
+
 		if got, err := json.Marshal(jsonValue(tc.v, col("", tc.typ))); err != nil || string(got) != tc.inJSON {
 			t.Errorf("%s %g in JSON: %s, %v, want %s", tc.typ, tc.v, got, err, tc.inJSON)
 		}
@@ -36,6 +38,7 @@ func TestValue_FloatsAreReadable(t *testing.T) {
 
 func TestValue_TimesHaveTheDigitsOfTheirColumn(t *testing.T) {
 	t.Parallel()
+
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for c, want := range map[mssql.Column]string{
 		{Type: "DATETIME2", Scale: 3}:      "2026-01-02 03:04:05.000",

@@ -29,11 +29,13 @@ func (o *Options) defineVariables() error {
 	default:
 		return exit.Errorf(exit.Usage, "", "--variables must be auto, on or off, got %q", o.Variables)
 	}
+
 	for _, v := range o.Define {
 		if err := o.variables.Parse(v); err != nil {
 			return exit.With(exit.Usage, "", fmt.Errorf("--variable: %w", err))
 		}
 	}
+
 	return nil
 }
 
@@ -47,6 +49,7 @@ func (o *Options) environment(name string) (string, bool) {
 	case "SQLCMDDBNAME":
 		return o.Database, true
 	}
+
 	return o.LookupEnv(name)
 }
 
@@ -67,6 +70,7 @@ func (o *Options) keptWarnings(v *sqlcmd.Variables, at func() string) *[]string 
 				"variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
 		}
 	}
+
 	return &warnings
 }
 
@@ -85,5 +89,6 @@ func (o *Options) undefinedHint(err error) string {
 	case o.inEnvironment(e.Name):
 		return "; --variables=on takes " + e.Name + " from the environment"
 	}
+
 	return "; if $(" + e.Name + ") is plain text, add --variables=off"
 }

@@ -50,6 +50,7 @@ func refused(s *backup.Summary) *backup.Summary {
 		LogPercent: 61,
 		LogFullAt:  now.Add(5 * time.Hour),
 	}}
+
 	return s
 }
 
@@ -57,14 +58,17 @@ func refused(s *backup.Summary) *backup.Summary {
 func backedUp() status.Input {
 	g, in := group()
 	g.Spec.Backup = managed()
+
 	for name, r := range in.Reports {
 		r.Level = ag.LevelBackups
 		r.Backups = &backup.Summary{Mode: backup.ModeManaged, Known: true}
 		if r.Holder {
 			r.Backups = healthySummary()
 		}
+
 		in.Reports[name] = r
 	}
+
 	return in
 }
 
@@ -88,6 +92,7 @@ func condition(in *status.Input, kind string, is metav1.ConditionStatus, reason,
 
 func tested(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
 	start := before(4 * day)
+
 	return &v1alpha1.RestoreTestResult{
 		Result:      result,
 		Message:     "exceeded quota",
@@ -98,6 +103,7 @@ func tested(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
 
 func TestBackups_Screens(t *testing.T) {
 	t.Parallel()
+
 	var all strings.Builder
 	for _, c := range []struct {
 		name   string
@@ -132,6 +138,7 @@ func TestBackups_Screens(t *testing.T) {
 					p.LogPercent = 10 + 30*i
 					s.Problems = append(s.Problems, p)
 				}
+
 				s.Problems = append(s.Problems, general)
 				in.Reports["sales-1"].Backups.Problems = []backup.Problem{general}
 			},
@@ -273,6 +280,7 @@ func TestBackups_Screens(t *testing.T) {
 	} {
 		in := backedUp()
 		c.change(&in)
+
 		d := status.Build(in)
 		if d.Backups.State != c.state ||
 			(c.state == status.BackupsFailing) != (len(d.Problems) == 1 && d.Problems[0].Code != "") ||
@@ -280,8 +288,10 @@ func TestBackups_Screens(t *testing.T) {
 			t.Errorf("%s: state %s, want %s; exit code %d, problems %v",
 				c.name, d.Backups.State, c.state, d.ExitCode, d.Problems)
 		}
+
 		fmt.Fprintf(&all, "# %s\n%s\n", c.name, backupsText(in))
 	}
+
 	golden(t, "backups.golden", []byte(all.String()))
 }
 
@@ -291,11 +301,13 @@ func backupsText(in status.Input) string {
 	x := &text{d: d, s: s, o: textOptions{Now: now, Self: program}}
 	x.backups(d.Backups, d.Name)
 	x.backupProblems(d.Backups, d.Writable)
+
 	return x.b.String()
 }
 
 func TestBackups_AWindowOfTodayBeginsAtItsFirstSecond(t *testing.T) {
 	t.Parallel()
+
 	in := backedUp()
 	primarySummary(&in).From = before(30500 * time.Millisecond)
 	if got := backupsText(in); !strings.Contains(got, "restorable from 2026-08-22T08:15:05Z to 2026-08-22T08:15:23Z") {
@@ -314,6 +326,7 @@ func TestBackups_TheNextTryIsThatOfTheStore(t *testing.T) {
 		Message:  "a job",
 		Remedy:   "stop that job",
 	})
+
 	if got := backupsText(in); !strings.Contains(got, "stop that job\n") ||
 		!strings.Contains(got, "correct Secret s3-keys; next try in 20s") {
 		t.Error(got)
@@ -329,6 +342,7 @@ func TestBackups_TheRemedyInTheConditionIsSaidOnce(t *testing.T) {
 	condition(
 		&in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupConflict, "a job; stop it",
 	)
+
 	if got := backupsText(in); strings.Count(got, "stop it") != 1 {
 		t.Error(got)
 	}
@@ -340,9 +354,11 @@ func TestBackups_AWatchIgnoresEachNewLogBackup(t *testing.T) {
 	fingerprint := func() string { return status.Seen{Group: new(status.Build(in))}.Fingerprint() }
 	first := fingerprint()
 	primarySummary(&in).Until = now
+
 	if fingerprint() != first {
 		t.Error("a new log backup changes the fingerprint")
 	}
+
 	if refused(primarySummary(&in)); fingerprint() == first {
 		t.Error("a problem does not change the fingerprint")
 	}

@@ -17,19 +17,23 @@ func allSeen() map[string]status.Seen {
 	for name, in := range screens() {
 		all[name] = status.Seen{Group: new(status.Build(in))}
 	}
+
 	for name, in := range instances() {
 		all["instance "+name] = status.Seen{Instance: new(status.BuildInstance(in))}
 	}
+
 	return all
 }
 
 // pageText returns the words of the dashboard's page.
 func pageText(t *testing.T, seen status.Seen) string {
 	t.Helper()
+
 	v, err := overview.GroupView(seen, web.Target{Self: program}, now)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return words(html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(v.Body), " ")))
 }
 
@@ -37,6 +41,7 @@ func words(text string) string { return strings.Join(strings.Fields(text), " ") 
 
 func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 	t.Parallel()
+
 	for name, seen := range allSeen() {
 		s, _, out, _ := iostreams.Test()
 		o := textOptions{Now: now, Self: program}
@@ -45,7 +50,9 @@ func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 		} else {
 			writeInstanceText(out, s, *seen.Instance, o)
 		}
+
 		line, _, _ := strings.Cut(out.String(), "\n")
+
 		_, verdict, _ := strings.Cut(line, "  ") // after the mark and the name
 		if page := pageText(t, seen); verdict == "" || !strings.HasPrefix(page, words(verdict)+" Topology ") {
 			t.Errorf("%s: status says %q, and the page %.200q", name, verdict, page)
@@ -55,6 +62,7 @@ func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 
 func TestDashboard_ShowsWhatMattersInEachState(t *testing.T) {
 	t.Parallel()
+
 	all := allSeen()
 	for name, want := range map[string][]string{
 		"blocked": {

@@ -15,6 +15,7 @@ import (
 func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
+
 	in.Group.Status.UndeclaredDatabases = []string{"audit", "crm", "hr", "web"}
 	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{
 		Type:    v1alpha1.ConditionLogsBackedUp,
@@ -34,6 +35,7 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, text := range []string{want, "MSSQL3021", "orders (30 %)", "kubectl mssql resize sales --storage SIZE"} {
 			if !strings.Contains(out.String(), text) {
 				t.Errorf("%q is missing in\n%s", text, out)
@@ -44,6 +46,7 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 
 func TestStatus_NamesNoAddressForReadersWhereThereIsNone(t *testing.T) {
 	t.Parallel()
+
 	in := healthyScreen()
 	in.Group.Spec.ReadOnlyListener.Enabled = new(bool)
 	for _, width := range []int{80, 200} {
@@ -52,6 +55,7 @@ func TestStatus_NamesNoAddressForReadersWhereThereIsNone(t *testing.T) {
 		if err := writeText(out, s, d, textOptions{Now: now, Self: program, Width: width}); err != nil {
 			t.Fatal(err)
 		}
+
 		if d.ReadEndpoint != "" ||
 			strings.Contains(out.String(), "to read") ||
 			!strings.Contains(out.String(), "sales-rw") {
@@ -66,6 +70,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	in.Group.Status.InitializationComplete = false
 	in.Group.Status.Phase = v1alpha1.PhasePending
 	in.Group.Status.Reason = "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
+
 	in.Group.Status.Conditions = []metav1.Condition{{
 		Type:    v1alpha1.ConditionAvailable,
 		Status:  metav1.ConditionFalse,
@@ -76,6 +81,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, problems, found := strings.Cut(out.String(), "Problems"); !found ||
 		!strings.Contains(problems, "Promote sales-1") {
 		t.Errorf("no way out in\n%s", out)
@@ -85,6 +91,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
+
 	in.Group.Status.Phase = v1alpha1.PhaseBlocked
 	in.Group.Status.PrimaryReplica = ""
 	for i := range in.Group.Status.ReplicaStatuses {
@@ -93,15 +100,18 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 		r.FailoverReady = false
 		r.FailoverRefusal = "R13: no quorum"
 	}
+
 	r := &in.Group.Status.ReplicaStatuses[0]
 	r.Role = ""
 	r.State = "not joined"
 	r.FailoverRefusal = "R12: its server has no replica of the group"
 	r.ForceRefusal = "R12: its server has no replica of the group"
+
 	var advice []string
 	for _, a := range status.Build(in).Advice {
 		advice = append(advice, a.Text)
 	}
+
 	if text := strings.Join(advice, "\n"); !strings.Contains(text, "old data volume of sales-0") ||
 		strings.Contains(text, "Bring sales-0 back") {
 		t.Errorf("people read\n%s", text)
@@ -111,6 +121,7 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 	t.Parallel()
 	g, in := group()
+
 	g.Status.Phase = v1alpha1.PhaseBlocked
 	g.Status.PrimaryReplica = ""
 	for i := range g.Status.ReplicaStatuses {
@@ -121,6 +132,7 @@ func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 		r.FailoverRefusal = "R12: its server has no replica of the group"
 		r.ForceRefusal = r.FailoverRefusal
 	}
+
 	text := fmt.Sprint(status.Build(in).Advice)
 	if !strings.Contains(text, "explain NoSafeCandidate") ||
 		!strings.Contains(text, "keep it") ||
@@ -132,6 +144,7 @@ func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 // The state in the resource leaves out a database that the replica does not have yet.
 func TestStatus_CallsAReplicaSynchronizedOnlyWhenItHasEveryDatabase(t *testing.T) {
 	t.Parallel()
+
 	for _, state := range []string{"connected", "synchronized", "seeding"} {
 		in := seedingScreen()
 		in.Group.Status.ReplicaStatuses[2].State = state

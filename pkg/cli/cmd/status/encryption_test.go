@@ -12,6 +12,7 @@ import (
 
 func TestEncryption_HasOneRow(t *testing.T) {
 	t.Parallel()
+
 	for want, c := range map[string]metav1.Condition{
 		"Encryption as said": {Status: "True", ObservedGeneration: 99},
 		"Encryption unknown: the reported state may be out of date": {Status: "True", ObservedGeneration: -1},
@@ -30,12 +31,15 @@ func TestEncryption_HasOneRow(t *testing.T) {
 			if screen := shown(t, v)["status"]; strings.Contains(screen, "Encryption") {
 				t.Errorf("without encryption:\n%s", screen)
 			}
+
 			v.ServerSpec().Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
+
 			c.Type = v1alpha1.ConditionEncrypted
 			c.Message = "as said"
 			if c.Status != "" {
 				meta.SetStatusCondition(v.StatusFields().Conditions, c)
 			}
+
 			if screen := shown(t, v)["status"]; !strings.Contains(strings.Join(strings.Fields(screen), " "), want) ||
 				strings.Count(screen, "as said") > 1 {
 				t.Errorf("want %q once in\n%s", want, screen)

@@ -17,6 +17,7 @@ import (
 // fleet starts an API server with n groups of three in namespaces of their own. Every third group is degraded.
 func fleet(t testing.TB, n int) *clitest.API {
 	t.Helper()
+
 	objects := []runtime.Object{operator()}
 	for i := range n {
 		g := &v1alpha1.SQLServerAvailabilityGroup{
@@ -24,6 +25,7 @@ func fleet(t testing.TB, n int) *clitest.API {
 		}
 		st := &g.Status
 		st.Phase = v1alpha1.PhaseHealthy
+
 		st.PrimaryReplica = "sales-0"
 		st.InitializationComplete = true
 		for _, kind := range []string{
@@ -39,6 +41,7 @@ func fleet(t testing.TB, n int) *clitest.API {
 				Message: strings.Repeat("word ", 20),
 			})
 		}
+
 		for r, role := range []string{"PRIMARY", "SECONDARY", "SECONDARY"} {
 			g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
 				AvailabilityMode: v1alpha1.SynchronousCommit,
@@ -55,6 +58,7 @@ func fleet(t testing.TB, n int) *clitest.API {
 				SynchronizationState: "SYNCHRONIZED",
 			})
 		}
+
 		if i%3 == 0 {
 			st.Phase = v1alpha1.PhaseDegraded
 			st.Reason = "sales-2 is not ready"
@@ -64,25 +68,31 @@ func fleet(t testing.TB, n int) *clitest.API {
 			}
 			st.Conditions[5].Status, st.Conditions[5].Reason = metav1.ConditionFalse, v1alpha1.ReasonOnPrimaryOnly
 		}
+
 		objects = append(objects, g)
 	}
+
 	a := clitest.Start(t)
 	a.Add(t, objects...)
+
 	return a
 }
 
 func TestList_RequestsDoNotGrowWithTheFleet(t *testing.T) {
 	t.Parallel()
+
 	for _, n := range []int{1, 300} {
 		a := fleet(t, n)
 		out, errOut, err := run(t, a, "-A")
 		if err != nil || strings.Count(out, "/sales ") != n {
 			t.Fatal(err, errOut, out)
 		}
+
 		count := map[string]int{}
 		for _, r := range a.Requests() {
 			count[r.Verb+" "+r.Resource]++
 		}
+
 		want := map[string]int{
 			"list sqlserveravailabilitygroups": 1,
 			"list sqlserverdatabases":          1,
@@ -106,14 +116,18 @@ func BenchmarkList(b *testing.B) {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			a := fleet(b, n)
 			a.Delay(50 * time.Millisecond)
+
 			fastest := time.Hour // counts, so that a loaded machine does not decide
 			for b.Loop() {
 				begin := time.Now()
+
 				if err := newCall().run(b.Context(), b, a, "-A"); err != nil {
 					b.Fatal(err)
 				}
+
 				fastest = min(fastest, time.Since(begin))
 			}
+
 			if b.ReportMetric(fastest.Seconds(), "s-fastest"); n <= 300 && fastest > maxList {
 				b.Errorf("%d groups take %s, and may take %s", n, fastest, maxList)
 			}

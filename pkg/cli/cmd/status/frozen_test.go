@@ -83,6 +83,7 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 				if test.renewsMeanwhile {
 					renewed = renewed.Add(time.Duration(servers.waited.Load()))
 				}
+
 				lease.ManagedFields = []metav1.ManagedFieldsEntry{{Time: &metav1.Time{Time: renewed}}}
 
 				holder := ag.Run{Replica: servers.primary, PodUID: "pod", Nonce: "nonce"}

@@ -29,10 +29,12 @@ func NewList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 				return exit.Errorf(exit.Usage, f.Program().Command("status", args[0]),
 					"list takes no arguments, got %q", args[0])
 			}
+
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context()) },
 	}
 	o.addListFlags(cmd)
+
 	return cmd
 }

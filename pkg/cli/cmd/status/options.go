@@ -59,6 +59,7 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
 	}
+
 	switch {
 	case o.Name != "" && o.AllNamespaces:
 		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
@@ -71,21 +72,26 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	}
+
 	c, err := status.NewCollector(o.Factory)
 	if err != nil {
 		return err
 	}
+
 	if o.Name == "" {
 		return o.list(ctx, c)
 	}
+
 	c.Verbose = o.Verbose
 	look := func(ctx context.Context) (screen, error) {
 		seen, err := c.Look(ctx, o.Name)
 		if err != nil {
 			return nil, err
 		}
+
 		return &oneScreen{o: o, seen: seen, now: o.Factory.Clock().Now()}, nil
 	}
+
 	return o.show(ctx, look)
 }
 
@@ -112,6 +118,7 @@ func (x *oneScreen) options() textOptions {
 	if x.o.Output.Format() == "wide" {
 		width = 0
 	}
+
 	return textOptions{
 		Width:   width,
 		Color:   x.o.Streams.ColorOut(),
@@ -125,6 +132,7 @@ func (x *oneScreen) text(w io.Writer) error {
 	if x.seen.Instance != nil {
 		return writeInstanceText(w, x.o.Streams, *x.seen.Instance, x.options())
 	}
+
 	return writeText(w, x.o.Streams, *x.seen.Group, x.options())
 }
 
@@ -132,6 +140,7 @@ func (x *oneScreen) document(w io.Writer, compact bool) error {
 	if x.seen.Instance != nil {
 		return x.o.Output.Write(w, x.seen.Instance, compact, "sqlserverinstance.kubectl-mssql.io/"+x.seen.Instance.Name)
 	}
+
 	return x.o.Output.Write(w, x.seen.Group, compact, "sqlserveravailabilitygroup.kubectl-mssql.io/"+x.seen.Group.Name)
 }
 
@@ -144,6 +153,7 @@ func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
 	if g, i := x.seen.Group, x.seen.Instance; (g != nil && g.FullVolume != "") || (i != nil && i.FullVolume != "") {
 		what = x.o.Name + " has a full volume, so writes may fail"
 	}
+
 	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what
 }
 
@@ -153,5 +163,6 @@ func (o *Options) result(s screen) error {
 	if !o.ExitCode || code == exit.OK {
 		return nil
 	}
+
 	return exit.Errorf(code, "", "%s", what)
 }

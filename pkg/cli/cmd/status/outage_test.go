@@ -20,17 +20,20 @@ func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 			{Database: "orders", Kind: ag.WorkReverting, Percent: &percent, LeftSeconds: new(int64(50))},
 			{Database: "stock", Kind: ag.WorkRecovering},
 		}
+
 		return new(status.Build(status.Input{
 			Group:   g,
 			Reports: map[string]managerapi.Report{"demo-1": {Backlog: &ag.Backlog{Work: work}}},
 		}))
 	}
+
 	screen := &text{d: *at(40)}
 	const want = "  demo-1  orders is reverting: 40% · about 50s left\n  demo-1  stock is recovering: " +
 		"progress unknown · time left unknown\n"
 	if screen.recoveries(); !strings.HasSuffix(screen.b.String(), want) {
 		t.Error(screen.b.String())
 	}
+
 	if (status.Seen{Group: at(40)}).Fingerprint() != (status.Seen{Group: at(41)}).Fingerprint() {
 		t.Error("a watch prints each measurement")
 	}

@@ -11,6 +11,7 @@ import (
 
 func TestNodesAndManagersOnTheScreen(t *testing.T) {
 	t.Parallel()
+
 	shared := func(movable, message string) []v1alpha1.SharedNode {
 		return []v1alpha1.SharedNode{{
 			Name:     "node-a",
@@ -77,12 +78,14 @@ func TestNodesAndManagersOnTheScreen(t *testing.T) {
 	} {
 		g, in := group()
 		c.change(&g.Status, &in)
+
 		var screen strings.Builder
 		if err := writeText(
 			&screen, &iostreams.IOStreams{}, status.Build(in), textOptions{Now: now, Self: program},
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := screen.String(); !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%s: want %q and not %q in\n%s", name, c.want, c.not, got)
 		}

@@ -96,18 +96,22 @@ var notInBadReasons = map[string]string{
 
 func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
 	t.Parallel()
+
 	var classed []string
 	for state, names := range badReasons {
 		condition, _, _ := strings.Cut(state, "=")
 		classed = append(classed, strings.Fields(condition+" "+names)...)
 	}
+
 	for _, names := range notInBadReasons {
 		classed = append(classed, strings.Fields(names)...)
 	}
+
 	files, err := filepath.Glob("../../../../api/v1alpha1/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	constant := regexp.MustCompile(`(?m)^(?:const |\t)(?:Condition|Reason)\w+\s*= "(\w+)"`)
 	found := 0
 	for _, file := range files {
@@ -115,12 +119,14 @@ func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, m := range constant.FindAllStringSubmatch(string(text), -1) {
 			if found++; !slices.Contains(classed, m[1]) {
 				t.Errorf("add %s to badReasons or to notInBadReasons, and see that pkg/server/problems.go agrees", m[1])
 			}
 		}
 	}
+
 	if found < len(badReasons) {
 		t.Errorf("found only %d constants", found)
 	}
@@ -152,34 +158,41 @@ func shown(t *testing.T, v server.View, more ...client.Object) map[string]string
 
 func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...client.Object) map[string]string {
 	t.Helper()
+
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
+
 	v.NoteProblems(now)
 	objects := fake.NewClientBuilder().WithScheme(scheme).
 		WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).
 		WithObjects(append(more, v.Object())...).
 		WithInterceptorFuncs(calls).Build()
 	c := &status.Collector{Client: objects, Source: away{}, Asker: away{}, Namespace: "prod", Self: program}
+
 	seen, err := c.Look(t.Context(), v.Meta().Name)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s, _, out, warnings := iostreams.Test()
 	if o := (textOptions{Now: now, Self: program}); seen.Group != nil {
 		writeText(out, s, *seen.Group, o)
 	} else {
 		writeInstanceText(out, s, *seen.Instance, o)
 	}
+
 	all := map[string]string{"status": out.String(), "dashboard": pageText(t, seen)}
 	doc, err := c.List(t.Context(), false)
 	if out.Reset(); err == nil {
 		err = (&listScreen{o: &Options{Streams: s, Output: ui.NewOutput()}, doc: doc}).text(out)
 	}
+
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all["list"] = out.String() + warnings.String()
 	ch := check.Checker{
 		Client: objects,
@@ -191,14 +204,17 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 			all["check"] += r.Message + "\n"
 		}
 	}
+
 	if x := meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionProblemFound); x != nil {
 		all["kubectl get"] = x.Message
 	}
+
 	return all
 }
 
 func wantOn(t *testing.T, all map[string]string, text string, screens ...string) {
 	t.Helper()
+
 	for _, screen := range screens {
 		if !strings.Contains(all[screen], text) {
 			t.Errorf("%s lacks %q:\n%s", screen, text, all[screen])
@@ -208,6 +224,7 @@ func wantOn(t *testing.T, all map[string]string, text string, screens ...string)
 
 func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 	t.Parallel()
+
 	for state, names := range badReasons {
 		condition, value, _ := strings.Cut(state, "=")
 		for reason := range strings.FieldsSeq(names) {
@@ -215,6 +232,7 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 				if condition == v1alpha1.ConditionFailoverReady && v.Instance != nil {
 					continue // a single server never has a successor
 				}
+
 				t.Run(fmt.Sprint(v.Meta().Name, " ", state, " ", reason), func(t *testing.T) {
 					const message = "what the operator has found"
 					meta.SetStatusCondition(v.StatusFields().Conditions, metav1.Condition{
@@ -223,18 +241,21 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 						Reason:  reason,
 						Message: message,
 					})
+
 					name := reason
 					listed := reason
 					switch condition {
 					case v1alpha1.ConditionFailoverReady:
 						name = "NotFailoverReady"
 						listed = "NotFailoverReady"
+
 						for i := range v.Group.Status.ReplicaStatuses {
 							v.Group.Status.ReplicaStatuses[i].FailoverReady, v.Group.Status.ReplicaStatuses[i].FailoverRefusal = false, message
 						}
 					case v1alpha1.ConditionBackupsHealthy:
 						listed = "backups failing"
 					}
+
 					all := shown(t, v)
 					wantOn(t, all, message, "status", "dashboard", "check")
 					wantOn(t, all, name, "kubectl get")
@@ -251,6 +272,7 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 
 func TestProblems_NoneWhileAllIsWell(t *testing.T) {
 	t.Parallel()
+
 	for _, v := range bothKinds() {
 		for _, c := range []metav1.Condition{
 			{Type: v1alpha1.ConditionProblemFound, Status: metav1.ConditionTrue, Message: "solved by now"},
@@ -268,6 +290,7 @@ func TestProblems_NoneWhileAllIsWell(t *testing.T) {
 		} {
 			meta.SetStatusCondition(v.StatusFields().Conditions, c)
 		}
+
 		if all := shown(t, v); all["kubectl get"] != "" || strings.Contains(all["status"], "Problems") {
 			t.Errorf("got %v", all)
 		}
@@ -289,6 +312,7 @@ func TestProblems_DifferentBuilds(t *testing.T) {
 
 func TestProblems_OfADeclaredDatabase(t *testing.T) {
 	t.Parallel()
+
 	for _, v := range bothKinds() {
 		d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop"}}
 		d.Spec.ServerRef.Name = v.Meta().Name
@@ -307,6 +331,7 @@ func TestProblems_OfADeclaredDatabase(t *testing.T) {
 
 func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 	t.Parallel()
+
 	for state, reason := range map[string]string{
 		"SUSPECT":    v1alpha1.ReasonDatabaseUnusable,
 		"RECOVERING": v1alpha1.ReasonDatabaseRecovering,
@@ -314,17 +339,20 @@ func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 	} {
 		both := bothKinds()
 		list := []v1alpha1.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
+
 		both[0].Group.Status.UnavailableDatabases = list
 		both[1].Instance.Status.UnavailableDatabases = list
 		for _, v := range both {
 			all := shown(t, v)
 			wantOn(t, all, "database shop is "+state, "status", "dashboard", "check")
 			wantOn(t, all, reason, "list", "kubectl get")
+
 			if first, _, _ := strings.Cut(all["status"], "\n"); strings.Contains(first,
 				"shop is "+state) == (state == "OFFLINE") {
 				t.Errorf("%s: the verdict is %q", state, first)
 			}
 		}
+
 		if d := status.BuildInstance(status.InstanceInput{
 			Instance: both[1].Instance,
 		}); (d.ExitCode == 8) == (state == "OFFLINE") {
@@ -344,14 +372,19 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 			Reason:  v1alpha1.ReasonWeakPassword,
 			Message: "too short",
 		}}
+
 		if strings.Contains(shown(t, v)["check"], "too short") {
 			r.Broken("check passes beside a problem", "it warns")
 		}
+
 		s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Reason: v1alpha1.ReasonDatabaseUnusable}}
+
 		if status.BuildInstance(status.InstanceInput{Instance: v.Instance}).ExitCode != 0 {
 			r.Broken("status exits with 0 beside a SUSPECT database", "it does not")
 		}
+
 		s.UnavailableDatabases[0].Reason = v1alpha1.ReasonDatabaseRecovering
+
 		if status.BuildInstance(status.InstanceInput{Instance: v.Instance}).ExitCode != 0 {
 			r.Broken("status exits with 0 beside a recovering database", "it does not")
 		}
@@ -360,6 +393,7 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 
 func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 	t.Parallel()
+
 	for phase, limited := range map[ag.OperationPhase]bool{ag.PhasePromoting: true, ag.PhasePublishing: false} {
 		d := status.Document{
 			Phase:     string(v1alpha1.PhaseSwitchingOver),
@@ -374,6 +408,7 @@ func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 // A degraded login or database is a problem. A screen that could not read them must not look as if there were none.
 func TestProblems_AllScreensSayThatTheyCouldNotListDatabasesAndLogins(t *testing.T) {
 	t.Parallel()
+
 	for want, err := range map[string]error{
 		"no response in time":              context.DeadlineExceeded,
 		"you are not allowed to list them": apierrors.NewForbidden(schema.GroupResource{}, "", nil),
@@ -390,6 +425,7 @@ func TestProblems_AllScreensSayThatTheyCouldNotListDatabasesAndLogins(t *testing
 				case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
 					return err
 				}
+
 				return c.List(ctx, list, opts...)
 			},
 		}

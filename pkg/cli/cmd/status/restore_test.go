@@ -15,6 +15,7 @@ import (
 
 func TestRestore_Screens(t *testing.T) {
 	t.Parallel()
+
 	var all bytes.Buffer
 	for _, c := range []struct {
 		phase                   v1alpha1.Phase
@@ -35,6 +36,7 @@ func TestRestore_Screens(t *testing.T) {
 	} {
 		g, in := group()
 		g.Spec.Backup = managed()
+
 		in.Lease = nil
 		for name := range in.Reports {
 			in.Reports[name] = managerapi.Report{
@@ -44,6 +46,7 @@ func TestRestore_Screens(t *testing.T) {
 				Level:   ag.ManagerLevel,
 			}
 		}
+
 		g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{
 			ObservedGeneration: g.Generation,
 			Phase:              c.phase,
@@ -66,11 +69,14 @@ func TestRestore_Screens(t *testing.T) {
 			},
 		}
 		condition(&in, v1alpha1.ConditionAvailable, metav1.ConditionFalse, c.reason, c.message)
+
 		s, _, _, _ := iostreams.Test()
 		if err := writeText(&all, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)
 		}
+
 		all.WriteString("\n")
 	}
+
 	golden(t, "restore.golden", all.Bytes())
 }

@@ -42,6 +42,7 @@ const day = 24 * time.Hour
 // group is a healthy group of three; the cases change it.
 func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
+
 	g.Namespace = "prod"
 	g.Name = "sales"
 	for range 3 {
@@ -51,13 +52,16 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 			ReadableSecondary: true,
 		})
 	}
+
 	for _, n := range []string{"audit", "crm", "hr", "orders"} {
 		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: n})
 	}
+
 	g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "8192"}
 	st := &g.Status
 	st.Phase = v1alpha1.PhaseHealthy
 	st.PrimaryReplica = "sales-0"
+
 	st.InitializationComplete = true
 	st.Version = "16.0.4195.2"
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
@@ -80,8 +84,10 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 			r.FailoverReady = false
 			r.FailoverRefusal = "it is the primary"
 		}
+
 		st.ReplicaStatuses = append(st.ReplicaStatuses, r)
 	}
+
 	st.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Number: 3, Set: g.ReplicaNames()}
 	st.Conditions = []metav1.Condition{{
 		Type:               v1alpha1.ConditionAvailable,
@@ -89,6 +95,7 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 		Reason:             v1alpha1.ReasonAsExpected,
 		LastTransitionTime: ago(12 * day),
 	}}
+
 	st.History = []v1alpha1.RoleChange{{
 		Kind:        "planned",
 		From:        "sales-1",
@@ -131,6 +138,7 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 		}
 		in.Reports[name] = report(name, i == 0)
 	}
+
 	return g, in
 }
 
@@ -138,6 +146,7 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 func report(name string, primary bool) managerapi.Report {
 	fresh := 0.2
 	expiry := now.Add(300 * day)
+
 	r := managerapi.Report{
 		Replica:            name,
 		Version:            "1.4.0",
@@ -152,6 +161,7 @@ func report(name string, primary bool) managerapi.Report {
 		r.Role = ag.RolePrimary
 		r.Holder = true
 	}
+
 	for _, db := range []string{"audit", "crm", "hr", "orders"} {
 		for _, replica := range []string{"sales-0", "sales-1", "sales-2"} {
 			c := managerapi.Copy{Replica: replica, Database: db, Sync: ag.SyncSynchronized}
@@ -169,9 +179,11 @@ func report(name string, primary bool) managerapi.Report {
 			default:
 				continue
 			}
+
 			r.Copies = append(r.Copies, c)
 		}
 	}
+
 	return r
 }
 
@@ -196,6 +208,7 @@ func edit(in status.Input, reporter, replica string, change func(*managerapi.Cop
 			change(&r.Copies[i])
 		}
 	}
+
 	in.Reports[reporter] = r
 }
 
@@ -234,6 +247,7 @@ func healthyScreen() status.Input {
 			Message: fmt.Sprintf("image %d", i),
 		})
 	}
+
 	in.Events = append(in.Events, cluster.Event{
 		Time:    before(time.Minute),
 		Count:   3,
@@ -242,6 +256,7 @@ func healthyScreen() status.Input {
 		Reason:  "ReplicaInTrouble",
 		Message: "sales-1 did not\nanswer",
 	})
+
 	return in
 }
 
@@ -296,6 +311,7 @@ func failingOverScreen() status.Input {
 			c.State, c.RedoQueue = "RECOVERING", ptr(1288490189)
 		}
 	})
+
 	return in
 }
 
@@ -318,6 +334,7 @@ func suspectingScreen() status.Input {
 	in.Lease.Authority.Holder = ag.Run{Replica: "sales-0", PodUID: "u"}
 	r := report("sales-1", false)
 	in.Reports["sales-1"] = r
+
 	return in
 }
 
@@ -326,6 +343,7 @@ func ledElsewhereScreen() status.Input {
 	_, in := group()
 	in.WritesLeadTo = []string{"sales-1"}
 	in.LeadsKnown = true
+
 	return in
 }
 
@@ -344,6 +362,7 @@ func fencingScreen() status.Input {
 		Replica: "sales-0",
 		Message: "R9: sales-0 lost the Lease and is not fenced yet: the full wait of 24s is not over",
 	}}
+
 	return in
 }
 
@@ -396,6 +415,7 @@ func blockedScreen() status.Input {
 		},
 	}}
 	lose(in, "sales-0", 6*time.Minute+12*time.Second, "pod Pending: volume data-sales-0 still attached to node-a")
+
 	return in
 }
 
@@ -463,6 +483,7 @@ func seedingScreen() status.Input {
 		},
 	}
 	in.Reports["sales-0"] = rep
+
 	return in
 }
 
@@ -505,6 +526,7 @@ func fencedScreen() status.Input {
 			c.LogReuse = "AVAILABILITY_REPLICA"
 		}
 	})
+
 	return in
 }
 
@@ -517,6 +539,7 @@ func pausedScreen() status.Input {
 	}
 	g.Status.Phase = v1alpha1.PhasePaused
 	g.Status.Reason = "the annotation stops every change; the servers keep running"
+
 	return in
 }
 
@@ -526,6 +549,7 @@ func newScreen() status.Input {
 	in.Pods = nil
 	in.Reports = nil
 	in.Lease = nil
+
 	return in
 }
 
@@ -562,6 +586,7 @@ func asyncScreen() status.Input {
 	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.LagSeconds, c.SendQueue = ag.SyncSynchronizing, ptr(42), ptr(3<<20)
 	})
+
 	return in
 }
 
@@ -570,6 +595,7 @@ func operatorDownScreen() status.Input {
 	_, in := group()
 	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Replicas: 2}
 	in.Reports["sales-0"], in.Reports["sales-1"] = report("sales-0", false), report("sales-1", true)
+
 	return in
 }
 
@@ -585,6 +611,7 @@ func allDownScreen() status.Input {
 			Source:  "manager/" + name,
 		})
 	}
+
 	return in
 }
 
@@ -604,6 +631,7 @@ func fewRightsScreen() status.Input {
 			Source: "managers",
 		},
 	}
+
 	return in
 }
 
@@ -616,6 +644,7 @@ func oneUnreachableScreen() status.Input {
 		Message: "sales-0: the API server cannot reach its instance manager",
 		Source:  "manager/sales-0",
 	})
+
 	return in
 }
 
@@ -632,6 +661,7 @@ func operatorSilentScreen() status.Input {
 	silentLock(in, 41*time.Second)
 	in.Lease.Silent = 33 * time.Second
 	lose(in, "sales-0", 30*time.Second, "container ended: Error, exit code 137")
+
 	return in
 }
 
@@ -641,6 +671,7 @@ func primarySilentScreen() status.Input {
 	silentLock(in, time.Second)
 	in.Lease.Silent = 12 * time.Second
 	lose(in, "sales-0", 12*time.Second, "")
+
 	return in
 }
 
@@ -649,6 +680,7 @@ func primaryDeniesScreen() status.Input {
 	_, in := group()
 	in.Lease.Silent = 7 * time.Second
 	in.Reports["sales-0"], in.Reports["sales-1"] = report("sales-0", false), report("sales-1", true)
+
 	return in
 }
 
@@ -666,6 +698,7 @@ func movesAlreadyScreen() status.Input {
 		StartedAt: before(2 * time.Second),
 		Deadline:  before(2*time.Second - time.Minute),
 	}
+
 	return in
 }
 
@@ -676,6 +709,7 @@ func unschedulableScreen(read bool) status.Input {
 		"preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
 	cause := "no node fits: " + strings.TrimSuffix(scheduler, ".") +
 		". Add nodes, or change resources, nodeSelector, tolerations or affinity"
+
 	st := v1alpha1.SQLServerAvailabilityGroupStatus{
 		Phase:  v1alpha1.PhasePending,
 		Reason: "sales-0, sales-1 and sales-2: " + cause,
@@ -701,8 +735,10 @@ func unschedulableScreen(read bool) status.Input {
 			Source:  "manager/" + name,
 		})
 	}
+
 	g.Status = st
 	in.Reports = map[string]managerapi.Report{}
+
 	in.Lease = nil
 	in.Taints = &status.Taints{}
 	if read {
@@ -723,6 +759,7 @@ func unschedulableScreen(read bool) status.Input {
 			}),
 		}, []corev1.Toleration{{Key: "old", Operator: corev1.TolerationOpExists}, {Key: "dedicated", Value: "web"}})
 	}
+
 	return in
 }
 
@@ -731,11 +768,13 @@ func nobodyAskedScreen() status.Input {
 	in := fewRightsScreen()
 	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2}
 	silentLock(in, 5*time.Minute)
+
 	return in
 }
 
 func TestScreens_Golden(t *testing.T) {
 	t.Parallel()
+
 	for name, in := range screens() {
 		for _, form := range []struct {
 			suffix  string
@@ -753,10 +792,12 @@ func TestScreens_Golden(t *testing.T) {
 			if form.verbose > 0 && name != "healthy" && name != "seeding" {
 				continue
 			}
+
 			file := name + "-" + form.suffix
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
+
 				err := writeText(out, s, status.Build(in), textOptions{
 					Width:   form.width,
 					Color:   form.color,
@@ -767,6 +808,7 @@ func TestScreens_Golden(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				if form.width >= 72 && !form.color {
 					for _, l := range strings.Split(out.String(), "\n") {
 						if n := utf8.RuneCountInString(l); n > form.width {
@@ -774,6 +816,7 @@ func TestScreens_Golden(t *testing.T) {
 						}
 					}
 				}
+
 				golden(t, file+".golden", out.Bytes())
 			})
 		}
@@ -790,6 +833,7 @@ func instances() map[string]status.InstanceInput {
 		i.Status.Reason = reason
 		i.Status.Version = "16.0.4195.2"
 		i.Status.Endpoint = "one-client:1433"
+
 		return status.InstanceInput{
 			Instance: i,
 			PodsRead: true,
@@ -844,6 +888,7 @@ func instances() map[string]status.InstanceInput {
 		Level:   ag.LevelBackups,
 		Backups: refused(healthySummary()),
 	}
+
 	return map[string]status.InstanceInput{
 		"instance-backups-failing": backedUp,
 		"instance-unknown":         unknown,
@@ -857,11 +902,13 @@ func instances() map[string]status.InstanceInput {
 
 func TestInstanceScreens_Golden(t *testing.T) {
 	t.Parallel()
+
 	for name, in := range instances() {
 		for _, width := range []int{0, 80} {
 			file := fmt.Sprintf("%s-%d", name, width)
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
+
 				s, _, out, _ := iostreams.Test()
 				if err := writeInstanceText(out, s, status.BuildInstance(in), textOptions{
 					Width: width,
@@ -870,10 +917,12 @@ func TestInstanceScreens_Golden(t *testing.T) {
 				}); err != nil {
 					t.Fatal(err)
 				}
+
 				golden(t, file+".golden", out.Bytes())
 			})
 		}
 	}
+
 	for name, want := range map[string]int{
 		"instance-running":       0,
 		"instance-failed":        9,
@@ -889,17 +938,21 @@ func TestInstanceScreens_Golden(t *testing.T) {
 
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
+
 	file := filepath.Join("testdata", name)
 	if *update {
 		if err := os.WriteFile(file, got, 0o644); err != nil {
 			t.Fatal(err)
 		}
+
 		return
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !bytes.Equal(want, got) {
 		t.Errorf("%s differs; run make golden and read the diff\n%s", name, cmp.Diff(string(want), string(got)))
 	}
@@ -907,6 +960,7 @@ func golden(t *testing.T, name string, got []byte) {
 
 func TestASCII_HasNothingElse(t *testing.T) {
 	t.Parallel()
+
 	for name, in := range screens() {
 		for _, width := range []int{0, 80} {
 			s, _, out, _ := iostreams.Test()
@@ -919,6 +973,7 @@ func TestASCII_HasNothingElse(t *testing.T) {
 			}); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, r := range out.String() {
 				if r > 127 {
 					t.Errorf("%s: %q is outside ASCII", name, r)
@@ -930,8 +985,10 @@ func TestASCII_HasNothingElse(t *testing.T) {
 
 func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 	t.Parallel()
+
 	for name, in := range screens() {
 		plain := &bytes.Buffer{}
+
 		colored := &bytes.Buffer{}
 		s, _, _, _ := iostreams.Test()
 		for w, on := range map[*bytes.Buffer]bool{plain: false, colored: true} {
@@ -944,9 +1001,11 @@ func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		if !strings.Contains(colored.String(), "\x1b[") {
 			t.Errorf("%s has no colour", name)
 		}
+
 		if got := stripped(colored.String()); got != plain.String() {
 			t.Errorf("%s: without its colours the screen differs\n%s", name, cmp.Diff(plain.String(), got))
 		}
@@ -966,11 +1025,13 @@ func stripped(s string) string {
 			b.WriteRune(r)
 		}
 	}
+
 	return b.String()
 }
 
 func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 	t.Parallel()
+
 	for name, in := range screens() {
 		for _, width := range []int{80, 100} {
 			s, _, out, _ := iostreams.Test()
@@ -981,6 +1042,7 @@ func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 			}); err != nil {
 				t.Fatal(err)
 			}
+
 			if lines := strings.SplitN(out.String(), "\n", 3); lines[1] != "" {
 				t.Errorf("%s at %d: the verdict goes on: %q", name, width, lines[1])
 			}
@@ -990,16 +1052,19 @@ func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 
 func TestJSON_KeepsEveryKeyAndNeverInventsAValue(t *testing.T) {
 	t.Parallel()
+
 	keys := map[string]bool{}
 	for name, in := range screens() {
 		b, err := json.Marshal(status.Build(in))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var m map[string]any
 		if err := json.Unmarshal(b, &m); err != nil {
 			t.Fatal(err)
 		}
+
 		for k, v := range m {
 			switch k {
 			case "replicas", "problems", "errors", "databases", "conditions", "refusals", "seeding", "advice":
@@ -1007,15 +1072,19 @@ func TestJSON_KeepsEveryKeyAndNeverInventsAValue(t *testing.T) {
 					t.Errorf("%s: %s is %v, want a list", name, k, v)
 				}
 			}
+
 			keys[k] = true
 		}
+
 		if len(m) != len(keys) {
 			t.Errorf("%s: %d keys, another document has %d", name, len(m), len(keys))
 		}
+
 		for _, line := range listsOfNull(m, name) {
 			t.Error(line)
 		}
 	}
+
 	d := status.Build(failingOverScreen())
 	if d.Replicas[0].Lag != nil || d.Replicas[0].SendQueue != nil {
 		t.Error("a value that was not measured has a number")
@@ -1039,6 +1108,7 @@ func listsOfNull(v any, path string) []string {
 					k == "commands") {
 				out = append(out, fmt.Sprintf("%s.%s is null, want a list", path, k))
 			}
+
 			out = append(out, listsOfNull(x, path+"."+k)...)
 		}
 	case []any:
@@ -1046,11 +1116,13 @@ func listsOfNull(v any, path string) []string {
 			out = append(out, listsOfNull(x, fmt.Sprintf("%s[%d]", path, i))...)
 		}
 	}
+
 	return out
 }
 
 func TestExitCode_TellsWritesDownFromDegraded(t *testing.T) {
 	t.Parallel()
+
 	cases := screens()
 	for name, want := range map[string]int{
 		"healthy":         0,
@@ -1081,6 +1153,7 @@ func TestExitCode_TellsWritesDownFromDegraded(t *testing.T) {
 
 func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*status.Input)
 		want   string
@@ -1151,10 +1224,12 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 	} {
 		_, in := group()
 		c.change(&in)
+
 		got := ""
 		if d := status.Build(in); d.Doubt != nil {
 			got = d.Doubt.Message
 		}
+
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -1163,10 +1238,12 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 
 func TestOperatorDown_RowsAreWhatTheServersSay(t *testing.T) {
 	t.Parallel()
+
 	d := status.Build(operatorDownScreen())
 	if d.Primary != "sales-1" || d.WritesKnown || d.Replicas[1].Role != "PRIMARY" || d.Replicas[0].Role != "secondary" {
 		t.Errorf("primary %q, writable %v, rows %+v", d.Primary, d.Writable, d.Replicas)
 	}
+
 	for _, r := range d.Replicas {
 		if r.IfPromoted == "no loss" || r.IfPromoted == "never" {
 			t.Errorf("%s: %q although nobody decides", r.Name, r.IfPromoted)

@@ -46,9 +46,11 @@ the instance managers through the API server; what cannot be read is listed, not
 			if len(args) == 1 {
 				o.Name = args[0]
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
 	o.addFlags(cmd)
+
 	return cmd
 }

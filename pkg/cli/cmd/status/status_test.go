@@ -39,6 +39,7 @@ type call struct {
 func newCall() call {
 	c := call{out: &clitest.Buffer{}, errOut: &clitest.Buffer{}}
 	c.streams = &iostreams.IOStreams{In: &bytes.Buffer{}, Out: c.out, ErrOut: c.errOut, Color: iostreams.ColorAuto}
+
 	return c
 }
 
@@ -51,6 +52,7 @@ func (c call) run(ctx context.Context, t testing.TB, a *clitest.API, args ...str
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
+
 	return cmd.ExecuteContext(ctx)
 }
 
@@ -58,6 +60,7 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 	t.Helper()
 	c := newCall()
 	err := c.run(t.Context(), t, a, args...)
+
 	return c.out.String(), c.errOut.String(), err
 }
 
@@ -77,12 +80,14 @@ func sales(t testing.TB, a *clitest.API, n int) {
 	var copies []managerapi.Copy
 	zero := int64(0)
 	fresh := 0.1
+
 	for i := range n {
 		name := g.ReplicaName(i)
 		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{
 			AvailabilityMode: v1alpha1.SynchronousCommit,
 			FailoverMode:     v1alpha1.FailoverAutomatic,
 		})
+
 		r := v1alpha1.ReplicaStatus{
 			Name:                 name,
 			Role:                 "SECONDARY",
@@ -110,6 +115,7 @@ func sales(t testing.TB, a *clitest.API, n int) {
 			c.LagSeconds = nil
 			c.State = "ONLINE"
 		}
+
 		copies = append(copies, c)
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
 		a.Add(t, &corev1.Pod{
@@ -127,6 +133,7 @@ func sales(t testing.TB, a *clitest.API, n int) {
 			},
 		})
 	}
+
 	for i := range n {
 		r := managerapi.Report{
 			Replica:            g.ReplicaName(i),
@@ -140,17 +147,21 @@ func sales(t testing.TB, a *clitest.API, n int) {
 			r.Holder = true
 			r.Copies = copies
 		}
+
 		b, err := json.Marshal(r)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		a.Page(g.ReplicaName(i), v1alpha1.PortProbes, managerapi.PathReport, string(b))
 	}
+
 	a.Add(t, g, operator())
 }
 
 func operator() *appsv1.Deployment {
 	one := int32(1)
+
 	return &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "kubectl-mssql-system",
@@ -175,17 +186,21 @@ func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 	a := clitest.Start(t)
 	sales(t, a, 9)
 	a.Together("pods/proxy", 9) // one after the other would get no answer
+
 	out, errOut, err := run(t, a, "sales")
 	if err != nil {
 		t.Fatal(err, errOut)
 	}
+
 	if !strings.HasPrefix(out, "✔ prod/sales  Healthy   9/9 replicas ready · primary sales-0 · 8 can take over") {
 		t.Errorf("got %s", out)
 	}
+
 	count := map[string]int{}
 	for _, r := range a.Requests() {
 		count[r.Verb+" "+r.Resource]++
 	}
+
 	want := map[string]int{
 		"get sqlserveravailabilitygroups": 1,
 		"list pods":                       1,
@@ -199,6 +214,7 @@ func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 	if fmt.Sprint(count) != fmt.Sprint(want) {
 		t.Errorf("round trips %v, want %v", count, want)
 	}
+
 	if w := a.Writes(); len(w) > 0 {
 		t.Errorf("status writes: %v", w)
 	}
@@ -215,10 +231,12 @@ func TestStatus_CountsNoDatabaseThatTheOperatorHasSeenSuspended(t *testing.T) {
 			g.Status.ReplicaStatuses[1].Databases = []v1alpha1.ReplicaDatabaseStatus{{Name: "orders", Suspended: true}}
 			u.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 		}
+
 		if err != nil {
 			t.Error(err)
 		}
 	})
+
 	if out, _, _ := run(t, a, "sales"); !strings.Contains(out, "Databases  0 of 1 synchronized") {
 		t.Errorf("got %s", out)
 	}
@@ -232,15 +250,20 @@ func BenchmarkStatus_OfNineReplicas(b *testing.B) {
 	a := clitest.Start(b)
 	sales(b, a, 9)
 	a.Delay(50 * time.Millisecond)
+
 	fastest := time.Hour // counts, so that a loaded machine does not decide
 	for b.Loop() {
 		begin := time.Now()
+
 		if err := newCall().run(b.Context(), b, a, "sales"); err != nil {
 			b.Fatal(err)
 		}
+
 		fastest = min(fastest, time.Since(begin))
 	}
+
 	b.ReportMetric(float64(fastest.Microseconds())/1000, "ms-fastest")
+
 	if fastest > maxStatus {
 		b.Errorf("a status of nine replicas takes %s at best, at most %s are wanted", fastest, maxStatus)
 	}
@@ -248,8 +271,10 @@ func BenchmarkStatus_OfNineReplicas(b *testing.B) {
 
 func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 	t.Parallel()
+
 	lease := func(namespace, name, holder string, age time.Duration) *coordinationv1.Lease {
 		written := metav1.NewTime(time.Now().Add(-age))
+
 		return &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace:     namespace,
@@ -304,6 +329,7 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 			a := clitest.Start(t)
 			sales(t, a, 3)
 			a.Add(t, lease("kubectl-mssql-system", manifests.Name, "x", c.operator))
+
 			l := lease("prod", v1alpha1.LeaseName("sales"), "sales-0", c.primary)
 			uid := string(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetUID())
 			if err := state.Encode(l, ag.Authority{
@@ -313,8 +339,10 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 			}, time.Second); err != nil {
 				t.Fatal(err)
 			}
+
 			a.Add(t, l)
 			c.change(a)
+
 			out, errOut, err := run(t, a, "sales")
 			if err != nil || !strings.Contains(out, c.want) {
 				t.Errorf("want %q, got %v %s\n%s", c.want, err, errOut, out)
@@ -325,6 +353,7 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 
 func TestList_SaysThatNobodyLooks(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		age   time.Duration
 		ready int32
@@ -352,6 +381,7 @@ func TestList_SaysThatNobodyLooks(t *testing.T) {
 				},
 				Spec: coordinationv1.LeaseSpec{LeaseDurationSeconds: new(int32(7))},
 			})
+
 			out, _, err := run(t, a, "--exit-code")
 			if exit.Of(err) != c.code || !strings.Contains(out, c.want) {
 				t.Errorf("want %s and %d, got %v\n%s", c.want, c.code, err, out)
@@ -364,6 +394,7 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	sales(t, a, 3)
+
 	for _, r := range [][2]string{
 		{"list", "pods"},
 		{"get", "leases"},
@@ -373,10 +404,12 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	} {
 		a.Forbid(r[0], r[1])
 	}
+
 	out, _, err := run(t, a, "sales")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"✔ prod/sales  Healthy", "Not available  pods: you are not allowed to list pods in namespace prod",
 		"you are not allowed to get leases.coordination.k8s.io",
@@ -386,14 +419,17 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", want, out)
 		}
 	}
+
 	out, _, err = run(t, a, "sales", "-o", "json")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var d status.Document
 	if err := json.Unmarshal([]byte(out), &d); err != nil {
 		t.Fatal(err)
 	}
+
 	if len(d.Errors) != 3 ||
 		d.Errors[0].Code != "MSSQL6002" ||
 		d.Replicas[1].Lag != nil ||
@@ -406,6 +442,7 @@ func TestStatus_FormatsOfKubectl(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	sales(t, a, 3)
+
 	for args, want := range map[string]string{
 		"sales -o name": "sqlserveravailabilitygroup.kubectl-mssql.io/sales\n",
 		"-o name":       "sqlserveravailabilitygroup.kubectl-mssql.io/sales\n",
@@ -424,6 +461,7 @@ func TestStatus_FormatsOfKubectl(t *testing.T) {
 
 func TestStatus_RefusesWrongUsageBeforeItAsks(t *testing.T) {
 	t.Parallel()
+
 	a := clitest.Start(t)
 	for _, args := range []string{
 		"sales -o xml",
@@ -439,6 +477,7 @@ func TestStatus_RefusesWrongUsageBeforeItAsks(t *testing.T) {
 			t.Errorf("%s: got %v, want a usage error", args, err)
 		}
 	}
+
 	if n := len(a.Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
 	}
@@ -446,6 +485,7 @@ func TestStatus_RefusesWrongUsageBeforeItAsks(t *testing.T) {
 
 func TestStatus_ExitCodes(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name     string
 		phase    string
@@ -508,6 +548,7 @@ func TestStatus_ExitCodes(t *testing.T) {
 			a := clitest.Start(t)
 			sales(t, a, 3)
 			set(t, a, tt.phase, tt.writable)
+
 			if _, _, err := run(t, a, tt.args...); exit.Of(err) != tt.want {
 				t.Errorf("got %d (%v), want %d", exit.Of(err), err, tt.want)
 			}
@@ -534,6 +575,7 @@ func TestStatus_WithoutTheOperatorInstalledSaysSo(t *testing.T) {
 	a := clitest.Start(t)
 	a.Remove("sqlserveravailabilitygroups")
 	a.Remove("sqlserverinstances")
+
 	for _, args := range [][]string{{"sales"}, {}} {
 		_, _, err := run(t, a, args...)
 		if exit.Of(err) != exit.NotFound || !strings.Contains(err.Error(), "not installed") {
@@ -564,10 +606,12 @@ func TestStatus_OfAnInstance(t *testing.T) {
 		},
 	})
 	a.Page("one-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"one-0","server":"running"}`)
+
 	out, _, err := run(t, a, "one")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"✔ prod/one  Running   ready · endpoint one-client:1433",
 		"Server              running",
@@ -578,6 +622,7 @@ func TestStatus_OfAnInstance(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", want, out)
 		}
 	}
+
 	out, _, err = run(t, a, "-o", "jsonpath={.items[0].type} {.items[0].ready}")
 	if err == nil && out != "instance 1/1\n" {
 		t.Errorf("list: %q", out)
@@ -587,11 +632,13 @@ func TestStatus_OfAnInstance(t *testing.T) {
 // await polls until the output of a running command holds the text.
 func await(t *testing.T, o *clitest.Buffer, text string, times int) {
 	t.Helper()
+
 	deadline := time.Now().Add(20 * time.Second)
 	for strings.Count(o.String(), text) < times {
 		if time.Now().After(deadline) {
 			t.Fatalf("%q is not there %d times:\n%s", text, times, o.String())
 		}
+
 		time.Sleep(5 * time.Millisecond)
 	}
 }
@@ -606,9 +653,11 @@ func TestWatch_InAPipeAppendsWhatChanged(t *testing.T) {
 	go func() { done <- c.run(t.Context(), t, a, "sales", "-w", "--until=healthy", "--interval=500ms") }()
 	await(t, c.out, "Degraded", 1)
 	set(t, a, "Healthy", "True")
+
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	out := c.out.String()
 	if strings.Count(out, "\n-- ") != 2 ||
 		strings.Contains(out, "\x1b") ||
@@ -626,13 +675,16 @@ func TestWatch_WaitsUntilTheOperatorHasSeenTheChange(t *testing.T) {
 		u.SetGeneration(2)
 		_ = unstructured.SetNestedField(u.Object, int64(1), "status", "observedGeneration")
 	})
+
 	args := []string{"sales", "-w", "--until=healthy", "--interval=500ms", "--timeout=1s"}
 	if _, _, err := run(t, a, args...); exit.Of(err) != exit.Timeout {
 		t.Errorf("before the operator has seen it: %v", err)
 	}
+
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedField(u.Object, int64(2), "status", "observedGeneration")
 	})
+
 	if _, _, err := run(t, a, args...); err != nil {
 		t.Error(err)
 	}
@@ -650,13 +702,16 @@ func TestWatch_OfDocumentsWritesOneALine(t *testing.T) {
 	}()
 	await(t, c.out, "Degraded", 1)
 	set(t, a, "Healthy", "True")
+
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	lines := strings.Split(strings.TrimSpace(c.out.String()), "\n")
 	if len(lines) != 2 {
 		t.Fatalf("%d lines:\n%s", len(lines), c.out.String())
 	}
+
 	for _, l := range lines {
 		var d status.Document
 		if err := json.Unmarshal([]byte(l), &d); err != nil {
@@ -678,9 +733,11 @@ func TestWatch_OnATerminalRedrawsInPlaceAndCtrlCIsNoError(t *testing.T) {
 	go func() { done <- c.run(ctx, t, a, "sales", "-w", "--interval=500ms") }()
 	await(t, c.out, "A\r\x1b[J", 1)
 	cancel()
+
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
+
 	first, _, _ := strings.Cut(c.out.String(), "\x1b[")
 	if up := fmt.Sprintf("\x1b[%dA\r\x1b[J", strings.Count(first, "\n")); !strings.Contains(c.out.String(), up) {
 		t.Errorf("the cursor does not go up by the lines of the screen: %q", c.out.String())
@@ -689,6 +746,7 @@ func TestWatch_OnATerminalRedrawsInPlaceAndCtrlCIsNoError(t *testing.T) {
 
 func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 	t.Parallel()
+
 	slice := func(pods ...string) *discoveryv1.EndpointSlice {
 		s := &discoveryv1.EndpointSlice{
 			ObjectMeta: metav1.ObjectMeta{
@@ -705,6 +763,7 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 				TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: p},
 			})
 		}
+
 		return s
 	}
 	for _, c := range []struct {
@@ -729,6 +788,7 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 			a := clitest.Start(t)
 			sales(t, a, 3)
 			a.Add(t, slice(c.pods...))
+
 			out, _, err := run(t, a, "sales")
 			if err != nil || !strings.Contains(out, c.want) {
 				t.Errorf("%v: %q is missing in\n%s", err, c.want, out)

@@ -39,12 +39,15 @@ func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOpt
 	t.operation()
 	t.seeding()
 	t.recoveries()
+
 	if d.Operation == nil && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		t.summary()
 	}
+
 	if d.Operation == nil {
 		t.inProgress()
 	}
+
 	t.restore(d.Restore)
 	t.running(d.Running)
 	t.imports(d.Imports)
@@ -59,6 +62,7 @@ func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOpt
 	t.advice()
 	t.unseen()
 	t.next()
+
 	return t.flush(w)
 }
 
@@ -93,6 +97,7 @@ func levelStyle(l status.Level) (string, iostreams.Style) {
 		return "✖", iostreams.StyleRed
 	case status.LevelWarn:
 	}
+
 	return "!", iostreams.StyleYellow
 }
 
@@ -111,6 +116,7 @@ func (t *text) oneLine(name string, v status.Verdict) {
 		v.Reason = humanize.CutEnd(v.Reason,
 			max(t.o.Width-len([]rune(mark+" "+name+"  "+v.Word+"   "+bare.Text()))-3, 16))
 	}
+
 	t.line("%s",
 		strings.TrimRight(fmt.Sprintf("%s %s  %s   %s", t.paint(st, mark), name, t.paint(st, v.Word), v.Text()), " "))
 }
@@ -118,6 +124,7 @@ func (t *text) oneLine(name string, v status.Verdict) {
 func (t *text) summary() {
 	d := t.d
 	t.section("Summary")
+
 	group := d.Group
 	if d.Sequence > 0 {
 		if t.o.wide() {
@@ -127,7 +134,9 @@ func (t *text) summary() {
 			group += fmt.Sprintf(" · sequence %d, %d of %d agree", d.Sequence, d.SequenceAgree, len(d.Replicas))
 		}
 	}
+
 	t.row("Availability group", "%s", group)
+
 	primary := cmp.Or(d.Primary, "-")
 	switch {
 	case d.PrimarySince != nil && t.o.wide():
@@ -142,32 +151,40 @@ func (t *text) summary() {
 	case d.Primary == "" && d.LastPrimary != "":
 		primary += " (last: " + d.LastPrimary + ")"
 	}
+
 	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseStandby { // it has no group yet
 		t.row("Primary", "%s", primary)
 		t.row("Automatic failover", "%s", d.AutomaticText(t.o.wide()))
 		t.outage()
 	}
+
 	if health := d.HealthText(t.o.Now, t.o.wide()); health != "" {
 		t.row("Health", "%s", health)
 	}
+
 	t.fences()
 	t.nodes(d.Drain, d.SharedNodes)
 	t.endpoints()
+
 	if d.Contained {
 		t.row("Contained", "logins and jobs are in %s and %s",
 			ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
 	}
+
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailingOver {
 		return // the operation in progress needs the room
 	}
+
 	t.volumes(d.Volumes, d.Replicas)
 	t.backups(d.Backups, d.Name)
 	t.encryption(d.Encryption)
 	t.rotation()
+
 	versions := "SQL Server " + cmp.Or(d.ServerVersion, "-")
 	if d.Operator != nil && d.Operator.Version != "" {
 		versions += " · operator " + d.Operator.Version
 	}
+
 	t.row("Versions", "%s · plugin %s", versions, d.PluginVersion)
 	t.versionDetails(d.ServerVersion, d.OtherVersions, d.OldLevels)
 	t.managers(d.OtherManagers, len(d.Replicas), d.Operator)
@@ -178,13 +195,16 @@ func (t *text) fences() {
 		if !r.Fenced {
 			continue
 		}
+
 		text := r.Name
 		if r.FencedBy != "" {
 			text += " by " + r.FencedBy
 		}
+
 		if r.FencedSince != nil {
 			text += " " + humanize.Age(t.o.Now.Sub(*r.FencedSince)) + " ago"
 		}
+
 		switch {
 		case r.FenceReason == "":
 			t.row("Fenced", "%s", text)
@@ -201,19 +221,23 @@ func (t *text) fences() {
 // which routes to any replica.
 func (t *text) endpoints() {
 	d := t.d
+
 	write := d.WriteEndpoint
 	read := d.ReadEndpoint
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		t.row("Applications use", "%s, which routes to no pod now", write)
 		return
 	}
+
 	if t.o.wide() && d.Primary != "" {
 		write, read = write+" -> "+d.Primary, read+" -> "+cmp.Or(strings.Join(d.Readers(), ", "), "-")
 	}
+
 	if d.ReadEndpoint == "" { // there is no read-only Service
 		t.row("Applications use", "%s", write)
 		return
 	}
+
 	t.row("Applications use", "%s · to read %s", write, read)
 }
 
@@ -226,18 +250,23 @@ func (t *text) problems() {
 			!strings.Contains(p.Message, advice.NotReplaced) {
 			continue // "Why failover is blocked" has it
 		}
+
 		if !p.OfBackups() { // the lines about backups have it
 			list = append(list, p)
 		}
 	}
+
 	if len(list) == 0 {
 		return
 	}
+
 	t.section("Problems")
+
 	for _, p := range list {
 		t.line(
 			"  %s  %s", t.paint(iostreams.StyleYellow, p.Code), strings.ReplaceAll(p.Message, "\n", "\n             "),
 		)
+
 		for _, f := range p.Fix {
 			t.line("               %s", f)
 		}
@@ -248,9 +277,12 @@ func (t *text) advice() {
 	if len(t.d.Advice) == 0 {
 		return
 	}
+
 	t.section("What you can do, safest first")
+
 	for i, a := range t.d.Advice {
 		t.line("  %d  %s", i+1, a.Text)
+
 		for _, l := range append(append([]string{}, a.Details...), a.Commands...) {
 			t.line("       %s", l)
 		}
@@ -264,15 +296,18 @@ func (t *text) unseen() {
 	for _, r := range t.d.Replicas {
 		down["manager/"+r.Name] = !r.Ready
 	}
+
 	first := true
 	for _, e := range t.d.Errors {
 		if down[e.Source] && t.o.Verbose == 0 {
 			continue
 		}
+
 		if first {
 			t.line("")
 			first = false
 		}
+
 		t.line("Not available  %s", e.Message)
 	}
 }

@@ -51,9 +51,11 @@ func (t *text) backupRows(b status.Backups, name string) []string {
 	if rows[0] == "" {
 		return nil
 	}
+
 	if b.Mode == v1alpha1.BackupDiscardLog || b.Mode == v1alpha1.BackupExternal {
 		return rows
 	}
+
 	switch {
 	case b.Store == "":
 	case t.o.wide():
@@ -61,34 +63,42 @@ func (t *text) backupRows(b status.Backups, name string) []string {
 	default:
 		rows = append(rows, "in "+b.Store)
 	}
+
 	for _, r := range b.Running {
 		rows = append(rows,
 			fmt.Sprintf("in progress on %s: %s, %s %d%%", r.Replica, backups.Printable(r.Database), r.Step, r.Percent))
 	}
+
 	if b.SpoolFiles > 0 && (len(b.Problems) > 0 || t.o.Verbose > 0) {
 		rows = append(rows, fmt.Sprintf("not in the store yet: %s (%s)",
 			humanize.Count(b.SpoolFiles, "backup"), humanize.Size(b.SpoolBytes)))
 	}
+
 	if len(b.NotChecked) > 0 && b.Message == "" {
 		rows = append(rows, "not checked: databases outside the group on "+strings.Join(b.NotChecked, ", "))
 	}
+
 	rows = append(rows, backups.ProofLines(b.RestoreTest, t.o.Now)...)
 	if t.o.Verbose > 0 && b.Archive != "" {
 		rows = append(rows, "archive "+b.Archive)
 	}
+
 	if b.RecoveryKeySaved != nil && !*b.RecoveryKeySaved {
 		rows = append(rows, "the recovery key is not saved yet; to print it:", t.o.Self.Command("backup key", name))
 	}
+
 	return rows
 }
 
 // backupProblems prints what is wrong with the backups, what that means for the applications, and what to do.
 func (t *text) backupProblems(b status.Backups, writable bool) {
 	const below = "           "
+
 	shown := b.Problems
 	if t.o.Verbose == 0 {
 		shown = shown[:min(len(shown), mostBackupProblems)]
 	}
+
 	// The next try is that of the store, which no conflict waits for.
 	retried := slices.IndexFunc(shown, func(p status.BackupProblem) bool {
 		return p.Severity != backup.SeverityConflict
@@ -98,24 +108,31 @@ func (t *text) backupProblems(b status.Backups, writable bool) {
 		if p.Serious() {
 			mark = t.paint(iostreams.StyleYellow, "!")
 		}
+
 		if i == 0 {
 			t.line("")
 		}
+
 		t.hanging(mark+" Backups  ", len(below), backups.ProblemText(p, t.o.Now))
+
 		fix := p.Remedy
 		if i > 0 && fix == shown[i-1].Remedy {
 			fix = ""
 		}
+
 		if i == retried && b.NextTry != nil && b.NextTry.After(t.o.Now) {
 			fix = backups.Clauses(fix, "next try in "+humanize.Age(b.NextTry.Sub(t.o.Now)))
 		}
+
 		if effect := backups.Effect(p, writable && i == 0, t.o.Now); effect != "" {
 			t.hanging(below, len(below), effect)
 		}
+
 		if fix != "" {
 			t.hanging(below+"fix  ", len(below+"fix  "), fix)
 		}
 	}
+
 	switch hidden := len(b.Problems) - len(shown); {
 	case hidden > 0:
 		t.line(below+"and %d more; -v shows more of them", hidden+b.MoreProblems)

@@ -24,10 +24,12 @@ func (t *text) expiries(list []status.Certificate) {
 		if c.Expires.After(t.o.Now) {
 			left = humanize.Age(c.Expires.Sub(t.o.Now))
 		}
+
 		if c.Kind != string(v1alpha1.CertificateEndpoint) {
 			grid.Rows = append(grid.Rows, []string{c.Kind, c.Name, humanize.RFC3339(c.Expires), left})
 		}
 	}
+
 	if len(grid.Rows) > 0 {
 		t.section("TLS certificates")
 		t.b.WriteString(grid.String())

@@ -11,6 +11,7 @@ func (t *text) running(all []status.Work) {
 	if len(all) > 0 {
 		t.section("Running")
 	}
+
 	for _, w := range all {
 		t.hanging("  ", 4, backups.Printable(w.Message))
 	}
@@ -20,6 +21,7 @@ func (t *text) imports(all []status.Import) {
 	if len(all) > 0 {
 		t.section("Imports")
 	}
+
 	for _, x := range all {
 		t.hanging(fmt.Sprintf("  %-18s  ", backups.Printable(x.Database)), 22, backups.Printable(x.Text()))
 	}

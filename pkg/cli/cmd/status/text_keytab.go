@@ -10,6 +10,7 @@ func (t *text) keytab(versions map[string]int64, withVersionZero []string) {
 	if len(versions) > 0 {
 		t.section("Keytab")
 	}
+
 	for _, pod := range slices.Sorted(maps.Keys(versions)) {
 		if versions[pod] == 0 && !slices.Contains(withVersionZero, pod) {
 			t.row(pod, "none reported")

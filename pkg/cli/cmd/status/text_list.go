@@ -21,6 +21,7 @@ func (o *Options) list(ctx context.Context, c *status.Collector) error {
 		if err != nil {
 			return nil, err
 		}
+
 		return &listScreen{o: o, doc: doc, where: c.Where(o.AllNamespaces)}, nil
 	})
 }
@@ -37,14 +38,17 @@ func (x *listScreen) text(w io.Writer) error {
 	for _, e := range x.doc.Errors {
 		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e.Message)
 	}
+
 	if len(x.doc.Items) == 0 {
 		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.where)
 		return nil
 	}
+
 	width := s.Width
 	if x.o.Output.Format() == "wide" {
 		width = 0
 	}
+
 	t := &text{s: s, o: textOptions{Color: s.ColorOut(), Width: width}}
 	grid := ui.Table{
 		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
@@ -56,6 +60,7 @@ func (x *listScreen) text(w io.Writer) error {
 				_, st := levelStyle(x.doc.Items[row].Shown())
 				return t.paint(st, cell)
 			}
+
 			return cell
 		},
 	}
@@ -65,15 +70,18 @@ func (x *listScreen) text(w io.Writer) error {
 		if r.Type == "AG" {
 			safe = fmt.Sprint(r.SafeTargets)
 		}
+
 		reason := status.FirstSentence(r.Reason)
 		if problems := strings.Join(r.Problems, ", "); r.Level == status.LevelOK {
 			reason = backups.Clauses(problems, reason) // a terminal truncates the end
 		} else {
 			reason = backups.Clauses(reason, problems)
 		}
+
 		if r.BackupsFailing {
 			reason = backups.Clauses("backups failing", reason)
 		}
+
 		grid.Rows = append(grid.Rows, []string{
 			s.Plain(mark),
 			r.Namespace + "/" + r.Name,
@@ -85,7 +93,9 @@ func (x *listScreen) text(w io.Writer) error {
 			cmp.Or(reason, "-"),
 		})
 	}
+
 	_, err := io.WriteString(w, s.Plain(grid.String()))
+
 	return err
 }
 
@@ -96,8 +106,10 @@ func (x *listScreen) document(w io.Writer, compact bool) error {
 		if r.Type != "AG" {
 			kind = "sqlserverinstance"
 		}
+
 		names = append(names, kind+".kubectl-mssql.io/"+r.Name)
 	}
+
 	return x.o.Output.Write(w, x.doc, compact, names...)
 }
 
@@ -110,10 +122,12 @@ func (x *listScreen) verdict() (status.Level, exit.Code, string) {
 	if len(x.doc.Items) > 0 {
 		level = x.doc.Items[0].Level
 	}
+
 	worst := "there are no groups or instances"
 	if len(x.doc.Items) > 0 {
 		r := x.doc.Items[0]
 		worst = fmt.Sprintf("%s/%s is %s", r.Namespace, r.Name, strings.ToLower(status.PhaseWord(r.Phase)))
 	}
+
 	return level, exit.Code(x.doc.ExitCode), worst
 }

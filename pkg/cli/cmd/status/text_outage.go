@@ -19,10 +19,12 @@ func (t *text) recoveries() {
 		if i == 0 {
 			t.section("Recovery")
 		}
+
 		if i == mostRecoveries && t.o.Verbose == 0 {
 			t.line("  and %d more; -v lists all", len(t.d.Recoveries)-i)
 			return
 		}
+
 		t.line("  %s  %s is %s: %s", r.Replica, r.Database, r.Kind, r.Text())
 	}
 }

@@ -12,6 +12,7 @@ func (t *text) passwordRotation(p *v1alpha1.PasswordRotationStatus) {
 	if p == nil {
 		return
 	}
+
 	t.section("Password of the operator's login")
 	t.row("Changed", "%s ago", humanize.Age(t.o.Now.Sub(p.Since.Time)))
 	t.row("Waiting for", "%s; a stopped or fenced server sets it when it starts", strings.Join(p.WaitingFor, ", "))

@@ -10,6 +10,7 @@ func (t *text) nodes(drain *status.Drain, shared []status.SharedNode) {
 	if drain != nil && drain.BlockedSince == nil {
 		t.row("Drain", "%s", drain.Message)
 	}
+
 	for _, s := range shared {
 		if s.Command == "" {
 			t.row("Nodes", "%s", s.Message)
@@ -22,10 +23,12 @@ func (t *text) managers(other *status.OtherManagers, replicas int, operator *sta
 	if other == nil {
 		return
 	}
+
 	verb := "run"
 	if len(other.Replicas) == 1 {
 		verb = "runs"
 	}
+
 	t.row("Managers", "%d of %d %s %s, the operator runs %s: updated at the next restart",
 		len(other.Replicas), replicas, verb, humanize.Names(other.Versions), operator.Version)
 }

@@ -12,18 +12,22 @@ import (
 // added to its own paragraph.
 func (t *text) inProgress() {
 	d := t.d
+
 	moving := d.Operation != nil
 	findings := d.Findings
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && !moving {
 		findings = nil // "Why failover is blocked" lists them
 	}
+
 	if len(findings) == 0 && (d.Waiting == nil || (d.Waiting.Until == nil && !moving)) {
 		return
 	}
+
 	width := len("waiting")
 	for _, r := range d.Replicas {
 		width = max(width, len(r.Name))
 	}
+
 	say := func(who, what string) { t.line("  %-*s  %s", width, who, what) }
 	if moving {
 		say = func(who, what string) {
@@ -32,6 +36,7 @@ func (t *text) inProgress() {
 	} else {
 		t.section("In progress")
 	}
+
 	for _, f := range findings {
 		who := cmp.Or(f.Replica, "group")
 		if moving {
@@ -40,8 +45,10 @@ func (t *text) inProgress() {
 				who = f.Replica + ":"
 			}
 		}
+
 		say(who, f.Text())
 	}
+
 	if d.Waiting != nil {
 		say("waiting", d.Waiting.Text())
 	}

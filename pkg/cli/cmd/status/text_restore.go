@@ -19,20 +19,25 @@ func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
 	if r == nil || (r.CompletedAt != nil && t.o.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.o.Verbose == 0) {
 		return
 	}
+
 	row := func(label, text string) { t.hanging(fmt.Sprintf("  %-18s  ", label), 22, text) }
 	if r.Archive == "" {
 		if r.Reason == v1alpha1.ReasonRestoringServer || r.Phase == v1alpha1.ServerRestoreSkipped {
 			t.section("Restore")
 			row("State", r.Message)
 		}
+
 		return
 	}
+
 	t.section("Restore")
 	row("From", "archive "+r.Archive+", as of "+backups.InZone(r.RestoredTo, t.o.Now))
+
 	progress := backups.RestoreProgress(r)
 	if r.Phase == v1alpha1.ServerRestoreJoining {
 		progress += " · joining the group"
 	}
+
 	if v1alpha1.Following(nil, r) {
 		progress = fmt.Sprintf(
 			"%d of %s following %s",
@@ -41,11 +46,14 @@ func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
 			cmp.Or(r.Standby.Source, "the archive"),
 		)
 	}
+
 	row("Progress", progress)
+
 	if s := r.Standby; s != nil && s.Request != "" {
 		row("Cutover", s.Request+": "+
 			backups.Printable(cmp.Or(s.Waiting, "the standby has the last backups; to open it, run the cutover again")))
 	}
+
 	for _, d := range r.Databases {
 		switch name := backups.Printable(d.Name); backup.DatabaseState(d.State) {
 		case backup.DatabaseFailed:
@@ -58,6 +66,7 @@ func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
 			}
 		}
 	}
+
 	for _, note := range r.Notes {
 		row("Note", backups.Printable(note))
 	}

@@ -13,12 +13,15 @@ func (t *text) versionDetails(version string, others []status.OtherVersion, old 
 	for _, v := range others {
 		t.row("", "%s", v)
 	}
+
 	if t.o.Verbose == 0 || len(old) == 0 {
 		return
 	}
+
 	var names []string
 	for _, d := range old {
 		names = append(names, fmt.Sprintf("%s (%d)", d.Name, d.Level))
 	}
+
 	t.row("Compatibility", "below level %d: %s", 10*ag.Major(version), strings.Join(names, ", "))
 }

@@ -21,14 +21,17 @@ func (t *text) volumes(all []status.Volume, replicas []status.ReplicaRow) {
 			rows = append(rows, volumeRow(same, len(replicas) > 1))
 		}
 	}
+
 	for _, r := range replicas {
 		if !slices.ContainsFunc(all, func(v status.Volume) bool { return v.Replica == r.Name }) {
 			unknown = append(unknown, r.Name)
 		}
 	}
+
 	if len(rows) > 0 && len(unknown) > 0 {
 		rows = append(rows, "not measured on "+strings.Join(unknown, ", "))
 	}
+
 	label := "Volumes"
 	for _, row := range rows {
 		t.hanging(fmt.Sprintf("  %-18s  ", label), 22, row)
@@ -43,6 +46,7 @@ func volumeRow(same []status.Volume, several bool) string {
 	if several {
 		row += " on " + fullest.Replica
 	}
+
 	if filling := slices.DeleteFunc(same, func(v status.Volume) bool {
 		return v.FullInSeconds == nil
 	}); len(filling) > 0 && fullest.UsedPercent < 100 {
@@ -54,8 +58,10 @@ func volumeRow(same []status.Volume, several bool) string {
 			row += " on " + first.Replica
 		}
 	}
+
 	if fullest.MaxSize != "" {
 		row += " · grows up to " + fullest.MaxSize
 	}
+
 	return row
 }

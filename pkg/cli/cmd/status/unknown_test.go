@@ -14,6 +14,7 @@ import (
 // The operator could not ask the primary; that is no proof that clients cannot write.
 func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		change func(*status.Input)
 		want   string
@@ -41,11 +42,13 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		g.Status.Reason = "primary sales-0 did not respond (Timeout)"
 		g.Status.Conditions[0].Status, g.Status.Conditions[0].LastTransitionTime = metav1.ConditionUnknown, ago(3600e9)
 		tc.change(&in)
+
 		s, _, out, _ := iostreams.Test()
 		d := status.Build(in)
 		if err := writeText(out, s, d, textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)
 		}
+
 		if verdict, _, _ := strings.Cut(out.String(), "\n"); !strings.Contains(verdict, tc.want) ||
 			d.ExitCode != tc.exit {
 			t.Errorf("%s: exit code %d, want %d and %q in %s", name, d.ExitCode, tc.exit, tc.want, verdict)

@@ -46,6 +46,7 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	screen := &text{d: d}
 	screen.volumes(d.Volumes, d.Replicas)
 	screen.problems()
+
 	for _, want := range []string{
 		"  Volumes             data 87% of 60GB on demo-1 · full in ~8h · grows up to 60Gi\n",
 		"not measured on demo-2\n",
@@ -55,11 +56,14 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", want, &screen.b)
 		}
 	}
+
 	in.Reports["demo-1"] = report(53, 2)
 	if later := status.Build(in); (status.Seen{Group: &d}).Fingerprint() != (status.Seen{Group: &later}).Fingerprint() {
 		t.Error("a watch prints each measurement")
 	}
+
 	in.Reports["demo-1"] = report(60, 2)
+
 	screen = &text{d: status.Build(in)}
 	if screen.verdict(); !strings.Contains(screen.b.String(), "data volume 100% full") {
 		t.Errorf("the first line hides a full volume: %s", &screen.b)
@@ -68,6 +72,7 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 
 func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	t.Parallel()
+
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
 		replica, kind string
@@ -132,6 +137,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		in.Reports[c.replica] = r
 		screen := &text{d: status.Build(in)}
 		screen.verdict()
+
 		d, line, fine := screen.d, screen.b.String(), c.want == ""
 		if !strings.Contains(line, c.want) ||
 			strings.Contains(line, "writes OK") != fine ||
@@ -149,6 +155,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	d := status.BuildInstance(in)
 	screen := &text{}
 	screen.instance(d)
+
 	const want = "writes may fail: data volume 100% full"
 	if line, _, _ := strings.Cut(screen.b.String(), "\n"); !strings.Contains(line, want) ||
 		d.Reason != want ||
@@ -156,6 +163,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		d.ExitCode != 8 {
 		t.Errorf("an instance: reason %q, level %s, exit code %d: %s", d.Reason, d.Level, d.ExitCode, line)
 	}
+
 	if _, _, what := (&oneScreen{
 		o:    &Options{},
 		seen: status.Seen{Instance: &d},

@@ -20,19 +20,24 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 		if err != nil {
 			return err
 		}
+
 		if err := o.write(s, false); err != nil {
 			return err
 		}
+
 		return o.result(s)
 	}
+
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
+
 	clk := o.Factory.Clock()
 	ticker := clk.NewTicker(o.Interval)
 	defer ticker.Stop()
+
 	w := &watcher{o: o, stamp: func() string { return humanize.RFC3339(clk.Now()) }}
 	for {
 		s, err := look(ctx)
@@ -41,6 +46,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 			if err := w.next(s); err != nil {
 				return err
 			}
+
 			if level, _, _ := s.verdict(); o.Until == "healthy" && level == status.LevelOK && !s.behind() {
 				return o.result(s)
 			}
@@ -52,6 +58,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.Brief(err))
 			w.lines = 0
 		}
+
 		select {
 		case <-ctx.Done():
 			return o.ended(ctx, w.last)
@@ -75,11 +82,13 @@ func (o *Options) ended(ctx context.Context, last screen) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil
 	}
+
 	what := "the state could not be read"
 	if last != nil {
 		_, _, what = last.verdict()
 		what = "still: " + what
 	}
+
 	return exit.Errorf(exit.Timeout, "", "%s after %s", what, humanize.Duration(o.Timeout))
 }
 
@@ -88,6 +97,7 @@ func (o *Options) write(s screen, compact bool) error {
 	if o.Output.Text() {
 		return s.text(o.Streams.Out)
 	}
+
 	return s.document(o.Streams.Out, compact)
 }
 
@@ -105,32 +115,41 @@ func (w *watcher) next(s screen) error {
 	key := s.fingerprint()
 	changed := w.last == nil || key != w.key
 	w.last = s
+
 	w.key = key
 	out := w.o.Streams.Out
 	if !w.o.Output.Text() {
 		if !changed {
 			return nil
 		}
+
 		return s.document(out, true)
 	}
+
 	if !w.o.Streams.StdoutTTY {
 		if !changed {
 			return nil
 		}
+
 		if _, err := fmt.Fprintf(out, "\n-- %s\n", w.stamp()); err != nil {
 			return err
 		}
+
 		return s.text(out)
 	}
+
 	var b bytes.Buffer
 	if err := s.text(&b); err != nil {
 		return err
 	}
+
 	if w.lines > 0 {
 		// Move the cursor to the first line of the last screen, and erase everything below.
 		fmt.Fprintf(iostreams.Verbatim(out), "\x1b[%dA\r\x1b[J", w.lines)
 	}
+
 	w.lines = iostreams.Rows(b.String(), w.o.Streams.Width)
 	_, err := out.Write(b.Bytes())
+
 	return err
 }

@@ -20,6 +20,7 @@ func cutOff() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase = v1alpha1.PhaseBlocked
+
 	st.Conditions = []metav1.Condition{
 		{
 			Type:               v1alpha1.ConditionAvailable,
@@ -42,15 +43,18 @@ func cutOff() status.Input {
 		r.FailoverRefusal = "R12: it is not connected to the primary"
 		edit(in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Sync = ag.SyncNotSynchronizing })
 	}
+
 	p := in.Reports["sales-0"]
 	k := int32(1)
 	p.RequiredToCommit = &k
 	in.Reports["sales-0"] = p
+
 	return in
 }
 
 func TestScreens_SayNothingFalse(t *testing.T) {
 	t.Parallel()
+
 	changed := func(in status.Input, change func(*status.Input)) status.Input {
 		change(&in)
 		return in
@@ -112,10 +116,12 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			s, _, out, _ := iostreams.Test()
 			if err := writeText(out, s, status.Build(c.in), textOptions{Now: c.in.Now, Self: program}); err != nil {
 				t.Fatal(err)
 			}
+
 			if text := out.String(); !strings.Contains(text, c.says) || strings.Contains(text, c.never) {
 				t.Errorf("want %q and never %q:\n%s", c.says, c.never, text)
 			}

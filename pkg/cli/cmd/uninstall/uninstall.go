@@ -58,6 +58,7 @@ without automatic failover.`,
 			if ns := cmd.Flag("namespace"); ns != nil && ns.Changed {
 				o.Namespace = ns.Value.String()
 			}
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -72,6 +73,7 @@ without automatic failover.`,
 		"With --delete-crds: name of the operator's namespace, instead of typing it")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 	fl.BoolVarP(&o.Verbose, "verbose", "v", false, "List every object in the plan")
+
 	return cmd
 }
 
@@ -81,40 +83,52 @@ func (o *Options) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	present, err := existing(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	if all := slices.Concat(present.servers, present.declared); o.DeleteCRDs && len(all) > 0 {
 		return exit.Errorf(exit.Refused, "delete them first, or leave out --delete-crds",
 			"cannot remove the CRDs: they are in use by %s", strings.Join(all, ", "))
 	}
+
 	targets, err := o.targets(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	o.plan(targets, present)
+
 	if o.DryRun {
 		return nil
 	}
+
 	if err := o.confirm(); err != nil {
 		return err
 	}
+
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	report.Step("removing the operator")
+
 	if err := installation.Remove(ctx, c, targets, func(u *unstructured.Unstructured, result string) {
 		fmt.Fprint(o.Streams.Out, installation.Line(u, result))
 	}); err != nil {
 		return installation.Explain(err)
 	}
+
 	waiting, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
+
 	if left := waitGone(waiting, c, targets); left != nil {
 		report.Warn("%s is still being deleted; wait until it is gone before you install again",
 			manifests.Describe(left))
 	}
+
 	report.Done("operator removed; %s", kept(present.servers))
+
 	return nil
 }
 
@@ -126,10 +140,12 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 	if err != nil {
 		return nil, installation.Explain(err)
 	}
+
 	if present != nil && present.Owner != nil {
 		return nil, exit.Errorf(exit.Refused, "remove it with that tool, which would otherwise recreate it",
 			"the operator in namespace %s is managed by %s", o.Namespace, present.Owner)
 	}
+
 	render := manifests.Default()
 	if present != nil && present.Settings != nil {
 		render = present.Settings.Options
@@ -137,19 +153,23 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 	} else if present != nil {
 		render.WatchNamespaces = present.WatchNamespaces()
 	}
+
 	render.Namespace = o.Namespace
 	if len(o.WatchNamespaces) > 0 {
 		render.WatchNamespaces = o.WatchNamespaces
 	}
+
 	objects, err := manifests.Render(render)
 	if err != nil {
 		return nil, err
 	}
+
 	if o.DeleteCRDs {
 		others, err := installation.Find(ctx, c)
 		if err != nil {
 			return nil, installation.Explain(err)
 		}
+
 		for _, i := range others {
 			if i.Namespace != o.Namespace {
 				return nil, exit.Errorf(exit.Refused, "leave out --delete-crds",
@@ -157,23 +177,28 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 			}
 		}
 	}
+
 	left, skipped, err := installation.Leftovers(ctx, c, o.Namespace, objects)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, s := range skipped {
 		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so leftovers may remain: %s\n", s)
 	}
+
 	if present != nil && !o.Quiet {
 		options := ""
 		for _, f := range installation.AsFlags(present.Options()) {
 			options += " " + f.String()
 		}
+
 		if options != "" {
 			fmt.Fprintf(o.Streams.ErrOut,
 				"The stored options are removed too. To install the operator again, repeat them:%s\n", options)
 		}
 	}
+
 	var out []*unstructured.Unstructured
 	for i := len(objects) - 1; i >= 0; i-- {
 		switch objects[i].GetKind() {
@@ -186,12 +211,14 @@ func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured
 			out = append(out, objects[i])
 		}
 	}
+
 	if o.DeleteCRDs { // the operator first, the definitions last
 		slices.SortStableFunc(out, func(a, b *unstructured.Unstructured) int {
 			return boolInt(a.GetKind() ==
 				"CustomResourceDefinition") - boolInt(b.GetKind() == "CustomResourceDefinition")
 		})
 	}
+
 	return append(left, out...), nil
 }
 
@@ -199,6 +226,7 @@ func boolInt(b bool) int {
 	if b {
 		return 1
 	}
+
 	return 0
 }
 
@@ -206,6 +234,7 @@ func kept(servers []string) string {
 	if len(servers) == 0 {
 		return "there were no groups or instances"
 	}
+
 	return fmt.Sprintf("%s keep running without automatic failover", strings.Join(servers, ", "))
 }
 
@@ -216,26 +245,33 @@ func (o *Options) plan(targets []*unstructured.Unstructured, present users) {
 			names = append(names, manifests.Describe(u))
 		}
 	}
+
 	if more := len(targets) - len(names); more > 0 {
 		names = slices.Insert(names, 0,
 			fmt.Sprintf("its Deployment, roles and other objects, %d in all   (-v lists them)", more))
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "Remove the operator from namespace %s\n  remove %s\n",
 		o.Namespace, strings.Join(names, "\n         "))
+
 	stays := "CRDs, Secrets, volumes, the namespace"
 	if o.DeleteCRDs {
 		stays = "Secrets, volumes, the namespace"
 	}
+
 	fmt.Fprintf(o.Streams.ErrOut, "  keep   %s\n", stays)
+
 	if len(present.servers) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  runs   %s: without automatic failover until the operator is back\n",
 			strings.Join(present.servers, ", "))
 	}
+
 	if len(present.backedUp) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut,
 			"  backup %s: the store and the recovery keys stay, and a running primary continues its schedule; "+
 				"a changed policy or store key does not reach it\n", strings.Join(present.backedUp, ", "))
 	}
+
 	if len(present.held) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n",
 			strings.Join(present.held, ", "))
@@ -249,6 +285,7 @@ func (o *Options) confirm() error {
 			fmt.Sprintf("Type the namespace %s to remove the CRDs too: ", o.Namespace),
 			fmt.Sprintf("--delete-crds --yes --confirm=%s", o.Namespace))
 	}
+
 	return ui.ConfirmYesNo(o.Streams, o.Yes, "--yes")
 }
 
@@ -269,6 +306,7 @@ func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 	case *v1alpha1.SQLServerInstance:
 		return x.Spec.Backup
 	}
+
 	return nil
 }
 
@@ -291,26 +329,31 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 		if err := c.List(ctx, x.list); err != nil && !manifests.NoSuchKind(err) {
 			return u, fmt.Errorf("list %s: %w", x.what, err)
 		}
+
 		err := meta.EachListItem(x.list, func(item runtime.Object) error {
 			o, err := meta.Accessor(item)
 			if err != nil {
 				return err
 			}
+
 			name := x.short + "/" + o.GetNamespace() + "/" + o.GetName()
 			*x.names = append(*x.names, name)
 			if policyOf(item).Managed() {
 				u.backedUp = append(u.backedUp, name)
 			}
+
 			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool {
 				return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin
 			}) {
 				u.held = append(u.held, name)
 			}
+
 			return nil
 		})
 		if err != nil {
 			return u, fmt.Errorf("read the list of %s: %w", x.what, err)
 		}
 	}
+
 	return u, nil
 }

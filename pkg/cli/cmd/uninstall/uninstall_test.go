@@ -19,18 +19,22 @@ import (
 
 func install(t *testing.T, a *clitest.API, change func(*manifests.Options), edit func(*unstructured.Unstructured)) {
 	t.Helper()
+
 	o := manifests.Default()
 	if change != nil {
 		change(&o)
 	}
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		if edit != nil {
 			edit(u)
 		}
+
 		a.Add(t, u)
 	}
 }
@@ -46,6 +50,7 @@ func call(t *testing.T, a *clitest.API, args ...string) (err error, text string)
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
+
 	return cmd.ExecuteContext(t.Context()), out.String() + errOut.String()
 }
 
@@ -65,13 +70,16 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 		o.Monitoring = true
 	}, nil)
 	a.Add(t, group())
+
 	err, text := call(t, a, "--yes")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !strings.Contains(text, ": --watch-namespaces=prod --network-policy=true --monitoring=true\n") {
 		t.Errorf("the options are lost without a word:\n%s", text)
 	}
+
 	for _, w := range a.Writes() {
 		if w.Verb != "delete" ||
 			slices.Contains([]string{
@@ -81,6 +89,7 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 			t.Errorf("did %s", w)
 		}
 	}
+
 	for _, gone := range []struct{ resource, ns, name string }{
 		{resource: "deployments", ns: manifests.DefaultNamespace, name: manifests.Name},
 		{resource: "roles", ns: "prod", name: manifests.Name},
@@ -95,6 +104,7 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 			t.Errorf("%s %s/%s is left", gone.resource, gone.ns, gone.name)
 		}
 	}
+
 	if !strings.Contains(text, "sqlag/prod/sales") || !strings.Contains(text, "without automatic failover") {
 		t.Errorf("it is not said what runs on:\n%s", text)
 	}
@@ -118,6 +128,7 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 	l.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "web"}
 	a.Add(t, db)
 	a.Add(t, l)
+
 	err, _ := call(t, a, "--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace)
 	if exit.Of(err) != exit.Refused ||
 		!strings.Contains(err.Error(), "sqldb/prod/orders") ||
@@ -125,6 +136,7 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 		len(a.Writes()) > 0 {
 		t.Errorf("with --delete-crds: %v, wrote %v", err, a.Writes())
 	}
+
 	err, text := call(t, a, "--yes")
 	if err != nil ||
 		!strings.Contains(text, "sqldb/prod/orders: cannot be deleted") ||
@@ -136,6 +148,7 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 
 func TestUninstall_Refusals(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct {
 		group, helm, second bool
 		args                []string
@@ -172,19 +185,23 @@ func TestUninstall_Refusals(t *testing.T) {
 				u.SetAnnotations(map[string]string{"meta.helm.sh/release-name": "sql"})
 			}
 		})
+
 		if tc.second {
 			install(t, a, func(o *manifests.Options) {
 				o.Namespace = "second"
 				o.WatchNamespaces = []string{"dev"}
 			}, nil)
 		}
+
 		if tc.group {
 			a.Add(t, group())
 		}
+
 		err, _ := call(t, a, tc.args...)
 		if exit.Of(err) != tc.code {
 			t.Errorf("%s: exit code %d, %v", name, exit.Of(err), err)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -195,23 +212,28 @@ func TestUninstall_DefinitionsGoLastAndOnlyWhenConfirmed(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
+
 	if err, text := call(t, a, "--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
+
 	all, err := manifests.CRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	w := a.Writes()
 	crds := 0
 	for i, r := range w {
 		if r.Resource == "customresourcedefinitions" {
 			crds++
+
 			if i < len(w)-len(all) {
 				t.Error("definitions went before the operator")
 			}
 		}
 	}
+
 	if crds != len(all) {
 		t.Errorf("%d definitions were removed", crds)
 	}
@@ -223,6 +245,7 @@ func TestUninstall_SaysWhatHappensToBackups(t *testing.T) {
 	g := group()
 	g.Spec.Backup = &v1alpha1.BackupSpec{}
 	a.Add(t, g)
+
 	if err, text := call(t, a, "--dry-run"); err != nil ||
 		!strings.Contains(text, "backup sqlag/prod/sales: the store and the recovery keys stay") {
 		t.Errorf("%v\n%s", err, text)
@@ -233,16 +256,20 @@ func TestUninstall_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
+
 	if _, text := call(t, a, "--dry-run", "--delete-crds"); iostreams.Rows(text, 120) > 10 ||
 		strings.Count(text, "CustomResourceDefinition") != 4 {
 		t.Errorf("want each CRD in at most ten lines:\n%s", text)
 	}
+
 	a.Add(t, group())
+
 	if _, text := call(t, a, "--dry-run"); iostreams.Rows(text, 120) > 10 ||
 		!strings.Contains(text, "without automatic failover") ||
 		!strings.Contains(text, "-v lists them") {
 		t.Errorf("without -v:\n%s", text)
 	}
+
 	if _, text := call(t, a, "--dry-run", "-v"); !strings.Contains(text, "ServiceAccount mssql-system/") ||
 		strings.Contains(text, "-v lists them") {
 		t.Errorf("with -v:\n%s", text)

@@ -28,11 +28,13 @@ func waitGone(ctx context.Context, c client.Reader, deleted []*unstructured.Unst
 				meta.IsNoMatchError(err) ||
 				apierrors.IsForbidden(err) ||
 				apierrors.IsUnauthorized(err)
+
 			return ctx.Err() == nil && (over || (err == nil && live.GetDeletionTimestamp() == nil)), nil
 		})
 		if err != nil {
 			return u
 		}
 	}
+
 	return nil
 }

@@ -22,12 +22,15 @@ func unified(name, before, after string) string {
 	if before == after {
 		return ""
 	}
+
 	ops := compare(lines(before), lines(after))
 	var b strings.Builder
 	fmt.Fprintf(&b, "--- %s (in the cluster)\n+++ %s (new)\n", name, name)
+
 	for _, h := range hunks(ops) {
 		h.write(&b, ops)
 	}
+
 	return b.String()
 }
 
@@ -35,6 +38,7 @@ func lines(text string) []string {
 	if text == "" {
 		return nil
 	}
+
 	return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 }
 
@@ -46,15 +50,18 @@ func compare(a, b []string) []op {
 		a = a[1:]
 		b = b[1:]
 	}
+
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
 		tail = append(tail, op{kind: ' ', text: a[len(a)-1]})
 		a = a[:len(a)-1]
 		b = b[:len(b)-1]
 	}
+
 	ops := append(head, middle(a, b)...)
 	for i := len(tail) - 1; i >= 0; i-- {
 		ops = append(ops, tail[i])
 	}
+
 	return ops
 }
 
@@ -64,11 +71,14 @@ func middle(a, b []string) []op {
 		for _, l := range a {
 			ops = append(ops, op{kind: '-', text: l})
 		}
+
 		for _, l := range b {
 			ops = append(ops, op{kind: '+', text: l})
 		}
+
 		return ops
 	}
+
 	width := len(b) + 1
 	common := make([]int32, (len(a)+1)*width)
 	for i := len(a) - 1; i >= 0; i-- {
@@ -80,6 +90,7 @@ func middle(a, b []string) []op {
 			}
 		}
 	}
+
 	i := 0
 	j := 0
 	for i < len(a) || j < len(b) {
@@ -96,6 +107,7 @@ func middle(a, b []string) []op {
 			j++
 		}
 	}
+
 	return ops
 }
 
@@ -108,6 +120,7 @@ func hunks(ops []op) []hunk {
 		if o.kind == ' ' {
 			continue
 		}
+
 		from := max(0, i-contextLines)
 		to := min(len(ops), i+contextLines+1)
 		if n := len(out); n > 0 && from <= out[n-1].to {
@@ -116,6 +129,7 @@ func hunks(ops []op) []hunk {
 			out = append(out, hunk{from: from, to: to})
 		}
 	}
+
 	return out
 }
 
@@ -126,21 +140,26 @@ func (h hunk) write(b *strings.Builder, ops []op) {
 		if o.kind != '+' {
 			oldLine++
 		}
+
 		if o.kind != '-' {
 			newLine++
 		}
 	}
+
 	oldCount := 0
 	newCount := 0
 	for _, o := range ops[h.from:h.to] {
 		if o.kind != '+' {
 			oldCount++
 		}
+
 		if o.kind != '-' {
 			newCount++
 		}
 	}
+
 	fmt.Fprintf(b, "@@ -%d,%d +%d,%d @@\n", oldLine, oldCount, newLine, newCount)
+
 	for _, o := range ops[h.from:h.to] {
 		fmt.Fprintf(b, "%c%s\n", o.kind, o.text)
 	}

@@ -45,16 +45,20 @@ func realCluster(t *testing.T) (client.Client, func(args ...string) result) {
 	if err := os.WriteFile(path, env.KubeConfig, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = &path
 	f := factory.New(flags, "kubectl mssql")
+
 	c, err := f.Client()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := manifests.Apply(t.Context(), c, released(t), manifests.ApplyOptions{}); err != nil {
 		t.Fatal(err)
 	}
+
 	return c, func(args ...string) result {
 		s, _, out, errOut := iostreams.Test()
 		cmd := New(f, s)
@@ -62,6 +66,7 @@ func realCluster(t *testing.T) (client.Client, func(args ...string) result) {
 		cmd.SilenceUsage = true
 		cmd.SetArgs(args)
 		err := cmd.ExecuteContext(t.Context())
+
 		return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 	}
 }
@@ -71,6 +76,7 @@ func TestUpgrade_OnARealAPIServer(t *testing.T) {
 	c, call := realCluster(t)
 	kept := func() string {
 		t.Helper()
+
 		cm := settings()
 		if err := c.Get(t.Context(), client.ObjectKey{
 			Namespace: manifests.DefaultNamespace,
@@ -78,40 +84,49 @@ func TestUpgrade_OnARealAPIServer(t *testing.T) {
 		}, cm); err != nil {
 			t.Fatal(err)
 		}
+
 		return cm.GetResourceVersion()
 	}
 	before := kept()
+
 	for _, mode := range []string{"client", "server"} {
 		r := call("--dry-run=" + mode)
 		if r.code != 1 || !strings.Contains(r.out, "kubectl-mssql-install") {
 			t.Errorf("dry run %s: %d %v\n%s", mode, r.code, r.err, r.out)
 		}
+
 		if strings.Contains(r.out, "\n-") && !strings.Contains(r.out, "\n---") {
 			t.Errorf("dry run %s takes something away:\n%s", mode, r.out)
 		}
 	}
+
 	if now := kept(); now != before {
 		t.Fatalf("a dry run has written: version %s was %s", now, before)
 	}
+
 	if r := call("--wait=false"); r.err != nil {
 		t.Fatalf("%v\n%s", r.err, r.errOut)
 	}
+
 	// What the API server defaults is no difference, neither here nor there.
 	for _, mode := range []string{"client", "server"} {
 		if r := call("--dry-run=" + mode); r.code != 0 || r.out != "" {
 			t.Errorf("dry run %s after the upgrade: %d %v\n%s", mode, r.code, r.err, r.out)
 		}
 	}
+
 	r := call("--wait=false")
 	if r.err != nil || strings.Contains(r.out, "configured") || strings.Contains(r.out, "created") {
 		t.Errorf("the second run: %v\n%s", r.err, r.out)
 	}
+
 	conflicts(t, c, call)
 }
 
 // conflicts: another tool takes a field over.
 func conflicts(t *testing.T, c client.Client, call func(...string) result) {
 	t.Helper()
+
 	theirs := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "apps/v1",
 		"kind":       "Deployment",
@@ -126,13 +141,16 @@ func conflicts(t *testing.T, c client.Client, call func(...string) result) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	r := call("--wait=false")
 	if r.code != exit.Conflict || !strings.Contains(r.err.Error(), "autoscaler (spec.replicas)") {
 		t.Errorf("a conflict: %d %v", r.code, r.err)
 	}
+
 	if r := call("--wait=false", "--force-conflicts"); r.err != nil {
 		t.Error(r.err)
 	}
+
 	var d appsv1.Deployment
 	if err := c.Get(
 		t.Context(), client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}, &d,
@@ -145,5 +163,6 @@ func settings() client.Object {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(metav1.SchemeGroupVersion.WithKind("ConfigMap"))
 	u.SetAPIVersion("v1")
+
 	return u
 }

@@ -22,21 +22,27 @@ func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstru
 		if u.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
+
 		var live, next apiextensionsv1.CustomResourceDefinition
+
 		err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &live)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
+
 		if err != nil {
 			return fmt.Errorf("read the definition %s: %w", u.GetName(), err)
 		}
+
 		if err := decode(u, &next); err != nil {
 			return err
 		}
+
 		var defined []string
 		for _, v := range next.Spec.Versions {
 			defined = append(defined, v.Name)
 		}
+
 		if lost := check.Lost(live.Status.StoredVersions, defined); len(lost) > 0 {
 			return exit.Errorf(exit.Refused,
 				"rewrite all objects in a version that is kept, then remove the old one from status.storedVersions",
@@ -44,6 +50,7 @@ func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstru
 				u.GetName(), strings.Join(lost, ", "))
 		}
 	}
+
 	return nil
 }
 
@@ -51,5 +58,6 @@ func decode(u *unstructured.Unstructured, into any) error {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, into); err != nil {
 		return fmt.Errorf("read the new %s: %w", manifests.Describe(u), err)
 	}
+
 	return nil
 }

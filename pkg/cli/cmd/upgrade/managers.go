@@ -16,9 +16,11 @@ import (
 // databasesLine says what an upgrade to a version means for the servers in the watched namespaces; none means all.
 func databasesLine(ctx context.Context, c client.Reader, watched []string, to string) string {
 	const line = "databases   none restarts"
+
 	if len(watched) == 0 {
 		watched = []string{corev1.NamespaceAll}
 	}
+
 	var versions []string
 	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(watched))) {
 		var pods corev1.PodList
@@ -28,14 +30,17 @@ func databasesLine(ctx context.Context, c client.Reader, watched []string, to st
 		}) != nil {
 			return line + "; instance managers keep their version until their next restart"
 		}
+
 		for i := range pods.Items {
 			if v := installation.ManagerVersion(&pods.Items[i]); v != "" && v != to {
 				versions = append(versions, v)
 			}
 		}
 	}
+
 	n := len(versions)
 	slices.Sort(versions)
+
 	switch names := humanize.Names(slices.Compact(versions)); n {
 	case 0:
 		return line

@@ -31,6 +31,7 @@ func TestThePlanCountsTheManagersThatKeepTheirVersion(t *testing.T) {
 			},
 		}
 	}
+
 	c := fake.NewClientBuilder().WithObjects(
 		pod("a", "x-0", "1.4.0"), pod("a", "x-1", "1.6.0"), pod("b", "y-0", "1.4.0"), pod("b", "y-1", "1.3.0"),
 	).Build()

@@ -15,6 +15,7 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 	t.Parallel()
 	tagged := manifests.Repository + ":0.1.0"
 	digest := "@sha256:" + strings.Repeat("0", 64)
+
 	a := cluster(t, func(u *unstructured.Unstructured) {
 		switch {
 		case u.GetKind() == "Deployment":
@@ -35,10 +36,12 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 		strings.Contains(r.errOut, "-> "+version.Get().Version) {
 		t.Errorf("%v\n%s", r.err, r.errOut)
 	}
+
 	r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest)
 	if r.err != nil || !strings.Contains(r.errOut, "0.1.0 -> "+version.Get().Version) {
 		t.Errorf("with another image: %v\n%s", r.err, r.errOut)
 	}
+
 	r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest)
 	if r.err != nil || strings.Contains(r.errOut, "it is kept") {
 		t.Errorf("with the same image again: %v\n%s", r.err, r.errOut)
@@ -47,6 +50,7 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 
 func TestUpgrade_SaysWhatItLosesWithUnreadableSettings(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, func(u *unstructured.Unstructured) {
 		if u.GetName() == manifests.SettingsName {
 			u.Object["data"] = map[string]any{"settings.yaml": "{"}

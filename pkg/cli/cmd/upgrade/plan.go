@@ -31,17 +31,21 @@ func local(ctx context.Context, c client.Client, objects []*unstructured.Unstruc
 		} else if err != nil {
 			return nil, fmt.Errorf("read %s: %w", manifests.Describe(u), err)
 		}
+
 		after := manifests.Bare(u)
 		if live != nil {
 			merged, _ := overlay(manifests.Bare(live).Object, after.Object).(map[string]any)
 			after = &unstructured.Unstructured{Object: merged}
 		}
+
 		ch, err := compareObjects(u, live, after)
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(out, ch)
 	}
+
 	return out, nil
 }
 
@@ -51,14 +55,17 @@ func remote(ctx context.Context, c client.Client, objects []*unstructured.Unstru
 	if err != nil {
 		return nil, err
 	}
+
 	out := make([]change, 0, len(applied))
 	for _, a := range applied {
 		ch, err := compareObjects(a.Object, a.Before, manifests.Bare(a.Object))
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(out, ch)
 	}
+
 	return out, nil
 }
 
@@ -68,18 +75,22 @@ func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
 	if err != nil {
 		return ch, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
+
 	ch.after = string(text)
 	if live == nil {
 		return ch, nil
 	}
+
 	if text, err = yaml.Marshal(manifests.Bare(live).Object); err != nil {
 		return ch, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
+
 	ch.before = string(text)
 	ch.result = manifests.Configured
 	if ch.before == ch.after {
 		ch.result = manifests.Unchanged
 	}
+
 	return ch, nil
 }
 
@@ -92,10 +103,12 @@ func overlay(a, b any) any {
 		if !ok {
 			return b
 		}
+
 		out := make(map[string]any, len(x))
 		for k, v := range x {
 			out[k] = v
 		}
+
 		for k, v := range y {
 			if old, ok := x[k]; ok {
 				out[k] = overlay(old, v)
@@ -103,18 +116,21 @@ func overlay(a, b any) any {
 				out[k] = v
 			}
 		}
+
 		return out
 	case []any:
 		x, ok := a.([]any)
 		if !ok {
 			return b
 		}
+
 		named := map[string]any{}
 		for _, v := range x {
 			if n, ok := nameOf(v); ok {
 				named[n] = v
 			}
 		}
+
 		out := make([]any, len(y))
 		for i, v := range y {
 			out[i] = v
@@ -124,8 +140,10 @@ func overlay(a, b any) any {
 				out[i] = overlay(x[i], v)
 			}
 		}
+
 		return out
 	}
+
 	return normal(a, b)
 }
 
@@ -134,6 +152,7 @@ func normal(a, b any) any {
 	if fmt.Sprint(a) == fmt.Sprint(b) {
 		return a
 	}
+
 	return b
 }
 
@@ -142,6 +161,8 @@ func nameOf(v any) (string, bool) {
 	if !ok {
 		return "", false
 	}
+
 	n, ok := m["name"].(string)
+
 	return n, ok
 }

@@ -15,6 +15,7 @@ import (
 // All operators of a cluster share the CRDs.
 func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 	t.Parallel()
+
 	for tag, code := range map[string]exit.Code{
 		"9.0.0":               exit.Refused,
 		version.Get().Version: exit.OK,
@@ -25,19 +26,23 @@ func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 		o.Namespace = "other"
 		o.Image = "x/kubectl-mssql:" + tag
 		o.WatchNamespaces = []string{"sales"}
+
 		objects, err := manifests.Render(o)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, u := range objects {
 			if u.GetKind() == "Deployment" {
 				a.Add(t, u)
 			}
 		}
+
 		r := call(t, a)
 		if r.code != code {
 			t.Errorf("beside version %s: exit code %d, %v", tag, r.code, r.err)
 		}
+
 		if code == exit.Refused &&
 			(!strings.Contains(r.err.Error(), "namespace other, version 9.0.0") || len(a.Writes()) > 0) {
 			t.Errorf("%v, wrote %v", r.err, a.Writes())
@@ -47,6 +52,7 @@ func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 
 func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 	t.Parallel()
+
 	for args, code := range map[string]exit.Code{
 		"--image x/kubectl-mssql:0.2.0":                         exit.Refused,
 		"--image x/kubectl-mssql:0.2.0 --watch-namespaces shop": exit.Refused,
@@ -66,6 +72,7 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 			i.Spec.Storage.Volumes = volumes
 			a.Add(t, i)
 		}
+
 		r := call(t, a, strings.Fields(args)...)
 		if r.code != code ||
 			(code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0)) {

@@ -73,7 +73,9 @@ change, 1 if something would, and 2 or more for an error.`,
 			if ns := cmd.Flag("namespace"); ns != nil && ns.Changed {
 				o.Namespace = ns.Value.String()
 			}
+
 			o.Change, o.ImageGiven = flags.Apply, cmd.Flags().Changed("image")
+
 			return o.Run(cmd.Context())
 		},
 	}
@@ -87,6 +89,7 @@ change, 1 if something would, and 2 or more for an error.`,
 	fl.BoolVar(&o.Prune, "prune", true, "Remove objects that the new version no longer needs")
 	fl.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
 	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+
 	return cmd
 }
 
@@ -103,10 +106,13 @@ func (o *Options) Run(ctx context.Context) error {
 			if errors.As(err, &e) {
 				hint = e.Hint
 			}
+
 			return exit.With(exit.Usage, hint, err) // 1 says that something would change
 		}
+
 		return err
 	}
+
 	return exit.Errorf(exit.Usage, "use --dry-run=client or --dry-run=server",
 		"--dry-run must be client or server, got %q", o.DryRun)
 }
@@ -116,59 +122,75 @@ func (o *Options) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	present, err := installation.Get(ctx, c, o.Namespace)
 	if err != nil {
 		return installation.Explain(err)
 	}
+
 	if present == nil {
 		return exit.Errorf(exit.NotFound,
 			o.Factory.Program().Install()+"; if the operator is in another namespace, add -n",
 			"no operator is installed in namespace %s", o.Namespace)
 	}
+
 	if !o.ForceConflicts {
 		if err := installation.RefuseForeign(present); err != nil {
 			return err
 		}
 	}
+
 	next, to, err := o.next(present)
 	if err != nil {
 		return err
 	}
+
 	if err := installation.RefuseStepBack(present, to, o.Factory.Program()); err != nil {
 		return err
 	}
+
 	if err := installation.KeepVolumes(ctx, c, next); err != nil {
 		return err
 	}
+
 	if err := installation.KeepDefinitions(ctx, c, o.Namespace); err != nil {
 		return err
 	}
+
 	objects, err := manifests.Render(next)
 	if err != nil {
 		return exit.With(exit.Usage, "", err)
 	}
+
 	if err := installation.NeedMonitoring(c, next); err != nil {
 		return err
 	}
+
 	if err := stored(ctx, c, objects); err != nil {
 		return installation.Explain(err)
 	}
+
 	left, skipped, err := o.leftovers(ctx, c, objects)
 	if err != nil {
 		return err
 	}
+
 	for _, s := range skipped {
 		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so nothing of it is removed: %s\n", s)
 	}
+
 	if next.Image != present.Image && !o.Quiet {
 		fmt.Fprintln(o.Streams.ErrOut, databasesLine(ctx, c, next.WatchNamespaces, to))
 	}
+
 	if o.DryRun != "" {
 		return o.show(ctx, c, objects, left)
 	}
+
 	if next.Image == present.Image && manifests.Pinned(next.Image) {
 		to = present.Version
 	}
+
 	return o.carryOut(ctx, c, present, next, to, objects, left)
 }
 
@@ -177,7 +199,9 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 	if present.Settings == nil {
 		fmt.Fprintln(o.Streams.ErrOut, present.UnknownOptions())
 	}
+
 	options := present.Options()
+
 	image, kept := installation.NextImage(options.Image)
 	options.Image = image
 	if o.Change != nil {
@@ -185,6 +209,7 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 			return options, "", err
 		}
 	}
+
 	to := manifests.ImageVersion(options.Image)
 	if kept && options.Image == image {
 		why := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
@@ -192,11 +217,14 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 			why = "image %s names one build: it is kept, and so is the operator's version; to upgrade the operator, " +
 				"use --image or make deploy\n"
 		}
+
 		if !o.ImageGiven {
 			fmt.Fprintf(o.Streams.ErrOut, why, image)
 		}
+
 		to = version.Get().Version
 	}
+
 	return options, to, nil
 }
 
@@ -208,6 +236,7 @@ func (o *Options) leftovers(
 	if !o.Prune {
 		return nil, nil, nil
 	}
+
 	return installation.Leftovers(ctx, c, o.Namespace, objects)
 }
 
@@ -220,26 +249,32 @@ func (o *Options) show(ctx context.Context, c client.Client, objects, left []*un
 	} else {
 		changes, err = remote(ctx, c, objects, o.ForceConflicts)
 	}
+
 	if err != nil {
 		return installation.Explain(err)
 	}
+
 	differs := len(left) > 0
 	for _, ch := range changes {
 		name := manifests.Describe(ch.object)
 		if text := unified(name, ch.before, ch.after); text != "" {
 			differs = true
+
 			if _, err := fmt.Fprint(o.Streams.Out, o.paint(text)); err != nil {
 				return fmt.Errorf("print the difference: %w", err)
 			}
 		}
 	}
+
 	for _, u := range left {
 		fmt.Fprintf(o.Streams.Out, "%s\n", o.paint("--- "+manifests.Describe(u)+" (would be removed)"))
 	}
+
 	if !differs {
 		fmt.Fprintln(o.Streams.ErrOut, "nothing would change")
 		return nil
 	}
+
 	return exit.Silent(exit.Code(1))
 }
 
@@ -247,6 +282,7 @@ func (o *Options) paint(text string) string {
 	if !o.Streams.ColorOut() {
 		return text
 	}
+
 	rows := strings.Split(text, "\n")
 	for i, r := range rows {
 		switch {
@@ -260,6 +296,7 @@ func (o *Options) paint(text string) string {
 			rows[i] = iostreams.Paint(true, iostreams.StyleDim, r)
 		}
 	}
+
 	return strings.Join(rows, "\n")
 }
 
@@ -275,37 +312,48 @@ func (o *Options) carryOut(
 ) error {
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
+
 	from := present.Version
 	if from == "" {
 		from = "an unknown version"
 	}
+
 	changed := 0
+
 	_, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{
 		ForceConflicts: o.ForceConflicts,
 		Report: func(a manifests.Applied) {
 			if a.Result != manifests.Unchanged {
 				changed++
 			}
+
 			fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
 		},
 	})
 	if err != nil {
 		return installation.Explain(err)
 	}
+
 	if err := installation.Record(o.Record, objects); err != nil {
 		return err
 	}
+
 	installation.WarnOfPullSecrets(ctx, c, next, o.Factory.Program(), report)
+
 	if !o.Wait {
 		for _, u := range left {
 			fmt.Fprint(o.Streams.Out, installation.Line(u, "no longer needed; the next upgrade that waits removes it"))
 		}
+
 		report.Done("manifests applied; the controllers are starting in namespace %s", o.Namespace)
+
 		return nil
 	}
+
 	if err := installation.Wait(ctx, c, o.Factory, o.Namespace, o.Timeout, report); err != nil {
 		return err
 	}
+
 	if err := installation.Remove(ctx, c, left, func(u *unstructured.Unstructured, result string) {
 		changed++
 		fmt.Fprint(o.Streams.Out, installation.Line(u, result))
@@ -315,20 +363,25 @@ func (o *Options) carryOut(
 			installation.Explain(err),
 		)
 	}
+
 	if changed == 0 {
 		report.Done("unchanged: the operator in namespace %s already has version %s", o.Namespace, to)
 		return nil
 	}
+
 	if to == present.Version {
 		report.Done("operator in namespace %s updated; its version is still %s", o.Namespace, from)
 		return nil
 	}
+
 	report.Done("operator in namespace %s upgraded: %s -> %s", o.Namespace, from, to)
+
 	if !o.Quiet {
 		p := o.Factory.Program()
 		fmt.Fprintf(o.Streams.ErrOut,
 			"\nSQL Server was not restarted; pods keep the old instance manager until you restart them.\n"+
 				"Next\n  %s\n  %s\n", p.Elsewhere("check"), p.Elsewhere("restart", "NAME"))
 	}
+
 	return nil
 }

@@ -24,20 +24,24 @@ var parseReleased = sync.OnceValues(func() ([]*unstructured.Unstructured, error)
 	if err != nil {
 		return nil, err
 	}
+
 	return manifests.Parse(text)
 })
 
 // released returns a copy of the manifests of 0.1.0.
 func released(t *testing.T) []*unstructured.Unstructured {
 	t.Helper()
+
 	objects, err := parseReleased()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	copies := make([]*unstructured.Unstructured, len(objects))
 	for i, u := range objects {
 		copies[i] = u.DeepCopy()
 	}
+
 	return copies
 }
 
@@ -45,15 +49,18 @@ func released(t *testing.T) []*unstructured.Unstructured {
 // that change empties is not there.
 func cluster(t *testing.T, change func(*unstructured.Unstructured)) *clitest.API {
 	t.Helper()
+
 	a := clitest.Start(t)
 	for _, u := range released(t) {
 		if change != nil {
 			change(u)
 		}
+
 		if u.Object != nil {
 			a.Add(t, u)
 		}
 	}
+
 	return a
 }
 
@@ -76,6 +83,7 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
+
 	return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 }
 
@@ -93,6 +101,7 @@ watchNamespaces: [sales, crm]
 		if u.GetName() == manifests.SettingsName {
 			_ = unstructured.SetNestedField(u.Object, options, "data", "settings.yaml")
 		}
+
 		if u.GetKind() == "Deployment" {
 			_ = unstructured.SetNestedField(u.Object, int64(3), "spec", "replicas")
 		}
@@ -105,9 +114,11 @@ func TestUpgrade_WithoutSettingsTheDeploymentTellsTheOptions(t *testing.T) {
 		if u.GetName() == manifests.SettingsName {
 			u.Object = nil
 		}
+
 		if u.GetKind() != "Deployment" {
 			return
 		}
+
 		containers, _, _ := unstructured.NestedSlice(u.Object, "spec", "template", "spec", "containers")
 		c := containers[0].(map[string]any) //nolint:forcetypeassert // a test
 		c["image"] = "registry.example.com/mirror/kubectl-mssql:v0.1.0"
@@ -122,14 +133,17 @@ func TestUpgrade_WithoutSettingsTheDeploymentTellsTheOptions(t *testing.T) {
 
 func keepsOptions(t *testing.T, a *clitest.API) {
 	t.Helper()
+
 	r := call(t, a)
 	if r.err != nil {
 		t.Fatalf("%v\n%s", r.err, r.errOut)
 	}
+
 	cm := a.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)
 	if cm == nil {
 		t.Fatal("no settings were kept")
 	}
+
 	text, _, _ := unstructured.NestedString(cm.Object, "data", "settings.yaml")
 	for _, want := range []string{
 		"image: registry.example.com/mirror/kubectl-mssql:v" + version.Get().Version,
@@ -143,13 +157,16 @@ func keepsOptions(t *testing.T, a *clitest.API) {
 			t.Errorf("%q is not in the settings:\n%s", want, text)
 		}
 	}
+
 	// The ClusterRole of the cluster-wide installation is not rendered for two namespaces.
 	if a.Get("clusterroles", "", manifests.Name) != nil || a.Get("clusterrolebindings", "", manifests.Name) != nil {
 		t.Error("rights over the whole cluster were left over")
 	}
+
 	if a.Get("roles", "sales", manifests.Name) == nil {
 		t.Error("the Role of a watched namespace is missing")
 	}
+
 	again := call(t, a)
 	if again.err != nil || !strings.Contains(again.errOut, "unchanged") || strings.Contains(again.out, "configured") {
 		t.Errorf("the second run: %v\n%s%s", again.err, again.out, again.errOut)
@@ -158,22 +175,28 @@ func keepsOptions(t *testing.T, a *clitest.API) {
 
 func TestUpgrade_AFlagChangesOneOption(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, nil)
 	if r := call(t, a); r.err != nil {
 		t.Fatal(r.err)
 	}
+
 	if r := call(t, a, "--log-level", "debug", "--network-policy"); r.err != nil {
 		t.Fatal(r.err)
 	}
+
 	if a.Get("networkpolicies", manifests.DefaultNamespace, manifests.Name) == nil {
 		t.Error("there is no network policy")
 	}
+
 	if r := call(t, a, "--network-policy=false"); r.err != nil {
 		t.Fatal(r.err)
 	}
+
 	if a.Get("networkpolicies", manifests.DefaultNamespace, manifests.Name) != nil {
 		t.Error("the network policy was left over")
 	}
+
 	text, _, _ := unstructured.NestedString(
 		a.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName).Object, "data", "settings.yaml",
 	)
@@ -184,11 +207,13 @@ func TestUpgrade_AFlagChangesOneOption(t *testing.T) {
 
 func TestUpgrade_DashboardsComeAndGoWithMonitoring(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, nil)
 	for _, on := range []bool{true, false} {
 		if r := call(t, a, "--monitoring="+strconv.FormatBool(on)); r.err != nil {
 			t.Fatal(r.err)
 		}
+
 		if there := a.Get(
 			"configmaps", manifests.DefaultNamespace, "kubectl-mssql-dashboard-server",
 		) != nil; there != on {
@@ -199,12 +224,14 @@ func TestUpgrade_DashboardsComeAndGoWithMonitoring(t *testing.T) {
 
 func TestUpgrade_DryRunsPrintTheDifferenceAndWriteNothing(t *testing.T) {
 	t.Parallel()
+
 	for _, mode := range []string{"client", "server"} {
 		a := cluster(t, nil)
 		r := call(t, a, "--dry-run="+mode)
 		if r.code != 1 || !exit.IsSilent(r.err) {
 			t.Errorf("%s: exit code %d, %v", mode, r.code, r.err)
 		}
+
 		for _, want := range []string{
 			"+++ ConfigMap mssql-system/kubectl-mssql-install",
 			"+  version: " + version.Get().Version,
@@ -213,17 +240,23 @@ func TestUpgrade_DryRunsPrintTheDifferenceAndWriteNothing(t *testing.T) {
 				t.Errorf("%s: %q is not in\n%s", mode, want, r.out)
 			}
 		}
+
 		if strings.Contains(r.out, "\n-spec") || len(a.Writes()) > 0 {
 			t.Errorf("%s: wrote %v", mode, a.Writes())
 		}
+
 		if r := call(t, a); r.err != nil {
 			t.Fatal(r.err)
 		}
+
 		a.Forget()
+
 		if r := call(t, a, "--dry-run="+mode); r.code != 0 || r.out != "" || len(a.Writes()) > 0 {
 			t.Errorf("%s after the upgrade: exit code %d, %v, %s", mode, r.code, r.err, r.out)
 		}
+
 		a.Forbid("get", "deployments")
+
 		if r := call(t, a, "--dry-run="+mode); r.code < 2 {
 			t.Errorf("%s: an error gives exit code %d, which says something else", mode, r.code)
 		}
@@ -232,6 +265,7 @@ func TestUpgrade_DryRunsPrintTheDifferenceAndWriteNothing(t *testing.T) {
 
 func TestUpgrade_Refusals(t *testing.T) {
 	t.Parallel()
+
 	deployment := func(edit func(*unstructured.Unstructured)) func(*unstructured.Unstructured) {
 		return func(u *unstructured.Unstructured) {
 			if u.GetKind() == "Deployment" {
@@ -299,6 +333,7 @@ func TestUpgrade_Refusals(t *testing.T) {
 		if r.code != tc.code || r.err == nil || !strings.Contains(r.err.Error(), tc.want) {
 			t.Errorf("%s: exit code %d, %v", name, r.code, r.err)
 		}
+
 		if w := a.Writes(); len(w) > 0 {
 			t.Errorf("%s: wrote %v", name, w)
 		}
@@ -318,13 +353,16 @@ func TestUpgrade_RemovesLeftoversOnlyAfterTheNewControllersAreUp(t *testing.T) {
 			}
 		}
 	})
+
 	r := call(t, a, "--watch-namespaces", "sales", "--timeout", "1s")
 	if r.code != exit.Timeout || !strings.Contains(r.err.Error(), "not ready after 1s") {
 		t.Errorf("exit code %d, %v", r.code, r.err)
 	}
+
 	if a.Get("clusterroles", "", manifests.Name) == nil {
 		t.Error("the old controllers lost their role while they still ran")
 	}
+
 	for _, w := range a.Writes() {
 		if w.Verb == "delete" {
 			t.Errorf("removed %s", w)
@@ -334,6 +372,7 @@ func TestUpgrade_RemovesLeftoversOnlyAfterTheNewControllersAreUp(t *testing.T) {
 
 func TestUpgrade_VersionsInBetweenCanBeLeftOut(t *testing.T) {
 	t.Parallel()
+
 	a := cluster(t, nil)
 	if r := call(t, a, "--image", "x/kubectl-mssql:0.9.0"); r.err != nil ||
 		!strings.Contains(r.errOut, "0.1.0 -> 0.9.0") {
@@ -344,6 +383,7 @@ func TestUpgrade_VersionsInBetweenCanBeLeftOut(t *testing.T) {
 func TestUnified_ShowsChangesWithTheirSurroundings(t *testing.T) {
 	t.Parallel()
 	before := "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk\nl\nm\n"
+
 	after := "a\nB\nc\nd\ne\nf\ng\nh\ni\nj\nk\nm\nn\n"
 	want := `--- x (in the cluster)
 +++ x (new)
@@ -365,9 +405,11 @@ func TestUnified_ShowsChangesWithTheirSurroundings(t *testing.T) {
 	if diff := cmp.Diff(want, unified("x", before, after)); diff != "" {
 		t.Error(diff)
 	}
+
 	if unified("x", before, before) != "" {
 		t.Error("equal texts differ")
 	}
+
 	if got := unified("x", "", "a\n"); !strings.Contains(got, "+a") {
 		t.Errorf("a new object: %q", got)
 	}
@@ -379,18 +421,22 @@ func FuzzUnified_TellsBothTexts(f *testing.F) {
 		if len(before) > 2000 || len(after) > 2000 {
 			t.Skip()
 		}
+
 		var a, b []string
 		for _, o := range compare(lines(before), lines(after)) {
 			if o.kind != '+' {
 				a = append(a, o.text)
 			}
+
 			if o.kind != '-' {
 				b = append(b, o.text)
 			}
 		}
+
 		if diff := cmp.Diff(lines(before), a); diff != "" {
 			t.Errorf("the old text: %s", diff)
 		}
+
 		if diff := cmp.Diff(lines(after), b); diff != "" {
 			t.Errorf("the new text: %s", diff)
 		}
@@ -404,6 +450,7 @@ func TestOverlay_KeepsDefaultsInsideNamedLists(t *testing.T) {
 		"containers": []any{map[string]any{"name": "c", "image": "old", "defaulted": true}},
 		"args":       []any{"a", "b"},
 	}
+
 	next := map[string]any{
 		"replicas":   float64(2),
 		"containers": []any{map[string]any{"name": "c", "image": "new"}},

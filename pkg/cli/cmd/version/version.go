@@ -39,22 +39,27 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 			default:
 				return exit.Errorf(exit.Usage, "use -o json or -o yaml", "unknown output format %q", output)
 			}
+
 			doc := check.NewVersions()
 			if !clientOnly {
 				collect(cmd, f, doc)
 			}
+
 			if short {
 				if output != "" {
 					return exit.Errorf(exit.Usage, "use only one of them", "--short and -o cannot be combined")
 				}
+
 				return writeShort(s, doc)
 			}
+
 			return write(s, output, doc, clientOnly)
 		},
 	}
 	cmd.Flags().BoolVar(&clientOnly, "client", false, "Show only the version of the plugin; needs no cluster")
 	cmd.Flags().BoolVar(&short, "short", false, "Show only the numbers of the plugin and of each operator")
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Output format: json or yaml")
+
 	return cmd
 }
 
@@ -65,21 +70,25 @@ func collect(cmd *cobra.Command, f factory.Factory, doc *check.Versions) {
 		doc.Errors = append(doc.Errors, err.Error())
 		return
 	}
+
 	ns, _, err := f.Namespace()
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
 		return
 	}
+
 	c, err := f.Client()
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
 		return
 	}
+
 	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
 		return
 	}
+
 	doc.Read(cmd.Context(), c, check.AskServer(config, f.Clock()), managers, ns)
 }
 
@@ -91,11 +100,14 @@ func writeShort(s *iostreams.IOStreams, doc *check.Versions) error {
 		if v == "" {
 			v = op.Image
 		}
+
 		text += "operator " + v + " " + op.Namespace + "\n"
 	}
+
 	if _, err := fmt.Fprint(s.Out, text); err != nil {
 		return fmt.Errorf("write the version: %w", err)
 	}
+
 	return nil
 }
 
@@ -104,38 +116,48 @@ func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnl
 	case "json":
 		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
 		enc.SetIndent("", "  ")
+
 		if err := enc.Encode(doc); err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
+
 		return nil
 	case "yaml":
 		text, err := yaml.Marshal(doc)
 		if err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
+
 		if _, err = iostreams.Verbatim(s.Out).Write(text); err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
+
 		return nil
 	}
+
 	if _, err := fmt.Fprint(s.Out, screen(doc)); err != nil {
 		return fmt.Errorf("write the version: %w", err)
 	}
+
 	if clientOnly {
 		return nil
 	}
+
 	for _, e := range doc.Errors {
 		fmt.Fprintf(s.ErrOut, "unavailable %s\n", e)
 	}
+
 	if len(doc.Operators) == 0 && len(doc.Errors) == 0 {
 		fmt.Fprintln(s.ErrOut, "operator    not installed")
 	}
+
 	for _, op := range doc.Operators {
 		if op.Skew != "" {
 			fmt.Fprintf(s.ErrOut, "%s %s\n",
 				iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), op.Skew)
 		}
 	}
+
 	return nil
 }
 
@@ -143,35 +165,44 @@ func screen(doc *check.Versions) string {
 	var b strings.Builder
 	p := doc.Plugin
 	fmt.Fprintf(&b, "plugin      %s  %s  %s\n", p.Version, p.Platform, p.GoVersion)
+
 	if doc.Kubernetes != "" {
 		fmt.Fprintf(&b, "kubernetes  %s\n", strings.TrimPrefix(doc.Kubernetes, "v"))
 	}
+
 	for _, op := range doc.Operators {
 		v := op.Version
 		if v == "" {
 			v = op.Image
 		}
+
 		line := fmt.Sprintf("operator    %s  %d/%d ready in namespace %s", v, op.Ready, op.Replicas, op.Namespace)
 		if len(op.WatchNamespaces) > 0 {
 			line += ", watches " + strings.Join(op.WatchNamespaces, ", ")
 		}
+
 		if op.ManagedBy != "" {
 			line += ", managed by " + op.ManagedBy
 		}
+
 		b.WriteString(line + "\n")
 	}
+
 	for _, d := range doc.Definitions {
 		fmt.Fprintf(&b, "crd         %s  served %s, stored %s\n",
 			d.Name, strings.Join(d.Served, ", "), strings.Join(d.StoredVersions, ", "))
 	}
+
 	for _, s := range doc.Servers {
 		build := s.SQLServer
 		if build == "" {
 			build = "?"
 		}
+
 		fmt.Fprintf(&b, "server      %s/%s  SQL Server %s  managers %s\n",
 			s.Namespace, s.Name, build, managers(s.Managers))
 	}
+
 	return b.String()
 }
 
@@ -180,16 +211,20 @@ func managers(list []check.ManagerVersion) string {
 	if len(list) == 0 {
 		return "?"
 	}
+
 	same := true
 	for _, m := range list {
 		same = same && m.Version == list[0].Version
 	}
+
 	if same {
 		return list[0].Version
 	}
+
 	texts := make([]string, len(list))
 	for i, m := range list {
 		texts[i] = m.Replica + " " + m.Version
 	}
+
 	return strings.Join(texts, ", ")
 }

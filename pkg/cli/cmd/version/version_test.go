@@ -27,9 +27,11 @@ func call(t *testing.T, kubeconfig string, args ...string) (out, errOut string) 
 	s, _, o, e := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
 	cmd.SetArgs(args)
+
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatalf("%v: %v", args, err)
 	}
+
 	return o.String(), e.String()
 }
 
@@ -40,6 +42,7 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 	gone := a.Kubeconfig(t, t.TempDir(), "default")
 	forbidden := clitest.Start(t)
 	forbidden.Forbid("*", "*")
+
 	for name, path := range map[string]string{
 		"no kubeconfig": none,
 		"no rights":     forbidden.Kubeconfig(t, t.TempDir(), "default"),
@@ -48,6 +51,7 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 		if !strings.Contains(out, "plugin      "+version.Get().Version) || !strings.Contains(errOut, "unavailable ") {
 			t.Errorf("%s: %s%s", name, out, errOut)
 		}
+
 		var doc check.Versions
 		out, _ = call(t, path, "-o", "json")
 		if err := json.Unmarshal([]byte(out), &doc); err != nil ||
@@ -57,12 +61,15 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, out)
 		}
 	}
+
 	if out, errOut := call(t, gone, "--client"); errOut != "" || strings.Count(out, "\n") != 1 {
 		t.Errorf("--client: %s%s", out, errOut)
 	}
+
 	if out, _ := call(t, none, "--short"); out != "plugin "+version.Get().Version+"\n" {
 		t.Errorf("--short: %q", out)
 	}
+
 	if len(a.Requests()) > 0 {
 		t.Errorf("--client asked %v", a.Requests())
 	}
@@ -74,19 +81,23 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 	o := manifests.Default()
 	o.Image = "x/kubectl-mssql:9.1.0"
 	o.WatchNamespaces = []string{"prod"}
+
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, u := range objects {
 		a.Add(t, u)
 	}
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"},
 		Status:     v1alpha1.SQLServerAvailabilityGroupStatus{Version: "16.0.4195.2"},
 	}
 	a.Add(t, g)
+
 	for i, tag := range []string{"0.1.0", "0.2.0"} {
 		a.Add(t, &corev1.Pod{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -105,9 +116,11 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 			Status: corev1.PodStatus{Phase: corev1.PodRunning},
 		})
 	}
+
 	// One of 0.1.0 answers without a version; the other one was built under a tag that says something else.
 	a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-0"}`)
 	a.Page("sales-1", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-1","version":"0.3.1","level":1}`)
+
 	out, errOut := call(t, a.Kubeconfig(t, t.TempDir(), "prod"))
 	for _, want := range []string{
 		"kubernetes  ", "operator    9.1.0  2/2 ready in namespace mssql-system, watches prod",
@@ -118,9 +131,11 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 			t.Errorf("%q is not in\n%s", want, out)
 		}
 	}
+
 	if !strings.Contains(errOut, "different major versions") {
 		t.Errorf("the skew is not told: %s", errOut)
 	}
+
 	if w := a.Writes(); len(w) > 0 {
 		t.Errorf("wrote %v", w)
 	}

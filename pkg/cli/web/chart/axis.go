@@ -47,10 +47,12 @@ func (a Axis) Ticks(most int) (ticks []Tick) {
 		if !t.Before(a.Until) {
 			break
 		}
+
 		if share := a.Share(t); share > 0.08 && share < 0.92 {
 			ticks = append(ticks, Tick{X: Percent(share), Label: label(t, step)})
 		}
 	}
+
 	return ticks
 }
 
@@ -61,6 +63,7 @@ func (a Axis) step(most int) time.Duration {
 			return step
 		}
 	}
+
 	return least.Truncate(day) + day
 }
 
@@ -71,5 +74,6 @@ func label(t time.Time, step time.Duration) string {
 	case step < day && t.Hour()+t.Minute() > 0:
 		return t.Format("15:04")
 	}
+
 	return t.Format("2 Jan")
 }

@@ -9,10 +9,12 @@ import (
 
 func TestTicks_AreRoundInTheZone(t *testing.T) {
 	t.Parallel()
+
 	berlin, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	until := time.Date(2026, 10, 26, 14, 7, 9, 0, berlin) // the clocks were put back on the day before
 	for length, want := range map[time.Duration]string{
 		2 * time.Minute: "14:05:30 14:06:00 14:06:30",
@@ -25,6 +27,7 @@ func TestTicks_AreRoundInTheZone(t *testing.T) {
 		for _, tick := range (Axis{From: until.Add(-length).UTC(), Until: until}).Ticks(4) {
 			got = append(got, tick.Label)
 		}
+
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: %q, want %q", length, got, want)
 		}

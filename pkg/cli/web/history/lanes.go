@@ -45,16 +45,21 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 		if c.Result == ag.ChangeAborted {
 			continue
 		}
+
 		if len(l.Terms) == 0 && c.From != "" {
 			l.Terms = append(l.Terms, term{replica: c.From})
 		}
+
 		l.Terms = append(l.Terms, term{Change: &c, replica: c.To, since: cmp.Or(c.Completed, c.Started)})
 	}
+
 	if len(l.Terms) == 0 {
 		return nil
 	}
+
 	for i := range l.Terms {
 		l.place(i)
+
 		t := &l.Terms[i]
 		var until *time.Time
 		if i+1 < len(l.Terms) {
@@ -62,16 +67,20 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 		} else if t.Current = t.replica == primary; t.Current {
 			until = &now
 		}
+
 		if t.since == nil {
 			continue
 		}
+
 		t.When = humanize.Stamp(*cmp.Or(t.Change.Started, t.since), now.Location())
 		if until != nil {
 			t.Length = humanize.Age(until.Sub(*t.since))
 		}
 	}
+
 	l.Bottom = len(l.Replicas) * laneHeight
 	l.Height = l.Bottom + labelsHeight
+
 	return l
 }
 
@@ -82,6 +91,7 @@ func (l *lanes) place(i int) {
 	if !slices.Contains(l.Replicas, t.replica) {
 		l.Replicas = append(l.Replicas, t.replica)
 	}
+
 	t.X, t.Middle, t.Width = chart.Percent(float64(i)*width), chart.Percent((float64(i)+0.5)*width),
 		chart.Percent(width)
 	t.Y = slices.Index(l.Replicas, t.replica)*laneHeight + laneHeight/2

@@ -58,18 +58,21 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	if err != nil {
 		return web.View{}, err
 	}
+
 	var version string
 	if group != nil {
 		version = group.ResourceVersion
 	} else {
 		version = instance.ResourceVersion
 	}
+
 	now := r.collector.Source.Clock().Now()
 	if version != r.version || now.Sub(r.eventsAt) >= eventsAge {
 		r.events, r.eventsErr = cluster.EventsOf(ctx, r.collector.Client, r.target.Namespace, r.target.Name)
 		r.eventsAt = now
 		r.version = version
 	}
+
 	return View(Facts{Group: group, Events: r.events, EventsErr: r.eventsErr}, r.target, now)
 }
 
@@ -80,5 +83,6 @@ func whyNoEvents(err error, namespace string) string {
 	case apierrors.IsForbidden(err):
 		return fmt.Sprintf("you are not allowed to list events in namespace %s", namespace)
 	}
+
 	return status.Brief(err)
 }

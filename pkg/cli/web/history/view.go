@@ -78,11 +78,13 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 	for _, e := range slices.Backward(f.Events[d.Older:]) {
 		d.Events = append(d.Events, event{Event: e, When: humanize.Stamp(e.Time, now.Location())})
 	}
+
 	if f.Group != nil {
 		h := rolechanges.Build(f.Group)
 		for _, c := range h.Items {
 			d.Changes = append(d.Changes, newChange(c, now.Location()))
 		}
+
 		for _, o := range h.Outages {
 			length := *cmp.Or(o.Ended, &now)
 			d.Outages = append(d.Outages, outage{
@@ -92,9 +94,12 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 				Ongoing: o.Ended == nil,
 			})
 		}
+
 		d.Lanes = newLanes(f.Group.ReplicaNames(), d.Changes, h.Primary, now)
 	}
+
 	body, err := page.Render(d)
+
 	return web.View{Body: body}, err
 }
 
@@ -107,17 +112,20 @@ func newChange(c rolechanges.Change, zone *time.Location) change {
 		Phases: phases(c),
 	}
 	x.Title = strings.ToUpper(x.Title[:1]) + x.Title[1:]
+
 	at := cmp.Or(c.Started, c.Completed, &time.Time{})
 	x.ID = fmt.Sprintf("change-%d-%d", c.Epoch, max(at.Unix(), 0))
 	if !at.IsZero() {
 		x.When = humanize.Stamp(*at, zone)
 	}
+
 	switch {
 	case c.Kind == ag.ChangeForced:
 		x.Level = "error"
 	case c.Kind == ag.ChangeAutomatic || c.Result == ag.ChangeAborted:
 		x.Level = "warning"
 	}
+
 	return x
 }
 
@@ -127,6 +135,7 @@ func phases(c rolechanges.Change) (all []phase) {
 	if len(c.Steps) == 0 {
 		return nil
 	}
+
 	c.Steps = slices.CompactFunc(slices.Clone(c.Steps), func(a, b rolechanges.Step) bool { return a.What == b.What })
 	end := max(*cmp.Or(c.TookSeconds, new(0.0)), c.Steps[len(c.Steps)-1].AfterSeconds)
 	for i, s := range c.Steps {
@@ -136,7 +145,9 @@ func phases(c rolechanges.Change) (all []phase) {
 			until = max(c.Steps[i+1].AfterSeconds, s.AfterSeconds)
 			known = true
 		}
+
 		const thinnest = 0.015
+
 		width := max((until-s.AfterSeconds)/max(end, 1), thinnest)
 		p := phase{
 			What:  s.What,
@@ -150,7 +161,9 @@ func phases(c rolechanges.Change) (all []phase) {
 		} else if known {
 			p.Took = humanize.Seconds(took)
 		}
+
 		all = append(all, p)
 	}
+
 	return all
 }

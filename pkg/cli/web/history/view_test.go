@@ -17,6 +17,7 @@ var now = time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 
 func TestPhases_LastUntilTheNextStep(t *testing.T) {
 	t.Parallel()
+
 	c := rolechanges.Change{
 		TookSeconds: new(10.0),
 		Steps: []rolechanges.Step{
@@ -30,6 +31,7 @@ func TestPhases_LastUntilTheNextStep(t *testing.T) {
 		"[{a +0s <1s 0.00% 1.50%} {b +0s 4s 0.00% 40.00%} {c +4s 6s 40.00% 60.00%}]"; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
+
 	c.TookSeconds = nil
 	if phases(c)[2].Took != "?" {
 		t.Errorf("the last step of a change without an end took %s", phases(c)[2].Took)
@@ -49,6 +51,7 @@ func TestLanes(t *testing.T) {
 			},
 		}
 	}
+
 	changes := []change{
 		moved("demo-0", "demo-1", "done", time.Hour),
 		moved("demo-0", "demo-1", "aborted", 2*time.Hour),
@@ -63,6 +66,7 @@ func TestLanes(t *testing.T) {
 		for _, x := range l.Terms {
 			got = append(got, fmt.Sprint(l.Replicas[x.Y/laneHeight], " ", x.Length, " ", x.Current))
 		}
+
 		if strings.Join(got, ", ") != want {
 			t.Errorf("with the primary %q: %q, want %q", primary, got, want)
 		}
@@ -71,6 +75,7 @@ func TestLanes(t *testing.T) {
 
 func TestView_DoesNotCallForbiddenEventsNone(t *testing.T) {
 	t.Parallel()
+
 	v, err := View(
 		Facts{EventsErr: apierrors.NewForbidden(schema.GroupResource{}, "", nil)},
 		web.Target{Namespace: "prod", Name: "solo"},

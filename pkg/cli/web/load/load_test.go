@@ -14,15 +14,18 @@ var start = time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 
 func scraped(t *testing.T, format string, args ...any) scrape {
 	t.Helper()
+
 	s, err := parse(fmt.Appendf(nil, format, args...))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
 func TestRate_FollowsTheReadingsAndBreaksAtAReset(t *testing.T) {
 	t.Parallel()
+
 	var r recording
 	for i, c := range []struct {
 		readAt, value, starts int
@@ -54,6 +57,7 @@ func TestRate_FollowsTheReadingsAndBreaksAtAReset(t *testing.T) {
 
 func TestRecording_IsBounded(t *testing.T) {
 	t.Parallel()
+
 	var r recording
 	now := start
 	for _, pause := range []time.Duration{every, time.Second, -time.Minute} {
@@ -73,6 +77,7 @@ func TestPaths_BreakWhereNothingIsKnown(t *testing.T) {
 		return point{at: start.Add(time.Duration(seconds) * time.Second), values: map[key]float64{k: v}}
 	}
 	points := []point{at(0, 0), at(10, 5), {at: start.Add(20 * time.Second)}, at(30, 10), at(100, 5)}
+
 	line, _ := paths(points, k, chart.Axis{From: start, Until: start.Add(100 * time.Second)}, 10)
 	if want := "M0 100 100 50 h0M300 0 h0M1000 50 h0"; line != want {
 		t.Errorf("%q, want %q", line, want)
@@ -95,6 +100,7 @@ mssql_volume_available_bytes{volume="log"} 2.5e+08
 
 func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 	t.Parallel()
+
 	values := func(scrapes map[string]scrape, title string) (all []string) {
 		d := newData(new(recording).add(start, scrapes), []string{"demo-0", "demo-1", "demo-2"}, scrapes, nil, start)
 		if i := slices.IndexFunc(d.Plots, func(p plot) bool { return p.Title == title }); i >= 0 {
@@ -102,6 +108,7 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 				all = append(all, l.Now)
 			}
 		}
+
 		return all
 	}
 	s := scraped(t, ofPrimary)
@@ -115,6 +122,7 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 			t.Errorf("%s: %q, want %q", title, got, want)
 		}
 	}
+
 	if got := values(map[string]scrape{"demo-0": s, "demo-2": s}, "Lag"); got[1] != "unknown" {
 		t.Errorf("with two primaries the lag is %q", got)
 	}

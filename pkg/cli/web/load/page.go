@@ -32,6 +32,7 @@ const mostRecordings = 16
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
 	recordings := lru.New(mostRecordings)
+
 	return web.Page{
 		Slug:  "server",
 		Title: "Server",
@@ -44,15 +45,18 @@ func Page(c *status.Collector) web.Page {
 				r = &recording{}
 				recordings.Add(t, r)
 			}
+
 			return func(ctx context.Context) (web.View, error) {
 				server, err := backups.Read(ctx, t.Collector(c), t.Name)
 				if err != nil {
 					return web.View{}, err
 				}
+
 				pods := slices.Sorted(slices.Values(server.Pods))
 				scrapes, unseen := scrapeAll(ctx, c.Managers, t.Namespace, pods)
 				now := c.Source.Clock().Now()
 				body, err := page.Render(newData(r.add(now, scrapes), pods, scrapes, unseen, now))
+
 				return web.View{Body: body}, err
 			}
 		},
@@ -67,6 +71,7 @@ func scrapeAll(
 	pods []string,
 ) (scrapes map[string]scrape, unseen []string) {
 	got := make([]scrape, len(pods))
+
 	errs := make([]error, len(pods))
 	var wg sync.WaitGroup
 	for i, pod := range pods {
@@ -78,7 +83,9 @@ func scrapeAll(
 			}
 		})
 	}
+
 	wg.Wait()
+
 	scrapes = map[string]scrape{}
 	for i, pod := range pods {
 		switch err := errs[i]; {
@@ -93,5 +100,6 @@ func scrapeAll(
 			}
 		}
 	}
+
 	return scrapes, slices.Compact(unseen)
 }

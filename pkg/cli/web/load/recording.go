@@ -42,10 +42,12 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now = now.Round(0) // the monotonic clock stands still while a laptop sleeps
+
 	p := point{at: now, values: map[key]float64{}}
 	counters := map[string]counter{}
 	for pod, s := range scrapes {
 		p.addOwn(pod, s)
+
 		if len(s[batchRequests]) > 0 {
 			counters[pod] = r.counters[pod].next(s)
 			if counters[pod].rateKnown {
@@ -53,14 +55,17 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 			}
 		}
 	}
+
 	if primary := primaryOf(scrapes); primary != "" {
 		p.addCopies(primary, scrapes[primary])
 	}
+
 	r.points = slices.DeleteFunc(r.points, func(old point) bool {
 		return now.Sub(old.at) > span || now.Sub(old.at) < minPause
 	})
 	r.points = append(r.points, p)
 	r.counters = counters
+
 	return slices.Clone(r.points)
 }
 
@@ -73,6 +78,7 @@ func primaryOf(scrapes map[string]scrape) (primary string) {
 			primary = pod
 		}
 	}
+
 	return primary
 }
 
@@ -87,6 +93,7 @@ func (c counter) next(s scrape) counter {
 		n.rate = (n.value - c.value) / elapsed
 		n.rateKnown = true
 	}
+
 	return n
 }
 
@@ -94,9 +101,11 @@ func (p point) addOwn(pod string, s scrape) {
 	if len(s[batchRequests]) > 0 {
 		p.values[key{metric: connections, replica: pod}] = s[connections].sum()
 	}
+
 	if len(s[logUsed]) > 0 {
 		p.values[key{metric: logUsed, replica: pod}] = s[logUsed].sum()
 	}
+
 	for _, size := range s[volumeSize] {
 		kind := size.label("volume")
 		if free := s[volumeFree].with("volume", kind); len(free) > 0 && size.value > 0 {
@@ -112,7 +121,9 @@ func (p point) addCopies(primary string, s scrape) {
 	for _, c := range s[synchronized] {
 		databases[c.label("target")]++
 	}
+
 	delete(databases, primary)
+
 	for target, count := range databases {
 		for metric, combine := range map[string]func(series) float64{
 			lag:       series.highest,

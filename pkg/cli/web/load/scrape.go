@@ -53,11 +53,14 @@ func parse(text []byte) (scrape, error) {
 			wanted.Write(line)
 		}
 	}
+
 	parser := expfmt.NewTextParser(model.UTF8Validation)
+
 	families, err := parser.TextToMetricFamilies(&wanted)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read its metrics: %w", err)
 	}
+
 	s := scrape{}
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
@@ -66,6 +69,7 @@ func parse(text []byte) (scrape, error) {
 			}
 		}
 	}
+
 	return s, nil
 }
 
@@ -75,6 +79,7 @@ func (s sample) label(name string) string {
 			return l.GetValue()
 		}
 	}
+
 	return ""
 }
 
@@ -84,6 +89,7 @@ func (all series) with(label, value string) (some series) {
 			some = append(some, s)
 		}
 	}
+
 	return some
 }
 
@@ -91,6 +97,7 @@ func (all series) sum() (sum float64) {
 	for _, s := range all {
 		sum += s.value
 	}
+
 	return sum
 }
 
@@ -98,6 +105,7 @@ func (all series) highest() (highest float64) {
 	for _, s := range all {
 		highest = max(highest, s.value)
 	}
+
 	return highest
 }
 
@@ -110,5 +118,6 @@ func (s scrape) whyNoStatistics() string {
 			return "its phase is " + name
 		}
 	}
+
 	return "it has just started or is not responding, or its instance manager is older than this plugin"
 }

@@ -45,6 +45,7 @@ func number(v float64) string {
 	if v < 10 && v != math.Round(v) {
 		return fmt.Sprintf("%.1f", v)
 	}
+
 	return fmt.Sprintf("%.0f", v)
 }
 
@@ -117,6 +118,7 @@ type transactionLog struct {
 func newData(points []point, pods []string, scrapes map[string]scrape, unseen []string, now time.Time) data {
 	d := data{Since: humanize.Stamp(points[0].at, now.Location()), Zone: humanize.Zone(now), Unseen: unseen}
 	axis := chart.Axis{From: now.Add(-max(now.Round(0).Sub(points[0].at), shortest)), Until: now}
+
 	d.Ticks = axis.Ticks(4)
 	primary := primaryOf(scrapes)
 	for _, k := range kinds {
@@ -127,11 +129,14 @@ func newData(points []point, pods []string, scrapes map[string]scrape, unseen []
 			d.Plots = append(d.Plots, p)
 		}
 	}
+
 	d.LogsOf = primary
 	if len(pods) == 1 {
 		d.LogsOf = pods[0]
 	}
+
 	d.Logs = largestLogs(scrapes[d.LogsOf])
+
 	return d
 }
 
@@ -145,18 +150,22 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 				peaks[pod] = max(peaks[pod], v)
 			}
 		}
+
 		for top < peaks[pod] {
 			top *= 2
 		}
 	}
+
 	p = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
 	for _, pod := range pods {
 		l := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
+
 		of := key{metric: k.metric, replica: pod, volume: k.volume}
 		l.Path, l.Area = paths(points, of, axis, top)
 		if peak, ok := peaks[pod]; ok {
 			l.Peak = k.format(peak)
 		}
+
 		newest := points[len(points)-1:]
 		_, read := newest[0].values[key{metric: connections, replica: pod}]
 		switch v, ok := newest[0].values[of]; {
@@ -169,8 +178,10 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 		case k.metric == batchRequests && read:
 			l.Now = "measuring"
 		}
+
 		p.Lines = append(p.Lines, l)
 	}
+
 	return p, len(peaks) > 0
 }
 
@@ -178,6 +189,7 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 func paths(points []point, of key, axis chart.Axis, top float64) (line, area string) {
 	var l, a, run strings.Builder
 	var first, x int
+
 	var previous time.Time
 	end := func() {
 		if run.Len() > 0 {
@@ -192,17 +204,23 @@ func paths(points []point, of key, axis chart.Axis, top float64) (line, area str
 		if !ok || p.at.Sub(previous) > gap {
 			end()
 		}
+
 		previous = p.at
+
 		if !ok {
 			continue
 		}
+
 		x = int(math.Round(width * axis.Share(p.at)))
 		if run.Len() == 0 {
 			first = x
 		}
+
 		fmt.Fprintf(&run, "%d %.0f ", x, height*(1-max(v, 0)/top))
 	}
+
 	end()
+
 	return l.String(), a.String()
 }
 
@@ -216,6 +234,7 @@ func largestLogs(s scrape) (all []transactionLog) {
 		for _, w := range s[logWait].with("database", name) {
 			waits = append(waits, w.label("reason"))
 		}
+
 		all = append(all, transactionLog{
 			Database: name,
 			Wait:     strings.Join(waits, ", "),
@@ -223,5 +242,6 @@ func largestLogs(s scrape) (all []transactionLog) {
 			Size:     int64(s[logSize].with("database", name).sum()),
 		})
 	}
+
 	return all
 }

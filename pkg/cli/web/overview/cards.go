@@ -29,13 +29,17 @@ func newRestorable(b status.Backups, now time.Time) restorable {
 	case b.State == status.BackupsWaiting:
 		r.Tone = toneBusy
 	}
+
 	if b.Store != "" {
 		r.Details = append(r.Details, "in "+b.Store)
 	}
+
 	if len(b.NotChecked) > 0 && b.Message == "" {
 		r.Details = append(r.Details, "not checked: databases outside the group on "+strings.Join(b.NotChecked, ", "))
 	}
+
 	r.Details = append(r.Details, backups.ProofLines(b.RestoreTest, now)...)
+
 	return r
 }
 
@@ -50,14 +54,17 @@ func newProblems(list []status.Problem, b status.Backups, now time.Time) (all []
 		x := problem{Problem: p}
 		if p.OfBackups() && len(b.Problems) > 0 {
 			worst := b.Problems[0]
+
 			x.Message = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
 			x.Remedy = worst.Remedy
 			if more := len(b.Problems) - 1 + b.MoreProblems; more > 0 {
 				x.Message += fmt.Sprintf(" (and %d more)", more)
 			}
 		}
+
 		all = append(all, x)
 	}
+
 	return all
 }
 
@@ -77,8 +84,10 @@ func newVolumes(list []status.Volume) (all []volume) {
 		if v.FullInSeconds != nil && v.UsedPercent < 100 {
 			x.Detail += " · full in ~" + humanize.Seconds(max(int64(*v.FullInSeconds), 1))
 		}
+
 		all = append(all, x)
 	}
+
 	return all
 }
 
@@ -102,8 +111,10 @@ func seedings(d *status.Document) (all []seeding) {
 				x.Rows = append(x.Rows, newSeedingRow(db))
 			}
 		}
+
 		all = append(all, x)
 	}
+
 	return all
 }
 
@@ -112,20 +123,26 @@ func newSeedingRow(db status.SeedingStatus) seedingRow {
 	if share, known := db.Share(); known {
 		row.Percent = int(share * 100)
 	}
+
 	var parts []string
 	if db.Transferred != nil && db.Size != nil {
 		parts = append(parts, humanize.Size(*db.Transferred)+" of "+humanize.Size(*db.Size))
 	}
+
 	if db.Rate != nil && *db.Rate > 0 {
 		parts = append(parts, humanize.Size(*db.Rate)+"/s")
 	}
+
 	if db.LeftSeconds != nil {
 		parts = append(parts, humanize.Seconds(int64(*db.LeftSeconds))+" left")
 	}
+
 	if db.Attempts > 1 {
 		parts = append(parts, fmt.Sprintf("attempt %d", db.Attempts))
 	}
+
 	row.Detail = strings.Join(parts, " · ")
+
 	return row
 }
 
@@ -140,10 +157,12 @@ func groupFacts(d *status.Document, now time.Time) []fact {
 			Text:  fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy),
 		})
 	}
+
 	all = append(all, fact{Label: "Health", Text: d.HealthText(now, true)})
 	for _, s := range d.SharedNodes {
 		all = append(all, fact{Label: "Nodes", Text: s.Message})
 	}
+
 	return withText(
 		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
 	)
@@ -154,6 +173,7 @@ func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
 	if d.Since != nil {
 		all = append(all, fact{Label: "Pod", Text: d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
 	}
+
 	return withText(
 		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
 	)
@@ -167,15 +187,18 @@ func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, impo
 	if drain != nil {
 		all = append(all, fact{Label: "Drain", Text: drain.Message})
 	}
+
 	if restore != nil && restore.Archive != "" && restore.CompletedAt == nil {
 		all = append(all, fact{
 			Label: "Restore",
 			Text:  "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore),
 		})
 	}
+
 	for _, x := range imports {
 		all = append(all, fact{Label: "Import", Text: x.Database + ": " + x.Text()})
 	}
+
 	return all
 }
 
@@ -184,5 +207,6 @@ func versions(server string, operator *status.Operator, plugin string) []fact {
 	if operator != nil {
 		all = append(all, fact{Label: "Operator", Text: operator.Version})
 	}
+
 	return append(all, fact{Label: "Plugin", Text: plugin})
 }

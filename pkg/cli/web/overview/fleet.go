@@ -48,9 +48,11 @@ func Fleet(c *status.Collector) web.Page {
 			if err == nil {
 				w, err = newWatcher(config, c.Client)
 			}
+
 			if err != nil {
 				return func(context.Context) (web.View, error) { return web.View{}, err }
 			}
+
 			return openFleet(ctx, c, w, t).look
 		},
 	}
@@ -71,6 +73,7 @@ func openFleet(ctx context.Context, base *status.Collector, w watcher, t web.Tar
 	clk := base.Source.Clock()
 	m := newMirrors(ctx, newSparing(c.Client, clk), w, clk)
 	c.Client = m
+
 	return &fleet{collector: c, target: t, mirrors: m, sampler: newSampler(ctx, c.Asker, clk)}
 }
 
@@ -91,6 +94,7 @@ func (f *fleet) look(ctx context.Context) (web.View, error) {
 	if err != nil {
 		return web.View{}, err
 	}
+
 	rows := make([]fleetRow, len(doc.Items))
 	var sources []source
 	for i, item := range doc.Items {
@@ -99,18 +103,22 @@ func (f *fleet) look(ctx context.Context) (web.View, error) {
 			sources = append(sources, rows[i].source)
 		}
 	}
+
 	samples := f.sampler.turn(ctx, sources)
 	now := f.collector.Source.Clock().Now()
 	for i := range rows {
 		rows[i].show(samples[rows[i].source.pod], now)
 	}
+
 	if err := f.render(rows); err != nil {
 		return web.View{}, err
 	}
+
 	data := tally(rows)
 	data.Sampled, data.Zone, data.Create = sampledWithin(samples, now), humanize.Zone(now),
 		f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
+
 	return web.View{Body: body, Summary: data.summary(), Unseen: f.unseen(doc.Errors, samples)}, err
 }
 
@@ -118,6 +126,7 @@ func (f *fleet) render(rows []fleetRow) (err error) {
 	rendered := make(map[string]template.HTML, len(rows))
 	for i := range rows {
 		r := &rows[i]
+
 		key := fmt.Sprintf("%+v", r.cells)
 		r.HTML = f.rendered[key]
 		if r.HTML == "" {
@@ -125,9 +134,12 @@ func (f *fleet) render(rows []fleetRow) (err error) {
 				return err
 			}
 		}
+
 		rendered[key] = r.HTML
 	}
+
 	f.rendered = rendered
+
 	return nil
 }
 
@@ -136,6 +148,7 @@ func (f *fleet) objectOf(r status.ListRow) runtime.Object {
 	if r.Type == "AG" {
 		return f.mirrors.groups.get(key)
 	}
+
 	return f.mirrors.instances.get(key)
 }
 
@@ -153,12 +166,15 @@ func tally(rows []fleetRow) fleetData {
 		case status.LevelOK:
 			d.OK++
 		}
+
 		if r.BackupsFailing {
 			d.Unsafe++
 		}
 	}
+
 	slices.SortStableFunc(rows, func(a, b fleetRow) int { return cmp.Compare(a.calm(), b.calm()) })
 	d.Namespaces = slices.Sorted(maps.Keys(namespaces))
+
 	return d
 }
 
@@ -173,6 +189,7 @@ func (d fleetData) summary() string {
 	case d.OK > 0:
 		return fmt.Sprintf("✔ %d healthy", d.OK)
 	}
+
 	return ""
 }
 
@@ -184,6 +201,7 @@ func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 			oldest = max(oldest, now.Sub(s.at))
 		}
 	}
+
 	return humanize.Age(oldest.Truncate(15*time.Second) + 15*time.Second)
 }
 
@@ -191,10 +209,12 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 	for _, e := range errs {
 		all = append(all, e.Message)
 	}
+
 	if m := f.mirrors.groups; m.unwatched != nil && m.current != nil {
 		all = append(all,
 			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.unwatched))
 	}
+
 	refused := map[string]bool{}
 	silent := map[string]bool{}
 	for pod, s := range samples {
@@ -204,13 +224,16 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 			silent[pod.String()] = true
 		}
 	}
+
 	if len(refused) > 0 {
 		all = append(all,
 			fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, some(refused)))
 	}
+
 	if len(silent) > 0 {
 		all = append(all, "lag and restorable times: no report from "+some(silent))
 	}
+
 	return all
 }
 
@@ -221,5 +244,6 @@ func some(set map[string]bool) string {
 	if len(names) > most {
 		names = append(names[:most], strconv.Itoa(len(names)-most)+" more")
 	}
+
 	return humanize.Names(names)
 }

@@ -53,6 +53,7 @@ func TestFleet_FollowsAWatch_AndFailsWhileTheAPIServerDoes(t *testing.T) {
 		w.watching.Delete(&w.groups[2])
 		synctest.Wait()
 		expect(t, read(t, look), "1 failing 0 degraded or changing 1 healthy")
+
 		if n := w.count("list"); n != 1 {
 			t.Errorf("%d lists", n)
 		}
@@ -61,9 +62,11 @@ func TestFleet_FollowsAWatch_AndFailsWhileTheAPIServerDoes(t *testing.T) {
 		w.fail("probe", gone) // the watch stays open, and silent
 		w.watching = nil
 		w.change(0, blocked)
+
 		if v, err := look(t.Context()); err == nil && (strings.Contains(string(v.Body), "g000") || len(v.Unseen) == 0) {
 			t.Errorf("without the API server the page shows %s", v.Body)
 		}
+
 		w.fail("probe", nil)
 		expect(t, read(t, look), "2 failing")
 
@@ -86,6 +89,7 @@ func TestFleet_WorksWithFewRights(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		expect(t, read(t, look), "1 failing", "groups cannot be watched",
 			"not allowed to get pods/proxy or create pods/portforward in namespace prod")
+
 		if watches, reports := w.count("watch"), w.count("reports"); watches != 1 || reports != sampledAtOnce {
 			t.Errorf("%d watches and %d requests for reports", watches, reports)
 		}
@@ -101,8 +105,10 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 			if n := strings.Count(read(t, look), "1999-03-04"); n != i*sampledAtOnce || w.count("reports") != n {
 				t.Errorf("after %d looks: %d rows have a time, from %d requests", i, n, w.count("reports"))
 			}
+
 			time.Sleep(2 * time.Second)
 		}
+
 		w.fail("g000-0", errors.New("no route"))
 		expect(t, read(t, look), "g000-0 3/3 2 ? 20% data ? prod/ g001", "no report from prod/g000-0")
 	})
@@ -110,6 +116,7 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 
 func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 	t.Parallel()
+
 	for want, spec := range map[string]*v1alpha1.BackupSpec{
 		"not set up":       nil,
 		"external backups": {Mode: v1alpha1.BackupExternal},

@@ -46,6 +46,7 @@ func (f fullness) Tone() string {
 	if f.Percent >= status.AlmostFull {
 		return toneError
 	}
+
 	return toneUnknown
 }
 
@@ -64,9 +65,11 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 	if item.Level != status.LevelOK {
 		r.source.head = time.Minute
 	}
+
 	if item.Level != status.LevelOK || v1alpha1.Phase(item.Phase) == v1alpha1.PhaseStandby {
 		r.Detail = status.FirstSentence(item.Reason)
 	}
+
 	switch o := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
 		r.Safe, r.source.pod.Name, r.mode = strconv.Itoa(item.SafeTargets), item.Primary, declaredMode(o.Spec.Backup)
@@ -78,6 +81,7 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 		r.source.pod.Name, r.mode, r.alone = o.ReplicaName(), declaredMode(o.Spec.Backup), true
 		r.Volume.consider(o.Status.Volume, o.Status.Volumes)
 	}
+
 	return r
 }
 
@@ -87,6 +91,7 @@ func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
 	if b == nil {
 		return ""
 	}
+
 	return b.Effective().Mode
 }
 
@@ -97,6 +102,7 @@ func (f *fullness) consider(data *v1alpha1.VolumeStatus, others []v1alpha1.Named
 		}
 	}
 	one(v1alpha1.VolumeData, data)
+
 	for i := range others {
 		one(others[i].Name, &others[i].VolumeStatus)
 	}
@@ -112,6 +118,7 @@ func (r *fleetRow) show(s sample, now time.Time) {
 	default:
 		r.Lag = humanize.Seconds(*s.lag)
 	}
+
 	switch {
 	case r.mode == "":
 		r.Restorable = "not set up"
@@ -137,5 +144,6 @@ func (r fleetRow) calm() int {
 	if r.Level == status.LevelOK && r.Volume.Percent < status.AlmostFull {
 		return 1
 	}
+
 	return 0
 }

@@ -45,22 +45,26 @@ func newGrid(d *status.Document, t web.Target) *grid {
 		g.Summary = fmt.Sprintf("%d, not compared without a primary", d.DatabasesTotal)
 		return g
 	}
+
 	for _, r := range d.Replicas {
 		if r.Mode != "config" {
 			g.Replicas = append(g.Replicas, r.Name)
 		}
 	}
+
 	seeding := map[[2]string]bool{}
 	for _, s := range d.Seeding {
 		for _, db := range s.Databases {
 			seeding[[2]string{s.Replica, db.Database}] = db.State != "done" && db.State != "failed"
 		}
 	}
+
 	for _, db := range d.Databases { // sorted by name
 		if len(g.Rows) == 0 || g.Rows[len(g.Rows)-1].Name != db.Name {
 			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(g.Replicas))
 			g.Rows = append(g.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(g.Replicas)})
 		}
+
 		if row, i := &g.Rows[len(g.Rows)-1], slices.Index(g.Replicas, db.Replica); i >= 0 {
 			row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}])
 			if row.Cells[i].Tone == toneOK {
@@ -68,9 +72,11 @@ func newGrid(d *status.Document, t web.Target) *grid {
 			}
 		}
 	}
+
 	slices.SortStableFunc(g.Rows, func(a, b gridRow) int { return min(b.behind, 1) - min(a.behind, 1) })
 	g.More = max(0, len(g.Rows)-mostDatabases)
 	g.Rows = g.Rows[:len(g.Rows)-g.More]
+
 	return g
 }
 
@@ -78,6 +84,7 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 	if seeding {
 		return gridCell{Tone: toneBusy, State: "seeding"}
 	}
+
 	c := gridCell{Tone: toneWarning, State: strings.ToLower(cmp.Or(db.Sync, db.State, "unknown"))}
 	var parts []string
 	if db.State != "" && db.State != "ONLINE" && db.Sync != "" {
@@ -85,9 +92,11 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 	} else if db.InStep {
 		c.Tone = toneOK
 	}
+
 	if db.Message != "" {
 		parts = append(parts, db.Message)
 	}
+
 	for _, x := range []struct {
 		label string
 		value *int64
@@ -101,6 +110,8 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 			parts = append(parts, x.label+x.print(*x.value))
 		}
 	}
+
 	c.Detail = strings.Join(parts, " · ")
+
 	return c
 }

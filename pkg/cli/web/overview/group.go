@@ -45,17 +45,20 @@ func Group(base *status.Collector) web.Page {
 			c := t.Collector(base)
 			clk := base.Source.Clock()
 			c.Client, c.Asker = newSparing(c.Client, clk), newImpatient(ctx, c.Asker, clk)
+
 			return func(ctx context.Context) (web.View, error) {
 				seen, err := c.Look(ctx, t.Name)
 				if err != nil {
 					return web.View{}, err
 				}
+
 				p := newGroupData(seen, t, clk.Now())
 				if err := p.Topology.readZones(ctx, c.Client); apierrors.IsForbidden(err) {
 					p.unseen = append(p.unseen, "zones: you are not allowed to list nodes")
 				} else if err != nil {
 					p.unseen = append(p.unseen, "zones: "+status.Brief(err))
 				}
+
 				return p.view()
 			}
 		},
@@ -73,14 +76,17 @@ func (t *topology) readZones(ctx context.Context, c client.Reader) error {
 		if r.Node == "" {
 			continue
 		}
+
 		var nodes corev1.NodeList // the role view may list nodes, but not get them
 		if err := c.List(ctx, &nodes, client.MatchingFields{"metadata.name": r.Node}); err != nil {
 			return err
 		}
+
 		for _, n := range nodes.Items {
 			r.zone = n.Labels[corev1.LabelTopologyZone]
 		}
 	}
+
 	return nil
 }
 
@@ -112,12 +118,15 @@ func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
 		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), mostDatabases)]
 		p.Seeding, p.Databases, p.Facts = seedings(d), newGrid(d, t), groupFacts(d, now)
 		p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+
 		return p
 	}
+
 	d := seen.Instance
 	p.Verdict, p.Topology, p.Takeover, p.Facts = d.Verdict(true), instanceTopology(d), instanceTakeover(),
 		instanceFacts(d, now)
 	p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+
 	return p
 }
 
@@ -141,6 +150,7 @@ func (p *groupData) shared(
 func (p *groupData) view() (web.View, error) {
 	body, err := groupPage.Render(p)
 	sign := map[status.Level]string{status.LevelOK: "✔", status.LevelWarn: "!", status.LevelBad: "✖"}[p.Level]
+
 	return web.View{Body: body, Unseen: p.unseen, Summary: fmt.Sprintf("%s %s", sign, p.Verdict.Word)}, err
 }
 

@@ -32,6 +32,7 @@ func TestGroup_PromisesATakeoverOnlyIfTheOperatorDoes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		type group = v1alpha1.SQLServerAvailabilityGroup
+
 		for want, edit := range map[string]func(*group){
 			"Writes stop": func(g *group) { g.Status.Conditions[1].Status = "False" },
 			"Unknown":     func(g *group) { g.Status.Conditions[1].Status = "Unknown" },
@@ -61,10 +62,12 @@ func TestGroup_KeepsNamesText(t *testing.T) {
 			r.State = name
 			r.Message = name
 		})
+
 		look := openGroup(t, w)
 		if v, _ := look(t.Context()); strings.Contains(string(v.Body), "<img") {
 			t.Errorf("a name became markup:\n%s", v.Body)
 		}
+
 		expect(t, read(t, look), name+" synchronized")
 	})
 }
@@ -76,17 +79,21 @@ func TestGroup_IsNotSlowedByADeadNode(t *testing.T) {
 		w.fail("g000-0", errHangs)
 		look := openGroup(t, w)
 		read(t, look)
+
 		for range 5 {
 			time.Sleep(time.Second)
 			start := time.Now()
 			expect(t, read(t, look), "g000-0: no response in time")
+
 			if took := time.Since(start); took > briefly {
 				t.Errorf("a look took %s", took)
 			}
 		}
+
 		w.fail("g000-0", nil)
 		time.Sleep(cluster.ManagerTimeout)
 		read(t, look)
+
 		if page := read(t, look); strings.Contains(page, "no response") {
 			t.Errorf("the node is back, but the page says: %s", page)
 		}
@@ -99,15 +106,18 @@ func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 		w := newWorld(1)
 		w.fail("nodes", errForbidden)
 		w.fail("reports", cluster.ErrManagersForbidden)
+
 		look := openGroup(t, w)
 		for range 3 {
 			expect(t, read(t, look), "zones: you are not allowed to list nodes",
 				"you are not allowed to get pods/proxy")
 			time.Sleep(refusalHolds / 3)
 		}
+
 		if nodes, reports := w.count("nodes"), w.count("reports"); nodes != 1 || reports != 3 {
 			t.Errorf("%d requests for nodes and %d for reports", nodes, reports)
 		}
+
 		w.fail("nodes", nil)
 		w.fail("reports", nil)
 		expect(t, read(t, look), "zone of-node0", "lag 0s")
@@ -116,6 +126,7 @@ func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 
 func TestGrid_ShowsWhatIsBehindAmongManyDatabases(t *testing.T) {
 	t.Parallel()
+
 	d := &status.Document{
 		Primary:        "a",
 		Replicas:       []status.ReplicaRow{{Name: "a"}, {Name: "witness", Mode: "config"}},
@@ -128,6 +139,7 @@ func TestGrid_ShowsWhatIsBehindAmongManyDatabases(t *testing.T) {
 			InStep:  i != 177,
 		})
 	}
+
 	if g := newGrid(d, target("g")); g.Rows[0].Name != "db177" ||
 		len(g.Rows)+g.More != 200 ||
 		g.More == 0 ||
@@ -139,6 +151,7 @@ func TestGrid_ShowsWhatIsBehindAmongManyDatabases(t *testing.T) {
 
 func TestDrawings_HaveRoomForEverything(t *testing.T) {
 	t.Parallel()
+
 	area := func(r rect) image.Rectangle { return image.Rect(r.X, r.Y, r.right(), r.bottom()) }
 	for n := 1; n <= 9; n++ {
 		for nodes := 1; nodes <= n; nodes++ {
@@ -153,8 +166,10 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 				if i > 0 {
 					r.Link = &link{}
 				}
+
 				top.Replicas = append(top.Replicas, r)
 			}
+
 			for _, d := range top.Drawings() {
 				taken := []image.Rectangle{area(d.Services[0].rect), area(d.Services[1].rect)}
 				for _, b := range d.Boxes {
@@ -166,6 +181,7 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 						}
 					}
 				}
+
 				for i, a := range taken {
 					for _, b := range taken[:i] {
 						if a.Overlaps(b) || !a.In(image.Rect(d.X, 0, d.X+d.W, d.H)) {
@@ -173,6 +189,7 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 						}
 					}
 				}
+
 				if len(d.Boxes) != n || len(d.Arrows) != n {
 					t.Errorf("%s, %d replicas: %d boxes and %d arrows", d.Class, n, len(d.Boxes), len(d.Arrows))
 				}

@@ -42,9 +42,11 @@ func newImpatient(ctx context.Context, asker cluster.Asker, clk clock.PassiveClo
 func (a *impatient) of(pod string) *asked {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.pods[pod] == nil {
 		a.pods[pod] = &asked{}
 	}
+
 	return a.pods[pod]
 }
 
@@ -54,16 +56,19 @@ func (a *impatient) Report(ctx context.Context, namespace, pod string) (managera
 	if errors.Is(p.failure, cluster.ErrManagersForbidden) && a.clock.Since(p.at) < refusalHolds {
 		return managerapi.Report{}, p.failure
 	}
+
 	if p.pending == nil {
 		pending := make(chan cluster.Answer, 1)
 		p.pending = pending
 		go func() { pending <- cluster.AskManagers(a.ctx, a.asker, namespace, []string{pod})[pod] }()
 	}
+
 	if p.failure != nil {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, briefly)
 		defer cancel()
 	}
+
 	select {
 	case x := <-p.pending:
 		p.pending, p.failure, p.at = nil, x.Err, a.clock.Now()
@@ -72,6 +77,7 @@ func (a *impatient) Report(ctx context.Context, namespace, pod string) (managera
 		if p.failure == nil {
 			p.failure = ctx.Err()
 		}
+
 		return managerapi.Report{}, p.failure
 	}
 }

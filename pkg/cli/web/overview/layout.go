@@ -80,6 +80,7 @@ func (t topology) Size() string {
 	case n <= 5:
 		return "some"
 	}
+
 	return "many"
 }
 
@@ -88,6 +89,7 @@ func (t topology) zones() (zones [][][]replica) {
 	for _, zone := range groupBy(t.Replicas, func(r replica) string { return r.zone }) {
 		zones = append(zones, groupBy(zone, func(r replica) string { return cmp.Or(r.Node, "/"+r.Name) }))
 	}
+
 	return zones
 }
 
@@ -99,6 +101,7 @@ func groupBy(all []replica, key func(replica) string) (groups [][]replica) {
 			groups = append(groups, []replica{r})
 		}
 	}
+
 	return groups
 }
 
@@ -107,6 +110,7 @@ func (t topology) margins() (top, side int) {
 	if slices.ContainsFunc(t.Replicas, func(r replica) bool { return r.zone != "" }) {
 		return caption, pad
 	}
+
 	return 0, 0
 }
 
@@ -121,6 +125,7 @@ func (d *drawing) primary() (box, bool) {
 	if i < 0 {
 		return box{}, false
 	}
+
 	return d.Boxes[i], true
 }
 
@@ -159,6 +164,7 @@ func (t topology) wide() drawing {
 	d := drawing{Class: "wide", Text: t.Text()}
 	zoneTop, zoneSide := t.margins()
 	nodeTop := top + zoneTop
+
 	nodeHeight := caption + boxHeight + pad
 	x := 1
 	for _, zone := range t.zones() {
@@ -166,6 +172,7 @@ func (t topology) wide() drawing {
 		x += zoneSide
 		for _, node := range zone {
 			d.frame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
+
 			for _, r := range node {
 				d.Boxes = append(d.Boxes, box{
 					rect:    rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight},
@@ -175,15 +182,19 @@ func (t topology) wide() drawing {
 				})
 				x += boxWidth + pad
 			}
+
 			x += pad + gap
 		}
+
 		x += zoneSide
 		d.frame("zone", zone[0][0].zone, rect{X: zoneX, Y: top, W: x - gap - zoneX, H: zoneTop + nodeHeight + zoneSide})
 	}
+
 	slices.Reverse(d.Frames) // zones lie below their nodes
 	floor := nodeTop + nodeHeight + zoneSide
 	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
 	d.W = x - gap + 1
+
 	d.H = floor + 2
 	left := (d.W - servicesWidth) / 2
 	for i, s := range t.Services {
@@ -192,10 +203,12 @@ func (t topology) wide() drawing {
 			service: s,
 		})
 	}
+
 	d.routes(func(i int, s placedService, b box) arrow {
 		to := b.right() - 32 + 16*i
 		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, to, b.Y-6), X: to, Y: b.Y, Angle: 90}
 	})
+
 	if len(t.Replicas) > 1 {
 		bus := floor + labelHeight + 18
 		d.H = bus + 4
@@ -208,7 +221,9 @@ func (t topology) wide() drawing {
 			}
 		})
 	}
+
 	d.widen(servicesWidth + 2)
+
 	return d
 }
 
@@ -224,6 +239,7 @@ func (d *drawing) widen(width int) {
 func (t topology) tall() drawing {
 	const left, width = 30, 340
 	d := drawing{Class: "tall", Text: t.Text(), W: width}
+
 	zoneTop, zoneSide := t.margins()
 	y := 1
 	for _, s := range t.Services {
@@ -233,7 +249,9 @@ func (t topology) tall() drawing {
 		})
 		y += serviceHeight + gap
 	}
+
 	outer := rect{X: left, W: width - 2*left + 8}
+
 	nodeX := outer.X + zoneSide
 	nodeWidth := outer.W - 2*zoneSide
 	for _, zone := range t.zones() {
@@ -254,12 +272,15 @@ func (t topology) tall() drawing {
 					y += labelHeight - 4
 				}
 			}
+
 			d.frame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
 			y += gap
 		}
+
 		y += zoneSide
 		d.frame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
 	}
+
 	slices.Reverse(d.Frames)
 	d.H = y - gap + 1
 	d.routes(func(i int, s placedService, b box) arrow {
@@ -274,6 +295,7 @@ func (t topology) tall() drawing {
 			Angle: 180,
 		}
 	})
+
 	return d
 }
 
@@ -281,6 +303,7 @@ func (t topology) tall() drawing {
 func elbowDown(x1, y1, mid, x2, y2 int) string {
 	r := max(-bend, min(bend, (x2-x1)/2))
 	h := max(r, -r)
+
 	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d", x1, y1, mid-h, h, r, h, x2-r, r, r, h, y2)
 }
 
@@ -294,6 +317,7 @@ func detourDown(x1, y1, low, x2, y2 int) string {
 func detourAside(x1, y1, rail, x2, y2 int) string {
 	out := bend * cmp.Compare(rail, x1)
 	along := bend * cmp.Compare(y2, y1)
+
 	return fmt.Sprintf("M%d %dH%dq%d 0 %d %dV%dq0 %d %d %dH%d",
 		x1, y1, rail-out, out, out, along, y2-along, along, -out, along, x2)
 }

@@ -27,6 +27,7 @@ func (c pageCounter) Write(p []byte) (int, error) {
 	if bytes.HasPrefix(p, []byte("event: page")) {
 		c.pages.Add(1)
 	}
+
 	return len(p), nil
 }
 
@@ -41,12 +42,14 @@ func TestOpenPages_DoNotGrow(t *testing.T) {
 		s := web.NewServer(t.Context(), web.Site{Fleet: fleet, Pages: []web.Page{Group(c)}}, 1)
 		login := httptest.NewRecorder()
 		s.ServeHTTP(login, httptest.NewRequest(http.MethodGet, s.Address(web.Root), nil))
+
 		var pages atomic.Int64
 		for _, path := range []string{web.Root, target("g000").Path("")} {
 			r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://127.0.0.1:1"+path+"?stream", nil)
 			r.AddCookie(login.Result().Cookies()[0])
 			go s.ServeHTTP(pageCounter{ResponseRecorder: httptest.NewRecorder(), pages: &pages}, r)
 		}
+
 		after := func(seconds int) (heap int64, goroutines int) {
 			for i := range seconds {
 				w.do(func() { w.lag = int64(i % 50) })
@@ -55,17 +58,20 @@ func TestOpenPages_DoNotGrow(t *testing.T) {
 				})
 				time.Sleep(time.Second)
 			}
+
 			synctest.Wait()
 			var m runtime.MemStats
 			runtime.GC()
 			runtime.GC() // the second empties the pools
 			runtime.ReadMemStats(&m)
+
 			return int64(m.HeapAlloc), runtime.NumGoroutine()
 		}
 		seconds := long.Pick(60, 3600)
 		heap, goroutines := after(10)
 		laterHeap, laterGoroutines := after(seconds)
 		t.Logf("%d updates: heap %+d bytes, goroutines %+d", pages.Load(), laterHeap-heap, laterGoroutines-goroutines)
+
 		if pages.Load() < int64(seconds/2) || laterHeap-heap > 200<<10 || laterGoroutines-goroutines > 5 {
 			t.Error("the pages grow, or do not change")
 		}

@@ -32,10 +32,12 @@ type watcher func(context.Context, client.ObjectList, ...client.ListOption) (wat
 func newWatcher(config *rest.Config, like client.Client) (watcher, error) {
 	config = rest.CopyConfig(config)
 	config.Timeout = 0 // see watchLasts
+
 	c, err := client.NewWithWatch(config, client.Options{Scheme: like.Scheme(), Mapper: like.RESTMapper()})
 	if err != nil {
 		return nil, err
 	}
+
 	return c.Watch, nil
 }
 
@@ -59,6 +61,7 @@ func (c mirrors) List(ctx context.Context, list client.ObjectList, opts ...clien
 	case *v1alpha1.SQLServerInstanceList:
 		return c.instances.list(ctx, list, opts)
 	}
+
 	return c.Client.List(ctx, list, opts...)
 }
 
@@ -94,14 +97,17 @@ func (m *mirror) list(ctx context.Context, into client.ObjectList, opts []client
 	} else {
 		err = m.load(ctx, into, opts)
 	}
+
 	if err != nil {
 		m.forget()
 		return err
 	}
+
 	l := m.current
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	into.SetContinue("")
+
 	return meta.SetList(into, slices.Collect(maps.Values(l.objects)))
 }
 
@@ -110,8 +116,10 @@ func (m *mirror) usable() bool {
 	if l == nil {
 		return false
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	return l.watching || (m.unwatched != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*listHolds)
 }
 
@@ -125,10 +133,13 @@ func (m *mirror) forget() {
 // load lists the objects, and watches them if it may.
 func (m *mirror) load(ctx context.Context, into client.ObjectList, opts []client.ListOption) error {
 	m.forget()
+
 	if err := m.reader.List(ctx, into, opts...); err != nil {
 		return err
 	}
+
 	lasts, stop := context.WithTimeout(m.ctx, watchLasts)
+
 	l := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
 	m.current = l
 	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error {
@@ -137,33 +148,41 @@ func (m *mirror) load(ctx context.Context, into client.ObjectList, opts []client
 	}); err != nil {
 		return err
 	}
+
 	if m.unwatched == nil || m.clock.Since(m.unwatchedAt) >= refusalHolds {
 		defer context.AfterFunc(ctx, stop)() // ctx limits only the opening
 		m.unwatched, m.unwatchedAt = m.watch(lasts, into, opts), m.clock.Now()
 	}
+
 	return nil
 }
 
 // watch follows the changes after a list until ctx ends.
 func (m *mirror) watch(ctx context.Context, list client.ObjectList, opts []client.ListOption) error {
 	from := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}}
+
 	w, err := m.watcher(ctx, list, append(slices.Clone(opts), from)...)
 	if err != nil {
 		return err
 	}
+
 	m.current.watching = true
 	go m.current.follow(ctx, w)
+
 	return nil
 }
 
 func (l *listing) follow(ctx context.Context, w watch.Interface) {
 	defer context.AfterFunc(ctx, w.Stop)()
+
 	for e := range w.ResultChan() {
 		if e.Type == watch.Error {
 			break
 		}
+
 		l.apply(e.Type, e.Object)
 	}
+
 	w.Stop()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -175,9 +194,11 @@ func (l *listing) apply(event watch.EventType, object runtime.Object) {
 	if !ok || event == watch.Bookmark {
 		return
 	}
+
 	o.SetManagedFields(nil)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if event == watch.Deleted {
 		delete(l.objects, client.ObjectKeyFromObject(o))
 	} else {
@@ -191,7 +212,9 @@ func (m *mirror) get(key client.ObjectKey) runtime.Object {
 	if l == nil {
 		return nil
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	return l.objects[key]
 }

@@ -70,6 +70,7 @@ func newSampler(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock
 func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectKey]sample {
 	ctx, cancel := context.WithTimeout(ctx, briefly)
 	defer cancel()
+
 	due := s.due(sources)
 	done := make(chan struct{}, len(due))
 	for _, x := range due {
@@ -78,14 +79,17 @@ func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectK
 			done <- struct{}{}
 		}()
 	}
+
 	for range due {
 		select {
 		case <-done:
 		case <-ctx.Done():
 		}
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return maps.Clone(s.samples)
 }
 
@@ -96,27 +100,33 @@ func (s *sampler) due(sources []source) (due []source) {
 	now := s.clock.Now()
 	kept := map[client.ObjectKey]sample{}
 	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= refusalHolds })
+
 	for _, x := range sources {
 		last, sampled := s.samples[x.pod]
 		if at, refused := s.refused[x.pod.Namespace]; refused {
 			kept[x.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
 			continue
 		}
+
 		if sampled {
 			kept[x.pod] = last
 		}
+
 		if !s.asking[x.pod] && now.Sub(last.at) >= sampleHolds {
 			due = append(due, x)
 		}
 	}
+
 	s.samples = kept
 	slices.SortStableFunc(due, func(a, b source) int {
 		return kept[a.pod].at.Add(-a.head).Compare(kept[b.pod].at.Add(-b.head))
 	})
+
 	due = due[:min(len(due), sampledAtOnce-len(s.asking))]
 	for _, x := range due {
 		s.asking[x.pod] = true
 	}
+
 	return due
 }
 
@@ -126,9 +136,11 @@ func (s *sampler) ask(x source) {
 	if a.Err == nil {
 		got.measure(x.object, map[string]managerapi.Report{x.pod.Name: a.Report})
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.asking, x.pod)
+
 	s.samples[x.pod] = got
 	if errors.Is(a.Err, cluster.ErrManagersForbidden) {
 		s.refused[x.pod.Namespace] = got.at
@@ -155,5 +167,6 @@ func greatestLag(replicas []status.ReplicaRow) (lag *int64) {
 			lag = r.Lag
 		}
 	}
+
 	return lag
 }

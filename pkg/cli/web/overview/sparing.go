@@ -53,6 +53,7 @@ func (c *sparing) List(ctx context.Context, list client.ObjectList, opts ...clie
 	case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
 		holds = 10 * time.Second
 	}
+
 	return c.recall(fmt.Sprint(opts), list, holds, func() error { return c.Client.List(ctx, list, opts...) })
 }
 
@@ -66,12 +67,15 @@ func (c *sparing) recall(request string, into runtime.Object, holds time.Duratio
 			delete(c.kept, key)
 		}
 	}
+
 	a, ok := c.kept[request]
 	c.mu.Unlock()
+
 	if ok {
 		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(a.value).Elem())
 		return a.err
 	}
+
 	err := read()
 	switch {
 	case apierrors.IsForbidden(err):
@@ -79,8 +83,10 @@ func (c *sparing) recall(request string, into runtime.Object, holds time.Duratio
 	case err != nil || holds == 0:
 		return err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.kept[request] = answer{value: into.DeepCopyObject(), err: err, until: now.Add(holds)}
+
 	return err
 }

@@ -57,6 +57,7 @@ func groupTakeover(d *status.Document, target web.Target) takeover {
 		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, becomes(d.Elected), refused(d)
 	default:
 		t.Tone, t.Answer = prospect(d)
+
 		t.Outage = d.Outage
 		t.Detail, t.Candidates = "Automatic failover: "+d.AutomaticText(true), secondaries(d)
 		if safe := slices.DeleteFunc(slices.Clone(t.Candidates), func(c candidate) bool {
@@ -66,6 +67,7 @@ func groupTakeover(d *status.Document, target web.Target) takeover {
 			t.Switchover = target.Self.Command("failover", d.Name, "--to", to.Name)
 		}
 	}
+
 	return t
 }
 
@@ -73,6 +75,7 @@ func becomes(replica string) string {
 	if replica == "" {
 		return "No replica is chosen yet"
 	}
+
 	return replica + " is to become the primary"
 }
 
@@ -84,6 +87,7 @@ func prospect(d *status.Document) (tone, answer string) {
 			ready = metav1.ConditionStatus(c.Status)
 		}
 	}
+
 	switch {
 	case d.Doubt != nil:
 		return toneUnknown, "Unknown"
@@ -98,6 +102,7 @@ func prospect(d *status.Document) (tone, answer string) {
 	case d.Elected == "" || d.Elected == d.Primary:
 		return toneOK, "A secondary takes over without data loss"
 	}
+
 	return toneOK, d.Elected + " takes over without data loss"
 }
 
@@ -106,12 +111,15 @@ func secondaries(d *status.Document) (all []candidate) {
 		if r.IfPromoted == "-" {
 			continue
 		}
+
 		c := candidate{Name: r.Name, Loss: r.IfPromoted, Why: r.Refusal}
 		if r.IfPromoted == ag.IfPromotedNoLoss {
 			c.Why = ""
 		}
+
 		all = append(all, c)
 	}
+
 	return all
 }
 
@@ -122,8 +130,10 @@ func refused(d *status.Document) (all []candidate) {
 			d.Replicas[i].IfPromoted != "-" {
 			c.Loss = d.Replicas[i].IfPromoted
 		}
+
 		all = append(all, c)
 	}
+
 	return all
 }
 
@@ -137,9 +147,11 @@ func notes(d *status.Document) (all []string) {
 			all = append(all, f.Replica+": "+f.Text())
 		}
 	}
+
 	if w := d.Waiting; w != nil && (w.Until != nil || d.Operation != nil) {
 		all = append(all, "waiting "+w.Text())
 	}
+
 	return all
 }
 
@@ -153,5 +165,6 @@ func lossTone(loss string) string {
 	case loss == ag.IfPromotedNever:
 		return toneWarning
 	}
+
 	return toneUnknown
 }

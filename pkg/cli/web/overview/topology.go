@@ -52,27 +52,34 @@ func groupTopology(d *status.Document) (t topology) {
 	for _, row := range d.Replicas {
 		t.Replicas = append(t.Replicas, newReplica(d, row))
 	}
+
 	writers := d.WritesLeadTo
 	if writers == nil && d.Writable {
 		writers = []string{d.Primary}
 	}
+
 	write := service{Name: d.WriteEndpoint, Purpose: d.WritesText(true), Tone: writesTone(d), to: writers}
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose = "closed: a standby"
 		write.Tone = toneUnknown
 	}
+
 	t.Services = []service{write}
 	if d.ReadEndpoint == "" {
 		return t
 	}
+
 	read := service{Name: d.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, to: d.ReadsLeadTo}
 	if read.to == nil && d.Primary != "" && d.Writable {
 		read.to = d.Readers()
 	}
+
 	if d.ReadsLeadTo != nil && len(read.to) == 0 {
 		read.Purpose = "reads: routes to no pod"
 	}
+
 	t.Services = append(t.Services, read)
+
 	return t
 }
 
@@ -85,6 +92,7 @@ func writesTone(d *status.Document) string {
 	case d.WritesKnown && (d.WritesDownSeconds != nil || d.Level == status.LevelBad || d.Operation != nil):
 		return toneError
 	}
+
 	return toneUnknown
 }
 
@@ -103,17 +111,21 @@ func newReplica(d *status.Document, row status.ReplicaRow) replica {
 			r.Version = v.Version
 		}
 	}
+
 	if r.Look == "" && row.Role == "PRIMARY" {
 		r.Look = "primary"
 	}
+
 	for _, s := range d.Seeding {
 		if s.Replica == row.Name && r.Look == "seeding" {
 			r.Percent = seeded(s)
 		}
 	}
+
 	if d.Primary != "" && !r.primary && row.Role != "PRIMARY" {
 		r.Link = newLink(row, r)
 	}
+
 	return r
 }
 
@@ -128,6 +140,7 @@ func appearance(state, mode string) (tone, look string) {
 		if mode == "async" {
 			return toneOK, ""
 		}
+
 		return toneBusy, ""
 	case "seeding":
 		return toneBusy, "seeding"
@@ -140,6 +153,7 @@ func appearance(state, mode string) (tone, look string) {
 	case "?":
 		return toneUnknown, ""
 	}
+
 	return toneWarning, ""
 }
 
@@ -153,6 +167,7 @@ func seeded(s status.Seeding) int {
 			all = all + float64(*db.Size)
 		}
 	}
+
 	return int(100 * done / max(all, 1))
 }
 
@@ -164,21 +179,26 @@ func newLink(row status.ReplicaRow, r replica) *link {
 	if row.Mode == "config" {
 		return l
 	}
+
 	if r.Look == "seeding" && row.Lag == nil {
 		l.Lag = row.Mode + " · seeding"
 		return l
 	}
+
 	measured := func(v *int64, print func(int64) string) string {
 		if v == nil {
 			return "?"
 		}
+
 		return print(*v)
 	}
+
 	l.Lag = row.Mode + " · lag " + measured(row.Lag, humanize.Seconds)
 	l.Queues = "send " + measured(row.SendQueue, humanize.Size) + " · redo " + measured(row.RedoQueue, humanize.Size)
 	if row.MeasuredAgo != nil && *row.MeasuredAgo > 10 {
 		l.Lag += " · " + humanize.Seconds(int64(*row.MeasuredAgo)) + " old"
 	}
+
 	return l
 }
 
@@ -190,6 +210,7 @@ func instanceTopology(d *status.InstanceDocument) topology {
 		r.Tone = toneError
 		r.Look = "down"
 	}
+
 	s := service{Name: cmp.Or(d.Endpoint, "no Service yet"), Purpose: "not available", Tone: string(d.Level)}
 	switch {
 	case d.FullVolume != "":
@@ -202,6 +223,7 @@ func instanceTopology(d *status.InstanceDocument) topology {
 	case d.Level == status.LevelOK:
 		s.Tone = toneUnknown
 	}
+
 	return topology{Replicas: []replica{r}, Services: []service{s}}
 }
 
@@ -214,9 +236,11 @@ func (r replica) Text() string {
 	if r.Node != "" {
 		text += ", on " + r.Node
 	}
+
 	if l := r.Link; l != nil {
 		text += ", " + strings.TrimSuffix(l.Lag+" · "+l.Queues, " · ")
 	}
+
 	return text
 }
 
@@ -231,8 +255,10 @@ func (t topology) Text() string {
 	for _, s := range t.Services {
 		all = append(all, s.Text())
 	}
+
 	for _, r := range t.Replicas {
 		all = append(all, r.Text())
 	}
+
 	return strings.Join(all, ". ")
 }

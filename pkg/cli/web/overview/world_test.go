@@ -55,6 +55,7 @@ func newWorld(groups int) *world {
 	for i := range groups {
 		w.groups = append(w.groups, healthy(fmt.Sprintf("g%03d", i)))
 	}
+
 	return w
 }
 
@@ -67,6 +68,7 @@ func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
 	s.Phase = v1alpha1.PhaseHealthy
 	s.PrimaryReplica = name + "-0"
 	s.Elected = name + "-2"
+
 	s.InitializationComplete = true
 	s.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: "True"},
@@ -83,7 +85,9 @@ func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
 			Volume:        &v1alpha1.VolumeStatus{UsedPercent: new(int32(10 + 5*i))},
 		})
 	}
+
 	s.ReplicaStatuses[0].Role, s.ReplicaStatuses[0].State = "PRIMARY", "online"
+
 	return g
 }
 
@@ -122,6 +126,7 @@ func (w *world) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
 	w.do(func() {
 		g := w.groups[i].DeepCopy()
 		edit(g)
+
 		w.groups[i] = *g
 		if w.watching != nil {
 			w.watching.Modify(g.DeepCopy())
@@ -134,7 +139,9 @@ func (w *world) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ 
 	if !ok {
 		return apierrors.NewNotFound(schema.GroupResource{}, "")
 	}
+
 	w.do(func() { *g = w.groups[0] })
+
 	return w.call("get")
 }
 
@@ -146,14 +153,18 @@ func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.L
 		l.Items = []corev1.Node{{
 			ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{corev1.LabelTopologyZone: "of-" + name}},
 		}}
+
 		return w.call("nodes")
 	case *v1alpha1.SQLServerAvailabilityGroupList:
 		if o.Limit == 1 {
 			return w.call("probe")
 		}
+
 		w.do(func() { l.Items = slices.Clone(w.groups) })
+
 		return w.call("list")
 	}
+
 	return nil
 }
 
@@ -162,7 +173,9 @@ func (w *world) watch(_ context.Context, list client.ObjectList, _ ...client.Lis
 	if _, groups := list.(*v1alpha1.SQLServerAvailabilityGroupList); !groups {
 		return opened, nil
 	}
+
 	w.do(func() { w.watching = opened })
+
 	return opened, w.call("watch")
 }
 
@@ -173,6 +186,7 @@ func (w *world) Report(ctx context.Context, _, pod string) (managerapi.Report, e
 	} else if err != nil {
 		return managerapi.Report{}, err
 	}
+
 	r := managerapi.Report{Replica: pod, Role: ag.RoleSecondary, Level: ag.LevelBackups, MeasuredAgoSeconds: new(0.0)}
 	if name, primary := strings.CutSuffix(pod, "-0"); primary {
 		r.Role = ag.RolePrimary
@@ -194,6 +208,7 @@ func (w *world) Report(ctx context.Context, _, pod string) (managerapi.Report, e
 			}
 		})
 	}
+
 	return r, nil
 }
 
@@ -202,16 +217,20 @@ var tags = regexp.MustCompile(`<[^>]*>`)
 // read looks once, and returns the words of the page.
 func read(t *testing.T, look web.Look) string {
 	t.Helper()
+
 	v, err := look(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := html.UnescapeString(tags.ReplaceAllString(string(v.Body), " ")) + strings.Join(v.Unseen, " ")
+
 	return strings.Join(strings.Fields(text), " ")
 }
 
 func expect(t *testing.T, page string, all ...string) {
 	t.Helper()
+
 	for _, want := range all {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%.1500s", want, page)

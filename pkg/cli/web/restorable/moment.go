@@ -38,6 +38,7 @@ func newMoment(t time.Time, zone *time.Location) *moment {
 	if t.IsZero() {
 		return nil
 	}
+
 	return &moment{Text: humanize.ExactIn(t, zone), Millis: t.UnixMilli()}
 }
 
@@ -60,12 +61,14 @@ func survey(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
 				s.after = &w
 			}
 		}
+
 		for _, h := range backups.Holes(d.Windows, d.LastLog) {
 			if at.After(h.From) && at.Before(h.Until) {
 				s.hole = &h
 			}
 		}
 	}
+
 	return s
 }
 
@@ -74,9 +77,11 @@ func first(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
 	}
+
 	if t := backups.RoundUp(w.From, time.Second); !t.After(w.Until) {
 		return t
 	}
+
 	return w.From
 }
 
@@ -84,9 +89,11 @@ func last(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
 	}
+
 	if t := w.Until.Truncate(time.Second); !t.Before(w.From) {
 		return t
 	}
+
 	return w.Until
 }
 
@@ -102,14 +109,17 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 			Says:  fmt.Sprintf("The store has no backup of a database %s that can be restored.", database),
 		}
 	}
+
 	typed, err := backups.ParseTime("The time", text, now.Truncate(time.Second))
 	if err != nil {
 		a := advice{Level: "error", Says: err.Error() + "."}
 		if coded, ok := errors.AsType[*exit.Error](err); ok {
 			a.Says += " Hint: " + coded.Hint
 		}
+
 		return a
 	}
+
 	at := typed.At
 	zone := now.Location()
 	if at.IsZero() {
@@ -119,6 +129,7 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 			at = last(s.before)
 		}
 	}
+
 	s := survey(all, at)
 	a := advice{Level: "error", Before: newMoment(last(s.before), zone), After: newMoment(first(s.after), zone)}
 	switch {
@@ -153,9 +164,11 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 	default:
 		a.Says = "This moment cannot be restored: no backup in the store covers it."
 	}
+
 	a.At = newMoment(at, zone)
 	if a.Level != "error" {
 		a.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
 	}
+
 	return a
 }

@@ -51,6 +51,7 @@ var timeline = backup.Timeline{
 
 func TestAdvise(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct{ database, text, level, says, at, before, after string }{
 		{
 			database: "orders",
@@ -155,10 +156,12 @@ func TestAdvise(t *testing.T) {
 			command = "kubectl mssql restore demo --database " + c.database + " --at 2026-12-17T" + c.at +
 				"+01:00 -n prod --context eu"
 		}
+
 		clock := func(m *moment) string {
 			if m == nil {
 				return ""
 			}
+
 			return strings.TrimSuffix(strings.TrimPrefix(m.Text, "2026-12-17T"), "+01:00")
 		}
 		if a.Level != c.level ||
@@ -174,6 +177,7 @@ func TestAdvise(t *testing.T) {
 
 func TestAdvise_QuotesTheNameForAShell(t *testing.T) {
 	t.Parallel()
+
 	if got := advise(
 		timeline, target, "it's", "5:00", now,
 	).Command; !strings.Contains(got, ` --database 'it'\''s' --at `) {
@@ -183,6 +187,7 @@ func TestAdvise_QuotesTheNameForAShell(t *testing.T) {
 
 func TestAdvise_DoesNotJudgeAMomentThatIsNotListed(t *testing.T) {
 	t.Parallel()
+
 	cut := backup.Timeline{
 		Databases: []backup.DatabaseTimeline{{
 			Name:       "orders",

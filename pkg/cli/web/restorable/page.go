@@ -84,7 +84,9 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	if err != nil {
 		return web.View{}, err
 	}
+
 	var b status.Backups
+
 	var contained ag.Contained
 	var unseen []status.Unseen
 	if g := seen.Group; g != nil {
@@ -92,19 +94,23 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	} else {
 		b = seen.Instance.Backups
 	}
+
 	if b.Mode == v1alpha1.BackupManaged {
 		r.refresh(ctx, b, unseen)
 	}
+
 	l := r.listing
 	l.Databases = slices.DeleteFunc(slices.Clone(l.Databases), func(d backup.DatabaseTimeline) bool {
 		return archive.Database{Name: d.Name}.System() || contained.System(d.Name) // restore refuses them
 	})
+
 	return view(b, l, r.target, r.collector.Source.Clock().Now)
 }
 
 func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.Unseen) {
 	clock := r.collector.Source.Clock()
 	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
+
 	age := clock.Since(r.askedAt)
 	took := max(0, r.listing.at.Sub(r.askedAt))
 	if r.answer == nil &&
@@ -116,17 +122,21 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 		r.answer = answer
 		go func() { answer <- r.list(unseen) }()
 	}
+
 	if r.answer == nil {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, listingWait)
 	defer cancel()
+
 	select {
 	case l := <-r.answer:
 		if l.err != nil && r.listing.Archive == b.Archive {
 			l.Timeline = r.listing.Timeline
 			l.at = r.listing.at
 		}
+
 		r.listing = l
 		r.answer = nil
 	case <-ctx.Done():
@@ -136,19 +146,24 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 func (r *reader) list(unseen []status.Unseen) (l listing) {
 	ctx, cancel := context.WithTimeout(r.open, listingAge)
 	defer cancel()
+
 	server, err := backups.Read(ctx, r.collector, r.target.Name)
 	if err != nil {
 		return listing{err: err}
 	}
+
 	if store := server.Spec.Backup.Effective().Store; store != nil && len(server.Status.EarlierArchives) > 0 {
 		l.earlier = server.Status.EarlierArchives
 		l.earlierCommand = backups.ListCommand(r.target.Self, store, l.earlier[0])
 	}
+
 	server.Pods = respondingFirst(server.Pods, unseen)
+
 	l.Listing, l.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
 	if l.err == nil {
 		l.at = r.collector.Source.Clock().Now()
 	}
+
 	return l
 }
 
@@ -163,5 +178,6 @@ func respondingFirst(pods []string, unseen []status.Unseen) []string {
 			responding = append(responding, pod)
 		}
 	}
+
 	return append(responding, failed...)
 }

@@ -42,18 +42,23 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = new(a.Kubeconfig(t, t.TempDir(), "prod"))
 	s := source{Source: factory.New(flags, "kubectl mssql"), clock: clocktesting.NewFakeClock(now)}
+
 	c, err := status.NewCollector(s)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := &reader{open: t.Context(), collector: c, target: target}
+
 	return a, func(after time.Duration) string {
 		t.Helper()
+
 		for s.clock.Step(after); ; {
 			v, err := r.look(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if r.answer == nil {
 				return string(v.Body)
 			}
@@ -63,22 +68,28 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 
 func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 	t.Parallel()
+
 	a, look := open(t)
 	if body := look(0); !strings.Contains(body, "2 holes") ||
 		!strings.Contains(body, "abandoned branch") ||
 		strings.Contains(body, "msdb") {
 		t.Fatal(body)
 	}
+
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "damaged")
+
 	if body := look(listingAge - time.Second); strings.Contains(body, "no-listing") {
 		t.Error("the archive was listed again although nothing has changed")
 	}
+
 	if body := look(time.Second); !strings.Contains(body, "The bars are from 2026-12-17T20:00:00") ||
 		!strings.Contains(body, "2 holes") ||
 		!strings.Contains(body, "the newest 2026-12-17T13:00:00.25") {
 		t.Error(body)
 	}
+
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "{}")
+
 	if body := look(listingPause); !strings.Contains(body, "has no backups") {
 		t.Errorf("a failed listing is not repeated: %s", body)
 	}
@@ -86,11 +97,13 @@ func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 
 func TestLook_SaysWhichRightIsMissing(t *testing.T) {
 	t.Parallel()
+
 	a, look := open(t)
 	for _, verb := range []string{"get", "create"} {
 		a.Forbid(verb, "pods/proxy")
 		a.Forbid(verb, "pods/portforward")
 	}
+
 	body := look(0)
 	want := []string{
 		"The times are unknown",
@@ -105,6 +118,7 @@ func TestLook_SaysWhichRightIsMissing(t *testing.T) {
 
 func TestRespondingFirst(t *testing.T) {
 	t.Parallel()
+
 	got := respondingFirst([]string{"demo-0", "demo-1", "demo-2"}, []status.Unseen{
 		{Source: "lease"},
 		{Source: "manager/demo-0"},

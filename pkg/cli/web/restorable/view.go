@@ -96,13 +96,17 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 		if p.Serious() {
 			x.Level = "error"
 		}
+
 		d.Problems = append(d.Problems, x)
 	}
+
 	if d.Managed {
 		d.Proof = backups.ProofLines(b.RestoreTest, now)
 		d.draw(l, now)
 	}
+
 	body, err := page.Render(d)
+
 	return web.View{
 		Body: body,
 		Answer: func(q url.Values) (template.HTML, error) {
@@ -120,10 +124,13 @@ func (d *data) draw(l listing, now time.Time) {
 			d.Hint = coded.Hint
 		}
 	}
+
 	if l.at.IsZero() {
 		return
 	}
+
 	d.Listed = humanize.Stamp(l.at, now.Location())
+
 	axis := axisOf(l.Databases, now)
 	d.From, d.Until, d.Ticks = axis.From.UnixMilli(), axis.Until.UnixMilli(), axis.Ticks(10)
 	for i, db := range l.Databases {
@@ -134,9 +141,11 @@ func (d *data) draw(l listing, now time.Time) {
 			if d.RestoreTest != nil && (i+1 == len(l.Databases) || l.Databases[i+1].Name != db.Name) {
 				r.prove(d.RestoreTest.Proofs(), axis, now)
 			}
+
 			d.Rows = append(d.Rows, r)
 		}
 	}
+
 	d.Names = slices.Compact(d.Names)
 	d.Hidden = len(l.Databases) - len(d.Rows)
 }
@@ -149,11 +158,13 @@ func axisOf(all []backup.DatabaseTimeline, now time.Time) chart.Axis {
 			from = d.Windows[0].From
 		}
 	}
+
 	return chart.Axis{From: from.Add(-now.Sub(from) / 50), Until: now}
 }
 
 func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	zone := now.Location()
+
 	r := row{
 		Key:     d.Family + "/" + d.Replica + "/" + d.Name,
 		Name:    d.Name,
@@ -163,6 +174,7 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	place := func(w backup.Window, title string) span {
 		const thinnest = 0.004 // a hole shows however short it is
 		width := max(axis.Share(w.Until)-axis.Share(w.From), thinnest)
+
 		return span{X: chart.Percent(min(axis.Share(w.From), 1-width)), Width: chart.Percent(width), Title: title}
 	}
 	for _, w := range d.Windows {
@@ -175,40 +187,50 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 		default:
 			r.Windows = append(r.Windows, place(w, "restorable "+when))
 		}
+
 		r.Newest = backups.WindowEnd(w, zone)
 	}
+
 	for _, h := range backups.Holes(d.Windows, d.LastLog) {
 		r.Holes = append(r.Holes, place(h, "hole of "+backups.HoleLength(h)+" after "+humanize.Stamp(h.From, zone)))
 	}
+
 	fulls := d.Fulls
 	if len(fulls) == 0 && !d.LastFull.IsZero() {
 		fulls = []time.Time{d.LastFull}
 	}
+
 	for _, at := range fulls {
 		r.Fulls = append(r.Fulls, span{X: axis.X(at), Title: "full backup " + humanize.Stamp(at, zone)})
 	}
+
 	r.Lines = backups.WindowLines(d.Windows, d.LastLog, now)
 	if more := len(r.Lines) - mostLines; more > 0 {
 		r.Lines = append([]string{humanize.Count(more, "earlier line") + ": see backup list"}, r.Lines[more:]...)
 	}
+
 	if !d.ListedFrom.IsZero() {
 		r.Size, r.Lines = "more than "+r.Size, slices.Insert(r.Lines, 0, backups.Unlisted(d.ListedFrom, zone))
 	}
+
 	return r
 }
 
 func (r *row) prove(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
 	r.ProofText = "never proven"
+
 	i := slices.IndexFunc(all, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
 	if i < 0 {
 		return
 	}
+
 	if at := all[i].ProvenAt; at != nil {
 		r.ProofText = "proven " + humanize.Stamp(at.Time, now.Location())
 		if at.After(axis.From) {
 			r.Proof = &span{X: axis.X(at.Time), Title: r.ProofText}
 		}
 	}
+
 	r.ProofFailed = all[i].Failure != ""
 	if r.ProofFailed {
 		r.ProofText = "the restore test failed: " + all[i].Failure

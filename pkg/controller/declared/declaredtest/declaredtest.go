@@ -45,12 +45,14 @@ func (m *Manager) Last() ag.Task { return m.Asked[len(m.Asked)-1] }
 // Scheme returns a scheme with the built-in kinds of Kubernetes and those of the operator.
 func Scheme(t *testing.T) *runtime.Scheme {
 	t.Helper()
+
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(s); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return s
 }
 
@@ -63,6 +65,7 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.PrimaryReplica = "demo-0"
+
 	g.Status.Authority = &v1alpha1.AuthorityStatus{Epoch: 4}
 	objects = append(objects, g, &v1alpha1.SQLServerInstance{
 		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "single", UID: "i"},
@@ -78,6 +81,7 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 				Data:       map[string]string{"ca.crt": "the CA"},
 			})
 	}
+
 	return fake.NewClientBuilder().WithScheme(Scheme(t)).WithObjects(objects...).
 		WithStatusSubresource(
 			&v1alpha1.SQLServerDatabase{},
@@ -95,23 +99,27 @@ func Pass[T client.Object](t *testing.T, r interface {
 ) T {
 	t.Helper()
 	var none T
+
 	key := client.ObjectKey{Namespace: Namespace, Name: name}
 	for range 3 {
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if err := r.Get(t.Context(), key, o); client.IgnoreNotFound(err) != nil {
 		t.Fatal(err)
 	} else if err != nil {
 		return none
 	}
+
 	return o
 }
 
 // Wants checks the object's condition Ready.
 func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
 	t.Helper()
+
 	c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady)
 	if c == nil ||
 		c.Status != status ||
@@ -125,14 +133,17 @@ func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reaso
 // BusyStart makes the group demo healthy, and returns the start of an operator whose other groups wait for their turn.
 func BusyStart(t *testing.T, c client.Client) *declared.Start {
 	t.Helper()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := c.Get(t.Context(), client.ObjectKey{Namespace: Namespace, Name: "demo"}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	if err := c.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
+
 	return &declared.Start{
 		Clock:      clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)),
 		GroupsWait: func() bool { return true },
@@ -143,11 +154,13 @@ func BusyStart(t *testing.T, c client.Client) *declared.Start {
 func (m *Manager) Asks(t *testing.T, r reconcile.Reconciler, name string) bool {
 	t.Helper()
 	before := len(m.Asked)
+
 	result, err := r.Reconcile(t.Context(), ctrl.Request{
 		NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name},
 	})
 	if err != nil || result.RequeueAfter <= 0 {
 		t.Fatalf("the pass has returned %+v and the error %v", result, err)
 	}
+
 	return len(m.Asked) > before
 }

@@ -35,6 +35,7 @@ func (n *Meter) Take() Cost {
 	defer n.mu.Unlock()
 	c := n.Cost
 	n.Cost = Cost{}
+
 	return c
 }
 
@@ -52,6 +53,7 @@ func (n *Meter) Cached(c client.Client) client.Client {
 			if shared := (&client.ListOptions{}).ApplyOptions(opts).UnsafeDisableDeepCopy; shared == nil || !*shared {
 				n.add(&n.Copies, meta.LenList(list))
 			}
+
 			return err
 		},
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
@@ -97,6 +99,7 @@ func (n *Meter) Live(c client.Client) client.Reader {
 			} else {
 				n.add(&n.Reads, 1)
 			}
+
 			return c.Get(ctx, key, o, opts...)
 		},
 	})
@@ -115,9 +118,12 @@ func (c *Checker) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 	if c.running != t.ID {
 		c.running = t.ID
 		c.Cost.add(&c.Cost.Checks, 1)
+
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning}, nil
 	}
+
 	c.running = ""
+
 	return c.Manager.Task(ctx, key, replica, pod, t)
 }
 
@@ -135,13 +141,16 @@ func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Du
 			case <-woken:
 			case <-due.C:
 			}
+
 			result, err := r.Reconcile(t.Context(), request)
 			if err != nil || result.RequeueAfter == 0 {
 				t.Fatalf("no further pass: %v", err)
 			}
+
 			due.Reset(result.RequeueAfter)
 		}
 	}
+
 	return wait, func(q reconcile.Request) {
 		if q == request && len(woken) == 0 {
 			woken <- struct{}{}

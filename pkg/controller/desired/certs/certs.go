@@ -71,6 +71,7 @@ func CommonName(names ...string) string {
 			return n
 		}
 	}
+
 	return names[len(names)-1][:most]
 }
 
@@ -82,16 +83,20 @@ func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the authority's key: %w", err)
 	}
+
 	serial, err := newSerial()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	template := authorityTemplate(serial, now.Add(-backdate), now)
 	template.Subject = pkix.Name{CommonName: commonName}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("sign the authority: %w", err)
 	}
+
 	return encode(der, key)
 }
 
@@ -119,25 +124,31 @@ func parseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("authority: %w", err)
 	}
+
 	block, _ := pem.Decode(keyPEM)
 	if block == nil {
 		return nil, errors.New("authority: the key is not PEM")
 	}
+
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
 		return nil, fmt.Errorf("authority: read the key: %w", err)
 	}
+
 	key, ok := parsed.(crypto.Signer)
 	if !ok {
 		return nil, fmt.Errorf("authority: a key of type %T cannot sign", parsed)
 	}
+
 	type comparable interface{ Equal(crypto.PublicKey) bool }
 	if pub, ok := cert.PublicKey.(comparable); !ok || !pub.Equal(key.Public()) {
 		return nil, errors.New("authority: the certificate does not match the key")
 	}
+
 	if !cert.IsCA {
 		return nil, errors.New("authority: the certificate is not a CA certificate")
 	}
+
 	return &Authority{cert: cert, key: key, pem: bytes.TrimSpace(certPEM)}, nil
 }
 
@@ -161,17 +172,21 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 	} else {
 		key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	}
+
 	if err != nil {
 		return nil, nil, fmt.Errorf("create a key for %s: %w", l.CommonName, err)
 	}
+
 	serial, err := newSerial()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	end := now.Add(l.Validity)
 	if end.After(a.cert.NotAfter) {
 		end = a.cert.NotAfter
 	}
+
 	template := &x509.Certificate{
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: l.CommonName, OrganizationalUnit: a.unit},
@@ -185,10 +200,12 @@ func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err er
 	if l.RSA {
 		template.KeyUsage |= x509.KeyUsageKeyEncipherment
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("sign the certificate of %s: %w", l.CommonName, err)
 	}
+
 	return encode(der, key)
 }
 
@@ -197,9 +214,11 @@ func (l Leaf) usages() []x509.ExtKeyUsage {
 	if l.Server {
 		u = append(u, x509.ExtKeyUsageServerAuth)
 	}
+
 	if l.Client {
 		u = append(u, x509.ExtKeyUsageClientAuth)
 	}
+
 	return u
 }
 
@@ -208,32 +227,40 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) stri
 	if len(certPEM) == 0 || len(keyPEM) == 0 {
 		return "there was none yet"
 	}
+
 	cert, err := ParseCertificate(certPEM)
 	if err != nil {
 		return err.Error()
 	}
+
 	if !SignedBy(cert, a.cert) || !bytes.Equal(cert.RawIssuer, a.cert.RawSubject) {
 		return "the old one is not signed by the current authority"
 	}
+
 	// A certificate that ends with its authority cannot get a later date.
 	if remaining := cert.NotAfter.Sub(now); remaining < cert.NotAfter.Sub(cert.NotBefore)/3 &&
 		cert.NotAfter.Before(a.cert.NotAfter) {
 		return fmt.Sprintf("the old one expires on %s", humanize.RFC3339(cert.NotAfter))
 	}
+
 	// A user's authority can have much less time left than a certificate's usual validity.
 	if a.unit != nil && cert.NotAfter.Sub(cert.NotBefore) < l.Validity && cert.NotAfter.Before(a.cert.NotAfter) {
 		return "the authority was renewed"
 	}
+
 	if cert.Subject.CommonName != l.CommonName {
 		return "the old one has another name"
 	}
+
 	have := slices.Clone(cert.DNSNames)
 	want := slices.Clone(l.DNSNames)
 	slices.Sort(have)
 	slices.Sort(want)
+
 	if !slices.Equal(have, want) {
 		return "the names of the replica have changed"
 	}
+
 	return ""
 }
 
@@ -243,10 +270,12 @@ func ParseCertificate(certPEM []byte) (*x509.Certificate, error) {
 	if block == nil || block.Type != "CERTIFICATE" {
 		return nil, errors.New("the certificate is not PEM")
 	}
+
 	cert, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate: %w", err)
 	}
+
 	return cert, nil
 }
 
@@ -255,6 +284,7 @@ func encode(der []byte, key crypto.Signer) (certPEM, keyPEM []byte, err error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("encode the key: %w", err)
 	}
+
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: k}), nil
 }
@@ -264,5 +294,6 @@ func newSerial() (*big.Int, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a serial number: %w", err)
 	}
+
 	return serial, nil
 }

@@ -12,19 +12,23 @@ var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 func authority(t *testing.T) *Authority {
 	t.Helper()
+
 	cert, key, err := NewAuthority("shop", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a, err := ParseAuthority(cert, key)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return a
 }
 
 func TestAnIssuedCertificateIsAcceptedForItsNamesByWhoTrustsTheAuthority(t *testing.T) {
 	t.Parallel()
+
 	a := authority(t)
 	for _, rsa := range []bool{true, false} {
 		l := Leaf{
@@ -35,25 +39,31 @@ func TestAnIssuedCertificateIsAcceptedForItsNamesByWhoTrustsTheAuthority(t *test
 			RSA:        rsa,
 			Validity:   ServerValidity,
 		}
+
 		cert, key, err := a.Issue(l, start)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := tls.X509KeyPair(cert, key); err != nil {
 			t.Fatal(err)
 		}
+
 		roots := x509.NewCertPool()
 		if !roots.AppendCertsFromPEM(a.PEM()) {
 			t.Fatal("the authority's PEM holds no certificate")
 		}
+
 		parsed, err := ParseCertificate(cert)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		opts := x509.VerifyOptions{DNSName: "shop-0.shop.sales.svc", Roots: roots, CurrentTime: start}
 		if _, err := parsed.Verify(opts); err != nil {
 			t.Error(err)
 		}
+
 		opts.DNSName = "shop-1.shop.sales.svc"
 		if _, err := parsed.Verify(opts); err == nil {
 			t.Error("accepted for a name that it does not carry")
@@ -66,12 +76,15 @@ func TestACertificateIsRenewedBeforeItEndsAndWhenItsNamesOrItsAuthorityChange(t 
 	a := authority(t)
 	other := authority(t)
 	l := Leaf{CommonName: "shop-0", DNSNames: []string{"b", "a"}, Server: true, Validity: ManagerValidity}
+
 	cert, key, err := a.Issue(l, start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	renamed := l
 	renamed.DNSNames = []string{"a", "c"}
+
 	reordered := l
 	reordered.DNSNames = []string{"a", "b"}
 	for name, c := range map[string]struct {
@@ -100,15 +113,18 @@ func TestACertificateIsRenewedBeforeItEndsAndWhenItsNamesOrItsAuthorityChange(t 
 
 func TestACertificateNeverOutlivesItsAuthority(t *testing.T) {
 	t.Parallel()
+
 	a := authority(t)
 	cert, _, err := a.Issue(Leaf{CommonName: "x", Validity: ServerValidity}, start.Add(9*365*day))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	parsed, err := ParseCertificate(cert)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if parsed.NotAfter.After(a.NotAfter()) {
 		t.Errorf("ends %s, the authority %s", parsed.NotAfter, a.NotAfter())
 	}
@@ -116,14 +132,17 @@ func TestACertificateNeverOutlivesItsAuthority(t *testing.T) {
 
 func TestAnAuthorityWhoseKeyIsNotItsOwnIsRefused(t *testing.T) {
 	t.Parallel()
+
 	cert, _, err := NewAuthority("a", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, key, err := NewAuthority("b", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := ParseAuthority(cert, key); err == nil {
 		t.Error("accepted")
 	}
@@ -133,6 +152,7 @@ func TestAServersCertificateIsOfTheKindThatSQLServerIsKnownToTake(t *testing.T) 
 	t.Parallel()
 	a := authority(t)
 	long := strings.Repeat("n", 50)
+
 	cert, _, err := a.Issue(Leaf{
 		CommonName: CommonName("shop-0.shop."+long+".svc", "shop-0"),
 		Server:     true,
@@ -142,13 +162,16 @@ func TestAServersCertificateIsOfTheKindThatSQLServerIsKnownToTake(t *testing.T) 
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	parsed, err := ParseCertificate(cert)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if parsed.SignatureAlgorithm != x509.SHA256WithRSA || parsed.Subject.CommonName != "shop-0" {
 		t.Errorf("signed with %s for %s", parsed.SignatureAlgorithm, parsed.Subject.CommonName)
 	}
+
 	if got := CommonName("a.b.svc", "a"); got != "a.b.svc" {
 		t.Errorf("a name that fits is not used: %s", got)
 	}

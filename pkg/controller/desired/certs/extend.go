@@ -18,6 +18,7 @@ const AuthorityPrefix = "kubectl-mssql "
 func (a *Authority) NeedsExtension(now time.Time) bool {
 	ours := strings.HasPrefix(a.cert.Subject.CommonName, AuthorityPrefix) &&
 		bytes.Equal(a.cert.RawIssuer, a.cert.RawSubject)
+
 	return ours && a.cert.NotAfter.Sub(now) < ServerValidity
 }
 
@@ -28,17 +29,21 @@ func (a *Authority) Extend(now time.Time) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	template := authorityTemplate(serial, a.cert.NotBefore, now)
 	template.RawSubject = a.cert.RawSubject
 	template.SubjectKeyId = a.cert.SubjectKeyId
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, a.key.Public(), a.key)
 	if err != nil {
 		return nil, fmt.Errorf("sign the authority: %w", err)
 	}
+
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, fmt.Errorf("read the authority: %w", err)
 	}
+
 	return &Authority{
 		cert: cert,
 		key:  a.key,

@@ -17,24 +17,30 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	year := func(n float64) time.Time { return start.Add(time.Duration(n * 365 * float64(day))) }
+
 	certPEM, keyPEM, err := NewAuthority(AuthorityPrefix+"prod/demo", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	old, _ := ParseAuthority(certPEM, keyPEM)
 	if old.NeedsExtension(year(4.9)) || !old.NeedsExtension(year(5.1)) {
 		t.Error("an authority is extended after five years")
 	}
+
 	longer, err := old.Extend(year(5.1))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := ParseAuthority(longer.PEM(), keyPEM); err != nil ||
 		!longer.Since().Equal(old.Since()) ||
 		longer.NeedsExtension(year(9.9)) {
 		t.Errorf("%v, since %s, until %s", err, longer.Since(), longer.NotAfter())
 	}
+
 	leaf := Leaf{CommonName: "demo-0", DNSNames: []string{"demo-0"}, Server: true, Validity: ServerValidity}
+
 	before, _, _ := old.Issue(leaf, year(4))
 	after, _, _ := longer.Issue(leaf, year(8))
 	for name, c := range map[string]struct {
@@ -51,17 +57,21 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 			t.Parallel()
 			roots := x509.NewCertPool()
 			roots.AppendCertsFromPEM(c.root)
+
 			cert, _ := ParseCertificate(c.leaf)
 			if _, err := cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: c.at}); (err == nil) != c.valid {
 				t.Errorf("crypto/x509: %v", err)
 			}
+
 			clients.Program(t, "openssl", "openssl")
+
 			dir := t.TempDir()
 			for file, text := range map[string][]byte{"ca.crt": c.root, "tls.crt": c.leaf} {
 				if err := os.WriteFile(filepath.Join(dir, file), text, 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			verify := exec.CommandContext(t.Context(), "openssl", "verify", "-x509_strict", "-attime",
 				strconv.FormatInt(c.at.Unix(), 10), "-CAfile", "ca.crt", "tls.crt")
 			verify.Dir = dir
@@ -74,6 +84,7 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 
 func TestAnAuthorityOfAUserIsNotExtended(t *testing.T) {
 	t.Parallel()
+
 	a := &Authority{cert: &x509.Certificate{NotAfter: time.Unix(1, 0)}}
 	a.cert.Subject.CommonName = "company"
 	if a.NeedsExtension(time.Unix(0, 0)) {

@@ -26,19 +26,25 @@ func (m *memo[V]) of(a, b []byte, compute func() (V, error)) (V, error) {
 	m.mu.Lock()
 	v, known := m.results[key]
 	m.mu.Unlock()
+
 	if known {
 		return v, nil
 	}
+
 	v, err := compute()
 	if err != nil {
 		return v, err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.results == nil || len(m.results) >= m.most {
 		m.results = map[[2][sha256.Size]byte]V{}
 	}
+
 	m.results[key] = v
+
 	return v, nil
 }
 
@@ -47,5 +53,6 @@ func SignedBy(cert, authority *x509.Certificate) bool {
 	_, err := knownSignatures.of(cert.Raw, authority.Raw, func() (struct{}, error) {
 		return struct{}{}, cert.CheckSignatureFrom(authority)
 	})
+
 	return err == nil
 }

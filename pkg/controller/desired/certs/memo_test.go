@@ -7,6 +7,7 @@ import (
 
 func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 	t.Parallel()
+
 	m := memo[string]{most: 3}
 	for i, step := range []struct {
 		a, b     string
@@ -25,9 +26,11 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 		computed := false
 		got, err := m.of([]byte(step.a), []byte(step.b), func() (string, error) {
 			computed = true
+
 			if step.a == "fails" {
 				return "", errors.New("no")
 			}
+
 			return step.a + "/" + step.b, nil
 		})
 		if computed != step.computes ||

@@ -33,24 +33,30 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 	if err != nil {
 		return nil, err
 	}
+
 	if _, ok := pair.PrivateKey.(*rsa.PrivateKey); !ok {
 		return nil, errors.New("the key is not an RSA key, which SQL Server needs")
 	}
+
 	leaf := all[0]
 	if err := checkLifetime(leaf); err != nil {
 		return nil, err
 	}
+
 	if _, err := verify(leaf, slices.Concat(all[1:], above), now); err != nil {
 		return nil, err
 	}
+
 	if missing := missingNames(leaf, names); len(missing) > 0 {
 		return nil, fmt.Errorf("the certificate lacks the names %s. A wildcard can cover several",
 			strings.Join(missing, ", "))
 	}
+
 	der, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
 	if err != nil {
 		return nil, fmt.Errorf("encode the key: %w", err)
 	}
+
 	own := &Own{
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leaf.Raw}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
@@ -59,10 +65,12 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 	for _, c := range slices.Concat(all, above) {
 		bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 	}
+
 	own.Anchors = Without(bundle, own.Cert)
 	if len(own.Anchors) == 0 {
 		own.Anchors = own.Cert // the certificate is self-signed
 	}
+
 	return own, nil
 }
 
@@ -72,6 +80,7 @@ func checkLifetime(cert *x509.Certificate) error {
 			"restarts. Use one that is valid for at least %s",
 			humanize.Age(life), humanize.Age(OwnValidity))
 	}
+
 	return nil
 }
 
@@ -85,15 +94,18 @@ func verify(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([
 			o.Intermediates.AddCert(c)
 		}
 	}
+
 	chains, err := leaf.Verify(o)
 	var unknown x509.UnknownAuthorityError
 	if errors.As(err, &unknown) {
 		return nil, fmt.Errorf("a certificate between %q and its root is missing. "+
 			"Add the intermediate certificates to tls.crt and the root to ca.crt", leaf.Subject.CommonName)
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("the certificate is not valid: %w", err)
 	}
+
 	return chains[0], nil
 }
 

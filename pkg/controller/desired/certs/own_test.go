@@ -22,13 +22,16 @@ type company struct {
 
 func newCompany(t *testing.T) company {
 	t.Helper()
+
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := company{t: t, key: key}
 	c.root = c.sign("root", nil, 3650*day, true)
 	c.intermediate = c.sign("intermediate", c.root, 3000*day, true)
+
 	return c
 }
 
@@ -41,6 +44,7 @@ func (c company) sign(
 	names ...string,
 ) *x509.Certificate {
 	c.t.Helper()
+
 	template := &x509.Certificate{
 		SerialNumber:          big.NewInt(int64(len(name))),
 		Subject:               pkix.Name{CommonName: name},
@@ -53,14 +57,17 @@ func (c company) sign(
 	if parent == nil {
 		parent = template
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, c.key.Public(), c.key)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
 		c.t.Fatal(err)
 	}
+
 	return cert
 }
 
@@ -69,6 +76,7 @@ func text(certs ...*x509.Certificate) []byte {
 	for _, c := range certs {
 		b = append(b, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 	}
+
 	return b
 }
 
@@ -76,15 +84,18 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	key := pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(c.key)})
+
 	_, otherKey, err := NewAuthority("other", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a := authority(t)
 	ecCert, ecKey, err := a.Issue(Leaf{CommonName: "ec", Server: true, Validity: ServerValidity}, start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	names := []string{"shop-0.shop.sales.svc", "shop-rw.sales.svc", "sql.example.com"}
 	good := c.sign("shop", c.intermediate, 90*day, false, "*.shop.sales.svc", "shop-rw.sales.svc", "sql.example.com")
 	for name, x := range map[string]struct {
@@ -154,28 +165,35 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 		if name == "expired" {
 			now = start.Add(60 * day)
 		}
+
 		own, err := ReadOwn(x.chain, x.key, x.roots, names, now)
 		if x.want != "" {
 			if err == nil || !strings.Contains(err.Error(), x.want) {
 				t.Errorf("%s: %v, want %q", name, err, x.want)
 			}
+
 			continue
 		}
+
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
+
 		if _, err := ParseAuthority(own.Cert, own.Key); err != nil && !strings.Contains(err.Error(), "not a CA") {
 			t.Errorf("%s: certificate and key do not fit: %v", name, err)
 		}
+
 		roots := x509.NewCertPool()
 		if !roots.AppendCertsFromPEM(own.Anchors) {
 			t.Errorf("%s: no anchors", name)
 		}
+
 		leaf, err := ParseCertificate(own.Cert)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		// Clients see the leaf alone.
 		if _, err := leaf.Verify(x509.VerifyOptions{
 			Roots:       roots,
@@ -184,6 +202,7 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 		}); err != nil {
 			t.Errorf("%s: clients cannot verify it: %v", name, err)
 		}
+
 		if bytes.Count(own.Cert, []byte("BEGIN")) != 1 {
 			t.Errorf("%s: more than the certificate itself", name)
 		}

@@ -17,15 +17,18 @@ func TrustStore(bundle []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	entries := make([]pkcs12.TrustStoreEntry, len(all))
 	for i, c := range all {
 		// Java needs a unique alias for each entry, and two authorities of one group have the same subject.
 		entries[i] = pkcs12.TrustStoreEntry{Cert: c, FriendlyName: fmt.Sprintf("ca-%x", c.SerialNumber)}
 	}
+
 	store, err := pkcs12.Passwordless.EncodeTrustStoreEntries(entries, "")
 	if err != nil {
 		return nil, fmt.Errorf("write the trust store: %w", err)
 	}
+
 	return store, nil
 }
 
@@ -37,22 +40,28 @@ func ParseBundle(text []byte) ([]*x509.Certificate, error) {
 		if block == nil {
 			return nil, fmt.Errorf("certificate %d is not PEM", len(all)+1)
 		}
+
 		rest = after
+
 		if block.Type != "CERTIFICATE" {
 			continue
 		}
+
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
 			return nil, fmt.Errorf("read certificate %d: %w", len(all)+1, err)
 		}
+
 		all = append(all, c)
 	}
+
 	return all, nil
 }
 
 // Without returns the certificates of bundle that are not in other, without duplicates. It drops what it cannot parse.
 func Without(bundle, other []byte) []byte {
 	all, _ := ParseBundle(bundle)
+
 	known, _ := ParseBundle(other)
 	var rest []byte
 	for _, c := range all {
@@ -61,5 +70,6 @@ func Without(bundle, other []byte) []byte {
 			rest = append(rest, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 		}
 	}
+
 	return rest
 }

@@ -17,42 +17,52 @@ import (
 
 func TestTrustStoresHoldTheAuthorities(t *testing.T) {
 	t.Parallel()
+
 	first, _, err := NewAuthority("kubectl-mssql sales/shop", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	next, _, err := NewAuthority("kubectl-mssql sales/shop", start)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	bundle := append(bytes.Clone(first), next...)
+
 	store, err := TrustStore(bundle)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if again, err := TrustStore(bundle); err != nil || !bytes.Equal(again, store) {
 		t.Errorf("the same authorities give another file: %v", err)
 	}
+
 	want, err := ParseBundle(bundle)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := pkcs12.DecodeTrustStore(store, "")
 	if err != nil || len(got) != 2 || !got[0].Equal(want[0]) || !got[1].Equal(want[1]) {
 		t.Fatalf("%d certificates, %v", len(got), err)
 	}
+
 	// Java is the reader that counts.
 	keytool := clients.Optional(t, "keytool", "default-jre-headless")
 	file := filepath.Join(t.TempDir(), "truststore.p12")
 	if err := os.WriteFile(file, store, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	out, err := exec.CommandContext(
 		t.Context(), keytool, "-J-Duser.language=en", "-list", "-keystore", file, "-storetype", "PKCS12",
 	).CombinedOutput()
 	if err != nil || strings.Count(string(out), "trustedCertEntry") != 2 {
 		t.Errorf("%v\n%s", err, out)
 	}
+
 	for _, c := range want {
 		sum := strings.ToUpper(strings.ReplaceAll(fmt.Sprintf("% x", sha256.Sum256(c.Raw)), " ", ":"))
 		if !strings.Contains(string(out), sum) {
@@ -63,6 +73,7 @@ func TestTrustStoresHoldTheAuthorities(t *testing.T) {
 
 func TestABundleThatIsNoPEMIsRefused(t *testing.T) {
 	t.Parallel()
+
 	if _, err := TrustStore([]byte("nothing")); err == nil {
 		t.Error("accepted")
 	}

@@ -35,7 +35,9 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 	if err != nil {
 		return nil, err
 	}
+
 	cert := all[0]
+
 	var signer crypto.Signer
 	switch k := pair.PrivateKey.(type) {
 	case *rsa.PrivateKey:
@@ -47,6 +49,7 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 			"the key is neither RSA nor ECDSA, so clients of SQL Server cannot verify its signatures",
 		)
 	}
+
 	switch {
 	case !cert.IsCA || (cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0):
 		return nil, errors.New("the certificate is not that of a CA. With cert-manager, set isCA: true; " +
@@ -55,18 +58,22 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 		return nil, fmt.Errorf("the certificate expired on %s. Put a renewed one into the Secret",
 			humanize.RFC3339(cert.NotAfter))
 	}
+
 	if err := checkLifetime(cert); err != nil {
 		return nil, err
 	}
+
 	verified, err := verify(cert, slices.Concat(all[1:], above), now)
 	if err != nil {
 		return nil, err
 	}
+
 	for below, c := range verified {
 		if (c.MaxPathLen > 0 || c.MaxPathLenZero) && below > c.MaxPathLen {
 			return nil, fmt.Errorf("the path length of %q allows no further CA below it", c.Subject.CommonName)
 		}
 	}
+
 	return &UsersAuthority{
 		Authority: &Authority{cert: cert, key: signer, unit: []string{issuedUnit}},
 		chain:     verified,
@@ -78,9 +85,11 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 	if chain, err = textfile.SecretPEM(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt %w", err)
 	}
+
 	if key, err = textfile.SecretPEM(key); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.key %w", err)
 	}
+
 	if roots, err = textfile.SecretPEM(roots); err != nil {
 		return nil, nil, pair, fmt.Errorf("ca.crt %w", err)
 	}
@@ -88,9 +97,11 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 	if all, err = ParseBundle(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt: %w", err)
 	}
+
 	if len(all) == 0 {
 		return nil, nil, pair, errors.New("tls.crt has no certificate")
 	}
+
 	if above, err = ParseBundle(roots); err != nil {
 		return nil, nil, pair, fmt.Errorf("ca.crt: %w", err)
 	}
@@ -99,6 +110,7 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 	if err != nil && encryptedKey.Match(key) {
 		return nil, nil, pair, errors.New("tls.key is protected by a password. Remove that: openssl pkey -in FILE")
 	}
+
 	if err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.key does not fit tls.crt: %w", err)
 	}
@@ -116,6 +128,7 @@ func (a *UsersAuthority) Anchors() []byte {
 	for _, c := range a.chain {
 		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 	}
+
 	return text
 }
 
@@ -131,6 +144,7 @@ func (a *UsersAuthority) Permits(name string) bool {
 		domain = strings.ToLower(domain)
 		return domain == "" || name == domain || strings.HasSuffix(name, "."+strings.TrimPrefix(domain, "."))
 	}
+
 	return !slices.ContainsFunc(a.chain, func(c *x509.Certificate) bool {
 		return (len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)) ||
 			slices.ContainsFunc(c.ExcludedDNSDomains, within)

@@ -13,10 +13,12 @@ import (
 
 func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 	t.Parallel()
+
 	rsaKey, err := NewRSAKey(2048)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	root := authorities.New(t, "root", nil, nil, func(c *x509.Certificate) {
 		c.NotAfter = c.NotAfter.AddDate(0, -1, 0)
 	})
@@ -27,10 +29,12 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		data[key] = value
 		return data
 	}
+
 	ec, err := x509.MarshalECPrivateKey(root.Key.(*ecdsa.PrivateKey))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	last := authorities.New(t, "last", nil, nil, func(c *x509.Certificate) { c.MaxPathLenZero = true })
 	for name, c := range map[string]struct {
 		data map[string][]byte
@@ -75,9 +79,11 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		if (err != nil) != (c.says != "") || (err != nil && !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		if err != nil {
 			continue
 		}
+
 		text, _, err := a.Issue(Leaf{
 			CommonName: "demo",
 			DNSNames:   []string{"demo"},
@@ -87,6 +93,7 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		leaf, _ := ParseCertificate(text)
 		anchors, _ := ParseBundle(a.Anchors())
 		if _, err := verify(leaf, anchors, time.Now()); err != nil ||
@@ -102,6 +109,7 @@ func TestUsersAuthority_KeepsToNameConstraints(t *testing.T) {
 	root := authorities.New(t, "root", nil, nil, func(c *x509.Certificate) {
 		c.PermittedDNSDomains = []string{"svc", ".example.com"}
 	})
+
 	data := authorities.New(t, "sql", root, nil, func(c *x509.Certificate) {
 		c.ExcludedDNSDomains = []string{"hr.svc"}
 	}).Data(t)
@@ -109,6 +117,7 @@ func TestUsersAuthority_KeepsToNameConstraints(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, want := range map[string]bool{
 		"a.prod.svc":    true,
 		"a.example.com": true,

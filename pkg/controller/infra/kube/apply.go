@@ -30,11 +30,13 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 	if err != nil {
 		return false, err
 	}
+
 	what := fmt.Sprintf("%s %s", want.GetKind(), want.GetName())
 	live, err := s.live(obj)
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", what, err)
 	}
+
 	err = s.Read(ctx, client.ObjectKeyFromObject(obj), live)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -44,22 +46,27 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 		if err := sameOwner(obj, live); err != nil {
 			return false, fmt.Errorf("%s: %w", what, err)
 		}
+
 		if s.atRest(want, live) {
 			return false, nil
 		}
 	}
+
 	result := want.DeepCopy()
+
 	err = s.Apply(
 		ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(FieldManager), client.ForceOwnership,
 	)
 	if err != nil {
 		return false, fmt.Errorf("apply %s: %w", what, err)
 	}
+
 	if covers(want, result) {
 		s.settled.Delete(result.GetUID())
 	} else {
 		s.settled.Store(result.GetUID(), result.GetResourceVersion())
 	}
+
 	return true, nil
 }
 
@@ -68,10 +75,12 @@ func (s *Client) live(obj client.Object) (client.Object, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	live, ok := o.(client.Object)
 	if !ok {
 		return nil, fmt.Errorf("%T is not an object", o)
 	}
+
 	return live, nil
 }
 
@@ -83,18 +92,22 @@ func sameOwner(want, live client.Object) error {
 	if wanted == nil {
 		return nil
 	}
+
 	have := metav1.GetControllerOf(live)
 	if have != nil && have.UID == wanted.UID {
 		return nil
 	}
+
 	if have != nil {
 		return fmt.Errorf("%w by an object of %s %s", errNameTaken, have.Kind, have.Name)
 	}
+
 	l := live.GetLabels()
 	if l[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
 		l[v1alpha1.LabelInstance] == want.GetLabels()[v1alpha1.LabelInstance] {
 		return nil
 	}
+
 	return fmt.Errorf("%w by an object that the operator did not create", errNameTaken)
 }
 
@@ -106,9 +119,11 @@ func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) boo
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
 		return false
 	}
+
 	if version, ok := s.settled.Load(live.GetUID()); ok && version == live.GetResourceVersion() {
 		return true
 	}
+
 	return covers(want, live)
 }
 
@@ -118,12 +133,14 @@ func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 	if err != nil {
 		return false
 	}
+
 	for name, value := range want.Object {
 		// A client does not always fill in kind and version.
 		if name != "apiVersion" && name != "kind" && !subset(value, have[name]) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -140,11 +157,13 @@ func subset(want, have any) bool {
 				return false
 			}
 		}
+
 		return true
 	case []any:
 		h, _ := have.([]any)
 		return slices.EqualFunc(w, h, subset)
 	}
+
 	return want == have
 }
 
@@ -156,6 +175,7 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 		equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
 		return
 	}
+
 	var err error
 	if !sc.Paused {
 		if err = s.Patch(
@@ -166,10 +186,13 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 		); err == nil {
 			return
 		}
+
 		sc.Requeue(scope.AfterWrite)
 	}
+
 	after.SetLabels(before.GetLabels())
 	after.SetAnnotations(before.GetAnnotations())
+
 	if err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonControllerError,
@@ -191,12 +214,14 @@ func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.
 	if !errors.Is(err, errNameTaken) {
 		return err
 	}
+
 	sc.Fatal = sc.Fatal || needed
 	sc.AddProblem(scope.Problem{
 		Reason:  v1alpha1.ReasonNameTaken,
 		Message: err.Error() + ". Delete that object, or choose another name",
 	})
 	sc.Requeue(scope.InputRecheck)
+
 	return nil
 }
 
@@ -206,6 +231,7 @@ func (s *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, err
 	if errors.Is(err, errNameTaken) {
 		return false, nil
 	}
+
 	return true, err
 }
 

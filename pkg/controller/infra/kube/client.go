@@ -53,6 +53,7 @@ func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Obje
 	if apierrors.IsNotFound(err) {
 		return s.Live.Get(ctx, key, obj)
 	}
+
 	return err
 }
 
@@ -62,10 +63,12 @@ func (w endsWatcher) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("watch pods: %w", err)
 	}
+
 	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{DeleteFunc: func(o any) {
 		if gone, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 			o = gone.Obj
 		}
+
 		if pod, ok := o.(*corev1.Pod); ok {
 			w.ends.Vanished(pod)
 		}
@@ -73,7 +76,9 @@ func (w endsWatcher) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("watch pods: %w", err)
 	}
+
 	<-ctx.Done()
+
 	return informer.RemoveEventHandler(registration)
 }
 
@@ -92,6 +97,7 @@ func IgnoreCanceled(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled) {
 		return nil
 	}
+
 	return err
 }
 
@@ -103,14 +109,18 @@ func (s *Client) Register(mgr ctrl.Manager) error {
 	); err != nil {
 		return fmt.Errorf("index the pods by node: %w", err)
 	}
+
 	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
 		return err
 	}
+
 	read, err := PublishedSchema(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
 		return err
 	}
+
 	s.definitions = newDefinitions(read)
+
 	return mgr.Add(s.definitions)
 }
 
@@ -126,10 +136,12 @@ func (s *Client) RecordPod(ctx context.Context, claim *corev1.PersistentVolumeCl
 	if err := workload.SetLastPod(claim, l); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
+
 	// The patch is conditional on the resourceVersion, so that a stale read never overwrites a newer record.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := s.Patch(ctx, claim, patch, client.FieldOwner(FieldManager)); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
+
 	return nil
 }

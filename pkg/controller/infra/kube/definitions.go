@@ -50,6 +50,7 @@ func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context
 	if err != nil {
 		return nil, fmt.Errorf("create a client for the published schema: %w", err)
 	}
+
 	return func(ctx context.Context) ([]byte, error) {
 		return d.RESTClient().Get().AbsPath(
 			"/openapi/v3/apis", v1alpha1.GroupVersion.Group, v1alpha1.GroupVersion.Version,
@@ -72,15 +73,18 @@ func (d *definitions) look(ctx context.Context) {
 	defer d.once.Do(func() { close(d.looked) })
 	ctx, cancel := context.WithTimeout(ctx, definitionsPatience)
 	defer cancel()
+
 	text, err := d.read(ctx)
 	var missing map[string][]string
 	if err == nil {
 		missing, err = MissingByKind(text)
 	}
+
 	if err != nil {
 		ctrl.LoggerFrom(ctx).V(1).Info("cannot compare the CRDs with this version", "error", err.Error())
 		return
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.missing = missing
@@ -97,10 +101,12 @@ func MissingByKind(text []byte) (map[string][]string, error) {
 	if err := json.Unmarshal(text, &doc); err != nil {
 		return nil, fmt.Errorf("read the published schema: %w", err)
 	}
+
 	crds, err := manifests.CRDs()
 	if err != nil {
 		return nil, err
 	}
+
 	out := map[string][]string{}
 	for _, crd := range crds {
 		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
@@ -110,6 +116,7 @@ func MissingByKind(text []byte) (map[string][]string, error) {
 			}
 		}
 	}
+
 	return out, nil
 }
 
@@ -118,13 +125,16 @@ func (d *definitions) missingFields(ctx context.Context, kind string) (fields []
 	if d == nil {
 		return nil, false
 	}
+
 	select {
 	case <-d.looked:
 	case <-ctx.Done():
 		return nil, false
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	fields, known = d.missing[kind]
+
 	return fields, known
 }

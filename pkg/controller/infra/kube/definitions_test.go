@@ -21,23 +21,29 @@ const groupKind = "SQLServerAvailabilityGroup"
 // published is what an API server says whose definitions lack one field.
 func published(t *testing.T, without ...string) []byte {
 	t.Helper()
+
 	crds, err := manifests.CRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	schemas := map[string]any{}
 	for _, crd := range crds {
 		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
+
 		schema := manifests.SchemaOf(crd, "v1alpha1")
 		if len(without) > 0 {
 			unstructured.RemoveNestedField(schema, without...)
 		}
+
 		schemas["io.kubectl-mssql.v1alpha1."+kind] = schema
 	}
+
 	text, err := json.Marshal(map[string]any{"components": map[string]any{"schemas": schemas}})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return text
 }
 
@@ -54,23 +60,29 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 		f.Scope.MissingFields, f.Scope.DefinitionKnown = d.missingFields(t.Context(), groupKind)
 		next := g.Status.DeepCopy()
 		f.Fill(next)
+
 		g.Status = *next
 		for i, c := range f.Group.Status.Conditions {
 			if c.Type == v1alpha1.ConditionDefinitionOutdated {
 				return &f.Group.Status.Conditions[i]
 			}
 		}
+
 		return nil
 	}
 	failure = errors.New("forbidden")
+
 	if c := now(); c != nil {
 		t.Errorf("nothing could be read, and yet: %+v", c)
 	}
+
 	text = published(t)
 	failure = nil
+
 	if c := now(); c != nil {
 		t.Errorf("a resource whose definition is as new as the operator got a condition: %+v", c)
 	}
+
 	text = published(t, "properties", "status", "properties", "conditions")
 	c := now()
 	if c == nil ||
@@ -79,12 +91,16 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 		!strings.Contains(c.Message, "status.conditions") {
 		t.Fatalf("the older definition is not told: %+v", c)
 	}
+
 	failure = errors.New("forbidden")
+
 	if c := now(); c == nil || c.Status != metav1.ConditionTrue {
 		t.Errorf("a reading that failed has changed what is known: %+v", c)
 	}
+
 	text = published(t)
 	failure = nil
+
 	if c := now(); c == nil || c.Status != metav1.ConditionFalse {
 		t.Errorf("the new definition is not told: %+v", c)
 	}

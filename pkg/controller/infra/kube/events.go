@@ -20,6 +20,7 @@ func (s *Client) Event(obj client.Object, kind, reason, action, format string, a
 func distinct(action, note string) string {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(note))
+
 	return fmt.Sprintf("%s-%08x", action, h.Sum32())
 }
 

@@ -40,22 +40,27 @@ func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 	sink := eventSink{make(chan string, 20)}
 	broadcaster := recording.NewBroadcaster(sink)
 	defer broadcaster.Shutdown()
+
 	if err := broadcaster.StartRecordingToSinkWithContext(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
+
 	s := &Client{Recorder: broadcaster.NewRecorder(scheme, "test")}
 
 	condition := func(status metav1.ConditionStatus) (out []metav1.Condition) {
 		for _, c := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverReady} {
 			out = append(out, metav1.Condition{Type: c, Status: status, Reason: v1alpha1.ReasonAsExpected})
 		}
+
 		return out
 	}
 	s.Events(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
+
 	want := []string{"Available is True: ", "FailoverReady is True: "}
 	for _, replica := range g.ReplicaNames() {
 		s.Event(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)

@@ -32,6 +32,7 @@ func nodeHealth() predicate.Predicate {
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			before, ok1 := e.ObjectOld.(*corev1.Node)
 			after, ok2 := e.ObjectNew.(*corev1.Node)
+
 			return !ok1 ||
 				!ok2 ||
 				workload.ViewNode(before) != workload.ViewNode(after) ||

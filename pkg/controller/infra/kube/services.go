@@ -17,6 +17,7 @@ func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]s
 	}); err != nil {
 		return nil, err
 	}
+
 	var pods []string
 	for _, slice := range list.Items {
 		for _, e := range slice.Endpoints {
@@ -25,6 +26,7 @@ func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]s
 			}
 		}
 	}
+
 	return pods, nil
 }
 
@@ -32,5 +34,6 @@ func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]s
 func (s *Client) ReadService(ctx context.Context, namespace, name string) (*corev1.Service, error) {
 	service := &corev1.Service{}
 	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, service)
+
 	return service, err
 }

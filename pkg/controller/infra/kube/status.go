@@ -24,15 +24,19 @@ func (s *Client) PatchStatus(
 		fresh.GetUID() != cached.GetUID() {
 		return client.IgnoreNotFound(err)
 	}
+
 	next := server.Of(fresh).Copy()
 	if fill(next); equality.Semantic.DeepEqual(fresh, next.Object()) {
 		return nil
 	}
+
 	if err := s.Status().Patch(
 		ctx, next.Object(), client.MergeFrom(fresh), client.FieldOwner(FieldManager),
 	); err != nil {
 		return client.IgnoreNotFound(fmt.Errorf("write the status: %w", err))
 	}
+
 	s.Events(next.Object(), changes(next))
+
 	return nil
 }

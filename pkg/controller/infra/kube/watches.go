@@ -47,6 +47,7 @@ func (h podHandler) Delete(
 	if pod, ok := e.Object.(*corev1.Pod); ok {
 		h.ends.Vanished(pod)
 	}
+
 	h.EventHandler.Delete(ctx, e, q)
 }
 
@@ -65,6 +66,7 @@ func controllerOptions() controller.Options {
 // caller adds its own and completes it.
 func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
 	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), kind, handler.OnlyControllerOwner())
+
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		For(kind, builder.WithPredicates(specOrAnnotations())).
@@ -92,6 +94,7 @@ func byLabels(component string) handler.MapFunc {
 		if l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy || l[v1alpha1.LabelComponent] != component {
 			return nil
 		}
+
 		return []reconcile.Request{{
 			NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: l[v1alpha1.LabelInstance]},
 		}}
@@ -105,6 +108,7 @@ func nodeName(o client.Object) []string {
 	if pod, ok := o.(*corev1.Pod); ok {
 		return []string{pod.Spec.NodeName}
 	}
+
 	return nil
 }
 
@@ -121,16 +125,19 @@ func (s *Client) onNode(component string) handler.MapFunc {
 			ctrl.LoggerFrom(ctx).Error(err, "list the pods of a node", "node", o.GetName())
 			return nil
 		}
+
 		seen := map[types.NamespacedName]bool{}
 		var out []reconcile.Request
 		for i := range pods.Items {
 			p := &pods.Items[i]
+
 			key := types.NamespacedName{Namespace: p.Namespace, Name: p.Labels[v1alpha1.LabelInstance]}
 			if !seen[key] {
 				seen[key] = true
 				out = append(out, reconcile.Request{NamespacedName: key})
 			}
 		}
+
 		return out
 	}
 }

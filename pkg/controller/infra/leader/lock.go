@@ -53,6 +53,7 @@ type Lock struct {
 func NewLock(stored resourcelock.Interface, clk clock.WithDelayedExecution, log logr.Logger) *Lock {
 	l := &Lock{Interface: stored, clock: clk, log: log}
 	l.alive, l.lose = context.WithCancel(context.Background())
+
 	return l
 }
 
@@ -61,9 +62,11 @@ func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionReco
 	l.limited(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if err == nil && l.term != nil && record.HolderIdentity != l.Identity() {
 		l.lose()
 	}
+
 	return record, raw, err
 }
 
@@ -85,23 +88,28 @@ func (l *Lock) write(
 	if l.alive.Err() != nil {
 		return ErrTakenOver // client-go would release the other's lock when it stops
 	}
+
 	// Candidates go by the stored duration. client-go's own must be longer than GiveUpAfter.
 	r.LeaseDurationSeconds = min(r.LeaseDurationSeconds, int(Duration/time.Second))
 	sent := l.clock.Now()
 	r.RenewTime.Time = sent // client-go repeats a record, and candidates count only from one that differs
 	l.limited(ctx, &l.slowWrite, func(ctx context.Context) { err = send(ctx, r) })
+
 	if err == nil && r.HolderIdentity == l.Identity() {
 		l.holdUntil(sent.Add(heldFor))
 	}
+
 	return err
 }
 
 func (l *Lock) limited(ctx context.Context, slow *bool, request func(context.Context)) {
 	limit := shortLimit
 	began := l.clock.Now()
+
 	if *slow {
 		limit = longLimit
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	request(ctx)
@@ -111,9 +119,11 @@ func (l *Lock) limited(ctx context.Context, slow *bool, request func(context.Con
 func (l *Lock) holdUntil(until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.term == nil || !l.expiry.Stop() {
 		l.term, l.end = context.WithCancel(l.alive)
 	}
+
 	end := l.end
 	l.until = until
 	l.expiry = l.clock.AfterFunc(until.Sub(l.clock.Now()), func() {
@@ -126,9 +136,11 @@ func (l *Lock) holdUntil(until time.Time) {
 func (l *Lock) held() context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if !l.clock.Now().Before(l.until) || l.term.Err() != nil {
 		return nil
 	}
+
 	return l.term
 }
 

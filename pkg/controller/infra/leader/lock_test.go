@@ -32,6 +32,7 @@ func (s *stored) Update(ctx context.Context, r record) error {
 	case <-time.After(s.takes):
 		s.record = r
 	}
+
 	return ctx.Err()
 }
 
@@ -49,15 +50,18 @@ func withLock(t *testing.T, test func(t *testing.T, s *stored, l *Lock, renew fu
 func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
 		passes := 0
+
 		r := Only(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 			passes++
 			renew() // the first renewal's end must not cancel the pass
 			<-ctx.Done()
+
 			return reconcile.Result{}, ctx.Err()
 		}))
 		s.takes = 2 * time.Second
 		for term := 1; term <= 2; term++ {
 			renew()
+
 			sent := time.Now()
 			for range 2 { // canceled, then skipped
 				result, err := r.Reconcile(l.Context(), reconcile.Request{})
@@ -67,6 +71,7 @@ func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 				}
 			}
 		}
+
 		if s.record.LeaseDurationSeconds != 7 {
 			t.Errorf("other controllers wait for %d s", s.record.LeaseDurationSeconds)
 		}
@@ -96,15 +101,19 @@ func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
 func TestALeaderThatSeesAnotherHolderEndsAndLeavesItTheLock(t *testing.T) {
 	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
 		s.record.HolderIdentity = "earlier"
+
 		_, _, _ = l.Get(t.Context())
 		if err := renew(); err != nil {
 			t.Fatal(err)
 		}
+
 		s.record.HolderIdentity = "other"
+
 		_, _, _ = l.Get(t.Context())
 		if err := l.Start(t.Context()); !errors.Is(err, ErrTakenOver) || !InDoubt(l.Context()) {
 			t.Errorf("it goes on: %v", err)
 		}
+
 		if err := l.Update(t.Context(), record{}); err == nil || s.record.HolderIdentity != "other" {
 			t.Errorf("it has released the other's lock: %v", err)
 		}
@@ -116,6 +125,7 @@ func TestARepeatedRenewalStoresItsOwnTime(t *testing.T) {
 	withLock(t, func(t *testing.T, s *stored, _ *Lock, renew func() error) {
 		s.takes = 2 * time.Second
 		renew()
+
 		sent := time.Now()
 		if renew(); !s.record.RenewTime.Time.Equal(sent) {
 			t.Errorf("stored %s, sent at %s", s.record.RenewTime, sent)

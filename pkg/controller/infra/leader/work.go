@@ -27,12 +27,15 @@ func While(ctx context.Context) (context.Context, context.CancelFunc) {
 	if !ok {
 		return ctx, cancel
 	}
+
 	term := l.held()
 	if term == nil {
 		cancel()
 		return ctx, cancel
 	}
+
 	stop := context.AfterFunc(term, cancel)
+
 	return ctx, func() { stop(); cancel() }
 }
 
@@ -41,11 +44,13 @@ func Only(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		leading, cancel := While(ctx)
 		defer cancel()
+
 		if leading.Err() == nil {
 			if result, err := r.Reconcile(leading, req); leading.Err() == nil || ctx.Err() != nil {
 				return result, err
 			}
 		}
+
 		return reconcile.Result{RequeueAfter: RetryPeriod}, nil
 	})
 }

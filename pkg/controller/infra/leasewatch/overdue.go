@@ -35,6 +35,7 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 			return
 		case <-w.clock.After(pause):
 		}
+
 		var due []ag.Key
 		due, pause = w.overdue(w.alarm.Unattended())
 		if len(due) > 0 {
@@ -47,6 +48,7 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	now := w.clock.Now()
 	pause = longestPause
 	for key, limit := range limits {
@@ -54,6 +56,7 @@ func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause 
 		if l == nil {
 			continue
 		}
+
 		left := limit - now.Sub(l.changed)
 		pause = min(pause, left)
 		if left <= 0 && now.Sub(l.read) >= lookEvery {
@@ -62,6 +65,7 @@ func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause 
 			out = append(out, key)
 		}
 	}
+
 	return out, max(pause, shortestPause)
 }
 
@@ -82,16 +86,20 @@ func (w *Watcher) confirm(ctx context.Context, key ag.Key) error {
 			return nil
 		}
 	}
+
 	w.alarm.Wake(key, since)
+
 	return nil
 }
 
 func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if l := w.leases[key]; l != nil {
 		return w.clock.Since(l.changed)
 	}
+
 	return 0
 }
 
@@ -101,5 +109,6 @@ func (w *Watcher) onlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	l := w.leases[key]
+
 	return l != nil && state.SameButRenewed(l.overdue, now) && now.Renewals != l.overdue.Renewals
 }

@@ -27,11 +27,13 @@ func (l liveLease) Get(_ context.Context, _ client.ObjectKey, into client.Object
 	if err == nil {
 		*into.(*coordinationv1.Lease) = *lease
 	}
+
 	return err
 }
 
 func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 	t.Parallel()
+
 	const overdue = 3 * time.Second
 	for name, c := range map[string]struct {
 		resting bool
@@ -90,6 +92,7 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 						if !c.resting || len(wakes) > 0 {
 							return nil
 						}
+
 						return map[ag.Key]time.Duration{{Namespace: "ns", Name: "shop"}: overdue}
 					},
 					Live: liveLease{get: func() (*coordinationv1.Lease, error) {
@@ -107,6 +110,7 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 				defer cancel()
 				w.wakeOverdue(ctx)
+
 				if reads != c.reads || !slices.Equal(wakes, c.wakes) {
 					t.Errorf("%d reads and wakes after %v, want %d and %v", reads, wakes, c.reads, c.wakes)
 				}

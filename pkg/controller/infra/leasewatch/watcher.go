@@ -83,6 +83,7 @@ func (w *Watcher) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("watch Leases: %w", err)
 	}
+
 	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
 		AddFunc: func(o any) { w.saw(o) },
 		UpdateFunc: func(before, o any) {
@@ -95,8 +96,10 @@ func (w *Watcher) Start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("watch Leases: %w", err)
 	}
+
 	w.lookUntilElected(ctx)
 	w.wakeOverdue(ctx)
+
 	return informer.RemoveEventHandler(registration)
 }
 
@@ -104,6 +107,7 @@ func (w *Watcher) Start(ctx context.Context) error {
 func resync(before, after any) bool {
 	a, ok1 := before.(*coordinationv1.Lease)
 	b, ok2 := after.(*coordinationv1.Lease)
+
 	return ok1 && ok2 && a.ResourceVersion == b.ResourceVersion
 }
 
@@ -118,20 +122,25 @@ func (w *Watcher) saw(o any) {
 	if !ok {
 		return
 	}
+
 	key, ours := groupOf(l)
 	if !ours {
 		return
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	known := w.leases[key]
 	if known == nil {
 		known = &lease{}
 	}
+
 	a, why := known.decoder.Decode(l, "")
 	if why != "" {
 		return // an invalid record proves nothing
 	}
+
 	w.witness.Sighted(a)
 	known.last, known.changed = a, w.clock.Now()
 	w.leases[key] = known
@@ -141,14 +150,17 @@ func (w *Watcher) gone(o any) {
 	if last, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
 		o = last.Obj
 	}
+
 	l, ok := o.(*coordinationv1.Lease)
 	if !ok {
 		return
 	}
+
 	key, ours := groupOf(l)
 	if !ours {
 		return
 	}
+
 	w.mu.Lock()
 	delete(w.leases, key)
 	w.mu.Unlock()
@@ -162,12 +174,14 @@ func (w *Watcher) gone(o any) {
 func (w *Watcher) silent() []ag.Key {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	var out []ag.Key
 	for key, l := range w.leases {
 		if w.clock.Since(l.changed) >= unrenewed {
 			out = append(out, key)
 		}
 	}
+
 	return out
 }
 
@@ -180,6 +194,7 @@ func (w *Watcher) lookUntilElected(ctx context.Context) {
 			return
 		case <-w.clock.After(lookEvery):
 		}
+
 		readAll(ctx, w.silent(), w.witness.Look)
 	}
 }
@@ -194,6 +209,7 @@ func readAll(ctx context.Context, keys []ag.Key, read func(context.Context, ag.K
 			defer func() { <-slots }()
 			ctx, cancel := context.WithTimeout(ctx, lookLimit)
 			defer cancel()
+
 			if err := read(ctx, key); err != nil {
 				ctrl.LoggerFrom(ctx).
 					V(1).
@@ -201,5 +217,6 @@ func readAll(ctx context.Context, keys []ag.Key, read func(context.Context, ag.K
 			}
 		})
 	}
+
 	wait.Wait()
 }

@@ -32,6 +32,7 @@ func (f *fakeWitness) Look(_ context.Context, key ag.Key) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.looked = append(f.looked, key)
+
 	return nil
 }
 
@@ -44,11 +45,13 @@ func (f *fakeWitness) Forget(uid string) {
 func (f *fakeWitness) looks() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	return len(f.looked)
 }
 
 func groupLease(t *testing.T, group, uid string, renewed time.Time) *coordinationv1.Lease {
 	t.Helper()
+
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "ns",
 		Name:      v1alpha1.LeaseName(group),
@@ -58,9 +61,11 @@ func groupLease(t *testing.T, group, uid string, renewed time.Time) *coordinatio
 	if err := state.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := state.Renew(l, a.Holder, renewed); err != nil {
 		t.Fatal(err)
 	}
+
 	return l
 }
 
@@ -75,19 +80,23 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 	foreign := groupLease(t, "other", "u3", clk.Now())
 	foreign.Name = "other-leader"
 	w.saw(foreign)
+
 	if len(f.sighted) != 2 {
 		t.Fatalf("sighted %q, want the renewals of two groups", f.sighted)
 	}
+
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		w.lookUntilElected(t.Context())
 	}()
+
 	waitFor := func(what string, ok func() bool) {
 		t.Helper()
 		deadline := time.After(time.Minute)
 		tick := time.NewTicker(time.Millisecond)
 		defer tick.Stop()
+
 		for !ok() {
 			select {
 			case <-deadline:
@@ -101,15 +110,19 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 		w.saw(groupLease(t, "busy", "u2", clk.Now()))
 		clk.Step(lookEvery)
 	}
+
 	waitFor("three readings", func() bool { return f.looks() >= 3 })
+
 	for _, k := range f.looked {
 		if k.Name != "quiet" {
 			t.Errorf("%s was read, whose Lease is renewed", k.Name)
 		}
 	}
+
 	close(elected)
 	<-done
 	w.gone(groupLease(t, "quiet", "u1", clk.Now()))
+
 	if len(f.forgotten) != 1 || f.forgotten[0] != "u1" || len(w.silent()) > 1 {
 		t.Errorf("after its Lease has gone: forgotten %q, silent %v", f.forgotten, w.silent())
 	}

@@ -19,11 +19,13 @@ func (m *Metrics) ObserveCertificates(key types.NamespacedName, s *v1alpha1.Cert
 	if m == nil {
 		return
 	}
+
 	var all []series
 	if s != nil {
 		for _, e := range s.Expiries {
 			all = append(all, series{labels: []string{string(e.Kind), e.Name}, value: float64(e.Expires.Unix())})
 		}
 	}
+
 	m.expiries.show(key, all...)
 }

@@ -64,5 +64,6 @@ func (m *Metrics) CountGlance(bySQL bool) {
 	if bySQL {
 		by = "sql"
 	}
+
 	m.fleet.glances.WithLabelValues(by).Inc()
 }

@@ -47,6 +47,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	gauge := func(name, help string, labels []string) *prometheus.GaugeVec {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: prefix + name, Help: help}, labels)
 	}
+
 	m := &Metrics{
 		phase:   owned(gauge("group_phase", "1 for the current phase of the availability group.", with("phase"))),
 		primary: owned(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
@@ -106,6 +107,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			return nil, err
 		}
 	}
+
 	return m, nil
 }
 
@@ -126,31 +128,39 @@ func (m *Metrics) Observe(p Pass) {
 	ns := p.Group.Namespace
 	name := p.Group.Name
 	m.phase.show(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
+
 	if p.Status.PrimaryReplica == "" {
 		m.primary.show(p.Group)
 	} else {
 		m.primary.show(p.Group, series{labels: []string{p.Status.PrimaryReplica}, value: 1})
 	}
+
 	m.ready.WithLabelValues(ns, name).Set(float64(p.Ready))
 	m.safe.WithLabelValues(ns, name).Set(float64(p.SafeTargets))
+
 	blocked := 0.0
 	if meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionFailoverBlocked) {
 		blocked = 1
 	}
+
 	m.blocked.WithLabelValues(ns, name).Set(blocked)
 	m.condition.show(p.Group, known(p.Status.Conditions)...)
 	m.ObserveCertificates(p.Group, p.Status.Certificates)
 	m.ObserveIntegrity(p.Group, p.Status.Integrity)
 	m.pass.WithLabelValues(ns, name).Observe(p.Took.Seconds())
+
 	if p.Report == nil {
 		return
 	}
+
 	m.count(p.Group, p.Report.Memory.History)
+
 	for _, o := range p.Report.Outcomes {
 		result := "done"
 		if o.Err != nil {
 			result = "failed"
 		}
+
 		m.action.WithLabelValues(actionName(o.Action), result).Observe(o.Took.Seconds())
 	}
 }
@@ -167,6 +177,7 @@ func known(conditions []metav1.Condition) []series {
 		case metav1.ConditionUnknown:
 		}
 	}
+
 	return all
 }
 
@@ -176,6 +187,7 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 	if m == nil {
 		return
 	}
+
 	m.instance.show(key, known(conditions)...)
 }
 
@@ -184,19 +196,23 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	last, known := m.seen[key]
 	newest := last
 	for _, c := range history {
 		if c.CompletedAt.After(newest) {
 			newest = c.CompletedAt
 		}
+
 		if known && c.CompletedAt.After(last) {
 			m.failovers.WithLabelValues(key.Namespace, key.Name, c.Kind, c.Result).Inc()
 		}
 	}
+
 	if !known {
 		m.startCounters(key)
 	}
+
 	m.changed.show(key, newestChanges(history)...)
 	m.seen[key] = newest
 }
@@ -206,15 +222,19 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	if m == nil {
 		return
 	}
+
 	for _, v := range []*ownedGauge{m.phase, m.primary, m.condition, m.changed, m.unchecked} {
 		v.show(key)
 	}
+
 	m.failovers.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "group": key.Name})
+
 	for _, v := range []*prometheus.MetricVec{
 		m.ready.MetricVec, m.safe.MetricVec, m.blocked.MetricVec, m.pass.MetricVec,
 	} {
 		v.DeleteLabelValues(key.Namespace, key.Name)
 	}
+
 	m.ObserveCertificates(key, nil)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -247,5 +267,6 @@ func actionName(a ag.Action) string {
 	case ag.Seal:
 		return "seal"
 	}
+
 	return "setup"
 }

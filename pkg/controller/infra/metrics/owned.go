@@ -32,14 +32,17 @@ func (g *ownedGauge) show(owner types.NamespacedName, all ...series) {
 	labels := func(s series) []string { return append([]string{owner.Namespace, owner.Name}, s.labels...) }
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	for _, old := range g.shown[owner] {
 		if !slices.ContainsFunc(all, func(s series) bool { return slices.Equal(s.labels, old.labels) }) {
 			g.DeleteLabelValues(labels(old)...)
 		}
 	}
+
 	for _, s := range all {
 		g.WithLabelValues(labels(s)...).Set(s.value)
 	}
+
 	g.shown[owner] = all
 	if len(all) == 0 {
 		delete(g.shown, owner)

@@ -21,20 +21,24 @@ func (m *Metrics) ObserveRestoreTests(
 	if m == nil {
 		return
 	}
+
 	if s == nil {
 		s = &v1alpha1.RestoreTestStatus{}
 	}
+
 	ended := map[v1alpha1.RestoreTestOutcome]float64{}
 	for _, r := range []*v1alpha1.RestoreTestResult{s.LastSuccess, s.LastFailure, s.Last} {
 		if r != nil {
 			ended[r.Result] = float64(r.CompletedAt.Unix())
 		}
 	}
+
 	for _, result := range []v1alpha1.RestoreTestOutcome{
 		v1alpha1.RestoreTestSucceeded, v1alpha1.RestoreTestFailed, v1alpha1.RestoreTestSkipped,
 	} {
 		setOrDelete(m.tested, ended[result], key.Namespace, key.Name, kind, string(result))
 	}
+
 	setOrDelete(m.period, period.Seconds(), key.Namespace, key.Name, kind)
 }
 
@@ -44,13 +48,16 @@ func (m *Metrics) ObserveIntegrity(key types.NamespacedName, s *v1alpha1.Integri
 	if m == nil {
 		return
 	}
+
 	var all []series
 	for _, name := range cmp.Or(s, &v1alpha1.IntegrityStatus{}).Unchecked {
 		all = append(all, series{labels: []string{name}, value: 1})
 	}
+
 	if s != nil && s.Unknown {
 		all = append(all, series{labels: []string{""}, value: 1})
 	}
+
 	m.unchecked.show(key, all...)
 }
 
@@ -59,5 +66,6 @@ func setOrDelete(gauge *prometheus.GaugeVec, value float64, labels ...string) {
 		gauge.DeleteLabelValues(labels...)
 		return
 	}
+
 	gauge.WithLabelValues(labels...).Set(value)
 }

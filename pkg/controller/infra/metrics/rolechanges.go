@@ -26,5 +26,6 @@ func newestChanges(history []ag.RoleChange) []series {
 			all = append(all, series{labels: labels, value: float64(c.CompletedAt.Unix())})
 		}
 	}
+
 	return all
 }

@@ -42,6 +42,7 @@ func (w Watch) Served(ctx context.Context) []string {
 				"namespace", name)
 		}
 	}
+
 	return served
 }
 
@@ -52,19 +53,23 @@ var errNoRights = errors.New("the operator may not list availability groups ther
 // what it allows a moment later.
 func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
+
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
 		now := w.look(ctx, served)
 		for _, name := range w.Names {
 			if slices.Contains(now, name) {
 				continue
 			}
+
 			if err := w.release(ctx, name); err != nil && ctx.Err() == nil {
 				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
 					"namespace", name)
 			}
 		}
+
 		before := differed
 		differed = !slices.Equal(now, served)
+
 		return before && differed, nil
 	}) == nil
 }
@@ -87,6 +92,7 @@ func (w Watch) release(ctx context.Context, name string) error {
 		namespace.DeletionTimestamp == nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	return errors.Join(
 		w.releaseKind(ctx, name, "SQLServerDatabase", v1alpha1.FinalizerDatabase),
 		w.releaseKind(ctx, name, "SQLServerLogin", v1alpha1.FinalizerLogin),
@@ -98,25 +104,30 @@ func (w Watch) releaseKind(ctx context.Context, namespace, kind, finalizer strin
 	if err := w.Client.List(ctx, all, client.InNamespace(namespace)); err != nil {
 		return fmt.Errorf("list the objects of kind %s: %w", kind, err)
 	}
+
 	var errs []error
 	for i := range all.Items {
 		o := &all.Items[i]
 		o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+
 		before := o.DeepCopy()
 		if o.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(o, finalizer) {
 			continue
 		}
+
 		// Another operator process may have done this already.
 		err := w.Client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 		if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 			errs = append(errs, fmt.Errorf("%s %s: %w", kind, o.Name, err))
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
 func list(kind string) *metav1.PartialObjectMetadataList {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
+
 	return l
 }

@@ -26,26 +26,34 @@ func (p *Pacer) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	if p == nil {
 		return false
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if r == nil || !failsOver(r) {
 		delete(p.outages, key)
 		return false
 	}
+
 	if p.outages == nil {
 		p.outages = map[ag.Key]*outage{}
 	}
+
 	if p.outages[key] == nil {
 		p.outages[key] = &outage{since: now}
 	}
+
 	o := p.outages[key]
 	op := r.Authority.Operation
+
 	promoting := op != nil && op.Phase == ag.PhasePromoting
 	if len(p.outages) > atOnce && now.Sub(o.since) < longestDeferral && (o.reported || !promoting) {
 		return true
 	}
+
 	o.since = now
 	o.reported = o.reported || promoting
+
 	return false
 }
 
@@ -53,8 +61,10 @@ func failsOver(r *agops.Report) bool {
 	if op := r.Authority.Operation; op != nil {
 		return op.Kind == ag.OperationFailover && len(r.Decision.Blocks) == 0
 	}
+
 	// A silent primary is replaced only after a long wait, so deferring that news gains nothing.
 	primary := r.Snapshot.Find(r.Authority.Holder.Replica)
+
 	return r.Memory.PrimaryFailure != nil &&
 		len(r.Decision.Blocks) == 0 &&
 		(primary == nil || primary.Local.Reach != ag.ReachTimeout)

@@ -19,6 +19,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 	}
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
 	fencing := in(ag.OperationFailover, ag.PhaseFencing)
+
 	promoting := in(ag.OperationFailover, ag.PhasePromoting)
 	type pass struct {
 		at       time.Duration
@@ -84,6 +85,7 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		for i := range c.others {
 			p.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, began)
 		}
+
 		for i, x := range c.passes {
 			if got := p.Defers(ag.Key{Name: "shop"}, x.report, began.Add(x.at)); got != x.deferred {
 				t.Errorf("%s, pass %d: deferred is %t, want %t", name, i, got, x.deferred)
@@ -94,13 +96,16 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 
 func TestDefers_CountsOnlyFailoversInProgress(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
 	for i := range atOnce + 1 {
 		w.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, time.Now())
 	}
+
 	w.Forget(ag.Key{Name: "0"})
 	w.Defers(ag.Key{Name: "1"}, &agops.Report{}, time.Now())
+
 	if w.Defers(ag.Key{Name: "shop"}, suspected, time.Now()) {
 		t.Error("a deleted group or a finished failover still counts")
 	}

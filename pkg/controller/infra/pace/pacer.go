@@ -84,9 +84,11 @@ func (p *Pacer) Start(_ context.Context, q workqueue.TypedRateLimitingInterface[
 	if !ok {
 		return errors.New("the work queue of the groups has no priorities")
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.queue = queue
+
 	return nil
 }
 
@@ -109,10 +111,12 @@ func (p *Pacer) WakeOverdue(key ag.Key, since time.Duration) {
 func (p *Pacer) wake(key ag.Key, cause resting.Cause, pressing func(*group) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if g := p.groups[key]; g != nil {
 		g.pressing = g.pressing || pressing(g)
 		p.mark(g, g.watched, false)
 	}
+
 	p.Metrics.CountWake(string(cause))
 	p.enqueue(key, urgent)
 }
@@ -122,6 +126,7 @@ func (p *Pacer) wake(key ag.Key, cause resting.Cause, pressing func(*group) bool
 func (p *Pacer) Unattended() map[ag.Key]time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	out := make(map[ag.Key]time.Duration, p.resting)
 	for key, g := range p.groups {
 		switch {
@@ -132,6 +137,7 @@ func (p *Pacer) Unattended() map[ag.Key]time.Duration {
 			out[key] = longFactor * g.overdue
 		}
 	}
+
 	return out
 }
 
@@ -139,6 +145,7 @@ func (p *Pacer) Unattended() map[ag.Key]time.Duration {
 func (p *Pacer) Calm(key ag.Key) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	return p.groups[key] != nil && p.groups[key].calm
 }
 
@@ -147,11 +154,13 @@ func (p *Pacer) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.
 	if p == nil {
 		return ctrl.Result{RequeueAfter: awake}
 	}
+
 	key := keyOf(pass.Group)
 	// The lock makes the wake of a glance that fails at once follow the record of the rest.
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	verdict := resting.Verdict{Why: pass.whyAwake()}
+
 	g := p.group(key)
 	g.calm = verdict.Why == ""
 	if g.calm {
@@ -159,13 +168,16 @@ func (p *Pacer) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.
 	} else {
 		p.Rest.Stop(key)
 	}
+
 	if g.edited(pass.Group) {
 		g.changed = pass.Now
 	}
+
 	g.generation = pass.Group.Generation
 	g.annotations = pass.Group.Annotations
 	p.mark(g, pass.Report != nil, verdict.For > 0)
 	p.Metrics.CountPass()
+
 	switch {
 	case verdict.For > 0:
 		return ctrl.Result{RequeueAfter: pass.shorten(verdict.For, g.changed), Priority: new(routine)}
@@ -173,7 +185,9 @@ func (p *Pacer) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.
 		g.pressing = true
 		return ctrl.Result{RequeueAfter: awake, Priority: new(urgent)}
 	}
+
 	ctrl.LoggerFrom(ctx).V(1).Info("the group does not rest", "why", verdict.Why)
+
 	return ctrl.Result{RequeueAfter: awake, Priority: new(usual)}
 }
 
@@ -182,13 +196,16 @@ func (p *Pacer) Forget(key ag.Key) {
 	if p == nil {
 		return
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Rest.Stop(key)
+
 	if g := p.groups[key]; g != nil {
 		p.mark(g, false, false)
 		delete(p.groups, key)
 	}
+
 	p.line.leave(key)
 	delete(p.outages, key)
 }
@@ -198,9 +215,11 @@ func (p *Pacer) group(key ag.Key) *group {
 	if p.groups == nil {
 		p.groups = map[ag.Key]*group{}
 	}
+
 	if p.groups[key] == nil {
 		p.groups[key] = &group{}
 	}
+
 	return p.groups[key]
 }
 
@@ -209,6 +228,7 @@ func (p *Pacer) mark(g *group, watched, resting bool) {
 		if is {
 			return 1
 		}
+
 		return 0
 	}
 	p.watched += count(watched) - count(g.watched)

@@ -55,27 +55,33 @@ func (r recorder) AddWithOpts(o priorityqueue.AddOpts, items ...reconcile.Reques
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{registry: prometheus.NewRegistry()}
+
 	m, err := metrics.New(w.registry)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	w.Pacer = &Pacer{Rest: w, Metrics: m, queue: recorder{w: w}}
+
 	return w
 }
 
 // shown returns groups_watched, groups_resting and groups_waiting.
 func (w *world) shown(t *testing.T) (gauges [3]float64) {
 	t.Helper()
+
 	families, err := w.registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, f := range families {
 		if i := slices.Index([]string{"watched", "resting", "waiting"},
 			strings.TrimPrefix(f.GetName(), "kubectl_mssql_controller_groups_")); i >= 0 {
 			gauges[i] = f.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
+
 	return gauges
 }
 
@@ -93,11 +99,13 @@ func healthy() Pass {
 	g, sc, report := statustest.HealthyGroup()
 	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.Conditions = []metav1.Condition{{LastTransitionTime: metav1.NewTime(statustest.Now.Add(-time.Hour))}}
+
 	return Pass{GroupFacts: status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}, Complete: true}
 }
 
 func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 	t.Parallel()
+
 	const awake = 1900 * time.Millisecond
 	used := func(p *Pass, percent int64) {
 		p.Report.Snapshot.Replicas[1].Manager.Volumes = []ag.VolumeUse{{
@@ -211,6 +219,7 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		p := healthy()
 		w.pass(t, healthy())
 		c.change(&p)
+
 		got := w.After(t.Context(), p, awake)
 		if rests := c.priority == routine; got.RequeueAfter != c.after ||
 			*got.Priority != c.priority ||
@@ -227,6 +236,7 @@ func TestAfter_RestsGrowAfterAChangeOfTheSpec(t *testing.T) {
 	w := newWorld(t)
 	p := healthy()
 	w.After(t.Context(), p, time.Second)
+
 	p.Group.Generation++
 	var rests []int
 	for range 8 {
@@ -234,6 +244,7 @@ func TestAfter_RestsGrowAfterAChangeOfTheSpec(t *testing.T) {
 		rests = append(rests, int(after.Seconds()))
 		p.Now = p.Now.Add(after)
 	}
+
 	if want := []int{2, 2, 4, 8, 16, 32, 60, 60}; !slices.Equal(rests, want) {
 		t.Errorf("rests of %v seconds, want %v", rests, want)
 	}
@@ -243,17 +254,22 @@ func TestWakeAndForget_EndTheRest(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.pass(t, healthy())
+
 	if got := w.shown(t); got != [3]float64{1, 1} || w.Unattended()[shop] != 3*time.Second {
 		t.Errorf("at rest: watched and resting %v, Leases %v", got, w.Unattended())
 	}
+
 	w.WakeOverdue(shop, 3*time.Second)
+
 	if got := w.shown(t); got != [3]float64{1, 0} ||
 		len(w.Unattended()) > 0 ||
 		!slices.Equal(w.queued, []string{"shop 10"}) {
 		t.Errorf("woken: watched and resting %v, Leases %v, queued %q", got, w.Unattended(), w.queued)
 	}
+
 	w.After(t.Context(), healthy(), time.Second)
 	w.Forget(shop)
+
 	if got := w.shown(t); got != [3]float64{} || len(w.Unattended()) > 0 || w.glancing {
 		t.Errorf("deleted: watched and resting %v, Leases %v, glances %v", got, w.Unattended(), w.glancing)
 	}
@@ -266,6 +282,7 @@ func TestArrivals_AGroupWithoutAPassComesBeforeOnesThatWantTheirNext(t *testing.
 	degraded := reconcile.Request{}
 	degraded.Name = "degraded"
 	q.AddWithOpts(priorityqueue.AddOpts{Priority: new(usual)}, degraded)
+
 	listed := event.CreateEvent{
 		IsInInitialList: true,
 		Object:          &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "listed"}},
@@ -273,9 +290,11 @@ func TestArrivals_AGroupWithoutAPassComesBeforeOnesThatWantTheirNext(t *testing.
 	for _, h := range []handler.EventHandler{&handler.EnqueueRequestForObject{}, Arrivals()} {
 		h.Create(t.Context(), listed, q)
 	}
+
 	if n := q.Len(); n != 2 {
 		t.Fatalf("%d groups are queued", n)
 	}
+
 	if first, _ := q.Get(); first.Name != "listed" {
 		t.Errorf("%s is first", first.Name)
 	}

@@ -48,6 +48,7 @@ func (p Pass) whyAwake() string {
 	case sc.Due > 0 && sc.Due <= awakeInterval:
 		return "one of its objects must be checked again"
 	}
+
 	return ""
 }
 
@@ -61,10 +62,12 @@ func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
 			changed = c.LastTransitionTime.Time
 		}
 	}
+
 	limits := []time.Duration{limit, max(p.Now.Sub(changed), awakeInterval), p.Scope.Due}
 	if failing := p.Backups.Failing; failing != nil && *failing { // a person may be correcting the store's Secret
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
+
 	grows := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
 		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool {
 			return v.MaxSize != nil
@@ -75,6 +78,7 @@ func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
 			limits = append(limits, again)
 		}
 	}
+
 	return slices.Min(slices.DeleteFunc(limits, func(d time.Duration) bool { return d <= 0 }))
 }
 
@@ -83,6 +87,7 @@ func leaseOverdue(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
 	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		return 0
 	}
+
 	return resting.LeaseOverdue(g.Spec.AutomaticFailover.Timing.Effective().Renew)
 }
 
@@ -91,9 +96,11 @@ func (p Pass) pressing() bool {
 	if p.Report == nil {
 		return false
 	}
+
 	if w := &p.Report.Decision.Watch; p.Operation() != nil || w.Isolated != 0 || w.Drain.Replica != "" {
 		return true
 	}
+
 	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) &&
 		!p.onlySlow()
 }
@@ -104,6 +111,7 @@ func (p Pass) onlySlow() bool {
 	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
 	w := &p.Report.Decision.Watch
 	overdue := leaseOverdue(p.Group)
+
 	return primary != nil &&
 		primary.Local.Reach == ag.ReachTimeout &&
 		(overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)

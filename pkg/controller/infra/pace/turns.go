@@ -56,18 +56,22 @@ func (l *line) advance(now time.Time) []ag.Key {
 	if l.turns == nil {
 		l.turns = map[ag.Key]time.Time{}
 	}
+
 	free := atOnce
 	for _, began := range l.turns {
 		if now.Sub(began) < longestTurn {
 			free--
 		}
 	}
+
 	n := min(max(free, 0), mostTurns-len(l.turns), len(l.waiting))
+
 	next := slices.Clone(l.waiting[:n])
 	l.waiting = l.waiting[n:]
 	for _, key := range next {
 		l.turns[key] = now
 	}
+
 	return next
 }
 
@@ -82,24 +86,30 @@ func (p *Pacer) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing bool,
 	if p == nil {
 		return nil
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	key := keyOf(group)
 	g := p.group(key)
 	g.overdue = leaseOverdue(group)
+
 	pressing = pressing || g.pressing || g.edited(group)
 	if pressing {
 		p.line.leave(key)
 	} else {
 		p.line.join(key)
 	}
+
 	p.advance(now, key)
+
 	g.waiting = !pressing && !p.line.hasTurn(key)
 	if g.waiting {
 		// Done queues the group when its turn comes. Nothing else notices that a turn has ended by time.
 		return &ctrl.Result{RequeueAfter: p.line.longestWait(key), Priority: new(usual)}
 	}
+
 	g.pressing = false
+
 	return nil
 }
 
@@ -108,6 +118,7 @@ func (p *Pacer) Done(key ag.Key, now time.Time) {
 	if p == nil {
 		return
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.line.leave(key)
@@ -118,6 +129,7 @@ func (p *Pacer) Done(key ag.Key, now time.Time) {
 func (p *Pacer) GroupsWait() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	return len(p.line.waiting) > 0
 }
 
@@ -128,5 +140,6 @@ func (p *Pacer) advance(now time.Time, caller ag.Key) {
 			p.enqueue(key, usual)
 		}
 	}
+
 	p.Metrics.ShowWaiting(len(p.line.waiting))
 }

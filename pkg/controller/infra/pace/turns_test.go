@@ -15,6 +15,7 @@ import (
 func numbered(i int) *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = fmt.Sprint(i)
+
 	return g
 }
 
@@ -25,6 +26,7 @@ func (w *world) admits(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 // fill gives all turns to other groups.
 func (w *world) fill(t *testing.T) {
 	t.Helper()
+
 	for i := range atOnce {
 		if !w.admits(numbered(i)) {
 			t.Fatalf("group %d waits although a turn is free", i)
@@ -36,30 +38,39 @@ func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	now := statustest.Now
+
 	if w.fill(t); w.GroupsWait() {
 		t.Error("groups that have a turn count as waiting")
 	}
+
 	for _, i := range []int{20, 21, 22, 23, 21, 20} { // an event neither ends the wait nor costs the place
 		if w.admits(numbered(i)) {
 			t.Errorf("group %d does not wait", i)
 		}
 	}
+
 	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.Unattended()) != 4 || !w.GroupsWait() {
 		t.Errorf("gauges %v, and the Leases of %v are watched", got, w.Unattended())
 	}
+
 	if w.Admit(numbered(22), true, now) != nil {
 		t.Error("a pressing group waits")
 	}
+
 	w.Done(keyOf(numbered(22)), now) // it had no turn to give
 	w.Done(keyOf(numbered(0)), now)
+
 	if w.admits(numbered(0)) {
 		t.Error("a group has passed those that came before it")
 	}
+
 	w.Forget(keyOf(numbered(20))) // it had the turn
 	w.Done(keyOf(numbered(1)), now)
+
 	if want := []string{"20 0", "21 0", "23 0"}; !slices.Equal(w.queued, want) {
 		t.Errorf("queued %q, want %q", w.queued, want)
 	}
+
 	if !w.admits(numbered(21)) || !w.admits(numbered(23)) || w.admits(numbered(0)) {
 		t.Error("a turn is lost or given twice")
 	}
@@ -69,15 +80,18 @@ func TestAdmit_PassesThatWaitForServersDoNotStopTheOthers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.fill(t)
+
 	var due []time.Duration
 	for i := range 3 * atOnce {
 		due = append(due, w.Admit(numbered(atOnce+i), false, statustest.Now).RequeueAfter)
 	}
+
 	for i, after := range due { // no pass ever ends
 		if w.Admit(numbered(atOnce+i), false, statustest.Now.Add(after)) != nil {
 			t.Errorf("group %d is told to come back after %s, and then still waits", i, after)
 		}
 	}
+
 	if want := []time.Duration{
 		2 * time.Second,
 		4 * time.Second,
@@ -89,6 +103,7 @@ func TestAdmit_PassesThatWaitForServersDoNotStopTheOthers(t *testing.T) {
 
 func TestAdmit_AWakeWaitsOnlyIfAnOverloadCanHaveCausedIt(t *testing.T) {
 	t.Parallel()
+
 	for cause, want := range map[resting.Cause]bool{
 		resting.Changed: true,
 		resting.Failed:  true,
@@ -98,9 +113,11 @@ func TestAdmit_AWakeWaitsOnlyIfAnOverloadCanHaveCausedIt(t *testing.T) {
 		w.pass(t, healthy())
 		w.fill(t)
 		w.Wake(shop, cause)
+
 		if got := w.admits(healthy().Group); got != want {
 			t.Errorf("%s: admitted %v", cause, got)
 		}
+
 		if w.Done(shop, statustest.Now); w.admits(healthy().Group) {
 			t.Errorf("%s: the pass after the next does not wait either", cause)
 		}
@@ -112,12 +129,15 @@ func TestAdmit_ALeaseThatIsLongOverdueEndsTheWait(t *testing.T) {
 	w := newWorld(t)
 	w.pass(t, healthy())
 	w.fill(t)
+
 	if w.admits(healthy().Group) || w.Unattended()[shop] != 3*time.Second {
 		t.Fatalf("a resting group whose routine pass is due: Leases %v", w.Unattended())
 	}
+
 	if w.WakeOverdue(shop, 5*time.Second); w.admits(healthy().Group) || w.Unattended()[shop] != 6*time.Second {
 		t.Fatalf("after one late renewal: Leases %v", w.Unattended())
 	}
+
 	if w.WakeOverdue(shop, 6*time.Second); !w.admits(healthy().Group) || len(w.Unattended()) > 0 {
 		t.Errorf("the group still waits: Leases %v", w.Unattended())
 	}
@@ -125,6 +145,7 @@ func TestAdmit_ALeaseThatIsLongOverdueEndsTheWait(t *testing.T) {
 
 func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 	t.Parallel()
+
 	lost := func(reach ag.Reach, unrenewed time.Duration) func(*Pass) {
 		return func(p *Pass) {
 			p.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: reach}
@@ -180,6 +201,7 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 		c.change(&p)
 		w.pass(t, p)
 		w.fill(t)
+
 		if got := w.admits(p.Group); got != c.want {
 			t.Errorf("%s: admitted %v", name, got)
 		}
@@ -192,9 +214,11 @@ func TestAdmit_AChangedAnnotationNeedsNoTurn(t *testing.T) {
 	p := healthy()
 	p.Group.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 	w.fill(t)
+
 	if w.admits(p.Group) {
 		t.Error("an annotation that is older than the process ends the wait")
 	}
+
 	if w.pass(t, p); w.admits(p.Group) || !w.admits(healthy().Group) {
 		t.Error("the group must wait, but not after its annotation is removed")
 	}
@@ -202,6 +226,7 @@ func TestAdmit_AChangedAnnotationNeedsNoTurn(t *testing.T) {
 
 func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 	t.Parallel()
+
 	w := newWorld(t)
 	admitted := 0
 	for i := range 2 * mostTurns { // no pass ever ends
@@ -209,6 +234,7 @@ func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 			admitted++
 		}
 	}
+
 	if admitted != mostTurns {
 		t.Errorf("%d passes are in progress", admitted)
 	}
@@ -217,6 +243,7 @@ func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 func TestAdmit_ALeaseThatNothingRenewsIsNeverOverdue(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
+
 	g := healthy().Group
 	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
 	if w.fill(t); w.admits(g) || len(w.Unattended()) > 0 {
@@ -229,6 +256,7 @@ func TestAdmit_AnEarlierTimeGivesNoFurtherTurn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.fill(t)
+
 	if w.Admit(numbered(atOnce), false, statustest.Now.Add(longestTurn)) != nil || w.admits(numbered(atOnce+1)) {
 		t.Error("the first group must get a turn, and the second must wait")
 	}

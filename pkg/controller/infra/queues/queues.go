@@ -24,5 +24,6 @@ func New(
 	time.Sleep(time.Until(queuesStart()))
 	q := priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter })
 	time.Sleep(time.Until(queuesStart().Add(startFor))) // the caller's work would delay the other timers
+
 	return q
 }

@@ -37,6 +37,7 @@ type Target struct {
 func Find(ctx context.Context, c client.Reader, key ag.Key, replica string, port int32) (Target, error) {
 	var pod corev1.Pod
 	err := c.Get(ctx, client.ObjectKey{Namespace: key.Namespace, Name: replica}, &pod)
+
 	return Target{
 		Key:     key,
 		Replica: replica,
@@ -49,6 +50,7 @@ func Find(ctx context.Context, c client.Reader, key ag.Key, replica string, port
 func Ask(ctx context.Context, via Sender, to Target, t ag.Task) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	return via.Task(ctx, to.Key, to.Replica, to.Pod, t)
 }
 

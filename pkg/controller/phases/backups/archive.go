@@ -35,12 +35,14 @@ func recordOf(claim *corev1.PersistentVolumeClaim) (record, bool) {
 	var r record
 	err := json.Unmarshal([]byte(claim.Annotations[v1alpha1.AnnotationArchive]), &r)
 	r.Earlier = slices.DeleteFunc(r.Earlier, func(id string) bool { return archive.CheckID(id) != nil })
+
 	return r, err == nil && archive.CheckID(r.Archive) == nil
 }
 
 // heldBy reports whether the PVC has this record as its own.
 func (r record) heldBy(claim *corev1.PersistentVolumeClaim) bool {
 	has, ok := recordOf(claim)
+
 	return ok &&
 		has.UID == claim.UID &&
 		has.Archive == r.Archive &&
@@ -81,6 +83,7 @@ func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
 			h.copied = r.Archive
 		}
 	}
+
 	return h
 }
 
@@ -113,9 +116,12 @@ func (h history) choose(fresh string, now time.Time) choice {
 		c.Archive = heads[0].Archive
 		c.ConflictAt = heads[0].ConflictAt
 		c.Earlier, c.Recreated = h.earlier(c.Archive, heads[0].Earlier), h.recreated(c.Archive)
+
 		return c
 	}
+
 	c.Archive, c.Earlier = fresh, h.earlier(fresh, []string{h.told})
+
 	return c
 }
 
@@ -130,6 +136,7 @@ func (h history) recreated(archive string) (n int64) {
 			n = max(n, r.Recreated+1)
 		}
 	}
+
 	return n
 }
 
@@ -143,9 +150,11 @@ func (h history) heads() []record {
 			heads = append(heads, r)
 		}
 	}
+
 	if slices.ContainsFunc(heads, h.continuesTold) {
 		return slices.DeleteFunc(heads, func(r record) bool { return !h.continuesTold(r) })
 	}
+
 	return heads
 }
 
@@ -160,11 +169,13 @@ func (h history) earlier(current string, first []string) []string {
 	for _, r := range h.own {
 		all = append(append(all, r.Archive), r.Earlier...)
 	}
+
 	var out []string
 	for _, id := range all {
 		if id != "" && id != current && !slices.Contains(out, id) && len(out) < mostEarlier {
 			out = append(out, id)
 		}
 	}
+
 	return out
 }

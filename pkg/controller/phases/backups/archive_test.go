@@ -30,11 +30,13 @@ func own(archive string, earlier ...string) *corev1.PersistentVolumeClaim {
 func copyOf(archive string) *corev1.PersistentVolumeClaim {
 	c := own(archive)
 	c.UID = "copy"
+
 	return c
 }
 
 func TestRecreated_CountsEachResourceOnce(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		own  []record
 		want int64
@@ -64,6 +66,7 @@ func TestRecreated_CountsEachResourceOnce(t *testing.T) {
 func TestOneHistoryHasOneArchive(t *testing.T) {
 	t.Parallel()
 	type claims = []*corev1.PersistentVolumeClaim
+
 	empty := annotated("")
 	for name, c := range map[string]struct {
 		claims claims
@@ -150,6 +153,7 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 		if all := append([]string{got.Archive}, got.Earlier...); !slices.Equal(all, c.want) {
 			t.Errorf("%s: got %v, want %v", name, all, c.want)
 		}
+
 		if (got.why != "") != (got.Archive == fresh) || got.ConflictAt.IsZero() == (name == "another cluster writes") {
 			t.Errorf("%s: %+v", name, got)
 		}

@@ -24,6 +24,7 @@ import (
 // instance managers already have, if that can continue.
 func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
 	fresh := archive.NewID(sc.Server.Name)
+
 	now := k.Clock.Now()
 	claims, err := readClaims(ctx, k.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
@@ -32,32 +33,41 @@ func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) 
 			return c.record, nil
 		}
 	}
+
 	// Something changes, and a stale cache must not decide that.
 	if claims, err = readClaims(ctx, k.Live, sc.Server); err != nil {
 		return record{Archive: h.told, Recreated: h.toldRecreated, Earlier: h.earlier(h.told, nil)}, err
 	}
+
 	h = h.withClaims(claims)
+
 	c := h.choose(fresh, now)
 	var errs []error
 	for _, claim := range lacking(claims, c.record) {
 		errs = append(errs, k.writeRecord(ctx, sc, claim, c.record))
 	}
+
 	err = errors.Join(errs...)
 	if c.why != "" && !slices.ContainsFunc(claims, c.heldBy) {
 		sc.Requeue(scope.AfterWrite)
+
 		if i := slices.IndexFunc(h.own, func(r record) bool { return r.Archive == h.told }); i >= 0 {
 			return h.own[i], err
 		}
+
 		return record{}, err
 	}
+
 	if c.why != "" {
 		kind := corev1.EventTypeNormal
 		if len(c.Earlier) > 0 {
 			kind = corev1.EventTypeWarning
 		}
+
 		k.Event(sc.Resource, kind, v1alpha1.EventArchiveStarted, "Backup",
 			"started archive %s, because %s; every database gets a full backup", c.Archive, c.why)
 	}
+
 	return c.record, err
 }
 
@@ -80,6 +90,7 @@ func readClaims(ctx context.Context, from client.Reader, s desired.Server) ([]*c
 			return nil, fmt.Errorf("cannot read PVC %s: %w", name, err)
 		}
 	}
+
 	return claims, nil
 }
 
@@ -95,8 +106,10 @@ func (k *Keeper) writeRecord(
 	if err != nil {
 		return fmt.Errorf("cannot encode the archive of PVC %s: %w", claim.Name, err)
 	}
+
 	next := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
+
 	err = k.Patch(
 		ctx,
 		next,
@@ -111,5 +124,6 @@ func (k *Keeper) writeRecord(
 	default:
 		next.DeepCopyInto(claim)
 	}
+
 	return nil
 }

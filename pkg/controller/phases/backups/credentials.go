@@ -22,12 +22,14 @@ func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup
 	if err != nil {
 		return err
 	}
+
 	c.ManifestKey = manifestKey
 
 	text, err := json.Marshal(c)
 	if err != nil {
 		return fmt.Errorf("cannot encode the %s: %w", c, err)
 	}
+
 	want := sc.Server.BackupSecret(text)
 	taken := specErrorf("the operator needs the name %[1]s for a Secret of its own, and does not overwrite yours; "+
 		"move the contents of "+
@@ -36,9 +38,11 @@ func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup
 	if keys, _ := sc.Server.Spec.Backup.Store.References(); keys != nil && keys.Name == want.Name {
 		return taken
 	}
+
 	if owned, err := k.ApplyIfOwned(ctx, want); err != nil || owned {
 		return err
 	}
+
 	return taken
 }
 
@@ -50,16 +54,19 @@ func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
+
 	policy := told.Backup
 	encryption := ""
 	if told.Encryption != nil {
 		encryption = told.Encryption.Digest()
 	}
+
 	var secret corev1.Secret
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.BackupSecretName(sc.Server.Name)}
 	if err := k.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
+
 	for _, pod := range sc.Pods {
 		before := pod.DeepCopy()
 		if policy == nil && encryption == "" {
@@ -72,15 +79,19 @@ func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
 				desired.DigestOf(policy)+encryption+secret.ResourceVersion,
 			)
 		}
+
 		k.WriteMetadata(ctx, sc, "pod", before, pod)
 	}
+
 	if managed(policy) || sc.Server.Spec.Backup.Managed() || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
+
 	if err := k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}); err != nil &&
 		!apierrors.IsNotFound(err) &&
 		!apierrors.IsConflict(err) {
 		return fmt.Errorf("delete Secret %s: %w", key.Name, err)
 	}
+
 	return nil
 }

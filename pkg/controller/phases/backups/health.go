@@ -39,6 +39,7 @@ func (x finding) rank() int {
 	if i := slices.Index(precedence, x.reason); i >= 0 {
 		return i
 	}
+
 	return len(precedence)
 }
 
@@ -58,6 +59,7 @@ func (f facts) health() scope.BackupReport {
 	t := f.totals()
 	found := f.findings()
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
+
 	healthy := f.healthy(t, found)
 	report := scope.BackupReport{Status: f.status(t, found, before.Backup)}
 	switch unproven := healthy.Status == metav1.ConditionUnknown; {
@@ -72,12 +74,14 @@ func (f facts) health() scope.BackupReport {
 			report.Status.Problems = before.Backup.Problems
 		}
 	}
+
 	healthy.Type = v1alpha1.ConditionBackupsHealthy
 	report.Conditions = append(f.databasesBackedUp(t, healthy), healthy)
 	if f.wanted() && scope.Started(f.server) {
 		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || t.unknown != ""
 		report.Failing = &failing
 	}
+
 	return report
 }
 
@@ -91,16 +95,19 @@ func (f facts) totals() totals {
 		if s != nil {
 			t.moreProblems += s.MoreProblems
 		}
+
 		if s == nil || !s.Known {
 			t.unchecked = append(t.unchecked, r.Name)
 			continue
 		}
+
 		t.databases = t.databases + s.Databases
 		t.waiting = t.waiting + s.Waiting
 		if !s.LastFull.IsZero() && (t.lastFull.IsZero() || s.LastFull.Before(t.lastFull)) {
 			t.lastFull = s.LastFull
 		}
 	}
+
 	return t
 }
 
@@ -115,10 +122,12 @@ func (f facts) whyUnknown() string {
 	case p == nil:
 		return "the backups cannot be checked, because " + f.Primary + " does not respond"
 	}
+
 	s := f.summary(p)
 	if s == nil {
 		return p.Name + " has not reported on the current backup policy yet"
 	}
+
 	// Right after a promotion, the summary can still be that of a secondary.
 	if !s.Known ||
 		(managed(f.Policy) &&
@@ -131,6 +140,7 @@ func (f facts) whyUnknown() string {
 			})) {
 		return p.Name + " has not checked the backups of its databases yet" + obstacle(s)
 	}
+
 	return ""
 }
 
@@ -140,12 +150,14 @@ func obstacle(s *backup.Summary) string {
 	if i := slices.IndexFunc(s.Problems, func(p backup.Problem) bool { return p.Database == "" }); i >= 0 {
 		return ": " + sentence(s.Problems[i].Message, s.Problems[i].Remedy)
 	}
+
 	return ""
 }
 
 // findings returns all problems, the worst first.
 func (f facts) findings() []finding {
 	var found []finding
+
 	add := func(reason string, p v1alpha1.BackupProblem) {
 		if x := (finding{reason: reason, BackupProblem: p}); !slices.Contains(found, x) {
 			found = append(found, x)
@@ -158,6 +170,7 @@ func (f facts) findings() []finding {
 			Remedy:  f.Rejected,
 		})
 	}
+
 	for _, r := range f.withData() {
 		if message, restart := f.older(r); message != "" &&
 			(f.wanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
@@ -165,8 +178,10 @@ func (f facts) findings() []finding {
 			if r.Name == f.Primary && f.wanted() {
 				reason = v1alpha1.ReasonBackupsFailing
 			}
+
 			add(reason, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonManagerTooOld, Message: message, Remedy: restart})
 		}
+
 		if s := f.summary(r); s != nil {
 			for _, p := range s.Problems {
 				add(reasonOf(p.Severity), v1alpha1.BackupProblem{
@@ -178,6 +193,7 @@ func (f facts) findings() []finding {
 			}
 		}
 	}
+
 	if managed(f.Policy) && f.now.Sub(f.ConflictAt) < conflictLasts {
 		add(v1alpha1.ReasonBackupConflict, v1alpha1.BackupProblem{
 			Reason: v1alpha1.ReasonBackupConflict,
@@ -186,6 +202,7 @@ func (f facts) findings() []finding {
 			Remedy: "if this cluster is a clone, or has one, nothing is needed",
 		})
 	}
+
 	if tests := f.server.Status().RestoreTest; managed(f.Policy) && tests != nil && tests.Unproven != "" {
 		add(v1alpha1.ReasonRestoreUnproven, v1alpha1.BackupProblem{
 			Reason:  v1alpha1.ReasonRestoreUnproven,
@@ -193,7 +210,9 @@ func (f facts) findings() []finding {
 			Remedy:  "remove the cause, and test again: " + advice.For(f.server.Namespace, f.server.Name).TestBackups(),
 		})
 	}
+
 	slices.SortStableFunc(found, func(a, b finding) int { return a.rank() - b.rank() })
+
 	return found
 }
 
@@ -203,6 +222,7 @@ func (f facts) older(r *ag.Replica) (message, remedy string) {
 	if message == "" {
 		return "", ""
 	}
+
 	return message + ", which takes no backups", "restart it: " + restart
 }
 
@@ -216,6 +236,7 @@ func reasonOf(s backup.Severity) string {
 		return v1alpha1.ReasonBackupConflict
 	case backup.SeverityFailing:
 	}
+
 	return v1alpha1.ReasonBackupsFailing // a severity of a later release is no all-clear
 }
 
@@ -228,6 +249,7 @@ func (f facts) healthy(t totals, found []finding) metav1.Condition {
 	case managed(f.Policy) && t.waiting > 0:
 		return verdict(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.withoutFull(t))
 	}
+
 	var message string
 	switch {
 	case managed(f.Policy) && t.databases == 0:
@@ -239,9 +261,11 @@ func (f facts) healthy(t totals, found []finding) metav1.Condition {
 	default:
 		message = "the operator takes no backups, and no transaction log is filling for lack of them"
 	}
+
 	if len(t.unchecked) > 0 {
 		message += "; databases outside the group are not checked on " + strings.Join(t.unchecked, ", ")
 	}
+
 	return verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
 }
 
@@ -253,9 +277,11 @@ func notProven(tests *v1alpha1.RestoreTestStatus) string {
 			names = append(names, d.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	return "; not proven by a restore test: " + humanize.Some(names, 5)
 }
 
@@ -276,6 +302,7 @@ func allProblems(found []finding, more int) string {
 		if !strings.Contains(x.Message, x.Database) {
 			line = x.Database + ": " + line
 		}
+
 		switch {
 		case x.reason == "":
 		case len(lines) < backup.MaxProblems:
@@ -284,9 +311,11 @@ func allProblems(found []finding, more int) string {
 			more++
 		}
 	}
+
 	if more > 0 {
 		lines = append(lines, "there are more problems")
 	}
+
 	return strings.Join(lines, "\n")
 }
 
@@ -313,7 +342,9 @@ func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Co
 		c = verdict(metav1.ConditionTrue, v1alpha1.ReasonAsExpected,
 			f.Policy.Store.Host()+" has a full backup of every database")
 	}
+
 	c.Type = v1alpha1.ConditionDatabasesBackedUp
+
 	return []metav1.Condition{c}
 }
 
@@ -321,9 +352,11 @@ func (f facts) databasesBackedUp(t totals, healthy metav1.Condition) []metav1.Co
 func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 	s := &v1alpha1.BackupStatus{}
 	before = cmp.Or(before, &v1alpha1.BackupStatus{})
+
 	for _, x := range found[:min(len(found), backup.MaxProblems)] {
 		s.Problems = append(s.Problems, x.BackupProblem)
 	}
+
 	switch {
 	case managed(f.Policy):
 		s.Archive = f.Policy.Archive
@@ -335,11 +368,13 @@ func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) 
 	case len(s.Problems) == 0:
 		return nil
 	}
+
 	switch {
 	case t.unknown != "" && s.Archive == before.Archive:
 		s.LastFullTime = before.LastFullTime
 	case t.unknown == "" && managed(f.Policy) && t.waiting == 0 && !t.lastFull.IsZero():
 		s.LastFullTime = new(metav1.NewTime(t.lastFull.Truncate(time.Second)))
 	}
+
 	return s
 }

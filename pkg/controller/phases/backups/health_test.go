@@ -25,6 +25,7 @@ func backedUp() facts {
 		now:    now,
 		View:   View{Primary: "shop-0", Epoch: 4, Replicas: report.Snapshot.Replicas},
 	}
+
 	f.Policy = g.Spec.Backup.Policy("")
 	f.Policy.Archive = a
 	for i := range f.Replicas {
@@ -34,8 +35,10 @@ func backedUp() facts {
 			Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: a, Known: true},
 		}
 	}
+
 	f.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
 	f.of(0).Databases, f.of(0).LastFull = 1, now.Add(-time.Hour)
+
 	return f
 }
 
@@ -65,6 +68,7 @@ func (f *facts) store() {
 
 func TestBackupsHealthy(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		change func(*facts)
 		// want and full are status and reason of BackupsHealthy and DatabasesBackedUp; "" if there is no verdict.
@@ -239,10 +243,12 @@ func TestBackupsHealthy(t *testing.T) {
 		f := backedUp()
 		c.change(&f)
 		conditions := f.health().Conditions
+
 		find := func(kind string) (metav1.Condition, string) {
 			if x := meta.FindStatusCondition(conditions, kind); x != nil {
 				return *x, string(x.Status) + " " + x.Reason
 			}
+
 			return metav1.Condition{}, ""
 		}
 		healthy, got := find(v1alpha1.ConditionBackupsHealthy)
@@ -267,6 +273,7 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 	s.SpoolFiles = 7
 	s.Problems[0].LogPercent = 61
 	s.Running = &backup.Progress{Percent: 5}
+
 	if after := f.health(); !reflect.DeepEqual(before, after) || after.Status.LastFullTime == nil || !*after.Failing {
 		t.Errorf("before %+v\nafter %+v", before, after)
 	}
@@ -274,10 +281,12 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 
 func TestTheMetricFailsWhenNoManagerReports(t *testing.T) {
 	t.Parallel()
+
 	f := backedUp()
 	if *f.health().Failing {
 		t.Error("backups that are in order count as failing")
 	}
+
 	f.View = View{}
 	if !*f.health().Failing {
 		t.Error("backups that cannot be checked count as in order")

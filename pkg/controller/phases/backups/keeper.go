@@ -70,12 +70,15 @@ func (k *Keeper) with(s desired.Server, f func(*memory)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	key := serverKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
+
 	if k.servers == nil {
 		k.servers = map[serverKey]*memory{}
 	}
+
 	if k.servers[key] == nil || k.servers[key].uid != s.UID {
 		k.servers[key] = &memory{uid: s.UID}
 	}
+
 	f(k.servers[key])
 }
 
@@ -92,25 +95,31 @@ func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
 		return sc.UseBackup(scope.Backup{}) // an archive begins with all of the data
 	}
+
 	spec := sc.Server.Spec.Backup
 	hold := sc.Paused || sc.Fatal
 	if !spec.Managed() && !sc.Paused {
 		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
 	}
+
 	told, err := policyIn(ctx, k.Client, sc.Server)
 	if err != nil {
 		told, err = policyIn(ctx, k.Live, sc.Server)
 	}
+
 	if client.IgnoreNotFound(err) != nil {
 		sc.Config = ""
 		return err
 	}
+
 	if spec.Managed() {
 		sc.Poll(recheck)
 	}
+
 	if hold {
 		return sc.UseBackup(k.held(ctx, sc, told))
 	}
+
 	found := scope.Backup{}
 	policy, faults := k.validPolicy(ctx, sc, told)
 	if len(faults) > 0 {
@@ -118,19 +127,23 @@ func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 		if live, err := policyIn(ctx, k.Live, sc.Server); err == nil {
 			told = live
 		}
+
 		policy = told
 		found.Rejected = report(sc, faults, told)
 	}
+
 	found.Policy = policy
 	if managed(policy) {
 		found = k.withArchive(ctx, sc, found, told)
 	}
+
 	found.SavedKey = spec.RecoveryPublicKey
 	k.with(sc.Server, func(s *memory) {
 		if s.inputs.saved {
 			found.SavedKey = s.inputs.recipient
 		}
 	})
+
 	return sc.UseBackup(found)
 }
 
@@ -140,12 +153,15 @@ func (k *Keeper) held(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 	if !managed(told) {
 		return found
 	}
+
 	claims, _ := readClaims(ctx, k.Client, sc.Server) // without them, the status still has the earlier archives
+
 	h := history{shown: shownArchives(sc.Server)}.withClaims(claims)
 	found.Earlier = h.earlier(told.Archive, nil)
 	if i := slices.IndexFunc(h.own, func(r record) bool { return r.Archive == told.Archive }); i >= 0 {
 		found.ConflictAt = h.own[i].ConflictAt
 	}
+
 	return found
 }
 
@@ -154,11 +170,13 @@ func (k *Keeper) held(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.Policy) (*backup.Policy, []error) {
 	spec := sc.Server.Spec.Backup
 	policy := spec.Policy(sc.Server.Spec.Timezone)
+
 	faults := checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
 	in := k.read(ctx, sc, told)
 	if policy.Recipient == "" {
 		policy.Recipient = in.recipient
 	}
+
 	// With an expired certificate of TDE, backups would fail instead of waiting for a valid one.
 	if e := sc.Server.Status().Encryption; policy.Encrypt &&
 		e != nil &&
@@ -166,18 +184,22 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 		k.Clock.Now().Before(e.Expires.Time) {
 		policy.Encryptor = e.Certificate
 	}
+
 	if in.keyErr != nil {
 		faults = append(faults, in.keyErr)
 	}
+
 	if in.storeErr != nil {
 		return nil, append(faults, in.storeErr)
 	}
+
 	// A fault elsewhere must not keep a renewed key from the store that stays in force.
 	if len(faults) == 0 || (managed(told) && reflect.DeepEqual(told.Store, policy.Store)) {
 		if err := k.applyCredentials(ctx, sc, in.credentials); err != nil {
 			faults = append(faults, err)
 		}
 	}
+
 	return policy, faults
 }
 
@@ -185,12 +207,14 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
 	var in inputs
 	k.with(sc.Server, func(s *memory) { in = s.inputs })
+
 	now := k.Clock.Now()
 	spec := sc.Server.Spec.Backup
 	if in.generation == sc.Resource.GetGeneration() && now.Before(in.until) {
 		sc.Poll(in.until.Sub(now))
 		return in
 	}
+
 	in = inputs{generation: sc.Resource.GetGeneration(), until: now.Add(recheck)}
 	in.credentials, in.storeErr = ResolveStore(ctx, k.Live, sc.Server.Namespace, "spec.backup.store", spec.Store)
 	if spec.RecoveryPublicKey == "" {
@@ -198,14 +222,18 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 		if told != nil {
 			before = told.Recipient
 		}
+
 		in.recipient, in.saved, in.keyErr = k.ensureRecoveryKey(ctx, sc, before)
 	}
+
 	if in.storeErr != nil || in.keyErr != nil || (sc.Server.Spec.Encrypts() && in.recipient != "" && !in.saved) {
 		in.until = now.Add(scope.InputRecheck)
 	}
+
 	if ctx.Err() == nil {
 		k.with(sc.Server, func(s *memory) { s.inputs = in })
 	}
+
 	return in
 }
 
@@ -221,23 +249,29 @@ func (k *Keeper) withArchive(
 		h.told = told.Archive
 		h.toldRecreated = told.Recreated
 	}
+
 	k.with(sc.Server, func(s *memory) { h.contested = s.contested })
+
 	r, err := k.ensureArchive(ctx, sc, h)
 	if err != nil {
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: err.Error()})
 		sc.Requeue(scope.InputRecheck)
 	}
+
 	if r.Archive == "" {
 		if err != nil {
 			found.Rejected = err.Error()
 		}
+
 		return scope.Backup{Rejected: found.Rejected}
 	}
+
 	policy := *found.Policy
 	policy.Archive = r.Archive
 	policy.EarlierArchives = r.Earlier
 	policy.Recreated = r.Recreated
 	found.Policy = &policy
+
 	found.Earlier = r.Earlier
 	found.ConflictAt = r.ConflictAt
 	if source := restoredFrom(sc.Server, policy); source != "" &&
@@ -245,6 +279,7 @@ func (k *Keeper) withArchive(
 		len(r.Earlier) < mostEarlier {
 		found.Earlier = append(slices.Clip(r.Earlier), source)
 	}
+
 	return found
 }
 
@@ -258,6 +293,7 @@ func restoredFrom(s desired.Server, policy backup.Policy) string {
 		!reflect.DeepEqual(from.Store.Location(), policy.Store) {
 		return ""
 	}
+
 	return done.Archive
 }
 
@@ -267,14 +303,18 @@ func report(sc *scope.Scope, faults []error, told *backup.Policy) string {
 	if told != nil {
 		effect = ". The last valid " + advice.PolicyStays
 	}
+
 	for _, fault := range faults {
 		reason := v1alpha1.ReasonControllerError
 		if errors.As(fault, new(SpecError)) {
 			reason = v1alpha1.ReasonInvalidSpec
 		}
+
 		sc.AddProblem(scope.Problem{Reason: reason, Message: fault.Error() + effect})
 	}
+
 	sc.Requeue(scope.InputRecheck)
+
 	return faults[0].Error()
 }
 
@@ -292,9 +332,11 @@ func configIn(ctx context.Context, from client.Reader, s desired.Server) (c conf
 	if err := from.Get(ctx, key, &m); err != nil {
 		return c, fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
 	}
+
 	if json.Unmarshal([]byte(m.Data[config.Key]), &c) != nil || c.UID != string(s.UID) {
 		c = config.Config{}
 	}
+
 	return c, nil
 }
 
@@ -304,5 +346,6 @@ func shownArchives(s desired.Server) []string {
 	if status == nil || status.Archive == "" {
 		return nil
 	}
+
 	return append([]string{status.Archive}, status.EarlierArchives...)
 }

@@ -18,6 +18,7 @@ func (p *progress) named() *ag.NamedBackupTask {
 	if q.Kind == v1alpha1.RequestBackup {
 		return nil
 	}
+
 	return &ag.NamedBackupTask{
 		Name:      q.Backup.Name,
 		Request:   q.ID,
@@ -40,6 +41,7 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 	case !t.Release && !t.KeepUntil.After(f.now):
 		return v1alpha1.ReasonInvalidAnnotation, "backup.keepUntil of the request must be in the future"
 	}
+
 	for _, r := range f.withData() {
 		if message, restart := ag.OlderManager(r, ag.LevelNamedBackups,
 			advice.For(f.server.Namespace, f.server.Name)); message != "" {
@@ -47,6 +49,7 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 				"restart it: "+restart)
 		}
 	}
+
 	return "", ""
 }
 
@@ -63,6 +66,7 @@ func (p *progress) unknownManager(f facts) (why string) {
 				" to respond: it may run an older instance manager, whose retention does not know named backups"
 		}
 	}
+
 	return why
 }
 
@@ -70,6 +74,7 @@ func namedText(t *ag.NamedBackupTask, database, replica string) string {
 	if t.Release {
 		return "backup " + t.Name + " is released; its files now expire like those of any other backup"
 	}
+
 	return fmt.Sprintf("backup %s has %s on %s, and is kept until %s", t.Name,
 		cmp.Or(database, "every database that is online and not excluded"), replica, humanize.RFC3339(t.KeepUntil))
 }

@@ -11,17 +11,21 @@ import (
 func withName() (facts, *progress) {
 	f := backedUp()
 	p := requested("")
+
 	for i := range f.Replicas {
 		f.Replicas[i].Manager.Level, f.Replicas[i].Pod.Exists = ag.LevelNamedBackups, true
 	}
+
 	p.request.Kind = v1alpha1.RequestNamedBackup
 	p.request.Backup.Name = "old"
 	p.request.Backup.KeepUntil.Time = now.Add(time.Hour)
+
 	return f, p
 }
 
 func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		change       func(facts, *v1alpha1.Request)
 		result, says string
@@ -54,9 +58,11 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 	} {
 		f, p := withName()
 		c.change(f, &p.request)
+
 		if asked := p.round(f, ag.TaskDone); asked != nil {
 			t.Errorf("%s: asked %v", c.says, asked)
 		}
+
 		expect(t, p, f, c.result, c.says)
 	}
 }
@@ -65,11 +71,13 @@ func TestANamedBackupGoesToTheNextPrimaryAlone(t *testing.T) {
 	t.Parallel()
 	f, p := withName()
 	p.round(f, ag.TaskRunning)
+
 	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.Manager{}, 1
 	if _, calls := p.step(f); len(calls) != 1 ||
 		*calls[0].task.Backup.Named != (ag.NamedBackupTask{Name: "old", Request: "b1", KeepUntil: now.Add(time.Hour)}) {
 		t.Errorf("%+v", calls)
 	}
+
 	p.round(f, ag.TaskDone)
 	expect(t, p, f, v1alpha1.RequestDone, "on shop-1, and is kept until")
 }

@@ -28,6 +28,7 @@ func (v View) primary() *ag.Replica {
 			return r
 		}
 	}
+
 	return nil
 }
 
@@ -42,6 +43,7 @@ func (v View) withData() []*ag.Replica {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -64,6 +66,7 @@ func (f facts) summary(r *ag.Replica) *backup.Summary {
 	case managed(f.Policy) && (s.Archive != f.Policy.Archive || (s.Store != "" && s.Store != f.Policy.Store.Host())):
 		return nil
 	}
+
 	return s
 }
 
@@ -73,6 +76,7 @@ func (k *Keeper) Observe(ctx context.Context, sc *scope.Scope, current desired.S
 	if sc.Backup == nil {
 		return scope.BackupReport{Status: current.Status().Backup}
 	}
+
 	f := facts{Backup: *sc.Backup, View: v, server: current, paused: sc.Paused, now: k.Clock.Now()}
 	for _, r := range v.withData() {
 		if s := f.summary(r); s != nil && s.NeedsNewArchive && managed(f.Policy) && !sc.Paused {
@@ -80,10 +84,12 @@ func (k *Keeper) Observe(ctx context.Context, sc *scope.Scope, current desired.S
 			sc.Requeue(scope.AfterWrite)
 		}
 	}
+
 	report := f.health()
 	report.Answer = k.advance(ctx, sc, f)
 	if report.Answer != nil && report.Answer.Result == v1alpha1.RequestRunning {
 		sc.Requeue(askAgain)
 	}
+
 	return report
 }

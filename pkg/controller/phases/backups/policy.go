@@ -19,14 +19,17 @@ func checkPolicy(p *backup.Policy, restoreTest string) []error {
 			faults = append(faults, specErrorf("spec.backup.%s: %v", s.field, err))
 		}
 	}
+
 	if _, err := cron.Zone(p.Zone); err != nil {
 		faults = append(faults, specErrorf("spec.timezone is the time zone of the backup schedules: %v", err))
 	}
+
 	if _, err := age.ParseX25519Recipient(p.Recipient); p.Recipient != "" && err != nil {
 		faults = append(faults, SpecError(
 			"spec.backup.recoveryPublicKey is not a valid public key; copy it again from the output of age-keygen -y",
 		))
 	}
+
 	return faults
 }
 

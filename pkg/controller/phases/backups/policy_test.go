@@ -13,6 +13,7 @@ import (
 
 func TestEveryFaultOfAPolicyIsNamed(t *testing.T) {
 	t.Parallel()
+
 	err := errors.Join(checkPolicy(&backup.Policy{
 		Full:         "daily",
 		Differential: "0 1 31 2 *",
@@ -27,10 +28,12 @@ func TestEveryFaultOfAPolicyIsNamed(t *testing.T) {
 
 func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 	t.Parallel()
+
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	public := key.Recipient().String()
 	for name, c := range map[string]struct{ private, public, want string }{
 		"as age-keygen prints it":   {private: "# created: today\n" + key.String() + "\n", public: "", want: public},
@@ -42,6 +45,7 @@ func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 		if c.private != "" {
 			secret.Data["key"] = []byte(c.private)
 		}
+
 		got, err := publicKeyOf(secret)
 		if got != c.want ||
 			(err != nil) != (c.want == "") ||

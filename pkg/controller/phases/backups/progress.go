@@ -57,6 +57,7 @@ func (p *progress) note(key partKey, answer ag.TaskAnswer, now time.Time) {
 	if x.answer.State != answer.State {
 		x.since = now
 	}
+
 	x.answer = answer
 	p.parts[key] = x
 }
@@ -66,22 +67,28 @@ func (p *progress) step(f facts) (v1alpha1.LastRequestStatus, []call) {
 	if p.result != nil {
 		return *p.result, nil
 	}
+
 	if reason, why := f.refusal(); why != "" {
 		return p.end(f, v1alpha1.RequestRefused, reason, why), nil
 	}
+
 	if reason, why := p.nameRefusal(f); why != "" {
 		return p.end(f, v1alpha1.RequestRefused, reason, why), nil
 	}
+
 	if why := cmp.Or(f.hindrance(), p.unknownManager(f)); why != "" {
 		return p.answer(v1alpha1.RequestRunning, "waiting "+why), nil
 	}
+
 	var calls []call
 	var steps, failures []string
+
 	replicas := f.responsible(p.request.Target)
 	named := p.named()
 	if named != nil {
 		replicas = replicas[:1] // one instance manager writes the name, when it has all backups
 	}
+
 	for _, r := range replicas {
 		c := p.callFor(f, r)
 		x := p.parts[c.key]
@@ -97,6 +104,7 @@ func (p *progress) step(f facts) (v1alpha1.LastRequestStatus, []call) {
 			calls, steps = append(calls, c), append(steps, r.Name+": "+stepText(x.answer))
 		}
 	}
+
 	switch {
 	case len(steps) > 0:
 		return p.answer(v1alpha1.RequestRunning, strings.Join(slices.Concat(steps, failures), "; ")), calls
@@ -105,6 +113,7 @@ func (p *progress) step(f facts) (v1alpha1.LastRequestStatus, []call) {
 	case named != nil:
 		return p.end(f, v1alpha1.RequestDone, "", namedText(named, p.request.Target, replicas[0].Name)), nil
 	}
+
 	return p.end(f, v1alpha1.RequestDone, "", f.doneText(p.request.Target)), nil
 }
 
@@ -122,6 +131,7 @@ func (p *progress) end(f facts, result, reason, message string) v1alpha1.LastReq
 	a := p.answer(result, message)
 	a.Reason, a.CompletedAt = reason, new(metav1.NewTime(f.now.Truncate(time.Second)))
 	p.result = &a
+
 	return a
 }
 
@@ -132,6 +142,7 @@ func (p *progress) callFor(f facts, r *ag.Replica) call {
 	if r.Name == f.Primary {
 		id = fmt.Sprintf("%s/%d", id, f.Epoch)
 	}
+
 	return call{
 		key: partKey{replica: r.Name, nonce: r.Manager.Nonce, task: id},
 		pod: r.Pod,
@@ -154,11 +165,13 @@ func (f facts) refusal() (reason, why string) {
 	case !managed(f.Policy) && f.Rejected != "":
 		return v1alpha1.ReasonBackupsNotManaged, f.Rejected
 	}
+
 	for _, r := range f.withData() {
 		if message, remedy := f.older(r); message != "" {
 			return v1alpha1.ReasonManagerTooOld, sentence(message, remedy)
 		}
 	}
+
 	return "", ""
 }
 
@@ -177,6 +190,7 @@ func (f facts) hindrance() string {
 	case f.summary(p) == nil:
 		return "for " + f.Primary + " to get the backup policy"
 	}
+
 	return ""
 }
 
@@ -184,6 +198,7 @@ func (f facts) hindrance() string {
 // it, the primary says so.
 func (f facts) responsible(database string) []*ag.Replica {
 	p := f.primary()
+
 	has := func(r *ag.Replica) bool {
 		return slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == database })
 	}
@@ -193,12 +208,14 @@ func (f facts) responsible(database string) []*ag.Replica {
 			others = append(others, r)
 		}
 	}
+
 	switch {
 	case database == "":
 		return append([]*ag.Replica{p}, others...)
 	case has(p) || len(others) == 0:
 		return []*ag.Replica{p}
 	}
+
 	return others
 }
 
@@ -207,12 +224,14 @@ func (f facts) doneText(database string) string {
 	if database != "" {
 		return text
 	}
+
 	text += " that is online and not excluded"
 	if unchecked := slices.DeleteFunc(f.totals().unchecked, func(name string) bool {
 		return name == f.Primary
 	}); len(unchecked) > 0 {
 		text += ", except any outside the group on " + strings.Join(unchecked, ", ") + ", from which there is no report"
 	}
+
 	return text
 }
 
@@ -224,6 +243,7 @@ func stepText(a ag.TaskAnswer) string {
 	case a.Percent >= 10:
 		return fmt.Sprintf("%s (%d%%)", a.Step, a.Percent/10*10)
 	}
+
 	return cmp.Or(a.Step, ag.StepBeginning)
 }
 
@@ -231,5 +251,6 @@ func cause(a ag.TaskAnswer) string {
 	if a.Error == nil {
 		return "the cause is unknown"
 	}
+
 	return a.Error.Message
 }

@@ -26,11 +26,13 @@ func (p *progress) round(f facts, state ag.TaskState) []string {
 		asked = append(asked, c.key.replica)
 		p.note(c.key, ag.TaskAnswer{State: state, Step: "orders", Percent: 47, Error: &ag.Error{Message: "403"}}, f.now)
 	}
+
 	return asked
 }
 
 func expect(t *testing.T, p *progress, f facts, result, says string) {
 	t.Helper()
+
 	if got, _ := p.step(f); got.Result != result || !strings.Contains(got.Reason+" "+got.Message, says) {
 		t.Errorf("got %+v, want %s with %q", got, result, says)
 	}
@@ -38,6 +40,7 @@ func expect(t *testing.T, p *progress, f facts, result, says string) {
 
 func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 	t.Parallel()
+
 	for database, want := range map[string][]string{
 		"":       {"shop-0", "shop-2"},
 		"orders": {"shop-0"},
@@ -45,6 +48,7 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 		"Local":  {"shop-0"},
 	} {
 		f := backedUp()
+
 		p := requested(database)
 		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{
 			{Name: "orders", Grouped: true},
@@ -53,11 +57,14 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 		if got := p.round(f, ag.TaskRunning); !slices.Equal(got, want) {
 			t.Errorf("%q: asked %v", database, got)
 		}
+
 		expect(t, p, f, v1alpha1.RequestRunning, "orders (40%)")
 		p.round(f, ag.TaskDone)
+
 		if again := p.round(f, ag.TaskRunning); again != nil {
 			t.Errorf("%q: a finished task was sent again to %v", database, again)
 		}
+
 		expect(t, p, f, v1alpha1.RequestDone, "copy-only full backup")
 	}
 }
@@ -71,15 +78,18 @@ func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 	f.Moving = true
 	f.now = now.Add(time.Minute)
 	expect(t, p, f, v1alpha1.RequestRunning, "waiting for a primary")
+
 	f.Moving, f.Primary, f.Epoch, f.of(0).Databases = false, "shop-1", 5, 0
 	if got := p.round(f, ag.TaskDone); !slices.Equal(got, []string{"shop-1"}) {
 		t.Errorf("asked %v", got)
 	}
+
 	expect(t, p, f, v1alpha1.RequestDone, "")
 }
 
 func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 	t.Parallel()
+
 	for state, after := range map[ag.TaskState]time.Duration{
 		ag.TaskFailed:  failureSettles,
 		ag.TaskRefused: refusalLasts,
@@ -87,10 +97,12 @@ func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 		f := backedUp()
 		p := requested("")
 		p.round(f, state)
+
 		f.now = now.Add(after - time.Second)
 		if again := p.round(f, state); (again != nil) != (state == ag.TaskRefused) {
 			t.Errorf("%s: asked again: %v", state, again)
 		}
+
 		expect(t, p, f, v1alpha1.RequestRunning, "")
 		f.now = now.Add(after)
 		expect(t, p, f, v1alpha1.RequestFailed, "BackupFailed shop-0: 403")
@@ -99,6 +111,7 @@ func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 
 func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		change       func(*facts)
 		result, says string
@@ -124,9 +137,11 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 		f := backedUp()
 		p := requested("")
 		c.change(&f)
+
 		if asked := p.round(f, ag.TaskDone); asked != nil {
 			t.Errorf("%s: asked %v", c.says, asked)
 		}
+
 		expect(t, p, f, c.result, c.says)
 	}
 }

@@ -32,35 +32,43 @@ func (k *Keeper) ensureRecoveryKey(
 	case err == nil:
 		public, err = publicKeyOf(&secret)
 		_, private := secret.Data[v1alpha1.RecoveryKeyPrivate]
+
 		return public, !private || secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", err
 	case !apierrors.IsNotFound(err):
 		return "", false, fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
+
 	claims, err := readClaims(ctx, k.Live, sc.Server)
 	if err != nil {
 		return "", false, err
 	}
+
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		return "", false, fmt.Errorf("cannot create a recovery key: %w", err)
 	}
+
 	public = key.Recipient().String()
 	if err := k.Create(
 		ctx, sc.Server.RecoverySecret(key.String(), public), client.FieldOwner(kube.FieldManager),
 	); err != nil {
 		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
 	}
+
 	save := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
 	if before == "" && len(history{}.withClaims(claims).own) == 0 {
 		k.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
 			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, save)
+
 		return public, false, nil
 	}
+
 	k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
 		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
 			"earlier backups need it for "+
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",
 		name, strings.TrimSpace(before+" safe"), save)
+
 	return public, false, nil
 }
 

@@ -21,25 +21,31 @@ const askAgain = 2 * time.Second
 // manager that hangs delays no failover (B4).
 func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
+
 	q := server.Unanswered(server.Request(f.server.Object()), last)
 	if q == nil || !q.Kind.OfBackups() {
 		return nil
 	}
+
 	if last != nil &&
 		last.Result == v1alpha1.RequestRunning &&
 		last.Kind == string(v1alpha1.RequestFailover) &&
 		f.Moving {
 		return nil // the engine still needs status.lastRequest
 	}
+
 	if sc.Resource.GetGeneration() != f.server.Meta().Generation {
 		f.Rejected = "" // that was found in an earlier spec
 	}
+
 	var answer v1alpha1.LastRequestStatus
 	k.with(f.server, func(x *memory) {
 		if x.request == nil || x.request.request.ID != q.ID {
 			x.request = &progress{request: *q, parts: map[partKey]part{}}
 		}
+
 		var calls []call
+
 		p := x.request
 		answer, calls = p.step(f)
 		if len(calls) > 0 && !p.asking && !leader.InDoubt(ctx) {
@@ -49,6 +55,7 @@ func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha
 			})
 		}
 	})
+
 	return &answer
 }
 
@@ -61,11 +68,13 @@ func (k *Keeper) ask(ctx context.Context, key ag.Key, p *progress, calls []call)
 			if err != nil {
 				answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the instance manager to respond"}
 			}
+
 			k.mu.Lock()
 			defer k.mu.Unlock()
 			p.note(c.key, answer, k.Clock.Now())
 		})
 	}
+
 	all.Wait()
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -38,6 +38,7 @@ func ResolveStore(
 	case err != nil:
 		return backup.Credentials{}, fmt.Errorf("%s: %w", field, err)
 	}
+
 	return c, nil
 }
 
@@ -51,6 +52,7 @@ func resolveStore(
 	if err := checkLocation(c.For); err != nil {
 		return c, err
 	}
+
 	keys, ca := spec.References()
 	var err error
 	if keys != nil {
@@ -58,13 +60,16 @@ func resolveStore(
 		if err := readNamed(ctx, live, namespace, "Secret", keys.Name, &secret); err != nil {
 			return c, err
 		}
+
 		if c, err = store.CredentialsFromSecret(c.For, "Secret "+keys.Name, secret.Data); err != nil {
 			return c, err
 		}
 	}
+
 	if ca != nil {
 		c.CA, err = readCA(ctx, live, namespace, *ca)
 	}
+
 	return c, err
 }
 
@@ -78,6 +83,7 @@ func checkLocation(l backup.Location) error {
 	default:
 		err = SpecError("it must have one of s3 and azure")
 	}
+
 	return err
 }
 
@@ -91,15 +97,18 @@ func readCA(
 	if err := readNamed(ctx, live, namespace, "ConfigMap", ref.Name, &m); err != nil {
 		return "", err
 	}
+
 	pem, ok := m.Data[ref.Key]
 	if binary, has := m.BinaryData[ref.Key]; has {
 		pem = string(binary)
 		ok = true
 	}
+
 	if !ok {
 		return "", specErrorf("ConfigMap %s has no key %s; add it, or name another key in caConfigMapRef",
 			ref.Name, ref.Key)
 	}
+
 	return store.ReadCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
 }
 
@@ -111,6 +120,7 @@ func readNamed(ctx context.Context, live client.Reader, namespace, kind, name st
 	case err != nil:
 		return fmt.Errorf("cannot read %s %s: %w", kind, name, err)
 	}
+
 	return nil
 }
 
@@ -119,5 +129,6 @@ func sentence(message, remedy string) string {
 	if remedy == "" {
 		return message
 	}
+
 	return message + "; " + remedy
 }

@@ -55,6 +55,7 @@ func (f facts) archive() (_ backup.Encryption, known bool) {
 	if s == nil || p == nil || s.Archive != p.Archive || s.Place != p.Store.Digest() {
 		return backup.Encryption{}, false
 	}
+
 	return s.Encryption, s.Known
 }
 
@@ -68,17 +69,21 @@ func (f facts) judge() scope.Encryption {
 		c.Status = metav1.ConditionUnknown
 		c.Reason = v1alpha1.ReasonNotChecked
 		c.Message = "encryption cannot be checked until the primary responds"
+
 		return found
 	}
+
 	if a, known := f.archive(); known && f.server.ServerSpec().Backup.Encrypts() {
 		found.AllBackups = a.Certificate != "" && a.Plain == 0
 		found.Plain = a.Certificate == "" || a.KnownPlain() > 0
 	}
+
 	found.Plain = found.Plain ||
 		slices.ContainsFunc(
 			cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{}).Pending,
 			func(d ag.PendingDatabase) bool { return !d.Rotating },
 		)
+
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
 	w := f.source(newest)
 	if isNew := newest.Thumbprint != f.policy.Certificate; w.reason == "" && isNew {
@@ -87,6 +92,7 @@ func (f facts) judge() scope.Encryption {
 			found.Approved, w = newest, working("the servers are about to use the certificate 0x%s", newest.Thumbprint)
 		}
 	}
+
 	if w.reason != "" {
 		c.Reason, c.Message = w.reason, w.message+f.meanwhile()
 	} else if w = f.progress(); w.reason != "" {
@@ -96,6 +102,7 @@ func (f facts) judge() scope.Encryption {
 	} else {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.done()
 	}
+
 	return found
 }
 
@@ -109,6 +116,7 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 			return blocked("%s, which cannot encrypt. To update it: %s", why, command)
 		}
 	}
+
 	switch managed := spec.Backup.Managed(); {
 	case f.brought.fault != nil:
 		return blocked("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
@@ -136,6 +144,7 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
 			newest.Thumbprint, humanize.RFC3339(newest.Expires))
 	}
+
 	return wait{}
 }
 
@@ -151,6 +160,7 @@ func (f facts) everywhere(newest ag.NewestCertificate) (w wait) {
 				r.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
 	}
+
 	return w
 }
 
@@ -162,6 +172,7 @@ func (f facts) saved(newest ag.NewestCertificate) wait {
 	case a.Unsaved != "":
 		return blocked("cannot save the certificate in the backup store: %s", a.Unsaved)
 	}
+
 	return working("the certificate is being saved in the backup store")
 }
 
@@ -173,6 +184,7 @@ func (f facts) meanwhile() string {
 	case a.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
 		return ". Until then the present certificate stays in use"
 	}
+
 	return ". Until then the operator encrypts nothing, and backups continue as they are"
 }
 
@@ -182,19 +194,24 @@ func (f facts) progress() wait {
 	if report == nil || report.Policy != f.policy.Digest() {
 		return working("%s has not checked its databases yet", f.primary.Name)
 	}
+
 	if len(report.Pending) > 0 {
 		var texts []string
 		for _, d := range report.Pending {
 			texts = append(texts, "database "+d.Name+" "+d.Why)
 		}
+
 		if report.MorePending > 0 {
 			texts = append(texts, fmt.Sprintf("%d more are not named here", report.MorePending))
 		}
+
 		if slices.ContainsFunc(report.Pending, func(d ag.PendingDatabase) bool { return d.Blocked }) {
 			return blocked("%s", strings.Join(texts, "; "))
 		}
+
 		return working("%s", strings.Join(texts, "; "))
 	}
+
 	return f.backupProgress()
 }
 
@@ -233,6 +250,7 @@ func (f facts) backupProgress() wait {
 		return working("new backups are encrypted; %s has not checked the earlier ones of %s yet",
 			f.primary.Name, humanize.Count(a.Unread, "database"))
 	}
+
 	return wait{}
 }
 
@@ -241,9 +259,11 @@ func (f facts) done() string {
 	if len(f.policy.Databases) > 0 {
 		what = append(what, humanize.Count(f.primary.Manager.Encryption.Encrypted, "database")+" (TDE)")
 	}
+
 	if f.server.ServerSpec().Backup.Encrypts() {
 		what = append(what, "all new backups")
 	}
+
 	text := fmt.Sprintf("the certificate 0x%s encrypts %s", f.policy.Certificate, strings.Join(what, " and "))
 
 	if patterns := f.primary.Manager.Encryption.UnmatchedPatterns; len(patterns) > 0 {

@@ -46,6 +46,7 @@ func TestJudge_NamesAPatternWithoutAMatchAndIsDone(t *testing.T) {
 	if condition.Status != metav1.ConditionTrue {
 		t.Errorf("the condition is %+v", condition)
 	}
+
 	if !strings.Contains(condition.Message, "sales_*") {
 		t.Errorf("the pattern is not named: %s", condition.Message)
 	}
@@ -121,6 +122,7 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 		if kept := instance.Status.Encryption.Since != nil; kept != c.keepsTime {
 			t.Errorf("%s: the time is kept: %t", name, kept)
 		}
+
 		if f.backupProgress().reason == "" {
 			t.Errorf("%s: all backups count as encrypted", name)
 		}

@@ -54,6 +54,7 @@ func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Rep
 	if policy == nil || sc.Paused || sc.Backup == nil {
 		return
 	}
+
 	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: k.Clock.Now()}
 	for i := range replicas {
 		if r := &replicas[i]; r.Mode != ag.ModeConfigurationOnly {
@@ -63,9 +64,11 @@ func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Rep
 			}
 		}
 	}
+
 	if policy.FromSecret {
 		f.brought = k.bring(ctx, sc, f, epoch)
 	}
+
 	sc.Encryption = f.judge()
 	if sc.Poll(recheck); sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
 		sc.Requeue(scope.InputRecheck)
@@ -80,16 +83,20 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 	maps.DeleteFunc(k.read, func(_ types.UID, b brought) bool { return f.now.Sub(b.until) > time.Hour })
 	before := k.read[sc.Server.UID]
 	k.mu.Unlock()
+
 	if before.secret == name && f.now.Before(before.until) {
 		return before
 	}
+
 	b := brought{secret: name, until: f.now.Add(scope.InputRecheck)}
+
 	key, version, err := k.certificateIn(ctx, sc.Server.Namespace, name)
 	b.fault = err
 	if err == nil {
 		b.thumbprint = key.Thumbprint()
 		key.Prove = true
 	}
+
 	has := func(r *ag.Replica) bool { return r.Manager.Keys != nil && !r.Manager.Keys.Lacks(b.thumbprint) }
 	switch {
 	case err != nil:
@@ -108,17 +115,22 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 			Epoch:       epoch,
 			Certificate: &key,
 		}
+
 		b.fault = k.install(ctx, sc, f.primary, task)
 		if b.fault == nil {
 			b.proven = version
 		}
 	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if k.read == nil {
 		k.read = map[types.UID]brought{}
 	}
+
 	k.read[sc.Server.UID] = b
+
 	return b
 }
 
@@ -132,10 +144,12 @@ func (k *Keeper) certificateIn(
 	} else if err != nil {
 		return ag.CertificateTask{}, "", err
 	}
+
 	t, err := certfile.NewCertificateTask(secret.Data)
 	if err != nil {
 		return t, "", err
 	}
+
 	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
 }
 
@@ -148,5 +162,6 @@ func (k *Keeper) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t 
 	if err == nil && a.State != ag.TaskDone {
 		return cmp.Or(a.Error, &ag.Error{Message: r.Name + " gave no reason"})
 	}
+
 	return err
 }

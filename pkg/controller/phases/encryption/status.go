@@ -22,25 +22,31 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 	if !spec.Encrypts() {
 		*fields.Encryption = nil
 		meta.RemoveStatusCondition(fields.Conditions, v1alpha1.ConditionEncrypted)
+
 		return
 	}
+
 	s := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
 	c := found.Condition
 	if a := found.Approved; a.Thumbprint != "" {
 		s.Certificate, s.Expires = a.Thumbprint, new(metav1.NewTime(a.Expires).Rfc3339Copy())
 	}
+
 	s.SecretCertificate = cmp.Or(found.Brought, s.SecretCertificate)
 	if spec.EncryptionSecret() == "" {
 		s.SecretCertificate = ""
 	}
+
 	if c.Status != metav1.ConditionUnknown && c.Type != "" {
 		s.CertificateUse = found.CertificateUse
 	}
+
 	// A changed spec can declare more, and that can be encrypted between two passes.
 	was := meta.FindStatusCondition(*fields.Conditions, v1alpha1.ConditionEncrypted)
 	if !found.AllBackups && (found.Plain || was == nil || was.ObservedGeneration != v.Status().ObservedGeneration) {
 		s.Since = nil
 	}
+
 	switch {
 	case v.Restoring():
 		c = metav1.Condition{
@@ -62,14 +68,17 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 				humanize.RFC3339(s.Since.Time), humanize.Count(spec.Backup.Effective().RetentionDays, "day"))
 		}
 	}
+
 	*fields.Encryption = &s
 	if s == (v1alpha1.EncryptionStatus{}) {
 		*fields.Encryption = nil
 	}
+
 	if c.Status == metav1.ConditionUnknown &&
 		meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted) {
 		return // a problem is not solved by being unchecked
 	}
+
 	c.Type, c.ObservedGeneration, c.LastTransitionTime = v1alpha1.ConditionEncrypted,
 		max(v.Status().ObservedGeneration, 0), metav1.NewTime(now)
 	meta.SetStatusCondition(fields.Conditions, c)

@@ -54,18 +54,22 @@ func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
 	if !scope.Started(sc.Server) {
 		return nil
 	}
+
 	var replicas []replica
 	for _, name := range sc.Server.Replicas {
 		r, err := k.read(ctx, sc, name)
 		if err != nil {
 			return err
 		}
+
 		replicas = append(replicas, r)
 	}
+
 	copyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
 	for _, r := range replicas {
 		lost := r.lost(k.Clock.Now())
 		k.note(ctx, sc, r.copy[0].claim, lost)
+
 		switch {
 		case r.beingCreated(), lost != nil && k.startsEmpty(sc, r, lost, copyLeft):
 			sc.StartsEmpty = append(sc.StartsEmpty, r.name)
@@ -73,8 +77,10 @@ func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
 			sc.Lost[r.name] = lost
 			sc.Requeue(scope.InputRecheck)
 		}
+
 		k.replaceScratch(ctx, sc, r)
 	}
+
 	return nil
 }
 
@@ -92,11 +98,13 @@ func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume,
 		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
 		return false
 	}
+
 	// The status has neither a volume nor a message of a replica that was just added.
 	if !sc.Paused && !sc.Fatal && (was.Volume != nil || was.Message != "") {
 		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
 			"%s has lost its volume, and gets an empty one that is seeded from the primary", r.name)
 	}
+
 	return true
 }
 
@@ -106,6 +114,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 		i := slices.Index(g.ReplicaNames(), name)
 		r.witness = i >= 0 && g.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly
 	}
+
 	pod := &corev1.Pod{}
 	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod); {
 	case client.IgnoreNotFound(err) != nil:
@@ -113,6 +122,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 	case err == nil && pod.Spec.NodeName != "" && metav1.IsControlledBy(pod, sc.Resource):
 		r.pod = pod
 	}
+
 	placed := r.pod != nil && k.nodeExists(ctx, r.pod.Spec.NodeName)
 	for _, want := range sc.Server.Volumes(name) {
 		v := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
@@ -122,6 +132,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 		case err != nil:
 			return r, fmt.Errorf("read PVC %s: %w", v.name, err)
 		}
+
 		v.loss = state.ClaimLoss(v.claim)
 		if v.loss == ag.VolumePresent && !placed {
 			v.node = k.goneNode(ctx, v.claim)
@@ -129,12 +140,14 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 				v.loss = ag.VolumeNodeGone
 			}
 		}
+
 		if v.kind == v1alpha1.VolumeData || v.kind == v1alpha1.VolumeLog {
 			r.copy = append(r.copy, v)
 		} else {
 			r.scratch = append(r.scratch, v)
 		}
 	}
+
 	return r, nil
 }
 
@@ -144,12 +157,14 @@ func (r replica) lost(now time.Time) *scope.LostVolume {
 	if i < 0 || r.beingCreated() {
 		return nil
 	}
+
 	l := &scope.LostVolume{LostVolume: r.copy[i].lost(r.copy[0].claim, now), Pod: r.pod}
 	for _, v := range r.copy {
 		if v.claim != nil && v.claim.DeletionTimestamp == nil {
 			l.Remains = append(l.Remains, v.claim)
 		}
 	}
+
 	return l
 }
 
@@ -170,6 +185,7 @@ func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha
 			l.Since = was.Since
 		}
 	}
+
 	return l
 }
 
@@ -177,6 +193,7 @@ func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha
 // that, so there was no log.
 func (r replica) beingCreated() bool {
 	data := r.copy[0]
+
 	return len(r.copy) > 1 && r.copy[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
 		data.claim.Annotations[v1alpha1.AnnotationLastPod] == "" &&
 		v1alpha1.ParseLostVolume(data.claim.Annotations) == nil
@@ -192,6 +209,7 @@ func (r replica) mayHaveCopy() bool {
 	gone := slices.ContainsFunc(r.copy, func(v volume) bool {
 		return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone
 	})
+
 	return !r.witness && (!gone || (r.pod != nil && r.pod.DeletionTimestamp == nil))
 }
 
@@ -206,12 +224,15 @@ func (k *Keeper) note(
 	if claim == nil || claim.DeletionTimestamp != nil {
 		return
 	}
+
 	before := claim.DeepCopy()
 	delete(claim.Annotations, v1alpha1.AnnotationLost)
+
 	if lost != nil {
 		text, _ := json.Marshal(lost.LostVolume) // strings and a time always marshal
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationLost, string(text))
 	}
+
 	k.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
@@ -224,6 +245,7 @@ func shown(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
 			}
 		}
 	}
+
 	return v1alpha1.ReplicaStatus{}
 }
 
@@ -236,5 +258,6 @@ func tellInstance(sc *scope.Scope, lost *scope.LostVolume) {
 			"Back up the databases now. " +
 			"More: " + advice.Explain(v1alpha1.ReasonVolumeLost)
 	}
+
 	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: lost.Message()})
 }

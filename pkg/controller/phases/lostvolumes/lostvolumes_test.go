@@ -60,8 +60,10 @@ func newWorld(t *testing.T) *world {
 	a.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
 	c.Local = ag.Local{Reach: ag.ReachNoPod}
 	c.Remote = &ag.Remote{}
+
 	for _, name := range w.group.ReplicaNames() {
 		w.must(w.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-" + name}}))
+
 		for _, v := range w.group.VolumesOf(name) {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: w.meta(v.Kind.ClaimName(name))}
 			claim.Annotations = map[string]string{v1alpha1.AnnotationLastPod: `{"uid":"p"}`}
@@ -71,7 +73,9 @@ func newWorld(t *testing.T) *world {
 				w.Create(t.Context(), local(claim.Name, corev1.LabelHostname, "node-"+name))))
 		}
 	}
+
 	w.restart()
+
 	return w
 }
 
@@ -86,6 +90,7 @@ func local(name, key, value string) *corev1.PersistentVolume {
 			}},
 		}}},
 	}
+
 	return v
 }
 
@@ -97,12 +102,14 @@ func (w *world) restart() {
 			Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 				if !w.right {
 					w.refused++
+
 					return apierrors.NewForbidden(
 						corev1.Resource("persistentvolumeclaims"),
 						o.GetName(),
 						errors.New("no"),
 					)
 				}
+
 				return c.Delete(ctx, o, opts...)
 			},
 		},
@@ -118,6 +125,7 @@ func (w *world) meta(name string) metav1.ObjectMeta {
 
 func (w *world) must(err error) {
 	w.t.Helper()
+
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -139,6 +147,7 @@ func (w *world) claim(name string) *corev1.PersistentVolumeClaim {
 	if w.Get(w.t.Context(), client.ObjectKey{Namespace: w.group.Namespace, Name: name}, claim) != nil {
 		return nil
 	}
+
 	return claim
 }
 
@@ -157,11 +166,14 @@ func (w *world) pass() *scope.Scope {
 		Name:      w.group.Name,
 	}, sc.Server.Replicas)
 	w.must(err)
+
 	for i := range pods {
 		w.report.Snapshot.Replicas[i].Pod.VolumeLoss = pods[i].VolumeLoss
 	}
+
 	_, err = w.keeper.Replace(w.t.Context(), sc, w.report, true, nil)
 	w.must(err)
+
 	return sc
 }
 
@@ -169,13 +181,16 @@ func (w *world) pass() *scope.Scope {
 func (w *world) expect(says string, blocked bool, left ...string) {
 	w.t.Helper()
 	sc := w.pass()
+
 	lost := sc.Lost["shop-2"]
 	if lost == nil {
 		lost = &scope.LostVolume{Next: "nothing is lost"}
 	}
+
 	if !strings.Contains(lost.Message(), says) || lost.Blocked != blocked {
 		w.t.Errorf("got %q (blocked: %t), want %q (%t)", lost.Message(), lost.Blocked, says, blocked)
 	}
+
 	got := slices.DeleteFunc([]string{"data", "log", "tempdb"}, func(kind string) bool {
 		return w.claim(kind+"-shop-2") == nil
 	})
@@ -186,6 +201,7 @@ func (w *world) expect(says string, blocked bool, left ...string) {
 
 func TestANodeThatIsGone(t *testing.T) {
 	t.Parallel()
+
 	const gone = "was on node node-shop-2, which is gone"
 	for name, c := range map[string]struct {
 		change func(*world)
@@ -232,11 +248,13 @@ func TestANodeThatIsGone(t *testing.T) {
 			version := w.claim("data-shop-2").ResourceVersion
 			w.expect(c.later, true, "data", "log", "tempdb")
 			w.expect(c.later, true, "data", "log", "tempdb")
+
 			if w.refused > 1 || w.claim("data-shop-2").ResourceVersion != version {
 				t.Errorf("written at rest: %d refused deletions, or the PVC has changed", w.refused)
 			}
 		})
 	}
+
 	t.Run("it is replaced after 30 minutes, counted from its last absence", func(t *testing.T) {
 		t.Parallel()
 		w := newWorld(t)
@@ -251,6 +269,7 @@ func TestANodeThatIsGone(t *testing.T) {
 		w.restart()
 		w.clock.SetTime(statustest.Now.Add(time.Hour + NodePatience))
 		w.expect("is replacing", false, "tempdb")
+
 		if sc := w.pass(); sc.Withholds("shop-2", v1alpha1.VolumeData) || w.claim("tempdb-shop-2") != nil {
 			t.Error("the replica gets no new volumes")
 		}
@@ -259,6 +278,7 @@ func TestANodeThatIsGone(t *testing.T) {
 
 func TestOnlyAVolumeOfOneNodeIsLocal(t *testing.T) {
 	t.Parallel()
+
 	for key, want := range map[string]string{
 		corev1.LabelHostname:            "x",
 		"topology.topolvm.io/node":      "x",
@@ -275,6 +295,7 @@ func TestOnlyAVolumeOfOneNodeIsLocal(t *testing.T) {
 			},
 		}
 		w.must(errors.Join(w.Create(t.Context(), local("v", key, "x")), w.Create(t.Context(), renamed)))
+
 		if got, err := w.keeper.readGoneNode(t.Context(), "v"); got != want || err != nil {
 			t.Errorf("%s: got %q (%v), want %q", key, got, err, want)
 		}
@@ -283,6 +304,7 @@ func TestOnlyAVolumeOfOneNodeIsLocal(t *testing.T) {
 
 func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		lose func(*world)
 		left []string
@@ -306,15 +328,18 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 			c.lose(w)
 			w.report.Authority.Notes.MayHoldMore = []string{"shop-2"}
 			w.expect("keeps its PVCs, because it may have commits", true, c.left...)
+
 			if sc := w.pass(); !sc.Withholds("shop-2", v1alpha1.VolumeData) ||
 				!sc.Withholds("shop-2", v1alpha1.VolumeLog) {
 				t.Error("an empty volume is created beside the other one")
 			}
+
 			w.report.Authority.Notes.MayHoldMore = nil
 			w.group.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 			w.expect("", false, c.left...)
 			w.group.Annotations = nil
 			w.expect("is replacing", false, "tempdb")
+
 			if w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
 				t.Error("the replica gets no new volumes")
 			}
@@ -326,11 +351,13 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.unbind("tempdb-shop-2")
+
 	w.right = false
 	if sc := w.pass(); len(sc.Problems) != 1 ||
 		!strings.Contains(sc.Problems[0].Message, "kubectl delete pvc tempdb-shop-2 -n sales") {
 		t.Errorf("without the right: %v", sc.Problems)
 	}
+
 	w.right = true
 	w.clock.SetTime(statustest.Now.Add(forbiddenFor))
 	w.expect("nothing is lost", false, "data", "log")
@@ -338,6 +365,7 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 
 func TestAnEmptyVolumeIsWithheld(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*world){
 		"from the last replica": func(w *world) { w.deleteClaims("data-shop-0", "log-shop-1") },
 		"while the last copy is in a pod that stops": func(w *world) {
@@ -354,9 +382,11 @@ func TestAnEmptyVolumeIsWithheld(t *testing.T) {
 		w := newWorld(t)
 		w.right = false
 		w.deleteClaims("data-shop-2", "log-shop-2")
+
 		if w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
 			t.Fatal("withheld without a cause")
 		}
+
 		if change(w); !w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
 			t.Errorf("not withheld %s", name)
 		}

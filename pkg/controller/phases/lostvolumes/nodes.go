@@ -25,13 +25,16 @@ func homes(volume *corev1.PersistentVolume) []home {
 	if affinity == nil || affinity.Required == nil {
 		return nil
 	}
+
 	var all []home
 	for _, term := range affinity.Required.NodeSelectorTerms {
 		requirements := slices.Concat(term.MatchFields, term.MatchExpressions)
+
 		i := slices.IndexFunc(requirements, namesNodes)
 		if i < 0 {
 			return nil
 		}
+
 		for _, value := range requirements[i].Values {
 			all = append(all, home{
 				label: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField),
@@ -39,6 +42,7 @@ func homes(volume *corev1.PersistentVolume) []home {
 			})
 		}
 	}
+
 	return all
 }
 
@@ -63,10 +67,12 @@ func (k *Keeper) goneNode(ctx context.Context, claim *corev1.PersistentVolumeCla
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""
 	}
+
 	node, err := k.readGoneNode(ctx, claim.Spec.VolumeName)
 	if was := v1alpha1.ParseLostVolume(claim.Annotations); err != nil && was != nil && was.Claim == claim.Name {
 		return was.Node
 	}
+
 	return node
 }
 
@@ -75,13 +81,16 @@ func (k *Keeper) readGoneNode(ctx context.Context, name string) (string, error) 
 	if err := k.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		return "", client.IgnoreNotFound(err)
 	}
+
 	gone := ""
 	for _, h := range homes(&volume) {
 		if exists, err := k.homeExists(ctx, h); exists || err != nil {
 			return "", err
 		}
+
 		gone = h.value
 	}
+
 	return gone, nil
 }
 
@@ -89,12 +98,15 @@ func (k *Keeper) homeExists(ctx context.Context, h home) (bool, error) {
 	if k.nodeExists(ctx, h.value) {
 		return true, nil
 	}
+
 	// The cache may be stale, and it has no labels.
 	if h.label == "" {
 		err := k.Live.Get(ctx, client.ObjectKey{Name: h.value}, &corev1.Node{})
 		return err == nil, client.IgnoreNotFound(err)
 	}
+
 	var nodes corev1.NodeList
 	err := k.Live.List(ctx, &nodes, client.MatchingLabels{h.label: h.value})
+
 	return len(nodes.Items) > 0, err
 }

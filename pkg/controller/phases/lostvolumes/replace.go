@@ -56,6 +56,7 @@ func (k *Keeper) Replace(
 		if lost == nil {
 			continue
 		}
+
 		next := plan(g, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
 		may := act && !acted && !sc.Paused && !sc.Fatal
 		switch {
@@ -68,13 +69,16 @@ func (k *Keeper) Replace(
 			acted = true
 			err = removePod(ctx, sc, lost.Pod, "its volume is being deleted")
 		}
+
 		if errors.Is(err, errNoRight) {
 			lost.Blocked, lost.Next, err = true, "To rebuild the replica on a new volume: "+reinit(g, name), nil
 		}
+
 		if err != nil {
 			return acted, err
 		}
 	}
+
 	return acted, nil
 }
 
@@ -90,9 +94,11 @@ func plan(
 	if hold.Why == "" {
 		hold = outsideDatabase(g, name)
 	}
+
 	claims := len(lost.Remains) > 0
 	pod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
 	nodeGone := lost.Loss() == ag.VolumeNodeGone
+
 	due := lost.Since.Add(NodePatience)
 	lost.Blocked = (hold.Person && (claims || pod)) || nodeGone
 	switch {
@@ -126,11 +132,14 @@ func plan(
 	default:
 		lost.Blocked = false
 		lost.Next = "The operator is replacing the volume"
+
 		if claims {
 			return stepDeleteClaims
 		}
+
 		return stepDeletePod
 	}
+
 	return stepNone
 }
 
@@ -142,6 +151,7 @@ func outsideDatabase(g *v1alpha1.SQLServerAvailabilityGroup, name string) agops.
 			return agops.Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", d.Name), Person: true}
 		}
 	}
+
 	return agops.Hold{}
 }
 
@@ -153,6 +163,7 @@ func reinit(g *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
 func (k *Keeper) lacksRight(sc *scope.Scope) bool {
 	at, _ := k.forbidden.Load(sc.Server.Namespace)
 	refused, ok := at.(time.Time)
+
 	return ok && k.Clock.Since(refused) < forbiddenFor
 }
 
@@ -177,9 +188,12 @@ func (k *Keeper) deleteClaims(
 		case err != nil:
 			return fmt.Errorf("delete PVC %s: %w", claim.Name, err)
 		}
+
 		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
 			"deleted PVC %s to replace it: %s", claim.Name, why)
 	}
+
 	sc.Requeue(scope.AfterWrite)
+
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 func TestPlan_NeverAdvisesToDeleteTheLastCopy(t *testing.T) {
 	t.Parallel()
+
 	g, _, _ := statustest.HealthyGroup()
 	for _, remains := range [][]*corev1.PersistentVolumeClaim{nil, {{}}} {
 		lost := &scope.LostVolume{Pod: &corev1.Pod{}, Remains: remains}

@@ -23,7 +23,9 @@ func (k *Keeper) replaceScratch(ctx context.Context, sc *scope.Scope, r replica)
 		if v.loss == ag.VolumeUnbound || v.loss == ag.VolumeNodeGone {
 			lost = &scope.LostVolume{LostVolume: v.lost(v.claim, k.Clock.Now())}
 		}
+
 		k.note(ctx, sc, v.claim, lost)
+
 		switch {
 		case sc.Lost[r.name] != nil:
 		case lost != nil:
@@ -47,9 +49,11 @@ func (k *Keeper) deleteScratch(ctx context.Context, sc *scope.Scope, replica str
 		if err == nil {
 			return
 		}
+
 		if !errors.Is(err, errNoRight) {
 			lost.Next += fmt.Sprintf(" (the operator could not: %v)", err)
 		}
 	}
+
 	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Replica: replica, Message: lost.Message()})
 }

@@ -46,18 +46,22 @@ func Decide(f Facts) Decision {
 		d.Again = scope.InputRecheck
 		d.NeedsNode = len(f.stale()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
 	}
+
 	if !f.Spec.Moves() {
 		d.Record.Attachments = nil
 		return d
 	}
+
 	for _, v := range f.Volumes {
 		if v.PV != nil {
 			d.Obstacle = cmp.Or(d.Obstacle, f.unfit(v))
 		}
 	}
+
 	switch {
 	case f.Pod != nil && !unscheduled:
 		d.noteAttachments(f)
+
 		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.widespreadOutage())
 		if !workload.ViewNode(f.Nodes[f.Last.Node]).Ready {
 			d.begin(f)
@@ -67,8 +71,10 @@ func Decide(f Facts) Decision {
 	case unscheduled && len(f.stale()) > 0:
 		d.Step = "the new pod is waiting for a node" + f.needRestart()
 	}
+
 	d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.noTarget())
 	d.Recorded = len(d.Record.Attachments) > 0
+
 	return d
 }
 
@@ -77,6 +83,7 @@ func (f Facts) noTarget() string {
 	if slices.ContainsFunc(f.Cluster, f.couldTakeOver) {
 		return ""
 	}
+
 	return "no other node is Ready that reaches the volumes and fits the pod's selector, affinity and tolerations. " +
 		"Add one in the zone of the volumes" + f.needRestart()
 }
@@ -86,6 +93,7 @@ func (f Facts) needRestart() string {
 	if len(nodes) == 0 {
 		return ""
 	}
+
 	return ". These nodes may still have the volumes mounted, and can be used again after a reboot: " +
 		humanize.Names(nodes)
 }
@@ -98,9 +106,11 @@ func (d *Decision) noteAttachments(f Facts) {
 		d.Obstacle = "the pod runs an older instance manager. Replace it: " +
 			advice.For(f.Pod.Namespace, f.Pod.Spec.Subdomain).Restart()
 	}
+
 	if d.Obstacle != "" {
 		return
 	}
+
 	node := workload.ViewNode(f.Nodes[f.Last.Node])
 	mount := workload.Mount{Node: f.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
 	for _, v := range f.Volumes {
@@ -110,11 +120,13 @@ func (d *Decision) noteAttachments(f Facts) {
 			d.Again = scope.InputRecheck
 			return
 		}
+
 		mount.Attachments = append(mount.Attachments, workload.Attachment{
 			Name:  v.Attachment,
 			Class: v.PV.Spec.StorageClassName,
 		})
 	}
+
 	d.Record.Attachments = mount.Attachments
 	d.Mounts = append(slices.DeleteFunc(d.Mounts, func(m workload.Mount) bool { return m.Node == mount.Node }), mount)
 }
@@ -126,9 +138,11 @@ func (d *Decision) provable(f Facts) bool {
 			"the operator never saw the volumes of this pod attached to node "+f.Last.Node+
 				", so a detach proves nothing")
 	}
+
 	for _, a := range d.Record.Attachments {
 		d.Obstacle = cmp.Or(d.Obstacle, f.unvouched(a.Class))
 	}
+
 	return d.Obstacle == ""
 }
 
@@ -175,8 +189,10 @@ func (d *Decision) awaitDetach(f Facts) {
 		if !slices.Contains(f.stale(), f.Last.Node) { // the next pod starts on that node, under the lock
 			d.Record.Attachments = nil
 		}
+
 		return
 	}
+
 	for _, recorded := range f.Last.Attachments {
 		switch a := f.Attachments[recorded.Name]; {
 		case a == nil:
@@ -196,8 +212,10 @@ func (d *Decision) awaitDetach(f Facts) {
 					advice.TaintOutOfService(f.Last.Node)
 			}
 		}
+
 		return
 	}
+
 	d.Record.Ended = "its volumes were detached from its node"
 	d.Step = "the volumes are detached from node " + f.Last.Node + "; creating the new pod"
 }

@@ -36,6 +36,7 @@ func running() Facts {
 		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
 	}}
 	f.Volumes[0].PV.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: "driver"}
+
 	f.Classes["disk"].Annotations = map[string]string{v1alpha1.AnnotationDetachFences: "true"}
 	f.Attachments["va"].Finalizers = []string{"attacher"}
 	for _, name := range []string{"a", "b"} {
@@ -46,7 +47,9 @@ func running() Facts {
 			},
 		})
 	}
+
 	f.Nodes = map[string]*corev1.Node{"a": &f.Cluster[0]}
+
 	return f
 }
 
@@ -106,16 +109,20 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 	} {
 		f := running()
 		c.change(&f)
+
 		d := Decide(f)
 		if !strings.Contains(d.Obstacle, c.obstacle) || (c.obstacle == "" && d.Obstacle != "") || d.Force {
 			t.Errorf("want %q, got %+v", c.obstacle, d)
 		}
+
 		f.Last = d.Record
+
 		f.Nodes = nil
 		f.Manager = ag.Manager{}
 		if d := Decide(f); d.Force != c.moves {
 			t.Errorf("%q, after the deletion of the node: %+v", c.obstacle, d)
 		}
+
 		f.Pod = nil
 		f.Attachments = nil
 		if d := Decide(f); (d.Record.Ended != "") != c.moves {
@@ -150,6 +157,7 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 		f.Pod = nil
 		f.Attachments = nil
 		c.change(f.Nodes["a"])
+
 		if got := Decide(f).Mounts; (len(got) > 0) != c.stays {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -161,11 +169,13 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 	f.Last = Decide(f).Record
 	f.Last.Ended = "reported"
 	f.Nodes["a"].Status.Conditions = nil
+
 	f.Manager = ag.Manager{}
 	f.NotReadyFor = time.Minute
 	if d := Decide(f); !d.Force {
 		t.Errorf("%+v", d)
 	}
+
 	f.Cluster[1].Spec.Unschedulable = true
 	if d := Decide(f); d.Force {
 		t.Errorf("without another node: %+v", d)

@@ -58,6 +58,7 @@ func (f Facts) unvouched(name string) string {
 			". A wrong confirmation lets two servers destroy a volume. To confirm it: " +
 			advice.AnnotateStorageClass(name, v1alpha1.AnnotationDetachFences)
 	}
+
 	return ""
 }
 
@@ -79,6 +80,7 @@ func (f Facts) unfit(v Volume) string {
 	case f.Pod != nil && workload.Runs(f.Pod) && !attached(f.Attachments[v.Attachment]):
 		return subject + " is not attached to the node by its driver, so no detach can cut the node off"
 	}
+
 	return f.unvouched(spec.StorageClassName)
 }
 
@@ -94,6 +96,7 @@ func (f Facts) stale() (nodes []string) {
 			nodes = append(nodes, m.Node)
 		}
 	}
+
 	return nodes
 }
 
@@ -101,6 +104,7 @@ func (f Facts) stale() (nodes []string) {
 // after a forced detach leaves the volume out while it is still mounted.
 func (f Facts) unmounted(m workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[m.Node])
+
 	return m.Rebooted(node) ||
 		(!m.Stale(node) &&
 			!slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool {
@@ -112,6 +116,7 @@ func (f Facts) unmounted(m workload.Mount) bool {
 // its other pods.
 func (f Facts) couldTakeOver(n corev1.Node) bool {
 	unreachable := func(volume *corev1.NodeSelector) bool { return !placement.Selects(volume, &n) }
+
 	return placement.Accepts(&n, f.Placement) &&
 		!slices.ContainsFunc(f.volumeAffinities(), unreachable) &&
 		!n.Spec.Unschedulable &&

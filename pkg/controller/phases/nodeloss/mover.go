@@ -46,10 +46,12 @@ const longestBreak = 20 * time.Second
 // Run takes one step, after the phases of a pass. It reads nothing for an instance that has never had the action Move.
 func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) error {
 	instance := sc.Server.Instance
+
 	claim := sc.Claims[instance.ReplicaName()]
 	if claim == nil {
 		return nil
 	}
+
 	last, err := workload.ParseLastPod(claim)
 	if err != nil ||
 		(!instance.Spec.NodeLoss.Moves() &&
@@ -57,26 +59,33 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 			claim.Annotations[v1alpha1.AnnotationMounts] == "") {
 		return nil //nolint:nilerr // the phases have reported it
 	}
+
 	f := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
 	if f.Mounts, err = workload.ParseMounts(claim); err != nil {
 		return err
 	}
+
 	switch {
 	case sc.PauseAsked:
 		f.Hold = "the instance is paused"
 	case sc.Fatal:
 		f.Hold = "a new pod could not be created; see the condition Configured"
 	}
+
 	if err := m.read(ctx, sc, &f); err != nil {
 		sc.Move.Obstacle = "the operator cannot check the volumes: " + err.Error()
 		sc.Requeue(scope.InputRecheck)
+
 		return nil //nolint:nilerr // the condition reports it
 	}
+
 	if f.Pod != nil && (f.Pod.UID != last.UID || f.Pod.Spec.NodeName != last.Node) {
 		return nil // the pod's event brings a pass that records it
 	}
+
 	d := Decide(f)
 	sc.NoteMove(d.Move)
+
 	if sc.Requeue(d.Again); sc.Paused {
 		return nil
 	}
@@ -88,6 +97,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 		sc.Requeue(scope.AfterWrite)
 		return placeholderErr
 	}
+
 	return errors.Join(err, placeholderErr)
 }
 
@@ -106,27 +116,33 @@ func (m *Mover) apply(
 			return fmt.Errorf("delete pod %s: %w", f.Pod.Name, err)
 		}
 	}
+
 	if !equality.Semantic.DeepEqual(d.Mounts, f.Mounts) {
 		if err := m.recordMounts(ctx, claim, d.Mounts); err != nil {
 			return fmt.Errorf("record the mounts of PVC %s: %w", claim.Name, err)
 		}
 	}
+
 	if !d.Record.Equal(f.Last) {
 		if err := m.RecordPod(ctx, claim, d.Record); err != nil {
 			return err
 		}
 	}
+
 	if !d.Force ||
 		(f.Pod.DeletionGracePeriodSeconds != nil &&
 			*f.Pod.DeletionGracePeriodSeconds == 0 &&
 			len(f.Pod.Finalizers) > 0) {
 		return nil
 	}
+
 	if err := m.Delete(ctx, f.Pod, client.Preconditions{UID: &f.Pod.UID}, client.GracePeriodSeconds(0)); err != nil {
 		return fmt.Errorf("delete pod %s by force: %w", f.Pod.Name, err)
 	}
+
 	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
 		"deleted pod %s by force, to move it from the lost node %s", f.Pod.Name, f.Last.Node)
+
 	return nil
 }
 
@@ -135,11 +151,13 @@ func (m *Mover) recordMounts(ctx context.Context, claim *corev1.PersistentVolume
 	if err != nil {
 		return err
 	}
+
 	patch := client.MergeFromWithOptions(claim.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	claim.Annotations[v1alpha1.AnnotationMounts] = string(text)
 	if len(mounts) == 0 {
 		delete(claim.Annotations, v1alpha1.AnnotationMounts)
 	}
+
 	return m.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager))
 }
 
@@ -149,48 +167,60 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 	if f.Pod, err = get[corev1.Pod](ctx, m.Live, sc.Server.Namespace, replica); err != nil {
 		return err
 	}
+
 	var classes, attachments []string
+
 	nodes := []string{f.Last.Node}
 	recorded := f.Last.Attachments
 	for _, mount := range f.Mounts {
 		nodes, recorded = append(nodes, mount.Node), slices.Concat(recorded, mount.Attachments)
 	}
+
 	for _, a := range recorded {
 		classes = append(classes, a.Class)
 		attachments = append(attachments, a.Name)
 	}
+
 	for _, kind := range v1alpha1.VolumeKinds() {
 		v := Volume{Claim: kind.ClaimName(replica)}
 		if (f.Pod != nil && !mounts(f.Pod, v.Claim)) || (f.Pod == nil && sc.Claim(replica, kind) == nil) {
 			continue
 		}
+
 		claim, err := get[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, v.Claim)
 		if err != nil {
 			return err
 		}
+
 		if claim != nil {
 			if v.PV, err = get[corev1.PersistentVolume](ctx, m.Live, "", claim.Spec.VolumeName); err != nil {
 				return err
 			}
 		}
+
 		if v.PV != nil && v.PV.Spec.CSI != nil {
 			v.Attachment = attachmentName(v.PV.Spec.CSI, f.Last.Node)
 			classes = append(classes, v.PV.Spec.StorageClassName)
 			attachments = append(attachments, v.Attachment)
 		}
+
 		f.Volumes = append(f.Volumes, v)
 	}
+
 	if !f.Spec.Moves() { // such an instance must start without the right to read them
 		classes = nil
 		attachments = nil
 	}
+
 	var all corev1.NodeList
 	if err := errors.Join(getEach(ctx, m.Live, classes, &f.Classes), getEach(ctx, m.Live, attachments, &f.Attachments),
 		getEach(ctx, m.Live, nodes, &f.Nodes), m.List(ctx, &all, client.UnsafeDisableDeepCopy)); err != nil {
 		return err
 	}
+
 	f.Cluster, f.Now = all.Items, m.Clock.Now()
 	f.NotReadyFor = m.saw(f.Last.Node, workload.ViewNode(f.Nodes[f.Last.Node]).Ready, f.Now)
+
 	return nil
 }
 
@@ -201,13 +231,17 @@ func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
 	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool {
 		return now.Sub(s.last) > longestBreak || (ready && name == node)
 	})
+
 	if ready {
 		return 0
 	}
+
 	if m.notReady == nil {
 		m.notReady = map[string]sighting{}
 	}
+
 	m.notReady[node] = sighting{first: cmp.Or(m.notReady[node].first, now), last: now}
+
 	return now.Sub(m.notReady[node].first)
 }
 
@@ -236,10 +270,12 @@ func get[T any, P object[T]](ctx context.Context, from client.Reader, namespace,
 			found = o
 		}
 	}
+
 	// a proxy's 404 says nothing about the object
 	if apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err) {
 		err = nil
 	}
+
 	return found, err
 }
 
@@ -255,5 +291,6 @@ func getEach[T any, P object[T]](
 			return err
 		}
 	}
+
 	return nil
 }

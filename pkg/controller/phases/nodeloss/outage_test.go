@@ -102,6 +102,7 @@ func TestDecide_TheObstacleAtRestIsThatOfTheMove(t *testing.T) {
 		if atRest.Obstacle != afterLoss.Obstacle {
 			t.Fatalf("changes %b: %q at rest, but %q after the loss", subset, atRest.Obstacle, afterLoss.Obstacle)
 		}
+
 		if afterLoss.Force != (atRest.Obstacle == "") {
 			t.Fatalf("changes %b: moves is %t with the obstacle %q", subset, afterLoss.Force, atRest.Obstacle)
 		}

@@ -94,6 +94,7 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts,
 	if meta.IsNoMatchError(err) {
 		return nil
 	}
+
 	if err != nil {
 		return fmt.Errorf("find out whether the cluster has Karpenter: %w", err)
 	}

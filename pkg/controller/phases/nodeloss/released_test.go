@@ -31,6 +31,7 @@ func TestReleased_APodThatAvoidsTheLostNodeIsKept(t *testing.T) {
 	released.CheckSince(t, "0.4.0", "avoided nodes", func(t *testing.T, r *released.Release) {
 		const claimKind = "PersistentVolumeClaim"
 		claim := released.Object[corev1.PersistentVolumeClaim](r, releasedChildren, claimKind, "data-mover-0")
+
 		mounts, err := workload.ParseMounts(claim)
 		if err != nil {
 			t.Fatal(err)
@@ -40,10 +41,12 @@ func TestReleased_APodThatAvoidsTheLostNodeIsKept(t *testing.T) {
 		pod.Spec.NodeName = ""
 
 		lostMounts := slices.DeleteFunc(mounts, func(m workload.Mount) bool { return m.Node != "node4" })
+
 		facts := Facts{Pod: pod, Mounts: lostMounts, Nodes: map[string]*corev1.Node{"node4": {}}}
 		if len(facts.stale()) == 0 {
 			r.Broken("annotation mounts", "the lost node counts as safe")
 		}
+
 		if Decide(facts).Reschedule {
 			r.Broken("annotation avoids", "the pod counts as one that avoids other nodes, and is deleted")
 		}

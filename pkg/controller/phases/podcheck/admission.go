@@ -23,6 +23,7 @@ const annotationUserRange = "openshift.io/sa.scc.uid-range"
 // read namespaces assumes so if the cluster has security context constraints, which every client can discover.
 func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) (bool, error) {
 	ns := &corev1.Namespace{}
+
 	err := c.Live.Get(ctx, client.ObjectKey{Name: namespace}, ns)
 	if apierrors.IsForbidden(err) {
 		if _, err = c.RESTMapper().RESTMapping(schema.GroupKind{
@@ -32,9 +33,11 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 			return true, nil
 		}
 	}
+
 	if client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 		return false, fmt.Errorf("find out whether the platform assigns user IDs in namespace %s: %w", namespace, err)
 	}
+
 	return ns.Annotations[annotationUserRange] != "", nil
 }
 
@@ -46,6 +49,7 @@ func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) er
 	if err == nil || apierrors.IsAlreadyExists(err) || (apierrors.IsForbidden(err) && fitsWithout(old, err.Error())) {
 		return nil
 	}
+
 	return err
 }
 
@@ -58,15 +62,18 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 	if m == nil {
 		return false
 	}
+
 	used := amounts(m[2])
 	limited := amounts(m[3])
 	for name, total := range amounts(m[1]) {
 		total.Add(used[name])
 		total.Sub(usage(old, name))
+
 		if total.Cmp(limited[name]) > 0 {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -79,6 +86,7 @@ func amounts(list string) map[string]resource.Quantity {
 			out[name] = q
 		}
 	}
+
 	return out
 }
 
@@ -87,8 +95,10 @@ func usage(pod *corev1.Pod, name string) resource.Quantity {
 	if name == "pods" || name == "count/pods" {
 		return *resource.NewQuantity(1, resource.DecimalSI)
 	}
+
 	limit, isLimit := strings.CutPrefix(name, "limits.")
 	what := corev1.ResourceName(strings.TrimPrefix(limit, "requests."))
+
 	total := pod.Spec.Overhead[what].DeepCopy()
 	add := func(c corev1.Container) {
 		if isLimit {
@@ -100,10 +110,12 @@ func usage(pod *corev1.Pod, name string) resource.Quantity {
 	for _, c := range pod.Spec.Containers {
 		add(c)
 	}
+
 	for _, c := range pod.Spec.InitContainers {
 		if c.RestartPolicy != nil { // a sidecar that a webhook has added
 			add(c)
 		}
 	}
+
 	return total
 }

@@ -37,6 +37,7 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{mode}},
 		}
 	}
+
 	api := fake.NewClientBuilder().WithObjects(
 		&corev1.Secret{
 			ObjectMeta: named("mine", "helm"),
@@ -82,6 +83,7 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 		if err := yaml.UnmarshalStrict([]byte("replicas: [{}, {}]\n"+spec), &g.Spec); err != nil {
 			t.Fatal(err)
 		}
+
 		p, err := Spec(t.Context(), api, desired.For(g))
 		if err != nil ||
 			(p == nil) != (says == "") ||
@@ -94,12 +96,14 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 
 func TestPlatformChoosesUser_WithoutTheRightToReadNamespaces(t *testing.T) {
 	t.Parallel()
+
 	for _, openShift := range []bool{false, true} {
 		security := schema.GroupVersion{Group: "security.openshift.io", Version: "v1"}
 		kinds := meta.NewDefaultRESTMapper([]schema.GroupVersion{security})
 		if openShift {
 			kinds.Add(security.WithKind("SecurityContextConstraints"), meta.RESTScopeRoot)
 		}
+
 		api := fake.NewClientBuilder().WithRESTMapper(kinds).WithInterceptorFuncs(interceptor.Funcs{
 			Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
 				return apierrors.NewForbidden(corev1.Resource("namespaces"), "ns", errors.New("no"))

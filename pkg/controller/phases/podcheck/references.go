@@ -27,21 +27,25 @@ type reference struct {
 func references(spec *v1alpha1.ServerSpec) []reference {
 	var refs []reference
 	field := "spec.envFrom"
+
 	add := func(kind, name string, optional *bool, items []corev1.KeyToPath) {
 		r := reference{field: field, kind: kind, name: name, optional: optional != nil && *optional}
 		for _, item := range items {
 			r.keys = append(r.keys, item.Key)
 		}
+
 		refs = append(refs, r)
 	}
 	for _, e := range spec.EnvFrom {
 		if s := e.SecretRef; s != nil {
 			add(kindSecret, s.Name, s.Optional, nil)
 		}
+
 		if c := e.ConfigMapRef; c != nil {
 			add(kindConfigMap, c.Name, c.Optional, nil)
 		}
 	}
+
 	for _, v := range spec.AdditionalVolumes {
 		field = "the volume " + v.Name + " in spec.additionalVolumes"
 		switch {
@@ -58,12 +62,14 @@ func references(spec *v1alpha1.ServerSpec) []reference {
 				if s := source.Secret; s != nil {
 					add(kindSecret, s.Name, s.Optional, s.Items)
 				}
+
 				if c := source.ConfigMap; c != nil {
 					add(kindConfigMap, c.Name, c.Optional, c.Items)
 				}
 			}
 		}
 	}
+
 	if key := spec.ProductKeySecretRef; key != nil {
 		refs = append(refs, reference{
 			field: fieldProductKey,
@@ -72,5 +78,6 @@ func references(spec *v1alpha1.ServerSpec) []reference {
 			keys:  []string{key.Key},
 		})
 	}
+
 	return refs
 }

@@ -37,12 +37,14 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 			}
 		}
 	}
+
 	for _, r := range references(s.Spec) {
 		if len(validation.IsDNS1123Subdomain(r.name)) > 0 {
 			// The name is not quoted: it may be a secret that was pasted into the wrong field.
 			return problem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
 				r.field, r.kind), nil
 		}
+
 		o := map[string]client.Object{
 			kindSecret:    &corev1.Secret{},
 			kindConfigMap: &corev1.ConfigMap{},
@@ -54,10 +56,12 @@ func Spec(ctx context.Context, from client.Reader, s desired.Server) (*scope.Pro
 		case err != nil:
 			return nil, fmt.Errorf("read %s %s: %w", r.kind, r.name, err)
 		}
+
 		if p := r.judge(s, o); p != nil {
 			return p, nil
 		}
 	}
+
 	return nil, nil
 }
 
@@ -68,12 +72,14 @@ func problem(reason, format string, args ...any) *scope.Problem {
 // judge returns what is wrong with the object that the reference names, or nil. o is nil if it does not exist.
 func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 	what := fmt.Sprintf("%s %s of %s", r.kind, r.name, r.field)
+
 	missing := v1alpha1.ReasonObjectMissing
 	keyMissing := v1alpha1.ReasonObjectMissing
 	if r.kind == kindSecret {
 		missing = v1alpha1.ReasonSecretMissing
 		keyMissing = v1alpha1.ReasonSecretKeyMissing
 	}
+
 	switch {
 	case r.reserved(s, o):
 		return problem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
@@ -83,18 +89,22 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 	case o == nil || (o.GetDeletionTimestamp() != nil && r.kind == kindClaim):
 		return problem(missing, "%s does not exist. Create it, or remove it from the spec", what)
 	}
+
 	for _, key := range r.keys {
 		value, found := valueOf(o, key)
 		if !found {
 			return problem(keyMissing, "%s does not have the key %s. Add it, or name another key", what, key)
 		}
+
 		if r.field != fieldProductKey {
 			continue
 		}
+
 		if _, err := productkey.Read(value); err != nil {
 			return problem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
 		}
 	}
+
 	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok &&
 		len(s.Replicas) > 1 &&
 		!slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) &&
@@ -102,6 +112,7 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 		return problem(v1alpha1.ReasonInvalidSpec,
 			"%s cannot be mounted by replicas on different nodes. Use one with ReadWriteMany or ReadOnlyMany", what)
 	}
+
 	return nil
 }
 
@@ -111,20 +122,24 @@ func (r reference) reserved(s desired.Server, o client.Object) bool {
 	if r.kind == kindConfigMap {
 		return false
 	}
+
 	if o != nil &&
 		(o.GetLabels()[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy ||
 			o.GetAnnotations()[v1alpha1.AnnotationLastPod] != "") {
 		return true
 	}
+
 	if r.kind == kindClaim {
 		return slices.ContainsFunc(s.Replicas, func(replica string) bool {
 			return r.name == desired.DataClaimName(replica)
 		})
 	}
+
 	if r.name == s.Spec.AuthoritySecretName() ||
 		(o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority) {
 		return true
 	}
+
 	// A person may have restored these without their labels.
 	if slices.Contains([]string{
 		v1alpha1.CASecretName(s.Name),
@@ -134,6 +149,7 @@ func (r reference) reserved(s desired.Server, o client.Object) bool {
 	}, r.name) {
 		return true
 	}
+
 	// A pod starts without an optional Secret, and would get it when the operator creates one of that name.
 	return o == nil && r.optional && slices.ContainsFunc([]func(string) string{
 		v1alpha1.CASecretName, v1alpha1.OperatorSecretName, v1alpha1.RecoverySecretName, v1alpha1.BackupSecretName,
@@ -152,5 +168,6 @@ func valueOf(o client.Object, key string) (value []byte, found bool) {
 			_, found = o.BinaryData[key]
 		}
 	}
+
 	return value, found
 }

@@ -26,14 +26,17 @@ func (s *Keeper) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 	if spec == nil {
 		return s.dropDirectory(ctx, sc, name)
 	}
+
 	own, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
+
 	var data map[string][]byte
 	if own != nil && own.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy {
 		data = own.Data
 	}
+
 	report := &scope.DirectoryReport{}
 	if !sc.Paused {
 		sc.Directory = report
@@ -45,21 +48,25 @@ func (s *Keeper) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 			sc.Requeue(scope.InputRecheck)
 		}
 	}
+
 	st := &report.Status
 	if d := directory.Parse(data[directory.FileDomain]); d != nil {
 		sc.Server.Directory = d
 		// was usable
 		st.KeyVersion, st.ServicePrincipals, _ = directory.ReadKeytab(data[directory.FileKeytab], d.Realm, d.Account)
 	}
+
 	st.MissingServicePrincipals = slices.DeleteFunc(sc.Server.ServicePrincipals(s.ClusterDomain), func(n string) bool {
 		return slices.Contains(st.ServicePrincipals, n)
 	})
+
 	return nil
 }
 
 // copyKeytab returns the Secret that it has applied.
 func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
 	spec := sc.Server.Spec.ActiveDirectory
+
 	users := &corev1.Secret{}
 	ref := spec.KeytabSecretRef
 	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, users); {
@@ -71,10 +78,12 @@ func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secre
 	case users.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
 		return nil, fmt.Errorf("the operator has created Secret %s; name one of your own in keytabSecretRef", ref.Name)
 	}
+
 	version, _, err := directory.ReadKeytab(users.Data[ref.Key], spec.Realm, spec.Account)
 	if err != nil {
 		return nil, fmt.Errorf("the key %s of Secret %s %w", ref.Key, ref.Name, err)
 	}
+
 	domain := &directory.Domain{
 		Realm:       spec.Realm,
 		ShortName:   spec.ShortName,
@@ -82,10 +91,12 @@ func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secre
 		Controllers: spec.DomainControllers,
 		KeyVersion:  version,
 	}
+
 	own := sc.Server.DirectorySecret(domain, users.Data[ref.Key])
 	if owned, err := s.ApplyIfOwned(ctx, own); owned {
 		return own, err
 	}
+
 	return nil, fmt.Errorf("the operator needs the name %s for its copy of the keytab; delete or rename that Secret",
 		own.Name)
 }
@@ -98,14 +109,17 @@ func (s *Keeper) dropDirectory(ctx context.Context, sc *scope.Scope, name string
 		!metav1.IsControlledBy(&own, sc.Resource) {
 		return client.IgnoreNotFound(err)
 	}
+
 	var pods corev1.PodList
 	if err := s.List(
 		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
 	); err != nil {
 		return fmt.Errorf("list pods: %w", err)
 	}
+
 	if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return desired.MountsDirectory(&p) }) {
 		return nil
 	}
+
 	return client.IgnoreNotFound(s.Delete(ctx, &own, client.Preconditions{UID: &own.UID}))
 }

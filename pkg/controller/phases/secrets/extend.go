@@ -30,14 +30,17 @@ func (s *Keeper) extended(
 		sc.NotePreviousAuthority(secret.Annotations[v1alpha1.AnnotationPreviousExpiry])
 		return a, nil
 	}
+
 	longer, err := a.Extend(s.Clock.Now())
 	if err != nil {
 		return nil, err
 	}
+
 	previous := a.NotAfter().UTC()
 	next := secret.DeepCopy()
 	next.Data[desired.KeyTLSCert] = longer.PEM()
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationPreviousExpiry, previous.Format(time.RFC3339))
+
 	err = s.Patch(
 		ctx,
 		next,
@@ -48,14 +51,17 @@ func (s *Keeper) extended(
 		sc.Requeue(scope.AfterWrite)
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("write the renewed authority to Secret %s: %w", secret.Name, err)
 	}
+
 	sc.NotePreviousAuthority(next.Annotations[v1alpha1.AnnotationPreviousExpiry])
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
 		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new "+
 			"one from ConfigMap %s before %s",
 		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previous))
+
 	return longer, nil
 }
 
@@ -64,8 +70,10 @@ func whyRenew(a *certs.Authority, cert, key []byte, l certs.Leaf, requested, now
 	if why := a.WhyRenew(cert, key, l, now); why != "" {
 		return why
 	}
+
 	if parsed, err := certs.ParseCertificate(cert); err == nil && certs.Issued(parsed).Before(requested) {
 		return "a rotation was requested"
 	}
+
 	return ""
 }

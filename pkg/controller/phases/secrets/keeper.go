@@ -20,19 +20,23 @@ func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (creat
 	if client.IgnoreAlreadyExists(err) != nil {
 		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
 	}
+
 	return err == nil, nil
 }
 
 // secret reads a Secret. It returns nil if the Secret does not exist.
 func (s *Keeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
+
 	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
+
 	return secret, nil
 }
 

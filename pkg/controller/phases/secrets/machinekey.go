@@ -21,6 +21,7 @@ func newMachineKey() []byte {
 	key := make([]byte, machineKeyBytes)
 	key[0] = 1
 	_, _ = rand.Read(key[machineKeyHeader:]) // never fails
+
 	return key
 }
 
@@ -30,15 +31,19 @@ func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
 	}
+
 	name := v1alpha1.MachineKeySecretName(sc.Server.Name)
+
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
+
 	password, err := NewPassword()
 	if err != nil {
 		return err
 	}
+
 	switch {
 	case secret == nil && !sc.HasPassword:
 		_, err = s.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
@@ -59,6 +64,7 @@ func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 			err = fmt.Errorf("add a password to Secret %s: %w", name, err)
 		}
 	}
+
 	return err
 }
 

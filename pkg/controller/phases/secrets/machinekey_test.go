@@ -18,6 +18,7 @@ import (
 
 func TestEnsureMachineKey(t *testing.T) {
 	t.Parallel()
+
 	saved := newMachineKey()
 	for name, c := range map[string]struct {
 		ordinary, used bool
@@ -37,6 +38,7 @@ func TestEnsureMachineKey(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "shop"}}
 		g.Spec.Contained = !c.ordinary
 		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "shop-machine-key"}}
 		b := fake.NewClientBuilder().WithReturnManagedFields()
 		if c.key != nil {
@@ -44,20 +46,24 @@ func TestEnsureMachineKey(t *testing.T) {
 			secret.Data = map[string][]byte{"key": c.key}
 			b.WithObjects(secret)
 		}
+
 		api := b.Build()
 		sc := scope.New(desired.For(g), g)
 		sc.HasPassword = c.used
+
 		err := (&Keeper{Client: &kube.Client{Client: api, Live: api}}).EnsureMachineKey(t.Context(), sc)
 		reason := ""
 		if len(sc.Problems) > 0 {
 			reason = sc.Problems[0].Reason
 		}
+
 		_ = api.Get(t.Context(), client.ObjectKeyFromObject(secret), secret)
 		for _, f := range secret.ManagedFields { // Flux removes what such a manager adds to a Secret from Git
 			if c.key != nil && strings.HasPrefix(f.Manager, "kubectl") {
 				t.Errorf("%s: %s has written %s", name, f.Manager, f.FieldsV1)
 			}
 		}
+
 		key := secret.Data["key"]
 		complete := len(key) == 44 &&
 			bytes.HasPrefix(key, []byte("\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00")) &&

@@ -21,10 +21,12 @@ func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 		if err != nil {
 			return err
 		}
+
 		if _, err := s.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
 			return err
 		}
 	}
+
 	return s.operatorSecret(ctx, sc)
 }
 
@@ -39,18 +41,22 @@ type seenPassword struct {
 // one, because a failover needs the login.
 func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
+
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
+
 	key := resourceKey{kind: sc.Server.Kind, name: client.ObjectKeyFromObject(sc.Resource)}
 	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
 		// The author of that login knows the password, and would get the rights of the operator's login.
 		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, "+
 			"and the operator needs that name for its own password: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
+
 		return nil
 	}
+
 	if secret != nil {
 		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
 			s.operatorPasswords.Store(key, seenPassword{resource: sc.Server.UID, password: string(password)})
@@ -60,23 +66,29 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 				name, desired.KeyPassword,
 			))
 		}
+
 		return nil
 	}
+
 	stored, _ := s.operatorPasswords.Load(key)
 	seen, _ := stored.(seenPassword)
+
 	password := seen.password
 	how := "its previous password. To change the password, edit the Secret"
 	if seen.resource != sc.Server.UID {
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
+
 		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in " +
 			"its pod, which takes a minute or two"
 	}
+
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.Started(sc.Server) {
 		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 			"Secret %s was missing, and was created again with %s", name, how)
 	}
+
 	return err
 }

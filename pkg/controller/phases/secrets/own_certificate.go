@@ -24,6 +24,7 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
+
 	name := sc.Server.Spec.TLS.SecretName
 	refuse := func(reason, why string) {
 		sc.Requeue(scope.InputRecheck)
@@ -33,10 +34,12 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 				name, why),
 		})
 	}
+
 	secret, err := s.usersSecret(ctx, sc.Server.Namespace, name, refuse)
 	if secret == nil {
 		return nil, err
 	}
+
 	own, err := certs.ReadOwn(
 		secret.Data[desired.KeyTLSCert],
 		secret.Data[desired.KeyTLSKey],
@@ -48,6 +51,7 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 		refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("cannot be used: %v", err))
 		return nil, nil
 	}
+
 	return own, nil
 }
 
@@ -69,6 +73,7 @@ func (s *Keeper) usersSecret(
 	default:
 		return &secret, nil
 	}
+
 	return nil, nil
 }
 
@@ -82,10 +87,12 @@ func (s *Keeper) trustOwn(
 	authority *certs.Authority,
 ) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
+
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
 		return nil, err
 	}
+
 	have := secret.Data[v1alpha1.TrustedKey]
 	want := users
 	if rest := certs.Without(have, want); len(rest) > 0 {
@@ -93,21 +100,26 @@ func (s *Keeper) trustOwn(
 		if err != nil {
 			return nil, err
 		}
+
 		if older || (len(users) == 0 && usersCertificates(sc)) {
 			want = slices.Concat(want, rest)
 		}
 	}
+
 	if bytes.Equal(have, want) {
 		return want, nil
 	}
+
 	next := secret.DeepCopy()
 	next.Data[v1alpha1.TrustedKey] = want
 	if len(want) == 0 {
 		delete(next.Data, v1alpha1.TrustedKey)
 	}
+
 	if err := s.Patch(ctx, next, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
 		return nil, fmt.Errorf("write the trusted certificates to Secret %s: %w", name, err)
 	}
+
 	return want, nil
 }
 
@@ -120,6 +132,7 @@ func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.T
 	); err != nil {
 		return false, fmt.Errorf("list pods: %w", err)
 	}
+
 	return slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
 		return p.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(p.Name) ||
 			p.CreationTimestamp.Time.Before(since)
@@ -132,13 +145,16 @@ func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica s
 	if _, known := sc.Certificates[replica]; known {
 		return nil
 	}
+
 	secret, err := s.secret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}
+
 	if secret != nil {
 		sc.NoteSecret(replica, desired.ReadReplicaTLS(secret.Data))
 	}
+
 	return nil
 }
 

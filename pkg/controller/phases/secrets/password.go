@@ -21,6 +21,7 @@ func passwordWeakness(password string) string {
 	if !utf8.ValidString(password) {
 		return "it is not valid UTF-8"
 	}
+
 	n := utf8.RuneCountInString(password)
 	switch {
 	case n == 0:
@@ -30,6 +31,7 @@ func passwordWeakness(password string) string {
 	case n > maxPassword:
 		return "it has more than 128 characters"
 	}
+
 	var upper, lower, digit, symbol bool
 	for _, r := range password {
 		switch {
@@ -45,16 +47,19 @@ func passwordWeakness(password string) string {
 			symbol = true
 		}
 	}
+
 	classes := 0
 	for _, has := range []bool{upper, lower, digit, symbol} {
 		if has {
 			classes++
 		}
 	}
+
 	if classes < minPasswordClasses {
 		return "it has characters from fewer than three of these classes: uppercase letters, lowercase letters, " +
 			"digits, symbols"
 	}
+
 	return ""
 }
 
@@ -72,8 +77,10 @@ func NewPassword() (string, error) {
 			if err != nil {
 				return "", fmt.Errorf("create a password: %w", err)
 			}
+
 			b[i] = alphabet[n.Int64()]
 		}
+
 		// Try again in the rare case that a class of characters is missing.
 		if passwordWeakness(string(b)) == "" {
 			return string(b), nil

@@ -23,6 +23,7 @@ func pendingRotation(sc *scope.Scope) *v1alpha1.Request {
 	if q == nil || q.Kind != v1alpha1.RequestRotatePassword || sc.Server.Answer(q.ID) != nil {
 		return nil
 	}
+
 	return q
 }
 
@@ -41,11 +42,13 @@ func rotationProgress(
 	if at, err := time.Parse(time.RFC3339, secret.Annotations[v1alpha1.AnnotationRotatedAt]); err == nil {
 		p.Since = metav1.NewTime(at)
 	}
+
 	if shown != nil && shown.Since.Equal(&p.Since) {
 		p.WaitingFor = slices.DeleteFunc(p.WaitingFor, func(name string) bool {
 			return !slices.Contains(shown.WaitingFor, name)
 		})
 	}
+
 	return p
 }
 
@@ -65,6 +68,7 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 			strings.Join(rotationProgress(secret, s.Status().PasswordRotation, s.Replicas).WaitingFor, ", ") +
 			": try again when every server runs and has the new password"
 	}
+
 	for _, r := range servers {
 		if r.Manager.Reach == ag.ReachOK && r.Manager.Level < ag.LevelDayTwo {
 			return fmt.Sprintf(
@@ -72,10 +76,12 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 				r.Name, advice.For(s.Namespace, s.Name).Restart(),
 			)
 		}
+
 		if why := noSysadmin(r.Manager); why != "" {
 			return r.Name + " cannot set a new password: " + why
 		}
 	}
+
 	return ""
 }
 
@@ -85,10 +91,12 @@ func noSysadmin(m ag.Manager) string {
 	if m.Objects != nil {
 		problems = append(problems, m.Objects.Problem)
 	}
+
 	for _, p := range problems {
 		if why, found := strings.CutPrefix(p, advice.OwnLoginFailed); found {
 			return why
 		}
 	}
+
 	return ""
 }

@@ -47,41 +47,53 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	shown := sc.Server.Status().PasswordRotation
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
 	secret := &corev1.Secret{}
+
 	begun := r.Get(ctx, key, secret) == nil && isRotatingPassword(secret)
 	if sc.Paused || (request == nil && shown == nil && !begun) {
 		return nil
 	}
+
 	sc.Requeue(scope.InputRecheck)
+
 	secret = &corev1.Secret{}
 	if err := r.Live.Get(ctx, key, secret); err != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
+
 	if request != nil {
 		answer, err := r.begin(ctx, sc, request, secret, servers)
 		if err != nil {
 			return err
 		}
+
 		sc.Password.Answer = answer
 	}
+
 	if !isRotatingPassword(secret) && shown == nil {
 		return nil
 	}
+
 	rotation := rotationProgress(secret, shown, sc.Server.Replicas)
 	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
 	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
 	sc.Password.Known = true
+
 	sc.Password.Rotation = rotation
 	if len(rotation.WaitingFor) > 0 {
 		return nil
 	}
+
 	if isRotatingPassword(secret) {
 		if err := r.change(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
 			return err
 		}
+
 		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate",
 			"every server has the new password of the login kubectl_mssql")
 	}
+
 	sc.Password.Rotation = nil
+
 	return nil
 }
 
@@ -94,6 +106,7 @@ func (r *PasswordRotator) begin(
 	servers []ag.Replica,
 ) (*v1alpha1.LastRequestStatus, error) {
 	now := metav1.NewTime(r.Clock.Now())
+
 	answer := &v1alpha1.LastRequestStatus{
 		ID:          q.ID,
 		Kind:        string(q.Kind),
@@ -105,16 +118,20 @@ func (r *PasswordRotator) begin(
 	if secret.Annotations[v1alpha1.AnnotationRotation] == q.ID {
 		return answer, nil
 	}
+
 	if why := rotationRefusal(sc.Server, q, secret, servers); why != "" {
 		answer.Result = v1alpha1.RequestRefused
 		answer.Reason = v1alpha1.ReasonRotationRefused
 		answer.Message = why
+
 		return answer, nil
 	}
+
 	password, err := NewPassword()
 	if err != nil {
 		return nil, err
 	}
+
 	err = r.change(ctx, secret, func() {
 		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword],
 			[]byte(password)
@@ -124,8 +141,10 @@ func (r *PasswordRotator) begin(
 	if err != nil {
 		return nil, err
 	}
+
 	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Request",
 		"Secret %s has a new password, requested by %s (%s)", secret.Name, cmp.Or(q.By, "unknown"), q.ID)
+
 	return answer, nil
 }
 
@@ -133,9 +152,11 @@ func (r *PasswordRotator) begin(
 func (r *PasswordRotator) change(ctx context.Context, secret *corev1.Secret, edit func()) error {
 	patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	edit()
+
 	if err := r.Patch(ctx, secret, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 		return fmt.Errorf("write Secret %s: %w", secret.Name, err)
 	}
+
 	return nil
 }
 
@@ -149,6 +170,7 @@ func (r *PasswordRotator) without(
 ) []string {
 	ctx, cancel := context.WithTimeout(ctx, loginLimit)
 	defer cancel()
+
 	left := slices.Clone(replicas)
 	var all sync.WaitGroup
 	for _, server := range servers {
@@ -156,6 +178,7 @@ func (r *PasswordRotator) without(
 		if i < 0 || server.Manager.Reach != ag.ReachOK || !workload.Ready(sc.Pods[server.Name]) {
 			continue
 		}
+
 		all.Go(func() {
 			has, err := r.Has(ctx, ag.Key{
 				Namespace: sc.Server.Namespace,
@@ -170,6 +193,8 @@ func (r *PasswordRotator) without(
 			}
 		})
 	}
+
 	all.Wait()
+
 	return slices.DeleteFunc(left, func(name string) bool { return name == "" })
 }

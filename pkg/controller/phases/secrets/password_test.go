@@ -15,6 +15,7 @@ import (
 
 func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
 	t.Parallel()
+
 	for password, want := range map[string]string{
 		"YourStrong!Passw0rd": "", "Abcdefg1": "", "abcdefg1!": "", "ABCDEFG1!": "", "Abcdefgh!": "",
 		"-$@'\"{}[]a1B":           "",
@@ -31,9 +32,11 @@ func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
 			t.Errorf("%q: %q, want %q", password, got, want)
 		}
 	}
+
 	if got := textfile.SharedPassword([]byte("Abcdefg1\r\n")); got != "Abcdefg1" {
 		t.Errorf("one line end is not taken away: %q", got)
 	}
+
 	if got := textfile.SharedPassword([]byte("Abcdefg1\n\n")); got != "Abcdefg1\n" {
 		t.Errorf("more than one line end was taken away: %q", got)
 	}
@@ -51,15 +54,18 @@ func FuzzPasswordWeaknessNeverTellsThePassword(f *testing.F) {
 
 func TestGeneratedPasswordsAreAcceptedAndDiffer(t *testing.T) {
 	t.Parallel()
+
 	seen := map[string]bool{}
 	for range 20 {
 		p, err := NewPassword()
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if why := passwordWeakness(p); why != "" || seen[p] {
 			t.Errorf("%s, seen %v", why, seen[p])
 		}
+
 		seen[p] = true
 	}
 }
@@ -72,15 +78,19 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 	}
 	sc := &scope.Scope{}
 	checkPasswordSecret(secret, "SA_PASSWORD", sc)
+
 	if !sc.Fatal || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
 		t.Fatalf("%+v", sc.Problems)
 	}
+
 	m := sc.Problems[0].Message
 	if strings.Contains(m, "geheim") || !strings.Contains(m, "shop-secret") || !strings.Contains(m, "8 to 128") {
 		t.Error(m)
 	}
+
 	sc = &scope.Scope{}
 	checkPasswordSecret(secret, "password", sc)
+
 	if !sc.Fatal || sc.Problems[0].Reason != v1alpha1.ReasonSecretKeyMissing {
 		t.Errorf("%+v", sc.Problems)
 	}
@@ -93,6 +103,7 @@ func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "sa"},
 		Data:       map[string][]byte{"password": []byte("simple")},
 	}
+
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	instance := &v1alpha1.SQLServerInstance{}
 	for _, worked := range []bool{false, true} {
@@ -100,11 +111,13 @@ func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 		if worked {
 			instance.Status.Version = "16.0.1"
 		}
+
 		for _, sc := range []*scope.Scope{
 			scope.New(desired.For(group), group),
 			scope.New(desired.For(instance), instance),
 		} {
 			checkPasswordSecret(secret, "password", sc)
+
 			if sc.Fatal == worked || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
 				t.Errorf("%s that has worked: %v; no pods: %v, %+v", sc.Server.Kind, worked, sc.Fatal, sc.Problems)
 			}

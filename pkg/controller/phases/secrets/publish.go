@@ -27,6 +27,7 @@ func (s *Keeper) publishAuthority(
 	if err != nil {
 		return err
 	}
+
 	bundle := slices.Concat(authority.PEM(), trusted)
 	if previous := certs.Without([]byte(published), bundle); len(previous) > 0 {
 		var pods corev1.PodList
@@ -35,16 +36,19 @@ func (s *Keeper) publishAuthority(
 		); err != nil {
 			return fmt.Errorf("list pods: %w", err)
 		}
+
 		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
 			return p.CreationTimestamp.Time.Before(authority.Since())
 		}) {
 			bundle = slices.Concat(bundle, previous)
 		}
 	}
+
 	store, err := certs.TrustStore(bundle)
 	if err != nil {
 		return err
 	}
+
 	return s.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
 }
 
@@ -55,5 +59,6 @@ func (s *Keeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (str
 	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
 	}
+
 	return live.Data[desired.KeyCA], nil
 }

@@ -26,14 +26,18 @@ func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	if apierrors.IsForbidden(err) {
 		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
 		sc.Requeue(scope.InputRecheck)
+
 		return nil
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if sc.HasPassword, err = s.hasPassword(ctx, sc); err != nil {
 		return err
 	}
+
 	create := advice.SecretFromLiteral(sc.Server.Namespace, name, key)
 	switch {
 	case secret != nil:
@@ -49,17 +53,21 @@ func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 			fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
 		sc.Requeue(scope.InputRecheck)
 	}
+
 	return nil
 }
 
 func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	value, ok := secret.Data[key]
+
 	why := passwordWeakness(textfile.SharedPassword(value))
 	flaw := passwordflaw.InSecret(secret.Namespace, secret.Name, key, value)
 	if why == "" && flaw == nil {
 		return
 	}
+
 	sc.Requeue(scope.InputRecheck)
+
 	switch {
 	case !ok && sc.HasPassword:
 		sc.NoteLostPassword(v1alpha1.ReasonSecretKeyMissing, secret.Name, "does not have the key "+key,
@@ -77,6 +85,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 		if flaw != nil {
 			message += ". It " + flaw.Cause + ". sa gets the password when you correct the Secret. " + flaw.Remedy()
 		}
+
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: message})
 		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
 		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
@@ -89,16 +98,19 @@ func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error)
 	if scope.Started(sc.Server) {
 		return true, nil
 	}
+
 	for _, replica := range sc.Server.Replicas {
 		claim := &corev1.PersistentVolumeClaim{}
 		key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: desired.DataClaimName(replica)}
 		if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("read PVC %s: %w", key.Name, err)
 		}
+
 		if !workload.Unbound(claim) && claim.Annotations[v1alpha1.AnnotationLastPod] != "" {
 			return true, nil
 		}
 	}
+
 	return false, nil
 }
 
@@ -108,6 +120,7 @@ func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *core
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return
 	}
+
 	before := secret.DeepCopy()
 	desired.KeepFromPruning(&secret.ObjectMeta)
 	s.WriteMetadata(ctx, sc, "Secret", before, secret)

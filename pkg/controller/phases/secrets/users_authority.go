@@ -44,11 +44,14 @@ func (a *signer) lacks(names []string) []string {
 func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
+
 	if name == "" {
 		return nil, nil
 	}
+
 	refuse := func(reason, why string) {
 		sc.Requeue(scope.InputRecheck)
+
 		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, why)
 		if scope.Started(sc.Server) {
 			sc.AddProblem(scope.Problem{
@@ -59,15 +62,18 @@ func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, 
 			sc.Refuse(reason, sc.Expiries.AuthorityProblem)
 		}
 	}
+
 	secret, err := s.usersSecret(ctx, namespace, name, refuse)
 	if secret == nil {
 		return nil, err
 	}
+
 	a, why := s.readSigner(sc, secret)
 	if a == nil {
 		refuse(v1alpha1.ReasonInvalidSpec, why)
 		return nil, nil
 	}
+
 	sc.Expiries.ServerAuthority = a.Expires()
 	if lacking := a.lacks(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
 		sc.Requeue(scope.InputRecheck)
@@ -79,6 +85,7 @@ func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, 
 				strings.Join(lacking, ", "), v1alpha1.AnnotationAllowedNames, name),
 		})
 	}
+
 	return a, nil
 }
 
@@ -93,16 +100,19 @@ func (s *Keeper) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, 
 		return nil, "is not marked for that use. To allow it: " +
 			advice.On(secret.Namespace, "secret", secret.Name).Relabel(v1alpha1.LabelUsable, v1alpha1.UsableAsAuthority)
 	}
+
 	authority, err := certs.ReadAuthority(
 		secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], s.Clock.Now(),
 	)
 	if err != nil {
 		return nil, fmt.Sprintf("cannot be used: %v", err)
 	}
+
 	own := "*." + secret.Namespace + ".svc"
 	listed := strings.Fields(strings.ToLower(
 		strings.ReplaceAll(secret.Annotations[v1alpha1.AnnotationAllowedNames], ",", " "),
 	))
+
 	a := &signer{UsersAuthority: authority, allowed: append(listed, own, own+"."+s.ClusterDomain)}
 	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
@@ -111,5 +121,6 @@ func (s *Keeper) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, 
 		return nil, fmt.Sprintf("cannot be used: the CA's name constraints do not permit %s. They must permit %s",
 			lacking[0], own[2:])
 	}
+
 	return a, ""
 }

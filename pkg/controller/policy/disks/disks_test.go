@@ -22,6 +22,7 @@ func volume(size int64, percent float64) Volume {
 	q := corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(size*gib, resource.BinarySI)}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-demo-0"}}
 	claim.Spec.Resources.Requests, claim.Status.Capacity = q, q.DeepCopy()
+
 	return Volume{
 		Replica: "demo-0",
 		Spec:    v1alpha1.Volume{Kind: v1alpha1.VolumeData},
@@ -38,6 +39,7 @@ func (v Volume) measured(size int64, percent float64) Volume {
 		UsedBytes:      used,
 		AvailableBytes: usable - used,
 	}
+
 	return v
 }
 
@@ -73,6 +75,7 @@ func (v Volume) silent() Volume {
 
 func TestWanted(t *testing.T) {
 	t.Parallel()
+
 	log := volume(500, 99)
 	log.Spec.Kind = v1alpha1.VolumeLog
 	for name, c := range map[string]struct {
@@ -254,6 +257,7 @@ func TestWanted(t *testing.T) {
 		if c.limit != "" {
 			spec.MaxSize = ptr.To(resource.MustParse(c.limit))
 		}
+
 		if got := Wanted(spec, c.volumes); got.Cmp(resource.MustParse(c.want)) != 0 {
 			t.Errorf("%s: %s, want %s", name, &got, c.want)
 		}
@@ -275,18 +279,22 @@ func (w *watcher) see(v Volume, at time.Time) (metav1.ConditionStatus, string, s
 		Message:   w.note,
 	}
 	ShowUse(s, w.shown, v.Use, at)
+
 	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s,
 		[]Seen{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
 	if v.Use == nil {
 		w.Unmeasured = []string{"demo-0 does not respond"}
 	}
+
 	status, reason, message := w.Pressure()
 	w.Pressed = status == metav1.ConditionTrue
+
 	return status, reason, message
 }
 
 func TestPressure_HasHysteresis(t *testing.T) {
 	t.Parallel()
+
 	const silent = -1
 	var w watcher
 	for i, step := range []struct {
@@ -313,11 +321,13 @@ func TestPressure_HasHysteresis(t *testing.T) {
 		if step.percent == silent {
 			v = v.silent()
 		}
+
 		if status, _, message := w.see(v, now); status != step.status ||
 			ptr.Deref(w.shown.UsedPercent, 0) != step.shown {
 			t.Errorf("step %d: %s, %d%%: %s", i, status, ptr.Deref(w.shown.UsedPercent, 0), message)
 		}
 	}
+
 	if status, _, _ := w.see(volume(90, 0).silent(), now); status != "Unknown" || w.shown.UsedPercent != nil {
 		t.Errorf("the use from before an expansion still counts: %s", status)
 	}
@@ -326,6 +336,7 @@ func TestPressure_HasHysteresis(t *testing.T) {
 func TestPressure_TheTextOfASteadyWriterRarelyChanges(t *testing.T) {
 	t.Parallel()
 	var w watcher
+
 	texts := map[string]bool{}
 	const whole = 9 * time.Hour
 	for i := range 1000 {
@@ -334,10 +345,12 @@ func TestPressure_TheTextOfASteadyWriterRarelyChanges(t *testing.T) {
 		v := volume(60, 85.01+15*float64(gone)/float64(whole)).fullIn(time.Duration(float64(whole-gone) * noise))
 		_, _, message := w.see(v, now.Add(gone))
 		texts[message] = true
+
 		if off := w.shown.FullAt.Sub(now.Add(whole)).Abs(); off > (whole-gone)/5 {
 			t.Fatalf("after %s the forecast is off by %s", gone, off)
 		}
 	}
+
 	if len(texts) > 10 {
 		t.Errorf("%d different texts in 1000 measurements", len(texts))
 	}
@@ -351,6 +364,7 @@ func TestPressure_SaysWhatHappensNext(t *testing.T) {
 		Status:  "True",
 		Message: "wait 6 hours",
 	}}
+
 	held := volume(60, 90)
 	held.Use.HeldLogBytes = 31 * gib
 	for _, c := range []struct {
@@ -427,6 +441,7 @@ func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 	stuck := volume(10, 86).upTo("10Gi")
 	stuck.Spec.Kind = v1alpha1.VolumeLog
 	stuck.Claim.Name = "log-demo-0"
+
 	s := Server{
 		Name: "demo",
 		Volumes: []Seen{
@@ -443,15 +458,18 @@ func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 func TestRefusals_PauseLongerEachTime(t *testing.T) {
 	t.Parallel()
 	var r Refusals
+
 	at := now
 	quota := errors.New("exceeded quota")
 	for _, pause := range []int{30, 60, 120, 240, 300, 300} {
 		r.Add("a", 1, at, quota)
+
 		at = at.Add(time.Duration(pause) * time.Second)
 		if !errors.Is(r.Standing("a", 1, at.Add(-time.Second)), quota) || r.Standing("a", 1, at) != nil {
 			t.Errorf("the pause is not %d s", pause)
 		}
 	}
+
 	if r.Standing("b", 1, now) != nil || r.Standing("a", 2, now) != nil {
 		t.Error("another PVC, or a changed spec, waits too")
 	}
@@ -460,6 +478,7 @@ func TestRefusals_PauseLongerEachTime(t *testing.T) {
 func TestRecheck(t *testing.T) {
 	t.Parallel()
 	of := func(v Volume) ag.Manager { return ag.Manager{Volumes: []ag.VolumeUse{*v.Use}} }
+
 	got := [...]time.Duration{
 		Recheck(ag.Manager{}, true),
 		Recheck(of(volume(9, 10)), false),

@@ -32,6 +32,7 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	if spec.MaxSize == nil {
 		return spec.Size
 	}
+
 	var largest int64
 	same := slices.DeleteFunc(slices.Clone(volumes), func(v Volume) bool {
 		return v.Spec.Kind != spec.Kind || v.Claim.DeletionTimestamp != nil
@@ -39,6 +40,7 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	for _, v := range same {
 		largest = max(largest, v.requested())
 	}
+
 	size := largest
 	for _, v := range same {
 		// A volume that is behind the others catches up first. Expansions of other volumes do not delay this one,
@@ -47,10 +49,12 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 			size = max(size, v.step())
 		}
 	}
+
 	size = min(size, spec.MaxSize.Value())
 	if size <= spec.Size.Value() {
 		return spec.Size
 	}
+
 	return *resource.NewQuantity(size, resource.BinarySI)
 }
 
@@ -59,6 +63,7 @@ func (v Volume) due() bool {
 	if v.Use == nil || v.expanding() || v.shared() || v.undersized() {
 		return false
 	}
+
 	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes ||
 		v.Use.Percent() >= highPercent ||
 		(v.Use.Percent() >= earlyPercent && fullWithin(*v.Use, lead))
@@ -70,6 +75,7 @@ func (v Volume) step() int64 {
 	size := float64(v.size())
 	need := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*lead.Seconds()
 	step := min(max(need/usedAfter, float64(v.Needed)*100/lowPercent, size*leastFactor), size*mostFactor)
+
 	return wholeGiB(max(step, float64(v.Use.AwaitedBytes)*100/lowPercent))
 }
 
@@ -94,5 +100,6 @@ func Recheck(m ag.Manager, grows bool) time.Duration {
 			again = time.Minute
 		}
 	}
+
 	return again
 }

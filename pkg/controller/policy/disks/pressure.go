@@ -44,6 +44,7 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 			high = append(high, v)
 		}
 	}
+
 	switch {
 	case len(high) > 0:
 		reason, message = s.describe(high)
@@ -52,6 +53,7 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 		return metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "the use of some volumes is unknown: " +
 			strings.Join(s.Unmeasured, "; ")
 	}
+
 	return metav1.ConditionFalse, v1alpha1.ReasonAsExpected, fmt.Sprintf("every volume is less than %d%% full",
 		highPercent)
 }
@@ -61,6 +63,7 @@ func (v Seen) percent() float64 {
 	if v.Use != nil {
 		return v.Use.Percent()
 	}
+
 	return float64(ptr.Deref(v.Status.UsedPercent, 0))
 }
 
@@ -70,10 +73,12 @@ func (s Server) describe(high []Seen) (reason, message string) {
 		if s.outlook(v).automatic {
 			return ptr.Deref(v.Status.UsedPercent, 0)
 		}
+
 		return ptr.Deref(v.Status.UsedPercent, 0) + 100
 	}
 	worst := slices.MaxFunc(high, func(a, b Seen) int { return cmp.Compare(rank(a), rank(b)) })
 	next := s.outlook(worst)
+
 	parts := []string{worst.state(), next.text}
 	var others []string
 	for _, v := range high {
@@ -82,12 +87,15 @@ func (s Server) describe(high []Seen) (reason, message string) {
 			others = append(others, v.Claim.Name)
 		}
 	}
+
 	if len(others) > 0 {
 		parts = append(parts, "other PVCs that are almost full: "+humanize.Names(others))
 	}
+
 	if next.hint != "" {
 		parts = append(parts, advice.Hint+next.hint)
 	}
+
 	return next.reason, strings.Join(parts, "; ")
 }
 
@@ -111,11 +119,13 @@ func (v Seen) heldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
 	}
+
 	text := fmt.Sprintf("the transaction log of %s cannot be truncated until it reaches %s",
 		v.Replica, humanize.Names(v.LogWaitsFor))
 	if tenths := min(10*v.Use.HeldLogBytes/max(v.Use.SizeBytes(), 1), 9); tenths > 0 {
 		text += fmt.Sprintf(", and takes over %d%% of the volume", 10*tenths)
 	}
+
 	return []string{text}
 }
 
@@ -129,6 +139,7 @@ type outlook struct {
 func (s Server) outlook(v Seen) outlook {
 	const filling, unsupported = v1alpha1.ReasonVolumeFilling, v1alpha1.ReasonExpansionUnsupported
 	kind := v.Spec.Kind
+
 	limit := v.Spec.MaxSize
 	resize := func(flag string) string {
 		size := resource.NewQuantity(wholeGiB(1.5*float64(v.size())), resource.BinarySI)
@@ -180,6 +191,7 @@ func (s Server) outlook(v Seen) outlook {
 			hint:   resize(kind.SizeFlag()),
 		}
 	}
+
 	return outlook{
 		reason:    filling,
 		text:      fmt.Sprintf("the operator expands it from %d%% on", highPercent),

@@ -31,9 +31,11 @@ type refusal struct {
 func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if last := r.last[claim]; last.generation == generation && now.Before(last.until) {
 		return last.err
 	}
+
 	return nil
 }
 
@@ -41,9 +43,11 @@ func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) er
 func (r *Refusals) Add(claim types.UID, generation int64, now time.Time, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.last == nil {
 		r.last = map[types.UID]refusal{}
 	}
+
 	maps.DeleteFunc(r.last, func(_ types.UID, old refusal) bool { return now.Sub(old.until) > longestPause })
 	pause := min(max(2*r.last[claim].pause, firstPause), longestPause)
 	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(pause), pause: pause}

@@ -22,10 +22,12 @@ func ShowUse(s, before *v1alpha1.VolumeStatus, use *ag.VolumeUse, now time.Time)
 	if before == nil || before.Capacity != s.Capacity {
 		before = &v1alpha1.VolumeStatus{}
 	}
+
 	if use == nil {
 		s.UsedPercent = before.UsedPercent
 		return
 	}
+
 	s.UsedPercent = ptr.To(shownPercent(*use, ptr.Deref(before.UsedPercent, 0)))
 	if left, known := use.FullIn(); known && *s.UsedPercent >= highPercent && *s.UsedPercent < 100 {
 		s.FullAt = shownTime(now, left, before.FullAt)
@@ -41,6 +43,7 @@ func shownPercent(use ag.VolumeUse, before int32) int32 {
 	case shown < before && percent >= float64(before-percentSlack):
 		return before
 	}
+
 	return shown
 }
 
@@ -50,6 +53,7 @@ func shownTime(now time.Time, left time.Duration, before *metav1.Time) *metav1.T
 	if before != nil && at.Sub(before.Time).Abs() <= max(left/8, 10*time.Second) {
 		return before
 	}
+
 	unit := time.Second
 	switch {
 	case left > 24*time.Hour:
@@ -57,5 +61,6 @@ func shownTime(now time.Time, left time.Duration, before *metav1.Time) *metav1.T
 	case left > 20*time.Minute:
 		unit = time.Minute
 	}
+
 	return ptr.To(metav1.NewTime(at.Round(unit)))
 }

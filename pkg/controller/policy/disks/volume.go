@@ -26,6 +26,7 @@ func UseOf(m ag.Manager, kind v1alpha1.VolumeKind) *ag.VolumeUse {
 	if i := slices.IndexFunc(m.Volumes, func(u ag.VolumeUse) bool { return u.Kind == string(kind) }); i >= 0 {
 		return &m.Volumes[i]
 	}
+
 	return nil
 }
 

@@ -12,6 +12,7 @@ func ofBackup(b *v1alpha1.BackupSpec) []string {
 	if b == nil || b.Managed() {
 		return nil
 	}
+
 	var fields []string
 	for _, f := range []struct {
 		name string
@@ -31,9 +32,11 @@ func ofBackup(b *v1alpha1.BackupSpec) []string {
 			fields = append(fields, "backup."+f.name)
 		}
 	}
+
 	if len(fields) == 0 {
 		return nil
 	}
+
 	return []string{
 		fmt.Sprintf("with backup.mode %s these settings have no effect: %s", b.Mode, strings.Join(fields, ", ")),
 	}

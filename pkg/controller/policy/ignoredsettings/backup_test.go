@@ -9,6 +9,7 @@ import (
 
 func TestBackupFieldsThatTheModeDoesNotUseAreNamed(t *testing.T) {
 	t.Parallel()
+
 	for mode, want := range map[v1alpha1.BackupMode]string{
 		"":                        "",
 		v1alpha1.BackupDiscardLog: "with backup.mode DiscardLog these settings have no effect: backup.retentionDays",

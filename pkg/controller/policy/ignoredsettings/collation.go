@@ -14,15 +14,18 @@ func otherCollation(r Running) []string {
 			want = e.Value
 		}
 	}
+
 	var others []string
 	for _, replica := range r.Server.Replicas {
 		if has := r.Collations[replica]; has != "" && !strings.EqualFold(has, want) {
 			others = append(others, replica+" has "+has)
 		}
 	}
+
 	if want == "" || len(others) == 0 {
 		return nil
 	}
+
 	return []string{
 		fmt.Sprintf("MSSQL_COLLATION in additionalEnvVars is %s, but %s. "+
 			"The variable applies only to the first start on an empty volume, so a server on a new volume "+

@@ -17,9 +17,11 @@ func otherEdition(r Running) []string {
 			others = append(others, replica+" runs "+r.Editions[replica])
 		}
 	}
+
 	if len(others) == 0 {
 		return nil
 	}
+
 	return []string{
 		fmt.Sprintf("edition is %s, but %s. Check which edition your license covers", want, strings.Join(others, ", ")),
 	}

@@ -9,6 +9,7 @@ import (
 
 func TestOtherEdition(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		spec    v1alpha1.Edition
 		runs    string

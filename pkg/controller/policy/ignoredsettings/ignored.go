@@ -39,6 +39,7 @@ func ofPause(annotations map[string]string) []string {
 	if value == "" || value == "true" || value == "false" {
 		return nil
 	}
+
 	return []string{
 		fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`,
 			v1alpha1.AnnotationPaused, value),
@@ -50,6 +51,7 @@ func ofAdditional(services []v1alpha1.AdditionalServiceSpec) []string {
 	for _, a := range services {
 		ignored = append(ignored, ofService("additionalServices "+a.Name, a.Service())...)
 	}
+
 	return ignored
 }
 
@@ -59,13 +61,16 @@ func ofService(field string, spec v1alpha1.ServiceSpec) []string {
 	if len(unused) == 0 {
 		return nil
 	}
+
 	kind := spec.ServiceType
 	if kind == "" {
 		kind = corev1.ServiceTypeClusterIP
 	}
+
 	if kind == corev1.ServiceTypeLoadBalancer {
 		return []string{field + " has no externalTrafficPolicy Local, without which healthCheckNodePort has no effect"}
 	}
+
 	return []string{
 		fmt.Sprintf("%s has serviceType %s, with which these settings have no effect: %s",
 			field, kind, strings.Join(unused, ", ")),
@@ -85,7 +90,9 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
 	}
+
 	a := g.Spec.AutomaticFailover
+
 	fixed := g.Spec.RequiredSynchronizedSecondariesToCommit != nil
 	var fields []string
 	for _, f := range []struct {
@@ -111,9 +118,11 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 			fields = append(fields, f.name)
 		}
 	}
+
 	if len(fields) == 0 {
 		return nil
 	}
+
 	return []string{"with clusterType NONE these settings have no effect: " + strings.Join(fields, ", ")}
 }
 
@@ -122,17 +131,21 @@ func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone || g.AutomaticFailoverEnabled() {
 		return nil
 	}
+
 	var out []string
 	if preferred, field := g.Spec.Preference(); len(preferred) > 0 {
 		out = append(out, field+" has no effect while automaticFailover.enabled is false")
 	}
+
 	if g.Spec.AutomaticFailover.CrashLoopDelaySeconds > 0 {
 		out = append(out,
 			"automaticFailover.crashLoopDelaySeconds has no effect while automaticFailover.enabled is false")
 	}
+
 	if g.Spec.AutomaticFailover.AllowDataLoss {
 		out = append(out, "automaticFailover.allowDataLoss has no effect while automaticFailover.enabled is false")
 	}
+
 	return out
 }
 
@@ -143,9 +156,11 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !g.AutomaticFailoverEnabled() {
 		return nil
 	}
+
 	if len(preferred) > 1 {
 		field = "an entry of " + field
 	}
+
 	var out []string
 	for i, r := range g.Replicas() {
 		if name := g.ReplicaName(i); slices.Contains(preferred, name) &&
@@ -156,6 +171,7 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 			))
 		}
 	}
+
 	return out
 }
 
@@ -165,17 +181,21 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !g.AutomaticFailoverEnabled() {
 		return nil
 	}
+
 	a := g.Spec.AutomaticFailover
 	t := a.Timing.Effective()
 	limit := t.A + t.L
+
 	var out []string
 	if a.CrashLoopDelaySeconds > 0 {
 		if a.MinTimeBetweenFailoversSeconds == 0 {
 			out = append(out,
 				"automaticFailover.crashLoopDelaySeconds has no effect while minTimeBetweenFailoversSeconds is 0")
 		}
+
 		a.MinTimeBetweenFailoversSeconds = 0 // the delay uses all of it
 	}
+
 	for _, f := range []struct {
 		name             string
 		value, byDefault int32
@@ -189,5 +209,6 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 				f.name, f.value, humanize.Age(limit)))
 		}
 	}
+
 	return out
 }

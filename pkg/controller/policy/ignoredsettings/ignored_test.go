@@ -19,11 +19,13 @@ var testNow = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 func threeServers() (*v1alpha1.SQLServerAvailabilityGroup, Running) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
+
 	g.Status.InitializationComplete = true
 	r := Running{Pods: map[string]*corev1.Pod{}, Issued: map[string]time.Time{}, Services: map[string]time.Time{}}
 	for _, name := range g.ReplicaNames() {
 		r.Pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	}
+
 	return g, r
 }
 
@@ -36,6 +38,7 @@ func of(g *v1alpha1.SQLServerAvailabilityGroup, r Running) string {
 func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	t.Parallel()
 	type group = v1alpha1.SQLServerAvailabilityGroup
+
 	defaults := func(g *group) {
 		a := &g.Spec.AutomaticFailover
 		a.FailoverThresholdSeconds = 30
@@ -150,10 +153,12 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 		g, r := threeServers()
 		defaults(g)
 		c.change(g)
+
 		got := of(g, r)
 		if (got != "") != (len(c.want) > 0) {
 			t.Errorf("%s: %q", name, got)
 		}
+
 		for _, w := range c.want {
 			if !strings.Contains(got, w) {
 				t.Errorf("%s: %q is missing in %q", name, w, got)
@@ -164,6 +169,7 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 
 func TestServicesWhoseNamesServersDoNotHaveAreNamed(t *testing.T) {
 	t.Parallel()
+
 	at := func(minute int) time.Time { return testNow.Add(time.Duration(minute) * time.Minute) }
 	for name, c := range map[string]struct {
 		issued, created int
@@ -189,10 +195,12 @@ func TestServicesWhoseNamesServersDoNotHaveAreNamed(t *testing.T) {
 	} {
 		g, r := threeServers()
 		g.Spec.AdditionalServices = []v1alpha1.AdditionalServiceSpec{{Name: "reports"}}
+
 		r.Services = map[string]time.Time{"shop-rw": at(0), "reports": at(c.created)}
 		for replica, pod := range r.Pods {
 			r.Issued[replica], pod.CreationTimestamp.Time = at(c.issued), at(2)
 		}
+
 		if c.restarted > 0 {
 			running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(at(c.restarted))}
 			r.Pods["shop-2"].Status.ContainerStatuses = []corev1.ContainerStatus{{
@@ -200,6 +208,7 @@ func TestServicesWhoseNamesServersDoNotHaveAreNamed(t *testing.T) {
 				State: corev1.ContainerState{Running: running},
 			}}
 		}
+
 		if got := of(g, r); !strings.Contains(got, c.want) || (got != "") != (c.want != "") {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -216,12 +225,14 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 		pod.Spec.ImagePullSecrets = g.Spec.ImagePullSecrets
 	}
 	have(r.Pods["shop-2"])
+
 	got := of(g, r)
 	if want := "podLabels, imagePullSecrets: a change applies to new pods only, and the pods of shop-0, " +
 		"shop-1 are older. " +
 		"To replace them: kubectl mssql restart shop -n sales"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+
 	// A group that is not initialized cannot be restarted, and what is replaced anyway waits for no person.
 	g.Status.InitializationComplete = false
 	r.Outdated = []string{"shop-1"}
@@ -231,8 +242,10 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 	) {
 		t.Errorf("%q, want %q", got, want)
 	}
+
 	have(r.Pods["shop-0"])
 	have(r.Pods["shop-1"])
+
 	if got := of(g, r); got != "" {
 		t.Errorf("it stays: %q", got)
 	}
@@ -240,6 +253,7 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 
 func TestAPauseWithAnotherValueIsNamed(t *testing.T) {
 	t.Parallel()
+
 	for value, named := range map[string]bool{
 		"true":                   false,
 		"false":                  false,
@@ -250,6 +264,7 @@ func TestAPauseWithAnotherValueIsNamed(t *testing.T) {
 		strings.Repeat("x", 1e5): true,
 	} {
 		g, r := threeServers()
+
 		g.Annotations = map[string]string{v1alpha1.AnnotationPaused: value}
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: g.ObjectMeta}
 		for _, got := range []string{of(g, r), strings.Join(OfInstance(i, Running{Server: desired.For(i)}), "; ")} {

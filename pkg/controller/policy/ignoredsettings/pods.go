@@ -43,21 +43,25 @@ func byServers(r Running) []string {
 			unknown = append(unknown, key)
 		}
 	}
+
 	if len(unknown) > 0 {
 		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. "+
 			"SQL Server ignores names that it does not know: check the spelling",
 			strings.Join(unknown, ", ")))
 	}
+
 	if fields, replicas := waitForNewPods(r); len(fields) > 0 {
 		out = append(out,
 			fmt.Sprintf("%s: a change applies to new pods only, and the pods of %s are older. To replace them: %s",
 				strings.Join(fields, ", "), strings.Join(replicas, ", "), newPods(r.Server, replicas)))
 	}
+
 	if services, replicas := unknownToServers(r); len(services) > 0 {
 		out = append(out, fmt.Sprintf("SQL Server reads its certificate when it starts: "+
 			"the one of %s does not have the name of Service %s yet. To restart: %s",
 			strings.Join(replicas, ", "), strings.Join(services, ", "), newPods(r.Server, replicas)))
 	}
+
 	return out
 }
 
@@ -67,6 +71,7 @@ func newPods(s desired.Server, replicas []string) string {
 	if s.Group != nil && !s.Group.Status.InitializationComplete {
 		return advice.On(s.Namespace, "pod", strings.Join(replicas, " ")).Delete()
 	}
+
 	return advice.For(s.Namespace, s.Name).Restart()
 }
 
@@ -78,23 +83,29 @@ func unknownToServers(r Running) (services, replicas []string) {
 		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
 			continue
 		}
+
 		started := startOf(pod)
 		older := false
+
 		if !r.Issued[replica].After(started) {
 			continue
 		}
+
 		for _, service := range r.Server.Services()[1:] { // the first is the headless Service, which clients do not use
 			if r.Services[service.Name].After(started) {
 				older = true
+
 				if !slices.Contains(services, service.Name) {
 					services = append(services, service.Name)
 				}
 			}
 		}
+
 		if older {
 			replicas = append(replicas, replica)
 		}
 	}
+
 	return services, replicas
 }
 
@@ -106,6 +117,7 @@ func startOf(pod *corev1.Pod) time.Time {
 			started = c.State.Running.StartedAt.Time
 		}
 	}
+
 	return started
 }
 
@@ -117,6 +129,7 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
 			continue
 		}
+
 		want := r.Server.Pod(replica, desired.PodOptions{})
 		older := false
 		for _, f := range []struct {
@@ -146,12 +159,15 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 			if f.waits && !slices.Contains(fields, f.name) {
 				fields = append(fields, f.name)
 			}
+
 			older = older || f.waits
 		}
+
 		if older {
 			replicas = append(replicas, replica)
 		}
 	}
+
 	return fields, replicas
 }
 
@@ -162,5 +178,6 @@ func differ(users, want, have map[string]string) bool {
 			return true
 		}
 	}
+
 	return false
 }

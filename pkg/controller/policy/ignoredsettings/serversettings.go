@@ -19,6 +19,7 @@ func ofServerSettings(r Running) []string {
 	spec := r.Server.Spec.ServerSettings
 	_, out := config.UsableOptions(spec)
 	var older, behind []string
+
 	var findings []ag.IgnoredSetting
 	replicas := map[ag.IgnoredSetting][]string{}
 	for _, name := range r.Server.Replicas {
@@ -37,25 +38,31 @@ func ofServerSettings(r Running) []string {
 			}
 		}
 	}
+
 	for _, s := range findings {
 		out = append(out, describe(r, s, replicas[s]))
 	}
+
 	if more := len(out) - mostFindings; more > 0 {
 		out = append(out[:mostFindings], fmt.Sprintf("%d more are not in use", more))
 	}
+
 	if len(older) > 0 {
 		out = append(out, fmt.Sprintf("the instance manager of %s is older and sets none. To replace it: %s",
 			strings.Join(older, ", "), newPods(r.Server, older)))
 	}
+
 	if len(behind) > 0 {
 		out = append(out, fmt.Sprintf(
 			"the last change has not reached %s yet. That takes up to two minutes, and waits during a pause",
 			strings.Join(behind, ", "),
 		))
 	}
+
 	for i := range out {
 		out[i] = "serverSettings: " + out[i]
 	}
+
 	return out
 }
 
@@ -66,6 +73,7 @@ func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
 		if s.Detail != "" {
 			return fmt.Sprintf("%q is no option of SQL Server on %s. A similar one is %q", s.Name, on, s.Detail)
 		}
+
 		return fmt.Sprintf("%q is no option of SQL Server on %s. The view sys.configurations has the names", s.Name, on)
 	case ag.SettingOutOfRange:
 		return fmt.Sprintf("%q must be from %d to %d, and stays %d on %s", s.Name, s.Min, s.Max, s.Value, on)
@@ -80,9 +88,11 @@ func describe(r Running, s ag.IgnoredSetting, replicas []string) string {
 			s.Name, on, s.Detail, r.Server.SQLCommand(replicas[0], "RECONFIGURE"))
 	case ag.SettingRefused:
 	}
+
 	if s.Name == "" {
 		return fmt.Sprintf("the instance manager of %s cannot check them: %s", on, s.Detail)
 	}
+
 	return fmt.Sprintf("%q stays %d on %s, which refuses the new value: %s", s.Name, s.Value, on, s.Detail)
 }
 
@@ -91,5 +101,6 @@ func restart(r Running, replicas []string) string {
 	if g := r.Server.Group; g != nil && g.Status.InitializationComplete && len(replicas) == 1 {
 		return advice.For(g.Namespace, g.Name).RestartReplica(replicas[0])
 	}
+
 	return newPods(r.Server, replicas)
 }

@@ -29,6 +29,7 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 	unknown, behind := ag.IgnoredSetting{Name: "maxdop", Cause: ag.SettingUnknown},
 		with(ag.IgnoredSetting{Name: "stale", Cause: ag.SettingUnknown})
 	behind.Settings.Digest = ""
+
 	got := strings.Join(byServers(Running{
 		Server: desired.For(g),
 		Managers: map[string]ag.Manager{
@@ -63,6 +64,7 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 			t.Errorf("%q is missing", want)
 		}
 	}
+
 	if t.Failed() || strings.Contains(got, "stale") || strings.Contains(got, "demo-4") {
 		t.Error(got)
 	}

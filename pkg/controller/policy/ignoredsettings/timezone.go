@@ -12,6 +12,7 @@ func unknownTimezone(name string) []string {
 	if _, err := time.LoadLocation(name); err == nil && name != "Local" {
 		return nil
 	}
+
 	return []string{
 		fmt.Sprintf("timezone is %q, which is not the name of a time zone, so the servers may run in UTC: "+
 			"write it like Europe/Berlin", name),

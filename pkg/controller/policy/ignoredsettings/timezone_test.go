@@ -7,6 +7,7 @@ import (
 
 func TestAMisspelledTimezoneIsNamed(t *testing.T) {
 	t.Parallel()
+
 	for zone, named := range map[string]bool{
 		"":                        false,
 		"UTC":                     false,

@@ -59,7 +59,9 @@ func Check(f Facts) Verdict {
 	if !f.Started {
 		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.Wanted}}
 	}
+
 	v := Verdict{Image: f.Recorded}
+
 	s := &v.Image
 	s.Accepted = cmp.Or(s.Accepted, f.inUse())
 	if p := f.Primary; p.Ready &&
@@ -70,13 +72,16 @@ func Check(f Facts) Verdict {
 			s.Refused = s.Accepted
 			s.RefusedVersion = s.Version
 		}
+
 		s.Accepted = p.Image
 		s.Version = p.Version
 	}
+
 	if s.Refused != f.Wanted || s.Accepted == f.Wanted {
 		s.Refused = ""
 		s.RefusedVersion = ""
 	}
+
 	switch {
 	case s.Accepted == f.Wanted:
 		v.accepted(f)
@@ -86,6 +91,7 @@ func Check(f Facts) Verdict {
 		v.NeedsProbe = true
 		v.judge(f, f.Probe)
 	}
+
 	unknown := f.Manual && s.Version == "" && s.Previous != "" // it may be a newer major version
 	switch p := f.Primary; {
 	case p.Image == s.Accepted || (!unknown && !ag.NewerMajor(s.Version, p.Version)):
@@ -93,6 +99,7 @@ func Check(f Facts) Verdict {
 	case p.Image != "":
 		s.Previous = p.Image
 	}
+
 	return v
 }
 
@@ -106,12 +113,14 @@ func (f Facts) inUse() string {
 	case len(f.Ready) > 0:
 		return f.Ready[0]
 	}
+
 	return f.Wanted
 }
 
 func (v *Verdict) judge(f Facts, found Finding) {
 	s := &v.Image
 	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
+
 	s.Refused = ""
 	s.RefusedVersion = ""
 	switch {
@@ -147,6 +156,7 @@ func (v *Verdict) judge(f Facts, found Finding) {
 		s.Accepted = f.Wanted
 		s.Version = version
 		v.accepted(f)
+
 		if found.Version == "" {
 			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, found.Unchecked)
 		}
@@ -161,6 +171,7 @@ func (v *Verdict) refuse(reason, why string) {
 
 func (v *Verdict) accepted(f Facts) {
 	v.Status = metav1.ConditionTrue
+
 	v.Reason = v1alpha1.ReasonAsExpected
 	v.Message = "new pods get image " + f.Wanted
 	if version := v.Image.Version; version != "" {

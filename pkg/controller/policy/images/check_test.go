@@ -21,6 +21,7 @@ func TestCheck(t *testing.T) {
 	old := recorded{Accepted: "old"}
 	good := v1alpha1.ReasonAsExpected
 	upgrading := recorded{Accepted: "new", Version: v2025, Previous: "old"}
+
 	const microsofts = "mcr.microsoft.com/mssql/server:2019-CU32-ubuntu-20.04"
 	const mirrored, dated = "registry.example/sql:2022-CU16-fts", "registry.example/sql:2022-03-01"
 	for name, c := range map[string]struct {
@@ -223,10 +224,12 @@ func TestCheck(t *testing.T) {
 			Probe:    Finding{Pod: "db-probe"},
 		}
 		c.change(&f)
+
 		got := Check(f)
 		if got.Image != c.want || got.Reason != c.reason || got.NeedsProbe != c.probes {
 			t.Errorf("%s: %+v, want %+v, %s, probe %t", name, got, c.want, c.reason, c.probes)
 		}
+
 		// Once the status has a final verdict, the probe pod goes and the verdict stays.
 		if final := f.Probe.Done; final {
 			f.Recorded = got.Image
@@ -240,6 +243,7 @@ func TestCheck(t *testing.T) {
 
 func TestRead(t *testing.T) {
 	t.Parallel()
+
 	ended := func(message string) corev1.ContainerState {
 		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}}
 	}
@@ -285,11 +289,13 @@ func TestRead(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(born)},
 			Spec:       corev1.PodSpec{NodeName: c.node},
 		}
+
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, State: c.state}}
 		got := Read(pod, born.Add(c.age))
 		if c.want.PullFailure != "" && strings.Contains(got.PullFailure, c.want.PullFailure) {
 			got.PullFailure = c.want.PullFailure
 		}
+
 		if got != c.want {
 			t.Errorf("%s: %+v", name, got)
 		}

@@ -42,6 +42,7 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 			said = strings.TrimSpace(t.Message)
 		}
 	}
+
 	trouble := workload.Diagnose(pod)
 	switch {
 	case productVersion.MatchString(said):
@@ -61,6 +62,7 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 		f.Done = true
 		f.Unchecked = trouble.Message
 	}
+
 	return f
 }
 
@@ -69,13 +71,16 @@ func Of(pod *corev1.Pod) string {
 	if pod == nil {
 		return ""
 	}
+
 	if image := pod.Annotations[v1alpha1.AnnotationImage]; image != "" {
 		return image
 	}
+
 	for _, c := range pod.Spec.Containers {
 		if c.Name == v1alpha1.ContainerName {
 			return c.Image
 		}
 	}
+
 	return ""
 }

@@ -15,11 +15,13 @@ func LastPrimary(s *v1alpha1.SQLServerAvailabilityGroupStatus) string {
 	if s.PrimaryReplica != "" {
 		return s.PrimaryReplica
 	}
+
 	for _, h := range s.History {
 		if h.Result == ag.ChangeDone {
 			return h.To
 		}
 	}
+
 	return ""
 }
 
@@ -29,6 +31,7 @@ func VersionOf(r *ag.Replica) string {
 	if r.Local.Version == "" && r.Manager.Product != nil {
 		return r.Manager.Product.Version
 	}
+
 	return r.Local.Version
 }
 
@@ -38,6 +41,7 @@ func ForPrimary(s v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) 
 	if s.Previous != "" && manual && (restart == nil || !restart.Upgrade) {
 		return s.Previous
 	}
+
 	return s.Accepted
 }
 
@@ -48,6 +52,7 @@ func AwaitsRestart(s v1alpha1.ImageStatus, namespace, name string) string {
 			"cannot be undone. "+
 			"To start that image: %s", s.Accepted, advice.For(namespace, name).Restart())
 	}
+
 	return fmt.Sprintf("the upgrade to %s cannot be undone. To start it: %s",
 		ag.ProductName(s.Version), advice.For(namespace, name).Restart())
 }
@@ -73,14 +78,17 @@ func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.Roll
 			f.Asynchronous = append(f.Asynchronous, r.Name)
 		}
 	}
+
 	if !u.Operation {
 		f.Stranded = u.stranded(outdated)
 	}
+
 	// A new replica starts with the primary's image, and is not ready until it is seeded.
 	f.Broken = slices.DeleteFunc(slices.Clone(f.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
 	f.Kept = u.kept(f)
+
 	return f
 }
 
@@ -89,6 +97,7 @@ func (u Upgrade) Apply(f workload.RolloutFacts, outdated []string) workload.Roll
 func (u Upgrade) stranded(outdated []string) []string {
 	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
 		r := u.Snapshot.Find(name)
+
 		return r == nil || r.Mode == ag.ModeConfigurationOnly || r.Pod.Terminating || r.Local.Role == ag.RolePrimary ||
 			u.Images[name] == u.Image.Accepted || !ag.NewerMajor(u.Group.Status.Version, r.Local.Version)
 	})
@@ -110,9 +119,11 @@ func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
 			)
 		}
 	}
+
 	if !g.ManualMajorVersion() || !slices.Contains(f.Outdated, f.Holder) {
 		return kept
 	}
+
 	switch next := u.Snapshot.Find(f.Successor); {
 	case next.Upgrades(u.Snapshot.Find(f.Holder)):
 		kept[f.Holder] = fmt.Sprintf(
@@ -122,5 +133,6 @@ func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
 	case f.Alone && u.Image.Previous != "" && !f.Allowed:
 		kept[f.Holder] = AwaitsRestart(u.Image, g.Namespace, g.Name)
 	}
+
 	return kept
 }

@@ -11,6 +11,7 @@ import (
 
 func TestUpgrade_WhichPodIsNext(t *testing.T) {
 	t.Parallel()
+
 	manual := func(u *Upgrade, _ *workload.RolloutFacts) {
 		u.Group.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionManual}
 	}
@@ -142,11 +143,13 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Namespace = "prod"
 		g.Name = "db"
+
 		g.Status.Version = c.runs[0]
 		u := Upgrade{Group: g, Image: recorded{Accepted: c.image, Version: c.image}, Images: map[string]string{}}
 		if ag.NewerMajor(c.image, c.runs[0]) {
 			u.Image.Previous = c.runs[0]
 		}
+
 		f := workload.RolloutFacts{Holder: "db-0", Alone: len(c.runs) == 1}
 		for i, version := range c.runs {
 			r := ag.Replica{Name: g.ReplicaName(i), Mode: ag.ModeSynchronous, Local: ag.Local{Version: version}}
@@ -155,13 +158,16 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			if version != c.image {
 				f.Outdated = append(f.Outdated, r.Name)
 			}
+
 			if i == 1 {
 				f.Successor = r.Name
 			}
 		}
+
 		if c.change != nil {
 			c.change(&u, &f)
 		}
+
 		if next, waits := workload.NextRollout(u.Apply(f, f.Outdated)); next != c.next ||
 			!strings.Contains(waits, c.waits) {
 			t.Errorf("%s: %q, waiting because %q", name, next, waits)

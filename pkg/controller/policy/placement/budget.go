@@ -55,6 +55,7 @@ type Timers struct {
 // has blocked for HoldLimit gets one more eviction.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	holding := t.holding(f, now)
+
 	relaxing := t.relaxing(f, now)
 	b := Budget{MinAvailable: f.Replicas - 1}
 	switch {
@@ -77,11 +78,13 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
 			humanize.Names(f.Behind), humanize.Age(HoldLimit))
 	}
+
 	if len(f.Missing) > 0 {
 		b.Blocked = missingText(f)
 	} else if b.Held != "" {
 		b.Blocked = b.Held
 	}
+
 	return b
 }
 
@@ -92,13 +95,16 @@ func (t *Timers) holding(f BudgetFacts, now time.Time) bool {
 		t.held = time.Time{}
 		return false
 	}
+
 	if p := f.Rebuild.Position; p != "" && p != t.position {
 		t.held = now
 		t.position = p
 	}
+
 	if len(f.Missing) > 0 || t.held.IsZero() || f.Rebuild.Busy {
 		t.held = now
 	}
+
 	return now.Sub(t.held) < HoldLimit
 }
 
@@ -109,10 +115,13 @@ func (t *Timers) relaxing(f BudgetFacts, now time.Time) bool {
 		t.stuck = time.Time{}
 		return false
 	}
+
 	if t.stuck.IsZero() || len(f.Missing) > t.missing {
 		t.stuck = now
 	}
+
 	t.missing = len(f.Missing)
+
 	return now.Sub(t.stuck) >= HoldLimit && f.Operation == ""
 }
 
@@ -124,8 +133,10 @@ func missingText(f BudgetFacts) string {
 	if len(f.Missing) > 1 {
 		text = humanize.Names(f.Missing) + " are not ready"
 	}
+
 	if !f.canSpare() {
 		return text + ", and the operator never allows the eviction of the last synchronized replica"
 	}
+
 	return fmt.Sprintf("%s; the operator allows another eviction after %s", text, humanize.Age(HoldLimit))
 }

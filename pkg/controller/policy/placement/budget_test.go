@@ -17,6 +17,7 @@ func TestBudget(t *testing.T) {
 	}
 	one := []string{"a-2"}
 	two := []string{"a-2", "a-3"}
+
 	pending := BudgetFacts{Replicas: 3, Missing: one, Behind: one, Drained: true}
 	idle := BudgetFacts{Replicas: 3, Missing: one, Behind: one}
 	for name, steps := range map[string][]step{
@@ -105,10 +106,12 @@ func TestBudget(t *testing.T) {
 		now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		for i, s := range steps {
 			now = now.Add(s.after)
+
 			b := timers.Budget(s.facts, now)
 			if b.Keep {
 				b.MinAvailable = kept
 			}
+
 			if b.MinAvailable != s.stay ||
 				!strings.Contains(b.Blocked, s.blocked) ||
 				(b.Blocked == "") != (s.blocked == "") {

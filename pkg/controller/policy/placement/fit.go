@@ -26,7 +26,9 @@ func Selects(s *corev1.NodeSelector, n *corev1.Node) bool {
 	if s == nil {
 		return true
 	}
+
 	matches, _ := scheduling.MatchNodeSelectorTerms(n, s) // an invalid term matches no node
+
 	return matches
 }
 
@@ -35,5 +37,6 @@ func Accepts(n *corev1.Node, pod corev1.PodSpec) bool {
 	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: pod}).Match(n)
 	repels := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
 	_, tainted := scheduling.FindMatchingUntoleratedTaint(logr.Discard(), n.Spec.Taints, pod.Tolerations, repels, true)
+
 	return matches && !tainted
 }

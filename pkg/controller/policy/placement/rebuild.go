@@ -22,11 +22,14 @@ func (b *Rebuild) Add(r *ag.Replica, behind []ag.Database) {
 	if !works && (!r.Remote.Connected || (!r.Remote.Seeding && len(behind) == 0)) {
 		return
 	}
+
 	b.Replicas = append(b.Replicas, r.Name)
+
 	position := fmt.Appendln(nil, r.Remote.SeededBytes)
 	for _, d := range behind {
 		position = fmt.Appendln(position, d.HardenedLSN, d.RedoQueueKB)
 	}
+
 	b.Position += string(position)
 	// No data flows until the files have their full size, and an older instance manager does not measure a revert.
 	createsFiles := r.Remote.SeedingSize > 0 && r.Remote.SeededBytes == 0

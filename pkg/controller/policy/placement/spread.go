@@ -32,7 +32,9 @@ func Sharing(pods map[string]*corev1.Pod) map[string][]string {
 			on[p.Spec.NodeName] = append(on[p.Spec.NodeName], name)
 		}
 	}
+
 	maps.DeleteFunc(on, func(_ string, replicas []string) bool { return len(replicas) < 2 })
+
 	return on
 }
 
@@ -47,20 +49,24 @@ func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 			if l.Pods[name].Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
 				continue // its restart would interrupt writes
 			}
+
 			s.Message = l.whyStays(name)
 			if s.Message == "" {
 				s.Movable = name
 				break
 			}
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
 // whyStays returns why the next pod of a replica would not get a node of its own, or "".
 func (l Layout) whyStays(replica string) string {
 	next := l.Pods[replica].Spec
+
 	next.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
 	var free []*corev1.Node
 	for i := range l.Nodes {
@@ -68,6 +74,7 @@ func (l Layout) whyStays(replica string) string {
 			free = append(free, n)
 		}
 	}
+
 	volumes := l.Volumes[replica]
 	affinity := l.Spec.Affinity
 	switch {
@@ -80,6 +87,7 @@ func (l Layout) whyStays(replica string) string {
 	case affinity != nil && affinity.PodAntiAffinity == nil && len(l.Spec.TopologySpreadConstraints) == 0:
 		return "spec.affinity has no podAntiAffinity, so the scheduler does not spread them"
 	}
+
 	return ""
 }
 
@@ -90,6 +98,7 @@ func (l Layout) free(n *corev1.Node) bool {
 			return false
 		}
 	}
+
 	return workload.ViewNode(n).Ready && !state.Draining(n)
 }
 
@@ -103,17 +112,22 @@ func (l Layout) AwaitedNode(replica string) string {
 			if !state.Draining(n) {
 				return ""
 			}
+
 			nodes = append(nodes, n.Name)
 		}
 	}
+
 	if len(volumes.Affinities) == 0 || len(nodes) == 0 {
 		return ""
 	}
+
 	slices.Sort(nodes)
+
 	where := "is on node " + nodes[0] + ", which is"
 	if len(nodes) > 1 {
 		where = "can be used only on the nodes " + humanize.Names(nodes) + ", which are"
 	}
+
 	return fmt.Sprintf("the pod is pending: its volume %s being drained. It starts when the maintenance is over: %s",
 		where, advice.Uncordon(nodes[0]))
 }

@@ -16,6 +16,7 @@ func crowded() *Layout {
 	for replica, node := range map[string]string{"a-0": "n0", "a-1": "n1", "a-2": "n0"} {
 		l.Pods[replica], l.Volumes[replica] = &corev1.Pod{Spec: corev1.PodSpec{NodeName: node}}, Volumes{Known: true}
 	}
+
 	l.Pods["a-2"].Labels = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
 	for _, name := range []string{"n0", "n1", "n2"} {
 		l.Nodes = append(l.Nodes, corev1.Node{
@@ -25,6 +26,7 @@ func crowded() *Layout {
 			},
 		})
 	}
+
 	return l
 }
 
@@ -45,6 +47,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 	taint := func(l *Layout) {
 		l.Nodes[2].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
 	}
+
 	affinity := func(nodes ...string) func(*Layout) {
 		return func(l *Layout) {
 			l.Spec.Affinity = &corev1.Affinity{
@@ -84,6 +87,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 	} {
 		l := crowded()
 		c.change(l)
+
 		got := l.SharedNodes()
 		if len(got) != 1 ||
 			got[0].Name != "n0" ||
@@ -98,6 +102,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 
 func TestAPendingPodNamesTheDrainedNodeOfItsVolume(t *testing.T) {
 	t.Parallel()
+
 	l := crowded()
 	l.Nodes[1].Spec.Unschedulable = true
 	for _, c := range []struct {

@@ -72,10 +72,12 @@ func choose(f facts) map[string]bool {
 				chosen[r.Name] = true
 			}
 		}
+
 		if len(chosen) > 0 {
 			return chosen
 		}
 	}
+
 	return nil
 }
 
@@ -85,9 +87,11 @@ func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
 	if remote == nil {
 		return copiesUnknown
 	}
+
 	if !remote.Connected {
 		return copiesStale
 	}
+
 	for _, d := range remote.Databases {
 		moves := !d.Suspended && (d.Sync == ag.SyncSynchronized || d.Sync == ag.SyncSynchronizing)
 		late := maxLag != nil && (d.LagUnknown || d.LagSeconds > int64(*maxLag))
@@ -95,5 +99,6 @@ func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
 			return copiesStale
 		}
 	}
+
 	return copiesCurrent
 }

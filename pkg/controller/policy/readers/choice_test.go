@@ -21,12 +21,14 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 		for _, c := range change {
 			c(&r)
 		}
+
 		return r
 	}
 	stale := func(r *replica) { r.Copies = copiesStale }
 	unknown := func(r *replica) { r.Copies = copiesUnknown }
 	outside := func(r *replica) { r.Serves = false }
 	notReady := func(r *replica) { r.Ready = false }
+
 	closed := func(r *replica) { r.Readable = false }
 	unfit := func(ago time.Duration) func(*replica) {
 		return func(r *replica) {
@@ -151,10 +153,12 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 
 func TestCopiesAreJudgedByThePrimary(t *testing.T) {
 	t.Parallel()
+
 	follows := ag.Database{Name: "a", Joined: true, Sync: ag.SyncSynchronizing, LagSeconds: 30}
 	with := func(change func(*ag.Database)) *ag.Remote {
 		d := follows
 		change(&d)
+
 		return &ag.Remote{Connected: true, Databases: []ag.Database{follows, d}}
 	}
 	for name, c := range map[string]struct {

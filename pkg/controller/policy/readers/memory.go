@@ -39,15 +39,18 @@ type Memory struct {
 func (m *Memory) of(group types.UID) known {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.groups[group]
 }
 
 func (m *Memory) keep(group types.UID, k known) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.groups == nil {
 		m.groups = map[types.UID]known{}
 	}
+
 	m.groups[group] = k
 }
 
@@ -82,6 +85,7 @@ func (m *Memory) Lead(
 	now time.Time,
 ) []Mark {
 	k := m.of(group.UID)
+
 	f := seen(group.Spec.ReadOnlyListener, pods, snap, k, now)
 	next := known{unfit: map[types.UID]time.Time{}, labeled: k.labeled}
 	for _, x := range f.Replicas {
@@ -89,9 +93,11 @@ func (m *Memory) Lead(
 			next.unfit[pods[x.Name].UID] = x.Unfit
 		}
 	}
+
 	chosen := choose(f)
 	next.returning = slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.fit() && !chosen[x.Name] })
 	m.keep(group.UID, next)
+
 	var marks []Mark
 	for _, on := range []bool{true, false} {
 		for _, x := range f.Replicas {
@@ -100,6 +106,7 @@ func (m *Memory) Lead(
 			}
 		}
 	}
+
 	return marks
 }
 
@@ -120,7 +127,9 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 		if pod == nil || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		role := pod.Labels[v1alpha1.LabelRole]
+
 		x := replica{
 			Name:     r.Name,
 			Ready:    workload.Ready(pod),
@@ -133,8 +142,10 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 		if !x.Primary && !x.fit() && x.Copies != copiesUnknown {
 			x.Unfit = now
 		}
+
 		f.Replicas = append(f.Replicas, x)
 	}
+
 	// If no replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
 	if k.unfit == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
 		for i := range f.Replicas {
@@ -143,5 +154,6 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 			}
 		}
 	}
+
 	return f
 }

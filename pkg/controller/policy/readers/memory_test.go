@@ -33,15 +33,18 @@ func newReadingGroup() *readingGroup {
 				Labels: map[string]string{v1alpha1.LabelRole: role},
 			},
 		}
+
 		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		r := ag.Replica{Name: name, Readable: true}
 		if role == v1alpha1.RoleSecondary {
 			p.Labels[v1alpha1.LabelReadable] = "true"
 			r.Remote = &ag.Remote{Connected: true}
 		}
+
 		g.pods[name] = p
 		g.snap.Replicas = append(g.snap.Replicas, r)
 	}
+
 	return g
 }
 
@@ -51,13 +54,17 @@ func (g *readingGroup) lead(m *Memory, now time.Time) string {
 	for _, mark := range m.Lead(&g.group, g.pods, g.snap, now) {
 		text := "-" + mark.Replica
 		delete(g.pods[mark.Replica].Labels, v1alpha1.LabelServesReads)
+
 		if mark.On {
 			text = "+" + mark.Replica
 			g.pods[mark.Replica].Labels[v1alpha1.LabelServesReads] = "true"
 		}
+
 		done = append(done, text)
 	}
+
 	m.Led(g.group.UID, now)
+
 	return strings.Join(done, " ")
 }
 
@@ -65,6 +72,7 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 	t.Parallel()
 	g := newReadingGroup()
 	m := &Memory{}
+
 	g.group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackPrimary
 	begin := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	for _, c := range []struct {
@@ -81,6 +89,7 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 		for _, r := range g.snap.Replicas[1:] {
 			r.Remote.Connected = c.connect
 		}
+
 		if got := g.lead(m, begin.Add(c.at)); got != c.want {
 			t.Errorf("after %s: %q, want %q", c.at, got, c.want)
 		}
@@ -93,15 +102,20 @@ func TestServicesSelectByTheLabelOnceThePodsHaveHadItForAWhile(t *testing.T) {
 	m := &Memory{}
 	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	m.Lead(&g.group, g.pods, g.snap, now)
+
 	if m.Settled("g", now.Add(time.Hour)) {
 		t.Error("settled, although the labels were never written")
 	}
+
 	g.lead(m, now)
 	g.lead(m, now.Add(time.Second)) // changes nothing
+
 	if m.Settled("g", now.Add(LabelsSettle-1)) || !m.Settled("g", now.Add(LabelsSettle)) {
 		t.Error("it does not count from the first time that all pods had their label")
 	}
+
 	m.Forget("g")
+
 	if m.Settled("g", now.Add(time.Hour)) {
 		t.Error("a group that is gone is remembered")
 	}

@@ -16,18 +16,22 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 	var marks []Mark
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
+
 		pod := pods[r.Name]
 		if pod == nil || pod.DeletionTimestamp != nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RoleSecondary {
 			continue
 		}
+
 		labelled := pod.Labels[v1alpha1.LabelReadable] == "true"
 		// Add the label only once the server accepts readers, but remove it before the server refuses them.
 		readable := r.Readable && !awaitsUpgrade(snap, r, labelled)
 		if labelled == readable || (!labelled && !letsReadersIn(snap, r.Name)) {
 			continue
 		}
+
 		marks = append(marks, Mark{Replica: r.Name, On: readable})
 	}
+
 	return marks
 }
 
@@ -49,5 +53,6 @@ func letsReadersIn(snap ag.Snapshot, replica string) bool {
 			}
 		}
 	}
+
 	return false
 }

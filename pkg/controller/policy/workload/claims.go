@@ -16,6 +16,7 @@ const RemountAfter = 3 * time.Minute
 // GrowthText describes what the expansion of a PVC is waiting for. The PVC's capacity must be below its request.
 func GrowthText(claim *corev1.PersistentVolumeClaim) string {
 	capacity := claim.Status.Capacity[corev1.ResourceStorage]
+
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	text := fmt.Sprintf("from %s to %s", capacity.String(), requested.String())
 	switch {
@@ -26,6 +27,7 @@ func GrowthText(claim *corev1.PersistentVolumeClaim) string {
 	case claimCondition(claim, corev1.PersistentVolumeClaimResizing) != nil:
 		return text + ": the CSI driver is expanding the volume"
 	}
+
 	return text + ": waiting for the CSI driver"
 }
 
@@ -38,6 +40,7 @@ func ResizeError(claim *corev1.PersistentVolumeClaim) string {
 			return c.Message
 		}
 	}
+
 	return ""
 }
 
@@ -50,6 +53,7 @@ func claimCondition(
 			return c
 		}
 	}
+
 	return nil
 }
 
@@ -64,15 +68,19 @@ func NeedsRemount(
 	if claim == nil || pod == nil {
 		return false, 0
 	}
+
 	pending := claimCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending)
+
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity := claim.Status.Capacity[corev1.ResourceStorage]
 	if pending == nil || capacity.Cmp(requested) >= 0 || pod.Annotations[sizeAnnotation(claim)] == requested.String() {
 		return false, 0
 	}
+
 	if left := RemountAfter - now.Sub(pending.LastTransitionTime.Time); left > 0 {
 		return false, left
 	}
+
 	return true, 0
 }
 
@@ -87,6 +95,7 @@ func sizeAnnotation(claim *corev1.PersistentVolumeClaim) string {
 	if kind := claim.Labels[v1alpha1.LabelVolume]; kind != "" {
 		return v1alpha1.AnnotationVolumeSize + "-" + kind
 	}
+
 	return v1alpha1.AnnotationVolumeSize
 }
 

@@ -17,19 +17,23 @@ func Diagnose(pod *corev1.Pod) *Trouble {
 	if p := diagnoseScheduling(pod); p != nil {
 		return p
 	}
+
 	for _, c := range pod.Status.InitContainerStatuses {
 		if p := diagnoseContainer(pod, c, true); p != nil {
 			return p
 		}
 	}
+
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name != v1alpha1.ContainerName {
 			continue
 		}
+
 		if p := diagnoseContainer(pod, c, false); p != nil {
 			return p
 		}
 	}
+
 	return nil
 }
 
@@ -41,11 +45,13 @@ func volumePending(pod *corev1.Pod) *Trouble {
 			claims = append(claims, v.PersistentVolumeClaim.ClaimName)
 		}
 	}
+
 	which := "one of its PVCs"
 	if len(claims) < 2 {
 		claims = []string{v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(pod.Name)}
 		which = "PVC " + claims[0]
 	}
+
 	return &Trouble{
 		Reason: v1alpha1.ReasonVolumePending,
 		Message: fmt.Sprintf(
@@ -59,6 +65,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 	if pod.Spec.NodeName != "" {
 		return nil
 	}
+
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled &&
 			c.Status == corev1.ConditionFalse &&
@@ -66,6 +73,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 			if withoutVolume(c.Message) {
 				return volumePending(pod)
 			}
+
 			remedy := "Add nodes, or change resources, nodeSelector, tolerations or affinity"
 			if node := PinnedTo(pod); node != "" {
 				remedy = fmt.Sprintf("It must run on node %s, where its previous pod may still be running. "+
@@ -73,6 +81,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 					"if the previous pod has certainly stopped, delete this one, and it can run on any node: %s",
 					node, advice.On(pod.Namespace, "pod", pod.Name).Delete())
 			}
+
 			return &Trouble{
 				Reason: v1alpha1.ReasonUnschedulable,
 				Message: fmt.Sprintf(
@@ -80,6 +89,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -94,6 +104,7 @@ func PinnedTo(pod *corev1.Pod) string {
 	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
 		return ""
 	}
+
 	for _, t := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
 		for _, f := range t.MatchFields {
 			if f.Key == metav1.ObjectNameField && f.Operator == corev1.NodeSelectorOpIn && len(f.Values) == 1 {
@@ -101,6 +112,7 @@ func PinnedTo(pod *corev1.Pod) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -109,13 +121,16 @@ func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Tr
 	if w == nil {
 		return nil
 	}
+
 	problem := func(reason, format string, args ...any) *Trouble {
 		return &Trouble{Reason: reason, Message: fmt.Sprintf(format, args...)}
 	}
+
 	field := "spec.image"
 	if init {
 		field = "the operator's image (flag --operator-image of the controller)"
 	}
+
 	switch w.Reason {
 	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable",
 		"ImageInspectError":
@@ -130,10 +145,12 @@ func diagnoseContainer(pod *corev1.Pod, c corev1.ContainerStatus, init bool) *Tr
 		if last == nil {
 			return problem(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s", orReason(w))
 		}
+
 		return problem(v1alpha1.ReasonServerDoesNotStart,
 			"the container has exited %d times, the last time with %s: %s",
 			c.RestartCount, exitText(last), lastWords(last.Message))
 	}
+
 	return nil
 }
 
@@ -141,6 +158,7 @@ func orReason(w *corev1.ContainerStateWaiting) string {
 	if w.Message == "" {
 		return w.Reason
 	}
+
 	return w.Message
 }
 
@@ -152,6 +170,7 @@ func image(pod *corev1.Pod, container string) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -159,8 +178,10 @@ func exitText(t *corev1.ContainerStateTerminated) string {
 	if t.Reason == "OOMKilled" {
 		return "OOMKilled (raise resources.limits.memory)"
 	}
+
 	if t.Signal != 0 {
 		return fmt.Sprintf("signal %d", t.Signal)
 	}
+
 	return fmt.Sprintf("exit code %d", t.ExitCode)
 }

@@ -11,10 +11,12 @@ import (
 
 func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 	t.Parallel()
+
 	waitingFor := func(container, reason, message string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) {
 			p.Spec.NodeName = "n"
 			p.Spec.Containers = []corev1.Container{{Name: "mssql", Image: "example.com/mssql:nope"}}
+
 			p.Spec.InitContainers = []corev1.Container{{Name: "controller", Image: "example.com/operator:nope"}}
 			c := corev1.ContainerStatus{
 				Name:         container,
@@ -80,6 +82,7 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 						},
 					})
 				}
+
 				p.Status.Conditions = []corev1.PodCondition{{
 					Type:    corev1.PodScheduled,
 					Status:  corev1.ConditionFalse,
@@ -133,12 +136,15 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 			if p != nil {
 				t.Errorf("%s: %+v", name, p)
 			}
+
 			continue
 		}
+
 		if p == nil || p.Reason != c.reason {
 			t.Errorf("%s: %+v", name, p)
 			continue
 		}
+
 		for _, w := range c.words {
 			if !strings.Contains(p.Message, w) {
 				t.Errorf("%s: %q is missing in %q", name, w, p.Message)
@@ -151,6 +157,7 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 // what the kubelet keeps is cut.
 func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 	t.Parallel()
+
 	const (
 		cut     = `onent":"instance-manager","pid":12}` + "\n"
 		started = `{"time":"2026-04-05T06:07:08.1Z","level":"INFO","msg":"Server started","component":"instance-manager","pid":12}` + "\n"
@@ -208,11 +215,13 @@ func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 			t.Errorf("%s: nothing is said", name)
 			continue
 		}
+
 		for _, w := range c.want {
 			if !strings.Contains(p.Message, w) {
 				t.Errorf("%s: %q is missing in %q", name, w, p.Message)
 			}
 		}
+
 		for _, w := range c.never {
 			if strings.Contains(p.Message, w) {
 				t.Errorf("%s: %q stands in %q", name, w, p.Message)
@@ -223,6 +232,7 @@ func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 
 func TestLastWordsAreShortHoweverLongTheLog(t *testing.T) {
 	t.Parallel()
+
 	if got := lastWords(strings.Repeat("a long line ü\n", 1000)); len(got) > 420 {
 		t.Errorf("%d bytes", len(got))
 	}

@@ -51,11 +51,13 @@ func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 	if text == "" {
 		return LastPod{}, nil
 	}
+
 	var l LastPod
 	if err := json.Unmarshal([]byte(text), &l); err != nil {
 		return LastPod{}, fmt.Errorf("PVC %s: annotation %s is unreadable: %w",
 			claim.Name, v1alpha1.AnnotationLastPod, err)
 	}
+
 	return l, nil
 }
 
@@ -65,7 +67,9 @@ func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
 	if err != nil {
 		return err
 	}
+
 	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationLastPod, string(text))
+
 	return nil
 }
 
@@ -90,6 +94,7 @@ func howEnded(pod *corev1.Pod) End {
 	case !final || collected(pod):
 		return endOpen
 	}
+
 	end := endCertain
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		switch {
@@ -99,6 +104,7 @@ func howEnded(pod *corev1.Pod) End {
 			end = endUnlessStarted
 		}
 	}
+
 	return end
 }
 
@@ -134,6 +140,7 @@ func ViewNode(n *corev1.Node) NodeView {
 	if n == nil {
 		return NodeView{}
 	}
+
 	v := NodeView{Exists: true, BootID: n.Status.NodeInfo.BootID}
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
@@ -141,11 +148,13 @@ func ViewNode(n *corev1.Node) NodeView {
 			v.ReadySince = max(0, c.LastTransitionTime.Unix())
 		}
 	}
+
 	for _, t := range n.Spec.Taints {
 		if t.Key == corev1.TaintNodeOutOfService {
 			v.OutOfService = true
 		}
 	}
+
 	return v
 }
 
@@ -157,6 +166,7 @@ func (n NodeView) CouldProve(f PodFacts) bool {
 	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
 		recorded = ""
 	}
+
 	return n.OutOfService || (n.BootID != recorded && (recorded != "" || (f.Pod != nil && Runs(f.Pod))))
 }
 
@@ -176,5 +186,6 @@ func endProof(l LastPod, node NodeView, end End) string {
 	case node.Exists && node.BootID != "" && l.BootID != "" && node.BootID != l.BootID:
 		return "its node has restarted since"
 	}
+
 	return ""
 }

@@ -26,15 +26,19 @@ func (e *Ends) Vanished(pod *corev1.Pod) {
 	if pod == nil {
 		return
 	}
+
 	end := howEnded(pod)
 	if end == endOpen {
 		return
 	}
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	if e.seen[pod.UID] != endOpen {
 		return
 	}
+
 	e.seen[pod.UID] = end
 	e.order = append(e.order, pod.UID)
 	if len(e.order) > mostEnds {
@@ -47,5 +51,6 @@ func (e *Ends) Vanished(pod *corev1.Pod) {
 func (e *Ends) Of(uid types.UID) End {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	return e.seen[uid]
 }

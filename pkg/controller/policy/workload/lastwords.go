@@ -29,15 +29,18 @@ func lastWords(message string) string {
 	case len(server) == 0:
 		return shortEnd([]string{manager})
 	}
+
 	said := shortEnd(server)
 	for _, r := range remedies {
 		if strings.Contains(said, r.text) {
 			cause = r.remedy
 		}
 	}
+
 	if cause != "" {
 		said = strings.TrimSuffix(said, ".") + ". " + cause
 	}
+
 	return said
 }
 
@@ -49,12 +52,15 @@ func speakers(message string) (server []string, manager string) {
 		if text, ok := strings.CutPrefix(line, "error: "); ok {
 			return server, strings.Join(append([]string{text}, lines[i+1:]...), " ")
 		}
+
 		// The first line may be the rest of a longer one.
 		if line == "" || strings.HasPrefix(line, `{"time":`) || (i == 0 && strings.HasSuffix(line, "}")) {
 			continue
 		}
+
 		server = append(server, line)
 	}
+
 	return server, ""
 }
 
@@ -65,5 +71,6 @@ func shortEnd(lines []string) string {
 	if len(s) > mostBytes {
 		s = "… " + strings.ToValidUTF8(s[len(s)-mostBytes:], "")
 	}
+
 	return s
 }

@@ -21,6 +21,7 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 		}) {
 		return false
 	}
+
 	mounted := false
 	long := false
 	for _, c := range pod.Status.Conditions {
@@ -30,5 +31,6 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 				c.Status != corev1.ConditionTrue &&
 				now.Sub(c.LastTransitionTime.Time) >= restartTime)
 	}
+
 	return !mounted || long
 }

@@ -10,6 +10,7 @@ import (
 
 func TestOnlyAPodThatWaitsForTheSecretCannotMount(t *testing.T) {
 	t.Parallel()
+
 	now := time.Unix(1800000000, 0)
 	for name, c := range map[string]struct {
 		sandbox        corev1.ConditionStatus
@@ -24,6 +25,7 @@ func TestOnlyAPodThatWaitsForTheSecretCannotMount(t *testing.T) {
 		"it was created to start without it": {sandbox: corev1.ConditionFalse, optional: true},
 	} {
 		pod := &corev1.Pod{}
+
 		pod.Spec.Volumes = []corev1.Volume{{
 			VolumeSource: corev1.VolumeSource{
 				Secret: &corev1.SecretVolumeSource{SecretName: "sa", Optional: &c.optional},
@@ -42,6 +44,7 @@ func TestOnlyAPodThatWaitsForTheSecretCannotMount(t *testing.T) {
 				State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
 			}}
 		}
+
 		if got := CannotMount(pod, "sa", now); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}

@@ -30,6 +30,7 @@ func ParseMounts(claim *corev1.PersistentVolumeClaim) (all []Mount, err error) {
 			)
 		}
 	}
+
 	return all, nil
 }
 

@@ -49,17 +49,21 @@ func PlanPod(f PodFacts) PodPlan {
 	if f.Pod != nil {
 		return planPresent(f)
 	}
+
 	if f.Claim == nil && f.Hold {
 		return PodPlan{}
 	}
+
 	if f.Claim == nil || f.Claim.DeletionTimestamp != nil {
 		message := "the PVC of the data volume does not exist yet"
 		if f.Claim != nil {
 			message = fmt.Sprintf("PVC %s is being deleted; when it is gone, the replica starts with an empty volume",
 				f.Claim.Name)
 		}
+
 		return PodPlan{Trouble: &Trouble{Reason: v1alpha1.ReasonVolumePending, Message: message}}
 	}
+
 	var plan PodPlan
 	proof := endProof(f.Last, f.Node, f.End)
 	if proof != "" && f.Last.UID != "" && f.Last.Ended == "" {
@@ -67,6 +71,7 @@ func PlanPod(f PodFacts) PodPlan {
 		next.Ended = proof
 		plan.Record = &next
 	}
+
 	switch {
 	case f.Hold:
 	case proof != "":
@@ -78,6 +83,7 @@ func PlanPod(f PodFacts) PodPlan {
 	default:
 		plan.Trouble = &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: endNotProven(f)}
 	}
+
 	return plan
 }
 
@@ -86,10 +92,12 @@ func endNotProven(f PodFacts) string {
 		return "the previous pod is gone, but node " + f.Last.Node +
 			" may still have its volumes mounted. If this lasts, restart the node"
 	}
+
 	state := "is not Ready"
 	if !f.Node.Exists {
 		state = "no longer exists"
 	}
+
 	return fmt.Sprintf("the previous pod is gone, but node %s, which %s, never reported that SQL Server stopped; "+
 		"it may still be using the volume. "+
 		"The operator creates a new pod when the node is Ready again, has restarted, or has the taint %s. "+
@@ -104,27 +112,33 @@ func planPresent(f PodFacts) PodPlan {
 	if next.UID != pod.UID {
 		next = LastPod{UID: pod.UID, Unstarted: true}
 	}
+
 	next.Unstarted = next.Unstarted && !everStarted(pod)
 	if next.Node != pod.Spec.NodeName {
 		next.Node = pod.Spec.NodeName
 		next.BootID = ""
 	}
+
 	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a
 	// later reboot proves that it has stopped.
 	if next.Node != "" && f.Node.BootID != "" && Runs(pod) {
 		next.BootID = f.Node.BootID
 	}
+
 	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	if next.Ended == "" && next.Node != "" && (final || pod.DeletionTimestamp != nil) {
 		next.Ended = endProof(next, f.Node, howEnded(pod))
 	}
+
 	var plan PodPlan
 	if !next.Equal(f.Last) && f.Claim != nil {
 		plan.Record = &next
 	}
+
 	// An evicted pod remains as an object, and blocks its name.
 	plan.Release = gated(pod) && (plan.Record != nil || f.Last.UID == pod.UID) && pod.DeletionTimestamp == nil
 	plan.Remove = final && pod.DeletionTimestamp == nil && (next.Ended != "" || pod.Spec.NodeName == "") && !f.Hold
+
 	return plan
 }
 
@@ -138,6 +152,7 @@ func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
 		node.OutOfService {
 		return nil
 	}
+
 	return &Trouble{
 		Reason: v1alpha1.ReasonEndNotProven,
 		Message: fmt.Sprintf(
@@ -153,11 +168,13 @@ func Ready(p *corev1.Pod) bool {
 	if p == nil || p.DeletionTimestamp != nil {
 		return false
 	}
+
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodReady {
 			return c.Status == corev1.ConditionTrue
 		}
 	}
+
 	return false
 }
 
@@ -168,6 +185,7 @@ func Runs(pod *corev1.Pod) bool {
 			return true
 		}
 	}
+
 	return false
 }
 

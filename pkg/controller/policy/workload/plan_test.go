@@ -21,6 +21,7 @@ func testPod(uid, node string, change ...func(*corev1.Pod)) *corev1.Pod {
 	for _, c := range change {
 		c(p)
 	}
+
 	return p
 }
 
@@ -75,6 +76,7 @@ func byGC(p *corev1.Pod) {
 
 func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 	t.Parallel()
+
 	failed := inPhase(corev1.PodFailed)
 	for name, c := range map[string]struct {
 		pod  *corev1.Pod
@@ -142,6 +144,7 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 	last := LastPod{UID: "a", Node: "n", BootID: "b1"}
 	ready := NodeView{Exists: true, Ready: true, BootID: "b1"}
 	silent := NodeView{Exists: true, BootID: "b1"}
+
 	rebooted := NodeView{Exists: true, BootID: "b2"}
 	outOfService := NodeView{Exists: true, BootID: "b1", OutOfService: true}
 	for name, c := range map[string]struct {
@@ -224,9 +227,11 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 		if plan.Trouble != nil {
 			reason = plan.Trouble.Reason
 		}
+
 		if plan.Record != nil {
 			ended = plan.Record.Ended
 		}
+
 		if plan.Create != c.create || plan.Node != c.node || reason != c.reason || ended != c.ended {
 			t.Errorf("%s: create=%v on %q, problem %q, recorded %q", name, plan.Create, plan.Node, reason, ended)
 		}
@@ -235,6 +240,7 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 
 func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 	t.Parallel()
+
 	claim := &corev1.PersistentVolumeClaim{}
 	node := NodeView{Exists: true, Ready: true, BootID: "b2"}
 	for name, c := range map[string]struct {
@@ -302,6 +308,7 @@ func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 		if diff := cmp.Diff(c.want, plan.Record); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
+
 		if plan.Create {
 			t.Errorf("%s: a second pod would be made", name)
 		}
@@ -310,6 +317,7 @@ func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 
 func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 	t.Parallel()
+
 	claim := &corev1.PersistentVolumeClaim{}
 	held := func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: Gate}} }
 	for name, c := range map[string]struct {
@@ -352,17 +360,21 @@ func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 
 func TestAnEvictedPodIsTakenAwayOnceItHasEnded(t *testing.T) {
 	t.Parallel()
+
 	claim := &corev1.PersistentVolumeClaim{}
 	evicted := testPod("a", "n", terminated("Error"), inPhase(corev1.PodFailed))
 	if !PlanPod(PodFacts{Claim: claim, Pod: evicted}).Remove {
 		t.Error("it stays in the way")
 	}
+
 	if !PlanPod(PodFacts{Claim: claim, Pod: testPod("a", "", inPhase(corev1.PodFailed))}).Remove {
 		t.Error("one that was never given to a node stays in the way")
 	}
+
 	if PlanPod(PodFacts{Claim: claim, Pod: testPod("a", "n", running, inPhase(corev1.PodFailed))}).Remove {
 		t.Error("taken away although a container may run")
 	}
+
 	if PlanPod(PodFacts{Claim: claim, Pod: testPod("a", "n", running)}).Remove {
 		t.Error("a running pod is taken away")
 	}
@@ -370,6 +382,7 @@ func TestAnEvictedPodIsTakenAwayOnceItHasEnded(t *testing.T) {
 
 func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 	t.Parallel()
+
 	plan := PlanPod(PodFacts{
 		Claim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-shop-0"}},
 		Last:  LastPod{UID: "a", Node: "worker-3", BootID: "b"},
@@ -377,6 +390,7 @@ func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 	if plan.Trouble == nil {
 		t.Fatal("no problem")
 	}
+
 	for _, want := range []string{
 		"worker-3",
 		"kubectl annotate pvc data-shop-0 " + v1alpha1.AnnotationLastPod + "-",
@@ -391,6 +405,7 @@ func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 func TestAPodThatCannotStopIsExplained(t *testing.T) {
 	t.Parallel()
 	pod := testPod("a", "worker-3", running, deleting)
+
 	due := pod.DeletionTimestamp.Time
 	silent := NodeView{Exists: true}
 	for name, c := range map[string]struct {
@@ -417,15 +432,18 @@ func TestAPodThatCannotStopIsExplained(t *testing.T) {
 
 func TestARecordSurvivesTheClaim(t *testing.T) {
 	t.Parallel()
+
 	want := LastPod{UID: "a", Node: "n", BootID: "b", Ended: "x"}
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := SetLastPod(claim, want); err != nil {
 		t.Fatal(err)
 	}
+
 	got, err := ParseLastPod(claim)
 	if err != nil || !got.Equal(want) {
 		t.Errorf("%+v, %v", got, err)
 	}
+
 	claim.Annotations["other"] = "x"
 	claim.Annotations[v1alpha1.AnnotationLastPod] = `{"uid":"a","ended":"x","later":{"a":1}}`
 	for _, step := range []struct {
@@ -441,6 +459,7 @@ func TestARecordSurvivesTheClaim(t *testing.T) {
 			t.Errorf("annotations %v, %v, want %s", claim.Annotations, err, step.want)
 		}
 	}
+
 	claim.Annotations[v1alpha1.AnnotationLastPod] = "{"
 	if _, err := ParseLastPod(claim); err == nil {
 		t.Error("a broken record was taken for none")

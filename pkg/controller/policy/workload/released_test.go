@@ -21,22 +21,27 @@ func TestReleased_LastPodsAreReadWhole(t *testing.T) {
 				Name:        "data-demo-0",
 				Annotations: map[string]string{v1alpha1.Group + "/last-pod": text},
 			}}
+
 			last, err := ParseLastPod(claim)
 			if err != nil {
 				r.Broken("annotation last-pod", err.Error())
 				continue
 			}
+
 			var then, now any
 			if err := json.Unmarshal([]byte(text), &then); err != nil {
 				t.Fatal(err)
 			}
+
 			claim.Annotations = nil // what is written holds what was read, not what stood there
 			if err := SetLastPod(claim, last); err != nil {
 				t.Fatal(err)
 			}
+
 			if err := json.Unmarshal([]byte(claim.Annotations[v1alpha1.AnnotationLastPod]), &now); err != nil {
 				t.Fatal(err)
 			}
+
 			r.KeepMembers("annotation last-pod", then, now)
 		}
 	})

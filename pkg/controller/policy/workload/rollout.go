@@ -22,6 +22,7 @@ func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 			return min(max(firstStartTime-now.Sub(c.State.Running.StartedAt.Time), 0), firstStartTime)
 		}
 	}
+
 	return 0
 }
 
@@ -76,15 +77,18 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	case f.Busy != "":
 		return "", f.Busy
 	}
+
 	secondaries, kept := f.secondaries()
 	for _, r := range secondaries {
 		if slices.Contains(f.Broken, r) || r == f.Ordered {
 			return r, ""
 		}
 	}
+
 	if f.Alone && slices.Contains(f.Outdated, f.Holder) && kept == "" {
 		return f.Holder, ""
 	}
+
 	switch {
 	case f.Unhealthy != "":
 		return "", f.Unhealthy
@@ -101,6 +105,7 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	case f.InPlace != "":
 		return "", f.InPlace
 	}
+
 	return "", "no replica can take over from " + f.Holder + " without data loss"
 }
 
@@ -118,5 +123,6 @@ func (f RolloutFacts) secondaries() (names []string, kept string) {
 			}
 		}
 	}
+
 	return names, cmp.Or(kept, f.Kept[f.Holder])
 }

@@ -12,6 +12,7 @@ import (
 
 func TestPodsAreReplacedOneAtATimeSecondariesFirstAndThePrimaryLast(t *testing.T) {
 	t.Parallel()
+
 	all := []string{"shop-0", "shop-1", "shop-2"}
 	const behind = "shop-1 is behind"
 	for name, c := range map[string]struct {
@@ -171,6 +172,7 @@ func TestPodsAreReplacedOneAtATimeSecondariesFirstAndThePrimaryLast(t *testing.T
 func TestFirstStart_HasAMinuteAndNoSecondTry(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
+
 	started := func(ago time.Duration, restarts int32) func(*corev1.Pod) {
 		return func(p *corev1.Pod) {
 			p.Status.ContainerStatuses = []corev1.ContainerStatus{{

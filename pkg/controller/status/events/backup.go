@@ -14,26 +14,33 @@ func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Requ
 	if after == nil || !v1alpha1.RequestKind(after.Kind).OfBackups() {
 		return nil
 	}
+
 	var out []Event
+
 	what := "backup of " + cmp.Or(after.Target, "all databases") + " (" + after.ID + ")"
 	if after.Kind == string(v1alpha1.RequestReleaseBackup) {
 		what = "release of a named backup (" + after.ID + ")"
 	}
+
 	begun := before == nil || before.ID != after.ID
 	if begun && q != nil {
 		note := "a " + what + " was requested by " + cmp.Or(q.By, "unknown")
 		if q.Reason != "" {
 			note += ": " + q.Reason
 		}
+
 		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventBackupRequested, Note: note})
 	}
+
 	if after.Result == v1alpha1.RequestRunning || (!begun && before.Result == after.Result) {
 		return out
 	}
+
 	e := Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventRefused, Note: "the " + what + ": " + after.Message}
 	if after.Result == v1alpha1.RequestDone && after.Kind == string(v1alpha1.RequestReleaseBackup) {
 		return out // nothing was backed up
 	}
+
 	switch after.Result {
 	case v1alpha1.RequestDone:
 		e.Kind = corev1.EventTypeNormal
@@ -41,5 +48,6 @@ func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Requ
 	case v1alpha1.RequestFailed:
 		e.Reason = v1alpha1.ReasonBackupFailed
 	}
+
 	return append(out, e)
 }

@@ -14,6 +14,7 @@ func OfRotation(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) 
 	if q == nil || q.Kind != v1alpha1.RequestRotateCertificates || after == nil || after.ID != q.ID {
 		return nil
 	}
+
 	var out []Event
 	begun := before == nil || before.ID != after.ID
 	if begun {
@@ -21,8 +22,10 @@ func OfRotation(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) 
 		if q.Reason != "" {
 			note += ": " + q.Reason
 		}
+
 		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.ReasonRotatingCertificates, Note: note})
 	}
+
 	if after.Result == v1alpha1.RequestDone && (begun || before.Result != after.Result) {
 		out = append(out, Event{
 			Kind:   corev1.EventTypeNormal,
@@ -30,5 +33,6 @@ func OfRotation(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) 
 			Note:   after.Message,
 		})
 	}
+
 	return out
 }

@@ -12,5 +12,6 @@ func drainEvents(before, after *v1alpha1.DrainStatus) []Event {
 	if waits(before) || !waits(after) {
 		return nil
 	}
+
 	return []Event{{Kind: corev1.EventTypeWarning, Reason: v1alpha1.ReasonDrainWaits, Note: after.Message}}
 }

@@ -42,6 +42,7 @@ func badWhenTrue(conditionType string) bool {
 		v1alpha1.ConditionSettingsIgnored, v1alpha1.ConditionStoragePressure:
 		return true
 	}
+
 	return false
 }
 
@@ -51,6 +52,7 @@ func aboutInput(conditionType string) bool {
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionDefinitionOutdated, v1alpha1.ConditionSettingsIgnored:
 		return true
 	}
+
 	return false
 }
 
@@ -69,11 +71,13 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		if toldElsewhere(c.Type) {
 			continue
 		}
+
 		old := meta.FindStatusCondition(before, c.Type)
 		bad := c.Status == metav1.ConditionTrue
 		if !badWhenTrue(c.Type) {
 			bad = c.Status == metav1.ConditionFalse
 		}
+
 		switch {
 		case c.Status == metav1.ConditionUnknown:
 		case old == nil:
@@ -94,6 +98,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 				if c.Reason == v1alpha1.ReasonExpansionUnsupported {
 					kind = corev1.EventTypeWarning
 				}
+
 				out = append(out, Event{Kind: kind, Reason: c.Reason, Note: c.Message})
 			}
 		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !starting(c.Reason):
@@ -110,6 +115,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 			})
 		}
 	}
+
 	if oldPhase != newPhase {
 		kind := corev1.EventTypeNormal
 		if newPhase == v1alpha1.PhaseBlocked ||
@@ -117,12 +123,14 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 			newPhase == v1alpha1.PhaseFailingOver {
 			kind = corev1.EventTypeWarning
 		}
+
 		out = append(out, Event{
 			Kind:   kind,
 			Reason: v1alpha1.EventPhaseChanged,
 			Note:   cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason,
 		})
 	}
+
 	return out
 }
 
@@ -130,10 +138,12 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 // restarts that began or finished.
 func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	var out []Event
+
 	fenced := map[string]bool{}
 	for _, r := range before.ReplicaStatuses {
 		fenced[r.Name] = r.Fenced
 	}
+
 	for _, r := range after.ReplicaStatuses {
 		was, known := fenced[r.Name]
 		switch {
@@ -152,22 +162,27 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 			})
 		}
 	}
+
 	if last := after.LastRequest; last != nil &&
 		last.Kind == string(v1alpha1.RequestRestart) &&
 		restart != nil &&
 		last.ID == restart.ID {
 		old := before.LastRequest
+
 		what := "all replicas"
 		if last.Target != "" {
 			what = last.Target
 		}
+
 		if old == nil || old.ID != last.ID {
 			note := "A restart of " + what + " was requested by " + cmp.Or(restart.By, "unknown")
 			if restart.Reason != "" {
 				note += ": " + restart.Reason
 			}
+
 			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: note})
 		}
+
 		if last.Result != v1alpha1.RequestRunning && (old == nil || old.ID != last.ID || old.Result != last.Result) {
 			kind := corev1.EventTypeNormal
 			reason := v1alpha1.EventRestarted
@@ -175,6 +190,7 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 				kind = corev1.EventTypeWarning
 				reason = v1alpha1.EventRefused
 			}
+
 			out = append(out, Event{
 				Kind:   kind,
 				Reason: reason,
@@ -182,6 +198,7 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 			})
 		}
 	}
+
 	return out
 }
 
@@ -192,6 +209,7 @@ func starting(reason string) bool {
 		v1alpha1.ReasonRestoringServer:
 		return true
 	}
+
 	return false
 }
 
@@ -201,11 +219,14 @@ func FencedText(s *v1alpha1.FenceStatus) string {
 	if s.By != "" {
 		text += " by " + s.By
 	}
+
 	if s.Since != nil {
 		text += " at " + humanize.RFC3339(s.Since.Time)
 	}
+
 	if s.Reason != "" {
 		text += ": " + s.Reason
 	}
+
 	return text
 }

@@ -19,9 +19,11 @@ func TestWhatPeopleOrderIsToldOnceWithWhoAndWhy(t *testing.T) {
 	fenced.ReplicaStatuses[2].Fenced = true
 	fenced.ReplicaStatuses[2].Fence = &v1alpha1.FenceStatus{By: "ann", Reason: "disk"}
 	restart := &v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart, By: "ann", Reason: "kernel"}
+
 	answered := func(result, message string) v1alpha1.SQLServerAvailabilityGroupStatus {
 		s := *quiet.DeepCopy()
 		s.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Kind: "restart", Result: result, Message: message}
+
 		return s
 	}
 	asked := Event{
@@ -105,6 +107,7 @@ func TestOneStatusTellsAllItsNews(t *testing.T) {
 			Reason: v1alpha1.ReasonNoPrimary,
 		}},
 	}
+
 	after := v1alpha1.SQLServerAvailabilityGroupStatus{
 		Phase:           v1alpha1.PhaseHealthy,
 		PrimaryReplica:  "shop-1",
@@ -124,6 +127,7 @@ func TestOneStatusTellsAllItsNews(t *testing.T) {
 	for _, e := range OfGroup(before, after, nil) {
 		got = append(got, e.Reason)
 	}
+
 	want := []string{
 		v1alpha1.EventReplicaFenced, v1alpha1.EventLoginDropped, v1alpha1.EventJobInterrupted,
 		v1alpha1.ReasonAsExpected, v1alpha1.EventPhaseChanged,
@@ -131,6 +135,7 @@ func TestOneStatusTellsAllItsNews(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
+
 	if again := OfGroup(after, after, nil); len(again) != 0 {
 		t.Errorf("told again: %+v", again)
 	}
@@ -142,6 +147,7 @@ func TestOnlyBeginningAndEndOfARollingChangeAreNews(t *testing.T) {
 		return []metav1.Condition{{Type: v1alpha1.ConditionRollingChange, Status: status, Reason: reason, Message: "m"}}
 	}
 	done := of(metav1.ConditionFalse, v1alpha1.ReasonRolloutComplete)
+
 	begun := of(metav1.ConditionTrue, v1alpha1.ReasonRolloutInProgress)
 	waits := of(metav1.ConditionTrue, v1alpha1.ReasonRolloutWaits)
 	for name, c := range map[string]struct {

@@ -27,19 +27,23 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	if len(after) == 0 || !podEnded(after[0]) {
 		return nil
 	}
+
 	newest := after[0]
 	if slices.ContainsFunc(before, func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && podEnded(c) }) {
 		return nil
 	}
+
 	n := 0
 	for _, c := range after {
 		if podEnded(c) && newest.StartedAt.Sub(c.StartedAt.Time) <= oftenWindow {
 			n++
 		}
 	}
+
 	if n < oftenCount {
 		return nil
 	}
+
 	return []Event{{
 		Kind:   corev1.EventTypeWarning,
 		Reason: eventPrimaryMovesOften,

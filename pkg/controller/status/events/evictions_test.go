@@ -15,6 +15,7 @@ import (
 
 func TestEvictionsWithoutEndAreNamed(t *testing.T) {
 	t.Parallel()
+
 	const ended = "the pod of demo-0 is terminating"
 	for _, c := range []struct {
 		cause string
@@ -47,8 +48,10 @@ func TestEvictionsWithoutEndAreNamed(t *testing.T) {
 					got = append(got, i)
 				}
 			}
+
 			before = after
 		}
+
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s, %s apart: events after the switchovers %v, want %v", c.cause, c.apart, got, c.want)
 		}

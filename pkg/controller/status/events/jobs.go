@@ -21,10 +21,12 @@ func RunningJobs(known *v1alpha1.RunningJobs, snap ag.Snapshot, primary string) 
 		if known != nil && known.Replica != primary {
 			return nil
 		}
+
 		return known
 	case len(r.Manager.Objects.Running) == 0:
 		return nil
 	}
+
 	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(r.Manager.Objects.Running)}
 }
 
@@ -35,6 +37,7 @@ func interruptedJobs(before, after v1alpha1.SQLServerAvailabilityGroupStatus) []
 	if jobs == nil || after.PrimaryReplica == "" || after.PrimaryReplica == jobs.Replica {
 		return nil
 	}
+
 	return []Event{{
 		Kind:   corev1.EventTypeWarning,
 		Reason: v1alpha1.EventJobInterrupted,

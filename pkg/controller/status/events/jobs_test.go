@@ -10,6 +10,7 @@ import (
 
 func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 	t.Parallel()
+
 	var status v1alpha1.SQLServerAvailabilityGroupStatus
 	var events []string
 	for _, x := range []struct {
@@ -32,14 +33,18 @@ func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 				Manager: ag.Manager{Objects: &ag.ServerObjects{Running: x.running}},
 			}}
 		}
+
 		next := status
+
 		next.PrimaryReplica = x.primary
 		next.RunningJobs = RunningJobs(status.RunningJobs, snap, x.primary)
 		for _, e := range interruptedJobs(status, next) {
 			events = append(events, e.Reason+" "+e.Note)
 		}
+
 		status = next
 	}
+
 	if len(events) != 1 ||
 		!strings.HasPrefix(events[0], "JobInterrupted running on ag1-0 when ag1-1 became the primary: etl, backup") {
 		t.Errorf("events: %q", events)

@@ -29,11 +29,13 @@ func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time)
 			out = append(out, n)
 		}
 	}
+
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
 		if r.Manager.Objects == nil {
 			continue
 		}
+
 		for _, n := range r.Manager.Objects.Notices {
 			one := v1alpha1.LoginNotice{Reason: n.Reason, Replica: r.Name, Names: n.Names, At: metav1.NewTime(n.At)}
 			if now.Sub(n.At).Abs() < noticeKept && !hasNotice(out, one) {
@@ -41,6 +43,7 @@ func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time)
 			}
 		}
 	}
+
 	return out[max(0, len(out)-mostLoginNotices):]
 }
 
@@ -55,6 +58,7 @@ func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
 		if hasNotice(before, n) {
 			continue
 		}
+
 		names := strings.Join(n.Names, ", ")
 		switch n.Reason {
 		case v1alpha1.EventLoginDropped:
@@ -73,5 +77,6 @@ func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
 			})
 		}
 	}
+
 	return out
 }

@@ -17,23 +17,28 @@ func TestLoginNotices_HaveOneEventEach(t *testing.T) {
 		{Reason: ag.NoticeReplaced, Names: []string{"etl (replaced 1a2b3c4d)"}, At: now},
 	}}
 	var snap ag.Snapshot
+
 	var status []v1alpha1.LoginNotice
 	var events []string
 	for _, seen := range []*ag.ServerObjects{nil, objects, nil, objects, nil} { // it does not answer in between
 		now = now.Add(5 * time.Minute)
 		snap.Replicas = []ag.Replica{{Name: "ag1-1", Manager: ag.Manager{Objects: seen}}}
+
 		next := LoginNotices(status, snap, now)
 		for _, e := range loginEvents(status, next) {
 			events = append(events, e.Reason+" "+e.Note)
 		}
+
 		status = next
 	}
+
 	if len(events) != 2 ||
 		!strings.HasPrefix(events[0], "LoginDropped dropped on ag1-1") ||
 		!strings.Contains(events[0], "web, app") ||
 		!strings.Contains(events[1], "etl (replaced") {
 		t.Errorf("events: %q", events)
 	}
+
 	if len(status) != 0 {
 		t.Errorf("after 25 minutes the status still has %v", status)
 	}

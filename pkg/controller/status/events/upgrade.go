@@ -27,6 +27,7 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 				ag.ProductName(before.Version), ag.ProductName(s.Image.Version)),
 		})
 	}
+
 	if from, unasked := unaskedMove(g); unasked &&
 		from != s.PrimaryReplica &&
 		ag.NewerMajor(s.Version, before.Version) {
@@ -39,6 +40,7 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 				s.PrimaryReplica, from, ag.ProductName(s.Version), ag.ProductName(before.Version)),
 		})
 	}
+
 	return out
 }
 
@@ -48,13 +50,17 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 func unaskedMove(g *v1alpha1.SQLServerAvailabilityGroup) (from string, unasked bool) {
 	if a := g.Status.Authority; a != nil && a.Operation != nil {
 		kind := ag.OperationKind(a.Operation.Kind)
+
 		return a.Operation.From, kind == ag.OperationFailover ||
 			kind == ag.OperationForced ||
 			(kind == ag.OperationHandover && g.ManualMajorVersion())
 	}
+
 	if len(g.Status.History) == 0 {
 		return "", false
 	}
+
 	h := g.Status.History[0]
+
 	return h.From, h.Kind != ag.ChangePlanned || (h.RequestID == "" && g.ManualMajorVersion())
 }

@@ -10,6 +10,7 @@ import (
 func TestOfUpgrade_WarnsOfStepsThatNoPersonHasConfirmed(t *testing.T) {
 	t.Parallel()
 	type status = v1alpha1.SQLServerAvailabilityGroupStatus
+
 	moved := func(kind, request string) status {
 		return status{
 			Version:        "17.0",
@@ -40,11 +41,13 @@ func TestOfUpgrade_WarnsOfStepsThatNoPersonHasConfirmed(t *testing.T) {
 			v1alpha1.MajorVersionManual:    c.manual,
 		} {
 			g := &v1alpha1.SQLServerAvailabilityGroup{Status: c.after}
+
 			g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: mode}
 			got := ""
 			for _, e := range append(OfUpgrade(status{Version: "16.0"}, g), OfUpgrade(c.after, g)...) {
 				got += e.Reason
 			}
+
 			if got != want {
 				t.Errorf("%s, %s: %q", name, mode, got)
 			}

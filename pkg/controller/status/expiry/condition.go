@@ -20,10 +20,12 @@ func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condi
 	if len(list) == 0 || (unchecked && stored != nil && stored.Reason != v1alpha1.ReasonAsExpected) {
 		return metav1.Condition{}, false
 	}
+
 	soon := slices.DeleteFunc(slices.Clone(list), func(e v1alpha1.CertificateExpiry) bool {
 		return e.Expires.Sub(f.Now) >= v1alpha1.CertificateWarning
 	})
 	slices.SortStableFunc(soon, func(a, b v1alpha1.CertificateExpiry) int { return a.Expires.Compare(b.Expires.Time) })
+
 	switch {
 	case len(soon) > 0:
 		return metav1.Condition{
@@ -44,6 +46,7 @@ func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condi
 			Message: f.progress(),
 		}, true
 	}
+
 	return metav1.Condition{
 		Status:  metav1.ConditionTrue,
 		Reason:  v1alpha1.ReasonAsExpected,
@@ -56,7 +59,9 @@ func (f Facts) failure() string {
 	if f.Report == nil || f.Report.Memory.Rotation.FailedAt.IsZero() {
 		return ""
 	}
+
 	r := f.Report.Memory.Rotation
+
 	return fmt.Sprintf("%s. The operator tries again at %s",
 		r.Error, humanize.RFC3339(r.FailedAt.Add(rotation.RetryAfter)))
 }
@@ -70,6 +75,7 @@ func (f Facts) rotating() bool {
 
 func (f Facts) progress() string {
 	all := len(f.Report.Snapshot.Replicas)
+
 	return fmt.Sprintf("%s (%d of %d endpoints done)",
 		cmp.Or(f.Report.Rotation.Doing, "waiting for "+f.Report.Rotation.Pending[0]+" to respond"),
 		all-len(f.Report.Rotation.Pending), all)
@@ -82,10 +88,12 @@ func (f Facts) warning(soon []v1alpha1.CertificateExpiry) string {
 	if !e.Expires.After(f.Now) {
 		verb = "expired"
 	}
+
 	text := fmt.Sprintf("%s %s on %s", subject(e), verb, humanize.RFC3339(e.Expires.Time))
 	if len(soon) > 1 {
 		text += fmt.Sprintf(" (%d certificates within 30 days)", len(soon))
 	}
+
 	return text + ": " + f.remedy(e)
 }
 
@@ -101,6 +109,7 @@ func subject(e v1alpha1.CertificateExpiry) string {
 		return "the previous certificate of the certificate authority"
 	case v1alpha1.CertificateAuthority, v1alpha1.CertificateServerAuthority:
 	}
+
 	return "the certificate authority in Secret " + e.Name
 }
 
@@ -133,6 +142,7 @@ func (f Facts) remedy(e v1alpha1.CertificateExpiry) string {
 	case e.Kind == v1alpha1.CertificateAuthority:
 		return "the operator renews only an authority that it has created. Put a renewed one into the Secret"
 	}
+
 	return "the operator has not renewed it. The condition Configured or the operator's log says why"
 }
 
@@ -141,9 +151,11 @@ func (f Facts) endpointRemedy(replica string) string {
 	if !rotation.Responds(&r) {
 		return "the operator replaces it when " + replica + " responds"
 	}
+
 	if _, ours := rotation.Created(r.Local.EndpointCertificate, replica); !ours {
 		return "the operator has not created " + r.Local.EndpointCertificate +
 			", and does not replace it. Replace it manually"
 	}
+
 	return cmp.Or(f.failure(), f.Report.Rotation.Doing, "the operator is replacing it")
 }

@@ -32,10 +32,12 @@ func (f Facts) Fill(v server.View) {
 	if stored := *s.Certificates; stored != nil {
 		next.RequestedAt = stored.RequestedAt
 	}
+
 	if next.RequestedAt == nil && len(next.Expiries) == 0 {
 		*s.Certificates = nil
 		return
 	}
+
 	*s.Certificates = &next
 	if c, known := f.condition(next.Expiries,
 		meta.FindStatusCondition(*s.Conditions, v1alpha1.ConditionCertificatesCurrent)); known {
@@ -52,12 +54,14 @@ func (f Facts) replica(name string) ag.Replica {
 			return *r
 		}
 	}
+
 	return ag.Replica{Name: name, Manager: f.Manager}
 }
 
 // expiries lists the certificates in use. A date that this pass has not seen stays as it is stored.
 func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.CertificateExpiry {
 	var list []v1alpha1.CertificateExpiry
+
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
 		if at := firstKnown(seen, expiryOf(stored, kind, name), guess); !at.IsZero() {
 			list = append(list, v1alpha1.CertificateExpiry{
@@ -78,18 +82,23 @@ func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Certific
 		add(v1alpha1.CertificateManager, name, secret.Manager, time.Time{})
 		authority = firstKnown(authority, secret.Authority)
 	}
+
 	if users := f.Scope.Server.Spec.AuthoritySecretName(); users != "" {
 		add(v1alpha1.CertificateServerAuthority, users, f.Scope.Expiries.ServerAuthority, time.Time{})
 	}
+
 	name := v1alpha1.CASecretName(f.Scope.Server.Name)
 	add(v1alpha1.CertificateAuthority, name, authority, time.Time{})
+
 	previous := expiryOf(stored, v1alpha1.CertificatePreviousAuthority, name)
 	if seen := f.Scope.Expiries.Previous; seen != nil {
 		previous = *seen
 	}
+
 	if previous.After(f.Now) {
 		add(v1alpha1.CertificatePreviousAuthority, name, previous, time.Time{})
 	}
+
 	return list
 }
 
@@ -99,6 +108,7 @@ func firstKnown(times ...time.Time) time.Time {
 			return t
 		}
 	}
+
 	return time.Time{}
 }
 
@@ -108,6 +118,7 @@ func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, nam
 			return e.Expires.Time
 		}
 	}
+
 	return time.Time{}
 }
 
@@ -120,20 +131,24 @@ func (f Facts) MarkRestarts() bool {
 	if w := sc.Window; w.This.Open(f.Now) && w.Following.End.After(limit) {
 		limit = w.Following.End
 	}
+
 	for _, name := range sc.Server.Replicas {
 		pod, m := sc.Pods[name], f.replica(name).Manager
 		if pod == nil || m.Reach != ag.ReachOK || m.PodUID != string(pod.UID) || slices.Contains(sc.Outdated, name) {
 			continue
 		}
+
 		served := m.ServesUntil
 		if m.Level < ag.LevelDayTwo {
 			served = expiryOf(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
 		}
+
 		if !served.IsZero() && served.Before(limit) && sc.Expiries.Secrets[name].TDS.After(limit) {
 			sc.Outdated = append(sc.Outdated, name)
 			sc.Expiries.Restarts = append(sc.Expiries.Restarts, name)
 		}
 	}
+
 	return len(sc.Expiries.Restarts) > 0
 }
 
@@ -145,5 +160,6 @@ func (f Facts) Superseded(name string) time.Time {
 	if !f.Scope.Expiries.Secrets[name].TDS.After(served) {
 		return time.Time{}
 	}
+
 	return served
 }

@@ -22,7 +22,9 @@ func (f Facts) Answer(v server.View, id string) *v1alpha1.LastRequestStatus {
 	if v.Answer(id) == nil || s.RequestedAt == nil {
 		s.RequestedAt = f.now()
 	}
+
 	*v.StatusFields().Certificates = s
+
 	return f.state(id, s)
 }
 
@@ -31,9 +33,11 @@ func Withdraw(v server.View, replaced bool) string {
 	if replaced {
 		return "replaced by another request; the rotation continues"
 	}
+
 	if s := v.Status().Certificates; s != nil {
 		s.RequestedAt = nil
 	}
+
 	return "canceled; certificates that were replaced stay in use"
 }
 
@@ -55,6 +59,7 @@ func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRe
 	waiting := func(message string) *v1alpha1.LastRequestStatus {
 		return &v1alpha1.LastRequestStatus{ID: id, Kind: kind, Result: v1alpha1.RequestRunning, Message: message}
 	}
+
 	server, since := f.Scope.Server, s.Since()
 	issuing := slices.ContainsFunc(server.Replicas, func(name string) bool {
 		return f.Scope.Expiries.Secrets[name].Issued.Before(since)
@@ -76,6 +81,7 @@ func (f Facts) state(id string, s *v1alpha1.CertificatesStatus) *v1alpha1.LastRe
 	default:
 		return waiting(f.progress())
 	}
+
 	return f.end(id, v1alpha1.RequestDone, "", f.summary())
 }
 
@@ -85,6 +91,7 @@ func (f Facts) summary() string {
 	if s := f.Scope.Server; s.HasOwnCertificate() {
 		parts[1] = "the TDS certificate in Secret " + s.Spec.TLS.SecretName + " stays"
 	}
+
 	for _, name := range f.Scope.Server.Replicas {
 		offered := f.replica(name).Local.EndpointCertificate
 		if _, ours := rotation.Created(offered, name); offered != "" && !ours {
@@ -92,5 +99,6 @@ func (f Facts) summary() string {
 				name+" keeps the endpoint certificate "+offered+", which the operator has not created")
 		}
 	}
+
 	return strings.Join(parts, "; ")
 }

@@ -53,12 +53,14 @@ func accepted() (expiry.Facts, *v1alpha1.SQLServerAvailabilityGroup) {
 			},
 		}},
 	}
+
 	return expiry.Facts{Scope: sc, Report: report, Now: now}, g
 }
 
 func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 	t.Parallel()
 	type group = v1alpha1.SQLServerAvailabilityGroup
+
 	pending := func(f *expiry.Facts) {
 		f.Report.Rotation.Pending = []string{"demo-0"}
 		f.Report.Rotation.Doing = "reconnecting demo-0"
@@ -153,6 +155,7 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 			c.change(&f, g)
 			s := &g.Status
 			requests.Facts{Scope: f.Scope, Report: f.Report, Now: f.Now}.Fill(server.Of(g))
+
 			request := s.LastRequest.Result + ": " + s.LastRequest.Message
 			condition := s.Conditions[0].Reason + ": " + s.Conditions[0].Message
 			if !strings.Contains(request, c.request) ||
@@ -167,8 +170,10 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 // The answer of a pod's predecessor must not restart the pod that has just replaced it.
 func TestOnlyThePodThatServesTheOldCertificateRestarts(t *testing.T) {
 	t.Parallel()
+
 	for uid, want := range map[string]bool{"this": true, "earlier": false} {
 		f, _ := accepted()
+
 		f.Scope.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "this"}}
 		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{
 			Reach:       ag.ReachOK,

@@ -72,6 +72,7 @@ func newSite(t *testing.T) *site {
 		ClusterDomain: "cluster.local",
 	}
 	s.pass()
+
 	return s
 }
 
@@ -80,6 +81,7 @@ func (s *site) secret(name string) *corev1.Secret {
 	if err := s.keeper.Get(s.t.Context(), client.ObjectKey{Namespace: "prod", Name: name}, &secret); err != nil {
 		s.t.Fatal(err)
 	}
+
 	return &secret
 }
 
@@ -88,6 +90,7 @@ func (s *site) certificate(key string) *x509.Certificate {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	return cert
 }
 
@@ -98,16 +101,21 @@ func (s *site) pass() {
 	if !sc.Paused {
 		err = s.keeper.EnsureCertificates(s.t.Context(), sc)
 	}
+
 	if err == nil {
 		err = s.keeper.NoteCertificate(s.t.Context(), sc, "demo-0")
 	}
+
 	if err != nil || len(sc.Problems) > 0 {
 		s.t.Fatal(err, sc.Problems)
 	}
+
 	if s.served == nil {
 		s.served = s.certificate(desired.KeyTLSCert)
 	}
+
 	sc.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}}
+
 	f := expiry.Facts{
 		Scope:   sc,
 		Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "pod", Level: s.level},
@@ -116,11 +124,13 @@ func (s *site) pass() {
 	if s.level >= ag.LevelDayTwo {
 		f.Manager.ServesUntil = s.served.NotAfter
 	}
+
 	if f.MarkRestarts() && !sc.Paused {
 		s.served = s.certificate(desired.KeyTLSCert)
 		s.level = ag.ManagerLevel
 		s.restarts++
 	}
+
 	requests.Facts{Scope: sc, Manager: f.Manager, Now: f.Now}.Fill(sc.Server.View)
 }
 
@@ -138,11 +148,13 @@ func (s *site) handshakes(clientRoots []byte) error {
 			CurrentTime: s.clock.Now(),
 			KeyUsages:   []x509.ExtKeyUsage{usage},
 		})
+
 		return err
 	}
 	if err := verify(s.served, clientRoots, x509.ExtKeyUsageServerAuth); err != nil {
 		return err
 	}
+
 	return verify(
 		s.certificate(desired.KeyManager), s.secret("demo-0-tls").Data[desired.KeyCA], x509.ExtKeyUsageClientAuth,
 	)
@@ -156,6 +168,7 @@ func (s *site) published() []byte {
 	}, &m); err != nil {
 		s.t.Fatal(err)
 	}
+
 	return []byte(m.Data[desired.KeyCA])
 }
 
@@ -166,6 +179,7 @@ func (s *site) step() time.Duration {
 			return 5 * day
 		}
 	}
+
 	return long.Pick(90*day, 5*day)
 }
 
@@ -173,17 +187,21 @@ func (s *site) step() time.Duration {
 // condition asks for a new one.
 func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	t.Parallel()
+
 	for name, level := range map[string]ag.Level{
 		"this release":              ag.ManagerLevel,
 		"an older instance manager": ag.LevelLogins,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			if level < ag.ManagerLevel {
 				long.Only(t, "signs certificates for twelve years")
 			}
+
 			s := newSite(t)
 			s.level = level
+
 			copied := s.published()
 			warned := 0
 			for end := s.clock.Now().AddDate(12, 0, 0); s.clock.Now().Before(end); s.pass() {
@@ -191,16 +209,20 @@ func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 				if strings.Contains(c.Message, "old copy of ca.crt") {
 					copied = s.published()
 				}
+
 				if c.Status == metav1.ConditionFalse && strings.Contains(c.Message, "TDS certificate of demo-0") {
 					warned++
 				}
+
 				s.clock.Step(s.step())
+
 				for _, roots := range [][]byte{copied, s.published()} {
 					if err := s.handshakes(roots); err != nil {
 						t.Fatalf("%s: %v; the condition said %q", s.clock.Now(), err, c.Message)
 					}
 				}
 			}
+
 			if s.restarts < 2 || s.restarts > 3 || warned < 4*s.restarts {
 				t.Errorf("%d restarts, %d passes with a warning", s.restarts, warned)
 			}
@@ -214,11 +236,14 @@ func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 	s := newSite(t)
 	s.instance.Annotations[v1alpha1.AnnotationPaused] = "true"
 	s.clock.Step(334 * day)
+
 	if s.pass(); s.condition().Status != metav1.ConditionTrue {
 		t.Errorf("%+v", s.condition())
 	}
+
 	s.clock.Step(2 * day)
 	s.pass()
+
 	const want = "the instance manager's certificate of demo-0 expires on 2027-01-01T00:00:00Z: " +
 		"the operator renews nothing during a pause. To end it: kubectl mssql resume demo -n prod"
 	if c := s.condition(); c.Reason != v1alpha1.ReasonCertificateExpires ||
@@ -226,6 +251,7 @@ func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 		s.handshakes(s.published()) != nil {
 		t.Errorf("%+v", c)
 	}
+
 	if s.clock.Step(30 * day); s.handshakes(s.published()) == nil {
 		t.Error("no handshake fails")
 	}
@@ -237,6 +263,7 @@ func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	before := s.secret("demo-0-tls")
 	authority := s.secret("demo-ca")
 	s.clock.Step(time.Hour)
+
 	s.instance.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{
 		ID:   "r1",
 		Kind: v1alpha1.RequestRotateCertificates,
@@ -244,16 +271,20 @@ func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	if s.pass(); s.instance.Status.LastRequest.Result != v1alpha1.RequestRunning {
 		t.Errorf("%+v", s.instance.Status.LastRequest)
 	}
+
 	s.clock.Step(-time.Minute) // the next controller's clock is behind
 	s.pass()
+
 	after := s.secret("demo-0-tls")
 	for _, key := range []string{desired.KeyTLSCert, desired.KeyManager, desired.KeyManagerKey} {
 		if string(before.Data[key]) == string(after.Data[key]) {
 			t.Errorf("%s stays", key)
 		}
 	}
+
 	s.clock.Step(day)
 	s.pass()
+
 	if last := s.instance.Status.LastRequest; last.Result != v1alpha1.RequestDone ||
 		s.restarts > 0 ||
 		s.secret("demo-0-tls").ResourceVersion != after.ResourceVersion ||

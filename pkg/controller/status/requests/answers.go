@@ -22,26 +22,33 @@ func restart(w write, q *v1alpha1.Request) *answer {
 	if seen := server.Request(sc.Resource); seen == nil || seen.ID != q.ID {
 		return nil // the findings are about another request
 	}
+
 	if w.Instance != nil {
 		return restartInstance(w, q)
 	}
+
 	if sc.Restart == nil {
 		return nil
 	}
+
 	waits := slices.Clone(sc.Restarts)
 	for _, name := range sc.Server.Replicas {
 		if (q.Target == "" || q.Target == name) && !slices.Contains(waits, name) && !workload.Ready(sc.Pods[name]) {
 			waits = append(waits, name)
 		}
 	}
+
 	if sc.RestartRefused == nil && len(waits) > 0 {
 		return reply(q, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(waits, ", "))
 	}
+
 	w.Group.Status.Memory = cmp.Or(w.Group.Status.Memory, &v1alpha1.MemoryStatus{})
+
 	w.Group.Status.Memory.HandledRequest = q.ID
 	if p := sc.RestartRefused; p != nil {
 		return reply(q, v1alpha1.RequestRefused, p.Reason, p.Message)
 	}
+
 	return reply(q, v1alpha1.RequestDone, "", "restarted")
 }
 
@@ -55,6 +62,7 @@ func restartInstance(w write, q *v1alpha1.Request) *answer {
 	case pod == nil || scope.RestartDue(q, pod) || !workload.Ready(pod):
 		return reply(q, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
 	}
+
 	return reply(q, v1alpha1.RequestDone, "", "restarted")
 }
 
@@ -82,5 +90,6 @@ func cutover(w write, q *v1alpha1.Request) *answer {
 		a.Reason = ""
 		a.Message = "the databases are no longer following"
 	}
+
 	return a
 }

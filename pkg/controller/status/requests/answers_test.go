@@ -17,11 +17,13 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 	order := func(target string) string {
 		return v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart, Target: target, By: "ann"}.String()
 	}
+
 	run := func(target string, change func(*Facts)) v1alpha1.LastRequestStatus {
 		g, sc, _ := statustest.HealthyGroup()
 		f := Facts{Scope: sc, Now: statustest.Now}
 		g.Annotations = map[string]string{v1alpha1.AnnotationRequest: order(target)}
 		change(&f)
+
 		f.Scope.Restart = scope.GroupRestart(g)
 		f.Scope.RestartRefused = scope.RestartRefusal(f.Scope.Restart, g)
 		for _, name := range f.Scope.Server.Replicas {
@@ -29,15 +31,19 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 				f.Scope.Restarts = append(f.Scope.Restarts, name)
 			}
 		}
+
 		f.Fill(server.Of(g))
+
 		s := g.Status
 		if s.LastRequest == nil {
 			t.Fatal("no answer")
 		}
+
 		handled := s.Memory != nil && s.Memory.HandledRequest == "r1"
 		if handled != (s.LastRequest.Result != v1alpha1.RequestRunning) {
 			t.Errorf("handled %v, result %s", handled, s.LastRequest.Result)
 		}
+
 		return *s.LastRequest
 	}
 	restarted := func(names ...int) func(*Facts) {

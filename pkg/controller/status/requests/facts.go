@@ -45,6 +45,7 @@ func (f Facts) Fill(v server.View) {
 		w.store(reply(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 			"an instance supports only requests of the kinds "+strings.Join(supported(v), ", ")))
 	}
+
 	for _, r := range table {
 		if w.advance(r); r.status != nil {
 			r.status(w)
@@ -59,15 +60,18 @@ func (w write) advance(r row) {
 	if err != nil {
 		return // it may still be the running request
 	}
+
 	last := w.Status().LastRequest
 	var running v1alpha1.RequestKind
 	if last != nil && last.Result == v1alpha1.RequestRunning {
 		running = v1alpha1.RequestKind(last.Kind)
 	}
+
 	if r.withdraw != nil && slices.Contains(r.kinds, running) && (q == nil || q.ID != last.ID) {
 		last.Result, last.Message, last.CompletedAt = v1alpha1.RequestCancelled, r.withdraw(w, q != nil),
 			new(metav1.NewTime(w.Now))
 	}
+
 	switch {
 	case r.answer == nil || q == nil || !slices.Contains(r.kinds, q.Kind):
 	case r.yields && running == v1alpha1.RequestFailover && (w.Report == nil || w.Report.Authority.Operation != nil):
@@ -82,6 +86,7 @@ func (w write) store(a *answer) {
 	if a.Result != v1alpha1.RequestRunning && a.CompletedAt == nil {
 		a.CompletedAt = new(metav1.NewTime(w.Now))
 	}
+
 	*w.StatusFields().LastRequest = a
 }
 
@@ -93,5 +98,6 @@ func Events(before, after server.View) (list []events.Event) {
 				r.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
 		}
 	}
+
 	return list
 }

@@ -78,5 +78,6 @@ func supported(v server.View) (names []string) {
 			}
 		}
 	}
+
 	return names
 }

@@ -26,6 +26,7 @@ var update = flag.Bool("update", false, "rewrite the golden file")
 // new), and below it one for each circumstance that changes the result.
 func TestEachPairOfARunningAndANewRequest(t *testing.T) {
 	t.Parallel()
+
 	running := []string{
 		"none", "failover", "restart", "backup", "named-backup", "release-backup", "rotate-certificates",
 	}
@@ -37,6 +38,7 @@ func TestEachPairOfARunningAndANewRequest(t *testing.T) {
 			}) {
 				usual := result(resource, old, next, "")
 				fmt.Fprintf(&b, "%s, %s, then %s: %s\n", resource, old, next, usual)
+
 				for _, circumstance := range []string{"role change", "stale findings", "old has ended"} {
 					if got := result(resource, old, next, circumstance); got != usual {
 						fmt.Fprintf(&b, "\t%s: %s\n", circumstance, got)
@@ -45,12 +47,14 @@ func TestEachPairOfARunningAndANewRequest(t *testing.T) {
 			}
 		}
 	}
+
 	const file = "testdata/pairs.golden"
 	if *update {
 		if err := os.WriteFile(file, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if want, err := os.ReadFile(file); err != nil || string(want) != b.String() {
 		t.Errorf("the results differ from %s (%v): run make golden, and read the diff", file, err)
 	}
@@ -61,6 +65,7 @@ func annotation(id, kind string) map[string]string {
 	if !special {
 		text = v1alpha1.Request{ID: id, Kind: v1alpha1.RequestKind(kind)}.String()
 	}
+
 	return map[string]string{v1alpha1.AnnotationRequest: text}
 }
 
@@ -70,32 +75,40 @@ func result(resource, old, next, circumstance string) string {
 	if circumstance == "role change" {
 		report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover}
 	}
+
 	if resource == "instance" {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo"}}
 		sc = scope.New(desired.For(i), i)
 		report = nil
 	}
+
 	read := sc.Server.View
+
 	last := &v1alpha1.LastRequestStatus{ID: "old", Kind: old, Result: v1alpha1.RequestRunning, Message: "begun"}
 	if circumstance == "old has ended" {
 		last.Result = v1alpha1.RequestDone
 	}
+
 	if old != "none" {
 		*read.StatusFields().LastRequest = last
 	}
+
 	if old == "rotate-certificates" {
 		*read.StatusFields().Certificates = &v1alpha1.CertificatesStatus{
 			RequestedAt: new(metav1.NewTime(statustest.Now.Add(-time.Hour))),
 		}
 	}
+
 	read.Meta().Annotations = annotation("old", old)
 	written := read.Copy()
 	if next != "same" {
 		written.Meta().Annotations = annotation("new", next)
 	}
+
 	if circumstance != "stale findings" {
 		read.Meta().Annotations = written.Meta().Annotations
 	}
+
 	before := written.Copy()
 	requests.Facts{Scope: sc, Report: report, Backup: work(sc), Now: statustest.Now}.Fill(written)
 
@@ -107,12 +120,15 @@ func result(resource, old, next, circumstance string) string {
 			text += ", completed"
 		}
 	}
+
 	if since := s.Certificates.Since(); !since.IsZero() {
 		text += ", rotating for " + statustest.Now.Sub(since).String()
 	}
+
 	for _, e := range requests.Events(before, written) {
 		text += ", event " + e.Reason
 	}
+
 	return text
 }
 
@@ -124,6 +140,7 @@ func work(sc *scope.Scope) *v1alpha1.LastRequestStatus {
 	} else {
 		sc.Restart = scope.InstanceRestart(sc.Server.Instance)
 	}
+
 	switch q := server.Request(sc.Resource); {
 	case q == nil:
 	case q.Kind == v1alpha1.RequestRotatePassword:
@@ -142,11 +159,13 @@ func work(sc *scope.Scope) *v1alpha1.LastRequestStatus {
 			Message: "working",
 		}
 	}
+
 	return nil
 }
 
 func TestRunning_AReplacedRequestKeepsTheAnswerOfItsSuccessor(t *testing.T) {
 	t.Parallel()
+
 	for _, old := range []string{"restart", "cutover"} {
 		_, sc, report := statustest.HealthyGroup()
 		sc.Server.Meta().Annotations = annotation("old", old)
@@ -158,6 +177,7 @@ func TestRunning_AReplacedRequestKeepsTheAnswerOfItsSuccessor(t *testing.T) {
 			Result: v1alpha1.RequestRunning,
 		}
 		requests.Facts{Scope: sc, Report: report, Backup: work(sc), Now: statustest.Now}.Fill(written)
+
 		if got := written.Status().LastRequest; got.ID != "new" {
 			t.Errorf("%+v", got)
 		}

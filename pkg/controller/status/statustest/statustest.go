@@ -25,6 +25,7 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 	}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.InitializationComplete = true
+
 	sc := scope.New(desired.For(g), g)
 	report := &agops.Report{
 		Authority: ag.Authority{
@@ -50,6 +51,7 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 			},
 		}
 		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true}
+
 		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
 		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}
 		if i == 0 {
@@ -60,7 +62,9 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 			r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
 			report.Decision.Readiness = append(report.Decision.Readiness, ag.Readiness{Replica: name, Ready: true})
 		}
+
 		report.Snapshot.Replicas = append(report.Snapshot.Replicas, r)
 	}
+
 	return g, sc, report
 }

@@ -11,6 +11,7 @@ func (c cause) only(reasons ...string) cause {
 	if slices.Contains(reasons, c.reason) {
 		return c
 	}
+
 	return cause{}
 }
 
@@ -18,6 +19,7 @@ func (c cause) except(reasons ...string) cause {
 	if c.only(reasons...).holds() {
 		return cause{}
 	}
+
 	return c
 }
 

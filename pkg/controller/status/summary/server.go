@@ -28,8 +28,10 @@ func Group(s *v1alpha1.SQLServerAvailabilityGroupStatus, before []metav1.Conditi
 		if r.Name == s.PrimaryReplica {
 			doubtReady(s.Conditions, before, forWrites(r.Name, r.Volume, r.Volumes), now)
 		}
+
 		v.full = cmp.Or(v.full, fullVolume(r.Name, r.Volume, r.Volumes))
 	}
+
 	v.conditions = s.Conditions
 	v.state().write(&s.Conditions, s.ObservedGeneration, now)
 }
@@ -72,6 +74,7 @@ func (v server) state() state {
 	default:
 		s.change, s.idle = v.fromSpec(), v.isTrue(v1alpha1.ConditionRollingChange).only(v1alpha1.ReasonRestartScheduled)
 	}
+
 	return s
 }
 
@@ -89,6 +92,7 @@ func (v server) fromSpec() cause {
 	if v.isFalse(v1alpha1.ConditionImageReady).holds() {
 		rolling = cause{}
 	}
+
 	return cmp.Or(rolling, v.isTrue(v1alpha1.ConditionStorageResizing).except(v1alpha1.ReasonRestartScheduled),
 		v.isFalse(v1alpha1.ConditionConfigured).only(v1alpha1.ReasonControllerError))
 }
@@ -107,6 +111,7 @@ func (v server) filling() cause {
 	case v.isFalse(v1alpha1.ConditionHealthy).only(v1alpha1.ReasonReplicasMissing).holds():
 		return cause{}
 	}
+
 	return cmp.Or(
 		v.isFalse(v1alpha1.ConditionDatabasesReady).only(v1alpha1.ReasonDatabasesMissing),
 		v.isFalse(v1alpha1.ConditionDatabasesJoined).only(v1alpha1.ReasonJoining),
@@ -133,6 +138,7 @@ func (v server) unwell() cause {
 	case v.fromSpec().holds():
 		return cause{} // an instance is down while its pod is replaced
 	}
+
 	return health
 }
 
@@ -144,9 +150,11 @@ func (v server) failedDatabases() cause {
 			texts = append(texts, d.Message())
 		}
 	}
+
 	if len(texts) == 0 {
 		return cause{}
 	}
+
 	return cause{reason: v1alpha1.ReasonDatabaseUnusable, message: strings.Join(texts, "; ")}
 }
 
@@ -156,6 +164,7 @@ func (v server) unusable() cause {
 	if !v.started {
 		configured = configured.except(awaited()...)
 	}
+
 	return cmp.Or(configured, v.isFalse(v1alpha1.ConditionImageReady))
 }
 
@@ -166,6 +175,7 @@ func (v server) stall() cause {
 	if v.phase == v1alpha1.PhaseBlocked || v.phase == v1alpha1.PhaseFailed {
 		return v.byPhase(v1alpha1.ReasonNoPrimary, blocked, configured)
 	}
+
 	return cmp.Or(v.isTrue(v1alpha1.ConditionBootstrapFailed), v.isTrue(v1alpha1.ConditionRecoveryBlocked),
 		configured.final(),
 		v.isFalse(v1alpha1.ConditionImageReady).final(), v.isFalse(v1alpha1.ConditionRestored).final(),

@@ -38,16 +38,19 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
 		}
 	}
+
 	set := func(kind string, c, otherwise cause) {
 		status := metav1.ConditionTrue
 		if !c.holds() {
 			status = metav1.ConditionFalse
 			c = otherwise
 		}
+
 		if !c.holds() {
 			meta.RemoveStatusCondition(list, kind)
 			return
 		}
+
 		meta.SetStatusCondition(list, metav1.Condition{
 			Type:               kind,
 			Status:             status,
@@ -73,6 +76,7 @@ func Has(conditionType string) bool {
 		v1alpha1.ConditionStalled:
 		return true
 	}
+
 	return false
 }
 
@@ -84,6 +88,7 @@ func (l conditions) with(kind string, status metav1.ConditionStatus) cause {
 	if c := meta.FindStatusCondition(l, kind); c != nil && c.Status == status {
 		return cause{reason: c.Reason, message: c.Message}
 	}
+
 	return cause{}
 }
 

@@ -17,6 +17,7 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 	if data != nil {
 		all = append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: *data}}, others...)
 	}
+
 	for _, v := range all {
 		if v.UsedPercent != nil && *v.UsedPercent == 100 {
 			return cause{
@@ -25,6 +26,7 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 			}
 		}
 	}
+
 	return cause{}
 }
 
@@ -43,8 +45,10 @@ func doubtReady(list, before conditions, full cause, now time.Time) {
 	if !full.holds() || ready == nil || ready.Status != metav1.ConditionTrue {
 		return
 	}
+
 	ready.Status = metav1.ConditionUnknown
 	ready.Reason = full.reason
+
 	ready.Message = "writes may fail: " + full.message
 	ready.LastTransitionTime = metav1.NewTime(now)
 	if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); was != nil && was.Status == ready.Status {

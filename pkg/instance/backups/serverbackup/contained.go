@@ -33,16 +33,20 @@ func (s *Saver) readInside(
 	if err != nil {
 		return inside{}, err
 	}
+
 	own, sealed, err := serverobjects.ReadSet(ctx, c)
 	if err != nil {
 		return inside{}, fmt.Errorf("inside the contained group: %w", err)
 	}
+
 	key, err := os.ReadFile(volume.MachineKeyPath(s.Options, s.Config))
 	if err != nil {
 		return inside{}, fmt.Errorf("read the machine key: %w", err)
 	}
+
 	set.Inside = &serverset.Inside{Logins: own.Logins, Messages: own.Messages}
 	secrets.Inside = serverset.InsideSecrets{Hashes: sealed.Hashes, Jobs: sealed.Jobs, MachineKey: key}
+
 	return inside{
 		conn: c,
 		certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
@@ -61,5 +65,6 @@ func (in inside) export(
 ) ([]serverset.Certificate, error) {
 	outer, lacking := serverobjects.ExportCertificates(ctx, server, certificates)
 	inner, lackingInside := serverobjects.ExportCertificates(ctx, in.conn, in.certificates)
+
 	return append(outer, inner...), errors.Join(lacking, lackingInside)
 }

@@ -89,16 +89,19 @@ func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint s
 	saved := func() bool {
 		unlock := s.lock()
 		defer unlock()
+
 		return s.turn.continues(own, s.deps.Epoch()) && s.turn.recipient == own.Policy.Recipient &&
 			slices.Contains(s.turn.thumbprints, strings.ToLower(thumbprint))
 	}
 	if own.Policy.Recipient == "" || saved() {
 		return nil
 	}
+
 	if err := s.Save(ctx, own); !saved() {
 		return cmp.Or(err, errors.New("master has no such certificate whose private key its master key protects, "+
 			"or its name begins with kubectl_mssql"))
 	}
+
 	return nil
 }
 
@@ -107,35 +110,45 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	if own.Policy.Recipient == "" {
 		return nil // the operator gives out no such policy; a simulation does, to stay free of randomness
 	}
+
 	unlock := s.lock()
 	defer unlock()
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
+
 	t, err := s.currentTurn(ctx, own)
 	if err != nil {
 		return err
 	}
+
 	t.checkSet(ctx, own.Store)
 	session := s.NewSysadminSession()
 	defer session.Close()
+
 	c, err := session.Open(ctx)
 	if err != nil {
 		return err
 	}
+
 	at := s.Clock.Now().Wall
+
 	set, secrets, err := serverobjects.ReadSet(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	var in inside
 	if s.Config.Contained {
 		session := s.NewInsideSession()
 		defer session.Close()
+
 		if in, err = s.readInside(ctx, session, &set, &secrets); err != nil {
 			return err
 		}
 	}
+
 	s.describe(&set, own.Policy, t.objects)
+
 	text, err := json.Marshal(struct {
 		Set     serverset.Set
 		Secrets serverset.Secrets
@@ -144,33 +157,40 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	if err != nil {
 		return err
 	}
+
 	digest := sha256.Sum256(text)
 	if digest == t.digest && t.lacking == nil {
 		return nil
 	}
+
 	var lacking error
 	secrets.Certificates, lacking = in.export(ctx, c, secrets.Certificates)
 	if digest == t.digest && lacking != nil {
 		return lacking
 	}
+
 	data, err := serverset.Encode(set, secrets)
 	if err != nil {
 		return err
 	}
+
 	stored, err := t.archive.PutServer(ctx, at, data)
 	if err != nil {
 		return err
 	}
+
 	t.digest = digest
 	t.objects = set.Objects
 	t.lacking = lacking
 	t.recipient = set.Recipient
 	t.key = t.archive.Key(stored.Key)
+
 	t.seenAt = t.checkedAt
 	t.thumbprints = nil
 	for _, x := range secrets.Certificates {
 		t.thumbprints = append(t.thumbprints, strings.ToLower(x.Thumbprint))
 	}
+
 	return lacking
 }
 
@@ -179,6 +199,7 @@ func (t *turn) checkSet(ctx context.Context, in store.Store) {
 	if t.key == "" || t.checkedAt-t.seenAt < checkEvery {
 		return
 	}
+
 	if _, err := in.Stat(ctx, t.key); err == nil {
 		t.seenAt = t.checkedAt
 	} else if unusable(err) {
@@ -204,20 +225,25 @@ func (s *Saver) currentTurn(ctx context.Context, own spool.Own) (*turn, error) {
 		t.checkedAt = now
 		return t, nil
 	}
+
 	a, err := archive.Open(ctx, own.Store, own.Policy.Archive)
 	if err != nil {
 		return nil, err
 	}
+
 	var data []byte
 	newest, err := a.ServerAt(ctx, time.Time{})
 	if err == nil {
 		data, err = a.GetServer(ctx, newest)
 	}
+
 	if err != nil && !unusable(err) {
 		return nil, err
 	}
+
 	before, _ := serverset.Decode(data) // a missing or damaged set passes nothing on
 	s.turn = &turn{archive: a, generation: own.Generation, epoch: epoch, checkedAt: now, objects: before.Objects}
+
 	return s.turn, nil
 }
 
@@ -225,17 +251,20 @@ func (s *Saver) currentTurn(ctx context.Context, own spool.Own) (*turn, error) {
 func (s *Saver) describe(set *serverset.Set, policy backup.Policy, before map[string]string) {
 	set.Group = s.Config.Group
 	set.Replica = s.Identity.Pod
+
 	set.Recipient = policy.Recipient
 	set.LogIntervalSeconds = policy.LogIntervalSeconds
 	if s.Closing != nil {
 		set.Closing = s.Closing()
 	}
+
 	set.Objects = map[string]string{}
 	for _, l := range slices.Concat(set.Logins, cmp.Or(set.Inside, &serverset.Inside{}).Logins) {
 		if name := cmp.Or(s.deps.ObjectOf(l.SID), before[l.SID]); name != "" {
 			set.Objects[l.SID] = name
 		}
 	}
+
 	restores := s.deps.Restores()
 	for i := range set.Databases {
 		d := &set.Databases[i]

@@ -23,6 +23,7 @@ func Describe(s *chain.Set, row mssql.Row) (finished bool) {
 	s.FirstFork, s.LastFork, s.ForkPointLSN = GUID(row, "FirstRecoveryForkID"), GUID(row, "RecoveryForkID"),
 		LSN(row, "ForkPointLSN")
 	s.CopyOnly, s.BulkLogged, s.Damaged = row.Bool("IsCopyOnly"), row.Bool("HasBulkLoggedData"), row.Bool("IsDamaged")
+
 	s.RecoveryModel, s.DatabaseVersion, s.RawBytes = row.Text("RecoveryModel"), int(row.Int("DatabaseVersion")),
 		Number(row, "BackupSize")
 	s.Version = fmt.Sprintf(
@@ -31,6 +32,7 @@ func Describe(s *chain.Set, row mssql.Row) (finished bool) {
 	if s.Kind == chain.Differential {
 		s.BaseGUID = GUID(row, "DifferentialBaseGUID")
 	}
+
 	return !s.LastLSN.IsZero() &&
 		!slices.Contains([]string{s.Database, s.Family, s.SetGUID, s.FirstFork, s.LastFork}, "")
 }
@@ -41,6 +43,7 @@ func LSN(row mssql.Row, column string) chain.LSN {
 	if !l.Less(chain.NewLSN(math.MaxUint32, 0, 0)) {
 		return chain.LSN{}
 	}
+
 	return l
 }
 
@@ -50,6 +53,7 @@ func GUID(row mssql.Row, column string) string {
 		e := binary.LittleEndian
 		return fmt.Sprintf("%08X-%04X-%04X-%X-%X", e.Uint32(b), e.Uint16(b[4:]), e.Uint16(b[6:]), b[8:10], b[10:])
 	}
+
 	return strings.ToUpper(row.Text(column))
 }
 
@@ -58,5 +62,6 @@ func Number(row mssql.Row, column string) int64 {
 	if n, err := strconv.ParseInt(row.Text(column), 10, 64); err == nil {
 		return n
 	}
+
 	return row.Int(column)
 }

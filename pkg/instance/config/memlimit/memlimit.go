@@ -19,9 +19,11 @@ func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 	if !ok {
 		return wanted
 	}
+
 	if own := v1alpha1.ServerMemoryMB(limit); own > 0 && (wanted == 0 || own < wanted) {
 		return own
 	}
+
 	return wanted
 }
 
@@ -32,13 +34,16 @@ const limitSetting = "memory.memorylimitmb"
 // such a limit the kernel would kill each primary once its cache is full.
 func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
 	text, set := c.MSSQLConf[limitSetting]
+
 	limit, limited := cgroup.MemoryLimit(read)
 	wanted, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 	if !set || !limited || err != nil || wanted <= limit>>20 {
 		return c, nil
 	}
+
 	c.MSSQLConf = maps.Clone(c.MSSQLConf)
 	delete(c.MSSQLConf, limitSetting)
+
 	return c, []string{
 		fmt.Sprintf("mssqlConf: %s %d is ignored: the container has only %d MB, and the server would be killed "+
 			"for using more. "+
@@ -53,6 +58,7 @@ func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
 		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 		return n
 	}
+
 	return Fit(c.MemoryLimitMB, read)
 }
 
@@ -68,5 +74,6 @@ func MaxServerMemory(now, ours, limit int64) int64 {
 	case limit <= 0:
 		return noMaxMemory
 	}
+
 	return limit * 9 / 10
 }

@@ -9,6 +9,7 @@ import (
 
 func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 	t.Parallel()
+
 	const v1, v2 = "/sys/fs/cgroup/memory/memory.limit_in_bytes", "/sys/fs/cgroup/memory.max"
 	for name, c := range map[string]struct {
 		files  map[string]string
@@ -35,6 +36,7 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 			if text, ok := c.files[name]; ok {
 				return []byte(text), nil
 			}
+
 			return nil, os.ErrNotExist
 		}
 		if got := Fit(c.wanted, read); got != c.want {
@@ -45,6 +47,7 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 
 func TestMaxServerMemory_FollowsTheLimitUnlessAPersonHasSetIt(t *testing.T) {
 	t.Parallel()
+
 	const none = noMaxMemory
 	for name, c := range map[string]struct{ now, ours, limit, want int64 }{
 		"a new server":                    {now: none, ours: 0, limit: 3276, want: 2948},
@@ -64,10 +67,12 @@ func TestMaxServerMemory_FollowsTheLimitUnlessAPersonHasSetIt(t *testing.T) {
 // A setting from the time when the container had more is more than it has now.
 func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 	t.Parallel()
+
 	read := func(name string) ([]byte, error) {
 		if name == "/sys/fs/cgroup/memory.max" {
 			return []byte("8589934592\n"), nil
 		}
+
 		return nil, os.ErrNotExist
 	}
 	none := func(string) ([]byte, error) { return nil, os.ErrNotExist }
@@ -88,11 +93,13 @@ func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 		if told := len(problems) > 0; told != tt.told {
 			t.Errorf("%s: problems %q", name, problems)
 		}
+
 		if _, set := kept.MSSQLConf[limitSetting]; set == tt.told ||
 			kept.MSSQLConf["sqlagent.enabled"] != "true" ||
 			c.MSSQLConf[limitSetting] != tt.value {
 			t.Errorf("%s: settings %v of %v", name, kept.MSSQLConf, c.MSSQLConf)
 		}
+
 		if got := OfProcess(c, tt.read); got != tt.limit {
 			t.Errorf("%s: limit %d, want %d", name, got, tt.limit)
 		}

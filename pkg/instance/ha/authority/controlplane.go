@@ -51,9 +51,11 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 	} else {
 		rc, err = rest.InClusterConfig()
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
+
 	rc.UserAgent = "kubectl-mssql-instance"
 	// a renewal must never wait for a client-side budget
 	rc.QPS = -1
@@ -62,6 +64,7 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 		// Ignore the pod's HTTPS_PROXY, which is meant for the internet. A slow proxy can let the write lease expire.
 		rc.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
 	}
+
 	return rc, nil
 }
 
@@ -72,31 +75,38 @@ func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error)
 	if err != nil {
 		return nil, err
 	}
+
 	scheme := runtime.NewScheme()
 	if err := coordinationv1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
+
 	// Map the known kinds statically, so that no call depends on ControlPlane discovery, which can fail.
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(coordinationv1.SchemeGroupVersion.WithKind("Lease"), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindAvailabilityGroup), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindInstance), meta.RESTScopeNamespace)
+
 	c, err := client.New(rc, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
+
 	return ControlPlaneWithClient(c, cfg), nil
 }
 
 func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	var l coordinationv1.Lease
+
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Lease}, &l)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read Lease %s: %w", k.cfg.Lease, err)
 	}
+
 	return &l, nil
 }
 
@@ -105,6 +115,7 @@ func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*co
 	if err := k.client.Update(ctx, out); err != nil {
 		return nil, fmt.Errorf("renew Lease %s: %w", k.cfg.Lease, err)
 	}
+
 	return out, nil
 }
 
@@ -115,12 +126,14 @@ func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Autho
 		UID:   k.cfg.UID,
 		Lease: k.cfg.Timing.L.Duration,
 	}
+
 	return leases.Swap(ctx, owner, before, next, false)
 }
 
 func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	var o metav1.PartialObjectMetadata
 	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
+
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &o)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -130,6 +143,7 @@ func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	case string(o.UID) != k.cfg.UID:
 		return nil, fmt.Errorf("%s was deleted and created again; this pod belongs to the old resource", k.cfg.Name)
 	}
+
 	return o.Annotations, nil
 }
 

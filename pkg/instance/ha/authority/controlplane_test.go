@@ -28,8 +28,10 @@ func TestControlPlane_PassesByTheProxyOfThePod(t *testing.T) {
 		if out, err := c.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
+
 		return
 	}
+
 	for name, tc := range map[string]struct{ server, proxy, want string }{
 		"over TLS":    {server: "https://api.test:6443", want: "api.test:6443"},
 		"without TLS": {server: "http://api.test:8080", want: "api.test:8080"},
@@ -46,27 +48,33 @@ func TestControlPlane_PassesByTheProxyOfThePod(t *testing.T) {
 			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
+
 			rc, err := apiServer(file)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			called := ""
 			rc.Dial = func(_ context.Context, _, address string) (net.Conn, error) {
 				called = address
 				return nil, errors.New("not connected")
 			}
+
 			c, err := rest.HTTPClientFor(rc)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, tc.server, http.NoBody)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if answer, err := c.Do(r); err == nil {
 				answer.Body.Close()
 				t.Fatal("a request was answered without a connection")
 			}
+
 			if called != tc.want {
 				t.Errorf("the manager calls %q, want %q", called, tc.want)
 			}

@@ -19,17 +19,21 @@ import (
 func (g *Guard) askPeers(ctx context.Context) bool {
 	v := g.View.Snapshot()
 	s := g.State()
+
 	if !v.Serving() || !v.LocalKnown {
 		return false
 	}
+
 	operation := s.Record != nil && s.Record.Operation != nil
 	if v.Local.Role != ag.RolePrimary && !operation {
 		return false // R3
 	}
+
 	q, ok := s.Ask(v.Local.GroupID)
 	if !ok {
 		return false
 	}
+
 	ask, need := g.failsafePeers(v, s)
 	now := g.Clock.Now()
 	sent := now.Mono
@@ -40,6 +44,7 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 		s, proven = s.FailsafeProven(q, sent, ask, need, answers)
 		return s
 	})
+
 	result := "ok"
 	problem := error(nil)
 	if !proven {
@@ -47,8 +52,10 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s",
 			lease.Counted(ask, answers), need, refusals(answers))
 	}
+
 	g.counters.failsafeRounds.WithLabelValues(result).Inc()
 	g.LogOnce("failsafe", problem)
+
 	return proven
 }
 
@@ -58,6 +65,7 @@ func (g *Guard) failsafePeers(v local.Facts, s lease.State) (ask []string, need 
 	if s.Record != nil {
 		k = min(k, s.Record.Rule.K)
 	}
+
 	return lease.Peers(g.Identity.Pod, v.Local.Configured, k)
 }
 
@@ -68,17 +76,20 @@ func refusals(answers []lease.Answer) string {
 			text += fmt.Sprintf("; %s: %s", a.Replica, a.Why)
 		}
 	}
+
 	return text
 }
 
 func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
+
 	answers := make([]lease.Answer, len(ask))
 	var wg sync.WaitGroup
 	for i, name := range ask {
 		wg.Go(func() {
 			peer := g.Peer(name)
+
 			a, err := g.Peers.Failsafe(ctx, peer, managerapi.FailsafeRequest{
 				AGUID:   q.AGUID,
 				GroupID: q.GroupID,
@@ -94,7 +105,9 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 			}
 		})
 	}
+
 	wg.Wait()
+
 	return answers
 }
 
@@ -109,9 +122,11 @@ func (g *Guard) tellPeers(s lease.State) {
 		if r.Name == g.Identity.Pod {
 			continue
 		}
+
 		go func() {
 			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 			defer cancel()
+
 			err := g.Peers.Tell(ctx, g.Peer(r.Name), managerapi.Seen{
 				AGUID:  t.AGUID,
 				Epoch:  t.Epoch,
@@ -137,7 +152,9 @@ func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	if err != nil {
 		return lease.SealAnswer{}, err
 	}
+
 	g.Log.Info("Request to stop supporting the old primary", "epoch", r.Epoch, "sealed", answer.OK, "why", answer.Why)
+
 	return answer, nil
 }
 
@@ -151,8 +168,10 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 			own.Primary = v.Local.Primary
 		}
 	}
+
 	q := lease.Question{AGUID: r.AGUID, GroupID: r.GroupID, Epoch: r.Epoch, Holder: r.Holder, Lag: r.Lag}
 	var answer lease.Answer
+
 	_, err := g.store.strictly(func(s lease.State) lease.State {
 		s, answer = s.AnswerFailsafe(q, own, g.Clock.Now().Mono)
 		return s
@@ -160,15 +179,19 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	if err != nil {
 		return managerapi.FailsafeAnswer{}, err
 	}
+
 	result := "granted"
 	if !answer.OK {
 		result = "refused"
 	}
+
 	g.counters.failsafeAnswers.WithLabelValues(result).Inc()
+
 	out := managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}
 	if l := answer.Later; l != nil {
 		out.Later = &managerapi.Seen{AGUID: l.AGUID, Epoch: l.Epoch, Holder: l.Holder}
 	}
+
 	return out, nil
 }
 
@@ -177,5 +200,6 @@ func (g *Guard) Hear(r managerapi.Seen) error {
 	g.change(func(s lease.State) lease.State {
 		return s.Hear(lease.Tell{AGUID: r.AGUID, Epoch: r.Epoch, Rule: r.Rule, Swaps: r.Swaps, Holder: r.Holder})
 	})
+
 	return g.store.flush()
 }

@@ -64,6 +64,7 @@ func newCounters() *counters {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
+
 	return &counters{
 		leaseCalls: counter("mssql_lease_calls_total",
 			"Requests to the API server for the Lease, by verb and result.", "verb", "result"),

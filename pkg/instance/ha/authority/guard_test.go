@@ -30,6 +30,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		first := lease.NewState(
 			server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), files.State.Get().Authority,
 		)
@@ -41,20 +42,26 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 			if err != nil || !a.OK {
 				t.Errorf("answered %+v, %v", a, err)
 			}
+
 			answered <- time.Now()
 		}()
 		time.Sleep(time.Second)
 		synctest.Wait()
+
 		if g.State().Persisted.Seal != nil {
 			t.Error("the seal counts before it is on the disk")
 		}
+
 		g.change(func(s lease.State) lease.State { s.JumpedAt = 1; return s })
+
 		if time.Since(asked) != time.Second {
 			t.Errorf("another change waited %s for the disk", time.Since(asked)-time.Second)
 		}
+
 		if took := (<-answered).Sub(asked); took != 10*time.Second {
 			t.Errorf("answered after %s", took)
 		}
+
 		if s := g.State(); s.Persisted.Seal == nil || s.JumpedAt != 1 || files.State.Get().Authority.Seal == nil {
 			t.Errorf("afterwards: seal %v, other change %s", s.Persisted.Seal, s.JumpedAt)
 		}
@@ -64,25 +71,31 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
 	t.Parallel()
 	full := instancetest.DiagnosticsResult(true)
+
 	d, err := parseDiagnostics([]mssql.Result{full})
 	if err != nil || d.System != 3 || d.Resource != 3 || d.QueryProcessing != 3 {
 		t.Errorf("got %+v, %v", d, err)
 	}
+
 	for _, row := range full.Rows {
 		row[diagnosticsComponent] = strings.ToUpper(row[diagnosticsComponent].(string))
 	}
+
 	full.Rows = append(full.Rows, []any{time.Now(), "Always On:AvailabilityGroup", "system", int64(1), "clean", "<x/>"})
 	if d, err := parseDiagnostics([]mssql.Result{full}); err != nil || d.System != 3 {
 		t.Errorf("with capitals, and a group called system: %+v, %v", d, err)
 	}
+
 	short := full
 	short.Rows = full.Rows[:2]
 	if _, err := parseDiagnostics([]mssql.Result{short}); err == nil {
 		t.Error("a missing component was accepted")
 	}
+
 	if _, err := parseDiagnostics([]mssql.Result{{Columns: []string{"x"}, Rows: [][]any{{"y"}}}}); err == nil {
 		t.Error("another result was accepted")
 	}
+
 	if got := fmt.Sprintf("%d %d %s", number(int32(3)), number([]byte("3")), text([]byte("a"))); got != "3 0 a" {
 		t.Errorf("got %s", got)
 	}

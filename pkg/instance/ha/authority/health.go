@@ -20,6 +20,7 @@ import (
 func (g *Guard) HealthLoop(ctx context.Context) {
 	s := g.NewSession()
 	defer s.Close()
+
 	start := int64(0)
 	failures := 0
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
@@ -27,18 +28,23 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		if !v.Accepted || (v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover) {
 			failures = 0
 			s.Close()
+
 			continue
 		}
+
 		if n := g.Starts.Load(); n != start {
 			start = n
 			failures = 0
 			s.Close()
 		}
+
 		asked := g.Clock.Now().Mono
+
 		d, err := g.diagnose(ctx, s)
 		if ctx.Err() != nil {
 			return
 		}
+
 		switch {
 		case !lease.DiagnosticsBad(d, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
@@ -48,6 +54,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		default:
 			failures++
 		}
+
 		g.enterDiagnostics(d, failures)
 	}
 }
@@ -56,21 +63,25 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
+
 	d, err := func() (ag.Diagnostics, error) {
 		c, err := s.Open(ctx)
 		if err != nil {
 			return ag.Diagnostics{}, err
 		}
+
 		results, err := c.Query(ctx, tsql.Diagnostics())
 		if err != nil {
 			return ag.Diagnostics{}, err
 		}
+
 		return parseDiagnostics(results)
 	}()
 	if err != nil {
 		s.Close()
 		d.Error = err.Error()
 	}
+
 	return d, err
 }
 
@@ -92,10 +103,12 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			if len(row) <= diagnosticsState {
 				return ag.Diagnostics{}, fmt.Errorf("sp_server_diagnostics returned %d columns", len(row))
 			}
+
 			// Skip the rows of availability groups, which can have the same name as a component.
 			if !strings.EqualFold(text(row[diagnosticsType]), "instance") {
 				continue
 			}
+
 			state := number(row[diagnosticsState])
 			switch strings.ToLower(text(row[diagnosticsComponent])) {
 			case "system":
@@ -110,9 +123,11 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			}
 		}
 	}
+
 	if found < 3 {
 		return d, fmt.Errorf("sp_server_diagnostics returned %d of the 3 expected components", found)
 	}
+
 	return d, nil
 }
 
@@ -123,6 +138,7 @@ func text(v any) string {
 	case []byte:
 		return string(v)
 	}
+
 	return ""
 }
 
@@ -135,6 +151,7 @@ func number(v any) int {
 	case int:
 		return v
 	}
+
 	return 0
 }
 
@@ -149,19 +166,23 @@ func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 		v.DiagnosticsKnown = true
 		v.HealthCheckOff = current.HealthCheckOff
 	})
+
 	if failures > 0 {
 		g.Log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
 			"queryProcessing", d.QueryProcessing, "err", d.Error)
 	}
+
 	v := g.View.Snapshot()
 	server := g.suspect(v)
 	if !g.Config.External || !local.MaybePrimary(server) {
 		return
 	}
+
 	tooMany := int(g.Config.Health.Failures)
 	if current.HealthCheckOff || current.Paused { // the operator does not promote a server of a paused group
 		tooMany = 0
 	}
+
 	verdict := g.State().Kill(lease.KillInput{
 		Now:               now,
 		Server:            server,

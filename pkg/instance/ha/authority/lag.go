@@ -15,16 +15,20 @@ func (g *Guard) lagReport(sent lease.Instant) *ag.LagReport {
 	if g.Omit.Has("lag") {
 		return nil
 	}
+
 	v := g.View.Snapshot()
 	s := g.State()
+
 	r := g.lags.Report(s, v.ForLease().Role, v.Local.Lag, sent)
 	if r == nil {
 		return nil
 	}
+
 	r.Sequence = v.Local.Sequence
 	r.Peers, r.Need = g.failsafePeers(v, s)
 	for i, name := range r.Peers {
 		r.Peers[i] = strings.ToLower(name)
 	}
+
 	return r
 }

@@ -24,7 +24,9 @@ func (g *Guard) Promoting() bool {
 	if !g.Holds() {
 		return false
 	}
+
 	op := g.State().Record.Operation
+
 	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
@@ -34,16 +36,20 @@ func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
 		sent := g.Clock.Now().Mono
+
 		l, err := g.ReadLease(ctx)
 		if err != nil {
 			return nil, err
 		}
+
 		g.applyLease(l, sent, false)
 		record = g.State().Record
 	}
+
 	if record == nil || record.Operation != nil || !g.Holds() {
 		return nil, nil
 	}
+
 	return record, nil
 }
 
@@ -54,17 +60,21 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	next := before.Clone()
 	next.Rule = rule
 	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
+
 	sent := g.Clock.Now().Mono
 	a, err := g.api.Swap(ctx, before, next)
 	if err != nil && g.Omit.Has("R18") {
 		return nil
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if g.applyRecord(a, "", sent, false) != lease.StandingHolder {
 		return errors.New("the record was written, but this server no longer holds the Lease")
 	}
+
 	return nil
 }
 
@@ -73,6 +83,7 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
 	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })
+
 	switch pending {
 	case lease.PendingNothing:
 		g.LogOnce("configuration commit", nil)
@@ -81,13 +92,16 @@ func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading loca
 		g.LogOnce("configuration commit", errors.New(
 			"commits are blocked: a configuration change has been waiting for a quorum for more than a minute",
 		))
+
 		return nil
 	case lease.PendingTakeOffline:
 	}
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
+
 	t := g.Timing()
 	ctx, cancel := context.WithTimeout(ctx, t.Q)
 	defer cancel()
@@ -98,5 +112,6 @@ func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading loca
 		Roles: []ag.Role{ag.RolePrimary},
 		Until: reading.Expiry(g.Clock.Now().Mono, t.Q),
 	}
+
 	return mssql.ExecGuarded(ctx, c, tsql.Offline(guard))
 }

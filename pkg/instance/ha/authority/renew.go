@@ -27,6 +27,7 @@ func (g *Guard) LeaseRounds(ctx context.Context) {
 	failures := 0
 	for {
 		began := g.Clock.Now().Mono
+
 		var done bool
 		newest, done = g.leaseTick(ctx, newest)
 		if done {
@@ -34,10 +35,12 @@ func (g *Guard) LeaseRounds(ctx context.Context) {
 		} else {
 			failures++
 		}
+
 		wait := min(g.Timing().Renew-(g.Clock.Now().Mono-began), g.Until(g.Timing().Renew))
 		if !done && failures <= quickRetries {
 			wait = retryPause
 		}
+
 		if !local.Sleep(ctx, max(wait, retryPause)) {
 			return
 		}
@@ -66,9 +69,12 @@ func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 			newest, _ = g.readTick(ctx, newest)
 			return newest, false
 		}
+
 		g.apiFailed("renew", err)
+
 		return newest, g.askPeers(ctx)
 	}
+
 	return g.readTick(ctx, newest)
 }
 
@@ -79,7 +85,9 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		g.apiFailed("read", err)
 		return newest, g.askPeers(ctx)
 	}
+
 	g.apiAnswered("read")
+
 	switch g.applyLease(l, sent.Mono, false) {
 	case lease.StandingNoProof:
 		// Losing the Lease must not take the databases down (R4). The operator recreates it.
@@ -90,6 +98,7 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		return l, !v.Serving() || !g.State().MayRenewLease(v.ForLease()).OK
 	case lease.StandingOther: // another run holds the Lease, so there is nothing to renew
 	}
+
 	return l, true
 }
 
@@ -112,6 +121,7 @@ func (g *Guard) apiFailed(verb string, err error) {
 func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
+
 	return g.api.ReadLease(ctx)
 }
 
@@ -124,11 +134,14 @@ func (g *Guard) renewLease(
 	if err := state.Renew(l, g.Run, sent.Wall); err != nil {
 		return nil, err
 	}
+
 	if err := state.ReportLag(l, g.lagReport(sent)); err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
+
 	return g.api.UpdateLease(ctx, l)
 }
 
@@ -147,36 +160,43 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 		if renewed {
 			s = s.Renewed(a, sent)
 		}
+
 		s, standing = s.Learn(a, sent)
 		if s.GrantedEpoch != before.GrantedEpoch && v.LastRole != ag.RolePrimary {
 			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response
 			// during its promotion is killed.
 			s.WriteLease = lease.WriteLease{}
 		}
+
 		return s
 	})
 	g.LogOnce("memory", err)
+
 	switch {
 	case standing == lease.StandingNoProof && why == "":
 		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
 			a.Epoch, a.Rule.Number, a.Swaps, after.Persisted.Epoch, after.Persisted.Rule, after.Persisted.Swaps)
+
 		fallthrough
 	case standing == lease.StandingNoProof:
 		g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
 	default:
 		g.LogOnce("Lease", nil)
 	}
+
 	switch {
 	case before.GrantedEpoch != after.GrantedEpoch && after.GrantedEpoch > 0:
 		g.Log.Info("This server was granted the Lease", "epoch", after.GrantedEpoch)
 	case before.GrantedEpoch != after.GrantedEpoch:
 		g.Log.Info("This server no longer holds the Lease", "epoch", before.GrantedEpoch)
 	}
+
 	news := before.Persisted.Epoch != after.Persisted.Epoch ||
 		before.Persisted.Rule != after.Persisted.Rule ||
 		before.Persisted.Swaps != after.Persisted.Swaps
 	if news && after.GrantedEpoch > 0 {
 		g.tellPeers(after)
 	}
+
 	return standing
 }

@@ -16,6 +16,7 @@ func (g *Guard) judgeStop(v local.Facts) {
 	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
 		return
 	}
+
 	server := v.ForLease()
 	server.Role = ag.RolePrimary
 	if g.State().Kill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server}).OK {

@@ -35,6 +35,7 @@ func newStore(s lease.State, m *volume.StateFile) *store {
 func (a *store) get() lease.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	return a.state
 }
 
@@ -43,14 +44,17 @@ func (a *store) get() lease.State {
 func (a *store) strictly(change func(lease.State) lease.State) (lease.State, error) {
 	a.writing.Lock()
 	defer a.writing.Unlock()
+
 	for {
 		next, done := a.enter(change)
 		if done {
 			return next, nil
 		}
+
 		if err := a.write(next.Persisted); err != nil {
 			return a.get(), err
 		}
+
 		// The state may have changed during the write, so apply the change again to the current state.
 	}
 }
@@ -59,11 +63,13 @@ func (a *store) strictly(change func(lease.State) lease.State) (lease.State, err
 func (a *store) enter(change func(lease.State) lease.State) (next lease.State, done bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	next = change(a.state)
 	done = next.Persisted.Equal(a.stored)
 	if done {
 		a.state = next
 	}
+
 	return next, done
 }
 
@@ -72,11 +78,13 @@ func (a *store) enter(change func(lease.State) lease.State) (next lease.State, d
 func (a *store) learn(change func(lease.State) lease.State) (lease.State, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	a.state = change(a.state)
 	if !a.storing && !a.state.Persisted.Equal(a.stored) {
 		a.storing = true
 		go a.store()
 	}
+
 	return a.state, a.failed
 }
 
@@ -99,9 +107,11 @@ func (a *store) flush() error {
 	a.mu.Lock()
 	next, done := a.state.Persisted, a.state.Persisted.Equal(a.stored)
 	a.mu.Unlock()
+
 	if done {
 		return nil
 	}
+
 	return a.write(next)
 }
 
@@ -110,8 +120,10 @@ func (a *store) write(next lease.Persisted) error {
 	if _, err := a.memory.Update(func(p *volume.State) { p.Authority = next }); err != nil {
 		return fmt.Errorf("store the highest epoch and seal: %w", err)
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.stored = next
+
 	return nil
 }

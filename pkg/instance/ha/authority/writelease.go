@@ -23,25 +23,31 @@ func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	defer s.Close()
 	databases := g.NewDatabaseReader()
 	defer databases.Close()
+
 	for {
 		began := g.Clock.Now().Mono
 		err := g.writeLeaseTick(ctx, s)
 		s.Rest()
+
 		if v := g.View.Snapshot(); v.LocalKnown && ctx.Err() == nil {
 			g.LogOnce("databases of the group", databases.Look(ctx, v.Local))
 		}
+
 		now := g.Clock.Now().Mono
 		wait := min(g.Timing().Renew-(now-began), g.Until(g.Timing().Renew))
 		if err != nil {
 			s.Close()
+
 			wait = retryPause
 			if !g.View.Snapshot().Accepted {
 				wait = local.LoginWhileStarting // the server is still starting, so retry less often
 			}
 		}
+
 		if next, ok := g.State().NextLook(now); ok {
 			wait = min(wait, next-now)
 		}
+
 		if !local.Sleep(ctx, max(wait, retryPause)) {
 			return
 		}
@@ -52,33 +58,45 @@ func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 // rules, and only then renews the write lease.
 func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.compareClocks()
+
 	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
 		g.View.Missed(v.LoginProblem)
 		g.judgeStop(v)
+
 		return nil
 	}
+
 	reading, err := s.Read(ctx)
 	g.compareClocks() // a clock jump during the read invalidates the remaining write lease that was read
+
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // the loop was told to end: what its last read said is no news
 	}
+
 	if err != nil {
 		g.View.Missed(err.Error())
 		g.LogOnce("own server", err)
 		g.judge(nil)
+
 		return err
 	}
+
 	g.LogOnce("own server", nil)
 	g.View.Saw(reading)
+
 	if reading, err = g.stepDown(ctx, s, reading); err != nil {
 		g.View.Missed(err.Error())
 		g.judge(nil)
+
 		return err
 	}
+
 	g.judge(&reading)
+
 	if !g.HasLease() {
 		return nil
 	}
+
 	return errors.Join(g.renewWriteLease(ctx, s, reading), g.endWaitingFailover(ctx, s, reading))
 }
 
@@ -92,19 +110,24 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	if !g.Config.External {
 		return reading, nil
 	}
+
 	now := g.Clock.Now().Mono
 	g.change(func(st lease.State) lease.State { return st.SawFailover(reading.FailoverPending, now) })
+
 	verdict := g.State().StepDown(g.View.Snapshot().ForLease(), now)
 	if !verdict.OK {
 		return reading, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, max(verdict.NotAfter-now, latestStepDown))
 	defer cancel()
 	g.Log.Warn("Taking the group offline", "why", verdict.Why)
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return reading, err
 	}
+
 	guard := tsql.Guard{
 		Group: g.Config.Group,
 		Roles: []ag.Role{ag.RolePrimary},
@@ -113,14 +136,17 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	if reading.FailoverPending {
 		guard.Roles = append(guard.Roles, ag.RoleResolving)
 	}
+
 	if err := mssql.ExecGuarded(ctx, c, tsql.Offline(guard)); err != nil {
 		g.Log.Warn("Cannot take the group offline", "err", err)
 		return reading, nil // the server still counts as PRIMARY, so judge decides
 	}
+
 	after, err := s.Read(ctx)
 	if err == nil {
 		g.View.Saw(after)
 	}
+
 	return after, err
 }
 
@@ -132,6 +158,7 @@ func (g *Guard) compareClocks() {
 		st, jumped = st.Tick(now)
 		return st
 	})
+
 	if jumped {
 		g.Log.Warn("The clock jumped: this server must confirm the Lease again before it can keep writing")
 	}
@@ -151,6 +178,7 @@ func (g *Guard) suspect(v local.Facts) lease.Server {
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
 		server.LastRole = ag.RolePrimary
 	}
+
 	return server
 }
 
@@ -159,7 +187,9 @@ func (g *Guard) judge(reading *local.State) {
 	if !g.Config.External {
 		return
 	}
+
 	v := g.View.Snapshot()
+
 	now := g.Clock.Now().Mono
 	in := lease.KillInput{Now: now, Server: g.suspect(v)}
 	if reading != nil && reading.LeaseKnown {
@@ -174,26 +204,32 @@ func (g *Guard) judge(reading *local.State) {
 			case !in.RemainingKnown:
 				return s.WriteLeaseGuessed(in.Remaining, reading.Received)
 			}
+
 			return s.WriteLeaseSeen(in.Remaining, reading.Received)
 		})
 	}
+
 	verdict := g.State().Kill(in)
 	if verdict.OK {
 		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		return
 	}
+
 	if !in.RemainingKnown {
 		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
 			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that
 			// case, the first renewal reveals whether it lasts too long.
 			g.change(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
 		}
+
 		return
 	}
+
 	g.change(func(s lease.State) lease.State {
 		if s.JumpUnchecked {
 			return s.JumpChecked(in.Remaining, reading.Received)
 		}
+
 		return s
 	})
 }
@@ -204,6 +240,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 	if !v.Serving() || reading.Role == ag.RoleNone {
 		return nil
 	}
+
 	var verdict lease.Verdict
 	var now time.Duration
 	g.change(func(st lease.State) lease.State {
@@ -212,14 +249,18 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		if verdict.OK {
 			return st.WriteLeaseSent(now) // record it first: the renewal may take effect even if the call fails
 		}
+
 		return st
 	})
+
 	if !verdict.OK {
 		if g.State().GrantedEpoch > 0 && !v.NoWriteLease && !verdict.Expected {
 			g.LogOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", verdict.Why))
 		}
+
 		return nil
 	}
+
 	err := s.Renew(ctx, reading, now)
 	var e *ag.Error
 	switch {
@@ -228,6 +269,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		g.change(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
 		err = nil // the server already has a longer write lease
+
 		if verdict := g.State().LongerThanRenewed(); verdict.OK {
 			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		}
@@ -235,20 +277,26 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		g.View.Update(func(v *local.View) { v.NoWriteLease = true })
 		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): "+
 			"a failover needs proof that this primary stopped"))
+
 		return nil
 	}
+
 	result := "ok"
 	if err != nil {
 		result = "error"
 	}
+
 	g.counters.writeLeaseRenewals.WithLabelValues(result).Inc()
 	g.LogOnce("write lease", err)
+
 	if s.Renewed(err) {
 		return err
 	}
+
 	if errors.As(err, &e) && (e.Kind == ag.ErrMsg || e.Kind == ag.ErrExpired) {
 		// The session is fine; the next round retries after the usual pause.
 		return nil
 	}
+
 	return err
 }

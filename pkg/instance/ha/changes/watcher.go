@@ -42,7 +42,9 @@ func New(server *local.Server, status func() ag.Manager) *Watcher {
 	if server.Config.Group == "" || server.Timing().Renew > readEvery {
 		return nil
 	}
+
 	now := func() time.Duration { return server.Clock.Now().Mono }
+
 	return &Watcher{
 		Server:  server,
 		status:  status,
@@ -56,6 +58,7 @@ func (w *Watcher) Now() ag.Glance {
 	if w == nil {
 		return ag.Glance{}
 	}
+
 	return w.counter.Now()
 }
 
@@ -64,6 +67,7 @@ func (w *Watcher) Glance(ctx context.Context, change int64) ag.Glance {
 	if w == nil {
 		return ag.Glance{}
 	}
+
 	return w.counter.Wait(ctx, change)
 }
 
@@ -72,16 +76,20 @@ func (w *Watcher) Rounds(ctx context.Context) {
 	if w == nil {
 		return
 	}
+
 	s := w.NewSession()
 	defer s.Close()
+
 	for w.Pause(ctx, readEvery) {
 		began := w.Clock.Now().Mono
 		seen := w.read(ctx, s)
 		now := w.Clock.Now().Mono
 		w.compare(seen)
+
 		if seen != nil {
 			w.counter.Measured(now)
 		}
+
 		if took := now - began; took > readEvery {
 			local.Sleep(ctx, slowPause*took)
 		}
@@ -93,6 +101,7 @@ func (w *Watcher) compare(seen *observe.Stable) {
 	if (seen == nil) != (w.last == nil) || (seen != nil && !seen.Equal(*w.last)) {
 		w.counter.Raise()
 	}
+
 	w.last = seen
 }
 
@@ -102,30 +111,37 @@ func (w *Watcher) read(ctx context.Context, s *local.Session) *observe.Stable {
 		s.Close()
 		return nil
 	}
+
 	seen, err := w.observe(ctx, s)
 	if ctx.Err() == nil {
 		w.LogOnce("changes of the server", err)
 	}
+
 	if err == nil {
 		return &seen
 	}
+
 	// after an error of the server the session is fine, and a login is expensive
 	if mssql.AsError(err).Kind != ag.ErrMsg {
 		s.Close()
 	}
+
 	return nil
 }
 
 func (w *Watcher) observe(ctx context.Context, s *local.Session) (observe.Stable, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return observe.Stable{}, err
 	}
+
 	results, err := c.Query(ctx, w.batch)
 	if err != nil {
 		return observe.Stable{}, err
 	}
+
 	return observe.StableFrom(results, w.Identity.Pod, w.status())
 }

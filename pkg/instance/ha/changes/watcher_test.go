@@ -49,15 +49,19 @@ func (r *replica) Query(ctx context.Context, _ string) ([]mssql.Result, error) {
 			9000 + r.readings,
 		})
 	})
+
 	if refuses {
 		return nil, &ag.Error{Kind: ag.ErrMsg, Number: 297, Message: "no permission"}
 	}
+
 	if hangs {
 		<-ctx.Done()
 	}
+
 	if hangs || broken {
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer"}
 	}
+
 	return results, nil
 }
 
@@ -81,10 +85,12 @@ func watch(t *testing.T, test func(*testing.T, *replica, *changes.Watcher)) {
 			r.with(func(r *replica) { r.logins++ })
 			return r, nil
 		}
+
 		w := changes.New(server, r.status)
 		if first := w.Now(); first.Unchanged(first) {
 			t.Error("the number counts before the first reading")
 		}
+
 		go w.Rounds(t.Context())
 		time.Sleep(10500 * time.Millisecond)
 		test(t, r, w)
@@ -97,6 +103,7 @@ func woken(ctx context.Context, w *changes.Watcher, limit time.Duration) time.Du
 	for time.Since(began) < limit && w.Glance(ctx, before.Change).Unchanged(before) {
 		continue
 	}
+
 	return min(time.Since(began), limit)
 }
 
@@ -108,6 +115,7 @@ func TestWatcher_CountsAChangeAndThenRests(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			watch(t, func(t *testing.T, r *replica, w *changes.Watcher) {
 				r.with(change)
+
 				for i, want := range []time.Duration{1500 * time.Millisecond, time.Hour} {
 					if got := woken(t.Context(), w, time.Hour); got != want {
 						t.Fatalf("news %d came after %s, want %s", i+1, got, want)
@@ -121,6 +129,7 @@ func TestWatcher_CountsAChangeAndThenRests(t *testing.T) {
 func TestWatcher_AFailedReadingIsNewsAtOnce(t *testing.T) {
 	watch(t, func(t *testing.T, r *replica, w *changes.Watcher) {
 		r.with(func(r *replica) { r.broken = true })
+
 		if got := woken(t.Context(), w, time.Minute); got != 1500*time.Millisecond {
 			t.Errorf("news came after %s, want 1.5s", got)
 		}
@@ -131,9 +140,11 @@ func TestWatcher_KeepsItsSessionAfterAnErrorOfTheServer(t *testing.T) {
 	watch(t, func(t *testing.T, r *replica, w *changes.Watcher) {
 		r.with(func(r *replica) { r.refuses = true })
 		time.Sleep(time.Minute)
+
 		if got := woken(t.Context(), w, time.Minute); got != 0 {
 			t.Errorf("the group rests for %s without a reading", got)
 		}
+
 		r.with(func(r *replica) {
 			if r.logins != 1 {
 				t.Errorf("%d logins, want 1", r.logins)
@@ -148,9 +159,11 @@ func TestWatcher_AServerThatHangsIsNewsAndIsSpared(t *testing.T) {
 			r.hangs = true
 			r.readings = 0
 		})
+
 		if got, want := woken(t.Context(), w, time.Minute), ag.GlanceStale-500*time.Millisecond; got != want {
 			t.Errorf("news came after %s, want %s", got, want)
 		}
+
 		time.Sleep(90 * time.Second)
 		r.with(func(r *replica) {
 			r.hangs = false
@@ -158,10 +171,13 @@ func TestWatcher_AServerThatHangsIsNewsAndIsSpared(t *testing.T) {
 				t.Errorf("%d readings in 90 s, want 2", r.readings)
 			}
 		})
+
 		if got := woken(t.Context(), w, time.Minute); got != 0 {
 			t.Errorf("a stale reading let the group rest for %s", got)
 		}
+
 		time.Sleep(time.Minute)
+
 		if got := woken(t.Context(), w, time.Minute); got != time.Minute {
 			t.Errorf("news came after %s from a server that has recovered", got)
 		}
@@ -171,6 +187,7 @@ func TestWatcher_AServerThatHangsIsNewsAndIsSpared(t *testing.T) {
 func TestWatcher_AServerThatStopsIsNews(t *testing.T) {
 	watch(t, func(t *testing.T, _ *replica, w *changes.Watcher) {
 		w.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
+
 		if got := woken(t.Context(), w, time.Minute); got != 1500*time.Millisecond {
 			t.Errorf("news came after %s, want 1.5s", got)
 		}
@@ -179,12 +196,14 @@ func TestWatcher_AServerThatStopsIsNews(t *testing.T) {
 
 func TestWatcher_CountsNothingWithoutAGroupOrWithSlowTiming(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(*local.Server){
 		"standalone": func(s *local.Server) { s.Config.Group = "" },
 		"slow":       func(s *local.Server) { s.Config.Timing.Renew.Duration = 3 * time.Second },
 	} {
 		server, _ := instancetest.NewServer(t, t.TempDir())
 		change(server)
+
 		w := changes.New(server, nil)
 		if w.Now().Change != 0 || w.Glance(t.Context(), 1).Change != 0 {
 			t.Errorf("%s: the number is %d, want 0", name, w.Now().Change)

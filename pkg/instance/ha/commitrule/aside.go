@@ -78,19 +78,23 @@ func newAsides() *asides {
 func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	replica := t.Replica
 	r, ok := a.by[replica]
 	if ok && r.answer.State == ag.TaskRefused {
 		delete(a.by, replica) // a new request may get another answer
 		return r.answer
 	}
+
 	if !ok || now >= r.until || (t.Leaves && !r.leaves) {
 		r = asideRequest{leaves: t.Leaves, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica}}
 		a.asked.Signal()
 	}
+
 	r.until = now + AsideFor
 	r.away = false
 	a.by[replica] = r
+
 	return r.answer
 }
 
@@ -99,18 +103,23 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for name, r := range a.by {
 		if now >= r.until {
 			delete(a.by, name)
 			continue
 		}
+
 		names = append(names, name)
 		if r.leaves {
 			leaving = append(leaving, name)
 		}
+
 		waiting = waiting || r.answer.State == ag.TaskRunning
 	}
+
 	slices.Sort(names)
+
 	return names, leaving, waiting
 }
 
@@ -118,6 +127,7 @@ func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool
 func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, name := range names {
 		if r, ok := a.by[name]; ok && r.answer.State == ag.TaskRunning {
 			r.answer = answer
@@ -132,6 +142,7 @@ func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 func (a *asides) returned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for name, r := range a.by {
 		switch since := now - (r.until - AsideFor); {
 		case !slices.ContainsFunc(synchronized, func(s string) bool { return strings.EqualFold(s, name) }):
@@ -148,6 +159,7 @@ func (a *asides) returned(synchronized []string, now time.Duration) {
 func (a *asides) left(configured []ag.ConfiguredReplica) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for name, r := range a.by {
 		synchronous := slices.ContainsFunc(configured, func(c ag.ConfiguredReplica) bool {
 			return c.Mode == ag.ModeSynchronous && strings.EqualFold(c.Server, name)
@@ -162,6 +174,7 @@ func (a *asides) left(configured []ag.ConfiguredReplica) {
 func (a *asides) back(names []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, name := range names {
 		delete(a.by, name)
 	}
@@ -184,6 +197,7 @@ func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	case record.Operation != nil:
 		return task.Refused("a switchover or failover is in progress")
 	}
+
 	return keeper.asides.ask(t, keeper.Clock.Now().Mono)
 }
 
@@ -202,8 +216,10 @@ func (keeper *Keeper) expectsRelief(seen lease.RuleSeen) bool {
 	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.any() {
 		return false
 	}
+
 	return slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool {
 		is := func(server string) bool { return strings.EqualFold(server, r.Name) }
+
 		return r.Mode == ag.ModeSynchronous && !slices.ContainsFunc(seen.Disconnected, is) &&
 			slices.ContainsFunc(seen.Configured, func(c ag.ConfiguredReplica) bool {
 				return is(c.Server) && c.Mode == ag.ModeAsynchronous
@@ -229,14 +245,17 @@ func (keeper *Keeper) BeginAside(ctx context.Context) {
 	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
 	}
+
 	if keeper.Omit.Has("step-aside") {
 		keeper.aside.Store(asideOver)
 		return
 	}
+
 	go func() {
 		defer keeper.aside.Store(asideOver)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), AsidePatience)
 		defer cancel()
+
 		if err := keeper.stepAside(ctx); err != nil {
 			keeper.Log.Warn(
 				"This secondary stops while the primary still waits for it: commits may be blocked for some seconds",
@@ -249,17 +268,21 @@ func (keeper *Keeper) BeginAside(ctx context.Context) {
 func (keeper *Keeper) stepAside(ctx context.Context) error {
 	s := keeper.NewSession()
 	defer s.Close()
+
 	reading, err := s.Read(ctx)
 	if err == nil {
 		err = s.ReadDatabases(ctx, &reading)
 	}
+
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
+
 	primary := keeper.Peer(reading.Primary)
 	if reading.Role != ag.RoleSecondary || len(reading.Following) == 0 || primary.Name == "" {
 		return nil
 	}
+
 	t := ag.Task{
 		ID:    "step-aside/" + keeper.Run.Nonce,
 		Kind:  ag.TaskStepAside,
@@ -277,6 +300,7 @@ func (keeper *Keeper) stepAside(ctx context.Context) error {
 		case a.State != ag.TaskRunning:
 			return errors.New(a.Error.Message)
 		}
+
 		if !local.Sleep(ctx, AsideEvery) {
 			return fmt.Errorf("%s still waits for this replica: %w", primary.Name, ctx.Err())
 		}
@@ -296,15 +320,18 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 	if err != nil {
 		return err
 	}
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
+
 	for _, name := range databases {
 		if err := c.Exec(ctx, tsql.SuspendDatabase(name)); err != nil {
 			return fmt.Errorf("suspend the secondary database %s: %w", name, err)
 		}
 	}
+
 	return nil
 }
 
@@ -313,6 +340,7 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
+
 	for keeper.Pause(ctx, keeper.Timing().Renew) {
 		v := keeper.View.Snapshot()
 		inRole := v.LocalKnown && (v.Local.Role == ag.RoleSecondary || v.Local.Role == ag.RolePrimary)
@@ -325,8 +353,10 @@ func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 			s.Close()
 			continue
 		}
+
 		err := keeper.resumeOwn(ctx, s)
 		keeper.LogOnce("databases suspended for a stop", err)
+
 		if err != nil {
 			s.Close()
 		}
@@ -340,42 +370,53 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	if err != nil {
 		return err
 	}
+
 	record, _ := state.Decode(l, keeper.Config.UID)
 	if !record.Exists || slices.Contains(record.Stale, keeper.Identity.Pod) || record.Notes.Names(keeper.Identity.Pod) {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, keeper.patience())
 	defer cancel()
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
+
 	results, err := c.Query(ctx, tsql.OwnCopies(keeper.Config.Group))
 	if err != nil {
 		return err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) == 0 {
 		return nil // the server has no databases of the group yet
 	}
+
 	var errs []error
 	over := keeper.Objects.Get().Suspended
 	for _, row := range results[0].All() {
 		name := row.Text("database_name")
+
 		i := slices.Index(over, name)
 		if i < 0 {
 			continue
 		}
+
 		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
 		if !row.Bool("is_suspended") && (sync == ag.SyncSynchronizing || sync == ag.SyncSynchronized) {
 			continue // the database has resumed
 		}
+
 		over = slices.Delete(slices.Clone(over), i, i+1)
+
 		if row.Bool("is_suspended") {
 			if err := c.Exec(ctx, tsql.ResumeDatabase(name)); err != nil {
 				errs = append(errs, fmt.Errorf("resume the secondary database %s: %w", name, err))
 			}
 		}
 	}
+
 	if len(over) > 0 {
 		errs = append(errs, keeper.Objects.Update(func(o *volume.Objects) {
 			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool {
@@ -384,6 +425,7 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 		}))
 		keeper.Log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
 	}
+
 	return errors.Join(errs...)
 }
 

@@ -32,18 +32,23 @@ func (keeper *Keeper) wakeIdle(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
+
 	c, err := keeper.DialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
 	}
+
 	defer func() { _ = c.Close() }()
+
 	var errs []error
 	for _, name := range databases {
 		if err := c.Exec(ctx, tsql.Checkpoint(name)); err != nil {
 			errs = append(errs, fmt.Errorf("send CHECKPOINT to %s: %w", name, err))
 		}
 	}
+
 	return errors.Join(errs...)
 }

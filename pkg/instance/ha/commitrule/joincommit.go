@@ -25,6 +25,7 @@ func (a *joiningCount) enter() {
 func (a *joiningCount) any() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	return a.n > 0
 }
 
@@ -32,6 +33,7 @@ func (a *joiningCount) any() bool {
 func (a *joiningCount) leave(over func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.n--; a.n == 0 {
 		over()
 	}
@@ -49,9 +51,11 @@ func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err 
 			others = append(others, r.Name)
 		}
 	}
+
 	if !keeper.HasLease() || keeper.Config.Commit.Required || len(others) == 0 {
 		return func() {}, nil
 	}
+
 	keeper.joining.enter()
 	leave := func() { keeper.joining.leave(func() { keeper.asides.back(others) }) }
 	ask := func() (running bool, err error) {
@@ -67,27 +71,33 @@ func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err 
 			case ag.TaskDone, ag.TaskFailed:
 			}
 		}
+
 		return running, nil
 	}
 	waiting, cancel := context.WithTimeout(ctx, keeper.patience())
 	defer cancel()
+
 	for {
 		running, err := ask()
 		if err != nil {
 			leave()
 			return func() {}, err
 		}
+
 		if !running {
 			break
 		}
+
 		if !local.Sleep(waiting, AsideEvery) {
 			leave()
+
 			return func() {}, &ag.Error{
 				Kind:    ag.ErrUnreachable,
 				Message: "commits do not go on without the secondaries yet",
 			}
 		}
 	}
+
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
 		for local.Sleep(ctx, aloneAgain) {
@@ -95,5 +105,6 @@ func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err 
 			keeper.LogOnce("commits beside a database that joins", err)
 		}
 	}()
+
 	return func() { stop(); leave() }, nil
 }

@@ -22,10 +22,12 @@ func (keeper *Keeper) Reconnect(ctx context.Context, t ag.ReconnectTask) error {
 	if !keeper.HasLease() || keeper.SteppingAside() {
 		return errors.New("the server is stopping, or its group has no Lease")
 	}
+
 	keeper.reconnecting.Store(true)
 	defer keeper.reconnecting.Store(false)
 	aside, cancel := context.WithTimeout(ctx, keeper.patience())
 	defer cancel()
+
 	if err := keeper.stepAside(aside); err != nil {
 		return fmt.Errorf("cannot step aside: %w", err)
 	}
@@ -34,15 +36,19 @@ func (keeper *Keeper) Reconnect(ctx context.Context, t ag.ReconnectTask) error {
 	defer cancel()
 	s := keeper.NewSession()
 	defer s.Close()
+
 	c, err := s.Open(ctx)
 	if err == nil {
 		err = mssql.ExecGuarded(ctx, c, tsql.ReconnectEndpoint(keeper.Config.Group, t.Endpoint, t.Certificate))
 	}
+
 	if err != nil {
 		return fmt.Errorf("restart endpoint %s: %w", t.Endpoint, err)
 	}
+
 	if !keeper.SteppingAside() {
 		keeper.LogOnce("databases suspended for a stop", keeper.resumeOwn(ctx, s))
 	}
+
 	return nil
 }

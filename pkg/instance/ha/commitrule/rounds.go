@@ -45,6 +45,7 @@ func (keeper *Keeper) KeepRounds(ctx context.Context) {
 	k := &ruleLoop{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
 	defer k.s.Close()
 	defer k.databases.Close()
+
 	for k.wait(ctx) {
 		if !keeper.mayKeep() {
 			k.state = lease.Keeper{}
@@ -53,10 +54,13 @@ func (keeper *Keeper) KeepRounds(ctx context.Context) {
 			k.databases.Rest()
 			keeper.asides.forget()
 			keeper.View.Update(func(v *local.View) { v.CommitPending = false })
+
 			continue
 		}
+
 		err := k.tick(ctx)
 		keeper.LogOnce("commit rule", err)
+
 		if err != nil {
 			k.s.Close()
 		}
@@ -67,6 +71,7 @@ func (keeper *Keeper) KeepRounds(ctx context.Context) {
 func (k *ruleLoop) wait(ctx context.Context) bool {
 	t := time.NewTimer(k.pause())
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return true
@@ -82,21 +87,25 @@ func (k *ruleLoop) wait(ctx context.Context) bool {
 func (k *ruleLoop) pause() time.Duration {
 	v := k.keeper.View.Snapshot()
 	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
+
 	_, _, waiting := k.keeper.asides.names(k.keeper.Clock.Now().Mono)
 	midway := v.Local.Slow > 0 && k.keeper.mayKeep() && (k.databases.Busy() || k.altering != nil)
 	if k.keeper.authority.Promoting() || waiting || midway || (fresh && k.keeper.mayKeep()) {
 		return briskKeeping
 	}
+
 	// only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
 	if k.state.Met {
 		return k.keeper.Until(k.keeper.Timing().Renew)
 	}
+
 	return k.keeper.Timing().Renew
 }
 
 // mayKeep reports whether this run holds the Lease and its server is PRIMARY or being promoted.
 func (keeper *Keeper) mayKeep() bool {
 	v := keeper.View.Snapshot()
+
 	return v.Serving() &&
 		keeper.authority.Holds() &&
 		((v.LocalKnown && v.Local.Role == ag.RolePrimary) || keeper.authority.Promoting())
@@ -112,24 +121,31 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 			return err
 		}
 	}
+
 	local, err := k.s.Read(ctx)
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
+
 	if local.Role != ag.RolePrimary {
 		return nil
 	}
+
 	keeper.View.Saw(local)
+
 	if err := keeper.authority.JudgePending(ctx, k.s, local); err != nil {
 		return err
 	}
+
 	known, err := k.databases.Await(ctx, &local)
 	if err != nil {
 		return fmt.Errorf("read the databases of the group: %w", err)
 	}
+
 	if !known {
 		return nil // never decide on an older reading
 	}
+
 	keeper.countReturned(local.Synchronized)
 	keeper.asides.left(local.Configured)
 	// A secondary that this reading shows to be back counts in this round, which the request of the next
@@ -139,16 +155,20 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	aside = slices.DeleteFunc(aside, back)
 	leaving = slices.DeleteFunc(leaving, back)
 	keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, local.Idle))
+
 	if answered, err := k.answered(); !answered || err != nil {
 		return err
 	}
+
 	if k.refusals > 0 && keeper.Clock.Now().Mono < k.retryAt {
 		return nil
 	}
+
 	record, err := keeper.authority.Settled(ctx)
 	if record == nil || err != nil {
 		return err // during an operation, that operation sets the rule
 	}
+
 	v := keeper.View.Snapshot()
 	seen := lease.RuleSeen{
 		Record:        record.Rule,
@@ -170,6 +190,7 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 		RelaxAfter: keeper.Config.Commit.RelaxAfter.Duration,
 		Omit:       keeper.Omit,
 	}
+
 	var steps []lease.RuleStep
 	k.state, steps = k.state.Plan(want, seen, keeper.Clock.Now().Mono)
 	switch {
@@ -179,16 +200,20 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 		keeper.asides.tell(aside,
 			task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
 	}
+
 	for _, step := range steps {
 		if step.Kind == lease.StepAlter {
 			k.alter(ctx, step)
 			break
 		}
+
 		if err := keeper.authority.RecordRule(ctx, *record, step.Rule); err != nil {
 			return fmt.Errorf("%s: %w", step.Kind, err)
 		}
+
 		keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
 	}
+
 	return nil
 }
 
@@ -199,16 +224,19 @@ func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	go func() {
 		s := k.keeper.NewSession()
 		defer s.Close()
+
 		c, err := s.Open(ctx)
 		if err == nil {
 			guard := tsql.Guard{Group: k.keeper.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
 			err = mssql.ExecGuarded(ctx, c, tsql.SetCommitRule(guard, step.K))
 		}
+
 		if err == nil {
 			k.keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
 		} else {
 			err = fmt.Errorf("%s: %w", step.Kind, err)
 		}
+
 		answer <- err
 	}()
 }
@@ -219,6 +247,7 @@ func (k *ruleLoop) answered() (bool, error) {
 	if k.altering == nil {
 		return true, nil
 	}
+
 	select {
 	case err := <-k.altering:
 		k.altering = nil
@@ -226,8 +255,10 @@ func (k *ruleLoop) answered() (bool, error) {
 			k.refusals = 0
 			return false, nil
 		}
+
 		k.retryAt = k.keeper.Clock.Now().Mono + min(k.keeper.Timing().Renew<<min(k.refusals, 5), longestRetry)
 		k.refusals++
+
 		return false, err
 	default:
 		return false, nil

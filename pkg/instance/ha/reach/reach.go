@@ -33,6 +33,7 @@ func ConnectTCP(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
+
 	return c.Close()
 }
 
@@ -54,21 +55,28 @@ func (p *Prober) Rounds(ctx context.Context) {
 	for idle := true; p.await(ctx, idle); {
 		primary, afterFailover := p.toFollow()
 		idle = primary == ""
+
 		err := p.tryEndpoint(ctx, primary)
 		if ctx.Err() != nil {
 			return
 		}
+
 		p.LogOnce("endpoint of the primary", err)
+
 		cutOffFrom := ""
 		if err != nil {
 			cutOffFrom = primary
 		}
+
 		p.View.Update(func(v *local.View) { v.CutOffFrom = cutOffFrom })
+
 		var reaches []string
 		if primary != "" && !p.Omit.Has("reaches") {
 			reaches = p.reachOthers(ctx, primary)
 		}
+
 		p.View.Update(func(v *local.View) { v.Reaches = reaches })
+
 		if primary != "" && !afterFailover {
 			local.Sleep(ctx, reachRest)
 		}
@@ -82,6 +90,7 @@ func (p *Prober) await(ctx context.Context, idle bool) bool {
 		if resolving, disconnected := astray(p.View.Snapshot()); !idle || resolving || disconnected {
 			return waited || p.Pause(ctx, reachEvery)
 		}
+
 		select {
 		case <-p.View.Read:
 		case <-ctx.Done():
@@ -103,30 +112,36 @@ func (p *Prober) toFollow() (primary string, afterFailover bool) {
 	if r == nil || r.Holder.Replica == p.Identity.Pod || !v.Serving() {
 		return "", false
 	}
+
 	resolving, disconnected := astray(v)
 	afterFailover = resolving && len(r.Stale) > 0
 	if afterFailover || ((resolving || disconnected) && !p.Omit.Has("reaches")) {
 		return r.Holder.Replica, afterFailover
 	}
+
 	return "", false
 }
 
 // reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
 func (p *Prober) reachOthers(ctx context.Context, primary string) []string {
 	replicas := p.Replicas()
+
 	names := make([]string, len(replicas))
 	var wg sync.WaitGroup
 	for i, r := range replicas {
 		if r.Name == p.Identity.Pod || r.Name == primary {
 			continue
 		}
+
 		wg.Go(func() {
 			if p.tryEndpoint(ctx, r.Name) == nil {
 				names[i] = r.Name
 			}
 		})
 	}
+
 	wg.Wait()
+
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
@@ -134,10 +149,13 @@ func (p *Prober) tryEndpoint(ctx context.Context, replica string) error {
 	if replica == "" {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
+
 	if err := p.connect(ctx, p.Config.Address(replica, p.Config.EndpointPort)); err != nil {
 		return fmt.Errorf("connect to the mirroring endpoint of %s: %w", replica, err)
 	}
+
 	return nil
 }

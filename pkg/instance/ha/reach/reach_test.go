@@ -21,6 +21,7 @@ func TestProber_IsIdleUntilAReadingShowsNoPrimary(t *testing.T) {
 		time.AfterFunc(time.Minute, func() { p.View.Saw(local.State{Role: ag.RoleResolving}) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
+
 		for _, want := range []time.Duration{time.Minute, reachEvery} {
 			if began := time.Now(); !p.await(ctx, true) || time.Since(began) != want {
 				t.Errorf("a round began after %s, want %s", time.Since(began), want)

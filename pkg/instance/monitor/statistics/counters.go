@@ -46,6 +46,7 @@ func countersOf(result mssql.Result) counters {
 			instance: row.Text("instance_name"),
 		}] = float64(row.Int("cntr_value"))
 	}
+
 	return c
 }
 
@@ -64,10 +65,12 @@ func (c counters) ofServer() []sample {
 			out = append(out, m.of(value))
 		}
 	}
+
 	hits, ok := c[counterKey{object: bufferManager, name: hitCounter, instance: ""}]
 	if base := c[counterKey{object: bufferManager, name: hitBaseCounter, instance: ""}]; ok && base > 0 {
 		out = append(out, cacheHits.of(100*min(hits/base, 1))) // the server does not read the two at the same moment
 	}
+
 	return out
 }
 
@@ -76,5 +79,6 @@ func (c counters) ofServer() []sample {
 func (c counters) ofDatabase(counter, database string) (float64, bool) {
 	instance := strings.TrimRight(database, " ")
 	value, ok := c[counterKey{object: databasesObject, name: counter, instance: instance}]
+
 	return value, ok && instance != allInstances
 }

@@ -26,9 +26,11 @@ func scrape(t testing.TB, r *Reader) scraped {
 	w := httptest.NewRecorder()
 	promhttp.HandlerFor(registry,
 		promhttp.HandlerOpts{}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+
 	if w.Code != http.StatusOK {
 		t.Fatalf("the scrape failed: %s", w.Body)
 	}
+
 	out := scraped{}
 	for line := range strings.Lines(w.Body.String()) {
 		if i := strings.LastIndexByte(line, ' '); line[0] != '#' {
@@ -36,14 +38,17 @@ func scrape(t testing.TB, r *Reader) scraped {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			out[line[:i]] = value
 		}
 	}
+
 	return out
 }
 
 func (s scraped) has(t *testing.T, want scraped) {
 	t.Helper()
+
 	for series, value := range want {
 		if got, ok := s[series]; !ok || got != value {
 			t.Errorf("%s is %v (present: %t), want %v", series, got, ok, value)
@@ -59,6 +64,7 @@ func (s scraped) count(part string) int {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -73,6 +79,7 @@ func newAnswer() answer {
 	a[tsql.StatisticsFiles].Columns = []string{
 		"database_id", "num_of_reads", "io_stall_read_ms", "num_of_writes", "io_stall_write_ms",
 	}
+
 	return a
 }
 
@@ -83,6 +90,7 @@ func (a answer) database(id int, name, state string, usedKB int) {
 	a.add(tsql.StatisticsDatabases, id, name, state, "LOG_BACKUP")
 	a.add(tsql.StatisticsSessions, id, 1)
 	a.add(tsql.StatisticsFiles, id, 4, 500, 8, 1500)
+
 	for counter, value := range map[string]int{logSizeCounter: 1000, logUsedCounter: usedKB, growthCounter: 2} {
 		a.add(tsql.StatisticsCounters, "SQLServer:Databases", counter, strings.TrimRight(name, " "), value)
 	}

@@ -89,10 +89,13 @@ func (r *Reader) Collect(ch chan<- prometheus.Metric) {
 	if last == nil {
 		return
 	}
+
 	ch <- prometheus.MustNewConstMetric(readAt.desc, readAt.kind, float64(last.at.Wall.UnixMilli())/1000)
+
 	if r.srv.Clock.Now().Mono-last.at.Mono > maxAge || !r.srv.View.Snapshot().Alive {
 		return
 	}
+
 	for _, s := range last.samples {
 		ch <- prometheus.MustNewConstMetric(s.desc, s.kind, s.value, s.labels...)
 	}

@@ -42,22 +42,27 @@ func New(srv *local.Server) *Reader { return &Reader{srv: srv} }
 func (r *Reader) Rounds(ctx context.Context) {
 	s := r.srv.NewSession()
 	defer s.Close()
+
 	question := tsql.Statistics(counterNames())
 	for {
 		wait := startCheck
 		if v := r.srv.View.Snapshot(); v.Accepted && v.Serving() {
 			wait = readEvery
+
 			err := r.read(ctx, s, question)
 			if ctx.Err() != nil {
 				return
 			}
+
 			r.srv.LogOnce("statistics for the metrics", err)
+
 			if err != nil && !refused(err) {
 				s.Close()
 			}
 		} else {
 			s.Close()
 		}
+
 		if !r.srv.Pause(ctx, wait) {
 			return
 		}
@@ -76,16 +81,21 @@ func (r *Reader) read(ctx context.Context, s *local.Session, question string) er
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	results, err := c.Query(ctx, question)
 	if err != nil {
 		return err
 	}
+
 	samples, err := samplesOf(results)
 	if err != nil {
 		return err
 	}
+
 	r.last.Store(&reading{at: r.srv.Clock.Now(), samples: samples})
+
 	return nil
 }

@@ -37,15 +37,19 @@ func (s *scripted) locked(f func()) {
 func (s *scripted) Query(ctx context.Context, _ string) ([]mssql.Result, error) {
 	var hangs, refuses bool
 	s.locked(func() { s.batches, hangs, refuses = s.batches+1, s.hangs, s.refuses })
+
 	if hangs {
 		<-ctx.Done()
 		return nil, &ag.Error{Kind: ag.ErrTimeout}
 	}
+
 	if refuses {
 		return nil, &ag.Error{Kind: ag.ErrMsg, Number: 1222}
 	}
+
 	a := newAnswer()
 	a.database(5, "shop", "ONLINE", 1)
+
 	return a, nil
 }
 
@@ -71,10 +75,12 @@ func inVirtualTime(t *testing.T, test func(*testing.T, *Reader, *scripted)) {
 			s.locked(func() { s.logins++ })
 			return s, nil
 		}
+
 		r := New(srv)
 		if got := scrape(t, r); len(got) > 0 {
 			t.Errorf("before a reading: %v", got)
 		}
+
 		go r.Rounds(t.Context())
 		time.Sleep(time.Second)
 		test(t, r, s)
@@ -87,6 +93,7 @@ func TestReader_SendsTwoBatchesAMinuteOnOneSession(t *testing.T) {
 			scrape(t, r).has(t, scraped{shopSeries: 1})
 			time.Sleep(5 * time.Second)
 		}
+
 		s.want(t, 1, 20)
 	})
 }
@@ -99,15 +106,20 @@ func TestReader_AHungServerDelaysNoScrapeAndItsValuesExpire(t *testing.T) {
 		s.want(t, 1, 2)
 		began := time.Now()
 		scrape(t, r).has(t, scraped{shopSeries: 1, readAtSeries: read})
+
 		if d := time.Since(began); d > 0 {
 			t.Errorf("the scrape waited %s", d)
 		}
+
 		time.Sleep(maxAge - readEvery)
+
 		if got := scrape(t, r); len(got) != 1 || got[readAtSeries] != read {
 			t.Errorf("of an old reading only its time may be left: %v", got)
 		}
+
 		s.locked(func() { s.hangs = false })
 		time.Sleep(readEvery + readTimeout)
+
 		if got := scrape(t, r); got[shopSeries] != 1 || got[readAtSeries] <= read {
 			t.Errorf("after the server has answered again: %v", got)
 		}
@@ -118,6 +130,7 @@ func TestReader_ARefusedBatchCostsNoLogin(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, r *Reader, s *scripted) {
 		s.locked(func() { s.refuses = true })
 		time.Sleep(4 * readEvery)
+
 		if s.want(t, 1, 5); len(scrape(t, r)) != 1 {
 			t.Error("old values are served")
 		}
@@ -130,9 +143,11 @@ func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T
 			v.Phase = local.PhaseFenced
 			v.Alive = false
 		})
+
 		if got := scrape(t, r); len(got) != 1 {
 			t.Errorf("a fenced server has %v", got)
 		}
+
 		time.Sleep(10 * readEvery)
 		s.want(t, 1, 1)
 		r.srv.View.Update(func(v *local.View) {
@@ -146,17 +161,21 @@ func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T
 
 func dial(t *testing.T, n *simserver.Node, user, password string) mssql.Conn {
 	t.Helper()
+
 	c, err := (&mssql.Dialer{}).Dial(t.Context(), "127.0.0.1:"+strconv.Itoa(n.Port),
 		mssql.Login{User: user, Password: func(context.Context) (string, error) { return password, nil }})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = c.Close() })
+
 	return c
 }
 
 func run(t *testing.T, c mssql.Conn, batches ...string) {
 	t.Helper()
+
 	for _, b := range batches {
 		if err := c.Exec(t.Context(), b); err != nil {
 			t.Fatal(err)
@@ -178,11 +197,14 @@ func onSimulator(t *testing.T, n *simserver.Node) func() scraped {
 	}
 	r := New(srv)
 	s := srv.NewSession()
+
 	return func() scraped {
 		t.Helper()
+
 		if err := r.read(t.Context(), s, tsql.Statistics(counterNames())); err != nil {
 			t.Fatal(err)
 		}
+
 		return scrape(t, r)
 	}
 }
@@ -191,6 +213,7 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	t.Parallel()
 	n := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	read := onSimulator(t, n)
@@ -198,12 +221,15 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 	run(t, app, "CREATE DATABASE shop", "CREATE DATABASE [it's \"odd\"]", "ALTER DATABASE [it's \"odd\"] SET OFFLINE",
 		tsql.BackupToNull("shop"), "USE shop", "CREATE TABLE t (v nvarchar(2000))")
 	before := read()
+
 	for range 10 {
 		run(t, app, "INSERT t VALUES (N'"+strings.Repeat("x", 2000)+"')")
 	}
+
 	if app.Exec(t.Context(), "SELECT 1 / 0") == nil {
 		t.Fatal("no error")
 	}
+
 	after := read()
 	for series, rise := range (scraped{
 		"mssql_batch_requests": 12,
@@ -214,19 +240,23 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 			t.Errorf("%s rose by %v, want %v", series, got, rise)
 		}
 	}
+
 	after.has(t, scraped{
 		shopSeries: 1,
 		`mssql_log_reuse_wait{database="shop",reason="LOG_BACKUP"}`:              1,
 		`mssql_database_state{database="it's \"odd\"",state="OFFLINE"}`:          1,
 		`mssql_info{edition="Developer Edition (64-bit)",version="16.0.4165.4"}`: 1,
 	})
+
 	for _, m := range metrics {
 		if after.count(m.name()) == 0 {
 			t.Errorf("%s is absent", m.name())
 		}
 	}
+
 	const used = `mssql_log_used_bytes{database="shop"}`
 	run(t, app, "BACKUP LOG shop TO DISK = N'NUL'")
+
 	if freed := read()[used]; after[used] < before[used]+20000 || freed >= after[used] {
 		t.Errorf("log in use: %v, after writes %v, after a log backup %v", before[used], after[used], freed)
 	}
@@ -236,18 +266,21 @@ func TestReader_ASecondaryThatCannotBeReadHasItsFigures(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
+
 	t.Parallel()
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	c.MakeGroup(t, simserver.Group{Databases: []string{"shop"}})
 	run(t, dial(t, c.Nodes[0], "sa", simserver.SAPassword),
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'",
 		tsql.ModifyReplicaReadable("ag1", tsql.Replica{Server: c.Replicas(t)[1].Name}))
+
 	secondary := dial(t, c.Nodes[1], "sa", simserver.SAPassword)
 	for deadline := time.Now().Add(30 * time.Second); secondary.Exec(t.Context(), "USE shop; USE master") == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the secondary can be read")
 		}
 	}
+
 	got := onSimulator(t, c.Nodes[1])()
 	if got.has(t, scraped{
 		`mssql_database_state{database="shop",state="ONLINE"}`: 1,

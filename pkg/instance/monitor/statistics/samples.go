@@ -27,7 +27,9 @@ func samplesOf(results []mssql.Result) ([]sample, error) {
 	if len(results) != tsql.StatisticsSets {
 		return nil, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.StatisticsSets)
 	}
+
 	c := countersOf(results[tsql.StatisticsCounters])
+
 	return merged(slices.Concat(ofMemory(results), c.ofServer(), ofDatabases(results, c))), nil
 }
 
@@ -43,41 +45,49 @@ func ofMemory(results []mssql.Result) []sample {
 			memoryResident.of(number(row, "memory_utilization_percentage")),
 			pageFaults.of(number(row, "page_fault_count")))
 	}
+
 	for _, row := range results[tsql.StatisticsMemory].All() {
 		for m, column := range map[*metric]string{systemMemory: "physical_memory_kb", systemPageFile: "page_file_kb"} {
 			total, available := kilobyte*number(row, "total_"+column), kilobyte*number(row, "available_"+column)
 			out = append(out, m.of(max(total-available, 0), "used"), m.of(available, "available"))
 		}
 	}
+
 	return out
 }
 
 func ofDatabases(results []mssql.Result, c counters) []sample {
 	sessions := byDatabase(results[tsql.StatisticsSessions])
 	files := byDatabase(results[tsql.StatisticsFiles])
+
 	var out []sample
 	users := 0
 	for _, row := range results[tsql.StatisticsDatabases].All() {
 		id := row.Int("database_id")
 		name := row.Text("name")
 		label := strings.ToValidUTF8(name, "\uFFFD")
+
 		if id > lastSystemDatabase {
 			users++
 		}
+
 		if users > namedDatabases {
 			label = others
 		}
+
 		out = append(out, connections.of(number(sessions[id], "sessions"), label))
 		for m, column := range map[*metric]string{databaseState: "state_desc", logReuseWait: "log_reuse_wait_desc"} {
 			if word := row.Text(column); word != "" {
 				out = append(out, m.of(1, label, word))
 			}
 		}
+
 		out = append(out, ofLog(c, name, label)...)
 		if f, ok := files[id]; ok {
 			out = append(out, ofFiles(f, label)...)
 		}
 	}
+
 	// A sum of counters falls when one of its databases is dropped, and Prometheus would take that for a
 	// burst after a restart.
 	return slices.DeleteFunc(out, func(s sample) bool {
@@ -90,6 +100,7 @@ func byDatabase(result mssql.Result) map[int64]mssql.Row {
 	for _, row := range result.All() {
 		rows[row.Int("database_id")] = row
 	}
+
 	return rows
 }
 
@@ -98,6 +109,7 @@ func ofLog(c counters, name, label string) []sample {
 	if growths, ok := c.ofDatabase(growthCounter, name); ok {
 		out = append(out, logGrowths.of(growths, label))
 	}
+
 	size, _ := c.ofDatabase(logSizeCounter, name)
 	if used, ok := c.ofDatabase(logUsedCounter, name); ok && size > 0 {
 		out = append(
@@ -107,12 +119,14 @@ func ofLog(c counters, name, label string) []sample {
 			logUsedRatio.of(min(used/size, 1), label),
 		)
 	}
+
 	return out
 }
 
 func ofFiles(row mssql.Row, label string) []sample {
 	read := number(row, "io_stall_read_ms")
 	write := number(row, "io_stall_write_ms")
+
 	return []sample{
 		ioStall.of(read/1000, label, "read"),
 		ioStall.of(write/1000, label, "write"),
@@ -129,6 +143,7 @@ func merged(samples []sample) []sample {
 		*metric
 		labels string
 	}
+
 	var out []sample
 	place := map[series]int{}
 	for _, s := range samples {
@@ -142,5 +157,6 @@ func merged(samples []sample) []sample {
 			out[i].value += s.value
 		}
 	}
+
 	return out
 }

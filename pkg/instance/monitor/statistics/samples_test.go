@@ -15,18 +15,22 @@ import (
 
 func (a answer) scrape(t testing.TB) scraped {
 	t.Helper()
+
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	samples, err := samplesOf(a)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := New(srv)
 	r.last.Store(&reading{at: srv.Clock.Now(), samples: samples})
+
 	return scrape(t, r)
 }
 
 func TestSamples_CountersAreFoundByObjectAndInstance(t *testing.T) {
 	t.Parallel()
+
 	for _, prefix := range []string{"SQLServer:", "MSSQL$SALES:"} {
 		a := newAnswer()
 		for _, row := range [][]any{
@@ -44,6 +48,7 @@ func TestSamples_CountersAreFoundByObjectAndInstance(t *testing.T) {
 		} {
 			a.add(tsql.StatisticsCounters, row...)
 		}
+
 		want := scraped{
 			"mssql_page_life_expectancy_seconds": 300,
 			"mssql_buffer_cache_hit_ratio":       75,
@@ -71,6 +76,7 @@ func TestSamples_NoRatioWithoutABase(t *testing.T) {
 		`mssql_database_state{database="closed",state="OFFLINE"}`: 1,
 		`mssql_connections{db="closed"}`:                          0,
 	})
+
 	if len(got) != 3 {
 		t.Errorf("unknown values must be absent: %v", got)
 	}
@@ -78,10 +84,12 @@ func TestSamples_NoRatioWithoutABase(t *testing.T) {
 
 func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 	t.Parallel()
+
 	a := newAnswer()
 	for id := 1; id <= lastSystemDatabase+namedDatabases; id++ {
 		a.database(id, "db"+strconv.Itoa(id), "ONLINE", 250)
 	}
+
 	a.database(200, "late", "ONLINE", 100)
 	a.database(201, "later", "SUSPECT", 900)
 	a.database(202, "latest", "ONLINE", 200)
@@ -101,9 +109,11 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 		`mssql_log_used_ratio{database="(others)"}`:                     0.9,
 		`mssql_connections{db="(others)"}`:                              3,
 	})
+
 	if got.count(`mssql_log_growths{db="(others)"}`) > 0 {
 		t.Error("a counter is a sum that can fall")
 	}
+
 	if n := got.count("mssql_connections{"); n != lastSystemDatabase+namedDatabases+1 || got.count("late") > 0 {
 		t.Errorf("%d databases have series, and %d series are of the late ones", n, got.count("late"))
 	}
@@ -111,12 +121,14 @@ func TestSamples_DatabasesBeyondTheLimitShareAName(t *testing.T) {
 
 func TestSamples_OddNamesFailNoScrape(t *testing.T) {
 	t.Parallel()
+
 	a := newAnswer()
 	for i, name := range []string{
 		"a\"b\\c\nd", "Shop", "shop", "x:y ", "注文", "bad\xff", "bad\xfe", others, allInstances,
 	} {
 		a.database(5+i, name, "ONLINE", 100*(i+1))
 	}
+
 	got := a.scrape(t)
 	got.has(t, scraped{
 		`mssql_log_used_ratio{database="a\"b\\c\nd"}`: 0.1,
@@ -128,6 +140,7 @@ func TestSamples_OddNamesFailNoScrape(t *testing.T) {
 		`mssql_connections{db="(others)"}`:            1,
 		`mssql_connections{db="_Total"}`:              1,
 	})
+
 	if got.count(`mssql_log_size_bytes{database="_Total"}`) > 0 {
 		t.Error("the sum of all logs is taken for the log of a database")
 	}
@@ -139,10 +152,12 @@ func (m *metric) name() string { return metricName.FindString(m.desc.String()) }
 
 func TestMetrics_AreInTheReference(t *testing.T) {
 	t.Parallel()
+
 	page, err := os.ReadFile("../../../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, m := range metrics {
 		row := regexp.MustCompile("(?m)^\\| [^|]*`" + m.name() + "`[^|]*\\| " +
 			strings.ToLower(m.kind.ToDTO().String()) + " \\|")
@@ -158,6 +173,7 @@ func BenchmarkSamples(b *testing.B) {
 	for id := 1; id <= lastSystemDatabase+3; id++ {
 		a.database(id, "db"+strconv.Itoa(id), "ONLINE", 250)
 	}
+
 	for b.Loop() {
 		if _, err := samplesOf(a); err != nil {
 			b.Fatal(err)

@@ -38,20 +38,26 @@ func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 	if !v.Accepted || !v.Serving() || v.Local.Role != ag.RolePrimary || !slices.ContainsFunc(m.Volumes(), high) {
 		return 0, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, heldTimeout)
 	defer cancel()
+
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return 0, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	rows, err := mssql.Rows(c.Query(ctx, tsql.HeldLogs()))
 	if err != nil {
 		return 0, err
 	}
+
 	var held int64
 	for _, row := range rows {
 		held += max(row.Int(tsql.HeldColumn), 1) << 10
 	}
+
 	return held, nil
 }

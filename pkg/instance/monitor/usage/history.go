@@ -34,12 +34,14 @@ func (h *history) add(at time.Duration, used int64) {
 	for len(all) > 1 && at-all[1].at >= longestHistory {
 		all = all[1:]
 	}
+
 	kept := all[:1]
 	for i := 1; i < len(all); i++ {
 		if i == len(all)-1 || all[i+1].at-kept[len(kept)-1].at > (at-all[i+1].at)/resolution {
 			kept = append(kept, all[i])
 		}
 	}
+
 	*h = kept
 }
 
@@ -49,8 +51,10 @@ func (h history) usedAt(t time.Duration) float64 {
 	if i == 0 || i == len(h) {
 		return float64(h[min(i, len(h)-1)].used)
 	}
+
 	a := h[i-1]
 	b := h[i]
+
 	return float64(a.used) + float64(b.used-a.used)*float64(t-a.at)/float64(b.at-a.at)
 }
 
@@ -60,11 +64,14 @@ func (h history) rate(available int64) float64 {
 	if len(h) == 0 {
 		return 0
 	}
+
 	now := h[len(h)-1].at
+
 	known := min(now-h[0].at, longestHistory)
 	if known < shortestHistory {
 		return 0
 	}
+
 	for window := shortestHistory; ; window *= 2 {
 		window = min(window, known)
 		if rate := h.rateIn(now, window); rate > 0 && float64(available) <= rate*reach*window.Seconds() {
@@ -73,8 +80,10 @@ func (h history) rate(available int64) float64 {
 			if left < window && h.usedAt(now)-h.usedAt(now-left) < float64(available)/10 {
 				return 0
 			}
+
 			return rate
 		}
+
 		if window == known {
 			return 0
 		}
@@ -87,7 +96,9 @@ func (h history) rateIn(now, window time.Duration) float64 {
 	if len(h) < leastSamples || now-h[len(h)-leastSamples].at > window {
 		return 0
 	}
+
 	var sixths [6]float64
+
 	var thirds [3]float64
 	part := window / 6
 	for i := range sixths {
@@ -95,9 +106,11 @@ func (h history) rateIn(now, window time.Duration) float64 {
 		sixths[i] = h.usedAt(end) - h.usedAt(end-part)
 		thirds[i/2] += sixths[i]
 	}
+
 	if slices.Min(thirds[:]) <= slices.Max(thirds[:])/3 {
 		return max(slices.Min(sixths[:]), 0) / part.Seconds()
 	}
+
 	return h.slope(now, window)
 }
 
@@ -110,5 +123,6 @@ func (h history) slope(now, window time.Duration) float64 {
 		sum += offset.Seconds() * (h.usedAt(now-window/2+offset) - h.usedAt(now))
 		squares += offset.Seconds() * offset.Seconds()
 	}
+
 	return sum / squares
 }

@@ -41,16 +41,19 @@ func play(
 	var h history
 	for at := time.Duration(0); at <= end; at += every {
 		h.add(at, 5*gib+s(at))
+
 		if at >= begin {
 			check(at, h.rate(available))
 		}
 	}
+
 	return h
 }
 
 func TestRate(t *testing.T) {
 	t.Parallel()
 	const s, m, h = time.Second, time.Minute, time.Hour
+
 	errorLog := steady(mib)
 	officeHours := shape(func(t time.Duration) int64 {
 		return steady(3 * gib)(t.Truncate(24*h)/3 + min(t%(24*h), 8*h))
@@ -172,6 +175,7 @@ func TestRate(t *testing.T) {
 
 func TestHistory_StaysSmall(t *testing.T) {
 	t.Parallel()
+
 	const end = 100 * time.Hour
 	h := play(steady(gib), 3*time.Minute, end+1, end, gib, nil)
 	if age := end - h[0].at; len(h) > 300 || age < longestHistory || age > longestHistory+3*time.Hour {

@@ -58,6 +58,7 @@ func (m *Meter) Rounds(ctx context.Context) {
 		for _, kind := range m.Options.Mounted() {
 			m.LogOnce("use of the "+string(kind)+" volume", m.measure(kind))
 		}
+
 		if !m.Pause(ctx, measureEvery) {
 			return
 		}
@@ -66,22 +67,27 @@ func (m *Meter) Rounds(ctx context.Context) {
 
 func (m *Meter) measure(kind v1alpha1.VolumeKind) error {
 	dir := m.Options.VolumeDir(kind)
+
 	spooled := allocated(string(spool.In(dir)))
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
 		return fmt.Errorf("measure the file system of %s: %w", dir, err)
 	}
+
 	use := useOf(kind, s)
 	if use.SizeBytes() <= 0 {
 		return fmt.Errorf("the file system of %s reports no size", dir)
 	}
+
 	m.record(use, spooled)
+
 	return nil
 }
 
 // useOf converts blocks to bytes. Blocks that are free but reserved for root are neither used nor available.
 func useOf(kind v1alpha1.VolumeKind, s unix.Statfs_t) ag.VolumeUse {
 	bytes := func(blocks uint64) int64 { return int64(blocks) * s.Frsize } //nolint:gosec // below 8 EiB
+
 	return ag.VolumeUse{
 		Kind:           string(kind),
 		TotalBytes:     bytes(s.Blocks),
@@ -96,6 +102,7 @@ func (m *Meter) record(use ag.VolumeUse, spooled int64) {
 	if m.histories[kind] == nil {
 		m.histories[kind] = &history{}
 	}
+
 	m.histories[kind].add(now, use.UsedBytes-spooled)
 	use.BytesPerSecond = m.histories[kind].rate(use.AvailableBytes)
 	m.mu.Lock()
@@ -110,13 +117,16 @@ func allocated(dir string) int64 {
 		if entry == nil {
 			return nil
 		}
+
 		if info, err := entry.Info(); err == nil {
 			if s, ok := info.Sys().(*syscall.Stat_t); ok {
 				sum += s.Blocks * 512
 			}
 		}
+
 		return nil
 	})
+
 	return sum
 }
 
@@ -124,6 +134,7 @@ func allocated(dir string) int64 {
 func (m *Meter) Volumes() []ag.VolumeUse {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	now := m.Clock.Now().Mono
 	var all []ag.VolumeUse
 	for _, kind := range m.Options.Mounted() {
@@ -132,11 +143,14 @@ func (m *Meter) Volumes() []ag.VolumeUse {
 		if !measured || last.Ago >= validFor {
 			continue
 		}
+
 		if kind == m.logVolume() {
 			last.HeldLogBytes = m.heldLog
 		}
+
 		all = append(all, last.VolumeUse)
 	}
+
 	return all
 }
 
@@ -145,5 +159,6 @@ func (m *Meter) logVolume() v1alpha1.VolumeKind {
 	if m.Options.Mounts(v1alpha1.VolumeLog) {
 		return v1alpha1.VolumeLog
 	}
+
 	return v1alpha1.VolumeData
 }

@@ -25,11 +25,13 @@ func (c *clock) Now() lease.Instant { return lease.Instant{Mono: c.now} }
 func newMeter(t *testing.T, more ...v1alpha1.VolumeKind) (*Meter, *clock) {
 	t.Helper()
 	c, o := &clock{}, config.Options{DataDir: t.TempDir(), VolumesDir: t.TempDir(), Volumes: more}
+
 	return New(&local.Server{Options: o, Clock: c}), c
 }
 
 func TestUse_IsFullWhenOnlyReservedBlocksAreLeft(t *testing.T) {
 	t.Parallel()
+
 	use := useOf(v1alpha1.VolumeData, unix.Statfs_t{Frsize: 4096, Blocks: 1000, Bfree: 50})
 	if use.Percent() != 100 || use.TotalBytes != 1000*4096 || use.SizeBytes() != 950*4096 {
 		t.Errorf("%+v", use)
@@ -38,15 +40,18 @@ func TestUse_IsFullWhenOnlyReservedBlocksAreLeft(t *testing.T) {
 
 func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 	t.Parallel()
+
 	m, c := newMeter(t, v1alpha1.VolumeLog, v1alpha1.VolumeBackup)
 	if err := os.Mkdir(m.Options.VolumeDir(v1alpha1.VolumeLog), 0o750); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, kind := range m.Options.Mounted() {
 		if err := m.measure(kind); (err != nil) != (kind == v1alpha1.VolumeBackup) {
 			t.Errorf("%s: %v", kind, err)
 		}
 	}
+
 	m.heldLog = gib
 	c.now += time.Second
 	if v := m.Volumes(); len(v) != 2 ||
@@ -56,12 +61,16 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 		v[1].HeldLogBytes != gib {
 		t.Errorf("%+v", v)
 	}
+
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(m.Collector())
+
 	if got, err := registry.Gather(); err != nil || len(got) != 2 || len(got[0].GetMetric()) != 2 {
 		t.Errorf("%v, %v", got, err)
 	}
+
 	c.now += validFor
+
 	if v := m.Volumes(); v != nil {
 		t.Errorf("old measurements are reported: %+v", v)
 	}
@@ -69,25 +78,31 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 
 func TestMeter_TheSpoolIsUsedSpaceButNoGrowth(t *testing.T) {
 	t.Parallel()
+
 	m, c := newMeter(t)
 	for ; c.now < 20*time.Minute; c.now += measureEvery {
 		spooled := steady(60 * gib)(c.now % (5 * time.Minute))
 		used := 50*gib + spooled
 		m.record(ag.VolumeUse{Kind: "data", UsedBytes: used, AvailableBytes: 60*gib - used}, spooled)
+
 		if v := m.Volumes()[0]; v.BytesPerSecond != 0 || v.UsedBytes != used {
 			t.Fatalf("after %s: %+v", c.now, v)
 		}
 	}
+
 	dir := filepath.Join(m.Options.DataDir, "spool")
 	if got := allocated(dir); got != 0 {
 		t.Errorf("a spool that does not exist takes %d bytes", got)
 	}
+
 	if err := os.MkdirAll(filepath.Join(dir, "out"), 0o750); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := os.WriteFile(filepath.Join(dir, "out", "full.bak"), make([]byte, mib), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := allocated(dir); got < mib || got > 2*mib {
 		t.Errorf("a file of 1 MiB takes %d bytes", got)
 	}

@@ -15,6 +15,7 @@ func (m *Meter) Collector() prometheus.Collector {
 	of := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"volume"}, nil)
 	}
+
 	return collector{
 		meter:     m,
 		size:      of("mssql_volume_size_bytes", "Size of the volume's file system, without reserved blocks."),

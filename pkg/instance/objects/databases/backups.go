@@ -25,6 +25,7 @@ const (
 func (m *Maintainer) BackupRounds(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()
+
 	var next time.Duration
 	for m.Pause(ctx, m.Timing().Renew) {
 		now := m.Clock.Now().Mono
@@ -42,16 +43,20 @@ func (m *Maintainer) BackupRounds(ctx context.Context) {
 func (m *Maintainer) ReadBackups(ctx context.Context, s *local.Session) {
 	ctx, cancel := context.WithTimeout(ctx, backupsTimeout)
 	defer cancel()
+
 	var history ag.BackupHistory
 	c, err := s.Open(ctx)
 	if err == nil {
 		history, err = backupHistory(ctx, c, m.Options.Ephemeral)
 	}
+
 	m.LogOnce("backup history", err)
+
 	if err != nil {
 		s.Close()
 		history = ag.BackupHistory{Problem: err.Error()}
 	}
+
 	m.View.Update(func(v *local.View) { v.Backups = &history })
 }
 
@@ -60,19 +65,24 @@ func backupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.Ba
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily)}
 	}
+
 	results, err := c.Query(ctx, tsql.UserDatabases())
 	if err != nil || len(results) == 0 {
 		return h, err
 	}
+
 	for _, row := range results[0].All() {
 		h.Databases = append(h.Databases, identity(row))
 	}
+
 	if results, err = c.Query(ctx, tsql.FullBackups(ephemeral...)); err != nil || len(results) == 0 {
 		return h, err
 	}
+
 	for _, row := range results[0].All() {
 		h.Full = append(h.Full, ag.FullBackup{DatabaseIdentity: identity(row), At: row.Time(tsql.BackupFinish)})
 	}
+
 	// Without an answer the databases count as unchecked, and their backups are still known.
 	checks, _ := mssql.Rows(c.Query(ctx, tsql.LastChecks()))
 	h.Checked = map[string]time.Time{}
@@ -81,5 +91,6 @@ func backupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.Ba
 			h.Checked[row.Text(tsql.DatabaseName)] = at
 		}
 	}
+
 	return h, nil
 }

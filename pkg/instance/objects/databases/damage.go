@@ -19,10 +19,12 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 	if s.m.Config.Group == "" {
 		return
 	}
+
 	rows, err := mssql.Rows(c.Query(ctx, tsql.DamagedPages()))
 	if s.m.LogOnce("damaged pages", err); err != nil {
 		return
 	}
+
 	var damaged []ag.DamagedDatabase
 	for _, row := range rows[:min(len(rows), mostDamaged)] {
 		damaged = append(damaged, ag.DamagedDatabase{
@@ -30,5 +32,6 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 			Pages: row.Int(tsql.DamagedPagesColumn),
 		})
 	}
+
 	s.m.View.Update(func(v *local.View) { v.Damaged = damaged })
 }

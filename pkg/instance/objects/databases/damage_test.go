@@ -15,9 +15,11 @@ import (
 
 func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	t.Parallel()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := NewMaintainer(server, Deps{})
@@ -31,6 +33,7 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	db := node.Open(t, nil)
 	survey := newSurvey(m)
 	defer survey.session.Close()
+
 	for _, step := range []struct {
 		batch string
 		want  []ag.DamagedDatabase
@@ -46,7 +49,9 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 		if _, err := db.ExecContext(t.Context(), step.batch); err != nil {
 			t.Fatalf("%s: %v", step.batch, err)
 		}
+
 		survey.read(t.Context(), false)
+
 		if diff := cmp.Diff(step.want, m.View.Snapshot().Damaged); diff != "" {
 			t.Errorf("after %s: %s", step.batch, diff)
 		}

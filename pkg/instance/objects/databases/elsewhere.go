@@ -28,6 +28,7 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 		if r.Name == m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		d, err := m.askPeer(ctx, r.Name, name)
 		x := objectsync.Elsewhere{Replica: r.Name, PeerDatabase: d}
 		switch {
@@ -44,14 +45,17 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 			m.Log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())
 			x.Silent = "does not respond"
 		}
+
 		out = append(out, x)
 	}
+
 	return out
 }
 
 func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
+
 	return m.Peers.Database(ctx, m.Peer(replica), managerapi.DatabaseRequest{Name: name})
 }
 
@@ -61,12 +65,15 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 	if err != nil {
 		return ag.PeerDatabase{}, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	var d ag.PeerDatabase
 	row, err := mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
 	if err != nil {
 		return d, err
 	}
+
 	if row != nil {
 		d.Name, d.Family = row.Text(tsql.DatabaseName), row.Text(tsql.DatabaseFamily)
 		if !row.Bool(tsql.DatabaseGrouped) &&
@@ -78,8 +85,10 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 			d.Empty = d.Opens && own != nil && own.Bool(tsql.EmptyColumn)
 		}
 	}
+
 	if row, err = mssql.FirstRow(c.Query(ctx, tsql.LastLogBackup(name))); err == nil && row != nil {
 		d.LogBackup = &ag.LogBackup{By: row.Text(tsql.BackupUser), At: row.Time(tsql.BackupFinish)}
 	}
+
 	return d, err
 }

@@ -18,9 +18,11 @@ import (
 // onExpress starts a standalone server of Express 2022, and runs batches on it.
 func onExpress(t *testing.T, batches ...string) (*Maintainer, *sql.DB) {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		c.Engine.Edition = "Express Edition (64-bit)"
 	}}).Nodes[0]
@@ -30,17 +32,20 @@ func onExpress(t *testing.T, batches ...string) (*Maintainer, *sql.DB) {
 	m.Config.Replicas = nil
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
+
 	db := node.Open(t, nil)
 	for _, b := range batches {
 		if _, err := db.ExecContext(t.Context(), b); err != nil {
 			t.Fatalf("%s: %v", b, err)
 		}
 	}
+
 	return m, db
 }
 
 func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 	t.Parallel()
+
 	m, db := onExpress(t, "CREATE DATABASE [theirs]", "CREATE LOGIN [init] WITH PASSWORD = N'Init;Passw0rd'",
 		"GRANT CREATE ANY DATABASE TO [init]")
 	managed := &backup.Policy{Mode: backup.ModeManaged, Excluded: []string{"Excluded"}}
@@ -64,6 +69,7 @@ func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 		if err := m.Create(t.Context(), ag.DatabaseTask{Name: name}, c.owner, func(string, int) {}); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+
 		var model, closes string
 		err := db.QueryRowContext(t.Context(),
 			"SELECT recovery_model_desc, is_auto_close_on FROM sys.databases WHERE name = N'"+name+
@@ -88,6 +94,7 @@ func TestExpress_TheSurveyNamesLargeAndClosingDatabases(t *testing.T) {
 	survey := newSurvey(m)
 	defer survey.session.Close()
 	survey.round(t.Context())
+
 	if p := m.View.Snapshot().Product; p == nil || fmt.Sprint(p.NearLimit, p.AutoClose) != "[large] [less]" {
 		t.Errorf("%+v", p)
 	}

@@ -22,6 +22,7 @@ func (m *Maintainer) statVolume(kind v1alpha1.VolumeKind) (unix.Statfs_t, error)
 	if err := unix.Statfs(dir, &s); err != nil {
 		return s, fmt.Errorf("read the size of the volume %s: %w", dir, err)
 	}
+
 	return s, nil
 }
 
@@ -44,11 +45,14 @@ func (m *Maintainer) LogRounds(ctx context.Context) {
 func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
+
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	return m.measureLogs(ctx, c)
 }
 
@@ -59,16 +63,20 @@ func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	if err != nil || len(results) == 0 {
 		return err
 	}
+
 	volume, err := m.statVolume(v1alpha1.VolumeLog)
 	if err != nil {
 		return err
 	}
+
 	var names []string
 	var sizes []int64
 	for _, row := range results[0].All() {
 		names, sizes = append(names, row.Text(tsql.DatabaseName)), append(sizes, row.Int(tsql.UnsavedColumn)<<20)
 	}
+
 	logs := objectsync.UnsavedLogs(names, sizes, int64(volume.Blocks)*volume.Bsize) //nolint:gosec // below 8 EiB
 	m.View.Update(func(v *local.View) { v.UnsavedLogs = logs })
+
 	return nil
 }

@@ -84,6 +84,7 @@ func (m *Maintainer) join(
 	if err != nil {
 		return found, err
 	}
+
 	_ = c.Close() // each statement opens its own session
 	policy := m.CurrentConfig().Backup
 	j := agops.Joining{
@@ -118,6 +119,7 @@ func (m *Maintainer) join(
 	found.Backup, err = j.Run(ctx)
 	found.Differences = j.Differences
 	m.sawMissing(j.Task.Name, j.Missing)
+
 	return found, err
 }
 

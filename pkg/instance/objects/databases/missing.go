@@ -23,6 +23,7 @@ func (m *Maintainer) sawMissing(name, reason string) {
 		if reason != "" {
 			list = append(list, ag.MissingDatabase{Name: name, Reason: reason})
 		}
+
 		v.Missing = list[max(len(list)-mostMissing, 0):]
 	})
 }

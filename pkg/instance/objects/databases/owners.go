@@ -39,10 +39,12 @@ func (h heldOwners) check(
 	if err != nil {
 		return false, err
 	}
+
 	if len(rows) == 0 || rows[0].Null(tsql.EnteredTrigger) {
 		delete(h, d.Name)
 		return false, nil
 	}
+
 	h[d.Name] = heldOwner{
 		owner: d.Now.Owner,
 		at:    now,
@@ -52,6 +54,7 @@ func (h heldOwners) check(
 			"Check the trigger, and run on the primary: %s",
 			d.Name, login, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(d.Name, login)),
 	}
+
 	return true, nil
 }
 
@@ -63,6 +66,7 @@ func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsy
 			return d.Name == name && d.Now.Owner != d.Was.Owner
 		})
 	})
+
 	return slices.DeleteFunc(list, func(d objectsync.Restore) bool {
 		x, held := h[d.Name]
 		return held && x.owner == d.Now.Owner && now-x.at < restoreAgain
@@ -79,5 +83,6 @@ func (h heldOwners) problems() (texts []string) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		texts = append(texts, h[name].problem)
 	}
+
 	return texts
 }

@@ -22,7 +22,9 @@ func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
 	if err != nil || len(results) != 2 || len(results[0].Rows) == 0 {
 		return err
 	}
+
 	server := results[0].Row(0)
+
 	p := ag.Product{Version: server.Text(tsql.TargetVersion), Edition: server.Text(tsql.TargetEdition)}
 	edition := ag.EditionOf(p.Edition, p.Version)
 	for _, d := range results[1].All() {
@@ -33,13 +35,17 @@ func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
 			len(p.OldLevels) < mostListed {
 			p.OldLevels = append(p.OldLevels, ag.DatabaseLevel{Name: name, Level: level})
 		}
+
 		if d.Bool(tsql.DatabaseAutoClose) && len(p.AutoClose) < mostListed {
 			p.AutoClose = append(p.AutoClose, name)
 		}
+
 		if edition.NearLimit(d.Int(tsql.DatabasePages)*pageBytes) && len(p.NearLimit) < mostListed {
 			p.NearLimit = append(p.NearLimit, name)
 		}
 	}
+
 	s.m.View.Update(func(v *local.View) { v.Product = &p })
+
 	return nil
 }

@@ -43,6 +43,7 @@ func (r record) get() ag.DatabaseRecord {
 	if known.AGUID != r.m.Config.UID { // the record belongs to another custom resource
 		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
 	}
+
 	return known
 }
 
@@ -52,10 +53,12 @@ func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 	if reflect.DeepEqual(next(now), now) {
 		return nil
 	}
+
 	return r.m.Objects.Update(func(o *volume.Objects) {
 		if o.Databases.AGUID != r.m.Config.UID {
 			o.Databases = ag.DatabaseRecord{AGUID: r.m.Config.UID}
 		}
+
 		o.Databases = next(o.Databases)
 	})
 }
@@ -64,6 +67,7 @@ func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 func (r record) Lookup(name, family string) objectsync.Found {
 	f := objectsync.Lookup(r.get(), name, family)
 	f.Complete = f.Complete || r.m.Config.Group == ""
+
 	return f
 }
 
@@ -121,9 +125,11 @@ func (k *recordKeeper) epoch() int64 {
 	if k.m.HasLease() {
 		return k.m.deps.LeaseState().GrantedEpoch
 	}
+
 	if k.own == 0 {
 		k.own = k.record.get().Epoch + 1
 	}
+
 	return k.own
 }
 
@@ -131,9 +137,11 @@ func (k *recordKeeper) epoch() int64 {
 func (m *Maintainer) RecordRounds(ctx context.Context) {
 	k := &recordKeeper{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
 	defer k.s.Close()
+
 	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
 		err := k.round(ctx, round%askEvery == 0)
 		m.LogOnce("record of databases", err)
+
 		if err != nil {
 			k.s.Close()
 		}
@@ -148,6 +156,7 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 		k.s.Close()
 		return nil
 	}
+
 	if v.Local.Role != ag.RolePrimary {
 		k.own = 0
 		k.logsAt = 0
@@ -159,8 +168,10 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 			v.OwnersHeld = nil
 		})
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
+
 	switch {
 	case v.Local.Role == ag.RolePrimary && (k.m.deps.Holds() || !k.m.HasLease()):
 		if ask && !k.record.get().Complete {
@@ -168,6 +179,7 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 				return err
 			}
 		}
+
 		now := k.m.Clock.Now().Mono
 		fresh := v.PrimaryKnown && now-v.PrimaryAt < local.NewPrimaryFor
 		if ask || fresh {
@@ -175,17 +187,20 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 				return err
 			}
 		}
+
 		if now >= k.logsAt && !fresh {
 			k.logsAt = now + LogsEvery
 			c, err := k.s.Open(ctx)
 			if err == nil {
 				err = k.m.measureLogs(ctx, c)
 			}
+
 			k.m.LogOnce("size of transaction logs", err)
 		}
 	case v.Local.Role == ag.RoleSecondary && ask:
 		return k.follow(ctx, v.Local.Primary)
 	}
+
 	return nil
 }
 
@@ -193,10 +208,12 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 // which may remove them from the group again.
 func (k *recordKeeper) look(ctx context.Context) error {
 	busy := k.m.deps.Busy()
+
 	seen, err := k.see(ctx)
 	if err != nil {
 		return err
 	}
+
 	busy = append(busy, k.m.deps.Busy()...)
 	epoch := k.epoch()
 	var restore []objectsync.Restore
@@ -212,12 +229,15 @@ func (k *recordKeeper) look(ctx context.Context) error {
 	})
 	restore = k.held.due(restore, k.m.Clock.Now().Mono)
 	defer k.m.View.Update(func(v *local.View) { v.OwnersHeld = k.held.problems() })
+
 	if err != nil || len(restore) == 0 || k.m.Clock.Now().Mono < k.restoreAt {
 		return err
 	}
+
 	if err = k.restoreSettings(ctx, restore, epoch); err != nil && !local.InsideUnavailable(err) {
 		k.restoreAt = k.m.Clock.Now().Mono + restoreAgain
 	}
+
 	return err
 }
 
@@ -227,10 +247,12 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	rows, err := mssql.Rows(c.Query(ctx, tsql.UserDatabases()))
 	if err != nil {
 		return nil, err
 	}
+
 	var seen []ag.SeenDatabase
 	restores := k.m.Objects.Get().Apart()
 	for _, row := range rows {
@@ -238,6 +260,7 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 			k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
+
 		seen = append(seen, ag.SeenDatabase{
 			Name:    row.Text(tsql.DatabaseName),
 			Family:  row.Text(tsql.DatabaseFamily),
@@ -249,6 +272,7 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 			},
 		})
 	}
+
 	return seen, nil
 }
 
@@ -260,21 +284,25 @@ func (k *recordKeeper) collect(ctx context.Context) error {
 		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		other, err := k.m.Peers.Databases(ctx, k.m.Peer(r.Name))
 		if err != nil && !managerapi.Unsupported(err) {
 			silent = append(silent, r.Name)
 			continue
 		}
+
 		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
 			return objectsync.Merge(x, other)
 		}); err != nil {
 			return err
 		}
 	}
+
 	if len(silent) > 0 {
 		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks",
 			strings.Join(silent, ", "))
 	}
+
 	return k.m.BeginRecord()
 }
 
@@ -284,37 +312,46 @@ func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 	if p.Name == "" {
 		return nil
 	}
+
 	theirs, err := k.m.Peers.Databases(ctx, p)
 	if err != nil {
 		return err
 	}
+
 	if k.m.Hear != nil && theirs.AGUID == k.m.Config.UID {
 		k.m.Hear(theirs.Wanted)
 	}
+
 	theirs.Wanted = nil
+
 	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
 		// without a Lease, accept the record of the current primary even if the local epoch is higher
 		if !k.m.HasLease() {
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
+
 		return objectsync.Follow(x, theirs)
 	})
 	if err != nil {
 		return err
 	}
+
 	var deleted []ag.RecordedDatabase
 	for _, d := range theirs.Databases {
 		if d.Deleted && theirs.AGUID == k.m.Config.UID {
 			deleted = append(deleted, d)
 		}
 	}
+
 	if len(deleted) == 0 {
 		return nil
 	}
+
 	seen, err := k.see(ctx)
 	if err != nil {
 		return err
 	}
+
 	var errs []error
 	for _, s := range seen {
 		for _, d := range deleted {
@@ -323,6 +360,7 @@ func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 			}
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -331,14 +369,19 @@ func (m *Maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error 
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.Config.Group, d))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 		return nil // the guard failed, so the database is not the operator's to drop
 	}
+
 	if err != nil {
 		return fmt.Errorf("drop the copy of the deleted database %s: %w", d.Name, err)
 	}
+
 	m.Log.Info("Copy of a deleted database was dropped", "database", d.Name)
+
 	return nil
 }

@@ -17,7 +17,9 @@ func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 			return d, nil
 		}
 	}
+
 	entry := ag.RecordedDatabase{Name: name, Family: family, Deleted: true, DeletedAt: m.Clock.Now().Wall.UTC()}
+
 	return entry, record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, entry) })
 }
 
@@ -30,10 +32,12 @@ func (m *Maintainer) Holding(ctx context.Context, name string) (replicas []strin
 			d, err := m.askPeer(ctx, r.Name, name)
 			others = others + 1
 			known = known || err == nil
+
 			if d.Name != "" {
 				replicas = append(replicas, r.Name)
 			}
 		}
 	}
+
 	return replicas, known || others == 0
 }

@@ -26,9 +26,11 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
 	inside := k.m.NewInsideSession()
 	defer inside.Close()
+
 	var errs []error
 	for _, d := range list {
 		now := k.m.Clock.Now().Mono
@@ -41,9 +43,12 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 				Epoch:            epoch,
 				DatabaseSettings: d.Now,
 			}))
+
 			continue
 		}
+
 		c := c // the owner can be a login that only the inside of a contained group knows
+
 		var batches []string
 		missing := false
 		if d.Was.Owner != d.Now.Owner && d.Was.Owner != "" {
@@ -55,14 +60,17 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 					owner, err = local.PrincipalName(ctx, c, d.Was.Owner)
 				}
 			}
+
 			held := false
 			if err == nil {
 				held, err = k.held.check(ctx, c, d, owner, now)
 			}
+
 			missing = errors.Is(err, local.ErrNoLogin)
 			if err != nil {
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
+
 			if held || err != nil {
 				// Do not turn these options on under the current owner: they can give the database's code
 				// more rights than it had.
@@ -73,24 +81,30 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 				ownerless = false // the login now exists, so apply the settings that were postponed
 			}
 		}
+
 		if !ownerless && d.Was.Trustworthy != d.Now.Trustworthy {
 			batches = append(batches, tsql.SetTrustworthy(d.Name, d.Was.Trustworthy))
 		}
+
 		if !ownerless && d.Was.Chaining != d.Now.Chaining {
 			batches = append(batches, tsql.SetChaining(d.Name, d.Was.Chaining))
 		}
+
 		for _, b := range batches {
 			if err := c.Exec(ctx, b); err != nil {
 				missing = false
 				errs = append(errs, fmt.Errorf("restore the settings of database %s: %w", d.Name, err))
 			}
 		}
+
 		if missing && !ownerless {
 			if k.ownerless == nil {
 				k.ownerless = map[string]time.Duration{}
 			}
+
 			k.ownerless[d.Name] = now
 		}
 	}
+
 	return errors.Join(errs...)
 }

@@ -22,15 +22,18 @@ const (
 // readStates reads which databases clients cannot open, the worst first. After an error the previous result stays.
 func (s *survey) readStates(ctx context.Context) {
 	s.nextStates = s.m.Clock.Now().Mono + statesAgain
+
 	var rows []mssql.Row
 	c, err := s.session.Open(ctx)
 	if err == nil {
 		rows, err = mssql.Rows(c.Query(ctx, tsql.DatabasesNotOnline()))
 	}
+
 	if s.m.LogOnce("states of the databases", err); err != nil {
 		s.session.Close()
 		return
 	}
+
 	var all []ag.NotOnline
 	for _, state := range []ag.DatabaseState{
 		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
@@ -41,6 +44,7 @@ func (s *survey) readStates(ctx context.Context) {
 			}
 		}
 	}
+
 	s.m.View.Update(func(v *local.View) {
 		v.NotOnline = all
 		v.StatesRead = true

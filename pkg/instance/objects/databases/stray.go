@@ -21,16 +21,20 @@ func (s *survey) readStrayFiles(ctx context.Context, c mssql.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	rows, err := mssql.Rows(c.Query(ctx, tsql.LastingFiles()))
 	if err != nil {
 		return err
 	}
+
 	var stray []string
 	for _, row := range rows {
 		if path := row.Text(tsql.LastingFilePath); mounts.Loses(path) && len(stray) < mostStrayFiles {
 			stray = append(stray, path)
 		}
 	}
+
 	s.m.View.Update(func(v *local.View) { v.StrayFiles = stray })
+
 	return nil
 }

@@ -37,6 +37,7 @@ func newSurvey(m *Maintainer) *survey { return &survey{m: m, session: m.NewSysad
 func (m *Maintainer) SurveyRounds(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
+
 	for m.Pause(ctx, s.m.Timing().Renew) {
 		s.round(ctx)
 	}
@@ -53,8 +54,10 @@ func (s *survey) round(ctx context.Context) {
 			v.NotOnline = nil
 			v.StatesRead = false
 		})
+
 		return
 	}
+
 	// Skip the users on a new primary until its databases have had time to come online.
 	writable := s.m.Config.Group == "" ||
 		(v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
@@ -65,10 +68,12 @@ func (s *survey) round(ctx context.Context) {
 			v.StatesRead = false
 		})
 	}
+
 	due := now >= s.next || (writable && v.Users == nil)
 	if writable && (due || (len(v.NotOnline) > 0 && now >= s.nextStates)) {
 		s.readStates(ctx)
 	}
+
 	if due {
 		s.next = now + surveyEvery
 		s.read(ctx, writable)
@@ -77,23 +82,29 @@ func (s *survey) round(ctx context.Context) {
 
 func (s *survey) read(ctx context.Context, withUsers bool) {
 	var users ag.Users
+
 	c, err := s.session.Open(ctx)
 	if err == nil {
 		err = s.readCollation(ctx, c)
 	}
+
 	if err == nil {
 		s.m.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, c))
 		s.readDamage(ctx, c)
 		s.m.LogOnce("files outside the volumes", s.readStrayFiles(ctx, c))
 	}
+
 	if err == nil && withUsers {
 		users, err = s.readUsers(ctx, c)
 	}
+
 	s.m.LogOnce("collation, and users without a login", err)
+
 	if err != nil {
 		s.session.Close()
 		users.Problem = "the users of the databases cannot be read: " + err.Error()
 	}
+
 	if withUsers {
 		s.m.View.Update(func(v *local.View) { v.Users = &users })
 	}
@@ -104,6 +115,7 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	if len(rows) > 0 {
 		s.m.View.Update(func(v *local.View) { v.Collation = rows[0].Text(tsql.DatabaseCollation) })
 	}
+
 	return err
 }
 
@@ -115,16 +127,20 @@ func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, e
 	if group == "" {
 		return addUsers(ctx, users, read, c)
 	}
+
 	session := s.m.NewInsideSession()
 	defer session.Close()
+
 	read[group.Master()], read[group.MSDB()] = true, true
 	inside, err := session.Open(ctx)
 	if err == nil {
 		users, err = addUsers(ctx, users, read, inside)
 	}
+
 	if err != nil {
 		return users, err
 	}
+
 	return addUsers(ctx, users, read, c, inside)
 }
 
@@ -135,27 +151,33 @@ func addUsers(ctx context.Context, users ag.Users, read map[string]bool, session
 	if err != nil {
 		return users, err
 	}
+
 	for _, d := range databases {
 		name := d.Text(tsql.DatabaseName)
 		if read[name] {
 			continue
 		}
+
 		read[name] = true
 		rows, err := agops.OrphanedUsers(ctx, name, sessions...)
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 			users.Problem = fmt.Sprintf("the users of database %s cannot be read (Msg %d)", name, e.Number)
 			continue
 		}
+
 		if err != nil {
 			return users, err
 		}
+
 		var orphans []ag.Orphan
 		for _, row := range rows {
 			orphans = append(orphans, ag.Orphan{User: row.Text(tsql.OrphanUser), Login: row.Text(tsql.LoginColumn)})
 		}
+
 		if len(orphans) > 0 && len(users.Orphans) < mostOrphanDatabases {
 			users.Orphans = append(users.Orphans, objectsync.Orphans(name, orphans))
 		}
 	}
+
 	return users, nil
 }

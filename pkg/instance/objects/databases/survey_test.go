@@ -17,9 +17,11 @@ import (
 func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testing.T) {
 	t.Parallel()
 	const create = " WITH PASSWORD = N'First;Passw0rd'"
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := NewMaintainer(server, Deps{})
@@ -30,6 +32,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	db := node.Open(t, nil)
 	run := func(batches ...string) {
 		t.Helper()
+
 		for _, b := range batches {
 			if _, err := db.ExecContext(t.Context(), b); err != nil {
 				t.Fatalf("%s: %v", b, err)
@@ -51,6 +54,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	expect := func(when string, want *ag.Users) {
 		t.Helper()
 		survey.round(t.Context())
+
 		if diff := cmp.Diff(want, m.View.Snapshot().Users); diff != "" {
 			t.Errorf("%s: %s", when, diff)
 		}
@@ -63,9 +67,11 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 		}},
 	}
 	expect("at first", orphans)
+
 	if got := m.View.Snapshot().Collation; got != "SQL_Latin1_General_CP1_CI_AS" {
 		t.Errorf("the collation is %q", got)
 	}
+
 	run("USE [Alt]; "+tsql.MapUserManually("web", "web"), "USE [Alt]; "+tsql.DropUserManually("old"))
 	expect("within the same minute", orphans)
 	survey.next -= surveyEvery

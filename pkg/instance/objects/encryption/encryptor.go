@@ -76,6 +76,7 @@ func (e *Encryptor) Status() *ag.Encryption {
 	if r := e.last.Load(); r != nil {
 		return &r.Encryption
 	}
+
 	return nil
 }
 
@@ -88,36 +89,46 @@ func (e *Encryptor) Encrypted(database string) bool {
 func (e *Encryptor) Rounds(ctx context.Context) {
 	s := e.NewSysadminSession()
 	defer s.Close()
+
 	var next time.Duration
 	for pause := restEvery / 4; e.Pause(ctx, pause); {
 		v := e.View.Snapshot()
+
 		config := e.CurrentConfig()
 		p, last := config.Encryption, e.last.Load()
 		if p != nil && v.Accepted && v.Serving() && !config.Paused && !e.loginGone {
 			e.dropLeftLogin(ctx)
 		}
+
 		pause = restEvery / 4
+
 		if p == nil || !v.Accepted || !v.Serving() || (config.Group != "" && v.LastRole != ag.RolePrimary) {
 			e.last.Store(nil)
 			s.Close()
+
 			continue
 		}
+
 		if last == nil {
 			e.failed = map[string]failure{}
 			e.tidy = map[string]bool{}
 		} else if last.Policy == p.Digest() && e.Clock.Now().Mono < next {
 			continue
 		}
+
 		r := &reading{Encryption: ag.Encryption{Policy: p.Digest()}, encrypted: map[string]bool{}}
 		c, err := s.Open(ctx)
 		if err == nil {
 			err = e.round(ctx, c, *p, config.IgnoredDatabases, config.Paused, r)
 		}
+
 		if e.LogOnce("encryption", err); err != nil {
 			r.Error = humanize.Shorten(err.Error(), mostText)
 			s.Close()
 		}
+
 		e.last.Store(r)
+
 		next = e.Clock.Now().Mono + restEvery
 		if err != nil || slices.ContainsFunc(r.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
 			next = 0
@@ -139,6 +150,7 @@ func (e *Encryptor) round(
 	if err != nil {
 		return fmt.Errorf("cannot read the certificates: %w", err)
 	}
+
 	if newest := objectsync.NewestCertificate(p, names); !p.FromSecret &&
 		!paused &&
 		(newest == "" || newest == p.Replace) {
@@ -146,10 +158,12 @@ func (e *Encryptor) round(
 			return fmt.Errorf("cannot create a certificate: %w", err)
 		}
 	}
+
 	databases, halted, err := e.databases(ctx, c)
 	if err != nil {
 		return fmt.Errorf("cannot read which databases are encrypted: %w", err)
 	}
+
 	acted := paused
 	backedUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
 	plans := objectsync.PlanTDE(p, databases, e.Config.Group != "", ignored)
@@ -158,6 +172,7 @@ func (e *Encryptor) round(
 	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int {
 		return cmp.Compare(e.failed[a.Name].at, e.failed[b.Name].at)
 	})
+
 	for _, plan := range plans {
 		f, failed := e.failed[plan.Name]
 		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
@@ -170,11 +185,14 @@ func (e *Encryptor) round(
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.tidy[plan.Name]):
 			f.err = nil
 		}
+
 		if delete(e.failed, plan.Name); f.err != nil {
 			e.failed[plan.Name] = f
 		}
+
 		r.add(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
 	}
+
 	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
 		return cmp.Or(
 			cmp.Compare(rank(a), rank(b)),
@@ -199,6 +217,7 @@ func rank(d ag.PendingDatabase) int {
 	case d.Blocked:
 		return 1
 	}
+
 	return 2
 }
 
@@ -235,9 +254,11 @@ func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp boo
 		r.Encrypted++
 		return
 	}
+
 	if d.Blocked && d.WithoutKey {
 		r.BlockedWithoutKey++
 	}
+
 	r.Pending = append(r.Pending, d)
 }
 
@@ -246,13 +267,16 @@ func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name st
 	if err == nil {
 		err = c.Exec(ctx, tsql.CreateMasterKey(password))
 	}
+
 	if err == nil {
 		err = c.Exec(ctx, tsql.CreateEncryptionCertificate(name))
 	}
+
 	if err == nil {
 		e.Log.Info("Certificate for encryption was created", "certificate", name)
 		_, err = e.deps.Certificates(ctx, c)
 	}
+
 	return err
 }
 
@@ -264,6 +288,7 @@ func (e *Encryptor) databases(
 	rows, err := mssql.Rows(c.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
 	apart := objects.Apart()
+
 	joining := e.deps.Joining()
 	halted = map[string]string{}
 	for _, row := range rows {
@@ -289,10 +314,12 @@ func (e *Encryptor) databases(
 			}
 		}
 	}
+
 	for i := range all {
 		if halted[all[i].Name] != "" { // like one that is offline, it is blocked, and the others do not wait for it
 			all[i].Online, all[i].State = false, objectsync.Unencrypted
 		}
 	}
+
 	return all, halted, err
 }

@@ -27,20 +27,24 @@ func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEP
 			"this server lacks the certificate in status.encryption; see the condition EncryptionKeysInSync",
 		)
 	}
+
 	statement := map[objectsync.TDEStep]string{
 		objectsync.CreateEncryptionKey: tsql.CreateEncryptionKey(certificate),
 		objectsync.ChangeCertificate:   tsql.ChangeEncryptionCertificate(certificate),
 		objectsync.TurnEncryptionOn:    tsql.TurnEncryptionOn(plan.Name),
 	}[plan.Step]
 	delete(e.tidy, plan.Name)
+
 	e.loginGone = false
 	err := e.runAsLogin(ctx, c, plan.Name, certificate, statement)
 	if e.isShutOut(err) {
 		err = e.runWithoutLogin(ctx, c, plan, certificate)
 	}
+
 	if err == nil {
 		e.Log.Info("Encryption has advanced", "database", plan.Name, "statement", statement)
 	}
+
 	return cmp.Or(err, e.dismiss(ctx, c, plan.Name))
 }
 
@@ -48,23 +52,30 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	password := rand.Text() // it exists only here
+
 	if err := dropLogin(ctx, admin); err != nil {
 		return err
 	}
+
 	if err := admin.Exec(ctx, tsql.CreateEncryptionLogin(password, certificate).Text()); err != nil {
 		return err
 	}
+
 	if err := confined.Exec(ctx, e.DialSysadmin, database, tsql.AdmitEncryptionLogin()); err != nil {
 		return err
 	}
+
 	c, err := e.Dial(ctx, tsql.EncryptionLogin, password)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
+
 	return c.Exec(ctx, statement)
 }
 
@@ -72,15 +83,19 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 func (e *Encryptor) dismiss(ctx context.Context, c mssql.Conn, database string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+
 	if err := dropLogin(ctx, c); err != nil {
 		return err
 	}
+
 	e.loginGone = true
 	users, err := mssql.Rows(c.Query(ctx, tsql.HasEncryptionUser(database)))
 	if len(users) > 0 {
 		err = confined.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
 	}
+
 	e.tidy[database] = err == nil
+
 	return err
 }
 
@@ -96,5 +111,6 @@ func dropLogin(ctx context.Context, c mssql.Conn) error {
 	if err := c.Exec(ctx, tsql.DropEncryptionRole()); err != nil {
 		return err
 	}
+
 	return local.AfterLogout(ctx, func() error { return c.Exec(ctx, tsql.DropEncryptionLogin()) })
 }

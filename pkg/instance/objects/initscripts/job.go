@@ -47,6 +47,7 @@ func (d *database) report() ag.InitReport {
 	if d == nil {
 		return ag.InitReport{State: ag.InitAbsent}
 	}
+
 	return d.record.Report(d.created, d.grouped)
 }
 
@@ -55,10 +56,12 @@ func (j *job) look(ctx context.Context) (*database, error) {
 	if j.name == "" {
 		return nil, nil
 	}
+
 	rows, err := j.r.SysadminRows(ctx, statementTimeout, tsql.InitDatabases(j.name))
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
+
 	row := rows[0]
 	d := &database{
 		created:   row.Time(tsql.InitCreated).Format("2006-01-02T15:04:05.000"),
@@ -72,13 +75,16 @@ func (j *job) look(ctx context.Context) (*database, error) {
 		if rows, err = j.r.SysadminRows(ctx, statementTimeout, tsql.InitRecord(j.name)); err != nil {
 			return nil, err
 		}
+
 		if len(rows) > 0 {
 			d.record = initscript.Parse(rows[0].Text(tsql.InitValue))
 		}
 	}
+
 	if d.borrowed && d.record == nil {
 		d.record = &initscript.Record{InitReport: ag.InitReport{Run: unknownRun}, Created: d.created}
 	}
+
 	return d, nil
 }
 
@@ -90,6 +96,7 @@ func (j *job) do(
 ) (ag.InitReport, error) {
 	// An unfinished database is reported, and can be dropped, even if its scripts have made it impossible to clean up.
 	untidy := j.tidy(ctx)
+
 	d, err := j.look(ctx)
 	report := d.report()
 	switch {
@@ -102,10 +109,12 @@ func (j *job) do(
 	case untidy == nil && report.State == ag.InitForeign && !d.restoring:
 		objects, err := j.r.SysadminRows(ctx, statementTimeout, tsql.AnyUserObject(j.name))
 		report.Empty = len(objects) == 0
+
 		return report, err
 	case untidy != nil || d != nil || len(init.Scripts) == 0:
 		return report, untidy
 	}
+
 	return j.run(ctx, t, init, progress)
 }
 
@@ -114,16 +123,20 @@ func (j *job) drop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if len(users) > 0 && users[0].Int(tsql.UsersColumn) > 0 {
 		return ag.NeedPerson(ag.ReasonInUse,
 			"database %s is used by %d sessions, so it was not dropped; close them first",
 			j.name, users[0].Int(tsql.UsersColumn))
 	}
+
 	// The database is in no group, so the role of this server does not matter.
 	if err := j.exec(ctx, tsql.DropDatabase("", j.name)); err != nil {
 		return err
 	}
+
 	j.r.Log.Info("Database with unfinished init scripts was dropped", "database", j.name)
+
 	return j.tidy(ctx)
 }
 
@@ -132,6 +145,7 @@ func (j *job) keep(ctx context.Context, d *database) error {
 	if err := j.record(ctx, d.record); err != nil {
 		return err
 	}
+
 	return j.tidy(ctx)
 }
 
@@ -144,6 +158,7 @@ func (j *job) record(ctx context.Context, r *initscript.Record) error {
 func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	err := confined.Exec(ctx, j.r.DialSysadmin, j.name, batches...)
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return &ag.Error{
@@ -152,6 +167,7 @@ func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
 			Message: "database " + j.name + " refuses the record of its init scripts",
 		}
 	}
+
 	return err
 }
 

@@ -34,13 +34,16 @@ func (j *job) run(
 		if err != nil {
 			return ag.InitReport{}, fmt.Errorf("init script %d: %w", i+1, err)
 		}
+
 		record.Digests = append(record.Digests, s.Digest)
 	}
+
 	if init.MasterKey != "" {
 		if err := keys.CheckPasswordPolicy(init.MasterKey); err != nil {
 			return ag.InitReport{}, err
 		}
 	}
+
 	password := rand.Text() // it exists only here
 	err := j.r.create(ctx, t, func(ctx context.Context) (string, error) {
 		return j.login, j.exec(ctx, tsql.CreateInitLogin(j.login, password).Text())
@@ -48,15 +51,19 @@ func (j *job) run(
 	if err == nil {
 		err = j.scripts(ctx, record, init, password, progress)
 	}
+
 	ctx = context.WithoutCancel(ctx) // each step has its own limit
+
 	untidy := j.tidy(ctx)
 	d, unseen := j.look(ctx)
 	if report := d.report(); unseen == nil && report.State == ag.InitUnfinished {
 		j.r.LogOnce("temporary logins of init scripts", untidy)
 		j.r.untidy.CompareAndSwap(false, untidy != nil)
 		report.Failure = cmp.Or(record.Failure, report.Failure)
+
 		return report, nil
 	}
+
 	return d.report(), cmp.Or(err, untidy, unseen)
 }
 
@@ -71,9 +78,11 @@ func (j *job) scripts(
 	if err != nil || d == nil || !d.borrowed { // a person has created one in the meantime
 		return err
 	}
+
 	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
 		return err
 	}
+
 	record.Created = d.created
 	if init.MasterKey != "" {
 		if err := j.inside(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
@@ -81,29 +90,37 @@ func (j *job) scripts(
 			return j.record(ctx, record)
 		}
 	}
+
 	for i, content := range init.Scripts {
 		s, err := initscript.Read(j.name, content) // again, so that only one is held in batches
 		if err != nil {
 			return err
 		}
+
 		step := fmt.Sprintf("running init script %d of %d", i+1, len(init.Scripts))
+
 		record.Started++
 		if err := j.record(ctx, record); err != nil {
 			return err
 		}
+
 		j.r.Log.Info("Init script was started", "database", j.name, "script", i+1)
+
 		if record.Failure, err = j.script(ctx, s, password, func(percent int) { progress(step, percent) }); err != nil {
 			return err
 		}
+
 		if record.Failure != nil {
 			return j.record(ctx, record)
 		}
+
 		record.Ended++
 		if err := j.record(ctx, record); err != nil {
 			record.Failure = &ag.InitFailure{Cause: ag.InitUnrecorded, Msg: mssql.AsError(err).Number}
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -118,15 +135,20 @@ func (j *job) script(
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	stream, ok := c.(mssql.Streamer)
 	if !ok {
 		return nil, errors.New("the connection cannot run scripts")
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
 	defer cancel()
+
 	for i, b := range s.Batches {
 		progress(100 * i / len(s.Batches))
+
 		for range b.Count {
 			var first firstError
 			err := stream.Stream(ctx, b.Text, &first)
@@ -141,6 +163,7 @@ func (j *job) script(
 			}
 		}
 	}
+
 	row, err := mssql.FirstRow(c.Query(ctx, tsql.InitSession()))
 	switch {
 	case err != nil:
@@ -150,6 +173,7 @@ func (j *job) script(
 	case row.Int(tsql.InitTransactions) > 0:
 		return &ag.InitFailure{Cause: ag.InitOpenTransaction}, nil
 	}
+
 	return nil, nil
 }
 
@@ -160,14 +184,17 @@ var errInterrupted = errors.New("the init script was interrupted")
 func (j *job) dial(ctx context.Context, password string) (mssql.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, local.LoginTimeout+statementTimeout)
 	defer cancel()
+
 	c, err := j.r.Dial(ctx, j.login, password)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := c.Exec(ctx, tsql.Open(j.name)); err != nil {
 		_ = c.Close()
 		return nil, err
 	}
+
 	return c, nil
 }
 
@@ -184,6 +211,7 @@ func (f *firstError) Notice(n mssql.Notice) error {
 			f.line = int(n.Line)
 		}
 	}
+
 	return nil
 }
 

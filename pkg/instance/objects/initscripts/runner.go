@@ -58,8 +58,10 @@ func (r *Runner) Ask(t ag.Task) ag.TaskAnswer {
 		if w := r.working[loginOf(t.Database.Name)]; w.run == t.Init.Run {
 			w.stop()
 		}
+
 		r.mu.Unlock()
 	}
+
 	return r.queue.Ask(t)
 }
 
@@ -73,6 +75,7 @@ func (r *Runner) Rounds(ctx context.Context) {
 			return task.Finished(ag.TaskAnswer{Init: report}, err)
 		})
 	})
+
 	for swept := int64(-1); r.Pause(ctx, sweepEvery); {
 		v := r.View.Snapshot()
 		start := r.Starts.Load()
@@ -81,6 +84,7 @@ func (r *Runner) Rounds(ctx context.Context) {
 			if r.LogOnce("temporary logins of init scripts", err); err != nil {
 				r.untidy.Store(true)
 			}
+
 			swept = start
 		}
 	}
@@ -90,11 +94,14 @@ func (r *Runner) Rounds(ctx context.Context) {
 func (r *Runner) claim(login string, w work) (release func(), busy <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if other, taken := r.working[login]; taken {
 		return nil, other.done
 	}
+
 	w.done = make(chan struct{})
 	r.working[login] = w
+
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -113,10 +120,12 @@ func (r *Runner) Do(
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	j := r.job(t.Name)
+
 	w := work{stop: stop}
 	if len(init.Scripts) > 0 {
 		w.run = init.Run
 	}
+
 	release, busy := r.claim(j.login, w)
 	for ; release == nil; release, busy = r.claim(j.login, w) {
 		select {
@@ -125,12 +134,15 @@ func (r *Runner) Do(
 			return nil, ctx.Err()
 		}
 	}
+
 	defer release()
+
 	report, err := j.do(ctx, t, init, progress)
 	if err != nil {
 		r.untidy.Store(true)
 		return nil, err
 	}
+
 	return &report, nil
 }
 
@@ -145,17 +157,22 @@ func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error)
 			Message: "waiting for the init scripts of database " + name + " to end",
 		}
 	}
+
 	defer release()
+
 	d, err := j.look(ctx)
 	if err != nil || d == nil {
 		return nil, nil // the task itself tells what is wrong with the database
 	}
+
 	if d.report().State == ag.InitUnfinished {
 		if err = j.keep(ctx, d); err != nil {
 			return nil, fmt.Errorf("record that database %s is used without its init scripts: %w", name, err)
 		}
 	}
+
 	report := d.report()
+
 	return &report, nil
 }
 
@@ -165,10 +182,12 @@ func (r *Runner) Sweep(ctx context.Context) error {
 	if err != nil || len(logins) == 0 {
 		return err
 	}
+
 	databases, err := r.SysadminRows(ctx, statementTimeout, tsql.InitDatabases(""))
 	if err != nil {
 		return err
 	}
+
 	var failed error
 	for _, l := range logins {
 		j := jobOf(r, l.Text(tsql.LoginColumn), databases)
@@ -176,9 +195,11 @@ func (r *Runner) Sweep(ctx context.Context) error {
 			if err := j.tidy(ctx); err != nil {
 				failed = err
 			}
+
 			release()
 		}
 	}
+
 	return failed
 }
 
@@ -191,5 +212,6 @@ func jobOf(r *Runner, login string, databases []mssql.Row) *job {
 			j.name = name
 		}
 	}
+
 	return j
 }

@@ -40,6 +40,7 @@ func (w watched) Query(ctx context.Context, batch string) ([]mssql.Result, error
 	if err := w.b.before(batch); err != nil {
 		return nil, err
 	}
+
 	return w.Conn.Query(ctx, batch)
 }
 
@@ -52,6 +53,7 @@ func (w watched) Stream(ctx context.Context, batch string, into mssql.Sink) erro
 	if err := w.b.before(batch); err != nil {
 		return err
 	}
+
 	return w.Conn.(mssql.Streamer).Stream(ctx, batch, into)
 }
 
@@ -59,11 +61,13 @@ func newBench(t *testing.T) *bench {
 	t.Helper()
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	srv, _ := instancetest.NewServer(t, t.TempDir())
+
 	srv.Config.Group = ""
 	srv.Config.Replicas = nil
 	if err := os.WriteFile(srv.Options.SAPasswordFile, []byte(simserver.SAPassword), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	b := &bench{t: t, sa: node.Open(t, nil), before: func(string) error { return nil }}
 	b.sa.SetMaxIdleConns(0)
 	srv.Net = node.Network()
@@ -73,9 +77,11 @@ func newBench(t *testing.T) *bench {
 		if err != nil {
 			return nil, err
 		}
+
 		return watched{Conn: c, b: b}, nil
 	}
 	b.Runner = New(srv, databases.NewMaintainer(srv, databases.Deps{}).Create)
+
 	return b
 }
 
@@ -83,20 +89,24 @@ func (b *bench) try(name string, init ag.InitTask, scripts ...string) (*ag.InitR
 	for _, s := range scripts {
 		init.Scripts = append(init.Scripts, ag.InitScript(s))
 	}
+
 	return b.Do(b.t.Context(), ag.DatabaseTask{Name: name}, init, func(string, int) {})
 }
 
 func (b *bench) must(name string, init ag.InitTask, scripts ...string) ag.InitReport {
 	b.t.Helper()
+
 	r, err := b.try(name, init, scripts...)
 	if err != nil {
 		b.t.Fatal(err)
 	}
+
 	return *r
 }
 
 func (b *bench) is(want, query string) {
 	b.t.Helper()
+
 	var got string
 	if err := b.sa.QueryRowContext(b.t.Context(), query).Scan(&got); err != nil || got != want {
 		b.t.Errorf("%s: %q, %v; want %q", query, got, err, want)
@@ -120,10 +130,12 @@ func TestScripts_RunOnceAsTheOwnerAndLeaveNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t)
+
 		b.before = func(batch string) error {
 			if strings.Contains(batch, "SINGLE_USER") {
 				b.is("false", "SELECT is_disabled FROM [a]]b].sys.triggers")
 			}
+
 			return nil
 		}
 		scripts := []string{
@@ -136,9 +148,11 @@ func TestScripts_RunOnceAsTheOwnerAndLeaveNothing(t *testing.T) {
 				t.Errorf("%+v", r)
 			}
 		}
+
 		if r := b.must("a]b", ag.InitTask{Run: "1", Drop: true}); r.State != ag.InitFinished {
 			t.Errorf("after a request to drop it: %+v", r)
 		}
+
 		b.is("6", "SELECT SUM(n) FROM [a]]b].dbo.t")
 		b.is("false", "SELECT is_disabled FROM [a]]b].sys.triggers")
 		b.clean()
@@ -158,9 +172,11 @@ func TestOwner_ChangesOnlyWhileNoTriggerIsEnabled(t *testing.T) {
 					seen = append(seen, part)
 				}
 			}
+
 			return nil
 		}
 		b.must("d", first, trigger)
+
 		if got, want := strings.Join(seen, ", "),
 			"SINGLE_USER, DISABLE TRIGGER ALL, ALTER AUTHORIZATION, MULTI_USER, ENABLE TRIGGER"; got != want {
 			t.Errorf("sent %s, want %s", got, want)
@@ -193,8 +209,10 @@ func TestFailures_HaveALineAndANumber(t *testing.T) {
 				*r.Failure != x.want {
 				t.Errorf("%q: %+v, %+v", x.script, r, r.Failure)
 			}
+
 			b.is("0", "SELECT COUNT(*) FROM "+name+".dbo.t")
 		}
+
 		b.clean()
 	})
 }
@@ -206,9 +224,11 @@ func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 		b.is("1", "CREATE DATABASE theirs; SELECT 1")
 		b.must("adopted", first, "SELECT 1/0")
 		b.must("failed", first, "SELECT 1/0")
+
 		if r, err := b.Adopt(t.Context(), "adopted"); err != nil || r.State != ag.InitKept {
 			t.Errorf("adopted: %+v, %v", r, err)
 		}
+
 		for _, x := range []struct {
 			name, run string
 			want      ag.InitState
@@ -222,6 +242,7 @@ func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 				t.Errorf("%+v: %+v", x, r)
 			}
 		}
+
 		b.must("theirs", first, table)
 		b.is("0", "SELECT COUNT(*) FROM theirs.sys.tables")
 		b.is("2", "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4")
@@ -239,14 +260,18 @@ func TestCrash_AtAnyBatchIsNeverTakenForAnotherDatabase(t *testing.T) {
 				if sent.Add(1) >= at {
 					return errors.New("crashed")
 				}
+
 				return nil
 			}
+
 			_, _ = b.try(name, first, table+"\nGO\n"+trigger, "INSERT dbo.t VALUES (1)")
 			b.before = func(string) error { return nil }
 			if err := b.Sweep(t.Context()); err != nil {
 				t.Fatalf("batch %d: %v", at, err)
 			}
+
 			b.clean()
+
 			switch r := b.must(name, first); r.State {
 			case ag.InitFinished:
 				b.is("1", "SELECT COUNT(*) FROM "+name+".dbo.t")
@@ -255,6 +280,7 @@ func TestCrash_AtAnyBatchIsNeverTakenForAnotherDatabase(t *testing.T) {
 				t.Errorf("batch %d: %+v", at, r)
 			case ag.InitAbsent, ag.InitUnfinished:
 			}
+
 			if sent.Load() < at {
 				return
 			}
@@ -270,6 +296,7 @@ func TestLook_TellsWhetherADatabaseThatExistsIsEmpty(t *testing.T) {
 			if _, err := b.sa.ExecContext(t.Context(), batch); err != nil {
 				t.Fatal(err)
 			}
+
 			if r := b.must("d", first); r.State != ag.InitForeign || r.Empty != (i == 0) {
 				t.Errorf("after %s: %+v", batch, r)
 			}

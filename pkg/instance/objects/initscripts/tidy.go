@@ -20,16 +20,20 @@ func (j *job) tidy(ctx context.Context) error {
 		!slices.ContainsFunc(logins, func(l mssql.Row) bool { return l.Text(tsql.LoginColumn) == j.login }) {
 		return err
 	}
+
 	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
 		return err
 	}
+
 	d, err := j.look(ctx)
 	if err == nil && d != nil && (d.borrowed || (d.record != nil && d.record.Open && d.record.Created == d.created)) {
 		err = j.handOver(ctx, d)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return local.AfterLogout(ctx, func() error { return j.exec(ctx, tsql.DropLogin(ag.Login{Name: j.login})) })
 }
 
@@ -40,33 +44,40 @@ func (j *job) handOver(ctx context.Context, d *database) error {
 	if err != nil {
 		return err
 	}
+
 	r := d.record
 	for _, t := range triggers {
 		if name := t.Text(tsql.EnteredTrigger); !slices.Contains(r.Triggers, name) {
 			r.Triggers = append(r.Triggers, name)
 		}
 	}
+
 	// Without a record only the owner tells that the database is unfinished, so the login stays if this fails.
 	r.Open = true
 	if err := j.record(ctx, r); err != nil {
 		return err
 	}
+
 	err = j.r.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
 		for _, b := range tsql.GiveDatabase(j.name, d.sa) {
 			if err = c.Exec(ctx, b); err != nil {
 				break
 			}
 		}
+
 		return cmp.Or(err, c.Exec(ctx, tsql.SetMultiUser(j.name)))
 	})
 	if err != nil {
 		return err
 	}
+
 	var batches []tsql.InDatabase
 	for _, name := range r.Triggers {
 		batches = append(batches, tsql.EnableTrigger(name))
 	}
+
 	r.Open = false
 	r.Triggers = nil
+
 	return j.inside(ctx, append(batches, tsql.SetInitRecord(r.String()))...)
 }

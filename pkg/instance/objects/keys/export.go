@@ -24,6 +24,7 @@ func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 	if err != nil {
 		return nil, err
 	}
+
 	err = k.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, c mssql.Conn) error {
 		names, err := k.read(ctx, c)
 		name := names[thumbprint]
@@ -33,10 +34,12 @@ func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 		case name == "":
 			return errors.New("master has no such certificate with a private key")
 		}
+
 		row, err := mssql.FirstRow(c.Query(ctx, tsql.ExportKeyedCertificate(name, ag.Password(password)).Text()))
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			return err
 		}
+
 		// a message of the server is dropped: it can quote the password
 		if row == nil || len(row.Bytes(tsql.CertificatePrivateKey)) == 0 {
 			return fmt.Errorf("the server does not export the private key of certificate %s. "+
@@ -44,13 +47,16 @@ func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.Certifi
 				"Otherwise create the certificate on the other replicas from your backup of it",
 				name, tsql.ProtectByMasterKeyManually(name))
 		}
+
 		out = &ag.CertificateTask{
 			Name:        name,
 			Certificate: row.Bytes(tsql.ExportedColumn),
 			PrivateKey:  row.Bytes(tsql.CertificatePrivateKey),
 			Password:    ag.Password(password),
 		}
+
 		return nil
 	})
+
 	return out, err
 }

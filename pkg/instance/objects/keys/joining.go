@@ -27,10 +27,12 @@ func (k *Keeper) Await(
 	if k.Status() == nil { // the operator knows of no certificate either
 		return nil
 	}
+
 	rows, err := k.SysadminRows(ctx, TaskTimeout, tsql.EncryptorOf(database))
 	if err != nil || len(rows) == 0 {
 		return err
 	}
+
 	need := ag.CertificateNeed{Thumbprint: thumbprintOf(rows[0]), Database: database}
 	for end := k.Clock.Now().Mono + copiedWithin; ; {
 		var lacking []string
@@ -39,6 +41,7 @@ func (k *Keeper) Await(
 				lacking = append(lacking, x.Replica)
 			}
 		}
+
 		switch {
 		case len(lacking) == 0:
 			return nil

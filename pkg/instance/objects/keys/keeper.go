@@ -47,31 +47,39 @@ func (k *Keeper) Status() *ag.Keys { return k.last.Load() }
 func (k *Keeper) Rounds(ctx context.Context) {
 	s := k.NewSysadminSession()
 	defer s.Close()
+
 	var nextHistory time.Duration
 	for pause := time.Second; k.Pause(ctx, pause); {
 		if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
 			s.Close()
 			continue
 		}
+
 		pause = readEvery
+
 		if k.Config.Group == "" && k.CurrentConfig().Encryption == nil {
 			k.last.Store(nil)
 			s.Close()
+
 			continue
 		}
+
 		c, err := s.Open(ctx)
 		if err == nil {
 			_, err = k.read(ctx, c)
 		}
+
 		if now := k.Clock.Now().Mono; err == nil &&
 			now >= nextHistory &&
 			k.Config.Group != "" &&
 			len(k.Status().Held) > 0 {
 			nextHistory, err = now+historyEvery, k.readHistory(ctx, c)
 		}
+
 		if ctx.Err() == nil {
 			k.LogOnce("certificates and master keys", err)
 		}
+
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			s.Close()
 		}
@@ -83,11 +91,14 @@ func (k *Keeper) readHistory(ctx context.Context, c mssql.Conn) error {
 	if err != nil || len(rows) == 0 {
 		return err
 	}
+
 	var used []string
 	for _, row := range rows {
 		used = append(used, thumbprintOf(row))
 	}
+
 	_, err = k.read(ctx, c, used...)
+
 	return err
 }
 
@@ -116,21 +127,26 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+
 	sets, err := c.Query(ctx, tsql.Keys())
 	if err != nil {
 		return nil, err
 	}
+
 	if len(sets) != tsql.KeysSets {
 		return nil, errors.New("the server did not list its keys")
 	}
+
 	keys, names := parse(sets)
 	before := k.Objects.Get().Certificates
 	if p := k.CurrentConfig().Encryption; p != nil {
 		keep, keys.Newest = append(keep, p.Certificate), newest(*p, names, sets[0])
 	}
+
 	for _, n := range keys.Needed {
 		keep = append(keep, n.Thumbprint)
 	}
+
 	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(t string) bool {
 		return !slices.Contains(keep, t) && !slices.Contains(before, t)
 	})
@@ -139,15 +155,18 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 			err = fmt.Errorf("record the certificates that are needed: %w", err)
 		}
 	}
+
 	for _, t := range kept {
 		keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{Thumbprint: t})
 	}
+
 	if t := keys.Newest.Thumbprint; t != "" && !slices.Contains(kept, t) {
 		keys.Needed, kept = append(keys.Needed, ag.CertificateNeed{
 			Thumbprint: t,
 			Unused:     true,
 		}), append(slices.Clip(kept), t)
 	}
+
 	// a cut spares those
 	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool {
 		return slices.Contains(kept, t)
@@ -157,6 +176,7 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = first(keys.Held), first(keys.Needed),
 		first(keys.MasterKeys), first(keys.Passwords)
 	k.last.Store(&keys)
+
 	return names, err
 }
 
@@ -167,6 +187,7 @@ func newest(p ag.EncryptionPolicy, names map[string]string, certificates mssql.R
 			n.Expires = row.Time(tsql.CertificateExpiry).UTC()
 		}
 	}
+
 	return n
 }
 
@@ -179,6 +200,7 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 			keys.Held, names[thumbprintOf(row)] = append(keys.Held, thumbprintOf(row)), name
 		}
 	}
+
 	for _, row := range sets[1].All() {
 		if t := thumbprintOf(row); t != "" {
 			keys.Needed = withNeed(keys.Needed, ag.CertificateNeed{
@@ -188,6 +210,7 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 			})
 		}
 	}
+
 	for _, row := range sets[2].All() {
 		if !row.Null(tsql.KeyFamily) {
 			keys.MasterKeys = append(keys.MasterKeys, ag.MasterKey{
@@ -196,10 +219,13 @@ func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 			})
 		}
 	}
+
 	for _, row := range sets[3].All() {
 		keys.Passwords = append(keys.Passwords, row.Text(tsql.KeyFamily))
 	}
+
 	slices.Sort(keys.Passwords)
+
 	return keys, names
 }
 
@@ -213,5 +239,6 @@ func withNeed(all []ag.CertificateNeed, n ag.CertificateNeed) []ag.CertificateNe
 	case n.Grouped:
 		all[i].Others = first(append(all[i].Others, n.Database))
 	}
+
 	return all
 }

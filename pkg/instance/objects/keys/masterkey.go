@@ -30,9 +30,11 @@ func ReportMasterKey(ctx context.Context, srv *local.Server, database string) (*
 	if err != nil {
 		return nil, err
 	}
+
 	if len(rows) == 0 {
 		return nil, errNoDatabase
 	}
+
 	return &ag.MasterKeyReport{
 		Family:   rows[0].Text(tsql.KeyFamily),
 		Grouped:  rows[0].Bool(tsql.DatabaseGrouped),
@@ -45,6 +47,7 @@ func CheckPasswordPolicy(password ag.Password) error {
 	if local.CheckPolicy(string(password)) == nil {
 		return nil
 	}
+
 	return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
 		"the password is too weak for a new master key; put one into the Secret that has 8 to 128 characters "+
 			"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
@@ -54,31 +57,39 @@ func CheckPasswordPolicy(password ag.Password) error {
 func DoMasterKeyTask(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, masterKeyTimeout)
 	defer cancel()
+
 	if t.Copy {
 		rows, err := srv.SysadminRows(ctx, masterKeyTimeout, tsql.DatabaseFacts(t.Database))
 		if err != nil {
 			return nil, err
 		}
+
 		if len(rows) == 0 || !rows[0].Bool(tsql.DatabaseGrouped) { // another database of that name has another family
 			return nil, errNoDatabase
 		}
+
 		return nil, storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
 	}
+
 	r, err := ReportMasterKey(ctx, srv, t.Database)
 	if err == nil && r.Modified == "" {
 		if err = createMasterKey(ctx, srv, t); err == nil {
 			r, err = ReportMasterKey(ctx, srv, t.Database) // before the proof, so that a later change of the key shows
 		}
 	}
+
 	if err == nil {
 		err = proveMasterKeyPassword(ctx, srv, t)
 	}
+
 	if err == nil {
 		err = storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
 	}
+
 	if err == nil && srv.Config.Contained && r.Grouped { // the group's own master has credentials too
 		err = storeMasterKeyPassword(ctx, srv.DialInside, t)
 	}
+
 	return r, err
 }
 
@@ -86,12 +97,14 @@ func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask)
 	if err := CheckPasswordPolicy(t.Password); err != nil {
 		return err
 	}
+
 	err := confined.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
 	if mssql.AsError(err).Has(tsql.MsgKeyTrigger) {
 		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
 			"database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
 				"disable the trigger until the key exists, or create the key yourself", t.Database)
 	}
+
 	return withoutText("CREATE MASTER KEY", err)
 }
 
@@ -105,6 +118,7 @@ func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterK
 				"put the key's password into the Secret, or add the new one to the key with ALTER MASTER KEY ADD "+
 				"ENCRYPTION BY PASSWORD", t.Database)
 	}
+
 	return withoutText("OPEN MASTER KEY", err)
 }
 
@@ -113,11 +127,14 @@ func storeMasterKeyPassword(ctx context.Context, dial confined.Dial, t ag.Master
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err = c.Exec(ctx,
 		tsql.StoreMasterKeyPassword(t.Database, t.Password).Text()); mssql.AsError(err).Has(msgStoredAlready) {
 		return nil
 	}
+
 	return withoutText("sp_control_dbmasterkey_password", err)
 }
 
@@ -126,5 +143,6 @@ func withoutText(statement string, err error) error {
 	if e := mssql.AsError(err); e != nil && e.Number != 0 {
 		return &ag.Error{Kind: e.Kind, Number: e.Number, Message: "SQL Server refuses " + statement}
 	}
+
 	return err
 }

@@ -71,6 +71,7 @@ func New(server *local.Server, deps Deps) *Keeper {
 	if deps.Spool != nil {
 		deps.Spool.SetLeaving(!k.wants(v1alpha1.VolumeBackup))
 	}
+
 	return k
 }
 
@@ -79,9 +80,11 @@ func (k *Keeper) Status() (released, problems []string) {
 	if k == nil {
 		return nil, nil
 	}
+
 	if r := k.report.Load(); r != nil {
 		return r.released, r.problems
 	}
+
 	return nil, nil
 }
 
@@ -95,14 +98,17 @@ func (k *Keeper) wants(kind v1alpha1.VolumeKind) bool {
 func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
 	if k.restartedIn == k.Starts.Load() {
 		return true
 	}
+
 	// Without the volume, the folder has files only if the server has just created them there.
 	if inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB)); !mounted && len(inFolder) == 0 {
 		return false
 	}
+
 	files, moved := k.tryTempDB(ctx, c)
 	k.elsewhere = slices.ContainsFunc(files, func(f tempFile) bool {
 		return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
@@ -110,11 +116,14 @@ func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	if files != nil {
 		k.removeOld(files)
 	}
+
 	// With a volume that is leaving, the operator restarts the pod.
 	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wants(v1alpha1.VolumeTempDB)) {
 		return false
 	}
+
 	k.old, k.restartedIn = moved, k.Starts.Load()
+
 	return true
 }
 
@@ -122,11 +131,13 @@ func (k *Keeper) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []te
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
 	a := &attempt{onVolume: k.wants(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
+
 	files, moved, a.err = k.placeTempDB(ctx, c, a.onVolume)
 	k.tried = a
 	if len(moved) > 0 {
 		k.Log.Info("Files of tempdb were moved, from the next start on", "files", len(moved), "onItsVolume", a.onVolume)
 	}
+
 	return files, moved
 }
 
@@ -140,13 +151,16 @@ func (k *Keeper) Rounds(ctx context.Context) {
 func (k *Keeper) round(ctx context.Context) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if len(k.Options.Volumes) == 0 && k.tried == nil {
 		return
 	}
+
 	// A file that cannot be read must not bring back the volumes from the start of the container.
 	if now, err := k.LoadConfig(); err == nil {
 		k.wanted = now.Volumes
 	}
+
 	var r report
 	k.followTempDB(ctx, &r)
 	k.followSpool(&r)
@@ -159,6 +173,7 @@ func (k *Keeper) followTempDB(ctx context.Context, r *report) {
 	if !mounted && k.tried == nil {
 		return
 	}
+
 	now := k.Clock.Now().Mono
 	due := k.tried == nil || k.tried.onVolume != onVolume || (k.tried.err != nil && now-k.tried.at >= retryEvery)
 	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
@@ -169,6 +184,7 @@ func (k *Keeper) followTempDB(ctx context.Context, r *report) {
 			_ = c.Close()
 		}
 	}
+
 	switch a := k.tried; {
 	case a == nil || a.onVolume != onVolume:
 	case a.err != nil:
@@ -186,16 +202,20 @@ func (k *Keeper) followSpool(r *report) {
 	if k.deps.Spool == nil {
 		return
 	}
+
 	leaving, now := !k.wants(v1alpha1.VolumeBackup), k.Clock.Now().Mono
 	k.deps.Spool.SetLeaving(leaving)
+
 	if !leaving {
 		k.spoolLeft = nil
 		return
 	}
+
 	if k.spoolLeft == nil {
 		k.spoolLeft = &now
 		return // a backup that has just chosen the volume is seen in the next round
 	}
+
 	switch n, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
 	case n == 0 && err == nil:
 		r.released = append(r.released, string(v1alpha1.VolumeBackup))

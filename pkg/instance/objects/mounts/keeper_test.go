@@ -39,6 +39,7 @@ func (c *catalog) Query(context.Context, string) ([]mssql.Result, error) {
 	for i, path := range c.paths {
 		r.Rows = append(r.Rows, []any{int64(i + 1), int64(i % 2), names[i], path, c.pages})
 	}
+
 	return []mssql.Result{r}, nil
 }
 
@@ -46,6 +47,7 @@ func (c *catalog) Exec(_ context.Context, batch string) error {
 	if quoted := strings.Split(batch, "'"); strings.Contains(batch, "MODIFY FILE") {
 		c.paths[slices.Index(names, quoted[1])] = quoted[3]
 	}
+
 	return nil
 }
 
@@ -64,15 +66,18 @@ func newRig(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) 
 		filepath.Join(t.TempDir(), "instance.json")
 	srv.Config.Volumes = kinds
 	r := &rig{t: t, server: &catalog{pages: 1}}
+
 	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return r.server, nil }
 	deps := Deps{Waiting: func(spool.Disk) (int, error) { return r.waiting, nil }}
 	if srv.Options.Mounts(v1alpha1.VolumeBackup) {
 		deps.Spool = spool.NewSplit(srv.Options)
 	}
+
 	r.Keeper = New(srv, deps)
 	for _, name := range []string{"tempdb.mdf", "templog.ldf", "tempdb2.ndf"} {
 		r.server.paths = append(r.server.paths, filepath.Join(r.folder(at), name))
 	}
+
 	return r
 }
 
@@ -80,18 +85,22 @@ func (r *rig) folder(kind v1alpha1.VolumeKind) string {
 	if kind == v1alpha1.VolumeData {
 		return filepath.Join(r.Options.DataDir, "data")
 	}
+
 	return r.Options.VolumeDir(kind)
 }
 
 // start creates the files as a starting server does, and reports whether the keeper asks for a restart.
 func (r *rig) start() bool {
 	r.t.Helper()
+
 	for _, path := range r.server.paths {
 		if os.MkdirAll(filepath.Dir(path), 0o770) != nil || os.WriteFile(path, nil, 0o600) != nil {
 			r.t.Fatalf("cannot create %s", path)
 		}
 	}
+
 	r.Starts.Add(1)
+
 	return r.AtStart(r.t.Context(), r.server)
 }
 
@@ -100,18 +109,22 @@ func (r *rig) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
 	r.t.Helper()
 	c := r.Config
 	c.Volumes = kinds
+
 	text, err := c.Encode()
 	if err != nil || os.WriteFile(r.Options.ConfigFile, []byte(text), 0o600) != nil {
 		r.t.Fatal("cannot write the configuration")
 	}
+
 	r.round(r.t.Context())
 	r.round(r.t.Context())
 	a, b := r.Status()
+
 	return strings.Join(a, ","), strings.Join(b, "; ")
 }
 
 func (r *rig) wantAllIn(kind v1alpha1.VolumeKind) {
 	r.t.Helper()
+
 	if slices.ContainsFunc(r.server.paths, func(p string) bool { return filepath.Dir(p) != r.folder(kind) }) ||
 		len(slices.Compact(slices.Clone(r.server.paths))) != 3 {
 		r.t.Errorf("tempdb is not on the %s volume: %v", kind, r.server.paths)
@@ -120,36 +133,47 @@ func (r *rig) wantAllIn(kind v1alpha1.VolumeKind) {
 
 func TestKeeper_TempDBComesWithOneRestartAndGoesBackBeforeItsVolumeIsReleased(t *testing.T) {
 	t.Parallel()
+
 	r := newRig(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
 	if !r.start() || !r.AtStart(t.Context(), r.server) {
 		t.Fatal("the server counts as started with tempdb on the data volume")
 	}
+
 	if r.start() {
 		t.Fatal("it restarts twice")
 	}
+
 	r.wantAllIn(v1alpha1.VolumeTempDB)
+
 	if left, _ := os.ReadDir(r.folder(v1alpha1.VolumeData)); len(left) > 0 {
 		t.Errorf("the old files stay: %v", left)
 	}
+
 	if released, problems := r.spec(v1alpha1.VolumeTempDB); released+problems != "" {
 		t.Errorf("at rest: %q, %q", released, problems)
 	}
+
 	if released, problems := r.spec(); released != "tempdb" || problems != "" {
 		t.Errorf("after the removal: %q, %q", released, problems)
 	}
+
 	r.wantAllIn(v1alpha1.VolumeData)
+
 	if released, _ := r.spec(v1alpha1.VolumeTempDB); released != "" {
 		t.Errorf("the volume is in the spec again, and released")
 	}
+
 	r.wantAllIn(v1alpha1.VolumeTempDB)
 }
 
 func TestKeeper_MovesTempDBBackWhenItsVolumeWentFirst(t *testing.T) {
 	t.Parallel()
+
 	r := newRig(t, v1alpha1.VolumeTempDB)
 	if !r.start() || r.start() {
 		t.Error("want exactly one restart")
 	}
+
 	r.wantAllIn(v1alpha1.VolumeData)
 }
 
@@ -157,6 +181,7 @@ func TestKeeper_AsksNothingOfAServerThatNeverHadTheVolume(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, v1alpha1.VolumeData)
 	r.Starts.Add(1)
+
 	if r.AtStart(t.Context(), nil) {
 		t.Error("it restarts")
 	}
@@ -164,12 +189,15 @@ func TestKeeper_AsksNothingOfAServerThatNeverHadTheVolume(t *testing.T) {
 
 func TestKeeper_LeavesTempDBWhereItIsIfItDoesNotFit(t *testing.T) {
 	t.Parallel()
+
 	r := newRig(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
 	r.server.pages = 1 << 40
 	if r.start() {
 		t.Error("it restarts")
 	}
+
 	r.wantAllIn(v1alpha1.VolumeData)
+
 	if _, problems := r.spec(v1alpha1.VolumeTempDB); !strings.Contains(problems,
 		"kubectl mssql resize ag1 --tempdb-storage") {
 		t.Errorf("problems: %q", problems)
@@ -183,17 +211,21 @@ func TestKeeper_ReleasesTheBackupVolumeOnlyWhenNothingWaitsOnIt(t *testing.T) {
 		if released, _ := r.spec(v1alpha1.VolumeBackup); released != "" {
 			t.Error("a volume of the spec is released")
 		}
+
 		r.waiting = 1
 		if released, problems := r.spec(); released+problems != "" ||
 			!strings.HasPrefix(r.deps.Spool.Path("out/a/1.trn"), r.Options.DataDir) {
 			t.Errorf("while a backup waits: %q, %q, new files go to %s",
 				released, problems, r.deps.Spool.Path("out/a/1.trn"))
 		}
+
 		<-time.After(uploadPatience)
+
 		if released, problems := r.spec(); released != "" ||
 			!strings.Contains(problems, "kubectl annotate pvc backup-ag1-0") {
 			t.Errorf("after a long wait: %q, %q", released, problems)
 		}
+
 		r.waiting = 0
 		if released, problems := r.spec(); released != "backup" || problems != "" {
 			t.Errorf("after the upload: %q, %q", released, problems)

@@ -39,6 +39,7 @@ func (f tempFile) fileName() string {
 	case f.isLog:
 		return fmt.Sprintf("templog_%d.ldf", f.id)
 	}
+
 	return fmt.Sprintf("tempdb_%d.ndf", f.id)
 }
 
@@ -47,9 +48,11 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 	if err != nil {
 		return nil, err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) == 0 {
 		return nil, errors.New("the server lists no files of tempdb")
 	}
+
 	for _, row := range results[0].All() {
 		files = append(files, tempFile{
 			id:    row.Int(tsql.TempFileID),
@@ -59,6 +62,7 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 			bytes: row.Int(tsql.TempFilePages) * pageBytes,
 		})
 	}
+
 	return files, nil
 }
 
@@ -66,30 +70,37 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 // volume. It returns the files as they were before, and those of them that it has moved.
 func (k *Keeper) placeTempDB(ctx context.Context, c mssql.Conn, onVolume bool) (files, moved []tempFile, err error) {
 	own := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
+
 	kind := v1alpha1.VolumeTempDB
 	folder := own
 	if !onVolume {
 		kind = v1alpha1.VolumeData
 		folder = filepath.Join(k.Options.DataDir, "data")
 	}
+
 	if files, err = readTempFiles(ctx, c); err != nil {
 		return nil, nil, err
 	}
+
 	misplaced := slices.DeleteFunc(slices.Clone(files), func(f tempFile) bool {
 		return isBelow(own, f.path) == onVolume
 	})
 	if len(misplaced) == 0 {
 		return files, nil, nil
 	}
+
 	if err := k.checkRoom(misplaced, kind, folder); err != nil {
 		return files, nil, err
 	}
+
 	for _, f := range misplaced {
 		if err := c.Exec(ctx, tsql.MoveTempDBFile(f.name, filepath.Join(folder, f.fileName()))); err != nil {
 			return files, moved, err
 		}
+
 		moved = append(moved, f)
 	}
+
 	return files, moved, nil
 }
 
@@ -103,10 +114,12 @@ func (k *Keeper) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder st
 	if err := os.MkdirAll(folder, 0o770); err != nil {
 		return err
 	}
+
 	space, err := spool.Directory(folder).Space()
 	if err != nil {
 		return err
 	}
+
 	var need int64
 	for _, f := range files {
 		need += f.bytes
@@ -114,10 +127,12 @@ func (k *Keeper) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder st
 			need -= left.Size() // the server replaces it
 		}
 	}
+
 	if need > space.Free {
 		return fmt.Errorf("its files start with %s, and the %s volume has no room for them. Enlarge it: %s",
 			humanize.Size(need), kind, advice.For(k.Config.Namespace, k.Config.Name).Resize(kind.SizeFlag(), "SIZE"))
 	}
+
 	return nil
 }
 
@@ -127,9 +142,11 @@ func (k *Keeper) removeOld(now []tempFile) {
 		if slices.ContainsFunc(now, func(f tempFile) bool { return f.path == old.path }) {
 			continue
 		}
+
 		if err := os.Remove(old.path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			k.Log.Warn("Cannot delete a former file of tempdb", "file", old.path, "err", err.Error())
 		}
 	}
+
 	k.old = nil
 }

@@ -20,6 +20,7 @@ import (
 // InstallCertificate carries out an [ag.CertificateTask] in a sysadmin session.
 func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask) (thumbprint string, err error) {
 	thumbprint = t.Thumbprint()
+
 	w := SetWriter{Conn: c}
 	err = w.Certificates(ctx, []serverset.Certificate{{
 		Name:       cmp.Or(t.Name, spareName(thumbprint)),
@@ -32,9 +33,11 @@ func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask)
 		err = errors.New(strings.ReplaceAll(strings.Join(w.Refused, "; "), notRestored, " is not created: ") +
 			certfile.PasswordHint(t.Password))
 	}
+
 	if err == nil && t.Prove {
 		err = proveKey(ctx, c, t)
 	}
+
 	return thumbprint, err
 }
 
@@ -43,11 +46,13 @@ func proveKey(ctx context.Context, c mssql.Conn, t ag.CertificateTask) error {
 	if err != nil {
 		return err
 	}
+
 	err = c.Exec(ctx, tsql.ProveKeyedCertificate(t.DER(), t.PrivateKey, t.Password, ag.Password(once)).Text())
 	if e := mssql.AsError(err); e != nil && e.Number != 0 { // its text can quote a password
 		return fmt.Errorf("the private key or its password does not fit the certificate (Msg %d)%s",
 			e.Number, certfile.PasswordHint(t.Password))
 	}
+
 	return err
 }
 

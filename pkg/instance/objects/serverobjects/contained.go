@@ -32,6 +32,7 @@ func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
 			Message: "waiting for the logins of the contained group to be restored",
 		}
 	}
+
 	return cp.DialInside(ctx)
 }
 
@@ -43,36 +44,45 @@ func (cp *Copier) Admit(ctx context.Context, database string) (refused []string,
 	inside := local.SessionOf(cp.dialInside)
 	defer outside.Close()
 	defer inside.Close()
+
 	out, theirs, err := openLogins(ctx, outside)
 	if err != nil {
 		return nil, err
 	}
+
 	in, ours, err := openLogins(ctx, inside)
 	if err != nil {
 		return nil, err
 	}
+
 	users, err := firstRows(ctx, out, "the users of database "+database, tsql.UserSIDs(database))
 	if err != nil {
 		return nil, err
 	}
+
 	var sids []string
 	for _, u := range users {
 		sids = append(sids, hexOf(u.Bytes("sid")))
 	}
+
 	needed := objectsync.Admitted(theirs, ours, sids)
 	hashes := map[string]string{}
+
 	if len(needed) == 0 {
 		return nil, nil
 	}
+
 	for _, l := range needed {
 		hashes[l.SID] = hexOf(l.Hash)
 		cp.Log.Info("Login is copied into the contained group", "login", l.Name, "database", database)
 	}
+
 	w := SetWriter{Conn: in, Dial: cp.dialInside}
 	err = w.Logins(ctx, needed, hashes)
 	for _, text := range w.Refused {
 		refused = append(refused, strings.Replace(text, notRestored, " cannot be copied into the contained group: ", 1))
 	}
+
 	return refused, err
 }
 
@@ -81,7 +91,9 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	if err != nil {
 		return nil, nil, err
 	}
+
 	server, err := readLogins(ctx, c)
+
 	return c, server.Logins, err
 }
 
@@ -94,17 +106,22 @@ func (cp *Copier) InsideRounds(ctx context.Context) {
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().Renew) {
 		v, now, sa := cp.View.Snapshot(), cp.Clock.Now().Mono, cp.publishedSA()
 		cp.otherKey.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
+
 		if !v.Accepted || !v.Serving() || !v.LocalKnown || v.Local.Role != ag.RolePrimary {
 			next = 0
 			failing = 0
 			cp.insideProblem.Store(nil)
+
 			continue
 		}
+
 		if now < next && reflect.DeepEqual(sa, applied) {
 			continue
 		}
+
 		err := cp.followSA(ctx, sa)
 		cp.LogOnce("logins inside the contained group", err)
+
 		switch {
 		case err == nil:
 			applied = sa
@@ -129,6 +146,7 @@ func (cp *Copier) InsideProblems() (problems []string) {
 			problems = append(problems, *p)
 		}
 	}
+
 	return problems
 }
 
@@ -139,6 +157,7 @@ func (cp *Copier) publishedSA() (sa ag.Login) {
 			sa = l.logins[i]
 		}
 	})
+
 	return sa
 }
 
@@ -147,14 +166,17 @@ func isSA(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 func (cp *Copier) followSA(ctx context.Context, outside ag.Login) error {
 	s := cp.NewInsideSession()
 	defer s.Close()
+
 	c, all, err := openLogins(ctx, s)
 	i := slices.IndexFunc(all, isSA)
 	if err != nil || i < 0 || !isSA(outside) {
 		return err
 	}
+
 	if want := objectsync.InsideSA(all[i], outside); !reflect.DeepEqual(want, all[i]) {
 		return execSecret(ctx, c, tsql.ChangeLogin(all[i], want))
 	}
+
 	return nil
 }
 
@@ -174,5 +196,6 @@ func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error 
 			err = w.check("the default database of login "+l.Name, execSecret(ctx, w.Conn, tsql.ChangeLogin(has, want)))
 		}
 	}
+
 	return err
 }

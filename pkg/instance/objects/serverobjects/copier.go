@@ -53,5 +53,6 @@ func NewCopier(server *local.Server, leaseState func() lease.State, others Liste
 	}
 	cp.Restored = func(string) string { return "" }
 	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
+
 	return cp
 }

@@ -25,9 +25,11 @@ func newTestReplica(t testing.TB) *testReplica {
 	m.Copier = NewCopier(server, func() lease.State {
 		m.mu.Lock()
 		defer m.mu.Unlock()
+
 		return m.state
 	}, nil)
 	m.beginRun()
+
 	return m
 }
 

@@ -27,6 +27,7 @@ func (jc *jobCopier) lastCapture() objectsync.Capture {
 	if o := jc.Objects.Get(); o.Group == jc.Config.UID {
 		return o.Capture
 	}
+
 	return objectsync.Capture{}
 }
 
@@ -34,6 +35,7 @@ func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
 	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
 		return nil
 	}
+
 	return jc.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(jc.Config.UID)
 		o.Capture = c
@@ -45,16 +47,19 @@ func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serv
 	if jc.Config.Contained {
 		return nil // the group's msdb has these jobs, and a database must not get a second capture job
 	}
+
 	var errs []error
 	if len(seen.closed) > 0 {
 		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s",
 			objectsync.Some(seen.closed)))
 	}
+
 	for _, database := range seen.captured {
 		if err := jc.captureIn(ctx, c, seen, database); err != nil {
 			errs = append(errs, fmt.Errorf("run the jobs of change data capture in database %s: %w", database, err))
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -63,9 +68,11 @@ func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJob
 	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
+
 	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
 	err := jc.runCapture(ctx, c, seen, database, capture)
 	err = errors.Join(err, jc.runCleanup(ctx, c, seen, database, cleanup))
+
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
 }
 
@@ -76,14 +83,17 @@ func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJo
 	if job == "" {
 		return c.Exec(ctx, tsql.AddCaptureJob(want))
 	}
+
 	if told {
 		if err := changeCapture(ctx, c, seen, want); err != nil {
 			return err
 		}
 	}
+
 	if !seen.enabled[job] || slices.Contains(seen.running, job) {
 		return nil
 	}
+
 	return startJob(ctx, c, job) // the job stopped when this server last lost the primary role
 }
 
@@ -96,6 +106,7 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 		return nil
 	case objectsync.CleanupUnknown:
 		want.Retention = 4320
+
 		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept "+
 			"them. Run this on the new one, with your number of minutes: %s",
 			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
@@ -103,25 +114,31 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 		return c.Exec(ctx, tsql.AddCaptureJob(want))
 	case objectsync.CleanupRuns:
 		runs = true
+
 		if err := changeCapture(ctx, c, seen, want); err != nil {
 			return err
 		}
 	case objectsync.CleanupRests:
 	}
+
 	if seen.enabled[job] == runs {
 		return nil
 	}
+
 	jc.Log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
+
 	return c.Exec(ctx, tsql.EnableJob(job, runs))
 }
 
 // changeCapture gives an existing job the settings that it had on the previous primary.
 func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
 	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
+
 	here.Database = want.Database
 	here.Disabled = want.Disabled
 	if here == want {
 		return nil
 	}
+
 	return c.Exec(ctx, tsql.ChangeCaptureJob(want))
 }

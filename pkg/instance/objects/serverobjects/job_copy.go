@@ -64,6 +64,7 @@ func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 	if o.Group != jc.Config.UID {
 		return jobs, messages
 	}
+
 	return o.Jobs, o.Messages
 }
 
@@ -73,6 +74,7 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 		reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
+
 	return jc.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(jc.Config.UID)
 		o.Jobs = jobs
@@ -94,6 +96,7 @@ func (jc *jobCopier) watchJobs(
 	k.theirs = nil
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
+
 	jobs, messages := jc.jobRecords()
 	if now := jc.Clock.Now().Mono; !k.known ||
 		fresh ||
@@ -103,13 +106,16 @@ func (jc *jobCopier) watchJobs(
 		if err != nil {
 			return err
 		}
+
 		var problem error
 		w.FirstSinceStart = !k.known
+
 		jobs = watchNamed(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
 		messages = watchNamed(jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages)
 		if (jobs.Begun && !jobs.Complete) || (messages.Begun && !messages.Complete) {
 			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
 		}
+
 		if jobs.Follows {
 			jobs.Waiting, err = enableJobs(ctx, c, &seen, jobs.Waiting)
 			err = errors.Join(err, jc.captureChanges(ctx, c, seen))
@@ -118,23 +124,28 @@ func (jc *jobCopier) watchJobs(
 		} else if err := jc.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
 			return err
 		}
+
 		if err := jc.rememberJobs(jobs, messages); err != nil {
 			return err
 		}
+
 		k.seen = seen
 		k.known = true
 		k.at = now
+
 		k.problem = problem
 		uncopied, err := readUncopied(ctx, c, seen.master)
 		if jc.LogOnce("objects that are not copied", err); err == nil {
 			k.uncopied = uncopied
 		}
 	}
+
 	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)),
 		objectsync.Messages.Tell(messages, k.seen.messages)
 	list.Capture, list.Master = jc.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
 	list.Uncopied = k.uncopied.Names
 	list.Inventory = k.uncopied.Inventory
+
 	return k.problem
 }
 
@@ -151,11 +162,13 @@ func watchNamed[T any](
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
+
 	r, held := sort.Watch(r, w, before, now)
 	if len(held) > 0 {
 		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, "+
 			"or this primary may be none any more", "names", held)
 	}
+
 	return r
 }
 
@@ -175,44 +188,56 @@ func (jc *jobCopier) recoverJobs(
 			strings.Join(silent, ", "),
 		)
 	}
+
 	var theirJobs []objectsync.Named[ag.Job]
 	var theirMessages []objectsync.Named[ag.UserMessage]
 	for _, o := range others {
 		theirJobs = append(theirJobs, o.Jobs)
 		theirMessages = append(theirMessages, o.Messages)
 	}
+
 	var lostJobs []ag.Job
 	var lostMessages []ag.UserMessage
+
 	if jobs.Begun {
 		lostJobs, jobs = objectsync.Jobs.Recover(jobs, seen.jobs, theirJobs)
 	}
+
 	if messages.Begun {
 		lostMessages, messages = objectsync.Messages.Recover(messages, seen.messages, theirMessages)
 	}
+
 	if len(lostJobs)+len(lostMessages) == 0 {
 		return seen, jobs, messages, nil
 	}
+
 	here, err := readLogins(ctx, c)
 	if err != nil {
 		return seen, jobs, messages, err
 	}
+
 	for _, x := range lostMessages {
 		if err := c.Exec(ctx, tsql.AddMessage(x)); err != nil {
 			jc.Log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
 		}
 	}
+
 	for _, j := range lostJobs {
 		err := writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
 		if err == nil && j.Enabled {
 			err = runJob(ctx, c, j)
 		}
+
 		if err != nil {
 			jc.Log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
 			continue
 		}
+
 		jc.Log.Info("Job was brought back", "job", j.Name)
 	}
+
 	seen, err = readJobs(ctx, c)
+
 	return seen, jobs, messages, err
 }
 
@@ -228,19 +253,23 @@ func (jc *jobCopier) followJobs(
 	if err := jc.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
 	}
+
 	seen, err := readJobs(ctx, c)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	jobs, messages := jc.jobRecords()
 	newTexts, texts, messages := objectsync.Messages.Plan(
 		list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode(),
 	)
+
 	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return nil, nil, err
 	}
+
 	for _, x := range newTexts {
 		if err := writeMessage(ctx, c, x); err != nil {
 			texts = append(texts, ag.LoginDifference{
@@ -249,6 +278,7 @@ func (jc *jobCopier) followJobs(
 			})
 		}
 	}
+
 	for _, x := range newJobs {
 		if err := writeJob(ctx, c, x, own); err != nil {
 			others = append(others, ag.LoginDifference{
@@ -257,11 +287,13 @@ func (jc *jobCopier) followJobs(
 			})
 		}
 	}
+
 	if len(newTexts)+len(newJobs) > 0 {
 		if seen, err = readJobs(ctx, c); err != nil {
 			return nil, nil, err
 		}
 	}
+
 	jobs.Complete = jobs.Begun && list.Jobs.Complete
 	messages.Complete = messages.Begun && list.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
@@ -271,15 +303,19 @@ func (jc *jobCopier) followJobs(
 		k.theirs = list.Jobs.Objects
 		k.rested = jc.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
 	}
+
 	jobs, _ = jc.jobRecords()
 	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)),
 		objectsync.Messages.Tell(messages, seen.messages)
+
 	for _, d := range others {
 		differ = append(differ, d.Login+" "+d.What)
 	}
+
 	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MostInMaster {
 		differ = append(differ, "master lacks "+objectsync.Some(lacks)+", which jobs use")
 	}
+
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
 		here, unread := readUncopied(ctx, c, seen.master)
 		if jc.LogOnce("objects that are not copied", unread); unread == nil {
@@ -287,6 +323,7 @@ func (jc *jobCopier) followJobs(
 				here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}
+
 	return texts, differ, err
 }
 
@@ -294,6 +331,7 @@ func writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.User
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropMessage(*x.Old))
 	}
+
 	return c.Exec(ctx, tsql.AddMessage(*x.New))
 }
 
@@ -303,9 +341,11 @@ func writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], lo
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropJob(x.Old.Name))
 	}
+
 	i := slices.IndexFunc(logins, func(l ag.Login) bool { return l.SID == x.New.Owner && l.Kind != ag.LoginRole })
 	if i < 0 {
 		return fmt.Errorf("its owner %s is not a login here", cmp.Or(x.New.OwnerName, "0x"+x.New.Owner))
 	}
+
 	return execSecret(ctx, c, tsql.WriteJob(*x.New, logins[i].Name, x.Old))
 }

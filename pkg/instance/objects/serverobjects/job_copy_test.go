@@ -20,10 +20,12 @@ import (
 // startJobGroup is a group with SQL Server Agent whose managers copy jobs.
 func startJobGroup(t *testing.T) *loginGroup {
 	t.Helper()
+
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Engine.Agent = true })
 	for _, m := range g.managers {
 		m.Config.ServerObjects.Jobs = string(objectsync.Sync)
 	}
+
 	return g
 }
 
@@ -40,9 +42,11 @@ func (g *loginGroup) move(from, to int) {
 	g.t.Helper()
 	g.run(from, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 	g.roundOf(from)
+
 	if err := simserver.Failover(g.t.Context(), g.replicas[to].DB, "ag1"); err != nil {
 		g.t.Fatal(err)
 	}
+
 	g.grant(to)
 	g.run(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)")
 }
@@ -63,6 +67,7 @@ func TestJobs_RunOnThePrimaryOnlyThroughTenSwitchovers(t *testing.T) {
 			g.run(i, "CREATE TABLE master.dbo.runs (at datetime2 NOT NULL)",
 				"CREATE TABLE master.dbo.starts (at datetime2 NOT NULL)")
 		}
+
 		g.run(1, "EXEC msdb.dbo.sp_add_job @job_name = N'own'")
 		g.run(0, "EXEC msdb.dbo.sp_add_job @job_name = N'paused', @enabled = 0",
 			`EXEC msdb.dbo.sp_add_job @job_name = N'tick';
@@ -81,11 +86,13 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 					names := strings.Split(g.ask(i, enabledJobs), ",")
 					names = slices.DeleteFunc(names, func(n string) bool { return n == "own" || n == "" })
 					slices.Sort(names)
+
 					if (i == primary && !slices.Equal(names, []string{"boot", want})) ||
 						(i != primary && len(names) > 0) {
 						return false
 					}
 				}
+
 				return true
 			}
 		}
@@ -94,6 +101,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 				g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "4" &&
 				g.ask(2, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "3"
 		})
+
 		primary := 0
 		for turn := range 10 {
 			next := (primary + 1) % 2
@@ -101,23 +109,30 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			if turn == 3 {
 				g.agentStarts(next, true)
 			}
+
 			g.move(primary, next)
+
 			primary = next
 			if turn == 3 { // it enables no job, and the next primary runs them all the same
 				g.jobsUntil("the others follow a primary whose agent is starting", func() bool {
 					return g.managers[primary].logins.primary && g.carried()
 				})
+
 				if !g.managers[1-primary].logins.told.Jobs.IsZero() {
 					t.Error("a primary would tell the jobs of its last turn until it has read them again")
 				}
+
 				time.Sleep(time.Millisecond) // The problem gets an age.
+
 				if s := g.managers[primary].status().Objects; !strings.Contains(s.Problem,
 					"enable jobs that ran on the last primary (") ||
 					s.ProblemFor <= 0 {
 					t.Errorf("the jobs that it cannot enable are not named: %+v", s)
 				}
+
 				continue
 			}
+
 			g.agentStarts(1-primary, false)
 			g.jobsUntil(fmt.Sprintf("switchover %d: jobs run on ag1-%d alone", turn, primary), settled(primary, "tick"))
 			others := []string{runs(1 - primary), runs(2)}
@@ -126,10 +141,12 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			g.until("a job that starts with SQL Server Agent starts there too", func() bool {
 				return starts(primary) != started
 			})
+
 			if now := []string{runs(1 - primary), runs(2)}; !slices.Equal(now, others) {
 				t.Fatalf("switchover %d: the job ran on a secondary as well: %q, then %q", turn, others, now)
 			}
 		}
+
 		seen := map[string]bool{}
 		for i := range g.managers {
 			if at := g.ask(i,
@@ -139,10 +156,12 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 					if seen[second] {
 						t.Errorf("two runs in second %s", second)
 					}
+
 					seen[second] = true
 				}
 			}
 		}
+
 		// What a person has changed on the primary is so after the next switchover.
 		g.run(primary, "EXEC msdb.dbo.sp_update_job @job_name = N'tick', @enabled = 0",
 			"EXEC msdb.dbo.sp_update_job @job_name = N'paused', @enabled = 1")
@@ -161,22 +180,28 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 		g.run(0, "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'",
 			"EXEC msdb.dbo.sp_add_job @job_name = N'load', @owner_login_name = N'etl'",
 			"EXEC sp_addmessage @msgnum = 50001, @severity = 16, @msgtext = N'no stock for %s'")
+
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Logins = string(objectsync.Report)
 		}
+
 		differ := func() string {
 			if s := g.managers[1].status().Objects; s != nil {
 				return strings.Join(s.Jobs, "; ")
 			}
+
 			return ""
 		}
 		g.jobsUntil("the missing owner is named", func() bool {
 			return strings.Contains(differ(), "load cannot be copied: its owner etl is not a login here")
 		})
+
 		if n := g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs"); n != "0" {
 			t.Errorf("%s jobs were copied", n)
 		}
+
 		g.round()
+
 		isSA := func(d ag.LoginDifference) bool { return d.Login == local.SALogin }
 		if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) ||
 			g.managers[0].LoginRecord().Begun ||
@@ -184,15 +209,19 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 			t.Errorf("while logins are only shown, nothing of them is copied, and sa has the password of its Secret "+
 				"everywhere: %+v", s.Differences)
 		}
+
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Logins = ""
 		}
+
 		g.jobsUntil("the login and its job are there", func() bool {
 			return g.ask(1, "SELECT SUSER_SNAME(owner_sid) FROM msdb.dbo.sysjobs WHERE name = N'load'") == "etl"
 		})
+
 		if text := g.ask(1, "SELECT text FROM sys.messages WHERE message_id = 50001"); text != "no stock for %s" {
 			t.Errorf("the message on ag1-1 is %q", text)
 		}
+
 		g.run(0, "EXEC sp_dropmessage @msgnum = 50001", "EXEC msdb.dbo.sp_delete_job @job_name = N'load'")
 		g.jobsUntil("what a person drops is dropped everywhere", func() bool {
 			return g.ask(1, "SELECT COUNT(*) FROM sys.messages WHERE message_id = 50001")+
@@ -224,15 +253,19 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'it''s'`)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				s, err := readJobs(t.Context(), c)
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				if len(s.jobs) != 1 {
 					return false
 				}
+
 				jobs = append(jobs, s.jobs[0])
 			}
+
 			return len(objectsync.Jobs.Differences(jobs[0], jobs[1])) == 0 &&
 				len(objectsync.Jobs.Differences(jobs[0], jobs[2])) == 0
 		}
@@ -249,6 +282,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'it''s'`)
 		g.jobsUntil("the new owner is copied, and who the step runs as", func() bool {
 			return same() && g.ask(1, "SELECT database_user_name FROM msdb.dbo.sysjobsteps") == "report"
 		})
+
 		if n := g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysschedules"); n != "1" {
 			t.Errorf("%s schedules are left on ag1-1", n)
 		}
@@ -262,12 +296,14 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 		for _, m := range g.managers {
 			m.Config.ServerObjects.Jobs = "" // whatever it says
 		}
+
 		g.run(0,
 			"USE [orders]; EXEC sys.sp_cdc_enable_db; EXEC sys.sp_cdc_add_job @job_type = N'capture', "+
 				"@maxtrans = 5000; EXEC sys.sp_cdc_add_job @job_type = N'cleanup', @retention = 20160")
 		g.until("the first comparison", g.carried)
 		const running = "SELECT COUNT(*) FROM msdb.dbo.sysjobactivity AS a JOIN msdb.dbo.sysjobs AS j ON j.job_id = " +
 			"a.job_id WHERE j.name = N'cdc.orders_capture' AND a.stop_execution_date IS NULL"
+
 		const settings = "SELECT CONCAT(MAX(maxtrans), N' ', MAX(retention)) FROM msdb.dbo.cdc_jobs"
 		want := "5000 20160"
 		for turn, to := range []int{1, 0, 1} {
@@ -275,12 +311,15 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 			g.jobsUntil(fmt.Sprintf("switchover %d: changes are captured on ag1-%d", turn, to), func() bool {
 				return g.ask(to, running) == "1"
 			})
+
 			if n := g.ask(to, "SELECT COUNT(*) FROM msdb.dbo.sysjobs"); n != "2" {
 				t.Errorf("there are %s jobs", n)
 			}
+
 			if got := g.ask(to, settings); got != want {
 				t.Errorf("switchover %d: maxtrans and retention are %s, want %s", turn, got, want)
 			}
+
 			if turn == 1 { // a person keeps changes for longer, and the next primary does so too
 				g.run(to, "USE [orders]; EXEC sys.sp_cdc_change_job @job_type = N'cleanup', @retention = 43200")
 				want = "5000 43200"
@@ -305,6 +344,7 @@ EXEC msdb.dbo.sp_add_jobstep @job_name = N'weekly', @step_name = N'back up', @co
 			if s := g.managers[0].status().Objects; s != nil {
 				return s.Idle
 			}
+
 			return nil
 		}
 		g.run(0, "ALTER AVAILABILITY GROUP [ag1] SET (AUTOMATED_BACKUP_PREFERENCE = SECONDARY)")
@@ -335,11 +375,13 @@ EXEC msdb.dbo.sp_add_jobstep @job_name = N'weekly', @step_name = N'back up', @co
 			return g.ask(1, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'late'") == "1"
 		})
 		time.Sleep(time.Millisecond) // The problem gets an age.
+
 		if s := g.managers[1].status().Objects; s == nil ||
 			!strings.Contains(s.Problem, "disable jobs that run on the primary only (nightly)") ||
 			s.ProblemFor <= 0 {
 			t.Errorf("the job that it cannot disable is not named: %+v", s)
 		}
+
 		g.agentStarts(1, false)
 		g.jobsUntil("its job rests", func() bool {
 			return g.ask(1, enabledJobs) == "" && g.managers[1].status().Objects.Problem == ""

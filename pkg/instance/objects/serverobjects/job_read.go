@@ -44,10 +44,12 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	if err != nil {
 		return serverJobs{}, fmt.Errorf("read the jobs: %w", err)
 	}
+
 	if n := len(results); n != tsql.ServerJobsSets && n != tsql.ServerJobsSets+1 {
 		return serverJobs{}, fmt.Errorf("read the jobs: the server answered %d result sets where %d were asked for",
 			len(results), tsql.ServerJobsSets)
 	}
+
 	s := serverJobs{enabled: map[string]bool{}}
 	index := map[string]int{}
 	for _, row := range results[0].All() {
@@ -56,6 +58,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		if !objectsync.CopiedJob(name) {
 			continue
 		}
+
 		index[row.Text("job_id")] = len(s.jobs)
 		s.jobs = append(s.jobs, ag.Job{
 			Name:           name,
@@ -76,22 +79,26 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			},
 		})
 	}
+
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
 			s.jobs[i].Steps = append(s.jobs[i].Steps, jobStep(row))
 		}
 	}
+
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Text("job_id")]; ok {
 			s.jobs[i].Schedules = append(s.jobs[i].Schedules, jobSchedule(row))
 		}
 	}
+
 	for _, row := range results[3].All() {
 		s.running = append(s.running, row.Text("name"))
 		if row.Int("seconds") >= longRunning && objectsync.CopiedJob(row.Text("name")) {
 			s.long = append(s.long, row.Text("name"))
 		}
 	}
+
 	for _, row := range results[4].All() {
 		s.messages = append(s.messages, ag.UserMessage{
 			Number:   row.Int("message_id"),
@@ -101,9 +108,11 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			Text:     row.Text("text"),
 		})
 	}
+
 	if len(results[6].Rows) > 0 {
 		s.idle = objectsync.AskForBackups(s.jobs)
 	}
+
 	for _, row := range results[5].All() {
 		switch {
 		case row.Int("state") != 0:
@@ -112,9 +121,11 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			s.captured = append(s.captured, row.Text("name"))
 		}
 	}
+
 	for _, row := range results[7].All() {
 		s.master = append(s.master, row.Text("schema_name")+"."+row.Text("name"))
 	}
+
 	for _, r := range results[tsql.ServerJobsSets:] {
 		for _, row := range r.All() {
 			s.capture = append(s.capture, ag.CaptureJob{
@@ -130,6 +141,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 			})
 		}
 	}
+
 	return s, nil
 }
 

@@ -27,9 +27,11 @@ var awkward = []string{
 func anyText(r *rand.Rand, prefix string, units int) string {
 	var b strings.Builder
 	b.WriteString(prefix)
+
 	for b.Len() < units-8 {
 		b.WriteString(awkward[r.IntN(len(awkward))])
 	}
+
 	return b.String() + "z"
 }
 
@@ -39,6 +41,7 @@ func exactly(text string) string {
 	for _, u := range utf16.Encode([]rune(text)) {
 		b = binary.LittleEndian.AppendUint16(b, u)
 	}
+
 	return "CONVERT(nvarchar(max), " + tsql.Binary(b) + ")"
 }
 
@@ -48,6 +51,7 @@ func withTexts(batch string, texts ...string) string {
 	for i, text := range texts {
 		fmt.Fprintf(&b, "DECLARE @t%d nvarchar(max) = %s;\n", i, exactly(text))
 	}
+
 	return b.String() + batch
 }
 
@@ -55,6 +59,7 @@ func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startJobGroup(t)
+
 		type place struct{ query, want string }
 		var places []place
 		for seed := range uint64(6) {
@@ -70,11 +75,13 @@ func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 			operator := text(100)
 			email := text(90)
 			message := text(250)
+
 			login := text(100)
 			role := text(100)
 			if seed == 0 {
 				command = text(long.Pick(10_000, 100_000))
 			}
+
 			login = strings.ReplaceAll(login, `\`, "/") // that would be a login of Windows
 			role = strings.ReplaceAll(role, `\`, "/")
 			g.run(0, "CREATE LOGIN "+tsql.Ident(login)+" WITH PASSWORD = N'"+somePassword+"'",
@@ -107,8 +114,10 @@ EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed
 			of("name", "sys.server_principals", "type = 'S' AND name", login)
 			of("name", "sys.server_principals", "type = 'R' AND name", role)
 		}
+
 		same := func(i int, when string) {
 			t.Helper()
+
 			for _, p := range places {
 				if got := g.ask(i, p.query); got != p.want {
 					t.Fatalf("%s, on ag1-%d: %s\n got %.300q\nwant %.300q", when, i, p.query, got, p.want)
@@ -145,6 +154,7 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 			role := text()
 			s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}),
 				"USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
+
 			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
 			for range 2 { // created, then changed
 				want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(text())
@@ -152,6 +162,7 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 				if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
 					t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)
 				}
+
 				s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1",
 					string(want.Password)))
 			}

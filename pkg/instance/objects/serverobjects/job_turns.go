@@ -23,16 +23,21 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 		if j.Enabled || !slices.Contains(waiting, j.Name) {
 			continue
 		}
+
 		if one := runJob(ctx, c, *j); one != nil {
 			rest = append(rest, j.Name)
 			err = cmp.Or(err, one)
+
 			continue
 		}
+
 		j.Enabled = true
 	}
+
 	if err != nil {
 		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(rest), err)
 	}
+
 	return rest, err
 }
 
@@ -43,6 +48,7 @@ func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	if err == nil && objectsync.StartsWithAgent(j) {
 		err = startJob(ctx, c, j.Name)
 	}
+
 	return err
 }
 
@@ -52,6 +58,7 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	if mssql.AsError(err).Has(ag.MsgJobNotStarted) {
 		return nil
 	}
+
 	return err
 }
 
@@ -62,17 +69,22 @@ func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) err
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
 		jobs.Follows = true
 		jc.state.rested = true
+
 		return jc.rememberJobs(jobs, messages)
 	}
+
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
+
 	seen, err := readJobs(ctx, c)
 	if err == nil {
 		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.theirs)
 	}
+
 	jc.state.rested = err == nil
+
 	return err
 }
 
@@ -90,6 +102,7 @@ func (jc *jobCopier) disableJobs(
 	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return err
 	}
+
 	var refused []string
 	var why error
 	for _, name := range disable {
@@ -98,8 +111,10 @@ func (jc *jobCopier) disableJobs(
 			why = cmp.Or(why, err)
 		}
 	}
+
 	if why != nil {
 		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), why)
 	}
+
 	return nil
 }

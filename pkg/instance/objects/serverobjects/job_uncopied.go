@@ -18,18 +18,22 @@ func readUncopied(ctx context.Context, c mssql.Conn, master []string) (objectsyn
 	if err != nil {
 		return objectsync.Uncopied{}, err
 	}
+
 	u := objectsync.Uncopied{Names: kindsAndNames(results)}
 	if results, err = c.Query(ctx, tsql.Inventory()); err != nil || len(results) == 0 {
 		return u, err
 	}
+
 	last := len(results) - 1
 	u.Inventory = objectsync.Inventory{Known: true, Names: kindsAndNames(results[:last])}
 	for _, row := range results[last].All() {
 		u.MaxDOP = row.Text(tsql.InventoryMaxDOP)
 	}
+
 	for _, o := range master {
 		u.Inventory.Names = append(u.Inventory.Names, objectsync.InMaster(o))
 	}
+
 	return u, nil
 }
 
@@ -41,5 +45,6 @@ func kindsAndNames(results []mssql.Result) (names []string) {
 			}
 		}
 	}
+
 	return names
 }

@@ -28,10 +28,12 @@ func TestUncopied_IsNamedBeforeAndAfterAFailoverUntilItIsSolved(t *testing.T) {
 		told := func(i int) string {
 			rounds := 0
 			g.jobsUntil("all have compared", func() bool { rounds++; return rounds > 2 && g.carried() })
+
 			return strings.Join(g.managers[i].status().Objects.Jobs, "; ")
 		}
 		names := func(when, text string) {
 			t.Helper()
+
 			for _, want := range []string{
 				"dbo.sp_WhoIsActive",
 				"user in master monitor",
@@ -47,11 +49,13 @@ func TestUncopied_IsNamedBeforeAndAfterAFailoverUntilItIsSolved(t *testing.T) {
 		if text := told(1); text != "" {
 			t.Errorf("new servers differ: %s", text)
 		}
+
 		g.run(0, setUp...)
 		names("before the failover", told(1))
 		g.move(0, 1)
 		names("after the failover", told(0))
 		g.run(1, setUp...)
+
 		if text := told(0); text != "" {
 			t.Errorf("after it was set up on the new primary: %s", text)
 		}
@@ -66,18 +70,22 @@ func TestLogins_OfAFormerPrimaryAreCopiedWhenItIsThePrimaryAgain(t *testing.T) {
 		const password = "First;Passw0rd"
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'"+password+"'", "USE orders; CREATE USER [web]; USE master")
 		g.run(0, "ALTER AVAILABILITY GROUP [ag1] OFFLINE") // no round of any manager has run so far
+
 		if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
 			t.Fatal(err)
 		}
+
 		g.grant(1)
 		g.run(0, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)")
 		g.jobsUntil("the login is named", func() bool {
 			s := g.managers[0].status().Objects
 			return s != nil && slices.Contains(s.Differences, ag.LoginDifference{Login: "web", What: "is only here"})
 		})
+
 		if _, err := g.login(1, "web", password); err == nil {
 			t.Fatal("the new primary has the login")
 		}
+
 		g.until("the former primary is synchronized", func() bool {
 			return g.ask(1,
 				"SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states WHERE synchronization_state = 2") == "3"
@@ -87,6 +95,7 @@ func TestLogins_OfAFormerPrimaryAreCopiedWhenItIsThePrimaryAgain(t *testing.T) {
 			const sid = "SELECT CONVERT(varchar(100), SUSER_SID(N'web'), 1)"
 			return g.ask(0, sid) != "" && g.ask(1, sid) == g.ask(0, sid) && g.ask(2, sid) == g.ask(0, sid)
 		})
+
 		for i := range g.managers {
 			if _, err := g.login(i, "web", password); err != nil {
 				t.Errorf("replica %d: %v", i, err)

@@ -34,6 +34,7 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 	default:
 		return l, "", nil
 	}
+
 	if !t.Unused {
 		switch f, err := a.compare(ctx, l); {
 		case err != nil:
@@ -42,15 +43,20 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 			return l, "", ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server", t.Name)
 		}
 	}
+
 	sid, err := a.lookUp(ctx)
 	if err != nil || (t.Unused && sid != t.SID) {
 		return l, sid, err
 	}
+
 	a.cp.Log.Info("Windows login is created", "login", t.Name)
+
 	if err := a.exec(ctx, tsql.CreateWindowsLogin(t.Name, t.SID).Text()); err != nil {
 		return l, "", err
 	}
+
 	l, err = a.find(ctx)
+
 	return l, "", err
 }
 
@@ -58,20 +64,24 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 // that no object can give.
 func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 	name := a.task.Name
+
 	row, err := mssql.FirstRow(a.query(ctx, tsql.AccountSID(name)))
 	if e := mssql.AsError(err); e != nil && e.Kind != ag.ErrTimeout {
 		return "", err
 	}
+
 	if row == nil || len(row.Bytes("sid")) == 0 {
 		return "", ag.NeedPerson(ag.ReasonAccountNotFound,
 			"%s does not find %s in the directory. Check the name, that the pod has its keytab, "+
 				"and that it reaches a domain controller", a.cp.Identity.Pod, name)
 	}
+
 	sid := strings.ToUpper(hex.EncodeToString(row.Bytes("sid")))
 	if !strings.HasPrefix(sid, sidOfDomain) {
 		return "", ag.NeedPerson(ag.ReasonLoginRefused,
 			"%s is a built-in account or group, and no object can have it. Name one of the domain", name)
 	}
+
 	switch other, err := a.nameOf(ctx, sid); {
 	case err != nil:
 		return "", err
@@ -82,11 +92,13 @@ func (a applicationLogin) lookUp(ctx context.Context) (string, error) {
 	case !a.task.Unused: // the object had this login, so what it owns was given to it
 		return sid, nil
 	}
+
 	right, err := a.dormantRight(ctx, row.Bytes("sid"))
 	if right != "" {
 		return "", ag.NeedPerson(ag.ReasonLoginRefused,
 			"%s %s, and a login would give it those rights. Remove them, or create the login with T-SQL", name, right)
 	}
+
 	return sid, err
 }
 
@@ -98,6 +110,7 @@ func (a applicationLogin) dormantRight(ctx context.Context, sid []byte) (string,
 	case owned != nil:
 		return "owns " + owned.Text("name"), nil
 	}
+
 	databases, err := mssql.Rows(a.query(ctx, tsql.PowerfulDatabases()))
 	for _, d := range databases {
 		switch f, err := a.findUser(ctx, &loginDatabase{name: d.Text("name")}, ag.Login{
@@ -110,5 +123,6 @@ func (a applicationLogin) dormantRight(ctx context.Context, sid []byte) (string,
 			return "has a user in the system or TRUSTWORTHY database " + d.Text("name"), nil
 		}
 	}
+
 	return "", err
 }

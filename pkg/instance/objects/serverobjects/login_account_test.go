@@ -29,13 +29,16 @@ func (d *corp) LookUp(ctx context.Context, name string) (sid []byte, kind string
 	case d.silent.Load():
 		d.unanswered.Add(1)
 		<-ctx.Done()
+
 		return nil, ""
 	case account == "nobody":
 		return nil, ""
 	case account == "administrators":
 		return []byte{1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 32, 2, 0, 0}, "G"
 	}
+
 	sid, _ = hex.DecodeString(sidOfDomain)
+
 	return fmt.Append(sid, account, d.reused.Load()), "U"
 }
 
@@ -45,6 +48,7 @@ func startInDomain(t *testing.T) (*loginGroup, *corp) {
 	d := &corp{}
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Domain = d })
 	g.until("the first comparison", g.carried)
+
 	return g, d
 }
 
@@ -53,10 +57,12 @@ func startInDomain(t *testing.T) (*loginGroup, *corp) {
 func (g *loginGroup) windows(task ag.LoginTask, want string) *ag.LoginResult {
 	g.t.Helper()
 	g.renew()
+
 	r, err := g.managers[0].workOnWindows(g.t.Context(), task)
 	if (err == nil) != (want == "") || (err != nil && !strings.Contains(mssql.AsError(err).Message, want)) {
 		g.t.Fatalf("%s: got %v, want %q", task.Name, err, want)
 	}
+
 	return r
 }
 
@@ -72,17 +78,20 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 			Apply:     true,
 			Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 		}
+
 		r := g.windows(task, "")
 		task.SID = r.SID
 		if !r.LookedUp || g.ask(0, windowsLogins) != "0" {
 			t.Fatalf("%+v", r)
 		}
+
 		for range 2 { // the first answer is lost
 			r = g.windows(task, "")
 			if r.LookedUp || r.SID != task.SID || fmt.Sprint(r.Rights.Databases) != "[{orders [db_datareader]}]" {
 				t.Fatalf("%+v", r)
 			}
 		}
+
 		task.Unused = false
 		g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "1" })
 		d.silent.Store(true)
@@ -100,6 +109,7 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 		task.Unused = true
 		task.SID = g.windows(task, "").SID
 		g.windows(task, "does not belong to the login")
+
 		task.Delete = true
 		if g.windows(task, ""); g.ask(0, windowsLogins) != "0" {
 			t.Error("the login is not dropped")
@@ -112,6 +122,7 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, _ := startInDomain(t)
 		g.run(0, "CREATE DATABASE owned", "CREATE DATABASE trusted", "ALTER DATABASE trusted SET TRUSTWORTHY ON")
+
 		for name, right := range map[string]string{
 			"inmsdb":    "EXEC ('USE msdb; CREATE USER old FOR LOGIN %s')",
 			"intrusted": "EXEC ('USE trusted; CREATE USER old FOR LOGIN %s')",
@@ -120,7 +131,9 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 			login := `[CORP\` + name + "]"
 			g.run(0, "CREATE LOGIN "+login+" FROM WINDOWS", fmt.Sprintf(right, login), "DROP LOGIN "+login)
 		}
+
 		g.run(0, `CREATE LOGIN [CORP\dba] FROM WINDOWS`, `ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\dba]`)
+
 		for name, want := range map[string]string{
 			`corp\DBA`:            "never takes over",
 			`CORP.TEST\dba`:       `has the login CORP\dba`,
@@ -140,6 +153,7 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 			SID:    g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`),
 		}
 		g.windows(late, "has a server role")
+
 		late.Delete = true
 		if g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
 			t.Error("it was dropped")
@@ -148,10 +162,12 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 		g.run(0, `CREATE LOGIN [CORP\jobs] FROM WINDOWS`,
 			`EXEC msdb.dbo.sp_add_job @job_name = N'nightly', @owner_login_name = N'CORP\jobs'`,
 			`ALTER AUTHORIZATION ON DATABASE::owned TO [CORP\dba]`)
+
 		c, err := g.sessions[0].Open(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for name, want := range map[string]string{`CORP\jobs`: "owns job nightly", `CORP\dba`: "owns database owned"} {
 			sid, _ := (&corp{}).LookUp(t.Context(), name)
 			if got, err := (applicationLogin{conn: c}).dormantRight(t.Context(), sid); got != want {
@@ -180,26 +196,33 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		set, secrets, err := ReadSet(t.Context(), source)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		w := SetWriter{Dial: g.managers[2].DialSysadmin}
 		restored := make(chan error)
+
 		if w.Conn, err = g.sessions[2].Open(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		go func() { restored <- w.Logins(t.Context(), set.Logins, secrets.Hashes) }()
 
 		g.roundOf(1)
 		g.roundOf(1)
+
 		if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" ||
 			strings.Count(fmt.Sprint(told), why) != 2 {
 			t.Errorf("the differences are %+v", told)
 		}
+
 		if err := <-restored; err != nil || g.ask(2, web) != "1" || strings.Count(fmt.Sprint(w.Refused), why) != 2 {
 			t.Errorf("the restore has refused %q: %v", w.Refused, err)
 		}
+
 		if n := d.unanswered.Load(); n != 2 {
 			t.Errorf("two servers have waited %d times", n)
 		}

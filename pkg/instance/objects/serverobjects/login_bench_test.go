@@ -35,9 +35,11 @@ type bigServer struct {
 func (s *bigServer) hash(i int) []byte {
 	b := make([]byte, 70)
 	binary.BigEndian.PutUint64(b, uint64(i)) //nolint:gosec // never negative
+
 	if i == 0 {
 		binary.BigEndian.PutUint64(b[8:], uint64(s.changes)) //nolint:gosec // never negative
 	}
+
 	return b
 }
 
@@ -54,6 +56,7 @@ func (s *bigServer) Query(_ context.Context, batch string) ([]mssql.Result, erro
 			"is_policy_checked", "is_expiration_checked", "password_hash",
 		})
 		roles := mssqltest.Table([]string{"member_principal_id", "name"})
+
 		permissions := mssqltest.Table([]string{
 			"grantee_principal_id", "state_desc", "permission_name", "class", "on_name", "on_type",
 		})
@@ -80,6 +83,7 @@ func (s *bigServer) Query(_ context.Context, batch string) ([]mssql.Result, erro
 				nil,
 			})
 		}
+
 		out = []mssql.Result{
 			logins,
 			roles,
@@ -97,6 +101,7 @@ func (s *bigServer) Query(_ context.Context, batch string) ([]mssql.Result, erro
 			s.changes = s.primary.changes
 		}
 	}
+
 	for _, r := range out {
 		s.rows += int64(len(r.Rows))
 		for _, row := range r.Rows {
@@ -112,6 +117,7 @@ func (s *bigServer) Query(_ context.Context, batch string) ([]mssql.Result, erro
 			}
 		}
 	}
+
 	return out, nil
 }
 
@@ -134,11 +140,13 @@ type bigGroup struct {
 func (g *bigGroup) Objects(ctx context.Context, _ managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
 	text, err := g.managers[0].ListFor(ctx, "ag1-1", r)
 	g.sent += int64(len(text))
+
 	return text, err
 }
 
 func newBigGroup(b *testing.B) *bigGroup {
 	b.Helper()
+
 	g := &bigGroup{}
 	for i := range g.managers {
 		m := newTestReplica(b)
@@ -151,6 +159,7 @@ func newBigGroup(b *testing.B) *bigGroup {
 		g.sessions[i] = m.NewSysadminSession()
 		m.View.Update(func(v *local.View) {
 			v.LocalKnown = true
+
 			v.Local.Role = ag.RoleSecondary
 			v.Local.Primary = "ag1-0"
 			if i == 0 {
@@ -158,15 +167,18 @@ func newBigGroup(b *testing.B) *bigGroup {
 			}
 		})
 	}
+
 	g.servers[1].primary = g.servers[0]
 	for range 3 {
 		g.round(b)
 	}
+
 	return g
 }
 
 func (g *bigGroup) round(b *testing.B) {
 	b.Helper()
+
 	for i, m := range g.managers {
 		if _, err := m.copyLogins(b.Context(), g.sessions[i], false); err != nil && i > 0 {
 			b.Fatal(err)
@@ -181,13 +193,16 @@ func BenchmarkLogins_AtRest(b *testing.B) {
 		s.rows = 0
 		s.bytes = 0
 	}
+
 	g.sent = 0
 	b.ReportAllocs()
+
 	n := 0
 	for b.Loop() {
 		g.round(b)
 		n++
 	}
+
 	b.ReportMetric(float64(g.servers[0].rows+g.servers[1].rows)/float64(n), "rows/op")
 	b.ReportMetric(float64(g.servers[0].bytes+g.servers[1].bytes)/float64(n), "server-B/op")
 	b.ReportMetric(float64(g.sent)/float64(n), "peer-B/op")
@@ -196,10 +211,12 @@ func BenchmarkLogins_AtRest(b *testing.B) {
 // processorTime does not count what other processes take.
 func processorTime(b *testing.B) time.Duration {
 	b.Helper()
+
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		b.Fatal(err)
 	}
+
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
@@ -211,10 +228,12 @@ func BenchmarkLogins_ChangeReachesTheOthers(b *testing.B) {
 	n := 0
 	began := processorTime(b)
 	defer func() { b.ReportMetric(float64((processorTime(b)-began).Milliseconds())/float64(n), "cpu-ms/op") }()
+
 	for b.Loop() {
 		n++
 		g.servers[0].changes++
 		g.round(b)
+
 		if g.servers[1].changes != g.servers[0].changes {
 			b.Fatalf("the secondary has password %s", hex.EncodeToString(g.servers[1].hash(0)[8:16]))
 		}

@@ -27,6 +27,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 	newPassword := here
 	noPolicy := here
 	newPassword.Hash = ag.PasswordHash{2, 0, 2}
+
 	noPolicy.CheckPolicy = false
 	noPolicy.CheckExpiration = false
 	for name, want := range map[string]ag.Login{"another password": newPassword, "no policy any more": noPolicy} {
@@ -35,6 +36,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 			Number:  15128,
 			Message: "The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON.",
 		}
+
 		c := mssqltest.New(mssqltest.Rule{
 			Contains: "CHECK_POLICY = OFF",
 			Once:     true,
@@ -47,6 +49,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 		}); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+
 		sent := c.Sent()
 		if len(sent) != 3 ||
 			!strings.HasPrefix(sent[1], "ALTER LOGIN [ann] WITH PASSWORD = N'") ||

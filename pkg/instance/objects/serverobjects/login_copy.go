@@ -93,19 +93,24 @@ type confirmation struct {
 func (cp *Copier) CopyRounds(ctx context.Context) {
 	s := cp.NewSysadminSession()
 	defer s.Close()
+
 	var asked chan struct{}
 	for {
 		wait, err := cp.copyLogins(ctx, s, asked != nil)
 		if asked != nil {
 			close(asked)
 		}
+
 		if ctx.Err() != nil {
 			return
 		}
+
 		cp.LogOnce("logins of the group", err)
+
 		if err != nil {
 			s.Close()
 		}
+
 		asked = cp.awaitRound(ctx, wait)
 	}
 }
@@ -127,11 +132,14 @@ func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fres
 			l.problem = ""
 			return
 		}
+
 		if l.problem == "" {
 			l.failing = now
 		}
+
 		l.problem = err.Error()
 	})
+
 	return wait, err
 }
 
@@ -141,25 +149,31 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 		s.Close()
 		return askInterval, nil
 	}
+
 	if cp.logins.started != cp.Starts.Load() {
 		cp.logins.started = cp.Starts.Load()
 		cp.logins.before = nil
 		cp.jobs.state = jobCopies{}
 		cp.logins.with(func(l *loginCopies) { l.passed = false })
 	}
+
 	if v.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil
 		}
+
 		return cp.watchLogins(ctx, s, fresh)
 	}
+
 	cp.logins.before = nil
 	cp.jobs.state.known = false
+
 	cp.logins.told = objectsync.List{}
 	var jobs error
 	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
 		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
 	}
+
 	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
 }
 
@@ -168,6 +182,7 @@ func (cp *Copier) remember(r objectsync.Record) error {
 	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
+
 	return cp.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(cp.Config.UID)
 		o.Logins = r
@@ -177,20 +192,24 @@ func (cp *Copier) remember(r objectsync.Record) error {
 // publish computes the revision of l and stores l as the list that other replicas receive.
 func (cp *Copier) publish(l objectsync.List) {
 	l.AGUID = cp.Config.UID
+
 	text, err := json.Marshal(l)
 	if err != nil {
 		return // cannot happen: every field of a List can be marshaled
 	}
+
 	sum := sha256.Sum256(text)
 	l.Revision = hex.EncodeToString(sum[:12])
 	if text, err = json.Marshal(l); err != nil {
 		return
 	}
+
 	now := cp.Clock.Now().Mono
 	cp.logins.with(func(c *loginCopies) {
 		if !c.primary {
 			c.since = now
 		}
+
 		c.list = text
 		c.revision = l.Revision
 		c.primary = l.Primary

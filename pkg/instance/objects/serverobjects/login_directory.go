@@ -47,17 +47,21 @@ func (lc *loginCreator) create(
 	case lc.silent:
 		return errDirectorySilent
 	}
+
 	own, err := dial(ctx)
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = own.Close() }()
 	limited, cancel := context.WithTimeout(ctx, directoryWork)
 	defer cancel()
 	err = execSecret(limited, own, tsql.CreateLogin(l))
+
 	lc.silent = err != nil && limited.Err() != nil && ctx.Err() == nil
 	if lc.silent {
 		return errDirectorySilent
 	}
+
 	return err
 }

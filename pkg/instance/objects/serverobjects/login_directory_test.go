@@ -23,6 +23,7 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 				if reused.Load() && !strings.Contains(name, "bob") {
 					sid = append(sid, 2)
 				}
+
 				return sid, map[bool]string{true: "E", false: "U"}[strings.Contains(name, "@")]
 			}
 		})
@@ -39,9 +40,11 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 			told = g.managers[1].logins.seen.Differences
 			return g.ask(1, `SELECT IS_SRVROLEMEMBER('sysadmin', 'CORP\bob')`) == "1"
 		})
+
 		if has := g.ask(1, fromDirectory); has != `CORP\bob` {
 			t.Errorf("the secondary has %s", has)
 		}
+
 		const why = "has given this name to another account"
 		if strings.Count(fmt.Sprint(told), why) != 2 {
 			t.Errorf("the differences are %+v", told)
@@ -52,14 +55,17 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		set, secrets, err := ReadSet(t.Context(), source)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		target, err := g.sessions[2].Open(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		w := SetWriter{Conn: target, Dial: g.managers[2].DialSysadmin}
 		if err := w.Logins(t.Context(), set.Logins, secrets.Hashes); err != nil ||
 			strings.Count(fmt.Sprint(w.Refused), why) != 2 ||
@@ -78,9 +84,11 @@ func TestLogins_ThePasswordOfAMasterKeyIsNoDifference(t *testing.T) {
 				"EXEC sp_control_dbmasterkey_password @db_name = N'orders', @password = N'Key;Passw0rd', "+
 					"@action = N'add'")
 		}
+
 		g.run(0, "CREATE CREDENTIAL own WITH IDENTITY = 'x'")
 		g.fresh = true
 		g.until("the other credential is missed", func() bool { return len(g.managers[1].logins.seen.Jobs) > 0 })
+
 		if told := strings.Join(g.managers[1].logins.seen.Jobs, "; "); strings.Contains(told, "DBMKEY") {
 			t.Error(told)
 		}

@@ -33,6 +33,7 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 			r := s.done(want)
 			want.SID = r.SID
 			want.Granted = r.Rights.Granted
+
 			return r
 		}
 		pass()
@@ -42,6 +43,7 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 		pass()
 
 		want.Databases = []ag.LoginDatabase{{Name: "Orders", Roles: reader}}
+
 		r := pass()
 		all := []ag.LoginDatabase{
 			{Name: "orders", Roles: []string{"db_datareader", "db_datawriter", "db_owner"}},
@@ -53,6 +55,7 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 		}
 
 		want.Exact = true
+
 		r = pass()
 		if diff := cmp.Diff([]ag.LoginDatabase{
 			{Name: "orders", Roles: []string{"db_datareader", "db_datawriter"}},
@@ -60,10 +63,12 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 		}, r.Rights.Databases); diff != "" {
 			t.Errorf("exact: %s", diff)
 		}
+
 		s.has("no user", rolesIn("billing", "web"))
 		s.has("no role", rolesIn("crm", "web"))
 
 		s.in("orders", "sa", simserver.SAPassword, "ALTER ROLE [db_owner] ADD MEMBER [web]")
+
 		if diff := cmp.Diff(all[0], pass().Rights.Databases[0]); diff != "" {
 			t.Errorf("a person gave the role again: %s", diff)
 		}
@@ -76,12 +81,14 @@ func TestLoginTask_ALostAnswerLosesNoGrant(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		s.done(inOrders("web", "db_owner"))
 		want := inOrders("web")
+
 		want.Exact = true
 		want.Databases = append(want.Databases, ag.LoginDatabase{Name: "ORDERS", Roles: []string{"ｄb_datareader"}})
 		for range 2 {
 			if r := s.done(want); len(r.Differences) > 0 {
 				t.Errorf("one database in two spellings: %q", r.Differences)
 			}
+
 			s.has("db_datareader", rolesIn("orders", "web"))
 		}
 	})

@@ -27,12 +27,16 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 		if a.Record == nil || a.GrantedEpoch > 0 {
 			return nil
 		}
+
 		primary = a.Record.Holder.Replica
 	}
+
 	if primary == "" || strings.EqualFold(primary, cp.Identity.Pod) {
 		return nil
 	}
+
 	now := cp.Clock.Now().Mono
+
 	record := cp.LoginRecord()
 	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{
 		Epoch:    record.Epoch,
@@ -42,6 +46,7 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	switch {
 	case managerapi.Unsupported(err):
 		cp.logins.with(func(l *loginCopies) { l.passed = true })
+
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica",
 			primary)
 	case err != nil:
@@ -53,12 +58,15 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	case list.Revision == "":
 		list = cp.logins.source
 	}
+
 	// Store the revision only after the list is applied: the next request sends it to the primary as a confirmation.
 	if err := cp.makeEqual(ctx, s, list); err != nil {
 		return err
 	}
+
 	cp.logins.source = list
 	cp.logins.tried = now
+
 	return nil
 }
 
@@ -69,6 +77,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 	if err != nil {
 		return err
 	}
+
 	t := tries{
 		done:     map[string]objectsync.Action{},
 		failed:   map[string]ag.LoginDifference{},
@@ -79,14 +88,17 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if err != nil {
 			return err
 		}
+
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
 		if !record.Begun {
 			cp.sameSA(list.Logins, here.Logins)
+
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
 				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
 			}
 		}
+
 		plan := objectsync.Plan(list, here, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
@@ -94,13 +106,17 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 				"logins", plan.Lost)
 			t.happened[ag.NoticeChangeLost] = plan.Lost
 		}
+
 		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
 			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.happened[reason])
 		}
+
 		clear(t.happened)
+
 		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
+
 		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
 			_, known := t.failed[key(a)]
 			return known
@@ -108,23 +124,29 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
 			return err
 		}
+
 		if len(todo) > 0 {
 			continue
 		}
+
 		plan.Record.Complete = list.Complete
 		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
+
 		for _, f := range t.failed {
 			plan.Differences = append(plan.Differences, f)
 		}
+
 		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int {
 			return strings.Compare(a.Login+a.What, b.Login+b.What)
 		})
+
 		known := map[string]bool{}
 		for _, k := range plan.Record.Known {
 			known[k.SID+k.Role] = true
 		}
+
 		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
 			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
 		})
@@ -134,16 +156,20 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 			Logins:   plan.Record.AtHome(own),
 			Dropped:  plan.Record.Dropped,
 		}
+
 		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
 		if err != nil {
 			return err
 		}
+
 		cp.publish(told)
 		cp.NoteSASecret(here.Logins)
 		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
 		cp.logins.with(func(l *loginCopies) { l.passed = true })
+
 		return nil
 	}
+
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
 }
 
@@ -162,6 +188,7 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
+
 		k := key(a)
 		name := cmp.Or(a.Login.Name, a.Local.Name)
 		if reflect.DeepEqual(t.done[k], a) {
@@ -170,20 +197,25 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 				What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") +
 					": SQL Server accepts the change and does not make it",
 			}
+
 			continue
 		}
+
 		t.done[k] = a
 		reason, told, err := cp.carryOut(ctx, c, a)
 		if reason != "" {
 			t.happened[reason] = append(t.happened[reason], told)
 		}
+
 		if err != nil {
 			if mssql.AsError(err).Kind != ag.ErrMsg {
 				return err
 			}
+
 			t.failed[k] = ag.LoginDifference{Login: name, What: "cannot " + string(a.Do) + ": " + err.Error()}
 		}
 	}
+
 	return nil
 }
 
@@ -195,11 +227,13 @@ func key(a objectsync.Action) string {
 // server salts its own hash, so the first comparison otherwise finds a false difference.
 func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
+
 	i := slices.IndexFunc(theirs, ofSA)
 	j := slices.IndexFunc(ours, ofSA)
 	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
 		return
 	}
+
 	password, err := local.ReadPassword(cp.Options.SAPasswordFile)
 	if err == nil && theirs[i].Hash.Of(password) && ours[j].Hash.Of(password) {
 		ours[j].Hash = theirs[i].Hash
@@ -211,6 +245,7 @@ func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
+
 	err := c.Exec(ctx, statement.Text())
 	if e := mssql.AsError(err); e != nil && strings.Contains(e.Message, "0x") {
 		return &ag.Error{
@@ -220,6 +255,7 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 			Message: "SQL Server does not accept the statement",
 		}
 	}
+
 	return err
 }
 
@@ -233,14 +269,18 @@ func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
+
 	password, err := local.RandomPassword() // setting any password clears MUST_CHANGE
 	if err != nil {
 		return err
 	}
+
 	if err := execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
 		return err
 	}
+
 	a.Local.Hash = nil
+
 	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 }
 
@@ -249,6 +289,7 @@ func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Actio
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginWork)
 		defer cancel()
+
 		return c.Exec(ctx, batch)
 	}
 	switch a.Do {
@@ -261,28 +302,37 @@ func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Actio
 		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
 			err = errors.Join(err, exec(tsql.DisableLogin(a.Local.Name)))
 		}
+
 		if err != nil {
 			return "", "", err
 		}
+
 		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+
 		return ag.NoticeDropped, a.Local.Name, nil
 	case objectsync.Aside:
 		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
 			return "", "", nil
 		}
+
 		free := objectsync.AsideName(a.Local)
 		if err := exec(tsql.RenameLogin(a.Local, free)); err != nil {
 			return "", "", err
 		}
+
 		if !a.Disable {
 			return "", "", nil // a later action gives the login the name that it has on the primary
 		}
+
 		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's",
 			"login", a.Local.Name, "renamed", free)
+
 		if a.Local.Kind != ag.LoginRole {
 			err = exec(tsql.DisableLogin(free))
 		}
+
 		return ag.NoticeReplaced, free, err
 	}
+
 	return "", "", nil
 }

@@ -21,19 +21,24 @@ func TestLogins_WithPermissionsOfSeveralGrantors(t *testing.T) {
 			"CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'",
 			"CREATE LOGIN [auditor] WITH PASSWORD = N'First;Passw0rd'",
 			"GRANT ALTER TRACE TO [web]", "EXECUTE AS LOGIN = N'lead'; GRANT ALTER TRACE TO [web]; REVERT")
+
 		const traces = "SELECT COUNT(*) FROM sys.server_permissions AS p JOIN sys.server_principals AS l ON " +
 			"l.principal_id = p.grantee_principal_id WHERE p.permission_name = N'ALTER TRACE' AND l.name = "
 		if n := g.ask(0, traces+"N'web'"); n != "2" {
 			t.Fatalf("the primary has %s permissions", n)
 		}
+
 		g.until("the logins are copied", g.carried)
+
 		if n := g.ask(1, traces+"N'web'"); n != "1" {
 			t.Errorf("the copy has %s permissions", n)
 		}
+
 		g.run(1, "EXECUTE AS LOGIN = N'lead'; GRANT ALTER TRACE TO [auditor]; REVERT")
 		g.run(0, "CREATE LOGIN [late] WITH PASSWORD = N'First;Passw0rd'")
 		g.round()
 		g.until("the next login is copied", g.carried)
+
 		want := ag.LoginDifference{
 			Login: "auditor",
 			What:  "differs in permissions: SQL Server accepts the change and does not make it",

@@ -36,10 +36,12 @@ func (g grantRecord) keep(granted []ag.LoginGrant) error {
 	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.Object, g.sid)) {
 		return nil
 	}
+
 	if err := g.file.Update(func(r *volume.Objects) {
 		r.Grants = r.Grants.With(g.task.Object, g.sid, pending)
 	}); err != nil {
 		return fmt.Errorf("record the rights of login %s: %w", g.task.Name, err)
 	}
+
 	return nil
 }

@@ -14,10 +14,12 @@ func TestLoginTask_ARestartBeforeTheAnswerLosesNoGrant(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		s.done(inOrders("web", "db_owner")) // the answer never reaches the status
+
 		known, err := volume.OpenObjects(s.m.Options.DataDir)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		s.m.Objects = known
 		want := inOrders("web", "db_datareader")
 		want.Exact = true

@@ -19,13 +19,16 @@ func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.Log
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
+
 	r := &ag.LoginResult{SID: ag.SIDOfMonitoring}
 	side := func(dial func(context.Context) (mssql.Conn, error), copied bool) error {
 		c, err := dial(ctx)
 		if err != nil {
 			return err
 		}
+
 		defer func() { _ = c.Close() }()
+
 		return applicationLogin{cp: cp, conn: c, task: t}.monitoring(ctx, copied, r)
 	}
 	// Each side gets its new password, or loses its rights, even if the other fails.
@@ -35,6 +38,7 @@ func (cp *Copier) workOnMonitoring(ctx context.Context, t ag.LoginTask) (*ag.Log
 			err = inside
 		}
 	}
+
 	return r, err
 }
 
@@ -44,20 +48,25 @@ func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.Log
 	if err == nil && !a.task.Delete {
 		have, err = a.keepMonitoring(ctx, have)
 	}
+
 	if err != nil || have.SID == "" {
 		return err
 	}
+
 	want, denied := objectsync.Monitoring(have, a.task)
 	if len(objectsync.Differences(have, want)) > 0 {
 		if err := execSecret(ctx, a.conn, tsql.ChangeLogin(have, want)); err != nil {
 			return err
 		}
+
 		a.cp.Log.Info("Login for monitoring tools was changed",
 			"login", want.Name, "changed", objectsync.Differences(have, want))
 	}
+
 	if copied {
 		r.Behind, r.Silent = a.cp.copiesOf(want)
 	}
+
 	switch {
 	case !a.task.Delete && len(denied) > 0:
 		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL",
@@ -68,12 +77,14 @@ func (a applicationLogin) monitoring(ctx context.Context, copied bool, r *ag.Log
 	case !a.task.Delete, copied && len(r.Behind) > 0:
 		return nil
 	}
+
 	err = a.exec(ctx, tsql.DropLogin(want))
 	if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
 		return ag.NeedPerson(ag.ReasonInUse,
 			"login %s has lost its rights on the server, and is dropped when it is no longer in use: %s",
 			want.Name, e.Message)
 	}
+
 	return err
 }
 
@@ -83,6 +94,7 @@ func (a applicationLogin) findMonitoring(ctx context.Context) (ag.Login, error) 
 	defer cancel()
 	all, err := readLogins(ctx, a.conn)
 	l, _ := counterpart(all.Logins, ag.Login{Kind: ag.LoginSQL, SID: ag.SIDOfMonitoring})
+
 	return l, err
 }
 
@@ -92,7 +104,9 @@ func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag
 	if err != nil {
 		return have, err
 	}
+
 	taken := named.Name != "" && named.SID != ag.SIDOfMonitoring
+
 	current := false
 	statement := tsql.CreateApplicationLogin(a.task.Name, string(a.task.Password), ag.SIDOfMonitoring)
 	if have.SID != "" {
@@ -101,16 +115,20 @@ func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag
 			return have, err
 		}
 	}
+
 	if !current && (have.SID != "" || !taken) {
 		if err := a.exec(ctx, statement.Text()); err != nil {
 			return have, a.refusal(err)
 		}
+
 		have, err = a.findMonitoring(ctx)
 	}
+
 	if taken {
 		return have, ag.NeedPerson(ag.ReasonNameTaken,
 			"the server has another login or role %s, which the operator does not take over. "+
 				"Drop it, or choose another spec.monitoringLogin.name", named.Name)
 	}
+
 	return have, err
 }

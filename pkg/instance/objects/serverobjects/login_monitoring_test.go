@@ -23,19 +23,23 @@ func watcher() ag.LoginTask { return ag.LoginTask{Name: "watcher", Password: "Fi
 // monitor carries out a task, which must end with the given reason for a person, or without an error if that is "".
 func monitor(t *testing.T, m *testReplica, task ag.LoginTask, want string) *ag.LoginResult {
 	t.Helper()
+
 	r, err := m.workOnMonitoring(t.Context(), task)
 	reason := ""
 	if err != nil {
 		reason, _ = ag.PersonNeeded(mssql.AsError(err).Message)
 	}
+
 	if reason != want || (want == "" && err != nil) {
 		t.Fatalf("got %v, want %q", err, want)
 	}
+
 	return r
 }
 
 func (s *applicationServer) may(login string, password ag.Password, want map[string]bool) {
 	s.t.Helper()
+
 	for batch, works := range want {
 		if _, err := s.asks(login, password, batch); (err == nil) != works {
 			s.t.Errorf("%s as %s: %v", batch, login, err)
@@ -64,16 +68,20 @@ func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			defer c.Close()
+
 			l, err := applicationLogin{conn: c}.findMonitoring(t.Context())
 			if err != nil || len(l.Permissions) != 3 {
 				t.Fatalf("%+v, %v", l, err)
 			}
+
 			return l
 		}
 		before := read()
 		s.run("ALTER SERVER ROLE sysadmin ADD MEMBER watcher",
 			"GRANT CONNECT ANY DATABASE TO watcher", "REVOKE VIEW SERVER STATE FROM watcher")
+
 		if monitor(t, s.m, task, ""); !reflect.DeepEqual(before, read()) {
 			t.Errorf("the login was %+v, and is %+v", before, read())
 		}
@@ -94,6 +102,7 @@ func TestMonitoring_KeepsWhatAPersonHasForbidden(t *testing.T) {
 		s := startApplicationServer(t)
 		task := watcher()
 		monitor(t, s.m, task, "")
+
 		for forbid, allow := range map[string]string{
 			"DENY VIEW SERVER STATE TO watcher": "REVOKE VIEW SERVER STATE FROM watcher",
 			"ALTER LOGIN watcher DISABLE":       "ALTER LOGIN watcher ENABLE",
@@ -129,6 +138,7 @@ func TestMonitoring_AndOtherLoginsStayApart(t *testing.T) {
 		} {
 			s.waits(object, ag.ReasonLoginRefused)
 		}
+
 		s.done(ag.LoginTask{Name: "agent", SID: ag.SIDOfMonitoring, Delete: true})
 		s.may("agent", task.Password, map[string]bool{seeState: true})
 	})
@@ -139,29 +149,39 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		task := watcher()
+
 		for _, m := range g.managers {
 			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
+
 		g.round()
+
 		if r := monitor(t, g.managers[0], task, ""); len(r.Behind) != 2 {
 			t.Errorf("no secondary can have it yet: %+v", r)
 		}
+
 		g.until("all have it", func() bool { return len(monitor(t, g.managers[0], task, "").Behind) == 0 })
+
 		if _, err := g.managers[1].workOnMonitoring(t.Context(), task); err == nil {
 			t.Error("a secondary has carried out the task")
 		}
+
 		g.cluster.Nodes[0].Kill()
+
 		if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
 			t.Fatal(err)
 		}
+
 		g.grant(1)
 		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+
 		var tools []mssql.Conn
 		for i := 1; i < 3; i++ {
 			c, err := g.login(i, task.Name, string(task.Password))
 			if err != nil || c.Exec(t.Context(), seeState) != nil || g.ask(i, countMonitoring) != "1" {
 				t.Fatalf("replica %d lacks the login, its rights or its SID: %v", i, err)
 			}
+
 			tools = append(tools, c)
 		}
 
@@ -171,13 +191,16 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 			return err != nil
 		})
 		monitor(t, g.managers[1], remove, ag.ReasonInUse)
+
 		for i, c := range tools {
 			if _, err := g.login(i+1, task.Name, string(task.Password)); err == nil ||
 				c.Exec(t.Context(), seeState) == nil {
 				t.Errorf("on replica %d, a tool can still log in, or its open session has the rights", i+1)
 			}
+
 			_ = c.Close()
 		}
+
 		g.fresh = true
 		g.until("it is dropped", func() bool {
 			_, err := g.managers[1].workOnMonitoring(t.Context(), remove)

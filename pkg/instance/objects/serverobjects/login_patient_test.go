@@ -34,10 +34,13 @@ func TestLogins_RoundsDoNotWaitForALockForGood(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		began := time.Now()
+
 		if _, err := readJobs(t.Context(), c); err == nil {
 			t.Error("it has read the jobs")
 		}
+
 		if err := c.Exec(t.Context(), "x"); err == nil || time.Since(began) > 2*time.Minute {
 			t.Errorf("after %s: %v", time.Since(began), err)
 		}

@@ -33,20 +33,24 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 	if err != nil {
 		return objectsync.Server{}, fmt.Errorf("read the logins: %w", err)
 	}
+
 	if len(results) != tsql.ServerLoginsSets {
 		return objectsync.Server{}, fmt.Errorf(
 			"read the logins: the server answered %d result sets where %d were asked for",
 			len(results), tsql.ServerLoginsSets,
 		)
 	}
+
 	var s objectsync.Server
 	sees := false
+
 	index := map[int64]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
 		if !objectsync.Copied(name) {
 			continue
 		}
+
 		index[row.Int("principal_id")] = len(s.Logins)
 		s.Logins = append(s.Logins, ag.Login{
 			Name:            name,
@@ -60,17 +64,20 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 			Language:        row.Text("default_language_name"),
 		})
 	}
+
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Int("member_principal_id")]; ok {
 			s.Logins[i].Roles = append(s.Logins[i].Roles, row.Text("name"))
 		}
 	}
+
 	for _, row := range results[2].All() {
 		i, ok := index[row.Int("grantee_principal_id")]
 		on := row.Text("on_name")
 		if !ok || (row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on))) {
 			continue
 		}
+
 		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
 			State:  row.Text("state_desc"),
 			Name:   row.Text("permission_name"),
@@ -78,18 +85,22 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 			OnRole: strings.TrimSpace(row.Text("on_type")) == string(ag.LoginRole),
 		})
 	}
+
 	for i := range s.Logins {
 		s.Logins[i].Sort()
 	}
+
 	for _, row := range results[3].All() {
 		s.Databases = append(s.Databases, row.Text("name"))
 		collation := row.Text("collation")
 		s.CaseSensitive = strings.Contains(collation, "_CS") || strings.Contains(collation, "_BIN")
 		sees = row.Int("sees_all") == 1
 	}
+
 	if !sees {
 		return objectsync.Server{}, errRoleLost
 	}
+
 	return s, nil
 }
 
@@ -99,8 +110,10 @@ func digestOfLogins(ctx context.Context, c mssql.Conn) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("look for changed logins: %w", err)
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 {
 		return "", errors.New("look for changed logins: the server did not tell")
 	}
+
 	return fmt.Sprint(results[0].Rows[0]...), nil
 }

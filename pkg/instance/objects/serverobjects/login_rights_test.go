@@ -32,13 +32,16 @@ func TestLogins_WithRightsOnEachOtherAreCopiedAtOnce(t *testing.T) {
 			"ALTER SERVER ROLE [the staff] ADD MEMBER [a team]", "ALTER SERVER ROLE [a team] ADD MEMBER [api]")
 		whole := func(i int) {
 			t.Helper()
+
 			if _, err := g.login(i, "api", "First;Passw0rd"); err != nil {
 				t.Errorf("ag1-%d: the application is locked out: %v", i, err)
 			}
+
 			if got := g.ask(i, rightsOf+"N'api'") + "," +
 				g.ask(i, rightsOf+"N'batch'"); got != "GRANT IMPERSONATE batch,GRANT IMPERSONATE api" {
 				t.Errorf("ag1-%d: %s", i, got)
 			}
+
 			if got := g.ask(i, "SELECT IS_SRVROLEMEMBER(N'the staff', N'api')"); got != "1" {
 				t.Errorf("ag1-%d: api is not one of the staff", i)
 			}
@@ -64,21 +67,27 @@ func TestLogins_RightsOfEverybodyAreCopied(t *testing.T) {
 		for i := range 2 { // each server has its own hash of the password
 			g.run(i, "CREATE LOGIN [shop] WITH PASSWORD = N'First;Passw0rd', SID = 0x0102030405060708090A0B0C0D0E0F10")
 		}
+
 		g.until("the first comparison", g.carried)
+
 		if s := g.managers[1].status().Objects; !slices.Contains(s.Differences, ag.LoginDifference{
 			Login: "shop",
 			What:  "differs in password",
 		}) {
 			t.Errorf("a login that was there before is not left alone: %+v", s.Differences)
 		}
+
 		g.run(0, "ALTER LOGIN [shop] WITH PASSWORD = N'Second;Passw0rd'")
 		g.round()
 		g.until("the others have the change", g.carried)
+
 		if _, err := g.login(1, "shop", "Second;Passw0rd"); err != nil {
 			t.Errorf("after a failover the application would be locked out: %v", err)
 		}
+
 		g.run(0, "GRANT VIEW SERVER STATE TO [public]", "REVOKE VIEW ANY DATABASE FROM [public]")
 		g.round()
+
 		if got := g.ask(1, rightsOf+"N'public'"); got != "GRANT VIEW SERVER STATE " {
 			t.Errorf("on ag1-1 everybody has %q", got)
 		}
@@ -94,6 +103,7 @@ func TestLogins_AChangeWithoutEffectIsNamed(t *testing.T) {
 		g.until("the first comparison", g.carried)
 		list := g.managers[1].logins.source
 		list.Logins = slices.Clone(list.Logins)
+
 		i := slices.IndexFunc(list.Logins, func(l ag.Login) bool { return l.Name == "web" })
 		list.Logins[i].Permissions = append(slices.Clone(list.Logins[i].Permissions), ag.ServerPermission{
 			State: "GRANT",
@@ -102,6 +112,7 @@ func TestLogins_AChangeWithoutEffectIsNamed(t *testing.T) {
 		if err := g.managers[1].makeEqual(t.Context(), g.sessions[1], list); err != nil {
 			t.Fatal(err)
 		}
+
 		named := func(d ag.LoginDifference) bool { return d.Login == "web" && strings.Contains(d.What, "permissions") }
 		if s := g.managers[1].status().Objects; !slices.ContainsFunc(s.Differences, named) {
 			t.Errorf("differences: %+v", s.Differences)
@@ -117,12 +128,15 @@ func TestLogins_AManagerWithoutItsRoleDropsNone(t *testing.T) {
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 		g.until("the first comparison", g.carried)
 		g.run(0, "ALTER SERVER ROLE [sysadmin] DROP MEMBER [kubectl_mssql_manager]")
+
 		_, err := g.managers[0].copyLogins(t.Context(), g.sessions[0], false)
 		if err == nil ||
 			!strings.Contains(err.Error(), "ALTER SERVER ROLE [sysadmin] ADD MEMBER [kubectl_mssql_manager]") {
 			t.Errorf("the manager says %v", err)
 		}
+
 		g.roundOf(1)
+
 		if _, err := g.login(1, "web", "First;Passw0rd"); err != nil {
 			t.Errorf("the application is locked out: %v", err)
 		}
@@ -139,46 +153,59 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 		node := g.cluster.Nodes[2]
 		m := g.managers[2]
 		node.Kill()
+
 		if err := os.RemoveAll(node.Dir); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := node.Start(); err != nil {
 			t.Fatal(err)
 		}
+
 		state := m.Options.DataDir
 		if err := os.Remove(filepath.Join(state, "objects.json")); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := os.Remove(filepath.Join(state, volume.LoginFileName)); err != nil {
 			t.Fatal(err)
 		}
+
 		own, err := volume.OpenLogin(state)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		m.Login = own
+
 		c, err := m.KeepOwnLogin(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_ = c.Close()
 		g.restart(2)
 		g.until("it is compared", func() bool { return m.LoginRecord().Complete })
+
 		if got := g.ask(
 			0,
 			"SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01",
 		); got != "boss 1" {
 			t.Fatalf("on the primary it is %q", got)
 		}
+
 		here, err := m.DialOwn(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		defer func() { _ = here.Close() }()
+
 		server, err := readLogins(t.Context(), here)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if i := slices.IndexFunc(server.Logins, func(l ag.Login) bool {
 			return l.SID == ag.SIDOfSA
 		}); server.Logins[i].Name != "boss" || !server.Logins[i].Disabled {
@@ -195,20 +222,25 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 		g.until("nothing is missing", func() bool {
 			return g.managers[1].LoginRecord().Complete && g.managers[2].LoginRecord().Complete
 		})
+
 		for i, m := range g.managers {
 			write(t, m.Options.SAPasswordFile, "Of;The;Secret1")
+
 			if err := m.FollowSASecret(t.Context()); err != nil {
 				t.Fatalf("ag1-%d: %v", i, err)
 			}
 		}
+
 		g.round()
 		g.run(0, "ALTER LOGIN [sa] WITH PASSWORD = N'Of;A;Person1'")
 		g.round()
 		g.move(0, 1)
 		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+
 		if err := g.managers[1].FollowSASecret(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := g.login(1, "sa", "Of;A;Person1"); err != nil {
 			t.Errorf("the person is locked out: %v", err)
 		}
@@ -223,21 +255,26 @@ func TestLogins_KeepADefaultDatabaseThatOtherServersLack(t *testing.T) {
 		g.run(0, "CREATE DATABASE [scratch]",
 			"CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [scratch]")
 		g.until("the first comparison", g.carried)
+
 		database := func(i int) string {
 			return g.ask(i, "SELECT default_database_name FROM sys.server_principals WHERE name = N'etl'")
 		}
 		if got := database(1); got != "master" {
 			t.Fatalf("on ag1-1 it is %s", got)
 		}
+
 		g.move(0, 1)
 		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary && g.carried() })
+
 		if got := database(0); got != "scratch" {
 			t.Errorf("on ag1-0 it is %s", got)
 		}
+
 		// As soon as the database is there.
 		g.run(1, "CREATE DATABASE [scratch]")
 		g.fresh = true
 		g.round()
+
 		if got := database(1); got != "scratch" {
 			t.Errorf("on ag1-1 it is %s", got)
 		}

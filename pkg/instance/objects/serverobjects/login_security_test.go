@@ -17,11 +17,14 @@ const somePassword = "First;Passw0rd"
 // in runs batches in a database, in one session of a login.
 func (s *applicationServer) in(database, login, password string, batches ...string) {
 	s.t.Helper()
+
 	c, err := s.m.Dial(s.t.Context(), login, password)
 	if err != nil {
 		s.t.Fatal(err)
 	}
+
 	defer c.Close()
+
 	for _, b := range append([]string{tsql.Open(database)}, batches...) {
 		if err := c.Exec(s.t.Context(), b); err != nil {
 			s.t.Fatalf("%s: %v", b, err)
@@ -32,6 +35,7 @@ func (s *applicationServer) in(database, login, password string, batches ...stri
 // has compares the answer to a query of sa.
 func (s *applicationServer) has(want, query string) {
 	s.t.Helper()
+
 	var got string
 	if err := s.db.QueryRowContext(s.t.Context(), query).Scan(&got); err != nil || got != want {
 		s.t.Errorf("%s: %q, %v, want %q", query, got, err, want)
@@ -41,6 +45,7 @@ func (s *applicationServer) has(want, query string) {
 // rolesIn asks for the roles of a user in a database.
 func rolesIn(database, user string) string {
 	sys := database + ".sys."
+
 	return "SELECT COALESCE((SELECT COALESCE((SELECT STRING_AGG(r.name, N' ') FROM " + sys +
 		"database_role_members AS m JOIN " + sys +
 		"database_principals AS r ON r.principal_id = m.role_principal_id WHERE m.member_principal_id = " +
@@ -120,8 +125,10 @@ func TestLoginTask_NeverTouchesALoginOfTheServerOrTheOperator(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE LOGIN [kubectl_mssql] WITH PASSWORD = N'"+simserver.SAPassword+"'")
+
 		refused := func(name, sid string) {
 			t.Helper()
+
 			for _, known := range []string{"", sid} {
 				s.waits(ag.LoginTask{
 					Name:     name,
@@ -131,6 +138,7 @@ func TestLoginTask_NeverTouchesALoginOfTheServerOrTheOperator(t *testing.T) {
 					Earlier:  []ag.Password{simserver.SAPassword},
 				}, ag.ReasonLoginRefused)
 			}
+
 			if r := s.done(ag.LoginTask{Name: name, SID: sid, Delete: true}); r.Kept == "" {
 				t.Errorf("%s is said to be dropped", name)
 			}
@@ -140,10 +148,12 @@ func TestLoginTask_NeverTouchesALoginOfTheServerOrTheOperator(t *testing.T) {
 			"SELECT CONVERT(varchar(200), SUSER_SID(N'kubectl_mssql'), 2)").Scan(&sid); err != nil {
 			t.Fatal(err)
 		}
+
 		refused("ｋubectl_mssql", sid)
 		refused("ｓａ", ag.SIDOfSA)
 		s.run("ALTER LOGIN [sa] WITH NAME = [dba]")
 		refused("dba", ag.SIDOfSA)
+
 		for _, name := range []string{"dba", "kubectl_mssql"} {
 			if _, err := s.asks(name, simserver.SAPassword, "SELECT N'' AS answer"); err != nil {
 				t.Errorf("%s was touched: %v", name, err)
@@ -171,6 +181,7 @@ func TestLoginTask_AdoptsNoLoginWithRightsOnTheServer(t *testing.T) {
 			s.done(ag.LoginTask{Name: name, Password: somePassword, SID: sid})
 			s.done(ag.LoginTask{Name: name, Password: somePassword, EarlierSID: sid})
 		}
+
 		s.run("CREATE LOGIN [plain] WITH PASSWORD = N'"+somePassword+"'", "DENY VIEW ANY DATABASE TO [plain]")
 		s.waits(ag.LoginTask{Name: "ｐlain", Password: somePassword}, ag.ReasonNameTaken)
 		s.done(ag.LoginTask{Name: "Plain", Password: somePassword})
@@ -185,12 +196,14 @@ func TestLoginTask_GivesNoRoleThatLeadsOutOfATrustedDatabase(t *testing.T) {
 		for _, role := range []string{"db_owner", "ｄb_owner", "db_securityadmin", "db_ddladmin"} {
 			s.waits(inOrders("web", role), ag.ReasonRoleRefused)
 		}
+
 		s.has("no role", rolesIn("orders", "web"))
 
 		// A user without a login brings its roles along.
 		s.in("orders", "sa", simserver.SAPassword, "CREATE USER [old]", "ALTER ROLE [db_owner] ADD MEMBER [old]",
 			"DROP LOGIN [old]")
 		s.waits(inOrders("old"), ag.ReasonRoleRefused)
+
 		if _, err := s.asks("old", somePassword, "USE [orders]"); err == nil {
 			t.Error("the new login has the user that is in db_owner")
 		}
@@ -206,6 +219,7 @@ func TestLoginTask_ANewLoginInheritsNothingOfADeletedOne(t *testing.T) {
 			task.SID = s.done(task).SID
 			task.Delete = true
 			s.done(task)
+
 			return s.done(task) // the first answer got lost
 		}
 		remove(inOrders("mig", "db_owner"))
@@ -215,9 +229,11 @@ func TestLoginTask_ANewLoginInheritsNothingOfADeletedOne(t *testing.T) {
 
 		s.in("orders", "sa", simserver.SAPassword,
 			"CREATE TRIGGER keep ON DATABASE FOR DROP_USER AS THROW 50000, N'users stay', 1")
+
 		if r := remove(inOrders("mig", "db_owner")); len(r.Differences) != 1 {
 			t.Errorf("a user that cannot be dropped is not named: %+v", r)
 		}
+
 		s.has("no role", rolesIn("orders", "mig"))
 	})
 }

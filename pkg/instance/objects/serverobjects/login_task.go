@@ -33,6 +33,7 @@ func (cp *Copier) WindowsTaskRounds(ctx context.Context) { cp.serveLogins(ctx, c
 func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 	q.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		progress("checking login "+t.Login.Name, 0)
+
 		work := cp.workOnLogin
 		switch t.Kind {
 		case ag.TaskMonitoringLogin:
@@ -41,7 +42,9 @@ func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 			work = cp.workOnWindows
 		default:
 		}
+
 		result, err := work(ctx, *t.Login)
+
 		return task.Finished(ag.TaskAnswer{Login: result}, err)
 	})
 }
@@ -50,6 +53,7 @@ func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 func (cp *Copier) ObjectOf(sid string) string {
 	value, _ := cp.objects.Load(sid)
 	name, _ := value.(string)
+
 	return name
 }
 
@@ -64,6 +68,7 @@ func (cp *Copier) requirePrimary() error {
 	if v := cp.View.Snapshot(); cp.Config.Group != "" && (!v.LocalKnown || v.Local.Role != ag.RolePrimary) {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: cp.Identity.Pod + " is not the primary now"}
 	}
+
 	return nil
 }
 
@@ -79,16 +84,20 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 	if err := cp.requirePrimary(); err != nil {
 		return nil, err
 	}
+
 	c, err := cp.dialInside(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = c.Close() }()
 	a := applicationLogin{cp: cp, conn: c, task: t}
+
 	l, err := a.find(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	var lookedUp string
 	switch {
 	case t.Delete && windows && t.Unused && (l.Name == "" || l.powerful):
@@ -103,24 +112,30 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 		// login's password is lost.
 		a.task.SID = l.SID
 		a.task.Asked = true
+
 		fallthrough
 	default:
 		l, err = a.keep(ctx, l)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	if lookedUp != "" {
 		return &ag.LoginResult{SID: lookedUp, LookedUp: true, Rights: &ag.LoginRights{}}, nil
 	}
+
 	if t.ObjectName != "" {
 		cp.objects.Store(l.SID, t.ObjectName)
 	}
+
 	r := &ag.LoginResult{SID: l.SID}
 	err = a.users(ctx, l.Login, r)
 	if !cp.Config.Contained { // otherwise it is replicated like a row
 		r.Behind, r.Silent = cp.copiesOf(l.Login)
 	}
+
 	return r, err
 }
 
@@ -146,6 +161,7 @@ func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
 	if err != nil || r == nil {
 		return l, err
 	}
+
 	return serverLogin{
 		powerful: r.Bool(tsql.LoginPowerful),
 		Login: ag.Login{
@@ -164,7 +180,9 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	if err != nil {
 		return l, err
 	}
+
 	name := a.task.Name
+
 	password := string(a.task.Password)
 	var statement tsql.Secret
 	switch objectsync.ApplicationLogin(a.task, found) {
@@ -201,9 +219,11 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 		statement = tsql.SetLoginPassword(l.Name, password)
 		a.cp.Log.Info("Login of an application gets a new password", "login", name)
 	}
+
 	if err := a.exec(ctx, statement.Text()); err != nil {
 		return l, a.refusal(err)
 	}
+
 	return a.find(ctx)
 }
 
@@ -214,24 +234,31 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 	if f.Refusal(a.task) != "" {
 		return f, nil // do not test a password: the result reveals whether it is correct
 	}
+
 	if !f.Exists && a.task.SID != "" {
 		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
 			return f, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
+
 		f.Dropped, err = a.cp.droppedByPerson(a.task.SID)
+
 		return f, err
 	}
+
 	if !f.SQL {
 		return f, nil
 	}
+
 	if f.Works, err = a.has(ctx, l.Login, a.task.Password); f.Works || err != nil {
 		return f, err
 	}
+
 	for _, p := range a.task.Earlier {
 		if f.Earlier, err = a.has(ctx, l.Login, p); f.Earlier || err != nil {
 			return f, err
 		}
 	}
+
 	return f, nil
 }
 
@@ -241,6 +268,7 @@ func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (b
 	if l.Hash.Known() {
 		return a.cp.verified.match(l, p, l.Hash.Of), nil
 	}
+
 	return a.cp.ApplicationPasswordWorks(ctx, l.Name, string(p))
 }
 
@@ -251,16 +279,19 @@ func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 	if cp.Config.Group == "" || cp.Config.Contained {
 		return true, nil
 	}
+
 	cp.logins.mu.Lock()
 	primary := cp.logins.primary
 	logins := cp.logins.logins
 	cp.logins.mu.Unlock()
+
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it",
 		}
 	}
+
 	return slices.ContainsFunc(cp.LoginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
 
@@ -277,10 +308,12 @@ func (a applicationLogin) refusal(err error) error {
 	if strings.Contains(e.Message, string(a.task.Password)) {
 		e.Message = "SQL Server does not accept the statement"
 	}
+
 	if slices.ContainsFunc(weakPassword, e.Has) {
 		return ag.NeedPerson(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s",
 			a.task.Name, e.Message)
 	}
+
 	return &e
 }
 
@@ -290,26 +323,32 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 	if a.task.SID == "" {
 		return &ag.LoginResult{}, nil
 	}
+
 	if l.SID == a.task.SID && !l.found().Reserved() {
 		err := a.exec(ctx, tsql.DropLogin(l.Login))
 		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
 			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", l.Name, e.Message)
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		a.cp.Log.Info("Login of an application was dropped", "login", l.Name)
 	}
+
 	switch name, err := a.nameOf(ctx, a.task.SID); {
 	case err != nil:
 		return nil, err
 	case name != "":
 		return &ag.LoginResult{Kept: "it was renamed, or is not an application's: the server calls it " + name}, nil
 	}
+
 	left, err := a.dropUsers(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	return &ag.LoginResult{Differences: left}, nil
 }
 
@@ -317,16 +356,19 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
+
 	name, err := local.PrincipalName(ctx, a.conn, sid)
 	if errors.Is(err, local.ErrNoLogin) {
 		return "", nil
 	}
+
 	return name, err
 }
 
 func (a applicationLogin) query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
+
 	return a.conn.Query(ctx, batch)
 }
 
@@ -341,6 +383,7 @@ func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 	now, members := cp.Clock.Now().Mono, cp.View.Snapshot().Local.Configured
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
+
 	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool {
 		// Of an application's login, only the password is known here.
 		return l.SID == login.SID &&
@@ -356,6 +399,7 @@ func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 		if r.Name == cp.Identity.Pod || r.Mode == ag.ModeConfigurationOnly || outside {
 			continue
 		}
+
 		c, asked := cp.logins.carried[r.Name]
 		switch {
 		case asked && now-c.at <= 5*askInterval:
@@ -368,5 +412,6 @@ func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 			silent = append(silent, r.Name)
 		}
 	}
+
 	return behind, silent
 }

@@ -33,9 +33,11 @@ type applicationServer struct {
 
 func startApplicationServer(t *testing.T, batches ...string) *applicationServer {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	m := newTestReplica(t)
 	m.Config.Group = ""
@@ -43,18 +45,22 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
+
 	c, err := m.KeepOwnLogin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_ = c.Close()
 	s := &applicationServer{t: t, m: m, db: node.Open(t, nil)}
 	s.run(batches...)
+
 	return s
 }
 
 func (s *applicationServer) run(batches ...string) {
 	s.t.Helper()
+
 	for _, b := range batches {
 		if _, err := s.db.ExecContext(s.t.Context(), b); err != nil {
 			s.t.Fatalf("%s: %v", b, err)
@@ -65,24 +71,29 @@ func (s *applicationServer) run(batches ...string) {
 // done carries out a task that must work.
 func (s *applicationServer) done(t ag.LoginTask) ag.LoginResult {
 	s.t.Helper()
+
 	r, err := s.m.workOnLogin(s.t.Context(), t)
 	if err != nil {
 		s.t.Fatalf("%s: %v", t.Name, err)
 	}
+
 	if r == nil {
 		return ag.LoginResult{}
 	}
+
 	return *r
 }
 
 // waits carries out a task that only a person can help.
 func (s *applicationServer) waits(t ag.LoginTask, want string) {
 	s.t.Helper()
+
 	_, err := s.m.workOnLogin(s.t.Context(), t)
 	if err == nil {
 		s.t.Errorf("%s is done, want %s", t.Name, want)
 		return
 	}
+
 	if reason, _ := ag.PersonNeeded(mssql.AsError(err).Message); reason != want {
 		s.t.Errorf("%s: %v, want %s", t.Name, err, want)
 	}
@@ -105,11 +116,14 @@ func asApplication(
 	if err != nil {
 		return "", err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	results, err := c.Query(ctx, query)
 	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
 		return "", err
 	}
+
 	return results[0].Row(0).Text("answer"), nil
 }
 
@@ -118,6 +132,7 @@ func printable() string {
 	for c := ' '; c <= '~'; c++ {
 		b.WriteRune(c)
 	}
+
 	return b.String() + "ä"
 }
 
@@ -144,11 +159,14 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 			if len(first.SID) != 32 || len(first.Missing)+len(first.Differences) > 0 {
 				t.Errorf("%s: %+v", name, first)
 			}
+
 			if diff := cmp.Diff(first, s.done(want)); diff != "" {
 				t.Errorf("%s, a second time: %s", name, diff)
 			}
+
 			want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(printable())
 			s.done(want)
+
 			var got string
 			if err := s.db.QueryRowContext(t.Context(),
 				"USE "+database+"; EXECUTE AS LOGIN = "+tsql.Literal(name)+
@@ -157,6 +175,7 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 			); err != nil || got != name+"1" {
 				t.Errorf("as %s: %q, %v", name, got, err)
 			}
+
 			if _, err := s.asks(name, want.Password, "USE "+database); err != nil && !strings.Contains(name, "😀") {
 				t.Errorf("%s cannot log in: %v", name, err)
 			}
@@ -182,19 +201,23 @@ func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 		s.waits(want, ag.ReasonPasswordDiffers)
 		s.done(ag.LoginTask{Name: "chief", SID: want.SID, Delete: true})
 		s.done(ag.LoginTask{Name: "chief", Delete: true})
+
 		if _, err := s.asks("chief", "Chief;Passw0rd", "SELECT N'' AS answer"); err != nil {
 			t.Errorf("it was touched: %v", err)
 		}
+
 		s.waits(ag.LoginTask{Name: "auditors", Password: "Other;Passw0rd"}, ag.ReasonNameTaken)
 		s.waits(ag.LoginTask{Name: "web", Password: "short"}, ag.ReasonWeakPassword)
 
 		// Whoever knows its password has it anyway.
 		want.SID = ""
+
 		want.Asked = false
 		want.Earlier = []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
 		if r := s.done(want); r.SID == "" {
 			t.Errorf("adopted: %+v", r)
 		}
+
 		if _, err := s.asks("chief", want.Password, "USE [orders]"); err != nil {
 			t.Errorf("with the new password: %v", err)
 		}
@@ -214,14 +237,17 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 				{Name: "crm"},
 			},
 		}
+
 		r := s.done(want)
 		if !slices.Equal(r.Missing, []string{"crm"}) {
 			t.Errorf("a database that is not there yet: %+v", r)
 		}
+
 		want.SID = r.SID
 		want.Apply = false
 		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]",
 			"ALTER LOGIN [web] DISABLE")
+
 		r = s.done(want)
 		if diff := cmp.Diff([]string{
 			"user web is not in role db_datawriter of database Orders",
@@ -229,11 +255,14 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		}, r.Differences); diff != "" {
 			t.Error(diff)
 		}
+
 		if _, err := s.asks("web", want.Password, "SELECT N'' AS answer"); err == nil {
 			t.Error("a login that a person has disabled works again")
 		}
+
 		s.run("ALTER LOGIN [web] ENABLE")
 		want.Apply = true
+
 		r = s.done(want)
 		if len(r.Differences) != 1 {
 			t.Errorf("after the spec has changed: %+v", r)
@@ -243,11 +272,13 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		s.waits(want, ag.ReasonRenamed)
 		s.run("DROP LOGIN [shop]")
 		s.waits(want, ag.ReasonDropped)
+
 		want.Asked = true
 		want.Password = "Second;Passw0rd"
 		if again := s.done(want); again.SID != r.SID {
 			t.Errorf("created again with the SID %s, want %s", again.SID, r.SID)
 		}
+
 		if _, err := s.asks("web", want.Password, "USE [orders]"); err != nil {
 			t.Errorf("its user is another one's: %v", err)
 		}
@@ -272,6 +303,7 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 			Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}},
 		}
 		s.done(want)
+
 		if got, err := s.asks(
 			"web",
 			want.Password,
@@ -280,12 +312,15 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 			got != "shop1" {
 			t.Errorf("a user of another name: %q, %v", got, err)
 		}
+
 		want.Databases = []ag.LoginDatabase{{Name: "taken", Roles: writer}, {Name: "strong", Roles: writer}}
 		s.waits(want, ag.ReasonNameTaken)
+
 		if got, err := s.asks("web", want.Password, "USE [strong]; SELECT USER_NAME() AS answer"); err != nil ||
 			got != "web" {
 			t.Errorf("a database beside one with an error: %q, %v", got, err)
 		}
+
 		want.Databases = []ag.LoginDatabase{{Name: "strong", Roles: []string{"db_owner"}}}
 		s.waits(want, ag.ReasonRoleRefused)
 		s.run("ALTER DATABASE [strong] SET TRUSTWORTHY OFF")
@@ -294,12 +329,15 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 		// Another login of that name, as on a server to which the database was restored.
 		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]",
 			"DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
+
 		want.Apply = false
 		want.Databases = []ag.LoginDatabase{{Name: "restored", Roles: writer}}
 		if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
 			t.Fatal("the user is no orphan")
 		}
+
 		s.done(want)
+
 		if got, err := s.asks("web", want.Password,
 			"USE [restored]; SELECT CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil ||
 			got != "1" {
@@ -313,22 +351,27 @@ func TestLoginTask_DropsWhatNobodyUses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t)
 		r := s.done(ag.LoginTask{Name: "web", Password: "First;Passw0rd"})
+
 		c, err := s.m.Dial(t.Context(), "web", "First;Passw0rd")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		gone := ag.LoginTask{Name: "web", SID: r.SID, Delete: true}
 		s.waits(gone, ag.ReasonInUse)
 		_ = c.Close()
+
 		deadline := time.Now().Add(10 * time.Second)
 		for {
 			if _, err = s.m.workOnLogin(t.Context(), gone); err == nil {
 				break
 			}
+
 			if time.Now().After(deadline) {
 				t.Fatal(err)
 			}
 		}
+
 		if _, err = s.asks("web", "First;Passw0rd", "SELECT N'' AS answer"); err == nil {
 			t.Error("it is still there")
 		}
@@ -347,6 +390,7 @@ func (a askedBy) Objects(ctx context.Context, p managerapi.Peer, r managerapi.Ob
 			return a.managers[i].ListFor(ctx, a.replica, r)
 		}
 	}
+
 	return nil, errors.New("connection refused")
 }
 
@@ -357,6 +401,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 		for _, m := range g.managers {
 			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
+
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { g.managers[0].LoginTaskRounds(ctx) })
@@ -370,6 +415,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 		var last ag.TaskAnswer
 		ask := func(i int) ag.TaskAnswer {
 			t.Helper()
+
 			a := g.managers[i].AskLoginTask(ag.Task{
 				ID:    "1",
 				Kind:  ag.TaskLogin,
@@ -380,39 +426,48 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 			if a.State != ag.TaskRunning {
 				last = a
 			}
+
 			return a
 		}
 		g.until("the first answer", func() bool { return ask(0).State == ag.TaskDone })
+
 		if len(last.Login.Behind) != 2 {
 			t.Errorf("nobody can have it yet: %+v", last.Login)
 		}
+
 		everywhere := func() bool {
 			return ask(0).State == ag.TaskDone && len(last.Login.Behind)+len(last.Login.Silent) == 0
 		}
 		g.until("all have it", everywhere)
+
 		for _, m := range g.managers {
 			if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
 				t.Errorf("on %s: %v", m.Identity.Pod, err)
 			}
 		}
+
 		want.Earlier = []ag.Password{want.Password}
 		want.Password = "Second;Passw0rd"
 		want.SID = last.Login.SID
 		g.until("the new password is set", func() bool { return ask(0).State == ag.TaskDone })
 		g.until("all have the new password", everywhere)
+
 		for _, m := range g.managers {
 			if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
 				t.Errorf("on %s with the new password: %v", m.Identity.Pod, err)
 			}
 		}
+
 		g.run(0, "DROP LOGIN [web]")
 		g.until("the drop is known", func() bool {
 			a := ask(0)
 			return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson
 		})
+
 		if reason, _ := ag.PersonNeeded(last.Error.Message); reason != ag.ReasonDropped {
 			t.Errorf("a dropped login: %v", last.Error)
 		}
+
 		if strings.Contains(g.log.String(), "Second;") {
 			t.Error("the log has the password")
 		}
@@ -428,6 +483,7 @@ func TestLoginTask_DoesNotWaitForARemovedReplica(t *testing.T) {
 		v.Local.Role = ag.RolePrimary
 		v.Local.Configured = []ag.ConfiguredReplica{{Server: m.Identity.Pod}, {Server: strings.ToUpper(all[0])}}
 	})
+
 	if behind, silent := m.copiesOf(ag.Login{}); len(all) != 2 || !slices.Equal(behind, all[:1]) || len(silent) > 0 {
 		t.Errorf("of %v, behind: %v, silent: %v", all, behind, silent)
 	}

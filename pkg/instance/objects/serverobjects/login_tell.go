@@ -18,24 +18,29 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.Obje
 	if r.Fresh {
 		cp.askRound(ctx, freshReading)
 	}
+
 	now := cp.Clock.Now().Mono
 	v := cp.View.Snapshot()
 	l := &cp.logins
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	switch {
 	case l.revision == "":
 		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
 	case l.primary && (!v.LocalKnown || v.Local.Role != ag.RolePrimary):
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
+
 	if l.carried == nil {
 		l.carried = map[string]confirmation{}
 	}
+
 	l.carried[replica] = confirmation{revision: r.Revision, at: now}
 	if r.Revision == l.revision {
 		return nil, nil
 	}
+
 	return l.list, nil
 }
 
@@ -45,15 +50,19 @@ func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, pe
 	if cp.lists == nil {
 		return
 	}
+
 	progress("copying the logins of the primary", 0)
 	ctx, cancel := context.WithTimeout(ctx, firstPass)
 	defer cancel()
+
 	for {
 		passed := false
 		cp.logins.with(func(l *loginCopies) { passed = l.passed })
+
 		if passed {
 			return
 		}
+
 		if !local.Sleep(ctx, firstPassPoll) {
 			cp.Log.Warn("Replica joins its group before the logins of the primary are here")
 			return
@@ -66,6 +75,7 @@ func (cp *Copier) Compared() bool {
 	l := &cp.logins
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	return l.revision != ""
 }
 
@@ -75,14 +85,17 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	notices := cp.LoginRecord().Told(now.Wall)
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
+
 	seen := cp.logins.seen
 	if cp.logins.problem != "" {
 		seen.Problem = cp.logins.problem
 		seen.ProblemFor = now.Mono - cp.logins.failing
 	}
+
 	if problem != "" {
 		seen.Problem = problem
 	}
+
 	for _, n := range notices {
 		if n.Reason == ag.NoticeChangeLost {
 			seen.Lost = append(seen.Lost, n.Names...)
@@ -90,9 +103,12 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 			seen.Notices = append(seen.Notices, n)
 		}
 	}
+
 	if cp.logins.revision == "" && seen.Problem == "" && len(notices) == 0 {
 		return nil
 	}
+
 	seen.SyncedAgo = now.Mono - cp.logins.seenAt
+
 	return &seen
 }

@@ -39,13 +39,16 @@ func (a applicationLogin) databases(
 		if err != nil || row == nil {
 			return nil, err
 		}
+
 		name = row.Text(tsql.DatabaseName)
 		if a.cp.Config.Containment().System(name) {
 			return nil, nil
 		}
+
 		if i := slices.IndexFunc(all, func(d *loginDatabase) bool { return d.name == name }); i >= 0 {
 			return all[i], nil
 		}
+
 		d := &loginDatabase{
 			name:    name,
 			online:  row.Bool(tsql.DatabaseOnline),
@@ -53,6 +56,7 @@ func (a applicationLogin) databases(
 			granted: ag.LoginGrant{Database: name},
 		}
 		all = append(all, d)
+
 		return d, nil
 	}
 	for _, want := range a.task.Databases {
@@ -67,15 +71,18 @@ func (a applicationLogin) databases(
 			d.declared.Roles = objectsync.JoinRoles(d.declared.Roles, want.Roles)
 		}
 	}
+
 	for _, g := range granted {
 		d, err := find(g.Database)
 		if err != nil {
 			return nil, nil, err
 		}
+
 		if d != nil {
 			d.granted.User, d.granted.Roles = d.granted.User || g.User, objectsync.JoinRoles(d.granted.Roles, g.Roles)
 		}
 	}
+
 	return all, missing, nil
 }
 
@@ -83,10 +90,12 @@ func (a applicationLogin) databases(
 func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
 	granted := a.grants(l.SID).all()
 	r.Rights = &ag.LoginRights{Granted: granted}
+
 	all, missing, err := a.databases(ctx, granted)
 	if err != nil {
 		return err
 	}
+
 	r.Missing = missing
 	r.Rights = &ag.LoginRights{Complete: true}
 	for _, d := range all {
@@ -99,11 +108,14 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 		default:
 			r.Rights.Complete = false
 		}
+
 		r.Rights.Granted = objectsync.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
 	}
+
 	if unkept := a.grants(l.SID).keep(r.Rights.Granted); err == nil {
 		return unkept
 	}
+
 	return err
 }
 
@@ -117,23 +129,28 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	if unread == nil {
 		unread = a.spellRoles(ctx, d)
 	}
+
 	if unread != nil {
 		r.Rights.Complete = false
 		return unread
 	}
+
 	if f.Taken && d.declared != nil {
 		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login",
 			d.name, l.Name)
 	}
+
 	var change objectsync.UserChange
 	if d.declared != nil {
 		change = objectsync.ApplicationUser(*d.declared, a.task.Apply, l.Name, f)
 	}
+
 	var revoked []string
 	var drop bool
 	if a.task.Exact {
 		revoked, drop = objectsync.Revoked(d.declared, d.granted, f)
 	}
+
 	var err error
 	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
 		d.granted.User, d.granted.Roles = d.granted.User || change.Create,
@@ -141,17 +158,21 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 		if err = a.grants(l.SID).intend(d.granted); err == nil {
 			err = a.changeUser(ctx, d, steps...)
 		}
+
 		if err == nil && drop {
 			_, err = a.dropUser(ctx, d, f.User)
 		}
+
 		f, unread = a.findUser(ctx, d, l)
 		if unread != nil {
 			r.Rights.Complete = false
 			return errors.Join(err, unread)
 		}
 	}
+
 	d.granted = objectsync.StillGranted(d.granted, f)
 	tellUser(d, l.Name, f, r)
+
 	if err == nil && change.Refused != "" {
 		return ag.NeedPerson(ag.ReasonRoleRefused,
 			"with role %s in database %s login %s could take over the whole server, "+
@@ -159,6 +180,7 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
 			change.Refused, d.name, l.Name, tsql.Ident(d.name))
 	}
+
 	return err
 }
 
@@ -177,12 +199,15 @@ func userSteps(
 		user = login
 		steps = append(steps, tsql.AdoptUser(login))
 	}
+
 	for _, role := range change.Roles {
 		steps = append(steps, tsql.AddToRole(role, user))
 	}
+
 	for _, role := range revoked {
 		steps = append(steps, tsql.DropFromRole(role, user))
 	}
+
 	return steps
 }
 
@@ -204,6 +229,7 @@ func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.Logi
 		r.Differences = append(r.Differences,
 			"user "+f.User+" is still in database "+d.name+", which is no longer declared")
 	}
+
 	r.Rights.Databases = append(r.Rights.Databases, has)
 }
 
@@ -214,30 +240,37 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 	if err != nil {
 		return nil, err
 	}
+
 	for _, d := range all {
 		if !d.online {
 			left = append(left, "database "+d.name+" is not online, so its user stays with its roles")
 			continue
 		}
+
 		f, err := a.findUser(ctx, d, ag.Login{Name: a.task.Name, SID: a.task.SID})
 		if err != nil {
 			return nil, err
 		}
+
 		if f.User == "" {
 			continue
 		}
+
 		if err := a.changeUser(ctx, d,
 			userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
 			return nil, err
 		}
+
 		why, err := a.dropUser(ctx, d, f.User)
 		if err != nil {
 			return nil, err
 		}
+
 		if why != "" {
 			left = append(left, "user "+f.User+" stays in database "+d.name+" without roles: "+why)
 		}
 	}
+
 	return left, nil
 }
 
@@ -248,6 +281,7 @@ func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user s
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return e.Error(), nil
 	}
+
 	return "", err
 }
 
@@ -255,18 +289,22 @@ func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, step
 	if len(steps) == 0 {
 		return nil
 	}
+
 	err := a.confined(ctx, d, steps...)
 	if err == nil || mssql.AsError(err).Kind == ag.ErrPerson {
 		return err
 	}
+
 	e := *mssql.AsError(err)
 	e.Message = "cannot change the rights of login " + a.task.Name + " in database " + d.name + ": " + e.Message
+
 	return &e
 }
 
 func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
+
 	return confined.Exec(ctx, a.cp.DialInside, d.name, tsql.ChangeUser(steps...))
 }
 
@@ -276,20 +314,25 @@ func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) erro
 	if d.declared == nil || len(d.declared.Roles) == 0 {
 		return nil
 	}
+
 	results, err := a.query(ctx, tsql.SpelledRoles(d.name, d.declared.Roles))
 	if err != nil {
 		return err
 	}
+
 	if len(results) != len(d.declared.Roles) {
 		return errors.New("the server did not tell the roles of database " + d.name)
 	}
+
 	roles := slices.Clone(d.declared.Roles)
 	for i, r := range results {
 		if len(r.Rows) > 0 {
 			roles[i] = r.Row(0).Text(tsql.RoleColumn)
 		}
 	}
+
 	d.declared.Roles = objectsync.JoinRoles(roles)
+
 	return nil
 }
 
@@ -302,13 +345,16 @@ func (a applicationLogin) findUser(
 	if err != nil {
 		return f, err
 	}
+
 	results, err := a.query(ctx, tsql.DatabaseUser(d.name, l.Name, sid))
 	if err != nil {
 		return f, err
 	}
+
 	if len(results) != tsql.DatabaseUserSets {
 		return f, errors.New("the server did not tell the users of database " + d.name)
 	}
+
 	f.Trusted = d.trusted
 	for _, row := range results[0].All() {
 		switch {
@@ -323,6 +369,7 @@ func (a applicationLogin) findUser(
 			f.User, f.Permitted = row.Text("name"), row.Bool(tsql.UserPermitted)
 		}
 	}
+
 	f.Taken = f.Taken && f.User == "" && !f.Owner
 	for _, row := range results[1].All() {
 		f.Members = append(f.Members, objectsync.RoleMember{
@@ -330,5 +377,6 @@ func (a applicationLogin) findUser(
 			Member: row.Text(tsql.RoleMember),
 		})
 	}
+
 	return f, nil
 }

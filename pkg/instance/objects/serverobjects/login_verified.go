@@ -25,21 +25,27 @@ type verifiedPasswords struct {
 func (v *verifiedPasswords) match(l ag.Login, p ag.Password, verify func(password string) bool) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.digests == nil {
 		v.key = rand.Text()
 		v.digests = map[string][]byte{}
 	}
+
 	mac := hmac.New(sha256.New, []byte(v.key))
 	hash := sha256.Sum256(l.Hash)
 	mac.Write(hash[:])
 	mac.Write([]byte(p))
+
 	digest := mac.Sum(nil)
 	if hmac.Equal(digest, v.digests[l.SID]) {
 		return true
 	}
+
 	if !verify(string(p)) {
 		return false
 	}
+
 	v.digests[l.SID] = digest
+
 	return true
 }

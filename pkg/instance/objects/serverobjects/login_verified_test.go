@@ -10,6 +10,7 @@ import (
 
 func TestVerifiedPasswords_HashesAgainOnlyAfterAChange(t *testing.T) {
 	t.Parallel()
+
 	var v verifiedPasswords
 	for i, c := range []struct {
 		sid, hash, password string

@@ -27,6 +27,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	if err != nil {
 		return watchInterval, err
 	}
+
 	began := cp.Clock.Now()
 	a := cp.leaseState()
 	w := objectsync.Watched{
@@ -37,16 +38,19 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 		Proven:          a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
 	}
 	list := cp.logins.told
+
 	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
 	if err != nil {
 		return watchInterval, err
 	}
+
 	// a job error does not stop the logins from being published
 	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh))
 	if changed || !reflect.DeepEqual(list, cp.logins.told) {
 		cp.publish(list)
 		cp.logins.told = list
 	}
+
 	cp.sawLogins(len(list.Logins), list.Complete, nil, nil)
 	cp.logins.with(func(l *loginCopies) {
 		l.seen.Running = cp.jobs.state.seen.long[:min(len(cp.jobs.state.seen.long), toldAtMost)]
@@ -54,6 +58,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), toldAtMost)]
 		}
 	})
+
 	return max(watchInterval, restOfReading*cp.logins.took), problem
 }
 
@@ -68,16 +73,20 @@ func (cp *Copier) readChanged(
 ) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
+
 	digest, err := digestOfLogins(ctx, c)
 	if err != nil {
 		return false, nil, err
 	}
+
 	record := cp.LoginRecord()
+
 	now := cp.Clock.Now().Mono
 	cp.logins.took = 0
 	if len(record.Unsent) > 0 && cp.confirmed(now) {
 		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
+
 	if !fresh &&
 		!w.FirstSinceStart &&
 		record.Complete &&
@@ -86,27 +95,34 @@ func (cp *Copier) readChanged(
 		now-cp.logins.readAt < comparedAgain {
 		return false, nil, cp.remember(record)
 	}
+
 	own, err := readLogins(ctx, c)
 	if err != nil {
 		return false, nil, err
 	}
+
 	cp.logins.took = cp.Clock.Now().Mono - now
 	w.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
 	record, held := record.Watch(w)
 	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	record.Begun = begun
+
 	if len(held) > 0 {
 		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, "+
 			"or this primary may be none any more", "logins", held)
 	}
+
 	if !record.Complete {
 		record, own, problem = cp.recoverLogins(ctx, c, record, own)
 	}
+
 	cp.bringHome(ctx, c, record, own)
+
 	if err := cp.remember(record); err != nil {
 		return false, nil, err
 	}
+
 	cp.logins.before = append([]ag.Login{}, own.Logins...)
 	cp.logins.digest = digest
 	cp.logins.readAt = now
@@ -117,6 +133,7 @@ func (cp *Copier) readChanged(
 	list.Dropped = record.Dropped
 	list.Left = record.Left
 	list.Changed = record.Changed
+
 	return true, problem, nil
 }
 
@@ -125,16 +142,20 @@ func (cp *Copier) readChanged(
 func (cp *Copier) confirmed(now time.Duration) bool {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
+
 	asking := 0
 	for _, c := range cp.logins.carried {
 		if now-c.at > 5*askInterval {
 			continue
 		}
+
 		if c.revision != cp.logins.revision {
 			return false
 		}
+
 		asking++
 	}
+
 	return asking > 0
 }
 
@@ -145,11 +166,14 @@ func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r objectsync.Reco
 		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
 			continue
 		}
+
 		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
 			cp.Log.Warn("Login could not get its default database back",
 				"login", l.Name, "database", l.Database, "err", err.Error())
+
 			continue
 		}
+
 		own.Logins[i] = l
 	}
 }
@@ -166,16 +190,20 @@ func (cp *Copier) recoverLogins(
 	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
 	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
 		cp.bringBack(ctx, c, lost, own)
+
 		again, err := readLogins(ctx, c)
 		if err != nil {
 			return r, own, err
 		}
+
 		own = again
 	}
+
 	if len(silent) > 0 && !complete {
 		return r, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
 			strings.Join(silent, ", "))
 	}
+
 	return r.Recovered(own.Logins), own, nil
 }
 
@@ -184,10 +212,12 @@ func (cp *Copier) recoverLogins(
 func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
 	coming := own.Coming(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
+
 	failed := func(l ag.Login, err error) bool {
 		if err != nil {
 			cp.Log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
 		}
+
 		return err != nil
 	}
 	lost = slices.DeleteFunc(lost, func(l ag.Login) bool {
@@ -209,6 +239,7 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		list, err := cp.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
 		switch {
 		case err == nil:
@@ -217,6 +248,7 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 			silent = append(silent, replica.Name)
 		}
 	}
+
 	return others, silent
 }
 
@@ -224,16 +256,20 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (objectsync.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
+
 	var l objectsync.List
 	text, err := cp.lists.Objects(ctx, cp.Peer(replica), r)
 	if err != nil || text == nil {
 		return l, err
 	}
+
 	if json.Unmarshal(text, &l) != nil { // the error is dropped because it may quote password hashes
 		return l, fmt.Errorf("the list of %s cannot be read", replica)
 	}
+
 	if l.AGUID != cp.Config.UID {
 		return objectsync.List{}, fmt.Errorf("%s belongs to another resource", replica)
 	}
+
 	return l, nil
 }

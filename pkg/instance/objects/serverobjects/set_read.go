@@ -24,32 +24,40 @@ func ReadSet(ctx context.Context, c mssql.Conn) (set serverset.Set, secrets serv
 	if err != nil {
 		return set, secrets, err
 	}
+
 	secrets.Hashes = map[string]string{}
 	for _, l := range server.Logins {
 		if l.SID == ag.SIDOfSA {
 			continue
 		}
+
 		if len(l.Hash) > 0 {
 			secrets.Hashes[l.SID] = hexOf(l.Hash)
 			l.Hash = nil
 		}
+
 		set.Logins = append(set.Logins, l)
 	}
+
 	jobs, err := readJobs(ctx, c)
 	if err != nil {
 		return set, secrets, err
 	}
+
 	secrets.Jobs = jobs.jobs
 	set.Messages = jobs.messages
 	if set.Databases, err = ReadDatabases(ctx, c); err != nil {
 		return set, secrets, err
 	}
+
 	contained, err := firstRows(ctx, c, "the settings", tsql.HasContainedAuthentication())
 	if err != nil {
 		return set, secrets, err
 	}
+
 	set.ContainedAuthentication = len(contained) > 0
 	secrets.Certificates, err = readCertificates(ctx, c)
+
 	return set, secrets, err
 }
 
@@ -61,9 +69,11 @@ func firstRows(ctx context.Context, c mssql.Conn, what, batch string) ([]mssql.R
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", what, err)
 	}
+
 	if len(results) == 0 {
 		return nil, fmt.Errorf("read %s: the server returned no result", what)
 	}
+
 	return results[0].All(), nil
 }
 
@@ -80,6 +90,7 @@ func ReadDatabases(ctx context.Context, c mssql.Conn) ([]serverset.Database, err
 			Trusted: row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
 		})
 	}
+
 	return all, err
 }
 
@@ -95,6 +106,7 @@ func readCertificates(ctx context.Context, c mssql.Conn) ([]serverset.Certificat
 			})
 		}
 	}
+
 	return all, err
 }
 
@@ -111,23 +123,28 @@ func ExportCertificates(
 		if err != nil {
 			return nil, err
 		}
+
 		x.Password = ag.Password(password)
 		rows, err := firstRows(ctx, c, "certificate "+x.Name, tsql.ExportKeyedCertificate(x.Name, x.Password).Text())
 		if err == nil && len(rows) == 1 {
 			x.Public, x.Private = hexOf(rows[0].Bytes(tsql.ExportedColumn)),
 				hexOf(rows[0].Bytes(tsql.CertificatePrivateKey))
 		}
+
 		if x.Private == "" {
 			missing = append(missing, x.Name)
 			continue
 		}
+
 		exported = append(exported, x)
 	}
+
 	if len(missing) > 0 {
 		err = fmt.Errorf(
 			"SQL Server does not export the private key of certificate %s; save it with BACKUP CERTIFICATE",
 			objectsync.Some(missing),
 		)
 	}
+
 	return exported, err
 }

@@ -36,6 +36,7 @@ func (w *SetWriter) check(what string, err error) error {
 		w.refuse(what, e.Error())
 		return nil
 	}
+
 	return err
 }
 
@@ -53,6 +54,7 @@ func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 	if !set.ContainedAuthentication {
 		return nil
 	}
+
 	return w.check("the setting contained database authentication",
 		w.Conn.Exec(ctx, tsql.EnableContainedAuthentication()))
 }
@@ -65,32 +67,39 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 	if len(all) == 0 {
 		return nil
 	}
+
 	has, err := readCertificates(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
+
 	password, err := local.RandomPassword()
 	if err != nil {
 		return err
 	}
+
 	if err := w.check("the master key", w.Conn.Exec(ctx, tsql.CreateMasterKey(password))); err != nil {
 		return err
 	}
+
 	for _, x := range all {
 		if slices.ContainsFunc(has, func(h serverset.Certificate) bool { return h.Thumbprint == x.Thumbprint }) {
 			continue
 		}
+
 		public, err1 := hex.DecodeString(x.Public)
 		private, err2 := hex.DecodeString(x.Private)
 		if errors.Join(err1, err2) != nil {
 			w.refuse("certificate "+x.Name, "its backup is damaged")
 			continue
 		}
+
 		err := execSecret(ctx, w.Conn, tsql.ImportKeyedCertificate(x.Name, public, private, x.Password))
 		if mssql.AsError(err).Has(msgCertificateExists) {
 			err = execSecret(ctx, w.Conn,
 				tsql.ImportKeyedCertificate(spareName(x.Thumbprint), public, private, x.Password))
 		}
+
 		if mssql.AsError(err).Has(msgCertificateExists) {
 			w.refuse("certificate "+x.Name,
 				"master has it already, but without a private key under the master key. "+
@@ -99,6 +108,7 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -109,40 +119,49 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	all = slices.DeleteFunc(slices.Clone(all), func(l ag.Login) bool {
 		return l.SID == ag.SIDOfSA || l.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(l.Name)
 	})
+
 	here, err := readLogins(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
+
 	slices.SortStableFunc(all, ag.DirectoryLast)
+
 	for i := range all {
 		l := &all[i]
 		l.Hash, _ = hex.DecodeString(hashes[l.SID])
 		if l.Kind != ag.LoginRole && !slices.Contains(here.Databases, l.Database) {
 			l.Database = "master"
 		}
+
 		if _, exists := counterpart(here.Logins, *l); !exists {
 			if err := w.check("login "+l.Name, w.creator.create(ctx, w.Conn, w.Dial, bare(*l))); err != nil {
 				return err
 			}
 		}
 	}
+
 	if here, err = readLogins(ctx, w.Conn); err != nil {
 		return err
 	}
+
 	for _, l := range all {
 		has, exists := counterpart(here.Logins, l)
 		if len(l.Hash) == 0 {
 			l.Hash = has.Hash
 		}
+
 		l = possible(l, here.Logins, all)
 		if !exists || len(objectsync.Differences(has, l)) == 0 {
 			continue
 		}
+
 		if err := w.check("a right or a setting of login "+l.Name,
 			alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -154,6 +173,7 @@ func counterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
 			return h, true
 		}
 	}
+
 	return ag.Login{}, false
 }
 
@@ -172,6 +192,7 @@ func bare(l ag.Login) ag.Login {
 		l.Hash = append(ag.PasswordHash(noPassword), make([]byte, sha512.Size)...)
 		_, _ = rand.Read(l.Hash[len(noPassword):]) // never fails
 	}
+
 	return l
 }
 
@@ -181,6 +202,7 @@ func possible(l ag.Login, here, all []ag.Login) ag.Login {
 		named := func(x ag.Login) bool { return x.Name == p.On }
 		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(here, named)
 	})
+
 	return l
 }
 
@@ -195,6 +217,7 @@ func (w *SetWriter) Owner(ctx context.Context, database, sid string) error {
 	case err != nil:
 		return err
 	}
+
 	return w.check(what, w.Conn.Exec(ctx, tsql.OwnDatabase(database, login)))
 }
 
@@ -203,24 +226,29 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 	if len(jobs)+len(messages) == 0 {
 		return nil
 	}
+
 	here, err := readLogins(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
+
 	seen, err := readJobs(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
+
 	for _, m := range messages {
 		if err := w.check(fmt.Sprint("message ", m.Number), w.Conn.Exec(ctx, tsql.AddMessage(m))); err != nil {
 			return err
 		}
 	}
+
 	for _, j := range jobs {
 		change := objectsync.Change[ag.Job]{New: &j}
 		if i := slices.IndexFunc(seen.jobs, func(s ag.Job) bool { return s.Name == j.Name }); i >= 0 {
 			change.Old = &seen.jobs[i]
 		}
+
 		if !slices.ContainsFunc(here.Logins, func(l ag.Login) bool {
 			return l.SID == j.Owner && l.Kind != ag.LoginRole
 		}) {
@@ -229,6 +257,7 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -238,6 +267,8 @@ func (w *SetWriter) EnableJobs(ctx context.Context, names []string) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = enableJobs(ctx, w.Conn, &seen, names)
+
 	return w.check("the state of a job", err)
 }

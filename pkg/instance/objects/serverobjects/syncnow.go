@@ -25,14 +25,17 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 	if wait <= watchInterval { // a longer pause limits the load on the server, and must not end early
 		wait = cp.Until(wait)
 	}
+
 	t := time.NewTimer(wait)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 	case <-ctx.Done():
 	case asked := <-cp.roundAsked:
 		return asked
 	}
+
 	return nil
 }
 
@@ -40,12 +43,14 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 func (cp *Copier) askRound(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	done := make(chan struct{})
 	select {
 	case cp.roundAsked <- done:
 	case <-ctx.Done():
 		return false
 	}
+
 	select {
 	case <-done:
 		return true
@@ -67,12 +72,15 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	if cp.lists == nil {
 		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
 	}
+
 	b := &cp.syncRequest
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.id == id {
 		return b.answer
 	}
+
 	b.id = id
 	b.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
@@ -80,10 +88,12 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 		answer := cp.syncResult(done)
 		b.mu.Lock()
 		defer b.mu.Unlock()
+
 		if b.id == id {
 			b.answer = answer
 		}
 	}()
+
 	return b.answer
 }
 
@@ -106,5 +116,6 @@ func (cp *Copier) syncResult(done bool) ag.TaskAnswer {
 			return ag.TaskAnswer{State: ag.TaskDone}
 		}
 	}
+
 	return ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrConflict, Message: text}}
 }

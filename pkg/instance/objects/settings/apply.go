@@ -36,16 +36,19 @@ func (s *pass) run(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSett
 	if err != nil {
 		return nil, err
 	}
+
 	foreign := p.foreign(s.options)
 	due := slices.DeleteFunc(slices.Clone(p.changes), func(c change) bool { return s.refused[c] != "" })
 	if len(foreign) == 0 && (len(due) > 0 || s.record.Shows) {
 		if err := s.applyAll(ctx, due); err != nil {
 			return nil, err
 		}
+
 		if p, err = s.plan(ctx, spec); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, c := range p.changes {
 		o := s.options[c.key]
 		left := ag.IgnoredSetting{Name: o.name, Cause: ag.SettingRefused, Value: o.inUse, Detail: s.refused[c]}
@@ -58,9 +61,12 @@ func (s *pass) run(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSett
 			left.Detail = "the server has accepted the value, but does not use it"
 			s.refused[c] = left.Detail
 		}
+
 		p.ignored = append(p.ignored, left)
 	}
+
 	slices.SortFunc(p.ignored, func(a, b ag.IgnoredSetting) int { return strings.Compare(a.Name, b.Name) })
+
 	return p.ignored, nil
 }
 
@@ -70,9 +76,11 @@ func (s *pass) plan(ctx context.Context, spec map[string]int32) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) == 0 {
 		return plan{}, errors.New("the server lists no options")
 	}
+
 	s.options = map[string]option{}
 	for _, row := range results[0].All() {
 		o := option{
@@ -86,8 +94,10 @@ func (s *pass) plan(ctx context.Context, spec map[string]int32) (plan, error) {
 		}
 		s.options[config.OptionKey(o.name)] = o
 	}
+
 	p := newPlan(spec, s.options, s.record.Options)
 	s.record.Options = p.entries
+
 	return p, s.save(s.record)
 }
 
@@ -99,21 +109,26 @@ func (s *pass) applyAll(ctx context.Context, changes []change) error {
 		if err := s.save(s.record); err != nil {
 			return err
 		}
+
 		// If the server refuses, it refuses each change too, and that is reported.
 		if _, err := s.install(ctx, s.options[showAdvanced].name, 1, 0); err != nil {
 			return err
 		}
 	}
+
 	for _, c := range changes {
 		if err := s.apply(ctx, c); err != nil {
 			return err
 		}
 	}
+
 	if !s.record.Shows {
 		return nil
 	}
+
 	_, err := s.install(ctx, s.options[showAdvanced].name, 0, 0)
 	s.record.Shows = err != nil
+
 	return err
 }
 
@@ -121,18 +136,23 @@ func (s *pass) applyAll(ctx context.Context, changes []change) error {
 func (s *pass) apply(ctx context.Context, c change) error {
 	o := s.options[c.key]
 	e, recorded := s.record.Options[c.key]
+
 	earlier := o.value
 	if o.pending() {
 		earlier = o.inUse
 	}
+
 	if !recorded {
 		e = entry{Before: earlier, Set: earlier}
 	}
+
 	e.Trying = &c.value
+
 	s.record.Options[c.key] = e
 	if err := s.save(s.record); err != nil {
 		return err
 	}
+
 	refusal, err := s.install(ctx, o.name, c.value, earlier)
 	switch {
 	case err != nil:
@@ -142,6 +162,7 @@ func (s *pass) apply(ctx context.Context, c change) error {
 	default:
 		s.done(o.name, earlier, c.value)
 	}
+
 	return nil
 }
 
@@ -152,10 +173,12 @@ func (s *pass) install(ctx context.Context, name string, value, earlier int64) (
 	if err := s.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
 		return refusalIn(err)
 	}
+
 	refusal, err := refusalIn(s.conn.Exec(ctx, tsql.Reconfigure()))
 	if refusal == "" {
 		return "", err
 	}
+
 	return refusal, s.conn.Exec(ctx, tsql.Configure(name, earlier))
 }
 
@@ -164,5 +187,6 @@ func refusalIn(err error) (string, error) {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return fmt.Sprintf("%.200s (Msg %d)", e.Message, e.Number), nil
 	}
+
 	return "", err
 }

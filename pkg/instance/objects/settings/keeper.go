@@ -55,6 +55,7 @@ func (k *Keeper) Status() *ag.Settings { return k.report.Load() }
 // Rounds follows the configuration file until ctx ends.
 func (k *Keeper) Rounds(ctx context.Context) {
 	defer k.session.Close()
+
 	for k.Pause(ctx, roundEvery) {
 		k.round(ctx)
 	}
@@ -66,52 +67,64 @@ func (k *Keeper) round(ctx context.Context) {
 		k.report.Store(nil)
 		k.compareAt = 0
 		k.forgiveAt = 0
+
 		return
 	}
+
 	// An operator that does not know the settings writes none, which does not mean that they were removed.
 	c, err := k.LoadConfig()
 	if err != nil || c.ServerSettings == nil || c.Paused {
 		return
 	}
+
 	now, digest := k.Clock.Now().Mono, config.OptionsDigest(c.ServerSettings)
 	if digest == k.digest && now < k.compareAt {
 		return
 	}
+
 	if digest != k.digest || now >= k.forgiveAt {
 		k.refused = map[change]string{}
 		k.forgiveAt = now + retryEvery
 	}
+
 	k.digest = digest
 	k.compareAt = now + compareEvery
 	ignored, err := k.compare(ctx, c.ServerSettings)
 	k.LogOnce("serverSettings", err)
+
 	if err != nil {
 		k.session.Close()
 		ignored = []ag.IgnoredSetting{{Cause: ag.SettingRefused, Detail: fmt.Sprintf("%.200s", err)}}
 	}
+
 	k.report.Store(&ag.Settings{Digest: digest, Ignored: ignored})
 }
 
 // compare makes one pass. It does not log in if the spec has no settings, and the server none of an earlier spec.
 func (k *Keeper) compare(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
 	file := filepath.Join(k.Options.StateDir(), recordName)
+
 	text, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	s := pass{refused: k.refused}
 	if json.Unmarshal(text, &s.record) != nil { // without a record, the spec is set as on a new server
 		s.record = record{}
 	}
+
 	if len(spec) == 0 && len(s.record.Options) == 0 && !s.record.Shows {
 		k.session.Close()
 		return nil, nil
 	}
+
 	s.save = func(r record) error {
 		text, err := json.Marshal(r)
 		if err != nil {
 			return err
 		}
+
 		return volume.ReplaceFile(file, text, 0o640)
 	}
 	s.done = func(option string, before, now int64) {
@@ -120,5 +133,6 @@ func (k *Keeper) compare(ctx context.Context, spec map[string]int32) ([]ag.Ignor
 	if s.conn, err = k.session.Open(ctx); err != nil {
 		return nil, err
 	}
+
 	return s.run(ctx, spec)
 }

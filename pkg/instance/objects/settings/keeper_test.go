@@ -44,40 +44,50 @@ func (c counted) Exec(ctx context.Context, batch string) error {
 	if c.r.sent++; c.r.sent == c.r.breaksAfter {
 		return errors.New("the session broke")
 	}
+
 	return err
 }
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
+
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
+
 	t.Parallel()
 	r := &rig{t: t, node: simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]}
+
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Options.ConfigFile = filepath.Join(t.TempDir(), config.Key)
 	if err := os.MkdirAll(srv.Options.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return counted{Conn: r.dial(), r: r}, nil }
 	r.Keeper = New(srv)
+
 	return r
 }
 
 func (r *rig) dial() mssql.Conn {
 	r.t.Helper()
+
 	c, err := (&mssql.Dialer{}).Dial(r.t.Context(), "127.0.0.1:"+strconv.Itoa(r.node.Port),
 		mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return simserver.SAPassword, nil }})
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	r.t.Cleanup(func() { _ = c.Close() })
+
 	return c
 }
 
 // person runs statements as sa.
 func (r *rig) person(batches ...string) {
 	r.t.Helper()
+
 	if err := r.dial().Exec(r.t.Context(), strings.Join(batches, "\n")); err != nil {
 		r.t.Fatal(err)
 	}
@@ -86,9 +96,11 @@ func (r *rig) person(batches ...string) {
 // restartPod ends the server and the keeper, and starts both on their volume.
 func (r *rig) restartPod() {
 	r.t.Helper()
+
 	if err := errors.Join(r.node.Stop(r.t.Context()), r.node.Start()); err != nil {
 		r.t.Fatal(err)
 	}
+
 	r.Keeper = New(r.Server)
 }
 
@@ -97,10 +109,12 @@ func (r *rig) follow(settings map[string]int32) {
 	r.t.Helper()
 	c := r.Config
 	c.ServerSettings = settings
+
 	text, err := c.Encode()
 	if err != nil || os.WriteFile(r.Options.ConfigFile, []byte(text), 0o600) != nil {
 		r.t.Fatal("cannot write the configuration")
 	}
+
 	r.compareAt = 0
 	r.round(r.t.Context())
 }
@@ -109,23 +123,28 @@ func (r *rig) follow(settings map[string]int32) {
 func (r *rig) want(settings map[string]int32, findings string, values ...string) {
 	r.t.Helper()
 	r.follow(settings)
+
 	var got []string
 	for _, s := range r.Status().Ignored {
 		got = append(got, strings.TrimSpace(
 			fmt.Sprintf("%s: %s %d %s", s.Name, s.Cause, s.Value, s.Detail[max(strings.Index(s.Detail, "(Msg"), 0):]),
 		))
 	}
+
 	if text := strings.Join(got, "; "); text != findings {
 		r.t.Errorf("findings:\n%s\nwant:\n%s", text, findings)
 	}
+
 	results, err := r.dial().Query(r.t.Context(), tsql.Options())
 	if err != nil {
 		r.t.Fatal(err)
 	}
+
 	has := map[string]string{}
 	for _, row := range results[0].All() {
 		has[row.Text(tsql.OptionName)] = fmt.Sprint(row.Int(tsql.OptionValue), row.Int(tsql.OptionInUse))
 	}
+
 	for i := 0; i < len(values); i += 2 {
 		if has[values[i]] != values[i+1] {
 			r.t.Errorf("%s is %s, want %s", values[i], has[values[i]], values[i+1])
@@ -151,10 +170,12 @@ func TestKeeper_SetsWhatItCanAndTellsTheRest(t *testing.T) {
 	before := fmt.Sprintf(rest, fill+": NeedsRestart 0; ")
 	r.want(spec, before, dop, "4 4", clr, "1 1", fill, "80 0", interval, "0 0", showAdvanced, "0 0",
 		"max server memory (MB)", "2147483647 2147483647")
+
 	sent := r.sent
 	if r.want(spec, before); r.sent != sent || r.Status().Digest != config.OptionsDigest(spec) {
 		t.Errorf("%d statements at rest, and the digest %q", r.sent-sent, r.Status().Digest)
 	}
+
 	r.restartPod()
 	r.want(spec, fmt.Sprintf(rest, ""), fill, "80 80", interval, "0 0")
 	r.want(map[string]int32{}, fill+": NeedsRestart 80", dop, "0 0", clr, "0 0", fill, "0 80")
@@ -193,11 +214,13 @@ func TestKeeper_ContinuesAfterEachStatement(t *testing.T) {
 	r := newRig(t)
 	for n := 1; ; n++ {
 		spec := map[string]int32{dop: int32(n), interval: 61}
+
 		r.sent = 0
 		r.breaksAfter = n
 		if r.follow(spec); r.sent < n {
 			return
 		}
+
 		r.Keeper = New(r.Server)
 		r.want(spec, interval+": Refused 0 (Msg 5807)", dop, fmt.Sprint(n, n), interval, "0 0", showAdvanced, "0 0")
 	}

@@ -61,6 +61,7 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 			p.entries[key] = e.settled(o)
 		}
 	}
+
 	usable, _ := config.UsableOptions(spec)
 	for _, key := range slices.Sorted(maps.Keys(usable)) {
 		if o, known := options[key]; known {
@@ -73,15 +74,18 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 			})
 		}
 	}
+
 	named := map[string]bool{}
 	for name := range spec {
 		named[config.OptionKey(name)] = true
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(p.entries)) {
 		if !named[key] {
 			p.remove(key, options[key])
 		}
 	}
+
 	return p
 }
 
@@ -95,6 +99,7 @@ func (e entry) settled(o option) entry {
 		e.Set = o.value
 		e.Trying = nil
 	}
+
 	return e
 }
 
@@ -117,6 +122,7 @@ func (p *plan) keep(key string, want int64, o option) {
 		if !recorded {
 			e.Before = want
 		}
+
 		p.entries[key] = entry{Before: e.Before, Set: want}
 		if o.inUse != want {
 			ignore(ag.SettingNeedsRestart, o.inUse)
@@ -136,10 +142,12 @@ func (p *plan) remove(key string, o option) {
 		p.changes = append(p.changes, change{key: key, value: e.Before, removes: true})
 		return
 	}
+
 	if o.value == e.Before && !o.dynamic && o.inUse != o.value {
 		p.ignored = append(p.ignored, ag.IgnoredSetting{Name: o.name, Cause: ag.SettingNeedsRestart, Value: o.inUse})
 		return
 	}
+
 	delete(p.entries, key)
 }
 
@@ -159,7 +167,9 @@ func (p *plan) foreign(options map[string]option) []string {
 			names = append(names, o.name)
 		}
 	}
+
 	slices.Sort(names)
+
 	return names
 }
 
@@ -172,8 +182,10 @@ func similar(key string, options map[string]option) string {
 			found = append(found, o.name)
 		}
 	}
+
 	if len(found) != 1 {
 		return ""
 	}
+
 	return found[0]
 }

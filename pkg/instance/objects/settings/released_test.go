@@ -13,6 +13,7 @@ func TestReleased_TheRecordIsReadWhole(t *testing.T) {
 	t.Parallel()
 	released.CheckSince(t, "0.3.0", "settings.json", func(_ *testing.T, r *released.Release) {
 		r.Keep("keys/settings.json.txt", released.Keys(recordName, record{}))
+
 		for _, file := range r.Glob("volume/*/" + recordName) {
 			var read record
 			err := json.Unmarshal(r.Read(file), &read)

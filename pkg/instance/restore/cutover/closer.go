@@ -69,6 +69,7 @@ func (c *Closer) Rounds(ctx context.Context) {
 			return
 		case <-c.wake:
 		}
+
 		if closure := c.closure.Load(); closure != nil {
 			c.Log.Info("Server is closed for a cutover", "standby", closure.Standby, "by", closure.By)
 			c.keep(ctx, closure.ID)
@@ -80,6 +81,7 @@ func (c *Closer) Rounds(ctx context.Context) {
 func (c *Closer) keep(ctx context.Context, id string) {
 	w := watch{Closer: c, session: c.NewSysadminSession(), state: backup.Closing{ID: id}, working: &sync.WaitGroup{}}
 	defer w.session.Close()
+
 	for closure := c.closure.Load(); ctx.Err() == nil &&
 		closure != nil &&
 		closure.ID == id; closure = c.closure.Load() {
@@ -87,10 +89,13 @@ func (c *Closer) keep(ctx context.Context, id string) {
 		c.report.Store(new(w.state))
 		local.Sleep(ctx, sweepEvery)
 	}
+
 	w.startOver()
 	c.report.Store(nil)
+
 	if ctx.Err() == nil {
 		c.Log.Info("Server is open again")
+
 		if w.published {
 			c.LogOnce("withdraw the last backups", c.deps.Save(ctx)) // the next log interval tries again
 		}

@@ -46,6 +46,7 @@ type watch struct {
 func (w *watch) step(ctx context.Context, stage v1alpha1.ClosureStage) {
 	// A result counts only if the search after it finds no client.
 	ended := len(w.ended) > 0
+
 	client, err := w.sweep(ctx)
 	finished := !w.state.Finished.IsZero()
 	if client != "" && w.published {
@@ -53,6 +54,7 @@ func (w *watch) step(ctx context.Context, stage v1alpha1.ClosureStage) {
 		w.LogOnce("session on a closed server",
 			fmt.Errorf("%s has connected after the last backups, and may have committed", client))
 	}
+
 	switch {
 	case w.Config.Group != "" && w.View.Snapshot().LastRole != ag.RolePrimary:
 		w.wait("waiting to be the primary")
@@ -80,6 +82,7 @@ func (w *watch) startOver() {
 	if w.cancel != nil {
 		w.cancel()
 	}
+
 	w.working.Wait()
 	w.ended = nil
 	w.cancel = nil
@@ -110,6 +113,7 @@ func (w *watch) backUp(ctx context.Context) {
 				ends.Ends = append(ends.Ends, serverset.EndOf(s))
 			}
 		}
+
 		return err
 	})
 }
@@ -136,14 +140,17 @@ func (w *watch) sweep(ctx context.Context) (client string, err error) {
 			w.session.Close()
 		}
 	}()
+
 	c, err := w.session.Open(ctx)
 	if err != nil {
 		return "", err
 	}
+
 	rows, err := mssql.Rows(c.Query(ctx, tsql.ClientSessions()))
 	if err != nil {
 		return "", err
 	}
+
 	for _, row := range rows {
 		client = fmt.Sprintf("login %q from host %q", row.Text(tsql.SessionLogin), row.Text(tsql.SessionHost))
 		// A session that has just ended gives a message.
@@ -152,5 +159,6 @@ func (w *watch) sweep(ctx context.Context) (client string, err error) {
 			return client, err
 		}
 	}
+
 	return client, nil
 }

@@ -58,9 +58,11 @@ func (b *backups) refresh(ctx context.Context) error {
 		if b.at != nil {
 			q.Last = &b.at.Last
 		}
+
 		err := b.library.refresh(ctx, c, s.origin, q)
 		b.desk.change(func(s *state) { s.unread = b.library.note })
 		b.fresh.Store(err == nil)
+
 		return err
 	})
 }
@@ -70,6 +72,7 @@ func (b *backups) keepUp(ctx context.Context) error {
 	if !b.task.Import.Follow && b.fresh.Load() && (b.library.note == "" || !b.desk.read().readAll) {
 		return nil
 	}
+
 	return b.refresh(ctx)
 }
 
@@ -78,6 +81,7 @@ func (b *backups) database() (*foreign.Database, []backup.Obstacle) {
 	if b.at != nil {
 		return b.library.catalog().Continue(b.task.Source.Database, b.at.Last), nil
 	}
+
 	return b.library.catalog().Choose(b.task.Source.Database, b.task.Name)
 }
 
@@ -86,7 +90,9 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 	if b.at != nil {
 		return b.planAgain(ctx)
 	}
+
 	var plan chain.Restore
+
 	var obstacles []backup.Obstacle
 	err := b.refresh(ctx)
 	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.tried {
@@ -98,6 +104,7 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 	} else if err == nil {
 		plan, obstacles, err = b.assess(ctx)
 	}
+
 	switch {
 	case err != nil:
 	case len(obstacles) == 0:
@@ -107,6 +114,7 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 	default:
 		err = restore.Refusal(obstacles)
 	}
+
 	return archive.Plan{Restore: plan}, err
 }
 
@@ -119,11 +127,13 @@ func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 			pending = max(pending, step.Set.Bytes())
 		}
 	}
+
 	p, err := b.server.PlanOf(ctx, "", plan, pending)
 	if err != nil ||
 		!slices.ContainsFunc(p.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleSpace }) {
 		return err
 	}
+
 	// The checks count on the room of the largest backup.
 	keep := map[string]bool{}
 	if full := &plan.Steps[0].Set; full.Bytes() == largest && pending < largest {
@@ -131,6 +141,7 @@ func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 			keep[f.Key] = true
 		}
 	}
+
 	return b.library.keepOnly(keep)
 }
 
@@ -139,11 +150,13 @@ func (b *backups) planAgain(ctx context.Context) (archive.Plan, error) {
 	if err := b.keepUp(ctx); err != nil {
 		return archive.Plan{}, err
 	}
+
 	if d, _ := b.database(); d != nil {
 		if plan, obstacles := d.Plan(); len(obstacles) == 0 {
 			return archive.Plan{Restore: plan}, b.makeRoom(ctx, plan)
 		}
 	}
+
 	return archive.Plan{}, &archive.PlanError{
 		Unreachable: &chain.Unreachable{Database: b.at.Last.Database, Reason: chain.NoFullBackup},
 	}
@@ -155,26 +168,33 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 	if d == nil {
 		return plan, obstacles, nil
 	}
+
 	plan, obstacles = d.Plan()
 	if len(obstacles) > 0 {
 		b.show(d, chain.Set{})
 		return plan, obstacles, nil
 	}
+
 	last := plan.Steps[len(plan.Steps)-1].Set
 	if b.show(d, last); !b.task.Import.Follow {
 		obstacles = d.Incomplete(last)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	c, err := b.server.DialSysadmin(ctx)
 	if err != nil {
 		return plan, nil, err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	rows, err := query(ctx, c, tsql.ImportTarget())
 	if len(rows) == 0 {
 		return plan, nil, fmt.Errorf("cannot read the features of the server: %w", err)
 	}
+
 	features, notes := d.Features(plan.Steps, foreign.Target{
 		Replica:                 b.server.Identity.Pod,
 		Grouped:                 b.server.Config.Group != "",
@@ -183,6 +203,7 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 		ContainedAuthentication: rows[0].Bool(tsql.AllowsContained),
 	})
 	b.desk.change(func(s *state) { s.notes = notes })
+
 	return plan, append(obstacles, features...), nil
 }
 
@@ -198,10 +219,12 @@ func (b *backups) show(d *foreign.Database, last chain.Set) {
 		report.Last = x.Named()
 		report.Server = x.Source
 	}
+
 	const most = 20
 	if more := len(report.LeftOut) - most; more > 0 {
 		report.LeftOut = append(report.LeftOut[:most-1], fmt.Sprintf("%d more files are left out", more+1))
 	}
+
 	b.desk.change(func(s *state) { s.report = report })
 }
 
@@ -211,6 +234,7 @@ func (b *backups) Next(ctx context.Context, from chain.Position, _ []string) (ch
 	if err := b.keepUp(ctx); err != nil {
 		return chain.Continuation{}, err
 	}
+
 	d, _ := b.database()
 	if d == nil {
 		return chain.Continuation{Head: from.Last}, nil // the source has deleted its old backups
@@ -234,6 +258,7 @@ func (b *backups) Fetch(ctx context.Context, file chain.File, path string, progr
 	if err != nil {
 		b.fresh.Store(false)
 	}
+
 	return err
 }
 
@@ -267,13 +292,16 @@ func (b *backups) Vet(
 	statement func() error,
 ) error {
 	b.tried = true
+
 	var err error
 	if set.Kind != chain.Full {
 		_, err = c.Query(ctx, tsql.VerifyBackup(devices, set.Position)) // takes as long as the set is large
 	}
+
 	if err == nil {
 		err = statement()
 	}
+
 	var why string
 	switch {
 	case err == nil:
@@ -285,7 +313,9 @@ func (b *backups) Vet(
 	default:
 		return err
 	}
+
 	b.library.refuse(set, why)
+
 	return &store.Error{Reason: store.ReasonDamaged, Message: why}
 }
 
@@ -294,13 +324,17 @@ func (b *backups) judge(s restore.Standing) (d *foreign.Database, gap []backup.O
 	if b.at == nil {
 		b.at = &chain.Position{}
 	}
+
 	b.at.Last = s.Last
+
 	d, _ = b.database()
 	if d == nil {
 		return nil, nil, false
 	}
+
 	at := d.Locate(*b.at)
 	b.show(d, at.Last)
+
 	behind = len(chain.Next(d.Archive(), at, nil).Steps) > 0
 	if !behind {
 		gap = d.Gap(at.Last)
@@ -308,12 +342,14 @@ func (b *backups) judge(s restore.Standing) (d *foreign.Database, gap []backup.O
 			gap = d.Incomplete(at.Last)
 		}
 	}
+
 	return d, gap, behind
 }
 
 // ends decides whether the database is recovered now.
 func (b *backups) ends(s restore.Standing) bool {
 	d, gap, behind := b.judge(s)
+
 	cutover := b.desk.read().cutover
 	waits := s.Problem
 	switch {
@@ -325,6 +361,7 @@ func (b *backups) ends(s restore.Standing) bool {
 	default:
 		waits = d.Awaits(cutover.BackupName, d.Locate(*b.at).Last)
 	}
+
 	var ends bool
 	b.desk.change(func(now *state) {
 		// Only a look that began after the request has seen all backups that the person knew of.
@@ -337,12 +374,14 @@ func (b *backups) ends(s restore.Standing) bool {
 		} else {
 			ends = d != nil && s.Problem == "" && len(gap) == 0 && !behind
 		}
+
 		now.report.Gap = restore.Refusal(gap).Error()
 		now.report.Waits = waits
 		now.report.Complete = ends && asked && waits == ""
 		now.ending = ends
 		now.behind = behind && s.Problem == ""
 	})
+
 	return ends
 }
 
@@ -352,12 +391,14 @@ func (b *backups) Hopeless(s restore.Standing) error {
 	if b.task.Import.Follow || !s.Usable || s.Problem != "" {
 		return nil
 	}
+
 	switch d, gap, _ := b.judge(s); {
 	case d == nil:
 		return errors.New("the backups of " + s.Last.Database + " were removed during the import")
 	case len(gap) > 0:
 		return errors.New(restore.Refusal(gap).Error())
 	}
+
 	return nil
 }
 

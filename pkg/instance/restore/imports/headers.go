@@ -53,6 +53,7 @@ func number(err error) int32 {
 	if all := mssql.AsError(err).All; len(all) > 0 {
 		return all[0]
 	}
+
 	return 0
 }
 
@@ -68,35 +69,43 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 	f.Problem = ""
 	f.Doubtful = false
 	f.Locked = ""
+
 	position := 1
 	if file.whole {
 		position = 0
 	}
+
 	label, err := query(ctx, c, tsql.MediaLabel(file.path))
 	var rows []mssql.Row
 	if err == nil && len(label) > 0 {
 		f.Stripe, f.Stripes = int(label[0].Int("FamilySequenceNumber")), int(label[0].Int("FamilyCount"))
 		rows, err = query(ctx, c, tsql.MediaHeaders(file.path, position))
 	}
+
 	for i, row := range rows {
 		h, finished := header(row)
 		if !finished {
 			f.Problem = "has a backup without a readable header: it is cut short, still being written, " +
 				"of a newer SQL Server, or protected by a password"
 			f.Doubtful = true
+
 			continue
 		}
+
 		// A file can have thousands of logs, and SQL Server may read through it for each. The last shows a rotation.
 		if h.Kind != chain.Log {
 			err = cmp.Or(err, readFiles(ctx, c, &h, file.path))
 		} else if i == len(rows)-1 {
 			err = cmp.Or(err, readLogCertificate(ctx, c, &h, file.path))
 		}
+
 		f.Headers = append(f.Headers, h)
 	}
+
 	if err == nil && file.whole {
 		err = verifyShort(ctx, c, f, file.path)
 	}
+
 	switch {
 	case err != nil && !aboutFile(err):
 		return err
@@ -113,6 +122,7 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server",
 			number(err))
 	}
+
 	return nil
 }
 
@@ -128,6 +138,7 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -142,6 +153,7 @@ func header(row mssql.Row) (h foreign.Header, finished bool) {
 		thumbprint(row.Bytes("EncryptorThumbprint"))
 	h.ReadOnly, h.Inexact = row.Bool("IsReadOnly"), row.Bool("Compressed") || row.Bool("IsSnapshot")
 	h.Binding = setrow.GUID(row, "BindingID")
+
 	return h, finished
 }
 
@@ -156,6 +168,7 @@ func lacked(err error) string {
 			return strings.ToUpper(m[1])
 		}
 	}
+
 	return ""
 }
 
@@ -180,10 +193,13 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 		if thumbprint := lacked(err); thumbprint != h.Encryptor {
 			h.TDE = thumbprint
 		}
+
 		return nil
 	}
+
 	for _, row := range rows {
 		name := row.Text(tsql.FileLogical)
+
 		bytes := setrow.Number(row, tsql.FileBytes)
 		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, thumbprint(row.Bytes("TDEThumbprint")))
 		switch row.Text(tsql.FileType) {
@@ -195,5 +211,6 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 			h.Catalogs = append(h.Catalogs, name)
 		}
 	}
+
 	return err
 }

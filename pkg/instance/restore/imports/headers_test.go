@@ -23,6 +23,7 @@ func (c columns) answers(statement string) mssqltest.Rule {
 	for _, name := range names {
 		values = append(values, c[name])
 	}
+
 	return mssqltest.Rule{
 		Contains: statement,
 		Answer:   mssqltest.Answer{Results: []mssql.Result{mssqltest.Table(names, values)}},
@@ -32,11 +33,13 @@ func (c columns) answers(statement string) mssqltest.Rule {
 // readAs reads a file for which SQL Server returns a label and one header.
 func readAs(t *testing.T, name string, size int64, label, header columns) foreign.File {
 	t.Helper()
+
 	f := foreign.File{Key: name, Name: name, Bytes: size}
 	server := mssqltest.New(label.answers("LABELONLY"), header.answers("HEADERONLY"))
 	if err := readHeaders(t.Context(), server, &f, opened{path: "/spool/file", kind: filekind.Backup}); err != nil {
 		t.Fatal(err)
 	}
+
 	return f
 }
 
@@ -44,6 +47,7 @@ var unstriped = columns{"FamilyCount": int64(1), "FamilySequenceNumber": int64(1
 
 func TestReadHeaders_NamesEachCauseOfAnEmptyRow(t *testing.T) {
 	t.Parallel()
+
 	f := readAs(t, "f", 1, unstriped, columns{"BackupName": "*** INCOMPLETE ***"})
 	for _, cause := range []string{"cut short", "still being written", "newer SQL Server", "password"} {
 		if !f.Doubtful || !strings.Contains(f.Problem, cause) {

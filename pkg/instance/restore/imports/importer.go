@@ -72,12 +72,14 @@ func (s *state) remarks() []string {
 	if s.unread == "" {
 		return s.notes
 	}
+
 	return append([]string{s.unread}, s.notes...)
 }
 
 func (d *desk) read() state {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	return d.state
 }
 
@@ -104,6 +106,7 @@ func (m *Importer) newBackups(t ag.RestoreTask) *backups {
 		showStall: func(stall *backup.Stall) { b.desk.change(func(s *state) { s.stall = stall }) },
 		now:       func() time.Time { return m.restorer.Clock.Now().Wall },
 	}
+
 	return b
 }
 
@@ -115,26 +118,32 @@ func (m *Importer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 	maps.DeleteFunc(m.entries, func(identity string, e *entry) bool {
 		return now.Sub(e.asked) > rememberFor && !m.restorer.Running(identity)
 	})
+
 	if t.Cancel {
 		delete(m.entries, t.Identity)
 		return m.tidy(t, m.restorer.Ask(t))
 	}
+
 	e := m.entries[t.Identity]
 	if e == nil {
 		e = &entry{backups: m.newBackups(t)}
 		m.entries[t.Identity] = e
 	}
+
 	e.asked = now
 	if e.final != nil {
 		return *e.final
 	}
+
 	if answer, waits := m.open(e, t); waits {
 		return answer
 	}
+
 	a := m.follow(e, t)
 	if t.Source.Store == nil && a.State != ag.TaskRunning {
 		e.final = &a
 	}
+
 	return m.tidy(t, a)
 }
 
@@ -143,6 +152,7 @@ func (m *Importer) tidy(t ag.RestoreTask, a ag.TaskAnswer) ag.TaskAnswer {
 	if a.State != ag.TaskRunning {
 		m.restorer.LogOnce("files of an upload", uploads.RemoveOwnedBy(m.site.Disk, t.Import.Owner))
 	}
+
 	return a
 }
 
@@ -151,20 +161,25 @@ func (m *Importer) open(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool
 	if t.Source.Store == nil {
 		return m.openUpload(e, t)
 	}
+
 	if reflect.DeepEqual(e.source, t.Source) {
 		return ag.TaskAnswer{}, false
 	}
+
 	remote, err := m.site.Connect(*t.Source.Store,
 		*cmp.Or(t.Source.Credentials, &backup.Credentials{For: *t.Source.Store}))
 	if err != nil {
 		o := backup.Obstacle{Reason: backup.ObstacleStore, Message: "cannot read the source: " + err.Error()}
+
 		return ag.TaskAnswer{
 			State:   ag.TaskRefused,
 			Restore: &backup.RestoreReport{Obstacles: []backup.Obstacle{o}},
 		}, true
 	}
+
 	e.source = t.Source
 	e.desk.change(func(s *state) { s.origin = folder{Remote: remote, site: m.site, path: t.Import.Path} })
+
 	return ag.TaskAnswer{}, false
 }
 
@@ -172,21 +187,26 @@ func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, wait
 	u, err := uploads.OwnedBy(m.site.Disk, t.Import.Owner)
 	if err != nil {
 		stall := &backup.Stall{Message: "cannot read the upload: " + err.Error()}
+
 		return ag.TaskAnswer{
 			State:   ag.TaskRunning,
 			Step:    stall.Message,
 			Restore: &backup.RestoreReport{Stall: stall},
 		}, true
 	}
+
 	u = cmp.Or(u, &uploads.Upload{})
 	if (len(u.Files) == 0 || !u.Complete()) && !m.restorer.Begun(t.Identity) {
 		report := &backup.RestoreReport{Import: &backup.ImportReport{AwaitsFiles: true}}
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the files", Restore: report}, true
 	}
+
 	if len(u.Files) > 0 {
 		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, u, m.restorer.Clock.Now().Wall))
 	}
+
 	e.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
+
 	return ag.TaskAnswer{}, false
 }
 
@@ -195,6 +215,7 @@ func round(c *ag.ImportCutover) string {
 	if c == nil {
 		return "none/"
 	}
+
 	return fmt.Sprintf("%q %t/", c.BackupName, c.AllowDataLoss)
 }
 
@@ -218,6 +239,7 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	})
 	s := e.desk.read()
 	report := *cmp.Or(a.Restore, &backup.RestoreReport{})
+
 	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {
 		e.hurried++
 	}
@@ -227,6 +249,7 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	if report.Stall != nil && report.Stall.NeedsCertificate && (isRetrying || standing.Problem == "") {
 		report.Stall = nil
 	}
+
 	report.Stall = cmp.Or(s.stall, report.Stall)
 
 	if report.Import == nil {
@@ -234,14 +257,18 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 		s.report.Following = t.Import.Follow && standing.Usable && hasLooked && !s.ending
 		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.remarks())
 	}
+
 	a.Restore = &report
 	if a.State != ag.TaskRunning {
 		return a
 	}
+
 	a.Step = cmp.Or(s.activity, a.Step)
+
 	if report.Import.Following {
 		report.Import.Problem = standing.Problem
 	}
+
 	return a
 }
 
@@ -259,30 +286,37 @@ func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database s
 	})
 	b.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
 	defer b.Tidy()
+
 	if err := b.refresh(ctx); err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	chosen := foreign.NameIn(database)
 	if d, _ := b.database(); d != nil {
 		chosen = d.Name
 	}
+
 	if locked := b.library.catalog().Locked(); len(locked) > 0 {
 		// All else is checked when the certificate is there. The caller's word for the database stands until then.
 		return backup.RestorePlan{Replica: m.restorer.Identity.Pod, Database: chosen, Obstacles: locked}, nil
 	}
+
 	if b.library.undecided() {
 		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.NameIn(database)), chain.Restore{}, 0)
 	}
+
 	plan, obstacles, err := b.assess(ctx)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
+
 	if b.library.unfinished() {
 		// What seems to be missing can be among the sets that have not arrived.
 		obstacles = slices.DeleteFunc(obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && database != "")
 		})
 	}
+
 	s := b.desk.read()
 	received, total := u.Bytes()
 	p, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
@@ -291,5 +325,6 @@ func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database s
 	p.Notes = s.notes
 	p.Obstacles = append(obstacles, p.Obstacles...)
 	restore.CountOnGrowth(&p)
+
 	return p, err
 }

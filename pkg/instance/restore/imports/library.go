@@ -57,30 +57,37 @@ func (l *library) refresh(ctx context.Context, c mssql.Conn, o origin, q foreign
 	if err != nil {
 		return err
 	}
+
 	opens, err := certificates(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	defer l.say("")
+
 	for l.merge(listed, opens); ; {
 		r := q.Step(l.files)
 		l.note = r.Note
 		keep := map[string]bool{}
 		maps.Copy(keep, r.Useful)
+
 		for i := range l.files {
 			if f := &l.files[i]; f.Unread && f.Bytes > store.PartBytes && len(r.Next) > 0 {
 				keep[f.Key] = true // an earlier run may have begun its download
 			}
 		}
+
 		if err := l.keepOnly(keep); err != nil || len(r.Next) == 0 {
 			return err
 		}
+
 		for i, bytes := 0, int64(0); i < len(r.Next) && bytes < batchBytes; i++ {
 			f := r.Next[i]
 			bytes += f.Bytes
 			if q.Last == nil {
 				l.say(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
 			}
+
 			if err := l.readPatiently(ctx, c, o, f, q.Last != nil); err != nil {
 				return err
 			}
@@ -135,6 +142,7 @@ func (l *library) merge(listed []foreign.File, opens []string) {
 			f.Late = len(l.files) > 0
 		}
 	}
+
 	l.files = listed
 	l.index = index
 	l.again = map[string]bool{}
@@ -144,6 +152,7 @@ func (l *library) file(key string) *foreign.File {
 	if i, known := l.index[key]; known {
 		return &l.files[i]
 	}
+
 	return nil
 }
 
@@ -158,6 +167,7 @@ func (l *library) kept(key string) string {
 	if _, err := os.Stat(path); err != nil {
 		return ""
 	}
+
 	return path
 }
 
@@ -167,12 +177,14 @@ func (l *library) keepOnly(keys map[string]bool) error {
 	for key := range keys {
 		names[l.name(key)] = true
 	}
+
 	files, err := l.disk.List(l.folder)
 	for _, f := range files {
 		if name := l.folder + "/" + f.Name; !names[name] && !names[strings.TrimSuffix(name, filepath.Ext(name))] {
 			err = errors.Join(err, l.disk.Remove(name))
 		}
 	}
+
 	return err
 }
 
@@ -183,6 +195,7 @@ func (l *library) applied(set *chain.Set) (err error) {
 			err = errors.Join(err, l.disk.Remove(l.name(f.Key)))
 		}
 	}
+
 	return err
 }
 
@@ -190,12 +203,14 @@ func (l *library) applied(set *chain.Set) (err error) {
 func certificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	results, err := c.Query(ctx, tsql.RestoreTarget())
 	if err == nil && len(results) > 1 {
 		for _, row := range results[1].All() {
 			all = append(all, thumbprint(row.Bytes(tsql.TargetThumbprint)))
 		}
 	}
+
 	return all, err
 }
 
@@ -204,6 +219,7 @@ func unlocked(v *foreign.File, opens []string) bool {
 	return (v.Locked != "" && slices.Contains(opens, v.Locked)) ||
 		slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
 			has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
+
 			return h.Kind != chain.Log &&
 				h.DatabaseBytes == 0 &&
 				h.TDE+h.Encryptor != "" &&
@@ -217,8 +233,10 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	if err := l.disk.Prepare(l.folder); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
+
 	v, path := *f, l.disk.Path(l.name(f.Key))
 	file, err := o.open(ctx, v, path)
+
 	var lacks noRoom
 	_, full := errors.AsType[noRoom](err)
 	for again := full &&
@@ -226,6 +244,7 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 		file, err = o.open(ctx, v, path)
 		lacks, full = errors.AsType[noRoom](err)
 	}
+
 	if problem := file.kind.Problem(); err == nil && problem != "" {
 		v.Problem = problem
 		v.Doubtful = file.kind == filekind.Empty
@@ -233,6 +252,7 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	} else if err == nil {
 		err = readHeaders(ctx, c, &v, file)
 	}
+
 	switch reason := store.ReasonOf(err); {
 	case full:
 		v.Problem = "cannot be read: " + err.Error()
@@ -246,11 +266,14 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	case err != nil:
 		return err
 	}
+
 	if !file.whole && v.Locked == "" && (v.Doubtful || (len(v.Headers) > 0 && !v.Explained())) {
 		l.again[v.Key] = true
 	}
+
 	v.Unread = false
 	*f = v
+
 	return nil
 }
 

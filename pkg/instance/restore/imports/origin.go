@@ -52,6 +52,7 @@ type folder struct {
 func (o folder) list(ctx context.Context) ([]foreign.File, error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	return foreign.List(ctx, o.Store, o.path)
 }
 
@@ -67,17 +68,21 @@ func (o folder) open(ctx context.Context, f foreign.File, path string) (opened, 
 			missing = f.Bytes - info.Size()
 		}
 	}
+
 	volumes, err := o.site.Volumes()
 	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missing > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.For(v1alpha1.VolumeBackup)
+
 		return opened{}, noRoom{
 			o.site.NoSpace(kind, space.SizeFor(missing),
 				fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes))),
 		}
 	}
+
 	if err := o.fetch(ctx, chain.File{Key: f.Key, Bytes: f.Bytes}, path, nil); err != nil {
 		return opened{}, err
 	}
+
 	return withKind(opened{path: path, whole: true})
 }
 
@@ -97,6 +102,7 @@ func (o uploaded) list(context.Context) (files []foreign.File, _ error) {
 	for i, f := range o.Files {
 		files = append(files, foreign.File{Key: o.Name(i), Name: f.Name, Bytes: f.Bytes})
 	}
+
 	return files, nil
 }
 
@@ -105,6 +111,7 @@ func (o uploaded) open(_ context.Context, f foreign.File, _ string) (opened, err
 	for i := range o.Files {
 		file.whole = file.whole || (o.Name(i) == f.Key && o.Files[i].Complete())
 	}
+
 	return withKind(file)
 }
 
@@ -113,9 +120,11 @@ func withKind(file opened) (opened, error) {
 	if err != nil {
 		return file, err
 	}
+
 	defer func() { _ = in.Close() }()
 	start, err := io.ReadAll(io.LimitReader(in, filekind.HeadBytes))
 	file.kind = filekind.Of(start)
+
 	return file, err
 }
 

@@ -24,6 +24,7 @@ func TestRealData(t *testing.T) {
 	if r.dir == "" {
 		t.Skip("needs recorded backups: make test-real-data DIR=FOLDER")
 	}
+
 	r.checkHistories()
 	r.checkHeaders()
 	r.checkBackupFile()
@@ -33,10 +34,12 @@ func TestRealData(t *testing.T) {
 // expect prints one line for a result, which must begin with want.
 func (r recorded) expect(what, got, want string) {
 	r.Helper()
+
 	if !strings.HasPrefix(got, want) {
 		r.Errorf("%s: got %s, want %s", what, got, want)
 		return
 	}
+
 	fmt.Printf("ok       %s: %s\n", what, got)
 }
 
@@ -44,10 +47,12 @@ func summary(steps []chain.Step) string {
 	if len(steps) == 0 {
 		return "no steps"
 	}
+
 	n := map[chain.Kind]int{}
 	for _, s := range steps {
 		n[s.Set.Kind]++
 	}
+
 	return fmt.Sprintf(
 		"%s%s%d L, to %s",
 		strings.Repeat("F + ", n[chain.Full]),
@@ -64,12 +69,15 @@ func imported(files []foreign.File, database string) string {
 	if d != nil {
 		plan, obstacles = d.Plan()
 	}
+
 	if len(obstacles) == 0 {
 		obstacles = d.Incomplete(plan.Steps[len(plan.Steps)-1].Set)
 	}
+
 	if len(obstacles) > 0 {
 		return "refused: " + obstacles[0].String()
 	}
+
 	return summary(plan.Steps)
 }
 
@@ -78,6 +86,7 @@ func (r recorded) without(files []foreign.File, part string) []foreign.File {
 	if len(rest) != len(files)-1 {
 		r.Fatalf("expected one file with %s, got %d", part, len(files)-len(rest))
 	}
+
 	return rest
 }
 
@@ -86,6 +95,7 @@ func (r recorded) database(files []foreign.File) *foreign.Database {
 	if d == nil {
 		r.Fatal(obstacles)
 	}
+
 	return d
 }
 
@@ -102,6 +112,7 @@ func (r recorded) checkHistories() {
 	} {
 		r.expect(c[0], imported(r.history(c[0]), ""), c[1])
 	}
+
 	r.expect("DbNameCaseChange.xml, by name", imported(r.history("DbNameCaseChange.xml"), "RestoreTimeClean"),
 		"F + 6 L, to 34000000026100001")
 
@@ -126,10 +137,12 @@ func (r recorded) checkHeaders() {
 	r.expect("restoretimeclean2016 without *2_2.trn", imported(r.without(copied, "2_2.trn"), ""),
 		"refused: a log backup is missing")
 	r.expect("restoretimeclean2016 without *Clean_2.trn", imported(r.without(copied, "Clean_2.trn"), ""), ofCopy)
+
 	cut := append(r.without(copied, "2_3.trn"), foreign.File{Name: "last.trn", Problem: "is cut short", Doubtful: true})
 	for i := range cut {
 		cut[i].Modified = time.Unix(int64(len(cut)-i), 0)
 	}
+
 	r.expect("restoretimeclean2016, its last log unreadable and copied first",
 		imported(cut, ""), "refused: last.trn is cut short")
 	both := slices.Concat(original, copied)
@@ -139,6 +152,7 @@ func (r recorded) checkHeaders() {
 
 	striped := r.headers("RestoreTimeStripe/")
 	r.expect("RestoreTimeStripe", imported(striped, ""), "F + 3 L, to 20000000024300001")
+
 	refused := 0
 	for _, f := range striped {
 		if strings.Contains(imported(r.without(striped, f.Name), ""),
@@ -146,6 +160,7 @@ func (r recorded) checkHeaders() {
 			refused++
 		}
 	}
+
 	r.expect("RestoreTimeStripe without each stripe",
 		fmt.Sprintf("%d of %d refused", refused, len(striped)), "8 of 8 refused")
 
@@ -161,6 +176,7 @@ func (r recorded) checkBackupFile() {
 		c, err := upload.Choose([]string{path})
 		r.must(err)
 		backups := slices.DeleteFunc(c.Files, func(f upload.Local) bool { return f.Kind != filekind.Backup })
+
 		return fmt.Sprintf("%d to send, %d cut short", len(backups), len(c.Damaged))
 	}
 	r.expect("pubs.bak, the file", chosen(filepath.Join(r.dir, name)), "1 to send, 0 cut short")
@@ -168,6 +184,7 @@ func (r recorded) checkBackupFile() {
 	part := filepath.Join(r.TempDir(), "part.bak")
 	r.must(os.WriteFile(part, content[:2<<20], 0o600))
 	r.expect("pubs.bak, its first 2 MiB", chosen(part), "0 to send, 1 cut short")
+
 	missed := 0
 	end := bytes.Index(content, []byte("ESET"))
 	for n := 4096; n <= end; n += 4096 {
@@ -175,6 +192,7 @@ func (r recorded) checkBackupFile() {
 			missed++
 		}
 	}
+
 	r.expect("pubs.bak, cut at each 4 KiB of its set",
 		fmt.Sprintf("%d of %d cuts missed", missed, end/4096), "0 of 890 ")
 }

@@ -30,6 +30,7 @@ type recorded struct {
 
 func (r recorded) must(err error) {
 	r.Helper()
+
 	if err != nil {
 		r.Fatal(err)
 	}
@@ -39,11 +40,14 @@ func (r recorded) must(err error) {
 func (r recorded) content(name string) []byte {
 	b, err := os.ReadFile(filepath.Join(r.dir, name))
 	r.must(err)
+
 	if wide, ok := bytes.CutPrefix(b, []byte("\xff\xfe")); ok {
 		units := make([]uint16, len(wide)/2)
 		r.must(binary.Read(bytes.NewReader(wide), binary.LittleEndian, units))
+
 		return []byte(string(utf16.Decode(units)))
 	}
+
 	return b
 }
 
@@ -54,6 +58,7 @@ func (rec *record) UnmarshalJSON(b []byte) error {
 	var members map[string]any
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
+
 	err := d.Decode(&members)
 	*rec = record{}
 	for name, value := range members {
@@ -61,6 +66,7 @@ func (rec *record) UnmarshalJSON(b []byte) error {
 			(*rec)[strings.ToLower(name)] = fmt.Sprint(value)
 		}
 	}
+
 	return err
 }
 
@@ -75,6 +81,7 @@ func (rec *record) UnmarshalXML(d *xml.Decoder, start xml.StartElement) error {
 			} `xml:",any"`
 		} `xml:",any"`
 	}
+
 	err := d.DecodeElement(&object, &start)
 	*rec = record{}
 	for _, part := range object.Parts {
@@ -82,6 +89,7 @@ func (rec *record) UnmarshalXML(d *xml.Decoder, start xml.StartElement) error {
 			(*rec)[strings.ToLower(m.N)] = cmp.Or(m.ToString, m.Text)
 		}
 	}
+
 	return err
 }
 
@@ -110,9 +118,11 @@ func (r recorded) row(rec record) columns {
 			if err != nil || len(b) != 16 {
 				return nil, fmt.Errorf("%q is not a GUID", s)
 			}
+
 			slices.Reverse(b[:4])
 			slices.Reverse(b[4:6])
 			slices.Reverse(b[6:8])
+
 			return b, nil
 		})
 	add("BackupStartDate BackupFinishDate", func(s string) (any, error) {
@@ -120,8 +130,10 @@ func (r recorded) row(rec record) columns {
 		if _, err := fmt.Sscanf(s, "/Date(%d)/", &ms); err == nil {
 			return time.UnixMilli(ms).UTC(), nil
 		}
+
 		return time.Parse("2006-01-02T15:04:05", s)
 	})
+
 	return row
 }
 
@@ -134,13 +146,16 @@ func (r recorded) history(name string) (files []foreign.File) {
 	} else {
 		r.must(json.Unmarshal(b, &all.Obj))
 	}
+
 	const constant = "00000000-0000-0000-0000-000000000001"
+
 	fulls := map[string]string{}
 	for _, rec := range all.Obj {
 		if rec["type"] == "Database" {
 			fulls[rec["checkpointlsn"]] = rec["backupsetid"]
 		}
 	}
+
 	for i, rec := range all.Obj {
 		for column, value := range map[string]string{
 			"databasename":         rec["database"],
@@ -160,8 +175,10 @@ func (r recorded) history(name string) (files []foreign.File) {
 		} {
 			rec[column] = cmp.Or(rec[column], value)
 		}
+
 		files = append(files, readAs(r.T, fmt.Sprint(rec["type"], " ", i), 1, unstriped, r.row(rec)))
 	}
+
 	return files
 }
 
@@ -174,6 +191,7 @@ func (r recorded) headers(part string) (files []foreign.File) {
 		Sets                                     [1]record
 	}
 	r.must(json.Unmarshal(r.content("headers.json"), &all))
+
 	for _, f := range all {
 		if rec := f.Sets[0]; strings.Contains(f.File, part) {
 			rec["servername"], rec["compressedbackupsize"] = part, rec["backupsize"]
@@ -183,8 +201,10 @@ func (r recorded) headers(part string) (files []foreign.File) {
 			}, r.row(rec)))
 		}
 	}
+
 	if len(files) == 0 {
 		r.Fatalf("headers.json has no file with %s", part)
 	}
+
 	return files
 }

@@ -44,6 +44,7 @@ func (j *job) run(ctx context.Context) {
 	if n, noted := j.noteOf(t.Identity); noted && (n.Ended.IsZero() || !n.Moved) {
 		j.note = n
 	}
+
 	for j.note.Ended.IsZero() {
 		err := j.round(ctx)
 		switch {
@@ -55,13 +56,16 @@ func (j *job) run(ctx context.Context) {
 			if j.failingSince.IsZero() {
 				j.failingSince = j.now()
 			}
+
 			j.LogOnce("replacement of "+t.Source.Database, err)
 			j.say("trying again: %v", err)
 		}
+
 		if err != nil && !local.Sleep(ctx, j.Timing().Renew/4) {
 			return
 		}
 	}
+
 	j.Log.Info("Replacement of a database has ended",
 		"database", t.Source.Database, "failure", j.note.Failure, "canceled", j.note.Canceled, "moved", j.note.Moved)
 }
@@ -75,6 +79,7 @@ func (j *job) order() (t ag.ReplaceTask, recent bool) {
 	defer j.mu.Unlock()
 	t, age := j.task, j.Clock.Now().Mono-j.askedAt
 	t.Cancel = t.Cancel || age > abandonAfter
+
 	return t, j.asked && age <= allowedFor
 }
 
@@ -87,19 +92,24 @@ func (j *job) round(ctx context.Context) error {
 	if j.note.Identity == "" && !recent {
 		return errNotAsked
 	}
+
 	f, err := j.look(ctx, t)
 	if err != nil {
 		return err
 	}
+
 	if recent {
 		f.allowed = t.Allowed
 	}
+
 	if j.note.Identity == "" {
 		return j.begin(t, f)
 	}
+
 	if f.kept.is(j.note.Old) && f.kept.readOnly && f.kept.multiUser && !j.note.Keeps {
 		return j.save(func(n *volume.ReplaceNote) { n.Keeps = true })
 	}
+
 	s, why := next(f)
 	if err = j.do(ctx, s, why, f); err != nil &&
 		!errors.Is(err, errPending) &&
@@ -109,25 +119,31 @@ func (j *job) round(ctx context.Context) error {
 		j.note.SwapUntil.Equal(f.note.SwapUntil) {
 		return j.abort(f, err.Error())
 	}
+
 	return err
 }
 
 func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 	f := facts{note: j.note, now: j.now(), cancel: t.Cancel}
+
 	f.office, f.epoch = j.office()
 	found, err := j.read(ctx, t.Source.Database, t.StagedName(), t.KeptName())
 	if err != nil {
 		return f, err
 	}
+
 	f.live = found[0]
+
 	f.staged = found[1]
 	f.kept = found[2]
 	if t.Live.InGroup && f.live.exists() && !f.live.grouped && !f.live.is(j.note.New) {
 		f.live.leftover, err = j.isLeftover(ctx, f.live.name)
 	}
+
 	if err == nil {
 		err = j.readScans(ctx, &f.live, &f.staged, &f.kept)
 	}
+
 	return f, err
 }
 
@@ -138,16 +154,19 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 	if f.office != leads || from == originUnknown {
 		return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
+
 	n := volume.ReplaceNote{
 		Identity: t.Identity,
 		Task:     t,
 		Restore:  fmt.Sprintf("%s/%d", t.Identity, j.now().UnixNano()),
 	}
+
 	n.Task.Allowed = ""
 	n.Task.Cancel = false
 	if earlier, noted := j.noteOf(t.Identity); noted {
 		n.Keeps = earlier.Keeps
 	}
+
 	switch from {
 	case originOld:
 		n.Old = f.live.guid
@@ -169,6 +188,7 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 		n.Ended, n.Failure = j.now(), fmt.Sprintf("%s does not have the database %s that the request names, "+
 			"or it is not online, so nothing was changed there", j.Identity.Pod, name)
 	}
+
 	return j.save(func(note *volume.ReplaceNote) { *note = n })
 }
 
@@ -176,10 +196,13 @@ func (j *job) begin(t ag.ReplaceTask, f facts) error {
 func (j *job) save(change func(*volume.ReplaceNote)) error {
 	n := j.note
 	change(&n)
+
 	if err := j.store(n); err != nil {
 		return fmt.Errorf("cannot write to the data volume: %w", err)
 	}
+
 	j.note = n
+
 	return nil
 }
 
@@ -188,6 +211,7 @@ func (j *job) tell(a ag.TaskAnswer, needs ag.ReplaceStage) {
 	if a.Restore == nil {
 		a.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
 	}
+
 	a.State = ag.TaskRunning
 	a.Replace = &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
 	j.mu.Lock()
@@ -224,5 +248,6 @@ func (j *job) statements() tsql.Replacement {
 	if t.Live.InGroup {
 		s.Group = j.Config.Group
 	}
+
 	return s
 }

@@ -66,14 +66,18 @@ func (r *Replacer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 func (r *Replacer) Ask(t ag.ReplaceTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	j := r.jobs[t.Identity]
 	if n, noted := r.noteOf(t.Identity); noted && !n.Ended.IsZero() && !n.Moved {
 		return result(n)
 	}
+
 	if j == nil {
 		j = r.add(t)
 	}
+
 	j.task, j.askedAt, j.asked = t, r.Clock.Now().Mono, true
+
 	return j.answer
 }
 
@@ -87,6 +91,7 @@ func (r *Replacer) add(t ag.ReplaceTask) *job {
 	}
 	r.jobs[t.Identity] = j
 	r.wake.Signal()
+
 	return j
 }
 
@@ -97,6 +102,7 @@ func (r *Replacer) Rounds(ctx context.Context) {
 	defer working.Wait()
 	review := time.NewTicker(reviewEvery)
 	defer review.Stop()
+
 	for {
 		r.mu.Lock()
 		for _, n := range r.Objects.Get().Replacements {
@@ -104,13 +110,16 @@ func (r *Replacer) Rounds(ctx context.Context) {
 				r.add(n.Task)
 			}
 		}
+
 		for identity, j := range r.jobs {
 			if !j.running {
 				j.running = true
 				working.Go(func() { r.work(ctx, identity, j) })
 			}
 		}
+
 		r.mu.Unlock()
+
 		select {
 		case <-ctx.Done():
 			return
@@ -135,21 +144,25 @@ func (r *Replacer) review(ctx context.Context) error {
 		if n.Ended.IsZero() || !n.Keeps {
 			continue
 		}
+
 		found, err := r.read(ctx, n.Task.KeptName())
 		if err != nil {
 			return err
 		}
+
 		if d := found[0]; !d.starting() && (!d.exists() || !d.readOnly) {
 			if err := r.change(func(all []volume.ReplaceNote) []volume.ReplaceNote {
 				for i := range all {
 					all[i].Keeps = all[i].Keeps && all[i].Identity != n.Identity
 				}
+
 				return all
 			}); err != nil {
 				return err
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -159,6 +172,7 @@ func (r *Replacer) noteOf(identity string) (volume.ReplaceNote, bool) {
 			return n, true
 		}
 	}
+
 	return volume.ReplaceNote{}, false
 }
 
@@ -169,6 +183,7 @@ func (r *Replacer) change(edit func([]volume.ReplaceNote) []volume.ReplaceNote) 
 
 func (r *Replacer) store(n volume.ReplaceNote) error {
 	now := r.now()
+
 	return r.change(func(all []volume.ReplaceNote) []volume.ReplaceNote {
 		return append(slices.DeleteFunc(all, func(x volume.ReplaceNote) bool {
 			return x.Identity == n.Identity || (!x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > rememberFor)
@@ -187,5 +202,6 @@ func result(n volume.ReplaceNote) ag.TaskAnswer {
 		a.State = ag.TaskFailed
 		a.Error = &ag.Error{Kind: ag.ErrConflict, Message: n.Failure}
 	}
+
 	return a
 }

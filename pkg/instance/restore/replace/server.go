@@ -43,6 +43,7 @@ func (r *Replacer) expiry(ctx context.Context) (time.Time, error) {
 	if err != nil || len(rows) == 0 {
 		return time.Time{}, errors.Join(errors.New("the server did not tell its time"), err)
 	}
+
 	return rows[0].Time(tsql.ServerTimeColumn).Add(batchLife), nil
 }
 
@@ -67,6 +68,7 @@ func (r *Replacer) read(ctx context.Context, names ...string) ([]database, error
 			}
 		}
 	}
+
 	return found, err
 }
 
@@ -77,6 +79,7 @@ func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return e.Has(msgNotInRole) || e.Has(msgRestoring), nil
 	}
+
 	return false, err
 }
 
@@ -85,6 +88,7 @@ func (r *Replacer) office() (office, int64) {
 	if r.Config.Group == "" {
 		return leads, 0
 	}
+
 	v := r.View.Snapshot()
 	switch {
 	case !v.LocalKnown:
@@ -93,6 +97,7 @@ func (r *Replacer) office() (office, int64) {
 	case v.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.Holds()):
 		return leads, r.deps.LeaseState().GrantedEpoch
 	}
+
 	return undecided, 0
 }
 
@@ -106,5 +111,6 @@ func (r *Replacer) hindrance() error {
 		return errors.New(strings.Join(a.Notes.MayHoldMore, ", ") + " may have commits that a forced failover lost, " +
 			"and the swap drops the copy there; first resume or rebuild that replica")
 	}
+
 	return nil
 }

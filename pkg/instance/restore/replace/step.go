@@ -103,6 +103,7 @@ func next(f facts) (step, string) {
 	case (n.SwapUntil.IsZero() && !n.Opened) || f.oldInPlace():
 		return beforeSwap(f)
 	}
+
 	return afterSwap(f)
 }
 
@@ -128,6 +129,7 @@ func beforeSwap(f facts) (step, string) {
 	case !f.allowed.Includes(ag.ReplaceSwap):
 		return stepAskSwap, ""
 	}
+
 	return stepSwap, ""
 }
 
@@ -165,6 +167,7 @@ func afterSwap(f facts) (step, string) {
 	case inGroup:
 		return stepJoin, ""
 	}
+
 	return finish, ""
 }
 
@@ -203,5 +206,6 @@ func originOf(t ag.ReplaceTask, live database) origin {
 	case gone:
 		return originSwapped
 	}
+
 	return originOther
 }

@@ -20,6 +20,7 @@ func anyFacts(r *rand.Rand) facts {
 	some := func() database {
 		guid := pick(r, "old", "new", "other", "")
 		scan := pick(r, "", "", "", "has a scan")
+
 		return pick(r, database{}, database{name: "x", leftover: true},
 			database{
 				name:      "x",
@@ -46,16 +47,19 @@ func anyFacts(r *rand.Rand) facts {
 		pick(r, "new", ""), coin()
 	n.SwapUntil = pick(r, time.Time{}, now.Add(-time.Second), now.Add(time.Second))
 	n.Opened = n.Task.Live.InGroup && n.New != "" && !n.SwapUntil.IsZero() && !f.live.is("old") && coin()
+
 	return f
 }
 
 func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 	t.Parallel()
+
 	r := rand.New(rand.NewPCG(1, 2))
 	seen := map[step]bool{}
 	for range 50_000 {
 		f := anyFacts(r)
 		s, why := next(f)
+
 		seen[s] = true
 		n, begins := f.note, s == stepSwap && (f.note.SwapUntil.IsZero() || f.oldInPlace())
 		for promise, broken := range map[string]bool{
@@ -85,6 +89,7 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 			}
 		}
 	}
+
 	if len(seen) != 12 {
 		t.Errorf("only these steps were chosen: %v", seen)
 	}
@@ -92,6 +97,7 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 
 func TestNames_HaveAtMost128Units(t *testing.T) {
 	t.Parallel()
+
 	task := ag.ReplaceTask{Source: backup.Source{Database: strings.Repeat("😀", 64)}, At: time.Unix(1800000000, 0)}
 	for name, suffix := range map[string]string{
 		task.KeptName():   "😀_before_20270115_080000",

@@ -50,6 +50,7 @@ func (j *job) do(ctx context.Context, s step, why string, f facts) error {
 		return j.leave(why)
 	case stepWait:
 	}
+
 	return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, j.name())
 }
 
@@ -71,6 +72,7 @@ func (j *job) restore(ctx context.Context, f facts) error {
 	case a.Error != nil:
 		return j.abort(f, a.Error.Message)
 	}
+
 	found, err := j.read(ctx, t.StagedName())
 	switch {
 	case err != nil:
@@ -80,13 +82,16 @@ func (j *job) restore(ctx context.Context, f facts) error {
 	case found[0].starting():
 		return j.pending("waiting for database %s to be online", t.StagedName())
 	}
+
 	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool {
 		return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker
 	})
+
 	return j.save(func(n *volume.ReplaceNote) {
 		if n.Old == "" {
 			n.Broker = hadBroker
 		}
+
 		notes := slices.Concat(n.Report.Notes, a.Restore.Notes)
 		n.New, n.Report = found[0].guid, *a.Restore
 		n.Report.Notes = notes
@@ -104,20 +109,25 @@ func lacksStore(a ag.TaskAnswer) bool {
 func (j *job) prepare(ctx context.Context, f facts) error {
 	s := j.statements()
 	j.say("backing up the restored database %s", s.Staged)
+
 	if err := j.exec(ctx, s.Prepare()); err != nil {
 		return err
 	}
+
 	remarks, err := j.inherit(ctx, f)
 	if err != nil {
 		return err
 	}
+
 	if err := j.backUp(ctx, s.Staged, chain.Full); err != nil {
 		return err
 	}
+
 	return j.save(func(n *volume.ReplaceNote) {
 		if !n.Prepared {
 			n.Report.Notes = slices.Concat(n.Report.Notes, remarks)
 		}
+
 		n.Prepared = true
 		n.Epoch = f.epoch
 	})
@@ -131,33 +141,40 @@ func (j *job) inherit(ctx context.Context, f facts) (remarks []string, err error
 			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.name() + ": they were not taken over",
 		}, nil
 	}
+
 	if f.live.trusted {
 		remarks = append(remarks,
 			"the replaced database has TRUSTWORTHY or DB_CHAINING on, and the restored one has both off; "+
 				"turn on what you still need")
 	}
+
 	if f.live.owner == f.staged.owner {
 		return remarks, nil
 	}
+
 	triggers, err := j.SysadminRows(ctx, readTimeout, tsql.OwnerTrigger(f.staged.name))
 	if err != nil {
 		return nil, err
 	}
+
 	const other = "the restored database has another owner than the replaced one: "
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
 		return append(remarks,
 			other+"a change runs its DDL trigger "+triggers[0].Text(tsql.EnteredTrigger)+" as sysadmin"), nil
 	}
+
 	err = j.WithSysadminFor(ctx, readTimeout, func(ctx context.Context, c mssql.Conn) error {
 		login, err := local.PrincipalName(ctx, c, f.live.owner)
 		if err != nil {
 			return err
 		}
+
 		return c.Exec(ctx, tsql.OwnDatabase(f.staged.name, login))
 	})
 	if err != nil && (errors.Is(err, local.ErrNoLogin) || mssql.AsError(err).Kind == ag.ErrMsg) {
 		return append(remarks, other+err.Error()), nil
 	}
+
 	return remarks, err
 }
 
@@ -168,6 +185,7 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	cancelable := j.note.Old != "" && j.note.SwapUntil.IsZero()
 	go func() {
 		defer stop()
+
 		for local.Sleep(waiting, j.Timing().Renew) {
 			t, _ := j.order()
 			if now, _ := j.office(); now == follows || (t.Cancel && cancelable) {
@@ -175,9 +193,11 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 			}
 		}
 	}()
+
 	if _, err := j.deps.BackUp(waiting, name, kind, j.note.Task.Live.InGroup); err != nil {
 		return fmt.Errorf("cannot back up database %s: %w", name, err)
 	}
+
 	return nil
 }
 
@@ -188,7 +208,9 @@ func (j *job) swap(ctx context.Context, f facts) error {
 		if err := j.hindrance(); err != nil && j.note.Task.Live.InGroup {
 			return err
 		}
+
 		j.say("backing up the transaction log of %s", j.name())
+
 		for _, d := range []database{f.live, f.staged} {
 			if d.logChain && !d.leftover {
 				if err := j.backUp(ctx, d.name, chain.Log); err != nil {
@@ -197,22 +219,28 @@ func (j *job) swap(ctx context.Context, f facts) error {
 			}
 		}
 	}
+
 	if f.live.leftover {
 		if err := j.dropLeftover(ctx, f); err != nil {
 			return err
 		}
 	}
+
 	until, err := j.expiry(ctx)
 	if err != nil {
 		return err
 	}
+
 	if t, recent := j.order(); first && j.note.Old != "" && (t.Cancel || !recent) {
 		return errPending
 	}
+
 	if err := j.save(func(n *volume.ReplaceNote) { n.SwapUntil = j.now().Add(batchLife) }); err != nil {
 		return err
 	}
+
 	j.say("exchanging the names of %s and %s", j.name(), f.staged.name)
+
 	return cmp.Or(j.exec(ctx, j.statements().Swap(until)), errPending)
 }
 
@@ -222,9 +250,11 @@ func (j *job) dropLeftover(ctx context.Context, f facts) error {
 	if err == nil {
 		err = j.exec(ctx, tsql.DropLeftCopyOnPrimary(j.Config.Group, entry))
 	}
+
 	if err != nil {
 		return fmt.Errorf("cannot drop the old copy of %s on %s: %w", f.live.name, j.Identity.Pod, err)
 	}
+
 	return nil
 }
 
@@ -234,33 +264,41 @@ func (j *job) join(ctx context.Context, f facts) error {
 	if !known {
 		return j.pending("%s is read-only until another replica responds", f.live.name)
 	}
+
 	if len(holding) > 0 {
 		if _, err := j.deps.Retire(f.live.name, cmp.Or(f.kept.family, f.live.family)); err != nil {
 			return err
 		}
+
 		j.heldSince = cmp.Or(j.heldSince, f.now)
 		if f.now.Sub(j.heldSince) < time.Minute {
 			return j.pending("%s is read-only until its old copy on %s is dropped",
 				f.live.name, strings.Join(holding, " and "))
 		}
+
 		return j.pending("%s is read-only until its old copy on %s is dropped; that has taken more than a minute, "+
 			"so check the copy and run: %s", f.live.name,
 			strings.Join(holding, " and "),
 			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0], "DROP DATABASE "+tsql.Ident(f.live.name)))
 	}
+
 	if !f.allowed.Includes(ag.ReplaceOpen) {
 		return j.need(ag.ReplaceOpen)
 	}
+
 	if err := errors.Join(j.deps.Restored(f.live.name, f.live.family), j.save(func(n *volume.ReplaceNote) {
 		n.Opened = true
 	})); err != nil {
 		return err
 	}
+
 	j.say("adding database %s to group %s", f.live.name, j.Config.Group)
+
 	until, err := j.expiry(ctx)
 	if err != nil {
 		return err
 	}
+
 	return j.WithSysadminFor(ctx, readTimeout, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, j.statements().Join(until))
 	})
@@ -272,24 +310,30 @@ func (j *job) finish(ctx context.Context, f facts) error {
 		if !j.note.Joined {
 			return j.save(func(n *volume.ReplaceNote) { n.Joined = true })
 		}
+
 		rows, err := j.SysadminRows(ctx, readTimeout, tsql.FirstCopy(j.Config.Group, f.live.name))
 		if err != nil || len(rows) == 0 {
 			return cmp.Or(err, errPending)
 		}
+
 		if r := rows[0]; r.Int(tsql.CopySecondaries) > 0 && r.Int(tsql.CopySynchronized) == 0 {
 			j.tell(ag.TaskAnswer{
 				Step: "copying database " + f.live.name +
 					" to the other replicas; the group cannot fail over until one has it",
 				Percent: int(100 * r.Int(tsql.CopyCopied) / max(r.Int(tsql.CopyTotal), 1)),
 			}, "")
+
 			return errPending
 		}
 	}
+
 	j.say("database %s is open; taking its first full backup", f.live.name)
+
 	err := j.backUp(ctx, f.live.name, chain.Full)
 	if err != nil && !j.impatient() {
 		return err
 	}
+
 	return j.save(func(n *volume.ReplaceNote) {
 		if n.Broker && !f.live.broker {
 			n.Report.Notes = append(slices.Clip(n.Report.Notes),
@@ -297,6 +341,7 @@ func (j *job) finish(ctx context.Context, f facts) error {
 					"; turn it off in other copies on this server, and set ENABLE_BROKER while the database "+
 					"is in no group")
 		}
+
 		n.Ended = j.now()
 		if err != nil {
 			n.Report.Notes = append(slices.Clip(n.Report.Notes), err.Error())
@@ -307,6 +352,7 @@ func (j *job) finish(ctx context.Context, f facts) error {
 // abort decides that the new database is dropped. Without a cause, the task was canceled or the primary has changed.
 func (j *job) abort(f facts, why string) error {
 	inGroup := j.note.Task.Live.InGroup
+
 	return j.save(func(n *volume.ReplaceNote) {
 		switch {
 		case why != "" && n.Old == "":
@@ -324,6 +370,7 @@ func (j *job) abort(f facts, why string) error {
 // wayBack says how the group gets a database again that an earlier primary has swapped out.
 func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
 	c := j.Config
+
 	name := t.Source.Database
 	text := "to restore its latest state in the store, or another with --at, run: " +
 		advice.For(c.Namespace, c.Name).RestoreDatabase(name)
@@ -332,6 +379,7 @@ func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
 			" has that name, and can have newer commits than the store; if you do not need them, first run: " +
 			advice.For(c.Namespace, c.Name).Query(j.Identity.Pod, "DROP DATABASE "+tsql.Ident(name))
 	}
+
 	return text + "\nthe former primary keeps the replaced database with all its commits, as " + t.KeptName()
 }
 
@@ -339,6 +387,7 @@ func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
 // the group's database.
 func (j *job) discard(ctx context.Context, f facts) error {
 	j.say("removing the restored database")
+
 	a := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
 	switch finished := a.State == ag.TaskDone && a.Restore != nil && !a.Restore.Finished.IsZero(); {
 	case a.State == ag.TaskRunning,
@@ -348,14 +397,17 @@ func (j *job) discard(ctx context.Context, f facts) error {
 	case finished && j.note.New == "" && f.staged.exists():
 		return j.save(func(n *volume.ReplaceNote) { n.New = f.staged.guid })
 	}
+
 	for _, d := range []database{f.staged, f.live} {
 		if d.is(j.note.New) && !d.grouped && !j.note.Opened {
 			if d.scanning() {
 				return j.awaitScan(d)
 			}
+
 			return j.exec(ctx, j.statements().DropNew(d.name))
 		}
 	}
+
 	if !j.note.SwapUntil.IsZero() &&
 		j.note.Task.Live.InGroup &&
 		f.live.is(j.note.Old) &&
@@ -363,9 +415,11 @@ func (j *job) discard(ctx context.Context, f facts) error {
 		!f.kept.exists() {
 		return cmp.Or(j.exec(ctx, j.statements().SetAside()), errPending)
 	}
+
 	if f.kept.is(j.note.Old) && !j.note.Keeps {
 		return cmp.Or(j.exec(ctx, j.statements().SettleOld()), errPending)
 	}
+
 	return j.save(func(n *volume.ReplaceNote) { n.Ended = j.now() })
 }
 

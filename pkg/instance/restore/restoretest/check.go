@@ -27,16 +27,20 @@ func (p *Prover) check(ctx context.Context, t ag.ProofTask, progress func(string
 	defer watching.Wait()
 	defer cancel()
 	watching.Go(func() { p.watch(ctx) })
+
 	proofs := make([]backup.Proof, len(t.Databases))
 	for i, d := range t.Databases {
 		progress(fmt.Sprintf("checking %s (%d of %d)", d.Name, i+1, len(proofs)), 100*i/len(proofs))
+
 		var err error
 		if d.Failure, err = p.checkOne(ctx, d, t); err != nil {
 			return nil, atStep(d.Name, "check", err)
 		}
+
 		proofs[i] = d
 		p.advances.Add(1)
 	}
+
 	return proofs, nil
 }
 
@@ -57,20 +61,26 @@ func (p *Prover) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (
 	if err != nil {
 		return "", err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err := c.Exec(ctx, tsql.CheckDatabase(d.Name, t.PhysicalOnly)); err != nil {
 		return verdict("DBCC CHECKDB", err)
 	}
+
 	if !d.Marked {
 		return "", nil
 	}
+
 	row, err := mssql.FirstRow(c.Query(ctx, tsql.ReadMarker(d.Name)))
 	if err != nil {
 		return verdict("marker", err)
 	}
+
 	if row == nil || row.Text("marker") != t.Marker {
 		return "marker: the restored database lacks the commit that this test made before its log backup", nil
 	}
+
 	return "", nil
 }
 
@@ -80,11 +90,14 @@ func verdict(step string, err error) (string, error) {
 	if !refusedByServer(err) {
 		return "", err
 	}
+
 	e := mssql.AsError(err)
+
 	first, _, _ := strings.Cut(e.Message, " | ")
 	number := e.Number
 	if len(e.All) > 0 {
 		number = e.All[0]
 	}
+
 	return fmt.Sprintf("%s: Msg %d: %.400s", step, number, first), nil
 }

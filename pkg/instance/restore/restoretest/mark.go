@@ -32,6 +32,7 @@ func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 	if err != nil {
 		return nil, err
 	}
+
 	var proofs []backup.Proof
 	var logged []string
 	for _, d := range t.Databases {
@@ -39,20 +40,25 @@ func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 		if i < 0 {
 			return nil, atStep(d.Name, "marker", errors.New("it is no longer online, or is no longer backed up"))
 		}
+
 		proof := backup.Proof{Name: d.Name}
 		if known[i].Logged {
 			logged = append(logged, d.Name)
 		}
+
 		if known[i].Logged && !known[i].ReadOnly {
 			if proof.Marked, err = p.setMarker(ctx, d.Name, t.Marker); err != nil {
 				return nil, atStep(d.Name, "marker", err)
 			}
 		}
+
 		proofs = append(proofs, proof)
 	}
+
 	if !local.Sleep(ctx, settle) {
 		return nil, ctx.Err()
 	}
+
 	return proofs, p.backUpLogs(ctx, logged)
 }
 
@@ -61,11 +67,13 @@ func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 func (p *Prover) setMarker(ctx context.Context, database, marker string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
+
 	err := confined.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
 	if refusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil
 	}
+
 	return err == nil, err
 }
 
@@ -74,13 +82,16 @@ func refusedByServer(err error) bool { return err != nil && mssql.AsError(err).K
 func (p *Prover) backUpLogs(ctx context.Context, databases []string) error {
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(logsAtOnce)
+
 	for _, name := range databases {
 		all.Go(func() error {
 			if _, err := p.deps.BackUpLog(ctx, name, false); err != nil {
 				return atStep(name, "log backup", err)
 			}
+
 			return nil
 		})
 	}
+
 	return all.Wait()
 }

@@ -55,17 +55,21 @@ func (p *Prover) Ask(t ag.Task) ag.TaskAnswer {
 		return task.Refused("the instance manager of %s does not know the step %q of a restore test",
 			p.Identity.Pod, t.Proof.Step)
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if p.doneID == t.ID {
 		return p.done
 	}
+
 	answer := p.tasks.Ask(t)
 	answer.Advances = p.advances.Load()
 	if answer.State == ag.TaskDone {
 		p.doneID = t.ID
 		p.done = answer
 	}
+
 	return answer
 }
 
@@ -79,6 +83,7 @@ func (p *Prover) Rounds(ctx context.Context) {
 		} else {
 			answer.Proofs, err = p.check(ctx, *t.Proof, progress)
 		}
+
 		return task.Finished(answer, err)
 	})
 }

@@ -33,6 +33,7 @@ func ofStore(err error) error {
 	if _, refused := errors.AsType[*serverplan.Refusal](err); refused || err == nil {
 		return err
 	}
+
 	return block(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
 }
 
@@ -41,6 +42,7 @@ func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
 	if rec := r.record.Load(); rec != nil && rec.open() {
 		return r.describe(), nil
 	}
+
 	var databases []serverset.Database
 	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
 		databases, err = serverobjects.ReadDatabases(ctx, w.Conn)
@@ -49,6 +51,7 @@ func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
 	if len(databases) > 0 || (r.Config.Group != "" && r.View.Snapshot().Local.Role != ag.RoleNone) {
 		return backup.RecoveryReport{Stage: backup.RecoveryHasData}, nil
 	}
+
 	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err
 }
 
@@ -57,16 +60,20 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 	if r.unreadable != nil {
 		return backup.RecoveryReport{}, block(backup.ObstacleVolume, "", "%v", r.unreadable)
 	}
+
 	if report, err := r.check(ctx); err != nil || report.Stage == backup.RecoveryHasData {
 		return report, err
 	}
+
 	plan, objects, err := r.plan(ctx, t)
 	if err == nil {
 		err = r.fits(ctx, plan)
 	}
+
 	if err != nil {
 		return backup.RecoveryReport{}, err
 	}
+
 	rec := &record{
 		UID:          r.Config.UID,
 		From:         t.From,
@@ -80,12 +87,15 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 	if t.From.Follow {
 		rec.numberSlots()
 	}
+
 	if err := r.store(rec); err != nil {
 		return backup.RecoveryReport{}, err
 	}
+
 	r.objects = &objects
 	r.Log.Info("Restore of the server was started",
 		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
+
 	return r.describe(), nil
 }
 
@@ -96,18 +106,23 @@ func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan
 		Name:      r.Config.Name,
 		Contained: r.Config.Containment(),
 	}
+
 	from, key, err := r.open(t)
 	request.Key = key
 	if err == nil && t.Own != nil {
 		request.Own, err = r.connect(*t.Own)
 	}
+
 	if err == nil && key != nil {
 		request.Held, err = r.heldCertificates(ctx)
 	}
+
 	if err != nil {
 		return serverplan.Plan{}, serverplan.Objects{}, err
 	}
+
 	plan, objects, err := serverplan.Make(ctx, from, request)
+
 	return plan, objects, ofStore(err)
 }
 
@@ -118,7 +133,9 @@ func (r *Recoverer) open(t ag.RecoverTask) (from store.Store, key serverset.Key,
 			return nil, nil, block(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
 		}
 	}
+
 	from, err = r.connect(*t.Store)
+
 	return from, key, err
 }
 
@@ -133,7 +150,9 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 	if err != nil {
 		return err
 	}
+
 	_, files := plan.Bytes()
+
 	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
 	var lacks []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
@@ -143,12 +162,15 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 					humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
 		}
 	}
+
 	if len(lacks) == 0 {
 		return nil
 	}
+
 	if r.deps.Site.AwaitGrowth(ctx, lacks, r.say) {
 		return r.fits(ctx, plan)
 	}
+
 	// one that cannot grow
 	return &serverplan.Refusal{
 		Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) }),
@@ -159,6 +181,7 @@ func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
 func (r *Recoverer) say(activity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if activity != "" && len(r.report.Obstacles) == 0 {
 		r.answered, r.answeredSet, r.report = r.task.Step, r.task.Set, waiting(activity)
 	}
@@ -175,11 +198,14 @@ func (r *Recoverer) readObjects(
 	if err != nil {
 		return serverplan.Objects{}, err
 	}
+
 	a, err := archive.Open(ctx, from, id)
 	if err != nil {
 		return serverplan.Objects{}, ofStore(err)
 	}
+
 	objects, err := read(a, key)
+
 	return objects, ofStore(err)
 }
 
@@ -192,8 +218,10 @@ func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (
 	if err != nil {
 		return backup.RecoveryReport{}, err
 	}
+
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
 		return w.Certificates(ctx, objects.Secrets.Certificates)
 	})
+
 	return backup.RecoveryReport{Stage: backup.RecoveryDone, Notes: refused}, err
 }

@@ -36,6 +36,7 @@ func (r *Recoverer) keepInside(o serverplan.Objects, enableJobs bool) error {
 	if o.Inside == nil {
 		return nil
 	}
+
 	in := insideObjects{
 		Logins:   o.Inside.Logins,
 		Messages: o.Inside.Messages,
@@ -47,10 +48,12 @@ func (r *Recoverer) keepInside(o serverplan.Objects, enableJobs bool) error {
 			in.Enable = append(in.Enable, j.Name)
 		}
 	}
+
 	text, err := json.Marshal(in)
 	if err != nil {
 		return err
 	}
+
 	return r.deps.Site.Disk.Write(insideFile, text)
 }
 
@@ -60,13 +63,16 @@ func (r *Recoverer) keptInside() (*insideObjects, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	var in insideObjects
 	if err == nil && json.Unmarshal(text, &in) != nil {
 		err = errors.New("it is damaged") // the decoder's error can quote a secret
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(insideFile), err)
 	}
+
 	return &in, nil
 }
 
@@ -91,7 +97,9 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	if !r.Config.Contained {
 		return true, nil
 	}
+
 	rec := r.record.Load()
+
 	in, err := r.keptInside()
 	away := "the primary changed before the contained group had its logins and jobs. To finish: " +
 		advice.For(r.Config.Namespace, r.Config.Name).FailoverTo(r.Identity.Pod)
@@ -107,20 +115,25 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	case role != ag.RolePrimary, rec.LoginsInside && len(rec.toJoin()) > 0:
 		return false, nil
 	}
+
 	session := r.NewInsideSession()
 	defer session.Close()
+
 	w := serverobjects.SetWriter{Dial: r.DialInside}
 	if w.Conn, err = session.Open(ctx); err != nil {
 		return false, err
 	}
+
 	if rec.LoginsInside {
 		err = finishInside(ctx, &w, in, rec)
 	} else {
 		err = w.Logins(ctx, in.Logins, in.Hashes)
 	}
+
 	if err != nil {
 		return false, err
 	}
+
 	err = r.change(func(next *record) {
 		next.LoginsInside, next.Notes = true, slices.DeleteFunc(next.Notes, func(note string) bool {
 			return note == away || slices.Contains(w.Refused, note)
@@ -130,6 +143,7 @@ func (r *Recoverer) fillInside(ctx context.Context, role ag.Role) (done bool, er
 	if err != nil || !rec.LoginsInside {
 		return false, err
 	}
+
 	return true, r.deps.Site.Disk.Remove(insideFile)
 }
 
@@ -143,11 +157,14 @@ func finishInside(ctx context.Context, w *serverobjects.SetWriter, in *insideObj
 			err = w.Owner(ctx, d.Name, d.Owner)
 		}
 	}
+
 	if err == nil {
 		err = w.Jobs(ctx, in.Jobs, in.Messages)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	return w.EnableJobs(ctx, in.Enable)
 }

@@ -36,10 +36,12 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 		*c = cutover{}
 		return
 	}
+
 	if c.request == nil || c.request.ID != request.ID {
 		c.since = now
 		c.waiting = "reading the backups"
 	}
+
 	c.request = request
 	c.round = request.ID
 	if age := now.Sub(c.since); !request.AllowDataLoss && age < hurryFor {
@@ -53,14 +55,17 @@ func (r *Recoverer) cutOver() error {
 	if c.request == nil {
 		return nil
 	}
+
 	rec := r.record.Load()
 	if len(r.follower.leftBehind(rec)) > 0 {
 		return nil
 	}
+
 	c.waiting = r.follower.awaited(rec)
 	if c.waiting != "" || c.request.Hold {
 		return nil
 	}
+
 	until := r.follower.until(rec)
 	err := r.change(func(next *record) {
 		next.Standby.Opened = true
@@ -68,6 +73,7 @@ func (r *Recoverer) cutOver() error {
 		if !c.request.AllowDataLoss {
 			next.Standby.Closure = c.request.Closure
 		}
+
 		for i, d := range next.Plan.Databases {
 			if slices.Contains(c.request.Without, d.Name) {
 				next.Results[i].Gone = true
@@ -86,6 +92,7 @@ func (r *Recoverer) cutOver() error {
 			"Standby is opening", "request", c.request.ID, "allowDataLoss", c.request.AllowDataLoss, "until", until,
 		)
 	}
+
 	return err
 }
 
@@ -95,10 +102,13 @@ func (r *Recoverer) openAll() (done bool, err error) {
 	if !r.record.Load().From.Follow {
 		return true, nil
 	}
+
 	if done, err = r.discardGone(); err != nil || !done {
 		return false, err
 	}
+
 	running, err := r.askAll(ag.RecoverTask{})
+
 	return running == 0, err
 }
 
@@ -110,6 +120,7 @@ func (f *follower) awaited(rec *record) string {
 			return why
 		}
 	}
+
 	for _, d := range rec.Plan.Databases {
 		s := f.standings[d.Name]
 		switch {
@@ -127,6 +138,7 @@ func (f *follower) awaited(rec *record) string {
 			return d.Name + " does not have its last backup yet" + prefixed(": ", lacks(s))
 		}
 	}
+
 	return ""
 }
 
@@ -140,11 +152,13 @@ func (f *follower) awaitedOfSource(rec *record) string {
 	case q.Closure == "" || f.closing == nil || f.closing.ID != q.Closure:
 		return "the source has not taken its last backups"
 	}
+
 	for _, e := range f.closing.Ends {
 		if rec.index(e.Database) < 0 && len(rec.From.Databases) == 0 && !slices.Contains(q.Without, e.Database) {
 			return "the standby does not have database " + e.Database + " yet"
 		}
 	}
+
 	return ""
 }
 
@@ -152,5 +166,6 @@ func prefixed(prefix, text string) string {
 	if text == "" {
 		return ""
 	}
+
 	return prefix + text
 }

@@ -23,33 +23,41 @@ func (r *Recoverer) follow(ctx context.Context) error {
 		if role != ag.RolePrimary && role != ag.RoleSecondary {
 			return nil
 		}
+
 		if err := r.notePlaced(ctx); err != nil {
 			return err
 		}
+
 		if done, err := r.fillInside(ctx, role); !done || err != nil {
 			return err
 		}
+
 		if role == ag.RoleSecondary {
 			return r.end(r.leftBehind())
 		}
+
 		if len(r.record.Load().toJoin()) > 0 {
 			return nil
 		}
 	}
+
 	jobs := r.record.Load().Jobs
 	if len(jobs) == 0 {
 		return r.end(nil)
 	}
+
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error { return w.EnableJobs(ctx, jobs) })
 	if err != nil {
 		return err
 	}
+
 	return r.end(refused)
 }
 
 // notePlaced records the databases that have joined, are gone, or are to stay outside.
 func (r *Recoverer) notePlaced(ctx context.Context) error {
 	var here []serverset.Database
+
 	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
 		here, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
@@ -57,13 +65,16 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	r.mu.Lock()
 	apart := slices.Clone(r.apart)
 	r.mu.Unlock()
 	rec := r.record.Load()
 	ignored := r.CurrentConfig().IgnoredDatabases
+
 	placed := slices.DeleteFunc(rec.toJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
+
 		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
 			!objectsync.Ignored(ignored, name) &&
 			!slices.ContainsFunc(apart, func(x string) bool { return strings.EqualFold(x, name) })
@@ -71,6 +82,7 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	if len(placed) == 0 {
 		return nil
 	}
+
 	return r.change(func(next *record) {
 		for _, i := range placed {
 			next.Results[i].Placed = true
@@ -85,16 +97,19 @@ func (r *Recoverer) leftBehind() (notes []string) {
 	for _, i := range rec.toJoin() {
 		names = append(names, rec.Plan.Databases[i].Name)
 	}
+
 	if len(names) > 0 {
 		notes = append(notes,
 			"the primary changed before these databases had joined the group, so only "+r.Identity.Pod+" has them: "+
 				serverplan.Some(names)+"; make it the primary again, and add each of them: "+
 				advice.For(r.Config.Namespace, r.Config.Name).AddDatabase(names[0]))
 	}
+
 	if len(rec.Jobs) > 0 {
 		notes = append(notes,
 			"the primary changed before the jobs were enabled, so they are disabled on "+r.Identity.Pod)
 	}
+
 	return notes
 }
 

@@ -70,6 +70,7 @@ func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
 // serves reports whether the record is that of a request.
 func (r *record) serves(from backup.Recovery) bool {
 	was := r.From
+
 	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) &&
 		from.At.Equal(was.At) &&
 		slices.Equal(from.Databases, was.Databases) &&
@@ -87,6 +88,7 @@ func (r *record) copy() *record {
 	next.Plan.Databases = slices.Clone(r.Plan.Databases)
 	next.Results = slices.Clone(r.Results)
 	next.Notes = slices.Clone(r.Notes)
+
 	return &next
 }
 
@@ -97,6 +99,7 @@ func (r *record) toJoin() (all []int) {
 			all = append(all, i)
 		}
 	}
+
 	return all
 }
 
@@ -106,16 +109,20 @@ func readRecord(disk spool.Disk) (*record, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	var r record
 	if err == nil {
 		err = json.Unmarshal(text, &r)
 	}
+
 	if err == nil && len(r.Results) != len(r.Plan.Databases) {
 		err = errors.New("it is damaged")
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", disk.Path(recordFile), err)
 	}
+
 	return &r, nil
 }
 
@@ -124,11 +131,14 @@ func writeRecord(disk spool.Disk, r *record) error {
 	if err == nil {
 		err = disk.Prepare(recordFolder)
 	}
+
 	if err == nil {
 		err = disk.Write(recordFile, text)
 	}
+
 	if err != nil {
 		return fmt.Errorf("cannot record the progress on the data volume: %w", err)
 	}
+
 	return nil
 }

@@ -85,6 +85,7 @@ func New(server *local.Server, deps Deps) *Recoverer {
 		r.record.Store(found)
 		r.unreadable = err
 	}
+
 	return r
 }
 
@@ -92,6 +93,7 @@ func New(server *local.Server, deps Deps) *Recoverer {
 func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	installed := t.Step == ag.RecoverCertificates &&
 		r.answered == t.Step &&
 		r.answeredSet == t.Set &&
@@ -100,10 +102,12 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 		r.task = t
 		r.wake.Signal()
 	}
+
 	report := r.report
 	if r.answered != t.Step || r.answeredSet != t.Set {
 		report = waiting("reading the backups")
 	}
+
 	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report}
 }
 
@@ -118,6 +122,7 @@ func (r *Recoverer) Rounds(ctx context.Context) {
 		cancel()
 		r.mu.Lock()
 		r.answered = t.Step
+
 		r.answeredSet = t.Set
 		r.report = report
 		if t.Step == ag.RecoverCertificates &&
@@ -126,11 +131,14 @@ func (r *Recoverer) Rounds(ctx context.Context) {
 			report.Stage == backup.RecoveryDone {
 			r.task = ag.RecoverTask{} // the key is no longer needed
 		}
+
 		r.mu.Unlock()
+
 		again := time.NewTimer(pause)
 		if pause == 0 {
 			again.Stop()
 		}
+
 		select {
 		case <-ctx.Done():
 			return
@@ -146,27 +154,35 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 	if t.Step == "" && (rec == nil || rec.Stage != backup.RecoveryJoining) {
 		return backup.RecoveryReport{}, 0
 	}
+
 	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() || (r.Config.Group != "" && !v.LocalKnown) {
 		return waiting("waiting for SQL Server on " + r.Identity.Pod), whileWaiting
 	}
+
 	report, err := r.dispatch(ctx, t, rec)
 	r.LogOnce("restore of the server", err)
+
 	if refusal, ok := errors.AsType[*serverplan.Refusal](err); ok {
 		// With a newer archive, the report names that one.
 		report = r.describe()
 		report.Obstacles = []backup.Obstacle{refusal.Obstacle}
 		report.Archive = cmp.Or(report.Archive, refusal.Newer)
+
 		return report, afterObstacle
 	}
+
 	if err != nil {
 		report = r.describe()
 		report.Step = "trying again after an error: " + err.Error()
+
 		return report, whileWaiting
 	}
+
 	rec = r.record.Load()
 	if rec != nil && rec.UID != r.Config.UID && !rec.open() && t.Step == ag.RecoverRestore {
 		report = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	}
+
 	switch {
 	case rec == nil,
 		rec.Stage == backup.RecoveryDone,
@@ -176,6 +192,7 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 		(!rec.following() || t.Cutover != nil || report.Standby.State == backup.StandbyLoading):
 		return report, whileWorking
 	}
+
 	return report, whileWaiting
 }
 
@@ -201,6 +218,7 @@ func (r *Recoverer) dispatch(ctx context.Context, t ag.RecoverTask, rec *record)
 	default:
 		err = r.advance(ctx, t)
 	}
+
 	return r.describe(), err
 }
 
@@ -208,6 +226,7 @@ func (r *Recoverer) dispatch(ctx context.Context, t ag.RecoverTask, rec *record)
 func (r *Recoverer) change(f func(*record)) error {
 	next := r.record.Load().copy()
 	f(next)
+
 	return r.store(next)
 }
 
@@ -216,6 +235,7 @@ func (r *Recoverer) store(rec *record) error {
 	if err == nil {
 		r.record.Store(rec)
 	}
+
 	return err
 }
 
@@ -223,12 +243,15 @@ func (r *Recoverer) store(rec *record) error {
 func (r *Recoverer) write(ctx context.Context, f func(*serverobjects.SetWriter) error) (refused []string, err error) {
 	session := r.NewSysadminSession()
 	defer session.Close()
+
 	c, err := session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	w := serverobjects.SetWriter{Conn: c, Dial: r.DialSysadmin}
 	err = f(&w)
+
 	return w.Refused, err
 }
 
@@ -240,6 +263,7 @@ func (r *Recoverer) ToJoin() (names []string) {
 			names = append(names, rec.Plan.Databases[i].Name)
 		}
 	}
+
 	return names
 }
 
@@ -253,11 +277,13 @@ func (r *Recoverer) Consents(t ag.DatabaseTask) bool {
 		}) {
 		return false
 	}
+
 	if t.Outside && !t.Agreed {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.apart = append(r.apart, t.Name)
 	}
+
 	return !t.Outside
 }
 
@@ -266,5 +292,6 @@ func (r *Recoverer) ObjectOf(sid string) string {
 	if rec := r.record.Load(); rec != nil {
 		return rec.Objects[sid]
 	}
+
 	return ""
 }

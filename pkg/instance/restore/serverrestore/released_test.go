@@ -15,6 +15,7 @@ func TestReleased_RecoveriesAndStandbysAreReadWhole(t *testing.T) {
 	released.CheckSince(t, "0.3.0", "recovery", func(_ *testing.T, r *released.Release) {
 		r.Keep("keys/record.json.txt", released.Keys("record.json", record{}))
 		r.Keep("keys/inside.json.txt", released.Keys("inside.json", insideObjects{}))
+
 		for name, read := range map[string]func(spool.Disk) (any, error){
 			"record.json": func(disk spool.Disk) (any, error) { return readRecord(disk) },
 			"inside.json": func(disk spool.Disk) (any, error) {
@@ -25,6 +26,7 @@ func TestReleased_RecoveriesAndStandbysAreReadWhole(t *testing.T) {
 				if err != nil {
 					return nil, err
 				}
+
 				return serverset.Decode(text)
 			},
 		} {

@@ -32,6 +32,7 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 	if rec == nil {
 		return waiting("")
 	}
+
 	report := backup.RecoveryReport{
 		Stage:        rec.Stage,
 		Archive:      rec.Plan.Archive,
@@ -44,38 +45,47 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 	failed := 0
 	for i, d := range rec.Plan.Databases {
 		one := r.database(rec, i)
+
 		report.TotalBytes = report.TotalBytes + d.Bytes
 		report.Bytes = report.Bytes + d.Bytes*int64(one.Percent)/100
 		if one.State == backup.DatabaseRestored {
 			report.Restored++
 		}
+
 		if one.State == backup.DatabaseFailed {
 			failed++
 		}
+
 		report.Databases = append(report.Databases, one)
 		report.Notes = append(report.Notes, rec.Results[i].Notes...)
 		if p := r.progress[i]; rec.following() && p != nil && p.Restore != nil {
 			report.Notes = append(report.Notes, p.Restore.Notes...)
 		}
+
 		if stall := stallOf(r.progress[i]); stall != nil && !rec.From.Follow {
 			report.Step = "the restore of database " + d.Name + " makes no progress: " + stall.Message
 		}
 	}
+
 	if rec.From.Follow {
 		r.describeStandby(rec, &report)
 	}
+
 	if rec.open() && r.settled && failed > 0 && report.Restored+failed == report.Total {
 		report.Stage = backup.RecoveryIncomplete
 	}
+
 	slices.SortStableFunc(report.Databases, func(a, b backup.RecoveredDatabase) int {
 		if order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State); order != 0 ||
 			!rec.following() {
 			return order
 		}
+
 		return a.Until.Compare(b.Until) // the plan of a cutover names the oldest
 	})
 	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), mostDatabases)])
 	report.Notes = report.Notes[:min(len(report.Notes), mostNotes)]
+
 	return report
 }
 
@@ -92,8 +102,10 @@ func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {
 	if rec.following() {
 		return r.standbyDatabase(rec, i)
 	}
+
 	planned := rec.Plan.Databases[i]
 	x := rec.Results[i]
+
 	p := r.progress[i]
 	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
 	switch {
@@ -112,5 +124,6 @@ func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {
 	default:
 		d.Message = p.Error.Error()
 	}
+
 	return d
 }

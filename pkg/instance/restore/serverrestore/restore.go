@@ -28,24 +28,30 @@ func (r *Recoverer) advance(ctx context.Context, t ag.RecoverTask) error {
 		return block(backup.ObstacleVolume, "", "the data volume of %s has a part of another restore, from archive %s",
 			r.Identity.Pod, rec.Plan.Archive)
 	}
+
 	if rec.From.Follow {
 		if ready, err := r.standBy(ctx, t); !ready {
 			return err
 		}
 	}
+
 	if err := r.prepare(ctx, t); err != nil {
 		return err
 	}
+
 	running, err := r.askAll(t)
 	if err != nil || running > 0 {
 		return err
 	}
+
 	if err := r.settle(ctx); err != nil {
 		return err
 	}
+
 	if slices.ContainsFunc(r.record.Load().Results, func(x result) bool { return !x.restored() }) {
 		return nil
 	}
+
 	return r.close(ctx)
 }
 
@@ -55,13 +61,16 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 	if r.prepared {
 		return nil
 	}
+
 	if r.objects == nil && rec.From.Follow {
 		objects, err := r.keptObjects(t)
 		if err != nil {
 			return err
 		}
+
 		r.objects = &objects
 	}
+
 	if r.objects == nil {
 		objects, err := r.readObjects(ctx, t, rec.Plan.Archive,
 			func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
@@ -75,23 +84,29 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 		if err != nil {
 			return err
 		}
+
 		r.objects = &objects
 	}
+
 	o := r.objects.For(r.Config.Contained)
 	if err := r.keepInside(o, t.EnableJobs); err != nil {
 		return err
 	}
+
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
 		if err := errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates)); err != nil {
 			return err
 		}
+
 		return w.Logins(ctx, o.Logins, o.Secrets.Hashes)
 	})
 	if err != nil {
 		return err
 	}
+
 	err = r.change(func(next *record) {
 		next.UID = r.Config.UID
+
 		next.Notes = refused
 		next.Jobs = nil
 		for _, j := range o.Secrets.Jobs {
@@ -101,6 +116,7 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 		}
 	})
 	r.prepared = err == nil
+
 	return err
 }
 
@@ -118,15 +134,18 @@ func (r *Recoverer) askAll(t ag.RecoverTask) (running int, err error) {
 				(!started && running >= atOnce && !rec.From.Follow) {
 				continue
 			}
+
 			answer := r.askFor(t, rec, i)
 			if err := r.note(i, answer); err != nil {
 				return running, err
 			}
+
 			if answer.State == ag.TaskRunning {
 				running++
 			}
 		}
 	}
+
 	return running, nil
 }
 
@@ -134,7 +153,9 @@ func (r *Recoverer) askFor(t ag.RecoverTask, rec *record, i int) ag.TaskAnswer {
 	if rec.From.Follow {
 		return r.askToFollow(rec, i)
 	}
+
 	d := rec.Plan.Databases[i]
+
 	return r.deps.Restore(ag.RestoreTask{
 		Identity: rec.identity(i),
 		Name:     d.Name,
@@ -169,9 +190,11 @@ func (r *Recoverer) note(i int, a ag.TaskAnswer) (err error) {
 			next.Results[i].Failures, next.Results[i].Failure = next.Results[i].Failures+1, a.Error.Error()
 		})
 	}
+
 	if err == nil {
 		r.progress[i] = &a
 	}
+
 	return err
 }
 
@@ -180,8 +203,10 @@ func (r *Recoverer) settle(ctx context.Context) error {
 	if r.settled {
 		return nil
 	}
+
 	rec := r.record.Load()
 	o := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
+
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
 		err := errors.Join(
 			w.Settings(ctx, o.Set),
@@ -193,14 +218,17 @@ func (r *Recoverer) settle(ctx context.Context) error {
 				err = w.Owner(ctx, d.Name, d.Owner)
 			}
 		}
+
 		if err != nil {
 			return err
 		}
+
 		return w.Jobs(ctx, o.Secrets.Jobs, o.Messages)
 	})
 	if err != nil {
 		return err
 	}
+
 	err = r.change(func(next *record) {
 		switch {
 		case r.objects != nil:
@@ -217,6 +245,7 @@ func (r *Recoverer) settle(ctx context.Context) error {
 		}
 	})
 	r.settled = err == nil
+
 	return err
 }
 
@@ -225,12 +254,14 @@ func (r *Recoverer) withdraw(ctx context.Context) error {
 	if done, err := r.openAll(); err != nil || !done {
 		return err
 	}
+
 	rec := r.record.Load()
 	stopping := false
 	for i, x := range rec.Results {
 		if x.restored() {
 			continue
 		}
+
 		switch a := r.deps.Restore(ag.RestoreTask{Identity: rec.identity(i), Cancel: true}); {
 		case a.State == ag.TaskRunning:
 			stopping = true
@@ -240,12 +271,15 @@ func (r *Recoverer) withdraw(ctx context.Context) error {
 			}
 		}
 	}
+
 	if stopping {
 		return nil
 	}
+
 	if err := r.settle(ctx); err != nil {
 		return err
 	}
+
 	return r.close(ctx)
 }
 
@@ -256,14 +290,17 @@ func (r *Recoverer) close(ctx context.Context) error {
 	for _, d := range rec.Plan.Excluded {
 		err = errors.Join(err, r.deps.Lost(d.Name, d.Family))
 	}
+
 	for i, d := range rec.Plan.Databases {
 		if !rec.Results[i].restored() {
 			err = errors.Join(err, r.deps.Lost(d.Name, d.Family))
 		}
 	}
+
 	if err != nil {
 		return err
 	}
+
 	err = r.change(func(next *record) {
 		next.UID = r.Config.UID
 		next.Stage = backup.RecoveryJoining
@@ -276,8 +313,10 @@ func (r *Recoverer) close(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	r.objects = nil
 	clear(r.progress)
 	r.Log.Info("Data of the server is restored", "archive", rec.Plan.Archive)
+
 	return r.follow(ctx)
 }

@@ -45,18 +45,22 @@ func (s *source) archive(ctx context.Context) (*archive.Archive, error) {
 	if s == nil {
 		return nil, errors.New("spec.restoreFrom was removed")
 	}
+
 	s.mu.Lock()
 	a := s.opened
 	s.mu.Unlock()
+
 	if a != nil {
 		return a, nil
 	}
+
 	a, err := archive.Open(ctx, s.remote.Store, s.id)
 	if err == nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.opened = a
 	}
+
 	return a, err
 }
 
@@ -72,10 +76,12 @@ type followed struct {
 func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	a, err := f.archive(ctx)
 	if err != nil {
 		return archive.Plan{}, err
 	}
+
 	plan, err := a.Plan(ctx, archive.Request{
 		Database: f.database.Name,
 		Family:   f.database.Family,
@@ -93,12 +99,15 @@ func (f followed) Next(ctx context.Context, from chain.Position, refused []strin
 	if f.ended() {
 		return chain.Continuation{Head: from.Last}, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	a, err := f.archive(ctx)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
+
 	next, err := a.Next(ctx, from, refused)
 	f.wanted.add(next.Steps)
 
@@ -111,7 +120,9 @@ func (f followed) Fetch(ctx context.Context, file chain.File, path string, progr
 	if err != nil {
 		return err
 	}
+
 	file.Key = a.Key(file.Key)
+
 	return f.remote.Mover.Download(ctx, file, path, progress)
 }
 
@@ -120,9 +131,11 @@ func (r *Recoverer) keepSet(set serverset.Set) error {
 	if err == nil {
 		err = r.deps.Site.Disk.Write(setFile, text)
 	}
+
 	if err != nil {
 		return fmt.Errorf("cannot keep the logins of the source on the data volume: %w", err)
 	}
+
 	return nil
 }
 
@@ -132,12 +145,15 @@ func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err err
 	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
 		return o, nil
 	}
+
 	if err == nil {
 		o.Set, err = serverset.Decode(text)
 	}
+
 	if err != nil {
 		return o, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
 	}
+
 	_, key, err := r.open(t)
 	if err == nil && key != nil {
 		if o.Secrets, err = o.Open(key); err != nil {
@@ -145,5 +161,6 @@ func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err err
 				"the recovery key does not open the logins of the source: %v", err)
 		}
 	}
+
 	return o, err
 }

@@ -38,6 +38,7 @@ func (r *record) numberSlots() {
 	for i := range r.Results {
 		r.Results[i].Slot = i + 1
 	}
+
 	r.Standby.Slots = len(r.Results)
 }
 
@@ -71,17 +72,21 @@ func (r *Recoverer) standBy(ctx context.Context, t ag.RecoverTask) (ready bool, 
 	if err := r.connectSource(t); err != nil {
 		return false, err
 	}
+
 	following := r.record.Load().following()
 	if following {
 		r.follower.cutover.update(t.Cutover, r.now())
 		r.watchSource(ctx, t)
 	}
+
 	if done, err := r.discardGone(); err != nil || !done || !following {
 		return done && err == nil, err
 	}
+
 	if err := r.followAll(); err != nil {
 		return false, err
 	}
+
 	return false, r.cutOver()
 }
 
@@ -90,12 +95,15 @@ func (r *Recoverer) connectSource(t ag.RecoverTask) error {
 	if f.source != nil && reflect.DeepEqual(f.source.credentials, *t.Store) {
 		return nil
 	}
+
 	remote, err := r.deps.Site.Connect(t.Store.For, *t.Store)
 	if err != nil {
 		return ofStore(err)
 	}
+
 	f.source = &source{credentials: *t.Store, remote: remote, id: r.record.Load().Plan.Archive}
 	f.listed = time.Time{}
+
 	return nil
 }
 
@@ -106,11 +114,13 @@ func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 	if r.now().Sub(f.listed) < restore.LookEvery && f.cutover.listedIn == f.cutover.round {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	err := r.survey(ctx, t)
 	r.LogOnce("source of the standby", err)
 	f.listed = r.now()
+
 	f.problem = ""
 	f.cutover.listedIn = f.cutover.round
 	if err != nil {
@@ -121,29 +131,35 @@ func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 // survey finds the source's databases and objects, if they can have changed.
 func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 	f, rec := &r.follower, r.record.Load()
+
 	a, err := f.source.archive(ctx)
 	if err != nil {
 		return err
 	}
+
 	newest, err := a.ServerAt(ctx, time.Time{})
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
+
 	awaited := slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" })
 	wanted := f.source.wanted.list()
 	if f.surveyed.IsZero() {
 		wanted = append(wanted, rec.Plan.Certificates...)
 	}
+
 	unchanged := newest.Key == f.newest && !slices.ContainsFunc(wanted, func(thumbprint string) bool {
 		return !slices.Contains(f.certificates, thumbprint)
 	})
 	if unchanged && r.now().Sub(f.surveyed) < seldom && !awaited && !f.surveyed.Before(f.cutover.since) {
 		return nil
 	}
+
 	_, key, err := r.open(t)
 	if err != nil {
 		return err
 	}
+
 	plan, o, err := serverplan.Survey(ctx, a, serverplan.Request{
 		Recovery:  t.From,
 		Name:      r.Config.Name,
@@ -153,31 +169,38 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 	if err == nil {
 		err = o.AddCertificates(ctx, a, key, wanted)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
 		return errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates))
 	})
 	if err == nil && plan.Set != "" && (plan.Set != rec.Plan.Set || f.surveyed.IsZero()) {
 		err = r.keepSet(o.Set)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	next := rec.merged(plan, o)
 	next.Notes = refused
 	if info := a.Info(); info.Name != "" {
 		next.Standby.Source = info.Namespace + "/" + info.Name
 	}
+
 	if !reflect.DeepEqual(next, rec) {
 		if err := r.store(next); err != nil {
 			return err
 		}
 	}
+
 	f.newest, f.closing, f.surveyed = newest.Key, o.Closing, r.now()
 	f.certificates = wanted
 	f.sourceDatabases = userDatabasesOf(o.Set)
+
 	return nil
 }
 
@@ -188,6 +211,7 @@ func (r *record) merged(found serverplan.Plan, o serverplan.Objects) *record {
 		now, gone := found.Fate(o, was)
 		next.Plan.Databases[i], next.Results[i].Gone = now, gone || r.Results[i].Gone
 	}
+
 	for _, d := range found.Databases {
 		if next.index(d.Name) < 0 {
 			next.Standby.Slots++
@@ -195,12 +219,14 @@ func (r *record) merged(found serverplan.Plan, o serverplan.Objects) *record {
 			next.Results = append(next.Results, result{Slot: next.Standby.Slots})
 		}
 	}
+
 	next.Plan.Set = found.Set
 	next.Plan.Excluded = found.Excluded
 	next.Plan.Notes = found.Notes
 	next.Objects = o.Set.Objects
 	next.Certificates = len(o.Secrets.Certificates)
 	next.Standby.LogIntervalSeconds = o.LogIntervalSeconds
+
 	return next
 }
 
@@ -211,6 +237,7 @@ func (r *record) index(name string) int {
 			return i
 		}
 	}
+
 	return -1
 }
 
@@ -218,14 +245,18 @@ func (r *record) index(name string) int {
 func (r *Recoverer) discardGone() (done bool, err error) {
 	for {
 		rec := r.record.Load()
+
 		i := slices.IndexFunc(rec.Results, func(x result) bool { return x.Gone })
 		if i < 0 {
 			return true, nil
 		}
+
 		if r.deps.Restore(ag.RestoreTask{Identity: rec.identity(i), Cancel: true}).State == ag.TaskRunning {
 			return false, nil
 		}
+
 		name := rec.Plan.Databases[i].Name
+
 		err := r.change(func(next *record) {
 			next.Plan.Databases, next.Results = slices.Delete(next.Plan.Databases, i, i+1),
 				slices.Delete(next.Results, i, i+1)
@@ -233,6 +264,7 @@ func (r *Recoverer) discardGone() (done bool, err error) {
 		if err != nil {
 			return false, err
 		}
+
 		clear(r.progress)
 		delete(r.follower.standings, name)
 		r.Log.Info("Copy of a database was dropped from the standby", "database", name)
@@ -246,14 +278,17 @@ func (r *Recoverer) followAll() error {
 		if d.Failure != "" || r.now().Sub(f.failedAt[d.Name]) < seldom {
 			continue
 		}
+
 		answer := r.askToFollow(rec, i)
 		if answer.State == ag.TaskFailed {
 			f.failedAt[d.Name] = r.now()
 		}
+
 		if err := r.note(i, answer); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -265,13 +300,17 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 		if !now.Standby.Opened {
 			return false
 		}
+
 		at := now.index(d.Name)
+
 		return at >= 0 && now.identity(at) == identity
 	}
+
 	round := f.cutover.round
 	if rec.Standby.Opened {
 		round = "opened"
 	}
+
 	answer, standing := r.deps.Follow(restore.Follow{
 		Identity: identity,
 		Name:     d.Name,
@@ -283,6 +322,8 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 	if answer.State == ag.TaskFailed {
 		standing = restore.Standing{}
 	}
+
 	f.standings[d.Name] = standing
+
 	return answer
 }

@@ -28,10 +28,12 @@ func lacks(s restore.Standing) string {
 	if s.Problem != "" || s.Newer.IsZero() {
 		return s.Problem
 	}
+
 	cause := s.Reason.Cause()
 	if s.Reason == chain.NoLogs {
 		cause = "it has no log backups"
 	}
+
 	return cause + ", and no full or differential backup leads further yet"
 }
 
@@ -40,7 +42,9 @@ func remedy(source, database string, s restore.Standing) string {
 	if s.Problem != "" {
 		return ""
 	}
+
 	namespace, name, _ := strings.Cut(source, "/")
+
 	return "; to take one now, run in the source's cluster: " + advice.For(namespace, name).BackUpDatabase(database)
 }
 
@@ -48,6 +52,7 @@ func remedy(source, database string, s restore.Standing) string {
 func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase {
 	planned := rec.Plan.Databases[i]
 	p := r.progress[i]
+
 	s := r.follower.standings[planned.Name]
 	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
 	switch {
@@ -61,6 +66,7 @@ func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase
 		d.Percent = p.Percent
 		d.Message = p.Step
 	}
+
 	return d
 }
 
@@ -78,15 +84,18 @@ func (f *follower) until(rec *record) time.Time {
 			newest = reach
 		}
 	}
+
 	if lagging.IsZero() {
 		return newest
 	}
+
 	return lagging
 }
 
 // describeStandby completes the report of a record that follows, or has followed.
 func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) {
 	f := &r.follower
+
 	s := &backup.StandbyReport{
 		Source:             rec.Standby.Source,
 		LogIntervalSeconds: rec.Standby.LogIntervalSeconds,
@@ -99,6 +108,7 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 	if s.Opened {
 		return
 	}
+
 	if left := f.leftBehind(rec); len(left) > 0 {
 		s.NeedsConsent = true
 		s.Waiting = r.askForConsent(left)
@@ -106,17 +116,21 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		s.Request = q.ID
 		s.Waiting = f.cutover.waiting
 	}
+
 	report.Until = f.until(rec)
 	var oldestLook time.Time
+
 	s.State, s.Problem, oldestLook = r.standbyState(rec)
 	times := standbyTimes{restored: report.Until}
 	if before := r.times.Load(); before != nil {
 		times.synced = before.synced
 	}
+
 	if s.State == backup.StandbyFollowing &&
 		!slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" }) {
 		times.synced = oldestLook
 	}
+
 	r.times.Store(&times)
 }
 
@@ -127,6 +141,7 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 	patience := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
 	behind := prefixed("cannot read the backups: ", f.problem)
 	silent := ""
+
 	loading := f.listed.IsZero()
 	oldestLook = f.listed
 	for i, planned := range rec.Plan.Databases {
@@ -145,10 +160,12 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 			silent = cmp.Or(silent,
 				fmt.Sprintf("the archive has no backup of %s since %s", d.Name, humanize.RFC3339(d.Until)))
 		}
+
 		if s.Looked.Before(oldestLook) {
 			oldestLook = s.Looked
 		}
 	}
+
 	switch {
 	case behind != "":
 		return backup.StandbyBehind, behind, oldestLook
@@ -157,6 +174,7 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 	case silent != "":
 		return backup.StandbySilent, silent, oldestLook
 	}
+
 	return backup.StandbyFollowing, "", oldestLook
 }
 
@@ -170,12 +188,14 @@ func (r *Recoverer) Collector() prometheus.Collector {
 	synced := prometheus.NewDesc("mssql_standby_synced_timestamp_seconds",
 		"When the standby last had all backups of a source that still writes them, as a Unix time; "+
 			"0 if not since the start.", nil, nil)
+
 	return collector{
 		all: []*prometheus.Desc{restored, synced},
 		collect: func(ch chan<- prometheus.Metric) {
 			if rec := r.record.Load(); rec == nil || !rec.following() {
 				return
 			}
+
 			times := cmp.Or(r.times.Load(), &standbyTimes{})
 			ch <- prometheus.MustNewConstMetric(restored, prometheus.GaugeValue, float64(max(times.restored.Unix(), 0)))
 			ch <- prometheus.MustNewConstMetric(synced, prometheus.GaugeValue, float64(max(times.synced.Unix(), 0)))

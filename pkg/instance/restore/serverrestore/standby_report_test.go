@@ -34,6 +34,7 @@ func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
 
 func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 	t.Parallel()
+
 	now := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		age   time.Duration
@@ -50,6 +51,7 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		"a gap":              {age: time.Minute, newer: now, want: backup.StandbyBehind},
 	} {
 		last := chain.Set{Kind: chain.Log, End: now.Add(-c.age), RecoveryModel: c.model}
+
 		r := &Recoverer{
 			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
 			follower: follower{
@@ -63,22 +65,27 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		if c.lacks {
 			databases = append(databases, serverplan.Database{Name: "new", Failure: "it has no backup"})
 		}
+
 		r.record.Store(&record{
 			From:    backup.Recovery{Follow: true},
 			Standby: standby{Source: "data/demo", LogIntervalSeconds: 300},
 			Plan:    serverplan.Plan{Databases: databases},
 			Results: make([]result, len(databases)),
 		})
+
 		if p := r.describe().Standby.Problem; strings.HasSuffix(p,
 			"backup create demo -n data --database orders") == c.newer.IsZero() {
 			t.Errorf("%s: %q", name, p)
 		}
+
 		state, registry := r.describe().Standby.State, prometheus.NewPedanticRegistry()
 		registry.MustRegister(r.Collector())
+
 		metrics, err := registry.Gather()
 		if err != nil || len(metrics) != 2 {
 			t.Fatal(metrics, err)
 		}
+
 		restored := metrics[0].GetMetric()[0].GetGauge().GetValue()
 		synced := metrics[1].GetMetric()[0].GetGauge().GetValue()
 		if state != c.want ||

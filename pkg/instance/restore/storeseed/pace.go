@@ -51,16 +51,20 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 		p.passAt = now
 		moved = true
 	}
+
 	if f.listed || f.role != ag.RoleSecondary {
 		p.listedAt = now
 	}
+
 	if (a.Percent > 0 && a.Percent < 99 && a.Percent != p.percent) || f.reached != p.reached {
 		p.percent = a.Percent
 		p.reached = f.reached
 		moved = true
 	}
+
 	if f.restore == ag.TaskDone && f.reached != p.end {
 		p.end = f.reached
+
 		p.last = now - p.passAt
 		p.lastAt = now
 		if gains(p.last, p.shortest) {
@@ -74,6 +78,7 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 			p.firstQuickAt = cmp.Or(p.firstQuickAt, now)
 		}
 	}
+
 	return moved
 }
 
@@ -105,6 +110,7 @@ func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) str
 		return "no progress for " + humanize.Age(still) + ": " +
 			cmp.Or(a.Step, "the copy cannot join with the log backups in the store")
 	}
+
 	return ""
 }
 
@@ -125,5 +131,6 @@ func (p *pace) next(now time.Duration, f facts) step {
 		p.passAt = now
 		return stepExtend
 	}
+
 	return stepJoin
 }

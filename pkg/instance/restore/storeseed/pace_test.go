@@ -11,6 +11,7 @@ import (
 
 func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		minutes           []int
 		hopeless, closing bool
@@ -23,20 +24,25 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 		now := time.Second
 		f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}
 		p.saw(now, f, ag.TaskAnswer{})
+
 		for i, m := range c.minutes {
 			now = now + time.Duration(m)*time.Minute
+
 			f.restore = ag.TaskDone
 			f.reached, _ = chain.ParseLSN(strconv.Itoa(i + 1))
 			if !p.saw(now, f, ag.TaskAnswer{}) || p.next(now, f) != stepExtend {
 				t.Fatalf("%+v", p)
 			}
 		}
+
 		if why := p.hopeless(now, 0, 0, ag.TaskAnswer{}); (why != "") != c.hopeless || p.closing(now) != c.closing {
 			t.Errorf("%d: %q, closing %t", c.minutes, why, p.closing(now))
 		}
+
 		if why := p.hopeless(now+time.Hour, time.Hour, 0, ag.TaskAnswer{}); (why != "") != c.hopeless {
 			t.Errorf("%d: after an hour without the store: %q", c.minutes, why)
 		}
+
 		f.role = ag.RolePrimary
 		if p.next(now, f) != stepRelease {
 			t.Error("a replica that was forced to primary does not keep its copy")

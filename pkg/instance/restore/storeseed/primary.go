@@ -91,6 +91,7 @@ func (s *Supplier) current() map[string]wish {
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
 	maps.DeleteFunc(s.wishes, func(_ string, w wish) bool { return now > w.until })
+
 	return maps.Clone(s.wishes)
 }
 
@@ -101,7 +102,9 @@ func (s *Supplier) Wanted() (wanted []ag.WantedCopy) {
 			wanted = append(wanted, ag.WantedCopy{Name: name, Family: w.family, Log: w.target.String()})
 		}
 	}
+
 	slices.SortFunc(wanted, func(a, b ag.WantedCopy) int { return cmp.Compare(a.Name, b.Name) })
+
 	return wanted
 }
 
@@ -110,6 +113,7 @@ func (s *Supplier) Copying(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w, wanted := s.wishes[name]
+
 	return wanted && s.Clock.Now().Mono <= w.until
 }
 
@@ -126,6 +130,7 @@ func (s *Supplier) Joining(name string) bool {
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
 	w := s.wishes[name]
+
 	return now < s.joining[name] || (now < w.until && w.pass > 0 && w.pass <= closeWithin)
 }
 
@@ -137,7 +142,9 @@ func (s *Supplier) Usable(ctx context.Context, name string) bool {
 		slices.ContainsFunc(p.Excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
 		return false
 	}
+
 	all, older := s.secondaries(ctx, name)
+
 	return !older && slices.ContainsFunc(all, func(x secondary) bool { return x.synchronous })
 }
 
@@ -147,14 +154,17 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 		if r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
+
 		limited, cancel := context.WithTimeout(ctx, peerTimeout)
 		d, err := s.Peers.Database(limited, s.Peer(r.Name), managerapi.DatabaseRequest{Name: name})
 		cancel()
+
 		older = older || managerapi.Unsupported(err) || (err == nil && d.Copy == nil)
 		if err == nil && d.Copy != nil {
 			all = append(all, secondary{name: r.Name, synchronous: r.Mode == ag.ModeSynchronous, CopyState: *d.Copy})
 		}
 	}
+
 	return all, older
 }
 
@@ -166,23 +176,29 @@ func (s *Supplier) CatchUp(ctx context.Context, name, family string) error {
 	if w.family != family {
 		w = wish{family: family}
 	}
+
 	s.want(name, w)
+
 	if w.target.IsZero() || w.target != w.taken {
 		if err := s.advance(ctx, name, &w); err != nil {
 			return err
 		}
 	}
+
 	if now := s.standing(ctx, name, w); now.failure != "" || now.behind != "" {
 		return now.err()
 	}
+
 	pass := s.Clock.Now().Mono - w.askedAt
 	if pass <= closeWithin && !gains(pass, w.pass) {
 		return nil
 	}
+
 	w.pass = pass
 	if err := s.advance(ctx, name, &w); err != nil {
 		return err
 	}
+
 	for deadline := s.Clock.Now().Mono + lastLogWithin; ; {
 		now := s.standing(ctx, name, w)
 		late := s.Clock.Now().Mono >= deadline
@@ -206,6 +222,7 @@ func (s standing) err() error {
 	if s.failure != "" {
 		return errors.New(s.failure)
 	}
+
 	return agops.Copying(s.behind)
 }
 
@@ -222,23 +239,30 @@ func (s *Supplier) advance(ctx context.Context, name string, w *wish) error {
 	if w.taken == w.target {
 		limited, cancel := context.WithTimeout(ctx, logBackupTimeout)
 		defer cancel()
+
 		if _, err := s.reaches(limited, name, w.family); err != nil {
 			return err
 		}
+
 		set, err := s.deps.BackUpLog(limited, name, false)
 		if err != nil {
 			return err
 		}
+
 		w.taken = set.LastLSN
 	}
+
 	reached, err := s.reaches(ctx, name, w.family)
 	if err == nil && reached.Less(w.taken) {
 		err = agops.Copying("waiting for a backup that closes a hole in its log chain")
 	}
+
 	if err == nil {
 		w.target, w.askedAt = w.taken, s.Clock.Now().Mono
 	}
+
 	s.want(name, *w)
+
 	return err
 }
 
@@ -253,5 +277,6 @@ func (s *Supplier) reaches(ctx context.Context, name, family string) (chain.LSN,
 			}
 		}
 	}
+
 	return reached, err
 }

@@ -27,20 +27,25 @@ func (s *Supplier) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedC
 		if err != nil {
 			return false, err
 		}
+
 		s.mu.Lock()
 		failed, known := s.failed[w.Name]
 		busy := s.jobs[identityOf(w.Name, w.Family)] != nil
 		s.mu.Unlock()
+
 		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < keepFor) {
 			continue
 		}
+
 		if err = s.Objects.Update(func(o *volume.Objects) {
 			o.Rebuilds = append(without(o.Rebuilds, w.Name), w)
 		}); err != nil {
 			return false, err
 		}
+
 		s.add(w.Name, w.Family)
 	}
+
 	return len(s.Objects.Get().Rebuilds) > 0, nil
 }
 
@@ -59,20 +64,25 @@ func (s *Supplier) Rebuilds() (all []ag.Rebuild) {
 	running := s.Objects.Get().Rebuilds
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for _, w := range running {
 		x := ag.Rebuild{}
 		if j := s.jobs[identityOf(w.Name, w.Family)]; j != nil {
 			x = j.shown
 		}
+
 		x.Database = w.Name
 		all = append(all, x)
 	}
+
 	for name, f := range s.failed {
 		if s.Clock.Now().Mono-f.at < 24*time.Hour && len(without(running, name)) == len(running) {
 			all = append(all, ag.Rebuild{Database: name, Failure: f.why})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b ag.Rebuild) int { return cmp.Compare(a.Database, b.Database) })
+
 	return all
 }
 
@@ -84,11 +94,13 @@ func (j *job) rebuilds() bool {
 // while the primary has the database.
 func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 	now := j.Clock.Now().Mono
+
 	still, fillTime := j.noteProgress(now, f)
 	why := cmp.Or(failed, j.pace.hopeless(now, still, fillTime, j.answer))
 	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.pace.closing(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
+
 		d, err := j.Peers.Database(ctx, j.Peer(j.View.Snapshot().Local.Primary), managerapi.DatabaseRequest{
 			Name:  j.name,
 			Joins: why == "",
@@ -99,9 +111,11 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 			j.mu.Lock()
 			defer j.mu.Unlock()
 			j.failed[j.name] = failure{why: why, at: now}
+
 			return stepDrop
 		}
 	}
+
 	return j.pace.next(now, f)
 }
 
@@ -145,9 +159,11 @@ func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
 	if err != nil || !last {
 		return err
 	}
+
 	if err := j.allowSeeding(ctx, c); err != nil {
 		return err
 	}
+
 	return j.Objects.Update(func(o *volume.Objects) { o.Rebuilds = without(o.Rebuilds, j.name) })
 }
 

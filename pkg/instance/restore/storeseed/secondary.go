@@ -65,6 +65,7 @@ func (s *Supplier) Hear(wanted []ag.WantedCopy) {
 func (s *Supplier) add(name, family string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if j := (&job{Supplier: s, name: name, family: family, activeAt: s.Clock.Now().Mono}); s.jobs[j.identity()] == nil {
 		s.jobs[j.identity()] = j
 		s.wake.Signal()
@@ -76,15 +77,18 @@ func (s *Supplier) State(name string) *ag.CopyState {
 	var state ag.CopyState
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for _, j := range s.jobs {
 		if j.name == name && (j.state.Failure != "" || state.Failure == "") {
 			state = j.state
 		}
 	}
+
 	for _, n := range s.Objects.Get().Restores {
 		state.Begun = state.Begun ||
 			(n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
 	}
+
 	return &state
 }
 
@@ -96,15 +100,18 @@ func (s *Supplier) Rounds(ctx context.Context) {
 			s.add(name, family)
 		}
 	}
+
 	s.Hear(s.Objects.Get().Rebuilds)
 	var working sync.WaitGroup
 	defer working.Wait()
+
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.wake:
 		}
+
 		s.mu.Lock()
 		for _, j := range s.jobs {
 			if !j.running {
@@ -112,6 +119,7 @@ func (s *Supplier) Rounds(ctx context.Context) {
 				working.Go(func() { j.run(ctx) })
 			}
 		}
+
 		s.mu.Unlock()
 	}
 }
@@ -119,21 +127,26 @@ func (s *Supplier) Rounds(ctx context.Context) {
 func (j *job) run(ctx context.Context) {
 	session := j.NewSysadminSession()
 	defer session.Close()
+
 	for done := false; !done && local.Sleep(ctx, j.Timing().Renew/2); {
 		limited, cancel := context.WithTimeout(ctx, roundTimeout)
 		c, err := session.Open(limited)
 		if err == nil {
 			done, err = j.round(limited, c)
 		}
+
 		if err == nil && done && j.rebuilds() {
 			err = j.endRebuild(limited, c)
 		}
+
 		cancel()
+
 		if j.LogOnce("copy of database "+j.name, err); err != nil {
 			done = false
 			session.Close()
 		}
 	}
+
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	delete(j.jobs, j.identity())
@@ -144,25 +157,31 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	s := next(f)
 	if j.rebuilds() {
 		s = j.rebuildStep(ctx, f, state.Failure)
 	}
+
 	j.dropping = (j.dropping && !f.grouped) || s == stepDrop
 	if j.dropping {
 		s = stepDrop
 	}
+
 	if s != stepWait && s != stepJoin {
 		state.Reached = ""
 	}
+
 	defer func() {
 		j.mu.Lock()
 		defer j.mu.Unlock()
+
 		j.state = state
 		if r := j.answer.Restore; r != nil && r.TotalBytes > 0 {
 			j.shown = ag.Rebuild{Bytes: r.Bytes, TotalBytes: r.TotalBytes, SecondsLeft: r.SecondsLeft}
 		}
 	}()
+
 	switch s {
 	case stepRelease:
 		return j.deps.Restorer.Release(j.identity())
@@ -177,13 +196,16 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 		if err != nil && mssql.AsError(err).Has(msgMasterFirst) && j.rebuilds() && j.allRestored() {
 			return false, j.allowSeeding(ctx, c) // the master of a contained group can only be seeded
 		}
+
 		return false, err
 	case stepExtend:
 		if err := j.deps.Restorer.Reopen(j.identity()); err != nil {
 			return false, err
 		}
+
 		j.extendedFrom = f.reached
 		j.refused = false
+
 		fallthrough
 	case stepRestore:
 		a := j.deps.Restorer.Ask(ag.RestoreTask{
@@ -192,6 +214,7 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 			Outcome:  ag.RestoreCopy,
 			Source:   backup.Source{Database: j.name, Family: j.family},
 		})
+
 		j.answer = a
 		state.Percent = a.Percent
 		if a.Error != nil {
@@ -199,6 +222,7 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 		}
 	case stepWait:
 	}
+
 	return false, nil
 }
 
@@ -216,18 +240,22 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 			j.finishedOnce = true
 		}
 	}
+
 	own, err := j.deps.Restorer.Copy(ctx, c, j.identity())
 	if err != nil {
 		return f, state, err
 	}
+
 	listed, err := mssql.FirstRow(c.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
 	if err != nil {
 		return f, state, err
 	}
+
 	f.listed = listed != nil
 	f.exists = own.Exists
 	f.grouped = own.Grouped
 	f.reached = own.Reached
+
 	f.flowing = f.listed && listed.Int(tsql.FlowingColumn) > 0
 	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused,
 		!own.Reached.IsZero() && own.Reached == j.extendedFrom
@@ -235,17 +263,21 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 		state.Reached = own.Reached.String()
 		state.Percent = 100
 	}
+
 	if v := j.View.Snapshot(); v.LocalKnown {
 		f.role, f.wanted = v.Local.Role, j.rebuilds()
 		if !f.wanted {
 			f.target, f.wanted = j.targetOf(ctx, v.Local.Primary)
 		}
 	}
+
 	now := j.Clock.Now().Mono
 	if f.wanted && f.restore != ag.TaskFailed {
 		j.activeAt = now
 	}
+
 	f.idle = now - j.activeAt
+
 	return f, state, nil
 }
 
@@ -255,8 +287,10 @@ func (j *job) targetOf(ctx context.Context, primary string) (target chain.LSN, w
 	if p.Name == "" {
 		return target, false
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
+
 	record, _ := j.Peers.Databases(ctx, p)
 	for _, w := range record.Wanted {
 		if w.Name == j.name && w.Family == j.family {
@@ -264,5 +298,6 @@ func (j *job) targetOf(ctx context.Context, primary string) (target chain.LSN, w
 			return target, err == nil
 		}
 	}
+
 	return target, false
 }

@@ -72,6 +72,7 @@ func next(f facts) step {
 	case f.stuck: // no log backup continues it
 		return stepDrop
 	}
+
 	return stepExtend
 }
 
@@ -85,6 +86,7 @@ func nextInGroup(f facts) step {
 	case f.refused:
 		return stepExtend
 	}
+
 	return stepJoin
 }
 
@@ -119,11 +121,14 @@ func standingOf(all []secondary, target chain.LSN) standing {
 		default:
 			s.enough = s.enough || x.synchronous
 		}
+
 		hope = hope || x.synchronous
 	}
+
 	s.failure = cmp.Or(s.failure, "no synchronous secondary responds")
 	if hope {
 		s.failure = ""
 	}
+
 	return s
 }

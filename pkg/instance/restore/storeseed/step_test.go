@@ -11,6 +11,7 @@ var early, late = chain.NewLSN(1, 1, 1), chain.NewLSN(2, 1, 1)
 
 func TestNext(t *testing.T) {
 	t.Parallel()
+
 	for name, x := range map[string]struct {
 		change func(*facts)
 		want   step
@@ -102,6 +103,7 @@ func TestNext(t *testing.T) {
 
 func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 	t.Parallel()
+
 	ready := ag.CopyState{Reached: late.String()}
 	failed := ag.CopyState{Failure: "no space"}
 	for name, x := range map[string]struct {

@@ -49,6 +49,7 @@ func (u *Upload) Bytes() (received, total int64) {
 		received = received + f.Received
 		total = total + f.Bytes
 	}
+
 	return received, total
 }
 
@@ -65,16 +66,19 @@ func ByID(disk spool.Disk, id string) (*Upload, error) {
 	if !upload.ValidID(id) {
 		return nil, nil
 	}
+
 	text, err := disk.Read(indexName(id))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
+
 	var u Upload
 	if json.Unmarshal(text, &u) != nil || u.ID != id {
 		return nil, nil //nolint:nilerr // the files are sent again
 	}
+
 	return &u, nil
 }
 
@@ -86,6 +90,7 @@ func ids(disk spool.Disk) (found []string, _ error) {
 			found = append(found, id)
 		}
 	}
+
 	return found, err
 }
 
@@ -98,6 +103,7 @@ func matching(disk spool.Disk, wanted func(*Upload) bool) (found []*Upload, _ er
 			found = append(found, u)
 		}
 	}
+
 	return found, err
 }
 
@@ -107,6 +113,7 @@ func OwnedBy(disk spool.Disk, owner string) (*Upload, error) {
 	if len(found) == 0 {
 		return nil, err
 	}
+
 	return found[0], nil
 }
 
@@ -116,6 +123,7 @@ func RemoveOwnedBy(disk spool.Disk, owner string) error {
 	for _, u := range found {
 		err = errors.Join(err, remove(disk, u.ID))
 	}
+
 	return err
 }
 
@@ -124,7 +132,9 @@ func Keep(disk spool.Disk, u *Upload, now time.Time) error {
 	if !u.Complete() || now.Sub(u.Used) < time.Hour {
 		return nil
 	}
+
 	u.Used = now
+
 	return save(disk, u)
 }
 
@@ -133,6 +143,7 @@ func save(disk spool.Disk, u *Upload) error {
 	if err != nil {
 		return err
 	}
+
 	return disk.Write(indexName(u.ID), text)
 }
 
@@ -141,9 +152,11 @@ func remove(disk spool.Disk, id string) error {
 	if err := disk.Remove(indexName(id)); err != nil {
 		return err
 	}
+
 	files, err := disk.List(folder(id))
 	for _, f := range files {
 		err = errors.Join(err, disk.Remove(folder(id)+"/"+f.Name))
 	}
+
 	return errors.Join(err, disk.Remove(folder(id)))
 }

@@ -30,12 +30,15 @@ func newInput(ctx context.Context, r io.Reader) *bufio.Reader {
 	for range buffers {
 		in.empty <- make([]byte, bufferBytes)
 	}
+
 	go in.fill(r)
+
 	return bufio.NewReader(in)
 }
 
 func (in *input) fill(r io.Reader) {
 	defer close(in.full)
+
 	for {
 		select {
 		case b := <-in.empty:
@@ -43,6 +46,7 @@ func (in *input) fill(r io.Reader) {
 			if err != nil {
 				return
 			}
+
 			in.full <- b[:n]
 		case <-in.done:
 			return
@@ -56,20 +60,25 @@ func (in *input) Read(p []byte) (int, error) {
 		if in.last != nil {
 			in.empty <- in.last
 		}
+
 		in.last = nil
 		silence := time.NewTimer(upload.Silence)
 		defer silence.Stop()
+
 		select {
 		case in.last = <-in.full:
 		case <-silence.C:
 		case <-in.done:
 		}
+
 		in.rest = in.last
 		if in.last == nil {
 			return 0, errGone
 		}
 	}
+
 	n := copy(p, in.rest)
 	in.rest = in.rest[n:]
+
 	return n, nil
 }

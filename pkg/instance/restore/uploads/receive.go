@@ -41,6 +41,7 @@ func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error 
 	replies := json.NewEncoder(out)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	err := r.serve(newInput(ctx, in), replies)
 	refusal, is := errors.AsType[*upload.Refusal](err)
 	switch {
@@ -49,6 +50,7 @@ func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error 
 	case err != nil && !is:
 		refusal = &upload.Refusal{Reason: upload.ReasonFailed, Message: err.Error()}
 	}
+
 	return replies.Encode(upload.Reply{Done: err == nil, Refusal: refusal})
 }
 
@@ -57,37 +59,47 @@ func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
 	if err := readLine(in, &q); err != nil {
 		return err
 	}
+
 	if !upload.ValidID(q.ID) || (!q.Remove && !valid(q.Files)) {
 		return errors.New("expected the ID of an upload, and files that are not empty")
 	}
+
 	if q.Remove {
 		if u, err := ByID(r.Disk, q.ID); err != nil || (u != nil && u.Owner != "" && u.Owner != q.Owner) {
 			return err
 		}
+
 		return removeIdle(r.Disk, q.ID)
 	}
+
 	if err := r.Disk.Prepare(folder(q.ID)); err != nil {
 		return err
 	}
+
 	unlock, err := lock(r.Disk, q.ID)
 	if err != nil {
 		return err
 	}
+
 	defer unlock()
+
 	t, err := r.admit(q)
 	if err == nil {
 		err = t.run(in, replies)
 	} else if u, _ := ByID(r.Disk, q.ID); u != nil && u.Owner != "" {
 		return err // it can continue on a larger volume
 	}
+
 	if refusal, is := errors.AsType[*upload.Refusal](err); is && refusal.Reason == upload.ReasonNoRoom {
 		return errors.Join(err, remove(r.Disk, q.ID))
 	}
+
 	return err
 }
 
 func valid(files []upload.File) bool {
 	const largest = 1 << 48
+
 	return len(files) > 0 &&
 		len(files) <= upload.MostFiles &&
 		!slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
@@ -97,28 +109,34 @@ func valid(files []upload.File) bool {
 // that are running.
 func (r Receiver) admit(q upload.Request) (*transfer, error) {
 	u := &Upload{ID: q.ID, Used: r.Now()}
+
 	before, err := ByID(r.Disk, q.ID)
 	if err != nil {
 		return nil, err
 	}
+
 	for i, f := range q.Files {
 		u.Files = append(u.Files, File{File: f})
 		if before == nil || len(before.Files) != len(q.Files) || before.Files[i].Bytes != f.Bytes {
 			continue
 		}
+
 		u.Owner = before.Owner
 		if info, err := os.Stat(r.Disk.Path(u.Name(i))); err == nil && info.Size() >= before.Files[i].Received {
 			u.Files[i].Mark = before.Files[i].Mark
 		}
 	}
+
 	promised, err := r.others(q)
 	if err != nil {
 		return nil, err
 	}
+
 	received, total := u.Bytes()
 	if err := r.room(total-received, total-received, promised); err != nil {
 		return nil, err
 	}
+
 	return &transfer{Receiver: r, upload: u, owner: q.Owner}, save(r.Disk, u)
 }
 
@@ -129,6 +147,7 @@ func (r Receiver) others(q upload.Request) (promised int64, _ error) {
 	if err != nil {
 		return 0, err
 	}
+
 	for _, u := range all {
 		received, total := u.Bytes()
 		switch rival, running := q.Owner != "" && u.Owner == q.Owner, locked(r.Disk, u.ID); {
@@ -142,6 +161,7 @@ func (r Receiver) others(q upload.Request) (promised int64, _ error) {
 			promised += total - received
 		}
 	}
+
 	return promised, nil
 }
 
@@ -155,6 +175,7 @@ func (r Receiver) room(bytes, rest, promised int64) error {
 			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: rest},
 		}
 	}
+
 	return err
 }
 
@@ -166,15 +187,19 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 		if err != nil {
 			return errGone
 		}
+
 		line = append(line, part...)
 		more = prefix
+
 		if len(line) > mostLine {
 			return errors.New("the request is too long")
 		}
 	}
+
 	if err := json.Unmarshal(line, into); err != nil {
 		return fmt.Errorf("read the request: %w", err)
 	}
+
 	return nil
 }
 
@@ -186,6 +211,8 @@ func removeIdle(disk spool.Disk, id string) error {
 	} else if err != nil {
 		return err
 	}
+
 	defer unlock()
+
 	return remove(disk, id)
 }

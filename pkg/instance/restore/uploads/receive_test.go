@@ -42,6 +42,7 @@ func newPod(t *testing.T) *pod {
 	t.Helper()
 	p := &pod{Directory: spool.In(t.TempDir()), t: t}
 	p.free.Store(total)
+
 	return p
 }
 
@@ -66,6 +67,7 @@ func (e eventReader) Read([]byte) (int, error) {
 	if err := e(); err != nil {
 		return 0, err
 	}
+
 	return 0, io.EOF
 }
 
@@ -74,6 +76,7 @@ func broken() error { return io.ErrUnexpectedEOF }
 // local writes backups of some sizes to a new folder.
 func local(t *testing.T, sizes ...int) (dir string) {
 	t.Helper()
+
 	dir = t.TempDir()
 	for i, size := range sizes {
 		content := make([]byte, size)
@@ -82,25 +85,30 @@ func local(t *testing.T, sizes ...int) (dir string) {
 			t.Fatal("cannot write a file")
 		}
 	}
+
 	return dir
 }
 
 // command is a new run of the plugin.
 func command(t *testing.T, dir string) *upload.Sender {
 	t.Helper()
+
 	c, err := upload.Choose([]string{dir})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return upload.NewSender(upload.ID(c.Files, ""), c.Files)
 }
 
 func (p *pod) wantComplete(s *upload.Sender, err error) {
 	p.t.Helper()
+
 	u, _ := OwnedBy(p, "uid")
 	if err != nil || u == nil || u.ID != s.ID || !u.Complete() {
 		p.t.Fatalf("the upload is %+v, %v", u, err)
 	}
+
 	for i, f := range s.Files {
 		want, _ := os.ReadFile(f.Path)
 		if got, _ := p.Read(u.Name(i)); !bytes.Equal(got, want) {
@@ -111,6 +119,7 @@ func (p *pod) wantComplete(s *upload.Sender, err error) {
 
 func (p *pod) wantFolders(n int) {
 	p.t.Helper()
+
 	if left, _ := p.List(""); len(left) != n {
 		p.t.Errorf("the spool has %v, want %d folders", left, n)
 	}
@@ -118,6 +127,7 @@ func (p *pod) wantFolders(n int) {
 
 func wantRefusal(t *testing.T, err error, reason upload.Reason) {
 	t.Helper()
+
 	if r, is := errors.AsType[*upload.Refusal](err); !is || r.Reason != reason {
 		t.Errorf("got %v, want the refusal %s", err, reason)
 	}
@@ -125,29 +135,36 @@ func wantRefusal(t *testing.T, err error, reason upload.Reason) {
 
 func TestUpload_HeadsFirstAndEachByteOnce(t *testing.T) {
 	t.Parallel()
+
 	p := newPod(t)
 	s := command(t, local(t, 2*piece+7, 9))
 	if err := s.SendHeads(t.Context(), p.exec); err != nil {
 		t.Fatal(err)
 	}
+
 	if u, _ := ByID(p, s.ID); u.Owner != "" ||
 		u.Files[0].Received != upload.HeadBytes ||
 		!u.Files[1].Complete() ||
 		u.Complete() {
 		t.Fatalf("after the heads: %+v", u)
 	}
+
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
+
 	if s.Sent.Load() != s.Bytes() {
 		t.Errorf("sent %d of %d bytes", s.Sent.Load(), s.Bytes())
 	}
+
 	if err := RemoveOwnedBy(p, "uid"); err != nil {
 		t.Error(err)
 	}
+
 	p.wantFolders(0)
 }
 
 func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		between func(local, remote string) error
 		sent    int64
@@ -165,14 +182,17 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := newPod(t)
+
 			dir := local(t, 3*piece)
 			s := command(t, dir)
 			if s.Send(t.Context(), p.at(2*piece+piece/2, broken), "uid") == nil {
 				t.Fatal("a broken connection counts as success")
 			}
+
 			if err := c.between(s.Files[0].Path, p.Path(folder(s.ID)+"/0.bak")); err != nil {
 				t.Fatal(err)
 			}
+
 			s = command(t, dir)
 			if p.wantComplete(s, s.Send(t.Context(), p.exec, "uid")); s.Sent.Load() != c.sent {
 				t.Errorf("sent %d bytes, want %d", s.Sent.Load(), c.sent)
@@ -186,12 +206,15 @@ func rewrite(path string, offset int64) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteAt([]byte("other"), offset)
+
 	return errors.Join(err, f.Close(), os.Chtimes(path, time.Time{}, time.Unix(1, 0)))
 }
 
 func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 	t.Parallel()
+
 	p := newPod(t)
 	s := command(t, local(t, 3*piece))
 	if err := s.Send(
@@ -199,6 +222,7 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 	); !errors.Is(err, upload.ErrChanged) {
 		t.Errorf("got %v", err)
 	}
+
 	for locked(p, s.ID) {
 		<-time.After(time.Millisecond)
 	}
@@ -219,9 +243,11 @@ func TestUpload_NeverTakesTheLastTenthOfTheVolume(t *testing.T) {
 	p := newPod(t)
 	s := command(t, local(t, 2*piece))
 	p.free.Store(total/10 + 2*piece - 1)
+
 	if wantRefusal(t, s.SendHeads(t.Context(), p.exec), upload.ReasonNoRoom); s.Sent.Load() > 0 {
 		t.Error("bytes were sent before the check")
 	}
+
 	p.wantFolders(0)
 	p.free.Store(total)
 	_ = s.Send(t.Context(), p.at(piece/2, broken), "uid")
@@ -251,11 +277,13 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 			}); err != nil {
 			return err
 		}
+
 		wantRefusal(t, command(t, dir).Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
 		wantRefusal(t, upload.Remove(t.Context(), p.exec, s.ID, "uid"), upload.ReasonBusy)
 		wantRefusal(t, other.Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
 		p.free.Store(total/10 + piece + piece/2)
 		wantRefusal(t, other.Send(t.Context(), p.exec, "another"), upload.ReasonNoRoom)
+
 		return nil
 	}), "uid"))
 	wantRefusal(t, other.Send(t.Context(), p.exec, "uid"), upload.ReasonTaken)
@@ -278,6 +306,7 @@ func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		end := make(chan struct{})
 		defer close(end)
+
 		hang := func() error {
 			<-end
 			return io.ErrClosedPipe
@@ -285,6 +314,7 @@ func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 		if err := s.Send(t.Context(), p.at(piece/2, hang), "uid"); !errors.Is(err, errGone) || locked(p, s.ID) {
 			t.Errorf("the receiver ended with %v", err)
 		}
+
 		if err := s.Send(
 			t.Context(), func(context.Context, io.Reader, io.Writer) error { return hang() }, "uid",
 		); err == nil || !strings.Contains(err.Error(), "not responded") {
@@ -303,6 +333,7 @@ func TestSweep(t *testing.T) {
 	_ = half.Send(t.Context(), p.at(piece/2, func() error {
 		p.free.Store(0)
 		sweep(p, time.Now(), log)
+
 		return broken()
 	}), "another")
 	p.wantFolders(2)
@@ -327,6 +358,7 @@ func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 	s := command(t, local(t, 99))
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	asked := 0
+
 	planner := &Planner{
 		Disk:  p,
 		Asked: func() { asked++ },
@@ -346,10 +378,12 @@ func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 			"/?"+upload.PlanQuery{ID: id, Name: "b", Database: "c"}.Values().Encode(),
 			nil,
 		))
+
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%s: %s", id, w.Body)
 		}
 	}
+
 	if asked != 1 {
 		t.Errorf("%d requests count as signs of an upload, want 1", asked)
 	}
@@ -362,6 +396,7 @@ func FuzzServe_WritesOnlyWhatWasOffered(f *testing.F) {
 	f.Add(`{"id":"..","remove":true}` + "\n")
 	f.Fuzz(func(t *testing.T, in string) {
 		p := newPod(t)
+
 		_ = p.exec(t.Context(), strings.NewReader(in), io.Discard)
 		all, _ := matching(p, func(*Upload) bool { return true })
 		for _, u := range all {

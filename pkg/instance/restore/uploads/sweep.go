@@ -26,17 +26,21 @@ func lock(disk spool.Disk, id string) (unlock func(), _ error) {
 	if err != nil {
 		return nil, err
 	}
+
 	unlock = func() { _ = f.Close() }
 	if err = unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err == nil { //nolint:gosec // a descriptor
 		return unlock, nil
 	}
+
 	unlock()
+
 	if errors.Is(err, unix.EWOULDBLOCK) {
 		return nil, &upload.Refusal{
 			Reason:  upload.ReasonBusy,
 			Message: "another command is sending files for this import",
 		}
 	}
+
 	return nil, os.NewSyscallError("flock", err)
 }
 
@@ -45,6 +49,7 @@ func locked(disk spool.Disk, id string) bool {
 	if err == nil {
 		unlock()
 	}
+
 	return err != nil
 }
 
@@ -58,6 +63,7 @@ func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 		if err != nil {
 			continue
 		}
+
 		why := "it was not used for a day"
 		if u != nil && now.Sub(u.Used) < keptFor {
 			if space, err := disk.Space(); err != nil ||
@@ -65,10 +71,12 @@ func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 				(u.Complete() && u.Owner != "") {
 				continue
 			}
+
 			why = "the volume is nearly full"
 		} else if u == nil {
 			why = "it has no index"
 		}
+
 		if removeIdle(disk, id) == nil {
 			log.Info("Upload was deleted", "why", why)
 		}

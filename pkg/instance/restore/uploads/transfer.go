@@ -41,15 +41,18 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	for i, f := range t.upload.Files {
 		held[i] = f.Mark
 	}
+
 	if err := replies.Encode(upload.Reply{Held: held}); err != nil {
 		return errGone
 	}
+
 	t.written = map[int]upload.Mark{}
 	var checkpoints sync.WaitGroup
 	stop := make(chan struct{})
 	checkpoints.Go(func() {
 		tick := time.NewTicker(checkpointEvery)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-stop:
@@ -59,13 +62,16 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 			}
 		}
 	})
+
 	files, err := t.start(in)
 	if err == nil {
 		err = t.receive(in, files)
 	}
+
 	close(stop)
 	checkpoints.Wait()
 	t.checkpoint()
+
 	return cmp.Or(err, t.failure)
 }
 
@@ -76,18 +82,23 @@ func (t *transfer) start(in *bufio.Reader) ([]File, error) {
 	if err := readLine(in, &s); err != nil {
 		return nil, err
 	}
+
 	t.saving.Lock()
 	defer t.saving.Unlock()
+
 	u := t.upload
 	if len(s.From) != len(u.Files) {
 		return nil, fmt.Errorf("expected %d offsets, got %d", len(u.Files), len(s.From))
 	}
+
 	for i, from := range s.From {
 		if from != u.Files[i].Received {
 			u.Files[i].Mark = upload.Mark{}
 		}
 	}
+
 	u.Owner = cmp.Or(t.owner, u.Owner)
+
 	return slices.Clone(u.Files), save(t.Disk, u)
 }
 
@@ -98,18 +109,22 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 		if _, err := io.ReadFull(in, buffer[:upload.HeaderBytes]); err != nil {
 			return errGone
 		}
+
 		h := upload.HeaderIn(buffer)
 		if h.Bytes == 0 {
 			return nil
 		}
+
 		i := int(h.File)
 		if i >= len(files) || h.Bytes > upload.PieceBytes || int64(h.Bytes) > files[i].Bytes-files[i].Received {
 			return &upload.Refusal{Reason: upload.ReasonDamaged, Message: "a piece belongs to no file"}
 		}
+
 		piece := buffer[:h.Bytes]
 		if _, err := io.ReadFull(in, piece); err != nil {
 			return errGone
 		}
+
 		after := files[i].Extend(piece)
 		if after.CRC != h.CRC {
 			return &upload.Refusal{
@@ -117,12 +132,15 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 				Message: "a piece of " + files[i].Name + " has a wrong checksum",
 			}
 		}
+
 		if err := t.room(int64(h.Bytes), total-received, 0); err != nil {
 			return err
 		}
+
 		if err := t.write(i, piece, after); err != nil {
 			return err
 		}
+
 		files[i].Mark = after
 		received = received + int64(h.Bytes)
 	}
@@ -135,6 +153,7 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	if offset == 0 {
 		flags |= os.O_CREATE | os.O_TRUNC
 	}
+
 	f, err := os.OpenFile(
 		t.Disk.Path(t.upload.Name(i)),
 		flags,
@@ -143,6 +162,7 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = f.WriteAt(piece, offset)
 	_ = unix.SyncFileRange(
 		int(f.Fd()),
@@ -153,9 +173,11 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.written[i] = after
+
 	return t.failure
 }
 
@@ -167,25 +189,32 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 	err := t.failure
 	t.written = map[int]upload.Mark{}
 	t.mu.Unlock()
+
 	if len(marks) == 0 || err != nil {
 		return nil
 	}
+
 	t.saving.Lock()
 	defer t.saving.Unlock()
+
 	for i, m := range marks {
 		err = errors.Join(err, flush(t.Disk.Path(t.upload.Name(i))))
 		t.upload.Files[i].Mark = m
 	}
+
 	t.upload.Used = t.Now()
 	if err == nil {
 		err = save(t.Disk, t.upload)
 	}
+
 	if err == nil {
 		return marks
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.failure = err
+
 	return nil
 }
 
@@ -195,7 +224,9 @@ func flush(path string) error {
 	if err != nil {
 		return err
 	}
+
 	err = f.Sync()
 	_ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED) //nolint:gosec // only advice
+
 	return errors.Join(err, f.Close())
 }

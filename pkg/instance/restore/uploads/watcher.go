@@ -48,13 +48,16 @@ func (w *Watcher) Rounds(ctx context.Context, now func() time.Time, log *slog.Lo
 	again := time.NewTimer(activeEvery)
 	defer tick.Stop()
 	defer again.Stop()
+
 	for {
 		// the next look repeats what fails
 		active, _ := matching(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor })
 		w.uploading.Store(len(active) > 0)
+
 		if len(active) > 0 {
 			again.Reset(activeEvery)
 		}
+
 		select {
 		case <-ctx.Done():
 			return

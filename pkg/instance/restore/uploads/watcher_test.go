@@ -19,26 +19,32 @@ func TestWatcher_KnowsAnUploadUntilItHasAnObjectOrIsAbandoned(t *testing.T) {
 			t.Helper()
 			<-time.After(d)
 			synctest.Wait()
+
 			if w.Uploading() != want {
 				t.Errorf("%s: uploading is %t", when, !want)
 			}
 		}
 		after(0, false, "without files")
+
 		for _, abandoned := range []bool{true, false} {
 			s := command(t, local(t, piece))
 			if err := s.SendHeads(t.Context(), p.exec); err != nil {
 				t.Fatal(err)
 			}
+
 			w.Wake()
 			after(0, true, "at the plan")
 			after(activeFor/2, true, "while the connection is broken")
+
 			if abandoned {
 				after(activeFor/2, false, "when the command has ended")
 				continue
 			}
+
 			p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 			after(activeEvery, false, "when the object shows the import")
 		}
+
 		after(keptFor+2*sweepEvery, false, "a day later")
 		p.wantFolders(0)
 	})

@@ -76,6 +76,7 @@ func (d Directory) List(folder string) ([]File, error) {
 	if err != nil {
 		return nil, unlessMissing(err)
 	}
+
 	files := make([]File, 0, len(entries))
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
@@ -84,6 +85,7 @@ func (d Directory) List(folder string) ([]File, error) {
 			return nil, err
 		}
 	}
+
 	return files, nil
 }
 
@@ -108,9 +110,11 @@ func (d Directory) Space() (Space, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = unix.Statfs(filepath.Dir(string(d)), &s)
 	}
+
 	if err != nil {
 		return Space{}, fmt.Errorf("read the size of the volume of %s: %w", d, err)
 	}
+
 	return Space{Total: int64(s.Blocks) * s.Bsize, Free: int64(s.Bavail) * s.Bsize}, nil //nolint:gosec // below 8 EiB
 }
 
@@ -118,5 +122,6 @@ func unlessMissing(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	return err
 }

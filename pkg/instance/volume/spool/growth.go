@@ -21,6 +21,7 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 	if s.MaxSize != nil {
 		limit = s.MaxSize(kind)
 	}
+
 	gib := (size+size/10)>>30 + 1
 	o := backup.Obstacle{
 		Reason:  backup.ObstacleSpace,
@@ -33,6 +34,7 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 	} else if limit > 0 {
 		o.Remedy = "let the volumes grow further: " + s.Commands.Resize(kind.MaxSizeFlag(), fmt.Sprint(gib, "Gi"))
 	}
+
 	return o
 }
 
@@ -48,6 +50,7 @@ func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(
 	if !Grows(all) {
 		return false
 	}
+
 	o := &all[0]
 	kind := v1alpha1.VolumeKind(o.Volume)
 	before, err := s.Volumes()
@@ -63,20 +66,24 @@ func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(
 	say("waiting for the operator to expand the volume: " + o.Message)
 	ctx, cancel := context.WithTimeout(ctx, growthPatience)
 	defer cancel()
+
 	for was, tick := before[kind], time.NewTicker(time.Second); err == nil; {
 		select {
 		case <-ctx.Done():
 			o.Remedy = "the volume has not grown automatically; check that its StorageClass allows expansion, and " +
 				o.Remedy
+
 			return false
 		case <-tick.C:
 		}
+
 		// Files that are deleted help too.
 		var now Volumes
 		if now, err = s.Volumes(); now[kind].Total > was.Total || now[kind].Free-was.Free >= o.GrowsTo-was.Total {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -84,10 +91,12 @@ func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(
 func (s *Site) Awaited(kind string) (size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	for _, o := range s.awaited {
 		if o.Volume == kind {
 			size = max(size, o.GrowsTo)
 		}
 	}
+
 	return size
 }

@@ -14,6 +14,7 @@ import (
 
 func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 	t.Parallel()
+
 	const gib = 1 << 30
 	for name, c := range map[string]struct {
 		later Space
@@ -29,10 +30,12 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			s := &Site{MaxSize: func(v1alpha1.VolumeKind) int64 { return 100 * gib }}
+
 			s.Measure = func() (Volumes, error) {
 				if time.Since(began) < time.Minute {
 					return Volumes{v1alpha1.VolumeData: {Total: 10 * gib, Free: gib}}, nil
 				}
+
 				return Volumes{v1alpha1.VolumeData: c.later}, nil
 			}
 			all := append([]backup.Obstacle{s.NoSpace(v1alpha1.VolumeData, 15*gib, "no room")}, c.other...)
@@ -41,6 +44,7 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 				s.Awaited("data") != 0 {
 				t.Errorf("%s: %t after %s", name, again, time.Since(began))
 			}
+
 			if remedy := all[0].Remedy; !strings.Contains(remedy, "--storage 17Gi") ||
 				strings.Contains(remedy, "has not grown") != (c.took == growthPatience) {
 				t.Errorf("%s: %s", name, remedy)

@@ -57,6 +57,7 @@ func CredentialsIn(dir string) func() (backup.Credentials, error) {
 		if err == nil && json.Unmarshal(text, &c) != nil {
 			err = fmt.Errorf("%s is not valid JSON", backup.CredentialsFile) // the decoder's error can quote a key
 		}
+
 		return c, err
 	}
 }
@@ -107,6 +108,7 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return Own{}, ErrNoStore
 	}
+
 	c, err := s.credentialsFor(policy.Store)
 	if err != nil {
 		return Own{}, err
@@ -118,16 +120,20 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.own.Store == nil || !reflect.DeepEqual(c, s.credentials) {
 		remote, err := s.Connect(policy.Store, c)
 		if err != nil {
 			return Own{}, err
 		}
+
 		s.own = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: c.Origin}
 		s.credentials = c
 	}
+
 	s.own.Policy = *policy
 	s.own.ManifestKey = manifestKey
+
 	return s.own, nil
 }
 
@@ -137,6 +143,7 @@ func (s *Site) credentialsFor(place backup.Location) (backup.Credentials, error)
 	if err == nil && reflect.DeepEqual(c.For, place) {
 		return c, nil
 	}
+
 	failure := &store.Error{
 		Reason:  ReasonNoCredentials,
 		Message: "the credentials for " + place.Host() + " have not reached the pod",
@@ -146,6 +153,7 @@ func (s *Site) credentialsFor(place backup.Location) (backup.Credentials, error)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		failure.Message = "cannot read the credentials for " + place.Host() + ": " + err.Error()
 	}
+
 	return backup.Credentials{}, failure
 }
 

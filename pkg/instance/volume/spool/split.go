@@ -49,6 +49,7 @@ func (s *Split) parts(name string) []Directory {
 	case s.leaving.Load():
 		return []Directory{s.data, s.backup}
 	}
+
 	return []Directory{s.backup, s.data}
 }
 
@@ -62,6 +63,7 @@ func (s *Split) holder(name string) Directory {
 			}
 		}
 	}
+
 	return parts[0]
 }
 
@@ -78,9 +80,12 @@ func (s *Split) List(folder string) (all []File, _ error) {
 		if err != nil {
 			return nil, err
 		}
+
 		all = append(all, files...)
 	}
+
 	slices.SortStableFunc(all, func(a, b File) int { return cmp.Compare(a.Name, b.Name) })
+
 	return slices.CompactFunc(all, func(a, b File) bool { return a.Name == b.Name }), nil
 }
 
@@ -95,6 +100,7 @@ func (s *Split) Remove(name string) (err error) {
 	for _, d := range s.parts(name) {
 		err = errors.Join(err, d.Remove(name))
 	}
+
 	return err
 }
 

@@ -16,6 +16,7 @@ func (v Volumes) For(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if _, has := v[kind]; has {
 		return kind
 	}
+
 	return v1alpha1.VolumeData
 }
 
@@ -32,6 +33,7 @@ func (n Need) On(v Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
 			bytes += b
 		}
 	}
+
 	return bytes
 }
 
@@ -40,7 +42,9 @@ func (s *Site) Volumes() (Volumes, error) {
 	if s.Measure != nil {
 		return s.Measure()
 	}
+
 	space, err := s.Disk.Space()
+
 	return Volumes{v1alpha1.VolumeData: space}, err
 }
 
@@ -52,10 +56,12 @@ func Measure(o config.Options, split *Split) func() (Volumes, error) {
 			if kind == v1alpha1.VolumeTempDB || (kind == v1alpha1.VolumeBackup && split.leaving.Load()) {
 				continue
 			}
+
 			if v[kind], err = Directory(o.VolumeDir(kind)).Space(); err != nil {
 				return nil, err
 			}
 		}
+
 		return v, nil
 	}
 }

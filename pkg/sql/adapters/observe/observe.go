@@ -74,11 +74,14 @@ func (o Observer) observe(
 	for i, r := range p.Replicas {
 		names[i] = r.Name
 	}
+
 	pods, nodes, err := o.Cluster.Pods(ctx, key, names)
 	if err != nil {
 		return ag.Snapshot{}, nil, err
 	}
+
 	snapshot := ag.Snapshot{Nodes: nodes, Replicas: make([]ag.Replica, len(p.Replicas))}
+
 	views := make([]remoteView, len(p.Replicas))
 	var wait sync.WaitGroup
 	for i, r := range p.Replicas {
@@ -96,6 +99,7 @@ func (o Observer) observe(
 		if pods[i].IP == "" {
 			continue
 		}
+
 		replica := &snapshot.Replicas[i]
 		asked := snapshot.Replicas[i]
 		who, full := key.Namespace+"/"+r.Name+"/"+pods[i].UID, o.timeout(p)
@@ -114,13 +118,16 @@ func (o Observer) observe(
 			o.patiently(ctx, "manager "+who, left, full, func(ctx context.Context, _ time.Duration) bool {
 				replica.Manager = o.manager(ctx, key, asked)
 				alive.Store(replica.Manager.Reach == ag.ReachOK)
+
 				return replica.Manager.Reach != ag.ReachTimeout
 			}, func(ctx context.Context) bool { return o.manager(ctx, key, asked).Reach != ag.ReachTimeout })
 		})
 	}
+
 	wait.Wait()
 	addRemote(&snapshot, views, holder)
 	snapshot.ObservedAt = o.Clock.Now().UTC()
+
 	return snapshot, views, ctx.Err()
 }
 
@@ -128,6 +135,7 @@ func (o Observer) observe(
 func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout(p))
 	defer cancel()
+
 	s.Replicas = slices.Clone(s.Replicas)
 	if r := s.Find(primary); r != nil && r.Local.Slow != nil { // the pass is reading the rest
 		l := o.roleOnly(ctx, key, p.Group, *r)
@@ -135,10 +143,13 @@ func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snaps
 			r.Local.CommitWait = now.CommitWait
 			return s
 		}
+
 		r.Local = l
 		addRemote(&s, make([]remoteView, len(s.Replicas)), primary)
+
 		return s
 	}
+
 	views := make([]remoteView, len(s.Replicas))
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
@@ -146,7 +157,9 @@ func (o Observer) Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snaps
 			r.Local, views[i] = o.server(ctx, key, whole(p.Group), *r)
 		}
 	}
+
 	addRemote(&s, views, primary)
+
 	return s
 }
 
@@ -161,7 +174,9 @@ func (o Observer) Replica(ctx context.Context, key ag.Key, group string, s ag.Sn
 			r.Manager = o.manager(ctx, key, *r)
 		}
 	}
+
 	addRemote(&s, views, name)
+
 	return StableOf(s, name)
 }
 
@@ -169,6 +184,7 @@ func (o Observer) timeout(p ag.Policy) time.Duration {
 	if o.Timeout > 0 {
 		return o.Timeout
 	}
+
 	return Timeout(p)
 }
 
@@ -180,6 +196,7 @@ func (o Observer) left(key ag.Key, replica string, full time.Duration) time.Dura
 	if o.Overdue == nil {
 		return full
 	}
+
 	return full - min(o.Overdue(key, replica), full/2)
 }
 
@@ -202,10 +219,12 @@ func (o Observer) manager(ctx context.Context, key ag.Key, r ag.Replica) ag.Mana
 	if o.Managers == nil {
 		return ag.Manager{}
 	}
+
 	m, err := o.Managers.Status(ctx, key, r.Name, r.Pod)
 	if err != nil && (m.Reach == ag.ReachOK || m.Reach == ag.ReachUnknown) {
 		m = ag.Manager{Reach: ag.ReachError, Error: err.Error()}
 	}
+
 	return m
 }
 
@@ -227,13 +246,16 @@ func (o Observer) server(ctx context.Context, key ag.Key, q query, r ag.Replica)
 		if err == nil {
 			return parse(results, r.Name)
 		}
+
 		if mssql.AsError(err).Kind != ag.ErrTimeout || ctx.Err() != nil {
 			break
 		}
 	}
+
 	if ctx.Err() != nil && mssql.AsError(err).Kind == ag.ErrUnknown {
 		err = &ag.Error{Kind: ag.ErrTimeout, Message: err.Error()}
 	}
+
 	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}, remoteView{}
 }
 
@@ -242,11 +264,14 @@ func (o Observer) ask(ctx context.Context, key ag.Key, q query, r ag.Replica) ([
 	if err != nil {
 		return nil, err
 	}
+
 	defer func() { _ = conn.Close() }()
+
 	results, err := conn.Query(ctx, q.batch)
 	if err == nil && len(results) != q.sets {
 		err = errResultSets
 	}
+
 	return results, err
 }
 
@@ -262,21 +287,27 @@ func addRemote(s *ag.Snapshot, views []remoteView, holder string) {
 	primaries := 0
 	for i, r := range s.Replicas {
 		s.Replicas[i].Remote = nil
+
 		if r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RolePrimary {
 			continue
 		}
+
 		primaries++
+
 		if primary < 0 || r.Name == holder {
 			primary = i
 		}
 	}
+
 	if primary < 0 || (primaries > 1 && s.Replicas[primary].Name != holder) {
 		return
 	}
+
 	for i := range s.Replicas {
 		if i == primary {
 			continue
 		}
+
 		if remote, ok := views[primary].about(s.Replicas[i].Name); ok {
 			s.Replicas[i].Remote = &remote
 		}

@@ -33,15 +33,19 @@ func (f *fixture) Connect(_ context.Context, _ ag.Key, replica string, _ ag.Pod)
 	if f.block[replica] {
 		return blocked{}, nil
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	list := f.answers[replica]
 	if len(list) == 0 {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "refused"}
 	}
+
 	if len(list) > 1 {
 		f.answers[replica] = list[1:]
 	}
+
 	return mssqltest.New(mssqltest.Rule{Contains: "", Answer: list[0]}), nil
 }
 
@@ -49,6 +53,7 @@ func (f *fixture) Status(_ context.Context, _ ag.Key, replica string, _ ag.Pod) 
 	if replica == "ag1-2" {
 		return ag.Manager{}, errors.New("refused")
 	}
+
 	return ag.Manager{Reach: ag.ReachOK, Nonce: "n-" + replica}, nil
 }
 
@@ -84,6 +89,7 @@ func answer(server, role string, hidden int64, more ...mssql.Result) []mssql.Res
 			"ag1-0",
 		})
 	}
+
 	sets := []mssql.Result{
 		table([]string{"server_name", "product_version", "hadr_enabled", "engine_edition", "hidden"}, []any{
 			server,
@@ -116,6 +122,7 @@ func answer(server, role string, hidden int64, more ...mssql.Result) []mssql.Res
 	for i, set := range more {
 		sets[[]int{2, 3, 6}[i]] = set
 	}
+
 	return sets
 }
 
@@ -171,17 +178,20 @@ func primaryView() []mssql.Result {
 		// left behind by a failover: it never ends
 		[]any{"ag1-1", "app", "CHECK_IF_SEEDING_NEEDED", nil, time.Now(), nil, nil, nil},
 		[]any{"ag1-1", "app", "COMPLETED", nil, time.Now(), time.Now(), nil, nil})
+
 	return []mssql.Result{replicas, copies, seeding}
 }
 
 func look(t *testing.T, f *fixture, holder string) ag.Snapshot {
 	t.Helper()
+
 	p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * time.Second}}
 	f.pods = nil
 	for i, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
 		p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous})
 		f.pods = append(f.pods, ag.Pod{Exists: true, UID: "p" + name, IP: "10.0.0.1"})
 	}
+
 	o := observe.Observer{
 		Cluster:  f,
 		Servers:  f,
@@ -189,10 +199,12 @@ func look(t *testing.T, f *fixture, holder string) ag.Snapshot {
 		Clock:    clocktesting.NewFakeClock(time.Unix(1, 0)),
 		Timeout:  300 * time.Millisecond,
 	}
+
 	s, err := o.Observe(context.Background(), ag.Key{Namespace: "ns", Name: "ag1"}, p, holder)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
@@ -205,6 +217,7 @@ func TestASynchronizedReplicaIsNotSeededWhileAnotherIs(t *testing.T) {
 	view[2] = table(view[2].Columns,
 		[]any{"ag1-2", "app", "SEEDING", nil, time.Now(), nil, int64(10), int64(100)},
 		[]any{"ag1-1", "app", "CHECK_IF_SEEDING_NEEDED", nil, time.Now(), nil, int64(10), int64(100)})
+
 	s := look(t, &fixture{
 		answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},
 	}, "ag1-0")
@@ -219,6 +232,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 		"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, primaryView()...)),
 		"ag1-1": ok(answer("ag1-1", "SECONDARY", 0)),
 	}}, "ag1-0")
+
 	p := s.Replicas[0].Local
 	want := ag.Local{
 		Reach:            ag.ReachOK,
@@ -263,9 +277,11 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 	if d := cmp.Diff(want, p); d != "" {
 		t.Errorf("the primary about itself (-want +got)\n%s", d)
 	}
+
 	if s.Replicas[0].Remote != nil {
 		t.Error("the primary is seen by itself as another")
 	}
+
 	if d := cmp.Diff(&ag.Remote{
 		Connected: true,
 		Role:      ag.RoleSecondary,
@@ -283,6 +299,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 	}, s.Replicas[1].Remote); d != "" {
 		t.Errorf("ag1-1 as the primary sees it (-want +got)\n%s", d)
 	}
+
 	if d := cmp.Diff(&ag.Remote{
 		Health:           "NOT_HEALTHY",
 		LastConnectError: 11001,
@@ -292,11 +309,13 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 	}, s.Replicas[2].Remote); d != "" {
 		t.Errorf("ag1-2 as the primary sees it (-want +got)\n%s", d)
 	}
+
 	if r := s.Replicas[2]; r.Local.Reach != ag.ReachRefused ||
 		r.Local.Role != ag.RoleUnknown ||
 		r.Manager.Reach != ag.ReachError {
 		t.Errorf("a replica that does not answer: %+v, %+v", r.Local, r.Manager)
 	}
+
 	if s.Replicas[1].Manager.Nonce != "n-ag1-1" {
 		t.Errorf("manager %+v", s.Replicas[1].Manager)
 	}
@@ -305,6 +324,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 // A real server says 0 s of a suspended copy, however far it is behind.
 func TestTheLagOfACopyThatStandsStillIsUnknown(t *testing.T) {
 	t.Parallel()
+
 	for _, tt := range []struct {
 		name      string
 		state     int64
@@ -320,6 +340,7 @@ func TestTheLagOfACopyThatStandsStillIsUnknown(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			view := primaryView()
+
 			view[1].Rows[1] = []any{
 				"ag1-1",
 				"app",
@@ -350,6 +371,7 @@ func TestACopyIsFoundAmongTheDatabasesWhateverItsSpelling(t *testing.T) {
 	t.Parallel()
 	view := primaryView()
 	view[1].Rows[0][1] = "APP"
+
 	s := look(t, &fixture{
 		answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},
 	}, "ag1-0")
@@ -361,6 +383,7 @@ func TestACopyIsFoundAmongTheDatabasesWhateverItsSpelling(t *testing.T) {
 
 func TestNoGroupIsNotTheSameAsNoRightToSeeIt(t *testing.T) {
 	t.Parallel()
+
 	s := look(t, &fixture{answers: map[string][]mssqltest.Answer{
 		"ag1-0": ok(answer("ag1-0", "", 0)),
 		"ag1-1": ok(answer("ag1-1", "", 1)),
@@ -368,6 +391,7 @@ func TestNoGroupIsNotTheSameAsNoRightToSeeIt(t *testing.T) {
 	if l := s.Replicas[0].Local; l.Reach != ag.ReachOK || l.Role != ag.RoleNone {
 		t.Errorf("no group: %+v", l)
 	}
+
 	if l := s.Replicas[1].Local; l.Reach != ag.ReachForbidden || l.Role != ag.RoleUnknown {
 		t.Errorf("a group that the login may not see: %+v", l)
 	}
@@ -376,6 +400,7 @@ func TestNoGroupIsNotTheSameAsNoRightToSeeIt(t *testing.T) {
 func TestSilentServerDoesNotHoldTheOthersUp(t *testing.T) {
 	t.Parallel()
 	started := time.Now()
+
 	s := look(t, &fixture{
 		block:   map[string]bool{"ag1-1": true},
 		answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0))},
@@ -383,6 +408,7 @@ func TestSilentServerDoesNotHoldTheOthersUp(t *testing.T) {
 	if s.Replicas[0].Local.Role != ag.RolePrimary || s.Replicas[1].Local.Reach != ag.ReachTimeout {
 		t.Errorf("%+v", s.Replicas)
 	}
+
 	if took := time.Since(started); took > 3*time.Second {
 		t.Errorf("took %s", took)
 	}
@@ -391,6 +417,7 @@ func TestSilentServerDoesNotHoldTheOthersUp(t *testing.T) {
 func TestConnectionThatDiedIsReplacedOnce(t *testing.T) {
 	t.Parallel()
 	lost := mssqltest.Answer{Err: &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}}
+
 	s := look(t, &fixture{answers: map[string][]mssqltest.Answer{
 		"ag1-0": {lost, {Results: answer("ag1-0", "PRIMARY", 0)}},
 		"ag1-1": {lost, lost},
@@ -398,6 +425,7 @@ func TestConnectionThatDiedIsReplacedOnce(t *testing.T) {
 	if s.Replicas[0].Local.Role != ag.RolePrimary {
 		t.Errorf("not asked again: %+v", s.Replicas[0].Local)
 	}
+
 	if s.Replicas[1].Local.Reach != ag.ReachTimeout {
 		t.Errorf("%+v", s.Replicas[1].Local)
 	}
@@ -405,6 +433,7 @@ func TestConnectionThatDiedIsReplacedOnce(t *testing.T) {
 
 func TestWithTwoPrimariesTheOneOfTheLeaseTellsOfTheOthers(t *testing.T) {
 	t.Parallel()
+
 	f := func() *fixture {
 		return &fixture{answers: map[string][]mssqltest.Answer{
 			"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, primaryView()...)),
@@ -414,6 +443,7 @@ func TestWithTwoPrimariesTheOneOfTheLeaseTellsOfTheOthers(t *testing.T) {
 	if s := look(t, f(), "ag1-0"); s.Replicas[2].Remote == nil {
 		t.Error("the Lease's primary was not heard")
 	}
+
 	if s := look(t, f(), ""); s.Replicas[2].Remote != nil {
 		t.Error("one of two primaries was believed")
 	}
@@ -421,6 +451,7 @@ func TestWithTwoPrimariesTheOneOfTheLeaseTellsOfTheOthers(t *testing.T) {
 
 func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 	t.Parallel()
+
 	now := time.Now()
 	for _, tt := range []struct {
 		name        string
@@ -468,6 +499,7 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 			t.Parallel()
 			view := primaryView()
 			view[1].Rows[1][5] = int64(0) // the copy on ag1-1 is NOT SYNCHRONIZING
+
 			view[2].Rows = [][]any{tt.row}
 			s := look(t, &fixture{
 				answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},

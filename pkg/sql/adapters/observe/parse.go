@@ -22,6 +22,7 @@ func (v remoteView) about(server string) (ag.Remote, bool) {
 			return v.remotes[i], true
 		}
 	}
+
 	return ag.Remote{}, false
 }
 
@@ -50,6 +51,7 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		l.FailoverWaits = time.Duration(row.Int("alter_ms"))*time.Millisecond >= ag.LongAlter
 		hidden = row.Int("hidden") > 0
 	}
+
 	for _, row := range results[1].All() {
 		l.GroupID = row.Text("group_id")
 		l.ReplicaID = row.Text("replica_id")
@@ -57,6 +59,7 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		l.Role = mssql.Word(row, "role", ag.Roles)
 		l.OperationalState = mssql.Word(row, "operational_state", ag.OperationalStates)
 		l.PrimaryName = row.Text("primary_replica")
+
 		l.Sequence = row.Int("sequence_number")
 		l.RequiredToCommit = int32(row.Int("required_to_commit"))
 		if ticks := row.Int("lease_ticks"); !row.Null("lease_ticks") && ticks != noLease {
@@ -64,11 +67,13 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 			// FG 11 no. 5: for people, nothing is decided by it
 			l.LeaseRemaining = time.Duration(max(ticks, 0)) * time.Millisecond
 		}
+
 		if !row.Null("commit_pending_seconds") {
 			// A commit that began in this very second is pending too.
 			l.CommitPendingFor = max(time.Duration(row.Int("commit_pending_seconds"))*time.Second, time.Millisecond)
 		}
 	}
+
 	l.FailoverWaits = l.FailoverWaits && l.Role != ag.RolePrimary
 	if l.Role == ag.RoleNone && hidden {
 		l.Reach = ag.ReachForbidden
@@ -78,11 +83,14 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 			Message: "the login may not see the availability group: it needs VIEW ANY DEFINITION",
 		}
 	}
+
 	if len(results) == tsql.ObserveRoleSets {
 		return l, remoteView{}
 	}
+
 	v := replicas(results[2], &l)
 	copies(results[3], self, &l, &v)
+
 	forks := userDatabases(results[4], &l)
 	for i := range l.Databases {
 		d := &l.Databases[i]
@@ -91,23 +99,29 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		if at < 0 {
 			at = slices.IndexFunc(forks, func(f fork) bool { return strings.EqualFold(f.name, d.Name) })
 		}
+
 		if at < 0 {
 			continue
 		}
+
 		l.UserDatabases[at].Name = d.Name // as the group spells it, on every replica
+
 		d.RecoveryFork = forks[at].fork
 		d.BackedUpLSN = forks[at].backedUp
 		if d.State == ag.DatabaseUnknown {
 			d.State = forks[at].state
 		}
 	}
+
 	for _, row := range results[5].All() {
 		l.EndpointName = row.Text("name")
 		l.Endpoint = mssql.Word(row, "state", ag.EndpointStates)
 		l.EndpointCertificate = row.Text("certificate")
 		l.EndpointCertExpiry = row.Time("expiry_date")
 	}
+
 	seeding(results[6], &v)
+
 	return l, v
 }
 
@@ -125,6 +139,7 @@ func replicas(r mssql.Result, l *ag.Local) remoteView {
 		if row.Bool("is_local") {
 			continue
 		}
+
 		v.servers = append(v.servers, server)
 		v.remotes = append(v.remotes, ag.Remote{
 			Connected:        row.Bool("connected_state"),
@@ -134,6 +149,7 @@ func replicas(r mssql.Result, l *ag.Local) remoteView {
 			LastConnectText:  row.Text("last_connect_error_description"),
 		})
 	}
+
 	return v
 }
 
@@ -163,8 +179,10 @@ func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 		if row.Bool("is_local") || equalServer(server, l.ServerName) || equalServer(server, self) {
 			d.LagUnknown = false // of itself a server tells no lag
 			l.Databases = append(l.Databases, d)
+
 			continue
 		}
+
 		for i, s := range v.servers {
 			if equalServer(s, server) {
 				v.remotes[i].Databases = append(v.remotes[i].Databases, d)
@@ -199,6 +217,7 @@ func userDatabases(r mssql.Result, l *ag.Local) []fork {
 			state:    state,
 		})
 	}
+
 	return forks
 }
 
@@ -213,11 +232,13 @@ func seeding(r mssql.Result, v *remoteView) {
 		if p.server == "" || slices.Contains(seen, p) {
 			continue
 		}
+
 		seen = append(seen, p)
 		for i, s := range v.servers {
 			if !equalServer(s, p.server) {
 				continue
 			}
+
 			state := row.Text("current_state")
 			switch {
 			case state == "FAILED" && p.database != "":

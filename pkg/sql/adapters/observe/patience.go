@@ -43,11 +43,14 @@ func (p *Patience) limit(name string, full time.Duration) time.Duration {
 	if p == nil {
 		return full
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if p.away[name] == nil {
 		return full
 	}
+
 	return min(full, impatient)
 }
 
@@ -63,27 +66,33 @@ func (p *Patience) note(
 	if p == nil || (!answered && ctx.Err() != nil) {
 		return
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if answered {
 		delete(p.away, name)
 		return
 	}
+
 	now := p.clock.Now()
 	for other, a := range p.away {
 		if now.Sub(a.since) > forgetAfter && !a.asking {
 			delete(p.away, other)
 		}
 	}
+
 	a := p.away[name]
 	if a == nil {
 		// It has just had the full time.
 		p.away[name] = &absence{since: now}
 		return
 	}
+
 	if a.asking {
 		return
 	}
+
 	a.asking = true
 	ctx = context.WithoutCancel(ctx)
 	go func() {
@@ -92,6 +101,7 @@ func (p *Patience) note(
 		heard := ask(ctx)
 		p.mu.Lock()
 		defer p.mu.Unlock()
+
 		a.asking = false
 		if heard && p.away[name] == a {
 			delete(p.away, name)

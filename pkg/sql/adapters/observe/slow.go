@@ -40,22 +40,27 @@ func (v *SlowViews) get(pod string, now time.Time) slowServer {
 	if v == nil {
 		return slowServer{hung: true}
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	for uid, s := range v.servers {
 		if now.Sub(s.at) > hungPause {
 			delete(v.servers, uid)
 		}
 	}
+
 	return v.servers[pod]
 }
 
 func (v *SlowViews) set(pod string, s slowServer) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	if v.servers == nil {
 		v.servers = map[string]slowServer{}
 	}
+
 	v.servers[pod] = s
 }
 
@@ -73,9 +78,12 @@ func (o Observer) read(
 	if known.wait > 0 {
 		return o.roleOnly(ctx, key, group, r), remoteView{}
 	}
+
 	role := make(chan ag.Local, 1)
+
 	second := time.AfterFunc(limit/2, func() {
 		defer close(role)
+
 		if !known.hung && alive() {
 			role <- o.roleOnly(ctx, key, group, r)
 		}
@@ -84,10 +92,12 @@ func (o Observer) read(
 	if second.Stop() || local.Reach != ag.ReachTimeout {
 		return local, view
 	}
+
 	if l := <-role; l.RoleOnly() {
 		o.Slow.set(r.Pod.UID, slowServer{wait: firstWait, at: o.Clock.Now()})
 		return l, view
 	}
+
 	return local, view
 }
 
@@ -98,6 +108,7 @@ func (o Observer) roleOnly(ctx context.Context, key ag.Key, group string, r ag.R
 	if l.Reach != ag.ReachOK {
 		return l
 	}
+
 	return ag.Local{
 		Reach: ag.ReachTimeout,
 		Slow:  &ag.RoleReading{At: l.At, Role: l.Role, Sequence: l.Sequence, CommitWait: l.CommitWait},
@@ -128,21 +139,26 @@ func (o Observer) Complete(
 ) (ag.Snapshot, error) {
 	waiting, cancel := context.WithTimeout(ctx, longestWait)
 	defer cancel()
+
 	o.Overdue = nil
 	for range restarts {
 		if !s.Partial() {
 			break
 		}
+
 		before := s
 		readings, done, stop := o.readSlowly(waiting, key, p.Group, before)
 		defer stop()
+
 		for same := true; same; {
 			finished := await(done, o.timeout(p))
+
 			next, views, err := o.observe(ctx, key, p, holder)
 			s = next
 			if err != nil || !wanted(s) {
 				return s, err
 			}
+
 			same = slices.EqualFunc(before.Replicas, s.Replicas, unchanged) && slices.Equal(before.Nodes, s.Nodes)
 			if same && finished {
 				for i, x := range readings {
@@ -150,12 +166,16 @@ func (o Observer) Complete(
 					// a fence precedes the reading (R10)
 					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
 				}
+
 				addRemote(&s, views, holder)
+
 				return s, nil
 			}
 		}
+
 		stop()
 	}
+
 	return s, nil
 }
 
@@ -167,12 +187,14 @@ func (o Observer) readSlowly(
 	s ag.Snapshot,
 ) (_ []slowReading, done chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
+
 	readings, done, began := make([]slowReading, len(s.Replicas)), make(chan struct{}), o.Clock.Now()
 	var all sync.WaitGroup
 	for i, r := range s.Replicas {
 		if !r.Local.RoleOnly() {
 			continue
 		}
+
 		wait := max(o.Slow.get(r.Pod.UID, began).wait, firstWait)
 		o.Slow.set(r.Pod.UID, slowServer{wait: wait, at: began})
 		all.Go(func() {
@@ -182,13 +204,16 @@ func (o Observer) readSlowly(
 			readings[i] = slowReading{local: local, view: view, took: o.Clock.Since(began)}
 		})
 	}
+
 	go func() { all.Wait(); close(done) }()
+
 	return readings, done, cancel
 }
 
 func await(done <-chan struct{}, limit time.Duration) bool {
 	t := time.NewTimer(limit)
 	defer t.Stop()
+
 	select {
 	case <-done:
 		return true
@@ -202,11 +227,14 @@ func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout 
 	if !r.Local.RoleOnly() || x.local.Reach == ag.ReachUnknown {
 		return
 	}
+
 	next := slowServer{at: o.Clock.Now(), hung: x.local.Reach != ag.ReachOK && x.took > longestWait-timeout}
 	if !next.hung && x.took > timeout/2 {
 		next.wait = min(4*x.took, longestWait)
 	}
+
 	o.Slow.set(r.Pod.UID, next)
+
 	if now := r.Local.Slow; x.local.Reach == ag.ReachOK &&
 		x.local.Role == now.Role &&
 		x.local.Sequence == now.Sequence {
@@ -224,8 +252,10 @@ func unchanged(a, b ag.Replica) bool {
 		if l.Slow != nil {
 			return ag.RoleReading{Role: l.Slow.Role, Sequence: l.Slow.Sequence}
 		}
+
 		return ag.RoleReading{Role: l.Role, Sequence: l.Sequence}
 	}
+
 	return place(a.Local) == place(b.Local) &&
 		a.Manager.Nonce == b.Manager.Nonce &&
 		a.Manager.HasVolumeLock == b.Manager.HasVolumeLock &&

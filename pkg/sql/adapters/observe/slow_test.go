@@ -37,9 +37,11 @@ func (s *slowServer) Query(ctx context.Context, batch string) ([]mssql.Result, e
 	if time.Now().After(s.resolves) {
 		role = "RESOLVING"
 	}
+
 	if batch == tsql.ObserveRole("ag1") {
 		return answer("ag1-0", role, 0)[:tsql.ObserveRoleSets], nil
 	}
+
 	select {
 	case <-time.After(s.delay):
 		return answer("ag1-0", role, 0), nil
@@ -50,6 +52,7 @@ func (s *slowServer) Query(ctx context.Context, batch string) ([]mssql.Result, e
 
 func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 	t.Parallel()
+
 	const s, never = time.Second, 24 * time.Hour
 	for name, c := range map[string]struct {
 		delay, restarts, resolves time.Duration
@@ -105,6 +108,7 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 					Patience: observe.NewPatience(clock.RealClock{}),
 					Slow:     &observe.SlowViews{},
 				}
+
 				p := ag.Policy{
 					Group:    "ag1",
 					Timing:   ag.Timing{Renew: 2 * s},
@@ -113,15 +117,18 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 				var began time.Time
 				for i, want := range c.roles {
 					began = time.Now()
+
 					seen, err := o.Observe(t.Context(), ag.Key{}, p, "")
 					if err != nil || seen.Replicas[0].Local.Answered() {
 						t.Fatalf("pass %d: the role alone counts as an answer, or: %v", i, err)
 					}
+
 					seen, err = o.Complete(t.Context(), ag.Key{}, p, "", seen, func(ag.Snapshot) bool { return true })
 					if got := seen.Replicas[0].Local.Role; err != nil || got != want {
 						t.Fatalf("pass %d: got %q and %v, want %q", i, got, err, want)
 					}
 				}
+
 				if took := time.Since(began); took > c.last {
 					t.Errorf("the last pass took %s, want at most %s", took, c.last)
 				}

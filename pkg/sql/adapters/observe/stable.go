@@ -26,16 +26,19 @@ func StableOf(s ag.Snapshot, replica string) Stable {
 	if r == nil {
 		return Stable{}
 	}
+
 	out := Stable{Local: stableLocal(r.Local), Manager: stableManager(r.Manager)}
 	if r.Local.Role != ag.RolePrimary || len(s.Primaries()) > 1 {
 		return out
 	}
+
 	out.Others = map[string]ag.Remote{}
 	for i := range s.Replicas {
 		if o := &s.Replicas[i]; o.Remote != nil {
 			out.Others[o.Name] = stableRemote(*o.Remote)
 		}
 	}
+
 	return out
 }
 
@@ -45,11 +48,13 @@ func StableFrom(results []mssql.Result, replica string, m ag.Manager) (Stable, e
 	if len(results) != tsql.ObserveSets {
 		return Stable{}, errResultSets
 	}
+
 	local, view := parse(results, replica)
 	s := ag.Snapshot{Replicas: []ag.Replica{{Name: replica, Local: local, Manager: m}}}
 	for i, server := range view.servers {
 		s.Replicas = append(s.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
 	}
+
 	return StableOf(s, replica), nil
 }
 
@@ -64,6 +69,7 @@ func flag(set bool) time.Duration {
 	if set {
 		return 1
 	}
+
 	return 0
 }
 
@@ -72,11 +78,13 @@ func stableLocal(l ag.Local) ag.Local {
 	l.LockWait = 0
 	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = flag(l.LeaseRemaining > 0), flag(l.CommitPendingFor > 0),
 		flag(l.CommitWait >= slowCommit)
+
 	l.Databases = stableCopies(l.Databases)
 	l.UserDatabases = slices.Clone(l.UserDatabases)
 	for i := range l.UserDatabases {
 		l.UserDatabases[i].AgeMinutes = 0
 	}
+
 	return l
 }
 
@@ -86,6 +94,7 @@ func stableRemote(r ag.Remote) ag.Remote {
 	r.SeededBytes = 0
 	r.SeedingSize = 0
 	r.Databases = stableCopies(r.Databases)
+
 	return r
 }
 
@@ -102,6 +111,7 @@ func stableCopies(copies []ag.Database) []ag.Database {
 		d.LagSeconds = 0
 		d.LagUnknown = false
 	}
+
 	return copies
 }
 
@@ -115,6 +125,7 @@ func stableManager(m ag.Manager) ag.Manager {
 	m.Change = 0
 	m.MeasuredAgo = 0
 	m.Backups = nil
+
 	m.Backlog = nil
 	m.Lag = ag.HeardLag{}
 	if d := m.Diagnostics; d != nil && d.Failures > 0 {
@@ -122,12 +133,14 @@ func stableManager(m ag.Manager) ag.Manager {
 	} else {
 		m.Diagnostics = nil
 	}
+
 	if m.Objects != nil {
 		o := *m.Objects
 		o.SyncedAgo = 0
 		o.ProblemFor = 0
 		m.Objects = &o
 	}
+
 	if m.Archive != nil {
 		a := *m.Archive
 		a.From = time.Time{}
@@ -136,17 +149,21 @@ func stableManager(m ag.Manager) ag.Manager {
 		a.SpoolFiles = 0
 		a.SpoolBytes = 0
 		a.Running = nil
+
 		a.Problems = slices.Clone(a.Problems)
 		a.NeededSizes = nil
 		for i, p := range a.Problems {
 			a.Problems[i].LogPercent, a.Problems[i].LogFullAt = p.LogPercent/volumeStep, time.Time{}
 		}
+
 		m.Archive = &a
 	}
+
 	m.UnsavedLogs = slices.Clone(m.UnsavedLogs)
 	for i := range m.UnsavedLogs {
 		m.UnsavedLogs[i].Percent /= volumeStep
 	}
+
 	m.Volumes = slices.Clone(m.Volumes)
 	for i, v := range m.Volumes {
 		m.Volumes[i] = ag.VolumeUse{
@@ -155,6 +172,7 @@ func stableManager(m ag.Manager) ag.Manager {
 			AwaitedBytes: min(v.AwaitedBytes, 1),
 		}
 	}
+
 	return m
 }
 

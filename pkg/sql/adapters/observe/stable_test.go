@@ -41,6 +41,7 @@ func primaryAndSecondary() ag.Snapshot {
 
 func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 	t.Parallel()
+
 	type change func(l *ag.Local, m *ag.Manager, r *ag.Remote)
 	for name, tt := range map[string]struct {
 		change  change
@@ -118,11 +119,13 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 		before := primaryAndSecondary()
 		after := primaryAndSecondary()
 		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].Remote)
+
 		if differs := !observe.StableOf(before, "ag1-0").Equal(
 			observe.StableOf(after, "ag1-0"),
 		); differs != tt.differs {
 			t.Errorf("%s: differs = %t", name, differs)
 		}
+
 		if r := before.Replicas[0]; r.Local.Databases[0].HardenedLSN != "1" || r.Manager.Volumes[0].UsedBytes != 41 {
 			t.Errorf("%s: the snapshot was changed", name)
 		}
@@ -131,12 +134,14 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 
 func TestStableCountsTheLogOfAFailingBackupInSteps(t *testing.T) {
 	t.Parallel()
+
 	with := func(percent int) observe.Stable {
 		s := primaryAndSecondary()
 		s.Replicas[0].Manager.Archive.Problems = []backup.Problem{{
 			LogPercent: percent,
 			LogFullAt:  time.Unix(int64(percent), 0),
 		}}
+
 		return observe.StableOf(s, "ag1-0")
 	}
 	if !with(41).Equal(with(44)) || with(44).Equal(with(45)) {
@@ -146,6 +151,7 @@ func TestStableCountsTheLogOfAFailingBackupInSteps(t *testing.T) {
 
 func TestAnOverdueReplicaGetsTheRestOfItsTimeButAtLeastHalf(t *testing.T) {
 	t.Parallel()
+
 	const ms = time.Millisecond
 	for overdue, want := range map[time.Duration]time.Duration{
 		0:           1900 * ms,
@@ -162,6 +168,7 @@ func TestAnOverdueReplicaGetsTheRestOfItsTimeButAtLeastHalf(t *testing.T) {
 				Clock:    clock.RealClock{},
 				Overdue:  func(ag.Key, string) time.Duration { return overdue },
 			}
+
 			p := ag.Policy{
 				Group:    "ag1",
 				Timing:   ag.Timing{Renew: 2 * time.Second},
@@ -178,6 +185,7 @@ func TestAnOverdueReplicaGetsTheRestOfItsTimeButAtLeastHalf(t *testing.T) {
 // A snapshot has the view of one primary only, and which one depends on the Lease.
 func TestStableGivesNoPrimaryTheViewOfAnother(t *testing.T) {
 	t.Parallel()
+
 	s := primaryAndSecondary()
 	s.Replicas[1].Local.Role = ag.RolePrimary
 	if others := observe.StableOf(s, "ag1-1").Others; others != nil {

@@ -14,22 +14,27 @@ func (w *Watcher) watch(ctx context.Context, g *group, r *ag.Replica) {
 	// asked without pause.
 	glance := w.await
 	least := ag.GlanceHold / 2
+
 	pause := time.Duration(0)
 	bySQL := w.o.BySQL || !r.Manager.CountsChanges()
 	if bySQL {
 		glance, least, pause = w.read, awakeInterval, spread(awakeInterval, g.policy.UID+r.Name)
 	}
+
 	for w.sleep(ctx, g, pause) {
 		if w.o.Glanced != nil {
 			w.o.Glanced(bySQL)
 		}
+
 		began := w.o.Clock.Now()
 		if cause := glance(ctx, g, r); cause != "" {
 			if ctx.Err() == nil {
 				w.wake(g, cause)
 			}
+
 			return
 		}
+
 		pause = least - w.o.Clock.Since(began)
 	}
 }
@@ -39,12 +44,14 @@ func (w *Watcher) sleep(ctx context.Context, g *group, d time.Duration) bool {
 	if d > 0 {
 		t := w.o.Clock.NewTimer(d)
 		defer t.Stop()
+
 		select {
 		case <-t.C():
 		case <-g.over:
 		case <-ctx.Done():
 		}
 	}
+
 	select {
 	case <-g.over:
 		return false
@@ -71,6 +78,7 @@ func unanswered(ctx context.Context) Cause {
 	if ctx.Err() != nil {
 		return Silent
 	}
+
 	return Failed
 }
 
@@ -78,6 +86,7 @@ func unanswered(ctx context.Context) Cause {
 func (w *Watcher) await(ctx context.Context, g *group, r *ag.Replica) Cause {
 	ctx, cancel := w.ask(ctx, g, r.Name, ag.GlanceHold)
 	defer cancel()
+
 	m, err := w.o.Managers.Glance(ctx, g.key, r.Name, r.Pod, r.Manager.Change)
 	switch {
 	case err != nil:
@@ -87,10 +96,13 @@ func (w *Watcher) await(ctx context.Context, g *group, r *ag.Replica) Cause {
 		w.expect(g, r.Name, w.o.Clock.Now().Add(g.policy.Timing.Renew-m.MeasuredAgo))
 		return Silent
 	}
+
 	w.expect(g, r.Name, time.Time{})
+
 	if !m.Unchanged(r.Manager.Glance()) {
 		return Changed
 	}
+
 	return ""
 }
 
@@ -98,13 +110,17 @@ func (w *Watcher) await(ctx context.Context, g *group, r *ag.Replica) Cause {
 func (w *Watcher) read(ctx context.Context, g *group, r *ag.Replica) Cause {
 	ctx, cancel := w.ask(ctx, g, r.Name, 0)
 	defer cancel()
+
 	now := w.o.Reader.Replica(ctx, g.key, g.policy.Group, g.snapshot, r.Name)
 	if now.Local.Reach != ag.ReachOK || now.Manager.Reach != ag.ReachOK {
 		return unanswered(ctx)
 	}
+
 	w.expect(g, r.Name, time.Time{})
+
 	if !g.seen[r.Name].Equal(now) {
 		return Changed
 	}
+
 	return ""
 }

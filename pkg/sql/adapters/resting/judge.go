@@ -35,9 +35,11 @@ func Judge(r *agops.Report, interval time.Duration) Verdict {
 	if interval <= awakeInterval {
 		return Verdict{Why: "resting is turned off"}
 	}
+
 	if why := cmp.Or(inPolicy(r.Policy), inPass(r), inRecord(r), inMemory(r), inPrimary(r), inReplicas(r)); why != "" {
 		return Verdict{Why: why}
 	}
+
 	length := max(interval-spread(interval/10, r.Policy.UID), awakeInterval)
 	if w := r.Decision.Wait; w != nil {
 		length = min(length, w.Until.Sub(r.Now))
@@ -45,6 +47,7 @@ func Judge(r *agops.Report, interval time.Duration) Verdict {
 			return Verdict{Why: "waiting for " + w.For}
 		}
 	}
+
 	return Verdict{For: length}
 }
 
@@ -53,6 +56,7 @@ func spread(limit time.Duration, name string) time.Duration {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(name))
 	const steps = 1009
+
 	return limit / steps * time.Duration(h.Sum32()%steps)
 }
 
@@ -67,6 +71,7 @@ func inPolicy(p ag.Policy) string {
 	case slices.ContainsFunc(p.Replicas, func(r ag.ReplicaPolicy) bool { return r.Leaves }):
 		return "a replica is being removed"
 	}
+
 	return ""
 }
 
@@ -86,6 +91,7 @@ func inPass(r *agops.Report) string {
 	case r.Writes().State != ag.WritesOK:
 		return r.Writes().Why
 	}
+
 	return ""
 }
 
@@ -102,6 +108,7 @@ func inRecord(r *agops.Report) string {
 	case r.Policy.External && w.Reads.Last-w.Seen >= LeaseOverdue(r.Policy.Timing.Renew):
 		return "the Lease is not renewed"
 	}
+
 	return ""
 }
 
@@ -117,6 +124,7 @@ func inMemory(r *agops.Report) string {
 	case w.Request.ID != "":
 		return "a request is pending"
 	}
+
 	return ""
 }
 
@@ -136,6 +144,7 @@ func inPrimary(r *agops.Report) string {
 		r.Decision.Wait == nil:
 		return pol.Preferred[0] + " is the preferred primary"
 	}
+
 	return ""
 }
 
@@ -147,10 +156,12 @@ func inReplicas(r *agops.Report) string {
 		if why == "" && primary != nil && x != primary {
 			why = inSecondary(x, primary)
 		}
+
 		if why != "" {
 			return x.Name + " " + why
 		}
 	}
+
 	return ""
 }
 
@@ -163,6 +174,7 @@ func inPod(x *ag.Replica) string {
 	case x.Pod.VolumeLoss != ag.VolumePresent:
 		return "is losing a volume"
 	}
+
 	return ""
 }
 
@@ -173,6 +185,7 @@ func inServer(x *ag.Replica) string {
 	case x.Local.CommitPendingFor > 0:
 		return "is changing the group's configuration"
 	}
+
 	return ""
 }
 
@@ -189,6 +202,7 @@ func inManager(m ag.Manager, t ag.Timing) string {
 	case len(m.Restores.Running) > 0:
 		return "is restoring a database"
 	}
+
 	return ""
 }
 
@@ -196,6 +210,7 @@ func inSecondary(x, primary *ag.Replica) string {
 	if x.Local.Role != ag.RoleSecondary || x.Remote == nil || !x.Remote.Connected || x.Remote.Seeding {
 		return "does not follow the primary"
 	}
+
 	synchronous := x.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
 	for _, d := range x.Remote.Databases {
 		// Some versions of SQL Server show no state of a copy.
@@ -206,5 +221,6 @@ func inSecondary(x, primary *ag.Replica) string {
 			return "has not caught up with database " + d.Name
 		}
 	}
+
 	return ""
 }

@@ -36,10 +36,12 @@ func healthy() *agops.Report {
 			Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "run", Change: 7, StartedAgo: time.Hour, LastFailsafeAgo: -1},
 		})
 	}
+
 	r.Snapshot.Replicas[1].Remote = &ag.Remote{
 		Connected: true,
 		Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}},
 	}
+
 	return r
 }
 
@@ -49,6 +51,7 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		report  = agops.Report
 		replica = ag.Replica
 	)
+
 	for _, tt := range []struct {
 		why    string
 		change func(r *report, secondary *replica)
@@ -120,10 +123,12 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 	} {
 		r := healthy()
 		tt.change(r, &r.Snapshot.Replicas[1])
+
 		if v := resting.Judge(r, time.Minute); v.For != 0 || !strings.Contains(v.Why, tt.why) {
 			t.Errorf("got %+v, want no rest because of %q", v, tt.why)
 		}
 	}
+
 	if v := resting.Judge(healthy(), 2*time.Second); v.For != 0 {
 		t.Errorf("with an interval of 2 s: %+v", v)
 	}
@@ -135,6 +140,7 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 	x := &r.Snapshot.Replicas[1]
 	x.Mode = ag.ModeAsynchronous
 	x.Remote.Databases[0].Sync = ag.SyncSynchronizing
+
 	if v := resting.Judge(r, time.Minute); v.For == 0 {
 		t.Error(v.Why)
 	}
@@ -143,6 +149,7 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 func TestARestEndsWithTheDecisionsWait(t *testing.T) {
 	t.Parallel()
 	r := healthy()
+
 	r.Policy.Preferred = []string{"ag1-1"}
 	r.Decision.Wait = &ag.Wait{Until: r.Now.Add(20 * time.Second)}
 	if v := resting.Judge(r, time.Minute); v.For != 20*time.Second {
@@ -152,16 +159,20 @@ func TestARestEndsWithTheDecisionsWait(t *testing.T) {
 
 func TestRestsAreSpreadBelowTheInterval(t *testing.T) {
 	t.Parallel()
+
 	seconds := map[time.Duration]bool{}
 	for i := range 100 {
 		r := healthy()
 		r.Policy.UID = strconv.Itoa(i)
+
 		v := resting.Judge(r, time.Minute)
 		if v.For < 54*time.Second || v.For > time.Minute {
 			t.Fatalf("got %+v", v)
 		}
+
 		seconds[v.For.Truncate(time.Second)] = true
 	}
+
 	if len(seconds) < 6 {
 		t.Errorf("the rests have only these lengths: %v", seconds)
 	}

@@ -90,6 +90,7 @@ func New(o Options) *Watcher {
 	if o.Wake == nil {
 		o.Interval = 0
 	}
+
 	return &Watcher{o: o, groups: map[ag.Key]*group{}}
 }
 
@@ -104,6 +105,7 @@ func (w *Watcher) Passed(r *agops.Report) Verdict {
 		w.Stop(r.Key)
 		return v
 	}
+
 	g := &group{
 		key:      r.Key,
 		policy:   r.Policy,
@@ -116,12 +118,15 @@ func (w *Watcher) Passed(r *agops.Report) Verdict {
 		name := r.Snapshot.Replicas[i].Name
 		g.seen[name] = observe.StableOf(r.Snapshot, name)
 	}
+
 	if why := w.replace(g); why != "" {
 		return Verdict{Why: why}
 	}
+
 	for i := range g.snapshot.Replicas {
 		w.o.Go(func(ctx context.Context) { w.watch(ctx, g, &g.snapshot.Replicas[i]) })
 	}
+
 	return v
 }
 
@@ -130,19 +135,23 @@ func (w *Watcher) Passed(r *agops.Report) Verdict {
 func (w *Watcher) replace(g *group) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	before, now := w.groups[g.key], w.o.Clock.Now()
 	w.groups[g.key] = g
 	if before != nil {
 		close(before.over)
 		g.awakeUntil = before.awakeUntil
 	}
+
 	switch {
 	case before == nil || !g.sameAs(before):
 		return "the last two passes differ"
 	case now.Before(g.awakeUntil):
 		return "the last rest has ended at once"
 	}
+
 	g.restsSince = now
+
 	return ""
 }
 
@@ -160,6 +169,7 @@ func (g *group) sameAs(o *group) bool {
 func (w *Watcher) Stop(key ag.Key) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if g := w.groups[key]; g != nil {
 		close(g.over)
 		delete(w.groups, key)
@@ -171,6 +181,7 @@ func (w *Watcher) Resting(key ag.Key) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	g := w.groups[key]
+
 	return g != nil && !g.restsSince.IsZero()
 }
 
@@ -178,12 +189,14 @@ func (w *Watcher) Resting(key ag.Key) bool {
 func (w *Watcher) Count() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	n := 0
 	for _, g := range w.groups {
 		if !g.restsSince.IsZero() {
 			n++
 		}
 	}
+
 	return n
 }
 
@@ -193,9 +206,11 @@ func (w *Watcher) Count() int {
 func (w *Watcher) Overdue(key ag.Key, replica string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if g := w.groups[key]; g != nil && !g.due[replica].IsZero() {
 		return max(w.o.Clock.Since(g.due[replica]), 0)
 	}
+
 	return 0
 }
 
@@ -209,12 +224,15 @@ func (w *Watcher) expect(g *group, replica string, due time.Time) {
 // wake ends the rest, unless it is over already.
 func (w *Watcher) wake(g *group, cause Cause) {
 	w.mu.Lock()
+
 	rests := w.groups[g.key] == g && !g.restsSince.IsZero()
 	if rests && w.o.Clock.Since(g.restsSince) < restless {
 		g.awakeUntil = w.o.Clock.Now().Add(restless)
 	}
+
 	g.restsSince = time.Time{}
 	w.mu.Unlock()
+
 	if rests {
 		w.o.Wake(g.key, cause)
 	}

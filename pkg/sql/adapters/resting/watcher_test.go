@@ -53,6 +53,7 @@ func newScene(t *testing.T) *scene {
 			s.glances++
 		},
 	})
+
 	return s
 }
 
@@ -61,7 +62,9 @@ func (s *scene) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, 
 	if replica == "ag1-1" && s.glance != nil {
 		return s.glance(ctx, same)
 	}
+
 	time.Sleep(ag.GlanceHold)
+
 	return same, nil
 }
 
@@ -70,12 +73,14 @@ func (s *scene) Replica(ctx context.Context, _ ag.Key, _ string, snapshot ag.Sna
 	if s.read != nil {
 		s.read(ctx, &now)
 	}
+
 	return now
 }
 
 // rests makes the two passes after which a group rests.
 func (s *scene) rests(t *testing.T, r *agops.Report) {
 	t.Helper()
+
 	if first, second := s.Passed(r), s.Passed(r); first.For != 0 || second.For == 0 {
 		t.Fatalf("first pass %+v, second pass %+v", first, second)
 	}
@@ -85,12 +90,14 @@ func (s *scene) seen() (glances int, causes []resting.Cause, wokenAt time.Time) 
 	synctest.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	return s.glances, s.causes, s.wokenAt
 }
 
 func TestWhatAManagersAnswerWakes(t *testing.T) {
 	t.Parallel()
 	type glance = ag.Glance
+
 	for name, tt := range map[string]struct {
 		answer func(context.Context, glance) (glance, error)
 		cause  resting.Cause
@@ -144,14 +151,17 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 			s.glance = tt.answer
 			s.rests(t, r)
 			time.Sleep(tt.after)
+
 			if _, causes, at := s.seen(); !slices.Equal(causes, []resting.Cause{tt.cause}) ||
 				at.Sub(began) != tt.after ||
 				s.Resting(r.Key) {
 				t.Errorf("%s: woken by %v after %s", name, causes, at.Sub(began))
 			}
+
 			if got, other := s.Overdue(r.Key, "ag1-1"), s.Overdue(r.Key, "ag1-0"); got != tt.overdue || other != 0 {
 				t.Errorf("%s: overdue for %s, and the other replica for %s", name, got, other)
 			}
+
 			if s.Passed(r); s.Overdue(r.Key, "ag1-1") != 0 {
 				t.Errorf("%s: still overdue after the next pass", name)
 			}
@@ -161,6 +171,7 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 
 func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 	t.Parallel()
+
 	for cause, read := range map[resting.Cause]func(context.Context, *observe.Stable){
 		"":              nil,
 		resting.Changed: func(_ context.Context, s *observe.Stable) { s.Local.Sequence++ },
@@ -174,6 +185,7 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 			r.Snapshot.Replicas[1].Manager.Change = 0
 			s.rests(t, r)
 			time.Sleep(2950 * ms)
+
 			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") ||
 				(cause != "" && !slices.Equal(causes, []resting.Cause{cause})) {
 				t.Errorf("woken by %v, want %q", causes, cause)
@@ -191,12 +203,15 @@ func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 		s.glance = func(_ context.Context, g ag.Glance) (ag.Glance, error) { return g, nil }
 		s.rests(t, r)
 		time.Sleep(9500 * ms)
+
 		if v := s.Passed(r); v.For == 0 || s.Count() != 1 {
 			t.Fatalf("the pass at rest: %+v", v)
 		}
+
 		time.Sleep(9500 * ms)
 		s.Stop(r.Key)
 		time.Sleep(time.Minute)
+
 		if glances, causes, _ := s.seen(); glances != 2*(5+10) || len(causes) > 0 || s.Count() != 0 {
 			t.Errorf("%d glances, woken by %v, %d groups rest", glances, causes, s.Count())
 		}
@@ -218,14 +233,17 @@ func TestAGlanceThatAlwaysFailsAddsFewPasses(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t)
+
 		passes := 0
 		s.glance = func(context.Context, ag.Glance) (ag.Glance, error) { return ag.Glance{}, errors.New("refused") }
 		for began := time.Now(); time.Since(began) < time.Minute && passes < 100; passes++ {
 			if s.Passed(healthy()).For == 0 {
 				time.Sleep(2 * time.Second)
 			}
+
 			synctest.Wait()
 		}
+
 		if passes > 36 {
 			t.Errorf("%d passes in a minute; a group that never rests has 30", passes)
 		}

@@ -18,6 +18,7 @@ func certificatesOf(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
 		}
 		out = append(out, ag.Certificate{CertificateNeed: need, Holders: slices.Clone(c.Holders), Error: c.Error})
 	}
+
 	return out
 }
 
@@ -34,5 +35,6 @@ func CertificateStatuses(in ag.Certificates) (out []v1alpha1.EncryptionCertifica
 			Error:      c.Error,
 		})
 	}
+
 	return out
 }

@@ -26,13 +26,16 @@ func (o DatabaseObjects) DatabaseObjects(ctx context.Context, key ag.Key) ([]str
 		if meta.IsNoMatchError(err) { // the definitions of an older release
 			return nil, nil
 		}
+
 		return nil, fmt.Errorf("list the databases of namespace %s: %w", key.Namespace, err)
 	}
+
 	var names []string
 	for i := range all.Items {
 		if all.Items[i].Spec.ServerRef.Name == key.Name {
 			names = append(names, all.Items[i].DatabaseName())
 		}
 	}
+
 	return names, nil
 }

@@ -18,6 +18,7 @@ func TestDatabaseObjects_AreThoseOfTheGroup(t *testing.T) {
 		d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 		d.Spec.ServerRef.Name = server
 		d.Spec.Name = database
+
 		return d
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(
@@ -25,6 +26,7 @@ func TestDatabaseObjects_AreThoseOfTheGroup(t *testing.T) {
 		of("prod", "billing", "demo", "")).Build()
 	got, err := state.DatabaseObjects{Reader: c}.DatabaseObjects(t.Context(), ag.Key{Namespace: "data", Name: "demo"})
 	slices.Sort(got)
+
 	if err != nil || !slices.Equal(got, []string{"Crm 1", "orders"}) {
 		t.Errorf("got %q, %v", got, err)
 	}

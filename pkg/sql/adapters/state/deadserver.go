@@ -25,9 +25,11 @@ func NoticeDeadAPIServer() error {
 		if os.Getenv(name) != "" {
 			continue
 		}
+
 		if err := os.Setenv(name, value); err != nil {
 			return fmt.Errorf("set %s: %w", name, err)
 		}
 	}
+
 	return nil
 }

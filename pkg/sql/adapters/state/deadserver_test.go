@@ -34,15 +34,18 @@ func (s *switchboard) serve() {
 		if err != nil {
 			return
 		}
+
 		out, err := net.Dial("tcp", s.to)
 		if err != nil {
 			_ = in.Close()
 			return
 		}
+
 		s.mu.Lock()
 		cut := s.cut
 		s.made++
 		s.mu.Unlock()
+
 		for _, pair := range [][2]net.Conn{{in, out}, {out, in}} {
 			go func() {
 				b := make([]byte, 4096)
@@ -51,6 +54,7 @@ func (s *switchboard) serve() {
 					if err != nil {
 						return
 					}
+
 					select {
 					case <-cut:
 					default:
@@ -73,23 +77,28 @@ func (s *switchboard) silence() {
 func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 	t.Setenv("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "")
 	t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", "")
+
 	if err := state.NoticeDeadAPIServer(); err != nil {
 		t.Fatal(err)
 	}
+
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, "{}")
 	}))
 	server.EnableHTTP2 = true
 	server.StartTLS()
 	defer server.Close()
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	board := &switchboard{Listener: l, to: server.Listener.Addr().String(), cut: make(chan struct{})}
 	defer func() { _ = l.Close() }()
 	go board.serve()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+
 	client, err := rest.UnversionedRESTClientFor(&rest.Config{
 		Host:            "https://" + l.Addr().String(),
 		TLSClientConfig: rest.TLSClientConfig{CAData: ca, ServerName: "example.com"},
@@ -98,21 +107,26 @@ func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	call := func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
+
 		return client.Get().AbsPath("/").Do(ctx).Error()
 	}
 	if err := call(); err != nil {
 		t.Fatal(err)
 	}
+
 	board.silence()
+
 	began := time.Now()
 	for call() != nil {
 		if time.Since(began) > 15*time.Second {
 			t.Fatal("no new connection was made in 15 s")
 		}
 	}
+
 	if took := time.Since(began); took > 8*time.Second || board.made < 2 {
 		t.Errorf("it took %s and %d connections to reach the API server again", took, board.made)
 	}

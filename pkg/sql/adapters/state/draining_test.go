@@ -8,6 +8,7 @@ import (
 
 func TestDraining(t *testing.T) {
 	t.Parallel()
+
 	for key, want := range map[string]bool{
 		"ToBeDeletedByClusterAutoscaler":       true,
 		"karpenter.sh/disrupted":               true,
@@ -21,6 +22,7 @@ func TestDraining(t *testing.T) {
 			t.Errorf("taint %s: draining is %t", key, got)
 		}
 	}
+
 	if !Draining(&corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}) {
 		t.Error("a cordoned node is not being drained")
 	}

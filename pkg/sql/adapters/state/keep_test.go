@@ -35,6 +35,7 @@ func fill(v reflect.Value, n *int) {
 	case *ag.LagReport: // no part of the record
 		return
 	}
+
 	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
@@ -65,6 +66,7 @@ func later(v any, n *int) any {
 		for k, x := range v {
 			v[k] = later(x, n)
 		}
+
 		*n++
 		v["later"] = map[string]any{"fact": fmt.Sprintf("fact-%d.", *n)}
 	case []any:
@@ -72,6 +74,7 @@ func later(v any, n *int) any {
 			v[i] = later(v[i], n)
 		}
 	}
+
 	return v
 }
 
@@ -80,6 +83,7 @@ func facts(n int) []string {
 	for i := range all {
 		all[i] = fmt.Sprintf("fact-%d.", i+1)
 	}
+
 	return all
 }
 
@@ -90,6 +94,7 @@ func missing(text string, facts []string) []string {
 			gone = append(gone, f)
 		}
 	}
+
 	return gone
 }
 
@@ -99,23 +104,28 @@ func newerLease(t testing.TB) (*coordinationv1.Lease, []string) {
 	var a ag.Authority
 	n := 0
 	fill(reflect.ValueOf(&a).Elem(), &n)
+
 	a.AGUID = owner.UID
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-primary"}}
 	if err := state.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	var record any
 	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &record); err != nil {
 		t.Fatal(err)
 	}
+
 	levels := 0
 	text, err := json.Marshal(later(record, &levels))
 	if err != nil || levels < 20 {
 		t.Fatalf("%d objects, %v", levels, err)
 	}
+
 	l.Annotations[state.AnnotationAuthority] = string(text)
 	l.Annotations[state.AnnotationNotes] = `{"later":"note","mayHoldMore":["ag1-2"],"term":{"epoch":7,"later":1}}`
 	l.Annotations["example.com/other"] = "x"
+
 	return l, facts(levels)
 }
 
@@ -146,28 +156,35 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 		l, all := newerLease(t)
 		c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(l).Build()
 		s := state.Leases{Reader: c, Writer: c}
+
 		a, why, err := s.Read(context.Background(), owner)
 		if err != nil || why != "" {
 			rt.Fatal(why, err)
 		}
+
 		for _, i := range rapid.SliceOfN(rapid.IntRange(0, len(changes)-1), 1, 6).Draw(rt, "changes") {
 			next := a.Clone()
 			changes[i](&next)
+
 			if a, err = s.Swap(context.Background(), owner, a, next, false); err != nil {
 				rt.Fatal(err)
 			}
+
 			next.Version = a.Version
 			next.Swaps = a.Swaps
+
 			next.Stored = a.Stored
 			next.Renewals = a.Renewals
 			if x, y := fmt.Sprintf("%+v", next), fmt.Sprintf("%+v", a); len(x) != len(y) {
 				rt.Fatalf("written %s\nread %s", x, y)
 			}
 		}
+
 		var got coordinationv1.Lease
 		if err := c.Get(context.Background(), client.ObjectKeyFromObject(l), &got); err != nil {
 			rt.Fatal(err)
 		}
+
 		if gone := missing(got.Annotations[state.AnnotationAuthority], all); len(gone) > 0 {
 			rt.Errorf(
 				"vanished: %v of\n%s\nnow\n%s",
@@ -176,6 +193,7 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 				got.Annotations[state.AnnotationAuthority],
 			)
 		}
+
 		for _, name := range []string{state.AnnotationNotes, "example.com/other"} {
 			if got.Annotations[name] != l.Annotations[name] {
 				rt.Errorf("annotation %s is %q", name, got.Annotations[name])
@@ -187,29 +205,35 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 // What later releases said of something that is gone goes with it.
 func TestASwapForgetsWhatIsGone(t *testing.T) {
 	t.Parallel()
+
 	l, _ := newerLease(t)
 	a, why := state.Decode(l, owner.UID)
 	if why != "" {
 		t.Fatal(why)
 	}
+
 	a.Operation = nil
 	a.Holder = ag.Run{Replica: "ag1-1", PodUID: "p", Nonce: "n"}
 	a.Unfenced = a.Unfenced[1:]
 	a.Rule.Set = nil
 	a.GivenUp = nil
+
 	a.ByHand = nil
 	a.Sequences = nil
 	if err := state.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	// The record itself, its rule, and one grant with its run.
 	if text := l.Annotations[state.AnnotationAuthority]; strings.Count(text, "fact-") != 4 {
 		t.Errorf("%d facts are left in %s", strings.Count(text, "fact-"), text)
 	}
+
 	a.AGUID = "uid-2"
 	if err := state.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	var record map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &record); err != nil ||
 		record["later"] != nil {
@@ -220,6 +244,7 @@ func TestASwapForgetsWhatIsGone(t *testing.T) {
 // A swap rests on all that was recorded: it loses when only a later release can read the change.
 func TestASwapLosesToWhatItCannotRead(t *testing.T) {
 	t.Parallel()
+
 	for name, change := range map[string]func(map[string]string){
 		"a member": func(m map[string]string) {
 			m[state.AnnotationAuthority] = strings.Replace(m[state.AnnotationAuthority], "fact-7.", "other", 1)
@@ -233,17 +258,22 @@ func TestASwapLosesToWhatItCannotRead(t *testing.T) {
 			l, _ := newerLease(t)
 			c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(l).Build()
 			s := state.Leases{Reader: c, Writer: c}
+
 			a, _, err := s.Read(ctx, owner)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if err := c.Get(ctx, client.ObjectKeyFromObject(l), l); err != nil {
 				t.Fatal(err)
 			}
+
 			change(l.Annotations)
+
 			if err := c.Update(ctx, l); err != nil {
 				t.Fatal(err)
 			}
+
 			if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, state.ErrSwapLost) {
 				t.Errorf("got %v", err)
 			}
@@ -260,14 +290,17 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 	fill(reflect.ValueOf(&m).Elem(), &n)
 	var status v1alpha1.SQLServerAvailabilityGroupStatus
 	state.SetMemory(&status, m)
+
 	text, err := json.Marshal(status)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var stored map[string]any
 	if err := errors.Join(json.Unmarshal(text, &stored), json.Unmarshal(text, &status)); err != nil { // whole seconds
 		t.Fatal(err)
 	}
+
 	levels := 0
 	later(stored, &levels)
 	g := &unstructured.Unstructured{Object: map[string]any{"status": stored}}
@@ -283,31 +316,38 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 	next.Refusals[0].Sequence++
 	next.Blocks[1].Message = "other"
 	next.History = append([]ag.RoleChange{{To: "new", StartedAt: start, CompletedAt: start}}, next.History...)
+
 	next.Setup[0].Attempts++
 	next.HandledRequest = ""
 	if err := s.Save(ctx, owner.Key, state.Memory(&status), next); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := c.Get(ctx, types.NamespacedName{Namespace: "ns", Name: "ag1"}, g); err != nil {
 		t.Fatal(err)
 	}
+
 	text, err = json.Marshal(g.Object["status"])
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if gone := missing(string(text), facts(levels)); len(gone) > 0 || levels < 15 {
 		t.Errorf("vanished: %v of %d in\n%s", gone, levels, text)
 	}
+
 	var got v1alpha1.SQLServerAvailabilityGroupStatus
 	if err := json.Unmarshal(text, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	if x := state.Memory(&got); len(x.Recoveries) != 3 ||
 		len(x.History) != 3 ||
 		x.HandledRequest != "" ||
 		x.Blocks[1].Message != "other" {
 		t.Errorf("read back %+v", x)
 	}
+
 	if err := s.Save(ctx, owner.Key, state.Memory(&status), next); !errors.Is(err, agops.ErrChanged) {
 		t.Errorf("a memory that is older than the stored one was saved: %v", err)
 	}

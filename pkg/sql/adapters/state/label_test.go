@@ -18,22 +18,27 @@ import (
 // asks again. The labels that clients follow do not.
 func TestALabelDoesNotRestOnAnOldCache(t *testing.T) {
 	t.Parallel()
+
 	s := scheme(t)
 	if err := corev1.AddToScheme(s); err != nil {
 		t.Fatal(err)
 	}
+
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-1", UID: "u1"}}
 	api := fake.NewClientBuilder().WithScheme(s).WithObjects(pod).Build()
+
 	key := client.ObjectKeyFromObject(pod)
 	var old corev1.Pod
 	if err := api.Get(t.Context(), key, &old); err != nil {
 		t.Fatal(err)
 	}
+
 	changed := old.DeepCopy()
 	changed.Annotations = map[string]string{"kubelet": "was here"}
 	if err := api.Update(t.Context(), changed); err != nil {
 		t.Fatal(err)
 	}
+
 	stale := fake.NewClientBuilder().WithScheme(s).WithObjects(&old).Build()
 	for _, c := range []struct {
 		name string
@@ -56,18 +61,22 @@ func TestALabelDoesNotRestOnAnOldCache(t *testing.T) {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
+
 	var got corev1.Pod
 	if err := api.Get(t.Context(), key, &got); err != nil {
 		t.Fatal(err)
 	}
+
 	if got.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		t.Errorf("labels %v", got.Labels)
 	}
+
 	// The cache does not show the label: it is taken away all the same, before another pod gets it.
 	past := state.Kube{Client: writesTo{Client: stale, to: api}, Reader: api}
 	if err := past.Unpublish(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, "ag1-1"); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := api.Get(t.Context(), key, &got); err != nil || got.Labels[v1alpha1.LabelRole] != "" {
 		t.Errorf("%v, labels %v", err, got.Labels)
 	}

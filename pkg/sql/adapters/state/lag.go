@@ -21,11 +21,14 @@ func ReportLag(l *coordinationv1.Lease, r *ag.LagReport) error {
 	if r == nil {
 		return nil
 	}
+
 	text, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("encode the lag: %w", err)
 	}
+
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, AnnotationLag, string(text))
+
 	return nil
 }
 
@@ -35,6 +38,7 @@ func lagOf(l *coordinationv1.Lease) *ag.LagReport {
 	if text := l.Annotations[AnnotationLag]; text == "" || json.Unmarshal([]byte(text), &r) != nil {
 		return nil
 	}
+
 	return &r
 }
 
@@ -44,5 +48,6 @@ func SameAnnotations(a, b *coordinationv1.Lease) bool {
 	y := maps.Clone(b.Annotations)
 	delete(x, AnnotationLag)
 	delete(y, AnnotationLag)
+
 	return maps.Equal(x, y)
 }

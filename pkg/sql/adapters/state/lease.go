@@ -54,36 +54,45 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 	if l == nil {
 		return ag.Authority{}, "there is no Lease"
 	}
+
 	none := ag.Authority{Version: l.ResourceVersion}
 	text := l.Annotations[AnnotationAuthority]
 	if text == "" {
 		return none, fmt.Sprintf("Lease %s has no annotation %s", l.Name, AnnotationAuthority)
 	}
+
 	if text != d.text {
 		var record ag.Authority
 		if err := json.Unmarshal([]byte(text), &record); err != nil {
 			return none, fmt.Sprintf("Lease %s: annotation %s is unreadable: %v", l.Name, AnnotationAuthority, err)
 		}
+
 		d.text = text
 		d.record = record
 	}
+
 	a := d.record.Clone()
 	if agUID != "" && a.AGUID != agUID {
 		return none, fmt.Sprintf("Lease %s belongs to another availability group resource (UID %s)", l.Name, a.AGUID)
 	}
+
 	if got := deref(l.Spec.HolderIdentity); got != a.Holder.Identity() {
 		return none, fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)",
 			l.Name, got, a.Holder.Identity())
 	}
+
 	if got := deref(l.Spec.LeaseTransitions); got != transitions(a.Epoch) {
 		return none, fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)",
 			l.Name, got, a.Epoch)
 	}
+
 	if op := a.Operation; op != nil && op.Phase == phaseAborting {
 		op.Phase = ag.PhaseFencing
 	}
+
 	a.Exists = true
 	a.Version = l.ResourceVersion
+
 	a.Stored = text
 	a.Notes = nil
 	if text := l.Annotations[AnnotationNotes]; text != "" {
@@ -93,10 +102,12 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 			a.Notes = &notes
 		}
 	}
+
 	a.Renewals, a.Lag = "", lagOf(l)
 	if l.Spec.RenewTime != nil {
 		a.Renewals = l.Spec.RenewTime.UTC().Format(renewLayout)
 	}
+
 	return a, ""
 }
 
@@ -115,16 +126,20 @@ func (r *Records) decode(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.
 	if r == nil {
 		return Decode(l, agUID)
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	d := r.by[key]
 	if d == nil {
 		if r.by == nil || len(r.by) >= maxRecords {
 			r.by = map[ag.Key]*Decoder{}
 		}
+
 		d = &Decoder{}
 		r.by[key] = d
 	}
+
 	return d.Decode(l, agUID)
 }
 
@@ -138,33 +153,40 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 	record.Version = ""
 	record.Renewals = ""
 	record.Notes = nil
+
 	text, err := jsonmerge.Marshal(l.Annotations[AnnotationAuthority], record)
 	if err != nil {
 		return fmt.Errorf("encode the authority: %w", err)
 	}
+
 	sameGrant := deref(l.Spec.HolderIdentity) == a.Holder.Identity() &&
 		deref(l.Spec.LeaseTransitions) == transitions(a.Epoch)
 	if l.Annotations == nil {
 		l.Annotations = map[string]string{}
 	}
+
 	l.Annotations[AnnotationAuthority] = string(text)
 	if a.Notes != nil {
 		notes, err := jsonmerge.Marshal(l.Annotations[AnnotationNotes], a.Notes)
 		if err != nil {
 			return fmt.Errorf("encode the notes: %w", err)
 		}
+
 		l.Annotations[AnnotationNotes] = string(notes)
 	}
+
 	identity := a.Holder.Identity()
 	epoch := transitions(a.Epoch)
 	seconds := int32(max(1, duration/time.Second))
 	l.Spec.HolderIdentity = &identity
+
 	l.Spec.LeaseTransitions = &epoch
 	l.Spec.LeaseDurationSeconds = &seconds
 	if !sameGrant {
 		l.Spec.RenewTime = nil
 		l.Spec.AcquireTime = nil
 	}
+
 	return nil
 }
 
@@ -175,11 +197,14 @@ func Renew(l *coordinationv1.Lease, run ag.Run, now time.Time) error {
 	if got := deref(l.Spec.HolderIdentity); got != run.Identity() || run.Zero() {
 		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", l.Name, got, run.Identity())
 	}
+
 	t := metav1.NewMicroTime(now)
 	if l.Spec.AcquireTime == nil {
 		l.Spec.AcquireTime = &t
 	}
+
 	l.Spec.RenewTime = &t
+
 	return nil
 }
 
@@ -193,6 +218,7 @@ func transitions(epoch int64) int32 {
 	if epoch > math.MaxInt32 {
 		return math.MaxInt32
 	}
+
 	return int32(max(epoch, 0))
 }
 
@@ -201,5 +227,6 @@ func deref[T any](p *T) T {
 	if p == nil {
 		return zero
 	}
+
 	return *p
 }

@@ -27,6 +27,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Timeline:    steps(c.Timeline),
 		})
 	}
+
 	if r := s.LastRequest; r != nil {
 		m.LastResult = &ag.Result{
 			ID:          r.ID,
@@ -38,9 +39,11 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			CompletedAt: fromPtr(r.CompletedAt),
 		}
 	}
+
 	if s.Memory == nil {
 		return m
 	}
+
 	x := s.Memory
 	if f := x.PrimaryFailure; f != nil {
 		m.PrimaryFailure = &ag.Failure{
@@ -51,6 +54,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Renewals:     f.Renewals,
 		}
 	}
+
 	for _, r := range x.Recoveries {
 		m.Recoveries = append(m.Recoveries, ag.Recovery{
 			Replica:       r.Replica,
@@ -63,6 +67,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			LastMsg:       r.LastMsg,
 		})
 	}
+
 	m.HeadlessSince, m.BlockedSince, m.LastRoleChangeAt = fromPtr(x.HeadlessSince), fromPtr(x.BlockedSince),
 		fromPtr(x.LastRoleChangeAt)
 	for _, b := range x.Blocks {
@@ -73,6 +78,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Message: b.Message,
 		})
 	}
+
 	m.HandledRequest, m.Swaps, m.IsolatedAt = x.HandledRequest, x.Swaps, fromPtr(x.IsolatedAt)
 	if p := x.Promotion; p != nil {
 		m.Promotion = &ag.Promotion{
@@ -85,6 +91,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Message:  p.Message,
 		}
 	}
+
 	for _, r := range x.Refusals {
 		m.Refusals = append(m.Refusals, ag.Refusal{
 			Replica:  r.Replica,
@@ -93,6 +100,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			At:       utc(r.At),
 		})
 	}
+
 	for _, u := range x.Setup {
 		m.Setup = append(m.Setup, ag.SetupStep{
 			Step:          u.Step,
@@ -101,16 +109,19 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			LastError:     u.LastError,
 		})
 	}
+
 	m.Timings = runTimings(x.Timings)
 	m.Rotation = rotationOf(x.Rotation)
 	m.Replicas = knownReplicas(x.Replicas)
 	m.Certificates = certificatesOf(x.Certificates)
+
 	return m
 }
 
 // SetMemory writes the memory into the status; every field that it does not hold stays.
 func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 	s.InitializationComplete = m.Initialized
+
 	s.BootstrapAttempts = 0
 	s.History = nil
 	for _, c := range m.History {
@@ -127,6 +138,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Timeline:    timeline(c.Timeline),
 		})
 	}
+
 	s.LastRequest = nil
 	if r := m.LastResult; r != nil {
 		s.LastRequest = &v1alpha1.LastRequestStatus{
@@ -139,6 +151,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			CompletedAt: toPtr(r.CompletedAt),
 		}
 	}
+
 	x := &v1alpha1.MemoryStatus{
 		HeadlessSince:    toPtr(m.HeadlessSince),
 		BlockedSince:     toPtr(m.BlockedSince),
@@ -156,6 +169,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Renewals:     f.Renewals,
 		}
 	}
+
 	for _, r := range m.Recoveries {
 		x.Recoveries = append(x.Recoveries, v1alpha1.RecoveryStatus{
 			Replica:       r.Replica,
@@ -168,6 +182,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			LastMsg:       r.LastMsg,
 		})
 	}
+
 	for _, b := range m.Blocks {
 		x.Blocks = append(x.Blocks, v1alpha1.BlockStatus{
 			Reason:  b.Reason,
@@ -176,6 +191,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Message: b.Message,
 		})
 	}
+
 	if p := m.Promotion; p != nil {
 		x.Promotion = &v1alpha1.PromotionStatus{
 			Replica:  p.Replica,
@@ -187,6 +203,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Message:  p.Message,
 		}
 	}
+
 	for _, r := range m.Refusals {
 		x.Refusals = append(x.Refusals, v1alpha1.RefusalStatus{
 			Replica:  r.Replica,
@@ -195,6 +212,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			At:       metav1.NewTime(r.At),
 		})
 	}
+
 	for _, u := range m.Setup {
 		x.Setup = append(x.Setup, v1alpha1.SetupStatus{
 			Step:          u.Step,
@@ -206,9 +224,11 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			s.BootstrapAttempts = max(s.BootstrapAttempts, u.Attempts)
 		}
 	}
+
 	for _, u := range agops.JoinRefusals(m) {
 		s.BootstrapAttempts = max(s.BootstrapAttempts, u.Attempts)
 	}
+
 	x.Timings = runTimingStatuses(m.Timings)
 	x.Rotation = rotationStatus(m.Rotation)
 	x.Replicas = knownStatuses(m.Replicas)
@@ -221,6 +241,7 @@ func steps(in []v1alpha1.TimelineEntry) []ag.Step {
 	for _, e := range in {
 		out = append(out, ag.Step{At: utc(e.At), What: e.What})
 	}
+
 	return out
 }
 
@@ -229,6 +250,7 @@ func timeline(in []ag.Step) []v1alpha1.TimelineEntry {
 	for _, e := range in {
 		out = append(out, v1alpha1.TimelineEntry{At: metav1.NewTime(e.At), What: e.What})
 	}
+
 	return out
 }
 
@@ -236,6 +258,7 @@ func utc(t metav1.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}
 	}
+
 	return t.UTC()
 }
 
@@ -243,6 +266,7 @@ func fromPtr(t *metav1.Time) time.Time {
 	if t == nil {
 		return time.Time{}
 	}
+
 	return utc(*t)
 }
 
@@ -250,6 +274,8 @@ func toPtr(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil
 	}
+
 	x := metav1.NewTime(t)
+
 	return &x
 }

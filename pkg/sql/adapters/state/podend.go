@@ -24,13 +24,16 @@ func endedBy(p *corev1.Pod) string {
 	if p.DeletionTimestamp == nil {
 		return ""
 	}
+
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
 			return cmp.Or(disruptions[c.Reason], "Kubernetes gives the reason "+c.Reason)
 		}
 	}
+
 	if why := p.Annotations[v1alpha1.AnnotationReplaced]; why != "" {
 		return advice.EndedByOperator + ", because " + why
 	}
+
 	return "a person or a program deleted it without an eviction"
 }

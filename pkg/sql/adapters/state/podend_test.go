@@ -12,6 +12,7 @@ import (
 
 func TestPodOf_SaysWhoEndedThePod(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		reason     string
 		status     corev1.ConditionStatus
@@ -42,6 +43,7 @@ func TestPodOf_SaysWhoEndedThePod(t *testing.T) {
 		if got := podOf(p).EndedBy; got != "" {
 			t.Errorf("%+v: a pod that stays has %q", c, got)
 		}
+
 		p.DeletionTimestamp = new(metav1.Unix(1, 0))
 		if got := podOf(p).EndedBy; !strings.Contains(got, c.says) {
 			t.Errorf("%+v: %q", c, got)

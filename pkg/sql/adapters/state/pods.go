@@ -37,6 +37,7 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 		default:
 			pods[i] = podOf(&pod)
 		}
+
 		var claim corev1.PersistentVolumeClaim
 		err = a.Reader.Get(ctx, types.NamespacedName{
 			Namespace: key.Namespace,
@@ -51,10 +52,12 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 			pods[i].PVCUID, pods[i].VolumeLoss = string(claim.UID), volumeLoss(&claim)
 		}
 	}
+
 	nodes, err := a.nodes(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	for i := range pods {
 		for _, n := range nodes {
 			if n.Name == pods[i].Node && n.Name != "" {
@@ -63,12 +66,14 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 			}
 		}
 	}
+
 	return pods, nodes, nil
 }
 
 // ofGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
 func ofGroup(pod *corev1.Pod, group string) bool {
 	owner := metav1.GetControllerOf(pod)
+
 	return pod.Labels[v1alpha1.LabelAG] == group ||
 		(owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
 }
@@ -77,18 +82,23 @@ func ofGroup(pod *corev1.Pod, group string) bool {
 // installation may not read nodes: then nothing is known of them.
 func (a Cluster) nodes(ctx context.Context) ([]ag.Node, error) {
 	var list corev1.NodeList
+
 	err := a.Reader.List(ctx, &list, client.UnsafeDisableDeepCopy)
 	if apierrors.IsForbidden(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read nodes: %w", err)
 	}
+
 	nodes := make([]ag.Node, 0, len(list.Items))
 	for i := range list.Items {
 		nodes = append(nodes, nodeOf(&list.Items[i]))
 	}
+
 	slices.SortFunc(nodes, func(a, b ag.Node) int { return strings.Compare(a.Name, b.Name) })
+
 	return nodes, nil
 }
 
@@ -101,6 +111,7 @@ func (a Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
 	if err := a.Reader.Get(ctx, types.NamespacedName{Name: name}, &n); err != nil {
 		return ag.Node{}, fmt.Errorf("read node %s: %w", name, err)
 	}
+
 	return nodeOf(&n), nil
 }
 
@@ -111,11 +122,13 @@ func nodeOf(n *corev1.Node) ag.Node {
 			out.Ready = c.Status == corev1.ConditionTrue
 		}
 	}
+
 	for _, t := range n.Spec.Taints {
 		if t.Key == corev1.TaintNodeOutOfService {
 			out.OutOfService = true
 		}
 	}
+
 	return out
 }
 
@@ -138,6 +151,7 @@ func podOf(p *corev1.Pod) ag.Pod {
 	case v1alpha1.RoleSecondary:
 		out.RoleLabel = ag.RoleSecondary
 	}
+
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodReady {
 			out.Ready = c.Status == corev1.ConditionTrue
@@ -146,6 +160,7 @@ func podOf(p *corev1.Pod) ag.Pod {
 			}
 		}
 	}
+
 	for _, c := range p.Spec.Containers {
 		for _, port := range c.Ports {
 			if c.Name == v1alpha1.ContainerName && port.Name == portNameTDS {
@@ -153,11 +168,13 @@ func podOf(p *corev1.Pod) ag.Pod {
 			}
 		}
 	}
+
 	for i := range p.Status.ContainerStatuses {
 		if s := &p.Status.ContainerStatuses[i]; s.Name == v1alpha1.ContainerName {
 			out.Container = containerOf(s)
 		}
 	}
+
 	return out
 }
 
@@ -167,18 +184,22 @@ func containerOf(s *corev1.ContainerStatus) ag.Container {
 		c.Running = true
 		c.StartedAt = s.State.Running.StartedAt.UTC()
 	}
+
 	if s.State.Waiting != nil {
 		c.WaitingReason = s.State.Waiting.Reason
 		c.WaitingMessage = s.State.Waiting.Message
 	}
+
 	ended := s.State.Terminated
 	if ended == nil {
 		ended = s.LastTerminationState.Terminated
 	}
+
 	if ended != nil {
 		c.TerminatedID = ended.ContainerID
 		c.TerminatedReason = ended.Reason
 		c.ExitCode = ended.ExitCode
 	}
+
 	return c
 }

@@ -52,6 +52,7 @@ func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 			},
 		},
 	}
+
 	want := ag.Pod{
 		Exists:     true,
 		UID:        "u1",
@@ -79,25 +80,32 @@ func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return pods[0]
 	}
 	if diff := cmp.Diff(want, look()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
+
 	pod.Status.Conditions[0].Status = corev1.ConditionFalse
+
 	want.Ready = false
 	want.ReadySince = ag.Pod{}.ReadySince
 	if diff := cmp.Diff(want, look()); diff != "" {
 		t.Errorf("not ready: (-want +got)\n%s", diff)
 	}
+
 	delete(pod.Labels, v1alpha1.LabelAG)
+
 	if look().Exists {
 		t.Error("a pod without the group's label and without an owner is taken for a replica")
 	}
+
 	pod.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(&metav1.ObjectMeta{Name: "ag1"},
 			v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup")),
 	}
+
 	if diff := cmp.Diff(want, look()); diff != "" {
 		t.Errorf("the group's own pod without its label: (-want +got)\n%s", diff)
 	}

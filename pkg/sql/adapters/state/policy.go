@@ -19,11 +19,13 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	if err != nil {
 		return ag.Policy{}, err
 	}
+
 	isFenced := map[string]bool{}
 	why := map[string]string{}
 	for _, f := range fenced {
 		isFenced[f.Replica], why[f.Replica] = true, fencedWhy(f)
 	}
+
 	f := g.Spec.AutomaticFailover
 	t := f.Timing.Effective()
 	p := ag.Policy{
@@ -54,15 +56,18 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	}
 	p.PrimaryVersion = g.Status.Version
 	p.CrashLoopDelay = seconds(f.CrashLoopDelaySeconds)
+
 	p.Contained = g.Spec.Contained
 	p.IntentOnly = g.Spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
 		p.K = *k
 		p.Required = true
 	}
+
 	if n := f.MaxReplicationLagSeconds; n != nil {
 		p.MaxLag = seconds(*n)
 	}
+
 	for i, r := range g.Replicas() {
 		name := g.ReplicaName(i)
 		p.Replicas = append(p.Replicas, ag.ReplicaPolicy{
@@ -78,7 +83,9 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 			MayLoseFiles: g.MayLoseFiles(i),
 		})
 	}
+
 	p.Known = known(g)
+
 	p.Generation = g.Generation
 	preferred, _ := g.Spec.Preference()
 	for _, name := range preferred {
@@ -86,13 +93,16 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 			p.Preferred = append(p.Preferred, name)
 		}
 	}
+
 	for _, d := range g.Spec.Databases {
 		if !p.Containment().System(d.Name) {
 			p.Databases = append(p.Databases, d.Name)
 		}
 	}
+
 	p.JoinUndeclared = g.Spec.UndeclaredDatabases == v1alpha1.UndeclaredJoin
 	p.IgnoredDatabases = g.Spec.IgnoredDatabases
+
 	return p, nil
 }
 
@@ -101,9 +111,11 @@ func fencedWhy(f v1alpha1.FencedReplica) string {
 	if f.By != "" {
 		parts = append(parts, "by "+f.By)
 	}
+
 	if f.Reason != "" {
 		parts = append(parts, f.Reason)
 	}
+
 	return strings.Join(parts, ": ")
 }
 
@@ -127,6 +139,7 @@ func Mode(m v1alpha1.AvailabilityMode) ag.Mode {
 		return ag.ModeConfigurationOnly
 	case v1alpha1.SynchronousCommit, "":
 	}
+
 	return ag.ModeSynchronous
 }
 
@@ -136,6 +149,7 @@ func Request(g *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
 	if r == nil || err != nil {
 		return nil, err
 	}
+
 	out := &ag.Request{
 		ID:               r.ID,
 		Kind:             string(r.Kind),
@@ -150,6 +164,7 @@ func Request(g *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
 	if r.At != nil {
 		out.At = r.At.Time
 	}
+
 	return out, nil
 }
 

@@ -19,11 +19,14 @@ func draw(rt *rapid.T, v reflect.Value) {
 		if n := rapid.IntRange(0, 3).Draw(rt, "time"); n > 0 {
 			v.Set(reflect.ValueOf(start.Add(time.Duration(n) * time.Millisecond)))
 		}
+
 		return
 	}
+
 	if _, ok := v.Interface().(*ag.LagReport); ok { // no part of the record
 		return
 	}
+
 	switch v.Kind() {
 	case reflect.Pointer:
 		if rapid.Bool().Draw(rt, "there") {
@@ -58,17 +61,21 @@ func TestARecordIsWrittenAsItWasRead(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		var a ag.Authority
 		draw(rt, reflect.ValueOf(&a).Elem())
+
 		var stored, again coordinationv1.Lease
 		if err := state.Encode(&stored, a, time.Second); err != nil {
 			rt.Fatal(err)
 		}
+
 		read, why := state.Decode(&stored, a.AGUID)
 		if why != "" {
 			rt.Fatal(why)
 		}
+
 		if err := state.Encode(&again, read, time.Second); err != nil {
 			rt.Fatal(err)
 		}
+
 		for name, text := range stored.Annotations {
 			if again.Annotations[name] != text {
 				rt.Errorf("%s: read\n%s\nwritten\n%s", name, text, again.Annotations[name])
@@ -81,16 +88,19 @@ func TestARecordIsWrittenAsItWasRead(t *testing.T) {
 func TestAPhaseOfAnEarlierReleaseIsUnderstood(t *testing.T) {
 	t.Parallel()
 	a := record(4)
+
 	a.Operation = &ag.Operation{ID: "failover-4-1", Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "ag1-1"}
 	var l coordinationv1.Lease
 	if err := state.Encode(&l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	text := l.Annotations[state.AnnotationAuthority]
 	l.Annotations[state.AnnotationAuthority] = strings.Replace(text, `"phase":"fencing"`, `"phase":"aborting"`, 1)
 	if l.Annotations[state.AnnotationAuthority] == text {
 		t.Fatalf("no phase in %s", text)
 	}
+
 	for range 2 { // a second reading takes the parsed record from the first
 		if got, why := state.Decode(&l, a.AGUID); why != "" || got.Operation.Phase != ag.PhaseFencing {
 			t.Errorf("%s: %+v", why, got.Operation)

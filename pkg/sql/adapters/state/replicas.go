@@ -9,6 +9,7 @@ import (
 // generation only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
 func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 	recorded := g.KnownReplicas()
+
 	consent := g.ScaleDownConsent()
 	var list []ag.KnownReplica
 	for i, r := range g.Replicas() {
@@ -26,8 +27,10 @@ func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 				k.Generation = recorded[i].Generation
 			}
 		}
+
 		list = append(list, k)
 	}
+
 	return list
 }
 
@@ -44,6 +47,7 @@ func knownReplicas(in []v1alpha1.KnownReplica) []ag.KnownReplica {
 			Returning:   k.Returning,
 		})
 	}
+
 	return out
 }
 
@@ -62,8 +66,10 @@ func knownStatuses(in []ag.KnownReplica) []v1alpha1.KnownReplica {
 		if k.Auto {
 			s.FailoverMode = v1alpha1.FailoverAutomatic
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
@@ -76,5 +82,6 @@ func availabilityMode(m ag.Mode) v1alpha1.AvailabilityMode {
 		return v1alpha1.ConfigurationOnly
 	case ag.ModeSynchronous, ag.ModeUnknown:
 	}
+
 	return v1alpha1.SynchronousCommit
 }

@@ -9,6 +9,7 @@ func rotationOf(s *v1alpha1.RotationStatus) ag.Rotation {
 	if s == nil {
 		return ag.Rotation{}
 	}
+
 	return ag.Rotation{
 		Trial: ag.Trial{
 			Replica:     s.Replica,
@@ -29,7 +30,9 @@ func rotationStatus(r ag.Rotation) *v1alpha1.RotationStatus {
 	if r == (ag.Rotation{}) {
 		return nil
 	}
+
 	t := r.Trial
+
 	return &v1alpha1.RotationStatus{
 		Replica:     t.Replica,
 		Certificate: t.Certificate,

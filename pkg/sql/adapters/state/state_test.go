@@ -56,12 +56,14 @@ func record(epoch int64) ag.Authority {
 
 func scheme(t *testing.T) *runtime.Scheme {
 	t.Helper()
+
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{coordinationv1.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(s); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return s
 }
 
@@ -69,19 +71,24 @@ var owner = state.Owner{Key: ag.Key{Namespace: "ns", Name: "ag1"}, UID: "uid-1",
 
 func TestRecordSurvivesTheLease(t *testing.T) {
 	t.Parallel()
+
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "ag1-primary", ResourceVersion: "7"}}
 	want := record(4)
 	if err := state.Encode(l, want, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := *l.Spec.HolderIdentity; got != "ag1-0/p0/n0" {
 		t.Errorf("holderIdentity %q", got)
 	}
+
 	got, why := state.Decode(l, "uid-1")
 	if !got.Exists || why != "" {
 		t.Fatalf("no proof: %s", why)
 	}
+
 	want.Exists = true
+
 	want.Version = "7"
 	want.Stored = l.Annotations[state.AnnotationAuthority]
 	if d := cmp.Diff(want, got); d != "" {
@@ -96,9 +103,12 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 		if err := state.Encode(l, record(4), time.Second); err != nil {
 			panic(err)
 		}
+
 		change(l)
+
 		return l
 	}
+
 	other := "ag1-1/p1/n1"
 	seven := int32(7)
 	for _, tt := range []struct {
@@ -131,6 +141,7 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 		if a.Exists || why == "" {
 			t.Errorf("%s: exists=%v, why=%q", tt.name, a.Exists, why)
 		}
+
 		if tt.l != nil && a.Version != "7" {
 			t.Errorf("%s: version %q: it could not be replaced", tt.name, a.Version)
 		}
@@ -139,21 +150,26 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 
 func TestOnlyTheHolderRenewsAndAGrantStartsWithoutRenewal(t *testing.T) {
 	t.Parallel()
+
 	l := &coordinationv1.Lease{}
 	a := record(4)
 	if err := state.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := state.Renew(l, ag.Run{Replica: "ag1-1", PodUID: "p1", Nonce: "n1"}, start); err == nil {
 		t.Error("another run renewed the Lease")
 	}
+
 	if err := state.Renew(l, a.Holder, start); err != nil {
 		t.Fatal(err)
 	}
+
 	a.Stale = nil
 	if err := state.Encode(l, a, time.Second); err != nil || l.Spec.RenewTime == nil {
 		t.Errorf("a swap of the same grant dropped its renewal (%v)", err)
 	}
+
 	a.Epoch++
 	if err := state.Encode(l, a, time.Second); err != nil || l.Spec.RenewTime != nil {
 		t.Errorf("a new grant kept the old renewal (%v)", err)
@@ -169,35 +185,43 @@ func TestSwap(t *testing.T) {
 		if err := c.Get(ctx, key, &l); err != nil {
 			return err
 		}
+
 		now := metav1.NewMicroTime(start.Add(time.Duration(len(l.ResourceVersion)) * time.Second))
 		if l.Spec.RenewTime != nil {
 			now = metav1.NewMicroTime(l.Spec.RenewTime.Add(time.Second))
 		}
+
 		l.Spec.RenewTime = &now
+
 		return c.Update(ctx, &l)
 	}
 	setUp := func(t *testing.T) (client.Client, state.Leases, ag.Authority) {
 		c := fake.NewClientBuilder().WithScheme(scheme(t)).Build()
 		s := state.Leases{Reader: c, Writer: c}
+
 		a, err := s.Swap(ctx, owner, ag.Authority{}, record(1), false)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return c, s, a
 	}
 
 	t.Run("creates the Lease once and binds it to the resource", func(t *testing.T) {
 		t.Parallel()
+
 		c, s, a := setUp(t)
 		if !a.Exists || a.Version == "" || a.Epoch != 1 {
 			t.Errorf("created: %+v", a)
 		}
+
 		var l coordinationv1.Lease
 		if err := c.Get(ctx, key, &l); err != nil ||
 			len(l.OwnerReferences) != 1 ||
 			string(l.OwnerReferences[0].UID) != "uid-1" {
 			t.Errorf("owner references %v, %v", l.OwnerReferences, err)
 		}
+
 		if _, err := s.Swap(ctx, owner, ag.Authority{}, record(2), false); !errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("a second creation: %v", err)
 		}
@@ -205,12 +229,15 @@ func TestSwap(t *testing.T) {
 	t.Run("raises the count, above what was seen elsewhere as well, and is written though nothing else changes",
 		func(t *testing.T) {
 			t.Parallel()
+
 			_, s, a := setUp(t)
 			b, err := s.Swap(ctx, owner, a, a, false)
 			if err != nil || b.Swaps != a.Swaps+1 || b.Version == a.Version {
 				t.Fatalf("a swap to the same: %v, count %d after %d, version %s", err, b.Swaps, a.Swaps, b.Version)
 			}
+
 			next := b.Clone()
+
 			next.Swaps = 40
 			c, err := s.Swap(ctx, owner, b, next, false)
 			if err != nil || c.Swaps != 41 {
@@ -219,21 +246,26 @@ func TestSwap(t *testing.T) {
 		})
 	t.Run("renewals do not count", func(t *testing.T) {
 		t.Parallel()
+
 		c, s, a := setUp(t)
 		if err := renew(c); err != nil {
 			t.Fatal(err)
 		}
+
 		if b, _, err := s.Read(ctx, owner); err != nil || b.Swaps != a.Swaps || b.Swaps == 0 {
 			t.Errorf("%v, count %d after %d", err, b.Swaps, a.Swaps)
 		}
 	})
 	t.Run("wins against renewals alone", func(t *testing.T) {
 		t.Parallel()
+
 		c, s, a := setUp(t)
 		if err := renew(c); err != nil {
 			t.Fatal(err)
 		}
+
 		next := a.Clone()
+
 		next.Epoch = 2
 		got, err := s.Swap(ctx, owner, a, next, false)
 		if err != nil || got.Epoch != 2 {
@@ -242,10 +274,12 @@ func TestSwap(t *testing.T) {
 	})
 	t.Run("loses to a renewal when missing renewals were its reason", func(t *testing.T) {
 		t.Parallel()
+
 		c, s, a := setUp(t)
 		if err := renew(c); err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := s.Swap(ctx, owner, a, a, true); !errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("got %v", err)
 		}
@@ -253,17 +287,20 @@ func TestSwap(t *testing.T) {
 	t.Run("loses to a change of the operation's phase", func(t *testing.T) {
 		t.Parallel()
 		_, s, a := setUp(t)
+
 		other := a.Clone()
 		other.Operation.Phase = ag.PhasePromoting
 		if _, err := s.Swap(ctx, owner, a, other, false); err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("got %v", err)
 		}
 	})
 	t.Run("writes even when nothing changes", func(t *testing.T) {
 		t.Parallel()
+
 		_, s, a := setUp(t)
 		got, err := s.Swap(ctx, owner, a, a, false)
 		if err != nil || got.Version == a.Version {
@@ -272,12 +309,14 @@ func TestSwap(t *testing.T) {
 	})
 	t.Run("does not write when the Lease is gone", func(t *testing.T) {
 		t.Parallel()
+
 		c, s, a := setUp(t)
 		if err := c.Delete(ctx, &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-primary"},
 		}); err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, state.ErrSwapLost) {
 			t.Errorf("got %v", err)
 		}
@@ -287,14 +326,17 @@ func TestSwap(t *testing.T) {
 		c, s, _ := setUp(t)
 		later := owner
 		later.UID = "uid-2"
+
 		a, why, err := s.Read(ctx, later)
 		if err != nil || a.Exists || why == "" {
 			t.Fatalf("read: %+v, %q, %v", a, why, err)
 		}
+
 		got, err := s.Swap(ctx, later, a, record(9), false)
 		if err != nil || got.AGUID != "uid-2" {
 			t.Fatalf("%+v, %v", got, err)
 		}
+
 		var l coordinationv1.Lease
 		if err := c.Get(ctx, key, &l); err != nil || string(l.OwnerReferences[0].UID) != "uid-2" {
 			t.Errorf("still owned by %v", l.OwnerReferences)
@@ -302,12 +344,14 @@ func TestSwap(t *testing.T) {
 	})
 	t.Run("an answer that never came is not a lost swap", func(t *testing.T) {
 		t.Parallel()
+
 		inner, s, a := setUp(t)
 		s.Writer = interceptor.NewClient(inner.(client.WithWatch), interceptor.Funcs{
 			Update: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
 				if err := c.Update(ctx, o, opts...); err != nil {
 					return err
 				}
+
 				return context.DeadlineExceeded
 			},
 		})
@@ -318,13 +362,16 @@ func TestSwap(t *testing.T) {
 	t.Run("renewals at every attempt end in a lost swap, not in a loop", func(t *testing.T) {
 		t.Parallel()
 		inner, s, a := setUp(t)
+
 		conflicts := 0
 		s.Writer = interceptor.NewClient(inner.(client.WithWatch), interceptor.Funcs{
 			Update: func(context.Context, client.WithWatch, client.Object, ...client.UpdateOption) error {
 				conflicts++
+
 				if err := renew(inner); err != nil {
 					return err
 				}
+
 				return apierrors.NewConflict(
 					schema.GroupResource{Resource: "leases"}, "ag1-primary", fmt.Errorf("modified"),
 				)
@@ -344,8 +391,10 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 			if n == 0 {
 				return time.Time{}
 			}
+
 			return time.Unix(n, 0).UTC()
 		})
+
 		some := rapid.StringMatching(`[a-z]{1,5}`)
 		m := ag.Memory{
 			HeadlessSince:    at.Draw(rt, "headless"),
@@ -363,6 +412,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 				Renewals:     some.Draw(rt, "r"),
 			}
 		}
+
 		if rapid.Bool().Draw(rt, "setup") {
 			m.Setup = []ag.SetupStep{{
 				Step:          some.Draw(rt, "step"),
@@ -371,6 +421,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 				LastError:     some.Draw(rt, "le"),
 			}}
 		}
+
 		for range rapid.IntRange(0, 3).Draw(rt, "n") {
 			m.Recoveries = append(m.Recoveries, ag.Recovery{
 				Replica:       some.Draw(rt, "rr"),
@@ -405,6 +456,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 				Timeline:    []ag.Step{{At: start.Truncate(time.Second), What: some.Draw(rt, "w")}},
 			})
 		}
+
 		if rapid.Bool().Draw(rt, "promotion") {
 			m.Promotion = &ag.Promotion{
 				Replica:  "a",
@@ -425,8 +477,10 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 				CompletedAt: at.Draw(rt, "rc"),
 			}
 		}
+
 		var s v1alpha1.SQLServerAvailabilityGroupStatus
 		state.SetMemory(&s, m)
+
 		if d := cmp.Diff(m, state.Memory(&s)); d != "" {
 			rt.Fatalf("memory (-written +read)\n%s", d)
 		}
@@ -435,6 +489,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 
 func TestPolicyRefusesAnUnreadableListOfFencedReplicas(t *testing.T) {
 	t.Parallel()
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Annotations = map[string]string{v1alpha1.AnnotationFenced: "ag1-1"}
 	if _, err := state.Policy(g); err == nil {
@@ -456,16 +511,20 @@ func TestPolicyOfASpec(t *testing.T) {
 		{},
 		{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual, ReadableSecondary: true},
 	}
+
 	p, err := state.Policy(g)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if got := p.Commands().Reinit("ag-1-1"); got != "kubectl mssql reinit ag-1 ag-1-1 -n ns" {
 		t.Error(got)
 	}
+
 	if p.Group != "ag_1" || !p.External || p.K != 2 || !p.Required {
 		t.Errorf("policy %+v", p)
 	}
+
 	want := []ag.ReplicaPolicy{
 		{Name: "ag-1-0", Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://ag-1-0.ag-1.ns.svc:5022"},
 		{
@@ -498,6 +557,7 @@ func TestADecoderKeepsNothingThatTheLeaseDoesNotSay(t *testing.T) {
 			if err := state.Encode(l, record(rapid.Int64Range(3, 4).Draw(t, "epoch")), time.Second); err != nil {
 				t.Fatal(err)
 			}
+
 			switch rapid.IntRange(0, 7).Draw(t, "edit") {
 			case 0:
 				l.Annotations = nil
@@ -511,12 +571,15 @@ func TestADecoderKeepsNothingThatTheLeaseDoesNotSay(t *testing.T) {
 				renewed := metav1.NewMicroTime(start)
 				l.Spec.RenewTime = &renewed
 			}
+
 			uid := rapid.SampledFrom([]string{"uid-1", "uid-2", ""}).Draw(t, "uid")
+
 			want, wantWhy := state.Decode(l, uid)
 			got, why := d.Decode(l, uid)
 			if diff := cmp.Diff(want, got); diff != "" || why != wantWhy {
 				t.Fatalf("%q, want %q (-first +again)\n%s", why, wantWhy, diff)
 			}
+
 			// What a caller does to its answer is of no account for the next.
 			if got.Exists {
 				got.Operation.Phase, got.Rule.Set[0].Replica, got.Stale[0], got.Unfenced[0].Epoch = ag.PhasePromoting,
@@ -533,8 +596,10 @@ func TestRecordsOfGroupsAreApart(t *testing.T) {
 		if err := state.Encode(l, record(epoch), time.Second); err != nil {
 			t.Fatal(err)
 		}
+
 		return l
 	}
+
 	c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(leaseOf("ag1", 4), leaseOf("ag2", 7)).Build()
 	s := state.Leases{Reader: c, Writer: c, Records: &state.Records{}}
 	for _, want := range []struct {
@@ -549,16 +614,20 @@ func TestRecordsOfGroupsAreApart(t *testing.T) {
 			t.Errorf("%s: epoch %d, %q, %v, want %d", want.name, a.Epoch, why, err, want.epoch)
 		}
 	}
+
 	if a, _, err := s.Read(context.Background(), owner); err != nil || a.Epoch != 4 {
 		t.Fatal(a.Epoch, err)
 	}
+
 	now, _, err := s.Read(context.Background(), owner)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := s.Swap(context.Background(), owner, now, record(5), false); err != nil {
 		t.Fatal(err)
 	}
+
 	if a, _, err := s.Read(context.Background(), owner); err != nil || a.Epoch != 5 {
 		t.Errorf("after a swap the epoch is %d (%v), want 5", a.Epoch, err)
 	}
@@ -569,6 +638,7 @@ func FuzzLeaseThatSomebodyEdited(f *testing.F) {
 	if err := state.Encode(good, record(4), time.Second); err != nil {
 		f.Fatal(err)
 	}
+
 	f.Add(good.Annotations[state.AnnotationAuthority], *good.Spec.HolderIdentity, int32(4))
 	f.Add("{}", "", int32(0))
 	f.Add(`{"agUID":"uid-1","epoch":-1}`, "", int32(0))
@@ -578,18 +648,23 @@ func FuzzLeaseThatSomebodyEdited(f *testing.F) {
 		l.Annotations = map[string]string{state.AnnotationAuthority: text}
 		l.Spec.HolderIdentity = &holder
 		l.Spec.LeaseTransitions = &epoch
+
 		a, why := state.Decode(l, "uid-1")
 		if a.Exists != (why == "") || a.Version != "7" {
 			t.Fatalf("exists %v, why %q, version %q", a.Exists, why, a.Version)
 		}
+
 		if !a.Exists {
 			return
 		}
+
 		again := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "7"}}
 		if err := state.Encode(again, a, time.Second); err != nil {
 			t.Fatal(err)
 		}
+
 		b, why := state.Decode(again, "uid-1")
+
 		a.Stored = ""
 		b.Stored = ""
 		if why != "" || !cmp.Equal(a, b) {

@@ -43,6 +43,7 @@ func (s Store) get(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAvailabi
 	if err := s.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: key.Name}, &g); err != nil {
 		return nil, readError(key, err)
 	}
+
 	return &g, nil
 }
 
@@ -50,6 +51,7 @@ func readError(key ag.Key, err error) error {
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, ErrGone)
 	}
+
 	return fmt.Errorf("read availability group %s/%s: %w", key.Namespace, key.Name, err)
 }
 
@@ -60,15 +62,19 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 	if err != nil {
 		return agops.Loaded{}, err
 	}
+
 	p, err := Policy(g)
 	if err != nil {
 		return agops.Loaded{}, fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, err)
 	}
+
 	l := agops.Loaded{Policy: p, Memory: Memory(&g.Status)}
 	if r, err := Request(g); err == nil {
 		l.Request = r
 	}
+
 	l.Authority, l.NoProof, err = s.leases().Read(ctx, owner(key, p))
+
 	return l, err
 }
 
@@ -84,37 +90,48 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 	if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(stored), stored); err != nil {
 		return readError(key, err)
 	}
+
 	text, err := json.Marshal(stored.Object["status"])
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
+
 	var status, expected, present v1alpha1.SQLServerAvailabilityGroupStatus
 	if err := json.Unmarshal(text, &status); err != nil {
 		return fmt.Errorf("save the memory: read the status: %w", err)
 	}
+
 	SetMemory(&expected, before)
 	SetMemory(&present, Memory(&status))
+
 	if !equality.Semantic.DeepEqual(expected, present) {
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
+
 	base := groupObject(key)
 	next := groupObject(key)
 	base.SetResourceVersion(stored.GetResourceVersion())
 	next.SetResourceVersion(stored.GetResourceVersion())
+
 	if err := setStatus(base, text, status); err != nil {
 		return err
 	}
+
 	SetMemory(&status, after)
+
 	if err := setStatus(next, text, status); err != nil {
 		return err
 	}
+
 	err = s.Client.Status().Patch(ctx, next, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
 	if apierrors.IsConflict(err) {
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
+
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
+
 	return nil
 }
 
@@ -124,6 +141,7 @@ func groupObject(key ag.Key) *unstructured.Unstructured {
 	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	o.SetNamespace(key.Namespace)
 	o.SetName(key.Name)
+
 	return o
 }
 
@@ -133,11 +151,14 @@ func setStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServer
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
+
 	var status map[string]any
 	if err := utiljson.Unmarshal(text, &status); err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
+
 	o.Object["status"] = status
+
 	return nil
 }
 
@@ -147,19 +168,23 @@ func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap a
 	if err != nil {
 		return ag.Authority{}, err
 	}
+
 	p, err := Policy(g)
 	if err != nil {
 		return ag.Authority{}, err
 	}
+
 	// Load reads the spec before the Lease, so the record may name a manager that started with a later spec. This
 	// reading comes after it: no manager in that record has a longer timing.
 	if swap.Timing != (ag.Timing{}) && swap.Timing != p.Timing {
 		return ag.Authority{}, fmt.Errorf("%w (spec.automaticFailover.timing has changed)", agops.ErrChanged)
 	}
+
 	a, err := s.leases().Swap(ctx, owner(key, p), before, swap.Next, swap.RenewalsMatter)
 	if errors.Is(err, ErrSwapLost) {
 		return a, fmt.Errorf("%w (%w)", agops.ErrChanged, err)
 	}
+
 	return a, err
 }
 
@@ -182,20 +207,25 @@ func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, r
 		if role == ag.RoleUnknown {
 			return nil
 		}
+
 		return fmt.Errorf("label pod %s/%s: it is gone", key.Namespace, replica)
 	}
+
 	if err != nil {
 		return fmt.Errorf("label pod %s/%s: %w", key.Namespace, replica, err)
 	}
+
 	base := pod.DeepCopy()
 	if pod.Labels == nil {
 		pod.Labels = map[string]string{}
 	}
+
 	set := func(label, value string) {
 		if value == "" {
 			delete(pod.Labels, label)
 			return
 		}
+
 		pod.Labels[label] = value
 	}
 	set(v1alpha1.LabelRole, roleLabel(role))
@@ -205,6 +235,7 @@ func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, r
 	if err := k.Client.Patch(ctx, &pod, patch); err != nil && !(role == ag.RoleUnknown && apierrors.IsNotFound(err)) {
 		return fmt.Errorf("label pod %s/%s: %w", key.Namespace, replica, err)
 	}
+
 	return nil
 }
 
@@ -212,6 +243,7 @@ func (k Kube) reader() client.Reader {
 	if k.Reader == nil {
 		return k.Client
 	}
+
 	return k.Reader
 }
 
@@ -227,6 +259,7 @@ func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 	case pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary:
 		return nil
 	}
+
 	return k.SetRole(ctx, key, replica, string(pod.UID), ag.RoleUnknown, false)
 }
 
@@ -238,5 +271,6 @@ func roleLabel(r ag.Role) string {
 		return v1alpha1.RoleSecondary
 	case ag.RoleUnknown, ag.RoleResolving, ag.RoleNone:
 	}
+
 	return ""
 }

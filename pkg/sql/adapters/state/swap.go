@@ -45,19 +45,24 @@ func (s Leases) Read(ctx context.Context, o Owner) (ag.Authority, string, error)
 	if err != nil {
 		return ag.Authority{}, "", err
 	}
+
 	a, why := s.Records.decode(o.Key, l, o.UID)
+
 	return a, why, nil
 }
 
 func (s Leases) get(ctx context.Context, o Owner) (*coordinationv1.Lease, error) {
 	var l coordinationv1.Lease
+
 	err := s.Reader.Get(ctx, types.NamespacedName{Namespace: o.Key.Namespace, Name: v1alpha1.LeaseName(o.Key.Name)}, &l)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read Lease %s/%s: %w", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name), err)
 	}
+
 	return &l, nil
 }
 
@@ -80,6 +85,7 @@ func (s Leases) Swap(
 	renewalsMatter bool,
 ) (ag.Authority, error) {
 	next = next.Clone()
+
 	next.AGUID = o.UID
 	op := fmt.Sprintf("swap Lease %s/%s", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name))
 	for range swapAttempts {
@@ -87,10 +93,12 @@ func (s Leases) Swap(
 		if err != nil {
 			return ag.Authority{}, err
 		}
+
 		if l == nil {
 			if before.Exists || before.Version != "" {
 				return ag.Authority{}, fmt.Errorf("%s: %w: the Lease is gone", op, ErrSwapLost)
 			}
+
 			l = newLease(o)
 		} else {
 			now, _ := Decode(l, o.UID)
@@ -100,11 +108,14 @@ func (s Leases) Swap(
 			default:
 				return ag.Authority{}, fmt.Errorf("%s: %w", op, ErrSwapLost)
 			}
+
 			if !now.Exists {
 				bind(l, o)
 			}
+
 			next.Swaps = max(next.Swaps, now.Swaps)
 		}
+
 		// Each swap is another text, so that it is written even where it changes nothing else:
 		// R18 wants the answer to a write of this step.
 		made := next
@@ -112,17 +123,20 @@ func (s Leases) Swap(
 		if err := Encode(l, made, o.Lease); err != nil {
 			return ag.Authority{}, err
 		}
+
 		if l.ResourceVersion == "" {
 			err = s.Writer.Create(ctx, l)
 		} else {
 			err = s.Writer.Update(ctx, l)
 		}
+
 		switch {
 		case err == nil:
 			a, why := Decode(l, o.UID)
 			if !a.Exists {
 				return ag.Authority{}, fmt.Errorf("%s: the answer is no record: %s", op, why)
 			}
+
 			return a, nil
 		case apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err):
 			continue // who was faster? the next read tells
@@ -130,6 +144,7 @@ func (s Leases) Swap(
 			return ag.Authority{}, fmt.Errorf("%s: %w", op, err)
 		}
 	}
+
 	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", op, ErrSwapLost, swapAttempts)
 }
 
@@ -139,6 +154,7 @@ func newLease(o Owner) *coordinationv1.Lease {
 		Name:      v1alpha1.LeaseName(o.Key.Name),
 	}}
 	bind(l, o)
+
 	return l
 }
 
@@ -147,9 +163,11 @@ func newLease(o Owner) *coordinationv1.Lease {
 func bind(l *coordinationv1.Lease, o Owner) {
 	delete(l.Annotations, AnnotationLag) // it is of a record that proves nothing
 	yes := true
+
 	if l.Labels == nil {
 		l.Labels = map[string]string{}
 	}
+
 	maps.Copy(l.Labels, map[string]string{
 		v1alpha1.LabelName:      v1alpha1.AppName,
 		v1alpha1.LabelInstance:  o.Key.Name,

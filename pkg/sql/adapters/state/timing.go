@@ -21,6 +21,7 @@ func runTimings(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
 			},
 		})
 	}
+
 	return out
 }
 
@@ -36,5 +37,6 @@ func runTimingStatuses(in []ag.RunTiming) []v1alpha1.RunTimingStatus {
 			MarginMilliseconds:    t.Timing.M.Milliseconds(),
 		})
 	}
+
 	return out
 }

@@ -20,6 +20,7 @@ func TestMemory_KeepsLongerTimings(t *testing.T) {
 	}}
 	var s v1alpha1.SQLServerAvailabilityGroupStatus
 	state.SetMemory(&s, ag.Memory{Timings: want})
+
 	if d := cmp.Diff(want, state.Memory(&s).Timings); d != "" {
 		t.Errorf("timings (-written +read)\n%s", d)
 	}

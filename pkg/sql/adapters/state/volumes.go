@@ -17,6 +17,7 @@ func ClaimLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	case claim.Status.Phase == corev1.ClaimLost:
 		return ag.VolumeUnbound
 	}
+
 	return ag.VolumePresent
 }
 
@@ -25,8 +26,10 @@ func volumeLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	if loss := ClaimLoss(claim); loss != ag.VolumePresent {
 		return loss
 	}
+
 	if noted := v1alpha1.ParseLostVolume(claim.Annotations); noted != nil {
 		return ag.VolumeLoss(noted.Cause)
 	}
+
 	return ag.VolumePresent
 }

@@ -80,20 +80,24 @@ func (c *credentials) get(ctx context.Context, key ag.Key) (material, error) {
 	if current {
 		return m.material, nil
 	}
+
 	select {
 	case m.turn <- struct{}{}:
 		defer func(turn chan struct{}) { <-turn }(m.turn)
 	case <-ctx.Done():
 		return material{}, fmt.Errorf("read the Secrets of %s/%s: %w", key.Namespace, key.Name, ctx.Err())
 	}
+
 	m, current = c.lookUp(key)
 	if current {
 		return m.material, nil
 	}
+
 	fresh, err := c.read(ctx, key, m.material)
 	if err != nil {
 		return material{}, err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cached[key] = cachedMaterial{
@@ -103,6 +107,7 @@ func (c *credentials) get(ctx context.Context, key ag.Key) (material, error) {
 		readAfter: m.refusals,
 		turn:      m.turn,
 	}
+
 	return fresh, nil
 }
 
@@ -111,6 +116,7 @@ func (c *credentials) known(ctx context.Context, key ag.Key) (material, error) {
 	if m, _ := c.lookUp(key); m.roots != nil {
 		return m.material, nil
 	}
+
 	return c.get(ctx, key)
 }
 
@@ -119,16 +125,19 @@ func (c *credentials) known(ctx context.Context, key ag.Key) (material, error) {
 func (c *credentials) lookUp(key ag.Key) (_ cachedMaterial, current bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	now := c.clock.Now()
 	if now.Sub(c.swept) > unusedFor {
 		c.swept = now
 		maps.DeleteFunc(c.cached, func(_ ag.Key, m cachedMaterial) bool { return now.Sub(m.at) > unusedFor })
 	}
+
 	m, ok := c.cached[key]
 	if !ok {
 		m = cachedMaterial{at: now, turn: make(chan struct{}, 1)}
 		c.cached[key] = m
 	}
+
 	return m, m.roots != nil && m.readAfter == m.refusals && now.Sub(m.at) < keep
 }
 
@@ -136,6 +145,7 @@ func (c *credentials) lookUp(key ag.Key) (_ cachedMaterial, current bool) {
 func (c *credentials) forget(key ag.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if m, ok := c.cached[key]; ok {
 		m.refusals++
 		c.cached[key] = m
@@ -149,32 +159,40 @@ func (c *credentials) read(ctx context.Context, key ag.Key, m material) (materia
 	if err != nil {
 		return material{}, err
 	}
+
 	operator, err := c.secret(ctx, key, v1alpha1.OperatorSecretName(key.Name))
 	if err != nil {
 		return material{}, err
 	}
+
 	m.password = textfile.SharedPassword(operator.Data["password"])
 	m.previous = textfile.SharedPassword(operator.Data[v1alpha1.PreviousPasswordKey])
 	if m.password == "" {
 		return material{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operator.Name)
 	}
+
 	authority, now := string(ca.UID)+"/"+ca.ResourceVersion, c.clock.Now()
 	// Certificates expire by the wall clock, which can jump.
 	if age := now.Round(0).Sub(m.signed); authority == m.authority && age >= 0 && age < certValidity/2 {
 		return m, nil
 	}
+
 	m.roots = x509.NewCertPool()
+
 	m.authority = authority
 	m.signed = now
 	if !m.roots.AppendCertsFromPEM(ca.Data[corev1.TLSCertKey]) {
 		return material{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, ca.Name)
 	}
+
 	m.servers = m.roots.Clone()
 	m.servers.AppendCertsFromPEM(ca.Data[v1alpha1.TrustedKey])
+
 	m.manager, err = controllerCertificate(ca.Data[corev1.TLSCertKey], ca.Data[corev1.TLSPrivateKeyKey], now)
 	if err != nil {
 		return material{}, fmt.Errorf("secret %s/%s: %w", key.Namespace, ca.Name, err)
 	}
+
 	return m, nil
 }
 
@@ -183,6 +201,7 @@ func (c *credentials) secret(ctx context.Context, key ag.Key, name string) (*cor
 	if err := c.reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &s); err != nil {
 		return nil, fmt.Errorf("read secret %s/%s: %w", key.Namespace, name, err)
 	}
+
 	return &s, nil
 }
 
@@ -193,18 +212,22 @@ func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certifica
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
+
 	parent, err := x509.ParseCertificate(authority.Certificate[0])
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("read the authority: %w", err)
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make a key: %w", err)
 	}
+
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("make a serial number: %w", err)
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: managerapi.ControllerName},
@@ -216,5 +239,6 @@ func controllerCertificate(certPEM, keyPEM []byte, now time.Time) (tls.Certifica
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("sign the controller's certificate: %w", err)
 	}
+
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, nil
 }

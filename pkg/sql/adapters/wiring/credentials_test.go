@@ -41,6 +41,7 @@ func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 			if reads.Add(1); down.Load() {
 				return errors.New("the API server is down")
 			}
+
 			return c.Get(ctx, key, o)
 		},
 	}).Build()
@@ -50,41 +51,52 @@ func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 	var last []byte
 	pass := func(what string, wantNew bool) {
 		t.Helper()
+
 		var all sync.WaitGroup
 		for range 6 {
 			all.Go(func() { _, _ = c.get(t.Context(), key) })
 		}
+
 		all.Wait()
+
 		m, err := c.get(t.Context(), key)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if n, isNew := reads.Swap(0), !bytes.Equal(last, m.manager.Certificate[0]); n != 2 || isNew != wantNew {
 			t.Errorf("%s: %d reads, want 2; new certificate %v, want %v", what, n, isNew, wantNew)
 		}
+
 		last = m.manager.Certificate[0]
 	}
 	pass("the first pass", true)
 	clk.Step(keep)
 	pass("nothing has changed", false)
+
 	ca.Data[corev1.TLSCertKey], ca.Data[corev1.TLSPrivateKeyKey] = authority(t)
 	if err := api.Update(t.Context(), ca); err != nil {
 		t.Fatal(err)
 	}
+
 	clk.Step(keep)
 	pass("another authority", true)
+
 	for range certValidity/2/(unusedFor/2) - 1 {
 		clk.Step(unusedFor / 2)
 		pass("the certificate is young", false)
 	}
+
 	clk.Step(unusedFor / 2)
 	pass("half of its time is over", true)
 
 	down.Store(true)
 	clk.Step(keep)
+
 	if _, err := c.get(t.Context(), key); err == nil {
 		t.Error("get returns old material")
 	}
+
 	if m, err := c.known(t.Context(), key); err != nil || m.password != "a" {
 		t.Errorf("known needs the API server: %v", err)
 	}

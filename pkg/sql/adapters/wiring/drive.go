@@ -18,13 +18,16 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 	if err != nil {
 		return r, err
 	}
+
 	r.Policy = loaded.Policy
 	r.Authority = loaded.Authority
+
 	r.NoProof = loaded.NoProof
 	r.Memory = loaded.Memory
 	if r.Snapshot, err = s.Observer.Observe(ctx, key, loaded.Policy, loaded.Authority.Holder.Replica); err != nil {
 		return r, err
 	}
+
 	for range 3 { // the wait for slow views grows each time
 		if r.Snapshot, err = s.Observer.Complete(
 			ctx, key, loaded.Policy, loaded.Authority.Holder.Replica, r.Snapshot, ag.Snapshot.Partial,
@@ -32,6 +35,7 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 			return r, err
 		}
 	}
+
 	if loaded.Memory.Initialized {
 		r.Memory.Certificates = r.Memory.Certificates.Track(r.Snapshot, r.Authority.Holder.Replica)
 		r.Decision = decide.Decide(decide.Input{
@@ -43,6 +47,7 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 			Memory:    r.Memory,
 		})
 	}
+
 	return r, nil
 }
 
@@ -55,10 +60,12 @@ func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+
 	op := loaded.Authority.Operation
 	if op == nil || op.Owner != s.identity {
 		return false, nil
 	}
+
 	next := loaded.Authority.Clone()
 	next.Operation.Owner = ""
 	if _, err := s.Store.Swap(ctx, key, loaded.Authority, ag.Swap{
@@ -67,6 +74,7 @@ func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 	}); err != nil {
 		return false, err
 	}
+
 	return true, nil
 }
 
@@ -102,16 +110,20 @@ func drive(
 				return report, nil
 			}
 		}
+
 		failed = err
+
 		pause := max(report.Next, time.Second)
 		if report.Conflict {
 			pause = report.Next
 		}
+
 		select {
 		case <-ctx.Done():
 			if failed == nil {
 				failed = ctx.Err()
 			}
+
 			return last, failed
 		case <-clk.After(pause):
 		}

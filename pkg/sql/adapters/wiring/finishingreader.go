@@ -22,6 +22,7 @@ func (r finishingReader) Again(
 ) ag.Snapshot {
 	read := make(chan ag.Snapshot, 1)
 	go func() { read <- r.observer.Again(context.WithoutCancel(ctx), key, p, s, primary) }()
+
 	select {
 	case next := <-read:
 		return next

@@ -25,11 +25,13 @@ func (c slowConn) Query(ctx context.Context, batch string) ([]mssql.Result, erro
 	case <-time.After(c.takes):
 	case <-ctx.Done():
 	}
+
 	return c.Conn.Query(ctx, batch)
 }
 
 func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 	t.Parallel()
+
 	const pass, limit = 100 * time.Millisecond, 2 * time.Second
 	for name, c := range map[string]struct {
 		takes time.Duration
@@ -51,10 +53,13 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 				time.AfterFunc(pass, cancel)
 				began := time.Now()
 				reader.Again(ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{Group: "a"}, snapshot, "a-0")
+
 				if took := time.Since(began); took != pass {
 					t.Errorf("the pass has waited until %s for the reading", took)
 				}
+
 				<-time.After(limit)
+
 				if kept := sessions.take("ns/a-0/uid/127.0.0.1") != nil; kept != c.kept || conn.Closed() == c.kept {
 					t.Errorf("the session is in the pool: %t; it is closed: %t", kept, conn.Closed())
 				}

@@ -83,16 +83,20 @@ func New(o Options) *System {
 	if o.Dial == nil {
 		o.Dial = dialAddress
 	}
+
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
+
 	creds := &credentials{reader: o.Reader, clock: o.Clock, cached: map[ag.Key]cachedMaterial{}}
 	fresh := servers{dial: o.Dial, credentials: creds, app: "kubectl-mssql " + o.Identity}
+
 	kept := newPool(fresh, o.Clock)
 	managers := managers{dial: o.Dial, credentials: creds}
 	if o.KeepManagers {
 		managers.kept = &managerapi.Kept{}
 	}
+
 	watcher, endGlances := newWatcher(o, kept, managers)
 	observer := observe.Observer{
 		Cluster:  state.Cluster{Reader: o.Client},
@@ -104,6 +108,7 @@ func New(o Options) *System {
 		Overdue:  watcher.Overdue,
 	}
 	store := state.Store{Reader: o.Reader, Client: o.Client, Records: &state.Records{}}
+
 	setup := &agops.Setup{
 		Servers: fresh,
 		Kept:    kept,
@@ -116,6 +121,7 @@ func New(o Options) *System {
 	if o.Rotate {
 		rotator = &agops.Rotator{Setup: setup, Go: func(step func(context.Context)) { go step(context.Background()) }}
 	}
+
 	engine := agops.NewEngine(agops.Options{
 		Observer: observer,
 		Store:    store,
@@ -133,6 +139,7 @@ func New(o Options) *System {
 		Identity:     o.Identity,
 		Progress:     o.Progress,
 	})
+
 	return &System{
 		Engine:     NewLookout(engine, finishingReader{observer}, o.Clock, o.Doubt),
 		Observer:   observer,
@@ -155,6 +162,7 @@ func NewEngine(o Options) *agops.Engine { return New(o).Engine.Engine }
 func (s *System) Close() {
 	s.endGlances()
 	s.pool.close()
+
 	if s.kept != nil {
 		s.kept.Close()
 	}

@@ -64,22 +64,27 @@ func (e *Lookout) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 	if e.doubt == nil {
 		return e.Engine.Step(ctx, key)
 	}
+
 	e.mu.Lock()
 	g, watched := e.groups[key]
 	e.mu.Unlock()
 	var seen sighting
+
 	var done sync.WaitGroup
 	watching, stop := context.WithCancel(ctx)
 	if watched {
 		done.Go(func() { seen = e.watch(watching, key, g) })
 	}
+
 	began := e.clock.Now()
 	r, err := e.Engine.Step(ctx, key)
 	stop()
 	done.Wait()
+
 	if r.Pass().Holder() == g.pass.Holder() {
 		seen.addTo(&r)
 	}
+
 	silent := aboutToWait(&r)
 	if seen.late && silent {
 		r.Doubt = &ag.Writes{
@@ -87,9 +92,11 @@ func (e *Lookout) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 			Why:   "primary " + r.Pass().Holder() + " is slow to respond, and a secondary does not respond",
 		}
 	}
+
 	if seen.late || silent {
 		r.Next = min(r.Next, soon)
 	}
+
 	if !r.Overtaken() {
 		e.remember(&r, err, g.usual, e.clock.Since(began))
 	}
@@ -128,12 +135,15 @@ func (e *Lookout) remember(r *agops.Report, err error, usual, took time.Duration
 	if !silent && len(r.Outcomes) == 0 && r.Next > time.Second { // a step of the setup asks for the next pass sooner
 		usual = min(took, patience)
 	}
+
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	if err != nil || r.Writes().State != ag.WritesOK {
 		delete(e.groups, r.Key)
 		return
 	}
+
 	e.groups[r.Key] = writable{pass: r.Pass(), usual: usual}
 }
 
@@ -155,12 +165,14 @@ func (s sighting) addTo(r *agops.Report) {
 	if len(s.unready) == 0 || r.Pass().Writes().State != ag.WritesOK {
 		return
 	}
+
 	all := slices.Clone(r.Decision.Readiness)
 	for _, x := range s.unready {
 		if i := slices.IndexFunc(all, func(y ag.Readiness) bool { return y.Replica == x.Replica }); i >= 0 {
 			all[i].Ready, all[i].Rule, all[i].Message = false, x.Rule, x.Message
 		}
 	}
+
 	r.Decision.Readiness = all
 }
 
@@ -172,30 +184,37 @@ func (e *Lookout) watch(ctx context.Context, key ag.Key, g writable) sighting {
 	for e.sleep(ctx, pause) {
 		asked := e.clock.Now()
 		p := g.pass
+
 		p.Snapshot = e.reader.Again(ctx, key, p.Policy, p.Snapshot, p.Holder())
 		if ctx.Err() != nil {
 			return sighting{late: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}
 		}
+
 		w := p.Writes()
 		if w.State == ag.WritesOK {
 			confirmedAt = asked
 			continue
 		}
+
 		// Only a whole pass can tell that writes are down.
 		doubt := ag.Writes{State: ag.WritesUnknown, Why: w.Why}
 		if w.PrimaryUp() {
 			doubt.State = ag.WritesSlow
 		}
+
 		unready := p.NoLongerReady()
 		e.doubt(ctx, key, doubt, unready)
+
 		return sighting{doubt: &doubt, unready: unready}
 	}
+
 	return sighting{confirmedAt: confirmedAt}
 }
 
 func (e *Lookout) sleep(ctx context.Context, d time.Duration) bool {
 	t := e.clock.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C():
 		return true
@@ -209,6 +228,7 @@ func (e *Lookout) Forget(uid string) {
 	e.Engine.Forget(uid)
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	for key, g := range e.groups {
 		if g.pass.Policy.UID == uid {
 			delete(e.groups, key)

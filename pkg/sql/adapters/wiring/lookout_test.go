@@ -17,6 +17,7 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 		doubt:   &ag.Writes{State: ag.WritesSlow},
 		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
 	}.addTo(&r)
+
 	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
 		!got[0].Ready ||
 		got[1].Ready ||

@@ -24,7 +24,9 @@ func (s *System) HasPassword(
 	if err != nil {
 		return false, err
 	}
+
 	_ = c.Close()
+
 	return used == password, nil
 }
 
@@ -37,6 +39,7 @@ func (c *credentials) logIn(
 	open func(material, string) (mssql.Conn, error),
 ) (mssql.Conn, string, error) {
 	server := key.Namespace + "/" + replica
+
 	var tried []string
 	var refusal error
 	for range 2 {
@@ -44,23 +47,30 @@ func (c *credentials) logIn(
 		if err != nil {
 			return nil, "", &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}
 		}
+
 		for _, password := range c.candidates(server, m) {
 			if password == "" || slices.Contains(tried, password) {
 				continue
 			}
+
 			conn, err := open(m, password)
 			if e := (*ag.Error)(nil); errors.As(err, &e) && e.Kind == ag.ErrLogin {
 				tried = append(tried, password)
 				refusal = err
+
 				continue
 			}
+
 			if err == nil && m.previous != "" {
 				c.rotated.Store(server, password)
 			}
+
 			return conn, password, err
 		}
+
 		c.forget(key)
 	}
+
 	return nil, "", refusal
 }
 
@@ -72,5 +82,6 @@ func (c *credentials) candidates(server string, m material) []string {
 	} else if has, _ := c.rotated.Load(server); has != m.password {
 		return []string{m.previous, m.password}
 	}
+
 	return []string{m.password, m.previous}
 }

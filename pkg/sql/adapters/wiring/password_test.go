@@ -17,6 +17,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 	t.Parallel()
 	certPEM, keyPEM := authority(t)
 	operator := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-operator"}}
+
 	api := fake.NewClientBuilder().WithObjects(operator, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-ca"},
 		Data:       map[string][]byte{corev1.TLSCertKey: certPEM, corev1.TLSPrivateKeyKey: keyPEM},
@@ -66,6 +67,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		if err := api.Update(t.Context(), operator); err != nil {
 			t.Fatal(err)
 		}
+
 		var tries []string
 		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica,
 			func(_ material, password string) (mssql.Conn, error) {
@@ -73,6 +75,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 				if password != step.has {
 					return nil, &ag.Error{Kind: ag.ErrLogin}
 				}
+
 				return nil, nil
 			})
 		if works := slices.Contains(step.tries, step.has); (err == nil) != works ||

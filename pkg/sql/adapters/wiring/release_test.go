@@ -17,6 +17,7 @@ import (
 
 func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		owner string
 		given bool
@@ -29,12 +30,14 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			scheme := runtime.NewScheme()
 			for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 				if err := add(scheme); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			g := &v1alpha1.SQLServerAvailabilityGroup{
 				ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1", UID: types.UID("u")},
 			}
@@ -46,6 +49,7 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 				Identity: "direct/ann@laptop",
 			})
 			defer s.Close()
+
 			key := ag.Key{Namespace: "ns", Name: "ag1"}
 			record := ag.Authority{
 				Epoch:       1,
@@ -64,14 +68,17 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 			if _, err := s.Store.Swap(context.Background(), key, ag.Authority{}, ag.Swap{Next: record}); err != nil {
 				t.Fatal(err)
 			}
+
 			given, err := s.Release(context.Background(), key)
 			if err != nil || given != c.given {
 				t.Fatalf("%v, %v", given, err)
 			}
+
 			loaded, err := s.Store.Load(context.Background(), key)
 			if err != nil || loaded.Authority.Operation == nil {
 				t.Fatalf("%+v, %v", loaded.Authority, err)
 			}
+
 			if op := loaded.Authority.Operation; op.Owner != c.after ||
 				op.ID != "o" ||
 				op.Phase != ag.PhaseDemoting ||

@@ -11,6 +11,7 @@ import (
 func newWatcher(o Options, sessions *pool, m managers) (*resting.Watcher, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m.atRest = true
+
 	return resting.New(resting.Options{
 		Interval: o.RestInterval,
 		Wake:     o.Wake,

@@ -32,6 +32,7 @@ func (s servers) Connect(ctx context.Context, key ag.Key, replica string, pod ag
 	c, _, err := s.credentials.logIn(ctx, key, replica, func(m material, password string) (mssql.Conn, error) {
 		return s.open(ctx, key, replica, pod, m, password)
 	})
+
 	return c, err
 }
 
@@ -47,10 +48,12 @@ func (s servers) open(
 	if port == 0 {
 		port = v1alpha1.PortTDS
 	}
+
 	dialer := mssql.Dialer{
 		Net:     podNet{dial: s.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: port},
 		AppName: s.app,
 	}
+
 	return dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
@@ -82,11 +85,14 @@ func (m managers) client(
 	if m.atRest {
 		get = m.credentials.known
 	}
+
 	mat, err := get(ctx, key)
 	if err != nil {
 		return nil, managerapi.Peer{}, err
 	}
+
 	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
+
 	return &managerapi.Client{
 			Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
 			Dial:        dial.DialContext,
@@ -104,6 +110,7 @@ func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag
 	if err != nil {
 		return ag.Manager{Reach: ag.ReachError, Error: err.Error()}, err
 	}
+
 	return c.Status(ctx, peer)
 }
 
@@ -113,6 +120,7 @@ func (m managers) Glance(ctx context.Context, key ag.Key, replica string, pod ag
 	if err != nil {
 		return ag.Glance{}, err
 	}
+
 	return c.Glance(ctx, peer, change)
 }
 
@@ -122,13 +130,16 @@ func (m managers) Seal(ctx context.Context, key ag.Key, replica string, pod ag.P
 	if err != nil {
 		return err
 	}
+
 	answer, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: o.AGUID, Epoch: o.Epoch, Version: o.Version})
 	if err != nil {
 		return err
 	}
+
 	if !answer.Sealed {
 		return errors.New("refused: " + answer.Reason)
 	}
+
 	return nil
 }
 
@@ -138,6 +149,7 @@ func (m managers) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
+
 	return c.Task(ctx, peer, t)
 }
 
@@ -171,10 +183,12 @@ func (p *pool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.P
 	if c := p.take(name); c != nil {
 		return &pooled{Conn: c, pool: p, name: name}, nil
 	}
+
 	c, err := p.fresh.Connect(ctx, key, replica, pod)
 	if err != nil {
 		return nil, err
 	}
+
 	return &pooled{Conn: c, pool: p, name: name}, nil
 }
 
@@ -182,6 +196,7 @@ func (p *pool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.P
 func (p *pool) take(name string) mssql.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if now := p.clock.Now(); now.Sub(p.swept) > idleFor/5 {
 		p.swept = now
 		for other, i := range p.idle {
@@ -191,27 +206,33 @@ func (p *pool) take(name string) mssql.Conn {
 			}
 		}
 	}
+
 	i, ok := p.idle[name]
 	if !ok {
 		return nil
 	}
+
 	delete(p.idle, name)
+
 	return i.conn
 }
 
 func (p *pool) put(name string, c mssql.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if _, taken := p.idle[name]; taken || p.closed {
 		_ = c.Close()
 		return
 	}
+
 	p.idle[name] = idleConn{conn: c, since: p.clock.Now()}
 }
 
 func (p *pool) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.closed = true
 	for name, i := range p.idle {
 		delete(p.idle, name)
@@ -230,6 +251,7 @@ type pooled struct {
 func (c *pooled) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	r, err := c.Conn.Query(ctx, batch)
 	c.failed = c.failed || err != nil
+
 	return r, err
 }
 
@@ -242,6 +264,8 @@ func (c *pooled) Close() error {
 	if c.failed {
 		return c.Conn.Close()
 	}
+
 	c.pool.put(c.name, c.Conn)
+
 	return nil
 }

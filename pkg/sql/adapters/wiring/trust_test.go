@@ -31,10 +31,12 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 		secret("ag1-operator", map[string][]byte{"password": []byte("x")}),
 	).Build()
 	c := &credentials{reader: api, clock: clocktesting.NewFakeClock(now), cached: map[ag.Key]cachedMaterial{}}
+
 	m, err := c.get(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name, x := range map[string]struct {
 		authority         []byte
 		servers, managers bool
@@ -43,10 +45,12 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 		"company's":  {authority: company, servers: true, managers: false},
 	} {
 		block, _ := pem.Decode(x.authority)
+
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		trusts := func(roots *x509.CertPool) bool {
 			_, err := cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now})
 			return err == nil

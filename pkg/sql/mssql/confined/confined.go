@@ -33,15 +33,19 @@ func Exec(ctx context.Context, dial Dial, database string, batches ...tsql.InDat
 	if err != nil {
 		return err
 	}
+
 	defer func() { _ = c.Close() }()
+
 	if err := confine(ctx, c, database); err != nil {
 		return err
 	}
+
 	for _, b := range batches {
 		if err := c.Exec(ctx, b.ConfinedText()); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -50,9 +54,11 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 	if err != nil {
 		return err
 	}
+
 	if len(results) != 1 || len(results[0].Rows) != 1 || !results[0].Row(0).Bool(tsql.EnteredUserDatabase) {
 		return fmt.Errorf("%s is not a user database that can be opened", database)
 	}
+
 	r := results[0].Row(0)
 	trustworthy, triggers, owner := r.Bool(tsql.EnteredTrustworthy), !r.Null(tsql.EnteredTrigger),
 		r.Text(tsql.EnteredOwner)
@@ -63,20 +69,24 @@ func confine(ctx context.Context, c mssql.Conn, database string) error {
 				"rights on the whole server. Disable the trigger for the time of the change, or run: %s",
 			database, r.Text(tsql.EnteredTrigger), tsql.SetTrustworthy(database, false))
 	}
+
 	err = c.Exec(ctx, tsql.BecomeOwner())
 	if !ownerUnknown(err) {
 		return err
 	}
+
 	// A restored database still names the owner that it had elsewhere. It is told the one that it has on this server,
 	// unless that statement can run a trigger, or lets code of a TRUSTWORTHY database use the rights of that owner.
 	if !trustworthy && !triggers && owner != "" {
 		if err = c.Exec(ctx, tsql.OwnDatabase(database, owner)); err == nil {
 			err = c.Exec(ctx, tsql.BecomeOwner())
 		}
+
 		if err == nil || mssql.AsError(err).Kind != ag.ErrMsg {
 			return err
 		}
 	}
+
 	return ag.NeedPerson(ag.ReasonDatabaseUnsafe,
 		"the operator changes nothing in database %s, because it works there as the owner, "+
 			"and the database names another owner "+

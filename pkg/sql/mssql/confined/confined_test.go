@@ -22,6 +22,7 @@ func TestExec_SendsNothingUntilTheSessionIsConfined(t *testing.T) {
 			},
 		}
 	}
+
 	change := tsql.ChangeUser(tsql.CreateUser("web"))
 	all := []string{tsql.EnterDatabase("orders"), tsql.BecomeOwner(), change.ConfinedText()}
 	for name, x := range map[string]struct {

@@ -39,6 +39,7 @@ func (s Step) Statement() tsql.Secret {
 	if s.Action == Create {
 		return tsql.CreateLogin(s.Want)
 	}
+
 	return tsql.ChangeLogin(s.was, s.Want)
 }
 
@@ -52,6 +53,7 @@ func (s Server) SQLLogins() (names []string) {
 			names = append(names, l.Name)
 		}
 	}
+
 	return names
 }
 
@@ -63,17 +65,21 @@ func Plan(source, target Server, names []string, overwrite bool) (steps []Step) 
 		if l != nil && slices.ContainsFunc(steps, func(s Step) bool { return s.Name == l.Name }) {
 			continue
 		}
+
 		why := obstacle(l, target)
 		if why == "" &&
 			slices.ContainsFunc(steps, func(s Step) bool { return s.Action != Refuse && target.same(s.Name, l.Name) }) {
 			why = "differs only in case from another chosen login, and the target takes both names for one"
 		}
+
 		if why != "" {
 			steps = append(steps, Step{Name: name, Action: Refuse, Notes: []string{why}})
 			continue
 		}
+
 		steps = append(steps, step(*l, target, overwrite))
 	}
+
 	return steps
 }
 
@@ -111,14 +117,17 @@ func obstacle(l *ag.Login, target Server) string {
 		return "has a password hash of SQL Server 2025, and the target is older; upgrade the target, " +
 			"or create the login there with SID = 0x" + l.SID + " and its password"
 	}
+
 	if x := target.named(l.Name); x != nil && x.SID != l.SID {
 		return "exists on the target with another SID, so the users of imported databases do not belong to it; " +
 			"drop or rename it there, or map the users to it with ALTER USER … WITH LOGIN"
 	}
+
 	if x := target.find(func(x ag.Login) bool { return x.SID == l.SID }); x != nil && !target.same(x.Name, l.Name) {
 		return "has the same SID as login " + x.Name +
 			" of the target, which the users of imported databases therefore belong to"
 	}
+
 	return ""
 }
 
@@ -126,10 +135,12 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 	s := Step{Name: l.Name, Action: Create, Want: l}
 	s.Want.Roles = nil
 	s.Want.Permissions = nil
+
 	var left []string
 	for _, role := range l.Roles {
 		left = append(left, "role "+role)
 	}
+
 	for _, p := range l.Permissions {
 		// Only what lets the login connect, and what restricts it, comes along: rights on this server
 		// reach the operator's files.
@@ -139,9 +150,11 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 			left = append(left, strings.TrimSpace(p.State+" "+p.Name+" "+p.On))
 		}
 	}
+
 	if len(left) > 0 {
 		s.Notes = append(s.Notes, "does not get its rights on the server: "+strings.Join(left, ", "))
 	}
+
 	if i := slices.IndexFunc(target.Databases, func(name string) bool {
 		return target.same(name, l.Database)
 	}); i >= 0 {
@@ -152,15 +165,19 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 			"starts in master, because the target has no database %s; run this command again when it has", l.Database,
 		))
 	}
+
 	if l.Disabled {
 		s.Notes = append(s.Notes, "is disabled on the source")
 	}
+
 	if bytes.HasPrefix(l.Hash, sha1Hash) {
 		s.Notes = append(s.Notes, "has a weak SHA-1 hash of SQL Server 2008 or older; change its password soon")
 	}
+
 	if was := target.named(l.Name); was != nil {
 		s.again(*was, overwrite)
 	}
+
 	return s
 }
 
@@ -168,11 +185,13 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 func (s *Step) again(was ag.Login, overwrite bool) {
 	source := s.Want
 	s.was = was
+
 	s.Want = was
 	s.Action = Keep
 	if was.Database == "master" || (overwrite && source.Database != "master") {
 		s.Want.Database = source.Database
 	}
+
 	language := cmp.Or(source.Language, was.Language)
 	differs := !slices.Equal(was.Hash, source.Hash) || was.Disabled != source.Disabled || was.Language != language ||
 		was.CheckPolicy != source.CheckPolicy || was.CheckExpiration != source.CheckExpiration
@@ -188,6 +207,7 @@ func (s *Step) again(was ag.Login, overwrite bool) {
 		s.Notes = append(s.Notes,
 			"keeps its password hash and settings, which differ from the source's; --overwrite replaces them")
 	}
+
 	if s.Want.Database != was.Database {
 		s.Action = Change
 	}

@@ -25,6 +25,7 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 	}
 	moved.Database = "SHOP"
 	windows.Kind = ag.LoginWindows
+
 	source := Server{Logins: []ag.Login{
 		login("watcher", ag.SIDOfMonitoring, 2, 0),
 		strong,
@@ -72,6 +73,7 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
 	}
+
 	steps := Plan(source, target, []string{"strong", "changed", "STRONG"}, true)
 	if text := steps[0].Statement().Text(); len(steps) != 2 ||
 		strings.Contains(text, "sysadmin") ||
@@ -79,6 +81,7 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 		!strings.Contains(text, "DENY VIEW ANY") {
 		t.Errorf("%d steps; the first sends %s", len(steps), text)
 	}
+
 	if text := steps[1].Statement().Text(); !strings.Contains(text, "0x020001 HASHED") {
 		t.Errorf("--overwrite sends %s", text)
 	}

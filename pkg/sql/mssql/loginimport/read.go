@@ -30,9 +30,11 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 	if err != nil {
 		return s, err
 	}
+
 	if len(results) != tsql.PortableLoginsSets {
 		return s, fmt.Errorf("expected %d result sets, got %d", tsql.PortableLoginsSets, len(results))
 	}
+
 	index := map[int64]int{}
 	for i, row := range results[0].All() {
 		index[row.Int("principal_id")] = i
@@ -48,11 +50,13 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 			Language:        row.Text("default_language_name"),
 		})
 	}
+
 	for _, row := range results[1].All() {
 		if i, ok := index[row.Int("member_principal_id")]; ok {
 			s.Logins[i].Roles = append(s.Logins[i].Roles, row.Text("name"))
 		}
 	}
+
 	for _, row := range results[2].All() {
 		if i, ok := index[row.Int("grantee_principal_id")]; ok {
 			s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
@@ -62,11 +66,13 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 			})
 		}
 	}
+
 	for _, row := range results[3].All() {
 		collation := row.Text("collation")
 		s.Databases, s.Major = append(s.Databases, row.Text("name")), ag.Major(row.Text("version"))
 		s.CaseSensitive = strings.Contains(collation, "_CS") || strings.Contains(collation, "_BIN")
 	}
+
 	return s, nil
 }
 
@@ -78,6 +84,7 @@ func (s Server) find(is func(ag.Login) bool) *ag.Login {
 	if i := slices.IndexFunc(s.Logins, is); i >= 0 {
 		return &s.Logins[i]
 	}
+
 	return nil
 }
 

@@ -40,19 +40,24 @@ func New(rules ...Rule) *Conn { return &Conn{rules: rules} }
 func (c *Conn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if ctx.Err() != nil {
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 	}
+
 	c.sent = append(c.sent, batch)
 	for i, r := range c.rules {
 		if !strings.Contains(batch, r.Contains) {
 			continue
 		}
+
 		if r.Once {
 			c.rules = append(append([]Rule(nil), c.rules[:i]...), c.rules[i+1:]...)
 		}
+
 		return r.Answer.Results, r.Answer.Err
 	}
+
 	return nil, nil
 }
 
@@ -67,6 +72,7 @@ func (c *Conn) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
+
 	return nil
 }
 
@@ -74,6 +80,7 @@ func (c *Conn) Close() error {
 func (c *Conn) Sent() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return append([]string(nil), c.sent...)
 }
 
@@ -81,6 +88,7 @@ func (c *Conn) Sent() []string {
 func (c *Conn) Closed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	return c.closed
 }
 

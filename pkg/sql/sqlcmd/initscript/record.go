@@ -35,6 +35,7 @@ func Parse(text string) *Record {
 		r.Started > len(r.Digests) {
 		return nil
 	}
+
 	return &r
 }
 
@@ -52,6 +53,7 @@ func (r *Record) Report(created string, grouped bool) ag.InitReport {
 	if r == nil {
 		return ag.InitReport{State: ag.InitForeign}
 	}
+
 	report := r.InitReport
 	switch {
 	case r.Finished():
@@ -61,5 +63,6 @@ func (r *Record) Report(created string, grouped bool) ag.InitReport {
 	default:
 		report.State = ag.InitUnfinished
 	}
+
 	return report
 }

@@ -25,6 +25,7 @@ func FuzzParse_AcceptsExactlyTheRecordsThatARunCanWrite(f *testing.F) {
 		if want := isJSON && named && inOrder; (record != nil) != want {
 			t.Fatalf("%q: accepted is %t", text, record != nil)
 		}
+
 		if record == nil {
 			return
 		}

@@ -56,17 +56,22 @@ func Read(database string, content []byte) (Script, error) {
 		if e, ok := errors.AsType[*textfile.Error](err); ok {
 			r.Line = e.Line
 		}
+
 		return Script{}, r
 	}
+
 	reader := &sqlcmd.Reader{
 		Variables: &sqlcmd.Variables{Most: MostBytes},
 		Open:      func(string, string) (sqlcmd.Source, error) { return sqlcmd.Source{}, errInclude },
 	}
+
 	batches, err := reader.Read("the script", text)
 	if err != nil {
 		return Script{}, unreadable(err)
 	}
+
 	sum := sha256.Sum256([]byte(strings.ReplaceAll(text, "\r\n", "\n")))
+
 	s := Script{Digest: hex.EncodeToString(sum[:8])}
 	for i, b := range batches {
 		s.Batches = append(s.Batches, Batch{Batch: b, places: reader.Places(i)})
@@ -74,6 +79,7 @@ func Read(database string, content []byte) (Script, error) {
 			return Script{}, err
 		}
 	}
+
 	return s, nil
 }
 
@@ -88,6 +94,7 @@ func unreadable(err error) *Refusal {
 		r.Line = e.Line
 		r.Detail = e.Err
 	}
+
 	switch {
 	case errors.Is(err, errInclude):
 		r.Why = "includes a file with :r; list that file as a script of its own"
@@ -96,6 +103,7 @@ func unreadable(err error) *Refusal {
 		r.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MostBytes))
 		r.Detail = nil
 	}
+
 	return r
 }
 
@@ -124,7 +132,9 @@ func staysInside(database string, b Batch) error {
 			!w.Is("TO"):
 			return &Refusal{Line: b.Line(last.Line), Why: "creates or drops a database" + head}
 		}
+
 		before = [2]sqlcmd.Word{last, w}
 	}
+
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 func TestRead_RefusesWithALineAndWithoutTheText(t *testing.T) {
 	t.Parallel()
+
 	for script, line := range map[string]int{
 		"/* header */\nUSE [master]\nGO\n":                2,
 		"SELECT 1\nGO\n\nCREATE /**/ DATABASE [hidden]\n": 4,
@@ -30,6 +31,7 @@ func TestRead_RefusesWithALineAndWithoutTheText(t *testing.T) {
 
 func TestRead_TakesWhatStaysInside(t *testing.T) {
 	t.Setenv("HOME", "/hidden")
+
 	s, err := Read("My ]Shop", []byte("USE [my ]]shop]\n-- USE master\n"+
 		"SELECT 'USE x', [use], a.reuse, '$(HOME)' OPTION (USE HINT ('x'))\n"+
 		"CREATE DATABASE SCOPED CREDENTIAL c\nGO 5\n"))
@@ -40,11 +42,13 @@ func TestRead_TakesWhatStaysInside(t *testing.T) {
 
 func TestDigest_IgnoresEncodingAndLineEnds(t *testing.T) {
 	t.Parallel()
+
 	digest := func(text string) string {
 		s, err := Read("d", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return s.Digest
 	}
 	if digest("a\n") != digest("\xff\xfea\x00\r\x00\n\x00") || digest("a\n") == digest("b\n") {

@@ -26,6 +26,7 @@ func run(args []string, out io.Writer) error {
 	if len(args) == 0 {
 		return fmt.Errorf("usage: mkimage product|oci|server|store|tag …")
 	}
+
 	fs := flag.NewFlagSet(args[0], flag.ContinueOnError)
 	target := fs.String("o", "", "archive to write")
 	switch args[0] {
@@ -34,17 +35,21 @@ func run(args []string, out io.Writer) error {
 			_, err := fmt.Fprintln(out, image.ServerTag)
 			return err
 		}
+
 		_, err := fmt.Fprintln(out, manifests.Default().Image)
+
 		return err
 	case "product":
 		binary := fs.String("binary", "", "the kubectl-mssql binary")
 		if err := fs.Parse(args[1:]); err != nil {
 			return err
 		}
+
 		product, err := operatorimage.New(*binary, runtime.GOARCH)
 		if err != nil {
 			return err
 		}
+
 		return replace(*target, func(w io.Writer) error {
 			return operatorimage.WriteArchive(w, manifests.Default().Image, product)
 		})
@@ -54,10 +59,12 @@ func run(args []string, out io.Writer) error {
 		if err := fs.Parse(args[1:]); err != nil {
 			return err
 		}
+
 		index, err := operatorimage.Index(map[string]string{"amd64": *amd64, "arm64": *arm64})
 		if err != nil {
 			return err
 		}
+
 		return replace(*target, func(w io.Writer) error {
 			return operatorimage.WriteOCIArchive(w, manifests.Default().Image, index)
 		})
@@ -66,17 +73,21 @@ func run(args []string, out io.Writer) error {
 		fs.StringVar(&f.SQLServr, "sqlservr", "", "the simulated sqlservr")
 		fs.StringVar(&f.SQLCmd, "sqlcmd", "", "the sqlcmd stand-in")
 		fs.StringVar(&f.BusyBox, "busybox", "/bin/busybox", "a static busybox")
+
 		if err := fs.Parse(args[1:]); err != nil {
 			return err
 		}
+
 		return write(*target, image.Simulator(f, image.ServerTag))
 	case "store":
 		binary := fs.String("binary", "", "the S3 server of the demo")
 		if err := fs.Parse(args[1:]); err != nil {
 			return err
 		}
+
 		return write(*target, image.Store(*binary, image.StoreTag))
 	}
+
 	return fmt.Errorf("unknown image %q", args[0])
 }
 
@@ -89,16 +100,21 @@ func replace(target string, build func(io.Writer) error) error {
 	if target == "" {
 		return fmt.Errorf("-o is missing")
 	}
+
 	f, err := os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*")
 	if err != nil {
 		return err
 	}
+
 	defer os.Remove(f.Name())
+
 	if err := build(f); err != nil {
 		return err
 	}
+
 	if err := f.Close(); err != nil {
 		return err
 	}
+
 	return os.Rename(f.Name(), target)
 }

@@ -82,14 +82,18 @@ func columnsOf(types []*sql.ColumnType, o *options) []column {
 				c.width = int(min(length, 1<<20))
 			}
 		}
+
 		if c.width > maxDefaultWidth && variable {
 			c.width = maxDefaultWidth
 		}
+
 		if variable || c.typ == "SQL_VARIANT" || c.typ == "XML" {
 			c.bound(length, o)
 		}
+
 		columns[i] = c
 	}
+
 	return columns
 }
 
@@ -97,10 +101,12 @@ func columnsOf(types []*sql.ColumnType, o *options) []column {
 func (c *column) bound(length int64, o *options) {
 	long := length > 8000 || c.typ == "XML" || c.typ == "SQL_VARIANT"
 	c.limit = c.width
+
 	set := o.fixedWidth
 	if long {
 		set = o.maxWidth
 	}
+
 	switch {
 	case set > 0:
 		c.width = min(c.width, set)
@@ -108,6 +114,7 @@ func (c *column) bound(length int64, o *options) {
 		if long {
 			c.width = set
 		}
+
 	case set == 0 && long: // -y 0: all of it, without padding
 		c.width = 0
 		c.limit = 0
@@ -141,8 +148,10 @@ func (p *printer) header() {
 		if p.o.trim {
 			n = max(utf8.RuneCountInString(c.name), 1)
 		}
+
 		dashes[i] = strings.Repeat("-", n)
 	}
+
 	p.line(names, false)
 	p.line(dashes, false)
 }
@@ -152,6 +161,7 @@ func (p *printer) row(values []any) {
 		_ = p.out.WriteByte('\n')
 		p.header()
 	}
+
 	p.rows++
 	texts := make([]string, len(values))
 	for i, v := range values {
@@ -160,6 +170,7 @@ func (p *printer) row(values []any) {
 			texts[i] = string([]rune(texts[i])[:limit])
 		}
 	}
+
 	p.line(texts, true)
 }
 
@@ -168,23 +179,28 @@ func (p *printer) line(texts []string, values bool) {
 		if i > 0 {
 			_, _ = p.out.WriteString(p.o.separator)
 		}
+
 		if p.o.trim {
 			_, _ = p.out.WriteString(strings.TrimRight(s, " "))
 			continue
 		}
+
 		c := p.columns[i]
 		pad := max(c.width, utf8.RuneCountInString(c.name)) - utf8.RuneCountInString(s)
 		if p.o.headers < 0 {
 			pad = c.width - utf8.RuneCountInString(s)
 		}
+
 		if values && c.right && pad > 0 {
 			_, _ = p.out.WriteString(strings.Repeat(" ", pad))
 		}
+
 		_, _ = p.out.WriteString(s)
 		if (!values || !c.right) && pad > 0 {
 			_, _ = p.out.WriteString(strings.Repeat(" ", pad))
 		}
 	}
+
 	_ = p.out.WriteByte('\n')
 }
 
@@ -201,6 +217,7 @@ func text(v any, c column) string {
 		if v {
 			return "1"
 		}
+
 		return "0"
 	case int64:
 		return strconv.FormatInt(v, 10)
@@ -229,6 +246,7 @@ func text(v any, c column) string {
 		case "DECIMAL", "NUMERIC", "MONEY":
 			return withoutZero(string(v))
 		}
+
 		return fmt.Sprintf("0x%X", v)
 	case string:
 		return v
@@ -242,9 +260,11 @@ func withoutZero(s string) string {
 	if rest, ok := strings.CutPrefix(s, "0."); ok {
 		return "." + rest
 	}
+
 	if rest, ok := strings.CutPrefix(s, "-0."); ok {
 		return "-." + rest
 	}
+
 	return s
 }
 

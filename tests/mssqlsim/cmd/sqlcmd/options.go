@@ -60,21 +60,26 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 	if o.server == "" {
 		o.server = "."
 	}
+
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
 		if len(arg) < 2 || (arg[0] != '-' && arg[0] != '/') {
 			return o, usageError(fmt.Sprintf("'%s': Unexpected argument. Enter '-?' for help.", arg))
 		}
+
 		letter := arg[1]
 		attached := arg[2:]
 		value := func() (string, error) {
 			if attached != "" {
 				return attached, nil
 			}
+
 			if i+1 >= len(args) {
 				return "", usageError(fmt.Sprintf("'-%c': Missing argument. Enter '-?' for help.", letter))
 			}
+
 			i++
+
 			return args[i], nil
 		}
 		number := func(low, high int) (int, error) {
@@ -82,6 +87,7 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 			if err != nil {
 				return 0, err
 			}
+
 			n, err := strconv.Atoi(s)
 			if err != nil || n < low || n > high {
 				return 0, usageError(fmt.Sprintf(
@@ -89,8 +95,10 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 					letter, s, low, high,
 				))
 			}
+
 			return n, nil
 		}
+
 		var err error
 		var n int
 		switch letter {
@@ -146,6 +154,7 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 			if s, err = value(); err == nil {
 				err = o.setVariable(s)
 			}
+
 			for err == nil && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-") {
 				i++
 				err = o.setVariable(args[i])
@@ -181,16 +190,20 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 		default:
 			err = usageError(fmt.Sprintf("'%s': Unknown Option. Enter '-?' for help.", arg))
 		}
+
 		if err != nil {
 			return o, err
 		}
 	}
+
 	if o.hasQuery && len(o.inputs) > 0 {
 		return o, usageError("The i and the Q/q options are mutually exclusive.")
 	}
+
 	if o.trim && (o.fixedWidth >= 0 || o.maxWidth >= 0) {
 		return o, usageError("The -W and the -y/-Y options are mutually exclusive.")
 	}
+
 	return o, nil
 }
 
@@ -205,6 +218,7 @@ func (o *options) setEncrypt(mode string) error {
 	default:
 		return usageError(fmt.Sprintf("'-N%s': Unknown encryption mode.", mode))
 	}
+
 	return nil
 }
 
@@ -213,10 +227,13 @@ func (o *options) setVariable(s string) error {
 	if !ok || name == "" {
 		return usageError(fmt.Sprintf("'-v %s': Missing value of a scripting variable.", s))
 	}
+
 	if len(value) >= 2 && value[0] == '"' && value[len(value)-1] == '"' {
 		value = value[1 : len(value)-1]
 	}
+
 	o.variables[strings.ToLower(name)] = value
+
 	return nil
 }
 
@@ -229,20 +246,25 @@ func (o *options) address() (host string, port int, err error) {
 		s = rest
 		port = 1434
 	}
+
 	if rest, ok := cutPrefixFold(s, "tcp:"); ok {
 		s = rest
 	}
+
 	if h, p, ok := strings.Cut(s, ","); ok {
 		s = h
+
 		if port, err = strconv.Atoi(strings.TrimSpace(p)); err != nil || port < 1 || port > 65535 {
 			return "", 0, usageError(fmt.Sprintf("'-S %s': the port is not a number from 1 to 65535.", o.server))
 		}
 	}
+
 	s, _, _ = strings.Cut(s, `\`)
 	s = strings.TrimSpace(s)
 	if s == "." || s == "" || strings.EqualFold(s, "(local)") {
 		s = "localhost"
 	}
+
 	return s, port, nil
 }
 
@@ -250,6 +272,7 @@ func cutPrefixFold(s, prefix string) (string, bool) {
 	if len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix) {
 		return s[len(prefix):], true
 	}
+
 	return s, false
 }
 

@@ -29,25 +29,31 @@ func run(ctx context.Context, args []string, env func(string) string, stdin io.R
 		fmt.Fprintf(stderr, "Sqlcmd: %v\n", err)
 		return 1
 	}
+
 	if o.help {
 		fmt.Fprint(stdout, usage)
 		return 0
 	}
+
 	if o.output != "" {
 		f, err := os.Create(o.output)
 		if err != nil {
 			fmt.Fprintf(stderr, "Sqlcmd: Error: Error occurred while opening or operating on file %s (Reason: %v).\n",
 				o.output, err)
+
 			return 1
 		}
+
 		defer func() { _ = f.Close() }()
 		stdout = f
 	}
+
 	c := &client{o: o, out: bufio.NewWriter(stdout), err: stderr}
 	code := c.session(ctx, stdin)
 	if err := c.out.Flush(); err != nil {
 		return 1
 	}
+
 	return code
 }
 
@@ -90,6 +96,7 @@ func (c *client) session(ctx context.Context, stdin io.Reader) int {
 			c.say("Login timeout expired.")
 			c.say("TCP Provider: %v.", err)
 		}
+
 		return 1
 	}
 	defer closeAll()
@@ -102,19 +109,23 @@ func (c *client) session(ctx context.Context, stdin io.Reader) int {
 	if c.o.echo {
 		s.echo = c.out
 	}
+
 	s.run = func(b batch) (bool, error) {
 		for range b.times {
 			if stop := c.batch(ctx, b.text); stop {
 				return true, nil
 			}
 		}
+
 		return false, nil
 	}
 	if err := c.inputs(s, stdin); err != nil {
 		_ = c.out.Flush()
 		fmt.Fprintf(c.err, "Sqlcmd: Error: %v\n", err)
+
 		return 1
 	}
+
 	return c.code
 }
 
@@ -129,12 +140,15 @@ func (c *client) inputs(s *script, stdin io.Reader) error {
 			if err != nil {
 				return scriptError(fmt.Sprintf("'%s': Invalid filename.", name))
 			}
+
 			stop, err := s.read(f)
 			_ = f.Close()
+
 			if stop || err != nil {
 				return err
 			}
 		}
+
 		return nil
 	default:
 		// At a terminal sqlcmd runs only what ends in GO; so it does with a pipe.
@@ -157,20 +171,24 @@ func (d *deadlineDialer) DialContext(ctx context.Context, network, addr string) 
 	if err != nil {
 		return nil, err
 	}
+
 	if !d.until.IsZero() {
 		if err := conn.SetDeadline(d.until); err != nil {
 			return nil, err
 		}
 	}
+
 	d.mu.Lock()
 	d.conns = append(d.conns, conn)
 	d.mu.Unlock()
+
 	return conn, nil
 }
 
 func (d *deadlineDialer) loggedIn() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	for _, c := range d.conns {
 		_ = c.SetDeadline(time.Time{})
 	}
@@ -181,27 +199,35 @@ func (c *client) connect(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
+
 	query := url.Values{"encrypt": {c.o.encrypt}, "app name": {c.o.app}}
 	if c.o.trust || c.o.encrypt == "false" {
 		query.Set("TrustServerCertificate", "true")
 	}
+
 	if c.o.database != "" {
 		query.Set("database", c.o.database)
 	}
+
 	if c.o.readOnly {
 		query.Set("ApplicationIntent", "ReadOnly")
 	}
+
 	if c.o.workstation != "" {
 		query.Set("workstation id", c.o.workstation)
 	}
+
 	u := url.URL{Scheme: "sqlserver", Host: net.JoinHostPort(host, strconv.Itoa(port)), RawQuery: query.Encode()}
+
 	config, err := msdsn.Parse(u.String())
 	if err != nil {
 		return nil, err
 	}
+
 	config.User = c.o.user
 	config.Password = c.o.password
 	connector := driver.NewConnectorConfig(config)
+
 	dialer := &deadlineDialer{}
 	if c.o.loginTimeout > 0 {
 		dialer.until = time.Now().Add(c.o.loginTimeout)
@@ -209,14 +235,18 @@ func (c *client) connect(ctx context.Context) (func(), error) {
 		ctx, cancel = context.WithDeadline(ctx, dialer.until)
 		defer cancel()
 	}
+
 	connector.Dialer = dialer
 	db := sql.OpenDB(connector)
 	db.SetMaxOpenConns(1)
+
 	if c.conn, err = db.Conn(ctx); err != nil {
 		_ = db.Close()
 		return nil, err
 	}
+
 	dialer.loggedIn()
+
 	return func() { _ = c.conn.Close(); _ = db.Close() }, nil
 }
 
@@ -227,6 +257,7 @@ func (c *client) batch(ctx context.Context, text string) (stop bool) {
 		ctx, cancel = context.WithTimeout(ctx, c.o.queryTimeout)
 		defer cancel()
 	}
+
 	failed := false
 	var queue sqlexp.ReturnMessage
 	// The driver takes a lone word for the name of a procedure, but not with a line break.
@@ -238,6 +269,7 @@ func (c *client) batch(ctx context.Context, text string) (stop bool) {
 			err = closeErr
 		}
 	}
+
 	if err != nil {
 		var m driver.Error
 		switch {
@@ -248,9 +280,12 @@ func (c *client) batch(ctx context.Context, text string) (stop bool) {
 		default:
 			c.say("Communication link failure. (%v)", err)
 		}
+
 		c.code = 1
+
 		return true
 	}
+
 	return failed && c.o.exitOnError
 }
 
@@ -281,9 +316,11 @@ func (c *client) results(ctx context.Context, rows *sql.Rows, queue *sqlexp.Retu
 			if !errors.As(m.Error, &e) {
 				return failed, m.Error
 			}
+
 			if c.message(e) {
 				failed = true
 			}
+
 			if failed && c.o.exitOnError {
 				return true, nil
 			}
@@ -291,10 +328,12 @@ func (c *client) results(ctx context.Context, rows *sql.Rows, queue *sqlexp.Retu
 			if ctx.Err() != nil {
 				return failed, ctx.Err()
 			}
+
 			if !rows.NextResultSet() {
 				if err := rows.Err(); err != nil && !isServerMessage(err) {
 					return failed, err
 				}
+
 				return failed, nil
 			}
 		}
@@ -305,6 +344,7 @@ func asError(v any) error {
 	if err, ok := v.(error); ok {
 		return err
 	}
+
 	return nil
 }
 
@@ -313,21 +353,27 @@ func (c *client) resultSet(rows *sql.Rows, p *printer) error {
 	if err != nil {
 		return err
 	}
+
 	p.begin(columnsOf(types, &c.o))
+
 	values := make([]any, len(types))
 	into := make([]any, len(types))
 	for i := range values {
 		into[i] = &values[i]
 	}
+
 	for rows.Next() {
 		if err := rows.Scan(into...); err != nil {
 			return err
 		}
+
 		p.row(values)
 	}
+
 	if err := rows.Err(); err != nil && !isServerMessage(err) {
 		return err
 	}
+
 	return nil
 }
 
@@ -340,27 +386,35 @@ func (c *client) message(e driver.Error) bool {
 		_ = c.out.Flush()
 		w = c.err
 	}
+
 	if int(e.Class) >= c.o.minLevel {
 		if isError || c.o.minLevel < 0 {
 			fmt.Fprintf(w, "Msg %d, Level %d, State %d, Server %s, ", e.Number, e.Class, e.State, e.ServerName)
+
 			if e.ProcName != "" {
 				fmt.Fprintf(w, "Procedure %s, ", e.ProcName)
 			}
+
 			fmt.Fprintf(w, "Line %d\n", e.LineNo)
 		}
+
 		fmt.Fprintln(w, e.Message)
 	}
+
 	if !isError {
 		return false
 	}
+
 	switch {
 	case c.o.severity > 0:
 		if int(e.Class) < c.o.severity {
 			return false
 		}
+
 		c.code = int(e.Class)
 	case c.o.exitOnError:
 		c.code = 1
 	}
+
 	return true
 }

@@ -25,6 +25,7 @@ func (s server) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session,
 	if l.User != "sa" || l.Password != "Pass" {
 		return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{failed}}
 	}
+
 	if l.Database == "nodb" {
 		why := tds.Message{
 			Number: 4060,
@@ -33,8 +34,10 @@ func (s server) Login(_ context.Context, _ *tds.Conn, l tds.Login) (tds.Session,
 			Line:   1,
 			Text:   "Cannot open database \"nodb\" requested by the login. The login failed.",
 		}
+
 		return nil, tds.LoginResult{}, &tds.LoginError{Messages: []tds.Message{why, failed}}
 	}
+
 	return s, tds.LoginResult{Database: "master"}, nil
 }
 
@@ -44,6 +47,7 @@ func (s server) Close()                      {}
 
 func (s server) Execute(ctx context.Context, r tds.Request, out *tds.Response) {
 	s.batches <- strings.TrimSuffix(r.SQL, "\n")
+
 	for text := range strings.SplitSeq(r.SQL, ";") {
 		s.statement(ctx, strings.TrimSpace(text), out)
 	}
@@ -104,14 +108,17 @@ func (s server) statement(ctx context.Context, text string, out *tds.Response) {
 
 func start(t *testing.T) (addr string, batches chan string) {
 	t.Helper()
+
 	cert, err := tds.SelfSigned(time.Now(), "localhost")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	s := server{batches: make(chan string, 100)}
 	done := make(chan error, 1)
@@ -122,6 +129,7 @@ func start(t *testing.T) (addr string, batches chan string) {
 		}).Serve(ctx, l)
 	}()
 	t.Cleanup(func() { cancel(); <-done })
+
 	return strings.Replace(l.Addr().String(), ":", ",", 1), s.batches
 }
 
@@ -135,11 +143,13 @@ func sqlcmd(t *testing.T, stdin string, args ...string) result {
 	var out, errs bytes.Buffer
 	env := func(name string) string { return map[string]string{"SQLCMDPASSWORD": "Pass"}[name] }
 	code := run(t.Context(), args, env, strings.NewReader(stdin), &out, &errs)
+
 	return result{code: code, out: out.String(), err: errs.String()}
 }
 
 func TestOutput_LayoutOfTheProduct(t *testing.T) {
 	t.Parallel()
+
 	addr, _ := start(t)
 	cases := []struct {
 		name string
@@ -178,6 +188,7 @@ func TestOutput_LayoutOfTheProduct(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			r := sqlcmd(t, "", append([]string{"-S", addr, "-U", "sa", "-C"}, c.args...)...)
 			if diff := cmp.Diff(result{code: 0, out: c.want, err: ""}, r, cmp.AllowUnexported(result{})); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -190,6 +201,7 @@ func TestExitCodes(t *testing.T) {
 	t.Parallel()
 	addr, _ := start(t)
 	ok := []string{"-S", addr, "-U", "sa", "-C", "-l", "10"}
+
 	cases := []struct {
 		name     string
 		args     []string
@@ -259,6 +271,7 @@ func TestExitCodes(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			r := sqlcmd(t, "", c.args...)
 			if r.code != c.code || !strings.Contains(r.out+r.err, c.contains) {
 				t.Errorf("code %d, want %d\nstdout: %s\nstderr: %s", r.code, c.code, r.out, r.err)
@@ -269,11 +282,14 @@ func TestExitCodes(t *testing.T) {
 
 func TestLogin_AServerThatSaysNothingEndsInATimeOut(t *testing.T) {
 	t.Parallel()
+
 	l, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts, nobody answers
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer func() { _ = l.Close() }()
+
 	began := time.Now()
 	r := sqlcmd(t, "", "-S", strings.Replace(l.Addr().String(), ":", ",", 1), "-U", "sa", "-l", "1", "-Q", "SELECT one")
 	if r.code != 1 || !strings.Contains(r.err, "Login timeout expired") || time.Since(began) > 8*time.Second {
@@ -289,9 +305,11 @@ func TestScripts(t *testing.T) {
 		if err := os.WriteFile(p, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		return p
 	}
 	included := file("included.sql", "SELECT one\nGO\n")
+
 	cases := []struct {
 		name  string
 		stdin string
@@ -354,10 +372,12 @@ func TestScripts(t *testing.T) {
 			addr, batches := start(t)
 			r := sqlcmd(t, c.stdin, append([]string{"-S", addr, "-U", "sa", "-C"}, c.args...)...)
 			close(batches)
+
 			var got []string
 			for b := range batches {
 				got = append(got, b)
 			}
+
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("batches (-want +got):\n%s\nstderr: %s", diff, r.err)
 			}
@@ -374,12 +394,16 @@ func FuzzScript(f *testing.F) {
 			if strings.TrimSpace(b.text) == "" {
 				t.Error("an empty batch is run")
 			}
+
 			n++
+
 			return n > 1000, nil
 		}
+
 		if strings.Contains(text, ":r") { // reads files
 			return
 		}
+
 		_, _ = s.read(strings.NewReader(text))
 	})
 }

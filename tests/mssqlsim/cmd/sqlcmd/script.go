@@ -41,6 +41,7 @@ func (s *script) read(r io.Reader) (stop bool, err error) {
 	if stop, err = s.consume(r); stop || err != nil {
 		return stop, err
 	}
+
 	return s.flush(1)
 }
 
@@ -49,12 +50,14 @@ var goLine = regexp.MustCompile(`(?i)^\s*go(?:\s+(\d+))?\s*;?\s*(?:--.*)?$`)
 func (s *script) consume(r io.Reader) (stop bool, err error) {
 	in := bufio.NewScanner(r)
 	in.Buffer(make([]byte, 0, 64<<10), 16<<20)
+
 	for in.Scan() {
 		line := strings.TrimSuffix(in.Text(), "\r")
 		line = strings.TrimPrefix(line, "\ufeff")
 		if s.echo != nil {
 			fmt.Fprintln(s.echo, line)
 		}
+
 		if !s.state.inside() {
 			if m := goLine.FindStringSubmatch(line); m != nil {
 				times := 1
@@ -65,27 +68,35 @@ func (s *script) consume(r io.Reader) (stop bool, err error) {
 						)
 					}
 				}
+
 				if stop, err = s.flush(times); stop || err != nil {
 					return stop, err
 				}
+
 				continue
 			}
+
 			if handled, stop, err := s.command(line); handled {
 				if stop || err != nil {
 					return true, err
 				}
+
 				continue
 			}
 		}
+
 		if line, err = s.substitute(line); err != nil {
 			return true, err
 		}
+
 		s.state.scan(line)
 		s.lines = append(s.lines, line)
 	}
+
 	if err := in.Err(); err != nil {
 		return true, fmt.Errorf("read script: %w", err)
 	}
+
 	return false, nil
 }
 
@@ -93,9 +104,11 @@ func (s *script) flush(times int) (stop bool, err error) {
 	text := strings.Join(s.lines, "\n")
 	s.lines = nil
 	s.state = scanState{}
+
 	if strings.TrimSpace(text) == "" {
 		return false, nil
 	}
+
 	return s.run(batch{text: text, times: times})
 }
 
@@ -105,13 +118,16 @@ func (s *script) command(line string) (handled, stop bool, err error) {
 	if len(fields) == 0 {
 		return false, false, nil
 	}
+
 	word := strings.ToLower(fields[0])
 	switch word {
 	case "exit", "quit", ":exit", ":quit":
 		if len(fields) > 1 {
 			return false, false, nil
 		}
+
 		s.lines = nil
+
 		return true, true, nil
 	case "reset", ":reset":
 		s.lines = nil
@@ -122,6 +138,7 @@ func (s *script) command(line string) (handled, stop bool, err error) {
 				"A fatal scripting error occurred. Incorrect syntax was encountered while parsing :setvar.",
 			)
 		}
+
 		value := strings.TrimSpace(strings.TrimSpace(
 			line[strings.Index(strings.ToLower(line), ":setvar")+len(":setvar"):],
 		)[len(fields[1]):])
@@ -129,10 +146,13 @@ func (s *script) command(line string) (handled, stop bool, err error) {
 			delete(s.variables, strings.ToLower(fields[1]))
 			return true, false, nil
 		}
+
 		if len(value) >= 2 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]
 		}
+
 		s.variables[strings.ToLower(fields[1])] = value
+
 		return true, false, nil
 	case ":on":
 		if len(fields) == 3 && strings.EqualFold(fields[1], "error") {
@@ -145,9 +165,11 @@ func (s *script) command(line string) (handled, stop bool, err error) {
 			return true, stop, err
 		}
 	}
+
 	if strings.HasPrefix(word, ":") && !strings.HasPrefix(word, "::") {
 		return true, true, scriptError(fmt.Sprintf("Syntax error at line near command '%s'.", fields[0]))
 	}
+
 	return false, false, nil
 }
 
@@ -155,13 +177,16 @@ func (s *script) include(name string) (stop bool, err error) {
 	if s.depth >= maxIncludes {
 		return true, scriptError(fmt.Sprintf("'%s': files are nested too deeply.", name))
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return true, scriptError(fmt.Sprintf("'%s': Invalid filename.", name))
 	}
+
 	defer func() { _ = f.Close() }()
 	s.depth++
 	defer func() { s.depth-- }()
+
 	return s.consume(f)
 }
 
@@ -172,21 +197,27 @@ func (s *script) substitute(line string) (string, error) {
 	if s.noVariables || !strings.Contains(line, "$(") {
 		return line, nil
 	}
+
 	var missing string
 	out := variable.ReplaceAllStringFunc(line, func(m string) string {
 		name := m[2 : len(m)-1]
 		if v, ok := s.variables[strings.ToLower(name)]; ok {
 			return v
 		}
+
 		if v, ok := os.LookupEnv(name); ok {
 			return v
 		}
+
 		missing = name
+
 		return m
 	})
+
 	if missing != "" {
 		return "", scriptError(fmt.Sprintf("'%s' scripting variable not defined.", missing))
 	}
+
 	return out, nil
 }
 
@@ -206,6 +237,7 @@ func (s *scanState) scan(line string) {
 		if i+1 < len(line) {
 			next = line[i+1]
 		}
+
 		switch {
 		case s.comments > 0:
 			if c == '*' && next == '/' {

@@ -21,14 +21,17 @@ func useGivenFiles() {
 	if err != nil {
 		return
 	}
+
 	n, err := strconv.ParseUint(strings.TrimSpace(string(out)), 10, 64)
 	if err != nil {
 		return // unlimited
 	}
+
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
 		return
 	}
+
 	l.Cur = n
 	_ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &l)
 }
@@ -40,15 +43,18 @@ func dialAddresses(ctx context.Context, network, address string) (net.Conn, erro
 	if err != nil {
 		return nil, err
 	}
+
 	if net.ParseIP(host) == nil {
 		return nil, fmt.Errorf("connect to %s: %w", address, syscall.EAFNOSUPPORT)
 	}
+
 	return (&net.Dialer{}).DialContext(ctx, network, address)
 }
 
 // tlsSettings reads network.tlsprotocols and network.tlsciphers, both lists.
 func tlsSettings(protocols, ciphers string) (tds.TLS, error) {
 	var t tds.TLS
+
 	list := func(s string) []string {
 		return strings.FieldsFunc(s, func(r rune) bool { return r == ' ' || r == ',' || r == ':' })
 	}
@@ -63,11 +69,14 @@ func tlsSettings(protocols, ciphers string) (tds.TLS, error) {
 		if !ok {
 			return t, settingsError(fmt.Sprintf("network.tlsprotocols: %q is no protocol", p))
 		}
+
 		if t.Min == 0 || v < t.Min {
 			t.Min = v
 		}
+
 		t.Max = max(t.Max, v)
 	}
+
 	suites := map[string]uint16{
 		"ECDHE-RSA-AES128-GCM-SHA256": tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
 		"ECDHE-RSA-AES256-GCM-SHA384": tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
@@ -84,6 +93,7 @@ func tlsSettings(protocols, ciphers string) (tds.TLS, error) {
 			t.Suites = append(t.Suites, suite)
 		}
 	}
+
 	return t, nil
 }
 

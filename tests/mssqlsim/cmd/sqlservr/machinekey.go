@@ -20,9 +20,12 @@ func machineKey(root string) string {
 		_, _ = rand.Read(key) // it never fails
 		err = os.WriteFile(path, key, 0o660)
 	}
+
 	if err != nil || len(key) == 0 {
 		return ""
 	}
+
 	sum := sha256.Sum256(key)
+
 	return hex.EncodeToString(sum[:8])
 }

@@ -40,14 +40,18 @@ import (
 
 func main() {
 	syscall.Umask(0o007) // the volume belongs to the user and its group
+
 	if isWatchdog(os.Getenv) {
 		os.Exit(watch(os.Args[1:], os.Environ(), os.Stdout, os.Stderr))
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	code := run(ctx, os.Args[1:], os.Environ(), os.Stdout, os.Stderr)
 	stop()
+
 	if code != 0 {
 		fmt.Fprintf(os.Stderr, "sqlservr: ends with code %d\n", code)
 	}
+
 	os.Exit(code)
 }

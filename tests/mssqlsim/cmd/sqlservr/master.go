@@ -41,28 +41,36 @@ func openMaster(s *settings) (m *master, first bool, err error) {
 		if err := json.Unmarshal(b, m); err != nil {
 			return nil, false, fmt.Errorf("the file %s is damaged: %w", s.masterFile, err)
 		}
+
 		return m, false, nil
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, false, fmt.Errorf("the file %s cannot be opened: %w", s.masterFile, err)
 	}
+
 	m.Version = productVersion(s)
 	for n := 1; ; n++ {
 		m.Store = simserver.StoreDir
 		if n > 1 {
 			m.Store += "-" + strconv.Itoa(n)
 		}
+
 		claimed := filepath.Join(s.root, m.Store+".claimed")
+
 		f, err := os.OpenFile(claimed, os.O_CREATE|os.O_EXCL, 0o600)
 		if errors.Is(err, fs.ErrExist) {
 			continue
 		}
+
 		if err != nil {
 			return nil, false, fmt.Errorf("make a master: %w", err)
 		}
+
 		_ = f.Close()
+
 		if !isNew(filepath.Join(s.root, m.Store)) { // a volume from before there was this file
 			return m, false, m.write()
 		}
+
 		return m, true, nil
 	}
 }
@@ -73,15 +81,19 @@ func (m *master) write() error {
 	if err == nil {
 		err = os.MkdirAll(filepath.Dir(m.path), 0o770)
 	}
+
 	if err == nil {
 		err = os.WriteFile(m.path+".new", b, 0o660)
 	}
+
 	if err == nil {
 		err = os.Rename(m.path+".new", m.path)
 	}
+
 	if err != nil {
 		return fmt.Errorf("write %s: %w", m.path, err)
 	}
+
 	return nil
 }
 
@@ -91,11 +103,13 @@ func isNew(dir string) bool {
 	if err != nil {
 		return true
 	}
+
 	for _, n := range names {
 		if info, err := n.Info(); err == nil && info.Size() > 0 {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -111,20 +125,25 @@ func (m *master) runScripts(s *settings, log io.Writer) *scripts {
 	if m.Version == productVersion(s) {
 		return x
 	}
+
 	x.running.Store(true)
 	line(log, "Server", "Database 'master' is upgrading script 'msdb110_upgrade.sql'.")
+
 	if s.scriptFails {
 		return x
 	}
+
 	time.AfterFunc(s.scriptTime, func() {
 		m.Version = productVersion(s)
 		if err := m.write(); err != nil {
 			line(log, "Server", err.Error())
 			return
 		}
+
 		x.running.Store(false)
 		line(log, "Server", "Recovery is complete. This is an informational message only. No user action is required.")
 	})
+
 	return x
 }
 
@@ -132,6 +151,7 @@ func (x *scripts) refuse(user string) *engine.Error {
 	if !x.running.Load() {
 		return nil
 	}
+
 	return &engine.Error{
 		Number: 18401,
 		Class:  14,
@@ -150,11 +170,14 @@ func setSA(ctx context.Context, srv *simserver.Server, before, password string) 
 	if err != nil {
 		return err
 	}
+
 	defer session.Close()
+
 	var results tsql.Results
 	if err := session.Execute(ctx, "ALTER LOGIN sa WITH PASSWORD = N'"+quoted(password)+"'",
 		nil, &results); err != nil {
 		return err
 	}
+
 	return results.Err()
 }

@@ -18,10 +18,12 @@ func memoryMB(read func(string) ([]byte, error), seesV2 bool) int {
 			best = n
 		}
 	}
+
 	limits := []string{"/sys/fs/cgroup/memory/memory.limit_in_bytes"}
 	if seesV2 {
 		limits = append(limits, "/sys/fs/cgroup/memory.max")
 	}
+
 	for _, name := range limits {
 		if b, err := read(name); err == nil {
 			if n, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); err == nil {
@@ -29,6 +31,7 @@ func memoryMB(read func(string) ([]byte, error), seesV2 bool) int {
 			}
 		}
 	}
+
 	if b, err := read("/proc/meminfo"); err == nil {
 		for line := range strings.SplitSeq(string(b), "\n") {
 			if rest, ok := strings.CutPrefix(line, "MemTotal:"); ok {
@@ -40,6 +43,7 @@ func memoryMB(read func(string) ([]byte, error), seesV2 bool) int {
 			}
 		}
 	}
+
 	return int(best)
 }
 
@@ -50,6 +54,8 @@ func seesV2(major int, version string) bool {
 	if major != 16 || version == "" {
 		return major >= 16
 	}
+
 	build, err := strconv.Atoi(strings.Split(version, ".")[2])
+
 	return err == nil && build >= 4205
 }

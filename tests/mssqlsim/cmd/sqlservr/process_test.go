@@ -34,6 +34,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asProcess) != "" {
 		main()
 	}
+
 	os.Exit(m.Run())
 }
 
@@ -60,21 +61,25 @@ type output struct {
 func (o *output) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	return o.b.Write(p)
 }
 
 func (o *output) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	return o.b.String()
 }
 
 func newProcess(t *testing.T, name string, env ...string) *process {
 	t.Helper()
+
 	p, err := ports.Free(2) // no connection takes one of these while the process is down
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return &process{
 		name:         name,
 		root:         filepath.Join(t.TempDir(), "volume"),
@@ -94,20 +99,24 @@ func (p *process) start(t *testing.T) {
 		"MSSQLSIM_ROOT="+p.root,
 		"MSSQLSIM_SERVER_NAME="+p.name, "MSSQLSIM_START_SECONDS=0.1", "MSSQLSIM_MEMORY_MB=4096", "TZ=UTC")
 	p.cmd.Env = append(p.cmd.Env, p.env...)
+
 	p.cmd.Stdout = p.out
 	p.cmd.Stderr = p.out
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	started := p.cmd
 	p.wait = sync.OnceValue(started.Wait)
 	wait := p.wait
 	t.Cleanup(func() {
 		_ = started.Process.Kill()
 		_ = wait()
+
 		if t.Failed() {
 			t.Logf("%s:\n%s", p.name, p.out)
 		}
+
 		if strings.Contains(p.out.String(), "DATA RACE") {
 			t.Errorf("%s has a data race", p.name)
 		}
@@ -129,16 +138,20 @@ func (p *process) db(t *testing.T) *sql.DB {
 		Host:     "127.0.0.1:" + strconv.Itoa(p.port),
 		RawQuery: url.Values{"TrustServerCertificate": {"true"}, "dial timeout": {"3"}}.Encode(),
 	}
+
 	db, err := sql.Open("sqlserver", u.String())
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { _ = db.Close() })
+
 	return db
 }
 
 func ready(ctx context.Context, t *testing.T, db *sql.DB) {
 	t.Helper()
+
 	if err := simserver.Poll(ctx, "the server takes logins", func(ctx context.Context) (bool, error) {
 		err := db.PingContext(ctx)
 		return err == nil, err
@@ -151,6 +164,7 @@ func limit(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(cancel)
+
 	return ctx
 }
 
@@ -161,20 +175,25 @@ func TestProcess_StopsCleanlyOnSIGTERM(t *testing.T) {
 	p.start(t)
 	db := p.db(t)
 	ready(ctx, t, db)
+
 	var name string
 	if err := db.QueryRowContext(ctx, "SELECT @@SERVERNAME").Scan(&name); err != nil || name != "alone" {
 		t.Fatalf("name %q: %v", name, err)
 	}
+
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := p.wait(); err != nil {
 		t.Errorf("exit after SIGTERM: %v", err)
 	}
+
 	log, err := os.ReadFile(filepath.Join(p.root, "log", "errorlog"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, want := range []string{
 		"SQL Server is now ready for client connections",
 		"SQL Server is terminating because of a system shutdown",
@@ -195,6 +214,7 @@ func TestProcess_SHUTDOWNEndsIt(t *testing.T) {
 	_, _ = db.ExecContext(ctx, "SHUTDOWN")
 	ended := make(chan error, 1)
 	go func() { ended <- p.wait() }()
+
 	select {
 	case err := <-ended:
 		if err != nil {
@@ -208,19 +228,23 @@ func TestProcess_SHUTDOWNEndsIt(t *testing.T) {
 // childOf finds the serving process of a watchdog by what it says in its log.
 func (p *process) childOf(t *testing.T) *os.Process {
 	t.Helper()
+
 	_, rest, ok := strings.Cut(p.out.String(), "Server process ID is ")
 	if !ok {
 		t.Fatalf("no process id in the log:\n%s", p.out)
 	}
+
 	number, _, _ := strings.Cut(rest, ".")
 	pid, err := strconv.Atoi(number)
 	if err != nil || pid == p.cmd.Process.Pid {
 		t.Fatalf("process id %q, the parent's is %d", number, p.cmd.Process.Pid)
 	}
+
 	child, err := os.FindProcess(pid)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return child
 }
 
@@ -233,21 +257,27 @@ func TestProcess_TheWatchdogsChildOutlivesIt(t *testing.T) {
 	ready(ctx, t, db)
 	child := p.childOf(t)
 	t.Cleanup(func() { _ = child.Kill() })
+
 	if err := p.cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
+
 	_, _ = p.cmd.Process.Wait()
+
 	if err := db.PingContext(ctx); err != nil {
 		t.Errorf("the child is gone with its parent: %v", err)
 	}
+
 	if err := child.Kill(); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := simserver.Poll(ctx, "nobody serves", func(ctx context.Context) (bool, error) {
 		c, err := net.Dial("tcp", "127.0.0.1:"+strconv.Itoa(p.port))
 		if err == nil {
 			_ = c.Close()
 		}
+
 		return err != nil, nil
 	}); err != nil {
 		t.Error(err)
@@ -260,12 +290,15 @@ func TestProcess_TheWatchdogPassesSIGTERMOn(t *testing.T) {
 	p := newProcess(t, "watched", "MSSQLSIM_WATCHDOG=1")
 	p.start(t)
 	ready(ctx, t, p.db(t))
+
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := p.wait(); err != nil {
 		t.Errorf("exit after SIGTERM: %v", err)
 	}
+
 	if !strings.Contains(p.out.String(), "SQL Server is terminating because of a system shutdown") {
 		t.Errorf("the child did not stop cleanly:\n%s", p.out)
 	}
@@ -280,6 +313,7 @@ type trio struct {
 
 func newTrio(ctx context.Context, t *testing.T) *trio {
 	t.Helper()
+
 	g := &trio{t: t}
 	for i := range 3 {
 		p := newProcess(t, "node-"+strconv.Itoa(i), "MSSQLSIM_SEED="+strconv.Itoa(i+1))
@@ -292,19 +326,24 @@ func newTrio(ctx context.Context, t *testing.T) *trio {
 			DB:           p.db(t),
 		})
 	}
+
 	for _, r := range g.reps {
 		ready(ctx, t, r.DB)
 	}
+
 	if err := simserver.MakeGroup(ctx, g.reps, simserver.Group{Databases: []string{"d"}}); err != nil {
 		t.Fatal(err)
 	}
+
 	g.run(ctx, 0, "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)")
 	g.run(ctx, 0, "CREATE TABLE d.dbo.t (id int NOT NULL PRIMARY KEY)")
+
 	return g
 }
 
 func (g *trio) run(ctx context.Context, i int, statement string) {
 	g.t.Helper()
+
 	if _, err := g.reps[i].DB.ExecContext(ctx, statement); err != nil {
 		g.t.Fatalf("%s on %s: %v", statement, g.reps[i].Name, err)
 	}
@@ -315,17 +354,20 @@ func (g *trio) run(ctx context.Context, i int, statement string) {
 func (g *trio) promote(ctx context.Context, dead int) int {
 	g.t.Helper()
 	best := -1
+
 	bestSequence := int64(-1)
 	var order []int
 	for i := range g.reps {
 		if i == dead {
 			continue
 		}
+
 		var n int64
 		if err := g.reps[i].DB.QueryRowContext(ctx,
 			"SELECT sequence_number FROM sys.availability_groups WHERE name = 'ag1'").Scan(&n); err != nil {
 			g.t.Fatalf("sequence number of %s: %v", g.reps[i].Name, err)
 		}
+
 		switch {
 		case n > bestSequence:
 			best = i
@@ -335,42 +377,52 @@ func (g *trio) promote(ctx context.Context, dead int) int {
 			order = append(order, i)
 		}
 	}
+
 	for _, i := range order {
 		err := simserver.Failover(ctx, g.reps[i].DB, "ag1")
 		if err == nil {
 			if err := simserver.AwaitRole(ctx, g.reps[i].DB, "PRIMARY"); err != nil {
 				g.t.Fatal(err)
 			}
+
 			return i
 		}
+
 		if simserver.Number(err) != 41142 {
 			g.t.Fatalf("FAILOVER on %s: %v", g.reps[i].Name, err)
 		}
 	}
+
 	g.t.Fatalf("no survivor of %s can be promoted; best %d with sequence %d", g.reps[dead].Name, best, bestSequence)
+
 	return -1
 }
 
 // heal brings every replica back behind the primary.
 func (g *trio) heal(ctx context.Context, primary int) {
 	g.t.Helper()
+
 	for i := range g.reps {
 		if i == primary {
 			continue
 		}
+
 		if err := simserver.Poll(ctx, g.reps[i].Name+" is SECONDARY", func(ctx context.Context) (bool, error) {
 			_, err := g.reps[i].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
 			if err != nil {
 				return false, err
 			}
+
 			short, cancel := context.WithTimeout(ctx, 5*time.Second)
 			defer cancel()
 			err = simserver.AwaitRole(short, g.reps[i].DB, "SECONDARY")
+
 			return err == nil, err
 		}); err != nil {
 			g.t.Fatal(err)
 		}
 	}
+
 	if err := simserver.AwaitSynchronized(ctx, g.reps[primary].DB, "ag1"); err != nil {
 		g.t.Fatal(err)
 	}
@@ -379,6 +431,7 @@ func (g *trio) heal(ctx context.Context, primary int) {
 // rows reads the ids of the table on a replica.
 func (g *trio) rows(ctx context.Context, i int) map[int]bool {
 	g.t.Helper()
+
 	out := map[int]bool{}
 	if err := simserver.Poll(ctx, "the table of "+g.reps[i].Name+" can be read",
 		func(ctx context.Context) (bool, error) {
@@ -386,32 +439,40 @@ func (g *trio) rows(ctx context.Context, i int) map[int]bool {
 			if err != nil {
 				return false, err
 			}
+
 			defer func() { _ = rows.Close() }()
 			clear(out)
+
 			for rows.Next() {
 				var id int
 				if err := rows.Scan(&id); err != nil {
 					return false, err
 				}
+
 				out[id] = true
 			}
+
 			return rows.Err() == nil, rows.Err()
 		}); err != nil {
 		g.t.Fatal(err)
 	}
+
 	return out
 }
 
 func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 	t.Parallel()
+
 	seed := uint64(time.Now().UnixNano())
 	if s := os.Getenv("SEED"); s != "" {
 		n, err := strconv.ParseUint(s, 10, 64)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		seed = n
 	}
+
 	t.Logf("SEED=%d", seed)
 	random := rand.New(rand.NewPCG(seed, 1))
 	ctx := limit(t)
@@ -419,15 +480,18 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 	primary := 0
 	var next atomic.Int64
 	acknowledged := map[int]bool{}
+
 	rounds := 4
 	if testing.Short() {
 		rounds = 2
 	}
+
 	for round := range rounds {
 		victim := random.IntN(3)
 		if round == 0 {
 			victim = primary
 		}
+
 		after := 5 + random.IntN(40)
 		wrote := make(chan struct{})
 		var writer sync.WaitGroup
@@ -437,6 +501,7 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 				if n == after {
 					close(wrote)
 				}
+
 				id := int(next.Add(1))
 				if _, err := g.reps[primary].DB.ExecContext(stop,
 					fmt.Sprintf("INSERT INTO d.dbo.t VALUES (%d)", id)); err == nil {
@@ -446,14 +511,17 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 				}
 			}
 		})
+
 		select {
 		case <-wrote:
 		case <-ctx.Done():
 			t.Fatal("the writer came to no end")
 		}
+
 		t.Logf("round %d: kill %s (primary is %s) after %d writes",
 			round, g.reps[victim].Name, g.reps[primary].Name, after)
 		g.procs[victim].kill()
+
 		if victim != primary {
 			// With one secondary left and a commit quorum of 1 the writes go on.
 			before := next.Load()
@@ -465,14 +533,18 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 				t.Error(err)
 			}
 		}
+
 		cancel()
 		writer.Wait()
+
 		if victim == primary {
 			primary = g.promote(ctx, victim)
 		}
+
 		g.procs[victim].start(t)
 		ready(ctx, t, g.reps[victim].DB)
 		g.heal(ctx, primary)
+
 		for i := range g.reps {
 			got := g.rows(ctx, i)
 			for id := range acknowledged {
@@ -481,10 +553,12 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 				}
 			}
 		}
+
 		if t.Failed() {
 			return
 		}
 	}
+
 	t.Logf("%d rows were acknowledged in %d rounds", len(acknowledged), rounds)
 }
 
@@ -494,24 +568,31 @@ func TestGroup_PlannedFailoverMovesThePrimary(t *testing.T) {
 	g := newTrio(ctx, t)
 	g.run(ctx, 0, "INSERT INTO d.dbo.t VALUES (1)")
 	g.run(ctx, 0, "ALTER AVAILABILITY GROUP ag1 OFFLINE")
+
 	if err := simserver.AwaitRole(ctx, g.reps[0].DB, "RESOLVING"); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := g.reps[0].DB.ExecContext(ctx, "INSERT INTO d.dbo.t VALUES (2)"); err == nil {
 		t.Error("a replica that was taken offline takes a write")
 	}
+
 	if _, err := g.reps[2].DB.ExecContext(ctx,
 		"ALTER AVAILABILITY GROUP ag1 FAILOVER"); simserver.Number(err) != 47104 {
 		t.Errorf("FAILOVER without the key: %v, want 47104", err)
 	}
+
 	if err := simserver.Failover(ctx, g.reps[2].DB, "ag1"); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := simserver.AwaitRole(ctx, g.reps[2].DB, "PRIMARY"); err != nil {
 		t.Fatal(err)
 	}
+
 	g.heal(ctx, 2)
 	g.run(ctx, 2, "INSERT INTO d.dbo.t VALUES (3)")
+
 	for i := range g.reps {
 		if err := simserver.Poll(ctx, g.reps[i].Name+" has both rows", func(ctx context.Context) (bool, error) {
 			got := g.rows(ctx, i)

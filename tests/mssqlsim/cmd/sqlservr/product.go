@@ -23,19 +23,23 @@ func version(s string) (major int, full string) {
 	case "2025":
 		return 17, ""
 	}
+
 	parts := strings.Split(s, ".")
 	if len(parts) != 4 {
 		return 0, ""
 	}
+
 	for _, p := range parts {
 		if n, err := strconv.Atoi(p); err != nil || n < 0 {
 			return 0, ""
 		}
 	}
+
 	major, _ = strconv.Atoi(parts[0])
 	if major < 14 || major > 17 {
 		return 0, ""
 	}
+
 	return major, s
 }
 
@@ -64,9 +68,11 @@ func edition(pid string, major int) (string, error) {
 			return "Standard Developer Edition (64-bit)", nil
 		}
 	}
+
 	if groups := strings.Split(pid, "-"); len(groups) == 5 && len(pid) == 29 {
 		return "Enterprise Edition (64-bit)", nil
 	}
+
 	return "", settingsError(fmt.Sprintf("MSSQL_PID %q is neither an edition of this version nor a product key", pid))
 }
 
@@ -86,6 +92,7 @@ func passwordProblem(password string) string {
 			symbol = 1
 		}
 	}
+
 	switch {
 	case n == 0:
 		return "no password was given; set MSSQL_SA_PASSWORD"
@@ -111,6 +118,7 @@ func serverName(host string) (name string, cut bool) {
 	if len(name) > maxServerName {
 		return name[:maxServerName], true
 	}
+
 	return name, false
 }
 
@@ -121,12 +129,14 @@ func timings(scale, list string) (engine.Timings, error) {
 	if err != nil || f < 0 || f > 1000 {
 		return t, settingsError(fmt.Sprintf("MSSQLSIM_TIME_SCALE is %q, want a factor from 0 to 1000", scale))
 	}
+
 	v := reflect.ValueOf(&t).Elem()
 	for i := range v.NumField() {
 		if d, ok := v.Field(i).Interface().(time.Duration); ok {
 			v.Field(i).SetInt(max(int64(float64(d)*f), int64(time.Millisecond)))
 		}
 	}
+
 	return t, assign("MSSQLSIM_TIMINGS", list, &t)
 }
 
@@ -140,13 +150,16 @@ func assign(what, list string, target interface {
 		if item == "" {
 			continue
 		}
+
 		name, value, ok := strings.Cut(item, "=")
 		if !ok {
 			value = "true"
 		}
+
 		if err := target.Set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
 			return settingsError(fmt.Sprintf("%s: %v", what, err))
 		}
 	}
+
 	return nil
 }

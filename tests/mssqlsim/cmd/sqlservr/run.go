@@ -32,23 +32,28 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 		fmt.Fprintf(stderr, "sqlservr: %v\n", err)
 		return exitRefused
 	}
+
 	if s.printVersion {
 		fmt.Fprintf(stdout, "Simulated Microsoft SQL Server for tests, major version %d %s\n", s.major, s.version)
 		return exitOK
 	}
+
 	if s.printInfo {
 		fmt.Fprintf(stdout, programInfo, s.build())
 		return exitOK
 	}
+
 	if problem := refusal(&s); problem != "" {
 		fmt.Fprintln(stderr, problem)
 		return exitRefused
 	}
+
 	log, err := openErrorLog(s.errorLog, stdout)
 	if err != nil {
 		fmt.Fprintf(stderr, "sqlservr: Error: the error log could not be opened: %v\n", err)
 		return exitRefused
 	}
+
 	defer func() { _ = log.Close() }()
 
 	name := s.serverName
@@ -59,82 +64,102 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 			fmt.Fprintf(stderr, "sqlservr: read the host name: %v\n", err)
 			return exitRefused
 		}
+
 		name, cut = serverName(host)
 	}
+
 	m, first, err := openMaster(&s)
 	if err != nil {
 		line(log, "Server", err.Error())
 		return exitRefused
 	}
+
 	if first || s.resetSA {
 		if problem := passwordProblem(s.saPassword); problem != "" {
 			line(log, "Server", "ERROR: Unable to set system administrator password: "+problem+".")
 			return exitRefused
 		}
 	}
+
 	cert, err := certificate(&s, log)
 	if err != nil {
 		line(log, "Server", err.Error())
 		return exitRefused
 	}
+
 	if cut {
 		line(log, "Server", fmt.Sprintf("The host name has more than %d characters; the server name is cut to %s.",
 			maxServerName, name))
 	}
+
 	if s.fatal != "" {
 		line(log, "Server", s.fatal)
 		return s.fatalCode
 	}
+
 	useGivenFiles()
 
 	if !pause(ctx, s.startTime) {
 		return exitOK // asked to stop while starting
 	}
+
 	if err := m.open(&s, first); err != nil {
 		line(log, "Server", err.Error())
 		return exitRefused
 	}
+
 	if first {
 		if err := m.write(); err != nil {
 			line(log, "Server", err.Error())
 			return exitRefused
 		}
+
 		// As on a real server the file tells that it was up.
 		if err := os.WriteFile(filepath.Join(filepath.Dir(s.masterFile), "tempdb.mdf"), nil, 0o660); err != nil {
 			line(log, "Server", fmt.Sprintf("CREATE FILE encountered an error for tempdb.mdf: %v", err))
 		}
 	}
+
 	config := serverConfig(&s, name, cert, log)
 	config.Store = m.Store
 	config.TempDBFiles = true
 	password := s.saPassword
+
 	if first {
 		config.Engine.SAPassword = nobodysPassword()
 	}
+
 	scripts := m.runScripts(&s, log)
 	config.Refuse = scripts.refuse
+
 	srv, err := simserver.Start(config)
 	if err != nil {
 		line(log, "Server", fmt.Sprintf("The instance could not start: %v", err))
 		return exitRefused
 	}
+
 	if s.scriptFails && scripts.running.Load() && pause(ctx, s.scriptTime) {
 		line(log, "Server", scriptFailure)
 		srv.Kill()
+
 		return exitRefused
 	}
+
 	if first {
 		if !pause(ctx, s.setupTime) {
 			return wait(ctx, srv, &s) // sa keeps a password that nobody knows
 		}
+
 		if err := setSA(ctx, srv, config.Engine.SAPassword, password); err != nil {
 			line(log, "Server", fmt.Sprintf("ERROR: Unable to set system administrator password: %v.", err))
 			return exitRefused
 		}
 	}
+
 	if s.agent {
 		line(log, "Server", "SQL Server Agent is enabled.")
 	}
+
 	return wait(ctx, srv, &s)
 }
 
@@ -145,9 +170,11 @@ func wait(ctx context.Context, srv *simserver.Server, s *settings) int {
 		time.Sleep(s.stopTime)
 		stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 		defer cancel()
+
 		if err := srv.Stop(stop); err != nil {
 			return exitRefused
 		}
+
 		return exitOK
 	case e := <-srv.Done():
 		srv.Kill()
@@ -159,6 +186,7 @@ func wait(ctx context.Context, srv *simserver.Server, s *settings) int {
 func pause(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
+
 	select {
 	case <-t.C:
 		return true
@@ -175,16 +203,19 @@ func refusal(s *settings) string {
 			"in mssql.conf.\n" +
 			"(This is a simulated server for tests, which asks as the product does.)"
 	}
+
 	memory := s.memoryMB
 	if memory == 0 {
 		memory = machineMemoryMB(s)
 	}
+
 	if memory != 0 && memory < minMemoryMB {
 		return fmt.Sprintf(
 			"sqlservr: This program requires a machine with at least %d megabytes of memory. This one has %d.",
 			minMemoryMB, memory,
 		)
 	}
+
 	s.memoryMB = memory
 	system := filepath.Join(s.root, ".system")
 	for _, dir := range []string{system, s.dataDir, s.logDir, s.backupDir, filepath.Join(s.root, "secrets")} {
@@ -192,12 +223,15 @@ func refusal(s *settings) string {
 			return fmt.Sprintf("sqlservr: Error: The system directory [%s] could not be created: %v", dir, err)
 		}
 	}
+
 	probe, err := os.CreateTemp(system, "write-*")
 	if err != nil {
 		return fmt.Sprintf("sqlservr: Error: The system directory [%s] is not writable: %v", system, err)
 	}
+
 	_ = probe.Close()
 	_ = os.Remove(probe.Name())
+
 	return ""
 }
 
@@ -208,18 +242,22 @@ func certificate(s *settings, log io.Writer) (tls.Certificate, error) {
 		line(log, "Server", none)
 		return tls.Certificate{}, nil
 	}
+
 	c, err := tls.LoadX509KeyPair(s.tlsCert, s.tlsKey)
 	if err != nil {
 		return c, fmt.Errorf("TLS could not be initialised from network.tlscert and network.tlskey: %w", err)
 	}
+
 	if s.strictCertificate && !common(c.Leaf) {
 		line(log, "Server", none)
 		return tls.Certificate{}, nil
 	}
+
 	line(log, "Server", fmt.Sprintf(
 		"The certificate [Certificate File:'%s', Private Key File:'%s'] was successfully loaded for encryption.",
 		s.tlsCert, s.tlsKey,
 	))
+
 	return c, nil
 }
 
@@ -240,6 +278,7 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 	if s.memoryLimitMB > 0 {
 		limit = s.memoryLimitMB
 	}
+
 	config := simserver.Config{
 		Dir:             s.root,
 		Address:         net.JoinHostPort(s.ip, strconv.Itoa(s.port)),
@@ -280,6 +319,7 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 			config.Engine.TraceFlags = append(config.Engine.TraceFlags, flag)
 		}
 	}
+
 	if s.keytab != "" {
 		config.Domain = &kerberos.Domain{
 			Keytab:   s.keytab,
@@ -288,12 +328,15 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 			Log:      func(text string) { line(log, "Server", text) },
 		}
 	}
+
 	if s.noIPv6 {
 		config.Dial = dialAddresses
 	}
+
 	if s.dacPort > 0 {
 		config.Admin = net.JoinHostPort("127.0.0.1", strconv.Itoa(s.dacPort))
 	}
+
 	return config
 }
 
@@ -313,19 +356,23 @@ func openErrorLog(name string, stdout io.Writer) (*log, error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o770); err != nil {
 		return nil, err
 	}
+
 	for i := keptLogs; i > 0; i-- {
 		from := name
 		if i > 1 {
 			from = name + "." + strconv.Itoa(i-1)
 		}
+
 		if err := os.Rename(from, name+"."+strconv.Itoa(i)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return nil, err
 		}
 	}
+
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640)
 	if err != nil {
 		return nil, err
 	}
+
 	return &log{Writer: io.MultiWriter(f, stdout), f: f}, nil
 }
 

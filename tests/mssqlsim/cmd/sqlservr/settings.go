@@ -78,17 +78,21 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 		k, v, _ := strings.Cut(e, "=")
 		env[k] = v
 	}
+
 	s := settings{root: "/var/opt/mssql"}
 	if v := env["MSSQLSIM_ROOT"]; v != "" {
 		s.root = v
 	}
+
 	if err := envFile(filepath.Join(s.root, "mssqlsim.env"), env); err != nil {
 		return s, err
 	}
+
 	conf, err := readConf(filepath.Join(s.root, "mssql.conf"))
 	if err != nil {
 		return s, err
 	}
+
 	r := resolver{env: env, conf: conf}
 
 	s.eula = accepted(r.text("ACCEPT_EULA", "eula.accepteula", ""))
@@ -111,15 +115,18 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 			return s, settingsError(fmt.Sprintf("unknown argument %q", args[i]))
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
 		if strings.HasPrefix(key, "traceflag.traceflag") {
 			s.traceFlags = append(s.traceFlags, conf[key])
 		}
 	}
+
 	s.saPassword = env["MSSQL_SA_PASSWORD"]
 	if s.saPassword == "" {
 		s.saPassword = env["SA_PASSWORD"]
 	}
+
 	s.collation = r.text("MSSQL_COLLATION", "sqlserver.collation", "")
 	s.hadr = r.flag("MSSQL_ENABLE_HADR", "hadr.hadrenabled")
 	s.agent = r.flag("MSSQL_AGENT_ENABLED", "sqlagent.enabled")
@@ -137,6 +144,7 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 	s.masterFile = r.text(
 		"MSSQL_MASTER_DATA_FILE", "filelocation.masterdatafile", filepath.Join(s.root, "data", "master.mdf"),
 	)
+
 	s.passwordHistory = r.number("", "passwordpolicy.passwordhistorylength", 0, 0, 1<<10)
 	s.passwordMinAge = 24 * time.Hour * time.Duration(r.number("", "passwordpolicy.passwordminimumage", 0, 0, 1<<10))
 	if s.tls, err = tlsSettings(
@@ -150,9 +158,11 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 		r.fail("MSSQLSIM_VERSION is %q, want 2017, 2019, 2022, 2025 or a version such as 16.0.4165.4",
 			env["MSSQLSIM_VERSION"])
 	}
+
 	if s.edition, err = edition(env["MSSQL_PID"], s.major); err != nil && r.err == nil {
 		r.err = err
 	}
+
 	s.serverName = env["MSSQLSIM_SERVER_NAME"]
 	s.printInfo = env["PAL_PROGRAM_INFO"] == "1"
 	s.scriptFails = env["MSSQLSIM_SCRIPT_FAILS"] == "1"
@@ -169,17 +179,21 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 	s.noDump = r.flag("", "coredump.disablecoredump")
 	s.dacPort = r.number("MSSQLSIM_DAC_PORT", "", 1434, 0, 65535)
 	s.passwordRounds = r.number("MSSQLSIM_PASSWORD_ROUNDS", "", engine.ProductRounds, 1, 1<<24)
+
 	s.memoryMB = r.number("MSSQLSIM_MEMORY_MB", "", 0, 0, 1<<30)
 	s.seed = uint64(r.number("MSSQLSIM_SEED", "", int(now.UnixNano()&(1<<62-1)), 0, 1<<62))
 	if r.err == nil {
 		s.timings, r.err = timings(r.text("MSSQLSIM_TIME_SCALE", "", "1"), env["MSSQLSIM_TIMINGS"])
 	}
+
 	if r.err == nil {
 		s.readings, r.err = readings.Of(seen, s.major)
 	}
+
 	if r.err == nil {
 		r.err = assign("MSSQLSIM_READINGS", env["MSSQLSIM_READINGS"], &s.readings)
 	}
+
 	return s, r.err
 }
 
@@ -209,9 +223,11 @@ func (r *resolver) text(variable, key, fallback string) string {
 	if v := r.env[variable]; variable != "" && v != "" {
 		return v
 	}
+
 	if v := r.conf[key]; key != "" && v != "" {
 		return v
 	}
+
 	return fallback
 }
 
@@ -222,11 +238,13 @@ func (r *resolver) number(variable, key string, fallback, low, high int) int {
 	if s == "" {
 		return fallback
 	}
+
 	n, err := strconv.Atoi(strings.TrimSpace(s))
 	if err != nil || n < low || n > high {
 		r.fail("%s%s is %q, want a number from %d to %d", variable, orKey(variable, key), s, low, high)
 		return fallback
 	}
+
 	return n
 }
 
@@ -234,6 +252,7 @@ func orKey(variable, key string) string {
 	if key == "" || variable == "" {
 		return key
 	}
+
 	return " (" + key + ")"
 }
 
@@ -242,11 +261,13 @@ func (r *resolver) seconds(variable string, fallback time.Duration) time.Duratio
 	if s == "" {
 		return fallback
 	}
+
 	f, err := strconv.ParseFloat(s, 64)
 	if err != nil || f < 0 || f > 86400 {
 		r.fail("%s is %q, want seconds from 0 to 86400", variable, s)
 		return fallback
 	}
+
 	return time.Duration(f * float64(time.Second))
 }
 
@@ -256,14 +277,17 @@ func readConf(name string) (map[string]string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return map[string]string{}, nil
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("read mssql.conf: %w", err)
 	}
+
 	return parseConf(b)
 }
 
 func parseConf(b []byte) (map[string]string, error) {
 	conf := map[string]string{}
+
 	section := ""
 	lines := bufio.NewScanner(bytes.NewReader(b))
 	for n := 1; lines.Scan(); n++ {
@@ -275,15 +299,18 @@ func parseConf(b []byte) (map[string]string, error) {
 			if !ok {
 				return nil, settingsError(fmt.Sprintf("mssql.conf line %d: a section must end in ]", n))
 			}
+
 			section = strings.ToLower(strings.TrimSpace(name))
 		default:
 			k, v, ok := strings.Cut(line, "=")
 			if !ok || section == "" {
 				return nil, settingsError(fmt.Sprintf("mssql.conf line %d: want key = value inside a section", n))
 			}
+
 			conf[section+"."+strings.ToLower(strings.TrimSpace(k))] = strings.TrimSpace(v)
 		}
 	}
+
 	return conf, lines.Err()
 }
 
@@ -293,14 +320,17 @@ func envFile(name string, env map[string]string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	if err != nil {
 		return fmt.Errorf("read %s: %w", filepath.Base(name), err)
 	}
+
 	for line := range strings.SplitSeq(string(b), "\n") {
 		k, v, ok := strings.Cut(strings.TrimSpace(line), "=")
 		if _, set := env[k]; ok && !set && !strings.HasPrefix(k, "#") {
 			env[k] = v
 		}
 	}
+
 	return nil
 }

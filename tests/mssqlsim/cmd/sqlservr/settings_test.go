@@ -18,12 +18,14 @@ import (
 
 func volume(t *testing.T, conf string) string {
 	t.Helper()
+
 	root := t.TempDir()
 	if conf != "" {
 		if err := os.WriteFile(filepath.Join(root, "mssql.conf"), []byte(conf), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return root
 }
 
@@ -34,6 +36,7 @@ func read(t *testing.T, root string, env ...string) (settings, error) {
 
 func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 	t.Parallel()
+
 	root := volume(t,
 		"[EULA]\naccepteula = Y\n# comment\n[network]\ntcpport = 1500\nipaddress=127.0.0.1\nforceencryption = 1\n"+
 			"[hadr]\nhadrenabled = 1\n[memory]\nmemorylimitmb = 3000\n")
@@ -41,6 +44,7 @@ func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !s.eula || s.port != 1600 || s.ip != "127.0.0.1" || !s.forceEncryption || !s.hadr || s.memoryLimitMB != 3000 {
 		t.Errorf("settings = %+v", s)
 	}
@@ -48,12 +52,14 @@ func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 
 func TestSettings_TheVolumesFileAddsKnobs(t *testing.T) {
 	t.Parallel()
+
 	root := volume(t, "")
 	if err := os.WriteFile(
 		filepath.Join(root, "mssqlsim.env"), []byte("MSSQLSIM_START_SECONDS=7\nMSSQLSIM_VERSION=2019\n"), 0o600,
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := read(t, root, "MSSQLSIM_VERSION=2025")
 	if err != nil || s.startTime != 7*time.Second || s.major != 17 {
 		t.Errorf("start %v, major %d, %v", s.startTime, s.major, err)
@@ -62,11 +68,13 @@ func TestSettings_TheVolumesFileAddsKnobs(t *testing.T) {
 
 func TestSettings_Knobs(t *testing.T) {
 	t.Parallel()
+
 	s, err := read(t, volume(t, ""), "MSSQLSIM_TIME_SCALE=0.5", "MSSQLSIM_TIMINGS=recovery=5s",
 		"MSSQLSIM_READINGS=Planned=sticky, joinrole=resolving,SecondaryResolvesOnPrimaryLoss,Latch41104=15s")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := engine.Readings{
 		Planned:                        engine.PlannedSticky,
 		JoinRole:                       engine.JoinResolving,
@@ -76,6 +84,7 @@ func TestSettings_Knobs(t *testing.T) {
 	if diff := cmp.Diff(want, s.readings); diff != "" {
 		t.Errorf("readings (-want +got):\n%s", diff)
 	}
+
 	d := engine.DefaultTimings()
 	if s.timings.Recovery != 5*time.Second || s.timings.PromotionMax != d.PromotionMax/2 {
 		t.Errorf("timings = %+v", s.timings)
@@ -93,6 +102,7 @@ func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 	}
 	answered := engine.Readings{UnmetWaits: true, HidesCopies: true, Latch41104: 20 * time.Second}
 	corrected := answered
+
 	corrected.UnmetWaits = false
 	corrected.Planned = engine.PlannedSticky
 	for _, c := range []struct {
@@ -118,6 +128,7 @@ func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 
 func TestSettings_WrongValuesAreNamed(t *testing.T) {
 	t.Parallel()
+
 	cases := []struct {
 		name, conf, env, want string
 	}{
@@ -150,6 +161,7 @@ func TestSettings_WrongValuesAreNamed(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			_, err := read(t, volume(t, c.conf), strings.Fields(c.env)...)
 			var e settingsError
 			if !errors.As(err, &e) || !strings.Contains(err.Error(), c.want) {
@@ -161,6 +173,7 @@ func TestSettings_WrongValuesAreNamed(t *testing.T) {
 
 func TestPasswordPolicy(t *testing.T) {
 	t.Parallel()
+
 	for password, ok := range map[string]bool{
 		"":                             false,
 		"Aa1!":                         false,
@@ -180,6 +193,7 @@ func TestPasswordPolicy(t *testing.T) {
 
 func TestServerName(t *testing.T) {
 	t.Parallel()
+
 	for host, want := range map[string]string{
 		"mssql-0":               "mssql-0",
 		"mssql-0.mssql.db.svc":  "mssql-0",
@@ -194,25 +208,33 @@ func TestServerName(t *testing.T) {
 func TestMemory_TheSmallestLimitCounts(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{"/proc/meminfo": "MemTotal:       16384000 kB\nMemFree: 1 kB\n"}
+
 	source := func(name string) ([]byte, error) {
 		if s, ok := files[name]; ok {
 			return []byte(s), nil
 		}
+
 		return nil, os.ErrNotExist
 	}
 	if got := memoryMB(source, true); got != 16000 {
 		t.Errorf("machine: %d MB", got)
 	}
+
 	files["/sys/fs/cgroup/memory.max"] = "max\n"
+
 	if got := memoryMB(source, true); got != 16000 {
 		t.Errorf("no limit: %d MB", got)
 	}
+
 	files["/sys/fs/cgroup/memory/memory.limit_in_bytes"] = "2147483648\n"
+
 	if got := memoryMB(source, true); got != 2048 {
 		t.Errorf("limit of 2 GiB: %d MB", got)
 	}
+
 	delete(files, "/sys/fs/cgroup/memory/memory.limit_in_bytes")
 	files["/sys/fs/cgroup/memory.max"] = "2147483648\n"
+
 	for _, c := range []struct {
 		major, want int
 		version     string
@@ -231,6 +253,7 @@ func TestMemory_TheSmallestLimitCounts(t *testing.T) {
 
 func TestRun_RefusesToStart(t *testing.T) {
 	t.Parallel()
+
 	cases := []struct {
 		name string
 		env  []string
@@ -257,6 +280,7 @@ func TestRun_RefusesToStart(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			root := volume(t, "[network]\ntlscert = /nonexistent.pem\ntlskey = /nonexistent.key\n")
+
 			var out, errs bytes.Buffer
 			code := run(
 				context.Background(), nil, append(c.env, "MSSQLSIM_ROOT="+root, "MSSQLSIM_SERVER_NAME=a"), &out, &errs,
@@ -270,15 +294,18 @@ func TestRun_RefusesToStart(t *testing.T) {
 
 func TestErrorLog_OldOnesAreKept(t *testing.T) {
 	t.Parallel()
+
 	name := filepath.Join(t.TempDir(), "log", "errorlog")
 	for i := range 9 {
 		l, err := openErrorLog(name, &bytes.Buffer{})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		line(l, "Server", strings.Repeat("x", i))
 		_ = l.Close()
 	}
+
 	names, _ := os.ReadDir(filepath.Dir(name))
 	if len(names) != 1+keptLogs {
 		t.Errorf("%d logs", len(names))

@@ -40,6 +40,7 @@ func (m *master) open(s *settings, first bool) error {
 	if m.Opened == s.build() {
 		return nil
 	}
+
 	own := numbers(s.build())
 	was := numbers(m.Opened)
 	if own[0] < was[0] || (s.noOlderBuild && slices.Compare(own, was) < 0) {
@@ -47,10 +48,13 @@ func (m *master) open(s *settings, first bool) error {
 			"version %d. This server supports version %d and earlier. A downgrade path is not supported",
 			engine.DatabaseVersion(was[0]), engine.DatabaseVersion(own[0]))
 	}
+
 	m.Opened = s.build()
+
 	if first {
 		return nil // the file is written when the first start gets that far
 	}
+
 	return m.write()
 }
 
@@ -60,5 +64,6 @@ func numbers(version string) []int {
 		n, _ := strconv.Atoi(part) // "" counts as 0
 		out = append(out, n)
 	}
+
 	return out
 }

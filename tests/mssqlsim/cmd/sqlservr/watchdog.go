@@ -33,6 +33,7 @@ func watch(args, environ []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "sqlservr: find the own program: %v\n", err)
 		return exitRefused
 	}
+
 	child := exec.Command(self, args...)
 	child.Env = append(environ, childVariable+"=1")
 	child.Stdout = stdout
@@ -40,12 +41,15 @@ func watch(args, environ []string, stdout, stderr io.Writer) int {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	defer signal.Stop(signals)
+
 	if err := child.Start(); err != nil {
 		fmt.Fprintf(stderr, "sqlservr: start the child: %v\n", err)
 		return exitRefused
 	}
+
 	done := make(chan error, 1)
 	go func() { done <- child.Wait() }()
+
 	for {
 		select {
 		case s := <-signals:
@@ -56,6 +60,7 @@ func watch(args, environ []string, stdout, stderr io.Writer) int {
 				code = exitAborted
 				dump(child.Env, child.Process.Pid, stderr)
 			}
+
 			return code
 		}
 	}
@@ -73,10 +78,12 @@ func dump(environ []string, pid int, stderr io.Writer) {
 	if err != nil || s.noDump {
 		return
 	}
+
 	name := filepath.Join(s.root, "log", fmt.Sprintf("core.sqlservr.%d.gdmp", pid))
 	if err := os.WriteFile(name, []byte("a dump\n"), 0o600); err != nil {
 		fmt.Fprintf(stderr, "sqlservr: write a dump: %v\n", err)
 	}
+
 	time.Sleep(s.dumpTime)
 }
 
@@ -90,8 +97,10 @@ func childCode(err error) int {
 	case exit.ExitCode() >= 0:
 		return exit.ExitCode()
 	}
+
 	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		return 128 + int(status.Signal())
 	}
+
 	return exitRefused
 }

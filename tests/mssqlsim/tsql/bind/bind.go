@@ -108,6 +108,7 @@ func (b *binder) column(sc *scope, c *parse.ColExpr) (bexpr, error) {
 	depth := 0
 	for s := sc; s != nil; s = s.parent {
 		found := -1
+
 		at := -1
 		qualified := false
 		for i, src := range s.srcs {
@@ -115,32 +116,42 @@ func (b *binder) column(sc *scope, c *parse.ColExpr) (bexpr, error) {
 				if !src.matches(c.Qual) {
 					continue
 				}
+
 				qualified = true
 			}
+
 			for j := range src.cols {
 				if !equalName(src.cols[j].Name, c.Name) {
 					continue
 				}
+
 				if found >= 0 {
 					return bexpr{}, errs.Bind(c.Line, 209, 16, 1, "Ambiguous column name '%s'.", c.Name)
 				}
+
 				found = i
 				at = j
+
 				break
 			}
 		}
+
 		if found >= 0 {
 			return b.columnOf(s, found, at, depth, c.Line)
 		}
+
 		if qualified {
 			return bexpr{}, errs.Bind(c.Line, 207, 16, 1, "Invalid column name '%s'.", c.Name)
 		}
+
 		depth++
 	}
+
 	if len(c.Qual) > 0 {
 		return bexpr{}, errs.Bind(c.Line, 4104, 16, 1, "The multi-part identifier \"%s.%s\" could not be bound.",
 			strings.Join(c.Qual, "."), c.Name)
 	}
+
 	return bexpr{}, errs.Bind(c.Line, 207, 16, 1, "Invalid column name '%s'.", c.Name)
 }
 
@@ -149,22 +160,26 @@ func (s *source) matches(qual []string) bool {
 	if n == 1 {
 		return equalName(s.alias, qual[0])
 	}
+
 	if s.name == "" ||
 		!equalName(s.name, qual[n-1]) ||
 		(!equalName(s.schema, qual[n-2]) && !(qual[n-2] == "" && equalName(s.schema, "dbo"))) {
 		return false
 	}
+
 	return n < 3 || equalName(s.db, qual[n-3])
 }
 
 // columnOf makes the evaluator of column at of source i in scope s, depth levels up.
 func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 	src := s.srcs[i]
+
 	src.used[at] = true
 	col := src.cols[at]
 	if s.agg != nil && !s.inAgg && !s.agg.groups(i, at) {
 		s.agg.loose = append(s.agg.loose, looseColumn{name: src.exposed() + "." + col.Name, line: line})
 	}
+
 	e := bexpr{
 		typ:      col.Type,
 		name:     col.Name,
@@ -182,6 +197,7 @@ func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 			if r := f.rows[i]; r != nil {
 				return r[at], nil
 			}
+
 			return sqltypes.Null(typ), nil
 		}
 	case 1:
@@ -189,6 +205,7 @@ func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 			if r := f.up.rows[i]; r != nil {
 				return r[at], nil
 			}
+
 			return sqltypes.Null(typ), nil
 		}
 	default:
@@ -196,12 +213,15 @@ func (b *binder) columnOf(s *scope, i, at, depth, line int) (bexpr, error) {
 			for range depth {
 				f = f.up
 			}
+
 			if r := f.rows[i]; r != nil {
 				return r[at], nil
 			}
+
 			return sqltypes.Null(typ), nil
 		}
 	}
+
 	return e, nil
 }
 
@@ -212,6 +232,7 @@ func (b *binder) enter() error {
 			"Some part of your SQL statement is nested too deeply. "+
 				"Rewrite the query or break it up into smaller queries.")
 	}
+
 	return nil
 }
 
@@ -220,5 +241,6 @@ func (s *source) exposed() string {
 	if s.name != "" && s.schema != "" {
 		return s.schema + "." + s.name
 	}
+
 	return s.alias
 }

@@ -32,29 +32,35 @@ func NewChange(s Session, st ChangeStmt, r *Object, ids []engine.RowID, rows []e
 	for i := range st.With {
 		p.sc.ctes = append(p.sc.ctes[:len(p.sc.ctes):len(p.sc.ctes)], &boundCTE{def: &st.With[i], prev: p.sc.ctes})
 	}
+
 	p.ids = make(map[*value]engine.RowID, len(rows))
 	for i, row := range rows {
 		if len(row) > 0 {
 			p.ids[&row[0]] = ids[i]
 		}
 	}
+
 	name := r.Name
 	if t, ok := st.Target.(*parse.TableName); ok {
 		name = t.Obj.Name
 	}
+
 	for _, ref := range st.From {
 		n, err := p.b.tableRef(p.sc, ref)
 		if err != nil {
 			return nil, err
 		}
+
 		p.add(n)
 	}
+
 	for i, s := range p.sc.srcs {
 		if equalName(s.alias, name) || (s.name != "" && equalName(s.name, r.Name) && equalName(s.schema, r.Schema)) {
 			p.src = i
 			break
 		}
 	}
+
 	own := func(*frame) ([]engine.Row, error) { return rows, nil }
 	if p.src < 0 {
 		n, err := p.sc.addSource(&source{
@@ -67,17 +73,20 @@ func NewChange(s Session, st ChangeStmt, r *Object, ids []engine.RowID, rows []e
 		if err != nil {
 			return nil, err
 		}
+
 		p.src = n.src
 		p.add(n)
 	} else if leaf := p.from.leaf(p.src); leaf != nil {
 		leaf.scan = own
 	}
+
 	if st.Where != nil {
 		var err error
 		if p.where, err = p.b.cond(p.sc, st.Where); err != nil {
 			return nil, err
 		}
 	}
+
 	return p, nil
 }
 
@@ -94,11 +103,14 @@ func (n *fromNode) leaf(src int) *fromNode {
 		if n.src == src {
 			return n
 		}
+
 		return nil
 	}
+
 	if l := n.l.leaf(src); l != nil {
 		return l
 	}
+
 	return n.r.leaf(src)
 }
 
@@ -108,6 +120,7 @@ func (p *Change) Expr(x parse.Expr) (func() (value, error), error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return func() (value, error) { return e.eval(p.f) }, nil
 }
 
@@ -117,24 +130,30 @@ func (p *Change) Each(s Session, limit int64, fn func(id engine.RowID, old engin
 	p.f = bs.newFrame(&frame{s: s})
 	seen := map[engine.RowID]bool{}
 	n := int64(0)
+
 	err := bs.each(p.f, func() error {
 		old := p.f.rows[p.src]
 		if len(old) == 0 {
 			return nil
 		}
+
 		id, ok := p.ids[&old[0]]
 		if !ok || seen[id] {
 			return nil
 		}
+
 		if limit >= 0 && n >= limit {
 			return errStop
 		}
+
 		seen[id] = true
 		n++
+
 		return fn(id, old)
 	})
 	if errors.Is(err, errStop) {
 		return nil
 	}
+
 	return err
 }

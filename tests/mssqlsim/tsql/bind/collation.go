@@ -20,6 +20,7 @@ func collationOf(c Column) collation {
 	case c.Keyword:
 		return collKeyword
 	}
+
 	return collServer
 }
 
@@ -31,10 +32,12 @@ func oneCollation(line int, operation string, l ...bexpr) (collation, error) {
 		conflict = conflict || (c != collAny && e.coll != collAny && c != e.coll)
 		c = max(c, e.coll)
 	}
+
 	if conflict && c != collStated {
 		return c, errs.Bind(line, 468, 16, 9,
 			"Cannot resolve the collation conflict between \"Latin1_General_CI_AS_KS_WS\" and "+
 				"\"SQL_Latin1_General_CP1_CI_AS\" in the %s operation.", operation)
 	}
+
 	return c, nil
 }

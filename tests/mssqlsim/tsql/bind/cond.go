@@ -15,6 +15,7 @@ func truth(b bool) tri {
 	if b {
 		return isTrue
 	}
+
 	return isFalse
 }
 
@@ -25,6 +26,7 @@ func (t tri) not() tri {
 	case isFalse:
 		return isTrue
 	}
+
 	return isUnknown
 }
 
@@ -33,28 +35,35 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 	if err := b.enter(); err != nil {
 		return nil, err
 	}
+
 	defer func() { b.depth-- }()
+
 	switch x := x.(type) {
 	case *parse.LogicExpr:
 		l, err := b.cond(sc, x.L)
 		if err != nil {
 			return nil, err
 		}
+
 		r, err := b.cond(sc, x.R)
 		if err != nil {
 			return nil, err
 		}
+
 		// AND stops at false, OR at true; otherwise unknown wins over the neutral value
 		stop := truth(!x.And)
+
 		return func(f *frame) (tri, error) {
 			a, err := l(f)
 			if err != nil || a == stop {
 				return a, err
 			}
+
 			c, err := r(f)
 			if err != nil || c == stop || a != isUnknown {
 				return c, err
 			}
+
 			return isUnknown, nil
 		}, nil
 	case *parse.NotExpr:
@@ -62,6 +71,7 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		return func(f *frame) (tri, error) {
 			t, err := c(f)
 			return t.not(), err
@@ -73,7 +83,9 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		not := x.Not
+
 		return func(f *frame) (tri, error) {
 			v, err := e.eval(f)
 			return truth(v.IsNull() != not), err
@@ -82,11 +94,13 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 		return b.in(sc, x)
 	case *parse.BetweenExpr:
 		lo := &parse.CmpExpr{Op: ">=", L: x.X, R: x.Lo}
+
 		hi := &parse.CmpExpr{Op: "<=", L: x.X, R: x.Hi}
 		c, err := b.cond(sc, &parse.LogicExpr{And: true, L: lo, R: hi})
 		if err != nil || !x.Not {
 			return c, err
 		}
+
 		return func(f *frame) (tri, error) {
 			t, err := c(f)
 			return t.not(), err
@@ -98,15 +112,18 @@ func (b *binder) cond(sc *scope, x parse.Expr) (condFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		return func(f *frame) (tri, error) {
 			found := false
 			err := q.each(f, func(engine.Row) error {
 				found = true
 				return errStop
 			})
+
 			return truth(found), err
 		}, nil
 	}
+
 	return nil, errs.Bind(0, 4145, 15, 1,
 		"An expression of non-boolean type specified in a context where a condition is expected, near ''.")
 }
@@ -121,6 +138,7 @@ func caseSensitive(xs ...parse.Expr) bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -137,6 +155,7 @@ func comparison(op string) func(c int) bool {
 	case ">":
 		return func(c int) bool { return c > 0 }
 	}
+
 	return func(c int) bool { return c >= 0 }
 }
 
@@ -148,6 +167,7 @@ func comparable(a, c sqltypes.Type) error {
 		c.ID == sqltypes.SQLVariant {
 		return nil
 	}
+
 	t := sqltypes.Unify(a, c)
 	for _, x := range [2]sqltypes.Type{a, c} {
 		if !sqltypes.ImplicitOK(x, t) {
@@ -155,6 +175,7 @@ func comparable(a, c sqltypes.Type) error {
 				"The data types %s and %s are incompatible in the equal to operator.", a.ID.Name(), c.ID.Name()))
 		}
 	}
+
 	return nil
 }
 
@@ -163,6 +184,7 @@ func (b *binder) compare(sc *scope, x *parse.CmpExpr) (condFunc, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ok := comparison(x.Op)
 	cs := caseSensitive(x.L, x.R)
 	if x.Quant != "" {
@@ -170,40 +192,51 @@ func (b *binder) compare(sc *scope, x *parse.CmpExpr) (condFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		all := x.Quant == "ALL"
+
 		return func(f *frame) (tri, error) {
 			v, err := l.eval(f)
 			if err != nil {
 				return isUnknown, err
 			}
+
 			res := truth(all)
 			err = q.each(f, func(r engine.Row) error {
 				t, err := compareValues(v, r[0], ok, cs)
 				if err != nil {
 					return err
 				}
+
 				if (all && t == isFalse) || (!all && t == isTrue) {
 					res = t
 					return errStop
 				}
+
 				if t == isUnknown {
 					res = isUnknown
 				}
+
 				return nil
 			})
+
 			return res, err
 		}, nil
 	}
+
 	r, err := b.expr(sc, x.R)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := comparable(l.typ, r.typ); err != nil {
 		return nil, err
 	}
+
 	if _, err := oneCollation(0, "equal to", l, r); err != nil {
 		return nil, err
 	}
+
 	le := l.eval
 	re := r.eval
 	if x.Op == "=" && l.typ.IsString() && r.typ.IsString() && !cs {
@@ -212,22 +245,27 @@ func (b *binder) compare(sc *scope, x *parse.CmpExpr) (condFunc, error) {
 			if err != nil {
 				return isUnknown, err
 			}
+
 			c, err := re(f)
 			if err != nil || a.IsNull() || c.IsNull() {
 				return isUnknown, err
 			}
+
 			return truth(sqltypes.EqualText(a.Text(), c.Text())), nil
 		}, nil
 	}
+
 	return func(f *frame) (tri, error) {
 		a, err := le(f)
 		if err != nil {
 			return isUnknown, err
 		}
+
 		c, err := re(f)
 		if err != nil {
 			return isUnknown, err
 		}
+
 		return compareValues(a, c, ok, cs)
 	}, nil
 }
@@ -236,13 +274,16 @@ func compareValues(a, c value, ok func(int) bool, cs bool) (tri, error) {
 	if a.IsNull() || c.IsNull() {
 		return isUnknown, nil
 	}
+
 	if cs && a.Type().IsString() && c.Type().IsString() {
 		return truth(ok(strings.Compare(strings.TrimRight(a.Text(), " "), strings.TrimRight(c.Text(), " ")))), nil
 	}
+
 	n, err := sqltypes.Compare(a, c)
 	if err != nil {
 		return isUnknown, err
 	}
+
 	return truth(ok(n)), nil
 }
 
@@ -251,12 +292,15 @@ func (b *binder) in(sc *scope, x *parse.InExpr) (condFunc, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	eq := comparison("=")
 	cs := caseSensitive(x.X)
+
 	finish := func(t tri, not bool) tri {
 		if not {
 			return t.not()
 		}
+
 		return t
 	}
 	not := x.Not
@@ -265,17 +309,20 @@ func (b *binder) in(sc *scope, x *parse.InExpr) (condFunc, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		return func(f *frame) (tri, error) {
 			v, err := e.eval(f)
 			if err != nil {
 				return isUnknown, err
 			}
+
 			res := isFalse
 			err = q.each(f, func(r engine.Row) error {
 				t, err := compareValues(v, r[0], eq, cs)
 				if err != nil {
 					return err
 				}
+
 				switch t {
 				case isTrue:
 					res = isTrue
@@ -283,43 +330,53 @@ func (b *binder) in(sc *scope, x *parse.InExpr) (condFunc, error) {
 				case isUnknown:
 					res = isUnknown
 				}
+
 				return nil
 			})
+
 			return finish(res, not), err
 		}, nil
 	}
+
 	list, err := b.exprs(sc, x.List)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, l := range list {
 		if err := comparable(e.typ, l.typ); err != nil {
 			return nil, err
 		}
 	}
+
 	return func(f *frame) (tri, error) {
 		v, err := e.eval(f)
 		if err != nil {
 			return isUnknown, err
 		}
+
 		res := isFalse
 		for i := range list {
 			c, err := list[i].eval(f)
 			if err != nil {
 				return isUnknown, err
 			}
+
 			t, err := compareValues(v, c, eq, cs)
 			if err != nil {
 				return isUnknown, err
 			}
+
 			if t == isTrue {
 				res = isTrue
 				break
 			}
+
 			if t == isUnknown {
 				res = isUnknown
 			}
 		}
+
 		return finish(res, not), nil
 	}, nil
 }
@@ -329,41 +386,51 @@ func (b *binder) like(sc *scope, x *parse.LikeExpr) (condFunc, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	pat, err := b.expr(sc, x.Pat)
 	if err != nil {
 		return nil, err
 	}
+
 	var esc *bexpr
 	if x.Esc != nil {
 		c, err := b.expr(sc, x.Esc)
 		if err != nil {
 			return nil, err
 		}
+
 		esc = &c
 	}
+
 	not := x.Not
+
 	return func(f *frame) (tri, error) {
 		v, err := textValue(e.eval, f)
 		if err != nil || v.IsNull() {
 			return isUnknown, err
 		}
+
 		p, err := textValue(pat.eval, f)
 		if err != nil || p.IsNull() {
 			return isUnknown, err
 		}
+
 		escape := rune(-1)
 		if esc != nil {
 			c, err := textValue(esc.eval, f)
 			if err != nil {
 				return isUnknown, err
 			}
+
 			r, w := utf8.DecodeRuneInString(c.Text())
 			if c.IsNull() || c.Text() == "" || w != len(c.Text()) {
 				return isUnknown, sqltypes.Errf(506, 16, 1,
 					"The invalid escape character \"%s\" was specified in a LIKE predicate.", c.Text())
 			}
+
 			escape = r
 		}
+
 		return truth(funcs.LikeMatch(v.Text(), p.Text(), escape) != not), nil
 	}, nil
 }
@@ -374,5 +441,6 @@ func textValue(e evalFunc, f *frame) (value, error) {
 	if err != nil || v.IsNull() || v.Type().IsString() {
 		return v, err
 	}
+
 	return sqltypes.Cast(v, sqltypes.TNVarCharMax, 0)
 }

@@ -20,8 +20,10 @@ func (b *binder) exprs(sc *scope, l []parse.Expr) ([]bexpr, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		out[i] = e
 	}
+
 	return out, nil
 }
 
@@ -30,12 +32,15 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 	if err := b.enter(); err != nil {
 		return bexpr{}, err
 	}
+
 	defer func() { b.depth-- }()
+
 	if sc != nil && sc.agg != nil && !sc.inAgg && sc.agg.matches(x) {
 		// the whole expression is grouped: its columns need not be
 		sc.inAgg = true
 		defer func() { sc.inAgg = false }()
 	}
+
 	switch x := x.(type) {
 	case *parse.LitExpr:
 		return constant(x.V), nil
@@ -47,21 +52,26 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 				return bexpr{}, errs.Bind(x.Line, 4104, 16, 1,
 					"The multi-part identifier \"%s.%s\" could not be bound.", strings.Join(x.Qual, "."), x.Name)
 			}
+
 			return bexpr{}, errs.Bind(x.Line, 128, 15, 1,
 				"The name \"%s\" is not permitted in this context. Valid expressions are constants, "+
 					"constant expressions, and (in some contexts) variables. Column names are not permitted.", x.Name)
 		}
+
 		return b.column(sc, x)
 	case *parse.UnaryExpr:
 		e, err := b.expr(sc, x.X)
 		if err != nil {
 			return e, err
 		}
+
 		op := sqltypes.Negate
 		if x.Op == '~' {
 			op = sqltypes.Complement
 		}
+
 		inner := e.eval
+
 		r := bexpr{
 			typ: e.typ,
 			eval: func(f *frame) (value, error) {
@@ -69,17 +79,20 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 				if err != nil {
 					return v, err
 				}
+
 				return op(v)
 			},
 		}
 		if r.typ.ID == sqltypes.Unknown {
 			r.typ = sqltypes.TInt
 		}
+
 		if e.konst {
 			if v, err := r.eval(nil); err == nil {
 				return constant(v), nil
 			}
 		}
+
 		return r, nil
 	case *parse.BinExpr:
 		return b.binary(sc, x)
@@ -90,6 +103,7 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 	case *parse.CollateExpr:
 		e, err := b.expr(sc, x.X)
 		e.coll = collStated
+
 		return e, err
 	case *parse.FuncExpr:
 		return b.call(sc, x)
@@ -100,6 +114,7 @@ func (b *binder) expr(sc *scope, x parse.Expr) (bexpr, error) {
 	case *parse.DefaultExpr:
 		return bexpr{}, errs.Bind(0, 156, 15, 1, "Incorrect syntax near the keyword 'DEFAULT'.")
 	}
+
 	return bexpr{}, errs.Bind(0, 102, 15, 1, "Incorrect syntax near ','.")
 }
 
@@ -108,14 +123,17 @@ func (b *binder) binary(sc *scope, x *parse.BinExpr) (bexpr, error) {
 	if err != nil {
 		return l, err
 	}
+
 	r, err := b.expr(sc, x.R)
 	if err != nil {
 		return r, err
 	}
+
 	t, err := sqltypes.ArithType(x.Op, l.typ, r.typ)
 	if err != nil {
 		return bexpr{}, bindError(err)
 	}
+
 	op := x.Op
 	le := l.eval
 	re := r.eval
@@ -126,13 +144,16 @@ func (b *binder) binary(sc *scope, x *parse.BinExpr) (bexpr, error) {
 			if err != nil {
 				return a, err
 			}
+
 			c, err := re(f)
 			if err != nil {
 				return c, err
 			}
+
 			return sqltypes.Arith(op, a, c)
 		},
 	}
+
 	return e, nil
 }
 
@@ -141,6 +162,7 @@ func bindError(err error) error {
 	e := errs.Of(err)
 	e.Abort = true
 	e.Uncatchable = true
+
 	return e
 }
 
@@ -149,7 +171,9 @@ func (b *binder) cast(sc *scope, x *parse.CastExpr) (bexpr, error) {
 	if err != nil {
 		return e, err
 	}
+
 	to := x.To
+
 	inner := e.eval
 	style := func(*frame) (value, error) { return sqltypes.NewInt(0), nil }
 	if x.Style != nil {
@@ -157,10 +181,13 @@ func (b *binder) cast(sc *scope, x *parse.CastExpr) (bexpr, error) {
 		if err != nil {
 			return s, err
 		}
+
 		style = s.eval
 	}
+
 	try := x.Try
 	hasStyle := x.Style != nil
+
 	return bexpr{
 		typ: to,
 		eval: func(f *frame) (value, error) {
@@ -168,24 +195,30 @@ func (b *binder) cast(sc *scope, x *parse.CastExpr) (bexpr, error) {
 			if err != nil {
 				return v, err
 			}
+
 			st := 0
 			if hasStyle {
 				s, err := style(f)
 				if err != nil {
 					return s, err
 				}
+
 				if s.IsNull() {
 					return sqltypes.Null(to), nil
 				}
+
 				if s, err = sqltypes.Cast(s, sqltypes.TInt, 0); err != nil {
 					return s, err
 				}
+
 				st = int(s.Int64())
 			}
+
 			w, err := sqltypes.Cast(v, to, st)
 			if err != nil && try {
 				return sqltypes.Null(to), nil
 			}
+
 			return w, err
 		},
 	}, nil
@@ -196,6 +229,7 @@ func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
 		cond condFunc
 		then evalFunc
 	}
+
 	arms := make([]arm, len(x.Whens))
 	var t sqltypes.Type
 	for i, w := range x.Whens {
@@ -203,31 +237,38 @@ func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
 		if x.Operand != nil {
 			cond = &parse.CmpExpr{Op: "=", L: x.Operand, R: w.Cond}
 		}
+
 		c, err := b.cond(sc, cond)
 		if err != nil {
 			return bexpr{}, err
 		}
+
 		e, err := b.expr(sc, w.Then)
 		if err != nil {
 			return e, err
 		}
+
 		arms[i] = arm{cond: c, then: e.eval}
 		t = sqltypes.Unify(t, e.typ)
 	}
+
 	els := func(*frame) (value, error) { return value{}, nil }
 	if x.Els != nil {
 		e, err := b.expr(sc, x.Els)
 		if err != nil {
 			return e, err
 		}
+
 		els = e.eval
 		t = sqltypes.Unify(t, e.typ)
 	}
+
 	if t.ID == sqltypes.Unknown {
 		return bexpr{}, errs.Bind(0, 8133, 16, 1,
 			"At least one of the result expressions in a CASE specification must be an expression other than the "+
 				"NULL constant.")
 	}
+
 	return bexpr{
 		typ: t,
 		eval: func(f *frame) (value, error) {
@@ -236,10 +277,12 @@ func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
 				if err != nil {
 					return value{}, err
 				}
+
 				if ok == isTrue {
 					return coerceTo(arms[i].then, f, t)
 				}
 			}
+
 			return coerceTo(els, f, t)
 		},
 	}, nil
@@ -251,6 +294,7 @@ func coerceTo(e evalFunc, f *frame, t sqltypes.Type) (value, error) {
 	if err != nil {
 		return v, err
 	}
+
 	return sqltypes.Coerce(v, t)
 }
 
@@ -262,20 +306,25 @@ func (b *binder) variable(x *parse.VarExpr) (bexpr, error) {
 		if !ok {
 			return bexpr{}, errs.Bind(x.Line, 137, 15, 2, "Must declare the scalar variable \"%s\".", x.Name)
 		}
+
 		return bexpr{typ: fn.Type, eval: func(f *frame) (value, error) { return fn.Eval(f.s, nil) }}, nil
 	}
+
 	v := b.s.Variable(x.Name)
 	if v == nil || v.Table != nil {
 		return bexpr{}, errs.Bind(x.Line, 137, 15, 2, "Must declare the scalar variable \"%s\".", x.Name)
 	}
+
 	name := x.Name
 	b.deps = append(b.deps, dep{variable: name, typ: v.Type})
+
 	return bexpr{
 		typ: v.Type,
 		eval: func(f *frame) (value, error) {
 			if v := f.s.Variable(name); v != nil {
 				return v.Value, nil
 			}
+
 			return value{}, nil
 		},
 	}, nil

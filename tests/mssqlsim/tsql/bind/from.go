@@ -32,14 +32,18 @@ func (n *fromNode) run(f *frame, emit func() error) error {
 		if err != nil {
 			return err
 		}
+
 		for _, r := range rows {
 			f.rows[n.src] = r
+
 			if err := emit(); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	}
+
 	switch n.kind {
 	case parse.JoinInner, parse.JoinCross, parse.ApplyCross:
 		return n.l.run(f, func() error {
@@ -54,13 +58,17 @@ func (n *fromNode) run(f *frame, emit func() error) error {
 			}); err != nil {
 				return err
 			}
+
 			if matched {
 				return nil
 			}
+
 			n.r.clear(f)
+
 			return emit()
 		})
 	}
+
 	return n.full(f, emit)
 }
 
@@ -70,12 +78,14 @@ func (n *fromNode) inner(f *frame, emit func() error) error {
 		if err := f.s.Step(); err != nil {
 			return err
 		}
+
 		if n.on != nil {
 			ok, err := n.on(f)
 			if err != nil || ok != isTrue {
 				return err
 			}
 		}
+
 		return emit()
 	}
 	if n.hashOrd >= 0 {
@@ -83,20 +93,25 @@ func (n *fromNode) inner(f *frame, emit func() error) error {
 		if err != nil {
 			return err
 		}
+
 		if len(rows) >= hashFrom {
 			k, err := n.hashKey(f)
 			if err != nil || k.IsNull() {
 				return err
 			}
+
 			for _, i := range n.r.index(f, rows, n.hashOrd)[k.Key()] {
 				f.rows[n.r.src] = rows[i]
+
 				if err := check(); err != nil {
 					return err
 				}
 			}
+
 			return nil
 		}
 	}
+
 	return n.r.run(f, check)
 }
 
@@ -105,6 +120,7 @@ func (n *fromNode) index(f *frame, rows []engine.Row, ord int) map[string][]int3
 	if f.hash == nil {
 		f.hash = make([]map[string][]int32, len(f.rows))
 	}
+
 	m := f.hash[n.src]
 	if m == nil {
 		m = make(map[string][]int32, len(rows))
@@ -114,8 +130,10 @@ func (n *fromNode) index(f *frame, rows []engine.Row, ord int) map[string][]int3
 				m[k] = append(m[k], int32(i))
 			}
 		}
+
 		f.hash[n.src] = m
 	}
+
 	return m
 }
 
@@ -128,11 +146,14 @@ func (n *fromNode) full(f *frame, emit func() error) error {
 		for i, s := range slots {
 			t[i] = f.rows[s]
 		}
+
 		right = append(right, t)
+
 		return nil
 	}); err != nil {
 		return err
 	}
+
 	hit := make([]bool, len(right))
 	if err := n.l.run(f, func() error {
 		matched := false
@@ -140,42 +161,55 @@ func (n *fromNode) full(f *frame, emit func() error) error {
 			if err := f.s.Step(); err != nil {
 				return err
 			}
+
 			for k, s := range slots {
 				f.rows[s] = t[k]
 			}
+
 			ok, err := n.on(f)
 			if err != nil {
 				return err
 			}
+
 			if ok != isTrue {
 				continue
 			}
+
 			hit[i] = true
 			matched = true
+
 			if err := emit(); err != nil {
 				return err
 			}
 		}
+
 		if matched {
 			return nil
 		}
+
 		n.r.clear(f)
+
 		return emit()
 	}); err != nil {
 		return err
 	}
+
 	n.l.clear(f)
+
 	for i, t := range right {
 		if hit[i] {
 			continue
 		}
+
 		for k, s := range slots {
 			f.rows[s] = t[k]
 		}
+
 		if err := emit(); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -183,6 +217,7 @@ func (n *fromNode) sources() []int {
 	if n.l == nil {
 		return []int{n.src}
 	}
+
 	return append(n.l.sources(), n.r.sources()...)
 }
 
@@ -192,6 +227,7 @@ func (n *fromNode) clear(f *frame) {
 		f.rows[n.src] = nil
 		return
 	}
+
 	n.l.clear(f)
 	n.r.clear(f)
 }
@@ -201,13 +237,16 @@ func (n *fromNode) rows(f *frame) ([]engine.Row, error) {
 	if n.lateral {
 		return n.scan(f)
 	}
+
 	if !f.found[n.src] {
 		rows, err := n.scan(f)
 		if err != nil {
 			return nil, err
 		}
+
 		f.scans[n.src], f.found[n.src] = rows, true
 	}
+
 	return f.scans[n.src], nil
 }
 
@@ -217,6 +256,7 @@ func (sc *scope) addSource(src *source, scan func(f *frame) ([]engine.Row, error
 		if o.alias == "" || !equalName(o.alias, src.alias) {
 			continue
 		}
+
 		if o.name != "" &&
 			src.name != "" &&
 			equalName(o.alias, o.name) &&
@@ -224,17 +264,21 @@ func (sc *scope) addSource(src *source, scan func(f *frame) ([]engine.Row, error
 			!equalName(o.schema, src.schema) {
 			continue
 		}
+
 		if o.name != "" && src.name != "" && equalName(o.name, src.name) {
 			return nil, errs.Bind(0, 1013, 16, 1,
 				"The objects \"%s\" and \"%s\" in the FROM clause have the same exposed names. "+
 					"Use correlation names to distinguish them.", o.alias, src.alias)
 		}
+
 		return nil, errs.Bind(0, 1011, 16, 1, "The correlation name '%s' is specified multiple times in a FROM clause.",
 			src.alias)
 	}
+
 	src.scope = sc
 	src.used = make([]bool, len(src.cols))
 	sc.srcs = append(sc.srcs, src)
+
 	return &fromNode{src: len(sc.srcs) - 1, scan: scan, hashOrd: -1}, nil
 }
 
@@ -243,7 +287,9 @@ func (b *binder) tableRef(sc *scope, ref parse.TableRef) (*fromNode, error) {
 	if err := b.enter(); err != nil {
 		return nil, err
 	}
+
 	defer func() { b.depth-- }()
+
 	switch ref := ref.(type) {
 	case *parse.TableName:
 		return b.tableName(sc, ref)
@@ -256,6 +302,7 @@ func (b *binder) tableRef(sc *scope, ref parse.TableRef) (*fromNode, error) {
 	case *parse.JoinRef:
 		return b.join(sc, ref)
 	}
+
 	return nil, errs.Bind(0, 102, 15, 1, "Incorrect syntax near 'FROM'.")
 }
 
@@ -264,6 +311,7 @@ func (b *binder) join(sc *scope, j *parse.JoinRef) (*fromNode, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	first := len(sc.srcs)
 	var r *fromNode
 	if d, ok := j.R.(*parse.DerivedTable); ok && (j.Kind == parse.ApplyCross || j.Kind == parse.ApplyOuter) {
@@ -274,9 +322,11 @@ func (b *binder) join(sc *scope, j *parse.JoinRef) (*fromNode, error) {
 			r.lateral = true
 		}
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	n := &fromNode{kind: j.Kind, l: l, r: r, hashOrd: -1}
 	if j.On != nil {
 		sc.noAgg = true
@@ -284,19 +334,24 @@ func (b *binder) join(sc *scope, j *parse.JoinRef) (*fromNode, error) {
 		n.on, err = b.cond(sc, j.On)
 		sc.noAgg = false
 		sc.noWin = false
+
 		if err != nil {
 			return nil, err
 		}
 	}
+
 	if j.Kind == parse.JoinRight {
 		n.kind = parse.JoinLeft
 		n.l = r
 		n.r = l
+
 		return n, nil
 	}
+
 	if r.l == nil && !r.lateral && (j.Kind == parse.JoinInner || j.Kind == parse.JoinLeft) {
 		b.hashable(sc, n, j.On, first)
 	}
+
 	return n, nil
 }
 
@@ -306,6 +361,7 @@ func (b *binder) hashable(sc *scope, n *fromNode, on parse.Expr, first int) {
 	case *parse.LogicExpr:
 		if x.And {
 			b.hashable(sc, n, x.R, first) // the last one is usually the most selective
+
 			if n.hashOrd < 0 {
 				b.hashable(sc, n, x.L, first)
 			}
@@ -314,20 +370,24 @@ func (b *binder) hashable(sc *scope, n *fromNode, on parse.Expr, first int) {
 		if x.Op != "=" || x.Quant != "" || caseSensitive(x.L, x.R) {
 			return
 		}
+
 		for _, p := range [2][2]parse.Expr{{x.L, x.R}, {x.R, x.L}} {
 			rc, ok1 := p[0].(*parse.ColExpr)
 			lc, ok2 := p[1].(*parse.ColExpr)
 			if !ok1 || !ok2 {
 				continue
 			}
+
 			r, err1 := b.expr(sc, rc)
 			l, err2 := b.expr(sc, lc)
 			if err1 != nil || err2 != nil || r.depth != 0 || l.depth != 0 || r.src < first || l.src >= first {
 				continue
 			}
+
 			if sameKeys(l.typ, r.typ) {
 				n.hashOrd = r.col - 1
 				n.hashKey = l.eval
+
 				return
 			}
 		}
@@ -342,6 +402,7 @@ func sameKeys(a, c sqltypes.Type) bool {
 	case a.IsInteger() && c.IsInteger(), a.ID == sqltypes.UniqueIdentifier && c.ID == a.ID:
 		return true
 	}
+
 	return false
 }
 
@@ -352,6 +413,7 @@ func (b *binder) derived(sc *scope, d *parse.DerivedTable, parent *scope, latera
 			return nil, errOrderInSub(d.Line)
 		}
 	}
+
 	var bq *Query
 	var err error
 	if v, ok := d.Q.Body.(*parse.ValuesBody); ok {
@@ -360,9 +422,11 @@ func (b *binder) derived(sc *scope, d *parse.DerivedTable, parent *scope, latera
 	} else {
 		bq, err = b.query(parent, d.Q, sc.ctes)
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	return b.queryLeaf(sc, bq, d.Alias, d.Cols, d.Line, lateral)
 }
 
@@ -380,24 +444,29 @@ func (b *binder) queryLeaf(
 			"A SELECT statement that assigns a value to a variable must not be combined with "+
 				"data-retrieval operations.")
 	}
+
 	cols := append([]Column(nil), bq.Columns...)
 	if names != nil {
 		if len(names) > len(cols) {
 			return nil, errs.Bind(line, 8159, 16, 1, "'%s' has fewer columns than were specified in the column list.",
 				alias)
 		}
+
 		if len(names) < len(cols) {
 			return nil, errs.Bind(line, 8158, 16, 1, "'%s' has more columns than were specified in the column list.",
 				alias)
 		}
+
 		for i := range cols {
 			cols[i].Name = names[i]
 		}
 	}
+
 	for i := range cols {
 		if cols[i].Name == "" {
 			return nil, errs.Bind(line, 8155, 16, 2, "No column name was specified for column %d of '%s'.", i+1, alias)
 		}
+
 		for j := range cols[:i] {
 			if equalName(cols[i].Name, cols[j].Name) {
 				return nil, errs.Bind(line, 8156, 16, 1, "The column '%s' was specified multiple times for '%s'.",
@@ -405,17 +474,21 @@ func (b *binder) queryLeaf(
 			}
 		}
 	}
+
 	n, err := sc.addSource(&source{alias: alias, cols: cols}, func(f *frame) ([]engine.Row, error) {
 		if lateral {
 			return bq.all(f)
 		}
+
 		if f.up == nil {
 			return bq.all(&frame{s: f.s})
 		}
+
 		return bq.all(f.up)
 	})
 	if err == nil {
 		n.lateral = lateral
 	}
+
 	return n, err
 }

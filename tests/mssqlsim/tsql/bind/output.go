@@ -19,15 +19,18 @@ func NewOutput(s Session, items []parse.SelectItem, t *engine.Table, deleted boo
 	if _, err := sc.addSource(&source{alias: "inserted", cols: cols}, nil); err != nil {
 		return nil, err
 	}
+
 	if deleted {
 		if _, err := sc.addSource(&source{alias: "deleted", cols: cols}, nil); err != nil {
 			return nil, err
 		}
 	}
+
 	bs := &boundSelect{}
 	if err := (&binder{s: s}).items(sc, &parse.SelectBody{Items: items}, bs); err != nil {
 		return nil, err
 	}
+
 	return &Output{items: bs.items, Columns: bs.cols}, nil
 }
 
@@ -40,11 +43,14 @@ func (o *Output) Row(s Session, ins, del engine.Row) (engine.Row, error) {
 		if err == nil {
 			v, err = sqltypes.Coerce(v, o.Columns[i].Type)
 		}
+
 		if err != nil {
 			return nil, err
 		}
+
 		row[i] = v
 	}
+
 	return row, nil
 }
 
@@ -54,10 +60,12 @@ func NewCheck(s Session, t *engine.Table, x parse.Expr) (func(engine.Row) (bool,
 	if _, err := sc.addSource(&source{alias: t.Name, cols: ColumnsOf(t)}, nil); err != nil {
 		return nil, err
 	}
+
 	cond, err := (&binder{s: s}).cond(sc, x)
 	if err != nil {
 		return nil, err
 	}
+
 	return func(r engine.Row) (bool, error) {
 		ok, err := cond(&frame{s: s, rows: []engine.Row{r}})
 		return ok == isFalse, err

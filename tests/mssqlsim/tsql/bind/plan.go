@@ -30,8 +30,10 @@ func (b *binder) plan(p Plan, err error) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p.deps = b.deps
 	p.Pure = !b.impure
+
 	return &p, nil
 }
 
@@ -39,6 +41,7 @@ func (b *binder) plan(p Plan, err error) (*Plan, error) {
 func NewQuery(s Session, q *parse.Query) (*Plan, error) {
 	b := &binder{s: s}
 	bq, err := b.query(nil, q, nil)
+
 	return b.plan(Plan{Query: bq}, err)
 }
 
@@ -46,6 +49,7 @@ func NewQuery(s Session, q *parse.Query) (*Plan, error) {
 func NewCondition(s Session, x parse.Expr) (*Plan, error) {
 	b := &binder{s: s}
 	c, err := b.cond(nil, x)
+
 	return b.plan(Plan{cond: c}, err)
 }
 
@@ -53,6 +57,7 @@ func NewCondition(s Session, x parse.Expr) (*Plan, error) {
 func NewExpression(s Session, x parse.Expr) (*Plan, error) {
 	b := &binder{s: s}
 	e, err := b.expr(nil, x)
+
 	return b.plan(Plan{expr: e}, err)
 }
 
@@ -81,8 +86,10 @@ func (p *Plan) Current(s Session) (bool, error) {
 			case v.Table != nil || v.Type != d.typ:
 				return false, nil
 			}
+
 			continue
 		}
+
 		switch r := d.table; {
 		case r.View != nil:
 		case r.Mem != nil:
@@ -90,6 +97,7 @@ func (p *Plan) Current(s Session) (bool, error) {
 			if err != nil {
 				return false, err
 			}
+
 			if now.Mem.Def() != d.def {
 				return false, nil
 			}
@@ -98,17 +106,21 @@ func (p *Plan) Current(s Session) (bool, error) {
 			if err != nil {
 				return false, err
 			}
+
 			if now.DB != r.DB || now.Table != r.Table || (now.Module == nil) != (r.Module == nil) {
 				return false, nil
 			}
+
 			if r.Module != nil && (now.Module.ID != r.Module.ID || now.Module.Text != r.Module.Text) {
 				return false, nil
 			}
+
 			if err := s.MayRead(now); err != nil {
 				return false, err
 			}
 		}
 	}
+
 	return true, nil
 }
 
@@ -118,6 +130,7 @@ func Evaluate(s Session, x parse.Expr) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
+
 	return e.eval(&frame{s: s})
 }
 
@@ -128,6 +141,8 @@ func CheckView(s Session, q *parse.Query, line int) error {
 			return errOrderInSub(line)
 		}
 	}
+
 	_, err := (&binder{s: s}).query(nil, q, nil)
+
 	return err
 }

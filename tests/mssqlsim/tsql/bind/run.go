@@ -23,6 +23,7 @@ func (s *boundSelect) newFrame(up *frame) *frame {
 		f.scans = make([][]engine.Row, s.nsrc)
 		f.found = make([]bool, s.nsrc)
 	}
+
 	return f
 }
 
@@ -30,6 +31,7 @@ func (s *boundSelect) newFrame(up *frame) *frame {
 func (f *frame) snapshot() *frame {
 	g := *f
 	g.rows = slices.Clone(f.rows)
+
 	return &g
 }
 
@@ -41,40 +43,51 @@ func (s *boundSelect) run(up *frame, emit func(engine.Row) error) error {
 		if err != nil {
 			return err
 		}
+
 		if n < 0 {
 			return errs.New(1060, 15, 1,
 				"The number of rows provided for a TOP or FETCH clauses row count parameter must be an integer.")
 		}
+
 		limit = int(min(n, 1<<31))
 	}
+
 	if s.agg == nil && len(s.wins) == 0 && len(s.order) == 0 && !s.percent {
 		return s.stream(f, limit, emit)
 	}
+
 	frames, err := s.frames(f)
 	if err != nil {
 		return err
 	}
+
 	for _, w := range s.wins {
 		if err := w.compute(frames, len(s.wins)); err != nil {
 			return err
 		}
 	}
+
 	if s.assigns && len(s.order) == 0 {
 		for _, g := range frames {
 			if err := s.assign(g); err != nil {
 				return err
 			}
+
 			if err := emit(nil); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	}
+
 	out := make([]outRow, 0, len(frames))
+
 	var seen map[string]bool
 	if s.unique {
 		seen = map[string]bool{}
 	}
+
 	for _, g := range frames {
 		o := outRow{f: g}
 		if !s.assigns {
@@ -82,57 +95,72 @@ func (s *boundSelect) run(up *frame, emit func(engine.Row) error) error {
 				return err
 			}
 		}
+
 		if s.unique {
 			k := rowKey(o.row)
 			if seen[k] {
 				continue
 			}
+
 			seen[k] = true
 		}
+
 		for _, k := range s.order {
 			if k.at >= 0 {
 				o.keys = append(o.keys, o.row[k.at])
 				continue
 			}
+
 			v, err := k.eval(g)
 			if err != nil {
 				return err
 			}
+
 			o.keys = append(o.keys, v)
 		}
+
 		out = append(out, o)
 	}
+
 	compare := func(a, c outRow) int {
 		for i, k := range s.order {
 			if n := sqltypes.Order(a.keys[i], c.keys[i]); n != 0 {
 				if k.desc {
 					return -n
 				}
+
 				return n
 			}
 		}
+
 		return 0
 	}
 	if len(s.order) > 0 {
 		sortBy(out, compare)
 	}
+
 	if s.percent {
 		p, err := s.top.eval(f)
 		if err == nil {
 			p, err = sqltypes.Cast(p, sqltypes.TFloat, 0)
 		}
+
 		if err != nil {
 			return err
 		}
+
 		if p.Float64() < 0 || p.Float64() > 100 {
 			return errs.New(1031, 15, 1, "Percent values must be between 0 and 100.")
 		}
+
 		limit = ceilPercent(len(out), p.Float64())
 	}
+
 	lo, hi, err := s.offset(f, len(out))
 	if err != nil {
 		return err
 	}
+
 	out = out[lo:hi]
 	if limit >= 0 && limit < len(out) {
 		if s.ties {
@@ -140,18 +168,22 @@ func (s *boundSelect) run(up *frame, emit func(engine.Row) error) error {
 				limit++
 			}
 		}
+
 		out = out[:limit]
 	}
+
 	for i := range out {
 		if s.assigns {
 			if err := s.assign(out[i].f); err != nil {
 				return err
 			}
 		}
+
 		if err := emit(out[i].row); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -161,6 +193,7 @@ func ceilPercent(n int, p float64) int {
 	if float64(k) < x {
 		k++
 	}
+
 	return k
 }
 
@@ -169,6 +202,7 @@ func rowKey(r engine.Row) string {
 	for i := range r {
 		b = r[i].AppendKey(b)
 	}
+
 	return string(b)
 }
 
@@ -178,15 +212,19 @@ func (s *boundSelect) stream(f *frame, limit int, emit func(engine.Row) error) e
 	if s.unique {
 		seen = map[string]bool{}
 	}
+
 	n := 0
+
 	if limit == 0 {
 		return nil
 	}
+
 	err := s.each(f, func() error {
 		if s.assigns {
 			if err := s.assign(f); err != nil {
 				return err
 			}
+
 			if err := emit(nil); err != nil {
 				return err
 			}
@@ -195,25 +233,31 @@ func (s *boundSelect) stream(f *frame, limit int, emit func(engine.Row) error) e
 			if err != nil {
 				return err
 			}
+
 			if s.unique {
 				k := rowKey(row)
 				if seen[k] {
 					return nil
 				}
+
 				seen[k] = true
 			}
+
 			if err := emit(row); err != nil {
 				return err
 			}
 		}
+
 		if n++; n == limit {
 			return errLimit
 		}
+
 		return nil
 	})
 	if errors.Is(err, errLimit) {
 		return nil
 	}
+
 	return err
 }
 
@@ -223,17 +267,20 @@ func (s *boundSelect) each(f *frame, fn func() error) error {
 		if err := f.s.Step(); err != nil {
 			return err
 		}
+
 		if s.where != nil {
 			ok, err := s.where(f)
 			if err != nil || ok != isTrue {
 				return err
 			}
 		}
+
 		return fn()
 	}
 	if s.from == nil {
 		return step()
 	}
+
 	return s.from.run(f, step)
 }
 
@@ -244,13 +291,16 @@ func (s *boundSelect) project(f *frame) (engine.Row, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if v.Type().ID != s.cols[i].Type.ID {
 			if v, err = sqltypes.Coerce(v, s.cols[i].Type); err != nil {
 				return nil, err
 			}
 		}
+
 		row[i] = v
 	}
+
 	return row, nil
 }
 
@@ -260,10 +310,12 @@ func (s *boundSelect) assign(f *frame) error {
 		if err != nil {
 			return err
 		}
+
 		if err := f.s.Assign(s.items[i].assign, s.items[i].op, v); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -279,8 +331,10 @@ func (s *boundSelect) frames(f *frame) ([]*frame, error) {
 		if errors.Is(err, errStop) {
 			err = nil
 		}
+
 		return out, err
 	}
+
 	type group struct {
 		f      *frame
 		states []aggState
@@ -293,9 +347,12 @@ func (s *boundSelect) frames(f *frame) ([]*frame, error) {
 		for i, sp := range s.agg.specs {
 			g.states[i] = sp.start()
 		}
+
 		order = append(order, g)
+
 		return g
 	}
+
 	err := s.each(f, func() error {
 		key = key[:0]
 		for i := range s.group {
@@ -303,28 +360,34 @@ func (s *boundSelect) frames(f *frame) ([]*frame, error) {
 			if err != nil {
 				return err
 			}
+
 			key = v.AppendKey(key)
 		}
+
 		g := groups[string(key)]
 		if g == nil {
 			g = newGroup(f.snapshot())
 			groups[string(key)] = g
 		}
+
 		for i, sp := range s.agg.specs {
 			if err := sp.add(g.states[i], f); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 	if err != nil && !errors.Is(err, errStop) {
 		return nil, err
 	}
+
 	if len(order) == 0 && len(s.group) == 0 {
 		empty := *f
 		empty.rows = make([]engine.Row, len(f.rows))
 		newGroup(&empty)
 	}
+
 	for _, g := range order {
 		g.f.aggs = make([]value, len(g.states))
 		for i, st := range g.states {
@@ -332,18 +395,23 @@ func (s *boundSelect) frames(f *frame) ([]*frame, error) {
 			if err != nil {
 				return nil, err
 			}
+
 			g.f.aggs[i] = v
 		}
+
 		if s.having != nil {
 			ok, err := s.having(g.f)
 			if err != nil {
 				return nil, err
 			}
+
 			if ok != isTrue {
 				continue
 			}
 		}
+
 		out = append(out, g.f)
 	}
+
 	return out, nil
 }

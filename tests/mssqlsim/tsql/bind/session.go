@@ -82,5 +82,6 @@ func ColumnsOf(t *engine.Table) []Column {
 	for i, c := range t.Columns {
 		cols[i] = Column{Name: c.Name, Type: c.Type, Nullable: c.Nullable, Identity: c.Identity}
 	}
+
 	return cols
 }

@@ -25,6 +25,7 @@ func isRanking(name string) bool {
 	case "row_number", "rank", "dense_rank", "ntile", "lag", "lead", "first_value", "last_value":
 		return true
 	}
+
 	return false
 }
 
@@ -34,18 +35,22 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 		return bexpr{}, errs.Bind(x.Line, 4108, 15, 1,
 			"Windowed functions can only appear in the SELECT or ORDER BY clauses.")
 	}
+
 	w := &winSpec{name: x.Name, agg: agg}
 	var err error
 	if w.partition, err = b.exprs(sc, x.Over.Partition); err != nil {
 		return bexpr{}, err
 	}
+
 	for _, o := range x.Over.Order {
 		e, err := b.expr(sc, o.X)
 		if err != nil {
 			return bexpr{}, err
 		}
+
 		w.order = append(w.order, boundOrder{eval: e.eval, at: -1, desc: o.Desc})
 	}
+
 	switch {
 	case agg != nil:
 		w.typ = agg.typ
@@ -54,10 +59,12 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 			x.Name)
 	default:
 		w.typ = sqltypes.TBigInt
+
 		args, err := b.exprs(sc, x.Args)
 		if err != nil {
 			return bexpr{}, err
 		}
+
 		want := 0
 		most := 0
 		switch x.Name {
@@ -68,26 +75,32 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 			want = 1
 			most = 3
 		}
+
 		if len(args) < want || len(args) > most {
 			return bexpr{}, errs.Bind(x.Line, 174, 15, 1, "The %s function requires %d argument(s).", x.Name, want)
 		}
+
 		if len(args) > 0 {
 			w.arg = args[0].eval
 			if x.Name != "ntile" {
 				w.typ = funcs.WireType(args[0].typ)
 			}
 		}
+
 		if len(args) > 1 {
 			w.offset = args[1].eval
 		}
+
 		if len(args) > 2 {
 			w.deflt = args[2].eval
 		}
 	}
+
 	w.slot = len(*sc.wins)
 	*sc.wins = append(*sc.wins, w)
 	slot := w.slot
 	typ := w.typ
+
 	return bexpr{
 		typ:     typ,
 		notNull: agg == nil && w.arg == nil,
@@ -95,6 +108,7 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 			if slot < len(f.wins) {
 				return f.wins[slot], nil
 			}
+
 			return sqltypes.Null(typ), nil
 		},
 	}, nil
@@ -108,41 +122,51 @@ type winRow struct {
 // compute fills the slot of w in every frame.
 func (w *winSpec) compute(frames []*frame, slots int) error {
 	parts := map[string][]winRow{}
+
 	var order []string
 	var key []byte
 	for _, f := range frames {
 		if f.wins == nil {
 			f.wins = make([]value, slots)
 		}
+
 		key = key[:0]
 		for i := range w.partition {
 			v, err := w.partition[i].eval(f)
 			if err != nil {
 				return err
 			}
+
 			key = v.AppendKey(key)
 		}
+
 		r := winRow{f: f}
 		for _, o := range w.order {
 			v, err := o.eval(f)
 			if err != nil {
 				return err
 			}
+
 			r.keys = append(r.keys, v)
 		}
+
 		k := string(key)
 		if parts[k] == nil {
 			order = append(order, k)
 		}
+
 		parts[k] = append(parts[k], r)
 	}
+
 	for _, k := range order {
 		rows := parts[k]
 		sortBy(rows, w.compare)
+
 		if err := w.fill(rows); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -152,9 +176,11 @@ func (w *winSpec) compare(a, c winRow) int {
 			if o.desc {
 				return -n
 			}
+
 			return n
 		}
 	}
+
 	return 0
 }
 
@@ -167,25 +193,32 @@ func (w *winSpec) fill(rows []winRow) error {
 			if len(w.order) == 0 {
 				j = len(rows)
 			}
+
 			for j < len(rows) && w.compare(rows[i], rows[j]) == 0 {
 				j++
 			}
+
 			for _, r := range rows[i:j] {
 				if err := w.agg.add(st, r.f); err != nil {
 					return err
 				}
 			}
+
 			v, err := w.agg.finish(st)
 			if err != nil {
 				return err
 			}
+
 			for _, r := range rows[i:j] {
 				r.f.wins[w.slot] = v
 			}
+
 			i = j
 		}
+
 		return nil
 	}
+
 	rank := int64(0)
 	dense := int64(0)
 	for i, r := range rows {
@@ -193,6 +226,7 @@ func (w *winSpec) fill(rows []winRow) error {
 			rank = int64(i) + 1
 			dense++
 		}
+
 		v := sqltypes.NewBigInt(int64(i) + 1)
 		switch w.name {
 		case "rank":
@@ -204,11 +238,14 @@ func (w *winSpec) fill(rows []winRow) error {
 			if err != nil {
 				return err
 			}
+
 			if n <= 0 {
 				return errs.New(4116, 16, 1,
 					"The function 'ntile' takes only a positive int or bigint expression as its input.")
 			}
+
 			size := int64(len(rows)) / n
+
 			extra := int64(len(rows)) % n
 			at := int64(i)
 			if at < extra*(size+1) {
@@ -222,14 +259,17 @@ func (w *winSpec) fill(rows []winRow) error {
 				return err
 			}
 		}
+
 		r.f.wins[w.slot] = v
 	}
+
 	return nil
 }
 
 func (w *winSpec) neighbour(rows []winRow, i int) (value, error) {
 	at := i
 	step := int64(1)
+
 	switch w.name {
 	case "first_value":
 		return w.arg(rows[0].f)
@@ -237,29 +277,37 @@ func (w *winSpec) neighbour(rows []winRow, i int) (value, error) {
 		for at+1 < len(rows) && w.compare(rows[i], rows[at+1]) == 0 {
 			at++
 		}
+
 		return w.arg(rows[at].f)
 	}
+
 	if w.offset != nil {
 		n, err := asBigInt(w.offset, rows[i].f)
 		if err != nil {
 			return value{}, err
 		}
+
 		if n < 0 {
 			return value{}, errs.New(8730, 16, 1,
 				"Offset parameter for Lag and Lead functions cannot be a negative value.")
 		}
+
 		step = min(n, int64(len(rows)))
 	}
+
 	if w.name == "lag" {
 		at -= int(step)
 	} else {
 		at += int(step)
 	}
+
 	if at >= 0 && at < len(rows) {
 		return w.arg(rows[at].f)
 	}
+
 	if w.deflt != nil {
 		return coerceTo(w.deflt, rows[i].f, w.typ)
 	}
+
 	return sqltypes.Null(w.typ), nil
 }

@@ -52,6 +52,7 @@ func Of(err error) *Error {
 		e := *se
 		return &e
 	}
+
 	var te *sqltypes.Error
 	if errors.As(err, &te) {
 		e := &Error{Msg: *te}
@@ -59,25 +60,31 @@ func Of(err error) *Error {
 		case 245, 241, 242, 244, 248, 295, 8114, 8169:
 			e.Abort = true
 		}
+
 		return e
 	}
+
 	msgs := engine.Messages(err)
 	if len(msgs) == 0 {
 		return New(50000, 16, 1, "%v", err)
 	}
+
 	var e *Error
 	var before []sqltypes.Error
 	for _, m := range msgs {
 		if e != nil {
 			before = append(before, e.Msg)
 		}
+
 		e = &Error{Msg: sqltypes.Error{Number: m.Number, Class: m.Class, State: m.State, Message: m.Message}}
 	}
+
 	e.Before = before
 	switch e.Msg.Number {
 	case 1205, 3903:
 		e.Abort = e.Msg.Number == 1205
 	}
+
 	return e
 }
 

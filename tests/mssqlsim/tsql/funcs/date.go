@@ -26,6 +26,7 @@ func dateFuncs(m map[string]Func) {
 				if err != nil {
 					return t, err
 				}
+
 				return sqltypes.NewInt(int32(fn(t.Time()))), nil
 			},
 		}
@@ -43,16 +44,20 @@ func dateFuncs(m map[string]Func) {
 			if err != nil {
 				return v, err
 			}
+
 			n := int64(0)
 			if len(a) == 2 {
 				if n, err = Int(a[1]); err != nil {
 					return value{}, err
 				}
 			}
+
 			if n > 120000 || n < -120000 {
 				return value{}, errs.New(517, 16, 1, "Adding a value to a 'date' column caused an overflow.")
 			}
+
 			t := v.Time()
+
 			return sqltypes.NewTime(sqltypes.TDate,
 				time.Date(t.Year(), t.Month()+time.Month(n)+1, 0, 0, 0, 0, 0, time.UTC)), nil
 		},
@@ -70,15 +75,18 @@ func dateFuncs(m map[string]Func) {
 					return value{}, err
 				}
 			}
+
 			if n[0] < 1 || n[0] > 9999 || n[1] < 1 || n[1] > 12 || n[2] < 1 || n[2] > 31 {
 				return value{}, errs.New(289, 16, 1,
 					"Cannot construct data type date, some of the arguments have values which are not valid.")
 			}
+
 			t := time.Date(int(n[0]), time.Month(n[1]), int(n[2]), 0, 0, 0, 0, time.UTC)
 			if int64(t.Day()) != n[2] {
 				return value{}, errs.New(289, 16, 1,
 					"Cannot construct data type date, some of the arguments have values which are not valid.")
 			}
+
 			return sqltypes.NewTime(sqltypes.TDate, t), nil
 		},
 	}
@@ -92,6 +100,7 @@ func dateFuncs(m map[string]Func) {
 					return sqltypes.NewInt(1), nil
 				}
 			}
+
 			return sqltypes.NewInt(0), nil
 		},
 	}
@@ -103,9 +112,11 @@ func temporal(v value) (value, error) {
 	if t.IsTemporal() {
 		return v, nil
 	}
+
 	if t.IsString() {
 		return sqltypes.Cast(v, sqltypes.TDateTime2, 0)
 	}
+
 	return sqltypes.Cast(v, sqltypes.TDateTime, 0)
 }
 
@@ -143,6 +154,7 @@ func DatePart(s string) (string, bool) {
 	case "tzoffset", "tz":
 		return "tzoffset", true
 	}
+
 	return "", false
 }
 
@@ -159,11 +171,13 @@ func Dated(
 		if !t.IsTemporal() {
 			t = sqltypes.TDateTime
 		}
+
 		if (part == "microsecond" || part == "nanosecond") &&
 			(t.ID == sqltypes.DateTime || t.ID == sqltypes.SmallDateTime || t.ID == sqltypes.Date) {
 			return t, nil, errs.Bind(line, 9810, 16, 1,
 				"The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
 		}
+
 		typ := t
 		fn = func(a []value) (value, error) { return dateAdd(part, a[0], a[1], typ) }
 	case "datediff", "datediff_big":
@@ -172,6 +186,7 @@ func Dated(
 		if big {
 			t = sqltypes.TBigInt
 		}
+
 		fn = func(a []value) (value, error) { return dateDiff(part, a[0], a[1], big) }
 	case "datepart":
 		t = sqltypes.TInt
@@ -180,6 +195,7 @@ func Dated(
 			if err != nil {
 				return v, err
 			}
+
 			return sqltypes.NewInt(int32(partOf(part, v))), nil
 		}
 	case "datename":
@@ -189,12 +205,14 @@ func Dated(
 			if err != nil {
 				return v, err
 			}
+
 			switch part {
 			case "month":
 				return sqltypes.NewNVarChar(v.Time().Month().String()), nil
 			case "weekday":
 				return sqltypes.NewNVarChar(v.Time().Weekday().String()), nil
 			}
+
 			return sqltypes.Cast(sqltypes.NewInt(int32(partOf(part, v))), fixedNV(30), 0)
 		}
 	default: // datetrunc
@@ -202,15 +220,18 @@ func Dated(
 		if !t.IsTemporal() {
 			t = sqltypes.TDateTime2
 		}
+
 		typ := t
 		fn = func(a []value) (value, error) {
 			v, err := temporal(a[0])
 			if err != nil {
 				return v, err
 			}
+
 			return sqltypes.Cast(sqltypes.NewTime(sqltypes.TDateTime2, truncate(part, v.Time())), typ, 0)
 		}
 	}
+
 	return t, fn, nil
 }
 
@@ -260,6 +281,7 @@ func truncate(part string, t time.Time) time.Time {
 		mi = 0
 		s = 0
 	}
+
 	return time.Date(y, m, d, h, mi, s, 0, time.UTC)
 }
 
@@ -272,14 +294,18 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 	if err != nil {
 		return w, err
 	}
+
 	k := w.Int64()
+
 	v, err := temporal(d)
 	if err != nil {
 		return v, err
 	}
+
 	if k > math.MaxInt32*100 || k < math.MinInt32*100 {
 		return value{}, errDateOverflow(t)
 	}
+
 	at := v.Time()
 	switch part {
 	case "year", "quarter", "month":
@@ -290,9 +316,11 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 		case "quarter":
 			months = k * 3
 		}
+
 		if months > 120_000 || months < -120_000 {
 			return value{}, errDateOverflow(t)
 		}
+
 		y, m, day := at.Date()
 		first := time.Date(
 			y, m+time.Month(months), 1, at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), at.Location(),
@@ -304,9 +332,11 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 		if part == "week" || part == "iso_week" {
 			days *= 7
 		}
+
 		if days > 4_000_000 || days < -4_000_000 {
 			return value{}, errDateOverflow(t)
 		}
+
 		at = at.AddDate(0, 0, int(days))
 	default:
 		sec := int64(0)
@@ -331,23 +361,29 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 			return value{}, errs.New(9810, 16, 1,
 				"The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
 		}
+
 		if sec > 320_000_000_000 || sec < -320_000_000_000 {
 			return value{}, errDateOverflow(t)
 		}
+
 		// in steps, since a Duration holds 292 years only
 		at = at.AddDate(0, 0, int(sec/86400)).Add(time.Duration(sec%86400)*time.Second + time.Duration(ns))
 	}
+
 	if at.Year() < 1 || at.Year() > 9999 {
 		return value{}, errDateOverflow(t)
 	}
+
 	src := sqltypes.NewTime(sqltypes.TDateTime2, at)
 	if t.ID == sqltypes.DateTimeOffset {
 		return sqltypes.NewTime(t, at), nil
 	}
+
 	r, err := sqltypes.Cast(src, t, 0)
 	if err != nil {
 		return value{}, errDateOverflow(t)
 	}
+
 	return r, nil
 }
 
@@ -356,10 +392,12 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 	if err != nil {
 		return x, err
 	}
+
 	y, err := temporal(c)
 	if err != nil {
 		return y, err
 	}
+
 	s := x.Time().UTC()
 	e := y.Time().UTC()
 	unit := func(d time.Duration) *big.Int {
@@ -368,11 +406,14 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 			n := big.NewInt(t.Unix() + 62_135_596_800)
 			n.Mul(n, big.NewInt(1e9))
 			n.Add(n, big.NewInt(int64(t.Nanosecond())))
+
 			return n.Div(n, big.NewInt(int64(d)))
 		}
+
 		return count(e).Sub(count(e), count(s))
 	}
 	months := func(t time.Time) int64 { return int64(t.Year())*12 + int64(t.Month()) - 1 }
+
 	days := func(t time.Time) int64 { return (t.Unix() + 62_135_596_800) / 86400 }
 	var n *big.Int
 	switch part {
@@ -404,18 +445,22 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 	default:
 		return value{}, errs.New(9806, 16, 11, "The datepart %s is not supported by date function datediff.", part)
 	}
+
 	if !n.IsInt64() || (!wide && (n.Int64() > math.MaxInt32 || n.Int64() < math.MinInt32)) {
 		name := "datediff"
 		if wide {
 			name = "datediff_big"
 		}
+
 		return value{}, errs.New(535, 16, 0,
 			"The %s function resulted in an overflow. The number of dateparts separating two date/time instances is "+
 				"too large. Try to use %s with a less precise datepart.", name, name)
 	}
+
 	if wide {
 		return sqltypes.NewBigInt(n.Int64()), nil
 	}
+
 	return sqltypes.NewInt(int32(n.Int64())), nil
 }
 
@@ -456,5 +501,6 @@ func partOf(part string, v value) int {
 		_, off := t.Zone()
 		return off / 60
 	}
+
 	return 0
 }

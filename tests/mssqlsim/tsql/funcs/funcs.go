@@ -26,6 +26,7 @@ func All() map[string]Func {
 	for _, add := range [...]func(map[string]Func){stringFuncs, mathFuncs, dateFuncs} {
 		add(m)
 	}
+
 	return m
 }
 
@@ -34,10 +35,12 @@ func Text(v value) string {
 	if v.Type().IsString() {
 		return v.Text()
 	}
+
 	w, err := sqltypes.Cast(v, sqltypes.TNVarCharMax, 0)
 	if err != nil {
 		return ""
 	}
+
 	return w.Text()
 }
 
@@ -56,9 +59,11 @@ func textType(args []sqltypes.Type) sqltypes.Type {
 	case sqltypes.Char:
 		t.ID = sqltypes.VarChar
 	}
+
 	if !t.IsString() {
 		return sqltypes.TVarChar(8000)
 	}
+
 	return t
 }
 
@@ -71,6 +76,7 @@ func longText(args []sqltypes.Type) sqltypes.Type {
 			t.Len = 4000
 		}
 	}
+
 	return t
 }
 
@@ -79,6 +85,7 @@ func like(v value, s string) value {
 	if t := v.Type(); (t.IsString() && !t.IsUnicode()) || !t.IsString() {
 		return sqltypes.NewVarChar(s)
 	}
+
 	return sqltypes.NewNVarChar(s)
 }
 
@@ -88,6 +95,7 @@ func bigOrInt(args []sqltypes.Type) sqltypes.Type {
 	if args[0].Len == sqltypes.Max {
 		return sqltypes.TBigInt
 	}
+
 	return sqltypes.TInt
 }
 
@@ -98,11 +106,14 @@ func substr(s string, start, n int64) string {
 		n += start - 1
 		start = 1
 	}
+
 	if n <= 0 {
 		return ""
 	}
+
 	head := sqltypes.CutText(s, int(min(start-1, 1<<30)))
 	rest := s[len(head):]
+
 	return sqltypes.CutText(rest, int(min(n, 1<<30)))
 }
 
@@ -111,5 +122,6 @@ func WireType(t sqltypes.Type) sqltypes.Type {
 	if t.ID == sqltypes.Unknown {
 		return sqltypes.TInt
 	}
+
 	return t
 }

@@ -21,11 +21,13 @@ func hashBytes(algorithm string, v value) (value, error) {
 		if err != nil {
 			return w, err
 		}
+
 		b = w.Bytes()
 	default:
 		return value{}, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 2 of hashbytes function.",
 			v.Type().ID.Name())
 	}
+
 	switch strings.ToUpper(algorithm) {
 	case "MD5":
 		s := md5.Sum(b)
@@ -40,5 +42,6 @@ func hashBytes(algorithm string, v value) (value, error) {
 		s := sha512.Sum512(b)
 		return sqltypes.NewBinary(s[:]), nil
 	}
+
 	return sqltypes.Null(sqltypes.TVarBinary(8000)), nil
 }

@@ -14,17 +14,20 @@ func jsonValue(doc, path string) (value, error) {
 	null := sqltypes.Null(fixedNV(4000))
 	d := json.NewDecoder(strings.NewReader(doc))
 	d.UseNumber()
+
 	var cur any
 	if err := d.Decode(&cur); err != nil {
 		return null, errs.New(13609, 16, 1,
 			"JSON text is not properly formatted. Unexpected character is found at position 0.")
 	}
+
 	path = strings.TrimPrefix(strings.TrimSpace(path), "lax ")
 	if !strings.HasPrefix(path, "$") {
 		return null, errs.New(13607, 16, 1,
 			"JSON path is not properly formatted. Unexpected character '%s' is found at position 0.",
 			sqltypes.CutText(path, 1))
 	}
+
 	for p := path[1:]; p != ""; {
 		switch {
 		case p[0] == '.' && strings.HasPrefix(p, ".\""):
@@ -32,34 +35,41 @@ func jsonValue(doc, path string) (value, error) {
 			if end < 0 {
 				return null, nil
 			}
+
 			o, ok := cur.(map[string]any)
 			if !ok {
 				return null, nil
 			}
+
 			cur, p = o[p[2:2+end]], p[3+end:]
 		case p[0] == '.':
 			end := strings.IndexAny(p[1:], ".[")
 			if end < 0 {
 				end = len(p) - 1
 			}
+
 			o, ok := cur.(map[string]any)
 			if !ok {
 				return null, nil
 			}
+
 			cur, p = o[p[1:1+end]], p[1+end:]
 		case p[0] == '[':
 			end := strings.IndexByte(p, ']')
+
 			n, err := strconv.Atoi(p[1:max(end, 1)])
 			l, ok := cur.([]any)
 			if end < 0 || err != nil || !ok || n < 0 || n >= len(l) {
 				return null, nil
 			}
+
 			cur, p = l[n], p[end+1:]
 		default:
 			return null, errs.New(13607, 16, 1,
 				"JSON path is not properly formatted. Unexpected character '%s' is found at position 1.", p[:1])
 		}
 	}
+
 	switch v := cur.(type) {
 	case string:
 		return sqltypes.NewNVarChar(v), nil
@@ -68,5 +78,6 @@ func jsonValue(doc, path string) (value, error) {
 	case bool:
 		return sqltypes.NewNVarChar(strconv.FormatBool(v)), nil
 	}
+
 	return null, nil
 }

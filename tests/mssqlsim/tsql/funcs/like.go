@@ -19,9 +19,11 @@ func LikeMatch(s, pattern string, escape rune) bool {
 	if !ok {
 		return false
 	}
+
 	rs := []rune(s)
 	i := 0
 	j := 0
+
 	star := -1
 	mark := 0
 	for i < len(rs) {
@@ -42,9 +44,11 @@ func LikeMatch(s, pattern string, escape rune) bool {
 			return j == len(toks) && strings.Trim(string(rs[i:]), " ") == ""
 		}
 	}
+
 	for j < len(toks) && toks[j].kind == '%' {
 		j++
 	}
+
 	return j == len(toks)
 }
 
@@ -61,8 +65,10 @@ func (t *likeToken) matches(r rune) bool {
 				return !t.not
 			}
 		}
+
 		return t.not
 	}
+
 	return false
 }
 
@@ -75,6 +81,7 @@ func likeTokens(p string, escape rune) ([]likeToken, bool) {
 			if i+1 >= len(rs) {
 				return nil, false
 			}
+
 			i++
 			out = append(out, likeToken{kind: 'c', r: rs[i]})
 		case r == '%':
@@ -86,15 +93,18 @@ func likeTokens(p string, escape rune) ([]likeToken, bool) {
 			for end < len(rs) && rs[end] != ']' {
 				end++
 			}
+
 			if end >= len(rs) {
 				return nil, false // an unclosed set matches nothing
 			}
+
 			t := likeToken{kind: '['}
 			set := rs[i+1 : end]
 			if len(set) > 0 && set[0] == '^' {
 				t.not = true
 				set = set[1:]
 			}
+
 			for k := 0; k < len(set); k++ {
 				if k+2 < len(set) && set[k+1] == '-' {
 					t.set = append(t.set, [2]rune{set[k], set[k+2]})
@@ -103,11 +113,13 @@ func likeTokens(p string, escape rune) ([]likeToken, bool) {
 					t.set = append(t.set, [2]rune{set[k], set[k]})
 				}
 			}
+
 			out = append(out, t)
 			i = end
 		default:
 			out = append(out, likeToken{kind: 'c', r: r})
 		}
 	}
+
 	return out, true
 }

@@ -16,6 +16,7 @@ func mathFuncs(m map[string]Func) {
 		case t.ID == sqltypes.TinyInt || t.ID == sqltypes.SmallInt:
 			return sqltypes.TInt
 		}
+
 		return t
 	}
 	asNumber := func(v value) (value, error) {
@@ -29,6 +30,7 @@ func mathFuncs(m map[string]Func) {
 			return v, errs.New(8116, 16, 1, "Argument data type %s is invalid for argument 1 of the function.",
 				t.ID.Name())
 		}
+
 		return v, nil
 	}
 	number := func(name string, fn func(v value) (value, error)) {
@@ -42,6 +44,7 @@ func mathFuncs(m map[string]Func) {
 				if err != nil {
 					return v, err
 				}
+
 				return fn(v)
 			},
 		}
@@ -50,6 +53,7 @@ func mathFuncs(m map[string]Func) {
 		if sqltypes.Order(v, sqltypes.NewInt(0)) < 0 {
 			return sqltypes.Negate(v)
 		}
+
 		return v, nil
 	})
 	number("sign", func(v value) (value, error) {
@@ -66,22 +70,28 @@ func mathFuncs(m map[string]Func) {
 			case !t.IsDecimal():
 				return v, nil
 			}
+
 			to := sqltypes.Type{ID: t.ID, Prec: 38}
+
 			n, err := sqltypes.Cast(v, sqltypes.Type{ID: t.ID, Prec: 38, Scale: t.Scale}, 0)
 			if err != nil {
 				return n, err
 			}
+
 			r, err := sqltypes.Cast(n, to, 0)
 			if err != nil {
 				return r, err
 			}
+
 			c := sqltypes.Order(r, v)
 			if up && c < 0 {
 				return sqltypes.Arith('+', r, sqltypes.NewInt(1))
 			}
+
 			if !up && c > 0 {
 				return sqltypes.Arith('-', r, sqltypes.NewInt(1))
 			}
+
 			return r, nil
 		}
 	}
@@ -97,18 +107,22 @@ func mathFuncs(m map[string]Func) {
 			if err != nil {
 				return v, err
 			}
+
 			n, err := Int(a[1])
 			if err != nil {
 				return value{}, err
 			}
+
 			cut := false
 			if len(a) == 3 {
 				c, err := Int(a[2])
 				if err != nil {
 					return value{}, err
 				}
+
 				cut = c != 0
 			}
+
 			return round(v, n, cut)
 		},
 	}
@@ -123,10 +137,12 @@ func mathFuncs(m map[string]Func) {
 				if err != nil {
 					return v, err
 				}
+
 				r := fn(v.Float64())
 				if math.IsNaN(r) || math.IsInf(r, 0) {
 					return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
 				}
+
 				return sqltypes.NewFloat(r), nil
 			},
 		}
@@ -145,17 +161,21 @@ func mathFuncs(m map[string]Func) {
 			if err != nil {
 				return v, err
 			}
+
 			r := math.Log(v.Float64())
 			if len(a) == 2 {
 				b, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
 				if err != nil {
 					return b, err
 				}
+
 				r /= math.Log(b.Float64())
 			}
+
 			if math.IsNaN(r) || math.IsInf(r, 0) {
 				return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
 			}
+
 			return sqltypes.NewFloat(r), nil
 		},
 	}
@@ -173,18 +193,22 @@ func mathFuncs(m map[string]Func) {
 			if err != nil {
 				return v, err
 			}
+
 			x, err := sqltypes.Cast(v, sqltypes.TFloat, 0)
 			if err != nil {
 				return x, err
 			}
+
 			y, err := sqltypes.Cast(a[1], sqltypes.TFloat, 0)
 			if err != nil {
 				return y, err
 			}
+
 			r := math.Pow(x.Float64(), y.Float64())
 			if math.IsNaN(r) || math.IsInf(r, 0) {
 				return value{}, errs.New(3623, 16, 1, "An invalid floating point operation occurred.")
 			}
+
 			return sqltypes.Cast(sqltypes.NewFloat(r), v.Type(), 0)
 		},
 	}
@@ -197,6 +221,7 @@ func mathFuncs(m map[string]Func) {
 				for _, a := range args {
 					t = sqltypes.Unify(t, a)
 				}
+
 				return WireType(t)
 			},
 			Eval: func(a []value) (value, error) {
@@ -206,6 +231,7 @@ func mathFuncs(m map[string]Func) {
 						best = v
 					}
 				}
+
 				return best, nil
 			},
 		}
@@ -219,30 +245,37 @@ func round(v value, n int64, cut bool) (value, error) {
 	n = max(min(n, 38), -38)
 	if t.IsFloat() {
 		p := math.Pow(10, float64(n))
+
 		x := v.Float64() * p
 		if cut {
 			x = math.Trunc(x)
 		} else {
 			x = math.Round(x)
 		}
+
 		return sqltypes.NewFloat(x / p), nil
 	}
+
 	scale := int64(0)
 	if t.IsDecimal() {
 		scale = int64(t.Scale)
 	}
+
 	if n >= scale {
 		return v, nil
 	}
+
 	// shift the kept digits in front of the point, cut or round there, shift back
 	d, err := sqltypes.Cast(v, sqltypes.TNumeric(38, int(scale)), 0)
 	if err != nil {
 		return d, err
 	}
+
 	u := d.Unscaled()
 	unit := pow10(scale - n)
 	half := pow10(scale - n)
 	half.Rsh(half, 1)
+
 	if !cut {
 		if u.Sign() < 0 {
 			u.Sub(u, half)
@@ -250,11 +283,14 @@ func round(v value, n int64, cut bool) (value, error) {
 			u.Add(u, half)
 		}
 	}
+
 	u.Quo(u, unit)
 	u.Mul(u, unit)
+
 	r, err := sqltypes.NewDecimal(sqltypes.TNumeric(38, int(scale)), u)
 	if err != nil {
 		return r, err
 	}
+
 	return sqltypes.Cast(r, t, 0)
 }

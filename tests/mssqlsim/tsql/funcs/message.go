@@ -18,38 +18,48 @@ func FormatMessage(format string, args []value) (string, error) {
 			b.WriteByte(c)
 			continue
 		}
+
 		j := i + 1
 		for j < len(format) && strings.IndexByte("-+ #0123456789.*", format[j]) >= 0 {
 			j++
 		}
+
 		flags := format[i+1 : j]
 		for j < len(format) && (format[j] == 'h' || format[j] == 'l' || strings.HasPrefix(format[j:], "I64")) {
 			if format[j] == 'I' {
 				j += 2
 			}
+
 			j++
 		}
+
 		if j >= len(format) {
 			b.WriteString(format[i:])
 			break
 		}
+
 		verb := format[j]
 		i = j
+
 		if verb == '%' {
 			b.WriteByte('%')
 			continue
 		}
+
 		if strings.IndexByte("diouxXs", verb) < 0 {
 			return "", errs.New(2787, 16, 1, "Invalid format specification: '%s'.", format)
 		}
+
 		if next >= len(args) {
 			b.WriteString("(null)")
 			continue
 		}
+
 		v := args[next]
 		next++
 		b.WriteString(formatArg(verb, flags, v))
 	}
+
 	return sqltypes.CutText(b.String(), 2047), nil
 }
 
@@ -76,16 +86,20 @@ func formatArg(verb byte, flags string, v value) string {
 			text = strconv.FormatInt(n, 10)
 		}
 	}
+
 	left := strings.Contains(flags, "-")
+
 	width, prec, hasPrec := strings.Cut(strings.TrimLeft(flags, "-+ #0"), ".")
 	if p, err := strconv.Atoi(prec); hasPrec && err == nil && verb == 's' {
 		text = sqltypes.CutText(text, p)
 	}
+
 	if w, err := strconv.Atoi(width); err == nil && w < 2048 {
 		pad := " "
 		if strings.HasPrefix(flags, "0") && verb != 's' {
 			pad = "0"
 		}
+
 		for k := len(text); k < w; k++ {
 			if left {
 				text += " "
@@ -94,5 +108,6 @@ func formatArg(verb byte, flags string, v value) string {
 			}
 		}
 	}
+
 	return text
 }

@@ -7,6 +7,7 @@ func charIndex(sub, s string, start int64) int {
 	if sub == "" {
 		return 0
 	}
+
 	a := []rune(strings.ToLower(s))
 	b := []rune(strings.ToLower(sub))
 	for i := int(max(start, 1)) - 1; i >= 0 && i+len(b) <= len(a); i++ {
@@ -14,21 +15,25 @@ func charIndex(sub, s string, start int64) int {
 			return i + 1
 		}
 	}
+
 	return 0
 }
 
 func patIndex(pattern, s string) int {
 	r := []rune(s)
+
 	open := strings.HasPrefix(pattern, "%")
 	p := strings.TrimPrefix(pattern, "%")
 	for i := 0; i <= len(r); i++ {
 		if LikeMatch(string(r[i:]), p, -1) {
 			return i + 1
 		}
+
 		if !open {
 			break
 		}
 	}
+
 	return 0
 }
 
@@ -37,11 +42,13 @@ func replaceFold(s, old, repl string) string {
 	if old == "" {
 		return s
 	}
+
 	ls := strings.ToLower(s)
 	lo := strings.ToLower(old)
 	if len(ls) != len(s) {
 		return strings.ReplaceAll(s, old, repl)
 	}
+
 	var b strings.Builder
 	for {
 		i := strings.Index(ls, lo)
@@ -49,6 +56,7 @@ func replaceFold(s, old, repl string) string {
 			b.WriteString(s)
 			return b.String()
 		}
+
 		b.WriteString(s[:i])
 		b.WriteString(repl)
 		s = s[i+len(lo):]

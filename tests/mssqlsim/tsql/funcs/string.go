@@ -28,11 +28,13 @@ func stringFuncs(m map[string]Func) {
 		for i, j := 0, len(r)-1; i < j; i, j = i+1, j-1 {
 			r[i], r[j] = r[j], r[i]
 		}
+
 		return string(r)
 	})
 	trim := func(left, right bool) Func {
 		return text(1, 2, textType, func(a []value) (value, error) {
 			set := " "
+
 			s := Text(a[0])
 			v := a[0]
 			if len(a) == 2 {
@@ -40,12 +42,15 @@ func stringFuncs(m map[string]Func) {
 				s = Text(a[1])
 				v = a[1]
 			}
+
 			if left {
 				s = strings.TrimLeft(s, set)
 			}
+
 			if right {
 				s = strings.TrimRight(s, set)
 			}
+
 			return like(v, s), nil
 		})
 	}
@@ -67,6 +72,7 @@ func stringFuncs(m map[string]Func) {
 		if err == nil && n < 0 {
 			err = errs.New(536, 16, 1, "Invalid length parameter passed to the LEFT function.")
 		}
+
 		return like(a[0], substr(Text(a[0]), 1, n)), err
 	})
 	m["right"] = text(2, 2, textType, func(a []value) (value, error) {
@@ -74,8 +80,10 @@ func stringFuncs(m map[string]Func) {
 		if err == nil && n < 0 {
 			err = errs.New(536, 16, 2, "Invalid length parameter passed to the RIGHT function.")
 		}
+
 		s := Text(a[0])
 		l := int64(sqltypes.TextLen(s))
+
 		return like(a[0], substr(s, max(l-n+1, 1), n)), err
 	})
 	m["substring"] = Func{
@@ -86,6 +94,7 @@ func stringFuncs(m map[string]Func) {
 			if a[0].IsBinary() {
 				return a[0]
 			}
+
 			return textType(a)
 		},
 		Eval: func(a []value) (value, error) {
@@ -93,23 +102,30 @@ func stringFuncs(m map[string]Func) {
 			if err != nil {
 				return value{}, err
 			}
+
 			n, err := Int(a[2])
 			if err != nil {
 				return value{}, err
 			}
+
 			if n < 0 {
 				return value{}, errs.New(537, 16, 3,
 					"Invalid length parameter passed to the LEFT or SUBSTRING function.")
 			}
+
 			if a[0].Type().IsBinary() {
 				b := a[0].Bytes()
+
 				if start < 1 {
 					n += start - 1
 					start = 1
 				}
+
 				lo := min(start-1, int64(len(b)))
+
 				return sqltypes.NewBinary(b[lo:max(lo, min(lo+n, int64(len(b))))]), nil
 			}
+
 			return like(a[0], substr(Text(a[0]), start, n)), nil
 		},
 	}
@@ -123,6 +139,7 @@ func stringFuncs(m map[string]Func) {
 				return value{}, err
 			}
 		}
+
 		return sqltypes.NewInt(int32(charIndex(Text(a[0]), Text(a[1]), start))), nil
 	})
 	m["patindex"] = text(2, 2, func([]sqltypes.Type) sqltypes.Type {
@@ -135,32 +152,40 @@ func stringFuncs(m map[string]Func) {
 	})
 	m["stuff"] = text(4, 4, longText, func(a []value) (value, error) {
 		s := Text(a[0])
+
 		start, err := Int(a[1])
 		if err != nil {
 			return value{}, err
 		}
+
 		n, err := Int(a[2])
 		if err != nil {
 			return value{}, err
 		}
+
 		l := int64(sqltypes.TextLen(s))
 		if start < 1 || start > l || n < 0 {
 			return sqltypes.Null(sqltypes.TNVarChar(4000)), nil
 		}
+
 		return like(a[0], substr(s, 1, start-1)+Text(a[3])+substr(s, min(start+n, l+1), l)), nil
 	})
 	m["replicate"] = text(2, 2, longText, func(a []value) (value, error) {
 		n, err := Int(a[1])
 		s := Text(a[0])
+
 		if err != nil || n < 0 {
 			return sqltypes.Null(sqltypes.TNVarChar(4000)), err
 		}
+
 		if s != "" && n > int64(maxResult/len(s)) {
 			n = int64(maxResult / len(s))
 		}
+
 		if s == "" {
 			n = 0
 		}
+
 		return like(a[0], strings.Repeat(s, int(n))), nil
 	})
 	m["space"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
@@ -170,6 +195,7 @@ func stringFuncs(m map[string]Func) {
 		if err != nil || n < 0 {
 			return sqltypes.Null(sqltypes.TVarChar(8000)), err
 		}
+
 		return sqltypes.NewVarChar(strings.Repeat(" ", int(min(n, 8000)))), nil
 	})
 	m["ascii"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
@@ -179,6 +205,7 @@ func stringFuncs(m map[string]Func) {
 		if len(b) == 0 {
 			return sqltypes.Null(sqltypes.TInt), nil
 		}
+
 		return sqltypes.NewInt(int32(b[0])), nil
 	})
 	m["unicode"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
@@ -188,6 +215,7 @@ func stringFuncs(m map[string]Func) {
 		if len(u) == 0 {
 			return sqltypes.Null(sqltypes.TInt), nil
 		}
+
 		return sqltypes.NewInt(int32(u[0])), nil
 	})
 	m["char"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type {
@@ -197,6 +225,7 @@ func stringFuncs(m map[string]Func) {
 		if err != nil || n < 0 || n > 255 {
 			return sqltypes.Null(sqltypes.TVarChar(1)), err
 		}
+
 		return sqltypes.NewVarChar(sqltypes.Decode1252([]byte{byte(n)})), nil
 	})
 	m["nchar"] = text(1, 1, func([]sqltypes.Type) sqltypes.Type { return fixedNV(1) }, func(a []value) (value, error) {
@@ -204,6 +233,7 @@ func stringFuncs(m map[string]Func) {
 		if err != nil || n < 0 || n > 65535 {
 			return sqltypes.Null(fixedNV(1)), err
 		}
+
 		return sqltypes.NewNVarChar(string(rune(n))), nil
 	})
 	m["quotename"] = text(1, 2, func([]sqltypes.Type) sqltypes.Type {
@@ -213,10 +243,12 @@ func stringFuncs(m map[string]Func) {
 		if len(a) == 2 {
 			q = Text(a[1])
 		}
+
 		s := Text(a[0])
 		if sqltypes.TextLen(s) > 128 {
 			return sqltypes.Null(fixedNV(258)), nil
 		}
+
 		open := q
 		closing := q
 		switch q {
@@ -236,6 +268,7 @@ func stringFuncs(m map[string]Func) {
 		default:
 			return sqltypes.Null(fixedNV(258)), nil
 		}
+
 		return sqltypes.NewNVarChar(open + strings.ReplaceAll(s, closing, closing+closing) + closing), nil
 	})
 	m["concat"] = Func{Min: 2, Max: 254, Typ: concatType, Eval: func(a []value) (value, error) { return concat("", a) }}
@@ -250,6 +283,7 @@ func stringFuncs(m map[string]Func) {
 					l = append(l, v)
 				}
 			}
+
 			return concat(Text(a[0]), l)
 		},
 	}
@@ -260,24 +294,30 @@ func stringFuncs(m map[string]Func) {
 		if err != nil {
 			return f, err
 		}
+
 		length := int64(10)
 		dec := int64(0)
+
 		if len(a) > 1 {
 			if length, err = Int(a[1]); err != nil {
 				return value{}, err
 			}
 		}
+
 		if len(a) > 2 {
 			if dec, err = Int(a[2]); err != nil {
 				return value{}, err
 			}
 		}
+
 		length = max(min(length, 8000), 1)
 		dec = max(min(dec, 16), 0)
+
 		s := strconv.FormatFloat(f.Float64(), 'f', int(dec), 64)
 		if int64(len(s)) > length {
 			s = strings.Repeat("*", int(length))
 		}
+
 		return sqltypes.NewVarChar(strings.Repeat(" ", int(length)-len(s)) + s), nil
 	})
 	m["translate"] = text(3, 3, longText, func(a []value) (value, error) {
@@ -287,12 +327,14 @@ func stringFuncs(m map[string]Func) {
 				"The second and third arguments of the TRANSLATE built-in function must contain an equal number "+
 					"of characters.")
 		}
+
 		return like(a[0], strings.Map(func(r rune) rune {
 			for i, c := range from {
 				if strings.EqualFold(string(c), string(r)) {
 					return to[i]
 				}
 			}
+
 			return r
 		}, Text(a[0]))), nil
 	})
@@ -300,15 +342,18 @@ func stringFuncs(m map[string]Func) {
 		return fixedNV(128)
 	}, func(a []value) (value, error) {
 		n, err := Int(a[1])
+
 		null := sqltypes.Null(fixedNV(128))
 		o, ok := parse.SplitName(Text(a[0]))
 		if err != nil || !ok {
 			return null, err
 		}
+
 		parts := [...]string{o.Name, o.Schema, o.DB, o.Server}
 		if n < 1 || n > 4 || parts[n-1] == "" {
 			return null, nil
 		}
+
 		return sqltypes.NewNVarChar(parts[n-1]), nil
 	})
 	m["hashbytes"] = Func{
@@ -328,10 +373,12 @@ func stringFuncs(m map[string]Func) {
 			if a[0].IsNull() || !a[0].Type().IsString() {
 				return sqltypes.Null(fixedNV(2047)), nil
 			}
+
 			s, err := FormatMessage(a[0].Text(), a[1:])
 			if err != nil {
 				return sqltypes.Null(fixedNV(2047)), nil
 			}
+
 			return sqltypes.NewNVarChar(s), nil
 		},
 	}
@@ -344,10 +391,12 @@ func stringFuncs(m map[string]Func) {
 		return sqltypes.TInt
 	}, func(a []value) (value, error) {
 		s := strings.TrimSpace(Text(a[0]))
+
 		ok := json.Valid([]byte(s)) && (strings.HasPrefix(s, "{") || strings.HasPrefix(s, "["))
 		if ok {
 			return sqltypes.NewInt(1), nil
 		}
+
 		return sqltypes.NewInt(0), nil
 	})
 	m["isnumeric"] = Func{
@@ -359,11 +408,13 @@ func stringFuncs(m map[string]Func) {
 				if a[0].Type().IsNumber() {
 					return sqltypes.NewInt(1), nil
 				}
+
 				s := strings.TrimSpace(Text(a[0]))
 				if _, err := sqltypes.Cast(sqltypes.NewVarChar(s), sqltypes.TFloat, 0); err == nil && s != "" {
 					return sqltypes.NewInt(1), nil
 				}
 			}
+
 			return sqltypes.NewInt(0), nil
 		},
 	}
@@ -400,8 +451,10 @@ func dataLength(v value) int {
 			case t.Prec <= 28:
 				return 13
 			}
+
 			return 17
 		}
+
 		return 8
 	}
 }
@@ -413,6 +466,7 @@ func concatType(args []sqltypes.Type) sqltypes.Type {
 		unicode = unicode || a.IsUnicode()
 		long = long || a.Len == sqltypes.Max
 	}
+
 	switch {
 	case unicode && long:
 		return sqltypes.TNVarCharMax
@@ -421,6 +475,7 @@ func concatType(args []sqltypes.Type) sqltypes.Type {
 	case long:
 		return sqltypes.TVarCharMax
 	}
+
 	return sqltypes.TVarChar(8000)
 }
 
@@ -431,13 +486,16 @@ func concat(sep string, l []value) (value, error) {
 		if i > 0 {
 			b.WriteString(sep)
 		}
+
 		unicode = unicode || v.Type().IsUnicode()
 		if !v.IsNull() {
 			b.WriteString(Text(v))
 		}
 	}
+
 	if unicode {
 		return sqltypes.NewNVarChar(b.String()), nil
 	}
+
 	return sqltypes.NewVarChar(b.String()), nil
 }

@@ -16,16 +16,19 @@ func AddCapture(
 	settings engine.CaptureJob,
 ) (*engine.Job, error) {
 	kind := settings.Kind
+
 	agent, err := in.ReadAgent(now, id, "sp_cdc_add_job")
 	if err != nil {
 		return nil, err
 	}
+
 	name := "cdc." + database + "_" + kind
 	for _, j := range agent.Jobs {
 		if sqltypes.EqualText(j.Name, name) {
 			return nil, alreadyThere("@job_name", name)
 		}
 	}
+
 	step := engine.JobStep{
 		Name:      "Change Data Capture Collection Agent",
 		Subsystem: "TSQL",
@@ -56,6 +59,7 @@ func AddCapture(
 			EndTime:    235959,
 		}
 	}
+
 	step.UID, schedule.UID, schedule.ID, schedule.Owner = in.NewGUID(), in.NewGUID(), in.NewID(id), in.LoginSID(id)
 	job := &engine.Job{
 		ID:        in.NewGUID(),
@@ -75,6 +79,7 @@ func AddCapture(
 		a.PutSchedule(schedule)
 		a.PutJob(job)
 	})
+
 	return job, nil
 }
 
@@ -91,16 +96,20 @@ func ChangeCapture(
 	if err != nil {
 		return false, err
 	}
+
 	for _, j := range agent.Jobs {
 		if j.Capture == nil || j.Capture.Database != database || j.Capture.Kind != kind {
 			continue
 		}
+
 		next := copyJob(j)
 		settings := *j.Capture
 		change(&settings)
 		next.Capture = &settings
 		in.ChangeAgent(id, func(a *engine.Agent) { a.PutJob(next) })
+
 		return true, nil
 	}
+
 	return false, nil
 }

@@ -16,6 +16,7 @@ func (c *Call) job() (*engine.Job, error) {
 		return nil, errs.New(14258, 16, 1,
 			"Cannot perform this operation while SQLServerAgent is starting. Try again later.")
 	}
+
 	return j, err
 }
 
@@ -28,17 +29,21 @@ func (c *Call) named() (*engine.Job, error) {
 		if c.err != nil {
 			return nil, c.err
 		}
+
 		for _, j := range c.a.Jobs {
 			if sqltypes.NewGUID(j.ID).Format() == v.Format() {
 				return copyJob(j), nil
 			}
 		}
+
 		return nil, noSuch("@job_id", v.Format())
 	}
+
 	name := c.string("@job_name")
 	if j := c.jobNamed(name); j != nil {
 		return copyJob(j), nil
 	}
+
 	return nil, noSuch("@job_name", name)
 }
 
@@ -48,6 +53,7 @@ func (c *Call) jobNamed(name string) *engine.Job {
 			return j
 		}
 	}
+
 	return nil
 }
 
@@ -55,6 +61,7 @@ func copyJob(j *engine.Job) *engine.Job {
 	n := *j
 	n.Steps = slices.Clone(j.Steps)
 	n.Schedules = slices.Clone(j.Schedules)
+
 	return &n
 }
 
@@ -63,9 +70,11 @@ func (c *Call) put(j *engine.Job) error {
 	if c.err != nil {
 		return c.err
 	}
+
 	j.Modified = c.in.WallTime()
 	j.Version++
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.PutJob(j) })
+
 	return nil
 }
 
@@ -77,8 +86,10 @@ func (c *Call) jobOptions(j *engine.Job) error {
 	c.num("@notify_level_eventlog", &j.NotifyEventLog)
 	c.num("@notify_level_email", &j.NotifyEmail)
 	c.num("@delete_level", &j.DeleteLevel)
+
 	if c.has("@category_name") {
 		name := c.string("@category_name")
+
 		i := slices.IndexFunc(c.a.Categories, func(x *engine.Category) bool {
 			return x.Class == 1 && sqltypes.EqualText(x.Name, name)
 		})
@@ -86,8 +97,10 @@ func (c *Call) jobOptions(j *engine.Job) error {
 			return errs.New(14234, 16, 1,
 				"The specified '@category_name' is invalid (valid values are returned by sp_help_category).")
 		}
+
 		j.Category = c.a.Categories[i].ID
 	}
+
 	if name := c.string("@notify_email_operator_name"); name == "" && c.has("@notify_email_operator_name") {
 		j.EmailOperator = 0
 	} else if name != "" {
@@ -97,8 +110,10 @@ func (c *Call) jobOptions(j *engine.Job) error {
 				"The specified '@notify_email_operator_name' is invalid (valid values are returned by "+
 					"sp_help_operator).")
 		}
+
 		j.EmailOperator = c.a.Operators[i].ID
 	}
+
 	return c.owner(&j.Owner)
 }
 
@@ -107,6 +122,7 @@ func (c *Call) addJob() error {
 	if c.jobNamed(name) != nil {
 		return alreadyThere("@job_name", name)
 	}
+
 	in := c.in
 	j := &engine.Job{
 		ID:             in.NewGUID(),
@@ -121,7 +137,9 @@ func (c *Call) addJob() error {
 	if err := c.jobOptions(j); err != nil {
 		return err
 	}
+
 	c.Outputs["@job_id"] = sqltypes.NewGUID(j.ID)
+
 	return c.put(j)
 }
 
@@ -130,17 +148,22 @@ func (c *Call) updateJob() error {
 	if err != nil {
 		return err
 	}
+
 	if c.has("@new_name") {
 		name := c.string("@new_name")
 		if o := c.jobNamed(name); o != nil && o.ID != j.ID {
 			return alreadyThere("@new_name", name)
 		}
+
 		j.Name = name
 	}
+
 	if err := c.jobOptions(j); err != nil {
 		return err
 	}
+
 	c.givenAway(j)
+
 	return c.put(j)
 }
 
@@ -149,16 +172,19 @@ func (c *Call) deleteJob() error {
 	if err != nil {
 		return err
 	}
+
 	unused := true
 	c.flag("@delete_unused_schedule", &unused)
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 		a.DropJob(j.ID)
+
 		if unused {
 			a.DropSchedules(func(s *engine.Schedule) bool {
 				return slices.Contains(j.Schedules, s.ID) && a.Users(s.ID) == 0
 			})
 		}
 	})
+
 	return c.err
 }
 
@@ -166,9 +192,11 @@ func (c *Call) deleteJob() error {
 func (c *Call) local() error {
 	name := "(LOCAL)"
 	c.text("@server_name", &name)
+
 	if !strings.EqualFold(name, "(local)") && !sqltypes.EqualText(name, c.in.ServerName()) {
 		return noSuch("@server_name", name)
 	}
+
 	return nil
 }
 
@@ -177,13 +205,17 @@ func (c *Call) addServer() error {
 	if err == nil {
 		err = c.local()
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if j.Local {
 		return errs.New(14269, 16, 1, "Job '%s' is already targeted at server '%s'.", j.Name, c.in.ServerName())
 	}
+
 	j.Local = true
+
 	return c.put(j)
 }
 
@@ -192,13 +224,17 @@ func (c *Call) deleteServer() error {
 	if err == nil {
 		err = c.local()
 	}
+
 	if err != nil {
 		return err
 	}
+
 	if !j.Local {
 		return errs.New(14270, 16, 1, "Job '%s' is not currently targeted at server '%s'.", j.Name, c.in.ServerName())
 	}
+
 	j.Local = false
+
 	return c.put(j)
 }
 
@@ -207,6 +243,7 @@ func (c *Call) startJob() error {
 	if err != nil {
 		return err
 	}
+
 	step := 0
 	if c.has("@step_name") {
 		name := c.string("@step_name")
@@ -215,10 +252,13 @@ func (c *Call) startJob() error {
 			return noSuch("@step_name", name)
 		}
 	}
+
 	if err := c.in.StartJob(c.now, c.id, j.ID, step); err != nil {
 		return err
 	}
+
 	c.tell(sqltypes.Errf(14243, 0, 1, "Job '%s' started successfully.", j.Name))
+
 	return nil
 }
 
@@ -227,9 +267,12 @@ func (c *Call) stopJob() error {
 	if err != nil {
 		return err
 	}
+
 	if err := c.in.StopJob(c.now, c.id, j.ID); err != nil {
 		return err
 	}
+
 	c.tell(sqltypes.Errf(14254, 0, 1, "Job '%s' stopped successfully.", j.Name))
+
 	return nil
 }

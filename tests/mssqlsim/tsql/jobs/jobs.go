@@ -38,6 +38,7 @@ func (c *Call) value(name string, t sqltypes.Type) sqltypes.Value {
 	if err != nil && c.err == nil {
 		c.err = err
 	}
+
 	return v
 }
 
@@ -77,6 +78,7 @@ func (c *Call) owner(to *[]byte) error {
 	if !c.has("@owner_login_name") {
 		return nil
 	}
+
 	name := c.string("@owner_login_name")
 	for _, p := range c.in.ServerPrincipals(c.now, c.id) {
 		if p.Type != "R" && sqltypes.EqualText(p.Name, name) {
@@ -84,6 +86,7 @@ func (c *Call) owner(to *[]byte) error {
 			return nil
 		}
 	}
+
 	return errs.New(14234, 16, 1,
 		"The specified '@owner_login_name' is invalid (valid values are returned by sp_helplogins [excluding "+
 			"Windows NT groups]).")
@@ -104,6 +107,7 @@ func Known(name string) bool {
 func New(name string, args []param.Arg) (*Call, error) {
 	p, _ := procedures(name)
 	c := &Call{Outputs: map[string]sqltypes.Value{}, proc: name, run: p.run, args: map[string]param.Arg{}}
+
 	return c, c.bind(strings.Fields(p.params), args)
 }
 
@@ -111,14 +115,17 @@ func New(name string, args []param.Arg) (*Call, error) {
 func (c *Call) Run(now time.Time, in *engine.Instance, id engine.SessionID, tell func(*sqltypes.Error)) (err error) {
 	c.now = now
 	c.in = in
+
 	c.id = id
 	c.tell = tell
 	if c.a, err = in.ReadAgent(now, id, c.proc); err != nil {
 		return err
 	}
+
 	if err = c.run(c); err == nil {
 		err = c.err
 	}
+
 	return err
 }
 
@@ -198,6 +205,7 @@ func procedures(name string) (procedure, bool) {
 		},
 		"sp_delete_operator": {run: (*Call).deleteOperator, params: "@name! @reassign_to_operator"},
 	}[name]
+
 	return p, ok
 }
 
@@ -208,15 +216,18 @@ func (c *Call) bind(params []string, args []param.Arg) error {
 		if params[i] == p {
 			continue
 		}
+
 		if !slices.ContainsFunc(args, func(a param.Arg) bool { return a.Name == params[i] }) &&
 			(i >= len(args) || args[i].Name != "") {
 			return errs.New(201, 16, 4, "Procedure or function '%s' expects parameter '%s', which was not supplied.",
 				c.proc, params[i])
 		}
 	}
+
 	l, err := param.Named(c.proc, args, params...)
 	for i, a := range l {
 		c.args[params[i]] = a
 	}
+
 	return err
 }

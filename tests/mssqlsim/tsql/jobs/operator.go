@@ -17,8 +17,10 @@ func (c *Call) addCategory() error {
 	}) {
 		return alreadyThere("@name", name)
 	}
+
 	n := &engine.Category{ID: c.in.NewID(c.id), Class: class, Type: 1, Name: name}
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.Categories = append(a.Categories, n) })
+
 	return c.err
 }
 
@@ -28,10 +30,12 @@ func (c *Call) deleteCategory() error {
 	if i < 0 {
 		return noSuch("@name", name)
 	}
+
 	gone := c.a.Categories[i].ID
 	if gone < 100 {
 		return errs.New(14276, 16, 1, "'%s' is a permanent JOB category and cannot be deleted.", name)
 	}
+
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 		a.Categories = slices.DeleteFunc(a.Categories, func(x *engine.Category) bool { return x.ID == gone })
 		for i, j := range a.Jobs {
@@ -41,6 +45,7 @@ func (c *Call) deleteCategory() error {
 			}
 		}
 	})
+
 	return c.err
 }
 
@@ -51,6 +56,7 @@ func (c *Call) operator() *engine.Operator {
 			return o
 		}
 	}
+
 	return nil
 }
 
@@ -58,10 +64,12 @@ func (c *Call) addOperator() error {
 	if o := c.operator(); o != nil {
 		return alreadyThere("@name", o.Name)
 	}
+
 	o := &engine.Operator{ID: c.in.NewID(c.id), Name: c.string("@name"), Enabled: true}
 	c.flag("@enabled", &o.Enabled)
 	c.text("@email_address", &o.Email)
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.Operators = append(a.Operators, o) })
+
 	return c.err
 }
 
@@ -70,6 +78,7 @@ func (c *Call) updateOperator() error {
 	if o == nil {
 		return noSuch("@name", c.string("@name"))
 	}
+
 	next := *o
 	c.text("@new_name", &next.Name)
 	c.flag("@enabled", &next.Enabled)
@@ -81,6 +90,7 @@ func (c *Call) updateOperator() error {
 			}
 		}
 	})
+
 	return c.err
 }
 
@@ -89,8 +99,10 @@ func (c *Call) deleteOperator() error {
 	if o == nil {
 		return noSuch("@name", c.string("@name"))
 	}
+
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 		a.Operators = slices.DeleteFunc(a.Operators, func(x *engine.Operator) bool { return x.ID == o.ID })
 	})
+
 	return c.err
 }

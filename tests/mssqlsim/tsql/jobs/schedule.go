@@ -10,6 +10,7 @@ import (
 
 func (c *Call) scheduleOptions(s *engine.Schedule) error {
 	c.flag("@enabled", &s.Enabled)
+
 	for name, to := range map[string]*int{
 		"@freq_type":              &s.FreqType,
 		"@freq_interval":          &s.Interval,
@@ -24,9 +25,11 @@ func (c *Call) scheduleOptions(s *engine.Schedule) error {
 	} {
 		c.num(name, to)
 	}
+
 	if c.err != nil {
 		return c.err
 	}
+
 	switch s.FreqType {
 	case engine.FreqOnce, engine.FreqAgentStart, engine.FreqIdle:
 	case engine.FreqDaily:
@@ -51,12 +54,14 @@ func (c *Call) scheduleOptions(s *engine.Schedule) error {
 		return errs.New(14266, 16, 1,
 			"The specified '@freq_type' is invalid (valid values are: 0x1, 0x4, 0x8, 0x10, 0x20, 0x40, 0x80).")
 	}
+
 	if (s.FreqType == engine.FreqWeekly ||
 		s.FreqType == engine.FreqMonthly ||
 		s.FreqType == engine.FreqMonthlyRelative) &&
 		s.Recurrence < 1 {
 		return invalidSchedule("@freq_recurrence_factor must be at least 1.")
 	}
+
 	return c.owner(&s.Owner)
 }
 
@@ -69,6 +74,7 @@ func (c *Call) newSchedule(name string) (*engine.Schedule, error) {
 	in := c.in
 	now := in.WallTime()
 	year, month, day := in.LocalTime(now).Date()
+
 	s := &engine.Schedule{
 		UID:       in.NewGUID(),
 		Name:      name,
@@ -85,8 +91,10 @@ func (c *Call) newSchedule(name string) (*engine.Schedule, error) {
 	if err := c.scheduleOptions(s); err != nil {
 		return nil, err
 	}
+
 	s.ID = in.NewID(c.id)
 	c.Outputs["@schedule_id"], c.Outputs["@schedule_uid"] = sqltypes.NewInt(int32(s.ID)), sqltypes.NewGUID(s.UID)
+
 	return s, nil
 }
 
@@ -95,7 +103,9 @@ func (c *Call) addSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.PutSchedule(s) })
+
 	return nil
 }
 
@@ -104,12 +114,15 @@ func (c *Call) addJobSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	s, err := c.newSchedule(c.string("@name"))
 	if err != nil {
 		return err
 	}
+
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.PutSchedule(s) })
 	j.Schedules = append(j.Schedules, s.ID)
+
 	return c.put(j)
 }
 
@@ -118,27 +131,34 @@ func (c *Call) schedule(byName string) (*engine.Schedule, error) {
 	if c.has("@schedule_id") {
 		id := 0
 		c.num("@schedule_id", &id)
+
 		if s := c.a.Schedule(id); s != nil {
 			return s, nil
 		}
+
 		return nil, noSuch("@schedule_id", c.string("@schedule_id"))
 	}
+
 	name := c.string(byName)
 	var found *engine.Schedule
 	for _, s := range c.a.Schedules {
 		if !sqltypes.EqualText(s.Name, name) {
 			continue
 		}
+
 		if found != nil {
 			return nil, errs.New(14371, 16, 1,
 				"There are two or more schedules named \"%s\". Specify @schedule_id instead of %s to uniquely "+
 					"identify the schedule.", name, byName)
 		}
+
 		found = s
 	}
+
 	if found == nil {
 		return nil, noSuch(byName, name)
 	}
+
 	return found, nil
 }
 
@@ -147,14 +167,18 @@ func (c *Call) updateSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	s := *old
 	c.text("@new_name", &s.Name)
+
 	if err := c.scheduleOptions(&s); err != nil {
 		return err
 	}
+
 	s.Modified = c.in.WallTime()
 	s.Version++
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) { a.PutSchedule(&s) })
+
 	return nil
 }
 
@@ -163,14 +187,18 @@ func (c *Call) deleteSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	force := false
 	c.flag("@force_delete", &force)
+
 	if !force && c.a.Users(s.ID) > 0 {
 		return errs.New(14372, 16, 1, "The schedule was not deleted because it is being used by one or more jobs.")
 	}
+
 	c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 		a.DropSchedules(func(o *engine.Schedule) bool { return o.ID == s.ID })
 	})
+
 	return c.err
 }
 
@@ -179,13 +207,16 @@ func (c *Call) attachSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	s, err := c.schedule("@schedule_name")
 	if err != nil {
 		return err
 	}
+
 	if !slices.Contains(j.Schedules, s.ID) {
 		j.Schedules = append(j.Schedules, s.ID)
 	}
+
 	return c.put(j)
 }
 
@@ -194,23 +225,28 @@ func (c *Call) detachSchedule() error {
 	if err != nil {
 		return err
 	}
+
 	s, err := c.schedule("@schedule_name")
 	if err != nil {
 		return err
 	}
+
 	if !slices.Contains(j.Schedules, s.ID) {
 		return errs.New(14374, 16, 1, "The specified schedule name \"%s\" is not associated with the job \"%s\".",
 			s.Name, j.Name)
 	}
+
 	j.Schedules = slices.DeleteFunc(j.Schedules, func(id int) bool { return id == s.ID })
 	if err := c.put(j); err != nil {
 		return err
 	}
+
 	unused := false
 	if c.flag("@delete_unused_schedule", &unused); unused {
 		c.in.ChangeAgent(c.id, func(a *engine.Agent) {
 			a.DropSchedules(func(o *engine.Schedule) bool { return o.ID == s.ID && a.Users(s.ID) == 0 })
 		})
 	}
+
 	return c.err
 }

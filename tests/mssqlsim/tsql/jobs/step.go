@@ -16,6 +16,7 @@ func (c *Call) stepOptions(s *engine.JobStep) {
 	c.text("@database_name", &s.Database)
 	c.text("@database_user_name", &s.DatabaseUser)
 	c.text("@output_file_name", &s.Output)
+
 	for name, to := range map[string]*int{
 		"@on_success_action":  &s.OnSuccess,
 		"@on_success_step_id": &s.OnSuccessStep,
@@ -34,21 +35,28 @@ func (c *Call) addStep() error {
 	if err != nil {
 		return err
 	}
+
 	s := engine.JobStep{UID: c.in.NewGUID(), Subsystem: "TSQL", Database: "master", OnSuccess: 1, OnFail: 2}
 	c.stepOptions(&s)
+
 	if slices.ContainsFunc(j.Steps, func(o engine.JobStep) bool { return sqltypes.EqualText(o.Name, s.Name) }) {
 		return alreadyThere("@step_name", s.Name)
 	}
+
 	if err := c.runsAs(s); err != nil {
 		return err
 	}
+
 	at := len(j.Steps) + 1
 	c.num("@step_id", &at)
+
 	if at < 1 || at > len(j.Steps)+1 {
 		return errs.New(14266, 16, 1, "The specified '@step_id' is invalid (valid values are: 1..%d).", len(j.Steps)+1)
 	}
+
 	j.Steps = slices.Insert(j.Steps, at-1, s)
 	c.Outputs["@step_uid"] = sqltypes.NewGUID(s.UID)
+
 	return c.put(j)
 }
 
@@ -56,9 +64,11 @@ func (c *Call) addStep() error {
 func (c *Call) stepOf(j *engine.Job) (int, error) {
 	n := 0
 	c.num("@step_id", &n)
+
 	if n < 1 || n > len(j.Steps) {
 		return 0, errs.New(14262, 16, 1, "The specified @step_id ('%d') does not exist.", n)
 	}
+
 	return n - 1, nil
 }
 
@@ -67,14 +77,18 @@ func (c *Call) updateStep() error {
 	if err != nil {
 		return err
 	}
+
 	i, err := c.stepOf(j)
 	if err != nil {
 		return err
 	}
+
 	c.stepOptions(&j.Steps[i])
+
 	if err := c.runsAs(j.Steps[i]); err != nil {
 		return err
 	}
+
 	return c.put(j)
 }
 
@@ -83,16 +97,20 @@ func (c *Call) deleteStep() error {
 	if err != nil {
 		return err
 	}
+
 	n := -1
 	if c.num("@step_id", &n); n == 0 { // all
 		j.Steps = nil
 		return c.put(j)
 	}
+
 	i, err := c.stepOf(j)
 	if err != nil {
 		return err
 	}
+
 	j.Steps = slices.Delete(j.Steps, i, i+1)
+
 	return c.put(j)
 }
 
@@ -101,21 +119,26 @@ func (c *Call) runsAs(s engine.JobStep) error {
 	if !strings.EqualFold(s.Subsystem, "TSQL") {
 		return nil
 	}
+
 	db, ok := c.in.LookupDatabase(s.Database)
 	if !ok {
 		return noSuch("@database_name", s.Database)
 	}
+
 	if s.DatabaseUser == "" || strings.Contains(s.DatabaseUser, `\`) {
 		return nil
 	}
+
 	if err := c.in.CheckAccess(c.now, c.id, db, false); engine.Failed(err) {
 		return err
 	}
+
 	if !slices.ContainsFunc(c.in.DatabasePrincipals(c.now, c.id, db), func(p engine.PrincipalRow) bool {
 		return sqltypes.EqualText(p.Name, s.DatabaseUser)
 	}) {
 		return noSuch("@database_user_name", s.DatabaseUser)
 	}
+
 	return nil
 }
 
@@ -125,6 +148,7 @@ func (c *Call) givenAway(j *engine.Job) {
 		!c.has("@owner_login_name") {
 		return
 	}
+
 	for i := range j.Steps {
 		if strings.EqualFold(j.Steps[i].Subsystem, "TSQL") {
 			j.Steps[i].DatabaseUser = ""

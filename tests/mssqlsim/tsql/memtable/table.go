@@ -23,6 +23,7 @@ type Table struct {
 func New(t *engine.Table) *Table {
 	m := &Table{def: t}
 	m.reindex()
+
 	return m
 }
 
@@ -43,6 +44,7 @@ func keyText(k engine.Key, r engine.Row) string {
 	for _, c := range k.Columns {
 		b = r[c].AppendKey(b)
 	}
+
 	return string(b)
 }
 
@@ -62,28 +64,33 @@ func (m *Table) conflict(r engine.Row, self engine.RowID) error {
 		if m.keys[i] == nil {
 			continue
 		}
+
 		if id, ok := m.keys[i][keyText(k, r)]; ok && id != self {
 			text := ""
 			for n, c := range k.Columns {
 				if n > 0 {
 					text += ", "
 				}
+
 				if r[c].IsNull() {
 					text += "<NULL>"
 				} else {
 					text += r[c].Format()
 				}
 			}
+
 			if k.Primary {
 				return errs.New(2627, 14, 1,
 					"Violation of PRIMARY KEY constraint '%s'. Cannot insert duplicate key in object 'dbo.%s'. "+
 						"The duplicate key value is (%s).", k.Name, m.def.Name, text)
 			}
+
 			return errs.New(2601, 14, 1,
 				"Cannot insert duplicate key row in object 'dbo.%s' with unique index '%s'. "+
 					"The duplicate key value is (%s).", m.def.Name, k.Name, text)
 		}
 	}
+
 	return nil
 }
 
@@ -92,7 +99,9 @@ func (m *Table) Insert(r engine.Row) error {
 	if err := m.conflict(r, 0); err != nil {
 		return err
 	}
+
 	m.next++
+
 	m.ids = append(m.ids, m.next)
 	m.data = append(m.data, r)
 	for i, k := range m.def.Keys {
@@ -100,6 +109,7 @@ func (m *Table) Insert(r engine.Row) error {
 			m.keys[i][keyText(k, r)] = m.next
 		}
 	}
+
 	return nil
 }
 
@@ -108,6 +118,7 @@ func (m *Table) find(id engine.RowID) int {
 	if !ok {
 		return -1
 	}
+
 	return i
 }
 
@@ -117,16 +128,20 @@ func (m *Table) Update(id engine.RowID, r engine.Row) error {
 	if i < 0 {
 		return nil
 	}
+
 	if err := m.conflict(r, id); err != nil {
 		return err
 	}
+
 	for n, k := range m.def.Keys {
 		if m.keys[n] != nil {
 			delete(m.keys[n], keyText(k, m.data[i]))
 			m.keys[n][keyText(k, r)] = id
 		}
 	}
+
 	m.data[i] = r
+
 	return nil
 }
 
@@ -136,13 +151,16 @@ func (m *Table) Delete(id engine.RowID) error {
 	if i < 0 {
 		return nil
 	}
+
 	for n, k := range m.def.Keys {
 		if m.keys[n] != nil {
 			delete(m.keys[n], keyText(k, m.data[i]))
 		}
 	}
+
 	m.ids = slices.Delete(m.ids, i, i+1)
 	m.data = slices.Delete(m.data, i, i+1)
+
 	return nil
 }
 
@@ -152,12 +170,14 @@ func (m *Table) NextIdentity() int64 {
 	if c < 0 {
 		return 0
 	}
+
 	if !m.used {
 		m.used = true
 		m.last = m.def.Columns[c].Seed
 	} else {
 		m.last += m.def.Columns[c].Step
 	}
+
 	return m.last
 }
 
@@ -184,6 +204,7 @@ func (m *Table) Alter(def *engine.Table, conv func(engine.Row) engine.Row) {
 			m.data[i] = conv(m.data[i])
 		}
 	}
+
 	m.reindex()
 }
 
@@ -207,5 +228,6 @@ func IdentityColumn(t *engine.Table) int {
 			return i
 		}
 	}
+
 	return -1
 }

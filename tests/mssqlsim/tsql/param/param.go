@@ -20,9 +20,11 @@ func Convert(v sqltypes.Value, t sqltypes.Type) (sqltypes.Value, error) {
 	if err == nil {
 		return w, nil
 	}
+
 	if n := errs.Of(err).Msg.Number; n == 245 || n == 241 {
 		return w, errs.New(8114, 16, 5, "Error converting data type %s to %s.", v.Type().ID.Name(), t.ID.Name())
 	}
+
 	return w, err
 }
 
@@ -35,6 +37,7 @@ func Named(proc string, args []Arg, params ...string) (List, error) {
 	for i := range out {
 		out[i].Default = true
 	}
+
 	for i, a := range args {
 		at := -1
 		if a.Name == "" {
@@ -45,15 +48,19 @@ func Named(proc string, args []Arg, params ...string) (List, error) {
 					at = j
 				}
 			}
+
 			if at < 0 {
 				return nil, errs.New(8145, 16, 1, "%s is not a parameter for procedure %s.", a.Name, proc)
 			}
 		}
+
 		if at >= len(params) {
 			return nil, errs.New(8144, 16, 2, "Procedure or function %s has too many arguments specified.", proc)
 		}
+
 		out[at] = a
 	}
+
 	return out, nil
 }
 
@@ -63,6 +70,7 @@ func (a List) Text(i int) string {
 	if err != nil {
 		return ""
 	}
+
 	return v.Text()
 }
 
@@ -71,6 +79,8 @@ func (a List) Int(i int, def int64) (int64, error) {
 	if a[i].Default || a[i].Value.IsNull() {
 		return def, nil
 	}
+
 	v, err := Convert(a[i].Value, sqltypes.TBigInt)
+
 	return v.Int64(), err
 }

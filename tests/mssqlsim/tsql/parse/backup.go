@@ -7,11 +7,13 @@ import (
 func (p *parser) credential(verb string) Stmt {
 	s := &CredentialStmt{Verb: verb, Name: p.name()}
 	p.expect("WITH", "IDENTITY", "=")
+
 	s.Identity = p.str()
 	if p.accept(",") {
 		p.expect("SECRET", "=")
 		s.Secret = p.str()
 	}
+
 	return s
 }
 
@@ -20,6 +22,7 @@ func (p *parser) devices() (l []Expr, urls bool) {
 	for {
 		urls = p.expectOneOf("DISK", "URL") == "URL"
 		p.expect("=")
+
 		l = append(l, p.textOrVar())
 		if !p.accept(",") {
 			return l, urls
@@ -32,6 +35,7 @@ func (p *parser) textOrVar() Expr {
 	if p.peek().kind == tokVar {
 		return p.databaseOrVar()
 	}
+
 	return strLit(p.str())
 }
 
@@ -40,6 +44,7 @@ func (p *parser) stats() int {
 	if p.accept("=") {
 		return int(min(max(p.integer(), 1), 100))
 	}
+
 	return 10
 }
 
@@ -48,13 +53,17 @@ func (p *parser) compression() string {
 	if !p.accept("(") {
 		return ""
 	}
+
 	p.expect("ALGORITHM", "=")
+
 	algorithm := p.expectOneOf("MS_XPRESS", "QAT_DEFLATE", "ZSTD")
 	if p.accept(",") {
 		p.expect("LEVEL", "=")
 		p.expectOneOf("LOW", "MEDIUM", "HIGH")
 	}
+
 	p.expect(")")
+
 	return algorithm
 }
 
@@ -64,6 +73,7 @@ func (p *parser) databaseOrVar() Expr {
 		p.i++
 		return &VarExpr{Name: p.use(t, false), Line: t.line}
 	}
+
 	return strLit(p.name())
 }
 
@@ -79,24 +89,30 @@ func (p *parser) optionValue() {
 
 func (p *parser) backupStatement() Stmt {
 	p.expect("BACKUP")
+
 	if p.accept("CERTIFICATE") {
 		return p.backupCertificate()
 	}
+
 	s := &BackupStmt{}
 	if p.expectOneOf("DATABASE", "LOG") == "LOG" {
 		s.Spec.Kind = engine.BackupLog
 	}
+
 	s.NameVar = p.databaseOrVar()
 	p.expect("TO")
+
 	s.Devices, s.URLs = p.devices()
 	if !p.accept("WITH") {
 		return s
 	}
+
 	for {
 		t := p.peek()
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		p.i++
 		switch t.kw {
 		case "COPY_ONLY":
@@ -105,6 +121,7 @@ func (p *parser) backupStatement() Stmt {
 			if s.Spec.Kind == engine.BackupLog {
 				p.failNear(t)
 			}
+
 			s.Spec.Kind = engine.BackupDifferential
 		case "NAME":
 			p.expect("=")
@@ -130,6 +147,7 @@ func (p *parser) backupStatement() Stmt {
 					"One or more of the options (%s) are not supported for this statement. "+
 						"Review the documentation for supported options.", t.text)
 			}
+
 			s.Spec.NoTruncate = s.Spec.NoTruncate || t.kw == "NO_TRUNCATE"
 			s.Spec.NoRecovery = s.Spec.NoRecovery || t.kw == "NORECOVERY"
 		case "ENCRYPTION":
@@ -147,6 +165,7 @@ func (p *parser) backupStatement() Stmt {
 		default:
 			p.failAt(t, 155, 15, 1, "'%s' is not a recognized BACKUP option.", t.text)
 		}
+
 		if !p.accept(",") {
 			return s
 		}
@@ -155,6 +174,7 @@ func (p *parser) backupStatement() Stmt {
 
 func (p *parser) restoreStatement() Stmt {
 	p.expect("RESTORE")
+
 	s := &RestoreStmt{}
 	s.Kind = p.expectOneOf("DATABASE", "LOG", "HEADERONLY", "FILELISTONLY", "LABELONLY", "VERIFYONLY")
 	if s.Kind == "DATABASE" || s.Kind == "LOG" {
@@ -166,14 +186,17 @@ func (p *parser) restoreStatement() Stmt {
 		p.expect("FROM")
 		s.Devices, s.URLs = p.devices()
 	}
+
 	if !p.accept("WITH") {
 		return s
 	}
+
 	for {
 		t := p.peek()
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		p.i++
 		switch t.kw {
 		case "REPLACE":
@@ -210,6 +233,7 @@ func (p *parser) restoreStatement() Stmt {
 		default:
 			p.failAt(t, 155, 15, 1, "'%s' is not a recognized RESTORE option.", t.text)
 		}
+
 		if !p.accept(",") {
 			return s
 		}

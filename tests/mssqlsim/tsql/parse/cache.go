@@ -35,27 +35,35 @@ func (c *Cache) Parse(text string) (*Batch, *errs.Error) {
 		c.order.MoveToFront(e)
 		b := e.Value.(*cachedBatch).b
 		c.mu.Unlock()
+
 		return b, b.Err
 	}
+
 	c.mu.Unlock()
+
 	b, err := parseBatch(text)
 	if b == nil {
 		b = &Batch{Err: err}
 	}
+
 	if len(text) > maxCachedText {
 		return b, err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if e, ok := c.byKey[text]; ok {
 		b = e.Value.(*cachedBatch).b
 		return b, b.Err
 	}
+
 	c.byKey[text] = c.order.PushFront(&cachedBatch{text: text, b: b})
 	if c.order.Len() > c.limit {
 		old := c.order.Back()
 		c.order.Remove(old)
 		delete(c.byKey, old.Value.(*cachedBatch).text)
 	}
+
 	return b, err
 }

@@ -10,14 +10,17 @@ func (p *parser) alterMasterKey() Stmt {
 	case p.is("ADD", "DROP"):
 		s.Verb = p.next().kw + " ENCRYPTION"
 		p.expect("ENCRYPTION", "BY")
+
 		if p.acceptSeq("SERVICE", "MASTER", "KEY") {
 			return s
 		}
+
 		p.expect("PASSWORD", "=")
 		s.Password = p.str()
 	default:
 		p.failHere()
 	}
+
 	return s
 }
 
@@ -25,10 +28,12 @@ func (p *parser) alterMasterKey() Stmt {
 func (p *parser) masterKeyStatement() Stmt {
 	s := &MasterKeyStmt{Verb: p.next().kw}
 	p.expect("MASTER", "KEY")
+
 	if s.Verb == "OPEN" {
 		p.expect("DECRYPTION", "BY", "PASSWORD", "=")
 		s.Password = p.str()
 	}
+
 	return s
 }
 
@@ -39,6 +44,7 @@ func (p *parser) createCertificate() Stmt {
 	if p.accept("AUTHORIZATION") {
 		s.Spec.Authorization = p.name()
 	}
+
 	if p.accept("FROM") {
 		if p.accept("FILE") {
 			p.expect("=")
@@ -47,8 +53,10 @@ func (p *parser) createCertificate() Stmt {
 			p.expect("BINARY", "=")
 			s.Spec.DER = p.binary()
 		}
+
 		if p.acceptSeq("WITH", "PRIVATE", "KEY") {
 			p.expect("(")
+
 			for {
 				switch p.expectOneOf("FILE", "BINARY", "DECRYPTION", "ENCRYPTION") {
 				case "FILE":
@@ -64,10 +72,12 @@ func (p *parser) createCertificate() Stmt {
 					p.expect("BY", "PASSWORD", "=")
 					s.Spec.EncryptBy = p.str()
 				}
+
 				if !p.accept(",") {
 					break
 				}
 			}
+
 			p.expect(")")
 		}
 	} else {
@@ -75,7 +85,9 @@ func (p *parser) createCertificate() Stmt {
 			p.expect("=")
 			s.Spec.EncryptBy = p.str()
 		}
+
 		p.expect("WITH", "SUBJECT", "=")
+
 		s.Spec.Subject = p.str()
 		for p.accept(",") {
 			switch p.expectOneOf("START_DATE", "EXPIRY_DATE") {
@@ -88,19 +100,23 @@ func (p *parser) createCertificate() Stmt {
 			}
 		}
 	}
+
 	if p.acceptSeq("ACTIVE", "FOR", "BEGIN_DIALOG") {
 		p.expect("=")
 		p.onOff()
 	}
+
 	return s
 }
 
 func (p *parser) backupCertificate() Stmt {
 	s := &BackupCertStmt{Name: p.name()}
 	p.expect("TO", "FILE", "=")
+
 	s.File = p.str()
 	if p.acceptSeq("WITH", "PRIVATE", "KEY") {
 		p.expect("(")
+
 		for {
 			switch p.expectOneOf("FILE", "ENCRYPTION", "DECRYPTION") {
 			case "FILE":
@@ -113,14 +129,18 @@ func (p *parser) backupCertificate() Stmt {
 				p.expect("BY", "PASSWORD", "=")
 				s.Decryption = p.str()
 			}
+
 			if !p.accept(",") {
 				break
 			}
 		}
+
 		p.expect(")")
+
 		if s.KeyFile == "" || s.Password == "" {
 			p.failNear(p.toks[p.i-1])
 		}
 	}
+
 	return s
 }

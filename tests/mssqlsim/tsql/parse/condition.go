@@ -5,6 +5,7 @@ func isCondition(e Expr) bool {
 	case *CmpExpr, *LogicExpr, *NotExpr, *IsNullExpr, *InExpr, *BetweenExpr, *LikeExpr, *ExistsExpr:
 		return true
 	}
+
 	return false
 }
 
@@ -16,9 +17,11 @@ func (p *parser) condition() Expr {
 		if t.kind == tokEOF {
 			t = p.toks[max(p.i-1, 0)]
 		}
+
 		p.failAt(t, 4145, 15, 1,
 			"An expression of non-boolean type specified in a context where a condition is expected, near '%s'.", t.val)
 	}
+
 	return e
 }
 
@@ -28,6 +31,7 @@ func (p *parser) value() Expr {
 	if isCondition(e) {
 		p.failHere()
 	}
+
 	return e
 }
 
@@ -48,6 +52,7 @@ func (p *parser) needCondition(e Expr) {
 func (p *parser) orExpr() Expr {
 	p.enter()
 	defer p.leave()
+
 	l := p.andExpr()
 	for p.is("OR") {
 		p.needCondition(l)
@@ -56,6 +61,7 @@ func (p *parser) orExpr() Expr {
 		p.needCondition(r)
 		l = &LogicExpr{L: l, R: r}
 	}
+
 	return l
 }
 
@@ -68,6 +74,7 @@ func (p *parser) andExpr() Expr {
 		p.needCondition(r)
 		l = &LogicExpr{And: true, L: l, R: r}
 	}
+
 	return l
 }
 
@@ -77,8 +84,10 @@ func (p *parser) notExpr() Expr {
 		defer p.leave()
 		x := p.notExpr()
 		p.needCondition(x)
+
 		return &NotExpr{X: x}
 	}
+
 	return p.predicate()
 }
 
@@ -87,19 +96,24 @@ func (p *parser) predicate() Expr {
 		p.expect("(")
 		q := p.query()
 		p.expect(")")
+
 		return &ExistsExpr{Q: q}
 	}
+
 	l := p.addExpr()
 	if isCondition(l) {
 		return l
 	}
+
 	t := p.peek()
 	switch t.kw {
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "!<", "!>":
 		if t.kind != tokOp {
 			return l
 		}
+
 		p.i++
+
 		op := t.kw
 		switch op {
 		case "!=":
@@ -109,24 +123,30 @@ func (p *parser) predicate() Expr {
 		case "!>":
 			op = "<="
 		}
+
 		c := &CmpExpr{Op: op, L: l}
 		if p.is("ALL", "ANY", "SOME") && p.peekAt(1).kw == "(" {
 			c.Quant = p.next().kw
 			if c.Quant == "SOME" {
 				c.Quant = "ANY"
 			}
+
 			p.expect("(")
 			c.R = &SubExpr{Q: p.query()}
 			p.expect(")")
+
 			return c
 		}
+
 		c.R = p.addExpr()
 		p.needValue(c.R)
+
 		return c
 	case "IS":
 		p.i++
 		not := p.accept("NOT")
 		p.expect("NULL")
+
 		return &IsNullExpr{X: l, Not: not}
 	case "NOT", "IN", "BETWEEN", "LIKE":
 		not := false
@@ -134,17 +154,22 @@ func (p *parser) predicate() Expr {
 			if k := p.peekAt(1).kw; k != "IN" && k != "BETWEEN" && k != "LIKE" {
 				return l
 			}
+
 			p.i++
 			not = true
 		}
+
 		switch p.next().kw {
 		case "IN":
 			p.expect("(")
+
 			if p.startsQuery() {
 				q := p.query()
 				p.expect(")")
+
 				return &InExpr{X: l, Q: q, Not: not}
 			}
+
 			e := &InExpr{X: l, Not: not}
 			for {
 				e.List = append(e.List, p.value())
@@ -152,20 +177,25 @@ func (p *parser) predicate() Expr {
 					break
 				}
 			}
+
 			p.expect(")")
+
 			return e
 		case "BETWEEN":
 			lo := p.value()
 			p.expect("AND")
+
 			return &BetweenExpr{X: l, Lo: lo, Hi: p.value(), Not: not}
 		default:
 			e := &LikeExpr{X: l, Pat: p.value(), Not: not}
 			if p.accept("ESCAPE") {
 				e.Esc = p.value()
 			}
+
 			return e
 		}
 	}
+
 	return l
 }
 
@@ -177,6 +207,7 @@ func (p *parser) startsQuery() bool {
 		case "SELECT":
 			return true
 		}
+
 		return false
 	}
 }

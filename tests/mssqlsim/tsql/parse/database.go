@@ -7,41 +7,51 @@ import (
 // createDatabase parses what follows CREATE DATABASE.
 func (p *parser) createDatabase() Stmt {
 	s := &CreateDatabaseStmt{}
+
 	s.Spec.Name = p.name()
 	if p.accept("CONTAINMENT") {
 		p.expect("=")
 		p.expectOneOf("NONE", "PARTIAL")
 	}
+
 	if p.accept("ON") {
 		p.accept("PRIMARY")
+
 		s.Spec.DataName, s.Spec.DataPath, s.Spec.DataSize = p.databaseFile()
 		for p.accept(",") {
 			name, path, size := p.databaseFile()
 			s.Spec.MoreFiles = append(s.Spec.MoreFiles, engine.DataFile{Name: name, Path: path, Size: max(size, 8<<20)})
 		}
 	}
+
 	if p.acceptSeq("LOG", "ON") {
 		s.Spec.LogName, s.Spec.LogPath, _ = p.databaseFile()
 	}
+
 	if p.accept("COLLATE") {
 		s.Spec.Collation = p.name()
 	}
+
 	if p.is("FOR", "AS") {
 		p.failHere()
 	}
+
 	return s
 }
 
 // databaseFile parses what stands in parentheses about a file.
 func (p *parser) databaseFile() (name, path string, size int64) {
 	p.expect("(")
+
 	for {
 		t := p.peek()
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		p.i++
 		p.expect("=")
+
 		switch t.kw {
 		case "NAME":
 			name = p.nameOrString()
@@ -54,11 +64,14 @@ func (p *parser) databaseFile() (name, path string, size int64) {
 		default:
 			p.failNear(t)
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	p.expect(")")
+
 	return name, path, size
 }
 
@@ -67,6 +80,7 @@ func (p *parser) fileSize() int64 {
 	if p.accept("UNLIMITED") {
 		return 0
 	}
+
 	n := min(p.integer(), 1<<20)
 	switch {
 	case p.accept("KB"):
@@ -78,7 +92,9 @@ func (p *parser) fileSize() int64 {
 	case p.accept("%"):
 		return 0
 	}
+
 	p.accept("MB")
+
 	return n << 20
 }
 
@@ -88,19 +104,24 @@ func (p *parser) alterDatabase() Stmt {
 	if !p.accept("CURRENT") {
 		name = p.name()
 	}
+
 	if p.acceptSeq("MODIFY", "NAME") {
 		p.expect("=")
 		return &AlterDatabaseStmt{Name: name, NewName: p.name()}
 	}
+
 	if p.acceptSeq("MODIFY", "FILE") {
 		file, path, size := p.databaseFile()
 		return &AlterDatabaseStmt{Name: name, Opts: engine.DatabaseOptions{File: file, FilePath: path, FileSize: size}}
 	}
+
 	if p.accept("COLLATE") {
 		p.name()
 		return &AlterDatabaseStmt{Name: name, Nothing: true}
 	}
+
 	p.expect("SET")
+
 	if p.accept("HADR") {
 		h := &AlterDatabaseHADRStmt{Name: name}
 		switch {
@@ -116,15 +137,19 @@ func (p *parser) alterDatabase() Stmt {
 		default:
 			p.failHere()
 		}
+
 		return h
 	}
+
 	s := &AlterDatabaseStmt{Name: name}
 	for {
 		p.databaseOption(s)
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.accept("WITH") {
 		switch {
 		case p.acceptSeq("ROLLBACK", "IMMEDIATE"):
@@ -137,6 +162,7 @@ func (p *parser) alterDatabase() Stmt {
 			p.expect("NO_WAIT")
 		}
 	}
+
 	return s
 }
 
@@ -145,6 +171,7 @@ func (p *parser) databaseOption(s *AlterDatabaseStmt) {
 	if t.kind != tokIdent {
 		p.failHere()
 	}
+
 	p.i++
 	switch t.kw {
 	case "RECOVERY":
@@ -194,6 +221,7 @@ func (p *parser) databaseOption(s *AlterDatabaseStmt) {
 		if p.is("ON", "OFF") {
 			p.i++
 		}
+
 		s.Nothing = true
 	case "PAGE_VERIFY":
 		p.expectOneOf("CHECKSUM", "TORN_PAGE_DETECTION", "NONE")
@@ -213,9 +241,11 @@ func (p *parser) databaseOption(s *AlterDatabaseStmt) {
 		} else {
 			p.onOff()
 		}
+
 		if p.is("(") {
 			p.skipParens()
 		}
+
 		s.Nothing = true
 	default:
 		p.failNear(t)

@@ -3,6 +3,7 @@ package parse
 func (p *parser) createStatement() Stmt {
 	start := p.i
 	p.expect("CREATE")
+
 	orAlter := p.acceptSeq("OR", "ALTER")
 	switch {
 	case p.is("PROC", "PROCEDURE"):
@@ -19,7 +20,9 @@ func (p *parser) createStatement() Stmt {
 		if p.accept("ON") {
 			p.name()
 		}
+
 		p.tableOptions()
+
 		return s
 	case p.is("UNIQUE", "CLUSTERED", "NONCLUSTERED", "INDEX"):
 		return p.createIndex()
@@ -28,6 +31,7 @@ func (p *parser) createStatement() Stmt {
 		if p.accept("AUTHORIZATION") {
 			s.Owner = p.name()
 		}
+
 		return s
 	case p.acceptSeq("DATABASE", "ENCRYPTION", "KEY"):
 		return p.encryptionKey("CREATE")
@@ -49,6 +53,7 @@ func (p *parser) createStatement() Stmt {
 			p.expect("=")
 			s.Password = p.str()
 		}
+
 		return s
 	case p.accept("CERTIFICATE"):
 		return p.createCertificate()
@@ -57,13 +62,16 @@ func (p *parser) createStatement() Stmt {
 	case p.accept("CREDENTIAL"):
 		return p.credential("CREATE")
 	}
+
 	p.failHere()
+
 	return nil
 }
 
 func (p *parser) alterStatement() Stmt {
 	start := p.i
 	p.expect("ALTER")
+
 	switch {
 	case p.is("PROC", "PROCEDURE"):
 		return p.procedure(start, false, true)
@@ -83,11 +91,13 @@ func (p *parser) alterStatement() Stmt {
 		s := &AlterGroupStmt{Name: p.name(), Verb: "OWNER"}
 		p.expect("TO")
 		s.Names = []string{p.name()}
+
 		return s
 	case p.acceptSeq("AUTHORIZATION", "ON", "DATABASE", "::"):
 		s := &AlterDatabaseOwnerStmt{Name: p.name()}
 		p.expect("TO")
 		s.Login = p.name()
+
 		return s
 	case p.accept("LOGIN"):
 		return p.alterLogin()
@@ -104,12 +114,15 @@ func (p *parser) alterStatement() Stmt {
 	case p.accept("CREDENTIAL"):
 		return p.credential("ALTER")
 	}
+
 	p.failHere()
+
 	return nil
 }
 
 func (p *parser) dropStatement() Stmt {
 	p.expect("DROP")
+
 	ifExists := func() bool { return p.acceptSeq("IF", "EXISTS") }
 	switch {
 	case p.is("TABLE", "VIEW", "PROC", "PROCEDURE", "FUNCTION", "TRIGGER"):
@@ -117,6 +130,7 @@ func (p *parser) dropStatement() Stmt {
 		if s.Kind == "PROC" {
 			s.Kind = "PROCEDURE"
 		}
+
 		s.IfExists = ifExists()
 		for {
 			s.Objs = append(s.Objs, p.object())
@@ -127,6 +141,7 @@ func (p *parser) dropStatement() Stmt {
 		}
 	case p.accept("INDEX"):
 		s := &DropObjectStmt{Kind: "INDEX"}
+
 		s.IfExists = ifExists()
 		s.Objs = []ObjName{p.object()}
 		if p.accept("ON") {
@@ -137,11 +152,13 @@ func (p *parser) dropStatement() Stmt {
 			s.Table.Schema = s.Objs[0].DB
 			s.Table.DB = ""
 		}
+
 		return s
 	case p.accept("SCHEMA"):
 		s := &DropObjectStmt{Kind: "SCHEMA"}
 		s.IfExists = ifExists()
 		s.Objs = []ObjName{p.object()}
+
 		return s
 	case p.acceptSeq("DATABASE", "ENCRYPTION", "KEY"):
 		return p.encryptionKey("DROP")
@@ -158,16 +175,19 @@ func (p *parser) dropStatement() Stmt {
 	case p.accept("LOGIN"):
 		s := &DropLoginStmt{}
 		s.Name = p.name()
+
 		return s
 	case p.accept("USER"):
 		s := &DropUserStmt{IfExists: ifExists()}
 		s.Name = p.name()
+
 		return s
 	case p.acceptSeq("SERVER", "ROLE"):
 		return &RoleStmt{Server: true, Verb: "DROP", Name: p.name()}
 	case p.accept("ROLE"):
 		s := &RoleStmt{Verb: "DROP", IfExists: ifExists()}
 		s.Name = p.name()
+
 		return s
 	case p.acceptSeq("MASTER", "KEY"):
 		return &MasterKeyStmt{Verb: "DROP"}
@@ -178,6 +198,8 @@ func (p *parser) dropStatement() Stmt {
 	case p.accept("CREDENTIAL"):
 		return &CredentialStmt{Verb: "DROP", Name: p.name()}
 	}
+
 	p.failHere()
+
 	return nil
 }

@@ -2,13 +2,16 @@ package parse
 
 func (p *parser) insertStatement(with []CTE) Stmt {
 	p.expect("INSERT")
+
 	s := &InsertStmt{}
 	if p.accept("TOP") {
 		s.Top, _, _ = p.topClause()
 	}
+
 	p.accept("INTO")
 	s.Target = p.target()
 	p.hints()
+
 	s.ColLine = p.peek().line
 	if p.is("(") && !p.startsQuery() {
 		p.i++
@@ -16,12 +19,15 @@ func (p *parser) insertStatement(with []CTE) Stmt {
 			// a column may be qualified by its table
 			o := p.object()
 			s.Cols = append(s.Cols, o.Name)
+
 			if !p.accept(",") {
 				break
 			}
 		}
+
 		p.expect(")")
 	}
+
 	s.Output = p.outputClause()
 	switch {
 	case p.acceptSeq("DEFAULT", "VALUES"):
@@ -34,6 +40,7 @@ func (p *parser) insertStatement(with []CTE) Stmt {
 	default:
 		s.Q = p.queryAfterWith(with)
 	}
+
 	return s
 }
 
@@ -42,6 +49,7 @@ func (p *parser) target() TableRef {
 		p.i++
 		return &TableVar{Name: p.use(t, true), Line: t.line}
 	}
+
 	return &TableName{Obj: p.object()}
 }
 
@@ -49,6 +57,7 @@ func (p *parser) outputClause() *OutputClause {
 	if !p.accept("OUTPUT") {
 		return nil
 	}
+
 	o := &OutputClause{}
 	for {
 		o.Items = append(o.Items, p.selectItem())
@@ -56,6 +65,7 @@ func (p *parser) outputClause() *OutputClause {
 			break
 		}
 	}
+
 	if p.accept("INTO") {
 		o.Into = p.target()
 		if p.is("(") && !p.startsQuery() {
@@ -63,26 +73,32 @@ func (p *parser) outputClause() *OutputClause {
 			o.IntoCols = p.nameList()
 		}
 	}
+
 	return o
 }
 
 func (p *parser) updateStatement(with []CTE) Stmt {
 	p.expect("UPDATE")
+
 	s := &UpdateStmt{With: with, Line: p.peek().line}
 	if p.accept("STATISTICS") {
 		p.object()
 		return &EmptyStmt{}
 	}
+
 	if p.accept("TOP") {
 		s.Top, _, _ = p.topClause()
 	}
+
 	s.Target = p.target()
 	p.hints()
 	p.expect("SET")
+
 	for {
 		c := SetClause{Line: p.peek().line}
 		if t := p.peek(); t.kind == tokVar {
 			p.i++
+
 			c.Vari = p.use(t, false)
 			c.Op = p.assignOp()
 			if c.Op == 0 && p.isName() && p.peekAt(1).kw == "=" {
@@ -93,49 +109,62 @@ func (p *parser) updateStatement(with []CTE) Stmt {
 			c.Col = p.object().Name
 			c.Op = p.assignOp()
 		}
+
 		if p.accept("DEFAULT") {
 			c.X = &DefaultExpr{}
 		} else {
 			c.X = p.value()
 		}
+
 		s.Sets = append(s.Sets, c)
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	s.Output = p.outputClause()
 	if p.accept("FROM") {
 		s.From = p.fromList()
 	}
+
 	if p.accept("WHERE") {
 		s.Where = p.condition()
 	}
+
 	if p.is("OPTION") {
 		p.i++
 		p.skipParens()
 	}
+
 	return s
 }
 
 func (p *parser) deleteStatement(with []CTE) Stmt {
 	p.expect("DELETE")
+
 	s := &DeleteStmt{With: with, Line: p.peek().line}
 	if p.accept("TOP") {
 		s.Top, _, _ = p.topClause()
 	}
+
 	p.accept("FROM")
 	s.Target = p.target()
 	p.hints()
+
 	s.Output = p.outputClause()
 	if p.accept("FROM") {
 		s.From = p.fromList()
 	}
+
 	if p.accept("WHERE") {
 		s.Where = p.condition()
 	}
+
 	if p.is("OPTION") {
 		p.i++
 		p.skipParens()
 	}
+
 	return s
 }

@@ -20,10 +20,12 @@ func (p *parser) encryptionKey(verb string) Stmt {
 		p.expect("WITH", "ALGORITHM", "=")
 		s.Spec.Algorithm = p.expectOneOf("AES_128", "AES_192", "AES_256")
 	}
+
 	if verb != "DROP" && !regenerate {
 		p.expect("ENCRYPTION", "BY", "SERVER", "CERTIFICATE")
 		s.Spec.Certificate = p.name()
 	}
+
 	return s
 }
 
@@ -34,5 +36,6 @@ func (p *parser) alterCertificate() Stmt {
 	p.expect("BY", "PASSWORD", "=")
 	p.str()
 	p.expect(")")
+
 	return s
 }

@@ -12,11 +12,14 @@ func (p *parser) execStatement(t token) Stmt {
 	if p.accept("(") {
 		s.Text = p.value()
 		p.expect(")")
+
 		if p.is("AS", "AT") {
 			p.failHere()
 		}
+
 		return s
 	}
+
 	if v := p.peek(); v.kind == tokVar {
 		p.i++
 		if p.accept("=") {
@@ -33,15 +36,18 @@ func (p *parser) execStatement(t token) Stmt {
 	} else {
 		s.Proc = p.object()
 	}
+
 	if p.endOfArgs() {
 		return s
 	}
+
 	for {
 		var a ExecArg
 		if v := p.peek(); v.kind == tokVar && p.peekAt(1).kw == "=" {
 			a.Name = strings.ToLower(v.val)
 			p.i += 2
 		}
+
 		v := p.peek()
 		switch {
 		case p.accept("DEFAULT"):
@@ -61,26 +67,32 @@ func (p *parser) execStatement(t token) Stmt {
 			for p.is("-", "+") {
 				neg = neg != (p.next().kw == "-")
 			}
+
 			l, ok := p.literal()
 			if !ok {
 				p.failHere()
 			}
+
 			if neg {
 				a.X = &UnaryExpr{Op: '-', X: l}
 			} else {
 				a.X = l
 			}
 		}
+
 		s.Args = append(s.Args, a)
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.acceptSeq("WITH", "RECOMPILE") || p.isSeq("WITH", "RESULT", "SETS") {
 		if p.is("WITH") {
 			p.failHere()
 		}
 	}
+
 	return s
 }
 
@@ -97,17 +109,21 @@ func (p *parser) endOfArgs() bool {
 		case "NULL", "DEFAULT", "ON", "OFF":
 			return false
 		}
+
 		return Reserved(t.kw)
 	}
+
 	return false
 }
 
 func (p *parser) dbccStatement() Stmt {
 	p.expect("DBCC")
+
 	t := p.peek()
 	if t.kind != tokIdent {
 		p.failHere()
 	}
+
 	p.i++
 	s := &DBCCStmt{Verb: t.kw}
 	if p.accept("(") {
@@ -119,21 +135,25 @@ func (p *parser) dbccStatement() Stmt {
 			} else {
 				s.Args = append(s.Args, p.value())
 			}
+
 			if !p.accept(",") {
 				p.expect(")")
 				break
 			}
 		}
 	}
+
 	if p.accept("WITH") {
 		for {
 			s.Quiet = s.Quiet || p.is("NO_INFOMSGS")
 			p.name()
 			p.optionValue()
+
 			if !p.accept(",") {
 				break
 			}
 		}
 	}
+
 	return s
 }

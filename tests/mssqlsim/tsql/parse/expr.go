@@ -15,6 +15,7 @@ func (p *parser) addExpr() Expr {
 		if t.kind != tokOp {
 			return l
 		}
+
 		switch t.kw {
 		case "+", "-", "&", "|", "^":
 			p.needValue(l)
@@ -35,6 +36,7 @@ func (p *parser) mulExpr() Expr {
 		if t.kind != tokOp {
 			return l
 		}
+
 		switch t.kw {
 		case "*", "/", "%":
 			p.needValue(l)
@@ -56,17 +58,21 @@ func (p *parser) unary() Expr {
 		p.i++
 		x := p.unary()
 		p.needValue(x)
+
 		if t.kw == "+" {
 			return x
 		}
+
 		return &UnaryExpr{Op: t.kw[0], X: x}
 	}
+
 	e := p.primary()
 	for p.is("COLLATE") {
 		p.i++
 		p.needValue(e)
 		e = &CollateExpr{X: e, Name: p.name()}
 	}
+
 	return e
 }
 
@@ -82,7 +88,9 @@ func (p *parser) literal() (*LitExpr, bool) {
 			e.Abort = true
 			p.fail(e)
 		}
+
 		p.i++
+
 		return &LitExpr{v}, true
 	case tokString:
 		p.i++
@@ -95,26 +103,33 @@ func (p *parser) literal() (*LitExpr, bool) {
 		if len(h)%2 == 1 {
 			h = "0" + h
 		}
+
 		b, err := hex.DecodeString(h)
 		if err != nil {
 			p.failHere()
 		}
+
 		p.i++
+
 		return &LitExpr{sqltypes.NewBinary(b)}, true
 	}
+
 	if t.kw == "NULL" {
 		p.i++
 		return &LitExpr{sqltypes.Value{}}, true
 	}
+
 	return nil, false
 }
 
 func (p *parser) primary() Expr {
 	p.enter()
 	defer p.leave()
+
 	if l, ok := p.literal(); ok {
 		return l
 	}
+
 	t := p.peek()
 	switch t.kind {
 	case tokVar:
@@ -124,14 +139,18 @@ func (p *parser) primary() Expr {
 		if t.kw != "(" {
 			break
 		}
+
 		p.i++
 		if p.is("SELECT") || (p.is("(") && p.startsQuery() && p.parenQuery()) {
 			q := p.query()
 			p.expect(")")
+
 			return &SubExpr{Q: q}
 		}
+
 		e := p.orExpr()
 		p.expect(")")
+
 		return e
 	case tokIdent:
 		switch t.kw {
@@ -145,6 +164,7 @@ func (p *parser) primary() Expr {
 				p.expect("AS")
 				e.To = p.typeName(30)
 				p.expect(")")
+
 				return e
 			}
 		case "CONVERT", "TRY_CONVERT":
@@ -153,11 +173,14 @@ func (p *parser) primary() Expr {
 			e := &CastExpr{Try: t.kw == "TRY_CONVERT"}
 			e.To = p.typeName(30)
 			p.expect(",")
+
 			e.X = p.value()
 			if p.accept(",") {
 				e.Style = p.value()
 			}
+
 			p.expect(")")
+
 			return e
 		case "CURRENT_TIMESTAMP", "CURRENT_USER", "SYSTEM_USER", "SESSION_USER", "USER":
 			p.i++
@@ -168,13 +191,17 @@ func (p *parser) primary() Expr {
 			if p.peekAt(1).kw != "(" {
 				break
 			}
+
 			p.i += 2
+
 			return p.function("", strings.ToLower(t.kw), t.line)
 		}
 	}
+
 	if !p.isName() {
 		p.failHere()
 	}
+
 	return p.nameExpr()
 }
 
@@ -201,10 +228,12 @@ func (p *parser) parenQuery() bool {
 
 func (p *parser) caseExpr() Expr {
 	p.expect("CASE")
+
 	e := &CaseExpr{}
 	if !p.is("WHEN") {
 		e.Operand = p.value()
 	}
+
 	for p.accept("WHEN") {
 		var w WhenClause
 		if e.Operand != nil {
@@ -212,17 +241,22 @@ func (p *parser) caseExpr() Expr {
 		} else {
 			w.Cond = p.condition()
 		}
+
 		p.expect("THEN")
 		w.Then = p.value()
 		e.Whens = append(e.Whens, w)
 	}
+
 	if len(e.Whens) == 0 {
 		p.failHere()
 	}
+
 	if p.accept("ELSE") {
 		e.Els = p.value()
 	}
+
 	p.expect("END")
+
 	return e
 }
 
@@ -233,28 +267,35 @@ func (p *parser) nameExpr() Expr {
 	if p.accept("(") {
 		return p.function("", strings.ToLower(parts[0]), t.line)
 	}
+
 	for p.is(".") {
 		if p.peekAt(1).kw == "*" {
 			if len(parts) > 3 {
 				p.failHere()
 			}
+
 			p.i += 2
+
 			return &StarExpr{Qual: parts}
 		}
+
 		p.i++
 		if p.is(".") {
 			parts = append(parts, "")
 			continue
 		}
+
 		parts = append(parts, p.name())
 		if len(parts) > 4 {
 			p.failHere()
 		}
+
 		if p.is("(") {
 			p.i++
 			return p.function(strings.ToLower(parts[len(parts)-2]), strings.ToLower(parts[len(parts)-1]), t.line)
 		}
 	}
+
 	return &ColExpr{Qual: parts[:len(parts)-1], Name: parts[len(parts)-1], Line: t.line}
 }
 
@@ -264,6 +305,7 @@ func datePartFunc(name string) bool {
 	case "dateadd", "datediff", "datediff_big", "datepart", "datename", "datetrunc":
 		return true
 	}
+
 	return false
 }
 
@@ -279,6 +321,7 @@ func (p *parser) function(schema, name string, line int) Expr {
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		p.i++
 		f.Part = strings.ToLower(t.val)
 		for p.accept(",") {
@@ -291,6 +334,7 @@ func (p *parser) function(schema, name string, line int) Expr {
 		p.expect(",")
 		b := p.value()
 		p.expect(")")
+
 		return &CaseExpr{Whens: []WhenClause{{Cond: cond, Then: a}}, Els: b}
 	case !p.is(")"):
 		if p.accept("DISTINCT") {
@@ -298,22 +342,27 @@ func (p *parser) function(schema, name string, line int) Expr {
 		} else {
 			p.accept("ALL")
 		}
+
 		for {
 			f.Args = append(f.Args, p.value())
 			if name == "trim" && len(f.Args) == 1 && p.accept("FROM") {
 				f.Args = append(f.Args, p.value())
 			}
+
 			if !p.accept(",") {
 				break
 			}
 		}
 	}
+
 	p.expect(")")
+
 	if p.acceptSeq("WITHIN", "GROUP") {
 		p.expect("(")
 		f.Within = p.orderBy()
 		p.expect(")")
 	}
+
 	if p.is("OVER") && p.peekAt(1).kw == "(" {
 		p.i += 2
 		f.Over = &OverClause{}
@@ -325,16 +374,20 @@ func (p *parser) function(schema, name string, line int) Expr {
 				}
 			}
 		}
+
 		if p.is("ORDER") {
 			f.Over.Order = p.orderBy()
 		}
+
 		p.expect(")")
 	}
+
 	return f
 }
 
 func (p *parser) orderBy() []OrderItem {
 	p.expect("ORDER", "BY")
+
 	var l []OrderItem
 	for {
 		o := OrderItem{X: p.value()}
@@ -343,6 +396,7 @@ func (p *parser) orderBy() []OrderItem {
 		} else {
 			p.accept("ASC")
 		}
+
 		l = append(l, o)
 		if !p.accept(",") {
 			return l

@@ -8,6 +8,7 @@ func SplitName(s string) (ObjName, bool) {
 	if err != nil {
 		return ObjName{}, false
 	}
+
 	p := &parser{src: s, toks: toks}
 	o := ObjName{}
 	ok := false
@@ -22,6 +23,7 @@ func SplitName(s string) (ObjName, bool) {
 		o = p.object()
 		ok = p.peek().kind == tokEOF
 	}()
+
 	return o, ok
 }
 
@@ -30,10 +32,12 @@ func Declaration(text string) (params []ProcParam, err error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, nil
 	}
+
 	toks, lerr := lex(text)
 	if lerr != nil {
 		return nil, lerr
 	}
+
 	p := &parser{src: text, toks: toks}
 	defer func() {
 		if r := recover(); r != nil {
@@ -41,29 +45,37 @@ func Declaration(text string) (params []ProcParam, err error) {
 			if !ok {
 				panic(r)
 			}
+
 			params, err = nil, f.err
 		}
 	}()
+
 	for {
 		t := p.next()
 		if t.kind != tokVar {
 			p.failNear(t)
 		}
+
 		q := ProcParam{Name: strings.ToLower(t.val)}
 		p.accept("AS")
+
 		q.Typ = p.typeName(1)
 		if p.accept("=") {
 			q.Deflt = p.value()
 		}
+
 		q.Output = p.accept("OUTPUT") || p.accept("OUT")
 		p.accept("READONLY")
 		params = append(params, q)
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.peek().kind != tokEOF {
 		p.failHere()
 	}
+
 	return params, nil
 }

@@ -13,6 +13,7 @@ func (p *parser) fromList() []TableRef {
 func (p *parser) joined() TableRef {
 	p.enter()
 	defer p.leave()
+
 	l := p.tablePrimary()
 	for {
 		switch {
@@ -26,6 +27,7 @@ func (p *parser) joined() TableRef {
 			l = &JoinRef{Kind: ApplyOuter, L: l, R: p.tablePrimary()}
 			continue
 		}
+
 		kind := JoinInner
 		switch {
 		case p.is("JOIN"):
@@ -40,19 +42,23 @@ func (p *parser) joined() TableRef {
 			default:
 				kind = JoinFull
 			}
+
 			p.accept("OUTER")
 		default:
 			return l
 		}
+
 		if p.is("HASH", "LOOP", "MERGE") {
 			p.i++
 		}
+
 		p.expect("JOIN")
 		// a JOIN b JOIN c ON … ON …: the right side may itself be a join
 		r := p.tablePrimary()
 		for !p.is("ON") && p.is("JOIN", "INNER", "LEFT", "RIGHT", "FULL") {
 			r = p.joinTail(r)
 		}
+
 		p.expect("ON")
 		l = &JoinRef{Kind: kind, L: l, R: r, On: p.condition()}
 	}
@@ -62,6 +68,7 @@ func (p *parser) joined() TableRef {
 func (p *parser) joinTail(l TableRef) TableRef {
 	p.enter()
 	defer p.leave()
+
 	kind := JoinInner
 	switch p.peek().kw {
 	case "INNER":
@@ -75,14 +82,19 @@ func (p *parser) joinTail(l TableRef) TableRef {
 		default:
 			kind = JoinFull
 		}
+
 		p.accept("OUTER")
 	}
+
 	p.expect("JOIN")
+
 	r := p.tablePrimary()
 	for !p.is("ON") && p.is("JOIN", "INNER", "LEFT", "RIGHT", "FULL") {
 		r = p.joinTail(r)
 	}
+
 	p.expect("ON")
+
 	return &JoinRef{Kind: kind, L: l, R: r, On: p.condition()}
 }
 
@@ -93,6 +105,7 @@ func (p *parser) tablePrimary() TableRef {
 		p.i++
 		v := &TableVar{Name: p.use(t, true), Line: t.line}
 		v.Alias = p.tableAlias()
+
 		return v
 	case t.kw == "(" && t.kind == tokOp:
 		p.i++
@@ -101,19 +114,25 @@ func (p *parser) tablePrimary() TableRef {
 			p.expect(")")
 			d := &DerivedTable{Q: q, Line: t.line}
 			p.derivedAlias(d)
+
 			return d
 		}
+
 		if p.is("SELECT") || (p.is("(") && p.startsQuery() && p.parenQuery()) {
 			q := p.query()
 			p.expect(")")
 			d := &DerivedTable{Q: q, Line: t.line}
 			p.derivedAlias(d)
+
 			return d
 		}
+
 		j := p.joined()
 		p.expect(")")
+
 		return j
 	}
+
 	o := p.object()
 	if p.is("(") && !p.isHintList() {
 		p.i++
@@ -124,21 +143,26 @@ func (p *parser) tablePrimary() TableRef {
 			} else {
 				f.Args = append(f.Args, p.value())
 			}
+
 			if !p.accept(",") {
 				p.expect(")")
 				break
 			}
 		}
+
 		f.Alias = p.tableAlias()
 		if f.Alias != "" && p.accept("(") {
 			f.Cols = p.nameList()
 		}
+
 		return f
 	}
+
 	tn := &TableName{Obj: o}
 	p.hints()
 	tn.Alias = p.tableAlias()
 	p.hints()
+
 	return tn
 }
 
@@ -147,6 +171,7 @@ func (p *parser) derivedAlias(d *DerivedTable) {
 	if d.Alias == "" {
 		p.failHere()
 	}
+
 	if p.accept("(") {
 		d.Cols = p.nameList()
 	}
@@ -156,13 +181,16 @@ func (p *parser) tableAlias() string {
 	if p.accept("AS") {
 		return p.name()
 	}
+
 	if !p.isName() {
 		return ""
 	}
+
 	switch p.peek().kw {
 	case "APPLY", "TABLESAMPLE", "PIVOT", "UNPIVOT":
 		return ""
 	}
+
 	return p.name()
 }
 
@@ -180,6 +208,7 @@ func tableHint(kw string) bool {
 		"READCOMMITTEDLOCK", "KEEPIDENTITY", "KEEPDEFAULTS", "IGNORE_CONSTRAINTS", "IGNORE_TRIGGERS":
 		return true
 	}
+
 	return false
 }
 
@@ -191,7 +220,9 @@ func (p *parser) hints() {
 	default:
 		return
 	}
+
 	p.expect("(")
+
 	for {
 		t := p.peek()
 		switch {
@@ -210,9 +241,11 @@ func (p *parser) hints() {
 					"function or to the CHANGETABLE function, ensure that your database compatibility "+
 					"mode is set to 90.", t.val)
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	p.expect(")")
 }

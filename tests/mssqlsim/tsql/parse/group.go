@@ -14,11 +14,14 @@ func (p *parser) createGroup() Stmt {
 	if p.accept("WITH") {
 		s.Keywords = p.groupOptions(&s.C.Options, true)
 	}
+
 	if s.C.Options.Distributed {
 		p.distributed(s)
 		return s
 	}
+
 	p.expect("FOR")
+
 	if p.accept("DATABASE") {
 		for {
 			s.C.Databases = append(s.C.Databases, p.name())
@@ -27,28 +30,34 @@ func (p *parser) createGroup() Stmt {
 			}
 		}
 	}
+
 	p.expect("REPLICA", "ON")
+
 	for {
 		s.C.Replicas = append(s.C.Replicas, p.replica())
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.accept("LISTENER") {
 		l := p.listener(false)
 		s.C.Listener = &l
 	}
+
 	return s
 }
 
 // distributed passes AVAILABILITY GROUP ON … of a distributed group; executing it is refused.
 func (p *parser) distributed(s *CreateGroupStmt) {
 	p.expect("AVAILABILITY", "GROUP", "ON")
+
 	for {
 		r := engine.ReplicaSpec{Server: p.str()}
 		p.expect("WITH")
 		p.skipParens()
 		s.C.Replicas = append(s.C.Replicas, r)
+
 		if !p.accept(",") {
 			return
 		}
@@ -59,17 +68,20 @@ func (p *parser) distributed(s *CreateGroupStmt) {
 // names that it holds.
 func (p *parser) groupOptions(o *engine.GroupOptions, create bool) []string {
 	p.expect("(")
+
 	var names []string
 	for {
 		t := p.peek()
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		for _, n := range names {
 			if n == t.kw {
 				p.failHere()
 			}
 		}
+
 		names = append(names, t.kw)
 		p.i++
 		switch t.kw {
@@ -77,6 +89,7 @@ func (p *parser) groupOptions(o *engine.GroupOptions, create bool) []string {
 			if !create {
 				p.failNear(t)
 			}
+
 			switch t.kw {
 			case "BASIC":
 				o.Basic = true
@@ -94,17 +107,21 @@ func (p *parser) groupOptions(o *engine.GroupOptions, create bool) []string {
 			if !create {
 				p.failNear(t)
 			}
+
 			o.ReuseSystem = o.ReuseSystem || t.kw == "REUSE_SYSTEM_DATABASES"
 			o.SeedSystem = o.SeedSystem || t.kw == "AUTOSEEDING_SYSTEM_DATABASES"
 		default:
 			p.expect("=")
 			p.groupOption(t, o, create)
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	p.expect(")")
+
 	return names
 }
 
@@ -114,6 +131,7 @@ func (p *parser) groupOption(t token, o *engine.GroupOptions, create bool) {
 		if !create {
 			p.failNear(t)
 		}
+
 		o.ClusterType = p.clusterType()
 	case "DB_FAILOVER":
 		o.DBFailover = ptr(p.onOff())
@@ -152,6 +170,7 @@ func (p *parser) clusterType() *engine.ClusterType {
 	case "EXTERNAL":
 		return ptr(engine.ClusterExternal)
 	}
+
 	return ptr(engine.ClusterNone)
 }
 
@@ -161,6 +180,7 @@ func (p *parser) replica() engine.ReplicaSpec {
 	p.expect("WITH", "(")
 	p.replicaOptions(&r, false)
 	p.expect(")")
+
 	return r
 }
 
@@ -172,6 +192,7 @@ func (p *parser) replicaOptions(r *engine.ReplicaSpec, one bool) {
 		if t.kind != tokIdent || seen[t.kw] {
 			p.failHere()
 		}
+
 		seen[t.kw] = true
 		p.i++
 		switch t.kw {
@@ -183,6 +204,7 @@ func (p *parser) replicaOptions(r *engine.ReplicaSpec, one bool) {
 			p.expect("=")
 			p.replicaOption(t, r)
 		}
+
 		if one || !p.accept(",") {
 			return
 		}
@@ -228,8 +250,10 @@ func (p *parser) roleOptions(r *engine.ReplicaSpec, primary bool) {
 		if t.kind != tokIdent {
 			p.failHere()
 		}
+
 		p.i++
 		p.expect("=")
+
 		switch {
 		case t.kw == "ALLOW_CONNECTIONS" && primary:
 			r.PrimaryConnections = ptr(uint8(2))
@@ -262,6 +286,7 @@ func (p *parser) roleOptions(r *engine.ReplicaSpec, primary bool) {
 		default:
 			p.failNear(t)
 		}
+
 		if !p.accept(",") {
 			return
 		}
@@ -272,7 +297,9 @@ func (p *parser) routingList() [][]string {
 	if p.accept("NONE") {
 		return [][]string{}
 	}
+
 	p.expect("(")
+
 	l := [][]string{}
 	for {
 		if p.accept("(") {
@@ -283,16 +310,20 @@ func (p *parser) routingList() [][]string {
 					break
 				}
 			}
+
 			p.expect(")")
 			l = append(l, set)
 		} else {
 			l = append(l, []string{p.str()})
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	p.expect(")")
+
 	return l
 }
 
@@ -300,6 +331,7 @@ func (p *parser) routingList() [][]string {
 func (p *parser) listener(modify bool) engine.ListenerSpec {
 	l := engine.ListenerSpec{DNSName: p.nameOrString()}
 	p.expect("(")
+
 	switch {
 	case p.acceptSeq("WITH", "DHCP"):
 		if p.accept("ON") {
@@ -312,39 +344,49 @@ func (p *parser) listener(modify bool) engine.ListenerSpec {
 		l.Port = int(min(p.integer(), 1<<20))
 	default:
 		p.expect("WITH", "IP", "(")
+
 		for {
 			l.Addresses = append(l.Addresses, p.listenerAddress())
 			if !p.accept(",") {
 				break
 			}
 		}
+
 		p.expect(")")
+
 		if p.accept(",") {
 			p.expect("PORT", "=")
 			l.Port = int(min(p.integer(), 1<<20))
 		}
 	}
+
 	p.expect(")")
+
 	return l
 }
 
 func (p *parser) listenerAddress() string {
 	p.expect("(")
+
 	a := p.str()
 	if p.accept(",") {
 		a += "/" + p.str()
 	}
+
 	p.expect(")")
+
 	return a
 }
 
 // alterGroup parses what follows ALTER AVAILABILITY GROUP (FG 1.3).
 func (p *parser) alterGroup() Stmt {
 	s := &AlterGroupStmt{Line: p.peek().line}
+
 	s.Name = p.name()
 	names := func(read func() string) {
 		for {
 			s.Names = append(s.Names, read())
+
 			if !p.accept(",") {
 				return
 			}
@@ -362,6 +404,7 @@ func (p *parser) alterGroup() Stmt {
 			if len(s.Keywords) > 1 {
 				p.failNear(p.toks[p.i-1])
 			}
+
 			s.Verb, s.Lease = "LEASE", *s.Opts.WriteLeaseSeconds
 		}
 	case p.acceptSeq("ADD", "DATABASE"):
@@ -386,6 +429,7 @@ func (p *parser) alterGroup() Stmt {
 			p.replicaOptions(&r, true)
 			p.expect(")")
 			s.Replicas = append(s.Replicas, r)
+
 			if !p.accept(",") {
 				break
 			}
@@ -395,9 +439,11 @@ func (p *parser) alterGroup() Stmt {
 		names(p.serverName)
 	case p.accept("JOIN"):
 		s.Verb = "JOIN"
+
 		if p.is("AVAILABILITY") {
 			p.failHere()
 		}
+
 		if p.isSeq("WITH", "(") {
 			p.i += 2
 			p.expect("CLUSTER_TYPE", "=")
@@ -428,5 +474,6 @@ func (p *parser) alterGroup() Stmt {
 	default:
 		p.failHere()
 	}
+
 	return s
 }

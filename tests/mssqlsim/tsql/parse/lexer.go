@@ -38,6 +38,7 @@ type token struct {
 // lex splits a batch into tokens; the last one is tokEOF.
 func lex(src string) ([]token, *errs.Error) {
 	toks := make([]token, 0, len(src)/5+8)
+
 	line := 1
 	i := 0
 	for {
@@ -72,28 +73,35 @@ func lex(src string) ([]token, *errs.Error) {
 						if src[j] == '\n' {
 							line++
 						}
+
 						j++
 					}
 				}
+
 				if depth > 0 {
 					return nil, errs.Syntax(113, 15, 1, line, "Missing end comment mark '*/'.")
 				}
+
 				i = j
 			case c >= utf8.RuneSelf:
 				r, w := utf8.DecodeRuneInString(src[i:])
 				if !unicode.IsSpace(r) && r != '\uFEFF' {
 					goto token
 				}
+
 				i += w
 			default:
 				goto token
 			}
 		}
+
 	token:
 		t := token{line: line, pos: i, end: i}
+
 		if i >= len(src) {
 			return append(toks, t), nil
 		}
+
 		c := src[i]
 		switch {
 		case c == '\'':
@@ -102,6 +110,7 @@ func lex(src string) ([]token, *errs.Error) {
 				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
 					val)
 			}
+
 			t.kind, t.val = tokString, continued(val)
 			i += n
 			line += nl
@@ -111,6 +120,7 @@ func lex(src string) ([]token, *errs.Error) {
 				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
 					val)
 			}
+
 			t.kind, t.val = tokNString, continued(val)
 			i += n + 1
 			line += nl
@@ -119,22 +129,26 @@ func lex(src string) ([]token, *errs.Error) {
 			if c == '[' {
 				closing = ']'
 			}
+
 			val, n, nl, ok := quoted(src[i:], closing)
 			if !ok {
 				return nil, errs.Syntax(105, 15, 1, line, "Unclosed quotation mark after the character string '%s'.",
 					val)
 			}
+
 			if val == "" {
 				return nil, errs.Syntax(1038, 15, 4, line,
 					"An object or column name is missing or empty. For SELECT INTO statements, "+
 						"verify each column has a name. For other statements, look for empty alias names. "+
 						"Aliases defined as \"\" or [] are not allowed. Change the alias to a valid name.")
 			}
+
 			if sqltypes.TextLen(val) > 128 {
 				return nil, errs.Syntax(103, 15, 4, line,
 					"The identifier that starts with '%s' is too long. Maximum length is 128.",
 					sqltypes.CutText(val, 128))
 			}
+
 			t.kind = tokQuoted
 			t.val = val
 			i += n
@@ -144,6 +158,7 @@ func lex(src string) ([]token, *errs.Error) {
 			for j < len(src) && src[j] == '@' {
 				j++
 			}
+
 			j = identEnd(src, j)
 			t.kind = tokVar
 			i = j
@@ -152,6 +167,7 @@ func lex(src string) ([]token, *errs.Error) {
 			for j < len(src) && isHex(src[j]) {
 				j++
 			}
+
 			t.kind = tokBinary
 			i = j
 		case (c >= '0' && c <= '9') || (c == '.' && i+1 < len(src) && src[i+1] >= '0' && src[i+1] <= '9'):
@@ -164,6 +180,7 @@ func lex(src string) ([]token, *errs.Error) {
 			t.kind = tokOp
 			i += opLen(src[i:])
 		}
+
 		t.end = i
 		t.text = src[t.pos:i]
 		switch t.kind {
@@ -181,6 +198,7 @@ func lex(src string) ([]token, *errs.Error) {
 			t.val = t.text
 			t.kw = t.text
 		}
+
 		toks = append(toks, t)
 	}
 }
@@ -193,12 +211,14 @@ func continued(text string) string {
 	if !strings.Contains(text, `\`) {
 		return text
 	}
+
 	return continuations.Replace(text)
 }
 
 // quoted reads a quoted run that starts at s[0]; the closing character is doubled inside it.
 func quoted(s string, closing byte) (val string, n, newlines int, ok bool) {
 	start := 1
+
 	i := 1
 	var b strings.Builder
 	for i < len(s) {
@@ -206,23 +226,31 @@ func quoted(s string, closing byte) (val string, n, newlines int, ok bool) {
 		if c == '\n' {
 			newlines++
 		}
+
 		if c != closing {
 			i++
 			continue
 		}
+
 		if i+1 < len(s) && s[i+1] == closing {
 			b.WriteString(s[start : i+1])
 			i += 2
 			start = i
+
 			continue
 		}
+
 		if b.Len() == 0 {
 			return s[start:i], i + 1, newlines, true
 		}
+
 		b.WriteString(s[start:i])
+
 		return b.String(), i + 1, newlines, true
 	}
+
 	b.WriteString(s[start:])
+
 	return b.String(), len(s), newlines, false
 }
 
@@ -235,7 +263,9 @@ func isIdentStart(s string) bool {
 	if c < utf8.RuneSelf {
 		return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '#'
 	}
+
 	r, _ := utf8.DecodeRuneInString(s)
+
 	return unicode.IsLetter(r)
 }
 
@@ -253,14 +283,18 @@ func identEnd(s string, i int) int {
 				i++
 				continue
 			}
+
 			return i
 		}
+
 		r, w := utf8.DecodeRuneInString(s[i:])
 		if !unicode.IsLetter(r) && !unicode.IsDigit(r) && !unicode.Is(unicode.Mn, r) {
 			return i
 		}
+
 		i += w
 	}
+
 	return i
 }
 
@@ -271,20 +305,24 @@ func numberEnd(s string, i int) int {
 		}
 	}
 	digits()
+
 	if i < len(s) && s[i] == '.' {
 		i++
 		digits()
 	}
+
 	if i < len(s) && (s[i] == 'e' || s[i] == 'E') {
 		j := i + 1
 		if j < len(s) && (s[j] == '+' || s[j] == '-') {
 			j++
 		}
+
 		if (j < len(s) && s[j] >= '0' && s[j] <= '9') || j >= len(s) || !isIdentStart(s[j:]) {
 			i = j
 			digits()
 		}
 	}
+
 	return i
 }
 
@@ -295,10 +333,13 @@ func opLen(s string) int {
 			return 2
 		}
 	}
+
 	if s[0] < utf8.RuneSelf {
 		return 1
 	}
+
 	_, w := utf8.DecodeRuneInString(s)
+
 	return w
 }
 
@@ -327,5 +368,6 @@ func Reserved(kw string) bool {
 		"WHEN", "WHERE", "WHILE", "WITH", "WITHIN", "WRITETEXT":
 		return true
 	}
+
 	return false
 }

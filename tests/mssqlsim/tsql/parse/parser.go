@@ -37,6 +37,7 @@ func (p *parser) use(t token, table bool) string {
 	if !p.declared[n] && !strings.HasPrefix(n, "@@") {
 		p.free = append(p.free, VarUse{Name: n, Line: t.line, Table: table})
 	}
+
 	return n
 }
 
@@ -44,6 +45,7 @@ func (p *parser) declare(name string) {
 	if p.declared == nil {
 		p.declared = map[string]bool{}
 	}
+
 	p.declared[name] = true
 }
 
@@ -62,6 +64,7 @@ func parseBatch(src string) (b *Batch, err *errs.Error) {
 	if lerr != nil {
 		return nil, lerr
 	}
+
 	p := &parser{src: src, toks: toks}
 	defer func() {
 		if r := recover(); r != nil {
@@ -69,17 +72,21 @@ func parseBatch(src string) (b *Batch, err *errs.Error) {
 			if !ok {
 				panic(r)
 			}
+
 			b, err = nil, f.err
 		}
 	}()
+
 	b = &Batch{}
 	for {
 		for p.accept(";") {
 		}
+
 		if p.peek().kind == tokEOF {
 			b.Free = p.free
 			return b, nil
 		}
+
 		b.Body = append(b.Body, p.statement(len(b.Body) == 0))
 	}
 }
@@ -90,6 +97,7 @@ func (p *parser) peekAt(n int) token {
 	if p.i+n >= len(p.toks) {
 		return p.toks[len(p.toks)-1]
 	}
+
 	return p.toks[p.i+n]
 }
 
@@ -98,6 +106,7 @@ func (p *parser) next() token {
 	if t.kind != tokEOF {
 		p.i++
 	}
+
 	return t
 }
 
@@ -108,6 +117,7 @@ func (p *parser) is(kws ...string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -118,6 +128,7 @@ func (p *parser) isSeq(kws ...string) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -126,6 +137,7 @@ func (p *parser) accept(kw string) bool {
 		p.i++
 		return true
 	}
+
 	return false
 }
 
@@ -133,7 +145,9 @@ func (p *parser) acceptSeq(kws ...string) bool {
 	if !p.isSeq(kws...) {
 		return false
 	}
+
 	p.i += len(kws)
+
 	return true
 }
 
@@ -152,7 +166,9 @@ func (p *parser) expectOneOf(kws ...string) string {
 			return k
 		}
 	}
+
 	p.failHere()
+
 	return ""
 }
 
@@ -170,9 +186,11 @@ func (p *parser) failNear(t token) {
 		last := p.toks[max(p.i-1, 0)]
 		p.failAt(last, 102, 15, 1, "Incorrect syntax near '%s'.", last.val)
 	}
+
 	if t.kind == tokIdent && Reserved(t.kw) {
 		p.failAt(t, 156, 15, 1, "Incorrect syntax near the keyword '%s'.", t.text)
 	}
+
 	p.failAt(t, 102, 15, 1, "Incorrect syntax near '%s'.", t.val)
 }
 
@@ -197,6 +215,7 @@ func (p *parser) name() string {
 	if !p.isName() {
 		p.failHere()
 	}
+
 	return p.next().val
 }
 
@@ -206,6 +225,7 @@ func (p *parser) nameOrString() string {
 		p.i++
 		return t.val
 	}
+
 	return p.name()
 }
 
@@ -214,7 +234,9 @@ func (p *parser) str() string {
 	if t.kind != tokString && t.kind != tokNString {
 		p.failHere()
 	}
+
 	p.i++
+
 	return t.val
 }
 
@@ -224,14 +246,18 @@ func (p *parser) integer() int64 {
 	if t.kind != tokNumber || strings.ContainsAny(t.text, ".eE") {
 		p.failHere()
 	}
+
 	v, err := sqltypes.ParseNumber(t.text)
 	if err == nil {
 		v, err = sqltypes.Cast(v, sqltypes.TBigInt, 0)
 	}
+
 	if err != nil {
 		p.failHere()
 	}
+
 	p.i++
+
 	return v.Int64()
 }
 
@@ -244,22 +270,27 @@ func (p *parser) object() ObjName {
 			parts = append(parts, "")
 			continue
 		}
+
 		if len(parts) == 4 {
 			p.failHere()
 		}
+
 		// after a dot, reserved words are still refused
 		parts = append(parts, p.name())
 	}
+
 	o := ObjName{Line: line, Name: parts[len(parts)-1]}
 	if n := len(parts); n > 1 {
 		o.Schema = parts[n-2]
 		if n > 2 {
 			o.DB = parts[n-3]
 		}
+
 		if n > 3 {
 			o.Server = parts[n-4]
 		}
 	}
+
 	return o
 }
 
@@ -273,18 +304,22 @@ func (p *parser) typeName(defLen int) sqltypes.Type {
 		(t.kind == tokIdent && Reserved(t.kw) && t.kw != "NATIONAL" && t.kw != "DOUBLE") {
 		p.failHere()
 	}
+
 	p.i++
 	if (strings.EqualFold(t.val, "sys") || strings.EqualFold(t.val, "dbo")) && p.accept(".") {
 		t = p.next()
 	}
+
 	id, ok := sqltypes.LookupID(t.val)
 	if t.kw == "DOUBLE" && p.accept("PRECISION") {
 		id = sqltypes.Float
 		ok = true
 	}
+
 	if !ok {
 		p.failAt(t, 2715, 16, 6, "Column, parameter, or variable #1: Cannot find data type %s.", t.val)
 	}
+
 	var args []int
 	if p.accept("(") {
 		for {
@@ -293,12 +328,15 @@ func (p *parser) typeName(defLen int) sqltypes.Type {
 			} else {
 				args = append(args, int(min(p.integer(), 1<<20)))
 			}
+
 			if !p.accept(",") {
 				break
 			}
 		}
+
 		p.expect(")")
 	}
+
 	ty, err := sqltypes.NewType(id, args, defLen)
 	if err != nil {
 		e := errs.Of(err)
@@ -306,6 +344,7 @@ func (p *parser) typeName(defLen int) sqltypes.Type {
 		e.Abort = true
 		p.fail(e)
 	}
+
 	return ty
 }
 
@@ -314,6 +353,7 @@ func (p *parser) source(a int) string {
 	if p.i <= a {
 		return ""
 	}
+
 	return p.src[p.toks[a].pos:p.toks[p.i-1].end]
 }
 
@@ -325,6 +365,8 @@ func (p *parser) binary() []byte {
 	if t.kind != tokBinary {
 		p.failHere()
 	}
+
 	l, _ := p.literal()
+
 	return l.V.Bytes()
 }

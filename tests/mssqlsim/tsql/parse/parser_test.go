@@ -6,6 +6,7 @@ import (
 
 func TestParserAcceptsTheSubset(t *testing.T) {
 	t.Parallel()
+
 	for _, src := range []string{
 		"SELECT 1",
 		"select 1;",
@@ -73,6 +74,7 @@ func TestParserAcceptsTheSubset(t *testing.T) {
 
 func TestSyntaxErrorsHaveTheProductsNumberAndNearText(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		src, text string
 		number    int32
@@ -136,16 +138,19 @@ func FuzzParserNeverPanics(f *testing.F) {
 
 func TestTheBatchCacheIsBounded(t *testing.T) {
 	t.Parallel()
+
 	c := NewCache(3)
 	first, _ := c.Parse("SELECT 0")
 	for i := range 10 {
 		if again, _ := c.Parse("SELECT 0"); again != first {
 			t.Fatalf("a text in use fell out after %d others", i)
 		}
+
 		if _, err := c.Parse("SELECT " + string(rune('a'+i)) + " +"); err == nil {
 			t.Fatal("a syntax error is lost")
 		}
 	}
+
 	if n := c.order.Len(); n != 3 || len(c.byKey) != 3 {
 		t.Errorf("%d and %d entries, want 3", n, len(c.byKey))
 	}

@@ -4,6 +4,7 @@ package parse
 func (p *parser) query() *Query {
 	p.enter()
 	defer p.leave()
+
 	return p.queryAfterWith(nil)
 }
 
@@ -15,6 +16,7 @@ func (p *parser) queryAfterWith(with []CTE) *Query {
 		if p.accept("OFFSET") {
 			q.Offset = p.value()
 			p.expectOneOf("ROW", "ROWS")
+
 			if p.accept("FETCH") {
 				p.expectOneOf("FIRST", "NEXT")
 				q.Fetch = p.value()
@@ -23,16 +25,19 @@ func (p *parser) queryAfterWith(with []CTE) *Query {
 			}
 		}
 	}
+
 	if p.is("OPTION") && p.peekAt(1).kw == "(" {
 		p.i++
 		p.skipParens()
 	}
+
 	return q
 }
 
 // skipParens passes a parenthesised list that has no effect here (hints).
 func (p *parser) skipParens() {
 	p.expect("(")
+
 	for depth := 1; depth > 0; {
 		switch t := p.next(); {
 		case t.kind == tokEOF:
@@ -47,15 +52,18 @@ func (p *parser) skipParens() {
 
 func (p *parser) ctes() []CTE {
 	p.expect("WITH")
+
 	var l []CTE
 	for {
 		c := CTE{Name: p.name()}
 		if p.accept("(") {
 			c.Cols = p.nameList()
 		}
+
 		p.expect("AS", "(")
 		c.Q = p.query()
 		p.expect(")")
+
 		l = append(l, c)
 		if !p.accept(",") {
 			return l
@@ -83,8 +91,10 @@ func (p *parser) queryBody() QueryBody {
 		if op == "UNION" && p.accept("ALL") {
 			op = "UNION ALL"
 		}
+
 		l = &SetOp{Op: op, L: l, R: p.queryTerm()}
 	}
+
 	return l
 }
 
@@ -93,6 +103,7 @@ func (p *parser) queryTerm() QueryBody {
 	for p.accept("INTERSECT") {
 		l = &SetOp{Op: "INTERSECT", L: l, R: p.queryPrimary()}
 	}
+
 	return l
 }
 
@@ -103,41 +114,51 @@ func (p *parser) queryPrimary() QueryBody {
 		p.i++
 		b := p.queryBody()
 		p.expect(")")
+
 		return b
 	}
+
 	return p.selectBody()
 }
 
 func (p *parser) selectBody() *SelectBody {
 	t := p.peek()
 	p.expect("SELECT")
+
 	s := &SelectBody{Line: t.line}
 	if p.accept("DISTINCT") {
 		s.Distinct = true
 	} else {
 		p.accept("ALL")
 	}
+
 	if p.accept("TOP") {
 		s.Top, s.TopPercent, s.WithTies = p.topClause()
 	}
+
 	for {
 		s.Items = append(s.Items, p.selectItem())
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.accept("INTO") {
 		o := p.object()
 		s.Into = &o
 	}
+
 	if p.accept("FROM") {
 		s.From = p.fromList()
 	}
+
 	if p.accept("WHERE") {
 		s.Where = p.condition()
 	}
+
 	if p.is("GROUP") {
 		p.expect("GROUP", "BY")
+
 		for {
 			s.Group = append(s.Group, p.value())
 			if !p.accept(",") {
@@ -145,9 +166,11 @@ func (p *parser) selectBody() *SelectBody {
 			}
 		}
 	}
+
 	if p.accept("HAVING") {
 		s.Having = p.condition()
 	}
+
 	return s
 }
 
@@ -168,11 +191,13 @@ func (p *parser) topClause() (x Expr, percent, ties bool) {
 			x = l
 		}
 	}
+
 	percent = p.accept("PERCENT")
 	if p.isSeq("WITH", "TIES") {
 		p.i += 2
 		ties = true
 	}
+
 	return x, percent, ties
 }
 
@@ -182,14 +207,17 @@ func (p *parser) selectItem() SelectItem {
 		p.i++
 		return SelectItem{X: &StarExpr{}}
 	}
+
 	if t.kind == tokVar {
 		switch p.peekAt(1).kw {
 		case "=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=":
 			p.i++
 			op := p.assignOp()
+
 			return SelectItem{Assign: p.use(t, false), Op: op, X: p.value()}
 		}
 	}
+
 	// alias = expression
 	if ((t.kind == tokIdent && !Reserved(t.kw)) ||
 		t.kind == tokQuoted ||
@@ -200,23 +228,28 @@ func (p *parser) selectItem() SelectItem {
 		p.i += 2
 		return SelectItem{X: p.value(), Alias: t.val}
 	}
+
 	it := SelectItem{X: p.value()}
 	if _, star := it.X.(*StarExpr); star {
 		return it
 	}
+
 	if p.accept("AS") {
 		it.Alias = p.nameOrString()
 	} else if n := p.peek(); p.isName() || n.kind == tokString || n.kind == tokNString {
 		it.Alias = p.nameOrString()
 	}
+
 	return it
 }
 
 func (p *parser) valuesBody() *ValuesBody {
 	p.expect("VALUES")
+
 	v := &ValuesBody{}
 	for {
 		p.expect("(")
+
 		var row []Expr
 		for {
 			if p.accept("DEFAULT") {
@@ -224,15 +257,19 @@ func (p *parser) valuesBody() *ValuesBody {
 			} else {
 				row = append(row, p.value())
 			}
+
 			if !p.accept(",") {
 				break
 			}
 		}
+
 		p.expect(")")
+
 		if len(v.Rows) > 0 && len(v.Rows[0]) != len(row) {
 			p.failAt(p.toks[p.i-1], 10709, 15, 1,
 				"The number of columns for each row in a table value constructor must be the same.")
 		}
+
 		v.Rows = append(v.Rows, row)
 		if !p.accept(",") {
 			return v
@@ -253,5 +290,6 @@ func (p *parser) withStatement() Stmt {
 	case "DELETE":
 		return p.deleteStatement(with)
 	}
+
 	return &SelectStmt{Q: p.queryAfterWith(with)}
 }

@@ -20,26 +20,35 @@ func (p *parser) createLogin() Stmt {
 		default:
 			p.expect("PROVIDER")
 			s.Spec.Entra = true
+
 			return s
 		}
+
 		if p.accept("WITH") {
 			p.loginOption(&s.Spec)
+
 			for p.accept(",") {
 				p.loginOption(&s.Spec)
 			}
 		}
+
 		return s
 	}
+
 	p.expect("WITH", "PASSWORD", "=")
 	p.password(&s.Spec)
+
 	for p.accept(",") {
 		if p.accept("SID") {
 			p.expect("=")
 			s.Spec.SID = p.binary()
+
 			continue
 		}
+
 		p.loginOption(&s.Spec)
 	}
+
 	return s
 }
 
@@ -51,6 +60,7 @@ func (p *parser) password(l *engine.LoginSpec) {
 	} else {
 		l.Password = ptr(p.str())
 	}
+
 	l.MustChange = p.accept("MUST_CHANGE")
 }
 
@@ -60,7 +70,9 @@ func (p *parser) loginOption(l *engine.LoginSpec) {
 		p.expect("CREDENTIAL")
 		return
 	}
+
 	p.expect("=")
+
 	switch t.kw {
 	case "DEFAULT_DATABASE":
 		l.DefaultDatabase = ptr(p.name())
@@ -88,11 +100,14 @@ func (p *parser) alterLogin() Stmt {
 		s.Spec.Disabled = ptr(true)
 		return s
 	}
+
 	p.expect("WITH")
+
 	for {
 		switch {
 		case p.acceptSeq("PASSWORD", "="):
 			p.password(&s.Spec)
+
 			if p.acceptSeq("OLD_PASSWORD", "=") {
 				s.Spec.OldPassword = ptr(p.str())
 			} else if p.accept("UNLOCK") { // nobody is ever locked out
@@ -103,6 +118,7 @@ func (p *parser) alterLogin() Stmt {
 		default:
 			p.loginOption(&s.Spec)
 		}
+
 		if !p.accept(",") {
 			return s
 		}
@@ -113,10 +129,12 @@ func (p *parser) alterLogin() Stmt {
 func (p *parser) executeAs() Stmt {
 	s := &ExecuteAsStmt{Kind: p.expectOneOf("LOGIN", "USER")}
 	p.expect("=")
+
 	s.Name = p.value()
 	if p.acceptSeq("WITH", "NO", "REVERT") {
 		s.NoRevert = true
 	}
+
 	return s
 }
 
@@ -129,9 +147,11 @@ func (p *parser) createUser() Stmt {
 	case p.acceptSeq("WITHOUT", "LOGIN"):
 		s.Spec.Login = nil
 	}
+
 	if p.accept("WITH") {
 		p.userOptions(&s.Spec, "DEFAULT_SCHEMA", "DEFAULT_LANGUAGE")
 	}
+
 	return s
 }
 
@@ -139,6 +159,7 @@ func (p *parser) alterUser() Stmt {
 	s := &UserStmt{Alter: true, Spec: engine.UserSpec{Name: p.name()}}
 	p.expect("WITH")
 	p.userOptions(&s.Spec, "LOGIN", "NAME", "DEFAULT_SCHEMA", "DEFAULT_LANGUAGE")
+
 	return s
 }
 
@@ -146,6 +167,7 @@ func (p *parser) userOptions(u *engine.UserSpec, known ...string) {
 	for {
 		option := p.expectOneOf(known...)
 		p.expect("=")
+
 		v := ptr(p.name())
 		switch option {
 		case "LOGIN":
@@ -155,6 +177,7 @@ func (p *parser) userOptions(u *engine.UserSpec, known ...string) {
 		case "DEFAULT_SCHEMA":
 			u.Schema = v
 		}
+
 		if !p.accept(",") {
 			return
 		}
@@ -166,6 +189,7 @@ func (p *parser) createRole(server bool) Stmt {
 	if p.accept("AUTHORIZATION") {
 		s.Owner = p.name()
 	}
+
 	return s
 }
 
@@ -174,10 +198,12 @@ func (p *parser) alterRole(server bool) Stmt {
 	if p.acceptSeq("WITH", "NAME", "=") {
 		return &RoleStmt{Server: server, Verb: "RENAME", Name: name, NewName: p.name()}
 	}
+
 	s := &RoleMemberStmt{Server: server, Role: name}
 	s.Add = p.expectOneOf("ADD", "DROP") == "ADD"
 	p.expect("MEMBER")
 	s.Member = p.name()
+
 	return s
 }
 
@@ -191,6 +217,7 @@ func (p *parser) grantStatement() Stmt {
 		s.Spec.Verb = engine.Revoke
 		s.Spec.OptionOnly = p.acceptSeq("GRANT", "OPTION", "FOR")
 	}
+
 	for {
 		var words []string
 		for !p.is(",", "ON", "TO", "FROM", "(") {
@@ -198,45 +225,57 @@ func (p *parser) grantStatement() Stmt {
 			if t.kind != tokIdent {
 				p.failHere()
 			}
+
 			p.i++
 			words = append(words, t.kw)
 		}
+
 		if len(words) == 0 {
 			p.failHere()
 		}
+
 		if p.is("(") {
 			p.skipParens()
 		}
+
 		s.Spec.Permissions = append(s.Spec.Permissions, strings.Join(words, " "))
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.accept("ON") {
 		p.securable(&s.Spec)
 	}
+
 	if s.Spec.Verb == engine.Revoke {
 		p.expectOneOf("TO", "FROM")
 	} else {
 		p.expect("TO")
 	}
+
 	for {
 		if p.accept("PUBLIC") {
 			s.Spec.To = append(s.Spec.To, "public")
 		} else {
 			s.Spec.To = append(s.Spec.To, p.name())
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	if p.acceptSeq("WITH", "GRANT", "OPTION") {
 		s.Spec.WithGrantOption = true
 	}
+
 	s.Spec.Cascade = p.accept("CASCADE")
 	if p.accept("AS") {
 		p.name()
 	}
+
 	return s
 }
 
@@ -252,16 +291,20 @@ func (p *parser) securable(g *engine.GrantSpec) {
 			break
 		}
 	}
+
 	if g.Class == "" {
 		if p.peekAt(1).kw == "::" {
 			p.failHere()
 		}
+
 		g.Class = engine.ClassObject
 	}
+
 	if g.Class != engine.ClassObject {
 		g.Object = p.name()
 		return
 	}
+
 	o := p.object()
 	g.Object = o.Name
 	if o.Schema != "" {

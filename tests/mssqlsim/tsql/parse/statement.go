@@ -10,6 +10,7 @@ func (p *parser) statement(first bool) Node {
 	n.S = p.statementBody(t, first)
 	n.Text = p.source(start)
 	p.accept(";")
+
 	return n
 }
 
@@ -17,6 +18,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 	if enable := p.acceptSeq("ENABLE", "TRIGGER"); enable || p.acceptSeq("DISABLE", "TRIGGER") {
 		return p.switchTrigger(enable)
 	}
+
 	if t.kind == tokIdent {
 		switch t.kw {
 		case "SELECT":
@@ -43,6 +45,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 			w := &WhileStmt{Cond: p.condition()}
 			body := p.statement(false)
 			w.Body = &body
+
 			return w
 		case "BEGIN":
 			return p.beginStatement()
@@ -58,6 +61,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 			if p.startsExpr() {
 				r.X = p.value()
 			}
+
 			return r
 		case "THROW":
 			p.i++
@@ -69,6 +73,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 				p.expect(",")
 				th.State = p.value()
 			}
+
 			return th
 		case "RAISERROR":
 			return p.raiserrorStatement()
@@ -79,12 +84,14 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 			p.i++
 			w := &WaitforStmt{Time: p.expectOneOf("DELAY", "TIME") == "TIME"}
 			w.X = p.value()
+
 			return w
 		case "EXEC", "EXECUTE":
 			p.i++
 			if p.accept("AS") {
 				return p.executeAs()
 			}
+
 			return p.execStatement(t)
 		case "REVERT":
 			p.i++
@@ -115,6 +122,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 				p.expect("NOWAIT")
 				s.Nowait = true
 			}
+
 			return s
 		case "KILL":
 			p.i++
@@ -124,6 +132,7 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 			if p.peek().kind == tokNumber {
 				p.i++
 			}
+
 			return &CheckpointStmt{}
 		case "RECONFIGURE":
 			p.i++
@@ -131,19 +140,24 @@ func (p *parser) statementBody(t token, first bool) Stmt {
 				p.expect("OVERRIDE")
 				return &ReconfigStmt{Override: true}
 			}
+
 			return &ReconfigStmt{}
 		case "DBCC":
 			return p.dbccStatement()
 		}
 	}
+
 	if t.kw == "(" && (p.peekAt(1).kw == "SELECT" || p.peekAt(1).kw == "(") {
 		return p.selectStatement()
 	}
+
 	if first && p.isName() {
 		// a batch may begin with the name of a procedure
 		return p.execStatement(t)
 	}
+
 	p.failHere()
+
 	return nil
 }
 
@@ -161,25 +175,30 @@ func (p *parser) startsExpr() bool {
 		case "CASE", "COALESCE", "NULLIF", "CONVERT", "NULL", "LEFT", "RIGHT":
 			return true
 		}
+
 		return !Reserved(t.kw) && p.peekAt(1).kw == "("
 	}
+
 	return false
 }
 
 func (p *parser) ifStatement() Stmt {
 	p.expect("IF")
 	s := &IfStmt{Cond: p.condition()}
+
 	then := p.statement(false)
 	s.Then = &then
 	if p.accept("ELSE") {
 		els := p.statement(false)
 		s.Els = &els
 	}
+
 	return s
 }
 
 func (p *parser) beginStatement() Stmt {
 	p.expect("BEGIN")
+
 	switch {
 	case p.is("TRAN", "TRANSACTION"):
 		p.i++
@@ -188,22 +207,27 @@ func (p *parser) beginStatement() Stmt {
 			s.Name = p.next().val
 			if p.accept("WITH") {
 				p.expect("MARK")
+
 				if p.peek().kind == tokString {
 					p.i++
 				}
 			}
 		}
+
 		return s
 	case p.accept("TRY"):
 		s := &TryStmt{Try: p.block("TRY")}
 		p.expect("BEGIN", "CATCH")
 		s.Catch = p.block("CATCH")
+
 		return s
 	}
+
 	body := p.block("")
 	if len(body) == 0 {
 		p.failNear(p.toks[p.i-1])
 	}
+
 	return &BlockStmt{Body: body}
 }
 
@@ -213,18 +237,23 @@ func (p *parser) block(what string) []Node {
 	for {
 		for p.accept(";") {
 		}
+
 		if p.peek().kind == tokEOF {
 			p.failHere()
 		}
+
 		if p.accept("END") {
 			if what != "" {
 				p.expect(what)
 			}
+
 			if what == "TRY" {
 				p.accept(";")
 			}
+
 			return body
 		}
+
 		body = append(body, p.statement(false))
 	}
 }
@@ -244,12 +273,14 @@ func (p *parser) tranStatement() Stmt {
 	default:
 		p.accept("WORK")
 	}
+
 	if t.kw == "COMMIT" && p.isSeq("WITH", "(", "DELAYED_DURABILITY") {
 		p.i += 3
 		p.expect("=")
 		p.onOff()
 		p.expect(")")
 	}
+
 	return s
 }
 
@@ -259,11 +290,14 @@ func (p *parser) raiserrorStatement() Stmt {
 	p.expect(",")
 	s.Severity = p.value()
 	p.expect(",")
+
 	s.State = p.value()
 	for p.accept(",") {
 		s.Args = append(s.Args, p.value())
 	}
+
 	p.expect(")")
+
 	if p.accept("WITH") {
 		for {
 			switch p.expectOneOf("NOWAIT", "LOG", "SETERROR") {
@@ -274,10 +308,12 @@ func (p *parser) raiserrorStatement() Stmt {
 			case "SETERROR":
 				s.Seterr = true
 			}
+
 			if !p.accept(",") {
 				break
 			}
 		}
 	}
+
 	return s
 }

@@ -3,6 +3,7 @@ package parse
 // tableDefinition is the parenthesised list of columns and constraints.
 func (p *parser) tableDefinition() TableDef {
 	p.expect("(")
+
 	var d TableDef
 	for {
 		if p.is("CONSTRAINT", "PRIMARY", "UNIQUE", "CHECK", "FOREIGN", "INDEX") {
@@ -10,14 +11,18 @@ func (p *parser) tableDefinition() TableDef {
 		} else {
 			d.Cols = append(d.Cols, p.columnDefinition(&d.Constraints))
 		}
+
 		if !p.accept(",") {
 			break
 		}
+
 		if p.is(")") {
 			break
 		}
 	}
+
 	p.expect(")")
+
 	return d
 }
 
@@ -27,6 +32,7 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 	if p.accept("AS") {
 		p.failAt(p.toks[p.i-1], 156, 15, 1, "Incorrect syntax near the keyword '%s'.", "AS")
 	}
+
 	c.Typ = p.typeName(1)
 	name := ""
 	for {
@@ -37,6 +43,7 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 			c.NotNull = true
 		case p.accept("IDENTITY"):
 			c.Identity = true
+
 			c.Seed = 1
 			c.Step = 1
 			if p.accept("(") {
@@ -65,6 +72,7 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 			} else {
 				p.i++
 			}
+
 			p.clustering(&k)
 			p.indexOptions()
 			*cons = append(*cons, k)
@@ -79,6 +87,7 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 		default:
 			return c
 		}
+
 		name = ""
 	}
 }
@@ -89,6 +98,7 @@ func (p *parser) signedInteger() int64 {
 	if neg {
 		return -n
 	}
+
 	return n
 }
 
@@ -106,6 +116,7 @@ func (p *parser) indexOptions() {
 		p.i++
 		p.skipParens()
 	}
+
 	if p.is("ON") && (p.peekAt(1).kw == "PRIMARY" || p.peekAt(1).kind == tokQuoted) {
 		p.i += 2
 	}
@@ -116,6 +127,7 @@ func (p *parser) tableOptions() {
 		p.i++
 		p.name()
 	}
+
 	if p.is("WITH") && p.peekAt(1).kw == "(" {
 		p.i++
 		p.skipParens()
@@ -128,16 +140,19 @@ func (p *parser) checkText() string {
 	p.expect("(")
 	p.condition()
 	p.expect(")")
+
 	return p.source(start)
 }
 
 // references parses REFERENCES t (columns); the actions CASCADE and SET are outside of the subset.
 func (p *parser) references(k *ConstraintDef) {
 	p.expect("REFERENCES")
+
 	k.Ref = p.object()
 	if p.accept("(") {
 		k.RefCols = p.nameList()
 	}
+
 	for p.accept("ON") {
 		p.expectOneOf("DELETE", "UPDATE")
 		p.expect("NO", "ACTION")
@@ -149,6 +164,7 @@ func (p *parser) tableConstraint() ConstraintDef {
 	if p.accept("CONSTRAINT") {
 		k.Name = p.name()
 	}
+
 	switch {
 	case p.acceptSeq("PRIMARY", "KEY"):
 		k.Kind = "PRIMARY KEY"
@@ -167,6 +183,7 @@ func (p *parser) tableConstraint() ConstraintDef {
 		if p.accept("UNIQUE") {
 			k.Kind = "UNIQUE"
 		}
+
 		p.clustering(&k)
 		k.Cols = p.indexColumns()
 		p.indexOptions()
@@ -180,22 +197,27 @@ func (p *parser) tableConstraint() ConstraintDef {
 	default:
 		p.failHere()
 	}
+
 	return k
 }
 
 func (p *parser) indexColumns() []string {
 	p.expect("(")
+
 	var l []string
 	for {
 		l = append(l, p.name())
 		if !p.accept("ASC") {
 			p.accept("DESC")
 		}
+
 		if !p.accept(",") {
 			break
 		}
 	}
+
 	p.expect(")")
+
 	return l
 }
 
@@ -205,18 +227,23 @@ func (p *parser) createIndex() Stmt {
 	if !s.Clustered {
 		p.accept("NONCLUSTERED")
 	}
+
 	p.expect("INDEX")
 	s.Name = p.name()
 	p.expect("ON")
+
 	s.Table = p.object()
 	s.Cols = p.indexColumns()
 	if p.accept("INCLUDE") {
 		p.skipParens()
 	}
+
 	if p.accept("WHERE") {
 		p.failNear(p.toks[p.i-1])
 	}
+
 	p.indexOptions()
+
 	return s
 }
 
@@ -227,6 +254,7 @@ func (p *parser) alterTable() Stmt {
 			p.failHere()
 		}
 	}
+
 	switch {
 	case p.accept("ADD"):
 		s.Verb = "ADD"
@@ -239,6 +267,7 @@ func (p *parser) alterTable() Stmt {
 				if p.accept("CONSTRAINT") {
 					c.DfltName = p.name()
 				}
+
 				p.expect("DEFAULT")
 				start := p.i
 				c.Deflt = p.value()
@@ -250,6 +279,7 @@ func (p *parser) alterTable() Stmt {
 			} else {
 				s.Cols = append(s.Cols, p.columnDefinition(&s.Constraints))
 			}
+
 			if !p.accept(",") {
 				return s
 			}
@@ -261,6 +291,7 @@ func (p *parser) alterTable() Stmt {
 		} else {
 			p.accept("CONSTRAINT")
 		}
+
 		s.IfExists = p.acceptSeq("IF", "EXISTS")
 		for {
 			s.Names = append(s.Names, p.name())
@@ -271,8 +302,11 @@ func (p *parser) alterTable() Stmt {
 	case p.acceptSeq("ALTER", "COLUMN"):
 		s.Verb = "ALTER COLUMN"
 		s.Cols = append(s.Cols, p.columnDefinition(&s.Constraints))
+
 		return s
 	}
+
 	p.failHere()
+
 	return nil
 }

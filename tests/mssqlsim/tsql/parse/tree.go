@@ -108,12 +108,15 @@ func (o ObjName) String() string {
 	if o.Schema != "" || o.DB != "" {
 		s = o.Schema + "." + s
 	}
+
 	if o.DB != "" {
 		s = o.DB + "." + s
 	}
+
 	if o.Server != "" {
 		s = o.Server + "." + s
 	}
+
 	return s
 }
 

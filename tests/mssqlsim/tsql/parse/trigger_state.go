@@ -11,6 +11,8 @@ func (p *parser) switchTrigger(enable bool) Stmt {
 	if !p.accept("ALL") {
 		s.Name = p.name()
 	}
+
 	p.expect("ON", "DATABASE")
+
 	return s
 }

@@ -8,6 +8,7 @@ func Walk(x Expr, f func(Expr) bool) {
 	if x == nil || !f(x) {
 		return
 	}
+
 	each := func(l []Expr) {
 		for _, e := range l {
 			Walk(e, f)
@@ -41,10 +42,12 @@ func Walk(x Expr, f func(Expr) bool) {
 		Walk(x.Pat, f)
 	case *CaseExpr:
 		Walk(x.Operand, f)
+
 		for _, w := range x.Whens {
 			Walk(w.Cond, f)
 			Walk(w.Then, f)
 		}
+
 		Walk(x.Els, f)
 	case *CastExpr:
 		Walk(x.X, f)
@@ -59,6 +62,7 @@ func Walk(x Expr, f func(Expr) bool) {
 func Key(x Expr) string {
 	var b strings.Builder
 	writeKey(&b, x)
+
 	return b.String()
 }
 
@@ -97,18 +101,21 @@ func writeKey(b *strings.Builder, x Expr) {
 		b.WriteString(x.Schema + "." + x.Name + "(" + x.Part)
 		list(x.Args)
 		b.WriteByte(')')
+
 		if x.Over != nil || x.Within != nil || x.Distinct {
 			b.WriteString("!")
 		}
 	case *CaseExpr:
 		b.WriteString("case ")
 		writeKey(b, x.Operand)
+
 		for _, w := range x.Whens {
 			writeKey(b, w.Cond)
 			b.WriteByte(':')
 			writeKey(b, w.Then)
 			b.WriteByte(';')
 		}
+
 		writeKey(b, x.Els)
 	case *CmpExpr:
 		writeKey(b, x.L)
@@ -116,15 +123,18 @@ func writeKey(b *strings.Builder, x Expr) {
 		writeKey(b, x.R)
 	case *LogicExpr:
 		writeKey(b, x.L)
+
 		if x.And {
 			b.WriteString(" and ")
 		} else {
 			b.WriteString(" or ")
 		}
+
 		writeKey(b, x.R)
 	case *IsNullExpr:
 		writeKey(b, x.X)
 		b.WriteString(" isnull")
+
 		if x.Not {
 			b.WriteString(" not")
 		}

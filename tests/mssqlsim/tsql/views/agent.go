@@ -12,6 +12,7 @@ func dateNumber(t time.Time) int {
 	if t.IsZero() {
 		return 0
 	}
+
 	return t.Year()*10000 + int(t.Month())*100 + t.Day()
 }
 
@@ -19,6 +20,7 @@ func timeNumber(t time.Time) int {
 	if t.IsZero() {
 		return 0
 	}
+
 	return t.Hour()*10000 + t.Minute()*100 + t.Second()
 }
 
@@ -26,6 +28,7 @@ func flag(b bool) uint8 {
 	if b {
 		return 1
 	}
+
 	return 0
 }
 
@@ -64,6 +67,7 @@ func agentViews() []viewMaker {
 		return func(major int) *View {
 			v := m(major)
 			v.home = engine.MSDBID
+
 			return v
 		}
 	}
@@ -73,10 +77,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []job
 			for _, j := range a.Jobs {
 				l = append(l, job{Job: j, next: rd.In.NextRun(j.ID)})
 			}
+
 			return l, nil
 		},
 			guid("job_id", func(r *job) engine.GUID { return r.ID }),
@@ -99,6 +105,7 @@ func agentViews() []viewMaker {
 			integer("version_number", func(r *job) int { return r.Version }),
 		))
 	}
+
 	return []viewMaker{
 		jobs("sysjobs"), jobs("sysjobs_view"),
 		inMSDB(view("dbo", "sysjobsteps", func(rd *Reader, _ engine.DatabaseID) ([]step, error) {
@@ -106,12 +113,14 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []step
 			for _, j := range a.Jobs {
 				for i, s := range j.Steps {
 					l = append(l, step{JobStep: s, job: j.ID, id: i + 1})
 				}
 			}
+
 			return l, nil
 		},
 			guid("job_id", func(r *step) engine.GUID { return r.job }),
@@ -142,10 +151,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []sched
 			for _, s := range a.Schedules {
 				l = append(l, *s)
 			}
+
 			return l, nil
 		},
 			integer("schedule_id", func(r *sched) int { return r.ID }),
@@ -173,12 +184,14 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []used
 			for _, j := range a.Jobs {
 				for _, id := range j.Schedules {
 					l = append(l, used{schedule: id, job: j.ID, next: rd.In.NextRun(j.ID)})
 				}
 			}
+
 			return l, nil
 		},
 			integer("schedule_id", func(r *used) int { return r.schedule }),
@@ -191,19 +204,23 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []hist
 			for _, j := range a.Jobs {
 				if !j.Local {
 					continue
 				}
+
 				row := hist{JobHistory: engine.JobHistory{Job: j.ID, Status: 5}}
 				for _, h := range a.History {
 					if h.Job == j.ID && h.Step == 0 {
 						row.JobHistory, row.start = *h, rd.In.LocalTime(h.Start)
 					}
 				}
+
 				l = append(l, row)
 			}
+
 			return l, nil
 		},
 			guid("job_id", func(r *hist) engine.GUID { return r.Job }),
@@ -219,10 +236,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []hist
 			for _, h := range a.History {
 				l = append(l, hist{JobHistory: *h, start: rd.In.LocalTime(h.Start), server: rd.In.ServerName()})
 			}
+
 			return l, nil
 		},
 			integer("instance_id", func(r *hist) int { return r.ID }),
@@ -247,10 +266,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []act
 			for _, x := range a.Activity {
 				l = append(l, *x)
 			}
+
 			return l, nil
 		},
 			integer("session_id", func(r *act) int { return r.Session }),
@@ -267,6 +288,7 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			return []int{a.Session}, nil
 		}, integer("session_id", func(r *int) int { return *r }))),
 		inMSDB(view("dbo", "syscategories", func(rd *Reader, _ engine.DatabaseID) ([]cat, error) {
@@ -274,10 +296,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []cat
 			for _, c := range a.Categories {
 				l = append(l, *c)
 			}
+
 			return l, nil
 		},
 			integer("category_id", func(r *cat) int { return r.ID }), integer("category_class", func(r *cat) int {
@@ -292,10 +316,12 @@ func agentViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			var l []oper
 			for _, o := range a.Operators {
 				l = append(l, *o)
 			}
+
 			return l, nil
 		},
 			integer("id", func(r *oper) int { return r.ID }), sysname("name", func(r *oper) string { return r.Name }),

@@ -30,6 +30,7 @@ func seconds(name string, f func(r *backupSet) time.Time) col[backupSet] {
 
 func numeric[T any](name string, precision int, f func(r *T) int64) col[T] {
 	t := sqltypes.TNumeric(precision, 0)
+
 	return col[T]{
 		name: name,
 		typ:  t,
@@ -51,6 +52,7 @@ func build(r *backupSet) int {
 		n, _ := strconv.Atoi(parts[2])
 		return n
 	}
+
 	return 0
 }
 
@@ -71,6 +73,7 @@ func flags(r *backupSet) (n int) {
 			n |= 1 << i
 		}
 	}
+
 	return n
 }
 
@@ -78,6 +81,7 @@ func flags(r *backupSet) (n int) {
 func setColumns() []col[backupSet] {
 	type set = backupSet
 	one := sqltypes.NewTinyInt(1)
+
 	return []col[set]{
 		integer("backup_set_id", func(r *set) int { return r.ID }),
 		guid("backup_set_uuid", func(r *set) engine.GUID { return r.UUID }),
@@ -151,11 +155,13 @@ func backupSets(rd *Reader, _ engine.DatabaseID) (named []backupSet, _ error) {
 	if rd.SetName == "" {
 		return sets, nil
 	}
+
 	for i := range sets {
 		if strings.EqualFold(strings.TrimRight(sets[i].Name, " "), strings.TrimRight(rd.SetName, " ")) {
 			named = append(named, sets[i])
 		}
 	}
+
 	return named, nil
 }
 
@@ -167,14 +173,17 @@ type family struct {
 
 func families(rd *Reader, _ engine.DatabaseID) ([]family, error) {
 	var l []family
+
 	sets := rd.In.History().Backups
 	seen := map[int]bool{}
 	for i := range sets {
 		for n := 0; n < len(sets[i].Devices) && !seen[sets[i].MediaID]; n++ {
 			l = append(l, family{set: &sets[i], number: n + 1})
 		}
+
 		seen[sets[i].MediaID] = true
 	}
+
 	return l, nil
 }
 
@@ -190,9 +199,11 @@ func backupViews() []viewMaker {
 		return func(major int) *View {
 			v := m(major)
 			v.home = engine.MSDBID
+
 			return v
 		}
 	}
+
 	return []viewMaker{
 		inMSDB(view("dbo", "backupset", backupSets, setColumns()...)),
 		inMSDB(suspectPages()),

@@ -5,17 +5,20 @@ import "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 // captureJobs is the table of msdb about the jobs of change data capture.
 func captureJobs() viewMaker {
 	type job = engine.Job
+
 	return view("dbo", "cdc_jobs", func(rd *Reader, _ engine.DatabaseID) ([]job, error) {
 		a, err := rd.In.ReadAgent(rd.Now, rd.ID, "cdc_jobs")
 		if err != nil {
 			return nil, err
 		}
+
 		var l []job
 		for _, j := range a.Jobs {
 			if j.Capture != nil {
 				l = append(l, *j)
 			}
 		}
+
 		return l, nil
 	},
 		integer("database_id", func(r *job) int { return int(r.Capture.Database) }),

@@ -11,6 +11,7 @@ import (
 func objectCols() []col[objectRow] {
 	char2 := sqltypes.Type{ID: sqltypes.Char, Len: 2}
 	epoch := time.Date(2022, 10, 8, 6, 31, 57, 0, time.UTC)
+
 	return []col[objectRow]{
 		sysname("name", func(r *objectRow) string { return r.name }),
 		integer("object_id", func(r *objectRow) int { return r.id }),
@@ -41,6 +42,7 @@ func columnCols() []col[columnRow] {
 			if r.typ.IsString() && r.typ.ID != sqltypes.XML {
 				return "SQL_Latin1_General_CP1_CI_AS"
 			}
+
 			return ""
 		}),
 		bit("is_nullable", func(r *columnRow) bool { return r.nullable }),
@@ -67,6 +69,7 @@ func objectViews() []viewMaker {
 		if err != nil {
 			return nil, err
 		}
+
 		for _, v := range rd.sortedViews() {
 			l = append(l, objectRow{
 				name:     v.Name,
@@ -77,8 +80,10 @@ func objectViews() []viewMaker {
 				shipped:  true,
 			})
 		}
+
 		return l, nil
 	}
+
 	return []viewMaker{
 		view("sys", "schemas", func(*Reader, engine.DatabaseID) ([]SchemaRow, error) { return Schemas(), nil },
 			sysname("name", func(r *SchemaRow) string { return r.Name }),
@@ -128,7 +133,9 @@ func objectViews() []viewMaker {
 			if err != nil {
 				return nil, err
 			}
+
 			uq, err := rd.objectsOf(db, "UQ")
+
 			return append(pk, uq...), err
 		}, objectCols()...),
 		view("sys", "sql_modules", func(rd *Reader, db engine.DatabaseID) ([]objectRow, error) {
@@ -139,6 +146,7 @@ func objectViews() []viewMaker {
 					out = append(out, o)
 				}
 			}
+
 			return out, err
 		},
 			integer("object_id", func(r *objectRow) int { return r.id }),
@@ -161,6 +169,7 @@ func objectViews() []viewMaker {
 					out = append(out, c)
 				}
 			}
+
 			return out, err
 		},
 			append(
@@ -176,6 +185,7 @@ func objectViews() []viewMaker {
 					out = append(out, c)
 				}
 			}
+
 			return out, err
 		},
 			sysname("name", func(r *columnRow) string { return r.dfltNam }),
@@ -197,6 +207,7 @@ func objectViews() []viewMaker {
 				if r.collation {
 					return "SQL_Latin1_General_CP1_CI_AS"
 				}
+
 				return ""
 			}),
 			bit("is_nullable", func(r *TypeRow) bool { return r.null }),
@@ -214,6 +225,7 @@ func objectViews() []viewMaker {
 				case 1:
 					return 1
 				}
+
 				return 2
 			}),
 			desc("type_desc", func(r *indexRow) string {
@@ -223,6 +235,7 @@ func objectViews() []viewMaker {
 				case 1:
 					return "CLUSTERED"
 				}
+
 				return "NONCLUSTERED"
 			}),
 			bit("is_unique", func(r *indexRow) bool { return r.key != nil && (r.key.Unique || r.key.Primary) }),
@@ -236,10 +249,12 @@ func objectViews() []viewMaker {
 				if x.key == nil {
 					continue
 				}
+
 				for n := range x.key.Columns {
 					out = append(out, icol{index: x, n: n})
 				}
 			}
+
 			return out, err
 		},
 			integer("object_id", func(r *icol) int { return r.index.object }),
@@ -260,9 +275,11 @@ func informationViews() []viewMaker {
 		db string
 		columnRow
 	}
+
 	return []viewMaker{
 		view("information_schema", "tables", func(rd *Reader, db engine.DatabaseID) ([]table, error) {
 			l, err := rd.objects(db)
+
 			name := rd.DatabaseName(db)
 			var out []table
 			for _, o := range l {
@@ -273,6 +290,7 @@ func informationViews() []viewMaker {
 					out = append(out, table{db: name, schema: o.schema, name: o.name, kind: "VIEW"})
 				}
 			}
+
 			return out, err
 		},
 			nv("TABLE_CATALOG", 128, func(r *table) string { return r.db }),
@@ -282,11 +300,13 @@ func informationViews() []viewMaker {
 		),
 		view("information_schema", "columns", func(rd *Reader, db engine.DatabaseID) ([]column, error) {
 			l, err := rd.columns(db)
+
 			name := rd.DatabaseName(db)
 			var out []column
 			for _, c := range l {
 				out = append(out, column{db: name, columnRow: c})
 			}
+
 			return out, err
 		},
 			nv("TABLE_CATALOG", 128, func(r *column) string { return r.db }),
@@ -298,18 +318,21 @@ func informationViews() []viewMaker {
 				if r.deflt == "" {
 					return ""
 				}
+
 				return "(" + r.deflt + ")"
 			}),
 			vc("IS_NULLABLE", 3, func(r *column) string {
 				if r.nullable {
 					return "YES"
 				}
+
 				return "NO"
 			}),
 			nv("DATA_TYPE", 128, func(r *column) string {
 				if r.typ.ID == sqltypes.SysName {
 					return "nvarchar"
 				}
+
 				return r.typ.ID.Name()
 			}),
 			optInt("CHARACTER_MAXIMUM_LENGTH", func(r *column) engine.Opt[int] {

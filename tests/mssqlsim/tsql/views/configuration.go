@@ -47,9 +47,11 @@ func (rd *Reader) Configuration() []Option {
 		if v, ok := running[l[i].ID]; ok {
 			l[i].Running = v
 		}
+
 		if v, ok := configured[l[i].ID]; ok {
 			l[i].Value = v
 		}
 	}
+
 	return l
 }

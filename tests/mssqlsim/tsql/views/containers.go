@@ -8,6 +8,7 @@ import (
 func containerViews() []viewMaker {
 	type container = engine.Container
 	name := sysname("name", func(r *container) string { return r.Name })
+
 	return []viewMaker{
 		view("sys", "filegroups", func(rd *Reader, db engine.DatabaseID) ([]container, error) {
 			l, err := rd.In.Containers(rd.Now, rd.ID, db, engine.Filestream, engine.MemoryOptimized)

@@ -13,6 +13,7 @@ import (
 func encryptionViews() []viewMaker {
 	type key = engine.EncryptionKeyRow
 	type cred = engine.Credential
+
 	return []viewMaker{
 		view("sys", "dm_database_encryption_keys", func(rd *Reader, _ engine.DatabaseID) ([]key, error) {
 			return rd.In.EncryptionKeys(rd.Now, rd.ID)

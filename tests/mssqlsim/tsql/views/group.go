@@ -22,6 +22,7 @@ func groupViews() []viewMaker {
 		auto    = engine.AutomaticSeedingRow
 		phys    = engine.PhysicalSeedingRow
 	)
+
 	return []viewMaker{
 		ofCatalog(view("sys", "availability_groups", func(rd *Reader, _ engine.DatabaseID) ([]group, error) {
 			return rd.In.AvailabilityGroups(rd.Now, rd.ID), nil

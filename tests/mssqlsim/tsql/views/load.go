@@ -19,6 +19,7 @@ func loadViews() []viewMaker {
 	// padded is an nchar(128) column.
 	padded := func(name string, f func(r *counter) engine.Opt[string]) col[counter] {
 		t := sqltypes.Type{ID: sqltypes.NChar, Len: 128}
+
 		return col[counter]{
 			name: name,
 			typ:  t,
@@ -27,6 +28,7 @@ func loadViews() []viewMaker {
 				if o := f(r); o.OK {
 					return sqltypes.NewText(t, o.V+strings.Repeat(" ", max(128-sqltypes.TextLen(o.V), 0)))
 				}
+
 				return sqltypes.Null(t)
 			},
 		}
@@ -38,6 +40,7 @@ func loadViews() []viewMaker {
 	total := func(r *memory) int64 { return r.Total }
 	resident := func(r *memory) int64 { return r.Resident }
 	available := func(r *memory) int64 { return r.Total - r.Resident }
+
 	return []viewMaker{
 		view("sys", "dm_os_performance_counters", func(rd *Reader, _ engine.DatabaseID) ([]counter, error) {
 			return rd.In.Counters(rd.Now, rd.ID)
@@ -80,6 +83,7 @@ func loadViews() []viewMaker {
 // FileStats is the result of sys.dm_io_virtual_file_stats.
 func FileStats(l []engine.FileStatsRow) ([]Column, []engine.Row) {
 	type file = engine.FileStatsRow
+
 	return result(math.MaxInt, l,
 		small("database_id", func(r *file) int { return int(r.DatabaseID) }), small("file_id", func(r *file) int {
 			return r.FileID

@@ -16,11 +16,13 @@ func result[T any](major int, l []T, cols ...col[T]) (columns []Column, rows []e
 		if c.since > major {
 			continue
 		}
+
 		columns = append(columns, Column{Name: c.name, Type: c.typ, Nullable: true})
 		for i := range l {
 			rows[i] = append(rows[i], c.get(&l[i]))
 		}
 	}
+
 	return columns, rows
 }
 
@@ -31,8 +33,10 @@ func headerColumns() []col[backupSet] {
 	as := func(name, of string) col[set] {
 		c := all[slices.IndexFunc(all, func(c col[set]) bool { return c.name == of })]
 		c.name = name
+
 		return c
 	}
+
 	return []col[set]{
 		as("BackupName", "name"), as("BackupDescription", "description"),
 		small("BackupType", func(r *set) int { return map[string]int{"D": 1, "L": 2, "I": 5}[r.Type] }),
@@ -98,18 +102,22 @@ func Headers(major int, sets []engine.MediaSet) ([]Column, []engine.Row) {
 	for i := range sets {
 		l[i] = sets[i].Header
 	}
+
 	columns, rows := result(major, l, headerColumns()...)
 	for i := range l {
 		if !l[i].Incomplete {
 			continue
 		}
+
 		for j, c := range columns {
 			if c.Name != "Position" && c.Name != "DeviceType" {
 				rows[i][j] = sqltypes.Null(c.Type)
 			}
 		}
+
 		rows[i][0] = sqltypes.NewText(columns[0].Type, "*** INCOMPLETE ***")
 	}
+
 	return columns, rows
 }
 
@@ -117,14 +125,17 @@ func Headers(major int, sets []engine.MediaSet) ([]Column, []engine.Row) {
 func FileList(set *engine.BackupSetRow) ([]Column, []engine.Row) {
 	type file = engine.FileRow
 	zero := func(*file) int64 { return 0 }
+
 	files := slices.Clone(set.Files)
 	for i, c := range set.Containers {
 		kind := uint8(2) // the types of sys.master_files
 		if c.Kind == engine.FullText {
 			kind = 4
 		}
+
 		files = append(files, file{FileID: 65537 + i, Type: kind, Name: c.Name, PhysicalName: c.Path})
 	}
+
 	return result(0, files,
 		nv("LogicalName", 128, func(r *file) string { return r.Name }), nv("PhysicalName", 260, func(r *file) string {
 			return r.PhysicalName
@@ -141,6 +152,7 @@ func FileList(set *engine.BackupSetRow) ([]Column, []engine.Row) {
 			if (r.Type == 1) == (set.Type == "L") {
 				return set.Bytes
 			}
+
 			return 0
 		}),
 		fixed[file]("SourceBlockSize", sqltypes.NewInt(4096)), integer("FileGroupId", func(r *file) int {
@@ -158,6 +170,7 @@ func FileList(set *engine.BackupSetRow) ([]Column, []engine.Row) {
 				if set.TDE == nil {
 					return sqltypes.Null(sqltypes.TVarBinary(32))
 				}
+
 				return sqltypes.NewBinary(set.TDE)
 			},
 		},
@@ -168,6 +181,7 @@ func FileList(set *engine.BackupSetRow) ([]Column, []engine.Row) {
 // Label is the result of RESTORE LABELONLY.
 func Label(l engine.MediaLabel) ([]Column, []engine.Row) {
 	type label = engine.MediaLabel
+
 	return result(0, []label{l},
 		nullCol[label]("MediaName", sqltypes.TNVarChar(128)), guid("MediaSetId", func(r *label) engine.GUID {
 			return r.ID
@@ -206,6 +220,7 @@ func LogStats(l []engine.LogStatsRow) ([]Column, []engine.Row) {
 	active := func(r *stats) int64 { return r.ActiveBytes }
 	activeVLFs := func(r *stats) int64 { return r.ActiveBytes/vlfBytes + 1 }
 	checkpoint := func(r *stats) engine.LSN { return r.Checkpoint }
+
 	columns, rows := result(math.MaxInt, l,
 		integer("database_id", func(r *stats) int { return int(r.DatabaseID) }),
 		desc("recovery_model", func(r *stats) string { return r.RecoveryModelDesc }),
@@ -222,6 +237,7 @@ func LogStats(l []engine.LogStatsRow) ([]Column, []engine.Row) {
 			if r.BackupTime.IsZero() {
 				return sqltypes.Origin1900()
 			}
+
 			return r.BackupTime
 		}),
 		hex("log_backup_lsn", func(r *stats) engine.LSN { return r.Backup }),
@@ -237,5 +253,6 @@ func LogStats(l []engine.LogStatsRow) ([]Column, []engine.Row) {
 			}
 		}
 	}
+
 	return columns, rows
 }

@@ -52,6 +52,7 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var l []objectRow
 	for _, t := range tables {
 		l = append(l, objectRow{name: t.Name, schema: t.Schema, id: int(t.ID), typ: "U ", typeDesc: "USER_TABLE"})
@@ -77,6 +78,7 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 				})
 			}
 		}
+
 		for n, k := range t.Checks {
 			l = append(l, objectRow{
 				name:     k.Name,
@@ -87,6 +89,7 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 				typeDesc: "CHECK_CONSTRAINT",
 			})
 		}
+
 		for n, k := range t.Foreign {
 			l = append(l, objectRow{
 				name:     k.Name,
@@ -97,6 +100,7 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 				typeDesc: "FOREIGN_KEY_CONSTRAINT",
 			})
 		}
+
 		for i, c := range t.Columns {
 			if c.Default != "" {
 				l = append(l, objectRow{
@@ -110,10 +114,12 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 			}
 		}
 	}
+
 	mods, err := rd.In.Modules(rd.Now, rd.ID, db)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, m := range mods {
 		o := objectRow{name: m.Name, schema: m.Schema, id: int(m.ID), typ: (m.Type + " ")[:2], text: m.Text}
 		switch strings.TrimSpace(m.Type) {
@@ -126,11 +132,13 @@ func (rd *Reader) objects(db engine.DatabaseID) ([]objectRow, error) {
 		case engine.DatabaseTrigger:
 			continue
 		}
+
 		if rd.In.DatabasePermitted(rd.ID, db, m.ID, "VIEW DEFINITION") ||
 			rd.In.DatabasePermitted(rd.ID, db, m.ID, "EXECUTE") {
 			l = append(l, o)
 		}
 	}
+
 	return l, nil
 }
 
@@ -143,6 +151,7 @@ func (rd *Reader) triggers(db engine.DatabaseID) ([]objectRow, error) {
 			l = append(l, objectRow{name: m.Name, id: int(m.ID), disabled: m.Disabled})
 		}
 	}
+
 	return l, err
 }
 
@@ -157,6 +166,7 @@ func (rd *Reader) triggerEvents(db engine.DatabaseID) ([]objectRow, error) {
 			}
 		}
 	}
+
 	return l, err
 }
 
@@ -166,10 +176,12 @@ func (rd *Reader) visibleTables(db engine.DatabaseID) ([]*engine.Table, error) {
 	if err := rd.In.CheckAccess(rd.Now, rd.ID, db, false); engine.Failed(err) {
 		return nil, err
 	}
+
 	tables, err := rd.In.Tables(rd.Now, rd.ID, db)
 	if err != nil {
 		return nil, err
 	}
+
 	var l []*engine.Table
 	for _, t := range tables {
 		for _, p := range [...]string{"SELECT", "VIEW DEFINITION", "INSERT", "ALTER"} {
@@ -179,6 +191,7 @@ func (rd *Reader) visibleTables(db engine.DatabaseID) ([]*engine.Table, error) {
 			}
 		}
 	}
+
 	return l, nil
 }
 
@@ -187,6 +200,7 @@ func (rd *Reader) columns(db engine.DatabaseID) ([]columnRow, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var l []columnRow
 	for _, t := range tables {
 		for i, c := range t.Columns {
@@ -208,9 +222,11 @@ func (rd *Reader) columns(db engine.DatabaseID) ([]columnRow, error) {
 			if c.Default != "" {
 				r.dfltID = keyObject(t.ID, 500+i)
 			}
+
 			l = append(l, r)
 		}
 	}
+
 	return l, nil
 }
 
@@ -230,17 +246,21 @@ func (rd *Reader) systemColumns() []columnRow {
 			})
 		}
 	}
+
 	return l
 }
 
 func (rd *Reader) sortedViews() []*View {
 	major, _ := rd.Version()
+
 	all := Of(major)
 	l := make([]*View, 0, len(all))
 	for _, v := range all {
 		l = append(l, v)
 	}
+
 	slices.SortFunc(l, func(a, b *View) int { return strings.Compare(a.Schema+"."+a.Name, b.Schema+"."+b.Name) })
+
 	return l
 }
 
@@ -249,18 +269,22 @@ func (rd *Reader) indexes(db engine.DatabaseID) ([]indexRow, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var l []indexRow
 	for _, t := range tables {
 		heap := true
 		next := 2
+
 		for i := range t.Keys {
 			if t.Keys[i].Clustered && heap {
 				heap = false
 			}
 		}
+
 		if heap {
 			l = append(l, indexRow{object: int(t.ID), table: t.Name})
 		}
+
 		seen := false
 		for i := range t.Keys {
 			r := indexRow{object: int(t.ID), table: t.Name, name: t.Keys[i].Name, key: &t.Keys[i], columns: t.Columns}
@@ -271,9 +295,11 @@ func (rd *Reader) indexes(db engine.DatabaseID) ([]indexRow, error) {
 				r.id = next
 				next++
 			}
+
 			l = append(l, r)
 		}
 	}
+
 	return l, nil
 }
 
@@ -285,5 +311,6 @@ func (rd *Reader) objectsOf(db engine.DatabaseID, typ string) ([]objectRow, erro
 			out = append(out, o)
 		}
 	}
+
 	return out, err
 }

@@ -79,6 +79,7 @@ func securityViews() []viewMaker {
 			}), nil
 		}
 	}
+
 	return []viewMaker{
 		view("sys", "server_principals", func(rd *Reader, _ engine.DatabaseID) ([]prin, error) {
 			return rd.In.ServerPrincipals(rd.Now, rd.ID), nil
@@ -148,6 +149,7 @@ func securityViews() []viewMaker {
 			if db != engine.MasterID {
 				return nil, nil
 			}
+
 			return rd.In.Certificates(rd.Now, rd.ID), nil
 		},
 			sysname("name", func(r *cert) string { return r.Name }),
@@ -187,6 +189,7 @@ func securityViews() []viewMaker {
 			if db != engine.MasterID {
 				return rd.In.DatabaseSymmetricKeys(rd.Now, rd.ID, db)
 			}
+
 			return rd.In.SymmetricKeys(rd.Now, rd.ID), nil
 		},
 			sysname("name", func(r *key) string { return r.Name }),
@@ -211,5 +214,6 @@ func authentication(r *engine.PrincipalRow) int {
 	if r.Type == "S" && (len(r.SID) == 16 || r.ID == 1) {
 		return 1
 	}
+
 	return 0
 }

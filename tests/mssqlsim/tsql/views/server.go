@@ -14,6 +14,7 @@ func SQLHandle(r *engine.RequestRow) []byte {
 	b := make([]byte, 0, 20)
 	b = append(b, 2, 0, 0, 0)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.SessionID))
+
 	return binary.BigEndian.AppendUint64(b, uint64(r.StartTime.UnixNano()))
 }
 
@@ -36,6 +37,7 @@ func serverViews() []viewMaker {
 		if all {
 			l = append(l, integer("database_id", func(r *file) int { return int(r.DatabaseID) }))
 		}
+
 		return append(l,
 			integer("file_id", func(r *file) int { return r.FileID }),
 			nullCol[file]("file_guid", sqltypes.TGUID),
@@ -72,6 +74,7 @@ func serverViews() []viewMaker {
 		description          string
 	}
 	type diag struct{}
+
 	return []viewMaker{
 		view("sys", "databases", func(rd *Reader, _ engine.DatabaseID) ([]db, error) {
 			return rd.In.Databases(rd.Now, rd.ID), nil
@@ -96,12 +99,14 @@ func serverViews() []viewMaker {
 				if r.SnapshotIsolation {
 					return 1
 				}
+
 				return 0
 			}),
 			desc("snapshot_isolation_state_desc", func(r *db) string {
 				if r.SnapshotIsolation {
 					return "ON"
 				}
+
 				return "OFF"
 			}),
 			nobit("is_read_committed_snapshot_on"),
@@ -211,6 +216,7 @@ func serverViews() []viewMaker {
 				if r.Encrypted {
 					return "TRUE"
 				}
+
 				return "FALSE"
 			}),
 			fixed[sess]("auth_scheme", sqltypes.NewText(sqltypes.TNVarChar(40), "SQL")),
@@ -307,6 +313,7 @@ func serverViews() []viewMaker {
 			if n := rd.In.RegisteredName(); n != "" {
 				return []server{{n}}, nil
 			}
+
 			return nil, nil
 		},
 			fixed[server]("server_id", sqltypes.NewInt(0)), sysname("name", func(r *server) string { return r.name }),
@@ -336,6 +343,7 @@ func serverViews() []viewMaker {
 					description: o.Name,
 				})
 			}
+
 			return l, nil
 		},
 			integer("configuration_id", func(r *option) int { return r.id }), nv("name", 35, func(r *option) string {

@@ -8,6 +8,7 @@ import (
 // spaceViews tell what a backup of a database will hold.
 func spaceViews() []viewMaker {
 	type space = engine.SpaceRow
+
 	return []viewMaker{
 		view("sys", "dm_db_file_space_usage", func(rd *Reader, db engine.DatabaseID) ([]space, error) {
 			r, err := rd.In.Space(rd.Now, rd.ID, db)

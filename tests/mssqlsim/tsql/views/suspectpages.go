@@ -9,6 +9,7 @@ import (
 // (1:312) with a bad checksum.
 func suspectPages() viewMaker {
 	type row = engine.DatabaseID
+
 	return view("dbo", "suspect_pages", func(rd *Reader, _ engine.DatabaseID) ([]row, error) {
 		return rd.In.DamagedDatabases(), nil
 	},

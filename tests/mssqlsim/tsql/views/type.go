@@ -23,6 +23,7 @@ func schemaID(name string) int {
 			return s.ID
 		}
 	}
+
 	return 1
 }
 
@@ -90,6 +91,7 @@ func typeOf(t sqltypes.Type) TypeRow {
 			return r
 		}
 	}
+
 	return TypeRow{Name: "int", system: 56, User: 56, length: 4, precision: 10}
 }
 
@@ -111,8 +113,10 @@ func MaxLength(t sqltypes.Type) int {
 		case t.Prec <= 28:
 			return 13
 		}
+
 		return 17
 	}
+
 	return typeOf(t).length
 }
 
@@ -120,9 +124,11 @@ func precisionOf(t sqltypes.Type) (int, int) {
 	if t.IsDecimal() {
 		return int(t.Prec), int(t.Scale)
 	}
+
 	r := typeOf(t)
 	if t.ID == sqltypes.DateTime2 || t.ID == sqltypes.Time || t.ID == sqltypes.DateTimeOffset {
 		return r.precision, int(t.Scale)
 	}
+
 	return r.precision, r.scale
 }

@@ -31,6 +31,7 @@ func (rd *Reader) Version() (int, string) {
 	for i := 0; i < len(text) && text[i] >= '0' && text[i] <= '9'; i++ {
 		n = n*10 + int(text[i]-'0')
 	}
+
 	return n, text
 }
 
@@ -41,6 +42,7 @@ func (rd *Reader) DatabaseName(id engine.DatabaseID) string {
 			return d.Name
 		}
 	}
+
 	return ""
 }
 
@@ -74,6 +76,7 @@ type View struct {
 func (v *View) ID() int32 {
 	h := fnv.New32a()
 	h.Write([]byte(v.Schema + "." + v.Name))
+
 	return -int32(h.Sum32()&0x3FFFFFFF) - 1
 }
 
@@ -111,6 +114,7 @@ func view[T any](
 			if c.since > major {
 				continue
 			}
+
 			have = append(have, c)
 			v.Columns = append(v.Columns, Column{
 				Name:     c.name,
@@ -119,15 +123,18 @@ func view[T any](
 				Keyword:  keyword(c.name, c.typ),
 			})
 		}
+
 		v.Read = func(rd *Reader, db engine.DatabaseID, used []bool, cells []value) ([]value, int, int, error) {
 			l, err := fetch(rd, db)
 			if err != nil {
 				return cells, 0, 0, err
 			}
+
 			n := len(have)
 			for used != nil && n > 1 && !used[n-1] {
 				n--
 			}
+
 			cells = slices.Grow(cells, len(l)*n)
 			for i := range l {
 				for j := range n {
@@ -138,8 +145,10 @@ func view[T any](
 					}
 				}
 			}
+
 			return cells, n, len(l), nil
 		}
+
 		return v
 	}
 }
@@ -156,6 +165,7 @@ func ofCatalog(mk viewMaker) viewMaker {
 	return func(major int) *View {
 		v := mk(major)
 		v.Catalog = true
+
 		return v
 	}
 }
@@ -179,6 +189,7 @@ func optGUID[T any](name string, f func(r *T) engine.Opt[engine.GUID]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewGUID(o.V)
 			}
+
 			return sqltypes.Null(sqltypes.TGUID)
 		},
 	}
@@ -187,6 +198,7 @@ func optGUID[T any](name string, f func(r *T) engine.Opt[engine.GUID]) col[T] {
 // nv is an nvarchar(n) column, NULL when empty.
 func nv[T any](name string, n int, f func(r *T) string) col[T] {
 	t := sqltypes.TNVarChar(n)
+
 	return col[T]{
 		name: name,
 		typ:  t,
@@ -195,6 +207,7 @@ func nv[T any](name string, n int, f func(r *T) string) col[T] {
 			if s := f(r); s != "" {
 				return sqltypes.NewText(t, s)
 			}
+
 			return sqltypes.Null(t)
 		},
 	}
@@ -209,6 +222,7 @@ func sysname[T any](name string, f func(r *T) string) col[T] {
 
 func vc[T any](name string, n int, f func(r *T) string) col[T] {
 	t := sqltypes.TVarChar(n)
+
 	return col[T]{
 		name: name,
 		typ:  t,
@@ -217,6 +231,7 @@ func vc[T any](name string, n int, f func(r *T) string) col[T] {
 			if s := f(r); s != "" {
 				return sqltypes.NewText(t, s)
 			}
+
 			return sqltypes.Null(t)
 		},
 	}
@@ -224,6 +239,7 @@ func vc[T any](name string, n int, f func(r *T) string) col[T] {
 
 func optNV[T any](name string, n int, f func(r *T) engine.Opt[string]) col[T] {
 	t := sqltypes.TNVarChar(n)
+
 	return col[T]{
 		name: name,
 		typ:  t,
@@ -232,6 +248,7 @@ func optNV[T any](name string, n int, f func(r *T) engine.Opt[string]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewText(t, o.V)
 			}
+
 			return sqltypes.Null(t)
 		},
 	}
@@ -250,6 +267,7 @@ func optInt[T any](name string, f func(r *T) engine.Opt[int]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewInt(int32(o.V))
 			}
+
 			return sqltypes.Null(sqltypes.TInt)
 		},
 	}
@@ -281,6 +299,7 @@ func optTiny[T any](name string, f func(r *T) engine.Opt[uint8]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewTinyInt(o.V)
 			}
+
 			return sqltypes.Null(sqltypes.TTinyInt)
 		},
 	}
@@ -299,6 +318,7 @@ func optBig[T any](name string, f func(r *T) engine.Opt[int64]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewBigInt(o.V)
 			}
+
 			return sqltypes.Null(sqltypes.TBigInt)
 		},
 	}
@@ -317,6 +337,7 @@ func optBit[T any](name string, f func(r *T) engine.Opt[bool]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewBit(o.V)
 			}
+
 			return sqltypes.Null(sqltypes.TBit)
 		},
 	}
@@ -340,6 +361,7 @@ func optTime[T any](name string, f func(r *T) engine.Opt[time.Time]) col[T] {
 			if o := f(r); o.OK {
 				return sqltypes.NewDateTime(o.V)
 			}
+
 			return sqltypes.Null(sqltypes.TDateTime)
 		},
 	}
@@ -358,6 +380,7 @@ func optLSN[T any](name string, f func(r *T) engine.Opt[engine.LSN]) col[T] {
 			case o.OK:
 				return sqltypes.NewLSN(uint64(o.V))
 			}
+
 			return sqltypes.Null(sqltypes.TLSN)
 		},
 	}
@@ -372,6 +395,7 @@ func lsn[T any](name string, f func(r *T) engine.LSN) col[T] {
 			if l := f(r); l != 0 {
 				return sqltypes.NewLSN(uint64(l))
 			}
+
 			return sqltypes.Null(sqltypes.TLSN)
 		},
 	}
@@ -379,6 +403,7 @@ func lsn[T any](name string, f func(r *T) engine.LSN) col[T] {
 
 func bin[T any](name string, n int, f func(r *T) []byte) col[T] {
 	t := sqltypes.TVarBinary(n)
+
 	return col[T]{
 		name: name,
 		typ:  t,
@@ -387,6 +412,7 @@ func bin[T any](name string, n int, f func(r *T) []byte) col[T] {
 			if b := f(r); b != nil {
 				return sqltypes.NewBinary(b)
 			}
+
 			return sqltypes.Null(t)
 		},
 	}
@@ -405,9 +431,11 @@ var catalogs struct {
 func Of(major int) Catalog {
 	catalogs.mu.Lock()
 	defer catalogs.mu.Unlock()
+
 	if m := catalogs.by[major]; m != nil {
 		return m
 	}
+
 	m := Catalog{}
 	for _, l := range [...][]viewMaker{
 		groupViews(),
@@ -427,10 +455,13 @@ func Of(major int) Catalog {
 			m[v.Schema+"."+v.Name] = v
 		}
 	}
+
 	if catalogs.by == nil {
 		catalogs.by = map[int]Catalog{}
 	}
+
 	catalogs.by[major] = m
+
 	return m
 }
 
@@ -439,10 +470,12 @@ func (c Catalog) Find(db engine.DatabaseID, schema, name string) *View {
 	if schema == "" {
 		schema = "dbo"
 	}
+
 	v := c[schema+"."+name]
 	if v == nil || (v.home != 0 && v.home != db) {
 		return nil
 	}
+
 	return v
 }
 
@@ -451,10 +484,12 @@ func (c Catalog) ByID(id int32) *View {
 	if id >= 0 {
 		return nil
 	}
+
 	for _, v := range c {
 		if v.ID() == id {
 			return v
 		}
 	}
+
 	return nil
 }

@@ -75,45 +75,57 @@ func Check(file string, text []byte) (Manifest, error) {
 	if err := yaml.UnmarshalStrict(text, &m); err != nil {
 		return m, fmt.Errorf("%s: %w", file, err)
 	}
+
 	var problems []error
+
 	bad := func(format string, args ...any) { problems = append(problems, fmt.Errorf(format, args...)) }
 	name := m.Metadata.Name
 	if m.APIVersion != "krew.googlecontainertools.github.com/v1alpha2" || m.Kind != "Plugin" {
 		bad("it is a %s of %s", m.Kind, m.APIVersion)
 	}
+
 	if base := path.Base(file); base != name+".yaml" {
 		bad("the file is %s, the plugin %s", base, name)
 	}
+
 	if !safeName.MatchString(name) ||
 		!kebab.MatchString(name) ||
 		device.MatchString(name) ||
 		strings.HasPrefix(name, "kube") {
 		bad("the name %q is not allowed", name)
 	}
+
 	s := m.Spec
 	if _, err := utilversion.ParseSemantic(s.Version); err != nil || !strings.HasPrefix(s.Version, "v") {
 		bad("the version %q is not semantic with a v", s.Version)
 	}
+
 	if s.ShortDescription == "" || strings.ContainsAny(s.ShortDescription, "\n\r") || len(s.ShortDescription) > 50 {
 		bad("the short description %q is not one line of at most 50 characters", s.ShortDescription)
 	}
+
 	if s.Description == "" || s.Homepage == "" {
 		bad("description and homepage must not be empty")
 	}
+
 	if len(s.Platforms) == 0 {
 		bad("no platforms")
 	}
+
 	for i, p := range s.Platforms {
 		for _, err := range platform(p) {
 			bad("platform %d: %w", i, err)
 		}
 	}
+
 	problems = append(problems, overlaps(s.Platforms)...)
+
 	return m, errors.Join(problems...)
 }
 
 func platform(p Platform) []error {
 	var problems []error
+
 	bad := func(format string, args ...any) { problems = append(problems, fmt.Errorf(format, args...)) }
 	if p.Selector == nil || len(p.Selector.MatchLabels)+len(p.Selector.MatchExpressions) == 0 {
 		bad("the selector is empty")
@@ -122,30 +134,38 @@ func platform(p Platform) []error {
 		for k := range p.Selector.MatchLabels {
 			keys = append(keys, k)
 		}
+
 		for _, e := range p.Selector.MatchExpressions {
 			keys = append(keys, e.Key)
 		}
+
 		for _, k := range keys {
 			if k != "os" && k != "arch" {
 				bad("the selector has the key %q", k)
 			}
 		}
 	}
+
 	if !strings.HasSuffix(p.URI, ".tar.gz") && !strings.HasSuffix(p.URI, ".zip") {
 		bad("%q is neither .tar.gz nor .zip", p.URI)
 	}
+
 	if !strings.HasPrefix(p.URI, "https://") {
 		bad("%q is not fetched by https", p.URI)
 	}
+
 	if !sum.MatchString(p.SHA256) {
 		bad("%q is no sha256 in lower case", p.SHA256)
 	}
+
 	if p.Bin == "" {
 		bad("no bin")
 	}
+
 	if p.Files != nil && len(p.Files) == 0 {
 		bad("files is given and empty")
 	}
+
 	return problems
 }
 
@@ -160,20 +180,25 @@ func overlaps(platforms []Platform) []error {
 			if err != nil || p.Selector == nil || !sel.Matches(labels.Set{"os": pair[0], "arch": pair[1]}) {
 				continue
 			}
+
 			hits++
+
 			used[i]++
 			if exe := strings.HasSuffix(p.Bin, ".exe"); exe != (pair[0] == "windows") {
 				problems = append(problems, fmt.Errorf("platform %d: the entry point %s on %s", i, p.Bin, pair[0]))
 			}
 		}
+
 		if hits > 1 {
 			problems = append(problems, fmt.Errorf("%s/%s matches %d platforms", pair[0], pair[1], hits))
 		}
 	}
+
 	for i, n := range used {
 		if n == 0 {
 			problems = append(problems, fmt.Errorf("platform %d matches no supported pair", i))
 		}
 	}
+
 	return problems
 }

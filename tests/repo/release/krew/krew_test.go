@@ -18,6 +18,7 @@ spec:
   description: Text.
   platforms:
 `)
+
 	for _, os := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
 			end := "tar.gz"
@@ -26,17 +27,20 @@ spec:
 				end = "zip"
 				bin = "kubectl-mssql.exe"
 			}
+
 			fmt.Fprintf(&b,
 				"  - selector: {matchLabels: {os: %s, arch: %s}}\n    uri: https://example.com/%s_%s.%s\n"+
 					"    sha256: %s\n    bin: %s\n",
 				os, arch, os, arch, end, strings.Repeat("0a", 32), bin)
 		}
 	}
+
 	return b.String()
 }
 
 func TestCheck_AcceptsAGoodManifest(t *testing.T) {
 	t.Parallel()
+
 	m, err := Check("plugins/mssql.yaml", []byte(manifest()))
 	if err != nil || len(m.Spec.Platforms) != 6 {
 		t.Errorf("%d platforms, %v", len(m.Spec.Platforms), err)
@@ -45,6 +49,7 @@ func TestCheck_AcceptsAGoodManifest(t *testing.T) {
 
 func TestCheck_NamesWhatIsWrong(t *testing.T) {
 	t.Parallel()
+
 	for name, tc := range map[string]struct{ file, old, new, want string }{
 		"another file name": {file: "other.yaml", old: "", new: "", want: "the file is other.yaml"},
 		"a name with a dot": {

@@ -24,6 +24,7 @@ func (s *controllerServer) ControllerPublishVolume(
 	if _, err := s.store.get(r.GetVolumeId()); err != nil {
 		return nil, volumeError(err)
 	}
+
 	return &csispec.ControllerPublishVolumeResponse{}, nil
 }
 
@@ -37,10 +38,12 @@ func (s *controllerServer) ControllerUnpublishVolume(
 	if err != nil && !errors.Is(err, errNoVolume) {
 		return nil, volumeError(err)
 	}
+
 	prefix := s.store.mountPrefix(v.ID, r.GetNodeId())
 	records, _ := filepath.Glob(prefix + "*")
 	for _, record := range records {
 		pid, _ := strconv.Atoi(strings.TrimPrefix(record, prefix))
+
 		started, _ := os.ReadFile(record)
 		runs, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // the ID may have been given to another program
 		if v.Detach == DetachRevokes && len(runs) > 0 && string(runs) == string(started) {
@@ -49,6 +52,7 @@ func (s *controllerServer) ControllerUnpublishVolume(
 			}
 		}
 	}
+
 	return &csispec.ControllerUnpublishVolumeResponse{}, nil
 }
 
@@ -66,13 +70,16 @@ func (s *nodeServer) mountRevocable(ctx context.Context, v volume, target string
 	if mounted() {
 		return nil
 	}
+
 	c := exec.Command("bindfs", "-f", s.store.dataPath(v.ID), target)
 	c.Stderr = os.Stderr
 	if err := c.Start(); err != nil {
 		return err
 	}
+
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
+
 	if err := os.WriteFile(
 		s.store.mountPrefix(v.ID, s.node)+strconv.Itoa(c.Process.Pid),
 		[]byte(strings.Join(c.Args, "\x00")+"\x00"),
@@ -80,6 +87,7 @@ func (s *nodeServer) mountRevocable(ctx context.Context, v volume, target string
 	); err != nil {
 		return errors.Join(err, c.Process.Kill())
 	}
+
 	for !mounted() {
 		select {
 		case err := <-ended:
@@ -89,5 +97,6 @@ func (s *nodeServer) mountRevocable(ctx context.Context, v volume, target string
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
+
 	return nil
 }

@@ -70,6 +70,7 @@ func (s *controllerServer) ControllerGetCapabilities(
 			Type: &csispec.ControllerServiceCapability_Rpc{Rpc: &csispec.ControllerServiceCapability_RPC{Type: t}},
 		})
 	}
+
 	return out, nil
 }
 
@@ -81,13 +82,17 @@ func (s *controllerServer) CreateVolume(
 		return nil, status.Errorf(codes.InvalidArgument,
 			"volume name %q: want letters, digits, dots, dashes and underscores", r.GetName())
 	}
+
 	if err := checkCapabilities(r.GetVolumeCapabilities()); err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
+
 	if r.GetVolumeContentSource() != nil {
 		return nil, status.Error(codes.InvalidArgument, errContentSource.Error())
 	}
+
 	required := r.GetCapacityRange().GetRequiredBytes()
+
 	limit := r.GetCapacityRange().GetLimitBytes()
 	size := required
 	if size == 0 {
@@ -96,18 +101,22 @@ func (s *controllerServer) CreateVolume(
 			size = limit
 		}
 	}
+
 	if size < 0 || limit < 0 || (limit > 0 && size > limit) {
 		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had",
 			required, limit)
 	}
+
 	v, err := s.store.create(r.GetName(), size, r.GetParameters())
 	if err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
+
 	if v.CapacityBytes < required || (limit > 0 && v.CapacityBytes > limit) {
 		return nil, status.Errorf(codes.AlreadyExists, "volume %s exists with %d bytes, which is outside %d to %d",
 			v.ID, v.CapacityBytes, required, limit)
 	}
+
 	return &csispec.CreateVolumeResponse{Volume: &csispec.Volume{
 		VolumeId:      v.ID,
 		CapacityBytes: v.CapacityBytes,
@@ -122,9 +131,11 @@ func (s *controllerServer) DeleteVolume(
 	if r.GetVolumeId() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume id is missing")
 	}
+
 	if err := s.store.remove(r.GetVolumeId()); err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
+
 	return &csispec.DeleteVolumeResponse{}, nil
 }
 
@@ -135,13 +146,16 @@ func (s *controllerServer) ValidateVolumeCapabilities(
 	if len(r.GetVolumeCapabilities()) == 0 {
 		return nil, status.Error(codes.InvalidArgument, "the volume capabilities are missing")
 	}
+
 	if _, err := s.store.get(r.GetVolumeId()); err != nil {
 		return nil, volumeError(err)
 	}
+
 	if err := checkCapabilities(r.GetVolumeCapabilities()); err != nil {
 		//nolint:nilerr // by the CSI specification the answer "not confirmed" carries the reason
 		return &csispec.ValidateVolumeCapabilitiesResponse{Message: err.Error()}, nil
 	}
+
 	return &csispec.ValidateVolumeCapabilitiesResponse{Confirmed: &csispec.ValidateVolumeCapabilitiesResponse_Confirmed{
 		VolumeContext:      r.GetVolumeContext(),
 		VolumeCapabilities: r.GetVolumeCapabilities(),
@@ -155,17 +169,21 @@ func (s *controllerServer) ControllerExpandVolume(
 ) (*csispec.ControllerExpandVolumeResponse, error) {
 	required := r.GetCapacityRange().GetRequiredBytes()
 	limit := r.GetCapacityRange().GetLimitBytes()
+
 	if required <= 0 {
 		return nil, status.Error(codes.InvalidArgument, "the capacity to grow to is missing")
 	}
+
 	if limit > 0 && required > limit {
 		return nil, status.Errorf(codes.OutOfRange, "a capacity of at least %d and at most %d bytes cannot be had",
 			required, limit)
 	}
+
 	v, err := s.store.grow(r.GetVolumeId(), required, false)
 	if err != nil {
 		return nil, volumeError(err)
 	}
+
 	return &csispec.ControllerExpandVolumeResponse{
 		CapacityBytes:         v.CapacityBytes,
 		NodeExpansionRequired: v.NodeCapacityBytes < v.CapacityBytes,
@@ -177,14 +195,17 @@ func checkCapabilities(list []*csispec.VolumeCapability) error {
 	if len(list) == 0 {
 		return errors.New("the volume capabilities are missing")
 	}
+
 	for _, c := range list {
 		if c.GetBlock() != nil {
 			return errBlockVolume
 		}
+
 		if c.GetMount() == nil {
 			return errors.New("the volume capability has no access type")
 		}
 	}
+
 	return nil
 }
 
@@ -192,5 +213,6 @@ func volumeError(err error) error {
 	if errors.Is(err, errNoVolume) {
 		return status.Error(codes.NotFound, err.Error())
 	}
+
 	return status.Error(codes.Internal, err.Error())
 }

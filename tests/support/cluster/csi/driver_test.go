@@ -31,13 +31,17 @@ type fakeMounter struct {
 func (m *fakeMounter) bind(source, target string, readOnly bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if _, ok := m.mounts[target]; ok {
 		return errors.New("mounted twice")
 	}
+
 	if readOnly {
 		source += " ro"
 	}
+
 	m.mounts[target] = source
+
 	return nil
 }
 
@@ -47,12 +51,14 @@ func (m *fakeMounter) unmount(target string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.mounts, target)
+
 	return nil
 }
 
 func (m *fakeMounter) mounted(source, target string) (bool, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	return m.mounts[target] == source || m.mounts[target] == source+" ro", nil
 }
 
@@ -65,25 +71,30 @@ func startDriver(t *testing.T, c Config, m mounter) *grpc.ClientConn {
 	go func() { done <- serve(ctx, c, m) }()
 	t.Cleanup(func() {
 		cancel()
+
 		if err := <-done; err != nil {
 			t.Errorf("serve: %v", err)
 		}
 	})
+
 	return dialSocket(t, c.Socket)
 }
 
 func dialSocket(t *testing.T, socket string) *grpc.ClientConn {
 	t.Helper()
+
 	conn, err := grpc.NewClient("unix://"+socket, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithDefaultCallOptions(grpc.WaitForReady(true)))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		if err := conn.Close(); err != nil {
 			t.Error(err)
 		}
 	})
+
 	return conn
 }
 
@@ -91,6 +102,7 @@ func testContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	t.Cleanup(cancel)
+
 	return ctx
 }
 
@@ -122,7 +134,9 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	id := created.GetVolume().GetVolumeId()
+
 	publish := &csispec.NodePublishVolumeRequest{
 		VolumeId:         id,
 		TargetPath:       target,
@@ -133,20 +147,25 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if diff := cmp.Diff(map[string]string{target: filepath.Join(volumes, id, "data")}, m.mounts); diff != "" {
 		t.Fatalf("mounts (-want +got):\n%s", diff)
 	}
+
 	stats := func() int64 {
 		t.Helper()
+
 		got, err := node.NodeGetVolumeStats(ctx, &csispec.NodeGetVolumeStatsRequest{VolumeId: id, VolumePath: target})
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return got.GetUsage()[0].GetTotal()
 	}
 	if got := stats(); got != gib {
 		t.Errorf("capacity at first: got %d, want %d", got, gib)
 	}
+
 	grown, err := controller.ControllerExpandVolume(ctx, &csispec.ControllerExpandVolumeRequest{
 		VolumeId:      id,
 		CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
@@ -154,12 +173,15 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !grown.GetNodeExpansionRequired() || grown.GetCapacityBytes() != 2*gib {
 		t.Errorf("controller's answer: got %v, want 2 GiB and a step on the node", grown)
 	}
+
 	if got := stats(); got != gib {
 		t.Errorf("capacity before the node's step: got %d, want %d", got, gib)
 	}
+
 	if _, err := node.NodeExpandVolume(ctx, &csispec.NodeExpandVolumeRequest{
 		VolumeId:      id,
 		VolumePath:    target,
@@ -167,20 +189,24 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	if got := stats(); got != 2*gib {
 		t.Errorf("capacity after the node's step: got %d, want %d", got, 2*gib)
 	}
+
 	unpublish := &csispec.NodeUnpublishVolumeRequest{VolumeId: id, TargetPath: target}
 	for range 2 {
 		if _, err := node.NodeUnpublishVolume(ctx, unpublish); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	for range 2 {
 		if _, err := controller.DeleteVolume(ctx, &csispec.DeleteVolumeRequest{VolumeId: id}); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	left, err := os.ReadDir(volumes)
 	if err != nil || len(left) > 0 {
 		t.Errorf("left after deletion: %v, %v", left, err)
@@ -189,6 +215,7 @@ func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 
 func TestController_RefusesWhatItCannotDo(t *testing.T) {
 	t.Parallel()
+
 	ctx := testContext(t)
 	controller := csispec.NewControllerClient(startDriver(t, Config{Volumes: t.TempDir()}, &fakeMounter{}))
 	if _, err := controller.CreateVolume(ctx, &csispec.CreateVolumeRequest{
@@ -198,6 +225,7 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+
 	block := []*csispec.VolumeCapability{{
 		AccessType: &csispec.VolumeCapability_Block{Block: &csispec.VolumeCapability_BlockVolume{}},
 	}}
@@ -252,6 +280,7 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 			}
 		})
 	}
+
 	_, err := controller.ControllerExpandVolume(ctx, &csispec.ControllerExpandVolumeRequest{
 		VolumeId:      "missing",
 		CapacityRange: &csispec.CapacityRange{RequiredBytes: gib},
@@ -263,11 +292,13 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 
 func TestNode_DoesNotGrowBeyondTheController(t *testing.T) {
 	t.Parallel()
+
 	ctx := testContext(t)
 	volumes := t.TempDir()
 	if _, err := (&store{dir: volumes}).create("v", gib, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	node := csispec.NewNodeClient(startDriver(t, Config{
 		Volumes:         volumes,
 		Node:            "n",
@@ -287,11 +318,13 @@ func TestDriver_TellsTheKubeletWhereItIs(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	startDriver(t, Config{Volumes: t.TempDir(), Node: "node1", RegistrationDir: dir}, &fakeMounter{})
+
 	client := registerapi.NewRegistrationClient(dialSocket(t, filepath.Join(dir, DriverName+"-reg.sock")))
 	info, err := client.GetInfo(testContext(t), &registerapi.InfoRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if info.GetType() != registerapi.CSIPlugin || info.GetName() != DriverName || info.GetEndpoint() == "" {
 		t.Errorf("got %v", info)
 	}
@@ -299,21 +332,26 @@ func TestDriver_TellsTheKubeletWhereItIs(t *testing.T) {
 
 func TestStore_MeasuresWhatIsOnDisk(t *testing.T) {
 	t.Parallel()
+
 	s := &store{dir: t.TempDir()}
 	if _, err := s.create("v", gib, nil); err != nil {
 		t.Fatal(err)
 	}
+
 	before, _, err := s.usage("v")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := os.WriteFile(filepath.Join(s.dataPath("v"), "f"), make([]byte, 100_000), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	after, files, err := s.usage("v")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if after-before < 100_000 || files != 2 {
 		t.Errorf("got %d bytes more and %d files, want at least 100000 and 2", after-before, files)
 	}
@@ -321,10 +359,12 @@ func TestStore_MeasuresWhatIsOnDisk(t *testing.T) {
 
 func TestStore_RefusesAsManyExpansionsAsTheClassSays(t *testing.T) {
 	t.Parallel()
+
 	s := &store{dir: t.TempDir()}
 	if _, err := s.create("v", gib, map[string]string{ParameterRefusals: "2"}); err != nil {
 		t.Fatal(err)
 	}
+
 	for attempt := range 3 {
 		if v, err := s.grow("v", 2*gib, false); errors.Is(err, errRefused) != (attempt < 2) ||
 			(v.CapacityBytes == gib) != (attempt < 2) {

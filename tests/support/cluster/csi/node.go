@@ -51,6 +51,7 @@ func (s *nodeServer) NodeGetCapabilities(
 			Type: &csispec.NodeServiceCapability_Rpc{Rpc: &csispec.NodeServiceCapability_RPC{Type: t}},
 		})
 	}
+
 	return out, nil
 }
 
@@ -62,32 +63,41 @@ func (s *nodeServer) NodePublishVolume(
 	if target == "" {
 		return nil, status.Error(codes.InvalidArgument, "the target path is missing")
 	}
+
 	if err := checkCapabilities([]*csispec.VolumeCapability{r.GetVolumeCapability()}); err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
+
 	v, err := s.store.get(r.GetVolumeId())
 	if err != nil {
 		return nil, volumeError(err)
 	}
+
 	if err := s.enforce(v); err != nil {
 		return nil, err
 	}
+
 	source := s.store.dataPath(r.GetVolumeId())
+
 	if err := os.MkdirAll(target, 0o750); err != nil {
 		return nil, status.Errorf(codes.Internal, "make the target: %v", err)
 	}
+
 	if v.Detach != "" {
 		return &csispec.NodePublishVolumeResponse{}, s.mountRevocable(ctx, v, target)
 	}
+
 	done, err := s.mounter.mounted(source, target)
 	if err != nil {
 		return nil, status.Errorf(codes.Internal, "look at the target: %v", err)
 	}
+
 	if !done {
 		if err := s.mounter.bind(source, target, r.GetReadonly()); err != nil {
 			return nil, status.Errorf(codes.Internal, "mount %s: %v", r.GetVolumeId(), err)
 		}
 	}
+
 	return &csispec.NodePublishVolumeResponse{}, nil
 }
 
@@ -99,13 +109,16 @@ func (s *nodeServer) NodeUnpublishVolume(
 	if target == "" || r.GetVolumeId() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume id or the target path is missing")
 	}
+
 	if err := s.mounter.unmount(target); err != nil {
 		return nil, status.Errorf(codes.Internal, "unmount %s: %v", r.GetVolumeId(), err)
 	}
+
 	// Not RemoveAll: were the volume still mounted, that would delete its data.
 	if err := os.Remove(target); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, status.Errorf(codes.Internal, "remove the target: %v", err)
 	}
+
 	return &csispec.NodeUnpublishVolumeResponse{}, nil
 }
 
@@ -117,23 +130,29 @@ func (s *nodeServer) NodeExpandVolume(
 	if err != nil {
 		return nil, volumeError(err)
 	}
+
 	if r.GetVolumePath() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume path is missing")
 	}
+
 	size := r.GetCapacityRange().GetRequiredBytes()
 	if size == 0 {
 		size = v.CapacityBytes
 	}
+
 	if size > v.CapacityBytes {
 		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes, not %d: the controller has not grown it",
 			v.ID, v.CapacityBytes, size)
 	}
+
 	if v, err = s.store.grow(v.ID, size, true); err != nil {
 		return nil, volumeError(err)
 	}
+
 	if err := s.enforce(v); err != nil {
 		return nil, err
 	}
+
 	return &csispec.NodeExpandVolumeResponse{CapacityBytes: v.NodeCapacityBytes}, nil
 }
 
@@ -142,9 +161,11 @@ func (s *nodeServer) enforce(v volume) error {
 	if !v.Enforced {
 		return nil
 	}
+
 	if err := s.mounter.limit(s.store.dataPath(v.ID), v.NodeCapacityBytes/100*95); err != nil {
 		return status.Error(codes.Internal, err.Error())
 	}
+
 	return nil
 }
 
@@ -156,16 +177,20 @@ func (s *nodeServer) NodeGetVolumeStats(
 	if err != nil {
 		return nil, volumeError(err)
 	}
+
 	if r.GetVolumePath() == "" {
 		return nil, status.Error(codes.InvalidArgument, "the volume path is missing")
 	}
+
 	if _, err := os.Stat(r.GetVolumePath()); err != nil {
 		return nil, status.Errorf(codes.NotFound, "volume path: %v", err)
 	}
+
 	used, files, err := s.store.usage(v.ID)
 	if err != nil {
 		return nil, status.Error(codes.Internal, err.Error())
 	}
+
 	return &csispec.NodeGetVolumeStatsResponse{Usage: []*csispec.VolumeUsage{
 		{
 			Unit:      csispec.VolumeUsage_BYTES,
@@ -182,5 +207,6 @@ func diskBytes(info fs.FileInfo) int64 {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return st.Blocks * 512
 	}
+
 	return info.Size()
 }

@@ -54,17 +54,21 @@ func (s *store) get(id string) (volume, error) {
 	if !validID(id) {
 		return volume{}, fmt.Errorf("volume %q: %w", id, errNoVolume)
 	}
+
 	data, err := os.ReadFile(filepath.Join(s.path(id), "volume.json"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return volume{}, fmt.Errorf("volume %q: %w", id, errNoVolume)
 	}
+
 	if err != nil {
 		return volume{}, fmt.Errorf("read volume %s: %w", id, err)
 	}
+
 	var v volume
 	if err := json.Unmarshal(data, &v); err != nil {
 		return volume{}, fmt.Errorf("read volume %s: %w", id, err)
 	}
+
 	return v, nil
 }
 
@@ -74,13 +78,16 @@ func (s *store) put(v volume) error {
 	if err != nil {
 		return fmt.Errorf("record volume %s: %w", v.ID, err)
 	}
+
 	file := filepath.Join(s.path(v.ID), "volume.json")
 	if err := os.WriteFile(file+".new", data, 0o644); err != nil {
 		return fmt.Errorf("record volume %s: %w", v.ID, err)
 	}
+
 	if err := os.Rename(file+".new", file); err != nil {
 		return fmt.Errorf("record volume %s: %w", v.ID, err)
 	}
+
 	return nil
 }
 
@@ -88,13 +95,16 @@ func (s *store) put(v volume) error {
 func (s *store) create(id string, capacity int64, parameters map[string]string) (volume, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	v, err := s.get(id)
 	if err == nil || !errors.Is(err, errNoVolume) {
 		return v, err
 	}
+
 	if err := os.MkdirAll(s.dataPath(id), 0o755); err != nil {
 		return volume{}, fmt.Errorf("create volume %s: %w", id, err)
 	}
+
 	v = volume{
 		ID:                id,
 		CapacityBytes:     capacity,
@@ -103,6 +113,7 @@ func (s *store) create(id string, capacity int64, parameters map[string]string) 
 		Detach:            parameters[ParameterDetach],
 	}
 	v.Refusals, _ = strconv.Atoi(parameters[ParameterRefusals]) // none without the parameter
+
 	return v, s.put(v)
 }
 
@@ -110,22 +121,28 @@ func (s *store) create(id string, capacity int64, parameters map[string]string) 
 func (s *store) grow(id string, capacity int64, node bool) (volume, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	v, err := s.get(id)
 	if err != nil {
 		return v, err
 	}
+
 	field := &v.CapacityBytes
 	if node {
 		field = &v.NodeCapacityBytes
 	}
+
 	if *field >= capacity {
 		return v, nil
 	}
+
 	if !node && v.Refusals > 0 {
 		v.Refusals--
 		return v, errors.Join(errRefused, s.put(v))
 	}
+
 	*field = capacity
+
 	return v, s.put(v)
 }
 
@@ -133,12 +150,15 @@ func (s *store) grow(id string, capacity int64, node bool) (volume, error) {
 func (s *store) remove(id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if !validID(id) {
 		return nil
 	}
+
 	if err := os.RemoveAll(s.path(id)); err != nil {
 		return fmt.Errorf("delete volume %s: %w", id, err)
 	}
+
 	return nil
 }
 
@@ -150,21 +170,28 @@ func (s *store) usage(id string) (bytes, files int64, err error) {
 			if errors.Is(err, fs.ErrNotExist) {
 				return nil
 			}
+
 			return err
 		}
+
 		files++
+
 		info, err := d.Info()
 		if err != nil {
 			if errors.Is(err, fs.ErrNotExist) {
 				return nil
 			}
+
 			return err
 		}
+
 		bytes += diskBytes(info)
+
 		return nil
 	})
 	if err != nil {
 		return 0, 0, fmt.Errorf("measure volume %s: %w", id, err)
 	}
+
 	return bytes, files, nil
 }

@@ -74,14 +74,17 @@ func Format(c Captured) ([]byte, error) {
 	for line := range strings.SplitSeq(strings.TrimSpace(c.Title), "\n") {
 		fmt.Fprintf(&b, "# %s\n", strings.TrimSpace(line))
 	}
+
 	text, err := json.MarshalIndent(toDocument(c.Input), "", " ")
 	if err != nil {
 		return nil, fmt.Errorf("write the scenario: %w", err)
 	}
+
 	b.WriteString("input\n")
 	b.Write(text)
 	b.WriteString("\n" + divider)
 	b.WriteString(Decided(c.Input))
+
 	return b.Bytes(), nil
 }
 
@@ -97,11 +100,14 @@ func Decided(in decide.Input) string {
 		case strings.HasPrefix(line, "----"):
 			line = " " + line
 		}
+
 		b.WriteString(line + "\n")
 	}
+
 	if b.Len() == 0 {
 		return "nothing\n"
 	}
+
 	return b.String()
 }
 
@@ -111,12 +117,15 @@ func ParseInput(text string) (decide.Input, error) {
 	var doc document
 	d := json.NewDecoder(strings.NewReader(text))
 	d.DisallowUnknownFields()
+
 	if err := d.Decode(&doc); err != nil {
 		return decide.Input{}, fmt.Errorf("read the captured input: %w", err)
 	}
+
 	if _, err := d.Token(); err != io.EOF {
 		return decide.Input{}, fmt.Errorf("read the captured input: something stands behind it")
 	}
+
 	return doc.input(), nil
 }
 
@@ -129,16 +138,20 @@ func Parse(text []byte) (Captured, error) {
 		c.Title += strings.TrimSpace(strings.TrimPrefix(line, "#")) + "\n"
 		rest = after
 	}
+
 	c.Title = strings.TrimSpace(c.Title)
 	body, ok := strings.CutPrefix(rest, "input\n")
 	if !ok {
 		return c, fmt.Errorf("read the scenario: it does not begin with the command input")
 	}
+
 	input, _, ok := strings.Cut(body, "\n"+divider)
 	if !ok {
 		return c, fmt.Errorf("read the scenario: there is no line of four dashes")
 	}
+
 	var err error
 	c.Input, err = ParseInput(input)
+
 	return c, err
 }

@@ -42,6 +42,7 @@ func sample(change func(*decide.Input)) decide.Input {
 			M:     1500 * time.Millisecond,
 		},
 	}
+
 	in.Memory = ag.Memory{Initialized: true}
 	in.Authority = ag.Authority{
 		Exists:      true,
@@ -62,10 +63,12 @@ func sample(change func(*decide.Input)) decide.Input {
 			Auto:    true,
 		})
 		in.Authority.Rule.Set = append(in.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "pvc-" + name})
+
 		role := ag.RoleSecondary
 		if i == 0 {
 			role = ag.RolePrimary
 		}
+
 		container := ag.Container{ID: "containerd://" + name, Running: true, StartedAt: now.Add(-time.Hour)}
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, ag.Replica{
 			Name:    name,
@@ -115,10 +118,12 @@ func sample(change func(*decide.Input)) decide.Input {
 			},
 		})
 	}
+
 	for i := 1; i < 3; i++ {
 		r := &in.Snapshot.Replicas[i]
 		r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Health: "HEALTHY", Databases: r.Local.Databases}
 	}
+
 	in.Authority.Holder = ag.Run{
 		Replica:     "sales-0",
 		PodUID:      "pod-sales-0",
@@ -130,6 +135,7 @@ func sample(change func(*decide.Input)) decide.Input {
 	if change != nil {
 		change(&in)
 	}
+
 	return in
 }
 
@@ -158,28 +164,35 @@ func samples() map[string]Captured {
 
 func TestFormat_RoundTrips(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range samples() {
 		text, err := Format(c)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		back, err := Parse(text)
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", name, err, text)
 		}
+
 		if diff := cmp.Diff(toDocument(c.Input), toDocument(back.Input)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
+
 		if got := Decided(back.Input); got != Decided(c.Input) || got == "" {
 			t.Errorf("%s: another decision after the round trip:\n%s", name, got)
 		}
+
 		again, err := Format(back)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if diff := cmp.Diff(string(text), string(again)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
+
 		path := filepath.Join("testdata", name+".txt")
 		if *update {
 			if err := os.WriteFile(path, text, 0o644); err != nil { //nolint:gosec // a golden file
@@ -200,13 +213,16 @@ func TestCaptured_AreDecidedAsBefore(t *testing.T) {
 			if d.Cmd != "input" {
 				t.Fatalf("%s: unknown command %s", d.Pos, d.Cmd)
 			}
+
 			in, err := ParseInput(d.Input)
 			if err != nil {
 				t.Fatalf("%s: %v", d.Pos, err)
 			}
+
 			return Decided(in)
 		})
 	})
+
 	if seen < 2 {
 		t.Errorf("only %d captured files", seen)
 	}
@@ -214,6 +230,7 @@ func TestCaptured_AreDecidedAsBefore(t *testing.T) {
 
 func TestParse_RefusesWhatItWouldMisread(t *testing.T) {
 	t.Parallel()
+
 	for name, text := range map[string]string{
 		"another command":  "run 60s\n----\nx\n",
 		"no divider":       "input\n{}\n",
@@ -232,12 +249,14 @@ func FuzzParse_NeverPanics(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	f.Add(string(text))
 	f.Fuzz(func(t *testing.T, text string) {
 		c, err := Parse([]byte(text))
 		if err != nil || strings.Contains(text, "\r") {
 			return
 		}
+
 		_ = Decided(c.Input)
 	})
 }

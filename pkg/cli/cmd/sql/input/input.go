@@ -48,10 +48,13 @@ func (f *Files) Open(path string) (sqlcmd.Source, error) {
 	if known := f.files[path]; known != nil {
 		return f.source(path, known), nil
 	}
+
 	if f.sealed {
 		return sqlcmd.Source{}, fmt.Errorf("cannot read %s: %w", path, ErrChanged)
 	}
+
 	open := func() (io.ReadCloser, error) { return os.Open(path) }
+
 	info, err := os.Stat(path)
 	opened := &file{open: open, info: info}
 	switch {
@@ -60,10 +63,13 @@ func (f *Files) Open(path string) (sqlcmd.Source, error) {
 	case !info.Mode().IsRegular():
 		opened, err = f.copyOf(path, open)
 	}
+
 	if err != nil {
 		return sqlcmd.Source{}, err
 	}
+
 	f.files[path] = opened
+
 	return f.source(path, opened), nil
 }
 
@@ -73,6 +79,7 @@ func (f *Files) Keep(name string, r io.Reader) (sqlcmd.Source, error) {
 	if err != nil {
 		return sqlcmd.Source{}, err
 	}
+
 	return f.source(name, kept), nil
 }
 
@@ -86,6 +93,7 @@ func (f *Files) Include(name, from string) (sqlcmd.Source, error) {
 			}
 		}
 	}
+
 	return sqlcmd.Source{}, fmt.Errorf("file %s is neither in the working directory nor beside the script", name)
 }
 
@@ -99,6 +107,7 @@ func (f *Files) Seal() error {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -148,11 +157,14 @@ func (v *verifier) Read(p []byte) (int, error) {
 	if len(v.rest) == 0 && v.err == nil {
 		v.rest, v.err = v.next()
 	}
+
 	if len(v.rest) == 0 {
 		return 0, v.err
 	}
+
 	n := copy(p, v.rest)
 	v.rest = v.rest[n:]
+
 	return n, nil
 }
 
@@ -160,20 +172,26 @@ func (v *verifier) next() ([]byte, error) {
 	if err := v.ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	n, err := io.ReadFull(v.from, v.block)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = io.EOF
 	}
+
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
+
 	sum := maphash.Bytes(seed, v.block[:n])
 	if v.blocks == len(v.file.sums) {
 		v.file.sums = append(v.file.sums, sum)
 	}
+
 	if v.file.sums[v.blocks] != sum {
 		return nil, ErrChanged
 	}
+
 	v.blocks++
+
 	return v.block[:n], err
 }

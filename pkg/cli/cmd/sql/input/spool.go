@@ -36,8 +36,10 @@ func (f *Files) copyOf(name string, open func() (io.ReadCloser, error)) (*file, 
 			defer r.Close()
 			_, err = io.Copy(s, r)
 		}
+
 		done <- err
 	}()
+
 	select {
 	case <-f.ctx.Done():
 		return nil, f.ctx.Err()
@@ -45,6 +47,7 @@ func (f *Files) copyOf(name string, open func() (io.ReadCloser, error)) (*file, 
 		if err != nil {
 			return nil, fmt.Errorf("cannot read %s: %w", name, err)
 		}
+
 		return &file{open: s.open}, nil
 	}
 }
@@ -52,18 +55,22 @@ func (f *Files) copyOf(name string, open func() (io.ReadCloser, error)) (*file, 
 func (s *spool) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.removed {
 		return 0, os.ErrClosed
 	}
+
 	s.size += int64(len(p))
 	if s.size <= inMemory {
 		s.memory = append(s.memory, p...)
 		return len(p), nil
 	}
+
 	if err := s.writeFile(p); err != nil {
 		return 0, fmt.Errorf("a stream above %s needs space in the temporary directory: %w",
 			humanize.Size(inMemory), err)
 	}
+
 	return len(p), nil
 }
 
@@ -72,11 +79,14 @@ func (s *spool) writeFile(p []byte) (err error) {
 		if s.file, err = os.CreateTemp("", "kubectl-mssql-sql-"); err != nil {
 			return err
 		}
+
 		s.named = os.Remove(s.file.Name()) != nil
 		p = append(s.memory, p...)
 		s.memory = nil
 	}
+
 	_, err = s.file.Write(p)
+
 	return err
 }
 
@@ -84,16 +94,19 @@ func (s *spool) open() (io.ReadCloser, error) {
 	if s.file == nil {
 		return io.NopCloser(bytes.NewReader(s.memory)), nil
 	}
+
 	return io.NopCloser(io.NewSectionReader(s.file, 0, s.size)), nil
 }
 
 func (s *spool) remove() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.removed = true
 	if s.file != nil {
 		_ = s.file.Close() // its content is not needed any more
 	}
+
 	if s.named {
 		_ = os.Remove(s.file.Name()) // nothing else can remove it
 	}

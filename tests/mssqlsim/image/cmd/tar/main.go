@@ -47,6 +47,7 @@ func addFile(archive *tar.Writer, path string, info fs.FileInfo) error {
 	if err != nil {
 		return err
 	}
+
 	defer file.Close()
 
 	header := &tar.Header{

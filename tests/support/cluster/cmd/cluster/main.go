@@ -25,6 +25,7 @@ func main() {
 	}
 
 	stop()
+
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "cluster:", err)
 		os.Exit(1)
@@ -51,6 +52,7 @@ uses the cluster of KUBECONFIG and changes nothing about it.`,
 		"let the CSI driver of a new cluster provision and resize volumes, in place of the real sidecars")
 	cmd.AddCommand(upCommand(&o), downCommand(&o), statusCommand(&o), nodeCommand(&o), loadCommand(&o),
 		kubeconfigCommand(&o), logsCommand(&o), assetsCommand(), buildCommand(&o))
+
 	return cmd
 }
 
@@ -70,6 +72,7 @@ func with(
 			if err != nil {
 				return err
 			}
+
 			return f(cmd, c, args)
 		},
 	}
@@ -83,10 +86,12 @@ func upCommand(o *cluster.Options) *cobra.Command {
 			if fresh {
 				return cluster.Fresh(cmd.Context(), c, nodes)
 			}
+
 			return c.Up(cmd.Context(), nodes)
 		})
 	cmd.Flags().BoolVar(&fresh, "fresh", false, "first remove what an earlier run has left")
 	cmd.Flags().IntVar(&nodes, "nodes", nodes, "number of nodes")
+
 	return cmd
 }
 
@@ -104,6 +109,7 @@ func statusCommand(o *cluster.Options) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			return s.Write(cmd.OutOrStdout())
 		})
 }
@@ -116,6 +122,7 @@ func loadCommand(o *cluster.Options) *cobra.Command {
 					return err
 				}
 			}
+
 			return nil
 		})
 }
@@ -143,6 +150,7 @@ func buildCommand(o *cluster.Options) *cobra.Command {
 				_, err := fmt.Fprintln(cmd.ErrOrStderr(), "nothing to build for this kind of cluster")
 				return err
 			}
+
 			return b.Build(cmd.Context())
 		})
 }
@@ -157,7 +165,9 @@ func assetsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), dir)
+
 			return err
 		},
 	}
@@ -171,13 +181,17 @@ func nodeCommand(o *cluster.Options) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			name, err := f.AddNode(cmd.Context())
 			if err != nil {
 				return err
 			}
+
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), name)
+
 			return err
 		}))
+
 	for _, v := range []struct {
 		verb, short string
 		do          func(cluster.Faults, context.Context, string) error
@@ -196,10 +210,13 @@ func nodeCommand(o *cluster.Options) *cobra.Command {
 						err = v.do(f, cmd.Context(), n)
 					}
 				}
+
 				return err
 			}))
 	}
+
 	cmd.AddCommand(partitionCommand(o))
+
 	return cmd
 }
 
@@ -213,12 +230,15 @@ func partitionCommand(o *cluster.Options) *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			if oneWay && cmd.Flags().Changed("direction") {
 				return errors.New("--one-way and --direction exclude each other")
 			}
+
 			if oneWay {
 				direction = string(cluster.Out)
 			}
+
 			return f.Partition(cmd.Context(), args[0], cluster.Cut{
 				From:      from,
 				Direction: cluster.Direction(direction),
@@ -230,6 +250,7 @@ func partitionCommand(o *cluster.Options) *cobra.Command {
 		"packets that get lost, seen from the node: both, in or out")
 	cmd.Flags().Uint16Var(&port, "port", 0, "lose only the packets of this TCP port, such as 5022 for replication")
 	cmd.Flags().BoolVar(&oneWay, "one-way", false, "the same as --direction=out")
+
 	return cmd
 }
 
@@ -237,5 +258,6 @@ func faults(c cluster.Cluster) (cluster.Faults, error) {
 	if f := c.Faults(); f != nil {
 		return f, nil
 	}
+
 	return nil, fmt.Errorf("break a node: %w", cluster.ErrNotSupported)
 }

@@ -29,6 +29,7 @@ func main() {
 	c.Version = "test"
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
+
 	if err := run(ctx, c, *kubeconfig); err != nil {
 		fmt.Fprintln(os.Stderr, "csi-driver:", err)
 		os.Exit(1)

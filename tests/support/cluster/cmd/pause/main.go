@@ -11,10 +11,12 @@ import (
 func main() {
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGCHLD)
+
 	for s := range signals {
 		if s != syscall.SIGCHLD {
 			return
 		}
+
 		for {
 			pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)
 			if err != nil || pid <= 0 {

@@ -34,6 +34,7 @@ type probe struct {
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
+
 	p := &probe{dir: "/data"}
 	if err := p.run(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "probe:", err)
@@ -46,7 +47,9 @@ func (p *probe) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("listen for datagrams: %w", err)
 	}
+
 	go p.receive(packets)
+
 	mux := http.NewServeMux()
 	for path, f := range map[string]func(*http.Request) (string, error){
 		"/file":   p.file,
@@ -56,6 +59,7 @@ func (p *probe) run(ctx context.Context) error {
 		"/seen": func(*http.Request) (string, error) {
 			p.mu.Lock()
 			defer p.mu.Unlock()
+
 			return strings.Join(p.seen, "\n"), nil
 		},
 	} {
@@ -65,9 +69,11 @@ func (p *probe) run(ctx context.Context) error {
 				http.Error(w, err.Error(), http.StatusBadGateway)
 				return
 			}
+
 			fmt.Fprint(w, text)
 		})
 	}
+
 	server := &http.Server{Addr: ":8080", Handler: mux, ReadHeaderTimeout: patience}
 	go func() {
 		<-ctx.Done()
@@ -75,9 +81,11 @@ func (p *probe) run(ctx context.Context) error {
 		_ = packets.Close()
 	}()
 	fmt.Printf("probe runs as %d:%d\n", os.Getuid(), os.Getgid())
+
 	if err := server.ListenAndServe(); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("serve: %w", err)
 	}
+
 	return nil
 }
 
@@ -88,6 +96,7 @@ func (p *probe) receive(c net.PacketConn) {
 		if err != nil {
 			return
 		}
+
 		p.mu.Lock()
 		p.seen = append(p.seen, string(b[:n]))
 		p.mu.Unlock()
@@ -101,9 +110,12 @@ func (p *probe) file(r *http.Request) (string, error) {
 		if err != nil {
 			return "", err
 		}
+
 		return "", os.WriteFile(name, data, 0o600)
 	}
+
 	data, err := os.ReadFile(name)
+
 	return string(data), err
 }
 
@@ -111,36 +123,46 @@ func lookup(r *http.Request) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
 	got, err := net.DefaultResolver.LookupHost(ctx, r.URL.Query().Get("name"))
+
 	return strings.Join(got, "\n"), err
 }
 
 func get(r *http.Request) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, r.URL.Query().Get("url"), nil)
 	if err != nil {
 		return "", err
 	}
+
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
 	resp, err := client.Do(req)
 	if err != nil {
 		return "", err
 	}
+
 	defer resp.Body.Close()
+
 	data, err := io.ReadAll(resp.Body)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		err = fmt.Errorf("%s: %s", resp.Status, data)
 	}
+
 	return string(data), err
 }
 
 func send(r *http.Request) (string, error) {
 	var d net.Dialer
+
 	conn, err := d.DialContext(r.Context(), "udp", r.URL.Query().Get("to"))
 	if err != nil {
 		return "", err
 	}
+
 	defer conn.Close()
 	_, err = io.WriteString(conn, r.URL.Query().Get("text"))
+
 	return "", err
 }

@@ -32,6 +32,7 @@ func run(args []string, out, errOut io.Writer) error {
 	if len(args) == 0 {
 		return errors.New("usage: trap COMMAND [ARGUMENT...]")
 	}
+
 	var mu sync.Mutex
 	caught := map[string]int{}
 	trap := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -42,15 +43,19 @@ func run(args []string, out, errOut io.Writer) error {
 			http.StatusForbidden)
 	}))
 	defer trap.Close()
+
 	dir, err := os.MkdirTemp("", "trap-")
 	if err != nil {
 		return err
 	}
+
 	defer os.RemoveAll(dir)
+
 	env, err := environment(dir, trap.URL)
 	if err != nil {
 		return err
 	}
+
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout = out
@@ -58,10 +63,12 @@ func run(args []string, out, errOut io.Writer) error {
 	err = cmd.Run()
 	mu.Lock()
 	defer mu.Unlock()
+
 	for _, request := range slices.Sorted(maps.Keys(caught)) {
 		err = errors.Join(err, fmt.Errorf("the environment's kubeconfig, proxy or cloud credentials were used %d "+
 			"times for %s; see tests/support/isolate", caught[request], request))
 	}
+
 	return err
 }
 
@@ -93,5 +100,6 @@ func environment(dir, trap string) ([]string, error) {
 			"no_proxy="+downloads,
 		)
 	}
+
 	return env, os.WriteFile(kubeconfig, []byte(text), 0o600)
 }

@@ -38,6 +38,7 @@ func (d *disk) file(key string) (string, error) {
 	if !fs.ValidPath(key) || key == "." {
 		return "", gofakes3.ErrorMessage(gofakes3.ErrInvalidArgument, "the key is not a plain path")
 	}
+
 	return filepath.Join(d.objects, key), nil
 }
 
@@ -69,14 +70,17 @@ func (d *disk) ListBucket(
 			if err != nil || e.IsDir() {
 				return ignoreAbsent(err)
 			}
+
 			rest, ok := strings.CutPrefix(key, prefix.Prefix)
 			if !ok || key <= page.Marker {
 				return nil
 			}
+
 			if name, _, ok := strings.Cut(rest, prefix.Delimiter); ok && prefix.Delimiter != "" {
 				list.AddPrefix(prefix.Prefix + name + prefix.Delimiter)
 				return nil
 			}
+
 			info, err := e.Info()
 			if err == nil {
 				list.Add(&gofakes3.Content{
@@ -86,12 +90,14 @@ func (d *disk) ListBucket(
 					ETag:         gofakes3.FormatETag(version(info)),
 				})
 			}
+
 			return ignoreAbsent(err)
 		})
 	slices.SortFunc(list.Contents, func(a, b *gofakes3.Content) int { return strings.Compare(a.Key, b.Key) })
 	slices.SortFunc(list.CommonPrefixes, func(a, b gofakes3.CommonPrefix) int {
 		return strings.Compare(a.Prefix, b.Prefix)
 	})
+
 	return list, err
 }
 
@@ -99,6 +105,7 @@ func ignoreAbsent(err error) error {
 	if isAbsent(err) {
 		return nil
 	}
+
 	return err
 }
 
@@ -111,12 +118,14 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 	if err != nil {
 		return nil, err
 	}
+
 	info, err := os.Stat(file)
 	if isAbsent(err) || (err == nil && info.IsDir()) {
 		return nil, gofakes3.KeyNotFound(key)
 	} else if err != nil {
 		return nil, err
 	}
+
 	o := &gofakes3.Object{
 		Name:     key,
 		Size:     info.Size(),
@@ -126,6 +135,7 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 	if o.Range, err = wanted.Range(o.Size); err != nil {
 		return nil, err
 	}
+
 	f, err := os.Open(file)
 	o.Contents = f
 	if o.Range != nil {
@@ -134,6 +144,7 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 			io.Closer
 		}{Reader: io.NewSectionReader(f, o.Range.Start, o.Range.Length), Closer: f}
 	}
+
 	return o, err
 }
 
@@ -148,9 +159,11 @@ func (d *disk) PutObject(
 	if c != nil {
 		err = gofakes3.ErrNotImplemented
 	}
+
 	if err == nil {
 		err = d.write(file, from)
 	}
+
 	return gofakes3.PutObjectResult{}, err
 }
 
@@ -160,19 +173,25 @@ func (d *disk) write(file string, from io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	defer os.Remove(f.Name())
 	defer f.Close()
+
 	if _, err := io.Copy(f, from); err != nil {
 		return err
 	}
+
 	if err := f.Sync(); err != nil {
 		return err
 	}
+
 	d.folders.Lock()
 	defer d.folders.Unlock()
+
 	if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {
 		return err
 	}
+
 	return os.Rename(f.Name(), file)
 }
 
@@ -181,12 +200,15 @@ func (d *disk) DeleteObject(_, key string) (gofakes3.ObjectDeleteResult, error) 
 	if err != nil {
 		return gofakes3.ObjectDeleteResult{}, err
 	}
+
 	d.folders.Lock()
 	defer d.folders.Unlock()
+
 	err = os.Remove(file)
 	for dir, gone := filepath.Dir(file), err == nil; gone && dir != d.objects; dir = filepath.Dir(dir) {
 		gone = os.Remove(dir) == nil
 	}
+
 	return gofakes3.ObjectDeleteResult{}, ignoreAbsent(err)
 }
 

@@ -33,23 +33,28 @@ func run() error {
 	cert := flag.String("tls-cert", "", "File with the certificate; plain HTTP if empty")
 	key := flag.String("tls-key", "", "File with the key of the certificate")
 	flag.Parse()
+
 	handler, err := newHandler(*dir, *bucket, os.Getenv(backup.KeyAccessKeyID), os.Getenv(backup.KeySecretAccessKey))
 	if err != nil {
 		return err
 	}
+
 	server := &http.Server{Addr: *listen, Handler: handler, ReadHeaderTimeout: time.Minute}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, func() { _ = server.Close() })
 	fmt.Printf("serving the bucket %s from %s on %s\n", *bucket, *dir, *listen)
+
 	if *cert != "" {
 		err = server.ListenAndServeTLS(*cert, *key)
 	} else {
 		err = server.ListenAndServe()
 	}
+
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil
 	}
+
 	return err
 }
 
@@ -57,9 +62,11 @@ func newHandler(dir, bucket, keyID, secret string) (http.Handler, error) {
 	if keyID == "" || secret == "" {
 		return nil, fmt.Errorf("%s and %s must be set", backup.KeyAccessKeyID, backup.KeySecretAccessKey)
 	}
+
 	d, err := openDisk(dir, bucket)
 	if err != nil {
 		return nil, err
 	}
+
 	return authorized(keyID, secret, gofakes3.New(d, gofakes3.WithoutVersioning()).Server()), nil
 }

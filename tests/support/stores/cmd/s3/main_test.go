@@ -12,17 +12,21 @@ import (
 
 func start(t *testing.T, dir, bucket, keyID, secret string) store.Store {
 	t.Helper()
+
 	handler, err := newHandler(dir, "backups", "id", "se/cr+et")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	l := backup.Location{S3: &backup.S3{Endpoint: server.URL, Bucket: bucket}}
+
 	s, err := cloud.Open(l, backup.Credentials{AccessKeyID: keyID, SecretAccessKey: secret, For: l})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return s
 }
 
@@ -37,6 +41,7 @@ func TestObjectsSurviveARestartAndNeedTheKey(t *testing.T) {
 	if err := start(t, dir, "backups", "id", "se/cr+et").Put(t.Context(), "a/b", []byte("kept")); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		bucket, keyID, secret string
 		want                  store.Reason

@@ -21,6 +21,7 @@ func (d *disk) CreateMultipartUpload(_, key string, _ map[string]string) (gofake
 		UploadID:  id,
 		Initiated: gofakes3.NewContentTime(time.Now().UTC()),
 	})
+
 	return id, nil
 }
 
@@ -29,6 +30,7 @@ func (d *disk) parts(id gofakes3.UploadID) (string, error) {
 	if _, ok := d.uploads.Load(id); !ok {
 		return "", gofakes3.ErrNoSuchUpload
 	}
+
 	return filepath.Join(d.scratch, string(id)), nil
 }
 
@@ -37,6 +39,7 @@ func (d *disk) UploadPart(_, _ string, id gofakes3.UploadID, number int, _ int64
 	if err != nil {
 		return "", err
 	}
+
 	return fmt.Sprintf(`"%d"`, number), d.write(filepath.Join(dir, fmt.Sprint(number)), from)
 }
 
@@ -49,18 +52,22 @@ func (d *disk) CompleteMultipartUpload(
 	if err != nil {
 		return "", "", err
 	}
+
 	var parts []io.Reader
 	for _, p := range r.Parts {
 		f, err := os.Open(filepath.Join(dir, fmt.Sprint(p.PartNumber)))
 		if err != nil {
 			return "", "", gofakes3.ErrInvalidPart
 		}
+
 		defer f.Close()
 		parts = append(parts, f)
 	}
+
 	if _, err := d.PutObject(bucket, key, nil, io.MultiReader(parts...), 0, nil); err != nil {
 		return "", "", err
 	}
+
 	return "", `"` + string(id) + `"`, d.AbortMultipartUpload(bucket, key, id)
 }
 
@@ -69,7 +76,9 @@ func (d *disk) AbortMultipartUpload(_, _ string, id gofakes3.UploadID) error {
 	if err != nil {
 		return err
 	}
+
 	d.uploads.Delete(id)
+
 	return os.RemoveAll(dir)
 }
 
@@ -85,6 +94,7 @@ func (d *disk) ListMultipartUploads(
 			list.Uploads = append(list.Uploads, u)
 		}
 	}
+
 	return list, nil
 }
 

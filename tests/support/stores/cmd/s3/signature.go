@@ -30,6 +30,7 @@ func authorized(keyID, secret string, next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
+
 		w.Header().Set("Content-Type", "application/xml")
 		w.WriteHeader(http.StatusForbidden)
 		fmt.Fprintf(w, "<Error><Code>%s</Code></Error>", code)
@@ -43,9 +44,12 @@ func signature(r *http.Request, secret, scope, signed string) []byte {
 		if name == "host" {
 			value = r.Host
 		}
+
 		lines = append(lines, name+":"+strings.Join(strings.Fields(value), " "))
 	}
+
 	request := strings.Join(append(lines, "", signed, r.Header.Get("X-Amz-Content-Sha256")), "\n")
+
 	text := fmt.Sprintf(
 		"AWS4-HMAC-SHA256\n%s\n%s\n%x", r.Header.Get("X-Amz-Date"), scope, sha256.Sum256([]byte(request)),
 	)
@@ -55,5 +59,6 @@ func signature(r *http.Request, secret, scope, signed string) []byte {
 		mac.Write([]byte(step))
 		key = mac.Sum(nil)
 	}
+
 	return fmt.Appendf(nil, "%x", key)
 }
