@@ -25,7 +25,29 @@ linters:
     - unconvert       # no conversion to the same type
     - nolintlint      # an exception is specific and explained
     - usetesting      # t.TempDir, t.Context
+    - importas        # one name for each package
+    - wsl_v5          # blank lines between the paragraphs of a function
   settings:
+    importas:
+      alias:
+        - pkg: github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1
+          alias: ""
+        - pkg: github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server
+          alias: simserver
+        - pkg: github.com/microsoft/go-mssqldb
+          alias: driver
+        - pkg: k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1
+          alias: apiextensionsv1
+        - pkg: k8s.io/apimachinery/pkg/api/errors
+          alias: apierrors
+        - pkg: k8s.io/utils/clock/testing
+          alias: clocktesting
+    # Only blocks and exits are set apart. Where other paragraphs end is left to the writer.
+    wsl_v5:
+      default: none
+      enable: [after-block, branch, for, if, label, leading-whitespace, range, return, select, switch, trailing-whitespace, type-switch]
+      allow-whole-block: true
+      cuddle-max-statements: 2
     staticcheck:
       checks: ["all", "-ST1000", "-ST1003", "-ST1008", "-ST1016", "-ST1020", "-ST1021", "-ST1022", "-QF*"]
     exhaustive:
@@ -122,4 +144,11 @@ linters:
       - path: ^tests/mssqlsim/tsql/funcs
         linters: [nilerr]
 formatters:
-  enable: [gofmt]
+  enable: [gofumpt, golines]
+  settings:
+    gofumpt:
+      module-path: github.com/kubectl-mssql/kubectl-mssql
+    golines:
+      max-len: 120
+      tab-len: 4
+      reformat-tags: false

@@ -227,6 +227,12 @@ golden: ## Rewrite golden files; read the diff
 lint: lint-scripts $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) ## golangci-lint with the reasons in .golangci.yml, and lint-scripts
 	GOFLAGS="$$(go env GOFLAGS) $(LINT_GOFLAGS)" $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) run ./...
 
+FMT ?= ./...
+.PHONY: fmt
+fmt: $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) ## Format the Go code as make lint wants it (FMT=./pkg/sql/... for a part)
+	$(CACHE)/golangci-lint-$(GOLANGCI_VERSION) fmt $(FMT)
+	CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath" $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) run --fix --enable-only wsl_v5,importas $(FMT)
+
 $(CACHE)/golangci-lint-$(GOLANGCI_VERSION):
 	@mkdir -p $(CACHE)
 	GOBIN=$(CACHE)/.gobin go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)
