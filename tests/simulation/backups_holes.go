@@ -117,16 +117,20 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
 
 	doubled := backup.Window{}
+
+	lastBeforeChange := chain.Set{}
 	crossing := chain.Set{}
 	for _, s := range sets {
 		switch {
 		case s.Kind != chain.Log || change.IsZero() || b.ledger.abandoned(s.Database, s.Finish):
 		case s.Finish.Before(change):
-			doubled.From = s.End
+			lastBeforeChange = s
 		case crossing.End.Before(change), s.FirstLSN.Less(crossing.LastLSN): // the next primary can take that log again
 			doubled.Until, crossing = s.Finish, s
 		}
 	}
+
+	doubled.From = answersUntil(lastBeforeChange, terms)
 
 	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
 		w := backup.Window{}
@@ -189,6 +193,20 @@ func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 
 	return h.cause == refusedFork && isOfThisDatabase && b.deleted.Kind == chain.Full &&
 		b.deleted.Start.After(h.at) && b.mayMissDeletion()
+}
+
+// answersUntil returns the time until which a log backup needs no later one. That is its end, unless a later term is
+// dated back before that: only a log of that term shows what the new primary had committed by then.
+func answersUntil(log chain.Set, terms []chain.Term) time.Time {
+	until := log.End
+	for _, t := range terms {
+		datedBackIntoLog := t.Epoch > log.Epoch && t.Since.Before(until) && log.End.Sub(t.Since) <= promotionTakes
+		if datedBackIntoLog {
+			until = t.Since
+		}
+	}
+
+	return until
 }
 
 // leftBehind reports whether a set ends with log that a later primary never received.
