@@ -355,6 +355,8 @@ func (e *exam) expire() error {
 	}
 
 	e.results.expired += pruned.Sets
+	e.extendForkHoles(oldest)
+
 	for _, name := range e.c.topology.databases() {
 		for at := oldest; at.Before(e.until); at = at.Add(time.Second) {
 			if covers(before[name], at) && !covers(e.windows[name], at) {
