@@ -155,7 +155,7 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		}
 
 		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
-			lostItsFirstLog := h.cause == lostLog && lastLog.Epoch < t.Epoch
+			lostItsFirstLog := (h.cause == lostLog || h.cause == foreignLog) && lastLog.Epoch < t.Epoch
 			if (h.cause == deletedFile || lostItsFirstLog) &&
 				t.Since.Before(w.From) &&
 				w.From.Sub(t.Since) <= promotionTakes {
