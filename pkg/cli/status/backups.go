@@ -96,7 +96,7 @@ func (f backupFacts) build() Backups {
 	}
 
 	for _, replica := range f.replicas {
-		if s := f.reports[replica].Backups; s != nil && string(s.Mode) == string(b.Mode) {
+		if s := f.summary(replica); s != nil && string(s.Mode) == string(b.Mode) {
 			b.merge(replica, s, replica == f.primary)
 		}
 	}
@@ -116,6 +116,20 @@ func (f backupFacts) build() Backups {
 	b.State = b.verdict()
 
 	return b
+}
+
+// summary returns what counts of a replica's summary, or nil. Only the primary speaks for the group's databases.
+func (f backupFacts) summary(replica string) *backup.Summary {
+	r := f.reports[replica]
+	if r.Backups == nil || f.primary == "" || replica == f.primary {
+		return r.Backups
+	}
+
+	return r.Backups.OutsideGroup(r.Role == ag.RolePrimary, func(database string) bool {
+		return slices.ContainsFunc(f.reports[f.primary].Copies, func(c managerapi.Copy) bool {
+			return c.Database == database
+		})
+	})
 }
 
 // merge adds the summary of one instance manager. The window shrinks to the time that all of them cover.
@@ -203,7 +217,7 @@ func (f backupFacts) confirm(b *Backups) {
 			b.add(f.olderManager(replica))
 		case r.Backups == nil || r.Backups.Mode != backup.ModeManaged:
 			why = "the backup policy has not reached " + replica + " yet"
-		case !r.Backups.Known && (replica == f.primary || r.Backups.Databases > 0):
+		case !f.summary(replica).Known && (replica == f.primary || r.Backups.Databases > 0):
 			why = replica + " has not compared its databases with the store yet"
 		}
 

@@ -98,6 +98,7 @@ func (d *duty) step() time.Duration {
 	d.watchJobs()
 	d.watchRequests()
 	d.surveyIfDue()
+	d.forgetGroupIfDeposed()
 	d.scanIfDue()
 
 	if d.managed() {

@@ -292,3 +292,29 @@ func TestTheMetricFailsWhenNoManagerReports(t *testing.T) {
 		t.Error("backups that cannot be checked count as in order")
 	}
 }
+
+func TestBackupsHealthy_IgnoresWhatAFormerPrimarySaysOfTheGroupsDatabases(t *testing.T) {
+	t.Parallel()
+
+	for name, cutOff := range map[string]bool{"it is stopped": false, "it still says PRIMARY": true} {
+		f := backedUp()
+		f.of(1).Known = cutOff
+		f.of(1).Databases = 1
+		f.of(1).Problems = []backup.Problem{
+			{Severity: backup.SeverityFailing, Database: "orders", Message: "orders is late"},
+			{Severity: backup.SeverityNote, Database: "scratch", Message: "scratch is simple"},
+		}
+
+		if cutOff {
+			f.Replicas[1].Local.Role = ag.RolePrimary
+		}
+
+		if got := f.totals().databases; got != 1 {
+			t.Errorf("%s: %d databases are counted", name, got)
+		}
+
+		if found := f.findings(); len(found) != 1 || found[0].Database != "scratch" {
+			t.Errorf("%s: the problems are %+v", name, found)
+		}
+	}
+}

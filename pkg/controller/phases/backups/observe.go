@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -57,7 +58,8 @@ type facts struct {
 	now    time.Time
 }
 
-// summary returns what a replica's instance manager reports under the policy in force, or nil.
+// summary returns what a replica's instance manager reports under the policy in force, or nil. Only the primary
+// speaks for the group's databases.
 func (f facts) summary(r *ag.Replica) *backup.Summary {
 	s := r.Manager.Archive
 	switch {
@@ -67,7 +69,16 @@ func (f facts) summary(r *ag.Replica) *backup.Summary {
 		return nil
 	}
 
-	return s
+	primary := f.primary()
+	if primary == nil || primary.Name == r.Name {
+		return s
+	}
+
+	return s.OutsideGroup(r.Local.Role == ag.RolePrimary, func(database string) bool {
+		return slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool {
+			return d.Grouped && d.Name == database
+		})
+	})
 }
 
 // Observe returns the state of the backups for the status, and advances a backup request. It waits for nothing. current
