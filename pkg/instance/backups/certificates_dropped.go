@@ -260,11 +260,38 @@ func (d *duty) droppedCertificateProblems() []backup.Problem {
 		if len(newest)+len(older) > 0 {
 			problem.Message = fmt.Sprintf("%s cannot be restored on %s, which lacks their certificate 0x%s",
 				backups, d.Identity.Pod, thumbprint)
+			if len(newest) == 0 {
+				problem.Message += d.limitWithout(thumbprint)
+			}
+
 			problems = append(problems, problem)
 		}
 	}
 
 	return problems
+}
+
+// limitWithout ends a sentence with the time before which the user's databases need a certificate, or returns "".
+func (d *duty) limitWithout(thumbprint string) string {
+	var limit time.Time
+
+	for _, db := range d.databases {
+		if db.System || !slices.Contains(db.neededCertificates(), thumbprint) {
+			continue
+		}
+
+		if from, _ := db.uses.FreeFrom(thumbprint); from.After(limit) {
+			limit = from
+		}
+	}
+
+	if limit.IsZero() {
+		return ""
+	}
+
+	roundedUp := limit.Add(time.Second - time.Nanosecond).Truncate(time.Second)
+
+	return ": until it is put back, this server cannot restore to a time before " + humanize.RFC3339(roundedUp)
 }
 
 // databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // encryptOrders starts a server whose database orders has backups that need a certificate, and returns its thumbprint.
@@ -100,7 +101,8 @@ func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testin
 
 				for range 2 {
 					w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped,
-						"older backups", strings.ToLower(old), ".json in the archive has it")
+						"older backups", strings.ToLower(old), ".json in the archive has it",
+						"before "+humanize.RFC3339(newest.Finish.Add(time.Second-time.Nanosecond)))
 					w.wantRestorableFrom(newest.Finish)
 					w.primary().start() // the next run must find it out from the archive
 				}

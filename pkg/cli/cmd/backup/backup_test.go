@@ -525,6 +525,20 @@ func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
 	run(t, a, "backup list keyless").want(t, exit.OK, message)
 }
 
+func TestList_WarnsOfADroppedCertificateBeforeTheOperatorHasRecordedIt(t *testing.T) {
+	t.Parallel()
+
+	const message = "older backups of orders cannot be restored on sales-1"
+
+	a := cluster(t, policy())
+	page(t, a, "sales-1", managerapi.PathBackups, backup.Timeline{Archive: "sales-k3v9x2"})
+	reports(t, a, "sales-1", ag.LevelBackups, &backup.Summary{
+		Problems: []backup.Problem{{Reason: "CertificateDropped", Message: message}},
+	})
+
+	run(t, a, "backup list sales").want(t, exit.OK, message)
+}
+
 func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 	t.Parallel()
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -153,10 +152,8 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 		l.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&s.Tests, d.Name)
 	}
 
-	for _, problem := range s.Status.Problems {
-		if problem.Reason == rules.ReasonCertificateDropped {
-			progress.Warn("%s; %s", backups.Printable(problem.Message), backups.Printable(problem.Remedy))
-		}
+	for _, problem := range o.droppedCertificates(ctx, s) {
+		progress.Warn("%s; %s", backups.Printable(problem.Message), backups.Printable(problem.Remedy))
 	}
 
 	l.EarlierArchives = append(l.EarlierArchives, s.Status.EarlierArchives...)
