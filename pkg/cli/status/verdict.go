@@ -189,7 +189,7 @@ func (d *Document) moving(v *Verdict, now time.Time, wide bool) {
 		return
 	}
 
-	v.add("%s -> %s", cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
+	v.add("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 
 	if op.Started == nil {
 		return

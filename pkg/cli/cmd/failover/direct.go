@@ -270,7 +270,7 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 // is blocked until a forced failover such as this call.
 func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
-	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
+	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 	drive, cancel := o.limited(ctx)
 	defer cancel()
 
@@ -313,7 +313,7 @@ func (o *Options) limited(ctx context.Context) (context.Context, context.CancelF
 // show what a pass found.
 func (o *Options) show(p agops.Report) {
 	if op := p.Authority.Operation; op != nil {
-		o.trail.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "-"), cmp.Or(op.Target, "-"))
+		o.trail.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 	} else {
 		o.trail.Step("checking the group")
 	}

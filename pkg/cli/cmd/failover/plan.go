@@ -34,7 +34,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	}
 
 	p := &change.Plan{
-		Title: fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"), to),
+		Title: planTitle(verb, g, to),
 		Level: change.Outage,
 		Word:  g.Name,
 	}
@@ -56,15 +56,15 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	}
 
 	if o.maxLoss == 0 {
-		p.Add("effect", "writes stop %s; sessions on %s are closed",
-			change.Expected(g), cmp.Or(g.Status.PrimaryReplica, "-"))
+		from := cmp.Or(g.Status.PrimaryReplica, "the last primary")
+		p.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(g), from)
 		// a failover waits for no timeout
 		if s := change.StatusOf(g, g.Status.PrimaryReplica); s != nil && s.Reachable {
 			o.AddOutage(ctx, p, o.choice(candidates(g, o.To)))
 		}
 
 		p.Add("loss", "none: the switchover is refused unless the target has every commit")
-		p.Add("after", "%s becomes a secondary", cmp.Or(g.Status.PrimaryReplica, "-"))
+		p.Add("after", "%s becomes a secondary", from)
 		o.addUpgrade(p)
 		o.AddLeftBehind(p)
 
@@ -103,6 +103,14 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	}
 
 	return p
+}
+
+func planTitle(verb string, g *v1alpha1.SQLServerAvailabilityGroup, to string) string {
+	if g.Status.PrimaryReplica == "" {
+		return fmt.Sprintf("%s %s/%s to %s (it has no primary now)", verb, g.Namespace, g.Name, to)
+	}
+
+	return fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, g.Status.PrimaryReplica, to)
 }
 
 // lossText names what may be lost. What cannot be known is called unknown.
@@ -243,7 +251,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 	r.Request = q
 	r.Plan = p.Lines
 	if o.Output.Text() {
-		fmt.Fprintf(o.Streams.Out, "%s/%s: primary %s\n", g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"))
+		fmt.Fprintf(o.Streams.Out, "%s/%s: primary %s\n", g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "none"))
 
 		if r.Outdated != "" {
 			fmt.Fprintf(o.Streams.Out, "possibly out of date: %s\n", r.Outdated)

@@ -57,7 +57,7 @@ func underWayLines(u *change.UnderWay, now time.Time) []string {
 	var lines []string
 	if u.Phase != "" {
 		lines = append(lines, fmt.Sprintf("in progress: %s from %s to %s, phase %s",
-			u.Kind, cmp.Or(u.From, "-"), cmp.Or(u.Target, "-"), u.Phase))
+			u.Kind, cmp.Or(u.From, "none"), cmp.Or(u.Target, "-"), u.Phase))
 	}
 
 	for _, f := range u.Findings {

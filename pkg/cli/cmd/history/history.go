@@ -211,7 +211,7 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 		"%s  %s  %s -> %s  %s\n",
 		when(x),
 		paint(iostreams.StyleBold, status.Kind(x.Kind)),
-		cmp.Or(x.From, "-"),
+		cmp.Or(x.From, "none"),
 		cmp.Or(x.To, "-"),
 		cmp.Or(x.Result, "-"),
 	)

@@ -31,7 +31,7 @@ func (t *text) operation() {
 			head = append(head, op.Cause)
 		}
 	} else {
-		head = append(head, cmp.Or(op.From, "-")+" -> "+cmp.Or(op.Target, "-"))
+		head = append(head, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
 	}
 
 	switch {
