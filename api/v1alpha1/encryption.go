@@ -28,6 +28,8 @@ type EncryptionStatus struct {
 	SecretCertificate string `json:"secretCertificate,omitempty"`
 	// Since when all is encrypted as declared. Earlier backups can be unencrypted.
 	Since *metav1.Time `json:"since,omitempty"`
+	// Digest of what the spec declared as encrypted at that time. Other changes of the spec leave the time as it is.
+	Declared string `json:"declared,omitempty"`
 	// Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
 	// Complete if all that is encrypted uses the certificate, and Partial until then.
 	CertificateUse string `json:"certificateUse,omitempty"`

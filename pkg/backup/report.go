@@ -63,6 +63,9 @@ type Encryption struct {
 	// operator of 0.4.0 takes a Plain of zero for an all-clear.
 	Plain  int `json:"plain,omitempty"`
 	Unread int `json:"unread,omitempty"`
+	// NewestPlain is when the newest of those full backups ended that are known not to be encrypted. Release 0.4.0
+	// leaves it out.
+	NewestPlain time.Time `json:"newestPlain,omitzero"`
 	// Saved is the server's newest certificate once the archive has it, encrypted for Recipient. Unsaved
 	// is why it does not.
 	Saved     string `json:"saved,omitempty"`

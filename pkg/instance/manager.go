@@ -156,6 +156,7 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.encryptor = encryption.New(server, encryption.Deps{
 		Certificates: m.keys.Names,
 		OwesFull:     m.backups.OwesFullWithTDE,
+		HasPlainFull: m.backups.HasFullWithoutTDE,
 		Joining:      m.tasks.Databases,
 	})
 	m.backups.DeclaredTDE = m.encryptor.Encrypted

@@ -32,7 +32,7 @@ type Encryption struct {
 	// user's Secret, or "".
 	Approved ag.NewestCertificate
 	Brought  string
-	// Plain is true if a database or a newest full backup is not encrypted as declared. AllBackups is true if every new
+	// Plain is true if something unencrypted was written after status.encryption.since. AllBackups is true if every new
 	// backup and every newest full backup is encrypted, with or without TDE.
 	Plain, AllBackups bool
 	// CertificateUse is for the field of that name in status.encryption.

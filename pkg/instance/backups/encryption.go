@@ -72,6 +72,10 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 			e.Unread++
 		case !h.Empty() && !h.Full.Encrypted:
 			e.Plain++
+
+			if h.Full.Finish.After(e.NewestPlain) {
+				e.NewestPlain = h.Full.Finish
+			}
 		}
 	}
 
@@ -100,6 +104,13 @@ func (k *Scheduler) OwesFullWithTDE(database string) bool {
 	}
 
 	return !r.databases[i].fullHasTDE
+}
+
+// HasFullWithoutTDE reports, from memory, whether the newest full backup of a database is known to be from before TDE.
+func (k *Scheduler) HasFullWithoutTDE(database string) bool {
+	return slices.ContainsFunc(cmp.Or(k.published.Load(), &report{}).databases, func(db databaseReport) bool {
+		return db.name == database && !db.full.IsZero() && !db.fullHasTDE
+	})
 }
 
 // readEncryption adds the certificate of TDE to the draft, and finds the name of the one for the backup itself.

@@ -79,6 +79,7 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{
 		Certificates: s.keys.Names,
 		OwesFull:     k.OwesFullWithTDE,
+		HasPlainFull: k.HasFullWithoutTDE,
 		Joining:      k.deps.Busy,
 	})
 	k.OnRound("NotSaved", "save", saver.Save)
@@ -430,6 +431,22 @@ func TestEncryptedBackups_ThatCannotBeReadAreNotKnownToBePlain(t *testing.T) {
 
 		if got := w.archive(); got.Unread == 0 || got.KnownPlain() != 0 {
 			w.t.Errorf("got %+v", got)
+		}
+	})
+}
+
+func TestEncryptedBackups_TheReportDatesTheNewestPlainOne(t *testing.T) {
+	inSealedWorld(t, 0, func(w *sealed) {
+		w.ready("orders")
+		plainFull := w.fullsOfOrders()[0]
+
+		w.store.SetFaults(storetest.Faults{Down: true})
+		w.declare(func(*ag.EncryptionPolicy) { w.policy.Encrypt = true })
+		w.approve()
+		w.until("a plain backup is reported", time.Minute, func() bool { return w.archive().KnownPlain() > 0 })
+
+		if got := w.archive().NewestPlain; got.Before(plainFull.Finish) {
+			w.t.Errorf("the newest plain backup is dated %s, and that of orders ended at %s", got, plainFull.Finish)
 		}
 	})
 }

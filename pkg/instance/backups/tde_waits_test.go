@@ -3,11 +3,13 @@
 package backups
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -121,4 +123,34 @@ func TestCompressesTDE_From2019CU5On(t *testing.T) {
 			t.Errorf("%q: got %t", version, got)
 		}
 	}
+}
+
+func TestTDE_ADatabaseCountsAsPlainUntilItHasAnEncryptedFullBackup(t *testing.T) {
+	inSealedWorld(t, 0, func(w *sealed) {
+		plain := func() int { return *cmp.Or(w.progress().Plain, new(-1)) }
+
+		w.ready("orders")
+		w.declare(func(p *ag.EncryptionPolicy) { p.Databases = []string{"orders", "missing"} })
+		w.until("orders is plain", time.Minute, func() bool { return plain() == 1 })
+
+		w.store.SetFaults(storetest.Faults{Down: true})
+		w.approve()
+		w.pending("orders", "waits for a full backup", false)
+
+		if got := plain(); got != 1 {
+			w.t.Errorf("%d are plain while the newest full backup is from before TDE", got)
+		}
+
+		w.store.SetFaults(storetest.Faults{})
+		w.encrypted(1)
+
+		// The next run cannot read the backups, and so cannot tell that the newest one is encrypted.
+		w.store.SetFaults(storetest.Faults{Down: true})
+		w.primary().start()
+		w.pending("orders", "waits for a full backup", false)
+
+		if got := plain(); got != 0 {
+			w.t.Errorf("%d are plain although nothing unencrypted was written", got)
+		}
+	})
 }

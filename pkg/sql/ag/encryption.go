@@ -42,6 +42,9 @@ type Encryption struct {
 	Encrypted   int               `json:"encrypted,omitempty"`
 	Pending     []PendingDatabase `json:"pending,omitempty"`
 	MorePending int               `json:"morePending,omitempty"`
+	// Plain counts the pending databases that are known to be unencrypted, or whose newest full backup is. It is nil
+	// from release 0.4.0.
+	Plain *int `json:"plain,omitempty"`
 	// BlockedWithoutKey counts the blocked databases that have no key, so that no rotation concerns them.
 	BlockedWithoutKey int `json:"blockedWithoutKey,omitempty"`
 	// UnmatchedPatterns has the first of the declared patterns that match no database.

@@ -75,14 +75,9 @@ func (f facts) judge() scope.Encryption {
 
 	if a, known := f.archive(); known && f.server.ServerSpec().Backup.Encrypts() {
 		found.AllBackups = a.Certificate != "" && a.Plain == 0
-		found.Plain = a.Certificate == "" || a.KnownPlain() > 0
 	}
 
-	found.Plain = found.Plain ||
-		slices.ContainsFunc(
-			cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{}).Pending,
-			func(d ag.PendingDatabase) bool { return !d.Rotating },
-		)
+	found.Plain = f.wrotePlain()
 
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
 	w := f.source(newest)

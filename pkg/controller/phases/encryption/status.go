@@ -41,9 +41,7 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 		s.CertificateUse = found.CertificateUse
 	}
 
-	// A changed spec can declare more, and that can be encrypted between two passes.
-	was := meta.FindStatusCondition(*fields.Conditions, v1alpha1.ConditionEncrypted)
-	if !found.AllBackups && (found.Plain || was == nil || was.ObservedGeneration != v.Status().ObservedGeneration) {
+	if found.Plain || mayDeclareMore(found, v) {
 		s.Since = nil
 	}
 
@@ -67,6 +65,11 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 				"them, and named ones until their date",
 				humanize.RFC3339(s.Since.Time), humanize.Count(spec.Backup.Effective().RetentionDays, "day"))
 		}
+	}
+
+	s.Declared = ""
+	if s.Since != nil {
+		s.Declared = declarationDigest(spec)
 	}
 
 	*fields.Encryption = &s

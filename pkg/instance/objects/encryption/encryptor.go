@@ -38,6 +38,8 @@ type Deps struct {
 	Certificates func(context.Context, mssql.Conn) (map[string]string, error)
 	// OwesFull reports whether the store may have a full backup of a database, and none from after its encryption.
 	OwesFull func(database string) bool
+	// HasPlainFull reports whether the newest full backup of a database is known to be from before its encryption.
+	HasPlainFull func(database string) bool
 	// Joining returns the databases on which tasks are working.
 	Joining func() []string
 }
@@ -193,6 +195,8 @@ func (e *Encryptor) round(
 		r.add(plan.PendingDatabase, f.err, e.deps.OwesFull(plan.Name), backedUp)
 	}
 
+	r.Plain = new(e.countPlain(r.Pending, databases))
+
 	slices.SortFunc(r.Pending, func(a, b ag.PendingDatabase) int {
 		return cmp.Or(
 			cmp.Compare(rank(a), rank(b)),
@@ -207,6 +211,37 @@ func (e *Encryptor) round(
 	r.UnmatchedPatterns = unmatched[:min(len(unmatched), mostPending)]
 
 	return nil
+}
+
+// countPlain counts the pending databases that are known to be unencrypted, or whose newest full backup is.
+func (e *Encryptor) countPlain(pending []ag.PendingDatabase, databases []objectsync.TDE) (count int) {
+	plain := map[string]bool{}
+	for _, d := range databases {
+		plain[d.Name] = isPlain(d)
+	}
+
+	for _, d := range pending {
+		if plain[d.Name] || e.deps.HasPlainFull(d.Name) {
+			count++
+		}
+	}
+
+	return count
+}
+
+// These values of encryption_state mean that an encrypted database changes its key, or the protection of its key.
+const stateKeyChange, stateProtectionChange = 4, 6
+
+// isPlain reports whether a database is known to have unencrypted pages. One that is not online may not show its key.
+func isPlain(d objectsync.TDE) bool {
+	switch d.State {
+	case objectsync.Encrypted, stateKeyChange, stateProtectionChange:
+		return false
+	case objectsync.NoEncryptionKey:
+		return d.Online
+	}
+
+	return true
 }
 
 // rank puts first what must not be cut from the status: a block of a rotation, and then any other block.
