@@ -274,7 +274,13 @@ func (k *controller) publish(p *proc, w ag.Writes) {
 	k.c.w.mu.Lock()
 	defer k.c.w.mu.Unlock()
 
-	if k.proc == p && !p.dead && !k.host.off { // on a machine without power the process lives on, but can write nothing
+	switch {
+	case k.proc != p || p.dead:
+	case k.host.off:
+		// The simulated process outlives the power of its machine. A real one would have ended, and the next would
+		// begin with a verdict of its own.
+		k.c.check.verdicts.endOf(p)
+	default:
 		k.c.check.judged(k, w)
 	}
 }

@@ -29,6 +29,13 @@ type verdicts struct {
 	reasons []string
 }
 
+// endOf enters that a process can no longer replace its verdict.
+func (v *verdicts) endOf(p *proc) {
+	if v.by == p {
+		v.by = nil
+	}
+}
+
 // struck hears of a fault that keeps controllers from working.
 func (k *checker) struck(f fault, n *node) {
 	var h *host
