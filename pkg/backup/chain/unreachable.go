@@ -52,6 +52,8 @@ type Unreachable struct {
 	Reason Reason
 	// Before and After are the nearest moments that can be restored. Each is zero if there is none.
 	Before, After time.Time
+	// Passed is true if no log backup that is still to be taken can cover the moment.
+	Passed bool
 }
 
 func (e *Unreachable) Error() string {
@@ -83,7 +85,7 @@ func (e *Unreachable) Nearer(other *Unreachable) {
 }
 
 func (h *history) unreachable(database string, at time.Time, why Reason) *Unreachable {
-	e := &Unreachable{Database: database, At: at, Reason: why}
+	e := &Unreachable{Database: database, At: at, Reason: why, Passed: h.hasPassed(database, at)}
 	windows := h.windows(database)
 	for _, w := range windows {
 		if w.Until.Before(at) {
@@ -107,4 +109,17 @@ func (h *history) unreachable(database string, at time.Time, why Reason) *Unreac
 	}
 
 	return e
+}
+
+// hasPassed reports whether the next log backup of a database cannot cover a moment: an earlier one has gone beyond it,
+// or a return has abandoned the primary of that time.
+func (h *history) hasPassed(database string, at time.Time) bool {
+	if at.IsZero() {
+		return false
+	}
+
+	g := goal{database: database, at: at, epoch: h.epochAt(at)}
+	goesBeyond := func(s *Set) bool { return g.isHead(s) && !h.quiet[s] && !h.deposed(s) }
+
+	return slices.ContainsFunc(h.sets, goesBeyond) || h.returnThatAbandoned(&Set{Database: database}, at) != nil
 }

@@ -77,3 +77,66 @@ func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T)
 		}
 	}
 }
+
+func TestChoose_RefusesAMomentThatTheNextLogBackupCannotCover(t *testing.T) {
+	t.Parallel()
+
+	hour := func(n int) time.Time { return time.Date(2026, time.March, 1, n, 0, 0, 0, time.UTC) }
+	memory := storetest.New()
+
+	backups, err := archive.Create(t.Context(), memory, archive.Info{ID: "demo-abc123"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// A is the primary, B from hour 4, and A again from hour 8 with the copy that it had.
+	terms := []chain.Term{
+		{Epoch: 1, Replica: "A", Since: hour(0)},
+		{Epoch: 2, Replica: "B", Since: hour(4), Forced: true, PreviousEpoch: 1},
+		{Epoch: 3, Replica: "A", Since: hour(8), Forced: true},
+	}
+	for _, term := range terms {
+		if err := backups.PutTerm(t.Context(), term); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for i, at := range []int{1, 5, 10} {
+		lsn := chain.NewLSN(1, uint32(at), 1)
+
+		full := chain.Set{
+			ID:        archive.NewSetID(),
+			SetGUID:   archive.NewSetID(),
+			Kind:      chain.Full,
+			Database:  "orders",
+			Family:    "a",
+			FirstLSN:  lsn,
+			LastLSN:   lsn,
+			FirstFork: "a",
+			LastFork:  "a",
+			End:       hour(at),
+			Finish:    hour(at),
+			Epoch:     terms[i].Epoch,
+			TermSince: terms[i].Since,
+			Replica:   terms[i].Replica,
+		}
+		if _, err := archivetest.Put(t.Context(), memory, backups, full); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for at, refused := range map[int]bool{6: true, 11: false} {
+		source := backup.Source{Database: "orders", At: hour(at)}
+		a := &assessment{
+			RestorePlan: backup.RestorePlan{Now: hour(12)},
+			backups:     &stored{source: source, archive: backups, policy: &backup.Policy{}},
+			running:     &database{name: "orders", family: "a", state: ag.DatabaseOnline},
+		}
+
+		a.choose(t.Context(), source)
+
+		if a.has(backup.ObstacleTime) != refused {
+			t.Errorf("hour %d: the obstacles are %+v", at, a.Obstacles)
+		}
+	}
+}

@@ -64,9 +64,9 @@ func (a *assessment) logExtends(latest archive.Plan) bool {
 }
 
 // planBeforeNextLog returns the plan that the next log backup would continue to a moment that has no plan yet. It
-// returns false if that moment lies before the newest log backup.
+// returns false if that moment lies before the newest log backup, or on a history that the database has left.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
-	if failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog {
+	if failure.Passed || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
 	}
 
