@@ -53,6 +53,8 @@ type options struct {
 	createKey bool
 	// keyWait says what waits until the recovery key is saved, or is "".
 	keyWait string
+	// shownNotes has the notes about the restore that were printed.
+	shownNotes []string
 	// timeoutGiven reports whether --timeout is on the command line.
 	timeoutGiven func() bool
 	flags        *pflag.FlagSet

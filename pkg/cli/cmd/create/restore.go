@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -223,7 +224,20 @@ func (o *options) restored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus)
 		humanize.Count(int(r.RestoredDatabases), "database"), r.Archive,
 		backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
 
-	for _, note := range r.Notes {
+	for _, note := range o.takeNewNotes(r.Notes) {
 		report.Warn("%s", backups.Printable(note))
 	}
+}
+
+// takeNewNotes returns the notes that were not printed yet, each once. The result of a restore repeats its plan's.
+func (o *options) takeNewNotes(notes []string) []string {
+	shown := len(o.shownNotes)
+
+	for _, note := range notes {
+		if !slices.Contains(o.shownNotes, note) {
+			o.shownNotes = append(o.shownNotes, note)
+		}
+	}
+
+	return o.shownNotes[shown:]
 }

@@ -170,7 +170,7 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 		return nil // the notes assume that there is no key
 	}
 
-	for _, note := range plan.Notes {
+	for _, note := range o.takeNewNotes(plan.Notes) {
 		o.warn("%s", backups.Printable(note))
 	}
 

@@ -29,6 +29,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -350,4 +351,22 @@ func TestRestore_WithoutBackupsNamesItsStoreInTheHint(t *testing.T) {
 	r.create("--wait=false", exit.OK,
 		"backup configure demo --backup-store s3://sql --backup-endpoint http://127.0.0.1:",
 		"--backup-region us-east-1 --backup-secret keys -n data")
+}
+
+func TestRestore_PrintsANoteOnce(t *testing.T) {
+	t.Parallel()
+
+	const note = "a forced failover may have lost commits"
+	streams, _, out, errOut := iostreams.Test()
+	o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
+	o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{
+		Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
+	}
+
+	must(t, o.printPlan(serverplan.Plan{Notes: []string{note}}, serverplan.Objects{}))
+	o.restored(ui.NewProgress(streams, o.factory.Clock(), false), &v1alpha1.ServerRestoreStatus{Notes: []string{note}})
+
+	if text := out.String() + errOut.String(); strings.Count(text, note) != 1 {
+		t.Errorf("it prints %s", text)
+	}
 }

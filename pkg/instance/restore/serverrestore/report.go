@@ -84,9 +84,21 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 		return a.Until.Compare(b.Until) // the plan of a cutover names the oldest
 	})
 	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), mostDatabases)])
+	report.Notes = withoutRepeats(report.Notes)
 	report.Notes = report.Notes[:min(len(report.Notes), mostNotes)]
 
 	return report
+}
+
+// withoutRepeats keeps the first of equal notes. The restore of a database repeats what the plan says about it.
+func withoutRepeats(notes []string) (distinct []string) {
+	for _, note := range notes {
+		if !slices.Contains(distinct, note) {
+			distinct = append(distinct, note)
+		}
+	}
+
+	return distinct
 }
 
 // stallOf returns nil unless a restore keeps failing. answer is nil for one that has not begun.

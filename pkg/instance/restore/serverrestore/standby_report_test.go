@@ -95,3 +95,18 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		}
 	}
 }
+
+func TestRecovery_ReportsANoteOnce(t *testing.T) {
+	t.Parallel()
+
+	notes := []string{"a forced failover may have lost commits"}
+	r := &Recoverer{}
+	r.record.Store(&record{
+		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}, Notes: notes},
+		Results: []result{{Notes: notes}},
+	})
+
+	if reported := r.describe().Notes; len(reported) != 1 {
+		t.Errorf("the notes are %q", reported)
+	}
+}
