@@ -1,6 +1,9 @@
 package backup
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // MaxProblems bounds the problems of a [Summary].
 const MaxProblems = 20
@@ -165,4 +168,12 @@ type Window struct {
 	// Abandoned is true for commits that a forced failover has lost. They can be restored, but the
 	// database went another way.
 	Abandoned bool `json:"abandoned,omitempty"`
+	// BesideGroup is true for a database outside the group while the group had one of that name. A restore by that name
+	// does not use this window. Release 0.4.0 and earlier ones leave it out.
+	BesideGroup bool `json:"besideGroup,omitempty"`
+}
+
+// WindowsOfName returns the windows that a restore by the database's name can use.
+func (d DatabaseTimeline) WindowsOfName() []Window {
+	return slices.DeleteFunc(slices.Clone(d.Windows), func(w Window) bool { return w.BesideGroup })
 }

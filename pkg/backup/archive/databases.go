@@ -155,13 +155,20 @@ const (
 
 // DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero
 // time means now.
-// Those that may have been dropped are marked as Stale, and not left out.
+// Those that may have been dropped are marked as Stale, and not left out. A database outside the group is left out
+// if the group had one of its name.
 func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*Problem, error) {
 	all, problems, err := a.Databases(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	var newest time.Time
 	for _, l := range all {
 		newest = later(newest, l.Last)
 	}
+
+	all, err = a.withoutListedBesideGroup(ctx, all, at)
 
 	if at.IsZero() || at.After(newest) {
 		at = newest

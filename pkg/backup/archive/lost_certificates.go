@@ -77,12 +77,14 @@ func withoutTime(windows []backup.Window, after, before time.Time) []backup.Wind
 
 	for _, w := range windows {
 		if !w.From.After(after) {
-			until := slices.MinFunc([]time.Time{w.Until, after}, time.Time.Compare)
-			left = append(left, backup.Window{From: w.From, Until: until, Abandoned: w.Abandoned})
+			start := w
+			start.Until = slices.MinFunc([]time.Time{w.Until, after}, time.Time.Compare)
+			left = append(left, start)
 		}
 
 		if !before.IsZero() && !w.Until.Before(before) {
-			left = append(left, backup.Window{From: later(w.From, before), Until: w.Until, Abandoned: w.Abandoned})
+			w.From = later(w.From, before)
+			left = append(left, w)
 		}
 	}
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain/chaintest"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
@@ -38,7 +39,7 @@ func TestModel_ListingsGiveWhatManifestsGive(t *testing.T) {
 
 		for _, d := range timeline.Databases {
 			want := chain.Windows(w.Archive, d.Name)
-			if timelines++; fmt.Sprint(d.Windows) != fmt.Sprint(want) {
+			if timelines++; fmt.Sprint(d.Windows) != fmt.Sprint(asListed(want)) {
 				narrower++
 			}
 
@@ -110,4 +111,13 @@ func sameRestore(f fixture, w *chaintest.World, name string, at time.Time) error
 	}
 
 	return nil
+}
+
+// asListed returns windows as a timeline has them.
+func asListed(windows []chain.Window) (listed []backup.Window) {
+	for _, w := range windows {
+		listed = append(listed, backup.Window{From: w.From, Until: w.Until, Abandoned: w.Abandoned})
+	}
+
+	return listed
 }

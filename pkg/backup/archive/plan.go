@@ -17,7 +17,8 @@ type Request struct {
 	Database string
 	// At is the moment. Zero means the latest.
 	At time.Time
-	// Family and Server choose among databases of that name. They are rarely needed.
+	// Family and Server choose among databases of that name. They are rarely needed. Without Server, a database
+	// outside the group is chosen only for a moment at which the group had none of that name.
 	Family, Server string
 	// Refused has the IDs of sets that SQL Server has refused.
 	Refused []string
@@ -87,6 +88,11 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 		if try != nil {
 			attempts = append(attempts, *try)
 		}
+	}
+
+	attempts, err = r.withoutCopiesBesideGroup(ctx, attempts, req.At, folders)
+	if err != nil {
+		return Plan{}, err
 	}
 
 	best, err := choose(attempts, req)

@@ -66,7 +66,7 @@ func (o *outline) windows(database string, horizon time.Time) []backup.Window {
 	for _, w := range chain.Windows(o.archive(), database) {
 		w.From = later(w.From, horizon)
 		if !w.Until.Before(horizon) {
-			all = append(all, backup.Window(w))
+			all = append(all, backup.Window{From: w.From, Until: w.Until, Abandoned: w.Abandoned})
 		}
 	}
 

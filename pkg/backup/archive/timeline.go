@@ -65,7 +65,7 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 
 	all := families(folders)
 	found := make([][]backup.DatabaseTimeline, len(all))
-	g, ctx := errgroup.WithContext(ctx)
+	g, listing := errgroup.WithContext(ctx)
 	g.SetLimit(min(parallel, 1+len(all)/familiesPerListing))
 
 	for i, family := range all {
@@ -74,7 +74,7 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 				return strings.HasPrefix(folder, namePrefix(name))
 			}) {
 			g.Go(func() (err error) {
-				found[i], err = r.timelines(ctx, family, len(all), whole)
+				found[i], err = r.timelines(listing, family, len(all), whole)
 				return err
 			})
 		}
@@ -89,6 +89,10 @@ func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.
 		if d.Name != "" && (name == "" || d.Name == name) {
 			t.Databases = append(t.Databases, d)
 		}
+	}
+
+	if err := r.markWindowsBesideGroup(ctx, t, folders); err != nil {
+		return backup.Timeline{}, nil, err
 	}
 
 	slices.SortStableFunc(t.Databases, func(a, b backup.DatabaseTimeline) int {

@@ -64,6 +64,9 @@ type Database struct {
 	History *History
 	// Certificates follows from the history.
 	Certificates Certificates
+	// BesideGroup is true for a database on a secondary whose name belongs to one in the group. It does not bound the
+	// restorable time of the server.
+	BesideGroup bool
 	// DeclaredTDE is true once TDE has wholly encrypted it, as the spec asks.
 	DeclaredTDE bool
 	// LacksProvenFull is true if a replica could not be rebuilt from its newest full backup, for lack of a right MAC.

@@ -122,7 +122,7 @@ func (d *Database) count(s Situation, out *backup.Summary) {
 		out.Waiting++
 	default:
 		out.LastFull = earliest(out.LastFull, h.Full.Finish)
-		if d.HasLogs() && d.State != StateOffline {
+		if d.HasLogs() && d.State != StateOffline && !d.BesideGroup {
 			from, until := d.restorable(s.Slots.Tolerance())
 			out.From, out.Until = later(out.From, from), earliest(out.Until, until)
 			out.Known = out.Known && !(d.late(s) && d.settles(s))

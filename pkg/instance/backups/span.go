@@ -4,6 +4,7 @@ package backups
 
 import (
 	"context"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
@@ -37,6 +38,11 @@ func (d *duty) readSpan(db *database) {
 	readUses := d.readCertificateUses(db)
 	d.start(&s.read, 0, storeTimeout, func(ctx context.Context) func() {
 		span, err := a.Span(ctx, id, damaged)
+		besideGroup := false
+		if err == nil {
+			besideGroup, err = a.BesideGroup(ctx, id, time.Time{})
+		}
+
 		enterUses := func() {}
 		if err == nil {
 			enterUses, err = readUses(ctx)
@@ -54,6 +60,7 @@ func (d *duty) readSpan(db *database) {
 				s.failure.Record(d.now(), "", "", "")
 			case db.Lost.Equal(lost):
 				s.Span = span
+				db.BesideGroup = besideGroup && !d.standing.primary
 				s.failure = rules.Failure{}
 			}
 

@@ -125,7 +125,7 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	}
 
 	for _, d := range timeline.Databases {
-		a.Windows = append(a.Windows, d.Windows...)
+		a.Windows = append(a.Windows, d.WindowsOfName()...)
 		a.ListedFrom = cmp.Or(d.ListedFrom, a.ListedFrom)
 	}
 

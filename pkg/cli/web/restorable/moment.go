@@ -50,7 +50,7 @@ type surroundings struct {
 
 func survey(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
 	for _, d := range all {
-		for _, w := range d.Windows {
+		for _, w := range d.WindowsOfName() {
 			switch {
 			case !at.Before(w.From) && !at.After(w.Until):
 				s.in = &w
@@ -62,7 +62,7 @@ func survey(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
 			}
 		}
 
-		for _, h := range backups.Holes(d.Windows, d.LastLog) {
+		for _, h := range backups.Holes(d.WindowsOfName(), d.LastLog) {
 			if at.After(h.From) && at.Before(h.Until) {
 				s.hole = &h
 			}
@@ -101,7 +101,7 @@ func last(w *backup.Window) time.Time {
 // text means the newest moment in the store.
 func advise(t backup.Timeline, target web.Target, database, text string, now time.Time) advice {
 	all := slices.DeleteFunc(slices.Clone(t.Databases), func(d backup.DatabaseTimeline) bool {
-		return d.Name != database || len(d.Windows) == 0
+		return d.Name != database || len(d.WindowsOfName()) == 0
 	})
 	if len(all) == 0 {
 		return advice{
