@@ -76,6 +76,11 @@ func (s Server) CutOverWithout(databases []string) string {
 	return s.command("cutover", args...)
 }
 
+// GivesUp reports whether a message has a command of [Server.CutOverWithout] that names the database.
+func GivesUp(message, database string) bool {
+	return strings.Contains(message+" ", " --without "+word(database)+" ")
+}
+
 // Reopen opens a server that was closed for a cutover.
 func (s Server) Reopen() string { return s.command("reopen") }
 

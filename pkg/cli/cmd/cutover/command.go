@@ -116,9 +116,10 @@ func (o *options) checkStandby(s backups.Server) error {
 
 	all := s.Restore.Databases
 	for _, name := range o.without {
-		// A planned cutover also gives up databases that only the source has.
+		// A planned cutover also gives up databases that only the source has; see checkWithout.
 		if o.sourceContext == "" && lacks(s, name) {
-			return exit.Errorf(exit.NotFound, status, "%s has no database %s", o.Name, backups.Printable(name))
+			return exit.Errorf(exit.NotFound, o.spellingHint(name, databasesOf(s)),
+				"%s has no database %s", o.Name, backups.Printable(name))
 		}
 	}
 

@@ -38,6 +38,10 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 		return err
 	}
 
+	if err := h.checkWithout(ctx); err != nil {
+		return err
+	}
+
 	unsure, err := h.canFinish(ctx)
 	if err != nil {
 		return err
