@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 func TestForcedFailover_SaysOneThingAboutTheLoss(t *testing.T) {
@@ -54,6 +55,7 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 			s := newSites(v1alpha1.ClosureHandedOver)
 			s.source.Spec.Backup.ExcludedDatabases = c.excluded
 			s.standby.Spec.RestoreFrom.Databases = c.listed
+			s.standby.Status.Restore.Standby.Waiting = advice.For("prod", "sales").CutOverWithout([]string{"scratch"})
 
 			args := "cutover sales --source-context test --yes --confirm sales -o json " + c.flags
 			got := quiet(t, s.start(t, ""), strings.Fields(args)...)
@@ -63,6 +65,57 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 				t.Errorf("%s is missing: %s", want, got)
 			}
 		})
+	}
+}
+
+func TestCutover_GivesUpOnlyDatabasesThatAreKnown(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		code exit.Code
+		says string
+	}{
+		"nosuch":   {code: exit.NotFound, says: "no database nosuch"},
+		"ORDERS":   {code: exit.NotFound, says: "did you mean orders?"},
+		"OUTSIDE":  {code: exit.NotFound, says: "did you mean outside?"},
+		"scr":      {code: exit.NotFound, says: "no database scr"},
+		"orders":   {code: exit.OK, says: "orders"},
+		"EXCLUDED": {code: exit.OK, says: "EXCLUDED"},
+		"outside":  {code: exit.OK, says: "outside"},
+		"ignored":  {code: exit.OK, says: "ignored"},
+		"scratch":  {code: exit.OK, says: "scratch"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			s := newSites("")
+			s.source.Spec.Backup.ExcludedDatabases = []string{"excluded"}
+			s.source.Spec.IgnoredDatabases = []string{"ignored"}
+			s.source.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "outside"}}
+			s.standby.Status.Restore.Message = advice.For("prod", "sales").CutOverWithout([]string{"scratch"})
+
+			got := quiet(t, s.start(t, ""),
+				"cutover", "sales", "--source-context", "test", "--dry-run", "--without", name)
+			says(t, got, c.code, c.says)
+		})
+	}
+}
+
+func TestScaleDown_SaysThatItWaitsForAnAbandonedHistory(t *testing.T) {
+	t.Parallel()
+
+	for replica, waits := range map[string]bool{"sales-1": false, "sales-2": true} {
+		group := sales(recordReplicas)
+		group.Status.Authority = &v1alpha1.AuthorityStatus{Holder: "sales-0", MayHoldMore: []string{replica}}
+
+		a := clitest.Start(t)
+		a.Add(t, group)
+		got := quiet(t, a, "scale", "sales", "--replicas", "2", "--dry-run")
+
+		text := strings.Join(strings.Fields(got.out), " ")
+		if strings.Contains(text, "waits "+replica) != waits || strings.Contains(text, "reinit sales") != waits {
+			t.Errorf("with more commits on %s: %s", replica, got)
+		}
 	}
 }
 

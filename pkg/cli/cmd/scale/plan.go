@@ -108,6 +108,7 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	}
 
 	o.addRedundancy(p)
+	o.addAbandonedHistories(p)
 
 	for _, d := range g.Status.OutsideDatabases {
 		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool {
@@ -133,6 +134,22 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	p.Add("undo", "with the same volumes: %s", o.back(len(g.Replicas())))
 
 	return p
+}
+
+// addAbandonedHistories names the replicas whose removal the operator holds up after a forced failover.
+func (o *Options) addAbandonedHistories(p *change.Plan) {
+	authority := o.Group.Status.Authority
+	if authority == nil {
+		return
+	}
+
+	for _, name := range o.leaving() {
+		if slices.Contains(authority.MayHoldMore, name) {
+			p.Add("waits", "%s was left behind by a forced failover, and may have commits that the primary lacks: "+
+				"it is removed only after you save what you need from it and run: %s",
+				name, o.Command("reinit", o.Name, name))
+		}
+	}
 }
 
 // leaver describes a replica that is removed.
