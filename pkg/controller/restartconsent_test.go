@@ -172,3 +172,60 @@ func TestRestartOfAGroup_LosesFilesOnlyWithAConsent(t *testing.T) {
 		})
 	}
 }
+
+func TestRestart_LooksForFilesThatAreNewerThanTheSurvey(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		files   []string
+		err     error
+		consent bool
+		stops   []string
+	}{
+		"a new file":                {files: []string{strayFile}},
+		"with the consent":          {files: []string{strayFile}, consent: true, stops: []string{"db-0"}},
+		"no file":                   {stops: []string{"db-0"}},
+		"an older instance manager": {err: errors.New("not found"), stops: []string{"db-0"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			a := needAPIServer(t)
+
+			ns := a.namespace(t)
+			manifest := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\"}"
+			if err := a.cli.Create(t.Context(), object(t, manifest, ns)); err != nil {
+				t.Fatal(err)
+			}
+
+			var lastRead []string
+
+			r, _ := instanceReconciler(a.cli, a.cli)
+			r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
+				return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, StrayFiles: lastRead}, nil
+			}
+			r.Phases.StrayFiles = func(context.Context, ag.Key, string, ag.Pod) ([]string, error) {
+				lastRead = c.files
+
+				return c.files, c.err
+			}
+			pass(t, r, ns, "db", 1)
+			a.run(t, ns, "db-0", a.node(t, "boot-1", true))
+			a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) { s.PodIP = "192.0.2.1" })
+			pass(t, r, ns, "db", 2)
+
+			if lastRead != nil {
+				t.Fatal("the files are read at rest")
+			}
+
+			a.requestRestart(t, a.instance(t, ns, "db"), v1alpha1.Request{ID: "r1", AllowDataLoss: c.consent})
+			pass(t, r, ns, "db", 3)
+
+			a.wantStopping(t, ns, c.stops...)
+
+			if len(c.stops) == 0 {
+				wantRefusalForFiles(t, a.instance(t, ns, "db").Status.LastRequest, "r1")
+			}
+		})
+	}
+}

@@ -171,6 +171,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 		manager:  system.Observer.Managers.Status,
 		tasks:    system.Tasks,
 		password: system.HasPassword,
+		files:    phases.StrayFilesFunc(system.Observer.StrayFiles),
 	})
 }
 
@@ -180,6 +181,7 @@ type servers struct {
 	manager  standalone.ManagerFunc
 	tasks    tasks.Sender
 	password secrets.HasPasswordFunc
+	files    phases.StrayFilesFunc
 }
 
 func setup(
@@ -207,6 +209,7 @@ func setup(
 	runner.Backups.Tasks = reach.tasks
 	runner.Encryption.Tasks = reach.tasks
 	runner.Password.Has = reach.password
+	runner.StrayFiles = reach.files
 
 	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Pace: pacer}
 	if err := groups.SetupWithManager(mgr); err != nil {

@@ -140,6 +140,13 @@ func (h handler) BackupFacts(ctx context.Context) (managerapi.BackupFacts, error
 	return h.m.backups.Facts(ctx)
 }
 
+// StrayFiles implements managerapi.Handler.
+func (h handler) StrayFiles(ctx context.Context) (managerapi.StrayFiles, error) {
+	paths, err := h.m.databases.ReadStrayFiles(ctx)
+
+	return managerapi.StrayFiles{Paths: paths}, err
+}
+
 // Objects implements managerapi.Handler.
 func (h handler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
 	return h.m.copier.ListFor(ctx, replica, r)

@@ -132,6 +132,10 @@ func (fakeManager) Databases(context.Context) ag.DatabaseRecord {
 	return r
 }
 
+func (fakeManager) StrayFiles(context.Context) (managerapi.StrayFiles, error) {
+	return managerapi.StrayFiles{Paths: []string{"/tmp/loc.mdf"}}, nil
+}
+
 func (fakeManager) BackupFacts(context.Context) (managerapi.BackupFacts, error) {
 	return managerapi.BackupFacts{
 		Foreign: []managerapi.ForeignBackups{{
@@ -535,6 +539,11 @@ func TestBackupFacts_AreForTheGroupOnly(t *testing.T) {
 	facts, err := (&managerapi.Client{Credentials: a.material("ag-1")}).BackupFacts(t.Context(), peer)
 	if err != nil || len(facts.Foreign) != 1 || facts.Foreign[0].Name != "orders" || facts.Foreign[0].Count != 3 {
 		t.Errorf("a replica: %+v, %v", facts, err)
+	}
+
+	files, err := (&managerapi.Client{Credentials: a.material("ag-1")}).StrayFiles(t.Context(), peer)
+	if err != nil || len(files.Paths) != 1 {
+		t.Errorf("the stray files are %q: %v", files.Paths, err)
 	}
 
 	if _, err := (&managerapi.Client{Credentials: a.material("stranger")}).BackupFacts(t.Context(), peer); err == nil {

@@ -37,6 +37,8 @@ type Handler interface {
 	Database(ctx context.Context, r DatabaseRequest) (ag.PeerDatabase, error)
 	// BackupFacts asks the server itself, too.
 	BackupFacts(ctx context.Context) (BackupFacts, error)
+	// StrayFiles asks the server itself, and renews the list in the status.
+	StrayFiles(ctx context.Context) (StrayFiles, error)
 	// Objects gives a replica the list of server objects as JSON, or nil when it has that one.
 	Objects(ctx context.Context, replica string, r ObjectsRequest) ([]byte, error)
 }
@@ -141,6 +143,7 @@ func (s *Server) mux() *http.ServeMux {
 		})
 	})
 	mux.HandleFunc("GET "+PathBackupFacts, s.backupFacts)
+	mux.HandleFunc("GET "+PathStrayFiles, s.strayFiles)
 	mux.HandleFunc("GET "+PathObjects, s.objects)
 	mux.HandleFunc("POST "+PathTask, func(w http.ResponseWriter, r *http.Request) {
 		who := s.speaker(w, r)

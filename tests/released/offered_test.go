@@ -114,6 +114,7 @@ func managers() Facts {
 	}, " ")
 	for _, path := range []string{
 		managerapi.PathTask, managerapi.PathDatabases, managerapi.PathDatabase, managerapi.PathObjects,
+		managerapi.PathStrayFiles,
 		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups, managerapi.PathDirectory,
 	} {
 		f["path "+path] = "yes"

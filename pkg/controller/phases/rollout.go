@@ -110,6 +110,10 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 		return err
 	}
 
+	if s.keepsForStrayFiles(ctx, sc, pod) {
+		return nil
+	}
+
 	if _, err := s.noteRollout(ctx, sc, object{
 		"replica":      pod.Name,
 		"podUID":       pod.UID,

@@ -88,6 +88,9 @@ type Runner struct {
 	NodeLoss    *nodeloss.Mover
 	Encryption  *encryption.Keeper
 
+	// StrayFiles is asked before a pod is replaced. It can be nil.
+	StrayFiles StrayFilesFunc
+
 	// reclaimed maps the name of a volume to the reclaim policy that this process has already applied to it.
 	refusals   disks.Refusals
 	reclaimed  sync.Map

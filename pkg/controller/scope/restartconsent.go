@@ -15,7 +15,7 @@ import (
 // files of databases outside its volumes. manager returns the status of a replica's instance manager.
 func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.Manager) {
 	for _, replica := range s.Restarts {
-		if s.mayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
+		if s.MayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
 			continue
 		}
 
@@ -40,8 +40,8 @@ func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.Mana
 	}
 }
 
-// mayLoseFiles reports whether a person has requested the restart of a replica, and accepted the loss of its files.
-func (s *Scope) mayLoseFiles(replica string) bool {
+// MayLoseFiles reports whether a person has requested the restart of a replica, and accepted the loss of its files.
+func (s *Scope) MayLoseFiles(replica string) bool {
 	return s.Restart != nil && s.Restart.AllowDataLoss && slices.Contains(s.Restarts, replica)
 }
 

@@ -67,7 +67,7 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 // person has given up. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
 func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.Manager) []string {
 	left := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
-		return !s.mayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
+		return !s.MayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
 	})
 	if len(left) == 0 && len(replicas) > 0 {
 		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. "+

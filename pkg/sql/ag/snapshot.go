@@ -56,6 +56,9 @@ type Replica struct {
 	Local    Local   `json:"local"`
 	// Remote is nil when no primary was asked or it knows no such replica.
 	Remote *Remote `json:"remote,omitempty"`
+	// FilesNotRead is true if its instance manager was asked to read its stray files again, and has not. The list in
+	// Manager can then be older than a database.
+	FilesNotRead bool `json:"filesNotRead,omitempty"`
 }
 
 // Pod is the kubelet's and the API server's view.

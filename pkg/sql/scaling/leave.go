@@ -196,6 +196,10 @@ func (g Group) hold(r *ag.Replica) Removal {
 		return g.awaitConsentForFiles(r)
 	}
 
+	if database := g.newerThanStrayFiles(r); database != "" {
+		return Removal{Text: "waiting for its instance manager to check where database " + database + " has its files"}
+	}
+
 	if why, stuck := g.Memory.Certificates.LastCopy(r.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
 		return Removal{
 			Blocked: stuck,

@@ -64,3 +64,30 @@ func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
 		})
 	}
 }
+
+func TestRemoval_TrustsNoListOfFilesThatIsOlderThanADatabase(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		notRead, consent bool
+		ageMinutes       int64
+		want             scaling.Step
+	}{
+		"read after the database": {want: scaling.MakeAsynchronous},
+		"not read":                {notRead: true, ageMinutes: 2, want: scaling.Wait},
+		"surveyed since":          {notRead: true, ageMinutes: 3, want: scaling.MakeAsynchronous},
+		"with the consent":        {notRead: true, consent: true, want: scaling.MakeAsynchronous},
+	} {
+		g := group(3, 2)
+		g.Policy.IgnoredDatabases = []string{"loc"}
+		g.Policy.Replicas[2].MayLoseFiles = c.consent
+		at(g, 2).Local.UserDatabases = []ag.UserDatabase{
+			{Name: "loc", State: ag.DatabaseOnline, AgeMinutes: c.ageMinutes},
+		}
+		at(g, 2).FilesNotRead = c.notRead
+
+		if next := g.Next(); next.Step != c.want {
+			t.Errorf("%s: the next step is %+v, want %d", name, next, c.want)
+		}
+	}
+}

@@ -267,6 +267,10 @@ func (c *container) serveManager(l net.Listener) {
 // onVolume answers as an instance manager does whose server has its files on a data volume.
 type onVolume struct{ managerapi.Handler }
 
+func (onVolume) StrayFiles(context.Context) (managerapi.StrayFiles, error) {
+	return managerapi.StrayFiles{}, nil
+}
+
 func (h onVolume) Status(ctx context.Context) ag.Manager {
 	s := h.Handler.Status(ctx)
 	s.StrayFiles = nil // the system databases have the paths of a real container

@@ -4,6 +4,7 @@ package databases
 
 import (
 	"context"
+	"errors"
 	"os"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -15,9 +16,30 @@ import (
 // mostStrayFiles is the maximum number of files outside the volumes that a survey reports.
 const mostStrayFiles = 20
 
-// readStrayFiles finds the files of databases that are lost with the pod.
-func (s *survey) readStrayFiles(ctx context.Context, c mssql.Conn) error {
-	mounts, err := volume.ReadMounts(s.m.Options, os.ReadFile)
+// ReadStrayFiles returns the files that would be lost with the pod now, without waiting for the next survey.
+func (m *Maintainer) ReadStrayFiles(ctx context.Context) ([]string, error) {
+	if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
+		return nil, errors.New("the files of the databases cannot be read, because SQL Server accepts no logins")
+	}
+
+	session := m.NewSysadminSession()
+	defer session.Close()
+
+	c, err := session.Open(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	if err := m.recordStrayFiles(ctx, c); err != nil {
+		return nil, err
+	}
+
+	return m.View.Snapshot().StrayFiles, nil
+}
+
+// recordStrayFiles finds the files of databases that are lost with the pod, and puts them into the view.
+func (m *Maintainer) recordStrayFiles(ctx context.Context, c mssql.Conn) error {
+	mounts, err := volume.ReadMounts(m.Options, os.ReadFile)
 	if err != nil {
 		return err
 	}
@@ -34,7 +56,7 @@ func (s *survey) readStrayFiles(ctx context.Context, c mssql.Conn) error {
 		}
 	}
 
-	s.m.View.Update(func(v *local.View) { v.StrayFiles = stray })
+	m.View.Update(func(v *local.View) { v.StrayFiles = stray })
 
 	return nil
 }

@@ -91,7 +91,7 @@ func (s *survey) read(ctx context.Context, withUsers bool) {
 	if err == nil {
 		s.m.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, c))
 		s.readDamage(ctx, c)
-		s.m.LogOnce("files outside the volumes", s.readStrayFiles(ctx, c))
+		s.m.LogOnce("files outside the volumes", s.m.recordStrayFiles(ctx, c))
 	}
 
 	if err == nil && withUsers {

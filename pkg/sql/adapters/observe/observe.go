@@ -47,6 +47,8 @@ type Observer struct {
 	// Overdue is for how long a replica has owed an answer to a question that was asked outside the passes, or 0. That
 	// time counts against Timeout, up to half of it. With nil no time counts.
 	Overdue func(key ag.Key, replica string) time.Duration
+	// StrayFiles is asked about replicas that leave. With nil, the list in the status counts.
+	StrayFiles StrayFilesFunc
 }
 
 // margin by which the deadline for one replica is shorter than the renew interval.
@@ -125,6 +127,7 @@ func (o Observer) observe(
 	}
 
 	wait.Wait()
+	o.renewStrayFiles(ctx, key, p, snapshot.Replicas)
 	addRemote(&snapshot, views, holder)
 	snapshot.ObservedAt = o.Clock.Now().UTC()
 

@@ -106,6 +106,8 @@ func New(o Options) *System {
 		Patience: observe.NewPatience(o.Clock),
 		Slow:     &observe.SlowViews{},
 		Overdue:  watcher.Overdue,
+
+		StrayFiles: managers.StrayFiles,
 	}
 	store := state.Store{Reader: o.Reader, Client: o.Client, Records: &state.Records{}}
 

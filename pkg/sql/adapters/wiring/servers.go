@@ -94,14 +94,14 @@ func (m managers) client(
 	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	return &managerapi.Client{
-			Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
-			Dial:        dial.DialContext,
-			Kept:        m.kept,
-		}, managerapi.Peer{
-			Name:    replica,
-			Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
-			PodUID:  pod.UID,
-		}, nil
+		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
+		Dial:        dial.DialContext,
+		Kept:        m.kept,
+	}, managerapi.Peer{
+		Name:    replica,
+		Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
+		PodUID:  pod.UID,
+	}, nil
 }
 
 // Status implements observe.Managers.
@@ -112,6 +112,18 @@ func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag
 	}
 
 	return c.Status(ctx, peer)
+}
+
+// StrayFiles is an [observe.StrayFilesFunc].
+func (m managers) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
+	c, peer, err := m.client(ctx, key, replica, pod)
+	if err != nil {
+		return nil, err
+	}
+
+	files, err := c.StrayFiles(ctx, peer)
+
+	return files.Paths, err
 }
 
 // Glance asks whether the manager's number still is change; see [managerapi.Client.Glance].

@@ -1,0 +1,46 @@
+package phases
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// strayFilesTimeout is short, because the pass of a group waits for the answer.
+const strayFilesTimeout = 2 * time.Second
+
+// StrayFilesFunc has a replica's instance manager read the files of databases that are outside its volumes now.
+type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
+
+// keepsForStrayFiles reports whether a pod that is about to be replaced has files outside its volumes that are newer
+// than the last survey. The next pass finds them in the instance manager's status, and names them or refuses the
+// restart. Without an answer the last survey counts, because a new pod is the remedy for a server that hangs and for an
+// instance manager that is too old.
+func (s *Runner) keepsForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
+	canBeAsked := s.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
+	if !canBeAsked || sc.MayLoseFiles(pod.Name) {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, strayFilesTimeout)
+	defer cancel()
+
+	key := ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}
+	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP}
+
+	files, err := s.StrayFiles(ctx, key, pod.Name, address)
+	if err != nil || len(files) == 0 {
+		return false
+	}
+
+	sc.Next = ""
+	sc.Waits = "files outside the volumes are lost with the pod of " + pod.Name
+	sc.Requeue(scope.AfterWrite)
+
+	return true
+}

@@ -1,0 +1,53 @@
+//go:build linux
+
+package databases
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+)
+
+func TestReadStrayFiles_FindsADatabaseThatIsNewerThanTheSurvey(t *testing.T) {
+	t.Parallel()
+
+	if testing.Short() {
+		t.Skip("starts a server")
+	}
+
+	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
+	server, _ := instancetest.NewServer(t, t.TempDir())
+	m := NewMaintainer(server, Deps{})
+	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
+	m.Options.Ephemeral = []string{"/tmp"}
+	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
+
+	m.View.Update(func(v *local.View) { v.Accepted = false })
+
+	if _, err := m.ReadStrayFiles(t.Context()); err == nil {
+		t.Error("a server that has not started gives an all-clear")
+	}
+
+	m.View.Update(func(v *local.View) {
+		v.Accepted = true
+		v.Alive = true
+		v.Phase = local.PhaseRunning
+	})
+
+	const create = "CREATE DATABASE loc ON (NAME = loc, FILENAME = '/tmp/loc.mdf')"
+	if _, err := node.Open(t, nil).ExecContext(t.Context(), create); err != nil {
+		t.Fatal(err)
+	}
+
+	files, err := m.ReadStrayFiles(t.Context())
+	if err != nil || !slices.Contains(files, "/tmp/loc.mdf") {
+		t.Fatalf("the files are %q: %v", files, err)
+	}
+
+	if inStatus := m.View.Snapshot().StrayFiles; !slices.Equal(inStatus, files) {
+		t.Errorf("the status has %q", inStatus)
+	}
+}

@@ -1,0 +1,37 @@
+package managerapi
+
+import (
+	"context"
+	"net/http"
+)
+
+// PathStrayFiles reads the files of databases that are outside the volumes now. The list in the status can be a minute
+// old. Instance managers of 0.4.0 and before answer with 404.
+const PathStrayFiles = "/v1/stray-files"
+
+// StrayFiles is the answer at [PathStrayFiles].
+type StrayFiles struct {
+	Paths []string `json:"paths,omitempty"`
+}
+
+// StrayFiles asks for a new reading of the files outside the volumes.
+func (c *Client) StrayFiles(ctx context.Context, peer Peer) (StrayFiles, error) {
+	var files StrayFiles
+	err := c.call(ctx, peer, http.MethodGet, PathStrayFiles, nil, &files)
+
+	return files, err
+}
+
+func (s *Server) strayFiles(w http.ResponseWriter, r *http.Request) {
+	if s.speaker(w, r) == "" {
+		return
+	}
+
+	files, err := s.Handler.StrayFiles(r.Context())
+	if err != nil {
+		refuse(w, http.StatusInternalServerError, err)
+		return
+	}
+
+	answer(w, files)
+}
