@@ -27,7 +27,7 @@ import (
 // package and test that show it. A name of one kind alone follows that kind.
 func shownElsewhere() map[string][2]string {
 	refused := [2]string{".", "TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause"}
-	readers := [2]string{"readers", "TestReadersAreLedToSecondariesThatFollow"}
+	readers := [2]string{"policy/readers", "TestReadersAreLedToSecondariesThatFollow"}
 	further := [2]string{".", "TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased"}
 	grows := [2]string{".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota"}
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
@@ -79,7 +79,7 @@ func shownElsewhere() map[string][2]string {
 		},
 		"preferredPrimary":                            decide("switchover/failback_to_the_preferred"),
 		"preferredPrimaries":                          decide("switchover/preferred_in_order"),
-		"rollout.majorVersion":                        {"images", "TestUpgrade_WhichPodIsNext"},
+		"rollout.majorVersion":                        {"policy/images", "TestUpgrade_WhichPodIsNext"},
 		"maxSwitchoverDelaySeconds":                   decide("switchover/deadline"),
 		"listener.enabled":                            refused,
 		"listener.fallback":                           refused,

@@ -234,7 +234,7 @@ func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 	t.Parallel()
 	others := map[string]string{"../cmd/backup/key.go": "a Secret", "../cmd/database/scripts.go": "ConfigMaps"}
-	direct := regexp.MustCompile(`\.(Update\(ctx|Patch\(ctx, [^"]*client\.|Apply\(ctx, [^c])`)
+	direct := regexp.MustCompile(`\.(Update\(\s*ctx|Patch\(\s*ctx,\s[^"]*client\.|Apply\(\s*ctx,\s+[^c\s])`)
 	verbs, _ := filepath.Glob("../cmd/*/*.go")
 
 	shared, _ := filepath.Glob("../*/*.go")

@@ -191,12 +191,14 @@ func TestTSQL_IsWrittenInOnePackageOnly(t *testing.T) {
 	statement := regexp.MustCompile(
 		`(?i)"[^"\n]*\b(ALTER AVAILABILITY GROUP|CREATE AVAILABILITY GROUP|DROP AVAILABILITY GROUP|sp_set_session_context|SELECT .+ FROM sys\.)`,
 	)
+	wrap := regexp.MustCompile(`" ?\+\n\s*"`)
+
 	goFiles(t, func(path, text string) {
 		if strings.HasPrefix(path, "pkg/sql/tsql/") {
 			return
 		}
 
-		if m := statement.FindString(text); m != "" {
+		if m := statement.FindString(wrap.ReplaceAllString(text, "")); m != "" {
 			t.Errorf("%s holds T-SQL text %q: it belongs in pkg/sql/tsql", path, m)
 		}
 	})
