@@ -3141,6 +3141,10 @@ spec:
                       Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
                       Complete if all that is encrypted uses the certificate, and Partial until then.
                     type: string
+                  declared:
+                    description: Digest of what the spec declared as encrypted at
+                      that time. Other changes of the spec leave the time as it is.
+                    type: string
                   expires:
                     description: When that certificate expires. Only new encrypted
                       backups need a valid one.
