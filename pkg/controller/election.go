@@ -55,9 +55,8 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 		return nil, err
 	}
 
-	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(
-		stored.Identity(),
-	) //nolint:staticcheck // the lock takes no other recorder
+	//nolint:staticcheck // the lock takes no other recorder
+	stored.LockConfig.EventRecorder = mgr.GetEventRecorderFor(stored.Identity())
 
 	return mgr, mgr.Add(lock)
 }

@@ -36,11 +36,8 @@ func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOS
 		_, _ = unix.FcntlInt(pipe.Fd(), unix.F_SETPIPE_SZ, upload.PieceBytes) // only saves switches between processes
 	}
 
-	r := uploads.Receiver{
-		Disk:   spool.OnDataVolume(o),
-		Volume: v1alpha1.VolumeData,
-		Now:    time.Now,
-	} //nolint:forbidigo // the clock of this process
+	//nolint:forbidigo // the clock of this process
+	r := uploads.Receiver{Disk: spool.OnDataVolume(o), Volume: v1alpha1.VolumeData, Now: time.Now}
 	// The directory exists only if the pod mounts the volume.
 	if _, err := os.Stat(o.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
 		split := spool.NewSplit(o)

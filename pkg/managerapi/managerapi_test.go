@@ -197,6 +197,7 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 		_, err := c.Failsafe(ctx, peer, managerapi.FailsafeRequest{AGUID: "g", Epoch: 8, Holder: run1})
 		return err
 	}
+
 	tests := []struct {
 		name string
 		who  managerapi.Material

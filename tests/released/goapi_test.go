@@ -19,12 +19,13 @@ import (
 func goAPI(dir string) (Facts, error) {
 	set := token.NewFileSet()
 
+	//nolint:staticcheck // one folder without build tags needs no loader
 	packages, err := parser.ParseDir(
 		set,
 		dir,
 		func(i fs.FileInfo) bool { return !strings.HasSuffix(i.Name(), "_test.go") },
 		0,
-	) //nolint:staticcheck // one folder without build tags needs no loader
+	)
 	if err != nil || len(packages) != 1 {
 		return nil, fmt.Errorf("%s: expected one package, got %d: %w", dir, len(packages), err)
 	}

@@ -238,6 +238,7 @@ func (k *backupKeys) createIfDue(ctx context.Context, primary *node) {
 		}
 
 		created := serverset.Certificate{Name: name, Thumbprint: hex.EncodeToString(row.Bytes("thumbprint"))}
+
 		exported, err := serverobjects.ExportCertificates(ctx, conn, []serverset.Certificate{created})
 		if err == nil {
 			k.locked(func() { k.certificates = append(k.certificates, &personalCertificate{Certificate: exported[0]}) })

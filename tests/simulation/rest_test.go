@@ -72,6 +72,7 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 	const from, end = 90 * time.Second, 4 * time.Minute
 
 	plans := map[string]plan{}
+
 	add := func(name string, change func(*plan)) {
 		p := watchedUntil(end, resting.DefaultInterval)
 		change(&p)

@@ -14,6 +14,7 @@ const StateOffline = "OFFLINE"
 // problems lists what is wrong with a database. working is true while any data backup is underway.
 func (d *Database) problems(s Situation, working bool) []backup.Problem {
 	var out []backup.Problem
+
 	candidates := []backup.Problem{d.missing(s), d.conflict(s)}
 	if s.Mode == backup.ModeManaged {
 		candidates = []backup.Problem{d.logProblem(s), d.dataProblem(s, working), d.conflict(s), d.limit(s)}

@@ -603,8 +603,9 @@ func TestFailure_PausesFromTwentySecondsToTenMinutes(t *testing.T) {
 		f.Record(at, "", "", "")
 		f.Record(at, "", "", "")
 
+		//nolint:durationcheck // a number of seconds
 		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.Waits(at) ||
-			f.Waits(at.Add(-day)) { //nolint:durationcheck // a number of seconds
+			f.Waits(at.Add(-day)) {
 			t.Fatalf("%+v, want %d s", f, want)
 		}
 

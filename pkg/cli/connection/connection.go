@@ -47,6 +47,7 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 	}
 
 	var s corev1.Secret
+
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: out.Secret}, &s)
 	if apierrors.IsNotFound(err) {
 		why := "the operator has not created it yet"

@@ -62,6 +62,7 @@ func (r Route) Host() string { return r.Service + "." + r.Namespace + ".svc" }
 
 func (r Route) service(ctx context.Context) (*corev1.Service, error) {
 	s := &corev1.Service{}
+
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Service}, s)
 	if apierrors.IsNotFound(err) {
 		return nil, exit.Errorf(exit.NotFound, "",

@@ -23,9 +23,8 @@ func (c *serverClock) ServerTime() (time.Time, bool) {
 		return time.Time{}, false
 	}
 
-	return c.date.Add(
-		time.Since(c.at),
-	), true //nolint:forbidigo // monotonic time since the answer came; nothing waits for it
+	//nolint:forbidigo // monotonic time since the answer came; nothing waits for it
+	return c.date.Add(time.Since(c.at)), true
 }
 
 // listen takes the time from every answer that is the API server's own. What a proxied pod

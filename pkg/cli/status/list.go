@@ -111,6 +111,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
+
 	for _, d := range beside.declared {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)

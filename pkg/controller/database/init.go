@@ -295,10 +295,8 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
 			p.status.Replica, name)
 	case err != nil:
-		return answer(
-			v1alpha1.RequestRunning,
-			"waiting for "+p.status.Replica+" to respond",
-		), nil //nolint:nilerr // the answer tells it
+		//nolint:nilerr // the answer tells it
+		return answer(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil
 	case a.State == ag.TaskRunning, a.State == ag.TaskRefused && !tasks.TooOld(a, nil):
 		return answer(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
 	case a.Error != nil:

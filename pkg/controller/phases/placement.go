@@ -142,6 +142,7 @@ func readVolumes(
 		}
 
 		var claim corev1.PersistentVolumeClaim
+
 		err := c.Read(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}, &claim)
 		if client.IgnoreNotFound(err) != nil {
 			return placement.Volumes{}, false, fmt.Errorf("read PVC %s: %w", v.PersistentVolumeClaim.ClaimName, err)

@@ -62,6 +62,7 @@ func (s strays) replicas(database string) []string {
 // SQLServerDatabase object declares them and they are reported missing.
 func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
 	var out []v1alpha1.OutsideDatabase
+
 	add := func(x v1alpha1.OutsideDatabase) {
 		if !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool {
 			return strings.EqualFold(d.Name, x.Name)

@@ -57,9 +57,7 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 		PodUID:  "pod-0",
 		Nonce:   "nonce-0",
 		BootID:  "boot-0",
-	}, &Clock{
-		start: time.Now(),
-	} //nolint:forbidigo // the virtual time of the test
+	}, &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
 	s.View.Reset(nil)
 	s.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseRunning
@@ -81,10 +79,8 @@ func (c *Clock) Now() lease.Instant {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	return lease.Instant{
-		Mono: time.Hour + time.Since(c.start),
-		Wall: time.Now().Add(c.jump).Round(0),
-	} //nolint:forbidigo // the virtual time of the test
+	//nolint:forbidigo // the virtual time of the test
+	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)}
 }
 
 // JumpBy moves the wall clock, and leaves the monotonic clock alone.
@@ -105,10 +101,8 @@ func DiagnosticsResult(bad bool) mssql.Result {
 		Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"},
 	}
 	for _, name := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
-		r.Rows = append(
-			r.Rows,
-			[]any{time.Now(), "instance", name, state, "clean", "<x/>"},
-		) //nolint:forbidigo // the virtual time of the test
+		//nolint:forbidigo // the virtual time of the test
+		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"})
 	}
 
 	return r

@@ -208,6 +208,7 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 
 		return &ag.Error{Kind: ag.ErrMsg, Message: "no permission"}
 	}
+
 	steps, last := play(&in, 3000, refuse)
 	if len(steps) != 2*mostErrors ||
 		!strings.Contains(last.Rotation.Error, "reconnecting demo-2 has failed: no permission") {

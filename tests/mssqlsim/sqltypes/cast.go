@@ -259,6 +259,7 @@ func textToInt(v Value, t Type, lo, hi int64) (Value, error) {
 		return Value{}, Errf(245, 16, 1, "Conversion failed when converting the %s value '%s' to data type %s.",
 			v.typ.ID.Name(), v.s, t.ID.Name())
 	}
+
 	if s == "" {
 		return Value{typ: t, ok: true}, nil
 	}

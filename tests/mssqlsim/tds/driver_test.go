@@ -593,6 +593,7 @@ func TestKill_BreaksTheConnectionAndClosesTheSession(t *testing.T) {
 			<-ctx.Done()
 		},
 	}
+
 	db := open(t, start(t, h, nil))
 	if _, err := db.ExecContext(t.Context(), "WAIT"); err == nil {
 		t.Fatal("no error from a killed session")

@@ -139,10 +139,8 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 	c.failure = nil
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
 	if resp.StatusCode >= 300 {
-		c.refusal = readAnswer(
-			resp,
-			time.Now(),
-		) //nolint:forbidigo // compared with the clock that the clients sign with
+		//nolint:forbidigo // compared with the clock that the clients sign with
+		c.refusal = readAnswer(resp, time.Now())
 	} else if c.lists && !r.URL.Query().Has("location") {
 		return requireListing(resp), nil
 	}

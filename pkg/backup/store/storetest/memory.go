@@ -75,10 +75,8 @@ func (m *Memory) Poke(key string, data []byte) {
 		m.sorted = nil
 	}
 
-	m.objects[key] = object{
-		data:     bytes.Clone(data),
-		modified: time.Now(),
-	} //nolint:forbidigo // virtual under testing/synctest
+	//nolint:forbidigo // virtual under testing/synctest
+	m.objects[key] = object{data: bytes.Clone(data), modified: time.Now()}
 }
 
 // Remove deletes an object, as a rule of the bucket does.

@@ -145,6 +145,7 @@ func (g *Guard) tellPeers(s lease.State) {
 // with an error, none was given.
 func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
+
 	_, err := g.store.strictly(func(s lease.State) lease.State {
 		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.Clock.Now().Mono)
 		return s

@@ -94,14 +94,14 @@ func (m managers) client(
 	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	return &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
-		Dial:        dial.DialContext,
-		Kept:        m.kept,
-	}, managerapi.Peer{
-		Name:    replica,
-		Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
-		PodUID:  pod.UID,
-	}, nil
+			Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
+			Dial:        dial.DialContext,
+			Kept:        m.kept,
+		}, managerapi.Peer{
+			Name:    replica,
+			Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
+			PodUID:  pod.UID,
+		}, nil
 }
 
 // Status implements observe.Managers.
