@@ -74,7 +74,11 @@ func (l *backupLab) restart() {
 				s.Databases, s.Until = 1, l.clock.Now()
 			}
 
-			report.Snapshot.Replicas[i].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Archive: s}
+			report.Snapshot.Replicas[i].Manager = ag.ManagerStatus{
+				Reach:   ag.ReachOK,
+				Level:   ag.ManagerLevel,
+				Archive: s,
+			}
 			if l.adjust != nil {
 				l.adjust(&report.Snapshot.Replicas[i])
 			}
@@ -423,8 +427,8 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
 	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) { s.PodIP = "127.0.0.1" })
 	archive := a.backupPolicy(t, ns).Archive
-	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-		return ag.Manager{
+	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) {
+		return ag.ManagerStatus{
 			Reach:   ag.ReachOK,
 			Level:   ag.ManagerLevel,
 			Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: archive, Known: true, Databases: 1},

@@ -10,7 +10,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
@@ -50,7 +50,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 				return err
 			}
 
-			if err := state.NoticeDeadAPIServer(); err != nil {
+			if err := kubestore.NoticeDeadAPIServer(); err != nil {
 				return err
 			}
 

@@ -61,7 +61,7 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 
 		switch r.Name {
 		case l.down:
-			*m = ag.Manager{Reach: ag.ReachTimeout}
+			*m = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		case l.older:
 			m.Level = 3
 			m.Keys = nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -23,7 +23,7 @@ import (
 const versionLimit = 10 * time.Second
 
 // newSystem builds the failover engine and its connections on top of the manager's clients.
-func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *pace.Pacer) *wiring.System {
+func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *scheduler.Scheduler) *wiring.System {
 	log := mgr.GetLogger().WithName("engine")
 	var dial wiring.DialPod
 	if o.PortForward {
@@ -40,9 +40,9 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock, pacer *pace.Pacer) 
 		Dial:         dial,
 		FailoverOnly: leader.InDoubt,
 		RestInterval: o.RestInterval,
-		GlanceBySQL:  o.GlanceBySQL,
+		PollBySQL:    o.PollBySQL,
 		Wake:         pacer.Wake,
-		Glanced:      pacer.Metrics.CountGlance,
+		OnPoll:       pacer.Metrics.CountChangePoll,
 		Progress:     func(d agops.Done) { logDone(log, d) },
 		Doubt: func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness) {
 			if err := group.WithdrawAvailable(

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -308,7 +308,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
 
-		p, err := state.Policy(g)
+		p, err := kubestore.Policy(g)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -331,7 +331,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 	holder := f.Report.Authority.Holder
 	primary.Pod = ag.Pod{Exists: true, UID: holder.PodUID}
 
-	primary.Manager = ag.Manager{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
+	primary.Manager = ag.ManagerStatus{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
 	primary.Local.UserDatabases = []ag.UserDatabase{
 		{Name: "orders", State: ag.DatabaseOnline, Grouped: true},
 		{Name: "extra", State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 60},

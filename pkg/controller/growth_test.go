@@ -64,8 +64,8 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 
 	patches := &claimPatches{Client: a.cli}
 	r, _ := instanceReconciler(patches, a.cli)
-	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-		return ag.Manager{
+	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) {
+		return ag.ManagerStatus{
 			Reach: ag.ReachOK,
 			Level: ag.LevelDayTwo,
 			Volumes: []ag.VolumeUse{

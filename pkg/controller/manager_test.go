@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
@@ -60,9 +60,9 @@ func startControllerThen(
 		t.Fatal(err)
 	}
 
-	var pacer *pace.Pacer
+	var pacer *scheduler.Scheduler
 	if e, ok := engine.(*restingEngine); ok {
-		pacer = &pace.Pacer{Rest: e, Metrics: m}
+		pacer = &scheduler.Scheduler{Rest: e, Metrics: m}
 		e.pacer = pacer
 	}
 

@@ -135,12 +135,12 @@ spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Mo
 func (s *lossScene) restartController() {
 	s.r, _ = instanceReconciler(s, s)
 	s.r.Clock = s.clock
-	s.r.Manager = func(_ context.Context, _ ag.Key, _ string, p ag.Pod) (ag.Manager, error) {
+	s.r.Manager = func(_ context.Context, _ ag.Key, _ string, p ag.Pod) (ag.ManagerStatus, error) {
 		if s.silent {
-			return ag.Manager{}, context.DeadlineExceeded
+			return ag.ManagerStatus{}, context.DeadlineExceeded
 		}
 
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: p.UID}, nil
+		return ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: p.UID}, nil
 	}
 }
 

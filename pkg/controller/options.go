@@ -40,8 +40,8 @@ type Options struct {
 	Forward     ForwardFunc
 	// RestInterval is the time between two passes over a healthy group. Up to noRest, groups do not rest.
 	RestInterval time.Duration
-	// GlanceBySQL watches resting groups as if their instance managers were from an earlier release.
-	GlanceBySQL bool
+	// PollBySQL watches resting groups as if their instance managers were from an earlier release.
+	PollBySQL bool
 	// severalInProcess lets tests run more than one controller in a process.
 	severalInProcess bool
 }
@@ -98,7 +98,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
 	f.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval,
 		"Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
-	f.BoolVar(&o.GlanceBySQL, "glance-by-sql", o.GlanceBySQL,
+	f.BoolVar(&o.PollBySQL, "glance-by-sql", o.PollBySQL,
 		"Watch resting groups with SQL queries, as for instance managers of earlier releases")
 	f.Lookup("glance-by-sql").Hidden = true
 }

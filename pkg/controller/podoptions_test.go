@@ -217,8 +217,8 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	}
 	first, _ := secret()
 	inServer := first
-	manager := ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
-	x.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return manager, nil }
+	manager := ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelLogins}
+	x.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return manager, nil }
 	x.r.Phases.Password.Has = func(_ context.Context, _ ag.Key, _ string, _ ag.Pod, password string) (bool, error) {
 		return password == inServer, nil
 	}

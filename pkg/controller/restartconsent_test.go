@@ -77,12 +77,12 @@ func TestRestartOfAnInstance_LosesFilesOnlyWithAConsent(t *testing.T) {
 	var unreachable error
 
 	r, _ := instanceReconciler(a.cli, a.cli)
-	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
+	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) {
 		if unreachable != nil {
-			return ag.Manager{}, unreachable
+			return ag.ManagerStatus{}, unreachable
 		}
 
-		return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, StrayFiles: files}, nil
+		return ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel, StrayFiles: files}, nil
 	}
 	pass(t, r, ns, "db", 1)
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
@@ -201,8 +201,8 @@ func TestRestart_LooksForFilesThatAreNewerThanTheSurvey(t *testing.T) {
 			var lastRead []string
 
 			r, _ := instanceReconciler(a.cli, a.cli)
-			r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-				return ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, StrayFiles: lastRead}, nil
+			r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) {
+				return ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel, StrayFiles: lastRead}, nil
 			}
 			r.Phases.StrayFiles = func(context.Context, ag.Key, string, ag.Pod) ([]string, error) {
 				lastRead = c.files

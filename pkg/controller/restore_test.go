@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/serverrestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -132,7 +132,7 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 	} else {
 		g := l.group(l.t, l.ns, "shop")
 		conditions, service.Name = g.Status.Conditions, g.ListenerName()
-		if p, err := state.Policy(g); err != nil || p.Restoring == open {
+		if p, err := kubestore.Policy(g); err != nil || p.Restoring == open {
 			l.t.Errorf("the engine's policy: %+v, %v", p, err)
 		}
 	}

@@ -27,7 +27,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leasewatch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
@@ -144,7 +144,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 		return fmt.Errorf("register the metrics: %w", err)
 	}
 
-	pacer := &pace.Pacer{Metrics: m}
+	pacer := &scheduler.Scheduler{Metrics: m}
 
 	system := newSystem(mgr, o, clk, pacer)
 	pacer.Rest = system.Rest
@@ -190,7 +190,7 @@ func setup(
 	clk clock.PassiveClock,
 	m *metrics.Metrics,
 	engine group.Engine,
-	pacer *pace.Pacer,
+	pacer *scheduler.Scheduler,
 	reach servers,
 ) error {
 	c := &kube.Client{
@@ -211,7 +211,7 @@ func setup(
 	runner.Password.Has = reach.password
 	runner.StrayFiles = reach.files
 
-	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Pace: pacer}
+	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Scheduler: pacer}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -99,7 +99,7 @@ func (w *rolling) wantPaused(want bool) {
 	w.t.Helper()
 
 	g := w.group(w.t, w.ns, "shop")
-	if policy, err := state.Policy(g); err != nil ||
+	if policy, err := kubestore.Policy(g); err != nil ||
 		policy.Paused != want ||
 		(g.Status.Phase == v1alpha1.PhasePaused) != want {
 		w.t.Errorf("phase %s, the engine is paused: %t, want %t (%v)", g.Status.Phase, policy.Paused, want, err)
@@ -251,8 +251,8 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 
 	r, _ := instanceReconciler(a.cli, a.cli)
 	var login, lost error
-	manager := ag.Manager{Archive: &backup.Summary{Running: &backup.Progress{Database: "erp"}}}
-	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return manager, lost }
+	manager := ag.ManagerStatus{Archive: &backup.Summary{Running: &backup.Progress{Database: "erp"}}}
+	r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return manager, lost }
 	r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.4135.4", login }
 	pass(t, r, ns, "db", 1)
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
@@ -278,7 +278,7 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 		}
 	}
 	wants(false, "backup of database erp")
-	manager, lost = ag.Manager{}, context.DeadlineExceeded
+	manager, lost = ag.ManagerStatus{}, context.DeadlineExceeded
 	wants(false, "does not respond")
 	lost, login = nil, &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgUpgradeScripts}
 	a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) { s.Conditions = nil })

@@ -52,7 +52,7 @@ func whileServed(
 	if len(o.Namespaces) > 0 {
 		err = run(ctx, o)
 	} else { // a cache would treat an empty list as all namespaces
-		err = idle(ctx, o.HealthAddress)
+		err = stayUnready(ctx, o.HealthAddress)
 	}
 
 	cancel()
@@ -65,8 +65,8 @@ func whileServed(
 	return err
 }
 
-// idle passes the liveness probe and fails the readiness probe until ctx is done.
-func idle(ctx context.Context, address string) error {
+// stayUnready passes the liveness probe and fails the readiness probe until ctx is done.
+func stayUnready(ctx context.Context, address string) error {
 	stop, err := sayAlive(ctx, address, "the operator has its rights in none of the watched namespaces")
 	if err != nil {
 		return err

@@ -33,8 +33,8 @@ func TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased(t *testing.T) {
 
 	var released []string
 	r, _ := instanceReconciler(a.cli, a.cli)
-	r.Manager = func(_ context.Context, _ ag.Key, _ string, pod ag.Pod) (ag.Manager, error) {
-		return ag.Manager{PodUID: pod.UID, ReleasedVolumes: released}, nil
+	r.Manager = func(_ context.Context, _ ag.Key, _ string, pod ag.Pod) (ag.ManagerStatus, error) {
+		return ag.ManagerStatus{PodUID: pod.UID, ReleasedVolumes: released}, nil
 	}
 	get := func(name string, o client.Object) {
 		t.Helper()
@@ -174,8 +174,8 @@ func TestAServerIsNotStoppedForAVolumeThatCannotBeProvisioned(t *testing.T) {
 	}
 
 	r, _ := instanceReconciler(a.cli, a.cli)
-	r.Manager = func(_ context.Context, _ ag.Key, _ string, pod ag.Pod) (ag.Manager, error) {
-		return ag.Manager{PodUID: pod.UID}, nil
+	r.Manager = func(_ context.Context, _ ag.Key, _ string, pod ag.Pod) (ag.ManagerStatus, error) {
+		return ag.ManagerStatus{PodUID: pod.UID}, nil
 	}
 	pass(t, r, ns, "db", 1)
 	a.bind(t, ns, "data-db-0")

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -25,16 +25,16 @@ func ofAllGroups(f *dto.MetricFamily) bool { return len(f.GetMetric()[0].GetLabe
 // restingEngine lets a group rest for an hour.
 type restingEngine struct {
 	fakeEngine
-	pacer    *pace.Pacer
+	pacer    *scheduler.Scheduler
 	glancing atomic.Bool
 	rests    atomic.Int32
 }
 
-func (e *restingEngine) Passed(*agops.Report) resting.Verdict {
+func (e *restingEngine) Passed(*agops.Report) idle.Verdict {
 	e.rests.Add(1)
 	e.glancing.Store(true)
 
-	return resting.Verdict{For: time.Hour}
+	return idle.Verdict{For: time.Hour}
 }
 
 func (e *restingEngine) Stop(ag.Key) { e.glancing.Store(false) }
@@ -76,7 +76,7 @@ func TestARestingGroupGetsAPassAtOnceWhenItIsWoken(t *testing.T) {
 	rests("the first rest", 0)
 
 	for what, wake := range map[string]func(){
-		"a glance":       func() { engine.pacer.Wake(ag.Key{Namespace: ns, Name: "shop"}, resting.Changed) },
+		"a glance":       func() { engine.pacer.Wake(ag.Key{Namespace: ns, Name: "shop"}, idle.Changed) },
 		"a wrong status": func() { patchStatus(`{"status":{"readyReplicas":"0/3"}}`) },
 		"a node":         func() { a.nodeStatus(t, a.pod(t, ns, "shop-0").Spec.NodeName, "boot-1", false) },
 	} {

@@ -31,7 +31,7 @@ type windowed struct {
 	ns, nodeName string
 	r            *standalone.Reconciler
 	clock        *clocktesting.FakeClock
-	manager      ag.Manager
+	manager      ag.ManagerStatus
 	// opens is the start of the next window, 20 days from now.
 	opens time.Time
 }
@@ -55,7 +55,7 @@ func newWindowed(t *testing.T) *windowed {
 
 	w.r, _ = instanceReconciler(w.cli, w.cli)
 	w.r.Clock = w.clock
-	w.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return w.manager, nil }
+	w.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return w.manager, nil }
 	w.r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.4135.4", nil }
 	pass(t, w.r, w.ns, "db", 1)
 	w.bind(t, w.ns, "data-db-0")
@@ -65,7 +65,12 @@ func newWindowed(t *testing.T) *windowed {
 		s.PodIP = "127.0.0.1"
 		s.PodIPs = nil
 	})
-	w.manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: string(pod.UID), StartedAgo: time.Hour}
+	w.manager = ag.ManagerStatus{
+		Reach:      ag.ReachOK,
+		Level:      ag.ManagerLevel,
+		PodUID:     string(pod.UID),
+		StartedAgo: time.Hour,
+	}
 	w.wants(v1alpha1.ReasonRolloutComplete)
 
 	return w

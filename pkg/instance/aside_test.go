@@ -19,7 +19,7 @@ import (
 func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 
-	for begin := time.Now(); time.Since(begin) < commitrule.AsidePatience; b.run(commitrule.AsideEvery) {
+	for begin := time.Now(); time.Since(begin) < commitrule.StepAsideTimeout; b.run(commitrule.AsideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
 			ID:    "step-aside/x",
 			Kind:  ag.TaskStepAside,
@@ -122,7 +122,7 @@ func stop(t *testing.T, b *bench) {
 			return
 		}
 
-		if time.Since(begin) > 2*commitrule.AsidePatience {
+		if time.Since(begin) > 2*commitrule.StepAsideTimeout {
 			t.Fatal("the server is not stopped")
 		}
 	}
@@ -167,7 +167,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 
 // restart is another run of the server in the same manager.
 func restart(b *bench) {
-	b.m.keeper.ResetAside()
+	b.m.commitRule.ResetAside()
 	b.m.View.Reset(nil)
 	b.m.EnterLogin(context.Background(), nil)
 }
@@ -242,13 +242,13 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		{name: "it has restarted", meanwhile: func(*bench) {}, k: 1},
 		{
 			name:      "it is about to stop again",
-			meanwhile: func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) },
+			meanwhile: func(b *bench) { b.m.commitRule.LetAside(ag.AsideTask{Replica: "ag1-1"}) },
 			k:         0,
 		},
 		{
 			name: "a database is joining",
 			meanwhile: func(b *bench) {
-				done, err := b.m.keeper.WithoutSecondaries(b.t.Context())
+				done, err := b.m.commitRule.WithoutSecondaries(b.t.Context())
 				if err != nil {
 					b.t.Fatal(err)
 				}

@@ -56,8 +56,8 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 					return spool.InProcess(bucket), nil
 				},
 			}
-			loops.Go(func() { m.backups.Rounds(ctx) })
-			loops.Go(func() { m.backups.TaskRounds(ctx) })
+			loops.Go(func() { m.backups.Loop(ctx) })
+			loops.Go(func() { m.backups.TaskLoop(ctx) })
 		}
 
 		defer loops.Wait() // before the spools are removed

@@ -24,14 +24,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/endpointprobe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -50,7 +50,7 @@ type bench struct {
 	peers *benchPeers
 	file  *volume.StateFile
 	// connect stands for the network to the mirroring endpoints.
-	connect reach.ConnectFunc
+	connect endpointprobe.ConnectFunc
 	// lists is nil unless the test copies logins.
 	lists serverobjects.Lister
 }
@@ -71,12 +71,12 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 		prepare(b)
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.guard.LeaseRounds(ctx) })
-		wg.Go(func() { b.m.guard.WriteLeaseRounds(ctx) })
-		wg.Go(func() { b.m.keeper.KeepRounds(ctx) })
+		wg.Go(func() { b.m.guard.LeaseLoop(ctx) })
+		wg.Go(func() { b.m.guard.WriteLeaseLoop(ctx) })
+		wg.Go(func() { b.m.commitRule.RuleLoop(ctx) })
 		wg.Go(func() { b.m.guard.HealthLoop(ctx) })
-		wg.Go(func() { b.m.monitor.QueueRounds(ctx) })
-		wg.Go(func() { b.m.keeper.ResumeRounds(ctx) })
+		wg.Go(func() { b.m.monitor.QueueLoop(ctx) })
+		wg.Go(func() { b.m.commitRule.ResumeLoop(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		scenario(t, b)
@@ -608,7 +608,7 @@ func (a *benchAPI) put(next ag.Authority) {
 
 	l.Name = a.cfg.Lease
 	l.Namespace = a.cfg.Namespace
-	if err := state.Encode(l, next, a.cfg.Timing.L.Duration); err != nil {
+	if err := kubestore.Encode(l, next, a.cfg.Timing.L.Duration); err != nil {
 		panic(err)
 	}
 
@@ -627,7 +627,7 @@ func (a *benchAPI) change(f func(*ag.Authority)) {
 func (a *benchAPI) record() ag.Authority {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	r, _ := state.Decode(a.lease, a.cfg.UID)
+	r, _ := kubestore.Decode(a.lease, a.cfg.UID)
 
 	return r
 }
@@ -707,8 +707,8 @@ func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 		return ag.Authority{}, err
 	}
 
-	if !state.SameButRenewed(before, a.record()) {
-		return ag.Authority{}, state.ErrSwapLost
+	if !kubestore.SameButRenewed(before, a.record()) {
+		return ag.Authority{}, kubestore.ErrSwapLost
 	}
 
 	a.put(next)

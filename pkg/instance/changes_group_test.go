@@ -27,7 +27,7 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 
 		for _, m := range g.managers {
 			m.changes = changes.New(m.Server, m.status)
-			rounds.Go(func() { m.changes.Rounds(ctx) })
+			rounds.Go(func() { m.changes.Loop(ctx) })
 		}
 
 		for _, c := range []struct {
@@ -40,10 +40,10 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 			{on: 0, batch: "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]"},
 		} {
 			h := handler{g.managers[c.on]}
-			var before ag.Glance
+			var before ag.ChangePoll
 			quiet := func() bool {
 				for range 2 {
-					if !h.Glance(ctx, before.Change).Unchanged(before) {
+					if !h.PollChanges(ctx, before.Change).Unchanged(before) {
 						return false
 					}
 				}
@@ -52,12 +52,12 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 			}
 			g.until("the number rests", func() bool {
 				status := h.Status(ctx)
-				before = status.Glance()
+				before = status.ChangePoll()
 
 				return quiet()
 			})
 			g.run(c.on, c.batch)
-			g.until(c.batch+" is news", func() bool { return h.Glance(ctx, before.Change).Change > before.Change })
+			g.until(c.batch+" is news", func() bool { return h.PollChanges(ctx, before.Change).Change > before.Change })
 		}
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
 )
 
@@ -73,7 +73,7 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 				runtime.MemProfileRate = 0
 			}
 
-			if err := state.NoticeDeadAPIServer(); err != nil {
+			if err := kubestore.NoticeDeadAPIServer(); err != nil {
 				return err
 			}
 

@@ -118,13 +118,13 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range g.managers {
-		loops := []func(context.Context){m.guard.WriteLeaseRounds, m.databases.RecordRounds, m.taskRounds}
+		loops := []func(context.Context){m.guard.WriteLeaseLoop, m.databases.RecordLoop, m.taskLoop}
 		if leases {
-			loops = append(loops, m.guard.LeaseRounds, m.keeper.KeepRounds)
+			loops = append(loops, m.guard.LeaseLoop, m.commitRule.RuleLoop)
 		}
 
 		if m.takesBackups() {
-			loops = append(loops, m.backups.Rounds, m.restorer.Rounds, m.supplier.Rounds)
+			loops = append(loops, m.backups.Loop, m.restorer.Loop, m.seeder.Loop)
 		}
 
 		for _, loop := range loops {

@@ -307,7 +307,7 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 		m.Config.Replicas = nil
 		ctx, cancel := context.WithCancel(context.Background())
 		var tasks sync.WaitGroup
-		tasks.Go(func() { m.taskRounds(ctx) })
+		tasks.Go(func() { m.taskLoop(ctx) })
 		t.Cleanup(func() { cancel(); tasks.Wait() })
 		const name = "a]b'c;d 😀"
 		count := func() string {
@@ -354,7 +354,7 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		g.run(0, "CREATE DATABASE shop")
 		g.run(0, "EXEC mssqlsim.fault @kind = N'suspect', @database = N'shop'")
 		var rounds sync.WaitGroup
-		rounds.Go(func() { m.databases.SurveyRounds(t.Context()) })
+		rounds.Go(func() { m.databases.SurveyLoop(t.Context()) })
 		t.Cleanup(rounds.Wait)
 
 		read := func(context.Context) (bool, error) { return !m.status().StatesUnread, nil }

@@ -102,7 +102,7 @@ func (s *databaseServer) did() []string {
 // inDatabases runs the rounds that keep the record.
 func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
-	inDatabaseRounds(t, s, (*databases.Maintainer).RecordRounds, prepare, scenario)
+	inDatabaseRounds(t, s, (*databases.Maintainer).RecordLoop, prepare, scenario)
 }
 
 func inDatabaseRounds(
@@ -226,7 +226,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 			b.t.Errorf("did %q", did)
 		}
 
-		b.run(databases.OwnerPatience)
+		b.run(databases.OwnerLoginTimeout)
 
 		if r := b.m.databases.Record().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
 			b.t.Errorf("the next primary would not get the present settings: %+v", r)
@@ -250,7 +250,7 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 			t.Fatal(err)
 		}
 	}, func(b *bench) {
-		b.run(time.Minute + databases.OwnerPatience)
+		b.run(time.Minute + databases.OwnerLoginTimeout)
 
 		if did := s.did(); len(did) > 0 {
 			b.t.Errorf("did %q", did)
@@ -261,7 +261,7 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 // What a standalone server needs no group for: its logs fill the volume all the same.
 func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()
-	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogRounds, func(*bench) {}, func(b *bench) {
+	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogLoop, func(*bench) {}, func(b *bench) {
 		b.run(databases.LogsEvery + time.Second)
 
 		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
@@ -333,7 +333,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 		b.run(10 * time.Second)
 
 		k := func() (k int32) { b.sql.with(func(s *benchServer) { k = s.k }); return k }
-		done, err := b.m.keeper.WithoutSecondaries(t.Context())
+		done, err := b.m.commitRule.WithoutSecondaries(t.Context())
 		if err != nil || k() != 0 {
 			t.Fatalf("k is %d, %v", k(), err)
 		}
@@ -344,7 +344,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 			t.Errorf("k is %d before the database has joined", k())
 		}
 
-		other, err := b.m.keeper.WithoutSecondaries(t.Context()) // joins beside it
+		other, err := b.m.commitRule.WithoutSecondaries(t.Context()) // joins beside it
 		if err != nil {
 			t.Fatal(err)
 		}

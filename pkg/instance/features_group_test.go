@@ -118,10 +118,10 @@ func (g *featureGroup) startLoops() {
 
 	for _, m := range g.managers {
 		for _, loop := range []func(context.Context){
-			m.guard.WriteLeaseRounds, m.guard.LeaseRounds, m.keeper.KeepRounds, m.taskRounds, m.databases.RecordRounds,
-			m.backups.Rounds, m.restorer.Rounds, m.recoverer.Rounds, m.replacer.Rounds, m.supplier.Rounds,
-			m.copier.CopyRounds, m.copier.InsideRounds, m.copier.WindowsTaskRounds,
-			m.keys.Rounds, m.encryptor.Rounds, m.closer.Rounds,
+			m.guard.WriteLeaseLoop, m.guard.LeaseLoop, m.commitRule.RuleLoop, m.taskLoop, m.databases.RecordLoop,
+			m.backups.Loop, m.restorer.Loop, m.recoverer.Loop, m.replacer.Loop, m.seeder.Loop,
+			m.copier.CopyLoop, m.copier.InsideLoop, m.copier.WindowsTaskLoop,
+			m.keys.Loop, m.encryptor.Loop, m.closer.Loop,
 		} {
 			running.Go(func() { loop(ctx) })
 		}

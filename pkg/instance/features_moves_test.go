@@ -315,7 +315,7 @@ func (s *featureStory) rebuildFromStore() {
 	s.synchronized(0)
 
 	s.await("ending the rebuild", func() error {
-		if left := s.managers[1].supplier.Rebuilds(); len(left) > 0 {
+		if left := s.managers[1].seeder.Rebuilds(); len(left) > 0 {
 			return fmt.Errorf("the new replica says %+v", left)
 		}
 

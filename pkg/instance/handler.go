@@ -16,7 +16,7 @@ import (
 type handler struct{ m *manager }
 
 // Status implements managerapi.Handler.
-func (h handler) Status(context.Context) ag.Manager {
+func (h handler) Status(context.Context) ag.ManagerStatus {
 	number := h.m.changes.Now() // first, so that the status is not older than its number
 	s := h.m.status()
 	s.Change = number.Change
@@ -25,12 +25,12 @@ func (h handler) Status(context.Context) ag.Manager {
 	return s
 }
 
-// Glance implements managerapi.Handler.
-func (h handler) Glance(ctx context.Context, change int64) ag.Glance {
-	return h.m.changes.Glance(ctx, change)
+// PollChanges implements managerapi.Handler.
+func (h handler) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
+	return h.m.changes.PollChanges(ctx, change)
 }
 
-func (m *manager) status() ag.Manager {
+func (m *manager) status() ag.ManagerStatus {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	s := m.guard.State().Manager(now)
@@ -47,7 +47,7 @@ func (m *manager) status() ag.Manager {
 		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
 	}
 
-	if v.Alive && m.keeper.SteppingAside() {
+	if v.Alive && m.commitRule.SteppingAside() {
 		s.Server = ag.ServerStopping
 	}
 
@@ -68,7 +68,7 @@ func (m *manager) status() ag.Manager {
 	s.HealthCheckOff = v.HealthCheckOff
 	s.Archive, s.Uploading = m.backups.Summary(), m.uploads.Uploading()
 
-	s.Seeds, s.Rebuilds = m.backups.Seeds(), m.supplier.Rebuilds()
+	s.Seeds, s.Rebuilds = m.backups.Seeds(), m.seeder.Rebuilds()
 	s.Volumes = m.meter.Volumes()
 	for i, v := range s.Volumes {
 		s.Volumes[i].AwaitedBytes = m.site.Awaited(v.Kind)
@@ -115,7 +115,7 @@ func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.g
 // Databases implements managerapi.Handler.
 func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	record := h.m.databases.Record()
-	record.Wanted = h.m.supplier.Wanted()
+	record.Wanted = h.m.seeder.Wanted()
 
 	return record
 }
@@ -123,13 +123,13 @@ func (h handler) Databases(context.Context) ag.DatabaseRecord {
 // Database implements managerapi.Handler.
 func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
 	if r.Joins {
-		h.m.supplier.Joins(r.Name)
+		h.m.seeder.Joins(r.Name)
 	}
 
 	d, err := h.m.databases.Describe(ctx, r.Name)
 	d.Keys = h.m.keys.Status()
 	if h.m.takesBackups() {
-		d.Copy = h.m.supplier.State(r.Name)
+		d.Copy = h.m.seeder.State(r.Name)
 	}
 
 	return d, err

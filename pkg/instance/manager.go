@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/changes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/commitrule"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/endpointprobe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor/statistics"
@@ -49,28 +49,28 @@ import (
 type manager struct {
 	*local.Server
 
-	guard     *authority.Guard
-	keeper    *commitrule.Keeper
-	prober    *reach.Prober
-	databases *databases.Maintainer
-	copier    *serverobjects.Copier
-	keys      *keys.Keeper
-	encryptor *encryption.Encryptor
-	backups   *backups.Scheduler
-	restorer  *restore.Restorer
-	importer  *imports.Importer
-	recoverer *serverrestore.Recoverer
-	saver     *serverbackup.Saver
-	closer    *cutover.Closer
-	scripts   *initscripts.Runner
-	prover    *restoretest.Prover
-	replacer  *replace.Replacer
-	supplier  *storeseed.Supplier
-	monitor   *monitor.Monitor
-	meter     *usage.Meter
-	uploads   *uploads.Watcher
-	settings  *settings.Keeper
-	stats     *statistics.Reader
+	guard         *authority.Guard
+	commitRule    *commitrule.Reconciler
+	prober        *endpointprobe.Prober
+	databases     *databases.Maintainer
+	copier        *serverobjects.Copier
+	keys          *keys.Reader
+	encryptor     *encryption.Encryptor
+	backups       *backups.Scheduler
+	restorer      *restore.Restorer
+	importer      *imports.Importer
+	recoverer     *serverrestore.Recoverer
+	saver         *serverbackup.Saver
+	closer        *cutover.Closer
+	scripts       *initscripts.Runner
+	restoreTester *restoretest.Tester
+	replacer      *replace.Replacer
+	seeder        *storeseed.Seeder
+	monitor       *monitor.Monitor
+	meter         *usage.Meter
+	uploads       *uploads.Watcher
+	settings      *settings.Reconciler
+	stats         *statistics.Reader
 	// changes is nil in a run that counts none.
 	changes *changes.Watcher
 	// tasks is the queue for databases and for membership in the group.
@@ -78,7 +78,7 @@ type manager struct {
 	// site is the spool and the store. Its Disk is nil in a run that neither takes nor restores backups.
 	site *spool.Site
 	// mounts is nil in a run without a file system.
-	mounts *mounts.Keeper
+	mounts *mounts.Reconciler
 
 	// api is nil if no API server is configured.
 	api       authority.ControlPlane
@@ -106,15 +106,15 @@ type manager struct {
 // outside is what the parts of a run use besides the local server.
 type outside struct {
 	api   authority.ControlPlane
-	reach reach.ConnectFunc
+	reach endpointprobe.ConnectFunc
 	// lists is nil if logins and jobs are not copied.
 	lists  serverobjects.Lister
 	spool  spool.Ports
-	mounts *mounts.Keeper
+	mounts *mounts.Reconciler
 	// removeFile deletes a file of the server. It is nil if those are not in the file system.
 	removeFile func(path string) error
-	// glanced is true if the operator may ask for the number of changes.
-	glanced bool
+	// answersChangePolls is true if the operator may ask for the number of changes.
+	answersChangePolls bool
 }
 
 // firstState returns the lease state with which a run begins: it has no authority, and knows what earlier
@@ -139,12 +139,12 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
 	m.site.MaxSize = func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
-	m.keeper = commitrule.NewKeeper(server, m.guard)
-	m.prober = reach.NewProber(server, m.guard.State, out.reach)
+	m.commitRule = commitrule.NewReconciler(server, m.guard)
+	m.prober = endpointprobe.NewProber(server, m.guard.State, out.reach)
 	m.databases = databases.NewMaintainer(server, databases.Deps{
 		LeaseState:         m.guard.State,
 		Holds:              m.guard.Holds,
-		WithoutSecondaries: m.keeper.WithoutSecondaries,
+		WithoutSecondaries: m.commitRule.WithoutSecondaries,
 		Busy:               m.tasks.Databases,
 	})
 	m.keys = keys.New(server)
@@ -172,22 +172,22 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.importer = imports.New(m.restorer, m.site)
 	m.assembleRecovery()
 	m.scripts = initscripts.New(server, m.databases.Create)
-	m.prover = restoretest.New(server, restoretest.Deps{
+	m.restoreTester = restoretest.New(server, restoretest.Deps{
 		Testable:  m.backups.Testable,
 		Databases: m.backups.Databases,
 		Recheck:   m.backups.Recheck,
 		BackUpLog: m.backups.BackUpLog,
 	})
 	m.replacer = m.newReplacer()
-	m.supplier = storeseed.New(server, storeseed.Deps{
+	m.seeder = storeseed.New(server, storeseed.Deps{
 		Policy:    func() *backup.Policy { return m.CurrentConfig().Backup },
 		Restorer:  m.restorer,
 		BackUpLog: m.backups.BackUpLog,
 		Backups:   m.backups.Summary,
 	})
-	m.databases.Copies = m.supplier
-	m.databases.Hear = m.supplier.Hear
-	m.backups.Copying = m.supplier.Copying
+	m.databases.Copies = m.seeder
+	m.databases.Hear = m.seeder.Hear
+	m.backups.Copying = m.seeder.Copying
 	m.monitor = monitor.New(server, m.guard.State, m.copier, append(m.guard.Collectors(), m.backups.Collectors()...)...)
 	m.monitor.Backups = m.backups
 	m.monitor.RestorePlans = m.restorer.ServePlan
@@ -201,11 +201,11 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.monitor.Registry.MustRegister(m.recoverer.Collector())
 	m.stats = statistics.New(server)
 	m.monitor.Registry.MustRegister(m.stats)
-	m.monitor.Rebuilds = m.supplier.Rebuilds
+	m.monitor.Rebuilds = m.seeder.Rebuilds
 
-	m.backups.Joining = m.supplier.Joining
+	m.backups.Joining = m.seeder.Joining
 	m.monitor.Closing = m.closer.Report
-	if out.glanced {
+	if out.answersChangePolls {
 		m.changes = changes.New(server, m.status)
 	}
 

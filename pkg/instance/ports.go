@@ -102,11 +102,11 @@ func NewLoops(p Ports) (*Loops, error) {
 	}
 
 	m := assemble(server, files.State, first, outside{
-		api:     authority.ControlPlaneWithClient(p.API, p.Config),
-		reach:   p.Reach,
-		lists:   p.Lists,
-		spool:   p.Spool,
-		glanced: p.CountsChanges,
+		api:                authority.ControlPlaneWithClient(p.API, p.Config),
+		reach:              p.Reach,
+		lists:              p.Lists,
+		spool:              p.Spool,
+		answersChangePolls: p.CountsChanges,
 	})
 	m.View.Reset(nil)
 	m.Starts.Add(1)
@@ -129,7 +129,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 		case lease.StopWait:
 			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			l.m.keeper.BeginAside(context.Background())
+			l.m.commitRule.BeginAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
 			if stopping == 0 {
@@ -143,18 +143,18 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 	}
 }
 
-// Rounds returns the loops that the simulation runs. Start each in its own goroutine.
-func (l *Loops) Rounds() []func(context.Context) { return l.of(simulated) }
+// Simulated returns the loops that the simulation runs. Start each in its own goroutine.
+func (l *Loops) Simulated() []func(context.Context) { return l.of(simulated) }
 
 // Duties returns the loops that a replica of a group needs besides [Loops.Rounds] to work for a real operator: they
 // create and copy logins, and fill the status. With them, do not call [Loops.ServerAccepts].
 func (l *Loops) Duties() []func(context.Context) { return l.of(duty) }
 
-// QueueRounds is the one of the duties that measures the backlog.
-func (l *Loops) QueueRounds(ctx context.Context) { l.m.monitor.QueueRounds(ctx) }
+// QueueLoop is the one of the duties that measures the backlog.
+func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 
-// KeyRounds is the one of the duties that reads certificates and master keys.
-func (l *Loops) KeyRounds(ctx context.Context) { l.m.keys.Rounds(ctx) }
+// KeyLoop is the one of the duties that reads certificates and master keys.
+func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
 // of returns one set of loops. A simulated standalone server gets those of a group, too.
 func (l *Loops) of(set loopSet) (rounds []func(context.Context)) {
@@ -167,9 +167,9 @@ func (l *Loops) of(set loopSet) (rounds []func(context.Context)) {
 	return rounds
 }
 
-// TaskRounds returns those of the loops that carry out the tasks for declared databases and logins.
-func (l *Loops) TaskRounds() []func(context.Context) {
-	return []func(context.Context){l.m.taskRounds, l.m.copier.LoginTaskRounds}
+// TaskLoops returns those of the loops that carry out the tasks for declared databases and logins.
+func (l *Loops) TaskLoops() []func(context.Context) {
+	return []func(context.Context){l.m.taskLoop, l.m.copier.LoginTaskLoop}
 }
 
 // Ready answers the readiness probe.
@@ -182,7 +182,7 @@ func (l *Loops) Handler() managerapi.Handler { return lockedHandler{handler{l.m}
 type lockedHandler struct{ handler }
 
 // Status implements managerapi.Handler.
-func (h lockedHandler) Status(ctx context.Context) ag.Manager {
+func (h lockedHandler) Status(ctx context.Context) ag.ManagerStatus {
 	s := h.handler.Status(ctx)
 	s.HasVolumeLock = true
 

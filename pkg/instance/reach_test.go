@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/endpointprobe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -41,7 +41,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 	}, func(t *testing.T, b *bench) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.prober.Rounds(ctx) })
+		wg.Go(func() { b.m.prober.Loop(ctx) })
 		defer wg.Wait()
 		defer cancel()
 
@@ -94,7 +94,7 @@ func TestReach_SendsNothingAndCloses(t *testing.T) {
 
 	defer func() { _ = l.Close() }()
 
-	if err := reach.ConnectTCP(t.Context(), l.Addr().String()); err != nil {
+	if err := endpointprobe.ConnectTCP(t.Context(), l.Addr().String()); err != nil {
 		t.Fatal(err)
 	}
 
@@ -110,7 +110,7 @@ func TestReach_SendsNothingAndCloses(t *testing.T) {
 		t.Errorf("the endpoint read %q, %v", got, err)
 	}
 
-	if reach.ConnectTCP(t.Context(), "127.0.0.1:0") == nil {
+	if endpointprobe.ConnectTCP(t.Context(), "127.0.0.1:0") == nil {
 		t.Error("a port without a listener was reached")
 	}
 }

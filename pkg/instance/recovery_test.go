@@ -98,14 +98,14 @@ func (n *newServers) start() {
 	var rounds sync.WaitGroup
 	for _, m := range n.managers {
 		loops := []func(context.Context){
-			m.backups.Rounds, m.restorer.Rounds, m.recoverer.Rounds, m.taskRounds, m.copier.LoginTaskRounds,
+			m.backups.Loop, m.restorer.Loop, m.recoverer.Loop, m.taskLoop, m.copier.LoginTaskLoop,
 		}
 		if m.HasLease() {
-			loops = append(loops, m.guard.WriteLeaseRounds, m.guard.LeaseRounds, m.keeper.KeepRounds)
+			loops = append(loops, m.guard.WriteLeaseLoop, m.guard.LeaseLoop, m.commitRule.RuleLoop)
 		}
 
 		if m.Config.Contained {
-			loops = append(loops, m.databases.RecordRounds, m.copier.InsideRounds)
+			loops = append(loops, m.databases.RecordLoop, m.copier.InsideLoop)
 		}
 
 		for _, loop := range loops {
@@ -354,7 +354,7 @@ func volumeGrows(t *testing.T, lost lostServer) {
 		}
 	})
 	m := n.managers[0]
-	go m.meter.Rounds(t.Context())
+	go m.meter.Loop(t.Context())
 	n.until("the manager asks for a larger volume", func() bool {
 		r := n.recover(0, lost.task(), backup.RecoveryPlanning)
 		volumes := m.status().Volumes

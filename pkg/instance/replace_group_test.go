@@ -81,7 +81,7 @@ func startStoreInstance(t *testing.T) *storeGroup {
 
 	m := g.manage(0)
 	var rounds sync.WaitGroup
-	for _, loop := range []func(context.Context){m.taskRounds, m.backups.Rounds, m.restorer.Rounds} {
+	for _, loop := range []func(context.Context){m.taskLoop, m.backups.Loop, m.restorer.Loop} {
 		rounds.Go(func() { loop(t.Context()) })
 	}
 
@@ -273,7 +273,7 @@ func (r *replacement) restart(i int) {
 	replacer := r.managers[i].newReplacer()
 	r.managers[i].replacer = replacer
 	r.stops[i] = func() { cancel(); rounds.Wait() }
-	rounds.Go(func() { replacer.Rounds(ctx) })
+	rounds.Go(func() { replacer.Loop(ctx) })
 }
 
 // drive sends the task and allows each stage, until the task ends or stop is true.

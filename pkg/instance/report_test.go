@@ -125,7 +125,7 @@ func TestBacklog_AFailedReadingDoesNotEndARecovery(t *testing.T) {
 			t.Errorf("after one failure: %+v", got)
 		}
 
-		if b.run(ag.WorkPatience); b.m.status().Backlog != nil {
+		if b.run(ag.WorkGracePeriod); b.m.status().Backlog != nil {
 			t.Error("the last reading does not expire")
 		}
 	})

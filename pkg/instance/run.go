@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/authority"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/endpointprobe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -31,11 +31,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// lockPatience is how long a run waits for another run's lock on the volume. The lock of a killed container is released
+// lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is released
 // after a moment; a running one keeps it.
 const (
-	lockPatience = 20 * time.Second
-	lockEvery    = 200 * time.Millisecond
+	lockTimeout = 20 * time.Second
+	lockEvery   = 200 * time.Millisecond
 )
 
 // Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's
@@ -122,7 +122,7 @@ func newManager(
 		return nil, err
 	}
 
-	lock, err := volume.Lock(ctx, o, lockPatience, lockEvery)
+	lock, err := volume.Lock(ctx, o, lockTimeout, lockEvery)
 	if err != nil {
 		return nil, err
 	}
@@ -158,10 +158,10 @@ func newManager(
 	}
 	server.Peers = client
 	out := outside{
-		reach:      reach.ConnectTCP,
-		lists:      &managerapi.Follower{Client: client},
-		removeFile: os.Remove,
-		glanced:    true,
+		reach:              endpointprobe.ConnectTCP,
+		lists:              &managerapi.Follower{Client: client},
+		removeFile:         os.Remove,
+		answersChangePolls: true,
 	}
 
 	reaper := sqlservr.NewReaper()

@@ -103,7 +103,7 @@ func startScraped(t *testing.T) *manager {
 	t.Cleanup(loops.Wait)
 
 	for _, loop := range []func(context.Context){
-		m.backups.Rounds, m.stats.Rounds, m.meter.Rounds, m.monitor.QueueRounds,
+		m.backups.Loop, m.stats.Loop, m.meter.Loop, m.monitor.QueueLoop,
 	} {
 		loops.Go(func() { loop(t.Context()) })
 	}

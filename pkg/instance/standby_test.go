@@ -209,7 +209,7 @@ func TestStandby_APlannedCutoverLosesNoAcknowledgedRow(t *testing.T) {
 		}
 
 		m := p.source.managers[0]
-		running.Go(func() { m.closer.Rounds(ctx) })
+		running.Go(func() { m.closer.Loop(ctx) })
 		m.followClosure(map[string]string{
 			v1alpha1.AnnotationClosed: v1alpha1.Closure{ID: "closure-1", Stage: v1alpha1.ClosureFinal}.String(),
 		})

@@ -25,7 +25,7 @@ func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
 }
 
 // useVolumes returns the spool on the pod's volumes, and the keeper of those that can come and go.
-func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Keeper) {
+func useVolumes(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Reconciler) {
 	ports := spoolPorts(server, transfers)
 	deps := mounts.Deps{Waiting: func(d spool.Disk) (int, error) { return backups.Waiting(d, ports.Policy()) }}
 	if server.Options.Mounts(v1alpha1.VolumeBackup) {

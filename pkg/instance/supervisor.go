@@ -172,7 +172,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	// Discard kill and restart requests that were meant for the previous process.
 	drain(m.kills)
 	drain(m.RestartRequests())
-	m.keeper.ResetAside()
+	m.commitRule.ResetAside()
 	m.BeginStart(problems, paths.Cert)
 
 	stdin, err := os.Open(os.DevNull)
@@ -234,7 +234,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 		case lease.StopWait:
 			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			m.keeper.BeginAside(ctx)
+			m.commitRule.BeginAside(ctx)
 		case lease.StopServer:
 			if stopping == 0 {
 				stopping = max(m.Clock.Now().Mono, began+1)
@@ -287,7 +287,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 	}
 
 	in.Server.Running = true // the caller detects the exit through Process.Ended
-	in.Aside = m.keeper.NeedsAside(v)
+	in.Aside = m.commitRule.NeedsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
 	}
@@ -327,11 +327,11 @@ func (m *manager) needed(op *ag.Operation) bool {
 		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
 }
 
-// killPatience is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but
+// killTimeout is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but
 // the container exits anyway.
-const killPatience = 10 * time.Second
+const killTimeout = 10 * time.Second
 
-// killServer kills sqlservr, waits up to killPatience for it to exit, and returns why.
+// killServer kills sqlservr, waits up to killTimeout for it to exit, and returns why.
 func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	m.Log.Error("Killing SQL Server", "why", why.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
@@ -347,7 +347,7 @@ func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	return why
 }
 
-// sweep kills what is left of sqlservr after its first process has exited, and waits up to killPatience for that.
+// sweep kills what is left of sqlservr after its first process has exited, and waits up to killTimeout for that.
 func (m *manager) sweep(c *sqlservr.Process) {
 	c.Sweep()
 	m.View.Update(func(v *local.View) {
@@ -358,7 +358,7 @@ func (m *manager) sweep(c *sqlservr.Process) {
 }
 
 func (m *manager) awaitExit(c *sqlservr.Process) bool {
-	exited := c.AwaitExit(killPatience)
+	exited := c.AwaitExit(killTimeout)
 	if !exited {
 		m.Log.Error("SQL Server is still running", "pid", c.PID)
 	}

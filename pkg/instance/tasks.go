@@ -58,7 +58,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	},
 	ag.TaskReconnect: {
 		queued: func(ctx context.Context, m *manager, t ag.Task, _ func(string, int)) (ag.TaskAnswer, error) {
-			return ag.TaskAnswer{}, m.keeper.Reconnect(ctx, *t.Reconnect)
+			return ag.TaskAnswer{}, m.commitRule.Reconnect(ctx, *t.Reconnect)
 		},
 	},
 	ag.TaskLogin: {
@@ -86,7 +86,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
 	},
 	ag.TaskStepAside: {
-		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.keeper.LetAside(*t.Aside) },
+		ask: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.commitRule.LetAside(*t.Aside) },
 	},
 	ag.TaskBackup: {
 		needsSpool: true,
@@ -94,7 +94,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	},
 	ag.TaskProof: {
 		needsSpool: true,
-		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.prover.Ask(t) },
+		ask:        func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.restoreTester.Ask(t) },
 	},
 	ag.TaskReplace: {
 		needsSpool: true,
@@ -158,8 +158,8 @@ func (m *manager) refuseTask(t ag.Task) string {
 	return ""
 }
 
-// taskRounds carries out the queued tasks until ctx ends.
-func (m *manager) taskRounds(ctx context.Context) {
+// taskLoop carries out the queued tasks until ctx ends.
+func (m *manager) taskLoop(ctx context.Context) {
 	m.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		m.Log.Info("Task was started", "task", t.ID)
 		answer := task.Finished(taskKinds[t.Kind].queued(ctx, m, t, progress))
@@ -226,7 +226,7 @@ func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func
 	defer func() { _ = c.Close() }()
 
 	if m.takesBackups() && owner != "" {
-		wait, err := m.supplier.Rebuild(ctx, c, t.FromStore)
+		wait, err := m.seeder.Rebuild(ctx, c, t.FromStore)
 		if err != nil {
 			return err
 		}

@@ -104,7 +104,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 	}, func(t *testing.T, b *bench) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.taskRounds(ctx) })
+		wg.Go(func() { b.m.taskLoop(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		b.run(5 * time.Second)

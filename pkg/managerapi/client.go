@@ -46,10 +46,10 @@ func Unsupported(err error) bool {
 
 // Status asks how the manager is. On failure the value still carries Reach and Error,
 // so that it can go into a snapshot as it is.
-func (c *Client) Status(ctx context.Context, peer Peer) (ag.Manager, error) {
-	var m ag.Manager
+func (c *Client) Status(ctx context.Context, peer Peer) (ag.ManagerStatus, error) {
+	var m ag.ManagerStatus
 	if err := c.get(ctx, peer, question{target: PathStatus}, &m); err != nil {
-		return ag.Manager{Reach: reachOf(err), Error: err.Error()}, err
+		return ag.ManagerStatus{Reach: reachOf(err), Error: err.Error()}, err
 	}
 
 	m.Reach = ag.ReachOK

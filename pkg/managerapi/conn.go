@@ -21,9 +21,9 @@ const (
 	// keptLife bounds the use of one connection, so that rotated certificates count. Each gets up to a fifth less, so
 	// that connections which were opened together do not end together.
 	keptLife = 10 * time.Minute
-	// leastPatience is how long a kept connection may be silent before a new one is tried. On a slow path it gets as
+	// leastTimeout is how long a kept connection may be silent before a new one is tried. On a slow path it gets as
 	// long as its handshake took.
-	leastPatience = 100 * time.Millisecond
+	leastTimeout = 100 * time.Millisecond
 )
 
 // question is a GET request. It changes nothing, so it can be repeated.
@@ -109,7 +109,7 @@ func (c *Client) askOn(ctx context.Context, peer Peer, on *conn, q question, pat
 
 // finish reads the answer to a canceled glance, which saves the handshake for another connection.
 func (k *Kept) finish(peer Peer, c *conn) {
-	_ = c.tls.SetDeadline(time.Now().Add(ag.GlanceTimeout)) // if this fails, so does the read
+	_ = c.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
 	if _, err := c.read(); err != nil {
 		c.close()
 		return
@@ -144,7 +144,7 @@ func newConn(c *tls.Conn, roots *x509.CertPool, began time.Time) *conn {
 		tls:      c,
 		reader:   bufio.NewReaderSize(c, 512),
 		roots:    roots,
-		patience: max(leastPatience, time.Since(began)),
+		patience: max(leastTimeout, time.Since(began)),
 		until:    until,
 	}
 }

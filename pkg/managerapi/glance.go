@@ -14,13 +14,14 @@ import (
 // changeParameter turns a request for the status into a glance. Its value is the number that the caller knows.
 const changeParameter = "change"
 
-// Glance waits until the manager's number differs from change, its reading is stale, or [ag.GlanceHold] has passed.
+// PollChanges waits until the manager's number differs from change, its reading is stale, or
+// [ag.GlanceHold] has passed.
 // The deadline should be [ag.GlanceTimeout]. Compare the answer with [ag.Glance.Unchanged]. A manager that counts
 // no changes answers at once, with Change 0.
 //
 // A connection that fails is not replaced: its end is news for the caller. A canceled glance costs no connection.
-func (c *Client) Glance(ctx context.Context, peer Peer, change int64) (ag.Glance, error) {
-	var g ag.Glance
+func (c *Client) PollChanges(ctx context.Context, peer Peer, change int64) (ag.ChangePoll, error) {
+	var g ag.ChangePoll
 	err := c.get(ctx, peer, question{
 		target: PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
 		held:   true,
@@ -47,7 +48,7 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	answer(w, s.Handler.Glance(r.Context(), change))
+	answer(w, s.Handler.PollChanges(r.Context(), change))
 }
 
 // Counter is the number of changes behind [Handler.Glance]. It begins at 1.
@@ -64,7 +65,7 @@ type Counter struct {
 
 // NewCounter returns the counter of the run nonce, whose monotonic clock is now. Its reading is stale until Measured.
 func NewCounter(nonce string, now func() time.Duration) *Counter {
-	return &Counter{nonce: nonce, now: now, change: 1, measured: now() - ag.GlanceStale, news: make(chan struct{})}
+	return &Counter{nonce: nonce, now: now, change: 1, measured: now() - ag.ChangePollMaxAge, news: make(chan struct{})}
 }
 
 // Raise counts a change, and ends the glances that wait.
@@ -89,27 +90,27 @@ func (c *Counter) Measured(at time.Duration) {
 }
 
 // Now returns the number without waiting.
-func (c *Counter) Now() ag.Glance {
+func (c *Counter) Now() ag.ChangePoll {
 	g, _ := c.look()
 	return g
 }
 
-func (c *Counter) look() (_ ag.Glance, news <-chan struct{}) {
+func (c *Counter) look() (_ ag.ChangePoll, news <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	return ag.Glance{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measured}, c.news
+	return ag.ChangePoll{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measured}, c.news
 }
 
 // Wait does what [Handler.Glance] promises. A reading in the second half of the hold ends it, so that the answers leave
 // right after the readings, when the process is awake anyway.
-func (c *Counter) Wait(ctx context.Context, change int64) ag.Glance {
+func (c *Counter) Wait(ctx context.Context, change int64) ag.ChangePoll {
 	for began := c.now(); ; {
 		g, news := c.look()
 
 		held := c.now() - began
-		wait := min(ag.GlanceHold-held, ag.GlanceStale-g.MeasuredAgo)
-		if g.Change != change || wait <= 0 || held-g.MeasuredAgo >= ag.GlanceHold/2 || ctx.Err() != nil {
+		wait := min(ag.ChangePollHold-held, ag.ChangePollMaxAge-g.MeasuredAgo)
+		if g.Change != change || wait <= 0 || held-g.MeasuredAgo >= ag.ChangePollHold/2 || ctx.Err() != nil {
 			return g
 		}
 

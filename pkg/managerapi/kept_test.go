@@ -22,7 +22,7 @@ type countingManager struct {
 	counter *managerapi.Counter
 }
 
-func (m countingManager) Glance(ctx context.Context, change int64) ag.Glance {
+func (m countingManager) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
 	return m.counter.Wait(ctx, change)
 }
 
@@ -141,11 +141,11 @@ func (l *link) status(reach ag.Reach, took time.Duration, connections int) {
 	}
 }
 
-func (l *link) glance(ctx context.Context, change int64) (ag.Glance, time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, ag.GlanceTimeout)
+func (l *link) glance(ctx context.Context, change int64) (ag.ChangePoll, time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, ag.ChangePollTimeout)
 	defer cancel()
 	began := time.Now()
-	g, err := l.client.Glance(ctx, l.peer, change)
+	g, err := l.client.PollChanges(ctx, l.peer, change)
 
 	return g, time.Since(began), err
 }
@@ -257,7 +257,7 @@ func TestGlance_FallsInStepWithTheReadings(t *testing.T) {
 
 		time.Sleep(1500 * time.Millisecond)
 
-		if _, took, err := l.glance(t.Context(), 1); err != nil || took != ag.GlanceHold {
+		if _, took, err := l.glance(t.Context(), 1); err != nil || took != ag.ChangePollHold {
 			t.Errorf("got %v after %s: a reading in the first half must not end the hold", err, took)
 		}
 	})
@@ -277,8 +277,8 @@ func TestGlance_FailsWithItsConnection(t *testing.T) {
 		l.pipes[1].silent.Store(true)
 
 		if _, took, err := l.glance(t.Context(), 1); !errors.Is(err, context.DeadlineExceeded) ||
-			took != ag.GlanceTimeout {
-			t.Errorf("silent: got %v after %s, want a timeout after %s", err, took, ag.GlanceTimeout)
+			took != ag.ChangePollTimeout {
+			t.Errorf("silent: got %v after %s, want a timeout after %s", err, took, ag.ChangePollTimeout)
 		}
 	})
 }
@@ -292,7 +292,7 @@ func TestGlance_CanceledCostsNoConnection(t *testing.T) {
 			t.Fatalf("got %v after %s, want the cancellation after 1s", err, took)
 		}
 
-		time.Sleep(ag.GlanceHold)
+		time.Sleep(ag.ChangePollHold)
 		l.status(ag.ReachOK, 0, 1)
 	})
 }

@@ -8,26 +8,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostProblem bounds a text that may be about each of hundreds of databases. An operator of release 0.1.0 takes a
+// maxProblem bounds a text that may be about each of hundreds of databases. An operator of release 0.1.0 takes a
 // manager for silent whose answer is longer than 64 KiB, and a condition has room for 32.
-const mostProblem = 4000
+const maxProblem = 4000
 
 // legible is a status that every release can read.
-func legible(m ag.Manager) ag.Manager {
+func legible(m ag.ManagerStatus) ag.ManagerStatus {
 	m.Archive = fewProblems(m.Archive)
-	if m.Objects == nil || len(m.Objects.Problem) <= mostProblem {
+	if m.Objects == nil || len(m.Objects.Problem) <= maxProblem {
 		return m
 	}
 
 	objects := *m.Objects
-	objects.Problem = strings.ToValidUTF8(objects.Problem[:mostProblem], "") + " …"
+	objects.Problem = strings.ToValidUTF8(objects.Problem[:maxProblem], "") + " …"
 	m.Objects = &objects
 
 	return m
 }
 
-// mostBackupProblems bounds the problems of backups as JSON, in which each character of a name can take six bytes.
-const mostBackupProblems = 16 << 10
+// maxBackupProblems bounds the problems of backups as JSON, in which each character of a name can take six bytes.
+const maxBackupProblems = 16 << 10
 
 // fewProblems counts, instead of listing, the problems that do not fit.
 func fewProblems(s *backup.Summary) *backup.Summary {
@@ -40,7 +40,7 @@ func fewProblems(s *backup.Summary) *backup.Summary {
 		text, _ := json.Marshal(p) // cannot fail
 
 		size += len(text)
-		if size > mostBackupProblems && i > 0 {
+		if size > maxBackupProblems && i > 0 {
 			short := *s
 			short.Problems, short.MoreProblems = s.Problems[:i], s.MoreProblems+len(s.Problems)-i
 

@@ -16,7 +16,7 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("run the jobs of change data capture in database Bücher: SQL Server Agent is not running\n",
 		1000)
-	own := ag.Manager{Nonce: "n", Objects: &ag.ServerObjects{Logins: 3, Problem: long}}
+	own := ag.ManagerStatus{Nonce: "n", Objects: &ag.ServerObjects{Logins: 3, Problem: long}}
 	told := legible(own)
 
 	text, err := json.Marshal(SealAnswer{Sealed: true, Manager: told})
@@ -35,7 +35,7 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 		t.Error("the manager's own text was changed")
 	}
 
-	if short := (ag.Manager{Objects: &ag.ServerObjects{Problem: "x"}}); legible(short).Objects != short.Objects {
+	if short := (ag.ManagerStatus{Objects: &ag.ServerObjects{Problem: "x"}}); legible(short).Objects != short.Objects {
 		t.Error("a short text is changed")
 	}
 }
@@ -44,7 +44,7 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 	t.Parallel()
 	name := strings.Repeat("<", 128)
 	problem := backup.Problem{Database: name, Message: strings.Repeat(name, 4), Remedy: name}
-	own := ag.Manager{
+	own := ag.ManagerStatus{
 		Archive: &backup.Summary{
 			Problems:     slices.Repeat([]backup.Problem{problem}, backup.MaxProblems),
 			MoreProblems: 5,

@@ -99,14 +99,16 @@ func (a *authority) material(name string) managerapi.Material {
 
 type fakeManager struct{ sealed, told chan struct{} }
 
-func (fakeManager) Status(context.Context) ag.Manager {
-	return ag.Manager{Nonce: "n1", PodUID: "u1", HighestEpoch: 7, Server: "running", LastFailsafeAgo: -1}
+func (fakeManager) Status(context.Context) ag.ManagerStatus {
+	return ag.ManagerStatus{Nonce: "n1", PodUID: "u1", HighestEpoch: 7, Server: "running", LastFailsafeAgo: -1}
 }
 
-func (fakeManager) Glance(context.Context, int64) ag.Glance { return ag.Glance{Nonce: "n1"} }
+func (fakeManager) PollChanges(context.Context, int64) ag.ChangePoll {
+	return ag.ChangePoll{Nonce: "n1"}
+}
 
 func (fakeManager) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	return managerapi.SealAnswer{Sealed: r.Epoch > 7, Manager: ag.Manager{SealedEpoch: r.Epoch}}, nil
+	return managerapi.SealAnswer{Sealed: r.Epoch > 7, Manager: ag.ManagerStatus{SealedEpoch: r.Epoch}}, nil
 }
 
 func (fakeManager) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {

@@ -34,13 +34,13 @@ func (q PlanQuery) Values() url.Values {
 	return v
 }
 
-// mostName is the length in bytes that a name of 128 characters can have.
-const mostName = 4 * 128
+// maxName is the length in bytes that a name of 128 characters can have.
+const maxName = 4 * 128
 
 // ParsePlanQuery is the reverse of [PlanQuery.Values].
 func ParsePlanQuery(v url.Values) (PlanQuery, error) {
 	q := PlanQuery{Archive: v.Get("archive"), Database: v.Get("database"), Name: v.Get("name"), Backup: v.Get("backup")}
-	if q.Database == "" || max(len(q.Archive), len(q.Database), len(q.Name), len(q.Backup)) > mostName {
+	if q.Database == "" || max(len(q.Archive), len(q.Database), len(q.Name), len(q.Backup)) > maxName {
 		return q, errors.New("expected a database, and names of at most 128 characters")
 	}
 

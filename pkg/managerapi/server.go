@@ -22,10 +22,10 @@ import (
 // Handler is the manager behind the protocol. Answers must be given from
 // memory or the local disk: a caller waits about a second.
 type Handler interface {
-	Status(ctx context.Context) ag.Manager
-	// Glance is the one answer that is held back: until the number of changes differs from change, the reading is
+	Status(ctx context.Context) ag.ManagerStatus
+	// PollChanges is the one answer that is held back: until the number of changes differs from change, the reading is
 	// stale, ctx ends, or ag.GlanceHold has passed. See [Counter].
-	Glance(ctx context.Context, change int64) ag.Glance
+	PollChanges(ctx context.Context, change int64) ag.ChangePoll
 	Seal(ctx context.Context, r SealRequest) (SealAnswer, error)
 	Failsafe(ctx context.Context, r FailsafeRequest) (FailsafeAnswer, error)
 	Seen(ctx context.Context, s Seen) error

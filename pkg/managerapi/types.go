@@ -61,7 +61,7 @@ type SealAnswer struct {
 	Reason string `json:"reason,omitempty"`
 	// Manager is its status at that moment: how long ago it last answered a
 	// failsafe question, its run, the highest epoch that it has seen.
-	Manager ag.Manager `json:"manager"`
+	Manager ag.ManagerStatus `json:"manager"`
 }
 
 // FailsafeRequest asks another replica's manager whether Holder may go on as

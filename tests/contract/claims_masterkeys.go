@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// asOwnerOf runs batches as pkg/sql/mssql/confined does.
+// asOwnerOf runs batches as pkg/sql/mssql/leastprivilege does.
 func (b *Bench) asOwnerOf(i int, database string, batches ...tsql.InDatabase) Reply {
 	texts := []string{tsql.Open(database), tsql.BecomeOwner()}
 	for _, x := range batches {

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -124,7 +124,7 @@ func (s *scene) catch(t *testing.T, moment moment, then func(context.Context) er
 				continue
 			}
 
-			if a, _ := state.Decode(l, ""); a.Exists && moment.is(s, a) {
+			if a, _ := kubestore.Decode(l, ""); a.Exists && moment.is(s, a) {
 				s.timeline.note("the moment %q", moment.name)
 				done <- then(ctx)
 

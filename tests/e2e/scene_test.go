@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
@@ -406,7 +406,7 @@ func (s *scene) authority(t *testing.T) ag.Authority {
 		return ag.Authority{}
 	}
 
-	a, _ := state.Decode(l, "")
+	a, _ := kubestore.Decode(l, "")
 
 	return a
 }

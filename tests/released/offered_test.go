@@ -91,7 +91,7 @@ func documents() Facts {
 func managers() Facts {
 	f := Facts{}
 	for name, d := range map[string]any{
-		"GET /v1/status":     ag.Manager{},
+		"GET /v1/status":     ag.ManagerStatus{},
 		"POST /v1/seal":      managerapi.SealRequest{},
 		"answer of /v1/seal": managerapi.SealAnswer{},
 		"POST /v1/failsafe":  managerapi.FailsafeRequest{}, "answer of /v1/failsafe": managerapi.FailsafeAnswer{},

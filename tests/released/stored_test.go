@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // captured are the groups and instances of the release, each with its status.
@@ -137,7 +137,7 @@ func keepRecords(t *testing.T, r *Release) {
 			lease.Annotations[v1alpha1.Group+"/lag"] = f[4]
 		}
 
-		record, why := state.Decode(lease, "")
+		record, why := kubestore.Decode(lease, "")
 		if !record.Exists {
 			r.Broken("Lease record", "it is no proof any more: "+why)
 			continue
@@ -145,7 +145,7 @@ func keepRecords(t *testing.T, r *Release) {
 
 		again := lease.DeepCopy()
 		again.Annotations = nil
-		if err := state.Encode(again, record, time.Minute); err != nil {
+		if err := kubestore.Encode(again, record, time.Minute); err != nil {
 			t.Fatal(err)
 		}
 
@@ -189,7 +189,7 @@ func keepResource(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	next.Memory = nil
 	next.History = nil
 	next.LastRequest = nil
-	state.SetMemory(next, state.Memory(&g.Status))
+	kubestore.SetMemory(next, kubestore.Memory(&g.Status))
 	r.KeepMembers(u.GetKind()+".status", encoded(t, g.Status), encoded(t, next))
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -133,7 +133,7 @@ func (c *cluster) operation() *ag.Operation {
 		return nil
 	}
 
-	a, _ := state.Decode(c.api.lease, "")
+	a, _ := kubestore.Decode(c.api.lease, "")
 
 	return a.Operation
 }

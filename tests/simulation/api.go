@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -399,13 +399,13 @@ func (a *apiServer) setLease(by *proc, l *coordinationv1.Lease) *coordinationv1.
 	}
 
 	a.lease = n
-	if old == nil || old.Annotations[state.AnnotationAuthority] != n.Annotations[state.AnnotationAuthority] {
+	if old == nil || old.Annotations[kubestore.AnnotationAuthority] != n.Annotations[kubestore.AnnotationAuthority] {
 		var before ag.Authority
 		if old != nil {
-			before, _ = state.Decode(old, "")
+			before, _ = kubestore.Decode(old, "")
 		}
 
-		after, _ := state.Decode(n, "")
+		after, _ := kubestore.Decode(n, "")
 		a.c.recordChanged(by, before, after)
 	}
 

@@ -21,7 +21,7 @@ import (
 
 // catchUpWithin is how long after the faults the archive may lag: the pause after an outage of the store, the wait for
 // other replicas' files, a data backup and a log backup.
-const catchUpWithin = rules.LongestPause + rules.HolePatience + 2*time.Minute
+const catchUpWithin = rules.LongestPause + rules.HoleGracePeriod + 2*time.Minute
 
 // watchClaims checks that the store, as it is now, reaches each moment that the primary calls restorable.
 func (b *backups) watchClaims() {

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
@@ -284,11 +284,11 @@ func (i *injector) blocking(f fault, n *node) bool {
 			s.AutomaticFailover.MaxReplicationLagSeconds = new(int32(1))
 		})
 	case "no-write-lease": // the record of an adopted group that was created without one
-		a, _ := state.Decode(c.api.lease, "")
+		a, _ := kubestore.Decode(c.api.lease, "")
 
 		a.NoWriteLease = true
 		l := c.api.lease.DeepCopy()
-		if err := state.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
+		if err := kubestore.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
 			c.violation("the record cannot be written: %v", err)
 		}
 

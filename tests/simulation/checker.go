@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -105,7 +105,7 @@ func (k *checker) promoted(s *server) {
 	if s.node.forced {
 		s.node.forced = false
 		k.histories.choose(s.node)
-		a, _ := state.Decode(k.c.api.lease, "")
+		a, _ := kubestore.Decode(k.c.api.lease, "")
 		// An earlier run may be the holder that the record names: this one has no authority (R3).
 		if a.Holder.Replica != s.node.name || (k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce()) {
 			s.node.outlaw, s.node.forcedRun, s.node.forcedDisk = true, s.node.nonce(), s.node.disk
@@ -329,7 +329,7 @@ func (k *checker) tell() {
 
 	a := l.report.Authority
 	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v",
-		a.ByHand, a.GivenUp, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
+		a.Manual, a.Abandoned, a.Sequences, a.NoWriteLease, l.report.Memory.Recoveries)
 	k.c.w.fact("SEEN", "setup: %+v", l.report.Setup)
 
 	for _, line := range strings.Split(strings.TrimSpace(decide.Explain(l.report.Decision)), "\n") {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -46,7 +46,7 @@ var groupKey = ag.Key{Namespace: namespace, Name: groupName}
 
 // published may leave the old primary's label to whoever decides: that is what is left out then.
 type published struct {
-	state.Kube
+	kubestore.Kube
 	left bool
 }
 
@@ -69,21 +69,24 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 	seed := mix(c.w.seed, uint64(p.station), uint64(c.w.procs)) //nolint:gosec // a seed
 	rc := clock.RealClock{}                                     // the bubble's
 
-	labels := state.Kube{Client: cached}
+	labels := kubestore.Kube{Client: cached}
 	if c.api.direct {
 		labels.Reader = &kube{p: p, a: c.api}
 	}
 
 	return agops.NewEngine(agops.Options{
 		Observer: observe.Observer{
-			Cluster:  state.Cluster{Reader: cached},
+			Cluster:  kubestore.Cluster{Reader: cached},
 			Servers:  pooled{link},
 			Managers: link,
 			Clock:    rc,
 			Slow:     &observe.SlowViews{},
 			Overdue:  overdue,
 		},
-		Store: pausingStore{Store: state.Store{Reader: cached, Client: cached, Records: &state.Records{}}, c: c},
+		Store: pausingStore{
+			Store: kubestore.Store{Reader: cached, Client: cached, Records: &kubestore.Records{}},
+			c:     c,
+		},
 		Executor: agops.SQLExecutor{
 			Servers:  link,
 			Managers: link,
@@ -106,7 +109,7 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 				return nil
 			},
 		},
-		Nodes:    state.Nodes{Reader: &kube{p: p, a: c.api}},
+		Nodes:    kubestore.Nodes{Reader: &kube{p: p, a: c.api}},
 		Clock:    calendar{skipped: &c.certificates.skipped},
 		Identity: identity,
 		Omit:     c.omit,
@@ -221,7 +224,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 	defer beside.p.cancel()
 	link := k.c.linksOf(p)
 	q := newQueue(link)
-	e := wiring.NewLookout(k.c.engine(link, "controller/"+identity, q.rest.Overdue),
+	e := wiring.NewWriteProbe(k.c.engine(link, "controller/"+identity, q.rest.Overdue),
 		observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
 		func(_ context.Context, _ ag.Key, w ag.Writes, _ []ag.Readiness) { k.publish(p, w) })
 	q.watch(e.Engine)
@@ -310,10 +313,10 @@ func (l *links) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Po
 }
 
 // Status implements observe.Managers.
-func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.Manager, error) {
+func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.ManagerStatus, error) {
 	n := l.c.node(replica)
 
-	m, err := askManager(ctx, l.p, n, func(h managerapi.Handler) (ag.Manager, error) {
+	m, err := askManager(ctx, l.p, n, func(h managerapi.Handler) (ag.ManagerStatus, error) {
 		return n.glances.status(h.Status(ctx)), nil
 	})
 	if err != nil {
@@ -322,7 +325,7 @@ func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) 
 			reach = ag.ReachRefused
 		}
 
-		return ag.Manager{Reach: reach, Error: err.Error()}, err
+		return ag.ManagerStatus{Reach: reach, Error: err.Error()}, err
 	}
 
 	return m, nil

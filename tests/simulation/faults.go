@@ -13,7 +13,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -140,7 +140,7 @@ func (i *injector) find(who string) *node {
 		}
 	case "target":
 		if c.api.lease != nil {
-			if a, _ := state.Decode(c.api.lease, ""); a.Operation != nil {
+			if a, _ := kubestore.Decode(c.api.lease, ""); a.Operation != nil {
 				return c.node(a.Operation.Target)
 			}
 		}
@@ -511,7 +511,7 @@ func (i *injector) twoLocks() bool {
 		return false
 	}
 
-	a, _ := state.Decode(i.c.api.lease, "")
+	a, _ := kubestore.Decode(i.c.api.lease, "")
 
 	return a.Exists && a.Rule.K > 0
 }

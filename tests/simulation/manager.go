@@ -96,16 +96,16 @@ func (n *node) startManager() (*manager, error) {
 	}
 
 	n.manager = m
-	for _, round := range loops.Rounds() {
+	for _, round := range loops.Simulated() {
 		m.spawn(round)
 	}
 
 	if n.c.faults.plan.keys && !n.released && !n.of020 && !n.of030 {
-		m.spawn(loops.KeyRounds)
+		m.spawn(loops.KeyLoop)
 	}
 
 	if n.c.faults.plan.timings.UndoGigabyte > 0 {
-		m.spawn(loops.QueueRounds)
+		m.spawn(loops.QueueLoop)
 	}
 
 	m.spawn(func(ctx context.Context) {

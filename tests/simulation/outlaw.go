@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -83,7 +83,7 @@ func (k *checker) stragglesIn(n *node) bool {
 	sent := n.failedOver
 	n.failedOver = 0
 
-	a, _ := state.Decode(k.c.api.lease, "")
+	a, _ := kubestore.Decode(k.c.api.lease, "")
 	byItself := k.c.topology.none && a.Holder.Replica != ""
 	if a.Holder.Replica == n.name ||
 		(!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -141,7 +141,7 @@ func (n *node) restoreVolume(s snapshot) {
 		return
 	}
 
-	record, _ := state.Decode(n.c.api.lease, string(n.c.api.group.UID)) // that of a deleted resource tells nothing
+	record, _ := kubestore.Decode(n.c.api.lease, string(n.c.api.group.UID)) // that of a deleted resource tells nothing
 	known := slices.IndexFunc(record.Sequences, func(q ag.ReplicaSequence) bool { return q.Replica == n.name })
 	if known < 0 || record.Sequences[known].Sequence <= s.disk.Groups[0].Config.Sequence {
 		return // nobody has recorded yet that it had a later one

@@ -12,7 +12,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -176,10 +176,10 @@ func (v *releasedView) record(text string) string {
 // read is what it knows of the Lease.
 func (v *releasedView) read(l *coordinationv1.Lease) *coordinationv1.Lease {
 	n := copyLease(l)
-	delete(n.Annotations, state.AnnotationNotes)
+	delete(n.Annotations, kubestore.AnnotationNotes)
 
-	if text := l.Annotations[state.AnnotationAuthority]; text != "" {
-		n.Annotations[state.AnnotationAuthority] = v.record(text)
+	if text := l.Annotations[kubestore.AnnotationAuthority]; text != "" {
+		n.Annotations[kubestore.AnnotationAuthority] = v.record(text)
 	}
 
 	return n
@@ -189,15 +189,15 @@ func (v *releasedView) read(l *coordinationv1.Lease) *coordinationv1.Lease {
 // record, a swap writes it from the struct, and neither touches other annotations.
 func (v *releasedView) write(sent, stored *coordinationv1.Lease) *coordinationv1.Lease {
 	n := copyLease(sent)
-	if notes := stored.Annotations[state.AnnotationNotes]; notes != "" {
-		n.Annotations[state.AnnotationNotes] = notes
+	if notes := stored.Annotations[kubestore.AnnotationNotes]; notes != "" {
+		n.Annotations[kubestore.AnnotationNotes] = notes
 	}
 
-	if was := stored.Annotations[state.AnnotationAuthority]; v.record(was) ==
-		sent.Annotations[state.AnnotationAuthority] {
-		n.Annotations[state.AnnotationAuthority] = was
+	if was := stored.Annotations[kubestore.AnnotationAuthority]; v.record(was) ==
+		sent.Annotations[kubestore.AnnotationAuthority] {
+		n.Annotations[kubestore.AnnotationAuthority] = was
 	} else {
-		n.Annotations[state.AnnotationAuthority] = v.record(sent.Annotations[state.AnnotationAuthority])
+		n.Annotations[kubestore.AnnotationAuthority] = v.record(sent.Annotations[kubestore.AnnotationAuthority])
 	}
 
 	return n
@@ -207,7 +207,7 @@ func (v *releasedView) write(sent, stored *coordinationv1.Lease) *coordinationv1
 type releasedHandler struct{ managerapi.Handler }
 
 // Status implements managerapi.Handler.
-func (h releasedHandler) Status(ctx context.Context) ag.Manager {
+func (h releasedHandler) Status(ctx context.Context) ag.ManagerStatus {
 	return releasedStatus(h.Handler.Status(ctx))
 }
 
@@ -229,16 +229,16 @@ func (h releasedHandler) Seal(ctx context.Context, r managerapi.SealRequest) (ma
 	return a, err
 }
 
-func releasedStatus(m ag.Manager) ag.Manager { return statusAs[releasedManager](m) }
+func releasedStatus(m ag.ManagerStatus) ag.ManagerStatus { return statusAs[releasedManager](m) }
 
 // statusAs keeps the members that a release's struct has.
-func statusAs[T any](m ag.Manager) ag.Manager {
+func statusAs[T any](m ag.ManagerStatus) ag.ManagerStatus {
 	text, err := json.Marshal(m)
 	if err != nil {
 		return m
 	}
 
-	var known ag.Manager
+	var known ag.ManagerStatus
 	if json.Unmarshal(through[T](text), &known) != nil {
 		return m
 	}
@@ -281,7 +281,7 @@ func (i *injector) laterRelease() {
 		return
 	}
 
-	record, _ := state.Decode(a.lease, "")
+	record, _ := kubestore.Decode(a.lease, "")
 	if !record.Exists {
 		return
 	}
@@ -290,13 +290,13 @@ func (i *injector) laterRelease() {
 
 	record.Swaps++
 	l := copyLease(a.lease)
-	if err := state.Encode(l, record, i.c.config.Timing.L.Duration); err != nil {
+	if err := kubestore.Encode(l, record, i.c.config.Timing.L.Duration); err != nil {
 		i.c.violation("a later release cannot write the record: %v", err)
 		return
 	}
 
 	var parsed any
-	if err := json.Unmarshal([]byte(l.Annotations[state.AnnotationAuthority]), &parsed); err != nil {
+	if err := json.Unmarshal([]byte(l.Annotations[kubestore.AnnotationAuthority]), &parsed); err != nil {
 		i.c.violation("a later release cannot read the record: %v", err)
 		return
 	}
@@ -307,11 +307,11 @@ func (i *injector) laterRelease() {
 		return
 	}
 
-	l.Annotations[state.AnnotationAuthority] = string(text)
+	l.Annotations[kubestore.AnnotationAuthority] = string(text)
 	// Every writer keeps the notes that it finds. In earlier seeds they are replaced, which stands for their loss.
 	notes := map[string]any{}
 	if record.Notes != nil && i.plan.seed > seedsBeforeLapses {
-		err = json.Unmarshal([]byte(l.Annotations[state.AnnotationNotes]), &notes)
+		err = json.Unmarshal([]byte(l.Annotations[kubestore.AnnotationNotes]), &notes)
 	}
 
 	if err == nil {
@@ -323,7 +323,7 @@ func (i *injector) laterRelease() {
 		return
 	}
 
-	l.Annotations[state.AnnotationNotes] = string(text)
+	l.Annotations[kubestore.AnnotationNotes] = string(text)
 	a.setLease(i.c.clients, l)
 }
 

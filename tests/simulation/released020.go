@@ -56,7 +56,9 @@ type unsavedLog020 struct {
 type handler020 struct{ managerapi.Handler }
 
 // Status implements managerapi.Handler.
-func (h handler020) Status(ctx context.Context) ag.Manager { return status020(h.Handler.Status(ctx)) }
+func (h handler020) Status(ctx context.Context) ag.ManagerStatus {
+	return status020(h.Handler.Status(ctx))
+}
 
 // Seal implements managerapi.Handler.
 func (h handler020) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
@@ -81,7 +83,7 @@ func taskAmong(ctx context.Context, h managerapi.Handler, t ag.Task, known ...ag
 	return h.Task(ctx, t)
 }
 
-func status020(m ag.Manager) ag.Manager {
+func status020(m ag.ManagerStatus) ag.ManagerStatus {
 	m = statusAs[manager020](m)
 	m.Version = "0.2.0"
 	m.Level = 2

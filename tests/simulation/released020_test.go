@@ -38,7 +38,7 @@ func TestManagersOf020ReplaceMostOf010AboveTheirThreshold(t *testing.T) {
 
 func TestAManagerOf020AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
-	want := ag.Manager{
+	want := ag.ManagerStatus{
 		Version:     "0.2.0",
 		Level:       2,
 		Nonce:       "run",

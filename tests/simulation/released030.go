@@ -50,7 +50,9 @@ type manager030 struct {
 type handler030 struct{ managerapi.Handler }
 
 // Status implements managerapi.Handler.
-func (h handler030) Status(ctx context.Context) ag.Manager { return status030(h.Handler.Status(ctx)) }
+func (h handler030) Status(ctx context.Context) ag.ManagerStatus {
+	return status030(h.Handler.Status(ctx))
+}
 
 // Seal implements managerapi.Handler.
 func (h handler030) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
@@ -66,7 +68,7 @@ func (h handler030) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) 
 		"backup", "restore", "replace", "recover", "proof", "init", "certificate", "reconnect")
 }
 
-func status030(m ag.Manager) ag.Manager {
+func status030(m ag.ManagerStatus) ag.ManagerStatus {
 	m = statusAs[manager030](m)
 	m.Version = "0.3.0"
 	m.Level = 3

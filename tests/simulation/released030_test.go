@@ -45,7 +45,7 @@ func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 
 func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
-	want := ag.Manager{
+	want := ag.ManagerStatus{
 		Version:     "0.3.0",
 		Level:       3,
 		Nonce:       "run",

@@ -46,7 +46,9 @@ type manager040 struct {
 type handler040 struct{ managerapi.Handler }
 
 // Status implements managerapi.Handler.
-func (h handler040) Status(ctx context.Context) ag.Manager { return status040(h.Handler.Status(ctx)) }
+func (h handler040) Status(ctx context.Context) ag.ManagerStatus {
+	return status040(h.Handler.Status(ctx))
+}
 
 // Seal implements managerapi.Handler.
 func (h handler040) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
@@ -63,7 +65,7 @@ func (h handler040) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) 
 		"export-certificate", "windows-login", "monitoring-login", "master-key", "init-with-master-key")
 }
 
-func status040(m ag.Manager) ag.Manager {
+func status040(m ag.ManagerStatus) ag.ManagerStatus {
 	m = statusAs[manager040](m)
 	m.Version = "0.4.0"
 	m.Level = 4

@@ -48,7 +48,14 @@ func TestManagersOf040AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 func TestAManagerOf040AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
 
-	want := ag.Manager{Version: "0.4.0", Level: 4, Nonce: "run", Change: 7, Uploading: true, Backlog: &ag.Backlog{}}
+	want := ag.ManagerStatus{
+		Version:   "0.4.0",
+		Level:     4,
+		Nonce:     "run",
+		Change:    7,
+		Uploading: true,
+		Backlog:   &ag.Backlog{},
+	}
 	today := want
 	today.Version = "9.0.0"
 	today.Level = 9

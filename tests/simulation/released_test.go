@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
@@ -54,12 +54,12 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 				}
 
 				if got := strings.Contains(
-					r.lease.Annotations[state.AnnotationAuthority], `"later":1`,
+					r.lease.Annotations[kubestore.AnnotationAuthority], `"later":1`,
 				); got != tt.kept {
 					t.Errorf("the fact is there: %t, want %t\n%s", got, tt.kept, r.text())
 				}
 
-				if got := r.lease.Annotations[state.AnnotationNotes]; !strings.Contains(got, `"later":1`) {
+				if got := r.lease.Annotations[kubestore.AnnotationNotes]; !strings.Contains(got, `"later":1`) {
 					t.Errorf("notes %q", got)
 				}
 			})

@@ -55,7 +55,7 @@ func removals() []removal {
 		{
 			rule:      "R1",
 			what:      "a swap of the record compares its version",
-			elsewhere: "pkg/sql/adapters/state TestSwap",
+			elsewhere: "pkg/sql/adapters/kubestore TestSwap",
 			omit:      []string{"R1"},
 			locks:     []string{noWait, "R4"},
 			shape:     among(relaxes, twoSync),

@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -56,7 +56,7 @@ type queue struct {
 	*proc
 	c     *cluster
 	woken chan string
-	rest  *resting.Watcher
+	rest  *idle.Watcher
 
 	engine *agops.Engine
 	// restsSince is 0 while the group is awake.
@@ -74,7 +74,7 @@ type queue struct {
 func newQueue(l *links) *queue {
 	q := &queue{proc: l.p, c: l.c, woken: make(chan string, 1)}
 	rc := clock.RealClock{} // the bubble's
-	q.rest = resting.New(resting.Options{
+	q.rest = idle.New(idle.Options{
 		Interval: l.c.faults.plan.rest,
 		Clock:    rc,
 		Managers: l,
@@ -84,7 +84,7 @@ func newQueue(l *links) *queue {
 			defer q.w.mu.Unlock()
 			q.spawn(glances)
 		},
-		Wake: func(_ ag.Key, cause resting.Cause) {
+		Wake: func(_ ag.Key, cause idle.Cause) {
 			q.w.mu.Lock()
 			defer q.w.mu.Unlock()
 			q.wake(string(cause))
@@ -127,7 +127,7 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 		return 0
 	}
 
-	var v resting.Verdict
+	var v idle.Verdict
 	if err == nil {
 		v = q.rest.Passed(r)
 	} else {
@@ -215,7 +215,7 @@ func (q *queue) deliver() {
 	}
 
 	if a.lease != q.lease && a.lease != nil {
-		if record, why := state.Decode(a.lease, ""); why == "" {
+		if record, why := kubestore.Decode(a.lease, ""); why == "" {
 			q.engine.Sighted(record)
 		}
 
@@ -238,7 +238,7 @@ func sameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
 }
 
 func sameRecord(a, b *coordinationv1.Lease) bool {
-	return a == b || (a != nil && b != nil && state.SameAnnotations(a, b))
+	return a == b || (a != nil && b != nil && kubestore.SameAnnotations(a, b))
 }
 
 // readOverdue reads the Lease of a resting group when a renewal is overdue, and wakes the group if there was none.
@@ -248,7 +248,7 @@ func (q *queue) readOverdue(ctx context.Context) {
 		q.w.mu.Lock()
 		known := q.lease
 		rests := q.restsSince > 0 && !q.c.topology.none
-		pause = q.renewed + resting.LeaseOverdue(q.renew) - q.w.now()
+		pause = q.renewed + idle.LeaseOverdue(q.renew) - q.w.now()
 		q.w.mu.Unlock()
 
 		if pause > 0 {

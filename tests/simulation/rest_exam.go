@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -71,7 +71,7 @@ func (c *cluster) recordPass(r *agops.Report, err error) {
 	c.resting.tally.passes++
 	record := passRecord{ended: c.w.now(), logins: int(c.resting.logins.Load()), writes: c.resting.writes}
 	if err == nil {
-		record.calm = resting.Judge(r, resting.DefaultInterval).For > 0
+		record.calm = idle.Judge(r, idle.DefaultInterval).For > 0
 		if r.Writes().State == ag.WritesOK {
 			record.primary = r.Pass().Holder()
 		}
@@ -91,7 +91,7 @@ type numberExam struct {
 	now         observe.Stable
 	since, seen time.Time
 	settled     *observe.Stable
-	number      ag.Glance
+	number      ag.ChangePoll
 }
 
 const (
@@ -106,7 +106,7 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 	}
 
 	if !r.Manager.CountsChanges() ||
-		r.Manager.MeasuredAgo >= ag.GlanceStale ||
+		r.Manager.MeasuredAgo >= ag.ChangePollMaxAge ||
 		r.Local.Reach != ag.ReachOK ||
 		c.node(r.Name).glances.stuck {
 		delete(c.resting.numbers, r.Name)
@@ -138,13 +138,13 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 			was.Others = state.Others
 		}
 
-		if r.Manager.Glance().Unchanged(e.number) && !was.Equal(state) {
+		if r.Manager.ChangePoll().Unchanged(e.number) && !was.Equal(state) {
 			c.violation("number: that of %s is still %d, although this has changed: %s",
 				r.Name, e.number.Change, difference("", reflect.ValueOf(was), reflect.ValueOf(state)))
 		}
 	}
 
-	e.settled, e.number = &state, r.Manager.Glance()
+	e.settled, e.number = &state, r.Manager.ChangePoll()
 }
 
 // difference names the first field in which two values differ.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -21,7 +21,7 @@ func withRest(p plan) plan {
 		return p
 	}
 
-	p.rest = resting.DefaultInterval
+	p.rest = idle.DefaultInterval
 	if p.gap > 0 { // a single fault
 		return p
 	}
@@ -70,7 +70,7 @@ type glanceFaults struct {
 const stuckNumber = 1
 
 // status is a manager's answer with these faults.
-func (g *glanceFaults) status(m ag.Manager) ag.Manager {
+func (g *glanceFaults) status(m ag.ManagerStatus) ag.ManagerStatus {
 	switch {
 	case g.uncounted:
 		m.Change = 0
@@ -135,20 +135,26 @@ func (k *kept) swallows(ctx context.Context) error {
 	return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer from " + k.replica}
 }
 
-// Glance implements rest.Managers.
-func (l *links) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, change int64) (ag.Glance, error) {
+// PollChanges implements rest.Managers.
+func (l *links) PollChanges(
+	ctx context.Context,
+	_ ag.Key,
+	replica string,
+	_ ag.Pod,
+	change int64,
+) (ag.ChangePoll, error) {
 	n := l.c.node(replica)
 	w := l.c.w
 	v, err := l.p.call(ctx, n.host, n.managerStation(), kindManager, nil, n.managerProc, func(back reply) {
 		m := n.manager
 		before := n.glances
-		stuck := ag.Glance{Nonce: n.nonce(), Change: stuckNumber}
+		stuck := ag.ChangePoll{Nonce: n.nonce(), Change: stuckNumber}
 		m.spawn(func(ctx context.Context) {
 			g := stuck
 			if before.stuck && change == stuckNumber {
-				m.sleep(ag.GlanceHold)
+				m.sleep(ag.ChangePollHold)
 			} else if !before.stuck && !before.uncounted {
-				g = m.handler.Glance(ctx, change)
+				g = m.handler.PollChanges(ctx, change)
 			}
 
 			alive := m.gate()
@@ -160,13 +166,13 @@ func (l *links) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, 
 			case !alive:
 				back(nil, errReset)
 			case before.uncounted:
-				back(ag.Glance{Nonce: g.Nonce}, nil)
+				back(ag.ChangePoll{Nonce: g.Nonce}, nil)
 			default:
 				back(g, nil)
 			}
 		})
 	})
-	g, _ := v.(ag.Glance)
+	g, _ := v.(ag.ChangePoll)
 
 	return g, err
 }

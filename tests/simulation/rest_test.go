@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
@@ -45,7 +45,7 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 
 			r := simulate(
 				t,
-				watchedUntil(from+minutes*time.Minute, resting.DefaultInterval, faults...),
+				watchedUntil(from+minutes*time.Minute, idle.DefaultInterval, faults...),
 				passwords(t),
 				testing.Verbose(),
 			)
@@ -74,7 +74,7 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 	plans := map[string]plan{}
 
 	add := func(name string, change func(*plan)) {
-		p := watchedUntil(end, resting.DefaultInterval)
+		p := watchedUntil(end, idle.DefaultInterval)
 		change(&p)
 		plans[name] = p
 	}
@@ -172,7 +172,7 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 				for tt := tt; tt.at < 2*s; tt.at += step {
 					f := tt.fault
 					f.at += 65 * s
-					for k, interval := range []time.Duration{resting.DefaultInterval, neverRests} {
+					for k, interval := range []time.Duration{idle.DefaultInterval, neverRests} {
 						n, r := noticed(t, f, interval, others)
 						notice[k], replaced[k] = max(notice[k], n), max(replaced[k], r)
 						if notice[0] > tt.within+transit {
@@ -208,7 +208,7 @@ func TestAFalseReportCostsOneRest(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
 	const at = 65 * time.Second
-	p := watchedUntil(at+70*time.Second, resting.DefaultInterval, append(onAll("no-change"), fault{
+	p := watchedUntil(at+70*time.Second, idle.DefaultInterval, append(onAll("no-change"), fault{
 		at:   at,
 		what: "hand-suspend",
 		who:  "secondary:0",
@@ -223,7 +223,7 @@ func TestAFalseReportCostsOneRest(t *testing.T) {
 	if notice, replaced := noticed(
 		t,
 		fault{at: at, what: "poweroff", who: "primary", length: 2 * time.Minute},
-		resting.DefaultInterval,
+		idle.DefaultInterval,
 		onAll("no-change"),
 	); notice > 4*time.Second || replaced == 0 {
 		t.Errorf("a lost primary is noticed after %s, and replaced after %s", notice, replaced)

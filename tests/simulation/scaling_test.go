@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
@@ -41,7 +41,7 @@ func (c scalingCase) run(t *testing.T) {
 		t.Fatal(r.text())
 	}
 
-	record, _ := state.Decode(r.lease, "")
+	record, _ := kubestore.Decode(r.lease, "")
 	if n := len(r.status.Memory.Replicas); n != c.replicas ||
 		len(record.Rule.Set) > n ||
 		(c.promotions > 0 && r.promotions != c.promotions) ||

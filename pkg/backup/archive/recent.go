@@ -11,8 +11,8 @@ import (
 const (
 	// recentDays covers all that the default retention keeps.
 	recentDays = 40
-	// mostOlderLogs is how many earlier logs an archive can have and still be listed whole. They cost 500 requests.
-	mostOlderLogs = 250_000
+	// maxOlderLogs is how many earlier logs an archive can have and still be listed whole. They cost 500 requests.
+	maxOlderLogs = 250_000
 )
 
 // horizon returns from when on one of so many families is listed, or zero for all of it. It estimates the number of
@@ -38,7 +38,7 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 		if len(ends) == firstPage {
 			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(
 				ends[0],
-			).Seconds(); pages*firstPage*float64(families) > mostOlderLogs {
+			).Seconds(); pages*firstPage*float64(families) > maxOlderLogs {
 				return since, nil
 			}
 

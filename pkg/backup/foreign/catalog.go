@@ -170,7 +170,7 @@ func system(name string) bool {
 func (c *Catalog) Locked() (all []backup.Obstacle) {
 	var seen []string
 	for _, f := range c.doubtful {
-		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < mostNamed {
+		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamed {
 			seen, all = append(seen, f.Locked), append(all, f.obstacle("")...)
 		}
 	}
@@ -180,7 +180,7 @@ func (c *Catalog) Locked() (all []backup.Obstacle) {
 
 // nothing explains files that have no backup of a user database.
 func (c *Catalog) nothing() (all []backup.Obstacle) {
-	for _, text := range c.leftOut[:min(len(c.leftOut), mostNamed)] {
+	for _, text := range c.leftOut[:min(len(c.leftOut), maxNamed)] {
 		all = append(all, backup.Obstacle{Reason: backup.ObstacleFile, Message: text})
 	}
 
@@ -199,5 +199,5 @@ func obstacle(reason backup.ObstacleReason, remedy, format string, args ...any) 
 	return []backup.Obstacle{{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
 }
 
-// mostNamed bounds the files and the databases that a message names.
-const mostNamed = 10
+// maxNamed bounds the files and the databases that a message names.
+const maxNamed = 10

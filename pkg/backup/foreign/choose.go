@@ -38,7 +38,7 @@ func listNames(names []string) string {
 		}
 	}
 
-	return humanize.Some(shown, mostNamed)
+	return humanize.Some(shown, maxNamed)
 }
 
 // Databases returns the names of the user databases, in order.
@@ -89,11 +89,11 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 		texts, selectors = append(texts, h.String()), append(selectors, h.newest().selector())
 	}
 
-	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), mostNamed)]))
+	selectors = slices.Sorted(slices.Values(selectors[:min(len(fit), maxNamed)]))
 
 	return nil, obstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
 		"the files have %d histories of %s, as a database and its copy have: %s",
-		len(fit), name, humanize.Some(texts, mostNamed))
+		len(fit), name, humanize.Some(texts, maxNamed))
 }
 
 // Continue returns the backups for an import that has restored up to a set, or nil if there are none. It never changes

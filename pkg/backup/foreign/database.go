@@ -145,7 +145,7 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 
 	var all []backup.Obstacle
 	for _, b := range d.backups {
-		if b.Kind == chain.Full && len(all) < mostNamed {
+		if b.Kind == chain.Full && len(all) < maxNamed {
 			all = append(all, b.obstacle("copy all files of that backup again, or take a new full backup")...)
 		}
 	}
@@ -205,7 +205,7 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 		case b.Kind == "":
 		case b.LastFork == last.LastFork && !last.LastLSN.Less(b.LastLSN):
 		case b.LastFork != last.LastFork && !b.Finish.After(last.Finish):
-		case b.Flaw != "" && len(all) < mostNamed:
+		case b.Flaw != "" && len(all) < maxNamed:
 			all = append(all, b.obstacle("copy it again, or "+bridge)...)
 		case next == nil:
 			next = b
@@ -234,7 +234,7 @@ func (d *Database) ownGap(last chain.Set) (all []backup.Obstacle) {
 // doubts names the files that cannot be read and are not older than a time.
 func (d *Database) doubts(since time.Time) (all []backup.Obstacle) {
 	for _, f := range d.catalog.doubtful {
-		if !f.Modified.Before(since) && len(all) < mostNamed {
+		if !f.Modified.Before(since) && len(all) < maxNamed {
 			all = append(all, f.obstacle("if it is not needed, remove it")...)
 		}
 	}

@@ -44,7 +44,7 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 			"use an image with the package mssql-server-fts (docs/tasks/configure-sql-server.md#full-text-search), "+
 				"or drop the catalogs on the source and take a new backup",
 			"%s has full-text catalogs (%s), and the image of %s has no full-text search",
-			d.Name, humanize.Some(first.Catalogs, mostNamed), t.Replica)...)
+			d.Name, humanize.Some(first.Catalogs, maxNamed), t.Replica)...)
 	}
 
 	simple := last.RecoveryModel == chain.Simple
@@ -58,7 +58,7 @@ func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle
 		notes = append(notes, fmt.Sprintf("%s has folders for FILESTREAM or memory-optimized tables (%s), "+
 			"which a backup does not tell apart; "+
 			"memory-optimized tables work on Linux, and FILESTREAM and FileTable do not",
-			d.Name, humanize.Some(first.Containers, mostNamed)))
+			d.Name, humanize.Some(first.Containers, maxNamed)))
 	}
 
 	if last.RecoveryModel != "FULL" && t.Grouped {

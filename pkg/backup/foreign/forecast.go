@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// mostPatterns bounds the work for files whose names have nothing in common.
-const mostPatterns = 32
+// maxPatterns bounds the work for files whose names have nothing in common.
+const maxPatterns = 32
 
 // namedLikeOthers returns the test for a file whose name clearly belongs to another database: it is that of a file of
 // this one, with another name in each place of this one's.
@@ -18,7 +18,7 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 	var patterns []string
 	for _, f := range files {
 		if p := f.Hint.series; inSeries != "" &&
-			len(patterns) < mostPatterns &&
+			len(patterns) < maxPatterns &&
 			hasWord(f.Hint.lower, name) &&
 			strings.Contains(p, inSeries) &&
 			!slices.Contains(patterns, p) {

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// mostFiles bounds a listing, and so the memory for headers.
-const mostFiles = 100_000
+// maxFiles bounds a listing, and so the memory for headers.
+const maxFiles = 100_000
 
 // List returns the files of a folder, or one file, with their keys, names, sizes and times.
 func List(ctx context.Context, s store.Store, path string) (files []File, _ error) {
@@ -25,10 +25,10 @@ func List(ctx context.Context, s store.Store, path string) (files []File, _ erro
 			return nil, err
 		}
 
-		if len(files) == mostFiles {
+		if len(files) == maxFiles {
 			return nil, &store.Error{
 				Reason:  store.ReasonTooLarge,
-				Message: fmt.Sprintf("the source has more than %d files", mostFiles),
+				Message: fmt.Sprintf("the source has more than %d files", maxFiles),
 				Remedy:  "name a folder with fewer in importFrom.path",
 			}
 		}

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// mostAhead is how far a source's clock can be ahead of UTC.
-	mostAhead = 14 * time.Hour
+	// maxAhead is how far a source's clock can be ahead of UTC.
+	maxAhead = 14 * time.Hour
 	// stampSlack is how far the time in a name can be from that in the header: zones differ, and a date has no hour.
 	stampSlack = 36 * time.Hour
 	// A search reads up to one part in spareShare of a plan's bytes on top, to check names.
@@ -94,7 +94,7 @@ func (s *search) sort() {
 // latest is when a file's backup began at the latest, by the source's clock.
 func (s *search) latest(f *File) time.Time {
 	if s.stampsLie || f.Hint.stamp.IsZero() {
-		return f.Modified.Add(mostAhead)
+		return f.Modified.Add(maxAhead)
 	}
 
 	return f.Hint.stamp

@@ -67,21 +67,21 @@ func (w Why) String() string {
 }
 
 const (
-	// HolePatience is how long a hole can close by an upload from another replica, and bridgeEvery the least time
+	// HoleGracePeriod is how long a hole can close by an upload from another replica, and bridgeEvery the least time
 	// between two data backups for that purpose (B3).
-	HolePatience = 2 * time.Minute
-	bridgeEvery  = time.Hour
-	// linePatience replaces HolePatience if a term document is missing.
-	linePatience = 30 * time.Second
+	HoleGracePeriod = 2 * time.Minute
+	bridgeEvery     = time.Hour
+	// lineTimeout replaces HoleGracePeriod if a term document is missing.
+	lineTimeout = 30 * time.Second
 	// Above fillingPercent a log is backed up at once, and above fullPercent a data backup that holds it
 	// is canceled (B8).
 	fillingPercent, fullPercent = 70, 90
 	// discardPercent is the use of its files above which a log is discarded.
 	discardPercent = 50
-	// archivePatience is how long log backups wait for the archive to be read.
-	archivePatience = 30 * time.Second
-	// Log backups pause from seedingLead before the end of a seeding, and each is at most seedingPatience late.
-	seedingLead, seedingPatience = 2 * time.Minute, 5 * time.Minute
+	// archiveTimeout is how long log backups wait for the archive to be read.
+	archiveTimeout = 30 * time.Second
+	// Log backups pause from seedingLead before the end of a seeding, and each is at most seedingTimeout late.
+	seedingLead, seedingTimeout = 2 * time.Minute, 5 * time.Minute
 )
 
 // due reports whether a backup that began at last must be taken again. One from the future proves that
@@ -105,7 +105,7 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 	case !s.omits("B8") && d.Log.Percent(s.Free) >= fillingPercent && d.Log.Unsaved > 0 && !d.unchanged():
 		c.Why = Filling
 		return c, true
-	case d.History == nil && !s.Store.Failing() && s.Now.Sub(d.SeenSince) < archivePatience:
+	case d.History == nil && !s.Store.Failing() && s.Now.Sub(d.SeenSince) < archiveTimeout:
 		return c, false
 	case s.Conflict, d.NeedsNoLog():
 		return c, false
@@ -136,7 +136,7 @@ func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/
 func (d *Database) awaitsCopy(s Situation) bool {
 	return d.SeedingEnds &&
 		d.Log.Percent(s.Free) < fillingPercent &&
-		s.Now.Sub(d.seedingEndsSince).Abs() < seedingPatience
+		s.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
 }
 
 // owesFirstLogOfTerm reports whether this primary has yet to continue the log backups of an earlier one. Another
@@ -234,7 +234,10 @@ func (d *Database) needsBridge(s Situation) bool {
 	}
 
 	// The log comes first: one that crosses two forks does not show the first, so it cannot follow a backup on that.
-	logged := !d.HasLogs() || !d.LastLog.At.IsZero() || d.LogFailure.Failing() || s.Now.Sub(d.SeenSince) >= HolePatience
+	logged := !d.HasLogs() ||
+		!d.LastLog.At.IsZero() ||
+		d.LogFailure.Failing() ||
+		s.Now.Sub(d.SeenSince) >= HoleGracePeriod
 
 	return forked ||
 		(d.forcedSince(s, last) && logged) ||
@@ -246,10 +249,10 @@ func (d *Database) needsBridge(s Situation) bool {
 // unproven line rarely does.
 func (d *Database) patience() time.Duration {
 	if h := d.History.Hole; h != nil && h.Reason == chain.BrokenLine {
-		return linePatience
+		return lineTimeout
 	}
 
-	return HolePatience
+	return HoleGracePeriod
 }
 
 func (d *Database) forcedSince(s Situation, m Mark) bool {

@@ -143,8 +143,8 @@ func earliest(a, b time.Time) time.Time {
 func (d *Database) late(s Situation) bool    { return s.Now.Sub(d.History.Until) > s.Slots.Tolerance() }
 func (d *Database) settles(s Situation) bool { return s.Now.Sub(d.SeenSince) < settling }
 
-// mostText bounds a sentence in bytes, so that a status stays within what every release can read.
-const mostText = 600
+// maxText bounds a sentence in bytes, so that a status stays within what every release can read.
+const maxText = 600
 
 func worst(problems []backup.Problem) (first []backup.Problem, more int) {
 	order := []backup.Severity{
@@ -161,7 +161,7 @@ func worst(problems []backup.Problem) (first []backup.Problem, more int) {
 
 	first = slices.Clone(problems[:min(len(problems), backup.MaxProblems)])
 	for i := range first {
-		first[i].Message = humanize.Shorten(first[i].Message, mostText)
+		first[i].Message = humanize.Shorten(first[i].Message, maxText)
 	}
 
 	return first, len(problems) - len(first)

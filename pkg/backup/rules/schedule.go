@@ -12,8 +12,8 @@ const (
 	day = 24 * time.Hour
 	// quietInterval is the time between two log backups of a database that does not change.
 	quietInterval = time.Hour
-	// mostLogsPerDay bounds the log backups of one instance manager, unless the policy does.
-	mostLogsPerDay = 60_000
+	// maxLogsPerDay bounds the log backups of one instance manager, unless the policy does.
+	maxLogsPerDay = 60_000
 	// aroundClockChange is how long before and after a change of the clock each log is backed up. A restore cannot stop
 	// inside the one log backup in which the clock goes back, so that one is kept short.
 	aroundClockChange = 5 * time.Second
@@ -107,7 +107,7 @@ func (s Schedule) stretch(databases []*Database) int {
 		}
 	}
 
-	most := cmp.Or(s.logsPerDay, mostLogsPerDay)
+	most := cmp.Or(s.logsPerDay, maxLogsPerDay)
 
 	return max(1, (perDay+most-1)/most)
 }

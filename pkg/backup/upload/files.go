@@ -48,8 +48,8 @@ func Choose(paths []string) (Choice, error) {
 	slices.Sort(found)
 
 	found = slices.Compact(found)
-	if len(found) > MostFiles {
-		return Choice{}, fmt.Errorf("expected at most %d files, got %d", MostFiles, len(found))
+	if len(found) > MaxFiles {
+		return Choice{}, fmt.Errorf("expected at most %d files, got %d", MaxFiles, len(found))
 	}
 
 	var c Choice

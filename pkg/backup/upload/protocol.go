@@ -19,8 +19,8 @@ const (
 	PieceBytes = 1 << 20
 	// Silence is how long each side waits for a byte from the other.
 	Silence = 30 * time.Second
-	// MostFiles bounds the files of an upload.
-	MostFiles = 10000
+	// MaxFiles bounds the files of an upload.
+	MaxFiles = 10000
 )
 
 // Request opens a session.

@@ -139,7 +139,7 @@ func (s *Sender) write(w io.Writer, from []Mark, until int64) error {
 				CRC:   after.CRC,
 			}.Put(
 				s.buffer,
-			) //nolint:gosec // at most MostFiles and PieceBytes
+			) //nolint:gosec // at most MaxFiles and PieceBytes
 			written, err := w.Write(s.buffer[:HeaderBytes+n])
 			s.Sent.Add(int64(max(written-HeaderBytes, 0)))
 			s.Reached.Add(int64(max(written-HeaderBytes, 0)))

@@ -107,7 +107,7 @@ const rejudged = 30 * time.Second
 func FollowEncryption(
 	ctx context.Context,
 	c *change.Call,
-	t *change.Trail,
+	t *change.Progress,
 	r *change.Result,
 	old, before string,
 ) error {

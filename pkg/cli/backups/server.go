@@ -89,7 +89,7 @@ func Read(ctx context.Context, c *status.Collector, name string) (Server, error)
 }
 
 // Follow polls the group or instance of a call until look returns true or an error.
-func Follow(ctx context.Context, c *change.Call, t *change.Trail, look func(Server) (bool, error)) error {
+func Follow(ctx context.Context, c *change.Call, t *change.Progress, look func(Server) (bool, error)) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(OfServer(s.Object())) })
 }
 

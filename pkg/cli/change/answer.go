@@ -19,7 +19,7 @@ import (
 // if the operator does not know its kind.
 func (c *Call) FollowRequest(
 	ctx context.Context,
-	t *Trail,
+	t *Progress,
 	q *v1alpha1.Request,
 	look func(v1alpha1.LastRequestStatus) (bool, error),
 ) error {

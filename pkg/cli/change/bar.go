@@ -9,7 +9,7 @@ import (
 const barWidth = 20
 
 // Bar returns a progress bar with its percentage, for a step on a terminal.
-func (t *Trail) Bar(percent int) string {
+func (t *Progress) Bar(percent int) string {
 	percent = min(max(percent, 0), 100)
 	filled := percent * barWidth / 100
 

@@ -22,8 +22,8 @@ import (
 // pollInterval is how often the group is read while it is followed.
 const pollInterval = 500 * time.Millisecond
 
-// Trail shows the progress of an operation in the cluster.
-type Trail struct {
+// Progress shows the progress of an operation in the cluster.
+type Progress struct {
 	call   *Call
 	report *ui.Progress
 	result *Result
@@ -31,9 +31,9 @@ type Trail struct {
 	last   string
 }
 
-// Trail starts showing progress, and records the completed steps in r. The caller must call Stop.
-func (c *Call) Trail(r *Result) *Trail {
-	return &Trail{
+// StartProgress starts showing progress, and records the completed steps in r. The caller must call Stop.
+func (c *Call) StartProgress(r *Result) *Progress {
+	return &Progress{
 		call:   c,
 		report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
 		result: r,
@@ -42,25 +42,25 @@ func (c *Call) Trail(r *Result) *Trail {
 }
 
 // Stop removes the spinner.
-func (t *Trail) Stop() { t.report.Stop() }
+func (t *Progress) Stop() { t.report.Stop() }
 
 // Step shows what is in progress.
-func (t *Trail) Step(format string, args ...any) {
+func (t *Progress) Step(format string, args ...any) {
 	t.last = fmt.Sprintf(format, args...)
 	t.report.Step("%s", t.last)
 }
 
 // Done reports a completed step, once for each text.
-func (t *Trail) Done(format string, args ...any) {
+func (t *Progress) Done(format string, args ...any) {
 	t.once(t.report.Done, format, args...)
 }
 
 // Warn reports something that needs attention, once for each text.
-func (t *Trail) Warn(format string, args ...any) {
+func (t *Progress) Warn(format string, args ...any) {
 	t.once(t.report.Warn, format, args...)
 }
 
-func (t *Trail) once(tell func(string, ...any), format string, args ...any) {
+func (t *Progress) once(tell func(string, ...any), format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if t.told[text] {
 		return
@@ -73,7 +73,7 @@ func (t *Trail) once(tell func(string, ...any), format string, args ...any) {
 }
 
 // Operation reports the steps of the operation in progress.
-func (t *Trail) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
+func (t *Progress) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
 	op := Operation(g)
 	if op == nil {
 		return
@@ -91,7 +91,7 @@ type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 
 // FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout
 // and Ctrl-C stop the polling, but never the operation in the cluster.
-func (c *Call) FollowServer(ctx context.Context, t *Trail, look func(server.View) (bool, error)) error {
+func (c *Call) FollowServer(ctx context.Context, t *Progress, look func(server.View) (bool, error)) error {
 	return follow(ctx, c, t, c.Meta().UID, c.read, func(o client.Object) (bool, error) {
 		s := server.Of(o)
 		c.Group = s.Group
@@ -101,14 +101,14 @@ func (c *Call) FollowServer(ctx context.Context, t *Trail, look func(server.View
 }
 
 // Follow is FollowServer for a verb that has loaded a group.
-func (c *Call) Follow(ctx context.Context, t *Trail, look Look) error {
+func (c *Call) Follow(ctx context.Context, t *Progress, look Look) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Group) })
 }
 
 // FollowInstance is Follow for an instance.
 func (c *Call) FollowInstance(
 	ctx context.Context,
-	t *Trail,
+	t *Progress,
 	look func(*v1alpha1.SQLServerInstance) (bool, error),
 ) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Instance) })
@@ -117,7 +117,7 @@ func (c *Call) FollowInstance(
 func follow[T client.Object](
 	ctx context.Context,
 	c *Call,
-	t *Trail,
+	t *Progress,
 	uid types.UID,
 	read func(context.Context) (T, error),
 	look func(T) (bool, error),
@@ -166,7 +166,7 @@ var errTimeout = errors.New("timeout")
 
 // Detached returns the error for a watch that stopped before the operation completed, and marks the result as running.
 // ctx must come from Limit, so that a timeout can be told from Ctrl-C.
-func (c *Call) Detached(ctx context.Context, t *Trail) error {
+func (c *Call) Detached(ctx context.Context, t *Progress) error {
 	t.result.Result = ResultRunning
 	hint := c.onward(t)
 
@@ -186,7 +186,7 @@ func (c *Call) Detached(ctx context.Context, t *Trail) error {
 const unseen = "waiting for the operator to "
 
 // onward returns the hint for a watch that has stopped: whether the operation continues, and how to watch or cancel it.
-func (c *Call) onward(t *Trail) string {
+func (c *Call) onward(t *Progress) string {
 	hint := "the operator continues in the background"
 	if strings.HasPrefix(t.last, unseen) {
 		hint = "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
@@ -208,7 +208,7 @@ func (c *Call) onward(t *Trail) string {
 var errUnwatched = errors.New("the request was sent, but its result cannot be read")
 
 // unwatched is the error of a watch that the API server no longer allows, for example because a token has expired.
-func (c *Call) unwatched(t *Trail, err error) error {
+func (c *Call) unwatched(t *Progress, err error) error {
 	t.result.Result = ResultRunning
 
 	fix := "log in to the cluster again"

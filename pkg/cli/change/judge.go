@@ -69,7 +69,7 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 				w.Successors = append(w.Successors, r.Name)
 			}
 
-			if InStep(r) && (r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == "") {
+			if IsSynchronized(r) && (r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == "") {
 				w.Synchronized++
 			}
 		}
@@ -107,10 +107,10 @@ func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []st
 	return names
 }
 
-// InStep reports whether the replica has caught up as far as its mode requires. SynchronizationState
+// IsSynchronized reports whether the replica has caught up as far as its mode requires. SynchronizationState
 // alone does not tell:
 // it leaves out a database that the replica does not have yet. The databases in the status are those that are behind.
-func InStep(r *v1alpha1.ReplicaStatus) bool {
+func IsSynchronized(r *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case r == nil || !r.Ready || r.Fenced || r.Outdated:
 		return false

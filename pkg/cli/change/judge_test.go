@@ -82,7 +82,7 @@ func TestInStep_NeedsEveryDatabase(t *testing.T) {
 			SynchronizationState: c.worst,
 			Databases:            c.databases,
 		}
-		if got := change.InStep(&r); got != c.want {
+		if got := change.IsSynchronized(&r); got != c.want {
 			t.Errorf("%s: in step %t, want %t", name, got, c.want)
 		}
 	}

@@ -144,7 +144,7 @@ func (c *Call) Request(ctx context.Context, o Object, q v1alpha1.Request) error 
 func FollowObject[S any, T interface {
 	*S
 	client.Object
-}](ctx context.Context, c *Call, t *Trail, seen T, look func(T) (bool, error)) error {
+}](ctx context.Context, c *Call, t *Progress, seen T, look func(T) (bool, error)) error {
 	read := func(ctx context.Context) (T, error) {
 		now := T(new(S))
 		return now, c.Client.Get(ctx, client.ObjectKeyFromObject(seen), now)

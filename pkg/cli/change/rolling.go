@@ -30,7 +30,7 @@ func DataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) int {
 
 // Rolling reports the progress of a rollout: replicas that have caught up with their new pod,
 // the switchover, and what is in progress. It returns the current primary.
-func Rolling(t *Trail, g *v1alpha1.SQLServerAvailabilityGroup, order []string, was string) string {
+func Rolling(t *Progress, g *v1alpha1.SQLServerAvailabilityGroup, order []string, was string) string {
 	t.Operation(g)
 
 	if p := g.Status.PrimaryReplica; p != "" && was != "" && p != was {
@@ -38,7 +38,7 @@ func Rolling(t *Trail, g *v1alpha1.SQLServerAvailabilityGroup, order []string, w
 	}
 
 	for _, name := range order {
-		if InStep(StatusOf(g, name)) {
+		if IsSynchronized(StatusOf(g, name)) {
 			t.Done("%s caught up with its new pod", name)
 		}
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -473,7 +473,7 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 		t.Helper()
 
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "sales-primary"}}
-		if err := state.Encode(l, a, 15*time.Second); err != nil {
+		if err := kubestore.Encode(l, a, 15*time.Second); err != nil {
 			t.Fatal(err)
 		}
 

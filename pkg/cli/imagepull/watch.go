@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Patience is how long a refused login or connection must last before a command gives up. The kubelet tries again after
-// 10 to 15 seconds. Its first try can lack a pull Secret that has just been created.
-const Patience = 18 * time.Second
+// GracePeriod is how long a refused login or connection must last before a command gives up. The kubelet tries again
+// after 10 to 15 seconds. Its first try can lack a pull Secret that has just been created.
+const GracePeriod = 18 * time.Second
 
 // Watch follows the pods that a command waits for. The zero value is ready for use.
 type Watch struct {
@@ -56,7 +56,7 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 
 		w.failing[pods[i].UID] = s
 		v := Hopeless
-		if s.Cause == Unknown || ((s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < Patience) {
+		if s.Cause == Unknown || ((s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < GracePeriod) {
 			v = Retrying
 		}
 

@@ -28,7 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
@@ -283,7 +283,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 
 	in.WritesLeadTo, in.LeadsKnown = leads(a.slices, group.ListenerName())
 	if a.lease != nil {
-		authority, problem := state.Decode(a.lease, string(group.UID))
+		authority, problem := kubestore.Decode(a.lease, string(group.UID))
 		in.Lease = &LeaseFacts{Authority: authority, Problem: problem}
 		if t := a.lease.Spec.RenewTime; t != nil {
 			in.Lease.Renewed = t.Time

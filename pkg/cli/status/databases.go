@@ -273,8 +273,8 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 	return x
 }
 
-// mostCommands is the maximum number of commands that one problem suggests.
-const mostCommands = 3
+// maxCommands is the maximum number of commands that one problem suggests.
+const maxCommands = 3
 
 // addDatabases returns the commands that add the databases that are outside the group, which a failover
 // would leave behind.
@@ -282,7 +282,7 @@ func (in Input) addDatabases() []string {
 	var out []string
 	for _, x := range in.Group.Status.OutsideDatabases {
 		switch explain := in.Self.Name + " explain " + x.Reason; {
-		case len(out) == mostCommands, x.Reason == v1alpha1.ReasonJoining, x.Reason == v1alpha1.ReasonCopyInTheWay:
+		case len(out) == maxCommands, x.Reason == v1alpha1.ReasonJoining, x.Reason == v1alpha1.ReasonCopyInTheWay:
 		case x.Reason == v1alpha1.ReasonInitFailed:
 			out = append(out, in.Self.Command("database init", in.Group.Name, x.Name, "--again"))
 		case x.Reason == v1alpha1.ReasonStranded: // the user must decide whether the database is still needed

@@ -24,8 +24,8 @@ import (
 const (
 	// whileLooking is the delay until the result of a look is fetched.
 	whileLooking = 500 * time.Millisecond
-	// silentReplicaPatience is how long a request waits for a former primary that has the unfinished database.
-	silentReplicaPatience = 2 * time.Minute
+	// silentReplicaTimeout is how long a request waits for a former primary that has the unfinished database.
+	silentReplicaTimeout = 2 * time.Minute
 )
 
 // initDue reports whether the init scripts come before the database task, which would create an empty database.
@@ -291,7 +291,7 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 	a, err := p.ask(ctx, ag.InitTask{Drop: true})
 	message := "the unfinished database " + name + " is gone from " + p.status.Replica
 	switch {
-	case err != nil && p.moved() && (q.At == nil || p.r.Clock.Since(q.At.Time) >= silentReplicaPatience):
+	case err != nil && p.moved() && (q.At == nil || p.r.Clock.Since(q.At.Time) >= silentReplicaTimeout):
 		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
 			p.status.Replica, name)
 	case err != nil:

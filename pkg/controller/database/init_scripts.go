@@ -56,9 +56,9 @@ func (r *Reconciler) scripts(
 		}
 
 		size += len(content)
-		if size > initscript.MostBytes {
+		if size > initscript.MaxBytes {
 			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead",
-				humanize.Size(initscript.MostBytes)), nil
+				humanize.Size(initscript.MaxBytes)), nil
 		}
 
 		s, refusal := initscript.Read(db.DatabaseName(), content)

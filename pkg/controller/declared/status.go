@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -82,7 +82,7 @@ func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, 
 	ready.ObservedGeneration = o.GetGeneration()
 	ready.LastTransitionTime = at
 	meta.SetStatusCondition(d.Conditions, ready)
-	summary.Declared(d, now)
+	conditions.Declared(d, now)
 }
 
 // Write writes the status if it has changed. written is false if it has not, or if the object no longer exists.

@@ -6,16 +6,16 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 func TestAReportOfLagStartsNoPass(t *testing.T) {
 	t.Parallel()
 
 	for annotation, want := range map[string]bool{
-		state.AnnotationLag:       false,
-		state.AnnotationNotes:     true,
-		state.AnnotationAuthority: true,
+		kubestore.AnnotationLag:       false,
+		kubestore.AnnotationNotes:     true,
+		kubestore.AnnotationAuthority: true,
 	} {
 		before := &coordinationv1.Lease{}
 

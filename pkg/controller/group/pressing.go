@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // pressing reports whether the cache shows that a person or the group's clients wait for its next pass: the spec or a
@@ -36,7 +36,7 @@ func (r *Reconciler) pressing(ctx context.Context, g *v1alpha1.SQLServerAvailabi
 		return true
 	}
 
-	record, _ := state.Decode(lease, string(g.UID))
+	record, _ := kubestore.Decode(lease, string(g.UID))
 	if !record.Exists || record.Operation != nil || record.Holder.Replica == "" {
 		return true
 	}

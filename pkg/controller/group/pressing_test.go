@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -65,7 +65,7 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		lease := &coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)},
 		}
-		if err := state.Encode(lease, report.Authority, time.Second); err != nil {
+		if err := kubestore.Encode(lease, report.Authority, time.Second); err != nil {
 			t.Fatal(err)
 		}
 

@@ -24,7 +24,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/readers"
@@ -34,7 +34,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/expiry"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/requests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -45,14 +45,14 @@ type Reconciler struct {
 	Phases  *phases.Runner
 	Engine  Engine
 	Metrics *metrics.Metrics
-	// Pace lets healthy groups rest. It may be nil.
-	Pace    *pace.Pacer
-	paths   writePaths
-	reads   readers.Memory
-	budgets budgets
-	moves   moveWaits
-	upkeeps upkeeps
-	routes  routes
+	// Scheduler lets healthy groups rest. It may be nil.
+	Scheduler *scheduler.Scheduler
+	paths     writePaths
+	reads     readers.Memory
+	budgets   budgets
+	moves     moveWaits
+	upkeeps   upkeeps
+	routes    routes
 }
 
 // Reconcile runs one pass over one group, unless the group must wait for its turn.
@@ -69,11 +69,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 
-	if wait := r.Pace.Admit(group, r.pressing(ctx, group), r.Clock.Now()); wait != nil {
+	if wait := r.Scheduler.Admit(group, r.pressing(ctx, group), r.Clock.Now()); wait != nil {
 		return *wait, nil
 	}
 
-	defer func() { r.Pace.Done(ag.Key(req.NamespacedName), r.Clock.Now()) }()
+	defer func() { r.Scheduler.Done(ag.Key(req.NamespacedName), r.Clock.Now()) }()
 
 	return r.pass(ctx, group)
 }
@@ -94,16 +94,16 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 	var current bool
 	var writeErr error
 	if !facts.Unchecked || (report != nil && facts.Initialized()) {
-		if !r.Pace.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepped) {
+		if !r.Scheduler.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepped) {
 			current, writeErr = r.writeStatus(ctx, facts)
 		}
 
 		r.observe(facts, r.Clock.Since(began))
 	}
 
-	pass := pace.Pass{GroupFacts: facts, Complete: fresh && current}
+	pass := scheduler.Pass{GroupFacts: facts, Complete: fresh && current}
 	if report == nil {
-		result := r.Pace.After(ctx, pass, facts.Scope.RequeueAfter)
+		result := r.Scheduler.After(ctx, pass, facts.Scope.RequeueAfter)
 		if err = kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
 			result.RequeueAfter = 0
 		}
@@ -118,7 +118,7 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 
 	next := max(report.Next-r.Clock.Since(stepped), minPass)
 
-	return r.Pace.After(ctx, pass, min(next, cmp.Or(facts.Scope.RequeueAfter, next))), nil
+	return r.Scheduler.After(ctx, pass, min(next, cmp.Or(facts.Scope.RequeueAfter, next))), nil
 }
 
 // keep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
@@ -175,7 +175,7 @@ func (r *Reconciler) keep(
 
 // forget drops all in-memory state of a deleted group.
 func (r *Reconciler) forget(key types.NamespacedName) {
-	r.Pace.Forget(ag.Key(key))
+	r.Scheduler.Forget(ag.Key(key))
 	r.Metrics.Forget(key)
 	r.Metrics.ObserveBackups(desired.KindGroup, key, nil)
 	r.Phases.Secrets.Forget(desired.KindGroup, key)
@@ -297,7 +297,7 @@ func leaseRecord() predicate.Predicate {
 		b.AcquireTime = nil
 		a.AcquireTime = nil
 
-		return !equality.Semantic.DeepEqual(b, a) || !state.SameAnnotations(before, after)
+		return !equality.Semantic.DeepEqual(b, a) || !kubestore.SameAnnotations(before, after)
 	}}
 }
 
@@ -305,13 +305,13 @@ func leaseRecord() predicate.Predicate {
 // depend on, or the last pass may have compared its findings with a cache that was behind.
 func (r *Reconciler) statusAtRest() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return r.Pace.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
+		return r.Scheduler.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
 	}}
 }
 
 // SetupWithManager registers the reconciler and its watches with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.upkeeps.patience = upkeepPatience
+	r.upkeeps.patience = upkeepTimeout
 	if err := mgr.Add(&r.upkeeps); err != nil {
 		return err
 	}
@@ -319,9 +319,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseRecord()))
-	if r.Pace != nil {
-		b = b.WatchesRawSource(r.Pace).
-			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, pace.Arrivals()).
+	if r.Scheduler != nil {
+		b = b.WatchesRawSource(r.Scheduler).
+			Watches(&v1alpha1.SQLServerAvailabilityGroup{}, scheduler.Arrivals()).
 			Watches(
 				&v1alpha1.SQLServerAvailabilityGroup{},
 				&handler.EnqueueRequestForObject{},

@@ -42,9 +42,9 @@ func (r *Reconciler) rollout(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	report *agops.Report,
 ) error {
-	manager := func(name string) ag.Manager {
+	manager := func(name string) ag.ManagerStatus {
 		if report == nil || report.Snapshot.Find(name) == nil {
-			return ag.Manager{}
+			return ag.ManagerStatus{}
 		}
 
 		return report.Snapshot.Find(name).Manager

@@ -17,13 +17,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// upkeepPatience is how long a pass waits for the upkeep that it has started. It equals the delay between
+// upkeepTimeout is how long a pass waits for the upkeep that it has started. It equals the delay between
 // two steps of a failover.
-const upkeepPatience = 200 * time.Millisecond
+const upkeepTimeout = 200 * time.Millisecond
 
 // calmFactor is how many times longer a pass waits that has found nothing to do. Otherwise a busy processor would keep
 // groups from resting, and so stay busy.
@@ -78,7 +78,7 @@ func (u *upkeeps) run(
 	k, done := u.begin(ctx, group, report, keep)
 	if done != nil {
 		if patience := u.patience; patience > 0 {
-			if report != nil && resting.Judge(report, resting.DefaultInterval).For > 0 {
+			if report != nil && idle.Judge(report, idle.DefaultInterval).For > 0 {
 				patience *= calmFactor
 			}
 

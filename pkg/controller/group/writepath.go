@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// pathPatience is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
-	pathPatience = 5 * time.Second
+	// pathTimeout is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
+	pathTimeout = 5 * time.Second
 )
 
 // writePaths makes the write Service route to a new primary promptly.
@@ -53,7 +53,7 @@ func (p writePath) nudge(now time.Time) bool {
 		last = p.nudged
 	}
 
-	return now.Sub(last) >= pathPatience
+	return now.Sub(last) >= pathTimeout
 }
 
 // followPrimary checks the write Services once and nudges those that lag. It returns no error: after a

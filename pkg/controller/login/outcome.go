@@ -235,7 +235,7 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 		s.Rights = rightsStatus(l, o.result.Rights)
 		differences := append(domainNameWarnings(l), o.result.Differences...)
 		s.SID = o.result.SID
-		s.Differences = differences[:min(len(differences), mostDifferences)]
+		s.Differences = differences[:min(len(differences), maxDifferences)]
 	}
 
 	if o.applied {
@@ -249,5 +249,5 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 	declared.Fill(l, o.ready, o.request, now)
 }
 
-// mostDifferences is the maximum length of status.differences.
-const mostDifferences = 50
+// maxDifferences is the maximum length of status.differences.
+const maxDifferences = 50

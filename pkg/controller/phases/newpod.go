@@ -73,8 +73,8 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	return err
 }
 
-// schedulerPatience is how long a scheduler may take to look at a pod.
-const schedulerPatience = time.Minute
+// schedulerTimeout is how long a scheduler may take to look at a pod.
+const schedulerTimeout = time.Minute
 
 // checkScheduler reports a pod that its scheduler ignores. Kubernetes says nothing if no scheduler has that name.
 func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
@@ -88,7 +88,7 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 
 	sc.Requeue(scope.InputRecheck)
 
-	if s.Clock.Since(pod.CreationTimestamp.Time) > schedulerPatience {
+	if s.Clock.Since(pod.CreationTimestamp.Time) > schedulerTimeout {
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonUnschedulable,
 			Replica: pod.Name,

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // phasePlacement records which pods are on nodes that are being drained, which share a node, and which wait for one.
@@ -31,7 +31,7 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
 		}
 
-		if state.Draining(&node) {
+		if kubestore.Draining(&node) {
 			sc.Draining = append(sc.Draining, node.Name)
 		}
 	}

@@ -91,7 +91,7 @@ func released(claim *corev1.PersistentVolumeClaim) bool {
 // ReleaseVolumes marks the removed volumes that a replica's server no longer needs. Its pod is then
 // outdated, and the next one does not mount them. m is the status of the replica's instance manager, or
 // the zero value. Call it after Run.
-func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, m ag.Manager) error {
+func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, m ag.ManagerStatus) error {
 	pod := sc.Pods[replica]
 	leaving := sc.Server.Leaving[replica]
 	if pod == nil || sc.Paused || sc.Fatal {

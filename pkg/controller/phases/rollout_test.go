@@ -39,7 +39,7 @@ func TestARolloutWaitsForAnUploadThatHasNoObjectYet(t *testing.T) {
 	for _, uploading := range []bool{true, false} {
 		sc := scope.New(desired.For(i), i)
 		held, err := s.Holds(t.Context(), sc, pod, &ag.Replica{
-			Manager: ag.Manager{Reach: ag.ReachOK, Uploading: uploading},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Uploading: uploading},
 		})
 		if err != nil || held != uploading || strings.Contains(sc.Waits, "being sent to shop-0") != uploading {
 			t.Errorf("uploading %t: held %t, %q, %v", uploading, held, sc.Waits, err)

@@ -80,13 +80,13 @@ type Settings struct {
 type Runner struct {
 	*kube.Client
 	Settings Settings
-	Secrets  *secrets.Keeper
-	Backups  *backups.Keeper
+	Secrets  *secrets.Reconciler
+	Backups  *backups.Reconciler
 	Password *secrets.PasswordRotator
 
-	LostVolumes *lostvolumes.Keeper
+	LostVolumes *lostvolumes.Reconciler
 	NodeLoss    *nodeloss.Mover
-	Encryption  *encryption.Keeper
+	Encryption  *encryption.Reconciler
 
 	// StrayFiles is asked before a pod is replaced. It can be nil.
 	StrayFiles StrayFilesFunc
@@ -103,10 +103,10 @@ func New(c *kube.Client, settings Settings) *Runner {
 		Client:      c,
 		Settings:    settings,
 		Password:    &secrets.PasswordRotator{Client: c},
-		Secrets:     &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain},
-		Backups:     &backups.Keeper{Client: c},
-		LostVolumes: &lostvolumes.Keeper{Client: c},
-		Encryption:  &encryption.Keeper{Client: c},
+		Secrets:     &secrets.Reconciler{Client: c, ClusterDomain: settings.ClusterDomain},
+		Backups:     &backups.Reconciler{Client: c},
+		LostVolumes: &lostvolumes.Reconciler{Client: c},
+		Encryption:  &encryption.Reconciler{Client: c},
 		NodeLoss: &nodeloss.Mover{
 			Client:             c,
 			OperatorImage:      settings.OperatorImage,

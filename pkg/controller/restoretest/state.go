@@ -19,9 +19,9 @@ const (
 	patience = 2 * time.Minute
 	// startWithin is how long a test waits for the source, or for a node, before it is skipped.
 	startWithin = time.Hour
-	// mostText is the length in bytes of a text in the status, mostFailure that of one database's failure.
-	mostText, mostFailure = 900, 400
-	mostNames             = 5
+	// maxText is the length in bytes of a text in the status, maxFailure that of one database's failure.
+	maxText, maxFailure = 900, 400
+	maxNames            = 5
 )
 
 // state is status.restoreTest at one moment. Its methods change the status.
@@ -111,7 +111,7 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 			failure = "check: the temporary instance has not reported on it"
 		}
 
-		e.Name, e.Failure = d.Name, humanize.Shorten(failure, mostFailure)
+		e.Name, e.Failure = d.Name, humanize.Shorten(failure, maxFailure)
 		if failure != "" {
 			failed = append(failed, d.Name)
 		} else {
@@ -155,7 +155,7 @@ func list(label string, names []string) string {
 		return ""
 	}
 
-	return label + humanize.Some(names, mostNames)
+	return label + humanize.Some(names, maxNames)
 }
 
-func shorten(text string) string { return humanize.Shorten(text, mostText) }
+func shorten(text string) string { return humanize.Shorten(text, maxText) }

@@ -9,11 +9,11 @@ import (
 
 // NoteManager records the collation and edition of a server, and the problems with its settings or node that its
 // instance manager reports.
-func (s *Scope) NoteManager(replica string, m ag.Manager) {
+func (s *Scope) NoteManager(replica string, m ag.ManagerStatus) {
 	if s.collations == nil {
 		s.collations = map[string]string{}
 		s.editions = map[string]string{}
-		s.managers = map[string]ag.Manager{}
+		s.managers = map[string]ag.ManagerStatus{}
 	}
 
 	s.collations[replica], s.managers[replica] = m.Collation, m

@@ -13,7 +13,7 @@ import (
 
 // RefuseRestartThatLosesFiles refuses a restart request without allowDataLoss if a pod that it has yet to replace has
 // files of databases outside its volumes. manager returns the status of a replica's instance manager.
-func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.Manager) {
+func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.ManagerStatus) {
 	for _, replica := range s.Restarts {
 		if s.MayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
 			continue
@@ -47,7 +47,7 @@ func (s *Scope) MayLoseFiles(replica string) bool {
 
 // lastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
 // does not respond, the condition counts, by which the plugin also decides whether it asks for the consent.
-func (s *Scope) lastKnownStrayFiles(replica string, m ag.Manager) string {
+func (s *Scope) lastKnownStrayFiles(replica string, m ag.ManagerStatus) string {
 	if m.Reach == ag.ReachOK {
 		return s.strayFiles(replica, m)
 	}

@@ -27,7 +27,7 @@ type Scope struct {
 	// collations and editions hold what each server has reported, by replica.
 	collations, editions map[string]string
 	// managers holds the status of each instance manager.
-	managers map[string]ag.Manager
+	managers map[string]ag.ManagerStatus
 	// Config is the instance manager's configuration file, or "" if that cannot be built. ConfigDigest is a hash of the
 	// settings in it that require a restart.
 	Config       string

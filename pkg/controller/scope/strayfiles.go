@@ -15,7 +15,7 @@ import (
 
 // strayFiles describes the files of databases that a replica loses with its pod, or returns "". An older instance
 // manager lists none, and passes on every setting, so there the spec decides.
-func (s *Scope) strayFiles(replica string, m ag.Manager) string {
+func (s *Scope) strayFiles(replica string, m ag.ManagerStatus) string {
 	const shown = 5
 	if files := m.StrayFiles; len(files) > 0 {
 		text := strings.Join(files[:min(len(files), shown)], ", ")
@@ -65,7 +65,7 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 
 // SparingFiles returns the replicas whose pods can be replaced without the loss of files, and those whose files a
 // person has given up. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
-func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.Manager) []string {
+func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.ManagerStatus) []string {
 	left := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
 		return !s.MayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
 	})

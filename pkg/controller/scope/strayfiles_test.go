@@ -20,7 +20,7 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		"filelocation.defaultdatadir": "/var/opt/mssql/d",
 		"filelocation.defaultLogDir":  "/tmp/logs",
 	}
-	managers := map[string]ag.Manager{
+	managers := map[string]ag.ManagerStatus{
 		"demo-0": {Reach: ag.ReachOK, Level: ag.LevelDayTwo, StrayFiles: []string{"/tmp/a.mdf"}},
 		"demo-1": {Reach: ag.ReachOK, Level: ag.LevelLogins},
 		"demo-2": {Reach: ag.ReachOK, Level: ag.LevelDayTwo},
@@ -41,7 +41,7 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 
-	of := func(name string) ag.Manager { return managers[name] }
+	of := func(name string) ag.ManagerStatus { return managers[name] }
 	if got := sc.SparingFiles(sc.Server.Replicas, of); !slices.Equal(got, []string{"demo-2"}) || sc.Waits != "" {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}

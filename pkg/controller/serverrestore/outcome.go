@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	mostNotes = 20
-	// mostText is the length in bytes of a note or of the message about one database.
-	mostText = 1000
+	maxNotes = 20
+	// maxText is the length in bytes of a note or of the message about one database.
+	maxText = 1000
 )
 
 func working(s *v1alpha1.ServerRestoreStatus, message string) *v1alpha1.ServerRestoreStatus {
@@ -86,7 +86,7 @@ func (p pass) told(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		if s.Phase == v1alpha1.ServerRestoreJoining {
 			s.Notes = append(
 				[]string{"the volume of " + p.first() + " was replaced before all databases had joined the group"},
-				s.Notes[:min(len(s.Notes), mostNotes-1)]...,
+				s.Notes[:min(len(s.Notes), maxNotes-1)]...,
 			)
 
 			return p.restored(v1alpha1.ServerRestoreDone)
@@ -137,12 +137,12 @@ func (p pass) record(r backup.RecoveryReport) {
 			State:      string(d.State),
 			Percent:    int32(d.Percent),
 			RestoredTo: moment(d.Until),
-			Message:    humanize.Shorten(d.Message, mostText), //nolint:gosec // at most 100
+			Message:    humanize.Shorten(d.Message, maxText), //nolint:gosec // at most 100
 		})
 	}
 
-	for _, note := range r.Notes[:min(len(r.Notes), mostNotes)] {
-		s.Notes = append(s.Notes, humanize.Shorten(note, mostText))
+	for _, note := range r.Notes[:min(len(r.Notes), maxNotes)] {
+		s.Notes = append(s.Notes, humanize.Shorten(note, maxText))
 	}
 }
 

@@ -41,7 +41,7 @@ func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
 		Source:             r.Source,
 		LogIntervalSeconds: r.LogIntervalSeconds,
 		Request:            r.Request,
-		Waiting:            humanize.Shorten(r.Waiting, mostText),
+		Waiting:            humanize.Shorten(r.Waiting, maxText),
 		Opened:             r.Opened,
 		Closure:            r.Closure,
 	}
@@ -56,11 +56,11 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 		return p.blocked(v1alpha1.ReasonCuttingOver,
 			cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
 	case s.NeedsConsent:
-		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(s.Waiting, mostText))
+		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(s.Waiting, maxText))
 	case r.Step != "":
 		return working(p.status, r.Step)
 	case s.State == backup.StandbyBehind:
-		return p.blocked(v1alpha1.ReasonStandbyBehind, of+" is falling behind: "+humanize.Shorten(s.Problem, mostText))
+		return p.blocked(v1alpha1.ReasonStandbyBehind, of+" is falling behind: "+humanize.Shorten(s.Problem, maxText))
 	case s.State == backup.StandbySilent:
 		return p.blocked(v1alpha1.ReasonSourceSilent,
 			of+": "+s.Problem+"; the source is down, its backups fail, or it has begun another archive")

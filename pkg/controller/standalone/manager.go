@@ -25,7 +25,7 @@ const settingsRecheck = 30 * time.Second
 const statesRecheck = 15 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
-type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.Manager, error)
+type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.ManagerStatus, error)
 
 // firstReadingsWithin is how long after its start an instance manager is asked often for its first readings of backups
 // and users. No event announces them, and older managers never have them.
@@ -33,7 +33,7 @@ const firstReadingsWithin = 3 * time.Minute
 
 // askManager returns the status of the instance manager, and records the problems that it reports in the scope. A
 // manager that does not respond adds no problems.
-func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
+func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.ManagerStatus {
 	pod := sc.Pods[i.ReplicaName()]
 
 	m, responds := r.managerStatus(ctx, sc, i, pod)
@@ -69,9 +69,9 @@ func (r *Reconciler) managerStatus(
 	sc *scope.Scope,
 	i *v1alpha1.SQLServerInstance,
 	pod *corev1.Pod,
-) (m ag.Manager, responds bool) {
+) (m ag.ManagerStatus, responds bool) {
 	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {
-		return ag.Manager{}, false
+		return ag.ManagerStatus{}, false
 	}
 
 	limit := managerLimit
@@ -97,7 +97,7 @@ func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
 }
 
 // backupView presents the instance's server as a primary without secondaries.
-func backupView(sc *scope.Scope, m ag.Manager) backups.View {
+func backupView(sc *scope.Scope, m ag.ManagerStatus) backups.View {
 	server := ag.Replica{Name: sc.Server.Instance.ReplicaName(), Manager: m}
 	if pod := sc.Pods[server.Name]; pod != nil {
 		server.Pod = addressOf(sc, pod)

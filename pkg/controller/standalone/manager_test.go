@@ -18,19 +18,19 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 	t.Parallel()
 
 	for name, tt := range map[string]struct {
-		manager ag.Manager
+		manager ag.ManagerStatus
 		want    time.Duration
 	}{
-		"just started": {manager: ag.Manager{StartedAgo: time.Second}, want: scope.InputRecheck},
+		"just started": {manager: ag.ManagerStatus{StartedAgo: time.Second}, want: scope.InputRecheck},
 		"the users are missing": {
-			manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}},
+			manager: ag.ManagerStatus{StartedAgo: time.Second, Backups: &ag.BackupHistory{}},
 			want:    scope.InputRecheck,
 		},
 		"both are read": {
-			manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}},
+			manager: ag.ManagerStatus{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}},
 			want:    0,
 		},
-		"an older one never reads": {manager: ag.Manager{StartedAgo: time.Hour}, want: 0},
+		"an older one never reads": {manager: ag.ManagerStatus{StartedAgo: time.Hour}, want: 0},
 	} {
 		instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "reports", Namespace: "data"}}
 		sc := scope.New(desired.For(instance), instance)
@@ -39,7 +39,7 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 			Status: corev1.PodStatus{PodIP: "127.0.0.1", ContainerStatuses: []corev1.ContainerStatus{running}},
 		}
 		r := &Reconciler{
-			Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return tt.manager, nil },
+			Manager: func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return tt.manager, nil },
 		}
 		r.askManager(t.Context(), sc, instance)
 

@@ -133,7 +133,7 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 		return nil
 	}
 
-	manager := func(name string) ag.Manager {
+	manager := func(name string) ag.ManagerStatus {
 		m, responds := r.managerStatus(ctx, sc, sc.Server.Instance, sc.Pods[name])
 		if !responds {
 			m.Reach = ag.ReachTimeout

@@ -24,7 +24,7 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 		i.Name = "one"
 		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}
 		sc := scope.New(desired.For(i), i)
-		sc.NoteManager("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
+		sc.NoteManager("one-0", ag.ManagerStatus{Reach: ag.ReachOK, Collation: has})
 		InstanceFacts{Instance: i, Scope: sc}.Fill(&i.Status)
 
 		c := FindCondition(i.Status.Conditions, v1alpha1.ConditionSettingsIgnored)

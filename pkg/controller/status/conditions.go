@@ -575,12 +575,12 @@ func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bo
 	case len(sc.MissingFields) > 0:
 		return yes(v1alpha1.ReasonDefinitionOutdated,
 			"the CRD is older than the operator; the API server drops these fields: "+
-				humanize.Some(sc.MissingFields, mostFields)), true
+				humanize.Some(sc.MissingFields, maxFields)), true
 	}
 
 	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
 		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
 }
 
-// mostFields is the number of missing fields that the condition DefinitionOutdated names.
-const mostFields = 5
+// maxFields is the number of missing fields that the condition DefinitionOutdated names.
+const maxFields = 5

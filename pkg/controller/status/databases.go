@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostOutside is the number of databases that the status lists, and mostNamed the number that a condition names.
-const mostOutside, mostNamed = 50, 20
+// maxOutside is the number of databases that the status lists, and maxNamed the number that a condition names.
+const maxOutside, maxNamed = 50, 20
 
 // outsideDatabases returns the databases that the primary lacks, followed by those that would be missing
 // after a failover.
@@ -150,7 +150,7 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 		}
 
 		reason, parts = cmp.Or(reason, x.reason), append(parts,
-			ofDatabases(len(names), total)+x.text+humanize.Some(names, mostNamed))
+			ofDatabases(len(names), total)+x.text+humanize.Some(names, maxNamed))
 		if !x.absent {
 			break
 		}
@@ -176,7 +176,7 @@ func logsBackedUp(f GroupFacts) (Verdict, bool) {
 // unsavedLogs returns the verdict that names a server's transaction logs that are filling the volume for
 // lack of log backups.
 // It returns false if the instance manager does not respond.
-func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
+func unsavedLogs(server string, m ag.ManagerStatus) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
@@ -193,7 +193,7 @@ func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 
 	return no(v1alpha1.ReasonLogBackupMissing,
 		"transaction logs fill the volume of "+server+", because only a log backup truncates them: "+
-			humanize.Some(logs, mostNamed)), true
+			humanize.Some(logs, maxNamed)), true
 }
 
 // lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.

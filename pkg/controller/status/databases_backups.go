@@ -55,7 +55,7 @@ func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]V
 }
 
 // instanceBackedUp is databasesBackedUp for a standalone server.
-func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool) {
+func instanceBackedUp(server string, m ag.ManagerStatus, now time.Time) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
@@ -75,7 +75,7 @@ func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool
 }
 
 // historyUnknown returns why a server's backup history is unknown, or "" if it is known.
-func historyUnknown(server string, m ag.Manager) string {
+func historyUnknown(server string, m ag.ManagerStatus) string {
 	switch {
 	case m.Reach != ag.ReachOK:
 		return server + " does not respond"
@@ -122,9 +122,9 @@ func (b backupFacts) verdict(now time.Time) Verdict {
 	case len(b.unknown) > 0:
 		return unsure(v1alpha1.ReasonBackupsUnknown,
 			strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+
-				humanize.Some(missing, mostNamed))
+				humanize.Some(missing, maxNamed))
 	}
 
 	return no(v1alpha1.ReasonFullBackupMissing,
-		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, mostNamed))
+		ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+humanize.Some(missing, maxNamed))
 }

@@ -126,7 +126,7 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 	InstanceFacts{
 		Instance: i,
 		Scope:    scope.New(desired.For(i), i),
-		Manager:  ag.Manager{Reach: ag.ReachOK},
+		Manager:  ag.ManagerStatus{Reach: ag.ReachOK},
 	}.Fill(&i.Status)
 
 	if c := FindCondition(i.Status.Conditions,
@@ -140,7 +140,7 @@ func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 	t.Parallel()
 
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
-	m := ag.Manager{
+	m := ag.ManagerStatus{
 		Reach: ag.ReachOK,
 		Backups: &ag.BackupHistory{
 			Databases: []ag.DatabaseIdentity{{Name: "closed"}, {Name: "crm", Family: "F2"}},
@@ -153,7 +153,7 @@ func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
 		t.Errorf("got %+v, %t", v, known)
 	}
 
-	if v, known := instanceBackedUp("one-0", ag.Manager{Reach: ag.ReachOK}, now); !known ||
+	if v, known := instanceBackedUp("one-0", ag.ManagerStatus{Reach: ag.ReachOK}, now); !known ||
 		v.status != metav1.ConditionUnknown {
 		t.Errorf("an old instance manager: got %+v, %t", v, known)
 	}

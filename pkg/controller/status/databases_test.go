@@ -130,7 +130,7 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 	f := InstanceFacts{
 		Instance: i,
 		Scope:    scope.New(desired.For(i), i),
-		Manager:  ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}},
+		Manager:  ag.ManagerStatus{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}},
 	}
 	f.Fill(&i.Status)
 

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// drainPatience is how long a drain is blocked before an event and the condition RollingChange say so. Every drain of
+// drainTimeout is how long a drain is blocked before an event and the condition RollingChange say so. Every drain of
 // several nodes is blocked for a moment, while the last evicted replica catches up.
-const drainPatience = 5 * time.Minute
+const drainTimeout = 5 * time.Minute
 
 // drainStatus describes the pods on nodes that are being drained, or returns nil if there are none. stays returns why a
 // replica cannot leave its node, or "".
@@ -58,7 +58,7 @@ func drainStatus(
 	s.Message = strings.Join(texts, ". ")
 	if s.BlockedSince != nil && before != nil && before.BlockedSince != nil {
 		s.BlockedSince = before.BlockedSince
-		if now.Sub(s.BlockedSince.Time) >= drainPatience {
+		if now.Sub(s.BlockedSince.Time) >= drainTimeout {
 			s.Reason = v1alpha1.ReasonDrainWaits
 		}
 	}

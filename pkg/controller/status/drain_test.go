@@ -92,7 +92,7 @@ func TestABlockedDrainRaisesOneEventAfterFiveMinutes(t *testing.T) {
 	}
 	after(0)
 
-	if changed, _ := after(drainPatience - time.Second); changed {
+	if changed, _ := after(drainTimeout - time.Second); changed {
 		t.Error("the status changed while nothing happened")
 	}
 

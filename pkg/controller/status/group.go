@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -62,9 +62,9 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	a := f.Report.Authority
 	if outside, _, known := outsideDatabases(f); known {
-		s.OutsideDatabases = outside[:min(len(outside), mostOutside)]
+		s.OutsideDatabases = outside[:min(len(outside), maxOutside)]
 		undeclared := objectsync.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
-		s.UndeclaredDatabases = undeclared[:min(len(undeclared), mostOutside)]
+		s.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
 	}
 
 	s.LoginNotices = events.LoginNotices(s.LoginNotices, f.Report.Snapshot, f.Now)
@@ -310,7 +310,7 @@ func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.UnavailableDatabases = unavailableDatabases(
 		f.Scope, s.PrimaryReplica, f.managerOf(s.PrimaryReplica), s.UnavailableDatabases,
 	)
-	summary.Group(s, before.Conditions, f.Now)
+	conditions.Group(s, before.Conditions, f.Now)
 }
 
 // keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.

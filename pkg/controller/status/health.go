@@ -40,7 +40,7 @@ func primaryHealth(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) *
 }
 
 // managerOf returns what the replica's instance manager has answered in this pass, or nil.
-func (f GroupFacts) managerOf(replica string) *ag.Manager {
+func (f GroupFacts) managerOf(replica string) *ag.ManagerStatus {
 	if f.Report == nil {
 		return nil
 	}

@@ -86,7 +86,7 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 			written:   true,
 		},
 	} {
-		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Diagnostics: tt.d}
+		f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{Reach: ag.ReachOK, Diagnostics: tt.d}
 
 		written := nextStatus(&f)
 		h := f.Group.Status.PrimaryHealth
@@ -104,8 +104,12 @@ func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Group.Spec.AutomaticFailover.HealthCheck = v1alpha1.HealthCheckDisabled
-	f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, HealthCheckOff: true}
-	f.Report.Snapshot.Replicas[1].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
+	f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{
+		Reach:          ag.ReachOK,
+		Level:          ag.ManagerLevel,
+		HealthCheckOff: true,
+	}
+	f.Report.Snapshot.Replicas[1].Manager = ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelLogins}
 
 	s := statusOf(f)
 	ignored := FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -21,7 +21,7 @@ import (
 type InstanceFacts struct {
 	Instance *v1alpha1.SQLServerInstance
 	Scope    *scope.Scope
-	Manager  ag.Manager
+	Manager  ag.ManagerStatus
 	Version  string
 	Err      error
 	Now      time.Time
@@ -66,45 +66,45 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 		available = *cmp.Or(closedVerdict(f.Instance, *f.CutOff), f.CutOff)
 	}
 
-	conditions := map[string]Verdict{
+	verdicts := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured,
 		v1alpha1.ConditionAvailable:       available,
 		v1alpha1.ConditionStorageResizing: resizing(f.Scope),
 		v1alpha1.ConditionRollingChange:   instanceRolling(f),
 	}
 	if f.Instance.Spec.NodeLoss.Moves() {
-		conditions[v1alpha1.ConditionMoveReady] = moveReady(f.Scope)
+		verdicts[v1alpha1.ConditionMoveReady] = moveReady(f.Scope)
 	} else {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMoveReady)
 	}
 
-	addImage(conditions, f.Scope, s.Conditions)
+	addImage(verdicts, f.Scope, s.Conditions)
 	fillImage(f.Scope, &s.Image)
 
 	if v, known := unsavedLogs(f.Instance.ReplicaName(), f.Manager); known {
-		conditions[v1alpha1.ConditionLogsBackedUp] = v
+		verdicts[v1alpha1.ConditionLogsBackedUp] = v
 	}
 
 	if v, known := instanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
-		conditions[v1alpha1.ConditionDatabasesBackedUp] = v
+		verdicts[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
 
 	if f.Manager.Users != nil {
-		conditions[v1alpha1.ConditionUsersHaveLogins] = orphanedUsers(*f.Manager.Users, nil)
+		verdicts[v1alpha1.ConditionUsersHaveLogins] = orphanedUsers(*f.Manager.Users, nil)
 	}
 
-	withdrawUnchecked(conditions, s.Conditions, f.Now, notReported(f.Instance.ReplicaName()), primaryConditions()...)
+	withdrawUnchecked(verdicts, s.Conditions, f.Now, notReported(f.Instance.ReplicaName()), primaryConditions()...)
 
 	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
-		conditions[v1alpha1.ConditionDefinitionOutdated] = v
+		verdicts[v1alpha1.ConditionDefinitionOutdated] = v
 	}
 
 	if v, told := settingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
-		conditions[v1alpha1.ConditionSettingsIgnored] = v
+		verdicts[v1alpha1.ConditionSettingsIgnored] = v
 	}
 
 	restoring := restore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
-	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(conditions, f.Backups)))
+	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(verdicts, f.Backups)))
 
 	s.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
@@ -149,7 +149,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 
 	s.Phase, s.Reason = restoring.phase(s.Phase, s.Reason)
 	s.UnavailableDatabases = unavailableDatabases(f.Scope, f.Instance.ReplicaName(), &f.Manager, s.UnavailableDatabases)
-	summary.Instance(s, f.Instance.ReplicaName(), before.Conditions, f.Now)
+	conditions.Instance(s, f.Instance.ReplicaName(), before.Conditions, f.Now)
 }
 
 // notReadyText returns why the server is not ready, judging by its pod.

@@ -15,7 +15,7 @@ import (
 // the result is also unknown while that has no database, or lacks one of expected.
 func integrity(
 	was *v1alpha1.IntegrityStatus,
-	m ag.Manager,
+	m ag.ManagerStatus,
 	tests *v1alpha1.RestoreTestStatus,
 	now time.Time,
 	expected ...string,

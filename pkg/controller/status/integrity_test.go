@@ -15,7 +15,7 @@ func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 	t.Parallel()
 	at := metav1.NewTime(time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC))
 
-	m := ag.Manager{
+	m := ag.ManagerStatus{
 		Reach: ag.ReachOK,
 		Backups: &ag.BackupHistory{
 			Databases: []ag.DatabaseIdentity{{Name: "checked"}, {Name: "proven"}, {Name: "failed"}, {Name: "never"}},
@@ -44,8 +44,8 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 	now := time.Unix(0, 0)
 
 	was := &v1alpha1.IntegrityStatus{UncheckedCount: 1, Unchecked: []string{"hr"}}
-	unreadable := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Problem: "timeout"}}
-	for _, m := range []ag.Manager{{}, {Reach: ag.ReachOK}, unreadable} {
+	unreadable := ag.ManagerStatus{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Problem: "timeout"}}
+	for _, m := range []ag.ManagerStatus{{}, {Reach: ag.ReachOK}, unreadable} {
 		if s := integrity(was, m, nil, now); fmt.Sprint(*s) != "{1 [hr] true}" || was.Unknown {
 			t.Errorf("%+v: %v", m, s)
 		}
@@ -53,11 +53,11 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 
 	if s := integrity(nil, unreadable, nil, now); s == nil ||
 		!s.Unknown ||
-		integrity(nil, ag.Manager{}, nil, now) != nil {
+		integrity(nil, ag.ManagerStatus{}, nil, now) != nil {
 		t.Errorf("without an earlier status: %v", s)
 	}
 
-	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.Manager{
+	if s := integrity(&v1alpha1.IntegrityStatus{Unknown: true}, ag.ManagerStatus{
 		Reach:   ag.ReachOK,
 		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{{Name: "hr"}}},
 	}, nil, now); s.Unknown {

@@ -37,7 +37,7 @@ func encryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	switch {
 	case len(now) > 0:
 		text := fmt.Sprintf("the master key of database %s may not open on the primary %s now",
-			humanize.Some(now, mostNamed), f.Holder())
+			humanize.Some(now, maxNamed), f.Holder())
 
 		return no(v1alpha1.ReasonMasterKeyMayNotOpen, text+"; "+firstSentences(append(closed, missing...))), true
 	case len(missing) > 0:

@@ -13,7 +13,7 @@ import (
 func TestEncryptionKeysInSync(t *testing.T) {
 	t.Parallel()
 	type facts = *GroupFacts
-	manager := func(f facts, i int) *ag.Manager { return &f.Report.Snapshot.Replicas[i].Manager }
+	manager := func(f facts, i int) *ag.ManagerStatus { return &f.Report.Snapshot.Replicas[i].Manager }
 
 	certificate := func(f facts) {
 		need := ag.CertificateNeed{Thumbprint: "AA", Database: "orders", Grouped: true}
@@ -64,7 +64,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 			says:   "",
 		},
 		"a replica is silent": {
-			change: func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.Manager{} },
+			change: func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.ManagerStatus{} },
 			reason: "NotChecked",
 			says:   "shop-2",
 		},
@@ -75,7 +75,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		},
 		"the one that knew is silent": {
 			change: func(f facts) {
-				*manager(f, 0) = ag.Manager{}
+				*manager(f, 0) = ag.ManagerStatus{}
 				f.Group.Status.Conditions = []metav1.Condition{{
 					Type:   v1alpha1.ConditionEncryptionKeysInSync,
 					Status: "False",

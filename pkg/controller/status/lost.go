@@ -38,7 +38,7 @@ func damage(f GroupFacts, r *ag.Replica) string {
 			return strings.EqualFold(x.Name, d.Name)
 		})
 		switch {
-		case len(found) == mostDamaged:
+		case len(found) == maxDamaged:
 		case d.State == ag.DatabaseSuspect:
 			found = append(found, "database "+d.Name+" is SUSPECT")
 		case i >= 0:
@@ -56,8 +56,8 @@ func damage(f GroupFacts, r *ag.Replica) string {
 	)
 }
 
-// mostDamaged is the number of damaged databases that a message names for one replica.
-const mostDamaged = 3
+// maxDamaged is the number of damaged databases that a message names for one replica.
+const maxDamaged = 3
 
 // withVolumes puts the lost and damaged volumes that need a person before the other causes of RecoveryBlocked.
 func withVolumes(f GroupFacts, others Verdict) Verdict {

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// mostFindings is the maximum length of status.findings.
-	mostFindings = 16
+	// maxFindings is the maximum length of status.findings.
+	maxFindings = 16
 	// shortWait is the longest wait that the status shows without a deadline.
 	shortWait = time.Second
 	// sameInstant is the largest difference between two deadlines that count as the same. Deadlines vary between
@@ -38,7 +38,7 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 
 	for _, x := range d.Findings {
-		if len(s.Findings) == mostFindings {
+		if len(s.Findings) == maxFindings {
 			break
 		}
 

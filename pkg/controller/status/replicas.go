@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// mostDatabases is the number of databases that the status lists for one replica.
-const mostDatabases = 20
+// maxDatabases is the number of databases that the status lists for one replica.
+const maxDatabases = 20
 
 // replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it
 // does not change at rest.
@@ -198,7 +198,7 @@ func worstSync(r *ag.Replica) ag.SyncState {
 func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 	var out []v1alpha1.ReplicaDatabaseStatus
 	for _, d := range databaseViews(r) {
-		if len(out) == mostDatabases {
+		if len(out) == maxDatabases {
 			break
 		}
 

@@ -115,9 +115,9 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
 
 			f.Report.Snapshot.Replicas = []ag.Replica{
-				{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: equal}},
-				{Name: "ag1-1", Manager: ag.Manager{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
-				{Name: "ag1-2", Manager: ag.Manager{Reach: ag.ReachTimeout}},
+				{Name: "ag1-0", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: equal}},
+				{Name: "ag1-1", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
+				{Name: "ag1-2", Manager: ag.ManagerStatus{Reach: ag.ReachTimeout}},
 			}
 			v, known := serverObjectsInSync(f)
 			if !known || v.status != x.status || v.reason != x.reason || !strings.Contains(v.message, x.says) {
@@ -131,7 +131,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
 	f.Report.Snapshot.Replicas = []ag.Replica{{
 		Name: "ag1-0",
-		Manager: ag.Manager{
+		Manager: ag.ManagerStatus{
 			Reach:   ag.ReachOK,
 			Level:   ag.LevelLogins,
 			Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}},

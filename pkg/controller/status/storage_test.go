@@ -89,7 +89,11 @@ func TestInstance_ShowsWhatItsEditionLimits(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "tools"
 	after := func(p *ag.Product) (string, []string) {
-		InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: ag.Manager{Product: p}}.Fill(&i.Status)
+		InstanceFacts{
+			Instance: i,
+			Scope:    scope.New(desired.For(i), i),
+			Manager:  ag.ManagerStatus{Product: p},
+		}.Fill(&i.Status)
 		c := FindCondition(i.Status.Conditions, v1alpha1.ConditionStoragePressure)
 
 		return string(c.Status) + " " + c.Reason + " " + c.Message, i.Status.AutoCloseDatabases

@@ -14,7 +14,7 @@ import (
 func unavailableDatabases(
 	sc *scope.Scope,
 	replica string,
-	m *ag.Manager,
+	m *ag.ManagerStatus,
 	before []v1alpha1.UnavailableDatabase,
 ) (all []v1alpha1.UnavailableDatabase) {
 	if slices.Contains(sc.MissingFields, "status.unavailableDatabases") {

@@ -20,10 +20,10 @@ import (
 var checkedAt = time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 
 // managerAtRest reports that nothing is wrong on its server.
-func managerAtRest() ag.Manager {
+func managerAtRest() ag.ManagerStatus {
 	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
 
-	return ag.Manager{
+	return ag.ManagerStatus{
 		Reach:   ag.ReachOK,
 		Level:   ag.ManagerLevel,
 		Objects: &ag.ServerObjects{Complete: true},
@@ -78,7 +78,7 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 		"the primary does not respond": {fail: func(f *GroupFacts) {
 			p := &f.Report.Snapshot.Replicas[0]
 			p.Local = ag.Local{Reach: ag.ReachTimeout}
-			p.Manager = ag.Manager{Reach: ag.ReachTimeout}
+			p.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		}},
 		"the pass fails": {
 			fail: func(f *GroupFacts) {
@@ -119,7 +119,7 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	i.Name = "one"
 	f := InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: managerAtRest(), Now: checkedAt}
 	f.Fill(&i.Status)
-	f.Manager = ag.Manager{Reach: ag.ReachTimeout}
+	f.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	f.Now = checkedAt.Add(time.Hour)
 	f.Fill(&i.Status)
 

@@ -61,7 +61,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 	InstanceFacts{
 		Instance: i,
 		Scope:    scope.New(desired.For(i), i),
-		Manager:  ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}},
+		Manager:  ag.ManagerStatus{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}},
 	}.Fill(&i.Status)
 
 	if c := FindCondition(i.Status.Conditions,
@@ -88,11 +88,11 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 		JobCount: 1,
 	}
 	expect("while it responds", v1alpha1.ReasonJobsDiffer)
-	replicas[1].Manager = ag.Manager{Reach: ag.ReachTimeout}
+	replicas[1].Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	expect("while it is away", v1alpha1.ReasonJobsDiffer)
 	replicas[1].Manager = managerAtRest()
 	expect("once it is solved", v1alpha1.ReasonAsExpected)
-	replicas[1].Manager = ag.Manager{Reach: ag.ReachTimeout}
+	replicas[1].Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	expect("when it is away again", v1alpha1.ReasonAsExpected)
 }
 

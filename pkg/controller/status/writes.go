@@ -10,13 +10,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostOutages is the maximum length of status.outages.
-const mostOutages = 10
+// maxOutages is the maximum length of status.outages.
+const maxOutages = 10
 
 // Writes returns whether an application can commit through the write Service now, and why.
 func (f GroupFacts) Writes() ag.Writes {
@@ -78,7 +78,7 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		}
 
 		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(w.Why)}
-		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), mostOutages-1)]...)
+		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), maxOutages-1)]...)
 	}
 }
 
@@ -106,7 +106,7 @@ func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now
 		s.Reason = w.Why
 	}
 
-	summary.Group(s, s.Conditions, now)
+	conditions.Group(s, s.Conditions, now)
 }
 
 // withdrawReadiness records why these replicas cannot take over, and returns the condition FailoverReady that follows.

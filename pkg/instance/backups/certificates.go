@@ -16,13 +16,13 @@ import (
 
 // certificates is the watch over the certificates without which backups cannot be restored.
 type certificates struct {
-	certify chore
+	certify backgroundJob
 	// unsaved has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
 	unsaved map[string]error
 	// archived is what all server sets of the archive had when they were last read.
 	archived archive.SavedCertificates
 
-	inspect chore
+	inspect backgroundJob
 	server  serverCertificates
 	// inspected has the thumbprints that the last run of inspect has asked for.
 	inspected []string
@@ -52,7 +52,7 @@ func (db *database) thumbprints() []string {
 }
 
 // untried returns the certificates that this server must save, and has not tried to.
-func (d *duty) untried(needed []string) []string {
+func (d *archiver) untried(needed []string) []string {
 	return slices.DeleteFunc(needed, func(thumbprint string) bool {
 		_, tried := d.unsaved[thumbprint]
 		return tried || !d.leads() || d.isDropped(thumbprint)
@@ -60,7 +60,7 @@ func (d *duty) untried(needed []string) []string {
 }
 
 // expectCertificates covers the backups that another run has taken.
-func (d *duty) expectCertificates(db *database) {
+func (d *archiver) expectCertificates(db *database) {
 	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
 		if set != nil {
 			db.uses.Add(*set)
@@ -73,7 +73,7 @@ func (d *duty) expectCertificates(db *database) {
 }
 
 // saveCertificates returns the work for a worker.
-func (d *duty) saveCertificates(needed []string) func(context.Context) (then func()) {
+func (d *archiver) saveCertificates(needed []string) func(context.Context) (then func()) {
 	if len(needed) == 0 {
 		return func(context.Context) func() { return func() {} }
 	}
@@ -110,7 +110,7 @@ func (d *duty) saveCertificates(needed []string) func(context.Context) (then fun
 	}
 }
 
-func (d *duty) saveCertificatesIfDue() {
+func (d *archiver) saveCertificatesIfDue() {
 	var needed []string
 	if newest := d.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
@@ -129,7 +129,7 @@ func (d *duty) saveCertificatesIfDue() {
 	}
 }
 
-func (d *duty) certificateProblems() (problems []backup.Problem) {
+func (d *archiver) certificateProblems() (problems []backup.Problem) {
 	for _, db := range d.databases {
 		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), d.isDropped) {
 			p := backup.Problem{

@@ -39,7 +39,7 @@ type serverCertificates struct {
 }
 
 // neededCertificates returns the thumbprints of those that the backups of all databases need.
-func (d *duty) neededCertificates() []string {
+func (d *archiver) neededCertificates() []string {
 	var needed []string
 	for _, db := range d.databases {
 		needed = append(needed, db.neededCertificates()...)
@@ -60,7 +60,7 @@ func (db *database) neededCertificates() []string {
 }
 
 // inspectCertificatesIfDue asks the server at intervals, and at once for a certificate that has become needed.
-func (d *duty) inspectCertificatesIfDue() {
+func (d *archiver) inspectCertificatesIfDue() {
 	needed := d.neededCertificates()
 	if len(needed) == 0 {
 		// What a secondary knows from its time as the primary must not count after its next promotion.
@@ -78,7 +78,7 @@ func (d *duty) inspectCertificatesIfDue() {
 
 // inspectCertificates returns work that asks the server for the needed certificates, and for some more. If it lacks
 // one, the work also finds out whether the archive has that.
-func (d *duty) inspectCertificates(more []string) func(context.Context) (then func()) {
+func (d *archiver) inspectCertificates(more []string) func(context.Context) (then func()) {
 	asked := slices.Concat(d.neededCertificates(), more)
 	a := d.archive
 	archived := d.archived
@@ -106,7 +106,7 @@ func (d *duty) inspectCertificates(more []string) func(context.Context) (then fu
 	}
 }
 
-func (d *duty) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
+func (d *archiver) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
 	reading := serverCertificates{readAt: d.now(), held: map[string]bool{}, tde: map[string]string{}}
 
 	var results []mssql.Result
@@ -142,7 +142,7 @@ func (d *duty) readServerCertificates(ctx context.Context, asked []string) (serv
 	return reading, nil
 }
 
-func (d *duty) enterServerCertificates(reading serverCertificates) {
+func (d *archiver) enterServerCertificates(reading serverCertificates) {
 	if reading.readAt.Before(d.server.readAt) && !d.server.readAt.After(d.now()) {
 		return // a later reading has overtaken it
 	}
@@ -170,7 +170,7 @@ func (d *duty) enterServerCertificates(reading serverCertificates) {
 	d.droppedAt = droppedAt
 }
 
-func (d *duty) isDropped(thumbprint string) bool {
+func (d *archiver) isDropped(thumbprint string) bool {
 	_, dropped := d.droppedAt[thumbprint]
 
 	return dropped
@@ -178,7 +178,7 @@ func (d *duty) isDropped(thumbprint string) bool {
 
 // isUsable reports whether a restore on this server and a recovery from the archive are both known to have a
 // certificate. Only the primary saves certificates, so a secondary has a note about its own instead.
-func (d *duty) isUsable(thumbprint string) bool {
+func (d *archiver) isUsable(thumbprint string) bool {
 	if !d.server.held[thumbprint] {
 		return false
 	}
@@ -191,7 +191,7 @@ func (d *duty) isUsable(thumbprint string) bool {
 }
 
 // judgeCertificates tells the rules what the certificates mean for each database.
-func (d *duty) judgeCertificates() {
+func (d *archiver) judgeCertificates() {
 	for _, db := range d.databases {
 		verdict := rules.Certificates{OwesFull: d.wasRotated(db)}
 
@@ -214,7 +214,7 @@ func (d *duty) judgeCertificates() {
 }
 
 // wasRotated reports whether a certificate of the database's newest full backup has been replaced since.
-func (d *duty) wasRotated(db *database) bool {
+func (d *archiver) wasRotated(db *database) bool {
 	if db.tail == nil || db.tail.Full == nil {
 		return false
 	}
@@ -230,7 +230,7 @@ func (d *duty) wasRotated(db *database) bool {
 }
 
 // wasDroppedSinceFull is false for the certificate that is to encrypt new backups, because none can be taken then.
-func (d *duty) wasDroppedSinceFull(db *database, thumbprint string) bool {
+func (d *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
 	encryptor, _ := d.encryptor()
 
 	return db.tail.Full != nil && db.tail.Full.Start.Before(d.droppedAt[thumbprint]) && thumbprint != encryptor
@@ -238,7 +238,7 @@ func (d *duty) wasDroppedSinceFull(db *database, thumbprint string) bool {
 
 // droppedCertificateProblems has one for each certificate that backups need and the server lacks. It is a failure
 // while the newest backups need the certificate, and a note until retention has deleted the older ones.
-func (d *duty) droppedCertificateProblems() []backup.Problem {
+func (d *archiver) droppedCertificateProblems() []backup.Problem {
 	var problems []backup.Problem
 
 	for _, thumbprint := range slices.Sorted(maps.Keys(d.droppedAt)) {
@@ -272,7 +272,7 @@ func (d *duty) droppedCertificateProblems() []backup.Problem {
 }
 
 // limitWithout ends a sentence with the time before which the user's databases need a certificate, or returns "".
-func (d *duty) limitWithout(thumbprint string) string {
+func (d *archiver) limitWithout(thumbprint string) string {
 	var limit time.Time
 
 	for _, db := range d.databases {
@@ -296,7 +296,7 @@ func (d *duty) limitWithout(thumbprint string) string {
 
 // databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which
 // only older ones do.
-func (d *duty) databasesThatNeed(thumbprint string) (newest, older []string) {
+func (d *archiver) databasesThatNeed(thumbprint string) (newest, older []string) {
 	// A message names only the first few, so the user's databases come before those of the system.
 	for _, system := range []bool{false, true} {
 		for _, db := range d.databases {
@@ -316,7 +316,7 @@ func (d *duty) databasesThatNeed(thumbprint string) (newest, older []string) {
 }
 
 // readCertificateUses returns work that reads which certificates the whole history of a database needs.
-func (d *duty) readCertificateUses(db *database) func(context.Context) (then func(), _ error) {
+func (d *archiver) readCertificateUses(db *database) func(context.Context) (then func(), _ error) {
 	a := d.archive
 	id := d.inArchive(db)
 	archived := d.archived

@@ -20,18 +20,18 @@ const (
 	afterStart = 10 * time.Minute
 )
 
-// chores is the work beside the backups.
-type chores struct {
+// backgroundJobs is the work beside the backups.
+type backgroundJobs struct {
 	// replicas has other software's backups. They were read after the survey foreignSeen, and foreignPlanned is true
 	// once the plan has considered them.
-	foreign        chore
+	foreign        backgroundJob
 	replicas       []replicaFacts
 	foreignSeen    int
 	foreignAs      viewpoint
 	foreignAt      time.Duration
 	foreignPlanned bool
 
-	quiet, history, round, retention, unrestored chore
+	quiet, history, round, retention, unrestored backgroundJob
 	// quietIn is the start of sqlservr that has the trace flag.
 	quietIn int64
 	// deletedUntil is the end of the last slice of history that was deleted from msdb.
@@ -56,7 +56,7 @@ func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool
 	k.hooks = append(k.hooks, hook{reason: reason, what: what, run: run})
 }
 
-func (d *duty) doChores() {
+func (d *archiver) startBackgroundJobs() {
 	d.checkRightsIfDue()
 
 	if d.seen == 0 || d.standing.trouble != "" {
@@ -96,7 +96,7 @@ func (d *duty) doChores() {
 	}
 }
 
-func (d *duty) runHooks() {
+func (d *archiver) runHooks() {
 	roundEnded := d.fullTaken && len(d.wantedData) == 0 && d.dataJob() == nil && d.dataEntry() == nil
 	if len(d.hooks) == 0 || d.round.busy || (!roundEnded && !d.isDue(&d.round)) {
 		return

@@ -34,7 +34,7 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 }
 
 // noteClock reports a clock that disagrees with the zone of the schedules.
-func (d *duty) noteClock(found surveyed) {
+func (d *archiver) noteClock(found surveyed) {
 	var differs error
 	if clock, agrees := serverClock(d.policy.Zone, found.at, found.ahead); !agrees && d.managed() {
 		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",

@@ -26,7 +26,7 @@ const (
 
 // watch is the search for another cluster that writes to the archive (B2).
 type watch struct {
-	chore
+	backgroundJob
 	// found is true if there is one, and epoch is the term in which it was found.
 	found bool
 	epoch int64
@@ -56,10 +56,10 @@ func (i intruder) Error() string { return string(i) }
 
 var errNoAuthority = errors.New("this server cannot prove that it is still the primary")
 
-func (d *duty) conflicted() bool { return d.watch.found }
+func (d *archiver) conflicted() bool { return d.watch.found }
 
 // endConflict lets a server that is no longer the primary upload what it has.
-func (d *duty) endConflict() {
+func (d *archiver) endConflict() {
 	if d.watch.found && d.watch.epoch != d.standing.office.Epoch {
 		d.watch.found = false
 		d.storeFailure = rules.Failure{}
@@ -69,7 +69,7 @@ func (d *duty) endConflict() {
 }
 
 // afterCheck enters the result of work that has looked for another writer, and reports whether that work has succeeded.
-func (d *duty) afterCheck(epoch int64, err error) bool {
+func (d *archiver) afterCheck(epoch int64, err error) bool {
 	other, found := errors.AsType[intruder](err)
 	switch {
 	case found:
@@ -91,7 +91,7 @@ func (d *duty) afterCheck(epoch int64, err error) bool {
 // checkTerms fails if the archive contradicts a term. It does if another run had the same epoch, or one since the
 // previous epoch, as when a replaced primary returns in a group without a Lease. A later epoch contradicts only the
 // current term: it is then that of a clone.
-func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Term, current bool) error {
+func (d *archiver) checkTerms(ctx context.Context, a *archive.Archive, term chain.Term, current bool) error {
 	if d.Omit.Has("B2") {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (d *duty) checkTerms(ctx context.Context, a *archive.Archive, term chain.Te
 
 // withhold keeps a past term that the archive contradicts, and its sets, out of the store. They stay in
 // the spool for people.
-func (d *duty) withhold(term chain.Term, why error) {
+func (d *archiver) withhold(term chain.Term, why error) {
 	d.terms = d.terms[1:]
 
 	n := len(d.entries)
@@ -134,16 +134,16 @@ func (d *duty) withhold(term chain.Term, why error) {
 }
 
 // needsNewArchive gives two primaries without a Lease some time, because the operator demotes one of them.
-func (d *duty) needsNewArchive() bool {
+func (d *archiver) needsNewArchive() bool {
 	return d.conflicted() && (d.HasLease() || d.Config.Group == "" || d.now().Sub(d.conflict.at) >= afterStart)
 }
 
-func (d *duty) watchIfDue() {
+func (d *archiver) watchIfDue() {
 	if d.watch.next == 0 {
 		d.watch.next = d.mono() + afterStart
 	}
 
-	if !d.leads() || !d.storeIsOurs() || d.seen == 0 || !d.isDue(&d.watch.chore) || d.Omit.Has("B2") {
+	if !d.leads() || !d.storeIsOurs() || d.seen == 0 || !d.isDue(&d.watch.backgroundJob) || d.Omit.Has("B2") {
 		return
 	}
 
@@ -160,7 +160,7 @@ func (d *duty) watchIfDue() {
 		}
 	}
 
-	d.start(&d.watch.chore, watchPeriod, watchPeriod, func(ctx context.Context) func() {
+	d.start(&d.watch.backgroundJob, watchPeriod, watchPeriod, func(ctx context.Context) func() {
 		found, err := a.Intruder(ctx, w)
 		if found != nil {
 			err = cmp.Or(d.confirm(ctx, w.Epoch, true), error(intruder("it wrote "+found.Key)))

@@ -13,7 +13,7 @@ import (
 // forgetGroupIfDeposed drops what only a primary backs up from an inventory that no survey can replace. Its last
 // state would otherwise stay in the report and the metrics. A primary that has only stopped keeps it, because nobody
 // else says that its backups are late.
-func (d *duty) forgetGroupIfDeposed() {
+func (d *archiver) forgetGroupIfDeposed() {
 	if d.seen != 0 || !d.seenAs.primary || !slices.ContainsFunc(d.databases, (*database).needsPrimary) {
 		return
 	}
@@ -33,7 +33,7 @@ func (d *duty) forgetGroupIfDeposed() {
 
 func (db *database) needsPrimary() bool { return db.Grouped || db.System }
 
-func (d *duty) isFencedOrDeposed() bool {
+func (d *archiver) isFencedOrDeposed() bool {
 	if d.View.Snapshot().Phase == local.PhaseFenced {
 		return true
 	}

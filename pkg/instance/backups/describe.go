@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -21,7 +21,7 @@ import (
 var errUnfinished = errors.New("the backup did not finish")
 
 // finish completes the manifest of an entry from msdb, or from the file if byHeader allows that, and makes it durable.
-func (d *duty) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool) error {
+func (d *archiver) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool) error {
 	found, err := rows(ctx, c, tsql.BackupRecord(e.set.ID))
 	if len(found) == 0 && byHeader {
 		found, err = d.header(ctx, c, e.set)
@@ -36,7 +36,7 @@ func (d *duty) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool
 		return err
 	}
 
-	e.bytes = setrow.Number(found[0], "CompressedBackupSize")
+	e.bytes = backupheader.Number(found[0], "CompressedBackupSize")
 	if e.bytes != set.RawBytes {
 		set.Compression = algorithm(ctx, c, set.ID, found[0])
 	}
@@ -49,7 +49,7 @@ func (d *duty) finish(ctx context.Context, c mssql.Conn, e *entry, byHeader bool
 }
 
 // header reads the header of a complete file. A file that SQL Server refuses gives errUnfinished.
-func (d *duty) header(ctx context.Context, c mssql.Conn, set chain.Set) ([]mssql.Row, error) {
+func (d *archiver) header(ctx context.Context, c mssql.Conn, set chain.Set) ([]mssql.Row, error) {
 	results, err := c.Query(ctx, tsql.BackupHeader(d.site.Disk.Path(d.dataFile(set))))
 	if err != nil && mssql.AsError(err).Kind == ag.ErrMsg {
 		return nil, fmt.Errorf("%w: %w", errUnfinished, err)
@@ -74,7 +74,7 @@ func algorithm(ctx context.Context, c mssql.Conn, id string, row mssql.Row) stri
 // describe enters a row of tsql.BackupRecord or tsql.BackupHeader into a draft. The row decides which database it is,
 // because a name can have passed to another one since the survey.
 func describe(s *chain.Set, row mssql.Row) error {
-	if !setrow.Describe(s, row) || s.Kind == "" {
+	if !backupheader.Describe(s, row) || s.Kind == "" {
 		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
 	}
 

@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// duty is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those run
-// in workers and read nothing that changes.
-type duty struct {
+// archiver is the work under one mode, store and archive. Only the loop uses it, unless a method takes a context: those
+// run in workers and read nothing that changes.
+type archiver struct {
 	*Scheduler
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -38,12 +38,12 @@ type duty struct {
 	lanes
 	outbox
 	catalog
-	chores
+	backgroundJobs
 	requests []*request
 }
 
-func newDuty(ctx context.Context, k *Scheduler) *duty {
-	d := &duty{
+func newArchiver(ctx context.Context, k *Scheduler) *archiver {
+	d := &archiver{
 		Scheduler: k,
 		policy:    k.policy,
 		folder:    path.Join(outFolder, k.policy.Archive),
@@ -55,10 +55,10 @@ func newDuty(ctx context.Context, k *Scheduler) *duty {
 	return d
 }
 
-func (d *duty) managed() bool { return d.policy.Mode == backup.ModeManaged }
+func (d *archiver) managed() bool { return d.policy.Mode == backup.ModeManaged }
 
 // end cancels all work. What is in the spool stays there.
-func (d *duty) end() {
+func (d *archiver) end() {
 	d.cancel()
 	d.timeline.use(nil)
 	d.failRequests(errPolicyChanged)
@@ -66,7 +66,7 @@ func (d *duty) end() {
 }
 
 // follow takes over the settings that can change within a duty.
-func (d *duty) follow(p backup.Policy) {
+func (d *archiver) follow(p backup.Policy) {
 	if !reflect.DeepEqual(p, d.policy) {
 		d.survey.next = 0
 	}
@@ -90,7 +90,7 @@ func (d *duty) follow(p backup.Policy) {
 }
 
 // step starts the work that is due, and returns the pause before the next step.
-func (d *duty) step() time.Duration {
+func (d *archiver) step() time.Duration {
 	if d.ctx.Err() != nil {
 		return busyTick
 	}
@@ -120,7 +120,7 @@ func (d *duty) step() time.Duration {
 	}
 
 	d.beginJobs()
-	d.doChores()
+	d.startBackgroundJobs()
 
 	if len(d.jobs) > 0 {
 		return busyTick
@@ -132,7 +132,7 @@ func (d *duty) step() time.Duration {
 const manyDatabases = 100
 
 // spawn runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
-func (d *duty) spawn(limit time.Duration, work func(context.Context) (then func())) {
+func (d *archiver) spawn(limit time.Duration, work func(context.Context) (then func())) {
 	d.running++
 	d.spawned++
 	id := d.spawned
@@ -153,17 +153,17 @@ func (d *duty) spawn(limit time.Duration, work func(context.Context) (then func(
 	})
 }
 
-// chore is work of which one run is underway at a time.
-type chore struct {
+// backgroundJob is work of which one run is underway at a time.
+type backgroundJob struct {
 	busy bool
 	// next is the earliest time of its next run.
 	next time.Duration
 }
 
-func (d *duty) isDue(c *chore) bool { return !c.busy && d.mono() >= c.next }
+func (d *archiver) isDue(c *backgroundJob) bool { return !c.busy && d.mono() >= c.next }
 
 // start runs a chore, and allows its next run after the pause, unless the result sets another time.
-func (d *duty) start(c *chore, pause, limit time.Duration, work func(context.Context) (then func())) {
+func (d *archiver) start(c *backgroundJob, pause, limit time.Duration, work func(context.Context) (then func())) {
 	c.busy, c.next = true, d.mono()+pause
 	d.spawn(limit, func(ctx context.Context) func() {
 		then := work(ctx)
@@ -176,7 +176,7 @@ func (d *duty) start(c *chore, pause, limit time.Duration, work func(context.Con
 }
 
 // trouble records the failure of work that concerns no single database, or its end if err is nil.
-func (d *duty) trouble(reason string, severity backup.Severity, what, remedy string, err error) {
+func (d *archiver) trouble(reason string, severity backup.Severity, what, remedy string, err error) {
 	d.LogOnce("backups: "+reason, err)
 
 	old, known := d.troubles[reason]
@@ -199,7 +199,7 @@ func (d *duty) trouble(reason string, severity backup.Severity, what, remedy str
 }
 
 // situation is the input of the rules.
-func (d *duty) situation() rules.Situation {
+func (d *archiver) situation() rules.Situation {
 	room := d.space.Of(v1alpha1.VolumeBackup)
 	certificate, held := d.encryptor()
 

@@ -21,7 +21,7 @@ import (
 
 // encryptor returns the thumbprint of the certificate for new backups, or "". Until the operator names one, an archive
 // continues as it was, and a new one is held: it gets no backups.
-func (d *duty) encryptor() (thumbprint string, held bool) {
+func (d *archiver) encryptor() (thumbprint string, held bool) {
 	if !d.policy.Encrypt || d.policy.Encryptor != "" {
 		return strings.ToLower(d.policy.Encryptor), false
 	}
@@ -38,7 +38,7 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 }
 
 // heldProblem is zero unless the archive is known to be held. One that was not read yet may turn out to have backups.
-func (d *duty) heldProblem(s rules.Situation) backup.Problem {
+func (d *archiver) heldProblem(s rules.Situation) backup.Problem {
 	unread := slices.ContainsFunc(d.active, func(db *rules.Database) bool {
 		return db.History == nil && db.State == ""
 	})
@@ -55,11 +55,11 @@ func (d *duty) heldProblem(s rules.Situation) backup.Problem {
 }
 
 // newestCertificate is saved before its first use.
-func (d *duty) newestCertificate() string {
+func (d *archiver) newestCertificate() string {
 	return strings.ToLower(cmp.Or(d.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
 
-func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
+func (d *archiver) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	certificate, _ := d.encryptor()
 
 	e.Certificate = strings.ToUpper(certificate)
@@ -114,7 +114,7 @@ func (k *Scheduler) HasFullWithoutTDE(database string) bool {
 }
 
 // readEncryption adds the certificate of TDE to the draft, and finds the name of the one for the backup itself.
-func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
+func (d *archiver) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
 	if j.facts.Encrypted || (j.keyed && !j.facts.System) {
 		keys, err := rows(ctx, c, tsql.EncryptorOf(j.facts.Name))
 		if d.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {

@@ -46,7 +46,7 @@ type sealed struct {
 
 type sealer struct {
 	*encryption.Encryptor
-	keys *keys.Keeper
+	keys *keys.Reader
 	// cancel ends both loops as the end of the process would.
 	cancel context.CancelFunc
 }
@@ -92,8 +92,8 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 	n.beside = []func(context.Context){func(ctx context.Context) {
 		var rounds sync.WaitGroup
 		w.change(func() { ctx, s.cancel = context.WithCancel(ctx) })
-		rounds.Go(func() { s.keys.Rounds(ctx) })
-		s.Rounds(ctx)
+		rounds.Go(func() { s.keys.Loop(ctx) })
+		s.Loop(ctx)
 		rounds.Wait()
 	}}
 }

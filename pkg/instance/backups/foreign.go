@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -23,9 +23,9 @@ const (
 	foreignEvery = 15 * time.Minute
 	// peerTimeout limits one request to another instance manager, which queries its server.
 	peerTimeout = 4 * time.Second
-	// mostDetails is how many entries of an answer name login and file, so that its size stays within the
+	// maxDetails is how many entries of an answer name login and file, so that its size stays within the
 	// protocol's limit.
-	mostDetails = 50
+	maxDetails = 50
 )
 
 // replicaFacts is the last answer of one replica.
@@ -38,7 +38,7 @@ type replicaFacts struct {
 // Facts reports this server's databases and other software's backups of them.
 func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, err error) {
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
-		return ag.DatabaseIdentity{Name: row.Text("name"), Family: setrow.GUID(row, "family")}
+		return ag.DatabaseIdentity{Name: row.Text("name"), Family: backupheader.GUID(row, "family")}
 	}
 	err = k.WithSysadmin(ctx, func(c mssql.Conn) error {
 		databases, err := rows(ctx, c, tsql.UserDatabases())
@@ -59,7 +59,7 @@ func (k *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 				OldestSeconds:    max(0, row.Int("oldest")),
 				NewestSeconds:    max(0, row.Int("newest")),
 			}
-			if i < mostDetails {
+			if i < maxDetails {
 				f.Login, f.File = row.Text("user_name"), row.Text("device")
 			}
 
@@ -101,7 +101,7 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 
 // knowsForeign reports whether the knowledge about other software's backups is new enough for a backup
 // (B7), and asks if it is not.
-func (d *duty) knowsForeign(db *database, kind chain.Kind) bool {
+func (d *archiver) knowsForeign(db *database, kind chain.Kind) bool {
 	known := d.foreignSeen >= d.seen || (!db.Surprised() && d.foreignSeen > 0)
 	if kind != chain.Log {
 		known = d.foreignSeen > 0 && d.foreignAs == d.seenAs && d.mono()-d.foreignAt < rules.ForeignAge
@@ -115,7 +115,7 @@ func (d *duty) knowsForeign(db *database, kind chain.Kind) bool {
 }
 
 // readForeign asks all replicas. One that is silent counts with its last answer: no backup waits for it.
-func (d *duty) readForeign() {
+func (d *archiver) readForeign() {
 	if d.foreign.busy {
 		return
 	}
@@ -145,7 +145,7 @@ func (d *duty) readForeign() {
 	})
 }
 
-func (d *duty) enterForeign() {
+func (d *archiver) enterForeign() {
 	for _, db := range d.databases {
 		db.Foreign = rules.Foreign{}
 	}

@@ -16,7 +16,7 @@ import (
 const historyDays = 36
 
 // deleteHistory deletes the oldest hour of msdb's expired history. While more is left, it works for half of the time.
-func (d *duty) deleteHistory() {
+func (d *archiver) deleteHistory() {
 	began := d.mono()
 	d.start(&d.history, daily, time.Hour, func(ctx context.Context) func() {
 		var more []mssql.Row

@@ -51,7 +51,7 @@ type job struct {
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }
 
 // plan chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
-func (d *duty) plan() {
+func (d *archiver) plan() {
 	d.wantedLogs = nil
 
 	d.wantedData = nil
@@ -87,14 +87,14 @@ func (d *duty) plan() {
 // disturbsCopies reports whether a scheduled backup must wait for the secondaries that restore its
 // database. After a newer data backup they would start again, and a log backup in the group takes log
 // that one still needs to join (1478).
-func (d *duty) disturbsCopies(c rules.Choice) bool {
+func (d *archiver) disturbsCopies(c rules.Choice) bool {
 	return c.Why == rules.Scheduled &&
 		(c.Kind == chain.Log) == c.Database.Grouped &&
 		d.Copying != nil &&
 		d.Copying(c.Database.Name)
 }
 
-func (d *duty) noteUnderway() {
+func (d *archiver) noteUnderway() {
 	for _, db := range d.databases {
 		db.DataUnderway = false
 	}
@@ -110,7 +110,7 @@ func (d *duty) noteUnderway() {
 	}
 }
 
-func (d *duty) dataJob() *job {
+func (d *archiver) dataJob() *job {
 	if i := slices.IndexFunc(d.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
 		return d.jobs[i]
 	}
@@ -119,7 +119,7 @@ func (d *duty) dataJob() *job {
 }
 
 // beginJobs fills the lanes: requests first.
-func (d *duty) beginJobs() {
+func (d *archiver) beginJobs() {
 	if d.seen == 0 || !d.scanned {
 		return
 	}
@@ -138,7 +138,7 @@ func (d *duty) beginJobs() {
 }
 
 // begin starts a backup, unless it has to wait.
-func (d *duty) begin(c rules.Choice, r *request) bool {
+func (d *archiver) begin(c rules.Choice, r *request) bool {
 	db := d.byName[c.Database.Name]
 
 	isLog := c.Kind == chain.Log
@@ -211,7 +211,7 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 const running = math.MaxInt
 
 // draft returns what is known of a manifest before the statement.
-func (d *duty) draft(db *database, c rules.Choice) chain.Set {
+func (d *archiver) draft(db *database, c rules.Choice) chain.Set {
 	s := chain.Set{
 		ID:            d.newID(),
 		Kind:          c.Kind,
@@ -233,7 +233,7 @@ func (d *duty) draft(db *database, c rules.Choice) chain.Set {
 }
 
 // serverOf names the server of a database outside the group. The databases of an instance have none.
-func (d *duty) serverOf(db *database) string {
+func (d *archiver) serverOf(db *database) string {
 	if db.Grouped || d.Config.Group == "" {
 		return ""
 	}
@@ -242,7 +242,7 @@ func (d *duty) serverOf(db *database) string {
 }
 
 // databaseOf returns the database of a set, if this server has it.
-func (d *duty) databaseOf(s chain.Set) *database {
+func (d *archiver) databaseOf(s chain.Set) *database {
 	if db := d.byName[s.Database]; db != nil && db.Family == s.Family && d.serverOf(db) == s.Server {
 		return db
 	}
@@ -256,7 +256,7 @@ type canceled string
 func (c canceled) Error() string { return "the backup was canceled because " + string(c) }
 
 // watchJobs cancels the backups that must give way.
-func (d *duty) watchJobs() {
+func (d *archiver) watchJobs() {
 	for _, j := range d.jobs {
 		if why := d.mustEnd(j); why != "" {
 			j.cancel(canceled(why))
@@ -267,7 +267,7 @@ func (d *duty) watchJobs() {
 }
 
 // ended enters the result of a job. e is what it has left in the spool, or nil.
-func (d *duty) ended(j *job, e *entry, err error) {
+func (d *archiver) ended(j *job, e *entry, err error) {
 	d.jobs = slices.DeleteFunc(d.jobs, func(x *job) bool { return x == j })
 
 	from := &j.db.logFrom

@@ -15,7 +15,7 @@ const (
 
 // hasRoom reports whether a backup of a kind may run, of a database with so many bytes (B5). A data backup waits until
 // the last one has left the spool. Only a small one passes a large one, and leaves it the space that it still needs.
-func (d *duty) hasRoom(kind chain.Kind, bytes int64) bool {
+func (d *archiver) hasRoom(kind chain.Kind, bytes int64) bool {
 	blocks := func(s *chain.Set) bool {
 		return s.Kind != chain.Log && (bytes > smallDatabase || s.DatabaseBytes-s.LogBytes <= smallDatabase)
 	}

@@ -30,7 +30,7 @@ type losses struct {
 
 // checkFiles has the tail read again unless the store still has its chain. A failure of the store shows
 // in that reading.
-func (d *duty) checkFiles(db *database) {
+func (d *archiver) checkFiles(db *database) {
 	a := d.archive
 	census := db.tail.Census
 	d.readings++
@@ -49,14 +49,14 @@ func (d *duty) checkFiles(db *database) {
 // Recheck has the files of all databases checked now. It does not wait.
 func (k *Scheduler) Recheck() {
 	k.post(func() {
-		for _, db := range k.duty.databases {
+		for _, db := range k.archiver.databases {
 			db.nextCheck = 0
 		}
 	})
 }
 
 // recheck has the database of a key read again now. damage is the failure to download that object, or nil.
-func (d *duty) recheck(key string, damage error) {
+func (d *archiver) recheck(key string, damage error) {
 	folder := d.archive.FolderOf(key)
 
 	i := slices.IndexFunc(d.databases, func(db *database) bool {
@@ -77,7 +77,7 @@ func (d *duty) recheck(key string, damage error) {
 
 // compare looks for a loss in a new reading. One that it finds is answered with a data backup, also if the last hole
 // was closed less than an hour ago.
-func (d *duty) compare(db *database, tail *archive.CheckedTail) {
+func (d *archiver) compare(db *database, tail *archive.CheckedTail) {
 	switch old := db.tail; {
 	case d.Omit.Has("file checks"):
 		return
@@ -102,7 +102,7 @@ func (d *duty) compare(db *database, tail *archive.CheckedTail) {
 }
 
 // noteLost shows an unusable object, or that there is none, until the next retention has listed the archive.
-func (d *duty) noteLost(lost error) {
+func (d *archiver) noteLost(lost error) {
 	d.timeline.lose()
 	d.trouble("ObjectsLost", backup.SeverityNote, "the archive has holes",
 		"check the bucket for a rule that deletes or archives objects; "+
@@ -110,7 +110,7 @@ func (d *duty) noteLost(lost error) {
 }
 
 // lossProblems has one for each database that has had no data backup since a loss.
-func (d *duty) lossProblems() (problems []backup.Problem) {
+func (d *archiver) lossProblems() (problems []backup.Problem) {
 	for _, db := range d.databases {
 		if h := db.History; db.loss != nil &&
 			db.skipped == "" &&

@@ -10,7 +10,7 @@ import (
 )
 
 // manifestKey returns the key for new manifests, which is empty if they get no MAC.
-func (d *duty) manifestKey() backup.ManifestKey {
+func (d *archiver) manifestKey() backup.ManifestKey {
 	if d.Omit.Has(backup.WriteMAC) {
 		return ""
 	}
@@ -30,7 +30,7 @@ func macOf(a *archive.Archive, key backup.ManifestKey, set chain.Set) string {
 
 // lacksProvenFull reports whether secondaries would restore a database from the store, but must refuse its newest full
 // backup. That is so after an upgrade from 0.4.0, and after the key was lost.
-func (d *duty) lacksProvenFull(db *database) bool {
+func (d *archiver) lacksProvenFull(db *database) bool {
 	key := d.manifestKey()
 	isCopiedFromStore := d.Config.Group != "" && !db.System && db.DataBytes > agops.JoinsAtOnce
 

@@ -53,7 +53,7 @@ func (n *node) historySets() (sets int64) {
 func (n *node) readHistory() (stop func()) {
 	ctx, cancel := context.WithCancel(n.w.t.Context())
 	var loop sync.WaitGroup
-	loop.Go(func() { databases.NewMaintainer(n.server, databases.Deps{}).BackupRounds(ctx) })
+	loop.Go(func() { databases.NewMaintainer(n.server, databases.Deps{}).BackupLoop(ctx) })
 
 	return func() { cancel(); loop.Wait() }
 }

@@ -29,13 +29,13 @@ const (
 
 // outbox is what waits in the spool for the store.
 type outbox struct {
-	scan    chore
+	scan    backgroundJob
 	scanned bool
 	// entries are in the order in which they were taken.
 	entries []*entry
 	// terms go to the store before any set.
 	terms    []chain.Term
-	recovery chore
+	recovery backgroundJob
 }
 
 // entry is a backup in the spool.
@@ -57,7 +57,7 @@ func (e *entry) finished() bool { return !e.set.LastLSN.IsZero() }
 
 func (e *entry) isFinishedLog() bool { return e.finished() && e.set.Kind == chain.Log }
 
-func (d *duty) dataFile(s chain.Set) string {
+func (d *archiver) dataFile(s chain.Set) string {
 	if s.Kind == chain.Log {
 		return path.Join(d.folder, s.ID+".trn")
 	}
@@ -65,14 +65,14 @@ func (d *duty) dataFile(s chain.Set) string {
 	return path.Join(d.folder, s.ID+".bak")
 }
 
-func (d *duty) manifestFile(s chain.Set) string { return path.Join(d.folder, s.ID+manifestSuffix) }
+func (d *archiver) manifestFile(s chain.Set) string { return path.Join(d.folder, s.ID+manifestSuffix) }
 
-func (d *duty) termFile(t chain.Term) string {
+func (d *archiver) termFile(t chain.Term) string {
 	return path.Join(d.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
 }
 
 // save keeps a manifest beside its file, so that any later run can complete the set (B1).
-func (d *duty) save(s chain.Set) error {
+func (d *archiver) save(s chain.Set) error {
 	if d.Omit.Has("B1") {
 		return d.site.Disk.Prepare(d.folder)
 	}
@@ -94,7 +94,7 @@ func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, va
 }
 
 // remove deletes the manifest last, so that no file stays behind without one.
-func (d *duty) remove(s chain.Set) {
+func (d *archiver) remove(s chain.Set) {
 	err := d.site.Disk.Remove(d.dataFile(s))
 	if err == nil {
 		err = d.site.Disk.Remove(d.manifestFile(s))
@@ -103,15 +103,15 @@ func (d *duty) remove(s chain.Set) {
 	d.LogOnce("backups: deleting from the spool", err)
 }
 
-func (d *duty) add(e *entry) { d.entries = append(d.entries, e) }
+func (d *archiver) add(e *entry) { d.entries = append(d.entries, e) }
 
-func (d *duty) drop(e *entry) {
+func (d *archiver) drop(e *entry) {
 	if i := slices.Index(d.entries, e); i >= 0 {
 		d.entries = slices.Delete(d.entries, i, i+1)
 	}
 }
 
-func (d *duty) dataEntry() *entry {
+func (d *archiver) dataEntry() *entry {
 	if i := slices.IndexFunc(d.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
 		return d.entries[i]
 	}
@@ -120,7 +120,7 @@ func (d *duty) dataEntry() *entry {
 }
 
 // backlog is for how long the oldest log backup has waited for the store.
-func (d *duty) backlog() time.Duration {
+func (d *archiver) backlog() time.Duration {
 	if i := slices.IndexFunc(d.entries, (*entry).isFinishedLog); i >= 0 {
 		return d.now().Sub(d.entries[i].set.Finish)
 	}
@@ -129,7 +129,7 @@ func (d *duty) backlog() time.Duration {
 }
 
 // scanIfDue reads what earlier runs have left in the spool, and later looks for the folders of other archives again.
-func (d *duty) scanIfDue() {
+func (d *archiver) scanIfDue() {
 	if _, others := d.troubles[reasonOtherArchive]; (d.scanned && !others) || !d.isDue(&d.scan) {
 		return
 	}
@@ -161,7 +161,7 @@ func (d *duty) scanIfDue() {
 const reasonOtherArchive = "SpoolOfOtherArchive"
 
 // otherArchives names the first folder of another archive that has backups.
-func (d *duty) otherArchives() (found, err error) {
+func (d *archiver) otherArchives() (found, err error) {
 	folders, err := d.site.Disk.List(outFolder)
 	for _, f := range folders {
 		if name := path.Join(outFolder, f.Name); f.Folder && name != d.folder {
@@ -197,7 +197,7 @@ func Waiting(disk spool.Disk, p *backup.Policy) (n int, _ error) {
 	return n, err
 }
 
-func (d *duty) readSpool() (left outbox, err error) {
+func (d *archiver) readSpool() (left outbox, err error) {
 	files, err := d.site.Disk.List(d.folder)
 	sizes := map[string]int64{}
 	for _, f := range files {
@@ -240,7 +240,7 @@ func (d *duty) readSpool() (left outbox, err error) {
 const unfinishedLogFor = 24 * time.Hour
 
 // recoverEntries finds out what became of a backup whose end was not seen.
-func (d *duty) recoverEntries() {
+func (d *archiver) recoverEntries() {
 	if !d.standing.serving || d.standing.stopping || !d.isDue(&d.recovery) {
 		return
 	}
@@ -260,7 +260,7 @@ func (d *duty) recoverEntries() {
 
 		age := now.Sub(result.set.Start)
 		lost := errors.Is(err, errUnfinished) &&
-			(!isLog || age > unfinishedLogFor || (age > rules.HolePatience && has(err, msgCannotOpen)))
+			(!isLog || age > unfinishedLogFor || (age > rules.HoleGracePeriod && has(err, msgCannotOpen)))
 		if lost {
 			d.remove(result.set)
 		}

@@ -21,7 +21,7 @@ const (
 
 // reading is what was read of one database in the archive.
 type reading struct {
-	read chore
+	read backgroundJob
 	tail *archive.CheckedTail
 	// outdated asks for another reading, and meanwhile has the sets that were stored during one.
 	outdated  bool
@@ -32,7 +32,7 @@ type reading struct {
 }
 
 // beginReadings reads the end of each history that is unknown or has a hole, and checks the files of the others.
-func (d *duty) beginReadings() {
+func (d *archiver) beginReadings() {
 	for _, db := range d.databases {
 		if d.readings >= readingsAtOnce {
 			return
@@ -52,11 +52,11 @@ func (d *duty) beginReadings() {
 	}
 }
 
-func (d *duty) inArchive(db *database) archive.Database {
+func (d *archiver) inArchive(db *database) archive.Database {
 	return archive.Database{Name: db.Name, Family: db.Family, Server: d.serverOf(db)}
 }
 
-func (d *duty) readTail(db *database) {
+func (d *archiver) readTail(db *database) {
 	a, id, damaged := d.archive, d.inArchive(db), db.damaged
 
 	var hole *chain.Hole
@@ -64,7 +64,7 @@ func (d *duty) readTail(db *database) {
 	if !db.HoleSince.IsZero() {
 		hole = db.History.Hole
 		pause = holeEvery
-		if d.now().Sub(db.HoleSince) > rules.HolePatience {
+		if d.now().Sub(db.HoleSince) > rules.HoleGracePeriod {
 			pause = rules.LongestPause
 		}
 	}
@@ -109,7 +109,7 @@ func (d *duty) readTail(db *database) {
 	})
 }
 
-func (d *duty) enterTail(db *database) {
+func (d *archiver) enterTail(db *database) {
 	t := db.tail
 	db.LacksProvenFull = d.lacksProvenFull(db)
 	db.SetHistory(rules.History{
@@ -133,7 +133,7 @@ func (d *duty) enterTail(db *database) {
 
 // adopt fetches log backups whose writer died between file and manifest (B3). In the spool they are backups of unknown
 // outcome, which get their manifest from their header.
-func (d *duty) adopt(db *database, strays []archive.Stray) {
+func (d *archiver) adopt(db *database, strays []archive.Stray) {
 	for _, stray := range strays {
 		set := chain.Set{
 			ID:       stray.ID,

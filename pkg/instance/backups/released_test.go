@@ -42,7 +42,7 @@ func schedulerOn(dir string) *Scheduler {
 
 // keepWaiting looks for one file among what a new run finds in the spool.
 func keepWaiting(r *released.Release, file string) {
-	d := &duty{Scheduler: schedulerOn(r.Spool(file)), folder: path.Join(outFolder, path.Base(path.Dir(file)))}
+	d := &archiver{Scheduler: schedulerOn(r.Spool(file)), folder: path.Join(outFolder, path.Base(path.Dir(file)))}
 	left, err := d.readSpool()
 	for _, term := range left.terms {
 		if strings.HasSuffix(file, d.termFile(term)) {

@@ -55,7 +55,7 @@ func (k *Scheduler) Summary() *backup.Summary {
 	return &s
 }
 
-func (d *duty) publish() {
+func (d *archiver) publish() {
 	d.noteUnderway()
 
 	s := d.situation()
@@ -112,7 +112,7 @@ func (d *duty) publish() {
 }
 
 // withAway adds the last problems of the databases that are away. A problem is not solved by being unchecked.
-func (d *duty) withAway(problems []backup.Problem) []backup.Problem {
+func (d *archiver) withAway(problems []backup.Problem) []backup.Problem {
 	for _, p := range cmp.Or(d.published.Load(), &report{}).Problems {
 		same := func(x backup.Problem) bool { return x.Database == p.Database && x.Reason == p.Reason }
 		if d.names(d.away, p.Database) && !slices.ContainsFunc(problems, same) {
@@ -123,7 +123,7 @@ func (d *duty) withAway(problems []backup.Problem) []backup.Problem {
 	return problems
 }
 
-func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
+func (d *archiver) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 	out := databaseReport{
 		name:    db.Name,
 		hasLogs: db.HasLogs(),
@@ -160,7 +160,7 @@ func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 }
 
 // generalProblems are those that concern no single database.
-func (d *duty) generalProblems(s rules.Situation) (problems []backup.Problem) {
+func (d *archiver) generalProblems(s rules.Situation) (problems []backup.Problem) {
 	if s.Store.Failing() && !d.conflicted() {
 		// The spool remembers how long that has lasted before this run.
 		severity := backup.SeverityNote
@@ -187,7 +187,7 @@ func (d *duty) generalProblems(s rules.Situation) (problems []backup.Problem) {
 	return problems
 }
 
-func (d *duty) progress() *backup.Progress {
+func (d *archiver) progress() *backup.Progress {
 	if j := d.dataJob(); j != nil {
 		return &backup.Progress{Database: j.facts.Name, Step: kindLabel(j.Kind) + " backup", Percent: j.percent}
 	}

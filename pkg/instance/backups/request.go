@@ -84,8 +84,8 @@ func (k *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 // AskTask begins a task of the kind backup, or reports its progress.
 func (k *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return k.tasks.Ask(t) }
 
-// TaskRounds carries out the tasks until ctx ends. They continue if no caller asks about them (B5).
-func (k *Scheduler) TaskRounds(ctx context.Context) {
+// TaskLoop carries out the tasks until ctx ends. They continue if no caller asks about them (B5).
+func (k *Scheduler) TaskLoop(ctx context.Context) {
 	k.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		asked := *cmp.Or(t.Backup, &ag.BackupTask{})
 		r := &request{
@@ -117,7 +117,7 @@ func (k *Scheduler) ask(r *request) (chain.Set, error) {
 	}
 
 	r.done = make(chan struct{})
-	k.post(func() { k.duty.accept(r) })
+	k.post(func() { k.archiver.accept(r) })
 
 	select {
 	case <-r.ctx.Done():
@@ -132,7 +132,7 @@ func (k *Scheduler) ask(r *request) (chain.Set, error) {
 	return r.set, errors.Join(r.failures...)
 }
 
-func (d *duty) accept(r *request) {
+func (d *archiver) accept(r *request) {
 	d.requests = append(d.requests, r)
 	r.from, r.possibleAt, d.survey.next = d.surveys+1, d.mono(), 0
 	d.retryNow()
@@ -148,7 +148,7 @@ func (d *duty) accept(r *request) {
 }
 
 // close ends a request. Backups that it has begun continue.
-func (d *duty) close(r *request, err error) {
+func (d *archiver) close(r *request, err error) {
 	if i := slices.Index(d.requests, r); i >= 0 {
 		if err != nil {
 			r.failures = append(r.failures, err)
@@ -159,14 +159,14 @@ func (d *duty) close(r *request, err error) {
 	}
 }
 
-func (d *duty) failRequests(err error) {
+func (d *archiver) failRequests(err error) {
 	for len(d.requests) > 0 {
 		d.close(d.requests[0], err)
 	}
 }
 
 // answer enters the result of one backup of a request, which can be nil.
-func (d *duty) answer(r *request, set chain.Set, err error) {
+func (d *archiver) answer(r *request, set chain.Set, err error) {
 	if !slices.Contains(d.requests, r) {
 		return
 	}
@@ -186,11 +186,11 @@ func (d *duty) answer(r *request, set chain.Set, err error) {
 	}
 }
 
-// requestPatience is how long a request waits while no backup may begin.
-const requestPatience = 2 * time.Minute
+// requestTimeout is how long a request waits while no backup may begin.
+const requestTimeout = 2 * time.Minute
 
 // watchRequests ends the requests whose caller has left, and those that cannot continue.
-func (d *duty) watchRequests() {
+func (d *archiver) watchRequests() {
 	for _, r := range slices.Clone(d.requests) {
 		underway := r.total > 0 && len(r.waiting) == 0
 		switch {
@@ -198,7 +198,7 @@ func (d *duty) watchRequests() {
 			d.close(r, r.ctx.Err())
 		case underway, d.seen != 0 && d.scanned && d.mayBegin(r.kind, len(r.waiting) > 0 && r.waiting[0].Grouped):
 			r.possibleAt = d.mono()
-		case d.mono()-r.possibleAt > requestPatience:
+		case d.mono()-r.possibleAt > requestTimeout:
 			why := cmp.Or(d.standing.trouble, d.troubles[reasonSurvey].Message,
 				"the server is not running, or cannot prove that it is the primary")
 			d.close(r, fmt.Errorf("no backup can begin on %s: %s", d.Identity.Pod, why))
@@ -207,7 +207,7 @@ func (d *duty) watchRequests() {
 }
 
 // beginRequests starts the requested backups for which there is room.
-func (d *duty) beginRequests() {
+func (d *archiver) beginRequests() {
 	for _, r := range slices.Clone(d.requests) {
 		switch {
 		case d.seen < r.from:
@@ -225,7 +225,7 @@ func (d *duty) beginRequests() {
 }
 
 // resolve finds the databases of a request.
-func (d *duty) resolve(r *request) {
+func (d *archiver) resolve(r *request) {
 	// Without this, a primary that has just lost its role would report that it has backed up all of its
 	// databases: none.
 	if role := d.standing.role; d.Config.Group != "" &&
@@ -276,7 +276,7 @@ func (d *duty) resolve(r *request) {
 }
 
 // beginNext starts or refuses the next backup of a request. It returns false if that has to wait.
-func (d *duty) beginNext(r *request) bool {
+func (d *archiver) beginNext(r *request) bool {
 	db, s := r.waiting[0], d.situation()
 
 	c := rules.Choice{Database: &db.Database, Kind: chain.Log}

@@ -14,7 +14,7 @@ import (
 )
 
 // expireIfDue deletes, once a day, what the retention no longer needs (B10).
-func (d *duty) expireIfDue() {
+func (d *archiver) expireIfDue() {
 	if d.retention.next == 0 {
 		d.retention.next = d.mono() + afterStart + time.Minute // after the first search for another writer
 	}
@@ -77,7 +77,7 @@ func goneFrom(answers []replicaFacts, excluded []string) func(archive.Database) 
 	}
 }
 
-func (d *duty) expired(pruned archive.Pruned, err error) {
+func (d *archiver) expired(pruned archive.Pruned, err error) {
 	d.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
 		len(pruned.Notes),
 		"keptAsVersions", d.access.Versioned)

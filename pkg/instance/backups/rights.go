@@ -14,14 +14,14 @@ import (
 
 // rights is what the store allows the credentials.
 type rights struct {
-	rightsCheck chore
+	rightsCheck backgroundJob
 	// access is the answer for the credentials of the generation checked.
 	access  backup.Access
 	checked int
 }
 
 // checkRightsIfDue tries each kind of request once for new credentials, and again only while one fails.
-func (d *duty) checkRightsIfDue() {
+func (d *archiver) checkRightsIfDue() {
 	own := d.own
 	again := d.access.Problem != nil && d.storeIsOurs() && d.isDue(&d.rightsCheck)
 	if own.Store == nil || !d.leads() || d.rightsCheck.busy || (own.Generation == d.checked && !again) {
@@ -54,7 +54,7 @@ func (d *duty) checkRightsIfDue() {
 }
 
 // rightsProblems has the refusal to delete. Any other failure shows in the backups themselves.
-func (d *duty) rightsProblems() []backup.Problem {
+func (d *archiver) rightsProblems() []backup.Problem {
 	if p := d.access.Problem; p != nil && p.Reason == backup.ReasonDeleteRefused && d.leads() {
 		return []backup.Problem{*p}
 	}

@@ -78,7 +78,7 @@ type Scheduler struct {
 	policy     backup.Policy
 	nextPolicy time.Duration
 	standing   standing
-	duty       *duty
+	archiver   *archiver
 	// sets counts the backups of this run.
 	sets int
 	// spawned counts the workers of this run.
@@ -101,8 +101,8 @@ func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler 
 	}
 }
 
-// Rounds schedules backups until ctx ends.
-func (k *Scheduler) Rounds(ctx context.Context) {
+// Loop schedules backups until ctx ends.
+func (k *Scheduler) Loop(ctx context.Context) {
 	defer k.keepSurveySession(nil)
 	defer k.workers.Wait()
 	timer := time.NewTimer(idleTick)
@@ -140,13 +140,13 @@ func (k *Scheduler) step(ctx context.Context) time.Duration {
 		f()
 	}
 
-	return k.duty.step()
+	return k.archiver.step()
 }
 
 // followPolicy begins a new duty when the mode, the store or the archive has changed. The old one ends first, so that
 // the two never work in one spool at the same time.
 func (k *Scheduler) followPolicy(ctx context.Context) {
-	read := k.mono() >= k.nextPolicy || k.duty == nil
+	read := k.mono() >= k.nextPolicy || k.archiver == nil
 	if read {
 		k.nextPolicy = k.mono() + policyEvery
 		k.policy = backup.Policy{Mode: backup.ModeExternal}
@@ -155,20 +155,20 @@ func (k *Scheduler) followPolicy(ctx context.Context) {
 		}
 	}
 
-	if d := k.duty; d != nil &&
+	if d := k.archiver; d != nil &&
 		(d.policy.Mode != k.policy.Mode ||
 			d.policy.Archive != k.policy.Archive ||
 			!reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
 		d.end()
 	}
 
-	if k.duty == nil || (k.duty.ctx.Err() != nil && k.duty.running == 0) {
-		k.duty = newDuty(ctx, k)
+	if k.archiver == nil || (k.archiver.ctx.Err() != nil && k.archiver.running == 0) {
+		k.archiver = newArchiver(ctx, k)
 		read = true
 	}
 
-	if read && k.duty.ctx.Err() == nil {
-		k.duty.follow(k.policy)
+	if read && k.archiver.ctx.Err() == nil {
+		k.archiver.follow(k.policy)
 	}
 }
 

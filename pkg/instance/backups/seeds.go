@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// mostLarge bounds the databases that a replica restores from the store.
-const mostLarge = 50
+// maxLarge bounds the databases that a replica restores from the store.
+const maxLarge = 50
 
 // Seeds says how other replicas are to get the databases of the group. It is empty on a secondary.
 func (k *Scheduler) Seeds() ag.Seeds {
@@ -23,7 +23,7 @@ func (k *Scheduler) Seeds() ag.Seeds {
 	return ag.Seeds{}
 }
 
-func (d *duty) seeds(s rules.Situation) (seeds ag.Seeds) {
+func (d *archiver) seeds(s rules.Situation) (seeds ag.Seeds) {
 	for _, db := range slices.SortedStableFunc(slices.Values(d.databases), func(a, b *database) int {
 		return cmp.Compare(b.DataBytes, a.DataBytes)
 	}) {
@@ -32,7 +32,7 @@ func (d *duty) seeds(s rules.Situation) (seeds ag.Seeds) {
 		}
 
 		stored := d.managed() && db.skipped == "" && db.Grouped && !d.Config.Containment().System(db.Name)
-		if stored && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < mostLarge {
+		if stored && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
 			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}

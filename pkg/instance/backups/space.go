@@ -32,7 +32,7 @@ type budget struct {
 }
 
 // checkSpace refuses a data backup for which a volume has no room.
-func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused error) {
+func (d *archiver) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused error) {
 	volumes, err := d.site.Volumes()
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 }
 
 // willCompress reports whether a backup can be expected to be smaller than its pages.
-func (d *duty) willCompress(ctx context.Context, c mssql.Conn, j *job) bool {
+func (d *archiver) willCompress(ctx context.Context, c mssql.Conn, j *job) bool {
 	if d.uncompressed.Load() {
 		return false
 	}
@@ -110,7 +110,7 @@ func compressesTDE(version string) bool {
 const enlargeLog = "enlarge the log file or its MAXSIZE, or schedule the backup for a time with fewer writes"
 
 // watchSpace gives up the data backups that take the space which writes need.
-func (d *duty) watchSpace() {
+func (d *archiver) watchSpace() {
 	if d.dataJob() == nil && d.dataEntry() == nil {
 		return
 	}
@@ -148,7 +148,7 @@ func (d *duty) watchSpace() {
 
 // giveUp cancels a backup, and notes how far it has come. Its size is not extrapolated, because SQL Server allocates a
 // compressed file ahead.
-func (d *duty) giveUp(j *job, why *refusal) {
+func (d *archiver) giveUp(j *job, why *refusal) {
 	j.took.Takes = (d.mono() - j.began) * 100 / time.Duration(max(j.percent, 10))
 	files, _ := d.site.Disk.List(d.folder) // without them, the estimate grows from the last one
 	for _, f := range files {
@@ -161,7 +161,7 @@ func (d *duty) giveUp(j *job, why *refusal) {
 }
 
 // evict ends the upload of a data backup, and at a later call deletes it. The log chain does not depend on it.
-func (d *duty) evict(e *entry) {
+func (d *archiver) evict(e *entry) {
 	e.evicted = true
 	if e.stopUpload != nil {
 		e.stopUpload()
@@ -199,7 +199,7 @@ func (d *duty) evict(e *entry) {
 }
 
 // neededSizes is [backup.Summary.NeededSizes].
-func (d *duty) neededSizes(s rules.Situation) map[string]int64 {
+func (d *archiver) neededSizes(s rules.Situation) map[string]int64 {
 	sizes := map[string]int64{}
 	ofSpool := string(d.space.For(v1alpha1.VolumeBackup))
 	for _, db := range d.databases {

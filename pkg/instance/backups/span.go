@@ -14,12 +14,12 @@ import (
 // no backup waits for that, or fails with it.
 type spanReading struct {
 	archive.Span
-	read    chore
+	read    backgroundJob
 	wanted  bool
 	failure rules.Failure
 }
 
-func (d *duty) beginSpans() {
+func (d *archiver) beginSpans() {
 	for _, db := range d.databases {
 		if s := &db.span; s.wanted &&
 			d.readings < readingsAtOnce &&
@@ -31,7 +31,7 @@ func (d *duty) beginSpans() {
 	}
 }
 
-func (d *duty) readSpan(db *database) {
+func (d *archiver) readSpan(db *database) {
 	a, id, damaged, lost, s := d.archive, d.inArchive(db), db.damaged, db.Lost, &db.span
 	d.readings++
 	s.wanted = false

@@ -38,8 +38,8 @@ type standing struct {
 const (
 	// logGrace is how long a running log backup may finish when trouble begins.
 	logGrace = 2 * time.Second
-	// troublePatience is how long trouble holds up log backups. A failover that is blocked must not stop them for good.
-	troublePatience = time.Minute
+	// troubleTimeout is how long trouble holds up log backups. A failover that is blocked must not stop them for good.
+	troubleTimeout = time.Minute
 )
 
 // look updates the standing. It reads only memory, except once when the role changes.
@@ -161,9 +161,9 @@ func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 	s := k.standing
 	calm := s.trouble == "" ||
 		k.Omit.Has("B4") ||
-		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience)
+		(kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troubleTimeout)
 	// A failover may follow a failed health check. If none does, backups matter all the more.
-	settled := !s.sick || k.mono()-s.healthyAt >= troublePatience
+	settled := !s.sick || k.mono()-s.healthyAt >= troubleTimeout
 
 	return s.serving && calm && settled && (!grouped || s.authority)
 }

@@ -21,15 +21,15 @@ const (
 	watchEvery  = 5 * time.Minute
 	// surveyShare keeps surveys of many databases to one part in so many of the time.
 	surveyShare = 20
-	// joinPatience is how long a new database outside the group waits for its first backup, because it
+	// joinTimeout is how long a new database outside the group waits for its first backup, because it
 	// may be about to join.
-	joinPatience = time.Minute
+	joinTimeout  = time.Minute
 	reasonSurvey = "SurveyFailed"
 )
 
 // inventory is what the last survey has found.
 type inventory struct {
-	survey chore
+	survey backgroundJob
 	// surveys counts those that were begun. seen is the number of the one that the rest is from, or 0 if
 	// that has failed.
 	surveys, seen int
@@ -90,7 +90,7 @@ type surveyedDatabase struct {
 	percent            int
 }
 
-func (d *duty) surveyIfDue() {
+func (d *archiver) surveyIfDue() {
 	as := d.viewpoint()
 	if !d.standing.serving || (as != d.seenAs && d.seen != 0) {
 		d.changed = d.changed || d.seen != 0
@@ -135,7 +135,7 @@ func (d *duty) surveyIfDue() {
 }
 
 // paceSurveys moves the next survey to the next slot for log backups if that comes first.
-func (d *duty) paceSurveys(took time.Duration) {
+func (d *archiver) paceSurveys(took time.Duration) {
 	if d.survey.next == 0 { // it was asked for meanwhile
 		return
 	}
@@ -147,7 +147,7 @@ func (d *duty) paceSurveys(took time.Duration) {
 }
 
 // ordinaryDatabases returns the families of the databases that are known not to be restored copies, by name.
-func (d *duty) ordinaryDatabases() map[string]string {
+func (d *archiver) ordinaryDatabases() map[string]string {
 	families := map[string]string{}
 	for _, db := range d.databases {
 		if db.examined && !db.restored {
@@ -159,7 +159,7 @@ func (d *duty) ordinaryDatabases() map[string]string {
 }
 
 // enter replaces the inventory.
-func (d *duty) enter(found surveyed, as viewpoint) {
+func (d *archiver) enter(found surveyed, as viewpoint) {
 	before := d.byName
 	byID := map[int64]*database{}
 	for _, db := range d.databases {
@@ -223,7 +223,7 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 	}
 }
 
-func (d *duty) noteAway() {
+func (d *archiver) noteAway() {
 	d.away = nil
 	for _, n := range d.Objects.Get().Replacements {
 		if db := d.byName[n.Task.Source.Database]; n.Ended.IsZero() && (db == nil || db.skipped != "") {
@@ -238,7 +238,7 @@ func (d *duty) noteAway() {
 	}
 }
 
-func (d *duty) whySkipped(db *database, busy, ignored []string) string {
+func (d *archiver) whySkipped(db *database, busy, ignored []string) string {
 	switch {
 	case db.System && (!d.managed() || !d.leads()):
 		return "it is a system database"
@@ -254,7 +254,7 @@ func (d *duty) whySkipped(db *database, busy, ignored []string) string {
 		return ""
 	case d.names(busy, db.Name):
 		return skippedAsBusy
-	case d.standing.primary && !d.names(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinPatience:
+	case d.standing.primary && !d.names(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinTimeout:
 		return skippedAsNew
 	}
 
@@ -268,7 +268,7 @@ const (
 )
 
 // names reports whether a list has a name, compared as the server does.
-func (d *duty) names(list []string, name string) bool {
+func (d *archiver) names(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(n string) bool {
 		return n == name || (d.ignoresCase && strings.EqualFold(n, name))
 	})

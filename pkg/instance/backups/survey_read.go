@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -26,7 +26,7 @@ const (
 )
 
 // readServer runs a survey. It examines the databases outside the group that are not in ordinary.
-func (d *duty) readServer(
+func (d *archiver) readServer(
 	ctx context.Context,
 	ask tsql.BackupSurvey,
 	ordinary map[string]string,
@@ -150,13 +150,13 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 		id: row.Int("database_id"),
 		Facts: rules.Facts{
 			Name:      row.Text("name"),
-			Family:    setrow.GUID(row, "family"),
+			Family:    backupheader.GUID(row, "family"),
 			Grouped:   row.Bool("grouped"),
 			System:    row.Int("database_id") <= 4,
 			Simple:    row.Int("recovery_model") == 3,
 			ReadOnly:  row.Bool("is_read_only"),
 			Encrypted: row.Bool("is_encrypted"),
-			NextLog:   setrow.LSN(row, "next_log"),
+			NextLog:   backupheader.LSN(row, "next_log"),
 		},
 	}
 	db.Log.HeldByBackup = row.Text("log_reuse_wait_desc") == "ACTIVE_BACKUP_OR_RESTORE"
@@ -175,7 +175,7 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 func readFile(db *surveyedDatabase, row mssql.Row) {
 	size, most := row.Int("size")*pageBytes, row.Int("max_size")*pageBytes
 	if row.Int("file_id") == 1 {
-		db.Base = setrow.GUID(row, "base")
+		db.Base = backupheader.GUID(row, "base")
 	}
 
 	if row.Int("type") != 1 {

@@ -49,7 +49,7 @@ var errRestoredCopy = errors.New("the database is a restored copy")
 
 // take runs the backup of a job within statement, and describes it within ctx. It returns an entry if a file can be in
 // the spool, also with an error.
-func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error) {
+func (d *archiver) take(ctx, statement context.Context, j *job) (e *entry, err error) {
 	err = d.WithSysadmin(statement, func(c mssql.Conn) error {
 		if err := d.check(statement, c, j); err != nil {
 			return err
@@ -87,7 +87,7 @@ func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error
 	return e, err
 }
 
-func (d *duty) groupOf(j *job) string {
+func (d *archiver) groupOf(j *job) string {
 	if j.facts.Grouped {
 		return d.Config.Group
 	}
@@ -96,7 +96,7 @@ func (d *duty) groupOf(j *job) string {
 }
 
 // execute sends the statement, and again without compression if the edition has none.
-func (d *duty) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
+func (d *archiver) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set) error {
 	b := tsql.Backup{
 		Group:        d.groupOf(j),
 		Database:     set.Database,
@@ -119,7 +119,7 @@ func (d *duty) execute(ctx context.Context, c mssql.Conn, j *job, set *chain.Set
 	return err
 }
 
-func (d *duty) discard(ctx context.Context, j *job) error {
+func (d *archiver) discard(ctx context.Context, j *job) error {
 	err := d.WithSysadmin(ctx, func(c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, tsql.DiscardLog(d.groupOf(j), j.facts.Name))
 	})
@@ -131,7 +131,7 @@ func (d *duty) discard(ctx context.Context, j *job) error {
 }
 
 // check refuses a data backup that must not begin, and adds the certificates to the draft.
-func (d *duty) check(ctx context.Context, c mssql.Conn, j *job) error {
+func (d *archiver) check(ctx context.Context, c mssql.Conn, j *job) error {
 	if err := d.readEncryption(ctx, c, j); err != nil || j.Kind == chain.Log {
 		return err
 	}
@@ -152,7 +152,7 @@ type refusal struct{ reason, message, remedy string }
 func (r *refusal) Error() string { return r.message }
 
 // resize returns the command that enlarges the volume for the files of a kind.
-func (d *duty) resize(kind v1alpha1.VolumeKind) string {
+func (d *archiver) resize(kind v1alpha1.VolumeKind) string {
 	volumes, _ := d.site.Volumes() // without them, the data volume is named
 	return advice.For(d.Config.Namespace, d.Config.Name).Resize(volumes.For(kind).SizeFlag(), "SIZE")
 }
@@ -163,7 +163,7 @@ func givesWay(err error) bool {
 }
 
 // explain turns a failure into sentences that stay the same while it lasts.
-func (d *duty) explain(j *job, err error) *refusal {
+func (d *archiver) explain(j *job, err error) *refusal {
 	var r *refusal
 
 	var c canceled

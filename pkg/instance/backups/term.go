@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// openPatience is how long a term waits for its databases to open. Only the manifests connect one that opens later.
-const openPatience = 30 * time.Second
+// openTimeout is how long a term waits for its databases to open. Only the manifests connect one that opens later.
+const openTimeout = 30 * time.Second
 
 // beginTerm reads where the databases stood at the promotion, and puts the term document into the spool.
 // No backup of the group's databases begins before that. It does not need the store, because a later
 // reading could be from after another recovery.
-func (d *duty) beginTerm() {
+func (d *archiver) beginTerm() {
 	office := d.standing.office
 	if office.Epoch == 0 ||
 		office.Epoch == d.term.Epoch ||
@@ -34,7 +34,7 @@ func (d *duty) beginTerm() {
 		return
 	}
 
-	patient := d.mono()-d.standing.officeAt < openPatience
+	patient := d.mono()-d.standing.officeAt < openTimeout
 	var a *archive.Archive
 	if d.opened && !d.storeFailure.Failing() && len(d.terms) == 0 {
 		a = d.archive
@@ -76,7 +76,12 @@ func (d *duty) beginTerm() {
 var errNotReady = errors.New("a database is not open yet, or the Lease does not show the promotion")
 
 // readTerm completes a term. a is nil while the store cannot be read.
-func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive, patient bool) (chain.Term, error) {
+func (d *archiver) readTerm(
+	ctx context.Context,
+	term chain.Term,
+	a *archive.Archive,
+	patient bool,
+) (chain.Term, error) {
 	var opened []rules.Opened
 
 	err := d.WithSysadmin(ctx, func(c mssql.Conn) error {
@@ -84,10 +89,10 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 		for _, row := range found {
 			db := rules.Opened{
 				Name:     row.Text("name"),
-				Family:   setrow.GUID(row, "family"),
-				Fork:     setrow.GUID(row, "fork"),
-				Recovery: setrow.LSN(row, "start_lsn"),
-				NextLog:  setrow.LSN(row, "next_log"),
+				Family:   backupheader.GUID(row, "family"),
+				Fork:     backupheader.GUID(row, "fork"),
+				Recovery: backupheader.LSN(row, "start_lsn"),
+				NextLog:  backupheader.LSN(row, "next_log"),
 			}
 			opened = append(opened, db)
 			if db.Fork == "" && patient {
@@ -169,7 +174,12 @@ const lastTermTimeout = 5 * time.Second
 // fromArchive completes a term in a group without a Lease. Every promotion there is sent as FORCE, and the instance
 // manager cannot tell whether it lost commits. If it began a recovery fork, the first log backup shows which backups of
 // the last term it continues.
-func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Archive, opened []rules.Opened) chain.Term {
+func (d *archiver) fromArchive(
+	ctx context.Context,
+	term chain.Term,
+	a *archive.Archive,
+	opened []rules.Opened,
+) chain.Term {
 	origin := rules.Origin{Again: term.PreviousEpoch != 0}
 	if !origin.Again && a != nil {
 		ctx, cancel := context.WithTimeout(ctx, lastTermTimeout)
@@ -205,7 +215,7 @@ func inTerm(s *chain.Set, t chain.Term) {
 }
 
 // noteForced remembers the newest forced failover.
-func (d *duty) noteForced(t chain.Term) {
+func (d *archiver) noteForced(t chain.Term) {
 	if t.Forced && (d.forced == nil || t.Epoch > d.forced.Epoch) {
 		d.forced = &chain.Term{Epoch: t.Epoch, Since: t.Since}
 	}

@@ -31,7 +31,7 @@ func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
-	rounds.Go(func() { p.Rounds(ctx) })
+	rounds.Go(func() { p.Loop(ctx) })
 	defer func() { cancel(); rounds.Wait() }()
 	task := ag.Task{
 		ID:    "proof",

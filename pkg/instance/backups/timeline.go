@@ -149,8 +149,8 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	c.listing = done
 	c.stale = began + timelineAge
 	k.post(func() {
-		dropped := slices.Collect(maps.Keys(k.duty.droppedAt))
-		k.duty.spawn(time.Hour, func(ctx context.Context) func() {
+		dropped := slices.Collect(maps.Keys(k.archiver.droppedAt))
+		k.archiver.spawn(time.Hour, func(ctx context.Context) func() {
 			timeline, _, err := a.Listing(ctx, database, dropped...)
 			text, _ := json.Marshal(timeline) // cannot fail
 			c.mu.Lock()

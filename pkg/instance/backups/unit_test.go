@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
@@ -15,7 +15,7 @@ import (
 func TestNames_AreComparedAsTheServerDoes(t *testing.T) {
 	t.Parallel()
 
-	var d duty
+	var d archiver
 	if d.names([]string{"Orders"}, "orders") || !d.names([]string{"Orders"}, "Orders") {
 		t.Error("with a case-sensitive collation, orders and Orders are two databases")
 	}
@@ -36,13 +36,13 @@ func TestColumns(t *testing.T) {
 			"4294967295429496729500001", []byte("37000000028800001"),
 		}},
 	}.Row(0)
-	if got := setrow.GUID(row, "raw"); got != "6F9619FF-8B86-D011-B42D-00C04FC964FF" {
+	if got := backupheader.GUID(row, "raw"); got != "6F9619FF-8B86-D011-B42D-00C04FC964FF" {
 		t.Errorf("GUID %s", got)
 	}
 
-	if !setrow.LSN(row, "none").IsZero() ||
-		!setrow.LSN(row, "null").IsZero() ||
-		setrow.LSN(row, "lsn") != hexLSN("00000025:00000120:0001") ||
+	if !backupheader.LSN(row, "none").IsZero() ||
+		!backupheader.LSN(row, "null").IsZero() ||
+		backupheader.LSN(row, "lsn") != hexLSN("00000025:00000120:0001") ||
 		!hexLSN("x").IsZero() {
 		t.Error("an LSN is misread")
 	}

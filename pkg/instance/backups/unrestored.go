@@ -17,7 +17,7 @@ const (
 )
 
 // noteUnrestored tells when the server has started empty beside backups of its own name.
-func (d *duty) noteUnrestored(c *chore) {
+func (d *archiver) noteUnrestored(c *backgroundJob) {
 	if !d.isDue(c) {
 		return
 	}

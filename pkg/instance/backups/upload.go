@@ -39,20 +39,20 @@ type catalog struct {
 	// opened is true while no request has failed since the archive was opened.
 	opened       bool
 	storeFailure rules.Failure
-	open         chore
+	open         backgroundJob
 
 	// term is the one in which the group's databases are backed up now, and forced the newest that began
 	// with a forced failover.
 	term               chain.Term
 	forced             *chain.Term
-	termStart, termPut chore
+	termStart, termPut backgroundJob
 
 	uploads, readings int
 	watch             watch
 }
 
 // connect follows the credentials. A change makes all that has failed try again at once (B9).
-func (d *duty) connect() {
+func (d *archiver) connect() {
 	own, err := d.site.Of(&d.policy)
 	switch {
 	case err != nil:
@@ -65,14 +65,14 @@ func (d *duty) connect() {
 	d.own = own
 }
 
-func (d *duty) retryNow() {
+func (d *archiver) retryNow() {
 	d.storeFailure.Retry = time.Time{}
 	for _, e := range d.entries {
 		e.failure.Retry = time.Time{}
 	}
 }
 
-func (d *duty) storeFailed(kind string, err error) {
+func (d *archiver) storeFailed(kind string, err error) {
 	d.opened = false
 	d.changed = true
 	if !d.conflicted() {
@@ -82,7 +82,7 @@ func (d *duty) storeFailed(kind string, err error) {
 	d.failRequests(withRemedy(err))
 }
 
-func (d *duty) recordStore(f *rules.Failure, kind string, err error) {
+func (d *archiver) recordStore(f *rules.Failure, kind string, err error) {
 	reason := string(store.ReasonOf(err))
 	if !f.Waits(d.now()) {
 		d.failures.WithLabelValues(kind, reason).Inc()
@@ -100,7 +100,7 @@ func withRemedy(err error) error {
 	return err
 }
 
-func (d *duty) storeWorks() {
+func (d *archiver) storeWorks() {
 	if !d.conflicted() {
 		d.storeFailure = rules.Failure{}
 		d.LogOnce("backups: store", nil)
@@ -108,7 +108,7 @@ func (d *duty) storeWorks() {
 }
 
 // storeIsOurs reports whether the store works, has all terms, and shows no other writer.
-func (d *duty) storeIsOurs() bool {
+func (d *archiver) storeIsOurs() bool {
 	return d.opened &&
 		!d.storeFailure.Failing() &&
 		len(d.terms) == 0 &&
@@ -116,7 +116,7 @@ func (d *duty) storeIsOurs() bool {
 }
 
 // useStore starts the work with the store, in its order: the archive, terms, and then sets.
-func (d *duty) useStore() {
+func (d *archiver) useStore() {
 	d.endConflict()
 
 	switch {
@@ -139,7 +139,7 @@ func (d *duty) useStore() {
 	}
 }
 
-func (d *duty) openArchive() {
+func (d *archiver) openArchive() {
 	if !d.isDue(&d.open) {
 		return
 	}
@@ -175,7 +175,7 @@ func (d *duty) openArchive() {
 }
 
 // putTerm uploads the oldest term document. It first makes sure that the archive has no other history (B2).
-func (d *duty) putTerm() {
+func (d *archiver) putTerm() {
 	if !d.isDue(&d.termPut) {
 		return
 	}
@@ -205,7 +205,7 @@ func (d *duty) putTerm() {
 }
 
 // beginUploads starts uploads, those of each database's logs in their order.
-func (d *duty) beginUploads() {
+func (d *archiver) beginUploads() {
 	now := d.now()
 	for _, e := range d.entries {
 		if e.set.Kind != chain.Log && e.finished() && !e.busy && !e.failure.Waits(now) {
@@ -230,7 +230,7 @@ func (d *duty) beginUploads() {
 	}
 }
 
-func (d *duty) upload(e *entry) {
+func (d *archiver) upload(e *entry) {
 	e.busy = true
 	set := e.set
 	a := d.archive
@@ -289,7 +289,7 @@ func (d *duty) upload(e *entry) {
 }
 
 // store moves one set to the archive: the file, then the manifest (B1), and only then is the spool cleared.
-func (d *duty) store(
+func (d *archiver) store(
 	ctx context.Context, a *archive.Archive, mover spool.Mover, manifestKey backup.ManifestKey, set *chain.Set,
 	progress store.Progress,
 ) error {
@@ -323,7 +323,7 @@ func (d *duty) store(
 	return err
 }
 
-func (d *duty) uploaded(e *entry, err error) {
+func (d *archiver) uploaded(e *entry, err error) {
 	_, ofStore := errors.AsType[*store.Error](err)
 	switch {
 	case err == nil:
@@ -353,7 +353,7 @@ func (d *duty) uploaded(e *entry, err error) {
 }
 
 // stored enters a set that the store has.
-func (d *duty) stored(set chain.Set) {
+func (d *archiver) stored(set chain.Set) {
 	d.timeline.outdate()
 
 	if set.Kind != chain.Log {

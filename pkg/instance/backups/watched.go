@@ -20,7 +20,7 @@ func (k *Scheduler) WatchedSite() *spool.Site {
 		remote, err := k.site.Connect(place, c)
 		recheck := func(key string, damage error) {
 			k.post(func() {
-				if d := k.duty; d.archive != nil && d.policy.Store.Digest() == place.Digest() {
+				if d := k.archiver; d.archive != nil && d.policy.Store.Digest() == place.Digest() {
 					d.recheck(key, damage)
 				}
 			})

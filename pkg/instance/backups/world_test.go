@@ -299,8 +299,8 @@ func (n *node) start() {
 	n.seeRole()
 	ctx, cancel := context.WithCancel(context.Background())
 	var loops sync.WaitGroup
-	loops.Go(func() { k.Rounds(ctx) })
-	loops.Go(func() { k.TaskRounds(ctx) })
+	loops.Go(func() { k.Loop(ctx) })
+	loops.Go(func() { k.TaskLoop(ctx) })
 
 	for _, loop := range n.beside {
 		loops.Go(func() { loop(ctx) })

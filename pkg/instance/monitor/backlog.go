@@ -152,7 +152,7 @@ func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
 
 // Backlog returns the last backlog, or nil if there is no recent one.
 func Backlog(v *local.Facts, now time.Duration) *ag.Backlog {
-	if now-v.BacklogAt > ag.WorkPatience {
+	if now-v.BacklogAt > ag.WorkGracePeriod {
 		return nil
 	}
 

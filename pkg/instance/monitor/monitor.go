@@ -45,7 +45,7 @@ type Monitor struct {
 	Registry *prometheus.Registry
 	// copiesAsked requests a reading now. The loop closes the channel that it receives when the reading is done.
 	copiesAsked chan chan struct{}
-	// progress belongs to QueueRounds.
+	// progress belongs to QueueLoop.
 	progress progress
 	lookUp   lookUp
 	resolver srvResolver

@@ -58,15 +58,15 @@ func Ready(v local.Facts, now time.Duration) error {
 		return nil
 	case len(v.Local.Unusable()) < v.Local.Count:
 		return nil // clients of the other databases need the pod
-	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startPatience):
+	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startTimeout):
 		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.Local.Unusable(), ", "))
 	}
 
 	return nil
 }
 
-// startPatience is how long a new primary stays ready while all its databases are RECOVERY_PENDING or OFFLINE.
-const startPatience = 2 * time.Minute
+// startTimeout is how long a new primary stays ready while all its databases are RECOVERY_PENDING or OFFLINE.
+const startTimeout = 2 * time.Minute
 
 // Serve serves the probes, the metrics and the status report on l over plain HTTP until ctx ends.
 func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {

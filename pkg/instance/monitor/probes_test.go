@@ -103,7 +103,7 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 				v.Local.Role = ag.RolePrimary
 				v.Local.Starting = []string{"db: RECOVERY_PENDING"}
 				v.PrimaryKnown = true
-				v.PrimaryAt = now - startPatience
+				v.PrimaryAt = now - startTimeout
 			}),
 			startup: "",
 			live:    "",

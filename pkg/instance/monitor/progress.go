@@ -47,7 +47,7 @@ func (all *progress) next(readings []position, now time.Duration) (out []ag.Work
 		case !seen || p.kind != c.last.kind || p.done < c.last.done || (p.done >= 0 && c.first.done < 0):
 			c = course{first: p, began: now, until: c.until} // the next phase counts from 0 again
 		case p.after(c.last):
-			c.until = now + ag.WorkPatience
+			c.until = now + ag.WorkGracePeriod
 		}
 
 		c.last = p

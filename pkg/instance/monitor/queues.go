@@ -32,8 +32,8 @@ const (
 	reportWait  = time.Second
 )
 
-// QueueRounds polls the queue sizes and the backlog on its own session, until ctx ends.
-func (m *Monitor) QueueRounds(ctx context.Context) {
+// QueueLoop polls the queue sizes and the backlog on its own session, until ctx ends.
+func (m *Monitor) QueueLoop(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()
 	ticker := time.NewTicker(CopiesInterval)
@@ -98,7 +98,7 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 	return limit
 }
 
-// askForCopies requests a reading from QueueRounds and waits up to reportWait for it. After a timeout,
+// askForCopies requests a reading from QueueLoop and waits up to reportWait for it. After a timeout,
 // the view keeps the last reading.
 func (m *Monitor) askForCopies(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)

@@ -23,8 +23,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostNamed bounds the files and the databases that a message names.
-const mostNamed = 10
+// maxNamed bounds the files and the databases that a message names.
+const maxNamed = 10
 
 // assessment is what a restore would do, and what keeps it from starting.
 type assessment struct {
@@ -279,7 +279,7 @@ func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 	a.Databases = names
 
 	remedy := "it has no backups yet"
-	names = humanize.First(names, mostNamed)
+	names = humanize.First(names, maxNamed)
 	if len(names) > 0 {
 		remedy = "it has: " + strings.Join(names, ", ")
 	}
@@ -310,11 +310,11 @@ func (a *assessment) take(plan archive.Plan) {
 func notesOf(plan archive.Plan) []string { return slices.Concat(plan.Notes, named(plan.Problems)) }
 
 func named(problems []*archive.Problem) (texts []string) {
-	for _, p := range problems[:min(len(problems), mostNamed)] {
+	for _, p := range problems[:min(len(problems), maxNamed)] {
 		texts = append(texts, p.Error())
 	}
 
-	if more := len(problems) - mostNamed; more > 0 {
+	if more := len(problems) - maxNamed; more > 0 {
 		texts = append(texts, fmt.Sprintf("%d more objects cannot be used", more))
 	}
 

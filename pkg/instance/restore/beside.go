@@ -23,9 +23,9 @@ const (
 	abandonAfter = 24 * time.Hour
 )
 
-// reviewRounds keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are
+// reviewLoop keeps the notes true when people rename, drop or adopt a copy to look at, and cancels restores that are
 // no longer asked for. It sends nothing to a server without such notes.
-func (r *Restorer) reviewRounds(ctx context.Context) {
+func (r *Restorer) reviewLoop(ctx context.Context) {
 	for began := r.Clock.Now().Mono; local.Sleep(ctx, reviewEvery); {
 		var failures error
 		for _, n := range r.Objects.Get().Restores {

@@ -22,12 +22,12 @@ import (
 const (
 	// downloadsAtOnce hides the latency of a store behind small files.
 	downloadsAtOnce = 4
-	// mostAhead bounds the steps whose files are in the spool.
-	mostAhead = 64
+	// maxAhead bounds the steps whose files are in the spool.
+	maxAhead = 64
 	// firstPause and lastPause bound the delay before something that has failed is tried again.
 	firstPause, lastPause = time.Second, 30 * time.Second
-	// mostTries bounds the attempts after failures that may never pass.
-	mostTries = 5
+	// maxTries bounds the attempts after failures that may never pass.
+	maxTries = 5
 )
 
 // fetcher downloads the files of steps ahead of their statements, as far as the volume has room.
@@ -109,7 +109,7 @@ func (f *fetcher) dispatch(ctx context.Context, first int, all *sync.WaitGroup) 
 	for i := first; i < len(f.steps); i++ {
 		bytes := f.steps[i].Set.Bytes()
 		// The step that is needed next never waits for room: the checks have counted on it.
-		for ; held >= mostAhead || (held > 0 && !f.fits(bytes)); held-- {
+		for ; held >= maxAhead || (held > 0 && !f.fits(bytes)); held-- {
 			select {
 			case <-f.released:
 			case <-ctx.Done():
@@ -186,7 +186,7 @@ func (f *fetcher) insist(ctx context.Context, download func() error) error {
 
 	for tries, pause := 1, firstPause; err != nil &&
 		!unusable(err) &&
-		(storeAway(err) || tries < mostTries); tries, pause = tries+1, min(2*pause, lastPause) {
+		(storeAway(err) || tries < maxTries); tries, pause = tries+1, min(2*pause, lastPause) {
 		f.meter.retrying(err, pause)
 
 		if !local.Sleep(ctx, pause) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -206,7 +206,7 @@ func (r *Restorer) inside(ctx context.Context, name string, batch tsql.InDatabas
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	return confined.Exec(ctx, r.DialSysadmin, name, batch)
+	return leastprivilege.Exec(ctx, r.DialSysadmin, name, batch)
 }
 
 // unmark enters the database only if it has the mark.

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// mostRefused bounds the sets that a restore goes around.
-	mostRefused = 8
+	// maxRefused bounds the sets that a restore goes around.
+	maxRefused = 8
 	// folderPrefix begins the folder of a job in the spool.
 	folderPrefix = "restore-"
 )
@@ -131,7 +131,7 @@ func (j *job) load(ctx context.Context) error {
 		failure, ofStep := errors.AsType[*stepError](err)
 		if !ofStep ||
 			!failure.avoidable() ||
-			len(j.refused) > mostRefused ||
+			len(j.refused) > maxRefused ||
 			j.task.Source.Backup != "" ||
 			ctx.Err() != nil {
 			return err
@@ -360,9 +360,9 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 	}
 
 	// A statement that makes the server crash must not be repeated forever.
-	if n.Tries++; n.Tries > mostTries {
+	if n.Tries++; n.Tries > maxTries {
 		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s",
-			mostTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
+			maxTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
 	}
 
 	n.Steps, n.Digest = len(steps), digest(steps)

@@ -159,7 +159,7 @@ func (l *look) pass(ctx context.Context) (err error) {
 
 	defer func() { _ = l.conn.Close() }()
 
-	for range mostRefused {
+	for range maxRefused {
 		err = l.attempt(ctx)
 		if failure, ofStep := errors.AsType[*stepError](err); !ofStep || !failure.avoidable() || ctx.Err() != nil {
 			break
@@ -389,7 +389,7 @@ func (l *look) take(ctx context.Context, steps []chain.Step) error {
 		l.Log.Warn("Backup cannot be used", "database", l.task.Name, "err", err.Error())
 
 		if creates || unusable(err) {
-			l.refused = append(l.refused[max(len(l.refused)-mostRefused, 0):], steps[failure.index].Set.ID)
+			l.refused = append(l.refused[max(len(l.refused)-maxRefused, 0):], steps[failure.index].Set.ID)
 		} else {
 			l.misfit = true
 		}

@@ -175,14 +175,14 @@ func (r *Restorer) reserved(except string) spool.Need {
 	return bytes
 }
 
-// Rounds runs the restores until ctx ends, and then waits for them to stop.
-func (r *Restorer) Rounds(ctx context.Context) {
+// Loop runs the restores until ctx ends, and then waits for them to stop.
+func (r *Restorer) Loop(ctx context.Context) {
 	kept := r.clearSpool()
 	sweep := time.NewTicker(keepFor)
 	defer sweep.Stop()
 	var working sync.WaitGroup
 	defer working.Wait()
-	working.Go(func() { r.reviewRounds(ctx) })
+	working.Go(func() { r.reviewLoop(ctx) })
 
 	for {
 		select {

@@ -19,8 +19,8 @@ import (
 const (
 	// interruptedName is the prefix of the numbered folders that keep the files of interrupted first starts.
 	interruptedName = "interrupted-first-start-"
-	// mostInterrupted limits the number of those folders, so that a server that never starts does not fill its volume.
-	mostInterrupted = 3
+	// maxInterrupted limits the number of those folders, so that a server that never starts does not fill its volume.
+	maxInterrupted = 3
 )
 
 // copiedFiles returns the files that sqlservr copies, in this order, at its first start, followed by its key file.
@@ -70,7 +70,7 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 		return "", err
 	}
 
-	for n := 1; n <= mostInterrupted; n++ {
+	for n := 1; n <= maxInterrupted; n++ {
 		to := filepath.Join(o.DataDir, fmt.Sprint(interruptedName, n))
 		if _, err := os.Lstat(to); err == nil {
 			continue
@@ -84,7 +84,7 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	}
 
 	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it",
-		mostInterrupted, o.DataDir, interruptedName)
+		maxInterrupted, o.DataDir, interruptedName)
 }
 
 // foreignFile reports whether the data folder has anything besides copiedFiles, or the rest of the volume

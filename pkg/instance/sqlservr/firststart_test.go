@@ -111,7 +111,7 @@ func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 
 	o := config.Options{DataDir: t.TempDir()}
 	var got []string
-	for range mostInterrupted + 2 {
+	for range maxInterrupted + 2 {
 		instancetest.InterruptFirstStart(t, o, inData("master.mdf")...)
 
 		to, err := beginAgain(o)

@@ -76,8 +76,8 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 	return c, nil
 }
 
-// mostOpenFiles is the limit of open files that Microsoft recommends for sqlservr.
-const mostOpenFiles = 1 << 20
+// maxOpenFiles is the limit of open files that Microsoft recommends for sqlservr.
+const maxOpenFiles = 1 << 20
 
 // allowOpenFiles raises the soft limit of open files, which children inherit. Recent container runtimes set it to 1024;
 // sqlservr does not raise it, and aborts when it reaches it.
@@ -87,7 +87,7 @@ func allowOpenFiles() error {
 		return fmt.Errorf("read the limit of open files: %w", err)
 	}
 
-	l.Cur = min(l.Max, mostOpenFiles)
+	l.Cur = min(l.Max, maxOpenFiles)
 	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
 		return fmt.Errorf("set the limit of open files to %d: %w", l.Cur, err)
 	}

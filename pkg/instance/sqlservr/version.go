@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// versionPatience is how long sqlservr can take to print its version. It normally exits at once.
-	versionPatience = 20 * time.Second
-	mostVersionText = 1 << 16
+	// versionTimeout is how long sqlservr can take to print its version. It normally exits at once.
+	versionTimeout = 20 * time.Second
+	maxVersionText = 1 << 16
 )
 
 var versionLine = regexp.MustCompile(`(?m)^\s*Version\s+(\d+(?:\.\d+){3})\s*$`)
@@ -39,10 +39,10 @@ func (r *Reaper) Version(program string, environ []string) (string, error) {
 	}
 
 	defer p.Sweep()
-	timer := time.AfterFunc(versionPatience, func() { _ = out.Close() })
+	timer := time.AfterFunc(versionTimeout, func() { _ = out.Close() })
 	defer timer.Stop()
 
-	text, err := io.ReadAll(io.LimitReader(out, mostVersionText))
+	text, err := io.ReadAll(io.LimitReader(out, maxVersionText))
 	if m := versionLine.FindSubmatch(text); m != nil {
 		return string(m[1]), nil
 	}

@@ -39,12 +39,12 @@ type Authority struct {
 	Unfenced []Grant `json:"unfenced,omitempty"`
 	// Stale replicas are neither answers nor candidates (R12).
 	Stale []string `json:"stale,omitempty"`
-	// GivenUp are promotions that were sent and given up: what of them may still be under way
+	// Abandoned are promotions that were sent and given up: what of them may still be under way
 	// is ended with OFFLINE, and a sequence number above the primary's is explained by them.
-	GivenUp []GivenUp `json:"givenUp,omitempty"`
-	// ByHand are replicas that a person has made PRIMARY beside a holder that did not notice:
+	Abandoned []AbandonedPromotion `json:"givenUp,omitempty"`
+	// Manual are replicas that a person has made PRIMARY beside a holder that did not notice:
 	// what they acknowledged may be nowhere else, so that no election passes over them.
-	ByHand []ByHand `json:"byHand,omitempty"`
+	Manual []ManualPromotion `json:"byHand,omitempty"`
 	// LastPrimary is the last confirmed primary; MaybePrimary those in phase promoting since.
 	LastPrimary  string   `json:"lastPrimary,omitempty"`
 	MaybePrimary []string `json:"maybePrimary,omitempty"`
@@ -106,9 +106,9 @@ type Grant struct {
 	Proven Proof `json:"proven,omitempty"`
 }
 
-// ByHand is a replica that was seen PRIMARY, without the Lease, in a later promotion than the
+// ManualPromotion is a replica that was seen PRIMARY, without the Lease, in a later promotion than the
 // holder's.
-type ByHand struct {
+type ManualPromotion struct {
 	Replica string `json:"replica" keep:"id"`
 	// Before is its sequence number before that promotion: where the last primary stopped at
 	// the same number, it has acknowledged nothing that this replica lacks.
@@ -118,10 +118,10 @@ type ByHand struct {
 	Unordered bool `json:"unordered,omitempty"`
 }
 
-// GivenUp is a promotion that was sent and given up before it was seen to end. It is
+// AbandonedPromotion is a promotion that was sent and given up before it was seen to end. It is
 // forgotten when its replica has caught up under a later primary, and no replica has a
 // number above that primary's.
-type GivenUp struct {
+type AbandonedPromotion struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	Run   Run   `json:"run"`
 	// Before is its replica's sequence number before the promotion, After the one it had
@@ -252,8 +252,8 @@ func (a Authority) Clone() Authority {
 	c.Rule.Set = append([]Member(nil), a.Rule.Set...)
 	c.Unfenced = append([]Grant(nil), a.Unfenced...)
 	c.Stale = append([]string(nil), a.Stale...)
-	c.GivenUp = append([]GivenUp(nil), a.GivenUp...)
-	c.ByHand = append([]ByHand(nil), a.ByHand...)
+	c.Abandoned = append([]AbandonedPromotion(nil), a.Abandoned...)
+	c.Manual = append([]ManualPromotion(nil), a.Manual...)
 	c.MaybePrimary = append([]string(nil), a.MaybePrimary...)
 	c.Sequences = append([]ReplicaSequence(nil), a.Sequences...)
 	c.Notes = a.Notes.Clone()

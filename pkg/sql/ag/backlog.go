@@ -37,12 +37,12 @@ type Work struct {
 	Kind        WorkKind `json:"kind"`
 	Percent     *int     `json:"percent"`
 	LeftSeconds *int64   `json:"leftSeconds"`
-	// Advancing is true if it was seen to make progress within [WorkPatience].
+	// Advancing is true if it was seen to make progress within [WorkGracePeriod].
 	Advancing bool `json:"advancing"`
 }
 
-// WorkPatience is how long work counts as advancing after its last progress, and how long a backlog is valid.
-const WorkPatience = 5 * time.Minute
+// WorkGracePeriod is how long work counts as advancing after its last progress, and how long a backlog is valid.
+const WorkGracePeriod = 5 * time.Minute
 
 // Advancing reports whether any copy is known to make progress.
 func (b *Backlog) Advancing() bool {

@@ -175,7 +175,7 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 	return c, needed
 }
 
-func (m Manager) tooOldForKeys() bool { return m.Reach == ReachOK && m.Level < LevelKeys }
+func (m ManagerStatus) tooOldForKeys() bool { return m.Reach == ReachOK && m.Level < LevelKeys }
 
 func (r *Replica) lacks(c Certificate) bool {
 	return r.Mode != ModeConfigurationOnly && r.Manager.Keys.Lacks(c.Thumbprint)

@@ -12,15 +12,15 @@ func TestCertificates_Track(t *testing.T) {
 	t.Parallel()
 	inUse := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
 	former := ag.CertificateNeed{Thumbprint: "AA"}
-	reports := func(held string, needs ...ag.CertificateNeed) ag.Manager {
-		return ag.Manager{
+	reports := func(held string, needs ...ag.CertificateNeed) ag.ManagerStatus {
+		return ag.ManagerStatus{
 			Reach: ag.ReachOK,
 			Level: ag.LevelKeys,
 			Keys:  &ag.Keys{Held: strings.Fields(held), Needed: needs},
 		}
 	}
-	silent, older, empty := ag.Manager{}, ag.Manager{Reach: ag.ReachOK, Level: 3}, reports("")
-	starting, cut := ag.Manager{Reach: ag.ReachOK, Level: ag.LevelKeys}, reports("")
+	silent, older, empty := ag.ManagerStatus{}, ag.ManagerStatus{Reach: ag.ReachOK, Level: 3}, reports("")
+	starting, cut := ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelKeys}, reports("")
 	cut.Keys.CertificatesCut = true
 	onA := ag.Certificates{{CertificateNeed: inUse, Holders: []string{"a"}, Error: "it failed"}}
 
@@ -28,7 +28,7 @@ func TestCertificates_Track(t *testing.T) {
 	newOnA := ag.Certificates{{CertificateNeed: unused, Holders: []string{"a"}}}
 	for name, c := range map[string]struct {
 		before         ag.Certificates
-		primary, other ag.Manager
+		primary, other ag.ManagerStatus
 		// want is holders, whether a database of the group needs it, and the error.
 		want           string
 		unfit, awaited bool

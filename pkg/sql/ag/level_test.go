@@ -10,17 +10,17 @@ func TestOlderManager_NamesItAndTheWayOut(t *testing.T) {
 	t.Parallel()
 
 	for name, x := range map[string]struct {
-		manager       Manager
+		manager       ManagerStatus
 		message, hint string
 	}{
 		"one of 0.1.0, which says no level": {
-			manager: Manager{Reach: ReachOK},
+			manager: ManagerStatus{Reach: ReachOK},
 			message: "demo-0 runs an older instance manager",
 			hint:    "kubectl mssql restart demo demo-0 -n prod",
 		},
-		"one that can do it":       {manager: Manager{Reach: ReachOK, Level: 1}, message: "", hint: ""},
-		"one that can do more":     {manager: Manager{Reach: ReachOK, Level: 2}, message: "", hint: ""},
-		"one that does not answer": {manager: Manager{Reach: ReachTimeout}, message: "", hint: ""},
+		"one that can do it":       {manager: ManagerStatus{Reach: ReachOK, Level: 1}, message: "", hint: ""},
+		"one that can do more":     {manager: ManagerStatus{Reach: ReachOK, Level: 2}, message: "", hint: ""},
+		"one that does not answer": {manager: ManagerStatus{Reach: ReachTimeout}, message: "", hint: ""},
 	} {
 		message, hint := OlderManager(&Replica{Name: "demo-0", Manager: x.manager}, 1, advice.For("prod", "demo"))
 		if message != x.message || hint != x.hint {

@@ -67,7 +67,7 @@ func TestPasswordHash_DoesNotReachTheOperator(t *testing.T) {
 	clear(seen)
 
 	for _, x := range []reflect.Type{
-		reflect.TypeFor[ag.Manager](),
+		reflect.TypeFor[ag.ManagerStatus](),
 		reflect.TypeFor[ag.TaskAnswer](),
 		reflect.TypeFor[ag.DatabaseRecord](),
 	} {

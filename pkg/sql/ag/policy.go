@@ -126,7 +126,7 @@ func (p Policy) LeaseFor(r *Replica) time.Duration {
 }
 
 // OtherTiming reports whether the manager runs with another timing than this one, as far as it says.
-func (m Manager) OtherTiming(t Timing) bool { return m.Timing != Timing{} && m.Timing != t }
+func (m ManagerStatus) OtherTiming(t Timing) bool { return m.Timing != Timing{} && m.Timing != t }
 
 // RunTiming is the timing with which one run of an instance manager really runs.
 type RunTiming struct {

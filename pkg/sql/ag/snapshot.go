@@ -45,15 +45,15 @@ func (n Node) Ended(r Run) string {
 // Local (the replica says about itself), Remote (the primary says about it),
 // and what its instance manager says.
 type Replica struct {
-	Name     string  `json:"name"`
-	Ordinal  int     `json:"ordinal"`
-	Mode     Mode    `json:"mode"`
-	Auto     bool    `json:"auto"` // failoverMode Automatic
-	Fenced   bool    `json:"fenced,omitempty"`
-	Readable bool    `json:"readable,omitempty"`
-	Pod      Pod     `json:"pod"`
-	Manager  Manager `json:"manager"`
-	Local    Local   `json:"local"`
+	Name     string        `json:"name"`
+	Ordinal  int           `json:"ordinal"`
+	Mode     Mode          `json:"mode"`
+	Auto     bool          `json:"auto"` // failoverMode Automatic
+	Fenced   bool          `json:"fenced,omitempty"`
+	Readable bool          `json:"readable,omitempty"`
+	Pod      Pod           `json:"pod"`
+	Manager  ManagerStatus `json:"manager"`
+	Local    Local         `json:"local"`
 	// Remote is nil when no primary was asked or it knows no such replica.
 	Remote *Remote `json:"remote,omitempty"`
 	// FilesNotRead is true if its instance manager was asked to read its stray files again, and has not. The list in
@@ -102,8 +102,8 @@ type Container struct {
 	WaitingMessage   string `json:"waitingMessage,omitempty"`
 }
 
-// Manager is what the replica's instance manager answers over mTLS.
-type Manager struct {
+// ManagerStatus is what the replica's instance manager answers over mTLS.
+type ManagerStatus struct {
 	Reach Reach  `json:"reach,omitempty"`
 	Error string `json:"error,omitempty"`
 	// Version is the build that it runs, Level what it can do (see the levels); both are

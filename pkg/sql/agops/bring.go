@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// bringPatience is how long a switchover waits for logins and jobs.
-const bringPatience = 5 * time.Second
+// bringTimeout is how long a switchover waits for logins and jobs.
+const bringTimeout = 5 * time.Second
 
 // bringObjects asks the next primary to copy logins and jobs while the present one can still be
 // asked. The switchover continues whatever the result is.
@@ -21,7 +21,7 @@ func (e *Engine) bringObjects(ctx context.Context, r *Report) {
 	}
 
 	started := e.clock.Now()
-	_, err := e.setup.task(ctx, r, target, bringPatience, ag.Task{
+	_, err := e.setup.task(ctx, r, target, bringTimeout, ag.Task{
 		ID:    fmt.Sprintf("objects/%d/%d", r.Authority.Epoch, r.Authority.Swaps),
 		Kind:  ag.TaskObjects,
 		AGUID: r.Policy.UID,

@@ -51,7 +51,7 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 		"it takes too long": {
 			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
 			last:    running,
-			took:    bringPatience,
+			took:    bringTimeout,
 			event:   "comparing",
 		},
 		"a failover waits for nothing":     {actions: begin(ag.PhaseFencing, "ag1-0", "ag1-1")},
@@ -81,7 +81,7 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				r := Report{Decision: ag.Decision{Actions: x.actions}, Authority: ag.Authority{Operation: x.under}}
 				r.Snapshot.Replicas = []ag.Replica{
 					{Name: "ag1-0"},
-					{Name: "ag1-1", Manager: ag.Manager{Objects: &ag.ServerObjects{}}},
+					{Name: "ag1-1", Manager: ag.ManagerStatus{Objects: &ag.ServerObjects{}}},
 					{Name: "ag1-2"},
 				}
 				began := time.Now()

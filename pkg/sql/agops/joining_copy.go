@@ -88,7 +88,7 @@ func (j *Joining) price(d *database) error {
 	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
 		"the group cannot fail over without data loss. "+
 		"When that is all right: %s, or run on the primary: %s",
-		d.name, humanize.Size(d.bytes), humanize.Age(took), j.command(), tsql.AddDatabaseByHand(j.Task.Group, d.name))
+		d.name, humanize.Size(d.bytes), humanize.Age(took), j.command(), tsql.AddDatabaseManually(j.Task.Group, d.name))
 	if len(first) > 0 {
 		text += "; before it: " + strings.Join(first, " ")
 	}
@@ -179,7 +179,7 @@ func (p *seedingProgress) saw(name string, copied, total int64, now time.Time) s
 		p.at = now
 	}
 
-	if now.Sub(p.at) >= repair.SeedingPatience(total > 0, total) {
+	if now.Sub(p.at) >= repair.SeedingTimeout(total > 0, total) {
 		return "seeding of database " + name + " has stalled, and is begun again"
 	}
 

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// mostOrphans bounds the users that are named.
-const mostOrphans = 20
+// maxOrphans bounds the users that are named.
+const maxOrphans = 20
 
 // orphans names the users of the database whose login this server does not have, as is usual after a restore from
 // another server. It changes none: which login may have a user's rights is for a person to say.
@@ -25,7 +25,7 @@ func (j *Joining) orphans(ctx context.Context) []string {
 	}
 
 	var out []string
-	for _, u := range users[:min(len(users), mostOrphans)] {
+	for _, u := range users[:min(len(users), maxOrphans)] {
 		name := u.Text(tsql.OrphanUser)
 		login := u.Text(tsql.LoginColumn)
 		if login == "" && j.Task.Imported {
@@ -48,7 +48,7 @@ func (j *Joining) orphans(ctx context.Context) []string {
 			name, login, tsql.MapUserManually(name, login)))
 	}
 
-	if more := len(users) - mostOrphans; more > 0 {
+	if more := len(users) - maxOrphans; more > 0 {
 		out = append(out, fmt.Sprintf("%d more users have no login on this server", more))
 	}
 

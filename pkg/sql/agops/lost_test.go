@@ -33,7 +33,7 @@ func wholeGroup(n int) *Report {
 			Ordinal: i,
 			Mode:    ag.ModeSynchronous,
 			Pod:     ag.Pod{Exists: true, UID: name, PVCUID: "first"},
-			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: name, Nonce: name},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: name, Nonce: name},
 			Local: ag.Local{
 				Reach:      ag.ReachOK,
 				Role:       ag.RoleSecondary,

@@ -38,7 +38,7 @@ type sighted int64
 
 func (s sighted) Observe(context.Context, ag.Key, ag.Policy, string) (ag.Snapshot, error) {
 	return ag.Snapshot{
-		Replicas: []ag.Replica{{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, HighestSwaps: int64(s)}}},
+		Replicas: []ag.Replica{{Name: "ag1-0", Manager: ag.ManagerStatus{Reach: ag.ReachOK, HighestSwaps: int64(s)}}},
 	}, nil
 }
 

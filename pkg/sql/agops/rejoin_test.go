@@ -37,7 +37,7 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 		b.await("ag1-1 to be PRIMARY", func() bool { return b.role(1) == "PRIMARY" })
 		b.mu.Lock()
 		b.version++
-		b.auth.GivenUp = []ag.GivenUp{{
+		b.auth.Abandoned = []ag.AbandonedPromotion{{
 			Epoch:  b.auth.Epoch,
 			Run:    ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: b.nonce(1)},
 			Before: before,

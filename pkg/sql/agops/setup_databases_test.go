@@ -37,7 +37,7 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 				r := &Report{Policy: ag.Policy{Group: "ag1"}}
 				r.Snapshot.Replicas = []ag.Replica{{
 					Name:    "ag1-1",
-					Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 				}}
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()
@@ -92,7 +92,7 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 				r := &Report{Policy: ag.Policy{Group: "ag1"}}
 				r.Snapshot.Replicas = []ag.Replica{{
 					Name:    "ag1-1",
-					Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 				}}
 				step := SetupStep{kind: stepMakeWay, replica: "ag1-1", database: "app"}
 				now := s.Clock.Now()

@@ -78,7 +78,7 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 					"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
 					"that %s lacks and "+
 					"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverByHand(p.Group))
+				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverManually(p.Group))
 
 			return
 		}

@@ -40,7 +40,10 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 
 func TestRestoredDatabasesJoinWithoutADeclaration(t *testing.T) {
 	t.Parallel()
-	primary := &ag.Replica{Name: "ag1-0", Manager: ag.Manager{Recovered: []string{"orders", "dropped", "declared"}}}
+	primary := &ag.Replica{
+		Name:    "ag1-0",
+		Manager: ag.ManagerStatus{Recovered: []string{"orders", "dropped", "declared"}},
+	}
 	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}, {Name: "declared"}, {Name: "other"}}
 	d := &draftPlan{}
 	planDatabases(d, ag.Policy{OwnObjects: []string{"declared"}}, ag.Memory{}, ag.Snapshot{}, primary, nil, time.Now())
@@ -59,7 +62,7 @@ func TestANewNameInTheSpecWaitsForAnObjectOfTheSameManifest(t *testing.T) {
 	}
 
 	run := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}
-	primary.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
+	primary.Manager = ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
 	for generation, want := range map[int64]int64{1: 0, 2: 5} {
 		p := ag.Policy{External: true, Generation: generation, Databases: []string{"both"}}
 		m := ag.Memory{Initialized: true}

@@ -156,15 +156,15 @@ func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (Set
 }
 
 const (
-	// taskLook is the pause between two polls of a task, and taskPatience is how long one pass
+	// taskLook is the pause between two polls of a task, and taskTimeout is how long one pass
 	// polls. The next pass continues.
-	taskLook     = 500 * time.Millisecond
-	taskPatience = 10 * time.Second
+	taskLook    = 500 * time.Millisecond
+	taskTimeout = 10 * time.Second
 	// databasePatience is short: a database may take hours, and failures are seen by passes. So may a
 	// replica that was asked to join before.
 	databasePatience = time.Second
-	// leavePatience is for one round of the keeper, and its ALTER.
-	leavePatience = 5 * time.Second
+	// leaveTimeout is for one round of the keeper, and its ALTER.
+	leaveTimeout = 5 * time.Second
 )
 
 // makeMember lets the instance manager make its server a member, as sysadmin; one that is
@@ -200,7 +200,7 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 		}
 	}
 
-	patience := taskPatience
+	patience := taskTimeout
 	if unfinished(r.Memory.Setup, step) {
 		patience = databasePatience
 	}
@@ -329,7 +329,7 @@ func (s *Setup) letLeave(ctx context.Context, r *Report, step SetupStep) error {
 		return nil
 	}
 
-	_, err := s.task(ctx, r, primary, leavePatience, ag.Task{
+	_, err := s.task(ctx, r, primary, leaveTimeout, ag.Task{
 		ID:    taskID(r, step),
 		Kind:  ag.TaskStepAside,
 		AGUID: r.Policy.UID,

@@ -359,16 +359,16 @@ func (b *bench) Connect(ctx context.Context, _ ag.Key, replica string, _ ag.Pod)
 	return b.dial(ctx, b.index(replica), operatorLogin, operatorPassword)
 }
 
-func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) (ag.Manager, error) {
+func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	i := b.index(replica)
 	if b.ended[i] != "" {
-		return ag.Manager{Reach: ag.ReachRefused}, net.ErrClosed
+		return ag.ManagerStatus{Reach: ag.ReachRefused}, net.ErrClosed
 	}
 
-	return ag.Manager{
+	return ag.ManagerStatus{
 		Reach:           ag.ReachOK,
 		Level:           b.level,
 		Nonce:           b.nonce(i),

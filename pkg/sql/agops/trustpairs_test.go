@@ -15,7 +15,7 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 	for _, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
 		snap.Replicas = append(snap.Replicas, ag.Replica{
 			Name:    name,
-			Manager: ag.Manager{Nonce: "run of " + name},
+			Manager: ag.ManagerStatus{Nonce: "run of " + name},
 			Local: ag.Local{
 				Reach:               ag.ReachOK,
 				Endpoint:            ag.EndpointStarted,
@@ -29,7 +29,7 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 		t.Fatalf("pairs %v", known.pairs)
 	}
 
-	snap.Replicas[0].Manager = ag.Manager{}
+	snap.Replicas[0].Manager = ag.ManagerStatus{}
 	if !known.has(trustPairs(snap)) {
 		t.Error("certificates would be exchanged again")
 	}

@@ -219,7 +219,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 			Container: ag.Container{Running: true, StartedAt: w.clock.Now().Add(-time.Hour)},
 		}
 
-		r.Manager = ag.Manager{
+		r.Manager = ag.ManagerStatus{
 			Reach:           ag.ReachOK,
 			Level:           w.level,
 			Nonce:           fmt.Sprintf("%s-run-%d", rp.Name, srv.run),
@@ -259,7 +259,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 
 		if srv.down {
 			r.Local = ag.Local{Reach: ag.ReachTimeout, Err: &ag.Error{Kind: ag.ErrTimeout}}
-			r.Manager = ag.Manager{Reach: ag.ReachTimeout}
+			r.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		}
 
 		s.Replicas = append(s.Replicas, r)

@@ -18,33 +18,33 @@ const abandonedHistoryCost = "a forced failover has left it behind: all commits 
 // hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
 // A Lease that was recreated without a primary does not tell which replica that was.
 func (v *view) hasAbandonedHistory(r *ag.Replica) bool {
-	return v.auth.LastPrimary != "" && v.mayHoldMore(r) && !v.wasNewest(r)
+	return v.authority.LastPrimary != "" && v.mayHoldMore(r) && !v.wasNewestPrimary(r)
 }
 
 // awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
 // It reports whether a person has to choose.
 func (v *view) awaitChoiceOfHistory(d *draft) bool {
-	if v.without("abandoned history") {
+	if v.omits("abandoned history") {
 		return false
 	}
 
 	// After a manual promotion that is not understood, the election has already asked a person to choose.
-	if !v.mayBeForced(nil).none() {
+	if !v.whyPersonMustChoose(nil).isZero() {
 		return true
 	}
 
 	var current, abandoned, unknown []*ag.Replica
 
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 
 		switch {
-		case v.policyOf(r.Name) == nil || !v.forcible(r).none():
-		case v.wasNewest(r):
+		case v.policyOf(r.Name) == nil || !v.whyCannotForce(r).isZero():
+		case v.wasNewestPrimary(r):
 			return false // It has every commit of the current history, so nothing is chosen.
 		case v.hasAbandonedHistory(r):
 			abandoned = append(abandoned, r)
-		case v.unchecked(r) || v.mayHoldMore(r):
+		case v.isUnchecked(r) || v.mayHoldMore(r):
 			unknown = append(unknown, r)
 		default:
 			current = append(current, r)
@@ -54,14 +54,14 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	switch {
 	case len(unknown) > 0:
 		best := v.withLeastLoss(unknown).Name
-		d.block(ag.ReasonAbandonedHistory, "", best,
+		d.addBlock(ag.ReasonAbandonedHistory, "", best,
 			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, "+
 				"and one may have left %s "+
-				"behind. To continue with its history%s", best, v.force(best))
+				"behind. To continue with its history%s", best, v.forceAdvice(best))
 	case len(abandoned) > 0:
-		d.block(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
+		d.addBlock(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
 			"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
-			v.wayToHistory("current", current), v.wayToHistory("abandoned", abandoned))
+			v.historyAdvice("current", current), v.historyAdvice("abandoned", abandoned))
 	default:
 		return false
 	}
@@ -77,17 +77,17 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 // nothing had happened.
 // It reports whether it has changed the record.
 func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
-	if !isPrimary(target) || contains(v.mayHaveWritten(), target.Name) {
+	if !isPrimary(target) || contains(v.possiblePrimaries(), target.Name) {
 		return false
 	}
 
 	why := target.Name + " was forced manually before the fence"
 
 	next := v.withNewHistoryOn(target)
-	next.Operation = v.step(op, op.Phase, "%s", why)
+	next.Operation = v.withStep(op, op.Phase, "%s", why)
 
-	d.do(ag.Swap{Next: next, Why: why})
-	d.soon("the fence")
+	d.addAction(ag.Swap{Next: next, Why: why})
+	d.checkAgainSoon("the fence")
 
 	return true
 }
@@ -100,10 +100,10 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 // person can return to the old history.
 func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
 	requestedByPerson := op.RequestID != ""
-	isUnreachable := target != nil && !reached(target)
+	isUnreachable := target != nil && !isReachable(target)
 
-	if !requestedByPerson || !isUnreachable || contains(v.mayHaveWritten(), target.Name) {
-		return v.cancel(d, op, why)
+	if !requestedByPerson || !isUnreachable || contains(v.possiblePrimaries(), target.Name) {
+		return v.cancelOperation(d, op, why)
 	}
 
 	why += "; it may have been forced with T-SQL, so the operator forces it when it is back, " +
@@ -114,16 +114,16 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 
 // withNewHistoryOn returns a copy of the record in which this replica was forced to primary.
 func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
-	next := v.auth.Clone()
+	next := v.authority.Clone()
 	next.MaybePrimary = append(next.MaybePrimary, target.Name)
-	v.staleButFor(&next, target)
-	v.forces(&next, target)
+	v.markAllStaleExcept(&next, target)
+	v.noteForce(&next, target)
 
 	return next
 }
 
-// wayToHistory names the replicas that have a history, and the command that continues with it.
-func (v *view) wayToHistory(history string, replicas []*ag.Replica) string {
+// historyAdvice names the replicas that have a history, and the command that continues with it.
+func (v *view) historyAdvice(history string, replicas []*ag.Replica) string {
 	if len(replicas) == 0 {
 		return fmt.Sprintf("No replica with the %s history can be promoted now", history)
 	}
@@ -134,14 +134,14 @@ func (v *view) wayToHistory(history string, replicas []*ag.Replica) string {
 	}
 
 	return fmt.Sprintf("The %s history is on %s; to continue with it%s",
-		history, strings.Join(names, " and "), v.force(v.withLeastLoss(replicas).Name))
+		history, strings.Join(names, " and "), v.forceAdvice(v.withLeastLoss(replicas).Name))
 }
 
 func (v *view) withLeastLoss(replicas []*ag.Replica) *ag.Replica {
 	best := replicas[0]
 
 	for _, r := range replicas[1:] {
-		if v.lessLoss(r, best) {
+		if v.losesLess(r, best) {
 			best = r
 		}
 	}

@@ -53,14 +53,14 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
-			d.block(ag.ReasonNotEnoughAnswers, "R13", "", "no quorum")
+			d.addBlock(ag.ReasonNotEnoughAnswers, "R13", "", "no quorum")
 
-			if forced := v.forcedByPolicy(d); forced != (len(tt.offered) == 0) {
-				t.Fatalf("a replica is forced: %t; blocks: %+v", forced, d.d.Blocks)
+			if forced := v.forceByPolicy(d); forced != (len(tt.offered) == 0) {
+				t.Fatalf("a replica is forced: %t; blocks: %+v", forced, d.result.Blocks)
 			}
 
 			for _, replica := range tt.offered {
-				if first := d.d.Blocks[0]; first.Reason != ag.ReasonAbandonedHistory {
+				if first := d.result.Blocks[0]; first.Reason != ag.ReasonAbandonedHistory {
 					t.Errorf("the first block is %+v", first)
 				}
 
@@ -68,8 +68,8 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 					return b.Reason == ag.ReasonAbandonedHistory &&
 						strings.Contains(b.Message, v.commands().ForceFailover(replica))
 				}
-				if !slices.ContainsFunc(d.d.Blocks, offers) {
-					t.Errorf("no block has the command for %s: %+v", replica, d.d.Blocks)
+				if !slices.ContainsFunc(d.result.Blocks, offers) {
+					t.Errorf("no block has the command for %s: %+v", replica, d.result.Blocks)
 				}
 			}
 		})
@@ -123,9 +123,9 @@ func TestACanceledForcedFailoverCountsItsLostTargetAsPrimary(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
-			v.fencingForced(d, op)
+			v.continueForcedFencing(d, op)
 
-			next := d.d.Actions[0].(ag.Swap).Next
+			next := d.result.Actions[0].(ag.Swap).Next
 			if next.Operation != nil {
 				t.Fatalf("the operation continues: %+v", next.Operation)
 			}

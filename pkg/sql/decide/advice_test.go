@@ -17,12 +17,12 @@ func TestTheLastCopyIsNamedAlsoAfterAPersonHasOpenedIt(t *testing.T) {
 			Role:          ag.RoleNone,
 			UserDatabases: []ag.UserDatabase{{Name: "orders", State: state}},
 		}
-		if way := newView(in).lastResort(); !strings.Contains(way, "--to mssql-2") {
+		if way := newView(in).lastResortAdvice(); !strings.Contains(way, "--to mssql-2") {
 			t.Errorf("%s, and another replica can be forced: %s", state, way)
 		}
 
 		in.Snapshot.Find("mssql-2").Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}
-		if way := newView(in).lastResort(); !strings.Contains(way, "mssql-1 has a copy of orders") {
+		if way := newView(in).lastResortAdvice(); !strings.Contains(way, "mssql-1 has a copy of orders") {
 			t.Errorf("%s, and the other replica is blank: %s", state, way)
 		}
 	}
@@ -41,7 +41,7 @@ func TestEveryReplicaWithACopyOutsideTheGroupIsNamed(t *testing.T) {
 		}
 	}
 
-	if way := newView(in).lastResort(); !strings.Contains(way, "mssql-1 has a copy of orders") ||
+	if way := newView(in).lastResortAdvice(); !strings.Contains(way, "mssql-1 has a copy of orders") ||
 		!strings.Contains(way, "mssql-2 has a copy of orders") {
 		t.Error(way)
 	}

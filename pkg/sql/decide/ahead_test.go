@@ -62,7 +62,7 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 				in.Snapshot.Replicas[0].Local.PrimaryName = "mssql-0"
 			}
 
-			b := newView(in).elect(question{})
+			b := newView(in).holdElection(electionOptions{})
 			if b.winner != tt.want {
 				t.Errorf("elected %q, want %q: %s", b.winner, tt.want, b.why)
 			}

@@ -10,14 +10,14 @@ import (
 // another custom resource is no proof for any process. It is recreated: epoch above all, k = 0
 // over all synchronous replicas, every replica but the observed PRIMARY stale.
 func ruleAuthority(v *view, d *draft) bool {
-	why := v.lost()
+	why := v.whyRecordIsLost()
 	if why == "" {
 		return false
 	}
 
-	primaries := v.primaries()
+	primaries := v.replicasInPrimaryRole()
 	if len(primaries) > 1 {
-		d.block(ag.ReasonAuthorityLost, "R4", "",
+		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
 			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 
 		return true
@@ -27,111 +27,111 @@ func ruleAuthority(v *view, d *draft) bool {
 	if len(primaries) == 1 {
 		holder = primaries[0]
 		if runOf(holder).Zero() {
-			d.block(ag.ReasonAuthorityLost, "R4", holder.Name,
+			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
 
 			return true
 		}
-	} else if missing := v.unread(); missing != "" && !v.forcedWithoutRecord() {
+	} else if missing := v.replicaWithUnknownRole(); missing != "" && !v.canForceWithoutRecord() {
 		// No replica is seen as PRIMARY: one that is not seen may be.
-		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s",
-			why, missing, v.wayWithoutRecord(missing))
+		d.addBlock(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s",
+			why, missing, v.lostRecordAdvice(missing))
 
 		return true
 	}
 
-	next := v.recreated(holder)
-	d.do(ag.Swap{Next: next, Why: "recreated: " + why})
-	d.event(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
-	d.soon("the new record")
+	next := v.recreatedRecord(holder)
+	d.addAction(ag.Swap{Next: next, Why: "recreated: " + why})
+	d.addEvent(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
+	d.checkAgainSoon("the new record")
 
 	return true
 }
 
-// forcedWithoutRecord: a person has ordered a FORCE that can be begun under a recreated record. That record
+// canForceWithoutRecord: a person has ordered a FORCE that can be begun under a recreated record. That record
 // lists the unknown holder as unfenced, so that the FORCE takes the full wait.
-func (v *view) forcedWithoutRecord() bool {
-	q := v.orderedForce()
+func (v *view) canForceWithoutRecord() bool {
+	q := v.pendingForceRequest()
 
 	return q != nil &&
 		q.MaxLossSeconds == 0 &&
-		v.waitFences() &&
-		v.withoutRecord().forcible(v.snap.Find(q.Target)).none()
+		v.timeProvesFence() &&
+		v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(q.Target)).isZero()
 }
 
-// waitFences: time proves the end of a holder. Proof of death does not exist for one that is not known.
-func (v *view) waitFences() bool { return v.pol.External && !v.auth.NoWriteLease }
+// timeProvesFence: time proves the end of a holder. Proof of death does not exist for one that is not known.
+func (v *view) timeProvesFence() bool { return v.policy.External && !v.authority.NoWriteLease }
 
-// withoutRecord is the view under the record that would be recreated now.
-func (v *view) withoutRecord() *view {
-	return v.after(func(a *ag.Authority) { *a = v.recreated(nil) })
+// withRecreatedRecord is the view under the record that would be recreated now.
+func (v *view) withRecreatedRecord() *view {
+	return v.withRecord(func(a *ag.Authority) { *a = v.recreatedRecord(nil) })
 }
 
-// wayWithoutRecord is the way out while the record is lost and this replica does not respond.
-func (v *view) wayWithoutRecord(missing string) string {
+// lostRecordAdvice is the way out while the record is lost and this replica does not respond.
+func (v *view) lostRecordAdvice(missing string) string {
 	way := "; bring back " + missing + ": that unblocks this without data loss"
-	if w := v.withoutRecord(); v.waitFences() && w.fullest() != nil {
+	if w := v.withRecreatedRecord(); v.timeProvesFence() && w.mostCompleteReplica() != nil {
 		return way + "; if it cannot come back, make sure that it is stopped and force a failover" +
-			w.force(w.fullest().Name)
+			w.forceAdvice(w.mostCompleteReplica().Name)
 	}
 
 	return way + "; if its volume is lost, start it with an empty one"
 }
 
-// lost says why the Lease is no proof, or nothing.
-func (v *view) lost() string {
+// whyRecordIsLost says why the Lease is no proof, or nothing.
+func (v *view) whyRecordIsLost() string {
 	switch {
-	case !v.auth.Exists:
+	case !v.authority.Exists:
 		return "the Lease is missing"
-	case v.pol.UID != "" && v.auth.AGUID != v.pol.UID:
+	case v.policy.UID != "" && v.authority.AGUID != v.policy.UID:
 		return "the Lease is of another custom resource"
 	}
 
-	for i := range v.snap.Replicas {
-		m := v.snap.Replicas[i].Manager
-		if m.Reach != ag.ReachOK || v.without("R4") {
+	for i := range v.snapshot.Replicas {
+		m := v.snapshot.Replicas[i].Manager
+		if m.Reach != ag.ReachOK || v.omits("R4") {
 			continue
 		}
 
-		if m.HighestEpoch > v.auth.Epoch || m.HighestRule > v.auth.Rule.Number {
+		if m.HighestEpoch > v.authority.Epoch || m.HighestRule > v.authority.Rule.Number {
 			return fmt.Sprintf(
 				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
-				v.auth.Epoch, v.auth.Rule.Number, v.snap.Replicas[i].Name, m.HighestEpoch, m.HighestRule,
+				v.authority.Epoch, v.authority.Rule.Number, v.snapshot.Replicas[i].Name, m.HighestEpoch, m.HighestRule,
 			)
 		}
 	}
 
-	return v.restored()
+	return v.recordWasRestored()
 }
 
-// restored: fewer swaps have made the record than one that was seen, by a manager or by a
+// recordWasRestored: fewer swaps have made the record than one that was seen, by a manager or by a
 // controller, so that it is of an earlier moment of the same grant. One without a count was
 // written by a release that did not count.
-func (v *view) restored() string {
-	seen := max(v.snap.HighestSwaps(), v.in.Memory.Swaps)
-	if v.auth.Swaps <= 0 || v.auth.Swaps >= seen || v.without("R4") || v.without("R4 swaps") {
+func (v *view) recordWasRestored() string {
+	seen := max(v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
+	if v.authority.Swaps <= 0 || v.authority.Swaps >= seen || v.omits("R4") || v.omits("R4 swaps") {
 		return ""
 	}
 
 	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen",
-		v.auth.Swaps, seen)
+		v.authority.Swaps, seen)
 }
 
-func (v *view) primaries() []*ag.Replica {
+func (v *view) replicasInPrimaryRole() []*ag.Replica {
 	var out []*ag.Replica
-	for i := range v.snap.Replicas {
-		if isPrimary(&v.snap.Replicas[i]) {
-			out = append(out, &v.snap.Replicas[i])
+	for i := range v.snapshot.Replicas {
+		if isPrimary(&v.snapshot.Replicas[i]) {
+			out = append(out, &v.snapshot.Replicas[i])
 		}
 	}
 
 	return out
 }
 
-// unread is a synchronous replica that does not say its role.
-func (v *view) unread() string {
-	for _, p := range v.pol.Replicas {
-		if p.Mode == ag.ModeSynchronous && !reached(v.snap.Find(p.Name)) {
+// replicaWithUnknownRole is a synchronous replica that does not say its role.
+func (v *view) replicaWithUnknownRole() string {
+	for _, p := range v.policy.Replicas {
+		if p.Mode == ag.ModeSynchronous && !isReachable(v.snapshot.Find(p.Name)) {
 			return p.Name
 		}
 	}
@@ -139,27 +139,27 @@ func (v *view) unread() string {
 	return ""
 }
 
-// recreated is the new record for the observed PRIMARY or, when every replica says
+// recreatedRecord is the new record for the observed PRIMARY or, when every replica says
 // that it is none, without a holder: then all of them must answer before one is promoted.
-func (v *view) recreated(holder *ag.Replica) ag.Authority {
+func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next := ag.Authority{
 		Exists:       true,
-		Version:      v.auth.Version,
-		AGUID:        v.pol.UID,
-		Epoch:        v.auth.Epoch,
-		NoWriteLease: v.auth.NoWriteLease,
+		Version:      v.authority.Version,
+		AGUID:        v.policy.UID,
+		Epoch:        v.authority.Epoch,
+		NoWriteLease: v.authority.NoWriteLease,
 	}
 
-	next.Rule.Number = v.auth.Rule.Number
-	next.Swaps = max(v.auth.Swaps, v.snap.HighestSwaps(), v.in.Memory.Swaps)
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	next.Rule.Number = v.authority.Rule.Number
+	next.Swaps = max(v.authority.Swaps, v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Manager.Reach == ag.ReachOK {
 			next.Epoch = max(next.Epoch, r.Manager.HighestEpoch, r.Manager.SealedEpoch)
 			next.Rule.Number = max(next.Rule.Number, r.Manager.HighestRule)
 		}
 
-		if r.Mode != ag.ModeSynchronous || v.removedBefore(r, holder) {
+		if r.Mode != ag.ModeSynchronous || v.wasRemovedBefore(r, holder) {
 			continue
 		}
 
@@ -169,21 +169,21 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 		}
 	}
 
-	for _, h := range v.in.Memory.History {
+	for _, h := range v.input.Memory.History {
 		next.Epoch = max(next.Epoch, h.Epoch)
 	}
 
 	next.Epoch++
 
 	next.Rule.Number++
-	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
-		return v.hasLost() && (holder == nil || r.Name != holder.Name)
+	next.Notes = v.buildNotes(next.Epoch, func(r *ag.Replica) bool {
+		return v.historyHasForcedFailover() && (holder == nil || r.Name != holder.Name)
 	})
 	if holder != nil {
 		next.Holder = runOf(holder)
 		next.LastPrimary = holder.Name
 		next.GroupID = holder.Local.GroupID
-		next.Notes.Unchecked = less(next.Notes.Unchecked, holder.Name)
+		next.Notes.Unchecked = withoutName(next.Notes.Unchecked, holder.Name)
 
 		return next
 	}

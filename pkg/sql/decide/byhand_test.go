@@ -57,7 +57,7 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 			tt.change(in.Snapshot.Find("mssql-3"), in.Snapshot.Find("mssql-2"))
 
 			got := ""
-			if x := newView(in).wasByHand(); x != nil {
+			if x := newView(in).endedManualPromotions(); x != nil {
 				got = x.Name
 			}
 
@@ -96,7 +96,7 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		r := in.Snapshot.Replicas
 		in.Authority.MaybePrimary = []string{"mssql-1", "mssql-0"}
 
-		in.Authority.ByHand = []ag.ByHand{{Replica: "mssql-0", Before: r[0].Local.Sequence}}
+		in.Authority.Manual = []ag.ManualPromotion{{Replica: "mssql-0", Before: r[0].Local.Sequence}}
 		for i := range r {
 			r[i].Local.Role = ag.RoleResolving
 			r[i].Local.Sequence += 1 << 32
@@ -104,7 +104,7 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 
 		tt.change(&r[0], &r[1])
 
-		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != tt.disputed {
+		if b := newView(in).holdElection(electionOptions{}); b.reason == ag.ReasonTwoPrimaries != tt.disputed {
 			t.Errorf("%s: elected %q: %s", name, b.winner, b.why)
 		}
 	}
@@ -120,7 +120,7 @@ func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
 		r[1].Local.Sequence += later
 		r[1].Local, r[2].Local = r[2].Local, r[1].Local
 
-		if b := newView(in).elect(question{}); b.winner != winner {
+		if b := newView(in).holdElection(electionOptions{}); b.winner != winner {
 			t.Errorf("later by %d: elected %q, want %q: %s", later, b.winner, winner, b.why)
 		}
 	}
@@ -136,7 +136,7 @@ func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 		r[0].Local.Role = ag.RoleResolving
 
 		r[1].Local.PrimaryName, r[2].Local.PrimaryName = "mssql-1", named
-		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
+		if b := newView(in).holdElection(electionOptions{}); b.reason == ag.ReasonTwoPrimaries != blocked {
 			t.Errorf("mssql-2 names %s: elected %q: %s", named, b.winner, b.why)
 		}
 	}
@@ -158,7 +158,7 @@ func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 		r[0].Local = ag.Local{Reach: ag.ReachTimeout}
 
 		r[1].Local.Sequence, r[1].Local.PrimaryName = before+1<<32, named
-		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
+		if b := newView(in).holdElection(electionOptions{}); b.reason == ag.ReasonTwoPrimaries != blocked {
 			t.Errorf("it names %s: elected %q: %s", named, b.winner, b.why)
 		}
 	}
@@ -191,7 +191,7 @@ func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
 
 			r[1].Local.Role = ag.RoleResolving
 
-			if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != aside ||
+			if b := newView(in).holdElection(electionOptions{}); b.reason == ag.ReasonTwoPrimaries != aside ||
 				b.winner == "mssql-1" == aside {
 				t.Errorf("seen PRIMARY: %t, stepped aside: %t: elected %q: %s", seen, aside, b.winner, b.why)
 			}

@@ -14,29 +14,29 @@ import (
 // crashLoopDelay is how much longer the election waits for the holder to restart; not positive if it does not wait.
 func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 	// The proof of death is lost when the next container ends too. Only a write lease then lets time take its place.
-	if !v.pol.AutoFailover || !v.waitFences() || len(m.History) == 0 || !v.restartsInPlace() {
+	if !v.policy.AutoFailover || !v.timeProvesFence() || len(m.History) == 0 || !v.restartsInPlace() {
 		return 0
 	}
 
 	last := m.History[0]
 	if last.Kind != ag.ChangeAutomatic ||
 		last.RequestID != "" ||
-		last.Epoch != v.auth.Epoch ||
-		elapsed(last.CompletedAt, m.HeadlessSince) >= v.pol.MinBetween {
+		last.Epoch != v.authority.Epoch ||
+		timeBetween(last.CompletedAt, m.HeadlessSince) >= v.policy.MinBetween {
 		return 0
 	}
 
 	// a clock that was set back must not prolong it without bound
-	return v.pol.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
+	return v.policy.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
 }
 
 // restartsInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may
 // be primary again.
 func (v *view) restartsInPlace() bool {
-	h := v.holder()
-	run := v.auth.Holder
+	h := v.leaseHolder()
+	run := v.authority.Holder
 	if h == nil ||
-		v.standing() != holderDead ||
+		v.holderState() != holderDead ||
 		h.Pod.UID != run.PodUID ||
 		h.Pod.Terminating ||
 		h.Pod.NodeDraining ||
@@ -46,36 +46,36 @@ func (v *view) restartsInPlace() bool {
 
 	// A node that is up refuses connections to a container that is down.
 	silent := h.Local.Reach == ag.ReachTimeout && h.Manager.Reach == ag.ReachTimeout
-	lost := slices.ContainsFunc(v.snap.Nodes, func(n ag.Node) bool {
+	lost := slices.ContainsFunc(v.snapshot.Nodes, func(n ag.Node) bool {
 		return n.Name == run.Node && (!n.Ready || n.Ended(run) != "")
 	})
 
-	return !silent && !lost && h.Auto && !h.Fenced && !v.pol.Leaves(h.Name) && lostDatabase(h) == ""
+	return !silent && !lost && h.Auto && !h.Fenced && !v.policy.Leaves(h.Name) && lostDatabase(h) == ""
 }
 
 // awaitRestart nominates the holder as soon as it wins an election, and no other replica until then.
 func (v *view) awaitRestart(d *draft, cause string, left time.Duration) bool {
-	name, next := v.auth.Holder.Replica, ". To fail over now: "+v.commands().Failover()
-	switch b := v.elect(question{keep: name}); b.winner {
+	name, next := v.authority.Holder.Replica, ". To fail over now: "+v.commands().Failover()
+	switch b := v.holdElection(electionOptions{prefer: name}); b.winner {
 	case name:
 		return v.startFailover(d, b, ag.OperationFailover, cause, nil)
 	case "":
-		v.blockBallot(d, b)
+		v.blockOnElection(d, b)
 		next = ""
 	}
 
-	d.block(ag.ReasonCrashLoopDelay, "", name,
+	d.addBlock(ag.ReasonCrashLoopDelay, "", name,
 		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
 			"(crashLoopDelaySeconds)%s",
-		humanize.Duration(v.pol.MinBetween), humanize.RFC3339(v.now.Add(left)), next)
-	d.wait(left, "%s to restart", name)
+		humanize.Duration(v.policy.MinBetween), humanize.RFC3339(v.now.Add(left)), next)
+	d.checkAgainIn(left, "%s to restart", name)
 
 	return true
 }
 
 // restartedNominee is the last primary if it was nominated again and the delay is on: an equal does not take its place.
 func (v *view) restartedNominee(op *ag.Operation) string {
-	if v.pol.CrashLoopDelay > 0 && renewing(op) && op.Aborted == "" {
+	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.Aborted == "" {
 		return op.Target
 	}
 

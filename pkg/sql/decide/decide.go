@@ -35,19 +35,19 @@ type Input struct {
 func Decide(in Input) ag.Decision {
 	v := newView(in)
 	d := newDraft(v)
-	for _, r := range chain() {
+	for _, r := range orderedRules() {
 		if r.run(v, d) {
 			break
 		}
 	}
 
 	if d.stopped {
-		return d.decision()
+		return d.finishedDecision()
 	}
 
-	for _, r := range upkeep() {
+	for _, r := range upkeepRules() {
 		r.run(v, d)
 	}
 
-	return d.decision()
+	return d.finishedDecision()
 }

@@ -17,81 +17,81 @@ func (v *view) startSwitchover(
 	limit time.Duration,
 	req *ag.Request,
 ) bool {
-	p := v.holder()
-	next := v.auth.Clone()
+	p := v.leaseHolder()
+	next := v.authority.Clone()
 	next.Operation = v.newOperation(kind, ag.PhaseDemoting, p.Name, target, cause, limit, req)
-	d.do(ag.Swap{
+	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, p.Name, target, cause),
-		Result: v.running(next.Operation),
+		Result: v.runningResult(next.Operation),
 	})
-	d.event(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
-		p.Name, target, cause, outsideGroup(p))
-	v.demote(d, p, "planned move to "+target)
+	d.addEvent(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
+		p.Name, target, cause, ungroupedDatabasesText(p))
+	v.demotePrimary(d, p, "planned move to "+target)
 
 	return true
 }
 
 func demoteReason(op *ag.Operation) string {
-	if renewing(op) {
+	if isSelfPromotion(op) {
 		return "to be promoted again"
 	}
 
 	return "planned move to " + op.Target
 }
 
-// demote takes the label away and then takes the primary offline. What is known of the label may be
+// demotePrimary takes the label away and then takes the primary offline. What is known of the label may be
 // seconds old: it goes also where none is seen, and is not set in the same pass.
-func (v *view) demote(d *draft, p *ag.Replica, why string) {
-	d.label(p.Name, ag.RoleUnknown)
-	d.do(ag.TakeOffline{Replica: p.Name, Why: why, Guard: ag.Guard{Role: ag.RolePrimary}})
-	d.soon("%s to be offline", p.Name)
+func (v *view) demotePrimary(d *draft, p *ag.Replica, why string) {
+	d.setLabel(p.Name, ag.RoleUnknown)
+	d.addAction(ag.TakeOffline{Replica: p.Name, Why: why, Guard: ag.Guard{Role: ag.RolePrimary}})
+	d.checkAgainSoon("%s to be offline", p.Name)
 }
 
-// demoting: the old primary is being taken offline; it still holds the Lease.
-func (v *view) demoting(d *draft, op *ag.Operation) bool {
-	p := v.holder()
-	t := v.snap.Find(op.Target)
-	switch st := v.standing(); {
+// continueDemoting: the old primary is being taken offline; it still holds the Lease.
+func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
+	p := v.leaseHolder()
+	t := v.snapshot.Find(op.Target)
+	switch st := v.holderState(); {
 	case st == holderDead:
-		return v.cancel(d, op, "the primary's run has ended: "+v.dead(v.auth.Holder))
-	case st == holderWriting && v.overdue(op):
-		return v.cancel(d, op, "the primary was not offline in time")
+		return v.cancelOperation(d, op, "the primary's run has ended: "+v.proofOfDeath(v.authority.Holder))
+	case st == holderWriting && v.isOverdue(op):
+		return v.cancelOperation(d, op, "the primary was not offline in time")
 	case st == holderWriting:
-		if x := v.plannedRefusal(t); !x.none() && !renewing(op) {
-			return v.cancel(d, op, fmt.Sprintf("%s: %s: %s", op.Target, x.rule, x.why))
+		if x := v.whyNoSwitchoverTo(t); !x.isZero() && !isSelfPromotion(op) {
+			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, x.rule, x.why))
 		}
 
-		v.demote(d, p, demoteReason(op))
+		v.demotePrimary(d, p, demoteReason(op))
 
 		return true
-	case st == holderNotPrimary && sameRun(p, v.auth.Holder) && renewing(op):
-		return v.renew(d, op, p)
-	case st == holderNotPrimary && sameRun(p, v.auth.Holder):
-		return v.handOver(d, op, p, t)
-	case v.overdue(op):
-		return v.cancel(d, op, "the primary did not answer in time")
+	case st == holderNotPrimary && mayBeRun(p, v.authority.Holder) && isSelfPromotion(op):
+		return v.completeSelfPromotion(d, op, p)
+	case st == holderNotPrimary && mayBeRun(p, v.authority.Holder):
+		return v.completeSwitchover(d, op, p, t)
+	case v.isOverdue(op):
+		return v.cancelOperation(d, op, "the primary did not answer in time")
 	}
 
-	d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s", reachText(p))
-	d.soon("%s to answer", v.auth.Holder.Replica)
+	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(p))
+	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
 
 	return true
 }
 
-// handOver: the old primary is confirmed offline. R20 reads both again: the target must
+// completeSwitchover: the old primary is confirmed offline. R20 reads both again: the target must
 // hold all that the old primary has acknowledged. Otherwise the old primary, which never
 // lost the Lease, is promoted again.
-func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
-	why := v.unfit(t)
+func (v *view) completeSwitchover(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
+	why := v.whyTargetIsUnfit(t)
 	if why == "" {
-		why = v.incomplete(t, p)
-		if why != "" && !v.readOffline() {
-			if d.d.Watch.Offline == 0 {
-				d.d.Watch.Offline = v.in.Clock.Ended
+		why = v.whyTargetIsIncomplete(t, p)
+		if why != "" && !v.allReadAfterDemotion() {
+			if d.result.Watch.Offline == 0 {
+				d.result.Watch.Offline = v.input.Clock.Ended
 			}
 
-			d.soon("%s and %s to be compared once more", p.Name, t.Name)
+			d.checkAgainSoon("%s and %s to be compared once more", p.Name, t.Name)
 
 			return true
 		}
@@ -103,49 +103,49 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 		}
 	}
 
-	if why == "" && v.overdue(op) && !v.pol.External {
+	if why == "" && v.isOverdue(op) && !v.policy.External {
 		why = "" // without a Lease there is nothing to give back: go on
-	} else if why == "" && v.overdue(op) {
+	} else if why == "" && v.isOverdue(op) {
 		why = "the time for the move is over"
 	}
 
 	if why != "" {
-		if v.awaitEarlier(d, p) {
+		if v.awaitEarlierHolders(d, p) {
 			return true
 		}
 
-		next := v.auth.Clone()
+		next := v.authority.Clone()
 		next.Unfenced = nil
-		next.Operation = v.step(op, ag.PhasePromoting, "%s; %s is promoted again", why, p.Name)
+		next.Operation = v.withStep(op, ag.PhasePromoting, "%s; %s is promoted again", why, p.Name)
 		next.Operation.Before = 0
 		next.Operation.Aborted = why
 		next.Operation.Target = p.Name
-		next.Operation.Deadline = next.Operation.StartedAt.Add(elapsed(op.StartedAt, v.now) + recoverySlack*second)
-		f := v.statement(op, &next, p)
-		d.do(ag.Swap{Next: next, Why: why + "; " + p.Name + " is promoted again"})
-		d.do(f)
-		d.event(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
+		next.Operation.Deadline = next.Operation.StartedAt.Add(timeBetween(op.StartedAt, v.now) + recoverySlack*second)
+		f := v.promotionStatement(op, &next, p)
+		d.addAction(ag.Swap{Next: next, Why: why + "; " + p.Name + " is promoted again"})
+		d.addAction(f)
+		d.addEvent(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
 			op.Target, why, p.Name)
-		d.soon("%s to become PRIMARY", p.Name)
+		d.checkAgainSoon("%s to become PRIMARY", p.Name)
 
 		return true
 	}
 
-	if _, open := v.openFences(v.fences()); open {
-		return v.toFencing(d, op, t)
+	if _, open := v.longestOpenFence(v.fencesOfOldHolders()); open {
+		return v.continueAsFailover(d, op, t)
 	}
 
-	next := v.grant(grant{to: t, previous: ag.ProofDemoted, planned: true})
-	next.Unfenced, next.Rule = nil, v.weaker(t)
-	next.MaybePrimary = append(less(next.MaybePrimary, t.Name), t.Name)
-	next.Operation = v.step(op, ag.PhasePromoting,
+	next := v.grantLease(grantOptions{to: t, previousEndedBy: ag.ProofDemoted, planned: true})
+	next.Unfenced, next.Rule = nil, v.weakerCommitRule(t)
+	next.MaybePrimary = append(withoutName(next.MaybePrimary, t.Name), t.Name)
+	next.Operation = v.withStep(op, ag.PhasePromoting,
 		"%s is offline; %s has every commit (configuration %d); promoting %s", p.Name, t.Name, t.Local.Sequence, t.Name)
-	next.Operation.Before = v.before(op, t)
-	d.do(v.seal(t, next.Epoch, false))
-	d.do(ag.Swap{Next: next, Why: p.Name + " is offline and " + t.Name + " has every commit"})
-	d.do(v.failoverStatement(t, next.Epoch, false, true))
-	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", t.Name, next.Epoch)
-	d.soon("%s to become PRIMARY", t.Name)
+	next.Operation.Before = v.sequenceBeforePromotion(op, t)
+	d.addAction(v.sealManagers(t, next.Epoch, false))
+	d.addAction(ag.Swap{Next: next, Why: p.Name + " is offline and " + t.Name + " has every commit"})
+	d.addAction(v.failoverStatement(t, next.Epoch, false, true))
+	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", t.Name, next.Epoch)
+	d.checkAgainSoon("%s to become PRIMARY", t.Name)
 
 	return true
 }
@@ -153,18 +153,18 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 // substituteTarget returns a replica that has every commit of a primary that is about to stop, or nil. Promoting that
 // primary again would only add a second outage. A target that a person has chosen is never replaced.
 func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Replica {
-	whyLeaving, _ := v.leaving(primary)
-	if op.Kind != ag.OperationHandover || whyLeaving == "" || v.overdue(op) {
+	whyLeaving, _ := v.whyPrimaryIsStopping(primary)
+	if op.Kind != ag.OperationHandover || whyLeaving == "" || v.isOverdue(op) {
 		return nil
 	}
 
-	planned := v.snap.Find(op.Target)
+	planned := v.snapshot.Find(op.Target)
 
-	for _, r := range v.secondaries(primary) {
-		mayTakeOver := r.Mode == ag.ModeSynchronous && v.mayWin(r, false).none()
+	for _, r := range v.countedSecondaries(primary) {
+		mayTakeOver := r.Mode == ag.ModeSynchronous && v.whyCannotWin(r, false).isZero()
 		unplannedUpgrade := r.Upgrades(primary) && (planned == nil || r.Upgrades(planned))
 
-		if mayTakeOver && !unplannedUpgrade && v.incomplete(r, primary) == "" {
+		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(r, primary) == "" {
 			return r
 		}
 	}
@@ -176,60 +176,60 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
 	why += "; " + target.Name + " takes over instead"
 
-	next := v.auth.Clone()
-	next.Operation = v.step(op, ag.PhaseDemoting, "%s", why)
+	next := v.authority.Clone()
+	next.Operation = v.withStep(op, ag.PhaseDemoting, "%s", why)
 	next.Operation.Target = target.Name
 
-	d.do(ag.Swap{Next: next, Why: why})
-	d.soon("%s to take over", target.Name)
+	d.addAction(ag.Swap{Next: next, Why: why})
+	d.checkAgainSoon("%s to take over", target.Name)
 
 	return true
 }
 
-// awaitEarlier: the old primary is to be promoted again, and an earlier holder than it is
+// awaitEarlierHolders: the old primary is to be promoted again, and an earlier holder than it is
 // not fenced yet. FAILOVER waits for that (R9).
-func (v *view) awaitEarlier(d *draft, p *ag.Replica) bool {
-	fences := v.fences()
-	return v.offlineOld(d, fences, p.Name) || v.awaitFence(d, fences)
+func (v *view) awaitEarlierHolders(d *draft, p *ag.Replica) bool {
+	fences := v.fencesOfOldHolders()
+	return v.takeOldPrimaryOffline(d, fences, p.Name) || v.awaitFence(d, fences)
 }
 
-// toFencing: an earlier holder is not fenced yet; the switchover continues as a failover does.
-func (v *view) toFencing(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	next := v.grant(grant{to: t, previous: ag.ProofDemoted, planned: true})
-	next.Operation = v.step(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", t.Name)
-	d.do(v.seal(t, next.Epoch, false))
-	d.do(ag.Swap{Next: next, Why: t.Name + " nominated; an earlier holder is not fenced yet"})
-	d.soon("the fence")
+// continueAsFailover: an earlier holder is not fenced yet; the switchover continues as a failover does.
+func (v *view) continueAsFailover(d *draft, op *ag.Operation, t *ag.Replica) bool {
+	next := v.grantLease(grantOptions{to: t, previousEndedBy: ag.ProofDemoted, planned: true})
+	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", t.Name)
+	d.addAction(v.sealManagers(t, next.Epoch, false))
+	d.addAction(ag.Swap{Next: next, Why: t.Name + " nominated; an earlier holder is not fenced yet"})
+	d.checkAgainSoon("the fence")
 
 	return true
 }
 
-// unfit is why the target cannot be promoted at all.
-func (v *view) unfit(t *ag.Replica) string {
+// whyTargetIsUnfit is why the target cannot be promoted at all.
+func (v *view) whyTargetIsUnfit(t *ag.Replica) string {
 	if t == nil {
 		return "the target is not in the spec"
 	}
 
-	if x := v.answers(t); !x.none() {
+	if x := v.whyNotCounted(t); !x.isZero() {
 		return fmt.Sprintf("%s: %s", t.Name, x.why)
 	}
 
-	if x := v.mayWin(t, true); !x.none() {
+	if x := v.whyCannotWin(t, true); !x.isZero() {
 		return fmt.Sprintf("%s: %s", t.Name, x.why)
 	}
 
 	return ""
 }
 
-// readOffline: every replica was read after the old primary was seen to be offline. In the pass
+// allReadAfterDemotion: every replica was read after the old primary was seen to be offline. In the pass
 // that sees it first, the others may have been read before that.
-func (v *view) readOffline() bool {
-	return v.watch.Offline > 0 && v.in.Clock.Began >= v.watch.Offline
+func (v *view) allReadAfterDemotion() bool {
+	return v.watch.Offline > 0 && v.input.Clock.Began >= v.watch.Offline
 }
 
-// incomplete is R20: why the target may lack something that the old primary has acknowledged.
-func (v *view) incomplete(t, p *ag.Replica) string {
-	if v.without("R20") {
+// whyTargetIsIncomplete is R20: why the target may lack something that the old primary has acknowledged.
+func (v *view) whyTargetIsIncomplete(t, p *ag.Replica) string {
+	if v.omits("R20") {
 		return ""
 	}
 
@@ -238,29 +238,29 @@ func (v *view) incomplete(t, p *ag.Replica) string {
 			t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
 	}
 
-	if t.Behind(p) && !(v.readOffline() && v.holdsAcknowledged(t, p)) {
+	if t.Behind(p) && !(v.allReadAfterDemotion() && v.hasAcknowledgedCommits(t, p)) {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, p.Name)
 	}
 
 	// What the old primary says of its own log may be no more than the slowest secondary has. With
 	// CLUSTER_TYPE = NONE the server refuses no target for that.
-	if o := v.aheadOf(t, p); o != "" && !v.pol.External {
+	if o := v.secondaryAheadOf(t, p); o != "" && !v.policy.External {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, o)
 	}
 
 	return ""
 }
 
-// holdsAcknowledged: the end of the old primary's log may be of commits that no client was told of, or
+// hasAcknowledgedCommits: the end of the old primary's log may be of commits that no client was told of, or
 // of OFFLINE itself. Each one that was acknowledged is on k secondaries: the target has them all
 // when it is behind none of so many that one of those k must be among them.
-func (v *view) holdsAcknowledged(t, p *ag.Replica) bool {
-	return len(v.secondaries(p)) >= v.auth.Rule.AnswersNeeded() && v.aheadOf(t, p) == ""
+func (v *view) hasAcknowledgedCommits(t, p *ag.Replica) bool {
+	return len(v.countedSecondaries(p)) >= v.authority.Rule.AnswersNeeded() && v.secondaryAheadOf(t, p) == ""
 }
 
-// aheadOf names a synchronous secondary of the old primary that holds more than the target.
-func (v *view) aheadOf(t, p *ag.Replica) string {
-	for _, r := range v.secondaries(p) {
+// secondaryAheadOf names a synchronous secondary of the old primary that holds more than the target.
+func (v *view) secondaryAheadOf(t, p *ag.Replica) string {
+	for _, r := range v.countedSecondaries(p) {
 		if r.Name != t.Name && t.Behind(r) {
 			return r.Name
 		}
@@ -269,11 +269,11 @@ func (v *view) aheadOf(t, p *ag.Replica) string {
 	return ""
 }
 
-// secondaries are the synchronous replicas beside the old primary whose numbers count.
-func (v *view) secondaries(p *ag.Replica) []*ag.Replica {
+// countedSecondaries are the synchronous replicas beside the old primary whose numbers count.
+func (v *view) countedSecondaries(p *ag.Replica) []*ag.Replica {
 	var out []*ag.Replica
-	for i := range v.snap.Replicas {
-		if r := &v.snap.Replicas[i]; r.Name != p.Name && v.answers(r).none() {
+	for i := range v.snapshot.Replicas {
+		if r := &v.snapshot.Replicas[i]; r.Name != p.Name && v.whyNotCounted(r).isZero() {
 			out = append(out, r)
 		}
 	}
@@ -281,26 +281,26 @@ func (v *view) secondaries(p *ag.Replica) []*ag.Replica {
 	return out
 }
 
-// plannedRefusal is why a live primary would not be moved to this replica: the same as
+// whyNoSwitchoverTo is why a live primary would not be moved to this replica: the same as
 // for a failover, and it must be synchronized in the primary's own view.
-func (v *view) plannedRefusal(t *ag.Replica) refusal {
+func (v *view) whyNoSwitchoverTo(t *ag.Replica) refusal {
 	if t == nil {
-		return refuse("R12", "it is not in the spec")
+		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if x := v.answers(t); !x.none() {
+	if x := v.whyNotCounted(t); !x.isZero() {
 		return x
 	}
 
-	if x := v.mayWin(t, true); !x.none() {
+	if x := v.whyCannotWin(t, true); !x.isZero() {
 		return x
 	}
 
-	if x := v.disputed(); !x.none() {
+	if x := v.whyPrimaryIsDisputed(); !x.isZero() {
 		return x
 	}
 
-	return v.notSynchronized(t)
+	return v.whyNotSynchronized(t)
 }
 
 // hasDatabases: databases of this server belong to the group, whatever is said of their copies.
@@ -318,24 +318,26 @@ func hasDatabases(p *ag.Replica) bool {
 	return len(p.Local.Databases) > 0
 }
 
-// notSynchronized: what the primary says about the replica's copies.
-func (v *view) notSynchronized(t *ag.Replica) refusal { return notSynchronizedWith(v.holder(), t) }
+// whyNotSynchronized: what the primary says about the replica's copies.
+func (v *view) whyNotSynchronized(t *ag.Replica) refusal {
+	return whyNotSynchronizedWith(v.leaseHolder(), t)
+}
 
-func notSynchronizedWith(p, t *ag.Replica) refusal {
+func whyNotSynchronizedWith(p, t *ag.Replica) refusal {
 	switch {
 	case t.Remote == nil:
-		return refuse("R12", "the primary does not report it as synchronized")
+		return newRefusal("R12", "the primary does not report it as synchronized")
 	case !t.Remote.Connected:
-		return refuse("R12", "it is not connected to the primary")
+		return newRefusal("R12", "it is not connected to the primary")
 	case len(t.Remote.Databases) == 0 && hasDatabases(p):
-		return refuse("R12",
+		return newRefusal("R12",
 			"the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and "+
 				"2019 CU24 hide them; a later update shows them")
 	}
 
 	for _, db := range t.Remote.Databases {
 		if db.Sync != ag.SyncSynchronized {
-			return refuse("R12", "database %s is %s", db.Name, cmp.Or(string(db.Sync), "in an unknown state"))
+			return newRefusal("R12", "database %s is %s", db.Name, cmp.Or(string(db.Sync), "in an unknown state"))
 		}
 	}
 

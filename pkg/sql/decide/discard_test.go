@@ -97,11 +97,11 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			in.Authority.Stale = tt.stale
 			in.Authority.Notes = tt.notes
 			v := newView(in)
-			r := v.snap.Find("mssql-0")
+			r := v.snapshot.Find("mssql-0")
 
-			p := v.snap.Find("mssql-1")
+			p := v.snapshot.Find("mssql-1")
 			r.Remote = &ag.Remote{Connected: true}
-			if why := v.needed(r, p); (why == "") != tt.want {
+			if why := v.whyCopiesAreNeeded(r, p); (why == "") != tt.want {
 				t.Errorf("its copies may be given up: %v (%s), want %v", why == "", why, tt.want)
 			}
 
@@ -179,15 +179,15 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 			in := settledInput(t)
 			in.Authority.Sequences = nil
 			v := newView(in)
-			r := v.snap.Find("mssql-0")
-			other := v.snap.Find("mssql-1")
-			p := v.snap.Find("mssql-2")
+			r := v.snapshot.Find("mssql-0")
+			other := v.snapshot.Find("mssql-1")
+			p := v.snapshot.Find("mssql-2")
 			r.Local.Sequence = tt.ahead
 			other.Local.Sequence = tt.other
 
 			p.Local.Sequence = tt.primary
 			r.Local.RequiredToCommit = tt.k
-			if got := v.wroteNothing(r, p); got != tt.want {
+			if got := v.wroteNothingMissingOn(r, p); got != tt.want {
 				t.Errorf("nothing was acknowledged: %v, want %v", got, tt.want)
 			}
 		})
@@ -246,20 +246,20 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 
 			v := newView(in)
 			for _, name := range tt.away {
-				v.snap.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
+				v.snapshot.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
 			}
 
-			r := v.witness()
-			p := v.snap.Find(v.auth.Rule.Names()[tt.sync-1])
-			for i := range v.snap.Replicas {
-				if x := &v.snap.Replicas[i]; reached(x) {
+			r := v.witnessReplica()
+			p := v.snapshot.Find(v.authority.Rule.Names()[tt.sync-1])
+			for i := range v.snapshot.Replicas {
+				if x := &v.snapshot.Replicas[i]; isReachable(x) {
 					x.Local.Sequence = number(3, 9)
 				}
 			}
 
 			r.Local.Sequence, p.Local.Sequence = number(5, 0), number(4, 0)
 			r.Local.RequiredToCommit = tt.k
-			if got := v.wroteNothing(r, p); got != tt.want {
+			if got := v.wroteNothingMissingOn(r, p); got != tt.want {
 				t.Errorf("nothing was acknowledged: %v, want %v", got, tt.want)
 			}
 		})
@@ -304,11 +304,11 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.ByHand = []ag.ByHand{{Replica: "mssql-1"}}
+			in.Authority.Manual = []ag.ManualPromotion{{Replica: "mssql-1"}}
 			v := newView(in)
-			tt.change(v.snap.Find("mssql-1"))
+			tt.change(v.snapshot.Find("mssql-1"))
 
-			if got := v.openByHand(); got != tt.want {
+			if got := v.manualPromotionIsOpen(); got != tt.want {
 				t.Errorf("open: %v, want %v", got, tt.want)
 			}
 		})
@@ -409,8 +409,8 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 			in := settledInput(t)
 			in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-2", Sequence: tt.recorded}}
 			v := newView(in)
-			p := v.snap.Find("mssql-0")
-			w := v.snap.Find("mssql-2")
+			p := v.snapshot.Find("mssql-0")
+			w := v.snapshot.Find("mssql-2")
 			w.Mode = ag.ModeConfigurationOnly
 			w.Remote = &ag.Remote{}
 			w.Local.Role = ag.RoleResolving
@@ -418,11 +418,11 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 
 			p.Local.Sequence = tt.primary
 			w.Local.Sequence = tt.witness
-			if why := v.needed(w, p); (why == "") != tt.rejoined {
+			if why := v.whyCopiesAreNeeded(w, p); (why == "") != tt.rejoined {
 				t.Errorf("may be rejoined: %v (%s), want %v", why == "", why, tt.rejoined)
 			}
 
-			if got := v.passedOver(w, p); got != tt.overtaken {
+			if got := v.wasPassedOver(w, p); got != tt.overtaken {
 				t.Errorf("passed over: %v, want %v", got, tt.overtaken)
 			}
 		})

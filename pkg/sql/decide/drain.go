@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// drainSettles is how long a drain is seen before the primary leaves. Tools cordon the nodes of a pool one after
+	// drainSettleTime is how long a drain is seen before the primary leaves. Tools cordon the nodes of a pool one after
 	// the other, and the primary must not move to the node that is cordoned next.
-	drainSettles = 5 * time.Second
-	// drainAwaits is how long the primary waits for a replica that is on its way back, usually from the
+	drainSettleTime = 5 * time.Second
+	// drainReplicaTimeout is how long the primary waits for a replica that is on its way back, usually from the
 	// previous node of the same upgrade. Evictions are blocked meanwhile. It is half of the notice that
 	// AWS gives before it stops a spot machine.
-	drainAwaits = time.Minute
-	// drainAttempts is how many switchovers one drain may cause. Each one interrupts writes, also if it is aborted.
-	drainAttempts = 3
+	drainReplicaTimeout = time.Minute
+	// maxDrainAttempts is how many switchovers one drain may cause. Each one interrupts writes, also if it is aborted.
+	maxDrainAttempts = 3
 	// drainRetry is the pause after the first attempt. It doubles with each further one.
 	drainRetry = time.Minute
 )
@@ -28,8 +28,8 @@ const (
 // ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing
 // forces this switchover, so it waits for a calm moment. If the pod is evicted first, ruleHandover takes over.
 func ruleDrain(v *view, d *draft) bool {
-	p := v.primary()
-	seen := &d.d.Watch.Drain
+	p := v.confirmedPrimary()
+	seen := &d.result.Watch.Drain
 	switch {
 	case p == nil:
 		return false
@@ -39,7 +39,7 @@ func ruleDrain(v *view, d *draft) bool {
 	case seen.Replica != p.Name:
 		// The attempts still count: an aborted switchover may end on another node that is being drained.
 		seen.Replica = p.Name
-		seen.Since = v.in.Clock.Ended
+		seen.Since = v.input.Clock.Ended
 	}
 
 	if p.Pod.Terminating || p.Fenced {
@@ -47,37 +47,38 @@ func ruleDrain(v *view, d *draft) bool {
 	}
 
 	target, stays := v.drainTarget(p)
-	if stays == "" && seen.Attempts >= drainAttempts {
+	if stays == "" && seen.Attempts >= maxDrainAttempts {
 		stays = fmt.Sprintf("%d switchovers did not move it to a node that stays; the events say why", seen.Attempts)
 	}
 
 	if stays != "" {
-		if seen.Attempts == 0 && v.poolDraining() {
+		if seen.Attempts == 0 && v.wholePoolIsDraining() {
 			// Tools also uncordon a pool one node after the other, so the time starts again when the first node stays.
 			*seen = ag.DrainSighting{}
 		}
 
-		d.d.PrimaryStays = stays
+		d.result.PrimaryStays = stays
 
 		return false
 	}
 
-	if pause, why := v.drainPause(p, seen.Attempts); v.since(seen.Since) < pause {
-		d.d.PrimaryStays = why
-		d.wait(min(pause-v.since(seen.Since), drainSettles), "the switchover away from node %s", p.Pod.Node)
+	if pause, why := v.drainPause(p, seen.Attempts); v.timeSince(seen.Since) < pause {
+		d.result.PrimaryStays = why
+		d.checkAgainIn(min(pause-v.timeSince(seen.Since), drainSettleTime), "the switchover away from node %s",
+			p.Pod.Node)
 
 		return false
 	}
 
-	d.d.PrimaryStays = d.d.Watch.Move.Holds(v.auth.Epoch, p, v.snap.Find(target), v.now)
-	if d.d.PrimaryStays != "" {
+	d.result.PrimaryStays = d.result.Watch.Move.Holds(v.authority.Epoch, p, v.snapshot.Find(target), v.now)
+	if d.result.PrimaryStays != "" {
 		return false
 	}
 
-	seen.Since = v.in.Clock.Ended
+	seen.Since = v.input.Clock.Ended
 	seen.Attempts = seen.Attempts + 1
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(p), v.pol.SwitchoverMax, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(p), v.policy.SwitchoverMax, nil)
 }
 
 // drainPause returns how long the primary waits before the next attempt, and why if that is more than a moment.
@@ -87,39 +88,41 @@ func (v *view) drainPause(p *ag.Replica, attempts int) (time.Duration, string) {
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
 
-	if name := v.returning(p); name != "" {
-		return drainAwaits, "the operator waits up to a minute for " + name + " to catch up"
+	if name := v.returningTarget(p); name != "" {
+		return drainReplicaTimeout, "the operator waits up to a minute for " + name + " to catch up"
 	}
 
-	return drainSettles, ""
+	return drainSettleTime, ""
 }
 
 func drainCause(p *ag.Replica) string { return "node " + p.Pod.Node + " is being drained" }
 
-// staying reports whether the replica's node is not being drained.
-func staying(r *ag.Replica) bool { return !r.Pod.NodeDraining }
+// nodeStays reports whether the replica's node is not being drained.
+func nodeStays(r *ag.Replica) bool { return !r.Pod.NodeDraining }
 
-// poolDraining reports whether every replica that could take over automatically is on a node that is being drained.
-func (v *view) poolDraining() bool {
-	return !slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
-		return r.Mode == ag.ModeSynchronous && r.Auto && staying(&r)
+// wholePoolIsDraining reports whether every replica that could take over automatically is on a node that
+// is being drained.
+func (v *view) wholePoolIsDraining() bool {
+	return !slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Mode == ag.ModeSynchronous && r.Auto && nodeStays(&r)
 	})
 }
 
-// lastingTarget is the best target of a switchover that is on a node that stays and upgrades no database, or nothing.
+// targetOnStayingNode is the best target of a switchover that is on a node that stays and upgrades no
+// database, or nothing.
 // During a drain that is a preferred primary, or else the replica that started last: when all nodes are drained in
 // turn, its node has had its turn.
-func (v *view) lastingTarget() string {
-	p := v.holder()
-	lasts := func(r *ag.Replica) bool { return staying(r) && !r.Upgrades(p) }
+func (v *view) targetOnStayingNode() string {
+	p := v.leaseHolder()
+	lasts := func(r *ag.Replica) bool { return nodeStays(r) && !r.Upgrades(p) }
 
-	best := v.snap.Find(v.targetAmong(lasts))
+	best := v.snapshot.Find(v.targetAmong(lasts))
 	if best == nil {
 		return ""
 	}
 
-	for !staying(p) && !slices.Contains(v.pol.Preferred, best.Name) {
-		later := v.snap.Find(v.targetAmong(func(r *ag.Replica) bool {
+	for !nodeStays(p) && !slices.Contains(v.policy.Preferred, best.Name) {
+		later := v.snapshot.Find(v.targetAmong(func(r *ag.Replica) bool {
 			return lasts(r) && !r.RedoesLonger(best) && r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
 		}))
 		if later == nil {
@@ -132,16 +135,17 @@ func (v *view) lastingTarget() string {
 	return best.Name
 }
 
-// returning names a replica that is down or catching up, and can become a lasting target. It is "" if there is none.
-func (v *view) returning(p *ag.Replica) string {
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+// returningTarget names a replica that is down or catching up, and can become a lasting target. It is ""
+// if there is none.
+func (v *view) returningTarget(p *ag.Replica) string {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Name != p.Name &&
 			r.Mode == ag.ModeSynchronous &&
 			r.Auto &&
 			!r.Fenced &&
-			(staying(r) || r.Pod.Terminating) &&
-			!v.plannedRefusal(r).none() {
+			(nodeStays(r) || r.Pod.Terminating) &&
+			!v.whyNoSwitchoverTo(r).isZero() {
 			return r.Name
 		}
 	}
@@ -152,41 +156,41 @@ func (v *view) returning(p *ag.Replica) string {
 // drainTarget returns the replica to which the primary can move now, or else why it stays.
 func (v *view) drainTarget(p *ag.Replica) (target, stays string) {
 	switch {
-	case !v.pol.External:
+	case !v.policy.External:
 		return "", "with clusterType NONE the primary moves only on request"
-	case !v.pol.Handover && !v.pol.AutoFailover:
+	case !v.policy.Handover && !v.policy.AutoFailover:
 		return "", "preStopFailover and automaticFailover are off, so the primary moves only on request"
 	}
 
-	t := v.snap.Find(v.lastingTarget())
+	t := v.snapshot.Find(v.targetOnStayingNode())
 	if t == nil {
-		return "", v.noDrainTarget(p)
+		return "", v.whyNoDrainTarget(p)
 	}
 
-	if why := v.unsettled(p, t); why != "" {
+	if why := v.whySwitchoverMustWait(p, t); why != "" {
 		return "", why
 	}
 
 	return t.Name, ""
 }
 
-// noDrainTarget says of each other replica with data why the primary does not move there.
-func (v *view) noDrainTarget(p *ag.Replica) string {
+// whyNoDrainTarget says of each other replica with data why the primary does not move there.
+func (v *view) whyNoDrainTarget(p *ag.Replica) string {
 	var parts []string
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Name == p.Name || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		why := v.plannedRefusal(r).why
+		why := v.whyNoSwitchoverTo(r).why
 		switch {
-		case !staying(r):
+		case !nodeStays(r):
 			why = "its node " + r.Pod.Node + " is being drained too"
 		case why == "" && r.Upgrades(p):
 			why = "it runs a newer major version, from which there is no way back"
 		case why == "":
-			why = v.mayWin(r, false).why
+			why = v.whyCannotWin(r, false).why
 		}
 
 		parts = append(parts, r.Name+": "+cmp.Or(why, advice.FailoverModeManual))
@@ -199,19 +203,19 @@ func (v *view) noDrainTarget(p *ag.Replica) string {
 	return "no replica on another node can take over (" + strings.Join(parts, "; ") + ")"
 }
 
-// unsettled returns what a switchover from p to t would cancel or be aborted by, or "".
-func (v *view) unsettled(p, t *ag.Replica) string {
+// whySwitchoverMustWait returns what a switchover from p to t would cancel or be aborted by, or "".
+func (v *view) whySwitchoverMustWait(p, t *ag.Replica) string {
 	switch {
-	case len(v.auth.Unfenced) > 0:
+	case len(v.authority.Unfenced) > 0:
 		return "an earlier primary is not confirmed stopped yet"
-	case !online(p):
+	case !allDatabasesOnline(p):
 		return "its databases are not all online"
 	case t.Local.Sequence != p.Local.Sequence:
 		return t.Name + " has not received the newest configuration yet"
 	}
 
-	for i := range v.snap.Replicas {
-		switch r := &v.snap.Replicas[i]; {
+	for i := range v.snapshot.Replicas {
+		switch r := &v.snapshot.Replicas[i]; {
 		case r.Remote == nil:
 		case r.Remote.Seeding:
 			return r.Name + " is being seeded, and a switchover would start that again"
@@ -223,13 +227,13 @@ func (v *view) unsettled(p, t *ag.Replica) string {
 	}
 
 	for _, db := range p.Local.Databases {
-		if database(t.Remote.Databases, db.Name) == nil {
+		if findDatabase(t.Remote.Databases, db.Name) == nil {
 			return "database " + db.Name + " is joining the group"
 		}
 	}
 
-	if i := slices.IndexFunc(v.in.Memory.Setup, ag.SetupStep.UnderWay); i >= 0 {
-		return "the step \"" + v.in.Memory.Setup[i].Step + "\" is in progress"
+	if i := slices.IndexFunc(v.input.Memory.Setup, ag.SetupStep.UnderWay); i >= 0 {
+		return "the step \"" + v.input.Memory.Setup[i].Step + "\" is in progress"
 	}
 
 	if i := slices.IndexFunc(p.Local.UserDatabases, func(db ag.UserDatabase) bool {
@@ -241,9 +245,9 @@ func (v *view) unsettled(p, t *ag.Replica) string {
 	return ""
 }
 
-// outsideGroup names the primary's databases outside the group, for the event of a switchover. It is ""
+// ungroupedDatabasesText names the primary's databases outside the group, for the event of a switchover. It is ""
 // if there are none.
-func outsideGroup(p *ag.Replica) string {
+func ungroupedDatabasesText(p *ag.Replica) string {
 	var names []string
 	for _, db := range p.Local.UserDatabases {
 		if !db.Grouped {

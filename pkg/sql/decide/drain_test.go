@@ -106,7 +106,7 @@ func TestADrainStopsTryingAfterThreeAbortedSwitchovers(t *testing.T) {
 	w.servers[0].draining = true
 	w.runQuietly(8 * time.Minute)
 
-	if len(attempts) != drainAttempts ||
+	if len(attempts) != maxDrainAttempts ||
 		attempts[1]-attempts[0] < time.Minute ||
 		attempts[2]-attempts[1] < 2*time.Minute {
 		t.Fatalf("attempts at %v", attempts)

@@ -8,95 +8,95 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ballot is one election: which replica would win on this snapshot, and if none, why.
-type ballot struct {
+// election is one election: which replica would win on this snapshot, and if none, why.
+type election struct {
 	winner string
-	// lastPrimary: the answers are enough because the last primary itself answers.
-	lastPrimary bool
-	// answers that count, synchronous ones, and how many are needed.
-	answers []string
-	needed  int
-	enough  bool
+	// reliesOnLastPrimary: the answers are enough because the last primary itself answers.
+	reliesOnLastPrimary bool
+	// counted that count, synchronous ones, and how many are needed.
+	counted   []string
+	quorum    int
+	hasQuorum bool
 	// refusals per replica of the spec, in order.
-	refusals []refused
+	refusals []replicaRefusal
 	// reason and why no replica wins.
 	reason string
 	rule   ag.Rule
 	why    string
 }
 
-type refused struct {
+type replicaRefusal struct {
 	replica string
 	refusal
 }
 
-// question says who is asked in an election.
-type question struct {
-	// without are replicas that are not asked at all: a primary assumed lost.
-	without []string
+// electionOptions says who is asked in an election.
+type electionOptions struct {
+	// assumeLost are replicas that are not asked at all: a primary assumed lost.
+	assumeLost []string
 	// avoid is not chosen while there is another, keep is chosen among equals.
-	avoid, keep string
-	// planned: by a person's word, failoverMode Manual is no hindrance.
-	planned bool
-	// live: there is a healthy primary; positions in the log move, and are not compared.
-	live bool
-	// again: only the last primary itself may win, and only if no other replica was told to become
+	avoid, prefer string
+	// requestedByPerson: by a person's word, failoverMode Manual is no hindrance.
+	requestedByPerson bool
+	// primaryIsLive: there is a healthy primary; positions in the log move, and are not compared.
+	primaryIsLive bool
+	// onlyLastPrimary: only the last primary itself may win, and only if no other replica was told to become
 	// PRIMARY since.
-	again bool
+	onlyLastPrimary bool
 }
 
-// elect is R12 and R13 on this snapshot.
-func (v *view) elect(q question) ballot {
-	var b ballot
+// holdElection is R12 and R13 on this snapshot.
+func (v *view) holdElection(q electionOptions) election {
+	var b election
 	var answered []*ag.Replica
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if r.Mode != ag.ModeSynchronous || contains(q.without, r.Name) {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if r.Mode != ag.ModeSynchronous || contains(q.assumeLost, r.Name) {
 			continue
 		}
 
-		if x := v.answers(r); !x.none() {
-			b.add(r.Name, x)
+		if x := v.whyNotCounted(r); !x.isZero() {
+			b.addRefusal(r.Name, x)
 			continue
 		}
 
 		answered = append(answered, r)
-		b.answers = append(b.answers, r.Name)
+		b.counted = append(b.counted, r.Name)
 	}
 
-	w, wx := v.witnessAnswers()
+	w, wx := v.countedWitness()
 
-	b.needed, b.enough = v.enough(len(answered), wx.none())
+	b.quorum, b.hasQuorum = v.hasQuorum(len(answered), wx.isZero())
 	highest := maxSequence(answered)
-	if w != nil && wx.none() {
+	if w != nil && wx.isZero() {
 		highest = max(highest, w.Local.Sequence)
 	}
 
-	last := v.lastOnOwnVolume(q)
-	candidates := b.candidates(v, q, answered, highest)
-	if q.again && last != nil && (last.Name != v.auth.LastPrimary || len(v.auth.MaybePrimary) > 0) {
+	last := v.lastPrimaryOnOwnVolume(q)
+	candidates := b.eligibleCandidates(v, q, answered, highest)
+	if q.onlyLastPrimary && last != nil && (last.Name != v.authority.LastPrimary || len(v.authority.MaybePrimary) > 0) {
 		last = nil
 	}
 
-	if b.enough && !q.again {
-		b.winner = v.best(q, candidates, nil)
+	if b.hasQuorum && !q.onlyLastPrimary {
+		b.winner = v.bestCandidate(q, candidates, nil)
 	}
 
 	if b.winner == "" && last != nil {
-		b.enough = true
-		b.lastPrimary = true
+		b.hasQuorum = true
+		b.reliesOnLastPrimary = true
 
-		candidates = b.complete(v, q, answered, last)
-		if q.again {
+		candidates = b.replicasWithAllCommitsOf(v, q, answered, last)
+		if q.onlyLastPrimary {
 			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
 		}
 
-		b.winner = v.best(q, candidates, last)
+		b.winner = v.bestCandidate(q, candidates, last)
 	}
 
-	if x := v.mayBeForced(nil); !x.none() {
-		if len(x.offers) == 0 && !q.live {
-			x.why += "; bring back the replica that is missing" + v.lastResort()
+	if x := v.whyPersonMustChoose(nil); !x.isZero() {
+		if len(x.forceTargets) == 0 && !q.primaryIsLive {
+			x.why += "; bring back the replica that is missing" + v.lastResortAdvice()
 		}
 
 		b.winner = ""
@@ -107,21 +107,26 @@ func (v *view) elect(q question) ballot {
 		return b
 	}
 
-	b.explain(v, q, len(candidates), highest, w, wx)
+	b.explainNoWinner(v, q, len(candidates), highest, w, wx)
 
 	return b
 }
 
-// complete are those that hold all that the last primary itself holds, which answers.
-func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.Replica) []*ag.Replica {
+// replicasWithAllCommitsOf are those that hold all that the last primary itself holds, which answers.
+func (b *election) replicasWithAllCommitsOf(
+	v *view,
+	q electionOptions,
+	answered []*ag.Replica,
+	last *ag.Replica,
+) []*ag.Replica {
 	var out []*ag.Replica
 	for _, r := range withReplica(answered, last) {
-		x := v.mayWin(r, q.planned)
+		x := v.whyCannotWin(r, q.requestedByPerson)
 		switch {
-		case !x.none():
-			b.add(r.Name, x)
-		case !q.live && v.leftOut(r, []*ag.Replica{last}):
-			b.add(r.Name, refuseUnmarked(r))
+		case !x.isZero():
+			b.addRefusal(r.Name, x)
+		case !q.primaryIsLive && v.isLeftOut(r, []*ag.Replica{last}):
+			b.addRefusal(r.Name, refuseUnmarked(r))
 		case r.Name == last.Name || (r.Local.Sequence == last.Local.Sequence && !r.Behind(last)):
 			out = append(out, r)
 		}
@@ -130,21 +135,21 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 	return out
 }
 
-// add enters a refusal, the first one of each replica.
-func (b *ballot) add(name string, x refusal) {
+// addRefusal enters a refusal, the first one of each replica.
+func (b *election) addRefusal(name string, x refusal) {
 	if _, ok := b.refusalOf(name); !ok {
-		b.refusals = append(b.refusals, refused{replica: name, refusal: x})
+		b.refusals = append(b.refusals, replicaRefusal{replica: name, refusal: x})
 	}
 }
 
-// enough is R13: how many answers a promotion needs, and whether there are that many.
-func (v *view) enough(sync int, witness bool) (needed int, ok bool) {
-	needed = v.auth.Rule.AnswersNeeded()
-	if v.without("R13") {
+// hasQuorum is R13: how many answers a promotion needs, and whether there are that many.
+func (v *view) hasQuorum(sync int, witness bool) (needed int, ok bool) {
+	needed = v.authority.Rule.AnswersNeeded()
+	if v.omits("R13") {
 		needed = 1
 	}
 
-	if sync == 0 || len(v.auth.Rule.Set) == 0 {
+	if sync == 0 || len(v.authority.Rule.Set) == 0 {
 		return needed, false
 	}
 
@@ -152,29 +157,29 @@ func (v *view) enough(sync int, witness bool) (needed int, ok bool) {
 		return needed, true
 	}
 
-	if v.witness() != nil {
-		voters := len(v.auth.Rule.Set) + 1
+	if v.witnessReplica() != nil {
+		voters := len(v.authority.Rule.Set) + 1
 		return voters/2 + 1, witness && sync+1 >= voters/2+1
 	}
 
 	return needed, false
 }
 
-// lastOnOwnVolume is the newest that was, or may have been, primary, if all of
-// lastPrimary and maybePrimary answer with their own volumes. It is complete by
+// lastPrimaryOnOwnVolume is the newest that was, or may have been, primary, if all of
+// reliesOnLastPrimary and maybePrimary answer with their own volumes. It is complete by
 // definition: the last one was elected when every earlier one could no longer write. That
-// holds for a record recreated without a holder, too, where lastPrimary is empty, if the newest
+// holds for a record recreated without a holder, too, where reliesOnLastPrimary is empty, if the newest
 // was promoted under that record: all replicas had to answer before (R4).
-func (v *view) lastOnOwnVolume(q question) *ag.Replica {
-	if v.without("last") {
+func (v *view) lastPrimaryOnOwnVolume(q electionOptions) *ag.Replica {
+	if v.omits("last") {
 		return nil
 	}
 
 	var newest *ag.Replica
 	var highest int64
-	for _, name := range v.mayHaveWritten() {
-		r := v.snap.Find(name)
-		if contains(q.without, name) || !v.answersOwnVolume(r).none() {
+	for _, name := range v.possiblePrimaries() {
+		r := v.snapshot.Find(name)
+		if contains(q.assumeLost, name) || !v.whyNotOnOwnVolume(r).isZero() {
 			return nil
 		}
 
@@ -182,57 +187,59 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 		highest = max(highest, r.Local.Sequence)
 	}
 
-	if newest == nil || (v.auth.LastPrimary == "" && !v.promotedHere(newest.Name)) || v.overtaken(highest) {
+	if newest == nil ||
+		(v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name)) ||
+		v.hasUnknownLaterPromotion(highest) {
 		return nil
 	}
 
 	return newest
 }
 
-// overtaken: a configuration is of a later promotion than all that the record knows of. A person has promoted
-// a replica unseen, and what it has acknowledged the last primary lacks. A number
-// that was recorded for its replica is known: the last primary was promoted all the same.
-func (v *view) overtaken(highest int64) bool {
-	return !v.without("overtaken") && slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
-		r = v.byVolume(r)
+// hasUnknownLaterPromotion: a configuration is of a later promotion than all that the record knows of. A person has
+// promoted a replica unseen, and what it has acknowledged the last primary lacks. A number that was recorded for its
+// replica is known: the last primary was promoted all the same.
+func (v *view) hasUnknownLaterPromotion(highest int64) bool {
+	return !v.omits("overtaken") && slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
+		r = v.asOwnerOfVolume(r)
 
 		return r.Mode != ag.ModeAsynchronous &&
-			reached(&r) &&
-			v.identity(&r).none() &&
+			isReachable(&r) &&
+			v.whyNotTrusted(&r).isZero() &&
 			r.Local.Sequence>>32 > highest>>32 &&
 			r.Local.Sequence > v.recordedSequence(r.Name) &&
-			!v.explained(&r)
+			!v.sequenceIsExplained(&r)
 	})
 }
 
-// candidates are those of the pool that may win and hold the highest number.
-func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int64) []*ag.Replica {
+// eligibleCandidates are those of the pool that may win and hold the highest number.
+func (b *election) eligibleCandidates(v *view, q electionOptions, pool []*ag.Replica, highest int64) []*ag.Replica {
 	var out []*ag.Replica
 	for _, r := range pool {
-		if x := v.mayWin(r, q.planned); !x.none() {
-			b.add(r.Name, x)
+		if x := v.whyCannotWin(r, q.requestedByPerson); !x.isZero() {
+			b.addRefusal(r.Name, x)
 			continue
 		}
 
-		if r.Local.Sequence < highest && !v.without("max") {
-			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group",
+		if r.Local.Sequence < highest && !v.omits("max") {
+			b.addRefusal(r.Name, newRefusal("R12", "its sequence number %d is below %d: it lacks a change of the group",
 				r.Local.Sequence, highest))
 
 			continue
 		}
 
-		if unmarked(r) != "" &&
-			b.enough &&
-			(len(pool) < v.auth.Rule.AnswersNeeded() || (!q.live && v.leftOut(r, pool))) {
-			b.add(r.Name, refuseUnmarked(r))
+		if unmarkedDatabase(r) != "" &&
+			b.hasQuorum &&
+			(len(pool) < v.authority.Rule.AnswersNeeded() || (!q.primaryIsLive && v.isLeftOut(r, pool))) {
+			b.addRefusal(r.Name, refuseUnmarked(r))
 			continue
 		}
 
-		if o := v.aheadAlone(q, r, pool); o != nil {
-			b.add(r.Name, refuse("R12",
+		if o := v.ineligibleReplicaAhead(q, r, pool); o != nil {
+			b.addRefusal(r.Name, newRefusal("R12",
 				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
 					"%s cannot take over (%s)",
-				o.Name, o.Name, v.mayWin(o, q.planned).why))
+				o.Name, o.Name, v.whyCannotWin(o, q.requestedByPerson).why))
 
 			continue
 		}
@@ -243,15 +250,15 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 	return out
 }
 
-// aheadAlone is a replica that may not win and has hardened more than r, which has no more in any database. While the
-// record does not know the last primary, that may be it, and commits may have waited for no other replica.
-func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Replica {
-	if q.live || len(v.mayHaveWritten()) > 0 {
+// ineligibleReplicaAhead is a replica that may not win and has hardened more than r, which has no more in any database.
+// While the record does not know the last primary, that may be it, and commits may have waited for no other replica.
+func (v *view) ineligibleReplicaAhead(q electionOptions, r *ag.Replica, pool []*ag.Replica) *ag.Replica {
+	if q.primaryIsLive || len(v.possiblePrimaries()) > 0 {
 		return nil
 	}
 
 	for _, o := range pool {
-		if o != r && !v.mayWin(o, q.planned).none() && onlyBehind(r, o) {
+		if o != r && !v.whyCannotWin(o, q.requestedByPerson).isZero() && isStrictlyBehind(r, o) {
 			return o
 		}
 	}
@@ -259,39 +266,39 @@ func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Rep
 	return nil
 }
 
-// best chooses among equals: none that is behind another in any database, then the oldest major version, then one whose
-// node stays, then one with clearly less redo, then the most preferred one, then the lowest ordinal.
-func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) string {
+// bestCandidate chooses among equals: none that is behind another in any database, then the oldest major version, then
+// one whose node stays, then one with clearly less redo, then the most preferred one, then the lowest ordinal.
+func (v *view) bestCandidate(q electionOptions, candidates []*ag.Replica, last *ag.Replica) string {
 	pool := candidates
-	if !q.live {
+	if !q.primaryIsLive {
 		var ahead []*ag.Replica
 		for _, r := range candidates {
-			if (last != nil && r.Name == last.Name) || !behindAny(r, candidates) {
+			if (last != nil && r.Name == last.Name) || !isBehindAny(r, candidates) {
 				ahead = append(ahead, r)
 			}
 		}
 
 		// Two that are each behind the other in some database: what is missing was never
 		// acknowledged where k overlaps every two answers.
-		if len(ahead) > 0 || !v.overlapping() {
+		if len(ahead) > 0 || !v.commitSetsOverlap() {
 			pool = ahead
 		}
 	}
 
-	if !slices.ContainsFunc(pool, func(r *ag.Replica) bool { return r.Name == q.keep }) {
-		pool = oldest(pool, q.avoid)
+	if !slices.ContainsFunc(pool, func(r *ag.Replica) bool { return r.Name == q.prefer }) {
+		pool = withOldestVersion(pool, q.avoid)
 	}
 
 	choice := ""
 
-	stays := slices.ContainsFunc(pool, func(r *ag.Replica) bool { return staying(r) && r.Name != q.avoid })
-	fits := func(r *ag.Replica) bool { return r.Name != q.avoid && (!stays || staying(r)) }
+	stays := slices.ContainsFunc(pool, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != q.avoid })
+	fits := func(r *ag.Replica) bool { return r.Name != q.avoid && (!stays || nodeStays(r)) }
 	for _, r := range pool {
 		switch {
-		case r.Name == q.keep:
+		case r.Name == q.prefer:
 			return r.Name
 		case !fits(r), slices.ContainsFunc(pool, func(o *ag.Replica) bool { return fits(o) && r.RedoesLonger(o) }):
-		case choice == "", v.pol.Prefers(r.Name, choice):
+		case choice == "", v.policy.Prefers(r.Name, choice):
 			choice = r.Name
 		}
 	}
@@ -303,19 +310,19 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 	return choice
 }
 
-// overlapping: every acknowledged commit is on every replica of the newest set (k at
+// commitSetsOverlap: every acknowledged commit is on every replica of the newest set (k at
 // most half, or all others).
-func (v *view) overlapping() bool {
-	ns := len(v.auth.Rule.Set)
-	k := int(v.auth.Rule.K)
+func (v *view) commitSetsOverlap() bool {
+	ns := len(v.authority.Rule.Set)
+	k := int(v.authority.Rule.K)
 
 	return k <= ns/2 || k >= ns-1
 }
 
-// onlyBehind: o has hardened more than r, and less in no database.
-func onlyBehind(r, o *ag.Replica) bool { return r.Behind(o) && !o.Behind(r) }
+// isStrictlyBehind: o has hardened more than r, and less in no database.
+func isStrictlyBehind(r, o *ag.Replica) bool { return r.Behind(o) && !o.Behind(r) }
 
-func behindAny(r *ag.Replica, others []*ag.Replica) bool {
+func isBehindAny(r *ag.Replica, others []*ag.Replica) bool {
 	for _, o := range others {
 		if o.Name != r.Name && r.Behind(o) {
 			return true
@@ -325,7 +332,7 @@ func behindAny(r *ag.Replica, others []*ag.Replica) bool {
 	return false
 }
 
-func database(list []ag.Database, name string) *ag.Database {
+func findDatabase(list []ag.Database, name string) *ag.Database {
 	for i := range list {
 		if list[i].Name == name {
 			return &list[i]
@@ -361,51 +368,58 @@ func withReplica(list []*ag.Replica, r *ag.Replica) []*ag.Replica {
 	return append(out, r)
 }
 
-// explain says why no replica wins.
-func (b *ballot) explain(v *view, q question, candidates int, highest int64, w *ag.Replica, wx refusal) {
+// explainNoWinner says why no replica wins.
+func (b *election) explainNoWinner(
+	v *view,
+	q electionOptions,
+	candidates int,
+	highest int64,
+	w *ag.Replica,
+	wx refusal,
+) {
 	switch {
 	case b.winner != "":
-	case q.again:
+	case q.onlyLastPrimary:
 		b.reason = ag.ReasonAutomaticFailoverOff
 		b.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
-			v.auth.LastPrimary, b.missing(w, wx))
-	case len(v.auth.Rule.Set) == 0:
+			v.authority.LastPrimary, b.missingReplicasText(w, wx))
+	case len(v.authority.Rule.Set) == 0:
 		b.reason = ag.ReasonNotEnoughAnswers
 		b.rule = "R13"
 		b.why = "no commit rule is recorded: it is not known who may have answered commits"
-	case !b.enough:
+	case !b.hasQuorum:
 		b.reason = ag.ReasonNotEnoughAnswers
 		b.rule = "R13"
 		b.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
-			len(b.answers), b.needed, b.missing(w, wx), v.wayOut(q))
+			len(b.counted), b.quorum, b.missingReplicasText(w, wx), v.recoveryAdvice(q))
 	case candidates > 0:
 		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one "+
-			"in some database"+v.wayOut(q)
+			"in some database"+v.recoveryAdvice(q)
 	case b.onlyRefused():
 		b.reason = ag.ReasonAllCandidatesRefused
 		b.rule = "R12"
 		b.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
-			highest, ag.MsgNotSynchronized, v.wayOut(q))
+			highest, ag.MsgNotSynchronized, v.recoveryAdvice(q))
 	default:
 		b.reason = ag.ReasonNoSafeCandidate
 		b.rule = "R12"
 		b.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
-			highest, b.missing(nil, refusal{}), v.wayOut(q))
+			highest, b.missingReplicasText(nil, refusal{}), v.recoveryAdvice(q))
 	}
 }
 
-func (b *ballot) onlyRefused() bool {
-	return slices.ContainsFunc(b.refusals, func(x refused) bool { return x.byServer })
+func (b *election) onlyRefused() bool {
+	return slices.ContainsFunc(b.refusals, func(x replicaRefusal) bool { return x.bySQLServer })
 }
 
-// missing lists who does not answer, or may not win, and why.
-func (b *ballot) missing(w *ag.Replica, wx refusal) string {
+// missingReplicasText lists who does not answer, or may not win, and why.
+func (b *election) missingReplicasText(w *ag.Replica, wx refusal) string {
 	var parts []string
 	for _, x := range b.refusals {
 		parts = append(parts, x.replica+": "+x.why)
 	}
 
-	if w != nil && !wx.none() {
+	if w != nil && !wx.isZero() {
 		parts = append(parts, w.Name+": "+wx.why)
 	}
 
@@ -417,7 +431,7 @@ func (b *ballot) missing(w *ag.Replica, wx refusal) string {
 }
 
 // refusalOf is why this replica did not win, if it was refused by name.
-func (b *ballot) refusalOf(name string) (refusal, bool) {
+func (b *election) refusalOf(name string) (refusal, bool) {
 	for _, x := range b.refusals {
 		if x.replica == name {
 			return x.refusal, true

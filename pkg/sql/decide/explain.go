@@ -12,7 +12,7 @@ import (
 func Explain(d ag.Decision) string {
 	var b strings.Builder
 	for _, f := range d.Findings {
-		b.WriteString("found: " + subject(f.Replica) + f.Message + "\n")
+		b.WriteString("found: " + subjectText(f.Replica) + f.Message + "\n")
 	}
 
 	for _, x := range d.Blocks {
@@ -22,7 +22,7 @@ func Explain(d ag.Decision) string {
 			fmt.Fprintf(&b, "%s: ", x.Rule)
 		}
 
-		b.WriteString(subject(x.Replica) + x.Message + " (" + x.Reason + ")\n")
+		b.WriteString(subjectText(x.Replica) + x.Message + " (" + x.Reason + ")\n")
 	}
 
 	for _, a := range d.Actions {
@@ -53,7 +53,7 @@ func ExplainReadiness(d ag.Decision) string {
 	return b.String()
 }
 
-func subject(replica string) string {
+func subjectText(replica string) string {
 	if replica == "" {
 		return ""
 	}

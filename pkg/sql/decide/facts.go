@@ -6,18 +6,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// reached: the replica answered about the group, and said its role.
-func reached(r *ag.Replica) bool {
+// isReachable: the replica answered about the group, and said its role.
+func isReachable(r *ag.Replica) bool {
 	return r != nil && r.Local.Answered()
 }
 
-func isPrimary(r *ag.Replica) bool { return reached(r) && r.Local.Role == ag.RolePrimary }
+func isPrimary(r *ag.Replica) bool { return isReachable(r) && r.Local.Role == ag.RolePrimary }
 
-// notPrimary: it answered, and said another role. Not being reached is not that.
-func notPrimary(r *ag.Replica) bool { return reached(r) && r.Local.Role != ag.RolePrimary }
+// hasOtherRole: it answered, and said another role. Not being reached is not that.
+func hasOtherRole(r *ag.Replica) bool { return isReachable(r) && r.Local.Role != ag.RolePrimary }
 
-// online: every database copy of the group on this replica is ONLINE.
-func online(r *ag.Replica) bool { return badDatabase(r) == "" && recovering(r) == "" }
+// allDatabasesOnline: every database copy of the group on this replica is ONLINE.
+func allDatabasesOnline(r *ag.Replica) bool {
+	return badDatabase(r) == "" && recoveringDatabase(r) == ""
+}
 
 // badDatabase names the first copy in a state that does not end by itself (FG 3.9), or nothing.
 func badDatabase(r *ag.Replica) string {
@@ -44,8 +46,8 @@ func lostDatabase(r *ag.Replica) string {
 	return ""
 }
 
-// recovering names the first copy that is still on its way to ONLINE, or nothing.
-func recovering(r *ag.Replica) string {
+// recoveringDatabase names the first copy that is still on its way to ONLINE, or nothing.
+func recoveringDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		if d.State == ag.DatabaseRecovering || d.State == ag.DatabaseRestoring {
 			return d.Name
@@ -56,7 +58,7 @@ func recovering(r *ag.Replica) string {
 }
 
 // why a replica does not answer, for people.
-func reachText(r *ag.Replica) string {
+func unreachableText(r *ag.Replica) string {
 	switch {
 	case r == nil || (!r.Pod.Exists && r.Local.Reach != ag.ReachOK):
 		return "there is no pod"
@@ -85,24 +87,24 @@ func runOf(r *ag.Replica) ag.Run {
 		run.BootID = r.Pod.BootID // else the node's record is older than this boot, or the manager does not say
 	}
 
-	if containerOfManager(r) {
+	if isContainerOfManager(r) {
 		run.ContainerID = r.Pod.Container.ID
 	}
 
 	return run
 }
 
-// startGap is how long after its container a manager begins at the latest, on a busy node.
-const startGap = 3 * second
+// maxManagerStartDelay is how long after its container a manager begins at the latest, on a busy node.
+const maxManagerStartDelay = 3 * second
 
-// containerOfManager tells whether the pod's status speaks of the container in which this
+// isContainerOfManager tells whether the pod's status speaks of the container in which this
 // run of the manager lives: it may be one restart old, and the end of an earlier container
 // must never count as the end of this run. All times are of the same node's clock; the
 // kubelet gives whole seconds. A container that began in an earlier second than the manager
 // may be an earlier one: better no name than a wrong one. But where the kubelet saw it
 // become ready in a later second than that in which the manager began, it was up while this
 // run was, and a pod has one container of a name at a time.
-func containerOfManager(r *ag.Replica) bool {
+func isContainerOfManager(r *ag.Replica) bool {
 	c := r.Pod.Container
 	if c.ID == "" || !c.Running || c.StartedAt.IsZero() || r.Manager.StartedAt.IsZero() {
 		return false
@@ -114,11 +116,11 @@ func containerOfManager(r *ag.Replica) bool {
 		return false
 	}
 
-	return d <= 0 || (d <= startGap && r.Pod.Ready && r.Pod.ReadySince.After(began))
+	return d <= 0 || (d <= maxManagerStartDelay && r.Pod.Ready && r.Pod.ReadySince.After(began))
 }
 
-// sameRun tells whether the replica, as seen now, may be the run: nothing known about it contradicts.
-func sameRun(r *ag.Replica, run ag.Run) bool {
+// mayBeRun tells whether the replica, as seen now, may be the run: nothing known about it contradicts.
+func mayBeRun(r *ag.Replica, run ag.Run) bool {
 	if r == nil || run.Zero() || r.Name != run.Replica {
 		return false
 	}
@@ -130,66 +132,66 @@ func sameRun(r *ag.Replica, run ag.Run) bool {
 	return r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Manager.Nonce == run.Nonce
 }
 
-// certainlyRun tells whether it is that run: its manager says so.
-func certainlyRun(r *ag.Replica, run ag.Run) bool {
-	return sameRun(r, run) && r.Manager.Reach == ag.ReachOK && r.Manager.Nonce != "" && r.Pod.UID != ""
+// isCertainlyRun tells whether it is that run: its manager says so.
+func isCertainlyRun(r *ag.Replica, run ag.Run) bool {
+	return mayBeRun(r, run) && r.Manager.Reach == ag.ReachOK && r.Manager.Nonce != "" && r.Pod.UID != ""
 }
 
-// holder is the replica that the Lease names, or nil.
-func (v *view) holder() *ag.Replica {
-	if v.auth.Holder.Zero() {
+// leaseHolder is the replica that the Lease names, or nil.
+func (v *view) leaseHolder() *ag.Replica {
+	if v.authority.Holder.Zero() {
 		return nil
 	}
 
-	return v.snap.Find(v.auth.Holder.Replica)
+	return v.snapshot.Find(v.authority.Holder.Replica)
 }
 
-// standing of the Lease's holder, as far as it can be told.
-type standing int
+// primaryState of the Lease's holder, as far as it can be told.
+type primaryState int
 
 const (
-	holderNone       standing = iota // no run holds the Lease
-	holderWriting                    // that run is PRIMARY
-	holderNotPrimary                 // its server answers, and is not PRIMARY, or it is another run
-	holderDead                       // proof of death (R8)
-	holderSilent                     // cannot tell
+	holderNone        primaryState = iota // no run holds the Lease
+	holderWriting                         // that run is PRIMARY
+	holderNotPrimary                      // its server answers, and is not PRIMARY, or it is another run
+	holderDead                            // proof of death (R8)
+	holderUnreachable                     // cannot tell
 )
 
-func (v *view) standing() standing {
-	h := v.holder()
+func (v *view) holderState() primaryState {
+	h := v.leaseHolder()
 	switch {
-	case v.auth.Holder.Zero():
+	case v.authority.Holder.Zero():
 		return holderNone
-	case h != nil && sameRun(h, v.auth.Holder) && isPrimary(h):
+	case h != nil && mayBeRun(h, v.authority.Holder) && isPrimary(h):
 		return holderWriting
-	case v.dead(v.auth.Holder) != "":
+	case v.proofOfDeath(v.authority.Holder) != "":
 		return holderDead
-	case h != nil && sameRun(h, v.auth.Holder) && notPrimary(h):
+	case h != nil && mayBeRun(h, v.authority.Holder) && hasOtherRole(h):
 		return holderNotPrimary
-	case h != nil && notPrimary(h) && h.Pod.UID == v.auth.Holder.PodUID:
+	case h != nil && hasOtherRole(h) && h.Pod.UID == v.authority.Holder.PodUID:
 		// Another run of the same pod without the lock on the volume: it answers for the
 		// server all the same, and that is not PRIMARY.
 		return holderNotPrimary
 	}
 
-	return holderSilent
+	return holderUnreachable
 }
 
-// primary is the replica that is PRIMARY and holds the Lease, or nil.
-func (v *view) primary() *ag.Replica {
-	if v.standing() == holderWriting {
-		return v.holder()
+// confirmedPrimary is the replica that is PRIMARY and holds the Lease, or nil.
+func (v *view) confirmedPrimary() *ag.Replica {
+	if v.holderState() == holderWriting {
+		return v.leaseHolder()
 	}
 
 	return nil
 }
 
-// strays are the replicas that say PRIMARY and do not hold the Lease.
-func (v *view) strays() []*ag.Replica {
+// primariesWithoutLease are the replicas that say PRIMARY and do not hold the Lease.
+func (v *view) primariesWithoutLease() []*ag.Replica {
 	var out []*ag.Replica
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if isPrimary(r) && !sameRun(r, v.auth.Holder) {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if isPrimary(r) && !mayBeRun(r, v.authority.Holder) {
 			out = append(out, r)
 		}
 	}
@@ -199,19 +201,19 @@ func (v *view) strays() []*ag.Replica {
 
 // policyOf is the spec of one replica, or nil.
 func (v *view) policyOf(name string) *ag.ReplicaPolicy {
-	for i := range v.pol.Replicas {
-		if v.pol.Replicas[i].Name == name {
-			return &v.pol.Replicas[i]
+	for i := range v.policy.Replicas {
+		if v.policy.Replicas[i].Name == name {
+			return &v.policy.Replicas[i]
 		}
 	}
 
 	return nil
 }
 
-func (v *view) witness() *ag.Replica {
-	for i := range v.snap.Replicas {
-		if v.snap.Replicas[i].Mode == ag.ModeConfigurationOnly {
-			return &v.snap.Replicas[i]
+func (v *view) witnessReplica() *ag.Replica {
+	for i := range v.snapshot.Replicas {
+		if v.snapshot.Replicas[i].Mode == ag.ModeConfigurationOnly {
+			return &v.snapshot.Replicas[i]
 		}
 	}
 
@@ -228,7 +230,7 @@ func contains(list []string, name string) bool {
 	return false
 }
 
-func with(list []string, name string) []string {
+func withName(list []string, name string) []string {
 	if name == "" || contains(list, name) {
 		return list
 	}
@@ -236,7 +238,7 @@ func with(list []string, name string) []string {
 	return append(append([]string(nil), list...), name)
 }
 
-func less(list []string, name string) []string {
+func withoutName(list []string, name string) []string {
 	var out []string
 	for _, x := range list {
 		if x != name {
@@ -247,4 +249,4 @@ func less(list []string, name string) []string {
 	return out
 }
 
-func sameServer(a, b string) bool { return strings.EqualFold(a, b) }
+func isSameServer(a, b string) bool { return strings.EqualFold(a, b) }

@@ -70,7 +70,7 @@ func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 					UID:       "pod",
 					Container: ag.Container{ID: "c1", Running: true, StartedAt: began},
 				},
-				Manager: ag.Manager{Reach: ag.ReachOK, Nonce: "run", StartedAt: tt.manager},
+				Manager: ag.ManagerStatus{Reach: ag.ReachOK, Nonce: "run", StartedAt: tt.manager},
 			}
 			if tt.change != nil {
 				tt.change(r)
@@ -127,7 +127,7 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 	}{
 		"entered as a possible primary": {change: func(*ag.Authority) {}},
 		"its promotion was given up": {
-			change: func(x *ag.Authority) { x.GivenUp = []ag.GivenUp{{Run: run}} },
+			change: func(x *ag.Authority) { x.Abandoned = []ag.AbandonedPromotion{{Run: run}} },
 			want:   true,
 		},
 		"it is being fenced after a promotion": {
@@ -167,7 +167,7 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 					Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7},
 				}}},
 			})
-			if got := v.lastOnOwnVolume(question{}) != nil; got != tt.want {
+			if got := v.lastPrimaryOnOwnVolume(electionOptions{}) != nil; got != tt.want {
 				t.Errorf("the return of a is enough: %v, want %v", got, tt.want)
 			}
 		})
@@ -202,15 +202,15 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 			in.Authority.Holder = ag.Run{Replica: "mssql-1", PodUID: "p", Nonce: "n"}
 
 			v := newView(in)
-			for i := range v.snap.Replicas {
-				r := &v.snap.Replicas[i]
+			for i := range v.snapshot.Replicas {
+				r := &v.snapshot.Replicas[i]
 				r.Local.Role = ag.RoleResolving
 				if r.Name == "mssql-2" {
 					r.Local.Sequence += tt.other
 				}
 			}
 
-			if got := v.elect(question{keep: v.earlyNominee()}).winner; got != tt.want {
+			if got := v.holdElection(electionOptions{prefer: v.prematureNominee()}).winner; got != tt.want {
 				t.Errorf("%q wins, want %q", got, tt.want)
 			}
 		})
@@ -230,7 +230,7 @@ func TestTheBootOfARunIsWhatBothSay(t *testing.T) {
 		r := &ag.Replica{
 			Name:    "ag1-0",
 			Pod:     ag.Pod{UID: "p", Node: "worker", BootID: c.node},
-			Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n", BootID: c.manager},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "p", Nonce: "n", BootID: c.manager},
 		}
 		if run := RunOf(r); run.BootID != c.want {
 			t.Errorf("manager %q, node %q: recorded %q, want %q", c.manager, c.node, run.BootID, c.want)

@@ -13,116 +13,126 @@ const recoverySlack = 60
 
 // startFailover is the first election and the grant to its winner: it chooses only whom
 // to seal and to nominate (R10).
-func (v *view) startFailover(d *draft, b ballot, kind ag.OperationKind, cause string, req *ag.Request) bool {
+func (v *view) startFailover(d *draft, b election, kind ag.OperationKind, cause string, req *ag.Request) bool {
 	// Without a person's word, the reason of a grant away from a silent holder is that its
 	// renewals are missing: one more of them makes the swap fail.
-	return v.nominate(d, b, kind, cause, req, v.standing() == holderSilent && req == nil)
+	return v.nominateWinner(d, b, kind, cause, req, v.holderState() == holderUnreachable && req == nil)
 }
 
-// nominate grants the Lease to the winner. With missed, a renewal by the holder in between cancels that.
-func (v *view) nominate(d *draft, b ballot, kind ag.OperationKind, cause string, req *ag.Request, missed bool) bool {
-	to := v.snap.Find(b.winner)
-	if v.forceUnfinished(to.Name) {
+// nominateWinner grants the Lease to the winner. With missed, a renewal by the holder in between cancels that.
+func (v *view) nominateWinner(
+	d *draft,
+	b election,
+	kind ag.OperationKind,
+	cause string,
+	req *ag.Request,
+	missed bool,
+) bool {
+	to := v.snapshot.Find(b.winner)
+	if v.isForceUnfinished(to.Name) {
 		return v.finishForced(d, to, req)
 	}
 
-	g := grant{to: to, missed: missed}
-	if v.dead(v.auth.Holder) != "" {
-		g.previous = ag.ProofDeath
+	g := grantOptions{to: to, forMissedRenewals: missed}
+	if v.proofOfDeath(v.authority.Holder) != "" {
+		g.previousEndedBy = ag.ProofDeath
 	}
 
-	next := v.grant(g)
+	next := v.grantLease(g)
 	next.Operation = v.newOperation(
-		kind, ag.PhaseFencing, v.auth.LastPrimary, to.Name, cause, v.tm.D()+recoverySlack*second, req,
+		kind, ag.PhaseFencing, v.authority.LastPrimary, to.Name, cause, v.timing.D()+recoverySlack*second, req,
 	)
-	d.do(v.seal(to, next.Epoch, b.lastPrimary))
-	d.do(ag.Swap{
+	d.addAction(v.sealManagers(to, next.Epoch, b.reliesOnLastPrimary))
+	d.addAction(ag.Swap{
 		Next:           next,
 		Why:            fmt.Sprintf("%s nominated: %s", to.Name, cause),
-		RenewalsMatter: g.missed,
-		Result:         v.running(next.Operation),
+		RenewalsMatter: g.forMissedRenewals,
+		Result:         v.runningResult(next.Operation),
 	})
-	d.event(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", to.Name, cause)
-	d.soon("the grant to %s", to.Name)
+	d.addEvent(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", to.Name, cause)
+	d.checkAgainSoon("the grant to %s", to.Name)
 
 	return true
 }
 
-// fencing: the Lease was granted to a nominee; it is promoted when every earlier holder
+// continueFencing: the Lease was granted to a nominee; it is promoted when every earlier holder
 // is proven unable to write, enough replicas have stopped following it, and a new
 // reading elects the same one.
-func (v *view) fencing(d *draft, op *ag.Operation) bool {
+func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	if op.Kind == ag.OperationForced {
-		return v.fencingForced(d, op)
+		return v.continueForcedFencing(d, op)
 	}
 
-	avoid := v.failed(op)
-	for _, g := range v.auth.Unfenced {
-		if v.neverPrimary(g) {
+	avoid := v.failedTarget(op)
+	for _, g := range v.authority.Unfenced {
+		if v.provenNeverPrimary(g) {
 			// It was neither before this promotion: it became stale by being given up alone.
-			v = v.after(func(a *ag.Authority) {
-				a.Stale = less(a.Stale, g.Run.Replica)
-				undo(a, less(a.MaybePrimary, g.Run.Replica))
+			v = v.withRecord(func(a *ag.Authority) {
+				a.Stale = withoutName(a.Stale, g.Run.Replica)
+				undoPromotion(a, withoutName(a.MaybePrimary, g.Run.Replica))
 			})
 		}
 	}
 
-	fences := v.fences()
-	if _, open := v.openFences(fences); !open {
-		v.headless(d)
+	fences := v.fencesOfOldHolders()
+	if _, open := v.longestOpenFence(fences); !open {
+		v.noteNoPrimary(d)
 	}
 
-	b := v.elect(question{
-		planned: op.RequestID != "",
-		avoid:   avoid,
-		keep:    cmp.Or(v.earlyNominee(), v.restartedNominee(op)),
-		again:   v.onlyAgain(op),
+	b := v.holdElection(electionOptions{
+		requestedByPerson: op.RequestID != "",
+		avoid:             avoid,
+		prefer:            cmp.Or(v.prematureNominee(), v.restartedNominee(op)),
+		onlyLastPrimary:   v.mayOnlyRepromote(op),
 	})
-	if v.without("R10") && v.snap.Find(op.Target) != nil && !runOf(v.snap.Find(op.Target)).Zero() {
+	if v.omits("R10") && v.snapshot.Find(op.Target) != nil && !runOf(v.snapshot.Find(op.Target)).Zero() {
 		b.winner = op.Target
 	}
 
-	if b.winner == "" || b.winner == v.auth.LastPrimary {
-		if v.lastIsBack() {
+	if b.winner == "" || b.winner == v.authority.LastPrimary {
+		if v.lastPrimaryIsBack() {
 			return v.returnLease(d, op)
 		}
 	}
 
-	if r := v.early(); r != nil {
-		return v.demoteEarly(d, op, r)
+	if r := v.prematurePrimary(); r != nil {
+		return v.demotePrematurePrimary(d, op, r)
 	}
 
 	if b.winner == "" {
-		if q := v.orderedMeanwhile(op); q != nil {
-			return v.requestForced(d, q, nil)
+		if q := v.forceRequestedMeanwhile(op); q != nil {
+			return v.startRequestedForce(d, q, nil)
 		}
 
-		if v.onlyAgain(op) {
-			return v.cancel(d, op, b.why) // no FAILOVER was sent in this grant, and a person may choose another replica
+		if v.mayOnlyRepromote(op) {
+			// no FAILOVER was sent in this grant, and a person may choose another replica
+			return v.cancelOperation(d, op, b.why)
 		}
 
-		v.blockBallot(d, b)
-		v.forcedByPolicy(d)
+		v.blockOnElection(d, b)
+		v.forceByPolicy(d)
 
 		return true
 	}
 
-	to := v.snap.Find(b.winner)
-	if b.winner != v.auth.Holder.Replica || !certainlyRun(to, v.auth.Holder) {
-		return v.renominate(d, op, b, to)
+	to := v.snapshot.Find(b.winner)
+	if b.winner != v.authority.Holder.Replica || !isCertainlyRun(to, v.authority.Holder) {
+		return v.nominateAnother(d, op, b, to)
 	}
 
-	if v.offlineOld(d, fences, to.Name) || v.retractOffline(d, op) || v.offlineTried(d, op, fences) {
+	if v.takeOldPrimaryOffline(d, fences, to.Name) ||
+		v.retractOffline(d, op) ||
+		v.takeAbandonedTargetOffline(d, op, fences) {
 		return true
 	}
 
-	p := v.promise(to, fences)
-	if q := v.orderedMeanwhile(op); q != nil && !p.kept && len(p.ask) == 0 {
-		return v.requestForced(d, q, nil) // all that respond have promised, and they are too few
+	p := v.checkPromises(to, fences)
+	if q := v.forceRequestedMeanwhile(op); q != nil && !p.kept && len(p.toAsk) == 0 {
+		return v.startRequestedForce(d, q, nil) // all that respond have promised, and they are too few
 	}
 
-	if len(p.ask) > 0 && !p.kept {
-		v.askPromises(d, op, p)
+	if len(p.toAsk) > 0 && !p.kept {
+		v.requestPromises(d, op, p)
 		return true
 	}
 
@@ -131,36 +141,36 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 	}
 
 	if !p.kept {
-		d.block(ag.ReasonPromiseMissing, "R11", "",
-			"%s; bring back the others; if that is not possible, force a failover%s", p.why, v.force(to.Name))
+		d.addBlock(ag.ReasonPromiseMissing, "R11", "",
+			"%s; bring back the others; if that is not possible, force a failover%s", p.why, v.forceAdvice(to.Name))
 
 		return true
 	}
 
-	return v.promote(d, op, to, b.lastPrimary, fences)
+	return v.sendPromotion(d, op, to, b.reliesOnLastPrimary, fences)
 }
 
-// orderedMeanwhile is a person's order that accepts data loss and came while this operation runs, or nil:
+// forceRequestedMeanwhile is a person's order that accepts data loss and came while this operation runs, or nil:
 // the one that the block names where no replica can be elected.
-func (v *view) orderedMeanwhile(op *ag.Operation) *ag.Request {
-	q := v.in.Request
+func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
+	q := v.input.Request
 	if q == nil ||
 		q.Kind != requestFailover ||
 		!q.AllowDataLoss ||
 		q.ID == op.RequestID ||
-		q.ID == v.in.Memory.HandledRequest {
+		q.ID == v.input.Memory.HandledRequest {
 		return nil
 	}
 
 	return q
 }
 
-// early is a replica that says PRIMARY while the earlier holders are being fenced, and is none
+// prematurePrimary is a replica that says PRIMARY while the earlier holders are being fenced, and is none
 // of those that the record knows: the nominee itself; or, where the record was recreated and
 // does not know who held the lost one, any.
-func (v *view) early() *ag.Replica {
-	for _, r := range v.primaries() {
-		if certainlyRun(r, v.auth.Holder) || (v.unknownHolder() && !v.unfenced(r.Name)) {
+func (v *view) prematurePrimary() *ag.Replica {
+	for _, r := range v.replicasInPrimaryRole() {
+		if isCertainlyRun(r, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(r.Name)) {
 			return r
 		}
 	}
@@ -168,56 +178,56 @@ func (v *view) early() *ag.Replica {
 	return nil
 }
 
-// earlyNominee is the nominee under a record that was recreated without a holder, when it was found
+// prematureNominee is the nominee under a record that was recreated without a holder, when it was found
 // PRIMARY already. Another one that is no better is not taken in its place: it would
 // become stale, and under such a record all must answer.
-func (v *view) earlyNominee() string {
-	if n := v.auth.Holder.Replica; v.auth.LastPrimary == "" && contains(v.auth.MaybePrimary, n) {
+func (v *view) prematureNominee() string {
+	if n := v.authority.Holder.Replica; v.authority.LastPrimary == "" && contains(v.authority.MaybePrimary, n) {
 		return n
 	}
 
 	return ""
 }
 
-// demoteEarly: an earlier FAILOVER has taken effect late, one of a record that was lost; or,
+// demotePrematurePrimary: an earlier FAILOVER has taken effect late, one of a record that was lost; or,
 // where every earlier holder is known, a person has sent one. What the replica has acknowledged
 // counts, so that it is entered as a possible primary and does not become stale; as a
 // person's choice its new number says nothing, and it is entered with the one before. Then it
 // is taken offline, which discards nothing, and the election is held again.
-func (v *view) demoteEarly(d *draft, op *ag.Operation, r *ag.Replica) bool {
-	if r.Name != v.auth.LastPrimary && !contains(v.auth.MaybePrimary, r.Name) {
-		next := v.auth.Clone()
+func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, r *ag.Replica) bool {
+	if r.Name != v.authority.LastPrimary && !contains(v.authority.MaybePrimary, r.Name) {
+		next := v.authority.Clone()
 		next.MaybePrimary = append(next.MaybePrimary, r.Name)
-		if !v.unknownHolder() {
-			next.ByHand = append(next.ByHand, v.choice(r))
+		if !v.hasUnknownHolder() {
+			next.Manual = append(next.Manual, v.manualPromotionOf(r))
 		}
 
-		next.Operation = v.step(op, op.Phase,
+		next.Operation = v.withStep(op, op.Phase,
 			"%s is PRIMARY already; it is taken offline until the earlier holders are fenced", r.Name)
-		d.do(ag.Swap{Next: next, Why: r.Name + " is PRIMARY before the earlier holders are fenced"})
+		d.addAction(ag.Swap{Next: next, Why: r.Name + " is PRIMARY before the earlier holders are fenced"})
 	}
 
-	v.demote(d, r, "it is PRIMARY before the earlier holders are fenced")
+	v.demotePrimary(d, r, "it is PRIMARY before the earlier holders are fenced")
 
 	return true
 }
 
-// failed is the target of this operation that has been tried already and is not to be
+// failedTarget is the target of this operation that has been tried already and is not to be
 // chosen again while there is another.
-func (v *view) failed(op *ag.Operation) string {
-	if op.Aborted != "" && len(v.auth.MaybePrimary) > 0 {
-		return v.auth.MaybePrimary[len(v.auth.MaybePrimary)-1]
+func (v *view) failedTarget(op *ag.Operation) string {
+	if op.Aborted != "" && len(v.authority.MaybePrimary) > 0 {
+		return v.authority.MaybePrimary[len(v.authority.MaybePrimary)-1]
 	}
 
 	return ""
 }
 
-// openFences finds the grant whose end is not proven, the one that takes longest.
-func (v *view) openFences(fences []fence) (fence, bool) {
+// longestOpenFence finds the grant whose end is not proven, the one that takes longest.
+func (v *view) longestOpenFence(fences []fence) (fence, bool) {
 	var worst fence
 	open := false
 	for _, f := range fences {
-		if f.proof == ag.ProofNone && (!open || f.left > worst.left || f.left == 0) {
+		if f.proof == ag.ProofNone && (!open || f.remaining > worst.remaining || f.remaining == 0) {
 			worst = f
 			open = true
 		}
@@ -229,7 +239,7 @@ func (v *view) openFences(fences []fence) (fence, bool) {
 // awaitFence: a grant whose end is not proven holds the promotion up. As long as time
 // will prove it that is progress; when only a proof of death can, it is a block.
 func (v *view) awaitFence(d *draft, fences []fence) bool {
-	f, open := v.openFences(fences)
+	f, open := v.longestOpenFence(fences)
 	if !open {
 		return false
 	}
@@ -240,32 +250,33 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 	}
 
 	name := cmp.Or(f.grant.Run.Replica, "an unknown holder")
-	if f.left > 0 {
-		d.find(f.grant.Run.Replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, f.why)
-		d.due(f.left, "the write lease of %s to end", name)
+	if f.remaining > 0 {
+		d.reportFinding(f.grant.Run.Replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s",
+			name, f.why)
+		d.checkAgainExactlyIn(f.remaining, "the write lease of %s to end", name)
 
 		return true
 	}
 
-	d.block(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s",
+	d.addBlock(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s",
 		name, f.why)
-	d.soon("proof that %s has ended", name)
+	d.checkAgainSoon("proof that %s has ended", name)
 
 	return true
 }
 
-// offlineOld takes an earlier holder that can be reached and still says PRIMARY offline:
+// takeOldPrimaryOffline takes an earlier holder that can be reached and still says PRIMARY offline:
 // its answer in the next snapshot is the quickest proof.
-func (v *view) offlineOld(d *draft, fences []fence, candidate string) bool {
+func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, candidate string) bool {
 	for _, f := range fences {
-		r := v.snap.Find(f.grant.Run.Replica)
+		r := v.snapshot.Find(f.grant.Run.Replica)
 		if r != nil && r.Name != candidate && isPrimary(r) {
-			d.do(ag.TakeOffline{
+			d.addAction(ag.TakeOffline{
 				Replica: r.Name,
 				Why:     "it is PRIMARY and lost the Lease",
 				Guard:   ag.Guard{Role: ag.RolePrimary},
 			})
-			d.soon("%s to be offline", r.Name)
+			d.checkAgainSoon("%s to be offline", r.Name)
 
 			return true
 		}
@@ -274,26 +285,30 @@ func (v *view) offlineOld(d *draft, fences []fence, candidate string) bool {
 	return false
 }
 
-// lastIsBack: the last primary is PRIMARY still, and no replica was told to become it since.
-func (v *view) lastIsBack() bool {
-	last := v.snap.Find(v.auth.LastPrimary)
-	return isPrimary(last) && len(v.auth.MaybePrimary) == 0 && !runOf(last).Zero() && len(v.primaries()) == 1
+// lastPrimaryIsBack: the last primary is PRIMARY still, and no replica was told to become it since.
+func (v *view) lastPrimaryIsBack() bool {
+	last := v.snapshot.Find(v.authority.LastPrimary)
+
+	return isPrimary(last) &&
+		len(v.authority.MaybePrimary) == 0 &&
+		!runOf(last).Zero() &&
+		len(v.replicasInPrimaryRole()) == 1
 }
 
-// offlinePatience is how long a promotion waits for OFFLINE on an earlier target whose time
+// offlineTimeout is how long a promotion waits for OFFLINE on an earlier target whose time
 // is over: it makes things tidier, and no safer.
-const offlinePatience = 60 * second
+const offlineTimeout = 60 * second
 
-// offlineTried ends a FAILOVER that may still be under way on a target that was given up.
-func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
+// takeAbandonedTargetOffline ends a FAILOVER that may still be under way on a target that was given up.
+func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []fence) bool {
 	for i, f := range fences {
-		r := v.snap.Find(f.grant.Run.Replica)
-		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.inPhase() > offlinePatience)) ||
+		r := v.snapshot.Find(f.grant.Run.Replica)
+		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.timeInPhase() > offlineTimeout)) ||
 			!f.grant.Promoted ||
 			f.grant.Offline ||
-			!certainlyRun(r, f.grant.Run) ||
-			!notPrimary(r) ||
-			v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
+			!isCertainlyRun(r, f.grant.Run) ||
+			!hasOtherRole(r) ||
+			v.timeSince(v.sightingOf(f.grant.Epoch).Seen) < v.statementExpiry() {
 			continue
 		}
 
@@ -301,18 +316,18 @@ func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 			continue
 		}
 
-		next := v.auth.Clone()
+		next := v.authority.Clone()
 		next.Unfenced[i].Offline = true
-		for j := range next.GivenUp {
-			if next.GivenUp[j].Epoch == f.grant.Epoch {
-				next.GivenUp[j].Ended = true
+		for j := range next.Abandoned {
+			if next.Abandoned[j].Epoch == f.grant.Epoch {
+				next.Abandoned[j].Ended = true
 			}
 		}
 
-		next.Operation = v.step(op, op.Phase, "%s is offline: no FAILOVER is under way there", r.Name)
-		d.do(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
-		d.do(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
-		d.soon("the proof that %s is not PRIMARY", r.Name)
+		next.Operation = v.withStep(op, op.Phase, "%s is offline: no FAILOVER is under way there", r.Name)
+		d.addAction(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
+		d.addAction(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
+		d.checkAgainSoon("the proof that %s is not PRIMARY", r.Name)
 
 		return true
 	}
@@ -323,95 +338,97 @@ func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 // returnLease: the office was given to a nominee, and no replica but the last primary, which
 // is back and PRIMARY still, could be elected: it gets the Lease back.
 func (v *view) returnLease(d *draft, op *ag.Operation) bool {
-	last := v.snap.Find(v.auth.LastPrimary)
-	g := grant{to: last}
-	if h := v.holder(); h != nil && certainlyRun(h, v.auth.Holder) && notPrimary(h) {
-		g.previous = ag.ProofDemoted
+	last := v.snapshot.Find(v.authority.LastPrimary)
+	g := grantOptions{to: last}
+	if h := v.leaseHolder(); h != nil && isCertainlyRun(h, v.authority.Holder) && hasOtherRole(h) {
+		g.previousEndedBy = ag.ProofDemoted
 	}
 
-	next := v.grant(g)
+	next := v.grantLease(g)
 	next.Operation = nil
-	next.Stale = less(next.Stale, last.Name)
-	d.do(ag.Swap{
+	next.Stale = withoutName(next.Stale, last.Name)
+	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    last.Name + " is PRIMARY still and gets the Lease back",
-		Change: v.change(op, last.Name, ag.ChangeAborted, next.Epoch),
+		Change: v.historyEntry(op, last.Name, ag.ChangeAborted, next.Epoch),
 		Result: v.failedResult(op, "the last primary is back"),
 	})
-	d.soon("the next check")
+	d.checkAgainSoon("the next check")
 
 	return true
 }
 
-// renominate passes the Lease to another replica, or another run: fences that were
+// nominateAnother passes the Lease to another replica, or another run: fences that were
 // proven stay proven.
-func (v *view) renominate(d *draft, op *ag.Operation, b ballot, to *ag.Replica) bool {
-	g := grant{to: to}
-	switch h := v.holder(); {
-	case v.dead(v.auth.Holder) != "":
-		g.previous = ag.ProofDeath
-	case h != nil && certainlyRun(h, v.auth.Holder) && notPrimary(h):
+func (v *view) nominateAnother(d *draft, op *ag.Operation, b election, to *ag.Replica) bool {
+	g := grantOptions{to: to}
+	switch h := v.leaseHolder(); {
+	case v.proofOfDeath(v.authority.Holder) != "":
+		g.previousEndedBy = ag.ProofDeath
+	case h != nil && isCertainlyRun(h, v.authority.Holder) && hasOtherRole(h):
 		// Never told to become PRIMARY in this grant: phase promoting was not reached.
-		g.previous = ag.ProofDemoted
+		g.previousEndedBy = ag.ProofDemoted
 	}
 
-	next := v.grant(g)
+	next := v.grantLease(g)
 
 	why := to.Name + " has the better numbers now"
 	if to.Name == op.Target {
 		why = to.Name + " is another run now"
 	}
 
-	next.Operation = v.step(op, ag.PhaseFencing, "%s: nominated", why)
+	next.Operation = v.withStep(op, ag.PhaseFencing, "%s: nominated", why)
 	next.Operation.Target = to.Name
-	d.do(v.seal(to, next.Epoch, b.lastPrimary))
-	d.do(ag.Swap{Next: next, Why: why})
-	d.soon("the grant to %s", to.Name)
+	d.addAction(v.sealManagers(to, next.Epoch, b.reliesOnLastPrimary))
+	d.addAction(ag.Swap{Next: next, Why: why})
+	d.checkAgainSoon("the grant to %s", to.Name)
 
 	return true
 }
 
-// promote is the step into phase promoting, with its FAILOVER right behind it (R5).
-func (v *view) promote(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary bool, fences []fence) bool {
-	if why := v.unsealed(to, v.auth.Epoch, lastPrimary); why != "" {
-		d.do(v.seal(to, v.auth.Epoch, lastPrimary))
-		d.block(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
+// sendPromotion is the step into phase promoting, with its FAILOVER right behind it (R5).
+func (v *view) sendPromotion(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary bool, fences []fence) bool {
+	if why := v.whySealsAreMissing(to, v.authority.Epoch, lastPrimary); why != "" {
+		d.addAction(v.sealManagers(to, v.authority.Epoch, lastPrimary))
+		d.addBlock(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
 
 		return true
 	}
 
-	next := v.auth.Clone()
+	next := v.authority.Clone()
 	next.Unfenced = nil
 
-	next.ByHand = nil
-	next.Rule = v.weaker(to)
+	next.Manual = nil
+	next.Rule = v.weakerCommitRule(to)
 	if op.Kind == ag.OperationForced {
 		// What the others hold beyond it is discarded, and what it lacks is lost: none of
 		// them counts until it has caught up.
-		v.staleButFor(&next, to)
+		v.markAllStaleExcept(&next, to)
 	}
 
-	v.staleAbsent(&next, to)
+	v.markAbsentStale(&next, to)
 
-	f := v.statement(op, &next, to)
-	next.Sequences = v.sequences()
+	f := v.promotionStatement(op, &next, to)
+	next.Sequences = v.highestSequences()
 	if to.Name != next.LastPrimary || len(next.MaybePrimary) > 0 {
 		next.MaybePrimary = append(lastOfEach(next.MaybePrimary), to.Name)
 	}
 
-	next.Operation = v.step(op, ag.PhasePromoting, "promote %s%s", to.Name, fencedText(fences))
-	next.Operation.Before = v.before(op, to)
-	d.do(ag.Swap{Next: next, Why: "promote " + to.Name})
-	d.do(f)
-	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", to.Name, v.auth.Epoch)
-	d.soon("%s to become PRIMARY", to.Name)
+	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", to.Name, fencedText(fences))
+	next.Operation.Before = v.sequenceBeforePromotion(op, to)
+	d.addAction(ag.Swap{Next: next, Why: "promote " + to.Name})
+	d.addAction(f)
+	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", to.Name, v.authority.Epoch)
+	d.checkAgainSoon("%s to become PRIMARY", to.Name)
 
 	return true
 }
 
-// before is Operation.Before for a promotion of this replica.
-func (v *view) before(op *ag.Operation, to *ag.Replica) int64 {
-	if op.Kind == ag.OperationForced || to.Name == v.auth.LastPrimary || contains(v.auth.MaybePrimary, to.Name) {
+// sequenceBeforePromotion is Operation.Before for a promotion of this replica.
+func (v *view) sequenceBeforePromotion(op *ag.Operation, to *ag.Replica) int64 {
+	if op.Kind == ag.OperationForced ||
+		to.Name == v.authority.LastPrimary ||
+		contains(v.authority.MaybePrimary, to.Name) {
 		return 0
 	}
 
@@ -424,8 +441,8 @@ func (v *view) failoverStatement(to *ag.Replica, epoch int64, force, lossless bo
 	return ag.Promote{
 		Replica:  to.Name,
 		Epoch:    epoch,
-		Lease:    v.pol.LeaseFor(to),
-		Force:    force || !v.pol.External,
+		Lease:    v.policy.LeaseFor(to),
+		Force:    force || !v.policy.External,
 		Lossless: lossless,
 		Guard:    ag.Guard{Role: to.Local.Role, Sequence: to.Local.Sequence},
 	}
@@ -440,11 +457,11 @@ func fencedText(fences []fence) string {
 	return s
 }
 
-// blockBallot says why no replica is promoted.
-func (v *view) blockBallot(d *draft, b ballot) {
-	d.block(b.reason, b.rule, "", "%s", b.why)
+// blockOnElection says why no replica is promoted.
+func (v *view) blockOnElection(d *draft, b election) {
+	d.addBlock(b.reason, b.rule, "", "%s", b.why)
 
 	for _, x := range b.refusals {
-		d.find(x.replica, ag.SymptomNone, "%s: %s", x.rule, x.why)
+		d.reportFinding(x.replica, ag.SymptomNone, "%s: %s", x.rule, x.why)
 	}
 }

@@ -15,18 +15,18 @@ import (
 // statusUnknown is a termination that the kubelet inferred and did not see.
 const statusUnknown = "ContainerStatusUnknown"
 
-// dead is R8: why this run is proven dead, or nothing. A Pod object that vanished and a
+// proofOfDeath is R8: why this run is proven dead, or nothing. A Pod object that vanished and a
 // node that is silent prove nothing.
-func (v *view) dead(run ag.Run) string {
-	if run.Zero() || v.without("R8") {
+func (v *view) proofOfDeath(run ag.Run) string {
+	if run.Zero() || v.omits("R8") {
 		return ""
 	}
 
-	if v.without("R8 proof") && !reached(v.snap.Find(run.Replica)) {
+	if v.omits("R8 proof") && !isReachable(v.snapshot.Find(run.Replica)) {
 		return "it does not respond"
 	}
 
-	if r := v.snap.Find(run.Replica); r != nil && r.Pod.UID == run.PodUID && r.Pod.UID != "" {
+	if r := v.snapshot.Find(run.Replica); r != nil && r.Pod.UID == run.PodUID && r.Pod.UID != "" {
 		c := r.Pod.Container
 		alive := r.Manager.Reach == ag.ReachOK && r.Manager.Nonce == run.Nonce
 		switch {
@@ -43,11 +43,11 @@ func (v *view) dead(run ag.Run) string {
 		}
 	}
 
-	if v.laterPod(run) {
+	if v.laterPodHoldsVolume(run) {
 		return "its pod was replaced, and the new pod has taken over the data volume"
 	}
 
-	for _, n := range v.snap.Nodes {
+	for _, n := range v.snapshot.Nodes {
 		if why := n.Ended(run); why != "" {
 			return why
 		}
@@ -56,11 +56,11 @@ func (v *view) dead(run ag.Run) string {
 	return ""
 }
 
-// laterPod: another pod of the replica runs on the very data volume, and its manager holds the
+// laterPodHoldsVolume: another pod of the replica runs on the very data volume, and its manager holds the
 // lock there. It was made only when the end of the one before was proven, or on the same
 // node, where the lock keeps two servers apart (docs/adr/0014-pods-and-volumes.md).
-func (v *view) laterPod(run ag.Run) bool {
-	r := v.snap.Find(run.Replica)
+func (v *view) laterPodHoldsVolume(run ag.Run) bool {
+	r := v.snapshot.Find(run.Replica)
 	if r == nil ||
 		r.Pod.UID == "" ||
 		r.Pod.UID == run.PodUID ||
@@ -80,23 +80,23 @@ type fence struct {
 	grant ag.Grant
 	proof ag.Proof
 	why   string
-	// left of the full wait, when there is no proof yet and time can give one.
-	left time.Duration
+	// remaining of the full wait, when there is no proof yet and time can give one.
+	remaining time.Duration
 }
 
-// fences looks at every unfenced grant.
-func (v *view) fences() []fence {
+// fencesOfOldHolders looks at every unfenced grant.
+func (v *view) fencesOfOldHolders() []fence {
 	var out []fence
-	for _, g := range v.auth.Unfenced {
-		out = append(out, v.fence(g))
+	for _, g := range v.authority.Unfenced {
+		out = append(out, v.fenceOf(g))
 	}
 
 	return out
 }
 
-func (v *view) fence(g ag.Grant) fence {
+func (v *view) fenceOf(g ag.Grant) fence {
 	f := fence{grant: g, proof: g.Proven, why: "proven before"}
-	if why := v.dead(g.Run); why != "" {
+	if why := v.proofOfDeath(g.Run); why != "" {
 		f.proof = ag.ProofDeath
 		f.why = why
 
@@ -107,15 +107,15 @@ func (v *view) fence(g ag.Grant) fence {
 		return f
 	}
 
-	if v.without("R9") {
+	if v.omits("R9") {
 		f.proof = ag.ProofTime
 		f.why = "not asked"
 
 		return f
 	}
 
-	seen := v.sighting(g.Epoch)
-	if why := v.demoted(g, seen); why != "" {
+	seen := v.sightingOf(g.Epoch)
+	if why := v.provenDemoted(g, seen); why != "" {
 		f.proof = ag.ProofDemoted
 		f.why = why
 
@@ -127,31 +127,31 @@ func (v *view) fence(g ag.Grant) fence {
 		return f
 	}
 
-	if v.auth.NoWriteLease || !v.pol.External {
+	if v.authority.NoWriteLease || !v.policy.External {
 		f.why = "the group has no working write lease: only proof of death counts"
 		return f
 	}
 
-	if why := v.mayGoOn(g); why != "" {
+	if why := v.whyWaitProvesNothing(g); why != "" {
 		f.why = why
 		return f
 	}
 
-	d := v.tm.D()
-	answered := v.answeredLast(seen)
-	if h := v.holder(); h != nil &&
-		certainlyRun(h, v.auth.Holder) &&
+	d := v.timing.D()
+	answered := v.lastFailsafeConfirmation(seen)
+	if h := v.leaseHolder(); h != nil &&
+		isCertainlyRun(h, v.authority.Holder) &&
 		h.Manager.GrantedAgo >= d &&
-		v.since(answered) >= d {
+		v.timeSince(answered) >= d {
 		f.proof = ag.ProofTime
 		f.why = "its successor has been granted the Lease for longer than the full wait"
 
 		return f
 	}
 
-	f.left = d - v.since(max(seen.From, answered))
-	if f.left <= 0 {
-		f.proof, f.why, f.left = ag.ProofTime, fmt.Sprintf("the full wait of %s is over", humanize.Duration(d)), 0
+	f.remaining = d - v.timeSince(max(seen.From, answered))
+	if f.remaining <= 0 {
+		f.proof, f.why, f.remaining = ag.ProofTime, fmt.Sprintf("the full wait of %s is over", humanize.Duration(d)), 0
 		return f
 	}
 
@@ -160,45 +160,45 @@ func (v *view) fence(g ag.Grant) fence {
 	return f
 }
 
-func (v *view) sighting(epoch int64) ag.Sighting {
+func (v *view) sightingOf(epoch int64) ag.Sighting {
 	for _, s := range v.watch.Unfenced {
 		if s.Epoch == epoch {
 			return s
 		}
 	}
 
-	return ag.Sighting{Epoch: epoch, Seen: v.in.Clock.Ended, From: v.in.Clock.Ended}
+	return ag.Sighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
-// neverPrimary: FAILOVER was sent to it, OFFLINE or the end of its server has ended what there was
+// provenNeverPrimary: FAILOVER was sent to it, OFFLINE or the end of its server has ended what there was
 // of it, and its sequence number is what it was before: a promotion raises it (FG 5.1). The end was
 // known before this snapshot, so that what answers now is a later server.
-func (v *view) neverPrimary(g ag.Grant) bool {
-	r := v.snap.Find(g.Run.Replica)
-	if !g.Promoted || g.Before <= 0 || !notPrimary(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
+func (v *view) provenNeverPrimary(g ag.Grant) bool {
+	r := v.snapshot.Find(g.Run.Replica)
+	if !g.Promoted || g.Before <= 0 || !hasOtherRole(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
 		return false
 	}
 
-	return (g.Offline && certainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.answersOwnVolume(r).none())
+	return (g.Offline && isCertainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.whyNotOnOwnVolume(r).isZero())
 }
 
-// demoted: its server says another role, after every statement that could have made it
+// provenDemoted: its server says another role, after every statement that could have made it
 // PRIMARY has expired: a FAILOVER is sent at most q after its swap and expires q later, a
 // renewal of the write lease expires q after it was sent.
-func (v *view) demoted(g ag.Grant, seen ag.Sighting) string {
-	wait := v.tm.Q
+func (v *view) provenDemoted(g ag.Grant, seen ag.Sighting) string {
+	wait := v.timing.Q
 	if g.Promoted {
-		wait = 2*v.tm.Q + v.tm.M
+		wait = 2*v.timing.Q + v.timing.M
 	}
 
-	if v.since(seen.Seen) < wait {
+	if v.timeSince(seen.Seen) < wait {
 		return ""
 	}
 
 	if g.Run.Zero() {
 		// An unknown holder, of a Lease that was lost: every replica must say so.
-		for _, p := range v.pol.Replicas {
-			if r := v.snap.Find(p.Name); p.Mode == ag.ModeSynchronous && !notPrimary(r) {
+		for _, p := range v.policy.Replicas {
+			if r := v.snapshot.Find(p.Name); p.Mode == ag.ModeSynchronous && !hasOtherRole(r) {
 				return ""
 			}
 		}
@@ -206,8 +206,8 @@ func (v *view) demoted(g ag.Grant, seen ag.Sighting) string {
 		return "every synchronous replica says that it is not PRIMARY"
 	}
 
-	r := v.snap.Find(g.Run.Replica)
-	if !certainlyRun(r, g.Run) || !notPrimary(r) {
+	r := v.snapshot.Find(g.Run.Replica)
+	if !isCertainlyRun(r, g.Run) || !hasOtherRole(r) {
 		return ""
 	}
 
@@ -218,13 +218,13 @@ func (v *view) demoted(g ag.Grant, seen ag.Sighting) string {
 	return "its server says " + string(r.Local.Role)
 }
 
-// answeredLast is the latest moment at which a manager can have told that holder that it may go on,
+// lastFailsafeConfirmation is the latest moment at which a manager can have told that holder that it may go on,
 // on this process' clock: its last failsafe answer. Its own start counts as one. A sealed manager
 // answers that holder no more.
-func (v *view) answeredLast(seen ag.Sighting) time.Duration {
+func (v *view) lastFailsafeConfirmation(seen ag.Sighting) time.Duration {
 	last := time.Duration(math.MinInt64 / 2) // before this process began
-	for i := range v.snap.Replicas {
-		m := v.snap.Replicas[i].Manager
+	for i := range v.snapshot.Replicas {
+		m := v.snapshot.Replicas[i].Manager
 		if m.Reach != ag.ReachOK {
 			continue
 		}
@@ -234,9 +234,9 @@ func (v *view) answeredLast(seen ag.Sighting) time.Duration {
 			ago = m.LastFailsafeAgo
 		}
 
-		answered := v.in.Clock.Ended - ago
+		answered := v.input.Clock.Ended - ago
 		for _, s := range seen.Sealed {
-			if s.Replica == v.snap.Replicas[i].Name {
+			if s.Replica == v.snapshot.Replicas[i].Name {
 				answered = min(answered, s.Seen)
 			}
 		}
@@ -247,48 +247,48 @@ func (v *view) answeredLast(seen ag.Sighting) time.Duration {
 	return last
 }
 
-// lookAtSeals carries forward which managers refuse each earlier holder.
-func (v *view) lookAtSeals() {
+// trackSeals carries forward which managers refuse each earlier holder.
+func (v *view) trackSeals() {
 	for i := range v.watch.Unfenced {
 		s := &v.watch.Unfenced[i]
 		s.Sealed = slices.Clone(s.Sealed)
-		for j := range v.snap.Replicas {
-			r := &v.snap.Replicas[j]
-			if sealed(r.Manager, s.Epoch+1) &&
+		for j := range v.snapshot.Replicas {
+			r := &v.snapshot.Replicas[j]
+			if isSealed(r.Manager, s.Epoch+1) &&
 				!slices.ContainsFunc(s.Sealed, func(x ag.SealSighting) bool { return x.Replica == r.Name }) {
-				s.Sealed = append(s.Sealed, ag.SealSighting{Replica: r.Name, Seen: v.in.Clock.Ended})
+				s.Sealed = append(s.Sealed, ag.SealSighting{Replica: r.Name, Seen: v.input.Clock.Ended})
 			}
 		}
 	}
 }
 
-// mayGoOn is why no wait proves the end of this holder, or nothing: it may be cut off together
+// whyWaitProvesNothing is why no wait proves the end of this holder, or nothing: it may be cut off together
 // with managers that still tell it to go on. A person's FORCE is exempt: its
 // plan says so.
-func (v *view) mayGoOn(g ag.Grant) string {
-	if op := v.auth.Operation; (op != nil &&
+func (v *view) whyWaitProvesNothing(g ag.Grant) string {
+	if op := v.authority.Operation; (op != nil &&
 		op.Kind == ag.OperationForced &&
-		(op.RequestID != "" || v.without("R22 force"))) ||
-		!v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
+		(op.RequestID != "" || v.omits("R22 force"))) ||
+		!v.mayHaveBeenPrimary(g) || g.Run.Same(v.authority.Holder) || v.omits("R22") {
 		return ""
 	}
 
 	var open []string
-	for _, name := range v.auth.Rule.Names() {
-		r := v.snap.Find(name)
-		if name != g.Run.Replica && (r == nil || !sealed(r.Manager, g.Epoch+1)) {
+	for _, name := range v.authority.Rule.Names() {
+		r := v.snapshot.Find(name)
+		if name != g.Run.Replica && (r == nil || !isSealed(r.Manager, g.Epoch+1)) {
 			open = append(open, name)
 		}
 	}
 
-	return v.together(cmp.Or(g.Run.Replica, "an unknown holder"), open)
+	return v.mayWriteWithText(cmp.Or(g.Run.Replica, "an unknown holder"), open)
 }
 
-// together says with whom a primary may go on writing while it is cut off, when these do not
+// mayWriteWithText says with whom a primary may go on writing while it is cut off, when these do not
 // refuse it.
-func (v *view) together(holder string, open []string) string {
-	others := len(less(v.auth.Rule.Names(), holder))
-	k := int(v.auth.Rule.K)
+func (v *view) mayWriteWithText(holder string, open []string) string {
+	others := len(withoutName(v.authority.Rule.Names(), holder))
+	k := int(v.authority.Rule.K)
 	if k <= 0 {
 		k = others // with k = 0 it asks them all
 	}
@@ -304,7 +304,7 @@ func (v *view) together(holder string, open []string) string {
 	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(open, ", "))
 }
 
-// sealed: this manager refuses failsafe answers to holders below that epoch.
-func sealed(m ag.Manager, epoch int64) bool {
+// isSealed: this manager refuses failsafe answers to holders below that epoch.
+func isSealed(m ag.ManagerStatus, epoch int64) bool {
 	return m.Reach == ag.ReachOK && max(m.SealedEpoch, m.HighestEpoch) >= epoch
 }

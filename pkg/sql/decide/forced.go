@@ -9,31 +9,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// forcible is why this replica cannot even be forced.
-func (v *view) forcible(t *ag.Replica) refusal {
+// whyCannotForce is why this replica cannot even be forced.
+func (v *view) whyCannotForce(t *ag.Replica) refusal {
 	switch {
 	case t == nil:
-		return refuse("R12", "it is not in the spec")
+		return newRefusal("R12", "it is not in the spec")
 	case t.Mode == ag.ModeConfigurationOnly:
-		return refuse("R12", "it is %s", modeText(t.Mode))
-	case !reached(t):
-		return refuse("R12", "%s", reachText(t))
-	case !v.itself(t).none():
-		return v.itself(t)
+		return newRefusal("R12", "it is %s", modeText(t.Mode))
+	case !isReachable(t):
+		return newRefusal("R12", "%s", unreachableText(t))
+	case !v.whyNotThisReplica(t).isZero():
+		return v.whyNotThisReplica(t)
 	case t.Fenced:
-		return refuse("R12", "it is fenced")
+		return newRefusal("R12", "it is fenced")
 	case runOf(t).Zero():
-		return refuse("R12", "its instance manager does not answer: no run can be granted the Lease")
+		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
 	for _, d := range t.Local.Databases {
 		if d.Sync == ag.SyncReverting || d.Sync == ag.SyncInitializing {
-			return refuse("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
+			return newRefusal("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
 				d.Name, d.Sync)
 		}
 
-		if !grouped(t, d.Name) {
-			return refuse("R12",
+		if !isInGroup(t, d.Name) {
+			return newRefusal("R12",
 				"its copy of database %s does not belong to the group: it would be PRIMARY without that database",
 				d.Name)
 		}
@@ -42,9 +42,9 @@ func (v *view) forcible(t *ag.Replica) refusal {
 	return refusal{}
 }
 
-// grouped: this server's copy of a database of the group belongs to the group. One that is
+// isInGroup: this server's copy of a database of the group belongs to the group. One that is
 // being seeded, or was left behind by DROP and has not joined again, does not (FG 1.7).
-func grouped(t *ag.Replica, name string) bool {
+func isInGroup(t *ag.Replica, name string) bool {
 	for _, u := range t.Local.UserDatabases {
 		if u.Name == name {
 			return u.Grouped
@@ -57,26 +57,27 @@ func grouped(t *ag.Replica, name string) bool {
 // startForced is FORCE, by a person's word or by the policy's: the loss was stated
 // before. It still takes the whole fence.
 func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Request) bool {
-	g := grant{to: t}
-	if v.dead(v.auth.Holder) != "" {
-		g.previous = ag.ProofDeath
+	g := grantOptions{to: t}
+	if v.proofOfDeath(v.authority.Holder) != "" {
+		g.previousEndedBy = ag.ProofDeath
 	}
 
-	next := v.grant(g)
+	next := v.grantLease(g)
 	next.Operation = v.newOperation(
-		ag.OperationForced, ag.PhaseFencing, v.auth.LastPrimary, t.Name, cause, v.tm.D()+recoverySlack*second, req,
+		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, t.Name, cause, v.timing.D()+recoverySlack*second,
+		req,
 	)
-	seal := v.seal(t, next.Epoch, true)
-	d.do(seal)
-	d.do(ag.Swap{Next: next, Why: "force " + t.Name + ": " + cause, Result: v.running(next.Operation)})
-	d.event(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", t.Name, cause)
+	seal := v.sealManagers(t, next.Epoch, true)
+	d.addAction(seal)
+	d.addAction(ag.Swap{Next: next, Why: "force " + t.Name + ": " + cause, Result: v.runningResult(next.Operation)})
+	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", t.Name, cause)
 
-	if why := v.livesOn(); why != "" {
-		d.event(ag.EventWarning, ag.ReasonTwoPrimaries,
+	if why := v.whyHolderMayStillWrite(); why != "" {
+		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries,
 			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, t.Name)
 	}
 
-	d.soon("the fence")
+	d.checkAgainSoon("the fence")
 
 	return true
 }
@@ -86,25 +87,26 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 func (v *view) finishForced(d *draft, t *ag.Replica, req *ag.Request) bool {
 	cause := "the forced failover to " + t.Name + " was interrupted"
 	if req != nil { // one that accepts no loss
-		return d.answer(req, ResultRefused, ag.ReasonNoSafeCandidate, "%s, and cannot be finished without data loss%s",
-			cause, v.force(t.Name))
+		return d.answerRequest(req, ResultRefused, ag.ReasonNoSafeCandidate,
+			"%s, and cannot be finished without data loss%s",
+			cause, v.forceAdvice(t.Name))
 	}
 
-	if x := v.forcible(t); !x.none() {
-		d.block(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
+	if x := v.whyCannotForce(t); !x.isZero() {
+		d.addBlock(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
 		return true
 	}
 
 	return v.startForced(d, t, cause, nil)
 }
 
-// fencingForced waits for the fence, without an election.
-func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
-	t := v.snap.Find(op.Target)
-	if x := v.forcible(t); !x.none() || !certainlyRun(t, v.auth.Holder) {
-		if !v.overdue(op) {
-			d.find(op.Target, ag.SymptomNone, "%s", cmp.Or(x.why, "it restarted"))
-			d.soon("%s to be ready", op.Target)
+// continueForcedFencing waits for the fence, without an election.
+func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
+	t := v.snapshot.Find(op.Target)
+	if x := v.whyCannotForce(t); !x.isZero() || !isCertainlyRun(t, v.authority.Holder) {
+		if !v.isOverdue(op) {
+			d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(x.why, "it restarted"))
+			d.checkAgainSoon("%s to be ready", op.Target)
 
 			return true
 		}
@@ -116,8 +118,8 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 		return true
 	}
 
-	fences := v.fences()
-	if v.offlineOld(d, fences, t.Name) || v.lapse(d, op) {
+	fences := v.fencesOfOldHolders()
+	if v.takeOldPrimaryOffline(d, fences, t.Name) || v.cancelUnneededForce(d, op) {
 		return true
 	}
 
@@ -125,15 +127,15 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 		return true
 	}
 
-	return v.promote(d, op, t, true, fences)
+	return v.sendPromotion(d, op, t, true, fences)
 }
 
-// forcedByPolicy is the only automatic road to FORCE: allowDataLoss, after no client could
+// forceByPolicy is the only automatic road to FORCE: allowDataLoss, after no client could
 // write and no replica could be promoted for forceFailoverGracePeriodSeconds.
-func (v *view) forcedByPolicy(d *draft) bool {
-	if !v.pol.AllowDataLoss ||
-		v.in.Memory.BlockedSince.IsZero() ||
-		(v.auth.Operation != nil && v.onlyAgain(v.auth.Operation)) {
+func (v *view) forceByPolicy(d *draft) bool {
+	if !v.policy.AllowDataLoss ||
+		v.input.Memory.BlockedSince.IsZero() ||
+		(v.authority.Operation != nil && v.mayOnlyRepromote(v.authority.Operation)) {
 		return false
 	}
 
@@ -142,39 +144,41 @@ func (v *view) forcedByPolicy(d *draft) bool {
 	}
 
 	// The status keeps whole seconds: what it remembers may have been up to one later.
-	if left := v.pol.ForceAfter + second - v.now.Sub(v.writtenUntil(d)); left > 0 {
-		d.wait(left, "the grace period before a forced failover")
+	if left := v.policy.ForceAfter + second - v.now.Sub(v.lastPossibleCommit(d)); left > 0 {
+		d.checkAgainIn(left, "the grace period before a forced failover")
 		return false
 	}
 
-	if v.snap.Partial() {
-		d.soon("the replicas with slow views, which may make a loss unnecessary")
+	if v.snapshot.Partial() {
+		d.checkAgainSoon("the replicas with slow views, which may make a loss unnecessary")
 		return false
 	}
 
-	if why := v.livesOn(); why != "" {
-		d.block(ag.ReasonOldPrimaryNotFenced, "R22", v.auth.Holder.Replica, "no replica is forced to primary: %s", why)
+	if why := v.whyHolderMayStillWrite(); why != "" {
+		d.addBlock(ag.ReasonOldPrimaryNotFenced, "R22", v.authority.Holder.Replica,
+			"no replica is forced to primary: %s", why)
+
 		return false
 	}
 
 	var best *ag.Replica
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if p := v.policyOf(r.Name); p == nil || !v.forcible(r).none() {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if p := v.policyOf(r.Name); p == nil || !v.whyCannotForce(r).isZero() {
 			continue
 		}
 
-		if v.wasNewest(r) {
+		if v.wasNewestPrimary(r) {
 			best = r
 			break
 		}
 
-		if why := v.tooFarBehind(r); why != "" {
-			d.block(ag.ReasonDataLossNotBounded, "", r.Name, "it is not forced: %s", why)
+		if why := v.whyLossExceedsLimit(r); why != "" {
+			d.addBlock(ag.ReasonDataLossNotBounded, "", r.Name, "it is not forced: %s", why)
 			continue
 		}
 
-		if best == nil || v.lessLoss(r, best) {
+		if best == nil || v.losesLess(r, best) {
 			best = r
 		}
 	}
@@ -184,66 +188,67 @@ func (v *view) forcedByPolicy(d *draft) bool {
 	}
 
 	return v.startForced(d, best,
-		"allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.pol.ForceAfter), nil)
+		"allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.policy.ForceAfter),
+		nil)
 }
 
-// wasNewest: this replica was, or may have been, primary last, and is on its own volume. It lacks nothing that
+// wasNewestPrimary: this replica was, or may have been, primary last, and is on its own volume. It lacks nothing that
 // another one has, whatever its mode, its number and how far the others are.
-func (v *view) wasNewest(r *ag.Replica) bool {
-	names := v.mayHaveWritten()
+func (v *view) wasNewestPrimary(r *ag.Replica) bool {
+	names := v.possiblePrimaries()
 
-	return len(names) > 0 && r.Name == names[len(names)-1] && !v.overtaken(r.Local.Sequence) &&
-		(r.Mode == ag.ModeAsynchronous || v.answersOwnVolume(r).none())
+	return len(names) > 0 && r.Name == names[len(names)-1] && !v.hasUnknownLaterPromotion(r.Local.Sequence) &&
+		(r.Mode == ag.ModeAsynchronous || v.whyNotOnOwnVolume(r).isZero())
 }
 
-// writtenUntil is the latest moment at which anybody can have acknowledged a commit: a promotion may
+// lastPossibleCommit is the latest moment at which anybody can have acknowledged a commit: a promotion may
 // have come through unseen after the group was found blocked, and its target have died since.
-func (v *view) writtenUntil(d *draft) time.Time {
-	m := &d.d.Memory
+func (v *view) lastPossibleCommit(d *draft) time.Time {
+	m := &d.result.Memory
 
-	until := latest(v.in.Memory.BlockedSince, v.vouchedUntil())
-	op := v.auth.Operation
+	until := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
+	op := v.authority.Operation
 	switch {
 	case !m.HeadlessSince.IsZero():
-		return latest(until, m.HeadlessSince)
+		return laterOf(until, m.HeadlessSince)
 	case op != nil && op.Phase != ag.PhasePromoting:
 		return v.now // an earlier holder is not fenced yet
 	case op != nil && len(op.Steps) > 0:
-		until = latest(until, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then
+		until = laterOf(until, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then
 	}
 
-	if v.standing() != holderSilent {
+	if v.holderState() != holderUnreachable {
 		return until
 	}
 
-	renewed := v.now.Add(-v.since(v.watch.Seen))
-	if f := m.PrimaryFailure; f != nil && f.Renewals == v.auth.Renewals && f.Since.Before(renewed) {
+	renewed := v.now.Add(-v.timeSince(v.watch.Seen))
+	if f := m.PrimaryFailure; f != nil && f.Renewals == v.authority.Renewals && f.Since.Before(renewed) {
 		renewed = f.Since // known from before this process began
 	}
 
-	return latest(until, renewed.Add(v.tm.D()))
+	return laterOf(until, renewed.Add(v.timing.D()))
 }
 
-// vouchedUntil is how long a holder that the API server does not hear may have written on the word of its
+// failsafeValidUntil is how long a holder that the API server does not hear may have written on the word of its
 // peers, also one that has died since. A peer that has started since does not remember its word, which counts
 // until that start where nothing else tells when the holder ended.
-func (v *view) vouchedUntil() time.Time {
+func (v *view) failsafeValidUntil() time.Time {
 	var until time.Time
-	ended := v.standing() == holderDead
-	for i := range v.snap.Replicas {
-		switch m := v.snap.Replicas[i].Manager; {
+	ended := v.holderState() == holderDead
+	for i := range v.snapshot.Replicas {
+		switch m := v.snapshot.Replicas[i].Manager; {
 		case m.Reach != ag.ReachOK:
 		case m.Answered():
-			until = latest(until, v.now.Add(v.tm.A-m.LastFailsafeAgo))
+			until = laterOf(until, v.now.Add(v.timing.A-m.LastFailsafeAgo))
 		case !ended:
-			until = latest(until, v.now.Add(v.tm.A-m.StartedAgo))
+			until = laterOf(until, v.now.Add(v.timing.A-m.StartedAgo))
 		}
 	}
 
 	return until
 }
 
-func latest(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
@@ -251,34 +256,35 @@ func latest(a, b time.Time) time.Time {
 	return b
 }
 
-// livesOn is why the end of the present holder could not be proven, or nothing: it is not dead, and
+// whyHolderMayStillWrite is why the end of the present holder could not be proven, or nothing: it is not dead, and
 // too few managers answer that could refuse it.
-func (v *view) livesOn() string {
-	if v.auth.Holder.Zero() || v.standing() != holderSilent || v.without("R22 force") {
+func (v *view) whyHolderMayStillWrite() string {
+	if v.authority.Holder.Zero() || v.holderState() != holderUnreachable || v.omits("R22 force") {
 		return ""
 	}
 
 	var open []string
-	for _, name := range v.auth.Rule.Names() {
-		if r := v.snap.Find(name); name != v.auth.Holder.Replica && (r == nil || r.Manager.Reach != ag.ReachOK) {
+	for _, name := range v.authority.Rule.Names() {
+		if r := v.snapshot.Find(name); name != v.authority.Holder.Replica &&
+			(r == nil || r.Manager.Reach != ag.ReachOK) {
 			open = append(open, name)
 		}
 	}
 
-	return v.together(v.auth.Holder.Replica, open)
+	return v.mayWriteWithText(v.authority.Holder.Replica, open)
 }
 
-// lessLoss: synchronous before asynchronous, then one that has followed the last primary before one whose
+// losesLess: synchronous before asynchronous, then one that has followed the last primary before one whose
 // own promotion was passed over (its number may be the higher one), then the higher number, then the one
 // that is not behind.
-func (v *view) lessLoss(a, b *ag.Replica) bool {
+func (v *view) losesLess(a, b *ag.Replica) bool {
 	if sa, sb := a.Mode == ag.ModeSynchronous, b.Mode == ag.ModeSynchronous; sa != sb {
 		return sa
 	}
 
-	if sa, sb := slices.Contains(v.auth.Stale, a.Name), slices.Contains(v.auth.Stale, b.Name); sa != sb &&
-		v.auth.LastPrimary != a.Name &&
-		v.auth.LastPrimary != b.Name {
+	if sa, sb := slices.Contains(v.authority.Stale, a.Name), slices.Contains(v.authority.Stale, b.Name); sa != sb &&
+		v.authority.LastPrimary != a.Name &&
+		v.authority.LastPrimary != b.Name {
 		return sb
 	}
 

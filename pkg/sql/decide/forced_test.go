@@ -42,11 +42,11 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			}
 
 			v := newView(in)
-			r := v.snap.Find("mssql-1")
+			r := v.snapshot.Find("mssql-1")
 			tt.spoil(&r.Local)
 
-			got := v.forcible(r)
-			if (tt.want == "" && !got.none()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
+			got := v.whyCannotForce(r)
+			if (tt.want == "" && !got.isZero()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
 			}
 		})
@@ -82,7 +82,7 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 			}
 
 			v := newView(in)
-			if got := v.forcedByPolicy(newDraft(v)); got != tt.want {
+			if got := v.forceByPolicy(newDraft(v)); got != tt.want {
 				t.Errorf("somebody is forced: %v, want %v", got, tt.want)
 			}
 		})
@@ -99,11 +99,11 @@ func TestThePolicyForcesOneThatFollowedTheLastPrimary(t *testing.T) {
 
 	v := newView(in)
 	d := newDraft(v)
-	if !v.forcedByPolicy(d) {
-		t.Fatalf("nobody is forced: %+v", d.d.Blocks)
+	if !v.forceByPolicy(d) {
+		t.Fatalf("nobody is forced: %+v", d.result.Blocks)
 	}
 
-	for _, a := range d.d.Actions {
+	for _, a := range d.result.Actions {
 		if s, ok := a.(ag.Swap); ok && s.Next.Operation.Target != "mssql-2" {
 			t.Errorf("%s is forced, want mssql-2, which followed the last primary", s.Next.Operation.Target)
 		}
@@ -121,7 +121,7 @@ func orphanedInput(t *testing.T) Input {
 	gone := in.Snapshot.Find("mssql-0")
 
 	gone.Local = ag.Local{Reach: ag.ReachTimeout}
-	gone.Manager = ag.Manager{Reach: ag.ReachTimeout}
+	gone.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	for _, n := range []string{"mssql-1", "mssql-2"} {
 		r := in.Snapshot.Find(n)
 		r.Local.Role = ag.RoleResolving

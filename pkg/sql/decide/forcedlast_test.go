@@ -43,7 +43,7 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 				}
 			}
 
-			b := newView(in).elect(question{})
+			b := newView(in).holdElection(electionOptions{})
 			if (b.winner != "") != tt.wins ||
 				(!tt.wins && !strings.Contains(b.why, "--to mssql-0 --allow-data-loss=unlimited")) {
 				t.Errorf("elected %q: %s", b.winner, b.why)

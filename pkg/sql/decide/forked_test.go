@@ -48,7 +48,7 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 
 			in.Snapshot.Replicas[0].Local.Sequence++
 
-			b := newView(in).elect(question{})
+			b := newView(in).holdElection(electionOptions{})
 			if (tt.named == "" && b.winner == "") ||
 				(tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
 				t.Errorf("elected %q: %s", b.winner, b.why)

@@ -57,7 +57,7 @@ func FuzzDecide(f *testing.F) {
 		w.invariants(in, d)
 
 		v := newView(in)
-		if b := v.elect(question{}); b.winner != "" && !b.enough {
+		if b := v.holdElection(electionOptions{}); b.winner != "" && !b.hasQuorum {
 			w.violation("%s wins without enough answers", b.winner)
 		}
 

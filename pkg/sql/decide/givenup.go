@@ -2,38 +2,38 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleGivenUp ends what may still be under way of a promotion that was given up: a
+// ruleAbandonedPromotions ends what may still be under way of a promotion that was given up: a
 // FAILOVER that was accepted can take effect long after another replica was promoted, and
 // take the others' votes with it. Beside a primary that writes it claims the pass.
-func ruleGivenUp(v *view, d *draft) bool {
-	if v.primary() == nil || v.auth.Operation != nil {
+func ruleAbandonedPromotions(v *view, d *draft) bool {
+	if v.confirmedPrimary() == nil || v.authority.Operation != nil {
 		return false
 	}
 
-	return v.endGivenUp(d)
+	return v.endAbandonedPromotion(d)
 }
 
-// endGivenUp takes one such replica offline, as soon as it can be reached, and records it.
-func (v *view) endGivenUp(d *draft) bool {
+// endAbandonedPromotion takes one such replica offline, as soon as it can be reached, and records it.
+func (v *view) endAbandonedPromotion(d *draft) bool {
 	if d.swapped || d.disrupted {
 		return false
 	}
 
-	for i, g := range v.auth.GivenUp {
-		r := v.snap.Find(g.Run.Replica)
-		if v.givenUpEnded(g) ||
-			!certainlyRun(r, g.Run) ||
-			!notPrimary(r) ||
-			sameRun(r, v.auth.Holder) ||
-			v.stillFencing(g) {
+	for i, g := range v.authority.Abandoned {
+		r := v.snapshot.Find(g.Run.Replica)
+		if v.abandonedPromotionHasEnded(g) ||
+			!isCertainlyRun(r, g.Run) ||
+			!hasOtherRole(r) ||
+			mayBeRun(r, v.authority.Holder) ||
+			v.isStillBeingFenced(g) {
 			continue
 		}
 
-		next := v.auth.Clone()
-		next.GivenUp[i].Ended = true
-		d.do(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
-		d.do(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
-		d.soon("%s to come back", r.Name)
+		next := v.authority.Clone()
+		next.Abandoned[i].Ended = true
+		d.addAction(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
+		d.addAction(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
+		d.checkAgainSoon("%s to come back", r.Name)
 
 		return true
 	}
@@ -41,25 +41,25 @@ func (v *view) endGivenUp(d *draft) bool {
 	return false
 }
 
-// givenUpEnded: nothing of it is under way any more. Another run of the same pod, or
+// abandonedPromotionHasEnded: nothing of it is under way any more. Another run of the same pod, or
 // another pod, means another process: it comes up RESOLVING (FG 0.3 no. 2).
-func (v *view) givenUpEnded(g ag.GivenUp) bool {
-	if g.Ended || v.dead(g.Run) != "" {
+func (v *view) abandonedPromotionHasEnded(g ag.AbandonedPromotion) bool {
+	if g.Ended || v.proofOfDeath(g.Run) != "" {
 		return true
 	}
 
-	r := v.snap.Find(g.Run.Replica)
+	r := v.snapshot.Find(g.Run.Replica)
 
-	return reached(r) &&
+	return isReachable(r) &&
 		r.Manager.Reach == ag.ReachOK &&
 		r.Manager.Nonce != "" &&
 		r.Manager.Nonce != g.Run.Nonce &&
 		r.Manager.HasVolumeLock
 }
 
-// stillFencing: the grant is in unfenced, where phase fencing ends it; its FAILOVER may not have expired.
-func (v *view) stillFencing(g ag.GivenUp) bool {
-	for _, u := range v.auth.Unfenced {
+// isStillBeingFenced: the grant is in unfenced, where phase fencing ends it; its FAILOVER may not have expired.
+func (v *view) isStillBeingFenced(g ag.AbandonedPromotion) bool {
+	for _, u := range v.authority.Unfenced {
 		if u.Epoch == g.Epoch {
 			return true
 		}
@@ -68,18 +68,21 @@ func (v *view) stillFencing(g ag.GivenUp) bool {
 	return false
 }
 
-// settleGivenUp brings the entries up to date: which have ended, with which number, and
+// updateAbandonedPromotions brings the entries up to date: which have ended, with which number, and
 // which are over.
-func (v *view) settleGivenUp(p *ag.Replica, list []ag.GivenUp) (next []ag.GivenUp, changed bool) {
-	level := v.level(p)
+func (v *view) updateAbandonedPromotions(
+	p *ag.Replica,
+	list []ag.AbandonedPromotion,
+) (next []ag.AbandonedPromotion, changed bool) {
+	level := v.noVoterIsAhead(p)
 	for _, g := range list {
-		r := v.snap.Find(g.Run.Replica)
-		if level && r != nil && v.caughtUp(r) {
+		r := v.snapshot.Find(g.Run.Replica)
+		if level && r != nil && v.hasCaughtUp(r) {
 			changed = true
 			continue
 		}
 
-		if g.After == 0 && v.givenUpEnded(g) && reached(r) && r.Local.Sequence > 0 {
+		if g.After == 0 && v.abandonedPromotionHasEnded(g) && isReachable(r) && r.Local.Sequence > 0 {
 			g.Ended = true
 			g.After = r.Local.Sequence
 			changed = true
@@ -91,11 +94,11 @@ func (v *view) settleGivenUp(p *ag.Replica, list []ag.GivenUp) (next []ag.GivenU
 	return next, changed
 }
 
-// level: no replica that votes has a number above the primary's, and all of them say so.
-func (v *view) level(p *ag.Replica) bool {
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if r.Mode != ag.ModeAsynchronous && (!reached(r) || r.Local.Sequence > p.Local.Sequence) {
+// noVoterIsAhead: no replica that votes has a number above the primary's, and all of them say so.
+func (v *view) noVoterIsAhead(p *ag.Replica) bool {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if r.Mode != ag.ModeAsynchronous && (!isReachable(r) || r.Local.Sequence > p.Local.Sequence) {
 			return false
 		}
 	}

@@ -11,21 +11,21 @@ import (
 // person fenced it. If no replica can take over without data loss, the primary stops cleanly,
 // and its exit is the proof for a failover.
 func ruleHandover(v *view, d *draft) bool {
-	p := v.primary()
+	p := v.confirmedPrimary()
 	if p == nil {
 		return false
 	}
 
-	why, limit := v.leaving(p)
+	why, limit := v.whyPrimaryIsStopping(p)
 	if why == "" {
 		return false
 	}
 
-	target := v.plannedTarget()
+	target := v.switchoverTarget()
 	if target == "" {
-		d.find(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
+		d.reportFinding(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
 			why, v.readinessText(p.Name))
-		d.soon("a replica that can take over")
+		d.checkAgainSoon("a replica that can take over")
 
 		return false
 	}
@@ -33,9 +33,9 @@ func ruleHandover(v *view, d *draft) bool {
 	return v.startSwitchover(d, ag.OperationHandover, target, why, limit, nil)
 }
 
-// leaving says why the primary is about to stop, and how long it waits for a successor;
+// whyPrimaryIsStopping says why the primary is about to stop, and how long it waits for a successor;
 // empty when it stays. A fence is a person's word, so that preStopFailover has no say.
-func (v *view) leaving(p *ag.Replica) (why string, limit time.Duration) {
+func (v *view) whyPrimaryIsStopping(p *ag.Replica) (why string, limit time.Duration) {
 	switch {
 	case p.Fenced:
 		why = p.Name + " was fenced"
@@ -43,8 +43,8 @@ func (v *view) leaving(p *ag.Replica) (why string, limit time.Duration) {
 			why += " " + pol.FencedWhy
 		}
 
-		return why, v.pol.SwitchoverMax
-	case p.Pod.Terminating && v.pol.Handover && v.pol.External:
+		return why, v.policy.SwitchoverMax
+	case p.Pod.Terminating && v.policy.Handover && v.policy.External:
 		why = advice.PodTerminating(p.Name)
 		if p.Pod.NodeDraining {
 			why = drainCause(p) + ", and " + why
@@ -54,7 +54,7 @@ func (v *view) leaving(p *ag.Replica) (why string, limit time.Duration) {
 			why += " (" + p.Pod.EndedBy + ")"
 		}
 
-		return why, v.pol.HandoverMax
+		return why, v.policy.HandoverMax
 	}
 
 	return "", 0

@@ -7,69 +7,69 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 // is not known is left as it is, but for a primary's label: a replica that lost the
 // Lease loses it at once.
 func ruleLabels(v *view, d *draft) bool {
-	primary := v.publishable()
-	if p := v.snap.Find(primary); v.without("old label first") &&
+	primary := v.primaryToLabel()
+	if p := v.snapshot.Find(primary); v.omits("old label first") &&
 		p != nil &&
 		p.Pod.Exists &&
 		p.Pod.RoleLabel != ag.RolePrimary {
-		d.label(primary, ag.RolePrimary)
+		d.setLabel(primary, ag.RolePrimary)
 	}
 
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Pod.Exists && r.Name != primary {
-			v.labelOther(d, r)
+			v.labelNonPrimary(d, r)
 		}
 	}
 
-	if p := v.snap.Find(primary); p != nil && p.Pod.Exists && p.Pod.RoleLabel != ag.RolePrimary {
-		d.label(primary, ag.RolePrimary)
+	if p := v.snapshot.Find(primary); p != nil && p.Pod.Exists && p.Pod.RoleLabel != ag.RolePrimary {
+		d.setLabel(primary, ag.RolePrimary)
 	}
 
 	// After a manual failover there is no operation that asks for the next pass.
-	if p := v.primary(); p != nil &&
+	if p := v.confirmedPrimary(); p != nil &&
 		primary == "" &&
-		v.auth.Operation == nil &&
-		elapsed(v.in.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
-		d.soon("the databases of %s to come ONLINE", p.Name)
+		v.authority.Operation == nil &&
+		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
+		d.checkAgainSoon("the databases of %s to come ONLINE", p.Name)
 	}
 
 	return false
 }
 
-// publishable is the replica that may carry the primary's label, or nothing.
-func (v *view) publishable() string {
-	p := v.primary()
+// primaryToLabel is the replica that may carry the primary's label, or nothing.
+func (v *view) primaryToLabel() string {
+	p := v.confirmedPrimary()
 	if p == nil {
 		return ""
 	}
 
-	if op := v.auth.Operation; op != nil && (op.Phase == ag.PhaseDemoting || op.Phase == ag.PhaseFencing) {
+	if op := v.authority.Operation; op != nil && (op.Phase == ag.PhaseDemoting || op.Phase == ag.PhaseFencing) {
 		return ""
 	}
 
 	// One that carries it keeps it while a database is in trouble: clients of the others need it.
-	if !v.serving(p) && p.Pod.RoleLabel != ag.RolePrimary && !v.without("online first") {
+	if !v.isServing(p) && p.Pod.RoleLabel != ag.RolePrimary && !v.omits("online first") {
 		return ""
 	}
 
 	return p.Name
 }
 
-func (v *view) labelOther(d *draft, r *ag.Replica) {
+func (v *view) labelNonPrimary(d *draft, r *ag.Replica) {
 	want := r.Pod.RoleLabel
 	switch {
-	case v.pol.Leaves(r.Name) && !sameRun(r, v.auth.Holder), v.in.Memory.Returning(r.Name):
+	case v.policy.Leaves(r.Name) && !mayBeRun(r, v.authority.Holder), v.input.Memory.Returning(r.Name):
 		want = ag.RoleUnknown // it gets no readers
-	case reached(r) && r.Local.Role == ag.RoleSecondary && !sameRun(r, v.auth.Holder):
+	case isReachable(r) && r.Local.Role == ag.RoleSecondary && !mayBeRun(r, v.authority.Holder):
 		want = ag.RoleSecondary
-	case reached(r):
+	case isReachable(r):
 		want = ag.RoleUnknown
-	case r.Pod.RoleLabel == ag.RolePrimary && !sameRun(r, v.auth.Holder):
+	case r.Pod.RoleLabel == ag.RolePrimary && !mayBeRun(r, v.authority.Holder):
 		want = ag.RoleUnknown
 	}
 
 	if want != r.Pod.RoleLabel {
-		d.label(r.Name, want)
+		d.setLabel(r.Name, want)
 	}
 }

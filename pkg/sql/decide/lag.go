@@ -16,8 +16,8 @@ import (
 // ruleLag keeps, in this process only, how far every replica was behind by the primary's last words, and until when
 // that primary can have had authority.
 func ruleLag(v *view, d *draft) bool {
-	w := &d.d.Watch
-	if v.standing() != holderWriting {
+	w := &d.result.Watch
+	if v.holderState() != holderWriting {
 		w.NotWriting, w.Died = v.lastAuthority()
 		return false
 	}
@@ -26,14 +26,14 @@ func ruleLag(v *view, d *draft) bool {
 	w.Died = false
 	w.Lags = nil
 
-	if v.pol.MaxLag <= 0 {
+	if v.policy.MaxLag <= 0 {
 		return false
 	}
 
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if seconds, known := v.lagNow(r); known {
-			w.Lags = append(w.Lags, ag.LagSighting{Replica: r.Name, Seconds: seconds, Seen: v.in.Clock.Began})
+			w.Lags = append(w.Lags, ag.LagSighting{Replica: r.Name, Seconds: seconds, Seen: v.input.Clock.Began})
 		}
 	}
 
@@ -45,7 +45,7 @@ func ruleLag(v *view, d *draft) bool {
 func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 	seconds, known := lagOf(r)
 	report := v.newestReport()
-	if !known || report == nil || report.Epoch != v.auth.Epoch ||
+	if !known || report == nil || report.Epoch != v.authority.Epoch ||
 		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized }) {
 		return seconds, known
 	}
@@ -59,10 +59,10 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 // proof of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews
 // the Lease or its peers confirm it.
 func (v *view) lastAuthority() (until time.Duration, died bool) {
-	now := v.in.Clock.Ended
+	now := v.input.Clock.Ended
 
 	w := v.watch
-	dead, wrote := v.dead(v.auth.Holder) != "", contains(v.mayHaveWritten(), v.auth.Holder.Replica)
+	dead, wrote := v.proofOfDeath(v.authority.Holder) != "", contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 	if w.NotWriting == 0 {
 		return now, dead && wrote
 	}
@@ -76,25 +76,25 @@ func (v *view) lastAuthority() (until time.Duration, died bool) {
 		until = max(until, w.Seen)
 	}
 
-	if vouched := v.vouchedUntil(); !vouched.IsZero() {
-		until = max(until, now-v.now.Sub(vouched)-v.tm.A)
+	if vouched := v.failsafeValidUntil(); !vouched.IsZero() {
+		until = max(until, now-v.now.Sub(vouched)-v.timing.A)
 	}
 
-	if v.livesOn() != "" {
+	if v.whyHolderMayStillWrite() != "" {
 		until = now
 	}
 
 	return until, false
 }
 
-// tooFarBehind is why this replica may lack more than the policy lets be lost, or nothing.
-func (v *view) tooFarBehind(r *ag.Replica) string {
-	if v.pol.MaxLag <= 0 {
+// whyLossExceedsLimit is why this replica may lack more than the policy lets be lost, or nothing.
+func (v *view) whyLossExceedsLimit(r *ag.Replica) string {
+	if v.policy.MaxLag <= 0 {
 		return ""
 	}
 
 	most, unknown := v.reportedLoss(r.Name)
-	if seen, known := v.seenLoss(r.Name); known && (unknown != "" || seen < most) {
+	if seen, known := v.observedLoss(r.Name); known && (unknown != "" || seen < most) {
 		most = seen
 		unknown = ""
 	}
@@ -102,20 +102,20 @@ func (v *view) tooFarBehind(r *ag.Replica) string {
 	switch {
 	case unknown != "":
 		return fmt.Sprintf("how far it was behind is not known, because %s; maxReplicationLagSeconds allows %d",
-			unknown, v.pol.MaxLag/second)
-	case most > v.pol.MaxLag:
+			unknown, v.policy.MaxLag/second)
+	case most > v.policy.MaxLag:
 		return fmt.Sprintf("it may lack up to %ds of commits; maxReplicationLagSeconds allows %d",
-			(most+second-1)/second, v.pol.MaxLag/second)
+			(most+second-1)/second, v.policy.MaxLag/second)
 	}
 
 	return ""
 }
 
-// seenLoss is what the replica lacked when this process last heard the primary speak of it, and what the primary can
-// have acknowledged since: until it was seen to be dead, or else for the full wait after its last proof.
-func (v *view) seenLoss(replica string) (time.Duration, bool) {
+// observedLoss is what the replica lacked when this process last heard the primary speak of it, and what the primary
+// can have acknowledged since: until it was seen to be dead, or else for the full wait after its last proof.
+func (v *view) observedLoss(replica string) (time.Duration, bool) {
 	i := slices.IndexFunc(v.watch.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
-	if i < 0 || len(v.auth.MaybePrimary) > 0 || len(v.auth.ByHand) > 0 {
+	if i < 0 || len(v.authority.MaybePrimary) > 0 || len(v.authority.Manual) > 0 {
 		return 0, false
 	}
 
@@ -124,10 +124,10 @@ func (v *view) seenLoss(replica string) (time.Duration, bool) {
 	until, died := v.lastAuthority()
 	most := time.Duration(s.Seconds)*second + max(until-s.Seen, 0)
 	if !died {
-		most += v.tm.D()
+		most += v.timing.D()
 	}
 
-	return most, died || !v.auth.NoWriteLease
+	return most, died || !v.authority.NoWriteLease
 }
 
 // reportedLoss is the lag in the newest report plus the full wait, or why that is no bound. Every proof of authority
@@ -137,9 +137,9 @@ func (v *view) reportedLoss(replica string) (most time.Duration, unknown string)
 	switch {
 	case r == nil:
 		return 0, "the last primary has not reported it"
-	case v.writerAfter(r):
+	case v.mayHaveWriterAfter(r):
 		return 0, "another promotion has followed the last report of " + r.Replica
-	case v.auth.NoWriteLease:
+	case v.authority.NoWriteLease:
 		return 0, "the group has no write lease"
 	}
 
@@ -148,20 +148,20 @@ func (v *view) reportedLoss(replica string) (most time.Duration, unknown string)
 		return 0, r.Replica + " has not reported it"
 	}
 
-	if why := v.provenUnheard(r); why != "" && !v.without("lag witnesses") {
+	if why := v.whyReportMayBeOutdated(r); why != "" && !v.omits("lag witnesses") {
 		return 0, why
 	}
 
-	return time.Duration(seconds)*second + v.tm.D(), ""
+	return time.Duration(seconds)*second + v.timing.D(), ""
 }
 
 // newestReport is the newest of those in the Lease and with the managers, or nil.
 func (v *view) newestReport() *ag.LagReport {
-	newest := v.auth.Lag
-	for i := range v.snap.Replicas {
-		if m := &v.snap.Replicas[i].Manager; m.Reach == ag.ReachOK &&
+	newest := v.authority.Lag
+	for i := range v.snapshot.Replicas {
+		if m := &v.snapshot.Replicas[i].Manager; m.Reach == ag.ReachOK &&
 			m.Lag.Report.Newer(newest) &&
-			!v.without("lag failsafe") {
+			!v.omits("lag failsafe") {
 			newest = m.Lag.Report
 		}
 	}
@@ -169,17 +169,17 @@ func (v *view) newestReport() *ag.LagReport {
 	return newest
 }
 
-// writerAfter tells whether a server may have been primary in a later grant than that of the report. Grants to mere
-// nominees do not count. A promotion of the same replica shows in its recorded sequence number.
-func (v *view) writerAfter(r *ag.LagReport) bool {
-	a := v.auth
+// mayHaveWriterAfter tells whether a server may have been primary in a later grant than that of the report. Grants to
+// mere nominees do not count. A promotion of the same replica shows in its recorded sequence number.
+func (v *view) mayHaveWriterAfter(r *ag.LagReport) bool {
+	a := v.authority
 	switch {
-	case r.Replica != a.LastPrimary || r.Epoch > a.Epoch || len(a.MaybePrimary) > 0 || len(a.ByHand) > 0:
+	case r.Replica != a.LastPrimary || r.Epoch > a.Epoch || len(a.MaybePrimary) > 0 || len(a.Manual) > 0:
 		return true
 	case r.Epoch == a.Epoch:
 		return false
 	case a.Holder.Replica == r.Replica,
-		slices.ContainsFunc(a.GivenUp, func(g ag.GivenUp) bool { return g.Epoch > r.Epoch }):
+		slices.ContainsFunc(a.Abandoned, func(g ag.AbandonedPromotion) bool { return g.Epoch > r.Epoch }):
 		return true
 	}
 
@@ -188,26 +188,26 @@ func (v *view) writerAfter(r *ag.LagReport) bool {
 	return !a.Rule.Has(r.Replica) || recorded == 0 || recorded > r.Sequence
 }
 
-// provenUnheard is how the primary can have had a proof after this report, or nothing. That takes as many peers as it
-// needs, none of which can tell of it now: by its own list, or by the record.
-func (v *view) provenUnheard(r *ag.LagReport) string {
+// whyReportMayBeOutdated is how the primary can have had a proof after this report, or nothing. That takes as many
+// peers as it needs, none of which can tell of it now: by its own list, or by the record.
+func (v *view) whyReportMayBeOutdated(r *ag.LagReport) string {
 	if r.Need == 0 {
 		return r.Replica + " can keep writing without the API server and without any other replica"
 	}
 
 	var mute []string
 	asked := 0
-	for i := range v.snap.Replicas {
-		o := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		o := &v.snapshot.Replicas[i]
 		if o.Manager.Reach == ag.ReachOK && o.Manager.Lag.Complete && contains(r.Peers, o.Name) {
 			asked++
-		} else if o.Name != r.Replica && (contains(r.Peers, o.Name) || v.auth.Rule.Has(o.Name)) {
+		} else if o.Name != r.Replica && (contains(r.Peers, o.Name) || v.authority.Rule.Has(o.Name)) {
 			mute = append(mute, o.Name)
 		}
 	}
 
-	recorded := slices.DeleteFunc(slices.Clone(mute), func(name string) bool { return !v.auth.Rule.Has(name) })
-	if len(r.Peers)-asked < r.Need && v.together(r.Replica, recorded) == "" {
+	recorded := slices.DeleteFunc(slices.Clone(mute), func(name string) bool { return !v.authority.Rule.Has(name) })
+	if len(r.Peers)-asked < r.Need && v.mayWriteWithText(r.Replica, recorded) == "" {
 		return ""
 	}
 

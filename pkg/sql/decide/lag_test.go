@@ -11,7 +11,7 @@ import (
 // This process has never seen the primary, mssql-0, whose last renewal says that mssql-1 is 5 s behind.
 func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 	t.Parallel()
-	peer := func(in *Input) *ag.Manager { return &in.Snapshot.Find("mssql-2").Manager }
+	peer := func(in *Input) *ag.ManagerStatus { return &in.Snapshot.Find("mssql-2").Manager }
 
 	nominated := func(in *Input) { in.Authority.Epoch++ }
 	const vouched, later = "may have kept writing with the confirmation of mssql-2", "another promotion has followed"
@@ -71,8 +71,11 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 			want:   later,
 		},
 		"perhaps itself again": {
-			change: func(in *Input) { nominated(in); in.Authority.GivenUp = []ag.GivenUp{{Epoch: in.Authority.Epoch}} },
-			want:   later,
+			change: func(in *Input) {
+				nominated(in)
+				in.Authority.Abandoned = []ag.AbandonedPromotion{{Epoch: in.Authority.Epoch}}
+			},
+			want: later,
 		},
 	} {
 		in := orphanedInput(t)
@@ -91,7 +94,7 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		tt.change(&in)
 
 		v := newView(in)
-		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) ||
+		if got := v.whyLossExceedsLimit(v.snapshot.Find("mssql-1")); !strings.Contains(got, tt.want) ||
 			(tt.want == "" && got != "") {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}

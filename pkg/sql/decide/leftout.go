@@ -6,11 +6,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// unmarked names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
+// unmarkedDatabase names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
 // secondary that was suspended or stopped by order learns that it has been left out. Where only the witness
 // speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks. Nor does
 // the comparison among candidates tell it where those that have more may not win.
-func unmarked(r *ag.Replica) string {
+func unmarkedDatabase(r *ag.Replica) string {
 	for _, db := range r.Local.Databases {
 		if !db.FailoverReady {
 			return db.Name
@@ -21,23 +21,23 @@ func unmarked(r *ag.Replica) string {
 }
 
 func refuseUnmarked(r *ag.Replica) refusal {
-	return refuse("R13",
+	return newRefusal("R13",
 		"by its own configuration database %s is not synchronized here: the last primary continued without it",
-		unmarked(r))
+		unmarkedDatabase(r))
 }
 
-// leftOut: r is not marked as synchronized, and one of the others has more log, was primary, or is marked.
+// isLeftOut: r is not marked as synchronized, and one of the others has more log, was primary, or is marked.
 // Positions do not clear it: they may be of two recovery forks, and a former primary may show that of its
 // slowest secondary.
-func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
-	wrote := v.mayHaveWritten()
+func (v *view) isLeftOut(r *ag.Replica, others []*ag.Replica) bool {
+	wrote := v.possiblePrimaries()
 	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
 
-	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
+	return unmarkedDatabase(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
 		complete := o.Name != r.Name &&
-			(contains(wrote, o.Name) || (unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence))
+			(contains(wrote, o.Name) || (unmarkedDatabase(o) == "" && o.Local.Sequence >= r.Local.Sequence))
 
-		return onlyBehind(r, o) || (complete && !newest)
+		return isStrictlyBehind(r, o) || (complete && !newest)
 	})
 }
 
@@ -47,11 +47,11 @@ func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
 	var names []string
 	for _, s := range numbers {
 		out := v.wasLeftOut(s.Replica)
-		if r := v.snap.Find(s.Replica); reached(r) &&
-			v.itself(r).none() &&
+		if r := v.snapshot.Find(s.Replica); isReachable(r) &&
+			v.whyNotThisReplica(r).isZero() &&
 			r.Local.Sequence == s.Sequence &&
 			len(r.Local.Databases) > 0 {
-			out = unmarked(r) != ""
+			out = unmarkedDatabase(r) != ""
 		}
 
 		if out {
@@ -73,12 +73,12 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 // wasLeftOut: the primary went on without this replica, though its recorded number may be the newest. A promotion
 // replaces the configuration that tells so.
 func (v *view) wasLeftOut(name string) bool {
-	return v.auth.Notes != nil && contains(v.auth.Notes.LeftOut, name) && !v.without("left out")
+	return v.authority.Notes != nil && contains(v.authority.Notes.LeftOut, name) && !v.omits("left out")
 }
 
-// incomparable: a copy of o shows no position, or one of another recovery fork than r's.
-func incomparable(r, o *ag.Replica) bool {
+// positionsAreIncomparable: a copy of o shows no position, or one of another recovery fork than r's.
+func positionsAreIncomparable(r, o *ag.Replica) bool {
 	return slices.ContainsFunc(o.Local.Databases, func(db ag.Database) bool {
-		return db.HardenedLSN == "" || ag.OtherFork(database(r.Local.Databases, db.Name), &db)
+		return db.HardenedLSN == "" || ag.OtherFork(findDatabase(r.Local.Databases, db.Name), &db)
 	})
 }

@@ -18,7 +18,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 		db.HardenedLSN = "1"
 
 		db.FailoverReady = marked
-		if b := newView(in).elect(question{without: []string{"mssql-0"}}); b.winner != winner {
+		if b := newView(in).holdElection(electionOptions{assumeLost: []string{"mssql-0"}}); b.winner != winner {
 			t.Errorf("marked as synchronized: %t; elected %q, want %q: %s", marked, b.winner, winner, b.why)
 		}
 	}
@@ -68,7 +68,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 			r[1].Local.Databases[0].FailoverReady = false
 			tt.change(&in, &r[0].Local.Databases[0], &r[1].Local.Databases[0])
 
-			if b := newView(in).elect(question{}); b.winner != tt.winner {
+			if b := newView(in).holdElection(electionOptions{}); b.winner != tt.winner {
 				t.Errorf("%s, stale %v: elected %q, want %q: %s", name, stale, b.winner, tt.winner, b.why)
 			}
 		}

@@ -11,13 +11,13 @@ import (
 // ruleRecord keeps the record true while a primary writes and no operation runs: who was
 // last confirmed primary, whose copies have caught up, which volumes they are on.
 func ruleRecord(v *view, d *draft) bool {
-	p := v.primary()
-	if p == nil || v.auth.Operation != nil || d.swapped || !v.auth.Exists {
+	p := v.confirmedPrimary()
+	if p == nil || v.authority.Operation != nil || d.swapped || !v.authority.Exists {
 		return false
 	}
 
-	next := v.confirmed(p)
-	next.ByHand, next.MaybePrimary = v.stillByHand(p)
+	next := v.withConfirmedPrimary(p)
+	next.Manual, next.MaybePrimary = v.openManualPromotions(p)
 	why := ""
 
 	note := func(s string) {
@@ -27,11 +27,11 @@ func ruleRecord(v *view, d *draft) bool {
 
 		why += s
 	}
-	if len(next.ByHand) != len(v.auth.ByHand) {
+	if len(next.Manual) != len(v.authority.Manual) {
 		note("no other has commits of its own")
 	}
 
-	if v.auth.LastPrimary != next.LastPrimary || len(v.auth.MaybePrimary) > len(next.MaybePrimary) {
+	if v.authority.LastPrimary != next.LastPrimary || len(v.authority.MaybePrimary) > len(next.MaybePrimary) {
 		note(p.Name + " is the last primary")
 	}
 
@@ -50,23 +50,23 @@ func ruleRecord(v *view, d *draft) bool {
 		note("group_id")
 	}
 
-	if next.NoWriteLease == p.Local.LeaseEnabled && v.pol.External {
+	if next.NoWriteLease == p.Local.LeaseEnabled && v.policy.External {
 		next.NoWriteLease = !p.Local.LeaseEnabled
 		note("write lease")
 	}
 
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if r.Name != p.Name && !v.caughtUp(r) {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if r.Name != p.Name && !v.hasCaughtUp(r) {
 			continue
 		}
 
 		if contains(next.Stale, r.Name) {
-			next.Stale = less(next.Stale, r.Name)
+			next.Stale = withoutName(next.Stale, r.Name)
 			note(r.Name + " has caught up")
 		}
 
-		next.Sequences = reachedNumber(next.Sequences, r)
+		next.Sequences = lowerRecordedSequence(next.Sequences, r)
 		for j := range next.Rule.Set {
 			if m := &next.Rule.Set[j]; m.Replica == r.Name && m.PVCUID != r.Pod.PVCUID && r.Pod.PVCUID != "" {
 				m.PVCUID = r.Pod.PVCUID
@@ -76,13 +76,13 @@ func ruleRecord(v *view, d *draft) bool {
 	}
 
 	var settled bool
-	next.GivenUp, settled = v.settleGivenUp(p, next.GivenUp)
+	next.Abandoned, settled = v.updateAbandonedPromotions(p, next.Abandoned)
 	if settled {
 		note("promotions that were given up")
 	}
 
 	next.Unfenced = nil
-	for _, f := range v.fences() {
+	for _, f := range v.fencesOfOldHolders() {
 		if f.proof == ag.ProofNone {
 			next.Unfenced = append(next.Unfenced, f.grant)
 			continue
@@ -91,28 +91,29 @@ func ruleRecord(v *view, d *draft) bool {
 		note(cmp.Or(f.grant.Run.Replica, "an unknown holder") + " is fenced")
 	}
 
-	if !slices.Equal(next.Sequences, v.auth.Sequences) {
+	if !slices.Equal(next.Sequences, v.authority.Sequences) {
 		note("sequence numbers")
 	}
 
-	switch n := v.stillMore(p); {
-	case !v.auth.Noted():
+	switch n := v.notesUnderPrimary(p); {
+	case !v.authority.Noted():
 		next.Notes = n
 		note("which copies may hold lost commits")
-	case len(n.MayHoldMore) < len(v.auth.Notes.MayHoldMore):
+	case len(n.MayHoldMore) < len(v.authority.Notes.MayHoldMore):
 		next.Notes = n
 		note("copies that hold no more lost commits")
-	case !slices.Equal(n.MayHoldMore, v.auth.Notes.MayHoldMore), len(n.Unchecked) < len(v.auth.Notes.Unchecked):
+	case !slices.Equal(n.MayHoldMore, v.authority.Notes.MayHoldMore),
+		len(n.Unchecked) < len(v.authority.Notes.Unchecked):
 		next.Notes = n
 		note("which copies may hold lost commits")
-	case why == "" && !slices.Equal(v.leftOutAt(next.Sequences), v.auth.Notes.LeftOut):
+	case why == "" && !slices.Equal(v.leftOutAt(next.Sequences), v.authority.Notes.LeftOut):
 		note("which replicas are synchronized")
 	case v.positionsExpired():
 		note("log positions that backups no longer need")
 	}
 
 	if why != "" {
-		d.do(ag.Swap{Next: next, Why: why})
+		d.addAction(ag.Swap{Next: next, Why: why})
 	}
 
 	return false
@@ -121,21 +122,21 @@ func ruleRecord(v *view, d *draft) bool {
 // ruleEndpoints opens endpoints again that were left stopped, once the primary is
 // serving and no earlier holder is unfenced.
 func ruleEndpoints(v *view, d *draft) bool {
-	p := v.primary()
-	if p == nil || !v.serving(p) || v.auth.Operation != nil || len(v.auth.Unfenced) > 0 {
+	p := v.confirmedPrimary()
+	if p == nil || !v.isServing(p) || v.authority.Operation != nil || len(v.authority.Unfenced) > 0 {
 		return false
 	}
 
 	var stopped []string
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if reached(r) && r.Local.Endpoint == ag.EndpointStopped && !r.Fenced && !p.Omits(r.Name) {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if isReachable(r) && r.Local.Endpoint == ag.EndpointStopped && !r.Fenced && !p.Omits(r.Name) {
 			stopped = append(stopped, r.Name)
 		}
 	}
 
 	if len(stopped) > 0 {
-		d.do(ag.StartEndpoints{Replicas: stopped})
+		d.addAction(ag.StartEndpoints{Replicas: stopped})
 	}
 
 	return false
@@ -143,15 +144,15 @@ func ruleEndpoints(v *view, d *draft) bool {
 
 // ruleMemory keeps what the status shows of blocks, and clears what has passed.
 func ruleMemory(v *view, d *draft) bool {
-	m := &d.d.Memory
-	writing := v.primary() != nil && !d.blocked(ag.ReasonCommitPending)
-	if v.pol.AllowDataLoss && len(v.strays()) > 0 {
+	m := &d.result.Memory
+	writing := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
+	if v.policy.AllowDataLoss && len(v.primariesWithoutLease()) > 0 {
 		m.HeadlessSince = time.Time{} // a PRIMARY without the Lease may write too, so the grace period begins after it
 	}
 
 	var blocks []ag.Block
 	if !writing {
-		for _, b := range d.d.Blocks {
+		for _, b := range d.result.Blocks {
 			// Cut off is not blocked: its primary keeps writing.
 			if b.Reason != ag.ReasonPaused && b.Reason != ag.ReasonPrimaryCutOff {
 				blocks = append(blocks, b)
@@ -164,16 +165,16 @@ func ruleMemory(v *view, d *draft) bool {
 	case delay >= 0:
 		m.BlockedSince = time.Time{} // the grace period before a forced failover begins after the delay
 
-		if !slices.ContainsFunc(v.in.Memory.Blocks, delaysElection) {
-			d.event(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", blocks[delay].Replica, blocks[delay].Message)
+		if !slices.ContainsFunc(v.input.Memory.Blocks, delaysElection) {
+			d.addEvent(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", blocks[delay].Replica, blocks[delay].Message)
 		}
 	case len(blocks) > 0 && m.BlockedSince.IsZero():
 		m.BlockedSince = v.now
-		d.event(ag.EventWarning, ag.EventBlocked, "Clients cannot write, and no replica is promoted: %s",
+		d.addEvent(ag.EventWarning, ag.EventBlocked, "Clients cannot write, and no replica is promoted: %s",
 			blocks[0].Message)
 	case writing && !m.BlockedSince.IsZero():
 		m.BlockedSince = time.Time{}
-		d.event(ag.EventNormal, ag.EventUnblocked, "The group can be written again")
+		d.addEvent(ag.EventNormal, ag.EventUnblocked, "The group can be written again")
 	}
 
 	if len(blocks) > 0 || writing {
@@ -182,15 +183,15 @@ func ruleMemory(v *view, d *draft) bool {
 
 	var keep []ag.Refusal
 	for _, r := range m.Refusals {
-		if rep := v.snap.Find(r.Replica); !writing &&
-			(rep == nil || !reached(rep) || rep.Local.Sequence == r.Sequence) &&
-			elapsed(r.At, v.now) < refusalHolds {
+		if rep := v.snapshot.Find(r.Replica); !writing &&
+			(rep == nil || !isReachable(rep) || rep.Local.Sequence == r.Sequence) &&
+			timeBetween(r.At, v.now) < serverRefusalTimeout {
 			keep = append(keep, r)
 		}
 	}
 
 	m.Refusals = keep
-	if writing && v.auth.Operation == nil {
+	if writing && v.authority.Operation == nil {
 		m.Promotion = nil
 	}
 

@@ -98,13 +98,13 @@ type server struct {
 	// manager
 	mgr     lease.State
 	disk    lease.Persisted
-	keeper  lease.Keeper
+	keeper  lease.CommitRuleMemory
 	renewAt time.Duration
 	epochs  int
 }
 
 type world struct {
-	// inDoubt: the controller has not renewed its leader Lease.
+	// mayStillBeExecuting: the controller has not renewed its leader Lease.
 	inDoubt bool
 
 	// showsOffline: operational_state tells a replica that is offline from one whose failover is pending.
@@ -287,7 +287,7 @@ func (w *world) newContainer(s *server) {
 		s.role = ag.RolePrimary // CLUSTER_TYPE = NONE: it comes back by itself (FG 4.1)
 	}
 
-	s.keeper = lease.Keeper{}
+	s.keeper = lease.CommitRuleMemory{}
 	s.epochs++
 	run := ag.Run{Replica: s.name, PodUID: s.podUID, Nonce: fmt.Sprintf("n%d", s.epochs)}
 	run.BootID = fmt.Sprintf("boot-%d", s.boot)
@@ -728,9 +728,9 @@ func (w *world) primaryBeat(p *server) {
 		lost := w.now-p.lastSeen[f.name] >= sessionTimeout || !w.alive(f)
 		switch {
 		case in && !there && lost:
-			w.commitConfig(p, func(c *config) { c.synced = less(c.synced, f.name) }, false)
+			w.commitConfig(p, func(c *config) { c.synced = withoutName(c.synced, f.name) }, false)
 		case !in && there:
-			if w.commitConfig(p, func(c *config) { c.synced = with(c.synced, f.name) }, false) {
+			if w.commitConfig(p, func(c *config) { c.synced = withName(c.synced, f.name) }, false) {
 				f.cfg = p.cfg.clone()
 			}
 		}

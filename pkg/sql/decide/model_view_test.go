@@ -135,7 +135,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 }
 
 // probe is what a manager reports of the network while its server follows no primary.
-func (w *world) probe(s *server, m *ag.Manager) {
+func (w *world) probe(s *server, m *ag.ManagerStatus) {
 	a := s.mgr.Record
 	if a == nil || a.Holder.Replica == s.name {
 		return

@@ -6,15 +6,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// kept: the notes speak of the present grant. One that begins a FORCE leaves their term as it is:
+// notesAreCurrent: the notes speak of the present grant. One that begins a FORCE leaves their term as it is:
 // a process that does not know them may carry it out, and only then would they say too little.
-func (v *view) kept() bool {
-	a := v.auth
-	return a.Noted() || (a.Notes != nil && forcing(a.Operation) && a.Notes.Term.Epoch == a.Epoch-1)
+func (v *view) notesAreCurrent() bool {
+	a := v.authority
+	return a.Noted() || (a.Notes != nil && isForcePending(a.Operation) && a.Notes.Term.Epoch == a.Epoch-1)
 }
 
-// forcing: a FORCE was ordered, and not sent yet.
-func forcing(op *ag.Operation) bool {
+// isForcePending: a FORCE was ordered, and not sent yet.
+func isForcePending(op *ag.Operation) bool {
 	return op != nil && op.Kind == ag.OperationForced && op.Phase == ag.PhaseFencing
 }
 
@@ -22,67 +22,68 @@ func forcing(op *ag.Operation) bool {
 // what is missed may be on it, and nowhere else.
 func (v *view) mayHoldMore(r *ag.Replica) bool {
 	switch {
-	case v.without("I4"):
+	case v.omits("I4"):
 		return false
-	case v.unchecked(r) && v.leftByForce(r), v.forcedUnseen(r):
+	case v.isUnchecked(r) && v.wasLeftBehindByForce(r), v.wasSuspendedByUnseenForce(r):
 		return true
-	case v.kept():
-		return contains(v.auth.Notes.MayHoldMore, r.Name)
-	case v.auth.Notes != nil && contains(v.auth.Notes.MayHoldMore, r.Name):
+	case v.notesAreCurrent():
+		return contains(v.authority.Notes.MayHoldMore, r.Name)
+	case v.authority.Notes != nil && contains(v.authority.Notes.MayHoldMore, r.Name):
 		return true
 	}
 
 	// Who has granted last did not know the notes, but has recorded who caught up since.
-	return (v.hasLost() || len(v.in.Memory.History) >= maxHistory) && v.notSeenFollowing(r)
+	return (v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory) && v.notSeenFollowing(r)
 }
 
 // notSeenFollowing: the record does not say that this replica has caught up with the last primary.
 func (v *view) notSeenFollowing(r *ag.Replica) bool {
-	return contains(v.auth.Stale, r.Name) || r.Mode == ag.ModeAsynchronous
+	return contains(v.authority.Stale, r.Name) || r.Mode == ag.ModeAsynchronous
 }
 
-// unchecked: there may have been a FORCE of which no note tells, and this replica has not followed since.
-func (v *view) unchecked(r *ag.Replica) bool {
-	if v.without("unchecked") {
+// isUnchecked: there may have been a FORCE of which no note tells, and this replica has not followed since.
+func (v *view) isUnchecked(r *ag.Replica) bool {
+	if v.omits("unchecked") {
 		return false
 	}
 
-	return v.lost() != "" ||
-		(v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name)) ||
-		(!v.kept() && v.notSeenFollowing(r))
+	return v.whyRecordIsLost() != "" ||
+		(v.authority.Notes != nil && contains(v.authority.Notes.Unchecked, r.Name)) ||
+		(!v.notesAreCurrent() && v.notSeenFollowing(r))
 }
 
-// leftByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork than the primary's
-// (FG 4.9). A copy that is not started shows no fork, and one that has not met the primary yet is not suspended.
-func (v *view) leftByForce(r *ag.Replica) bool {
+// wasLeftBehindByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork
+// than the primary's (FG 4.9). A copy that is not started shows no fork, and one that has not met the
+// primary yet is not suspended.
+func (v *view) wasLeftBehindByForce(r *ag.Replica) bool {
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		own := v.onPrimary(db.Name)
-		return suspendedByForce(r, db) || reasonHidden(r, db) || ag.OtherFork(own, &db)
+		own := v.copyOnPrimary(db.Name)
+		return suspendedByForce(r, db) || suspendReasonIsHidden(r, db) || ag.OtherFork(own, &db)
 	})
 }
 
-// forcedUnseen: a copy of this replica is suspended by a FORCE, and the present term began with none. A person has
-// sent it before the operator promoted this primary.
-func (v *view) forcedUnseen(r *ag.Replica) bool {
-	if !v.pol.External || v.forcedTerm() || v.without("unchecked") {
+// wasSuspendedByUnseenForce: a copy of this replica is suspended by a FORCE, and the present term began with none. A
+// person has sent it before the operator promoted this primary.
+func (v *view) wasSuspendedByUnseenForce(r *ag.Replica) bool {
+	if !v.policy.External || v.forcedInThisEpoch() || v.omits("unchecked") {
 		return false
 	}
 
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		own := v.onPrimary(db.Name)
+		own := v.copyOnPrimary(db.Name)
 		if own == nil || own.Suspended {
 			return false
 		}
 
 		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
-			(reasonHidden(r, db) && ag.OtherFork(own, &db))
+			(suspendReasonIsHidden(r, db) && ag.OtherFork(own, &db))
 	})
 }
 
 // suspendedByForce: the copy says so itself, or the primary says so of it.
 func suspendedByForce(r *ag.Replica, db ag.Database) bool {
 	if db.Suspended {
-		return leftBehind(db) || db.SuspendReason == ""
+		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
 
 	return r.Remote != nil && slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
@@ -90,80 +91,84 @@ func suspendedByForce(r *ag.Replica, db ag.Database) bool {
 	})
 }
 
-// leftBehind: the reason of this suspended copy says that the primary's log has gone another way.
-func leftBehind(db ag.Database) bool {
+// isSuspendedByFork: the reason of this suspended copy says that the primary's log has gone another way.
+func isSuspendedByFork(db ag.Database) bool {
 	return db.SuspendReason == ag.SuspendedByPartner ||
 		db.SuspendReason == ag.SuspendedLogsDiffer ||
 		db.SuspendReason == ag.SuspendedNoCommonLog
 }
 
-// reasonHidden: a restart has replaced the reason of this suspended copy, which may have been a FORCE.
-func reasonHidden(r *ag.Replica, db ag.Database) bool {
+// suspendReasonIsHidden: a restart has replaced the reason of this suspended copy, which may have been a FORCE.
+func suspendReasonIsHidden(r *ag.Replica, db ag.Database) bool {
 	return db.Suspended && db.SuspendReason == ag.SuspendedBeforeRestart && !r.SuspendedForStop(db)
 }
 
-// onPrimary is the primary's own copy of a database, or nil.
-func (v *view) onPrimary(name string) *ag.Database {
-	if p := v.primary(); p != nil {
-		return database(p.Local.Databases, name)
+// copyOnPrimary is the primary's own copy of a database, or nil.
+func (v *view) copyOnPrimary(name string) *ag.Database {
+	if p := v.confirmedPrimary(); p != nil {
+		return findDatabase(p.Local.Databases, name)
 	}
 
 	return nil
 }
 
-// forcedTerm: FORCE was sent in the present grant.
-func (v *view) forcedTerm() bool { return v.auth.Noted() && v.auth.Notes.Term.Forced }
+// forcedInThisEpoch: FORCE was sent in the present grant.
+func (v *view) forcedInThisEpoch() bool { return v.authority.Noted() && v.authority.Notes.Term.Forced }
 
-// hasLost: the history tells of a FORCE onto another replica.
-func (v *view) hasLost() bool {
-	return slices.ContainsFunc(v.in.Memory.History, func(h ag.RoleChange) bool {
+// historyHasForcedFailover: the history tells of a FORCE onto another replica.
+func (v *view) historyHasForcedFailover() bool {
+	return slices.ContainsFunc(v.input.Memory.History, func(h ag.RoleChange) bool {
 		return h.Kind == ag.ChangeForced && h.From != h.To
 	})
 }
 
-// keepsMore: some replica other than this one is on the list. Then the last primary, whichever it was, is
+// anotherMayHoldMore: some replica other than this one is on the list. Then the last primary, whichever it was, is
 // promoted with FORCE, because that suspends all other copies before they follow it (FG 4.9).
-func (v *view) keepsMore(but string) bool {
-	return v.auth.Notes != nil &&
-		len(less(v.auth.Notes.MayHoldMore, but)) > 0 &&
-		!v.without("I4") &&
-		!v.without("only forced")
+func (v *view) anotherMayHoldMore(but string) bool {
+	return v.authority.Notes != nil &&
+		len(withoutName(v.authority.Notes.MayHoldMore, but)) > 0 &&
+		!v.omits("I4") &&
+		!v.omits("only forced")
 }
 
 // mustForce: this promotion is sent as FORCE.
 func (v *view) mustForce(op *ag.Operation, to *ag.Replica) bool {
-	return op.Kind == ag.OperationForced || (v.pol.External && to.Name == v.auth.LastPrimary && v.keepsMore(to.Name))
+	return op.Kind == ag.OperationForced ||
+		(v.policy.External && to.Name == v.authority.LastPrimary && v.anotherMayHoldMore(to.Name))
 }
 
-// forceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
+// isForceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
 // It counts as the newest that may have been primary, and lacks commits all the same.
-func (v *view) forceUnfinished(name string) bool {
-	return v.forcedTerm() && v.auth.Holder.Replica == name && v.auth.LastPrimary != name && !v.without("stays forced")
+func (v *view) isForceUnfinished(name string) bool {
+	return v.forcedInThisEpoch() &&
+		v.authority.Holder.Replica == name &&
+		v.authority.LastPrimary != name &&
+		!v.omits("stays forced")
 }
 
-// statement is what promotes this replica under the next record, which notes a FORCE.
-func (v *view) statement(op *ag.Operation, next *ag.Authority, to *ag.Replica) ag.Promote {
+// promotionStatement is what promotes this replica under the next record, which notes a FORCE.
+func (v *view) promotionStatement(op *ag.Operation, next *ag.Authority, to *ag.Replica) ag.Promote {
 	force := v.mustForce(op, to)
 	if force {
-		v.forces(next, to)
+		v.noteForce(next, to)
 	}
 
 	return v.failoverStatement(to, next.Epoch, force, op.Kind != ag.OperationForced)
 }
 
-// overwrites: if this replica followed the primary now, nothing would suspend its copies first, and
+// followingWouldOverwrite: if this replica followed the primary now, nothing would suspend its copies first, and
 // their end would be undone. A server without any database, as after a rebuild, has nothing to undo.
-func (v *view) overwrites(r *ag.Replica) bool {
-	empty := reached(r) &&
+func (v *view) followingWouldOverwrite(r *ag.Replica) bool {
+	empty := isReachable(r) &&
 		len(r.Local.UserDatabases) == 0 &&
 		!slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
 
-	return v.pol.External && v.mayHoldMore(r) && !empty && !v.forcedTerm() && !v.without("only forced")
+	return v.policy.External && v.mayHoldMore(r) && !empty && !v.forcedInThisEpoch() && !v.omits("only forced")
 }
 
-// noted carries the notes into the next record: their term is that of the grant.
-func (v *view) noted(next *ag.Authority) {
-	if !v.kept() || next.Notes == nil || forcing(next.Operation) {
+// carryNotes carries the notes into the next record: their term is that of the grant.
+func (v *view) carryNotes(next *ag.Authority) {
+	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
 		return
 	}
 
@@ -173,29 +178,29 @@ func (v *view) noted(next *ag.Authority) {
 	}
 }
 
-// forces notes a promotion that is sent as FORCE. It may lose what the others hold, unless the target
+// noteForce notes a promotion that is sent as FORCE. It may lose what the others hold, unless the target
 // is the last primary itself: then only a person's other choice may hold more, or a replica that has never
 // followed it: this FORCE would hide the marks of an earlier one that was not seen.
-func (v *view) forces(next *ag.Authority, to *ag.Replica) {
-	last := to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) <= len(v.auth.ByHand)
-	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
-		_, chosen := v.byHand(r.Name)
+func (v *view) noteForce(next *ag.Authority, to *ag.Replica) {
+	last := to.Name == v.authority.LastPrimary && len(v.authority.MaybePrimary) <= len(v.authority.Manual)
+	next.Notes = v.buildNotes(next.Epoch, func(r *ag.Replica) bool {
+		_, chosen := v.recordedManualPromotion(r.Name)
 
 		return r.Name != to.Name &&
-			(!last || chosen || v.mayHoldMore(r) || (v.pol.External && contains(v.auth.Stale, r.Name)))
+			(!last || chosen || v.mayHoldMore(r) || (v.policy.External && contains(v.authority.Stale, r.Name)))
 	})
 	next.Notes.Term.Forced = true
 }
 
-// list are notes with those replicas that may hold more. Of the others, the unchecked ones stay so.
-func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
+// buildNotes are notes with those replicas that may hold more. Of the others, the unchecked ones stay so.
+func (v *view) buildNotes(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 	n := &ag.Notes{Term: ag.Term{Epoch: epoch}}
-	for i := range v.snap.Replicas {
-		switch r := &v.snap.Replicas[i]; {
+	for i := range v.snapshot.Replicas {
+		switch r := &v.snapshot.Replicas[i]; {
 		case r.Mode == ag.ModeConfigurationOnly:
 		case more(r):
 			n.MayHoldMore = append(n.MayHoldMore, r.Name)
-		case v.unchecked(r):
+		case v.isUnchecked(r):
 			n.Unchecked = append(n.Unchecked, r.Name)
 		}
 	}
@@ -203,25 +208,27 @@ func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 	return n
 }
 
-// stillMore are the notes under this primary: who follows it, and the primary itself, holds nothing
+// notesUnderPrimary are the notes under this primary: who follows it, and the primary itself, holds nothing
 // that anybody misses.
-func (v *view) stillMore(p *ag.Replica) *ag.Notes {
-	n := v.list(v.auth.Epoch, func(r *ag.Replica) bool { return r.Name != p.Name && v.mayHoldMore(r) && !v.follows(r) })
-	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool {
-		return name == p.Name || v.follows(v.snap.Find(name))
+func (v *view) notesUnderPrimary(p *ag.Replica) *ag.Notes {
+	n := v.buildNotes(v.authority.Epoch, func(r *ag.Replica) bool {
+		return r.Name != p.Name && v.mayHoldMore(r) && !v.followsPrimary(r)
 	})
-	n.Term.Forced = v.forcedTerm()
+	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool {
+		return name == p.Name || v.followsPrimary(v.snapshot.Find(name))
+	})
+	n.Term.Forced = v.forcedInThisEpoch()
 
 	return n
 }
 
-// follows: every copy of this replica follows the primary. What it held beyond that is undone.
-func (v *view) follows(r *ag.Replica) bool {
+// followsPrimary: every copy of this replica follows the primary. What it held beyond that is undone.
+func (v *view) followsPrimary(r *ag.Replica) bool {
 	if r.Mode == ag.ModeSynchronous {
-		return v.caughtUp(r)
+		return v.hasCaughtUp(r)
 	}
 
-	if !reached(r) ||
+	if !isReachable(r) ||
 		r.Local.Role != ag.RoleSecondary ||
 		r.Remote == nil ||
 		!r.Remote.Connected ||

@@ -10,73 +10,74 @@ import (
 
 // ruleOperation continues, finishes or cancels the operation in flight (R2).
 func ruleOperation(v *view, d *draft) bool {
-	op := v.auth.Operation
+	op := v.authority.Operation
 	if op == nil {
 		return false
 	}
 
-	if !v.mine(op) && (!v.overdue(op) || v.without("R2")) {
-		d.find("", ag.SymptomNone, "%s to %s is driven by %s", op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
-		d.soon("the %s of %s", op.Kind, op.Owner)
+	if !v.ownsOperation(op) && (!v.isOverdue(op) || v.omits("R2")) {
+		d.reportFinding("", ag.SymptomNone, "%s to %s is driven by %s",
+			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
+		d.checkAgainSoon("the %s of %s", op.Kind, op.Owner)
 
 		return true
 	}
 
 	switch op.Phase {
 	case ag.PhaseDemoting:
-		return v.demoting(d, op)
+		return v.continueDemoting(d, op)
 	case ag.PhaseFencing:
-		return v.fencing(d, op)
+		return v.continueFencing(d, op)
 	case ag.PhasePromoting:
-		return v.promoting(d, op)
+		return v.continuePromoting(d, op)
 	case ag.PhasePublishing:
-		return v.publishing(d, op)
+		return v.continuePublishing(d, op)
 	case ag.PhaseCreating:
-		return v.creating(d, op)
+		return v.continueCreating(d, op)
 	}
 
-	return v.cancel(d, op, "its phase "+string(op.Phase)+" is unknown")
+	return v.cancelOperation(d, op, "its phase "+string(op.Phase)+" is unknown")
 }
 
-// mine: this process, or one like it that it succeeds, started the operation. A
+// ownsOperation: this process, or one like it that it succeeds, started the operation. A
 // controller takes over from another controller at once: leader election has replaced it.
-func (v *view) mine(op *ag.Operation) bool {
+func (v *view) ownsOperation(op *ag.Operation) bool {
 	return op.Owner == "" ||
-		op.Owner == v.in.Observer ||
-		(strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.in.Observer, "controller/"))
+		op.Owner == v.input.Observer ||
+		(strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.input.Observer, "controller/"))
 }
 
-// overdue: this process has seen the operation for longer than it was given (R2).
-func (v *view) overdue(op *ag.Operation) bool {
-	return v.since(v.watch.OperationSeen) >= max(op.Deadline.Sub(op.StartedAt), 0)
+// isOverdue: this process has seen the operation for longer than it was given (R2).
+func (v *view) isOverdue(op *ag.Operation) bool {
+	return v.timeSince(v.watch.OperationSeen) >= max(op.Deadline.Sub(op.StartedAt), 0)
 }
 
-// inPhase is how long this process has seen the present phase.
-func (v *view) inPhase() time.Duration { return v.since(v.watch.OperationPhase) }
+// timeInPhase is how long this process has seen the present phase.
+func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.OperationPhase) }
 
-// creating: the bootstrap makes the group; it ends when its target is PRIMARY.
-func (v *view) creating(d *draft, op *ag.Operation) bool {
-	if t := v.snap.Find(op.Target); isPrimary(t) && sameRun(t, v.auth.Holder) {
-		return v.finish(d, op, t)
+// continueCreating: the bootstrap makes the group; it ends when its target is PRIMARY.
+func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
+	if t := v.snapshot.Find(op.Target); isPrimary(t) && mayBeRun(t, v.authority.Holder) {
+		return v.finishOperation(d, op, t)
 	}
 
-	if v.overdue(op) {
-		return v.cancel(d, op, "the group was not created in time")
+	if v.isOverdue(op) {
+		return v.cancelOperation(d, op, "the group was not created in time")
 	}
 
-	d.soon("the group to be created on %s", op.Target)
+	d.checkAgainSoon("the group to be created on %s", op.Target)
 
 	return true
 }
 
-// cancel ends an operation without a role change.
-func (v *view) cancel(d *draft, op *ag.Operation, why string) bool {
+// cancelOperation ends an operation without a role change.
+func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) bool {
 	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, why)
 }
 
 // cancelFor is cancel with the reason that the operation's request is answered with.
 func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) bool {
-	return v.cancelWith(d, op, v.auth.Clone(), reason, why)
+	return v.cancelWith(d, op, v.authority.Clone(), reason, why)
 }
 
 // cancelWith cancels the operation, and stores the other changes of next in the same write.
@@ -88,16 +89,16 @@ func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason,
 		result.Reason = reason
 	}
 
-	d.do(ag.Swap{Next: next, Why: string(op.Kind) + " cancelled: " + why, Result: result})
-	d.event(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, why)
-	d.soon("the next check")
+	d.addAction(ag.Swap{Next: next, Why: string(op.Kind) + " cancelled: " + why, Result: result})
+	d.addEvent(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, why)
+	d.checkAgainSoon("the next check")
 
 	return true
 }
 
-// finish ends an operation whose target is PRIMARY.
-func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	next := v.confirmed(t)
+// finishOperation ends an operation whose target is PRIMARY.
+func (v *view) finishOperation(d *draft, op *ag.Operation, t *ag.Replica) bool {
+	next := v.withConfirmedPrimary(t)
 
 	done := ag.ChangeDone
 	result := v.doneResult(op, t.Name)
@@ -106,7 +107,7 @@ func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 			done = ag.ChangeAborted
 		}
 
-		if q := v.in.Request; q == nil || q.ID != op.RequestID || q.Target != t.Name {
+		if q := v.input.Request; q == nil || q.ID != op.RequestID || q.Target != t.Name {
 			result = v.failedResult(op, op.Aborted)
 		}
 	}
@@ -115,7 +116,7 @@ func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 
 	why := t.Name + " is PRIMARY and ONLINE"
 	rest := ""
-	if !online(t) {
+	if !allDatabasesOnline(t) {
 		rest = "; " + notOnlineText(t)
 		why = t.Name + " is PRIMARY" + rest
 	}
@@ -124,10 +125,15 @@ func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 		result.Message += rest
 	}
 
-	d.do(ag.Swap{Next: next, Why: why, Change: v.change(op, t.Name, done, v.auth.Epoch), Result: result})
-	d.event(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
-		t.Name, op.Kind, v.auth.Epoch, publishedCause(op)+rest)
-	d.soon("the labels")
+	d.addAction(ag.Swap{
+		Next:   next,
+		Why:    why,
+		Change: v.historyEntry(op, t.Name, done, v.authority.Epoch),
+		Result: result,
+	})
+	d.addEvent(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
+		t.Name, op.Kind, v.authority.Epoch, publishedCause(op)+rest)
+	d.checkAgainSoon("the labels")
 
 	return true
 }
@@ -141,9 +147,9 @@ func publishedCause(op *ag.Operation) string {
 	return ""
 }
 
-// change is the row of the history for an operation that has ended with this primary. A
+// historyEntry is the row of the history for an operation that has ended with this primary. A
 // move that was given up names the replica to which it was to go.
-func (v *view) change(op *ag.Operation, primary, result string, epoch int64) *ag.RoleChange {
+func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int64) *ag.RoleChange {
 	to := primary
 	if result == ag.ChangeAborted {
 		to = cmp.Or(op.First, op.Target)
@@ -178,7 +184,7 @@ func changeKind(k ag.OperationKind) string {
 	return ag.ChangeAutomatic
 }
 
-func (v *view) running(op *ag.Operation) *ag.Result {
+func (v *view) runningResult(op *ag.Operation) *ag.Result {
 	if op == nil || op.RequestID == "" {
 		return nil
 	}

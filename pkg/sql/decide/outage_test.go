@@ -58,7 +58,7 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 		for _, megabytes := range [][2]int64{{20000, 0}, {0, 20000}, {100, 100}} {
 			in := healthy
 			want := tt.wait
-			in.Snapshot = newView(healthy).snap // a copy
+			in.Snapshot = newView(healthy).snapshot // a copy
 			tt.cause(&in, &in.Snapshot.Replicas[0].Pod)
 			redoQueue(&in, megabytes[0], 1, 2)
 
@@ -88,13 +88,13 @@ func TestClearlyLessRedoWinsAmongEquals(t *testing.T) {
 			t.Errorf("%d MB: a drain moves to %s after %s", megabytes, to, after)
 		}
 
-		failover := question{without: []string{"mssql-0"}}
-		if got := newView(in).elect(failover).winner; got != want {
+		failover := electionOptions{assumeLost: []string{"mssql-0"}}
+		if got := newView(in).holdElection(failover).winner; got != want {
 			t.Errorf("%d MB: a failover elects %s", megabytes, got)
 		}
 
 		in.Snapshot.Replicas[1].Local.Databases[0].HardenedLSN = "99999999999"
-		if got := newView(in).elect(failover).winner; got != "mssql-1" {
+		if got := newView(in).holdElection(failover).winner; got != "mssql-1" {
 			t.Errorf("%d MB: %s wins with less log", megabytes, got)
 		}
 	}

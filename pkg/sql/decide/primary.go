@@ -25,38 +25,41 @@ const (
 
 // rulePrimary looks at the primary: writing, gone, or silent.
 func rulePrimary(v *view, d *draft) bool {
-	m := &d.d.Memory
-	st := v.standing()
+	m := &d.result.Memory
+	st := v.holderState()
 	if st == holderWriting {
 		m.HeadlessSince = time.Time{}
-		v.cutOffButWriting(d)
+		v.writesByFailsafe(d)
 
-		return v.storageLost(d)
+		return v.primaryLostStorage(d)
 	}
 
-	if st != holderSilent {
-		v.headless(d)
+	if st != holderUnreachable {
+		v.noteNoPrimary(d)
 	}
 
-	cause, act := v.suspect(d, st)
+	cause, act := v.suspectPrimary(d, st)
 	if !act {
 		return false
 	}
 
 	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes
 	// primary again: that moves nothing.
-	again := !v.pol.AutoFailover
-	if !v.pol.External ||
-		(again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "")) {
-		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica,
+	again := !v.policy.AutoFailover
+	if !v.policy.External ||
+		(again &&
+			(st == holderUnreachable ||
+				v.omits("again") ||
+				v.holdElection(electionOptions{onlyLastPrimary: true}).winner == "")) {
+		d.addBlock(ag.ReasonAutomaticFailoverOff, "", v.authority.Holder.Replica,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
-			cause, cmp.Or(v.auth.Holder.Replica, "the last primary"), v.other())
+			cause, cmp.Or(v.authority.Holder.Replica, "the last primary"), v.promoteOtherCommand())
 
 		return false
 	}
 
-	if st == holderSilent && v.auth.NoWriteLease {
-		d.block(ag.ReasonWriteLeaseUnusable, "R9", v.auth.Holder.Replica,
+	if st == holderUnreachable && v.authority.NoWriteLease {
+		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", v.authority.Holder.Replica,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
 
 		return true
@@ -66,15 +69,15 @@ func rulePrimary(v *view, d *draft) bool {
 		return v.awaitRestart(d, cause, left)
 	}
 
-	b := v.elect(question{again: again})
+	b := v.holdElection(electionOptions{onlyLastPrimary: again})
 	if b.winner == "" {
-		v.blockBallot(d, b)
-		return v.forcedByPolicy(d)
+		v.blockOnElection(d, b)
+		return v.forceByPolicy(d)
 	}
 
-	if left := v.handMayCome(st, m.HeadlessSince); left > 0 {
-		d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s: a person may be moving the primary", cause)
-		d.wait(left, "a manual FAILOVER to show")
+	if left := v.remainingWaitForManualFailover(st, m.HeadlessSince); left > 0 {
+		d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s: a person may be moving the primary", cause)
+		d.checkAgainIn(left, "a manual FAILOVER to show")
 
 		return true
 	}
@@ -82,25 +85,25 @@ func rulePrimary(v *view, d *draft) bool {
 	return v.startFailover(d, b, ag.OperationFailover, cause, nil)
 }
 
-// other is the command by which a person gives the primary's place to another replica.
-func (v *view) other() string {
-	if v.pol.External {
+// promoteOtherCommand is the command by which a person gives the primary's place to another replica.
+func (v *view) promoteOtherCommand() string {
+	if v.policy.External {
 		return ": " + v.commands().Failover()
 	}
 
-	if r := v.fullest(); r != nil {
-		return v.force(r.Name)
+	if r := v.mostCompleteReplica(); r != nil {
+		return v.forceAdvice(r.Name)
 	}
 
-	return v.saveCopy("; ")
+	return v.ungroupedCopyAdvice("; ")
 }
 
-// headless: there is certainly no primary. The first moment at which that is seen is kept, unless another replica was
-// promoted since: it may have written until now, unseen.
-func (v *view) headless(d *draft) {
-	m := &d.d.Memory
+// noteNoPrimary: there is certainly no primary. The first moment at which that is seen is kept, unless another replica
+// was promoted since: it may have written until now, unseen.
+func (v *view) noteNoPrimary(d *draft) {
+	m := &d.result.Memory
 
-	op := v.auth.Operation
+	op := v.authority.Operation
 	promoted := op != nil &&
 		op.Phase == ag.PhasePromoting &&
 		len(op.Steps) > 0 &&
@@ -110,106 +113,107 @@ func (v *view) headless(d *draft) {
 	}
 }
 
-// suspect says whether the primary's place is free to be given to another, and why.
-func (v *view) suspect(d *draft, st standing) (cause string, act bool) {
-	name := v.auth.Holder.Replica
+// suspectPrimary says whether the primary's place is free to be given to another, and why.
+func (v *view) suspectPrimary(d *draft, st primaryState) (cause string, act bool) {
+	name := v.authority.Holder.Replica
 	switch st {
 	case holderNone:
 		return "no replica holds the Lease", true
 	case holderDead:
-		return fmt.Sprintf("%s: %s", name, v.dead(v.auth.Holder)), true
+		return fmt.Sprintf("%s: %s", name, v.proofOfDeath(v.authority.Holder)), true
 	case holderNotPrimary:
-		return fmt.Sprintf("%s says %s", name, v.holder().Local.Role), true
-	case holderSilent, holderWriting:
+		return fmt.Sprintf("%s says %s", name, v.leaseHolder().Local.Role), true
+	case holderUnreachable, holderWriting:
 	}
 
-	return v.silent(d)
+	return v.trackUnreachablePrimary(d)
 }
 
-// silent counts the time in which this observer's own reads succeed and the primary
+// trackUnreachablePrimary counts the time in which this observer's own reads succeed and the primary
 // neither answers nor renews.
-func (v *view) silent(d *draft) (string, bool) {
-	m := &d.d.Memory
+func (v *view) trackUnreachablePrimary(d *draft) (string, bool) {
+	m := &d.result.Memory
 
-	name := v.auth.Holder.Replica
+	name := v.authority.Holder.Replica
 	f := m.PrimaryFailure
-	if f != nil && f.Renewals != v.auth.Renewals {
+	if f != nil && f.Renewals != v.authority.Renewals {
 		// Its manager still renews the Lease: whatever hides it from here is not its death.
 		m.PrimaryFailure = &ag.Failure{
 			Since:        v.now,
 			LastStrikeAt: v.now,
 			Strikes:      1,
-			Renewals:     v.auth.Renewals,
-			Evidence:     reachText(v.holder()) + ", and its manager renews the Lease",
+			Renewals:     v.authority.Renewals,
+			Evidence:     unreachableText(v.leaseHolder()) + ", and its manager renews the Lease",
 		}
-		d.find(name, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", reachText(v.holder()))
-		d.wait(strikeRenewals*v.tm.Renew, "the next reading of %s", name)
+		d.reportFinding(name, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover",
+			unreachableText(v.leaseHolder()))
+		d.checkAgainIn(strikeRenewals*v.timing.Renew, "the next reading of %s", name)
 
 		return "", false
 	}
 
-	gap := max(strikeGap*v.tm.Renew, 10*second)
+	gap := max(strikeGap*v.timing.Renew, 10*second)
 	fresh := false
 
-	if slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
-		gap += v.in.Clock.Ended - v.in.Clock.Began // the pass has kept looking at the primary while it waited
+	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
+		gap += v.input.Clock.Ended - v.input.Clock.Began // the pass has kept looking at the primary while it waited
 	}
 
 	switch {
-	case f == nil || elapsed(f.LastStrikeAt, v.now) > gap:
+	case f == nil || timeBetween(f.LastStrikeAt, v.now) > gap:
 		fresh = true
-		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.auth.Renewals}
-	case elapsed(f.LastStrikeAt, v.now) >= strikeRenewals*v.tm.Renew:
+		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.authority.Renewals}
+	case timeBetween(f.LastStrikeAt, v.now) >= strikeRenewals*v.timing.Renew:
 		c := *f
 		c.Strikes = min(f.Strikes+1, 1000)
 		c.LastStrikeAt = v.now
 		f = &c
 	}
 
-	f.Evidence = reachText(v.holder())
+	f.Evidence = unreachableText(v.leaseHolder())
 	m.PrimaryFailure = f
 	// The Lease's readings count from before this suspicion too: also those that were made
 	// while another controller was the acting one, so that its end restarts no count.
-	lasted := max(elapsed(f.Since, v.now), v.since(v.watch.Reads.From))
-	left := min(v.pol.Threshold, v.outlived()) - lasted
+	lasted := max(timeBetween(f.Since, v.now), v.timeSince(v.watch.Reads.From))
+	left := min(v.policy.Threshold, v.maxWriteTimeAfterRenewal()) - lasted
 	switch known := v.watch.Reads.Counted >= minStrikes; {
-	case f.Strikes >= minStrikes, known && elapsed(f.Since, v.now) >= second:
+	case f.Strikes >= minStrikes, known && timeBetween(f.Since, v.now) >= second:
 	case known:
 		left = max(left, second)
 	default:
-		left = max(left, strikeRenewals*v.tm.Renew)
+		left = max(left, strikeRenewals*v.timing.Renew)
 	}
 
 	if left > 0 {
-		d.find(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
-			reachText(v.holder()), humanize.RFC3339(f.Since))
-		d.wait(left, "%s to be confirmed down", name)
+		d.reportFinding(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
+			unreachableText(v.leaseHolder()), humanize.RFC3339(f.Since))
+		d.checkAgainIn(left, "%s to be confirmed down", name)
 
 		if fresh {
-			d.event(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", name, f.Evidence)
+			d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", name, f.Evidence)
 		}
 
 		return "", false
 	}
 
-	if by := v.failsafeWitness(); by != "" {
-		if hold := v.pol.FailsafeHold - elapsed(f.Since, v.now); hold > 0 {
-			d.block(ag.ReasonPrimaryCutOff, "", name,
+	if by := v.confirmingManager(); by != "" {
+		if hold := v.policy.FailsafeHold - timeBetween(f.Since, v.now); hold > 0 {
+			d.addBlock(ag.ReasonPrimaryCutOff, "", name,
 				"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
-					"failover after %s, or on request", by, humanize.Duration(v.pol.FailsafeHold))
-			d.wait(hold, "%s to come back", name)
+					"failover after %s, or on request", by, humanize.Duration(v.policy.FailsafeHold))
+			d.checkAgainIn(hold, "%s to come back", name)
 
 			return "", false
 		}
 	}
 
-	mayWrite := v.since(v.watch.Seen) < v.outlived()
-	if left := v.pol.MinBetween - elapsed(m.LastRoleChangeAt, v.now); left > 0 &&
+	mayWrite := v.timeSince(v.watch.Seen) < v.maxWriteTimeAfterRenewal()
+	if left := v.policy.MinBetween - timeBetween(m.LastRoleChangeAt, v.now); left > 0 &&
 		!m.LastRoleChangeAt.IsZero() &&
 		mayWrite {
-		d.find(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago",
-			humanize.Duration(v.pol.MinBetween))
-		d.wait(left, "minTimeBetweenFailovers")
+		d.reportFinding(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago",
+			humanize.Duration(v.policy.MinBetween))
+		d.checkAgainIn(left, "minTimeBetweenFailovers")
 
 		return "", false
 	}
@@ -217,86 +221,86 @@ func (v *view) silent(d *draft) (string, bool) {
 	return fmt.Sprintf("%s: %s and its Lease is not renewed", name, f.Evidence), true
 }
 
-// outlived is how long after its last renewal a primary is over: its write lease has
+// maxWriteTimeAfterRenewal is how long after its last renewal a primary is over: its write lease has
 // ended, and its own manager kills the server (R7). Neither threshold nor damping
 // outlasts it, as no replica can write from there on; to be proven it takes the full wait (R9).
-func (v *view) outlived() time.Duration { return v.tm.A + v.tm.L }
+func (v *view) maxWriteTimeAfterRenewal() time.Duration { return v.timing.A + v.timing.L }
 
-// cutOffButWriting: the primary answers here and writes, but not by the Lease: its manager
+// writesByFailsafe: the primary answers here and writes, but not by the Lease: its manager
 // lives on what the others agree to.
-func (v *view) cutOffButWriting(d *draft) {
-	if v.auth.Operation != nil || v.since(v.watch.Seen) < v.tm.A {
+func (v *view) writesByFailsafe(d *draft) {
+	if v.authority.Operation != nil || v.timeSince(v.watch.Seen) < v.timing.A {
 		return
 	}
 
-	if by := v.failsafeWitness(); by != "" {
-		d.block(ag.ReasonPrimaryCutOff, "", v.auth.Holder.Replica,
+	if by := v.confirmingManager(); by != "" {
+		d.addBlock(ag.ReasonPrimaryCutOff, "", v.authority.Holder.Replica,
 			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
 				"and stops when it cannot ask them", by)
 	}
 }
 
-// failsafeWitness is a manager that gave a failsafe answer within the last A.
-func (v *view) failsafeWitness() string {
-	for i := range v.snap.Replicas {
-		m := v.snap.Replicas[i].Manager
-		if m.Reach == ag.ReachOK && m.LastFailsafeAgo >= 0 && m.Answered() && m.LastFailsafeAgo <= v.tm.A {
-			return v.snap.Replicas[i].Name
+// confirmingManager is a manager that gave a failsafe answer within the last A.
+func (v *view) confirmingManager() string {
+	for i := range v.snapshot.Replicas {
+		m := v.snapshot.Replicas[i].Manager
+		if m.Reach == ag.ReachOK && m.LastFailsafeAgo >= 0 && m.Answered() && m.LastFailsafeAgo <= v.timing.A {
+			return v.snapshot.Replicas[i].Name
 		}
 	}
 
 	return ""
 }
 
-// storageLost: the primary answers, but a database of the group is in a state that does
+// primaryLostStorage: the primary answers, but a database of the group is in a state that does
 // not end by itself. It counts like silence; the primary is then taken offline first.
-func (v *view) storageLost(d *draft) bool {
-	m, p := &d.d.Memory, v.holder()
+func (v *view) primaryLostStorage(d *draft) bool {
+	m, p := &d.result.Memory, v.leaseHolder()
 	db := stuckDatabase(p)
 	if db == "" {
 		m.PrimaryFailure = nil
 		return false
 	}
 
-	evidence := fmt.Sprintf("database %s is %s", db, database(p.Local.Databases, db).State)
+	evidence := fmt.Sprintf("database %s is %s", db, findDatabase(p.Local.Databases, db).State)
 	f := m.PrimaryFailure
 	if f == nil || f.Renewals != storageMark {
 		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageMark}
-		d.event(ag.EventWarning, ag.EventSuspected, "%s: %s", p.Name, evidence)
+		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", p.Name, evidence)
 	}
 
 	c := *f
-	if c.Strikes == 0 || elapsed(c.LastStrikeAt, v.now) >= strikeRenewals*v.tm.Renew {
+	if c.Strikes == 0 || timeBetween(c.LastStrikeAt, v.now) >= strikeRenewals*v.timing.Renew {
 		c.Strikes = min(c.Strikes+1, 1000)
 		c.LastStrikeAt = v.now
 	}
 
 	c.Evidence = evidence
 	m.PrimaryFailure = &c
-	d.find(p.Name, ag.SymptomNone, "%s on the primary since %s", evidence, humanize.RFC3339(c.Since))
+	d.reportFinding(p.Name, ag.SymptomNone, "%s on the primary since %s", evidence, humanize.RFC3339(c.Since))
 
-	if !v.pol.External || !v.pol.AutoFailover {
+	if !v.policy.External || !v.policy.AutoFailover {
 		return false
 	}
 
-	left := max(v.pol.Threshold-elapsed(c.Since, v.now), 0)
+	left := max(v.policy.Threshold-timeBetween(c.Since, v.now), 0)
 	if !m.LastRoleChangeAt.IsZero() {
-		left = max(left, v.pol.MinBetween-elapsed(m.LastRoleChangeAt, v.now))
+		left = max(left, v.policy.MinBetween-timeBetween(m.LastRoleChangeAt, v.now))
 	}
 
 	if lostDatabase(p) == "" && !m.LastRoleChangeAt.IsZero() {
-		left = max(left, startPatience-elapsed(m.LastRoleChangeAt, v.now))
+		left = max(left, databaseStartTimeout-timeBetween(m.LastRoleChangeAt, v.now))
 	}
 
 	if left > 0 || c.Strikes < minStrikes {
-		d.wait(max(min(left, strikeRenewals*v.tm.Renew), second), "%s to be confirmed down", p.Name)
+		d.checkAgainIn(max(min(left, strikeRenewals*v.timing.Renew), second), "%s to be confirmed down", p.Name)
 		return false
 	}
 
-	b := v.elect(question{without: []string{p.Name}, live: true})
-	t := v.snap.Find(b.winner)
-	if b.winner == "" || !v.healthyCopy(t, db) {
-		d.find(p.Name, ag.SymptomNone, "no other replica can take over without data loss")
+	b := v.holdElection(electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true})
+	t := v.snapshot.Find(b.winner)
+	if b.winner == "" || !v.hasHealthyCopy(t, db) {
+		d.reportFinding(p.Name, ag.SymptomNone, "no other replica can take over without data loss")
 		return false
 	}
 
@@ -320,17 +324,17 @@ func stuckDatabase(p *ag.Replica) string {
 	return badDatabase(&rest)
 }
 
-// startPatience is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE.
-const startPatience = 2 * time.Minute
+// databaseStartTimeout is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE.
+const databaseStartTimeout = 2 * time.Minute
 
 // storageMark stands in Failure.Renewals for a suspicion that has nothing to do with renewals.
 const storageMark = "storage"
 
-// healthyCopy: the replica's own copy of this database is not in such a state itself.
-func (v *view) healthyCopy(t *ag.Replica, db string) bool {
+// hasHealthyCopy: the replica's own copy of this database is not in such a state itself.
+func (v *view) hasHealthyCopy(t *ag.Replica, db string) bool {
 	if t == nil || badDatabase(t) != "" {
 		return false
 	}
 
-	return database(t.Local.Databases, db) != nil
+	return findDatabase(t.Local.Databases, db) != nil
 }

@@ -12,32 +12,32 @@ import (
 // ruleReadiness says for every replica whether it would be promoted now, and if not
 // which rule refuses it: with the code that would decide it.
 func ruleReadiness(v *view, d *draft) bool {
-	p := v.primary()
-	q := question{}
+	p := v.confirmedPrimary()
+	q := electionOptions{}
 	if p != nil {
-		q = question{without: []string{p.Name}, live: true}
+		q = electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true}
 	}
 
-	b := v.elect(q)
-	d.d.Elected = b.winner
-	for i := range v.snap.Replicas {
-		d.d.Readiness = append(d.d.Readiness, v.readiness(&v.snap.Replicas[i], p, b))
+	b := v.holdElection(q)
+	d.result.Elected = b.winner
+	for i := range v.snapshot.Replicas {
+		d.result.Readiness = append(d.result.Readiness, v.readinessOf(&v.snapshot.Replicas[i], p, b))
 	}
 
-	d.d.Successor = v.successor(p, d.d.Readiness)
+	d.result.Successor = v.handoverTarget(p, d.result.Readiness)
 
 	return false
 }
 
-// successor is the replica to which a primary whose pod is deleted hands its role over. Where it
+// handoverTarget is the replica to which a primary whose pod is deleted hands its role over. Where it
 // does not wait for that, it is one that is promoted as soon as SQL Server has stopped.
-func (v *view) successor(p *ag.Replica, ready []ag.Readiness) string {
-	if p == nil || !v.pol.External {
+func (v *view) handoverTarget(p *ag.Replica, ready []ag.Readiness) string {
+	if p == nil || !v.policy.External {
 		return ""
 	}
 
-	if v.pol.Handover {
-		return v.plannedTarget()
+	if v.policy.Handover {
+		return v.switchoverTarget()
 	}
 
 	for _, r := range ready {
@@ -49,9 +49,9 @@ func (v *view) successor(p *ag.Replica, ready []ag.Readiness) string {
 	return ""
 }
 
-func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
+func (v *view) readinessOf(r, p *ag.Replica, b election) ag.Readiness {
 	out := ag.Readiness{Replica: r.Name}
-	if x := v.forcible(r); !x.none() {
+	if x := v.whyCannotForce(r); !x.isZero() {
 		out.ForceRule = x.rule
 		out.ForceMessage = x.why
 	}
@@ -64,62 +64,62 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	// A fenced replica does not answer; that it is fenced is what people want to hear.
 	var x refusal
 	if r.Fenced {
-		x = refuse("R12", "it is fenced")
+		x = newRefusal("R12", "it is fenced")
 	}
 
-	if x.none() {
-		x = v.answers(r)
+	if x.isZero() {
+		x = v.whyNotCounted(r)
 
-		if !x.none() && reached(r) && v.hasAbandonedHistory(r) {
+		if !x.isZero() && isReachable(r) && v.hasAbandonedHistory(r) {
 			x.why += ". If it is forced, mind that " + abandonedHistoryCost
 		}
 	}
 
-	if x.none() {
-		x.why = v.refusedPromotion(r)
+	if x.isZero() {
+		x.why = v.promotionError(r)
 	}
 
 	var manual refusal // the last word: only a replica that lacks nothing can be named by a person
-	if x.none() {
-		x = v.mayWin(r, true)
-		if x.none() {
-			manual = v.mayWin(r, false)
+	if x.isZero() {
+		x = v.whyCannotWin(r, true)
+		if x.isZero() {
+			manual = v.whyCannotWin(r, false)
 		}
 	}
 
-	if x.none() && manual.none() {
+	if x.isZero() && manual.isZero() {
 		x, _ = b.refusalOf(r.Name)
 	}
 
-	if x.none() && p != nil {
-		x = v.notSynchronized(r)
+	if x.isZero() && p != nil {
+		x = v.whyNotSynchronized(r)
 	}
 
-	if x.none() {
+	if x.isZero() {
 		x = manual
 	}
 
-	if x.none() && !b.enough {
+	if x.isZero() && !b.hasQuorum {
 		x = refusal{rule: b.rule, why: b.why}
-		if p != nil && b.reason == ag.ReasonNotEnoughAnswers && len(v.auth.Rule.Set) > 0 {
-			x.why = v.noQuorumWithout(b)
+		if p != nil && b.reason == ag.ReasonNotEnoughAnswers && len(v.authority.Rule.Set) > 0 {
+			x.why = v.whyNoQuorumWithout(b)
 		}
 	}
 
-	if x.none() && p == nil && b.winner != r.Name {
-		x = refuse("R12", "%s", cmp.Or(wins(b.winner), b.why))
+	if x.isZero() && p == nil && b.winner != r.Name {
+		x = newRefusal("R12", "%s", cmp.Or(isWinner(b.winner), b.why))
 	}
 
-	if x.none() && p != nil && v.auth.NoWriteLease {
-		x = refuse("R9",
+	if x.isZero() && p != nil && v.authority.NoWriteLease {
+		x = newRefusal("R9",
 			"the group has no working write lease: only proof of the primary's end would let it be promoted")
 	}
 
-	if x.none() && !(v.pol.External && v.pol.AutoFailover) {
-		x = refuse("", "%s", advice.AutomaticFailoverOff)
+	if x.isZero() && !(v.policy.External && v.policy.AutoFailover) {
+		x = newRefusal("", "%s", advice.AutomaticFailoverOff)
 	}
 
-	out.Ready = x.none()
+	out.Ready = x.isZero()
 	out.Rule = x.rule
 	out.Message = x.why
 
@@ -141,7 +141,7 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 			continue
 		}
 
-		if x := notSynchronizedWith(primary, r); !x.none() {
+		if x := whyNotSynchronizedWith(primary, r); !x.isZero() {
 			was.Ready = false
 			was.Rule = x.rule
 			was.Message = x.why
@@ -152,24 +152,24 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 	return out
 }
 
-// noQuorumWithout is why too few replicas would be left if the present primary were lost. The
+// whyNoQuorumWithout is why too few replicas would be left if the present primary were lost. The
 // replicas that are missing have refusals of their own.
-func (v *view) noQuorumWithout(b ballot) string {
-	w, wx := v.witnessAnswers()
-	if w == nil && v.auth.Rule.K == 0 {
+func (v *view) whyNoQuorumWithout(b election) string {
+	w, wx := v.countedWitness()
+	if w == nil && v.authority.Rule.K == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}
 
 	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
-		len(b.answers), b.needed)
-	if w != nil && !wx.none() {
+		len(b.counted), b.quorum)
+	if w != nil && !wx.isZero() {
 		why += "; " + w.Name + ": " + wx.why
 	}
 
 	return why
 }
 
-func wins(name string) string {
+func isWinner(name string) string {
 	if name == "" {
 		return ""
 	}
@@ -179,17 +179,17 @@ func wins(name string) string {
 
 // readinessText is the same in one line, without the primary.
 func (v *view) readinessText(primary string) string {
-	b := v.elect(question{without: []string{primary}, live: true})
+	b := v.holdElection(electionOptions{assumeLost: []string{primary}, primaryIsLive: true})
 
-	p := v.primary()
+	p := v.confirmedPrimary()
 	var parts []string
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Name == primary {
 			continue
 		}
 
-		if x := v.readiness(r, p, b); !x.Ready {
+		if x := v.readinessOf(r, p, b); !x.Ready {
 			parts = append(parts, r.Name+": "+x.Message)
 		}
 	}

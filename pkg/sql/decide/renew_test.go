@@ -76,12 +76,12 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
-			if ruleRenew(v, d) || len(d.d.Actions) > 0 {
-				t.Fatalf("it does something: %v", d.d.Actions)
+			if ruleSelfPromotion(v, d) || len(d.result.Actions) > 0 {
+				t.Fatalf("it does something: %v", d.result.Actions)
 			}
 
-			if got := d.blocked(ag.ReasonCommitPending); got != tt.want {
-				t.Errorf("blocked: %v (%v), want %v", got, d.d.Blocks, tt.want)
+			if got := d.hasBlock(ag.ReasonCommitPending); got != tt.want {
+				t.Errorf("blocked: %v (%v), want %v", got, d.result.Blocks, tt.want)
 			}
 		})
 	}
@@ -126,8 +126,8 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 
 			v := newView(in)
 			d := newDraft(v)
-			if got := ruleRenew(v, d); got != tt.want {
-				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.d)
+			if got := ruleSelfPromotion(v, d); got != tt.want {
+				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.result)
 			}
 		})
 	}
@@ -175,10 +175,10 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
-			ruleRenew(v, d)
+			ruleSelfPromotion(v, d)
 
-			if got := d.blocked(ag.ReasonCommitPending); got != tt.blocked {
-				t.Fatalf("blocked: %v (%v), want %v", got, d.d.Blocks, tt.blocked)
+			if got := d.hasBlock(ag.ReasonCommitPending); got != tt.blocked {
+				t.Fatalf("blocked: %v (%v), want %v", got, d.result.Blocks, tt.blocked)
 			}
 
 			in.Request = &ag.Request{ID: "r1", Kind: "failover", Target: "mssql-0", AllowDataLoss: true}
@@ -186,7 +186,7 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 			d = newDraft(v)
 			ruleRequest(v, d)
 
-			if r := d.d.Memory.LastResult; tt.blocked == (r != nil && r.Reason == ag.ReasonAlreadyPrimary) {
+			if r := d.result.Memory.LastResult; tt.blocked == (r != nil && r.Reason == ag.ReasonAlreadyPrimary) {
 				t.Errorf("blocked: %v, answer: %+v", tt.blocked, r)
 			}
 		})
@@ -221,7 +221,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 			}
 
 			v := newView(in)
-			if got := ruleRenew(v, newDraft(v)); got != told {
+			if got := ruleSelfPromotion(v, newDraft(v)); got != told {
 				t.Errorf("promoted onto itself: %v, want %v", got, told)
 			}
 		})
@@ -239,10 +239,30 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 		others   int // that follow the primary, beside one
 		want     bool
 	}{
-		"the ladder has had its round":    {byHand: true, attempts: renewAfterSteps, others: 0, want: true},
-		"most of five are in step":        {byHand: true, attempts: renewAfterSteps, others: 2, want: true},
-		"the ladder has its turn":         {byHand: true, attempts: renewAfterSteps - 1, others: 0, want: false},
-		"it has never been promoted here": {byHand: false, attempts: renewAfterSteps, others: 0, want: false},
+		"the ladder has had its round": {
+			byHand:   true,
+			attempts: repairStepsBeforeSelfPromotion,
+			others:   0,
+			want:     true,
+		},
+		"most of five are in step": {
+			byHand:   true,
+			attempts: repairStepsBeforeSelfPromotion,
+			others:   2,
+			want:     true,
+		},
+		"the ladder has its turn": {
+			byHand:   true,
+			attempts: repairStepsBeforeSelfPromotion - 1,
+			others:   0,
+			want:     false,
+		},
+		"it has never been promoted here": {
+			byHand:   false,
+			attempts: repairStepsBeforeSelfPromotion,
+			others:   0,
+			want:     false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -262,7 +282,7 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 			x.Local.Sequence = p.Local.Sequence
 			x.Remote = &ag.Remote{}
 			if tt.byHand {
-				in.Authority.ByHand = []ag.ByHand{{Replica: x.Name, Before: p.Local.Sequence}}
+				in.Authority.Manual = []ag.ManualPromotion{{Replica: x.Name, Before: p.Local.Sequence}}
 			}
 
 			in.Memory.Recoveries = []ag.Recovery{{
@@ -275,8 +295,8 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 
 			v := newView(in)
 			d := newDraft(v)
-			if got := ruleRenew(v, d); got != tt.want {
-				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.d)
+			if got := ruleSelfPromotion(v, d); got != tt.want {
+				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.result)
 			}
 		})
 	}
@@ -298,10 +318,10 @@ func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing
 		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0,
 			ag.RoleResolving, false, false
 		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
-		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: renewAfterSteps}}
+		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: repairStepsBeforeSelfPromotion}}
 		change(&in, &r[1])
 
-		if got := newView(in).deserted(&r[0]); got != (name == "deserted") {
+		if got := newView(in).noSecondaryIsConnected(&r[0]); got != (name == "deserted") {
 			t.Errorf("%s: deserted %t", name, got)
 		}
 	}

@@ -11,20 +11,20 @@ import (
 // proven to have everything that the group's databases hold there. It also answers for a replica that does not respond.
 func (p Pass) Irreplaceable(replica string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
-	r := v.snap.Find(replica)
+	r := v.snapshot.Find(replica)
 
-	primary := v.primary()
-	_, byHand := v.byHand(replica)
+	primary := v.confirmedPrimary()
+	_, byHand := v.recordedManualPromotion(replica)
 	switch {
-	case r == nil || primary == nil || len(v.auth.Unfenced) > 0:
+	case r == nil || primary == nil || len(v.authority.Unfenced) > 0:
 		return "no primary is known to have all of its data"
-	case !online(primary) || len(primary.Manager.Damaged) > 0:
+	case !allDatabasesOnline(primary) || len(primary.Manager.Damaged) > 0:
 		return fmt.Sprintf("a database on the primary %s is not ONLINE or has damaged pages", primary.Name)
 	case v.mayHoldMore(r):
 		return "it may have commits that a forced failover lost"
-	case byHand || v.needed(r, primary) != "":
+	case byHand || v.whyCopiesAreNeeded(r, primary) != "":
 		return "it may have been promoted manually, and have commits that the primary lacks"
-	case v.auth.Notes != nil && slices.Contains(v.auth.Notes.Unchecked, replica):
+	case v.authority.Notes != nil && slices.Contains(v.authority.Notes.Unchecked, replica):
 		return "it has not followed the primary since the Lease was recreated"
 	}
 

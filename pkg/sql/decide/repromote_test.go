@@ -59,15 +59,15 @@ func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 		in.Authority.Operation = op
 		lost := in.Snapshot.Find("mssql-0")
 		lost.Local = ag.Local{Reach: ag.ReachTimeout}
-		lost.Manager = ag.Manager{Reach: ag.ReachTimeout}
+		lost.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		v := newView(in)
-		v.watch.OperationSeen = v.in.Clock.Ended - ago
-		v.watch.OperationPhase = v.in.Clock.Ended - ago
+		v.watch.OperationSeen = v.input.Clock.Ended - ago
+		v.watch.OperationPhase = v.input.Clock.Ended - ago
 		d := newDraft(v)
-		v.publishing(d, op)
+		v.continuePublishing(d, op)
 
-		if got := len(d.d.Actions) > 0; got != want {
-			t.Errorf("after %s: the operation ends: %v, want %v (%+v)", ago, got, want, d.d.Actions)
+		if got := len(d.result.Actions) > 0; got != want {
+			t.Errorf("after %s: the operation ends: %v, want %v (%+v)", ago, got, want, d.result.Actions)
 		}
 	}
 }

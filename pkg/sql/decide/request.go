@@ -16,67 +16,67 @@ const requestFailover = "failover"
 // ruleRequest carries out a person's order to move the primary, or refuses it with the
 // rule that does.
 func ruleRequest(v *view, d *draft) bool {
-	q := v.in.Request
-	if q == nil || q.Kind != requestFailover || q.ID == v.in.Memory.HandledRequest {
+	q := v.input.Request
+	if q == nil || q.Kind != requestFailover || q.ID == v.input.Memory.HandledRequest {
 		return false
 	}
 
-	if last := v.in.Memory.LastResult; last != nil && last.ID == q.ID && last.Result == ResultRunning {
-		return v.settle(d, q)
+	if last := v.input.Memory.LastResult; last != nil && last.ID == q.ID && last.Result == ResultRunning {
+		return v.settleInterruptedRequest(d, q)
 	}
 
-	p := v.primary()
+	p := v.confirmedPrimary()
 	if (p == nil &&
-		v.auth.Holder.Replica != "" &&
+		v.authority.Holder.Replica != "" &&
 		q.ExpectedPrimary != "" &&
-		q.ExpectedPrimary != v.auth.Holder.Replica) ||
+		q.ExpectedPrimary != v.authority.Holder.Replica) ||
 		(p != nil && q.ExpectedPrimary != "" && q.ExpectedPrimary != p.Name) {
-		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s",
-			cmp.Or(v.auth.Holder.Replica, "unknown"), q.ExpectedPrimary)
+		return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s",
+			cmp.Or(v.authority.Holder.Replica, "unknown"), q.ExpectedPrimary)
 	}
 
 	if p != nil && q.ExpectedSequence > 0 && p.Local.Sequence > 0 && q.ExpectedSequence != p.Local.Sequence {
-		return d.answer(q, ResultRefused, ag.ReasonStaleView,
+		return d.answerRequest(q, ResultRefused, ag.ReasonStaleView,
 			"the group's configuration has sequence number %d now, not %d: look again",
 			p.Local.Sequence, q.ExpectedSequence)
 	}
 
-	if q.Target != "" && v.snap.Find(q.Target) == nil {
-		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s", q.Target)
+	if q.Target != "" && v.snapshot.Find(q.Target) == nil {
+		return d.answerRequest(q, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s", q.Target)
 	}
 
 	if p != nil &&
 		q.Target == p.Name &&
 		q.AllowDataLoss &&
-		(v.acknowledgesNothing(p) || v.openByHand()) &&
-		v.pol.External {
-		return v.startRenewal(d, p, ag.OperationForced, requestCause(q), q)
+		(v.acknowledgesNothing(p) || v.manualPromotionIsOpen()) &&
+		v.policy.External {
+		return v.startSelfPromotion(d, p, ag.OperationForced, requestCause(q), q)
 	}
 
 	if p != nil && q.Target == p.Name {
-		return d.answer(q, ResultDone, ag.ReasonAlreadyPrimary, "%s is primary already", p.Name)
+		return d.answerRequest(q, ResultDone, ag.ReasonAlreadyPrimary, "%s is primary already", p.Name)
 	}
 
 	if q.AllowDataLoss {
-		if why := v.outdatedConsent(p); why != "" {
-			d.d.Memory.Blocks = nil // they are over, and must not refuse the next request too
-			return d.answer(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, lookAgain(v))
+		if why := v.whyConsentIsOutdated(p); why != "" {
+			d.result.Memory.Blocks = nil // they are over, and must not refuse the next request too
+			return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, lookAgain(v))
 		}
 
-		return v.requestForced(d, q, p)
+		return v.startRequestedForce(d, q, p)
 	}
 
 	if p != nil {
-		return !v.in.FailoverOnly && v.requestPlanned(d, q, p)
+		return !v.input.FailoverOnly && v.startRequestedSwitchover(d, q, p)
 	}
 
-	return v.requestNow(d, q)
+	return v.startRequestedFailover(d, q)
 }
 
-// orderedForce is a person's order that accepts data loss and has not been begun, or nil.
-func (v *view) orderedForce() *ag.Request {
-	q := v.in.Request
-	m := v.in.Memory
+// pendingForceRequest is a person's order that accepts data loss and has not been begun, or nil.
+func (v *view) pendingForceRequest() *ag.Request {
+	q := v.input.Request
+	m := v.input.Memory
 	if q == nil ||
 		q.Kind != requestFailover ||
 		!q.AllowDataLoss ||
@@ -88,51 +88,51 @@ func (v *view) orderedForce() *ag.Request {
 	return q
 }
 
-// settle: the order was begun and no operation runs any more, but its end was not
+// settleInterruptedRequest: the order was begun and no operation runs any more, but its end was not
 // recorded: the process that drove it was interrupted.
-func (v *view) settle(d *draft, q *ag.Request) bool {
-	p := v.primary()
-	target := v.in.Memory.LastResult.Target
+func (v *view) settleInterruptedRequest(d *draft, q *ag.Request) bool {
+	p := v.confirmedPrimary()
+	target := v.input.Memory.LastResult.Target
 	if p != nil && (p.Name == q.Target || p.Name == target) {
-		return d.answer(q, ResultDone, "", "%s is primary", p.Name)
+		return d.answerRequest(q, ResultDone, "", "%s is primary", p.Name)
 	}
 
-	if p == nil && v.standing() == holderSilent {
+	if p == nil && v.holderState() == holderUnreachable {
 		return false // cannot tell yet
 	}
 
-	return d.answer(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
+	return d.answerRequest(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
 		cmp.Or(target, q.Target))
 }
 
-// requestPlanned moves a live primary.
-func (v *view) requestPlanned(d *draft, q *ag.Request, p *ag.Replica) bool {
+// startRequestedSwitchover moves a live primary.
+func (v *view) startRequestedSwitchover(d *draft, q *ag.Request, p *ag.Replica) bool {
 	target := q.Target
 	if target == "" {
-		target = v.plannedTarget()
+		target = v.switchoverTarget()
 	}
 
 	if target == "" {
-		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate,
+		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate,
 			"no replica can take over without data loss now: %s", v.readinessText(p.Name))
 	}
 
-	if x := v.plannedRefusal(v.snap.Find(target)); !x.none() {
-		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", target, x.rule, x.why)
+	if x := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !x.isZero() {
+		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", target, x.rule, x.why)
 	}
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(q), v.pol.SwitchoverMax, q)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(q), v.policy.SwitchoverMax, q)
 }
 
-// plannedTarget is the replica to which a live primary would be moved, or nothing. One on a node that
+// switchoverTarget is the replica to which a live primary would be moved, or nothing. One on a node that
 // is being drained comes late, because the primary would have to move again; an upgrade comes last.
-func (v *view) plannedTarget() string {
-	if name := v.lastingTarget(); name != "" {
+func (v *view) switchoverTarget() string {
+	if name := v.targetOnStayingNode(); name != "" {
 		return name
 	}
 
-	same := func(r *ag.Replica) bool { return !r.Upgrades(v.holder()) }
-	for _, fits := range []func(*ag.Replica) bool{same, staying} {
+	same := func(r *ag.Replica) bool { return !r.Upgrades(v.leaseHolder()) }
+	for _, fits := range []func(*ag.Replica) bool{same, nodeStays} {
 		if name := v.targetAmong(fits); name != "" {
 			return name
 		}
@@ -143,13 +143,13 @@ func (v *view) plannedTarget() string {
 
 // targetAmong is the best target of a switchover among the replicas that pass the test, or nothing.
 func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
-	p := v.holder()
+	p := v.leaseHolder()
 
-	b := v.elect(question{without: []string{p.Name}, live: true})
+	b := v.holdElection(electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true})
 	best := ""
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
-		if r.Name == p.Name || r.Mode != ag.ModeSynchronous || !fits(r) || !v.plannedRefusal(r).none() {
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
+		if r.Name == p.Name || r.Mode != ag.ModeSynchronous || !fits(r) || !v.whyNoSwitchoverTo(r).isZero() {
 			continue
 		}
 
@@ -161,7 +161,7 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 			return r.Name
 		}
 
-		if was := v.snap.Find(best); was == nil ||
+		if was := v.snapshot.Find(best); was == nil ||
 			was.Upgrades(r) ||
 			((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
 			best = r.Name
@@ -171,61 +171,61 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 	return best
 }
 
-// requestNow: the primary does not answer, or there is none, and a person does not want
+// startRequestedFailover: the primary does not answer, or there is none, and a person does not want
 // to wait for the suspicion to ripen. All other rules hold.
-func (v *view) requestNow(d *draft, q *ag.Request) bool {
-	if !v.pol.External {
-		return d.answer(q, ResultRefused, ag.ReasonAutomaticFailoverOff,
+func (v *view) startRequestedFailover(d *draft, q *ag.Request) bool {
+	if !v.policy.External {
+		return d.answerRequest(q, ResultRefused, ag.ReasonAutomaticFailoverOff,
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
 				"loss is possible")
 	}
 
-	b := v.elect(question{planned: true})
+	b := v.holdElection(electionOptions{requestedByPerson: true})
 	if b.winner == "" {
-		return d.answer(q, ResultRefused, b.reason, "%s: %s", b.rule, b.why)
+		return d.answerRequest(q, ResultRefused, b.reason, "%s: %s", b.rule, b.why)
 	}
 
 	if q.Target != "" && q.Target != b.winner {
 		x, _ := b.refusalOf(q.Target)
 
-		return d.answer(
-			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, colon(x),
+		return d.answerRequest(
+			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, withColon(x),
 		)
 	}
 
 	return v.startFailover(d, b, ag.OperationFailover, requestCause(q), q)
 }
 
-// requestForced: a person accepts the loss.
-func (v *view) requestForced(d *draft, q *ag.Request, p *ag.Replica) bool {
-	t := v.snap.Find(q.Target)
+// startRequestedForce: a person accepts the loss.
+func (v *view) startRequestedForce(d *draft, q *ag.Request, p *ag.Replica) bool {
+	t := v.snapshot.Find(q.Target)
 	if q.Target == "" {
-		return d.answer(q, ResultRefused, ag.ReasonUnknownReplica,
+		return d.answerRequest(q, ResultRefused, ag.ReasonUnknownReplica,
 			"a failover that accepts data loss must name its target")
 	}
 
-	if x := v.forcible(t); !x.none() {
-		if p == nil && v.fullest() == nil {
-			x.why += v.saveCopy("; bring back another replica; if that is not possible, ")
+	if x := v.whyCannotForce(t); !x.isZero() {
+		if p == nil && v.mostCompleteReplica() == nil {
+			x.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
 
-		return d.answer(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", q.Target, x.rule, x.why)
+		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", q.Target, x.rule, x.why)
 	}
 
-	if p != nil && v.plannedRefusal(t).none() {
+	if p != nil && v.whyNoSwitchoverTo(t).isZero() {
 		// Nothing need be lost: the planned path.
-		return v.startSwitchover(d, ag.OperationSwitchover, t.Name, requestCause(q), v.pol.SwitchoverMax, q)
+		return v.startSwitchover(d, ag.OperationSwitchover, t.Name, requestCause(q), v.policy.SwitchoverMax, q)
 	}
 
 	if q.MaxLossSeconds > 0 {
 		lag, known := lagOf(t)
 		if !known {
-			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
+			return d.answerRequest(q, ResultRefused, ag.ReasonDataLossNotBounded,
 				"%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
 		}
 
 		if lag > int64(q.MaxLossSeconds) {
-			return d.answer(q, ResultRefused, ag.ReasonDataLossNotBounded,
+			return d.answerRequest(q, ResultRefused, ag.ReasonDataLossNotBounded,
 				"%s is %ds behind, and at most %ds may be lost", t.Name, lag, q.MaxLossSeconds)
 		}
 	}
@@ -255,23 +255,23 @@ func requestCause(q *ag.Request) string {
 	return s
 }
 
-func colon(r refusal) string {
-	if r.none() {
+func withColon(r refusal) string {
+	if r.isZero() {
 		return ""
 	}
 
 	return ": " + string(r.rule) + ": " + r.why
 }
 
-// answer ends an order.
-func (d *draft) answer(q *ag.Request, result, reason, format string, args ...any) bool {
-	events := answer(&d.d.Memory, q, result, reason, fmt.Sprintf(format, args...), d.v.now)
-	d.d.Events = append(d.d.Events, events...)
+// answerRequest ends an order.
+func (d *draft) answerRequest(q *ag.Request, result, reason, format string, args ...any) bool {
+	events := requestResult(&d.result.Memory, q, result, reason, fmt.Sprintf(format, args...), d.view.now)
+	d.result.Events = append(d.result.Events, events...)
 
 	return false
 }
 
-func answer(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
+func requestResult(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
 	m.LastResult = &ag.Result{
 		ID:          q.ID,
 		Kind:        q.Kind,
@@ -302,10 +302,10 @@ func Refuse(m *ag.Memory, q *ag.Request, blocks []ag.Block, now time.Time) []ag.
 	}
 
 	if len(blocks) == 0 {
-		return answer(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
+		return requestResult(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
 	}
 
-	return answer(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
+	return requestResult(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
 }
 
 const notCreated = "the group has not been created yet"

@@ -7,8 +7,8 @@ type rule struct {
 	run  func(v *view, d *draft) bool
 }
 
-// chain is the order in which rules are asked (the first that claims wins).
-func chain() []rule {
+// orderedRules is the order in which rules are asked (the first that claims wins).
+func orderedRules() []rule {
 	return []rule{
 		{name: "pending request", run: rulePending},
 		{name: "gate", run: ruleGate},
@@ -19,8 +19,8 @@ func chain() []rule {
 		{name: "handover", run: ifLeading(ruleHandover)},
 		{name: "primary", run: rulePrimary},
 		{name: "isolated", run: ruleIsolated},
-		{name: "given up", run: ruleGivenUp},
-		{name: "renew", run: ruleRenew},
+		{name: "given up", run: ruleAbandonedPromotions},
+		{name: "renew", run: ruleSelfPromotion},
 		{name: "drain", run: ifLeading(ruleDrain)},
 		{name: "scale down", run: ifLeading(ruleScaleDown)},
 		{name: "failback", run: ifLeading(ruleFailback)},
@@ -28,8 +28,8 @@ func chain() []rule {
 	}
 }
 
-// upkeep are the rules that are appended always; none of them is disruptive.
-func upkeep() []rule {
+// upkeepRules are the rules that are appended always; none of them is disruptive.
+func upkeepRules() []rule {
 	return []rule{
 		{name: "record", run: ruleRecord},
 		{name: "labels", run: ruleLabels},
@@ -45,5 +45,5 @@ func upkeep() []rule {
 
 // ifLeading skips a rule while another controller may lead.
 func ifLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
-	return func(v *view, d *draft) bool { return !v.in.FailoverOnly && run(v, d) }
+	return func(v *view, d *draft) bool { return !v.input.FailoverOnly && run(v, d) }
 }

@@ -30,13 +30,13 @@ func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 	in := restingInput(t, newWorld(2, withWitness))
 
 	in.Authority.Rule.K = 0
-	lost := question{without: []string{in.Authority.Holder.Replica}, live: true}
-	if newView(in).elect(lost).winner == "" {
+	lost := electionOptions{assumeLost: []string{in.Authority.Holder.Replica}, primaryIsLive: true}
+	if newView(in).holdElection(lost).winner == "" {
 		t.Fatal("the witness of a healthy group does not count")
 	}
 
-	in.Memory.Replicas = []ag.KnownReplica{{Name: newView(in).witness().Name, Returning: true}}
-	if b := newView(in).elect(lost); b.winner != "" {
+	in.Memory.Replicas = []ag.KnownReplica{{Name: newView(in).witnessReplica().Name, Returning: true}}
+	if b := newView(in).holdElection(lost); b.winner != "" {
 		t.Errorf("%s is elected", b.winner)
 	}
 }
@@ -47,13 +47,13 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 	in.Policy.Replicas[2].Leaves = true
 
 	v := newView(in)
-	r := &v.snap.Replicas[2]
-	if x := v.mayWin(r, false); !x.none() {
+	r := &v.snapshot.Replicas[2]
+	if x := v.whyCannotWin(r, false); !x.isZero() {
 		t.Errorf("synchronous: %s", x.why)
 	}
 
 	r.Local.Configured = []ag.ConfiguredReplica{{Server: r.Name, Mode: ag.ModeAsynchronous}}
-	if v.mayWin(r, false).none() {
+	if v.whyCannotWin(r, false).isZero() {
 		t.Error("it may win although it is asynchronous")
 	}
 }
@@ -64,17 +64,17 @@ func TestARetainedVolumeIsSuggestedOnlyAfterItHasRejoined(t *testing.T) {
 
 	in.Authority.Rule.Set = in.Authority.Rule.Set[:1]
 	in.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-	if newView(in).fullest() == nil {
+	if newView(in).mostCompleteReplica() == nil {
 		t.Fatal("a replica outside the recorded set cannot be forced at all")
 	}
 
 	in.Memory.Replicas = []ag.KnownReplica{{Name: in.Snapshot.Replicas[1].Name, Returning: true}}
-	if newView(in).fullest() == nil {
+	if newView(in).mostCompleteReplica() == nil {
 		t.Error("a replica with the present configuration is not suggested")
 	}
 
 	in.Snapshot.Replicas[1].Local.Sequence--
-	if r := newView(in).fullest(); r != nil {
+	if r := newView(in).mostCompleteReplica(); r != nil {
 		t.Errorf("%s is chosen", r.Name)
 	}
 }
@@ -93,9 +93,9 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 		v := newView(in)
 		d := newDraft(v)
 		if ruleScaleDown(v, d) ||
-			len(d.d.Findings) != 1 ||
-			!strings.HasSuffix(d.d.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
-			t.Errorf("%s: %+v", name, d.d)
+			len(d.result.Findings) != 1 ||
+			!strings.HasSuffix(d.result.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
+			t.Errorf("%s: %+v", name, d.result)
 		}
 	}
 }

@@ -368,7 +368,7 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 	}
 
 	if v, ok := value(d, "drop"); ok {
-		s.cfg.synced = less(s.cfg.synced, v)
+		s.cfg.synced = withoutName(s.cfg.synced, v)
 		s.cfg.seq++
 	}
 

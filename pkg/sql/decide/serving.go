@@ -7,26 +7,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// publishPatience is how long the ONLINE databases of a new primary wait for its other ones. With the passes that
+// publishGracePeriod is how long the ONLINE databases of a new primary wait for its other ones. With the passes that
 // record the phase and end it, they are published within 3 s.
-const publishPatience = 2 * second
+const publishGracePeriod = 2 * second
 
-// serving tells whether clients and secondaries may be sent to this primary. It is no proof that the primary has every
-// database: whatever discards a copy needs [online].
-func (v *view) serving(p *ag.Replica) bool {
-	op := v.auth.Operation
+// isServing tells whether clients and secondaries may be sent to this primary. It is no proof that the primary has
+// every database: whatever discards a copy needs [online].
+func (v *view) isServing(p *ag.Replica) bool {
+	op := v.authority.Operation
 	// a slow reading was that wait
-	waited := op == nil || (op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil))
+	waited := op == nil ||
+		(op.Phase == ag.PhasePublishing && (v.timeInPhase() >= publishGracePeriod || p.Local.Slow != nil))
 
-	return online(p) || (waited && someOnline(p) && len(v.auth.Unfenced) == 0 && v.withoutCopy(p) == "")
+	return allDatabasesOnline(p) ||
+		(waited && anyDatabaseOnline(p) && len(v.authority.Unfenced) == 0 && v.whyDatabaseNeverOpens(p) == "")
 }
 
-func someOnline(r *ag.Replica) bool {
+func anyDatabaseOnline(r *ag.Replica) bool {
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State == ag.DatabaseOnline })
 }
 
-// notOnline lists the replica's databases that are not ONLINE, as "database orders is RECOVERING".
-func notOnline(r *ag.Replica) []string {
+// databasesNotOnline lists the replica's databases that are not ONLINE, as "database orders is RECOVERING".
+func databasesNotOnline(r *ag.Replica) []string {
 	var out []string
 	for _, db := range r.Local.Databases {
 		if db.NotOnline() {
@@ -37,19 +39,19 @@ func notOnline(r *ag.Replica) []string {
 	return out
 }
 
-func notOnlineText(r *ag.Replica) string { return humanize.Some(notOnline(r), 5) }
+func notOnlineText(r *ag.Replica) string { return humanize.Some(databasesNotOnline(r), 5) }
 
 // inServedDatabases is r without what the primary says about databases that it has not opened itself. No secondary can
 // synchronize these, and repairing it would interrupt the others.
 func inServedDatabases(r, p *ag.Replica) *ag.Replica {
-	if p == nil || r.Remote == nil || online(p) || !someOnline(p) {
+	if p == nil || r.Remote == nil || allDatabasesOnline(p) || !anyDatabaseOnline(p) {
 		return r
 	}
 
 	c := *r
 	remote := *r.Remote
 	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
-		own := database(p.Local.Databases, db.Name)
+		own := findDatabase(p.Local.Databases, db.Name)
 		return own != nil && own.NotOnline()
 	})
 	c.Remote = &remote

@@ -10,8 +10,8 @@ import (
 // ruleSlowCommits remembers a slow commit for one more pass. A client that gives up and tries again begins a
 // new wait, which one pass may find young.
 func ruleSlowCommits(v *view, d *draft) bool {
-	p := v.primary()
-	w := &d.d.Watch
+	p := v.confirmedPrimary()
+	w := &d.result.Watch
 	if p == nil {
 		w.SlowCommits = 0
 		w.Unacknowledged = nil
@@ -19,13 +19,13 @@ func ruleSlowCommits(v *view, d *draft) bool {
 		return false
 	}
 
-	w.Unacknowledged = v.unacknowledged(p)
+	w.Unacknowledged = v.unacknowledgedCopies(p)
 	// A commit whose client gave up before any pass saw it wait shows only in the log, and in the locks that it keeps.
 	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool {
-		return v.since(u.Since) >= slowCommit
+		return v.timeSince(u.Since) >= slowCommit
 	})
 	switch {
-	case stalled(p, v.watch.SlowLog):
+	case commitIsStalled(p, v.watch.SlowLog):
 		w.SlowCommits, w.SlowLog = 2, logEnds(p)
 	case overdue && (p.Local.LockWait >= slowCommit || (p.Local.LockWait > 0 && v.watch.SlowCommits > 0)):
 		w.SlowCommits = 2
@@ -36,11 +36,11 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	return false
 }
 
-// unacknowledged lists the copies that commits wait for, and that have not acknowledged all of the primary's log.
-func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
+// unacknowledgedCopies lists the copies that commits wait for, and that have not acknowledged all of the primary's log.
+func (v *view) unacknowledgedCopies(p *ag.Replica) []ag.Unacknowledged {
 	var out []ag.Unacknowledged
-	for i := range v.snap.Replicas {
-		r := &v.snap.Replicas[i]
+	for i := range v.snapshot.Replicas {
+		r := &v.snapshot.Replicas[i]
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil {
 			continue
 		}
@@ -53,7 +53,7 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 				continue
 			}
 
-			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.in.Clock.Ended}
+			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.input.Clock.Ended}
 			for _, old := range v.watch.Unacknowledged {
 				if old.Replica == u.Replica && old.Database == u.Database && old.After == u.After {
 					u = old
@@ -69,13 +69,13 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 
 // hardenedBeyond reports whether the replica has more log of a database than c shows.
 func hardenedBeyond(r *ag.Replica, c ag.Database) bool {
-	own := database(r.Local.Databases, c.Name)
+	own := findDatabase(r.Local.Databases, c.Name)
 	return own != nil && ag.CompareLSN(own.HardenedLSN, c.HardenedLSN) > 0
 }
 
-// stalled: a commit waits for secondaries. Or one did, and its client has given up: it then keeps its locks,
+// commitIsStalled: a commit waits for secondaries. Or one did, and its client has given up: it then keeps its locks,
 // others wait for those, and nothing has been written to the log since.
-func stalled(primary *ag.Replica, slowLog string) bool {
+func commitIsStalled(primary *ag.Replica, slowLog string) bool {
 	l := primary.Local
 	return l.CommitWait >= slowCommit || (l.LockWait > 0 && slowLog != "" && slowLog == logEnds(primary))
 }

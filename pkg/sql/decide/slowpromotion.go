@@ -10,16 +10,16 @@ import (
 // How long a promotion is awaited. Nothing here is proof: it only delays R21, and the target keeps its grant meanwhile.
 
 const (
-	// stallPatience is how long the first attempt may be pending without progress.
-	stallPatience = 5 * time.Minute
+	// stallTimeout is how long the first attempt may be pending without progress.
+	stallTimeout = 5 * time.Minute
 	// maxDoublings limits that to about five hours for later attempts.
 	maxDoublings = 6
 )
 
-// failoverPending tells whether the holder's server shows that it is carrying out a FAILOVER.
-func (v *view) failoverPending() bool {
-	t := v.holder()
-	if !notPrimary(t) || !sameRun(t, v.auth.Holder) {
+// isFailoverPending tells whether the holder's server shows that it is carrying out a FAILOVER.
+func (v *view) isFailoverPending() bool {
+	t := v.leaseHolder()
+	if !hasOtherRole(t) || !mayBeRun(t, v.authority.Holder) {
 		return false
 	}
 
@@ -30,15 +30,15 @@ func (v *view) failoverPending() bool {
 		l.OperationalState == ag.OperationalPending
 }
 
-// lookAtPromotion carries forward how far the target is. Only a new best value is progress, so that values which go up
+// trackPromotion carries forward how far the target is. Only a new best value is progress, so that values which go up
 // and down cannot keep a promotion alive.
-func (v *view) lookAtPromotion() {
-	op, t, w := v.auth.Operation, v.holder(), &v.watch.Promotion
-	if op == nil && v.primary() != nil {
+func (v *view) trackPromotion() {
+	op, t, w := v.authority.Operation, v.leaseHolder(), &v.watch.Promotion
+	if op == nil && v.confirmedPrimary() != nil {
 		v.watch.Timeouts = ag.PromotionTimeouts{}
 	}
 
-	if op == nil || op.Phase != ag.PhasePromoting || !notPrimary(t) || !sameRun(t, v.auth.Holder) {
+	if op == nil || op.Phase != ag.PhasePromoting || !hasOtherRole(t) || !mayBeRun(t, v.authority.Holder) {
 		return
 	}
 
@@ -49,8 +49,8 @@ func (v *view) lookAtPromotion() {
 
 	lower := func(least *int64, now int64) {
 		if now > 0 && now < *least {
-			w.Progressed = v.in.Clock.Ended
-			w.Active = v.in.Clock.Ended
+			w.Progressed = v.input.Clock.Ended
+			w.Active = v.input.Clock.Ended
 		}
 
 		if now > 0 && (*least == 0 || now < *least) { // a server that does not know shows 0
@@ -58,18 +58,19 @@ func (v *view) lookAtPromotion() {
 		}
 	}
 	lower(&w.RedoKB, redo)
-	lower(&w.NotOnline, int64(len(notOnline(t))))
+	lower(&w.NotOnline, int64(len(databasesNotOnline(t))))
 
-	if v.failoverPending() {
-		w.Progressed = cmp.Or(w.Progressed, v.in.Clock.Ended) // earlier statements of this phase may have been refused
-		w.Active = v.in.Clock.Ended
+	if v.isFailoverPending() {
+		// earlier statements of this phase may have been refused
+		w.Progressed = cmp.Or(w.Progressed, v.input.Clock.Ended)
+		w.Active = v.input.Clock.Ended
 	}
 }
 
-// doubled is a time of the first attempt, doubled for each earlier attempt that ran out of time.
-func (v *view) doubled(first time.Duration) time.Duration {
+// doubledPerAttempt is a time of the first attempt, doubled for each earlier attempt that ran out of time.
+func (v *view) doubledPerAttempt(first time.Duration) time.Duration {
 	n := v.watch.Timeouts.Count
-	if n > 0 && v.watch.Timeouts.Epoch == v.auth.Epoch {
+	if n > 0 && v.watch.Timeouts.Epoch == v.authority.Epoch {
 		n--
 	}
 
@@ -78,39 +79,41 @@ func (v *view) doubled(first time.Duration) time.Duration {
 
 // countTimeout counts this attempt as one for which more time might have been enough.
 func (v *view) countTimeout(d *draft) {
-	if w := &d.d.Watch.Timeouts; w.Epoch != v.auth.Epoch && v.mayBeWorking() {
+	if w := &d.result.Watch.Timeouts; w.Epoch != v.authority.Epoch && v.promotionMayBeRunning() {
 		w.Count = w.Count + 1
-		w.Epoch = v.auth.Epoch
+		w.Epoch = v.authority.Epoch
 	}
 }
 
-// mayBeWorking: the target responds, and nothing shows that its FAILOVER has ended.
-func (v *view) mayBeWorking() bool {
-	t := v.holder()
+// promotionMayBeRunning: the target responds, and nothing shows that its FAILOVER has ended.
+func (v *view) promotionMayBeRunning() bool {
+	t := v.leaseHolder()
 
-	return v.failoverPending() ||
-		(notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == "")
+	return v.isFailoverPending() ||
+		(hasOtherRole(t) && t.Local.OperationalState != ag.OperationalOffline && v.promotionError(t) == "")
 }
 
-// outOfTime tells whether the promotion is to be given up. One that is pending, or was so a moment ago, outlasts the
-// deadline of its operation, unless that is maxSwitchoverDelay.
-func (v *view) outOfTime(op *ag.Operation) bool {
+// promotionIsOutOfTime tells whether the promotion is to be given up. One that is pending, or was so a moment ago,
+// outlasts the deadline of its operation, unless that is maxSwitchoverDelay.
+func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 	w := v.watch.Promotion
 	switch {
-	case !v.late(op):
+	case !v.isLate(op):
 		return false
-	case abortsAtDeadline(op) && v.overdue(op):
+	case abortsAtDeadline(op) && v.isOverdue(op):
 		return true
-	case v.failoverPending() || (w.Active > 0 && v.since(w.Active) < promotionPatience):
-		return v.since(w.Progressed) >= v.doubled(stallPatience)
+	case v.isFailoverPending() || (w.Active > 0 && v.timeSince(w.Active) < promotionTimeout):
+		return v.timeSince(w.Progressed) >= v.doubledPerAttempt(stallTimeout)
 	}
 
-	first := v.tm.D() + recoverySlack*second
+	first := v.timing.D() + recoverySlack*second
 
-	return v.doubled(first) == first || !v.mayBeWorking() || v.inPhase() >= v.doubled(first)
+	return v.doubledPerAttempt(first) == first ||
+		!v.promotionMayBeRunning() ||
+		v.timeInPhase() >= v.doubledPerAttempt(first)
 }
 
 // abortsAtDeadline: a switchover whose old primary is waiting to take its role back.
 func abortsAtDeadline(op *ag.Operation) bool {
-	return op.Kind == ag.OperationSwitchover && op.Aborted == "" && !renewing(op)
+	return op.Kind == ag.OperationSwitchover && op.Aborted == "" && !isSelfPromotion(op)
 }

@@ -13,20 +13,21 @@ func AwaitsSlowViews(in Input) bool {
 
 	v := newView(in)
 
-	op := v.auth.Operation
+	op := v.authority.Operation
 	slow := func(r *ag.Replica) bool { return r != nil && r.Local.RoleOnly() }
 	switch {
-	case !in.Memory.Initialized, v.lost() != "", slow(v.holder()) && v.dead(v.auth.Holder) == "":
+	case !in.Memory.Initialized, v.whyRecordIsLost() != "", slow(v.leaseHolder()) &&
+		v.proofOfDeath(v.authority.Holder) == "":
 		return true
 	case op == nil && in.Request != nil && in.Request.ID != in.Memory.HandledRequest:
 		return true
-	case op == nil && v.primary() != nil:
+	case op == nil && v.confirmedPrimary() != nil:
 		return len(Decide(in).Actions) == 0
 	case op == nil || op.Phase == ag.PhaseFencing:
-		return v.elect(question{again: !v.pol.AutoFailover}).winner == ""
+		return v.holdElection(electionOptions{onlyLastPrimary: !v.policy.AutoFailover}).winner == ""
 	case op.Phase == ag.PhaseDemoting:
-		return slow(v.snap.Find(op.Target))
+		return slow(v.snapshot.Find(op.Target))
 	}
 
-	return v.primary() == nil && (v.dead(v.auth.Holder) != "" || v.outOfTime(op))
+	return v.confirmedPrimary() == nil && (v.proofOfDeath(v.authority.Holder) != "" || v.promotionIsOutOfTime(op))
 }

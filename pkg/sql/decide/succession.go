@@ -21,26 +21,26 @@ const (
 // noteSuccession carries the succession into the next record. A start is part of the swap that precedes FAILOVER, and
 // comes from the snapshot of that decision, so it costs the failover no request.
 func (v *view) noteSuccession(next *ag.Authority) {
-	s, noted := v.auth.Succession()
-	granted := next.Epoch != v.auth.Epoch
+	s, noted := v.authority.Succession()
+	granted := next.Epoch != v.authority.Epoch
 	if granted {
 		if v.hadNoPrimary() {
-			s.Starts = slices.DeleteFunc(s.Starts, func(t ag.TermStart) bool { return t.Epoch == v.auth.Epoch })
+			s.Starts = slices.DeleteFunc(s.Starts, func(t ag.TermStart) bool { return t.Epoch == v.authority.Epoch })
 		} else {
-			s.Previous = v.auth.Epoch
+			s.Previous = v.authority.Epoch
 		}
 
 		s.Epoch, s.Holder = next.Epoch, next.Holder.Identity()
 	}
 
 	// A second promotion within a grant has no start: the replica may have written since the first.
-	t := v.snap.Find(next.Holder.Replica)
-	promotes := phaseOf(*next) == ag.PhasePromoting && (granted || phaseOf(v.auth) == ag.PhaseFencing)
-	if next.Notes == nil || !v.pol.External || v.lost() != "" || (!noted && !granted && !promotes) {
+	t := v.snapshot.Find(next.Holder.Replica)
+	promotes := phaseOf(*next) == ag.PhasePromoting && (granted || phaseOf(v.authority) == ag.PhaseFencing)
+	if next.Notes == nil || !v.policy.External || v.whyRecordIsLost() != "" || (!noted && !granted && !promotes) {
 		return
 	}
 
-	if t != nil && (promotes || (granted && next.Operation == nil && isPrimary(t) && v.lacksNothing(t))) {
+	if t != nil && (promotes || (granted && next.Operation == nil && isPrimary(t) && v.isCompleteLastPrimary(t))) {
 		s.Starts = append(s.Starts, v.termStart(s, next, t))
 	}
 
@@ -60,20 +60,24 @@ func phaseOf(a ag.Authority) ag.OperationPhase {
 // hadNoPrimary reports whether the present grant is proven to end without a primary: it has no holder, FAILOVER was not
 // sent, or it was refused with 41142 and no earlier one has raised the sequence number.
 func (v *view) hadNoPrimary() bool {
-	s, noted := v.auth.Succession()
-	t := v.holder()
+	s, noted := v.authority.Succession()
+	t := v.leaseHolder()
 	switch {
-	case v.auth.Holder.Zero():
+	case v.authority.Holder.Zero():
 		return noted
-	case phaseOf(v.auth) == ag.PhaseFencing:
-		return !isPrimary(t) && len(v.auth.ByHand) == 0 && !v.unknownHolder()
+	case phaseOf(v.authority) == ag.PhaseFencing:
+		return !isPrimary(t) && len(v.authority.Manual) == 0 && !v.hasUnknownHolder()
 	}
 
 	start, started := s.Start(s.Epoch)
-	answer := v.answerOf(t)
+	answer := v.promotionResponse(t)
 
-	return started && phaseOf(v.auth) == ag.PhasePromoting && answer != nil && answer.Msg == ag.MsgNotSynchronized &&
-		notPrimary(t) && t.Local.Sequence == start.Sequence
+	return started &&
+		phaseOf(v.authority) == ag.PhasePromoting &&
+		answer != nil &&
+		answer.Msg == ag.MsgNotSynchronized &&
+		hasOtherRole(t) &&
+		t.Local.Sequence == start.Sequence
 }
 
 // termStart says up to where a replica has the log of the previous primary. An LSN alone does not: a replica that has
@@ -91,16 +95,16 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	}
 
 	before, recorded := s.Start(s.Previous)
-	writers := v.mayHaveWritten()
+	writers := v.possiblePrimaries()
 
-	unconfirmed := len(v.auth.MaybePrimary) > 0
+	unconfirmed := len(v.authority.MaybePrimary) > 0
 	followed := true
 	switch newest := len(writers) - 1; {
-	case v.auth.LastPrimary == "", len(v.auth.ByHand) > 0, unconfirmed && writers[newest] != before.Replica:
+	case v.authority.LastPrimary == "", len(v.authority.Manual) > 0, unconfirmed && writers[newest] != before.Replica:
 		start.Previous = 0
-	case t.Name == writers[newest] && v.answersOwnVolume(t).none():
+	case t.Name == writers[newest] && v.whyNotOnOwnVolume(t).isZero():
 		start.Again = true
-	case start.Forced && (contains(v.auth.Stale, t.Name) || v.auth.Notes.Names(t.Name)):
+	case start.Forced && (contains(v.authority.Stale, t.Name) || v.authority.Notes.Names(t.Name)):
 		start.Previous = 0
 	default:
 		followed = !recorded || (!unconfirmed && t.Local.Sequence > before.Sequence)
@@ -108,7 +112,7 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 
 	var positions []byte
 	for _, db := range t.Local.Databases {
-		lsn := received(db)
+		lsn := receivedLSN(db)
 		if !followed {
 			lsn = slices.MinFunc([]string{lsn, before.Positions.Of(db.Name)}, ag.CompareLSN)
 		}
@@ -123,9 +127,9 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	return start
 }
 
-// received is an LSN below which a copy has all log, or "". If the hardened LSN names the last block instead of the
+// receivedLSN is an LSN below which a copy has all log, or "". If the hardened LSN names the last block instead of the
 // next one, the last log backup of an idle database ends above it; the copy's own note of that backup covers this case.
-func received(db ag.Database) (lsn string) {
+func receivedLSN(db ag.Database) (lsn string) {
 	for _, l := range []string{db.HardenedLSN, db.BackedUpLSN} {
 		if ag.CompareLSN(l, lsn) > 0 && ag.CompareLSN(l, noLSN) < 0 {
 			lsn = l
@@ -140,9 +144,9 @@ func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 	starts = slices.Clone(starts[max(0, len(starts)-maxStarts):])
 	room := busyPositions
 	if n := len(starts); n > 0 &&
-		v.primary() != nil &&
-		v.auth.Operation == nil &&
-		elapsed(starts[n-1].At, v.now) >= positionsNeeded {
+		v.confirmedPrimary() != nil &&
+		v.authority.Operation == nil &&
+		timeBetween(starts[n-1].At, v.now) >= positionsNeeded {
 		room = restingPositions
 	}
 
@@ -158,6 +162,6 @@ func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 
 // positionsExpired reports whether a swap would make the Lease smaller.
 func (v *view) positionsExpired() bool {
-	s, _ := v.auth.Succession()
+	s, _ := v.authority.Succession()
 	return !slices.Equal(s.Starts, v.keptStarts(s.Starts))
 }

@@ -94,7 +94,7 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 			lsn:      "200",
 		},
 		"a promotion by hand": {
-			change:   func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} },
+			change:   func(a *ag.Authority, _ *ag.Local) { a.Manual = []ag.ManualPromotion{{Replica: "mssql-2"}} },
 			previous: 0,
 			lsn:      "200",
 		},

@@ -14,40 +14,40 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 // Each of these lists ends at another moment, and one term may be in several of them, or in none. This
 // file answers what the rules ask about terms, and changes the lists together where they must agree.
 
-// mayHaveWritten are the last primary and those that may have been primary since, the newest last.
-func (v *view) mayHaveWritten() []string {
-	return append(with(nil, v.auth.LastPrimary), v.auth.MaybePrimary...)
+// possiblePrimaries are the last primary and those that may have been primary since, the newest last.
+func (v *view) possiblePrimaries() []string {
+	return append(withName(nil, v.authority.LastPrimary), v.authority.MaybePrimary...)
 }
 
-// wasPrimary: in this grant it was, or may have been, PRIMARY; a mere nominee was not.
-func (v *view) wasPrimary(g ag.Grant) bool {
-	return g.Promoted || g.Run.Replica == v.auth.LastPrimary || contains(v.auth.MaybePrimary, g.Run.Replica)
+// mayHaveBeenPrimary: in this grant it was, or may have been, PRIMARY; a mere nominee was not.
+func (v *view) mayHaveBeenPrimary(g ag.Grant) bool {
+	return g.Promoted || g.Run.Replica == v.authority.LastPrimary || contains(v.authority.MaybePrimary, g.Run.Replica)
 }
 
-// promotedHere: the record in force says that FAILOVER was sent to this replica under it.
-func (v *view) promotedHere(name string) bool {
-	for _, g := range v.auth.Unfenced {
+// wasPromotedUnderRecord: the record in force says that FAILOVER was sent to this replica under it.
+func (v *view) wasPromotedUnderRecord(name string) bool {
+	for _, g := range v.authority.Unfenced {
 		if g.Promoted && g.Run.Replica == name {
 			return true
 		}
 	}
 
-	for _, g := range v.auth.GivenUp {
+	for _, g := range v.authority.Abandoned {
 		if g.Run.Replica == name {
 			return true
 		}
 	}
 
-	op := v.auth.Operation
+	op := v.authority.Operation
 
 	return op != nil &&
 		(op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing) &&
-		v.auth.Holder.Replica == name
+		v.authority.Holder.Replica == name
 }
 
-// unfenced: this replica lost the Lease, and no promotion has followed yet.
-func (v *view) unfenced(name string) bool {
-	for _, g := range v.auth.Unfenced {
+// isUnfenced: this replica lost the Lease, and no promotion has followed yet.
+func (v *view) isUnfenced(name string) bool {
+	for _, g := range v.authority.Unfenced {
 		if g.Run.Replica == name {
 			return true
 		}
@@ -56,9 +56,9 @@ func (v *view) unfenced(name string) bool {
 	return false
 }
 
-// unknownHolder: an earlier holder is not known, as its Lease was lost.
-func (v *view) unknownHolder() bool {
-	for _, g := range v.auth.Unfenced {
+// hasUnknownHolder: an earlier holder is not known, as its Lease was lost.
+func (v *view) hasUnknownHolder() bool {
+	for _, g := range v.authority.Unfenced {
 		if g.Run.Zero() {
 			return true
 		}
@@ -67,10 +67,10 @@ func (v *view) unknownHolder() bool {
 	return false
 }
 
-// givenUp: a promotion of this replica was given up, and is not over. What it does now may
+// hasAbandonedPromotion: a promotion of this replica was given up, and is not over. What it does now may
 // be the late effect of a FAILOVER of ours, and no person's choice.
-func (v *view) givenUp(name string) bool {
-	for _, g := range v.auth.GivenUp {
+func (v *view) hasAbandonedPromotion(name string) bool {
+	for _, g := range v.authority.Abandoned {
 		if g.Run.Replica == name {
 			return true
 		}
@@ -79,15 +79,15 @@ func (v *view) givenUp(name string) bool {
 	return false
 }
 
-// explained tells whether the replica's sequence number comes from a promotion that the operator sent
+// sequenceIsExplained tells whether the replica's sequence number comes from a promotion that the operator sent
 // and abandoned. Every earlier holder was fenced before the present one was promoted, so no commit of
 // that configuration was acknowledged. A person must judge any other origin, such as a manual FAILOVER.
-func (v *view) explained(r *ag.Replica) bool {
-	for _, g := range v.auth.GivenUp {
+func (v *view) sequenceIsExplained(r *ag.Replica) bool {
+	for _, g := range v.authority.Abandoned {
 		switch {
 		case g.After >= r.Local.Sequence:
 			return true
-		case g.After == 0 && !reached(v.snap.Find(g.Run.Replica)) && r.Local.Sequence>>32 <= g.Before>>32+1:
+		case g.After == 0 && !isReachable(v.snapshot.Find(g.Run.Replica)) && r.Local.Sequence>>32 <= g.Before>>32+1:
 			return true // it has not come back to tell its number; one promotion raises the high word by one (FG 5.1)
 		}
 	}
@@ -95,31 +95,31 @@ func (v *view) explained(r *ag.Replica) bool {
 	return false
 }
 
-func (v *view) byHand(name string) (ag.ByHand, bool) {
-	for _, e := range v.auth.ByHand {
+func (v *view) recordedManualPromotion(name string) (ag.ManualPromotion, bool) {
+	for _, e := range v.authority.Manual {
 		if e.Replica == name {
 			return e, true
 		}
 	}
 
-	return ag.ByHand{}, false
+	return ag.ManualPromotion{}, false
 }
 
-// confirmed is the record once this replica was seen PRIMARY as holder.
-func (v *view) confirmed(t *ag.Replica) ag.Authority {
-	next := v.auth.Clone()
+// withConfirmedPrimary is the record once this replica was seen PRIMARY as holder.
+func (v *view) withConfirmedPrimary(t *ag.Replica) ag.Authority {
+	next := v.authority.Clone()
 	next.LastPrimary = t.Name
 	next.MaybePrimary = nil
-	next.Stale = less(next.Stale, t.Name)
-	next.GivenUp = withoutGivenUp(next.GivenUp, t.Name)
-	next.Sequences = v.sequences()
+	next.Stale = withoutName(next.Stale, t.Name)
+	next.Abandoned = withoutAbandonedPromotion(next.Abandoned, t.Name)
+	next.Sequences = v.highestSequences()
 
 	return next
 }
 
-// undo takes a void promotion out of the record: maybe is maybePrimary without it. The newest
+// undoPromotion takes a void promotion out of the record: maybe is maybePrimary without it. The newest
 // that was primary became stale only by being followed, which has not happened.
-func undo(a *ag.Authority, maybe []string) {
+func undoPromotion(a *ag.Authority, maybe []string) {
 	if len(maybe) == len(a.MaybePrimary) {
 		return
 	}
@@ -130,18 +130,18 @@ func undo(a *ag.Authority, maybe []string) {
 		newest = maybe[len(maybe)-1]
 	}
 
-	a.Stale = less(a.Stale, newest)
+	a.Stale = withoutName(a.Stale, newest)
 }
 
-// withoutThis is maybePrimary as it was before a promotion that is void. The target may have been
+// withoutVoidPromotion is maybePrimary as it was before a promotion that is void. The target may have been
 // primary by an earlier one: then it stands there twice, or is the last primary. The newest of the
 // others is complete again.
-func withoutThis(a *ag.Authority, op *ag.Operation, target string) []string {
+func withoutVoidPromotion(a *ag.Authority, op *ag.Operation, target string) []string {
 	list := a.MaybePrimary
 	n := len(list) - 1
 	switch {
 	case op.Before > 0:
-		return less(list, target)
+		return withoutName(list, target)
 	case op.Kind != ag.OperationForced &&
 		n >= 0 &&
 		list[n] == target &&
@@ -165,8 +165,8 @@ func lastOfEach(list []string) []string {
 	return out
 }
 
-func withoutGivenUp(list []ag.GivenUp, replica string) []ag.GivenUp {
-	var out []ag.GivenUp
+func withoutAbandonedPromotion(list []ag.AbandonedPromotion, replica string) []ag.AbandonedPromotion {
+	var out []ag.AbandonedPromotion
 	for _, g := range list {
 		if g.Run.Replica != replica {
 			out = append(out, g)
@@ -176,10 +176,10 @@ func withoutGivenUp(list []ag.GivenUp, replica string) []ag.GivenUp {
 	return out
 }
 
-// stillByHand are those that have not been seen SYNCHRONIZED under this primary since.
-func (v *view) stillByHand(p *ag.Replica) (entries []ag.ByHand, names []string) {
-	for _, e := range v.auth.ByHand {
-		if r := v.snap.Find(e.Replica); e.Replica != p.Name && (r == nil || !v.caughtUp(r)) {
+// openManualPromotions are those that have not been seen SYNCHRONIZED under this primary since.
+func (v *view) openManualPromotions(p *ag.Replica) (entries []ag.ManualPromotion, names []string) {
+	for _, e := range v.authority.Manual {
+		if r := v.snapshot.Find(e.Replica); e.Replica != p.Name && (r == nil || !v.hasCaughtUp(r)) {
 			entries = append(entries, e)
 			names = append(names, e.Replica)
 		}

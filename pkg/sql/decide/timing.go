@@ -14,14 +14,14 @@ import (
 // which are never shortened.
 func (v *view) longerTimings() []ag.RunTiming {
 	var out []ag.RunTiming
-	for i := range v.snap.Replicas {
-		m := v.snap.Replicas[i].Manager
-		if m.Reach == ag.ReachOK && m.Nonce != "" && v.pol.Timing.Longest(m.Timing) != v.pol.Timing {
+	for i := range v.snapshot.Replicas {
+		m := v.snapshot.Replicas[i].Manager
+		if m.Reach == ag.ReachOK && m.Nonce != "" && v.policy.Timing.Longest(m.Timing) != v.policy.Timing {
 			out = append(out, ag.RunTiming{PodUID: m.PodUID, Nonce: m.Nonce, Timing: ag.Timing{}.Longest(m.Timing)})
 		}
 	}
 
-	for _, t := range v.in.Memory.Timings {
+	for _, t := range v.input.Memory.Timings {
 		said := slices.ContainsFunc(out, func(o ag.RunTiming) bool {
 			return o.PodUID == t.PodUID && o.Nonce == t.Nonce
 		})
@@ -40,15 +40,15 @@ func (v *view) longerTimings() []ag.RunTiming {
 func (v *view) mayHoldWriteLease(t ag.RunTiming) bool {
 	run := ag.Run{PodUID: t.PodUID, Nonce: t.Nonce}
 
-	return v.lost() != "" || v.auth.Holder.Same(run) ||
-		slices.ContainsFunc(v.auth.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
+	return v.whyRecordIsLost() != "" || v.authority.Holder.Same(run) ||
+		slices.ContainsFunc(v.authority.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
 }
 
 // longestTiming is what every wait for the end of a holder's authority is computed from.
 func (v *view) longestTiming() ag.Timing {
-	longest := v.pol.Timing
-	for _, t := range v.timings {
-		if v.mayHoldWriteLease(t) && !v.without("R9 timing") {
+	longest := v.policy.Timing
+	for _, t := range v.managerTimings {
+		if v.mayHoldWriteLease(t) && !v.omits("R9 timing") {
 			longest = longest.Longest(t.Timing)
 		}
 	}

@@ -9,27 +9,27 @@ import (
 
 // view is the input in a fixed order with what is often asked of it.
 type view struct {
-	in   Input
-	now  time.Time
-	snap ag.Snapshot
-	auth ag.Authority
-	pol  ag.Policy
-	// tm is the longest timing of all that may hold a write lease, timings those of managers
+	input     Input
+	now       time.Time
+	snapshot  ag.Snapshot
+	authority ag.Authority
+	policy    ag.Policy
+	// timing is the longest timing of all that may hold a write lease, timings those of managers
 	// that run with a longer one than the policy's.
-	tm      ag.Timing
-	timings []ag.RunTiming
-	watch   ag.Watch
+	timing         ag.Timing
+	managerTimings []ag.RunTiming
+	watch          ag.Watch
 }
 
 // newView copies the input and orders it, so that the order in which replicas were
 // observed changes nothing.
 func newView(in Input) *view {
-	v := &view{in: in, now: in.Now, auth: in.Authority.Clone(), pol: in.Policy}
-	v.snap = in.Snapshot
-	v.snap.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
-	sort.SliceStable(v.snap.Replicas, func(i, j int) bool {
-		a := v.snap.Replicas[i]
-		b := v.snap.Replicas[j]
+	v := &view{input: in, now: in.Now, authority: in.Authority.Clone(), policy: in.Policy}
+	v.snapshot = in.Snapshot
+	v.snapshot.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
+	sort.SliceStable(v.snapshot.Replicas, func(i, j int) bool {
+		a := v.snapshot.Replicas[i]
+		b := v.snapshot.Replicas[j]
 		if a.Ordinal != b.Ordinal {
 			return a.Ordinal < b.Ordinal
 		}
@@ -37,30 +37,30 @@ func newView(in Input) *view {
 		return a.Name < b.Name
 	})
 
-	for i := range v.snap.Replicas {
-		v.snap.Replicas[i].Local.Databases = sortedDatabases(v.snap.Replicas[i].Local.Databases)
-		if r := v.snap.Replicas[i].Remote; r != nil {
+	for i := range v.snapshot.Replicas {
+		v.snapshot.Replicas[i].Local.Databases = sortedDatabases(v.snapshot.Replicas[i].Local.Databases)
+		if r := v.snapshot.Replicas[i].Remote; r != nil {
 			c := *r
 			c.Databases = sortedDatabases(r.Databases)
-			v.snap.Replicas[i].Remote = &c
+			v.snapshot.Replicas[i].Remote = &c
 		}
 	}
 
-	v.pol.Replicas = append([]ag.ReplicaPolicy(nil), in.Policy.Replicas...)
-	sort.SliceStable(v.pol.Replicas, func(i, j int) bool {
-		return v.pol.Replicas[i].Ordinal < v.pol.Replicas[j].Ordinal
+	v.policy.Replicas = append([]ag.ReplicaPolicy(nil), in.Policy.Replicas...)
+	sort.SliceStable(v.policy.Replicas, func(i, j int) bool {
+		return v.policy.Replicas[i].Ordinal < v.policy.Replicas[j].Ordinal
 	})
-	v.timings = v.longerTimings()
-	v.tm = v.longestTiming()
-	v.watch = v.look()
-	v.lookAtSeals()
-	v.lookAtPromotion()
+	v.managerTimings = v.longerTimings()
+	v.timing = v.longestTiming()
+	v.watch = v.updateWatch()
+	v.trackSeals()
+	v.trackPromotion()
 
 	return v
 }
 
-// without tells whether a rule is left out, as it is in proofs that it is needed.
-func (v *view) without(rule string) bool { return v.in.Omit.Has(rule) }
+// omits tells whether a rule is left out, as it is in proofs that it is needed.
+func (v *view) omits(rule string) bool { return v.input.Omit.Has(rule) }
 
 func sortedDatabases(in []ag.Database) []ag.Database {
 	out := append([]ag.Database(nil), in...)

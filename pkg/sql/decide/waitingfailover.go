@@ -11,12 +11,12 @@ import (
 
 // abandonedFailoverWaits reports whether the FAILOVER of this grant still waits on a server that is offline.
 func (v *view) abandonedFailoverWaits(g ag.Grant) bool {
-	if !g.Promoted || g.Run.Same(v.auth.Holder) {
+	if !g.Promoted || g.Run.Same(v.authority.Holder) {
 		return false
 	}
 
-	r := v.snap.Find(g.Run.Replica)
-	if !sameRun(r, g.Run) || !notPrimary(r) {
+	r := v.snapshot.Find(g.Run.Replica)
+	if !mayBeRun(r, g.Run) || !hasOtherRole(r) {
 		return false
 	}
 
@@ -26,25 +26,25 @@ func (v *view) abandonedFailoverWaits(g ag.Grant) bool {
 // retractOffline removes the record that OFFLINE has ended a promotion whose FAILOVER still waits. The replica is then
 // taken offline again when the statement has stopped waiting. It reports whether it has changed the record.
 func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
-	for i, g := range v.auth.Unfenced {
+	for i, g := range v.authority.Unfenced {
 		if !g.Offline || !v.abandonedFailoverWaits(g) {
 			continue
 		}
 
-		next := v.auth.Clone()
+		next := v.authority.Clone()
 		next.Unfenced[i].Offline = false
 
-		for j := range next.GivenUp {
-			if next.GivenUp[j].Epoch == g.Epoch {
-				next.GivenUp[j].Ended = false
+		for j := range next.Abandoned {
+			if next.Abandoned[j].Epoch == g.Epoch {
+				next.Abandoned[j].Ended = false
 			}
 		}
 
 		why := "the FAILOVER on " + g.Run.Replica + " still waits"
-		next.Operation = v.step(op, op.Phase, "%s", why)
+		next.Operation = v.withStep(op, op.Phase, "%s", why)
 
-		d.do(ag.Swap{Next: next, Why: why})
-		d.soon("the FAILOVER on %s to stop waiting", g.Run.Replica)
+		d.addAction(ag.Swap{Next: next, Why: why})
+		d.checkAgainSoon("the FAILOVER on %s to stop waiting", g.Run.Replica)
 
 		return true
 	}
@@ -54,9 +54,9 @@ func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
 
 // blockOnAbandonedFailover tells people why no replica is promoted, and how to end the statement.
 func (v *view) blockOnAbandonedFailover(d *draft, replica string) {
-	d.block(ag.ReasonPromotionPending, "R21", replica,
+	d.addBlock(ag.ReasonPromotionPending, "R21", replica,
 		"the promotion of %s was given up, but its FAILOVER still waits and could take effect beside another primary. "+
 			"The operator continues when that statement has ended. To end it now: %s",
-		replica, advice.On(v.pol.Namespace, "pod", replica).Delete())
-	d.soon("the FAILOVER on %s to stop waiting", replica)
+		replica, advice.On(v.policy.Namespace, "pod", replica).Delete())
+	d.checkAgainSoon("the FAILOVER on %s to stop waiting", replica)
 }

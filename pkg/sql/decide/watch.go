@@ -14,8 +14,10 @@ const (
 	shortestPause = 10 * time.Second
 )
 
-// look carries the watch forward over this pass' reading of the Lease.
-func (v *view) look() ag.Watch { return Look(v.in.Watch, v.auth, v.in.Clock, v.tm.Renew) }
+// updateWatch carries the watch forward over this pass' reading of the Lease.
+func (v *view) updateWatch() ag.Watch {
+	return Look(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
+}
 
 // Look carries the watch forward over one reading of the Lease that began and ended at
 // these times: what is seen for the first time counts from its end, what was seen before
@@ -45,7 +47,7 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 	w.Unacknowledged = old.Unacknowledged
 	if old.Epoch == w.Epoch && old.Renewals == w.Renewals && old.Seen <= end {
 		w.Seen = old.Seen
-		w.Reads = again(old.Reads, w.Reads, c, renew)
+		w.Reads = countReading(old.Reads, w.Reads, c, renew)
 	}
 
 	for _, g := range a.Unfenced {
@@ -87,8 +89,8 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 	return w
 }
 
-// again is one more reading of a row, or the first of a new one after too long a pause.
-func again(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
+// countReading is one more reading of a row, or the first of a new one after too long a pause.
+func countReading(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
 	switch {
 	case row.Counted == 0 || row.Last > c.Ended || c.Began-row.Last > max(longestPause*renew, shortestPause):
 		return first
@@ -112,7 +114,7 @@ func operationID(phase string) string {
 	return ""
 }
 
-// since is how long something that was first seen at t has lasted, never overstated.
-func (v *view) since(t time.Duration) time.Duration {
-	return max(v.in.Clock.Began-t, 0)
+// timeSince is how long something that was first seen at t has lasted, never overstated.
+func (v *view) timeSince(t time.Duration) time.Duration {
+	return max(v.input.Clock.Began-t, 0)
 }

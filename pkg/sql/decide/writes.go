@@ -52,34 +52,34 @@ func (p Pass) Writes() ag.Writes {
 	r := p.Snapshot.Find(holder)
 	switch {
 	case holder == "":
-		return p.noPrimary("there is no primary")
+		return p.outageWithoutPrimary("there is no primary")
 	case r == nil:
-		return p.noPrimary(holder + " holds the primary Lease but is not in spec.replicas")
+		return p.outageWithoutPrimary(holder + " holds the primary Lease but is not in spec.replicas")
 	case r.Local.Reach != ag.ReachOK:
-		return p.unreached(r)
+		return p.writesOfUnreachableHolder(r)
 	case r.Local.Role != ag.RolePrimary:
-		return p.noPrimary(
+		return p.outageWithoutPrimary(
 			holder + " holds the primary Lease, but its role is " + cmp.Or(string(r.Local.Role), "unknown"),
 		)
 	case p.tookOffline(holder):
-		return p.noPrimary("primary " + holder + " was taken offline for a role change")
+		return p.outageWithoutPrimary("primary " + holder + " was taken offline for a role change")
 	}
 
 	for _, d := range r.Local.Databases {
-		if d.NotOnline() && someOnline(r) && p.labeled(r) {
+		if d.NotOnline() && anyDatabaseOnline(r) && p.hasPrimaryLabel(r) {
 			why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s",
-				len(notOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
+				len(databasesNotOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
 
 			return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
 		}
 
 		if d.NotOnline() {
-			return p.noPrimary("database " + d.Name + " on primary " + holder + " is " + string(d.State))
+			return p.outageWithoutPrimary("database " + d.Name + " on primary " + holder + " is " + string(d.State))
 		}
 	}
 
 	waited := max(r.Local.CommitWait, r.Local.CommitPendingFor).Truncate(second)
-	if why := p.commitsBlocked(r); why != "" {
+	if why := p.whyCommitsAreBlocked(r); why != "" {
 		return ag.Writes{
 			State: ag.WritesBlocked,
 			Why:   "commits on primary " + holder + " are blocked: " + why,
@@ -87,7 +87,7 @@ func (p Pass) Writes() ag.Writes {
 		}
 	}
 
-	if !p.labeled(r) {
+	if !p.hasPrimaryLabel(r) {
 		return ag.Writes{
 			State: ag.WritesNotRouted,
 			Why:   "the pod of primary " + holder + " does not have the role label that the write Service selects",
@@ -95,7 +95,7 @@ func (p Pass) Writes() ag.Writes {
 		}
 	}
 
-	if p.commitsSlow(r) {
+	if p.whyCommitsAreSlow(r) {
 		return ag.Writes{
 			State: ag.WritesSlow,
 			Why:   "commits on primary " + holder + " are waiting for secondaries. " + checkNetwork(p.Policy),
@@ -106,8 +106,8 @@ func (p Pass) Writes() ag.Writes {
 	return ag.Writes{State: ag.WritesOK, Why: holder + " is the primary"}
 }
 
-// noPrimary is an outage since the first sign of it that is remembered.
-func (p Pass) noPrimary(why string) ag.Writes {
+// outageWithoutPrimary is an outage since the first sign of it that is remembered.
+func (p Pass) outageWithoutPrimary(why string) ag.Writes {
 	signs := []time.Time{p.Memory.HeadlessSince}
 	if f := p.Memory.PrimaryFailure; f != nil {
 		signs = append(signs, f.Since)
@@ -123,14 +123,14 @@ func (p Pass) noPrimary(why string) ag.Writes {
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// unreached is the verdict when the holder does not respond. One failed check is no outage, unless the holder is
-// suspected or has exited.
-func (p Pass) unreached(r *ag.Replica) ag.Writes {
+// writesOfUnreachableHolder is the verdict when the holder does not respond. One failed check is no outage, unless the
+// holder is suspected or has exited.
+func (p Pass) writesOfUnreachableHolder(r *ag.Replica) ag.Writes {
 	renewed := p.Decision.Watch.Reads.Counted == 1 // a moment ago: it may be only the operator that cannot reach it
 	if p.Authority.Operation != nil ||
 		(p.Memory.PrimaryFailure != nil && !renewed) ||
 		!p.Memory.HeadlessSince.IsZero() {
-		return p.noPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
+		return p.outageWithoutPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
 	}
 
 	return ag.Writes{
@@ -152,8 +152,8 @@ func (p Pass) tookOffline(name string) bool {
 	return false
 }
 
-// labeled: after this pass the pod has the label by which the write Service finds it.
-func (p Pass) labeled(r *ag.Replica) bool {
+// hasPrimaryLabel: after this pass the pod has the label by which the write Service finds it.
+func (p Pass) hasPrimaryLabel(r *ag.Replica) bool {
 	role := r.Pod.RoleLabel
 	for _, o := range p.Outcomes {
 		if a, ok := o.Action.(ag.SetRoleLabel); ok && a.Replica == r.Name && o.Err == nil {
@@ -164,8 +164,8 @@ func (p Pass) labeled(r *ag.Replica) bool {
 	return role == ag.RolePrimary
 }
 
-// commitsBlocked is why the primary acknowledges nothing, or nothing.
-func (p Pass) commitsBlocked(r *ag.Replica) string {
+// whyCommitsAreBlocked is why the primary acknowledges nothing, or nothing.
+func (p Pass) whyCommitsAreBlocked(r *ag.Replica) string {
 	for _, b := range p.Decision.Blocks {
 		if b.BlocksCommits() && b.Replica == r.Name {
 			return strings.TrimPrefix(b.Message, commitsAreBlocked)
@@ -184,7 +184,7 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 
 	var closed []string
 	for _, db := range l.Databases {
-		n := p.synchronized(db.Name)
+		n := p.countSynchronized(db.Name)
 		facts.Synchronized = min(facts.Synchronized, n)
 		if n < facts.Required {
 			closed = append(closed, db.Name)
@@ -196,9 +196,9 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 	case facts.LeaseExpired:
 		return why
 	case why != "":
-		return why + onlyIn(closed, len(l.Databases)) + disconnected(p.Policy, p.Snapshot, r)
+		return why + affectedDatabasesText(closed, len(l.Databases)) + disconnectedText(p.Policy, p.Snapshot, r)
 	case l.CommitPendingFor >= blockedAfter && p.lacksVoter(r):
-		return "a configuration change is waiting for a quorum of replicas" + disconnected(p.Policy, p.Snapshot, r)
+		return "a configuration change is waiting for a quorum of replicas" + disconnectedText(p.Policy, p.Snapshot, r)
 	case l.CommitWait >= blockedAfter:
 		return "secondaries do not acknowledge them. " + checkNetwork(p.Policy)
 	}
@@ -206,9 +206,9 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 	return ""
 }
 
-// commitsSlow: something waits that may be the beginning of an outage.
-func (p Pass) commitsSlow(r *ag.Replica) bool {
-	commitWaits := stalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
+// whyCommitsAreSlow: something waits that may be the beginning of an outage.
+func (p Pass) whyCommitsAreSlow(r *ag.Replica) bool {
+	commitWaits := commitIsStalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
 
 	pending := r.Local.CommitPendingFor
 	configurationWaits := pending >= slowConfiguration || (pending > 0 && p.lacksVoter(r))
@@ -230,16 +230,16 @@ func (p Pass) isSuperseded(primary *ag.Replica) bool {
 // promotionCount returns the part of a configuration sequence number that each promotion raises.
 func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
-// synchronized counts the synchronized secondaries of a database. A copy of which the primary shows no state counts
-// while its replica is connected: some versions hide all copies, and a database that joins has none yet.
-func (p Pass) synchronized(name string) int {
+// countSynchronized counts the synchronized secondaries of a database. A copy of which the primary shows no state
+// counts while its replica is connected: some versions hide all copies, and a database that joins has none yet.
+func (p Pass) countSynchronized(name string) int {
 	n := 0
 	for _, r := range p.Snapshot.Replicas {
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil || !r.Remote.Connected {
 			continue
 		}
 
-		if c := database(r.Remote.Databases, name); c == nil ||
+		if c := findDatabase(r.Remote.Databases, name); c == nil ||
 			c.Sync == ag.SyncSynchronized ||
 			(c.Sync == ag.SyncUnknown && c.Joined) {
 			n++
@@ -249,9 +249,9 @@ func (p Pass) synchronized(name string) int {
 	return n
 }
 
-// onlyIn continues a message with the databases that lack secondaries, unless all do. SQL Server refuses access to
-// these alone (Msg 988), as it does to a new database until its first copy is synchronized.
-func onlyIn(closed []string, all int) string {
+// affectedDatabasesText continues a message with the databases that lack secondaries, unless all do. SQL Server refuses
+// access to these alone (Msg 988), as it does to a new database until its first copy is synchronized.
+func affectedDatabasesText(closed []string, all int) string {
 	switch len(closed) {
 	case all:
 		return ""
@@ -273,20 +273,20 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 	return false
 }
 
-// disconnected continues a message with the secondaries that run and yet have no connection to the
+// disconnectedText continues a message with the secondaries that run and yet have no connection to the
 // primary, if there are any.
 // The network is not to blame for one that has the volume of another pod.
-func disconnected(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
+func disconnectedText(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
 	var names []string
 	misplaced := ""
 	for i := range s.Replicas {
 		switch r := &s.Replicas[i]; {
 		case r.Name == primary.Name ||
 			r.Mode == ag.ModeAsynchronous ||
-			!notPrimary(r) ||
+			!hasOtherRole(r) ||
 			r.Remote == nil ||
 			r.Remote.Connected:
-		case r.Local.ServerName != "" && !sameServer(r.Local.ServerName, r.Name):
+		case r.Local.ServerName != "" && !isSameServer(r.Local.ServerName, r.Name):
 			misplaced += fmt.Sprintf(". %s has a volume of %s: correct that first", r.Name, r.Local.ServerName)
 		default:
 			names = append(names, r.Name)

@@ -71,7 +71,7 @@ func TestAMisplacedVolumeIsNotBlamedOnTheNetwork(t *testing.T) {
 			Remote: &ag.Remote{},
 		},
 	}}
-	if got, want := disconnected(ag.Policy{}, s, &s.Replicas[0]),
+	if got, want := disconnectedText(ag.Policy{}, s, &s.Replicas[0]),
 		". b has a volume of c: correct that first"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

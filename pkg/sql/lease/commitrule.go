@@ -74,8 +74,8 @@ type RuleSeen struct {
 	PromotedKnown bool
 }
 
-// Keeper is what the keeper remembers between rounds.
-type Keeper struct {
+// CommitRuleMemory is what the keeper remembers between rounds.
+type CommitRuleMemory struct {
 	// Short is since when fewer were SYNCHRONIZED than k asks for; Counting tells whether it runs.
 	Counting bool
 	Short    time.Duration
@@ -110,7 +110,7 @@ func TargetK(want RuleWant, ns int) int32 {
 
 // Plan is one round of the keeper of the commit rule (R14–R19). It is made only by the
 // manager of the PRIMARY that holds the Lease. An empty plan means that all is in order.
-func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, []RuleStep) {
+func (k CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) (CommitRuleMemory, []RuleStep) {
 	set, left := seen.sets()
 	target := TargetK(want, seen.remaining())
 	synced := seen.staying()
@@ -171,7 +171,7 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 	return k, nil
 }
 
-func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
+func (k CommitRuleMemory) count(seen RuleSeen, short bool, now time.Duration) CommitRuleMemory {
 	if seen.PromotedKnown && k.PromotedAt != seen.PromotedAt {
 		k.Met = false
 		k.PromotedAt = seen.PromotedAt
@@ -191,7 +191,7 @@ func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
 }
 
 // leave notes since when just these recorded members are missing on the server.
-func (k Keeper) leave(left []string, now time.Duration) Keeper {
+func (k CommitRuleMemory) leave(left []string, now time.Duration) CommitRuleMemory {
 	if names := strings.Join(left, " "); names != k.Leaving {
 		k.Leaving = names
 		k.LeavingSince = now
@@ -201,7 +201,7 @@ func (k Keeper) leave(left []string, now time.Duration) Keeper {
 }
 
 // relaxed tells whether a shortage has lasted long enough to lower k.
-func (k Keeper) relaxed(want RuleWant, seen RuleSeen, now time.Duration) bool {
+func (k CommitRuleMemory) relaxed(want RuleWant, seen RuleSeen, now time.Duration) bool {
 	if seen.PromotedKnown && !k.Met && !want.Omit.Has("at once") {
 		return now-seen.PromotedAt >= followTime
 	}

@@ -51,7 +51,7 @@ func TestPlan(t *testing.T) {
 	t.Parallel()
 	preferred := RuleWant{K: -1, RelaxAfter: 15 * time.Second}
 	required := RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second}
-	long := Keeper{Counting: true, Short: 0}
+	long := CommitRuleMemory{Counting: true, Short: 0}
 	two := three()[:2]
 	lowered := []string{
 		"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
@@ -59,7 +59,7 @@ func TestPlan(t *testing.T) {
 	}
 
 	tests := map[string]struct {
-		keeper Keeper
+		keeper CommitRuleMemory
 		want   RuleWant
 		seen   RuleSeen
 		plan   []string
@@ -108,7 +108,7 @@ func TestPlan(t *testing.T) {
 			plan: lowered,
 		},
 		"all in order": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:       rule(1, all3...),
@@ -119,7 +119,7 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"a secondary is lost: not yet": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
 			plan:   nil,
@@ -149,7 +149,7 @@ func TestPlan(t *testing.T) {
 			plan:   nil,
 		},
 		"R15: ALTER first": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:       rule(0, all3...),
@@ -160,7 +160,7 @@ func TestPlan(t *testing.T) {
 			plan: []string{"alter k=1: R15: 1 SYNCHRONIZED"},
 		},
 		"R15: recorded when it is in force and met": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:       rule(0, all3...),
@@ -171,13 +171,13 @@ func TestPlan(t *testing.T) {
 			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R15: in force and met"},
 		},
 		"R15: not recorded when it is in force and not met": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen:   RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
 			plan:   nil,
 		},
 		"R16: a replica that joined is recorded before anything else": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:       rule(1, "mssql-0", "mssql-1"),
@@ -188,25 +188,25 @@ func TestPlan(t *testing.T) {
 			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R16: a synchronous replica joined"},
 		},
 		"R17: one that left is recorded when the rest meets k": {
-			keeper: Keeper{Leaving: "mssql-2", LeavingSince: 50 * time.Second},
+			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 50 * time.Second},
 			want:   preferred,
 			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
 			plan:   []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"},
 		},
 		"R17: one that is recorded and not listed may be on its way": {
-			keeper: Keeper{Leaving: "mssql-2", LeavingSince: 51 * time.Second},
+			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 51 * time.Second},
 			want:   preferred,
 			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
 			plan:   nil,
 		},
 		"R17: not while the rest does not": {
-			keeper: Keeper{Leaving: "mssql-2"},
+			keeper: CommitRuleMemory{Leaving: "mssql-2"},
 			want:   preferred,
 			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two},
 			plan:   nil,
 		},
 		"one that leaves does not count, whatever the durability": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   RuleWant{K: 2, Required: true, RelaxAfter: 15 * time.Second},
 			seen: RuleSeen{
 				Record:       rule(2, all3...),
@@ -222,7 +222,7 @@ func TestPlan(t *testing.T) {
 			},
 		},
 		"R19: a value below the record lowers the record first": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:       rule(1, all3...),
@@ -233,7 +233,7 @@ func TestPlan(t *testing.T) {
 			plan: []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R19: the server's value is below the record"},
 		},
 		"an explicit 0 is kept": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   RuleWant{K: 0},
 			seen: RuleSeen{
 				Record:       rule(0, all3...),
@@ -244,7 +244,7 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"after a promotion k is lowered at once: until it is met nobody can read or write": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:        rule(1, all3...),
@@ -259,7 +259,7 @@ func TestPlan(t *testing.T) {
 			},
 		},
 		"followers that are there already get a moment": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:        rule(1, all3...),
@@ -271,7 +271,7 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"where it was met since, a shortage is a lost secondary": {
-			keeper: Keeper{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second},
+			keeper: CommitRuleMemory{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second},
 			want:   preferred,
 			seen: RuleSeen{
 				Record:        rule(1, all3...),
@@ -283,7 +283,7 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"Required is never lowered, after a promotion either": {
-			keeper: Keeper{},
+			keeper: CommitRuleMemory{},
 			want:   RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second},
 			seen: RuleSeen{
 				Record:        rule(1, all3...),
@@ -327,7 +327,7 @@ func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 	t.Parallel()
 	want := RuleWant{K: -1, RelaxAfter: 15 * time.Second}
 	seen := RuleSeen{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
-	k, _ := Keeper{}.Plan(want, seen, 0)
+	k, _ := CommitRuleMemory{}.Plan(want, seen, 0)
 	full := seen
 	full.Synchronized = []string{"mssql-1"}
 
@@ -350,7 +350,7 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 		want := RuleWant{K: -1, Required: rapid.Bool().Draw(t, "required"), RelaxAfter: 5 * time.Second}
 		seen := RuleSeen{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
 
-		keeper := Keeper{}
+		keeper := CommitRuleMemory{}
 		var story []string
 		for i := range rapid.IntRange(1, 40).Draw(t, "rounds") {
 			seen.Synchronized = nil

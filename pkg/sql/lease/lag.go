@@ -47,7 +47,7 @@ type jumpBack struct{ seen, by time.Duration }
 const (
 	// leastJump is the smallest step of the wall clock that is no inaccuracy of reading two clocks.
 	leastJump = 100 * time.Millisecond
-	mostJumps = 16
+	maxJumps  = 16
 )
 
 // Report takes in the newest reading, and returns the report for a proof that is asked for now. It is nil
@@ -118,7 +118,7 @@ func (l *Lags) watchClock(now Instant) {
 		l.jumps = append(l.jumps, jumpBack{seen: now.Mono, by: by})
 	}
 
-	if len(l.jumps) > mostJumps { // counted later than it was, a jump hides no less
+	if len(l.jumps) > maxJumps { // counted later than it was, a jump hides no less
 		l.jumps[1].by += l.jumps[0].by
 		l.jumps = slices.Delete(l.jumps, 0, 1)
 	}

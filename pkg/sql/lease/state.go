@@ -239,8 +239,8 @@ func (s State) Tell() Tell {
 }
 
 // Manager fills the parts of a status that come from this state.
-func (s State) Manager(now time.Duration) ag.Manager {
-	m := ag.Manager{
+func (s State) Manager(now time.Duration) ag.ManagerStatus {
+	m := ag.ManagerStatus{
 		Reach:           ag.ReachOK,
 		Nonce:           s.Self.Nonce,
 		PodUID:          s.Self.PodUID,

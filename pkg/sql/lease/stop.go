@@ -44,9 +44,9 @@ const (
 	StopExit StopStep = "Exit"
 )
 
-// apiPatience is how long a stop waits for an API server that does not answer. No replica
+// apiTimeout is how long a stop waits for an API server that does not answer. No replica
 // can be promoted without it.
-const apiPatience = 5 * time.Second
+const apiTimeout = 5 * time.Second
 
 // PlanStop is the plan after SIGTERM. A holder that is PRIMARY waits until the operator
 // has moved the primary away, at most HandoverMax; without a target or without an API
@@ -76,7 +76,7 @@ func planStop(in StopInput) (StopStep, string) {
 		return StopServer, "the Lease is held by another"
 	case in.Targets == 0:
 		return StopServer, "there is no other synchronous replica"
-	case in.APIAway > apiPatience:
+	case in.APIAway > apiTimeout:
 		return StopServer, "the API server does not answer: no replica can be promoted"
 	case in.SinceSignal >= in.HandoverMax:
 		return StopServer, "the hand-over took more than " + in.HandoverMax.String()

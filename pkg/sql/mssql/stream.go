@@ -17,10 +17,10 @@ type Column struct {
 	Scale int
 }
 
-// MostBatch is the largest batch that SQL Server accepts, in bytes of UTF-16. The documented limit is
+// MaxBatch is the largest batch that SQL Server accepts, in bytes of UTF-16. The documented limit is
 // 65,536 times the packet size. This is its strictest reading: the headers of the packets and of the
 // request count, and the last packet is not used.
-const MostBatch = 65535*(4096-8) - 22
+const MaxBatch = 65535*(4096-8) - 22
 
 // Notice is what the server says beside the results: PRINT, and errors, which are
 // those of severity 11 and more.

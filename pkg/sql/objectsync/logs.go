@@ -8,15 +8,15 @@ const (
 	muchLog = 10
 	// logStep: percentages are rounded, so that a log that grows does not change the status all the time.
 	logStep = 10
-	// mostLogs bounds the names.
-	mostLogs = 20
+	// maxLogs bounds the names.
+	maxLogs = 20
 )
 
 // UnsavedLogs gives the logs that fill much of a volume. Sizes are in bytes, by database.
 func UnsavedLogs(names []string, sizes []int64, volume int64) []ag.UnsavedLog {
 	var out []ag.UnsavedLog
 	for i, name := range names {
-		if volume <= 0 || len(out) == mostLogs {
+		if volume <= 0 || len(out) == maxLogs {
 			break
 		}
 

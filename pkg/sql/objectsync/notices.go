@@ -11,9 +11,9 @@ import (
 const (
 	// toldFor is how long a notice is repeated: the operator may be away for a while.
 	toldFor = 10 * time.Minute
-	// mostNotices and mostNamed bound what a record holds of them.
-	mostNotices = 20
-	mostNamed   = 20
+	// maxNotices and maxNamed bound what a record holds of them.
+	maxNotices = 20
+	maxNamed   = 20
 )
 
 // Some lists names for people: the first ones, and how many there are beside them.
@@ -33,9 +33,9 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 		return r
 	}
 
-	names = humanize.First(names, mostNamed)
+	names = humanize.First(names, maxNamed)
 	r.Notices = append(r.Notices, ag.LoginNotice{Reason: reason, Names: names, At: now.UTC().Truncate(time.Second)})
-	r.Notices = r.Notices[max(0, len(r.Notices)-mostNotices):]
+	r.Notices = r.Notices[max(0, len(r.Notices)-maxNotices):]
 
 	return r
 }

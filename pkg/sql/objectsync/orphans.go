@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostOrphansNamed bounds the users that a manager names for one database.
-const mostOrphansNamed = 5
+// maxOrphansNamed bounds the users that a manager names for one database.
+const maxOrphansNamed = 5
 
 // Orphans is what a manager reports of the users without a login in one database.
 func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
@@ -17,7 +17,7 @@ func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
 
 	return ag.DatabaseOrphans{
 		Database: database,
-		Users:    slices.Concat(locked, rest)[:min(len(users), mostOrphansNamed)],
+		Users:    slices.Concat(locked, rest)[:min(len(users), maxOrphansNamed)],
 		Count:    len(users),
 	}
 }

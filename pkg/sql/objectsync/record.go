@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostGone bounds the entries of databases that no longer exist.
-const mostGone = 1000
+// maxGone bounds the entries of databases that no longer exist.
+const maxGone = 1000
 
 // Lookup finds what the record knows of a name, or of the database that the server has under it now: another one
 // under an old name is a new one. A server does not tell the family of a database that it cannot open.
@@ -53,9 +53,9 @@ func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
 
 // forget removes the oldest entries of databases that are gone.
 func forget(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
-	for i, n := len(r.Databases)-1, 0; i >= 0 && len(r.Databases) > mostGone; i-- {
+	for i, n := len(r.Databases)-1, 0; i >= 0 && len(r.Databases) > maxGone; i-- {
 		if gone(r.Databases[i]) {
-			if n++; n > mostGone {
+			if n++; n > maxGone {
 				r.Databases = slices.Concat(r.Databases[:i], r.Databases[i+1:])
 			}
 		}
@@ -199,14 +199,14 @@ func indexOf(r ag.DatabaseRecord, name, family string) int {
 	})
 }
 
-// mostRemoved bounds the names that a manager tells in its status.
-const mostRemoved = 50
+// maxRemoved bounds the names that a manager tells in its status.
+const maxRemoved = 50
 
 // Removed names the databases on a server that were in the group and are not any more.
 func Removed(r ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
 	var out []string
 	for _, d := range seen {
-		if !d.Grouped && Lookup(r, d.Name, d.Family).Joined && len(out) < mostRemoved {
+		if !d.Grouped && Lookup(r, d.Name, d.Family).Joined && len(out) < maxRemoved {
 			out = append(out, d.Name)
 		}
 	}

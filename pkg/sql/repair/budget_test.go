@@ -17,7 +17,7 @@ func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
-			r.Manager = ag.Manager{Reach: ag.ReachOK, StartedAgo: startedAgo}
+			r.Manager = ag.ManagerStatus{Reach: ag.ReachOK, StartedAgo: startedAgo}
 		})
 
 		g.Memory = ill(ag.SymptomResolving, rejoinStep+2, 0)

@@ -42,7 +42,7 @@ func (p *pass) rejoining(but string) string {
 	for _, rec := range p.Recoveries {
 		if rec.Replica != but &&
 			(rec.Rung == ag.RungRejoin || rec.Rung == ag.RungReseed) &&
-			p.since(rec.LastAttemptAt) < rejoinPatience {
+			p.since(rec.LastAttemptAt) < rejoinTimeout {
 			return rec.Replica
 		}
 	}

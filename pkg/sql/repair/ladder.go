@@ -34,20 +34,20 @@ const (
 	// aheadRounds, the pause doubling from endpointOneAfter, of the ladder of a replica whose
 	// configuration is of a later promotion.
 	aheadRounds = 4
-	// rejoinPatience is how long one rejoined replica keeps the next from being rejoined.
-	rejoinPatience = time.Minute
+	// rejoinTimeout is how long one rejoined replica keeps the next from being rejoined.
+	rejoinTimeout = time.Minute
 	// formerPrimaryWait: a former primary that is told SET (ROLE = SECONDARY) while the new
 	// primary is only seconds old latches Msg 41104 (FG 4.7).
 	formerPrimaryWait = 10 * time.Second
 	// bystanderTime is how long after a role change a disconnected secondary is assumed to still call
 	// the old primary, which a re-seat ends. Later the network is the likely cause.
 	bystanderTime = time.Minute
-	// latchPause and latchPatience: Msg 41104 ends by OFFLINE and mere repetition on most servers,
+	// latchPause and latchTimeout: Msg 41104 ends by OFFLINE and mere repetition on most servers,
 	// on others not before both endpoints were restarted.
-	latchPause    = 3 * time.Second
-	latchPatience = 90 * time.Second
-	// closedPatience takes its place while the databases are closed: there is no healthy primary to spare.
-	closedPatience = latchPatience / 2
+	latchPause   = 3 * time.Second
+	latchTimeout = 90 * time.Second
+	// closedTimeout takes its place while the databases are closed: there is no healthy primary to spare.
+	closedTimeout = latchTimeout / 2
 )
 
 // again is what ends Msg 41104 after the first re-seat: OFFLINE, then the re-seat once more and
@@ -56,8 +56,8 @@ const (
 func (p *pass) again(rec *ag.Recovery) (step, bool) {
 	refused := rec.LastMsg == ag.MsgResourcePreviousError
 	switch {
-	case rec.Attempts != 1 || p.since(rec.Since) >= latchPatience || p.Omit.Has("caps"):
-	case p.since(rec.Since) >= closedPatience && p.closed():
+	case rec.Attempts != 1 || p.since(rec.Since) >= latchTimeout || p.Omit.Has("caps"):
+	case p.since(rec.Since) >= closedTimeout && p.closed():
 	case rec.Rung == ag.RungReseat && refused:
 		return step{rung: ag.RungOffline, pause: latchPause}, true
 	case rec.Rung == ag.RungOffline, rec.Rung == ag.RungReseatAgain && refused:

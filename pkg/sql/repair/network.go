@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// networkPatience is how long a replica may be cut off before a person is asked to look at the network.
-	networkPatience = 30 * time.Second
+	// networkTimeout is how long a replica may be cut off before a person is asked to look at the network.
+	networkTimeout = 30 * time.Second
 	// cutReseatPause is the time between two re-seats of a replica that is cut off and offline.
 	cutReseatPause = time.Minute
 )
@@ -30,7 +30,7 @@ func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
 
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 
-	if p.since(rec.Since) >= networkPatience {
+	if p.since(rec.Since) >= networkTimeout {
 		p.block(ag.ReasonAttemptsUsedUp, r.Name,
 			"%s: it cannot connect to port %s of %s. Check the network and DNS between "+
 				"the two pods; recovery then continues automatically",

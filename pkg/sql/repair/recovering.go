@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// recoveryPatience is how long copies may recover without any progress before their replica is
+// recoveryTimeout is how long copies may recover without any progress before their replica is
 // helped all the same. Each step of the ladder would begin the recovery again.
-const recoveryPatience = time.Hour
+const recoveryTimeout = time.Hour
 
 // recovers: SQL Server is busy with copies of this replica, and is not to be interrupted. One that is not connected
 // needs measured progress, and gets its first re-seat all the same: that interrupts nothing.
@@ -38,7 +38,7 @@ func (p *pass) awaitRecovery(r *Replica) {
 func (p *pass) standsStill(r *Replica) bool {
 	copies := recovering(r.Replica)
 	for _, s := range p.Recovering {
-		if s.Replica == r.Name && s.Copies == copies && max(p.Clock.Began-s.Seen, 0) >= recoveryPatience {
+		if s.Replica == r.Name && s.Copies == copies && max(p.Clock.Began-s.Seen, 0) >= recoveryTimeout {
 			return true
 		}
 	}

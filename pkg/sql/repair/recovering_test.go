@@ -35,24 +35,24 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 
 				return p
 			}
-			for _, after := range []time.Duration{0, time.Minute, recoveryPatience - time.Second} {
+			for _, after := range []time.Duration{0, time.Minute, recoveryTimeout - time.Second} {
 				p := at(after)
 				if got := text(p); got != "" || len(p.Findings) != 1 || p.Findings[0].Symptom != ag.SymptomRecovering {
 					t.Errorf("after %s: %q, and it tells %+v", after, got, p.Findings)
 				}
 			}
 
-			at(recoveryPatience)
+			at(recoveryTimeout)
 
-			if got := text(at(recoveryPatience + formerPrimaryWait)); got != "re-seat mssql-1\n" {
+			if got := text(at(recoveryTimeout + formerPrimaryWait)); got != "re-seat mssql-1\n" {
 				t.Errorf("without any change for an hour: %q", got)
 			}
 
 			snap.Replicas[0].Local.Role = ag.RoleResolving // by that step
-			at(recoveryPatience + formerPrimaryWait + time.Second)
+			at(recoveryTimeout + formerPrimaryWait + time.Second)
 			snap.Replicas[0].Local.Role = ag.RoleSecondary
 
-			if got := text(at(recoveryPatience + formerPrimaryWait +
+			if got := text(at(recoveryTimeout + formerPrimaryWait +
 				endpointOneAfter)); got != "restart endpoints [mssql-1]\n" {
 				t.Errorf("the step has not helped: %q", got)
 			}

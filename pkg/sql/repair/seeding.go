@@ -9,25 +9,25 @@ import (
 )
 
 const (
-	// startPatience is how long a seeding may take to start while the primary sends no other. One that was under way
+	// startTimeout is how long a seeding may take to start while the primary sends no other. One that was under way
 	// when the primary changed may never start again by itself.
-	startPatience = time.Minute
-	// seedingPatience is how long a copy that should come may show nothing at all.
-	seedingPatience = 5 * time.Minute
-	// streamPatience is added to the time in which the files of a database are made on a slow disk, at
+	startTimeout = time.Minute
+	// seedingTimeout is how long a copy that should come may show nothing at all.
+	seedingTimeout = 5 * time.Minute
+	// streamTimeout is added to the time in which the files of a database are made on a slow disk, at
 	// slowDisk bytes a second: no data flows before the log file has been written in its whole size.
-	streamPatience = 30 * time.Minute
-	slowDisk       = 20e6
+	streamTimeout = 30 * time.Minute
+	slowDisk      = 20e6
 )
 
-// SeedingPatience is how long a seeding may make no progress before it is begun again. streams: the
+// SeedingTimeout is how long a seeding may make no progress before it is begun again. streams: the
 // server shows that it runs, with so many bytes to copy.
-func SeedingPatience(streams bool, size int64) time.Duration {
+func SeedingTimeout(streams bool, size int64) time.Duration {
 	if !streams {
-		return seedingPatience
+		return seedingTimeout
 	}
 
-	return streamPatience + time.Duration(float64(size)/slowDisk)*time.Second
+	return streamTimeout + time.Duration(float64(size)/slowDisk)*time.Second
 }
 
 // seeded: a database is being copied to the replica. SET ROLE there, or a restart of an endpoint on
@@ -54,16 +54,16 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 			Bytes:    r.Remote.SeededBytes,
 			Copies:   arriving(r),
 			Seen:     c.Ended,
-			Patience: SeedingPatience(r.Remote.Seeding, r.Remote.SeedingSize),
+			Patience: SeedingTimeout(r.Remote.Seeding, r.Remote.SeedingSize),
 		}
 		var old ag.SeedingSighting
 		if i := slices.IndexFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Replica == r.Name }); i >= 0 {
 			old = w.Seedings[i]
 		}
 
-		if !r.Remote.Seeding && (old.Patience <= startPatience || (old.Patience >= streamPatience && hasNothing(r))) {
+		if !r.Remote.Seeding && (old.Patience <= startTimeout || (old.Patience >= streamTimeout && hasNothing(r))) {
 			// it has neither started nor been restarted; a stream that has ended was another one
-			x.Patience = startPatience
+			x.Patience = startTimeout
 		}
 
 		if old.Bytes == x.Bytes &&
@@ -115,10 +115,10 @@ func hasNothing(r *ag.Replica) bool {
 // seeding has to be begun again; now is the clock of the watch.
 func Stalled(w ag.Watch, now time.Duration) []string {
 	// SQL Server runs a limited number of seedings, and the others show nothing while they wait.
-	queued := slices.ContainsFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Patience >= streamPatience })
+	queued := slices.ContainsFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Patience >= streamTimeout })
 	var out []string
 	for _, s := range w.Seedings {
-		if still := now - s.Seen; still >= s.Patience && (!queued || still >= seedingPatience) {
+		if still := now - s.Seen; still >= s.Patience && (!queued || still >= seedingTimeout) {
 			out = append(out, s.Replica)
 		}
 	}
@@ -132,5 +132,5 @@ func Restarted(w ag.Watch, replica string, now time.Duration) []ag.SeedingSighti
 		return s.Replica == replica
 	})
 
-	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingPatience})
+	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingTimeout})
 }

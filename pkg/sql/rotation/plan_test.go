@@ -22,7 +22,7 @@ func healthy(n int) Input {
 		r := ag.Replica{
 			Name:    name,
 			Mode:    ag.ModeSynchronous,
-			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Nonce: "run"},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel, Nonce: "run"},
 			Local: ag.Local{
 				Reach:               ag.ReachOK,
 				Role:                ag.RoleSecondary,
@@ -210,7 +210,7 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 	}
 
 	steps, last := play(&in, 3000, refuse)
-	if len(steps) != 2*mostErrors ||
+	if len(steps) != 2*maxErrors ||
 		!strings.Contains(last.Rotation.Error, "reconnecting demo-2 has failed: no permission") {
 		t.Errorf("%q, %+v", steps, last.Rotation)
 	}
@@ -230,7 +230,7 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 	t.Parallel()
 
-	for replicas, want := range map[int]time.Duration{2: blockedPatience, 3: patience} {
+	for replicas, want := range map[int]time.Duration{2: blockedTimeout, 3: patience} {
 		in := healthy(replicas)
 		in.Policy.RotateBefore = in.Now
 		r := &in.Snapshot.Replicas[replicas-1]

@@ -82,8 +82,8 @@ type prepared struct {
 }
 
 const (
-	// mostErrors is how many steps can fail before the attempt counts as failed, and errorPause the pause after each.
-	mostErrors = 5
+	// maxErrors is how many steps can fail before the attempt counts as failed, and errorPause the pause after each.
+	maxErrors  = 5
 	errorPause = 5 * time.Second
 )
 
@@ -122,7 +122,7 @@ func (p *planner) recordError(o Outcome) {
 
 	seen.errors++
 	seen.retryAt, seen.lastError = p.Now.Add(errorPause), fmt.Sprintf("%s has failed: %s", o.Step, o.Err.Error())
-	if seen.errors < mostErrors || o.Step.Kind == FallBack {
+	if seen.errors < maxErrors || o.Step.Kind == FallBack {
 		return
 	}
 

@@ -14,10 +14,10 @@ const (
 	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the
 	// session timeout of 10 s, for which the primary may report the old one.
 	proofTime = 12 * time.Second
-	// patience is how long a connection may stay down before the old certificate returns, and blockedPatience the same
+	// patience is how long a connection may stay down before the old certificate returns, and blockedTimeout the same
 	// while commits are blocked.
-	patience        = 60 * time.Second
-	blockedPatience = 15 * time.Second
+	patience       = 60 * time.Second
+	blockedTimeout = 15 * time.Second
 )
 
 // trial continues the test of a new certificate. It reports false if there is none, so that the next one can begin.
@@ -119,7 +119,7 @@ func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
 
 	limit := patience
 	if p.spare(primary, "") < 0 {
-		limit = blockedPatience
+		limit = blockedTimeout
 	}
 
 	if p.Now.Sub(seen.downSince) < limit {

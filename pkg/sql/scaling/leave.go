@@ -179,7 +179,7 @@ func (g Group) hold(r *ag.Replica) Removal {
 	case slices.ContainsFunc(a.Unfenced, func(x ag.Grant) bool { return x.Run.Replica == r.Name }):
 		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
 	case a.Notes != nil && slices.Contains(a.Notes.MayHoldMore, r.Name), slices.Contains(a.MaybePrimary, r.Name),
-		slices.ContainsFunc(a.ByHand, func(x ag.ByHand) bool { return x.Replica == r.Name }):
+		slices.ContainsFunc(a.Manual, func(x ag.ManualPromotion) bool { return x.Replica == r.Name }):
 		return blocked("it may have commits that the primary lacks. Save what you need from it, then run: %s",
 			g.Policy.Commands().Reinit(r.Name))
 	case !a.Noted():

@@ -41,7 +41,7 @@ func group(n, stay int) *scaling.Group {
 			Ordinal: i,
 			Mode:    ag.ModeSynchronous,
 			Pod:     ag.Pod{Exists: true},
-			Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 			Local: ag.Local{
 				Reach:            ag.ReachOK,
 				Role:             ag.RoleSecondary,

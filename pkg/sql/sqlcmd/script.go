@@ -64,8 +64,8 @@ type Reader struct {
 	Variables *Variables
 	// Open returns a file that :r names in another one.
 	Open func(file, from string) (Source, error)
-	// MostBatch limits a batch, in bytes of UTF-16 as it is sent; 0 is no limit.
-	MostBatch int
+	// MaxBatch limits a batch, in bytes of UTF-16 as it is sent; 0 is no limit.
+	MaxBatch int
 	// ExitQueries allows :exit(query).
 	ExitQueries bool
 
@@ -234,13 +234,13 @@ func (r *Reader) add(text string) error {
 		r.places.first = r.at
 	}
 
-	if r.MostBatch > 0 {
+	if r.MaxBatch > 0 {
 		r.size += wideSize(text)
-		if r.size > r.MostBatch {
+		if r.size > r.MaxBatch {
 			return &Error{
 				Place: cmp.Or(r.places.first, r.at),
 				Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, "+
-					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at),
+					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MaxBatch)), r.at),
 			}
 		}
 	}

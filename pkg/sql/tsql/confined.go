@@ -7,10 +7,10 @@ import (
 
 // InDatabase is a batch that changes something inside a user's database. Such a batch can run code that the users of
 // the database have written, such as a DDL trigger, and that code has the rights of the session. So it is no string:
-// only pkg/sql/mssql/confined sends it, in a session that has no rights outside of the database.
+// only pkg/sql/mssql/leastprivilege sends it, in a session that has no rights outside of the database.
 type InDatabase struct{ text string }
 
-// ConfinedText is what the server gets. tests/repo/arch lets only pkg/sql/mssql/confined call it.
+// ConfinedText is what the server gets. tests/repo/arch lets only pkg/sql/mssql/leastprivilege call it.
 func (b InDatabase) ConfinedText() string { return b.text }
 
 // Format implements fmt.Formatter. A batch can hold a password.

@@ -116,8 +116,8 @@ func Failover(guard Guard, force bool) string {
 	)
 }
 
-// FailoverByHand is the same for a person to type, in one line.
-func FailoverByHand(group string) string { return asExternal + "; " + alter(group, "FAILOVER") }
+// FailoverManually is the same for a person to type, in one line.
+func FailoverManually(group string) string { return asExternal + "; " + alter(group, "FAILOVER") }
 
 const asExternal = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 

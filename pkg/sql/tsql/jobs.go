@@ -96,7 +96,7 @@ WHERE replica_id IS NOT NULL AND (is_cdc_enabled = 1 OR state <> 0)`,
 		`SELECT name
 FROM sys.availability_groups
 WHERE automated_backup_preference <> 0`,
-		`SELECT TOP (`+number(MostInMaster)+`) s.name AS schema_name,
+		`SELECT TOP (`+number(MaxInMaster)+`) s.name AS schema_name,
   o.name
 FROM master.sys.objects AS o
 JOIN master.sys.schemas AS s ON s.schema_id = o.schema_id
@@ -122,8 +122,8 @@ ORDER BY d.name, c.job_type`),
 // ServerJobsSets is the number of result sets of [ServerJobs] on every server.
 const ServerJobsSets = 8
 
-// MostInMaster is how many objects in master it names.
-const MostInMaster = 1000
+// MaxInMaster is how many objects in master it names.
+const MaxInMaster = 1000
 
 // argument of a procedure.
 func argument(name, value string) string { return " @" + name + " = " + value }

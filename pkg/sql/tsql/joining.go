@@ -98,8 +98,8 @@ func AddDatabase(group, name string) string {
 	return when("NOT EXISTS ("+groupDatabase(group, name)+")", alter(group, "ADD DATABASE "+Ident(name))) + ";"
 }
 
-// AddDatabaseByHand is what a person runs to let a database join.
-func AddDatabaseByHand(group, name string) string {
+// AddDatabaseManually is what a person runs to let a database join.
+func AddDatabaseManually(group, name string) string {
 	return alter(group, "ADD DATABASE "+Ident(name))
 }
 

@@ -282,5 +282,5 @@ func DropLogin(l ag.Login) string { return batch("DROP " + object(l)) }
 // DisableLogin keeps a login from logging in again.
 func DisableLogin(name string) string { return batch("ALTER LOGIN " + Ident(name) + " DISABLE") }
 
-// EnableSAByHand is for a person to run. The operator never enables sa.
-const EnableSAByHand = "ALTER LOGIN sa ENABLE"
+// EnableSAManually is for a person to run. The operator never enables sa.
+const EnableSAManually = "ALTER LOGIN sa ENABLE"

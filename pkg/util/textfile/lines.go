@@ -18,12 +18,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostLine limits the memory for a file without line ends.
-const mostLine = 256 << 20
+// maxLine limits the memory for a file without line ends.
+const maxLine = 256 << 20
 
 var (
 	errUndecodable = errors.New("undecodable bytes")
-	errLongLine    = fmt.Errorf("it is longer than %s", humanize.Size(mostLine))
+	errLongLine    = fmt.Errorf("it is longer than %s", humanize.Size(maxLine))
 )
 
 // Lines returns the lines of a file with their ends, decoded as by [Decode]. It holds one line at a time.
@@ -112,7 +112,7 @@ func open(name string, r io.Reader, encodingName string) (*file, error) {
 // readLine is ReadString with a limit.
 func readLine(r *bufio.Reader) (string, error) {
 	var line strings.Builder
-	for line.Len() <= mostLine {
+	for line.Len() <= maxLine {
 		part, err := r.ReadSlice('\n')
 		line.Write(part)
 

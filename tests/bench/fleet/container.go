@@ -86,7 +86,7 @@ func (p *pod) startContainer(ctx context.Context, nonce string) (*container, err
 	}
 
 	c.ctx, c.kill = context.WithCancel(ctx)
-	c.stopRounds = c.start(append(c.loops.Rounds(), c.loops.Duties()...))
+	c.stopRounds = c.start(append(c.loops.Simulated(), c.loops.Duties()...))
 	c.serving.Go(func() { c.serveManager(listener) })
 	c.serving.Go(c.supervise)
 
@@ -271,7 +271,7 @@ func (onVolume) StrayFiles(context.Context) (managerapi.StrayFiles, error) {
 	return managerapi.StrayFiles{}, nil
 }
 
-func (h onVolume) Status(ctx context.Context) ag.Manager {
+func (h onVolume) Status(ctx context.Context) ag.ManagerStatus {
 	s := h.Handler.Status(ctx)
 	s.StrayFiles = nil // the system databases have the paths of a real container
 	s.Volumes = []ag.VolumeUse{{

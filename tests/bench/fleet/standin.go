@@ -15,7 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -55,7 +55,7 @@ func (c *container) standIn(g *group, primary bool) {
 	go func() {
 		c.stopRounds()
 
-		for _, loop := range c.loops.TaskRounds() {
+		for _, loop := range c.loops.TaskLoops() {
 			go loop(c.ctx)
 		}
 	}()
@@ -101,7 +101,7 @@ func (c *container) renewLease(ctx context.Context, l *coordinationv1.Lease) err
 			}
 		}
 
-		if err := state.Renew(l, c.run, time.Now()); err != nil {
+		if err := kubestore.Renew(l, c.run, time.Now()); err != nil {
 			return err
 		}
 

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // scrapeEvery is how often a Prometheus would read the controller's metrics, which the controller pays for.
@@ -202,7 +202,7 @@ func writesBetween(before, after reading) counts {
 	}
 
 	for i := range after.leases.Items {
-		if l := &after.leases.Items[i]; old[l.Name] != nil && !state.SameAnnotations(old[l.Name], l) {
+		if l := &after.leases.Items[i]; old[l.Name] != nil && !kubestore.SameAnnotations(old[l.Name], l) {
 			writes["changed Lease records"]++
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -57,7 +57,7 @@ func (s *apiServer) put(t *testing.T, a ag.Authority) {
 
 	l.Namespace = namespace
 	l.Name = group + "-primary"
-	if err := state.Encode(l, a, 15*time.Second); err != nil {
+	if err := kubestore.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}
 
@@ -82,7 +82,7 @@ func (s *apiServer) renewed() int {
 func (s *apiServer) record() ag.Authority {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, _ := state.Decode(s.lease, agUID)
+	a, _ := kubestore.Decode(s.lease, agUID)
 
 	return a
 }

@@ -146,7 +146,7 @@ func (r *Rig) Start() {
 	r.Importer = imports.New(r.Restorer, site)
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
-	rounds.Go(func() { r.Rounds(ctx) })
+	rounds.Go(func() { r.Loop(ctx) })
 	r.stop = func() {
 		cancel()
 		rounds.Wait()

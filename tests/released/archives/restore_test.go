@@ -92,7 +92,7 @@ func installCertificates(t *testing.T, rig *restores.Rig, release string, a *arc
 
 	ctx, stop := context.WithCancel(t.Context())
 	var loop sync.WaitGroup
-	loop.Go(func() { recoverer.Rounds(ctx) })
+	loop.Go(func() { recoverer.Loop(ctx) })
 	defer loop.Wait()
 	defer stop()
 

@@ -20,9 +20,9 @@ var intoDatabase = regexp.MustCompile(
 	`(?:^|[\s;'])USE(?:$|\s+$|\s+\[|\s+%)|sp_executesql|\bEXEC(?:UTE)? ?\(|ALTER AUTHORIZATION ON DATABASE|(?:^|%[sv])\.(?:dbo\.|sys\.sp_|\[)`,
 )
 
-// unconfined are the functions that get into a user's database without pkg/sql/mssql/confined, and why they may.
+// unconfined are the functions that get into a user's database without pkg/sql/mssql/leastprivilege, and why they may.
 var unconfined = map[string]string{
-	"pkg/sql/tsql EnterDatabase":              "pkg/sql/mssql/confined begins with it; it reads catalog views",
+	"pkg/sql/tsql EnterDatabase":              "pkg/sql/mssql/leastprivilege begins with it; it reads catalog views",
 	"pkg/sql/tsql Open":                       "it only opens the database; its callers are listed here",
 	"pkg/sql/tsql Checkpoint":                 "CHECKPOINT is no event for triggers",
 	"pkg/sql/tsql ProveMasterKeyPassword":     "OPEN MASTER KEY is no event for triggers",
@@ -60,7 +60,7 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 			}
 		case *ast.SelectorExpr:
 			from, _ := n.X.(*ast.Ident)
-			if (n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined") ||
+			if (n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/leastprivilege") ||
 				(n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg)) {
 				ways = append(ways, n.Sel.Name)
 			}
@@ -76,7 +76,7 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 	return ways
 }
 
-// confinedBatch tells whether a function of pkg/sql/tsql gives a batch that only pkg/sql/mssql/confined can send.
+// confinedBatch tells whether a function of pkg/sql/tsql gives a batch that only pkg/sql/mssql/leastprivilege can send.
 func confinedBatch(f *ast.FuncDecl) bool {
 	if f.Type.Results == nil || len(f.Type.Results.List) != 1 {
 		return false

@@ -43,7 +43,7 @@ func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 		module + "pkg/controller/status/requests",
 		module + "pkg/controller/scope",
 		module + "pkg/controller/status",
-		module + "pkg/controller/status/summary",
+		module + "pkg/controller/status/conditions",
 	}
 
 	forbidden := []string{"context", "net", "os", "database/sql", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}

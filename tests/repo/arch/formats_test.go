@@ -22,7 +22,7 @@ var otherFormats = []string{
 	"controller/database.replacementTold", "controller/group.followPrimary",
 	"controller/phases/secrets.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment",
 	"instance/objects/initscripts.look", "managerapi.Values",
-	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/state.Decode", "sql/tsql",
+	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/kubestore.Decode", "sql/tsql",
 	// Values of SQL Server, whose times have no zone.
 	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
 	"cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",

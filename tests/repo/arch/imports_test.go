@@ -69,8 +69,8 @@ var pureCore = []string{
 // choices of the operator rest on plain values and on objects that its reconcilers have read; the reconcilers
 // carry them out. Besides the API each imports the packages that are named here.
 var choices = map[string][]string{
-	"pkg/controller/status/events":          {"pkg/controller/status/summary", "pkg/sql/ag"},
-	"pkg/controller/status/summary":         {},
+	"pkg/controller/status/events":          {"pkg/controller/status/conditions", "pkg/sql/ag"},
+	"pkg/controller/status/conditions":      {},
 	"pkg/controller/policy/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/images":          {"pkg/controller/policy/workload", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/readers":         {"pkg/controller/policy/workload", "pkg/sql/ag"},
@@ -144,7 +144,7 @@ func TestImports_FollowTheLayers(t *testing.T) {
 				name)
 		}
 
-		if name == "pkg/sql/agops" || name == "pkg/sql/adapters/resting" {
+		if name == "pkg/sql/agops" || name == "pkg/sql/adapters/idle" {
 			for _, dep := range p.Deps {
 				if strings.HasPrefix(dep, "sigs.k8s.io/controller-runtime") ||
 					strings.HasPrefix(dep, "github.com/spf13/cobra") {

@@ -353,7 +353,7 @@ func TestUpload_OutlastsTheRetriesOfTheClient(t *testing.T) {
 
 func TestPartSize_KeepsTheNumberOfPartsAllowed(t *testing.T) {
 	for _, size := range []int64{1, 160_000 << 20, 160_000<<20 + 1, 5 << 40} {
-		if each := partSize(size, defaultLimits.partSize); each < 5<<20 || each > 4000<<20 || each*mostParts < size {
+		if each := partSize(size, defaultLimits.partSize); each < 5<<20 || each > 4000<<20 || each*maxParts < size {
 			t.Errorf("%d bytes go in parts of %d", size, each)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostSkew is how far S3 and Azure let the time of a signature differ from their own.
-const mostSkew = 15 * time.Minute
+// maxSkew is how far S3 and Azure let the time of a signature differ from their own.
+const maxSkew = 15 * time.Minute
 
 // codes has the error codes of S3, of compatible stores and of Azure that need a remedy of their own.
 var codes = map[store.Reason][]string{
@@ -79,7 +79,7 @@ func (p place) reason(op operation, a *answer) store.Reason {
 	switch {
 	case wantsTLS.MatchString(a.text), a.Code == "AccountRequiresHttps":
 		return store.ReasonProtocol
-	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.ahead.Abs() > mostSkew:
+	case forbidden && p.location.S3 != nil && a.Code != "InvalidAccessKeyId" && a.ahead.Abs() > maxSkew:
 		return store.ReasonClock
 	case forbidden && p.sasPeriod(a.date) != "":
 		return store.ReasonKey

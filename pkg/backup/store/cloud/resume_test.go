@@ -160,8 +160,8 @@ func TestResumeUpload(t *testing.T) {
 		refusals, uploads int
 		between           func(file string) error
 	}{
-		"refused for a while": {code: "AccessDenied", refusals: mostRefusals - 1, uploads: 1, between: nil},
-		"refused for good":    {code: "AccessDenied", refusals: mostRefusals, uploads: 2, between: nil},
+		"refused for a while": {code: "AccessDenied", refusals: maxRefusals - 1, uploads: 1, between: nil},
+		"refused for good":    {code: "AccessDenied", refusals: maxRefusals, uploads: 2, between: nil},
 		"upload lost":         {code: "NoSuchUpload", refusals: 1, uploads: 2, between: nil},
 		"store full":          {code: "QuotaExceeded", refusals: 1, uploads: 2, between: nil},
 		"file changed": {

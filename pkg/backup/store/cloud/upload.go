@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	mostParts    = 10_000 // of S3; Azure allows more
+	maxParts     = 10_000 // of S3; Azure allows more
 	abortTimeout = 5 * time.Second
-	// mostRefusals is how many attempts in a row can add no part, in a store that answers, before an
+	// maxRefusals is how many attempts in a row can add no part, in a store that answers, before an
 	// upload starts again.
-	mostRefusals = 6
+	maxRefusals = 6
 	// joinRate is the least speed, in bytes a second, of a store that copies the parts to join them.
 	joinRate = 20 << 20
 )
@@ -28,9 +28,9 @@ type noJournal struct{}
 func (noJournal) Recorded() (string, map[int64]store.Part) { return "", nil }
 func (noJournal) Begin(string) error                       { return nil }
 func (noJournal) Add(context.Context, store.Part) error    { return nil }
-func (noJournal) Refused() int                             { return mostRefusals }
+func (noJournal) Refused() int                             { return maxRefusals }
 
-func partSize(size, least int64) int64 { return max(least, (size+mostParts-1)/mostParts) }
+func partSize(size, least int64) int64 { return max(least, (size+maxParts-1)/maxParts) }
 
 func (s *remote) Upload(ctx context.Context, key string, from io.ReaderAt, size int64, progress store.Progress) error {
 	return s.ResumeUpload(ctx, key, from, size, noJournal{}, progress)
@@ -107,7 +107,7 @@ func (s *remote) hopeless(ctx context.Context, key string, j store.Journal, err 
 		return true
 	default: // some stores have no clear answer when they are full, or have lost an upload
 		_, err = s.Stat(ctx, key)
-		return (err == nil || errors.Is(err, store.ErrNotFound)) && j.Refused() >= mostRefusals
+		return (err == nil || errors.Is(err, store.ErrNotFound)) && j.Refused() >= maxRefusals
 	}
 }
 

@@ -31,7 +31,7 @@ var mistakes = []store.Reason{
 
 // follow waits for the effects of the change. encrypts is true if it gives the operator something new to encrypt.
 func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStore, newSecret, encrypts bool) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	policy := o.ServerSpec().Backup
 	defer t.Stop()
 	t.Done("spec.backup changed")
@@ -60,7 +60,7 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 // cannot show that the new policy applies.
 func (o *configureOptions) awaitPolicy(
 	ctx context.Context,
-	t *change.Trail,
+	t *change.Progress,
 	r *change.Result,
 	newStore, newSecret bool,
 ) error {
@@ -103,7 +103,7 @@ func takesNoBackups(a cluster.Answer) bool {
 
 // hear judges the answer of the instance manager that takes the backups.
 func (o *configureOptions) hear(
-	t *change.Trail,
+	t *change.Progress,
 	r *change.Result,
 	s backups.Server,
 	a cluster.Answer,
@@ -137,7 +137,7 @@ func (o *configureOptions) hear(
 	return false, nil
 }
 
-func (o *configureOptions) judge(t *change.Trail, r *change.Result, s *backup.Summary) (bool, error) {
+func (o *configureOptions) judge(t *change.Progress, r *change.Result, s *backup.Summary) (bool, error) {
 	for _, p := range s.Problems {
 		if err := showProblem(t, r, p); err != nil {
 			return true, err
@@ -173,7 +173,7 @@ func origin(s *v1alpha1.StoreSpec) string {
 
 // judgeAccess reads only the answer to the new credentials. The summary's problems can be those of the old ones.
 func (o *configureOptions) judgeAccess(
-	t *change.Trail,
+	t *change.Progress,
 	r *change.Result,
 	s *backup.Summary,
 	origin string,
@@ -202,7 +202,7 @@ func (o *configureOptions) judgeAccess(
 }
 
 // showProblem returns a mistake as an error, and warns of any other problem.
-func showProblem(t *change.Trail, r *change.Result, p backup.Problem) error {
+func showProblem(t *change.Progress, r *change.Result, p backup.Problem) error {
 	if slices.Contains(mistakes, store.Reason(p.Reason)) {
 		r.Reason = p.Reason
 		return exit.Errorf(exit.Unexpected, p.Remedy, "the policy is set, but backups fail: %s", p.Message)
@@ -213,7 +213,7 @@ func showProblem(t *change.Trail, r *change.Result, p backup.Problem) error {
 	return nil
 }
 
-func warnOfVersions(t *change.Trail, s *backup.Summary) {
+func warnOfVersions(t *change.Progress, s *backup.Summary) {
 	if s.Access != nil && s.Access.Versioned {
 		t.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule "+
 			"that expires those", s.Store)

@@ -194,7 +194,7 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 }
 
 func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 

@@ -13,8 +13,8 @@ import (
 // barWidth is the width of a time line, which is that of the longest usual line below it.
 const barWidth = 64
 
-// mostUnusable is how many unusable objects of an archive are named.
-const mostUnusable = 5
+// maxUnusable is how many unusable objects of an archive are named.
+const maxUnusable = 5
 
 // text prints each archive with a time line for each database, in the zone of now. width is that of the terminal, or 0.
 func (l listing) text(now time.Time, width int) string {
@@ -90,11 +90,11 @@ func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
 		}
 	}
 
-	for _, text := range a.Unusable[:min(len(a.Unusable), mostUnusable)] {
+	for _, text := range a.Unusable[:min(len(a.Unusable), maxUnusable)] {
 		fmt.Fprintf(b, "  ! %s\n", backups.Printable(text))
 	}
 
-	if more := len(a.Unusable) - mostUnusable; more > 0 {
+	if more := len(a.Unusable) - maxUnusable; more > 0 {
 		fmt.Fprintf(b, "  ! and %d more; -o json lists them\n", more)
 	}
 }

@@ -100,7 +100,7 @@ func (o *testOptions) send(ctx context.Context, r *change.Result, server backups
 }
 
 func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	run := ""
 
@@ -132,7 +132,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 }
 
 // report tells the result of the test that has ended last.
-func (o *testOptions) report(t *change.Trail, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
+func (o *testOptions) report(t *change.Progress, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
 	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",

@@ -238,7 +238,7 @@ func (o *Options) takeBack(ctx context.Context) error {
 // follow until the operator has answered, or has had time to see that it is gone. It may
 // have begun in the very moment: then that is said.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s canceled", o.ID)
 	began := o.Factory.Clock().Now()

@@ -121,7 +121,7 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 }
 
 func (o *Options) followDatabase(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	err := change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {

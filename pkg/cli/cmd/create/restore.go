@@ -23,8 +23,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostKeyBytes bounds the file of a recovery key.
-const mostKeyBytes = 64 << 10
+// maxKeyBytes bounds the file of a recovery key.
+const maxKeyBytes = 64 << 10
 
 // RestoreLines returns the lines of spec.restoreFrom, for the template.
 func (o serverOptions) RestoreLines() ([]string, error) { return lines(o.RestoreFrom) }
@@ -74,7 +74,7 @@ func readKey(file string) (serverset.Key, error) {
 	var data []byte
 	if err == nil {
 		defer func() { _ = f.Close() }()
-		data, err = io.ReadAll(io.LimitReader(f, mostKeyBytes))
+		data, err = io.ReadAll(io.LimitReader(f, maxKeyBytes))
 	}
 
 	if path, ok := errors.AsType[*os.PathError](err); ok {

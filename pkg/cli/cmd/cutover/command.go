@@ -151,7 +151,7 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 
 	r.Request = q
 	r.RequestID = q.ID
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 
@@ -160,7 +160,7 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 
 // opened follows a cutover that an earlier run has brought about.
 func (o *options) opened(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	if o.Dry() || backups.Of(&o.Call).Restore.Phase == v1alpha1.ServerRestoreDone {

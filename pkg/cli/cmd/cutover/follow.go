@@ -34,7 +34,7 @@ func waitsFor(s backups.Server, id string) (string, error) {
 }
 
 // follow waits until the standby is open and whole. closed is when the source was closed, or zero.
-func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail, closed time.Time) error {
+func (o *options) follow(ctx context.Context, r *change.Result, t *change.Progress, closed time.Time) error {
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
 		restore := s.Restore
 		switch {

@@ -24,7 +24,7 @@ type handover struct {
 	closure v1alpha1.Closure
 	loss    loss
 	result  *change.Result
-	trail   *change.Trail
+	trail   *change.Progress
 }
 
 // planned closes the source, and opens the standby once it has the last backups.
@@ -65,7 +65,7 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 		return err
 	}
 
-	h.trail = o.Trail(r)
+	h.trail = o.StartProgress(r)
 	defer h.trail.Stop()
 
 	if h.closure.Stage != v1alpha1.ClosureHandedOver {

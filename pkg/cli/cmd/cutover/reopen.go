@@ -53,7 +53,7 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 	if closure == nil {
 		r.Result = change.ResultAlreadySo
 		r.Message = o.Name + " is not closed"
-		t := o.Trail(r)
+		t := o.StartProgress(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
 
@@ -106,7 +106,7 @@ func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 }
 
 func (o *reopenOptions) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {

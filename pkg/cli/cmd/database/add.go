@@ -172,7 +172,7 @@ const checkedAgain = 20 * time.Second
 // to be done by a person.
 func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, existed bool) error {
 	began := o.Factory.Clock().Now()
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	// The limit also covers the request.
 	ctx, cancel := o.Limit(ctx)

@@ -115,7 +115,7 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 		return fmt.Errorf("database %s is dropped, but its object %s cannot be deleted: %w", name, d.Name, err)
 	}
 
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	r.Result, r.Message = change.ResultDone, fmt.Sprintf("dropped database %s on %s, and deleted its object",
 		name, s.Replica)

@@ -28,8 +28,8 @@ const (
 	// patience is how long sessions are repeated without progress. It covers a failover, and the lock of a session
 	// whose connection broke.
 	patience = 4 * upload.Silence
-	// mostFailures bounds the attempts after the pod has reported a failure.
-	mostFailures = 3
+	// maxFailures bounds the attempts after the pod has reported a failure.
+	maxFailures = 3
 	// lostAfter is how long the import may wait for files that were sent, before the pod is asked whether
 	// it still has them.
 	lostAfter = 30 * time.Second
@@ -47,7 +47,7 @@ type uploadReport struct {
 // courier sends the files to a pod in the background, and repeats sessions that break. One goroutine calls its methods.
 type courier struct {
 	call   *change.Call
-	trail  *change.Trail
+	trail  *change.Progress
 	config *rest.Config
 	sender *upload.Sender
 	// owner is empty until the object exists.
@@ -67,7 +67,7 @@ type courier struct {
 	tenth int64
 }
 
-func newCourier(c *change.Call, t *change.Trail, s *upload.Sender) (*courier, error) {
+func newCourier(c *change.Call, t *change.Progress, s *upload.Sender) (*courier, error) {
 	config, err := c.Factory.RESTConfig()
 	return &courier{call: c, trail: t, config: config, sender: s, pod: backups.Of(c).Pods[0]}, err
 }
@@ -162,7 +162,7 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 			failures++
 		}
 
-		if err == nil || final(err) || failures == mostFailures || clock.Since(progressed) > patience {
+		if err == nil || final(err) || failures == maxFailures || clock.Since(progressed) > patience {
 			return err
 		}
 

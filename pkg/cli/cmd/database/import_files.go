@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostNamed bounds the files that a message names.
-const mostNamed = 10
+// maxNamed bounds the files that a message names.
+const maxNamed = 10
 
 // fromFiles imports files of this machine.
 func (im *importer) fromFiles(ctx context.Context) error {
@@ -75,14 +75,14 @@ func (im *importer) choose() ([]upload.Local, error) {
 	case err != nil:
 		return nil, exit.With(exit.Usage, "", err)
 	case len(c.Damaged) > 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.Damaged, mostNamed)...))
+		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.Damaged, maxNamed)...))
 	case len(c.Files) == 0 && len(c.LeftOut) == 0:
 		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", lines(strings.Join(im.paths, ", ")))
 	case len(c.Files) == 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.LeftOut, mostNamed)...))
+		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.LeftOut, maxNamed)...))
 	}
 
-	for _, text := range humanize.First(c.LeftOut, mostNamed) {
+	for _, text := range humanize.First(c.LeftOut, maxNamed) {
 		im.trail.Warn("left out: %s", backups.Printable(text))
 	}
 

@@ -220,7 +220,7 @@ func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) e
 }
 
 // removeObject deletes an object, and waits until the operator has removed what its import has left on the server.
-func removeObject(ctx context.Context, c *change.Call, t *change.Trail, d *v1alpha1.SQLServerDatabase) error {
+func removeObject(ctx context.Context, c *change.Call, t *change.Progress, d *v1alpha1.SQLServerDatabase) error {
 	err := c.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
 	if err == nil {
 		err = change.FollowObject(ctx, c, t, d, func(*v1alpha1.SQLServerDatabase) (bool, error) {

@@ -21,7 +21,7 @@ type importWatch struct {
 	call    *change.Call
 	result  *change.Result
 	request importRequest
-	trail   *change.Trail
+	trail   *change.Progress
 	// files is nil unless this call sends files.
 	files *courier
 	// created is true if this call has created the object, and hopeless once the import is to be removed.
@@ -33,7 +33,7 @@ type importWatch struct {
 }
 
 func newImportWatch(c *change.Call, r *change.Result) *importWatch {
-	w := &importWatch{call: c, result: r, trail: c.Trail(r), request: importRequest{Differences: []string{}}}
+	w := &importWatch{call: c, result: r, trail: c.StartProgress(r), request: importRequest{Differences: []string{}}}
 	r.Request = &w.request
 
 	return w

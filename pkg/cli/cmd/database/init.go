@@ -144,7 +144,7 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 }
 
 func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	return change.FollowObject(ctx, &o.Call, t, d, func(d *v1alpha1.SQLServerDatabase) (bool, error) {

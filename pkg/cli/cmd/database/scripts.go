@@ -65,9 +65,9 @@ func (f *scriptFiles) read(database string, more []string) error {
 	}
 
 	f.paths = append(f.paths, more...)
-	if len(f.paths) > initscript.MostScripts {
+	if len(f.paths) > initscript.MaxScripts {
 		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d",
-			initscript.MostScripts, len(f.paths))
+			initscript.MaxScripts, len(f.paths))
 	}
 
 	size := 0
@@ -78,7 +78,7 @@ func (f *scriptFiles) read(database string, more []string) error {
 		}
 
 		size += len(text)
-		if len(text) > corev1.MaxSecretSize || size > initscript.MostBytes {
+		if len(text) > corev1.MaxSecretSize || size > initscript.MaxBytes {
 			return tooLarge(path)
 		}
 
@@ -103,7 +103,7 @@ func (f *scriptFiles) read(database string, more []string) error {
 func tooLarge(path string) error {
 	return exit.Errorf(exit.Usage, "split it at a GO, or import a backup instead",
 		"cannot use %s: a script can have %s, as a ConfigMap can, and all scripts together %s",
-		path, humanize.Size(1<<20), humanize.Size(initscript.MostBytes))
+		path, humanize.Size(1<<20), humanize.Size(initscript.MaxBytes))
 }
 
 func (f *scriptFiles) text(path string) (string, error) {
@@ -114,11 +114,11 @@ func (f *scriptFiles) text(path string) (string, error) {
 
 	defer func() { _ = file.Close() }()
 
-	b, err := io.ReadAll(io.LimitReader(file, initscript.MostBytes+1))
+	b, err := io.ReadAll(io.LimitReader(file, initscript.MaxBytes+1))
 	switch {
 	case err != nil:
 		return "", exit.With(exit.Usage, "", fmt.Errorf("read the script: %w", err))
-	case len(b) > initscript.MostBytes:
+	case len(b) > initscript.MaxBytes:
 		return "", tooLarge(path)
 	}
 

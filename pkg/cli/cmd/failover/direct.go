@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -143,7 +143,7 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 
 	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
 
-	s.Memory.Certificates = state.CertificateStatuses(r.Memory.Certificates)
+	s.Memory.Certificates = kubestore.CertificateStatuses(r.Memory.Certificates)
 	s.ReplicaStatuses = nil
 	for _, x := range r.Snapshot.Replicas {
 		out := v1alpha1.ReplicaStatus{
@@ -193,7 +193,7 @@ func (o *Options) told(d agops.Done) {
 // operator that returns meanwhile can finish it. The process that loses a compare-and-swap on the Lease
 // stops and reads the state again.
 func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
-	o.trail = o.Trail(r)
+	o.trail = o.StartProgress(r)
 	defer o.trail.Stop()
 
 	if err := o.noController(ctx); err != nil {

@@ -38,7 +38,7 @@ type Options struct {
 
 	maxLoss int
 	engine  Engine
-	trail   *change.Trail
+	trail   *change.Progress
 	// offered are the replicas to which a block offers a forced failover.
 	offered []string
 }
@@ -262,7 +262,7 @@ func (o *Options) order(ctx context.Context, r *change.Result) (*v1alpha1.Reques
 
 // follow prints each step once, until the operator has answered.
 func (o *Options) follow(ctx context.Context, r *change.Result, id string) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
 
@@ -298,7 +298,7 @@ func (o *Options) finish(
 	g *v1alpha1.SQLServerAvailabilityGroup,
 	a v1alpha1.LastRequestStatus,
 	r *change.Result,
-	t *change.Trail,
+	t *change.Progress,
 ) error {
 	r.To = a.Target
 	r.Result = a.Result

@@ -234,7 +234,7 @@ func (o *Options) plan(ctx context.Context, w change.Without) *change.Plan {
 // untilFenced follows until the server is stopped, and until another replica is primary
 // where this one was.
 func (o *Options) untilFenced(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	before := r.From
 	t.Done("fence of %s requested", o.Target)
@@ -317,7 +317,7 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s unfenced", o.Target)
 
@@ -331,7 +331,7 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 			r.Result = change.ResultRunning
 
 			return true, nil
-		case change.InStep(s):
+		case change.IsSynchronized(s):
 			t.Done("%s is back: %s", o.Target, s.State)
 			r.Result = change.ResultDone
 

@@ -87,7 +87,7 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 
 // instanceFollow until the server is as it was ordered to be.
 func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp bool) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	word := "%s fenced: SQL Server is stopped"

@@ -122,7 +122,7 @@ func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServe
 
 // follow waits until an application can use the login.
 func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {

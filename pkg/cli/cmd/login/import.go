@@ -31,8 +31,8 @@ type importOptions struct {
 const (
 	// callTimeout limits a login, and each batch.
 	callTimeout = 30 * time.Second
-	// mostNames bounds the arguments; --all has no limit.
-	mostNames = 1000
+	// maxNames bounds the arguments; --all has no limit.
+	maxNames = 1000
 )
 
 func newImport(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
@@ -54,7 +54,7 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 
   # All SQL logins, from a server whose certificate your own authority has signed
   %[1]s login import demo --from old-server --source-ca-file ca.pem --all`, f.Name()),
-		Args: arguments.Between(1, mostNames, "group or instance, logins"),
+		Args: arguments.Between(1, maxNames, "group or instance, logins"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.names = args[1:]
@@ -123,8 +123,8 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 	return o.apply(ctx, r, steps)
 }
 
-// mostShown is how many logins the plan lists without -v, besides those that change or have notes.
-const mostShown = 5
+// maxShown is how many logins the plan lists without -v, besides those that change or have notes.
+const maxShown = 5
 
 func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
 	p := &change.Plan{
@@ -139,7 +139,7 @@ func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
 		}
 
 		p.DetailIf(
-			i >= mostShown && s.Action != loginimport.Change && len(s.Notes) == 0,
+			i >= maxShown && s.Action != loginimport.Change && len(s.Notes) == 0,
 			string(s.Action),
 			"%s",
 			strings.Join(append([]string{s.Name}, s.Notes...), "; it "),
@@ -162,7 +162,7 @@ func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
 }
 
 func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []loginimport.Step) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	changed := 0
 
@@ -216,7 +216,7 @@ func withoutText(err error) string {
 }
 
 // spread waits until the other replicas have copied the logins, and says where they are.
-func (o *importOptions) spread(ctx context.Context, t *change.Trail, steps []loginimport.Step) (string, error) {
+func (o *importOptions) spread(ctx context.Context, t *change.Progress, steps []loginimport.Step) (string, error) {
 	lacking, where := o.target.secondaries()
 	if len(lacking) == 0 {
 		return where, nil

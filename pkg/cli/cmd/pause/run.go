@@ -157,7 +157,7 @@ func (o *Options) write(ctx context.Context, note string) error {
 
 // follow waits until the phase shows that the operator has processed the change.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {

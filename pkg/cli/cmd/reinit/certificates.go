@@ -3,12 +3,12 @@ package reinit
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // lastCertificate says which certificate is lost with the volume, or returns "".
 func (o *Options) lastCertificate() string {
-	why, _ := state.Memory(&o.Group.Status).Certificates.LastCopy(o.Target, func(other string) bool {
+	why, _ := kubestore.Memory(&o.Group.Status).Certificates.LastCopy(o.Target, func(other string) bool {
 		s := change.StatusOf(o.Group, other)
 		return s != nil && s.Reachable
 	})

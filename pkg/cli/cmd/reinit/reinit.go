@@ -437,7 +437,7 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 // follow waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the replica is
 // unfenced, and the new copy is synchronized.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("reinitialization of %s requested", o.Target)
 	err := o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
@@ -519,7 +519,7 @@ func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeC
 // replace deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
 func (o *Options) replace(
 	ctx context.Context,
-	t *change.Trail,
+	t *change.Progress,
 	old string,
 	s *v1alpha1.ReplicaStatus,
 ) (fresh bool, err error) {
@@ -548,7 +548,7 @@ func (o *Options) replace(
 }
 
 // readAgain keeps the wait going after a failed read, unless the user may not read.
-func readAgain(t *change.Trail, err error) error {
+func readAgain(t *change.Progress, err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 		return err
 	}
@@ -559,7 +559,7 @@ func readAgain(t *change.Trail, err error) error {
 }
 
 // deletePod ends the pod that holds the old claim. A pod that is not on a node holds none.
-func (o *Options) deletePod(ctx context.Context, t *change.Trail, s *v1alpha1.ReplicaStatus) error {
+func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1.ReplicaStatus) error {
 	pod := &corev1.Pod{}
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Target}, pod)
 	switch {
@@ -652,12 +652,12 @@ func (o *Options) removeFence(ctx context.Context) error {
 }
 
 // filled reports whether the new copy is synchronized, or need not be waited for.
-func (o *Options) filled(t *change.Trail, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
+func (o *Options) filled(t *change.Progress, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case s == nil || s.Fenced:
 		t.Step("waiting for the operator to notice")
 		return false
-	case change.InStep(s):
+	case change.IsSynchronized(s):
 		t.Done("%s reinitialized: %s", o.Target, s.State)
 		r.Result = change.ResultDone
 

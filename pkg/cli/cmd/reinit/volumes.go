@@ -86,7 +86,7 @@ func (o *Options) refuseRunning(v volumes) error {
 }
 
 // deleteVolumes deletes the PVCs that are not being deleted yet.
-func (o *Options) deleteVolumes(ctx context.Context, t *change.Trail, v volumes) error {
+func (o *Options) deleteVolumes(ctx context.Context, t *change.Progress, v volumes) error {
 	done := "nothing was deleted"
 	for _, c := range slices.Backward(v) {
 		if c.DeletionTimestamp != nil {

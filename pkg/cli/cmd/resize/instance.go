@@ -100,7 +100,7 @@ func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
 }
 
 func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
 

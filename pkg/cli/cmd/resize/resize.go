@@ -256,7 +256,7 @@ func (o *Options) reached(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 
 // follow until all replicas have what was asked for.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
 
@@ -293,7 +293,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 }
 
 // growth tells how far the volumes are; a class that cannot grow ends the waiting.
-func (o *Options) growth(t *change.Trail, g *v1alpha1.SQLServerAvailabilityGroup) error {
+func (o *Options) growth(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGroup) error {
 	done, pending := o.expansions(g, nil)
 	for _, text := range done {
 		t.Done("%s", text)

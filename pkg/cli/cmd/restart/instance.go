@@ -54,7 +54,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	}
 
 	r.RequestID = id
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
 

@@ -265,7 +265,7 @@ func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // follow waits until the operator reports that all replicas have restarted, and all of them are synchronized.
 func (o *Options) follow(ctx context.Context, r *change.Result, id string) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
 
@@ -303,7 +303,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 // back reports whether the restarted replicas are synchronized again.
 func (o *Options) back(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.order() {
-		if !change.InStep(change.StatusOf(g, name)) {
+		if !change.IsSynchronized(change.StatusOf(g, name)) {
 			return false
 		}
 	}

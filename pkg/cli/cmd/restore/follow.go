@@ -21,13 +21,13 @@ import (
 // follower shows the progress of one object.
 type follower struct {
 	*restore
-	trail *change.Trail
+	trail *change.Progress
 }
 
 // follow waits until the database is restored and where it belongs, or until a person must act.
 func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	r.request.Object, r.request.Spec, r.result.Request, r.result.Target = d.Name, d.Spec, &r.request, d.DatabaseName()
-	f := &follower{restore: r, trail: r.Trail(r.result)}
+	f := &follower{restore: r, trail: r.StartProgress(r.result)}
 	defer f.trail.Stop()
 
 	finished := !d.RestoreAsked() && !d.Restoring()

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// mostWindows is how many of the newest lines about restorable times are shown.
-	mostWindows = 6
+	// maxWindows is how many of the newest lines about restorable times are shown.
+	maxWindows = 6
 	// clocksDiffer is the difference between this machine's clock and the server's from which on it is named.
 	clocksDiffer = time.Minute
 )
@@ -169,11 +169,11 @@ func (r *restore) windows(plan backup.RestorePlan) []string {
 	if !plan.ListedFrom.IsZero() {
 		return append(
 			[]string{"earlier times: " + r.Command("backup list", r.Name, "--database", plan.Database)},
-			lines[max(0, len(lines)-mostWindows):]...,
+			lines[max(0, len(lines)-maxWindows):]...,
 		)
 	}
 
-	if more := len(lines) - mostWindows; more > 0 {
+	if more := len(lines) - maxWindows; more > 0 {
 		return append([]string{
 			fmt.Sprintf("%d earlier ones: %s", more, r.Command("backup list", r.Name)),
 		}, lines[more:]...)

@@ -188,7 +188,7 @@ func (r *restore) send(
 		},
 	}
 
-	t := r.Trail(&change.Result{})
+	t := r.StartProgress(&change.Result{})
 	err = change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if other, pending := pendingReplacement(now); pending {
 			return false, exit.Errorf(exit.Conflict, "",
@@ -233,7 +233,7 @@ func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1
 func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
 	r.request.Object, r.request.Spec, r.result.Request, r.result.RequestID, r.result.Target = d.Name, d.Spec,
 		&r.request, id, r.database
-	t := r.Trail(r.result)
+	t := r.StartProgress(r.result)
 	defer t.Stop()
 
 	err := change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
@@ -267,7 +267,7 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 }
 
 // replaced reports the end of a replacement.
-func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
+func (r *restore) replaced(t *change.Progress, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
 	r.result.Reason = last.Reason
 
 	r.result.Message = last.Message

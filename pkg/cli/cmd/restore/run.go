@@ -246,7 +246,7 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		return backup.RestorePlan{}, err
 	}
 
-	t := r.Trail(&change.Result{})
+	t := r.StartProgress(&change.Result{})
 	defer t.Stop()
 
 	if r.Streams.StderrTTY {
@@ -402,7 +402,7 @@ func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatab
 		return r.PatchObject(ctx, want, seen)
 	}
 
-	t := r.Trail(&change.Result{})
+	t := r.StartProgress(&change.Result{})
 	defer t.Stop()
 
 	return change.FollowObject(ctx, &r.Call, t, seen, func(now *v1alpha1.SQLServerDatabase) (done bool, err error) {

@@ -63,7 +63,7 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 	case q != nil && o.Dry():
 		r.Result = change.ResultAlreadySo
 		r.Message = "already in progress: " + q.ID
-		t := o.Trail(r)
+		t := o.StartProgress(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
 
@@ -172,7 +172,7 @@ func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 }
 
 func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 

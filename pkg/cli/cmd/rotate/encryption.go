@@ -76,7 +76,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 		return err
 	}
 
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("asked for a successor of the certificate 0x%s", old)
 

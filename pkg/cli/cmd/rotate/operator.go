@@ -35,7 +35,7 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 	case begun && o.Dry():
 		r.Result = change.ResultAlreadySo
 		r.Message = "a rotation is already in progress"
-		t := o.Trail(r)
+		t := o.StartProgress(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
 
@@ -46,7 +46,7 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 
 	if q == nil {
@@ -79,7 +79,7 @@ func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1
 }
 
 // awaitAnswer waits until the operator has written the new password into the Secret.
-func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Result, q *v1alpha1.Request) error {
+func (o *options) awaitAnswer(ctx context.Context, t *change.Progress, r *change.Result, q *v1alpha1.Request) error {
 	r.Request = q
 	t.Done("request %s sent", q.ID)
 
@@ -100,7 +100,7 @@ func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Re
 }
 
 // awaitServers waits until every server has the new password. Other requests, such as a failover, can run meanwhile.
-func (o *options) awaitServers(ctx context.Context, t *change.Trail, r *change.Result) error {
+func (o *options) awaitServers(ctx context.Context, t *change.Progress, r *change.Result) error {
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		p := s.Status().PasswordRotation
 		if p == nil {

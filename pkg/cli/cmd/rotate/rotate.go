@@ -140,7 +140,7 @@ func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLSer
 
 // follow waits for the operator's answer.
 func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, id string) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("requested %s", id)
 

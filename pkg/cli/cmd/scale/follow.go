@@ -53,13 +53,13 @@ func caughtUp(s *v1alpha1.ReplicaStatus) bool {
 	current := *s
 	current.Outdated = false
 
-	return change.InStep(&current)
+	return change.IsSynchronized(&current)
 }
 
 // follow waits until the replicas that leave are gone, or the new ones are synchronized. before is the
 // group as the user saw it.
 func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
-	t := o.Trail(r)
+	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s requested", humanize.Count(o.Replicas, "replica"))
 	removal := o.Replicas < len(before.Replicas())
@@ -104,7 +104,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1
 }
 
 // progress reports what has happened since the user saw the group.
-func progress(t *change.Trail, before, now *v1alpha1.SQLServerAvailabilityGroup) {
+func progress(t *change.Progress, before, now *v1alpha1.SQLServerAvailabilityGroup) {
 	if p := now.Status.PrimaryReplica; p != "" &&
 		before.Status.PrimaryReplica != "" &&
 		p != before.Status.PrimaryReplica {

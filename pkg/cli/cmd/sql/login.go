@@ -66,7 +66,7 @@ func (o *Options) enableInside() string {
 		`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
 		PasswordVariable,
 		read,
-		p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAByHand),
+		p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAManually),
 	)
 }
 

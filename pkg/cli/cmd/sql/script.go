@@ -123,7 +123,7 @@ func (o *Options) check(s *script) error {
 }
 
 func reader(files *input.Files, v *sqlcmd.Variables) *sqlcmd.Reader {
-	return &sqlcmd.Reader{Variables: v, Open: files.Include, MostBatch: mssql.MostBatch, ExitQueries: true}
+	return &sqlcmd.Reader{Variables: v, Open: files.Include, MaxBatch: mssql.MaxBatch, ExitQueries: true}
 }
 
 // refused makes input that cannot be carried out a mistake in the call.

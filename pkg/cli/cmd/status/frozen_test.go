@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -88,7 +88,11 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 
 				holder := ag.Run{Replica: servers.primary, PodUID: "pod", Nonce: "nonce"}
 
-				return state.Encode(lease, ag.Authority{AGUID: string(g.UID), Epoch: 1, Holder: holder}, time.Minute)
+				return kubestore.Encode(lease, ag.Authority{
+					AGUID:  string(g.UID),
+					Epoch:  1,
+					Holder: holder,
+				}, time.Minute)
 			}
 
 			scheme := runtime.NewScheme()

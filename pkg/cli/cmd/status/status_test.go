@@ -27,7 +27,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -332,7 +332,7 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 
 			l := lease("prod", v1alpha1.LeaseName("sales"), "sales-0", c.primary)
 			uid := string(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetUID())
-			if err := state.Encode(l, ag.Authority{
+			if err := kubestore.Encode(l, ag.Authority{
 				Holder: ag.Run{Replica: "sales-0", PodUID: "u"},
 				Epoch:  7,
 				AGUID:  uid,

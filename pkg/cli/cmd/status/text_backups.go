@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostBackupProblems is how many problems of the backups are shown without -v.
-const mostBackupProblems = 3
+// maxBackupProblems is how many problems of the backups are shown without -v.
+const maxBackupProblems = 3
 
 // backups prints the rows of the summary. There are none if nothing is known, as with an older operator.
 func (t *text) backups(b status.Backups, name string) {
@@ -96,7 +96,7 @@ func (t *text) backupProblems(b status.Backups, writable bool) {
 
 	shown := b.Problems
 	if t.o.Verbose == 0 {
-		shown = shown[:min(len(shown), mostBackupProblems)]
+		shown = shown[:min(len(shown), maxBackupProblems)]
 	}
 
 	// The next try is that of the store, which no conflict waits for.

@@ -1,7 +1,7 @@
 package status
 
-// mostRecoveries is how many are listed without -v.
-const mostRecoveries = 10
+// maxRecoveries is how many are listed without -v.
+const maxRecoveries = 10
 
 func (t *text) outage() {
 	switch o := t.d.Outage; {
@@ -20,7 +20,7 @@ func (t *text) recoveries() {
 			t.section("Recovery")
 		}
 
-		if i == mostRecoveries && t.o.Verbose == 0 {
+		if i == maxRecoveries && t.o.Verbose == 0 {
 			t.line("  and %d more; -v lists all", len(t.d.Recoveries)-i)
 			return
 		}

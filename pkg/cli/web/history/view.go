@@ -23,8 +23,8 @@ var text string
 
 var page = web.MustParse(text, nil)
 
-// mostEvents is how many of the newest events are shown.
-const mostEvents = 100
+// maxEvents is how many of the newest events are shown.
+const maxEvents = 100
 
 // Facts are what the page shows.
 type Facts struct {
@@ -71,7 +71,7 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 	d := data{
 		Instance:      f.Group == nil,
 		Zone:          humanize.Zone(now),
-		Older:         max(0, len(f.Events)-mostEvents),
+		Older:         max(0, len(f.Events)-maxEvents),
 		NoEvents:      whyNoEvents(f.EventsErr, t.Namespace),
 		EventsCommand: t.Self.Command("events", t.Name),
 	}

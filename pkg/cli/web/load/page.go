@@ -25,13 +25,13 @@ var style string
 // every is the pause between two scrapes. Instance managers measure queues every 15 seconds, and the rest every 30.
 const every = 10 * time.Second
 
-// mostRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page
+// maxRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page
 // does not empty the plots.
-const mostRecordings = 16
+const maxRecordings = 16
 
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
-	recordings := lru.New(mostRecordings)
+	recordings := lru.New(maxRecordings)
 
 	return web.Page{
 		Slug:  "server",

@@ -24,8 +24,8 @@ const (
 	shortest = time.Minute
 	// gap is the time between two points from which on they are not joined.
 	gap = 5 * every / 2
-	// mostLogs is how many transaction logs the table has.
-	mostLogs = 8
+	// maxLogs is how many transaction logs the table has.
+	maxLogs = 8
 	// width and height are those of the viewBox in page.html.
 	width, height = 1000, 100
 )
@@ -228,7 +228,7 @@ func largestLogs(s scrape) (all []transactionLog) {
 	byUse := slices.SortedFunc(slices.Values(s[logUsed]), func(a, b sample) int {
 		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.label("database"), b.label("database")))
 	})
-	for _, use := range byUse[:min(len(byUse), mostLogs)] {
+	for _, use := range byUse[:min(len(byUse), maxLogs)] {
 		name := use.label("database")
 		var waits []string
 		for _, w := range s[logWait].with("database", name) {

@@ -107,7 +107,7 @@ func seedings(d *status.Document) (all []seeding) {
 	for _, s := range d.Seeding {
 		x := seeding{Seeding: s}
 		for _, db := range s.Databases {
-			if db.State != "done" && len(x.Rows) < mostDatabases {
+			if db.State != "done" && len(x.Rows) < maxDatabases {
 				x.Rows = append(x.Rows, newSeedingRow(db))
 			}
 		}

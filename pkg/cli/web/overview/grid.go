@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mostDatabases limits the rows of a table, which is rendered every second.
-const mostDatabases = 50
+// maxDatabases limits the rows of a table, which is rendered every second.
+const maxDatabases = 50
 
 // grid has a row for each database and a column for each replica with data.
 type grid struct {
@@ -74,7 +74,7 @@ func newGrid(d *status.Document, t web.Target) *grid {
 	}
 
 	slices.SortStableFunc(g.Rows, func(a, b gridRow) int { return min(b.behind, 1) - min(a.behind, 1) })
-	g.More = max(0, len(g.Rows)-mostDatabases)
+	g.More = max(0, len(g.Rows)-maxDatabases)
 	g.Rows = g.Rows[:len(g.Rows)-g.More]
 
 	return g

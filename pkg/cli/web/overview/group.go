@@ -115,7 +115,7 @@ func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
 	if d := seen.Group; d != nil {
 		p.Primary, p.Verdict, p.Topology, p.Takeover = d.Primary, d.Verdict(now, true), groupTopology(d),
 			groupTakeover(d, t)
-		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), mostDatabases)]
+		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), maxDatabases)]
 		p.Seeding, p.Databases, p.Facts = seedings(d), newGrid(d, t), groupFacts(d, now)
 		p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
 

@@ -23,10 +23,10 @@ var text string
 
 var page = web.MustParse(text, nil)
 
-// mostRows is how many databases are drawn, and mostLines how many of the newest windows and holes of each are listed.
+// maxRows is how many databases are drawn, and maxLines how many of the newest windows and holes of each are listed.
 const (
-	mostRows  = 100
-	mostLines = 20
+	maxRows  = 100
+	maxLines = 20
 )
 
 type data struct {
@@ -135,7 +135,7 @@ func (d *data) draw(l listing, now time.Time) {
 	d.From, d.Until, d.Ticks = axis.From.UnixMilli(), axis.Until.UnixMilli(), axis.Ticks(10)
 	for i, db := range l.Databases {
 		d.Names = append(d.Names, db.Name)
-		if i < mostRows {
+		if i < maxRows {
 			r := newRow(db, axis, now)
 			// Tests name a database, so their result belongs to the newest one of that name.
 			if d.RestoreTest != nil && (i+1 == len(l.Databases) || l.Databases[i+1].Name != db.Name) {
@@ -205,7 +205,7 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	}
 
 	r.Lines = backups.WindowLines(d.Windows, d.LastLog, now)
-	if more := len(r.Lines) - mostLines; more > 0 {
+	if more := len(r.Lines) - maxLines; more > 0 {
 		r.Lines = append([]string{humanize.Count(more, "earlier line") + ": see backup list"}, r.Lines[more:]...)
 	}
 

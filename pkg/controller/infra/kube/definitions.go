@@ -22,9 +22,9 @@ import (
 const (
 	// definitionsAgain is how often the served schema is read. It changes only when the CRDs are installed or upgraded.
 	definitionsAgain = time.Hour
-	// definitionsPatience is the deadline for reading the schema, and so the longest time that the first
+	// definitionsTimeout is the deadline for reading the schema, and so the longest time that the first
 	// passes wait for it.
-	definitionsPatience = 2 * time.Second
+	definitionsTimeout = 2 * time.Second
 )
 
 // definitions detects CRDs that are older than this build, with which the API server drops the fields that they lack.
@@ -71,7 +71,7 @@ func (d *definitions) NeedLeaderElection() bool { return false }
 
 func (d *definitions) look(ctx context.Context) {
 	defer d.once.Do(func() { close(d.looked) })
-	ctx, cancel := context.WithTimeout(ctx, definitionsPatience)
+	ctx, cancel := context.WithTimeout(ctx, definitionsTimeout)
 	defer cancel()
 
 	text, err := d.read(ctx)

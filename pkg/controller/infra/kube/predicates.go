@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
 // specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status
@@ -36,7 +36,7 @@ func nodeHealth() predicate.Predicate {
 			return !ok1 ||
 				!ok2 ||
 				workload.ViewNode(before) != workload.ViewNode(after) ||
-				state.Draining(before) != state.Draining(after)
+				kubestore.Draining(before) != kubestore.Draining(after)
 		},
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -105,10 +105,10 @@ func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 
 // onlyRenewed reports whether a Lease differs from the one that was overdue, and only by renewals.
 func (w *Watcher) onlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
-	now, _ := state.Decode(live, "")
+	now, _ := kubestore.Decode(live, "")
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	l := w.leases[key]
 
-	return l != nil && state.SameButRenewed(l.overdue, now) && now.Renewals != l.overdue.Renewals
+	return l != nil && kubestore.SameButRenewed(l.overdue, now) && now.Renewals != l.overdue.Renewals
 }

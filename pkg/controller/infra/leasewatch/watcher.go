@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -62,7 +62,7 @@ type Watcher struct {
 
 // lease is what the Watcher knows of one Lease.
 type lease struct {
-	decoder state.Decoder
+	decoder kubestore.Decoder
 	// last is the newest record, and overdue the one that was the newest at the time read.
 	last, overdue ag.Authority
 	// changed is when it was last seen to change, and read when the leader last read it because a renewal was overdue.
@@ -165,7 +165,7 @@ func (w *Watcher) gone(o any) {
 	delete(w.leases, key)
 	w.mu.Unlock()
 	// If the group still exists, forgetting it only restarts the engine's timers, which is safe.
-	if a, why := state.Decode(l, ""); why == "" {
+	if a, why := kubestore.Decode(l, ""); why == "" {
 		w.witness.Forget(a.AGUID)
 	}
 }

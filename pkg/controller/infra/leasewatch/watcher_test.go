@@ -11,7 +11,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -58,11 +58,11 @@ func groupLease(t *testing.T, group, uid string, renewed time.Time) *coordinatio
 		Labels:    map[string]string{v1alpha1.LabelInstance: group},
 	}}
 	a := ag.Authority{AGUID: uid, Epoch: 1, Holder: ag.Run{Replica: group + "-0", PodUID: "p", Nonce: "n"}}
-	if err := state.Encode(l, a, 15*time.Second); err != nil {
+	if err := kubestore.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}
 
-	if err := state.Renew(l, a.Holder, renewed); err != nil {
+	if err := kubestore.Renew(l, a.Holder, renewed); err != nil {
 		t.Fatal(err)
 	}
 

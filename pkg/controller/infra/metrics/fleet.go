@@ -6,7 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type fleet struct {
 	watched, resting, waiting prometheus.Gauge
 	passes                    prometheus.Counter
-	glances, wakes            *prometheus.CounterVec
+	changePolls, wakes        *prometheus.CounterVec
 }
 
 func newFleet(prefix string) fleet {
@@ -28,7 +28,7 @@ func newFleet(prefix string) fleet {
 			Name: prefix + "passes_total",
 			Help: "Reconciliations of availability groups.",
 		}),
-		glances: prometheus.NewCounterVec(prometheus.CounterOpts{
+		changePolls: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "glances_total",
 			Help: "Checks of a resting group's replica for changes, by method.",
 		}, []string{"by"}),
@@ -40,7 +40,7 @@ func newFleet(prefix string) fleet {
 }
 
 func (f fleet) collectors() []prometheus.Collector {
-	return []prometheus.Collector{f.watched, f.resting, f.waiting, f.passes, f.glances, f.wakes}
+	return []prometheus.Collector{f.watched, f.resting, f.waiting, f.passes, f.changePolls, f.wakes}
 }
 
 // ShowGroups sets how many groups are watched, and how many of them rest.
@@ -58,12 +58,12 @@ func (m *Metrics) CountPass() { m.fleet.passes.Inc() }
 // CountWake counts one wake of a resting group.
 func (m *Metrics) CountWake(reason string) { m.fleet.wakes.WithLabelValues(reason).Inc() }
 
-// CountGlance counts one glance at a replica.
-func (m *Metrics) CountGlance(bySQL bool) {
+// CountChangePoll counts one glance at a replica.
+func (m *Metrics) CountChangePoll(bySQL bool) {
 	by := "change"
 	if bySQL {
 		by = "sql"
 	}
 
-	m.fleet.glances.WithLabelValues(by).Inc()
+	m.fleet.changePolls.WithLabelValues(by).Inc()
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 )
 
-// mostEarlier is the limit of status.backup.earlierArchives.
-const mostEarlier = 20
+// maxEarlier is the limit of status.backup.earlierArchives.
+const maxEarlier = 20
 
 // record is the annotation [v1alpha1.AnnotationArchive] of a data PVC.
 type record struct {
@@ -172,7 +172,7 @@ func (h history) earlier(current string, first []string) []string {
 
 	var out []string
 	for _, id := range all {
-		if id != "" && id != current && !slices.Contains(out, id) && len(out) < mostEarlier {
+		if id != "" && id != current && !slices.Contains(out, id) && len(out) < maxEarlier {
 			out = append(out, id)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 // ensureArchive returns the server's archive once a data PVC has it in its annotation, and writes it to
 // the others. The record is empty while no PVC has one. With an error, it is the archive that the
 // instance managers already have, if that can continue.
-func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
+func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
 	fresh := archive.NewID(sc.Server.Name)
 
 	now := k.Clock.Now()
@@ -95,7 +95,7 @@ func readClaims(ctx context.Context, from client.Reader, s desired.Server) ([]*c
 }
 
 // writeRecord annotates a PVC if it has not changed since it was read. It updates claim only on success.
-func (k *Keeper) writeRecord(
+func (k *Reconciler) writeRecord(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,

@@ -17,7 +17,7 @@ import (
 )
 
 // applyCredentials fills the Secret <name>-backup, unless that name belongs to a user's Secret.
-func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup.Credentials) error {
+func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, c backup.Credentials) error {
 	manifestKey, err := k.manifestKey(ctx, sc.Server)
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup
 // Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes
 // credentials that no policy needs. It acts on what the cache shows: a change that has reached this
 // process has also been sent to the kubelets.
-func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
+func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 	told, err := configIn(ctx, k.Client, sc.Server)
 	if err != nil {
 		return client.IgnoreNotFound(err)

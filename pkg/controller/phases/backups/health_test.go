@@ -29,7 +29,7 @@ func backedUp() facts {
 	f.Policy = g.Spec.Backup.Policy("")
 	f.Policy.Archive = a
 	for i := range f.Replicas {
-		f.Replicas[i].Manager = ag.Manager{
+		f.Replicas[i].Manager = ag.ManagerStatus{
 			Reach:   ag.ReachOK,
 			Level:   ag.LevelBackups,
 			Archive: &backup.Summary{Mode: backup.ModeManaged, Archive: a, Known: true},
@@ -49,7 +49,7 @@ func (f *facts) complain(replica int, s backup.Severity, message string) {
 }
 
 func (f *facts) age(replica int) {
-	f.Replicas[replica].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
+	f.Replicas[replica].Manager = ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelLogins}
 }
 
 func (f *facts) external() {
@@ -114,7 +114,7 @@ func TestBackupsHealthy(t *testing.T) {
 			full:   "Unknown BackupsUnknown",
 		},
 		"a silent primary": {
-			change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} },
+			change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.ManagerStatus{} },
 			want:   "Unknown BackupsUnknown",
 			says:   "respond",
 			full:   "",
@@ -126,7 +126,7 @@ func TestBackupsHealthy(t *testing.T) {
 			full:   "",
 		},
 		"a silent secondary": {
-			change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} },
+			change: func(f *facts) { f.Replicas[2].Manager = ag.ManagerStatus{} },
 			want:   "True AsExpected",
 			says:   "not checked on shop-2",
 			full:   "True AsExpected",
@@ -233,7 +233,7 @@ func TestBackupsHealthy(t *testing.T) {
 			change: func(f *facts) {
 				f.complain(0, backup.SeverityFailing, "403")
 				f.store()
-				f.Replicas[0].Manager = ag.Manager{}
+				f.Replicas[0].Manager = ag.ManagerStatus{}
 			},
 			want: "False BackupsFailing",
 			says: "403",

@@ -28,9 +28,9 @@ import (
 // because the operator lists no Secret but its own.
 const recheck = 15 * time.Second
 
-// Keeper keeps the backup objects of groups and instances, and follows their backup requests. It is safe
+// Reconciler keeps the backup objects of groups and instances, and follows their backup requests. It is safe
 // for concurrent use.
-type Keeper struct {
+type Reconciler struct {
 	*kube.Client
 	// Tasks reaches the instance managers.
 	Tasks tasks.Sender
@@ -66,7 +66,7 @@ type inputs struct {
 }
 
 // with calls f with the state of a resource, under the lock.
-func (k *Keeper) with(s desired.Server, f func(*memory)) {
+func (k *Reconciler) with(s desired.Server, f func(*memory)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	key := serverKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
@@ -83,7 +83,7 @@ func (k *Keeper) with(s desired.Server, f func(*memory)) {
 }
 
 // Forget drops the state of a resource that was deleted.
-func (k *Keeper) Forget(kind string, name types.NamespacedName) {
+func (k *Reconciler) Forget(kind string, name types.NamespacedName) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	delete(k.servers, serverKey{kind: kind, name: name})
@@ -91,7 +91,7 @@ func (k *Keeper) Forget(kind string, name types.NamespacedName) {
 
 // Ensure puts the policy into the scope's configuration file, after creating what that policy needs. A fault becomes a
 // problem in the scope, and the last valid policy stays in force. An error means that the file must not be written.
-func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
+func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
 		return sc.UseBackup(scope.Backup{}) // an archive begins with all of the data
 	}
@@ -148,7 +148,7 @@ func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 }
 
 // held returns the findings for a resource whose objects must not change.
-func (k *Keeper) held(ctx context.Context, sc *scope.Scope, told *backup.Policy) scope.Backup {
+func (k *Reconciler) held(ctx context.Context, sc *scope.Scope, told *backup.Policy) scope.Backup {
 	found := scope.Backup{Policy: told}
 	if !managed(told) {
 		return found
@@ -167,7 +167,7 @@ func (k *Keeper) held(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 
 // validPolicy returns the policy of the spec, without an archive, and passes on its credentials.
 // Otherwise it returns the faults.
-func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.Policy) (*backup.Policy, []error) {
+func (k *Reconciler) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.Policy) (*backup.Policy, []error) {
 	spec := sc.Server.Spec.Backup
 	policy := spec.Policy(sc.Server.Spec.Timezone)
 
@@ -204,7 +204,7 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 }
 
 // read returns the credentials and the recovery key. It reads them again after recheck, or when the spec has changed.
-func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
+func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
 	var in inputs
 	k.with(sc.Server, func(s *memory) { in = s.inputs })
 
@@ -238,7 +238,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 }
 
 // withArchive adds the archive to the findings. The instance managers get no policy until a PVC records its archive.
-func (k *Keeper) withArchive(
+func (k *Reconciler) withArchive(
 	ctx context.Context,
 	sc *scope.Scope,
 	found scope.Backup,
@@ -276,7 +276,7 @@ func (k *Keeper) withArchive(
 	found.ConflictAt = r.ConflictAt
 	if source := restoredFrom(sc.Server, policy); source != "" &&
 		!slices.Contains(r.Earlier, source) &&
-		len(r.Earlier) < mostEarlier {
+		len(r.Earlier) < maxEarlier {
 		found.Earlier = append(slices.Clip(r.Earlier), source)
 	}
 

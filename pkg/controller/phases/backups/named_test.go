@@ -36,7 +36,7 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 			says:   "ManagerTooOld shop-1",
 		},
 		{
-			change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.Manager{} },
+			change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.ManagerStatus{} },
 			result: v1alpha1.RequestRunning,
 			says:   "shop-1 to respond",
 		},
@@ -72,7 +72,7 @@ func TestANamedBackupGoesToTheNextPrimaryAlone(t *testing.T) {
 	f, p := withName()
 	p.round(f, ag.TaskRunning)
 
-	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.Manager{}, 1
+	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.ManagerStatus{}, 1
 	if _, calls := p.step(f); len(calls) != 1 ||
 		*calls[0].task.Backup.Named != (ag.NamedBackupTask{Name: "old", Request: "b1", KeepUntil: now.Add(time.Hour)}) {
 		t.Errorf("%+v", calls)

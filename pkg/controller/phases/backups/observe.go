@@ -83,7 +83,7 @@ func (f facts) summary(r *ag.Replica) *backup.Summary {
 
 // Observe returns the state of the backups for the status, and advances a backup request. It waits for nothing. current
 // is the resource as this pass has read it, which is newer than the scope's if that is from an earlier pass.
-func (k *Keeper) Observe(ctx context.Context, sc *scope.Scope, current desired.Server, v View) scope.BackupReport {
+func (k *Reconciler) Observe(ctx context.Context, sc *scope.Scope, current desired.Server, v View) scope.BackupReport {
 	if sc.Backup == nil {
 		return scope.BackupReport{Status: current.Status().Backup}
 	}

@@ -21,7 +21,7 @@ import (
 // ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the
 // private half. It creates that Secret if there is none, and never changes one that exists. before is the public key
 // that the instance managers have, or "".
-func (k *Keeper) ensureRecoveryKey(
+func (k *Reconciler) ensureRecoveryKey(
 	ctx context.Context,
 	sc *scope.Scope,
 	before string,

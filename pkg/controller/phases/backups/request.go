@@ -19,7 +19,7 @@ const askAgain = 2 * time.Second
 // advance returns the state of the backup request in the annotation, or nil if there is none to answer.
 // It sends the tasks in the background and uses their answers in the next pass, so that an instance
 // manager that hangs delays no failover (B4).
-func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
+func (k *Reconciler) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 
 	q := server.Unanswered(server.Request(f.server.Object()), last)
@@ -60,7 +60,7 @@ func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha
 }
 
 // ask sends the tasks and records the answers. A task without an answer is sent again in the next pass.
-func (k *Keeper) ask(ctx context.Context, key ag.Key, p *progress, calls []call) {
+func (k *Reconciler) ask(ctx context.Context, key ag.Key, p *progress, calls []call) {
 	var all sync.WaitGroup
 	for _, c := range calls {
 		all.Go(func() {
@@ -82,4 +82,4 @@ func (k *Keeper) ask(ctx context.Context, key ag.Key, p *progress, calls []call)
 }
 
 // Wait returns when no task is being sent.
-func (k *Keeper) Wait() { k.asking.Wait() }
+func (k *Reconciler) Wait() { k.asking.Wait() }

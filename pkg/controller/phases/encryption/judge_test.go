@@ -24,7 +24,7 @@ func statusAfter(report ag.Encryption) (v1alpha1.EncryptionStatus, metav1.Condit
 	report.Policy = policy.Digest()
 
 	primary := &ag.Replica{}
-	primary.Manager = ag.Manager{
+	primary.Manager = ag.ManagerStatus{
 		Reach:      ag.ReachOK,
 		Level:      ag.ManagerLevel,
 		Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},
@@ -109,7 +109,7 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 		f := facts{server: server.Of(instance), primary: &ag.Replica{}, brought: brought{thumbprint: "AA"}}
 		f.policy = ag.EncryptionPolicy{FromSecret: true, Certificate: "AA"}
 		f.backup.Policy = &backup.Policy{}
-		f.primary.Manager = ag.Manager{
+		f.primary.Manager = ag.ManagerStatus{
 			Reach:      ag.ReachOK,
 			Level:      ag.ManagerLevel,
 			Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},

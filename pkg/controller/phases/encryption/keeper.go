@@ -29,8 +29,8 @@ import (
 // recheck is how often the state and the user's Secret are read again, unless the group rests.
 const recheck = 15 * time.Second
 
-// Keeper follows the encryption of groups and instances. It is safe for concurrent use.
-type Keeper struct {
+// Reconciler follows the encryption of groups and instances. It is safe for concurrent use.
+type Reconciler struct {
 	*kube.Client
 	// Tasks reaches the instance managers.
 	Tasks tasks.Sender
@@ -49,7 +49,7 @@ type brought struct {
 }
 
 // Advance records in the scope how far encryption has come. primary is the replica that holds the grant of the epoch.
-func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Replica, primary string, epoch int64) {
+func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Replica, primary string, epoch int64) {
 	policy := config.EncryptionOf(sc.Server.View)
 	if policy == nil || sc.Paused || sc.Backup == nil {
 		return
@@ -77,7 +77,7 @@ func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Rep
 
 // bring reads the user's Secret, and has the primary prove and install each new version of it. The relay
 // then copies the certificate.
-func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int64) brought {
+func (k *Reconciler) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int64) brought {
 	name := sc.Server.Spec.EncryptionSecret()
 	k.mu.Lock()
 	maps.DeleteFunc(k.read, func(_ types.UID, b brought) bool { return f.now.Sub(b.until) > time.Hour })
@@ -134,7 +134,7 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 	return b
 }
 
-func (k *Keeper) certificateIn(
+func (k *Reconciler) certificateIn(
 	ctx context.Context,
 	namespace, name string,
 ) (_ ag.CertificateTask, version string, _ error) {
@@ -153,7 +153,7 @@ func (k *Keeper) certificateIn(
 	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
 }
 
-func (k *Keeper) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
+func (k *Reconciler) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
 	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
 		Key:     ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name},
 		Replica: r.Name,

@@ -58,7 +58,7 @@ func (s *encryptedServer) keepsTime() bool {
 
 	f := facts{server: view, primary: &ag.Replica{}}
 	f.backup.Policy = &backup.Policy{}
-	f.primary.Manager = ag.Manager{
+	f.primary.Manager = ag.ManagerStatus{
 		Encryption: &s.tde,
 		Archive:    &backup.Summary{Known: true, Place: f.backup.Policy.Store.Digest(), Encryption: s.backups},
 	}

@@ -17,12 +17,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Keeper finds and replaces lost volumes. It is safe for concurrent use on different resources.
-type Keeper struct {
+// Reconciler finds and replaces lost volumes. It is safe for concurrent use on different resources.
+type Reconciler struct {
 	*kube.Client
 	// forbidden maps a namespace to the time at which the API server last refused to delete a PVC there.
 	forbidden sync.Map
@@ -50,7 +50,7 @@ type replica struct {
 }
 
 // Find records in the scope which replicas have lost their volumes. A resource that has never run has none to lose.
-func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
+func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 	if !scope.Started(sc.Server) {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
 
 // startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may
 // record the cause in lost.
-func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
+func (k *Reconciler) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
 	was := shown(sc, r.name)
 	switch {
 	case sc.Server.Instance != nil:
@@ -108,7 +108,7 @@ func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume,
 	return true
 }
 
-func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
+func (k *Reconciler) read(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
 	r := replica{name: name}
 	if g := sc.Server.Group; g != nil {
 		i := slices.Index(g.ReplicaNames(), name)
@@ -133,7 +133,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 			return r, fmt.Errorf("read PVC %s: %w", v.name, err)
 		}
 
-		v.loss = state.ClaimLoss(v.claim)
+		v.loss = kubestore.ClaimLoss(v.claim)
 		if v.loss == ag.VolumePresent && !placed {
 			v.node = k.goneNode(ctx, v.claim)
 			if v.node != "" {
@@ -215,7 +215,7 @@ func (r replica) mayHaveCopy() bool {
 
 // note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets
 // the time of the loss survive a restart of the operator.
-func (k *Keeper) note(
+func (k *Reconciler) note(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,

@@ -26,7 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -38,7 +38,7 @@ type world struct {
 	group   *v1alpha1.SQLServerAvailabilityGroup
 	report  *agops.Report
 	clock   *clocktesting.FakePassiveClock
-	keeper  *Keeper
+	keeper  *Reconciler
 	right   bool
 	refused int
 }
@@ -57,7 +57,7 @@ func newWorld(t *testing.T) *world {
 	c := &w.report.Snapshot.Replicas[2]
 	a.Pod.Exists = true
 	a.Pod.UID = "p0"
-	a.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
+	a.Manager = ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
 	c.Local = ag.Local{Reach: ag.ReachNoPod}
 	c.Remote = &ag.Remote{}
 
@@ -114,7 +114,7 @@ func (w *world) restart() {
 			},
 		},
 	)
-	w.keeper = &Keeper{
+	w.keeper = &Reconciler{
 		Client: &kube.Client{Client: operator, Live: operator, Recorder: &events.FakeRecorder{}, Clock: w.clock},
 	}
 }
@@ -161,7 +161,7 @@ func (w *world) unbind(name string) {
 func (w *world) pass() *scope.Scope {
 	sc := scope.New(desired.For(w.group), w.group)
 	w.must(w.keeper.Find(w.t.Context(), sc))
-	pods, _, err := state.Cluster{Reader: w}.Pods(w.t.Context(), ag.Key{
+	pods, _, err := kubestore.Cluster{Reader: w}.Pods(w.t.Context(), ag.Key{
 		Namespace: w.group.Namespace,
 		Name:      w.group.Name,
 	}, sc.Server.Replicas)
@@ -267,7 +267,7 @@ func TestANodeThatIsGone(t *testing.T) {
 		w.deleteNode()
 		w.expect("at 2026-04-05T07:37:08Z", true, "data", "log", "tempdb")
 		w.restart()
-		w.clock.SetTime(statustest.Now.Add(time.Hour + NodePatience))
+		w.clock.SetTime(statustest.Now.Add(time.Hour + NodeGracePeriod))
 		w.expect("is replacing", false, "tempdb")
 
 		if sc := w.pass(); sc.Withholds("shop-2", v1alpha1.VolumeData) || w.claim("tempdb-shop-2") != nil {

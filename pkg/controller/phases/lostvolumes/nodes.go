@@ -57,13 +57,13 @@ func namesNodes(r corev1.NodeSelectorRequirement) bool {
 }
 
 // nodeExists reads only the cache. It is true in doubt.
-func (k *Keeper) nodeExists(ctx context.Context, name string) bool {
+func (k *Reconciler) nodeExists(ctx context.Context, name string) bool {
 	return !apierrors.IsNotFound(k.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
 }
 
 // goneNode returns the node to which a PVC's volume is local, if the API server no longer has that node. If that cannot
 // be read, the answer is the one that the PVC's annotation has.
-func (k *Keeper) goneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
+func (k *Reconciler) goneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""
 	}
@@ -76,7 +76,7 @@ func (k *Keeper) goneNode(ctx context.Context, claim *corev1.PersistentVolumeCla
 	return node
 }
 
-func (k *Keeper) readGoneNode(ctx context.Context, name string) (string, error) {
+func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, error) {
 	var volume corev1.PersistentVolume
 	if err := k.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		return "", client.IgnoreNotFound(err)
@@ -94,7 +94,7 @@ func (k *Keeper) readGoneNode(ctx context.Context, name string) (string, error) 
 	return gone, nil
 }
 
-func (k *Keeper) homeExists(ctx context.Context, h home) (bool, error) {
+func (k *Reconciler) homeExists(ctx context.Context, h home) (bool, error) {
 	if k.nodeExists(ctx, h.value) {
 		return true, nil
 	}

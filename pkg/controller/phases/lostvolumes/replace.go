@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// NodePatience is how long a node that is gone may take to register again before its volumes are given up.
-	NodePatience = 30 * time.Minute
+	// NodeGracePeriod is how long a node that is gone may take to register again before its volumes are given up.
+	NodeGracePeriod = 30 * time.Minute
 	// forbiddenFor is the pause after the API server has refused to delete a PVC.
 	forbiddenFor = time.Minute
 )
@@ -43,7 +43,7 @@ type RemovePod func(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why s
 
 // Replace records what each lost volume of a group waits for. With act, it takes at most one step, and
 // reports whether it did.
-func (k *Keeper) Replace(
+func (k *Reconciler) Replace(
 	ctx context.Context,
 	sc *scope.Scope,
 	report *agops.Report,
@@ -99,7 +99,7 @@ func plan(
 	pod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
 	nodeGone := lost.Loss() == ag.VolumeNodeGone
 
-	due := lost.Since.Add(NodePatience)
+	due := lost.Since.Add(NodeGracePeriod)
 	lost.Blocked = (hold.Person && (claims || pod)) || nodeGone
 	switch {
 	case !claims && !pod:
@@ -160,7 +160,7 @@ func reinit(g *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
 }
 
 // lacksRight reports whether a deletion in the resource's namespace was refused a moment ago.
-func (k *Keeper) lacksRight(sc *scope.Scope) bool {
+func (k *Reconciler) lacksRight(sc *scope.Scope) bool {
 	at, _ := k.forbidden.Load(sc.Server.Namespace)
 	refused, ok := at.(time.Time)
 
@@ -168,7 +168,7 @@ func (k *Keeper) lacksRight(sc *scope.Scope) bool {
 }
 
 // deleteClaims deletes these PVCs, unless they have changed since they were read: one that was Lost may be bound again.
-func (k *Keeper) deleteClaims(
+func (k *Reconciler) deleteClaims(
 	ctx context.Context,
 	sc *scope.Scope,
 	claims []*corev1.PersistentVolumeClaim,

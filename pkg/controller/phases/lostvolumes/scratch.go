@@ -17,7 +17,7 @@ import (
 // replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica
 // keeps its copy.
 // While that is lost too, it only notes the loss.
-func (k *Keeper) replaceScratch(ctx context.Context, sc *scope.Scope, r replica) {
+func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, r replica) {
 	for _, v := range r.scratch {
 		var lost *scope.LostVolume
 		if v.loss == ag.VolumeUnbound || v.loss == ag.VolumeNodeGone {
@@ -37,13 +37,19 @@ func (k *Keeper) replaceScratch(ctx context.Context, sc *scope.Scope, r replica)
 	}
 }
 
-func (k *Keeper) deleteScratch(ctx context.Context, sc *scope.Scope, replica string, v volume, lost *scope.LostVolume) {
+func (k *Reconciler) deleteScratch(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	v volume,
+	lost *scope.LostVolume,
+) {
 	sc.Requeue(scope.InputRecheck)
 	lost.Next = "No database is on it. To get a new one: " + advice.On(sc.Server.Namespace, "pvc", v.name).Delete()
 	// A node that comes back would bring back the backups on its disk.
 	waits := v.kind == v1alpha1.VolumeBackup &&
 		v.loss == ag.VolumeNodeGone &&
-		k.Clock.Since(lost.Since.Time) < NodePatience
+		k.Clock.Since(lost.Since.Time) < NodeGracePeriod
 	if !waits && !sc.Paused && !sc.Fatal && !k.lacksRight(sc) {
 		err := k.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{v.claim}, "its volume is lost")
 		if err == nil {

@@ -20,7 +20,7 @@ func running() Facts {
 		Now:     time.Unix(1e9, 0),
 		Spec:    &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
 		Last:    workload.LastPod{UID: "pod", Node: "a"},
-		Manager: ag.Manager{PodUID: "pod", Level: ag.LevelMoves},
+		Manager: ag.ManagerStatus{PodUID: "pod", Level: ag.LevelMoves},
 		Pod:     &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{NodeName: "a"}},
 		Volumes: []Volume{{
 			Claim:      "data",
@@ -118,7 +118,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		f.Last = d.Record
 
 		f.Nodes = nil
-		f.Manager = ag.Manager{}
+		f.Manager = ag.ManagerStatus{}
 		if d := Decide(f); d.Force != c.moves {
 			t.Errorf("%q, after the deletion of the node: %+v", c.obstacle, d)
 		}
@@ -170,7 +170,7 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 	f.Last.Ended = "reported"
 	f.Nodes["a"].Status.Conditions = nil
 
-	f.Manager = ag.Manager{}
+	f.Manager = ag.ManagerStatus{}
 	f.NotReadyFor = time.Minute
 	if d := Decide(f); !d.Force {
 		t.Errorf("%+v", d)

@@ -26,7 +26,7 @@ type Facts struct {
 	// Pod is the pod of Last. Placement is the spec of a new pod, for where it may run.
 	Pod       *corev1.Pod
 	Placement corev1.PodSpec
-	Manager   ag.Manager
+	Manager   ag.ManagerStatus
 	Volumes   []Volume
 	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that Last,
 	// Mounts or Volumes names.

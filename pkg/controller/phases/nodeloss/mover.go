@@ -44,7 +44,7 @@ type sighting struct{ first, last time.Time }
 const longestBreak = 20 * time.Second
 
 // Run takes one step, after the phases of a pass. It reads nothing for an instance that has never had the action Move.
-func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) error {
+func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStatus) error {
 	instance := sc.Server.Instance
 
 	claim := sc.Claims[instance.ReplicaName()]

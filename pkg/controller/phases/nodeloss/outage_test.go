@@ -38,7 +38,7 @@ func loseNode(f *Facts) {
 
 	f.Nodes["a"].Status.Conditions[0].Status = corev1.ConditionUnknown
 	f.Nodes["a"].Status.Conditions[0].LastTransitionTime = metav1.NewTime(f.Now.Add(-time.Minute))
-	f.Manager = ag.Manager{}
+	f.Manager = ag.ManagerStatus{}
 	f.NotReadyFor = time.Minute
 }
 

@@ -18,7 +18,7 @@ const certificatesAgain = 24 * time.Hour
 
 // EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and
 // publishes what clients must trust.
-func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
 	sc.Requeue(certificatesAgain)
 
 	authority, err := s.authority(ctx, sc)
@@ -64,7 +64,7 @@ func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error 
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
-func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
+func (s *Reconciler) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
@@ -119,7 +119,7 @@ func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authori
 	return s.extended(ctx, sc, secret, a)
 }
 
-func (s *Keeper) replicaCertificates(
+func (s *Reconciler) replicaCertificates(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,

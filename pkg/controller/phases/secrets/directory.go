@@ -21,7 +21,7 @@ const keytabRecheck = 30 * time.Second
 
 // EnsureDirectory copies a usable keytab to the Secret that pods mount, and gives the scope what that Secret holds. No
 // fault of the user's Secret is an error, because pods must be recreated in spite of it.
-func (s *Keeper) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 	spec, name := sc.Server.Spec.ActiveDirectory, v1alpha1.DirectorySecretName(sc.Server.Name)
 	if spec == nil {
 		return s.dropDirectory(ctx, sc, name)
@@ -64,7 +64,7 @@ func (s *Keeper) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 }
 
 // copyKeytab returns the Secret that it has applied.
-func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
+func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
 	spec := sc.Server.Spec.ActiveDirectory
 
 	users := &corev1.Secret{}
@@ -102,7 +102,7 @@ func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secre
 }
 
 // dropDirectory deletes the copy of a keytab that the spec no longer names, once no pod mounts it.
-func (s *Keeper) dropDirectory(ctx context.Context, sc *scope.Scope, name string) error {
+func (s *Reconciler) dropDirectory(ctx context.Context, sc *scope.Scope, name string) error {
 	var own corev1.Secret
 	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &own); err != nil ||
 		sc.Paused ||

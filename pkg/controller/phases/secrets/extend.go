@@ -20,7 +20,7 @@ import (
 
 // extended returns the authority of the Secret, after it has extended its validity if that is due. It returns nil if
 // the Secret has changed since it was read.
-func (s *Keeper) extended(
+func (s *Reconciler) extended(
 	ctx context.Context,
 	sc *scope.Scope,
 	secret *corev1.Secret,

@@ -15,7 +15,7 @@ import (
 
 // createSecret creates a Secret, and reports false if it already exists. It does not use apply, which would overwrite a
 // Secret that the cache does not show yet.
-func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
+func (s *Reconciler) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
 	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {
 		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
@@ -25,7 +25,7 @@ func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (creat
 }
 
 // secret reads a Secret. It returns nil if the Secret does not exist.
-func (s *Keeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+func (s *Reconciler) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
 	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
@@ -46,8 +46,9 @@ type resourceKey struct {
 	name types.NamespacedName
 }
 
-// Keeper creates and renews the Secrets of groups and instances. It is safe for concurrent use on different resources.
-type Keeper struct {
+// Reconciler creates and renews the Secrets of groups and instances. It is safe for concurrent use on
+// different resources.
+type Reconciler struct {
 	*kube.Client
 	// ClusterDomain is the cluster's DNS domain, for the names in certificates.
 	ClusterDomain string
@@ -57,6 +58,6 @@ type Keeper struct {
 }
 
 // Forget drops the remembered operator password of a resource that was deleted.
-func (s *Keeper) Forget(kind string, name types.NamespacedName) {
+func (s *Reconciler) Forget(kind string, name types.NamespacedName) {
 	s.operatorPasswords.Delete(resourceKey{kind: kind, name: name})
 }

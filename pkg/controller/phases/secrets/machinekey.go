@@ -27,7 +27,7 @@ func newMachineKey() []byte {
 
 // EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and
 // never changes a key. Call CheckSASecret first.
-func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
 	}

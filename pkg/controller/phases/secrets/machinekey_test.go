@@ -51,7 +51,7 @@ func TestEnsureMachineKey(t *testing.T) {
 		sc := scope.New(desired.For(g), g)
 		sc.HasPassword = c.used
 
-		err := (&Keeper{Client: &kube.Client{Client: api, Live: api}}).EnsureMachineKey(t.Context(), sc)
+		err := (&Reconciler{Client: &kube.Client{Client: api, Live: api}}).EnsureMachineKey(t.Context(), sc)
 		reason := ""
 		if len(sc.Problems) > 0 {
 			reason = sc.Problems[0].Reason

@@ -15,7 +15,7 @@ import (
 
 // EnsurePasswords creates the Secrets with the passwords of sa and of the operator's login. It never changes an
 // existing password, because the servers use it. Call CheckSASecret first.
-func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 	if sc.GenerateSA {
 		password, err := NewPassword()
 		if err != nil {
@@ -39,7 +39,7 @@ type seenPassword struct {
 // operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
 // Secret is recreated with the password that this process last read from it or, failing that, with a new
 // one, because a failover needs the login.
-func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)

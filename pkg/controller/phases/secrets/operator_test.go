@@ -26,7 +26,7 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 		Data: map[string][]byte{desired.KeyPassword: []byte("Known-to-the-author-1")},
 	}).Build()
 
-	s, sc := &Keeper{Client: &kube.Client{Client: c, Live: c}}, scope.New(desired.For(group), group)
+	s, sc := &Reconciler{Client: &kube.Client{Client: c, Live: c}}, scope.New(desired.For(group), group)
 	if err := s.operatorSecret(t.Context(), sc); err != nil ||
 		!sc.Fatal ||
 		len(sc.Problems) != 1 ||

@@ -20,7 +20,7 @@ import (
 
 // ownCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if
 // the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
-func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+func (s *Reconciler) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
@@ -57,7 +57,7 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 
 // usersSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
 // and returns nil.
-func (s *Keeper) usersSecret(
+func (s *Reconciler) usersSecret(
 	ctx context.Context,
 	namespace, name string,
 	refuse func(reason, why string),
@@ -80,7 +80,7 @@ func (s *Keeper) usersSecret(
 // trustOwn stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them,
 // and returns them. They are users, the certificates above a user's certificate or authority, and any lost authority.
 // An anchor stays as long as a server may present a certificate that needs it.
-func (s *Keeper) trustOwn(
+func (s *Reconciler) trustOwn(
 	ctx context.Context,
 	sc *scope.Scope,
 	users []byte,
@@ -125,7 +125,7 @@ func (s *Keeper) trustOwn(
 
 // olderServers reports whether any pod has an outdated digest, and so may present an earlier certificate, or was
 // created before since.
-func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
+func (s *Reconciler) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
 	if err := s.List(
 		ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()),
@@ -141,7 +141,7 @@ func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.T
 
 // NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A
 // paused pass needs this, because it skips EnsureCertificates.
-func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
+func (s *Reconciler) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
 	if _, known := sc.Certificates[replica]; known {
 		return nil
 	}

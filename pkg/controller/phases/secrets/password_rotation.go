@@ -86,7 +86,7 @@ func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secre
 }
 
 // noSysadmin returns the instance manager's report that it cannot log in as sysadmin, or "".
-func noSysadmin(m ag.Manager) string {
+func noSysadmin(m ag.ManagerStatus) string {
 	problems := slices.Clone(m.Problems)
 	if m.Objects != nil {
 		problems = append(problems, m.Objects.Problem)

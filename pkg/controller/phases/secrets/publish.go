@@ -17,7 +17,7 @@ import (
 // publishAuthority writes the certificates that clients must trust into a ConfigMap: the authority, and the issuers of
 // a user's certificate. A replaced authority stays there until every pod is newer than its successor, because older
 // servers still present certificates that it has signed.
-func (s *Keeper) publishAuthority(
+func (s *Reconciler) publishAuthority(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
@@ -53,7 +53,7 @@ func (s *Keeper) publishAuthority(
 }
 
 // publishedAuthorities returns the certificates in the ConfigMap for clients, or "" if it does not exist.
-func (s *Keeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
+func (s *Reconciler) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CAConfigMapName(sc.Server.Name)}
 	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {

@@ -20,7 +20,7 @@ import (
 // CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated.
 // Instance managers of every release set sa to the password in that Secret, so the operator generates one only while no
 // server has a password yet.
-func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
+func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if apierrors.IsForbidden(err) {
@@ -94,7 +94,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 
 // hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one
 // of the volumes, perhaps by an earlier resource of the same name.
-func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
+func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
 	if scope.Started(sc.Server) {
 		return true, nil
 	}
@@ -116,7 +116,7 @@ func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error)
 
 // markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not
 // change a user's Secret.
-func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
+func (s *Reconciler) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return
 	}

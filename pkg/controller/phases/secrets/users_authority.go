@@ -41,7 +41,7 @@ func (a *signer) lacks(names []string) []string {
 
 // usersAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it
 // is unusable; in that case it records a problem.
-func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
+func (s *Reconciler) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
 
@@ -92,7 +92,7 @@ func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, 
 // readSigner returns the authority of a Secret, or why it cannot be used. Without the owner's consent, it
 // signs only names in the namespace's domain. Short names are not among those: for a Service "bank" in
 // the namespace "dev", one is bank.dev.
-func (s *Keeper) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
+func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
 	switch {
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
 		return nil, "belongs to the operator. Name a Secret of your own"

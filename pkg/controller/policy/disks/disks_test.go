@@ -477,10 +477,10 @@ func TestRefusals_PauseLongerEachTime(t *testing.T) {
 
 func TestRecheck(t *testing.T) {
 	t.Parallel()
-	of := func(v Volume) ag.Manager { return ag.Manager{Volumes: []ag.VolumeUse{*v.Use}} }
+	of := func(v Volume) ag.ManagerStatus { return ag.ManagerStatus{Volumes: []ag.VolumeUse{*v.Use}} }
 
 	got := [...]time.Duration{
-		Recheck(ag.Manager{}, true),
+		Recheck(ag.ManagerStatus{}, true),
 		Recheck(of(volume(9, 10)), false),
 		Recheck(of(volume(9, 10)), true),
 		Recheck(of(volume(9, 10).fullIn(lead)), false),

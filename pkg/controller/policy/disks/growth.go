@@ -18,10 +18,10 @@ const (
 	// driver may need.
 	earlyPercent = 50
 	lead         = 10 * time.Minute
-	// An expansion leaves the volume usedAfter full. It multiplies the size by leastFactor to mostFactor: clouds allow
+	// An expansion leaves the volume usedAfter full. It multiplies the size by leastFactor to maxFactor: clouds allow
 	// few changes a day, and none can be undone.
-	usedAfter               = 0.65
-	leastFactor, mostFactor = 1.2, 2
+	usedAfter              = 0.65
+	leastFactor, maxFactor = 1.2, 2
 
 	gib = 1 << 30
 )
@@ -74,7 +74,7 @@ func (v Volume) due() bool {
 func (v Volume) step() int64 {
 	size := float64(v.size())
 	need := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*lead.Seconds()
-	step := min(max(need/usedAfter, float64(v.Needed)*100/lowPercent, size*leastFactor), size*mostFactor)
+	step := min(max(need/usedAfter, float64(v.Needed)*100/lowPercent, size*leastFactor), size*maxFactor)
 
 	return wholeGiB(max(step, float64(v.Use.AwaitedBytes)*100/lowPercent))
 }
@@ -88,7 +88,7 @@ func wholeGiB(bytes float64) int64 { return int64(math.Ceil(bytes/gib)) * gib }
 
 // Recheck returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is true if
 // one of its volumes has a maxSize.
-func Recheck(m ag.Manager, grows bool) time.Duration {
+func Recheck(m ag.ManagerStatus, grows bool) time.Duration {
 	var again time.Duration
 	for _, u := range m.Volumes {
 		switch {

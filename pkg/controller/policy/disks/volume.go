@@ -22,7 +22,7 @@ type Volume struct {
 }
 
 // UseOf returns what an instance manager has measured on a volume, or nil.
-func UseOf(m ag.Manager, kind v1alpha1.VolumeKind) *ag.VolumeUse {
+func UseOf(m ag.ManagerStatus, kind v1alpha1.VolumeKind) *ag.VolumeUse {
 	if i := slices.IndexFunc(m.Volumes, func(u ag.VolumeUse) bool { return u.Kind == string(kind) }); i >= 0 {
 		return &m.Volumes[i]
 	}

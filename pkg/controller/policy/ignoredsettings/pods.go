@@ -26,7 +26,7 @@ type Running struct {
 	// Collations and Editions hold what each server has reported, by replica.
 	Collations, Editions map[string]string
 	// Managers holds the status of each instance manager.
-	Managers map[string]ag.Manager
+	Managers map[string]ag.ManagerStatus
 }
 
 // byServers reports the settings, common to groups and instances, that the running servers do not have.

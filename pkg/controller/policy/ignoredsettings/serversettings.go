@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostFindings bounds the findings about spec.serverSettings in one message.
-const mostFindings = 12
+// maxFindings bounds the findings about spec.serverSettings in one message.
+const maxFindings = 12
 
 // ofServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas
 // with the same cause.
@@ -43,8 +43,8 @@ func ofServerSettings(r Running) []string {
 		out = append(out, describe(r, s, replicas[s]))
 	}
 
-	if more := len(out) - mostFindings; more > 0 {
-		out = append(out[:mostFindings], fmt.Sprintf("%d more are not in use", more))
+	if more := len(out) - maxFindings; more > 0 {
+		out = append(out[:maxFindings], fmt.Sprintf("%d more are not in use", more))
 	}
 
 	if len(older) > 0 {

@@ -19,8 +19,8 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 5)
 	g.Spec.ServerSettings = map[string]int32{"max server memory": 1, "fill factor": 80}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.errorfile": "/x"}
-	with := func(ignored ...ag.IgnoredSetting) ag.Manager {
-		return ag.Manager{
+	with := func(ignored ...ag.IgnoredSetting) ag.ManagerStatus {
+		return ag.ManagerStatus{
 			Reach:    ag.ReachOK,
 			Level:    ag.LevelDayTwo,
 			Settings: &ag.Settings{Digest: config.OptionsDigest(g.Spec.ServerSettings), Ignored: ignored},
@@ -32,7 +32,7 @@ func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 
 	got := strings.Join(byServers(Running{
 		Server: desired.For(g),
-		Managers: map[string]ag.Manager{
+		Managers: map[string]ag.ManagerStatus{
 			"demo-0": with(unknown, ag.IgnoredSetting{
 				Name:  "a",
 				Cause: ag.SettingOutOfRange,

@@ -280,7 +280,7 @@ func TestRead(t *testing.T) {
 		"no node in time": {
 			state: corev1.ContainerState{},
 			node:  "",
-			age:   schedulingPatience,
+			age:   schedulingTimeout,
 			want:  Finding{Done: true, Unchecked: "no node has room for pod "},
 		},
 	} {

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// schedulingPatience is how long a probe pod can wait for a node. A full cluster must not block a change.
-const schedulingPatience = time.Minute
+// schedulingTimeout is how long a probe pod can wait for a node. A full cluster must not block a change.
+const schedulingTimeout = time.Minute
 
 // Finding is what a probe pod has found out about an image.
 type Finding struct {
@@ -54,7 +54,7 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 		f.Unchecked = "its version cannot be read"
 	case trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed:
 		f.PullFailure = trouble.Message
-	case now.Sub(pod.CreationTimestamp.Time) < schedulingPatience:
+	case now.Sub(pod.CreationTimestamp.Time) < schedulingTimeout:
 	case pod.Spec.NodeName == "":
 		f.Done = true
 		f.Unchecked = "no node has room for pod " + pod.Name

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -99,7 +99,7 @@ func (l Layout) free(n *corev1.Node) bool {
 		}
 	}
 
-	return workload.ViewNode(n).Ready && !state.Draining(n)
+	return workload.ViewNode(n).Ready && !kubestore.Draining(n)
 }
 
 // AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It
@@ -109,7 +109,7 @@ func (l Layout) AwaitedNode(replica string) string {
 	var nodes []string
 	for i := range l.Nodes {
 		if n := &l.Nodes[i]; volumes.usableOn(n) {
-			if !state.Draining(n) {
+			if !kubestore.Draining(n) {
 				return ""
 			}
 

@@ -15,8 +15,8 @@ type Ends struct {
 	order []types.UID
 }
 
-// mostEnds is the number of pods that Ends remembers. The oldest entry is dropped first.
-const mostEnds = 4096
+// maxEnds is the number of pods that Ends remembers. The oldest entry is dropped first.
+const maxEnds = 4096
 
 // NewEnds returns an empty Ends.
 func NewEnds() *Ends { return &Ends{seen: map[types.UID]End{}} }
@@ -41,7 +41,7 @@ func (e *Ends) Vanished(pod *corev1.Pod) {
 
 	e.seen[pod.UID] = end
 	e.order = append(e.order, pod.UID)
-	if len(e.order) > mostEnds {
+	if len(e.order) > maxEnds {
 		delete(e.seen, e.order[0])
 		e.order = e.order[1:]
 	}

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -60,7 +60,7 @@ func aboutInput(conditionType string) bool {
 // and Ready and the summaries only repeat other conditions.
 func toldElsewhere(conditionType string) bool {
 	return conditionType == v1alpha1.ConditionFailoverBlocked || conditionType == v1alpha1.ConditionReady ||
-		conditionType == v1alpha1.ConditionProblemFound || summary.Has(conditionType)
+		conditionType == v1alpha1.ConditionProblemFound || conditions.Has(conditionType)
 }
 
 // Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new

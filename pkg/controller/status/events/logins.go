@@ -17,8 +17,8 @@ const (
 	// noticeKept is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a
 	// removed notice is not added again.
 	noticeKept = 15 * time.Minute
-	// mostLoginNotices is the maximum length of status.loginNotices.
-	mostLoginNotices = 50
+	// maxLoginNotices is the maximum length of status.loginNotices.
+	maxLoginNotices = 50
 )
 
 // LoginNotices merges the instance managers' notices into the known ones. A manager that does not respond removes none.
@@ -44,7 +44,7 @@ func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time)
 		}
 	}
 
-	return out[max(0, len(out)-mostLoginNotices):]
+	return out[max(0, len(out)-maxLoginNotices):]
 }
 
 func hasNotice(l []v1alpha1.LoginNotice, n v1alpha1.LoginNotice) bool {

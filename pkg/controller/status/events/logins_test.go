@@ -22,7 +22,7 @@ func TestLoginNotices_HaveOneEventEach(t *testing.T) {
 	var events []string
 	for _, seen := range []*ag.ServerObjects{nil, objects, nil, objects, nil} { // it does not answer in between
 		now = now.Add(5 * time.Minute)
-		snap.Replicas = []ag.Replica{{Name: "ag1-1", Manager: ag.Manager{Objects: seen}}}
+		snap.Replicas = []ag.Replica{{Name: "ag1-1", Manager: ag.ManagerStatus{Objects: seen}}}
 
 		next := LoginNotices(status, snap, now)
 		for _, e := range loginEvents(status, next) {

@@ -21,7 +21,7 @@ type Facts struct {
 	// Report is the engine's, for a group whose servers were checked.
 	Report *agops.Report
 	// Manager is the answer of the instance manager of a standalone instance.
-	Manager ag.Manager
+	Manager ag.ManagerStatus
 	Now     time.Time
 }
 

@@ -175,7 +175,7 @@ func TestOnlyThePodThatServesTheOldCertificateRestarts(t *testing.T) {
 		f, _ := accepted()
 
 		f.Scope.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "this"}}
-		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{
+		f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{
 			Reach:       ag.ReachOK,
 			Level:       ag.ManagerLevel,
 			PodUID:      uid,

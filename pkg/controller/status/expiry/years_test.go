@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 type site struct {
 	t        *testing.T
 	clock    *clocktesting.FakeClock
-	keeper   *secrets.Keeper
+	keeper   *secrets.Reconciler
 	instance *v1alpha1.SQLServerInstance
 	served   *x509.Certificate
 	level    ag.Level
@@ -61,7 +61,7 @@ func newSite(t *testing.T) *site {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo", UID: "uid", Annotations: map[string]string{}},
 	}
 	c := fake.NewClientBuilder().Build()
-	s.keeper = &secrets.Keeper{
+	s.keeper = &secrets.Reconciler{
 		Client: &kube.Client{
 			Client:   c,
 			Live:     c,
@@ -118,7 +118,7 @@ func (s *site) pass() {
 
 	f := expiry.Facts{
 		Scope:   sc,
-		Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "pod", Level: s.level},
+		Manager: ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "pod", Level: s.level},
 		Now:     s.clock.Now(),
 	}
 	if s.level >= ag.LevelDayTwo {

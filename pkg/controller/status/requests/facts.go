@@ -20,7 +20,7 @@ import (
 type Facts struct {
 	Scope   *scope.Scope
 	Report  *agops.Report
-	Manager ag.Manager
+	Manager ag.ManagerStatus
 	Backup  *v1alpha1.LastRequestStatus
 	Now     time.Time
 }

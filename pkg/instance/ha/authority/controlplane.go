@@ -20,7 +20,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -120,8 +120,8 @@ func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*co
 }
 
 func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
-	leases := state.Leases{Reader: k.client, Writer: k.client}
-	owner := state.Owner{
+	leases := kubestore.Leases{Reader: k.client, Writer: k.client}
+	owner := kubestore.Owner{
 		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
 		UID:   k.cfg.UID,
 		Lease: k.cfg.Timing.L.Duration,

@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
@@ -22,7 +22,7 @@ type Guard struct {
 	kill     func(*exit.Error)
 	counters *counters
 	// records caches the decoded Lease.
-	records state.Decoder
+	records kubestore.Decoder
 	// lags belongs to the loop of the Lease.
 	lags lease.Lags
 }

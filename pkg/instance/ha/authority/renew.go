@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -20,9 +20,9 @@ import (
 // fails at once.
 const retryPause = 200 * time.Millisecond
 
-// LeaseRounds reads the Lease at every renew interval, or renews it while this run is the holder, until ctx ends. It is
-// separate from WriteLeaseRounds, so that a slow API server and a slow SQL Server do not delay each other's renewals.
-func (g *Guard) LeaseRounds(ctx context.Context) {
+// LeaseLoop reads the Lease at every renew interval, or renews it while this run is the holder, until ctx ends. It is
+// separate from WriteLeaseLoop, so that a slow API server and a slow SQL Server do not delay each other's renewals.
+func (g *Guard) LeaseLoop(ctx context.Context) {
 	var newest *coordinationv1.Lease
 	failures := 0
 	for {
@@ -131,11 +131,11 @@ func (g *Guard) renewLease(
 	sent lease.Instant,
 ) (*coordinationv1.Lease, error) {
 	l := newest.DeepCopy()
-	if err := state.Renew(l, g.Run, sent.Wall); err != nil {
+	if err := kubestore.Renew(l, g.Run, sent.Wall); err != nil {
 		return nil, err
 	}
 
-	if err := state.ReportLag(l, g.lagReport(sent)); err != nil {
+	if err := kubestore.ReportLag(l, g.lagReport(sent)); err != nil {
 		return nil, err
 	}
 

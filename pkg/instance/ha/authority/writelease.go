@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// WriteLeaseRounds reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write
+// WriteLeaseLoop reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write
 // lease, until ctx ends.
-func (g *Guard) WriteLeaseRounds(ctx context.Context) {
+func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	s := g.NewLeaseSession(g.suspect)
 	defer s.Close()
 	databases := g.NewDatabaseReader()

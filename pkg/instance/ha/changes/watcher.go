@@ -28,7 +28,7 @@ const (
 // own, so that a locked catalog never delays the write lease. A nil Watcher counts nothing.
 type Watcher struct {
 	*local.Server
-	status  func() ag.Manager
+	status  func() ag.ManagerStatus
 	counter *managerapi.Counter
 
 	// Only the loop uses the rest. last is nil after a reading has failed.
@@ -38,7 +38,7 @@ type Watcher struct {
 
 // New returns a watcher whose loop the caller starts. status returns the instance manager's status without the number.
 // The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
-func New(server *local.Server, status func() ag.Manager) *Watcher {
+func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 	if server.Config.Group == "" || server.Timing().Renew > readEvery {
 		return nil
 	}
@@ -54,25 +54,25 @@ func New(server *local.Server, status func() ag.Manager) *Watcher {
 }
 
 // Now returns the number without waiting.
-func (w *Watcher) Now() ag.Glance {
+func (w *Watcher) Now() ag.ChangePoll {
 	if w == nil {
-		return ag.Glance{}
+		return ag.ChangePoll{}
 	}
 
 	return w.counter.Now()
 }
 
-// Glance answers for [managerapi.Handler].
-func (w *Watcher) Glance(ctx context.Context, change int64) ag.Glance {
+// PollChanges answers for [managerapi.Handler].
+func (w *Watcher) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
 	if w == nil {
-		return ag.Glance{}
+		return ag.ChangePoll{}
 	}
 
 	return w.counter.Wait(ctx, change)
 }
 
-// Rounds counts changes until ctx ends.
-func (w *Watcher) Rounds(ctx context.Context) {
+// Loop counts changes until ctx ends.
+func (w *Watcher) Loop(ctx context.Context) {
 	if w == nil {
 		return
 	}

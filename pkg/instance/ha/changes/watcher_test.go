@@ -68,8 +68,8 @@ func (r *replica) Query(ctx context.Context, _ string) ([]mssql.Result, error) {
 func (r *replica) Exec(context.Context, string) error { return nil }
 func (r *replica) Close() error                       { return nil }
 
-func (r *replica) status() (m ag.Manager) {
-	r.with(func(r *replica) { m = ag.Manager{Problems: r.problems, StartedAgo: time.Duration(r.readings)} })
+func (r *replica) status() (m ag.ManagerStatus) {
+	r.with(func(r *replica) { m = ag.ManagerStatus{Problems: r.problems, StartedAgo: time.Duration(r.readings)} })
 	return m
 }
 
@@ -91,7 +91,7 @@ func watch(t *testing.T, test func(*testing.T, *replica, *changes.Watcher)) {
 			t.Error("the number counts before the first reading")
 		}
 
-		go w.Rounds(t.Context())
+		go w.Loop(t.Context())
 		time.Sleep(10500 * time.Millisecond)
 		test(t, r, w)
 	})
@@ -100,7 +100,7 @@ func watch(t *testing.T, test func(*testing.T, *replica, *changes.Watcher)) {
 // woken glances as the operator does, and returns after how long it saw news, or the limit.
 func woken(ctx context.Context, w *changes.Watcher, limit time.Duration) time.Duration {
 	began, before := time.Now(), w.Now()
-	for time.Since(began) < limit && w.Glance(ctx, before.Change).Unchanged(before) {
+	for time.Since(began) < limit && w.PollChanges(ctx, before.Change).Unchanged(before) {
 		continue
 	}
 
@@ -160,7 +160,7 @@ func TestWatcher_AServerThatHangsIsNewsAndIsSpared(t *testing.T) {
 			r.readings = 0
 		})
 
-		if got, want := woken(t.Context(), w, time.Minute), ag.GlanceStale-500*time.Millisecond; got != want {
+		if got, want := woken(t.Context(), w, time.Minute), ag.ChangePollMaxAge-500*time.Millisecond; got != want {
 			t.Errorf("news came after %s, want %s", got, want)
 		}
 
@@ -205,7 +205,7 @@ func TestWatcher_CountsNothingWithoutAGroupOrWithSlowTiming(t *testing.T) {
 		change(server)
 
 		w := changes.New(server, nil)
-		if w.Now().Change != 0 || w.Glance(t.Context(), 1).Change != 0 {
+		if w.Now().Change != 0 || w.PollChanges(t.Context(), 1).Change != 0 {
 			t.Errorf("%s: the number is %d, want 0", name, w.Now().Change)
 		}
 	}

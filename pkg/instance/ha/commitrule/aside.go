@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -27,8 +27,8 @@ import (
 // and then the secondary suspends its databases. These constants time that procedure.
 
 const (
-	// AsidePatience is the longest time for which stepping aside delays a stop.
-	AsidePatience = 5 * time.Second
+	// StepAsideTimeout is the longest time for which stepping aside delays a stop.
+	StepAsideTimeout = 5 * time.Second
 	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
 	AsideFor = time.Minute
 	// asideUnseen is how long after its last request a replica that still reads as synchronized is taken to be back.
@@ -41,10 +41,10 @@ const (
 	AsideEvery = 100 * time.Millisecond
 )
 
-// patience replaces AsidePatience where no stop is waiting. A request can need four readings of the databases: one in
-// progress, one each before and after the rule is lowered, and the secondary's own.
-func (keeper *Keeper) patience() time.Duration {
-	return AsidePatience + 4*keeper.View.Snapshot().Local.Slow
+// patience replaces StepAsideTimeout where no stop is waiting. A request can need four readings of the databases: one
+// in progress, one each before and after the rule is lowered, and the secondary's own.
+func (keeper *Reconciler) patience() time.Duration {
+	return StepAsideTimeout + 4*keeper.View.Snapshot().Local.Slow
 }
 
 // These are the values of Keeper.aside, the progress of stepping aside since sqlservr started.
@@ -189,7 +189,7 @@ func (a *asides) forget() {
 
 // LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the
 // request until the answer is final.
-func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
+func (keeper *Reconciler) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
 	case !keeper.mayKeep():
@@ -203,7 +203,7 @@ func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 
 // countReturned makes secondaries count for commits again after their stop. It does nothing while a
 // database is joining.
-func (keeper *Keeper) countReturned(synchronized []string) {
+func (keeper *Reconciler) countReturned(synchronized []string) {
 	if !keeper.joining.any() {
 		keeper.asides.returned(synchronized, keeper.Clock.Now().Mono)
 	}
@@ -211,8 +211,8 @@ func (keeper *Keeper) countReturned(synchronized []string) {
 
 // expectsRelief reports whether the controller can make a connected replica synchronous in the place of
 // one that is about to stop.
-// That change needs the vote of the one that stops, so it gets no refusal, and waits for AsidePatience at most.
-func (keeper *Keeper) expectsRelief(seen lease.RuleSeen) bool {
+// That change needs the vote of the one that stops, so it gets no refusal, and waits for StepAsideTimeout at most.
+func (keeper *Reconciler) expectsRelief(seen lease.RuleSeen) bool {
 	if len(seen.Aside) == len(seen.Leaving) || keeper.joining.any() {
 		return false
 	}
@@ -228,7 +228,7 @@ func (keeper *Keeper) expectsRelief(seen lease.RuleSeen) bool {
 }
 
 // synchronousSecondary reports whether commits on the primary wait for this server.
-func (keeper *Keeper) synchronousSecondary(v local.Facts) bool {
+func (keeper *Reconciler) synchronousSecondary(v local.Facts) bool {
 	return keeper.HasLease() &&
 		v.Alive &&
 		v.LocalKnown &&
@@ -241,7 +241,7 @@ func (keeper *Keeper) synchronousSecondary(v local.Facts) bool {
 
 // BeginAside steps aside in the background, once for each start of the server. NeedsAside reports when the stop can
 // continue.
-func (keeper *Keeper) BeginAside(ctx context.Context) {
+func (keeper *Reconciler) BeginAside(ctx context.Context) {
 	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
 	}
@@ -253,7 +253,7 @@ func (keeper *Keeper) BeginAside(ctx context.Context) {
 
 	go func() {
 		defer keeper.aside.Store(asideOver)
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), AsidePatience)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), StepAsideTimeout)
 		defer cancel()
 
 		if err := keeper.stepAside(ctx); err != nil {
@@ -265,7 +265,7 @@ func (keeper *Keeper) BeginAside(ctx context.Context) {
 	}()
 }
 
-func (keeper *Keeper) stepAside(ctx context.Context) error {
+func (keeper *Reconciler) stepAside(ctx context.Context) error {
 	s := keeper.NewSession()
 	defer s.Close()
 
@@ -309,7 +309,7 @@ func (keeper *Keeper) stepAside(ctx context.Context) error {
 
 // suspendOwn suspends the local secondary databases. It stores their names first; otherwise they would look suspended
 // by a person and stay so.
-func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
+func (keeper *Reconciler) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
 	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
 			if !slices.Contains(o.Suspended, name) && !keeper.Omit.Has("names") {
@@ -335,9 +335,9 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 	return nil
 }
 
-// ResumeRounds resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server
+// ResumeLoop resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server
 // that was promoted in the meantime, because a primary sends no transaction log for a suspended database.
-func (keeper *Keeper) ResumeRounds(ctx context.Context) {
+func (keeper *Reconciler) ResumeLoop(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
 
@@ -365,13 +365,13 @@ func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 
 // resumeOwn resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the
 // operator, which finds the names in the status.
-func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
+func (keeper *Reconciler) resumeOwn(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
 		return err
 	}
 
-	record, _ := state.Decode(l, keeper.Config.UID)
+	record, _ := kubestore.Decode(l, keeper.Config.UID)
 	if !record.Exists || slices.Contains(record.Stale, keeper.Identity.Pod) || record.Notes.Names(keeper.Identity.Pod) {
 		return nil
 	}
@@ -430,12 +430,12 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 }
 
 // ResetAside must be called before each start of sqlservr.
-func (keeper *Keeper) ResetAside() { keeper.aside.Store(asideNotYet) }
+func (keeper *Reconciler) ResetAside() { keeper.aside.Store(asideNotYet) }
 
 // SteppingAside reports whether this server has begun to step aside since it started.
-func (keeper *Keeper) SteppingAside() bool { return keeper.aside.Load() != asideNotYet }
+func (keeper *Reconciler) SteppingAside() bool { return keeper.aside.Load() != asideNotYet }
 
 // NeedsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
-func (keeper *Keeper) NeedsAside(v local.Facts) bool {
+func (keeper *Reconciler) NeedsAside(v local.Facts) bool {
 	return keeper.aside.Load() != asideOver && (keeper.synchronousSecondary(v) || keeper.aside.Load() == asideUnderWay)
 }

@@ -16,8 +16,8 @@ import (
 // checkpointTimeout limits the wait for CHECKPOINT in all idle databases. The server completes one that has begun.
 const checkpointTimeout = 2 * time.Second
 
-// WakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
-func (keeper *Keeper) WakeRounds(ctx context.Context) {
+// WakeLoop wakes idle databases in a group without a Lease, which has no keeper to do it.
+func (keeper *Reconciler) WakeLoop(ctx context.Context) {
 	for keeper.Config.Group != "" && keeper.Pause(ctx, keeper.Timing().Renew) {
 		if v := keeper.View.Snapshot(); v.Serving() && v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, v.Local.Idle))
@@ -28,7 +28,7 @@ func (keeper *Keeper) WakeRounds(ctx context.Context) {
 // wakeIdle runs CHECKPOINT in databases whose secondaries have the whole transaction log and are still SYNCHRONIZING.
 // That state ends only with new log, and prevents a promotion. It runs as sysadmin, because the operator's login may
 // have no user in the database.
-func (keeper *Keeper) wakeIdle(ctx context.Context, databases []string) error {
+func (keeper *Reconciler) wakeIdle(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}

@@ -44,7 +44,7 @@ const aloneAgain = AsideFor / 3
 
 // WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires
 // secondaries it does nothing, and the joining database is unavailable meanwhile.
-func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err error) {
+func (keeper *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), err error) {
 	var others []string
 	for _, r := range keeper.Replicas() {
 		if r.Mode == ag.ModeSynchronous && r.Name != keeper.Identity.Pod {

@@ -24,8 +24,8 @@ type Authority interface {
 	JudgePending(ctx context.Context, s *local.Session, reading local.State) error
 }
 
-// Keeper maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.
-type Keeper struct {
+// Reconciler maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.
+type Reconciler struct {
 	*local.Server
 	authority Authority
 	// asides and joining are used on the primary.
@@ -37,7 +37,7 @@ type Keeper struct {
 	reconnecting atomic.Bool
 }
 
-// NewKeeper returns a keeper whose loops the caller starts.
-func NewKeeper(server *local.Server, authority Authority) *Keeper {
-	return &Keeper{Server: server, authority: authority, asides: newAsides()}
+// NewReconciler returns a keeper whose loops the caller starts.
+func NewReconciler(server *local.Server, authority Authority) *Reconciler {
+	return &Reconciler{Server: server, authority: authority, asides: newAsides()}
 }

@@ -17,8 +17,8 @@ import (
 const reconnectTimeout = 10 * time.Second
 
 // Reconnect restarts the mirroring endpoint of this secondary while no commit waits for it. It changes nothing if the
-// primary does not let it step aside. Databases that it fails to resume are left to ResumeRounds.
-func (keeper *Keeper) Reconnect(ctx context.Context, t ag.ReconnectTask) error {
+// primary does not let it step aside. Databases that it fails to resume are left to ResumeLoop.
+func (keeper *Reconciler) Reconnect(ctx context.Context, t ag.ReconnectTask) error {
 	if !keeper.HasLease() || keeper.SteppingAside() {
 		return errors.New("the server is stopping, or its group has no Lease")
 	}

@@ -23,11 +23,11 @@ const briskKeeping = 250 * time.Millisecond
 // ruleLoop maintains the commit rule while this run holds the Lease and its server is PRIMARY (safety rules R14 to
 // R19), so that the primary does not depend on the controller.
 type ruleLoop struct {
-	keeper *Keeper
+	memory *Reconciler
 	s      *local.Session
 	// databases reads in the background, because the query can take longer than a round.
 	databases *local.DatabaseReader
-	state     lease.Keeper
+	state     lease.CommitRuleMemory
 	// altering receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and
 	// a canceled one could take effect after the next one (R18).
 	altering chan error
@@ -40,15 +40,15 @@ type ruleLoop struct {
 // longestRetry caps the exponential backoff after a failed ALTER.
 const longestRetry = 16 * time.Second
 
-// KeepRounds maintains the commit rule while this run is the primary, until ctx ends.
-func (keeper *Keeper) KeepRounds(ctx context.Context) {
-	k := &ruleLoop{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
+// RuleLoop maintains the commit rule while this run is the primary, until ctx ends.
+func (keeper *Reconciler) RuleLoop(ctx context.Context) {
+	k := &ruleLoop{memory: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
 	defer k.s.Close()
 	defer k.databases.Close()
 
 	for k.wait(ctx) {
 		if !keeper.mayKeep() {
-			k.state = lease.Keeper{}
+			k.state = lease.CommitRuleMemory{}
 			k.refusals = 0
 			k.s.Close()
 			k.databases.Rest()
@@ -75,7 +75,7 @@ func (k *ruleLoop) wait(ctx context.Context) bool {
 	select {
 	case <-t.C:
 		return true
-	case <-k.keeper.asides.asked:
+	case <-k.memory.asides.asked:
 		return true
 	case <-ctx.Done():
 		return false
@@ -85,25 +85,25 @@ func (k *ruleLoop) wait(ctx context.Context) bool {
 // pause returns the time until the next round. It is short during a promotion, while a request to step aside is
 // pending, and on a new primary until the commit rule is met or lowered. It adds nothing to a slow reading either.
 func (k *ruleLoop) pause() time.Duration {
-	v := k.keeper.View.Snapshot()
-	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
+	v := k.memory.View.Snapshot()
+	fresh := v.PrimaryKnown && !k.state.Met && k.memory.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
 
-	_, _, waiting := k.keeper.asides.names(k.keeper.Clock.Now().Mono)
-	midway := v.Local.Slow > 0 && k.keeper.mayKeep() && (k.databases.Busy() || k.altering != nil)
-	if k.keeper.authority.Promoting() || waiting || midway || (fresh && k.keeper.mayKeep()) {
+	_, _, waiting := k.memory.asides.names(k.memory.Clock.Now().Mono)
+	midway := v.Local.Slow > 0 && k.memory.mayKeep() && (k.databases.Busy() || k.altering != nil)
+	if k.memory.authority.Promoting() || waiting || midway || (fresh && k.memory.mayKeep()) {
 		return briskKeeping
 	}
 
 	// only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
 	if k.state.Met {
-		return k.keeper.Until(k.keeper.Timing().Renew)
+		return k.memory.Until(k.memory.Timing().Renew)
 	}
 
-	return k.keeper.Timing().Renew
+	return k.memory.Timing().Renew
 }
 
 // mayKeep reports whether this run holds the Lease and its server is PRIMARY or being promoted.
-func (keeper *Keeper) mayKeep() bool {
+func (keeper *Reconciler) mayKeep() bool {
 	v := keeper.View.Snapshot()
 
 	return v.Serving() &&
@@ -114,7 +114,7 @@ func (keeper *Keeper) mayKeep() bool {
 // tick runs one round: it reads the server's state, plans the changes to the commit rule, and applies
 // them until one fails.
 func (k *ruleLoop) tick(ctx context.Context) error {
-	keeper := k.keeper
+	keeper := k.memory
 	aside, leaving, _ := keeper.asides.names(keeper.Clock.Now().Mono)
 	if keeper.View.Snapshot().Local.Slow > 0 && !k.databases.Busy() { // so that the next reading counts
 		if _, err := k.answered(); err != nil {
@@ -222,17 +222,17 @@ func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	answer := make(chan error, 1)
 	k.altering = answer
 	go func() {
-		s := k.keeper.NewSession()
+		s := k.memory.NewSession()
 		defer s.Close()
 
 		c, err := s.Open(ctx)
 		if err == nil {
-			guard := tsql.Guard{Group: k.keeper.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
+			guard := tsql.Guard{Group: k.memory.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
 			err = mssql.ExecGuarded(ctx, c, tsql.SetCommitRule(guard, step.K))
 		}
 
 		if err == nil {
-			k.keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
+			k.memory.Log.Info("Number of required secondaries was changed", "step", step.String())
 		} else {
 			err = fmt.Errorf("%s: %w", step.Kind, err)
 		}
@@ -256,7 +256,7 @@ func (k *ruleLoop) answered() (bool, error) {
 			return false, nil
 		}
 
-		k.retryAt = k.keeper.Clock.Now().Mono + min(k.keeper.Timing().Renew<<min(k.refusals, 5), longestRetry)
+		k.retryAt = k.memory.Clock.Now().Mono + min(k.memory.Timing().Renew<<min(k.refusals, 5), longestRetry)
 		k.refusals++
 
 		return false, err

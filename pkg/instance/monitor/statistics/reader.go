@@ -38,8 +38,8 @@ type reading struct {
 // New returns a Reader that has no reading until Rounds runs.
 func New(srv *local.Server) *Reader { return &Reader{srv: srv} }
 
-// Rounds reads the statistics on a session of its own, until ctx ends.
-func (r *Reader) Rounds(ctx context.Context) {
+// Loop reads the statistics on a session of its own, until ctx ends.
+func (r *Reader) Loop(ctx context.Context) {
 	s := r.srv.NewSession()
 	defer s.Close()
 

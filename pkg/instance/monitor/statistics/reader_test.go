@@ -81,7 +81,7 @@ func inVirtualTime(t *testing.T, test func(*testing.T, *Reader, *scripted)) {
 			t.Errorf("before a reading: %v", got)
 		}
 
-		go r.Rounds(t.Context())
+		go r.Loop(t.Context())
 		time.Sleep(time.Second)
 		test(t, r, s)
 	})

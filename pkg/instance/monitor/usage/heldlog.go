@@ -20,9 +20,9 @@ const (
 	heldFrom = 75
 )
 
-// HeldLogRounds measures, until ctx ends, how much transaction log a primary keeps for other replicas. The send queue
+// HeldLogLoop measures, until ctx ends, how much transaction log a primary keeps for other replicas. The send queue
 // cannot tell that: it is NULL for a replica that is disconnected or suspended.
-func (m *Meter) HeldLogRounds(ctx context.Context) {
+func (m *Meter) HeldLogLoop(ctx context.Context) {
 	for m.Pause(ctx, heldEvery) {
 		held, err := m.readHeldLog(ctx)
 		m.LogOnce("transaction log that waits for replicas", err)

@@ -52,8 +52,8 @@ func New(server *local.Server) *Meter {
 	}
 }
 
-// Rounds measures the volumes until ctx ends. A file system that hangs blocks it, so do not wait for it to return.
-func (m *Meter) Rounds(ctx context.Context) {
+// Loop measures the volumes until ctx ends. A file system that hangs blocks it, so do not wait for it to return.
+func (m *Meter) Loop(ctx context.Context) {
 	for {
 		for _, kind := range m.Options.Mounted() {
 			m.LogOnce("use of the "+string(kind)+" volume", m.measure(kind))

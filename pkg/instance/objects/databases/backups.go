@@ -20,9 +20,9 @@ const (
 	backupsTimeout = 3 * time.Minute
 )
 
-// BackupRounds reads the backup history until ctx ends. It runs on every server, because each records only its own
+// BackupLoop reads the backup history until ctx ends. It runs on every server, because each records only its own
 // backups. It uses its own session, so that a large msdb does not delay other loops.
-func (m *Maintainer) BackupRounds(ctx context.Context) {
+func (m *Maintainer) BackupLoop(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()
 

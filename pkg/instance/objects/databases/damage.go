@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// mostDamaged is the maximum number of databases with damaged pages that a survey reports.
-const mostDamaged = 50
+// maxDamaged is the maximum number of databases with damaged pages that a survey reports.
+const maxDamaged = 50
 
 // readDamage reads which databases of a replica have damaged pages. After an error the previous result stays.
 func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
@@ -26,7 +26,7 @@ func (s *survey) readDamage(ctx context.Context, c mssql.Conn) {
 	}
 
 	var damaged []ag.DamagedDatabase
-	for _, row := range rows[:min(len(rows), mostDamaged)] {
+	for _, row := range rows[:min(len(rows), maxDamaged)] {
 		damaged = append(damaged, ag.DamagedDatabase{
 			Name:  row.Text(tsql.DatabaseName),
 			Pages: row.Int(tsql.DamagedPagesColumn),

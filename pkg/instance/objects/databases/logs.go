@@ -32,9 +32,9 @@ func (m *Maintainer) freeSpace() (int64, error) {
 	return int64(s.Bavail) * s.Bsize, err //nolint:gosec // below 8 EiB
 }
 
-// LogRounds measures the transaction logs of a standalone server until ctx ends. In a group, RecordRounds
+// LogLoop measures the transaction logs of a standalone server until ctx ends. In a group, RecordLoop
 // measures them.
-func (m *Maintainer) LogRounds(ctx context.Context) {
+func (m *Maintainer) LogLoop(ctx context.Context) {
 	for m.Pause(ctx, LogsEvery) {
 		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
 			m.LogOnce("size of transaction logs", m.measureOwnLogs(ctx))

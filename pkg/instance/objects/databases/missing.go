@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostMissing is the maximum number of missing databases in the instance manager's status.
-const mostMissing = 50
+// maxMissing is the maximum number of missing databases in the instance manager's status.
+const maxMissing = 50
 
 // sawMissing records in the view why a declared database is missing. An empty reason removes the entry.
 func (m *Maintainer) sawMissing(name, reason string) {
@@ -24,6 +24,6 @@ func (m *Maintainer) sawMissing(name, reason string) {
 			list = append(list, ag.MissingDatabase{Name: name, Reason: reason})
 		}
 
-		v.Missing = list[max(len(list)-mostMissing, 0):]
+		v.Missing = list[max(len(list)-maxMissing, 0):]
 	})
 }

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// mostListed is the maximum number of databases in each list of [ag.Product].
-	mostListed = 50
-	pageBytes  = 8192
+	// maxListed is the maximum number of databases in each list of [ag.Product].
+	maxListed = 50
+	pageBytes = 8192
 )
 
 func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
@@ -32,15 +32,15 @@ func (s *survey) readProduct(ctx context.Context, c mssql.Conn) error {
 		// The level of a database that is closed or not online can be NULL.
 		if level := int(d.Int(tsql.CompatibilityLevel)); level > 0 &&
 			level < 10*ag.Major(p.Version) &&
-			len(p.OldLevels) < mostListed {
+			len(p.OldLevels) < maxListed {
 			p.OldLevels = append(p.OldLevels, ag.DatabaseLevel{Name: name, Level: level})
 		}
 
-		if d.Bool(tsql.DatabaseAutoClose) && len(p.AutoClose) < mostListed {
+		if d.Bool(tsql.DatabaseAutoClose) && len(p.AutoClose) < maxListed {
 			p.AutoClose = append(p.AutoClose, name)
 		}
 
-		if edition.NearLimit(d.Int(tsql.DatabasePages)*pageBytes) && len(p.NearLimit) < mostListed {
+		if edition.NearLimit(d.Int(tsql.DatabasePages)*pageBytes) && len(p.NearLimit) < maxListed {
 			p.NearLimit = append(p.NearLimit, name)
 		}
 	}

@@ -102,8 +102,8 @@ func (m *Maintainer) BeginRecord() error {
 	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
 
-// recordKeeper holds the state of the RecordRounds loop.
-type recordKeeper struct {
+// recordUpdater holds the state of the RecordLoop loop.
+type recordUpdater struct {
 	m      *Maintainer
 	s      *local.Session
 	record record
@@ -121,7 +121,7 @@ type recordKeeper struct {
 
 // epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
 // record's epoch plus one.
-func (k *recordKeeper) epoch() int64 {
+func (k *recordUpdater) epoch() int64 {
 	if k.m.HasLease() {
 		return k.m.deps.LeaseState().GrantedEpoch
 	}
@@ -133,9 +133,9 @@ func (k *recordKeeper) epoch() int64 {
 	return k.own
 }
 
-// RecordRounds updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
-func (m *Maintainer) RecordRounds(ctx context.Context) {
-	k := &recordKeeper{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
+// RecordLoop updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
+func (m *Maintainer) RecordLoop(ctx context.Context) {
+	k := &recordUpdater{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
 	defer k.s.Close()
 
 	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
@@ -150,7 +150,7 @@ func (m *Maintainer) RecordRounds(ctx context.Context) {
 
 // round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask
 // is true in every askEvery-th round.
-func (k *recordKeeper) round(ctx context.Context, ask bool) error {
+func (k *recordUpdater) round(ctx context.Context, ask bool) error {
 	v := k.m.View.Snapshot()
 	if !v.Accepted || !v.Serving() || !v.LocalKnown {
 		k.s.Close()
@@ -206,7 +206,7 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 
 // look records the databases that are in the group and restores their settings. It skips those with a running task,
 // which may remove them from the group again.
-func (k *recordKeeper) look(ctx context.Context) error {
+func (k *recordUpdater) look(ctx context.Context) error {
 	busy := k.m.deps.Busy()
 
 	seen, err := k.see(ctx)
@@ -242,7 +242,7 @@ func (k *recordKeeper) look(ctx context.Context) error {
 }
 
 // see returns the user databases, without those that belong to a restore: they are neither leftovers nor meant to join.
-func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
+func (k *recordUpdater) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	c, err := k.s.Open(ctx)
 	if err != nil {
 		return nil, err
@@ -278,7 +278,7 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 
 // collect merges the records of the other instance managers into this one, and marks it complete if all
 // of them responded.
-func (k *recordKeeper) collect(ctx context.Context) error {
+func (k *recordUpdater) collect(ctx context.Context) error {
 	var silent []string
 	for _, r := range k.m.Replicas() {
 		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
@@ -307,7 +307,7 @@ func (k *recordKeeper) collect(ctx context.Context) error {
 }
 
 // follow copies the primary's record, and drops the local copies of databases that the operator has deleted.
-func (k *recordKeeper) follow(ctx context.Context, primary string) error {
+func (k *recordUpdater) follow(ctx context.Context, primary string) error {
 	p := k.m.Peer(primary)
 	if p.Name == "" {
 		return nil

@@ -15,13 +15,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// OwnerPatience is how long a new primary waits for the login of a database's owner, which may still be copied to it.
-const OwnerPatience = 10 * time.Minute
+// OwnerLoginTimeout is how long a new primary waits for the login of a database's owner, which may still
+// be copied to it.
+const OwnerLoginTimeout = 10 * time.Minute
 
 // restoreSettings applies the settings that databases had on the last primary: a seeded copy belongs to the login that
 // created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are
-// not applied again, because people may have changed them. After OwnerPatience the database keeps its current owner.
-func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
+// not applied again, because people may have changed them. After OwnerLoginTimeout the database keeps its
+// current owner.
+func (k *recordUpdater) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
 	c, _, err := k.m.DialStrongest(ctx)
 	if err != nil {
 		return err
@@ -35,7 +37,7 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 	for _, d := range list {
 		now := k.m.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
-		if (ownerless && now-since >= OwnerPatience) || k.held.overruled(d) {
+		if (ownerless && now-since >= OwnerLoginTimeout) || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{
 				Name:             d.Name,
 				Family:           d.Family,

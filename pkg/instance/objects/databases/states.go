@@ -15,8 +15,8 @@ import (
 const (
 	// statesAgain is the pause between two readings while a database is not online. Otherwise each survey has one.
 	statesAgain = 10 * time.Second
-	// mostNotOnline is the maximum number of such databases that are reported.
-	mostNotOnline = 50
+	// maxNotOnline is the maximum number of such databases that are reported.
+	maxNotOnline = 50
 )
 
 // readStates reads which databases clients cannot open, the worst first. After an error the previous result stays.
@@ -39,7 +39,7 @@ func (s *survey) readStates(ctx context.Context) {
 		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
 	} {
 		for _, row := range rows {
-			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(all) < mostNotOnline {
+			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(all) < maxNotOnline {
 				all = append(all, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
 			}
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// mostStrayFiles is the maximum number of files outside the volumes that a survey reports.
-const mostStrayFiles = 20
+// maxStrayFiles is the maximum number of files outside the volumes that a survey reports.
+const maxStrayFiles = 20
 
 // ReadStrayFiles returns the files that would be lost with the pod now, without waiting for the next survey.
 func (m *Maintainer) ReadStrayFiles(ctx context.Context) ([]string, error) {
@@ -51,7 +51,7 @@ func (m *Maintainer) recordStrayFiles(ctx context.Context, c mssql.Conn) error {
 
 	var stray []string
 	for _, row := range rows {
-		if path := row.Text(tsql.LastingFilePath); mounts.Loses(path) && len(stray) < mostStrayFiles {
+		if path := row.Text(tsql.LastingFilePath); mounts.Loses(path) && len(stray) < maxStrayFiles {
 			stray = append(stray, path)
 		}
 	}

@@ -18,8 +18,8 @@ import (
 const (
 	// surveyEvery is the pause between two surveys.
 	surveyEvery = time.Minute
-	// mostOrphanDatabases is the maximum number of databases with orphaned users that a survey reports.
-	mostOrphanDatabases = 50
+	// maxOrphanDatabases is the maximum number of databases with orphaned users that a survey reports.
+	maxOrphanDatabases = 50
 )
 
 // survey reads facts that are only reported: the server's collation and, except on a secondary, the users without a
@@ -33,8 +33,8 @@ type survey struct {
 
 func newSurvey(m *Maintainer) *survey { return &survey{m: m, session: m.NewSysadminSession()} }
 
-// SurveyRounds runs the survey until ctx ends.
-func (m *Maintainer) SurveyRounds(ctx context.Context) {
+// SurveyLoop runs the survey until ctx ends.
+func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
 
@@ -174,7 +174,7 @@ func addUsers(ctx context.Context, users ag.Users, read map[string]bool, session
 			orphans = append(orphans, ag.Orphan{User: row.Text(tsql.OrphanUser), Login: row.Text(tsql.LoginColumn)})
 		}
 
-		if len(orphans) > 0 && len(users.Orphans) < mostOrphanDatabases {
+		if len(orphans) > 0 && len(users.Orphans) < maxOrphanDatabases {
 			users.Orphans = append(users.Orphans, objectsync.Orphans(name, orphans))
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -51,7 +51,7 @@ func (e *Encryptor) runWithoutLogin(
 		return err
 	}
 
-	err := confined.Exec(ctx, e.DialSysadmin, plan.Name, asOwner)
+	err := leastprivilege.Exec(ctx, e.DialSysadmin, plan.Name, asOwner)
 	if err == nil {
 		return nil
 	}

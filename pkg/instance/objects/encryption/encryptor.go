@@ -28,8 +28,8 @@ const (
 	busyEvery, restEvery = 2 * time.Second, 20 * time.Second
 	// failedPause is how long a database waits after a failure.
 	failedPause = 30 * time.Second
-	// mostPending and mostText bound the status.
-	mostPending, mostText = 5, 400
+	// maxPending and maxText bound the status.
+	maxPending, maxText = 5, 400
 )
 
 // Deps holds what an Encryptor needs from the rest of the instance manager.
@@ -87,8 +87,8 @@ func (e *Encryptor) Encrypted(database string) bool {
 	return cmp.Or(e.last.Load(), &reading{}).encrypted[database]
 }
 
-// Rounds carries out the policy until ctx ends.
-func (e *Encryptor) Rounds(ctx context.Context) {
+// Loop carries out the policy until ctx ends.
+func (e *Encryptor) Loop(ctx context.Context) {
 	s := e.NewSysadminSession()
 	defer s.Close()
 
@@ -125,7 +125,7 @@ func (e *Encryptor) Rounds(ctx context.Context) {
 		}
 
 		if e.LogOnce("encryption", err); err != nil {
-			r.Error = humanize.Shorten(err.Error(), mostText)
+			r.Error = humanize.Shorten(err.Error(), maxText)
 			s.Close()
 		}
 
@@ -204,11 +204,11 @@ func (e *Encryptor) round(
 			cmp.Compare(a.Name, b.Name),
 		)
 	})
-	r.MorePending = max(len(r.Pending)-mostPending, 0)
+	r.MorePending = max(len(r.Pending)-maxPending, 0)
 	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
 
 	unmatched := objectsync.UnmatchedPatterns(p, databases)
-	r.UnmatchedPatterns = unmatched[:min(len(unmatched), mostPending)]
+	r.UnmatchedPatterns = unmatched[:min(len(unmatched), maxPending)]
 
 	return nil
 }
@@ -281,7 +281,7 @@ func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp boo
 	case refused(msgInUseOnSecondary):
 		d.Why = "waits until its last encryption scan has reached the secondaries"
 	case failed != nil:
-		d.Why = "cannot be changed: " + humanize.Shorten(failed.Error(), mostText)
+		d.Why = "cannot be changed: " + humanize.Shorten(failed.Error(), maxText)
 		d.Blocked = true
 	case d.Why == "" && owesFull:
 		d.Why = "is encrypted, and waits for a full backup"

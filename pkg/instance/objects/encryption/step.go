@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -61,7 +61,7 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 		return err
 	}
 
-	if err := confined.Exec(ctx, e.DialSysadmin, database, tsql.AdmitEncryptionLogin()); err != nil {
+	if err := leastprivilege.Exec(ctx, e.DialSysadmin, database, tsql.AdmitEncryptionLogin()); err != nil {
 		return err
 	}
 
@@ -91,7 +91,7 @@ func (e *Encryptor) dismiss(ctx context.Context, c mssql.Conn, database string) 
 	e.loginGone = true
 	users, err := mssql.Rows(c.Query(ctx, tsql.HasEncryptionUser(database)))
 	if len(users) > 0 {
-		err = confined.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
+		err = leastprivilege.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
 	}
 
 	e.tidy[database] = err == nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd/initscript"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -159,7 +159,7 @@ func (j *job) inside(ctx context.Context, batches ...tsql.InDatabase) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	err := confined.Exec(ctx, j.r.DialSysadmin, j.name, batches...)
+	err := leastprivilege.Exec(ctx, j.r.DialSysadmin, j.name, batches...)
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
 		return &ag.Error{
 			Kind:    ag.ErrMsg,

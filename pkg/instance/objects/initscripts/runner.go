@@ -65,8 +65,8 @@ func (r *Runner) Ask(t ag.Task) ag.TaskAnswer {
 	return r.queue.Ask(t)
 }
 
-// Rounds carries out tasks, and cleans up after each start of the server, until ctx ends.
-func (r *Runner) Rounds(ctx context.Context) {
+// Loop carries out tasks, and cleans up after each start of the server, until ctx ends.
+func (r *Runner) Loop(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() {

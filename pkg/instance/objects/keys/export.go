@@ -19,7 +19,7 @@ const TaskTimeout = 4 * time.Second
 
 // Export carries out an [ag.ExportTask]. The private key is encrypted with a new password, and exists
 // only in the answer.
-func (k *Keeper) Export(ctx context.Context, thumbprint string) (out *ag.CertificateTask, _ error) {
+func (k *Reader) Export(ctx context.Context, thumbprint string) (out *ag.CertificateTask, _ error) {
 	password, err := local.RandomPassword()
 	if err != nil {
 		return nil, err

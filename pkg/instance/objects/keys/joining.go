@@ -19,7 +19,7 @@ const copiedWithin = 20 * time.Second
 
 // Await returns nil when no other replica is known to lack the certificate of a database that is about to
 // join. others asks them.
-func (k *Keeper) Await(
+func (k *Reader) Await(
 	ctx context.Context,
 	database string,
 	others func(context.Context, string) []objectsync.Elsewhere,

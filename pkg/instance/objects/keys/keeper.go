@@ -25,12 +25,12 @@ const (
 	readEvery = 4 * time.Second
 	// historyEvery is the pause between two searches of the backup history, which has no index for that.
 	historyEvery = 5 * time.Minute
-	// mostKeys bounds each list of the status.
-	mostKeys = 100
+	// maxKeys bounds each list of the status.
+	maxKeys = 100
 )
 
-// Keeper reads the keys of the local server. It is safe for concurrent use.
-type Keeper struct {
+// Reader reads the keys of the local server. It is safe for concurrent use.
+type Reader struct {
 	*local.Server
 	// turn is held during a reading, so that an older one never replaces a newer one.
 	turn chan struct{}
@@ -38,13 +38,13 @@ type Keeper struct {
 }
 
 // New returns a keeper whose loop the caller starts.
-func New(server *local.Server) *Keeper { return &Keeper{Server: server, turn: make(chan struct{}, 1)} }
+func New(server *local.Server) *Reader { return &Reader{Server: server, turn: make(chan struct{}, 1)} }
 
 // Status returns the last reading, or nil before the first. It outlives a restart of the server, as master does.
-func (k *Keeper) Status() *ag.Keys { return k.last.Load() }
+func (k *Reader) Status() *ag.Keys { return k.last.Load() }
 
-// Rounds reads the keys until ctx ends.
-func (k *Keeper) Rounds(ctx context.Context) {
+// Loop reads the keys until ctx ends.
+func (k *Reader) Loop(ctx context.Context) {
 	s := k.NewSysadminSession()
 	defer s.Close()
 
@@ -86,7 +86,7 @@ func (k *Keeper) Rounds(ctx context.Context) {
 	}
 }
 
-func (k *Keeper) readHistory(ctx context.Context, c mssql.Conn) error {
+func (k *Reader) readHistory(ctx context.Context, c mssql.Conn) error {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.BackupEncryptors()))
 	if err != nil || len(rows) == 0 {
 		return err
@@ -103,12 +103,12 @@ func (k *Keeper) readHistory(ctx context.Context, c mssql.Conn) error {
 }
 
 // Names reads the keys now, and returns the names of the certificates by thumbprint.
-func (k *Keeper) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
+func (k *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
 	return k.read(ctx, c)
 }
 
 // Keep marks a certificate that the server has as needed on every replica, and updates the status at once.
-func (k *Keeper) Keep(ctx context.Context, c mssql.Conn, thumbprint string) error {
+func (k *Reader) Keep(ctx context.Context, c mssql.Conn, thumbprint string) error {
 	_, err := k.read(ctx, c, thumbprint)
 	return err
 }
@@ -120,7 +120,7 @@ func thumbprintOf(row mssql.Row) string {
 // read publishes a new reading, and returns the names of the certificates by thumbprint. A certificate
 // that was once needed stays so until a person drops it, because backups and the transaction log outlive
 // a rotation. The volume remembers those.
-func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
+func (k *Reader) read(ctx context.Context, c mssql.Conn, keep ...string) (names map[string]string, _ error) {
 	select {
 	case k.turn <- struct{}{}:
 		defer func() { <-k.turn }()
@@ -171,8 +171,8 @@ func (k *Keeper) read(ctx context.Context, c mssql.Conn, keep ...string) (names 
 	keys.Held = slices.Concat(kept, slices.DeleteFunc(keys.Held, func(t string) bool {
 		return slices.Contains(kept, t)
 	}))
-	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > mostKeys
-	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > mostKeys
+	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
+	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > maxKeys
 	keys.Held, keys.Needed, keys.MasterKeys, keys.Passwords = first(keys.Held), first(keys.Needed),
 		first(keys.MasterKeys), first(keys.Passwords)
 	k.last.Store(&keys)
@@ -191,7 +191,7 @@ func newest(p ag.EncryptionPolicy, names map[string]string, certificates mssql.R
 	return n
 }
 
-func first[T any](l []T) []T { return l[:min(len(l), mostKeys)] }
+func first[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
 
 func parse(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	names = map[string]string{}

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -98,7 +98,7 @@ func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask)
 		return err
 	}
 
-	err := confined.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
+	err := leastprivilege.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
 	if mssql.AsError(err).Has(tsql.MsgKeyTrigger) {
 		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
 			"database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
@@ -122,7 +122,7 @@ func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterK
 	return withoutText("OPEN MASTER KEY", err)
 }
 
-func storeMasterKeyPassword(ctx context.Context, dial confined.Dial, t ag.MasterKeyTask) error {
+func storeMasterKeyPassword(ctx context.Context, dial leastprivilege.Dial, t ag.MasterKeyTask) error {
 	c, err := dial(ctx)
 	if err != nil {
 		return err

@@ -24,8 +24,8 @@ const (
 	retryEvery = 30 * time.Second
 	// moveTimeout limits the statements that move tempdb.
 	moveTimeout = 30 * time.Second
-	// uploadPatience is how long backups may wait on a removed volume before that is reported.
-	uploadPatience = 2 * time.Minute
+	// uploadTimeout is how long backups may wait on a removed volume before that is reported.
+	uploadTimeout = 2 * time.Minute
 )
 
 // Deps holds what a Keeper needs from the rest of the instance manager.
@@ -36,8 +36,8 @@ type Deps struct {
 	Waiting func(spool.Disk) (int, error)
 }
 
-// Keeper follows spec.storage.volumes for one run. A nil Keeper reports nothing.
-type Keeper struct {
+// Reconciler follows spec.storage.volumes for one run. A nil Keeper reports nothing.
+type Reconciler struct {
 	*local.Server
 	deps   Deps
 	report atomic.Pointer[report]
@@ -66,8 +66,8 @@ type attempt struct {
 type report struct{ released, problems []string }
 
 // New returns a keeper whose loop the caller starts.
-func New(server *local.Server, deps Deps) *Keeper {
-	k := &Keeper{Server: server, deps: deps, wanted: server.Config.Volumes}
+func New(server *local.Server, deps Deps) *Reconciler {
+	k := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
 	if deps.Spool != nil {
 		deps.Spool.SetLeaving(!k.wants(v1alpha1.VolumeBackup))
 	}
@@ -76,7 +76,7 @@ func New(server *local.Server, deps Deps) *Keeper {
 }
 
 // Status returns the kinds of the removed volumes that the server no longer needs, and what a person must solve.
-func (k *Keeper) Status() (released, problems []string) {
+func (k *Reconciler) Status() (released, problems []string) {
 	if k == nil {
 		return nil, nil
 	}
@@ -89,13 +89,13 @@ func (k *Keeper) Status() (released, problems []string) {
 }
 
 // wants reports whether the pod has a volume and is to keep it.
-func (k *Keeper) wants(kind v1alpha1.VolumeKind) bool {
+func (k *Reconciler) wants(kind v1alpha1.VolumeKind) bool {
 	return k.Options.Mounts(kind) && slices.Contains(k.wanted, kind)
 }
 
 // AtStart places tempdb before a server that has just started counts as ready. It returns true if the server must
 // restart first, which it does once in a run at most. A failure leaves tempdb where it is, and the server runs.
-func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
+func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -127,7 +127,7 @@ func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 	return true
 }
 
-func (k *Keeper) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
+func (k *Reconciler) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []tempFile) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
 	a := &attempt{onVolume: k.wants(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
@@ -141,14 +141,14 @@ func (k *Keeper) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []te
 	return files, moved
 }
 
-// Rounds follows the configuration file until ctx ends.
-func (k *Keeper) Rounds(ctx context.Context) {
+// Loop follows the configuration file until ctx ends.
+func (k *Reconciler) Loop(ctx context.Context) {
 	for k.Pause(ctx, roundEvery) {
 		k.round(ctx)
 	}
 }
 
-func (k *Keeper) round(ctx context.Context) {
+func (k *Reconciler) round(ctx context.Context) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -167,7 +167,7 @@ func (k *Keeper) round(ctx context.Context) {
 	k.report.Store(&r)
 }
 
-func (k *Keeper) followTempDB(ctx context.Context, r *report) {
+func (k *Reconciler) followTempDB(ctx context.Context, r *report) {
 	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
 	onVolume := k.wants(v1alpha1.VolumeTempDB)
 	if !mounted && k.tried == nil {
@@ -198,7 +198,7 @@ func (k *Keeper) followTempDB(ctx context.Context, r *report) {
 	}
 }
 
-func (k *Keeper) followSpool(r *report) {
+func (k *Reconciler) followSpool(r *report) {
 	if k.deps.Spool == nil {
 		return
 	}
@@ -219,7 +219,7 @@ func (k *Keeper) followSpool(r *report) {
 	switch n, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
 	case n == 0 && err == nil:
 		r.released = append(r.released, string(v1alpha1.VolumeBackup))
-	case now-*k.spoolLeft >= uploadPatience:
+	case now-*k.spoolLeft >= uploadTimeout:
 		r.problems = append(r.problems,
 			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
 				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",

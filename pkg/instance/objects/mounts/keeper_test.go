@@ -52,7 +52,7 @@ func (c *catalog) Exec(_ context.Context, batch string) error {
 }
 
 type rig struct {
-	*Keeper
+	*Reconciler
 	t       *testing.T
 	server  *catalog
 	waiting int
@@ -73,7 +73,7 @@ func newRig(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) 
 		deps.Spool = spool.NewSplit(srv.Options)
 	}
 
-	r.Keeper = New(srv, deps)
+	r.Reconciler = New(srv, deps)
 	for _, name := range []string{"tempdb.mdf", "templog.ldf", "tempdb2.ndf"} {
 		r.server.paths = append(r.server.paths, filepath.Join(r.folder(at), name))
 	}
@@ -219,7 +219,7 @@ func TestKeeper_ReleasesTheBackupVolumeOnlyWhenNothingWaitsOnIt(t *testing.T) {
 				released, problems, r.deps.Spool.Path("out/a/1.trn"))
 		}
 
-		<-time.After(uploadPatience)
+		<-time.After(uploadTimeout)
 
 		if released, problems := r.spec(); released != "" ||
 			!strings.Contains(problems, "kubectl annotate pvc backup-ag1-0") {

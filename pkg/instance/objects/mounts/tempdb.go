@@ -68,7 +68,11 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 
 // placeTempDB moves all files of tempdb to its volume or, unless onVolume is true, those that are there to the data
 // volume. It returns the files as they were before, and those of them that it has moved.
-func (k *Keeper) placeTempDB(ctx context.Context, c mssql.Conn, onVolume bool) (files, moved []tempFile, err error) {
+func (k *Reconciler) placeTempDB(
+	ctx context.Context,
+	c mssql.Conn,
+	onVolume bool,
+) (files, moved []tempFile, err error) {
 	own := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
 
 	kind := v1alpha1.VolumeTempDB
@@ -110,7 +114,7 @@ func isBelow(dir, path string) bool {
 }
 
 // checkRoom returns an error unless the files fit into the folder. SQL Server does not start if it cannot create them.
-func (k *Keeper) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder string) error {
+func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder string) error {
 	if err := os.MkdirAll(folder, 0o770); err != nil {
 		return err
 	}
@@ -137,7 +141,7 @@ func (k *Keeper) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder st
 }
 
 // removeOld deletes the files that tempdb had in an earlier start, unless it has them in this one.
-func (k *Keeper) removeOld(now []tempFile) {
+func (k *Reconciler) removeOld(now []tempFile) {
 	for _, old := range k.old {
 		if slices.ContainsFunc(now, func(f tempFile) bool { return f.path == old.path }) {
 			continue

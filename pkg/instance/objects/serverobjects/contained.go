@@ -19,9 +19,9 @@ import (
 
 // SQL Server replicates the logins and jobs inside a contained group. What is left to do is to get logins in there.
 
-// insidePatience is how long the inside of a group may be unreachable before that is reported. A new
+// insideTimeout is how long the inside of a group may be unreachable before that is reported. A new
 // primary must recover it first.
-const insidePatience = time.Minute
+const insideTimeout = time.Minute
 
 // dialInside opens the session for the logins of applications. It waits for a restore, whose logins must
 // be there first.
@@ -97,10 +97,10 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	return c, server.Logins, err
 }
 
-// InsideRounds keeps, on the primary of a contained group, the login of the instance managers and the
+// InsideLoop keeps, on the primary of a contained group, the login of the instance managers and the
 // password of sa, until ctx ends.
 // The group's sa is a copy from the day of its creation: without this, a password would stay valid after its rotation.
-func (cp *Copier) InsideRounds(ctx context.Context) {
+func (cp *Copier) InsideLoop(ctx context.Context) {
 	var applied ag.Login
 	var next, failing time.Duration
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().Renew) {
@@ -130,7 +130,7 @@ func (cp *Copier) InsideRounds(ctx context.Context) {
 			cp.insideProblem.Store(nil)
 		case failing == 0:
 			failing = now
-		case now-failing >= insidePatience:
+		case now-failing >= insideTimeout:
 			// each try can leave failed logins in the error log
 			applied = sa
 			next = now + comparedAgain

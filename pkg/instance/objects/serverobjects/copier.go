@@ -36,11 +36,11 @@ type Copier struct {
 	Restored func(sid string) string
 	// Restoring reports whether a contained group has yet to get its logins from backups. It can be nil.
 	Restoring func() bool
-	// These are the findings of InsideRounds.
+	// These are the findings of InsideLoop.
 	insideProblem, otherKey atomic.Pointer[string]
 }
 
-// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyRounds, and
+// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyLoop, and
 // AwaitLogins and SyncNow return immediately.
 func NewCopier(server *local.Server, leaseState func() lease.State, others Lister) *Copier {
 	cp := &Copier{

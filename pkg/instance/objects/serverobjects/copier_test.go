@@ -47,7 +47,7 @@ func (m *testReplica) learn(change func(lease.State) lease.State) {
 }
 
 // status returns the parts of the instance manager's status that this package and the local server fill.
-func (m *testReplica) status() ag.Manager {
+func (m *testReplica) status() ag.ManagerStatus {
 	v := m.View.Snapshot()
-	return ag.Manager{Problems: v.Problems, Objects: m.Status(m.Clock.Now(), v.OwnLoginProblem)}
+	return ag.ManagerStatus{Problems: v.Problems, Objects: m.Status(m.Clock.Now(), v.OwnLoginProblem)}
 }

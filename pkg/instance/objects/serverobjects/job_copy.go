@@ -312,7 +312,7 @@ func (jc *jobCopier) followJobs(
 		differ = append(differ, d.Login+" "+d.What)
 	}
 
-	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MostInMaster {
+	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster {
 		differ = append(differ, "master lacks "+objectsync.Some(lacks)+", which jobs use")
 	}
 

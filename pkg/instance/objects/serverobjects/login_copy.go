@@ -88,9 +88,9 @@ type confirmation struct {
 	at       time.Duration
 }
 
-// CopyRounds runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and
+// CopyLoop runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and
 // a secondary applies them.
-func (cp *Copier) CopyRounds(ctx context.Context) {
+func (cp *Copier) CopyLoop(ctx context.Context) {
 	s := cp.NewSysadminSession()
 	defer s.Close()
 

@@ -460,7 +460,7 @@ func TestLogins_AreCopiedBeforeASwitchover(t *testing.T) {
 		defer stop()
 
 		for _, m := range g.managers[:2] {
-			rounds.Go(func() { m.CopyRounds(ctx) })
+			rounds.Go(func() { m.CopyLoop(ctx) })
 		}
 
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")

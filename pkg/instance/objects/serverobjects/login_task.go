@@ -20,15 +20,15 @@ import (
 // AskLoginTask begins a task for a login, or reports its progress.
 func (cp *Copier) AskLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.Ask(t) }
 
-// LoginTaskRounds carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
+// LoginTaskLoop carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
 // secondaries: the operator repeats it until all replicas have the login.
-func (cp *Copier) LoginTaskRounds(ctx context.Context) { cp.serveLogins(ctx, cp.loginTasks) }
+func (cp *Copier) LoginTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.loginTasks) }
 
 // AskWindowsTask is AskLoginTask for a Windows login.
 func (cp *Copier) AskWindowsTask(t ag.Task) ag.TaskAnswer { return cp.windowsTasks.Ask(t) }
 
-// WindowsTaskRounds is LoginTaskRounds for those.
-func (cp *Copier) WindowsTaskRounds(ctx context.Context) { cp.serveLogins(ctx, cp.windowsTasks) }
+// WindowsTaskLoop is LoginTaskLoop for those.
+func (cp *Copier) WindowsTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.windowsTasks) }
 
 func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
 	q.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {

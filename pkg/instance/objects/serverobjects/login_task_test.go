@@ -404,7 +404,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { g.managers[0].LoginTaskRounds(ctx) })
+		wg.Go(func() { g.managers[0].LoginTaskLoop(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		want := ag.LoginTask{

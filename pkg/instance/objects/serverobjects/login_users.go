@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -305,7 +305,7 @@ func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps 
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 
-	return confined.Exec(ctx, a.cp.DialInside, d.name, tsql.ChangeUser(steps...))
+	return leastprivilege.Exec(ctx, a.cp.DialInside, d.name, tsql.ChangeUser(steps...))
 }
 
 // spellRoles replaces the declared role names with the database's spelling, because its collation may

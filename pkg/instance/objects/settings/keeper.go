@@ -31,8 +31,8 @@ const (
 	recordName = "settings.json"
 )
 
-// Keeper follows spec.serverSettings for one run.
-type Keeper struct {
+// Reconciler follows spec.serverSettings for one run.
+type Reconciler struct {
 	*local.Server
 	report atomic.Pointer[ag.Settings]
 
@@ -45,15 +45,15 @@ type Keeper struct {
 }
 
 // New returns a keeper whose loop the caller starts.
-func New(server *local.Server) *Keeper {
-	return &Keeper{Server: server, session: server.NewSysadminSession()}
+func New(server *local.Server) *Reconciler {
+	return &Reconciler{Server: server, session: server.NewSysadminSession()}
 }
 
 // Status returns the result of the last comparison, or nil if there was none since the server started.
-func (k *Keeper) Status() *ag.Settings { return k.report.Load() }
+func (k *Reconciler) Status() *ag.Settings { return k.report.Load() }
 
-// Rounds follows the configuration file until ctx ends.
-func (k *Keeper) Rounds(ctx context.Context) {
+// Loop follows the configuration file until ctx ends.
+func (k *Reconciler) Loop(ctx context.Context) {
 	defer k.session.Close()
 
 	for k.Pause(ctx, roundEvery) {
@@ -61,7 +61,7 @@ func (k *Keeper) Rounds(ctx context.Context) {
 	}
 }
 
-func (k *Keeper) round(ctx context.Context) {
+func (k *Reconciler) round(ctx context.Context) {
 	if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
 		k.session.Close()
 		k.report.Store(nil)
@@ -101,7 +101,7 @@ func (k *Keeper) round(ctx context.Context) {
 }
 
 // compare makes one pass. It does not log in if the spec has no settings, and the server none of an earlier spec.
-func (k *Keeper) compare(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
+func (k *Reconciler) compare(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
 	file := filepath.Join(k.Options.StateDir(), recordName)
 
 	text, err := os.ReadFile(file)

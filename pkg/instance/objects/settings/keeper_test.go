@@ -26,7 +26,7 @@ const (
 
 // rig is a keeper with a simulated server.
 type rig struct {
-	*Keeper
+	*Reconciler
 	t    *testing.T
 	node *simserver.Node
 	// sent counts the keeper's batches that change something. Its session breaks after the one with the
@@ -65,7 +65,7 @@ func newRig(t *testing.T) *rig {
 	}
 
 	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return counted{Conn: r.dial(), r: r}, nil }
-	r.Keeper = New(srv)
+	r.Reconciler = New(srv)
 
 	return r
 }
@@ -101,7 +101,7 @@ func (r *rig) restartPod() {
 		r.t.Fatal(err)
 	}
 
-	r.Keeper = New(r.Server)
+	r.Reconciler = New(r.Server)
 }
 
 // follow writes the settings, and runs a round that is due.
@@ -221,7 +221,7 @@ func TestKeeper_ContinuesAfterEachStatement(t *testing.T) {
 			return
 		}
 
-		r.Keeper = New(r.Server)
+		r.Reconciler = New(r.Server)
 		r.want(spec, interval+": Refused 0 (Msg 5807)", dop, fmt.Sprint(n, n), interval, "0 0", showAdvanced, "0 0")
 	}
 }

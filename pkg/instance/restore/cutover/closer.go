@@ -61,8 +61,8 @@ func (c *Closer) Closing() *serverset.Closing { return c.closing.Load() }
 // Report returns nil unless the server is closed.
 func (c *Closer) Report() *backup.Closing { return c.report.Load() }
 
-// Rounds works until ctx ends. It sends nothing to a server that is open.
-func (c *Closer) Rounds(ctx context.Context) {
+// Loop works until ctx ends. It sends nothing to a server that is open.
+func (c *Closer) Loop(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/filekind"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -144,15 +144,15 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 
 // header reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
 func header(row mssql.Row) (h foreign.Header, finished bool) {
-	finished = setrow.Describe(&h.Set, row)
+	finished = backupheader.Describe(&h.Set, row)
 	h.Position, h.Start, h.Finish = int(row.Int("Position")), row.Time("BackupStartDate").UTC(),
 		row.Time("BackupFinishDate").UTC()
 	h.Name, h.Source, h.Stored = row.Text("BackupName"), row.Text("ServerName"),
-		setrow.Number(row, "CompressedBackupSize")
+		backupheader.Number(row, "CompressedBackupSize")
 	h.Offline, h.Contained, h.Encryptor = row.Bool("IsForceOffline"), row.Bool("Containment"),
 		thumbprint(row.Bytes("EncryptorThumbprint"))
 	h.ReadOnly, h.Inexact = row.Bool("IsReadOnly"), row.Bool("Compressed") || row.Bool("IsSnapshot")
-	h.Binding = setrow.GUID(row, "BindingID")
+	h.Binding = backupheader.GUID(row, "BindingID")
 
 	return h, finished
 }
@@ -200,7 +200,7 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 	for _, row := range rows {
 		name := row.Text(tsql.FileLogical)
 
-		bytes := setrow.Number(row, tsql.FileBytes)
+		bytes := backupheader.Number(row, tsql.FileBytes)
 		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, thumbprint(row.Bytes("TDEThumbprint")))
 		switch row.Text(tsql.FileType) {
 		case "L":

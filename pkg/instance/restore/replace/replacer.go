@@ -95,9 +95,9 @@ func (r *Replacer) add(t ag.ReplaceTask) *job {
 	return j
 }
 
-// Rounds runs the replacements until ctx ends, also those that an earlier run has begun. It sends nothing
+// Loop runs the replacements until ctx ends, also those that an earlier run has begun. It sends nothing
 // to a server without notes.
-func (r *Replacer) Rounds(ctx context.Context) {
+func (r *Replacer) Loop(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
 	review := time.NewTicker(reviewEvery)

@@ -21,7 +21,7 @@ const checkTimeout = 7 * 24 * time.Hour
 
 // check examines the restored databases. What SQL Server says about one is its failure. An error means
 // that there is no verdict.
-func (p *Prover) check(ctx context.Context, t ag.ProofTask, progress func(string, int)) ([]backup.Proof, error) {
+func (p *Tester) check(ctx context.Context, t ag.ProofTask, progress func(string, int)) ([]backup.Proof, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	var watching sync.WaitGroup
 	defer watching.Wait()
@@ -45,7 +45,7 @@ func (p *Prover) check(ctx context.Context, t ag.ProofTask, progress func(string
 }
 
 // watch counts each change of the running check's percentage, until ctx ends.
-func (p *Prover) watch(ctx context.Context) {
+func (p *Tester) watch(ctx context.Context) {
 	for last := int64(0); local.Sleep(ctx, time.Minute); {
 		rows, err := p.SysadminRows(ctx, statementTimeout, tsql.CheckProgress())
 		if p.LogOnce("progress of DBCC CHECKDB", err); len(rows) > 0 && rows[0].Int("done") != last {
@@ -56,7 +56,7 @@ func (p *Prover) watch(ctx context.Context) {
 }
 
 // checkOne has a session for each database, because severe damage ends the session.
-func (p *Prover) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (failure string, err error) {
+func (p *Tester) checkOne(ctx context.Context, d backup.Proof, t ag.ProofTask) (failure string, err error) {
 	c, err := p.DialSysadmin(ctx)
 	if err != nil {
 		return "", err

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/leastprivilege"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -27,7 +27,7 @@ const (
 )
 
 // mark writes the marker into each database that can take it, and returns when the store has the logs of all.
-func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
+func (p *Tester) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, error) {
 	known, err := p.deps.Testable()
 	if err != nil {
 		return nil, err
@@ -64,11 +64,11 @@ func (p *Prover) mark(ctx context.Context, t ag.ProofTask) ([]backup.Proof, erro
 
 // setMarker returns false without an error for a database that does not accept the marker, as a DDL trigger can decide.
 // Its backups can still be restored and checked.
-func (p *Prover) setMarker(ctx context.Context, database, marker string) (bool, error) {
+func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	err := confined.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
+	err := leastprivilege.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
 	if refusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil
@@ -79,7 +79,7 @@ func (p *Prover) setMarker(ctx context.Context, database, marker string) (bool, 
 
 func refusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
 
-func (p *Prover) backUpLogs(ctx context.Context, databases []string) error {
+func (p *Tester) backUpLogs(ctx context.Context, databases []string) error {
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(logsAtOnce)
 

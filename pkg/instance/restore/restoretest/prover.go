@@ -22,8 +22,8 @@ type Deps struct {
 	BackUpLog func(ctx context.Context, database string, damaged bool) (chain.Set, error)
 }
 
-// Prover carries out the steps of restore tests, one at a time. It is safe for concurrent use.
-type Prover struct {
+// Tester carries out the steps of restore tests, one at a time. It is safe for concurrent use.
+type Tester struct {
 	*local.Server
 	deps  Deps
 	tasks *task.Queue
@@ -37,12 +37,12 @@ type Prover struct {
 }
 
 // New returns a Prover. Its tasks make progress only while [Prover.Rounds] runs.
-func New(server *local.Server, deps Deps) *Prover {
-	return &Prover{Server: server, deps: deps, tasks: task.NewQueue()}
+func New(server *local.Server, deps Deps) *Tester {
+	return &Tester{Server: server, deps: deps, tasks: task.NewQueue()}
 }
 
 // Ask begins a task of the kind proof, or reports its progress.
-func (p *Prover) Ask(t ag.Task) ag.TaskAnswer {
+func (p *Tester) Ask(t ag.Task) ag.TaskAnswer {
 	switch t.Proof.Step {
 	case ag.ProofList:
 		found, err := p.deps.Testable()
@@ -73,8 +73,8 @@ func (p *Prover) Ask(t ag.Task) ag.TaskAnswer {
 	return answer
 }
 
-// Rounds carries out the tasks until ctx ends.
-func (p *Prover) Rounds(ctx context.Context) {
+// Loop carries out the tasks until ctx ends.
+func (p *Tester) Loop(ctx context.Context) {
 	p.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		var answer ag.TaskAnswer
 		var err error

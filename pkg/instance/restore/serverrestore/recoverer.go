@@ -30,8 +30,8 @@ const (
 	afterObstacle = 20 * time.Second
 	// stepTimeout bounds one step. The longest is the plan for thousands of databases.
 	stepTimeout = 30 * time.Minute
-	// mostToJoin bounds [Recoverer.ToJoin].
-	mostToJoin = 10
+	// maxToJoin bounds [Recoverer.ToJoin].
+	maxToJoin = 10
 )
 
 // Deps holds what a Recoverer needs from the rest of the instance manager.
@@ -111,8 +111,8 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report}
 }
 
-// Rounds works until ctx ends. It does nothing on a server that is not asked to recover, or has finished.
-func (r *Recoverer) Rounds(ctx context.Context) {
+// Loop works until ctx ends. It does nothing on a server that is not asked to recover, or has finished.
+func (r *Recoverer) Loop(ctx context.Context) {
 	for {
 		r.mu.Lock()
 		t := r.task
@@ -259,7 +259,7 @@ func (r *Recoverer) write(ctx context.Context, f func(*serverobjects.SetWriter) 
 func (r *Recoverer) ToJoin() (names []string) {
 	if rec := r.record.Load(); rec != nil {
 		all := rec.toJoin()
-		for _, i := range all[:min(len(all), mostToJoin)] {
+		for _, i := range all[:min(len(all), maxToJoin)] {
 			names = append(names, rec.Plan.Databases[i].Name)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 
 // The limits of a report.
 const (
-	mostDatabases = 50
-	mostNotes     = 20
+	maxDatabases = 50
+	maxNotes     = 20
 )
 
 // shownFirst orders the states in a report.
@@ -83,9 +83,9 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 
 		return a.Until.Compare(b.Until) // the plan of a cutover names the oldest
 	})
-	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), mostDatabases)])
+	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), maxDatabases)])
 	report.Notes = withoutRepeats(report.Notes)
-	report.Notes = report.Notes[:min(len(report.Notes), mostNotes)]
+	report.Notes = report.Notes[:min(len(report.Notes), maxNotes)]
 
 	return report
 }

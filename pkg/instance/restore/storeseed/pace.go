@@ -18,8 +18,8 @@ const (
 	closeWithin = 4 * time.Minute
 	// askStoreEvery is the pause after a pass that has found no log.
 	askStoreEvery = 10 * time.Second
-	// mostSlowPasses bounds the long passes that gain nothing on the primary.
-	mostSlowPasses = 3
+	// maxSlowPasses bounds the long passes that gain nothing on the primary.
+	maxSlowPasses = 3
 	// maxQuickPasses bounds the passes that were short enough to be the last, and after which the copy did not join.
 	maxQuickPasses = 10
 )
@@ -30,8 +30,8 @@ const WaitForFill = "wait for fill"
 // gains reports whether a pass was clearly shorter than an earlier one, if there was any.
 func gains(pass, earlier time.Duration) bool { return earlier == 0 || pass < earlier*9/10 }
 
-// pace follows a rebuild. In each pass the copy gets all that the store has, and then tries to join.
-type pace struct {
+// rebuildProgress follows a rebuild. In each pass the copy gets all that the store has, and then tries to join.
+type rebuildProgress struct {
 	began, listedAt, passAt time.Duration
 	// last is the length of the newest pass that has applied something. It ended at lastAt and at the LSN end.
 	last, lastAt, shortest time.Duration
@@ -44,7 +44,7 @@ type pace struct {
 }
 
 // saw takes a reading, and reports whether it shows progress.
-func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
+func (p *rebuildProgress) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 	if p.began == 0 {
 		p.began = now
 		p.listedAt = now
@@ -83,13 +83,13 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 }
 
 // closing reports whether the next pass can be the last, if no further log backup is taken.
-func (p *pace) closing(now time.Duration) bool {
+func (p *rebuildProgress) closing(now time.Duration) bool {
 	return p.lastAt > 0 && p.last <= closeWithin && now-p.lastAt <= closeWithin
 }
 
 // keepsMissingLog reports whether the copy gets each new backup at once, and has long been refused all the same. Each
 // of those backups counts as progress, so the limit on the time without progress does not end that.
-func (p *pace) keepsMissingLog() bool {
+func (p *rebuildProgress) keepsMissingLog() bool {
 	patience := max(stillFor, p.firstQuickAt-p.began)
 
 	return p.quick > maxQuickPasses && p.lastAt-p.firstQuickAt >= patience
@@ -98,11 +98,11 @@ func (p *pace) keepsMissingLog() bool {
 // hopeless says why the store cannot serve, or "". still is the time since any rebuild of this server has
 // made progress.
 // fillTime extends the limit on that time.
-func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) string {
+func (p *rebuildProgress) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) string {
 	switch {
 	case a.Error != nil && now-p.began >= startWithin:
 		return a.Error.Message
-	case p.slow >= mostSlowPasses:
+	case p.slow >= maxSlowPasses:
 		return "the restores do not catch up with the primary's transaction log"
 	case p.keepsMissingLog():
 		return "the copy gets each new backup, and still lacks transaction log that it needs to join"
@@ -114,7 +114,7 @@ func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) str
 	return ""
 }
 
-func (p *pace) next(now time.Duration, f facts) step {
+func (p *rebuildProgress) next(now time.Duration, f facts) step {
 	switch {
 	// after a forced failover it can be the last copy
 	case f.grouped && (f.flowing || now-p.lastAt >= closeWithin), f.role == ag.RolePrimary:

@@ -20,7 +20,7 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 		{minutes: []int{360, 3, 3, 3, 3}, hopeless: false, closing: true},
 		{minutes: []int{60, 60, 70, 80}, hopeless: true, closing: false},
 	} {
-		var p pace
+		var p rebuildProgress
 		now := time.Second
 		f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}
 		p.saw(now, f, ag.TaskAnswer{})
@@ -52,7 +52,7 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 
 // timeUntilSeeding follows a copy that SQL Server always refuses, while the store gets a backup at an interval.
 func timeUntilSeeding(interval time.Duration) time.Duration {
-	var p pace
+	var p rebuildProgress
 	var movedAt time.Duration
 
 	f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true, restore: ag.TaskDone}

@@ -43,8 +43,8 @@ type Deps struct {
 	Backups   func() *backup.Summary
 }
 
-// Supplier asks for copies on the primary, and restores them on a secondary. It is safe for concurrent use.
-type Supplier struct {
+// Seeder asks for copies on the primary, and restores them on a secondary. It is safe for concurrent use.
+type Seeder struct {
 	*local.Server
 	deps Deps
 	wake local.Wake
@@ -73,8 +73,8 @@ type wish struct {
 }
 
 // New returns a Supplier. A secondary restores only while Rounds runs.
-func New(server *local.Server, deps Deps) *Supplier {
-	return &Supplier{
+func New(server *local.Server, deps Deps) *Seeder {
+	return &Seeder{
 		Server:  server,
 		deps:    deps,
 		wake:    local.NewWake(),
@@ -86,7 +86,7 @@ func New(server *local.Server, deps Deps) *Supplier {
 }
 
 // current returns the wishes that have not expired.
-func (s *Supplier) current() map[string]wish {
+func (s *Seeder) current() map[string]wish {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
@@ -96,7 +96,7 @@ func (s *Supplier) current() map[string]wish {
 }
 
 // Wanted returns the copies that the secondaries are to restore.
-func (s *Supplier) Wanted() (wanted []ag.WantedCopy) {
+func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
 	for name, w := range s.current() {
 		if !w.target.IsZero() {
 			wanted = append(wanted, ag.WantedCopy{Name: name, Family: w.family, Log: w.target.String()})
@@ -109,7 +109,7 @@ func (s *Supplier) Wanted() (wanted []ag.WantedCopy) {
 }
 
 // Copying reports whether the secondaries are restoring a database, or were until a moment ago.
-func (s *Supplier) Copying(name string) bool {
+func (s *Seeder) Copying(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w, wanted := s.wishes[name]
@@ -118,14 +118,14 @@ func (s *Supplier) Copying(name string) bool {
 }
 
 // Joins notes that a copy is about to join. That holds for half a minute.
-func (s *Supplier) Joins(name string) {
+func (s *Seeder) Joins(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.joining[name] = s.Clock.Now().Mono + 30*time.Second
 }
 
 // Joining reports whether a scheduled log backup would take log that a copy needs to join in a moment (1478).
-func (s *Supplier) Joining(name string) bool {
+func (s *Seeder) Joining(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
@@ -135,7 +135,7 @@ func (s *Supplier) Joining(name string) bool {
 }
 
 // Usable implements [agops.StoreCopies].
-func (s *Supplier) Usable(ctx context.Context, name string) bool {
+func (s *Seeder) Usable(ctx context.Context, name string) bool {
 	p := s.deps.Policy()
 	if p == nil ||
 		p.Mode != backup.ModeManaged ||
@@ -149,7 +149,7 @@ func (s *Supplier) Usable(ctx context.Context, name string) bool {
 }
 
 // secondaries asks the other replicas about their copies. older is true if one of them does not know such copies.
-func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondary, older bool) {
+func (s *Seeder) secondaries(ctx context.Context, name string) (all []secondary, older bool) {
 	for _, r := range s.Replicas() {
 		if r.Name == s.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -171,7 +171,7 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 // CatchUp implements [agops.StoreCopies]. When all copies have the last log backup, it takes one more, and succeeds if
 // that arrives quickly, or in a few minutes and no faster than the one before. So little log is left to send, however
 // long the restores have taken.
-func (s *Supplier) CatchUp(ctx context.Context, name, family string) error {
+func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
 	w := s.current()[name]
 	if w.family != family {
 		w = wish{family: family}
@@ -213,7 +213,7 @@ func (s *Supplier) CatchUp(ctx context.Context, name, family string) error {
 	}
 }
 
-func (s *Supplier) standing(ctx context.Context, name string, w wish) standing {
+func (s *Seeder) standing(ctx context.Context, name string, w wish) standing {
 	all, _ := s.secondaries(ctx, name)
 	return standingOf(all, w.target)
 }
@@ -226,7 +226,7 @@ func (s standing) err() error {
 	return agops.Copying(s.behind)
 }
 
-func (s *Supplier) want(name string, w wish) {
+func (s *Seeder) want(name string, w wish) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.until = s.Clock.Now().Mono + wantedFor
@@ -235,7 +235,7 @@ func (s *Supplier) want(name string, w wish) {
 
 // advance takes a log backup, and makes it the target if the store leads there. It takes no other one until then: the
 // scheduler takes a first full backup, and closes a hole, by itself.
-func (s *Supplier) advance(ctx context.Context, name string, w *wish) error {
+func (s *Seeder) advance(ctx context.Context, name string, w *wish) error {
 	if w.taken == w.target {
 		limited, cancel := context.WithTimeout(ctx, logBackupTimeout)
 		defer cancel()
@@ -266,7 +266,7 @@ func (s *Supplier) advance(ctx context.Context, name string, w *wish) error {
 	return err
 }
 
-func (s *Supplier) reaches(ctx context.Context, name, family string) (chain.LSN, error) {
+func (s *Seeder) reaches(ctx context.Context, name, family string) (chain.LSN, error) {
 	reached, err := s.deps.Restorer.Reaches(ctx, backup.Source{Database: name, Family: family})
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || store.ReasonOf(err) == store.ReasonNotFound {
 		err = agops.Copying("waiting for its first full backup")

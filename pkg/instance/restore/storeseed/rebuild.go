@@ -21,7 +21,7 @@ import (
 
 // Rebuild starts to restore those of the group's databases that this server lacks, unless that has just failed. It
 // reports whether seeding must wait. The last copy allows it again.
-func (s *Supplier) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
+func (s *Seeder) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
 	for _, w := range large {
 		own, err := mssql.FirstRow(c.Query(ctx, tsql.SpelledName(w.Name)))
 		if err != nil {
@@ -60,7 +60,7 @@ type failure struct {
 }
 
 // Rebuilds returns the copies that are being rebuilt, and those that were left to seeding in the last day.
-func (s *Supplier) Rebuilds() (all []ag.Rebuild) {
+func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	running := s.Objects.Get().Rebuilds
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,8 +96,8 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 	now := j.Clock.Now().Mono
 
 	still, fillTime := j.noteProgress(now, f)
-	why := cmp.Or(failed, j.pace.hopeless(now, still, fillTime, j.answer))
-	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.pace.closing(now)) {
+	why := cmp.Or(failed, j.progress.hopeless(now, still, fillTime, j.answer))
+	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.progress.closing(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
 
@@ -116,7 +116,7 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 		}
 	}
 
-	return j.pace.next(now, f)
+	return j.progress.next(now, f)
 }
 
 // noteProgress takes a reading. It returns the time since any rebuild has made progress, and how much of that time SQL
@@ -127,7 +127,7 @@ func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Dur
 	j.mu.Lock()
 	defer j.mu.Unlock()
 
-	if j.pace.saw(now, f, j.answer) {
+	if j.progress.saw(now, f, j.answer) {
 		j.movedAt = now
 		j.bytesToFill = 0
 	}

@@ -34,7 +34,7 @@ const (
 
 // job is the copy of one database on a secondary.
 type job struct {
-	*Supplier
+	*Seeder
 	name, family string
 	// The lock of the Supplier guards these.
 	running bool
@@ -47,8 +47,8 @@ type job struct {
 	extendedFrom                    chain.LSN
 	finishedOnce, refused, dropping bool
 	// answer is the last one about the restore.
-	answer ag.TaskAnswer
-	pace   pace
+	answer   ag.TaskAnswer
+	progress rebuildProgress
 }
 
 func identityOf(name, family string) string { return identityPrefix + family + "/" + name }
@@ -56,24 +56,24 @@ func identityOf(name, family string) string { return identityPrefix + family + "
 func (j *job) identity() string { return identityOf(j.name, j.family) }
 
 // Hear starts the copies that the primary wants. It does not wait.
-func (s *Supplier) Hear(wanted []ag.WantedCopy) {
+func (s *Seeder) Hear(wanted []ag.WantedCopy) {
 	for _, w := range wanted {
 		s.add(w.Name, w.Family)
 	}
 }
 
-func (s *Supplier) add(name, family string) {
+func (s *Seeder) add(name, family string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if j := (&job{Supplier: s, name: name, family: family, activeAt: s.Clock.Now().Mono}); s.jobs[j.identity()] == nil {
+	if j := (&job{Seeder: s, name: name, family: family, activeAt: s.Clock.Now().Mono}); s.jobs[j.identity()] == nil {
 		s.jobs[j.identity()] = j
 		s.wake.Signal()
 	}
 }
 
 // State says how far this server is with the copy of a database.
-func (s *Supplier) State(name string) *ag.CopyState {
+func (s *Seeder) State(name string) *ag.CopyState {
 	var state ag.CopyState
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,8 +92,8 @@ func (s *Supplier) State(name string) *ag.CopyState {
 	return &state
 }
 
-// Rounds works on the copies until ctx ends, also on those that an earlier run has begun. Without any, it does nothing.
-func (s *Supplier) Rounds(ctx context.Context) {
+// Loop works on the copies until ctx ends, also on those that an earlier run has begun. Without any, it does nothing.
+func (s *Seeder) Loop(ctx context.Context) {
 	for _, n := range s.Objects.Get().Restores {
 		if rest, ours := strings.CutPrefix(n.Identity, identityPrefix); ours {
 			family, name, _ := strings.Cut(rest, "/")

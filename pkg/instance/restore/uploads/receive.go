@@ -22,8 +22,8 @@ import (
 const (
 	// checkpointEvery is how often the received bytes are made durable, and the sender hears of it.
 	checkpointEvery = time.Second
-	// mostLine bounds a message of the sender.
-	mostLine = 8 << 20
+	// maxLine bounds a message of the sender.
+	maxLine = 8 << 20
 )
 
 // Receiver is the pod's end of one session.
@@ -101,7 +101,7 @@ func valid(files []upload.File) bool {
 	const largest = 1 << 48
 
 	return len(files) > 0 &&
-		len(files) <= upload.MostFiles &&
+		len(files) <= upload.MaxFiles &&
 		!slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > largest })
 }
 
@@ -191,7 +191,7 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 		line = append(line, part...)
 		more = prefix
 
-		if len(line) > mostLine {
+		if len(line) > maxLine {
 			return errors.New("the request is too long")
 		}
 	}

@@ -42,8 +42,8 @@ func (w *Watcher) Wake() {
 	}
 }
 
-// Rounds runs until ctx ends.
-func (w *Watcher) Rounds(ctx context.Context, now func() time.Time, log *slog.Logger) {
+// Loop runs until ctx ends.
+func (w *Watcher) Loop(ctx context.Context, now func() time.Time, log *slog.Logger) {
 	tick := time.NewTicker(sweepEvery)
 	again := time.NewTimer(activeEvery)
 	defer tick.Stop()

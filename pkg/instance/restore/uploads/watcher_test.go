@@ -14,7 +14,7 @@ func TestWatcher_KnowsAnUploadUntilItHasAnObjectOrIsAbandoned(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPod(t)
 		w := NewWatcher(p)
-		go w.Rounds(t.Context(), time.Now, slog.New(slog.DiscardHandler))
+		go w.Loop(t.Context(), time.Now, slog.New(slog.DiscardHandler))
 		after := func(d time.Duration, want bool, when string) {
 			t.Helper()
 			<-time.After(d)

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// growthPatience is the time that the operator and a slow CSI driver get for an expansion.
-const growthPatience = 10 * time.Minute
+// growthTimeout is the time that the operator and a slow CSI driver get for an expansion.
+const growthTimeout = 10 * time.Minute
 
 // NoSpace returns the obstacle of a volume whose file system must have a size. A PVC needs a tenth more.
 func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) backup.Obstacle {
@@ -64,7 +64,7 @@ func (s *Site) AwaitGrowth(ctx context.Context, all []backup.Obstacle, say func(
 		s.awaited = slices.DeleteFunc(s.awaited, func(x *backup.Obstacle) bool { return x == o })
 	}()
 	say("waiting for the operator to expand the volume: " + o.Message)
-	ctx, cancel := context.WithTimeout(ctx, growthPatience)
+	ctx, cancel := context.WithTimeout(ctx, growthTimeout)
 	defer cancel()
 
 	for was, tick := before[kind], time.NewTicker(time.Second); err == nil; {

@@ -24,7 +24,7 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 	}{
 		"expanded":             {later: Space{Total: 30 * gib, Free: 21 * gib}, took: time.Minute, again: true},
 		"files were deleted":   {later: Space{Total: 10 * gib, Free: 6 * gib}, took: time.Minute, again: true},
-		"too few were":         {later: Space{Total: 10 * gib, Free: 5 * gib}, took: growthPatience},
+		"too few were":         {later: Space{Total: 10 * gib, Free: 5 * gib}, took: growthTimeout},
 		"something else lacks": {other: []backup.Obstacle{{Reason: backup.ObstacleName}}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 			}
 
 			if remedy := all[0].Remedy; !strings.Contains(remedy, "--storage 17Gi") ||
-				strings.Contains(remedy, "has not grown") != (c.took == growthPatience) {
+				strings.Contains(remedy, "has not grown") != (c.took == growthTimeout) {
 				t.Errorf("%s: %s", name, remedy)
 			}
 		})

@@ -28,7 +28,7 @@ type Servers interface {
 
 // Managers asks a replica's instance manager.
 type Managers interface {
-	Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.Manager, error)
+	Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error)
 }
 
 // Observer takes snapshots.
@@ -40,8 +40,8 @@ type Observer struct {
 	// Timeout for one replica; 0 is a little less than the renew interval, so that a
 	// pass with a silent replica does not outlast a renewal.
 	Timeout time.Duration
-	// Patience with those that have not answered lately; nil gives everybody Timeout.
-	Patience *Patience
+	// Timeouts with those that have not answered lately; nil gives everybody Timeout.
+	Timeouts *Timeouts
 	// Slow lets a pass wait for slow views, see [Observer.Complete]. With nil their servers count as silent.
 	Slow *SlowViews
 	// Overdue is for how long a replica has owed an answer to a question that was asked outside the passes, or 0. That
@@ -96,7 +96,7 @@ func (o Observer) observe(
 			Readable: r.Readable,
 			Pod:      pods[i],
 			Local:    ag.Local{Reach: ag.ReachNoPod},
-			Manager:  ag.Manager{Reach: ag.ReachNoPod},
+			Manager:  ag.ManagerStatus{Reach: ag.ReachNoPod},
 		}
 		if pods[i].IP == "" {
 			continue
@@ -212,20 +212,20 @@ func (o Observer) patiently(
 	now func(context.Context, time.Duration) bool,
 	later func(context.Context) bool,
 ) {
-	limit := o.Patience.limit(who, left)
+	limit := o.Timeouts.limit(who, left)
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	o.Patience.note(ctx, who, now(limited, limit), full, later)
+	o.Timeouts.note(ctx, who, now(limited, limit), full, later)
 }
 
-func (o Observer) manager(ctx context.Context, key ag.Key, r ag.Replica) ag.Manager {
+func (o Observer) manager(ctx context.Context, key ag.Key, r ag.Replica) ag.ManagerStatus {
 	if o.Managers == nil {
-		return ag.Manager{}
+		return ag.ManagerStatus{}
 	}
 
 	m, err := o.Managers.Status(ctx, key, r.Name, r.Pod)
 	if err != nil && (m.Reach == ag.ReachOK || m.Reach == ag.ReachUnknown) {
-		m = ag.Manager{Reach: ag.ReachError, Error: err.Error()}
+		m = ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}
 	}
 
 	return m

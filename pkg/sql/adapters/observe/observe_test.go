@@ -49,12 +49,12 @@ func (f *fixture) Connect(_ context.Context, _ ag.Key, replica string, _ ag.Pod)
 	return mssqltest.New(mssqltest.Rule{Contains: "", Answer: list[0]}), nil
 }
 
-func (f *fixture) Status(_ context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.Manager, error) {
+func (f *fixture) Status(_ context.Context, _ ag.Key, replica string, _ ag.Pod) (ag.ManagerStatus, error) {
 	if replica == "ag1-2" {
-		return ag.Manager{}, errors.New("refused")
+		return ag.ManagerStatus{}, errors.New("refused")
 	}
 
-	return ag.Manager{Reach: ag.ReachOK, Nonce: "n-" + replica}, nil
+	return ag.ManagerStatus{Reach: ag.ReachOK, Nonce: "n-" + replica}, nil
 }
 
 // blocked is a server that accepts and says nothing.

@@ -8,13 +8,13 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// Patience shortens the wait for a server that has not answered the last time: a pass over a
+// Timeouts shortens the wait for a server that has not answered the last time: a pass over a
 // group with a silent node would otherwise last as long as its longest deadline, and
 // every step of a failover with it. One that was given up on is asked once more in the
 // background with the full time, so that a slow one is heard again.
 //
 // One Patience serves many groups. A nil one gives everybody the full time.
-type Patience struct {
+type Timeouts struct {
 	clock clock.PassiveClock
 
 	mu   sync.Mutex
@@ -33,13 +33,13 @@ const impatient = 250 * time.Millisecond
 // forgetAfter bounds what is kept of pods that are gone.
 const forgetAfter = 10 * time.Minute
 
-// NewPatience knows of no server yet.
-func NewPatience(c clock.PassiveClock) *Patience {
-	return &Patience{clock: c, away: map[string]*absence{}}
+// NewTimeouts knows of no server yet.
+func NewTimeouts(c clock.PassiveClock) *Timeouts {
+	return &Timeouts{clock: c, away: map[string]*absence{}}
 }
 
 // limit is how long to wait for this one, given the full time.
-func (p *Patience) limit(name string, full time.Duration) time.Duration {
+func (p *Timeouts) limit(name string, full time.Duration) time.Duration {
 	if p == nil {
 		return full
 	}
@@ -56,7 +56,7 @@ func (p *Patience) limit(name string, full time.Duration) time.Duration {
 
 // note takes down whether it answered in time, whatever the answer. ask is asking it
 // again with the full time, and tells the same.
-func (p *Patience) note(
+func (p *Timeouts) note(
 	ctx context.Context,
 	name string,
 	answered bool,

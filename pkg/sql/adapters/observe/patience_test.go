@@ -58,7 +58,7 @@ func TestASilentReplicaHoldsUpOnePassOnly(t *testing.T) {
 			Servers:  s,
 			Managers: s,
 			Clock:    clock.RealClock{},
-			Patience: observe.NewPatience(clock.RealClock{}),
+			Timeouts: observe.NewTimeouts(clock.RealClock{}),
 		}
 		p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * time.Second}}
 		for i, name := range []string{"ag1-0", "ag1-1"} {

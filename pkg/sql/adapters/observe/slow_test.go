@@ -28,8 +28,8 @@ func (s *slowServer) Connect(context.Context, ag.Key, string, ag.Pod) (mssql.Con
 	return s, nil
 }
 
-func (s *slowServer) Status(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) {
-	return ag.Manager{Reach: ag.ReachOK, Nonce: time.Now().Truncate(s.restarts).String()}, nil
+func (s *slowServer) Status(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) {
+	return ag.ManagerStatus{Reach: ag.ReachOK, Nonce: time.Now().Truncate(s.restarts).String()}, nil
 }
 
 func (s *slowServer) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
@@ -105,7 +105,7 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 					Servers:  server,
 					Managers: server,
 					Clock:    clock.RealClock{},
-					Patience: observe.NewPatience(clock.RealClock{}),
+					Timeouts: observe.NewTimeouts(clock.RealClock{}),
 					Slow:     &observe.SlowViews{},
 				}
 

@@ -17,7 +17,7 @@ type Stable struct {
 	// Others is what a primary says about the other replicas, by name. It is nil while several are PRIMARY, because a
 	// snapshot has the view of one at most. Such a group does not rest.
 	Others  map[string]ag.Remote
-	Manager ag.Manager
+	Manager ag.ManagerStatus
 }
 
 // StableOf returns the stable part of what a replica's server and instance manager have said in a snapshot.
@@ -44,7 +44,7 @@ func StableOf(s ag.Snapshot, replica string) Stable {
 
 // StableFrom returns the stable part of a server's answer to [tsql.Observe] and of its manager's status. It is for the
 // manager, which counts a change whenever this differs.
-func StableFrom(results []mssql.Result, replica string, m ag.Manager) (Stable, error) {
+func StableFrom(results []mssql.Result, replica string, m ag.ManagerStatus) (Stable, error) {
 	if len(results) != tsql.ObserveSets {
 		return Stable{}, errResultSets
 	}
@@ -118,7 +118,7 @@ func stableCopies(copies []ag.Database) []ag.Database {
 // volumeStep is the change in the use of a volume, in percent, that counts as a difference.
 const volumeStep = 5
 
-func stableManager(m ag.Manager) ag.Manager {
+func stableManager(m ag.ManagerStatus) ag.ManagerStatus {
 	m.LastFailsafeAgo = flag(m.Answered() && m.LastFailsafeAgo <= failsafeRecent)
 	m.StartedAgo = 0
 	m.GrantedAgo = 0

@@ -23,7 +23,7 @@ func primaryAndSecondary() ag.Snapshot {
 				Databases:      []ag.Database{{Name: "app", HardenedLSN: "1"}},
 				UserDatabases:  []ag.UserDatabase{{Name: "app"}},
 			},
-			Manager: ag.Manager{
+			Manager: ag.ManagerStatus{
 				Reach:           ag.ReachOK,
 				StartedAgo:      time.Hour,
 				LastFailsafeAgo: -1,
@@ -42,13 +42,13 @@ func primaryAndSecondary() ag.Snapshot {
 func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 	t.Parallel()
 
-	type change func(l *ag.Local, m *ag.Manager, r *ag.Remote)
+	type change func(l *ag.Local, m *ag.ManagerStatus, r *ag.Remote)
 	for name, tt := range map[string]struct {
 		change  change
 		differs bool
 	}{
 		"time passes": {
-			change: func(l *ag.Local, m *ag.Manager, _ *ag.Remote) {
+			change: func(l *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) {
 				l.At = time.Unix(5, 0)
 				l.LeaseRemaining = time.Second
 				l.UserDatabases[0].AgeMinutes = 3
@@ -62,7 +62,7 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 			differs: false,
 		},
 		"clients write": {
-			change: func(l *ag.Local, m *ag.Manager, r *ag.Remote) {
+			change: func(l *ag.Local, m *ag.ManagerStatus, r *ag.Remote) {
 				l.Databases[0].HardenedLSN = "2"
 				l.CommitWait = 20 * time.Millisecond
 				l.LockWait = time.Minute
@@ -72,7 +72,7 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 			differs: false,
 		},
 		"a log backup": {
-			change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) {
+			change: func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) {
 				m.Archive.Until = time.Unix(5, 0)
 				m.Archive.SpoolFiles = 1
 				m.Backups = &ag.BackupHistory{}
@@ -80,39 +80,41 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 			differs: false,
 		},
 		"a commit waits": {
-			change:  func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitWait = time.Second },
+			change:  func(l *ag.Local, _ *ag.ManagerStatus, _ *ag.Remote) { l.CommitWait = time.Second },
 			differs: true,
 		},
 		"the write lease runs out": {
-			change:  func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.LeaseRemaining = 0 },
+			change:  func(l *ag.Local, _ *ag.ManagerStatus, _ *ag.Remote) { l.LeaseRemaining = 0 },
 			differs: true,
 		},
 		"a configuration commit": {
-			change:  func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitPendingFor = time.Millisecond },
+			change:  func(l *ag.Local, _ *ag.ManagerStatus, _ *ag.Remote) { l.CommitPendingFor = time.Millisecond },
 			differs: true,
 		},
 		"a suspect database": {
-			change:  func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.Databases[0].State = ag.DatabaseSuspect },
+			change:  func(l *ag.Local, _ *ag.ManagerStatus, _ *ag.Remote) { l.Databases[0].State = ag.DatabaseSuspect },
 			differs: true,
 		},
 		"a suspended copy": {
-			change:  func(_ *ag.Local, _ *ag.Manager, r *ag.Remote) { r.Databases[0].Suspended = true },
+			change:  func(_ *ag.Local, _ *ag.ManagerStatus, r *ag.Remote) { r.Databases[0].Suspended = true },
 			differs: true,
 		},
 		"a failsafe answer": {
-			change:  func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.LastFailsafeAgo = time.Second },
+			change:  func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) { m.LastFailsafeAgo = time.Second },
 			differs: true,
 		},
 		"a failed health check": {
-			change:  func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Diagnostics = &ag.Diagnostics{Failures: 1} },
+			change: func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) {
+				m.Diagnostics = &ag.Diagnostics{Failures: 1}
+			},
 			differs: true,
 		},
 		"backups fail": {
-			change:  func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} },
+			change:  func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} },
 			differs: true,
 		},
 		"a volume fills": {
-			change:  func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Volumes[0].AvailableBytes = 40 },
+			change:  func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) { m.Volumes[0].AvailableBytes = 40 },
 			differs: true,
 		},
 	} {

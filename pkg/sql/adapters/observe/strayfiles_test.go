@@ -38,7 +38,7 @@ func TestStrayFiles_AreReadAgainOnlyForARemovalThatReliesOnThem(t *testing.T) {
 
 		replicas := []ag.Replica{{
 			Name:    "demo-1",
-			Manager: ag.Manager{Reach: ag.ReachOK},
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK},
 			Local:   ag.Local{UserDatabases: []ag.UserDatabase{{Name: "loc", Grouped: c.grouped}}},
 		}}
 		if c.gone {

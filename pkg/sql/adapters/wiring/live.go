@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -49,12 +49,12 @@ type Options struct {
 	// KeepManagers keeps the connections to instance managers between passes. They must support deadlines, which a
 	// port-forward does not promise.
 	KeepManagers bool
-	// RestInterval, Wake, GlanceBySQL and Glanced are Interval, Wake, BySQL and Glanced of [resting.Options]. Without
+	// RestInterval, Wake, PollBySQL and OnPoll are Interval, Wake, BySQL and OnPoll of [idle.Options]. Without
 	// the first two no group rests.
 	RestInterval time.Duration
-	Wake         func(ag.Key, resting.Cause)
-	GlanceBySQL  bool
-	Glanced      func(bySQL bool)
+	Wake         func(ag.Key, idle.Cause)
+	PollBySQL    bool
+	OnPoll       func(bySQL bool)
 }
 
 // Login that the instance managers make at first start, with the rights of tsql.OperatorLogin.
@@ -62,20 +62,20 @@ const Login = "kubectl_mssql"
 
 // System is a wired engine with its parts, for callers that need one of them alone.
 type System struct {
-	Engine   *Lookout
+	Engine   *WriteProbe
 	Observer observe.Observer
 	Servers  agops.Servers
 	Tasks    agops.Tasks
-	Store    state.Store
+	Store    kubestore.Store
 	// Rest must hear of every pass, or no group rests.
-	Rest *resting.Watcher
+	Rest *idle.Watcher
 
 	fresh    servers
 	pool     *pool
 	kept     *managerapi.Kept
 	identity string
-	// endGlances ends the glances at all groups.
-	endGlances context.CancelFunc
+	// endChangePolls ends the glances at all groups.
+	endChangePolls context.CancelFunc
 }
 
 // New wires everything. Close ends the sessions that are kept open between passes.
@@ -99,23 +99,23 @@ func New(o Options) *System {
 
 	watcher, endGlances := newWatcher(o, kept, managers)
 	observer := observe.Observer{
-		Cluster:  state.Cluster{Reader: o.Client},
+		Cluster:  kubestore.Cluster{Reader: o.Client},
 		Servers:  kept,
 		Managers: managers,
 		Clock:    o.Clock,
-		Patience: observe.NewPatience(o.Clock),
+		Timeouts: observe.NewTimeouts(o.Clock),
 		Slow:     &observe.SlowViews{},
 		Overdue:  watcher.Overdue,
 
 		StrayFiles: managers.StrayFiles,
 	}
-	store := state.Store{Reader: o.Reader, Client: o.Client, Records: &state.Records{}}
+	store := kubestore.Store{Reader: o.Reader, Client: o.Client, Records: &kubestore.Records{}}
 
 	setup := &agops.Setup{
 		Servers: fresh,
 		Kept:    kept,
 		Tasks:   managers,
-		Objects: state.DatabaseObjects{Reader: o.Client},
+		Objects: kubestore.DatabaseObjects{Reader: o.Client},
 		Clock:   o.Clock,
 		Random:  random,
 	}
@@ -130,30 +130,30 @@ func New(o Options) *System {
 		Executor: agops.SQLExecutor{
 			Servers:  fresh,
 			Managers: managers,
-			Kube:     state.Kube{Client: o.Client, Reader: o.Reader},
+			Kube:     kubestore.Kube{Client: o.Client, Reader: o.Reader},
 			Clock:    o.Clock,
 		},
 		Setup:        setup,
 		Rotator:      rotator,
 		FailoverOnly: o.FailoverOnly,
-		Nodes:        state.Nodes{Reader: o.Reader},
+		Nodes:        kubestore.Nodes{Reader: o.Reader},
 		Clock:        o.Clock,
 		Identity:     o.Identity,
 		Progress:     o.Progress,
 	})
 
 	return &System{
-		Engine:     NewLookout(engine, finishingReader{observer}, o.Clock, o.Doubt),
-		Observer:   observer,
-		Servers:    fresh,
-		Tasks:      managers,
-		Store:      store,
-		Rest:       watcher,
-		fresh:      fresh,
-		pool:       kept,
-		kept:       managers.kept,
-		identity:   o.Identity,
-		endGlances: endGlances,
+		Engine:         NewWriteProbe(engine, finishingReader{observer}, o.Clock, o.Doubt),
+		Observer:       observer,
+		Servers:        fresh,
+		Tasks:          managers,
+		Store:          store,
+		Rest:           watcher,
+		fresh:          fresh,
+		pool:           kept,
+		kept:           managers.kept,
+		identity:       o.Identity,
+		endChangePolls: endGlances,
 	}
 }
 
@@ -162,7 +162,7 @@ func NewEngine(o Options) *agops.Engine { return New(o).Engine.Engine }
 
 // Close ends the glances, and the sessions that are kept open between passes.
 func (s *System) Close() {
-	s.endGlances()
+	s.endChangePolls()
 	s.pool.close()
 
 	if s.kept != nil {

@@ -33,10 +33,10 @@ type PrimaryReader interface {
 // Doubt hears during a pass that commits may have begun to fail, and which replicas can no longer take over.
 type Doubt func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness)
 
-// Lookout is an engine that keeps "writes OK" true while a pass takes long. A pass may wait for seconds for a silent
+// WriteProbe is an engine that keeps "writes OK" true while a pass takes long. A pass may wait for seconds for a silent
 // replica or for a statement, and the status is written only when it has ended. Meanwhile the lookout
 // reads the primary by itself and reports a doubt at once. It decides nothing and changes no server.
-type Lookout struct {
+type WriteProbe struct {
 	*agops.Engine
 	reader PrimaryReader
 	clock  clock.Clock
@@ -54,13 +54,13 @@ type writable struct {
 	usual time.Duration
 }
 
-// NewLookout adds a lookout to an engine. doubt is called during a pass, at most once; with nil there is no lookout.
-func NewLookout(e *agops.Engine, r PrimaryReader, c clock.Clock, doubt Doubt) *Lookout {
-	return &Lookout{Engine: e, reader: r, clock: c, doubt: doubt, groups: map[ag.Key]writable{}}
+// NewWriteProbe adds a lookout to an engine. doubt is called during a pass, at most once; with nil there is no lookout.
+func NewWriteProbe(e *agops.Engine, r PrimaryReader, c clock.Clock, doubt Doubt) *WriteProbe {
+	return &WriteProbe{Engine: e, reader: r, clock: c, doubt: doubt, groups: map[ag.Key]writable{}}
 }
 
 // Step runs one pass. A doubt that arose after the pass had read the primary is in the report.
-func (e *Lookout) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
+func (e *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 	if e.doubt == nil {
 		return e.Engine.Step(ctx, key)
 	}
@@ -110,7 +110,7 @@ func (e *Lookout) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 
 // timeUntilReadingIsStale returns the longest pause before the next pass. A pass reads the primary when it begins, so
 // after a long pass "writes OK" rests on an old answer, unless the lookout has got a newer one.
-func (e *Lookout) timeUntilReadingIsStale(passBegan time.Time, seen sighting) time.Duration {
+func (e *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, seen sighting) time.Duration {
 	readAt := passBegan
 	if seen.confirmedAt.After(readAt) {
 		readAt = seen.confirmedAt
@@ -128,7 +128,7 @@ func aboutToWait(r *agops.Report) bool {
 }
 
 // remember keeps a pass after which the status says "writes OK".
-func (e *Lookout) remember(r *agops.Report, err error, usual, took time.Duration) {
+func (e *WriteProbe) remember(r *agops.Report, err error, usual, took time.Duration) {
 	silent := slices.ContainsFunc(r.Snapshot.Replicas, func(x ag.Replica) bool {
 		return x.Local.Reach == ag.ReachTimeout || x.Manager.Reach == ag.ReachTimeout
 	})
@@ -177,7 +177,7 @@ func (s sighting) addTo(r *agops.Report) {
 }
 
 // watch reads the primary until it doubts that commits succeed, or the pass ends.
-func (e *Lookout) watch(ctx context.Context, key ag.Key, g writable) sighting {
+func (e *WriteProbe) watch(ctx context.Context, key ag.Key, g writable) sighting {
 	var confirmedAt time.Time
 
 	pause := g.usual + patience
@@ -211,7 +211,7 @@ func (e *Lookout) watch(ctx context.Context, key ag.Key, g writable) sighting {
 	return sighting{confirmedAt: confirmedAt}
 }
 
-func (e *Lookout) sleep(ctx context.Context, d time.Duration) bool {
+func (e *WriteProbe) sleep(ctx context.Context, d time.Duration) bool {
 	t := e.clock.NewTimer(d)
 	defer t.Stop()
 
@@ -224,7 +224,7 @@ func (e *Lookout) sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // Forget drops what is kept of a resource that is gone.
-func (e *Lookout) Forget(uid string) {
+func (e *WriteProbe) Forget(uid string) {
 	e.Engine.Forget(uid)
 	e.mu.Lock()
 	defer e.mu.Unlock()

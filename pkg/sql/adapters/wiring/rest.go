@@ -3,20 +3,20 @@ package wiring
 import (
 	"context"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 )
 
 // newWatcher wires the glances to the connections that the passes keep. The function ends them all.
-func newWatcher(o Options, sessions *pool, m managers) (*resting.Watcher, context.CancelFunc) {
+func newWatcher(o Options, sessions *pool, m managers) (*idle.Watcher, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m.atRest = true
 
-	return resting.New(resting.Options{
+	return idle.New(idle.Options{
 		Interval: o.RestInterval,
 		Wake:     o.Wake,
-		BySQL:    o.GlanceBySQL,
-		Glanced:  o.Glanced,
+		BySQL:    o.PollBySQL,
+		OnPoll:   o.OnPoll,
 		Clock:    o.Clock,
 		Reader:   observe.Observer{Servers: sessions, Managers: m, Clock: o.Clock},
 		Managers: m,

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -59,7 +59,7 @@ func (s servers) open(
 		Password: func(context.Context) (string, error) { return password, nil },
 		TLS: &tls.Config{
 			RootCAs:    m.servers,
-			ServerName: state.HostName(key.Namespace, key.Name, replica),
+			ServerName: kubestore.HostName(key.Namespace, key.Name, replica),
 			MinVersion: tls.VersionTLS12,
 		},
 	})
@@ -93,22 +93,25 @@ func (m managers) client(
 
 	dial := podNet{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
-	return &managerapi.Client{
-			Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
-			Dial:        dial.DialContext,
-			Kept:        m.kept,
-		}, managerapi.Peer{
-			Name:    replica,
-			Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
-			PodUID:  pod.UID,
-		}, nil
+	client := &managerapi.Client{
+		Credentials: managerapi.Material{Certificate: mat.manager, Roots: mat.roots},
+		Dial:        dial.DialContext,
+		Kept:        m.kept,
+	}
+	peer := managerapi.Peer{
+		Name:    replica,
+		Address: net.JoinHostPort(pod.IP, strconv.Itoa(v1alpha1.PortManager)),
+		PodUID:  pod.UID,
+	}
+
+	return client, peer, nil
 }
 
 // Status implements observe.Managers.
-func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.Manager, error) {
+func (m managers) Status(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
 	c, peer, err := m.client(ctx, key, replica, pod)
 	if err != nil {
-		return ag.Manager{Reach: ag.ReachError, Error: err.Error()}, err
+		return ag.ManagerStatus{Reach: ag.ReachError, Error: err.Error()}, err
 	}
 
 	return c.Status(ctx, peer)
@@ -126,14 +129,20 @@ func (m managers) StrayFiles(ctx context.Context, key ag.Key, replica string, po
 	return files.Paths, err
 }
 
-// Glance asks whether the manager's number still is change; see [managerapi.Client.Glance].
-func (m managers) Glance(ctx context.Context, key ag.Key, replica string, pod ag.Pod, change int64) (ag.Glance, error) {
+// PollChanges asks whether the manager's number still is change; see [managerapi.Client.Glance].
+func (m managers) PollChanges(
+	ctx context.Context,
+	key ag.Key,
+	replica string,
+	pod ag.Pod,
+	change int64,
+) (ag.ChangePoll, error) {
 	c, peer, err := m.client(ctx, key, replica, pod)
 	if err != nil {
-		return ag.Glance{}, err
+		return ag.ChangePoll{}, err
 	}
 
-	return c.Glance(ctx, peer, change)
+	return c.PollChanges(ctx, peer, change)
 }
 
 // Seal implements agops.Managers.

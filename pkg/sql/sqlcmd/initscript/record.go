@@ -29,7 +29,7 @@ func Parse(text string) *Record {
 	if json.Unmarshal([]byte(text), &r) != nil ||
 		r.Run == "" ||
 		len(r.Run) > longestRun ||
-		len(r.Digests) > MostScripts ||
+		len(r.Digests) > MaxScripts ||
 		r.Ended < 0 ||
 		r.Started < r.Ended ||
 		r.Started > len(r.Digests) {

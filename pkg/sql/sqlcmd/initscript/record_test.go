@@ -19,7 +19,7 @@ func FuzzParse_AcceptsExactlyTheRecordsThatARunCanWrite(f *testing.F) {
 		var written Record
 		isJSON := json.Unmarshal([]byte(text), &written) == nil
 		named := written.Run != "" && len(written.Run) <= longestRun
-		inOrder := slices.IsSorted([]int{0, written.Ended, written.Started, len(written.Digests), MostScripts})
+		inOrder := slices.IsSorted([]int{0, written.Ended, written.Started, len(written.Digests), MaxScripts})
 
 		record := Parse(text)
 		if want := isJSON && named && inOrder; (record != nil) != want {

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// MostScripts is the limit of spec.initScripts.
-	MostScripts = 20
-	// MostBytes limits all scripts of a database together, and the text that the variables of one script insert.
-	MostBytes = 8 << 20
+	// MaxScripts is the limit of spec.initScripts.
+	MaxScripts = 20
+	// MaxBytes limits all scripts of a database together, and the text that the variables of one script insert.
+	MaxBytes = 8 << 20
 )
 
 // Script is ready to be sent.
@@ -61,7 +61,7 @@ func Read(database string, content []byte) (Script, error) {
 	}
 
 	reader := &sqlcmd.Reader{
-		Variables: &sqlcmd.Variables{Most: MostBytes},
+		Variables: &sqlcmd.Variables{Most: MaxBytes},
 		Open:      func(string, string) (sqlcmd.Source, error) { return sqlcmd.Source{}, errInclude },
 	}
 
@@ -100,7 +100,7 @@ func unreadable(err error) *Refusal {
 		r.Why = "includes a file with :r; list that file as a script of its own"
 		r.Detail = nil
 	case errors.Is(err, sqlcmd.ErrTooLarge):
-		r.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MostBytes))
+		r.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MaxBytes))
 		r.Detail = nil
 	}
 

@@ -86,7 +86,7 @@ func sample(change func(*decide.Input)) decide.Input {
 				PVCUID:    "pvc-" + name,
 				Container: container,
 			},
-			Manager: ag.Manager{
+			Manager: ag.ManagerStatus{
 				Reach:           ag.ReachOK,
 				Nonce:           "n",
 				PodUID:          "pod-" + name,
@@ -155,7 +155,7 @@ func samples() map[string]Captured {
 					ExitCode:         137,
 				}
 				in.Snapshot.Replicas[1].Remote, in.Snapshot.Replicas[2].Remote = nil, nil
-				r.Manager = ag.Manager{Reach: ag.ReachRefused, Error: "connection refused"}
+				r.Manager = ag.ManagerStatus{Reach: ag.ReachRefused, Error: "connection refused"}
 				r.Local = ag.Local{Reach: ag.ReachRefused}
 			}),
 		},

@@ -1,0 +1,118 @@
+package scheduler
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/disks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// awakeInterval is the time between two passes over a group that does not rest.
+const awakeInterval = 2 * time.Second
+
+// longFactor makes a Lease long overdue at twice the time at which it is overdue: 6 s after its last renewal by
+// default. The write lease of a silent primary lasts more than twice as long.
+const longFactor = 2
+
+// Pass is what one pass over a group has found.
+type Pass struct {
+	status.GroupFacts
+	// Complete is true if the findings of the phases are from this pass, and the stored status already
+	// says what they show.
+	Complete bool
+}
+
+// whyAwake returns the operator's own reason to keep a group awake, or "". The engine's reasons are in package resting.
+func (p Pass) whyAwake() string {
+	g := p.Group
+	sc := p.Scope
+	switch last := g.Status.LastRequest; {
+	case p.Report == nil || p.Err != nil:
+		return "the last pass has failed"
+	case !p.Complete:
+		return "its objects or its status are being updated"
+	case g.Status.Phase != v1alpha1.PhaseHealthy || p.CutOff != nil:
+		return "it is not healthy"
+	case len(sc.Outdated)+len(sc.Retiring)+len(sc.Draining) > 0:
+		return "a pod must be replaced, removed or evicted"
+	case last != nil && last.Result == v1alpha1.RequestRunning:
+		return "a request is in progress"
+	case sc.Server.RestoreUnfinished():
+		return "it is being restored"
+	case g.ReadOnlyListenerEnabled() && g.Spec.ReadOnlyListener.MaxLagSeconds != nil: // glances do not compare the lag
+		return "readOnlyListener.maxLagSeconds is set"
+	case sc.Due > 0 && sc.Due <= awakeInterval:
+		return "one of its objects must be checked again"
+	}
+
+	return ""
+}
+
+// shorten returns the length of a rest that may last for limit. changed is when the spec or an annotation last changed.
+//
+// A group rests only for as long as it has been quiet. The effects of a change, such as a first backup or a setting
+// that the kubelet has yet to deliver, so reach the status soon, although no event announces them.
+func (p Pass) shorten(limit time.Duration, changed time.Time) time.Duration {
+	for _, c := range p.Group.Status.Conditions {
+		if c.LastTransitionTime.After(changed) {
+			changed = c.LastTransitionTime.Time
+		}
+	}
+
+	limits := []time.Duration{limit, max(p.Now.Sub(changed), awakeInterval), p.Scope.Due}
+	if failing := p.Backups.Failing; failing != nil && *failing { // a person may be correcting the store's Secret
+		limits = append(limits, p.Scope.RequeueAfter)
+	}
+
+	grows := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
+		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool {
+			return v.MaxSize != nil
+		})
+	})
+	for i := range p.Report.Snapshot.Replicas {
+		if again := disks.Recheck(p.Report.Snapshot.Replicas[i].Manager, grows); again < time.Minute {
+			limits = append(limits, again)
+		}
+	}
+
+	return slices.Min(slices.DeleteFunc(limits, func(d time.Duration) bool { return d <= 0 }))
+}
+
+// leaseOverdue is the time after which a renewal of a group's Lease is overdue, or 0 if nothing renews it.
+func leaseOverdue(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
+	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
+		return 0
+	}
+
+	return idle.LeaseOverdue(g.Spec.AutomaticFailover.Timing.Effective().Renew)
+}
+
+// pressing reports whether clients may be waiting for the next pass, or soon will be.
+func (p Pass) pressing() bool {
+	if p.Report == nil {
+		return false
+	}
+
+	if w := &p.Report.Decision.Watch; p.Operation() != nil || w.Isolated != 0 || w.Drain.Replica != "" {
+		return true
+	}
+
+	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) &&
+		!p.onlySlow()
+}
+
+// onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an
+// overloaded machine, that is true of many healthy groups.
+func (p Pass) onlySlow() bool {
+	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
+	w := &p.Report.Decision.Watch
+	overdue := leaseOverdue(p.Group)
+
+	return primary != nil &&
+		primary.Local.Reach == ag.ReachTimeout &&
+		(overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)
+}

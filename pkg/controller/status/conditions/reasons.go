@@ -1,0 +1,61 @@
+package conditions
+
+import (
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// only returns the cause if it has one of the reasons, and except if it has none of them.
+func (c cause) only(reasons ...string) cause {
+	if slices.Contains(reasons, c.reason) {
+		return c
+	}
+
+	return cause{}
+}
+
+func (c cause) except(reasons ...string) cause {
+	if c.only(reasons...).holds() {
+		return cause{}
+	}
+
+	return c
+}
+
+// awaited are the reasons for something that a new resource commonly waits for, because another controller or a later
+// part of the same manifests provides it.
+func awaited() []string {
+	return []string{
+		v1alpha1.ReasonSecretMissing, v1alpha1.ReasonSecretKeyMissing, v1alpha1.ReasonObjectMissing,
+		v1alpha1.ReasonVolumePending,
+		v1alpha1.ReasonUnschedulable,
+	}
+}
+
+// working are the reasons with which a database or a login is on its way to Ready.
+func working() []string {
+	return append(awaited(),
+		v1alpha1.ReasonServerUnavailable, v1alpha1.ReasonJoining, v1alpha1.ReasonRestoring, v1alpha1.ReasonReplacing,
+		v1alpha1.ReasonInitializing,
+		v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonImporting, v1alpha1.ReasonFollowing,
+		v1alpha1.ReasonWaitingForLastBackup,
+		v1alpha1.ReasonLoginInProgress, v1alpha1.ReasonWaitingForDatabase, v1alpha1.ReasonDatabaseRecovering)
+}
+
+// final returns the cause if waiting does not end it. Flux gives up on such a resource, and may roll a Helm release
+// back, so a reason that is not listed here counts as one that can pass.
+func (c cause) final() cause {
+	return c.only(
+		v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonWeakPassword, v1alpha1.ReasonNameTaken,
+		v1alpha1.ReasonScaleDownNotConfirmed,
+		v1alpha1.ReasonReplicasReordered, v1alpha1.ReasonDowngrade, v1alpha1.ReasonNotSQLServer,
+		v1alpha1.ReasonExpansionUnsupported,
+		v1alpha1.ReasonServerDoesNotStart, v1alpha1.ReasonNewerArchive, v1alpha1.ReasonRestoreIncomplete,
+		v1alpha1.ReasonEditionNotInVersion,
+		v1alpha1.ReasonConflict, v1alpha1.ReasonCopyInTheWay, v1alpha1.ReasonJoinNeedsConsent,
+		v1alpha1.ReasonDatabaseExists, v1alpha1.ReasonDropped,
+		v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonImportFailed, v1alpha1.ReasonInitFailed,
+		v1alpha1.ReasonLoginRefused, v1alpha1.ReasonSecretRefused, v1alpha1.ReasonRoleRefused,
+		v1alpha1.ReasonDatabaseUnsafe, v1alpha1.ReasonPasswordDiffers)
+}

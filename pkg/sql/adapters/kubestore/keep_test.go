@@ -1,0 +1,354 @@
+package kubestore_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"pgregory.net/rapid"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+// fill gives every field a value, and each list two objects that differ.
+func fill(v reflect.Value, n *int) {
+	*n++
+	switch v.Interface().(type) {
+	case time.Time:
+		v.Set(reflect.ValueOf(start.Add(time.Duration(*n) * time.Second)))
+		return
+	case *ag.LagReport: // no part of the record
+		return
+	}
+
+	switch v.Kind() {
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		fill(v.Elem(), n)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			fill(v.Field(i), n)
+		}
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
+		fill(v.Index(0), n)
+		fill(v.Index(1), n)
+	case reflect.String:
+		v.SetString(fmt.Sprintf("s%d", *n))
+	case reflect.Bool:
+		v.SetBool(true)
+	case reflect.Int32, reflect.Int64, reflect.Int:
+		v.SetInt(int64(*n))
+	default:
+		panic(v.Type())
+	}
+}
+
+// later adds a member of a later release to every object in a text, each another one.
+func later(v any, n *int) any {
+	switch v := v.(type) {
+	case map[string]any:
+		for k, x := range v {
+			v[k] = later(x, n)
+		}
+
+		*n++
+		v["later"] = map[string]any{"fact": fmt.Sprintf("fact-%d.", *n)}
+	case []any:
+		for i := range v {
+			v[i] = later(v[i], n)
+		}
+	}
+
+	return v
+}
+
+func facts(n int) []string {
+	all := make([]string, n)
+	for i := range all {
+		all[i] = fmt.Sprintf("fact-%d.", i+1)
+	}
+
+	return all
+}
+
+func missing(text string, facts []string) []string {
+	var gone []string
+	for _, f := range facts {
+		if !strings.Contains(text, f) {
+			gone = append(gone, f)
+		}
+	}
+
+	return gone
+}
+
+// newerLease is a Lease whose record is full, with members of a later release at each level.
+func newerLease(t testing.TB) (*coordinationv1.Lease, []string) {
+	t.Helper()
+	var a ag.Authority
+	n := 0
+	fill(reflect.ValueOf(&a).Elem(), &n)
+
+	a.AGUID = owner.UID
+	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-primary"}}
+	if err := kubestore.Encode(l, a, time.Second); err != nil {
+		t.Fatal(err)
+	}
+
+	var record any
+	if err := json.Unmarshal([]byte(l.Annotations[kubestore.AnnotationAuthority]), &record); err != nil {
+		t.Fatal(err)
+	}
+
+	levels := 0
+	text, err := json.Marshal(later(record, &levels))
+	if err != nil || levels < 20 {
+		t.Fatalf("%d objects, %v", levels, err)
+	}
+
+	l.Annotations[kubestore.AnnotationAuthority] = string(text)
+	l.Annotations[kubestore.AnnotationNotes] = `{"later":"note","mayHoldMore":["ag1-2"],"term":{"epoch":7,"later":1}}`
+	l.Annotations["example.com/other"] = "x"
+
+	return l, facts(levels)
+}
+
+// A swap changes what this release knows, one thing or several, and nothing else: neither members
+// of later releases, at any level, nor notes and annotations of others.
+func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
+	t.Parallel()
+	changes := []func(*ag.Authority){
+		func(a *ag.Authority) { a.Rule.K++; a.Rule.Number++ },
+		func(a *ag.Authority) { a.Rule.Set = append([]ag.Member{{Replica: "new"}}, a.Rule.Set...) },
+		func(a *ag.Authority) { a.Operation.Phase = ag.PhasePublishing },
+		func(a *ag.Authority) { a.Operation.Steps = append(a.Operation.Steps, ag.Step{At: start, What: "new"}) },
+		func(a *ag.Authority) { a.Epoch++ },
+		func(a *ag.Authority) { a.Holder.ContainerID = "containerd://1" },
+		func(a *ag.Authority) { a.Unfenced = append(a.Unfenced, ag.Grant{Epoch: 999}) },
+		func(a *ag.Authority) { a.Unfenced[0].Proven = ag.ProofTime },
+		func(a *ag.Authority) { a.Unfenced[0], a.Unfenced[1] = a.Unfenced[1], a.Unfenced[0] },
+		func(a *ag.Authority) { a.Abandoned[1].Ended = false },
+		func(a *ag.Authority) { a.Sequences[0].Sequence++ },
+		func(a *ag.Authority) {
+			a.Stale = nil
+			a.MaybePrimary = nil
+			a.NoWriteLease = false
+			a.LastPrimary = ""
+		},
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		l, all := newerLease(t)
+		c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(l).Build()
+		s := kubestore.Leases{Reader: c, Writer: c}
+
+		a, why, err := s.Read(context.Background(), owner)
+		if err != nil || why != "" {
+			rt.Fatal(why, err)
+		}
+
+		for _, i := range rapid.SliceOfN(rapid.IntRange(0, len(changes)-1), 1, 6).Draw(rt, "changes") {
+			next := a.Clone()
+			changes[i](&next)
+
+			if a, err = s.Swap(context.Background(), owner, a, next, false); err != nil {
+				rt.Fatal(err)
+			}
+
+			next.Version = a.Version
+			next.Swaps = a.Swaps
+
+			next.Stored = a.Stored
+			next.Renewals = a.Renewals
+			if x, y := fmt.Sprintf("%+v", next), fmt.Sprintf("%+v", a); len(x) != len(y) {
+				rt.Fatalf("written %s\nread %s", x, y)
+			}
+		}
+
+		var got coordinationv1.Lease
+		if err := c.Get(context.Background(), client.ObjectKeyFromObject(l), &got); err != nil {
+			rt.Fatal(err)
+		}
+
+		if gone := missing(got.Annotations[kubestore.AnnotationAuthority], all); len(gone) > 0 {
+			rt.Errorf(
+				"vanished: %v of\n%s\nnow\n%s",
+				gone,
+				l.Annotations[kubestore.AnnotationAuthority],
+				got.Annotations[kubestore.AnnotationAuthority],
+			)
+		}
+
+		for _, name := range []string{kubestore.AnnotationNotes, "example.com/other"} {
+			if got.Annotations[name] != l.Annotations[name] {
+				rt.Errorf("annotation %s is %q", name, got.Annotations[name])
+			}
+		}
+	})
+}
+
+// What later releases said of something that is gone goes with it.
+func TestASwapForgetsWhatIsGone(t *testing.T) {
+	t.Parallel()
+
+	l, _ := newerLease(t)
+	a, why := kubestore.Decode(l, owner.UID)
+	if why != "" {
+		t.Fatal(why)
+	}
+
+	a.Operation = nil
+	a.Holder = ag.Run{Replica: "ag1-1", PodUID: "p", Nonce: "n"}
+	a.Unfenced = a.Unfenced[1:]
+	a.Rule.Set = nil
+	a.Abandoned = nil
+
+	a.Manual = nil
+	a.Sequences = nil
+	if err := kubestore.Encode(l, a, time.Second); err != nil {
+		t.Fatal(err)
+	}
+
+	// The record itself, its rule, and one grant with its run.
+	if text := l.Annotations[kubestore.AnnotationAuthority]; strings.Count(text, "fact-") != 4 {
+		t.Errorf("%d facts are left in %s", strings.Count(text, "fact-"), text)
+	}
+
+	a.AGUID = "uid-2"
+	if err := kubestore.Encode(l, a, time.Second); err != nil {
+		t.Fatal(err)
+	}
+
+	var record map[string]json.RawMessage
+	if err := json.Unmarshal([]byte(l.Annotations[kubestore.AnnotationAuthority]), &record); err != nil ||
+		record["later"] != nil {
+		t.Errorf("facts about another resource are left, %v: %s", err, l.Annotations[kubestore.AnnotationAuthority])
+	}
+}
+
+// A swap rests on all that was recorded: it loses when only a later release can read the change.
+func TestASwapLosesToWhatItCannotRead(t *testing.T) {
+	t.Parallel()
+
+	for name, change := range map[string]func(map[string]string){
+		"a member": func(m map[string]string) {
+			m[kubestore.AnnotationAuthority] = strings.Replace(m[kubestore.AnnotationAuthority], "fact-7.", "other", 1)
+		},
+		"the notes":     func(m map[string]string) { m[kubestore.AnnotationNotes] = `{"mayHoldMore":[]}` },
+		"no more notes": func(m map[string]string) { delete(m, kubestore.AnnotationNotes) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ctx := context.Background()
+			l, _ := newerLease(t)
+			c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(l).Build()
+			s := kubestore.Leases{Reader: c, Writer: c}
+
+			a, _, err := s.Read(ctx, owner)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if err := c.Get(ctx, client.ObjectKeyFromObject(l), l); err != nil {
+				t.Fatal(err)
+			}
+
+			change(l.Annotations)
+
+			if err := c.Update(ctx, l); err != nil {
+				t.Fatal(err)
+			}
+
+			if _, err := s.Swap(ctx, owner, a, a, false); !errors.Is(err, kubestore.ErrSwapLost) {
+				t.Errorf("got %v", err)
+			}
+		})
+	}
+}
+
+// The memory in the status is written with all that later releases keep in it, also inside lists.
+func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
+	t.Parallel()
+	ctx := context.Background()
+	var m ag.Memory
+	n := 0
+	fill(reflect.ValueOf(&m).Elem(), &n)
+	var status v1alpha1.SQLServerAvailabilityGroupStatus
+	kubestore.SetMemory(&status, m)
+
+	text, err := json.Marshal(status)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var stored map[string]any
+	if err := errors.Join(json.Unmarshal(text, &stored), json.Unmarshal(text, &status)); err != nil { // whole seconds
+		t.Fatal(err)
+	}
+
+	levels := 0
+	later(stored, &levels)
+	g := &unstructured.Unstructured{Object: map[string]any{"status": stored}}
+	g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+	g.SetNamespace("ns")
+	g.SetName("ag1")
+	// A scheme without the type keeps members as an API server with a later definition does.
+	c := fake.NewClientBuilder().WithScheme(runtime.NewScheme()).WithObjects(g).WithStatusSubresource(g).Build()
+	s := kubestore.Store{Reader: c, Client: c}
+	next := kubestore.Memory(&status)
+	next.Recoveries = append([]ag.Recovery{{Replica: "new", Since: start}}, next.Recoveries...)
+	next.Recoveries[1].Attempts++
+	next.Refusals[0].Sequence++
+	next.Blocks[1].Message = "other"
+	next.History = append([]ag.RoleChange{{To: "new", StartedAt: start, CompletedAt: start}}, next.History...)
+
+	next.Setup[0].Attempts++
+	next.HandledRequest = ""
+	if err := s.Save(ctx, owner.Key, kubestore.Memory(&status), next); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := c.Get(ctx, types.NamespacedName{Namespace: "ns", Name: "ag1"}, g); err != nil {
+		t.Fatal(err)
+	}
+
+	text, err = json.Marshal(g.Object["status"])
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if gone := missing(string(text), facts(levels)); len(gone) > 0 || levels < 15 {
+		t.Errorf("vanished: %v of %d in\n%s", gone, levels, text)
+	}
+
+	var got v1alpha1.SQLServerAvailabilityGroupStatus
+	if err := json.Unmarshal(text, &got); err != nil {
+		t.Fatal(err)
+	}
+
+	if x := kubestore.Memory(&got); len(x.Recoveries) != 3 ||
+		len(x.History) != 3 ||
+		x.HandledRequest != "" ||
+		x.Blocks[1].Message != "other" {
+		t.Errorf("read back %+v", x)
+	}
+
+	if err := s.Save(ctx, owner.Key, kubestore.Memory(&status), next); !errors.Is(err, agops.ErrChanged) {
+		t.Errorf("a memory that is older than the stored one was saved: %v", err)
+	}
+}

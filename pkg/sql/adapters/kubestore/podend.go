@@ -1,0 +1,39 @@
+package kubestore
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+)
+
+// disruptions explains the reasons of a pod's condition DisruptionTarget.
+var disruptions = map[string]string{
+	"EvictionByEvictionAPI":               "a drain, an autoscaler or a descheduler evicted it",
+	"DeletionByTaintManager":              "its node has a taint that it does not tolerate",
+	"DeletionByPodGC":                     "its node was removed",
+	corev1.PodReasonPreemptionByScheduler: "the scheduler preempted it for a pod with a higher priority",
+	corev1.PodReasonTerminationByKubelet:  "its node is short of resources or shuts down",
+}
+
+// endedBy says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the user who
+// deletes a pod only in its audit log.
+func endedBy(p *corev1.Pod) string {
+	if p.DeletionTimestamp == nil {
+		return ""
+	}
+
+	for _, c := range p.Status.Conditions {
+		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
+			return cmp.Or(disruptions[c.Reason], "Kubernetes gives the reason "+c.Reason)
+		}
+	}
+
+	if why := p.Annotations[v1alpha1.AnnotationReplaced]; why != "" {
+		return advice.EndedByOperator + ", because " + why
+	}
+
+	return "a person or a program deleted it without an eviction"
+}

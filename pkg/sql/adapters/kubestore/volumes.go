@@ -1,0 +1,35 @@
+package kubestore
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// ClaimLoss returns the loss that a PVC shows by itself. A nil claim does not exist.
+func ClaimLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
+	switch {
+	case claim == nil:
+		return ag.VolumeDeleted
+	case claim.DeletionTimestamp != nil:
+		return ag.VolumeDeleting
+	case claim.Status.Phase == corev1.ClaimLost:
+		return ag.VolumeUnbound
+	}
+
+	return ag.VolumePresent
+}
+
+// volumeLoss returns the loss that the PVC of a data volume shows, or else the one that the operator has noted on it.
+func volumeLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
+	if loss := ClaimLoss(claim); loss != ag.VolumePresent {
+		return loss
+	}
+
+	if noted := v1alpha1.ParseLostVolume(claim.Annotations); noted != nil {
+		return ag.VolumeLoss(noted.Cause)
+	}
+
+	return ag.VolumePresent
+}
