@@ -67,7 +67,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	}
 
 	// The first block is the reason that people see, and that of the election does not tell why the policy waits.
-	d.putFirst(ag.ReasonAbandonedHistory)
+	d.moveBlockToFront(ag.ReasonAbandonedHistory)
 
 	return true
 }

@@ -53,7 +53,7 @@ func (v *view) recoveryAdvice(q electionOptions) string {
 
 	lead := "; "
 	only := "; only a forced failover can unblock this"
-	if others := v.unreachableMembers(); len(others) > 0 {
+	if others := v.unreachableRecordedReplicas(); len(others) > 0 {
 		lead = "; first bring back " + strings.Join(others, " or ") + "; if that does not help, "
 		only = lead + "force a failover"
 	}
@@ -157,8 +157,8 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 	return best
 }
 
-// unreachableMembers are those of the recorded set that do not answer.
-func (v *view) unreachableMembers() []string {
+// unreachableRecordedReplicas are those of the recorded set that do not answer.
+func (v *view) unreachableRecordedReplicas() []string {
 	var names []string
 	for _, name := range v.authority.Rule.Names() {
 		if !isReachable(v.snapshot.Find(name)) {

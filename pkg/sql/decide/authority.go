@@ -55,12 +55,12 @@ func (v *view) canForceWithoutRecord() bool {
 
 	return q != nil &&
 		q.MaxLossSeconds == 0 &&
-		v.timeProvesFence() &&
+		v.canFenceByWaiting() &&
 		v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(q.Target)).isZero()
 }
 
-// timeProvesFence: time proves the end of a holder. Proof of death does not exist for one that is not known.
-func (v *view) timeProvesFence() bool { return v.policy.External && !v.authority.NoWriteLease }
+// canFenceByWaiting: time proves the end of a holder. Proof of death does not exist for one that is not known.
+func (v *view) canFenceByWaiting() bool { return v.policy.External && !v.authority.NoWriteLease }
 
 // withRecreatedRecord is the view under the record that would be recreated now.
 func (v *view) withRecreatedRecord() *view {
@@ -70,7 +70,7 @@ func (v *view) withRecreatedRecord() *view {
 // lostRecordAdvice is the way out while the record is lost and this replica does not respond.
 func (v *view) lostRecordAdvice(missing string) string {
 	way := "; bring back " + missing + ": that unblocks this without data loss"
-	if w := v.withRecreatedRecord(); v.timeProvesFence() && w.mostCompleteReplica() != nil {
+	if w := v.withRecreatedRecord(); v.canFenceByWaiting() && w.mostCompleteReplica() != nil {
 		return way + "; if it cannot come back, make sure that it is stopped and force a failover" +
 			w.forceAdvice(w.mostCompleteReplica().Name)
 	}
@@ -101,13 +101,13 @@ func (v *view) whyRecordIsLost() string {
 		}
 	}
 
-	return v.recordWasRestored()
+	return v.whyRecordLooksRestored()
 }
 
-// recordWasRestored: fewer swaps have made the record than one that was seen, by a manager or by a
+// whyRecordLooksRestored: fewer swaps have made the record than one that was seen, by a manager or by a
 // controller, so that it is of an earlier moment of the same grant. One without a count was
 // written by a release that did not count.
-func (v *view) recordWasRestored() string {
+func (v *view) whyRecordLooksRestored() string {
 	seen := max(v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
 	if v.authority.Swaps <= 0 || v.authority.Swaps >= seen || v.omits("R4") || v.omits("R4 swaps") {
 		return ""

@@ -350,7 +350,7 @@ func (v *view) yieldToManualPrimary(d *draft, x *ag.Replica) bool {
 			x.Name, p.Name)
 
 		return true
-	case p.Local.Sequence > e.Before && !v.wroteNothingWithout(x, p.Name, e):
+	case p.Local.Sequence > e.Before && !v.acknowledgedNothingWithout(x, p.Name, e):
 		d.addBlock(ag.ReasonTwoPrimaries, "R12", x.Name,
 			"it was promoted manually, and %s: it is taken offline, and what it has acknowledged is on it alone", why)
 		d.addAction(ag.TakeOffline{
@@ -384,7 +384,7 @@ func (v *view) whyHolderDoesNotYield(x *ag.Replica, e ag.ManualPromotion) string
 		return "it is fenced"
 	case runOf(x).Zero():
 		return "its instance manager does not answer"
-	case (e.Before == 0 || p.Local.Sequence != e.Before) && !v.wroteNothingWithout(x, p.Name, e):
+	case (e.Before == 0 || p.Local.Sequence != e.Before) && !v.acknowledgedNothingWithout(x, p.Name, e):
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
 			p.Name, p.Local.Sequence, x.Name, e.Before)
 	}
@@ -452,7 +452,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 				"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
 					"is the later one",
 				e.Replica, v.authority.LastPrimary, x.Local.Sequence, last.Local.Sequence)
-		case v.wroteNothingWithout(x, v.authority.LastPrimary, e):
+		case v.acknowledgedNothingWithout(x, v.authority.LastPrimary, e):
 		case !v.whyNotOnOwnVolume(last).isZero():
 			return newRefusal("R12",
 				"%s was promoted manually beside %s, which must respond first, "+
@@ -462,7 +462,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 		case e.Before == 0 || last.Local.Sequence != e.Before:
 			return v.refuseUntilChosen(e.Replica, v.authority.LastPrimary,
 				"%s was promoted manually beside %s, and each may have acknowledged what the other lacks%s",
-				e.Replica, v.authority.LastPrimary, v.replicasThatCouldSettle(x, v.authority.LastPrimary))
+				e.Replica, v.authority.LastPrimary, v.missingEvidenceText(x, v.authority.LastPrimary))
 		}
 	}
 
@@ -477,7 +477,7 @@ func (v *view) targetPromotedBefore(x *ag.Replica, e ag.ManualPromotion) string 
 	}
 
 	for _, name := range v.authority.MaybePrimary[:max(slices.Index(v.authority.MaybePrimary, x.Name), 0)] {
-		if _, manual := v.recordedManualPromotion(name); manual || v.wroteNothingWithout(x, name, e) {
+		if _, manual := v.recordedManualPromotion(name); manual || v.acknowledgedNothingWithout(x, name, e) {
 			continue
 		}
 
@@ -491,12 +491,12 @@ func (v *view) targetPromotedBefore(x *ag.Replica, e ag.ManualPromotion) string 
 	return ""
 }
 
-// wroteNothingWithout: h was primary when x was promoted manually, and has acknowledged
+// acknowledgedNothingWithout: h was primary when x was promoted manually, and has acknowledged
 // nothing since that x lacks. Every commit waits for k secondaries, and so many are left only
 // if x is among them: of the others, fewer than k may have taken a configuration of h
 // without x, which would have a higher number than x's last one before (FG 5.1). That x's
 // number before is of an earlier promotion tells that it is one from before.
-func (v *view) wroteNothingWithout(x *ag.Replica, h string, e ag.ManualPromotion) bool {
+func (v *view) acknowledgedNothingWithout(x *ag.Replica, h string, e ag.ManualPromotion) bool {
 	k := int(v.authority.Rule.K)
 	if r := v.snapshot.Find(h); isReachable(r) {
 		k = min(k, int(r.Local.RequiredToCommit))
@@ -532,8 +532,8 @@ func (v *view) possibleCommitPartners(x *ag.Replica, h string, e ag.ManualPromot
 	return names
 }
 
-// replicasThatCouldSettle names the replicas whose answer might settle the dispute.
-func (v *view) replicasThatCouldSettle(x *ag.Replica, h string) string {
+// missingEvidenceText names the replicas whose answer might settle the dispute.
+func (v *view) missingEvidenceText(x *ag.Replica, h string) string {
 	s := ""
 	for _, name := range v.authority.Rule.Names() {
 		if z := v.snapshot.Find(name); name != h && name != x.Name && !v.whyNotOnOwnVolume(z).isZero() {

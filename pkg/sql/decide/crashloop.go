@@ -14,7 +14,7 @@ import (
 // crashLoopDelay is how much longer the election waits for the holder to restart; not positive if it does not wait.
 func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 	// The proof of death is lost when the next container ends too. Only a write lease then lets time take its place.
-	if !v.policy.AutoFailover || !v.timeProvesFence() || len(m.History) == 0 || !v.restartsInPlace() {
+	if !v.policy.AutoFailover || !v.canFenceByWaiting() || len(m.History) == 0 || !v.isHolderRestartingInPlace() {
 		return 0
 	}
 
@@ -30,9 +30,9 @@ func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 	return v.policy.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
 }
 
-// restartsInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may
+// isHolderRestartingInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may
 // be primary again.
-func (v *view) restartsInPlace() bool {
+func (v *view) isHolderRestartingInPlace() bool {
 	h := v.leaseHolder()
 	run := v.authority.Holder
 	if h == nil ||

@@ -86,8 +86,8 @@ func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, ar
 	d.result.Blocks = append(d.result.Blocks, b)
 }
 
-// putFirst moves the block with this reason before all others.
-func (d *draft) putFirst(reason string) {
+// moveBlockToFront moves the block with this reason before all others.
+func (d *draft) moveBlockToFront(reason string) {
 	if i := slices.IndexFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason }); i > 0 {
 		block := d.result.Blocks[i]
 		d.result.Blocks = slices.Insert(slices.Delete(d.result.Blocks, i, i+1), 0, block)

@@ -126,7 +126,7 @@ func (b *election) replicasWithAllCommitsOf(
 		case !x.isZero():
 			b.addRefusal(r.Name, x)
 		case !q.primaryIsLive && v.isLeftOut(r, []*ag.Replica{last}):
-			b.addRefusal(r.Name, refuseUnmarked(r))
+			b.addRefusal(r.Name, refuseNotFailoverReady(r))
 		case r.Name == last.Name || (r.Local.Sequence == last.Local.Sequence && !r.Behind(last)):
 			out = append(out, r)
 		}
@@ -231,7 +231,7 @@ func (b *election) eligibleCandidates(v *view, q electionOptions, pool []*ag.Rep
 		if unmarkedDatabase(r) != "" &&
 			b.hasQuorum &&
 			(len(pool) < v.authority.Rule.AnswersNeeded() || (!q.primaryIsLive && v.isLeftOut(r, pool))) {
-			b.addRefusal(r.Name, refuseUnmarked(r))
+			b.addRefusal(r.Name, refuseNotFailoverReady(r))
 			continue
 		}
 
@@ -280,7 +280,7 @@ func (v *view) bestCandidate(q electionOptions, candidates []*ag.Replica, last *
 
 		// Two that are each behind the other in some database: what is missing was never
 		// acknowledged where k overlaps every two answers.
-		if len(ahead) > 0 || !v.commitSetsOverlap() {
+		if len(ahead) > 0 || !v.isMutualLagHarmless() {
 			pool = ahead
 		}
 	}
@@ -310,9 +310,9 @@ func (v *view) bestCandidate(q electionOptions, candidates []*ag.Replica, last *
 	return choice
 }
 
-// commitSetsOverlap: every acknowledged commit is on every replica of the newest set (k at
+// isMutualLagHarmless: every acknowledged commit is on every replica of the newest set (k at
 // most half, or all others).
-func (v *view) commitSetsOverlap() bool {
+func (v *view) isMutualLagHarmless() bool {
 	ns := len(v.authority.Rule.Set)
 	k := int(v.authority.Rule.K)
 
@@ -395,7 +395,7 @@ func (b *election) explainNoWinner(
 	case candidates > 0:
 		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one "+
 			"in some database"+v.recoveryAdvice(q)
-	case b.onlyRefused():
+	case b.wasAnyRefusedByServer():
 		b.reason = ag.ReasonAllCandidatesRefused
 		b.rule = "R12"
 		b.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
@@ -408,7 +408,7 @@ func (b *election) explainNoWinner(
 	}
 }
 
-func (b *election) onlyRefused() bool {
+func (b *election) wasAnyRefusedByServer() bool {
 	return slices.ContainsFunc(b.refusals, func(x replicaRefusal) bool { return x.bySQLServer })
 }
 

@@ -65,7 +65,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 
 	avoid := v.failedTarget(op)
 	for _, g := range v.authority.Unfenced {
-		if v.provenNeverPrimary(g) {
+		if v.isProvenNeverPrimary(g) {
 			// It was neither before this promotion: it became stale by being given up alone.
 			v = v.withRecord(func(a *ag.Authority) {
 				a.Stale = withoutName(a.Stale, g.Run.Replica)
@@ -411,7 +411,7 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, to *ag.Replica, lastPri
 	f := v.promotionStatement(op, &next, to)
 	next.Sequences = v.highestSequences()
 	if to.Name != next.LastPrimary || len(next.MaybePrimary) > 0 {
-		next.MaybePrimary = append(lastOfEach(next.MaybePrimary), to.Name)
+		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), to.Name)
 	}
 
 	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", to.Name, fencedText(fences))

@@ -115,7 +115,7 @@ func (v *view) fenceOf(g ag.Grant) fence {
 	}
 
 	seen := v.sightingOf(g.Epoch)
-	if why := v.provenDemoted(g, seen); why != "" {
+	if why := v.proofOfDemotion(g, seen); why != "" {
 		f.proof = ag.ProofDemoted
 		f.why = why
 
@@ -170,10 +170,10 @@ func (v *view) sightingOf(epoch int64) ag.Sighting {
 	return ag.Sighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
-// provenNeverPrimary: FAILOVER was sent to it, OFFLINE or the end of its server has ended what there was
+// isProvenNeverPrimary: FAILOVER was sent to it, OFFLINE or the end of its server has ended what there was
 // of it, and its sequence number is what it was before: a promotion raises it (FG 5.1). The end was
 // known before this snapshot, so that what answers now is a later server.
-func (v *view) provenNeverPrimary(g ag.Grant) bool {
+func (v *view) isProvenNeverPrimary(g ag.Grant) bool {
 	r := v.snapshot.Find(g.Run.Replica)
 	if !g.Promoted || g.Before <= 0 || !hasOtherRole(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
 		return false
@@ -182,10 +182,10 @@ func (v *view) provenNeverPrimary(g ag.Grant) bool {
 	return (g.Offline && isCertainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.whyNotOnOwnVolume(r).isZero())
 }
 
-// provenDemoted: its server says another role, after every statement that could have made it
+// proofOfDemotion: its server says another role, after every statement that could have made it
 // PRIMARY has expired: a FAILOVER is sent at most q after its swap and expires q later, a
 // renewal of the write lease expires q after it was sent.
-func (v *view) provenDemoted(g ag.Grant, seen ag.Sighting) string {
+func (v *view) proofOfDemotion(g ag.Grant, seen ag.Sighting) string {
 	wait := v.timing.Q
 	if g.Promoted {
 		wait = 2*v.timing.Q + v.timing.M

@@ -215,12 +215,12 @@ func (v *view) withStep(op *ag.Operation, phase ag.OperationPhase, format string
 
 	c.Owner = v.input.Observer
 	c.Steps = append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: fmt.Sprintf(format, args...)})
-	if len(c.Steps) > maxSteps {
-		c.Steps = append(c.Steps[:1:1], c.Steps[len(c.Steps)-maxSteps+1:]...)
+	if len(c.Steps) > maxOperationSteps {
+		c.Steps = append(c.Steps[:1:1], c.Steps[len(c.Steps)-maxOperationSteps+1:]...)
 	}
 
 	return &c
 }
 
-// maxSteps bounds a timeline: the first line and the newest are kept.
-const maxSteps = 30
+// maxOperationSteps bounds a timeline: the first line and the newest are kept.
+const maxOperationSteps = 30

@@ -20,7 +20,7 @@ func unmarkedDatabase(r *ag.Replica) string {
 	return ""
 }
 
-func refuseUnmarked(r *ag.Replica) refusal {
+func refuseNotFailoverReady(r *ag.Replica) refusal {
 	return newRefusal("R13",
 		"by its own configuration database %s is not synchronized here: the last primary continued without it",
 		unmarkedDatabase(r))

@@ -33,11 +33,11 @@ func (v *view) mayHoldMore(r *ag.Replica) bool {
 	}
 
 	// Who has granted last did not know the notes, but has recorded who caught up since.
-	return (v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory) && v.notSeenFollowing(r)
+	return (v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory) && v.isNotKnownToFollow(r)
 }
 
-// notSeenFollowing: the record does not say that this replica has caught up with the last primary.
-func (v *view) notSeenFollowing(r *ag.Replica) bool {
+// isNotKnownToFollow: the record does not say that this replica has caught up with the last primary.
+func (v *view) isNotKnownToFollow(r *ag.Replica) bool {
 	return contains(v.authority.Stale, r.Name) || r.Mode == ag.ModeAsynchronous
 }
 
@@ -49,7 +49,7 @@ func (v *view) isUnchecked(r *ag.Replica) bool {
 
 	return v.whyRecordIsLost() != "" ||
 		(v.authority.Notes != nil && contains(v.authority.Notes.Unchecked, r.Name)) ||
-		(!v.notesAreCurrent() && v.notSeenFollowing(r))
+		(!v.notesAreCurrent() && v.isNotKnownToFollow(r))
 }
 
 // wasLeftBehindByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork
@@ -58,14 +58,14 @@ func (v *view) isUnchecked(r *ag.Replica) bool {
 func (v *view) wasLeftBehindByForce(r *ag.Replica) bool {
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
 		own := v.copyOnPrimary(db.Name)
-		return suspendedByForce(r, db) || suspendReasonIsHidden(r, db) || ag.OtherFork(own, &db)
+		return isSuspendedByForce(r, db) || suspendReasonIsHidden(r, db) || ag.OtherFork(own, &db)
 	})
 }
 
 // wasSuspendedByUnseenForce: a copy of this replica is suspended by a FORCE, and the present term began with none. A
 // person has sent it before the operator promoted this primary.
 func (v *view) wasSuspendedByUnseenForce(r *ag.Replica) bool {
-	if !v.policy.External || v.forcedInThisEpoch() || v.omits("unchecked") {
+	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits("unchecked") {
 		return false
 	}
 
@@ -75,13 +75,13 @@ func (v *view) wasSuspendedByUnseenForce(r *ag.Replica) bool {
 			return false
 		}
 
-		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
+		return (isSuspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
 			(suspendReasonIsHidden(r, db) && ag.OtherFork(own, &db))
 	})
 }
 
-// suspendedByForce: the copy says so itself, or the primary says so of it.
-func suspendedByForce(r *ag.Replica, db ag.Database) bool {
+// isSuspendedByForce: the copy says so itself, or the primary says so of it.
+func isSuspendedByForce(r *ag.Replica, db ag.Database) bool {
 	if db.Suspended {
 		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
@@ -112,8 +112,10 @@ func (v *view) copyOnPrimary(name string) *ag.Database {
 	return nil
 }
 
-// forcedInThisEpoch: FORCE was sent in the present grant.
-func (v *view) forcedInThisEpoch() bool { return v.authority.Noted() && v.authority.Notes.Term.Forced }
+// wasForcedInThisEpoch: FORCE was sent in the present grant.
+func (v *view) wasForcedInThisEpoch() bool {
+	return v.authority.Noted() && v.authority.Notes.Term.Forced
+}
 
 // historyHasForcedFailover: the history tells of a FORCE onto another replica.
 func (v *view) historyHasForcedFailover() bool {
@@ -140,7 +142,7 @@ func (v *view) mustForce(op *ag.Operation, to *ag.Replica) bool {
 // isForceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
 // It counts as the newest that may have been primary, and lacks commits all the same.
 func (v *view) isForceUnfinished(name string) bool {
-	return v.forcedInThisEpoch() &&
+	return v.wasForcedInThisEpoch() &&
 		v.authority.Holder.Replica == name &&
 		v.authority.LastPrimary != name &&
 		!v.omits("stays forced")
@@ -163,7 +165,7 @@ func (v *view) followingWouldOverwrite(r *ag.Replica) bool {
 		len(r.Local.UserDatabases) == 0 &&
 		!slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
 
-	return v.policy.External && v.mayHoldMore(r) && !empty && !v.forcedInThisEpoch() && !v.omits("only forced")
+	return v.policy.External && v.mayHoldMore(r) && !empty && !v.wasForcedInThisEpoch() && !v.omits("only forced")
 }
 
 // carryNotes carries the notes into the next record: their term is that of the grant.
@@ -217,7 +219,7 @@ func (v *view) notesUnderPrimary(p *ag.Replica) *ag.Notes {
 	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool {
 		return name == p.Name || v.followsPrimary(v.snapshot.Find(name))
 	})
-	n.Term.Forced = v.forcedInThisEpoch()
+	n.Term.Forced = v.wasForcedInThisEpoch()
 
 	return n
 }

@@ -28,9 +28,9 @@ func (v *view) hasConfirmedOffline(r *ag.Replica) bool {
 	return op != nil && op.Promises.Has(r.Name, v.authority.Epoch)
 }
 
-// promise is R11 for this candidate: whether enough synchronous secondaries have stopped
+// promiseStatus is R11 for this candidate: whether enough synchronous secondaries have stopped
 // following an old primary whose death is not proven.
-type promise struct {
+type promiseStatus struct {
 	// toAsk are those that are to stop following now.
 	toAsk []string
 	// kept tells whether enough have, the candidate among them, and none has broken it.
@@ -42,7 +42,7 @@ type promise struct {
 	waitingFor string
 }
 
-func (v *view) checkPromises(to *ag.Replica, fences []fence) promise {
+func (v *view) checkPromises(to *ag.Replica, fences []fence) promiseStatus {
 	old := ""
 	for _, f := range fences {
 		if f.proof != ag.ProofDeath &&
@@ -54,10 +54,10 @@ func (v *view) checkPromises(to *ag.Replica, fences []fence) promise {
 	}
 
 	if old == "" || v.omits("R11") {
-		return promise{kept: true}
+		return promiseStatus{kept: true}
 	}
 
-	p := promise{oldPrimary: old}
+	p := promiseStatus{oldPrimary: old}
 	have := 0
 
 	broken := false
@@ -81,11 +81,11 @@ func (v *view) checkPromises(to *ag.Replica, fences []fence) promise {
 	}
 
 	need := v.promisesNeeded()
-	p.kept = v.hasPromised(to) && have >= need && !v.witnessFollows() && !broken
+	p.kept = v.hasPromised(to) && have >= need && !v.witnessMayStillFollow() && !broken
 
 	p.why = fmt.Sprintf("%d of %d needed synchronous secondaries have stopped following %s", have, need, old)
 	p.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have", old, have, need)
-	if v.authority.Operation.Promises.Epoch != v.authority.Epoch && v.hasEnoughPromises(to, resolving) {
+	if v.authority.Operation.Promises.Epoch != v.authority.Epoch && v.wouldPromisesSuffice(to, resolving) {
 		p.toAsk = resolving // the first round: readers elsewhere keep their connections
 	}
 
@@ -98,8 +98,8 @@ func (v *view) promisesNeeded() int {
 	return max(min(ns-int(v.authority.Rule.K), ns-1), 1)
 }
 
-// hasEnoughPromises: with the promises of these, who are RESOLVING, no other replica is needed.
-func (v *view) hasEnoughPromises(to *ag.Replica, resolving []string) bool {
+// wouldPromisesSuffice: with the promises of these, who are RESOLVING, no other replica is needed.
+func (v *view) wouldPromisesSuffice(to *ag.Replica, resolving []string) bool {
 	have := 0
 	for _, r := range v.possibleFollowers() {
 		given := v.hasPromised(r) || contains(resolving, r.Name)
@@ -137,7 +137,7 @@ func mayFollow(r *ag.Replica) bool {
 
 // requestPromises takes everybody who is reached and may follow the old primary offline at once,
 // and records who has answered. It continues during the wait for the write lease to end.
-func (v *view) requestPromises(d *draft, op *ag.Operation, p promise) {
+func (v *view) requestPromises(d *draft, op *ag.Operation, p promiseStatus) {
 	next := v.authority.Clone()
 
 	next.Operation = v.withStep(op, op.Phase, "%s told to stop following %s", strings.Join(p.toAsk, ", "), p.oldPrimary)
@@ -159,7 +159,7 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, p promise) {
 	d.checkAgainSoon("%s", p.waitingFor)
 }
 
-func (v *view) witnessFollows() bool {
+func (v *view) witnessMayStillFollow() bool {
 	w := v.witnessReplica()
 	return mayFollow(w) && !v.hasPromised(w)
 }

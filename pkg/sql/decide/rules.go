@@ -16,15 +16,15 @@ func orderedRules() []rule {
 		{name: "two primaries", run: ruleTwoPrimaries},
 		{name: "operation", run: ruleOperation},
 		{name: "request", run: ruleRequest},
-		{name: "handover", run: ifLeading(ruleHandover)},
+		{name: "handover", run: onlyWhileLeading(ruleHandover)},
 		{name: "primary", run: rulePrimary},
 		{name: "isolated", run: ruleIsolated},
 		{name: "given up", run: ruleAbandonedPromotions},
 		{name: "renew", run: ruleSelfPromotion},
-		{name: "drain", run: ifLeading(ruleDrain)},
-		{name: "scale down", run: ifLeading(ruleScaleDown)},
-		{name: "failback", run: ifLeading(ruleFailback)},
-		{name: "recover", run: ifLeading(ruleRecover)},
+		{name: "drain", run: onlyWhileLeading(ruleDrain)},
+		{name: "scale down", run: onlyWhileLeading(ruleScaleDown)},
+		{name: "failback", run: onlyWhileLeading(ruleFailback)},
+		{name: "recover", run: onlyWhileLeading(ruleRecover)},
 	}
 }
 
@@ -33,7 +33,7 @@ func upkeepRules() []rule {
 	return []rule{
 		{name: "record", run: ruleRecord},
 		{name: "labels", run: ruleLabels},
-		{name: "endpoints", run: ifLeading(ruleEndpoints)},
+		{name: "endpoints", run: onlyWhileLeading(ruleEndpoints)},
 		{name: "lag", run: ruleLag},
 		{name: "seeding", run: ruleSeeding},
 		{name: "readiness", run: ruleReadiness},
@@ -43,7 +43,7 @@ func upkeepRules() []rule {
 	}
 }
 
-// ifLeading skips a rule while another controller may lead.
-func ifLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
+// onlyWhileLeading skips a rule while another controller may lead.
+func onlyWhileLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
 	return func(v *view, d *draft) bool { return !v.input.FailoverOnly && run(v, d) }
 }

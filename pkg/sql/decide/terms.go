@@ -152,9 +152,9 @@ func withoutVoidPromotion(a *ag.Authority, op *ag.Operation, target string) []st
 	return list // release 0.1.0 kept one place of each
 }
 
-// lastOfEach keeps the last place of each replica in maybePrimary. The newest comes last: of several,
+// keepLastOccurrences keeps the last place of each replica in maybePrimary. The newest comes last: of several,
 // it is the one that was complete when the others could no longer write.
-func lastOfEach(list []string) []string {
+func keepLastOccurrences(list []string) []string {
 	var out []string
 	for i, name := range list {
 		if !contains(list[i+1:], name) {

@@ -7,11 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// longestPause between two readings of one row, in renew intervals, and at least
-// shortestPause: a pass over a group with a silent replica takes several seconds.
+// maxReadingGapRenewals between two readings of one row, in renew intervals, and at least
+// minAllowedReadingGap: a pass over a group with a silent replica takes several seconds.
 const (
-	longestPause  = 5
-	shortestPause = 10 * time.Second
+	maxReadingGapRenewals = 5
+	minAllowedReadingGap  = 10 * time.Second
 )
 
 // updateWatch carries the watch forward over this pass' reading of the Lease.
@@ -92,7 +92,7 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 // countReading is one more reading of a row, or the first of a new one after too long a pause.
 func countReading(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
 	switch {
-	case row.Counted == 0 || row.Last > c.Ended || c.Began-row.Last > max(longestPause*renew, shortestPause):
+	case row.Counted == 0 || row.Last > c.Ended || c.Began-row.Last > max(maxReadingGapRenewals*renew, minAllowedReadingGap):
 		return first
 	case renew > 0 && c.Began-row.CountedAt >= strikeRenewals*renew:
 		row.Counted = min(row.Counted+1, 1000)
