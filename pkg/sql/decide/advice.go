@@ -1,8 +1,8 @@
 package decide
 
 import (
-	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -10,69 +10,85 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// recoveryAdvice names the safest way out that a person has: the return of those that were, or
-// may have been, primary. Where they are back and it is not enough, as SQL Server itself
-// refuses them or they are asynchronous, only FORCE is left, and which replica to force.
-func (v *view) recoveryAdvice(q electionOptions) string {
-	if q.primaryIsLive {
+// recoveryAdvice returns the safest way out of an election without a winner, as a suffix for its message. That is to
+// bring back the replicas that were or may have been primary. If they are back and that is not enough, because SQL
+// Server refuses them or they are asynchronous, it advises a forced failover.
+func (v *view) recoveryAdvice(options electionOptions) string {
+	if options.primaryIsLive {
 		return ""
 	}
 
-	names := v.possiblePrimaries()
+	var missing []string
 
-	var away []string
-	forced := false // an asynchronous one among them: what it holds, no election can tell
-	for _, name := range names {
-		switch r := v.snapshot.Find(name); {
-		case r != nil && r.Mode == ag.ModeAsynchronous && !isReachable(r):
+	// No election can tell which commits an asynchronous former primary has.
+	anyIsAsynchronous := false
+
+	for _, name := range v.possiblePrimaries() {
+		replica := v.snapshot.Find(name)
+		isAsynchronous := replica != nil && replica.Mode == ag.ModeAsynchronous
+
+		switch {
+		case isAsynchronous && !isReachable(replica):
 			return fmt.Sprintf("; %s was primary last and is %s: when it is back it can only be forced%s%s",
-				name, modeText(r.Mode), v.forceAdvice(name), v.lastResortAdvice())
-		case r == nil || !isReachable(r):
-			away = append(away, name)
-		default:
-			forced = forced || r.Mode == ag.ModeAsynchronous
+				name, modeText(replica.Mode), v.forceAdvice(name), v.lastResortAdvice())
+		case isAsynchronous:
+			anyIsAsynchronous = true
+		case !isReachable(replica):
+			missing = append(missing, name)
 		}
 	}
 
-	if t := v.authority.Holder.Replica; len(away) > 0 && !forced && v.isForceUnfinished(t) {
-		way := fmt.Sprintf(
-			"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
-			t, strings.Join(away, " and "),
-		)
-		if v.whyCannotForce(v.snapshot.Find(t)).isZero() {
-			way += "; to continue now" + v.forceAdvice(t)
-		}
-
-		return way
+	if len(missing) == 0 || anyIsAsynchronous {
+		return v.forcedRecoveryAdvice()
 	}
 
-	if len(away) > 0 && !forced {
-		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss" +
-			v.lastResortAdvice()
-	}
-
-	lead := "; "
-	only := "; only a forced failover can unblock this"
-	if others := v.unreachableRecordedReplicas(); len(others) > 0 {
-		lead = "; first bring back " + strings.Join(others, " or ") + "; if that does not help, "
-		only = lead + "force a failover"
-	}
-
-	for i := len(names) - 1; i >= 0; i-- {
-		if r := v.snapshot.Find(names[i]); v.whyCannotForce(r).isZero() &&
-			(r.Mode == ag.ModeAsynchronous || v.whyNotOnOwnVolume(r).isZero()) {
-			return only + v.forceAdvice(names[i])
-		}
-	}
-
-	if r := v.mostCompleteReplica(); r != nil {
-		return only + v.forceAdvice(r.Name)
-	}
-
-	return v.ungroupedCopyAdvice(lead)
+	return v.bringBackAdvice(strings.Join(missing, " and "))
 }
 
-// lastResortAdvice is the way out when the replicas that a block waits for are gone for good.
+// bringBackAdvice asks a person to bring back the missing former primaries, and says what happens then.
+func (v *view) bringBackAdvice(missing string) string {
+	holder := v.authority.Holder.Replica
+	if !v.isForceUnfinished(holder) {
+		return "; bring back " + missing + ": that unblocks this without data loss" + v.lastResortAdvice()
+	}
+
+	text := fmt.Sprintf(
+		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
+		holder, missing,
+	)
+	if v.whyCannotForce(v.snapshot.Find(holder)).isZero() {
+		text += "; to continue now" + v.forceAdvice(holder)
+	}
+
+	return text
+}
+
+// forcedRecoveryAdvice says which replica to force when no former primary's return can help: the newest former primary
+// that still has its data, or else the most complete replica. It first asks for any unreachable synchronous replica.
+func (v *view) forcedRecoveryAdvice() string {
+	prefix := "; "
+	force := "; only a forced failover can unblock this"
+
+	if unreachable := v.unreachableRecordedReplicas(); len(unreachable) > 0 {
+		prefix = "; first bring back " + strings.Join(unreachable, " or ") + "; if that does not help, "
+		force = prefix + "force a failover"
+	}
+
+	for _, name := range slices.Backward(v.possiblePrimaries()) {
+		replica := v.snapshot.Find(name)
+		if v.whyCannotForce(replica).isZero() && v.isAsynchronousOrOnOwnVolume(replica) {
+			return force + v.forceAdvice(name)
+		}
+	}
+
+	if best := v.mostCompleteReplica(); best != nil {
+		return force + v.forceAdvice(best.Name)
+	}
+
+	return v.ungroupedCopyAdvice(prefix)
+}
+
+// lastResortAdvice tells a person what to do if the replicas that a block waits for are gone for good.
 func (v *view) lastResortAdvice() string {
 	if r := v.mostCompleteReplica(); r != nil {
 		return "; if that is not possible, force a failover" + v.forceAdvice(r.Name)
@@ -81,22 +97,28 @@ func (v *view) lastResortAdvice() string {
 	return v.ungroupedCopyAdvice("; if that is not possible, ")
 }
 
-// ungroupedCopyAdvice is the way out when no replica can be forced and one has copies outside the group, as in the
-// middle of a rejoin:
-// these join only under a primary. It returns "" if there is no such replica.
-func (v *view) ungroupedCopyAdvice(lead string) string {
+// ungroupedCopyAdvice tells a person what to do if no replica can be forced, but one has copies outside the group, as
+// in the middle of a rejoin. Such copies can join only under a primary. It returns "" if there is no such replica.
+func (v *view) ungroupedCopyAdvice(prefix string) string {
+	const maxNamedDatabases = 3
+
 	var copies []string
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
+		replica := &v.snapshot.Replicas[i]
+
 		var names []string
-		for _, u := range r.Local.UserDatabases {
-			if !u.Grouped && (findDatabase(r.Local.Databases, u.Name) != nil || r.Local.Role == ag.RoleNone) {
-				names = append(names, u.Name)
+
+		for _, db := range replica.Local.UserDatabases {
+			// A server without the group does not tell which of its databases belonged to it.
+			mayBeOfGroup := findDatabase(replica.Local.Databases, db.Name) != nil || replica.Local.Role == ag.RoleNone
+			if !db.Grouped && mayBeOfGroup {
+				names = append(names, db.Name)
 			}
 		}
 
-		if len(names) > 0 && !v.mayHaveOutdatedVolume(r) {
-			copies = append(copies, r.Name+" has a copy of "+humanize.Some(names, 3))
+		if len(names) > 0 && !v.mayHaveOutdatedVolume(replica) {
+			copies = append(copies, replica.Name+" has a copy of "+humanize.Some(names, maxNamedDatabases))
 		}
 	}
 
@@ -106,58 +128,64 @@ func (v *view) ungroupedCopyAdvice(lead string) string {
 
 	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
 		"To move the data to a new group: %s",
-		lead, strings.Join(copies, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
+		prefix, strings.Join(copies, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
 }
 
-// mostCompleteReplica is, when it is not known which replica was primary, or what that held is gone, the replica that
-// can be forced and most likely lacks least: one whose numbers count, of the latest promotion, its copies not
-// suspended, none of them behind.
+// mostCompleteReplica returns the replica that can be forced and probably lacks the fewest commits, or nil. It serves
+// the advice when the last primary is unknown or its data is gone.
 func (v *view) mostCompleteReplica() *ag.Replica {
-	suspended := func(r *ag.Replica) int {
-		n := 0
-		for _, db := range r.Local.Databases {
-			if db.Suspended {
-				n++
-			}
-		}
-
-		return n
-	}
-
-	silent := func(r *ag.Replica) int {
-		if v.whyNotCounted(r).isZero() {
-			return 0
-		}
-
-		return 1
-	}
 	var best *ag.Replica
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if !v.whyCannotForce(r).isZero() ||
-			v.mayHaveOutdatedVolume(r) ||
-			(silent(r) == 1 && len(r.Local.Databases) == 0) {
+		replica := &v.snapshot.Replicas[i]
+		if !v.whyCannotForce(replica).isZero() || v.mayHaveOutdatedVolume(replica) {
 			continue
 		}
 
-		order := -1
-		if best != nil {
-			order = cmp.Or(
-				cmp.Compare(silent(r), silent(best)),
-				cmp.Compare(best.Local.Sequence, r.Local.Sequence),
-				cmp.Compare(suspended(r), suspended(best)),
-			)
+		if !v.whyNotCounted(replica).isZero() && len(replica.Local.Databases) == 0 {
+			continue
 		}
 
-		if order < 0 || (order == 0 && best.Behind(r)) {
-			best = r
+		if best == nil || v.looksMoreComplete(replica, best) {
+			best = replica
 		}
 	}
 
 	return best
 }
 
-// unreachableRecordedReplicas are those of the recorded set that do not answer.
+// looksMoreComplete reports whether the replica probably has more commits than other. A replica that counts in an
+// election comes first, then the higher sequence number, then fewer suspended copies, and then more transaction log.
+func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
+	counts := v.whyNotCounted(replica).isZero()
+	if counts != v.whyNotCounted(other).isZero() {
+		return counts
+	}
+
+	if replica.Local.Sequence != other.Local.Sequence {
+		return replica.Local.Sequence > other.Local.Sequence
+	}
+
+	if countSuspendedCopies(replica) != countSuspendedCopies(other) {
+		return countSuspendedCopies(replica) < countSuspendedCopies(other)
+	}
+
+	return other.Behind(replica)
+}
+
+func countSuspendedCopies(replica *ag.Replica) int {
+	count := 0
+
+	for _, db := range replica.Local.Databases {
+		if db.Suspended {
+			count++
+		}
+	}
+
+	return count
+}
+
+// unreachableRecordedReplicas returns the names of the replicas in the commit rule that do not respond.
 func (v *view) unreachableRecordedReplicas() []string {
 	var names []string
 	for _, name := range v.authority.Rule.Names() {
@@ -169,21 +197,21 @@ func (v *view) unreachableRecordedReplicas() []string {
 	return names
 }
 
-// forceAdvice is the command, and what it costs.
+// forceAdvice returns the command that forces a failover to the named replica and what that loses, as a suffix for a
+// message.
 func (v *view) forceAdvice(name string) string {
+	replica := v.snapshot.Find(name)
 	cost := "what it lacks is lost"
 
-	switch r := v.snapshot.Find(name); {
-	case name == v.authority.LastPrimary &&
-		len(v.authority.MaybePrimary) == 0 &&
-		!v.hasUnknownLaterPromotion(r.Local.Sequence):
+	switch {
+	case v.isOnlyPossiblePrimary(name) && !v.hasUnknownLaterPromotion(replica.Local.Sequence):
 		cost = "it is the last primary itself, and lacks nothing"
-	case r != nil && v.hasAbandonedHistory(r):
+	case replica != nil && v.hasAbandonedHistory(replica):
 		cost = abandonedHistoryCost
 	}
 
 	return fmt.Sprintf(": %s (%s)", v.commands().ForceFailover(name), cost)
 }
 
-// commands builds the commands that a decision suggests.
+// commands returns the builder of the kubectl commands that messages suggest for this group.
 func (v *view) commands() advice.Server { return v.policy.Commands() }

@@ -8,31 +8,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// refusal is why a replica may not do something: which rule, and in words.
+// refusal says why a replica may not do something. The zero value means that it may.
 type refusal struct {
+	// rule is the safety rule that forbids it, and why is the explanation for people.
 	rule ag.Rule
 	why  string
-	// forceTargets are the replicas to which why offers a forced failover.
+	// forceTargets names the replicas to which the explanation offers a forced failover.
 	forceTargets []string
-	// bySQLServer: SQL Server itself has refused FAILOVER.
+	// bySQLServer is set if SQL Server itself has refused FAILOVER.
 	bySQLServer bool
 }
 
-// isZero is the absence of a refusal.
+// isZero reports whether nothing is refused.
 func (r refusal) isZero() bool { return r.why == "" }
 
 func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 	return refusal{rule: rule, why: fmt.Sprintf(format, args...)}
 }
 
-// whyNotCounted is the first half of R12: whether this replica's numbers count. It must be
-// reached, be who it should be, on the recorded volume, and not be stale.
-func (v *view) whyNotCounted(r *ag.Replica) refusal {
-	if x := v.whyNotOnOwnVolume(r); !x.isZero() {
-		return x
+// whyNotCounted returns why the replica does not count in an election, or no refusal. A replica counts toward the
+// quorum, and with its sequence number, if it passes whyNotOnOwnVolume and is not stale (R12).
+func (v *view) whyNotCounted(replica *ag.Replica) refusal {
+	if refused := v.whyNotOnOwnVolume(replica); !refused.isZero() {
+		return refused
 	}
 
-	if contains(v.authority.Stale, r.Name) && !v.omits("stale") {
+	if contains(v.authority.Stale, replica.Name) && !v.omits("stale") {
 		return newRefusal("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
@@ -40,161 +41,182 @@ func (v *view) whyNotCounted(r *ag.Replica) refusal {
 	return refusal{}
 }
 
-// whyNotOnOwnVolume is the same but for stale: all that R13 asks of the last primary.
-func (v *view) whyNotOnOwnVolume(r *ag.Replica) refusal {
-	if r == nil {
+// whyNotOnOwnVolume returns no refusal if the replica is a recorded synchronous replica that responds with the data
+// that the Lease records for it. The replica may be stale: R13 asks no more than this of the last primary.
+func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
+	if replica == nil {
 		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if r.Mode != ag.ModeSynchronous {
-		return newRefusal("R12", "it is %s", modeText(r.Mode))
+	if replica.Mode != ag.ModeSynchronous {
+		return newRefusal("R12", "it is %s", modeText(replica.Mode))
 	}
 
-	pvc, recorded := v.recordedPVC(r.Name)
+	pvc, recorded := v.recordedPVC(replica.Name)
 	switch {
 	case !recorded:
 		return newRefusal("R12", "it is not in the recorded set of synchronous replicas")
-	case !isReachable(r):
-		return newRefusal("R13", "%s", unreachableText(r))
-	case pvc != "" && pvc != r.Pod.PVCUID:
+	case !isReachable(replica):
+		return newRefusal("R13", "%s", unreachableText(replica))
+	case pvc != "" && pvc != replica.Pod.PVCUID:
 		return newRefusal("R12", "its data volume is not the recorded one")
 	}
 
-	return v.whyNotTrusted(r)
+	return v.whyNotTrusted(replica)
 }
 
-// whyNotTrusted: the server that answered is this replica of this group, and its
-// configuration is not older than one that was recorded for it.
-func (v *view) whyNotTrusted(r *ag.Replica) refusal {
-	if x := v.whyNotThisReplica(r); !x.isZero() {
-		return x
+// respondsOnOwnVolume reports whether whyNotOnOwnVolume has no objection. It is false for nil.
+func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
+	return v.whyNotOnOwnVolume(replica).isZero()
+}
+
+// whyNotTrusted returns why the replica's sequence number cannot be trusted, or no refusal. The server must be this
+// replica of this group, and its configuration must not be older than one that was recorded for it.
+func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
+	if refused := v.whyNotThisReplica(replica); !refused.isZero() {
+		return refused
 	}
 
-	l := r.Local
+	sequence := replica.Local.Sequence
+	recorded := v.recordedSequence(replica.Name)
+
 	switch {
-	case l.Sequence <= 0:
+	case sequence <= 0:
 		return newRefusal("R12", "it has no sequence number: its volume is blank")
-	case l.Sequence < v.recordedSequence(r.Name):
+	case sequence < recorded:
 		return newRefusal("R12",
 			"its sequence number %d is below %d, which was recorded for it: it was joined to the group again, "+
 				"or its volume was restored",
-			l.Sequence, v.recordedSequence(r.Name))
+			sequence, recorded)
 	}
 
 	return refusal{}
 }
 
-// whyNotThisReplica: the server that answered is this replica of this group.
-func (v *view) whyNotThisReplica(r *ag.Replica) refusal {
-	l := r.Local
+// respondsWithTrustedSequence reports whether the replica responds and whyNotTrusted has no objection.
+func (v *view) respondsWithTrustedSequence(replica *ag.Replica) bool {
+	return isReachable(replica) && v.whyNotTrusted(replica).isZero()
+}
+
+// whyNotThisReplica returns why the server that responded is not this replica of this group, or no refusal.
+func (v *view) whyNotThisReplica(replica *ag.Replica) refusal {
+	server := replica.Local
 	switch {
-	case l.Role == ag.RoleNone:
+	case server.Role == ag.RoleNone:
 		return newRefusal("R12", "its server has no replica of the group")
-	case l.ServerName != "" && !isSameServer(l.ServerName, r.Name):
-		return newRefusal("R12", "the server that answers is called %s", l.ServerName)
-	case l.GroupID != "" && v.authority.GroupID != "" && !isSameServer(l.GroupID, v.authority.GroupID):
+	case server.ServerName != "" && !isSameServer(server.ServerName, replica.Name):
+		return newRefusal("R12", "the server that answers is called %s", server.ServerName)
+	case server.GroupID != "" && v.authority.GroupID != "" && !isSameServer(server.GroupID, v.authority.GroupID):
 		return newRefusal("R12", "its group_id is not the recorded one")
 	}
 
 	return refusal{}
 }
 
-// asOwnerOfVolume is r under the name of the replica whose volume its pod has. What a misplaced volume shows may
-// forbid a promotion, though it never counts for one.
-func (v *view) asOwnerOfVolume(r ag.Replica) ag.Replica {
+// asOwnerOfVolume returns the replica with the name and mode of the replica whose volume its pod has mounted. What a
+// volume in the wrong pod shows can forbid a promotion, although it never counts in favor of one.
+func (v *view) asOwnerOfVolume(replica ag.Replica) ag.Replica {
 	for i := range v.snapshot.Replicas {
-		if o := &v.snapshot.Replicas[i]; isSameServer(r.Local.ServerName, o.Name) {
-			r.Name = o.Name
-			r.Mode = o.Mode
+		if owner := &v.snapshot.Replicas[i]; isSameServer(replica.Local.ServerName, owner.Name) {
+			replica.Name = owner.Name
+			replica.Mode = owner.Mode
 		}
 	}
 
-	return r
+	return replica
 }
 
-// whyCannotWin is the second half of R12: what else a candidate needs. Planned moves by a
-// person's word may go to a replica with failoverMode Manual; and one that was primary last, which
-// a person has chosen, is promoted again: that moves nothing.
-func (v *view) whyCannotWin(r *ag.Replica, planned bool) refusal {
-	p := v.policyOf(r.Name)
+// whyCannotWin returns why a replica that counts in an election may still not be promoted, or no refusal (R12).
+//
+// A replica with failoverMode Manual may win if a person has requested the role change. It may also win if it was the
+// last primary: a person has chosen it before, and promoting it again moves nothing.
+func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal {
+	spec := v.policyOf(replica.Name)
 	switch {
-	case p == nil:
+	case spec == nil:
 		return newRefusal("R12", "it is not in the spec")
-	case !p.Auto && !planned && !v.wasLastPrimary(r):
+	case !spec.Auto && !requestedByPerson && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "%s", advice.FailoverModeManual)
-	case p.Fenced || r.Fenced:
+	case spec.Fenced || replica.Fenced:
 		return newRefusal("R12", "it is fenced")
-	case r.Pod.Terminating:
+	case replica.Pod.Terminating:
 		return newRefusal("R12", "its pod is terminating")
-	case suspectDatabase(r) != "" && !v.wasLastPrimary(r):
-		return newRefusal("R12", "database %s is SUSPECT there", suspectDatabase(r))
-	case v.input.Memory.Certificates.Unfit(r) != "" && !v.wasLastPrimary(r):
-		return newRefusal("R12", "%s", v.input.Memory.Certificates.Unfit(r))
-	case runOf(r).Zero():
+	case suspectDatabase(replica) != "" && !v.wasLastPrimary(replica):
+		return newRefusal("R12", "database %s is SUSPECT there", suspectDatabase(replica))
+	case v.input.Memory.Certificates.Unfit(replica) != "" && !v.wasLastPrimary(replica):
+		return newRefusal("R12", "%s", v.input.Memory.Certificates.Unfit(replica))
+	case runOf(replica).Zero():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
-	if x, ok := v.currentServerRefusal(r); ok {
-		no := newRefusal("R12", "it answered FAILOVER with Msg %d at sequence number %d",
-			ag.MsgNotSynchronized, x.Sequence)
-		no.bySQLServer = true
+	if byServer, found := v.currentServerRefusal(replica); found {
+		refused := newRefusal("R12", "it answered FAILOVER with Msg %d at sequence number %d",
+			ag.MsgNotSynchronized, byServer.Sequence)
+		refused.bySQLServer = true
 
-		return no
+		return refused
 	}
 
-	if x := v.refuseLeavingReplica(r); !x.isZero() {
-		return x
+	if refused := v.refuseLeavingReplica(replica); !refused.isZero() {
+		return refused
 	}
 
-	return v.refuseOlderVersion(r)
+	return v.refuseOlderVersion(replica)
 }
 
-// wasLastPrimary: this replica was, or may have been, primary last. Where no record tells that any more, its
-// own server says so, until it is told to let go of its role: then its nomination does.
-func (v *view) wasLastPrimary(r *ag.Replica) bool {
-	last := v.possiblePrimaries()
+// wasLastPrimary reports whether the replica is the last confirmed primary, or may have been primary since.
+func (v *view) wasLastPrimary(replica *ag.Replica) bool {
+	if primaries := v.possiblePrimaries(); len(primaries) > 0 {
+		return contains(primaries, replica.Name)
+	}
+
+	// A recreated Lease record names no primary, so the replica's own configuration is asked. Once the replica is
+	// taken offline, that no longer tells, and its nomination does instead.
 	op := v.authority.Operation
 
-	return contains(last, r.Name) || (len(last) == 0 && (r.NamesItself() || (op != nil && op.Target == r.Name)))
+	return replica.NamesItself() || (op != nil && op.Target == replica.Name)
 }
 
-// serverRefusalTimeout is how long a 41142 keeps a replica from being asked again while its
-// configuration does not change.
+// serverRefusalTimeout is how long a replica is not promoted again after SQL Server has refused it as not synchronized
+// (Msg 41142), unless its configuration changes.
 const serverRefusalTimeout = time.Minute
 
-// currentServerRefusal finds a 41142 that still holds for this replica.
-func (v *view) currentServerRefusal(r *ag.Replica) (ag.Refusal, bool) {
-	for _, x := range v.input.Memory.Refusals {
-		if x.Replica == r.Name && x.Sequence == r.Local.Sequence && timeBetween(x.At, v.now) < serverRefusalTimeout {
-			return x, true
+// currentServerRefusal returns SQL Server's refusal to promote this replica, if there is one that still applies.
+func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
+	for _, refused := range v.input.Memory.Refusals {
+		isForThisConfiguration := refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
+		if isForThisConfiguration && timeBetween(refused.At, v.now) < serverRefusalTimeout {
+			return refused, true
 		}
 	}
 
 	return ag.Refusal{}, false
 }
 
-// countedWitness: the configuration-only replica's number counts, if it has voted since the last primary
-// was promoted. Another one cannot tell which secondaries that has gone on without.
+// countedWitness returns the witness or nil, and a refusal if no witness counts in an election.
 func (v *view) countedWitness() (*ag.Replica, refusal) {
-	w := v.witnessReplica()
+	witness := v.witnessReplica()
 	switch {
-	case w == nil:
+	case witness == nil:
 		return nil, newRefusal("R13", "there is no configuration-only replica")
-	case !isReachable(w):
-		return w, newRefusal("R13", "%s", unreachableText(w))
+	case !isReachable(witness):
+		return witness, newRefusal("R13", "%s", unreachableText(witness))
 	}
 
-	if x := v.whyNotTrusted(w); !x.isZero() {
-		return w, x
+	if refused := v.whyNotTrusted(witness); !refused.isZero() {
+		return witness, refused
 	}
 
-	if last := v.authority.LastPrimary; v.recordedSequence(last)>>32 > w.Local.Sequence>>32 {
-		return w, newRefusal("R13", "it has not voted since %s became primary", last)
+	// A witness that has missed the last promotion cannot tell which secondaries that primary has left behind.
+	lastPrimary := v.authority.LastPrimary
+	if promotionCount(v.recordedSequence(lastPrimary)) > promotionCount(witness.Local.Sequence) {
+		return witness, newRefusal("R13", "it has not voted since %s became primary", lastPrimary)
 	}
 
-	return w, v.refuseFormerWitness(w)
+	return witness, v.refuseFormerWitness(witness)
 }
 
+// modeText names an availability mode for people, with the reason why a replica in that mode is no candidate.
 func modeText(m ag.Mode) string {
 	switch m {
 	case ag.ModeSynchronous:
@@ -209,7 +231,7 @@ func modeText(m ag.Mode) string {
 	return "of unknown availability mode"
 }
 
-// timeBetween is never negative: clocks step, and nodes differ.
+// timeBetween returns to minus from, but never less than zero, because wall clocks jump and differ between nodes.
 func timeBetween(from, to time.Time) time.Duration {
 	return max(to.Sub(from), 0)
 }

@@ -6,25 +6,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleAuthority is R4: a Lease that is missing, older than what a manager has seen, or of
-// another custom resource is no proof for any process. It is recreated: epoch above all, k = 0
-// over all synchronous replicas, every replica but the observed PRIMARY stale.
+// ruleAuthority recreates a Lease that proves nothing, because it is missing, is older than one that was seen before,
+// or belongs to another custom resource (R4). It claims every pass until that is done.
+//
+// It waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all synchronous
+// replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
 func ruleAuthority(v *view, d *draft) bool {
 	why := v.whyRecordIsLost()
 	if why == "" {
 		return false
 	}
 
-	primaries := v.replicasInPrimaryRole()
-	if len(primaries) > 1 {
-		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
-			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
-
-		return true
-	}
-
 	var holder *ag.Replica
-	if len(primaries) == 1 {
+
+	switch primaries := v.replicasInPrimaryRole(); len(primaries) {
+	case 0:
+		// A replica that does not respond may be the primary.
+		if missing := v.replicaWithUnknownRole(); missing != "" && !v.canForceWithoutRecord() {
+			d.addBlock(ag.ReasonAuthorityLost, "R4", missing,
+				"%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.lostRecordAdvice(missing))
+
+			return true
+		}
+	case 1:
 		holder = primaries[0]
 		if runOf(holder).Zero() {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
@@ -32,53 +36,62 @@ func ruleAuthority(v *view, d *draft) bool {
 
 			return true
 		}
-	} else if missing := v.replicaWithUnknownRole(); missing != "" && !v.canForceWithoutRecord() {
-		// No replica is seen as PRIMARY: one that is not seen may be.
-		d.addBlock(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s",
-			why, missing, v.lostRecordAdvice(missing))
+	default:
+		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
+			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 
 		return true
 	}
 
-	next := v.recreatedRecord(holder)
-	d.addAction(ag.Swap{Next: next, Why: "recreated: " + why})
+	d.addAction(ag.Swap{Next: v.recreatedRecord(holder), Why: "recreated: " + why})
 	d.addEvent(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
 	d.checkAgainSoon("the new record")
 
 	return true
 }
 
-// canForceWithoutRecord: a person has ordered a FORCE that can be begun under a recreated record. That record
-// lists the unknown holder as unfenced, so that the FORCE takes the full wait.
+// canForceWithoutRecord reports whether a person has requested a forced failover that can begin under a recreated Lease
+// record. That record lists the unknown holder as unfenced, so the promotion waits for the whole failover wait.
 func (v *view) canForceWithoutRecord() bool {
-	q := v.pendingForceRequest()
+	// The loss cannot be measured, so a request that limits it does not qualify.
+	request := v.pendingForceRequest()
+	if request == nil || request.MaxLossSeconds != 0 {
+		return false
+	}
 
-	return q != nil &&
-		q.MaxLossSeconds == 0 &&
-		v.canFenceByWaiting() &&
-		v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(q.Target)).isZero()
+	// An unknown holder cannot be proven dead, so waiting must be able to fence it.
+	if !v.canFenceByWaiting() {
+		return false
+	}
+
+	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isZero()
 }
 
-// canFenceByWaiting: time proves the end of a holder. Proof of death does not exist for one that is not known.
+// canFenceByWaiting reports whether the group has a working write lease, so that the failover wait stops a primary.
 func (v *view) canFenceByWaiting() bool { return v.policy.External && !v.authority.NoWriteLease }
 
-// withRecreatedRecord is the view under the record that would be recreated now.
+// withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
 func (v *view) withRecreatedRecord() *view {
 	return v.withRecord(func(a *ag.Authority) { *a = v.recreatedRecord(nil) })
 }
 
-// lostRecordAdvice is the way out while the record is lost and this replica does not respond.
+// lostRecordAdvice tells a person what to do while the Lease is lost and the named replica does not respond.
 func (v *view) lostRecordAdvice(missing string) string {
-	way := "; bring back " + missing + ": that unblocks this without data loss"
-	if w := v.withRecreatedRecord(); v.canFenceByWaiting() && w.mostCompleteReplica() != nil {
-		return way + "; if it cannot come back, make sure that it is stopped and force a failover" +
-			w.forceAdvice(w.mostCompleteReplica().Name)
+	text := "; bring back " + missing + ": that unblocks this without data loss"
+
+	recreated := v.withRecreatedRecord()
+	if v.canFenceByWaiting() {
+		if best := recreated.mostCompleteReplica(); best != nil {
+			return text + "; if it cannot come back, make sure that it is stopped and force a failover" +
+				recreated.forceAdvice(best.Name)
+		}
 	}
 
-	return way + "; if its volume is lost, start it with an empty one"
+	return text + "; if its volume is lost, start it with an empty one"
 }
 
-// whyRecordIsLost says why the Lease is no proof, or nothing.
+// whyRecordIsLost returns why the Lease proves nothing, or "". It must exist, belong to this custom resource, and be no
+// older than any Lease that was seen before (R4).
 func (v *view) whyRecordIsLost() string {
 	switch {
 	case !v.authority.Exists:
@@ -88,15 +101,17 @@ func (v *view) whyRecordIsLost() string {
 	}
 
 	for i := range v.snapshot.Replicas {
-		m := v.snapshot.Replicas[i].Manager
-		if m.Reach != ag.ReachOK || v.omits("R4") {
+		replica := &v.snapshot.Replicas[i]
+
+		manager := replica.Manager
+		if manager.Reach != ag.ReachOK || v.omits("R4") {
 			continue
 		}
 
-		if m.HighestEpoch > v.authority.Epoch || m.HighestRule > v.authority.Rule.Number {
+		if manager.HighestEpoch > v.authority.Epoch || manager.HighestRule > v.authority.Rule.Number {
 			return fmt.Sprintf(
 				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
-				v.authority.Epoch, v.authority.Rule.Number, v.snapshot.Replicas[i].Name, m.HighestEpoch, m.HighestRule,
+				v.authority.Epoch, v.authority.Rule.Number, replica.Name, manager.HighestEpoch, manager.HighestRule,
 			)
 		}
 	}
@@ -104,12 +119,16 @@ func (v *view) whyRecordIsLost() string {
 	return v.whyRecordLooksRestored()
 }
 
-// whyRecordLooksRestored: fewer swaps have made the record than one that was seen, by a manager or by a
-// controller, so that it is of an earlier moment of the same grant. One without a count was
-// written by a release that did not count.
+// whyRecordLooksRestored returns a reason if the Lease record counts fewer swaps than an instance manager or a
+// controller has seen, and otherwise "". This detects a backup from an earlier moment of the same epoch (R4).
 func (v *view) whyRecordLooksRestored() string {
+	if v.omits("R4") || v.omits("R4 swaps") {
+		return ""
+	}
+
+	// A record without a count was written by a release that did not count.
 	seen := max(v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
-	if v.authority.Swaps <= 0 || v.authority.Swaps >= seen || v.omits("R4") || v.omits("R4 swaps") {
+	if v.authority.Swaps <= 0 || v.authority.Swaps >= seen {
 		return ""
 	}
 
@@ -117,79 +136,93 @@ func (v *view) whyRecordLooksRestored() string {
 		v.authority.Swaps, seen)
 }
 
+// replicasInPrimaryRole returns the replicas that report PRIMARY, with or without the Lease.
 func (v *view) replicasInPrimaryRole() []*ag.Replica {
-	var out []*ag.Replica
+	var primaries []*ag.Replica
+
 	for i := range v.snapshot.Replicas {
-		if isPrimary(&v.snapshot.Replicas[i]) {
-			out = append(out, &v.snapshot.Replicas[i])
+		if replica := &v.snapshot.Replicas[i]; isPrimary(replica) {
+			primaries = append(primaries, replica)
 		}
 	}
 
-	return out
+	return primaries
 }
 
-// replicaWithUnknownRole is a synchronous replica that does not say its role.
+// replicaWithUnknownRole returns the name of a synchronous replica of the spec that does not respond, or "".
 func (v *view) replicaWithUnknownRole() string {
-	for _, p := range v.policy.Replicas {
-		if p.Mode == ag.ModeSynchronous && !isReachable(v.snapshot.Find(p.Name)) {
-			return p.Name
+	for _, spec := range v.policy.Replicas {
+		if spec.Mode == ag.ModeSynchronous && !isReachable(v.snapshot.Find(spec.Name)) {
+			return spec.Name
 		}
 	}
 
 	return ""
 }
 
-// recreatedRecord is the new record for the observed PRIMARY or, when every replica says
-// that it is none, without a holder: then all of them must answer before one is promoted.
+// recreatedRecord returns the record that replaces a lost Lease. holder is the replica that reports PRIMARY, or nil.
+//
+// The record assumes the least. Its counters are above all that were seen. Its commit rule has all synchronous replicas
+// and k = 0, so that all of them must count in an election. If there is a holder, all others are stale.
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
+	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
 		Exists:       true,
 		Version:      v.authority.Version,
 		AGUID:        v.policy.UID,
-		Epoch:        v.authority.Epoch,
+		Epoch:        epoch + 1,
+		Swaps:        max(v.authority.Swaps, v.snapshot.HighestSwaps(), v.input.Memory.Swaps),
+		Rule:         ag.CommitRule{Number: ruleNumber + 1},
 		NoWriteLease: v.authority.NoWriteLease,
 	}
 
-	next.Rule.Number = v.authority.Rule.Number
-	next.Swaps = max(v.authority.Swaps, v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Manager.Reach == ag.ReachOK {
-			next.Epoch = max(next.Epoch, r.Manager.HighestEpoch, r.Manager.SealedEpoch)
-			next.Rule.Number = max(next.Rule.Number, r.Manager.HighestRule)
-		}
-
-		if r.Mode != ag.ModeSynchronous || v.wasRemovedBefore(r, holder) {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || v.wasRemovedBefore(replica, holder) {
 			continue
 		}
 
-		next.Rule.Set = append(next.Rule.Set, ag.Member{Replica: r.Name, PVCUID: r.Pod.PVCUID})
-		if holder != nil && r.Name != holder.Name {
-			next.Stale = append(next.Stale, r.Name)
+		next.Rule.Set = append(next.Rule.Set, ag.Member{Replica: replica.Name, PVCUID: replica.Pod.PVCUID})
+		if holder != nil && replica.Name != holder.Name {
+			next.Stale = append(next.Stale, replica.Name)
 		}
 	}
 
-	for _, h := range v.input.Memory.History {
-		next.Epoch = max(next.Epoch, h.Epoch)
-	}
-
-	next.Epoch++
-
-	next.Rule.Number++
-	next.Notes = v.buildNotes(next.Epoch, func(r *ag.Replica) bool {
-		return v.historyHasForcedFailover() && (holder == nil || r.Name != holder.Name)
+	// The notes were lost too. After a forced failover, any replica but the primary may hold the lost commits.
+	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
+		return v.historyHasForcedFailover() && (holder == nil || replica.Name != holder.Name)
 	})
-	if holder != nil {
-		next.Holder = runOf(holder)
-		next.LastPrimary = holder.Name
-		next.GroupID = holder.Local.GroupID
-		next.Notes.Unchecked = withoutName(next.Notes.Unchecked, holder.Name)
 
+	if holder == nil {
+		// The unknown holder of the lost Lease may still have a valid write lease.
+		next.Unfenced = []ag.Grant{{Epoch: next.Epoch - 1, TakenAt: v.now, Promoted: true}}
 		return next
 	}
 
-	// The holder of the lost Lease may still have proof of it.
-	next.Unfenced = []ag.Grant{{Epoch: next.Epoch - 1, TakenAt: v.now, Promoted: true}}
+	next.Holder = runOf(holder)
+	next.LastPrimary = holder.Name
+	next.GroupID = holder.Local.GroupID
+	next.Notes.Unchecked = withoutName(next.Notes.Unchecked, holder.Name)
 
 	return next
+}
+
+// highestEpochAndRuleSeen returns the highest epoch and the highest number of a commit rule that are known to the
+// Lease, a responding instance manager or the history of role changes.
+func (v *view) highestEpochAndRuleSeen() (epoch, ruleNumber int64) {
+	epoch = v.authority.Epoch
+	ruleNumber = v.authority.Rule.Number
+
+	for i := range v.snapshot.Replicas {
+		if manager := v.snapshot.Replicas[i].Manager; manager.Reach == ag.ReachOK {
+			epoch = max(epoch, manager.HighestEpoch, manager.SealedEpoch)
+			ruleNumber = max(ruleNumber, manager.HighestRule)
+		}
+	}
+
+	for _, change := range v.input.Memory.History {
+		epoch = max(epoch, change.Epoch)
+	}
+
+	return epoch, ruleNumber
 }

@@ -9,68 +9,89 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A person's FAILOVER on a synchronised secondary (docs/adr/0018-failover-by-hand.md). The
-// old primary may not notice: it stays PRIMARY and holds the Lease, and commits nothing, as
-// its secondaries follow the other one. What the new one has acknowledged is in no older
-// copy, so that it is never made stale: either it gets the Lease, or no replica is promoted.
+// This file handles a manual promotion: a person runs FAILOVER on a synchronized secondary
+// (docs/adr/0018-failover-by-hand.md). The old primary may not notice. It stays PRIMARY and holds the Lease, but
+// commits nothing, because its secondaries follow the promoted replica.
+//
+// What the promoted replica has acknowledged is in no older copy. So the operator never marks it as stale: either it
+// gets the Lease, or no replica is promoted until a person chooses.
+//
+// Below, promoted is that replica, and entry is its ag.ManualPromotion in the Lease record. entry.Before is the
+// sequence number of the last configuration in which it is known to have been synchronized, or 0.
 
-// isOfAnotherPromotion: this replica's number is of another promotion than that of the primary, which
-// writes. Its number before is what tells later whether it was complete.
-func (v *view) isOfAnotherPromotion(r *ag.Replica) bool {
-	p := v.confirmedPrimary()
+// isOfAnotherPromotion reports whether the replica has a higher sequence number than the confirmed primary while no
+// operation is in progress. It cannot have that number from the primary, so another promotion has taken place.
+func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
+	primary := v.confirmedPrimary()
+	if primary == nil || v.authority.Operation != nil || !v.policy.External {
+		return false
+	}
 
-	return p != nil &&
-		v.authority.Operation == nil &&
-		v.policy.External &&
-		r.Name != p.Name &&
-		r.Local.Sequence > p.Local.Sequence
+	return replica.Name != primary.Name && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// hasUnrecordedPromotion: it says PRIMARY, or did, in a promotion that the record does not know, on
-// its own recorded volume, and the Lease was never taken from it. Its number tells: it is
-// of a later promotion than the holder's. Where numbers do not tell promotions apart (FG 11
-// no. 8), it is above the one recorded for it, and the replica calls itself the primary.
-func (v *view) hasUnrecordedPromotion(x *ag.Replica) bool {
-	if !v.policy.External || !v.authority.Exists || !v.whyNotOnOwnVolume(x).isZero() || v.isUnfenced(x.Name) {
+// hasUnrecordedPromotion reports whether the replica is or was PRIMARY by a promotion that the Lease record does not
+// know. The replica must be on its recorded volume, have no revoked grant, and show no sign of having been forced.
+func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
+	if !v.policy.External || !v.authority.Exists {
 		return false
 	}
 
-	h := v.leaseHolder()
-	if h == nil || h.Name == x.Name || v.evidenceOfForce(x) != "" {
+	if !v.respondsOnOwnVolume(replica) || v.isUnfenced(replica.Name) {
 		return false
 	}
 
-	number := v.recordedSequence(h.Name)
-	if isReachable(h) {
-		number = h.Local.Sequence
+	holder := v.leaseHolder()
+	if holder == nil || holder.Name == replica.Name || v.evidenceOfForce(replica) != "" {
+		return false
 	}
 
-	later := x.Local.Sequence>>32 > number>>32
-	if contains(v.authority.Stale, x.Name) {
-		if v.hasAbandonedPromotion(x.Name) {
+	holderSequence := v.recordedSequence(holder.Name)
+	if isReachable(holder) {
+		holderSequence = holder.Local.Sequence
+	}
+
+	isOfLaterPromotion := promotionCount(replica.Local.Sequence) > promotionCount(holderSequence)
+
+	// A stale replica may have its role or its number from its own past. It needs two of three signs: the role, the
+	// number, and the primary's mark as synchronized.
+	if contains(v.authority.Stale, replica.Name) {
+		if v.hasAbandonedPromotion(replica.Name) {
 			return false
 		}
 
-		return (isPrimary(x) && later) || (v.isMarkedSynchronized(x) && (isPrimary(x) || later))
+		if isPrimary(replica) && isOfLaterPromotion {
+			return true
+		}
+
+		return v.isMarkedSynchronized(replica) && (isPrimary(replica) || isOfLaterPromotion)
 	}
 
-	before := v.recordedSequence(x.Name)
+	if isOfLaterPromotion {
+		return true
+	}
 
-	return later || (x.Local.Sequence>>32 == number>>32 && before > 0 && x.Local.Sequence > before &&
-		(isPrimary(x) || x.NamesItself()))
+	// Sequence numbers may not tell promotions apart (FG 11 no. 8). The sign is then that the replica's number has
+	// risen above the recorded one, and that the replica calls itself the primary.
+	recorded := v.recordedSequence(replica.Name)
+	hasSameCount := promotionCount(replica.Local.Sequence) == promotionCount(holderSequence)
+	hasRisen := recorded > 0 && replica.Local.Sequence > recorded
+	claimsPrimaryRole := isPrimary(replica) || replica.NamesItself()
+
+	return hasSameCount && hasRisen && claimsPrimaryRole
 }
 
-// isMarkedSynchronized: in the configuration of the primary, which writes, every copy of this replica is
-// marked as synchronised (sys.dm_hadr_database_replica_cluster_states.is_failover_ready). So
-// long as that stands the primary has acknowledged nothing without it.
-func (v *view) isMarkedSynchronized(x *ag.Replica) bool {
-	p := v.confirmedPrimary()
-	if p == nil || x.Remote == nil || len(p.Local.Databases) == 0 {
+// isMarkedSynchronized reports whether the confirmed primary's configuration marks every copy on this replica as
+// synchronized (sys.dm_hadr_database_replica_cluster_states.is_failover_ready). For as long as it does, the primary
+// has acknowledged nothing without the replica.
+func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
+	primary := v.confirmedPrimary()
+	if primary == nil || replica.Remote == nil || len(primary.Local.Databases) == 0 {
 		return false
 	}
 
-	for _, db := range p.Local.Databases {
-		if o := findDatabase(x.Remote.Databases, db.Name); o == nil || !o.FailoverReady {
+	for _, db := range primary.Local.Databases {
+		if remote := findDatabase(replica.Remote.Databases, db.Name); remote == nil || !remote.FailoverReady {
 			return false
 		}
 	}
@@ -78,169 +99,199 @@ func (v *view) isMarkedSynchronized(x *ag.Replica) bool {
 	return true
 }
 
-// handleManualPrimaries deals with strays that a person has made PRIMARY; not known when there is
-// none, or the holder is out and ruleTwoPrimaries follows it.
-func (v *view) handleManualPrimaries(d *draft, strays []*ag.Replica) (claimed, known bool) {
-	var x *ag.Replica
-	for _, r := range strays {
-		if _, entered := v.recordedManualPromotion(r.Name); entered || v.hasUnrecordedPromotion(r) {
-			if len(strays) > 1 {
-				d.addBlock(ag.ReasonTwoPrimaries, "", r.Name,
-					"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
-						"take the wrong one offline manually", len(strays))
-
-				return true, true
-			}
-
-			x = r
-		}
-	}
-
-	st := v.holderState()
-	if x == nil || v.holderIsNotPrimary(st) {
+// handleManualPrimaries takes the next step if one of the primaries without the Lease was promoted manually. It first
+// records the promotion, and in a later pass lets the holder yield to that replica if this is safe.
+//
+// claimed is the result for the rule. handled is false if ruleTwoPrimaries must decide by itself, because no replica
+// was promoted manually, or because the holder is known not to be PRIMARY.
+func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (claimed, handled bool) {
+	index := slices.IndexFunc(withoutLease, func(replica *ag.Replica) bool {
+		_, isRecorded := v.recordedManualPromotion(replica.Name)
+		return isRecorded || v.hasUnrecordedPromotion(replica)
+	})
+	if index < 0 {
 		return false, false
 	}
 
-	if _, entered := v.recordedManualPromotion(x.Name); !entered {
-		v.recordManualPromotion(d, x,
-			"was promoted manually, in a later promotion than that of "+v.authority.Holder.Replica)
-		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
-			x.Name, v.authority.Holder.Replica)
+	promoted := withoutLease[index]
+	if len(withoutLease) > 1 {
+		d.addBlock(ag.ReasonTwoPrimaries, "", promoted.Name,
+			"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
+				"take the wrong one offline manually", len(withoutLease))
 
 		return true, true
+	}
+
+	if v.holderIsNotPrimary(v.holderState()) {
+		return false, false
+	}
+
+	return v.handleManualPrimaryBesideHolder(d, promoted), true
+}
+
+// handleManualPrimaryBesideHolder takes the next step for a manually promoted PRIMARY while the holder may be PRIMARY
+// too, or an operation is in progress. It reports whether it claims the pass.
+func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) bool {
+	holderName := v.authority.Holder.Replica
+
+	if _, isRecorded := v.recordedManualPromotion(promoted.Name); !isRecorded {
+		v.recordManualPromotion(d, promoted, "was promoted manually, in a later promotion than that of "+holderName)
+		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
+			promoted.Name, holderName)
+
+		return true
 	}
 
 	if op := v.authority.Operation; op != nil {
 		switch op.Phase {
 		case ag.PhaseDemoting:
-			return v.cancelOperation(d, op, x.Name+" was promoted manually"), true
+			return v.cancelOperation(d, op, promoted.Name+" was promoted manually")
 		case ag.PhaseFencing:
-			// The election chooses again, and its number is the highest.
+			// The election is repeated afterwards, and this replica has the highest sequence number in it.
 			d.addAction(ag.TakeOffline{
-				Replica: x.Name,
+				Replica: promoted.Name,
 				Why:     "it was promoted manually while another replica is being promoted",
 				Guard:   ag.Guard{Role: ag.RolePrimary},
 			})
-			d.checkAgainSoon("%s to be offline", x.Name)
+			d.checkAgainSoon("%s to be offline", promoted.Name)
 
-			return true, true
+			return true
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
 		}
 
-		return false, true
+		return false // In the other phases, the operation continues.
 	}
 
-	if st != holderWriting {
-		d.addBlock(ag.ReasonPrimaryNotFollowed, "R9", x.Name, "it was promoted manually while %s holds the Lease: %s",
-			v.authority.Holder.Replica, unreachableText(v.leaseHolder()))
+	if v.holderState() != holderWriting {
+		d.addBlock(ag.ReasonPrimaryNotFollowed, "R9", promoted.Name,
+			"it was promoted manually while %s holds the Lease: %s", holderName, unreachableText(v.leaseHolder()))
 
-		return false, true
+		return false
 	}
 
-	return v.yieldToManualPrimary(d, x), true
+	return v.yieldToManualPrimary(d, promoted)
 }
 
-// recordManualPromotion records a person's choice, with the number of the primary's configuration in
-// which it is still marked as synchronised; or else the number that it had before itself. A
-// stale one has none, unless it is marked: then it has caught up.
-func (v *view) recordManualPromotion(d *draft, x *ag.Replica, why string) {
+// recordManualPromotion enters a manual promotion in the Lease record, and makes its replica the newest possible
+// primary.
+func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string) {
 	next := v.authority.Clone()
-	e := v.manualPromotionOf(x)
+
+	var entry ag.ManualPromotion
+
 	switch {
-	case v.isMarkedSynchronized(x):
-		e = manualPromotionAfter(x, v.confirmedPrimary().Local.Sequence)
-		next.Stale = withoutName(next.Stale, x.Name)
-	case contains(v.authority.Stale, x.Name):
-		e = manualPromotionAfter(x, 0)
+	case v.isMarkedSynchronized(promoted):
+		// The replica was synchronized in the primary's present configuration. So it has caught up, if it was stale.
+		entry = manualPromotionAfter(promoted, v.confirmedPrimary().Local.Sequence)
+		next.Stale = withoutName(next.Stale, promoted.Name)
+	case contains(v.authority.Stale, promoted.Name):
+		// A stale replica is not known to have been synchronized at any number.
+		entry = manualPromotionAfter(promoted, 0)
+	default:
+		entry = v.manualPromotionOf(promoted)
 	}
 
-	next.Manual = append(next.Manual, e)
-	next.MaybePrimary = append(withoutName(next.MaybePrimary, x.Name), x.Name)
-	d.addAction(ag.Swap{Next: next, Why: x.Name + " " + why})
+	next.Manual = append(next.Manual, entry)
+	next.MaybePrimary = append(withoutName(next.MaybePrimary, promoted.Name), promoted.Name)
+
+	d.addAction(ag.Swap{Next: next, Why: promoted.Name + " " + why})
 	d.checkAgainSoon("the holder to be taken offline")
 }
 
-// manualPromotionOf is the entry for x by the record alone. The number of one that was left out orders the promotions,
-// and proves no more than none.
-func (v *view) manualPromotionOf(x *ag.Replica) ag.ManualPromotion {
-	e := manualPromotionAfter(x, v.recordedSequence(x.Name))
-	if v.wasLeftOut(x.Name) {
-		e.Before = 0
+// manualPromotionOf returns the entry for a manual promotion, based on the replica's recorded sequence number.
+func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
+	entry := manualPromotionAfter(promoted, v.recordedSequence(promoted.Name))
+
+	// The number of a replica that was left out still orders the promotions, but does not prove it synchronized.
+	if v.wasLeftOut(promoted.Name) {
+		entry.Before = 0
 	}
 
-	return e
+	return entry
 }
 
-func manualPromotionAfter(x *ag.Replica, before int64) ag.ManualPromotion {
-	e := ag.ManualPromotion{Replica: x.Name, Before: before}
-	e.Unordered = !wasPromotedSince(x, e)
+// manualPromotionAfter returns the entry for a manual promotion of a replica whose sequence number was before. The
+// entry is unordered if the replica's present number does not show a promotion since then.
+func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion {
+	entry := ag.ManualPromotion{Replica: promoted.Name, Before: before}
+	entry.Unordered = !wasPromotedSince(promoted, entry)
 
-	return e
+	return entry
 }
 
-// endedManualPromotions is a replica that was promoted manually and is no longer PRIMARY when it is first
-// seen: its write lease was not renewed, for instance. It is RESOLVING, its configuration is
-// of a later promotion than the primary's, and no promotion of the record explains that. Of
-// several, which follow one another's promotion, it is the one that calls itself the primary. Where
-// none does, and the replica that was promoted must be among them, it is one that is behind none of them: if
-// the primary has acknowledged nothing without any, that replica lacked nothing.
+// endedManualPromotions returns a replica that was promoted manually and lost the role again before the operator saw
+// it, for example because its write lease expired. It returns nil if there is none, or none that is safe to choose.
 func (v *view) endedManualPromotions() *ag.Replica {
 	if len(v.authority.Manual) > 0 {
 		return nil
 	}
 
-	for _, g := range v.authority.Abandoned {
-		if g.After == 0 {
-			return nil // how far our own promotion has come is not known yet
+	for _, abandoned := range v.authority.Abandoned {
+		if abandoned.After == 0 {
+			return nil // It is not known yet how far the operator's own promotion has come.
 		}
 	}
 
-	var found []*ag.Replica
+	// The replicas that followed the promoted one show the same signs. Only the promoted one calls itself the primary.
+	var suspects []*ag.Replica
+
 	for i := range v.snapshot.Replicas {
-		x := &v.snapshot.Replicas[i]
-		if x.Mode == ag.ModeSynchronous &&
-			isReachable(x) &&
-			x.Local.Role == ag.RoleResolving &&
-			v.isOfAnotherPromotion(x) &&
-			v.recordedSequence(x.Name) > 0 &&
-			v.hasUnrecordedPromotion(x) &&
-			!v.sequenceIsExplained(x) {
-			if x.NamesItself() {
-				return x
-			}
-
-			found = append(found, x)
+		replica := &v.snapshot.Replicas[i]
+		if !v.showsEndedManualPromotion(replica) {
+			continue
 		}
+
+		if replica.NamesItself() {
+			return replica
+		}
+
+		suspects = append(suspects, replica)
 	}
 
-	if len(found) == 1 {
-		return found[0]
+	if len(suspects) == 1 {
+		return suspects[0]
 	}
 
-	if slices.ContainsFunc(found, func(x *ag.Replica) bool { return !v.isMarkedSynchronized(x) }) ||
-		!v.noOtherWasPromoted(found) {
+	// If the promoted replica is among the suspects, and the primary has acknowledged nothing without any of them,
+	// the promoted one lacked nothing. A suspect that is behind no other one can then stand for it.
+	anyIsUnmarked := slices.ContainsFunc(suspects, func(r *ag.Replica) bool { return !v.isMarkedSynchronized(r) })
+	if anyIsUnmarked || !v.noOtherWasPromoted(suspects) {
 		return nil
 	}
 
-	for _, x := range found {
-		if !isBehindAny(x, found) {
-			return x
+	for _, suspect := range suspects {
+		if !isBehindAny(suspect, suspects) {
+			return suspect
 		}
 	}
 
 	return nil
 }
 
-// noOtherWasPromoted: no replica but the holder and the found ones can have been promoted. Each says so itself: its own
-// configuration, on its recorded volume, is not later than the primary's.
-func (v *view) noOtherWasPromoted(found []*ag.Replica) bool {
+// showsEndedManualPromotion reports whether a synchronous replica is RESOLVING with a configuration from a later
+// promotion than the primary's, which no promotion in the Lease record explains.
+func (v *view) showsEndedManualPromotion(replica *ag.Replica) bool {
+	if replica.Mode != ag.ModeSynchronous || !isReachable(replica) || replica.Local.Role != ag.RoleResolving {
+		return false
+	}
+
+	if !v.isOfAnotherPromotion(replica) || v.recordedSequence(replica.Name) <= 0 {
+		return false
+	}
+
+	return v.hasUnrecordedPromotion(replica) && !v.sequenceIsExplained(replica)
+}
+
+// noOtherWasPromoted reports whether no synchronous replica besides the holder and the suspects can have been promoted.
+// Each of them must respond on its recorded volume, with a configuration that is not newer than the primary's.
+func (v *view) noOtherWasPromoted(suspects []*ag.Replica) bool {
 	for _, name := range v.authority.Rule.Names() {
-		r := v.snapshot.Find(name)
-		if name == v.authority.Holder.Replica || slices.Contains(found, r) {
+		replica := v.snapshot.Find(name)
+		if name == v.authority.Holder.Replica || slices.Contains(suspects, replica) {
 			continue
 		}
 
-		if !v.whyNotOnOwnVolume(r).isZero() || v.isOfAnotherPromotion(r) {
+		if !v.respondsOnOwnVolume(replica) || v.isOfAnotherPromotion(replica) {
 			return false
 		}
 	}
@@ -248,242 +299,301 @@ func (v *view) noOtherWasPromoted(found []*ag.Replica) bool {
 	return true
 }
 
-// manualFailoverGracePeriod is how long a holder that was taken out of office, alive and by no operation
-// of ours, is not followed by an election: a person's FAILOVER on another replica may be
-// under way there, and its statement does not show until it has taken effect.
+// manualFailoverGracePeriod is how long an election waits after a running holder has lost its role
+// without an operation.
+// A person's FAILOVER may be in progress on another replica, and that does not show until it has taken effect.
 const manualFailoverGracePeriod = 3 * second
 
-// remainingWaitForManualFailover is what is left of it.
-func (v *view) remainingWaitForManualFailover(st primaryState, since time.Time) time.Duration {
-	if st != holderNotPrimary || !v.policy.External || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
+// remainingWaitForManualFailover returns the rest of manualFailoverGracePeriod for a holder that has been in this state
+// since the given time. The result is not positive if the election need not wait.
+func (v *view) remainingWaitForManualFailover(state primaryState, since time.Time) time.Duration {
+	if state != holderNotPrimary || !v.policy.External || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
 		return 0
 	}
 
 	return manualFailoverGracePeriod - timeBetween(since, v.now)
 }
 
-// settleManualPromotion: no replica says PRIMARY but the holder. Where it has been overtaken, it gives
-// way all the same: its secondaries are the other's, and what that has acknowledged counts.
+// settleManualPromotion handles a manual promotion whose replica is no longer PRIMARY, while the holder still is. The
+// holder yields all the same if that is safe: its secondaries have followed the promoted replica, and what that replica
+// has acknowledged must be kept. It reports whether it claims the pass.
 func (v *view) settleManualPromotion(d *draft) bool {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
 		return false
 	}
 
-	if x := v.endedManualPromotions(); x != nil {
-		v.recordManualPromotion(d, x,
+	holderName := v.authority.Holder.Replica
+
+	if promoted := v.endedManualPromotions(); promoted != nil {
+		v.recordManualPromotion(d, promoted,
 			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
-				v.authority.Holder.Replica)
+				holderName)
 
 		return true
 	}
 
-	for _, e := range v.authority.Manual {
-		x := v.snapshot.Find(e.Replica)
-		if !hasOtherRole(x) || (!v.isOfAnotherPromotion(x) && !v.isContested(x)) {
+	for _, entry := range v.authority.Manual {
+		promoted := v.snapshot.Find(entry.Replica)
+		if !hasOtherRole(promoted) || !v.mayBeAheadOfHolder(promoted) {
 			continue
 		}
 
-		why := v.whyHolderDoesNotYield(x, e)
+		why := v.whyHolderDoesNotYield(promoted, entry)
 		if why == "" {
-			return v.yieldToManualPrimary(d, x)
+			return v.yieldToManualPrimary(d, promoted)
 		}
 
-		d.reportFinding(x.Name, ag.SymptomNone, "it was promoted manually, and may have commits that %s lacks: %s",
-			v.authority.Holder.Replica, why)
+		d.reportFinding(promoted.Name, ag.SymptomNone,
+			"it was promoted manually, and may have commits that %s lacks: %s", holderName, why)
 
-		if v.isContested(x) || v.noSecondaryIsConnected(v.leaseHolder()) {
-			d.addBlock(ag.ReasonTwoPrimaries, "R12", x.Name,
+		if v.isContested(promoted) || v.noSecondaryIsConnected(v.leaseHolder()) {
+			d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
 				"it was promoted manually, and following %s would discard commits that it may have "+
 					"acknowledged (%s): %s",
-				v.authority.Holder.Replica, why, v.chooseHistoryAdvice(x.Name, v.authority.Holder.Replica))
+				holderName, why, v.chooseHistoryAdvice(promoted.Name, holderName))
 		}
 	}
 
 	return false
 }
 
-// chooseHistoryAdvice is what a person does about two that may each have acknowledged what the other lacks.
-func (v *view) chooseHistoryAdvice(x, other string) string {
-	if r := v.snapshot.Find(x); isReachable(r) &&
-		!v.whyCannotForce(r).isZero() &&
-		v.whyCannotForce(v.snapshot.Find(other)).isZero() {
-		return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
-			x, v.whyCannotForce(r).why, other, x, v.commands().ForceFailover(other))
+// mayBeAheadOfHolder reports whether a manually promoted replica still has the configuration of that promotion, and so
+// may have commits that the holder lacks.
+func (v *view) mayBeAheadOfHolder(promoted *ag.Replica) bool {
+	return v.isOfAnotherPromotion(promoted) || v.isContested(promoted)
+}
+
+// chooseHistoryAdvice tells a person how to choose between two replicas that may each have acknowledged commits which
+// the other lacks.
+func (v *view) chooseHistoryAdvice(first, other string) string {
+	firstReplica := v.snapshot.Find(first)
+	otherReplica := v.snapshot.Find(other)
+
+	if isReachable(firstReplica) {
+		refused := v.whyCannotForce(firstReplica)
+		if !refused.isZero() && v.whyCannotForce(otherReplica).isZero() {
+			return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
+				first, refused.why, other, first, v.commands().ForceFailover(other))
+		}
 	}
 
-	if !isReachable(v.snapshot.Find(other)) {
+	if !isReachable(otherReplica) {
 		other += " when it is back"
 	}
 
 	return "choose which replica to keep; commits that only the other one has are lost: " +
-		advice.OrTo(v.commands().ForceFailover(x), other)
+		advice.OrTo(v.commands().ForceFailover(first), other)
 }
 
-// refuseUntilChosen is a refusal that a person ends with a forced failover to one of two replicas.
-func (v *view) refuseUntilChosen(x, other, format string, args ...any) refusal {
+// refuseUntilChosen returns a refusal that a person ends with a forced failover to one of two replicas.
+func (v *view) refuseUntilChosen(first, other, format string, args ...any) refusal {
 	return refusal{
 		rule:         "R12",
-		why:          fmt.Sprintf(format, args...) + ": " + v.chooseHistoryAdvice(x, other),
-		forceTargets: []string{x, other},
+		why:          fmt.Sprintf(format, args...) + ": " + v.chooseHistoryAdvice(first, other),
+		forceTargets: []string{first, other},
 	}
 }
 
-// isContested: a person's choice whose number does not tell its promotion apart, and that
-// follows no other. The primary would take it back without a word, and undo in its copies what
-// it has acknowledged (FG 4.8): where no proof settles it, it is left alone.
-func (v *view) isContested(x *ag.Replica) bool {
-	e, entered := v.recordedManualPromotion(x.Name)
-	return entered && e.Unordered && hasOtherRole(x) && x.Local.Role != ag.RoleSecondary
+// isContested reports whether the replica has a recorded manual promotion that its sequence number does not show, and
+// now is neither PRIMARY nor a secondary. If it were re-seated, the primary would accept it without an error, and the
+// commits that it has acknowledged would be rolled back (FG 4.8). So it stays as it is unless a proof settles the case.
+func (v *view) isContested(replica *ag.Replica) bool {
+	entry, isRecorded := v.recordedManualPromotion(replica.Name)
+	if !isRecorded || !entry.Unordered {
+		return false
+	}
+
+	return hasOtherRole(replica) && replica.Local.Role != ag.RoleSecondary
 }
 
-// yieldToManualPrimary takes the holder offline, whose office the person's choice then gets; or the
-// other one, where the holder has gone on without it. Neither becomes stale.
-func (v *view) yieldToManualPrimary(d *draft, x *ag.Replica) bool {
-	p := v.leaseHolder()
+// yieldToManualPrimary takes the holder offline, so that a later pass grants the Lease to the manually
+// promoted replica.
+// If the holder has continued without that replica, it takes the replica offline instead. Neither becomes stale. In
+// any other case it reports a block and waits.
+func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
+	holder := v.leaseHolder()
+	entry, _ := v.recordedManualPromotion(promoted.Name)
 
-	e, _ := v.recordedManualPromotion(x.Name)
-	why := v.whyHolderDoesNotYield(x, e)
-	switch {
-	case why == "":
-		v.demotePrimary(d, p, x.Name+" was promoted manually, and its secondaries follow it")
+	why := v.whyHolderDoesNotYield(promoted, entry)
+	if why == "" {
+		v.demotePrimary(d, holder, promoted.Name+" was promoted manually, and its secondaries follow it")
 		d.addEvent(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
-			x.Name, p.Name)
+			promoted.Name, holder.Name)
 
 		return true
-	case p.Local.Sequence > e.Before && !v.acknowledgedNothingWithout(x, p.Name, e):
-		d.addBlock(ag.ReasonTwoPrimaries, "R12", x.Name,
+	}
+
+	holderHasContinued := holder.Local.Sequence > entry.Before &&
+		!v.acknowledgedNothingWithout(promoted, holder.Name, entry)
+	if holderHasContinued {
+		d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
 			"it was promoted manually, and %s: it is taken offline, and what it has acknowledged is on it alone", why)
 		d.addAction(ag.TakeOffline{
-			Replica: x.Name,
+			Replica: promoted.Name,
 			Why:     "it is PRIMARY without the Lease",
 			Guard:   ag.Guard{Role: ag.RolePrimary},
 		})
-		d.checkAgainSoon("%s to be offline", x.Name)
+		d.checkAgainSoon("%s to be offline", promoted.Name)
 
 		return true
 	}
 
-	d.addBlock(ag.ReasonTwoPrimaries, "R13", x.Name,
-		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", p.Name, why)
+	d.addBlock(ag.ReasonTwoPrimaries, "R13", promoted.Name,
+		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", holder.Name, why)
 	d.checkAgainSoon("the secondaries to follow one of them")
 
 	return true
 }
 
-// whyHolderDoesNotYield is why the holder, which is PRIMARY, does not give way to x, or nothing: it
-// has changed nothing of the configuration since x was synchronized with it, so that it has
-// acknowledged nothing without x; and so many follow x that it cannot any more (R13).
-func (v *view) whyHolderDoesNotYield(x *ag.Replica, e ag.ManualPromotion) string {
-	p := v.leaseHolder()
-	if r := v.whyNotCounted(x); !r.isZero() {
-		return r.why
+// whyHolderDoesNotYield returns why the holder, which is PRIMARY, must not give way to a manually promoted replica, or
+// "". It may yield if it has acknowledged nothing without that replica, and so many replicas follow the promoted one
+// that it cannot do so any more (R13).
+func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
+	if refused := v.whyNotCounted(promoted); !refused.isZero() {
+		return refused.why
 	}
 
-	switch {
-	case x.Fenced:
+	if promoted.Fenced {
 		return "it is fenced"
-	case runOf(x).Zero():
-		return "its instance manager does not answer"
-	case (e.Before == 0 || p.Local.Sequence != e.Before) && !v.acknowledgedNothingWithout(x, p.Name, e):
-		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
-			p.Name, p.Local.Sequence, x.Name, e.Before)
 	}
 
-	ns := len(v.authority.Rule.Set)
+	if runOf(promoted).Zero() {
+		return "its instance manager does not answer"
+	}
 
-	need := max(min(ns-int(v.authority.Rule.K), ns-1), 1)
-	have := 0
-	for _, name := range v.authority.Rule.Names() {
-		if r := v.snapshot.Find(name); name != p.Name && isReachable(r) && v.followsManualPrimary(r, x, p) {
-			have++
+	holder := v.leaseHolder()
+	if !keptConfigurationSince(holder, entry) && !v.acknowledgedNothingWithout(promoted, holder.Name, entry) {
+		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
+			holder.Name, holder.Local.Sequence, promoted.Name, entry.Before)
+	}
+
+	followers := 0
+
+	for _, name := range withoutName(v.authority.Rule.Names(), holder.Name) {
+		if replica := v.snapshot.Find(name); isReachable(replica) && v.followsManualPrimary(replica, promoted, holder) {
+			followers++
 		}
 	}
 
-	if have < need {
-		return fmt.Sprintf("%d of %d needed synchronous replicas follow it", have, need)
+	if needed := v.promisesNeeded(); followers < needed {
+		return fmt.Sprintf("%d of %d needed synchronous replicas follow it", followers, needed)
 	}
 
 	return ""
 }
 
-// followsManualPrimary: r has x's configuration, or a later one, and not p's, which is an earlier one.
-func (v *view) followsManualPrimary(r, x, p *ag.Replica) bool {
-	if x.Local.Sequence>>32 > p.Local.Sequence>>32 {
-		return r.Local.Sequence>>32 >= x.Local.Sequence>>32
-	}
-
-	return x.Local.Sequence > p.Local.Sequence && r.Local.Sequence >= x.Local.Sequence
+// keptConfigurationSince reports whether the old primary still has the configuration in which the manually promoted
+// replica was synchronized. It has then acknowledged nothing without that replica, because a primary changes its
+// configuration before it does so.
+func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bool {
+	return entry.Before != 0 && oldPrimary.Local.Sequence == entry.Before
 }
 
-// whyPrimaryIsDisputed is why no replica is elected, or nothing: one was promoted manually beside the
-// last primary, and it is not proven that the one holds all that the other has acknowledged.
-// It is proven where the last primary is no longer PRIMARY and stopped at the number at
-// which the other left it: a synchronous secondary is dropped by a change of the
-// configuration before anything is acknowledged without it. Or where it could not
-// acknowledge anything without the other, or has become its secondary since.
+// followsManualPrimary reports whether the promoted replica's configuration is newer than the holder's, and the replica
+// has that configuration or a later one. Promotion counts are compared if they tell the two primaries apart, and
+// otherwise whole sequence numbers.
+func (v *view) followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
+	if promotionCount(promoted.Local.Sequence) > promotionCount(holder.Local.Sequence) {
+		return promotionCount(replica.Local.Sequence) >= promotionCount(promoted.Local.Sequence)
+	}
+
+	return promoted.Local.Sequence > holder.Local.Sequence && replica.Local.Sequence >= promoted.Local.Sequence
+}
+
+// whyPrimaryIsDisputed returns why a recorded manual promotion forbids every election, or no refusal. It does so until
+// the promoted replica is proven to have everything that the primaries before it have acknowledged.
 func (v *view) whyPrimaryIsDisputed() refusal {
-	for _, e := range v.authority.Manual {
-		x := v.snapshot.Find(e.Replica)
-		last := v.snapshot.Find(v.authority.LastPrimary)
-		if target := v.targetPromotedBefore(x, e); target != "" {
-			return v.refuseUntilChosen(e.Replica, target,
+	for _, entry := range v.authority.Manual {
+		promoted := v.snapshot.Find(entry.Replica)
+		if target := v.targetPromotedBefore(promoted, entry); target != "" {
+			return v.refuseUntilChosen(entry.Replica, target,
 				"%s was promoted manually while %s was being promoted, which may have acknowledged "+
 					"commits that it lacks",
-				e.Replica, target)
+				entry.Replica, target)
 		}
 
-		if e.Replica == v.authority.LastPrimary {
+		if entry.Replica == v.authority.LastPrimary {
 			continue
 		}
 
-		switch {
-		case !v.whyNotOnOwnVolume(x).isZero():
-			return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
-				e.Replica, v.whyNotOnOwnVolume(x).why)
-		case v.lastPrimaryIsDead() && e.Before >= v.recordedSequence(v.authority.LastPrimary) && !e.Unordered:
-		case isPrimary(last):
-			return newRefusal("R12", "%s was promoted manually beside %s, which is PRIMARY",
-				e.Replica, v.authority.LastPrimary)
-		case v.whyNotCounted(last).isZero() &&
-			e.Unordered &&
-			last.Local.Sequence >= x.Local.Sequence &&
-			!v.lastPrimaryHasFollowed(last, x, e):
-			return v.refuseUntilChosen(e.Replica, v.authority.LastPrimary,
-				"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
-					"is the later one",
-				e.Replica, v.authority.LastPrimary, x.Local.Sequence, last.Local.Sequence)
-		case v.acknowledgedNothingWithout(x, v.authority.LastPrimary, e):
-		case !v.whyNotOnOwnVolume(last).isZero():
-			return newRefusal("R12",
-				"%s was promoted manually beside %s, which must respond first, "+
-					"because it may have continued to write: %s",
-				e.Replica, v.authority.LastPrimary, v.whyNotOnOwnVolume(last).why)
-		case v.lastPrimaryHasFollowed(last, x, e):
-		case e.Before == 0 || last.Local.Sequence != e.Before:
-			return v.refuseUntilChosen(e.Replica, v.authority.LastPrimary,
-				"%s was promoted manually beside %s, and each may have acknowledged what the other lacks%s",
-				e.Replica, v.authority.LastPrimary, v.missingEvidenceText(x, v.authority.LastPrimary))
+		if refused := v.whyDisputedWithLastPrimary(promoted, entry); !refused.isZero() {
+			return refused
 		}
 	}
 
 	return refusal{}
 }
 
-// targetPromotedBefore names a replica that the operator had told to become PRIMARY before x was promoted manually,
-// and that may have acknowledged what x lacks; or nothing. The record does not call it the last primary yet.
-func (v *view) targetPromotedBefore(x *ag.Replica, e ag.ManualPromotion) string {
-	if !isReachable(x) {
+// whyDisputedWithLastPrimary returns why a manually promoted replica is not proven to have everything that the last
+// primary has acknowledged, or no refusal. Each case that returns no refusal is one such proof.
+func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
+	if refused := v.whyNotOnOwnVolume(promoted); !refused.isZero() {
+		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
+			entry.Replica, refused.why)
+	}
+
+	lastName := v.authority.LastPrimary
+	last := v.snapshot.Find(lastName)
+
+	// The last primary has died, and no later configuration is recorded for it than the one that the replica left.
+	if v.lastPrimaryIsDead() && entry.Before >= v.recordedSequence(lastName) && !entry.Unordered {
+		return refusal{}
+	}
+
+	if isPrimary(last) {
+		return newRefusal("R12", "%s was promoted manually beside %s, which is PRIMARY", entry.Replica, lastName)
+	}
+
+	lastMayWinElection := v.whyNotCounted(last).isZero() && last.Local.Sequence >= promoted.Local.Sequence
+	if lastMayWinElection && entry.Unordered && !v.lastPrimaryHasFollowed(last, promoted, entry) {
+		return v.refuseUntilChosen(entry.Replica, lastName,
+			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
+				"is the later one",
+			entry.Replica, lastName, promoted.Local.Sequence, last.Local.Sequence)
+	}
+
+	if v.acknowledgedNothingWithout(promoted, lastName, entry) {
+		return refusal{}
+	}
+
+	// The remaining proofs need the last primary's own data.
+	if refused := v.whyNotOnOwnVolume(last); !refused.isZero() {
+		return newRefusal("R12",
+			"%s was promoted manually beside %s, which must respond first, "+
+				"because it may have continued to write: %s",
+			entry.Replica, lastName, refused.why)
+	}
+
+	if v.lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
+		return refusal{}
+	}
+
+	return v.refuseUntilChosen(entry.Replica, lastName,
+		"%s was promoted manually beside %s, and each may have acknowledged what the other lacks%s",
+		entry.Replica, lastName, v.missingEvidenceText(promoted, lastName))
+}
+
+// targetPromotedBefore returns the name of a replica that the operator had told to become PRIMARY before the manual
+// promotion, and that may have acknowledged commits which the promoted replica lacks, or "". The Lease record does not
+// name such a replica as the last primary yet.
+func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromotion) string {
+	if !isReachable(promoted) {
 		return ""
 	}
 
-	for _, name := range v.authority.MaybePrimary[:max(slices.Index(v.authority.MaybePrimary, x.Name), 0)] {
-		if _, manual := v.recordedManualPromotion(name); manual || v.acknowledgedNothingWithout(x, name, e) {
+	position := slices.Index(v.authority.MaybePrimary, promoted.Name)
+	if position < 0 {
+		return ""
+	}
+
+	for _, name := range v.authority.MaybePrimary[:position] {
+		_, wasManual := v.recordedManualPromotion(name)
+		if wasManual || v.acknowledgedNothingWithout(promoted, name, entry) {
 			continue
 		}
 
-		if t := v.snapshot.Find(name); !v.whyNotOnOwnVolume(t).isZero() ||
-			x.Behind(t) ||
-			positionsAreIncomparable(x, t) {
+		target := v.snapshot.Find(name)
+		if !v.respondsOnOwnVolume(target) || promoted.Behind(target) || positionsAreIncomparable(promoted, target) {
 			return name
 		}
 	}
@@ -491,74 +601,85 @@ func (v *view) targetPromotedBefore(x *ag.Replica, e ag.ManualPromotion) string 
 	return ""
 }
 
-// acknowledgedNothingWithout: h was primary when x was promoted manually, and has acknowledged
-// nothing since that x lacks. Every commit waits for k secondaries, and so many are left only
-// if x is among them: of the others, fewer than k may have taken a configuration of h
-// without x, which would have a higher number than x's last one before (FG 5.1). That x's
-// number before is of an earlier promotion tells that it is one from before.
-func (v *view) acknowledgedNothingWithout(x *ag.Replica, h string, e ag.ManualPromotion) bool {
-	k := int(v.authority.Rule.K)
-	if r := v.snapshot.Find(h); isReachable(r) {
-		k = min(k, int(r.Local.RequiredToCommit))
+// acknowledgedNothingWithout reports whether oldPrimary, which was primary at the manual promotion, cannot have
+// acknowledged a commit that the promoted replica lacks. Every commit waits for k secondaries, so that is proven if
+// fewer than k other replicas can have committed with it.
+func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) bool {
+	required := int(v.authority.Rule.K)
+	if old := v.snapshot.Find(oldPrimary); isReachable(old) {
+		required = min(required, int(old.Local.RequiredToCommit))
 	}
 
-	if len(withoutName(withoutName(v.authority.Rule.Names(), h), x.Name)) < k && v.whyNotCounted(x).isZero() {
-		return true // there is no other replica
+	others := withoutName(withoutName(v.authority.Rule.Names(), oldPrimary), promoted.Name)
+	if len(others) < required && v.whyNotCounted(promoted).isZero() {
+		return true // The group has too few other replicas.
 	}
 
-	if e.Before <= 0 || !wasPromotedSince(x, e) {
+	// The next proof compares with entry.Before. That is certainly a number from before the manual promotion only if
+	// its promotion count is lower than the present one.
+	if entry.Before <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
 
-	return len(v.possibleCommitPartners(x, h, e)) < k
+	return len(v.possibleCommitPartners(promoted, oldPrimary, entry)) < required
 }
 
-// wasPromotedSince: x's number is of a later promotion than the one in which it was synchronized.
-func wasPromotedSince(x *ag.Replica, e ag.ManualPromotion) bool {
-	return x.Local.Sequence>>32 > e.Before>>32
+// wasPromotedSince reports whether the replica's sequence number is from a later promotion than entry.Before.
+func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
+	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.Before)
 }
 
-// possibleCommitPartners are the synchronous replicas that may have hardened commits of h without x.
-func (v *view) possibleCommitPartners(x *ag.Replica, h string, e ag.ManualPromotion) []string {
-	var names []string
+// possibleCommitPartners returns the synchronous replicas that may have hardened commits of oldPrimary without the
+// promoted replica. Such a partner has accepted a configuration without that replica, whose sequence number is above
+// entry.Before (FG 5.1). A replica that cannot show its number may be one too.
+func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) []string {
+	var partners []string
+
 	for _, name := range v.authority.Rule.Names() {
-		if z := v.snapshot.Find(name); name != h &&
-			name != x.Name &&
-			(!v.whyNotOnOwnVolume(z).isZero() || z.Local.Sequence > e.Before) {
-			names = append(names, name)
+		if name == oldPrimary || name == promoted.Name {
+			continue
+		}
+
+		if replica := v.snapshot.Find(name); !v.respondsOnOwnVolume(replica) || replica.Local.Sequence > entry.Before {
+			partners = append(partners, name)
 		}
 	}
 
-	return names
+	return partners
 }
 
-// missingEvidenceText names the replicas whose answer might settle the dispute.
-func (v *view) missingEvidenceText(x *ag.Replica, h string) string {
-	s := ""
+// missingEvidenceText names the replicas that might settle the dispute between the promoted replica and the old primary
+// if they responded on their own volumes, as a suffix for a message.
+func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) string {
+	text := ""
+
 	for _, name := range v.authority.Rule.Names() {
-		if z := v.snapshot.Find(name); name != h && name != x.Name && !v.whyNotOnOwnVolume(z).isZero() {
-			s += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)",
-				name, v.whyNotOnOwnVolume(z).why)
+		if name == oldPrimary || name == promoted.Name {
+			continue
+		}
+
+		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); !refused.isZero() {
+			text += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)", name, refused.why)
 		}
 	}
 
-	return s
+	return text
 }
 
-// lastPrimaryHasFollowed: the last primary has become a secondary of x since. It has x's configuration, and
-// every copy is on the recovery fork that began with x's promotion.
-func (v *view) lastPrimaryHasFollowed(last, x *ag.Replica, e ag.ManualPromotion) bool {
-	if last.Local.Sequence != x.Local.Sequence ||
-		e.Before <= 0 ||
-		!wasPromotedSince(x, e) ||
-		len(x.Local.Databases) == 0 {
+// lastPrimaryHasFollowed reports whether the last primary has become a secondary of the promoted replica. It then has
+// that replica's configuration, and each of its copies is on the recovery fork that began with the manual promotion.
+func (v *view) lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
+	if last.Local.Sequence != promoted.Local.Sequence || len(promoted.Local.Databases) == 0 {
 		return false
 	}
 
-	for _, db := range x.Local.Databases {
-		if o := findDatabase(last.Local.Databases, db.Name); o == nil ||
-			db.RecoveryFork == "" ||
-			o.RecoveryFork != db.RecoveryFork {
+	if entry.Before <= 0 || !wasPromotedSince(promoted, entry) {
+		return false
+	}
+
+	for _, db := range promoted.Local.Databases {
+		onLast := findDatabase(last.Local.Databases, db.Name)
+		if onLast == nil || db.RecoveryFork == "" || onLast.RecoveryFork != db.RecoveryFork {
 			return false
 		}
 	}
@@ -566,19 +687,20 @@ func (v *view) lastPrimaryHasFollowed(last, x *ag.Replica, e ag.ManualPromotion)
 	return true
 }
 
-// lastPrimaryIsDead: the last primary is the holder, and its run is proven dead.
+// lastPrimaryIsDead reports whether the last primary holds the Lease, its run is proven dead, and no
+// newer run responds.
 func (v *view) lastPrimaryIsDead() bool {
 	return v.authority.Holder.Replica == v.authority.LastPrimary &&
 		v.proofOfDeath(v.authority.Holder) != "" &&
 		!isReachable(v.snapshot.Find(v.authority.LastPrimary))
 }
 
-// manualPromotionIsOpen: a person's choice may still be ahead of the primary, whose number must then
-// stay what it is, as the proofs compare it. One that has none of a later promotion any
-// more, as it was rejoined for instance, does not mind.
+// manualPromotionIsOpen reports whether a manually promoted replica may still be ahead of the primary. The primary's
+// sequence number must then stay as it is, because the proofs in this file compare it. A replica that no longer has the
+// configuration of its promotion, for example after a rejoin, does not count.
 func (v *view) manualPromotionIsOpen() bool {
-	for _, e := range v.authority.Manual {
-		if x := v.snapshot.Find(e.Replica); !hasOtherRole(x) || v.isOfAnotherPromotion(x) || v.isContested(x) {
+	for _, entry := range v.authority.Manual {
+		if promoted := v.snapshot.Find(entry.Replica); !hasOtherRole(promoted) || v.mayBeAheadOfHolder(promoted) {
 			return true
 		}
 	}

@@ -8,72 +8,95 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// The delay for a primary that keeps crashing (docs/adr/0076-crash-loop-delay.md). It postpones an election and chooses
-// among equals; who may win is not changed.
+// A primary that crashes soon after an automatic promotion gets time to restart and take its role again
+// (docs/adr/0076-crash-loop-delay.md). The delay postpones the election and chooses among equal candidates. It does not
+// change which replicas may win.
 
-// crashLoopDelay is how much longer the election waits for the holder to restart; not positive if it does not wait.
-func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
-	// The proof of death is lost when the next container ends too. Only a write lease then lets time take its place.
-	if !v.policy.AutoFailover || !v.canFenceByWaiting() || len(m.History) == 0 || !v.isHolderRestartingInPlace() {
+// crashLoopDelay returns how much longer the election waits for the holder to restart. The result is not positive if
+// the election does not wait.
+func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
+	// If the restarted container exits too, the proof of the holder's death is lost. Only with a write lease can the
+	// failover wait take its place.
+	if !v.policy.AutoFailover || !v.canFenceByWaiting() {
 		return 0
 	}
 
-	last := m.History[0]
-	if last.Kind != ag.ChangeAutomatic ||
-		last.RequestID != "" ||
-		last.Epoch != v.authority.Epoch ||
-		timeBetween(last.CompletedAt, m.HeadlessSince) >= v.policy.MinBetween {
+	if len(memory.History) == 0 || !v.isHolderRestartingInPlace() {
 		return 0
 	}
 
-	// a clock that was set back must not prolong it without bound
-	return v.policy.CrashLoopDelay - v.now.Sub(m.HeadlessSince).Abs()
+	lastChange := memory.History[0]
+	wasAutomatic := lastChange.Kind == ag.ChangeAutomatic && lastChange.RequestID == ""
+	promotedThisHolder := lastChange.Epoch == v.authority.Epoch
+	crashedSoonAfter := timeBetween(lastChange.CompletedAt, memory.HeadlessSince) < v.policy.MinBetween
+
+	if !wasAutomatic || !promotedThisHolder || !crashedSoonAfter {
+		return 0
+	}
+
+	// The absolute value keeps a clock that was set back from prolonging the delay without limit.
+	return v.policy.CrashLoopDelay - v.now.Sub(memory.HeadlessSince).Abs()
 }
 
-// isHolderRestartingInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may
-// be primary again.
+// isHolderRestartingInPlace reports whether only the holder's container has exited. Its pod, volume and node are still
+// there, and the replica may become primary again.
 func (v *view) isHolderRestartingInPlace() bool {
-	h := v.leaseHolder()
-	run := v.authority.Holder
-	if h == nil ||
-		v.holderState() != holderDead ||
-		h.Pod.UID != run.PodUID ||
-		h.Pod.Terminating ||
-		h.Pod.NodeDraining ||
-		h.Pod.VolumeLoss != "" {
+	holder := v.leaseHolder()
+	if holder == nil || v.holderState() != holderDead {
 		return false
 	}
 
-	// A node that is up refuses connections to a container that is down.
-	silent := h.Local.Reach == ag.ReachTimeout && h.Manager.Reach == ag.ReachTimeout
-	lost := slices.ContainsFunc(v.snapshot.Nodes, func(n ag.Node) bool {
-		return n.Name == run.Node && (!n.Ready || n.Ended(run) != "")
-	})
+	run := v.authority.Holder
+	pod := holder.Pod
 
-	return !silent && !lost && h.Auto && !h.Fenced && !v.policy.Leaves(h.Name) && lostDatabase(h) == ""
-}
-
-// awaitRestart nominates the holder as soon as it wins an election, and no other replica until then.
-func (v *view) awaitRestart(d *draft, cause string, left time.Duration) bool {
-	name, next := v.authority.Holder.Replica, ". To fail over now: "+v.commands().Failover()
-	switch b := v.holdElection(electionOptions{prefer: name}); b.winner {
-	case name:
-		return v.startFailover(d, b, ag.OperationFailover, cause, nil)
-	case "":
-		v.blockOnElection(d, b)
-		next = ""
+	podStays := pod.UID == run.PodUID && !pod.Terminating && !pod.NodeDraining
+	if !podStays || pod.VolumeLoss != "" {
+		return false
 	}
 
-	d.addBlock(ag.ReasonCrashLoopDelay, "", name,
+	// A node that is up refuses connections to a container that is down, so timeouts point to the node.
+	nodeIsUnreachable := holder.Local.Reach == ag.ReachTimeout && holder.Manager.Reach == ag.ReachTimeout
+	nodeIsLost := slices.ContainsFunc(v.snapshot.Nodes, func(node ag.Node) bool {
+		return node.Name == run.Node && (!node.Ready || node.Ended(run) != "")
+	})
+
+	if nodeIsUnreachable || nodeIsLost {
+		return false
+	}
+
+	mayBePromoted := holder.Auto && !holder.Fenced && !v.policy.Leaves(holder.Name)
+
+	return mayBePromoted && lostDatabase(holder) == ""
+}
+
+// awaitRestart nominates the holder's replica as soon as it wins an election. Until then it nominates no other replica,
+// and reports the remaining delay as a block.
+func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) bool {
+	holder := v.authority.Holder.Replica
+	failoverHint := ". To fail over now: " + v.commands().Failover()
+
+	elected := v.holdElection(electionOptions{prefer: holder})
+	if elected.winner == holder {
+		return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
+	}
+
+	if elected.winner == "" {
+		v.blockOnElection(d, elected)
+
+		failoverHint = "" // No other replica can take over either.
+	}
+
+	d.addBlock(ag.ReasonCrashLoopDelay, "", holder,
 		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
 			"(crashLoopDelaySeconds)%s",
-		humanize.Duration(v.policy.MinBetween), humanize.RFC3339(v.now.Add(left)), next)
-	d.checkAgainIn(left, "%s to restart", name)
+		humanize.Duration(v.policy.MinBetween), humanize.RFC3339(v.now.Add(remaining)), failoverHint)
+	d.checkAgainIn(remaining, "%s to restart", holder)
 
 	return true
 }
 
-// restartedNominee is the last primary if it was nominated again and the delay is on: an equal does not take its place.
+// restartedNominee returns the name of the last primary if it was nominated again and the crash loop delay is enabled,
+// and otherwise "". The repeated election prefers it, so that an equal candidate does not take its place.
 func (v *view) restartedNominee(op *ag.Operation) string {
 	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.Aborted == "" {
 		return op.Target
@@ -82,4 +105,5 @@ func (v *view) restartedNominee(op *ag.Operation) string {
 	return ""
 }
 
-func delaysElection(b ag.Block) bool { return b.Reason == ag.ReasonCrashLoopDelay }
+// delaysElection reports whether the block is that of the crash loop delay.
+func delaysElection(block ag.Block) bool { return block.Reason == ag.ReasonCrashLoopDelay }

@@ -6,37 +6,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Input is everything that a decision rests on.
+// Input is everything that a decision depends on.
 type Input struct {
-	// Now is the observer's wall clock, truncated to whole seconds: for timers in the
-	// memory, and for people. No safety wait is computed from it.
+	// Now is the wall clock of this process, truncated to whole seconds. It serves the timers in Memory and the
+	// texts for people. No wait that safety depends on is computed from it.
 	Now time.Time
-	// Clock is the observer's monotonic clock around this pass.
+	// Clock is the monotonic clock of this process before and after the reads of this pass.
 	Clock ag.Clock
-	// Observer names this process, "controller/<identity>" or "direct/<identity>": the
-	// owner of the operations that it starts.
+	// Observer names this process, as "controller/<identity>" or "direct/<identity>". It becomes the owner of the
+	// operations that the process starts.
 	Observer string
-	// Authority is the Lease's record from a quorum read made before the snapshot was taken.
+	// Authority is the Lease record, from a quorum read that was made before the snapshot was taken.
 	Authority ag.Authority
-	Snapshot  ag.Snapshot
-	Policy    ag.Policy
-	Memory    ag.Memory
-	// Watch is Decision.Watch of this process' previous pass; empty in its first.
+	// Snapshot is the observed state of the replicas and their nodes.
+	Snapshot ag.Snapshot
+	// Policy is what the group's spec asks for.
+	Policy ag.Policy
+	// Memory is what earlier passes have stored. Unlike Watch, it survives a restart of the process.
+	Memory ag.Memory
+	// Watch is Decision.Watch of the previous pass of this process. It is empty in the first pass.
 	Watch ag.Watch
-	// Request is the user's order, or nil.
+	// Request is the user's request, or nil.
 	Request *ag.Request
-	// FailoverOnly: another controller may lead. Only what R1 and R5 guard is done, and no switchover is begun.
+	// FailoverOnly is set while another controller may be the leader. The decision then starts no switchover, and
+	// has only actions that a compare-and-swap of the Lease (R1) or an expiry time (R5) makes safe.
 	FailoverOnly bool
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns rules off. It is empty except in the tests that show why a rule is needed.
 	Omit ag.Omit
 }
 
-// Decide chooses the next step. It never changes its input.
+// Decide chooses the next step for the group. It runs the ordered rules until one of them claims the pass, and then
+// all upkeep rules. It never changes its input.
 func Decide(in Input) ag.Decision {
 	v := newView(in)
 	d := newDraft(v)
-	for _, r := range orderedRules() {
-		if r.run(v, d) {
+
+	for _, rule := range orderedRules() {
+		if claimed := rule.run(v, d); claimed {
 			break
 		}
 	}
@@ -45,8 +51,8 @@ func Decide(in Input) ag.Decision {
 		return d.finishedDecision()
 	}
 
-	for _, r := range upkeepRules() {
-		r.run(v, d)
+	for _, rule := range upkeepRules() {
+		rule.run(v, d)
 	}
 
 	return d.finishedDecision()

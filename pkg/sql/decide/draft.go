@@ -9,50 +9,56 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// draft is a decision in the making.
+// draft collects the decision while the rules run.
 type draft struct {
 	view   *view
 	result ag.Decision
-	// swapped is set once a Swap was asked for: at most one a pass, and upkeep leaves the record alone.
+	// swapped is set once the decision changes the Lease record. A pass does so at most once, so the upkeep rules
+	// then leave the record as it is.
 	swapped bool
-	// disrupted is set once a disruptive action was asked for: at most one a pass.
+	// disrupted is set once the decision has a disruptive action. A pass has at most one.
 	disrupted bool
-	// stopped: not even upkeep may run.
+	// stopped is set if not even the upkeep rules may run.
 	stopped bool
-	// labeled are the replicas whose label was decided.
+	// labeled names the replicas whose role label has been decided.
 	labeled []string
 }
 
 func newDraft(v *view) *draft {
 	memory := cloneMemory(v.input.Memory)
 	memory.Timings = v.managerTimings
+
 	watch := v.watch
-	watch.Isolated = 0 // kept only by a pass that finds it still so
+	watch.Isolated = 0 // ruleIsolated sets it again if the primary is still cut off.
 
 	return &draft{view: v, result: ag.Decision{Memory: memory, Watch: watch}}
 }
 
-// addAction adds an action. A second disruptive one, or a second swap, is refused and told.
-func (d *draft) addAction(a ag.Action) bool {
-	if s, swap := a.(ag.Swap); swap {
+// addAction appends an action to the decision, and reports whether it did. It refuses a second swap of the Lease
+// record and a second disruptive action.
+func (d *draft) addAction(action ag.Action) bool {
+	if swap, isSwap := action.(ag.Swap); isSwap {
 		if d.swapped {
 			return false
 		}
 
 		d.swapped = true
-		d.view.carryNotes(&s.Next)
-		d.view.noteLeftOut(&s.Next)
-		d.view.noteSuccession(&s.Next)
-		a = s
+
+		// The notes are updated here, so that no rule that changes the record can forget them.
+		d.view.carryNotes(&swap.Next)
+		d.view.noteLeftOut(&swap.Next)
+		d.view.noteSuccession(&swap.Next)
+		action = swap
 	}
 
-	if s, seal := a.(ag.Seal); seal && len(s.Replicas) < s.Need {
+	// A seal with too few instance managers is bound to fail, so people are told why.
+	if seal, isSeal := action.(ag.Seal); isSeal && len(seal.Replicas) < seal.Need {
 		d.addBlock(ag.ReasonManagersNotSealed, "R22", "",
 			"%d instance managers must agree to a failover, and only that of %s responds",
-			s.Need, strings.Join(s.Replicas, " and "))
+			seal.Need, strings.Join(seal.Replicas, " and "))
 	}
 
-	if a.Disruptive() {
+	if action.Disruptive() {
 		if d.disrupted {
 			return false
 		}
@@ -60,12 +66,12 @@ func (d *draft) addAction(a ag.Action) bool {
 		d.disrupted = true
 	}
 
-	d.result.Actions = append(d.result.Actions, a)
+	d.result.Actions = append(d.result.Actions, action)
 
 	return true
 }
 
-// setLabel sets or takes a role label, once a pass for each replica.
+// setLabel sets or removes the role label of a replica. The first call for a replica in a pass wins.
 func (d *draft) setLabel(replica string, role ag.Role) {
 	if contains(d.labeled, replica) {
 		return
@@ -75,15 +81,12 @@ func (d *draft) setLabel(replica string, role ag.Role) {
 	d.addAction(ag.SetRoleLabel{Replica: replica, Role: role})
 }
 
+// addBlock records why the operator does not act, unless the decision has the same block already.
 func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, args ...any) {
-	b := ag.Block{Reason: reason, Rule: rule, Replica: replica, Message: fmt.Sprintf(format, args...)}
-	for _, x := range d.result.Blocks {
-		if x == b {
-			return
-		}
+	block := ag.Block{Reason: reason, Rule: rule, Replica: replica, Message: fmt.Sprintf(format, args...)}
+	if !slices.Contains(d.result.Blocks, block) {
+		d.result.Blocks = append(d.result.Blocks, block)
 	}
-
-	d.result.Blocks = append(d.result.Blocks, b)
 }
 
 // moveBlockToFront moves the block with this reason before all others.
@@ -94,15 +97,17 @@ func (d *draft) moveBlockToFront(reason string) {
 	}
 }
 
-// hasBlock tells whether there is a block for this reason.
+// hasBlock reports whether the decision has a block with this reason.
 func (d *draft) hasBlock(reason string) bool {
 	return slices.ContainsFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason })
 }
 
-func (d *draft) reportFinding(replica string, s ag.Symptom, format string, args ...any) {
-	d.addFinding(ag.Finding{Replica: replica, Symptom: s, Message: fmt.Sprintf(format, args...)})
+// reportFinding adds an observation about a replica, or about the group if replica is "".
+func (d *draft) reportFinding(replica string, symptom ag.Symptom, format string, args ...any) {
+	d.addFinding(ag.Finding{Replica: replica, Symptom: symptom, Message: fmt.Sprintf(format, args...)})
 }
 
+// findNoSuccessor adds the finding that no replica can take over from the primary.
 func (d *draft) findNoSuccessor(primary, why string) {
 	d.addFinding(ag.Finding{
 		Replica:     primary,
@@ -126,29 +131,27 @@ func (d *draft) addEvent(kind, reason, format string, args ...any) {
 	})
 }
 
-// checkAgainIn asks to be called again after that long at the latest; the shortest wish wins.
-func (d *draft) checkAgainIn(in time.Duration, format string, args ...any) {
-	if in < time.Second {
-		in = time.Second
-	}
-
-	until := d.view.now.Add(in)
+// checkAgainIn asks for another pass after this delay at the latest, but not sooner than in a second. The message
+// says what the operator waits for. Of several calls, the one with the shortest delay wins.
+func (d *draft) checkAgainIn(delay time.Duration, format string, args ...any) {
+	until := d.view.now.Add(max(delay, time.Second))
 	if d.result.Wait == nil || until.Before(d.result.Wait.Until) {
 		d.result.Wait = &ag.Wait{Until: until, For: fmt.Sprintf(format, args...)}
 	}
 }
 
-// checkAgainExactlyIn asks to be called again as soon as that time has passed since this pass began:
-// no client can write meanwhile, and a pass that begins a moment earlier is one for nothing.
-func (d *draft) checkAgainExactlyIn(in time.Duration, format string, args ...any) {
-	d.checkAgainIn(in, format, args...)
+// checkAgainExactlyIn asks for another pass as soon as this delay has passed since the present pass began. It is for
+// waits during which no client can write: a later pass prolongs the outage, and an earlier one is wasted.
+func (d *draft) checkAgainExactlyIn(delay time.Duration, format string, args ...any) {
+	d.checkAgainIn(delay, format, args...)
 
-	if w := d.result.Wait; w.For == fmt.Sprintf(format, args...) {
-		w.Left = in
+	// The exact time applies only if no shorter wait has won.
+	if wait := d.result.Wait; wait.For == fmt.Sprintf(format, args...) {
+		wait.Left = delay
 	}
 }
 
-// checkAgainSoon asks to be called again at the next beat.
+// checkAgainSoon asks for another pass in a second.
 func (d *draft) checkAgainSoon(format string, args ...any) {
 	d.checkAgainIn(time.Second, format, args...)
 }

@@ -8,18 +8,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// election is one election: which replica would win on this snapshot, and if none, why.
+// election is the result of one election: the replica that wins on this snapshot, or the reason why none does.
 type election struct {
+	// winner is "" if no replica can be promoted.
 	winner string
-	// reliesOnLastPrimary: the answers are enough because the last primary itself answers.
+	// reliesOnLastPrimary is set if the last primary itself responds, and takes the place of a quorum.
 	reliesOnLastPrimary bool
-	// counted that count, synchronous ones, and how many are needed.
+	// counted names the synchronous replicas that count, and quorum is how many are needed.
 	counted   []string
 	quorum    int
 	hasQuorum bool
-	// refusals per replica of the spec, in order.
+	// refusals has the first objection to each replica that does not count or may not win.
 	refusals []replicaRefusal
-	// reason and why no replica wins.
+	// reason, rule and why make up the block that is reported if no replica wins.
 	reason string
 	rule   ag.Rule
 	why    string
@@ -30,301 +31,378 @@ type replicaRefusal struct {
 	refusal
 }
 
-// electionOptions says who is asked in an election.
+// electionOptions adapts an election to its occasion.
 type electionOptions struct {
-	// assumeLost are replicas that are not asked at all: a primary assumed lost.
+	// assumeLost names replicas that take no part, to find out what happens if the primary is lost.
 	assumeLost []string
-	// avoid is not chosen while there is another, keep is chosen among equals.
-	avoid, prefer string
-	// requestedByPerson: by a person's word, failoverMode Manual is no hindrance.
+	// avoid is chosen only if there is no other candidate.
+	avoid string
+	// prefer is chosen among equally complete candidates.
+	prefer string
+	// requestedByPerson lets a replica with failoverMode Manual win.
 	requestedByPerson bool
-	// primaryIsLive: there is a healthy primary; positions in the log move, and are not compared.
+	// primaryIsLive is set if a healthy primary is writing. Log positions then keep moving, and are not compared.
 	primaryIsLive bool
-	// onlyLastPrimary: only the last primary itself may win, and only if no other replica was told to become
-	// PRIMARY since.
+	// onlyLastPrimary lets only the last primary win, and only if no other replica was told to become PRIMARY since.
 	onlyLastPrimary bool
 }
 
-// holdElection is R12 and R13 on this snapshot.
-func (v *view) holdElection(q electionOptions) election {
-	var b election
-	var answered []*ag.Replica
-	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Mode != ag.ModeSynchronous || contains(q.assumeLost, r.Name) {
-			continue
-		}
+// holdElection chooses the replica to promote. It changes nothing.
+//
+// There are two ways to be sure that the winner has every acknowledged commit. Either a quorum of the synchronous
+// replicas counts (R13) and the winner has the newest configuration among them (R12), or the last primary responds
+// and the winner has everything that the last primary has.
+func (v *view) holdElection(options electionOptions) election {
+	var result election
 
-		if x := v.whyNotCounted(r); !x.isZero() {
-			b.addRefusal(r.Name, x)
-			continue
-		}
+	counted := result.countReplicas(v, options)
+	witness, witnessRefusal := v.countedWitness()
+	result.quorum, result.hasQuorum = v.hasQuorum(len(counted), witnessRefusal.isZero())
 
-		answered = append(answered, r)
-		b.counted = append(b.counted, r.Name)
+	highest := maxSequence(counted)
+	if witness != nil && witnessRefusal.isZero() {
+		highest = max(highest, witness.Local.Sequence)
 	}
 
-	w, wx := v.countedWitness()
-
-	b.quorum, b.hasQuorum = v.hasQuorum(len(answered), wx.isZero())
-	highest := maxSequence(answered)
-	if w != nil && wx.isZero() {
-		highest = max(highest, w.Local.Sequence)
+	// The first way needs a quorum.
+	candidates := result.eligibleCandidates(v, options, counted, highest)
+	if result.hasQuorum && !options.onlyLastPrimary {
+		result.winner = v.bestCandidate(options, candidates, nil)
 	}
 
-	last := v.lastPrimaryOnOwnVolume(q)
-	candidates := b.eligibleCandidates(v, q, answered, highest)
-	if q.onlyLastPrimary && last != nil && (last.Name != v.authority.LastPrimary || len(v.authority.MaybePrimary) > 0) {
+	// The second way needs the last primary.
+	last := v.lastPrimaryOnOwnVolume(options)
+	if options.onlyLastPrimary && last != nil && !v.isOnlyPossiblePrimary(last.Name) {
 		last = nil
 	}
 
-	if b.hasQuorum && !q.onlyLastPrimary {
-		b.winner = v.bestCandidate(q, candidates, nil)
-	}
+	if result.winner == "" && last != nil {
+		result.hasQuorum = true
+		result.reliesOnLastPrimary = true
 
-	if b.winner == "" && last != nil {
-		b.hasQuorum = true
-		b.reliesOnLastPrimary = true
-
-		candidates = b.replicasWithAllCommitsOf(v, q, answered, last)
-		if q.onlyLastPrimary {
+		candidates = result.replicasWithAllCommitsOf(v, options, counted, last)
+		if options.onlyLastPrimary {
 			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
 		}
 
-		b.winner = v.bestCandidate(q, candidates, last)
+		result.winner = v.bestCandidate(options, candidates, last)
 	}
 
-	if x := v.whyPersonMustChoose(nil); !x.isZero() {
-		if len(x.forceTargets) == 0 && !q.primaryIsLive {
-			x.why += "; bring back the replica that is missing" + v.lastResortAdvice()
+	// Neither way is safe if a manual promotion may have left two histories.
+	if refused := v.whyPersonMustChoose(nil); !refused.isZero() {
+		if len(refused.forceTargets) == 0 && !options.primaryIsLive {
+			refused.why += "; bring back the replica that is missing" + v.lastResortAdvice()
 		}
 
-		b.winner = ""
-		b.reason = ag.ReasonTwoPrimaries
-		b.rule = x.rule
-		b.why = x.why
+		result.winner = ""
+		result.reason = ag.ReasonTwoPrimaries
+		result.rule = refused.rule
+		result.why = refused.why
 
-		return b
+		return result
 	}
 
-	b.explainNoWinner(v, q, len(candidates), highest, w, wx)
+	if result.winner == "" {
+		result.explainNoWinner(v, options, len(candidates), highest, witness, witnessRefusal)
+	}
 
-	return b
+	return result
 }
 
-// replicasWithAllCommitsOf are those that hold all that the last primary itself holds, which answers.
-func (b *election) replicasWithAllCommitsOf(
+// countReplicas returns the synchronous replicas that count. It records their names, and the refusals of the others.
+func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica {
+	var counted []*ag.Replica
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || contains(options.assumeLost, replica.Name) {
+			continue
+		}
+
+		if refused := v.whyNotCounted(replica); !refused.isZero() {
+			e.addRefusal(replica.Name, refused)
+			continue
+		}
+
+		counted = append(counted, replica)
+		e.counted = append(e.counted, replica.Name)
+	}
+
+	return counted
+}
+
+// replicasWithAllCommitsOf returns the candidates of an election that relies on the last primary: that replica itself,
+// and the counted replicas with its configuration and all of its transaction log, as far as they may win.
+func (e *election) replicasWithAllCommitsOf(
 	v *view,
-	q electionOptions,
-	answered []*ag.Replica,
+	options electionOptions,
+	counted []*ag.Replica,
 	last *ag.Replica,
 ) []*ag.Replica {
-	var out []*ag.Replica
-	for _, r := range withReplica(answered, last) {
-		x := v.whyCannotWin(r, q.requestedByPerson)
+	var candidates []*ag.Replica
+
+	for _, replica := range withReplica(counted, last) {
+		refused := v.whyCannotWin(replica, options.requestedByPerson)
 		switch {
-		case !x.isZero():
-			b.addRefusal(r.Name, x)
-		case !q.primaryIsLive && v.isLeftOut(r, []*ag.Replica{last}):
-			b.addRefusal(r.Name, refuseNotFailoverReady(r))
-		case r.Name == last.Name || (r.Local.Sequence == last.Local.Sequence && !r.Behind(last)):
-			out = append(out, r)
+		case !refused.isZero():
+			e.addRefusal(replica.Name, refused)
+		case !options.primaryIsLive && v.isLeftOut(replica, []*ag.Replica{last}):
+			e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
+		case replica.Name == last.Name || (replica.Local.Sequence == last.Local.Sequence && !replica.Behind(last)):
+			candidates = append(candidates, replica)
 		}
 	}
 
-	return out
+	return candidates
 }
 
-// addRefusal enters a refusal, the first one of each replica.
-func (b *election) addRefusal(name string, x refusal) {
-	if _, ok := b.refusalOf(name); !ok {
-		b.refusals = append(b.refusals, replicaRefusal{replica: name, refusal: x})
+// addRefusal records why a replica does not win. Only the first refusal of each replica is kept.
+func (e *election) addRefusal(name string, refused refusal) {
+	if _, found := e.refusalOf(name); !found {
+		e.refusals = append(e.refusals, replicaRefusal{replica: name, refusal: refused})
 	}
 }
 
-// hasQuorum is R13: how many answers a promotion needs, and whether there are that many.
-func (v *view) hasQuorum(sync int, witness bool) (needed int, ok bool) {
+// hasQuorum returns how many replicas an election needs, and whether it has them. So many synchronous replicas must
+// count that one of them is sure to know of every acknowledged commit (R13). In a group with a witness, a majority of
+// the synchronous replicas and the witness is enough too.
+func (v *view) hasQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
 	needed = v.authority.Rule.AnswersNeeded()
 	if v.omits("R13") {
 		needed = 1
 	}
 
-	if sync == 0 || len(v.authority.Rule.Set) == 0 {
+	if synchronous == 0 || len(v.authority.Rule.Set) == 0 {
 		return needed, false
 	}
 
-	if sync >= needed {
+	if synchronous >= needed {
 		return needed, true
 	}
 
 	if v.witnessReplica() != nil {
 		voters := len(v.authority.Rule.Set) + 1
-		return voters/2 + 1, witness && sync+1 >= voters/2+1
+		majority := voters/2 + 1
+
+		return majority, witnessCounts && synchronous+1 >= majority
 	}
 
 	return needed, false
 }
 
-// lastPrimaryOnOwnVolume is the newest that was, or may have been, primary, if all of
-// reliesOnLastPrimary and maybePrimary answer with their own volumes. It is complete by
-// definition: the last one was elected when every earlier one could no longer write. That
-// holds for a record recreated without a holder, too, where reliesOnLastPrimary is empty, if the newest
-// was promoted under that record: all replicas had to answer before (R4).
-func (v *view) lastPrimaryOnOwnVolume(q electionOptions) *ag.Replica {
+// lastPrimaryOnOwnVolume returns the newest replica that was or may have been primary, provided that all such replicas
+// respond on their own volumes. Otherwise it returns nil. That replica has every acknowledged commit, because it was
+// elected when no earlier primary could write any more.
+func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 	if v.omits("last") {
 		return nil
 	}
 
 	var newest *ag.Replica
 	var highest int64
+
 	for _, name := range v.possiblePrimaries() {
-		r := v.snapshot.Find(name)
-		if contains(q.assumeLost, name) || !v.whyNotOnOwnVolume(r).isZero() {
+		replica := v.snapshot.Find(name)
+		if contains(options.assumeLost, name) || !v.respondsOnOwnVolume(replica) {
 			return nil
 		}
 
-		newest = r
-		highest = max(highest, r.Local.Sequence)
+		newest = replica
+		highest = max(highest, replica.Local.Sequence)
 	}
 
-	if newest == nil ||
-		(v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name)) ||
-		v.hasUnknownLaterPromotion(highest) {
+	if newest == nil {
+		return nil
+	}
+
+	// A record that was recreated without a holder has no last primary. The argument still holds for a replica that
+	// was promoted under that record, because all replicas had to respond for its election (R4).
+	if v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name) {
+		return nil
+	}
+
+	if v.hasUnknownLaterPromotion(highest) {
 		return nil
 	}
 
 	return newest
 }
 
-// hasUnknownLaterPromotion: a configuration is of a later promotion than all that the record knows of. A person has
-// promoted a replica unseen, and what it has acknowledged the last primary lacks. A number that was recorded for its
-// replica is known: the last primary was promoted all the same.
-func (v *view) hasUnknownLaterPromotion(highest int64) bool {
-	return !v.omits("overtaken") && slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		r = v.asOwnerOfVolume(r)
+// hasUnknownLaterPromotion reports whether a replica has a configuration from a later promotion than highestKnown,
+// which the Lease record does not explain. A person has then promoted a replica without the operator seeing it, and
+// the last primary lacks what that replica has acknowledged.
+func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
+	if v.omits("overtaken") {
+		return false
+	}
 
-		return r.Mode != ag.ModeAsynchronous &&
-			isReachable(&r) &&
-			v.whyNotTrusted(&r).isZero() &&
-			r.Local.Sequence>>32 > highest>>32 &&
-			r.Local.Sequence > v.recordedSequence(r.Name) &&
-			!v.sequenceIsExplained(&r)
+	return slices.ContainsFunc(v.snapshot.Replicas, func(observed ag.Replica) bool {
+		replica := v.asOwnerOfVolume(observed)
+		if replica.Mode == ag.ModeAsynchronous || !v.respondsWithTrustedSequence(&replica) {
+			return false
+		}
+
+		isLater := promotionCount(replica.Local.Sequence) > promotionCount(highestKnown)
+		// A number that is recorded for the replica was known when the last primary was promoted.
+		isUnrecorded := replica.Local.Sequence > v.recordedSequence(replica.Name)
+
+		return isLater && isUnrecorded && !v.sequenceIsExplained(&replica)
 	})
 }
 
-// eligibleCandidates are those of the pool that may win and hold the highest number.
-func (b *election) eligibleCandidates(v *view, q electionOptions, pool []*ag.Replica, highest int64) []*ag.Replica {
-	var out []*ag.Replica
-	for _, r := range pool {
-		if x := v.whyCannotWin(r, q.requestedByPerson); !x.isZero() {
-			b.addRefusal(r.Name, x)
+// eligibleCandidates returns the counted replicas that may win, have the highest sequence number (R12), and show no
+// other sign of missing commits. It records a refusal for each of the others.
+func (e *election) eligibleCandidates(
+	v *view,
+	options electionOptions,
+	counted []*ag.Replica,
+	highest int64,
+) []*ag.Replica {
+	var candidates []*ag.Replica
+
+	for _, replica := range counted {
+		if refused := v.whyCannotWin(replica, options.requestedByPerson); !refused.isZero() {
+			e.addRefusal(replica.Name, refused)
 			continue
 		}
 
-		if r.Local.Sequence < highest && !v.omits("max") {
-			b.addRefusal(r.Name, newRefusal("R12", "its sequence number %d is below %d: it lacks a change of the group",
-				r.Local.Sequence, highest))
+		if replica.Local.Sequence < highest && !v.omits("max") {
+			e.addRefusal(replica.Name, newRefusal("R12",
+				"its sequence number %d is below %d: it lacks a change of the group", replica.Local.Sequence, highest))
 
 			continue
 		}
 
-		if unmarkedDatabase(r) != "" &&
-			b.hasQuorum &&
-			(len(pool) < v.authority.Rule.AnswersNeeded() || (!q.primaryIsLive && v.isLeftOut(r, pool))) {
-			b.addRefusal(r.Name, refuseNotFailoverReady(r))
-			continue
+		// The newest configuration may be the very one that marks this replica as not synchronized.
+		if unmarkedDatabase(replica) != "" && e.hasQuorum {
+			quorumNeedsWitness := len(counted) < v.authority.Rule.AnswersNeeded()
+			if quorumNeedsWitness || (!options.primaryIsLive && v.isLeftOut(replica, counted)) {
+				e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
+				continue
+			}
 		}
 
-		if o := v.ineligibleReplicaAhead(q, r, pool); o != nil {
-			b.addRefusal(r.Name, newRefusal("R12",
+		if ahead := v.ineligibleReplicaAhead(options, replica, counted); ahead != nil {
+			e.addRefusal(replica.Name, newRefusal("R12",
 				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
 					"%s cannot take over (%s)",
-				o.Name, o.Name, v.whyCannotWin(o, q.requestedByPerson).why))
+				ahead.Name, ahead.Name, v.whyCannotWin(ahead, options.requestedByPerson).why))
 
 			continue
 		}
 
-		out = append(out, r)
+		candidates = append(candidates, replica)
 	}
 
-	return out
+	return candidates
 }
 
-// ineligibleReplicaAhead is a replica that may not win and has hardened more than r, which has no more in any database.
-// While the record does not know the last primary, that may be it, and commits may have waited for no other replica.
-func (v *view) ineligibleReplicaAhead(q electionOptions, r *ag.Replica, pool []*ag.Replica) *ag.Replica {
-	if q.primaryIsLive || len(v.possiblePrimaries()) > 0 {
+// ineligibleReplicaAhead returns a counted replica that may not win but has more transaction log than the candidate,
+// or nil. That matters only while the Lease record knows no last primary: the replica that is ahead may have been the
+// primary, and may have acknowledged commits without any secondary.
+func (v *view) ineligibleReplicaAhead(
+	options electionOptions,
+	candidate *ag.Replica,
+	counted []*ag.Replica,
+) *ag.Replica {
+	if options.primaryIsLive || len(v.possiblePrimaries()) > 0 {
 		return nil
 	}
 
-	for _, o := range pool {
-		if o != r && !v.whyCannotWin(o, q.requestedByPerson).isZero() && isStrictlyBehind(r, o) {
-			return o
+	for _, other := range counted {
+		if other == candidate || v.whyCannotWin(other, options.requestedByPerson).isZero() {
+			continue
+		}
+
+		if isStrictlyBehind(candidate, other) {
+			return other
 		}
 	}
 
 	return nil
 }
 
-// bestCandidate chooses among equals: none that is behind another in any database, then the oldest major version, then
-// one whose node stays, then one with clearly less redo, then the most preferred one, then the lowest ordinal.
-func (v *view) bestCandidate(q electionOptions, candidates []*ag.Replica, last *ag.Replica) string {
-	pool := candidates
-	if !q.primaryIsLive {
-		var ahead []*ag.Replica
-		for _, r := range candidates {
-			if (last != nil && r.Name == last.Name) || !isBehindAny(r, candidates) {
-				ahead = append(ahead, r)
-			}
-		}
+// bestCandidate returns the name of the winner among the candidates, or "". It keeps those with the most transaction
+// log, and takes options.prefer if that is one of them. Otherwise the oldest major version wins, and then
+// mostConvenientCandidate decides. last is the last primary if the election relies on it, and otherwise nil.
+func (v *view) bestCandidate(options electionOptions, candidates []*ag.Replica, last *ag.Replica) string {
+	if !options.primaryIsLive {
+		candidates = v.candidatesWithMostLog(candidates, last)
+	}
 
-		// Two that are each behind the other in some database: what is missing was never
-		// acknowledged where k overlaps every two answers.
-		if len(ahead) > 0 || !v.isMutualLagHarmless() {
-			pool = ahead
+	if slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return r.Name == options.prefer }) {
+		return options.prefer
+	}
+
+	return v.mostConvenientCandidate(withOldestVersion(candidates, options.avoid), options.avoid)
+}
+
+// candidatesWithMostLog returns the candidates that are behind no other candidate in any database. The last primary,
+// if one is given, is never dropped.
+func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica) []*ag.Replica {
+	var notBehind []*ag.Replica
+
+	for _, candidate := range candidates {
+		isLastPrimary := last != nil && candidate.Name == last.Name
+		if isLastPrimary || !isBehindAny(candidate, candidates) {
+			notBehind = append(notBehind, candidate)
 		}
 	}
 
-	if !slices.ContainsFunc(pool, func(r *ag.Replica) bool { return r.Name == q.prefer }) {
-		pool = withOldestVersion(pool, q.avoid)
+	if len(notBehind) == 0 && v.isMutualLagHarmless() {
+		return candidates
 	}
+
+	return notBehind
+}
+
+// mostConvenientCandidate chooses among candidates that are equally safe. It prefers one whose node is not being
+// drained, then one with clearly less to redo, then the spec's preference, and then the lowest ordinal. The replica
+// to avoid wins only if no other is left. The result is "" if there are no candidates.
+func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) string {
+	anyNodeStays := slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != avoid })
+	isSuitable := func(r *ag.Replica) bool { return r.Name != avoid && (!anyNodeStays || nodeStays(r)) }
 
 	choice := ""
 
-	stays := slices.ContainsFunc(pool, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != q.avoid })
-	fits := func(r *ag.Replica) bool { return r.Name != q.avoid && (!stays || nodeStays(r)) }
-	for _, r := range pool {
-		switch {
-		case r.Name == q.prefer:
-			return r.Name
-		case !fits(r), slices.ContainsFunc(pool, func(o *ag.Replica) bool { return fits(o) && r.RedoesLonger(o) }):
-		case choice == "", v.policy.Prefers(r.Name, choice):
-			choice = r.Name
+	for _, candidate := range candidates {
+		opensSooner := func(other *ag.Replica) bool { return isSuitable(other) && candidate.RedoesLonger(other) }
+		if !isSuitable(candidate) || slices.ContainsFunc(candidates, opensSooner) {
+			continue
+		}
+
+		if choice == "" || v.policy.Prefers(candidate.Name, choice) {
+			choice = candidate.Name
 		}
 	}
 
-	if choice == "" && len(pool) > 0 {
-		return pool[0].Name
+	if choice == "" && len(candidates) > 0 {
+		return candidates[0].Name
 	}
 
 	return choice
 }
 
-// isMutualLagHarmless: every acknowledged commit is on every replica of the newest set (k at
-// most half, or all others).
+// isMutualLagHarmless reports whether any candidate may win although each is behind another one in some database.
+// That is so if commits wait for at most half of the synchronous replicas, or for all secondaries. Every acknowledged
+// commit is then on every synchronized replica of the newest configuration, so what one lacks was never acknowledged.
 func (v *view) isMutualLagHarmless() bool {
-	ns := len(v.authority.Rule.Set)
-	k := int(v.authority.Rule.K)
+	synchronous := len(v.authority.Rule.Set)
+	required := int(v.authority.Rule.K)
 
-	return k <= ns/2 || k >= ns-1
+	return required <= synchronous/2 || required >= synchronous-1
 }
 
-// isStrictlyBehind: o has hardened more than r, and less in no database.
-func isStrictlyBehind(r, o *ag.Replica) bool { return r.Behind(o) && !o.Behind(r) }
+// isStrictlyBehind reports whether the replica has hardened less transaction log than other in some database, and
+// more in none.
+func isStrictlyBehind(replica, other *ag.Replica) bool {
+	return replica.Behind(other) && !other.Behind(replica)
+}
 
-func isBehindAny(r *ag.Replica, others []*ag.Replica) bool {
-	for _, o := range others {
-		if o.Name != r.Name && r.Behind(o) {
+// isBehindAny reports whether one of the others has hardened more transaction log than the replica in some database.
+func isBehindAny(replica *ag.Replica, others []*ag.Replica) bool {
+	for _, other := range others {
+		if other.Name != replica.Name && replica.Behind(other) {
 			return true
 		}
 	}
@@ -342,85 +420,85 @@ func findDatabase(list []ag.Database, name string) *ag.Database {
 	return nil
 }
 
-func maxSequence(list []*ag.Replica) int64 {
-	var n int64
-	for _, r := range list {
-		n = max(n, r.Local.Sequence)
+// maxSequence returns the highest sequence number of the replicas, or 0.
+func maxSequence(replicas []*ag.Replica) int64 {
+	var highest int64
+	for _, replica := range replicas {
+		highest = max(highest, replica.Local.Sequence)
 	}
 
-	return n
+	return highest
 }
 
-func withReplica(list []*ag.Replica, r *ag.Replica) []*ag.Replica {
-	for _, x := range list {
-		if x.Name == r.Name {
-			return list
-		}
+// withReplica returns the list with the replica inserted by its ordinal, unless it is in the list already. It does not
+// change list.
+func withReplica(list []*ag.Replica, replica *ag.Replica) []*ag.Replica {
+	if slices.ContainsFunc(list, func(r *ag.Replica) bool { return r.Name == replica.Name }) {
+		return list
 	}
 
-	out := append([]*ag.Replica(nil), list...)
-	for i, x := range out {
-		if x.Ordinal > r.Ordinal {
-			return append(out[:i], append([]*ag.Replica{r}, out[i:]...)...)
-		}
+	position := slices.IndexFunc(list, func(r *ag.Replica) bool { return r.Ordinal > replica.Ordinal })
+	if position < 0 {
+		position = len(list)
 	}
 
-	return append(out, r)
+	return slices.Insert(slices.Clone(list), position, replica)
 }
 
-// explainNoWinner says why no replica wins.
-func (b *election) explainNoWinner(
+// explainNoWinner sets the reason, rule and message of an election that no replica has won.
+func (e *election) explainNoWinner(
 	v *view,
-	q electionOptions,
-	candidates int,
+	options electionOptions,
+	candidateCount int,
 	highest int64,
-	w *ag.Replica,
-	wx refusal,
+	witness *ag.Replica,
+	witnessRefusal refusal,
 ) {
 	switch {
-	case b.winner != "":
-	case q.onlyLastPrimary:
-		b.reason = ag.ReasonAutomaticFailoverOff
-		b.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
-			v.authority.LastPrimary, b.missingReplicasText(w, wx))
+	case options.onlyLastPrimary:
+		e.reason = ag.ReasonAutomaticFailoverOff
+		e.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
+			v.authority.LastPrimary, e.missingReplicasText(witness, witnessRefusal))
 	case len(v.authority.Rule.Set) == 0:
-		b.reason = ag.ReasonNotEnoughAnswers
-		b.rule = "R13"
-		b.why = "no commit rule is recorded: it is not known who may have answered commits"
-	case !b.hasQuorum:
-		b.reason = ag.ReasonNotEnoughAnswers
-		b.rule = "R13"
-		b.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
-			len(b.counted), b.quorum, b.missingReplicasText(w, wx), v.recoveryAdvice(q))
-	case candidates > 0:
-		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one "+
-			"in some database"+v.recoveryAdvice(q)
-	case b.wasAnyRefusedByServer():
-		b.reason = ag.ReasonAllCandidatesRefused
-		b.rule = "R12"
-		b.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
-			highest, ag.MsgNotSynchronized, v.recoveryAdvice(q))
+		e.reason = ag.ReasonNotEnoughAnswers
+		e.rule = "R13"
+		e.why = "no commit rule is recorded: it is not known who may have answered commits"
+	case !e.hasQuorum:
+		e.reason = ag.ReasonNotEnoughAnswers
+		e.rule = "R13"
+		e.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
+			len(e.counted), e.quorum, e.missingReplicasText(witness, witnessRefusal), v.recoveryAdvice(options))
+	case candidateCount > 0:
+		e.reason = ag.ReasonNoSafeCandidate
+		e.rule = "R12"
+		e.why = "each candidate is behind another one in some database" + v.recoveryAdvice(options)
+	case e.wasAnyRefusedByServer():
+		e.reason = ag.ReasonAllCandidatesRefused
+		e.rule = "R12"
+		e.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
+			highest, ag.MsgNotSynchronized, v.recoveryAdvice(options))
 	default:
-		b.reason = ag.ReasonNoSafeCandidate
-		b.rule = "R12"
-		b.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
-			highest, b.missingReplicasText(nil, refusal{}), v.recoveryAdvice(q))
+		e.reason = ag.ReasonNoSafeCandidate
+		e.rule = "R12"
+		e.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
+			highest, e.missingReplicasText(nil, refusal{}), v.recoveryAdvice(options))
 	}
 }
 
-func (b *election) wasAnyRefusedByServer() bool {
-	return slices.ContainsFunc(b.refusals, func(x replicaRefusal) bool { return x.bySQLServer })
+// wasAnyRefusedByServer reports whether a replica may not win because SQL Server has refused to promote it.
+func (e *election) wasAnyRefusedByServer() bool {
+	return slices.ContainsFunc(e.refusals, func(refused replicaRefusal) bool { return refused.bySQLServer })
 }
 
-// missingReplicasText lists who does not answer, or may not win, and why.
-func (b *election) missingReplicasText(w *ag.Replica, wx refusal) string {
+// missingReplicasText lists the replicas that do not count or may not win, with the reasons, as a suffix for a message.
+func (e *election) missingReplicasText(witness *ag.Replica, witnessRefusal refusal) string {
 	var parts []string
-	for _, x := range b.refusals {
-		parts = append(parts, x.replica+": "+x.why)
+	for _, refused := range e.refusals {
+		parts = append(parts, refused.replica+": "+refused.why)
 	}
 
-	if w != nil && !wx.isZero() {
-		parts = append(parts, w.Name+": "+wx.why)
+	if witness != nil && !witnessRefusal.isZero() {
+		parts = append(parts, witness.Name+": "+witnessRefusal.why)
 	}
 
 	if len(parts) == 0 {
@@ -430,11 +508,11 @@ func (b *election) missingReplicasText(w *ag.Replica, wx refusal) string {
 	return "; " + strings.Join(parts, "; ")
 }
 
-// refusalOf is why this replica did not win, if it was refused by name.
-func (b *election) refusalOf(name string) (refusal, bool) {
-	for _, x := range b.refusals {
-		if x.replica == name {
-			return x.refusal, true
+// refusalOf returns the refusal that the election has recorded for the named replica, if there is one.
+func (e *election) refusalOf(name string) (refusal, bool) {
+	for _, refused := range e.refusals {
+		if refused.replica == name {
+			return refused.refusal, true
 		}
 	}
 

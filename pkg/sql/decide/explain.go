@@ -7,36 +7,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Explain is a decision as text: one line each for findings, blocks, actions and the
-// wait, in that order. It is stable: equal decisions have equal text.
-func Explain(d ag.Decision) string {
-	var b strings.Builder
-	for _, f := range d.Findings {
-		b.WriteString("found: " + subjectText(f.Replica) + f.Message + "\n")
+// Explain returns a decision as text, with one line for each finding, block and action and for the wait, in that
+// order. Equal decisions have equal text.
+func Explain(decision ag.Decision) string {
+	var text strings.Builder
+	for _, finding := range decision.Findings {
+		text.WriteString("found: " + subjectText(finding.Replica) + finding.Message + "\n")
 	}
 
-	for _, x := range d.Blocks {
-		b.WriteString("blocked: ")
+	for _, block := range decision.Blocks {
+		text.WriteString("blocked: ")
 
-		if x.Rule != "" {
-			fmt.Fprintf(&b, "%s: ", x.Rule)
+		if block.Rule != "" {
+			fmt.Fprintf(&text, "%s: ", block.Rule)
 		}
 
-		b.WriteString(subjectText(x.Replica) + x.Message + " (" + x.Reason + ")\n")
+		text.WriteString(subjectText(block.Replica) + block.Message + " (" + block.Reason + ")\n")
 	}
 
-	for _, a := range d.Actions {
-		b.WriteString("do: " + a.String() + "\n")
+	for _, action := range decision.Actions {
+		text.WriteString("do: " + action.String() + "\n")
 	}
 
-	if d.Wait != nil {
-		b.WriteString("wait: " + d.Wait.For + "\n")
+	if decision.Wait != nil {
+		text.WriteString("wait: " + decision.Wait.For + "\n")
 	}
 
-	return b.String()
+	return text.String()
 }
 
-// ExplainReadiness is one line a replica: would it be promoted now, and if not, by which rule.
+// ExplainReadiness returns one line for each replica. It says whether the replica can be promoted now, or which rule
+// prevents that.
 func ExplainReadiness(d ag.Decision) string {
 	var b strings.Builder
 	for _, r := range d.Readiness {
@@ -53,6 +54,7 @@ func ExplainReadiness(d ag.Decision) string {
 	return b.String()
 }
 
+// subjectText returns the prefix that names a replica in a line, or "" for a line about the whole group.
 func subjectText(replica string) string {
 	if replica == "" {
 		return ""

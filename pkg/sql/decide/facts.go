@@ -1,27 +1,30 @@
 package decide
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// isReachable: the replica answered about the group, and said its role.
+// isReachable reports whether the replica's SQL Server has reported its role and the state of the group. Like
+// isPrimary and hasOtherRole, it is false for nil.
 func isReachable(r *ag.Replica) bool {
 	return r != nil && r.Local.Answered()
 }
 
 func isPrimary(r *ag.Replica) bool { return isReachable(r) && r.Local.Role == ag.RolePrimary }
 
-// hasOtherRole: it answered, and said another role. Not being reached is not that.
+// hasOtherRole reports whether the replica responds with a role other than PRIMARY. It is not the opposite of
+// isPrimary: both are false for an unreachable replica.
 func hasOtherRole(r *ag.Replica) bool { return isReachable(r) && r.Local.Role != ag.RolePrimary }
 
-// allDatabasesOnline: every database copy of the group on this replica is ONLINE.
+// allDatabasesOnline reports whether no database of the group on this replica has failed or is still recovering.
 func allDatabasesOnline(r *ag.Replica) bool {
 	return badDatabase(r) == "" && recoveringDatabase(r) == ""
 }
 
-// badDatabase names the first copy in a state that does not end by itself (FG 3.9), or nothing.
+// badDatabase returns the name of the first copy in a failed state, which recovery does not end (FG 3.9), or "".
 func badDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		switch d.State {
@@ -34,8 +37,8 @@ func badDatabase(r *ag.Replica) string {
 	return ""
 }
 
-// lostDatabase names the first copy in a state that nothing but a person ends, or nothing. The
-// other bad ones may pass by themselves while a new primary starts its databases.
+// lostDatabase returns the name of the first copy in a state that only a person can repair, or "". The other states
+// of badDatabase can be transient while a new primary starts its databases.
 func lostDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		if d.State == ag.DatabaseSuspect || d.State == ag.DatabaseEmergency {
@@ -46,7 +49,7 @@ func lostDatabase(r *ag.Replica) string {
 	return ""
 }
 
-// recoveringDatabase names the first copy that is still on its way to ONLINE, or nothing.
+// recoveringDatabase returns the name of the first copy that is still on its way to ONLINE, or "".
 func recoveringDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		if d.State == ag.DatabaseRecovering || d.State == ag.DatabaseRestoring {
@@ -57,7 +60,7 @@ func recoveringDatabase(r *ag.Replica) string {
 	return ""
 }
 
-// why a replica does not answer, for people.
+// unreachableText explains to people why a replica counts as not responding.
 func unreachableText(r *ag.Replica) string {
 	switch {
 	case r == nil || (!r.Pod.Exists && r.Local.Reach != ag.ReachOK):
@@ -75,69 +78,84 @@ func unreachableText(r *ag.Replica) string {
 	return "it does not respond (" + string(r.Local.Reach) + ")"
 }
 
-// runOf is the run that a grant to this replica would name; zero when its manager did not answer.
-func runOf(r *ag.Replica) ag.Run {
-	if r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Pod.UID == "" ||
-		(r.Manager.PodUID != "" && r.Manager.PodUID != r.Pod.UID) {
+// runOf returns the current run of the replica, as a grant records it. The result is zero if the replica's instance
+// manager did not respond, or belongs to another pod than the observed one.
+func runOf(replica *ag.Replica) ag.Run {
+	manager := replica.Manager
+	pod := replica.Pod
+
+	isOfAnotherPod := manager.PodUID != "" && manager.PodUID != pod.UID
+
+	if !hasKnownNonce(manager) || pod.UID == "" || isOfAnotherPod {
 		return ag.Run{}
 	}
 
-	run := ag.Run{Replica: r.Name, PodUID: r.Pod.UID, Nonce: r.Manager.Nonce, Node: r.Pod.Node}
-	if r.Manager.BootID == r.Pod.BootID {
-		run.BootID = r.Pod.BootID // else the node's record is older than this boot, or the manager does not say
+	run := ag.Run{Replica: replica.Name, PodUID: pod.UID, Nonce: manager.Nonce, Node: pod.Node}
+
+	// The boot IDs differ if the Node object is older than this boot, or if the manager reports none.
+	if manager.BootID == pod.BootID {
+		run.BootID = pod.BootID
 	}
 
-	if isContainerOfManager(r) {
-		run.ContainerID = r.Pod.Container.ID
+	if isContainerOfManager(replica) {
+		run.ContainerID = pod.Container.ID
 	}
 
 	return run
 }
 
-// maxManagerStartDelay is how long after its container a manager begins at the latest, on a busy node.
+// maxManagerStartDelay is the longest time between the start of a container and that of its manager, on a busy node.
 const maxManagerStartDelay = 3 * second
 
-// isContainerOfManager tells whether the pod's status speaks of the container in which this
-// run of the manager lives: it may be one restart old, and the end of an earlier container
-// must never count as the end of this run. All times are of the same node's clock; the
-// kubelet gives whole seconds. A container that began in an earlier second than the manager
-// may be an earlier one: better no name than a wrong one. But where the kubelet saw it
-// become ready in a later second than that in which the manager began, it was up while this
-// run was, and a pod has one container of a name at a time.
-func isContainerOfManager(r *ag.Replica) bool {
-	c := r.Pod.Container
-	if c.ID == "" || !c.Running || c.StartedAt.IsZero() || r.Manager.StartedAt.IsZero() {
+// isContainerOfManager reports whether the pod's status certainly describes the container in which the responding
+// instance manager runs. The status can be one restart old, and the exit of an earlier container must never count as
+// the death of this run. So in doubt the result is false.
+//
+// All times are from the same node's clock, and the kubelet reports whole seconds.
+func isContainerOfManager(replica *ag.Replica) bool {
+	container := replica.Pod.Container
+	isRunning := container.ID != "" && container.Running
+
+	if !isRunning || container.StartedAt.IsZero() || replica.Manager.StartedAt.IsZero() {
 		return false
 	}
 
-	began := r.Manager.StartedAt.Truncate(second)
-	d := began.Sub(c.StartedAt)
-	if d < -second {
-		return false
+	managerStart := replica.Manager.StartedAt.Truncate(second)
+	delay := managerStart.Sub(container.StartedAt)
+
+	if delay <= 0 {
+		return delay >= -second
 	}
 
-	return d <= 0 || (d <= maxManagerStartDelay && r.Pod.Ready && r.Pod.ReadySince.After(began))
+	// A container that started in an earlier second than the manager may be an earlier container. But if it became
+	// ready after the manager's start, both were running at once, and a pod has one container of a name at a time.
+	return delay <= maxManagerStartDelay && replica.Pod.Ready && replica.Pod.ReadySince.After(managerStart)
 }
 
-// mayBeRun tells whether the replica, as seen now, may be the run: nothing known about it contradicts.
-func mayBeRun(r *ag.Replica, run ag.Run) bool {
-	if r == nil || run.Zero() || r.Name != run.Replica {
+// mayBeRun reports whether the replica may still be in this run, because nothing that was observed contradicts it.
+func mayBeRun(replica *ag.Replica, run ag.Run) bool {
+	if replica == nil || run.Zero() || replica.Name != run.Replica {
 		return false
 	}
 
-	if r.Pod.UID != "" && r.Pod.UID != run.PodUID {
+	if replica.Pod.UID != "" && replica.Pod.UID != run.PodUID {
 		return false
 	}
 
-	return r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Manager.Nonce == run.Nonce
+	return !hasKnownNonce(replica.Manager) || replica.Manager.Nonce == run.Nonce
 }
 
-// isCertainlyRun tells whether it is that run: its manager says so.
-func isCertainlyRun(r *ag.Replica, run ag.Run) bool {
-	return mayBeRun(r, run) && r.Manager.Reach == ag.ReachOK && r.Manager.Nonce != "" && r.Pod.UID != ""
+// isCertainlyRun reports whether the replica's pod and instance manager confirm that it is still in this run.
+func isCertainlyRun(replica *ag.Replica, run ag.Run) bool {
+	return mayBeRun(replica, run) && hasKnownNonce(replica.Manager) && replica.Pod.UID != ""
 }
 
-// leaseHolder is the replica that the Lease names, or nil.
+// hasKnownNonce reports whether the instance manager has responded with the nonce that identifies its run.
+func hasKnownNonce(manager ag.ManagerStatus) bool {
+	return manager.Reach == ag.ReachOK && manager.Nonce != ""
+}
+
+// leaseHolder returns the replica that the Lease names, or nil. The replica may have restarted since the grant.
 func (v *view) leaseHolder() *ag.Replica {
 	if v.authority.Holder.Zero() {
 		return nil
@@ -146,38 +164,41 @@ func (v *view) leaseHolder() *ag.Replica {
 	return v.snapshot.Find(v.authority.Holder.Replica)
 }
 
-// primaryState of the Lease's holder, as far as it can be told.
+// primaryState is what is known about the run that holds the Lease.
 type primaryState int
 
 const (
-	holderNone        primaryState = iota // no run holds the Lease
-	holderWriting                         // that run is PRIMARY
-	holderNotPrimary                      // its server answers, and is not PRIMARY, or it is another run
-	holderDead                            // proof of death (R8)
-	holderUnreachable                     // cannot tell
+	holderNone        primaryState = iota // No run holds the Lease.
+	holderWriting                         // The holder is PRIMARY.
+	holderNotPrimary                      // The server in the holder's pod reports another role.
+	holderDead                            // The holder is proven dead (R8).
+	holderUnreachable                     // Nothing is known, so the holder may be writing.
 )
 
+// holderState returns what the snapshot tells about the run that holds the Lease.
 func (v *view) holderState() primaryState {
-	h := v.leaseHolder()
+	run := v.authority.Holder
+	replica := v.leaseHolder()
+
 	switch {
-	case v.authority.Holder.Zero():
+	case run.Zero():
 		return holderNone
-	case h != nil && mayBeRun(h, v.authority.Holder) && isPrimary(h):
+	case mayBeRun(replica, run) && isPrimary(replica):
 		return holderWriting
-	case v.proofOfDeath(v.authority.Holder) != "":
+	case v.proofOfDeath(run) != "":
 		return holderDead
-	case h != nil && mayBeRun(h, v.authority.Holder) && hasOtherRole(h):
+	case mayBeRun(replica, run) && hasOtherRole(replica):
 		return holderNotPrimary
-	case h != nil && hasOtherRole(h) && h.Pod.UID == v.authority.Holder.PodUID:
-		// Another run of the same pod without the lock on the volume: it answers for the
-		// server all the same, and that is not PRIMARY.
+	case hasOtherRole(replica) && replica.Pod.UID == run.PodUID:
+		// Another run of the same pod responds. It lacks the lock on the volume, so the holder is not proven dead,
+		// but the pod's server is not PRIMARY.
 		return holderNotPrimary
 	}
 
 	return holderUnreachable
 }
 
-// confirmedPrimary is the replica that is PRIMARY and holds the Lease, or nil.
+// confirmedPrimary returns the replica that is PRIMARY and holds the Lease, or nil.
 func (v *view) confirmedPrimary() *ag.Replica {
 	if v.holderState() == holderWriting {
 		return v.leaseHolder()
@@ -186,20 +207,21 @@ func (v *view) confirmedPrimary() *ag.Replica {
 	return nil
 }
 
-// primariesWithoutLease are the replicas that say PRIMARY and do not hold the Lease.
+// primariesWithoutLease returns the replicas that report PRIMARY and do not hold the Lease.
 func (v *view) primariesWithoutLease() []*ag.Replica {
-	var out []*ag.Replica
+	var primaries []*ag.Replica
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if isPrimary(r) && !mayBeRun(r, v.authority.Holder) {
-			out = append(out, r)
+		replica := &v.snapshot.Replicas[i]
+		if isPrimary(replica) && !mayBeRun(replica, v.authority.Holder) {
+			primaries = append(primaries, replica)
 		}
 	}
 
-	return out
+	return primaries
 }
 
-// policyOf is the spec of one replica, or nil.
+// policyOf returns the spec of the named replica, or nil.
 func (v *view) policyOf(name string) *ag.ReplicaPolicy {
 	for i := range v.policy.Replicas {
 		if v.policy.Replicas[i].Name == name {
@@ -210,6 +232,7 @@ func (v *view) policyOf(name string) *ag.ReplicaPolicy {
 	return nil
 }
 
+// witnessReplica returns the configuration-only replica, or nil.
 func (v *view) witnessReplica() *ag.Replica {
 	for i := range v.snapshot.Replicas {
 		if v.snapshot.Replicas[i].Mode == ag.ModeConfigurationOnly {
@@ -220,16 +243,9 @@ func (v *view) witnessReplica() *ag.Replica {
 	return nil
 }
 
-func contains(list []string, name string) bool {
-	for _, x := range list {
-		if x == name {
-			return true
-		}
-	}
+func contains(list []string, name string) bool { return slices.Contains(list, name) }
 
-	return false
-}
-
+// withName returns the list with the name added, unless the name is empty or in the list. It does not change list.
 func withName(list []string, name string) []string {
 	if name == "" || contains(list, name) {
 		return list
@@ -238,6 +254,7 @@ func withName(list []string, name string) []string {
 	return append(append([]string(nil), list...), name)
 }
 
+// withoutName returns a copy of the list without any occurrence of the name.
 func withoutName(list []string, name string) []string {
 	var out []string
 	for _, x := range list {
@@ -249,4 +266,5 @@ func withoutName(list []string, name string) []string {
 	return out
 }
 
+// isSameServer compares two names as SQL Server does, ignoring case.
 func isSameServer(a, b string) bool { return strings.EqualFold(a, b) }

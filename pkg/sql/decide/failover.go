@@ -7,213 +7,264 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// recoverySlack is what an operation may take beyond the full wait: passes, and the
+// recoverySlack is how many seconds an operation may take beyond the failover wait. It covers the passes and the
 // recovery of the databases, which took up to 25 s in slow promotions (FG 4.6).
 const recoverySlack = 60
 
-// startFailover is the first election and the grant to its winner: it chooses only whom
-// to seal and to nominate (R10).
-func (v *view) startFailover(d *draft, b election, kind ag.OperationKind, cause string, req *ag.Request) bool {
-	// Without a person's word, the reason of a grant away from a silent holder is that its
-	// renewals are missing: one more of them makes the swap fail.
-	return v.nominateWinner(d, b, kind, cause, req, v.holderState() == holderUnreachable && req == nil)
-}
-
-// nominateWinner grants the Lease to the winner. With missed, a renewal by the holder in between cancels that.
-func (v *view) nominateWinner(
+// startFailover begins a failover to the winner of the first election. The winner is only nominated: the election is
+// repeated before any replica is promoted (R10).
+func (v *view) startFailover(
 	d *draft,
-	b election,
+	elected election,
 	kind ag.OperationKind,
 	cause string,
-	req *ag.Request,
-	missed bool,
+	request *ag.Request,
 ) bool {
-	to := v.snapshot.Find(b.winner)
-	if v.isForceUnfinished(to.Name) {
-		return v.finishForced(d, to, req)
+	// Unless a person asks for it, an unreachable holder loses the Lease only because it has stopped renewing it.
+	forMissedRenewals := v.holderState() == holderUnreachable && request == nil
+
+	return v.nominateWinner(d, elected, kind, cause, request, forMissedRenewals)
+}
+
+// nominateWinner seals the instance managers, grants the Lease to the winner, and records an operation in the fencing
+// phase. With forMissedRenewals, the grant fails if the holder renews the Lease in the meantime.
+func (v *view) nominateWinner(
+	d *draft,
+	elected election,
+	kind ag.OperationKind,
+	cause string,
+	request *ag.Request,
+	forMissedRenewals bool,
+) bool {
+	winner := v.snapshot.Find(elected.winner)
+	if v.isForceUnfinished(winner.Name) {
+		return v.finishForced(d, winner, request)
 	}
 
-	g := grantOptions{to: to, forMissedRenewals: missed}
+	grant := grantOptions{to: winner, forMissedRenewals: forMissedRenewals}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		g.previousEndedBy = ag.ProofDeath
+		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	next := v.grantLease(g)
+	timeLimit := v.timing.D() + recoverySlack*second
+	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
-		kind, ag.PhaseFencing, v.authority.LastPrimary, to.Name, cause, v.timing.D()+recoverySlack*second, req,
+		kind, ag.PhaseFencing, v.authority.LastPrimary, winner.Name, cause, timeLimit, request,
 	)
-	d.addAction(v.sealManagers(to, next.Epoch, b.reliesOnLastPrimary))
+
+	d.addAction(v.sealManagers(winner, next.Epoch, elected.reliesOnLastPrimary))
 	d.addAction(ag.Swap{
 		Next:           next,
-		Why:            fmt.Sprintf("%s nominated: %s", to.Name, cause),
-		RenewalsMatter: g.forMissedRenewals,
+		Why:            fmt.Sprintf("%s nominated: %s", winner.Name, cause),
+		RenewalsMatter: forMissedRenewals,
 		Result:         v.runningResult(next.Operation),
 	})
-	d.addEvent(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", to.Name, cause)
-	d.checkAgainSoon("the grant to %s", to.Name)
+	d.addEvent(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", winner.Name, cause)
+	d.checkAgainSoon("the grant to %s", winner.Name)
 
 	return true
 }
 
-// continueFencing: the Lease was granted to a nominee; it is promoted when every earlier holder
-// is proven unable to write, enough replicas have stopped following it, and a new
-// reading elects the same one.
+// continueFencing takes the next step of a failover whose nominee holds the Lease and is not promoted yet. The nominee
+// is promoted in the first pass in which it wins the election again (R10), every earlier holder is proven unable to
+// write (R8, R9), and enough secondaries have stopped following the old primary (R11).
 func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	if op.Kind == ag.OperationForced {
 		return v.continueForcedFencing(d, op)
 	}
 
-	avoid := v.failedTarget(op)
-	for _, g := range v.authority.Unfenced {
-		if v.isProvenNeverPrimary(g) {
-			// It was neither before this promotion: it became stale by being given up alone.
-			v = v.withRecord(func(a *ag.Authority) {
-				a.Stale = withoutName(a.Stale, g.Run.Replica)
-				undoPromotion(a, withoutName(a.MaybePrimary, g.Run.Replica))
+	// The failed target is looked up first, because the next line can remove it from the record.
+	failedTarget := v.failedTarget(op)
+	v = v.withoutIneffectivePromotions()
+
+	fences := v.fencesOfOldHolders()
+	if _, anyIsOpen := v.longestOpenFence(fences); !anyIsOpen {
+		v.noteNoPrimary(d)
+	}
+
+	elected := v.repeatElection(op, failedTarget)
+
+	noOtherReplicaWins := elected.winner == "" || elected.winner == v.authority.LastPrimary
+	if noOtherReplicaWins && v.lastPrimaryIsBack() {
+		return v.returnLease(d, op)
+	}
+
+	if premature := v.prematurePrimary(); premature != nil {
+		return v.demotePrematurePrimary(d, op, premature)
+	}
+
+	if elected.winner == "" {
+		return v.continueWithoutWinner(d, op, elected)
+	}
+
+	winner := v.snapshot.Find(elected.winner)
+	if elected.winner != v.authority.Holder.Replica || !isCertainlyRun(winner, v.authority.Holder) {
+		return v.nominateAnother(d, op, elected, winner)
+	}
+
+	return v.fenceAndPromote(d, op, elected, fences)
+}
+
+// withoutIneffectivePromotions returns a view whose Lease record omits the abandoned promotions that provably never
+// took effect. Their targets are then neither possible primaries nor stale: they were neither before the promotion,
+// and became stale only because it was abandoned.
+func (v *view) withoutIneffectivePromotions() *view {
+	corrected := v
+
+	for _, grant := range v.authority.Unfenced {
+		if corrected.isProvenNeverPrimary(grant) {
+			corrected = corrected.withRecord(func(record *ag.Authority) {
+				record.Stale = withoutName(record.Stale, grant.Run.Replica)
+				undoPromotion(record, withoutName(record.MaybePrimary, grant.Run.Replica))
 			})
 		}
 	}
 
-	fences := v.fencesOfOldHolders()
-	if _, open := v.longestOpenFence(fences); !open {
-		v.noteNoPrimary(d)
-	}
+	return corrected
+}
 
-	b := v.holdElection(electionOptions{
+// repeatElection holds the election again during the fencing phase, because the old primary may have acknowledged
+// commits since the nomination (R10).
+func (v *view) repeatElection(op *ag.Operation, avoid string) election {
+	elected := v.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
 		avoid:             avoid,
 		prefer:            cmp.Or(v.prematureNominee(), v.restartedNominee(op)),
 		onlyLastPrimary:   v.mayOnlyRepromote(op),
 	})
-	if v.omits("R10") && v.snapshot.Find(op.Target) != nil && !runOf(v.snapshot.Find(op.Target)).Zero() {
-		b.winner = op.Target
-	}
 
-	if b.winner == "" || b.winner == v.authority.LastPrimary {
-		if v.lastPrimaryIsBack() {
-			return v.returnLease(d, op)
+	if v.omits("R10") {
+		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).Zero() {
+			elected.winner = op.Target
 		}
 	}
 
-	if r := v.prematurePrimary(); r != nil {
-		return v.demotePrematurePrimary(d, op, r)
+	return elected
+}
+
+// continueWithoutWinner handles a repeated election that no replica wins. The operation stays blocked, unless a person
+// or the policy forces a failover, or it may only promote the last primary and is canceled.
+func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) bool {
+	if request := v.forceRequestedMeanwhile(op); request != nil {
+		return v.startRequestedForce(d, request, nil)
 	}
 
-	if b.winner == "" {
-		if q := v.forceRequestedMeanwhile(op); q != nil {
-			return v.startRequestedForce(d, q, nil)
-		}
-
-		if v.mayOnlyRepromote(op) {
-			// no FAILOVER was sent in this grant, and a person may choose another replica
-			return v.cancelOperation(d, op, b.why)
-		}
-
-		v.blockOnElection(d, b)
-		v.forceByPolicy(d)
-
-		return true
+	if v.mayOnlyRepromote(op) {
+		// No FAILOVER was sent in this epoch, so canceling is safe, and it lets a person choose another replica.
+		return v.cancelOperation(d, op, elected.why)
 	}
 
-	to := v.snapshot.Find(b.winner)
-	if b.winner != v.authority.Holder.Replica || !isCertainlyRun(to, v.authority.Holder) {
-		return v.nominateAnother(d, op, b, to)
-	}
+	v.blockOnElection(d, elected)
+	v.forceByPolicy(d)
 
-	if v.takeOldPrimaryOffline(d, fences, to.Name) ||
+	return true
+}
+
+// fenceAndPromote takes the next step for a nominee that has won the repeated election. It takes earlier holders
+// offline, collects the secondaries' promises (R11), waits until every revoked grant is fenced (R9), and then promotes.
+func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) bool {
+	nominee := v.snapshot.Find(elected.winner)
+
+	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
 		v.retractOffline(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
 		return true
 	}
 
-	p := v.checkPromises(to, fences)
-	if q := v.forceRequestedMeanwhile(op); q != nil && !p.kept && len(p.toAsk) == 0 {
-		return v.startRequestedForce(d, q, nil) // all that respond have promised, and they are too few
-	}
+	promises := v.checkPromises(nominee, fences)
+	if !promises.areSufficient {
+		if len(promises.toAsk) > 0 {
+			v.requestPromises(d, op, promises)
+			return true
+		}
 
-	if len(p.toAsk) > 0 && !p.kept {
-		v.requestPromises(d, op, p)
-		return true
+		// All replicas that respond have promised, and they are too few.
+		if request := v.forceRequestedMeanwhile(op); request != nil {
+			return v.startRequestedForce(d, request, nil)
+		}
 	}
 
 	if v.awaitFence(d, fences) {
 		return true
 	}
 
-	if !p.kept {
+	if !promises.areSufficient {
 		d.addBlock(ag.ReasonPromiseMissing, "R11", "",
-			"%s; bring back the others; if that is not possible, force a failover%s", p.why, v.forceAdvice(to.Name))
+			"%s; bring back the others; if that is not possible, force a failover%s",
+			promises.why, v.forceAdvice(nominee.Name))
 
 		return true
 	}
 
-	return v.sendPromotion(d, op, to, b.reliesOnLastPrimary, fences)
+	return v.sendPromotion(d, op, nominee, elected.reliesOnLastPrimary, fences)
 }
 
-// forceRequestedMeanwhile is a person's order that accepts data loss and came while this operation runs, or nil:
-// the one that the block names where no replica can be elected.
+// forceRequestedMeanwhile returns a new request for a failover with data loss that arrived during this operation, or
+// nil. That is the request which the block suggests when no replica can be elected.
 func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
-	q := v.input.Request
-	if q == nil ||
-		q.Kind != requestFailover ||
-		!q.AllowDataLoss ||
-		q.ID == op.RequestID ||
-		q.ID == v.input.Memory.HandledRequest {
+	request := v.input.Request
+	if request == nil || request.Kind != requestFailover || !request.AllowDataLoss {
 		return nil
 	}
 
-	return q
+	if request.ID == op.RequestID || request.ID == v.input.Memory.HandledRequest {
+		return nil
+	}
+
+	return request
 }
 
-// prematurePrimary is a replica that says PRIMARY while the earlier holders are being fenced, and is none
-// of those that the record knows: the nominee itself; or, where the record was recreated and
-// does not know who held the lost one, any.
+// prematurePrimary returns a replica that reports PRIMARY during the fencing phase and is no known earlier holder, or
+// nil. That can be the nominee. If the Lease was lost and its holder is unknown, it can be any replica.
 func (v *view) prematurePrimary() *ag.Replica {
-	for _, r := range v.replicasInPrimaryRole() {
-		if isCertainlyRun(r, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(r.Name)) {
-			return r
+	for _, primary := range v.replicasInPrimaryRole() {
+		if isCertainlyRun(primary, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(primary.Name)) {
+			return primary
 		}
 	}
 
 	return nil
 }
 
-// prematureNominee is the nominee under a record that was recreated without a holder, when it was found
-// PRIMARY already. Another one that is no better is not taken in its place: it would
-// become stale, and under such a record all must answer.
+// prematureNominee returns the name of the nominee if it was found PRIMARY too early under a Lease record that was
+// recreated without a holder, and otherwise "". The election prefers this nominee to an equal replica. Replacing the
+// nominee would make it stale, and under such a record an election needs every replica to count.
 func (v *view) prematureNominee() string {
-	if n := v.authority.Holder.Replica; v.authority.LastPrimary == "" && contains(v.authority.MaybePrimary, n) {
-		return n
+	nominee := v.authority.Holder.Replica
+	if v.authority.LastPrimary == "" && contains(v.authority.MaybePrimary, nominee) {
+		return nominee
 	}
 
 	return ""
 }
 
-// demotePrematurePrimary: an earlier FAILOVER has taken effect late, one of a record that was lost; or,
-// where every earlier holder is known, a person has sent one. What the replica has acknowledged
-// counts, so that it is entered as a possible primary and does not become stale; as a
-// person's choice its new number says nothing, and it is entered with the one before. Then it
-// is taken offline, which discards nothing, and the election is held again.
-func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, r *ag.Replica) bool {
-	if r.Name != v.authority.LastPrimary && !contains(v.authority.MaybePrimary, r.Name) {
+// demotePrematurePrimary takes a replica offline that is PRIMARY before the earlier holders are fenced. That discards
+// nothing, and the next pass repeats the election.
+//
+// The replica may have acknowledged commits, so it is recorded as a possible primary and does not become stale.
+func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) bool {
+	if premature.Name != v.authority.LastPrimary && !contains(v.authority.MaybePrimary, premature.Name) {
 		next := v.authority.Clone()
-		next.MaybePrimary = append(next.MaybePrimary, r.Name)
+		next.MaybePrimary = append(next.MaybePrimary, premature.Name)
+
+		// After a lost Lease, the cause may be a late FAILOVER of the operator. Otherwise a person has sent it. The
+		// replica's new sequence number then proves nothing, so the entry has the number from before.
 		if !v.hasUnknownHolder() {
-			next.Manual = append(next.Manual, v.manualPromotionOf(r))
+			next.Manual = append(next.Manual, v.manualPromotionOf(premature))
 		}
 
 		next.Operation = v.withStep(op, op.Phase,
-			"%s is PRIMARY already; it is taken offline until the earlier holders are fenced", r.Name)
-		d.addAction(ag.Swap{Next: next, Why: r.Name + " is PRIMARY before the earlier holders are fenced"})
+			"%s is PRIMARY already; it is taken offline until the earlier holders are fenced", premature.Name)
+		d.addAction(ag.Swap{Next: next, Why: premature.Name + " is PRIMARY before the earlier holders are fenced"})
 	}
 
-	v.demotePrimary(d, r, "it is PRIMARY before the earlier holders are fenced")
+	v.demotePrimary(d, premature, "it is PRIMARY before the earlier holders are fenced")
 
 	return true
 }
 
-// failedTarget is the target of this operation that has been tried already and is not to be
-// chosen again while there is another.
+// failedTarget returns the replica whose promotion this operation has tried and aborted, or "". The election avoids it
+// while there is another candidate.
 func (v *view) failedTarget(op *ag.Operation) string {
 	if op.Aborted != "" && len(v.authority.MaybePrimary) > 0 {
 		return v.authority.MaybePrimary[len(v.authority.MaybePrimary)-1]
@@ -222,61 +273,66 @@ func (v *view) failedTarget(op *ag.Operation) string {
 	return ""
 }
 
-// longestOpenFence finds the grant whose end is not proven, the one that takes longest.
+// longestOpenFence returns the fence without a proof that takes longest to get one, and whether there is any.
 func (v *view) longestOpenFence(fences []fence) (fence, bool) {
-	var worst fence
-	open := false
-	for _, f := range fences {
-		if f.proof == ag.ProofNone && (!open || f.remaining > worst.remaining || f.remaining == 0) {
-			worst = f
-			open = true
+	var longest fence
+	found := false
+
+	for _, current := range fences {
+		if current.proof != ag.ProofNone {
+			continue
+		}
+
+		waitingCannotHelp := current.remaining == 0
+		if !found || current.remaining > longest.remaining || waitingCannotHelp {
+			longest = current
+			found = true
 		}
 	}
 
-	return worst, open
+	return longest, found
 }
 
-// awaitFence: a grant whose end is not proven holds the promotion up. As long as time
-// will prove it that is progress; when only a proof of death can, it is a block.
+// awaitFence reports whether the promotion must wait, because an earlier holder may still be able to write (R9). If
+// the failover wait will end that, it adds a finding. If waiting cannot, it adds a block.
 func (v *view) awaitFence(d *draft, fences []fence) bool {
-	f, open := v.longestOpenFence(fences)
-	if !open {
+	open, found := v.longestOpenFence(fences)
+	if !found {
 		return false
 	}
 
-	if v.abandonedFailoverWaits(f.grant) {
-		v.blockOnAbandonedFailover(d, f.grant.Run.Replica)
+	replica := open.grant.Run.Replica
+	if v.abandonedFailoverWaits(open.grant) {
+		v.blockOnAbandonedFailover(d, replica)
 		return true
 	}
 
-	name := cmp.Or(f.grant.Run.Replica, "an unknown holder")
-	if f.remaining > 0 {
-		d.reportFinding(f.grant.Run.Replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s",
-			name, f.why)
-		d.checkAgainExactlyIn(f.remaining, "the write lease of %s to end", name)
+	name := cmp.Or(replica, "an unknown holder")
+	if open.remaining > 0 {
+		d.reportFinding(replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, open.why)
+		d.checkAgainExactlyIn(open.remaining, "the write lease of %s to end", name)
 
 		return true
 	}
 
-	d.addBlock(ag.ReasonOldPrimaryNotFenced, "R9", f.grant.Run.Replica, "%s lost the Lease and is not fenced: %s",
-		name, f.why)
+	d.addBlock(ag.ReasonOldPrimaryNotFenced, "R9", replica, "%s lost the Lease and is not fenced: %s", name, open.why)
 	d.checkAgainSoon("proof that %s has ended", name)
 
 	return true
 }
 
-// takeOldPrimaryOffline takes an earlier holder that can be reached and still says PRIMARY offline:
-// its answer in the next snapshot is the quickest proof.
-func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, candidate string) bool {
-	for _, f := range fences {
-		r := v.snapshot.Find(f.grant.Run.Replica)
-		if r != nil && r.Name != candidate && isPrimary(r) {
+// takeOldPrimaryOffline takes an earlier holder offline that still reports PRIMARY, and reports whether there is one.
+// Its new role in a later snapshot is the quickest proof that it cannot write.
+func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, nominee string) bool {
+	for _, old := range fences {
+		replica := v.snapshot.Find(old.grant.Run.Replica)
+		if isPrimary(replica) && replica.Name != nominee {
 			d.addAction(ag.TakeOffline{
-				Replica: r.Name,
+				Replica: replica.Name,
 				Why:     "it is PRIMARY and lost the Lease",
 				Guard:   ag.Guard{Role: ag.RolePrimary},
 			})
-			d.checkAgainSoon("%s to be offline", r.Name)
+			d.checkAgainSoon("%s to be offline", replica.Name)
 
 			return true
 		}
@@ -285,49 +341,43 @@ func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, candidate string)
 	return false
 }
 
-// lastPrimaryIsBack: the last primary is PRIMARY still, and no replica was told to become it since.
+// lastPrimaryIsBack reports whether the last primary responds as the only PRIMARY and can be granted the Lease, and no
+// other replica was told to become PRIMARY since.
 func (v *view) lastPrimaryIsBack() bool {
 	last := v.snapshot.Find(v.authority.LastPrimary)
+	if !isPrimary(last) || runOf(last).Zero() {
+		return false
+	}
 
-	return isPrimary(last) &&
-		len(v.authority.MaybePrimary) == 0 &&
-		!runOf(last).Zero() &&
-		len(v.replicasInPrimaryRole()) == 1
+	return len(v.authority.MaybePrimary) == 0 && len(v.replicasInPrimaryRole()) == 1
 }
 
-// offlineTimeout is how long a promotion waits for OFFLINE on an earlier target whose time
-// is over: it makes things tidier, and no safer.
+// offlineTimeout is how long the fencing phase tries to take an abandoned target offline that the failover wait has
+// fenced already. That OFFLINE is tidy, but adds no safety. Missing promises become a block after the same time.
 const offlineTimeout = 60 * second
 
-// takeAbandonedTargetOffline ends a FAILOVER that may still be under way on a target that was given up.
+// takeAbandonedTargetOffline takes the target of an abandoned promotion offline, to end a FAILOVER that may still be
+// in progress there (R21), and records that in the Lease. It reports whether there is such a target.
 func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []fence) bool {
-	for i, f := range fences {
-		r := v.snapshot.Find(f.grant.Run.Replica)
-		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.timeInPhase() > offlineTimeout)) ||
-			!f.grant.Promoted ||
-			f.grant.Offline ||
-			!isCertainlyRun(r, f.grant.Run) ||
-			!hasOtherRole(r) ||
-			v.timeSince(v.sightingOf(f.grant.Epoch).Seen) < v.statementExpiry() {
+	for i, old := range fences {
+		if !v.isAbandonedTargetDueForOffline(old) {
 			continue
 		}
 
-		if v.abandonedFailoverWaits(f.grant) {
-			continue
-		}
-
+		target := old.grant.Run.Replica
 		next := v.authority.Clone()
 		next.Unfenced[i].Offline = true
+
 		for j := range next.Abandoned {
-			if next.Abandoned[j].Epoch == f.grant.Epoch {
+			if next.Abandoned[j].Epoch == old.grant.Epoch {
 				next.Abandoned[j].Ended = true
 			}
 		}
 
-		next.Operation = v.withStep(op, op.Phase, "%s is offline: no FAILOVER is under way there", r.Name)
-		d.addAction(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
-		d.addAction(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
-		d.checkAgainSoon("the proof that %s is not PRIMARY", r.Name)
+		next.Operation = v.withStep(op, op.Phase, "%s is offline: no FAILOVER is under way there", target)
+		d.addAction(ag.TakeOffline{Replica: target, Why: "its promotion was given up"})
+		d.addAction(ag.Swap{Next: next, Why: target + " is offline: no FAILOVER is under way there"})
+		d.checkAgainSoon("the proof that %s is not PRIMARY", target)
 
 		return true
 	}
@@ -335,18 +385,39 @@ func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []f
 	return false
 }
 
-// returnLease: the office was given to a nominee, and no replica but the last primary, which
-// is back and PRIMARY still, could be elected: it gets the Lease back.
-func (v *view) returnLease(d *draft, op *ag.Operation) bool {
-	last := v.snapshot.Find(v.authority.LastPrimary)
-	g := grantOptions{to: last}
-	if h := v.leaseHolder(); h != nil && isCertainlyRun(h, v.authority.Holder) && hasOtherRole(h) {
-		g.previousEndedBy = ag.ProofDemoted
+// isAbandonedTargetDueForOffline reports whether FAILOVER was sent under this revoked grant, and an OFFLINE now is both
+// useful and sure to end it.
+func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
+	isUseful := old.proof == ag.ProofNone || (old.proof == ag.ProofTime && v.timeInPhase() <= offlineTimeout)
+	if !isUseful || !old.grant.Promoted || old.grant.Offline {
+		return false
 	}
 
-	next := v.grantLease(g)
+	target := v.snapshot.Find(old.grant.Run.Replica)
+	if !isCertainlyRun(target, old.grant.Run) || !hasOtherRole(target) {
+		return false
+	}
+
+	// A FAILOVER that can still arrive, or that waits on the server, can take effect after the OFFLINE.
+	statementHasExpired := v.timeSince(v.sightingOf(old.grant.Epoch).Seen) >= v.statementExpiry()
+
+	return statementHasExpired && !v.abandonedFailoverWaits(old.grant)
+}
+
+// returnLease aborts the failover and grants the Lease back to the last primary, which responds again and is still
+// PRIMARY. It is called only if no other replica wins the election.
+func (v *view) returnLease(d *draft, op *ag.Operation) bool {
+	last := v.snapshot.Find(v.authority.LastPrimary)
+
+	grant := grantOptions{to: last}
+	if v.nomineeReportsOtherRole() {
+		grant.previousEndedBy = ag.ProofDemoted
+	}
+
+	next := v.grantLease(grant)
 	next.Operation = nil
 	next.Stale = withoutName(next.Stale, last.Name)
+
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    last.Name + " is PRIMARY still and gets the Lease back",
@@ -358,38 +429,47 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 	return true
 }
 
-// nominateAnother passes the Lease to another replica, or another run: fences that were
-// proven stay proven.
-func (v *view) nominateAnother(d *draft, op *ag.Operation, b election, to *ag.Replica) bool {
-	g := grantOptions{to: to}
-	switch h := v.leaseHolder(); {
+// nomineeReportsOtherRole reports whether the run that holds the Lease responds and is not PRIMARY. In the fencing
+// phase that proves that it cannot write, because it has not been sent FAILOVER under this grant.
+func (v *view) nomineeReportsOtherRole() bool {
+	nominee := v.leaseHolder()
+	return isCertainlyRun(nominee, v.authority.Holder) && hasOtherRole(nominee)
+}
+
+// nominateAnother passes the Lease from the nominee to the winner of the repeated election, which is another replica
+// or a new run of the same one. Grants that were proven fenced stay so.
+func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, winner *ag.Replica) bool {
+	grant := grantOptions{to: winner}
+	switch {
 	case v.proofOfDeath(v.authority.Holder) != "":
-		g.previousEndedBy = ag.ProofDeath
-	case h != nil && isCertainlyRun(h, v.authority.Holder) && hasOtherRole(h):
-		// Never told to become PRIMARY in this grant: phase promoting was not reached.
-		g.previousEndedBy = ag.ProofDemoted
+		grant.previousEndedBy = ag.ProofDeath
+	case v.nomineeReportsOtherRole():
+		grant.previousEndedBy = ag.ProofDemoted
 	}
 
-	next := v.grantLease(g)
-
-	why := to.Name + " has the better numbers now"
-	if to.Name == op.Target {
-		why = to.Name + " is another run now"
+	why := winner.Name + " has the better numbers now"
+	if winner.Name == op.Target {
+		why = winner.Name + " is another run now"
 	}
 
+	next := v.grantLease(grant)
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s: nominated", why)
-	next.Operation.Target = to.Name
-	d.addAction(v.sealManagers(to, next.Epoch, b.reliesOnLastPrimary))
+	next.Operation.Target = winner.Name
+
+	d.addAction(v.sealManagers(winner, next.Epoch, elected.reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: why})
-	d.checkAgainSoon("the grant to %s", to.Name)
+	d.checkAgainSoon("the grant to %s", winner.Name)
 
 	return true
 }
 
-// sendPromotion is the step into phase promoting, with its FAILOVER right behind it (R5).
-func (v *view) sendPromotion(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary bool, fences []fence) bool {
-	if why := v.whySealsAreMissing(to, v.authority.Epoch, lastPrimary); why != "" {
-		d.addAction(v.sealManagers(to, v.authority.Epoch, lastPrimary))
+// sendPromotion moves the operation to the promoting phase, and sends FAILOVER right after that swap, because the
+// statement's expiry counts from the swap (R5). The caller has made sure that every revoked grant is fenced.
+//
+// If too few instance managers are sealed (R22), it seals them instead. With onlyOwnSeal, the target's is enough.
+func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onlyOwnSeal bool, fences []fence) bool {
+	if why := v.whySealsAreMissing(target, v.authority.Epoch, onlyOwnSeal); why != "" {
+		d.addAction(v.sealManagers(target, v.authority.Epoch, onlyOwnSeal))
 		d.addBlock(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
 
 		return true
@@ -397,71 +477,76 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, to *ag.Replica, lastPri
 
 	next := v.authority.Clone()
 	next.Unfenced = nil
-
 	next.Manual = nil
-	next.Rule = v.weakerCommitRule(to)
+	next.Rule = v.weakerCommitRule(target)
+
 	if op.Kind == ag.OperationForced {
-		// What the others hold beyond it is discarded, and what it lacks is lost: none of
-		// them counts until it has caught up.
-		v.markAllStaleExcept(&next, to)
+		// The others may have commits that the target lacks and that are now lost. None of them counts until it has
+		// caught up with the target.
+		v.markAllStaleExcept(&next, target)
 	}
 
-	v.markAbsentStale(&next, to)
+	v.markAbsentStale(&next, target)
 
-	f := v.promotionStatement(op, &next, to)
+	promote := v.promotionStatement(op, &next, target)
 	next.Sequences = v.highestSequences()
-	if to.Name != next.LastPrimary || len(next.MaybePrimary) > 0 {
-		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), to.Name)
+
+	if !v.isOnlyPossiblePrimary(target.Name) {
+		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), target.Name)
 	}
 
-	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", to.Name, fencedText(fences))
-	next.Operation.Before = v.sequenceBeforePromotion(op, to)
-	d.addAction(ag.Swap{Next: next, Why: "promote " + to.Name})
-	d.addAction(f)
-	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", to.Name, v.authority.Epoch)
-	d.checkAgainSoon("%s to become PRIMARY", to.Name)
+	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", target.Name, fencedText(fences))
+	next.Operation.Before = v.sequenceBeforePromotion(op, target)
+
+	d.addAction(ag.Swap{Next: next, Why: "promote " + target.Name})
+	d.addAction(promote)
+	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, v.authority.Epoch)
+	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
 	return true
 }
 
-// sequenceBeforePromotion is Operation.Before for a promotion of this replica.
-func (v *view) sequenceBeforePromotion(op *ag.Operation, to *ag.Replica) int64 {
-	if op.Kind == ag.OperationForced ||
-		to.Name == v.authority.LastPrimary ||
-		contains(v.authority.MaybePrimary, to.Name) {
+// sequenceBeforePromotion returns the value for Operation.Before: the target's sequence number, which shows later
+// whether the promotion took effect. It returns 0 if the target is forced or may have been primary before, because
+// the number then tells nothing about the commits that the target has.
+func (v *view) sequenceBeforePromotion(op *ag.Operation, target *ag.Replica) int64 {
+	mayHaveBeenPrimary := target.Name == v.authority.LastPrimary || contains(v.authority.MaybePrimary, target.Name)
+	if op.Kind == ag.OperationForced || mayHaveBeenPrimary {
 		return 0
 	}
 
-	return to.Local.Sequence
+	return target.Local.Sequence
 }
 
-// failoverStatement is FAILOVER on this replica. CLUSTER_TYPE = NONE knows only the
-// forced form; a planned move has then been proven complete by the comparison of R20.
-func (v *view) failoverStatement(to *ag.Replica, epoch int64, force, lossless bool) ag.Promote {
+// failoverStatement returns the action that runs FAILOVER on the target, provided that its role and sequence number
+// are still the observed ones. With clusterType NONE, SQL Server has only the forced form. A switchover still loses
+// nothing then, because it has compared both replicas after the old primary went offline (R20).
+func (v *view) failoverStatement(target *ag.Replica, epoch int64, force, lossless bool) ag.Promote {
 	return ag.Promote{
-		Replica:  to.Name,
+		Replica:  target.Name,
 		Epoch:    epoch,
-		Lease:    v.policy.LeaseFor(to),
+		Lease:    v.policy.LeaseFor(target),
 		Force:    force || !v.policy.External,
 		Lossless: lossless,
-		Guard:    ag.Guard{Role: to.Local.Role, Sequence: to.Local.Sequence},
+		Guard:    ag.Guard{Role: target.Local.Role, Sequence: target.Local.Sequence},
 	}
 }
 
+// fencedText lists the proof for each earlier holder, as a suffix for a step of the operation.
 func fencedText(fences []fence) string {
-	s := ""
-	for _, f := range fences {
-		s += fmt.Sprintf("; %s fenced: %s", cmp.Or(f.grant.Run.Replica, "an unknown holder"), f.why)
+	text := ""
+	for _, old := range fences {
+		text += fmt.Sprintf("; %s fenced: %s", cmp.Or(old.grant.Run.Replica, "an unknown holder"), old.why)
 	}
 
-	return s
+	return text
 }
 
-// blockOnElection says why no replica is promoted.
-func (v *view) blockOnElection(d *draft, b election) {
-	d.addBlock(b.reason, b.rule, "", "%s", b.why)
+// blockOnElection reports why an election has no winner, with a block for the group and a finding for each refusal.
+func (v *view) blockOnElection(d *draft, elected election) {
+	d.addBlock(elected.reason, elected.rule, "", "%s", elected.why)
 
-	for _, x := range b.refusals {
-		d.reportFinding(x.replica, ag.SymptomNone, "%s: %s", x.rule, x.why)
+	for _, refused := range elected.refusals {
+		d.reportFinding(refused.replica, ag.SymptomNone, "%s: %s", refused.rule, refused.why)
 	}
 }

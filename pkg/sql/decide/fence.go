@@ -12,33 +12,35 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// statusUnknown is a termination that the kubelet inferred and did not see.
+// statusUnknown is the reason of a termination that the kubelet has inferred and not observed. It proves nothing.
 const statusUnknown = "ContainerStatusUnknown"
 
-// proofOfDeath is R8: why this run is proven dead, or nothing. A Pod object that vanished and a
-// node that is silent prove nothing.
+// proofOfDeath returns the evidence that this run has stopped for good, as text for people, or "" if there is none.
+// Only an exited container, a newer run with the lock on the data volume, or a rebooted or out-of-service node counts.
+// A pod that has disappeared and a node that is unreachable prove nothing, because SQL Server may still run (R8).
 func (v *view) proofOfDeath(run ag.Run) string {
 	if run.Zero() || v.omits("R8") {
 		return ""
 	}
 
-	if v.omits("R8 proof") && !isReachable(v.snapshot.Find(run.Replica)) {
+	replica := v.snapshot.Find(run.Replica)
+	if v.omits("R8 proof") && !isReachable(replica) {
 		return "it does not respond"
 	}
 
-	if r := v.snapshot.Find(run.Replica); r != nil && r.Pod.UID == run.PodUID && r.Pod.UID != "" {
-		c := r.Pod.Container
-		alive := r.Manager.Reach == ag.ReachOK && r.Manager.Nonce == run.Nonce
+	if replica != nil && replica.Pod.UID == run.PodUID && replica.Pod.UID != "" {
+		container := replica.Pod.Container
+		manager := replica.Manager
+
 		switch {
-		case alive:
-			return "" // whatever a status says that may be older
-		case run.ContainerID != "" && c.TerminatedID == run.ContainerID && c.TerminatedReason != statusUnknown:
-			return "its container has ended (" + cmp.Or(c.TerminatedReason, fmt.Sprintf("exit code %d", c.ExitCode)) +
-				")"
-		case r.Manager.Reach == ag.ReachOK &&
-			r.Manager.Nonce != "" &&
-			r.Manager.PodUID == run.PodUID &&
-			r.Manager.HasVolumeLock:
+		case manager.Reach == ag.ReachOK && manager.Nonce == run.Nonce:
+			return "" // The run itself responds, which outweighs any status of its pod or node.
+		case run.ContainerID != "" &&
+			container.TerminatedID == run.ContainerID &&
+			container.TerminatedReason != statusUnknown:
+			cause := cmp.Or(container.TerminatedReason, fmt.Sprintf("exit code %d", container.ExitCode))
+			return "its container has ended (" + cause + ")"
+		case hasKnownNonce(manager) && manager.PodUID == run.PodUID && manager.HasVolumeLock:
 			return "its container has restarted"
 		}
 	}
@@ -47,8 +49,8 @@ func (v *view) proofOfDeath(run ag.Run) string {
 		return "its pod was replaced, and the new pod has taken over the data volume"
 	}
 
-	for _, n := range v.snapshot.Nodes {
-		if why := n.Ended(run); why != "" {
+	for _, node := range v.snapshot.Nodes {
+		if why := node.Ended(run); why != "" {
 			return why
 		}
 	}
@@ -56,149 +58,171 @@ func (v *view) proofOfDeath(run ag.Run) string {
 	return ""
 }
 
-// laterPodHoldsVolume: another pod of the replica runs on the very data volume, and its manager holds the
-// lock there. It was made only when the end of the one before was proven, or on the same
+// laterPodHoldsVolume reports whether a newer pod of the run's replica holds the lock on the recorded data volume.
+// That proves the run dead. Such a pod is created only after the old one is proven to have stopped, or on the same
 // node, where the lock keeps two servers apart (docs/adr/0014-pods-and-volumes.md).
 func (v *view) laterPodHoldsVolume(run ag.Run) bool {
-	r := v.snapshot.Find(run.Replica)
-	if r == nil ||
-		r.Pod.UID == "" ||
-		r.Pod.UID == run.PodUID ||
-		r.Manager.Reach != ag.ReachOK ||
-		r.Manager.Nonce == "" ||
-		r.Manager.Nonce == run.Nonce {
+	replica := v.snapshot.Find(run.Replica)
+	if replica == nil {
 		return false
 	}
 
-	pvc, recorded := v.recordedPVC(r.Name)
+	pod := replica.Pod
+	manager := replica.Manager
 
-	return recorded && pvc != "" && pvc == r.Pod.PVCUID && r.Manager.PodUID == r.Pod.UID && r.Manager.HasVolumeLock
+	isAnotherPod := pod.UID != "" && pod.UID != run.PodUID
+	isAnotherRun := hasKnownNonce(manager) && manager.Nonce != run.Nonce
+
+	if !isAnotherPod || !isAnotherRun {
+		return false
+	}
+
+	pvc, recorded := v.recordedPVC(replica.Name)
+	hasRecordedVolume := recorded && pvc != "" && pvc == pod.PVCUID
+
+	return hasRecordedVolume && manager.PodUID == pod.UID && manager.HasVolumeLock
 }
 
-// fence is what is known about the end of one grant that was taken away (R9).
+// fence says whether the run of one revoked grant is proven unable to write (R9). It is open while there is no proof.
 type fence struct {
 	grant ag.Grant
 	proof ag.Proof
-	why   string
-	// remaining of the full wait, when there is no proof yet and time can give one.
+	// why describes the proof for people, or says why there is none.
+	why string
+	// remaining is the rest of the failover wait. It is 0 if there is a proof, or if waiting cannot give one.
 	remaining time.Duration
 }
 
-// fencesOfOldHolders looks at every unfenced grant.
+// fencesOfOldHolders returns the fence of each grant in the Lease's Unfenced list, in the same order.
 func (v *view) fencesOfOldHolders() []fence {
-	var out []fence
-	for _, g := range v.authority.Unfenced {
-		out = append(out, v.fenceOf(g))
+	var fences []fence
+	for _, grant := range v.authority.Unfenced {
+		fences = append(fences, v.fenceOf(grant))
 	}
 
-	return out
+	return fences
 }
 
-func (v *view) fenceOf(g ag.Grant) fence {
-	f := fence{grant: g, proof: g.Proven, why: "proven before"}
-	if why := v.proofOfDeath(g.Run); why != "" {
-		f.proof = ag.ProofDeath
-		f.why = why
-
-		return f
+// fenceOf looks for a proof that the run of a revoked grant can no longer write: its death (R8), a proof that the
+// Lease has recorded, its demotion, or the end of the failover wait (R9).
+func (v *view) fenceOf(grant ag.Grant) fence {
+	// Death replaces a recorded proof, because it makes the secondaries' promises unnecessary (R11).
+	if why := v.proofOfDeath(grant.Run); why != "" {
+		return fence{grant: grant, proof: ag.ProofDeath, why: why}
 	}
 
-	if f.proof != ag.ProofNone {
-		return f
+	if grant.Proven != ag.ProofNone {
+		return fence{grant: grant, proof: grant.Proven, why: "proven before"}
 	}
 
 	if v.omits("R9") {
-		f.proof = ag.ProofTime
-		f.why = "not asked"
-
-		return f
+		return fence{grant: grant, proof: ag.ProofTime, why: "not asked"}
 	}
 
-	seen := v.sightingOf(g.Epoch)
-	if why := v.proofOfDemotion(g, seen); why != "" {
-		f.proof = ag.ProofDemoted
-		f.why = why
-
-		return f
+	sighting := v.sightingOf(grant.Epoch)
+	if why := v.proofOfDemotion(grant, sighting); why != "" {
+		return fence{grant: grant, proof: ag.ProofDemoted, why: why}
 	}
 
-	if v.abandonedFailoverWaits(g) {
-		f.why = "its FAILOVER still waits"
-		return f
+	// Only the failover wait is left. In the next three cases it proves nothing.
+	if v.abandonedFailoverWaits(grant) {
+		return fence{grant: grant, why: "its FAILOVER still waits"}
 	}
 
-	if v.authority.NoWriteLease || !v.policy.External {
-		f.why = "the group has no working write lease: only proof of death counts"
-		return f
+	if !v.canFenceByWaiting() {
+		return fence{grant: grant, why: "the group has no working write lease: only proof of death counts"}
 	}
 
-	if why := v.whyWaitProvesNothing(g); why != "" {
-		f.why = why
-		return f
+	if why := v.whyWaitProvesNothing(grant); why != "" {
+		return fence{grant: grant, why: why}
 	}
 
-	d := v.timing.D()
-	answered := v.lastFailsafeConfirmation(seen)
-	if h := v.leaseHolder(); h != nil &&
-		isCertainlyRun(h, v.authority.Holder) &&
-		h.Manager.GrantedAgo >= d &&
-		v.timeSince(answered) >= d {
-		f.proof = ag.ProofTime
-		f.why = "its successor has been granted the Lease for longer than the full wait"
-
-		return f
-	}
-
-	f.remaining = d - v.timeSince(max(seen.From, answered))
-	if f.remaining <= 0 {
-		f.proof, f.why, f.remaining = ag.ProofTime, fmt.Sprintf("the full wait of %s is over", humanize.Duration(d)), 0
-		return f
-	}
-
-	f.why = fmt.Sprintf("the full wait of %s is not over", humanize.Duration(d))
-
-	return f
+	return v.fenceByFailoverWait(grant, sighting)
 }
 
+// fenceByFailoverWait returns the fence of a grant that only time can end. The failover wait counts from the last
+// moment at which the run can have renewed the Lease or been confirmed by the failsafe (R9).
+func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.Sighting) fence {
+	wait := v.timing.D()
+	lastConfirmation := v.lastFailsafeConfirmation(sighting)
+
+	// The new holder's instance manager times its own grant, so a controller that has just started need not wait
+	// all over again.
+	holder := v.leaseHolder()
+	successorHasWaited := isCertainlyRun(holder, v.authority.Holder) && holder.Manager.GrantedAgo >= wait
+
+	if successorHasWaited && v.timeSince(lastConfirmation) >= wait {
+		return fence{
+			grant: grant,
+			proof: ag.ProofTime,
+			why:   "its successor has been granted the Lease for longer than the full wait",
+		}
+	}
+
+	remaining := wait - v.timeSince(max(sighting.From, lastConfirmation))
+	if remaining <= 0 {
+		return fence{
+			grant: grant,
+			proof: ag.ProofTime,
+			why:   fmt.Sprintf("the full wait of %s is over", humanize.Duration(wait)),
+		}
+	}
+
+	return fence{
+		grant:     grant,
+		why:       fmt.Sprintf("the full wait of %s is not over", humanize.Duration(wait)),
+		remaining: remaining,
+	}
+}
+
+// sightingOf returns when this process first saw the revoked grant of this epoch. The default is the end of this pass.
 func (v *view) sightingOf(epoch int64) ag.Sighting {
-	for _, s := range v.watch.Unfenced {
-		if s.Epoch == epoch {
-			return s
+	for _, sighting := range v.watch.Unfenced {
+		if sighting.Epoch == epoch {
+			return sighting
 		}
 	}
 
 	return ag.Sighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
-// isProvenNeverPrimary: FAILOVER was sent to it, OFFLINE or the end of its server has ended what there was
-// of it, and its sequence number is what it was before: a promotion raises it (FG 5.1). The end was
-// known before this snapshot, so that what answers now is a later server.
-func (v *view) isProvenNeverPrimary(g ag.Grant) bool {
-	r := v.snapshot.Find(g.Run.Replica)
-	if !g.Promoted || g.Before <= 0 || !hasOtherRole(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
+// isProvenNeverPrimary reports whether the FAILOVER that was sent under this grant has not taken effect and never will.
+// A promotion raises the sequence number (FG 5.1), so the target must still have the number from before, after an
+// OFFLINE or the death of its server has ended the statement.
+func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
+	if !grant.Promoted || grant.Before <= 0 {
 		return false
 	}
 
-	return (g.Offline && isCertainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.whyNotOnOwnVolume(r).isZero())
-}
-
-// proofOfDemotion: its server says another role, after every statement that could have made it
-// PRIMARY has expired: a FAILOVER is sent at most q after its swap and expires q later, a
-// renewal of the write lease expires q after it was sent.
-func (v *view) proofOfDemotion(g ag.Grant, seen ag.Sighting) string {
-	wait := v.timing.Q
-	if g.Promoted {
-		wait = 2*v.timing.Q + v.timing.M
+	target := v.snapshot.Find(grant.Run.Replica)
+	if !hasOtherRole(target) || target.Local.FailoverWaits || target.Local.Sequence != grant.Before {
+		return false
 	}
 
-	if v.timeSince(seen.Seen) < wait {
+	wasTakenOffline := grant.Offline && isCertainlyRun(target, grant.Run)
+
+	// Only a recorded death counts. It was known before this snapshot, so the number comes from a later server.
+	return wasTakenOffline || (grant.Proven == ag.ProofDeath && v.respondsOnOwnVolume(target))
+}
+
+// proofOfDemotion returns the evidence that the run of a revoked grant is not PRIMARY and cannot become it, or "". The
+// server must report another role after every statement that was sent under the grant has expired (R5).
+func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.Sighting) string {
+	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
+	// because it can be sent up to one timeout after its swap.
+	expiry := v.timing.Q
+	if grant.Promoted {
+		expiry = v.statementExpiry()
+	}
+
+	if v.timeSince(sighting.Seen) < expiry {
 		return ""
 	}
 
-	if g.Run.Zero() {
-		// An unknown holder, of a Lease that was lost: every replica must say so.
-		for _, p := range v.policy.Replicas {
-			if r := v.snapshot.Find(p.Name); p.Mode == ag.ModeSynchronous && !hasOtherRole(r) {
+	if grant.Run.Zero() {
+		// The holder of a lost Lease is unknown, so every replica that it can be must report another role.
+		for _, spec := range v.policy.Replicas {
+			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(v.snapshot.Find(spec.Name)) {
 				return ""
 			}
 		}
@@ -206,105 +230,121 @@ func (v *view) proofOfDemotion(g ag.Grant, seen ag.Sighting) string {
 		return "every synchronous replica says that it is not PRIMARY"
 	}
 
-	r := v.snapshot.Find(g.Run.Replica)
-	if !isCertainlyRun(r, g.Run) || !hasOtherRole(r) {
+	replica := v.snapshot.Find(grant.Run.Replica)
+	if !isCertainlyRun(replica, grant.Run) || !hasOtherRole(replica) {
 		return ""
 	}
 
-	if g.Promoted && (!g.Offline || r.Local.FailoverWaits) {
-		return "" // an accepted FAILOVER changes the role later
+	if grant.Promoted && (!grant.Offline || replica.Local.FailoverWaits) {
+		return "" // A FAILOVER that the server has accepted can still change the role.
 	}
 
-	return "its server says " + string(r.Local.Role)
+	return "its server says " + string(replica.Local.Role)
 }
 
-// lastFailsafeConfirmation is the latest moment at which a manager can have told that holder that it may go on,
-// on this process' clock: its last failsafe answer. Its own start counts as one. A sealed manager
-// answers that holder no more.
-func (v *view) lastFailsafeConfirmation(seen ag.Sighting) time.Duration {
-	last := time.Duration(math.MinInt64 / 2) // before this process began
+// lastFailsafeConfirmation returns the latest moment, on the clock of this process, at which a responding instance
+// manager can have confirmed the run of a revoked grant, and so let it extend its write lease.
+func (v *view) lastFailsafeConfirmation(sighting ag.Sighting) time.Duration {
+	const longAgo = time.Duration(math.MinInt64 / 2) // This is before the process began, and cannot overflow.
+
+	latest := longAgo
+
 	for i := range v.snapshot.Replicas {
-		m := v.snapshot.Replicas[i].Manager
-		if m.Reach != ag.ReachOK {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Manager.Reach != ag.ReachOK {
 			continue
 		}
 
-		ago := m.StartedAgo
-		if m.LastFailsafeAgo >= 0 {
-			ago = m.LastFailsafeAgo
+		// A manager does not remember the confirmations of its previous run, so its start counts as one.
+		ago := replica.Manager.StartedAgo
+		if replica.Manager.LastFailsafeAgo >= 0 {
+			ago = replica.Manager.LastFailsafeAgo
 		}
 
-		answered := v.input.Clock.Ended - ago
-		for _, s := range seen.Sealed {
-			if s.Replica == v.snapshot.Replicas[i].Name {
-				answered = min(answered, s.Seen)
+		// Once a manager is sealed, its confirmations are for later holders.
+		confirmedAt := v.input.Clock.Ended - ago
+		for _, seal := range sighting.Sealed {
+			if seal.Replica == replica.Name {
+				confirmedAt = min(confirmedAt, seal.Seen)
 			}
 		}
 
-		last = max(last, answered)
+		latest = max(latest, confirmedAt)
 	}
 
-	return last
+	return latest
 }
 
-// trackSeals carries forward which managers refuse each earlier holder.
+// trackSeals records in the watch when each instance manager was first seen sealed against each revoked grant.
 func (v *view) trackSeals() {
 	for i := range v.watch.Unfenced {
-		s := &v.watch.Unfenced[i]
-		s.Sealed = slices.Clone(s.Sealed)
+		sighting := &v.watch.Unfenced[i]
+		sighting.Sealed = slices.Clone(sighting.Sealed) // The input must not change.
+
 		for j := range v.snapshot.Replicas {
-			r := &v.snapshot.Replicas[j]
-			if isSealed(r.Manager, s.Epoch+1) &&
-				!slices.ContainsFunc(s.Sealed, func(x ag.SealSighting) bool { return x.Replica == r.Name }) {
-				s.Sealed = append(s.Sealed, ag.SealSighting{Replica: r.Name, Seen: v.input.Clock.Ended})
+			replica := &v.snapshot.Replicas[j]
+			isTracked := slices.ContainsFunc(sighting.Sealed, func(seal ag.SealSighting) bool {
+				return seal.Replica == replica.Name
+			})
+
+			if !isTracked && isSealed(replica.Manager, sighting.Epoch+1) {
+				sighting.Sealed = append(sighting.Sealed, ag.SealSighting{
+					Replica: replica.Name,
+					Seen:    v.input.Clock.Ended,
+				})
 			}
 		}
 	}
 }
 
-// whyWaitProvesNothing is why no wait proves the end of this holder, or nothing: it may be cut off together
-// with managers that still tell it to go on. A person's FORCE is exempt: its
-// plan says so.
-func (v *view) whyWaitProvesNothing(g ag.Grant) string {
-	if op := v.authority.Operation; (op != nil &&
-		op.Kind == ag.OperationForced &&
-		(op.RequestID != "" || v.omits("R22 force"))) ||
-		!v.mayHaveBeenPrimary(g) || g.Run.Same(v.authority.Holder) || v.omits("R22") {
+// whyWaitProvesNothing returns why the failover wait cannot fence this grant, or "". An old primary can keep writing
+// for any length of time if it is cut off together with enough instance managers that are not sealed (R22).
+func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
+	// A person who requests a forced failover accepts this risk, which the plan of the request states.
+	op := v.authority.Operation
+	isForced := op != nil && op.Kind == ag.OperationForced
+
+	if isForced && (op.RequestID != "" || v.omits("R22 force")) {
 		return ""
 	}
 
-	var open []string
+	if !v.mayHaveBeenPrimary(grant) || grant.Run.Same(v.authority.Holder) || v.omits("R22") {
+		return ""
+	}
+
+	var unsealed []string
+
 	for _, name := range v.authority.Rule.Names() {
-		r := v.snapshot.Find(name)
-		if name != g.Run.Replica && (r == nil || !isSealed(r.Manager, g.Epoch+1)) {
-			open = append(open, name)
+		replica := v.snapshot.Find(name)
+		if name != grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, grant.Epoch+1)) {
+			unsealed = append(unsealed, name)
 		}
 	}
 
-	return v.mayWriteWithText(cmp.Or(g.Run.Replica, "an unknown holder"), open)
+	return v.mayWriteWithText(cmp.Or(grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
-// mayWriteWithText says with whom a primary may go on writing while it is cut off, when these do not
-// refuse it.
-func (v *view) mayWriteWithText(holder string, open []string) string {
-	others := len(withoutName(v.authority.Rule.Names(), holder))
-	k := int(v.authority.Rule.K)
-	if k <= 0 {
-		k = others // with k = 0 it asks them all
+// mayWriteWithText returns a sentence that says with which replicas a holder can keep writing through the failsafe.
+// It returns "" if the unsealed replicas are too few to confirm the holder.
+func (v *view) mayWriteWithText(holder string, unsealed []string) string {
+	// The failsafe needs k confirmations. With k = 0, it needs those of all other synchronous replicas.
+	needed := int(v.authority.Rule.K)
+	if needed <= 0 {
+		needed = len(withoutName(v.authority.Rule.Names(), holder))
 	}
 
-	if len(open) < k {
+	if len(unsealed) < needed {
 		return ""
 	}
 
-	if len(open) == 0 {
+	if len(unsealed) == 0 {
 		return holder + " can keep writing without any other replica"
 	}
 
-	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(open, ", "))
+	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(unsealed, ", "))
 }
 
-// isSealed: this manager refuses failsafe answers to holders below that epoch.
-func isSealed(m ag.ManagerStatus, epoch int64) bool {
-	return m.Reach == ag.ReachOK && max(m.SealedEpoch, m.HighestEpoch) >= epoch
+// isSealed reports whether the instance manager is known to refuse failsafe confirmations to holders below this epoch.
+func isSealed(manager ag.ManagerStatus, epoch int64) bool {
+	return manager.Reach == ag.ReachOK && max(manager.SealedEpoch, manager.HighestEpoch) >= epoch
 }

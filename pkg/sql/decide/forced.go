@@ -9,72 +9,78 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// whyCannotForce is why this replica cannot even be forced.
-func (v *view) whyCannotForce(t *ag.Replica) refusal {
+// whyCannotForce returns why the target cannot be promoted even with data loss, or no refusal.
+func (v *view) whyCannotForce(target *ag.Replica) refusal {
 	switch {
-	case t == nil:
+	case target == nil:
 		return newRefusal("R12", "it is not in the spec")
-	case t.Mode == ag.ModeConfigurationOnly:
-		return newRefusal("R12", "it is %s", modeText(t.Mode))
-	case !isReachable(t):
-		return newRefusal("R12", "%s", unreachableText(t))
-	case !v.whyNotThisReplica(t).isZero():
-		return v.whyNotThisReplica(t)
-	case t.Fenced:
+	case target.Mode == ag.ModeConfigurationOnly:
+		return newRefusal("R12", "it is %s", modeText(target.Mode))
+	case !isReachable(target):
+		return newRefusal("R12", "%s", unreachableText(target))
+	case !v.whyNotThisReplica(target).isZero():
+		return v.whyNotThisReplica(target)
+	case target.Fenced:
 		return newRefusal("R12", "it is fenced")
-	case runOf(t).Zero():
+	case runOf(target).Zero():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
-	for _, d := range t.Local.Databases {
-		if d.Sync == ag.SyncReverting || d.Sync == ag.SyncInitializing {
+	for _, db := range target.Local.Databases {
+		if db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing {
 			return newRefusal("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
-				d.Name, d.Sync)
+				db.Name, db.Sync)
 		}
 
-		if !isInGroup(t, d.Name) {
+		if !isInGroup(target, db.Name) {
 			return newRefusal("R12",
 				"its copy of database %s does not belong to the group: it would be PRIMARY without that database",
-				d.Name)
+				db.Name)
 		}
 	}
 
 	return refusal{}
 }
 
-// isInGroup: this server's copy of a database of the group belongs to the group. One that is
-// being seeded, or was left behind by DROP and has not joined again, does not (FG 1.7).
-func isInGroup(t *ag.Replica, name string) bool {
-	for _, u := range t.Local.UserDatabases {
-		if u.Name == name {
-			return u.Grouped
+// isInGroup reports whether the replica's copy of a database belongs to the group. A copy does not while it is being
+// seeded, or after the group was dropped on the replica and the copy has not joined again (FG 1.7).
+func isInGroup(replica *ag.Replica, database string) bool {
+	for _, db := range replica.Local.UserDatabases {
+		if db.Name == database {
+			return db.Grouped
 		}
 	}
 
 	return false
 }
 
-// startForced is FORCE, by a person's word or by the policy's: the loss was stated
-// before. It still takes the whole fence.
-func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Request) bool {
-	g := grantOptions{to: t}
+// startForced grants the Lease to the target of a forced failover. A person's request or the policy has accepted the
+// data loss. There is no election, but the promotion still waits until the old primary is fenced.
+func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) bool {
+	const onlyOwnSeal = true
+
+	grant := grantOptions{to: target}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		g.previousEndedBy = ag.ProofDeath
+		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	next := v.grantLease(g)
+	timeLimit := v.timing.D() + recoverySlack*second
+	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
-		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, t.Name, cause, v.timing.D()+recoverySlack*second,
-		req,
+		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, target.Name, cause, timeLimit, request,
 	)
-	seal := v.sealManagers(t, next.Epoch, true)
-	d.addAction(seal)
-	d.addAction(ag.Swap{Next: next, Why: "force " + t.Name + ": " + cause, Result: v.runningResult(next.Operation)})
-	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", t.Name, cause)
+
+	d.addAction(v.sealManagers(target, next.Epoch, onlyOwnSeal))
+	d.addAction(ag.Swap{
+		Next:   next,
+		Why:    "force " + target.Name + ": " + cause,
+		Result: v.runningResult(next.Operation),
+	})
+	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", target.Name, cause)
 
 	if why := v.whyHolderMayStillWrite(); why != "" {
 		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries,
-			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, t.Name)
+			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, target.Name)
 	}
 
 	d.checkAgainSoon("the fence")
@@ -82,44 +88,50 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 	return true
 }
 
-// finishForced promotes the target of an unfinished FORCE that has won an election since. FAILOVER
-// would lose the same commits, but suspend no copy and record no loss.
-func (v *view) finishForced(d *draft, t *ag.Replica, req *ag.Request) bool {
-	cause := "the forced failover to " + t.Name + " was interrupted"
-	if req != nil { // one that accepts no loss
-		return d.answerRequest(req, ResultRefused, ag.ReasonNoSafeCandidate,
-			"%s, and cannot be finished without data loss%s",
-			cause, v.forceAdvice(t.Name))
+// finishForced forces the target of an interrupted forced failover again, after that target has won an election.
+// A plain FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
+func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) bool {
+	cause := "the forced failover to " + target.Name + " was interrupted"
+
+	// A request that has led to an election accepts no data loss.
+	if request != nil {
+		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate,
+			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
 	}
 
-	if x := v.whyCannotForce(t); !x.isZero() {
-		d.addBlock(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
+	if refused := v.whyCannotForce(target); !refused.isZero() {
+		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
+			"%s, and cannot be finished: %s", cause, refused.why)
+
 		return true
 	}
 
-	return v.startForced(d, t, cause, nil)
+	return v.startForced(d, target, cause, nil)
 }
 
-// continueForcedFencing waits for the fence, without an election.
+// continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once
+// every earlier holder is fenced, without an election and without promises.
 func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
-	t := v.snapshot.Find(op.Target)
-	if x := v.whyCannotForce(t); !x.isZero() || !isCertainlyRun(t, v.authority.Holder) {
-		if !v.isOverdue(op) {
-			d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(x.why, "it restarted"))
-			d.checkAgainSoon("%s to be ready", op.Target)
+	const onlyOwnSeal = true
 
-			return true
+	target := v.snapshot.Find(op.Target)
+	if refused := v.whyCannotForce(target); !refused.isZero() || !isCertainlyRun(target, v.authority.Holder) {
+		if v.isOverdue(op) {
+			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
 		}
 
-		return v.cancelForced(d, op, t, cmp.Or(x.why, "the target restarted"))
+		d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(refused.why, "it restarted"))
+		d.checkAgainSoon("%s to be ready", op.Target)
+
+		return true
 	}
 
-	if v.recordEarlyForce(d, op, t) {
+	if v.recordEarlyForce(d, op, target) {
 		return true
 	}
 
 	fences := v.fencesOfOldHolders()
-	if v.takeOldPrimaryOffline(d, fences, t.Name) || v.cancelUnneededForce(d, op) {
+	if v.takeOldPrimaryOffline(d, fences, target.Name) || v.cancelUnneededForce(d, op) {
 		return true
 	}
 
@@ -127,15 +139,18 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 		return true
 	}
 
-	return v.sendPromotion(d, op, t, true, fences)
+	return v.sendPromotion(d, op, target, onlyOwnSeal, fences)
 }
 
-// forceByPolicy is the only automatic road to FORCE: allowDataLoss, after no client could
-// write and no replica could be promoted for forceFailoverGracePeriodSeconds.
+// forceByPolicy starts a forced failover under allowDataLoss, and reports whether it did. This is the only way in which
+// the operator accepts data loss by itself. No client must have been able to write, and no replica to be promoted, for
+// forceFailoverGracePeriodSeconds.
 func (v *view) forceByPolicy(d *draft) bool {
-	if !v.policy.AllowDataLoss ||
-		v.input.Memory.BlockedSince.IsZero() ||
-		(v.authority.Operation != nil && v.mayOnlyRepromote(v.authority.Operation)) {
+	if !v.policy.AllowDataLoss || v.input.Memory.BlockedSince.IsZero() {
+		return false
+	}
+
+	if op := v.authority.Operation; op != nil && v.mayOnlyRepromote(op) {
 		return false
 	}
 
@@ -143,9 +158,10 @@ func (v *view) forceByPolicy(d *draft) bool {
 		return false
 	}
 
-	// The status keeps whole seconds: what it remembers may have been up to one later.
-	if left := v.policy.ForceAfter + second - v.now.Sub(v.lastPossibleCommit(d)); left > 0 {
-		d.checkAgainIn(left, "the grace period before a forced failover")
+	// The status stores times in whole seconds, so the real moment may have been up to one second later.
+	gracePeriod := v.policy.ForceAfter + second
+	if remaining := gracePeriod - v.now.Sub(v.lastPossibleCommit(d)); remaining > 0 {
+		d.checkAgainIn(remaining, "the grace period before a forced failover")
 		return false
 	}
 
@@ -161,87 +177,113 @@ func (v *view) forceByPolicy(d *draft) bool {
 		return false
 	}
 
-	var best *ag.Replica
-	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if p := v.policyOf(r.Name); p == nil || !v.whyCannotForce(r).isZero() {
-			continue
-		}
-
-		if v.wasNewestPrimary(r) {
-			best = r
-			break
-		}
-
-		if why := v.whyLossExceedsLimit(r); why != "" {
-			d.addBlock(ag.ReasonDataLossNotBounded, "", r.Name, "it is not forced: %s", why)
-			continue
-		}
-
-		if best == nil || v.losesLess(r, best) {
-			best = r
-		}
-	}
-
-	if best == nil {
+	target := v.chooseReplicaToForce(d)
+	if target == nil {
 		return false
 	}
 
-	return v.startForced(d, best,
-		"allowDataLoss: no replica could be promoted without data loss for "+humanize.Duration(v.policy.ForceAfter),
-		nil)
+	cause := "allowDataLoss: no replica could be promoted without data loss for " +
+		humanize.Duration(v.policy.ForceAfter)
+
+	return v.startForced(d, target, cause, nil)
 }
 
-// wasNewestPrimary: this replica was, or may have been, primary last, and is on its own volume. It lacks nothing that
-// another one has, whatever its mode, its number and how far the others are.
-func (v *view) wasNewestPrimary(r *ag.Replica) bool {
-	names := v.possiblePrimaries()
+// chooseReplicaToForce returns the replica that loses least if it is forced, or nil. It passes over a replica whose
+// loss may exceed the policy's limit, and adds a block for it.
+func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
+	var best *ag.Replica
 
-	return len(names) > 0 && r.Name == names[len(names)-1] && !v.hasUnknownLaterPromotion(r.Local.Sequence) &&
-		(r.Mode == ag.ModeAsynchronous || v.whyNotOnOwnVolume(r).isZero())
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isZero() {
+			continue
+		}
+
+		if v.wasNewestPrimary(replica) {
+			return replica
+		}
+
+		if why := v.whyLossExceedsLimit(replica); why != "" {
+			d.addBlock(ag.ReasonDataLossNotBounded, "", replica.Name, "it is not forced: %s", why)
+			continue
+		}
+
+		if best == nil || v.losesLess(replica, best) {
+			best = replica
+		}
+	}
+
+	return best
 }
 
-// lastPossibleCommit is the latest moment at which anybody can have acknowledged a commit: a promotion may
-// have come through unseen after the group was found blocked, and its target have died since.
+// wasNewestPrimary reports whether the replica is the newest one that was or may have been primary, and still has its
+// data. It then lacks no commit that another replica has, whatever the modes, sequence numbers and log positions are.
+func (v *view) wasNewestPrimary(replica *ag.Replica) bool {
+	if !v.isNewestPossiblePrimary(replica.Name) || v.hasUnknownLaterPromotion(replica.Local.Sequence) {
+		return false
+	}
+
+	return v.isAsynchronousOrOnOwnVolume(replica)
+}
+
+// isAsynchronousOrOnOwnVolume reports whether nothing suggests that the replica's data was replaced. The Lease records
+// a volume only for synchronous replicas, so an asynchronous one always passes.
+func (v *view) isAsynchronousOrOnOwnVolume(replica *ag.Replica) bool {
+	return replica.Mode == ag.ModeAsynchronous || v.respondsOnOwnVolume(replica)
+}
+
+// lastPossibleCommit returns the latest moment at which any replica can have acknowledged a commit. The grace period
+// of allowDataLoss counts from it. It can be later than the moment at which the group was found blocked: a promotion
+// may have taken effect unseen after that, and its target may have died since.
 func (v *view) lastPossibleCommit(d *draft) time.Time {
-	m := &d.result.Memory
-
-	until := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
+	memory := &d.result.Memory
 	op := v.authority.Operation
+	latest := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
+
 	switch {
-	case !m.HeadlessSince.IsZero():
-		return laterOf(until, m.HeadlessSince)
+	case !memory.HeadlessSince.IsZero():
+		return laterOf(latest, memory.HeadlessSince) // Since then there has certainly been no primary.
 	case op != nil && op.Phase != ag.PhasePromoting:
-		return v.now // an earlier holder is not fenced yet
+		return v.now // An earlier holder is not fenced yet.
 	case op != nil && len(op.Steps) > 0:
-		until = laterOf(until, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then
+		latest = laterOf(latest, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then.
 	}
 
 	if v.holderState() != holderUnreachable {
-		return until
+		return latest
 	}
 
-	renewed := v.now.Add(-v.timeSince(v.watch.Seen))
-	if f := m.PrimaryFailure; f != nil && f.Renewals == v.authority.Renewals && f.Since.Before(renewed) {
-		renewed = f.Since // known from before this process began
+	// An unreachable holder may have written for one failover wait after its last renewal.
+	lastRenewal := v.now.Add(-v.timeSince(v.watch.Seen))
+
+	failure := memory.PrimaryFailure
+	if failure != nil && failure.Renewals == v.authority.Renewals && failure.Since.Before(lastRenewal) {
+		lastRenewal = failure.Since // The same renewal was seen before this process began.
 	}
 
-	return laterOf(until, renewed.Add(v.timing.D()))
+	return laterOf(latest, lastRenewal.Add(v.timing.D()))
 }
 
-// failsafeValidUntil is how long a holder that the API server does not hear may have written on the word of its
-// peers, also one that has died since. A peer that has started since does not remember its word, which counts
-// until that start where nothing else tells when the holder ended.
+// failsafeValidUntil returns until when failsafe confirmations may have authorized a holder that could not reach the
+// API server, even one that has died since.
 func (v *view) failsafeValidUntil() time.Time {
 	var until time.Time
-	ended := v.holderState() == holderDead
+
+	holderIsDead := v.holderState() == holderDead
+
 	for i := range v.snapshot.Replicas {
-		switch m := v.snapshot.Replicas[i].Manager; {
-		case m.Reach != ag.ReachOK:
-		case m.Answered():
-			until = laterOf(until, v.now.Add(v.timing.A-m.LastFailsafeAgo))
-		case !ended:
-			until = laterOf(until, v.now.Add(v.timing.A-m.StartedAgo))
+		manager := v.snapshot.Replicas[i].Manager
+		if manager.Reach != ag.ReachOK {
+			continue
+		}
+
+		switch {
+		case manager.Answered():
+			until = laterOf(until, v.now.Add(v.timing.A-manager.LastFailsafeAgo))
+		case !holderIsDead:
+			// A manager does not remember the confirmations of its previous run. Unless the holder's death tells
+			// when it stopped writing, the manager's start counts as a confirmation.
+			until = laterOf(until, v.now.Add(v.timing.A-manager.StartedAgo))
 		}
 	}
 
@@ -256,41 +298,48 @@ func laterOf(a, b time.Time) time.Time {
 	return b
 }
 
-// whyHolderMayStillWrite is why the end of the present holder could not be proven, or nothing: it is not dead, and
-// too few managers answer that could refuse it.
+// whyHolderMayStillWrite returns why the present holder could not be fenced if it lost the Lease now, or "". That is so
+// if it is unreachable together with enough instance managers to confirm it, because those cannot be sealed (R22).
 func (v *view) whyHolderMayStillWrite() string {
-	if v.authority.Holder.Zero() || v.holderState() != holderUnreachable || v.omits("R22 force") {
+	holder := v.authority.Holder
+	if holder.Zero() || v.holderState() != holderUnreachable || v.omits("R22 force") {
 		return ""
 	}
 
-	var open []string
-	for _, name := range v.authority.Rule.Names() {
-		if r := v.snapshot.Find(name); name != v.authority.Holder.Replica &&
-			(r == nil || r.Manager.Reach != ag.ReachOK) {
-			open = append(open, name)
+	var unreachable []string
+
+	for _, name := range withoutName(v.authority.Rule.Names(), holder.Replica) {
+		if replica := v.snapshot.Find(name); replica == nil || replica.Manager.Reach != ag.ReachOK {
+			unreachable = append(unreachable, name)
 		}
 	}
 
-	return v.mayWriteWithText(v.authority.Holder.Replica, open)
+	return v.mayWriteWithText(holder.Replica, unreachable)
 }
 
-// losesLess: synchronous before asynchronous, then one that has followed the last primary before one whose
-// own promotion was passed over (its number may be the higher one), then the higher number, then the one
-// that is not behind.
-func (v *view) losesLess(a, b *ag.Replica) bool {
-	if sa, sb := a.Mode == ag.ModeSynchronous, b.Mode == ag.ModeSynchronous; sa != sb {
-		return sa
+// losesLess reports whether forcing the replica probably loses fewer commits than forcing other. It compares the
+// availability mode, then staleness, then the sequence number, and then the transaction log.
+func (v *view) losesLess(replica, other *ag.Replica) bool {
+	isSynchronous := replica.Mode == ag.ModeSynchronous
+	otherIsSynchronous := other.Mode == ag.ModeSynchronous
+
+	if isSynchronous != otherIsSynchronous {
+		return isSynchronous
 	}
 
-	if sa, sb := slices.Contains(v.authority.Stale, a.Name), slices.Contains(v.authority.Stale, b.Name); sa != sb &&
-		v.authority.LastPrimary != a.Name &&
-		v.authority.LastPrimary != b.Name {
-		return sb
+	// A replica that has followed the last primary beats a stale one whose own promotion was passed over, although
+	// that promotion may have given it the higher sequence number.
+	isStale := slices.Contains(v.authority.Stale, replica.Name)
+	otherIsStale := slices.Contains(v.authority.Stale, other.Name)
+	eitherIsLastPrimary := v.authority.LastPrimary == replica.Name || v.authority.LastPrimary == other.Name
+
+	if isStale != otherIsStale && !eitherIsLastPrimary {
+		return otherIsStale
 	}
 
-	if a.Mode == ag.ModeSynchronous && a.Local.Sequence != b.Local.Sequence {
-		return a.Local.Sequence > b.Local.Sequence
+	if isSynchronous && replica.Local.Sequence != other.Local.Sequence {
+		return replica.Local.Sequence > other.Local.Sequence
 	}
 
-	return b.Behind(a) && !a.Behind(b)
+	return isStrictlyBehind(other, replica)
 }

@@ -2,7 +2,7 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleGate stops everything while the group is paused or was never made.
+// ruleGate stops all later rules, including upkeep, while the group is paused or has not been created yet.
 func ruleGate(v *view, d *draft) bool {
 	switch {
 	case v.policy.Paused:

@@ -2,9 +2,9 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleAbandonedPromotions ends what may still be under way of a promotion that was given up: a
-// FAILOVER that was accepted can take effect long after another replica was promoted, and
-// take the others' votes with it. Beside a primary that writes it claims the pass.
+// ruleAbandonedPromotions ends abandoned promotions while the group has a confirmed primary and no operation. A
+// FAILOVER that SQL Server has accepted can take effect long after another replica was promoted, and then draw the
+// other replicas' votes away from the primary. The rule claims the pass if it takes a replica offline.
 func ruleAbandonedPromotions(v *view, d *draft) bool {
 	if v.confirmedPrimary() == nil || v.authority.Operation != nil {
 		return false
@@ -13,27 +13,29 @@ func ruleAbandonedPromotions(v *view, d *draft) bool {
 	return v.endAbandonedPromotion(d)
 }
 
-// endAbandonedPromotion takes one such replica offline, as soon as it can be reached, and records it.
+// endAbandonedPromotion takes one target of an abandoned promotion offline as soon as it responds, and records that in
+// the Lease. It reports whether it did.
 func (v *view) endAbandonedPromotion(d *draft) bool {
 	if d.swapped || d.disrupted {
 		return false
 	}
 
-	for i, g := range v.authority.Abandoned {
-		r := v.snapshot.Find(g.Run.Replica)
-		if v.abandonedPromotionHasEnded(g) ||
-			!isCertainlyRun(r, g.Run) ||
-			!hasOtherRole(r) ||
-			mayBeRun(r, v.authority.Holder) ||
-			v.isStillBeingFenced(g) {
+	for i, abandoned := range v.authority.Abandoned {
+		if v.abandonedPromotionHasEnded(abandoned) || v.isStillBeingFenced(abandoned) {
+			continue
+		}
+
+		target := v.snapshot.Find(abandoned.Run.Replica)
+		if !isCertainlyRun(target, abandoned.Run) || !hasOtherRole(target) || mayBeRun(target, v.authority.Holder) {
 			continue
 		}
 
 		next := v.authority.Clone()
 		next.Abandoned[i].Ended = true
-		d.addAction(ag.TakeOffline{Replica: r.Name, Why: "its promotion was given up"})
-		d.addAction(ag.Swap{Next: next, Why: r.Name + " is offline: no FAILOVER is under way there"})
-		d.checkAgainSoon("%s to come back", r.Name)
+
+		d.addAction(ag.TakeOffline{Replica: target.Name, Why: "its promotion was given up"})
+		d.addAction(ag.Swap{Next: next, Why: target.Name + " is offline: no FAILOVER is under way there"})
+		d.checkAgainSoon("%s to come back", target.Name)
 
 		return true
 	}
@@ -41,26 +43,29 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 	return false
 }
 
-// abandonedPromotionHasEnded: nothing of it is under way any more. Another run of the same pod, or
-// another pod, means another process: it comes up RESOLVING (FG 0.3 no. 2).
-func (v *view) abandonedPromotionHasEnded(g ag.AbandonedPromotion) bool {
-	if g.Ended || v.proofOfDeath(g.Run) != "" {
+// abandonedPromotionHasEnded reports whether the FAILOVER of an abandoned promotion can no longer take effect.
+func (v *view) abandonedPromotionHasEnded(abandoned ag.AbandonedPromotion) bool {
+	if abandoned.Ended || v.proofOfDeath(abandoned.Run) != "" {
 		return true
 	}
 
-	r := v.snapshot.Find(g.Run.Replica)
+	target := v.snapshot.Find(abandoned.Run.Replica)
+	if !isReachable(target) {
+		return false
+	}
 
-	return isReachable(r) &&
-		r.Manager.Reach == ag.ReachOK &&
-		r.Manager.Nonce != "" &&
-		r.Manager.Nonce != g.Run.Nonce &&
-		r.Manager.HasVolumeLock
+	// Another run, in the same pod or a new one, has another SQL Server process, which starts as RESOLVING
+	// (FG 0.3 no. 2).
+	isAnotherRun := hasKnownNonce(target.Manager) && target.Manager.Nonce != abandoned.Run.Nonce
+
+	return isAnotherRun && target.Manager.HasVolumeLock
 }
 
-// isStillBeingFenced: the grant is in unfenced, where phase fencing ends it; its FAILOVER may not have expired.
-func (v *view) isStillBeingFenced(g ag.AbandonedPromotion) bool {
-	for _, u := range v.authority.Unfenced {
-		if u.Epoch == g.Epoch {
+// isStillBeingFenced reports whether the grant of an abandoned promotion is still listed as unfenced. Its FAILOVER may
+// not have expired then, and the fencing phase is responsible for ending it.
+func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
+	for _, grant := range v.authority.Unfenced {
+		if grant.Epoch == abandoned.Epoch {
 			return true
 		}
 	}
@@ -68,37 +73,45 @@ func (v *view) isStillBeingFenced(g ag.AbandonedPromotion) bool {
 	return false
 }
 
-// updateAbandonedPromotions brings the entries up to date: which have ended, with which number, and
-// which are over.
+// updateAbandonedPromotions returns the list of abandoned promotions for the next Lease record, and whether it differs.
+// A promotion that has ended gets its target's final sequence number. It is dropped once its target has caught up with
+// the primary, and no voter has a higher number that the entry would have to explain.
 func (v *view) updateAbandonedPromotions(
-	p *ag.Replica,
+	primary *ag.Replica,
 	list []ag.AbandonedPromotion,
 ) (next []ag.AbandonedPromotion, changed bool) {
-	level := v.noVoterIsAhead(p)
-	for _, g := range list {
-		r := v.snapshot.Find(g.Run.Replica)
-		if level && r != nil && v.hasCaughtUp(r) {
+	primaryHasHighestSequence := v.noVoterIsAhead(primary)
+
+	for _, abandoned := range list {
+		target := v.snapshot.Find(abandoned.Run.Replica)
+		if primaryHasHighestSequence && target != nil && v.hasCaughtUp(target) {
 			changed = true
 			continue
 		}
 
-		if g.After == 0 && v.abandonedPromotionHasEnded(g) && isReachable(r) && r.Local.Sequence > 0 {
-			g.Ended = true
-			g.After = r.Local.Sequence
+		reportsSequence := isReachable(target) && target.Local.Sequence > 0
+		if abandoned.After == 0 && v.abandonedPromotionHasEnded(abandoned) && reportsSequence {
+			abandoned.Ended = true
+			abandoned.After = target.Local.Sequence
 			changed = true
 		}
 
-		next = append(next, g)
+		next = append(next, abandoned)
 	}
 
 	return next, changed
 }
 
-// noVoterIsAhead: no replica that votes has a number above the primary's, and all of them say so.
-func (v *view) noVoterIsAhead(p *ag.Replica) bool {
+// noVoterIsAhead reports whether all synchronous replicas and the witness respond, and none has a higher sequence
+// number than the primary.
+func (v *view) noVoterIsAhead(primary *ag.Replica) bool {
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Mode != ag.ModeAsynchronous && (!isReachable(r) || r.Local.Sequence > p.Local.Sequence) {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode == ag.ModeAsynchronous {
+			continue
+		}
+
+		if !isReachable(replica) || replica.Local.Sequence > primary.Local.Sequence {
 			return false
 		}
 	}

@@ -2,108 +2,119 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// grantOptions makes the next record: the Lease passes to this replica's run in a new epoch.
-// What is left of the previous holder is proof, or an entry in unfenced; a replica that was, or
-// may have been, primary and is not handing over as planned becomes stale.
+// grantOptions says to which replica grantLease passes the Lease, and what is known about the present holder.
 type grantOptions struct {
 	to *ag.Replica
-	// previousEndedBy is the proof that the present holder has ended, ProofNone when there is none.
+	// previousEndedBy is the proof that the present holder cannot write, or ProofNone.
 	previousEndedBy ag.Proof
-	// planned: the present holder hands over, confirmed: it does not become stale.
+	// planned is set if the present holder gives up the Lease in an orderly way, as in a switchover. No replica
+	// becomes stale then.
 	planned bool
-	// forMissedRenewals: the reason is missing renewals, so that a renewal in between makes the swap fail.
+	// forMissedRenewals is set if the holder loses the Lease because it has stopped renewing it. The swap must then
+	// fail if a renewal comes in between.
 	forMissedRenewals bool
 }
 
-func (v *view) grantLease(g grantOptions) ag.Authority {
+// grantLease returns the next Lease record, in which the current run of options.to is the holder in a new epoch.
+// The revoked grant is listed as unfenced, so that the next promotion waits for a proof that it has ended (R9). Unless
+// the change is planned, every other replica that was or may have been primary becomes stale.
+func (v *view) grantLease(options grantOptions) ag.Authority {
 	next := v.authority.Clone()
 
-	prev := v.authority.Holder
-	promoted := false
-	if op := v.authority.Operation; op != nil {
-		promoted = op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing
+	// A proof is recorded, so that it still holds after its evidence has disappeared.
+	for i, old := range v.fencesOfOldHolders() {
+		next.Unfenced[i].Proven = old.proof
 	}
 
-	for i, f := range v.fencesOfOldHolders() {
-		next.Unfenced[i].Proven = f.proof
+	wasDemotedAsPlanned := options.previousEndedBy == ag.ProofDemoted && options.planned
+	neverWasPrimary := options.previousEndedBy == ag.ProofRefused
+
+	if !v.authority.Holder.Zero() && !wasDemotedAsPlanned && !neverWasPrimary {
+		v.recordRevokedGrant(&next, options)
 	}
 
-	if !prev.Zero() && !(g.previousEndedBy == ag.ProofDemoted && g.planned) && g.previousEndedBy != ag.ProofRefused {
-		e := ag.Grant{
-			Epoch:    v.authority.Epoch,
-			Run:      prev,
-			TakenAt:  v.now,
-			Promoted: promoted,
-			Proven:   g.previousEndedBy,
-		}
-		if g.forMissedRenewals {
-			e.Renewals = v.authority.Renewals
-		}
-
-		if promoted {
-			e.Before = v.authority.Operation.Before
-		}
-
-		if v.omits("R9") {
-			e.Proven = ag.ProofTime
-		}
-
-		next.Unfenced = append(next.Unfenced, e)
-		if promoted {
-			next.Abandoned = append(withoutAbandonedPromotion(next.Abandoned, prev.Replica), ag.AbandonedPromotion{
-				Epoch:  v.authority.Epoch,
-				Run:    prev,
-				Before: v.recordedSequence(prev.Replica),
-				Ended:  g.previousEndedBy == ag.ProofDeath,
-			})
-		}
-	}
-
-	if !g.planned {
-		for _, name := range append([]string{v.authority.LastPrimary}, v.authority.MaybePrimary...) {
-			if name != g.to.Name {
+	if !options.planned {
+		for _, name := range v.possiblePrimaries() {
+			if name != options.to.Name {
 				next.Stale = withName(next.Stale, name)
 			}
 		}
 	}
 
-	next.Holder = runOf(g.to)
+	next.Holder = runOf(options.to)
 	next.Epoch = v.authority.Epoch + 1
 	next.Sequences = v.highestSequences()
 
 	return next
 }
 
-// weakerCommitRule is the record with which a candidate is promoted: min k and the union of the
-// sets of the recorded rule and the candidate's own configuration. It takes effect with
-// phase promoting, the first in which the candidate could acknowledge anything: until
-// then the commits to be found were made under the recorded rule.
-func (v *view) weakerCommitRule(r *ag.Replica) ag.CommitRule {
+// recordRevokedGrant lists the present holder's grant as unfenced in the next record. If the holder is being promoted,
+// it also records that promotion as abandoned, because the FAILOVER may still take effect (R21).
+func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
+	holder := v.authority.Holder
+	revoked := ag.Grant{
+		Epoch:    v.authority.Epoch,
+		Run:      holder,
+		TakenAt:  v.now,
+		Promoted: v.wasFailoverSentToHolder(),
+		Proven:   options.previousEndedBy,
+	}
+
+	if options.forMissedRenewals {
+		revoked.Renewals = v.authority.Renewals
+	}
+
+	if v.omits("R9") {
+		revoked.Proven = ag.ProofTime
+	}
+
+	if revoked.Promoted {
+		revoked.Before = v.authority.Operation.Before
+		next.Abandoned = append(withoutAbandonedPromotion(next.Abandoned, holder.Replica), ag.AbandonedPromotion{
+			Epoch:  v.authority.Epoch,
+			Run:    holder,
+			Before: v.recordedSequence(holder.Replica),
+			Ended:  options.previousEndedBy == ag.ProofDeath,
+		})
+	}
+
+	next.Unfenced = append(next.Unfenced, revoked)
+}
+
+// weakerCommitRule returns the commit rule to record when the target is promoted. The target will commit by its own
+// configuration, and the Lease must never claim more copies of a commit than exist. So the result has the lower k and
+// the synchronous replicas of both the recorded rule and that configuration.
+//
+// It is recorded with the promoting phase, the first in which the target can acknowledge anything. Until then, an
+// election looks for commits that were made under the old rule.
+func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	rule := ag.CommitRule{
 		Number: v.authority.Rule.Number,
 		K:      v.authority.Rule.K,
 		Set:    append([]ag.Member(nil), v.authority.Rule.Set...),
 	}
 	changed := false
-	if r.Local.RequiredToCommit < rule.K && !v.omits("weaker") {
-		rule.K = r.Local.RequiredToCommit
+
+	if target.Local.RequiredToCommit < rule.K && !v.omits("weaker") {
+		rule.K = target.Local.RequiredToCommit
 		changed = true
 	}
 
-	for _, c := range r.Local.Configured {
-		if c.Mode != ag.ModeSynchronous {
+	for _, configured := range target.Local.Configured {
+		if configured.Mode != ag.ModeSynchronous {
 			continue
 		}
 
 		for i := range v.snapshot.Replicas {
-			o := &v.snapshot.Replicas[i]
-			if isSameServer(o.Name, c.Server) && !rule.Has(o.Name) {
-				rule.Set = append(rule.Set, ag.Member{Replica: o.Name, PVCUID: o.Pod.PVCUID})
+			replica := &v.snapshot.Replicas[i]
+			if isSameServer(replica.Name, configured.Server) && !rule.Has(replica.Name) {
+				rule.Set = append(rule.Set, ag.Member{Replica: replica.Name, PVCUID: replica.Pod.PVCUID})
 				changed = true
 			}
 		}
@@ -116,76 +127,89 @@ func (v *view) weakerCommitRule(r *ag.Replica) ag.CommitRule {
 	return rule
 }
 
-// sealManagers is R22: every manager that answers is sealed below the epoch, before the swap
-// that grants it; at least Ns − k of them, and with k = 0 the candidate. The last primary
-// itself needs no others.
-func (v *view) sealManagers(to *ag.Replica, epoch int64, lastPrimary bool) ag.Seal {
-	s := ag.Seal{Epoch: epoch, Version: v.authority.Version}
-	s.Replicas = append(s.Replicas, to.Name)
+// sealManagers returns the action that tells every responding instance manager, the target's first, to stop confirming
+// the holders below this epoch (R22). The action belongs before the swap that grants the epoch: if fewer managers than
+// sealsNeeded accept it, it fails, and the swap is not made.
+func (v *view) sealManagers(target *ag.Replica, epoch int64, onlyOwnSeal bool) ag.Seal {
+	seal := ag.Seal{
+		Replicas: []string{target.Name},
+		Need:     v.sealsNeeded(onlyOwnSeal),
+		Epoch:    epoch,
+		Version:  v.authority.Version,
+	}
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name != to.Name && r.Manager.Reach == ag.ReachOK {
-			s.Replicas = append(s.Replicas, r.Name)
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name != target.Name && replica.Manager.Reach == ag.ReachOK {
+			seal.Replicas = append(seal.Replicas, replica.Name)
 		}
 	}
 
-	s.Need = v.sealsNeeded(lastPrimary)
-
-	return s
+	return seal
 }
 
-func (v *view) sealsNeeded(lastPrimary bool) int {
-	ns := len(v.authority.Rule.Set)
-	k := int(v.authority.Rule.K)
-	if lastPrimary || k <= 0 || v.omits("R22") {
+// sealsNeeded returns how many instance managers must be sealed so that too few are left to confirm the old primary
+// (R22). That is Ns − k. With k = 0 the failsafe needs all of them, so one seal is enough.
+//
+// Callers set onlyOwnSeal if the target needs no other replica, as when the election relies on the last primary or
+// the failover is forced.
+func (v *view) sealsNeeded(onlyOwnSeal bool) int {
+	synchronous := len(v.authority.Rule.Set)
+	required := int(v.authority.Rule.K)
+
+	if onlyOwnSeal || required <= 0 || v.omits("R22") {
 		return 1
 	}
 
-	return max(ns-k, 1)
+	return max(synchronous-required, 1)
 }
 
-// whySealsAreMissing is why a promotion cannot have its seals on this snapshot, or nothing.
-func (v *view) whySealsAreMissing(to *ag.Replica, epoch int64, lastPrimary bool) string {
-	need := v.sealsNeeded(lastPrimary)
-	have := 0
-	missing := ""
-
+// whySealsAreMissing returns why the snapshot does not show the seals that the target's promotion needs, or "". The
+// target's own instance manager must be sealed, and sealsNeeded managers of synchronous replicas in all (R22).
+func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, onlyOwnSeal bool) string {
 	if v.omits("R22") {
 		return ""
 	}
 
+	if !isSealed(target.Manager, epoch) {
+		return fmt.Sprintf("the manager of the candidate %s is not sealed", target.Name)
+	}
+
+	sealed := 0
+	unsealedNames := ""
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		// An asynchronous one that is forced needs no other than itself, as any that is forced.
-		if r.Mode != ag.ModeSynchronous && (r.Name != to.Name || !lastPrimary) {
+		replica := &v.snapshot.Replicas[i]
+
+		// A forced target needs only its own seal, which therefore counts even if the target is asynchronous.
+		counts := replica.Mode == ag.ModeSynchronous || (onlyOwnSeal && replica.Name == target.Name)
+		if !counts {
 			continue
 		}
 
-		if isSealed(r.Manager, epoch) {
-			have++
+		if isSealed(replica.Manager, epoch) {
+			sealed++
 		} else {
-			missing += " " + r.Name
+			unsealedNames += " " + replica.Name
 		}
 	}
 
-	if !isSealed(to.Manager, epoch) {
-		return fmt.Sprintf("the manager of the candidate %s is not sealed", to.Name)
-	}
-
-	if have >= need {
+	needed := v.sealsNeeded(onlyOwnSeal)
+	if sealed >= needed {
 		return ""
 	}
 
-	return fmt.Sprintf("%d of %d needed managers are sealed, not:%s", have, need, missing)
+	return fmt.Sprintf("%d of %d needed managers are sealed, not:%s", sealed, needed, unsealedNames)
 }
 
-// newOperation is the record of an operation before its first effect.
+// newOperation returns the operation to record in the Lease before a role change has its first effect. After the time
+// limit, any controller may end it (R2). request is nil for a role change that the operator starts by itself.
 func (v *view) newOperation(
 	kind ag.OperationKind,
 	phase ag.OperationPhase,
 	from, target, cause string,
-	limit time.Duration,
-	req *ag.Request,
+	timeLimit time.Duration,
+	request *ag.Request,
 ) *ag.Operation {
 	op := &ag.Operation{
 		ID:        fmt.Sprintf("%s-%d-%d", kind, v.authority.Epoch, v.now.Unix()),
@@ -197,30 +221,30 @@ func (v *view) newOperation(
 		Owner:     v.input.Observer,
 		Cause:     cause,
 		StartedAt: v.now,
-		Deadline:  v.now.Add(limit),
+		Deadline:  v.now.Add(timeLimit),
+		Steps:     []ag.Step{{At: v.now, What: cause}},
 	}
-	if req != nil {
-		op.RequestID = req.ID
+	if request != nil {
+		op.RequestID = request.ID
 	}
-
-	op.Steps = []ag.Step{{At: v.now, What: cause}}
 
 	return op
 }
 
-// withStep is a copy of an operation in its next phase, with a line in its timeline.
+// withStep returns a copy of the operation in the given phase, owned by this process, with one more step in its
+// timeline.
 func (v *view) withStep(op *ag.Operation, phase ag.OperationPhase, format string, args ...any) *ag.Operation {
-	c := *op
-	c.Phase = phase
+	next := *op
+	next.Phase = phase
+	next.Owner = v.input.Observer
+	next.Steps = append(slices.Clone(op.Steps), ag.Step{At: v.now, What: fmt.Sprintf(format, args...)})
 
-	c.Owner = v.input.Observer
-	c.Steps = append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: fmt.Sprintf(format, args...)})
-	if len(c.Steps) > maxOperationSteps {
-		c.Steps = append(c.Steps[:1:1], c.Steps[len(c.Steps)-maxOperationSteps+1:]...)
+	if excess := len(next.Steps) - maxOperationSteps; excess > 0 {
+		next.Steps = slices.Delete(next.Steps, 1, 1+excess) // The first step states the cause, and stays.
 	}
 
-	return &c
+	return &next
 }
 
-// maxOperationSteps bounds a timeline: the first line and the newest are kept.
+// maxOperationSteps limits the timeline of an operation. The first step and the newest ones are kept.
 const maxOperationSteps = 30

@@ -6,12 +6,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// unmarkedDatabase names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
-// secondary that was suspended or stopped by order learns that it has been left out. Where only the witness
-// speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks. Nor does
-// the comparison among candidates tell it where those that have more may not win.
-func unmarkedDatabase(r *ag.Replica) string {
-	for _, db := range r.Local.Databases {
+// A secondary is left out when the primary continues to commit without it. Usually its sequence number is then lower.
+// But a secondary that was suspended or stopped on purpose still receives the configuration that leaves it out, and so
+// has the newest number although it lacks commits. Only the mark is_failover_ready in that configuration shows this.
+//
+// An election needs the mark if only the witness responds besides the secondary, because no other replica then shows
+// what the secondary lacks. It also needs the mark if the replicas that have more may not win, because log positions
+// are compared only among the candidates.
+
+// unmarkedDatabase returns the name of a copy that the replica's own configuration does not mark as synchronized
+// (is_failover_ready), or "".
+func unmarkedDatabase(replica *ag.Replica) string {
+	for _, db := range replica.Local.Databases {
 		if !db.FailoverReady {
 			return db.Name
 		}
@@ -20,49 +26,63 @@ func unmarkedDatabase(r *ag.Replica) string {
 	return ""
 }
 
-func refuseNotFailoverReady(r *ag.Replica) refusal {
+// refuseNotFailoverReady returns the refusal for a replica that has an unmarked database.
+func refuseNotFailoverReady(replica *ag.Replica) refusal {
 	return newRefusal("R13",
 		"by its own configuration database %s is not synchronized here: the last primary continued without it",
-		unmarkedDatabase(r))
+		unmarkedDatabase(replica))
 }
 
-// isLeftOut: r is not marked as synchronized, and one of the others has more log, was primary, or is marked.
-// Positions do not clear it: they may be of two recovery forks, and a former primary may show that of its
-// slowest secondary.
-func (v *view) isLeftOut(r *ag.Replica, others []*ag.Replica) bool {
-	wrote := v.possiblePrimaries()
-	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
+// isLeftOut reports whether the replica is not marked as synchronized, while one of the others has more transaction
+// log, was primary, or is marked.
+//
+// Equal log positions do not clear the replica. They may be of two recovery forks, and a former primary may show the
+// position of its slowest secondary.
+func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
+	if unmarkedDatabase(replica) == "" {
+		return false
+	}
 
-	return unmarkedDatabase(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
-		complete := o.Name != r.Name &&
-			(contains(wrote, o.Name) || (unmarkedDatabase(o) == "" && o.Local.Sequence >= r.Local.Sequence))
+	return slices.ContainsFunc(others, func(other *ag.Replica) bool {
+		if isStrictlyBehind(replica, other) {
+			return true
+		}
 
-		return isStrictlyBehind(r, o) || (complete && !newest)
+		// The newest primary needs no mark to have every commit.
+		if other.Name == replica.Name || v.isNewestPossiblePrimary(replica.Name) {
+			return false
+		}
+
+		otherWasPrimary := contains(v.possiblePrimaries(), other.Name)
+		otherIsMarked := unmarkedDatabase(other) == "" && other.Local.Sequence >= replica.Local.Sequence
+
+		return otherWasPrimary || otherIsMarked
 	})
 }
 
-// leftOutAt lists the replicas that these recorded numbers do not mark as synchronized. Of one that does not
-// show that configuration now, the notes have told it before.
-func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
+// leftOutAt returns the replicas that are not marked as synchronized in the configuration with their recorded sequence
+// number. For a replica that does not show this configuration now, it repeats what the notes say.
+func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 	var names []string
-	for _, s := range numbers {
-		out := v.wasLeftOut(s.Replica)
-		if r := v.snapshot.Find(s.Replica); isReachable(r) &&
-			v.whyNotThisReplica(r).isZero() &&
-			r.Local.Sequence == s.Sequence &&
-			len(r.Local.Databases) > 0 {
-			out = unmarkedDatabase(r) != ""
+
+	for _, recorded := range sequences {
+		replica := v.snapshot.Find(recorded.Replica)
+		responds := isReachable(replica) && v.whyNotThisReplica(replica).isZero()
+
+		leftOut := v.wasLeftOut(recorded.Replica)
+		if responds && replica.Local.Sequence == recorded.Sequence && len(replica.Local.Databases) > 0 {
+			leftOut = unmarkedDatabase(replica) != ""
 		}
 
-		if out {
-			names = append(names, s.Replica)
+		if leftOut {
+			names = append(names, recorded.Replica)
 		}
 	}
 
 	return names
 }
 
-// noteLeftOut keeps that list beside the numbers of the next record.
+// noteLeftOut updates the notes' list of left-out replicas to match the sequence numbers of the next record.
 func (v *view) noteLeftOut(next *ag.Authority) {
 	next.Notes = next.Notes.Clone()
 	if next.Notes != nil {
@@ -70,15 +90,16 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 	}
 }
 
-// wasLeftOut: the primary went on without this replica, though its recorded number may be the newest. A promotion
-// replaces the configuration that tells so.
+// wasLeftOut reports whether the notes say that the primary continued without this replica, although its recorded
+// sequence number may be the newest. The notes keep this because a promotion replaces the configuration that shows it.
 func (v *view) wasLeftOut(name string) bool {
 	return v.authority.Notes != nil && contains(v.authority.Notes.LeftOut, name) && !v.omits("left out")
 }
 
-// positionsAreIncomparable: a copy of o shows no position, or one of another recovery fork than r's.
-func positionsAreIncomparable(r, o *ag.Replica) bool {
-	return slices.ContainsFunc(o.Local.Databases, func(db ag.Database) bool {
-		return db.HardenedLSN == "" || ag.OtherFork(findDatabase(r.Local.Databases, db.Name), &db)
+// positionsAreIncomparable reports whether a copy on other shows no log position, or is on another recovery fork than
+// the replica's copy.
+func positionsAreIncomparable(replica, other *ag.Replica) bool {
+	return slices.ContainsFunc(other.Local.Databases, func(db ag.Database) bool {
+		return db.HardenedLSN == "" || ag.OtherFork(findDatabase(replica.Local.Databases, db.Name), &db)
 	})
 }

@@ -1,123 +1,147 @@
 package decide
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
 
-// Of each member the record keeps the volume on which it counts as an answer (Rule.Set), the highest
-// number that it has had (Sequences), and whether it is stale: it was, or may have been, primary, was absent
-// from an election, or was left behind by a FORCE, and has not caught up since.
+// The Lease record keeps three facts about a replica, which this file reads and updates:
+//
+//   - Rule.Set has the data volume on which a synchronous replica counts in an election.
+//   - Sequences has the highest sequence number that the replica has had.
+//   - Stale lists the replica if it was or may have been primary, was absent from an election, or was left behind by
+//     a forced or manual failover, and has not caught up since.
 
+// recordedPVC returns the UID of the replica's data PVC in the commit rule, and whether the rule has the replica.
 func (v *view) recordedPVC(name string) (string, bool) {
-	for _, m := range v.authority.Rule.Set {
-		if m.Replica == name {
-			return m.PVCUID, true
+	for _, member := range v.authority.Rule.Set {
+		if member.Replica == name {
+			return member.PVCUID, true
 		}
 	}
 
 	return "", false
 }
 
+// recordedSequence returns the highest sequence number that the Lease records for the replica, or 0.
 func (v *view) recordedSequence(name string) int64 {
-	for _, s := range v.authority.Sequences {
-		if s.Replica == name {
-			return s.Sequence
+	for _, recorded := range v.authority.Sequences {
+		if recorded.Replica == name {
+			return recorded.Sequence
 		}
 	}
 
 	return 0
 }
 
-// highestSequences are the highest numbers ever recorded, with those of this snapshot.
+// highestSequences returns the recorded sequence numbers, raised to the trusted numbers of this snapshot.
 func (v *view) highestSequences() []ag.ReplicaSequence {
-	out := append([]ag.ReplicaSequence(nil), v.authority.Sequences...)
+	sequences := append([]ag.ReplicaSequence(nil), v.authority.Sequences...)
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Mode == ag.ModeAsynchronous ||
-			!isReachable(r) ||
-			!v.whyNotTrusted(r).isZero() ||
-			v.isOfAnotherPromotion(r) {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode == ag.ModeAsynchronous || !v.respondsWithTrustedSequence(replica) {
+			continue
+		}
+
+		// After a manual promotion, only the number from before tells whether the replica had every commit.
+		if v.isOfAnotherPromotion(replica) {
 			continue
 		}
 
 		found := false
-		for j := range out {
-			if out[j].Replica == r.Name {
-				out[j].Sequence = max(out[j].Sequence, r.Local.Sequence)
+
+		for j := range sequences {
+			if sequences[j].Replica == replica.Name {
+				sequences[j].Sequence = max(sequences[j].Sequence, replica.Local.Sequence)
 				found = true
 			}
 		}
 
 		if !found {
-			out = append(out, ag.ReplicaSequence{Replica: r.Name, Sequence: r.Local.Sequence})
+			sequences = append(sequences, ag.ReplicaSequence{Replica: replica.Name, Sequence: replica.Local.Sequence})
 		}
 	}
 
-	return out
+	return sequences
 }
 
-// lowerRecordedSequence lowers what is recorded for a replica that is synchronized with the primary:
-// with what the primary has seen of it, a higher number of its past, which it had from
-// another configuration, says nothing any more.
-func lowerRecordedSequence(list []ag.ReplicaSequence, r *ag.Replica) []ag.ReplicaSequence {
-	out := append([]ag.ReplicaSequence(nil), list...)
-	for i := range out {
-		if out[i].Replica == r.Name && r.Local.Sequence > 0 {
-			out[i].Sequence = r.Local.Sequence
+// lowerRecordedSequence returns a copy of the list with the replica's present sequence number, even if that is lower.
+// It is for a replica that the primary has seen synchronized: a higher number that the replica had from another
+// configuration no longer means anything then.
+func lowerRecordedSequence(list []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
+	sequences := append([]ag.ReplicaSequence(nil), list...)
+	for i := range sequences {
+		if sequences[i].Replica == replica.Name && replica.Local.Sequence > 0 {
+			sequences[i].Sequence = replica.Local.Sequence
 		}
 	}
 
-	return out
+	return sequences
 }
 
-// hasCaughtUp: the primary has seen every copy of this synchronous replica SYNCHRONIZED
-// under itself.
-func (v *view) hasCaughtUp(r *ag.Replica) bool {
-	if r.Mode != ag.ModeSynchronous ||
-		!isReachable(r) ||
-		r.Local.Role != ag.RoleSecondary ||
-		!v.whyNotThisReplica(r).isZero() ||
-		r.Local.Sequence <= 0 {
+// hasCaughtUp reports whether the replica is a synchronous secondary whose copies the present primary all sees as
+// SYNCHRONIZED.
+func (v *view) hasCaughtUp(replica *ag.Replica) bool {
+	if replica.Mode != ag.ModeSynchronous || !isRespondingSecondary(replica) {
 		return false
 	}
 
-	if r.Remote != nil && len(r.Remote.Databases) == 0 && len(v.policy.Databases) > 0 {
+	if !v.whyNotThisReplica(replica).isZero() || replica.Local.Sequence <= 0 {
 		return false
 	}
 
-	return v.whyNotSynchronized(r).isZero()
+	// The group should have databases, and the primary sees none of them on this replica.
+	if replica.Remote != nil && len(replica.Remote.Databases) == 0 && len(v.policy.Databases) > 0 {
+		return false
+	}
+
+	return v.whyNotSynchronized(replica).isZero()
 }
 
-// markAllStaleExcept: after FORCE none of the others counts until it has caught up.
-func (v *view) markAllStaleExcept(next *ag.Authority, p *ag.Replica) {
+func isRespondingSecondary(replica *ag.Replica) bool {
+	return isReachable(replica) && replica.Local.Role == ag.RoleSecondary
+}
+
+// markAllStaleExcept marks every other synchronous replica as stale in the next record. After a forced failover, none
+// of them may count until it has caught up with the new primary.
+func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	for _, name := range v.authority.Rule.Names() {
-		if name != p.Name && !v.omits("all stale") {
+		if name != primary.Name && !v.omits("all stale") {
 			next.Stale = withName(next.Stale, name)
 		}
 	}
 }
 
-// markAbsentStale: a member that has no part in the election may have followed an earlier primary further than
-// the winner. Its number and its log would win the next election, without the winner's commits. No replica is
-// ahead of a primary that succeeds itself.
-func (v *view) markAbsentStale(next *ag.Authority, to *ag.Replica) {
-	if (to.Name == v.authority.LastPrimary && len(v.authority.MaybePrimary) == 0) || v.omits("absent") {
+// markAbsentStale marks the synchronous replicas that took no part in the election as stale in the next record. Such a
+// replica may have followed an earlier primary further than the winner has. Its sequence number and transaction log
+// would then win the next election, although it lacks the winner's commits.
+func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
+	// No replica is ahead of a primary that is promoted again.
+	if v.isOnlyPossiblePrimary(winner.Name) || v.omits("absent") {
 		return
 	}
 
 	for _, name := range v.authority.Rule.Names() {
-		if name != to.Name && !v.whyNotOnOwnVolume(v.snapshot.Find(name)).isZero() {
+		if name != winner.Name && !v.respondsOnOwnVolume(v.snapshot.Find(name)) {
 			next.Stale = withName(next.Stale, name)
 		}
 	}
 }
 
-// markRivalsStale: a person's promotion had no election. A member whose number is not seen to be of an earlier
-// promotion may have it from another manual one, and would win without the commits of this primary.
-func (v *view) markRivalsStale(next *ag.Authority, p *ag.Replica) {
-	for _, name := range v.authority.Rule.Names() {
-		r := v.snapshot.Find(name)
-		if v.policy.External &&
-			name != p.Name &&
-			(!v.whyNotOnOwnVolume(r).isZero() || r.Local.Sequence>>32 >= p.Local.Sequence>>32) {
+// markRivalsStale marks synchronous replicas as stale when a manually promoted primary is accepted without an election.
+// Only a replica whose sequence number is seen to be from an earlier promotion is spared. Any other may have its number
+// from another manual promotion, and would win the next election without the commits of this primary.
+func (v *view) markRivalsStale(next *ag.Authority, primary *ag.Replica) {
+	if !v.policy.External {
+		return
+	}
+
+	for _, name := range withoutName(v.authority.Rule.Names(), primary.Name) {
+		replica := v.snapshot.Find(name)
+
+		isOfEarlierPromotion := v.respondsOnOwnVolume(replica) &&
+			promotionCount(replica.Local.Sequence) < promotionCount(primary.Local.Sequence)
+		if !isOfEarlierPromotion {
 			next.Stale = withName(next.Stale, name)
 		}
 	}

@@ -6,169 +6,220 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// notesAreCurrent: the notes speak of the present grant. One that begins a FORCE leaves their term as it is:
-// a process that does not know them may carry it out, and only then would they say too little.
+// The notes (ag.Notes) are stored in the Lease beside its record. They list the replicas that may hold commits which a
+// forced failover has lost, so that the operator discards nothing there until a person decides.
+//
+// A process of an older release can grant the Lease without updating the notes. So the notes name the epoch in which
+// they were last updated (Notes.Term), and the functions here fall back on other evidence if that is an earlier one.
+
+// notesAreCurrent reports whether the notes describe this epoch, or the previous one while a forced
+// failover is fencing.
+//
+// The grant that begins a forced failover leaves the notes' epoch as it is. If a process that does not know the notes
+// then sends the FORCE, they lack that loss, and their old epoch shows it.
 func (v *view) notesAreCurrent() bool {
-	a := v.authority
-	return a.Noted() || (a.Notes != nil && isForcePending(a.Operation) && a.Notes.Term.Epoch == a.Epoch-1)
+	record := v.authority
+	if record.Noted() {
+		return true
+	}
+
+	return record.Notes != nil && isForcePending(record.Operation) && record.Notes.Term.Epoch == record.Epoch-1
 }
 
-// isForcePending: a FORCE was ordered, and not sent yet.
+// isForcePending reports whether the operation is a forced failover whose FORCE has not been sent yet.
 func isForcePending(op *ag.Operation) bool {
 	return op != nil && op.Kind == ag.OperationForced && op.Phase == ag.PhaseFencing
 }
 
-// mayHoldMore: a FORCE has lost something, or may have, and this replica has not caught up since:
-// what is missed may be on it, and nowhere else.
-func (v *view) mayHoldMore(r *ag.Replica) bool {
-	switch {
-	case v.omits("I4"):
+// mayHoldMore reports whether the replica may be the only place with commits that a forced failover has lost. That
+// lasts until the replica has caught up with the new primary.
+func (v *view) mayHoldMore(replica *ag.Replica) bool {
+	if v.omits("I4") {
 		return false
-	case v.isUnchecked(r) && v.wasLeftBehindByForce(r), v.wasSuspendedByUnseenForce(r):
-		return true
-	case v.notesAreCurrent():
-		return contains(v.authority.Notes.MayHoldMore, r.Name)
-	case v.authority.Notes != nil && contains(v.authority.Notes.MayHoldMore, r.Name):
+	}
+
+	// The replica's copies can show a FORCE of which the notes know nothing.
+	if (v.isUnchecked(replica) && v.wasLeftBehindByForce(replica)) || v.wasSuspendedByUnseenForce(replica) {
 		return true
 	}
 
-	// Who has granted last did not know the notes, but has recorded who caught up since.
-	return (v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory) && v.isNotKnownToFollow(r)
+	isListed := v.authority.Notes != nil && contains(v.authority.Notes.MayHoldMore, replica.Name)
+	if isListed || v.notesAreCurrent() {
+		return isListed
+	}
+
+	// The process that granted the Lease last did not know the notes, but did record which replicas have caught up.
+	// A full history may have dropped a forced failover.
+	mayHaveForced := v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory
+
+	return mayHaveForced && v.isNotKnownToFollow(replica)
 }
 
-// isNotKnownToFollow: the record does not say that this replica has caught up with the last primary.
-func (v *view) isNotKnownToFollow(r *ag.Replica) bool {
-	return contains(v.authority.Stale, r.Name) || r.Mode == ag.ModeAsynchronous
+// isNotKnownToFollow reports whether the Lease record leaves open that the replica has not caught up with the last
+// primary. The record tracks that only for synchronous replicas.
+func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
+	return contains(v.authority.Stale, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
-// isUnchecked: there may have been a FORCE of which no note tells, and this replica has not followed since.
-func (v *view) isUnchecked(r *ag.Replica) bool {
+// isUnchecked reports whether there may have been a forced failover that the notes lack, and the replica has not
+// followed a primary since.
+func (v *view) isUnchecked(replica *ag.Replica) bool {
 	if v.omits("unchecked") {
 		return false
 	}
 
-	return v.whyRecordIsLost() != "" ||
-		(v.authority.Notes != nil && contains(v.authority.Notes.Unchecked, r.Name)) ||
-		(!v.notesAreCurrent() && v.isNotKnownToFollow(r))
+	if v.whyRecordIsLost() != "" {
+		return true
+	}
+
+	isListed := v.authority.Notes != nil && contains(v.authority.Notes.Unchecked, replica.Name)
+
+	return isListed || (!v.notesAreCurrent() && v.isNotKnownToFollow(replica))
 }
 
-// wasLeftBehindByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork
-// than the primary's (FG 4.9). A copy that is not started shows no fork, and one that has not met the
-// primary yet is not suspended.
-func (v *view) wasLeftBehindByForce(r *ag.Replica) bool {
-	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		own := v.copyOnPrimary(db.Name)
-		return isSuspendedByForce(r, db) || suspendReasonIsHidden(r, db) || ag.OtherFork(own, &db)
+// wasLeftBehindByForce reports whether a copy on the replica shows a sign of a forced failover: it is suspended for
+// that reason or a hidden one, or is on another recovery fork than the primary's copy (FG 4.9). Both signs are needed,
+// because a copy that has not started shows no fork, and one that has not connected to the primary is not suspended.
+func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
+	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
+		onPrimary := v.copyOnPrimary(db.Name)
+		return isSuspendedByForce(replica, db) || suspendReasonIsHidden(replica, db) || ag.OtherFork(onPrimary, &db)
 	})
 }
 
-// wasSuspendedByUnseenForce: a copy of this replica is suspended by a FORCE, and the present term began with none. A
-// person has sent it before the operator promoted this primary.
-func (v *view) wasSuspendedByUnseenForce(r *ag.Replica) bool {
+// wasSuspendedByUnseenForce reports whether a FORCE has suspended a copy on the replica, although the operator has sent
+// none in this epoch. A person has then sent one before the operator promoted the present primary.
+func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits("unchecked") {
 		return false
 	}
 
-	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		own := v.copyOnPrimary(db.Name)
-		if own == nil || own.Suspended {
+	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
+		// A copy that is suspended on the primary too is no sign of a FORCE.
+		onPrimary := v.copyOnPrimary(db.Name)
+		if onPrimary == nil || onPrimary.Suspended {
 			return false
 		}
 
-		return (isSuspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) ||
-			(suspendReasonIsHidden(r, db) && ag.OtherFork(own, &db))
+		isOnSameFork := onPrimary.RecoveryFork != "" && onPrimary.RecoveryFork == db.RecoveryFork
+		if isSuspendedByForce(replica, db) && !isOnSameFork {
+			return true
+		}
+
+		return suspendReasonIsHidden(replica, db) && ag.OtherFork(onPrimary, &db)
 	})
 }
 
-// isSuspendedByForce: the copy says so itself, or the primary says so of it.
-func isSuspendedByForce(r *ag.Replica, db ag.Database) bool {
+// isSuspendedByForce reports whether the replica or the primary shows this copy as suspended in the way that a forced
+// failover causes. A suspension without a reason counts too.
+func isSuspendedByForce(replica *ag.Replica, db ag.Database) bool {
 	if db.Suspended {
 		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
 
-	return r.Remote != nil && slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
-		return there.Name == db.Name && there.Suspended && there.SuspendReason == ag.SuspendedByPartner
+	if replica.Remote == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(replica.Remote.Databases, func(remote ag.Database) bool {
+		return remote.Name == db.Name && remote.Suspended && remote.SuspendReason == ag.SuspendedByPartner
 	})
 }
 
-// isSuspendedByFork: the reason of this suspended copy says that the primary's log has gone another way.
+// isSuspendedByFork reports whether the reason for a copy's suspension is that the primary's transaction log has
+// diverged from the copy's.
 func isSuspendedByFork(db ag.Database) bool {
 	return db.SuspendReason == ag.SuspendedByPartner ||
 		db.SuspendReason == ag.SuspendedLogsDiffer ||
 		db.SuspendReason == ag.SuspendedNoCommonLog
 }
 
-// suspendReasonIsHidden: a restart has replaced the reason of this suspended copy, which may have been a FORCE.
-func suspendReasonIsHidden(r *ag.Replica, db ag.Database) bool {
-	return db.Suspended && db.SuspendReason == ag.SuspendedBeforeRestart && !r.SuspendedForStop(db)
+// suspendReasonIsHidden reports whether a restart has replaced the reason for a copy's suspension, which may have been
+// a forced failover. A copy that the instance manager suspended for that restart does not count.
+func suspendReasonIsHidden(replica *ag.Replica, db ag.Database) bool {
+	return db.Suspended && db.SuspendReason == ag.SuspendedBeforeRestart && !replica.SuspendedForStop(db)
 }
 
-// copyOnPrimary is the primary's own copy of a database, or nil.
+// copyOnPrimary returns the confirmed primary's own copy of a database, or nil.
 func (v *view) copyOnPrimary(name string) *ag.Database {
-	if p := v.confirmedPrimary(); p != nil {
-		return findDatabase(p.Local.Databases, name)
+	if primary := v.confirmedPrimary(); primary != nil {
+		return findDatabase(primary.Local.Databases, name)
 	}
 
 	return nil
 }
 
-// wasForcedInThisEpoch: FORCE was sent in the present grant.
+// wasForcedInThisEpoch reports whether the notes say that FORCE was sent under the present grant.
 func (v *view) wasForcedInThisEpoch() bool {
 	return v.authority.Noted() && v.authority.Notes.Term.Forced
 }
 
-// historyHasForcedFailover: the history tells of a FORCE onto another replica.
+// historyHasForcedFailover reports whether the history of role changes has a forced failover to another replica.
 func (v *view) historyHasForcedFailover() bool {
-	return slices.ContainsFunc(v.input.Memory.History, func(h ag.RoleChange) bool {
-		return h.Kind == ag.ChangeForced && h.From != h.To
+	return slices.ContainsFunc(v.input.Memory.History, func(change ag.RoleChange) bool {
+		return change.Kind == ag.ChangeForced && change.From != change.To
 	})
 }
 
-// anotherMayHoldMore: some replica other than this one is on the list. Then the last primary, whichever it was, is
-// promoted with FORCE, because that suspends all other copies before they follow it (FG 4.9).
-func (v *view) anotherMayHoldMore(but string) bool {
-	return v.authority.Notes != nil &&
-		len(withoutName(v.authority.Notes.MayHoldMore, but)) > 0 &&
-		!v.omits("I4") &&
-		!v.omits("only forced")
-}
-
-// mustForce: this promotion is sent as FORCE.
-func (v *view) mustForce(op *ag.Operation, to *ag.Replica) bool {
-	return op.Kind == ag.OperationForced ||
-		(v.policy.External && to.Name == v.authority.LastPrimary && v.anotherMayHoldMore(to.Name))
-}
-
-// isForceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
-// It counts as the newest that may have been primary, and lacks commits all the same.
-func (v *view) isForceUnfinished(name string) bool {
-	return v.wasForcedInThisEpoch() &&
-		v.authority.Holder.Replica == name &&
-		v.authority.LastPrimary != name &&
-		!v.omits("stays forced")
-}
-
-// promotionStatement is what promotes this replica under the next record, which notes a FORCE.
-func (v *view) promotionStatement(op *ag.Operation, next *ag.Authority, to *ag.Replica) ag.Promote {
-	force := v.mustForce(op, to)
-	if force {
-		v.noteForce(next, to)
+// anotherMayHoldMore reports whether the notes say that a replica other than the named one may hold lost commits.
+func (v *view) anotherMayHoldMore(except string) bool {
+	if v.omits("I4") || v.omits("only forced") {
+		return false
 	}
 
-	return v.failoverStatement(to, next.Epoch, force, op.Kind != ag.OperationForced)
+	return v.authority.Notes != nil && len(withoutName(v.authority.Notes.MayHoldMore, except)) > 0
 }
 
-// followingWouldOverwrite: if this replica followed the primary now, nothing would suspend its copies first, and
-// their end would be undone. A server without any database, as after a rebuild, has nothing to undo.
-func (v *view) followingWouldOverwrite(r *ag.Replica) bool {
-	empty := isReachable(r) &&
-		len(r.Local.UserDatabases) == 0 &&
-		!slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State != ag.DatabaseUnknown })
+// mustForce reports whether the target's promotion is sent as FORCE.
+//
+// Apart from a forced failover, that is so if the last primary is promoted again while another replica may hold lost
+// commits. FORCE suspends all other copies before they follow the primary, which preserves those commits (FG 4.9).
+func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
+	if op.Kind == ag.OperationForced {
+		return true
+	}
 
-	return v.policy.External && v.mayHoldMore(r) && !empty && !v.wasForcedInThisEpoch() && !v.omits("only forced")
+	return v.policy.External && target.Name == v.authority.LastPrimary && v.anotherMayHoldMore(target.Name)
 }
 
-// carryNotes carries the notes into the next record: their term is that of the grant.
+// isForceUnfinished reports whether FORCE was sent to this replica in this epoch, and it has not been seen PRIMARY yet.
+// The replica then counts as the newest possible primary, although it lacks commits.
+func (v *view) isForceUnfinished(name string) bool {
+	isUnconfirmedHolder := v.authority.Holder.Replica == name && v.authority.LastPrimary != name
+	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.omits("stays forced")
+}
+
+// promotionStatement returns the action that promotes the target. If that is a FORCE, it also updates the
+// notes in next.
+func (v *view) promotionStatement(op *ag.Operation, next *ag.Authority, target *ag.Replica) ag.Promote {
+	force := v.mustForce(op, target)
+	if force {
+		v.noteForce(next, target)
+	}
+
+	lossless := op.Kind != ag.OperationForced
+
+	return v.failoverStatement(target, next.Epoch, force, lossless)
+}
+
+// followingWouldOverwrite reports whether the replica would discard commits that only it may have if it followed the
+// primary now. Only a primary that was promoted with FORCE suspends the replica's copies before that happens.
+func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
+	// A server without any database, as after a rebuild, has nothing to discard.
+	hasKnownState := func(db ag.Database) bool { return db.State != ag.DatabaseUnknown }
+	isEmpty := isReachable(replica) &&
+		len(replica.Local.UserDatabases) == 0 &&
+		!slices.ContainsFunc(replica.Local.Databases, hasKnownState)
+
+	if !v.policy.External || !v.mayHoldMore(replica) || isEmpty {
+		return false
+	}
+
+	return !v.wasForcedInThisEpoch() && !v.omits("only forced")
+}
+
+// carryNotes moves current notes to the epoch of the next record, so that they stay current. It does not while a FORCE
+// is pending; see notesAreCurrent.
 func (v *view) carryNotes(next *ag.Authority) {
 	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
 		return
@@ -180,75 +231,88 @@ func (v *view) carryNotes(next *ag.Authority) {
 	}
 }
 
-// noteForce notes a promotion that is sent as FORCE. It may lose what the others hold, unless the target
-// is the last primary itself: then only a person's other choice may hold more, or a replica that has never
-// followed it: this FORCE would hide the marks of an earlier one that was not seen.
-func (v *view) noteForce(next *ag.Authority, to *ag.Replica) {
-	last := to.Name == v.authority.LastPrimary && len(v.authority.MaybePrimary) <= len(v.authority.Manual)
-	next.Notes = v.buildNotes(next.Epoch, func(r *ag.Replica) bool {
-		_, chosen := v.recordedManualPromotion(r.Name)
+// noteForce notes in the next record that the target is promoted with FORCE, and which replicas may hold commits that
+// are lost by it. Usually those are all others.
+func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
+	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.Manual)
+	repromotesLastPrimary := target.Name == v.authority.LastPrimary && onlyManualPromotionsSince
 
-		return r.Name != to.Name &&
-			(!last || chosen || v.mayHoldMore(r) || (v.policy.External && contains(v.authority.Stale, r.Name)))
+	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
+		if replica.Name == target.Name {
+			return false
+		}
+
+		if !repromotesLastPrimary {
+			return true
+		}
+
+		// The last primary lacks nothing that its secondaries have. But a replica that was promoted manually may hold
+		// more, and so may one that has never followed it: this FORCE hides the signs of an earlier, unseen one.
+		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
+		hasNotFollowed := v.policy.External && contains(v.authority.Stale, replica.Name)
+
+		return wasPromotedManually || v.mayHoldMore(replica) || hasNotFollowed
 	})
 	next.Notes.Term.Forced = true
 }
 
-// buildNotes are notes with those replicas that may hold more. Of the others, the unchecked ones stay so.
-func (v *view) buildNotes(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
-	n := &ag.Notes{Term: ag.Term{Epoch: epoch}}
+// buildNotes returns notes for this epoch that list the replicas for which mayHoldMore is true. Of the other replicas,
+// those that are unchecked stay so.
+func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.Notes {
+	notes := &ag.Notes{Term: ag.Term{Epoch: epoch}}
+
 	for i := range v.snapshot.Replicas {
-		switch r := &v.snapshot.Replicas[i]; {
-		case r.Mode == ag.ModeConfigurationOnly:
-		case more(r):
-			n.MayHoldMore = append(n.MayHoldMore, r.Name)
-		case v.isUnchecked(r):
-			n.Unchecked = append(n.Unchecked, r.Name)
+		replica := &v.snapshot.Replicas[i]
+
+		switch {
+		case replica.Mode == ag.ModeConfigurationOnly:
+			continue // A witness has no databases.
+		case mayHoldMore(replica):
+			notes.MayHoldMore = append(notes.MayHoldMore, replica.Name)
+		case v.isUnchecked(replica):
+			notes.Unchecked = append(notes.Unchecked, replica.Name)
 		}
 	}
 
-	return n
+	return notes
 }
 
-// notesUnderPrimary are the notes under this primary: who follows it, and the primary itself, holds nothing
-// that anybody misses.
-func (v *view) notesUnderPrimary(p *ag.Replica) *ag.Notes {
-	n := v.buildNotes(v.authority.Epoch, func(r *ag.Replica) bool {
-		return r.Name != p.Name && v.mayHoldMore(r) && !v.followsPrimary(r)
+// notesUnderPrimary returns the notes without the primary and the replicas that follow it, because those hold no commit
+// that is missing elsewhere.
+func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
+	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
+		return replica.Name != primary.Name && v.mayHoldMore(replica) && !v.followsPrimary(replica)
 	})
-	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool {
-		return name == p.Name || v.followsPrimary(v.snapshot.Find(name))
+	notes.Unchecked = slices.DeleteFunc(notes.Unchecked, func(name string) bool {
+		return name == primary.Name || v.followsPrimary(v.snapshot.Find(name))
 	})
-	n.Term.Forced = v.wasForcedInThisEpoch()
+	notes.Term.Forced = v.wasForcedInThisEpoch()
 
-	return n
+	return notes
 }
 
-// followsPrimary: every copy of this replica follows the primary. What it held beyond that is undone.
-func (v *view) followsPrimary(r *ag.Replica) bool {
-	if r.Mode == ag.ModeSynchronous {
-		return v.hasCaughtUp(r)
+// followsPrimary reports whether every copy on the replica receives the primary's transaction log. The replica has then
+// rolled back whatever it had beyond that log.
+func (v *view) followsPrimary(replica *ag.Replica) bool {
+	if replica.Mode == ag.ModeSynchronous {
+		return v.hasCaughtUp(replica)
 	}
 
-	if !isReachable(r) ||
-		r.Local.Role != ag.RoleSecondary ||
-		r.Remote == nil ||
-		!r.Remote.Connected ||
-		len(r.Remote.Databases) == 0 {
+	if !isRespondingSecondary(replica) {
 		return false
 	}
 
-	for _, db := range r.Remote.Databases {
-		if (db.Sync != ag.SyncSynchronizing && db.Sync != ag.SyncSynchronized) || db.Suspended || !db.Joined {
+	remote := replica.Remote
+	if remote == nil || !remote.Connected || len(remote.Databases) == 0 {
+		return false
+	}
+
+	for _, db := range remote.Databases {
+		receivesLog := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
+		if !receivesLog || db.Suspended || !db.Joined {
 			return false
 		}
 	}
 
-	for _, db := range r.Local.Databases {
-		if db.Suspended {
-			return false
-		}
-	}
-
-	return true
+	return !slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool { return db.Suspended })
 }

@@ -9,166 +9,211 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// hasPromised: the replica has stopped following whatever primary it had, and does not follow
-// again by itself. It has answered OFFLINE in this fencing (docs/adr/0012-promise.md), and is
-// RESOLVING, which it stays over a restart (FG 0.3 no. 2). RESOLVING alone is no promise: a
-// secondary may get there by itself when its primary is lost, and back when that returns
-// (FG 11 no. 9, docs/adr/0023-promises-are-answers.md).
-func (v *view) hasPromised(r *ag.Replica) bool {
-	if !isReachable(r) || r.Local.Role != ag.RoleResolving {
+// hasPromised reports whether the replica has stopped following its primary, and will not follow it again by itself.
+// It must have confirmed an OFFLINE in this epoch (docs/adr/0012-promise.md) and be RESOLVING, which it remains across
+// a restart (FG 0.3 no. 2).
+//
+// RESOLVING alone is no promise. A secondary may enter that role when it loses its primary, and leave it when the
+// primary returns (FG 11 no. 9, docs/adr/0023-promises-are-answers.md).
+func (v *view) hasPromised(replica *ag.Replica) bool {
+	if !isReachable(replica) || replica.Local.Role != ag.RoleResolving {
 		return false
 	}
 
-	return v.hasConfirmedOffline(r) || v.omits("R11 answer")
+	return v.hasConfirmedOffline(replica) || v.omits("R11 answer")
 }
 
-// hasConfirmedOffline: it has answered OFFLINE in this fencing.
-func (v *view) hasConfirmedOffline(r *ag.Replica) bool {
+// hasConfirmedOffline reports whether the operation records that the replica has confirmed an OFFLINE in this epoch.
+func (v *view) hasConfirmedOffline(replica *ag.Replica) bool {
 	op := v.authority.Operation
-	return op != nil && op.Promises.Has(r.Name, v.authority.Epoch)
+	return op != nil && op.Promises.Has(replica.Name, v.authority.Epoch)
 }
 
-// promiseStatus is R11 for this candidate: whether enough synchronous secondaries have stopped
-// following an old primary whose death is not proven.
+// promiseStatus says whether enough synchronous secondaries have stopped following an old primary that is not proven
+// dead, so that it cannot commit with them after the election (R11).
 type promiseStatus struct {
-	// toAsk are those that are to stop following now.
+	// toAsk names the replicas to take offline now.
 	toAsk []string
-	// kept tells whether enough have, the candidate among them, and none has broken it.
-	kept bool
-	// oldPrimary is whom they followed.
+	// areSufficient is set if the promises allow the promotion, or if none are needed.
+	areSufficient bool
+	// oldPrimary names the primary that the replicas must stop following.
 	oldPrimary string
-	why        string
-	// waitingFor is what is waited for, as what follows "waiting for".
+	// why states the count of promises, for a block.
+	why string
+	// waitingFor states the same as the text that follows "waiting for".
 	waitingFor string
 }
 
-func (v *view) checkPromises(to *ag.Replica, fences []fence) promiseStatus {
-	old := ""
-	for _, f := range fences {
-		if f.proof != ag.ProofDeath &&
-			f.proof != ag.ProofRefused &&
-			f.grant.Run.Replica != to.Name &&
-			v.mayHaveBeenPrimary(f.grant) {
-			old = cmp.Or(f.grant.Run.Replica, "the old primary")
-		}
+// checkPromises returns whether the promises allow the nominee's promotion, and which replicas to ask next (R11).
+// The nominee and enough synchronous replicas must have promised, a witness that responds must have promised too, and
+// no replica that responds may have broken its promise.
+func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus {
+	oldPrimary := v.oldPrimaryThatMayRun(nominee, fences)
+	if oldPrimary == "" || v.omits("R11") {
+		return promiseStatus{areSufficient: true}
 	}
 
-	if old == "" || v.omits("R11") {
-		return promiseStatus{kept: true}
-	}
+	status := promiseStatus{oldPrimary: oldPrimary}
+	promised := 0
+	anyIsBroken := false
 
-	p := promiseStatus{oldPrimary: old}
-	have := 0
-
-	broken := false
 	var resolving []string
-	for _, r := range v.possibleFollowers() {
-		switch {
-		case v.hasPromised(r):
-			if r.Mode == ag.ModeSynchronous {
-				have++
+
+	for _, follower := range v.possibleFollowers() {
+		if v.hasPromised(follower) {
+			if follower.Mode == ag.ModeSynchronous {
+				promised++
 			}
 
 			continue
-		case !mayFollow(r):
-			continue
-		case r.Local.Role == ag.RoleResolving:
-			resolving = append(resolving, r.Name)
 		}
 
-		p.toAsk = append(p.toAsk, r.Name)
-		broken = broken || v.hasConfirmedOffline(r)
+		if !mayFollow(follower) {
+			continue
+		}
+
+		status.toAsk = append(status.toAsk, follower.Name)
+
+		if follower.Local.Role == ag.RoleResolving {
+			resolving = append(resolving, follower.Name)
+		}
+
+		if v.hasConfirmedOffline(follower) {
+			anyIsBroken = true // It was taken offline, and is a secondary again.
+		}
 	}
 
-	need := v.promisesNeeded()
-	p.kept = v.hasPromised(to) && have >= need && !v.witnessMayStillFollow() && !broken
+	needed := v.promisesNeeded()
+	enoughHavePromised := v.hasPromised(nominee) && promised >= needed
 
-	p.why = fmt.Sprintf("%d of %d needed synchronous secondaries have stopped following %s", have, need, old)
-	p.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have", old, have, need)
-	if v.authority.Operation.Promises.Epoch != v.authority.Epoch && v.wouldPromisesSuffice(to, resolving) {
-		p.toAsk = resolving // the first round: readers elsewhere keep their connections
+	status.areSufficient = enoughHavePromised && !v.witnessMayStillFollow() && !anyIsBroken
+	status.why = fmt.Sprintf("%d of %d needed synchronous secondaries have stopped following %s",
+		promised, needed, oldPrimary)
+	status.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have",
+		oldPrimary, promised, needed)
+
+	// The first round asks only the RESOLVING replicas if they suffice, so that readers on the others keep their
+	// connections.
+	isFirstRound := v.authority.Operation.Promises.Epoch != v.authority.Epoch
+	if isFirstRound && v.wouldPromisesSuffice(nominee, resolving) {
+		status.toAsk = resolving
 	}
 
-	return p
+	return status
 }
 
-// promisesNeeded is R11's number: Ns - k, at least one and never all.
+// oldPrimaryThatMayRun returns a name, for messages, of the newest earlier holder other than the nominee that may have
+// been PRIMARY and is not proven dead. It returns "" if there is none.
+func (v *view) oldPrimaryThatMayRun(nominee *ag.Replica, fences []fence) string {
+	name := ""
+
+	for _, old := range fences {
+		isHarmless := old.proof == ag.ProofDeath || old.proof == ag.ProofRefused
+		if !isHarmless && old.grant.Run.Replica != nominee.Name && v.mayHaveBeenPrimary(old.grant) {
+			name = cmp.Or(old.grant.Run.Replica, "the old primary")
+		}
+	}
+
+	return name
+}
+
+// promisesNeeded returns how many synchronous secondaries must stop following a primary so that fewer than k are left
+// to commit with it (R11). That is Ns − k, but at least one, and otherwise no more than there are secondaries.
 func (v *view) promisesNeeded() int {
-	ns := len(v.authority.Rule.Set)
-	return max(min(ns-int(v.authority.Rule.K), ns-1), 1)
+	synchronous := len(v.authority.Rule.Set)
+	required := int(v.authority.Rule.K)
+
+	return max(min(synchronous-required, synchronous-1), 1)
 }
 
-// wouldPromisesSuffice: with the promises of these, who are RESOLVING, no other replica is needed.
-func (v *view) wouldPromisesSuffice(to *ag.Replica, resolving []string) bool {
-	have := 0
-	for _, r := range v.possibleFollowers() {
-		given := v.hasPromised(r) || contains(resolving, r.Name)
-		switch {
-		case given && r.Mode == ag.ModeSynchronous:
-			have++
-		case !given &&
-			mayFollow(r) &&
-			(r.Name == to.Name || r.Mode == ag.ModeConfigurationOnly || v.hasConfirmedOffline(r)):
+// wouldPromisesSuffice reports whether no other replica needs to be asked once the named RESOLVING ones have promised.
+func (v *view) wouldPromisesSuffice(nominee *ag.Replica, resolving []string) bool {
+	promised := 0
+
+	for _, follower := range v.possibleFollowers() {
+		if v.hasPromised(follower) || contains(resolving, follower.Name) {
+			if follower.Mode == ag.ModeSynchronous {
+				promised++
+			}
+
+			continue
+		}
+
+		// Whatever the count, the nominee, the witness and a replica that has broken its promise must be asked.
+		mustBeAsked := follower.Name == nominee.Name ||
+			follower.Mode == ag.ModeConfigurationOnly ||
+			v.hasConfirmedOffline(follower)
+		if mustBeAsked && mayFollow(follower) {
 			return false
 		}
 	}
 
-	return have >= v.promisesNeeded()
+	return promised >= v.promisesNeeded()
 }
 
-// possibleFollowers are those that may follow an old primary and harden for it or vote for it: the
-// witness stops too.
+// possibleFollowers returns the replicas that can help an old primary to commit: the recorded synchronous replicas,
+// which harden its transaction log, and the witness, which votes for its configuration.
 func (v *view) possibleFollowers() []*ag.Replica {
-	var out []*ag.Replica
+	var followers []*ag.Replica
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if (r.Mode == ag.ModeSynchronous && v.authority.Rule.Has(r.Name)) || r.Mode == ag.ModeConfigurationOnly {
-			out = append(out, r)
+		replica := &v.snapshot.Replicas[i]
+
+		isInCommitRule := replica.Mode == ag.ModeSynchronous && v.authority.Rule.Has(replica.Name)
+		if isInCommitRule || replica.Mode == ag.ModeConfigurationOnly {
+			followers = append(followers, replica)
 		}
 	}
 
-	return out
+	return followers
 }
 
-// mayFollow: it is reached, and follows a primary or may do so again.
-func mayFollow(r *ag.Replica) bool {
-	return isReachable(r) && (r.Local.Role == ag.RoleSecondary || r.Local.Role == ag.RoleResolving)
+// mayFollow reports whether the replica responds with a role in which it follows a primary, or may do so again.
+func mayFollow(replica *ag.Replica) bool {
+	return isReachable(replica) && (replica.Local.Role == ag.RoleSecondary || replica.Local.Role == ag.RoleResolving)
 }
 
-// requestPromises takes everybody who is reached and may follow the old primary offline at once,
-// and records who has answered. It continues during the wait for the write lease to end.
-func (v *view) requestPromises(d *draft, op *ag.Operation, p promiseStatus) {
+// requestPromises takes the replicas in status.toAsk offline, all at once, and records in the Lease which have
+// confirmed that. It runs during the failover wait, and does not wait for its end.
+func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus) {
+	promises := ag.Promises{Epoch: v.authority.Epoch}
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if contains(status.toAsk, replica.Name) || v.hasConfirmedOffline(replica) {
+			promises.Replicas = append(promises.Replicas, replica.Name)
+		}
+	}
+
 	next := v.authority.Clone()
+	next.Operation = v.withStep(op, op.Phase, "%s told to stop following %s",
+		strings.Join(status.toAsk, ", "), status.oldPrimary)
+	next.Operation.Promises = promises
 
-	next.Operation = v.withStep(op, op.Phase, "%s told to stop following %s", strings.Join(p.toAsk, ", "), p.oldPrimary)
-	given := ag.Promises{Epoch: v.authority.Epoch}
-	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; contains(p.toAsk, r.Name) || v.hasConfirmedOffline(r) {
-			given.Replicas = append(given.Replicas, r.Name)
-		}
-	}
-
-	next.Operation.Promises = given
-	d.addAction(ag.Promise{Replicas: p.toAsk})
-	d.addAction(ag.Swap{Next: next, Why: "stopped following " + p.oldPrimary})
+	// When the swap is carried out, it records only those of the asked replicas that have confirmed.
+	d.addAction(ag.Promise{Replicas: status.toAsk})
+	d.addAction(ag.Swap{Next: next, Why: "stopped following " + status.oldPrimary})
 
 	if v.timeInPhase() > offlineTimeout {
-		d.addBlock(ag.ReasonPromiseMissing, "R11", "", "%s", p.why)
+		d.addBlock(ag.ReasonPromiseMissing, "R11", "", "%s", status.why)
 	}
 
-	d.checkAgainSoon("%s", p.waitingFor)
+	d.checkAgainSoon("%s", status.waitingFor)
 }
 
+// witnessMayStillFollow reports whether there is a witness that responds, may follow a primary and has not promised.
 func (v *view) witnessMayStillFollow() bool {
-	w := v.witnessReplica()
-	return mayFollow(w) && !v.hasPromised(w)
+	witness := v.witnessReplica()
+	return mayFollow(witness) && !v.hasPromised(witness)
 }
 
-// rivalPrimary is a replica that may still be PRIMARY and that r might follow if its promise ended now, or
-// nothing. SET (ROLE = SECONDARY) names no primary, and r cannot hear of the new one. The wait has
-// not ended the old one's write lease if its machine was paused together with its clocks.
-func (v *view) rivalPrimary(r, primary *ag.Replica) string {
-	if r.Local.Role != ag.RoleResolving || !repair.CutOff(r, primary) || v.omits("R11 reach") {
+// rivalPrimary returns the name of an old primary that a RESOLVING replica might follow if it were
+// re-seated now, or "".
+//
+// SET (ROLE = SECONDARY) names no primary, so a replica that cannot reach the new primary follows whichever it finds.
+// An old primary can still write after the failover wait if its machine was paused together with its clocks.
+func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
+	if replica.Local.Role != ag.RoleResolving || !repair.CutOff(replica, primary) || v.omits("R11 reach") {
 		return ""
 	}
 

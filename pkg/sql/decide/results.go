@@ -1,6 +1,6 @@
 package decide
 
-// Results of a request, as status.lastRequest spells them.
+// These are the results of a request, as they appear in status.lastRequest.
 const (
 	ResultRunning = "Running"
 	ResultDone    = "Done"

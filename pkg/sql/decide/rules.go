@@ -1,13 +1,14 @@
 package decide
 
-// rule is one link of the chain. It returns true when it claims the pass: rules after
-// it may then not act, maintenance excepted.
+// rule is one part of the decision. Its function reads the view, adds to the draft, and returns true to claim the
+// pass. After a claim, only the upkeep rules still run. The functions to which a rule delegates, such as
+// continueFencing, return the same boolean.
 type rule struct {
 	name string
 	run  func(v *view, d *draft) bool
 }
 
-// orderedRules is the order in which rules are asked (the first that claims wins).
+// orderedRules returns the rules in the order of their priority. The first one that claims the pass wins.
 func orderedRules() []rule {
 	return []rule{
 		{name: "pending request", run: rulePending},
@@ -28,7 +29,7 @@ func orderedRules() []rule {
 	}
 }
 
-// upkeepRules are the rules that are appended always; none of them is disruptive.
+// upkeepRules returns the rules that run whichever rule has claimed the pass. None of them is disruptive.
 func upkeepRules() []rule {
 	return []rule{
 		{name: "record", run: ruleRecord},
@@ -43,7 +44,7 @@ func upkeepRules() []rule {
 	}
 }
 
-// onlyWhileLeading skips a rule while another controller may lead.
+// onlyWhileLeading wraps a rule so that it is skipped while another controller may be the leader.
 func onlyWhileLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
 	return func(v *view, d *draft) bool { return !v.input.FailoverOnly && run(v, d) }
 }

@@ -1,187 +1,200 @@
 package decide
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+import (
+	"slices"
 
-// A term is the time in which one run of one server may be primary. The record keeps of each what
-// still matters:
-//
-//	Holder, Epoch               the present one
-//	Unfenced                    those that were taken away, until the next promotion: by then the end of each is proven
-//	GivenUp                     those in which FAILOVER was sent in vain, until no replica has a number of it any more
-//	ByHand                      those that a person has begun, until nothing can be missing elsewhere
-//	LastPrimary, MaybePrimary   who was seen to be primary last, and who may have been since, the newest last
-//
-// Each of these lists ends at another moment, and one term may be in several of them, or in none. This
-// file answers what the rules ask about terms, and changes the lists together where they must agree.
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
 
-// possiblePrimaries are the last primary and those that may have been primary since, the newest last.
+// The Lease record remembers each grant and promotion for as long as it matters:
+//
+//	Holder, Epoch   the present grant
+//	Unfenced        revoked grants, until the next promotion, by which time each of them is proven fenced
+//	Abandoned       promotions that were sent and abandoned, until no replica has a sequence number from them
+//	Manual          promotions that a person has run, until no commit of theirs can be missing elsewhere
+//	LastPrimary     the last replica that was seen to be primary
+//	MaybePrimary    the replicas that may have been primary since, the newest last
+//
+// Each list drops its entries at a different moment, so one grant can be in several lists or in none. This file has
+// the rules' questions about these lists, and the changes that must keep several of them consistent.
+
+// possiblePrimaries returns the last primary and the replicas that may have been primary since, the newest last.
 func (v *view) possiblePrimaries() []string {
 	return append(withName(nil, v.authority.LastPrimary), v.authority.MaybePrimary...)
 }
 
-// mayHaveBeenPrimary: in this grant it was, or may have been, PRIMARY; a mere nominee was not.
-func (v *view) mayHaveBeenPrimary(g ag.Grant) bool {
-	return g.Promoted || g.Run.Replica == v.authority.LastPrimary || contains(v.authority.MaybePrimary, g.Run.Replica)
+// isOnlyPossiblePrimary reports whether the replica is the last primary, and no promotion has been sent since.
+func (v *view) isOnlyPossiblePrimary(name string) bool {
+	return name == v.authority.LastPrimary && len(v.authority.MaybePrimary) == 0
 }
 
-// wasPromotedUnderRecord: the record in force says that FAILOVER was sent to this replica under it.
-func (v *view) wasPromotedUnderRecord(name string) bool {
-	for _, g := range v.authority.Unfenced {
-		if g.Promoted && g.Run.Replica == name {
-			return true
-		}
-	}
+// isNewestPossiblePrimary reports whether the replica is the newest one that was or may have been primary.
+func (v *view) isNewestPossiblePrimary(name string) bool {
+	primaries := v.possiblePrimaries()
+	return len(primaries) > 0 && primaries[len(primaries)-1] == name
+}
 
-	for _, g := range v.authority.Abandoned {
-		if g.Run.Replica == name {
-			return true
-		}
-	}
+// mayHaveBeenPrimary reports whether the run of a revoked grant was or may have been PRIMARY. A mere nominee was not.
+func (v *view) mayHaveBeenPrimary(grant ag.Grant) bool {
+	name := grant.Run.Replica
+	return grant.Promoted || name == v.authority.LastPrimary || contains(v.authority.MaybePrimary, name)
+}
 
+// wasFailoverSentToHolder reports whether the operation has reached the phases that begin with the holder's FAILOVER.
+func (v *view) wasFailoverSentToHolder() bool {
 	op := v.authority.Operation
-
-	return op != nil &&
-		(op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing) &&
-		v.authority.Holder.Replica == name
+	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
-// isUnfenced: this replica lost the Lease, and no promotion has followed yet.
+// wasPromotedUnderRecord reports whether the Lease record shows that the operator has sent FAILOVER to this replica,
+// under a revoked grant or under the present one.
+func (v *view) wasPromotedUnderRecord(name string) bool {
+	for _, grant := range v.authority.Unfenced {
+		if grant.Promoted && grant.Run.Replica == name {
+			return true
+		}
+	}
+
+	return v.hasAbandonedPromotion(name) || (v.wasFailoverSentToHolder() && v.authority.Holder.Replica == name)
+}
+
+// isUnfenced reports whether the replica has lost the Lease, and no promotion has followed yet.
 func (v *view) isUnfenced(name string) bool {
-	for _, g := range v.authority.Unfenced {
-		if g.Run.Replica == name {
-			return true
-		}
-	}
-
-	return false
+	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Replica == name })
 }
 
-// hasUnknownHolder: an earlier holder is not known, as its Lease was lost.
+// hasUnknownHolder reports whether an unfenced grant names no run, because its Lease was lost.
 func (v *view) hasUnknownHolder() bool {
-	for _, g := range v.authority.Unfenced {
-		if g.Run.Zero() {
-			return true
-		}
-	}
-
-	return false
+	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Zero() })
 }
 
-// hasAbandonedPromotion: a promotion of this replica was given up, and is not over. What it does now may
-// be the late effect of a FAILOVER of ours, and no person's choice.
+// hasAbandonedPromotion reports whether the Lease still records an abandoned promotion of this replica. If the replica
+// becomes PRIMARY, that may be the late effect of the operator's FAILOVER, and not a person's choice.
 func (v *view) hasAbandonedPromotion(name string) bool {
-	for _, g := range v.authority.Abandoned {
-		if g.Run.Replica == name {
-			return true
-		}
-	}
-
-	return false
+	return slices.ContainsFunc(v.authority.Abandoned, func(abandoned ag.AbandonedPromotion) bool {
+		return abandoned.Run.Replica == name
+	})
 }
 
-// sequenceIsExplained tells whether the replica's sequence number comes from a promotion that the operator sent
+// sequenceIsExplained reports whether the replica's sequence number comes from a promotion that the operator sent
 // and abandoned. Every earlier holder was fenced before the present one was promoted, so no commit of
 // that configuration was acknowledged. A person must judge any other origin, such as a manual FAILOVER.
-func (v *view) sequenceIsExplained(r *ag.Replica) bool {
-	for _, g := range v.authority.Abandoned {
-		switch {
-		case g.After >= r.Local.Sequence:
+func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
+	for _, abandoned := range v.authority.Abandoned {
+		if abandoned.After >= replica.Local.Sequence {
 			return true
-		case g.After == 0 && !isReachable(v.snapshot.Find(g.Run.Replica)) && r.Local.Sequence>>32 <= g.Before>>32+1:
-			return true // it has not come back to tell its number; one promotion raises the high word by one (FG 5.1)
+		}
+
+		// The target has not come back to report its number. One promotion raises the count by one (FG 5.1).
+		outcomeIsUnknown := abandoned.After == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
+		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.Before)+1 {
+			return true
 		}
 	}
 
 	return false
 }
 
+// recordedManualPromotion returns the Lease's entry for a manual promotion of this replica, if there is one.
 func (v *view) recordedManualPromotion(name string) (ag.ManualPromotion, bool) {
-	for _, e := range v.authority.Manual {
-		if e.Replica == name {
-			return e, true
+	for _, manual := range v.authority.Manual {
+		if manual.Replica == name {
+			return manual, true
 		}
 	}
 
 	return ag.ManualPromotion{}, false
 }
 
-// withConfirmedPrimary is the record once this replica was seen PRIMARY as holder.
-func (v *view) withConfirmedPrimary(t *ag.Replica) ag.Authority {
+// withConfirmedPrimary returns the next Lease record after the holder was seen to be PRIMARY.
+func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
-	next.LastPrimary = t.Name
+	next.LastPrimary = primary.Name
 	next.MaybePrimary = nil
-	next.Stale = withoutName(next.Stale, t.Name)
-	next.Abandoned = withoutAbandonedPromotion(next.Abandoned, t.Name)
+	next.Stale = withoutName(next.Stale, primary.Name)
+	next.Abandoned = withoutAbandonedPromotion(next.Abandoned, primary.Name)
 	next.Sequences = v.highestSequences()
 
 	return next
 }
 
-// undoPromotion takes a void promotion out of the record: maybe is maybePrimary without it. The newest
-// that was primary became stale only by being followed, which has not happened.
-func undoPromotion(a *ag.Authority, maybe []string) {
-	if len(maybe) == len(a.MaybePrimary) {
+// undoPromotion removes a promotion that never took effect from the record. remaining is MaybePrimary without it.
+// The newest primary that remains is no longer stale: it became stale only because it was to be replaced, and that has
+// not happened.
+func undoPromotion(record *ag.Authority, remaining []string) {
+	if len(remaining) == len(record.MaybePrimary) {
 		return
 	}
 
-	a.MaybePrimary = maybe
-	newest := a.LastPrimary
-	if len(maybe) > 0 {
-		newest = maybe[len(maybe)-1]
+	record.MaybePrimary = remaining
+
+	newest := record.LastPrimary
+	if len(remaining) > 0 {
+		newest = remaining[len(remaining)-1]
 	}
 
-	a.Stale = withoutName(a.Stale, newest)
+	record.Stale = withoutName(record.Stale, newest)
 }
 
-// withoutVoidPromotion is maybePrimary as it was before a promotion that is void. The target may have been
-// primary by an earlier one: then it stands there twice, or is the last primary. The newest of the
-// others is complete again.
-func withoutVoidPromotion(a *ag.Authority, op *ag.Operation, target string) []string {
-	list := a.MaybePrimary
-	n := len(list) - 1
-	switch {
-	case op.Before > 0:
+// withoutVoidPromotion returns MaybePrimary as it was before a promotion of target that never took effect. The newest
+// replica that remains again counts as having every commit.
+func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
+	list := record.MaybePrimary
+
+	// Before is set only if the target cannot have been primary earlier.
+	if op.Before > 0 {
 		return withoutName(list, target)
-	case op.Kind != ag.OperationForced &&
-		n >= 0 &&
-		list[n] == target &&
-		(target == a.LastPrimary || contains(list[:n], target)):
-		return list[:n]
 	}
 
-	return list // release 0.1.0 kept one place of each
+	last := len(list) - 1
+	if op.Kind == ag.OperationForced || last < 0 || list[last] != target {
+		return list
+	}
+
+	// The target may have been primary by an earlier promotion, and that must stay on record. It does if the target
+	// is the last primary or is listed twice.
+	if target == record.LastPrimary || contains(list[:last], target) {
+		return list[:last]
+	}
+
+	return list // Release 0.1.0 listed each replica only once, so this entry may stand for both promotions.
 }
 
-// keepLastOccurrences keeps the last place of each replica in maybePrimary. The newest comes last: of several,
-// it is the one that was complete when the others could no longer write.
+// keepLastOccurrences returns the list with only the last occurrence of each name. In MaybePrimary the order matters:
+// the newest entry is the replica that had every commit when the others could no longer write.
 func keepLastOccurrences(list []string) []string {
-	var out []string
+	var kept []string
+
 	for i, name := range list {
 		if !contains(list[i+1:], name) {
-			out = append(out, name)
+			kept = append(kept, name)
 		}
 	}
 
-	return out
+	return kept
 }
 
+// withoutAbandonedPromotion returns a copy of the list without the entries of this replica.
 func withoutAbandonedPromotion(list []ag.AbandonedPromotion, replica string) []ag.AbandonedPromotion {
-	var out []ag.AbandonedPromotion
-	for _, g := range list {
-		if g.Run.Replica != replica {
-			out = append(out, g)
+	var kept []ag.AbandonedPromotion
+
+	for _, abandoned := range list {
+		if abandoned.Run.Replica != replica {
+			kept = append(kept, abandoned)
 		}
 	}
 
-	return out
+	return kept
 }
 
-// openManualPromotions are those that have not been seen SYNCHRONIZED under this primary since.
-func (v *view) openManualPromotions(p *ag.Replica) (entries []ag.ManualPromotion, names []string) {
-	for _, e := range v.authority.Manual {
-		if r := v.snapshot.Find(e.Replica); e.Replica != p.Name && (r == nil || !v.hasCaughtUp(r)) {
-			entries = append(entries, e)
-			names = append(names, e.Replica)
+// openManualPromotions returns the recorded manual promotions of other replicas that have not caught up with this
+// primary since, and the names of those replicas.
+func (v *view) openManualPromotions(primary *ag.Replica) (entries []ag.ManualPromotion, names []string) {
+	for _, manual := range v.authority.Manual {
+		replica := v.snapshot.Find(manual.Replica)
+		if manual.Replica != primary.Name && (replica == nil || !v.hasCaughtUp(replica)) {
+			entries = append(entries, manual)
+			names = append(names, manual.Replica)
 		}
 	}
 

@@ -7,49 +7,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// longerTimings are the managers that may use a write lease for longer than the policy
-// says. Managers read their timing at their start only, and one that has to be waited for
-// is mostly one that no longer answers: what it said is remembered as long as it may hold a
-// write lease. One of level 0 does not say; it runs with the spec's numbers of its start,
-// which are never shortened.
+// longerTimings returns the timings of the instance managers that may keep a write lease for longer than the policy
+// says. That can happen because a manager reads its timing only when it starts.
+//
+// A manager of level 0 reports no timing. It runs with the values that the spec had at its start, and those are never
+// shortened.
 func (v *view) longerTimings() []ag.RunTiming {
-	var out []ag.RunTiming
+	var timings []ag.RunTiming
+
 	for i := range v.snapshot.Replicas {
-		m := v.snapshot.Replicas[i].Manager
-		if m.Reach == ag.ReachOK && m.Nonce != "" && v.policy.Timing.Longest(m.Timing) != v.policy.Timing {
-			out = append(out, ag.RunTiming{PodUID: m.PodUID, Nonce: m.Nonce, Timing: ag.Timing{}.Longest(m.Timing)})
+		manager := v.snapshot.Replicas[i].Manager
+		if hasKnownNonce(manager) && v.policy.Timing.Longest(manager.Timing) != v.policy.Timing {
+			timings = append(timings, ag.RunTiming{
+				PodUID: manager.PodUID,
+				Nonce:  manager.Nonce,
+				Timing: ag.Timing{}.Longest(manager.Timing),
+			})
 		}
 	}
 
-	for _, t := range v.input.Memory.Timings {
-		said := slices.ContainsFunc(out, func(o ag.RunTiming) bool {
-			return o.PodUID == t.PodUID && o.Nonce == t.Nonce
+	// The manager that a failover waits for usually no longer responds. So its timing is remembered for as long as
+	// it may hold a write lease.
+	for _, remembered := range v.input.Memory.Timings {
+		isListed := slices.ContainsFunc(timings, func(listed ag.RunTiming) bool {
+			return listed.PodUID == remembered.PodUID && listed.Nonce == remembered.Nonce
 		})
-		if !said && v.mayHoldWriteLease(t) {
-			out = append(out, t)
+		if !isListed && v.mayHoldWriteLease(remembered) {
+			timings = append(timings, remembered)
 		}
 	}
 
-	slices.SortFunc(out, func(a, b ag.RunTiming) int { return strings.Compare(a.PodUID+a.Nonce, b.PodUID+b.Nonce) })
+	slices.SortFunc(timings, func(a, b ag.RunTiming) int { return strings.Compare(a.PodUID+a.Nonce, b.PodUID+b.Nonce) })
 
-	return out
+	return timings
 }
 
-// mayHoldWriteLease: the Lease names this run, or it was taken away from it and its end is
-// not proven. Without a record that proves anything it may be any run.
-func (v *view) mayHoldWriteLease(t ag.RunTiming) bool {
-	run := ag.Run{PodUID: t.PodUID, Nonce: t.Nonce}
+// mayHoldWriteLease reports whether the run with this timing is the holder, or has a revoked grant that is still
+// listed as unfenced. If the Lease is lost or an earlier holder is unknown, any run may hold a write lease.
+func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
+	run := ag.Run{PodUID: timing.PodUID, Nonce: timing.Nonce}
+	if v.whyRecordIsLost() != "" || v.authority.Holder.Same(run) {
+		return true
+	}
 
-	return v.whyRecordIsLost() != "" || v.authority.Holder.Same(run) ||
-		slices.ContainsFunc(v.authority.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
+	return slices.ContainsFunc(v.authority.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
 }
 
-// longestTiming is what every wait for the end of a holder's authority is computed from.
+// longestTiming returns the longest timing of the policy and of all runs that may hold a write lease. Every wait for
+// a write lease to expire is computed from it (R9).
 func (v *view) longestTiming() ag.Timing {
 	longest := v.policy.Timing
-	for _, t := range v.managerTimings {
-		if v.mayHoldWriteLease(t) && !v.omits("R9 timing") {
-			longest = longest.Longest(t.Timing)
+	for _, manager := range v.managerTimings {
+		if v.mayHoldWriteLease(manager) && !v.omits("R9 timing") {
+			longest = longest.Longest(manager.Timing)
 		}
 	}
 

@@ -6,154 +6,226 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Promotions of which the record knows nothing: a person chooses the primary then.
+// This file detects promotions of which the Lease record knows nothing. Such a promotion may have been a FORCE that
+// lost commits, so a person must choose the primary.
 
-// whyPersonMustChoose is why a person must choose the primary, or nothing: a manual promotion may have been a FORCE
-// that lost commits. Elections ask it with nil; a replica that is PRIMARY already is asked about before it is followed.
-func (v *view) whyPersonMustChoose(seen *ag.Replica) refusal {
-	if x := v.whyPrimaryIsDisputed(); !x.isZero() {
-		return x
+// whyPersonMustChoose returns why a person must choose the primary after a manual promotion, or no refusal. An election
+// passes nil. Before the operator accepts a replica that is PRIMARY already, it passes that replica.
+func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
+	if refused := v.whyPrimaryIsDisputed(); !refused.isZero() {
+		return refused
 	}
 
-	return v.refuseAfterUnseenPromotion(seen)
+	return v.refuseAfterUnseenPromotion(seenPrimary)
 }
 
-// refuseAfterUnseenPromotion is why no replica is elected after a manual promotion that was not seen, or nothing. Which
-// one was promoted is not known any more: every replica that follows it has its configuration. If one
-// of them had fallen behind the last primary before, it may be that one, and was forced: it lacks what
-// the last primary has acknowledged since, and its followers have undone that.
-func (v *view) refuseAfterUnseenPromotion(seen *ag.Replica) refusal {
+// refuseAfterUnseenPromotion returns a refusal if a manual promotion that the operator did not see may
+// have lost commits.
+//
+// Every replica that has followed the promoted one has its configuration, so it is no longer known which one was
+// promoted. If one of them had fallen behind the last primary before, that one may have been forced. It then lacks what
+// the last primary has acknowledged since, and its followers have rolled that back. If seenPrimary is not nil, only
+// that replica is suspected.
+func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	if !v.policy.External || len(v.authority.Manual) > 0 || v.omits("unseen") {
 		return refusal{}
 	}
 
-	if v.authority.LastPrimary == "" {
+	lastName := v.authority.LastPrimary
+	if lastName == "" {
 		return v.refuseIfForcedUnrecorded()
 	}
 
-	last := v.snapshot.Find(v.authority.LastPrimary)
+	// highestKnown is the highest sequence number of any primary that the record knows.
+	highestKnown := v.recordedSequence(lastName)
 
-	ended := v.recordedSequence(v.authority.LastPrimary)
-	highest := ended
 	for _, name := range v.possiblePrimaries() {
-		r := v.snapshot.Find(name)
+		replica := v.snapshot.Find(name)
+
 		switch {
-		case isReachable(r):
-			highest = max(highest, r.Local.Sequence)
-		case name != v.authority.LastPrimary:
-			return refusal{} // the promotion may be its own
+		case isReachable(replica):
+			highestKnown = max(highestKnown, replica.Local.Sequence)
+		case name != lastName:
+			return refusal{} // A later number may come from the recorded promotion of this unreachable replica.
 		}
 	}
 
-	if isReachable(last) && (seen == nil || last.Local.Sequence < seen.Local.Sequence) { // else it follows that one
-		ended = max(ended, last.Local.Sequence)
-	}
+	finalSequence := v.finalSequenceOfLastPrimary(seenPrimary)
 
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		before := v.recordedSequence(r.Name)
-		// One that had missed the last promotion gets no later number by its own: it names itself, though.
-		promoted := r.Local.Sequence>>32 > highest>>32 ||
-			(r.Local.Sequence >= ended && r.NamesItself() && !contains(v.possiblePrimaries(), r.Name))
-		lacked := before < ended || (before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name))
-		if r.Mode == ag.ModeSynchronous &&
-			isReachable(r) &&
-			v.whyNotTrusted(r).isZero() &&
-			!v.sequenceIsExplained(r) &&
-			!contains(v.authority.Stale, r.Name) &&
-			promoted &&
-			before > 0 &&
-			lacked &&
-			(seen == nil || seen.Name == r.Name) {
-			doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + r.Name
-			if seen != nil {
-				doubt = "it had fallen behind before; if it was forced"
-			}
-
-			return v.refuseUntilChosen(r.Name, v.closestToLastPrimary(last, ended),
-				"%s, it lacks what %s has acknowledged",
-				doubt, v.authority.LastPrimary)
+		replica := &v.snapshot.Replicas[i]
+		if seenPrimary != nil && seenPrimary.Name != replica.Name {
+			continue
 		}
+
+		if !v.showsUnseenPromotion(replica, highestKnown, finalSequence) || !v.hadFallenBehind(replica, finalSequence) {
+			continue
+		}
+
+		doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + replica.Name
+		if seenPrimary != nil {
+			doubt = "it had fallen behind before; if it was forced"
+		}
+
+		alternative := v.closestToLastPrimary(v.snapshot.Find(lastName), finalSequence)
+
+		return v.refuseUntilChosen(replica.Name, alternative, "%s, it lacks what %s has acknowledged", doubt, lastName)
 	}
 
 	return refusal{}
 }
 
-// refuseIfForcedUnrecorded: it is not known any more which replica was primary, and one was forced that lacked what
-// others have. What it has acknowledged since they lack in turn, whatever the sequence numbers say. So those must
-// answer that an election can do without: asynchronous replicas, and where a witness votes any.
+// finalSequenceOfLastPrimary returns the highest sequence number that the last primary is known to have reached by
+// itself. Its present number does not count if it has that from following seenPrimary, which may be nil.
+func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
+	recorded := v.recordedSequence(v.authority.LastPrimary)
+
+	last := v.snapshot.Find(v.authority.LastPrimary)
+	if !isReachable(last) {
+		return recorded
+	}
+
+	if seenPrimary != nil && last.Local.Sequence >= seenPrimary.Local.Sequence {
+		return recorded
+	}
+
+	return max(recorded, last.Local.Sequence)
+}
+
+// showsUnseenPromotion reports whether a synchronous replica that is not stale has a configuration from a promotion
+// that the Lease record does not know.
+func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequence int64) bool {
+	if replica.Mode != ag.ModeSynchronous || !v.respondsWithTrustedSequence(replica) {
+		return false
+	}
+
+	if v.sequenceIsExplained(replica) || contains(v.authority.Stale, replica.Name) {
+		return false
+	}
+
+	if promotionCount(replica.Local.Sequence) > promotionCount(highestKnown) {
+		return true
+	}
+
+	// A replica that had missed the last promotion gets no higher count by its own. But it calls itself the primary.
+	return replica.Local.Sequence >= finalSequence &&
+		replica.NamesItself() &&
+		!contains(v.possiblePrimaries(), replica.Name)
+}
+
+// hadFallenBehind reports whether the Lease shows that the last primary had continued without this replica. Either the
+// replica's recorded sequence number is below the last primary's final one, or it was left out at that very number.
+func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
+	recorded := v.recordedSequence(replica.Name)
+	if recorded <= 0 {
+		return false
+	}
+
+	if recorded == finalSequence {
+		return replica.Local.Sequence > recorded && v.wasLeftOut(replica.Name)
+	}
+
+	return recorded < finalSequence
+}
+
+// refuseIfForcedUnrecorded returns a refusal if the Lease record knows no last primary, and a replica may have been
+// forced. That replica lacks commits that others have, and they lack what it has acknowledged since, whatever the
+// sequence numbers say.
 func (v *view) refuseIfForcedUnrecorded() refusal {
-	if x := v.refuseIfForked(); !x.isZero() {
-		return x
+	if refused := v.refuseIfForked(); !refused.isZero() {
+		return refused
 	}
 
-	var newest *ag.Replica
-	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; r.Mode == ag.ModeSynchronous &&
-			isReachable(r) &&
-			(newest == nil || ag.Newer(r, newest) > 0) {
-			newest = r
-		}
+	newest := v.synchronousReplicaWithNewestConfiguration()
+	if newest == nil {
+		return refusal{}
 	}
 
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if newest != nil &&
-			!isReachable(r) &&
-			(r.Mode == ag.ModeAsynchronous || (r.Mode == ag.ModeSynchronous && v.witnessReplica() != nil)) {
-			x := newRefusal("R12",
+		replica := &v.snapshot.Replicas[i]
+		isAsynchronous := replica.Mode == ag.ModeAsynchronous
+
+		// To rule out a FORCE, even the replicas that an election can do without must respond.
+		isOptionalInElection := isAsynchronous || (replica.Mode == ag.ModeSynchronous && v.witnessReplica() != nil)
+		if isOptionalInElection && !isReachable(replica) {
+			refused := newRefusal("R12",
 				"%s does not answer, and may have been forced to primary last: its return ends this; without it, "+
 					"%s has the newest configuration%s",
-				r.Name, newest.Name, v.forceAdvice(newest.Name))
-			x.forceTargets = []string{newest.Name}
+				replica.Name, newest.Name, v.forceAdvice(newest.Name))
+			refused.forceTargets = []string{newest.Name}
 
-			return x
+			return refused
 		}
 
-		if newest != nil && len(v.authority.MaybePrimary) == 0 && haveSameSequenceAsPrimary(r, newest) {
-			return v.refuseUntilChosen(newest.Name, r.Name,
+		if len(v.authority.MaybePrimary) == 0 && haveSameSequenceAsPrimary(replica, newest) {
+			return v.refuseUntilChosen(newest.Name, replica.Name,
 				"%s and %s each say that they were primary last, and their sequence numbers are equal",
-				newest.Name, r.Name)
+				newest.Name, replica.Name)
 		}
 
-		if newest != nil &&
-			r.Mode == ag.ModeAsynchronous &&
-			v.whyNotTrusted(r).isZero() &&
-			!v.sequenceIsExplained(r) &&
-			r.Local.Sequence>>32 > newest.Local.Sequence>>32 {
-			return v.refuseUntilChosen(r.Name, newest.Name,
-				"%s is asynchronous and was primary last, after a forced failover", r.Name)
+		if !isAsynchronous || !v.whyNotTrusted(replica).isZero() || v.sequenceIsExplained(replica) {
+			continue
+		}
+
+		// Only a FORCE can promote an asynchronous replica.
+		if promotionCount(replica.Local.Sequence) > promotionCount(newest.Local.Sequence) {
+			return v.refuseUntilChosen(replica.Name, newest.Name,
+				"%s is asynchronous and was primary last, after a forced failover", replica.Name)
 		}
 	}
 
 	return refusal{}
 }
 
-// haveSameSequenceAsPrimary: two primaries have each made a configuration of this number. Their positions do not tell
-// which was committed: a former primary may show that of its slowest secondary.
-func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
-	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && a.NamesItself() && b.NamesItself()
+// synchronousReplicaWithNewestConfiguration considers only replicas that respond, and returns nil if none does.
+func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
+	var newest *ag.Replica
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || !isReachable(replica) {
+			continue
+		}
+
+		if newest == nil || ag.Newer(replica, newest) > 0 {
+			newest = replica
+		}
+	}
+
+	return newest
 }
 
-// refuseIfForked: the copies of one database are of two recovery forks.
+// haveSameSequenceAsPrimary reports whether two replicas have each, as primary, created a configuration with the same
+// sequence number. Their log positions do not tell which one was committed, because a former primary may show the
+// position of its slowest secondary.
+func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
+	bothWerePrimary := a.NamesItself() && b.NamesItself()
+	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && bothWerePrimary
+}
+
+// refuseIfForked returns a refusal if the copies of a database are on two recovery forks.
 func (v *view) refuseIfForked() refusal {
-	name, sides := v.snapshot.Forked()
-	if name == "" {
+	database, sides := v.snapshot.Forked()
+	if database == "" {
 		return refusal{}
 	}
 
 	return v.refuseUntilChosen(sides[0][0], sides[1][0],
 		"one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
-		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), name)
+		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), database)
 }
 
-// closestToLastPrimary is the last primary, or where that is away one with its newest configuration.
-func (v *view) closestToLastPrimary(last *ag.Replica, sequence int64) string {
+// closestToLastPrimary returns the name of the last primary. If that is unreachable, it prefers a replica that counts
+// and has the last primary's final configuration.
+func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) string {
+	if isReachable(last) {
+		return v.authority.LastPrimary
+	}
+
 	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; !isReachable(last) &&
-			r.Local.Sequence == sequence &&
-			v.whyNotCounted(r).isZero() {
-			return r.Name
+		replica := &v.snapshot.Replicas[i]
+		if replica.Local.Sequence == finalSequence && v.whyNotCounted(replica).isZero() {
+			return replica.Name
 		}
 	}
 

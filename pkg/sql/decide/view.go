@@ -7,49 +7,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// view is the input in a fixed order with what is often asked of it.
+// view is the read-only input of one pass, sorted, together with the values that many rules derive from it.
 type view struct {
-	input     Input
-	now       time.Time
-	snapshot  ag.Snapshot
+	input    Input
+	now      time.Time
+	snapshot ag.Snapshot
+	// authority is the Lease record.
 	authority ag.Authority
 	policy    ag.Policy
-	// timing is the longest timing of all that may hold a write lease, timings those of managers
-	// that run with a longer one than the policy's.
-	timing         ag.Timing
+	// timing is the longest timing of any run that may hold a write lease.
+	timing ag.Timing
+	// managerTimings are the timings of the instance managers that run with a longer one than the policy has.
 	managerTimings []ag.RunTiming
-	watch          ag.Watch
+	// watch is Input.Watch, updated with the observations of this pass.
+	watch ag.Watch
 }
 
-// newView copies the input and orders it, so that the order in which replicas were
-// observed changes nothing.
+// newView copies and sorts the input, so that the order in which replicas were observed does not affect the decision.
 func newView(in Input) *view {
-	v := &view{input: in, now: in.Now, authority: in.Authority.Clone(), policy: in.Policy}
-	v.snapshot = in.Snapshot
-	v.snapshot.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
-	sort.SliceStable(v.snapshot.Replicas, func(i, j int) bool {
-		a := v.snapshot.Replicas[i]
-		b := v.snapshot.Replicas[j]
-		if a.Ordinal != b.Ordinal {
-			return a.Ordinal < b.Ordinal
-		}
-
-		return a.Name < b.Name
-	})
-
-	for i := range v.snapshot.Replicas {
-		v.snapshot.Replicas[i].Local.Databases = sortedDatabases(v.snapshot.Replicas[i].Local.Databases)
-		if r := v.snapshot.Replicas[i].Remote; r != nil {
-			c := *r
-			c.Databases = sortedDatabases(r.Databases)
-			v.snapshot.Replicas[i].Remote = &c
-		}
+	v := &view{
+		input:     in,
+		now:       in.Now,
+		snapshot:  in.Snapshot,
+		authority: in.Authority.Clone(),
+		policy:    in.Policy,
 	}
 
+	v.snapshot.Replicas = sortedReplicas(in.Snapshot.Replicas)
 	v.policy.Replicas = append([]ag.ReplicaPolicy(nil), in.Policy.Replicas...)
 	sort.SliceStable(v.policy.Replicas, func(i, j int) bool {
 		return v.policy.Replicas[i].Ordinal < v.policy.Replicas[j].Ordinal
 	})
+
 	v.managerTimings = v.longerTimings()
 	v.timing = v.longestTiming()
 	v.watch = v.updateWatch()
@@ -59,7 +48,33 @@ func newView(in Input) *view {
 	return v
 }
 
-// omits tells whether a rule is left out, as it is in proofs that it is needed.
+// sortedReplicas returns a copy of the replicas, sorted by ordinal and name, with their databases sorted too.
+func sortedReplicas(observed []ag.Replica) []ag.Replica {
+	replicas := append([]ag.Replica(nil), observed...)
+	sort.SliceStable(replicas, func(i, j int) bool {
+		if replicas[i].Ordinal != replicas[j].Ordinal {
+			return replicas[i].Ordinal < replicas[j].Ordinal
+		}
+
+		return replicas[i].Name < replicas[j].Name
+	})
+
+	for i := range replicas {
+		replica := &replicas[i]
+		replica.Local.Databases = sortedDatabases(replica.Local.Databases)
+
+		if replica.Remote != nil {
+			remote := *replica.Remote
+			remote.Databases = sortedDatabases(remote.Databases)
+			replica.Remote = &remote
+		}
+	}
+
+	return replicas
+}
+
+// omits reports whether a rule is turned off. That happens only in the tests that show why the rule is needed, so
+// read every call as false.
 func (v *view) omits(rule string) bool { return v.input.Omit.Has(rule) }
 
 func sortedDatabases(in []ag.Database) []ag.Database {

@@ -2,119 +2,145 @@ package decide
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxReadingGapRenewals between two readings of one row, in renew intervals, and at least
-// minAllowedReadingGap: a pass over a group with a silent replica takes several seconds.
+// The watch (ag.Watch) records when this process first saw something, on its own monotonic clock. The waits that
+// safety depends on are computed from it, so that the clocks of two machines are never compared.
+
 const (
+	// maxReadingGapRenewals is the longest gap between two consecutive readings of the Lease, in renew intervals.
 	maxReadingGapRenewals = 5
-	minAllowedReadingGap  = 10 * time.Second
+	// minAllowedReadingGap is a gap that is always allowed, because a pass over a group with an unreachable replica
+	// takes several seconds.
+	minAllowedReadingGap = 10 * time.Second
+	// maxCountedReadings is where the count of consecutive readings stops growing.
+	maxCountedReadings = 1000
 )
 
-// updateWatch carries the watch forward over this pass' reading of the Lease.
+// updateWatch returns the watch after this pass has read the Lease.
 func (v *view) updateWatch() ag.Watch {
 	return Look(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
 }
 
-// Look carries the watch forward over one reading of the Lease that began and ended at
-// these times: what is seen for the first time counts from its end, what was seen before
-// keeps its start. A caller that has the Lease's events calls it for each of them, with renew
-// 0, so that an event is not counted as a reading of its own.
-func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watch {
-	end := c.Ended
-	w := ag.Watch{
-		Renewals:    a.Renewals,
-		Epoch:       a.Epoch,
-		Seen:        end,
-		Lags:        old.Lags,
-		Seedings:    old.Seedings,
-		Recoveries:  old.Recoveries,
-		NotWriting:  old.NotWriting,
-		Died:        old.Died,
-		CommitsWait: old.CommitsWait,
-		Isolated:    old.Isolated,
-		SlowCommits: old.SlowCommits,
-		SlowLog:     old.SlowLog,
-		Request:     old.Request,
-		Drain:       old.Drain,
-		Reads:       ag.Reads{From: end, Last: end, Counted: 1, CountedAt: end},
+// Look returns the watch after one more reading of the Lease, which began and ended at the times in clock. Whatever
+// is new in the record counts as first seen at the end of the reading. Whatever was seen before keeps its time.
+//
+// A caller that receives the Lease's events calls Look for each of them with a renewInterval of 0, so that an event
+// does not count as a reading of its own.
+func Look(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
+	now := clock.Ended
+
+	watch := old
+	watch.Renewals = record.Renewals
+	watch.Epoch = record.Epoch
+	watch.Seen = now
+	watch.Reads = ag.Reads{From: now, Last: now, Counted: 1, CountedAt: now}
+
+	if hasSeenRenewal(old, record.Epoch, record.Renewals, now) {
+		watch.Seen = old.Seen
+		watch.Reads = countReading(old.Reads, watch.Reads, clock, renewInterval)
 	}
 
-	w.Move = old.Move
-	w.Unacknowledged = old.Unacknowledged
-	if old.Epoch == w.Epoch && old.Renewals == w.Renewals && old.Seen <= end {
-		w.Seen = old.Seen
-		w.Reads = countReading(old.Reads, w.Reads, c, renew)
+	watch.Unfenced = nil
+	for _, grant := range record.Unfenced {
+		watch.Unfenced = append(watch.Unfenced, sightRevokedGrant(old, grant, now))
 	}
 
-	for _, g := range a.Unfenced {
-		s := ag.Sighting{Epoch: g.Epoch, Seen: end, From: end}
-		known := false
-		for _, o := range old.Unfenced {
-			if o.Epoch == g.Epoch && o.Seen <= end {
-				s = o
-				known = true
-			}
-		}
-
-		// The holder's last renewal is the text on which it was taken away: when this
-		// process has seen that very text before, the holder had no later proof.
-		if !known && g.Renewals != "" && old.Epoch == g.Epoch && old.Renewals == g.Renewals && old.Seen <= end {
-			s.From = old.Seen
-		}
-
-		w.Unfenced = append(w.Unfenced, s)
-	}
-
-	w.Timeouts = old.Timeouts
-	if op := a.Operation; op != nil {
-		phase := fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, a.Epoch)
-		w.Operation = phase
-
-		w.OperationSeen = end
-		w.OperationPhase = end
-		if operationID(old.Operation) == op.ID && old.OperationSeen <= end {
-			w.OperationSeen = old.OperationSeen
-			if old.Operation == phase {
-				w.OperationPhase = old.OperationPhase
-				w.Offline = old.Offline
-				w.Promotion = old.Promotion
-			}
-		}
-	}
-
-	return w
+	return withOperationSighting(watch, record, now)
 }
 
-// countReading is one more reading of a row, or the first of a new one after too long a pause.
-func countReading(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
-	switch {
-	case row.Counted == 0 || row.Last > c.Ended || c.Began-row.Last > max(maxReadingGapRenewals*renew, minAllowedReadingGap):
-		return first
-	case renew > 0 && c.Began-row.CountedAt >= strikeRenewals*renew:
-		row.Counted = min(row.Counted+1, 1000)
-		row.CountedAt = c.Ended
-	}
-
-	row.Last = c.Ended
-
-	return row
+// hasSeenRenewal reports whether the newest renewal that the watch knows is this one.
+func hasSeenRenewal(watch ag.Watch, epoch int64, renewals string, now time.Duration) bool {
+	return watch.Epoch == epoch && watch.Renewals == renewals && watch.Seen <= now
 }
 
-func operationID(phase string) string {
-	for i := range phase {
-		if phase[i] == '/' {
-			return phase[:i]
+// sightRevokedGrant returns when this process first saw a revoked grant, and from when its failover wait counts.
+func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Sighting {
+	sighting := ag.Sighting{Epoch: grant.Epoch, Seen: now, From: now}
+
+	// grant.Renewals is the last renewal before the grant was revoked. If this process has seen that very renewal
+	// earlier, the holder has not renewed since, and the wait can count from then.
+	if grant.Renewals != "" && hasSeenRenewal(old, grant.Epoch, grant.Renewals, now) {
+		sighting.From = old.Seen
+	}
+
+	// A grant that was seen before keeps its times.
+	for _, earlier := range old.Unfenced {
+		if earlier.Epoch == grant.Epoch && earlier.Seen <= now {
+			sighting = earlier
 		}
+	}
+
+	return sighting
+}
+
+// withOperationSighting returns the watch with the times at which the operation and its phase were first seen. What
+// was observed during a phase is dropped when the phase or the epoch changes.
+func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration) ag.Watch {
+	watch := old
+	watch.Operation = ""
+	watch.OperationSeen = 0
+	watch.OperationPhase = 0
+	watch.Offline = 0
+	watch.Promotion = ag.PromotionSighting{}
+
+	op := record.Operation
+	if op == nil {
+		return watch
+	}
+
+	watch.Operation = fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, record.Epoch)
+	watch.OperationSeen = now
+	watch.OperationPhase = now
+
+	isSameOperation := operationID(old.Operation) == op.ID && old.OperationSeen <= now
+	if !isSameOperation {
+		return watch
+	}
+
+	if old.Operation == watch.Operation {
+		return old // The phase and the epoch are the same too.
+	}
+
+	watch.OperationSeen = old.OperationSeen
+
+	return watch
+}
+
+// countReading adds a reading to a series of consecutive readings that have all found the same renewal. After too
+// long a gap it returns newSeries instead. A reading is counted only if the holder had time to renew since the last
+// counted one.
+func countReading(series, newSeries ag.Reads, clock ag.Clock, renewInterval time.Duration) ag.Reads {
+	maxGap := max(maxReadingGapRenewals*renewInterval, minAllowedReadingGap)
+	if series.Counted == 0 || series.Last > clock.Ended || clock.Began-series.Last > maxGap {
+		return newSeries
+	}
+
+	if renewInterval > 0 && clock.Began-series.CountedAt >= strikeRenewals*renewInterval {
+		series.Counted = min(series.Counted+1, maxCountedReadings)
+		series.CountedAt = clock.Ended
+	}
+
+	series.Last = clock.Ended
+
+	return series
+}
+
+// operationID returns the ID in a key of the form "<id>/<phase>/<epoch>", or "".
+func operationID(key string) string {
+	if id, _, found := strings.Cut(key, "/"); found {
+		return id
 	}
 
 	return ""
 }
 
-// timeSince is how long something that was first seen at t has lasted, never overstated.
-func (v *view) timeSince(t time.Duration) time.Duration {
-	return max(v.input.Clock.Began-t, 0)
+// timeSince returns the time from a moment on the monotonic clock to the start of this pass. It never overstates how
+// long something has lasted, because the snapshot was taken after that start.
+func (v *view) timeSince(firstSeen time.Duration) time.Duration {
+	return max(v.input.Clock.Began-firstSeen, 0)
 }
