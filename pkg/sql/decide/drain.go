@@ -21,8 +21,8 @@ const (
 	drainReplicaTimeout = time.Minute
 	// maxDrainAttempts is how many switchovers one drain may cause. Each one interrupts writes, also if it is aborted.
 	maxDrainAttempts = 3
-	// drainRetry is the pause after the first attempt. It doubles with each further one.
-	drainRetry = time.Minute
+	// drainRetryPause is the pause after the first attempt. It doubles with each further one.
+	drainRetryPause = time.Minute
 )
 
 // ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing
@@ -84,7 +84,7 @@ func ruleDrain(v *view, d *draft) bool {
 // drainPause returns how long the primary waits before the next attempt, and why if that is more than a moment.
 func (v *view) drainPause(p *ag.Replica, attempts int) (time.Duration, string) {
 	if attempts > 0 {
-		return drainRetry << (attempts - 1),
+		return drainRetryPause << (attempts - 1),
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
 

@@ -76,8 +76,9 @@ func ruleIsolated(v *view, d *draft) bool {
 
 // explainNoFailover tells people why the failover that they expect does not happen.
 func (v *view) explainNoFailover(d *draft, p *ag.Replica, why string) bool {
-	d.addBlock(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s %s. %s",
-		advice.NotReplaced, why, checkNetwork(v.policy))
+	d.addBlock(ag.ReasonCommitsWait, "", p.Name,
+		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
+		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
 
 	return false
 }

@@ -18,7 +18,7 @@ import (
 func ruleLag(v *view, d *draft) bool {
 	w := &d.result.Watch
 	if v.holderState() != holderWriting {
-		w.NotWriting, w.Died = v.lastAuthority()
+		w.NotWriting, w.Died = v.lastProofOfAuthority()
 		return false
 	}
 
@@ -32,7 +32,7 @@ func ruleLag(v *view, d *draft) bool {
 
 	for i := range v.snapshot.Replicas {
 		r := &v.snapshot.Replicas[i]
-		if seconds, known := v.lagNow(r); known {
+		if seconds, known := v.currentLagOf(r); known {
 			w.Lags = append(w.Lags, ag.LagSighting{Replica: r.Name, Seconds: seconds, Seen: v.input.Clock.Began})
 		}
 	}
@@ -40,10 +40,10 @@ func ruleLag(v *view, d *draft) bool {
 	return false
 }
 
-// lagNow is how far a secondary is behind the primary that writes. Of a copy that is not SYNCHRONIZED the server says
-// too little after its clock went back, which only its manager knows.
-func (v *view) lagNow(r *ag.Replica) (int64, bool) {
-	seconds, known := lagOf(r)
+// currentLagOf is how far a secondary is behind the primary that writes. Of a copy that is not SYNCHRONIZED the server
+// says too little after its clock went back, which only its manager knows.
+func (v *view) currentLagOf(r *ag.Replica) (int64, bool) {
+	seconds, known := worstLagOf(r)
 	report := v.newestReport()
 	if !known || report == nil || report.Epoch != v.authority.Epoch ||
 		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized }) {
@@ -55,10 +55,10 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 	return max(seconds, reported), known
 }
 
-// lastAuthority is the latest moment, by this process' clock, at which the primary that it saw last can have had a
-// proof of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews
+// lastProofOfAuthority is the latest moment, by this process' clock, at which the primary that it saw last can have had
+// a proof of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews
 // the Lease or its peers confirm it.
-func (v *view) lastAuthority() (until time.Duration, died bool) {
+func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	now := v.input.Clock.Ended
 
 	w := v.watch
@@ -121,7 +121,7 @@ func (v *view) observedLoss(replica string) (time.Duration, bool) {
 
 	s := v.watch.Lags[i]
 
-	until, died := v.lastAuthority()
+	until, died := v.lastProofOfAuthority()
 	most := time.Duration(s.Seconds)*second + max(until-s.Seen, 0)
 	if !died {
 		most += v.timing.D()

@@ -62,7 +62,8 @@ func rulePending(v *view, d *draft) bool {
 		}
 	case q.AllowDataLoss && w.Situation != v.consentSituation():
 		d.dismissRequest(q, ResultRefused, ag.ReasonStaleView,
-			"the primary or the set of replicas that respond has changed since the loss was accepted. "+lookAgain(v))
+			"the primary or the set of replicas that respond has changed since the loss was accepted. "+
+				checkGroupAdvice(v))
 	case overdue || v.policy.Paused || !v.policy.Initialized:
 		reason, why := v.requestObstacle()
 		d.dismissRequest(q, ResultRefused, reason, why)
@@ -79,7 +80,7 @@ func (d *draft) dismissRequest(q *ag.Request, result, reason, message string) {
 	d.view.input.Request = nil
 }
 
-func lookAgain(v *view) string {
+func checkGroupAdvice(v *view) string {
 	return "Nothing was forced. Check the group before you request it again: " + v.commands().Status()
 }
 
@@ -162,7 +163,7 @@ func (v *view) whyConsentIsOutdated(p *ag.Replica) string {
 	m := v.input.Memory
 	if p != nil {
 		if !m.HeadlessSince.IsZero() ||
-			(m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageMark) ||
+			(m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageFailureMarker) ||
 			v.wasBlocked() {
 			return "the loss was accepted while no primary responded, and " + p.Name + " is the primary now"
 		}
@@ -171,13 +172,13 @@ func (v *view) whyConsentIsOutdated(p *ag.Replica) string {
 	}
 
 	if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
-		return noLossNeeded(winner)
+		return noLossNeededText(winner)
 	}
 
 	return ""
 }
 
-func noLossNeeded(winner string) string {
+func noLossNeededText(winner string) string {
 	return "the loss was accepted while no replica could be promoted without it, and now " + winner + " can"
 }
 
@@ -194,5 +195,5 @@ func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 		return false
 	}
 
-	return v.cancelFor(d, op, ag.ReasonStaleView, noLossNeeded(winner)+". "+lookAgain(v))
+	return v.cancelFor(d, op, ag.ReasonStaleView, noLossNeededText(winner)+". "+checkGroupAdvice(v))
 }

@@ -19,8 +19,8 @@ const (
 	minStrikes = 3
 	// strikeRenewals is how many renew intervals lie between two readings that count.
 	strikeRenewals = 2
-	// strikeGap in renew intervals: after a longer gap the readings are no longer in a row.
-	strikeGap = 10
+	// strikeGapRenewals in renew intervals: after a longer gap the readings are no longer in a row.
+	strikeGapRenewals = 10
 )
 
 // rulePrimary looks at the primary: writing, gone, or silent.
@@ -29,16 +29,16 @@ func rulePrimary(v *view, d *draft) bool {
 	st := v.holderState()
 	if st == holderWriting {
 		m.HeadlessSince = time.Time{}
-		v.writesByFailsafe(d)
+		v.reportFailsafeWrites(d)
 
-		return v.primaryLostStorage(d)
+		return v.failOverOnLostStorage(d)
 	}
 
 	if st != holderUnreachable {
 		v.noteNoPrimary(d)
 	}
 
-	cause, act := v.suspectPrimary(d, st)
+	cause, act := v.causeForFailover(d, st)
 	if !act {
 		return false
 	}
@@ -113,8 +113,8 @@ func (v *view) noteNoPrimary(d *draft) {
 	}
 }
 
-// suspectPrimary says whether the primary's place is free to be given to another, and why.
-func (v *view) suspectPrimary(d *draft, st primaryState) (cause string, act bool) {
+// causeForFailover says whether the primary's place is free to be given to another, and why.
+func (v *view) causeForFailover(d *draft, st primaryState) (cause string, act bool) {
 	name := v.authority.Holder.Replica
 	switch st {
 	case holderNone:
@@ -152,7 +152,7 @@ func (v *view) trackUnreachablePrimary(d *draft) (string, bool) {
 		return "", false
 	}
 
-	gap := max(strikeGap*v.timing.Renew, 10*second)
+	gap := max(strikeGapRenewals*v.timing.Renew, 10*second)
 	fresh := false
 
 	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
@@ -226,9 +226,9 @@ func (v *view) trackUnreachablePrimary(d *draft) (string, bool) {
 // outlasts it, as no replica can write from there on; to be proven it takes the full wait (R9).
 func (v *view) maxWriteTimeAfterRenewal() time.Duration { return v.timing.A + v.timing.L }
 
-// writesByFailsafe: the primary answers here and writes, but not by the Lease: its manager
+// reportFailsafeWrites: the primary answers here and writes, but not by the Lease: its manager
 // lives on what the others agree to.
-func (v *view) writesByFailsafe(d *draft) {
+func (v *view) reportFailsafeWrites(d *draft) {
 	if v.authority.Operation != nil || v.timeSince(v.watch.Seen) < v.timing.A {
 		return
 	}
@@ -252,9 +252,9 @@ func (v *view) confirmingManager() string {
 	return ""
 }
 
-// primaryLostStorage: the primary answers, but a database of the group is in a state that does
+// failOverOnLostStorage: the primary answers, but a database of the group is in a state that does
 // not end by itself. It counts like silence; the primary is then taken offline first.
-func (v *view) primaryLostStorage(d *draft) bool {
+func (v *view) failOverOnLostStorage(d *draft) bool {
 	m, p := &d.result.Memory, v.leaseHolder()
 	db := stuckDatabase(p)
 	if db == "" {
@@ -264,8 +264,8 @@ func (v *view) primaryLostStorage(d *draft) bool {
 
 	evidence := fmt.Sprintf("database %s is %s", db, findDatabase(p.Local.Databases, db).State)
 	f := m.PrimaryFailure
-	if f == nil || f.Renewals != storageMark {
-		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageMark}
+	if f == nil || f.Renewals != storageFailureMarker {
+		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageFailureMarker}
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", p.Name, evidence)
 	}
 
@@ -327,8 +327,8 @@ func stuckDatabase(p *ag.Replica) string {
 // databaseStartTimeout is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE.
 const databaseStartTimeout = 2 * time.Minute
 
-// storageMark stands in Failure.Renewals for a suspicion that has nothing to do with renewals.
-const storageMark = "storage"
+// storageFailureMarker stands in Failure.Renewals for a suspicion that has nothing to do with renewals.
+const storageFailureMarker = "storage"
 
 // hasHealthyCopy: the replica's own copy of this database is not in such a state itself.
 func (v *view) hasHealthyCopy(t *ag.Replica, db string) bool {

@@ -20,7 +20,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	}
 
 	if isPrimary(t) && mayBeRun(t, v.authority.Holder) {
-		return v.targetBecamePrimary(d, op, t)
+		return v.confirmNewPrimary(d, op, t)
 	}
 
 	answer := v.promotionResponse(t)
@@ -48,7 +48,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 		if d.swapped || !v.isWorthRepeating(t, answer) {
 			return true
 		}
-	case v.isLate(op) && v.forceRequestedMeanwhile(op) != nil && v.withoutTarget().electNextTarget(op).winner == "":
+	case v.isLate(op) && v.forceRequestedMeanwhile(op) != nil && v.withStaleTarget().electNextTarget(op).winner == "":
 		return v.startRequestedForce(d, v.forceRequestedMeanwhile(op), nil)
 	case answer != nil && answer.Accepted && v.wasBrieflyPrimary(t):
 		return v.abandonTarget(d, op, "it was promoted and has gone offline again", ag.ProofNone)
@@ -193,8 +193,8 @@ func (v *view) extendDeadline(op, next *ag.Operation) {
 	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlack*second)
 }
 
-// targetBecamePrimary: the target is PRIMARY; it is published at once if all its databases are ONLINE.
-func (v *view) targetBecamePrimary(d *draft, op *ag.Operation, t *ag.Replica) bool {
+// confirmNewPrimary: the target is PRIMARY; it is published at once if all its databases are ONLINE.
+func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	if allDatabasesOnline(t) {
 		return v.finishOperation(d, op, t)
 	}
@@ -268,7 +268,7 @@ func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, t *ag.Replica) bo
 func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) bool {
 	t := v.authority.Holder.Replica
 
-	w := v.withoutTarget()
+	w := v.withStaleTarget()
 	b := w.electNextTarget(op)
 	if v.omits("R21") {
 		b.winner = op.From
@@ -300,8 +300,8 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	return w.nominateNextTarget(d, op, b, why, proof)
 }
 
-// withoutTarget is the view in which the next candidate must win: without the numbers of the target that is given up.
-func (v *view) withoutTarget() *view {
+// withStaleTarget is the view in which the next candidate must win: without the numbers of the target that is given up.
+func (v *view) withStaleTarget() *view {
 	return v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, a.Holder.Replica) })
 }
 

@@ -107,7 +107,7 @@ func (v *view) readinessOf(r, p *ag.Replica, b election) ag.Readiness {
 	}
 
 	if x.isZero() && p == nil && b.winner != r.Name {
-		x = newRefusal("R12", "%s", cmp.Or(isWinner(b.winner), b.why))
+		x = newRefusal("R12", "%s", cmp.Or(wouldWinText(b.winner), b.why))
 	}
 
 	if x.isZero() && p != nil && v.authority.NoWriteLease {
@@ -169,7 +169,7 @@ func (v *view) whyNoQuorumWithout(b election) string {
 	return why
 }
 
-func isWinner(name string) string {
+func wouldWinText(name string) string {
 	if name == "" {
 		return ""
 	}

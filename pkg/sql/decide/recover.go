@@ -50,7 +50,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 
 	g.Helping = g.Primary != nil && v.isServing(g.Primary) && len(v.authority.Unfenced) == 0 && !d.disrupted
 	for i := range v.snapshot.Replicas {
-		r := repair.Replica{Replica: inServedDatabases(&v.snapshot.Replicas[i], g.Primary)}
+		r := repair.Replica{Replica: withServedDatabasesOnly(&v.snapshot.Replicas[i], g.Primary)}
 		if g.Helping {
 			r.Foreign = v.whyNotThisReplica(r.Replica).why
 			r.Stale = contains(v.authority.Stale, r.Name)

@@ -46,22 +46,22 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 		return false
 	}
 
-	hope := v.majorityDoesNotFollow(p)
+	hope := v.unfollowingMajorityText(p)
 	cause := fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 		humanize.Duration(configurationCommitTimeout))
 	switch {
 	case v.configurationCommitIsStuck(p):
-		hope = cmp.Or(v.needsNoOtherReplica(), hope)
+		hope = cmp.Or(v.whySelfPromotionNeedsNoOther(), hope)
 	case hope != "" && v.noSecondaryIsConnected(p):
 		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", p.Local.RequiredToCommit)
-	case v.passedOverReplicaDoesNotFollow(p) && cmp.Or(hope, v.canPromoteItself(p)) != "":
-		hope = cmp.Or(hope, v.canPromoteItself(p))
+	case v.passedOverReplicaDoesNotFollow(p) && cmp.Or(hope, v.whySelfPromotionCanSucceed(p)) != "":
+		hope = cmp.Or(hope, v.whySelfPromotionCanSucceed(p))
 		cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
 			"and may have told it of later configuration changes"
-	case v.waitsAgain(p):
-		v.blockCommits(d, p, fmt.Sprintf(
+	case v.waitsAfterSelfPromotion(p):
+		v.reportBlockedCommits(d, p, fmt.Sprintf(
 			"a configuration change is waiting for quorum again, and promoting it %s has not helped",
-			timesMore(v.recentSelfPromotions()),
+			timesMoreText(v.recentSelfPromotions()),
 		))
 
 		return false
@@ -74,7 +74,7 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 	}
 
 	if hope == "" {
-		v.blockCommits(d, p, cause)
+		v.reportBlockedCommits(d, p, cause)
 		return false
 	}
 
@@ -85,7 +85,7 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 		}
 
 		if n >= maxSelfPromotions || left > 0 {
-			v.blockCommits(d, p, fmt.Sprintf("%s, and promoting it %s has not helped", cause, timesMore(n)))
+			v.reportBlockedCommits(d, p, fmt.Sprintf("%s, and promoting it %s has not helped", cause, timesMoreText(n)))
 		}
 
 		if n >= maxSelfPromotions {
@@ -101,8 +101,8 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 	return v.startSelfPromotion(d, p, ag.OperationSwitchover, cause+": "+hope, nil)
 }
 
-// blockCommits says for what the primary waits, and which command ends it.
-func (v *view) blockCommits(d *draft, p *ag.Replica, cause string) {
+// reportBlockedCommits says for what the primary waits, and which command ends it.
+func (v *view) reportBlockedCommits(d *draft, p *ag.Replica, cause string) {
 	d.addBlock(ag.ReasonCommitPending, "", p.Name,
 		"%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, "+
 			"which loses no data "+
@@ -112,7 +112,7 @@ func (v *view) blockCommits(d *draft, p *ag.Replica, cause string) {
 		v.commands().ForceFailover(p.Name))
 }
 
-func timesMore(n int) string {
+func timesMoreText(n int) string {
 	if n == 1 {
 		return "once more"
 	}
@@ -125,19 +125,19 @@ func (v *view) configurationCommitIsStuck(p *ag.Replica) bool {
 	return p.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
-// waitsAgain: the primary has just been promoted onto itself, and waits as before.
-func (v *view) waitsAgain(p *ag.Replica) bool {
+// waitsAfterSelfPromotion: the primary has just been promoted onto itself, and waits as before.
+func (v *view) waitsAfterSelfPromotion(p *ag.Replica) bool {
 	return p.Local.CommitPendingFor >= selfPromotionTimeout &&
 		v.recentSelfPromotions() > 0 &&
 		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
 }
 
-// acknowledgesNothing is when [view.blockCommits] may name the command that promotes the primary onto itself.
+// acknowledgesNothing is when [view.reportBlockedCommits] may name the command that promotes the primary onto itself.
 func (v *view) acknowledgesNothing(p *ag.Replica) bool {
 	return v.configurationCommitIsStuck(p) ||
 		v.noSecondaryIsConnected(p) ||
 		v.passedOverReplicaDoesNotFollow(p) ||
-		v.waitsAgain(p)
+		v.waitsAfterSelfPromotion(p)
 }
 
 // noSecondaryIsConnected: in the primary's own view no secondary is connected, and commits wait for one, or forever:
@@ -177,8 +177,8 @@ func (v *view) currentReplicaCannotFollow(r, p *ag.Replica) bool {
 		!repair.CutOff(r, p)
 }
 
-// needsNoOtherReplica: a promotion of the primary onto itself needs no other replica.
-func (v *view) needsNoOtherReplica() string {
+// whySelfPromotionNeedsNoOther: a promotion of the primary onto itself needs no other replica.
+func (v *view) whySelfPromotionNeedsNoOther() string {
 	if len(v.authority.Rule.Set) == 2 && v.witnessReplica() == nil && v.authority.Rule.K == 0 {
 		return "with two replicas and no required secondary it needs no other replica"
 	}
@@ -186,9 +186,9 @@ func (v *view) needsNoOtherReplica() string {
 	return ""
 }
 
-// majorityDoesNotFollow: a majority answers, and one round of the ladder has not made it follow.
-func (v *view) majorityDoesNotFollow(p *ag.Replica) string {
-	return v.respondingMajority(p, "%d of %d replicas answer and do not follow it", func(r *ag.Replica) bool {
+// unfollowingMajorityText: a majority answers, and one round of the ladder has not made it follow.
+func (v *view) unfollowingMajorityText(p *ag.Replica) string {
+	return v.respondingMajorityText(p, "%d of %d replicas answer and do not follow it", func(r *ag.Replica) bool {
 		rec := v.input.Memory.Recovery(r.Name)
 		tried := rec != nil && rec.Attempts >= repairStepsBeforeSelfPromotion
 		// joined again since, with the primary's own number
@@ -196,17 +196,18 @@ func (v *view) majorityDoesNotFollow(p *ag.Replica) string {
 	})
 }
 
-// canPromoteItself: another promotion of the primary gets the replicas that it needs, whether they follow
+// whySelfPromotionCanSucceed: another promotion of the primary gets the replicas that it needs, whether they follow
 // it now or not.
-func (v *view) canPromoteItself(p *ag.Replica) string {
-	return cmp.Or(v.needsNoOtherReplica(), v.respondingMajority(p, "%d of %d replicas answer", func(*ag.Replica) bool {
-		return true
-	}))
+func (v *view) whySelfPromotionCanSucceed(p *ag.Replica) string {
+	return cmp.Or(v.whySelfPromotionNeedsNoOther(),
+		v.respondingMajorityText(p, "%d of %d replicas answer", func(*ag.Replica) bool {
+			return true
+		}))
 }
 
-// respondingMajority says how many others answer that would take part in another promotion of the primary and that
+// respondingMajorityText says how many others answer that would take part in another promotion of the primary and that
 // count, if that makes a majority with the primary itself. One that was passed over always counts.
-func (v *view) respondingMajority(p *ag.Replica, text string, counts func(*ag.Replica) bool) string {
+func (v *view) respondingMajorityText(p *ag.Replica, text string, counts func(*ag.Replica) bool) string {
 	voters := 1
 	here := 1
 	for i := range v.snapshot.Replicas {

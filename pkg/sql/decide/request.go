@@ -60,7 +60,7 @@ func ruleRequest(v *view, d *draft) bool {
 	if q.AllowDataLoss {
 		if why := v.whyConsentIsOutdated(p); why != "" {
 			d.result.Memory.Blocks = nil // they are over, and must not refuse the next request too
-			return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, lookAgain(v))
+			return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
 		return v.startRequestedForce(d, q, p)
@@ -189,7 +189,7 @@ func (v *view) startRequestedFailover(d *draft, q *ag.Request) bool {
 		x, _ := b.refusalOf(q.Target)
 
 		return d.answerRequest(
-			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, withColon(x),
+			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, refusalSuffix(x),
 		)
 	}
 
@@ -218,7 +218,7 @@ func (v *view) startRequestedForce(d *draft, q *ag.Request, p *ag.Replica) bool 
 	}
 
 	if q.MaxLossSeconds > 0 {
-		lag, known := lagOf(t)
+		lag, known := worstLagOf(t)
 		if !known {
 			return d.answerRequest(q, ResultRefused, ag.ReasonDataLossNotBounded,
 				"%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
@@ -233,8 +233,8 @@ func (v *view) startRequestedForce(d *draft, q *ag.Request, p *ag.Replica) bool 
 	return v.startForced(d, t, requestCause(q), q)
 }
 
-// lagOf is how far the primary says that the replica is behind, at worst.
-func lagOf(t *ag.Replica) (int64, bool) {
+// worstLagOf is how far the primary says that the replica is behind, at worst.
+func worstLagOf(t *ag.Replica) (int64, bool) {
 	if t.Remote == nil {
 		return 0, false
 	}
@@ -255,7 +255,7 @@ func requestCause(q *ag.Request) string {
 	return s
 }
 
-func withColon(r refusal) string {
+func refusalSuffix(r refusal) string {
 	if r.isZero() {
 		return ""
 	}
@@ -265,13 +265,13 @@ func withColon(r refusal) string {
 
 // answerRequest ends an order.
 func (d *draft) answerRequest(q *ag.Request, result, reason, format string, args ...any) bool {
-	events := requestResult(&d.result.Memory, q, result, reason, fmt.Sprintf(format, args...), d.view.now)
+	events := recordRequestResult(&d.result.Memory, q, result, reason, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
 	return false
 }
 
-func requestResult(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
+func recordRequestResult(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
 	m.LastResult = &ag.Result{
 		ID:          q.ID,
 		Kind:        q.Kind,
@@ -302,10 +302,10 @@ func Refuse(m *ag.Memory, q *ag.Request, blocks []ag.Block, now time.Time) []ag.
 	}
 
 	if len(blocks) == 0 {
-		return requestResult(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
+		return recordRequestResult(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
 	}
 
-	return requestResult(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
+	return recordRequestResult(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
 }
 
 const notCreated = "the group has not been created yet"

@@ -41,9 +41,9 @@ func databasesNotOnline(r *ag.Replica) []string {
 
 func notOnlineText(r *ag.Replica) string { return humanize.Some(databasesNotOnline(r), 5) }
 
-// inServedDatabases is r without what the primary says about databases that it has not opened itself. No secondary can
-// synchronize these, and repairing it would interrupt the others.
-func inServedDatabases(r, p *ag.Replica) *ag.Replica {
+// withServedDatabasesOnly is r without what the primary says about databases that it has not opened itself. No
+// secondary can synchronize these, and repairing it would interrupt the others.
+func withServedDatabasesOnly(r, p *ag.Replica) *ag.Replica {
 	if p == nil || r.Remote == nil || allDatabasesOnline(p) || !anyDatabaseOnline(p) {
 		return r
 	}

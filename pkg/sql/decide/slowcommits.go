@@ -22,12 +22,12 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	w.Unacknowledged = v.unacknowledgedCopies(p)
 	// A commit whose client gave up before any pass saw it wait shows only in the log, and in the locks that it keeps.
 	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool {
-		return v.timeSince(u.Since) >= slowCommit
+		return v.timeSince(u.Since) >= slowCommitThreshold
 	})
 	switch {
 	case commitIsStalled(p, v.watch.SlowLog):
-		w.SlowCommits, w.SlowLog = 2, logEnds(p)
-	case overdue && (p.Local.LockWait >= slowCommit || (p.Local.LockWait > 0 && v.watch.SlowCommits > 0)):
+		w.SlowCommits, w.SlowLog = 2, logEndsText(p)
+	case overdue && (p.Local.LockWait >= slowCommitThreshold || (p.Local.LockWait > 0 && v.watch.SlowCommits > 0)):
 		w.SlowCommits = 2
 	default:
 		w.SlowCommits = max(v.watch.SlowCommits-1, 0)
@@ -77,10 +77,10 @@ func hardenedBeyond(r *ag.Replica, c ag.Database) bool {
 // others wait for those, and nothing has been written to the log since.
 func commitIsStalled(primary *ag.Replica, slowLog string) bool {
 	l := primary.Local
-	return l.CommitWait >= slowCommit || (l.LockWait > 0 && slowLog != "" && slowLog == logEnds(primary))
+	return l.CommitWait >= slowCommitThreshold || (l.LockWait > 0 && slowLog != "" && slowLog == logEndsText(primary))
 }
 
-func logEnds(r *ag.Replica) string {
+func logEndsText(r *ag.Replica) string {
 	ends := make([]string, len(r.Local.Databases))
 	for i, db := range r.Local.Databases {
 		ends[i] = db.HardenedLSN

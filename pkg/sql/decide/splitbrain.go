@@ -17,7 +17,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return v.settleManualPromotion(d)
 	}
 
-	if v.knownToOperation(strays) || v.restartedDuringDemotion(strays) {
+	if v.areHandledByFencing(strays) || v.restartedDuringDemotion(strays) {
 		return false
 	}
 
@@ -30,7 +30,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return v.acceptManualPrimary(d, strays[0])
 	}
 
-	x := v.primariesToDemote(strays)
+	x := v.primaryToDemote(strays)
 	if x == nil {
 		d.addBlock(ag.ReasonTwoPrimaries, "", "",
 			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
@@ -64,9 +64,9 @@ func (v *view) demotePrimaryWithoutLease(d *draft, x *ag.Replica) {
 	d.checkAgainSoon("%s to be offline", x.Name)
 }
 
-// knownToOperation: the operation in flight deals with them: earlier holders in phase
+// areHandledByFencing: the operation in flight deals with them: earlier holders in phase
 // fencing, and any replica that says PRIMARY where one of those is not known.
-func (v *view) knownToOperation(strays []*ag.Replica) bool {
+func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseFencing {
 		return false
@@ -98,9 +98,9 @@ func (v *view) holderIsNotPrimary(st primaryState) bool {
 	return v.authority.Operation == nil && (st == holderNone || st == holderDead || st == holderNotPrimary)
 }
 
-// primariesToDemote among strays: all of them beside a holder; among several alone, the lowest
+// primaryToDemote among strays: all of them beside a holder; among several alone, the lowest
 // sequence number. A tie has none.
-func (v *view) primariesToDemote(strays []*ag.Replica) *ag.Replica {
+func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 	if len(strays) == 1 {
 		return strays[0]
 	}

@@ -10,10 +10,10 @@ import (
 const (
 	// maxStarts is how many starts the Lease keeps, for primaries that ended before they wrote their term document.
 	maxStarts = 4
-	// The positions of all starts take at most busyPositions bytes, and restingPositions once the newest
-	// is positionsNeeded old.
-	busyPositions, restingPositions = 64 << 10, 2 << 10
-	positionsNeeded                 = 10 * time.Minute
+	// The positions of all starts take at most maxPositionBytes bytes, and maxIdlePositionBytes once the newest
+	// is positionRetention old.
+	maxPositionBytes, maxIdlePositionBytes = 64 << 10, 2 << 10
+	positionRetention                      = 10 * time.Minute
 	// noLSN and all above it stand for none.
 	noLSN = "4294967295000000000000000"
 )
@@ -117,7 +117,7 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 			lsn = slices.MinFunc([]string{lsn, before.Positions.Of(db.Name)}, ag.CompareLSN)
 		}
 
-		if entry := ag.Position(db.Name, lsn); lsn != "" && len(positions)+len(entry) <= busyPositions {
+		if entry := ag.Position(db.Name, lsn); lsn != "" && len(positions)+len(entry) <= maxPositionBytes {
 			positions = append(positions, entry...)
 		}
 	}
@@ -142,12 +142,12 @@ func receivedLSN(db ag.Database) (lsn string) {
 // keptStarts returns the newest starts, without the positions for which the Lease has no room.
 func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 	starts = slices.Clone(starts[max(0, len(starts)-maxStarts):])
-	room := busyPositions
+	room := maxPositionBytes
 	if n := len(starts); n > 0 &&
 		v.confirmedPrimary() != nil &&
 		v.authority.Operation == nil &&
-		timeBetween(starts[n-1].At, v.now) >= positionsNeeded {
-		room = restingPositions
+		timeBetween(starts[n-1].At, v.now) >= positionRetention {
+		room = maxIdlePositionBytes
 	}
 
 	for i := range slices.Backward(starts) {

@@ -16,8 +16,8 @@ const (
 	// loweringTimeout is what a durability that is lowered may take besides, before the same: longer
 	// than that means that lowering hangs.
 	loweringTimeout = 60 * second
-	// commitsAreBlocked begins the message of such a block.
-	commitsAreBlocked = "commits are blocked: "
+	// commitsBlockedPrefix begins the message of such a block.
+	commitsBlockedPrefix = "commits are blocked: "
 )
 
 // ruleCommitsWait says that the primary acknowledges nothing where fewer secondaries are
@@ -78,7 +78,7 @@ func (v *view) whyDatabaseNeverOpens(p *ag.Replica) string {
 			way = "force a failover to a replica that has it" + v.forceAdvice(r.Name)
 		}
 
-		return fmt.Sprintf(commitsAreBlocked+"database %s is RESTORING outside the group on the primary; %s",
+		return fmt.Sprintf(commitsBlockedPrefix+"database %s is RESTORING outside the group on the primary; %s",
 			db.Name, way)
 	}
 
@@ -101,7 +101,7 @@ func (v *view) whyCommitsWait(p *ag.Replica) string {
 			continue
 		}
 
-		switch x := v.whyNotSynchronized(inServedDatabases(r, p)); {
+		switch x := v.whyNotSynchronized(withServedDatabasesOnly(r, p)); {
 		case x.isZero():
 			have++
 		case !isReachable(r):
@@ -125,6 +125,6 @@ func (v *view) whyCommitsWait(p *ag.Replica) string {
 			"must be connected"
 	}
 
-	return fmt.Sprintf(commitsAreBlocked+"%d synchronized secondaries required, %d available; %s; %s%s",
+	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
 		k, have, strings.Join(missing, "; "), way, disconnectedText(v.policy, v.snapshot, p))
 }

@@ -11,13 +11,14 @@ import (
 )
 
 const (
-	// slowCommit is how long a commit may wait for secondaries before writes are in doubt. Passes are two
+	// slowCommitThreshold is how long a commit may wait for secondaries before writes are in doubt. Passes are two
 	// seconds apart, and people must know within five.
-	slowCommit = second
-	// slowConfiguration is the same for a change of the group's configuration, whose age is known in whole seconds.
-	slowConfiguration = 2 * second
-	// blockedAfter is how long either may wait before writes count as down.
-	blockedAfter = 5 * second
+	slowCommitThreshold = second
+	// slowConfigurationThreshold is the same for a change of the group's configuration, whose age is
+	// known in whole seconds.
+	slowConfigurationThreshold = 2 * second
+	// blockedWritesThreshold is how long either may wait before writes count as down.
+	blockedWritesThreshold = 5 * second
 )
 
 // Pass is what one pass saw, decided and did.
@@ -95,10 +96,10 @@ func (p Pass) Writes() ag.Writes {
 		}
 	}
 
-	if p.whyCommitsAreSlow(r) {
+	if p.commitsAreSlow(r) {
 		return ag.Writes{
 			State: ag.WritesSlow,
-			Why:   "commits on primary " + holder + " are waiting for secondaries. " + checkNetwork(p.Policy),
+			Why:   "commits on primary " + holder + " are waiting for secondaries. " + checkNetworkAdvice(p.Policy),
 			Since: p.Now.Add(-waited),
 		}
 	}
@@ -168,7 +169,7 @@ func (p Pass) hasPrimaryLabel(r *ag.Replica) bool {
 func (p Pass) whyCommitsAreBlocked(r *ag.Replica) string {
 	for _, b := range p.Decision.Blocks {
 		if b.BlocksCommits() && b.Replica == r.Name {
-			return strings.TrimPrefix(b.Message, commitsAreBlocked)
+			return strings.TrimPrefix(b.Message, commitsBlockedPrefix)
 		}
 	}
 
@@ -197,24 +198,24 @@ func (p Pass) whyCommitsAreBlocked(r *ag.Replica) string {
 		return why
 	case why != "":
 		return why + affectedDatabasesText(closed, len(l.Databases)) + disconnectedText(p.Policy, p.Snapshot, r)
-	case l.CommitPendingFor >= blockedAfter && p.lacksVoter(r):
+	case l.CommitPendingFor >= blockedWritesThreshold && p.lacksVoter(r):
 		return "a configuration change is waiting for a quorum of replicas" + disconnectedText(p.Policy, p.Snapshot, r)
-	case l.CommitWait >= blockedAfter:
-		return "secondaries do not acknowledge them. " + checkNetwork(p.Policy)
+	case l.CommitWait >= blockedWritesThreshold:
+		return "secondaries do not acknowledge them. " + checkNetworkAdvice(p.Policy)
 	}
 
 	return ""
 }
 
-// whyCommitsAreSlow: something waits that may be the beginning of an outage.
-func (p Pass) whyCommitsAreSlow(r *ag.Replica) bool {
+// commitsAreSlow: something waits that may be the beginning of an outage.
+func (p Pass) commitsAreSlow(r *ag.Replica) bool {
 	commitWaits := commitIsStalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
 
 	pending := r.Local.CommitPendingFor
-	configurationWaits := pending >= slowConfiguration || (pending > 0 && p.lacksVoter(r))
+	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(r))
 
 	// A commit whose client has given up shows only in the locks that it keeps.
-	canceledCommitMayWait := r.Local.LockWait >= slowCommit && p.isSuperseded(r)
+	canceledCommitMayWait := r.Local.LockWait >= slowCommitThreshold && p.isSuperseded(r)
 
 	return commitWaits || configurationWaits || canceledCommitMayWait
 }
@@ -298,9 +299,9 @@ func disconnectedText(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) stri
 	}
 
 	return misplaced + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
-		strings.Join(names, " and "), checkNetwork(policy))
+		strings.Join(names, " and "), checkNetworkAdvice(policy))
 }
 
-func checkNetwork(policy ag.Policy) string {
+func checkNetworkAdvice(policy ag.Policy) string {
 	return "Check the network between the pods: port " + policy.EndpointPort() + " must be open both ways"
 }
