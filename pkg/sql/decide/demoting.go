@@ -8,30 +8,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// startSwitchover is the one path of every planned move: the operation is recorded, the
-// label goes, the primary is taken offline.
+// startSwitchover begins every planned change of the primary. It records the operation in the Lease, removes the
+// primary's role label and takes the primary offline. The operation is overdue after limit.
 func (v *view) startSwitchover(
 	d *draft,
 	kind ag.OperationKind,
 	target, cause string,
 	limit time.Duration,
-	req *ag.Request,
+	request *ag.Request,
 ) bool {
-	p := v.leaseHolder()
+	primary := v.leaseHolder()
+
 	next := v.authority.Clone()
-	next.Operation = v.newOperation(kind, ag.PhaseDemoting, p.Name, target, cause, limit, req)
+	next.Operation = v.newOperation(kind, ag.PhaseDemoting, primary.Name, target, cause, limit, request)
+
 	d.addAction(ag.Swap{
 		Next:   next,
-		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, p.Name, target, cause),
+		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, primary.Name, target, cause),
 		Result: v.runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
-		p.Name, target, cause, ungroupedDatabasesText(p))
-	v.demotePrimary(d, p, "planned move to "+target)
+		primary.Name, target, cause, ungroupedDatabasesText(primary))
+	v.demotePrimary(d, primary, "planned move to "+target)
 
 	return true
 }
 
+// demoteReason says why the operation takes the primary offline.
 func demoteReason(op *ag.Operation) string {
 	if isSelfPromotion(op) {
 		return "to be promoted again"
@@ -40,112 +43,133 @@ func demoteReason(op *ag.Operation) string {
 	return "planned move to " + op.Target
 }
 
-// demotePrimary takes the label away and then takes the primary offline. What is known of the label may be
-// seconds old: it goes also where none is seen, and is not set in the same pass.
-func (v *view) demotePrimary(d *draft, p *ag.Replica, why string) {
-	d.setLabel(p.Name, ag.RoleUnknown)
-	d.addAction(ag.TakeOffline{Replica: p.Name, Why: why, Guard: ag.Guard{Role: ag.RolePrimary}})
-	d.checkAgainSoon("%s to be offline", p.Name)
+// demotePrimary removes the primary's role label and then takes the primary offline.
+func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
+	// The snapshot of the label may be seconds old, so it is removed even if none is seen. This also keeps later rules
+	// from setting it in the same pass.
+	d.setLabel(primary.Name, ag.RoleUnknown)
+	d.addAction(ag.TakeOffline{Replica: primary.Name, Why: why, Guard: ag.Guard{Role: ag.RolePrimary}})
+	d.checkAgainSoon("%s to be offline", primary.Name)
 }
 
-// continueDemoting: the old primary is being taken offline; it still holds the Lease.
+// continueDemoting takes the next step in phase demoting, in which the old primary still holds the Lease and is being
+// taken offline.
 func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
-	p := v.leaseHolder()
-	t := v.snapshot.Find(op.Target)
-	switch st := v.holderState(); {
-	case st == holderDead:
+	oldPrimary := v.leaseHolder()
+	target := v.snapshot.Find(op.Target)
+
+	state := v.holderState()
+	isOffline := state == holderNotPrimary && mayBeRun(oldPrimary, v.authority.Holder)
+
+	switch {
+	case state == holderDead:
 		return v.cancelOperation(d, op, "the primary's run has ended: "+v.proofOfDeath(v.authority.Holder))
-	case st == holderWriting && v.isOverdue(op):
+	case state == holderWriting && v.isOverdue(op):
 		return v.cancelOperation(d, op, "the primary was not offline in time")
-	case st == holderWriting:
-		if x := v.whyNoSwitchoverTo(t); !x.isZero() && !isSelfPromotion(op) {
-			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, x.rule, x.why))
+	case state == holderWriting:
+		if refused := v.whyNoSwitchoverTo(target); !refused.isZero() && !isSelfPromotion(op) {
+			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
 
-		v.demotePrimary(d, p, demoteReason(op))
+		v.demotePrimary(d, oldPrimary, demoteReason(op))
 
 		return true
-	case st == holderNotPrimary && mayBeRun(p, v.authority.Holder) && isSelfPromotion(op):
-		return v.completeSelfPromotion(d, op, p)
-	case st == holderNotPrimary && mayBeRun(p, v.authority.Holder):
-		return v.completeSwitchover(d, op, p, t)
+	case isOffline && isSelfPromotion(op):
+		return v.completeSelfPromotion(d, op, oldPrimary)
+	case isOffline:
+		return v.completeSwitchover(d, op, oldPrimary, target)
 	case v.isOverdue(op):
 		return v.cancelOperation(d, op, "the primary did not answer in time")
 	}
 
-	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(p))
+	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(oldPrimary))
 	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
 
 	return true
 }
 
-// completeSwitchover: the old primary is confirmed offline. R20 reads both again: the target must
-// hold all that the old primary has acknowledged. Otherwise the old primary, which never
-// lost the Lease, is promoted again.
-func (v *view) completeSwitchover(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
-	why := v.whyTargetIsUnfit(t)
-	if why == "" {
-		why = v.whyTargetIsIncomplete(t, p)
-		if why != "" && !v.allReadAfterDemotion() {
+// completeSwitchover promotes the target once the old primary is confirmed offline. It compares both replicas again
+// first, because the target must have every commit that the old primary has acknowledged (R20). If the target cannot
+// take over, a substitute does, or the switchover is aborted.
+func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+	obstacle := v.whyTargetIsUnfit(target)
+	if obstacle == "" {
+		obstacle = v.whyTargetIsIncomplete(target, oldPrimary)
+		if obstacle != "" && !v.allReadAfterDemotion() {
+			// The target may only seem incomplete, because it was read before the old primary went offline.
 			if d.result.Watch.Offline == 0 {
 				d.result.Watch.Offline = v.input.Clock.Ended
 			}
 
-			d.checkAgainSoon("%s and %s to be compared once more", p.Name, t.Name)
+			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
 
 			return true
 		}
 	}
 
-	if why != "" {
-		if other := v.substituteTarget(op, p); other != nil {
-			return v.changeTarget(d, op, other, why)
-		}
-	}
-
-	if why == "" && v.isOverdue(op) && !v.policy.External {
-		why = "" // without a Lease there is nothing to give back: go on
-	} else if why == "" && v.isOverdue(op) {
-		why = "the time for the move is over"
-	}
-
-	if why != "" {
-		if v.awaitEarlierHolders(d, p) {
-			return true
+	if obstacle != "" {
+		if substitute := v.substituteTarget(op, oldPrimary); substitute != nil {
+			return v.changeTarget(d, op, substitute, obstacle)
 		}
 
-		next := v.authority.Clone()
-		next.Unfenced = nil
-		next.Operation = v.withStep(op, ag.PhasePromoting, "%s; %s is promoted again", why, p.Name)
-		next.Operation.Before = 0
-		next.Operation.Aborted = why
-		next.Operation.Target = p.Name
-		next.Operation.Deadline = next.Operation.StartedAt.Add(timeBetween(op.StartedAt, v.now) + recoverySlack*second)
-		f := v.promotionStatement(op, &next, p)
-		d.addAction(ag.Swap{Next: next, Why: why + "; " + p.Name + " is promoted again"})
-		d.addAction(f)
-		d.addEvent(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
-			op.Target, why, p.Name)
-		d.checkAgainSoon("%s to become PRIMARY", p.Name)
+		return v.abortSwitchover(d, op, oldPrimary, obstacle)
+	}
 
+	// With clusterType NONE there is no lease to give back to the old primary, so an overdue switchover continues.
+	if v.isOverdue(op) && v.policy.External {
+		return v.abortSwitchover(d, op, oldPrimary, "the time for the move is over")
+	}
+
+	if _, isOpen := v.longestOpenFence(v.fencesOfOldHolders()); isOpen {
+		return v.continueAsFailover(d, op, target)
+	}
+
+	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
+}
+
+// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease.
+func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) bool {
+	if v.awaitEarlierHolders(d, oldPrimary) {
 		return true
 	}
 
-	if _, open := v.longestOpenFence(v.fencesOfOldHolders()); open {
-		return v.continueAsFailover(d, op, t)
-	}
+	next := v.authority.Clone()
+	next.Unfenced = nil
+	next.Operation = v.withStep(op, ag.PhasePromoting, "%s; %s is promoted again", why, oldPrimary.Name)
+	next.Operation.Before = 0
+	next.Operation.Aborted = why
+	next.Operation.Target = oldPrimary.Name
+	next.Operation.Deadline = next.Operation.StartedAt.Add(timeBetween(op.StartedAt, v.now) + recoverySlack*second)
+	promotion := v.promotionStatement(op, &next, oldPrimary)
 
-	next := v.grantLease(grantOptions{to: t, previousEndedBy: ag.ProofDemoted, planned: true})
-	next.Unfenced, next.Rule = nil, v.weakerCommitRule(t)
-	next.MaybePrimary = append(withoutName(next.MaybePrimary, t.Name), t.Name)
+	d.addAction(ag.Swap{Next: next, Why: why + "; " + oldPrimary.Name + " is promoted again"})
+	d.addAction(promotion)
+	d.addEvent(ag.EventWarning, ag.EventAborted, "Switchover to %s aborted: %s; promoting %s again",
+		op.Target, why, oldPrimary.Name)
+	d.checkAgainSoon("%s to become PRIMARY", oldPrimary.Name)
+
+	return true
+}
+
+// promoteSwitchoverTarget grants the Lease to the target and sends it FAILOVER in the same pass. The caller has checked
+// that the target has every commit, and that no earlier holder can write.
+func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
+	next.Unfenced = nil
+	next.Rule = v.weakerCommitRule(target)
+	next.MaybePrimary = append(withoutName(next.MaybePrimary, target.Name), target.Name)
 	next.Operation = v.withStep(op, ag.PhasePromoting,
-		"%s is offline; %s has every commit (configuration %d); promoting %s", p.Name, t.Name, t.Local.Sequence, t.Name)
-	next.Operation.Before = v.sequenceBeforePromotion(op, t)
-	d.addAction(v.sealManagers(t, next.Epoch, false))
-	d.addAction(ag.Swap{Next: next, Why: p.Name + " is offline and " + t.Name + " has every commit"})
-	d.addAction(v.failoverStatement(t, next.Epoch, false, true))
-	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", t.Name, next.Epoch)
-	d.checkAgainSoon("%s to become PRIMARY", t.Name)
+		"%s is offline; %s has every commit (configuration %d); promoting %s",
+		oldPrimary.Name, target.Name, target.Local.Sequence, target.Name)
+	next.Operation.Before = v.sequenceBeforePromotion(op, target)
+
+	const reliesOnLastPrimary, force, lossless = false, false, true
+
+	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
+	d.addAction(ag.Swap{Next: next, Why: oldPrimary.Name + " is offline and " + target.Name + " has every commit"})
+	d.addAction(v.failoverStatement(target, next.Epoch, force, lossless))
+	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, next.Epoch)
+	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
 	return true
 }
@@ -153,23 +177,34 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, p, t *ag.Replica) 
 // substituteTarget returns a replica that has every commit of a primary that is about to stop, or nil. Promoting that
 // primary again would only add a second outage. A target that a person has chosen is never replaced.
 func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Replica {
-	whyLeaving, _ := v.whyPrimaryIsStopping(primary)
-	if op.Kind != ag.OperationHandover || whyLeaving == "" || v.isOverdue(op) {
+	whyStopping, _ := v.whyPrimaryIsStopping(primary)
+	if op.Kind != ag.OperationHandover || whyStopping == "" || v.isOverdue(op) {
 		return nil
 	}
 
 	planned := v.snapshot.Find(op.Target)
 
-	for _, r := range v.countedSecondaries(primary) {
-		mayTakeOver := r.Mode == ag.ModeSynchronous && v.whyCannotWin(r, false).isZero()
-		unplannedUpgrade := r.Upgrades(primary) && (planned == nil || r.Upgrades(planned))
+	for _, replica := range v.countedSecondaries(primary) {
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isZero()
+		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
 
-		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(r, primary) == "" {
-			return r
+		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(replica, primary) == "" {
+			return replica
 		}
 	}
 
 	return nil
+}
+
+// whyCannotWinAutomatically returns why the operator may not choose this replica by itself, or a zero refusal.
+func (v *view) whyCannotWinAutomatically(replica *ag.Replica) refusal {
+	return v.whyCannotWin(replica, false)
+}
+
+// whyCannotWinOnRequest returns why not even a person may choose this replica, or a zero refusal. Unlike the operator,
+// a person may choose a replica with failoverMode Manual.
+func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
+	return v.whyCannotWin(replica, true)
 }
 
 // changeTarget records another target for the operation. The next pass compares it with the old primary again.
@@ -186,156 +221,171 @@ func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why 
 	return true
 }
 
-// awaitEarlierHolders: the old primary is to be promoted again, and an earlier holder than it is
-// not fenced yet. FAILOVER waits for that (R9).
-func (v *view) awaitEarlierHolders(d *draft, p *ag.Replica) bool {
+// awaitEarlierHolders delays the new promotion of the old primary until every holder before it is proven unable to
+// write (R9). It reports whether the promotion must wait.
+func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 	fences := v.fencesOfOldHolders()
-	return v.takeOldPrimaryOffline(d, fences, p.Name) || v.awaitFence(d, fences)
+	return v.takeOldPrimaryOffline(d, fences, oldPrimary.Name) || v.awaitFence(d, fences)
 }
 
-// continueAsFailover: an earlier holder is not fenced yet; the switchover continues as a failover does.
-func (v *view) continueAsFailover(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	next := v.grantLease(grantOptions{to: t, previousEndedBy: ag.ProofDemoted, planned: true})
-	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", t.Name)
-	d.addAction(v.sealManagers(t, next.Epoch, false))
-	d.addAction(ag.Swap{Next: next, Why: t.Name + " nominated; an earlier holder is not fenced yet"})
+// continueAsFailover grants the Lease to the target of a switchover without promoting it yet, because an earlier holder
+// may still write. The operation continues in phase fencing, as a failover does.
+func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
+	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
+
+	const reliesOnLastPrimary = false
+
+	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
+	d.addAction(ag.Swap{Next: next, Why: target.Name + " nominated; an earlier holder is not fenced yet"})
 	d.checkAgainSoon("the fence")
 
 	return true
 }
 
-// whyTargetIsUnfit is why the target cannot be promoted at all.
-func (v *view) whyTargetIsUnfit(t *ag.Replica) string {
-	if t == nil {
+// whyTargetIsUnfit returns why the target cannot be promoted, whatever commits it has, or "".
+func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
+	if target == nil {
 		return "the target is not in the spec"
 	}
 
-	if x := v.whyNotCounted(t); !x.isZero() {
-		return fmt.Sprintf("%s: %s", t.Name, x.why)
+	if refused := v.whyNotCounted(target); !refused.isZero() {
+		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
-	if x := v.whyCannotWin(t, true); !x.isZero() {
-		return fmt.Sprintf("%s: %s", t.Name, x.why)
+	if refused := v.whyCannotWinOnRequest(target); !refused.isZero() {
+		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
 	return ""
 }
 
-// allReadAfterDemotion: every replica was read after the old primary was seen to be offline. In the pass
-// that sees it first, the others may have been read before that.
+// allReadAfterDemotion reports whether every replica was read after the old primary was seen offline. That is not so
+// in the first pass that sees it offline, which may have read the other replicas earlier.
 func (v *view) allReadAfterDemotion() bool {
 	return v.watch.Offline > 0 && v.input.Clock.Began >= v.watch.Offline
 }
 
-// whyTargetIsIncomplete is R20: why the target may lack something that the old primary has acknowledged.
-func (v *view) whyTargetIsIncomplete(t, p *ag.Replica) string {
+// whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).
+func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 	if v.omits("R20") {
 		return ""
 	}
 
-	if t.Local.Sequence != p.Local.Sequence {
+	if target.Local.Sequence != oldPrimary.Local.Sequence {
 		return fmt.Sprintf("R20: the sequence number of %s is %d, that of %s is %d",
-			t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
+			target.Name, target.Local.Sequence, oldPrimary.Name, oldPrimary.Local.Sequence)
 	}
 
-	if t.Behind(p) && !(v.allReadAfterDemotion() && v.hasAcknowledgedCommits(t, p)) {
-		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, p.Name)
+	if target.Behind(oldPrimary) {
+		lacksOnlyUnacknowledgedLog := v.allReadAfterDemotion() && v.hasAcknowledgedCommits(target, oldPrimary)
+		if !lacksOnlyUnacknowledgedLog {
+			return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, oldPrimary.Name)
+		}
 	}
 
-	// What the old primary says of its own log may be no more than the slowest secondary has. With
-	// CLUSTER_TYPE = NONE the server refuses no target for that.
-	if o := v.secondaryAheadOf(t, p); o != "" && !v.policy.External {
-		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, o)
+	// The old primary may report the log position of its slowest secondary as its own, so the target is compared with
+	// the other secondaries too. With clusterType NONE, SQL Server does not refuse a target that is behind.
+	if ahead := v.secondaryAheadOf(target, oldPrimary); ahead != "" && !v.policy.External {
+		return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, ahead)
 	}
 
 	return ""
 }
 
-// hasAcknowledgedCommits: the end of the old primary's log may be of commits that no client was told of, or
-// of OFFLINE itself. Each one that was acknowledged is on k secondaries: the target has them all
-// when it is behind none of so many that one of those k must be among them.
-func (v *view) hasAcknowledgedCommits(t, p *ag.Replica) bool {
-	return len(v.countedSecondaries(p)) >= v.authority.Rule.AnswersNeeded() && v.secondaryAheadOf(t, p) == ""
+// hasAcknowledgedCommits reports whether the target has every acknowledged commit, even if the old primary has more
+// log. The end of that log may be commits that were never acknowledged, or may come from OFFLINE itself.
+//
+// Each acknowledged commit is on k secondaries. If a quorum of secondaries responds, one of those k is among them. So
+// a target that is behind none of them has the commit too.
+func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
+	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.Rule.AnswersNeeded()
+	return enoughRespond && v.secondaryAheadOf(target, oldPrimary) == ""
 }
 
-// secondaryAheadOf names a synchronous secondary of the old primary that holds more than the target.
-func (v *view) secondaryAheadOf(t, p *ag.Replica) string {
-	for _, r := range v.countedSecondaries(p) {
-		if r.Name != t.Name && t.Behind(r) {
-			return r.Name
+// secondaryAheadOf returns a synchronous secondary of the old primary that has more log than the target, or "".
+func (v *view) secondaryAheadOf(target, oldPrimary *ag.Replica) string {
+	for _, secondary := range v.countedSecondaries(oldPrimary) {
+		if secondary.Name != target.Name && target.Behind(secondary) {
+			return secondary.Name
 		}
 	}
 
 	return ""
 }
 
-// countedSecondaries are the synchronous replicas beside the old primary whose numbers count.
-func (v *view) countedSecondaries(p *ag.Replica) []*ag.Replica {
-	var out []*ag.Replica
+// countedSecondaries returns the synchronous replicas, other than the primary, that count in an election.
+func (v *view) countedSecondaries(primary *ag.Replica) []*ag.Replica {
+	var secondaries []*ag.Replica
 	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; r.Name != p.Name && v.whyNotCounted(r).isZero() {
-			out = append(out, r)
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name != primary.Name && v.whyNotCounted(replica).isZero() {
+			secondaries = append(secondaries, replica)
 		}
 	}
 
-	return out
+	return secondaries
 }
 
-// whyNoSwitchoverTo is why a live primary would not be moved to this replica: the same as
-// for a failover, and it must be synchronized in the primary's own view.
-func (v *view) whyNoSwitchoverTo(t *ag.Replica) refusal {
-	if t == nil {
+// whyNoSwitchoverTo returns why a running primary may not switch over to the target, or a zero refusal. The target
+// must be a candidate as in a failover, and the primary must also report it as synchronized.
+func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
+	if target == nil {
 		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if x := v.whyNotCounted(t); !x.isZero() {
-		return x
+	if refused := v.whyNotCounted(target); !refused.isZero() {
+		return refused
 	}
 
-	if x := v.whyCannotWin(t, true); !x.isZero() {
-		return x
+	if refused := v.whyCannotWinOnRequest(target); !refused.isZero() {
+		return refused
 	}
 
-	if x := v.whyPrimaryIsDisputed(); !x.isZero() {
-		return x
+	if refused := v.whyPrimaryIsDisputed(); !refused.isZero() {
+		return refused
 	}
 
-	return v.whyNotSynchronized(t)
+	return v.whyNotSynchronized(target)
 }
 
-// hasDatabases: databases of this server belong to the group, whatever is said of their copies.
-func hasDatabases(p *ag.Replica) bool {
-	if p == nil {
+// hasDatabases reports whether any database of this server belongs to the group, even if SQL Server shows no state of
+// its copies.
+func hasDatabases(replica *ag.Replica) bool {
+	if replica == nil {
 		return false
 	}
 
-	for _, db := range p.Local.UserDatabases {
+	for _, db := range replica.Local.UserDatabases {
 		if db.Grouped {
 			return true
 		}
 	}
 
-	return len(p.Local.Databases) > 0
+	return len(replica.Local.Databases) > 0
 }
 
-// whyNotSynchronized: what the primary says about the replica's copies.
-func (v *view) whyNotSynchronized(t *ag.Replica) refusal {
-	return whyNotSynchronizedWith(v.leaseHolder(), t)
+// whyNotSynchronized returns why the holder of the Lease does not report the replica as synchronized, or a zero
+// refusal.
+func (v *view) whyNotSynchronized(replica *ag.Replica) refusal {
+	return whyNotSynchronizedWith(v.leaseHolder(), replica)
 }
 
-func whyNotSynchronizedWith(p, t *ag.Replica) refusal {
+// whyNotSynchronizedWith returns why the primary does not report every copy of the replica as synchronized, or a zero
+// refusal. The primary's report about the replica is in replica.Remote.
+func whyNotSynchronizedWith(primary, replica *ag.Replica) refusal {
 	switch {
-	case t.Remote == nil:
+	case replica.Remote == nil:
 		return newRefusal("R12", "the primary does not report it as synchronized")
-	case !t.Remote.Connected:
+	case !replica.Remote.Connected:
 		return newRefusal("R12", "it is not connected to the primary")
-	case len(t.Remote.Databases) == 0 && hasDatabases(p):
+	case len(replica.Remote.Databases) == 0 && hasDatabases(primary):
 		return newRefusal("R12",
 			"the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and "+
 				"2019 CU24 hide them; a later update shows them")
 	}
 
-	for _, db := range t.Remote.Databases {
+	for _, db := range replica.Remote.Databases {
 		if db.Sync != ag.SyncSynchronized {
 			return newRefusal("R12", "database %s is %s", db.Name, cmp.Or(string(db.Sync), "in an unknown state"))
 		}

@@ -8,14 +8,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleOperation continues, finishes or cancels the operation in flight (R2).
+// ruleOperation continues, finishes or cancels the operation that the Lease records. An operation of another process is
+// left alone until its deadline, after which any process may end it (R2).
 func ruleOperation(v *view, d *draft) bool {
 	op := v.authority.Operation
 	if op == nil {
 		return false
 	}
 
-	if !v.ownsOperation(op) && (!v.isOverdue(op) || v.omits("R2")) {
+	mayTakeOver := v.isOverdue(op) && !v.omits("R2")
+	if !v.ownsOperation(op) && !mayTakeOver {
 		d.reportFinding("", ag.SymptomNone, "%s to %s is driven by %s",
 			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
 		d.checkAgainSoon("the %s of %s", op.Kind, op.Owner)
@@ -39,26 +41,30 @@ func ruleOperation(v *view, d *draft) bool {
 	return v.cancelOperation(d, op, "its phase "+string(op.Phase)+" is unknown")
 }
 
-// ownsOperation: this process, or one like it that it succeeds, started the operation. A
-// controller takes over from another controller at once: leader election has replaced it.
+// ownsOperation reports whether this process may continue the operation without waiting for its deadline.
 func (v *view) ownsOperation(op *ag.Operation) bool {
-	return op.Owner == "" ||
-		op.Owner == v.input.Observer ||
-		(strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.input.Observer, "controller/"))
+	if op.Owner == "" || op.Owner == v.input.Observer {
+		return true
+	}
+
+	// A controller takes over from another controller at once, because leader election has replaced the other one.
+	return strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.input.Observer, "controller/")
 }
 
-// isOverdue: this process has seen the operation for longer than it was given (R2).
+// isOverdue reports whether the operation has passed its deadline (R2). The time counts on this process's own clock,
+// from when it first saw the operation.
 func (v *view) isOverdue(op *ag.Operation) bool {
-	return v.timeSince(v.watch.OperationSeen) >= max(op.Deadline.Sub(op.StartedAt), 0)
+	allowed := max(op.Deadline.Sub(op.StartedAt), 0)
+	return v.timeSince(v.watch.OperationSeen) >= allowed
 }
 
-// timeInPhase is how long this process has seen the present phase.
+// timeInPhase returns how long this process has seen the operation in its current phase.
 func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.OperationPhase) }
 
-// continueCreating: the bootstrap makes the group; it ends when its target is PRIMARY.
+// continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
 func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
-	if t := v.snapshot.Find(op.Target); isPrimary(t) && mayBeRun(t, v.authority.Holder) {
-		return v.finishOperation(d, op, t)
+	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayBeRun(target, v.authority.Holder) {
+		return v.finishOperation(d, op, target)
 	}
 
 	if v.isOverdue(op) {
@@ -70,17 +76,17 @@ func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
 	return true
 }
 
-// cancelOperation ends an operation without a role change.
+// cancelOperation ends an operation without a role change. Its request, if it has one, fails with NoSafeCandidate.
 func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) bool {
 	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, why)
 }
 
-// cancelFor is cancel with the reason that the operation's request is answered with.
+// cancelFor is like [view.cancelOperation], but the operation's request fails with the given reason code.
 func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) bool {
 	return v.cancelWith(d, op, v.authority.Clone(), reason, why)
 }
 
-// cancelWith cancels the operation, and stores the other changes of next in the same write.
+// cancelWith is like [view.cancelFor], but stores the other changes of next in the same write of the Lease.
 func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) bool {
 	next.Operation = nil
 
@@ -96,49 +102,54 @@ func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason,
 	return true
 }
 
-// finishOperation ends an operation whose target is PRIMARY.
-func (v *view) finishOperation(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	next := v.withConfirmedPrimary(t)
+// finishOperation ends an operation that has led to a primary: its target or, after an abort, another replica. It
+// removes the operation from the Lease, adds it to the history and answers its request.
+func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) bool {
+	next := v.withConfirmedPrimary(primary)
+	next.Operation = nil
 
-	done := ag.ChangeDone
-	result := v.doneResult(op, t.Name)
+	outcome := ag.ChangeDone
+	result := v.doneResult(op, primary.Name)
+
 	if op.Aborted != "" {
-		if t.Name == op.From {
-			done = ag.ChangeAborted
+		if primary.Name == op.From {
+			outcome = ag.ChangeAborted
 		}
 
-		if q := v.input.Request; q == nil || q.ID != op.RequestID || q.Target != t.Name {
+		// The request has succeeded despite the abort if the replica that it names has become the primary.
+		request := v.input.Request
+		gotRequestedTarget := request != nil && request.ID == op.RequestID && request.Target == primary.Name
+		if !gotRequestedTarget {
 			result = v.failedResult(op, op.Aborted)
 		}
 	}
 
-	next.Operation = nil
-
-	why := t.Name + " is PRIMARY and ONLINE"
-	rest := ""
-	if !allDatabasesOnline(t) {
-		rest = "; " + notOnlineText(t)
-		why = t.Name + " is PRIMARY" + rest
+	why := primary.Name + " is PRIMARY and ONLINE"
+	notOnline := ""
+	if !allDatabasesOnline(primary) {
+		notOnline = "; " + notOnlineText(primary)
+		why = primary.Name + " is PRIMARY" + notOnline
 	}
 
 	if result != nil {
-		result.Message += rest
+		result.Message += notOnline
 	}
 
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    why,
-		Change: v.historyEntry(op, t.Name, done, v.authority.Epoch),
+		Change: v.historyEntry(op, primary.Name, outcome, v.authority.Epoch),
 		Result: result,
 	})
 	d.addEvent(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
-		t.Name, op.Kind, v.authority.Epoch, publishedCause(op)+rest)
+		primary.Name, op.Kind, v.authority.Epoch, publishedCause(op)+notOnline)
 	d.checkAgainSoon("the labels")
 
 	return true
 }
 
-// publishedCause is the end of the event about a new primary: why the operation was started, or why it was aborted.
+// publishedCause returns the end of the event about a new primary: why the operation was aborted, or else why it was
+// started.
 func publishedCause(op *ag.Operation) string {
 	if why := cmp.Or(op.Aborted, op.Cause); why != "" {
 		return ": " + why
@@ -147,8 +158,8 @@ func publishedCause(op *ag.Operation) string {
 	return ""
 }
 
-// historyEntry is the row of the history for an operation that has ended with this primary. A
-// move that was given up names the replica to which it was to go.
+// historyEntry returns the row of the history for an operation that has ended with this primary. The row of an aborted
+// operation names the original target instead.
 func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int64) *ag.RoleChange {
 	to := primary
 	if result == ag.ChangeAborted {
@@ -169,7 +180,7 @@ func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int6
 	}
 }
 
-// changeKind is the word of the history.
+// changeKind returns what the history calls this kind of operation.
 func changeKind(k ag.OperationKind) string {
 	switch k {
 	case ag.OperationBootstrap:
@@ -184,6 +195,7 @@ func changeKind(k ag.OperationKind) string {
 	return ag.ChangeAutomatic
 }
 
+// runningResult returns the result that marks the operation's request as running, or nil if there is no request.
 func (v *view) runningResult(op *ag.Operation) *ag.Result {
 	if op == nil || op.RequestID == "" {
 		return nil
@@ -192,6 +204,7 @@ func (v *view) runningResult(op *ag.Operation) *ag.Result {
 	return &ag.Result{ID: op.RequestID, Kind: requestFailover, Target: op.Target, Result: ResultRunning}
 }
 
+// doneResult returns the result that marks the operation's request as done, or nil if there is no request.
 func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
@@ -207,6 +220,7 @@ func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
 	}
 }
 
+// failedResult returns the result that marks the operation's request as failed, or nil if there is no request.
 func (v *view) failedResult(op *ag.Operation, why string) *ag.Result {
 	if op.RequestID == "" {
 		return nil

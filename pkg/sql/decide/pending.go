@@ -9,82 +9,84 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// A failover request is begun or refused within seconds. One that waited would be carried out by surprise,
-// in a situation that its author has never seen.
+// A failover request is started or refused within seconds. A request that waited longer would be carried out by
+// surprise, in a situation that its author has never seen.
 
 const (
-	// requestTimeout and minRequestPasses: a request waits this long, and for this many passes at least, for
-	// what is about to end anyway, such as the last step of another operation.
+	// A request waits for requestTimeout, and for at least minRequestPasses passes, so that an obstacle can pass that
+	// is about to end anyway, such as the last step of another operation.
 	requestTimeout   = 5 * second
 	minRequestPasses = 2
 )
 
-// rulePending watches a failover request until its operation runs, and refuses one that has waited too long
-// or whose situation has changed. The rules after it do not see a request that it has answered.
+// rulePending watches a failover request until its operation runs. It ends a request that has waited too long, or whose
+// situation has changed. The later rules do not see a request that it has answered.
 func rulePending(v *view, d *draft) bool {
-	q := v.input.Request
-	m := v.input.Memory
-	op := v.authority.Operation
-
-	if q == nil || q.Kind != requestFailover || q.ID == m.HandledRequest {
+	request := v.unansweredFailoverRequest()
+	if request == nil {
 		d.result.Watch.Request = ag.RequestSighting{}
 		return false
 	}
 
-	begun := op != nil && op.RequestID == q.ID
+	op := v.authority.Operation
+	hasOperation := op != nil && op.RequestID == request.ID
+	markedRunning := v.isMarkedRunning(request)
 
-	running := m.LastResult != nil && m.LastResult.ID == q.ID && m.LastResult.Result == ResultRunning
-	w := v.input.Watch.Request
-	if w.ID != q.ID {
-		w = ag.RequestSighting{
-			ID:         q.ID,
+	sighting := v.input.Watch.Request
+	if sighting.ID != request.ID {
+		sighting = ag.RequestSighting{
+			ID:         request.ID,
 			Situation:  v.consentSituation(),
 			LossNeeded: v.confirmedPrimary() == nil && v.losslessWinner() == "",
 		}
-		if begun { // by another process
-			w.LossNeeded = v.wasBlocked()
+		if hasOperation {
+			// Another process has started the request, so only the status tells whether the loss was needed then.
+			sighting.LossNeeded = v.wasBlocked()
 		}
 	}
 
-	if w.Passes == 0 {
-		w.Seen = v.input.Clock.Ended
+	if sighting.Passes == 0 {
+		sighting.Seen = v.input.Clock.Ended
 	}
 
-	overdue := w.Passes >= minRequestPasses && v.timeSince(w.Seen) >= requestTimeout
-	w.Passes++
+	waitedTooLong := sighting.Passes >= minRequestPasses && v.timeSince(sighting.Seen) >= requestTimeout
+	sighting.Passes++
+
 	switch {
-	case begun || (running && op != nil):
-		w.Passes = 0
-	case running:
-		if overdue {
+	case hasOperation || (markedRunning && op != nil):
+		sighting.Passes = 0 // The request is not waiting.
+	case markedRunning:
+		if waitedTooLong {
 			reason, why := v.requestObstacle()
-			d.dismissRequest(q, ResultFailed, reason, "the failover was interrupted: "+why)
+			d.dismissRequest(request, ResultFailed, reason, "the failover was interrupted: "+why)
 		}
-	case q.AllowDataLoss && w.Situation != v.consentSituation():
-		d.dismissRequest(q, ResultRefused, ag.ReasonStaleView,
+	case request.AllowDataLoss && sighting.Situation != v.consentSituation():
+		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
 			"the primary or the set of replicas that respond has changed since the loss was accepted. "+
 				checkGroupAdvice(v))
-	case overdue || v.policy.Paused || !v.policy.Initialized:
+	case waitedTooLong || v.policy.Paused || !v.policy.Initialized:
 		reason, why := v.requestObstacle()
-		d.dismissRequest(q, ResultRefused, reason, why)
+		d.dismissRequest(request, ResultRefused, reason, why)
 	}
 
-	d.result.Watch.Request = w
+	d.result.Watch.Request = sighting
 
 	return false
 }
 
 // dismissRequest answers a request and hides it from the remaining rules of this pass.
-func (d *draft) dismissRequest(q *ag.Request, result, reason, message string) {
-	d.answerRequest(q, result, reason, "%s", message)
+func (d *draft) dismissRequest(request *ag.Request, result, reason, message string) {
+	d.answerRequest(request, result, reason, "%s", message)
 	d.view.input.Request = nil
 }
 
+// checkGroupAdvice returns the end of the message for a forced failover that was not carried out, because the group has
+// changed since it was requested.
 func checkGroupAdvice(v *view) string {
 	return "Nothing was forced. Check the group before you request it again: " + v.commands().Status()
 }
 
-// requestObstacle is why a request could not be begun.
+// requestObstacle returns the reason code and the message that say why a request could not be started.
 func (v *view) requestObstacle() (reason, why string) {
 	op := v.authority.Operation
 	blocks := v.input.Memory.Blocks
@@ -115,23 +117,25 @@ func (v *view) requestObstacle() (reason, why string) {
 		humanize.Duration(requestTimeout) + "; its log has the cause"
 }
 
-// consentSituation is what consent to a loss depends on: the primary, and which replicas respond.
+// consentSituation describes what a person's consent to data loss depends on: which replica is the primary, and which
+// replicas respond. The text is only compared with that of an earlier pass.
 func (v *view) consentSituation() string {
-	var b strings.Builder
-	if p := v.confirmedPrimary(); p != nil {
-		b.WriteString(p.Name)
+	var situation strings.Builder
+	if primary := v.confirmedPrimary(); primary != nil {
+		situation.WriteString(primary.Name)
 	}
 
 	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; isReachable(r) {
-			b.WriteString(" " + r.Name)
+		if replica := &v.snapshot.Replicas[i]; isReachable(replica) {
+			situation.WriteString(" " + replica.Name)
 		}
 	}
 
-	return b.String()
+	return situation.String()
 }
 
-// losslessWinner is the replica that the operator would promote by itself without data loss, or nothing.
+// losslessWinner returns the replica that the operator would promote by itself without data loss, or "". The target of
+// an unfinished forced failover is not one: it can win an election although it lacks commits.
 func (v *view) losslessWinner() string {
 	if !v.policy.External || v.whyRecordIsLost() != "" {
 		return ""
@@ -145,34 +149,39 @@ func (v *view) losslessWinner() string {
 	return winner
 }
 
-// wasBlocked: the status, which is what people see, says that no replica can be promoted without data loss.
+// wasBlocked reports whether the stored status, which is what people see, says that no replica can be promoted without
+// data loss.
 func (v *view) wasBlocked() bool {
-	return slices.ContainsFunc(v.input.Memory.Blocks, func(b ag.Block) bool {
-		switch b.Reason {
+	return slices.ContainsFunc(v.input.Memory.Blocks, func(block ag.Block) bool {
+		switch block.Reason {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
 			return true
+		case ag.ReasonAutomaticFailoverOff:
+			return v.holderState() != holderUnreachable
 		}
 
-		return b.Reason == ag.ReasonAutomaticFailoverOff && v.holderState() != holderUnreachable
+		return false
 	})
 }
 
-// whyConsentIsOutdated is why a new request that accepts a loss rests on a status that is no longer true, or nothing.
-// The memory is that status, however long no controller has run since.
-func (v *view) whyConsentIsOutdated(p *ag.Replica) string {
-	m := v.input.Memory
-	if p != nil {
-		if !m.HeadlessSince.IsZero() ||
-			(m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageFailureMarker) ||
-			v.wasBlocked() {
-			return "the loss was accepted while no primary responded, and " + p.Name + " is the primary now"
+// whyConsentIsOutdated returns why a new request that accepts data loss rests on a status that is no longer true, or
+// "". The memory is the status that the person saw, however long ago a controller last wrote it. primary is nil if no
+// primary is confirmed.
+func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
+	if primary == nil {
+		if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
+			return noLossNeededText(winner)
 		}
 
 		return ""
 	}
 
-	if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
-		return noLossNeededText(winner)
+	memory := v.input.Memory
+	hadNoPrimary := !memory.HeadlessSince.IsZero()
+	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.Renewals != storageFailureMarker
+
+	if hadNoPrimary || wasUnreachable || v.wasBlocked() {
+		return "the loss was accepted while no primary responded, and " + primary.Name + " is the primary now"
 	}
 
 	return ""
@@ -182,11 +191,19 @@ func noLossNeededText(winner string) string {
 	return "the loss was accepted while no replica could be promoted without it, and now " + winner + " can"
 }
 
-// cancelUnneededForce cancels a requested FORCE that has not been sent yet, if the loss is no longer needed. That takes
-// a change of the replicas that respond: the nomination of the target alone can change who would win.
+// cancelUnneededForce cancels a requested forced failover whose statement has not been sent yet, if a replica can now
+// be promoted without data loss. It reports whether it has canceled the operation.
 func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
-	w := d.result.Watch.Request
-	if op.RequestID == "" || w.ID != op.RequestID || !w.LossNeeded || w.Situation == v.consentSituation() {
+	sighting := d.result.Watch.Request
+
+	lossWasNeeded := op.RequestID != "" && sighting.ID == op.RequestID && sighting.LossNeeded
+	if !lossWasNeeded {
+		return false
+	}
+
+	// The replicas that respond must have changed, because granting the Lease to the target can by itself change which
+	// replica would win.
+	if sighting.Situation == v.consentSituation() {
 		return false
 	}
 

@@ -12,239 +12,302 @@ import (
 
 const second = time.Second
 
+// A strike is a check that finds the primary unreachable or its storage lost.
 const (
-	// minStrikes is how many readings of a silent primary make a suspicion. Where as many
-	// readings of the Lease have found it unrenewed, two looks at the primary are enough: the
-	// earlier ones may have been made by a controller that did not act yet, and asked no server.
+	// minStrikes is how many strikes in a row it takes to consider a primary down.
 	minStrikes = 3
-	// strikeRenewals is how many renew intervals lie between two readings that count.
+	// maxRecordedStrikes is where the count of strikes stops growing.
+	maxRecordedStrikes = 1000
+	// strikeRenewals is how many renew intervals of the Lease must lie between two checks for both to count.
 	strikeRenewals = 2
-	// strikeGapRenewals in renew intervals: after a longer gap the readings are no longer in a row.
+	// Two strikes are no longer in a row if the gap between them exceeds both strikeGapRenewals renew intervals and
+	// minStrikeGap.
 	strikeGapRenewals = 10
+	minStrikeGap      = 10 * second
 )
 
-// rulePrimary looks at the primary: writing, gone, or silent.
+// databaseStartTimeout is how long the databases of a new primary may be RECOVERY_PENDING or OFFLINE.
+const databaseStartTimeout = 2 * time.Minute
+
+// storageFailureMarker is the value of Failure.Renewals for a primary that is suspected because of its storage, and not
+// because it has stopped renewing the Lease.
+const storageFailureMarker = "storage"
+
+// rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
+// unreachable for too long, or has lost its storage.
 func rulePrimary(v *view, d *draft) bool {
-	m := &d.result.Memory
-	st := v.holderState()
-	if st == holderWriting {
-		m.HeadlessSince = time.Time{}
+	memory := &d.result.Memory
+	holder := v.authority.Holder.Replica
+
+	state := v.holderState()
+	if state == holderWriting {
+		memory.HeadlessSince = time.Time{}
 		v.reportFailsafeWrites(d)
 
 		return v.failOverOnLostStorage(d)
 	}
 
-	if st != holderUnreachable {
+	if state != holderUnreachable {
 		v.noteNoPrimary(d)
 	}
 
-	cause, act := v.causeForFailover(d, st)
-	if !act {
+	cause, isDown := v.causeForFailover(d, state)
+	if !isDown {
 		return false
 	}
 
-	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes
-	// primary again: that moves nothing.
-	again := !v.policy.AutoFailover
-	if !v.policy.External ||
-		(again &&
-			(st == holderUnreachable ||
-				v.omits("again") ||
-				v.holdElection(electionOptions{onlyLastPrimary: true}).winner == "")) {
-		d.addBlock(ag.ReasonAutomaticFailoverOff, "", v.authority.Holder.Replica,
+	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
+	// have restarted, or its instance manager may have taken it offline when its write lease expired (R7).
+	onlyLastPrimary := !v.policy.AutoFailover
+	if !v.policy.External || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
+		d.addBlock(ag.ReasonAutomaticFailoverOff, "", holder,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
-			cause, cmp.Or(v.authority.Holder.Replica, "the last primary"), v.promoteOtherCommand())
+			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
 
 		return false
 	}
 
-	if st == holderUnreachable && v.authority.NoWriteLease {
-		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", v.authority.Holder.Replica,
+	if state == holderUnreachable && v.authority.NoWriteLease {
+		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", holder,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
 
 		return true
 	}
 
-	if left := v.crashLoopDelay(m); left > 0 {
-		return v.awaitRestart(d, cause, left)
+	if remaining := v.crashLoopDelay(memory); remaining > 0 {
+		return v.awaitRestart(d, cause, remaining)
 	}
 
-	b := v.holdElection(electionOptions{onlyLastPrimary: again})
-	if b.winner == "" {
-		v.blockOnElection(d, b)
+	elected := v.holdElection(electionOptions{onlyLastPrimary: onlyLastPrimary})
+	if elected.winner == "" {
+		v.blockOnElection(d, elected)
 		return v.forceByPolicy(d)
 	}
 
-	if left := v.remainingWaitForManualFailover(st, m.HeadlessSince); left > 0 {
-		d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s: a person may be moving the primary", cause)
-		d.checkAgainIn(left, "a manual FAILOVER to show")
+	if remaining := v.remainingWaitForManualFailover(state, memory.HeadlessSince); remaining > 0 {
+		d.reportFinding(holder, ag.SymptomNone, "%s: a person may be moving the primary", cause)
+		d.checkAgainIn(remaining, "a manual FAILOVER to show")
 
 		return true
 	}
 
-	return v.startFailover(d, b, ag.OperationFailover, cause, nil)
+	return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
 }
 
-// promoteOtherCommand is the command by which a person gives the primary's place to another replica.
+// canRepromoteLastPrimary reports whether the last primary wins an election in which it is the only candidate.
+func (v *view) canRepromoteLastPrimary(state primaryState) bool {
+	if state == holderUnreachable || v.omits("again") {
+		return false
+	}
+
+	return v.holdElection(electionOptions{onlyLastPrimary: true}).winner != ""
+}
+
+// promoteOtherCommand returns the end of a message that tells a person how to promote another replica. With
+// clusterType NONE that takes a forced failover.
 func (v *view) promoteOtherCommand() string {
 	if v.policy.External {
 		return ": " + v.commands().Failover()
 	}
 
-	if r := v.mostCompleteReplica(); r != nil {
-		return v.forceAdvice(r.Name)
+	if replica := v.mostCompleteReplica(); replica != nil {
+		return v.forceAdvice(replica.Name)
 	}
 
 	return v.ungroupedCopyAdvice("; ")
 }
 
-// noteNoPrimary: there is certainly no primary. The first moment at which that is seen is kept, unless another replica
-// was promoted since: it may have written until now, unseen.
+// noteNoPrimary remembers since when the group has certainly had no primary. It keeps an earlier time, unless a replica
+// was promoted after that time: that replica may have written until now without being seen.
 func (v *view) noteNoPrimary(d *draft) {
-	m := &d.result.Memory
-
+	memory := &d.result.Memory
 	op := v.authority.Operation
-	promoted := op != nil &&
-		op.Phase == ag.PhasePromoting &&
-		len(op.Steps) > 0 &&
-		!m.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
-	if m.HeadlessSince.IsZero() || promoted {
-		m.HeadlessSince = v.now
+
+	// In phase promoting, the last step is when FAILOVER was sent.
+	failoverWasSent := op != nil && op.Phase == ag.PhasePromoting && len(op.Steps) > 0
+	promotedSince := failoverWasSent && !memory.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
+
+	if memory.HeadlessSince.IsZero() || promotedSince {
+		memory.HeadlessSince = v.now
 	}
 }
 
-// causeForFailover says whether the primary's place is free to be given to another, and why.
-func (v *view) causeForFailover(d *draft, st primaryState) (cause string, act bool) {
-	name := v.authority.Holder.Replica
-	switch st {
+// causeForFailover reports whether the holder counts as down, so that another replica may replace it, and why.
+func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isDown bool) {
+	holder := v.authority.Holder.Replica
+
+	switch state {
 	case holderNone:
 		return "no replica holds the Lease", true
 	case holderDead:
-		return fmt.Sprintf("%s: %s", name, v.proofOfDeath(v.authority.Holder)), true
+		return fmt.Sprintf("%s: %s", holder, v.proofOfDeath(v.authority.Holder)), true
 	case holderNotPrimary:
-		return fmt.Sprintf("%s says %s", name, v.leaseHolder().Local.Role), true
+		return fmt.Sprintf("%s says %s", holder, v.leaseHolder().Local.Role), true
 	case holderUnreachable, holderWriting:
 	}
 
 	return v.trackUnreachablePrimary(d)
 }
 
-// trackUnreachablePrimary counts the time in which this observer's own reads succeed and the primary
-// neither answers nor renews.
-func (v *view) trackUnreachablePrimary(d *draft) (string, bool) {
-	m := &d.result.Memory
+// trackUnreachablePrimary measures how long the primary has neither responded nor renewed the Lease, while this
+// observer's own reads of the Lease succeeded. It reports whether the primary counts as down by now, and why.
+func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
+	memory := &d.result.Memory
+	holder := v.authority.Holder.Replica
+	evidence := unreachableText(v.leaseHolder())
 
-	name := v.authority.Holder.Replica
-	f := m.PrimaryFailure
-	if f != nil && f.Renewals != v.authority.Renewals {
-		// Its manager still renews the Lease: whatever hides it from here is not its death.
-		m.PrimaryFailure = &ag.Failure{
+	if previous := memory.PrimaryFailure; previous != nil && previous.Renewals != v.authority.Renewals {
+		// The primary is alive although this observer cannot reach it, so the count starts again.
+		memory.PrimaryFailure = &ag.Failure{
 			Since:        v.now,
 			LastStrikeAt: v.now,
 			Strikes:      1,
 			Renewals:     v.authority.Renewals,
-			Evidence:     unreachableText(v.leaseHolder()) + ", and its manager renews the Lease",
+			Evidence:     evidence + ", and its manager renews the Lease",
 		}
-		d.reportFinding(name, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover",
-			unreachableText(v.leaseHolder()))
-		d.checkAgainIn(strikeRenewals*v.timing.Renew, "the next reading of %s", name)
+		d.reportFinding(holder, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", evidence)
+		d.checkAgainIn(v.strikeInterval(), "the next reading of %s", holder)
 
 		return "", false
 	}
 
-	gap := max(strikeGapRenewals*v.timing.Renew, 10*second)
-	fresh := false
+	failure, isNew := v.countUnreachableStrike(memory.PrimaryFailure)
+	failure.Evidence = evidence
+	memory.PrimaryFailure = failure
 
-	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
-		gap += v.input.Clock.Ended - v.input.Clock.Began // the pass has kept looking at the primary while it waited
-	}
+	if remaining := v.timeUntilConfirmedDown(failure); remaining > 0 {
+		d.reportFinding(holder, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
+			evidence, humanize.RFC3339(failure.Since))
+		d.checkAgainIn(remaining, "%s to be confirmed down", holder)
 
-	switch {
-	case f == nil || timeBetween(f.LastStrikeAt, v.now) > gap:
-		fresh = true
-		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.authority.Renewals}
-	case timeBetween(f.LastStrikeAt, v.now) >= strikeRenewals*v.timing.Renew:
-		c := *f
-		c.Strikes = min(f.Strikes+1, 1000)
-		c.LastStrikeAt = v.now
-		f = &c
-	}
-
-	f.Evidence = unreachableText(v.leaseHolder())
-	m.PrimaryFailure = f
-	// The Lease's readings count from before this suspicion too: also those that were made
-	// while another controller was the acting one, so that its end restarts no count.
-	lasted := max(timeBetween(f.Since, v.now), v.timeSince(v.watch.Reads.From))
-	left := min(v.policy.Threshold, v.maxWriteTimeAfterRenewal()) - lasted
-	switch known := v.watch.Reads.Counted >= minStrikes; {
-	case f.Strikes >= minStrikes, known && timeBetween(f.Since, v.now) >= second:
-	case known:
-		left = max(left, second)
-	default:
-		left = max(left, strikeRenewals*v.timing.Renew)
-	}
-
-	if left > 0 {
-		d.reportFinding(name, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
-			unreachableText(v.leaseHolder()), humanize.RFC3339(f.Since))
-		d.checkAgainIn(left, "%s to be confirmed down", name)
-
-		if fresh {
-			d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", name, f.Evidence)
+		if isNew {
+			d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s and its Lease is not renewed", holder, evidence)
 		}
 
 		return "", false
 	}
 
-	if by := v.confirmingManager(); by != "" {
-		if hold := v.policy.FailsafeHold - timeBetween(f.Since, v.now); hold > 0 {
-			d.addBlock(ag.ReasonPrimaryCutOff, "", name,
-				"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
-					"failover after %s, or on request", by, humanize.Duration(v.policy.FailsafeHold))
-			d.checkAgainIn(hold, "%s to come back", name)
-
-			return "", false
-		}
-	}
-
-	mayWrite := v.timeSince(v.watch.Seen) < v.maxWriteTimeAfterRenewal()
-	if left := v.policy.MinBetween - timeBetween(m.LastRoleChangeAt, v.now); left > 0 &&
-		!m.LastRoleChangeAt.IsZero() &&
-		mayWrite {
-		d.reportFinding(name, ag.SymptomNone, "suspected, but the last role change was less than %s ago",
-			humanize.Duration(v.policy.MinBetween))
-		d.checkAgainIn(left, "minTimeBetweenFailovers")
-
+	if v.awaitFailsafeHold(d, failure) || v.awaitMinTimeBetweenFailovers(d) {
 		return "", false
 	}
 
-	return fmt.Sprintf("%s: %s and its Lease is not renewed", name, f.Evidence), true
+	return fmt.Sprintf("%s: %s and its Lease is not renewed", holder, evidence), true
 }
 
-// maxWriteTimeAfterRenewal is how long after its last renewal a primary is over: its write lease has
-// ended, and its own manager kills the server (R7). Neither threshold nor damping
-// outlasts it, as no replica can write from there on; to be proven it takes the full wait (R9).
+// strikeInterval returns the least time between two checks that both count as strikes.
+func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.Renew }
+
+// countUnreachableStrike returns the failure of an unreachable primary after this pass's check. It begins a new failure
+// if there was none, or if the last strike is too old for this one to be in a row with it.
+func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
+	maxGap := max(strikeGapRenewals*v.timing.Renew, minStrikeGap)
+	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
+		// The pass has kept checking the primary while it waited for a slow replica, so that time is no gap.
+		maxGap += v.input.Clock.Ended - v.input.Clock.Began
+	}
+
+	if previous == nil || timeBetween(previous.LastStrikeAt, v.now) > maxGap {
+		return &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.authority.Renewals}, true
+	}
+
+	next := *previous
+	if timeBetween(previous.LastStrikeAt, v.now) >= v.strikeInterval() {
+		next.Strikes = min(previous.Strikes+1, maxRecordedStrikes)
+		next.LastStrikeAt = v.now
+	}
+
+	return &next, false
+}
+
+// timeUntilConfirmedDown returns how much longer an unreachable primary is only suspected. The result is not positive
+// once the failover threshold has passed and enough checks have failed.
+func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
+	suspectedFor := timeBetween(failure.Since, v.now)
+
+	// Readings of the Lease from before the suspicion count too, also those that were made while another controller
+	// was the leader. So a change of the leader does not restart the count.
+	downFor := max(suspectedFor, v.timeSince(v.watch.Reads.From))
+	remaining := min(v.policy.Threshold, v.maxWriteTimeAfterRenewal()) - downFor
+
+	switch {
+	case failure.Strikes >= minStrikes:
+		return remaining
+	case v.watch.Reads.Counted < minStrikes:
+		return max(remaining, v.strikeInterval())
+	case suspectedFor < second:
+		// Enough readings have found the Lease unrenewed. A controller that was not the leader yet may have made them
+		// without asking any server, so the primary must still fail two checks.
+		return max(remaining, second)
+	}
+
+	return remaining
+}
+
+// awaitFailsafeHold delays the failover for a limited time while the unreachable primary keeps writing, because other
+// replicas confirm it (the failsafe). It reports whether the failover must wait.
+func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
+	confirmedBy := v.confirmingManager()
+	remaining := v.policy.FailsafeHold - timeBetween(failure.Since, v.now)
+	if confirmedBy == "" || remaining <= 0 {
+		return false
+	}
+
+	holder := v.authority.Holder.Replica
+	d.addBlock(ag.ReasonPrimaryCutOff, "", holder,
+		"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
+			"failover after %s, or on request", confirmedBy, humanize.Duration(v.policy.FailsafeHold))
+	d.checkAgainIn(remaining, "%s to come back", holder)
+
+	return true
+}
+
+// awaitMinTimeBetweenFailovers delays a failover that would follow the last role change too soon, but only while the
+// unreachable primary may still be writing. It reports whether the failover must wait.
+func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
+	lastChange := d.result.Memory.LastRoleChangeAt
+	remaining := v.policy.MinBetween - timeBetween(lastChange, v.now)
+	mayStillWrite := v.timeSince(v.watch.Seen) < v.maxWriteTimeAfterRenewal()
+
+	if remaining <= 0 || lastChange.IsZero() || !mayStillWrite {
+		return false
+	}
+
+	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone,
+		"suspected, but the last role change was less than %s ago", humanize.Duration(v.policy.MinBetween))
+	d.checkAgainIn(remaining, "minTimeBetweenFailovers")
+
+	return true
+}
+
+// maxWriteTimeAfterRenewal returns how long a primary can write after its last renewal of the Lease. Then its write
+// lease has expired, and its own instance manager stops the server (R7). No replica can write from then on, so neither
+// the failover threshold nor the minimum time between failovers delays a failover beyond it. A promotion still needs
+// the whole failover wait as proof (R9).
 func (v *view) maxWriteTimeAfterRenewal() time.Duration { return v.timing.A + v.timing.L }
 
-// reportFailsafeWrites: the primary answers here and writes, but not by the Lease: its manager
-// lives on what the others agree to.
+// reportFailsafeWrites tells people if the primary has stopped renewing the Lease, and keeps writing only because other
+// replicas confirm it (the failsafe).
 func (v *view) reportFailsafeWrites(d *draft) {
-	if v.authority.Operation != nil || v.timeSince(v.watch.Seen) < v.timing.A {
+	renewedRecently := v.timeSince(v.watch.Seen) < v.timing.A
+	if v.authority.Operation != nil || renewedRecently {
 		return
 	}
 
-	if by := v.confirmingManager(); by != "" {
+	if confirmedBy := v.confirmingManager(); confirmedBy != "" {
 		d.addBlock(ag.ReasonPrimaryCutOff, "", v.authority.Holder.Replica,
 			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
-				"and stops when it cannot ask them", by)
+				"and stops when it cannot ask them", confirmedBy)
 	}
 }
 
-// confirmingManager is a manager that gave a failsafe answer within the last A.
+// confirmingManager returns a replica whose instance manager has confirmed the primary (the failsafe) so recently that
+// the primary may still extend its write lease on that basis, or "".
 func (v *view) confirmingManager() string {
 	for i := range v.snapshot.Replicas {
-		m := v.snapshot.Replicas[i].Manager
-		if m.Reach == ag.ReachOK && m.LastFailsafeAgo >= 0 && m.Answered() && m.LastFailsafeAgo <= v.timing.A {
+		manager := v.snapshot.Replicas[i].Manager
+
+		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.Answered()
+		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.A {
 			return v.snapshot.Replicas[i].Name
 		}
 	}
@@ -252,89 +315,109 @@ func (v *view) confirmingManager() string {
 	return ""
 }
 
-// failOverOnLostStorage: the primary answers, but a database of the group is in a state that does
-// not end by itself. It counts like silence; the primary is then taken offline first.
+// failOverOnLostStorage replaces a primary that responds, but has a database of the group in a state that does not end
+// by itself, such as SUSPECT. As with an unreachable primary, the failure must last. The failover then takes the
+// primary offline first. The result reports whether a failover was started.
 func (v *view) failOverOnLostStorage(d *draft) bool {
-	m, p := &d.result.Memory, v.leaseHolder()
-	db := stuckDatabase(p)
-	if db == "" {
-		m.PrimaryFailure = nil
+	primary := v.leaseHolder()
+
+	database := stuckDatabase(primary)
+	if database == "" {
+		d.result.Memory.PrimaryFailure = nil
 		return false
 	}
 
-	evidence := fmt.Sprintf("database %s is %s", db, findDatabase(p.Local.Databases, db).State)
-	f := m.PrimaryFailure
-	if f == nil || f.Renewals != storageFailureMarker {
-		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageFailureMarker}
-		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", p.Name, evidence)
-	}
-
-	c := *f
-	if c.Strikes == 0 || timeBetween(c.LastStrikeAt, v.now) >= strikeRenewals*v.timing.Renew {
-		c.Strikes = min(c.Strikes+1, 1000)
-		c.LastStrikeAt = v.now
-	}
-
-	c.Evidence = evidence
-	m.PrimaryFailure = &c
-	d.reportFinding(p.Name, ag.SymptomNone, "%s on the primary since %s", evidence, humanize.RFC3339(c.Since))
+	evidence := fmt.Sprintf("database %s is %s", database, findDatabase(primary.Local.Databases, database).State)
+	failure := v.countStorageStrike(d, primary, evidence)
+	d.reportFinding(primary.Name, ag.SymptomNone, "%s on the primary since %s",
+		evidence, humanize.RFC3339(failure.Since))
 
 	if !v.policy.External || !v.policy.AutoFailover {
 		return false
 	}
 
-	left := max(v.policy.Threshold-timeBetween(c.Since, v.now), 0)
-	if !m.LastRoleChangeAt.IsZero() {
-		left = max(left, v.policy.MinBetween-timeBetween(m.LastRoleChangeAt, v.now))
-	}
+	remaining := v.timeUntilStorageFailover(primary, failure, d.result.Memory.LastRoleChangeAt)
+	if remaining > 0 || failure.Strikes < minStrikes {
+		nextCheck := max(min(remaining, v.strikeInterval()), second)
+		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
 
-	if lostDatabase(p) == "" && !m.LastRoleChangeAt.IsZero() {
-		left = max(left, databaseStartTimeout-timeBetween(m.LastRoleChangeAt, v.now))
-	}
-
-	if left > 0 || c.Strikes < minStrikes {
-		d.checkAgainIn(max(min(left, strikeRenewals*v.timing.Renew), second), "%s to be confirmed down", p.Name)
 		return false
 	}
 
-	b := v.holdElection(electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true})
-	t := v.snapshot.Find(b.winner)
-	if b.winner == "" || !v.hasHealthyCopy(t, db) {
-		d.reportFinding(p.Name, ag.SymptomNone, "no other replica can take over without data loss")
+	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true})
+	if elected.winner == "" || !v.hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
+		d.reportFinding(primary.Name, ag.SymptomNone, "no other replica can take over without data loss")
 		return false
 	}
 
-	return v.startFailover(d, b, ag.OperationFailover, p.Name+": "+evidence, nil)
+	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil)
 }
 
-// stuckDatabase is [badDatabase] without those that read RECOVERY_PENDING while their recovery advances.
-func stuckDatabase(p *ag.Replica) string {
-	if !p.Manager.Backlog.Advancing() {
-		return badDatabase(p)
+// countStorageStrike remembers that this pass has found a stuck database on the primary, and returns the failure.
+func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
+	failure := ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageFailureMarker}
+	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.Renewals == storageFailureMarker {
+		failure = *previous
+	} else {
+		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
 	}
 
-	rest := *p
-	rest.Local.Databases = slices.DeleteFunc(slices.Clone(p.Local.Databases), func(d ag.Database) bool {
-		return d.State == ag.DatabaseRecoveryPending &&
-			slices.ContainsFunc(p.Manager.Backlog.Work, func(w ag.Work) bool {
-				return w.Database == d.Name && w.Advancing
-			})
-	})
+	if failure.Strikes == 0 || timeBetween(failure.LastStrikeAt, v.now) >= v.strikeInterval() {
+		failure.Strikes = min(failure.Strikes+1, maxRecordedStrikes)
+		failure.LastStrikeAt = v.now
+	}
 
-	return badDatabase(&rest)
+	failure.Evidence = evidence
+	d.result.Memory.PrimaryFailure = &failure
+
+	return &failure
 }
 
-// databaseStartTimeout is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE.
-const databaseStartTimeout = 2 * time.Minute
+// timeUntilStorageFailover returns how much longer a primary with a stuck database keeps its role.
+func (v *view) timeUntilStorageFailover(
+	primary *ag.Replica,
+	failure *ag.Failure,
+	lastRoleChange time.Time,
+) time.Duration {
+	remaining := max(v.policy.Threshold-timeBetween(failure.Since, v.now), 0)
+	if lastRoleChange.IsZero() {
+		return remaining
+	}
 
-// storageFailureMarker stands in Failure.Renewals for a suspicion that has nothing to do with renewals.
-const storageFailureMarker = "storage"
+	sinceRoleChange := timeBetween(lastRoleChange, v.now)
+	remaining = max(remaining, v.policy.MinBetween-sinceRoleChange)
 
-// hasHealthyCopy: the replica's own copy of this database is not in such a state itself.
-func (v *view) hasHealthyCopy(t *ag.Replica, db string) bool {
-	if t == nil || badDatabase(t) != "" {
+	if lostDatabase(primary) == "" {
+		// The state may still pass, because a new primary needs time to start its databases.
+		remaining = max(remaining, databaseStartTimeout-sinceRoleChange)
+	}
+
+	return remaining
+}
+
+// stuckDatabase returns the first database in a state that does not end by itself, or "". Unlike [badDatabase], it
+// ignores a database that is RECOVERY_PENDING while its recovery advances.
+func stuckDatabase(primary *ag.Replica) string {
+	if !primary.Manager.Backlog.Advancing() {
+		return badDatabase(primary)
+	}
+
+	isRecovering := func(db ag.Database) bool {
+		advances := func(work ag.Work) bool { return work.Database == db.Name && work.Advancing }
+		return db.State == ag.DatabaseRecoveryPending && slices.ContainsFunc(primary.Manager.Backlog.Work, advances)
+	}
+
+	filtered := *primary
+	filtered.Local.Databases = slices.DeleteFunc(slices.Clone(primary.Local.Databases), isRecovering)
+
+	return badDatabase(&filtered)
+}
+
+// hasHealthyCopy reports whether the replica has a copy of the database, and none of its copies is in a bad state.
+func (v *view) hasHealthyCopy(replica *ag.Replica, database string) bool {
+	if replica == nil || badDatabase(replica) != "" {
 		return false
 	}
 
-	return findDatabase(t.Local.Databases, db) != nil
+	return findDatabase(replica.Local.Databases, database) != nil
 }

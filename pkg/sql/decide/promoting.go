@@ -10,301 +10,375 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// continuePromoting: FAILOVER was, or may have been, sent to the target.
+// continuePromoting takes the next step in phase promoting, in which the target holds the Lease and FAILOVER was, or
+// may have been, sent to it. Unless the target is PRIMARY by now, it waits, repeats FAILOVER or abandons the target.
 func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
-	t := v.snapshot.Find(v.authority.Holder.Replica)
-	if v.proofOfDeath(v.authority.Holder) != "" {
+	holder := v.authority.Holder
+	target := v.snapshot.Find(holder.Replica)
+
+	death := v.proofOfDeath(holder)
+	if death != "" {
 		v.noteNoPrimary(d)
 	} else {
-		d.result.Memory.HeadlessSince = time.Time{} // it may be PRIMARY and write, unseen
+		d.result.Memory.HeadlessSince = time.Time{} // The target may already be PRIMARY and write without being seen.
 	}
 
-	if isPrimary(t) && mayBeRun(t, v.authority.Holder) {
-		return v.confirmNewPrimary(d, op, t)
+	if isPrimary(target) && mayBeRun(target, holder) {
+		return v.confirmNewPrimary(d, op, target)
 	}
 
-	answer := v.promotionResponse(t)
-	refused := v.promotionError(t)
-	if refused != "" {
-		d.addBlock(ag.ReasonPromotionRefused, "", t.Name,
+	if why := v.promotionError(target); why != "" {
+		d.addBlock(ag.ReasonPromotionRefused, "", target.Name,
 			"%s. Remove the cause, and the operator tries again. The server's log has details: %s",
-			refused, v.commands().Logs())
+			why, v.commands().Logs())
 	}
 
-	switch {
-	case answer != nil && answer.Msg == ag.MsgNotSynchronized && hasOtherRole(t):
-		return v.revokeRefusedTarget(d, op, t)
-	case v.proofOfDeath(v.authority.Holder) != "":
-		return v.abandonTarget(d, op, "the target's run has ended: "+v.proofOfDeath(v.authority.Holder), ag.ProofDeath)
-	case v.endAbandonedPromotion(d): // an earlier target that is back must not take the votes
+	response := v.promotionResponse(target)
+	if response != nil && response.Msg == ag.MsgNotSynchronized && hasOtherRole(target) {
+		return v.revokeRefusedTarget(d, op, target)
+	}
+
+	if death != "" {
+		return v.abandonTarget(d, op, "the target's run has ended: "+death, ag.ProofDeath)
+	}
+
+	// An earlier, abandoned target that is reachable again is taken offline, so that it cannot take the votes.
+	if v.endAbandonedPromotion(d) {
 		return true
-	case v.timeInPhase() < v.statementExpiry():
-		d.checkAgainIn(v.statementExpiry()-v.timeInPhase(), "%s to become PRIMARY", v.authority.Holder.Replica)
+	}
+
+	if v.timeInPhase() < v.statementExpiry() {
+		d.checkAgainIn(v.statementExpiry()-v.timeInPhase(), "%s to become PRIMARY", holder.Replica)
 		return true
-	case v.promotionIsOutOfTime(op):
+	}
+
+	return v.handleUnfinishedPromotion(d, op, target, response)
+}
+
+// handleUnfinishedPromotion decides about a target that is not PRIMARY, although the first FAILOVER of this phase has
+// taken effect or expired by now. The response to FAILOVER is nil if none is known.
+func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.Replica, response *ag.Promotion) bool {
+	if v.promotionIsOutOfTime(op) {
 		v.countTimeout(d)
 		v.abandonTarget(d, op, "it did not become PRIMARY in time", ag.ProofNone)
 
-		if d.swapped || !v.isWorthRepeating(t, answer) {
+		// If the Lease has not changed, no other replica could be elected, and the target may get another attempt.
+		if d.swapped || !v.isWorthRepeating(target, response) {
 			return true
 		}
-	case v.isLate(op) && v.forceRequestedMeanwhile(op) != nil && v.withStaleTarget().electNextTarget(op).winner == "":
-		return v.startRequestedForce(d, v.forceRequestedMeanwhile(op), nil)
-	case answer != nil && answer.Accepted && v.wasBrieflyPrimary(t):
-		return v.abandonTarget(d, op, "it was promoted and has gone offline again", ag.ProofNone)
-	case v.isFailoverPending() ||
-		(answer != nil && (answer.Accepted || v.mayStillBeExecuting(answer))) ||
-		t == nil ||
-		!hasOtherRole(t):
-		text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take " +
-			"its configuration" + v.unreachableVotersText()
-		if v.timeInPhase() < promotionTimeout {
-			d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", text)
-		} else {
-			d.addBlock(ag.ReasonPromotionPending, "", v.authority.Holder.Replica, "%s", text)
+
+		return v.promoteAgain(d, op, target)
+	}
+
+	// A person's request for a forced failover ends a late promotion, unless another replica can be elected.
+	if request := v.forceRequestedMeanwhile(op); request != nil && v.isLate(op) {
+		if v.withStaleTarget().electNextTarget(op).winner == "" {
+			return v.startRequestedForce(d, request, nil)
 		}
+	}
 
-		d.checkAgainSoon("%s to become PRIMARY", v.authority.Holder.Replica)
+	wasAccepted := response != nil && response.Accepted
+	if wasAccepted && v.wasBrieflyPrimary(target) {
+		return v.abandonTarget(d, op, "it was promoted and has gone offline again", ag.ProofNone)
+	}
 
+	mayBeUnderWay := v.isFailoverPending() || wasAccepted || (response != nil && v.mayStillBeExecuting(response))
+	if mayBeUnderWay || !hasOtherRole(target) {
+		v.reportPendingPromotion(d)
 		return true
 	}
 
-	return v.promoteAgain(d, op, t)
+	return v.promoteAgain(d, op, target)
 }
 
-// promotionError is the error with which the target has refused FAILOVER in this epoch, or nothing. Msg 41142 has
-// rules of its own, and the other exceptions say that an earlier FAILOVER works.
-func (v *view) promotionError(t *ag.Replica) string {
-	a := v.promotionResponse(t)
-	if a == nil || a.Kind != ag.ErrMsg || !hasOtherRole(t) || v.isFailoverPending() ||
-		a.Msg == ag.MsgNotSynchronized || a.Msg == ag.MsgFailoverPending || a.Msg == ag.MsgAlreadyPrimary {
+// reportPendingPromotion tells people that the target is not PRIMARY yet: first as a finding, and as a block once the
+// promotion takes unusually long.
+func (v *view) reportPendingPromotion(d *draft) {
+	target := v.authority.Holder.Replica
+	text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take " +
+		"its configuration" + v.unreachableVotersText()
+
+	if v.timeInPhase() < promotionTimeout {
+		d.reportFinding(target, ag.SymptomNone, "%s", text)
+	} else {
+		d.addBlock(ag.ReasonPromotionPending, "", target, "%s", text)
+	}
+
+	d.checkAgainSoon("%s to become PRIMARY", target)
+}
+
+// maxPromotionErrorLength limits how much of SQL Server's error message is quoted.
+const maxPromotionErrorLength = 300
+
+// promotionError returns the error with which the target has refused FAILOVER in this epoch, or "".
+func (v *view) promotionError(target *ag.Replica) string {
+	response := v.promotionResponse(target)
+
+	serverReturnedError := response != nil && response.Kind == ag.ErrMsg
+	if !serverReturnedError || !hasOtherRole(target) || v.isFailoverPending() {
 		return ""
 	}
 
-	why := fmt.Sprintf("SQL Server refuses the promotion (Msg %d): %s",
-		a.Msg, strings.TrimRight(humanize.Shorten(a.Message, 300), "."))
-	if !allDatabasesOnline(t) {
-		why = notOnlineText(t) + ", and " + why
+	switch response.Msg {
+	case ag.MsgNotSynchronized:
+		return "" // revokeRefusedTarget handles Msg 41142.
+	case ag.MsgFailoverPending, ag.MsgAlreadyPrimary:
+		return "" // These errors say that an earlier FAILOVER is taking effect.
+	}
+
+	message := strings.TrimRight(humanize.Shorten(response.Message, maxPromotionErrorLength), ".")
+
+	why := fmt.Sprintf("SQL Server refuses the promotion (Msg %d): %s", response.Msg, message)
+	if !allDatabasesOnline(target) {
+		why = notOnlineText(target) + ", and " + why
 	}
 
 	return why
 }
 
-// isWorthRepeating: no other replica can be elected, and the cause of the last failure may have gone since. Its
-// election still holds, unless a person has promoted another replica.
-func (v *view) isWorthRepeating(t *ag.Replica, a *ag.Promotion) bool {
-	return a != nil &&
-		!a.Accepted &&
-		timeBetween(a.At, v.now) >= promotionTimeout &&
-		hasOtherRole(t) &&
-		!v.isFailoverPending() &&
-		isCertainlyRun(t, v.authority.Holder) &&
-		t.Local.Sequence == v.recordedSequence(t.Name) &&
+// isWorthRepeating reports whether FAILOVER is sent again to a target that has run out of time, when no other replica
+// can be elected. The cause of its last failure may have gone since.
+func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool {
+	failedLongAgo := response != nil && !response.Accepted && timeBetween(response.At, v.now) >= promotionTimeout
+	if !failedLongAgo {
+		return false
+	}
+
+	canBePromoted := hasOtherRole(target) && !v.isFailoverPending() && isCertainlyRun(target, v.authority.Holder)
+	if !canBePromoted {
+		return false
+	}
+
+	// The target's election still holds, unless its configuration has changed or a person has promoted another replica.
+	return target.Local.Sequence == v.recordedSequence(target.Name) &&
 		len(v.authority.Manual) == 0 &&
-		!v.hasUnknownLaterPromotion(t.Local.Sequence)
+		!v.hasUnknownLaterPromotion(target.Local.Sequence)
 }
 
-// wasBrieflyPrimary: the promotion has raised the target's number (FG 5.1), and no failover is pending there. It was
-// PRIMARY between two looks, and does not become so again by itself.
-func (v *view) wasBrieflyPrimary(t *ag.Replica) bool {
-	before := v.recordedSequence(t.Name)
+// wasBrieflyPrimary reports whether the target was PRIMARY between two passes and has gone offline since. It does not
+// become PRIMARY again by itself. The sign is its sequence number, which a promotion raises (FG 5.1).
+func (v *view) wasBrieflyPrimary(target *ag.Replica) bool {
+	recorded := v.recordedSequence(target.Name)
 
-	return hasOtherRole(t) &&
-		t.Local.OperationalState == ag.OperationalOffline &&
-		before > 0 &&
-		t.Local.Sequence > before
+	isOffline := hasOtherRole(target) && target.Local.OperationalState == ag.OperationalOffline
+	sequenceHasRisen := recorded > 0 && target.Local.Sequence > recorded
+
+	return isOffline && sequenceHasRisen
 }
 
-// promotionTimeout is how long a promotion may take before it is called blocked: slow
-// ones took up to 25 s (FG 4.6).
+// promotionTimeout is how long a promotion may take before it is reported as blocked. Slow promotions took up to 25 s
+// (FG 4.6).
 const promotionTimeout = 30 * time.Second
 
-// mayStillBeExecuting: no answer came to FAILOVER in time. The server may be carrying it out: it waits for
-// copies that still recover. Sent again at once it would begin again from the start; but a server may also have
-// dropped it with its session, so that it is not awaited forever.
-func (v *view) mayStillBeExecuting(answer *ag.Promotion) bool {
-	return answer.Kind == ag.ErrTimeout && timeBetween(answer.At, v.now) < v.doubledPerAttempt(promotionTimeout)
+// mayStillBeExecuting reports whether FAILOVER timed out so recently that the server may still be carrying it out, as
+// it does while its copies recover. A repeated FAILOVER would start that work again. The wait is limited, because the
+// server may also have dropped the statement with its session.
+func (v *view) mayStillBeExecuting(response *ag.Promotion) bool {
+	return response.Kind == ag.ErrTimeout && timeBetween(response.At, v.now) < v.doubledPerAttempt(promotionTimeout)
 }
 
-// unreachableVotersText names the replicas that do not answer, whose vote may be what is missing.
+// unreachableVotersText returns the end of a message that names the unreachable voters, or "" if there are none. A
+// promotion may be waiting for their votes.
 func (v *view) unreachableVotersText() string {
-	s := ""
-	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; !isReachable(r) && r.Mode != ag.ModeAsynchronous {
-			s += " " + r.Name
+	names := ""
+	for _, voter := range v.votingReplicas() {
+		if !isReachable(voter) {
+			names += " " + voter.Name
 		}
 	}
 
-	if s == "" {
+	if names == "" {
 		return ""
 	}
 
-	return "; not answering:" + s
+	return "; not answering:" + names
 }
 
-// statementExpiry is when every FAILOVER of this phase has taken effect or expired: it
-// is sent at most q after the swap, and expires q after it was sent.
+// statementExpiry returns how long after a write of the Lease the FAILOVER that follows it has certainly taken effect
+// or expired. It is sent at most q after the write, and expires q after it was sent. m is the margin for clocks.
 func (v *view) statementExpiry() time.Duration { return 2*v.timing.Q + v.timing.M }
 
-// promotionResponse is what FAILOVER was answered in this epoch, if it was.
-func (v *view) promotionResponse(t *ag.Replica) *ag.Promotion {
-	p := v.input.Memory.Promotion
-	if p == nil || t == nil || p.Replica != t.Name || p.Epoch != v.authority.Epoch {
+// promotionResponse returns how the target responded to FAILOVER in this epoch, or nil if no response is known.
+func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
+	response := v.input.Memory.Promotion
+	if response == nil || target == nil {
 		return nil
 	}
 
-	return p
+	if response.Replica != target.Name || response.Epoch != v.authority.Epoch {
+		return nil
+	}
+
+	return response
 }
 
-// promoteAgain: the statement did not reach the server, or expired, or failed for
-// another reason than 41142. A new swap comes first, so that q starts again.
-func (v *view) promoteAgain(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	if !isCertainlyRun(t, v.authority.Holder) {
+// promoteAgain repeats a FAILOVER that did not reach the server, expired, or failed with an error other than Msg 41142.
+// It writes the Lease first, because a FAILOVER may be sent only within q after such a write.
+func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	if !isCertainlyRun(target, v.authority.Holder) {
 		return v.abandonTarget(d, op, "the target restarted", ag.ProofNone)
 	}
 
-	if a := v.promotionResponse(t); a != nil && timeBetween(a.At, v.now) < v.statementExpiry() {
-		d.checkAgainIn(v.statementExpiry()-timeBetween(a.At, v.now), "the last FAILOVER on %s to expire", t.Name)
-		return true
+	response := v.promotionResponse(target)
+	if response != nil {
+		if remaining := v.statementExpiry() - timeBetween(response.At, v.now); remaining > 0 {
+			d.checkAgainIn(remaining, "the last FAILOVER on %s to expire", target.Name)
+			return true
+		}
 	}
 
+	step := "promote " + target.Name + " again"
+	if v.promotionError(target) != "" {
+		step = fmt.Sprintf("%s refused the promotion (Msg %d); trying again", target.Name, response.Msg)
+	}
+
+	// A repetition is no progress, so it replaces an equal last line of the timeline instead of adding one.
 	next := v.authority.Clone()
-	what := "promote " + t.Name + " again"
-	if v.promotionError(t) != "" {
-		what = fmt.Sprintf("%s refused the promotion (Msg %d); trying again", t.Name, v.promotionResponse(t).Msg)
+	if last := len(op.Steps) - 1; last > 0 && op.Steps[last].What == step {
+		next.Operation.Steps = next.Operation.Steps[:last]
 	}
 
-	// a repetition is no progress, and gets no further line
-	if n := len(op.Steps) - 1; n > 0 && op.Steps[n].What == what {
-		next.Operation.Steps = next.Operation.Steps[:n]
-	}
+	next.Operation = v.withStep(next.Operation, ag.PhasePromoting, "%s", step)
+	lossless := op.Kind != ag.OperationForced
 
-	next.Operation = v.withStep(next.Operation, ag.PhasePromoting, "%s", what)
-	d.addAction(ag.Swap{Next: next, Why: "promote " + t.Name + " again"})
-	d.addAction(v.failoverStatement(t, v.authority.Epoch, v.mustForce(op, t), op.Kind != ag.OperationForced))
-	d.checkAgainSoon("%s to become PRIMARY", t.Name)
+	d.addAction(ag.Swap{Next: next, Why: "promote " + target.Name + " again"})
+	d.addAction(v.failoverStatement(target, v.authority.Epoch, v.mustForce(op, target), lossless))
+	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
 	return true
 }
 
-// extendDeadline gives an operation that continues in another way the time for it.
+// extendDeadline sets the deadline of next, the continuation of op, so that it has the time of a whole failover left.
 func (v *view) extendDeadline(op, next *ag.Operation) {
 	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeen))
 	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlack*second)
 }
 
-// confirmNewPrimary: the target is PRIMARY; it is published at once if all its databases are ONLINE.
-func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	if allDatabasesOnline(t) {
-		return v.finishOperation(d, op, t)
+// confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
+// databases are ONLINE, and otherwise enters phase publishing.
+func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	if allDatabasesOnline(target) {
+		return v.finishOperation(d, op, target)
 	}
 
-	next := v.withConfirmedPrimary(t)
-	next.Operation = v.withStep(op, ag.PhasePublishing, "%s is PRIMARY", t.Name)
+	next := v.withConfirmedPrimary(target)
+	next.Operation = v.withStep(op, ag.PhasePublishing, "%s is PRIMARY", target.Name)
 	if v.isOverdue(op) {
 		v.extendDeadline(op, next.Operation)
 	}
 
-	d.addAction(ag.Swap{Next: next, Why: t.Name + " is PRIMARY, its databases are not ONLINE yet"})
-	d.checkAgainSoon("the databases of %s to be ONLINE", t.Name)
+	d.addAction(ag.Swap{Next: next, Why: target.Name + " is PRIMARY, its databases are not ONLINE yet"})
+	d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
 	return true
 }
 
-// continuePublishing: PRIMARY was seen; the operation ends when it serves clients, or at
-// its deadline: a primary that is up is not taken away for a database that is not.
+// continuePublishing takes the next step in phase publishing, in which the target was seen PRIMARY and its databases
+// are coming ONLINE. The operation finishes when the target can serve clients, has lost a database, or is overdue: a
+// running primary does not lose its role here because one database stays down.
 func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
-	t := v.snapshot.Find(v.authority.Holder.Replica)
-	switch {
-	case isPrimary(t) &&
-		mayBeRun(t, v.authority.Holder) &&
-		(v.isServing(t) || lostDatabase(t) != "" || v.isOverdue(op)):
-		return v.finishOperation(d, op, t)
-	case isPrimary(t) && mayBeRun(t, v.authority.Holder):
-		d.reportFinding(t.Name, ag.SymptomNone, "database %s is not ONLINE yet",
-			cmp.Or(recoveringDatabase(t), badDatabase(t)))
-		d.checkAgainSoon("the databases of %s to be ONLINE", t.Name)
+	holder := v.authority.Holder
+	target := v.snapshot.Find(holder.Replica)
+
+	if isPrimary(target) && mayBeRun(target, holder) {
+		if v.isServing(target) || lostDatabase(target) != "" || v.isOverdue(op) {
+			return v.finishOperation(d, op, target)
+		}
+
+		d.reportFinding(target.Name, ag.SymptomNone, "database %s is not ONLINE yet",
+			cmp.Or(recoveringDatabase(target), badDatabase(target)))
+		d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
 		return true
-	case hasOtherRole(t) || v.proofOfDeath(v.authority.Holder) != "" || v.isLate(op):
-		return v.cancelOperation(d, op, cmp.Or(v.authority.Holder.Replica, "the target")+" is no longer PRIMARY")
 	}
 
-	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
+	if hasOtherRole(target) || v.proofOfDeath(holder) != "" || v.isLate(op) {
+		return v.cancelOperation(d, op, cmp.Or(holder.Replica, "the target")+" is no longer PRIMARY")
+	}
+
+	d.checkAgainSoon("%s to answer", holder.Replica)
 
 	return true
 }
 
-// isLate: the operation, or its present phase, has taken longer than it may. One that was extended is given all its
-// time again by a controller that has just come.
+// isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover.
+// The second limit is needed because a new controller counts the deadline from the start, with all its extensions.
 func (v *view) isLate(op *ag.Operation) bool {
 	return v.isOverdue(op) || v.timeInPhase() >= v.timing.D()+recoverySlack*second
 }
 
-// revokeRefusedTarget: 41142 proves that the target never was primary. It gives the office back;
-// the next candidate is chosen only if its number equals the highest.
-func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, t *ag.Replica) bool {
-	w := v.withRecord(func(a *ag.Authority) { undoPromotion(a, withoutVoidPromotion(a, op, t.Name)) })
+// revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized). That
+// error proves that the promotion never took effect. The target still counts in the new election, so another replica
+// wins only if its sequence number equals the highest.
+func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	undone := v.withRecord(func(a *ag.Authority) { undoPromotion(a, withoutVoidPromotion(a, op, target.Name)) })
+	why := target.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 
-	b := w.holdElection(electionOptions{requestedByPerson: op.RequestID != "", onlyLastPrimary: v.mayOnlyRepromote(op)})
-	why := t.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
-	if b.winner == "" || b.winner == t.Name {
-		next := w.authority.Clone()
-		next.Holder = ag.Run{}
-		next.Operation = nil
-		next.Epoch++
-		d.addAction(ag.Swap{Next: next, Why: why, Result: v.failedResult(op, why)})
-		v.blockOnElection(d, b)
-		d.checkAgainSoon("the next election")
-
-		return true
+	elected := undone.holdElection(electionOptions{
+		requestedByPerson: op.RequestID != "",
+		onlyLastPrimary:   v.mayOnlyRepromote(op),
+	})
+	if elected.winner != "" && elected.winner != target.Name {
+		return undone.nominateNextTarget(d, op, elected, why, ag.ProofRefused)
 	}
 
-	return w.nominateNextTarget(d, op, b, why, ag.ProofRefused)
+	// No other replica can take over, so the operation ends and leaves the Lease without a holder.
+	next := undone.authority.Clone()
+	next.Holder = ag.Run{}
+	next.Operation = nil
+	next.Epoch++
+
+	d.addAction(ag.Swap{Next: next, Why: why, Result: v.failedResult(op, why)})
+	v.blockOnElection(d, elected)
+	d.checkAgainSoon("the next election")
+
+	return true
 }
 
-// abandonTarget is R21: giving a target up is a failover away from it. It may have been
-// primary, so that it is stale, and unfenced until proven; then the election decides.
+// abandonTarget fails over away from the target as from a primary, because it may have been one (R21). The target
+// becomes stale, and must be fenced unless proof shows that it cannot write. If no other replica can be elected, the
+// target keeps the Lease.
 func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) bool {
-	t := v.authority.Holder.Replica
+	withoutTarget := v.withStaleTarget()
 
-	w := v.withStaleTarget()
-	b := w.electNextTarget(op)
+	elected := withoutTarget.electNextTarget(op)
 	if v.omits("R21") {
-		b.winner = op.From
+		elected.winner = op.From
 	}
 
-	if b.winner == "" && op.Kind == ag.OperationForced {
-		// What was ordered has failed, and no other replica can be elected: a person, or the
-		// policy, may order again. The office stays where it is.
+	if elected.winner != "" {
+		return withoutTarget.nominateNextTarget(d, op, elected, why, proof)
+	}
+
+	if op.Kind == ag.OperationForced {
+		// The forced failover has failed. A person or the policy may start another one.
 		return v.cancelOperation(d, op, why)
 	}
 
-	if q := v.forceRequestedMeanwhile(op); b.winner == "" && q != nil {
-		return v.startRequestedForce(d, q, nil)
+	if request := v.forceRequestedMeanwhile(op); request != nil {
+		return v.startRequestedForce(d, request, nil)
 	}
 
-	if b.winner == "" {
-		v.blockOnElection(d, b)
+	v.blockOnElection(d, elected)
 
-		if v.forceByPolicy(d) {
-			return true
-		}
-
-		d.reportFinding(t, ag.SymptomNone, "%s", why)
-		d.checkAgainSoon("another candidate, or %s to become PRIMARY", t)
-
+	if v.forceByPolicy(d) {
 		return true
 	}
 
-	return w.nominateNextTarget(d, op, b, why, proof)
+	target := v.authority.Holder.Replica
+	d.reportFinding(target, ag.SymptomNone, "%s", why)
+	d.checkAgainSoon("another candidate, or %s to become PRIMARY", target)
+
+	return true
 }
 
-// withStaleTarget is the view in which the next candidate must win: without the numbers of the target that is given up.
+// withStaleTarget returns a view in which the operation's target, the holder, is stale. The next candidate must win in
+// that view, where the sequence number of the abandoned target does not count.
 func (v *view) withStaleTarget() *view {
 	return v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, a.Holder.Replica) })
 }
 
+// electNextTarget holds the election for the replica that replaces the operation's current target.
 func (v *view) electNextTarget(op *ag.Operation) election {
 	return v.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
@@ -313,32 +387,37 @@ func (v *view) electNextTarget(op *ag.Operation) election {
 	})
 }
 
-// withRecord is a view with another record, for an election under it.
+// withRecord returns a copy of the view with a changed Lease record, for example to hold an election under that record.
+// It does not write the Lease.
 func (v *view) withRecord(change func(*ag.Authority)) *view {
-	w := *v
-	w.authority = v.authority.Clone()
-	change(&w.authority)
+	changed := *v
+	changed.authority = v.authority.Clone()
+	change(&changed.authority)
 
-	return &w
+	return &changed
 }
 
-// nominateNextTarget passes the Lease on after a failed promotion.
-func (v *view) nominateNextTarget(d *draft, op *ag.Operation, b election, why string, proof ag.Proof) bool {
-	to := v.snapshot.Find(b.winner)
-	next := v.grantLease(grantOptions{to: to, previousEndedBy: proof, planned: proof == ag.ProofRefused})
+// nominateNextTarget grants the Lease to the winner of the election that follows a failed promotion, and returns the
+// operation to phase fencing. proof is what shows that the previous target cannot write, or ProofNone.
+func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) bool {
+	target := v.snapshot.Find(elected.winner)
+
+	// A target that has refused FAILOVER never was primary, so no replica becomes stale, as in a planned change.
+	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
 	if v.omits("R21") {
 		next.Unfenced = nil
 		next.Abandoned = nil
 	}
 
-	next.Operation = v.withStep(op, ag.PhaseFencing, "%s; %s nominated", why, to.Name)
+	next.Operation = v.withStep(op, ag.PhaseFencing, "%s; %s nominated", why, target.Name)
 	next.Operation.Aborted = why
-	next.Operation.Target = to.Name
+	next.Operation.Target = target.Name
 	v.extendDeadline(op, next.Operation)
-	d.addAction(v.sealManagers(to, next.Epoch, b.reliesOnLastPrimary))
-	d.addAction(ag.Swap{Next: next, Why: why + "; " + to.Name + " nominated"})
-	d.addEvent(ag.EventWarning, ag.EventAborted, "%s; %s is nominated", why, to.Name)
-	d.checkAgainSoon("the grant to %s", to.Name)
+
+	d.addAction(v.sealManagers(target, next.Epoch, elected.reliesOnLastPrimary))
+	d.addAction(ag.Swap{Next: next, Why: why + "; " + target.Name + " nominated"})
+	d.addEvent(ag.EventWarning, ag.EventAborted, "%s; %s is nominated", why, target.Name)
+	d.checkAgainSoon("the grant to %s", target.Name)
 
 	return true
 }

@@ -9,252 +9,306 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// requestFailover is the kind of order that is decided here; other kinds are the
-// controller's own.
+// requestFailover is the kind of request that this package decides. The controller handles the other kinds.
 const requestFailover = "failover"
 
-// ruleRequest carries out a person's order to move the primary, or refuses it with the
-// rule that does.
+// ruleRequest carries out a person's request to change the primary, or refuses it and says why. Depending on the
+// request and on the primary, that is a switchover, a failover or a forced failover.
 func ruleRequest(v *view, d *draft) bool {
-	q := v.input.Request
-	if q == nil || q.Kind != requestFailover || q.ID == v.input.Memory.HandledRequest {
+	request := v.unansweredFailoverRequest()
+	if request == nil {
 		return false
 	}
 
-	if last := v.input.Memory.LastResult; last != nil && last.ID == q.ID && last.Result == ResultRunning {
-		return v.settleInterruptedRequest(d, q)
+	if v.isMarkedRunning(request) {
+		return v.settleInterruptedRequest(d, request)
 	}
 
-	p := v.confirmedPrimary()
-	if (p == nil &&
-		v.authority.Holder.Replica != "" &&
-		q.ExpectedPrimary != "" &&
-		q.ExpectedPrimary != v.authority.Holder.Replica) ||
-		(p != nil && q.ExpectedPrimary != "" && q.ExpectedPrimary != p.Name) {
-		return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s",
-			cmp.Or(v.authority.Holder.Replica, "unknown"), q.ExpectedPrimary)
+	primary := v.confirmedPrimary()
+	if why := v.whyExpectationIsOutdated(request, primary); why != "" {
+		return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s", why)
 	}
 
-	if p != nil && q.ExpectedSequence > 0 && p.Local.Sequence > 0 && q.ExpectedSequence != p.Local.Sequence {
-		return d.answerRequest(q, ResultRefused, ag.ReasonStaleView,
-			"the group's configuration has sequence number %d now, not %d: look again",
-			p.Local.Sequence, q.ExpectedSequence)
+	if request.Target != "" && v.snapshot.Find(request.Target) == nil {
+		return d.answerRequest(request, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s",
+			request.Target)
 	}
 
-	if q.Target != "" && v.snapshot.Find(q.Target) == nil {
-		return d.answerRequest(q, ResultRefused, ag.ReasonUnknownReplica, "there is no replica %s", q.Target)
+	if primary != nil && request.Target == primary.Name {
+		return v.handleRequestForCurrentPrimary(d, request, primary)
 	}
 
-	if p != nil &&
-		q.Target == p.Name &&
-		q.AllowDataLoss &&
-		(v.acknowledgesNothing(p) || v.manualPromotionIsOpen()) &&
-		v.policy.External {
-		return v.startSelfPromotion(d, p, ag.OperationForced, requestCause(q), q)
-	}
-
-	if p != nil && q.Target == p.Name {
-		return d.answerRequest(q, ResultDone, ag.ReasonAlreadyPrimary, "%s is primary already", p.Name)
-	}
-
-	if q.AllowDataLoss {
-		if why := v.whyConsentIsOutdated(p); why != "" {
-			d.result.Memory.Blocks = nil // they are over, and must not refuse the next request too
-			return d.answerRequest(q, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
+	if request.AllowDataLoss {
+		if why := v.whyConsentIsOutdated(primary); why != "" {
+			d.result.Memory.Blocks = nil // These blocks are over, and must not refuse the next request too.
+			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
-		return v.startRequestedForce(d, q, p)
+		return v.startRequestedForce(d, request, primary)
 	}
 
-	if p != nil {
-		return !v.input.FailoverOnly && v.startRequestedSwitchover(d, q, p)
+	if primary == nil {
+		return v.startRequestedFailover(d, request)
 	}
 
-	return v.startRequestedFailover(d, q)
+	if v.input.FailoverOnly {
+		return false // No switchover begins while another controller may be the leader.
+	}
+
+	return v.startRequestedSwitchover(d, request, primary)
 }
 
-// pendingForceRequest is a person's order that accepts data loss and has not been begun, or nil.
-func (v *view) pendingForceRequest() *ag.Request {
-	q := v.input.Request
-	m := v.input.Memory
-	if q == nil ||
-		q.Kind != requestFailover ||
-		!q.AllowDataLoss ||
-		q.ID == m.HandledRequest ||
-		(m.LastResult != nil && m.LastResult.ID == q.ID) {
+// unansweredFailoverRequest returns the failover request that has no final result yet, or nil.
+func (v *view) unansweredFailoverRequest() *ag.Request {
+	request := v.input.Request
+	if request == nil || request.Kind != requestFailover || request.ID == v.input.Memory.HandledRequest {
 		return nil
 	}
 
-	return q
+	return request
 }
 
-// settleInterruptedRequest: the order was begun and no operation runs any more, but its end was not
-// recorded: the process that drove it was interrupted.
-func (v *view) settleInterruptedRequest(d *draft, q *ag.Request) bool {
-	p := v.confirmedPrimary()
-	target := v.input.Memory.LastResult.Target
-	if p != nil && (p.Name == q.Target || p.Name == target) {
-		return d.answerRequest(q, ResultDone, "", "%s is primary", p.Name)
-	}
-
-	if p == nil && v.holderState() == holderUnreachable {
-		return false // cannot tell yet
-	}
-
-	return d.answerRequest(q, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
-		cmp.Or(target, q.Target))
+// isMarkedRunning reports whether the status says that an operation was started for the request.
+func (v *view) isMarkedRunning(request *ag.Request) bool {
+	last := v.input.Memory.LastResult
+	return last != nil && last.ID == request.ID && last.Result == ResultRunning
 }
 
-// startRequestedSwitchover moves a live primary.
-func (v *view) startRequestedSwitchover(d *draft, q *ag.Request, p *ag.Replica) bool {
-	target := q.Target
+// whyExpectationIsOutdated returns how the group differs from what the author of the request saw, or "". primary is nil
+// if no primary is confirmed.
+func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica) string {
+	holder := v.authority.Holder.Replica // This is also the name of the primary, if there is one.
+
+	holderIsKnown := primary != nil || holder != ""
+	if holderIsKnown && request.ExpectedPrimary != "" && request.ExpectedPrimary != holder {
+		return fmt.Sprintf("the primary is %s, not %s", cmp.Or(holder, "unknown"), request.ExpectedPrimary)
+	}
+
+	sequencesAreKnown := primary != nil && request.ExpectedSequence > 0 && primary.Local.Sequence > 0
+	if sequencesAreKnown && request.ExpectedSequence != primary.Local.Sequence {
+		return fmt.Sprintf("the group's configuration has sequence number %d now, not %d: look again",
+			primary.Local.Sequence, request.ExpectedSequence)
+	}
+
+	return ""
+}
+
+// handleRequestForCurrentPrimary handles a request whose target is the primary already. Usually there is nothing to do.
+// But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
+// was promoted manually.
+func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) bool {
+	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
+	if wantsNewPromotion && v.policy.External {
+		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
+	}
+
+	return d.answerRequest(request, ResultDone, ag.ReasonAlreadyPrimary, "%s is primary already", primary.Name)
+}
+
+// pendingForceRequest returns a person's request that accepts data loss and has not been started, or nil.
+func (v *view) pendingForceRequest() *ag.Request {
+	request := v.unansweredFailoverRequest()
+	if request == nil || !request.AllowDataLoss {
+		return nil
+	}
+
+	if last := v.input.Memory.LastResult; last != nil && last.ID == request.ID {
+		return nil
+	}
+
+	return request
+}
+
+// settleInterruptedRequest answers a request whose operation has ended without a recorded result, because the process
+// that ran it was interrupted. The request has succeeded if its target is the primary now.
+func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
+	primary := v.confirmedPrimary()
+	chosenTarget := v.input.Memory.LastResult.Target
+
+	if primary != nil && (primary.Name == request.Target || primary.Name == chosenTarget) {
+		return d.answerRequest(request, ResultDone, "", "%s is primary", primary.Name)
+	}
+
+	if primary == nil && v.holderState() == holderUnreachable {
+		return false // The outcome is not known yet.
+	}
+
+	return d.answerRequest(request, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
+		cmp.Or(chosenTarget, request.Target))
+}
+
+// startRequestedSwitchover switches over from a running primary to the requested replica, or to the best one if the
+// request names none. It refuses the request if that could lose data.
+func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) bool {
+	target := request.Target
 	if target == "" {
 		target = v.switchoverTarget()
 	}
 
 	if target == "" {
-		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate,
-			"no replica can take over without data loss now: %s", v.readinessText(p.Name))
+		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate,
+			"no replica can take over without data loss now: %s", v.readinessText(primary.Name))
 	}
 
-	if x := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !x.isZero() {
-		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", target, x.rule, x.why)
+	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !refused.isZero() {
+		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",
+			target, refused.rule, refused.why)
 	}
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(q), v.policy.SwitchoverMax, q)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(request), v.policy.SwitchoverMax, request)
 }
 
-// switchoverTarget is the replica to which a live primary would be moved, or nothing. One on a node that
-// is being drained comes late, because the primary would have to move again; an upgrade comes last.
+// switchoverTarget returns the best replica for a running primary to switch over to, or "". It avoids a node that is
+// being drained, because the primary would have to move again. Even more it avoids a newer major version, because an
+// upgrade of the databases cannot be undone.
 func (v *view) switchoverTarget() string {
 	if name := v.targetOnStayingNode(); name != "" {
 		return name
 	}
 
-	same := func(r *ag.Replica) bool { return !r.Upgrades(v.leaseHolder()) }
-	for _, fits := range []func(*ag.Replica) bool{same, nodeStays} {
-		if name := v.targetAmong(fits); name != "" {
-			return name
-		}
+	needsNoUpgrade := func(r *ag.Replica) bool { return !r.Upgrades(v.leaseHolder()) }
+	if name := v.targetAmong(needsNoUpgrade); name != "" {
+		return name
+	}
+
+	if name := v.targetAmong(nodeStays); name != "" {
+		return name
 	}
 
 	return v.targetAmong(func(*ag.Replica) bool { return true })
 }
 
-// targetAmong is the best target of a switchover among the replicas that pass the test, or nothing.
-func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
-	p := v.leaseHolder()
+// targetAmong returns the best target for a switchover among the replicas that pass the filter and have failoverMode
+// Automatic, or "". The best one is the replica that would win a failover, unless it upgrades the databases.
+func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
+	primary := v.leaseHolder()
+	winner := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}).winner
 
-	b := v.holdElection(electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true})
 	best := ""
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == p.Name || r.Mode != ag.ModeSynchronous || !fits(r) || !v.whyNoSwitchoverTo(r).isZero() {
+		replica := &v.snapshot.Replicas[i]
+
+		isSynchronousSecondary := replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous
+		if !isSynchronousSecondary || !filter(replica) || !v.whyNoSwitchoverTo(replica).isZero() {
 			continue
 		}
 
-		if pol := v.policyOf(r.Name); pol == nil || !pol.Auto {
+		if spec := v.policyOf(replica.Name); spec == nil || !spec.Auto {
 			continue
 		}
 
-		if r.Name == b.winner && !r.Upgrades(p) {
-			return r.Name
+		if replica.Name == winner && !replica.Upgrades(primary) {
+			return replica.Name
 		}
 
-		if was := v.snapshot.Find(best); was == nil ||
-			was.Upgrades(r) ||
-			((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
-			best = r.Name
+		if isBetterSwitchoverTarget(replica, v.snapshot.Find(best), winner) {
+			best = replica.Name
 		}
 	}
 
 	return best
 }
 
-// startRequestedFailover: the primary does not answer, or there is none, and a person does not want
-// to wait for the suspicion to ripen. All other rules hold.
-func (v *view) startRequestedFailover(d *draft, q *ag.Request) bool {
+// isBetterSwitchoverTarget reports whether the replica is a better target than the best one so far, which may be nil.
+// An older major version counts first. Then it counts to be the winner of the election, or to have clearly less redo.
+func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
+	if best == nil || best.Upgrades(replica) {
+		return true
+	}
+
+	return (replica.Name == winner || best.RedoesLonger(replica)) && !replica.Upgrades(best)
+}
+
+// startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none.
+// It does not wait until the primary counts as down, but all other rules hold.
+func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
 	if !v.policy.External {
-		return d.answerRequest(q, ResultRefused, ag.ReasonAutomaticFailoverOff,
+		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
 				"loss is possible")
 	}
 
-	b := v.holdElection(electionOptions{requestedByPerson: true})
-	if b.winner == "" {
-		return d.answerRequest(q, ResultRefused, b.reason, "%s: %s", b.rule, b.why)
+	elected := v.holdElection(electionOptions{requestedByPerson: true})
+	if elected.winner == "" {
+		return d.answerRequest(request, ResultRefused, elected.reason, "%s: %s", elected.rule, elected.why)
 	}
 
-	if q.Target != "" && q.Target != b.winner {
-		x, _ := b.refusalOf(q.Target)
+	if request.Target != "" && request.Target != elected.winner {
+		refused, _ := elected.refusalOf(request.Target)
 
-		return d.answerRequest(
-			q, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s", b.winner, q.Target, refusalSuffix(x),
-		)
+		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s would win, not %s%s",
+			elected.winner, request.Target, refusalSuffix(refused))
 	}
 
-	return v.startFailover(d, b, ag.OperationFailover, requestCause(q), q)
+	return v.startFailover(d, elected, ag.OperationFailover, requestCause(request), request)
 }
 
-// startRequestedForce: a person accepts the loss.
-func (v *view) startRequestedForce(d *draft, q *ag.Request, p *ag.Replica) bool {
-	t := v.snapshot.Find(q.Target)
-	if q.Target == "" {
-		return d.answerRequest(q, ResultRefused, ag.ReasonUnknownReplica,
+// startRequestedForce starts the forced failover of a request that accepts data loss, or refuses the request. primary
+// is nil if no primary is confirmed.
+func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) bool {
+	if request.Target == "" {
+		return d.answerRequest(request, ResultRefused, ag.ReasonUnknownReplica,
 			"a failover that accepts data loss must name its target")
 	}
 
-	if x := v.whyCannotForce(t); !x.isZero() {
-		if p == nil && v.mostCompleteReplica() == nil {
-			x.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
+	target := v.snapshot.Find(request.Target)
+	if refused := v.whyCannotForce(target); !refused.isZero() {
+		if primary == nil && v.mostCompleteReplica() == nil {
+			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
 
-		return d.answerRequest(q, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s", q.Target, x.rule, x.why)
+		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",
+			request.Target, refused.rule, refused.why)
 	}
 
-	if p != nil && v.whyNoSwitchoverTo(t).isZero() {
-		// Nothing need be lost: the planned path.
-		return v.startSwitchover(d, ag.OperationSwitchover, t.Name, requestCause(q), v.policy.SwitchoverMax, q)
+	cause := requestCause(request)
+
+	if primary != nil && v.whyNoSwitchoverTo(target).isZero() {
+		// A switchover reaches the same target and loses nothing.
+		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.SwitchoverMax, request)
 	}
 
-	if q.MaxLossSeconds > 0 {
-		lag, known := worstLagOf(t)
+	if request.MaxLossSeconds > 0 {
+		lag, known := worstLagOf(target)
 		if !known {
-			return d.answerRequest(q, ResultRefused, ag.ReasonDataLossNotBounded,
-				"%s: how far it is behind is not known, and at most %ds may be lost", t.Name, q.MaxLossSeconds)
+			return d.answerRequest(request, ResultRefused, ag.ReasonDataLossNotBounded,
+				"%s: how far it is behind is not known, and at most %ds may be lost",
+				target.Name, request.MaxLossSeconds)
 		}
 
-		if lag > int64(q.MaxLossSeconds) {
-			return d.answerRequest(q, ResultRefused, ag.ReasonDataLossNotBounded,
-				"%s is %ds behind, and at most %ds may be lost", t.Name, lag, q.MaxLossSeconds)
+		if lag > int64(request.MaxLossSeconds) {
+			return d.answerRequest(request, ResultRefused, ag.ReasonDataLossNotBounded,
+				"%s is %ds behind, and at most %ds may be lost", target.Name, lag, request.MaxLossSeconds)
 		}
 	}
 
-	return v.startForced(d, t, requestCause(q), q)
+	return v.startForced(d, target, cause, request)
 }
 
-// worstLagOf is how far the primary says that the replica is behind, at worst.
-func worstLagOf(t *ag.Replica) (int64, bool) {
-	if t.Remote == nil {
+// worstLagOf returns the largest lag that the primary reports for a copy on the replica.
+func worstLagOf(replica *ag.Replica) (seconds int64, known bool) {
+	if replica.Remote == nil {
 		return 0, false
 	}
 
-	return ag.WorstLag(t.Remote.Databases)
+	return ag.WorstLag(replica.Remote.Databases)
 }
 
-func requestCause(q *ag.Request) string {
-	s := "requested"
-	if q.By != "" {
-		s = advice.RequestedBy + q.By
+// requestCause returns the cause that events and the history show for a request: who sent it, and why.
+func requestCause(request *ag.Request) string {
+	cause := "requested"
+	if request.By != "" {
+		cause = advice.RequestedBy + request.By
 	}
 
-	if q.Reason != "" {
-		s += ": " + q.Reason
+	if request.Reason != "" {
+		cause += ": " + request.Reason
 	}
 
-	return s
+	return cause
 }
 
+// refusalSuffix returns the refusal as the end of a message, or "" for a zero refusal.
 func refusalSuffix(r refusal) string {
 	if r.isZero() {
 		return ""
@@ -263,25 +317,32 @@ func refusalSuffix(r refusal) string {
 	return ": " + string(r.rule) + ": " + r.why
 }
 
-// answerRequest ends an order.
-func (d *draft) answerRequest(q *ag.Request, result, reason, format string, args ...any) bool {
-	events := recordRequestResult(&d.result.Memory, q, result, reason, fmt.Sprintf(format, args...), d.view.now)
+// answerRequest gives a request its final result. It always returns false, so that a rule can return its value and
+// leave the pass to the later rules.
+func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) bool {
+	events := recordRequestResult(&d.result.Memory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
 	return false
 }
 
-func recordRequestResult(m *ag.Memory, q *ag.Request, result, reason, message string, now time.Time) []ag.Event {
-	m.LastResult = &ag.Result{
-		ID:          q.ID,
-		Kind:        q.Kind,
-		Target:      q.Target,
+// recordRequestResult stores the final result of a request in the memory. For a refusal it returns a warning event.
+func recordRequestResult(
+	memory *ag.Memory,
+	request *ag.Request,
+	result, reason, message string,
+	now time.Time,
+) []ag.Event {
+	memory.LastResult = &ag.Result{
+		ID:          request.ID,
+		Kind:        request.Kind,
+		Target:      request.Target,
 		Result:      result,
 		Reason:      reason,
 		Message:     message,
 		CompletedAt: now,
 	}
-	m.HandledRequest = q.ID
+	memory.HandledRequest = request.ID
 
 	if result != ResultRefused {
 		return nil
@@ -290,22 +351,23 @@ func recordRequestResult(m *ag.Memory, q *ag.Request, result, reason, message st
 	return []ag.Event{{
 		Type:    ag.EventWarning,
 		Reason:  ag.EventRefused,
-		Message: fmt.Sprintf("Failover request %s was refused: %s", q.ID, message),
+		Message: fmt.Sprintf("Failover request %s was refused: %s", request.ID, message),
 	}}
 }
 
-// Refuse answers an order to fail over while the group has not been created: there is nothing to promote,
-// and the order would be carried out by surprise later.
-func Refuse(m *ag.Memory, q *ag.Request, blocks []ag.Block, now time.Time) []ag.Event {
-	if q == nil || q.Kind != requestFailover || q.ID == m.HandledRequest {
+// Refuse refuses a failover request for a group that has not been created, and returns the events to emit. There is
+// nothing to promote, and a request that waited would be carried out by surprise later. The first of the blocks, if
+// there is one, gives the reason.
+func Refuse(memory *ag.Memory, request *ag.Request, blocks []ag.Block, now time.Time) []ag.Event {
+	if request == nil || request.Kind != requestFailover || request.ID == memory.HandledRequest {
 		return nil
 	}
 
 	if len(blocks) == 0 {
-		return recordRequestResult(m, q, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
+		return recordRequestResult(memory, request, ResultRefused, ag.ReasonNotInitialized, notCreated, now)
 	}
 
-	return recordRequestResult(m, q, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
+	return recordRequestResult(memory, request, ResultRefused, blocks[0].Reason, blocks[0].Message, now)
 }
 
 const notCreated = "the group has not been created yet"

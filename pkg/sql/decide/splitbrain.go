@@ -7,10 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleTwoPrimaries: a replica says PRIMARY and does not hold the Lease. Beside a holder
-// that is, or may be, PRIMARY it is taken offline; where it is alone it is followed if
-// the rules allow, else shown. One of a later promotion than the holder's is a person's
-// choice (byhand.go). Nothing is discarded.
+// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data.
+//
+//   - A stray from a later promotion than the holder's was promoted by a person (see [view.handleManualPrimaries]).
+//   - A stray that is the only PRIMARY gets the Lease if the rules allow it, and is reported otherwise.
+//   - A stray beside a holder that is, or may be, PRIMARY becomes stale and is taken offline.
 func ruleTwoPrimaries(v *view, d *draft) bool {
 	strays := v.primariesWithoutLease()
 	if len(strays) == 0 {
@@ -21,17 +22,17 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return false
 	}
 
-	if claimed, known := v.handleManualPrimaries(d, strays); known {
+	if claimed, handled := v.handleManualPrimaries(d, strays); handled {
 		return claimed
 	}
 
-	st := v.holderState()
-	if len(strays) == 1 && st != holderWriting && v.holderIsNotPrimary(st) {
+	state := v.holderState()
+	if len(strays) == 1 && state != holderWriting && v.holderIsNotPrimary(state) {
 		return v.acceptManualPrimary(d, strays[0])
 	}
 
-	x := v.primaryToDemote(strays)
-	if x == nil {
+	stray := v.primaryToDemote(strays)
+	if stray == nil {
 		d.addBlock(ag.ReasonTwoPrimaries, "", "",
 			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
 				"take the wrong one offline manually", len(strays))
@@ -39,41 +40,43 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return true
 	}
 
-	if !contains(v.authority.Stale, x.Name) && v.authority.Exists {
+	if !contains(v.authority.Stale, stray.Name) && v.authority.Exists {
 		next := v.authority.Clone()
-		next.Stale = withName(next.Stale, x.Name)
-		d.addAction(ag.Swap{Next: next, Why: x.Name + " reports PRIMARY without the Lease: stale"})
+		next.Stale = withName(next.Stale, stray.Name)
+		d.addAction(ag.Swap{Next: next, Why: stray.Name + " reports PRIMARY without the Lease: stale"})
 	}
 
-	v.demotePrimaryWithoutLease(d, x)
+	v.demotePrimaryWithoutLease(d, stray)
 
 	return true
 }
 
-func (v *view) demotePrimaryWithoutLease(d *draft, x *ag.Replica) {
-	d.setLabel(x.Name, ag.RoleUnknown)
-	d.reportFinding(x.Name, ag.SymptomStalePrimary, "it reports PRIMARY but does not hold the Lease (holder: %s)",
+// demotePrimaryWithoutLease removes the role label of a replica that is PRIMARY without the Lease, takes the replica
+// offline, and reports that.
+func (v *view) demotePrimaryWithoutLease(d *draft, stray *ag.Replica) {
+	d.setLabel(stray.Name, ag.RoleUnknown)
+	d.reportFinding(stray.Name, ag.SymptomStalePrimary, "it reports PRIMARY but does not hold the Lease (holder: %s)",
 		cmp.Or(v.authority.Holder.Replica, "none"))
 	d.addAction(ag.TakeOffline{
-		Replica: x.Name,
+		Replica: stray.Name,
 		Why:     "it is PRIMARY without the Lease",
 		Guard:   ag.Guard{Role: ag.RolePrimary},
 	})
 	d.addEvent(ag.EventWarning, ag.EventDemoted,
-		"%s reports PRIMARY but does not hold the Lease: it is taken offline, no data is discarded", x.Name)
-	d.checkAgainSoon("%s to be offline", x.Name)
+		"%s reports PRIMARY but does not hold the Lease: it is taken offline, no data is discarded", stray.Name)
+	d.checkAgainSoon("%s to be offline", stray.Name)
 }
 
-// areHandledByFencing: the operation in flight deals with them: earlier holders in phase
-// fencing, and any replica that says PRIMARY where one of those is not known.
+// areHandledByFencing reports whether an operation in phase fencing already deals with all these replicas, which are
+// PRIMARY without the Lease. It deals with earlier holders, and with any replica if an earlier holder is unknown.
 func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseFencing {
 		return false
 	}
 
-	for _, r := range strays {
-		if !v.isUnfenced(r.Name) && !v.hasUnknownHolder() {
+	for _, stray := range strays {
+		if !v.isUnfenced(stray.Name) && !v.hasUnknownHolder() {
 			return false
 		}
 	}
@@ -93,30 +96,33 @@ func (v *view) restartedDuringDemotion(strays []*ag.Replica) bool {
 	return len(strays) == 1 && strays[0].Name == v.authority.Holder.Replica && v.holderState() == holderDead
 }
 
-// holderIsNotPrimary: the holder is known not to be PRIMARY, so that a stray cannot be the second one.
-func (v *view) holderIsNotPrimary(st primaryState) bool {
-	return v.authority.Operation == nil && (st == holderNone || st == holderDead || st == holderNotPrimary)
-}
-
-// primaryToDemote among strays: all of them beside a holder; among several alone, the lowest
-// sequence number. A tie has none.
-func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
-	if len(strays) == 1 {
-		return strays[0]
+// holderIsNotPrimary reports whether the holder is known not to be PRIMARY, and no operation is about to change that.
+// A replica that is PRIMARY without the Lease is then not a second primary.
+func (v *view) holderIsNotPrimary(state primaryState) bool {
+	if v.authority.Operation != nil {
+		return false
 	}
 
-	if v.holderState() == holderWriting {
+	return state == holderNone || state == holderDead || state == holderNotPrimary
+}
+
+// primaryToDemote chooses which of the replicas that are PRIMARY without the Lease is taken offline in this pass.
+// Beside a holder that is PRIMARY, all of them are in turn. Otherwise it chooses the one with the lowest sequence
+// number, and returns nil for a tie.
+func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
+	if len(strays) == 1 || v.holderState() == holderWriting {
 		return strays[0]
 	}
 
 	lowest := strays[0]
 	tie := false
-	for _, r := range strays[1:] {
+
+	for _, stray := range strays[1:] {
 		switch {
-		case r.Local.Sequence < lowest.Local.Sequence:
-			lowest = r
+		case stray.Local.Sequence < lowest.Local.Sequence:
+			lowest = stray
 			tie = false
-		case r.Local.Sequence == lowest.Local.Sequence:
+		case stray.Local.Sequence == lowest.Local.Sequence:
 			tie = true
 		}
 	}
@@ -128,159 +134,193 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 	return lowest
 }
 
-// acceptManualPrimary: a person's own FAILOVER made this replica PRIMARY, and the holder is not. It
-// gets the Lease where R12 and R13 allow.
-func (v *view) acceptManualPrimary(d *draft, x *ag.Replica) bool {
-	forced := v.evidenceOfForce(x)
-	if !v.policy.External && v.isCompleteLastPrimary(x) {
-		forced = "" // FORCE is the only statement there, and the operator's own promotions leave the same traces
+// acceptManualPrimary decides about a replica that a person has promoted with T-SQL, while the holder is not PRIMARY.
+// The replica gets the Lease if it has the highest sequence number among a quorum (R12, R13) and was not forced, or if
+// a person confirms it by requesting a forced failover to it.
+func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
+	forceEvidence := v.evidenceOfForce(promoted)
+	if !v.policy.External && v.isCompleteLastPrimary(promoted) {
+		// With clusterType NONE every promotion is forced, so the operator's own promotions leave the same traces.
+		forceEvidence = ""
 	}
 
-	confirmed := v.input.Request != nil && v.input.Request.Kind == requestFailover && v.input.Request.AllowDataLoss &&
-		v.input.Request.Target == x.Name && v.input.Request.ID != v.input.Memory.HandledRequest
-	r := v.whyNotAccepted(x)
-	switch q := v.pendingForceRequest(); {
-	case q != nil && q.Target != x.Name && (forced != "" || !r.isZero()):
-		// The person keeps another replica. This one is stale, so that its copies are kept, and is taken offline first.
-		v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, x.Name) }).startRequestedForce(d, q, nil)
+	refused := v.whyNotAccepted(promoted)
+	needsConfirmation := forceEvidence != "" || !refused.isZero()
+
+	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
+		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
+		// forced failover takes it offline first.
+		withStale := v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, promoted.Name) })
+		withStale.startRequestedForce(d, request, nil)
+
 		return true
-	case runOf(x).Zero():
-		d.addBlock(ag.ReasonPrimaryNotFollowed, "R12", x.Name,
+	}
+
+	if runOf(promoted).Zero() {
+		d.addBlock(ag.ReasonPrimaryNotFollowed, "R12", promoted.Name,
 			"it was promoted manually, and its instance manager does not answer")
 
 		return true
-	case confirmed:
-	case forced != "":
-		d.addBlock(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s); to confirm it%s",
-			forced, v.forceAdvice(x.Name))
+	}
 
-		return v.markOthersStale(d, x)
-	case !r.isZero():
-		way := ""
-		if !x.Fenced && !contains(r.forceTargets, x.Name) {
-			way = "; to follow it all the same" + v.forceAdvice(x.Name)
+	if request := v.unansweredFailoverRequest(); request != nil {
+		if request.AllowDataLoss && request.Target == promoted.Name {
+			return v.grantLeaseToManualPrimary(d, promoted, request)
+		}
+	}
+
+	if forceEvidence != "" {
+		d.addBlock(ag.ReasonForcedByHand, "R12", promoted.Name,
+			"it was forced to PRIMARY manually (%s); to confirm it%s", forceEvidence, v.forceAdvice(promoted.Name))
+
+		return v.markOthersStale(d, promoted)
+	}
+
+	if !refused.isZero() {
+		hint := ""
+		if !promoted.Fenced && !contains(refused.forceTargets, promoted.Name) {
+			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
 		}
 
-		d.addBlock(ag.ReasonPrimaryNotFollowed, r.rule, x.Name, "it was promoted manually and is not followed: %s%s",
-			r.why, way)
+		d.addBlock(ag.ReasonPrimaryNotFollowed, refused.rule, promoted.Name,
+			"it was promoted manually and is not followed: %s%s", refused.why, hint)
 
 		return true
 	}
 
-	g := grantOptions{to: x, previousEndedBy: ag.ProofDemoted}
+	return v.grantLeaseToManualPrimary(d, promoted, nil)
+}
+
+// grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role change to the
+// history. confirmation is the request with which a person has accepted data loss for that replica, or nil.
+func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) bool {
+	options := grantOptions{to: promoted, previousEndedBy: ag.ProofDemoted}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		g.previousEndedBy = ag.ProofDeath
+		options.previousEndedBy = ag.ProofDeath
 	}
 
-	next := v.grantLease(g)
+	next := v.grantLease(options)
 	next.Operation = nil
-	next.LastPrimary, next.MaybePrimary, next.Stale = x.Name, nil, withoutName(next.Stale, x.Name)
+	next.LastPrimary = promoted.Name
+	next.MaybePrimary = nil
+	next.Stale = withoutName(next.Stale, promoted.Name)
 	next.Manual = nil
-	v.markRivalsStale(&next, x)
+	v.markRivalsStale(&next, promoted)
 
 	cause := "manual FAILOVER"
-	if x.Name == v.authority.LastPrimary {
-		cause = "it restarted and came back PRIMARY" // CLUSTER_TYPE = NONE (FG 4.1)
+	if promoted.Name == v.authority.LastPrimary {
+		cause = "it restarted and came back PRIMARY" // A primary does that with clusterType NONE (FG 4.1).
 	}
 
+	// This operation never ran. It only describes the role change for the history.
 	op := &ag.Operation{
 		Kind:      ag.OperationFailover,
 		From:      v.authority.LastPrimary,
-		Target:    x.Name,
+		Target:    promoted.Name,
 		Cause:     cause,
 		StartedAt: v.now,
 	}
-	c := v.historyEntry(op, x.Name, ag.ChangeDone, next.Epoch)
+	change := v.historyEntry(op, promoted.Name, ag.ChangeDone, next.Epoch)
+	change.Kind = ag.ChangeManual
 
-	c.Kind = ag.ChangeManual
-	var res *ag.Result
-	if confirmed {
-		c.Kind = ag.ChangeForced
-		c.RequestID = v.input.Request.ID
-		v.markAllStaleExcept(&next, x)
-		v.noteForce(&next, x)
-		res = &ag.Result{
-			ID:          v.input.Request.ID,
+	var result *ag.Result
+
+	if confirmation != nil {
+		change.Kind = ag.ChangeForced
+		change.RequestID = confirmation.ID
+		v.markAllStaleExcept(&next, promoted)
+		v.noteForce(&next, promoted)
+		result = &ag.Result{
+			ID:          confirmation.ID,
 			Kind:        requestFailover,
-			Target:      x.Name,
+			Target:      promoted.Name,
 			Result:      ResultDone,
-			Message:     x.Name + " is primary",
+			Message:     promoted.Name + " is primary",
 			CompletedAt: v.now,
 		}
+	} else if change.From == change.To {
+		change = nil // The primary has not changed, so the history gets no row.
 	}
 
-	if c.From == c.To && !confirmed {
-		c = nil // the primary is the one that it was
-	}
-
-	d.addAction(ag.Swap{Next: next, Why: x.Name + " is PRIMARY and is followed: " + cause, Change: c, Result: res})
+	d.addAction(ag.Swap{
+		Next:   next,
+		Why:    promoted.Name + " is PRIMARY and is followed: " + cause,
+		Change: change,
+		Result: result,
+	})
 	d.addEvent(ag.EventNormal, ag.EventPublished, "%s is PRIMARY and is followed: %s (epoch %d)",
-		x.Name, cause, next.Epoch)
+		promoted.Name, cause, next.Epoch)
 	d.checkAgainSoon("the labels")
 
 	return true
 }
 
-// whyNotAccepted is R12 and R13 for a replica that is PRIMARY already.
-func (v *view) whyNotAccepted(x *ag.Replica) refusal {
-	if v.isCompleteLastPrimary(x) {
+// whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or a zero refusal. As in an
+// election, no replica may have a higher sequence number (R12), and enough replicas must respond (R13).
+func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
+	if v.isCompleteLastPrimary(promoted) {
 		return refusal{}
 	}
 
-	if r := v.whyNotCounted(x); !r.isZero() {
-		return r
+	if refused := v.whyNotCounted(promoted); !refused.isZero() {
+		return refused
 	}
 
-	if r := v.whyPersonMustChoose(x); !r.isZero() {
-		return r
+	if refused := v.whyPersonMustChoose(promoted); !refused.isZero() {
+		return refused
 	}
 
-	if x.Fenced {
+	if promoted.Fenced {
 		return newRefusal("R12", "it is fenced")
 	}
 
-	n := 0
+	counted := 0
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Mode != ag.ModeSynchronous || !v.whyNotCounted(r).isZero() {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || !v.whyNotCounted(replica).isZero() {
 			continue
 		}
 
-		n++
+		counted++
 
-		if r.Local.Sequence > x.Local.Sequence {
+		if replica.Local.Sequence > promoted.Local.Sequence {
 			return newRefusal("R12", "the sequence number of %s is %d, above its %d",
-				r.Name, r.Local.Sequence, x.Local.Sequence)
+				replica.Name, replica.Local.Sequence, promoted.Local.Sequence)
 		}
 	}
 
-	_, wx := v.countedWitness()
-	if needed, ok := v.hasQuorum(n, wx.isZero()); !ok {
-		return newRefusal("R13", "no quorum: %d of %d required replicas available", n, needed)
+	_, witnessRefusal := v.countedWitness()
+	if needed, ok := v.hasQuorum(counted, witnessRefusal.isZero()); !ok {
+		return newRefusal("R13", "no quorum: %d of %d required replicas available", counted, needed)
 	}
 
 	return refusal{}
 }
 
-// isCompleteLastPrimary: it is the last primary itself, on its own volume, and complete by definition.
-func (v *view) isCompleteLastPrimary(x *ag.Replica) bool {
+// isCompleteLastPrimary reports whether the replica is the last primary, on its recorded volume, and no manual
+// promotion is recorded. It then has every commit by definition.
+func (v *view) isCompleteLastPrimary(replica *ag.Replica) bool {
 	last := v.lastPrimaryOnOwnVolume(electionOptions{})
-	return last != nil && last.Name == x.Name && len(v.authority.Manual) == 0
+	return last != nil && last.Name == replica.Name && len(v.authority.Manual) == 0
 }
 
-// evidenceOfForce: FORCE suspends the copies on the others (FG 4.9).
-func (v *view) evidenceOfForce(x *ag.Replica) string {
+// evidenceOfForce returns a sign that the replica was promoted by a forced failover, or "". A forced failover suspends
+// the copies on the other replicas (FG 4.9).
+func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == x.Name {
+		other := &v.snapshot.Replicas[i]
+		if other.Name == promoted.Name {
 			continue
 		}
 
-		for _, db := range r.Local.Databases {
-			own := findDatabase(x.Local.Databases, db.Name)
+		for _, db := range other.Local.Databases {
+			own := findDatabase(promoted.Local.Databases, db.Name)
 			sameFork := own != nil && own.RecoveryFork != "" && own.RecoveryFork == db.RecoveryFork
-			if (db.Suspended && isSuspendedByFork(db)) || (suspendReasonIsHidden(r, db) && !sameFork) {
-				return fmt.Sprintf("database %s on %s is suspended: %s", db.Name, r.Name, db.SuspendReason)
+
+			// A restart hides why a copy was suspended. Only an equal recovery fork then rules out a forced failover.
+			mayHideForce := suspendReasonIsHidden(other, db) && !sameFork
+			if (db.Suspended && isSuspendedByFork(db)) || mayHideForce {
+				return fmt.Sprintf("database %s on %s is suspended: %s", db.Name, other.Name, db.SuspendReason)
 			}
 		}
 	}
@@ -288,15 +328,16 @@ func (v *view) evidenceOfForce(x *ag.Replica) string {
 	return ""
 }
 
-// markOthersStale: a manual FORCE makes all others stale until it is confirmed.
-func (v *view) markOthersStale(d *draft, x *ag.Replica) bool {
+// markOthersStale records all other replicas as stale after a person has forced this one with T-SQL, while that forced
+// failover awaits confirmation. It writes the Lease only if that makes another replica stale.
+func (v *view) markOthersStale(d *draft, forced *ag.Replica) bool {
 	next := v.authority.Clone()
-	v.markAllStaleExcept(&next, x)
+	v.markAllStaleExcept(&next, forced)
 
 	if len(next.Stale) != len(v.authority.Stale) {
-		v.noteForce(&next, x)
-		next.Notes.Term.Forced = false // that of the present grant did not begin so
-		d.addAction(ag.Swap{Next: next, Why: x.Name + " was forced manually: the others are stale"})
+		v.noteForce(&next, forced)
+		next.Notes.Term.Forced = false // The current epoch itself did not begin with a forced failover.
+		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})
 	}
 
 	return true
