@@ -7,94 +7,111 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// whyCopiesAreNeeded is why the copies of this replica must not be given up, or nothing (I4): they may hold
-// what no other has. All that counts is on the primary p, unless a forced failover, or a
-// configuration that nothing of ours explains, says otherwise.
-func (v *view) whyCopiesAreNeeded(r, p *ag.Replica) string {
-	switch {
-	case v.omits("I4"):
-	case v.mayHoldMore(r):
+// whyCopiesAreNeeded returns why the replica's copies must not be discarded, or "". No automatic step may discard what
+// could be the only copy of an acknowledged commit (I4). The primary has all such commits, unless there was a forced
+// failover, or the replica has a later configuration that no promotion by the operator explains.
+func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
+	if v.omits("I4") {
+		return ""
+	}
+
+	if v.mayHoldMore(replica) {
 		return fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s alone. "+
 			"When you need nothing on it: %s",
-			r.Name, v.commands().Reinit(r.Name))
-	case r.Mode == ag.ModeConfigurationOnly && r.Local.Sequence <= v.recordedSequence(r.Name):
+			replica.Name, v.commands().Reinit(replica.Name))
+	}
+
+	if replica.Mode == ag.ModeConfigurationOnly && replica.Local.Sequence <= v.recordedSequence(replica.Name) {
 		// A witness has no data, and its sequence number is recorded. It is ahead only because of a forced failover.
-	case repair.Ahead(r, p) && !v.sequenceIsExplained(r) && !v.wroteNothingMissingOn(r, p):
+		return ""
+	}
+
+	isUnexplainedAhead := repair.Ahead(replica, primary) && !v.sequenceIsExplained(replica)
+	if isUnexplainedAhead && !v.wroteNothingMissingOn(replica, primary) {
 		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+
 			"the primary's %d): it may have been promoted manually, and hold what the primary does not. "+
 			"If you need nothing on it: %s. To keep it instead%s",
-			r.Local.Sequence, p.Local.Sequence, v.commands().Reinit(r.Name), v.forceAdvice(r.Name))
+			replica.Local.Sequence, primary.Local.Sequence,
+			v.commands().Reinit(replica.Name), v.forceAdvice(replica.Name))
 	}
 
 	return ""
 }
 
-// wroteNothingMissingOn: r, whose configuration is later than that of the primary p, has acknowledged
-// nothing in it that p lacks. Its commits would have waited for as many secondaries as that
-// configuration asks for. Where it asks for all others, p was one of them. Else fewer can have
-// followed it: the others hold an earlier one, of an earlier promotion, or of no later number
-// than r had itself before (FG 5.1). p is none of them: had it followed r, its own promotion
-// would be a later one than r's. An asynchronous r waits for no other (FG 4.8).
-func (v *view) wroteNothingMissingOn(r, p *ag.Replica) bool {
-	if r.Mode == ag.ModeAsynchronous {
-		return false
+// wroteNothingMissingOn reports whether a replica whose configuration is later than the primary's is proven to have
+// acknowledged no commit under that configuration that the primary lacks.
+//
+// Such a commit would have waited for as many secondaries as that configuration requires. So there are two proofs: the
+// primary was one of those secondaries, or too few replicas can have followed for any commit to be acknowledged.
+func (v *view) wroteNothingMissingOn(ahead, primary *ag.Replica) bool {
+	if ahead.Mode == ag.ModeAsynchronous {
+		return false // As a primary, an asynchronous replica waits for no secondary (FG 4.8).
 	}
 
-	if _, chosen := v.recordedManualPromotion(r.Name); !chosen && v.allCommitsWaitedFor(r, p) {
+	_, promotedManually := v.recordedManualPromotion(ahead.Name)
+	if !promotedManually && v.allCommitsWaitedFor(ahead, primary) {
 		return true
 	}
 
-	before := v.recordedSequence(r.Name)
-	if before > p.Local.Sequence {
-		before = 0 // not from before
-	}
-
-	followers := 0
-	cleared := 0
-	for _, name := range v.authority.Rule.Names() {
-		z := v.snapshot.Find(name)
-		if name == p.Name &&
-			p.Local.Sequence>>32 > 0 &&
-			p.Local.Sequence < r.Local.Sequence &&
-			v.whyNotOnOwnVolume(z).isZero() {
-			continue
-		}
-
-		switch {
-		case name == r.Name:
-		case !v.whyNotOnOwnVolume(z).isZero() ||
-			(z.Local.Sequence>>32 >= r.Local.Sequence>>32 && z.Local.Sequence > before):
-			followers++
-		default:
-			cleared++
-		}
-	}
-
-	if r.Mode == ag.ModeConfigurationOnly && cleared == 0 && followers > 0 {
-		followers-- // one of them was the primary itself, which the witness cannot have been
-	}
-
-	return followers < int(r.Local.RequiredToCommit)
+	return v.countPossibleFollowersOf(ahead, primary) < int(ahead.Local.RequiredToCommit)
 }
 
-// allCommitsWaitedFor: every commit in the configuration of r waits for all other synchronous replicas, p
-// among them, which is on its own volume. What was acknowledged there is on p too: it was
-// before p was promoted, and p has followed no other since.
-func (v *view) allCommitsWaitedFor(r, p *ag.Replica) bool {
-	others := 0
-	member := false
-	for _, c := range r.Local.Configured {
-		if c.Mode == ag.ModeSynchronous {
-			others++
-			member = member || isSameServer(c.Server, p.Name)
+// countPossibleFollowersOf counts the synchronous replicas that may have been secondaries under the configuration of
+// the replica that is ahead of the primary.
+func (v *view) countPossibleFollowersOf(ahead, primary *ag.Replica) int {
+	sequenceBefore := v.recordedSequence(ahead.Name)
+	if sequenceBefore > primary.Local.Sequence {
+		sequenceBefore = 0 // The recorded number is not from before the replica got ahead.
+	}
+
+	// If the primary had followed, its own promotion would be the later one.
+	primaryIsEarlier := promotionCount(primary.Local.Sequence) > 0 && primary.Local.Sequence < ahead.Local.Sequence
+
+	followers := 0
+	ruledOut := 0
+
+	for _, name := range v.authority.Rule.Names() {
+		member := v.snapshot.Find(name)
+		isTrusted := v.whyNotOnOwnVolume(member).isZero()
+
+		switch {
+		case name == ahead.Name:
+		case name == primary.Name && primaryIsEarlier && isTrusted:
+		case !isTrusted:
+			followers++ // Nothing shows that it has not followed.
+		case promotionCount(member.Local.Sequence) < promotionCount(ahead.Local.Sequence),
+			member.Local.Sequence <= sequenceBefore:
+			ruledOut++ // Its configuration is from before that promotion (FG 5.1).
+		default:
+			followers++
 		}
 	}
 
-	others = max(others, len(v.authority.Rule.Set)) - 1
+	if ahead.Mode == ag.ModeConfigurationOnly && ruledOut == 0 && followers > 0 {
+		followers-- // A witness cannot have been the primary of that configuration, so one of these replicas was.
+	}
 
-	return r.Mode == ag.ModeSynchronous &&
-		member &&
-		others > 0 &&
-		int(r.Local.RequiredToCommit) >= others &&
-		v.whyNotOnOwnVolume(p).isZero()
+	return followers
+}
+
+// allCommitsWaitedFor reports whether, under the configuration of the replica that is ahead, every commit waits for all
+// other synchronous replicas, and the primary is one of them and still on its recorded volume. The primary then has
+// every commit that was acknowledged there: it had them before its promotion, and has followed no other replica since.
+func (v *view) allCommitsWaitedFor(ahead, primary *ag.Replica) bool {
+	synchronous := 0
+	includesPrimary := false
+
+	for _, configured := range ahead.Local.Configured {
+		if configured.Mode == ag.ModeSynchronous {
+			synchronous++
+			includesPrimary = includesPrimary || isSameServer(configured.Server, primary.Name)
+		}
+	}
+
+	secondaries := max(synchronous, len(v.authority.Rule.Set)) - 1
+	waitsForAll := ahead.Mode == ag.ModeSynchronous &&
+		secondaries > 0 &&
+		int(ahead.Local.RequiredToCommit) >= secondaries
+
+	return waitsForAll && includesPrimary && v.whyNotOnOwnVolume(primary).isZero()
 }

@@ -25,77 +25,83 @@ const (
 	drainRetryPause = time.Minute
 )
 
-// ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing
-// forces this switchover, so it waits for a calm moment. If the pod is evicted first, ruleHandover takes over.
+// ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. This
+// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts.
 func ruleDrain(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	seen := &d.result.Watch.Drain
-	switch {
-	case p == nil:
+	primary := v.confirmedPrimary()
+	if primary == nil {
 		return false
-	case !p.Pod.NodeDraining:
-		*seen = ag.DrainSighting{}
+	}
+
+	drain := &d.result.Watch.Drain
+	if !primary.Pod.NodeDraining {
+		*drain = ag.DrainSighting{}
 		return false
-	case seen.Replica != p.Name:
+	}
+
+	if drain.Replica != primary.Name {
 		// The attempts still count: an aborted switchover may end on another node that is being drained.
-		seen.Replica = p.Name
-		seen.Since = v.input.Clock.Ended
+		drain.Replica = primary.Name
+		drain.Since = v.input.Clock.Ended
 	}
 
-	if p.Pod.Terminating || p.Fenced {
-		return false
+	if primary.Pod.Terminating || primary.Fenced {
+		return false // ruleHandover is responsible.
 	}
 
-	target, stays := v.drainTarget(p)
-	if stays == "" && seen.Attempts >= maxDrainAttempts {
-		stays = fmt.Sprintf("%d switchovers did not move it to a node that stays; the events say why", seen.Attempts)
+	target, whyItStays := v.drainTarget(primary)
+	if whyItStays == "" && drain.Attempts >= maxDrainAttempts {
+		whyItStays = fmt.Sprintf("%d switchovers did not move it to a node that stays; the events say why",
+			drain.Attempts)
 	}
 
-	if stays != "" {
-		if seen.Attempts == 0 && v.wholePoolIsDraining() {
+	if whyItStays != "" {
+		if drain.Attempts == 0 && v.wholePoolIsDraining() {
 			// Tools also uncordon a pool one node after the other, so the time starts again when the first node stays.
-			*seen = ag.DrainSighting{}
+			*drain = ag.DrainSighting{}
 		}
 
-		d.result.PrimaryStays = stays
+		d.result.PrimaryStays = whyItStays
 
 		return false
 	}
 
-	if pause, why := v.drainPause(p, seen.Attempts); v.timeSince(seen.Since) < pause {
-		d.result.PrimaryStays = why
-		d.checkAgainIn(min(pause-v.timeSince(seen.Since), drainSettleTime), "the switchover away from node %s",
-			p.Pod.Node)
+	pause, whyItPauses := v.drainPause(primary, drain.Attempts)
+	if remaining := pause - v.timeSince(drain.Since); remaining > 0 {
+		d.result.PrimaryStays = whyItPauses
+		d.checkAgainIn(min(remaining, drainSettleTime), "the switchover away from node %s", primary.Pod.Node)
 
 		return false
 	}
 
-	d.result.PrimaryStays = d.result.Watch.Move.Holds(v.authority.Epoch, p, v.snapshot.Find(target), v.now)
+	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
+	d.result.PrimaryStays = d.result.Watch.Move.Holds(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
 	if d.result.PrimaryStays != "" {
 		return false
 	}
 
-	seen.Since = v.input.Clock.Ended
-	seen.Attempts = seen.Attempts + 1
+	drain.Since = v.input.Clock.Ended
+	drain.Attempts++
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(p), v.policy.SwitchoverMax, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary), v.policy.SwitchoverMax, nil)
 }
 
-// drainPause returns how long the primary waits before the next attempt, and why if that is more than a moment.
-func (v *view) drainPause(p *ag.Replica, attempts int) (time.Duration, string) {
+// drainPause returns how long the primary waits before the next attempt to switch over. why explains any pause that is
+// longer than drainSettleTime.
+func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duration, why string) {
 	if attempts > 0 {
 		return drainRetryPause << (attempts - 1),
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
 
-	if name := v.returningTarget(p); name != "" {
+	if name := v.returningTarget(primary); name != "" {
 		return drainReplicaTimeout, "the operator waits up to a minute for " + name + " to catch up"
 	}
 
 	return drainSettleTime, ""
 }
 
-func drainCause(p *ag.Replica) string { return "node " + p.Pod.Node + " is being drained" }
+func drainCause(primary *ag.Replica) string { return "node " + primary.Pod.Node + " is being drained" }
 
 // nodeStays reports whether the replica's node is not being drained.
 func nodeStays(r *ag.Replica) bool { return !r.Pod.NodeDraining }
@@ -108,53 +114,62 @@ func (v *view) wholePoolIsDraining() bool {
 	})
 }
 
-// targetOnStayingNode is the best target of a switchover that is on a node that stays and upgrades no
-// database, or nothing.
-// During a drain that is a preferred primary, or else the replica that started last: when all nodes are drained in
-// turn, its node has had its turn.
+// targetOnStayingNode returns the best target for a switchover that is on a node that stays and upgrades no database,
+// or "".
 func (v *view) targetOnStayingNode() string {
-	p := v.leaseHolder()
-	lasts := func(r *ag.Replica) bool { return nodeStays(r) && !r.Upgrades(p) }
+	primary := v.leaseHolder()
+	isSuitable := func(r *ag.Replica) bool { return nodeStays(r) && !r.Upgrades(primary) }
 
-	best := v.snapshot.Find(v.targetAmong(lasts))
+	best := v.snapshot.Find(v.targetAmong(isSuitable))
 	if best == nil {
 		return ""
 	}
 
-	for !nodeStays(p) && !slices.Contains(v.policy.Preferred, best.Name) {
-		later := v.snapshot.Find(v.targetAmong(func(r *ag.Replica) bool {
-			return lasts(r) && !r.RedoesLonger(best) && r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
-		}))
-		if later == nil {
+	if nodeStays(primary) {
+		return best.Name
+	}
+
+	// During a drain, the best target is a preferred primary, or else the replica that started last. When all nodes are
+	// drained in turn, its node has already had its turn.
+	for !slices.Contains(v.policy.Preferred, best.Name) {
+		startedLater := func(r *ag.Replica) bool {
+			isYounger := r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
+			return isSuitable(r) && !r.RedoesLonger(best) && isYounger
+		}
+
+		younger := v.snapshot.Find(v.targetAmong(startedLater))
+		if younger == nil {
 			break
 		}
 
-		best = later
+		best = younger
 	}
 
 	return best.Name
 }
 
-// returningTarget names a replica that is down or catching up, and can become a lasting target. It is ""
-// if there is none.
-func (v *view) returningTarget(p *ag.Replica) string {
+// returningTarget returns a replica that is down or catching up, and could then take over on a node that stays, or "".
+func (v *view) returningTarget(primary *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name != p.Name &&
-			r.Mode == ag.ModeSynchronous &&
-			r.Auto &&
-			!r.Fenced &&
-			(nodeStays(r) || r.Pod.Terminating) &&
-			!v.whyNoSwitchoverTo(r).isZero() {
-			return r.Name
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name == primary.Name {
+			continue
+		}
+
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && replica.Auto && !replica.Fenced
+		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
+		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
+
+		if mayTakeOver && willBeOnStayingNode && !v.whyNoSwitchoverTo(replica).isZero() {
+			return replica.Name
 		}
 	}
 
 	return ""
 }
 
-// drainTarget returns the replica to which the primary can move now, or else why it stays.
-func (v *view) drainTarget(p *ag.Replica) (target, stays string) {
+// drainTarget returns the replica to which the primary can switch over now, or else why the primary stays.
+func (v *view) drainTarget(primary *ag.Replica) (name, whyItStays string) {
 	switch {
 	case !v.policy.External:
 		return "", "with clusterType NONE the primary moves only on request"
@@ -162,94 +177,102 @@ func (v *view) drainTarget(p *ag.Replica) (target, stays string) {
 		return "", "preStopFailover and automaticFailover are off, so the primary moves only on request"
 	}
 
-	t := v.snapshot.Find(v.targetOnStayingNode())
-	if t == nil {
-		return "", v.whyNoDrainTarget(p)
+	target := v.snapshot.Find(v.targetOnStayingNode())
+	if target == nil {
+		return "", v.whyNoDrainTarget(primary)
 	}
 
-	if why := v.whySwitchoverMustWait(p, t); why != "" {
+	if why := v.whySwitchoverMustWait(primary, target); why != "" {
 		return "", why
 	}
 
-	return t.Name, ""
+	return target.Name, ""
 }
 
-// whyNoDrainTarget says of each other replica with data why the primary does not move there.
-func (v *view) whyNoDrainTarget(p *ag.Replica) string {
-	var parts []string
+// whyNoDrainTarget says for each other replica with data why the primary does not switch over to it.
+func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
+	var reasons []string
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == p.Name || r.Mode == ag.ModeConfigurationOnly {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		why := v.whyNoSwitchoverTo(r).why
+		why := v.whyNoSwitchoverTo(replica).why
+
 		switch {
-		case !nodeStays(r):
-			why = "its node " + r.Pod.Node + " is being drained too"
-		case why == "" && r.Upgrades(p):
+		case !nodeStays(replica):
+			why = "its node " + replica.Pod.Node + " is being drained too"
+		case why == "" && replica.Upgrades(primary):
 			why = "it runs a newer major version, from which there is no way back"
 		case why == "":
-			why = v.whyCannotWin(r, false).why
+			why = v.whyCannotWinAutomatically(replica).why
 		}
 
-		parts = append(parts, r.Name+": "+cmp.Or(why, advice.FailoverModeManual))
+		reasons = append(reasons, replica.Name+": "+cmp.Or(why, advice.FailoverModeManual))
 	}
 
-	if len(parts) == 0 {
+	if len(reasons) == 0 {
 		return "no other replica has the data, so writes stop when its pod is evicted"
 	}
 
-	return "no replica on another node can take over (" + strings.Join(parts, "; ") + ")"
+	return "no replica on another node can take over (" + strings.Join(reasons, "; ") + ")"
 }
 
-// whySwitchoverMustWait returns what a switchover from p to t would cancel or be aborted by, or "".
-func (v *view) whySwitchoverMustWait(p, t *ag.Replica) string {
+// whySwitchoverMustWait returns why a switchover that is not urgent should wait, or "". It waits for work that it would
+// interrupt, and for anything that could abort it. The primary must report the target as synchronized.
+func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	switch {
 	case len(v.authority.Unfenced) > 0:
 		return "an earlier primary is not confirmed stopped yet"
-	case !allDatabasesOnline(p):
+	case !allDatabasesOnline(primary):
 		return "its databases are not all online"
-	case t.Local.Sequence != p.Local.Sequence:
-		return t.Name + " has not received the newest configuration yet"
+	case target.Local.Sequence != primary.Local.Sequence:
+		return target.Name + " has not received the newest configuration yet"
 	}
 
 	for i := range v.snapshot.Replicas {
-		switch r := &v.snapshot.Replicas[i]; {
-		case r.Remote == nil:
-		case r.Remote.Seeding:
-			return r.Name + " is being seeded, and a switchover would start that again"
-		case r.Reverting():
-			return r.Name + " is reverting a database, and a switchover would start that again"
-		case r.Pod.Terminating && r.Remote.Connected:
-			return r.Name + " is stopping"
+		replica := &v.snapshot.Replicas[i]
+		if replica.Remote == nil {
+			continue
+		}
+
+		switch {
+		case replica.Remote.Seeding:
+			return replica.Name + " is being seeded, and a switchover would start that again"
+		case replica.Reverting():
+			return replica.Name + " is reverting a database, and a switchover would start that again"
+		case replica.Pod.Terminating && replica.Remote.Connected:
+			return replica.Name + " is stopping"
 		}
 	}
 
-	for _, db := range p.Local.Databases {
-		if findDatabase(t.Remote.Databases, db.Name) == nil {
+	for _, db := range primary.Local.Databases {
+		if findDatabase(target.Remote.Databases, db.Name) == nil {
 			return "database " + db.Name + " is joining the group"
 		}
 	}
 
-	if i := slices.IndexFunc(v.input.Memory.Setup, ag.SetupStep.UnderWay); i >= 0 {
-		return "the step \"" + v.input.Memory.Setup[i].Step + "\" is in progress"
+	for _, step := range v.input.Memory.Setup {
+		if step.UnderWay() {
+			return "the step \"" + step.Step + "\" is in progress"
+		}
 	}
 
-	if i := slices.IndexFunc(p.Local.UserDatabases, func(db ag.UserDatabase) bool {
-		return db.State == ag.DatabaseRestoring
-	}); i >= 0 {
-		return "database " + p.Local.UserDatabases[i].Name + " is being restored"
+	for _, db := range primary.Local.UserDatabases {
+		if db.State == ag.DatabaseRestoring {
+			return "database " + db.Name + " is being restored"
+		}
 	}
 
 	return ""
 }
 
-// ungroupedDatabasesText names the primary's databases outside the group, for the event of a switchover. It is ""
+// ungroupedDatabasesText names the primary's databases outside the group, for the event of a switchover. It returns ""
 // if there are none.
-func ungroupedDatabasesText(p *ag.Replica) string {
+func ungroupedDatabasesText(primary *ag.Replica) string {
 	var names []string
-	for _, db := range p.Local.UserDatabases {
+	for _, db := range primary.Local.UserDatabases {
 		if !db.Grouped {
 			names = append(names, db.Name)
 		}
@@ -259,5 +282,5 @@ func ungroupedDatabasesText(p *ag.Replica) string {
 		return ""
 	}
 
-	return ". These databases are not in the group and stay on " + p.Name + ": " + strings.Join(names, ", ")
+	return ". These databases are not in the group and stay on " + primary.Name + ": " + strings.Join(names, ", ")
 }

@@ -6,46 +6,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleFailback moves the primary to a more preferred replica once all is well and has been
-// for the stability window.
+// ruleFailback switches over to a more preferred replica, once the group is healthy and the last role change is older
+// than the stability window.
 func ruleFailback(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil || !v.policy.External || !v.policy.AutoFailover || p.Pod.Terminating || !allDatabasesOnline(p) {
+	if !v.policy.External || !v.policy.AutoFailover {
 		return false
 	}
 
-	want := v.morePreferredReplica(p)
-	if want == "" || len(v.authority.Unfenced) > 0 || len(d.result.Memory.Recoveries) > 0 {
+	primary := v.confirmedPrimary()
+	if primary == nil || primary.Pod.Terminating || !allDatabasesOnline(primary) {
 		return false
 	}
 
-	if since := d.result.Memory.LastRoleChangeAt; !since.IsZero() {
-		if left := max(v.policy.Stability, v.policy.MinBetween) - timeBetween(since, v.now); left > 0 {
-			d.checkAgainIn(min(left, time.Hour), "primaryStabilityWindow before the move back to %s", want)
+	target := v.morePreferredReplica(primary)
+	isStillRecovering := len(v.authority.Unfenced) > 0 || len(d.result.Memory.Recoveries) > 0
+
+	if target == "" || isStillRecovering {
+		return false
+	}
+
+	if lastChange := d.result.Memory.LastRoleChangeAt; !lastChange.IsZero() {
+		window := max(v.policy.Stability, v.policy.MinBetween)
+		if remaining := window - timeBetween(lastChange, v.now); remaining > 0 {
+			d.checkAgainIn(min(remaining, time.Hour), "primaryStabilityWindow before the move back to %s", target)
 			return false
 		}
 	}
 
-	if why := d.result.Watch.Move.Holds(v.authority.Epoch, p, v.snapshot.Find(want), v.now); why != "" {
-		d.reportFinding(want, ag.SymptomNone, "it is the preferred primary; %s", why)
+	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
+	if why := d.result.Watch.Move.Holds(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
+		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return false
 	}
 
-	return v.startSwitchover(d, ag.OperationSwitchover, want, want+" is the preferred primary",
+	return v.startSwitchover(d, ag.OperationSwitchover, target, target+" is the preferred primary",
 		v.policy.SwitchoverMax, nil)
 }
 
-// morePreferredReplica is the most preferred replica that comes before the primary and can take over from
-// it now, or nothing.
-func (v *view) morePreferredReplica(p *ag.Replica) string {
+// morePreferredReplica returns the first of the preferred primaries that ranks above the current primary and can take
+// over from it now, or "".
+func (v *view) morePreferredReplica(primary *ag.Replica) string {
 	for _, name := range v.policy.Preferred {
-		if name == p.Name {
+		if name == primary.Name {
 			break
 		}
 
-		t := v.snapshot.Find(name)
-		pol := v.policyOf(name)
-		if t != nil && pol != nil && !pol.Fenced && !t.Upgrades(p) && v.whyNoSwitchoverTo(t).isZero() && nodeStays(t) {
+		replica := v.snapshot.Find(name)
+		spec := v.policyOf(name)
+
+		if replica == nil || spec == nil || spec.Fenced {
+			continue
+		}
+
+		if !replica.Upgrades(primary) && v.whyNoSwitchoverTo(replica).isZero() && nodeStays(replica) {
 			return name
 		}
 	}

@@ -7,24 +7,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleHandover switches over before the primary stops, because its pod is terminating or a
-// person fenced it. If no replica can take over without data loss, the primary stops cleanly,
-// and its exit is the proof for a failover.
+// ruleHandover switches over before the primary stops, because its pod is terminating or a person has fenced it. If no
+// replica can take over without data loss, the primary stops cleanly, and its exit is the proof for a failover.
 func ruleHandover(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil {
+	primary := v.confirmedPrimary()
+	if primary == nil {
 		return false
 	}
 
-	why, limit := v.whyPrimaryIsStopping(p)
+	why, limit := v.whyPrimaryIsStopping(primary)
 	if why == "" {
 		return false
 	}
 
 	target := v.switchoverTarget()
 	if target == "" {
-		d.reportFinding(p.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
-			why, v.readinessText(p.Name))
+		d.reportFinding(primary.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
+			why, v.readinessText(primary.Name))
 		d.checkAgainSoon("a replica that can take over")
 
 		return false
@@ -33,25 +32,25 @@ func ruleHandover(v *view, d *draft) bool {
 	return v.startSwitchover(d, ag.OperationHandover, target, why, limit, nil)
 }
 
-// whyPrimaryIsStopping says why the primary is about to stop, and how long it waits for a successor;
-// empty when it stays. A fence is a person's word, so that preStopFailover has no say.
-func (v *view) whyPrimaryIsStopping(p *ag.Replica) (why string, limit time.Duration) {
+// whyPrimaryIsStopping returns why the primary is about to stop and needs a successor, or "". limit is how long the
+// switchover may take.
+func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, limit time.Duration) {
 	switch {
-	case p.Fenced:
-		why = p.Name + " was fenced"
-		if pol := v.policyOf(p.Name); pol != nil && pol.FencedWhy != "" {
-			why += " " + pol.FencedWhy
+	case primary.Fenced: // A person has asked for this, so it does not depend on preStopFailover.
+		why = primary.Name + " was fenced"
+		if spec := v.policyOf(primary.Name); spec != nil && spec.FencedWhy != "" {
+			why += " " + spec.FencedWhy
 		}
 
 		return why, v.policy.SwitchoverMax
-	case p.Pod.Terminating && v.policy.Handover && v.policy.External:
-		why = advice.PodTerminating(p.Name)
-		if p.Pod.NodeDraining {
-			why = drainCause(p) + ", and " + why
+	case primary.Pod.Terminating && v.policy.Handover && v.policy.External:
+		why = advice.PodTerminating(primary.Name)
+		if primary.Pod.NodeDraining {
+			why = drainCause(primary) + ", and " + why
 		}
 
-		if p.Pod.EndedBy != "" {
-			why += " (" + p.Pod.EndedBy + ")"
+		if primary.Pod.EndedBy != "" {
+			why += " (" + primary.Pod.EndedBy + ")"
 		}
 
 		return why, v.policy.HandoverMax

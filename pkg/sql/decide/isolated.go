@@ -15,112 +15,139 @@ const (
 	// portClosedGracePeriod is how long a primary may stay isolated, after SQL Server's session timeout, when no other
 	// replica can connect to its endpoint's port.
 	portClosedGracePeriod = 4 * second
-	// portOpenGracePeriod is the same when that port accepts connections, as it does behind a proxy. The replicas may
-	// also just have restarted, and the repair steps get time to reconnect them.
+	// portOpenGracePeriod applies instead when that port accepts connections, as it does behind a proxy. The replicas
+	// may also just have restarted, and the repair steps get time to reconnect them.
 	portOpenGracePeriod = 30 * second
-	// isolationPause is the least time between two moves for this reason, so that a network that fails in
-	// changing ways does not pass the role around.
+	// isolationPause is the least time between two failovers for this reason, so that a network that fails in
+	// changing ways does not pass the primary role around.
 	isolationPause = 10 * time.Minute
 )
 
-// ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a
-// majority of the replicas, while those can reach each other. This is an ordinary failover: the primary is
-// taken offline, or fenced by the full wait if it does not answer here either, and it is no candidate.
+// ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a majority of the
+// replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
+// taken offline or, if the operator cannot reach it either, fenced by the failover wait.
 func ruleIsolated(v *view, d *draft) bool {
-	p := v.leaseHolder()
-	if p == nil || !v.policy.External || !v.policy.AutoFailover || !v.holderIsIsolated(p) {
+	primary := v.leaseHolder()
+
+	mayFailOver := v.policy.External && v.policy.AutoFailover
+	if primary == nil || !mayFailOver || !v.holderIsIsolated(primary) {
 		return false
 	}
 
-	b := v.holdElection(electionOptions{assumeLost: []string{p.Name}})
+	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}})
 
-	patience, together := v.successorsReachMajority(p, b.counted)
-	if !together {
+	gracePeriod, reachMajority := v.successorsReachMajority(primary, elected.counted)
+	if !reachMajority {
 		return false
 	}
 
-	d.result.Watch.Isolated = cmp.Or(v.watch.Isolated, v.input.Clock.Ended)
-	if left := patience - v.timeSince(d.result.Watch.Isolated); left > 0 {
-		d.checkAgainIn(left, "a failover away from %s, which is cut off from its secondaries", p.Name)
+	isolatedSince := cmp.Or(v.watch.Isolated, v.input.Clock.Ended)
+	d.result.Watch.Isolated = isolatedSince
+
+	if remaining := gracePeriod - v.timeSince(isolatedSince); remaining > 0 {
+		d.checkAgainIn(remaining, "a failover away from %s, which is cut off from its secondaries", primary.Name)
 		return false
 	}
 
 	if last := v.input.Memory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
-		return v.explainNoFailover(d, p,
-			"before "+humanize.RFC3339(last.Add(isolationPause))+
-				", ten minutes after the last failover for this reason")
+		pauseEnds := humanize.RFC3339(last.Add(isolationPause))
+
+		return v.explainNoFailover(d, primary,
+			"before "+pauseEnds+", ten minutes after the last failover for this reason")
 	}
 
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit",
-		p.Name, v.policy.EndpointPort())
-	if b.winner != "" {
+		primary.Name, v.policy.EndpointPort())
+
+	if elected.winner != "" {
+		const forMissedRenewals = false // The primary still renews the Lease, which must not cancel the grant.
+
 		d.result.Memory.IsolatedAt = v.now
-		return v.nominateWinner(d, b, ag.OperationFailover, cause, nil, false)
+
+		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil, forMissedRenewals)
 	}
 
-	// The record says that commits may have waited for no secondary. Only a comparison with the primary
-	// itself (R20) can prove another replica complete, and a switchover repeats it after OFFLINE.
-	for _, t := range v.countedSecondaries(p) {
-		if isPrimary(p) &&
-			v.whyCannotWin(t, false).isZero() &&
-			v.whyPrimaryIsDisputed().isZero() &&
-			unmarkedDatabase(t) == "" &&
-			v.whyTargetIsIncomplete(t, p) == "" {
-			d.result.Memory.IsolatedAt = v.now
-			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.policy.SwitchoverMax, nil)
+	// By the Lease record, commits may have waited for no secondary. Only a comparison with the primary itself can then
+	// prove that another replica has them all. A switchover repeats that comparison when the primary is offline (R20).
+	if target := v.secondaryEqualToPrimary(primary); target != nil {
+		d.result.Memory.IsolatedAt = v.now
+		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.SwitchoverMax, nil)
+	}
+
+	return v.explainNoFailover(d, primary, "because no other replica is proven to have every commit")
+}
+
+// secondaryEqualToPrimary returns a secondary that may take over automatically, and that has the configuration and the
+// commits of the primary by direct comparison, or nil. That needs a primary that responds.
+func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
+	if !isPrimary(primary) {
+		return nil
+	}
+
+	for _, secondary := range v.countedSecondaries(primary) {
+		mayTakeOver := v.whyCannotWinAutomatically(secondary).isZero() && v.whyPrimaryIsDisputed().isZero()
+		if mayTakeOver && unmarkedDatabase(secondary) == "" && v.whyTargetIsIncomplete(secondary, primary) == "" {
+			return secondary
 		}
 	}
 
-	return v.explainNoFailover(d, p, "because no other replica is proven to have every commit")
+	return nil
 }
 
-// explainNoFailover tells people why the failover that they expect does not happen.
-func (v *view) explainNoFailover(d *draft, p *ag.Replica, why string) bool {
-	d.addBlock(ag.ReasonCommitsWait, "", p.Name,
+// explainNoFailover adds a block that tells people why an isolated primary is not replaced. It returns false, which
+// leaves the pass to the later rules.
+func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) bool {
+	d.addBlock(ag.ReasonCommitsWait, "", primary.Name,
 		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
 
 	return false
 }
 
-// holderIsIsolated tells whether the holder is cut off from a majority of the voters. A primary that
-// answers says so itself, and that it waits for a quorum. For one that only renews its Lease, the
-// instance managers of the others say so.
-func (v *view) holderIsIsolated(p *ag.Replica) bool {
+// holderIsIsolated reports whether the holder of the Lease is cut off from a majority of the voters.
+func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	voters := v.votingReplicas()
 
-	disconnected := 0
-	cutOff := 0
-	for _, r := range voters {
-		if r.Name != p.Name && r.Remote != nil && !r.Remote.Connected {
+	disconnected := 0 // as the holder reports it
+	cutOff := 0       // as the voters' own instance managers report it
+
+	for _, voter := range voters {
+		if voter.Name != holder.Name && voter.Remote != nil && !voter.Remote.Connected {
 			disconnected++
 		}
 
-		if r.Manager.CutOffFrom == p.Name {
+		if voter.Manager.CutOffFrom == holder.Name {
 			cutOff++
 		}
 	}
 
 	if v.holderState() == holderUnreachable {
-		return v.watch.Reads.Counted == 1 &&
-			!v.authority.NoWriteLease &&
-			v.authority.Rule.K > 0 &&
-			cutOff > len(voters)/2
+		// The holder only renews its Lease, so the other instance managers must report the cut. The failover wait needs
+		// a write lease, and the cut blocks commits only if they wait for a secondary.
+		stillRenews := v.watch.Reads.Counted == 1
+		canBeReplaced := !v.authority.NoWriteLease && v.authority.Rule.K > 0
+
+		return stillRenews && canBeReplaced && cutOff > len(voters)/2
 	}
 
-	return v.confirmedPrimary() != nil && p.Local.CommitPendingFor > 0 && len(voters)-disconnected <= len(voters)/2
+	// A primary that responds reports the cut itself, and that it waits for a quorum.
+	lacksMajority := len(voters)-disconnected <= len(voters)/2
+
+	return v.confirmedPrimary() != nil && holder.Local.CommitPendingFor > 0 && lacksMajority
 }
 
-// successorsReachMajority tells whether each of the possible successors can reach a majority of the voters without the
-// primary, by what its instance manager reports, and how long the primary is given to reconnect.
-func (v *view) successorsReachMajority(p *ag.Replica, successors []string) (patience time.Duration, together bool) {
+// successorsReachMajority reports whether there are possible successors, and each of them can reach a majority of the
+// voters without the primary, as its instance manager reports. It also returns how long the primary gets to reconnect.
+func (v *view) successorsReachMajority(primary *ag.Replica, successors []string) (gracePeriod time.Duration, ok bool) {
 	voters := v.votingReplicas()
-	patience = portClosedGracePeriod
+	gracePeriod = portClosedGracePeriod
+
 	for _, name := range successors {
-		m := v.snapshot.Find(name).Manager
-		votes := 1
-		for _, r := range voters {
-			if r.Name != p.Name && hasOtherRole(r) && slices.Contains(m.Reaches, r.Name) {
+		manager := v.snapshot.Find(name).Manager
+
+		votes := 1 // its own
+		for _, voter := range voters {
+			if voter.Name != primary.Name && hasOtherRole(voter) && slices.Contains(manager.Reaches, voter.Name) {
 				votes++
 			}
 		}
@@ -129,23 +156,23 @@ func (v *view) successorsReachMajority(p *ag.Replica, successors []string) (pati
 			return 0, false
 		}
 
-		if m.CutOffFrom != p.Name {
-			patience = portOpenGracePeriod
+		if manager.CutOffFrom != primary.Name {
+			gracePeriod = portOpenGracePeriod
 		}
 	}
 
-	return patience, len(successors) > 0
+	return gracePeriod, len(successors) > 0
 }
 
-// votingReplicas are the replicas that vote on changes of the group's configuration: the synchronous ones
-// and the witness.
+// votingReplicas returns the replicas that vote on changes of the group's configuration: the synchronous ones and the
+// witness.
 func (v *view) votingReplicas() []*ag.Replica {
-	var out []*ag.Replica
+	var voters []*ag.Replica
 	for i := range v.snapshot.Replicas {
-		if r := &v.snapshot.Replicas[i]; r.Mode != ag.ModeAsynchronous {
-			out = append(out, r)
+		if replica := &v.snapshot.Replicas[i]; replica.Mode != ag.ModeAsynchronous {
+			voters = append(voters, replica)
 		}
 	}
 
-	return out
+	return voters
 }

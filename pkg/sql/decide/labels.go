@@ -2,45 +2,44 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleLabels publishes roles: the old primary's label goes before the new one's comes,
-// and only a replica that is PRIMARY, serving and holds the Lease gets that label. What
-// is not known is left as it is, but for a primary's label: a replica that lost the
-// Lease loses it at once.
+// ruleLabels sets the role labels of the pods, by which the Services find them. The old primary loses its label before
+// the new primary gets it, so that the write Service never routes to two pods.
 func ruleLabels(v *view, d *draft) bool {
-	primary := v.primaryToLabel()
-	if p := v.snapshot.Find(primary); v.omits("old label first") &&
-		p != nil &&
-		p.Pod.Exists &&
-		p.Pod.RoleLabel != ag.RolePrimary {
-		d.setLabel(primary, ag.RolePrimary)
+	primaryName := v.primaryToLabel()
+	primary := v.snapshot.Find(primaryName)
+	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
+
+	if v.omits("old label first") && lacksLabel {
+		d.setLabel(primaryName, ag.RolePrimary)
 	}
 
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Pod.Exists && r.Name != primary {
-			v.labelNonPrimary(d, r)
+		replica := &v.snapshot.Replicas[i]
+		if replica.Pod.Exists && replica.Name != primaryName {
+			v.labelNonPrimary(d, replica)
 		}
 	}
 
-	if p := v.snapshot.Find(primary); p != nil && p.Pod.Exists && p.Pod.RoleLabel != ag.RolePrimary {
-		d.setLabel(primary, ag.RolePrimary)
+	if lacksLabel {
+		d.setLabel(primaryName, ag.RolePrimary)
 	}
 
-	// After a manual failover there is no operation that asks for the next pass.
-	if p := v.confirmedPrimary(); p != nil &&
-		primary == "" &&
-		v.authority.Operation == nil &&
-		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlack*second {
-		d.checkAgainSoon("the databases of %s to come ONLINE", p.Name)
+	// After a manual failover there is no operation that asks for the next pass while the databases come ONLINE.
+	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
+		changedRecently := timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlack*second
+		if v.authority.Operation == nil && changedRecently {
+			d.checkAgainSoon("the databases of %s to come ONLINE", confirmed.Name)
+		}
 	}
 
 	return false
 }
 
-// primaryToLabel is the replica that may carry the primary's label, or nothing.
+// primaryToLabel returns the replica that may have the primary's label, or "". It must be PRIMARY, hold the Lease and
+// be able to serve clients.
 func (v *view) primaryToLabel() string {
-	p := v.confirmedPrimary()
-	if p == nil {
+	primary := v.confirmedPrimary()
+	if primary == nil {
 		return ""
 	}
 
@@ -48,28 +47,35 @@ func (v *view) primaryToLabel() string {
 		return ""
 	}
 
-	// One that carries it keeps it while a database is in trouble: clients of the others need it.
-	if !v.isServing(p) && p.Pod.RoleLabel != ag.RolePrimary && !v.omits("online first") {
+	// A primary that has the label keeps it while a database is down, because clients of the other databases need it.
+	hasLabel := primary.Pod.RoleLabel == ag.RolePrimary
+	if !v.isServing(primary) && !hasLabel && !v.omits("online first") {
 		return ""
 	}
 
-	return p.Name
+	return primary.Name
 }
 
-func (v *view) labelNonPrimary(d *draft, r *ag.Replica) {
-	want := r.Pod.RoleLabel
+// labelNonPrimary corrects the role label of a replica that is not to be labeled as the primary. An unreachable replica
+// keeps its label, except that it loses the primary's label as soon as it has lost the Lease.
+func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
+	mayBeHolder := mayBeRun(replica, v.authority.Holder)
+	isBeingRemoved := v.policy.Leaves(replica.Name) && !mayBeHolder
+
+	want := replica.Pod.RoleLabel
+
 	switch {
-	case v.policy.Leaves(r.Name) && !mayBeRun(r, v.authority.Holder), v.input.Memory.Returning(r.Name):
-		want = ag.RoleUnknown // it gets no readers
-	case isReachable(r) && r.Local.Role == ag.RoleSecondary && !mayBeRun(r, v.authority.Holder):
+	case isBeingRemoved, v.input.Memory.Returning(replica.Name):
+		want = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
+	case isReachable(replica) && replica.Local.Role == ag.RoleSecondary && !mayBeHolder:
 		want = ag.RoleSecondary
-	case isReachable(r):
+	case isReachable(replica):
 		want = ag.RoleUnknown
-	case r.Pod.RoleLabel == ag.RolePrimary && !mayBeRun(r, v.authority.Holder):
+	case replica.Pod.RoleLabel == ag.RolePrimary && !mayBeHolder:
 		want = ag.RoleUnknown
 	}
 
-	if want != r.Pod.RoleLabel {
-		d.setLabel(r.Name, want)
+	if want != replica.Pod.RoleLabel {
+		d.setLabel(replica.Name, want)
 	}
 }

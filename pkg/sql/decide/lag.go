@@ -10,74 +10,87 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A forced failover of the policy is bounded by maxReplicationLagSeconds. Two bounds for its loss can be known, and the
-// lower one counts: from what this process has seen, and from the reports of the primary's manager (ADR 0053).
+// maxReplicationLagSeconds limits what an automatic forced failover may lose. Two upper bounds for the loss can be
+// known, and the lower one counts (ADR 0053). One comes from what this process has observed, the other from the reports
+// of the primary's instance manager.
 
-// ruleLag keeps, in this process only, how far every replica was behind by the primary's last words, and until when
-// that primary can have had authority.
+// ruleLag remembers, in this process only, the lag that the primary last showed for each replica. Once the primary is
+// no longer seen writing, it remembers until when that primary can have been allowed to write.
 func ruleLag(v *view, d *draft) bool {
-	w := &d.result.Watch
+	watch := &d.result.Watch
 	if v.holderState() != holderWriting {
-		w.NotWriting, w.Died = v.lastProofOfAuthority()
+		watch.NotWriting, watch.Died = v.lastProofOfAuthority()
 		return false
 	}
 
-	w.NotWriting = 0
-	w.Died = false
-	w.Lags = nil
+	watch.NotWriting = 0
+	watch.Died = false
+	watch.Lags = nil
 
 	if v.policy.MaxLag <= 0 {
 		return false
 	}
 
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if seconds, known := v.currentLagOf(r); known {
-			w.Lags = append(w.Lags, ag.LagSighting{Replica: r.Name, Seconds: seconds, Seen: v.input.Clock.Began})
+		replica := &v.snapshot.Replicas[i]
+		if seconds, known := v.currentLagOf(replica); known {
+			sighting := ag.LagSighting{Replica: replica.Name, Seconds: seconds, Seen: v.input.Clock.Began}
+			watch.Lags = append(watch.Lags, sighting)
 		}
 	}
 
 	return false
 }
 
-// currentLagOf is how far a secondary is behind the primary that writes. Of a copy that is not SYNCHRONIZED the server
-// says too little after its clock went back, which only its manager knows.
-func (v *view) currentLagOf(r *ag.Replica) (int64, bool) {
-	seconds, known := worstLagOf(r)
-	report := v.newestReport()
-	if !known || report == nil || report.Epoch != v.authority.Epoch ||
-		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized }) {
-		return seconds, known
+// currentLagOf returns how far a secondary is behind the running primary.
+func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
+	seconds, known = worstLagOf(replica)
+	if !known {
+		return seconds, false
 	}
 
-	reported, known := report.Behind[r.Name]
+	report := v.newestReport()
+	hasCurrentReport := report != nil && report.Epoch == v.authority.Epoch
+	isUnsynchronized := func(db ag.Database) bool { return db.Sync != ag.SyncSynchronized }
+
+	if !hasCurrentReport || !slices.ContainsFunc(replica.Remote.Databases, isUnsynchronized) {
+		return seconds, true
+	}
+
+	// After its clock was set back, SQL Server understates the lag of a copy that is not SYNCHRONIZED. Only the
+	// primary's instance manager knows of that, so its report counts too.
+	reported, known := report.Behind[replica.Name]
 
 	return max(seconds, reported), known
 }
 
-// lastProofOfAuthority is the latest moment, by this process' clock, at which the primary that it saw last can have had
-// a proof of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews
-// the Lease or its peers confirm it.
+// lastProofOfAuthority returns the latest moment, on this process's clock, at which the primary that it saw last can
+// have obtained permission to write, and whether that primary was dead by then. A primary that the operator cannot see
+// keeps writing for as long as it renews the Lease, or other replicas confirm it.
 func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	now := v.input.Clock.Ended
+	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
+	holderMayHaveWritten := contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 
-	w := v.watch
-	dead, wrote := v.proofOfDeath(v.authority.Holder) != "", contains(v.possiblePrimaries(), v.authority.Holder.Replica)
-	if w.NotWriting == 0 {
-		return now, dead && wrote
+	if v.watch.NotWriting == 0 { // This is the first pass that does not see the primary writing.
+		return now, holderIsDead && holderMayHaveWritten
 	}
 
-	until = w.NotWriting
-	if w.Died && (dead || !wrote) { // else a later run of it may be promoted
+	until = v.watch.NotWriting
+
+	// A death that was seen earlier settles it, unless a later run may have been promoted since.
+	if v.watch.Died && (holderIsDead || !holderMayHaveWritten) {
 		return until, true
 	}
 
-	if wrote {
-		until = max(until, w.Seen)
+	if holderMayHaveWritten {
+		until = max(until, v.watch.Seen) // its last renewal of the Lease
 	}
 
-	if vouched := v.failsafeValidUntil(); !vouched.IsZero() {
-		until = max(until, now-v.now.Sub(vouched)-v.timing.A)
+	if validUntil := v.failsafeValidUntil(); !validUntil.IsZero() {
+		// The last confirmation by another replica was given A before it expires.
+		confirmedAt := now - v.now.Sub(validUntil) - v.timing.A
+		until = max(until, confirmedAt)
 	}
 
 	if v.whyHolderMayStillWrite() != "" {
@@ -87,131 +100,157 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	return until, false
 }
 
-// whyLossExceedsLimit is why this replica may lack more than the policy lets be lost, or nothing.
-func (v *view) whyLossExceedsLimit(r *ag.Replica) string {
+// whyLossExceedsLimit returns why forcing this replica may lose more than maxReplicationLagSeconds allows, or "".
+func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 	if v.policy.MaxLag <= 0 {
 		return ""
 	}
 
-	most, unknown := v.reportedLoss(r.Name)
-	if seen, known := v.observedLoss(r.Name); known && (unknown != "" || seen < most) {
-		most = seen
-		unknown = ""
+	maxLoss, whyUnknown := v.reportedLoss(replica.Name)
+	if observed, known := v.observedLoss(replica.Name); known && (whyUnknown != "" || observed < maxLoss) {
+		maxLoss = observed
+		whyUnknown = ""
 	}
 
 	switch {
-	case unknown != "":
+	case whyUnknown != "":
 		return fmt.Sprintf("how far it was behind is not known, because %s; maxReplicationLagSeconds allows %d",
-			unknown, v.policy.MaxLag/second)
-	case most > v.policy.MaxLag:
+			whyUnknown, v.policy.MaxLag/second)
+	case maxLoss > v.policy.MaxLag:
+		secondsRoundedUp := (maxLoss + second - 1) / second
+
 		return fmt.Sprintf("it may lack up to %ds of commits; maxReplicationLagSeconds allows %d",
-			(most+second-1)/second, v.policy.MaxLag/second)
+			secondsRoundedUp, v.policy.MaxLag/second)
 	}
 
 	return ""
 }
 
-// observedLoss is what the replica lacked when this process last heard the primary speak of it, and what the primary
-// can have acknowledged since: until it was seen to be dead, or else for the full wait after its last proof.
-func (v *view) observedLoss(replica string) (time.Duration, bool) {
+// observedLoss returns an upper bound for what the replica lacks, from this process's own observations. It is the last
+// lag that the primary showed, plus the time for which the primary can have acknowledged commits since.
+func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) {
 	i := slices.IndexFunc(v.watch.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
-	if i < 0 || len(v.authority.MaybePrimary) > 0 || len(v.authority.Manual) > 0 {
+
+	anotherMayHaveWritten := len(v.authority.MaybePrimary) > 0 || len(v.authority.Manual) > 0
+	if i < 0 || anotherMayHaveWritten {
 		return 0, false
 	}
 
-	s := v.watch.Lags[i]
-
+	lag := v.watch.Lags[i]
 	until, died := v.lastProofOfAuthority()
-	most := time.Duration(s.Seconds)*second + max(until-s.Seen, 0)
-	if !died {
-		most += v.timing.D()
+
+	maxLoss = time.Duration(lag.Seconds)*second + max(until-lag.Seen, 0)
+	if died {
+		return maxLoss, true
 	}
 
-	return most, died || !v.authority.NoWriteLease
+	// A primary that was not seen dead may write for one more failover wait, or without limit if it has no write lease.
+	return maxLoss + v.timing.D(), !v.authority.NoWriteLease
 }
 
-// reportedLoss is the lag in the newest report plus the full wait, or why that is no bound. Every proof of authority
-// comes with a report, and nothing is acknowledged later than D after the last proof (R7).
-func (v *view) reportedLoss(replica string) (most time.Duration, unknown string) {
-	r := v.newestReport()
+// reportedLoss returns an upper bound for what the replica lacks, or why none is known: the lag in the primary's newest
+// report, plus the failover wait. The primary sends a report whenever it obtains permission to write, and acknowledges
+// nothing later than one failover wait after the last such permission (R7).
+func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown string) {
+	report := v.newestReport()
+
 	switch {
-	case r == nil:
+	case report == nil:
 		return 0, "the last primary has not reported it"
-	case v.mayHaveWriterAfter(r):
-		return 0, "another promotion has followed the last report of " + r.Replica
+	case v.mayHaveWriterAfter(report):
+		return 0, "another promotion has followed the last report of " + report.Replica
 	case v.authority.NoWriteLease:
 		return 0, "the group has no write lease"
 	}
 
-	seconds, known := r.Behind[replica]
+	seconds, known := report.Behind[replica]
 	if !known {
-		return 0, r.Replica + " has not reported it"
+		return 0, report.Replica + " has not reported it"
 	}
 
-	if why := v.whyReportMayBeOutdated(r); why != "" && !v.omits("lag witnesses") {
+	if why := v.whyReportMayBeOutdated(report); why != "" && !v.omits("lag witnesses") {
 		return 0, why
 	}
 
 	return time.Duration(seconds)*second + v.timing.D(), ""
 }
 
-// newestReport is the newest of those in the Lease and with the managers, or nil.
+// newestReport returns the primary's newest lag report, or nil. A report is in the Lease or, if the primary could not
+// reach the API server, with the instance managers that it asked for confirmation.
 func (v *view) newestReport() *ag.LagReport {
 	newest := v.authority.Lag
 	for i := range v.snapshot.Replicas {
-		if m := &v.snapshot.Replicas[i].Manager; m.Reach == ag.ReachOK &&
-			m.Lag.Report.Newer(newest) &&
-			!v.omits("lag failsafe") {
-			newest = m.Lag.Report
+		manager := &v.snapshot.Replicas[i].Manager
+		if manager.Reach == ag.ReachOK && manager.Lag.Report.Newer(newest) && !v.omits("lag failsafe") {
+			newest = manager.Lag.Report
 		}
 	}
 
 	return newest
 }
 
-// mayHaveWriterAfter tells whether a server may have been primary in a later grant than that of the report. Grants to
-// mere nominees do not count. A promotion of the same replica shows in its recorded sequence number.
-func (v *view) mayHaveWriterAfter(r *ag.LagReport) bool {
-	a := v.authority
-	switch {
-	case r.Replica != a.LastPrimary || r.Epoch > a.Epoch || len(a.MaybePrimary) > 0 || len(a.Manual) > 0:
-		return true
-	case r.Epoch == a.Epoch:
-		return false
-	case a.Holder.Replica == r.Replica,
-		slices.ContainsFunc(a.Abandoned, func(g ag.AbandonedPromotion) bool { return g.Epoch > r.Epoch }):
+// mayHaveWriterAfter reports whether a server may have been primary in a later epoch than that of the report. An epoch
+// whose holder was never promoted does not count.
+func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
+	record := v.authority
+
+	fitsRecord := report.Replica == record.LastPrimary && report.Epoch <= record.Epoch
+	anotherMayHaveWritten := len(record.MaybePrimary) > 0 || len(record.Manual) > 0
+
+	if !fitsRecord || anotherMayHaveWritten {
 		return true
 	}
 
-	recorded := v.recordedSequence(r.Replica)
+	if report.Epoch == record.Epoch {
+		return false
+	}
 
-	return !a.Rule.Has(r.Replica) || recorded == 0 || recorded > r.Sequence
+	// The Lease was granted again after the report: to the same replica, or for a promotion that was abandoned.
+	isLater := func(abandoned ag.AbandonedPromotion) bool { return abandoned.Epoch > report.Epoch }
+	if record.Holder.Replica == report.Replica || slices.ContainsFunc(record.Abandoned, isLater) {
+		return true
+	}
+
+	// Another promotion of the same replica shows in its recorded sequence number, if there is one.
+	recorded := v.recordedSequence(report.Replica)
+
+	return !record.Rule.Has(report.Replica) || recorded == 0 || recorded > report.Sequence
 }
 
-// whyReportMayBeOutdated is how the primary can have had a proof after this report, or nothing. That takes as many
-// peers as it needs, none of which can tell of it now: by its own list, or by the record.
-func (v *view) whyReportMayBeOutdated(r *ag.LagReport) string {
-	if r.Need == 0 {
-		return r.Replica + " can keep writing without the API server and without any other replica"
+// whyReportMayBeOutdated returns how the primary can have kept writing after this report, or "". That takes
+// confirmations from enough peers, none of which can tell of them now. Both the report's own list of peers and the
+// Lease record must rule that out.
+func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
+	if report.Need == 0 {
+		return report.Replica + " can keep writing without the API server and without any other replica"
 	}
 
-	var mute []string
-	asked := 0
+	// A peer is ruled out if its instance manager responds and would have any later report. The others are in doubt.
+	ruledOut := 0
+
+	var inDoubt []string
+
 	for i := range v.snapshot.Replicas {
-		o := &v.snapshot.Replicas[i]
-		if o.Manager.Reach == ag.ReachOK && o.Manager.Lag.Complete && contains(r.Peers, o.Name) {
-			asked++
-		} else if o.Name != r.Replica && (contains(r.Peers, o.Name) || v.authority.Rule.Has(o.Name)) {
-			mute = append(mute, o.Name)
+		replica := &v.snapshot.Replicas[i]
+		isPeer := contains(report.Peers, replica.Name)
+
+		switch {
+		case isPeer && replica.Manager.Reach == ag.ReachOK && replica.Manager.Lag.Complete:
+			ruledOut++
+		case replica.Name != report.Replica && (isPeer || v.authority.Rule.Has(replica.Name)):
+			inDoubt = append(inDoubt, replica.Name)
 		}
 	}
 
-	recorded := slices.DeleteFunc(slices.Clone(mute), func(name string) bool { return !v.authority.Rule.Has(name) })
-	if len(r.Peers)-asked < r.Need && v.mayWriteWithText(r.Replica, recorded) == "" {
+	isUnrecorded := func(name string) bool { return !v.authority.Rule.Has(name) }
+	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
+
+	tooFewByReport := len(report.Peers)-ruledOut < report.Need
+	if tooFewByReport && v.mayWriteWithText(report.Replica, recordedInDoubt) == "" {
 		return ""
 	}
 
 	return fmt.Sprintf("%s may have kept writing with the confirmation of %s, whose instance manager is down, "+
 		"has restarted or is older",
-		r.Replica, cmp.Or(strings.Join(mute, " or "), "a former replica"))
+		report.Replica, cmp.Or(strings.Join(inDoubt, " or "), "a former replica"))
 }

@@ -3,135 +3,182 @@ package decide
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleRecord keeps the record true while a primary writes and no operation runs: who was
-// last confirmed primary, whose copies have caught up, which volumes they are on.
+// leaseUpdate is the next Lease record, with a description of each change that is worth a write.
+type leaseUpdate struct {
+	next    ag.Authority
+	changes []string
+}
+
+func (u *leaseUpdate) addChange(description string) { u.changes = append(u.changes, description) }
+
+// ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover depends
+// on it: which replica was the primary, which replicas have caught up, and which volumes they are on.
 func ruleRecord(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil || v.authority.Operation != nil || d.swapped || !v.authority.Exists {
+	primary := v.confirmedPrimary()
+
+	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.swapped
+	if primary == nil || !mayWriteLease {
 		return false
 	}
 
-	next := v.withConfirmedPrimary(p)
-	next.Manual, next.MaybePrimary = v.openManualPromotions(p)
-	why := ""
+	update := &leaseUpdate{next: v.withConfirmedPrimary(primary)}
+	v.updateRecordedPrimary(update, primary)
+	v.updateRecordedMembers(update, primary)
+	v.updateRecordedOldHolders(update, primary)
 
-	note := func(s string) {
-		if why != "" {
-			why += ", "
-		}
-
-		why += s
-	}
-	if len(next.Manual) != len(v.authority.Manual) {
-		note("no other has commits of its own")
+	if !slices.Equal(update.next.Sequences, v.authority.Sequences) {
+		update.addChange("sequence numbers")
 	}
 
-	if v.authority.LastPrimary != next.LastPrimary || len(v.authority.MaybePrimary) > len(next.MaybePrimary) {
-		note(p.Name + " is the last primary")
-	}
+	v.updateRecordedNotes(update, primary)
 
-	if run := runOf(p); next.Holder.ContainerID == "" && run.ContainerID != "" && next.Holder.Same(run) {
-		next.Holder.ContainerID = run.ContainerID // its end will be proof (R8)
-		note("its container")
-	}
-
-	if run := runOf(p); next.Holder.BootID != run.BootID && run.BootID != "" && next.Holder.Same(run) {
-		next.Holder.BootID = run.BootID
-		note("the boot of its node")
-	}
-
-	if next.GroupID == "" && p.Local.GroupID != "" {
-		next.GroupID = p.Local.GroupID
-		note("group_id")
-	}
-
-	if next.NoWriteLease == p.Local.LeaseEnabled && v.policy.External {
-		next.NoWriteLease = !p.Local.LeaseEnabled
-		note("write lease")
-	}
-
-	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name != p.Name && !v.hasCaughtUp(r) {
-			continue
-		}
-
-		if contains(next.Stale, r.Name) {
-			next.Stale = withoutName(next.Stale, r.Name)
-			note(r.Name + " has caught up")
-		}
-
-		next.Sequences = lowerRecordedSequence(next.Sequences, r)
-		for j := range next.Rule.Set {
-			if m := &next.Rule.Set[j]; m.Replica == r.Name && m.PVCUID != r.Pod.PVCUID && r.Pod.PVCUID != "" {
-				m.PVCUID = r.Pod.PVCUID
-				note("the volume of " + r.Name)
-			}
-		}
-	}
-
-	var settled bool
-	next.Abandoned, settled = v.updateAbandonedPromotions(p, next.Abandoned)
-	if settled {
-		note("promotions that were given up")
-	}
-
-	next.Unfenced = nil
-	for _, f := range v.fencesOfOldHolders() {
-		if f.proof == ag.ProofNone {
-			next.Unfenced = append(next.Unfenced, f.grant)
-			continue
-		}
-
-		note(cmp.Or(f.grant.Run.Replica, "an unknown holder") + " is fenced")
-	}
-
-	if !slices.Equal(next.Sequences, v.authority.Sequences) {
-		note("sequence numbers")
-	}
-
-	switch n := v.notesUnderPrimary(p); {
-	case !v.authority.Noted():
-		next.Notes = n
-		note("which copies may hold lost commits")
-	case len(n.MayHoldMore) < len(v.authority.Notes.MayHoldMore):
-		next.Notes = n
-		note("copies that hold no more lost commits")
-	case !slices.Equal(n.MayHoldMore, v.authority.Notes.MayHoldMore),
-		len(n.Unchecked) < len(v.authority.Notes.Unchecked):
-		next.Notes = n
-		note("which copies may hold lost commits")
-	case why == "" && !slices.Equal(v.leftOutAt(next.Sequences), v.authority.Notes.LeftOut):
-		note("which replicas are synchronized")
-	case v.positionsExpired():
-		note("log positions that backups no longer need")
-	}
-
-	if why != "" {
-		d.addAction(ag.Swap{Next: next, Why: why})
+	if len(update.changes) > 0 {
+		d.addAction(ag.Swap{Next: update.next, Why: strings.Join(update.changes, ", ")})
 	}
 
 	return false
 }
 
-// ruleEndpoints opens endpoints again that were left stopped, once the primary is
-// serving and no earlier holder is unfenced.
+// updateRecordedPrimary records that this replica is the last primary, and adds what has become known about it.
+func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
+	next := &update.next
+
+	next.Manual, next.MaybePrimary = v.openManualPromotions(primary)
+	if len(next.Manual) != len(v.authority.Manual) {
+		update.addChange("no other has commits of its own")
+	}
+
+	if v.authority.LastPrimary != next.LastPrimary || len(v.authority.MaybePrimary) > len(next.MaybePrimary) {
+		update.addChange(primary.Name + " is the last primary")
+	}
+
+	// With these two IDs, an exit of the container or a reboot of the node proves that the primary has stopped (R8).
+	if run := runOf(primary); next.Holder.Same(run) {
+		if next.Holder.ContainerID == "" && run.ContainerID != "" {
+			next.Holder.ContainerID = run.ContainerID
+			update.addChange("its container")
+		}
+
+		if next.Holder.BootID != run.BootID && run.BootID != "" {
+			next.Holder.BootID = run.BootID
+			update.addChange("the boot of its node")
+		}
+	}
+
+	if next.GroupID == "" && primary.Local.GroupID != "" {
+		next.GroupID = primary.Local.GroupID
+		update.addChange("group_id")
+	}
+
+	noWriteLease := !primary.Local.LeaseEnabled
+	if next.NoWriteLease != noWriteLease && v.policy.External {
+		next.NoWriteLease = noWriteLease
+		update.addChange("write lease")
+	}
+}
+
+// updateRecordedMembers records the primary and each replica that has caught up with it as no longer stale, with its
+// current sequence number and volume.
+func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
+	next := &update.next
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name != primary.Name && !v.hasCaughtUp(replica) {
+			continue
+		}
+
+		if contains(next.Stale, replica.Name) {
+			next.Stale = withoutName(next.Stale, replica.Name)
+			update.addChange(replica.Name + " has caught up")
+		}
+
+		next.Sequences = lowerRecordedSequence(next.Sequences, replica)
+
+		volume := replica.Pod.PVCUID
+		for j := range next.Rule.Set {
+			member := &next.Rule.Set[j]
+			if member.Replica == replica.Name && member.PVCUID != volume && volume != "" {
+				member.PVCUID = volume
+				update.addChange("the volume of " + replica.Name)
+			}
+		}
+	}
+}
+
+// updateRecordedOldHolders updates the abandoned promotions, and removes each earlier holder that is now proven unable
+// to write.
+func (v *view) updateRecordedOldHolders(update *leaseUpdate, primary *ag.Replica) {
+	next := &update.next
+
+	abandoned, changed := v.updateAbandonedPromotions(primary, next.Abandoned)
+	next.Abandoned = abandoned
+
+	if changed {
+		update.addChange("promotions that were given up")
+	}
+
+	next.Unfenced = nil
+	for _, old := range v.fencesOfOldHolders() {
+		if old.proof == ag.ProofNone {
+			next.Unfenced = append(next.Unfenced, old.grant)
+			continue
+		}
+
+		update.addChange(cmp.Or(old.grant.Run.Replica, "an unknown holder") + " is fenced")
+	}
+}
+
+// updateRecordedNotes updates the notes, which list the replicas that may hold commits that a forced failover lost.
+func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
+	recorded := v.authority.Notes
+	current := v.notesUnderPrimary(primary)
+
+	switch {
+	case !v.authority.Noted():
+		update.next.Notes = current
+		update.addChange("which copies may hold lost commits")
+	case len(current.MayHoldMore) < len(recorded.MayHoldMore):
+		update.next.Notes = current
+		update.addChange("copies that hold no more lost commits")
+	case !slices.Equal(current.MayHoldMore, recorded.MayHoldMore), len(current.Unchecked) < len(recorded.Unchecked):
+		update.next.Notes = current
+		update.addChange("which copies may hold lost commits")
+
+	// Every write of the Lease refreshes these two parts of the notes (see [draft.addAction]), so they only need a
+	// reason for a write.
+	case len(update.changes) == 0 && !slices.Equal(v.leftOutAt(update.next.Sequences), recorded.LeftOut):
+		update.addChange("which replicas are synchronized")
+	case v.positionsExpired():
+		update.addChange("log positions that backups no longer need")
+	}
+}
+
+// ruleEndpoints starts mirroring endpoints that were left stopped, once the primary serves clients and every earlier
+// holder is fenced.
 func ruleEndpoints(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil || !v.isServing(p) || v.authority.Operation != nil || len(v.authority.Unfenced) > 0 {
+	primary := v.confirmedPrimary()
+
+	roleChangeIsOver := v.authority.Operation == nil && len(v.authority.Unfenced) == 0
+	if primary == nil || !v.isServing(primary) || !roleChangeIsOver {
 		return false
 	}
 
 	var stopped []string
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if isReachable(r) && r.Local.Endpoint == ag.EndpointStopped && !r.Fenced && !p.Omits(r.Name) {
-			stopped = append(stopped, r.Name)
+		replica := &v.snapshot.Replicas[i]
+
+		isStopped := isReachable(replica) && replica.Local.Endpoint == ag.EndpointStopped
+		wasRemoved := primary.Omits(replica.Name)
+
+		if isStopped && !replica.Fenced && !wasRemoved {
+			stopped = append(stopped, replica.Name)
 		}
 	}
 
@@ -142,58 +189,84 @@ func ruleEndpoints(v *view, d *draft) bool {
 	return false
 }
 
-// ruleMemory keeps what the status shows of blocks, and clears what has passed.
+// ruleMemory stores the blocks that the status shows, and forgets what no longer applies.
 func ruleMemory(v *view, d *draft) bool {
-	m := &d.result.Memory
-	writing := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
+	memory := &d.result.Memory
+	isWritable := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
+
 	if v.policy.AllowDataLoss && len(v.primariesWithoutLease()) > 0 {
-		m.HeadlessSince = time.Time{} // a PRIMARY without the Lease may write too, so the grace period begins after it
+		// A PRIMARY without the Lease may write too, so the grace period before a forced failover begins after it.
+		memory.HeadlessSince = time.Time{}
 	}
 
+	v.rememberBlocks(d, isWritable)
+
+	if isWritable {
+		memory.Refusals = nil
+	} else {
+		memory.Refusals = v.unexpiredServerRefusals(memory.Refusals)
+	}
+
+	if isWritable && v.authority.Operation == nil {
+		memory.Promotion = nil
+	}
+
+	return false
+}
+
+// rememberBlocks stores the blocks that keep clients from writing, and since when the group is blocked. It adds an
+// event when that begins or ends. A pass that finds neither a block nor a writable primary keeps the earlier blocks.
+func (v *view) rememberBlocks(d *draft, isWritable bool) {
+	memory := &d.result.Memory
+
 	var blocks []ag.Block
-	if !writing {
-		for _, b := range d.result.Blocks {
-			// Cut off is not blocked: its primary keeps writing.
-			if b.Reason != ag.ReasonPaused && b.Reason != ag.ReasonPrimaryCutOff {
-				blocks = append(blocks, b)
+	if !isWritable {
+		for _, block := range d.result.Blocks {
+			// A pause is no outage, and a primary that is cut off from the API server keeps writing.
+			if block.Reason != ag.ReasonPaused && block.Reason != ag.ReasonPrimaryCutOff {
+				blocks = append(blocks, block)
 			}
 		}
 	}
 
-	m.Blocks = slices.DeleteFunc(m.Blocks, delaysElection) // unlike other blocks, it is not kept once it is over
-	switch delay := slices.IndexFunc(blocks, delaysElection); {
-	case delay >= 0:
-		m.BlockedSince = time.Time{} // the grace period before a forced failover begins after the delay
+	// Unlike other blocks, the delay after repeated crashes is not kept once it is over.
+	memory.Blocks = slices.DeleteFunc(memory.Blocks, delaysElection)
+	delayIndex := slices.IndexFunc(blocks, delaysElection)
 
-		if !slices.ContainsFunc(v.input.Memory.Blocks, delaysElection) {
-			d.addEvent(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", blocks[delay].Replica, blocks[delay].Message)
+	switch {
+	case delayIndex >= 0:
+		memory.BlockedSince = time.Time{} // The grace period before a forced failover begins after the delay.
+
+		if wasDelayed := slices.ContainsFunc(v.input.Memory.Blocks, delaysElection); !wasDelayed {
+			delay := blocks[delayIndex]
+			d.addEvent(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", delay.Replica, delay.Message)
 		}
-	case len(blocks) > 0 && m.BlockedSince.IsZero():
-		m.BlockedSince = v.now
+	case len(blocks) > 0 && memory.BlockedSince.IsZero():
+		memory.BlockedSince = v.now
 		d.addEvent(ag.EventWarning, ag.EventBlocked, "Clients cannot write, and no replica is promoted: %s",
 			blocks[0].Message)
-	case writing && !m.BlockedSince.IsZero():
-		m.BlockedSince = time.Time{}
+	case isWritable && !memory.BlockedSince.IsZero():
+		memory.BlockedSince = time.Time{}
 		d.addEvent(ag.EventNormal, ag.EventUnblocked, "The group can be written again")
 	}
 
-	if len(blocks) > 0 || writing {
-		m.Blocks = blocks
+	if len(blocks) > 0 || isWritable {
+		memory.Blocks = blocks
 	}
+}
 
-	var keep []ag.Refusal
-	for _, r := range m.Refusals {
-		if rep := v.snapshot.Find(r.Replica); !writing &&
-			(rep == nil || !isReachable(rep) || rep.Local.Sequence == r.Sequence) &&
-			timeBetween(r.At, v.now) < serverRefusalTimeout {
-			keep = append(keep, r)
+// unexpiredServerRefusals returns the refusals of FAILOVER (Msg 41142) that still apply. One ends after
+// serverRefusalTimeout, or when its replica shows another configuration.
+func (v *view) unexpiredServerRefusals(refusals []ag.Refusal) []ag.Refusal {
+	var unexpired []ag.Refusal
+	for _, refused := range refusals {
+		replica := v.snapshot.Find(refused.Replica)
+
+		configurationChanged := isReachable(replica) && replica.Local.Sequence != refused.Sequence
+		if !configurationChanged && timeBetween(refused.At, v.now) < serverRefusalTimeout {
+			unexpired = append(unexpired, refused)
 		}
 	}
 
-	m.Refusals = keep
-	if writing && v.authority.Operation == nil {
-		m.Promotion = nil
-	}
-
-	return false
+	return unexpired
 }

@@ -82,7 +82,10 @@ func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.
 		return v.abandonTarget(d, op, "it was promoted and has gone offline again", ag.ProofNone)
 	}
 
-	mayBeUnderWay := v.isFailoverPending() || wasAccepted || (response != nil && v.mayStillBeExecuting(response))
+	timedOutRecently := response != nil && v.mayStillBeExecuting(response)
+
+	// FAILOVER is repeated only if the last one is not under way, and the target responds.
+	mayBeUnderWay := v.isFailoverPending() || wasAccepted || timedOutRecently
 	if mayBeUnderWay || !hasOtherRole(target) {
 		v.reportPendingPromotion(d)
 		return true

@@ -9,30 +9,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleReadiness says for every replica whether it would be promoted now, and if not
-// which rule refuses it: with the code that would decide it.
+// ruleReadiness reports for every replica whether it would be promoted now, and if not, which rule refuses it. It uses
+// the code that decides a real failover, and assumes that a running primary is lost.
 func ruleReadiness(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	q := electionOptions{}
-	if p != nil {
-		q = electionOptions{assumeLost: []string{p.Name}, primaryIsLive: true}
+	primary := v.confirmedPrimary()
+
+	options := electionOptions{}
+	if primary != nil {
+		options = electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}
 	}
 
-	b := v.holdElection(q)
-	d.result.Elected = b.winner
+	elected := v.holdElection(options)
+	d.result.Elected = elected.winner
+
 	for i := range v.snapshot.Replicas {
-		d.result.Readiness = append(d.result.Readiness, v.readinessOf(&v.snapshot.Replicas[i], p, b))
+		d.result.Readiness = append(d.result.Readiness, v.readinessOf(&v.snapshot.Replicas[i], primary, elected))
 	}
 
-	d.result.Successor = v.handoverTarget(p, d.result.Readiness)
+	d.result.Successor = v.handoverTarget(primary, d.result.Readiness)
 
 	return false
 }
 
-// handoverTarget is the replica to which a primary whose pod is deleted hands its role over. Where it
-// does not wait for that, it is one that is promoted as soon as SQL Server has stopped.
-func (v *view) handoverTarget(p *ag.Replica, ready []ag.Readiness) string {
-	if p == nil || !v.policy.External {
+// handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". With
+// preStopFailover that is the target of a switchover. Without, it is a replica that can be promoted as soon as SQL
+// Server has stopped.
+func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) string {
+	if primary == nil || !v.policy.External {
 		return ""
 	}
 
@@ -40,7 +43,7 @@ func (v *view) handoverTarget(p *ag.Replica, ready []ag.Readiness) string {
 		return v.switchoverTarget()
 	}
 
-	for _, r := range ready {
+	for _, r := range readiness {
 		if r.Ready {
 			return r.Replica
 		}
@@ -49,150 +52,172 @@ func (v *view) handoverTarget(p *ag.Replica, ready []ag.Readiness) string {
 	return ""
 }
 
-func (v *view) readinessOf(r, p *ag.Replica, b election) ag.Readiness {
-	out := ag.Readiness{Replica: r.Name}
-	if x := v.whyCannotForce(r); !x.isZero() {
-		out.ForceRule = x.rule
-		out.ForceMessage = x.why
+// readinessOf returns whether the replica would be promoted automatically, and whether it can be forced. primary is nil
+// if no primary is confirmed, and elected is an election without it.
+func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Readiness {
+	readiness := ag.Readiness{Replica: replica.Name}
+	if refused := v.whyCannotForce(replica); !refused.isZero() {
+		readiness.ForceRule = refused.rule
+		readiness.ForceMessage = refused.why
 	}
 
-	if p != nil && r.Name == p.Name {
-		out.Message = "it is the primary"
-		return out
+	if primary != nil && replica.Name == primary.Name {
+		readiness.Message = "it is the primary"
+		return readiness
 	}
 
-	// A fenced replica does not answer; that it is fenced is what people want to hear.
-	var x refusal
-	if r.Fenced {
-		x = newRefusal("R12", "it is fenced")
+	refused := v.whyReplicaIsNotReady(replica, primary, elected)
+	if refused.isZero() {
+		refused = v.whyGroupWouldNotPromote(replica, primary, elected)
 	}
 
-	if x.isZero() {
-		x = v.whyNotCounted(r)
+	readiness.Ready = refused.isZero()
+	readiness.Rule = refused.rule
+	readiness.Message = refused.why
 
-		if !x.isZero() && isReachable(r) && v.hasAbandonedHistory(r) {
-			x.why += ". If it is forced, mind that " + abandonedHistoryCost
+	return readiness
+}
+
+// whyReplicaIsNotReady returns what about the replica itself keeps it from being promoted automatically, or a zero
+// refusal. Of several reasons it returns the one that is most useful to a person.
+func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected election) refusal {
+	// A fenced replica does not respond either, but the fence is what people need to know.
+	if replica.Fenced {
+		return newRefusal("R12", "it is fenced")
+	}
+
+	if refused := v.whyNotCounted(replica); !refused.isZero() {
+		if isReachable(replica) && v.hasAbandonedHistory(replica) {
+			refused.why += ". If it is forced, mind that " + abandonedHistoryCost
+		}
+
+		return refused
+	}
+
+	if why := v.promotionError(replica); why != "" {
+		return refusal{why: why}
+	}
+
+	if refused := v.whyCannotWinOnRequest(replica); !refused.isZero() {
+		return refused
+	}
+
+	// That only a person may choose the replica is reported last, because it suggests that the replica lacks nothing.
+	onlyOnRequest := v.whyCannotWinAutomatically(replica)
+	if onlyOnRequest.isZero() {
+		if refused, _ := elected.refusalOf(replica.Name); !refused.isZero() {
+			return refused
 		}
 	}
 
-	if x.isZero() {
-		x.why = v.promotionError(r)
-	}
-
-	var manual refusal // the last word: only a replica that lacks nothing can be named by a person
-	if x.isZero() {
-		x = v.whyCannotWin(r, true)
-		if x.isZero() {
-			manual = v.whyCannotWin(r, false)
+	if primary != nil {
+		if refused := v.whyNotSynchronized(replica); !refused.isZero() {
+			return refused
 		}
 	}
 
-	if x.isZero() && manual.isZero() {
-		x, _ = b.refusalOf(r.Name)
-	}
+	return onlyOnRequest
+}
 
-	if x.isZero() && p != nil {
-		x = v.whyNotSynchronized(r)
-	}
-
-	if x.isZero() {
-		x = manual
-	}
-
-	if x.isZero() && !b.hasQuorum {
-		x = refusal{rule: b.rule, why: b.why}
-		if p != nil && b.reason == ag.ReasonNotEnoughAnswers && len(v.authority.Rule.Set) > 0 {
-			x.why = v.whyNoQuorumWithout(b)
+// whyGroupWouldNotPromote returns why a replica that is ready in itself would still not be promoted automatically, or a
+// zero refusal.
+func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected election) refusal {
+	if !elected.hasQuorum {
+		refused := refusal{rule: elected.rule, why: elected.why}
+		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.Rule.Set) > 0 {
+			refused.why = v.whyNoQuorumWithout(elected)
 		}
+
+		return refused
 	}
 
-	if x.isZero() && p == nil && b.winner != r.Name {
-		x = newRefusal("R12", "%s", cmp.Or(wouldWinText(b.winner), b.why))
+	if primary == nil && elected.winner != replica.Name {
+		return newRefusal("R12", "%s", cmp.Or(wouldWinText(elected.winner), elected.why))
 	}
 
-	if x.isZero() && p != nil && v.authority.NoWriteLease {
-		x = newRefusal("R9",
+	if primary != nil && v.authority.NoWriteLease {
+		return newRefusal("R9",
 			"the group has no working write lease: only proof of the primary's end would let it be promoted")
 	}
 
-	if x.isZero() && !(v.policy.External && v.policy.AutoFailover) {
-		x = newRefusal("", "%s", advice.AutomaticFailoverOff)
+	if !v.policy.External || !v.policy.AutoFailover {
+		return newRefusal("", "%s", advice.AutomaticFailoverOff)
 	}
 
-	out.Ready = x.isZero()
-	out.Rule = x.rule
-	out.Message = x.why
-
-	return out
+	return refusal{}
 }
 
-// NoLongerReady lists the replicas that the decision found ready, and that the primary does not show as synchronized in
-// a snapshot that is newer than the decision. A primary that does not respond says nothing against them.
+// NoLongerReady returns the replicas that the decision found ready, but that the primary does not show as synchronized
+// in a snapshot that is newer than the decision. It returns none if the primary does not respond.
 func (p Pass) NoLongerReady() []ag.Readiness {
 	primary := p.Snapshot.Find(p.Holder())
 	if primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
 		return nil
 	}
 
-	var out []ag.Readiness
-	for _, was := range p.Decision.Readiness {
-		r := p.Snapshot.Find(was.Replica)
-		if r == nil || (!was.Ready && was.Message != advice.AutomaticFailoverOff) {
+	var changed []ag.Readiness
+	for _, readiness := range p.Decision.Readiness {
+		replica := p.Snapshot.Find(readiness.Replica)
+
+		// With automatic failover off, this message marks a replica that is otherwise ready.
+		wasReady := readiness.Ready || readiness.Message == advice.AutomaticFailoverOff
+		if replica == nil || !wasReady {
 			continue
 		}
 
-		if x := whyNotSynchronizedWith(primary, r); !x.isZero() {
-			was.Ready = false
-			was.Rule = x.rule
-			was.Message = x.why
-			out = append(out, was)
+		if refused := whyNotSynchronizedWith(primary, replica); !refused.isZero() {
+			readiness.Ready = false
+			readiness.Rule = refused.rule
+			readiness.Message = refused.why
+			changed = append(changed, readiness)
 		}
 	}
 
-	return out
+	return changed
 }
 
-// whyNoQuorumWithout is why too few replicas would be left if the present primary were lost. The
-// replicas that are missing have refusals of their own.
-func (v *view) whyNoQuorumWithout(b election) string {
-	w, wx := v.countedWitness()
-	if w == nil && v.authority.Rule.K == 0 {
+// whyNoQuorumWithout returns why too few replicas would be left if the running primary were lost. It does not name the
+// missing secondaries, because they have refusals of their own.
+func (v *view) whyNoQuorumWithout(elected election) string {
+	witness, witnessRefusal := v.countedWitness()
+	if witness == nil && v.authority.Rule.K == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}
 
 	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
-		len(b.counted), b.quorum)
-	if w != nil && !wx.isZero() {
-		why += "; " + w.Name + ": " + wx.why
+		len(elected.counted), elected.quorum)
+	if witness != nil && !witnessRefusal.isZero() {
+		why += "; " + witness.Name + ": " + witnessRefusal.why
 	}
 
 	return why
 }
 
-func wouldWinText(name string) string {
-	if name == "" {
+// wouldWinText names the winner of an election for a message. It returns "" if there is none.
+func wouldWinText(winner string) string {
+	if winner == "" {
 		return ""
 	}
 
-	return name + " would win"
+	return winner + " would win"
 }
 
-// readinessText is the same in one line, without the primary.
-func (v *view) readinessText(primary string) string {
-	b := v.holdElection(electionOptions{assumeLost: []string{primary}, primaryIsLive: true})
+// readinessText says in one line why each secondary that is not ready could not replace this primary.
+func (v *view) readinessText(primaryName string) string {
+	primary := v.confirmedPrimary()
+	elected := v.holdElection(electionOptions{assumeLost: []string{primaryName}, primaryIsLive: true})
 
-	p := v.confirmedPrimary()
-	var parts []string
+	var reasons []string
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == primary {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name == primaryName {
 			continue
 		}
 
-		if x := v.readinessOf(r, p, b); !x.Ready {
-			parts = append(parts, r.Name+": "+x.Message)
+		if readiness := v.readinessOf(replica, primary, elected); !readiness.Ready {
+			reasons = append(reasons, replica.Name+": "+readiness.Message)
 		}
 	}
 
-	return strings.Join(parts, "; ")
+	return strings.Join(reasons, "; ")
 }

@@ -10,132 +10,140 @@ import (
 // maxHistory is how many role changes are remembered.
 const maxHistory = 10
 
-// Record enters what the actions of one pass were answered into the memory. Outcomes
-// are those of the actions that were tried, in order.
-func Record(m ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
-	m = cloneMemory(m)
-	for _, o := range outcomes {
-		switch a := o.Action.(type) {
+// Record returns a copy of the memory with the outcomes of one pass's actions, so that the next decision knows them.
+// The outcomes are those of the actions that were tried, in order.
+func Record(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
+	memory = cloneMemory(memory)
+
+	for _, outcome := range outcomes {
+		switch action := outcome.Action.(type) {
 		case ag.Swap:
-			if o.Err == nil {
-				recordSwap(&m, a, now)
+			if outcome.Err == nil {
+				recordSwap(&memory, action, now)
 			}
 		case ag.Promote:
-			recordPromote(&m, a, o.Err, now)
+			recordPromote(&memory, action, outcome.Err, now)
 		case ag.Reseat:
-			recordAttempt(&m, a.Replica, o.Err)
+			recordAttempt(&memory, action.Replica, outcome.Err)
 		case ag.Rejoin:
-			recordAttempt(&m, a.Replica, o.Err)
+			recordAttempt(&memory, action.Replica, outcome.Err)
 		case ag.Reseed:
-			recordAttempt(&m, a.Replica, o.Err)
+			recordAttempt(&memory, action.Replica, outcome.Err)
 		case ag.TakeOffline:
-			recordAttempt(&m, a.Replica, o.Err)
+			recordAttempt(&memory, action.Replica, outcome.Err)
 		case ag.RestartEndpoints:
-			if len(a.Replicas) > 0 {
-				recordAttempt(&m, a.Replicas[0], o.Err)
+			if len(action.Replicas) > 0 {
+				recordAttempt(&memory, action.Replicas[0], outcome.Err)
 			}
 		case ag.Promise, ag.StartEndpoints, ag.ResumeDatabase, ag.SetRoleLabel, ag.Seal:
-			// Seen in the next snapshot.
+			// The next snapshot shows their effect.
 		}
 	}
 
-	return m
+	return memory
 }
 
-func recordSwap(m *ag.Memory, a ag.Swap, now time.Time) {
-	if a.Change != nil {
-		c := *a.Change
-		if c.CompletedAt.IsZero() {
-			c.CompletedAt = now
+// recordSwap remembers the role change and the request's result that come with a successful write of the Lease.
+func recordSwap(memory *ag.Memory, swap ag.Swap, now time.Time) {
+	if swap.Change != nil {
+		change := *swap.Change
+		if change.CompletedAt.IsZero() {
+			change.CompletedAt = now
 		}
 
-		m.History = append([]ag.RoleChange{c}, m.History...)
-		if len(m.History) > maxHistory {
-			m.History = m.History[:maxHistory]
+		memory.History = append([]ag.RoleChange{change}, memory.History...)
+		if len(memory.History) > maxHistory {
+			memory.History = memory.History[:maxHistory]
 		}
 
-		m.LastRoleChangeAt = c.CompletedAt
-		m.Promotion = nil
-		m.Refusals = nil
+		memory.LastRoleChangeAt = change.CompletedAt
+		memory.Promotion = nil
+		memory.Refusals = nil
 	}
 
-	if a.Result != nil {
-		r := *a.Result
-		m.LastResult = &r
-		if r.Result != ResultRunning {
-			m.HandledRequest = r.ID
+	if swap.Result != nil {
+		result := *swap.Result
+
+		memory.LastResult = &result
+		if result.Result != ResultRunning {
+			memory.HandledRequest = result.ID
 		}
 	}
 }
 
-func recordPromote(m *ag.Memory, a ag.Promote, err *ag.Error, now time.Time) {
-	p := &ag.Promotion{Replica: a.Replica, Epoch: a.Epoch, At: now, Accepted: err == nil}
-	if err != nil {
-		p.Kind = err.Kind
+// recordPromote remembers the response to FAILOVER. It also lists a replica that has refused with Msg 41142 (not
+// synchronized), so that the next elections pass it over.
+func recordPromote(memory *ag.Memory, action ag.Promote, err *ag.Error, now time.Time) {
+	promotion := &ag.Promotion{Replica: action.Replica, Epoch: action.Epoch, At: now, Accepted: err == nil}
+	memory.Promotion = promotion
 
-		p.Msg = err.Number
-		p.Message = err.Message
-		if err.Has(ag.MsgNotSynchronized) {
-			p.Msg = ag.MsgNotSynchronized
-			m.Refusals = append(withoutRefusal(m.Refusals, a.Replica),
-				ag.Refusal{Replica: a.Replica, Epoch: a.Epoch, Sequence: a.Guard.Sequence, At: now})
-		}
+	if err == nil {
+		return
 	}
 
-	m.Promotion = p
+	promotion.Kind = err.Kind
+	promotion.Msg = err.Number
+	promotion.Message = err.Message
+
+	if err.Has(ag.MsgNotSynchronized) {
+		promotion.Msg = ag.MsgNotSynchronized
+		refused := ag.Refusal{Replica: action.Replica, Epoch: action.Epoch, Sequence: action.Guard.Sequence, At: now}
+		memory.Refusals = append(withoutRefusal(memory.Refusals, action.Replica), refused)
+	}
 }
 
-// recordAttempt remembers the answer beside the attempt that Decide has counted before.
-func recordAttempt(m *ag.Memory, replica string, err *ag.Error) {
-	for i := range m.Recoveries {
-		if m.Recoveries[i].Replica != replica {
+// recordAttempt remembers the error number of a repair step on the replica. [Decide] has already counted the attempt.
+func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
+	for i := range memory.Recoveries {
+		recovery := &memory.Recoveries[i]
+		if recovery.Replica != replica {
 			continue
 		}
 
-		if m.Recoveries[i].LastMsg != repair.MsgOlderVersion {
-			m.Recoveries[i].LastMsg = 0
-		}
-
-		if err != nil {
-			m.Recoveries[i].LastMsg = err.Number
-			if err.Has(ag.MsgResourcePreviousError) {
-				m.Recoveries[i].LastMsg = ag.MsgResourcePreviousError
-			}
+		switch {
+		case err != nil && err.Has(ag.MsgResourcePreviousError):
+			recovery.LastMsg = ag.MsgResourcePreviousError
+		case err != nil:
+			recovery.LastMsg = err.Number
+		case recovery.LastMsg != repair.MsgOlderVersion: // A successful step clears every other error.
+			recovery.LastMsg = 0
 		}
 	}
 }
 
-func withoutRefusal(list []ag.Refusal, replica string) []ag.Refusal {
-	var out []ag.Refusal
-	for _, r := range list {
+// withoutRefusal returns a new list with the refusals of all other replicas.
+func withoutRefusal(refusals []ag.Refusal, replica string) []ag.Refusal {
+	var others []ag.Refusal
+	for _, r := range refusals {
 		if r.Replica != replica {
-			out = append(out, r)
+			others = append(others, r)
 		}
 	}
 
-	return out
+	return others
 }
 
-func cloneMemory(m ag.Memory) ag.Memory {
-	if m.PrimaryFailure != nil {
-		f := *m.PrimaryFailure
-		m.PrimaryFailure = &f
+// cloneMemory returns a copy of the memory that this package can change without changing the original.
+func cloneMemory(memory ag.Memory) ag.Memory {
+	if memory.PrimaryFailure != nil {
+		failure := *memory.PrimaryFailure
+		memory.PrimaryFailure = &failure
 	}
 
-	if m.LastResult != nil {
-		r := *m.LastResult
-		m.LastResult = &r
+	if memory.LastResult != nil {
+		result := *memory.LastResult
+		memory.LastResult = &result
 	}
 
-	if m.Promotion != nil {
-		p := *m.Promotion
-		m.Promotion = &p
+	if memory.Promotion != nil {
+		promotion := *memory.Promotion
+		memory.Promotion = &promotion
 	}
 
-	m.Recoveries = append([]ag.Recovery(nil), m.Recoveries...)
-	m.Blocks = append([]ag.Block(nil), m.Blocks...)
-	m.History = append([]ag.RoleChange(nil), m.History...)
-	m.Refusals = append([]ag.Refusal(nil), m.Refusals...)
+	memory.Recoveries = append([]ag.Recovery(nil), memory.Recoveries...)
+	memory.Blocks = append([]ag.Block(nil), memory.Blocks...)
+	memory.History = append([]ag.RoleChange(nil), memory.History...)
+	memory.Refusals = append([]ag.Refusal(nil), memory.Refusals...)
 
-	return m
+	return memory
 }

@@ -7,34 +7,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// ruleRecover leads the replicas back to the primary: pkg/sql/repair says how.
+// ruleRecover repairs the replicas that do not follow the primary. Package repair plans the steps, and this rule adds
+// that plan to the decision.
 func ruleRecover(v *view, d *draft) bool {
 	plan := repair.Next(v.groupForRepair(d))
 	d.result.Memory.Recoveries = plan.Recoveries
-	for _, a := range plan.Actions {
-		d.addAction(a)
+
+	for _, action := range plan.Actions {
+		d.addAction(action)
 	}
 
-	for _, b := range plan.Blocks {
-		d.addBlock(b.Reason, b.Rule, b.Replica, "%s", b.Message)
+	for _, block := range plan.Blocks {
+		d.addBlock(block.Reason, block.Rule, block.Replica, "%s", block.Message)
 	}
 
-	for _, f := range plan.Findings {
-		d.reportFinding(f.Replica, f.Symptom, "%s", f.Message)
+	for _, finding := range plan.Findings {
+		d.reportFinding(finding.Replica, finding.Symptom, "%s", finding.Message)
 	}
 
 	d.result.Events = append(d.result.Events, plan.Events...)
-	for _, w := range plan.Waits {
-		d.checkAgainIn(w.Left, "%s", w.For)
+
+	for _, wait := range plan.Waits {
+		d.checkAgainIn(wait.Left, "%s", wait.For)
 	}
 
-	return false // no rule comes after it
+	return false // It is the last rule, so it need not claim the pass.
 }
 
-// groupForRepair is the group as pkg/sql/repair sees it. No replica is helped before the primary is there
-// for all: it is serving, and no earlier holder is unfenced.
+// groupForRepair returns the group as package repair sees it. That package does not read the Lease record, so what
+// follows from the record is filled in here.
 func (v *view) groupForRepair(d *draft) repair.Group {
-	g := repair.Group{
+	group := repair.Group{
 		Now:        v.now,
 		Clock:      v.input.Clock,
 		Policy:     v.policy,
@@ -45,33 +48,46 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		Omit:       v.input.Omit,
 	}
 	if v.authority.Operation == nil {
-		g.Primary = v.confirmedPrimary()
+		group.Primary = v.confirmedPrimary()
 	}
 
-	g.Helping = g.Primary != nil && v.isServing(g.Primary) && len(v.authority.Unfenced) == 0 && !d.disrupted
+	// No replica is repaired before the primary serves clients and every earlier holder is fenced. Nor is one repaired
+	// in a pass that already has a disruptive action.
+	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.Unfenced) == 0
+	group.Helping = primaryIsEstablished && !d.disrupted
+
 	for i := range v.snapshot.Replicas {
-		r := repair.Replica{Replica: withServedDatabasesOnly(&v.snapshot.Replicas[i], g.Primary)}
-		if g.Helping {
-			r.Foreign = v.whyNotThisReplica(r.Replica).why
-			r.Stale = contains(v.authority.Stale, r.Name)
-			r.Synchronized = v.whyNotSynchronized(r.Replica).isZero()
-			whole := &v.snapshot.Replicas[i]
-			r.Contested = v.isContested(whole)
+		observed := &v.snapshot.Replicas[i]
 
-			r.MayHoldMore, r.Overwritten = v.mayHoldMore(whole), v.followingWouldOverwrite(whole)
-			r.Needed, r.Rival = v.whyCopiesAreNeeded(whole, g.Primary), v.rivalPrimary(whole, g.Primary)
-			if r.Needed == "" && !allDatabasesOnline(g.Primary) {
-				r.Needed = "it keeps its copies until all databases of the primary are ONLINE: " +
-					notOnlineText(g.Primary)
-			}
-
-			r.Needed = cmp.Or(r.Needed, v.input.Memory.Certificates.Unfit(whole))
+		replica := repair.Replica{Replica: withServedDatabasesOnly(observed, group.Primary)}
+		if group.Helping {
+			v.assessForRepair(&replica, observed, group.Primary)
 		}
 
-		g.Replicas = append(g.Replicas, r)
+		group.Replicas = append(group.Replicas, replica)
 	}
 
-	return g
+	return group
+}
+
+// assessForRepair fills in what decides which repair steps are safe for the replica. observed is the same replica with
+// all its databases, also those that the primary has not opened: whatever protects data must consider them too.
+func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
+	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
+	replica.Stale = contains(v.authority.Stale, replica.Name)
+	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isZero()
+
+	replica.Contested = v.isContested(observed)
+	replica.MayHoldMore = v.mayHoldMore(observed)
+	replica.Overwritten = v.followingWouldOverwrite(observed)
+	replica.Rival = v.rivalPrimary(observed, primary)
+
+	whyNeeded := v.whyCopiesAreNeeded(observed, primary)
+	if whyNeeded == "" && !allDatabasesOnline(primary) {
+		whyNeeded = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
+	}
+
+	replica.Needed = cmp.Or(whyNeeded, v.input.Memory.Certificates.Unfit(observed))
 }
 
 func (v *view) seedingProgress() []ag.SeedingSighting {
@@ -82,8 +98,10 @@ func (v *view) recoveryProgress() []ag.RecoverySighting {
 	return repair.Recovering(v.snapshot, v.watch, v.input.Clock)
 }
 
-// ruleSeeding remembers, in this process only, how far each seeding and each recovery is.
+// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.
 func ruleSeeding(v *view, d *draft) bool {
-	d.result.Watch.Seedings, d.result.Watch.Recoveries = v.seedingProgress(), v.recoveryProgress()
+	d.result.Watch.Seedings = v.seedingProgress()
+	d.result.Watch.Recoveries = v.recoveryProgress()
+
 	return false
 }

@@ -12,104 +12,139 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// A self-promotion takes the primary offline and promotes it again. It loses no data, and gives the primary a newer
+// configuration, which can unblock its commits.
+
 const (
-	// configurationCommitTimeout is how long a configuration commit may wait before it is called stuck (FG 5.4).
+	// configurationCommitTimeout is how long a change of the group's configuration may wait for a quorum before it
+	// counts as stuck (FG 5.4).
 	configurationCommitTimeout = 60 * second
-	// selfPromotionTimeout is the same for saying that a promotion of the primary onto itself, made to end
-	// such a wait, has not: what was true before it is true again.
+	// selfPromotionTimeout is the shorter limit that applies right after a self-promotion. A change that waits this
+	// long again shows that the self-promotion has not helped.
 	selfPromotionTimeout = 10 * second
-	// followTimeout is how long a replica that was passed over may take to follow when it was told to.
+	// followTimeout is how long a replica that was passed over may take to follow the primary after it was told to.
 	followTimeout = 30 * second
-	// selfPromotionPause doubles with each promotion of the primary onto itself that has not helped,
-	// of which there are at most maxSelfPromotions in a row.
+	// selfPromotionPause is the pause after the first self-promotion that has not helped. It doubles with each further
+	// one.
 	selfPromotionPause = 5 * time.Minute
-	maxSelfPromotions  = 3
-	// selfPromotionWindow is how long one of them is held against the next.
+	// maxSelfPromotions is how many self-promotions the operator tries in a row.
+	maxSelfPromotions = 3
+	// selfPromotionWindow is how long a self-promotion counts toward that limit and that pause.
 	selfPromotionWindow = 2 * time.Hour
-	// repairStepsBeforeSelfPromotion of the ladder: its replicas were re-seated, and both endpoints restarted once.
+	// repairStepsBeforeSelfPromotion is how many repair steps are tried first on a replica that does not follow. By
+	// then it was re-seated, and its endpoint and the primary's were restarted once.
 	repairStepsBeforeSelfPromotion = repair.OneRound
 )
 
-// ruleSelfPromotion: the primary waits for a commit of the group's configuration that does not
-// come, or for followers that do not follow. It acknowledges nothing then, and a failover
-// onto the primary itself loses nothing: with two replicas and k = 0
-// recorded, the new promotion needs no other replica (FG 11 no. 34); with more, where a majority
-// answers and yet does not follow it: the server may have been told of a later promotion,
-// and not believe in its own any more. Where it would not help, the way out is named.
+// ruleSelfPromotion promotes the primary again if its commits are blocked, because a change of the configuration has no
+// quorum or because its secondaries do not follow it. The primary acknowledges nothing then, so nothing is lost.
+//
+// A self-promotion helps in two cases. With two replicas and k = 0 recorded, it needs no other replica (FG 11 no. 34).
+// And where a majority responds but does not follow, the primary may have learned of a later promotion and no longer
+// trust its own. In all other cases the rule only reports the block, with the command that ends it.
 func ruleSelfPromotion(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil ||
-		v.authority.Operation != nil ||
-		!v.policy.External ||
-		len(v.authority.Unfenced) > 0 ||
-		v.manualPromotionIsOpen() {
+	primary := v.confirmedPrimary()
+	if primary == nil || !v.policy.External {
 		return false
 	}
 
-	hope := v.unfollowingMajorityText(p)
-	cause := fmt.Sprintf("a configuration change has waited for quorum for more than %s",
-		humanize.Duration(configurationCommitTimeout))
-	switch {
-	case v.configurationCommitIsStuck(p):
-		hope = cmp.Or(v.whySelfPromotionNeedsNoOther(), hope)
-	case hope != "" && v.noSecondaryIsConnected(p):
-		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", p.Local.RequiredToCommit)
-	case v.passedOverReplicaDoesNotFollow(p) && cmp.Or(hope, v.whySelfPromotionCanSucceed(p)) != "":
-		hope = cmp.Or(hope, v.whySelfPromotionCanSucceed(p))
-		cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
-			"and may have told it of later configuration changes"
-	case v.waitsAfterSelfPromotion(p):
-		v.reportBlockedCommits(d, p, fmt.Sprintf(
-			"a configuration change is waiting for quorum again, and promoting it %s has not helped",
-			timesMoreText(v.recentSelfPromotions()),
-		))
-
-		return false
-	default:
+	rolesAreUnsettled := v.authority.Operation != nil || len(v.authority.Unfenced) > 0 || v.manualPromotionIsOpen()
+	if rolesAreUnsettled {
 		return false
 	}
 
-	if !v.policy.AutoFailover {
-		hope = ""
-	}
+	cause, whyItHelps := v.causeForSelfPromotion(primary)
+	if cause == "" {
+		if v.waitsAfterSelfPromotion(primary) {
+			v.reportBlockedCommits(d, primary, fmt.Sprintf(
+				"a configuration change is waiting for quorum again, and promoting it %s has not helped",
+				timesMoreText(v.recentSelfPromotions()),
+			))
+		}
 
-	if hope == "" {
-		v.reportBlockedCommits(d, p, cause)
 		return false
 	}
 
-	if n := v.recentSelfPromotions(); n > 0 {
-		left := selfPromotionPause<<(n-1) - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
-		if v.anyWasPassedOver(p) {
-			left = 0
-		}
-
-		if n >= maxSelfPromotions || left > 0 {
-			v.reportBlockedCommits(d, p, fmt.Sprintf("%s, and promoting it %s has not helped", cause, timesMoreText(n)))
-		}
-
-		if n >= maxSelfPromotions {
-			return false
-		}
-
-		if left > 0 {
-			d.checkAgainIn(left, "the next attempt to promote %s again", p.Name)
-			return false
-		}
+	if whyItHelps == "" || !v.policy.AutoFailover {
+		v.reportBlockedCommits(d, primary, cause)
+		return false
 	}
 
-	return v.startSelfPromotion(d, p, ag.OperationSwitchover, cause+": "+hope, nil)
+	if v.holdBackSelfPromotion(d, primary, cause) {
+		return false
+	}
+
+	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil)
 }
 
-// reportBlockedCommits says for what the primary waits, and which command ends it.
-func (v *view) reportBlockedCommits(d *draft, p *ag.Replica, cause string) {
-	d.addBlock(ag.ReasonCommitPending, "", p.Name,
+// causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why a self-promotion can end
+// that, and is "" if it cannot.
+func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps string) {
+	unfollowingMajority := v.unfollowingMajorityText(primary)
+
+	if v.configurationCommitIsStuck(primary) {
+		cause = fmt.Sprintf("a configuration change has waited for quorum for more than %s",
+			humanize.Duration(configurationCommitTimeout))
+
+		return cause, cmp.Or(v.whySelfPromotionNeedsNoOther(), unfollowingMajority)
+	}
+
+	if unfollowingMajority != "" && v.noSecondaryIsConnected(primary) {
+		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", primary.Local.RequiredToCommit)
+		return cause, unfollowingMajority
+	}
+
+	if v.passedOverReplicaDoesNotFollow(primary) {
+		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
+		if whyItHelps != "" {
+			cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
+				"and may have told it of later configuration changes"
+
+			return cause, whyItHelps
+		}
+	}
+
+	return "", ""
+}
+
+// holdBackSelfPromotion limits how often a self-promotion that has not helped is repeated. It reports whether the next
+// one must wait, or is not tried at all, and then adds a block.
+func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string) bool {
+	attempts := v.recentSelfPromotions()
+	if attempts == 0 {
+		return false
+	}
+
+	pause := selfPromotionPause << (attempts - 1)
+
+	remaining := pause - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+	if v.anyWasPassedOver(primary) {
+		remaining = 0 // The next self-promotion is certain to help, so it need not wait.
+	}
+
+	hasAttemptsLeft := attempts < maxSelfPromotions
+	if hasAttemptsLeft && remaining <= 0 {
+		return false
+	}
+
+	v.reportBlockedCommits(d, primary,
+		fmt.Sprintf("%s, and promoting it %s has not helped", cause, timesMoreText(attempts)))
+
+	if hasAttemptsLeft {
+		d.checkAgainIn(remaining, "the next attempt to promote %s again", primary.Name)
+	}
+
+	return true
+}
+
+// reportBlockedCommits adds a block that says what the primary's commits wait for, and which command ends the wait.
+func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string) {
+	until := cmp.Or(v.missingVotersText(primary), "its secondaries follow it again")
+
+	d.addBlock(ag.ReasonCommitPending, "", primary.Name,
 		"%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, "+
-			"which loses no data "+
-			"although it needs the flag: %s",
-		cause, cmp.Or(v.missingVotersText(p), "its secondaries follow it again"),
-		disconnectedText(v.policy, v.snapshot, p),
-		v.commands().ForceFailover(p.Name))
+			"which loses no data although it needs the flag: %s",
+		cause, until, disconnectedText(v.policy, v.snapshot, primary), v.commands().ForceFailover(primary.Name))
 }
 
 func timesMoreText(n int) string {
@@ -120,41 +155,43 @@ func timesMoreText(n int) string {
 	return fmt.Sprintf("%d more times", n)
 }
 
-// configurationCommitIsStuck: it has been waiting for too long.
-func (v *view) configurationCommitIsStuck(p *ag.Replica) bool {
-	return p.Local.CommitPendingFor >= configurationCommitTimeout
+// configurationCommitIsStuck reports whether a change of the group's configuration has waited too long for a quorum.
+func (v *view) configurationCommitIsStuck(primary *ag.Replica) bool {
+	return primary.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
-// waitsAfterSelfPromotion: the primary has just been promoted onto itself, and waits as before.
-func (v *view) waitsAfterSelfPromotion(p *ag.Replica) bool {
-	return p.Local.CommitPendingFor >= selfPromotionTimeout &&
-		v.recentSelfPromotions() > 0 &&
+// waitsAfterSelfPromotion reports whether the primary has just been promoted again, and a change of the configuration
+// waits for a quorum as it did before.
+func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
+	justPromotedAgain := v.recentSelfPromotions() > 0 &&
 		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
+
+	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
 
-// acknowledgesNothing is when [view.reportBlockedCommits] may name the command that promotes the primary onto itself.
-func (v *view) acknowledgesNothing(p *ag.Replica) bool {
-	return v.configurationCommitIsStuck(p) ||
-		v.noSecondaryIsConnected(p) ||
-		v.passedOverReplicaDoesNotFollow(p) ||
-		v.waitsAfterSelfPromotion(p)
+// acknowledgesNothing reports whether the primary's commits may be blocked in a way that a self-promotion can end. It
+// covers every case in which [view.reportBlockedCommits] suggests that command, so that the request is accepted.
+func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
+	if v.configurationCommitIsStuck(primary) || v.noSecondaryIsConnected(primary) {
+		return true
+	}
+
+	return v.passedOverReplicaDoesNotFollow(primary) || v.waitsAfterSelfPromotion(primary)
 }
 
-// noSecondaryIsConnected: in the primary's own view no secondary is connected, and commits wait for one, or forever:
-// a replica of a later promotion may have told the primary of it, also one that has joined again since.
-func (v *view) noSecondaryIsConnected(p *ag.Replica) bool {
-	if p.Local.RequiredToCommit < 1 && !slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return isReachable(&r) &&
-			(repair.Ahead(&r, p) ||
-				v.recordedSequence(r.Name) > p.Local.Sequence ||
-				v.currentReplicaCannotFollow(&r, p))
-	}) {
+// noSecondaryIsConnected reports whether the primary shows every synchronous secondary as disconnected, and that blocks
+// its commits. It blocks them if they wait for a secondary, or if the primary may have learned of a later promotion.
+func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
+	commitsNeedSecondary := primary.Local.RequiredToCommit >= 1
+	if !commitsNeedSecondary && !v.mayKnowOfLaterPromotion(primary) {
 		return false
 	}
 
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name != p.Name && r.Mode == ag.ModeSynchronous && (r.Remote == nil || r.Remote.Connected) {
+		replica := &v.snapshot.Replicas[i]
+
+		mayBeConnected := replica.Remote == nil || replica.Remote.Connected
+		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && mayBeConnected {
 			return false
 		}
 	}
@@ -162,22 +199,41 @@ func (v *view) noSecondaryIsConnected(p *ag.Replica) bool {
 	return true
 }
 
-// currentReplicaCannotFollow is what remains of that sign when the record was lost: a synchronous replica
-// has the primary's newest configuration and is not known to be cut off, and yet a whole round of the
-// ladder has not let it follow.
-func (v *view) currentReplicaCannotFollow(r, p *ag.Replica) bool {
-	rec := v.input.Memory.Recovery(r.Name)
+// mayKnowOfLaterPromotion reports whether a replica may have told the primary of a later promotion, after which the
+// primary's commits wait forever.
+func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
+	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		if !isReachable(&replica) {
+			return false
+		}
 
-	return rec != nil &&
-		rec.Attempts >= repairStepsBeforeSelfPromotion &&
-		v.isUnchecked(r) &&
-		r.Mode == ag.ModeSynchronous &&
-		r.Local.Role == ag.RoleResolving &&
-		r.Local.Sequence == p.Local.Sequence &&
-		!repair.CutOff(r, p)
+		// Only the Lease record still shows the later configuration of a replica that has rejoined since.
+		wasAhead := v.recordedSequence(replica.Name) > primary.Local.Sequence
+
+		return repair.Ahead(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
+	})
 }
 
-// whySelfPromotionNeedsNoOther: a promotion of the primary onto itself needs no other replica.
+// currentReplicaCannotFollow reports whether a synchronous replica with the primary's current configuration stays
+// RESOLVING after a whole round of repair steps, although it is not known to be cut off. After the Lease was lost, that
+// is the only remaining sign that the replica once had the configuration of a later promotion.
+func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
+	if !v.hadRoundOfRepairs(replica) || !v.isUnchecked(replica) {
+		return false
+	}
+
+	isCurrent := replica.Mode == ag.ModeSynchronous && replica.Local.Sequence == primary.Local.Sequence
+
+	return isCurrent && replica.Local.Role == ag.RoleResolving && !repair.CutOff(replica, primary)
+}
+
+// hadRoundOfRepairs reports whether the replica is still being repaired after the steps that precede a self-promotion.
+func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
+	recovery := v.input.Memory.Recovery(replica.Name)
+	return recovery != nil && recovery.Attempts >= repairStepsBeforeSelfPromotion
+}
+
+// whySelfPromotionNeedsNoOther returns why a self-promotion succeeds without any other replica, or "" if it needs one.
 func (v *view) whySelfPromotionNeedsNoOther() string {
 	if len(v.authority.Rule.Set) == 2 && v.witnessReplica() == nil && v.authority.Rule.K == 0 {
 		return "with two replicas and no required secondary it needs no other replica"
@@ -186,91 +242,103 @@ func (v *view) whySelfPromotionNeedsNoOther() string {
 	return ""
 }
 
-// unfollowingMajorityText: a majority answers, and one round of the ladder has not made it follow.
-func (v *view) unfollowingMajorityText(p *ag.Replica) string {
-	return v.respondingMajorityText(p, "%d of %d replicas answer and do not follow it", func(r *ag.Replica) bool {
-		rec := v.input.Memory.Recovery(r.Name)
-		tried := rec != nil && rec.Attempts >= repairStepsBeforeSelfPromotion
-		// joined again since, with the primary's own number
-		return tried || v.recordedSequence(r.Name) > p.Local.Sequence
-	})
+// unfollowingMajorityText says how many replicas respond and still do not follow the primary after a round of repair
+// steps. It returns "" unless they form a majority with the primary.
+func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
+	doesNotFollow := func(replica *ag.Replica) bool {
+		// A replica that was ahead of the primary counts at once. It has rejoined since, with the primary's number.
+		return v.hadRoundOfRepairs(replica) || v.recordedSequence(replica.Name) > primary.Local.Sequence
+	}
+
+	return v.respondingMajorityText(primary, "%d of %d replicas answer and do not follow it", doesNotFollow)
 }
 
-// whySelfPromotionCanSucceed: another promotion of the primary gets the replicas that it needs, whether they follow
-// it now or not.
-func (v *view) whySelfPromotionCanSucceed(p *ag.Replica) string {
-	return cmp.Or(v.whySelfPromotionNeedsNoOther(),
-		v.respondingMajorityText(p, "%d of %d replicas answer", func(*ag.Replica) bool {
-			return true
-		}))
+// whySelfPromotionCanSucceed returns why a self-promotion would get the votes that it needs, or "". It does not matter
+// whether the voters follow the primary now.
+func (v *view) whySelfPromotionCanSucceed(primary *ag.Replica) string {
+	if why := v.whySelfPromotionNeedsNoOther(); why != "" {
+		return why
+	}
+
+	return v.respondingMajorityText(primary, "%d of %d replicas answer", func(*ag.Replica) bool { return true })
 }
 
-// respondingMajorityText says how many others answer that would take part in another promotion of the primary and that
-// count, if that makes a majority with the primary itself. One that was passed over always counts.
-func (v *view) respondingMajorityText(p *ag.Replica, text string, counts func(*ag.Replica) bool) string {
-	voters := 1
-	here := 1
-	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == p.Name || r.Mode == ag.ModeAsynchronous {
+// respondingMajorityText counts the other voters that respond, would take part in a self-promotion and pass the filter.
+// A voter that was passed over need not pass the filter. If they form a majority with the primary, it returns format
+// filled with their number and the number of all other voters. Otherwise it returns "".
+func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter func(*ag.Replica) bool) string {
+	others := 0
+	responding := 0
+
+	for _, voter := range v.votingReplicas() {
+		if voter.Name == primary.Name {
 			continue
 		}
 
-		voters++
+		others++
 
-		if hasOtherRole(r) &&
-			r.Local.Role != ag.RoleNone &&
-			((r.Local.Sequence <= p.Local.Sequence && counts(r)) || v.wasPassedOver(r, p)) {
-			here++
+		if !hasOtherRole(voter) || voter.Local.Role == ag.RoleNone {
+			continue
+		}
+
+		isNotAhead := voter.Local.Sequence <= primary.Local.Sequence
+		if (isNotAhead && filter(voter)) || v.wasPassedOver(voter, primary) {
+			responding++
 		}
 	}
 
-	if voters == 1 || here < voters/2+1 {
+	// The primary is a voter too, and votes for itself.
+	majority := (others+1)/2 + 1
+	if others == 0 || responding+1 < majority {
 		return ""
 	}
 
-	return fmt.Sprintf(text, here-1, voters-1)
+	return fmt.Sprintf(format, responding, others)
 }
 
-// wasPassedOver: a person has chosen the primary over this replica, and both come from promotions of
-// the same number, as two that know nothing of each other can. The replica has the later changes
-// of the two, so that it never follows, until the primary's number is a later one. Asynchronous replicas and
-// witnesses are never called stale.
-func (v *view) wasPassedOver(r, p *ag.Replica) bool {
-	return (slices.Contains(v.authority.Stale, r.Name) || r.Mode != ag.ModeSynchronous) &&
-		r.Local.Sequence > p.Local.Sequence &&
-		r.Local.Sequence>>32 == p.Local.Sequence>>32
+// wasPassedOver reports whether a person has chosen the primary over this replica, and the replica's configuration
+// still looks newer. Two promotions that knew nothing of each other can have the same promotion count. The replica with
+// more changes since then never follows the other one, until that one is promoted again.
+func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
+	// Asynchronous replicas and witnesses are never recorded as stale.
+	mayBeLeftBehind := slices.Contains(v.authority.Stale, replica.Name) || replica.Mode != ag.ModeSynchronous
+	samePromotionCount := promotionCount(replica.Local.Sequence) == promotionCount(primary.Local.Sequence)
+
+	return mayBeLeftBehind && samePromotionCount && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// anyWasPassedOver: some replica was passed over, which another promotion of the primary ends for sure.
-func (v *view) anyWasPassedOver(p *ag.Replica) bool {
-	return slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return v.wasPassedOver(&r, p) })
+// anyWasPassedOver reports whether [view.wasPassedOver] holds for any replica. A self-promotion is certain to end that.
+func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
+	return slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return v.wasPassedOver(&r, primary) })
 }
 
-// passedOverReplicaDoesNotFollow: a replica that was passed over, or was promoted manually and has joined again since,
-// was told to follow, and has not for a while. It may have told the primary of its own number, after which nothing is
-// acknowledged there, though no view shows that anything waits.
-func (v *view) passedOverReplicaDoesNotFollow(p *ag.Replica) bool {
-	return slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		rec := v.input.Memory.Recovery(r.Name)
-		if rec == nil || timeBetween(rec.Since, v.now) < followTimeout {
+// passedOverReplicaDoesNotFollow reports whether a replica has not followed the primary for a while although it was
+// told to, after it was passed over, or was promoted manually and has rejoined. It may have told the primary of its
+// own sequence number. The primary then acknowledges nothing, although no system view shows that anything waits.
+func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
+	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		recovery := v.input.Memory.Recovery(replica.Name)
+		if recovery == nil || timeBetween(recovery.Since, v.now) < followTimeout {
 			return false
 		}
 
-		_, promoted := v.recordedManualPromotion(r.Name)
+		if v.wasPassedOver(&replica, primary) && recovery.Attempts > 0 {
+			return true
+		}
 
-		return (v.wasPassedOver(&r, p) && rec.Attempts > 0) ||
-			(promoted && hasOtherRole(&r) && rec.Attempts >= repairStepsBeforeSelfPromotion)
+		_, promotedManually := v.recordedManualPromotion(replica.Name)
+
+		return promotedManually && hasOtherRole(&replica) && v.hadRoundOfRepairs(&replica)
 	})
 }
 
-// missingVotersText names the voters that do not follow the primary.
-func (v *view) missingVotersText(p *ag.Replica) string {
+// missingVotersText completes "commits are blocked until" with the voters that are not connected to the primary. It
+// returns "" if all are connected.
+func (v *view) missingVotersText(primary *ag.Replica) string {
 	var missing []string
-	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name != p.Name && r.Mode != ag.ModeAsynchronous && (r.Remote == nil || !r.Remote.Connected) {
-			missing = append(missing, r.Name)
+	for _, voter := range v.votingReplicas() {
+		if voter.Name != primary.Name && !isConnectedToPrimary(voter) {
+			missing = append(missing, voter.Name)
 		}
 	}
 
@@ -281,64 +349,83 @@ func (v *view) missingVotersText(p *ag.Replica) string {
 	return "enough of " + strings.Join(missing, ", ") + " follow it again"
 }
 
-// recentSelfPromotions counts the newest changes in a row, of the last two hours, that were promotions of
-// a primary onto itself.
+// isConnectedToPrimary reports whether the primary shows the replica as connected.
+func isConnectedToPrimary(replica *ag.Replica) bool {
+	return replica.Remote != nil && replica.Remote.Connected
+}
+
+// recentSelfPromotions counts how many of the newest role changes in a row were self-promotions of the last primary,
+// within selfPromotionWindow.
 func (v *view) recentSelfPromotions() int {
-	n := 0
-	for _, h := range v.input.Memory.History {
-		if h.From != h.To ||
-			h.To != v.authority.LastPrimary ||
-			h.Kind == ag.ChangeAutomatic ||
-			timeBetween(h.CompletedAt, v.now) > selfPromotionWindow {
+	count := 0
+	for _, change := range v.input.Memory.History {
+		keptPrimary := change.From == change.To && change.To == v.authority.LastPrimary
+		isRecent := timeBetween(change.CompletedAt, v.now) <= selfPromotionWindow
+
+		// An automatic change that keeps the primary is a failover after its restart, not a self-promotion.
+		if !keptPrimary || change.Kind == ag.ChangeAutomatic || !isRecent {
 			break
 		}
 
-		n++
+		count++
 	}
 
-	return n
+	return count
 }
 
-// startSelfPromotion takes the primary offline, to promote it again: it never loses the Lease.
-func (v *view) startSelfPromotion(d *draft, p *ag.Replica, kind ag.OperationKind, cause string, req *ag.Request) bool {
+// startSelfPromotion records the operation and takes the primary offline, in order to promote it again. The primary
+// keeps the Lease throughout.
+func (v *view) startSelfPromotion(
+	d *draft,
+	primary *ag.Replica,
+	kind ag.OperationKind,
+	cause string,
+	request *ag.Request,
+) bool {
+	name := primary.Name
+
 	next := v.authority.Clone()
-	next.Operation = v.newOperation(kind, ag.PhaseDemoting, p.Name, p.Name, cause, v.policy.SwitchoverMax, req)
+	next.Operation = v.newOperation(kind, ag.PhaseDemoting, name, name, cause, v.policy.SwitchoverMax, request)
+
 	d.addAction(ag.Swap{
 		Next:   next,
-		Why:    fmt.Sprintf("%s is promoted again: %s", p.Name, cause),
+		Why:    fmt.Sprintf("%s is promoted again: %s", name, cause),
 		Result: v.runningResult(next.Operation),
 	})
-	d.addEvent(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", p.Name, cause)
-	v.demotePrimary(d, p, "to be promoted again")
+	d.addEvent(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", name, cause)
+	v.demotePrimary(d, primary, "to be promoted again")
 
 	return true
 }
 
-// isSelfPromotion: this operation promotes the primary onto itself.
+// isSelfPromotion reports whether the operation's target is the replica that was the primary before it.
 func isSelfPromotion(op *ag.Operation) bool { return op.From != "" && op.From == op.Target }
 
-// completeSelfPromotion is its second half: the primary is offline, and no other replica was told to become PRIMARY.
-func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, p *ag.Replica) bool {
-	if v.awaitEarlierHolders(d, p) {
+// completeSelfPromotion promotes the primary again once it is offline. No other replica was told to become PRIMARY
+// meanwhile, so there is nothing to compare.
+func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) bool {
+	if v.awaitEarlierHolders(d, primary) {
 		return true
 	}
 
 	next := v.authority.Clone()
 	next.Unfenced = nil
-	next.Operation = v.withStep(op, ag.PhasePromoting, "%s is offline; promote it again", p.Name)
+	next.Operation = v.withStep(op, ag.PhasePromoting, "%s is offline; promote it again", primary.Name)
 	v.extendDeadline(op, next.Operation)
 
-	f := v.promotionStatement(op, &next, p)
-	f.Lossless = len(v.authority.Manual) == 0
+	// Only a replica that was promoted manually can have commits that the primary lacks.
+	promotion := v.promotionStatement(op, &next, primary)
+	promotion.Lossless = len(v.authority.Manual) == 0
+
 	if op.Kind == ag.OperationForced {
-		v.markAllStaleExcept(&next, p)
-		next.Manual = nil // a person has chosen this one
+		v.markAllStaleExcept(&next, primary)
+		next.Manual = nil // A person has chosen the primary over the replicas that were promoted manually.
 	}
 
-	d.addAction(ag.Swap{Next: next, Why: p.Name + " is offline and is promoted again"})
-	d.addAction(f)
-	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", p.Name, v.authority.Epoch)
-	d.checkAgainSoon("%s to become PRIMARY", p.Name)
+	d.addAction(ag.Swap{Next: next, Why: primary.Name + " is offline and is promoted again"})
+	d.addAction(promotion)
+	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", primary.Name, v.authority.Epoch)
+	d.checkAgainSoon("%s to become PRIMARY", primary.Name)
 
 	return true
 }

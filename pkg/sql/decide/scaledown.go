@@ -9,114 +9,125 @@ import (
 
 // ruleScaleDown switches over from a primary that is to be removed, once the replicas that stay are synchronized.
 func ruleScaleDown(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	if p == nil || !v.policy.Leaves(p.Name) || !allDatabasesOnline(p) {
+	primary := v.confirmedPrimary()
+	if primary == nil || !v.policy.Leaves(primary.Name) || !allDatabasesOnline(primary) {
 		return false
 	}
 
-	g := scaling.Group{
+	group := scaling.Group{
 		Policy:    v.policy,
 		Memory:    v.input.Memory,
 		Snapshot:  v.snapshot,
 		Authority: v.authority,
-		Primary:   p,
+		Primary:   primary,
 	}
-	if g.Next().Step != scaling.SwitchOver {
+	if group.Next().Step != scaling.SwitchOver {
 		return false
 	}
 
 	target := v.targetAmong(func(r *ag.Replica) bool {
-		return !v.policy.Leaves(r.Name) && nodeStays(r) && !r.Upgrades(p)
+		return !v.policy.Leaves(r.Name) && nodeStays(r) && !r.Upgrades(primary)
 	})
 	if target == "" || !v.policy.External {
-		d.findNoSuccessor(p.Name, v.whyNoSuccessor())
+		d.findNoSuccessor(primary.Name, v.whyNoSuccessor())
 		return false
 	}
 
-	if why := v.whySwitchoverMustWait(p, v.snapshot.Find(target)); why != "" {
-		d.findNoSuccessor(p.Name, "the switchover waits: "+why)
+	if why := v.whySwitchoverMustWait(primary, v.snapshot.Find(target)); why != "" {
+		d.findNoSuccessor(primary.Name, "the switchover waits: "+why)
 		return false
 	}
 
-	// A switchover that was aborted is not repeated at once, and neither follows one directly upon a failover.
-	if h := v.input.Memory.History; len(h) > 0 && (h[0].Kind != ag.ChangePlanned || h[0].Result != ag.ChangeDone) {
-		if left := v.policy.MinBetween - timeBetween(v.input.Memory.LastRoleChangeAt, v.now); left > 0 {
-			d.checkAgainIn(left, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
+	// The switchover does not directly follow a failover or an aborted switchover.
+	if history := v.input.Memory.History; len(history) > 0 {
+		lastWasCleanSwitchover := history[0].Kind == ag.ChangePlanned && history[0].Result == ag.ChangeDone
+		remaining := v.policy.MinBetween - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+
+		if !lastWasCleanSwitchover && remaining > 0 {
+			d.checkAgainIn(remaining, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
 			return false
 		}
 	}
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, p.Name+" is being removed from the group",
+	return v.startSwitchover(d, ag.OperationSwitchover, target, primary.Name+" is being removed from the group",
 		v.policy.SwitchoverMax, nil)
 }
 
-// whyNoSuccessor says why no replica that stays takes over by itself: the command for one that can on
-// request, or the rule that refuses each.
+// whyNoSuccessor says why none of the replicas that stay takes over automatically. If one can take over on request, it
+// gives the command for that. Otherwise it gives the reason for each replica.
 func (v *view) whyNoSuccessor() string {
 	why := "no replica that stays can take over now"
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if v.policy.Leaves(r.Name) {
+		replica := &v.snapshot.Replicas[i]
+		if v.policy.Leaves(replica.Name) {
 			continue
 		}
 
-		x := v.whyNoSwitchoverTo(r)
-		switch {
-		case !x.isZero():
-		case r.Upgrades(v.leaseHolder()):
-			x.why = "it runs a newer major version, from which there is no way back"
-		case !nodeStays(r):
-			x.why = "its node " + r.Pod.Node + " is being drained"
-		default:
-			return r.Name + " takes over only on request: " + v.commands().FailoverTo(r.Name)
+		refused := v.whyNoSwitchoverTo(replica)
+		if refused.isZero() {
+			switch {
+			case replica.Upgrades(v.leaseHolder()):
+				refused.why = "it runs a newer major version, from which there is no way back"
+			case !nodeStays(replica):
+				refused.why = "its node " + replica.Pod.Node + " is being drained"
+			default:
+				return replica.Name + " takes over only on request: " + v.commands().FailoverTo(replica.Name)
+			}
 		}
 
-		why += "; " + r.Name + ": " + ag.RefusalText(x.rule, x.why)
+		why += "; " + replica.Name + ": " + ag.RefusalText(refused.rule, refused.why)
 	}
 
 	return why
 }
 
-// refuseLeavingReplica refuses a replica that is being removed and is no longer synchronous by its own configuration.
-// It stays in the recorded set until R17, but commits do not wait for it.
-func (v *view) refuseLeavingReplica(r *ag.Replica) refusal {
-	if c := r.Lists(r.Name); v.policy.Leaves(r.Name) &&
-		c != nil &&
-		c.Mode != ag.ModeSynchronous &&
-		!v.wasLastPrimary(r) {
+// refuseLeavingReplica refuses to promote a replica that is being removed and is no longer synchronous by its own
+// configuration. The Lease lists it until it has left the group (R17), but commits do not wait for it.
+func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
+	ownEntry := replica.Lists(replica.Name)
+	isNoLongerSynchronous := ownEntry != nil && ownEntry.Mode != ag.ModeSynchronous
+
+	if v.policy.Leaves(replica.Name) && isNoLongerSynchronous && !v.wasLastPrimary(replica) {
 		return newRefusal("R12", "it is being removed, and commits no longer wait for it")
 	}
 
 	return refusal{}
 }
 
-// refuseFormerWitness refuses a witness that may have been removed. The others change the configuration without it
-// then, so its sequence number does not show that a secondary has fallen behind.
-func (v *view) refuseFormerWitness(w *ag.Replica) refusal {
-	omitted := slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return isReachable(&r) && r.Local.Sequence >= w.Local.Sequence && r.Omits(w.Name)
+// refuseFormerWitness refuses to count a witness that may have been removed. The other replicas then change the
+// configuration without it, so its sequence number does not show that a secondary has fallen behind.
+func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
+	missingInNewerConfiguration := slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
+		return isReachable(&r) && r.Local.Sequence >= witness.Local.Sequence && r.Omits(witness.Name)
 	})
-	if (omitted || v.input.Memory.Returning(w.Name)) && !v.omits("former witness") {
+
+	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.Returning(witness.Name)
+	if mayHaveBeenRemoved && !v.omits("former witness") {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
 
 	return refusal{}
 }
 
-// mayHaveOutdatedVolume reports whether the replica may have a volume from before its removal: it returns, and its
-// configuration is older than the last primary's recorded one. No block suggests forcing such a replica.
-func (v *view) mayHaveOutdatedVolume(r *ag.Replica) bool {
-	last := v.recordedSequence(v.authority.LastPrimary)
-	return v.input.Memory.Returning(r.Name) && !v.authority.Rule.Has(r.Name) && (last == 0 || r.Local.Sequence < last)
+// mayHaveOutdatedVolume reports whether the replica is returning to the group, and may have a volume from before its
+// removal. No block suggests forcing such a replica.
+func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
+	isReturning := v.input.Memory.Returning(replica.Name) && !v.authority.Rule.Has(replica.Name)
+
+	primarySequence := v.recordedSequence(v.authority.LastPrimary)
+	mayHaveOlderConfiguration := primarySequence == 0 || replica.Local.Sequence < primarySequence
+
+	return isReturning && mayHaveOlderConfiguration
 }
 
-// wasRemovedBefore reports whether the newest configuration, which is the holder's if there is one, does not
-// have this replica.
-// A recreated record leaves it out: it is new, or its volume is from before its removal.
-func (v *view) wasRemovedBefore(r, holder *ag.Replica) bool {
-	if holder == nil {
-		holder = scaling.Newest(v.snapshot)
+// wasRemovedBefore reports whether the group's newest configuration lacks this replica, which is then new or has a
+// volume from before its removal. A recreated Lease record leaves it out. holder is nil if there is no primary.
+func (v *view) wasRemovedBefore(replica, holder *ag.Replica) bool {
+	newest := holder
+	if newest == nil {
+		newest = scaling.Newest(v.snapshot)
 	}
 
-	return holder != nil && holder.Name != r.Name && holder.Omits(r.Name)
+	return newest != nil && newest.Name != replica.Name && newest.Omits(replica.Name)
 }

@@ -7,54 +7,68 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// publishGracePeriod is how long the ONLINE databases of a new primary wait for its other ones. With the passes that
-// record the phase and end it, they are published within 3 s.
+// publishGracePeriod is how long a new primary with only some databases ONLINE waits for the others before it gets
+// clients. With the passes that begin and end phase publishing, clients arrive within 3 s.
 const publishGracePeriod = 2 * second
 
-// isServing tells whether clients and secondaries may be sent to this primary. It is no proof that the primary has
-// every database: whatever discards a copy needs [online].
-func (v *view) isServing(p *ag.Replica) bool {
-	op := v.authority.Operation
-	// a slow reading was that wait
-	waited := op == nil ||
-		(op.Phase == ag.PhasePublishing && (v.timeInPhase() >= publishGracePeriod || p.Local.Slow != nil))
+// isServing reports whether clients and secondaries may be sent to this primary. It is no proof that the primary has
+// every database: whatever discards a copy must check [allDatabasesOnline].
+func (v *view) isServing(primary *ag.Replica) bool {
+	if allDatabasesOnline(primary) {
+		return true
+	}
 
-	return allDatabasesOnline(p) ||
-		(waited && anyDatabaseOnline(p) && len(v.authority.Unfenced) == 0 && v.whyDatabaseNeverOpens(p) == "")
+	// A primary with only some databases ONLINE serves those, after a short wait for the others.
+	if op := v.authority.Operation; op != nil {
+		// A slow reading of the primary's databases has already taken that time.
+		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.Slow != nil
+		if op.Phase != ag.PhasePublishing || !hasWaited {
+			return false
+		}
+	}
+
+	return anyDatabaseOnline(primary) && len(v.authority.Unfenced) == 0 && v.whyDatabaseNeverOpens(primary) == ""
 }
 
 func anyDatabaseOnline(r *ag.Replica) bool {
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State == ag.DatabaseOnline })
 }
 
-// databasesNotOnline lists the replica's databases that are not ONLINE, as "database orders is RECOVERING".
-func databasesNotOnline(r *ag.Replica) []string {
-	var out []string
-	for _, db := range r.Local.Databases {
+// databasesNotOnline describes each of the replica's databases that is not ONLINE, as "database orders is RECOVERING".
+func databasesNotOnline(replica *ag.Replica) []string {
+	var descriptions []string
+	for _, db := range replica.Local.Databases {
 		if db.NotOnline() {
-			out = append(out, "database "+db.Name+" is "+string(db.State))
+			descriptions = append(descriptions, "database "+db.Name+" is "+string(db.State))
 		}
 	}
 
-	return out
+	return descriptions
 }
 
-func notOnlineText(r *ag.Replica) string { return humanize.Some(databasesNotOnline(r), 5) }
+// notOnlineText describes the first few of the replica's databases that are not ONLINE, for a message.
+func notOnlineText(replica *ag.Replica) string {
+	const maxListed = 5
+	return humanize.Some(databasesNotOnline(replica), maxListed)
+}
 
-// withServedDatabasesOnly is r without what the primary says about databases that it has not opened itself. No
-// secondary can synchronize these, and repairing it would interrupt the others.
-func withServedDatabasesOnly(r, p *ag.Replica) *ag.Replica {
-	if p == nil || r.Remote == nil || allDatabasesOnline(p) || !anyDatabaseOnline(p) {
-		return r
+// withServedDatabasesOnly returns the replica without what a partly ONLINE primary reports about the databases that it
+// has not opened itself. No secondary can synchronize those, and repairing a secondary for them would interrupt the
+// other databases. primary may be nil.
+func withServedDatabasesOnly(replica, primary *ag.Replica) *ag.Replica {
+	isPartlyOnline := primary != nil && !allDatabasesOnline(primary) && anyDatabaseOnline(primary)
+	if !isPartlyOnline || replica.Remote == nil {
+		return replica
 	}
 
-	c := *r
-	remote := *r.Remote
+	remote := *replica.Remote
 	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
-		own := findDatabase(p.Local.Databases, db.Name)
-		return own != nil && own.NotOnline()
+		onPrimary := findDatabase(primary.Local.Databases, db.Name)
+		return onPrimary != nil && onPrimary.NotOnline()
 	})
-	c.Remote = &remote
 
-	return &c
+	filtered := *replica
+	filtered.Remote = &remote
+
+	return &filtered
 }

@@ -7,82 +7,103 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleSlowCommits remembers a slow commit for one more pass. A client that gives up and tries again begins a
-// new wait, which one pass may find young.
+// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report. It remembers a slow commit
+// for one more pass: a client that times out and retries begins a new wait, which that pass may find still short.
 func ruleSlowCommits(v *view, d *draft) bool {
-	p := v.confirmedPrimary()
-	w := &d.result.Watch
-	if p == nil {
-		w.SlowCommits = 0
-		w.Unacknowledged = nil
+	const thisAndNextPass = 2
+
+	watch := &d.result.Watch
+
+	primary := v.confirmedPrimary()
+	if primary == nil {
+		watch.SlowCommits = 0
+		watch.Unacknowledged = nil
 
 		return false
 	}
 
-	w.Unacknowledged = v.unacknowledgedCopies(p)
-	// A commit whose client gave up before any pass saw it wait shows only in the log, and in the locks that it keeps.
-	overdue := slices.ContainsFunc(w.Unacknowledged, func(u ag.Unacknowledged) bool {
+	watch.Unacknowledged = v.unacknowledgedCopies(primary)
+
+	// If a client canceled its commit before any pass saw it wait, that commit shows only as log that is not
+	// acknowledged, and in the locks that it keeps.
+	logIsOverdue := slices.ContainsFunc(watch.Unacknowledged, func(u ag.Unacknowledged) bool {
 		return v.timeSince(u.Since) >= slowCommitThreshold
 	})
+	lockWait := primary.Local.LockWait
+	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watch.SlowCommits > 0)
+
 	switch {
-	case commitIsStalled(p, v.watch.SlowLog):
-		w.SlowCommits, w.SlowLog = 2, logEndsText(p)
-	case overdue && (p.Local.LockWait >= slowCommitThreshold || (p.Local.LockWait > 0 && v.watch.SlowCommits > 0)):
-		w.SlowCommits = 2
+	case commitIsStalled(primary, v.watch.SlowLog):
+		watch.SlowCommits = thisAndNextPass
+		watch.SlowLog = logEndsText(primary)
+	case logIsOverdue && locksAreHeld:
+		watch.SlowCommits = thisAndNextPass
 	default:
-		w.SlowCommits = max(v.watch.SlowCommits-1, 0)
+		watch.SlowCommits = max(v.watch.SlowCommits-1, 0)
 	}
 
 	return false
 }
 
 // unacknowledgedCopies lists the copies that commits wait for, and that have not acknowledged all of the primary's log.
-func (v *view) unacknowledgedCopies(p *ag.Replica) []ag.Unacknowledged {
-	var out []ag.Unacknowledged
+func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
+	var copies []ag.Unacknowledged
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Mode != ag.ModeSynchronous || r.Remote == nil {
+		secondary := &v.snapshot.Replicas[i]
+		if secondary.Mode != ag.ModeSynchronous || secondary.Remote == nil {
 			continue
 		}
 
-		for _, c := range r.Remote.Databases {
-			// A primary may show the least position of its secondaries as its own, so the secondary's counts too.
-			if c.Sync != ag.SyncSynchronized ||
-				c.HardenedLSN == "" ||
-				(!hardenedBeyond(p, c) && !hardenedBeyond(r, c)) {
+		for _, acknowledged := range secondary.Remote.Databases {
+			if acknowledged.Sync != ag.SyncSynchronized || acknowledged.HardenedLSN == "" {
 				continue
 			}
 
-			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.input.Clock.Ended}
-			for _, old := range v.watch.Unacknowledged {
-				if old.Replica == u.Replica && old.Database == u.Database && old.After == u.After {
-					u = old
-				}
+			// A primary may show the lowest position of its secondaries as its own, so the secondary's counts too.
+			if hardenedBeyond(primary, acknowledged) || hardenedBeyond(secondary, acknowledged) {
+				copies = append(copies, v.unacknowledgedEntry(secondary.Name, acknowledged))
 			}
-
-			out = append(out, u)
 		}
 	}
 
-	return out
+	return copies
 }
 
-// hardenedBeyond reports whether the replica has more log of a database than c shows.
-func hardenedBeyond(r *ag.Replica, c ag.Database) bool {
-	own := findDatabase(r.Local.Databases, c.Name)
-	return own != nil && ag.CompareLSN(own.HardenedLSN, c.HardenedLSN) > 0
+// unacknowledgedEntry returns the entry for a copy that has not acknowledged all log. If the copy has not advanced
+// since the last pass, that is the old entry, so that the wait keeps its start.
+func (v *view) unacknowledgedEntry(replica string, db ag.Database) ag.Unacknowledged {
+	entry := ag.Unacknowledged{Replica: replica, Database: db.Name, After: db.HardenedLSN, Since: v.input.Clock.Ended}
+	for _, old := range v.watch.Unacknowledged {
+		if old.Replica == entry.Replica && old.Database == entry.Database && old.After == entry.After {
+			entry = old
+		}
+	}
+
+	return entry
 }
 
-// commitIsStalled: a commit waits for secondaries. Or one did, and its client has given up: it then keeps its locks,
-// others wait for those, and nothing has been written to the log since.
-func commitIsStalled(primary *ag.Replica, slowLog string) bool {
-	l := primary.Local
-	return l.CommitWait >= slowCommitThreshold || (l.LockWait > 0 && slowLog != "" && slowLog == logEndsText(primary))
+// hardenedBeyond reports whether the replica has hardened more log of that database than the given copy shows.
+func hardenedBeyond(replica *ag.Replica, db ag.Database) bool {
+	own := findDatabase(replica.Local.Databases, db.Name)
+	return own != nil && ag.CompareLSN(own.HardenedLSN, db.HardenedLSN) > 0
 }
 
-func logEndsText(r *ag.Replica) string {
-	ends := make([]string, len(r.Local.Databases))
-	for i, db := range r.Local.Databases {
+// commitIsStalled reports whether a commit on the primary waits too long for secondaries. lastSlowLog is the
+// [logEndsText] from when a slow commit was last seen, or "".
+func commitIsStalled(primary *ag.Replica, lastSlowLog string) bool {
+	if primary.Local.CommitWait >= slowCommitThreshold {
+		return true
+	}
+
+	// A slow commit that its client has canceled is no longer seen waiting. But it keeps its locks, other sessions wait
+	// for those, and nothing has been written to the log since.
+	return primary.Local.LockWait > 0 && lastSlowLog != "" && lastSlowLog == logEndsText(primary)
+}
+
+// logEndsText returns where the logs of the replica's databases end, as one text that changes when any of them grows.
+func logEndsText(replica *ag.Replica) string {
+	ends := make([]string, len(replica.Local.Databases))
+	for i, db := range replica.Local.Databases {
 		ends[i] = db.HardenedLSN
 	}
 

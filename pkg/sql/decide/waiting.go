@@ -10,50 +10,57 @@ import (
 )
 
 const (
-	// commitWaitGracePeriod is how long commits may wait for a secondary that comes back by itself, as
-	// after a restart, before people are told.
+	// commitWaitGracePeriod is how long commits may wait for a secondary before that is reported. A secondary often
+	// comes back by itself, as after a restart.
 	commitWaitGracePeriod = 15 * second
-	// loweringTimeout is what a durability that is lowered may take besides, before the same: longer
-	// than that means that lowering hangs.
+	// loweringTimeout is the additional time that the instance manager gets to lower the number of required
+	// secondaries. If commits wait even longer, the lowering is stuck.
 	loweringTimeout = 60 * second
-	// commitsBlockedPrefix begins the message of such a block.
+	// commitsBlockedPrefix begins the message of a block that says that commits wait.
 	commitsBlockedPrefix = "commits are blocked: "
 )
 
-// ruleCommitsWait says that the primary acknowledges nothing where fewer secondaries are
-// SYNCHRONIZED than commits wait for: the user's durability at work, but a person must not have to
-// guess it. It changes nothing: what brings the secondaries back is the ladder's.
+// ruleCommitsWait adds a block when commits have waited for a while, because fewer secondaries are SYNCHRONIZED than
+// they require. That is the durability that the user has asked for, but a person must not have to guess it. The rule
+// only reports: the repair steps bring the secondaries back.
 func ruleCommitsWait(v *view, d *draft) bool {
-	w := &d.result.Watch
+	op := v.authority.Operation
+	if op != nil && op.Target == v.authority.LastPrimary {
+		return false // While the last primary is promoted again, the wait of its commits keeps counting.
+	}
 
-	p := v.confirmedPrimary()
+	primary := v.confirmedPrimary()
+
 	why := ""
-	if p != nil && v.authority.Operation == nil {
-		why = cmp.Or(v.whyDatabaseNeverOpens(p), v.whyCommitsWait(p))
+	if primary != nil && op == nil {
+		why = cmp.Or(v.whyDatabaseNeverOpens(primary), v.whyCommitsWait(primary))
 	}
 
-	switch op := v.authority.Operation; {
-	case op != nil && op.Target == v.authority.LastPrimary:
-		return false // the last primary is promoted again: commits have waited since before
-	case why == "":
-		w.CommitsWait = 0
-		return false
-	case w.CommitsWait == 0:
-		w.CommitsWait = v.input.Clock.Ended
-	}
-
-	if left := v.allowedCommitWait() - v.timeSince(w.CommitsWait); left > 0 {
-		d.checkAgainIn(left, "the secondaries that commits wait for")
+	watch := &d.result.Watch
+	if why == "" {
+		watch.CommitsWait = 0
 		return false
 	}
 
-	if !d.hasBlock(ag.ReasonCommitPending) && !d.hasBlock(ag.ReasonCommitsWait) && !v.configurationCommitIsStuck(p) {
-		d.addBlock(ag.ReasonCommitsWait, "", p.Name, "%s", why)
+	if watch.CommitsWait == 0 {
+		watch.CommitsWait = v.input.Clock.Ended
+	}
+
+	if remaining := v.allowedCommitWait() - v.timeSince(watch.CommitsWait); remaining > 0 {
+		d.checkAgainIn(remaining, "the secondaries that commits wait for")
+		return false
+	}
+
+	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
+	if !isAlreadyReported && !v.configurationCommitIsStuck(primary) {
+		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
 	}
 
 	return false
 }
 
+// allowedCommitWait returns how long commits may wait for secondaries before that is reported. It is longer if the
+// instance manager is expected to end the wait by lowering the number of required secondaries.
 func (v *view) allowedCommitWait() time.Duration {
 	if v.durabilityIsFixed() {
 		return commitWaitGracePeriod
@@ -62,69 +69,75 @@ func (v *view) allowedCommitWait() time.Duration {
 	return max(v.policy.RelaxAfter, commitWaitGracePeriod) + loweringTimeout
 }
 
-// durabilityIsFixed: the number is the user's, and stays.
+// durabilityIsFixed reports whether the number of required secondaries is never lowered, because the spec has
+// durability Required or sets the number itself.
 func (v *view) durabilityIsFixed() bool { return v.policy.Required || v.policy.K >= 0 }
 
-// whyDatabaseNeverOpens is why a database never opens on this primary, or nothing: a person has forced a replica whose
-// copy had not joined the group. No secondary is helped under such a primary.
-func (v *view) whyDatabaseNeverOpens(p *ag.Replica) string {
-	for _, db := range p.Local.Databases {
-		if db.State != ag.DatabaseRestoring || isInGroup(p, db.Name) {
+// whyDatabaseNeverOpens returns why a database can never open on this primary, or "". That happens when a person has
+// forced a replica whose copy had not joined the group. No secondary is repaired under such a primary.
+func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
+	for _, db := range primary.Local.Databases {
+		if db.State != ag.DatabaseRestoring || isInGroup(primary, db.Name) {
 			continue
 		}
 
-		way := "bring back a replica that has it, and force a failover to that one"
-		if r := v.mostCompleteReplica(); r != nil {
-			way = "force a failover to a replica that has it" + v.forceAdvice(r.Name)
+		remedy := "bring back a replica that has it, and force a failover to that one"
+		if replica := v.mostCompleteReplica(); replica != nil {
+			remedy = "force a failover to a replica that has it" + v.forceAdvice(replica.Name)
 		}
 
 		return fmt.Sprintf(commitsBlockedPrefix+"database %s is RESTORING outside the group on the primary; %s",
-			db.Name, way)
+			db.Name, remedy)
 	}
 
 	return ""
 }
 
-// whyCommitsWait is why commits wait on this primary, or nothing.
-func (v *view) whyCommitsWait(p *ag.Replica) string {
-	k := int(p.Local.RequiredToCommit)
-	have := 0
-
-	if k < 1 || len(p.Local.Databases) == 0 {
+// whyCommitsWait returns a message that names the missing secondaries if fewer are synchronized than the primary's
+// commits require, or "".
+func (v *view) whyCommitsWait(primary *ag.Replica) string {
+	required := int(primary.Local.RequiredToCommit)
+	if required < 1 || len(primary.Local.Databases) == 0 {
 		return ""
 	}
 
+	synchronized := 0
+
 	var missing []string
+
 	for i := range v.snapshot.Replicas {
-		r := &v.snapshot.Replicas[i]
-		if r.Name == p.Name || r.Mode != ag.ModeSynchronous {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name == primary.Name || replica.Mode != ag.ModeSynchronous {
 			continue
 		}
 
-		switch x := v.whyNotSynchronized(withServedDatabasesOnly(r, p)); {
-		case x.isZero():
-			have++
-		case !isReachable(r):
-			missing = append(missing, r.Name+": "+unreachableText(r))
+		refused := v.whyNotSynchronized(withServedDatabasesOnly(replica, primary))
+
+		switch {
+		case refused.isZero():
+			synchronized++
+		case !isReachable(replica):
+			missing = append(missing, replica.Name+": "+unreachableText(replica))
 		default:
-			missing = append(missing, r.Name+": "+x.why)
+			missing = append(missing, replica.Name+": "+refused.why)
 		}
 	}
 
-	if have >= k {
+	if synchronized >= required {
 		return ""
 	}
 
-	way := "the durability can be lowered in the spec"
+	remedy := "the durability can be lowered in the spec"
+
 	switch {
-	case !v.policy.External: // removing the field leaves the number as it is
-		way = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
-			"number: set it to %d", have)
+	case !v.policy.External: // The message gives a value, because removing the field leaves the number as it is.
+		remedy = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
+			"number: set it to %d", synchronized)
 	case !v.durabilityIsFixed():
-		way = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
+		remedy = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
 			"must be connected"
 	}
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
-		k, have, strings.Join(missing, "; "), way, disconnectedText(v.policy, v.snapshot, p))
+		required, synchronized, strings.Join(missing, "; "), remedy, disconnectedText(v.policy, v.snapshot, primary))
 }

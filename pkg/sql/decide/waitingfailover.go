@@ -9,25 +9,27 @@ import (
 // closed and its replica is taken offline, and begin the promotion later. If another replica has become primary by
 // then, the late one deposes it or lacks its commits. So no other replica is promoted while the statement waits (R21).
 
-// abandonedFailoverWaits reports whether the FAILOVER of this grant still waits on a server that is offline.
-func (v *view) abandonedFailoverWaits(g ag.Grant) bool {
-	if !g.Promoted || g.Run.Same(v.authority.Holder) {
+// abandonedFailoverWaits reports whether the FAILOVER that was sent under this earlier grant of the Lease still waits,
+// although its replica was taken offline.
+func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
+	if !grant.Promoted || grant.Run.Same(v.authority.Holder) {
 		return false
 	}
 
-	r := v.snapshot.Find(g.Run.Replica)
-	if !mayBeRun(r, g.Run) || !hasOtherRole(r) {
+	replica := v.snapshot.Find(grant.Run.Replica)
+	if !mayBeRun(replica, grant.Run) || !hasOtherRole(replica) {
 		return false
 	}
 
-	return r.Local.FailoverWaits && r.Local.OperationalState == ag.OperationalOffline
+	return replica.Local.FailoverWaits && replica.Local.OperationalState == ag.OperationalOffline
 }
 
-// retractOffline removes the record that OFFLINE has ended a promotion whose FAILOVER still waits. The replica is then
-// taken offline again when the statement has stopped waiting. It reports whether it has changed the record.
+// retractOffline corrects a Lease record that says that OFFLINE has ended a promotion, although its FAILOVER still
+// waits. The replica is then taken offline again when the statement has stopped waiting. The result reports whether
+// the record was changed.
 func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
-	for i, g := range v.authority.Unfenced {
-		if !g.Offline || !v.abandonedFailoverWaits(g) {
+	for i, grant := range v.authority.Unfenced {
+		if !grant.Offline || !v.abandonedFailoverWaits(grant) {
 			continue
 		}
 
@@ -35,16 +37,16 @@ func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
 		next.Unfenced[i].Offline = false
 
 		for j := range next.Abandoned {
-			if next.Abandoned[j].Epoch == g.Epoch {
+			if next.Abandoned[j].Epoch == grant.Epoch {
 				next.Abandoned[j].Ended = false
 			}
 		}
 
-		why := "the FAILOVER on " + g.Run.Replica + " still waits"
+		why := "the FAILOVER on " + grant.Run.Replica + " still waits"
 		next.Operation = v.withStep(op, op.Phase, "%s", why)
 
 		d.addAction(ag.Swap{Next: next, Why: why})
-		d.checkAgainSoon("the FAILOVER on %s to stop waiting", g.Run.Replica)
+		d.checkAgainSoon("the FAILOVER on %s to stop waiting", grant.Run.Replica)
 
 		return true
 	}

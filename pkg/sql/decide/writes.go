@@ -11,17 +11,17 @@ import (
 )
 
 const (
-	// slowCommitThreshold is how long a commit may wait for secondaries before writes are in doubt. Passes are two
-	// seconds apart, and people must know within five.
+	// slowCommitThreshold is how long a commit may wait for secondaries before writes are reported as slow. Passes are
+	// two seconds apart, and people must know within five.
 	slowCommitThreshold = second
-	// slowConfigurationThreshold is the same for a change of the group's configuration, whose age is
-	// known in whole seconds.
+	// slowConfigurationThreshold is that limit for a change of the group's configuration, whose age is known only in
+	// whole seconds.
 	slowConfigurationThreshold = 2 * second
-	// blockedWritesThreshold is how long either may wait before writes count as down.
+	// blockedWritesThreshold is how long a commit or such a change may wait before writes are reported as blocked.
 	blockedWritesThreshold = 5 * second
 )
 
-// Pass is what one pass saw, decided and did.
+// Pass is what the operator saw, decided and did in one pass over a group.
 type Pass struct {
 	Now      time.Time
 	Policy   ag.Policy
@@ -33,7 +33,8 @@ type Pass struct {
 	Memory    ag.Memory
 }
 
-// Holder is the replica that may write, or nothing.
+// Holder returns the replica that may write, or "". That is the holder of the Lease. For a group with clusterType NONE
+// and no Lease, it is the only replica that is PRIMARY.
 func (p Pass) Holder() string {
 	if p.Authority.Exists || p.Policy.External {
 		return p.Authority.Holder.Replica
@@ -46,106 +47,121 @@ func (p Pass) Holder() string {
 	return ""
 }
 
-// Writes tells whether an application can commit through the write Service after this pass. It is only
-// reported: no decision rests on it.
+// Writes returns whether an application can commit through the write Service after this pass, and if not, why. The
+// result is only reported: no decision rests on it.
 func (p Pass) Writes() ag.Writes {
-	holder := p.Holder()
-	r := p.Snapshot.Find(holder)
+	name := p.Holder()
+	holder := p.Snapshot.Find(name)
+
 	switch {
-	case holder == "":
+	case name == "":
 		return p.outageWithoutPrimary("there is no primary")
-	case r == nil:
-		return p.outageWithoutPrimary(holder + " holds the primary Lease but is not in spec.replicas")
-	case r.Local.Reach != ag.ReachOK:
-		return p.writesOfUnreachableHolder(r)
-	case r.Local.Role != ag.RolePrimary:
-		return p.outageWithoutPrimary(
-			holder + " holds the primary Lease, but its role is " + cmp.Or(string(r.Local.Role), "unknown"),
-		)
-	case p.tookOffline(holder):
-		return p.outageWithoutPrimary("primary " + holder + " was taken offline for a role change")
+	case holder == nil:
+		return p.outageWithoutPrimary(name + " holds the primary Lease but is not in spec.replicas")
+	case holder.Local.Reach != ag.ReachOK:
+		return p.writesOfUnreachableHolder(holder)
+	case holder.Local.Role != ag.RolePrimary:
+		role := cmp.Or(string(holder.Local.Role), "unknown")
+		return p.outageWithoutPrimary(name + " holds the primary Lease, but its role is " + role)
+	case p.tookOffline(name):
+		return p.outageWithoutPrimary("primary " + name + " was taken offline for a role change")
 	}
 
-	for _, d := range r.Local.Databases {
-		if d.NotOnline() && anyDatabaseOnline(r) && p.hasPrimaryLabel(r) {
-			why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s",
-				len(databasesNotOnline(r)), len(r.Local.Databases), holder, notOnlineText(r))
+	return p.writesOfPrimary(holder)
+}
 
-			return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
+// writesOfPrimary is [Pass.Writes] for a holder that responds and is PRIMARY.
+func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
+	name := primary.Name
+
+	for _, db := range primary.Local.Databases {
+		if !db.NotOnline() {
+			continue
 		}
 
-		if d.NotOnline() {
-			return p.outageWithoutPrimary("database " + d.Name + " on primary " + holder + " is " + string(d.State))
+		servesOtherDatabases := anyDatabaseOnline(primary) && p.hasPrimaryLabel(primary)
+		if !servesOtherDatabases {
+			return p.outageWithoutPrimary("database " + db.Name + " on primary " + name + " is " + string(db.State))
 		}
+
+		why := fmt.Sprintf("%d of %d databases on primary %s cannot be used: %s",
+			len(databasesNotOnline(primary)), len(primary.Local.Databases), name, notOnlineText(primary))
+
+		return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
 	}
 
-	waited := max(r.Local.CommitWait, r.Local.CommitPendingFor).Truncate(second)
-	if why := p.whyCommitsAreBlocked(r); why != "" {
+	waited := max(primary.Local.CommitWait, primary.Local.CommitPendingFor).Truncate(second)
+
+	if why := p.whyCommitsAreBlocked(primary); why != "" {
 		return ag.Writes{
 			State: ag.WritesBlocked,
-			Why:   "commits on primary " + holder + " are blocked: " + why,
+			Why:   "commits on primary " + name + " are blocked: " + why,
 			Since: p.Now.Add(-waited),
 		}
 	}
 
-	if !p.hasPrimaryLabel(r) {
+	if !p.hasPrimaryLabel(primary) {
 		return ag.Writes{
 			State: ag.WritesNotRouted,
-			Why:   "the pod of primary " + holder + " does not have the role label that the write Service selects",
+			Why:   "the pod of primary " + name + " does not have the role label that the write Service selects",
 			Since: p.Now,
 		}
 	}
 
-	if p.commitsAreSlow(r) {
+	if p.commitsAreSlow(primary) {
 		return ag.Writes{
 			State: ag.WritesSlow,
-			Why:   "commits on primary " + holder + " are waiting for secondaries. " + checkNetworkAdvice(p.Policy),
+			Why:   "commits on primary " + name + " are waiting for secondaries. " + checkNetworkAdvice(p.Policy),
 			Since: p.Now.Add(-waited),
 		}
 	}
 
-	return ag.Writes{State: ag.WritesOK, Why: holder + " is the primary"}
+	return ag.Writes{State: ag.WritesOK, Why: name + " is the primary"}
 }
 
-// outageWithoutPrimary is an outage since the first sign of it that is remembered.
+// outageWithoutPrimary returns the state of a group without a usable primary. The outage counts from the earliest sign
+// of it in the memory.
 func (p Pass) outageWithoutPrimary(why string) ag.Writes {
 	signs := []time.Time{p.Memory.HeadlessSince}
-	if f := p.Memory.PrimaryFailure; f != nil {
-		signs = append(signs, f.Since)
+	if failure := p.Memory.PrimaryFailure; failure != nil {
+		signs = append(signs, failure.Since)
 	}
 
 	since := p.Now
-	for _, t := range signs {
-		if !t.IsZero() && t.Before(since) {
-			since = t
+	for _, sign := range signs {
+		if !sign.IsZero() && sign.Before(since) {
+			since = sign
 		}
 	}
 
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// writesOfUnreachableHolder is the verdict when the holder does not respond. One failed check is no outage, unless the
-// holder is suspected or has exited.
-func (p Pass) writesOfUnreachableHolder(r *ag.Replica) ag.Writes {
-	renewed := p.Decision.Watch.Reads.Counted == 1 // a moment ago: it may be only the operator that cannot reach it
-	if p.Authority.Operation != nil ||
-		(p.Memory.PrimaryFailure != nil && !renewed) ||
-		!p.Memory.HeadlessSince.IsZero() {
-		return p.outageWithoutPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
+// writesOfUnreachableHolder is [Pass.Writes] for a holder that does not respond. One failed check is no outage, unless
+// a role change runs, or the holder is suspected or has exited.
+func (p Pass) writesOfUnreachableHolder(holder *ag.Replica) ag.Writes {
+	reach := string(holder.Local.Reach)
+
+	// If the holder renewed the Lease a moment ago, it may be only the operator that cannot reach it.
+	justRenewed := p.Decision.Watch.Reads.Counted == 1
+	isSuspected := p.Memory.PrimaryFailure != nil && !justRenewed
+	hasNoPrimary := !p.Memory.HeadlessSince.IsZero()
+
+	if p.Authority.Operation != nil || isSuspected || hasNoPrimary {
+		return p.outageWithoutPrimary("primary " + holder.Name + " does not respond (" + reach + ")")
 	}
 
-	return ag.Writes{
-		State: ag.WritesUnknown,
-		Why:   "primary " + r.Name + " did not respond (" + string(r.Local.Reach) + ")",
-	}
+	return ag.Writes{State: ag.WritesUnknown, Why: "primary " + holder.Name + " did not respond (" + reach + ")"}
 }
 
-// tookOffline: the snapshot is older than this pass's own OFFLINE, which may have worked even without an answer.
+// tookOffline reports whether this pass may have taken the replica offline, which its snapshot does not show yet. An
+// OFFLINE that timed out may have worked too.
 func (p Pass) tookOffline(name string) bool {
-	for _, o := range p.Outcomes {
-		if a, ok := o.Action.(ag.TakeOffline); ok &&
-			a.Replica == name &&
-			(o.Err == nil || o.Err.Kind == ag.ErrTimeout) {
+	for _, outcome := range p.Outcomes {
+		action, ok := outcome.Action.(ag.TakeOffline)
+
+		mayHaveWorked := outcome.Err == nil || outcome.Err.Kind == ag.ErrTimeout
+		if ok && action.Replica == name && mayHaveWorked {
 			return true
 		}
 	}
@@ -153,69 +169,87 @@ func (p Pass) tookOffline(name string) bool {
 	return false
 }
 
-// hasPrimaryLabel: after this pass the pod has the label by which the write Service finds it.
-func (p Pass) hasPrimaryLabel(r *ag.Replica) bool {
-	role := r.Pod.RoleLabel
-	for _, o := range p.Outcomes {
-		if a, ok := o.Action.(ag.SetRoleLabel); ok && a.Replica == r.Name && o.Err == nil {
-			role = a.Role
+// hasPrimaryLabel reports whether, after this pass, the replica's pod has the label that the write Service selects.
+func (p Pass) hasPrimaryLabel(replica *ag.Replica) bool {
+	role := replica.Pod.RoleLabel
+	for _, outcome := range p.Outcomes {
+		action, ok := outcome.Action.(ag.SetRoleLabel)
+		if ok && action.Replica == replica.Name && outcome.Err == nil {
+			role = action.Role
 		}
 	}
 
 	return role == ag.RolePrimary
 }
 
-// whyCommitsAreBlocked is why the primary acknowledges nothing, or nothing.
-func (p Pass) whyCommitsAreBlocked(r *ag.Replica) string {
-	for _, b := range p.Decision.Blocks {
-		if b.BlocksCommits() && b.Replica == r.Name {
-			return strings.TrimPrefix(b.Message, commitsBlockedPrefix)
+// whyCommitsAreBlocked returns why the primary acknowledges no commit, or "". A block of the decision comes first. But
+// the decision adds its blocks only after a grace period, so the primary's own state counts too.
+func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
+	for _, block := range p.Decision.Blocks {
+		if block.BlocksCommits() && block.Replica == primary.Name {
+			return strings.TrimPrefix(block.Message, commitsBlockedPrefix)
 		}
 	}
 
-	l := r.Local
-	facts := ag.CommitFacts{
-		Databases:    len(l.Databases),
-		LeaseExpired: l.LeaseEnabled && l.LeaseRemaining == 0,
-		Synchronized: len(p.Snapshot.Replicas),
-	}
-	if r.Mode != ag.ModeAsynchronous {
-		facts.Required = int(l.RequiredToCommit)
+	local := primary.Local
+	if len(local.Databases) == 0 {
+		return ""
 	}
 
-	var closed []string
-	for _, db := range l.Databases {
-		n := p.countSynchronized(db.Name)
-		facts.Synchronized = min(facts.Synchronized, n)
-		if n < facts.Required {
-			closed = append(closed, db.Name)
-		}
-	}
+	facts, unavailable := p.commitFactsOf(primary)
+	why := facts.Refusal()
 
-	switch why := facts.Refusal(); {
-	case len(l.Databases) == 0:
+	switch {
 	case facts.LeaseExpired:
 		return why
 	case why != "":
-		return why + affectedDatabasesText(closed, len(l.Databases)) + disconnectedText(p.Policy, p.Snapshot, r)
-	case l.CommitPendingFor >= blockedWritesThreshold && p.lacksVoter(r):
-		return "a configuration change is waiting for a quorum of replicas" + disconnectedText(p.Policy, p.Snapshot, r)
-	case l.CommitWait >= blockedWritesThreshold:
+		return why + affectedDatabasesText(unavailable, len(local.Databases)) +
+			disconnectedText(p.Policy, p.Snapshot, primary)
+	case local.CommitPendingFor >= blockedWritesThreshold && p.lacksVoter(primary):
+		return "a configuration change is waiting for a quorum of replicas" +
+			disconnectedText(p.Policy, p.Snapshot, primary)
+	case local.CommitWait >= blockedWritesThreshold:
 		return "secondaries do not acknowledge them. " + checkNetworkAdvice(p.Policy)
 	}
 
 	return ""
 }
 
-// commitsAreSlow: something waits that may be the beginning of an outage.
-func (p Pass) commitsAreSlow(r *ag.Replica) bool {
-	commitWaits := commitIsStalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
+// commitFactsOf returns what decides whether the primary accepts commits, and the databases that have too few
+// synchronized secondaries. facts.Synchronized is the number for the database that has the fewest.
+func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavailable []string) {
+	local := primary.Local
 
-	pending := r.Local.CommitPendingFor
-	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(r))
+	facts = ag.CommitFacts{
+		Databases:    len(local.Databases),
+		LeaseExpired: local.LeaseEnabled && local.LeaseRemaining == 0,
+		Synchronized: len(p.Snapshot.Replicas),
+	}
+	if primary.Mode != ag.ModeAsynchronous { // An asynchronous primary waits for no secondary.
+		facts.Required = int(local.RequiredToCommit)
+	}
 
-	// A commit whose client has given up shows only in the locks that it keeps.
-	canceledCommitMayWait := r.Local.LockWait >= slowCommitThreshold && p.isSuperseded(r)
+	for _, db := range local.Databases {
+		synchronized := p.countSynchronized(db.Name)
+
+		facts.Synchronized = min(facts.Synchronized, synchronized)
+		if synchronized < facts.Required {
+			unavailable = append(unavailable, db.Name)
+		}
+	}
+
+	return facts, unavailable
+}
+
+// commitsAreSlow reports whether something waits on the primary that may be the beginning of an outage.
+func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
+	commitWaits := commitIsStalled(primary, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
+
+	pending := primary.Local.CommitPendingFor
+	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(primary))
+
+	// A commit that its client has canceled shows only in the locks that it keeps.
+	canceledCommitMayWait := primary.Local.LockWait >= slowCommitThreshold && p.isSuperseded(primary)
 
 	return commitWaits || configurationWaits || canceledCommitMayWait
 }
@@ -231,42 +265,46 @@ func (p Pass) isSuperseded(primary *ag.Replica) bool {
 // promotionCount returns the part of a configuration sequence number that each promotion raises.
 func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
-// countSynchronized counts the synchronized secondaries of a database. A copy of which the primary shows no state
-// counts while its replica is connected: some versions hide all copies, and a database that joins has none yet.
-func (p Pass) countSynchronized(name string) int {
-	n := 0
-	for _, r := range p.Snapshot.Replicas {
-		if r.Mode != ag.ModeSynchronous || r.Remote == nil || !r.Remote.Connected {
+// countSynchronized counts the secondaries on which the database is synchronized.
+func (p Pass) countSynchronized(database string) int {
+	count := 0
+	for i := range p.Snapshot.Replicas {
+		replica := &p.Snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || !isConnectedToPrimary(replica) {
 			continue
 		}
 
-		if c := findDatabase(r.Remote.Databases, name); c == nil ||
-			c.Sync == ag.SyncSynchronized ||
-			(c.Sync == ag.SyncUnknown && c.Joined) {
-			n++
+		// A copy for which the primary shows no state counts too. Some versions of SQL Server hide all copies, and a
+		// database that is joining has none yet.
+		db := findDatabase(replica.Remote.Databases, database)
+
+		stateIsHidden := db == nil || (db.Sync == ag.SyncUnknown && db.Joined)
+		if stateIsHidden || db.Sync == ag.SyncSynchronized {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
 // affectedDatabasesText continues a message with the databases that lack secondaries, unless all do. SQL Server refuses
 // access to these alone (Msg 988), as it does to a new database until its first copy is synchronized.
-func affectedDatabasesText(closed []string, all int) string {
-	switch len(closed) {
-	case all:
+func affectedDatabasesText(unavailable []string, total int) string {
+	switch len(unavailable) {
+	case total:
 		return ""
 	case 1:
-		return " (only database " + closed[0] + ")"
+		return " (only database " + unavailable[0] + ")"
 	}
 
-	return fmt.Sprintf(" (%d of %d databases, such as %s)", len(closed), all, closed[0])
+	return fmt.Sprintf(" (%d of %d databases, such as %s)", len(unavailable), total, unavailable[0])
 }
 
-// lacksVoter: a replica that votes on changes of the configuration is not connected to the primary.
+// lacksVoter reports whether a replica that votes on changes of the configuration is not connected to the primary.
 func (p Pass) lacksVoter(primary *ag.Replica) bool {
-	for _, r := range p.Snapshot.Replicas {
-		if r.Name != primary.Name && r.Mode != ag.ModeAsynchronous && (r.Remote == nil || !r.Remote.Connected) {
+	for i := range p.Snapshot.Replicas {
+		replica := &p.Snapshot.Replicas[i]
+		if replica.Name != primary.Name && replica.Mode != ag.ModeAsynchronous && !isConnectedToPrimary(replica) {
 			return true
 		}
 	}
@@ -274,31 +312,37 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 	return false
 }
 
-// disconnectedText continues a message with the secondaries that run and yet have no connection to the
-// primary, if there are any.
-// The network is not to blame for one that has the volume of another pod.
-func disconnectedText(policy ag.Policy, s ag.Snapshot, primary *ag.Replica) string {
+// disconnectedText continues a message with the voters that run but have no connection to the primary. It returns "" if
+// there are none.
+func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) string {
 	var names []string
-	misplaced := ""
-	for i := range s.Replicas {
-		switch r := &s.Replicas[i]; {
-		case r.Name == primary.Name ||
-			r.Mode == ag.ModeAsynchronous ||
-			!hasOtherRole(r) ||
-			r.Remote == nil ||
-			r.Remote.Connected:
-		case r.Local.ServerName != "" && !isSameServer(r.Local.ServerName, r.Name):
-			misplaced += fmt.Sprintf(". %s has a volume of %s: correct that first", r.Name, r.Local.ServerName)
-		default:
-			names = append(names, r.Name)
+
+	wrongVolumes := ""
+
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+
+		isRunningVoter := replica.Name != primary.Name && replica.Mode != ag.ModeAsynchronous && hasOtherRole(replica)
+		isShownDisconnected := replica.Remote != nil && !replica.Remote.Connected
+
+		if !isRunningVoter || !isShownDisconnected {
+			continue
 		}
+
+		// The network is not to blame for a replica that has the volume of another one.
+		if server := replica.Local.ServerName; server != "" && !isSameServer(server, replica.Name) {
+			wrongVolumes += fmt.Sprintf(". %s has a volume of %s: correct that first", replica.Name, server)
+			continue
+		}
+
+		names = append(names, replica.Name)
 	}
 
 	if len(names) == 0 {
-		return misplaced
+		return wrongVolumes
 	}
 
-	return misplaced + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
+	return wrongVolumes + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
 		strings.Join(names, " and "), checkNetworkAdvice(policy))
 }
 
