@@ -89,12 +89,12 @@ type CommitRuleMemory struct {
 }
 
 const (
-	// followTime is how long a new primary waits for followers before it continues without them. The
+	// secondariesGracePeriod is how long a new primary waits for followers before it continues without them. The
 	// others may take minutes to come back (FG 4.6), and until k is met no client can read or write (988).
-	followTime = 500 * time.Millisecond
-	// leaveAfter: a replica is recorded before it is added (R16), by the controller. One
+	secondariesGracePeriod = 500 * time.Millisecond
+	// joinGracePeriod: a replica is recorded before it is added (R16), by the controller. One
 	// that is recorded and not listed is on its way for so long; after that it has left.
-	leaveAfter = 60 * time.Second
+	joinGracePeriod = 60 * time.Second
 )
 
 // TargetK is k when all is well: the explicit number, else max(1, floor(Ns/2)); never
@@ -111,28 +111,28 @@ func TargetK(want RuleWant, ns int) int32 {
 // Plan is one round of the keeper of the commit rule (R14–R19). It is made only by the
 // manager of the PRIMARY that holds the Lease. An empty plan means that all is in order.
 func (k CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) (CommitRuleMemory, []RuleStep) {
-	set, left := seen.sets()
-	target := TargetK(want, seen.remaining())
-	synced := seen.staying()
-	k = k.count(seen, synced < max(target, seen.ServerK), now).leave(left, now)
+	set, left := seen.compareWithRecord()
+	target := TargetK(want, seen.countRemainingSynchronous())
+	synced := seen.countStayingSynchronized()
+	k = k.trackShortage(seen, synced < max(target, seen.ServerK), now).trackUnlisted(left, now)
 
 	// R16, late: the server has a synchronous replica that the record lacks.
 	if len(set) > len(seen.Record.Set) && !want.Omit.Has("R16") {
 		return k, []RuleStep{
-			record(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined"),
+			newRecordStep(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined"),
 		}
 	}
 
 	// R19: a hand, or an old configuration, made the server's value lower than the record.
 	if seen.ServerK < seen.Record.K && !want.Omit.Has("R19") {
 		return k, []RuleStep{
-			record(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
+			newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
 		}
 	}
 
 	desired := target
 	if !want.Required && want.K < 0 && synced < target {
-		if leaving := synced < int32(len(seen.syncedOf(seen.synchronous()))); leaving || k.relaxed(want, seen, now) {
+		if leaving := synced < int32(len(seen.synchronizedAmong(seen.synchronousReplicas()))); leaving || k.mayRelax(want, seen, now) {
 			desired = synced
 		} else {
 			desired = max(min(seen.ServerK, target), synced)
@@ -141,29 +141,29 @@ func (k CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) 
 
 	// A value above what the group can ever meet is lowered whatever the durability.
 	switch {
-	case seen.ServerK > desired && seen.inMinority() && !want.Omit.Has("majority"):
+	case seen.ServerK > desired && seen.isStuckInMinority() && !want.Omit.Has("majority"):
 		// The ALTER would wait for its quorum, and the lower record would keep the others from being elected.
 	case seen.ServerK > desired && want.Omit.Has("R14"):
 		return k, []RuleStep{{Kind: StepAlter, K: desired, Why: "not recorded first"}}
 	case seen.ServerK > desired: // R14, R18
 		return k, []RuleStep{
-			record(seen.Record, min(seen.Record.K, desired), seen.Record.Set, "R14: about to lower"),
+			newRecordStep(seen.Record, min(seen.Record.K, desired), seen.Record.Set, "R14: about to lower"),
 			{Kind: StepAlter, K: desired, Why: fmt.Sprintf("%d of %d SYNCHRONIZED", synced, target)},
 		}
 	case seen.ServerK < desired && synced >= desired && want.Omit.Has("R15"):
 		return k, []RuleStep{
-			record(seen.Record, desired, seen.Record.Set, "before it is in force"),
+			newRecordStep(seen.Record, desired, seen.Record.Set, "before it is in force"),
 			{Kind: StepAlter, K: desired, Why: "recorded before"},
 		}
 	case seen.ServerK < desired && synced >= desired: // R15, first half
 		return k, []RuleStep{{Kind: StepAlter, K: desired, Why: fmt.Sprintf("R15: %d SYNCHRONIZED", synced)}}
 	case seen.Record.K < seen.ServerK && synced >= seen.ServerK: // R15, second half: in force and met
-		return k, []RuleStep{record(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
-	case len(left) > 0 && now-k.LeavingSince >= leaveAfter: // R17
-		remaining := seen.synchronous()
-		if int32(len(seen.syncedOf(remaining))) >= seen.Record.K || want.Omit.Has("R17") {
+		return k, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
+	case len(left) > 0 && now-k.LeavingSince >= joinGracePeriod: // R17
+		remaining := seen.synchronousReplicas()
+		if int32(len(seen.synchronizedAmong(remaining))) >= seen.Record.K || want.Omit.Has("R17") {
 			return k, []RuleStep{
-				record(seen.Record, seen.Record.K, without(seen.Record.Set, left), "R17: a replica left"),
+				newRecordStep(seen.Record, seen.Record.K, withoutMembers(seen.Record.Set, left), "R17: a replica left"),
 			}
 		}
 	}
@@ -171,7 +171,7 @@ func (k CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) 
 	return k, nil
 }
 
-func (k CommitRuleMemory) count(seen RuleSeen, short bool, now time.Duration) CommitRuleMemory {
+func (k CommitRuleMemory) trackShortage(seen RuleSeen, short bool, now time.Duration) CommitRuleMemory {
 	if seen.PromotedKnown && k.PromotedAt != seen.PromotedAt {
 		k.Met = false
 		k.PromotedAt = seen.PromotedAt
@@ -190,8 +190,8 @@ func (k CommitRuleMemory) count(seen RuleSeen, short bool, now time.Duration) Co
 	return k
 }
 
-// leave notes since when just these recorded members are missing on the server.
-func (k CommitRuleMemory) leave(left []string, now time.Duration) CommitRuleMemory {
+// trackUnlisted notes since when just these recorded members are missing on the server.
+func (k CommitRuleMemory) trackUnlisted(left []string, now time.Duration) CommitRuleMemory {
 	if names := strings.Join(left, " "); names != k.Leaving {
 		k.Leaving = names
 		k.LeavingSince = now
@@ -200,20 +200,20 @@ func (k CommitRuleMemory) leave(left []string, now time.Duration) CommitRuleMemo
 	return k
 }
 
-// relaxed tells whether a shortage has lasted long enough to lower k.
-func (k CommitRuleMemory) relaxed(want RuleWant, seen RuleSeen, now time.Duration) bool {
+// mayRelax tells whether a shortage has lasted long enough to lower k.
+func (k CommitRuleMemory) mayRelax(want RuleWant, seen RuleSeen, now time.Duration) bool {
 	if seen.PromotedKnown && !k.Met && !want.Omit.Has("at once") {
-		return now-seen.PromotedAt >= followTime
+		return now-seen.PromotedAt >= secondariesGracePeriod
 	}
 
 	return k.Counting && now-k.Short >= want.RelaxAfter
 }
 
-// record is a step that makes the record say so. It gets the next number when it says
+// newRecordStep is a step that makes the record say so. It gets the next number when it says
 // something new; a step that is repeated because its ALTER hangs is written under the old
 // one, so that it is answered (R18) and yet differs from the record by nothing: a new
 // number every round would make every other swap of the record lose forever (R1).
-func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
+func newRecordStep(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 	next := ag.CommitRule{Number: old.Number, K: max(k, 0), Set: append([]ag.Member(nil), set...)}
 	if next.K != old.K || !slices.Equal(next.Set, old.Set) {
 		next.Number++
@@ -222,9 +222,9 @@ func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
 }
 
-// inMinority tells whether the server waits for a quorum with fewer than a majority of the voters connected, while
+// isStuckInMinority tells whether the server waits for a quorum with fewer than a majority of the voters connected, while
 // the others are enough to elect a new primary. After a forced failover neither holds, and k is lowered without them.
-func (s RuleSeen) inMinority() bool {
+func (s RuleSeen) isStuckInMinority() bool {
 	voters := 0
 
 	connected := 1
@@ -240,11 +240,11 @@ func (s RuleSeen) inMinority() bool {
 			continue
 		}
 
-		if !named(s.Disconnected, c.Server) {
+		if !containsServer(s.Disconnected, c.Server) {
 			connected++
 		}
 
-		if !named(s.Stale, c.Server) {
+		if !containsServer(s.Stale, c.Server) {
 			electors++
 		}
 	}
@@ -252,16 +252,16 @@ func (s RuleSeen) inMinority() bool {
 	return s.Pending && connected <= voters/2 && electors > voters/2
 }
 
-// named tells whether the list has this server; SQL Server shows names in either case.
-func named(list []string, server string) bool {
+// containsServer tells whether the list has this server; SQL Server shows names in either case.
+func containsServer(list []string, server string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.EqualFold(name, server) })
 }
 
-// staying counts the secondaries that are SYNCHRONIZED and are not about to stop.
-func (s RuleSeen) staying() int32 {
+// countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop.
+func (s RuleSeen) countStayingSynchronized() int32 {
 	n := int32(0)
-	for _, name := range s.syncedOf(s.synchronous()) {
-		if !named(s.Aside, name) {
+	for _, name := range s.synchronizedAmong(s.synchronousReplicas()) {
+		if !containsServer(s.Aside, name) {
 			n++
 		}
 	}
@@ -269,16 +269,16 @@ func (s RuleSeen) staying() int32 {
 	return n
 }
 
-// remaining is how many synchronous replicas there are without those that leave.
-func (s RuleSeen) remaining() int {
-	return len(slices.DeleteFunc(s.synchronous(), func(name string) bool { return named(s.Leaving, name) }))
+// countRemainingSynchronous is how many synchronous replicas there are without those that leave.
+func (s RuleSeen) countRemainingSynchronous() int {
+	return len(slices.DeleteFunc(s.synchronousReplicas(), func(name string) bool { return containsServer(s.Leaving, name) }))
 }
 
 // EnoughWithoutAside: the value in force is met by those that stay.
-func (s RuleSeen) EnoughWithoutAside() bool { return s.ServerK <= s.staying() }
+func (s RuleSeen) EnoughWithoutAside() bool { return s.ServerK <= s.countStayingSynchronized() }
 
-// synchronous lists the synchronous replicas of the server's configuration, the primary itself included.
-func (s RuleSeen) synchronous() []string {
+// synchronousReplicas lists the synchronous replicas of the server's configuration, the primary itself included.
+func (s RuleSeen) synchronousReplicas() []string {
 	var names []string
 	for _, c := range s.Configured {
 		if c.Mode == ag.ModeSynchronous {
@@ -289,15 +289,15 @@ func (s RuleSeen) synchronous() []string {
 	return names
 }
 
-// syncedOf lists those of the names that are SYNCHRONIZED secondaries.
-func (s RuleSeen) syncedOf(names []string) []string {
+// synchronizedAmong lists those of the names that are SYNCHRONIZED secondaries.
+func (s RuleSeen) synchronizedAmong(names []string) []string {
 	var out []string
 	for _, n := range names {
 		if strings.EqualFold(n, s.Self) {
 			continue
 		}
 
-		if named(s.Synchronized, n) {
+		if containsServer(s.Synchronized, n) {
 			out = append(out, n)
 		}
 	}
@@ -305,10 +305,10 @@ func (s RuleSeen) syncedOf(names []string) []string {
 	return out
 }
 
-// sets is the recorded set with those that joined, and those in it that the server no longer has.
-func (s RuleSeen) sets() (union []ag.Member, left []string) {
+// compareWithRecord is the recorded set with those that joined, and those in it that the server no longer has.
+func (s RuleSeen) compareWithRecord() (union []ag.Member, left []string) {
 	union = append(union, s.Record.Set...)
-	sync := s.synchronous()
+	sync := s.synchronousReplicas()
 	for _, n := range sync {
 		if !slices.ContainsFunc(union, func(m ag.Member) bool { return strings.EqualFold(m.Replica, n) }) {
 			union = append(union, ag.Member{Replica: strings.ToLower(n)})
@@ -316,7 +316,7 @@ func (s RuleSeen) sets() (union []ag.Member, left []string) {
 	}
 
 	for _, m := range s.Record.Set {
-		if !named(sync, m.Replica) {
+		if !containsServer(sync, m.Replica) {
 			left = append(left, m.Replica)
 		}
 	}
@@ -324,7 +324,7 @@ func (s RuleSeen) sets() (union []ag.Member, left []string) {
 	return union, left
 }
 
-func without(set []ag.Member, names []string) []ag.Member {
+func withoutMembers(set []ag.Member, names []string) []ag.Member {
 	var out []ag.Member
 	for _, m := range set {
 		if !slices.Contains(names, m.Replica) {

@@ -48,7 +48,7 @@ func (s State) Ask(groupID string) (Question, bool) {
 // AnswerFailsafe is the answer to another manager. A yes counts as given now.
 func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State, Answer) {
 	no := func(format string, args ...any) (State, Answer) {
-		return s, Answer{Replica: s.Self.Replica, Why: fmt.Sprintf(format, args...), Later: s.laterThan(q)}
+		return s, Answer{Replica: s.Self.Replica, Why: fmt.Sprintf(format, args...), Later: s.findLaterGrant(q)}
 	}
 	switch {
 	case q.AGUID != s.AGUID:
@@ -79,22 +79,22 @@ func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State
 	return s, Answer{Replica: s.Self.Replica, OK: true}
 }
 
-// laterThan returns the grant to another run that has followed the one in the question, or nil. A seal is no grant: its
+// findLaterGrant returns the grant to another run that has followed the one in the question, or nil. A seal is no grant: its
 // swap may have failed. Nor is a Lease that was recreated for the same holder, or without one.
-func (s State) laterThan(q Question) *Tell {
+func (s State) findLaterGrant(q Question) *Tell {
 	replaced := q.AGUID == s.AGUID &&
 		q.Epoch < s.Persisted.Epoch &&
 		!s.Persisted.Holder.Zero() &&
 		!s.Persisted.Holder.Same(q.Holder)
-	if !replaced || s.Omit.Has("R22") || s.Omit.Has(omitLater) {
+	if !replaced || s.Omit.Has("R22") || s.Omit.Has(omitLaterEpoch) {
 		return nil
 	}
 
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
-// omitLater leaves out that a refusal names a later epoch, and that the holder learns it.
-const omitLater = "later epoch"
+// omitLaterEpoch leaves out that a refusal names a later epoch, and that the holder learns it.
+const omitLaterEpoch = "later epoch"
 
 // Peers says whom a holder must ask and how many must say yes: with k of at least 1, k
 // synchronous secondaries; with k = 0 all of them and the witness. Configured is what
@@ -147,7 +147,7 @@ func Counted(ask []string, answers []Answer) int {
 // ends that, however many said yes: those were cut off with this holder when a person forced a failover.
 func (s State) FailsafeProven(q Question, sent time.Duration, ask []string, need int, answers []Answer) (State, bool) {
 	for _, a := range answers {
-		if a.Later != nil && !s.Omit.Has(omitLater) {
+		if a.Later != nil && !s.Omit.Has(omitLaterEpoch) {
 			s = s.Hear(*a.Later)
 		}
 	}
@@ -163,5 +163,5 @@ func (s State) FailsafeProven(q Question, sent time.Duration, ask []string, need
 		return s, false
 	}
 
-	return s.prove(Proof{Valid: true, Sent: sent, Epoch: q.Epoch, Failsafe: true}), true
+	return s.withProof(Proof{Valid: true, Sent: sent, Epoch: q.Epoch, Failsafe: true}), true
 }

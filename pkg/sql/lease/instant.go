@@ -13,15 +13,15 @@ type Instant struct {
 // The jumps of the wall clock against the monotonic one that void every proof (R6).
 // SQL Server's write lease and SYSUTCDATETIME may run on the wall clock (FG 11, safety fact 4).
 const (
-	maxBackward = 500 * time.Millisecond
-	maxForward  = time.Second
+	maxBackwardJump = 500 * time.Millisecond
+	maxForwardJump  = time.Second
 )
 
 // Jumped tells whether the wall clock moved against the monotonic one between two
 // readings: back by more than 0.5 s, or forward by more than 1 s.
 func Jumped(last, now Instant) bool {
 	d := now.Wall.Round(0).Sub(last.Wall.Round(0)) - (now.Mono - last.Mono)
-	return d < -maxBackward || d > maxForward
+	return d < -maxBackwardJump || d > maxForwardJump
 }
 
 // Tick compares the clocks with the previous tick. A jump voids all proofs until a new

@@ -16,8 +16,8 @@ const (
 	ThresholdQueryProcessing Threshold = "query_processing"
 )
 
-// stateError is sp_server_diagnostics' state 3.
-const stateError = 3
+// diagnosticsStateError is sp_server_diagnostics' state 3.
+const diagnosticsStateError = 3
 
 // DiagnosticsBad tells whether one answer counts as a failure under the threshold: a
 // component in state error, or no answer at all within the time-out.
@@ -25,13 +25,13 @@ func DiagnosticsBad(d ag.Diagnostics, t Threshold) bool {
 	switch {
 	case d.Error != "":
 		return true
-	case d.System >= stateError:
+	case d.System >= diagnosticsStateError:
 		return true
-	case t != ThresholdSystem && d.Resource >= stateError:
+	case t != ThresholdSystem && d.Resource >= diagnosticsStateError:
 		return true
 	}
 
-	return t == ThresholdQueryProcessing && d.QueryProcessing >= stateError
+	return t == ThresholdQueryProcessing && d.QueryProcessing >= diagnosticsStateError
 }
 
 // KillInput is what R6 and R7 look at.
@@ -86,7 +86,7 @@ func (s State) Kill(in KillInput) Verdict {
 		return Verdict{}
 	}
 
-	end, known := s.writesEnd()
+	end, known := s.writeDeadline()
 
 	late := known && in.Now >= end
 	silent := in.Server.Role == ag.RoleUnknown && in.Server.LastRole == ag.RolePrimary
@@ -107,9 +107,9 @@ func (s State) Kill(in KillInput) Verdict {
 	return Verdict{}
 }
 
-// writesEnd is when nothing may write any more on the authority of this run. Before its first
+// writeDeadline is when nothing may write any more on the authority of this run. Before its first
 // proof, and while an operation may promote it, what its server reports of the write lease counts.
-func (s State) writesEnd() (time.Duration, bool) {
+func (s State) writeDeadline() (time.Duration, bool) {
 	end := s.ProvenUntil
 	known := s.ProvenUntil > 0
 	if s.WriteLease.Known && (!known || (s.Record != nil && s.Record.Operation != nil)) {
@@ -131,7 +131,7 @@ func (s State) SawFailover(pending bool, now time.Duration) State {
 // authority is proven that moment never comes, and a lapsed write lease is just renewed. The same ends a promotion
 // that outlasts its authority, which could otherwise finish beside the next primary.
 func (s State) StepDown(server Server, now time.Duration) Verdict {
-	end, known := s.writesEnd()
+	end, known := s.writeDeadline()
 	promoted := server.Role == ag.RolePrimary || (s.OwnFailover && s.ProvenUntil > 0)
 	switch {
 	case !server.Running || server.NoWriteLease || !promoted || s.Omit.Has("R7"):
@@ -145,7 +145,7 @@ func (s State) StepDown(server Server, now time.Duration) Verdict {
 
 // NextLook is the next moment at which StepDown or Kill may change its mind, if there is one.
 func (s State) NextLook(now time.Duration) (time.Duration, bool) {
-	end, known := s.writesEnd()
+	end, known := s.writeDeadline()
 	for _, t := range []time.Duration{end - s.Timing.Q, end} {
 		if known && t > now {
 			return t, true

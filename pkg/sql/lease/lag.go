@@ -35,19 +35,19 @@ type Lags struct {
 	epoch     int64
 	askedAt   time.Duration
 	databases []string
-	// until has, by replica, a moment before which it has every acknowledged commit.
-	until map[string]time.Duration
-	last  Instant
-	jumps []jumpBack
+	// completeUntil has, by replica, a moment before which it has every acknowledged commit.
+	completeUntil map[string]time.Duration
+	lastInstant   Instant
+	jumps         []jumpBack
 }
 
 // jumpBack is a step back of the wall clock, by which SQL Server measures lag.
-type jumpBack struct{ seen, by time.Duration }
+type jumpBack struct{ seenAt, size time.Duration }
 
 const (
-	// leastJump is the smallest step of the wall clock that is no inaccuracy of reading two clocks.
-	leastJump = 100 * time.Millisecond
-	maxJumps  = 16
+	// minJump is the smallest step of the wall clock that is no inaccuracy of reading two clocks.
+	minJump  = 100 * time.Millisecond
+	maxJumps = 16
 )
 
 // Report takes in the newest reading, and returns the report for a proof that is asked for now. It is nil
@@ -55,11 +55,11 @@ const (
 // primary alone; from then on it never is.
 // The caller adds what it knows of the server's configuration.
 func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
-	l.watchClock(now)
+	l.recordClockJump(now)
 
 	if role == ag.RolePrimary && s.GrantedEpoch != l.epoch {
 		l.epoch = s.GrantedEpoch
-		l.until = map[string]time.Duration{}
+		l.completeUntil = map[string]time.Duration{}
 	}
 
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != l.epoch {
@@ -67,21 +67,21 @@ func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *a
 	}
 
 	if role == ag.RolePrimary && reading.AskedAt > l.askedAt {
-		l.enter(reading)
+		l.applyReading(reading)
 	}
 
 	r := &ag.LagReport{Replica: s.Self.Replica, Epoch: l.epoch, At: now.Mono, Behind: map[string]int64{}}
-	for name, until := range l.until {
+	for name, until := range l.completeUntil {
 		r.Behind[name] = int64((now.Mono - until + time.Second - 1) / time.Second)
 	}
 
 	return r
 }
 
-// enter leaves a replica that is disconnected or stands where it was, so that its lag grows with the time.
-func (l *Lags) enter(reading LagReading) {
+// applyReading leaves a replica that is disconnected or stands where it was, so that its lag grows with the time.
+func (l *Lags) applyReading(reading LagReading) {
 	if slices.ContainsFunc(reading.Databases, func(name string) bool { return !slices.Contains(l.databases, name) }) {
-		clear(l.until) // a new database brings commits of any age
+		clear(l.completeUntil) // a new database brings commits of any age
 	}
 
 	l.askedAt = reading.AskedAt
@@ -89,54 +89,54 @@ func (l *Lags) enter(reading LagReading) {
 	for _, name := range slices.Sorted(maps.Keys(reading.Replicas)) {
 		switch r := reading.Replicas[name]; {
 		case r.Lacks:
-			delete(l.until, name)
+			delete(l.completeUntil, name)
 		case r.Stands:
 		case r.Behind: // the server rounds down
-			l.until[name] = reading.AskedAt - time.Duration(r.Seconds+1)*time.Second - l.hidden(name)
+			l.completeUntil[name] = reading.AskedAt - time.Duration(r.Seconds+1)*time.Second - l.hiddenLag(name)
 		default:
-			l.until[name] = reading.AskedAt
+			l.completeUntil[name] = reading.AskedAt
 		}
 	}
 }
 
-// hidden is how much lag the server may not see, because its clock went back after a commit that the replica lacks.
-func (l *Lags) hidden(replica string) time.Duration {
-	until, known := l.until[replica]
+// hiddenLag is how much lag the server may not see, because its clock went back after a commit that the replica lacks.
+func (l *Lags) hiddenLag(replica string) time.Duration {
+	until, known := l.completeUntil[replica]
 	var sum time.Duration
 	for _, j := range l.jumps {
-		if !known || j.seen > until {
-			sum += j.by
+		if !known || j.seenAt > until {
+			sum += j.size
 		}
 	}
 
 	return sum
 }
 
-func (l *Lags) watchClock(now Instant) {
-	if by := (now.Mono - l.last.Mono) - now.Wall.Round(0).Sub(l.last.Wall.Round(0)); !l.last.Wall.IsZero() &&
-		by > leastJump {
-		l.jumps = append(l.jumps, jumpBack{seen: now.Mono, by: by})
+func (l *Lags) recordClockJump(now Instant) {
+	if by := (now.Mono - l.lastInstant.Mono) - now.Wall.Round(0).Sub(l.lastInstant.Wall.Round(0)); !l.lastInstant.Wall.IsZero() &&
+		by > minJump {
+		l.jumps = append(l.jumps, jumpBack{seenAt: now.Mono, size: by})
 	}
 
 	if len(l.jumps) > maxJumps { // counted later than it was, a jump hides no less
-		l.jumps[1].by += l.jumps[0].by
+		l.jumps[1].size += l.jumps[0].size
 		l.jumps = slices.Delete(l.jumps, 0, 1)
 	}
 
-	l.last = now
+	l.lastInstant = now
 }
 
 // Heard keeps the newest report that a run has got, from the Lease or with a failsafe question.
 type Heard struct {
 	newest *ag.LagReport
-	// count is how often a newer one has come, up to completeAfter.
+	// count is how often a newer one has come, up to reportsUntilComplete.
 	count int
 }
 
-// completeAfter reports, each newer than the one before, a run knows that it began before the newest was made: the
+// reportsUntilComplete reports, each newer than the one before, a run knows that it began before the newest was made: the
 // third followed the second, which was not in the Lease yet when this run read the first. Two are too few, because an
 // API server can carry out a renewal long after it was sent.
-const completeAfter = 3
+const reportsUntilComplete = 3
 
 // Hear takes in a report, which may be nil.
 func (h Heard) Hear(r *ag.LagReport) Heard {
@@ -144,10 +144,10 @@ func (h Heard) Hear(r *ag.LagReport) Heard {
 		return h
 	}
 
-	return Heard{newest: r, count: min(h.count+1, completeAfter)}
+	return Heard{newest: r, count: min(h.count+1, reportsUntilComplete)}
 }
 
 // Told is what the run's status says.
 func (h Heard) Told() ag.HeardLag {
-	return ag.HeardLag{Report: h.newest, Complete: h.count >= completeAfter}
+	return ag.HeardLag{Report: h.newest, Complete: h.count >= reportsUntilComplete}
 }

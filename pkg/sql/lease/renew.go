@@ -39,7 +39,7 @@ func (s State) MayRenewLease(server Server) Verdict {
 		return Verdict{Why: "no record of the Lease was read yet"}
 	case s.Incredible:
 		return Verdict{Why: "R4: the Lease is missing, older than what was seen, or of another resource"}
-	case s.standing(*s.Record) != StandingHolder:
+	case s.standingIn(*s.Record) != StandingHolder:
 		return Verdict{Why: "the Lease is held by " + cmp.Or(s.Record.Holder.Replica, "no replica")}
 	case s.Record.Operation != nil:
 		return Verdict{OK: true, Why: "holder, " + string(s.Record.Operation.Kind) + " in flight"}
@@ -61,11 +61,11 @@ func (s State) Renewed(a ag.Authority, sent time.Duration) State {
 		return s
 	}
 
-	return s.prove(Proof{Valid: true, Sent: sent, Epoch: a.Epoch})
+	return s.withProof(Proof{Valid: true, Sent: sent, Epoch: a.Epoch})
 }
 
-// prove enters a proof, unless a newer one is there.
-func (s State) prove(p Proof) State {
+// withProof enters a proof, unless a newer one is there.
+func (s State) withProof(p Proof) State {
 	if !s.Proof.Valid || p.Sent > s.Proof.Sent {
 		s.Proof = p
 		s.ProvenUntil = max(s.ProvenUntil, p.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)

@@ -128,7 +128,7 @@ const (
 
 // Learn takes in a record that was read, or written, by a request sent at that time.
 func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
-	if !s.credible(a) {
+	if !s.isCredible(a) {
 		// Nothing is learned from it. The proof at hand stays as old as it is, and the
 		// other managers may still be asked: the Lease's loss is not the database's.
 		s.Incredible = true
@@ -136,7 +136,7 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 	}
 
 	if s.Record != nil && sent < s.RecordSent {
-		return s, s.standing(*s.Record) // overtaken by a newer answer
+		return s, s.standingIn(*s.Record) // overtaken by a newer answer
 	}
 
 	s.Incredible, s.Heard = false, s.Heard.Hear(a.Lag)
@@ -153,7 +153,7 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 	}
 
 	s = s.dropLostSeal(a, sent)
-	st := s.standing(a)
+	st := s.standingIn(a)
 	if st != StandingHolder {
 		s.Proof = Proof{}
 		s.GrantedEpoch = 0
@@ -174,8 +174,8 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 	return s, st
 }
 
-// credible is R4: the record exists, is of our custom resource, and is not older than what was seen.
-func (s State) credible(a ag.Authority) bool {
+// isCredible is R4: the record exists, is of our custom resource, and is not older than what was seen.
+func (s State) isCredible(a ag.Authority) bool {
 	if s.Omit.Has("R4") {
 		return a.Exists
 	}
@@ -184,16 +184,16 @@ func (s State) credible(a ag.Authority) bool {
 		a.AGUID == s.AGUID &&
 		a.Epoch >= s.Persisted.Epoch &&
 		a.Rule.Number >= s.Persisted.Rule &&
-		!s.restored(a)
+		!s.isRestored(a)
 }
 
-// restored: fewer swaps have made this record than one that was seen, so that it is of an
+// isRestored: fewer swaps have made this record than one that was seen, so that it is of an
 // earlier moment. One without a count was written by a release that did not count.
-func (s State) restored(a ag.Authority) bool {
+func (s State) isRestored(a ag.Authority) bool {
 	return a.Swaps > 0 && a.Swaps < s.Persisted.Swaps && !s.Omit.Has("R4 swaps")
 }
 
-func (s State) standing(a ag.Authority) Standing {
+func (s State) standingIn(a ag.Authority) Standing {
 	if a.Holder.Same(s.Self) {
 		return StandingHolder
 	}

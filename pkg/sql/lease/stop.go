@@ -52,7 +52,7 @@ const apiTimeout = 5 * time.Second
 // has moved the primary away, at most HandoverMax; without a target or without an API
 // server it stops cleanly at once, and its end is the proof that lets others act.
 func PlanStop(in StopInput) (StopStep, string) {
-	step, why := planStop(in)
+	step, why := planServerStop(in)
 	if step == StopServer && in.Stopping == 0 && in.Aside {
 		return StopAside, "the primary is to go on without this replica"
 	}
@@ -60,7 +60,7 @@ func PlanStop(in StopInput) (StopStep, string) {
 	return step, why
 }
 
-func planStop(in StopInput) (StopStep, string) {
+func planServerStop(in StopInput) (StopStep, string) {
 	switch {
 	case !in.Server.Running:
 		return StopExit, "the server has stopped"

@@ -6,11 +6,11 @@ import "time"
 // largest first. It is not documented which one it is (FG 11 no. 5).
 var leaseUnits = [...]time.Duration{time.Millisecond, time.Microsecond, 100 * time.Nanosecond}
 
-// longestLease bounds what a server is believed to report.
-const longestLease = 24 * time.Hour
+// maxPlausibleLease bounds what a server is believed to report.
+const maxPlausibleLease = 24 * time.Hour
 
-func inUnit(ticks int64, unit time.Duration) time.Duration {
-	return time.Duration(max(0, min(ticks, int64(longestLease/unit)))) * unit
+func ticksToDuration(ticks int64, unit time.Duration) time.Duration {
+	return time.Duration(max(0, min(ticks, int64(maxPlausibleLease/unit)))) * unit
 }
 
 // WriteLeaseRenewed enters that the server has carried out a renewal, by an answer that arrived now.
@@ -31,7 +31,7 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	}
 
 	for _, unit := range leaseUnits {
-		if left := inUnit(ticks, unit); left >= s.Timing.L/4 && left <= s.Timing.L+s.Timing.Q {
+		if left := ticksToDuration(ticks, unit); left >= s.Timing.L/4 && left <= s.Timing.L+s.Timing.Q {
 			s.LeaseUnit = unit
 			break
 		}
@@ -44,11 +44,11 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 // known, it is a guess within L, by which no server is killed: only a promotion has renewed it then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	if s.LeaseUnit > 0 || ticks <= 0 {
-		return inUnit(ticks, max(s.LeaseUnit, 1)), true
+		return ticksToDuration(ticks, max(s.LeaseUnit, 1)), true
 	}
 
 	for _, unit := range leaseUnits {
-		if left := inUnit(ticks, unit); left <= s.Timing.L {
+		if left := ticksToDuration(ticks, unit); left <= s.Timing.L {
 			return left, false
 		}
 	}

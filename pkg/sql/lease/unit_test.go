@@ -55,7 +55,7 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 		}
 
 		guessed := s.WriteLeaseGuessed(left, 12*time.Second).WriteLeaseGuessed(s.Timing.L, 20*time.Second)
-		if end, known := guessed.writesEnd(); !known || end != 25*time.Second {
+		if end, known := guessed.writeDeadline(); !known || end != 25*time.Second {
 			t.Errorf("unit %s: writes end at %s", unit, end)
 		}
 	}

@@ -13,16 +13,16 @@ type WriteLease struct {
 // WriteLeaseSent enters a renewal that is about to be sent: it may take effect until its
 // expiry of q has passed, and the lease then lasts L.
 func (s State) WriteLeaseSent(now time.Duration) State {
-	return s.writeLeaseUntil(now + s.Timing.Q + s.Timing.L)
+	return s.extendWriteLease(now + s.Timing.Q + s.Timing.L)
 }
 
 // WriteLeaseSeen enters the remaining validity that the server itself reported in an
 // answer that arrived now; the controller's promotion batch renews it too.
 func (s State) WriteLeaseSeen(remaining, now time.Duration) State {
-	return s.writeLeaseUntil(now + remaining)
+	return s.extendWriteLease(now + remaining)
 }
 
-func (s State) writeLeaseUntil(t time.Duration) State {
+func (s State) extendWriteLease(t time.Duration) State {
 	if !s.WriteLease.Known || t > s.WriteLease.MayLastUntil {
 		s.WriteLease = WriteLease{Known: true, MayLastUntil: t}
 	}
