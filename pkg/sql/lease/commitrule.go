@@ -9,20 +9,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Steps of the keeper.
+// The kinds of steps that change the commit rule.
 const (
-	// StepRecord: swap the record in the Lease to Rule, from a fresh read, and count it only
-	// when that swap was answered with success (R18). It is made also when it changes nothing.
+	// StepRecord writes Rule to the Lease, by a compare-and-swap from a fresh read. It counts only when the API server
+	// has confirmed it (R18), and is sent even if it changes nothing.
 	StepRecord StepKind = "Record"
-	// StepAlter: ALTER … SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = K) on the own server.
+	// StepAlter sets REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT to K on the local server.
 	StepAlter StepKind = "Alter"
 )
 
-// StepKind is one kind of step of the keeper.
+// StepKind says whether a [RuleStep] changes the Lease or the server.
 type StepKind string
 
-// RuleStep is one step of the keeper. Steps of a plan run in order; the first that fails
-// ends the plan, and the next plan is made from fresh readings.
+// RuleStep is one step of a plan that changes the commit rule. The steps run in order. The first failure ends the plan,
+// and the next plan starts from fresh readings.
 type RuleStep struct {
 	Kind StepKind
 	Rule ag.CommitRule
@@ -30,7 +30,7 @@ type RuleStep struct {
 	Why  string
 }
 
-// String is one line for logs.
+// String returns one line for logs.
 func (s RuleStep) String() string {
 	if s.Kind == StepAlter {
 		return fmt.Sprintf("alter k=%d: %s", s.K, s.Why)
@@ -39,182 +39,238 @@ func (s RuleStep) String() string {
 	return fmt.Sprintf("record k=%d of [%s]: %s", s.Rule.K, strings.Join(s.Rule.Names(), " "), s.Why)
 }
 
-// RuleWant is the spec's side of the commit rule.
+// RuleWant is what the spec says about the commit rule.
 type RuleWant struct {
-	// Required never lowers k; K is the explicit number, or −1.
-	Required   bool
-	K          int32
+	// Required is true if k must not be lowered for missing secondaries.
+	Required bool
+	// K is the explicit number of required secondaries, or −1.
+	K int32
+	// RelaxAfter is how long a secondary can be missing before k is lowered.
 	RelaxAfter time.Duration
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns safety rules off. It is empty except in tests that show why a rule is needed.
 	Omit ag.Omit
 }
 
-// RuleSeen is what the primary's manager sees, all of it read in this very round: the
-// record from the Lease, the rest from its own server.
+// RuleSeen is the input of one plan. The primary's instance manager has just read all of it: Record and Stale from the
+// Lease, and the state of the replicas from its own server.
 type RuleSeen struct {
 	Record ag.CommitRule
-	// ServerK is the value in force.
+	// ServerK is the k that the server applies.
 	ServerK int32
-	// Configured are the replicas that the server lists; Synchronized the synchronous
-	// secondaries whose every database is SYNCHRONIZED in the primary's own view.
-	Self         string
-	Configured   []ag.ConfiguredReplica
+	// Self is the name of this replica.
+	Self string
+	// Configured are the replicas that the server lists.
+	Configured []ag.ConfiguredReplica
+	// Synchronized are the synchronous secondaries whose databases the primary sees all as SYNCHRONIZED.
 	Synchronized []string
-	// Disconnected are the replicas without a connection to this server; Stale those that the record
-	// excludes from elections.
+	// Disconnected are the replicas without a connection to this server. Stale are the replicas that the Lease excludes
+	// from elections.
 	Disconnected, Stale []string
-	// Pending: a change of the group's configuration is waiting for its quorum.
+	// Pending is true while a change of the group's configuration waits for its quorum.
 	Pending bool
-	// Aside are secondaries that are about to stop or to leave: commits are not to need them. Leaving are
-	// those of them that will not be synchronous any more.
+	// Aside are the secondaries that are about to stop or leave, so commits must not depend on them. Leaving are those
+	// among them that will no longer be synchronous.
 	Aside, Leaving []string
-	// PromotedAt is when this server became PRIMARY, by the manager's monotonic clock;
-	// PromotedKnown is false when that was before this run.
+	// PromotedAt is when this server became PRIMARY. PromotedKnown is false if that was before this run.
 	PromotedAt    time.Duration
 	PromotedKnown bool
 }
 
-// CommitRuleMemory is what the keeper remembers between rounds.
+// CommitRuleMemory is what [CommitRuleMemory.Plan] remembers from one call to the next.
 type CommitRuleMemory struct {
-	// Short is since when fewer were SYNCHRONIZED than k asks for; Counting tells whether it runs.
+	// Counting is true while fewer secondaries are SYNCHRONIZED than k requires, and Short is when that began.
 	Counting bool
 	Short    time.Duration
-	// Met: enough were SYNCHRONIZED at some time since the promotion at PromotedAt.
+	// Met is true if enough secondaries were SYNCHRONIZED at some time since the promotion at PromotedAt.
 	Met        bool
 	PromotedAt time.Duration
-	// Leaving are the recorded members that the server does not list, LeavingSince when
-	// just these were seen first.
+	// Leaving has the names of the recorded replicas that the server does not list, joined by spaces. LeavingSince is
+	// when that list last changed.
 	Leaving      string
 	LeavingSince time.Duration
 }
 
 const (
-	// secondariesGracePeriod is how long a new primary waits for followers before it continues without them. The
-	// others may take minutes to come back (FG 4.6), and until k is met no client can read or write (988).
+	// secondariesGracePeriod is how long a new primary waits for its secondaries before it continues without them. They
+	// may take minutes to return (FG 4.6), and until k is met no client can read or write (Msg 988).
 	secondariesGracePeriod = 500 * time.Millisecond
-	// joinGracePeriod: a replica is recorded before it is added (R16), by the controller. One
-	// that is recorded and not listed is on its way for so long; after that it has left.
+	// joinGracePeriod is how long a replica that is recorded, but not listed by the server, counts as joining, because
+	// the controller records a replica before it adds it (R16). After that time it counts as having left.
 	joinGracePeriod = 60 * time.Second
 )
 
-// TargetK is k when all is well: the explicit number, else max(1, floor(Ns/2)); never
-// more than Ns − 1.
-func TargetK(want RuleWant, ns int) int32 {
-	most := int32(max(ns-1, 0))
+// TargetK returns the k of a healthy group with that many synchronous replicas (Ns). It is the spec's explicit number,
+// or else max(1, floor(Ns/2)), and never more than there are secondaries.
+func TargetK(want RuleWant, synchronousCount int) int32 {
+	secondaries := int32(max(synchronousCount-1, 0))
 	if want.K >= 0 {
-		return min(want.K, most)
+		return min(want.K, secondaries)
 	}
 
-	return min(max(1, int32(ns/2)), most)
+	half := int32(synchronousCount / 2)
+
+	return min(max(1, half), secondaries)
 }
 
-// Plan is one round of the keeper of the commit rule (R14–R19). It is made only by the
-// manager of the PRIMARY that holds the Lease. An empty plan means that all is in order.
-func (k CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) (CommitRuleMemory, []RuleStep) {
-	set, left := seen.compareWithRecord()
-	target := TargetK(want, seen.countRemainingSynchronous())
-	synced := seen.countStayingSynchronized()
-	k = k.trackShortage(seen, synced < max(target, seen.ServerK), now).trackUnlisted(left, now)
+// Plan returns the updated memory, and the steps that bring the commit rule in the Lease and on the server closer to
+// the spec. It returns no steps if nothing can or must change now. Only the instance manager of the PRIMARY that holds
+// the Lease calls it.
+//
+// Elections rely on the Lease, so the Lease must never claim more copies of a commit than exist (R14–R19).
+func (m CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) (CommitRuleMemory, []RuleStep) {
+	members, unlisted := seen.compareWithRecord()
+	targetK := TargetK(want, seen.countRemainingSynchronous())
+	synchronized := seen.countStayingSynchronized()
 
-	// R16, late: the server has a synchronous replica that the record lacks.
-	if len(set) > len(seen.Record.Set) && !want.Omit.Has("R16") {
-		return k, []RuleStep{
-			newRecordStep(seen.Record, min(seen.Record.K, seen.ServerK), set, "R16: a synchronous replica joined"),
+	hasShortage := synchronized < max(targetK, seen.ServerK)
+	m = m.trackShortage(seen, hasShortage, now)
+	m = m.trackUnlisted(unlisted, now)
+
+	// A synchronous replica must be recorded before it joins (R16). If the server has one that is not, record it now.
+	if len(members) > len(seen.Record.Set) && !want.Omit.Has("R16") {
+		return m, []RuleStep{
+			newRecordStep(seen.Record, min(seen.Record.K, seen.ServerK), members, "R16: a synchronous replica joined"),
 		}
 	}
 
-	// R19: a hand, or an old configuration, made the server's value lower than the record.
+	// If a person or an old configuration has lowered the server's k, the record must follow (R19).
 	if seen.ServerK < seen.Record.K && !want.Omit.Has("R19") {
-		return k, []RuleStep{
+		return m, []RuleStep{
 			newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
 		}
 	}
 
-	desired := target
-	if !want.Required && want.K < 0 && synced < target {
-		if leaving := synced < int32(len(seen.synchronizedAmong(seen.synchronousReplicas()))); leaving || k.mayRelax(want, seen, now) {
-			desired = synced
-		} else {
-			desired = max(min(seen.ServerK, target), synced)
-		}
-	}
-
-	// A value above what the group can ever meet is lowered whatever the durability.
-	switch {
-	case seen.ServerK > desired && seen.isStuckInMinority() && !want.Omit.Has("majority"):
-		// The ALTER would wait for its quorum, and the lower record would keep the others from being elected.
-	case seen.ServerK > desired && want.Omit.Has("R14"):
-		return k, []RuleStep{{Kind: StepAlter, K: desired, Why: "not recorded first"}}
-	case seen.ServerK > desired: // R14, R18
-		return k, []RuleStep{
-			newRecordStep(seen.Record, min(seen.Record.K, desired), seen.Record.Set, "R14: about to lower"),
-			{Kind: StepAlter, K: desired, Why: fmt.Sprintf("%d of %d SYNCHRONIZED", synced, target)},
-		}
-	case seen.ServerK < desired && synced >= desired && want.Omit.Has("R15"):
-		return k, []RuleStep{
-			newRecordStep(seen.Record, desired, seen.Record.Set, "before it is in force"),
-			{Kind: StepAlter, K: desired, Why: "recorded before"},
-		}
-	case seen.ServerK < desired && synced >= desired: // R15, first half
-		return k, []RuleStep{{Kind: StepAlter, K: desired, Why: fmt.Sprintf("R15: %d SYNCHRONIZED", synced)}}
-	case seen.Record.K < seen.ServerK && synced >= seen.ServerK: // R15, second half: in force and met
-		return k, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
-	case len(left) > 0 && now-k.LeavingSince >= joinGracePeriod: // R17
-		remaining := seen.synchronousReplicas()
-		if int32(len(seen.synchronizedAmong(remaining))) >= seen.Record.K || want.Omit.Has("R17") {
-			return k, []RuleStep{
-				newRecordStep(seen.Record, seen.Record.K, withoutMembers(seen.Record.Set, left), "R17: a replica left"),
-			}
-		}
-	}
-
-	return k, nil
-}
-
-func (k CommitRuleMemory) trackShortage(seen RuleSeen, short bool, now time.Duration) CommitRuleMemory {
-	if seen.PromotedKnown && k.PromotedAt != seen.PromotedAt {
-		k.Met = false
-		k.PromotedAt = seen.PromotedAt
-	}
+	desiredK := m.chooseK(want, seen, targetK, now)
 
 	switch {
-	case !short:
-		k.Counting = false
-		k.Short = 0
-		k.Met = true
-	case !k.Counting:
-		k.Counting = true
-		k.Short = now
+	case seen.ServerK > desiredK:
+		// This also lowers a k that the group can never meet, whatever the durability.
+		why := fmt.Sprintf("%d of %d SYNCHRONIZED", synchronized, targetK)
+		return m, planLowering(want, seen, desiredK, why)
+	case seen.ServerK < desiredK && synchronized >= desiredK:
+		return m, planRaising(want, seen, desiredK, fmt.Sprintf("R15: %d SYNCHRONIZED", synchronized))
+	case seen.Record.K < seen.ServerK && synchronized >= seen.ServerK:
+		// The record is raised only after the server has the higher k, and enough secondaries meet it (R15).
+		return m, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
+	case len(unlisted) > 0 && now-m.LeavingSince >= joinGracePeriod:
+		return m, planRemoval(want, seen, unlisted)
 	}
 
-	return k
+	return m, nil
 }
 
-// trackUnlisted notes since when just these recorded members are missing on the server.
-func (k CommitRuleMemory) trackUnlisted(left []string, now time.Duration) CommitRuleMemory {
-	if names := strings.Join(left, " "); names != k.Leaving {
-		k.Leaving = names
-		k.LeavingSince = now
+// chooseK returns the k that the server should have now. That is targetK, unless too few secondaries are synchronized
+// and the spec allows commits to continue without them.
+func (m CommitRuleMemory) chooseK(want RuleWant, seen RuleSeen, targetK int32, now time.Duration) int32 {
+	synchronized := seen.countStayingSynchronized()
+
+	isFixedBySpec := want.Required || want.K >= 0
+	if isFixedBySpec || synchronized >= targetK {
+		return targetK
 	}
 
-	return k
+	// A secondary that has announced its stop is not waited for.
+	isSecondaryStopping := synchronized < int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
+	if isSecondaryStopping || m.mayRelax(want, seen, now) {
+		return synchronized
+	}
+
+	// The missing secondaries may still return. Keep the server's k, within synchronized and targetK.
+	return max(min(seen.ServerK, targetK), synchronized)
 }
 
-// mayRelax tells whether a shortage has lasted long enough to lower k.
-func (k CommitRuleMemory) mayRelax(want RuleWant, seen RuleSeen, now time.Duration) bool {
-	if seen.PromotedKnown && !k.Met && !want.Omit.Has("at once") {
+// planLowering returns the steps that lower k: first in the Lease, and then on the server (R14, R18).
+func planLowering(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
+	if seen.isStuckInMinority() && !want.Omit.Has("majority") {
+		// The ALTER would wait for its quorum, and the lower record would keep the other replicas from being elected.
+		return nil
+	}
+
+	if want.Omit.Has("R14") {
+		return []RuleStep{{Kind: StepAlter, K: k, Why: "not recorded first"}}
+	}
+
+	return []RuleStep{
+		newRecordStep(seen.Record, min(seen.Record.K, k), seen.Record.Set, "R14: about to lower"),
+		{Kind: StepAlter, K: k, Why: why},
+	}
+}
+
+// planRaising returns the step that raises k on the server. The Lease follows in a later plan (R15).
+func planRaising(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
+	if want.Omit.Has("R15") {
+		return []RuleStep{
+			newRecordStep(seen.Record, k, seen.Record.Set, "before it is in force"),
+			{Kind: StepAlter, K: k, Why: "recorded before"},
+		}
+	}
+
+	return []RuleStep{{Kind: StepAlter, K: k, Why: why}}
+}
+
+// planRemoval returns the step that removes from the record the replicas that have left the group. It returns nil
+// until the remaining secondaries meet the recorded k by themselves (R17).
+func planRemoval(want RuleWant, seen RuleSeen, departed []string) []RuleStep {
+	synchronized := int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
+	if synchronized < seen.Record.K && !want.Omit.Has("R17") {
+		return nil
+	}
+
+	remaining := withoutMembers(seen.Record.Set, departed)
+
+	return []RuleStep{newRecordStep(seen.Record, seen.Record.K, remaining, "R17: a replica left")}
+}
+
+// trackShortage records since when too few secondaries are synchronized, and whether there have been enough at any
+// time since the last promotion.
+func (m CommitRuleMemory) trackShortage(seen RuleSeen, hasShortage bool, now time.Duration) CommitRuleMemory {
+	isNewPromotion := seen.PromotedKnown && m.PromotedAt != seen.PromotedAt
+	if isNewPromotion {
+		m.Met = false
+		m.PromotedAt = seen.PromotedAt
+	}
+
+	switch {
+	case !hasShortage:
+		m.Counting = false
+		m.Short = 0
+		m.Met = true
+	case !m.Counting:
+		m.Counting = true
+		m.Short = now
+	}
+
+	return m
+}
+
+// trackUnlisted records since when exactly these recorded replicas are missing from the server's configuration.
+func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) CommitRuleMemory {
+	if names := strings.Join(unlisted, " "); names != m.Leaving {
+		m.Leaving = names
+		m.LeavingSince = now
+	}
+
+	return m
+}
+
+// mayRelax reports whether too few secondaries have been synchronized for long enough to lower k. A new primary that
+// has never had enough of them waits only briefly, because its databases are unavailable until then.
+func (m CommitRuleMemory) mayRelax(want RuleWant, seen RuleSeen, now time.Duration) bool {
+	isUnmetSincePromotion := seen.PromotedKnown && !m.Met
+	if isUnmetSincePromotion && !want.Omit.Has("at once") {
 		return now-seen.PromotedAt >= secondariesGracePeriod
 	}
 
-	return k.Counting && now-k.Short >= want.RelaxAfter
+	return m.Counting && now-m.Short >= want.RelaxAfter
 }
 
-// newRecordStep is a step that makes the record say so. It gets the next number when it says
-// something new; a step that is repeated because its ALTER hangs is written under the old
-// one, so that it is answered (R18) and yet differs from the record by nothing: a new
-// number every round would make every other swap of the record lose forever (R1).
-func newRecordStep(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
-	next := ag.CommitRule{Number: old.Number, K: max(k, 0), Set: append([]ag.Member(nil), set...)}
+// newRecordStep returns a step that writes k and the members to the Lease.
+//
+// The rule gets the next number only if it changes. A step that is repeated because its ALTER hangs must still be
+// confirmed by the API server (R18), but a new number each time would make every other compare-and-swap of the record
+// fail forever (R1).
+func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) RuleStep {
+	next := ag.CommitRule{Number: old.Number, K: max(k, 0), Set: append([]ag.Member(nil), members...)}
 	if next.K != old.K || !slices.Equal(next.Set, old.Set) {
 		next.Number++
 	}
@@ -222,29 +278,30 @@ func newRecordStep(old ag.CommitRule, k int32, set []ag.Member, why string) Rule
 	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
 }
 
-// isStuckInMinority tells whether the server waits for a quorum with fewer than a majority of the voters connected, while
-// the others are enough to elect a new primary. After a forced failover neither holds, and k is lowered without them.
+// isStuckInMinority reports whether this server waits for a quorum without a majority of the voters connected, while
+// the other voters are enough to elect a new primary. After a forced failover neither holds, so k is lowered without
+// those replicas.
 func (s RuleSeen) isStuckInMinority() bool {
 	voters := 0
-
-	connected := 1
+	connected := 1 // this server
 	electors := 0
-	for _, c := range s.Configured {
-		if c.Mode == ag.ModeAsynchronous {
+
+	for _, replica := range s.Configured {
+		if replica.Mode == ag.ModeAsynchronous {
 			continue
 		}
 
 		voters++
 
-		if strings.EqualFold(c.Server, s.Self) {
+		if strings.EqualFold(replica.Server, s.Self) {
 			continue
 		}
 
-		if !containsServer(s.Disconnected, c.Server) {
+		if !containsServer(s.Disconnected, replica.Server) {
 			connected++
 		}
 
-		if !containsServer(s.Stale, c.Server) {
+		if !containsServer(s.Stale, replica.Server) {
 			electors++
 		}
 	}
@@ -252,7 +309,8 @@ func (s RuleSeen) isStuckInMinority() bool {
 	return s.Pending && connected <= voters/2 && electors > voters/2
 }
 
-// containsServer tells whether the list has this server; SQL Server shows names in either case.
+// containsServer reports whether the list has this server. It ignores case, because SQL Server shows names in either
+// case.
 func containsServer(list []string, server string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.EqualFold(name, server) })
 }
@@ -269,12 +327,14 @@ func (s RuleSeen) countStayingSynchronized() int32 {
 	return n
 }
 
-// countRemainingSynchronous is how many synchronous replicas there are without those that leave.
+// countRemainingSynchronous counts the synchronous replicas that are not leaving, including the primary.
 func (s RuleSeen) countRemainingSynchronous() int {
-	return len(slices.DeleteFunc(s.synchronousReplicas(), func(name string) bool { return containsServer(s.Leaving, name) }))
+	return len(slices.DeleteFunc(s.synchronousReplicas(), func(name string) bool {
+		return containsServer(s.Leaving, name)
+	}))
 }
 
-// EnoughWithoutAside: the value in force is met by those that stay.
+// EnoughWithoutAside reports whether the server's k is met without the secondaries that are about to stop.
 func (s RuleSeen) EnoughWithoutAside() bool { return s.ServerK <= s.countStayingSynchronized() }
 
 // synchronousReplicas lists the synchronous replicas of the server's configuration, the primary itself included.
@@ -289,39 +349,37 @@ func (s RuleSeen) synchronousReplicas() []string {
 	return names
 }
 
-// synchronizedAmong lists those of the names that are SYNCHRONIZED secondaries.
+// synchronizedAmong returns those of the named replicas that are SYNCHRONIZED secondaries.
 func (s RuleSeen) synchronizedAmong(names []string) []string {
-	var out []string
-	for _, n := range names {
-		if strings.EqualFold(n, s.Self) {
-			continue
-		}
-
-		if containsServer(s.Synchronized, n) {
-			out = append(out, n)
+	var synchronized []string
+	for _, name := range names {
+		if !strings.EqualFold(name, s.Self) && containsServer(s.Synchronized, name) {
+			synchronized = append(synchronized, name)
 		}
 	}
 
-	return out
+	return synchronized
 }
 
-// compareWithRecord is the recorded set with those that joined, and those in it that the server no longer has.
-func (s RuleSeen) compareWithRecord() (union []ag.Member, left []string) {
+// compareWithRecord compares the server's synchronous replicas with those in the Lease. It returns the union of both,
+// and the recorded replicas that the server does not list.
+func (s RuleSeen) compareWithRecord() (union []ag.Member, unlisted []string) {
+	synchronous := s.synchronousReplicas()
+
 	union = append(union, s.Record.Set...)
-	sync := s.synchronousReplicas()
-	for _, n := range sync {
-		if !slices.ContainsFunc(union, func(m ag.Member) bool { return strings.EqualFold(m.Replica, n) }) {
-			union = append(union, ag.Member{Replica: strings.ToLower(n)})
+	for _, name := range synchronous {
+		if !slices.ContainsFunc(union, func(m ag.Member) bool { return strings.EqualFold(m.Replica, name) }) {
+			union = append(union, ag.Member{Replica: strings.ToLower(name)})
 		}
 	}
 
-	for _, m := range s.Record.Set {
-		if !containsServer(sync, m.Replica) {
-			left = append(left, m.Replica)
+	for _, member := range s.Record.Set {
+		if !containsServer(synchronous, member.Replica) {
+			unlisted = append(unlisted, member.Replica)
 		}
 	}
 
-	return union, left
+	return union, unlisted
 }
 
 func withoutMembers(set []ag.Member, names []string) []ag.Member {

@@ -1,12 +1,16 @@
-// Package lease holds the instance manager's rules about authority: whether it may
-// renew the Lease and SQL Server's write lease, when it must kill the server, what it
-// answers to seals and failsafe questions, how it keeps the commit rule, and how it
-// stops. It is pure: time is a parameter, nothing is read and nothing is sent.
+// Package lease holds the rules by which an instance manager decides whether its SQL Server may write. Begin with
+// [State] in state.go. The other files each answer one question:
 //
-// Every time in it is a time.Duration on the manager's own monotonic clock, except
-// Instant.Wall, which is compared only with itself (R6).
+//   - renew.go: may this run renew the Lease, and SQL Server's write lease?
+//   - kill.go, waitingfailover.go: must the server be taken offline, or killed?
+//   - failsafe.go, seal.go: may a primary that cannot reach the API server keep writing?
+//   - commitrule.go: how many secondaries must have each commit?
+//   - stop.go: what happens after SIGTERM?
 //
-// The State is a value; methods return the next one. Its driver keeps one State
-// under a mutex, and writes State.Persisted to the data volume, synced, before it lets
-// an answer out whose State differs in it.
+// The package is pure: time is a parameter, and nothing is read or sent. Every time is a time.Duration on the instance
+// manager's own monotonic clock, except Instant.Wall, which is compared only with itself (R6). A, q, L, m and D are
+// the times of [ag.Timing].
+//
+// A State is a value, and its methods return the next one. The caller keeps one State under a mutex. If
+// State.Persisted has changed, the caller must write it to the data volume and sync it before it sends a response.
 package lease

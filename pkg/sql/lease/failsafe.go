@@ -2,41 +2,44 @@ package lease
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Question is what a holder asks the other managers when the API server is away.
+// Question is the failsafe request: a holder that cannot reach the API server asks the other instance managers to
+// confirm that it may keep writing.
 type Question struct {
 	AGUID   string `json:"agUID"`
 	GroupID string `json:"groupID"`
 	Epoch   int64  `json:"epoch"`
 	Holder  ag.Run `json:"holder"`
-	// Lag is kept by a manager that says yes; nil from older managers.
+	// Lag is kept by each instance manager that confirms the holder. It is nil from older releases.
 	Lag *ag.LagReport `json:"lag,omitempty"`
 }
 
-// Answer of one manager.
+// Answer is one instance manager's response to a [Question].
 type Answer struct {
 	Replica string `json:"replica"`
 	OK      bool   `json:"ok"`
 	Why     string `json:"why,omitempty"`
-	// Later is set in a refusal if the manager has seen a later grant to another run. Older managers never set it.
+	// Later is set in a refusal if the instance manager has seen a later grant to another run. Older releases never set
+	// it.
 	Later *Tell `json:"later,omitempty"`
 }
 
-// Follows is what the answering manager sees of its own server.
+// Follows is what the instance manager that answers a [Question] sees of its own server.
 type Follows struct {
 	Role    ag.Role
 	GroupID string
-	// Primary is the replica that its server is connected to as a secondary; empty when unknown.
+	// Primary is the replica to which the server is connected as a secondary, or "" if that is unknown.
 	Primary string
 }
 
-// Ask is the question of this run, if it has reason and right to ask: it holds the
-// epoch that it knows to be the newest.
+// Ask returns the failsafe question of this run. It returns false unless the run holds the Lease in the newest epoch
+// that it knows.
 func (s State) Ask(groupID string) (Question, bool) {
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
 		return Question{}, false
@@ -45,123 +48,141 @@ func (s State) Ask(groupID string) (Question, bool) {
 	return Question{AGUID: s.AGUID, GroupID: groupID, Epoch: s.GrantedEpoch, Holder: s.Self}, true
 }
 
-// AnswerFailsafe is the answer to another manager. A yes counts as given now.
-func (s State) AnswerFailsafe(q Question, own Follows, now time.Duration) (State, Answer) {
-	no := func(format string, args ...any) (State, Answer) {
-		return s, Answer{Replica: s.Self.Replica, Why: fmt.Sprintf(format, args...), Later: s.findLaterGrant(q)}
-	}
-	switch {
-	case q.AGUID != s.AGUID:
-		return no("the question is about another resource (%s, not %s)", q.AGUID, s.AGUID)
-	case own.GroupID != "" && q.GroupID != "" && !strings.EqualFold(own.GroupID, q.GroupID):
-		return no("the question is about another group (%s, not %s)", q.GroupID, own.GroupID)
-	case s.Persisted.Damaged:
-		return no("what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
-			s.Timing.D())
-	case s.Omit.Has("R22"):
-		// No seal and no epoch is looked at.
-	case s.Persisted.Seal != nil && q.Epoch < s.Persisted.Seal.Epoch:
-		return no("sealed below epoch %d, the question is of %d", s.Persisted.Seal.Epoch, q.Epoch)
-	case q.Epoch < s.Persisted.Epoch:
-		return no("epoch %d was seen already, the question is of %d", s.Persisted.Epoch, q.Epoch)
-	case q.Epoch == s.Persisted.Epoch && !s.Persisted.Holder.Zero() && !s.Persisted.Holder.Same(q.Holder):
-		return no("the Lease was last seen held by %s", s.Persisted.Holder.Replica)
-	case q.Holder.Zero():
-		return no("the question names no holder")
-	case own.Role == ag.RolePrimary:
-		return no("the server here is PRIMARY itself")
-	case own.Primary != "" && !strings.EqualFold(own.Primary, q.Holder.Replica):
-		return no("the server here follows %s", own.Primary)
+// AnswerFailsafe decides whether this replica confirms that the asking holder may keep writing. It records the time of
+// a confirmation, because the failover wait counts from it.
+func (s State) AnswerFailsafe(question Question, ownServer Follows, now time.Duration) (State, Answer) {
+	if why := s.whyNotConfirm(question, ownServer); why != "" {
+		return s, Answer{Replica: s.Self.Replica, Why: why, Later: s.findLaterGrant(question)}
 	}
 
-	s.Answered, s.AnsweredAt, s.Heard = true, now, s.Heard.Hear(q.Lag)
+	s.Answered = true
+	s.AnsweredAt = now
+	s.Heard = s.Heard.Hear(question.Lag)
 
 	return s, Answer{Replica: s.Self.Replica, OK: true}
 }
 
-// findLaterGrant returns the grant to another run that has followed the one in the question, or nil. A seal is no grant: its
-// swap may have failed. Nor is a Lease that was recreated for the same holder, or without one.
-func (s State) findLaterGrant(q Question) *Tell {
-	replaced := q.AGUID == s.AGUID &&
-		q.Epoch < s.Persisted.Epoch &&
-		!s.Persisted.Holder.Zero() &&
-		!s.Persisted.Holder.Same(q.Holder)
-	if !replaced || s.Omit.Has("R22") || s.Omit.Has(omitLaterEpoch) {
+// whyNotConfirm returns why this replica must not confirm the asking holder, or "". A replica stops confirming a holder
+// as soon as it knows that another replica is, or is about to be, promoted (R22).
+func (s State) whyNotConfirm(question Question, ownServer Follows) string {
+	known := s.Persisted
+	areGroupsKnown := ownServer.GroupID != "" && question.GroupID != ""
+
+	switch {
+	case question.AGUID != s.AGUID:
+		return fmt.Sprintf("the question is about another resource (%s, not %s)", question.AGUID, s.AGUID)
+	case areGroupsKnown && !strings.EqualFold(ownServer.GroupID, question.GroupID):
+		return fmt.Sprintf("the question is about another group (%s, not %s)", question.GroupID, ownServer.GroupID)
+	case known.Damaged:
+		return fmt.Sprintf(
+			"what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
+			s.Timing.D())
+	case s.Omit.Has("R22"):
+		return ""
+	case known.Seal != nil && question.Epoch < known.Seal.Epoch:
+		return fmt.Sprintf("sealed below epoch %d, the question is of %d", known.Seal.Epoch, question.Epoch)
+	case question.Epoch < known.Epoch:
+		return fmt.Sprintf("epoch %d was seen already, the question is of %d", known.Epoch, question.Epoch)
+	case question.Epoch == known.Epoch && s.knowsOtherHolder(question.Holder):
+		return "the Lease was last seen held by " + known.Holder.Replica
+	case question.Holder.Zero():
+		return "the question names no holder"
+	case ownServer.Role == ag.RolePrimary:
+		return "the server here is PRIMARY itself"
+	case ownServer.Primary != "" && !strings.EqualFold(ownServer.Primary, question.Holder.Replica):
+		return "the server here follows " + ownServer.Primary
+	}
+
+	return ""
+}
+
+// knowsOtherHolder reports whether the Lease was last seen granted to another run than the given one.
+func (s State) knowsOtherHolder(run ag.Run) bool {
+	return !s.Persisted.Holder.Zero() && !s.Persisted.Holder.Same(run)
+}
+
+// findLaterGrant returns the grant that has replaced the asking holder with another run, or nil. A seal does not count,
+// because the grant that it announces may have failed. Nor does a Lease that was recreated for the same holder, or
+// without a holder.
+func (s State) findLaterGrant(question Question) *Tell {
+	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
+	if !isReplaced || s.Omit.Has("R22") || s.Omit.Has(omitLaterEpoch) {
 		return nil
 	}
 
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
-// omitLaterEpoch leaves out that a refusal names a later epoch, and that the holder learns it.
+// omitLaterEpoch is the name by which [ag.Omit] turns off that a refusal names a later epoch, and that the holder
+// learns it.
 const omitLaterEpoch = "later epoch"
 
-// Peers says whom a holder must ask and how many must say yes: with k of at least 1, k
-// synchronous secondaries; with k = 0 all of them and the witness. Configured is what
-// its own server lists now, k the smaller of the recorded and the server's own.
-// A holder without such peers never demotes itself for want of an API server: Need is 0.
-func Peers(self string, configured []ag.ConfiguredReplica, k int32) (ask []string, need int) {
-	all := 0
-	for _, c := range configured {
-		if strings.EqualFold(c.Server, self) {
+// Peers returns the replicas that a holder asks when it cannot reach the API server, and how many must confirm it. With
+// k of at least 1, it needs k synchronous secondaries. With k = 0, it needs all of them and the witness. A holder with
+// k = 0 and no such peers needs none, so it never goes offline for lack of an API server.
+//
+// The caller passes the replicas that its own server lists now, and the smaller of the recorded k and the server's k.
+func Peers(self string, configured []ag.ConfiguredReplica, k int32) (peers []string, needed int) {
+	for _, replica := range configured {
+		if strings.EqualFold(replica.Server, self) {
 			continue
 		}
 
-		switch c.Mode {
-		case ag.ModeSynchronous:
-			ask = append(ask, c.Server)
-			all++
-		case ag.ModeConfigurationOnly:
-			if k == 0 {
-				ask = append(ask, c.Server)
-				all++
-			}
-		case ag.ModeAsynchronous, ag.ModeUnknown:
+		isWitness := replica.Mode == ag.ModeConfigurationOnly
+		if replica.Mode == ag.ModeSynchronous || (isWitness && k == 0) {
+			peers = append(peers, replica.Server)
 		}
 	}
 
 	if k >= 1 {
-		return ask, int(k)
+		return peers, int(k)
 	}
 
-	return ask, all
+	return peers, len(peers)
 }
 
-// Counted is the number of yes answers from those asked, each counted once.
-func Counted(ask []string, answers []Answer) int {
-	n := 0
-	for _, name := range ask {
-		for _, a := range answers {
-			if a.OK && strings.EqualFold(a.Replica, name) {
-				n++
-				break
-			}
+// Counted returns how many of the peers have confirmed the holder. Each peer counts once.
+func Counted(peers []string, answers []Answer) int {
+	confirmed := 0
+	for _, peer := range peers {
+		if slices.ContainsFunc(answers, func(a Answer) bool { return a.OK && strings.EqualFold(a.Replica, peer) }) {
+			confirmed++
 		}
 	}
 
-	return n
+	return confirmed
 }
 
-// FailsafeProven enters a round of answers to a question sent at that time. It is a
-// proof when enough said yes and this run still holds the epoch that it asked for. One answer that names a later epoch
-// ends that, however many said yes: those were cut off with this holder when a person forced a failover.
-func (s State) FailsafeProven(q Question, sent time.Duration, ask []string, need int, answers []Answer) (State, bool) {
-	for _, a := range answers {
-		if a.Later != nil && !s.Omit.Has(omitLaterEpoch) {
-			s = s.Hear(*a.Later)
+// FailsafeProven records the answers to a failsafe question, and reports whether they prove this run's authority to
+// write. They do if enough peers have confirmed it, and this run still holds the epoch for which it asked.
+func (s State) FailsafeProven(
+	question Question,
+	sentAt time.Duration,
+	peers []string,
+	needed int,
+	answers []Answer,
+) (State, bool) {
+	// One answer that names a later epoch outweighs any number of confirmations. Those come from replicas that were cut
+	// off together with this holder when a person forced a failover.
+	for _, answer := range answers {
+		if answer.Later != nil && !s.Omit.Has(omitLaterEpoch) {
+			s = s.Hear(*answer.Later)
 		}
 	}
 
-	if Counted(ask, answers) < need ||
-		q.Epoch != s.GrantedEpoch ||
-		q.Epoch != s.Persisted.Epoch ||
-		!q.Holder.Same(s.Self) {
+	if Counted(peers, answers) < needed {
 		return s, false
 	}
 
-	if sent < s.JumpedAt {
+	isNewestGrant := question.Epoch == s.GrantedEpoch && question.Epoch == s.Persisted.Epoch
+	if !isNewestGrant || !question.Holder.Same(s.Self) {
 		return s, false
 	}
 
-	return s.withProof(Proof{Valid: true, Sent: sent, Epoch: q.Epoch, Failsafe: true}), true
+	// A clock jump invalidates whatever was sent before it (R6).
+	if sentAt < s.JumpedAt {
+		return s, false
+	}
+
+	return s.withProof(Proof{Valid: true, Sent: sentAt, Epoch: question.Epoch, Failsafe: true}), true
 }

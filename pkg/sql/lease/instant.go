@@ -10,22 +10,29 @@ type Instant struct {
 	Wall time.Time
 }
 
-// The jumps of the wall clock against the monotonic one that void every proof (R6).
+// A larger jump of the wall clock against the monotonic clock invalidates every proof of authority (R6), because
 // SQL Server's write lease and SYSUTCDATETIME may run on the wall clock (FG 11, safety fact 4).
 const (
 	maxBackwardJump = 500 * time.Millisecond
 	maxForwardJump  = time.Second
 )
 
-// Jumped tells whether the wall clock moved against the monotonic one between two
-// readings: back by more than 0.5 s, or forward by more than 1 s.
+// Jumped reports whether the wall clock has moved against the monotonic clock between two readings: back by more than
+// 0.5 s, or forward by more than 1 s.
 func Jumped(last, now Instant) bool {
-	d := now.Wall.Round(0).Sub(last.Wall.Round(0)) - (now.Mono - last.Mono)
-	return d < -maxBackwardJump || d > maxForwardJump
+	drift := wallClockDrift(last, now)
+	return drift < -maxBackwardJump || drift > maxForwardJump
 }
 
-// Tick compares the clocks with the previous tick. A jump voids all proofs until a new
-// one; the answer tells the caller to read the remaining write lease and to ask Kill.
+// wallClockDrift returns how much further the wall clock has advanced than the monotonic clock between two readings.
+func wallClockDrift(last, now Instant) time.Duration {
+	// Round(0) strips the monotonic reading from a time.Time, which Sub would otherwise use.
+	wallElapsed := now.Wall.Round(0).Sub(last.Wall.Round(0))
+	return wallElapsed - (now.Mono - last.Mono)
+}
+
+// Tick compares the clocks with those of the previous call. A jump invalidates the proof of authority (R6). The caller
+// must then read the remaining write lease, and pass it to [State.Kill].
 func (s State) Tick(now Instant) (next State, jumped bool) {
 	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has("R6") {
 		s.Proof = Proof{}

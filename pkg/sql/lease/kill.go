@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Threshold is how deep a bad sp_server_diagnostics must be to count (FG 6).
+// Threshold names the last component of sp_server_diagnostics whose errors count as a failure (FG 6). Each threshold
+// includes those before it.
 type Threshold string
 
 const (
@@ -16,146 +17,171 @@ const (
 	ThresholdQueryProcessing Threshold = "query_processing"
 )
 
-// diagnosticsStateError is sp_server_diagnostics' state 3.
+// diagnosticsStateError is the state "error" of a component in sp_server_diagnostics.
 const diagnosticsStateError = 3
 
-// DiagnosticsBad tells whether one answer counts as a failure under the threshold: a
-// component in state error, or no answer at all within the time-out.
-func DiagnosticsBad(d ag.Diagnostics, t Threshold) bool {
+// DiagnosticsBad reports whether one result of sp_server_diagnostics counts as a failure: there was no response in
+// time, or a component that the threshold covers is in the state "error".
+func DiagnosticsBad(result ag.Diagnostics, threshold Threshold) bool {
 	switch {
-	case d.Error != "":
+	case result.Error != "":
 		return true
-	case d.System >= diagnosticsStateError:
+	case result.System >= diagnosticsStateError:
 		return true
-	case t != ThresholdSystem && d.Resource >= diagnosticsStateError:
+	case threshold != ThresholdSystem && result.Resource >= diagnosticsStateError:
 		return true
 	}
 
-	return t == ThresholdQueryProcessing && d.QueryProcessing >= diagnosticsStateError
+	return threshold == ThresholdQueryProcessing && result.QueryProcessing >= diagnosticsStateError
 }
 
-// KillInput is what R6 and R7 look at.
+// KillInput is what [State.Kill] needs to know about the server.
 type KillInput struct {
 	Now    time.Duration
 	Server Server
-	// Remaining write lease that the server reports, if RemainingKnown.
+	// Remaining is the rest of the write lease as the server reports it. It is valid only if RemainingKnown is true.
 	Remaining      time.Duration
 	RemainingKnown bool
-	// BadDiagnostics in a row, and how many are too many.
+	// BadDiagnostics counts the failed health checks in a row. At MaxBadDiagnostics the server is killed, unless that
+	// is 0.
 	BadDiagnostics, MaxBadDiagnostics int
 	Diagnostics                       *ag.Diagnostics
 }
 
-// Kill says whether sqlservr must be killed now. A killed server comes back RESOLVING
-// (FG 0.3 no. 2), so that a kill is a demotion, and the container's end is the proof of it.
-func (s State) Kill(in KillInput) Verdict {
-	if !in.Server.Running {
+// Kill decides whether sqlservr must be killed now, because it is unhealthy or might write without authority. A killed
+// server comes back as RESOLVING (FG 0.3 no. 2), so a kill ends the primary role, and the container's exit proves it.
+func (s State) Kill(input KillInput) Verdict {
+	if !input.Server.Running {
 		return Verdict{Why: "the server does not run"}
 	}
 
-	if in.MaxBadDiagnostics > 0 && in.BadDiagnostics >= in.MaxBadDiagnostics {
+	if input.MaxBadDiagnostics > 0 && input.BadDiagnostics >= input.MaxBadDiagnostics {
 		return Verdict{
 			OK:  true,
-			Why: fmt.Sprintf("R7: %d bad answers of sp_server_diagnostics in a row", in.BadDiagnostics),
+			Why: fmt.Sprintf("R7: %d bad answers of sp_server_diagnostics in a row", input.BadDiagnostics),
 		}
 	}
 
-	if in.Server.NoWriteLease {
+	if input.Server.NoWriteLease {
 		return Verdict{Why: "the group has no external write lease"}
 	}
 
-	if s.JumpUnchecked && in.RemainingKnown && in.Remaining > s.Timing.L {
-		return Verdict{
-			OK: true,
-			Why: fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, more than %s",
-				in.Remaining, s.Timing.L),
-		}
+	if why := s.whyKillAfterClockJump(input); why != "" {
+		return Verdict{OK: true, Why: why}
 	}
 
-	if s.JumpUnchecked && in.RemainingKnown && s.WriteLease.Known && in.Now+in.Remaining > s.WriteLease.MayLastUntil {
-		return Verdict{
-			OK: true,
-			Why: fmt.Sprintf(
-				"R6: after a clock jump the write lease still lasts %s, and no renewal makes it last longer than %s",
-				in.Remaining, max(s.WriteLease.MayLastUntil-in.Now, 0),
-			),
-		}
-	}
-
-	if s.Omit.Has("R7") {
-		return Verdict{}
-	}
-
-	end, known := s.writeDeadline()
-
-	late := known && in.Now >= end
-	silent := in.Server.Role == ag.RoleUnknown && in.Server.LastRole == ag.RolePrimary
-	switch {
-	case late && in.Server.Role == ag.RolePrimary:
-		return Verdict{
-			OK: true,
-			Why: fmt.Sprintf("R7: its authority to write ended %s ago, and OFFLINE has not ended the role PRIMARY",
-				in.Now-end),
-		}
-	case silent && (late || s.WriteLeaseOver(in.Now)):
-		return Verdict{
-			OK:  true,
-			Why: "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer",
-		}
+	if why := s.whyKillWithoutAuthority(input.Server, input.Now); why != "" {
+		return Verdict{OK: true, Why: why}
 	}
 
 	return Verdict{}
 }
 
-// writeDeadline is when nothing may write any more on the authority of this run. Before its first
-// proof, and while an operation may promote it, what its server reports of the write lease counts.
-func (s State) writeDeadline() (time.Duration, bool) {
-	end := s.ProvenUntil
-	known := s.ProvenUntil > 0
-	if s.WriteLease.Known && (!known || (s.Record != nil && s.Record.Operation != nil)) {
-		end = max(end, s.WriteLease.MayLastUntil)
-		known = true
+// whyKillAfterClockJump returns a reason if a clock jump has made the write lease last longer than it may (R6), or "".
+func (s State) whyKillAfterClockJump(input KillInput) string {
+	if !s.JumpUnchecked || !input.RemainingKnown {
+		return ""
 	}
 
-	return end, known
+	if input.Remaining > s.Timing.L {
+		return fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, more than %s",
+			input.Remaining, s.Timing.L)
+	}
+
+	if s.WriteLease.Known && input.Now+input.Remaining > s.WriteLease.MayLastUntil {
+		return fmt.Sprintf(
+			"R6: after a clock jump the write lease still lasts %s, and no renewal makes it last longer than %s",
+			input.Remaining, max(s.WriteLease.MayLastUntil-input.Now, 0),
+		)
+	}
+
+	return ""
 }
 
-// SawFailover enters whether a FAILOVER is pending on the server.
+// whyKillWithoutAuthority returns a reason if the server is, or may be, still PRIMARY although its authority to write
+// has ended (R7), or "".
+func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string {
+	if s.Omit.Has("R7") {
+		return ""
+	}
+
+	deadline, known := s.writeDeadline()
+
+	isPastDeadline := known && now >= deadline
+	if isPastDeadline && server.Role == ag.RolePrimary {
+		return fmt.Sprintf("R7: its authority to write ended %s ago, and OFFLINE has not ended the role PRIMARY",
+			now-deadline)
+	}
+
+	isUnresponsivePrimary := server.Role == ag.RoleUnknown && server.LastRole == ag.RolePrimary
+	if isUnresponsivePrimary && (isPastDeadline || s.WriteLeaseOver(now)) {
+		return "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer"
+	}
+
+	return ""
+}
+
+// writeDeadline returns the time from which the server must not write on the authority of this run.
+func (s State) writeDeadline() (deadline time.Duration, known bool) {
+	hasBeenProven := s.ProvenUntil > 0
+
+	// Before the first proof, and while an operation may promote this replica, the write lease may have been renewed
+	// without a proof of this run. What the server reports of it then counts too.
+	if s.WriteLease.Known && (!hasBeenProven || s.hasOperation()) {
+		return max(s.ProvenUntil, s.WriteLease.MayLastUntil), true
+	}
+
+	return s.ProvenUntil, hasBeenProven
+}
+
+// SawFailover records whether a FAILOVER is pending on the server. It counts as this run's own once it was seen pending
+// while the run had a fresh proof of authority.
 func (s State) SawFailover(pending bool, now time.Duration) State {
-	s.OwnFailover = pending && (s.OwnFailover || (s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A))
+	s.OwnFailover = pending && (s.OwnFailover || s.hasFreshProof(now))
 	return s
 }
 
-// StepDown says whether a PRIMARY must be taken OFFLINE now: its authority is not proven any more, and
-// a write lease that has run out neither ends its role nor, perhaps, its old sessions (R7). While
-// authority is proven that moment never comes, and a lapsed write lease is just renewed. The same ends a promotion
-// that outlasts its authority, which could otherwise finish beside the next primary.
+// StepDown decides whether the server must be taken offline now, because its authority to write is about to end (R7).
+// The expiry of the write lease is not enough: it ends neither the role PRIMARY nor, perhaps, the old sessions.
+//
+// While proofs keep arriving, that moment never comes, and an expired write lease is simply renewed.
 func (s State) StepDown(server Server, now time.Duration) Verdict {
-	end, known := s.writeDeadline()
-	promoted := server.Role == ag.RolePrimary || (s.OwnFailover && s.ProvenUntil > 0)
-	switch {
-	case !server.Running || server.NoWriteLease || !promoted || s.Omit.Has("R7"):
-		return Verdict{}
-	case !known || now < end-s.Timing.Q:
+	if !server.Running || server.NoWriteLease || s.Omit.Has("R7") {
 		return Verdict{}
 	}
 
-	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: end}
+	// A promotion that outlasts its authority is ended too. It could otherwise finish beside the next primary.
+	isBeingPromoted := s.OwnFailover && s.ProvenUntil > 0
+	if server.Role != ag.RolePrimary && !isBeingPromoted {
+		return Verdict{}
+	}
+
+	// OFFLINE is sent q before the deadline, because a statement may take that long.
+	deadline, known := s.writeDeadline()
+	if !known || now < deadline-s.Timing.Q {
+		return Verdict{}
+	}
+
+	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: deadline}
 }
 
-// NextLook is the next moment at which StepDown or Kill may change its mind, if there is one.
+// NextLook returns the next time at which the result of [State.StepDown] or [State.Kill] may change, if there is one.
 func (s State) NextLook(now time.Duration) (time.Duration, bool) {
-	end, known := s.writeDeadline()
-	for _, t := range []time.Duration{end - s.Timing.Q, end} {
-		if known && t > now {
-			return t, true
-		}
+	deadline, known := s.writeDeadline()
+	stepDownAt := deadline - s.Timing.Q
+
+	switch {
+	case known && stepDownAt > now:
+		return stepDownAt, true
+	case known && deadline > now:
+		return deadline, true
 	}
 
 	return 0, false
 }
 
-// JumpChecked enters that the remaining write lease was read after a clock jump and was in order.
+// JumpChecked records the remaining write lease that was read after a clock jump. If it is at most L, the jump has done
+// no harm, and renewals can continue.
 func (s State) JumpChecked(remaining, now time.Duration) State {
 	if remaining <= s.Timing.L {
 		s.JumpUnchecked = false
@@ -165,23 +191,24 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 	return s
 }
 
-// CommitPendingMax is how long a configuration commit may wait (FG 5.4).
+// CommitPendingMax is how long a change of the group's configuration may wait for its commit (FG 5.4).
 const CommitPendingMax = 60 * time.Second
 
-// PendingCommit says what a configuration commit that has been pending that long means:
-// a condition while authority is proven, OFFLINE when it is not.
-func (s State) PendingCommit(pending, now time.Duration) Pending {
+// PendingCommit decides what to do about a change of the group's configuration that has not committed yet. After
+// [CommitPendingMax] it is reported as a condition while this run's authority is proven. Without a proof, the server is
+// taken offline.
+func (s State) PendingCommit(pendingFor, now time.Duration) Pending {
 	switch {
-	case pending <= CommitPendingMax:
+	case pendingFor <= CommitPendingMax:
 		return PendingNothing
-	case s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A:
+	case s.hasFreshProof(now):
 		return PendingCondition
 	}
 
 	return PendingTakeOffline
 }
 
-// Pending is what to do about a configuration commit in flight.
+// Pending says what to do about a change of the group's configuration that has not committed yet.
 type Pending string
 
 const (

@@ -8,11 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// LagReading is what a primary said about its secondaries in one query.
+// LagReading is what a primary has reported about its secondaries in one query.
 type LagReading struct {
 	// AskedAt is when the query was sent. It is 0 before the first response.
 	AskedAt time.Duration
-	// Databases of the group, in order.
+	// Databases are the databases of the group, in order.
 	Databases []string
 	// Replicas has the secondaries that are connected.
 	Replicas map[string]ReplicaLag
@@ -20,49 +20,52 @@ type LagReading struct {
 
 // ReplicaLag is the state of all copies on one secondary. If no field is set, they are all SYNCHRONIZED.
 type ReplicaLag struct {
-	// Behind: some copies are SYNCHRONIZING, the worst of them by Seconds.
+	// Behind is true if some copies are SYNCHRONIZING. Seconds is the largest lag among them.
 	Behind  bool
 	Seconds int64
-	// Stands: a copy does not receive changes, and the server does not tell how far it is behind.
+	// Stands is true if a copy receives no changes, and the server does not report its lag.
 	Stands bool
-	// Lacks: a database has no copy there that only needs newer log.
+	// Lacks is true if the secondary has no copy of some database that newer transaction log could bring up to date.
 	Lacks bool
 }
 
-// Lags is what the holder knows of the commits that its secondaries have (ADR 0053). The zero value knows nothing.
+// Lags tracks how far the holder's secondaries are behind, to bound the loss of a forced failover (ADR 0053). The zero
+// value is ready for use.
 type Lags struct {
-	// epoch is the grant in which this run was PRIMARY last.
-	epoch     int64
+	// epoch is the last epoch in which this run was PRIMARY.
+	epoch int64
+	// askedAt and databases are those of the last reading that was applied.
 	askedAt   time.Duration
 	databases []string
-	// completeUntil has, by replica, a moment before which it has every acknowledged commit.
+	// completeUntil has, for each replica, a time before which it has every acknowledged commit.
 	completeUntil map[string]time.Duration
 	lastInstant   Instant
 	jumps         []jumpBack
 }
 
-// jumpBack is a step back of the wall clock, by which SQL Server measures lag.
+// jumpBack is a backward jump of the wall clock. It matters because SQL Server measures lag with that clock.
 type jumpBack struct{ seenAt, size time.Duration }
 
 const (
-	// minJump is the smallest step of the wall clock that is no inaccuracy of reading two clocks.
+	// minJump separates a jump of the wall clock from the inaccuracy of reading two clocks.
 	minJump  = 100 * time.Millisecond
 	maxJumps = 16
 )
 
-// Report takes in the newest reading, and returns the report for a proof that is asked for now. It is nil
-// until the server has been PRIMARY in this grant, so that a nominee leaves the report of the last
-// primary alone; from then on it never is.
-// The caller adds what it knows of the server's configuration.
-func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
+// Report applies the newest reading, and returns the report to send with a renewal or a failsafe question. The caller
+// adds what it knows of the server's configuration.
+//
+// The report is nil until the server has been PRIMARY in this epoch, and never afterwards. So a replica that is yet to
+// be promoted does not overwrite the report of the last primary.
+func (l *Lags) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.recordClockJump(now)
 
-	if role == ag.RolePrimary && s.GrantedEpoch != l.epoch {
-		l.epoch = s.GrantedEpoch
+	if role == ag.RolePrimary && state.GrantedEpoch != l.epoch {
+		l.epoch = state.GrantedEpoch
 		l.completeUntil = map[string]time.Duration{}
 	}
 
-	if s.GrantedEpoch == 0 || s.GrantedEpoch != l.epoch {
+	if state.GrantedEpoch == 0 || state.GrantedEpoch != l.epoch {
 		return nil
 	}
 
@@ -70,55 +73,65 @@ func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *a
 		l.applyReading(reading)
 	}
 
-	r := &ag.LagReport{Replica: s.Self.Replica, Epoch: l.epoch, At: now.Mono, Behind: map[string]int64{}}
-	for name, until := range l.completeUntil {
-		r.Behind[name] = int64((now.Mono - until + time.Second - 1) / time.Second)
+	report := &ag.LagReport{Replica: state.Self.Replica, Epoch: l.epoch, At: now.Mono, Behind: map[string]int64{}}
+	for replica, completeUntil := range l.completeUntil {
+		lag := now.Mono - completeUntil
+		report.Behind[replica] = int64((lag + time.Second - 1) / time.Second) // rounded up
 	}
 
-	return r
+	return report
 }
 
-// applyReading leaves a replica that is disconnected or stands where it was, so that its lag grows with the time.
+// applyReading updates the time until which each secondary has every commit. A secondary that is disconnected or
+// receives no changes keeps its old time, so that its lag grows.
 func (l *Lags) applyReading(reading LagReading) {
-	if slices.ContainsFunc(reading.Databases, func(name string) bool { return !slices.Contains(l.databases, name) }) {
-		clear(l.completeUntil) // a new database brings commits of any age
+	isNewDatabase := func(name string) bool { return !slices.Contains(l.databases, name) }
+	if slices.ContainsFunc(reading.Databases, isNewDatabase) {
+		clear(l.completeUntil) // A new database brings commits of any age.
 	}
 
 	l.askedAt = reading.AskedAt
 	l.databases = reading.Databases
-	for _, name := range slices.Sorted(maps.Keys(reading.Replicas)) {
-		switch r := reading.Replicas[name]; {
-		case r.Lacks:
-			delete(l.completeUntil, name)
-		case r.Stands:
-		case r.Behind: // the server rounds down
-			l.completeUntil[name] = reading.AskedAt - time.Duration(r.Seconds+1)*time.Second - l.hiddenLag(name)
+
+	for _, replica := range slices.Sorted(maps.Keys(reading.Replicas)) {
+		switch lag := reading.Replicas[replica]; {
+		case lag.Lacks:
+			delete(l.completeUntil, replica)
+		case lag.Stands:
+			// The old time stays.
+		case lag.Behind:
+			reportedLag := time.Duration(lag.Seconds+1) * time.Second // The server rounds down.
+			l.completeUntil[replica] = reading.AskedAt - reportedLag - l.hiddenLag(replica)
 		default:
-			l.completeUntil[name] = reading.AskedAt
+			l.completeUntil[replica] = reading.AskedAt
 		}
 	}
 }
 
-// hiddenLag is how much lag the server may not see, because its clock went back after a commit that the replica lacks.
+// hiddenLag returns how much lag the server may not see, because its clock was set back after a commit that the replica
+// lacks.
 func (l *Lags) hiddenLag(replica string) time.Duration {
-	until, known := l.completeUntil[replica]
-	var sum time.Duration
-	for _, j := range l.jumps {
-		if !known || j.seenAt > until {
-			sum += j.size
+	completeUntil, known := l.completeUntil[replica]
+
+	var hidden time.Duration
+	for _, jump := range l.jumps {
+		if !known || jump.seenAt > completeUntil {
+			hidden += jump.size
 		}
 	}
 
-	return sum
+	return hidden
 }
 
+// recordClockJump records by how much the wall clock was set back since the last call, if it was.
 func (l *Lags) recordClockJump(now Instant) {
-	if by := (now.Mono - l.lastInstant.Mono) - now.Wall.Round(0).Sub(l.lastInstant.Wall.Round(0)); !l.lastInstant.Wall.IsZero() &&
-		by > minJump {
-		l.jumps = append(l.jumps, jumpBack{seenAt: now.Mono, size: by})
+	setBack := -wallClockDrift(l.lastInstant, now)
+	if !l.lastInstant.Wall.IsZero() && setBack > minJump {
+		l.jumps = append(l.jumps, jumpBack{seenAt: now.Mono, size: setBack})
 	}
 
-	if len(l.jumps) > maxJumps { // counted later than it was, a jump hides no less
+	// Merge the oldest jump into the next one. That is safe: a jump that is dated later can only raise hiddenLag.
+	if len(l.jumps) > maxJumps {
 		l.jumps[1].size += l.jumps[0].size
 		l.jumps = slices.Delete(l.jumps, 0, 1)
 	}
@@ -126,28 +139,28 @@ func (l *Lags) recordClockJump(now Instant) {
 	l.lastInstant = now
 }
 
-// Heard keeps the newest report that a run has got, from the Lease or with a failsafe question.
+// Heard keeps the newest lag report that a run has received, from the Lease or with a failsafe question.
 type Heard struct {
 	newest *ag.LagReport
-	// count is how often a newer one has come, up to reportsUntilComplete.
+	// count is how often a newer report has arrived, up to reportsUntilComplete.
 	count int
 }
 
-// reportsUntilComplete reports, each newer than the one before, a run knows that it began before the newest was made: the
-// third followed the second, which was not in the Lease yet when this run read the first. Two are too few, because an
-// API server can carry out a renewal long after it was sent.
+// reportsUntilComplete is the number of reports, each newer than the last, after which a run knows that it started
+// before the newest one was made. The third report was made after the second, and the second was not yet in the Lease
+// when this run read the first. Two are too few, because an API server can apply a renewal long after it was sent.
 const reportsUntilComplete = 3
 
-// Hear takes in a report, which may be nil.
-func (h Heard) Hear(r *ag.LagReport) Heard {
-	if !r.Newer(h.newest) {
+// Hear keeps the report if it is newer than the one before. The report may be nil.
+func (h Heard) Hear(report *ag.LagReport) Heard {
+	if !report.Newer(h.newest) {
 		return h
 	}
 
-	return Heard{newest: r, count: min(h.count+1, reportsUntilComplete)}
+	return Heard{newest: report, count: min(h.count+1, reportsUntilComplete)}
 }
 
-// Told is what the run's status says.
+// Told returns the newest report in the form that the instance manager's status has.
 func (h Heard) Told() ag.HeardLag {
 	return ag.HeardLag{Report: h.newest, Complete: h.count >= reportsUntilComplete}
 }

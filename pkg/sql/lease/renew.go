@@ -7,32 +7,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Server is what the manager sees of its own server.
+// Server is what the instance manager sees of its own SQL Server.
 type Server struct {
-	// Running: the process exists.
+	// Running is true if the process exists.
 	Running bool
-	// Role as the server last said, RoleUnknown when it does not respond.
+	// Role is the result of the newest query, or RoleUnknown if the server did not respond.
 	Role ag.Role
-	// LastRole is the last one that it did say in this run of the process.
+	// LastRole is the last role that this process did report.
 	LastRole ag.Role
-	// NoWriteLease: the group has no external write lease (47116); nothing here can fence it.
+	// NoWriteLease is true if the group has no external write lease (Msg 47116), so that this package cannot fence the
+	// server.
 	NoWriteLease bool
 }
 
-// Verdict is a yes or a no with its reason, and until when a yes may be used.
+// Verdict is a decision with its reason. OK is true if the caller may, or must, do what it asked about.
 type Verdict struct {
 	OK  bool
 	Why string
-	// NotAfter is when the statement or call must have been sent at the latest (monotonic).
+	// NotAfter is the latest time at which the statement or call may be sent.
 	NotAfter time.Duration
-	// Expected: a no that is as it should be, and nothing to warn of.
+	// Expected is true for a refusal that is normal, and needs no warning.
 	Expected bool
 }
 
-// MayRenewLease says whether this run may renew the Lease (R3): it must be the holder
-// by the newest credible record, and its server must be PRIMARY unless an operation
-// runs. A server that does not answer is not known to be no primary: its manager keeps
-// renewing until it kills the server.
+// MayRenewLease decides whether this run may renew the Lease (R3). It must be the holder in the newest credible record,
+// and its server must be PRIMARY unless an operation is in progress. A server that does not respond may still be
+// PRIMARY, so its instance manager keeps renewing until it kills the server.
 func (s State) MayRenewLease(server Server) Verdict {
 	switch {
 	case s.Record == nil:
@@ -54,34 +54,41 @@ func (s State) MayRenewLease(server Server) Verdict {
 	return Verdict{OK: true, Why: "holder and PRIMARY"}
 }
 
-// Renewed enters a successful update of the Lease, made as holder by a request sent at that time.
-func (s State) Renewed(a ag.Authority, sent time.Duration) State {
-	s, st := s.Learn(a, sent)
-	if st != StandingHolder || sent < s.JumpedAt {
+// Renewed records a successful renewal of the Lease, whose request was sent at sentAt. It is a proof of authority if
+// this run is the holder, and the clock has not jumped since (R6).
+func (s State) Renewed(record ag.Authority, sentAt time.Duration) State {
+	s, standing := s.Learn(record, sentAt)
+	if standing != StandingHolder || sentAt < s.JumpedAt {
 		return s
 	}
 
-	return s.withProof(Proof{Valid: true, Sent: sent, Epoch: a.Epoch})
+	return s.withProof(Proof{Valid: true, Sent: sentAt, Epoch: record.Epoch})
 }
 
-// withProof enters a proof, unless a newer one is there.
-func (s State) withProof(p Proof) State {
-	if !s.Proof.Valid || p.Sent > s.Proof.Sent {
-		s.Proof = p
-		s.ProvenUntil = max(s.ProvenUntil, p.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)
+// withProof returns the state with this proof of authority, unless it already has a newer one.
+func (s State) withProof(proof Proof) State {
+	if !s.Proof.Valid || proof.Sent > s.Proof.Sent {
+		s.Proof = proof
+		s.ProvenUntil = max(s.ProvenUntil, proof.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)
 	}
 
 	return s
 }
 
-// MayRenewWriteLease says whether the write lease may be renewed by a statement sent now:
-// the newest proof was sent at most A ago, in the epoch that is held, and the server is
-// PRIMARY or about to become so by phase promoting. In the other phases a server that is not PRIMARY is
-// left alone: it needs none before its FAILOVER, whose batch renews it; and if a renewal should make a
-// server PRIMARY again whose lease has run out, which is not excluded (FG 5.5), it would do so beside
-// another one.
-// NotAfter is when that proof is too old; the statement itself carries an expiry of q.
+// hasFreshProof reports whether the newest proof of authority was sent at most A ago.
+func (s State) hasFreshProof(now time.Duration) bool {
+	return s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A
+}
+
+// hasOperation reports whether the newest record of the Lease shows a switchover or failover in progress.
+func (s State) hasOperation() bool { return s.Record != nil && s.Record.Operation != nil }
+
+// MayRenewWriteLease decides whether a statement that is sent now may renew SQL Server's write lease. That needs a
+// proof of authority from the current epoch that was sent at most A ago, and a server that is PRIMARY or is being
+// promoted. The verdict's NotAfter is when that proof becomes too old. The statement itself expires after q.
 func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
+	proofAge := now - s.Proof.Sent
+
 	switch {
 	case server.NoWriteLease:
 		return Verdict{Why: "the group has no external write lease (Msg 47116)"}
@@ -91,14 +98,13 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 		return Verdict{Why: "no proof of authority"}
 	case s.Proof.Epoch != s.GrantedEpoch || s.Proof.Epoch < s.Persisted.Epoch:
 		return Verdict{Why: "the proof is of an earlier epoch"}
-	case now-s.Proof.Sent > s.Timing.A && !s.Omit.Has("A"):
-		return Verdict{
-			Why: "the newest proof was sent " + (now - s.Proof.Sent).String() + " ago, more than " +
-				s.Timing.A.String(),
-		}
-	case server.Role != ag.RolePrimary && (s.Record == nil || s.Record.Operation == nil):
+	case proofAge > s.Timing.A && !s.Omit.Has("A"):
+		return Verdict{Why: "the newest proof was sent " + proofAge.String() + " ago, more than " + s.Timing.A.String()}
+	case server.Role != ag.RolePrimary && !s.hasOperation():
 		return Verdict{Why: "the server is not PRIMARY and no operation is in flight"}
 	case server.Role != ag.RolePrimary && s.Record.Operation.Phase != ag.PhasePromoting:
+		// The server needs no write lease before its FAILOVER, whose batch renews it. And a renewal might make a server
+		// whose write lease has expired PRIMARY again (FG 5.5), beside another primary.
 		return Verdict{Why: "the server is not PRIMARY, and is not being promoted yet", Expected: true}
 	}
 

@@ -7,60 +7,60 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Seal makes a manager refuse failsafe answers to holders below Epoch (R22).
+// Seal announces a grant of the Lease. An instance manager that has accepted it no longer gives failsafe confirmations
+// to holders below Epoch (R22).
 type Seal struct {
 	AGUID string `json:"agUID" keep:"id"`
 	Epoch int64  `json:"epoch" keep:"id"`
-	// Version of the Lease on which the swap is made that the seal belongs to.
+	// Version is the resourceVersion of the Lease that the announced grant replaces by compare-and-swap.
 	Version string `json:"version"`
 }
 
-// SealAnswer tells whether the seal is in force, and what the manager knows that speaks
-// against the promotion.
+// SealAnswer says whether the instance manager has accepted a [Seal], or what it knows that speaks against the
+// promotion.
 type SealAnswer struct {
 	OK  bool   `json:"ok"`
 	Why string `json:"why,omitempty"`
-	// SealedEpoch in force now.
+	// SealedEpoch is the epoch of the seal that applies now.
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
 }
 
-// TakeSeal is asked by a process that is about to grant. A yes must not be given before the
-// returned state's Persisted is on the volume.
-func (s State) TakeSeal(q Seal, now time.Duration) (State, SealAnswer) {
+// TakeSeal accepts or refuses the seal of a process that is about to grant the Lease. The caller must write the
+// returned state's Persisted to the volume before it sends an acceptance.
+func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
 	switch {
-	case q.AGUID != s.AGUID:
-		return s, SealAnswer{Why: fmt.Sprintf("the seal is of another resource (%s, not %s)", q.AGUID, s.AGUID)}
-	case q.Epoch == s.Persisted.Epoch:
-		// Its epoch has come already: holders of lower ones are refused anyway.
-		return s, SealAnswer{OK: true, SealedEpoch: q.Epoch}
-	case q.Epoch < s.Persisted.Epoch:
+	case seal.AGUID != s.AGUID:
+		return s, SealAnswer{Why: fmt.Sprintf("the seal is of another resource (%s, not %s)", seal.AGUID, s.AGUID)}
+	case seal.Epoch == s.Persisted.Epoch:
+		// That epoch has already begun, so the holders of lower epochs are refused anyway.
+		return s, SealAnswer{OK: true, SealedEpoch: seal.Epoch}
+	case seal.Epoch < s.Persisted.Epoch:
 		return s, SealAnswer{
-			Why: fmt.Sprintf("epoch %d was seen already, the seal is for %d", s.Persisted.Epoch, q.Epoch),
+			Why: fmt.Sprintf("epoch %d was seen already, the seal is for %d", s.Persisted.Epoch, seal.Epoch),
 		}
-	case s.Persisted.Seal != nil && s.Persisted.Seal.Epoch > q.Epoch:
+	case s.Persisted.Seal != nil && s.Persisted.Seal.Epoch > seal.Epoch:
 		return s, SealAnswer{
 			Why:         fmt.Sprintf("a seal for epoch %d is in force", s.Persisted.Seal.Epoch),
 			SealedEpoch: s.Persisted.Seal.Epoch,
 		}
 	}
 
-	seal := q
 	s.Persisted.Seal = &seal
 	s.SealedAt = now
 
-	return s, SealAnswer{OK: true, SealedEpoch: q.Epoch}
+	return s, SealAnswer{OK: true, SealedEpoch: seal.Epoch}
 }
 
-// dropLostSeal lets a seal fall whose swap can no longer succeed: a record read after it
-// was taken has another version and a lower epoch. A seal whose epoch has come stays:
-// it refuses what the record refuses.
-func (s State) dropLostSeal(a ag.Authority, sent time.Duration) State {
+// dropLostSeal removes the seal if the grant that it announced can no longer succeed: the Lease, read after the seal
+// was taken, has changed its version without reaching the seal's epoch. A seal whose epoch has begun stays, because it
+// refuses only what the record refuses too.
+func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {
 	seal := s.Persisted.Seal
-	if seal == nil || sent < s.SealedAt {
+	if seal == nil || sentAt < s.SealedAt {
 		return s
 	}
 
-	if a.Epoch < seal.Epoch && a.Version != seal.Version {
+	if record.Epoch < seal.Epoch && record.Version != seal.Version {
 		s.Persisted.Seal = nil
 	}
 

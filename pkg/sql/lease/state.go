@@ -6,219 +6,239 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Persisted is what a manager must remember beyond its own run, on the data volume.
+// Persisted is what an instance manager stores on the data volume for its later runs.
 type Persisted struct {
-	// AGUID is the custom resource's UID under which the rest was seen.
+	// AGUID is the UID of the custom resource to which the other fields belong.
 	AGUID string `json:"agUID" keep:"id"`
-	// Epoch and Rule are the highest ever seen (R4), Holder the one of that epoch.
-	Epoch  int64  `json:"epoch"`
-	Rule   int64  `json:"rule"`
+	// Epoch and Rule are the highest epoch and number of a commit rule ever seen. A Lease with lower ones proves
+	// nothing (R4).
+	Epoch int64 `json:"epoch"`
+	Rule  int64 `json:"rule"`
+	// Holder is the holder in Epoch.
 	Holder ag.Run `json:"holder"`
-	// Swaps is the highest count of swaps ever seen (R4).
+	// Swaps is the highest count of changes ever seen in the Lease (R4).
 	Swaps int64 `json:"swaps,omitempty"`
-	// Seal in force, or nil (R22).
+	// Seal is the accepted seal, or nil (R22).
 	Seal *Seal `json:"seal,omitempty"`
-	// Damaged: what earlier runs remembered is lost, seals among it. It proves nothing then.
+	// Damaged is true if what earlier runs stored is lost, including any seal. The replica then confirms no holder.
 	Damaged bool `json:"damaged,omitempty"`
 }
 
-// Equal tells whether two managers must remember the same.
-func (p Persisted) Equal(o Persisted) bool {
-	seal := p.Seal
-	other := o.Seal
-	if (seal == nil) != (other == nil) || (seal != nil && *seal != *other) {
+// Equal reports whether both have the same content. It compares the seals by value.
+func (p Persisted) Equal(other Persisted) bool {
+	if (p.Seal == nil) != (other.Seal == nil) {
+		return false
+	}
+
+	if p.Seal != nil && *p.Seal != *other.Seal {
 		return false
 	}
 
 	p.Seal = nil
-	o.Seal = nil
+	other.Seal = nil
 
-	return p == o
+	return p == other
 }
 
-// Proof of authority: when it was asked for, in which epoch, and how it was won.
+// Proof is evidence that this run had the authority to write: a renewal of the Lease, or a failsafe confirmation.
 type Proof struct {
-	// Valid is false when there is none.
+	// Valid is false if there is no proof.
 	Valid bool
-	// Sent is when the request that won it was sent: a proof is as old as its question.
+	// Sent is when the request was sent. The age of a proof counts from then, however late the response came.
 	Sent  time.Duration
 	Epoch int64
-	// Failsafe: won from the other managers, the API server being away.
+	// Failsafe is true if the proof came from the other instance managers, because the API server was unreachable.
 	Failsafe bool
 }
 
-// State is all that a run of the manager knows about its authority.
+// State is all that one run of the instance manager knows about its authority to write.
 type State struct {
-	// Self is this run; AGUID the custom resource it was made for.
+	// Self is this run, and AGUID the UID of its custom resource.
 	Self   ag.Run
 	AGUID  string
 	Timing ag.Timing
-	// Started is when this run began; StartedAt is the same by the node's wall clock, which
-	// is compared with nothing but the kubelet's start of this container.
+	// Started is when this run began. StartedAt is the same by the node's wall clock, and is compared only with the
+	// kubelet's start time of this container.
 	Started   time.Duration
 	StartedAt time.Time
 	Persisted Persisted
 	Proof     Proof
-	// ProvenUntil is when the last write ends that the proofs of this grant allow: A, q and L after
-	// the newest one was sent. 0 before the first.
+	// ProvenUntil is the end of the last write that the proofs of this grant allow: A + q + L after the newest proof
+	// was sent. It is 0 before the first proof.
 	ProvenUntil time.Duration
-	// OwnFailover: the FAILOVER that is pending on the server was so while the authority of this run was proven.
+	// OwnFailover is true if the FAILOVER that is pending on the server was seen while this run's authority was proven.
 	OwnFailover bool
 	// PromotingSince is when this run first read that it is being promoted. It is 0 when no FAILOVER can wait any more.
 	PromotingSince time.Duration
-	// Record is the newest record that was read and is no older than Persisted; nil before the first.
+	// Record is the newest credible record of the Lease, or nil before the first.
 	Record *ag.Authority
-	// RecordSent is when the read or update that brought Record was sent.
+	// RecordSent is when the request that returned Record was sent.
 	RecordSent time.Duration
-	// Incredible: the newest read brought no record that proves anything (R4).
+	// Incredible is true if the newest read found the Lease missing, outdated, or of another resource (R4).
 	Incredible bool
-	// GrantedEpoch and GrantedAt: the epoch this run holds, and when it first saw so.
+	// GrantedEpoch is the epoch in which this run holds the Lease, or 0. GrantedAt is when it first saw that grant.
 	GrantedEpoch int64
 	GrantedAt    time.Duration
-	// AnsweredAt is when it last answered a failsafe question with yes, if it ever did.
+	// Answered is true if this run has ever given a failsafe confirmation, and AnsweredAt is when it last did.
 	Answered   bool
 	AnsweredAt time.Duration
-	// SealedAt is when the seal in force was taken in this run; zero when it was loaded.
+	// SealedAt is when this run accepted Persisted.Seal. It is 0 for a seal of an earlier run.
 	SealedAt time.Duration
-	// Last tick; JumpedAt and JumpUnchecked: a clock jump whose remaining write lease was not looked at yet.
-	Last          Instant
+	// Last is the reading of the clocks at the last call of [State.Tick].
+	Last Instant
+	// JumpedAt is when the wall clock last jumped. JumpUnchecked is true until the remaining write lease has been
+	// checked after that jump.
 	JumpedAt      time.Duration
 	JumpUnchecked bool
-	// WriteLease as far as it can be known from outside.
-	WriteLease WriteLease
-	// LeaseUnit is the unit in which the server counts what remains of it, 0 until it was measured;
-	// RenewedAt is when the server last answered a renewal.
+	WriteLease    WriteLease
+	// LeaseUnit is the unit in which the server reports its remaining write lease, or 0 until it was measured.
 	LeaseUnit time.Duration
+	// RenewedAt is when the server last confirmed a renewal of the write lease.
 	RenewedAt time.Duration
-	// Heard is the newest report of lag that it has got.
+	// Heard is the newest lag report that this run has received.
 	Heard Heard
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns safety rules off. It is empty except in tests that show why a rule is needed.
 	Omit ag.Omit
 }
 
-// NewState is the state at the start of a run: what was persisted, and no proof (R3).
-// What was persisted under another custom resource's UID is forgotten.
-func NewState(self ag.Run, agUID string, t ag.Timing, started Instant, p Persisted) State {
-	if p.AGUID != agUID {
-		p = Persisted{AGUID: agUID}
+// NewState returns the state at the start of a run. It has no proof of authority, because a restarted container must
+// not write until it is granted the Lease again (R3). What was persisted for another custom resource is discarded.
+func NewState(self ag.Run, agUID string, timing ag.Timing, started Instant, persisted Persisted) State {
+	if persisted.AGUID != agUID {
+		persisted = Persisted{AGUID: agUID}
 	}
 
 	return State{
 		Self:      self,
 		AGUID:     agUID,
-		Timing:    t,
+		Timing:    timing,
 		Started:   started.Mono,
 		StartedAt: started.Wall.Round(0).UTC(),
-		Persisted: p,
+		Persisted: persisted,
 		Last:      started,
 	}
 }
 
-// Standing is what a Lease's record says about this run.
+// Standing says whether this run holds the Lease, according to one record.
 type Standing string
 
 const (
-	// StandingNoProof: missing, older than what was seen before, or of another custom resource (R4).
+	// StandingNoProof means that the Lease is missing, older than one seen before, or of another custom resource (R4).
 	StandingNoProof Standing = "NoProof"
-	// StandingOther: another run holds it, or none.
+	// StandingOther means that another run holds the Lease, or that none does.
 	StandingOther Standing = "Other"
-	// StandingHolder: this very run holds it.
+	// StandingHolder means that this run holds the Lease.
 	StandingHolder Standing = "Holder"
 )
 
-// Learn takes in a record that was read, or written, by a request sent at that time.
-func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
-	if !s.isCredible(a) {
-		// Nothing is learned from it. The proof at hand stays as old as it is, and the
-		// other managers may still be asked: the Lease's loss is not the database's.
+// Learn updates the state with a record of the Lease, which a request sent at sentAt has read or written. It also
+// returns whether this run holds the Lease.
+func (s State) Learn(record ag.Authority, sentAt time.Duration) (State, Standing) {
+	if !s.isCredible(record) {
+		// The last proof stays, and the failsafe may still be used: losing the Lease must not stop the databases.
 		s.Incredible = true
 		return s, StandingNoProof
 	}
 
-	if s.Record != nil && sent < s.RecordSent {
-		return s, s.standingIn(*s.Record) // overtaken by a newer answer
+	isOvertaken := s.Record != nil && sentAt < s.RecordSent
+	if isOvertaken {
+		return s, s.standingIn(*s.Record)
 	}
 
-	s.Incredible, s.Heard = false, s.Heard.Hear(a.Lag)
-	rec := a.Clone()
-	s.Record = &rec
-	s.RecordSent = sent
-	s.Persisted.Epoch = a.Epoch
-	s.Persisted.Rule = a.Rule.Number
+	s = s.storeRecord(record, sentAt)
+	s = s.dropLostSeal(record, sentAt)
 
-	s.Persisted.Holder = a.Holder
-	s.Persisted.Swaps = max(s.Persisted.Swaps, a.Swaps)
-	if sent-s.Started >= s.Timing.D() {
-		s.Persisted.Damaged = false // whatever was promised before this run, its swap has been made or given up
-	}
-
-	s = s.dropLostSeal(a, sent)
-	st := s.standingIn(a)
-	if st != StandingHolder {
+	standing := s.standingIn(record)
+	if standing != StandingHolder {
 		s.Proof = Proof{}
 		s.GrantedEpoch = 0
 		s.GrantedAt = 0
 
-		return s, st
+		return s, standing
 	}
 
-	s = s.notePromotion(a, sent)
-	if s.GrantedEpoch != a.Epoch {
-		// What was proven in another epoch is no proof in this one.
-		s.GrantedEpoch = a.Epoch
-		s.GrantedAt = sent
+	s = s.notePromotion(record, sentAt)
+	if s.GrantedEpoch != record.Epoch {
+		// This is a new grant, in which the proofs of another epoch do not count.
+		s.GrantedEpoch = record.Epoch
+		s.GrantedAt = sentAt
 		s.Proof = Proof{}
 		s.ProvenUntil = 0
 	}
 
-	return s, st
+	return s, standing
 }
 
-// isCredible is R4: the record exists, is of our custom resource, and is not older than what was seen.
-func (s State) isCredible(a ag.Authority) bool {
-	if s.Omit.Has("R4") {
-		return a.Exists
+// storeRecord makes a credible record the newest one, and copies what later runs must know of it to Persisted.
+func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
+	clone := record.Clone()
+	s.Record = &clone
+	s.RecordSent = sentAt
+	s.Incredible = false
+	s.Heard = s.Heard.Hear(record.Lag)
+
+	s.Persisted.Epoch = record.Epoch
+	s.Persisted.Rule = record.Rule.Number
+	s.Persisted.Holder = record.Holder
+	s.Persisted.Swaps = max(s.Persisted.Swaps, record.Swaps)
+
+	// After one failover wait, the grant of any seal that an earlier run has lost was either made or abandoned.
+	if sentAt-s.Started >= s.Timing.D() {
+		s.Persisted.Damaged = false
 	}
 
-	return a.Exists &&
-		a.AGUID == s.AGUID &&
-		a.Epoch >= s.Persisted.Epoch &&
-		a.Rule.Number >= s.Persisted.Rule &&
-		!s.isRestored(a)
+	return s
 }
 
-// isRestored: fewer swaps have made this record than one that was seen, so that it is of an
-// earlier moment. One without a count was written by a release that did not count.
-func (s State) isRestored(a ag.Authority) bool {
-	return a.Swaps > 0 && a.Swaps < s.Persisted.Swaps && !s.Omit.Has("R4 swaps")
+// isCredible reports whether the record can prove anything: it exists, belongs to this custom resource, and is not
+// older than one that was seen before (R4).
+func (s State) isCredible(record ag.Authority) bool {
+	if s.Omit.Has("R4") {
+		return record.Exists
+	}
+
+	if !record.Exists || record.AGUID != s.AGUID {
+		return false
+	}
+
+	return record.Epoch >= s.Persisted.Epoch && record.Rule.Number >= s.Persisted.Rule && !s.isRestored(record)
 }
 
-func (s State) standingIn(a ag.Authority) Standing {
-	if a.Holder.Same(s.Self) {
+// isRestored reports whether the record counts fewer changes than one that was seen before, as a Lease from a backup
+// does. A record with a count of 0 was written by a release that did not count.
+func (s State) isRestored(record ag.Authority) bool {
+	return record.Swaps > 0 && record.Swaps < s.Persisted.Swaps && !s.Omit.Has("R4 swaps")
+}
+
+// standingIn returns whether the record names this run as the holder.
+func (s State) standingIn(record ag.Authority) Standing {
+	if record.Holder.Same(s.Self) {
 		return StandingHolder
 	}
 
 	return StandingOther
 }
 
-// Hear takes in what the primary's manager tells at each change (R4).
-func (s State) Hear(t Tell) State {
-	if t.AGUID != s.AGUID {
+// Hear raises the highest numbers seen to those that another instance manager has seen, so that this one also
+// recognizes an older Lease (R4).
+func (s State) Hear(peer Tell) State {
+	if peer.AGUID != s.AGUID {
 		return s
 	}
 
-	if t.Epoch > s.Persisted.Epoch {
-		s.Persisted.Epoch = t.Epoch
-		s.Persisted.Holder = t.Holder
+	if peer.Epoch > s.Persisted.Epoch {
+		s.Persisted.Epoch = peer.Epoch
+		s.Persisted.Holder = peer.Holder
 	}
 
-	s.Persisted.Rule = max(s.Persisted.Rule, t.Rule)
-	s.Persisted.Swaps = max(s.Persisted.Swaps, t.Swaps)
+	s.Persisted.Rule = max(s.Persisted.Rule, peer.Rule)
+	s.Persisted.Swaps = max(s.Persisted.Swaps, peer.Swaps)
 
 	return s
 }
 
-// Tell is what the primary's manager tells the others at each change of the record.
+// Tell has the highest numbers that an instance manager has seen in the Lease. The primary's instance manager sends it
+// to the others at each change of the record.
 type Tell struct {
 	AGUID  string `json:"agUID"`
 	Epoch  int64  `json:"epoch"`
@@ -227,7 +247,7 @@ type Tell struct {
 	Holder ag.Run `json:"holder"`
 }
 
-// Tell is this state as the others should hear it.
+// Tell returns the highest numbers that this run has seen, for the other instance managers.
 func (s State) Tell() Tell {
 	return Tell{
 		AGUID:  s.AGUID,
@@ -238,9 +258,9 @@ func (s State) Tell() Tell {
 	}
 }
 
-// Manager fills the parts of a status that come from this state.
+// Manager returns an instance manager's status with the fields that come from this state.
 func (s State) Manager(now time.Duration) ag.ManagerStatus {
-	m := ag.ManagerStatus{
+	status := ag.ManagerStatus{
 		Reach:           ag.ReachOK,
 		Nonce:           s.Self.Nonce,
 		PodUID:          s.Self.PodUID,
@@ -249,22 +269,22 @@ func (s State) Manager(now time.Duration) ag.ManagerStatus {
 		HighestEpoch:    s.Persisted.Epoch,
 		HighestRule:     s.Persisted.Rule,
 		HighestSwaps:    s.Persisted.Swaps,
-		LastFailsafeAgo: -1,
+		LastFailsafeAgo: -1, // never
 		BootID:          s.Self.BootID,
 		Timing:          s.Timing,
 		Lag:             s.Heard.Told(),
 	}
 	if s.GrantedEpoch > 0 {
-		m.GrantedAgo = now - s.GrantedAt
+		status.GrantedAgo = now - s.GrantedAt
 	}
 
 	if s.Answered {
-		m.LastFailsafeAgo = now - s.AnsweredAt
+		status.LastFailsafeAgo = now - s.AnsweredAt
 	}
 
 	if s.Persisted.Seal != nil {
-		m.SealedEpoch = s.Persisted.Seal.Epoch
+		status.SealedEpoch = s.Persisted.Seal.Epoch
 	}
 
-	return m
+	return status
 }

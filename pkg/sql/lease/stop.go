@@ -6,80 +6,82 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// StopInput is what the plan of a stop (SIGTERM) looks at.
+// StopInput is what [PlanStop] needs to know after SIGTERM.
 type StopInput struct {
 	Server Server
-	// Holder: this run holds the Lease by the newest record.
+	// Holder is true if this run holds the Lease according to the newest record.
 	Holder bool
-	// Targets: how many other synchronous replicas are in the group.
+	// Targets is the number of other synchronous replicas in the group.
 	Targets int
-	// Handover is spec.preStopFailover.enabled, HandoverMax its time-out.
+	// Handover is spec.preStopFailover.enabled, and HandoverMax is its timeout.
 	Handover    bool
 	HandoverMax time.Duration
-	// SinceSignal is how long ago SIGTERM came, APIAway for how long the API server has
-	// not answered (0 when it does).
+	// SinceSignal is how long ago SIGTERM arrived.
 	SinceSignal time.Duration
-	APIAway     time.Duration
-	// StopMax is how long a clean stop may take before the server is killed;
-	// Stopping is since when it runs, 0 when it was not begun.
-	StopMax  time.Duration
+	// APIAway is for how long the API server has not responded, or 0 if it responds.
+	APIAway time.Duration
+	// StopMax is how long a clean stop may take before the server is killed.
+	StopMax time.Duration
+	// Stopping is for how long the clean stop has run, or 0 if it has not begun.
 	Stopping time.Duration
-	// Aside: it is a synchronous secondary that has not stepped aside yet.
+	// Aside is true for a synchronous secondary that has yet to ask the primary to commit without it.
 	Aside bool
 }
 
-// StopStep is what to do next on the way down.
+// StopStep is the next step of a shutdown.
 type StopStep string
 
 const (
-	// StopWait: wait for the hand-over; renewals go on.
+	// StopWait waits for the switchover to another replica. Renewals continue.
 	StopWait StopStep = "WaitForHandover"
-	// StopAside: have the primary go on without this replica; renewals go on.
+	// StopAside asks the primary to commit without this replica. Renewals continue.
 	StopAside StopStep = "StepAside"
-	// StopServer: tell sqlservr to stop cleanly; renewals end.
+	// StopServer tells sqlservr to stop cleanly. Renewals end.
 	StopServer StopStep = "StopServer"
-	// StopKill: the clean stop takes too long.
+	// StopKill kills sqlservr, because the clean stop takes too long.
 	StopKill StopStep = "Kill"
-	// StopExit: the server is gone; the manager exits.
+	// StopExit ends the instance manager, because the server has stopped.
 	StopExit StopStep = "Exit"
 )
 
-// apiTimeout is how long a stop waits for an API server that does not answer. No replica
-// can be promoted without it.
+// apiTimeout is how long a shutdown waits for an API server that does not respond. No replica can be promoted without
+// it.
 const apiTimeout = 5 * time.Second
 
-// PlanStop is the plan after SIGTERM. A holder that is PRIMARY waits until the operator
-// has moved the primary away, at most HandoverMax; without a target or without an API
-// server it stops cleanly at once, and its end is the proof that lets others act.
-func PlanStop(in StopInput) (StopStep, string) {
-	step, why := planServerStop(in)
-	if step == StopServer && in.Stopping == 0 && in.Aside {
+// PlanStop returns the next step after SIGTERM, and the reason for it. Before a synchronous secondary begins to stop,
+// it asks the primary to commit without it.
+func PlanStop(input StopInput) (StopStep, string) {
+	step, why := planServerStop(input)
+	if step == StopServer && input.Stopping == 0 && input.Aside {
 		return StopAside, "the primary is to go on without this replica"
 	}
 
 	return step, why
 }
 
-func planServerStop(in StopInput) (StopStep, string) {
+// planServerStop decides whether the server stops now. A holder that may be PRIMARY first waits for a switchover, for
+// at most HandoverMax. Without a target or an API server it stops at once, and its exit is the proof that allows a
+// failover.
+func planServerStop(input StopInput) (StopStep, string) {
 	switch {
-	case !in.Server.Running:
+	case !input.Server.Running:
 		return StopExit, "the server has stopped"
-	case in.Stopping > 0 && in.Stopping > in.StopMax:
-		return StopKill, "the clean stop took more than " + in.StopMax.String()
-	case in.Stopping > 0:
+	case input.Stopping > 0 && input.Stopping > input.StopMax:
+		return StopKill, "the clean stop took more than " + input.StopMax.String()
+	case input.Stopping > 0:
 		return StopServer, "stopping"
-	case !in.Handover:
+	case !input.Handover:
 		return StopServer, "hand-over is switched off"
-	case in.Server.Role != ag.RolePrimary && in.Server.Role != ag.RoleUnknown:
-		return StopServer, "the server is " + string(in.Server.Role)
-	case !in.Holder:
+	case input.Server.Role != ag.RolePrimary && input.Server.Role != ag.RoleUnknown:
+		return StopServer, "the server is " + string(input.Server.Role)
+	case !input.Holder:
 		return StopServer, "the Lease is held by another"
-	case in.Targets == 0:
+	case input.Targets == 0:
 		return StopServer, "there is no other synchronous replica"
-	case in.APIAway > apiTimeout:
+	case input.APIAway > apiTimeout:
 		return StopServer, "the API server does not answer: no replica can be promoted"
-	case in.SinceSignal >= in.HandoverMax:
-		return StopServer, "the hand-over took more than " + in.HandoverMax.String()
+	case input.SinceSignal >= input.HandoverMax:
+		return StopServer, "the hand-over took more than " + input.HandoverMax.String()
 	}
 
 	return StopWait, "waiting for another replica to become primary"

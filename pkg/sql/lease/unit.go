@@ -2,31 +2,36 @@ package lease
 
 import "time"
 
-// leaseUnits are those in which a server may count what remains of its write lease, the
-// largest first. It is not documented which one it is (FG 11 no. 5).
+// leaseUnits are the units in which a server may report its remaining write lease, the largest first. Which one it uses
+// is not documented (FG 11 no. 5).
 var leaseUnits = [...]time.Duration{time.Millisecond, time.Microsecond, 100 * time.Nanosecond}
 
-// maxPlausibleLease bounds what a server is believed to report.
+// maxPlausibleLease limits the remaining write lease that a server is believed to report.
 const maxPlausibleLease = 24 * time.Hour
 
+// ticksToDuration converts what the server reports to a duration between 0 and maxPlausibleLease.
 func ticksToDuration(ticks int64, unit time.Duration) time.Duration {
-	return time.Duration(max(0, min(ticks, int64(maxPlausibleLease/unit)))) * unit
+	maxTicks := int64(maxPlausibleLease / unit)
+	return time.Duration(max(0, min(ticks, maxTicks))) * unit
 }
 
-// WriteLeaseRenewed enters that the server has carried out a renewal, by an answer that arrived now.
+// WriteLeaseRenewed records that the server has just confirmed a renewal of the write lease.
 func (s State) WriteLeaseRenewed(now time.Duration) State {
 	s.RenewedAt = now
 	return s
 }
 
-// MeasureUnit takes the unit from the first reading after a renewal of our own: the one in which
-// about L remains. The units lie so far apart that no other fits.
+// MeasureUnit finds out in which unit the server reports its remaining write lease. Soon after a renewal by this run,
+// about L must remain, and the possible units lie so far apart that only one gives that result.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
-	if s.LeaseUnit > 0 ||
-		s.RenewedAt == 0 ||
-		s.RenewedAt <= s.JumpedAt ||
-		now < s.RenewedAt ||
-		now-s.RenewedAt > s.Timing.L/2 {
+	if s.LeaseUnit > 0 {
+		return s
+	}
+
+	isRenewedSinceJump := s.RenewedAt != 0 && s.RenewedAt > s.JumpedAt
+	isRenewalRecent := now >= s.RenewedAt && now-s.RenewedAt <= s.Timing.L/2
+
+	if !isRenewedSinceJump || !isRenewalRecent {
 		return s
 	}
 
@@ -40,8 +45,9 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	return s
 }
 
-// WriteLeaseLeft is what remains of a write lease that the server reports so. While the unit is not
-// known, it is a guess within L, by which no server is killed: only a promotion has renewed it then.
+// WriteLeaseLeft converts the remaining write lease that the server reports to a duration. While the unit is unknown,
+// it returns false and the largest guess that is at most L. Such a guess gets no server killed, and only a promotion
+// can have renewed the write lease by then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	if s.LeaseUnit > 0 || ticks <= 0 {
 		return ticksToDuration(ticks, max(s.LeaseUnit, 1)), true
@@ -56,7 +62,8 @@ func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	return s.Timing.L, false
 }
 
-// WriteLeaseGuessed enters such a guess, which counts once: later ones would make the lease longer than it is.
+// WriteLeaseGuessed records a guess of [State.WriteLeaseLeft], but only if nothing is known yet. Later guesses would
+// make the write lease seem longer than it is.
 func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 	if s.WriteLease.Known {
 		return s
@@ -65,8 +72,9 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 	return s.WriteLeaseSeen(left, now)
 }
 
-// LongerThanRenewed is R6 before the unit is known: the server has refused a renewal because its write lease
-// lasts longer (47119), and the clock has jumped since the grant.
+// LongerThanRenewed decides whether to kill a server that has refused a renewal because its write lease already lasts
+// longer (Msg 47119). It must be killed if the clock has jumped since the grant (R6). Once the unit of the write lease
+// is known, [State.Kill] decides that instead.
 func (s State) LongerThanRenewed() Verdict {
 	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
 		return Verdict{}

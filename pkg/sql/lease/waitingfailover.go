@@ -11,34 +11,39 @@ import (
 // its replica is offline. The operator cannot see that on a server that it cannot reach, and promotes another replica
 // after the failover wait. So the instance manager kills a server whose FAILOVER still waits by then (R7).
 
-// EndWaitingFailover is the name by which [ag.Omit] leaves this duty out. Managers of 0.4.0 do not have it.
+// EndWaitingFailover is the name by which [ag.Omit] turns this check off. Instance managers of 0.4.0 do not have it.
 const EndWaitingFailover = "end waiting failover"
 
-// MustCheckFailover reports whether a FAILOVER may have been sent to this server under an authority that is ending.
+// MustCheckFailover reports whether the caller must look for a FAILOVER that still waits on the server, because one may
+// have been sent there under an authority that is about to end.
 func (s State) MustCheckFailover(server Server, now time.Duration) bool {
-	mayWait := server.Role == ag.RoleSecondary || server.Role == ag.RoleResolving
-	if !mayWait || server.NoWriteLease || s.Omit.Has("R7") || s.Omit.Has(EndWaitingFailover) {
+	if s.Omit.Has("R7") || s.Omit.Has(EndWaitingFailover) {
 		return false
 	}
 
-	since := s.PromotingSince
+	canFailoverWait := server.Role == ag.RoleSecondary || server.Role == ag.RoleResolving
+	if !canFailoverWait || server.NoWriteLease {
+		return false
+	}
 
-	// A seal precedes each grant. Until this run reads that grant, it may be the one that is promoted.
+	promotingSince := s.PromotingSince
+
+	// A seal precedes each grant. Until this run reads that grant, it may itself be the one that is promoted.
 	if seal := s.Persisted.Seal; seal != nil && seal.Epoch > s.Persisted.Epoch {
-		since = max(since, s.SealedAt)
+		promotingSince = max(promotingSince, s.SealedAt)
 	}
 
-	if since == 0 {
+	if promotingSince == 0 {
 		return false
 	}
 
-	authorityEnds := max(s.ProvenUntil, since+s.Timing.A+s.Timing.Q+s.Timing.L)
+	authorityEnds := max(s.ProvenUntil, promotingSince+s.Timing.A+s.Timing.Q+s.Timing.L)
 
 	return now >= authorityEnds-s.Timing.Q
 }
 
-// CheckedFailover enters the age of the oldest ALTER AVAILABILITY GROUP that runs on the server, 0 if none does.
-// The verdict says whether the server must be killed.
+// CheckedFailover decides whether the server must be killed because a FAILOVER still waits there. The age is that of
+// the oldest ALTER AVAILABILITY GROUP that runs on the server, or 0 if none does.
 func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
 	if age >= ag.LongAlter {
 		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary",
@@ -55,7 +60,7 @@ func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
 	return s, Verdict{}
 }
 
-// Promoted enters that the server is PRIMARY, so that no FAILOVER waits there.
+// Promoted records that the server is PRIMARY, so that no FAILOVER waits there.
 func (s State) Promoted() State {
 	s.PromotingSince = 0
 
@@ -63,8 +68,8 @@ func (s State) Promoted() State {
 }
 
 // notePromotion remembers when this run first read that it is being promoted.
-func (s State) notePromotion(a ag.Authority, now time.Duration) State {
-	if s.PromotingSince == 0 && a.Operation != nil && a.Operation.Phase == ag.PhasePromoting {
+func (s State) notePromotion(record ag.Authority, now time.Duration) State {
+	if s.PromotingSince == 0 && record.Operation != nil && record.Operation.Phase == ag.PhasePromoting {
 		s.PromotingSince = now
 	}
 

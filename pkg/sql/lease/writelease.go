@@ -10,27 +10,28 @@ type WriteLease struct {
 	MayLastUntil time.Duration
 }
 
-// WriteLeaseSent enters a renewal that is about to be sent: it may take effect until its
-// expiry of q has passed, and the lease then lasts L.
+// WriteLeaseSent records a renewal that is about to be sent. It may take effect up to q later, and the write lease then
+// lasts for L.
 func (s State) WriteLeaseSent(now time.Duration) State {
 	return s.extendWriteLease(now + s.Timing.Q + s.Timing.L)
 }
 
-// WriteLeaseSeen enters the remaining validity that the server itself reported in an
-// answer that arrived now; the controller's promotion batch renews it too.
+// WriteLeaseSeen records the remaining write lease that the server has just reported. That can be more than this run
+// has renewed, because the controller's promotion renews the write lease too.
 func (s State) WriteLeaseSeen(remaining, now time.Duration) State {
 	return s.extendWriteLease(now + remaining)
 }
 
-func (s State) extendWriteLease(t time.Duration) State {
-	if !s.WriteLease.Known || t > s.WriteLease.MayLastUntil {
-		s.WriteLease = WriteLease{Known: true, MayLastUntil: t}
+// extendWriteLease records that the write lease may be valid until the given time. It never shortens the write lease.
+func (s State) extendWriteLease(until time.Duration) State {
+	if !s.WriteLease.Known || until > s.WriteLease.MayLastUntil {
+		s.WriteLease = WriteLease{Known: true, MayLastUntil: until}
 	}
 
 	return s
 }
 
-// WriteLeaseOver tells whether the write lease must have ended by now, drift included.
+// WriteLeaseOver reports whether the write lease must have expired by now, even if the clocks run at different speeds.
 func (s State) WriteLeaseOver(now time.Duration) bool {
 	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.M
 }
