@@ -11,12 +11,12 @@ import (
 func Newer(a, b *Replica) int {
 	return cmp.Or(
 		cmp.Compare(a.Local.Sequence, b.Local.Sequence),
-		prefer(a.NamesItself(), b.NamesItself()),
-		prefer(b.Behind(a), a.Behind(b)),
+		compareBools(a.NamesItself(), b.NamesItself()),
+		compareBools(b.Behind(a), a.Behind(b)),
 	)
 }
 
-func prefer(a, b bool) int {
+func compareBools(a, b bool) int {
 	switch {
 	case a == b:
 		return 0

@@ -18,22 +18,22 @@ type Edition struct {
 	Development bool
 	// Absent is true if the version does not have the edition.
 	Absent bool
-	// from and to are major versions; 0 is any.
-	from, to int
+	// firstMajor and to are major versions; 0 is any.
+	firstMajor, lastMajor int
 }
 
 // editions has the newer versions first. A name that contains another comes before it.
 var editions = []Edition{
-	{Name: "StandardDeveloper", from: 17, Cores: 32, BufferPool: 256 << 30, Basic: true, Development: true},
+	{Name: "StandardDeveloper", firstMajor: 17, Cores: 32, BufferPool: 256 << 30, Basic: true, Development: true},
 	{Name: "Developer", Development: true},
 	{Name: "Evaluation"},
 	{Name: "EnterpriseCore"},
 	{Name: "Enterprise", Cores: 20},
-	{Name: "Standard", from: 17, Cores: 32, BufferPool: 256 << 30, Basic: true},
-	{Name: "Standard", to: 16, Cores: 24, BufferPool: 128 << 30, Basic: true},
-	{Name: "Web", to: 16, Cores: 16, BufferPool: 64 << 30, Small: true},
-	{Name: "Express", from: 17, Cores: 4, BufferPool: 1410 << 20, DataFiles: 50 << 30, Small: true},
-	{Name: "Express", to: 16, Cores: 4, BufferPool: 1410 << 20, DataFiles: 10 << 30, Small: true},
+	{Name: "Standard", firstMajor: 17, Cores: 32, BufferPool: 256 << 30, Basic: true},
+	{Name: "Standard", lastMajor: 16, Cores: 24, BufferPool: 128 << 30, Basic: true},
+	{Name: "Web", lastMajor: 16, Cores: 16, BufferPool: 64 << 30, Small: true},
+	{Name: "Express", firstMajor: 17, Cores: 4, BufferPool: 1410 << 20, DataFiles: 50 << 30, Small: true},
+	{Name: "Express", lastMajor: 16, Cores: 4, BufferPool: 1410 << 20, DataFiles: 10 << 30, Small: true},
 }
 
 // EditionOf looks up a name of the spec or of SERVERPROPERTY('Edition'). An unknown version counts as the
@@ -47,7 +47,7 @@ func EditionOf(name, version string) Edition {
 	}
 
 	for _, e := range editions {
-		if e.Name == editions[first].Name && (major == 0 || (major >= e.from && (e.to == 0 || major <= e.to))) {
+		if e.Name == editions[first].Name && (major == 0 || (major >= e.firstMajor && (e.lastMajor == 0 || major <= e.lastMajor))) {
 			return e
 		}
 	}

@@ -52,12 +52,12 @@ type CertificateTask struct {
 	Prove bool `json:"prove,omitempty"`
 }
 
-// derStart begins every certificate in DER that has an RSA key, and no text.
-const derStart = "\x30\x82"
+// derPrefix begins every certificate in DER that has an RSA key, and no text.
+const derPrefix = "\x30\x82"
 
 // DER returns the certificate. Older operators pass on a PEM file as it is.
 func (t CertificateTask) DER() []byte {
-	if bytes.HasPrefix(t.Certificate, []byte(derStart)) {
+	if bytes.HasPrefix(t.Certificate, []byte(derPrefix)) {
 		return t.Certificate
 	}
 

@@ -13,7 +13,7 @@ func FuzzDER_FindsTheCertificateAmongOtherBlocks(f *testing.F) {
 	f.Add([]byte("\n-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"), []byte{}, false, false)
 
 	f.Fuzz(func(t *testing.T, body, key []byte, marked, keyFirst bool) {
-		der := slices.Concat([]byte(derStart), body)
+		der := slices.Concat([]byte(derPrefix), body)
 		if got := (CertificateTask{Certificate: der}).DER(); !bytes.Equal(got, der) {
 			t.Errorf("DER became %q", got)
 		}

@@ -110,7 +110,7 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	}
 
 	for _, c := range all {
-		if c, needed := c.after(s, primary); needed && len(c.Holders) > 0 {
+		if c, needed := c.refreshFrom(s, primary); needed && len(c.Holders) > 0 {
 			now = append(now, c)
 		}
 	}
@@ -120,13 +120,13 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 	return now
 }
 
-// after updates one certificate. Only the primary knows what protects a database now, because a secondary
+// refreshFrom updates one certificate. Only the primary knows what protects a database now, because a secondary
 // can be behind.
-func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
+func (c Certificate) refreshFrom(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
 	was := c.Holders
 	use := CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
 
-	older := primary != nil && primary.Manager.tooOldForKeys()
+	older := primary != nil && primary.Manager.isTooOldForKeys()
 	c.Holders = nil
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
@@ -175,16 +175,16 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 	return c, needed
 }
 
-func (m ManagerStatus) tooOldForKeys() bool { return m.Reach == ReachOK && m.Level < LevelKeys }
+func (m ManagerStatus) isTooOldForKeys() bool { return m.Reach == ReachOK && m.Level < LevelKeys }
 
-func (r *Replica) lacks(c Certificate) bool {
+func (r *Replica) lacksCertificate(c Certificate) bool {
 	return r.Mode != ModeConfigurationOnly && r.Manager.Keys.Lacks(c.Thumbprint)
 }
 
 // Lacking returns the data replicas that are known to be without the certificate.
 func (c Certificate) Lacking(s Snapshot) (names []string) {
 	for i := range s.Replicas {
-		if s.Replicas[i].lacks(c) {
+		if s.Replicas[i].lacksCertificate(c) {
 			names = append(names, s.Replicas[i].Name)
 		}
 	}
@@ -195,7 +195,7 @@ func (c Certificate) Lacking(s Snapshot) (names []string) {
 // Unfit says which certificate of a database in the group the replica lacks, or returns "".
 func (all Certificates) Unfit(r *Replica) string {
 	for _, c := range all {
-		if c.Grouped && r.lacks(c) {
+		if c.Grouped && r.lacksCertificate(c) {
 			return "it lacks " + c.String()
 		}
 	}
@@ -209,9 +209,9 @@ func (all Certificates) Awaited(r *Replica) string {
 	for _, c := range all {
 		switch {
 		case (!c.Grouped && c.Error != "") || r.Mode == ModeConfigurationOnly:
-		case r.lacks(c):
+		case r.lacksCertificate(c):
 			return r.Name + " lacks " + c.String() + "; " + c.Progress()
-		case r.Manager.Keys == nil && r.Manager.Reach == ReachOK && !r.Manager.tooOldForKeys() && c.Grouped:
+		case r.Manager.Keys == nil && r.Manager.Reach == ReachOK && !r.Manager.isTooOldForKeys() && c.Grouped:
 			return r.Name + " has not reported yet whether it has " + c.String()
 		}
 	}
@@ -242,7 +242,7 @@ func (s Snapshot) KeepsKeys(p Policy) func(replica string) bool {
 		r := s.Find(replica)
 
 		return r != nil &&
-			(r.Manager.Keys != nil || r.Manager.tooOldForKeys()) &&
+			(r.Manager.Keys != nil || r.Manager.isTooOldForKeys()) &&
 			!r.Pod.Terminating &&
 			!p.Leaves(replica)
 	}

@@ -59,8 +59,8 @@ type ServerPermission struct {
 	OnRole bool   `json:"onRole,omitempty"`
 }
 
-// strength orders what several people have said about one permission: DENY wins.
-func (p ServerPermission) strength() int {
+// precedenceRank orders what several people have said about one permission: DENY wins.
+func (p ServerPermission) precedenceRank() int {
 	return slices.Index([]string{"GRANT", "GRANT_WITH_GRANT_OPTION", "DENY"}, p.State)
 }
 
@@ -70,7 +70,7 @@ func (p ServerPermission) compareSubject(o ServerPermission) int {
 
 // Compare orders permissions, the strongest of each first.
 func (p ServerPermission) Compare(o ServerPermission) int {
-	return cmp.Or(p.compareSubject(o), -cmp.Compare(p.strength(), o.strength()))
+	return cmp.Or(p.compareSubject(o), -cmp.Compare(p.precedenceRank(), o.precedenceRank()))
 }
 
 // Sort orders roles and permissions, so that equal logins are equal values. A server has a permission once for each

@@ -8,15 +8,15 @@ import (
 )
 
 const (
-	// assumedRate, in bytes a second, stands for the speed of a rollback, and of a redo that SQL Server
+	// assumedBytesPerSecond, in bytes a second, stands for the speed of a rollback, and of a redo that SQL Server
 	// has not measured.
-	assumedRate = 50 << 20
-	// shortSeconds is the longest redo or rollback that no decision cares about.
-	shortSeconds = 10
+	assumedBytesPerSecond = 50 << 20
+	// negligibleSeconds is the longest redo or rollback that no decision cares about.
+	negligibleSeconds = 10
 	// MoveWaitLimit is how long a rollout, a fail-back or a cordon waits for a shorter outage.
 	MoveWaitLimit = 30 * time.Minute
-	// moveForgotten is the time after which a move that is no longer wanted gets a new wait.
-	moveForgotten = 10 * time.Minute
+	// moveWaitResetAfter is the time after which a move that is no longer wanted gets a new wait.
+	moveWaitResetAfter = 10 * time.Minute
 )
 
 // Outage estimates the work that SQL Server adds to a change of the primary. Values that are unknown are nil.
@@ -41,7 +41,7 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 	for _, d := range copies {
 		rate := d.RedoRateKB << 10
 		if rate <= 0 {
-			rate = assumedRate
+			rate = assumedBytesPerSecond
 		}
 
 		if seconds := d.RedoQueueKB << 10 / rate; seconds > slowest {
@@ -57,7 +57,7 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 	}
 
 	if primary != nil && primary.Open != nil {
-		seconds := primary.Open.LogBytes / assumedRate
+		seconds := primary.Open.LogBytes / assumedBytesPerSecond
 		o.Open = primary.Open
 		o.RollbackSeconds = &seconds
 	}
@@ -65,10 +65,10 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 	return o
 }
 
-func long(seconds *int64) bool { return seconds != nil && *seconds > shortSeconds }
+func isLong(seconds *int64) bool { return seconds != nil && *seconds > negligibleSeconds }
 
 // Long reports whether redo or rollback is known to take more than a few seconds.
-func (o Outage) Long() bool { return long(o.RedoSeconds) || long(o.RollbackSeconds) }
+func (o Outage) Long() bool { return isLong(o.RedoSeconds) || isLong(o.RollbackSeconds) }
 
 // RedoText says how long the databases stay closed for redo.
 func (o Outage) RedoText() string {
@@ -108,7 +108,7 @@ func (r *Replica) RedoesLonger(o *Replica) bool {
 	own, other := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds,
 		EstimateOutage(o.Name, o.Local.Databases, nil).RedoSeconds
 
-	return own != nil && other != nil && *own > *other+shortSeconds
+	return own != nil && other != nil && *own > *other+negligibleSeconds
 }
 
 // MoveWait times the wait of a move that nothing forces. It is kept in the process, and the zero value is
@@ -127,7 +127,7 @@ func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) s
 		return ""
 	}
 
-	if w.Epoch != epoch || now.Sub(w.Last) > moveForgotten || now.Before(w.Since) {
+	if w.Epoch != epoch || now.Sub(w.Last) > moveWaitResetAfter || now.Before(w.Since) {
 		w.Epoch = epoch
 		w.Since = now
 	}
@@ -138,7 +138,7 @@ func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) s
 	}
 
 	cause := "the redo queue of " + target.Name + " is short"
-	if long(o.RollbackSeconds) {
+	if isLong(o.RollbackSeconds) {
 		cause = "a large transaction in database " + o.Open.Database + " has ended"
 	}
 

@@ -65,12 +65,12 @@ func ProductName(version string) string {
 	return strings.TrimSpace("SQL Server " + version)
 }
 
-// microsoftsTag also matches such a tag in a mirror or on a derived image, but not a date.
-var microsoftsTag = regexp.MustCompile(`(?i):(20\d\d)-(?:CU\d|GA\b|GDR|RTM|RC\d|CTP|latest)`)
+// microsoftTagPattern also matches such a tag in a mirror or on a derived image, but not a date.
+var microsoftTagPattern = regexp.MustCompile(`(?i):(20\d\d)-(?:CU\d|GA\b|GDR|RTM|RC\d|CTP|latest)`)
 
 // VersionOfTag returns the major version that a tag of Microsoft names, or "".
 func VersionOfTag(image string) string {
-	m := microsoftsTag.FindStringSubmatch(image)
+	m := microsoftTagPattern.FindStringSubmatch(image)
 	if m == nil {
 		return ""
 	}

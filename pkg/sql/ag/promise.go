@@ -23,7 +23,7 @@ func (a Promise) Answered(err *Error) []string {
 		return nil
 	}
 
-	return except(a.Replicas, err.Failed)
+	return withoutNames(a.Replicas, err.Failed)
 }
 
 // Promised is the swap with the promises that were really given: of those that the Promise
@@ -35,12 +35,12 @@ func (a Swap) Promised(asked, answered []string) Swap {
 	}
 
 	a.Next = a.Next.Clone()
-	a.Next.Operation.Promises.Replicas = except(op.Promises.Replicas, except(asked, answered))
+	a.Next.Operation.Promises.Replicas = withoutNames(op.Promises.Replicas, withoutNames(asked, answered))
 
 	return a
 }
 
-func except(list, without []string) []string {
+func withoutNames(list, without []string) []string {
 	var out []string
 	for _, x := range list {
 		if !slices.Contains(without, x) {

@@ -39,12 +39,12 @@ type Trial struct {
 	StartedAt time.Time `json:"startedAt,omitzero"`
 }
 
-// trialTime is the longest time for which a trial keeps repairs and rollouts away.
-const trialTime = 100 * time.Second
+// maxTrialDuration is the longest time for which a trial keeps repairs and rollouts away.
+const maxTrialDuration = 100 * time.Second
 
 // Running reports whether the trial has begun recently, and under the primary of this epoch.
 func (t Trial) Running(epoch int64, now time.Time) bool {
-	return t.Replica != "" && t.Epoch == epoch && now.Sub(t.StartedAt) < trialTime
+	return t.Replica != "" && t.Epoch == epoch && now.Sub(t.StartedAt) < maxTrialDuration
 }
 
 // Interrupts reports whether the trial explains that a secondary is disconnected or suspended.

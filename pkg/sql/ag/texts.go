@@ -36,8 +36,8 @@ const (
 // FailoverArmed is the first word of automaticFailover in status -o json while a failover would happen by itself.
 const FailoverArmed = "armed"
 
-// afterRule ends the rule at the beginning of a failoverRefusal: "R13: no answer".
-const afterRule = ": "
+// ruleSeparator ends the rule at the beginning of a failoverRefusal: "R13: no answer".
+const ruleSeparator = ": "
 
 // RefusalText is a failoverRefusal: the rule, if one refuses, and why.
 func RefusalText(rule Rule, why string) string {
@@ -45,12 +45,12 @@ func RefusalText(rule Rule, why string) string {
 		return why
 	}
 
-	return string(rule) + afterRule + why
+	return string(rule) + ruleSeparator + why
 }
 
 // SplitRefusal is the way back from [RefusalText]. The rule is empty where the text names none.
 func SplitRefusal(text string) (rule Rule, why string) {
-	before, after, found := strings.Cut(text, afterRule)
+	before, after, found := strings.Cut(text, ruleSeparator)
 	if !found || !isRule(before) {
 		return "", text
 	}
