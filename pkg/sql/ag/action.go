@@ -7,62 +7,66 @@ import (
 	"time"
 )
 
-// Action is one effect that a decision asks for. The set is closed: a switch over
-// it that misses one is a lint error.
+// Action is one effect that a [Decision] asks for. The set of actions is closed: a type switch that misses one is a
+// lint error.
 //
 //sumtype:decl
 type Action interface {
 	action()
-	// Disruptive actions change a role or cut a connection: at most one per pass.
+	// Disruptive reports whether the action changes a role or cuts a connection. A pass has at most one such action.
 	Disruptive() bool
-	// String is one line for logs, events and golden files.
+	// String returns one line for logs, events and golden files.
 	String() string
 }
 
-// Guard is what must still be true when an action takes effect. A zero field is not
-// checked. The expiry of R5 (q, in the server's own time) is the executor's: it is part
-// of every statement that changes a role, and for Promote q counts from the success of
-// the swap in the same pass.
+// Guard is what must still be true on the server when an action takes effect. A zero field is not checked.
+//
+// The executor also adds an expiry of q, by the server's own clock, to every statement that changes a role (R5). For a
+// [Promote], q counts from the success of the [Swap] in the same pass.
 type Guard struct {
 	Role     Role  `json:"role,omitempty"`
 	Sequence int64 `json:"sequence,omitempty"`
 }
 
-// Swap replaces the Lease's record, if it still has the version of the snapshot or
-// lost only to renewals (R1). All actions after it run only if it succeeded.
+// Swap replaces the record in the Lease by compare-and-swap (R1). It succeeds if the Lease is unchanged since the
+// snapshot, or was only renewed. The actions after it run only if it has succeeded.
 type Swap struct {
 	Next Authority
 	Why  string
-	// RenewalsMatter: a renewal in between makes the swap fail (its reason was missing renewals).
+	// RenewalsMatter makes the swap fail after a renewal too. It is set if missing renewals are the reason for the
+	// swap.
 	RenewalsMatter bool
-	// Timing is that of the spec on which the decision rests. If it is set, the swap fails once the spec
-	// has another (R9).
+	// Timing is the spec's timing on which the decision is based. If it is set, the swap fails once the spec has a
+	// different timing (R9).
 	Timing Timing
-	// Change and Result are entered into the memory by Record once the swap has succeeded.
+	// Change and Result are written to the [Memory] once the swap has succeeded.
 	Change *RoleChange
 	Result *Result
 }
 
-// Promote sends, in one batch with an expiry, the lease update, the session key and FAILOVER (R5).
+// Promote makes a replica the primary. It sends the renewal of the write lease, the session key and FAILOVER in one
+// batch that has an expiry (R5).
 type Promote struct {
 	Replica string
 	Epoch   int64
-	Lease   time.Duration
-	// Force sends FORCE_FAILOVER_ALLOW_DATA_LOSS; Lossless, for people, tells that nothing is
-	// lost by it: R20 has compared both ends, or the target is the last primary itself.
-	Force    bool
+	// Lease is the duration of the write lease.
+	Lease time.Duration
+	// Force sends FORCE_FAILOVER_ALLOW_DATA_LOSS instead of FAILOVER.
+	Force bool
+	// Lossless is true if Force loses no commits: both replicas were compared (R20), or the target is the last primary
+	// itself. It is only used in messages.
 	Lossless bool
 	Guard    Guard
 }
 
-// TakeOffline sends OFFLINE with an expiry.
+// TakeOffline makes a replica give up its role. It sends OFFLINE with an expiry.
 type TakeOffline struct {
 	Replica string
 	Why     string
 	Guard   Guard
 }
 
-// Reseat sends SET (ROLE = SECONDARY).
+// Reseat tells a resolving replica to follow the primary. It sends SET (ROLE = SECONDARY).
 type Reseat struct {
 	Replica string
 	Guard   Guard
@@ -73,19 +77,20 @@ type RestartEndpoints struct {
 	Replicas []string
 }
 
-// StartEndpoints opens them again.
+// StartEndpoints starts the mirroring endpoint of each replica.
 type StartEndpoints struct {
 	Replicas []string
 }
 
-// Rejoin is OFFLINE, DROP, JOIN, GRANT on a replica whose log chain allows it.
+// Rejoin drops the group on a replica and joins it again (OFFLINE, DROP, JOIN, GRANT). The replica's log chain must
+// allow that.
 type Rejoin struct {
 	Replica string
 	Guard   Guard
 }
 
-// Reseed is a rejoin that drops the replica's copies of these databases in between, where
-// they are RESTORING and in no group, so that they are seeded again (FG 4.9, 4.10).
+// Reseed is a [Rejoin] that also drops the replica's copies of these databases, so that they are seeded again (FG 4.9,
+// 4.10). It drops them between DROP and JOIN, while they are RESTORING and in no group.
 type Reseed struct {
 	Replica   string
 	Databases []string
@@ -95,32 +100,34 @@ type Reseed struct {
 // ResumeDatabase sends SET HADR RESUME on one replica.
 type ResumeDatabase struct {
 	Replica, Database string
-	// Held: only the primary calls the copy suspended. RESUME does nothing there before SUSPEND.
+	// Held is true if only the primary shows the copy as suspended. RESUME then has no effect on the replica unless
+	// SUSPEND is sent first.
 	Held bool
 }
 
-// SetRoleLabel publishes a role; RoleUnknown takes the label away.
+// SetRoleLabel sets the role label of a replica's pod. RoleUnknown removes the label.
 type SetRoleLabel struct {
 	Replica string
 	Role    Role
 }
 
-// Promise makes replicas stop following whatever primary they have, in one step: the
-// promise of R11. It is carried out as OFFLINE on each of them (ADR 0012, 0023), and on one
-// that is RESOLVING already as well (FG 4.1). It has succeeded when every one of them
-// answered; where some did, the Swap behind it records those, and the next snapshot confirms.
+// Promise makes replicas stop following the old primary, so that it cannot commit with them after the election (R11).
+// It sends OFFLINE to each of them (ADR 0012, 0023), even to one that is already RESOLVING (FG 4.1).
+//
+// It has succeeded when all of them have responded. If only some have, the [Swap] after it records those, and the next
+// snapshot confirms them.
 type Promise struct {
 	Replicas []string
 }
 
-// Seal asks the replicas' managers to refuse failsafe answers below Epoch (R22). It names
-// the Lease version on which the swap after it is made. It fails, and with it the pass,
-// when fewer than Need of them have persisted the seal; the others are tried all the same.
+// Seal asks the replicas' instance managers to stop giving failsafe confirmations to holders below Epoch (R22). All of
+// them are asked. The action fails, and with it the pass, if fewer than Need have stored the seal.
 type Seal struct {
 	Replicas []string
 	Need     int
 	Epoch    int64
-	Version  string
+	// Version is the version of the Lease that the following [Swap] replaces.
+	Version string
 }
 
 func (Swap) action()             {}
@@ -150,12 +157,14 @@ func (Seal) Disruptive() bool             { return false }
 func (Promise) Disruptive() bool          { return true }
 
 func (a Swap) String() string {
-	s := fmt.Sprintf("record: %s (holder %s, epoch %d", a.Why, cmp.Or(a.Next.Holder.Replica, "none"), a.Next.Epoch)
-	if op := a.Next.Operation; op != nil {
-		s += fmt.Sprintf(", %s %s", op.Kind, op.Phase)
+	holder := cmp.Or(a.Next.Holder.Replica, "none")
+
+	text := fmt.Sprintf("record: %s (holder %s, epoch %d", a.Why, holder, a.Next.Epoch)
+	if operation := a.Next.Operation; operation != nil {
+		text += fmt.Sprintf(", %s %s", operation.Kind, operation.Phase)
 	}
 
-	return s + ")"
+	return text + ")"
 }
 
 func (a Promote) String() string {

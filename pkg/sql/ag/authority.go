@@ -2,79 +2,84 @@ package ag
 
 import "time"
 
-// Authority is the record in the Lease <name>-primary: lock, epoch and memory of
-// who may have written. It changes by compare-and-swap only (R1).
+// Authority is the record in the Lease NAME-primary. It says which replica may write, in which epoch, and which
+// replicas may have written before. It changes only by compare-and-swap (R1).
 //
-// A process that replaces it keeps members of later releases (package jsonmerge): the tag keep:"id" marks
-// the fields by which an object is found again.
+// A process that replaces the record keeps the JSON members of later releases (package jsonmerge). The tag keep:"id"
+// marks the fields by which an object is recognized for that.
 type Authority struct {
-	// Exists is false when there is no Lease, or one that is no proof (R4).
+	// Exists is false if there is no Lease, or only one that proves nothing (R4).
 	Exists bool `json:"exists"`
-	// Version is the object's resourceVersion: opaque, compared for equality.
+	// Version is the Lease's resourceVersion. It is only compared for equality.
 	Version string `json:"version,omitempty"`
-	// Stored is the text of record and notes as they were read: opaque, compared for equality
-	// (R1). No decision reads it.
+	// Stored is the text of the record and the notes as they were read. It is only compared for equality (R1), and no
+	// decision reads it.
 	Stored string `json:"-"`
-	// Notes beside the record, nil where there are none.
+	// Notes are stored beside the record. They are nil if there are none.
 	Notes *Notes `json:"notes,omitempty"`
-	// Lag is the report of the newest renewal that had one, or nil. It is no part of the record, and no swap writes it.
+	// Lag is the report of the newest renewal that had one, or nil. It is not part of the record, and no swap writes
+	// it.
 	Lag *LagReport `json:"-"`
-	// AGUID binds the record to one custom resource.
+	// AGUID is the UID of the custom resource to which the record belongs.
 	AGUID string `json:"agUID,omitempty" keep:"id"`
-	// Holder may renew the write lease; zero when no replica may.
+	// Holder is the run that may renew SQL Server's write lease. It is zero if no replica may.
 	Holder Run `json:"holder"`
-	// Epoch is raised at each grant (leaseTransitions).
+	// Epoch rises with each grant. It is stored as leaseTransitions.
 	Epoch int64 `json:"epoch"`
-	// Swaps counts the swaps of the record: each one raises it, renewals do not. A Lease with
-	// fewer than were seen is a restored one (R4). 0 is unknown: the record was written by a
-	// release that did not count.
+	// Swaps counts the changes of the record, without renewals. A Lease with a lower count than was seen before has
+	// been restored from a backup (R4). It is 0 if the record was written by a release that did not count.
 	Swaps int64 `json:"swaps,omitempty"`
-	// Renewals is the Lease's renewTime as text: compared for change, never with a clock.
+	// Renewals is the Lease's renewTime as text. It shows that a renewal has happened, and is never compared with a
+	// clock.
 	Renewals string `json:"renewals,omitempty"`
-	// Operation in flight, or nil.
+	// Operation is the role change in progress, or nil.
 	Operation *Operation `json:"operation,omitempty"`
-	// Rule is the commit rule as recorded (R13–R19).
+	// Rule is the commit rule on which elections rely (R13–R19).
 	Rule CommitRule `json:"rule"`
-	// Unfenced lists every grant that was taken away and whose end is not proven, one entry per grant (R9).
+	// Unfenced has an entry for each revoked grant whose holder is not yet proven unable to write (R9).
 	Unfenced []Grant `json:"unfenced,omitempty"`
-	// Stale replicas are neither answers nor candidates (R12).
+	// Stale are the replicas that count neither toward the quorum nor as candidates of an election (R12).
 	Stale []string `json:"stale,omitempty"`
-	// Abandoned are promotions that were sent and given up: what of them may still be under way
-	// is ended with OFFLINE, and a sequence number above the primary's is explained by them.
+	// Abandoned are the promotions that were sent and then abandoned. Any that may still be running is ended with
+	// OFFLINE. They explain why a replica can have a higher sequence number than the primary.
 	Abandoned []AbandonedPromotion `json:"givenUp,omitempty"`
-	// Manual are replicas that a person has made PRIMARY beside a holder that did not notice:
-	// what they acknowledged may be nowhere else, so that no election passes over them.
+	// Manual are the replicas that a person has made PRIMARY without the holder noticing. They may have the only copy
+	// of commits that they acknowledged, so no election ignores them.
 	Manual []ManualPromotion `json:"byHand,omitempty"`
-	// LastPrimary is the last confirmed primary; MaybePrimary those in phase promoting since.
-	LastPrimary  string   `json:"lastPrimary,omitempty"`
+	// LastPrimary is the last confirmed primary.
+	LastPrimary string `json:"lastPrimary,omitempty"`
+	// MaybePrimary are the replicas that have reached [PhasePromoting] since then.
 	MaybePrimary []string `json:"maybePrimary,omitempty"`
-	// NoWriteLease: the primary said that the group has no working write lease (47116), so that no wait
-	// proves anything.
+	// NoWriteLease is true if the primary has reported that the group has no working write lease (Msg 47116). Waiting
+	// then never proves that a primary has stopped writing.
 	NoWriteLease bool `json:"noWriteLease,omitempty"`
 	// GroupID is the availability group's group_id, once known.
 	GroupID string `json:"groupID,omitempty"`
-	// Sequences are the highest sequence numbers ever recorded, by replica.
+	// Sequences are the highest configuration sequence numbers ever recorded, by replica.
 	Sequences []ReplicaSequence `json:"sequences,omitempty"`
 }
 
-// Run is one run of one container: a pod UID and the nonce of its instance manager.
+// Run identifies one lifetime of a SQL Server container, by its pod's UID and the nonce of its instance manager.
 type Run struct {
 	Replica string `json:"replica,omitempty"`
 	PodUID  string `json:"podUID,omitempty" keep:"id"`
 	Nonce   string `json:"nonce,omitempty" keep:"id"`
-	// ContainerID is set only when the pod's status is certain to speak of the manager's own container.
+	// ContainerID is set only if the pod's status certainly describes the container of this instance manager.
 	ContainerID string `json:"containerID,omitempty"`
 	Node        string `json:"node,omitempty"`
 	BootID      string `json:"bootID,omitempty"`
 }
 
-// Zero tells whether no run is named.
+// Zero reports whether r names no run.
 func (r Run) Zero() bool { return r.PodUID == "" && r.Nonce == "" }
 
-// Same tells whether both name one run; container, node and boot are details.
-func (r Run) Same(o Run) bool { return r.PodUID == o.PodUID && r.Nonce == o.Nonce && !r.Zero() }
+// Same reports whether both name the same run. It ignores the container, the node and the boot ID. A zero run is the
+// same as no other.
+func (r Run) Same(other Run) bool {
+	return r.PodUID == other.PodUID && r.Nonce == other.Nonce && !r.Zero()
+}
 
-// Identity is the Lease's holderIdentity.
+// Identity returns the run as the Lease's holderIdentity, or "" for a zero run.
 func (r Run) Identity() string {
 	if r.Zero() {
 		return ""
@@ -83,93 +88,99 @@ func (r Run) Identity() string {
 	return r.Replica + "/" + r.PodUID + "/" + r.Nonce
 }
 
-// Grant is one grant that was taken away.
+// Grant is an earlier grant of the Lease that was revoked. Its holder may still be writing until that is disproven.
 type Grant struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	Run   Run   `json:"run"`
-	// TakenAt is for people: when it was taken away, by the clock of the process that did it. No
-	// wait is computed from it; an observer counts from what it has seen itself (Watch).
+	// TakenAt is when the grant was revoked, by the clock of the process that did it. It is only shown to people. Each
+	// observer counts its waits from what it has seen itself (see [Watch]).
 	TakenAt time.Time `json:"takenAt,omitempty"`
-	// Renewals is the Lease's renewal text on which the taking swap was made, when a renewal
-	// in between would have made that swap fail; empty otherwise. An observer that has seen
-	// this very text for a while may count the wait from there.
+	// Renewals is the value of [Authority].Renewals at the revocation, if one more renewal would have made the
+	// revocation fail. Otherwise it is empty. An observer that saw this same value earlier may count the failover wait
+	// from then.
 	Renewals string `json:"renewals,omitempty"`
-	// Promoted: a FAILOVER was, or may have been, sent to it in this grant.
+	// Promoted is true if a FAILOVER was, or may have been, sent to the holder in this grant.
 	Promoted bool `json:"promoted,omitempty"`
-	// Before is the number that it had before it was told to become PRIMARY; a promotion raises it (FG 5.1).
-	// 0 where it may have been primary before that.
+	// Before is the holder's sequence number before it was told to become PRIMARY. A promotion raises that number (FG
+	// 5.1). It is 0 if the holder may have been the primary already.
 	Before int64 `json:"sequence,omitempty"`
-	// Offline: OFFLINE succeeded on it after every FAILOVER of this grant had expired, so that none is under way.
+	// Offline is true if OFFLINE has succeeded on the holder after every FAILOVER of this grant had expired, so that
+	// none is running.
 	Offline bool `json:"offline,omitempty"`
-	// Proven names the proof that this grant has ended, once a process has had it: a fence
-	// that was proven stays proven.
+	// Proven is the proof that this grant has ended, once any process has had one. It is recorded so that it stays
+	// valid.
 	Proven Proof `json:"proven,omitempty"`
 }
 
-// ManualPromotion is a replica that was seen PRIMARY, without the Lease, in a later promotion than the
-// holder's.
+// ManualPromotion is a replica that was seen as PRIMARY without holding the Lease, and was promoted later than the
+// holder.
 type ManualPromotion struct {
 	Replica string `json:"replica" keep:"id"`
-	// Before is its sequence number before that promotion: where the last primary stopped at
-	// the same number, it has acknowledged nothing that this replica lacks.
+	// Before is the replica's sequence number before that promotion. If the last primary stopped at the same number, it
+	// has acknowledged nothing that this replica lacks.
 	Before int64 `json:"before,omitempty"`
-	// Unordered: its number does not tell its promotion from a change of the last primary's
-	// own configuration (field guide §11 no. 8).
+	// Unordered is true if the sequence number cannot distinguish this promotion from a change that the last primary
+	// made to its own configuration (field guide §11 no. 8).
 	Unordered bool `json:"unordered,omitempty"`
 }
 
-// AbandonedPromotion is a promotion that was sent and given up before it was seen to end. It is
-// forgotten when its replica has caught up under a later primary, and no replica has a
-// number above that primary's.
+// AbandonedPromotion is a promotion that was sent, and abandoned before it was seen to end. The entry is removed when
+// its replica has caught up with a later primary, and no replica has a higher sequence number than that primary.
 type AbandonedPromotion struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	Run   Run   `json:"run"`
-	// Before is its replica's sequence number before the promotion, After the one it had
-	// when nothing was under way any more; 0 while that is not known.
+	// Before is the replica's sequence number before the promotion.
 	Before int64 `json:"before,omitempty"`
-	After  int64 `json:"sequence,omitempty"`
-	// Ended: no FAILOVER of it is under way any more; its run has ended, or OFFLINE succeeded
+	// After is its sequence number once the promotion could no longer take effect, or 0 while that is unknown.
+	After int64 `json:"sequence,omitempty"`
+	// Ended is true if no FAILOVER of this promotion can still be running: the run has ended, or OFFLINE has succeeded
 	// on it after every FAILOVER of this grant had expired.
 	Ended bool `json:"ended,omitempty"`
 }
 
-// Proof that a grant has ended (R8, R9).
+// Proof says how it is known that the holder of a revoked grant can no longer write (R8, R9).
 type Proof string
 
 const (
 	ProofNone Proof = ""
-	// ProofDeath: that run is dead (R8).
+	// ProofDeath means that the holder's container has ended (R8).
 	ProofDeath Proof = "death"
-	// ProofDemoted: confirmed not PRIMARY after every statement that could have made it so had expired.
+	// ProofDemoted means that the server was seen not to be PRIMARY after every statement that could promote it had
+	// expired.
 	ProofDemoted Proof = "demoted"
-	// ProofTime: the full wait D has passed since it can last have had proof of authority.
+	// ProofTime means that the whole failover wait has passed since the holder can last have had a proof of authority.
 	ProofTime Proof = "time"
-	// ProofRefused: its server answered FAILOVER with 41142, so that it never was PRIMARY.
+	// ProofRefused means that the server refused FAILOVER with Msg 41142, so it never was PRIMARY.
 	ProofRefused Proof = "refused"
 )
 
-// Operation in flight; recorded before its first effect. After its deadline anybody finishes or cancels it (R2).
+// Operation is a role change in progress. It is recorded in the Lease before its first effect. After its deadline, any
+// controller may finish or cancel it (R2).
 type Operation struct {
 	ID     string         `json:"id" keep:"id"`
 	Kind   OperationKind  `json:"kind"`
 	Phase  OperationPhase `json:"phase"`
 	From   string         `json:"from,omitempty"`
 	Target string         `json:"target,omitempty"`
-	// First is the target with which it began; Target is the one that it has now.
-	First     string    `json:"first,omitempty"`
+	// First is the target with which the operation began. Target is the current one.
+	First string `json:"first,omitempty"`
+	// Owner is the process that began the operation.
 	Owner     string    `json:"owner,omitempty"`
 	RequestID string    `json:"requestID,omitempty"`
 	Cause     string    `json:"cause,omitempty"`
 	StartedAt time.Time `json:"startedAt"`
 	Deadline  time.Time `json:"deadline"`
 	Steps     []Step    `json:"steps,omitempty"`
-	// Aborted: the move did not reach its target; what is promoted now is the way back.
+	// Aborted is set if a switchover did not reach its target. The promotion that follows only gives the group a
+	// primary again.
 	Aborted string `json:"aborted,omitempty"`
-	// Before is the target's sequence number before its promotion, in the phases from promoting
-	// on: while that stands it was not promoted. 0 where it may have been primary before, unconfirmed, or
-	// is forced: then its number tells nothing of what it holds.
+	// Before is the target's sequence number before its promotion, from [PhasePromoting] on. While the target still has
+	// that number, it has not been promoted.
+	//
+	// It is 0 if the target is forced, or may have been an unconfirmed primary before. Its number then says nothing
+	// about the commits that it has.
 	Before int64 `json:"before,omitempty"`
-	// Promises that were given in this fencing (R11).
+	// Promises are the replicas that have stopped following the old primary in this operation (R11).
 	Promises Promises `json:"promises,omitzero"`
 }
 
@@ -179,14 +190,17 @@ type Step struct {
 	What string    `json:"what" keep:"id"`
 }
 
-// CommitRule is the recorded rule: every acknowledged commit is on the primary and on at least K others of Set.
+// CommitRule is the commit rule as the Lease records it: every acknowledged commit is on the primary, and on at least K
+// other replicas of Set.
 type CommitRule struct {
-	Number int64    `json:"number"`
-	K      int32    `json:"k"`
-	Set    []Member `json:"set,omitempty"`
+	// Number rises with each change of the rule.
+	Number int64 `json:"number"`
+	K      int32 `json:"k"`
+	// Set has the synchronous replicas, including the primary.
+	Set []Member `json:"set,omitempty"`
 }
 
-// Member of the recorded set, with the UID of its data PVC.
+// Member is a synchronous replica in a [CommitRule], with the UID of its data PVC.
 type Member struct {
 	Replica string `json:"replica" keep:"id"`
 	PVCUID  string `json:"pvcUID,omitempty"`
@@ -198,7 +212,7 @@ type ReplicaSequence struct {
 	Sequence int64  `json:"sequence"`
 }
 
-// Names lists the recorded set.
+// Names returns the names of the replicas in the set.
 func (c CommitRule) Names() []string {
 	names := make([]string, len(c.Set))
 	for i, m := range c.Set {
@@ -208,7 +222,7 @@ func (c CommitRule) Names() []string {
 	return names
 }
 
-// Has tells whether the replica is in the recorded set.
+// Has reports whether the replica is in the set.
 func (c CommitRule) Has(replica string) bool {
 	for _, m := range c.Set {
 		if m.Replica == replica {
@@ -219,44 +233,38 @@ func (c CommitRule) Has(replica string) bool {
 	return false
 }
 
-// AnswersNeeded is R13: how many synchronous replicas must answer before a
-// promotion, for Ns synchronous replicas in the set: Ns − min(k, floor(Ns/2)),
-// and one for k = Ns − 1. At least 1.
+// AnswersNeeded returns how many synchronous replicas must respond before a promotion, so that one of them is sure to
+// have every acknowledged commit (R13). For Ns replicas in the set, that is Ns − min(k, floor(Ns/2)), and at least 1.
 func (c CommitRule) AnswersNeeded() int {
-	ns := len(c.Set)
+	replicas := len(c.Set)
+	k := max(int(c.K), 0)
 
-	k := int(c.K)
-	if k < 0 {
-		k = 0
-	}
-
-	if ns > 1 && k >= ns-1 {
+	// If commits wait for all secondaries, any one replica has them all.
+	if replicas > 1 && k >= replicas-1 {
 		return 1
 	}
 
-	n := ns - min(k, ns/2)
-
-	return max(n, 1)
+	return max(replicas-min(k, replicas/2), 1)
 }
 
-// Clone is a deep copy.
+// Clone returns a deep copy. Only Lag is shared, because a report never changes.
 func (a Authority) Clone() Authority {
-	c := a
+	clone := a
 	if a.Operation != nil {
-		op := *a.Operation
-		op.Steps = append([]Step(nil), a.Operation.Steps...)
-		op.Promises.Replicas = append([]string(nil), a.Operation.Promises.Replicas...)
-		c.Operation = &op
+		operation := *a.Operation
+		operation.Steps = append([]Step(nil), a.Operation.Steps...)
+		operation.Promises.Replicas = append([]string(nil), a.Operation.Promises.Replicas...)
+		clone.Operation = &operation
 	}
 
-	c.Rule.Set = append([]Member(nil), a.Rule.Set...)
-	c.Unfenced = append([]Grant(nil), a.Unfenced...)
-	c.Stale = append([]string(nil), a.Stale...)
-	c.Abandoned = append([]AbandonedPromotion(nil), a.Abandoned...)
-	c.Manual = append([]ManualPromotion(nil), a.Manual...)
-	c.MaybePrimary = append([]string(nil), a.MaybePrimary...)
-	c.Sequences = append([]ReplicaSequence(nil), a.Sequences...)
-	c.Notes = a.Notes.Clone()
+	clone.Rule.Set = append([]Member(nil), a.Rule.Set...)
+	clone.Unfenced = append([]Grant(nil), a.Unfenced...)
+	clone.Stale = append([]string(nil), a.Stale...)
+	clone.Abandoned = append([]AbandonedPromotion(nil), a.Abandoned...)
+	clone.Manual = append([]ManualPromotion(nil), a.Manual...)
+	clone.MaybePrimary = append([]string(nil), a.MaybePrimary...)
+	clone.Sequences = append([]ReplicaSequence(nil), a.Sequences...)
+	clone.Notes = a.Notes.Clone()
 
-	return c
+	return clone
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Backlog is what a server would have to roll back, and the recoveries that it is busy with. The instance manager
-// measures it apart from the observation of roles. No rule about data loss reads it.
+// Backlog is what a server would have to roll back, and the recoveries that it is running. The instance manager
+// measures it separately from the roles. No rule about data loss reads it.
 type Backlog struct {
 	// Open is nil unless the server is the primary.
 	Open *OpenTransactions `json:"open,omitempty"`
@@ -16,7 +16,7 @@ type Backlog struct {
 // OpenTransactions describes the transactions that have written to the group's databases and have not ended.
 type OpenTransactions struct {
 	OldestSeconds int64 `json:"oldestSeconds"`
-	// Database is the one in which they have written most, and LogBytes how much.
+	// Database is the database in which they have written the most transaction log, and LogBytes is how much.
 	Database string `json:"database,omitempty"`
 	LogBytes int64  `json:"logBytes"`
 }
@@ -31,7 +31,7 @@ const (
 	WorkRollingBack WorkKind = "rolling back"
 )
 
-// Work is the progress of one copy. Percent and LeftSeconds are nil while they are unknown.
+// Work is the progress of the recovery or rollback of one copy. Percent and LeftSeconds are nil while they are unknown.
 type Work struct {
 	Database    string   `json:"database"`
 	Kind        WorkKind `json:"kind"`
@@ -51,10 +51,16 @@ func (b *Backlog) Advancing() bool {
 
 // Recovering reports whether a restart of the server would throw away recovery work.
 func (r *Replica) Recovering() bool {
-	return r.Manager.Backlog.Advancing() ||
-		slices.ContainsFunc(r.Manager.NotOnline, func(d NotOnline) bool { return d.State == DatabaseRecovering }) ||
-		(r.Local.Role == RolePrimary &&
-			slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering }))
+	if r.Manager.Backlog.Advancing() {
+		return true
+	}
+
+	if slices.ContainsFunc(r.Manager.NotOnline, func(d NotOnline) bool { return d.State == DatabaseRecovering }) {
+		return true
+	}
+
+	return r.Local.Role == RolePrimary &&
+		slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering })
 }
 
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.

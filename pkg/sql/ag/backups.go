@@ -15,14 +15,14 @@ type BackupHistory struct {
 	Checked map[string]time.Time `json:"checked,omitempty"`
 }
 
-// DatabaseIdentity tells a database from an earlier one of the same name.
+// DatabaseIdentity distinguishes a database from an earlier one of the same name.
 type DatabaseIdentity struct {
 	Name string `json:"name"`
-	// Family is its family_guid; empty where the server does not tell it without opening the database.
+	// Family is its family_guid. It is empty if the server would have to open the database to report it.
 	Family string `json:"family,omitempty"`
 }
 
-// FullBackup is a full backup that a user took to a device that keeps it.
+// FullBackup is a full backup that a user has taken to a device that really stores it.
 type FullBackup struct {
 	DatabaseIdentity
 	// At is when it finished, in UTC.

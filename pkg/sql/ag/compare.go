@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// Newer compares two replicas by what is left where no record tells which one has more: the configuration, then
-// who was primary in it, then the log. A copy that is suspended has the newest configuration, too.
+// Newer compares two replicas when no record of the Lease says which one has more commits. The result is positive if a
+// is newer. The configuration sequence number decides first, but a replica with suspended copies has the newest
+// configuration too. So next comes which one was the primary, and then which one has more transaction log.
 func Newer(a, b *Replica) int {
 	return cmp.Or(
 		cmp.Compare(a.Local.Sequence, b.Local.Sequence),
@@ -16,6 +17,7 @@ func Newer(a, b *Replica) int {
 	)
 }
 
+// compareBools orders false before true.
 func compareBools(a, b bool) int {
 	switch {
 	case a == b:
@@ -27,25 +29,34 @@ func compareBools(a, b bool) int {
 	return -1
 }
 
-// NamesItself tells whether the replica was the primary, by its own configuration.
+// NamesItself reports whether the replica's own copy of the configuration names it as the primary.
 func (r *Replica) NamesItself() bool { return strings.EqualFold(r.Local.PrimaryName, r.Name) }
 
-// Behind tells whether r has hardened less than o in some database of the same recovery fork, or lacks it.
-func (r *Replica) Behind(o *Replica) bool {
-	return slices.ContainsFunc(o.Local.Databases, func(theirs Database) bool {
-		if theirs.HardenedLSN == "" {
+// Behind reports whether r lacks a database of the other replica, or has hardened less of its transaction log. Copies
+// on different recovery forks cannot be compared, and do not count.
+func (r *Replica) Behind(other *Replica) bool {
+	return slices.ContainsFunc(other.Local.Databases, func(otherCopy Database) bool {
+		if otherCopy.HardenedLSN == "" {
 			return false
 		}
 
-		i := slices.IndexFunc(r.Local.Databases, func(db Database) bool { return db.Name == theirs.Name })
+		i := slices.IndexFunc(r.Local.Databases, func(db Database) bool { return db.Name == otherCopy.Name })
+		if i < 0 {
+			return true
+		}
 
-		return i < 0 ||
-			(!OtherFork(&r.Local.Databases[i], &theirs) &&
-				CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0)
+		ownCopy := &r.Local.Databases[i]
+
+		return !OtherFork(ownCopy, &otherCopy) && CompareLSN(ownCopy.HardenedLSN, otherCopy.HardenedLSN) < 0
 	})
 }
 
-// OtherFork tells whether both copies exist and show their recovery fork, and a FORCE lies between them (FG 4.9).
+// OtherFork reports whether two copies are known to be on different recovery forks, which means that a forced failover
+// lies between them (FG 4.9). Either copy may be nil.
 func OtherFork(a, b *Database) bool {
-	return a != nil && b != nil && a.RecoveryFork != "" && b.RecoveryFork != "" && a.RecoveryFork != b.RecoveryFork
+	if a == nil || b == nil {
+		return false
+	}
+
+	return a.RecoveryFork != "" && b.RecoveryFork != "" && a.RecoveryFork != b.RecoveryFork
 }

@@ -7,7 +7,7 @@ import "strings"
 // the server's. From outside they look like user databases of the group.
 type Contained string
 
-// ContainedIf returns the name of a group if it is contained.
+// ContainedIf returns the group's name if the group is contained, and otherwise "".
 func ContainedIf(contained bool, group string) Contained {
 	if !contained {
 		return ""
@@ -16,10 +16,10 @@ func ContainedIf(contained bool, group string) Contained {
 	return Contained(group)
 }
 
-// Master is the name that the group's master has outside.
+// Master returns the name under which the group's master appears outside the group.
 func (c Contained) Master() string { return string(c) + "_master" }
 
-// MSDB is the name that the group's msdb has outside.
+// MSDB returns the name under which the group's msdb appears outside the group.
 func (c Contained) MSDB() string { return string(c) + "_msdb" }
 
 // System reports whether a database is the group's master or msdb.

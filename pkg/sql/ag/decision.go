@@ -2,65 +2,69 @@ package ag
 
 import "time"
 
-// Decision is what to do now, and what must be remembered. Actions run in order;
-// the first error stops the pass.
+// Decision is the result of one pass: what to do now, and what to remember. The actions run in order, and the first
+// error stops the pass.
 type Decision struct {
 	Memory Memory
-	// Watch goes into the next Input of the same process; it is never persisted.
+	// Watch goes into the next pass of the same process. It is never stored.
 	Watch    Watch
 	Actions  []Action
 	Wait     *Wait
 	Blocks   []Block
 	Findings []Finding
 	Events   []Event
-	// Readiness says for every replica whether it would be promoted now, from the same code.
+	// Readiness says for each replica whether it can be promoted now. It comes from the same code as an election.
 	Readiness []Readiness
-	// Elected is the replica that would be promoted now; empty when none.
+	// Elected is the replica that an election would choose now, or "".
 	Elected string
-	// Successor takes over without data loss when the pod of the primary is deleted now; empty when none does.
+	// Successor is the replica that takes over without data loss if the primary's pod is deleted now, or "".
 	Successor string
-	// PrimaryStays is why the primary does not leave its node, which is being drained; empty when it does, or need not.
+	// PrimaryStays says why the primary stays on a node that is being drained. It is empty if the primary moves, or
+	// need not move.
 	PrimaryStays string
 }
 
-// Wait is the next instant at which something may change by itself.
+// Wait is the next time at which the decision may change without any event.
 type Wait struct {
 	Until time.Time `json:"until"`
-	For   string    `json:"for"`
-	// Left is set where the exact end matters: from the beginning of this pass. A pass that
-	// begins at that moment sees that it is over, one that begins earlier does not.
+	// For says what is being waited for.
+	For string `json:"for"`
+	// Left is the exact time from the beginning of this pass to the end of the wait. It is set only where that matters:
+	// a pass that begins then sees that the wait is over, and an earlier one does not.
 	Left time.Duration `json:"-"`
 }
 
-// Finding is something seen that explains the decision.
+// Finding is an observation that explains the decision.
 type Finding struct {
 	Replica string  `json:"replica,omitempty"`
 	Symptom Symptom `json:"symptom,omitempty"`
 	Message string  `json:"message"`
-	// NoSuccessor: the replica is a primary that is to leave the group, and no other takes over yet.
+	// NoSuccessor is true if the replica is a primary that must leave the group, and no other replica can take over
+	// yet.
 	NoSuccessor bool `json:"-"`
 }
 
-// Event is to be told to people after the write that makes it true.
+// Event is a Kubernetes event. It is emitted only after the write that makes it true.
 type Event struct {
 	Type    string `json:"type"` // Normal, Warning
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
 }
 
-// Readiness of one replica.
+// Readiness says whether one replica can be promoted.
 type Readiness struct {
 	Replica string `json:"replica"`
 	Ready   bool   `json:"ready"`
-	// Rule that refuses it, and why, when not ready.
+	// Rule and Message say which rule forbids the promotion, and why. They are empty if Ready is true.
 	Rule    Rule   `json:"rule,omitempty"`
 	Message string `json:"message,omitempty"`
-	// ForceRule and ForceMessage say why it could not even be forced; empty when it could.
+	// ForceRule and ForceMessage say why even a forced failover to the replica is impossible. They are empty if it is
+	// possible.
 	ForceRule    Rule   `json:"forceRule,omitempty"`
 	ForceMessage string `json:"forceMessage,omitempty"`
 }
 
-// Outcome of one action.
+// Outcome is the result of carrying out one action.
 type Outcome struct {
 	Action    Action
 	Err       *Error

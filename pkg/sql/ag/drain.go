@@ -10,11 +10,11 @@ import (
 // DrainSighting is what this process knows of a primary whose node is being drained.
 type DrainSighting struct {
 	Replica string `json:"replica"`
-	// Since is when the drain was first seen or, after an attempt, when that one was started.
+	// Since is when the drain was first seen, or when the last switchover for it was started.
 	Since time.Duration `json:"since"`
 	// Attempts counts the switchovers that were started because of this drain.
 	Attempts int `json:"attempts,omitempty"`
 }
 
-// UnderWay reports whether the step's task was still running when it was last asked for.
+// UnderWay reports whether the step's task was still running at the last request.
 func (s SetupStep) UnderWay() bool { return strings.HasPrefix(s.LastError, advice.UnderWay) }

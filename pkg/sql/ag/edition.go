@@ -9,8 +9,8 @@ import (
 type Edition struct {
 	// Name is as in spec.edition, or "" for an unknown edition, which has no limits.
 	Name string
-	// Cores is the most that a server uses, BufferPool its most bytes for cached pages, and DataFiles the most bytes in
-	// the data files of one database, with their free space.
+	// Cores is the most cores that a server uses. BufferPool is its limit for cached pages, in bytes. DataFiles is the
+	// limit for the data files of one database, in bytes and including their free space.
 	Cores, BufferPool, DataFiles int64
 	// Basic editions have only basic availability groups. Small ones have no groups, TDE or change data capture.
 	Basic, Small bool
@@ -18,7 +18,7 @@ type Edition struct {
 	Development bool
 	// Absent is true if the version does not have the edition.
 	Absent bool
-	// firstMajor and to are major versions; 0 is any.
+	// firstMajor and lastMajor are the range of major versions that this entry describes. 0 means no limit.
 	firstMajor, lastMajor int
 }
 
@@ -36,32 +36,40 @@ var editions = []Edition{
 	{Name: "Express", lastMajor: 16, Cores: 4, BufferPool: 1410 << 20, DataFiles: 10 << 30, Small: true},
 }
 
-// EditionOf looks up a name of the spec or of SERVERPROPERTY('Edition'). An unknown version counts as the
-// newest that has the edition.
+// EditionOf returns the edition with a name from the spec or from SERVERPROPERTY('Edition'), in that version of SQL
+// Server. An unknown version counts as the newest that has the edition.
 func EditionOf(name, version string) Edition {
-	name, major := strings.NewReplacer(" Edition: ", "", " ", "").Replace(name), Major(version)
+	// "Enterprise Edition: Core-based" becomes "EnterpriseCore-based", which contains the name that the spec uses.
+	compactName := strings.NewReplacer(" Edition: ", "", " ", "").Replace(name)
 
-	first := slices.IndexFunc(editions, func(e Edition) bool { return strings.Contains(name, e.Name) })
-	if first < 0 {
+	i := slices.IndexFunc(editions, func(e Edition) bool { return strings.Contains(compactName, e.Name) })
+	if i < 0 {
 		return Edition{}
 	}
 
-	for _, e := range editions {
-		if e.Name == editions[first].Name && (major == 0 || (major >= e.firstMajor && (e.lastMajor == 0 || major <= e.lastMajor))) {
-			return e
+	newest := editions[i]
+	major := Major(version)
+
+	for _, edition := range editions {
+		if edition.Name == newest.Name && (major == 0 || edition.appliesTo(major)) {
+			return edition
 		}
 	}
 
-	found := editions[first]
-	found.Absent = true
+	newest.Absent = true
 
-	return found
+	return newest
+}
+
+// appliesTo reports whether this entry of the table describes that major version.
+func (e Edition) appliesTo(major int) bool {
+	return major >= e.firstMajor && (e.lastMajor == 0 || major <= e.lastMajor)
 }
 
 // HasGroups reports whether the edition can run the operator's availability groups.
 func (e Edition) HasGroups() bool { return !e.Basic && !e.Small }
 
-// WhyNoGroups says why it cannot.
+// WhyNoGroups returns why an edition for which [Edition.HasGroups] is false cannot run the operator's groups.
 func (e Edition) WhyNoGroups() string {
 	if e.Basic {
 		return "Standard supports only basic availability groups: two replicas, one database, no readable secondary, " +
@@ -71,7 +79,7 @@ func (e Edition) WhyNoGroups() string {
 	return e.Name + " does not support availability groups"
 }
 
-// NearLimitPercent is the share of [Edition.DataFiles] from which a database is reported.
+// NearLimitPercent is the share of [Edition.DataFiles] at which a database is reported as near the limit.
 const NearLimitPercent = 80
 
 // NearLimit reports whether data files of this size are close to the edition's limit.

@@ -8,38 +8,41 @@ import (
 
 // EncryptionPolicy is what the operator tells the instance managers about spec.encryption, in instance.json.
 type EncryptionPolicy struct {
-	// Databases get TDE.
+	// Databases are the databases to encrypt with TDE.
 	Databases []string `json:"databases,omitempty"`
-	// FromSecret is true if the user brings the certificate. Brought is its thumbprint, once the Secret was read.
+	// FromSecret is true if the user provides the certificate. Brought is its thumbprint, once the Secret has been
+	// read.
 	FromSecret bool   `json:"fromSecret,omitempty"`
 	Brought    string `json:"brought,omitempty"`
-	// Replace is a certificate that must get a successor.
+	// Replace is a certificate that must be replaced with a new one.
 	Replace string `json:"replace,omitempty"`
-	// Certificate may be used: the operator has seen it on every data replica, and knows of a copy outside the cluster.
+	// Certificate is the certificate that may be used: the operator has seen it on every data replica, and knows of a
+	// copy outside the cluster.
 	Certificate string `json:"certificate,omitempty"`
 }
 
-// Digest lets the operator see that a report is about the present policy.
+// Digest returns a short hash of the policy, by which the operator sees whether a report is about the current one.
 func (p EncryptionPolicy) Digest() string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(
 		fmt.Appendf(nil, "%q %t %q %q %q", p.Databases, p.FromSecret, p.Brought, p.Replace, p.Certificate),
 	))
 }
 
-// NewestCertificate is the one that a server would use next.
+// NewestCertificate is the certificate with which a server would encrypt next.
 type NewestCertificate struct {
 	Thumbprint string    `json:"thumbprint,omitempty"`
 	Expires    time.Time `json:"expires,omitzero"`
 }
 
-// Encryption is how far the primary, or an instance, has carried out an [EncryptionPolicy].
+// Encryption is the progress of the primary, or of an instance, in applying an [EncryptionPolicy].
 type Encryption struct {
 	// Policy is the digest of that policy.
 	Policy string `json:"policy"`
-	// Error is why it cannot create a certificate, or read the state.
+	// Error says why the instance manager cannot create a certificate, or read the state.
 	Error string `json:"error,omitempty"`
-	// Encrypted counts the databases that are as declared. Pending has the first of the others, the blocked ones first.
-	Encrypted   int               `json:"encrypted,omitempty"`
+	// Encrypted counts the databases that are encrypted as declared.
+	Encrypted int `json:"encrypted,omitempty"`
+	// Pending has the first of the other databases, the blocked ones first. MorePending counts the rest.
 	Pending     []PendingDatabase `json:"pending,omitempty"`
 	MorePending int               `json:"morePending,omitempty"`
 	// Plain counts the pending databases that are known to be unencrypted, or whose newest full backup is. It is nil

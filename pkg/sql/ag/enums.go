@@ -1,6 +1,6 @@
 package ag
 
-// Role of a replica as it reports it itself. The zero value is unknown.
+// Role is the role of a replica as the replica itself reports it. The zero value is unknown.
 type Role string
 
 const (
@@ -8,11 +8,11 @@ const (
 	RolePrimary   Role = "PRIMARY"
 	RoleSecondary Role = "SECONDARY"
 	RoleResolving Role = "RESOLVING"
-	// RoleNone: the server answered, and has no replica of this group.
+	// RoleNone means that the server has responded, and has no replica of this group.
 	RoleNone Role = "NONE"
 )
 
-// Mode is the availability mode.
+// Mode is the availability mode of a replica.
 type Mode string
 
 const (
@@ -22,7 +22,7 @@ const (
 	ModeConfigurationOnly Mode = "CONFIGURATION_ONLY"
 )
 
-// SyncState of a database copy (FG 3.6, 4.8).
+// SyncState is the synchronization state of a copy (FG 3.6, 4.8).
 type SyncState string
 
 const (
@@ -34,7 +34,7 @@ const (
 	SyncInitializing     SyncState = "INITIALIZING"
 )
 
-// DatabaseState of sys.databases and the DMVs (FG 3.9).
+// DatabaseState is the state of a database in sys.databases and the DMVs (FG 3.9).
 type DatabaseState string
 
 const (
@@ -48,7 +48,7 @@ const (
 	DatabaseOffline         DatabaseState = "OFFLINE"
 )
 
-// Reach says how an attempt to ask a replica ended. Unknown is never dead and never healthy.
+// Reach says how an attempt to query a replica has ended. ReachUnknown counts neither as down nor as healthy.
 type Reach string
 
 const (
@@ -57,12 +57,13 @@ const (
 	ReachTimeout     Reach = "Timeout"
 	ReachRefused     Reach = "Refused"
 	ReachLoginFailed Reach = "LoginFailed"
-	ReachForbidden   Reach = "Forbidden" // logged in, but may not see the group (FG 0.3 no. 13)
-	ReachNoPod       Reach = "NoPod"
-	ReachError       Reach = "Error"
+	// ReachForbidden means that the login has succeeded, but may not see the group (FG 0.3 no. 13).
+	ReachForbidden Reach = "Forbidden"
+	ReachNoPod     Reach = "NoPod"
+	ReachError     Reach = "Error"
 )
 
-// EndpointState of the database mirroring endpoint (FG 3.9).
+// EndpointState is the state of the database mirroring endpoint (FG 3.9).
 type EndpointState string
 
 const (
@@ -73,7 +74,7 @@ const (
 	EndpointDisabled EndpointState = "DISABLED"
 )
 
-// OperationKind in the Lease.
+// OperationKind is the kind of an [Operation].
 type OperationKind string
 
 const (
@@ -81,26 +82,27 @@ const (
 	OperationSwitchover OperationKind = "switchover"
 	OperationFailover   OperationKind = "failover"
 	OperationForced     OperationKind = "forced"
-	OperationHandover   OperationKind = "handover" // SIGTERM of the primary, by its own manager
+	// OperationHandover is the switchover that the primary's own instance manager begins after SIGTERM.
+	OperationHandover OperationKind = "handover"
 )
 
-// OperationPhase in the Lease. An operation moves forward only.
+// OperationPhase is the phase of an [Operation]. An operation only moves forward through its phases.
 type OperationPhase string
 
 const (
-	// PhaseDemoting: the old primary is being taken offline; it still holds the Lease.
+	// PhaseDemoting means that the old primary is being taken offline. It still holds the Lease.
 	PhaseDemoting OperationPhase = "demoting"
-	// PhaseFencing: the Lease was granted to the nominee; earlier holders are not all proven unable to write.
+	// PhaseFencing means that the target holds the Lease, but some earlier holder is not yet proven unable to write.
 	PhaseFencing OperationPhase = "fencing"
-	// PhasePromoting: FAILOVER may be sent, or was: the target is possibly primary.
+	// PhasePromoting means that FAILOVER may be sent, or has been sent, so the target may be the primary.
 	PhasePromoting OperationPhase = "promoting"
-	// PhasePublishing: PRIMARY and ONLINE were seen; labels and the others follow.
+	// PhasePublishing means that the target was seen PRIMARY and ONLINE. The labels and the other replicas follow.
 	PhasePublishing OperationPhase = "publishing"
-	// PhaseCreating: the first replica is creating the group.
+	// PhaseCreating means that the first replica is creating the group.
 	PhaseCreating OperationPhase = "creating"
 )
 
-// Symptom of a replica that is not where it should be.
+// Symptom says what is wrong with a replica.
 type Symptom string
 
 const (
@@ -111,27 +113,31 @@ const (
 	SymptomStalePrimary     Symptom = "StalePrimary"
 	SymptomNotJoined        Symptom = "NotJoined"
 	SymptomUnreachable      Symptom = "Unreachable"
-	SymptomSeeding          Symptom = "Seeding" // on its way; nothing to do but wait
-	// SymptomRecovering: SQL Server recovers its databases after a restart, or undoes what the new primary lacks.
+	// SymptomSeeding means that databases are being copied to the replica, which only needs time.
+	SymptomSeeding Symptom = "Seeding"
+	// SymptomRecovering means that SQL Server recovers the databases after a restart, or undoes what the new primary
+	// lacks.
 	SymptomRecovering Symptom = "Recovering"
-	// SymptomAhead: its configuration is of a later promotion than the primary's, so that it
-	// does not follow it: a promotion that was given up took effect after all.
+	// SymptomAhead means that the replica's configuration comes from a later promotion than the primary's, so that it
+	// refuses to follow. An abandoned promotion has taken effect after all.
 	SymptomAhead Symptom = "Ahead"
 )
 
-// Rung is one of the steps that repair a replica, in their order.
+// Rung is a step in the repair of a replica. The constants are in the order in which the steps are tried.
 type Rung string
 
 const (
 	RungWait   Rung = "Wait"
 	RungReseat Rung = "Reseat"
-	// RungReseatAgain repeats a re-seat that was refused with Msg 41104; it is no step of its own.
+	// RungReseatAgain repeats a re-seat that was refused with Msg 41104. It does not count as a step of its own.
 	RungReseatAgain Rung = "ReseatAgain"
 	RungOffline     Rung = "Offline"
+	// RungEndpointOne restarts the replica's mirroring endpoint.
 	RungEndpointOne Rung = "EndpointOne"
-	RungBoth        Rung = "Both"
-	RungRejoin      Rung = "Rejoin"
-	// RungResume is RESUME of suspended copies, beside the ladder.
+	// RungBoth restarts the replica's endpoint and, if that is allowed, the primary's.
+	RungBoth   Rung = "Both"
+	RungRejoin Rung = "Rejoin"
+	// RungResume resumes suspended copies. It is outside the order of the other steps.
 	RungResume  Rung = "Resume"
 	RungReseed  Rung = "Reseed"
 	RungBlocked Rung = "Blocked"
@@ -163,5 +169,5 @@ func (r Rung) Text() string {
 	return string(r)
 }
 
-// Rule is the number of a rule of docs/internals/failover.md, for refusals: "R12".
+// Rule is the number of a rule of docs/internals/failover.md, such as "R12". A refusal names the rule that causes it.
 type Rule string

@@ -6,19 +6,27 @@ import (
 	"strings"
 )
 
-// ErrorKind sorts failures by what they mean for a decision.
+// ErrorKind classifies failures by what they mean for a decision.
 type ErrorKind string
 
 const (
-	ErrUnknown     ErrorKind = ""
-	ErrTimeout     ErrorKind = "Timeout"     // no answer; may or may not have been executed
-	ErrUnreachable ErrorKind = "Unreachable" // never sent
-	ErrLogin       ErrorKind = "Login"       // 18456 and friends
-	ErrMsg         ErrorKind = "Msg"         // SQL Server said no: Number tells
-	ErrGuard       ErrorKind = "Guard"       // the guard did not hold: nothing was done
-	ErrExpired     ErrorKind = "Expired"     // the statement's expiry had passed: nothing was done
-	ErrConflict    ErrorKind = "Conflict"    // the swap lost
-	ErrAPI         ErrorKind = "API"         // the API server did not do it
+	ErrUnknown ErrorKind = ""
+	// ErrTimeout means that there was no response. The statement may or may not have been executed.
+	ErrTimeout ErrorKind = "Timeout"
+	// ErrUnreachable means that the statement was never sent.
+	ErrUnreachable ErrorKind = "Unreachable"
+	// ErrLogin means that the login has failed, as with Msg 18456.
+	ErrLogin ErrorKind = "Login"
+	// ErrMsg means that SQL Server has returned an error. [Error].Number says which.
+	ErrMsg ErrorKind = "Msg"
+	// ErrGuard means that the [Guard] did not hold, so nothing was done.
+	ErrGuard ErrorKind = "Guard"
+	// ErrExpired means that the statement arrived after its expiry, so nothing was done.
+	ErrExpired ErrorKind = "Expired"
+	// ErrConflict means that a swap has lost to another change, or that a task was refused.
+	ErrConflict ErrorKind = "Conflict"
+	// ErrAPI means that the API server did not carry out the request.
+	ErrAPI ErrorKind = "API"
 )
 
 // Msg numbers that decisions look at (FG 1.11).
@@ -32,7 +40,7 @@ const (
 	MsgExternalKeyMissing    = 47104
 	MsgLeaseNotEnabled       = 47116
 	MsgLeaseShorter          = 47119
-	// MsgJobNotStarted: the job is running, or SQL Server Agent is off.
+	// MsgJobNotStarted means that the job is already running, or that SQL Server Agent is off.
 	MsgJobNotStarted   = 22022
 	MsgNotPrimary      = 41140
 	MsgBusy            = 41138
@@ -44,31 +52,39 @@ const (
 	MsgManagerNotReady = 35221
 )
 
-// NotReadyYet tells whether the server refused CREATE or JOIN for a reason that passes: its
-// group manager is still starting, there is no link to the primary yet (after a dial that
-// failed the next one may come two minutes later), or an earlier DROP has not taken effect. No
-// attempt has failed then: the statement is repeated. 41158 wraps the cause of every JOIN that
-// was refused, and counts alone.
+// NotReadyYet reports whether the server has refused CREATE or JOIN for a temporary reason. The statement is then
+// repeated, and does not count as a failed attempt. The reasons are:
+//
+//   - SQL Server's manager of availability groups is still starting.
+//   - There is no connection to the primary yet. After a failed one, the next try may come two minutes later.
+//   - An earlier DROP has not taken effect.
 func (e *Error) NotReadyYet() bool {
 	if e == nil {
 		return false
 	}
 
-	return (e.Number == MsgJoinFailed && len(e.All) < 2) ||
-		slices.ContainsFunc([]int32{
-			MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
-			MsgManagerNotReady, MsgBusy, MsgGroupUninitialized,
-		}, e.Has)
+	// Msg 41158 wraps the cause of every refused JOIN, so it counts only if it comes without a cause.
+	if e.Number == MsgJoinFailed && len(e.All) < 2 {
+		return true
+	}
+
+	temporary := []int32{
+		MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
+		MsgManagerNotReady, MsgBusy, MsgGroupUninitialized,
+	}
+
+	return slices.ContainsFunc(temporary, e.Has)
 }
 
-// Error is a failure as data. All holds every Msg number of the answer, the wrapping one last.
+// Error describes a failure in a form that can be stored and sent.
 type Error struct {
-	Kind    ErrorKind `json:"kind"`
-	Number  int32     `json:"number,omitempty"`
-	State   uint8     `json:"state,omitempty"`
-	All     []int32   `json:"all,omitempty"`
-	Message string    `json:"message"`
-	// Failed names the replicas that did not answer, where an action went to several at once.
+	Kind   ErrorKind `json:"kind"`
+	Number int32     `json:"number,omitempty"`
+	State  uint8     `json:"state,omitempty"`
+	// All has every Msg number of the response. The one that wraps the others comes last.
+	All     []int32 `json:"all,omitempty"`
+	Message string  `json:"message"`
+	// Failed names the replicas that did not respond, if the action went to several at once.
 	Failed []string `json:"failed,omitempty"`
 }
 
@@ -91,21 +107,7 @@ func (e *Error) Error() string {
 	return text
 }
 
-// Has tells whether the answer contained this Msg number.
+// Has reports whether SQL Server's response contained this Msg number. It is false for a nil error.
 func (e *Error) Has(number int32) bool {
-	if e == nil {
-		return false
-	}
-
-	if e.Number == number {
-		return true
-	}
-
-	for _, n := range e.All {
-		if n == number {
-			return true
-		}
-	}
-
-	return false
+	return e != nil && (e.Number == number || slices.Contains(e.All, number))
 }

@@ -6,24 +6,14 @@ import (
 	"slices"
 )
 
-// Forked finds a database whose copies are of two recovery forks, and who has which: FORCE begins a new one
-// (FG 4.9), and each side has commits that the other lacks. The side with fewer replicas comes first, as
-// no replica has followed the forced one for long; in each the replica that is [Newer] than the others.
+// Forked returns the first database whose copies are on several recovery forks, and the replicas on each fork. It
+// returns "" if there is none. A forced failover begins a new fork (FG 4.9), and each side then has commits that the
+// other lacks.
+//
+// The side with fewer replicas comes first, because no replica has followed the forced primary for long. Within a side,
+// the [Newer] replica comes first.
 func (s Snapshot) Forked() (database string, sides [][]string) {
-	forks := map[string]map[string][]string{}
-	for _, r := range s.Replicas {
-		for _, db := range r.Local.Databases {
-			if r.Local.Reach != ReachOK || db.RecoveryFork == "" {
-				continue
-			}
-
-			if forks[db.Name] == nil {
-				forks[db.Name] = map[string][]string{}
-			}
-
-			forks[db.Name][db.RecoveryFork] = append(forks[db.Name][db.RecoveryFork], r.Name)
-		}
-	}
+	forks := s.groupReplicasByFork()
 
 	for _, name := range slices.Sorted(maps.Keys(forks)) {
 		if len(forks[name]) < 2 {
@@ -43,4 +33,24 @@ func (s Snapshot) Forked() (database string, sides [][]string) {
 	}
 
 	return "", nil
+}
+
+// groupReplicasByFork returns the names of the responding replicas, by database and then by recovery fork.
+func (s Snapshot) groupReplicasByFork() map[string]map[string][]string {
+	forks := map[string]map[string][]string{}
+	for _, replica := range s.Replicas {
+		for _, db := range replica.Local.Databases {
+			if replica.Local.Reach != ReachOK || db.RecoveryFork == "" {
+				continue
+			}
+
+			if forks[db.Name] == nil {
+				forks[db.Name] = map[string][]string{}
+			}
+
+			forks[db.Name][db.RecoveryFork] = append(forks[db.Name][db.RecoveryFork], replica.Name)
+		}
+	}
+
+	return forks
 }

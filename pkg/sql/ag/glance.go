@@ -2,34 +2,37 @@ package ag
 
 import "time"
 
-// Timing of a glance: the question to an instance manager whether anything has changed.
+// The timing of a [ChangePoll].
 const (
-	// ChangePollHold is how long an instance manager holds its answer back while nothing changes.
+	// ChangePollHold is how long an instance manager delays its response while nothing changes.
 	ChangePollHold = 2 * time.Second
-	// ChangePollTimeout is how long the caller waits for that answer in all.
+	// ChangePollTimeout is how long the caller waits for that response in total.
 	ChangePollTimeout = ChangePollHold + 1900*time.Millisecond
-	// ChangePollMaxAge is the age at which an instance manager's reading of its server no longer counts. It reads every
-	// two seconds, and answers a waiting glance as soon as its reading is this old.
+	// ChangePollMaxAge is the age at which an instance manager's reading of its server no longer counts. The instance
+	// manager reads every two seconds, and responds to a waiting poll as soon as its reading is this old.
 	ChangePollMaxAge = 2950 * time.Millisecond
 )
 
-// ChangePoll is an instance manager's answer to that question. It only wakes a resting group; no decision rests on it.
+// ChangePoll is an instance manager's response to the question whether anything has changed. It only wakes an idle
+// group, and no decision is based on it.
 type ChangePoll struct {
-	// Nonce, Change and MeasuredAgo are those of [Manager].
+	// Nonce, Change and MeasuredAgo are as in [ManagerStatus].
 	Nonce       string        `json:"nonce,omitempty"`
 	Change      int64         `json:"change,omitempty"`
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
 }
 
-// CountsChanges reports whether the instance manager answered, and can be asked for a [Glance].
+// CountsChanges reports whether the instance manager has responded, and supports a [ChangePoll].
 func (m *ManagerStatus) CountsChanges() bool { return m.Reach == ReachOK && m.Change > 0 }
 
-// ChangePoll returns the part of a status that later glances are compared with.
+// ChangePoll returns the part of the status with which later polls are compared.
 func (m *ManagerStatus) ChangePoll() ChangePoll {
 	return ChangePoll{Nonce: m.Nonce, Change: m.Change, MeasuredAgo: m.MeasuredAgo}
 }
 
-// Unchanged reports whether g comes from the same run as before, has the same number, and rests on a fresh reading.
-func (g ChangePoll) Unchanged(before ChangePoll) bool {
-	return g.Change > 0 && g.Change == before.Change && g.Nonce == before.Nonce && g.MeasuredAgo < ChangePollMaxAge
+// Unchanged reports whether the poll shows that nothing has changed: it comes from the same run as before, counts the
+// same number of changes, and is based on a fresh reading.
+func (p ChangePoll) Unchanged(before ChangePoll) bool {
+	hasSameCount := p.Change > 0 && p.Change == before.Change
+	return hasSameCount && p.Nonce == before.Nonce && p.MeasuredAgo < ChangePollMaxAge
 }

@@ -20,11 +20,11 @@ type ImportTask struct {
 	Follow bool `json:"follow,omitempty"`
 	// ReadAll reads also the files whose names suggest that they are not needed.
 	ReadAll bool `json:"readAll,omitempty"`
-	// TrustNames spares the newer files that are named like another database's backups.
+	// TrustNames skips the newer files that are named like the backups of another database.
 	TrustNames bool `json:"trustNames,omitempty"`
 	// Certificates are the thumbprints that the operator has installed. With a new one, the import tries again at once.
 	Certificates []string `json:"certificates,omitempty"`
-	// EnableBroker turns Service Broker on. Only it, ReadAll, TrustNames, Certificates and Cutover can change
+	// EnableBroker turns Service Broker on. Only this field, ReadAll, TrustNames, Certificates and Cutover can change
 	// while the import runs.
 	EnableBroker bool           `json:"enableBroker,omitempty"`
 	Cutover      *ImportCutover `json:"cutover,omitempty"`
@@ -34,7 +34,7 @@ type ImportTask struct {
 type ImportCutover struct {
 	// BackupName is the NAME of the log backup WITH NORECOVERY that must be the newest backup of the source.
 	BackupName string `json:"backupName"`
-	// AllowDataLoss recovers the copy without that backup, once it has those that it can reach.
+	// AllowDataLoss recovers the copy without that backup, once all available backups are applied.
 	AllowDataLoss bool `json:"allowDataLoss,omitempty"`
 }
 
@@ -48,14 +48,14 @@ type CertificateTask struct {
 	Certificate []byte   `json:"certificate"`
 	PrivateKey  []byte   `json:"privateKey"`
 	Password    Password `json:"password"`
-	// Prove fails unless the key and its password fit, also if the server has the certificate already.
+	// Prove makes the task fail unless the key and its password fit, even if the server already has the certificate.
 	Prove bool `json:"prove,omitempty"`
 }
 
-// derPrefix begins every certificate in DER that has an RSA key, and no text.
+// derPrefix begins every DER certificate with an RSA key. No text begins like that.
 const derPrefix = "\x30\x82"
 
-// DER returns the certificate. Older operators pass on a PEM file as it is.
+// DER returns the certificate in DER encoding. It converts a PEM file, which older operators pass on unchanged.
 func (t CertificateTask) DER() []byte {
 	if bytes.HasPrefix(t.Certificate, []byte(derPrefix)) {
 		return t.Certificate
@@ -71,7 +71,7 @@ func (t CertificateTask) DER() []byte {
 	return t.Certificate
 }
 
-// Thumbprint returns that of the certificate, in upper-case hexadecimal digits.
+// Thumbprint returns the certificate's thumbprint, in upper-case hexadecimal digits.
 func (t CertificateTask) Thumbprint() string {
 	return fmt.Sprintf("%X", sha1.Sum(t.DER())) //nolint:gosec // SQL Server names certificates by it
 }

@@ -1,19 +1,20 @@
 package ag
 
-// Job is a job of SQL Server Agent. Its commands may hold passwords: it is in no log, event or status.
+// Job is a SQL Server Agent job. Its commands may contain passwords, so it never appears in a log, event or status.
 type Job struct {
 	Name string `json:"name"`
-	// Enabled: it runs when this server is the primary.
+	// Enabled is true if the job runs when this server is the primary.
 	Enabled     bool   `json:"enabled,omitempty"`
 	Description string `json:"description,omitempty"`
 	Category    string `json:"category,omitempty"`
-	// Owner is the SID of a login in hexadecimal digits; OwnerName is for people.
+	// Owner is the SID of a login in hexadecimal digits. OwnerName is only shown to people.
 	Owner     string `json:"owner,omitempty"`
 	OwnerName string `json:"ownerName,omitempty"`
 	StartStep int64  `json:"startStep,omitempty"`
-	// Local: it has a server to run on. Without one it never runs.
+	// Local is true if the job has a target server. Without one it never runs.
 	Local bool `json:"local,omitempty"`
-	// NotifyEventLog, NotifyEmail and DeleteLevel: 0 never, 1 on success, 2 on failure, 3 always.
+	// NotifyEventLog, NotifyEmail and DeleteLevel are 0 for never, 1 for on success, 2 for on failure, and 3 for
+	// always.
 	NotifyEventLog int64         `json:"notifyEventLog,omitempty"`
 	NotifyEmail    int64         `json:"notifyEmail,omitempty"`
 	DeleteLevel    int64         `json:"deleteLevel,omitempty"`
@@ -28,24 +29,25 @@ type CaptureJob struct {
 	// Kind is capture or cleanup.
 	Kind     string `json:"kind" keep:"id"`
 	Disabled bool   `json:"disabled,omitempty"`
-	// Of a capture; PollingInterval is in seconds.
+	// These settings belong to a capture job. PollingInterval is in seconds.
 	MaxTrans        int64 `json:"maxTrans,omitempty"`
 	MaxScans        int64 `json:"maxScans,omitempty"`
 	Continuous      bool  `json:"continuous,omitempty"`
 	PollingInterval int64 `json:"pollingInterval,omitempty"`
-	// Of a cleanup: for how many minutes changes are kept, and how many are deleted at once.
+	// Retention and Threshold belong to a cleanup job: for how many minutes changes are kept, and how many are deleted
+	// at once.
 	Retention int64 `json:"retention,omitempty"`
 	Threshold int64 `json:"threshold,omitempty"`
 }
 
-// JobOperator is who gets an e-mail.
+// JobOperator is the recipient of a job's e-mail.
 type JobOperator struct {
 	Name    string `json:"name,omitempty"`
 	Email   string `json:"email,omitempty"`
 	Enabled bool   `json:"enabled,omitempty"`
 }
 
-// JobStep is one step, in the order of its number.
+// JobStep is one step of a job. [Job].Steps has them in the order of their numbers.
 type JobStep struct {
 	Name          string `json:"name"`
 	Subsystem     string `json:"subsystem"`

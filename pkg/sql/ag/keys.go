@@ -9,13 +9,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// ReasonCertificateMissing: a replica lacks a certificate that protects a database or backups.
+// ReasonCertificateMissing means that a replica lacks a certificate that protects a database or backups.
 const ReasonCertificateMissing = "CertificateMissing"
 
 // TaskExportCertificate reads a certificate of master with its private key, as a [CertificateTask] for another replica.
 const TaskExportCertificate TaskKind = "export-certificate"
 
-// ExportTask names that certificate.
+// ExportTask names the certificate of a [TaskExportCertificate].
 type ExportTask struct {
 	Thumbprint string `json:"thumbprint"`
 }
@@ -25,30 +25,31 @@ type ExportTask struct {
 type Keys struct {
 	// Held are the certificates of master whose private keys the server has, without those of the mirroring endpoint.
 	Held []string `json:"held,omitempty"`
-	// Needed are the certificates that every replica must have, each once.
+	// Needed are the certificates that every replica must have. Each is listed once.
 	Needed []CertificateNeed `json:"needed,omitempty"`
-	// MasterKeys are the databases of the group whose own master key a service master key encrypts.
+	// MasterKeys are the databases of the group whose master key is encrypted by a service master key.
 	MasterKeys []MasterKey `json:"masterKeys,omitempty"`
 	// Passwords are the families of the databases for whose master keys the server has a credential.
 	Passwords []string `json:"passwords,omitempty"`
 	// Newest is zero unless the spec asks for encryption, and the server has a certificate for that.
 	Newest NewestCertificate `json:"newest,omitzero"`
-	// CertificatesCut and MasterKeysCut are true if those lists are too long, and incomplete.
+	// CertificatesCut and MasterKeysCut are true if those lists were truncated.
 	CertificatesCut bool `json:"certificatesCut,omitempty"`
 	MasterKeysCut   bool `json:"masterKeysCut,omitempty"`
 }
 
-// CertificateNeed is a certificate that protects something.
+// CertificateNeed is a certificate, and what it protects.
 type CertificateNeed struct {
 	Thumbprint string `json:"thumbprint"`
-	// Database is one that it protects now. It is empty if only backups or older transaction log may need
-	// the certificate.
+	// Database is one database that the certificate protects now. It is empty if only backups or older transaction log
+	// may need the certificate.
 	Database string `json:"database,omitempty"`
 	// Others are the further databases of the group that it protects, at most 100.
 	Others []string `json:"others,omitempty"`
-	// Grouped: that database is in the group, so a replica without the certificate can neither follow nor take over.
+	// Grouped is true if that database is in the group. A replica without the certificate can then neither follow nor
+	// take over.
 	Grouped bool `json:"grouped,omitempty"`
-	// Unused: it is new, and is copied before its first use. Nothing is lost with it.
+	// Unused is true for a new certificate, which is copied before its first use. Losing it loses no data.
 	Unused bool `json:"unused,omitempty"`
 }
 
@@ -86,164 +87,218 @@ type Certificate struct {
 	Error string `json:"error,omitempty"`
 }
 
-// Certificates are those of a group, by thumbprint.
+// Certificates are the needed certificates of a group, sorted by thumbprint.
 type Certificates []Certificate
 
-// Track returns the certificates after a snapshot. What a replica held stays known while it does not
-// report. One that no replica has is left out, because waiting for it would never end: a contained group
-// can have it inside, or a person has dropped it.
-func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
-	primary := s.Find(holder)
+// Track returns the certificates, updated with a snapshot. The holder is the replica that holds the Lease.
+//
+// A certificate that no replica has is left out, because waiting for it would never end: a contained group can have it
+// inside, or a person has dropped it.
+func (all Certificates) Track(snapshot Snapshot, holder string) Certificates {
+	primary := snapshot.Find(holder)
 	if primary != nil && primary.Local.Role != RolePrimary {
 		primary = nil
 	}
 
+	var tracked Certificates
+	for _, certificate := range all.withNewlyNeeded(snapshot) {
+		refreshed, needed := certificate.refreshFrom(snapshot, primary)
+		if needed && len(refreshed.Holders) > 0 {
+			tracked = append(tracked, refreshed)
+		}
+	}
+
+	slices.SortFunc(tracked, func(a, b Certificate) int { return strings.Compare(a.Thumbprint, b.Thumbprint) })
+
+	return tracked
+}
+
+// withNewlyNeeded returns a copy of the list, with an entry added for each further certificate that a replica needs.
+func (all Certificates) withNewlyNeeded(snapshot Snapshot) Certificates {
 	all = slices.Clone(all)
-	for i := range s.Replicas {
-		for _, n := range cmp.Or(s.Replicas[i].Manager.Keys, &Keys{}).Needed {
-			if !slices.ContainsFunc(all, func(c Certificate) bool { return c.Thumbprint == n.Thumbprint }) {
+	for i := range snapshot.Replicas {
+		keys := snapshot.Replicas[i].Manager.Keys
+		if keys == nil {
+			continue
+		}
+
+		for _, need := range keys.Needed {
+			if !slices.ContainsFunc(all, func(c Certificate) bool { return c.Thumbprint == need.Thumbprint }) {
 				all = append(all, Certificate{
-					CertificateNeed: CertificateNeed{Thumbprint: n.Thumbprint, Unused: n.Unused},
+					CertificateNeed: CertificateNeed{Thumbprint: need.Thumbprint, Unused: need.Unused},
 				})
 			}
 		}
 	}
 
-	for _, c := range all {
-		if c, needed := c.refreshFrom(s, primary); needed && len(c.Holders) > 0 {
-			now = append(now, c)
-		}
-	}
-
-	slices.SortFunc(now, func(a, b Certificate) int { return strings.Compare(a.Thumbprint, b.Thumbprint) })
-
-	return now
+	return all
 }
 
-// refreshFrom updates one certificate. Only the primary knows what protects a database now, because a secondary
-// can be behind.
-func (c Certificate) refreshFrom(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
-	was := c.Holders
-	use := CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
+// refreshFrom returns the certificate with its holders and its use as the snapshot shows them, and whether it is still
+// needed. The primary may be nil.
+func (c Certificate) refreshFrom(snapshot Snapshot, primary *Replica) (_ Certificate, needed bool) {
+	holders, hasUnreportedHolder := c.findHolders(snapshot)
+	need, isReportedAsNeeded := c.findNeed(snapshot, primary)
+	c.Holders = holders
 
-	older := primary != nil && primary.Manager.isTooOldForKeys()
-	c.Holders = nil
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		k := r.Manager.Keys
-		if k == nil {
-			if slices.Contains(was, r.Name) && !c.Unused {
-				c.Holders = append(c.Holders, r.Name)
-				needed = true
-			}
+	// Without a report of the primary, a database of the group is assumed to still need the certificate.
+	isPrimaryTooOld := primary != nil && primary.Manager.isTooOldForKeys()
+	hasPrimaryReported := primary != nil && primary.Manager.Keys != nil
 
-			continue
-		}
-
-		if slices.Contains(k.Held, c.Thumbprint) {
-			c.Holders = append(c.Holders, r.Name)
-		}
-
-		for _, n := range k.Needed {
-			if n.Thumbprint != c.Thumbprint {
-				continue
-			}
-
-			needed = true
-
-			use.Unused = use.Unused && n.Unused
-			if !use.Grouped && n.Database != "" && (r == primary || older || !n.Grouped) {
-				use = n
-			}
-		}
+	if isPrimaryTooOld || hasPrimaryReported || !c.Grouped {
+		c.CertificateNeed = need
 	}
 
-	if older || (primary != nil && primary.Manager.Keys != nil) || !c.Grouped {
-		c.CertificateNeed = use
-	}
-
-	if older && c.Grouped && !slices.Contains(c.Holders, primary.Name) { // its database is open there
+	// A primary that cannot report its keys must have this one, because the database is open there.
+	if isPrimaryTooOld && c.Grouped && !slices.Contains(c.Holders, primary.Name) {
 		c.Holders = append(c.Holders, primary.Name)
 	}
 
 	slices.Sort(c.Holders)
 
-	if len(c.Lacking(s)) == 0 {
+	if len(c.Lacking(snapshot)) == 0 {
 		c.Error = ""
 	}
 
-	return c, needed
+	return c, hasUnreportedHolder || isReportedAsNeeded
 }
 
+// findHolders returns the replicas that have the certificate. An earlier holder that does not report its keys now still
+// counts, unless the certificate is unused. hasUnreported is true if there is such a holder.
+func (c Certificate) findHolders(snapshot Snapshot) (holders []string, hasUnreported bool) {
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		keys := replica.Manager.Keys
+
+		switch {
+		case keys != nil && slices.Contains(keys.Held, c.Thumbprint):
+			holders = append(holders, replica.Name)
+		case keys == nil && slices.Contains(c.Holders, replica.Name) && !c.Unused:
+			holders = append(holders, replica.Name)
+			hasUnreported = true
+		}
+	}
+
+	return holders, hasUnreported
+}
+
+// findNeed merges what the replicas report that the certificate protects. It returns false if no replica reports it.
+func (c Certificate) findNeed(snapshot Snapshot, primary *Replica) (merged CertificateNeed, found bool) {
+	merged = CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
+	isPrimaryTooOld := primary != nil && primary.Manager.isTooOldForKeys()
+
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Manager.Keys == nil {
+			continue
+		}
+
+		for _, need := range replica.Manager.Keys.Needed {
+			if need.Thumbprint != c.Thumbprint {
+				continue
+			}
+
+			found = true
+			merged.Unused = merged.Unused && need.Unused
+
+			// Only the primary knows what protects a database of the group now, because a secondary can be behind.
+			// A secondary's report counts only if the primary is too old to make one.
+			isReliable := replica == primary || isPrimaryTooOld || !need.Grouped
+			if !merged.Grouped && need.Database != "" && isReliable {
+				merged = need
+			}
+		}
+	}
+
+	return merged, found
+}
+
+// isTooOldForKeys reports whether the instance manager responds, but is of a release that does not report [Keys].
 func (m ManagerStatus) isTooOldForKeys() bool { return m.Reach == ReachOK && m.Level < LevelKeys }
 
-func (r *Replica) lacksCertificate(c Certificate) bool {
-	return r.Mode != ModeConfigurationOnly && r.Manager.Keys.Lacks(c.Thumbprint)
+// lacksCertificate reports whether the replica is known to be without the certificate. A witness needs none.
+func (r *Replica) lacksCertificate(certificate Certificate) bool {
+	return r.Mode != ModeConfigurationOnly && r.Manager.Keys.Lacks(certificate.Thumbprint)
 }
 
 // Lacking returns the data replicas that are known to be without the certificate.
-func (c Certificate) Lacking(s Snapshot) (names []string) {
-	for i := range s.Replicas {
-		if s.Replicas[i].lacksCertificate(c) {
-			names = append(names, s.Replicas[i].Name)
+func (c Certificate) Lacking(snapshot Snapshot) (names []string) {
+	for i := range snapshot.Replicas {
+		if snapshot.Replicas[i].lacksCertificate(c) {
+			names = append(names, snapshot.Replicas[i].Name)
 		}
 	}
 
 	return names
 }
 
-// Unfit says which certificate of a database in the group the replica lacks, or returns "".
-func (all Certificates) Unfit(r *Replica) string {
-	for _, c := range all {
-		if c.Grouped && r.lacksCertificate(c) {
-			return "it lacks " + c.String()
+// Unfit returns why the replica cannot open a database of the group: it lacks a certificate. Otherwise it returns "".
+func (all Certificates) Unfit(replica *Replica) string {
+	for _, certificate := range all {
+		if certificate.Grouped && replica.lacksCertificate(certificate) {
+			return "it lacks " + certificate.String()
 		}
 	}
 
 	return ""
 }
 
-// Awaited says which certificate a replica must get before it gets copies of databases, or returns "". One that only
-// backups need holds it up until the first failure: the replica can then be seeded instead of restored.
-func (all Certificates) Awaited(r *Replica) string {
-	for _, c := range all {
-		switch {
-		case (!c.Grouped && c.Error != "") || r.Mode == ModeConfigurationOnly:
-		case r.lacksCertificate(c):
-			return r.Name + " lacks " + c.String() + "; " + c.Progress()
-		case r.Manager.Keys == nil && r.Manager.Reach == ReachOK && !r.Manager.isTooOldForKeys() && c.Grouped:
-			return r.Name + " has not reported yet whether it has " + c.String()
+// Awaited returns why the replica must wait for a certificate before it gets copies of databases, or "".
+func (all Certificates) Awaited(replica *Replica) string {
+	for _, certificate := range all {
+		// A certificate that only backups need is awaited until copying it has failed once. The replica can then be
+		// seeded instead of restored.
+		isDispensable := !certificate.Grouped && certificate.Error != ""
+		if isDispensable || replica.Mode == ModeConfigurationOnly {
+			continue
+		}
+
+		if replica.lacksCertificate(certificate) {
+			return replica.Name + " lacks " + certificate.String() + "; " + certificate.Progress()
+		}
+
+		manager := &replica.Manager
+
+		isReportPending := manager.Keys == nil && manager.Reach == ReachOK && !manager.isTooOldForKeys()
+		if isReportPending && certificate.Grouped {
+			return replica.Name + " has not reported yet whether it has " + certificate.String()
 		}
 	}
 
 	return ""
 }
 
-// Progress says what becomes of a certificate that a replica lacks.
+// Progress returns the state of copying the certificate to a replica that lacks it, for a message.
 func (c Certificate) Progress() string { return cmp.Or(c.Error, "the operator is copying it") }
 
-// LastCopy returns why the volume of a replica must be kept (I4), or "": no other replica has one of its certificates.
-// stays reports whether another replica counts. stuck is true if copying that certificate has failed.
+// LastCopy returns a reason if the replica has the last copy of a certificate, or "". Its volume must then be kept,
+// because nothing is discarded that may hold what no other replica has (I4). Only the other replicas for which stays
+// returns true count as having a copy. stuck is true if copying that certificate has failed.
 func (all Certificates) LastCopy(replica string, stays func(other string) bool) (why string, stuck bool) {
-	for _, c := range all {
-		if slices.Contains(c.Holders, replica) &&
-			!slices.ContainsFunc(c.Holders, func(h string) bool { return h != replica && stays(h) }) {
-			return fmt.Sprintf("it has the last copy of %s (%s)", c, c.Progress()), c.Error != ""
+	isOtherLastingHolder := func(holder string) bool { return holder != replica && stays(holder) }
+
+	for _, certificate := range all {
+		holders := certificate.Holders
+		if slices.Contains(holders, replica) && !slices.ContainsFunc(holders, isOtherLastingHolder) {
+			why = fmt.Sprintf("it has the last copy of %s (%s)", certificate, certificate.Progress())
+			return why, certificate.Error != ""
 		}
 	}
 
 	return "", false
 }
 
-// KeepsKeys returns a test for [Certificates.LastCopy]: the replica has just reported, and is neither stopping nor
-// being removed. Its volume may be next to be replaced.
-func (s Snapshot) KeepsKeys(p Policy) func(replica string) bool {
-	return func(replica string) bool {
-		r := s.Find(replica)
+// KeepsKeys returns a test for [Certificates.LastCopy]. A replica passes it if it has just reported, and is neither
+// stopping nor being removed. The volume of any other replica may be the next to be replaced.
+func (s Snapshot) KeepsKeys(policy Policy) func(replica string) bool {
+	return func(name string) bool {
+		replica := s.Find(name)
+		if replica == nil {
+			return false
+		}
 
-		return r != nil &&
-			(r.Manager.Keys != nil || r.Manager.isTooOldForKeys()) &&
-			!r.Pod.Terminating &&
-			!p.Leaves(replica)
+		hasReported := replica.Manager.Keys != nil || replica.Manager.isTooOldForKeys()
+
+		return hasReported && !replica.Pod.Terminating && !policy.Leaves(name)
 	}
 }

@@ -2,11 +2,10 @@ package ag
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 
-// Level is what an instance manager can do. Pods keep their manager until they restart for
-// another reason, so that managers of many releases run beside one controller: it asks for
-// the level before it relies on a duty, and below it does what it did before, or names the
-// manager with [OlderManager]. A release that gives managers a new duty raises the level;
-// none ever takes a duty away.
+// Level says which features an instance manager has. A pod keeps its instance manager until it restarts for another
+// reason, so instance managers of many releases run beside one controller. The controller checks the level before it
+// relies on a feature. Below that level it behaves as earlier releases did, or reports the pod with [OlderManager].
+// A release that adds a feature raises the level, and no release removes one.
 //
 //	Level  Comes with  Brings
 //	0      0.1.0       /v1/status, /v1/seal, /v1/failsafe, /v1/seen; says no level
@@ -19,31 +18,30 @@ type Level int32
 const (
 	// ManagerLevel is the level of this build.
 	ManagerLevel Level = 4
-	// LevelTasks is the one from which on managers carry out tasks (see [Task]).
+	// LevelTasks is the first level at which managers carry out tasks (see [Task]).
 	LevelTasks Level = 1
-	// LevelLogins is the one from which on logins follow the primary.
+	// LevelLogins is the first level at which logins are copied from the primary.
 	LevelLogins Level = 2
 	// LevelBackups is the first level at which managers take and restore backups.
 	LevelBackups Level = 3
-	// LevelDayTwo is the first level with the duties for volumes, upgrades and certificates.
+	// LevelDayTwo is the first level at which managers handle volumes, upgrades and certificates.
 	LevelDayTwo Level = 3
 	// LevelNamedBackups is the first level at which managers take, keep and restore named backups.
 	LevelNamedBackups Level = 4
 	// LevelMoves is the first level at which a manager kills a server whose volume was detached.
 	LevelMoves Level = 4
-	// LevelRebuilds: it knows FromStore and NoSeeding of a [MemberTask].
+	// LevelRebuilds is the first level at which managers know FromStore and NoSeeding of a [MemberTask].
 	LevelRebuilds Level = 4
 	// LevelKeys is the first level at which managers report [Keys], export certificates and encrypt.
 	LevelKeys Level = 4
 )
 
-// OlderManager names a manager that answers and is below a level that is needed, and the
-// way out. Both are empty when the level is reached or the manager does not answer:
-// then its level is not known.
-func OlderManager(r *Replica, need Level, server advice.Server) (message, hint string) {
-	if r.Manager.Reach != ReachOK || r.Manager.Level >= need {
+// OlderManager returns a message if the replica's instance manager is below the needed level, and a hint on how to
+// update it. Both are empty if it has that level, or if it does not respond, so that its level is unknown.
+func OlderManager(replica *Replica, needed Level, server advice.Server) (message, hint string) {
+	if replica.Manager.Reach != ReachOK || replica.Manager.Level >= needed {
 		return "", ""
 	}
 
-	return r.Name + " runs an older instance manager", server.RestartReplica(r.Name)
+	return replica.Name + " runs an older instance manager", server.RestartReplica(replica.Name)
 }

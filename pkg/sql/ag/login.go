@@ -6,11 +6,12 @@ import (
 	"time"
 )
 
-// Login is a login of a server, or one of the roles that people have made on it.
+// Login is a login of a server, or a user-defined server role.
 type Login struct {
 	Name string    `json:"name"`
 	Kind LoginKind `json:"kind"`
-	// SID in hexadecimal digits, by which databases know their users. That of a role means nothing elsewhere.
+	// SID is in hexadecimal digits. Databases map their users to logins by it. The SID of a role means nothing on
+	// another server.
 	SID  string       `json:"sid,omitempty"`
 	Hash PasswordHash `json:"hash,omitempty"`
 
@@ -20,12 +21,13 @@ type Login struct {
 	Database        string `json:"database,omitempty"`
 	Language        string `json:"language,omitempty"`
 
-	// Roles that it is a member of, and its permissions on the server; both are sorted.
+	// Roles are the server roles of which it is a member, and Permissions are its permissions on the server. Both are
+	// sorted.
 	Roles       []string           `json:"roles,omitempty"`
 	Permissions []ServerPermission `json:"permissions,omitempty"`
 }
 
-// LoginKind is the letter in sys.server_principals.
+// LoginKind is the type of a principal, as a letter of sys.server_principals.
 type LoginKind string
 
 const (
@@ -40,13 +42,10 @@ const (
 // InDirectory reports whether SQL Server asks a directory when it creates the login.
 func (l Login) InDirectory() bool { return l.Kind != LoginSQL && l.Kind != LoginRole }
 
-// DirectoryLast orders such logins after the others.
-func DirectoryLast(a, b Login) int {
-	rank := map[bool]int{true: 1}
-	return rank[a.InDirectory()] - rank[b.InDirectory()]
-}
+// DirectoryLast is a comparison for sorting that puts the logins of a directory after all others.
+func DirectoryLast(a, b Login) int { return compareBools(a.InDirectory(), b.InDirectory()) }
 
-// SIDOfSA is that of the login sa, whatever it is called.
+// SIDOfSA is the SID of the login sa, even if that was renamed.
 const SIDOfSA = "01"
 
 // ServerPermission is one row of sys.server_permissions.
@@ -54,27 +53,28 @@ type ServerPermission struct {
 	// State is GRANT, GRANT_WITH_GRANT_OPTION or DENY.
 	State string `json:"state"`
 	Name  string `json:"name"`
-	// On is the login or role that it is about; empty stands for the server.
+	// On is the login or role to which the permission applies. It is empty for the server itself.
 	On     string `json:"on,omitempty"`
 	OnRole bool   `json:"onRole,omitempty"`
 }
 
-// precedenceRank orders what several people have said about one permission: DENY wins.
+// precedenceRank ranks the states that several grantors can give one permission. DENY has the highest rank, and wins.
 func (p ServerPermission) precedenceRank() int {
 	return slices.Index([]string{"GRANT", "GRANT_WITH_GRANT_OPTION", "DENY"}, p.State)
 }
 
-func (p ServerPermission) compareSubject(o ServerPermission) int {
-	return cmp.Or(cmp.Compare(p.On, o.On), cmp.Compare(p.Name, o.Name))
+// compareSubject orders permissions by their target and their name, and ignores their state.
+func (p ServerPermission) compareSubject(other ServerPermission) int {
+	return cmp.Or(cmp.Compare(p.On, other.On), cmp.Compare(p.Name, other.Name))
 }
 
-// Compare orders permissions, the strongest of each first.
-func (p ServerPermission) Compare(o ServerPermission) int {
-	return cmp.Or(p.compareSubject(o), -cmp.Compare(p.precedenceRank(), o.precedenceRank()))
+// Compare orders permissions by target and name. Among equal ones, the state that takes precedence comes first.
+func (p ServerPermission) Compare(other ServerPermission) int {
+	return cmp.Or(p.compareSubject(other), cmp.Compare(other.precedenceRank(), p.precedenceRank()))
 }
 
-// Sort orders roles and permissions, so that equal logins are equal values. A server has a permission once for each
-// login that has granted it: the strongest one counts.
+// Sort orders the roles and permissions, so that equal logins are equal values. A server lists a permission once for
+// each grantor, and Sort keeps only the entry that takes precedence.
 func (l *Login) Sort() {
 	slices.Sort(l.Roles)
 	slices.SortFunc(l.Permissions, ServerPermission.Compare)
@@ -83,18 +83,18 @@ func (l *Login) Sort() {
 	})
 }
 
-// ServerObjects is what a manager says of the logins on its server.
+// ServerObjects is what an instance manager reports about the logins and jobs on its server.
 type ServerObjects struct {
-	// Logins that the group has in common.
+	// Logins is the number of logins that the replicas share.
 	Logins int `json:"logins"`
 	// SyncedAgo is how long ago they were last compared with the primary's, or read on the primary.
 	SyncedAgo time.Duration `json:"syncedAgo"`
 	// Complete is false while the server may lack what another replica has.
 	Complete bool `json:"complete,omitempty"`
-	// Differences that stay, at most fifty, and their number.
+	// Differences are the lasting differences from the primary, at most fifty. Count is the number of all.
 	Differences []LoginDifference `json:"differences,omitempty"`
 	Count       int               `json:"count,omitempty"`
-	// Jobs of SQL Server Agent that differ, at most fifty, and their number.
+	// Jobs are the SQL Server Agent jobs that differ, at most fifty. JobCount is the number of all.
 	Jobs     []string `json:"jobs,omitempty"`
 	JobCount int      `json:"jobCount,omitempty"`
 	// Running are jobs that have run for a minute or longer, at most fifty.
@@ -102,8 +102,8 @@ type ServerObjects struct {
 	// Idle are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing, because the
 	// group prefers another replica for backups.
 	Idle []string `json:"idle,omitempty"`
-	// Lost are logins that were changed here, as the last primary, too late for the new one. They are told for
-	// some minutes.
+	// Lost are the logins that were changed here, on the last primary, too late to reach the new one. They are reported
+	// for some minutes.
 	Lost []string `json:"lost,omitempty"`
 	// Notices are what else has happened to logins in the last minutes.
 	Notices []LoginNotice `json:"notices,omitempty"`
@@ -112,10 +112,10 @@ type ServerObjects struct {
 	ProblemFor time.Duration `json:"problemFor,omitempty"`
 }
 
-// LoginDifference is one login, job or message that is not as on the primary, and stays so.
+// LoginDifference is a login, job or message that lastingly differs from the primary's.
 type LoginDifference struct {
 	Login string `json:"login"`
-	// What differs, for people.
+	// What describes the difference for people.
 	What string `json:"what"`
 }
 
@@ -126,12 +126,12 @@ type LoginNotice struct {
 	At     time.Time `json:"at" keep:"id"`
 }
 
-// Reasons of notices.
+// The reasons of a [LoginNotice].
 const (
-	// NoticeChangeLost: they were changed here too late for the new primary.
+	// NoticeChangeLost means that the logins were changed here too late to reach the new primary.
 	NoticeChangeLost = "LoginChangeLost"
-	// NoticeReplaced: they had another SID than the primary's of that name, and were renamed.
+	// NoticeReplaced means that the logins had other SIDs than the primary's logins of those names, and were renamed.
 	NoticeReplaced = "LoginReplaced"
-	// NoticeDropped: a person has dropped them on the primary.
+	// NoticeDropped means that a person has dropped the logins on the primary.
 	NoticeDropped = "LoginDropped"
 )

@@ -6,8 +6,8 @@ import (
 	"log/slog"
 )
 
-// Password of an application's login. However it is printed or logged, it is …: only JSON holds it, for the manager
-// that sets it.
+// Password is a password that is printed and logged as "…". Only JSON has its value, for the instance manager that sets
+// it.
 type Password string
 
 // Format implements fmt.Formatter.
@@ -19,36 +19,38 @@ func (Password) LogValue() slog.Value { return slog.StringValue("…") }
 // LoginTask gives an application its login, on the primary, and a user in each of its databases.
 type LoginTask struct {
 	Name string `json:"name"`
-	// Password that the login has afterwards.
+	// Password is the password that the login has afterwards.
 	Password Password `json:"password,omitempty"`
-	// Earlier are passwords that it may still have. A login that exists is the application's if it has one of them, or
-	// Password: no other is touched.
+	// Earlier are passwords that the login may still have. An existing login counts as the application's if it has one
+	// of them, or Password. No other login is changed.
 	Earlier []Password `json:"earlier,omitempty"`
-	// SID of the application's login, in hexadecimal digits, once there was one.
+	// SID is the SID of the application's login in hexadecimal digits, once it has had a login.
 	SID string `json:"sid,omitempty"`
-	// Asked: a person has asked for the new password. The login with the SID gets it whatever it has now, and is
-	// created again if it was dropped.
+	// Asked is true if a person has requested the new password. The login with the SID then gets it whatever password
+	// it has now, and is recreated if it was dropped.
 	Asked bool `json:"asked,omitempty"`
-	// Unused: applications wait for their first connection Secret, and a person has written the password.
-	// The login with the SID gets it whatever it has now. For a Windows login: no task has succeeded yet,
-	// so the login with the SID may not exist.
+	// Unused is true if applications still wait for their first connection Secret, and a person has written the
+	// password. The login with the SID then gets it whatever password it has now.
+	//
+	// For a Windows login it is true until a task has succeeded, so the login with the SID may not exist.
 	Unused bool `json:"unused,omitempty"`
-	// Apply: users get the roles that they lack. Otherwise a person has taken them away, and they are only told.
+	// Apply gives the users the roles that they lack. If it is false, a person has removed those roles, and they are
+	// only reported.
 	Apply     bool            `json:"apply,omitempty"`
 	Databases []LoginDatabase `json:"databases,omitempty"`
-	// Object is the UID of the login's object. What the operator has granted for an earlier object is not
-	// this one's to revoke.
+	// Object is the UID of the login's Kubernetes object. The task does not revoke what the operator has granted for an
+	// earlier object.
 	Object string `json:"object,omitempty"`
 	// ObjectName is the name of that object. The backups record it, so that an object of this name gets the login again
 	// on a server that was restored from them.
 	ObjectName string `json:"objectName,omitempty"`
-	// EarlierSID is that of the login that an earlier object of the same name had. That login is not newly adopted.
+	// EarlierSID is the SID of the login of an earlier object with the same name. That login is not newly adopted.
 	EarlierSID string `json:"earlierSID,omitempty"`
-	// Granted is what earlier answers have told of the operator's grants. Exact: what Databases does not
-	// name of it is revoked.
+	// Granted is what the operator has granted, according to earlier answers.
 	Granted []LoginGrant `json:"granted,omitempty"`
-	Exact   bool         `json:"exact,omitempty"`
-	// Delete: the login with the SID is dropped, and then its users in the databases of Databases and Granted.
+	// Exact revokes the part of Granted that Databases does not name.
+	Exact bool `json:"exact,omitempty"`
+	// Delete drops the login with the SID, and then its users in the databases of Databases and Granted.
 	Delete bool `json:"delete,omitempty"`
 }
 
@@ -61,53 +63,56 @@ type LoginDatabase struct {
 // LoginGrant is what the operator itself has given a login in one database.
 type LoginGrant struct {
 	Database string `json:"database"`
-	// User: the operator has created it.
+	// User is true if the operator has created the user.
 	User  bool     `json:"user,omitempty"`
 	Roles []string `json:"roles,omitempty"`
 }
 
 // LoginRights is what a login has in the databases that its task names.
 type LoginRights struct {
-	// Databases in which it has a user, with the roles of that user. Complete: all could be read.
+	// Databases are those in which the login has a user, with the roles of that user.
 	Databases []LoginDatabase `json:"databases,omitempty"`
-	Complete  bool            `json:"complete,omitempty"`
-	Granted   []LoginGrant    `json:"granted,omitempty"`
+	// Complete is true if all databases could be read.
+	Complete bool         `json:"complete,omitempty"`
+	Granted  []LoginGrant `json:"granted,omitempty"`
 }
 
 // LoginResult is what a [LoginTask] has found at its end. After Delete, Differences names the users that stay.
 type LoginResult struct {
 	SID string `json:"sid"`
-	// LookedUp: the Windows login does not exist yet. A task with this SID creates it.
+	// LookedUp is true if the Windows login does not exist yet, and only its SID was found. A task with this SID
+	// creates it.
 	LookedUp bool `json:"lookedUp,omitempty"`
 	// Rights is nil from an instance manager of release 0.2.0, which also revokes nothing.
 	Rights *LoginRights `json:"rights,omitempty"`
-	// Kept says why Delete has not dropped the login; empty when it is gone.
+	// Kept says why Delete has not dropped the login. It is empty if the login is gone.
 	Kept string `json:"kept,omitempty"`
-	// Missing databases are waited for.
+	// Missing are the databases that do not exist yet.
 	Missing []string `json:"missing,omitempty"`
-	// Differences between the task and the server, for people.
+	// Differences describe, for people, how the server differs from the task.
 	Differences []string `json:"differences,omitempty"`
-	// Behind are replicas that do not have the login as it is now yet, Silent those that do not ask for it.
+	// Behind are the replicas that do not have the current state of the login yet.
 	Behind []string `json:"behind,omitempty"`
+	// Silent are the replicas that do not ask the primary for its logins.
 	Silent []string `json:"silent,omitempty"`
 }
 
-// Reasons for which a login waits for a person, beside [ReasonDropped] and [ReasonInUse].
+// The reasons for which a login needs action by a person, besides [ReasonDropped] and [ReasonInUse].
 const (
-	// ReasonPasswordDiffers: none of the known passwords is the login's.
+	// ReasonPasswordDiffers means that the login has none of the known passwords.
 	ReasonPasswordDiffers = "PasswordDiffers"
-	// ReasonWeakPassword: SQL Server does not accept the password.
+	// ReasonWeakPassword means that SQL Server does not accept the password.
 	ReasonWeakPassword = "WeakPassword"
-	// ReasonNameTaken: something else has the name of the login, or of its user in a database.
+	// ReasonNameTaken means that something else has the name of the login, or of its user in a database.
 	ReasonNameTaken = "NameTaken"
-	// ReasonRenamed: a person has given the login another name.
+	// ReasonRenamed means that a person has renamed the login.
 	ReasonRenamed = "Renamed"
-	// ReasonRoleRefused: with that role the login could take over the server.
+	// ReasonRoleRefused means that the login could take over the server with that role.
 	ReasonRoleRefused = "RoleRefused"
-	// ReasonLoginRefused: the login belongs to the server or to the operator, or has rights on the server.
+	// ReasonLoginRefused means that the login belongs to the server or to the operator, or has rights on the server.
 	ReasonLoginRefused = "LoginRefused"
-	// ReasonAccountNotFound: SQL Server does not find the name of a Windows login in the directory.
+	// ReasonAccountNotFound means that SQL Server does not find the name of a Windows login in the directory.
 	ReasonAccountNotFound = "AccountNotFound"
-	// ReasonDatabaseUnsafe: statements in a database cannot be confined to it.
+	// ReasonDatabaseUnsafe means that statements in a database cannot be confined to that database.
 	ReasonDatabaseUnsafe = "DatabaseUnsafe"
 )

@@ -7,19 +7,19 @@ const (
 	TaskInitWithKey TaskKind = "init-with-master-key"
 )
 
-// ReasonMasterKeyBlocked: the master key of a database cannot be created or opened until a person acts.
+// ReasonMasterKeyBlocked means that the master key of a database cannot be created or opened until a person acts.
 const ReasonMasterKeyBlocked = "MasterKeyBlocked"
 
-// MasterKeyTask is the document of [TaskMasterKey].
+// MasterKeyTask has the parameters of [TaskMasterKey].
 type MasterKeyTask struct {
 	Database string   `json:"database"`
 	Password Password `json:"password"`
-	// Copy: the server is a secondary, which cannot prove the password. The primary must have done so.
+	// Copy is true if the server is a secondary, which cannot verify the password. The primary must have done so.
 	Copy bool `json:"copy,omitempty"`
 }
 
 // MasterKeyReport is what the primary sees of a database's master key. While it stays the same, a password that was
-// proven and stored still opens the key.
+// verified and stored still opens the key.
 type MasterKeyReport struct {
 	Family  string `json:"family"`
 	Grouped bool   `json:"grouped,omitempty"`

@@ -2,42 +2,43 @@ package ag
 
 import "slices"
 
-// Notes stand beside the record in the Lease. Release 0.1.0 leaves them alone and does not read
-// them, so that a note may forbid, and never permit.
+// Notes are stored in the Lease beside the record. Release 0.1.0 neither reads nor changes them, so a note may only
+// forbid something, and never permit it.
 type Notes struct {
-	// MayHoldMore are the replicas whose copies may hold commits that a forced failover lost.
-	// Nothing that discards a copy's own end is done there without a person: no RESUME, no
-	// rejoin, no new copy.
+	// MayHoldMore are the replicas whose copies may hold commits that a forced failover has lost. Only a person may
+	// discard those commits, so the operator does not resume, rejoin or reseed these replicas.
 	MayHoldMore []string `json:"mayHoldMore,omitempty"`
-	// Unchecked are the replicas that have not followed a primary since notes were lost, or not kept.
-	// A copy there that shows the marks of a forced failover puts its replica into MayHoldMore.
+	// Unchecked are the replicas that have not followed a primary since the notes were lost or not updated. If a copy
+	// there shows signs of a forced failover, its replica is added to MayHoldMore.
 	Unchecked []string `json:"unchecked,omitempty"`
-	// LeftOut are the replicas whose recorded sequence number is of a configuration that does not mark them as
-	// synchronized, as after they stepped aside. That number does not prove that they had every commit.
+	// LeftOut are the replicas whose recorded sequence number belongs to a configuration that does not mark them as
+	// synchronized, as after the primary began to commit without them. That number does not prove that they had every
+	// commit.
 	LeftOut []string `json:"leftOut,omitempty"`
-	// Term tells under which grant the notes were last kept. Another one than the present shows
-	// that a process that does not know them has granted since.
+	// Term is the epoch in which the notes were last updated. If that is not the current epoch, a process that does not
+	// know the notes has granted the Lease since.
 	Term Term `json:"term"`
 	// Succession is read with [Authority.Succession].
 	Succession Succession `json:"succession,omitzero"`
 }
 
-// Term is the office of one primary.
+// Term describes the epoch of one primary.
 type Term struct {
 	Epoch int64 `json:"epoch"`
-	// Forced: it began with FORCE, which suspends the copies of all others (FG 4.9).
+	// Forced is true if the epoch began with a forced failover, which suspends the copies of all other replicas (FG
+	// 4.9).
 	Forced bool `json:"forced,omitempty"`
 }
 
-// Noted tells whether the process that made the present grant kept the notes.
+// Noted reports whether the notes were updated with the current grant.
 func (a Authority) Noted() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
 
-// Names tells whether the replica may hold more, or is unchecked.
+// Names reports whether the replica is in MayHoldMore or Unchecked. The notes may be nil.
 func (n *Notes) Names(replica string) bool {
 	return n != nil && (slices.Contains(n.MayHoldMore, replica) || slices.Contains(n.Unchecked, replica))
 }
 
-// Clone is a deep copy.
+// Clone returns a deep copy, or nil for nil.
 func (n *Notes) Clone() *Notes {
 	if n == nil {
 		return nil

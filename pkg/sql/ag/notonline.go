@@ -6,5 +6,5 @@ type NotOnline struct {
 	State DatabaseState `json:"state"`
 }
 
-// Failed is false for a database that opens by itself, or that a person has taken offline.
+// Failed reports whether the database has failed. One that is recovering, or that a person has taken offline, has not.
 func (d NotOnline) Failed() bool { return d.State != DatabaseRecovering && d.State != DatabaseOffline }

@@ -1,8 +1,8 @@
 package ag
 
-// SQL Server's views show most facts as a number and as its description. The numbers are
-// what is read, because descriptions come in either case: cluster_type_desc is "external"
-// where others are in capitals. Each list holds the words at the place of their number.
+// These lists translate the numbers in SQL Server's views: the number is the index. The operator reads the numbers
+// because the descriptions come in either case. For example, cluster_type_desc is "external" where others are in
+// capitals.
 var (
 	// Roles is role of sys.dm_hadr_availability_replica_states.
 	Roles = []Role{RoleResolving, RolePrimary, RoleSecondary}
@@ -30,14 +30,16 @@ var (
 	EndpointStates = []EndpointState{EndpointStarted, EndpointStopped, EndpointDisabled}
 )
 
-// Reasons of a suspended copy that mean more than an error of its own (FG 3.6): a person, or a FORCE on another
-// replica (FG 4.9).
+// The reasons for a suspended copy that mean more than an error of the copy itself (FG 3.6).
 const (
-	SuspendedByUser    = "SUSPEND_FROM_USER"
+	// SuspendedByUser means that a SUSPEND statement has suspended the copy.
+	SuspendedByUser = "SUSPEND_FROM_USER"
+	// SuspendedByPartner follows a forced failover to another replica (FG 4.9).
 	SuspendedByPartner = "SUSPEND_FROM_PARTNER"
 	// SuspendedBeforeRestart replaces any other reason when the server restarts: the earlier one is then unknown.
 	SuspendedBeforeRestart = "SUSPEND_FROM_RESTART"
-	// SuspendedLogsDiffer and SuspendedNoCommonLog: the copy's log does not match the primary's when they reconnect.
+	// SuspendedLogsDiffer and SuspendedNoCommonLog mean that the copy's transaction log did not match the primary's
+	// when they reconnected.
 	SuspendedLogsDiffer  = "SUSPEND_FROM_REVALIDATION"
 	SuspendedNoCommonLog = "SUSPEND_FROM_XRF_UPDATE"
 )

@@ -2,24 +2,15 @@ package ag
 
 import "slices"
 
-// Omit names rules of the safety design that are left out, so that a proof can show what
-// each of them prevents. Its zero value leaves nothing out. tests/repo/arch sees to it that
-// only tests call [OmitRules].
+// Omit names safety rules that are turned off, so that a test can show what each of them prevents. Its zero value turns
+// nothing off. tests/repo/arch checks that only tests call [OmitRules].
 type Omit struct{ rules []string }
 
-// OmitRules leaves out the rules of these names ("R9", "R12 stale", …).
+// OmitRules turns off the rules with these names, such as "R9" or "R12 stale".
 func OmitRules(rules ...string) Omit { return Omit{rules: rules} }
 
-// And leaves out one more.
+// And returns a copy in which one more rule is turned off.
 func (o Omit) And(rule string) Omit { return Omit{rules: append(slices.Clone(o.rules), rule)} }
 
-// Has tells whether the rule is left out.
-func (o Omit) Has(rule string) bool {
-	for _, r := range o.rules {
-		if r == rule {
-			return true
-		}
-	}
-
-	return false
-}
+// Has reports whether the rule is turned off.
+func (o Omit) Has(rule string) bool { return slices.Contains(o.rules, rule) }

@@ -8,14 +8,13 @@ import (
 )
 
 const (
-	// assumedBytesPerSecond, in bytes a second, stands for the speed of a rollback, and of a redo that SQL Server
-	// has not measured.
+	// assumedBytesPerSecond is the assumed speed of a rollback, and of a redo that SQL Server has not measured.
 	assumedBytesPerSecond = 50 << 20
 	// negligibleSeconds is the longest redo or rollback that no decision cares about.
 	negligibleSeconds = 10
 	// MoveWaitLimit is how long a rollout, a fail-back or a cordon waits for a shorter outage.
 	MoveWaitLimit = 30 * time.Minute
-	// moveWaitResetAfter is the time after which a move that is no longer wanted gets a new wait.
+	// moveWaitResetAfter is how long a switchover must not have been wanted for its wait to start again.
 	moveWaitResetAfter = 10 * time.Minute
 )
 
@@ -32,45 +31,52 @@ type Outage struct {
 	RollbackSeconds *int64            `json:"rollbackSeconds"`
 }
 
-// EstimateOutage estimates a move to the target from its copies and from the primary's backlog, which may be nil.
+// EstimateOutage estimates the outage of a switchover to the target. The redo time comes from the target's copies, and
+// the rollback time from the primary's backlog, which may be nil.
 func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
-	o := Outage{Target: target}
+	outage := Outage{Target: target}
 
-	var bytes, slowest int64
-	known := len(copies) > 0
-	for _, d := range copies {
-		rate := d.RedoRateKB << 10
-		if rate <= 0 {
-			rate = assumedBytesPerSecond
+	var totalBytes, slowestSeconds int64
+	isRedoKnown := len(copies) > 0
+
+	for _, db := range copies {
+		queueBytes := db.RedoQueueKB << 10
+
+		bytesPerSecond := db.RedoRateKB << 10
+		if bytesPerSecond <= 0 {
+			bytesPerSecond = assumedBytesPerSecond
 		}
 
-		if seconds := d.RedoQueueKB << 10 / rate; seconds > slowest {
-			slowest, o.RateAssumed = seconds, d.RedoRateKB <= 0
+		if seconds := queueBytes / bytesPerSecond; seconds > slowestSeconds {
+			slowestSeconds = seconds
+			outage.RateAssumed = db.RedoRateKB <= 0
 		}
 
-		bytes, known = bytes+d.RedoQueueKB<<10, known && !d.RedoUnknown
+		totalBytes += queueBytes
+		isRedoKnown = isRedoKnown && !db.RedoUnknown
 	}
 
-	if known {
-		o.RedoBytes = &bytes
-		o.RedoSeconds = &slowest
+	if isRedoKnown {
+		outage.RedoBytes = &totalBytes
+		outage.RedoSeconds = &slowestSeconds
 	}
 
 	if primary != nil && primary.Open != nil {
 		seconds := primary.Open.LogBytes / assumedBytesPerSecond
-		o.Open = primary.Open
-		o.RollbackSeconds = &seconds
+		outage.Open = primary.Open
+		outage.RollbackSeconds = &seconds
 	}
 
-	return o
+	return outage
 }
 
+// isLong reports whether a time is known, and is too long to ignore.
 func isLong(seconds *int64) bool { return seconds != nil && *seconds > negligibleSeconds }
 
 // Long reports whether redo or rollback is known to take more than a few seconds.
 func (o Outage) Long() bool { return isLong(o.RedoSeconds) || isLong(o.RollbackSeconds) }
 
-// RedoText says how long the databases stay closed for redo.
+// RedoText says how long the databases stay unavailable for redo.
 func (o Outage) RedoText() string {
 	switch {
 	case o.RedoSeconds == nil:
@@ -103,30 +109,32 @@ func (o Outage) RollbackText() string {
 
 func (o Outage) String() string { return o.RedoText() + ", " + o.RollbackText() }
 
-// RedoesLonger reports whether r is known to need clearly more time for its redo queues than o.
-func (r *Replica) RedoesLonger(o *Replica) bool {
-	own, other := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds,
-		EstimateOutage(o.Name, o.Local.Databases, nil).RedoSeconds
+// RedoesLonger reports whether r is known to need clearly more time for its redo queues than the other replica.
+func (r *Replica) RedoesLonger(other *Replica) bool {
+	ownSeconds := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds
+	otherSeconds := EstimateOutage(other.Name, other.Local.Databases, nil).RedoSeconds
 
-	return own != nil && other != nil && *own > *other+negligibleSeconds
+	return ownSeconds != nil && otherSeconds != nil && *ownSeconds > *otherSeconds+negligibleSeconds
 }
 
-// MoveWait times the wait of a move that nothing forces. It is kept in the process, and the zero value is
-// ready for use.
+// MoveWait tracks how long a switchover that is not urgent has waited for a shorter outage. It is not stored, and the
+// zero value is ready for use.
 type MoveWait struct {
-	Epoch int64     `json:"epoch"`
+	Epoch int64 `json:"epoch"`
+	// Since is when the wait began, and Last is when the switchover was last wanted.
 	Since time.Time `json:"since"`
 	Last  time.Time `json:"last"`
 }
 
-// Holds returns why the primary of this epoch does not move to the target yet, or "". What is unknown holds nothing.
-// The text has no measured value, because it is written to the status.
+// Holds returns why a switchover to the target should wait for a shorter outage, or "". It also starts or continues the
+// wait, which ends after [MoveWaitLimit]. An outage of unknown length is no reason to wait.
 func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) string {
-	o := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
-	if !o.Long() {
+	outage := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
+	if !outage.Long() {
 		return ""
 	}
 
+	// The wait starts again under a new primary, after a long pause in the calls, or if the clock was set back.
 	if w.Epoch != epoch || now.Sub(w.Last) > moveWaitResetAfter || now.Before(w.Since) {
 		w.Epoch = epoch
 		w.Since = now
@@ -137,10 +145,11 @@ func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) s
 		return ""
 	}
 
-	cause := "the redo queue of " + target.Name + " is short"
-	if isLong(o.RollbackSeconds) {
-		cause = "a large transaction in database " + o.Open.Database + " has ended"
+	// The text has no measured value, because it is written to the status.
+	awaited := "the redo queue of " + target.Name + " is short"
+	if isLong(outage.RollbackSeconds) {
+		awaited = "a large transaction in database " + outage.Open.Database + " has ended"
 	}
 
-	return fmt.Sprintf("the switchover waits until %s, for at most %s", cause, humanize.Duration(MoveWaitLimit))
+	return fmt.Sprintf("the switchover waits until %s, for at most %s", awaited, humanize.Duration(MoveWaitLimit))
 }

@@ -10,44 +10,52 @@ import (
 	"unicode/utf16"
 )
 
-// PasswordHash is what a server keeps of a password: two bytes of version, four of salt, and the digest. It is
-// printed as ….
+// PasswordHash is what a server stores of a password: two bytes of version, four of salt, and the digest. It is printed
+// as "…".
 type PasswordHash []byte
 
 // Format implements fmt.Formatter.
 func (PasswordHash) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
 const (
+	// A hash begins with a header of two bytes of version and four bytes of salt.
+	hashSaltOffset = 2
 	hashHeaderSize = 6
-	// hashIterations are those of version 3, which servers from 2025 on make.
+
+	// hashVersionSHA512 is used from SQL Server 2012 on, and hashVersionPBKDF2 from SQL Server 2025 on.
+	hashVersionSHA512 = 2
+	hashVersionPBKDF2 = 3
+	// hashIterations is the number of iterations of PBKDF2.
 	hashIterations = 100_000
 )
 
-// Known tells whether [PasswordHash.Of] can say anything of it: servers before 2012 had another version, and a later
-// one may have a new one.
+// Known reports whether the hash has a format that [PasswordHash.Of] can check. Servers before 2012 used another
+// version, and a future server may use a new one.
 func (h PasswordHash) Known() bool {
-	return len(h) == hashHeaderSize+sha512.Size && (h[0] == 2 || h[0] == 3)
+	return len(h) == hashHeaderSize+sha512.Size && (h[0] == hashVersionSHA512 || h[0] == hashVersionPBKDF2)
 }
 
-// Of tells whether the hash is that of a password. Two of one password differ in their salt.
+// Of reports whether this is a hash of the password. Comparing two hashes cannot tell that, because their salts differ.
 func (h PasswordHash) Of(password string) bool {
 	if !h.Known() {
 		return false
 	}
 
-	var text []byte
+	var encoded []byte
 	for _, unit := range utf16.Encode([]rune(password)) {
-		text = binary.LittleEndian.AppendUint16(text, unit)
+		encoded = binary.LittleEndian.AppendUint16(encoded, unit)
 	}
 
-	salt := h[2:hashHeaderSize]
+	salt := h[hashSaltOffset:hashHeaderSize]
+
 	var digest []byte
 	switch h[0] {
-	case 2:
-		sum := sha512.Sum512(append(text, salt...))
+	case hashVersionSHA512:
+		sum := sha512.Sum512(append(encoded, salt...))
 		digest = sum[:]
-	case 3:
-		digest, _ = pbkdf2.Key(sha512.New, string(text), salt, hashIterations, sha512.Size) // fails for no such length
+	case hashVersionPBKDF2:
+		// Key does not fail for this length.
+		digest, _ = pbkdf2.Key(sha512.New, string(encoded), salt, hashIterations, sha512.Size)
 	}
 
 	return subtle.ConstantTimeCompare(digest, h[hashHeaderSize:]) == 1

@@ -12,136 +12,160 @@ type Key struct {
 	Name      string `json:"name"`
 }
 
-// Policy is the spec as the decision needs it.
+// Policy is the spec of a group, in the form that decisions need.
 type Policy struct {
-	// Namespace, Name and UID are the custom resource's, Group is the T-SQL name.
-	Namespace     string          `json:"namespace,omitempty"`
-	Name          string          `json:"name,omitempty"`
-	Group         string          `json:"group"`
-	UID           string          `json:"uid"`
-	External      bool            `json:"external"`
-	Replicas      []ReplicaPolicy `json:"replicas"`
-	AutoFailover  bool            `json:"autoFailover"`
-	Threshold     time.Duration   `json:"threshold"` // failoverThresholdSeconds
-	FailsafeHold  time.Duration   `json:"failsafeHold"`
-	MinBetween    time.Duration   `json:"minBetween"`
-	Stability     time.Duration   `json:"stability"`
-	AllowDataLoss bool            `json:"allowDataLoss,omitempty"`
-	ForceAfter    time.Duration   `json:"forceAfter,omitempty"`
-	// MaxLag bounds what AllowDataLoss may lose; 0 is no bound.
-	MaxLag        time.Duration `json:"maxLag,omitempty"`
-	SwitchoverMax time.Duration `json:"switchoverMax"` // maxSwitchoverDelay
+	// Namespace, Name and UID are those of the custom resource.
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name,omitempty"`
+	// Group is the group's name in T-SQL.
+	Group string `json:"group"`
+	UID   string `json:"uid"`
+	// External is true for the cluster type EXTERNAL, and false for NONE.
+	External     bool            `json:"external"`
+	Replicas     []ReplicaPolicy `json:"replicas"`
+	AutoFailover bool            `json:"autoFailover"`
+	// Threshold is failoverThresholdSeconds: how long the primary can be unreachable before it counts as down.
+	Threshold time.Duration `json:"threshold"`
+	// FailsafeHold is failsafeHoldOffSeconds: how long a failover waits while other replicas confirm the primary.
+	FailsafeHold time.Duration `json:"failsafeHold"`
+	// MinBetween is minTimeBetweenFailoversSeconds.
+	MinBetween time.Duration `json:"minBetween"`
+	// Stability is primaryStabilityWindowSeconds: how long the operator waits before it moves to a preferred primary.
+	Stability time.Duration `json:"stability"`
+	// AllowDataLoss permits an automatic forced failover, after the grace period ForceAfter.
+	AllowDataLoss bool          `json:"allowDataLoss,omitempty"`
+	ForceAfter    time.Duration `json:"forceAfter,omitempty"`
+	// MaxLag limits what AllowDataLoss may lose. 0 means no limit.
+	MaxLag time.Duration `json:"maxLag,omitempty"`
+	// SwitchoverMax is maxSwitchoverDelaySeconds: the time after which a switchover is aborted.
+	SwitchoverMax time.Duration `json:"switchoverMax"`
 	Timing        Timing        `json:"timing"`
-	// CrashLoopDelay is how long an election waits for a primary that crashed within MinBetween; 0 is not at all.
+	// CrashLoopDelay is how long an election waits for a primary that has crashed within MinBetween of its promotion. 0
+	// means no wait.
 	CrashLoopDelay time.Duration `json:"crashLoopDelay,omitempty"`
 	// Preferred are the replicas that should be the primary, most preferred first.
 	Preferred []string `json:"preferredPrimaries,omitempty"`
-	// Durability: Required never lowers k; K is the explicit value, or −1.
-	Required   bool          `json:"required,omitempty"`
-	K          int32         `json:"k"`
+	// Required is true if k must not be lowered for missing secondaries.
+	Required bool `json:"required,omitempty"`
+	// K is the explicit number of required secondaries, or −1.
+	K int32 `json:"k"`
+	// RelaxAfter is how long a secondary can be missing before k is lowered.
 	RelaxAfter time.Duration `json:"relaxAfter"`
 	Paused     bool          `json:"paused,omitempty"`
-	// Handover: a primary whose pod is told to stop hands over first, for at most HandoverMax.
+	// Handover is true if a primary whose pod is told to stop switches over first, for at most HandoverMax.
 	Handover    bool          `json:"handover,omitempty"`
 	HandoverMax time.Duration `json:"handoverMax,omitempty"`
-	// IntentOnly: the readable secondaries accept only connections with a read-only intent.
+	// IntentOnly is true if the readable secondaries accept only connections with a read-only intent.
 	IntentOnly bool `json:"intentOnly,omitempty"`
-	// AllowReseed permits the rung that discards a copy proven replaceable.
+	// AllowReseed permits the repair step that discards a copy, if that is proven to be replaceable.
 	AllowReseed bool `json:"allowReseed,omitempty"`
 	// RotateBefore is the time of the newest request to rotate certificates. Older ones are replaced.
 	RotateBefore time.Time `json:"rotateBefore,omitzero"`
-	// Contained: the group has its own master and msdb (see [Contained]).
+	// Contained is true if the group has its own master and msdb (see [Contained]).
 	Contained bool `json:"contained,omitempty"`
-	// Initialized: the group was made once; never bootstrap again.
+	// Initialized is true once the group has been created. It is then never bootstrapped again.
 	Initialized bool `json:"initialized,omitempty"`
-	// PrimaryVersion is the version of SQL Server with which a primary was last seen up; empty if none was.
+	// PrimaryVersion is the version of SQL Server that a running primary last had, or "" if none was seen.
 	PrimaryVersion string `json:"primaryVersion,omitempty"`
-	// Restoring: the data of spec.restoreFrom is not back yet, so no group is created. One that exists is adopted.
+	// Restoring is true while the data of spec.restoreFrom is not restored yet. No group is created then, but an
+	// existing one is adopted.
 	Restoring bool `json:"restoring,omitempty"`
-	// Databases of the spec's short form, without those of OwnObjects: databases whose own objects say whether and how
-	// they join.
-	Databases  []string `json:"databases,omitempty"`
+	// Databases are the databases that the spec lists, without those in OwnObjects.
+	Databases []string `json:"databases,omitempty"`
+	// OwnObjects are the databases that have Kubernetes objects of their own, which say whether and how they join.
 	OwnObjects []string `json:"ownObjects,omitempty"`
-	// JoinUndeclared: databases that are not declared join too, but for IgnoredDatabases: names, or
-	// beginnings of names followed by *.
-	JoinUndeclared   bool     `json:"joinUndeclared,omitempty"`
+	// JoinUndeclared is true if databases that are not declared join the group too, except for IgnoredDatabases.
+	JoinUndeclared bool `json:"joinUndeclared,omitempty"`
+	// IgnoredDatabases are names, or prefixes followed by *.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
-	// Known is what the memory must keep of Replicas. Generation is that of the spec.
-	Known      []KnownReplica `json:"-"`
-	Generation int64          `json:"-"`
+	// Known is what [Memory] must keep of Replicas.
+	Known []KnownReplica `json:"-"`
+	// Generation is the generation of the spec.
+	Generation int64 `json:"-"`
 }
 
 // Commands builds the commands that a message about the group suggests.
 func (p Policy) Commands() advice.Server { return advice.For(p.Namespace, p.Name) }
 
-// ReplicaPolicy is one replica that the group has.
+// ReplicaPolicy is what the spec says about one replica.
 type ReplicaPolicy struct {
-	Name     string `json:"name"`
-	Ordinal  int    `json:"ordinal"`
-	Mode     Mode   `json:"mode"`
-	Auto     bool   `json:"auto"`
-	Readable bool   `json:"readable,omitempty"`
-	Fenced   bool   `json:"fenced,omitempty"`
+	Name    string `json:"name"`
+	Ordinal int    `json:"ordinal"`
+	Mode    Mode   `json:"mode"`
+	// Auto is true for failoverMode Automatic.
+	Auto     bool `json:"auto"`
+	Readable bool `json:"readable,omitempty"`
+	Fenced   bool `json:"fenced,omitempty"`
 	// FencedWhy says who fenced it and why, for the history: "by ann: disk".
 	FencedWhy string `json:"fencedWhy,omitempty"`
-	// URL of its mirroring endpoint, TCP://host:port.
+	// URL is the address of its mirroring endpoint, TCP://host:port.
 	URL string `json:"url,omitempty"`
-	// Leaves: it is to be removed from the group. Until it is out, it counts for safety like any other.
+	// Leaves is true if the replica is to be removed from the group. Until then, the safety rules count it like any
+	// other.
 	Leaves bool `json:"leaves,omitempty"`
 	// MayLoseFiles is true if a person has accepted that its removal loses the files outside its volumes.
 	MayLoseFiles bool `json:"mayLoseFiles,omitempty"`
 }
 
-// Timing of the write lease (docs/internals/failover.md): renew interval, call time-out, A, q, L, m.
+// Timing has the times that bound how long a primary can write without renewing the Lease (docs/internals/failover.md).
 type Timing struct {
+	// Renew is the interval between renewals of the Lease.
 	Renew time.Duration `json:"renew"`
-	Call  time.Duration `json:"call"`
-	A     time.Duration `json:"a"`
-	Q     time.Duration `json:"q"`
-	L     time.Duration `json:"l"`
-	M     time.Duration `json:"m"`
+	// Call is the timeout of one call.
+	Call time.Duration `json:"call"`
+	// A is how long the instance manager may extend the write lease after it last renewed the Lease.
+	A time.Duration `json:"a"`
+	// Q is q, the timeout of the statement that extends the write lease.
+	Q time.Duration `json:"q"`
+	// L is the duration of SQL Server's write lease.
+	L time.Duration `json:"l"`
+	// M is m, the margin for clocks that run at different speeds.
+	M time.Duration `json:"m"`
 }
 
-// D is the full wait after which a silent holder can no longer write.
+// D returns the failover wait: the time after which an unreachable holder can certainly no longer write.
 func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
 
-// Longest takes the longer of both for every part of D. Renew and Call stay.
-func (t Timing) Longest(o Timing) Timing {
-	t.A = max(t.A, o.A)
-	t.Q = max(t.Q, o.Q)
-	t.L = max(t.L, o.L)
-	t.M = max(t.M, o.M)
+// Longest returns t with the longer of both values for each part of the failover wait. Renew and Call stay as in t.
+func (t Timing) Longest(other Timing) Timing {
+	t.A = max(t.A, other.A)
+	t.Q = max(t.Q, other.Q)
+	t.L = max(t.L, other.L)
+	t.M = max(t.M, other.M)
 
 	return t
 }
 
-// LeaseFor is the write lease that a server gets with the role PRIMARY: the one that its manager renews and expects.
-// A manager that does not report its timing gets that of the spec, which is no shorter.
-func (p Policy) LeaseFor(r *Replica) time.Duration {
-	if r == nil || r.Manager.Timing.L == 0 {
+// LeaseFor returns the duration of the write lease that a replica gets when it is promoted: the one that its instance
+// manager renews and expects. If that reports no timing, it is the spec's duration, which is never shorter.
+func (p Policy) LeaseFor(replica *Replica) time.Duration {
+	if replica == nil || replica.Manager.Timing.L == 0 {
 		return p.Timing.L
 	}
 
-	return r.Manager.Timing.L
+	return replica.Manager.Timing.L
 }
 
-// OtherTiming reports whether the manager runs with another timing than this one, as far as it says.
-func (m ManagerStatus) OtherTiming(t Timing) bool { return m.Timing != Timing{} && m.Timing != t }
+// OtherTiming reports whether the instance manager is known to run with a different timing than the given one.
+func (m ManagerStatus) OtherTiming(timing Timing) bool {
+	isReported := m.Timing != Timing{}
+	return isReported && m.Timing != timing
+}
 
-// RunTiming is the timing with which one run of an instance manager really runs.
+// RunTiming is the timing that one run of an instance manager really uses.
 type RunTiming struct {
 	PodUID string `json:"podUID"`
 	Nonce  string `json:"nonce"`
 	Timing Timing `json:"timing"`
 }
 
-// Request is a user's order.
+// Request is a user's one-time instruction, such as a switchover.
 type Request struct {
 	ID              string `json:"id"`
 	Kind            string `json:"kind"`
 	Target          string `json:"target,omitempty"`
 	ExpectedPrimary string `json:"expectedPrimary,omitempty"`
-	// ExpectedSequence of the primary's configuration; 0 skips the check.
+	// ExpectedSequence is the sequence number that the primary's configuration must have. 0 skips the check.
 	ExpectedSequence int64     `json:"expectedSequence,omitempty"`
 	AllowDataLoss    bool      `json:"allowDataLoss,omitempty"`
 	MaxLossSeconds   int       `json:"maxLossSeconds,omitempty"`
@@ -150,39 +174,43 @@ type Request struct {
 	At               time.Time `json:"at,omitempty"`
 }
 
-// Memory are the facts that must survive a restart; saved before any action.
+// Memory has the facts that must survive a restart of the operator. It is saved before any action runs.
 type Memory struct {
-	PrimaryFailure   *Failure     `json:"primaryFailure,omitempty"`
-	Recoveries       []Recovery   `json:"recoveries,omitempty"`
-	HeadlessSince    time.Time    `json:"headlessSince,omitempty"`
-	BlockedSince     time.Time    `json:"blockedSince,omitempty"`
-	Blocks           []Block      `json:"blocks,omitempty"`
-	LastRoleChangeAt time.Time    `json:"lastRoleChangeAt,omitempty"`
-	HandledRequest   string       `json:"handledRequest,omitempty"`
-	LastResult       *Result      `json:"lastResult,omitempty"`
-	History          []RoleChange `json:"history,omitempty"`
+	PrimaryFailure *Failure   `json:"primaryFailure,omitempty"`
+	Recoveries     []Recovery `json:"recoveries,omitempty"`
+	// HeadlessSince is since when the group has had no primary, or zero.
+	HeadlessSince time.Time `json:"headlessSince,omitempty"`
+	// BlockedSince is since when a failover has been blocked, or zero.
+	BlockedSince     time.Time `json:"blockedSince,omitempty"`
+	Blocks           []Block   `json:"blocks,omitempty"`
+	LastRoleChangeAt time.Time `json:"lastRoleChangeAt,omitempty"`
+	// HandledRequest is the ID of the last request that was handled.
+	HandledRequest string       `json:"handledRequest,omitempty"`
+	LastResult     *Result      `json:"lastResult,omitempty"`
+	History        []RoleChange `json:"history,omitempty"`
 	// IsolatedAt is when a primary was last replaced because it was cut off from its secondaries.
 	IsolatedAt time.Time `json:"isolatedAt,omitzero"`
-	// Promotion is what the newest FAILOVER was answered; Refusals are those answered 41142.
+	// Promotion is the response to the newest FAILOVER.
 	Promotion *Promotion `json:"promotion,omitempty"`
-	Refusals  []Refusal  `json:"refusals,omitempty"`
-	// Initialized: the group was made; written once, by the bootstrap.
+	// Refusals are the replicas that have refused a FAILOVER with Msg 41142.
+	Refusals []Refusal `json:"refusals,omitempty"`
+	// Initialized is true once the group has been created. Only the bootstrap sets it.
 	Initialized bool `json:"initialized,omitempty"`
-	// Setup are the steps of bootstrap, membership and databases that were tried and are not done.
+	// Setup are the steps for the bootstrap, the replicas and the databases that were tried and are not done.
 	Setup []SetupStep `json:"setup,omitempty"`
-	// Swaps is the highest count of swaps that was seen in the record (R4).
+	// Swaps is the highest count of changes that was seen in the Lease (R4).
 	Swaps int64 `json:"swaps,omitempty"`
-	// Timings of managers that may use their write lease for longer than the policy says (R9).
+	// Timings are those of the instance managers that may use their write lease for longer than the policy says (R9).
 	Timings []RunTiming `json:"timings,omitempty"`
-	// Rotation of endpoint certificates that is not complete.
+	// Rotation is the rotation of endpoint certificates that is in progress.
 	Rotation Rotation `json:"rotation,omitzero"`
-	// Replicas that the group has, by ordinal.
+	// Replicas are the replicas that the group has, by ordinal.
 	Replicas []KnownReplica `json:"replicas,omitempty"`
-	// Certificates that protect databases or backups.
+	// Certificates are the certificates that protect databases or backups.
 	Certificates Certificates `json:"certificates,omitempty"`
 }
 
-// Recovery is a copy of this replica's entry, or nil.
+// Recovery returns a copy of the replica's entry in Recoveries, or nil.
 func (m Memory) Recovery(replica string) *Recovery {
 	for _, r := range m.Recoveries {
 		if r.Replica == replica {
@@ -193,8 +221,8 @@ func (m Memory) Recovery(replica string) *Recovery {
 	return nil
 }
 
-// SetupStep counts the attempts at one step that makes or completes the group; each
-// is counted before it is made. A step that is no longer wanted is forgotten.
+// SetupStep counts the attempts at one step that creates or completes the group. Each attempt is counted before it is
+// made. A step that is no longer wanted is removed.
 type SetupStep struct {
 	Step          string    `json:"step"` // "create group", "join ag1-2", "add database app", …
 	Attempts      int32     `json:"attempts"`
@@ -202,20 +230,20 @@ type SetupStep struct {
 	LastError     string    `json:"lastError,omitempty"`
 }
 
-// Promotion is the answer to the newest FAILOVER.
+// Promotion is the response to the newest FAILOVER.
 type Promotion struct {
 	Replica string    `json:"replica"`
 	Epoch   int64     `json:"epoch"`
 	At      time.Time `json:"at"`
-	// Accepted: the statement returned without an error; the role changes afterwards (FG 0.3 no. 7).
+	// Accepted is true if the statement returned without an error. The role changes only afterwards (FG 0.3 no. 7).
 	Accepted bool      `json:"accepted,omitempty"`
 	Kind     ErrorKind `json:"kind,omitempty"`
 	Msg      int32     `json:"msg,omitempty"`
 	Message  string    `json:"message,omitempty"`
 }
 
-// Refusal is a replica whose server answered FAILOVER with 41142: its own persisted
-// configuration does not show it synchronised.
+// Refusal is a replica that has refused FAILOVER with Msg 41142, because its own stored configuration does not show it
+// as synchronized.
 type Refusal struct {
 	Replica  string    `json:"replica"`
 	Epoch    int64     `json:"epoch"`
@@ -223,17 +251,17 @@ type Refusal struct {
 	At       time.Time `json:"at"`
 }
 
-// Failure is the suspicion against the primary.
+// Failure is the evidence that the primary may be down. A strike is a failed check.
 type Failure struct {
 	Since        time.Time `json:"since"`
 	LastStrikeAt time.Time `json:"lastStrikeAt"`
 	Strikes      int32     `json:"strikes"`
 	Evidence     string    `json:"evidence,omitempty"`
-	// Renewals is the Lease's renewal text at the newest strike: a change clears the suspicion.
+	// Renewals is [Authority].Renewals at the newest strike. A later renewal clears the suspicion.
 	Renewals string `json:"renewals,omitempty"`
 }
 
-// Recovery is the ladder of one replica.
+// Recovery is the progress of the repair of one replica.
 type Recovery struct {
 	Replica       string    `json:"replica"`
 	Symptom       Symptom   `json:"symptom"`
@@ -241,12 +269,12 @@ type Recovery struct {
 	LastAttemptAt time.Time `json:"lastAttemptAt,omitempty"`
 	Rung          Rung      `json:"rung"`
 	Attempts      int32     `json:"attempts"`
-	// Resumes counts the tries to resume its copies: no steps of the ladder.
+	// Resumes counts the attempts to resume its copies. They do not count as repair steps.
 	Resumes int32 `json:"resumes,omitempty"`
 	LastMsg int32 `json:"lastMsg,omitempty"`
 }
 
-// Block is one refusal: which rule, about which replica, in words.
+// Block says why the operator does not act: which rule forbids it, and for which replica.
 type Block struct {
 	Reason  string `json:"reason"`
 	Rule    Rule   `json:"rule,omitempty"`
@@ -254,7 +282,7 @@ type Block struct {
 	Message string `json:"message"`
 }
 
-// Result answers a request.
+// Result is the answer to a [Request].
 type Result struct {
 	ID          string    `json:"id"`
 	Kind        string    `json:"kind"`
@@ -265,7 +293,7 @@ type Result struct {
 	CompletedAt time.Time `json:"completedAt,omitempty"`
 }
 
-// RoleChange is one entry of the history.
+// RoleChange is one entry of the history of primaries.
 type RoleChange struct {
 	Kind        string    `json:"kind"`
 	From        string    `json:"from,omitempty"`

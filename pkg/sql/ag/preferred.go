@@ -2,10 +2,11 @@ package ag
 
 import "slices"
 
-// Prefers tells whether replica a should be the primary rather than b. One that is not named comes after all that are.
+// Prefers reports whether the spec prefers replica a to replica b as the primary. A replica that the spec does not name
+// comes after all that it names.
 func (p Policy) Prefers(a, b string) bool {
-	i := slices.Index(p.Preferred, a)
-	j := slices.Index(p.Preferred, b)
+	rankA := slices.Index(p.Preferred, a)
+	rankB := slices.Index(p.Preferred, b)
 
-	return i >= 0 && (j < 0 || i < j)
+	return rankA >= 0 && (rankB < 0 || rankA < rankB)
 }

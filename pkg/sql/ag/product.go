@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// MsgUpgradeScripts refuses every login while a server runs its upgrade scripts.
+// MsgUpgradeScripts is the error with which a server refuses every login while it runs its upgrade scripts.
 const MsgUpgradeScripts = 18401
 
 // Product is what an instance manager has read about its SQL Server.
@@ -43,10 +43,10 @@ func Major(version string) int {
 // NewerMajor reports whether version a has a newer major version than b. It is false if either is unknown.
 func NewerMajor(a, b string) bool { return Major(b) > 0 && Major(a) > Major(b) }
 
-// Upgrades reports whether making this replica the primary in place of p upgrades the databases, which
-// cannot be undone.
-func (r *Replica) Upgrades(p *Replica) bool {
-	return r != nil && p != nil && NewerMajor(r.Local.Version, p.Local.Version)
+// Upgrades reports whether promoting this replica in place of the primary upgrades the databases, which cannot be
+// undone.
+func (r *Replica) Upgrades(primary *Replica) bool {
+	return r != nil && primary != nil && NewerMajor(r.Local.Version, primary.Local.Version)
 }
 
 // ProductName returns the name under which a version is sold, such as "SQL Server 2022".
@@ -65,15 +65,19 @@ func ProductName(version string) string {
 	return strings.TrimSpace("SQL Server " + version)
 }
 
-// microsoftTagPattern also matches such a tag in a mirror or on a derived image, but not a date.
+// microsoftTagPattern matches Microsoft's image tags, and captures the year. It also matches such a tag in a mirror or
+// on a derived image, but not a date.
 var microsoftTagPattern = regexp.MustCompile(`(?i):(20\d\d)-(?:CU\d|GA\b|GDR|RTM|RC\d|CTP|latest)`)
 
-// VersionOfTag returns the major version that a tag of Microsoft names, or "".
+// VersionOfTag returns the major version that the image's tag names, such as "16" for 2022-latest. It returns "" for a
+// tag that is not in Microsoft's form.
 func VersionOfTag(image string) string {
-	m := microsoftTagPattern.FindStringSubmatch(image)
-	if m == nil {
+	match := microsoftTagPattern.FindStringSubmatch(image)
+	if match == nil {
 		return ""
 	}
 
-	return map[string]string{"2017": "14", "2019": "15", "2022": "16", "2025": "17"}[m[1]]
+	majorByYear := map[string]string{"2017": "14", "2019": "15", "2022": "16", "2025": "17"}
+
+	return majorByYear[match[1]]
 }

@@ -2,19 +2,20 @@ package ag
 
 import "slices"
 
-// Promises are the replicas that have answered OFFLINE in one fencing (R11). They count in the
-// epoch in which they were given: a new grant begins with none.
+// Promises are the replicas that have confirmed OFFLINE during one failover, and so no longer follow the old primary
+// (R11). They count only in the epoch in which they were given, so a new grant begins with none.
 type Promises struct {
 	Epoch    int64    `json:"epoch" keep:"id"`
 	Replicas []string `json:"replicas"`
 }
 
-// Has tells whether this replica has answered in that epoch.
+// Has reports whether the replica has given its promise in that epoch.
 func (p Promises) Has(replica string, epoch int64) bool {
 	return p.Epoch == epoch && slices.Contains(p.Replicas, replica)
 }
 
-// Answered lists the replicas of a Promise that have answered, by what came of it.
+// Answered returns the replicas that have given the promise, according to the error with which the action ended. An
+// error that names no replicas counts as a failure of all.
 func (a Promise) Answered(err *Error) []string {
 	switch {
 	case err == nil:
@@ -26,27 +27,28 @@ func (a Promise) Answered(err *Error) []string {
 	return withoutNames(a.Replicas, err.Failed)
 }
 
-// Promised is the swap with the promises that were really given: of those that the Promise
-// before it in the same pass asked for, only the ones that were answered.
+// Promised returns the swap with only the promises that were really given. A swap is planned as if every replica that
+// the preceding [Promise] asks will respond, so those that did not are removed.
 func (a Swap) Promised(asked, answered []string) Swap {
-	op := a.Next.Operation
-	if op == nil || len(asked) == len(answered) {
+	operation := a.Next.Operation
+	if operation == nil || len(asked) == len(answered) {
 		return a
 	}
 
+	unanswered := withoutNames(asked, answered)
 	a.Next = a.Next.Clone()
-	a.Next.Operation.Promises.Replicas = withoutNames(op.Promises.Replicas, withoutNames(asked, answered))
+	a.Next.Operation.Promises.Replicas = withoutNames(operation.Promises.Replicas, unanswered)
 
 	return a
 }
 
-func withoutNames(list, without []string) []string {
-	var out []string
-	for _, x := range list {
-		if !slices.Contains(without, x) {
-			out = append(out, x)
+func withoutNames(names, excluded []string) []string {
+	var kept []string
+	for _, name := range names {
+		if !slices.Contains(excluded, name) {
+			kept = append(kept, name)
 		}
 	}
 
-	return out
+	return kept
 }

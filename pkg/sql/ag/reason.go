@@ -1,6 +1,6 @@
 package ag
 
-// Reasons of blocks, as conditions and events spell them. Each has a page under docs/runbooks.
+// The reasons of a [Block], as conditions and events spell them. Each has a section in the runbooks.
 const (
 	ReasonNoSafeCandidate      = "NoSafeCandidate"
 	ReasonNotEnoughAnswers     = "NotEnoughAnswers"

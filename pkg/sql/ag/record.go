@@ -2,14 +2,14 @@ package ag
 
 import "time"
 
-// DatabaseRecord is what the instance managers of a group remember of its databases. The manager of the primary
-// writes it, and those of the others take it over.
+// DatabaseRecord is what the instance managers of a group remember of its databases. The primary's instance manager
+// writes it, and the others copy it.
 type DatabaseRecord struct {
-	// AGUID is the custom resource's.
+	// AGUID is the UID of the custom resource.
 	AGUID string `json:"agUID,omitempty"`
-	// Epoch of the primary that wrote it.
+	// Epoch is the epoch of the primary that wrote the record.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Complete: no database that was in the group is missing.
+	// Complete is true if the record has every database that was in the group.
 	Complete  bool               `json:"complete,omitempty"`
 	Databases []RecordedDatabase `json:"databases,omitempty"`
 	// Wanted is only in the answer to another instance manager, and is never stored.
@@ -36,20 +36,20 @@ type RecordedDatabase struct {
 	Name string `json:"name" keep:"id"`
 	// Family is sys.database_recovery_status.family_guid: another database of the same name has another one.
 	Family string `json:"family" keep:"id"`
-	// Joined: it was in the group.
+	// Joined is true if the database has been in the group.
 	Joined bool `json:"joined,omitempty"`
-	// Restored: the operator has restored it, and it has not been in the group since.
+	// Restored is true if the operator has restored it, and it has not been in the group since.
 	Restored bool `json:"restored,omitempty"`
-	// Deleted: the operator has dropped it, because its declaration was deleted.
+	// Deleted is true if the operator has dropped it, because its declaration was deleted.
 	Deleted bool `json:"deleted,omitempty"`
-	// DeletedAt is when: a database that is younger is a person's.
+	// DeletedAt is when it was dropped. A younger database of this name was created by a person.
 	DeletedAt time.Time `json:"deletedAt,omitzero"`
-	// Epoch of the primary on which the settings below were read, or put in force.
+	// Epoch is the epoch of the primary on which the settings below were read or applied.
 	Epoch int64 `json:"epoch,omitempty"`
 	DatabaseSettings
 }
 
-// DatabaseSettings are those that each server has for itself, so that a failover loses them.
+// DatabaseSettings are the settings of a database that each server stores for itself, so that a failover loses them.
 type DatabaseSettings struct {
 	// Owner is the login's SID, as hexadecimal digits.
 	Owner       string `json:"owner,omitempty"`
@@ -57,14 +57,14 @@ type DatabaseSettings struct {
 	Chaining    bool   `json:"chaining,omitempty"`
 }
 
-// PeerDatabase is what the manager of another replica says of a name on its own server.
+// PeerDatabase is what another replica's instance manager reports about the database of a given name on its server.
 type PeerDatabase struct {
-	// Name as that server spells it; empty when it has no such database.
+	// Name is the name as that server spells it, or "" if the server has no such database.
 	Name   string `json:"name,omitempty"`
 	Family string `json:"family,omitempty"`
-	// Empty: the operator has created the database, and it holds nothing.
+	// Empty is true if the operator has created the database, and it holds nothing.
 	Empty bool `json:"empty,omitempty"`
-	// Opens: it can be used, as the copy that a deleted database leaves cannot.
+	// Opens is true if the database can be used. The copy that a deleted database leaves behind cannot.
 	Opens bool `json:"opens,omitempty"`
 	// LogBackup is the newest backup of its transaction log that was taken there.
 	LogBackup *LogBackup `json:"logBackup,omitempty"`
@@ -74,7 +74,7 @@ type PeerDatabase struct {
 	Keys *Keys `json:"keys,omitempty"`
 }
 
-// LogBackup tells who took one, and when by the clock of that server.
+// LogBackup says who took a log backup, and when by the clock of that server.
 type LogBackup struct {
 	By string    `json:"by"`
 	At time.Time `json:"at"`
@@ -83,7 +83,7 @@ type LogBackup struct {
 // SeenDatabase is a user database as its server shows it.
 type SeenDatabase struct {
 	Name, Family string
-	// Grouped: it belongs to an availability group.
+	// Grouped is true if the database belongs to an availability group.
 	Grouped bool
 	DatabaseSettings
 }

@@ -2,19 +2,21 @@ package ag
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 
-// RecoverTask is about bringing a whole server back from a store. The answer is Running with a report, whatever the
-// stage. The manager keeps the plan and its progress on the volume, and the secrets of the newest task only in memory.
+// RecoverTask restores a whole server from a backup store. The answer is always Running with a report, whatever the
+// stage. The instance manager keeps the plan and its progress on the volume, and the secrets of the newest task only in
+// memory.
 type RecoverTask struct {
 	Step RecoverStep `json:"step"`
-	// The other members are set for [RecoverRestore] and [RecoverCertificates].
+	// From and the fields after it are set for [RecoverRestore] and [RecoverCertificates].
 	From backup.Recovery `json:"from,omitzero"`
-	// Store opens the store to read. Own opens the one that the new server will back up to, if that is another.
+	// Store has the credentials of the store to read. Own has those of the store to which the new server will back up,
+	// if that is a different one.
 	Store *backup.Credentials `json:"store,omitempty"`
 	Own   *backup.Credentials `json:"own,omitempty"`
 	// Key is the private recovery key, or empty.
 	Key        Password `json:"key,omitempty"`
 	EnableJobs bool     `json:"enableJobs,omitempty"`
-	// Cutover belongs to a standby.
+	// Cutover is set only for a standby.
 	Cutover *backup.Cutover `json:"cutover,omitempty"`
 	// Set makes [RecoverCertificates] read the store again whenever it changes.
 	Set string `json:"set,omitempty"`

@@ -7,18 +7,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// ReplaceTask puts a database that is restored from backups in the place of the live one. It goes to the primary, again
-// and again until the answer is Done or Failed. Another primary continues it, or says why it cannot.
+// ReplaceTask replaces a live database with one that is restored from backups. The caller sends it to the primary
+// repeatedly, until the answer is Done or Failed. A new primary continues it, or says why it cannot.
 type ReplaceTask struct {
 	// Identity names the replacement for its whole life.
 	Identity string `json:"identity"`
-	// Source names the database and the moment. Live is the database that the person has seen under that name.
+	// Source names the database and the point in time. Live identifies the database that the person has seen under that
+	// name.
 	Source backup.Source       `json:"source"`
 	Live   backup.LiveDatabase `json:"live"`
 	// At is when the replacement was requested. The names of both databases contain it.
 	At time.Time `json:"at"`
-	// Allowed is how far the manager may go. The caller stores a stage before it allows it, so that the next primary
-	// learns what an earlier one can have done.
+	// Allowed is the last stage that the instance manager may begin. The caller stores a stage before it allows it, so
+	// that the next primary learns what an earlier one may have done.
 	Allowed ReplaceStage `json:"allowed,omitempty"`
 	// Cancel has no effect once the swap has begun.
 	Cancel bool `json:"cancel,omitempty"`
@@ -34,10 +35,10 @@ const (
 	ReplaceOpen ReplaceStage = "Open"
 )
 
-// Includes reports whether a stage is another one or comes after it.
+// Includes reports whether s is the other stage, or comes after it.
 func (s ReplaceStage) Includes(other ReplaceStage) bool { return s == other || s == ReplaceOpen }
 
-// ReplaceReport is how far a replacement has come.
+// ReplaceReport is the progress of a replacement.
 type ReplaceReport struct {
 	// Needs is the stage for which the manager is waiting.
 	Needs ReplaceStage `json:"needs,omitempty"`
@@ -47,17 +48,22 @@ type ReplaceReport struct {
 	Canceled bool `json:"canceled,omitempty"`
 }
 
-// StagedName is the name of the restored database before the swap.
+// StagedName returns the name of the restored database before the swap.
 func (t ReplaceTask) StagedName() string { return t.nameWith("_restored_") }
 
-// KeptName is the name of the replaced database after the swap.
+// KeptName returns the name of the replaced database after the swap.
 func (t ReplaceTask) KeptName() string { return t.nameWith("_before_") }
 
-// nameWith shortens the database's name so that the result has at most 128 UTF-16 units.
-func (t ReplaceTask) nameWith(word string) string {
-	suffix := word + t.At.UTC().Format("20060102_150405")
+// maxNameUnits is the longest name of a database, in UTF-16 units.
+const maxNameUnits = 128
+
+// nameWith returns the database's name, followed by the infix and the time of the request. It shortens the name if the
+// result would be too long.
+func (t ReplaceTask) nameWith(infix string) string {
+	suffix := infix + t.At.UTC().Format("20060102_150405")
+
 	name := []rune(t.Source.Database)
-	for len(utf16.Encode(name))+len(suffix) > 128 {
+	for len(utf16.Encode(name))+len(suffix) > maxNameUnits {
 		name = name[:len(name)-1]
 	}
 

@@ -16,7 +16,7 @@ type RestoreTask struct {
 	// Identity names the restore for its whole life, for example by the UID of an object. Task.ID is not used for that.
 	Identity string        `json:"identity"`
 	Source   backup.Source `json:"source"`
-	// Name is that of the new database.
+	// Name is the name of the new database.
 	Name    string         `json:"name"`
 	Outcome RestoreOutcome `json:"outcome"`
 	// Import is set if the backups are files of another server.
@@ -30,8 +30,8 @@ type RestoreTask struct {
 type RestoreOutcome string
 
 const (
-	// RestoreBeside leaves a copy to look at: recovered, in SIMPLE recovery, and marked so that it neither joins the
-	// group nor gets backups.
+	// RestoreBeside leaves a copy for inspection: recovered, in SIMPLE recovery, and marked so that it neither joins
+	// the group nor gets backups.
 	RestoreBeside RestoreOutcome = "Beside"
 	// RestoreOrdinary leaves a recovered database like any other.
 	RestoreOrdinary RestoreOutcome = "Ordinary"
@@ -41,9 +41,9 @@ const (
 
 // Restores names the databases of a server that restores have created and that need other treatment than ordinary ones.
 type Restores struct {
-	// Beside are the copies to look at, finished or not. Running are the other databases that a restore, a replacement
-	// or a join from the store is still working on.
-	Beside  []string `json:"beside,omitempty"`
+	// Beside are the copies for inspection (see [RestoreBeside]), finished or not.
+	Beside []string `json:"beside,omitempty"`
+	// Running are the other databases on which a restore, a replacement or a join from the store is still working.
 	Running []string `json:"running,omitempty"`
 }
 

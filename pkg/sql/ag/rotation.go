@@ -2,11 +2,12 @@ package ag
 
 import "time"
 
-// TaskReconnect has a synchronous secondary step aside, restart its mirroring endpoint and resume its databases. A
-// certificate matters only at a new handshake, and this forces one for which no commit waits.
+// TaskReconnect makes a synchronous secondary restart its mirroring endpoint and resume its databases, after the
+// primary has begun to commit without it. A new certificate takes effect only at a handshake, and this forces one for
+// which no commit waits.
 const TaskReconnect TaskKind = "reconnect"
 
-// ReconnectTask is the document of [TaskReconnect].
+// ReconnectTask has the parameters of [TaskReconnect].
 type ReconnectTask struct {
 	// Endpoint is the name of the mirroring endpoint.
 	Endpoint string `json:"endpoint"`
@@ -14,7 +15,7 @@ type ReconnectTask struct {
 	Certificate string `json:"certificate,omitempty"`
 }
 
-// Rotation is what must be remembered of a rotation of endpoint certificates. It is zero at rest.
+// Rotation is what must be remembered of a rotation of endpoint certificates. It is zero while none is in progress.
 type Rotation struct {
 	Trial Trial `json:"trial,omitzero"`
 	// FailedAt and Error describe the last attempt, if it has failed.
@@ -39,7 +40,7 @@ type Trial struct {
 	StartedAt time.Time `json:"startedAt,omitzero"`
 }
 
-// maxTrialDuration is the longest time for which a trial keeps repairs and rollouts away.
+// maxTrialDuration is the longest time for which a trial holds back repairs and rollouts.
 const maxTrialDuration = 100 * time.Second
 
 // Running reports whether the trial has begun recently, and under the primary of this epoch.

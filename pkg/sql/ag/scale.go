@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// KnownReplica is a replica that the group has, with its last settings in the spec. The memory keeps them by ordinal,
-// so that a shorter list in the spec removes nothing by itself.
+// KnownReplica is a replica that the group has, with its last settings in the spec. [Memory] keeps these by ordinal, so
+// that a shorter list in the spec removes no replica by itself.
 type KnownReplica struct {
 	Name        string `json:"name"`
 	DisplayName string `json:"displayName,omitempty"`
 	Mode        Mode   `json:"mode"`
 	Auto        bool   `json:"auto,omitempty"`
 	Readable    bool   `json:"readable,omitempty"`
-	// Generation of a spec that listed it. Only a later confirmation removes it.
+	// Generation is the generation of a spec that listed the replica. Only a later confirmation removes the replica.
 	Generation int64 `json:"generation,omitempty"`
-	// Returning: its volume may be from before its removal, and has not caught up since.
+	// Returning is true if its volume may be from before its removal, and has not caught up since.
 	Returning bool `json:"returning,omitempty"`
 }
 

@@ -2,9 +2,9 @@ package ag
 
 // Settings is what an instance manager has found about spec.serverSettings on its server.
 type Settings struct {
-	// Digest identifies the settings that it has worked on.
+	// Digest identifies the settings that the instance manager has processed.
 	Digest string `json:"digest,omitempty"`
-	// Ignored are those whose value is not in use, by name.
+	// Ignored are the settings whose value is not in use, sorted by name.
 	Ignored []IgnoredSetting `json:"ignored,omitempty"`
 }
 
@@ -25,16 +25,16 @@ type IgnoredSetting struct {
 type SettingCause string
 
 const (
-	// SettingUnknown: the server has no option of this name. Detail is a similar name, if there is one.
+	// SettingUnknown means that the server has no option of this name. Detail is a similar name, if there is one.
 	SettingUnknown SettingCause = "Unknown"
-	// SettingOutOfRange: the value is not between Min and Max.
+	// SettingOutOfRange means that the value is not between Min and Max.
 	SettingOutOfRange SettingCause = "OutOfRange"
-	// SettingNeedsRestart: the value is stored, and the server uses it from its next start.
+	// SettingNeedsRestart means that the value is stored, and the server uses it from its next start.
 	SettingNeedsRestart SettingCause = "NeedsRestart"
-	// SettingChanged: a person has set Value after the instance manager had set that of the spec.
+	// SettingChanged means that a person has set Value after the instance manager had set the spec's value.
 	SettingChanged SettingCause = "Changed"
-	// SettingBlocked: RECONFIGURE would also install a person's pending values. Detail names their options.
+	// SettingBlocked means that RECONFIGURE would also apply a person's pending values. Detail names their options.
 	SettingBlocked SettingCause = "Blocked"
-	// SettingRefused: the server or the instance manager has refused the value. Detail says why.
+	// SettingRefused means that the server or the instance manager has refused the value. Detail says why.
 	SettingRefused SettingCause = "Refused"
 )

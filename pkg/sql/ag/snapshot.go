@@ -1,19 +1,21 @@
 package ag
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// Snapshot is everything that one pass saw. It is immutable, ordered (replicas by
-// ordinal, databases by name) and free of secrets.
+// Snapshot is everything that one pass has observed. It is immutable and has no secrets. Its replicas are sorted by
+// ordinal, and its databases by name.
 type Snapshot struct {
-	// ObservedAt is the observer's clock when the snapshot was complete, whole seconds are enough.
+	// ObservedAt is the observer's clock when the snapshot was complete. Whole seconds are precise enough.
 	ObservedAt time.Time `json:"observedAt"`
 	Replicas   []Replica `json:"replicas"`
-	// Nodes that run, or ran, a replica or a recorded holder, by name.
+	// Nodes are the nodes that run, or ran, a replica or a recorded holder, sorted by name.
 	Nodes []Node `json:"nodes,omitempty"`
 }
 
@@ -23,27 +25,29 @@ type Node struct {
 	Ready        bool   `json:"ready,omitempty"`
 	BootID       string `json:"bootID,omitempty"`
 	OutOfService bool   `json:"outOfService,omitempty"`
-	// Draining: it is cordoned, or an autoscaler is about to remove it.
+	// Draining is true if the node is cordoned, or an autoscaler is about to remove it.
 	Draining bool `json:"draining,omitempty"`
 }
 
-// Ended is why this node proves the end of a run (R8), or nothing: it has restarted, or a person
-// has marked it as off while it is not Ready. Kubernetes heeds that mark under the same condition.
-func (n Node) Ended(r Run) string {
+// Ended returns how this node proves that the run has ended (R8), or "". The node proves it if it has rebooted, or if a
+// person has marked it as out of service while it is not Ready. Kubernetes heeds that mark under the same condition.
+func (n Node) Ended(run Run) string {
+	if n.Name == "" || n.Name != run.Node {
+		return ""
+	}
+
 	switch {
-	case n.Name == "" || n.Name != r.Node:
 	case n.OutOfService && !n.Ready:
 		return "its node " + n.Name + " is marked out of service"
-	case r.BootID != "" && n.BootID != "" && n.BootID != r.BootID:
+	case run.BootID != "" && n.BootID != "" && n.BootID != run.BootID:
 		return "its node " + n.Name + " was rebooted"
 	}
 
 	return ""
 }
 
-// Replica as three views that are never merged early: Pod (the kubelet says),
-// Local (the replica says about itself), Remote (the primary says about it),
-// and what its instance manager says.
+// Replica is one replica as four sources see it. They can disagree, so they are kept apart: Pod comes from the kubelet,
+// Manager from the replica's instance manager, Local from its own SQL Server, and Remote from the primary.
 type Replica struct {
 	Name     string        `json:"name"`
 	Ordinal  int           `json:"ordinal"`
@@ -54,14 +58,14 @@ type Replica struct {
 	Pod      Pod           `json:"pod"`
 	Manager  ManagerStatus `json:"manager"`
 	Local    Local         `json:"local"`
-	// Remote is nil when no primary was asked or it knows no such replica.
+	// Remote is nil if no primary was asked, or if the primary does not know this replica.
 	Remote *Remote `json:"remote,omitempty"`
 	// FilesNotRead is true if its instance manager was asked to read its stray files again, and has not. The list in
 	// Manager can then be older than a database.
 	FilesNotRead bool `json:"filesNotRead,omitempty"`
 }
 
-// Pod is the kubelet's and the API server's view.
+// Pod is a replica's pod, as the kubelet and the API server see it.
 type Pod struct {
 	Exists       bool   `json:"exists"`
 	UID          string `json:"uid,omitempty"`
@@ -74,15 +78,15 @@ type Pod struct {
 	NodeDraining bool   `json:"nodeDraining,omitempty"` // see [Node].Draining
 	Phase        string `json:"phase,omitempty"`
 	Ready        bool   `json:"ready,omitempty"`
-	// ReadySince is when the kubelet last saw it become ready, by its node's clock, in whole seconds;
-	// zero when not ready.
+	// ReadySince is when the kubelet last saw the pod become ready, by its node's clock and in whole seconds. It is
+	// zero while the pod is not ready.
 	ReadySince  time.Time `json:"readySince,omitempty"`
 	Terminating bool      `json:"terminating,omitempty"`
 	// EndedBy says who has asked a terminating pod to stop, as a clause for people. No decision depends on it.
 	EndedBy   string `json:"endedBy,omitempty"`
 	RoleLabel Role   `json:"roleLabel,omitempty"` // PRIMARY, SECONDARY or empty, from the label
 	PVCUID    string `json:"pvcUID,omitempty"`
-	// VolumeLoss is empty while nothing is known against the replica's volumes.
+	// VolumeLoss is empty unless the replica's volumes are known to be lost, or about to be.
 	VolumeLoss VolumeLoss `json:"volumeLoss,omitempty"`
 	// Container is the SQL Server container of this pod.
 	Container Container `json:"container"`
@@ -94,7 +98,8 @@ type Container struct {
 	Running   bool      `json:"running,omitempty"`
 	StartedAt time.Time `json:"startedAt,omitempty"`
 	Restarts  int32     `json:"restarts,omitempty"`
-	// LastTerminatedID and Reason of the previous run (status.lastState), or of this one when it ended (status.state).
+	// TerminatedID and TerminatedReason describe the previous run (status.lastState), or this run if it has ended
+	// (status.state).
 	TerminatedID     string `json:"terminatedID,omitempty"`
 	TerminatedReason string `json:"terminatedReason,omitempty"`
 	ExitCode         int32  `json:"exitCode,omitempty"`
@@ -102,50 +107,53 @@ type Container struct {
 	WaitingMessage   string `json:"waitingMessage,omitempty"`
 }
 
-// ManagerStatus is what the replica's instance manager answers over mTLS.
+// ManagerStatus is the status that a replica's instance manager reports over mTLS. A field that is "absent" has its
+// zero value.
 type ManagerStatus struct {
 	Reach Reach  `json:"reach,omitempty"`
 	Error string `json:"error,omitempty"`
-	// Version is the build that it runs, Level what it can do (see the levels); both are
-	// absent in the answer of a manager of level 0.
+	// Version is the instance manager's build, and Level says which features it has. Both are absent at level 0.
 	Version string `json:"version,omitempty"`
 	Level   Level  `json:"level,omitempty"`
-	// BootID is its node's, as the manager itself has read it at its start.
+	// BootID is the boot ID of its node, as the instance manager itself read it at its start.
 	BootID string `json:"bootID,omitempty"`
-	// Timing of the write lease with which it really runs: it was read at its start only. Zero at level 0.
+	// Timing is the timing that it really uses, which it reads only at its start. It is absent at level 0.
 	Timing Timing `json:"timing,omitzero"`
-	// Nonce names this run of the manager; with the pod UID it names a holder.
+	// Nonce identifies this run of the instance manager. Together with PodUID it identifies a holder.
 	Nonce      string        `json:"nonce,omitempty"`
 	PodUID     string        `json:"podUID,omitempty"`
 	StartedAgo time.Duration `json:"startedAgo,omitempty"`
-	// StartedAt is its start by its own node's clock: compared only with the kubelet's startedAt of the same container.
+	// StartedAt is its start by its node's clock. It is compared only with the kubelet's startedAt of the same
+	// container.
 	StartedAt time.Time `json:"startedAt,omitempty"`
-	// HasVolumeLock: this run holds the exclusive lock on the data volume.
+	// HasVolumeLock is true if this run holds the exclusive lock on the data volume.
 	HasVolumeLock bool `json:"hasVolumeLock,omitempty"`
-	// HighestEpoch and HighestRule that it has ever seen, persisted (R4).
+	// HighestEpoch and HighestRule are the highest epoch and number of a commit rule that it has ever seen. They
+	// survive restarts, and reveal a Lease that is older (R4).
 	HighestEpoch int64 `json:"highestEpoch,omitempty"`
 	HighestRule  int64 `json:"highestRule,omitempty"`
-	// HighestSwaps is the highest count of swaps that it has ever seen, persisted as well (R4).
+	// HighestSwaps is the same for the count of changes of the Lease (R4).
 	HighestSwaps int64 `json:"highestSwaps,omitempty"`
-	// GrantedAgo is how long ago it first saw itself holder of the present epoch; zero when it does not hold.
+	// GrantedAgo is how long ago it first saw that it holds the Lease in this epoch. It is zero if it is not the
+	// holder.
 	GrantedAgo time.Duration `json:"grantedAgo,omitempty"`
-	// LastFailsafeAgo is how long ago it last answered a failsafe question of another holder; negative
-	// when never in this run.
+	// LastFailsafeAgo is how long ago it last gave a failsafe confirmation to another replica. It is negative if this
+	// run has never given one.
 	LastFailsafeAgo time.Duration `json:"lastFailsafeAgo,omitempty"`
-	// SealedEpoch: it refuses failsafe answers to holders below this epoch.
+	// SealedEpoch is the epoch below which it refuses to confirm holders (see [Seal]).
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
-	// Server as the supervisor sees the process: starting, running, stopping, stopped, fenced.
+	// Server is the state of the SQL Server process: starting, running, stopping, stopped or fenced.
 	Server string `json:"server,omitempty"`
-	// Problems of the server's settings and its node that a person must solve, each with
-	// what to do. The server runs in spite of them.
+	// Problems are faults in the server's settings or its node that a person must solve, each with what to do. The
+	// server runs despite them.
 	Problems []string `json:"problems,omitempty"`
-	// CutOffFrom is the holder of the Lease, if this pod cannot connect to its mirroring endpoint. That is
-	// tried only while the server follows no primary; in 0.2.0 only while it is RESOLVING after a failover.
+	// CutOffFrom is the holder of the Lease, if this pod cannot connect to the holder's mirroring endpoint. That is
+	// tested only while the server follows no primary, and in 0.2.0 only while it is RESOLVING after a failover.
 	CutOffFrom string `json:"cutOffFrom,omitempty"`
-	// Reaches are the other replicas, without the holder, whose mirroring endpoints accept a connection from this
-	// pod. They are tried at the same times; absent in releases before 0.3.0.
+	// Reaches are the other replicas, without the holder, whose mirroring endpoints accept a connection from this pod.
+	// They are tested together with CutOffFrom; absent in releases before 0.3.0.
 	Reaches []string `json:"reaches,omitempty"`
-	// Suspended are copies that it has itself suspended for a stop, and not seen resumed yet.
+	// Suspended are the copies that the instance manager itself has suspended for a stop, and has not yet seen resumed.
 	Suspended []string `json:"suspended,omitempty"`
 	// Removed are databases on its server that a person took out of the group, at most 50.
 	Removed []string `json:"removed,omitempty"`
@@ -154,7 +162,7 @@ type ManagerStatus struct {
 	// ReleasedVolumes are the kinds of volumes that its pod mounts, that are no longer in the spec, and that its server
 	// no longer needs; absent below level 3.
 	ReleasedVolumes []string `json:"releasedVolumes,omitempty"`
-	// UnsavedLogs fill much of the volume, and wait for a log backup.
+	// UnsavedLogs are the transaction logs that fill much of the volume, and wait for a log backup.
 	UnsavedLogs []UnsavedLog `json:"unsavedLogs,omitempty"`
 	// Volumes is the use of its volumes, without those that cannot be measured; absent below level 3.
 	Volumes []VolumeUse `json:"volumes,omitempty"`
@@ -169,14 +177,16 @@ type ManagerStatus struct {
 	Backups *BackupHistory `json:"backups,omitempty"`
 	// Archive is the state of the backups that it takes or watches; absent below level 3.
 	Archive *backup.Summary `json:"archive,omitempty"`
-	// Users of its databases; absent on a secondary, until they were read, and in releases before 0.3.0.
+	// Users describes the users of its databases; absent on a secondary, until they were read, and in releases before
+	// 0.3.0.
 	Users *Users `json:"users,omitempty"`
 	// Damaged are databases of its server with damaged pages, at most 50; absent below level 3.
 	Damaged []DamagedDatabase `json:"damaged,omitempty"`
-	// NotOnline has the worst first, at most 50; absent in releases before 0.4.0. StatesUnread is true on a secondary,
-	// and until they were read.
-	NotOnline    []NotOnline `json:"notOnline,omitempty"`
-	StatesUnread bool        `json:"statesUnread,omitempty"`
+	// NotOnline are the databases that clients cannot open, the worst first and at most 50; absent in releases before
+	// 0.4.0.
+	NotOnline []NotOnline `json:"notOnline,omitempty"`
+	// StatesUnread is true if NotOnline is unknown: on a secondary, and until the states were read.
+	StatesUnread bool `json:"statesUnread,omitempty"`
 	// Product is absent until it was read, and in releases before 0.3.0.
 	Product *Product `json:"product,omitempty"`
 	// ServesUntil is when the TDS certificate expires with which its server was started; absent below level 3.
@@ -185,7 +195,7 @@ type ManagerStatus struct {
 	Settings *Settings `json:"settings,omitempty"`
 	// StrayFiles are files of databases outside the volumes of its pod, at most 20; absent below level 3.
 	StrayFiles []string `json:"strayFiles,omitempty"`
-	// Collation of its server; empty until it was read, and in releases before 0.3.0.
+	// Collation is the collation of its server; empty until it was read, and in releases before 0.3.0.
 	Collation string `json:"collation,omitempty"`
 	// Objects are the logins of its server; absent below level 2, and in standalone servers.
 	Objects *ServerObjects `json:"objects,omitempty"`
@@ -193,34 +203,36 @@ type ManagerStatus struct {
 	Keys *Keys `json:"keys,omitempty"`
 	// Encryption is nil unless the spec asks for some, and this is the primary or an instance.
 	Encryption *Encryption `json:"encryption,omitempty"`
-	// Diagnostics of the newest sp_server_diagnostics, if any.
+	// Diagnostics is the newest result of sp_server_diagnostics, or nil.
 	Diagnostics *Diagnostics `json:"diagnostics,omitempty"`
-	// HealthCheckOff: failed health checks do not kill its server; absent below level 3.
+	// HealthCheckOff is true if failed health checks do not kill its server; absent below level 3.
 	HealthCheckOff bool `json:"healthCheckOff,omitempty"`
-	// Uploading: files arrive for an import that has no object yet; absent in releases before 0.4.0.
+	// Uploading is true while files arrive for an import that has no object yet; absent in releases before 0.4.0.
 	Uploading bool `json:"uploading,omitempty"`
 	// Backlog is absent until it was read, and in releases before 0.4.0.
 	Backlog *Backlog `json:"backlog,omitempty"`
-	// Lag is the newest report of lag that it has got; absent below level 3.
+	// Lag is the newest lag report that it has received; absent below level 3.
 	Lag HeardLag `json:"lag,omitzero"`
-	// Change rises within one run whenever its server or this status differs in something that a pass acts on; see
-	// [Glance]. It is 0 if the manager does not count: below level 3, on a standalone server, and with
-	// renewSeconds above 2.
+	// Change rises within one run whenever its server or this status changes in a way that a pass acts on (see
+	// [ChangePoll]). It is 0 if the instance manager does not count changes: below level 3, on a standalone server, and
+	// with renewSeconds above 2.
 	Change int64 `json:"change,omitempty"`
 	// MeasuredAgo is the age of the newest reading of its server that Change covers.
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
 }
 
-// SuspendedForStop tells whether the replica's instance manager suspended this copy, and no person or FORCE did.
+// SuspendedForStop reports whether the replica's instance manager has suspended this copy for a stop, as opposed to a
+// person or a forced failover.
 func (r *Replica) SuspendedForStop(db Database) bool {
 	return (db.SuspendReason == SuspendedByUser || db.SuspendReason == SuspendedBeforeRestart) &&
 		slices.Contains(r.Manager.Suspended, db.Name)
 }
 
-// ServerStopping is the word of [Manager].Server for a server that is being stopped, or is about to be.
+// ServerStopping is the value of [ManagerStatus].Server while the server is being stopped, or is about to be.
 const ServerStopping = "stopping"
 
-// Diagnostics is one answer of sp_server_diagnostics (FG 6). State: 1 clean, 2 warning, 3 error.
+// Diagnostics is one result of sp_server_diagnostics (FG 6). A component's state is 1 for clean, 2 for warning, and 3
+// for error.
 type Diagnostics struct {
 	Ago             time.Duration `json:"ago"`
 	System          int           `json:"system"`
@@ -230,63 +242,70 @@ type Diagnostics struct {
 	Error           string        `json:"error,omitempty"`
 }
 
-// Local is what the replica says about itself.
+// Local is what a replica's own SQL Server reports about itself.
 type Local struct {
-	// At is the server's own clock at this reading: what is decided on it expires by the same clock (R5).
+	// At is the server's own clock at this reading. A statement that is based on the reading expires by the same clock
+	// (R5).
 	At    time.Time `json:"at,omitzero"`
 	Reach Reach     `json:"reach"`
 	Err   *Error    `json:"err,omitempty"`
-	// ServerName is @@SERVERNAME, Version the product version.
+	// ServerName is @@SERVERNAME, and Version is the product version.
 	ServerName string `json:"serverName,omitempty"`
 	Version    string `json:"version,omitempty"`
-	// Role: RoleNone when the server has no replica of the group.
+	// Role is RoleNone if the server has no replica of the group.
 	Role             Role   `json:"role,omitempty"`
 	GroupID          string `json:"groupID,omitempty"`
 	ReplicaID        string `json:"replicaID,omitempty"`
 	OperationalState string `json:"operationalState,omitempty"`
-	// FailoverWaits: the server is not PRIMARY, and an ALTER AVAILABILITY GROUP has been running for seconds.
+	// FailoverWaits is true if the server is not PRIMARY, and an ALTER AVAILABILITY GROUP has been running for seconds
+	// (see [LongAlter]).
 	FailoverWaits bool `json:"failoverWaits,omitempty"`
-	// Slow is set if the views of its databases take longer than a pass usually waits.
+	// Slow is set if reading the views of its databases takes longer than a pass usually waits.
 	Slow *RoleReading `json:"slow,omitempty"`
-	// PrimaryName is what dm_hadr_availability_group_states says: for people, never proof (FG 3.5).
+	// PrimaryName is the primary according to dm_hadr_availability_group_states. It is for people, and proves nothing
+	// (FG 3.5).
 	PrimaryName string `json:"primaryName,omitempty"`
-	// Sequence is availability_groups.sequence_number; 0 when unknown.
+	// Sequence is the configuration sequence number (availability_groups.sequence_number), or 0 if it is unknown.
 	Sequence int64 `json:"sequence,omitempty"`
 	// RequiredToCommit is REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT in this copy of the configuration.
 	RequiredToCommit int32 `json:"requiredToCommit"`
 	// Configured lists the replicas of this copy of the configuration, by server name.
 	Configured []ConfiguredReplica `json:"configured,omitempty"`
-	// WriteLease: remaining validity; LeaseEnabled false when the group has no external lease (47116).
-	LeaseEnabled   bool          `json:"leaseEnabled,omitempty"`
+	// LeaseEnabled is false if the group has no external write lease (Msg 47116).
+	LeaseEnabled bool `json:"leaseEnabled,omitempty"`
+	// LeaseRemaining is how long the write lease is still valid.
 	LeaseRemaining time.Duration `json:"leaseRemaining,omitempty"`
-	// CommitPendingFor is the age of a configuration commit in flight; 0 when none.
+	// CommitPendingFor is how long a change of the group's configuration has waited for its commit, or 0 if none waits.
 	CommitPendingFor time.Duration `json:"commitPendingFor,omitempty"`
-	// CommitWait is how long the oldest transaction that waits for secondaries has waited; 0 when none does.
+	// CommitWait is the longest time for which a transaction is now waiting for secondaries, or 0 if none waits.
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// LockWait is the same for requests that wait for a lock.
 	LockWait time.Duration `json:"lockWait,omitempty"`
 	Endpoint EndpointState `json:"endpoint,omitempty"`
-	// EndpointName and EndpointCertificate are its name and the certificate that it offers.
+	// EndpointName is the name of the mirroring endpoint, and EndpointCertificate is the certificate that it offers.
 	EndpointName        string     `json:"endpointName,omitempty"`
 	EndpointCertificate string     `json:"endpointCertificate,omitempty"`
 	EndpointCertExpiry  time.Time  `json:"endpointCertExpiry,omitempty"`
 	Databases           []Database `json:"databases,omitempty"`
-	// UserDatabases of the server, in the group or not.
+	// UserDatabases are all user databases of the server, in the group or not.
 	UserDatabases []UserDatabase `json:"userDatabases,omitempty"`
-	// HADR tells whether Always On is enabled; Express whether the edition can only be a witness.
-	HADR    bool `json:"hadr,omitempty"`
+	// HADR is true if Always On is enabled.
+	HADR bool `json:"hadr,omitempty"`
+	// Express is true if the edition can only be a witness.
 	Express bool `json:"express,omitempty"`
-	// External: the group's cluster type is EXTERNAL.
+	// External is true if the group's cluster type is EXTERNAL.
 	External bool `json:"external,omitempty"`
 }
 
-// LongAlter tells a FAILOVER that waits from a renewal of the write lease, which is the same command.
+// LongAlter is the running time from which an ALTER AVAILABILITY GROUP counts as a FAILOVER that waits. A renewal of
+// the write lease shows as the same command, but is shorter.
 const LongAlter = 4 * time.Second
 
-// Answered tells whether the replica answered about the group, and said its role.
+// Answered reports whether the server has responded, and reported its role in the group.
 func (l Local) Answered() bool { return l.Reach == ReachOK && l.Role != RoleUnknown }
 
-// RoleReading is what a server with slow views says at once. It only validates a whole reading: no rule rests on it.
+// RoleReading is what a server with slow views can report at once. It is only used to validate a complete reading, and
+// no rule is based on it.
 type RoleReading struct {
 	At       time.Time `json:"at,omitzero"`
 	Role     Role      `json:"role,omitempty"`
@@ -295,7 +314,8 @@ type RoleReading struct {
 	CommitWait time.Duration `json:"-"`
 }
 
-// RoleOnly tells whether the server responds, but counts as silent because its databases were not read.
+// RoleOnly reports whether the server has reported only its role. It counts as unreachable, because its databases were
+// not read.
 func (l Local) RoleOnly() bool { return l.Slow != nil && l.Reach != ReachOK }
 
 // ConfiguredReplica is one row of sys.availability_replicas.
@@ -304,7 +324,7 @@ type ConfiguredReplica struct {
 	Mode     Mode   `json:"mode"`
 	URL      string `json:"url,omitempty"`
 	Readable bool   `json:"readable,omitempty"`
-	// IntentOnly: a readable secondary accepts only connections with a read-only intent.
+	// IntentOnly is true if a readable secondary accepts only connections with a read-only intent.
 	IntentOnly bool `json:"intentOnly,omitempty"`
 }
 
@@ -312,36 +332,37 @@ type ConfiguredReplica struct {
 type UserDatabase struct {
 	Name  string        `json:"name"`
 	State DatabaseState `json:"state,omitempty"`
-	// Full: the recovery model is FULL.
+	// Full is true if the recovery model is FULL.
 	Full bool `json:"full,omitempty"`
-	// LogChain: a full backup has begun a chain of log backups (last_log_backup_lsn is set).
+	// LogChain is true if a full backup has begun a chain of log backups (last_log_backup_lsn is set).
 	LogChain bool `json:"logChain,omitempty"`
-	// Grouped: it belongs to an availability group on this server.
+	// Grouped is true if the database belongs to an availability group on this server.
 	Grouped bool `json:"grouped,omitempty"`
-	// MultiUser: everybody may use and change it, which installers and restores often change for a while.
+	// MultiUser is true if all users may use and change the database. Installers and restores often restrict that for a
+	// while.
 	MultiUser bool `json:"multiUser,omitempty"`
-	// AgeMinutes since it was created or restored on this server.
+	// AgeMinutes is the time since the database was created or restored on this server.
 	AgeMinutes int64 `json:"ageMinutes,omitempty"`
 }
 
-// Remote is what the present primary says about the replica.
+// Remote is what the current primary reports about a replica.
 type Remote struct {
 	Connected        bool   `json:"connected"`
 	Role             Role   `json:"role,omitempty"`
 	Health           string `json:"health,omitempty"` // HEALTHY, PARTIALLY_HEALTHY, NOT_HEALTHY
 	LastConnectError int32  `json:"lastConnectError,omitempty"`
 	LastConnectText  string `json:"lastConnectText,omitempty"`
-	// Seeding: a database is being copied there. SeededBytes is how far that is, in all databases, SeedingSize how
-	// much they have.
+	// Seeding is true while a database is being copied to the replica. SeededBytes is the progress over all databases,
+	// and SeedingSize is their total size.
 	Seeding     bool  `json:"seeding,omitempty"`
 	SeededBytes int64 `json:"seededBytes,omitempty"`
 	SeedingSize int64 `json:"seedingSize,omitempty"`
-	// SeedingFailed names the databases whose newest seeding to this replica has failed for good.
+	// SeedingFailed names the databases whose newest seeding to this replica has failed permanently.
 	SeedingFailed []string   `json:"seedingFailed,omitempty"`
 	Databases     []Database `json:"databases,omitempty"`
 }
 
-// Database is one copy.
+// Database is the state of one copy: a database of the group on one replica.
 type Database struct {
 	Name          string        `json:"name"`
 	State         DatabaseState `json:"state,omitempty"`
@@ -350,27 +371,28 @@ type Database struct {
 	FailoverReady bool          `json:"failoverReady,omitempty"`
 	Suspended     bool          `json:"suspended,omitempty"`
 	SuspendReason string        `json:"suspendReason,omitempty"`
-	// HardenedLSN is numeric(25,0) as decimal text; compare with CompareLSN.
+	// HardenedLSN is the end of the transaction log on disk, a numeric(25,0) as decimal text. Compare it with
+	// [CompareLSN].
 	HardenedLSN  string `json:"hardenedLSN,omitempty"`
 	RecoveryFork string `json:"recoveryFork,omitempty"`
 	SendQueueKB  int64  `json:"sendQueueKB,omitempty"`
 	RedoQueueKB  int64  `json:"redoQueueKB,omitempty"`
 	LagSeconds   int64  `json:"lagSeconds,omitempty"`
-	// LagUnknown: the server did not say how far the copy is behind; LagSeconds is then no number.
+	// LagUnknown is true if the server did not report how far the copy is behind. LagSeconds then means nothing.
 	LagUnknown bool `json:"lagUnknown,omitempty"`
-	// RedoRateKB is per second, or 0. RedoUnknown: the server did not report the redo queue.
-	RedoRateKB  int64 `json:"redoRateKB,omitempty"`
-	RedoUnknown bool  `json:"redoUnknown,omitempty"`
+	// RedoRateKB is the speed of redo per second, or 0.
+	RedoRateKB int64 `json:"redoRateKB,omitempty"`
+	// RedoUnknown is true if the server did not report the redo queue.
+	RedoUnknown bool `json:"redoUnknown,omitempty"`
 	// BackedUpLSN is where the last log backup ended, as far as this copy knows. Only a local copy has it.
 	BackedUpLSN string `json:"backedUpLSN,omitempty"`
 }
 
-// NotOnline tells whether the server shows another state than ONLINE.
+// NotOnline reports whether the database is known to be in a state other than ONLINE.
 func (d Database) NotOnline() bool { return d.State != DatabaseOnline && d.State != DatabaseUnknown }
 
-// WorstLag is how far a replica is behind by the primary's words about its copies: the
-// worst of them, unknown when one of them is or when there is none. A bound on the loss
-// is compared with it, and people are shown it.
+// WorstLag returns the largest lag among a replica's copies, as the primary reports them. The lag is unknown if that of
+// any copy is, or if there are no copies. It is shown to people, and compared with the limit for data loss.
 func WorstLag(copies []Database) (seconds int64, known bool) {
 	for _, d := range copies {
 		if d.LagUnknown {
@@ -383,7 +405,7 @@ func WorstLag(copies []Database) (seconds int64, known bool) {
 	return seconds, len(copies) > 0
 }
 
-// Primaries lists the replicas that say PRIMARY.
+// Primaries returns the names of the replicas that report the role PRIMARY.
 func (s Snapshot) Primaries() []string {
 	var names []string
 	for _, r := range s.Replicas {
@@ -395,21 +417,21 @@ func (s Snapshot) Primaries() []string {
 	return names
 }
 
-// Partial tells whether a replica has said only its role.
+// Partial reports whether any replica has reported only its role.
 func (s Snapshot) Partial() bool {
 	return slices.ContainsFunc(s.Replicas, func(r Replica) bool { return r.Local.RoleOnly() })
 }
 
-// HighestSwaps is the highest count of swaps that any manager has seen.
+// HighestSwaps returns the highest count of changes of the Lease that any responding instance manager has seen.
 func (s Snapshot) HighestSwaps() int64 {
-	var n int64
+	var highest int64
 	for i := range s.Replicas {
-		if m := s.Replicas[i].Manager; m.Reach == ReachOK {
-			n = max(n, m.HighestSwaps)
+		if manager := s.Replicas[i].Manager; manager.Reach == ReachOK {
+			highest = max(highest, manager.HighestSwaps)
 		}
 	}
 
-	return n
+	return highest
 }
 
 // Find returns the replica of that name, or nil.
@@ -423,30 +445,15 @@ func (s *Snapshot) Find(name string) *Replica {
 	return nil
 }
 
-// CompareLSN orders two LSNs given as decimal text; an empty one is lowest.
+// CompareLSN compares two LSNs that are given as decimal text, and returns -1, 0 or 1. An empty one is the lowest.
 func CompareLSN(a, b string) int {
-	trim := func(s string) string {
-		for len(s) > 0 && s[0] == '0' {
-			s = s[1:]
-		}
+	a = strings.TrimLeft(a, "0")
+	b = strings.TrimLeft(b, "0")
 
-		return s
+	// Without leading zeros, the number with more digits is the larger one.
+	if len(a) != len(b) {
+		return cmp.Compare(len(a), len(b))
 	}
 
-	a = trim(a)
-	b = trim(b)
-	switch {
-	case len(a) != len(b):
-		if len(a) < len(b) {
-			return -1
-		}
-
-		return 1
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-
-	return 0
+	return strings.Compare(a, b)
 }

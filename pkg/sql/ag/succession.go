@@ -8,24 +8,23 @@ import (
 	"time"
 )
 
-// Succession records which primary continued which, and from where in the log. Backups need it to
-// continue through a failover.
-// No decision about roles reads it.
+// Succession records which primary followed which, and from which position in the transaction log. Backups need it to
+// continue through a failover. No decision about roles reads it.
 type Succession struct {
-	// Epoch and Holder, a [Run.Identity], name the grant for which it holds. Older releases leave it
-	// unchanged when they grant.
+	// Epoch and Holder, a [Run.Identity], name the grant that the note describes. Older releases leave the note
+	// unchanged when they grant the Lease.
 	Epoch  int64  `json:"epoch"`
 	Holder string `json:"holder,omitempty"`
-	// Previous is the newest earlier epoch that is not proven to have had no primary.
+	// Previous is the newest earlier epoch that may have had a primary.
 	Previous int64 `json:"previous,omitempty"`
-	// Starts are those of the last few epochs that may have had a primary, the oldest first.
+	// Starts describe the last few epochs that may have had a primary, the oldest first.
 	Starts []TermStart `json:"starts,omitempty"`
 }
 
-// TermStart is what a replica had before it became the primary of an epoch.
+// TermStart is the state of a replica just before it became the primary of an epoch.
 type TermStart struct {
 	Epoch int64 `json:"epoch" keep:"id"`
-	// Previous is the epoch whose log it had up to Positions, or zero if that is unproven.
+	// Previous is the epoch whose transaction log the replica had up to Positions, or zero if that is not proven.
 	Previous int64  `json:"previous,omitempty"`
 	Replica  string `json:"replica"`
 	// Sequence is its sequence number before the promotion, or zero if it was PRIMARY already.
@@ -37,13 +36,14 @@ type TermStart struct {
 	Positions Positions `json:"positions,omitempty"`
 }
 
-// Succession returns a copy of the note for the present grant, and whether there is one. Without one it knows only that
-// no primary can lie between two consecutive epochs.
+// Succession returns a copy of the succession that is noted for the current grant, and whether there is one. Without
+// such a note, the result says only that no primary can lie between two consecutive epochs.
 func (a Authority) Succession() (Succession, bool) {
 	if a.Notes != nil {
-		if s := a.Notes.Succession; s.Epoch == a.Epoch && s.Holder == a.Holder.Identity() {
-			s.Starts = slices.Clone(s.Starts)
-			return s, true
+		noted := a.Notes.Succession
+		if noted.Epoch == a.Epoch && noted.Holder == a.Holder.Identity() {
+			noted.Starts = slices.Clone(noted.Starts)
+			return noted, true
 		}
 	}
 
@@ -59,13 +59,14 @@ func (s Succession) Start(epoch int64) (TermStart, bool) {
 	return TermStart{}, false
 }
 
-// Positions has an LSN for each database: a [Position] after the other. It is one text with hashes for names, because
-// each renewal of the Lease carries it.
+// Positions has an LSN for each database, as a concatenation of [Position] entries. It is one text with hashes in place
+// of names, to keep it small, because each renewal of the Lease carries it.
 type Positions string
 
-// Position is the entry of one database, of at most 35 bytes.
+// Position returns the entry of one database, which has at most 35 bytes.
 func Position(database, lsn string) Positions { return Positions(positionKey(database) + lsn + ",") }
 
+// positionKey returns the text that precedes a database's LSN in [Positions]: a short hash of its name, and "=".
 func positionKey(database string) string {
 	sum := sha256.Sum256([]byte(database))
 	return base64.RawURLEncoding.EncodeToString(sum[:6]) + "="

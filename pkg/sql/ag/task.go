@@ -8,16 +8,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// Task is work on its own server that an instance manager is asked for. The caller sends
-// the same document again until the answer is final. Every step looks at the server first,
-// so that nothing about a task has to outlive the manager: it is sent again, to whom it
-// then concerns.
+// Task is work that an instance manager is asked to do on its own server. The caller repeats the same request until the
+// answer is final. Every step checks the server's state first, so nothing about a task has to outlive the instance
+// manager: the caller sends it again, to the replica that it then concerns.
 type Task struct {
-	// ID names the task: the same one is not begun twice at a time.
+	// ID identifies the task. Only one task with that ID runs at a time.
 	ID    string   `json:"id"`
 	Kind  TaskKind `json:"kind"`
 	AGUID string   `json:"agUID"`
-	// Epoch of the Lease's record on which the task rests.
+	// Epoch is the epoch of the Lease in which the task was requested.
 	Epoch    int64         `json:"epoch"`
 	Member   *MemberTask   `json:"member,omitempty"`
 	Database *DatabaseTask `json:"database,omitempty"`
@@ -46,10 +45,10 @@ type TaskKind string
 const (
 	// TaskMember makes the server a member of a group.
 	TaskMember TaskKind = "member"
-	// TaskDatabase brings a database into the group, on its primary, or makes way for it elsewhere.
+	// TaskDatabase adds a database to the group, on the primary. On a secondary, it makes room for the copy.
 	TaskDatabase TaskKind = "database"
-	// TaskStepAside has the primary go on without a secondary that is about to stop. That one's
-	// manager asks.
+	// TaskStepAside makes the primary commit without a secondary that is about to stop. That secondary's instance
+	// manager sends it.
 	TaskStepAside TaskKind = "step-aside"
 	// TaskObjects compares logins and jobs with the primary's at once. It fails when some differ afterwards.
 	TaskObjects TaskKind = "objects"
@@ -89,88 +88,92 @@ type NamedBackupTask struct {
 	Release bool `json:"release,omitempty"`
 }
 
-// AsideTask names the secondary.
+// AsideTask names the secondary of a [TaskStepAside].
 type AsideTask struct {
 	Replica string `json:"replica"`
-	// Leaves: it is not to be synchronous any more, so that the primary's aim counts without it too.
+	// Leaves is true if the replica will no longer be synchronous, so that the primary computes its target k without it
+	// too.
 	Leaves bool `json:"leaves,omitempty"`
 }
 
-// MemberTask makes the server the first replica of a new group, or joins one whose
-// primary lists it already.
+// MemberTask makes the server the first replica of a new group, or joins it to a group whose primary already lists it.
 type MemberTask struct {
 	Group    string `json:"group"`
 	External bool   `json:"external,omitempty"`
-	// Create: the group is made here. LeaseSeconds is its write lease.
+	// Create is true if the group is created on this server. LeaseSeconds is then the duration of its write lease.
 	Create       bool  `json:"create,omitempty"`
 	LeaseSeconds int64 `json:"leaseSeconds,omitempty"`
-	// Contained: the group has its own master and msdb.
+	// Contained is true if the group has its own master and msdb.
 	Contained bool `json:"contained,omitempty"`
 	// Replica is this server, as the configuration lists it.
 	Replica ConfiguredReplica `json:"replica"`
-	// FromStore are restored from the backup store, if the server lacks them. NoSeeding: the group may
-	// not create databases here.
+	// FromStore are the databases to restore from the backup store, if the server lacks them.
 	FromStore []WantedCopy `json:"fromStore,omitempty"`
-	NoSeeding bool         `json:"noSeeding,omitempty"`
+	// NoSeeding is true if the group may not create databases on this server.
+	NoSeeding bool `json:"noSeeding,omitempty"`
 }
 
-// DatabaseTask brings a database into the group. Its name is compared as the server does.
+// DatabaseTask adds a database to the group. Its name is compared in the way that the server compares names.
 type DatabaseTask struct {
 	Group string `json:"group"`
 	Name  string `json:"name"`
-	// Copy: the server is a secondary, and what it has of that name outside the group keeps
-	// the copy of the primary's database from coming.
+	// Copy is true if the server is a secondary, where a database of that name outside the group blocks the copy of the
+	// primary's database.
 	Copy bool `json:"copy,omitempty"`
-	// Collation of a database that is created; empty is the server's.
+	// Collation is the collation of a database that is created. Empty means the server's.
 	Collation string `json:"collation,omitempty"`
-	// Outside: the database stays outside the group until a person adds it. Without a group all do.
+	// Outside is true if the database stays outside the group until a person adds it. Without a group, all databases
+	// do.
 	Outside bool `json:"outside,omitempty"`
-	// Agreed: a person has asked for the database by name. It joins whatever that costs, and is created again where it
-	// was dropped.
+	// Agreed is true if a person has requested the database by name. It then joins whatever that costs, and is
+	// recreated if it was dropped.
 	Agreed bool `json:"agreed,omitempty"`
-	// Imported: the database came from another server, so its differences include what it has kept from there.
+	// Imported is true if the database came from another server. Its differences then include what it has kept from
+	// there.
 	Imported bool `json:"imported,omitempty"`
-	// Object: a SQLServerDatabase declares it. The answer then tells what the database has recorded of init scripts.
+	// Object is true if a SQLServerDatabase declares it. The answer then has what the database has recorded of init
+	// scripts.
 	Object bool `json:"object,omitempty"`
-	// Keyed: it declares a master key too. The answer then tells about that key.
+	// Keyed is true if that object declares a master key too. The answer then describes that key.
 	Keyed bool `json:"keyed,omitempty"`
-	// Seen: the caller has seen the database on a server before.
+	// Seen is true if the caller has seen the database on a server before.
 	Seen bool `json:"seen,omitempty"`
-	// Delete: it is taken out of the group and dropped, once it is not in use.
+	// Delete removes the database from the group and drops it, once it is not in use.
 	Delete bool `json:"delete,omitempty"`
 }
 
-// TaskState tells how far a task is.
+// TaskState says whether a task is running, or how it has ended.
 type TaskState string
 
 const (
 	TaskRunning TaskState = "Running"
 	TaskDone    TaskState = "Done"
 	TaskFailed  TaskState = "Failed"
-	// TaskRefused: nothing was begun; Error says why.
+	// TaskRefused means that nothing was begun. The answer's Error says why.
 	TaskRefused TaskState = "Refused"
 )
 
 // StepBeginning is the step of a task that has not found anything to do yet.
 const StepBeginning = "beginning"
 
-// TaskAnswer is what a manager answers at once, however long the task takes.
+// TaskAnswer is the progress or the result of a task. The instance manager returns it at once, however long the task
+// takes.
 type TaskAnswer struct {
 	State TaskState `json:"state"`
-	// Step that is under way, for people.
+	// Step describes the current step for people.
 	Step string `json:"step,omitempty"`
-	// Percent of it, where that is known.
+	// Percent is the progress of that step, if it is known.
 	Percent int `json:"percent,omitempty"`
-	// Differences are what a database has otherwise than its declaration says.
+	// Differences describe how a database differs from its declaration.
 	Differences []string `json:"differences,omitempty"`
-	// Backup is a file that the task has left on the data volume, because there is no other
-	// one from which the log can be followed.
+	// Backup is a file that the task has left on the data volume, because the log chain has no other backup to start
+	// from.
 	Backup string `json:"backup,omitempty"`
-	// Restore is how far a restore has come.
+	// Restore is the progress of a restore.
 	Restore *backup.RestoreReport `json:"restore,omitempty"`
-	// Replace is how far a replacement has come.
+	// Replace is the progress of a replacement.
 	Replace *ReplaceReport `json:"replace,omitempty"`
-	// Recovery is how far the recovery of the whole server has come.
+	// Recovery is the progress of the recovery of the whole server.
 	Recovery *backup.RecoveryReport `json:"recovery,omitempty"`
 	// Advances rises while the checks of a restore test make progress.
 	Advances int64 `json:"advances,omitempty"`
@@ -179,46 +182,49 @@ type TaskAnswer struct {
 	Proofs   []backup.Proof    `json:"proofs,omitempty"`
 	// TotalDatabases also counts those that are not testable. It is zero before release 0.4.
 	TotalDatabases int `json:"totalDatabases,omitempty"`
-	// Beside is true if the database of a database task is a restored copy to look at (see [RestoreBeside]).
+	// Beside is true if the database of a database task is a restored copy for inspection (see [RestoreBeside]).
 	Beside bool `json:"beside,omitempty"`
 	// Init is what the database of a task has recorded of its init scripts.
 	Init *InitReport `json:"init,omitempty"`
 	// Certificate is what an export has read.
 	Certificate *CertificateTask `json:"certificate,omitempty"`
-	// MasterKey is that of the database of a task.
+	// MasterKey describes the master key of the task's database.
 	MasterKey *MasterKeyReport `json:"masterKey,omitempty"`
-	// Login is what a task about one has found.
+	// Login is the result of a login task.
 	Login *LoginResult `json:"login,omitempty"`
 	Error *Error       `json:"error,omitempty"`
 }
 
-// ErrPerson is the kind of an error that only a person can solve. Its message begins with the
-// reason, as conditions spell it: a status has one text for both (see [PersonNeeded]).
+// ErrPerson is the kind of an error that only a person can solve. Its message begins with the reason, as conditions
+// spell it, because a status has only one text for both (see [PersonNeeded]).
 const ErrPerson ErrorKind = "Person"
 
-// Reasons for which a database waits for a person.
+// The reasons for which a database needs action by a person.
 const (
 	ReasonJoinNeedsConsent = "JoinNeedsConsent"
 	ReasonCopyInTheWay     = "CopyInTheWay"
-	// ReasonRemoved and ReasonDropped: a person did that, and it stays so until a person asks for the database.
+	// ReasonRemoved and ReasonDropped mean that a person has removed the database from the group, or dropped it. That
+	// is not undone until a person requests the database.
 	ReasonRemoved = "Removed"
 	ReasonDropped = "Dropped"
-	// ReasonHistoryUnknown: there may have been such a database, which a person has dropped.
+	// ReasonHistoryUnknown means that there may have been such a database, which a person has dropped.
 	ReasonHistoryUnknown = "HistoryUnknown"
-	// ReasonOnAnotherReplica: a database of that name is on another replica, outside the group, and not on the primary.
+	// ReasonOnAnotherReplica means that a database of that name is on another replica, outside the group, and not on
+	// the primary.
 	ReasonOnAnotherReplica = "OnAnotherReplica"
-	// ReasonInUse: a database is not dropped while it is in use.
+	// ReasonInUse means that a database is not dropped, because it is in use.
 	ReasonInUse = "InUse"
-	// ReasonNoSpace: the volume has no room for the backup that a database needs first.
+	// ReasonNoSpace means that the volume has no room for the backup that a database needs first.
 	ReasonNoSpace = "NoSpace"
 )
 
-// NeedPerson is an error that only a person can solve.
+// NeedPerson returns an error that only a person can solve.
 func NeedPerson(reason, format string, args ...any) *Error {
 	return &Error{Kind: ErrPerson, Message: reason + ": " + fmt.Sprintf(format, args...)}
 }
 
-// PersonNeeded takes the recorded text of such an error apart; the reason of any other is empty.
+// PersonNeeded splits the text of an error from [NeedPerson] into its reason and its message. For any other text, the
+// reason is empty.
 func PersonNeeded(text string) (reason, message string) {
 	if before, after, _ := strings.Cut(text, ": "); NeedsPerson(before) {
 		return before, after

@@ -5,12 +5,11 @@ import (
 	"io"
 )
 
-// TaskInit creates a database and runs its init scripts, or looks at how far they came. [Task.Database]
-// names the database.
+// TaskInit creates a database and runs its init scripts, or reports their progress. [Task.Database] names the database.
 // It is a kind of its own so that an older instance manager refuses it, instead of creating an empty database.
 const TaskInit TaskKind = "init"
 
-// InitTask only looks, unless it has Scripts or Drop.
+// InitTask has the parameters of [TaskInit]. Without Scripts or Drop, the task only reports.
 type InitTask struct {
 	// Run identifies the run of the scripts.
 	Run string `json:"run"`
@@ -34,15 +33,15 @@ func (InitScript) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") 
 type InitState string
 
 const (
-	// InitAbsent: there is no such database.
+	// InitAbsent means that there is no such database.
 	InitAbsent InitState = "absent"
-	// InitForeign: the database was not created for scripts.
+	// InitForeign means that the database was not created for init scripts.
 	InitForeign InitState = "foreign"
-	// InitUnfinished: the operator has created it, and a script has failed or was interrupted.
+	// InitUnfinished means that the operator has created the database, and a script has failed or was interrupted.
 	InitUnfinished InitState = "unfinished"
-	// InitKept: the scripts did not finish, and the database was then adopted, added to a group, or restored.
+	// InitKept means that the scripts did not finish, and the database was then adopted, added to a group, or restored.
 	InitKept InitState = "kept"
-	// InitFinished: all scripts have ended.
+	// InitFinished means that all scripts have ended.
 	InitFinished InitState = "finished"
 )
 
@@ -54,16 +53,16 @@ type InitReport struct {
 	Digests []string `json:"digests,omitempty"`
 	Started int      `json:"started,omitempty"`
 	Ended   int      `json:"ended,omitempty"`
-	// Failure is that of the last script that has started. It is nil if the script was interrupted.
+	// Failure is the failure of the last script that has started. It is nil if the script was interrupted.
 	Failure *InitFailure `json:"failure,omitempty"`
 	// Empty is true for an [InitForeign] database without a table or any other object of a user.
 	Empty bool `json:"empty,omitempty"`
 }
 
-// InitFailure has no text, because the messages of SQL Server can quote the script.
+// InitFailure says why an init script has failed. It has no text, because SQL Server's messages can quote the script.
 type InitFailure struct {
 	Cause InitCause `json:"cause"`
-	// Line of the script, and Msg of SQL Server; 0 if there is none.
+	// Line is the line of the script, and Msg is SQL Server's error number. Each is 0 if there is none.
 	Line int   `json:"line,omitempty"`
 	Msg  int32 `json:"msg,omitempty"`
 }
@@ -72,16 +71,16 @@ type InitFailure struct {
 type InitCause string
 
 const (
-	// InitError: SQL Server answered with an error.
+	// InitError means that SQL Server has returned an error.
 	InitError InitCause = "error"
-	// InitOpenTransaction: the script ended inside a transaction, which was rolled back.
+	// InitOpenTransaction means that the script ended inside a transaction, which was rolled back.
 	InitOpenTransaction InitCause = "transaction"
-	// InitNotExecuted: the script ended in a session that executes nothing, as after SET NOEXEC ON.
+	// InitNotExecuted means that the script ended in a session that executes nothing, as after SET NOEXEC ON.
 	InitNotExecuted InitCause = "noexec"
-	// InitTimeout: the script ran for too long.
+	// InitTimeout means that the script ran for too long.
 	InitTimeout InitCause = "timeout"
-	// InitNoMasterKey: the master key was not created, so no script has started.
+	// InitNoMasterKey means that the master key was not created, so no script has started.
 	InitNoMasterKey InitCause = "masterkey"
-	// InitUnrecorded: the database refused the record of the script's end.
+	// InitUnrecorded means that the end of the script could not be recorded in the database.
 	InitUnrecorded InitCause = "unrecorded"
 )

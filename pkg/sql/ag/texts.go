@@ -2,12 +2,12 @@ package ag
 
 import "strings"
 
-// Texts that look like prose and are values: another process, perhaps of another release,
-// compares them, or finds them stored. They never change. New meanings get new values, and
-// readers of a value that they do not know take the careful way.
+// The texts in this file look like prose, but are values. Other processes, perhaps of another release, compare them or
+// find them stored, so they never change. A new meaning gets a new value, and a reader that does not know a value makes
+// the safest assumption.
 
-// Kinds of a role change in status.history. What is forced may have lost commits, and keeps
-// copies that may hold them from being discarded.
+// The kinds of a role change in status.history. A forced one may have lost commits, so the copies that may still hold
+// them are not discarded.
 const (
 	ChangeBootstrap = "bootstrap"
 	ChangePlanned   = "planned"
@@ -16,13 +16,13 @@ const (
 	ChangeManual    = "manual"
 )
 
-// Results of a role change in status.history; an aborted move has led back to where it began.
+// The results of a role change in status.history. After an aborted switchover, the old primary is the primary again.
 const (
 	ChangeDone    = "done"
 	ChangeAborted = "aborted"
 )
 
-// StateFenced is the state of a replica that is kept out and whose server no longer answers.
+// StateFenced is the state of a fenced replica whose server no longer responds.
 const StateFenced = "fenced"
 
 // What a promotion of a replica would cost, in ifPromoted of status -o json.
@@ -33,13 +33,13 @@ const (
 	IfPromotedNever   = "never"
 )
 
-// FailoverArmed is the first word of automaticFailover in status -o json while a failover would happen by itself.
+// FailoverArmed is the first word of automaticFailover in status -o json while an automatic failover is possible.
 const FailoverArmed = "armed"
 
-// ruleSeparator ends the rule at the beginning of a failoverRefusal: "R13: no answer".
+// ruleSeparator follows the rule at the beginning of a failoverRefusal: "R13: no answer".
 const ruleSeparator = ": "
 
-// RefusalText is a failoverRefusal: the rule, if one refuses, and why.
+// RefusalText returns the text of a failoverRefusal: the rule that refuses, if there is one, and the reason.
 func RefusalText(rule Rule, why string) string {
 	if rule == "" {
 		return why
@@ -48,7 +48,7 @@ func RefusalText(rule Rule, why string) string {
 	return string(rule) + ruleSeparator + why
 }
 
-// SplitRefusal is the way back from [RefusalText]. The rule is empty where the text names none.
+// SplitRefusal is the inverse of [RefusalText]. The rule is empty if the text names none.
 func SplitRefusal(text string) (rule Rule, why string) {
 	before, after, found := strings.Cut(text, ruleSeparator)
 	if !found || !isRule(before) {
@@ -58,7 +58,7 @@ func SplitRefusal(text string) (rule Rule, why string) {
 	return Rule(before), after
 }
 
-// isRule: R and a number.
+// isRule reports whether s is the letter R followed by a number.
 func isRule(s string) bool {
 	digits, found := strings.CutPrefix(s, "R")
 	return found && digits != "" && strings.Trim(digits, "0123456789") == ""

@@ -11,7 +11,7 @@ type Users struct {
 // DatabaseOrphans are the users of one database whose login the server does not have.
 type DatabaseOrphans struct {
 	Database string `json:"database"`
-	// Users are the first ones, and Count is the number of all.
+	// Users are the first of those users, and Count is the number of all.
 	Users []Orphan `json:"users"`
 	Count int      `json:"count"`
 }
@@ -19,6 +19,6 @@ type DatabaseOrphans struct {
 // Orphan is a user without a login.
 type Orphan struct {
 	User string `json:"user"`
-	// Login has the user's name and another SID; empty if there is none.
+	// Login is a login that has the user's name but a different SID, or "" if there is none.
 	Login string `json:"login,omitempty"`
 }

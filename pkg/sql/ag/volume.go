@@ -6,13 +6,13 @@ type VolumeLoss string
 
 const (
 	VolumePresent VolumeLoss = ""
-	// VolumeDeleting: the PVC is being deleted. Kubernetes keeps the volume as long as the pod exists.
+	// VolumeDeleting means that the PVC is being deleted. Kubernetes keeps the volume as long as the pod exists.
 	VolumeDeleting VolumeLoss = "Deleting"
-	// VolumeDeleted: there is no PVC.
+	// VolumeDeleted means that there is no PVC.
 	VolumeDeleted VolumeLoss = "Deleted"
-	// VolumeUnbound: the PVC has the phase Lost, because its PersistentVolume no longer exists.
+	// VolumeUnbound means that the PVC has the phase Lost, because its PersistentVolume no longer exists.
 	VolumeUnbound VolumeLoss = "Unbound"
-	// VolumeNodeGone: the volume is local to a node that no longer exists.
+	// VolumeNodeGone means that the volume is local to a node that no longer exists.
 	VolumeNodeGone VolumeLoss = "NodeGone"
 )
 

@@ -22,10 +22,10 @@ type VolumeUse struct {
 	AwaitedBytes int64 `json:"awaitedBytes,omitempty"`
 }
 
-// SizeBytes is what the server can use in all.
+// SizeBytes returns how much the server can use in total.
 func (u VolumeUse) SizeBytes() int64 { return u.UsedBytes + u.AvailableBytes }
 
-// Percent is the used part of SizeBytes, as df computes it: at 100 nothing can be written.
+// Percent returns the used part of SizeBytes, as df computes it. At 100, nothing can be written.
 func (u VolumeUse) Percent() float64 {
 	return 100 * float64(u.UsedBytes) / float64(max(u.SizeBytes(), 1))
 }
@@ -33,8 +33,8 @@ func (u VolumeUse) Percent() float64 {
 // Full reports whether a database file may be unable to grow. Files grow in steps, by default of 64 MB, so the last
 // blocks are rarely used.
 func (u VolumeUse) Full() bool {
-	const step = 64 << 20
-	return u.Percent() >= 99 || (u.Percent() >= 90 && u.AvailableBytes < step)
+	const growthStep = 64 << 20
+	return u.Percent() >= 99 || (u.Percent() >= 90 && u.AvailableBytes < growthStep)
 }
 
 // FullIn returns the time from now until the volume is full at its current rate. It returns false if there is no
@@ -45,5 +45,7 @@ func (u VolumeUse) FullIn() (time.Duration, bool) {
 		return 0, false
 	}
 
-	return max(time.Duration(float64(u.AvailableBytes)/u.BytesPerSecond*float64(time.Second))-u.Ago, 0), true
+	fromMeasurement := time.Duration(float64(u.AvailableBytes) / u.BytesPerSecond * float64(time.Second))
+
+	return max(fromMeasurement-u.Ago, 0), true
 }

@@ -2,54 +2,55 @@ package ag
 
 import "time"
 
-// Clock is the observer's monotonic clock around one pass, as time since the process
-// started: Began before the first read of the pass, Ended after the last. What was
-// first seen in a pass counts from Ended; how long it has been so is Began minus that.
-// So no elapsed time is ever overstated, and no two machines' clocks are compared.
+// Clock has two readings of the observer's monotonic clock, as time since the process started. Began is taken before
+// the first read of a pass, and Ended after the last.
+//
+// Whatever a pass sees first is dated with its Ended, and a later pass computes the age from its own Began. So an
+// elapsed time is never overstated, and the clocks of two machines are never compared.
 type Clock struct {
 	Began time.Duration `json:"began"`
 	Ended time.Duration `json:"ended"`
 }
 
-// Watch is what this process has seen with its own monotonic clock. It is kept in the
-// process from pass to pass and never persisted: after a restart it is empty, and only
-// time is lost.
+// Watch is what this process has seen, and since when by its own monotonic [Clock]. It is kept from pass to pass, and
+// never stored. After a restart it is empty, which only makes the waits start again.
 type Watch struct {
-	// Renewals is the Lease's renewal text of Epoch and Seen when it was first seen.
+	// Renewals and Epoch are the values last read from the Lease, and Seen is when they were first seen.
 	Renewals string        `json:"renewals,omitempty"`
 	Epoch    int64         `json:"epoch,omitempty"`
 	Seen     time.Duration `json:"seen,omitempty"`
-	// Reads of the Lease in a row that have found Renewals.
+	// Reads are the consecutive reads of the Lease that have found this value of Renewals.
 	Reads Reads `json:"reads,omitzero"`
-	// Unfenced is when each entry of Authority.Unfenced was first seen, by epoch, and the start of its wait.
+	// Unfenced has, for each entry of Authority.Unfenced, when it was first seen and when its failover wait began.
 	Unfenced []Sighting `json:"unfenced,omitempty"`
-	// Operation is "<id>/<phase>/<epoch>" of the operation in flight, OperationSeen when it was first seen.
-	Operation      string        `json:"operation,omitempty"`
+	// Operation is "<id>/<phase>/<epoch>" of the operation in progress.
+	Operation string `json:"operation,omitempty"`
+	// OperationSeen is when the operation was first seen, and OperationPhase is when its current phase was.
 	OperationSeen  time.Duration `json:"operationSeen,omitempty"`
 	OperationPhase time.Duration `json:"operationPhase,omitempty"`
-	// Offline is when the old primary of the operation in flight was first seen to be offline; 0 when not yet.
+	// Offline is when the old primary of that operation was first seen offline, or 0.
 	Offline time.Duration `json:"offline,omitempty"`
-	// Promotion is how far the target of the present phase promoting is.
+	// Promotion is the progress of the target in the current [PhasePromoting].
 	Promotion PromotionSighting `json:"promotion,omitzero"`
-	// Timeouts are the promotions that ran out of time since there last was a primary.
+	// Timeouts counts the promotions that have run out of time since the group last had a primary.
 	Timeouts PromotionTimeouts `json:"timeouts,omitzero"`
-	// Lags is how far each replica was behind when the primary last said so.
+	// Lags has the lag of each replica, as the primary last reported it.
 	Lags []LagSighting `json:"lags,omitempty"`
-	// Seedings is when the seeding of each replica was last seen to go on.
+	// Seedings has, for each replica, when its seeding last made progress.
 	Seedings []SeedingSighting `json:"seedings,omitempty"`
-	// Recoveries is when the recovery of each replica's copies last went on.
+	// Recoveries has, for each replica, when the recovery of its copies last made progress.
 	Recoveries []RecoverySighting `json:"recoveries,omitempty"`
-	// NotWriting is when the primary was first not seen as such since it last was; 0 while it
-	// is. Died: what was seen then was the proof of its death.
+	// NotWriting is since when the primary is no longer seen as the primary, or 0 while it is.
 	NotWriting time.Duration `json:"notWriting,omitempty"`
-	Died       bool          `json:"died,omitempty"`
-	// CommitsWait is when fewer secondaries were first seen SYNCHRONIZED than commits wait for; 0 while enough are.
+	// Died is true if its container was proven to have ended at that time.
+	Died bool `json:"died,omitempty"`
+	// CommitsWait is since when fewer secondaries are SYNCHRONIZED than commits require, or 0 while enough are.
 	CommitsWait time.Duration `json:"commitsWait,omitempty"`
-	// Isolated is since when the primary is seen cut off from replicas that can reach each other; 0 while it is not.
+	// Isolated is since when the primary is seen cut off from replicas that can reach each other, or 0 while it is not.
 	Isolated time.Duration `json:"isolated,omitempty"`
 	// SlowCommits is for how many passes, this one included, a slow commit on the primary still counts.
 	SlowCommits int `json:"slowCommits,omitempty"`
-	// SlowLog is where the primary's logs ended when a slow commit was last seen.
+	// SlowLog is where the primary's transaction logs ended when a slow commit was last seen.
 	SlowLog string `json:"slowLog,omitempty"`
 	// Unacknowledged are the synchronized copies for whose acknowledgement the primary waits.
 	Unacknowledged []Unacknowledged `json:"unacknowledged,omitempty"`
@@ -71,16 +72,16 @@ type Unacknowledged struct {
 
 // PromotionSighting is the progress of a promotion.
 type PromotionSighting struct {
-	// RedoKB and NotOnline are the lowest redo queue and number of databases that were left.
+	// RedoKB is the shortest redo queue seen so far, and NotOnline the lowest number of databases that were not online.
 	RedoKB    int64 `json:"redoKB,omitempty"`
 	NotOnline int64 `json:"notOnline,omitempty"`
-	// Progressed is when one of them last fell, or the failover was first seen pending. Active is the
-	// last sign of either.
+	// Progressed is when one of those numbers last fell, or when the failover was first seen pending.
 	Progressed time.Duration `json:"progressed,omitempty"`
-	Active     time.Duration `json:"active,omitempty"`
+	// Active is when there last was progress, or a pending failover.
+	Active time.Duration `json:"active,omitempty"`
 }
 
-// PromotionTimeouts counts promotions. Epoch is that of the last one.
+// PromotionTimeouts counts the promotions that have run out of time. Epoch is the epoch of the last one.
 type PromotionTimeouts struct {
 	Count int   `json:"count"`
 	Epoch int64 `json:"epoch"`
@@ -89,67 +90,66 @@ type PromotionTimeouts struct {
 // RequestSighting is a failover request, and the group as it was when the request was first seen.
 type RequestSighting struct {
 	ID string `json:"id"`
-	// Seen is since when it has waited without an operation, and Passes for how many passes.
+	// Seen is since when the request has waited without an operation, and Passes is for how many passes.
 	Seen   time.Duration `json:"seen"`
 	Passes int           `json:"passes"`
 	// Situation names the primary and the replicas that responded.
 	Situation string `json:"situation"`
-	// LossNeeded: there was no primary, and no replica could be promoted without data loss.
+	// LossNeeded is true if there was no primary, and no replica could be promoted without data loss.
 	LossNeeded bool `json:"lossNeeded,omitempty"`
 }
 
-// LagSighting is how far a replica was behind by the primary's words, in seconds, and when
-// they were read.
+// LagSighting is a replica's lag in seconds as the primary reported it, and when that was read.
 type LagSighting struct {
 	Replica string        `json:"replica"`
 	Seconds int64         `json:"seconds"`
 	Seen    time.Duration `json:"seen"`
 }
 
-// SeedingSighting is how far a seeding is, when that was read for the first time, and how long it may stay so.
+// SeedingSighting is the progress of seeding a replica. Seen is when this progress was first read, and Patience is how
+// long it may stay unchanged.
 type SeedingSighting struct {
 	Replica  string        `json:"replica"`
 	Bytes    int64         `json:"bytes"`
 	Seen     time.Duration `json:"seen"`
 	Patience time.Duration `json:"patience"`
-	// Copies is how far the copies are that have not joined yet.
+	// Copies describes the progress of the copies that have not joined yet.
 	Copies string `json:"copies,omitempty"`
 }
 
-// RecoverySighting is which copies of a replica recover, and when that was read for the first time.
+// RecoverySighting describes the copies of a replica that are recovering. Seen is when this state was first read.
 type RecoverySighting struct {
 	Replica string        `json:"replica"`
 	Copies  string        `json:"copies"`
 	Seen    time.Duration `json:"seen"`
 }
 
-// Sighting is one unfenced grant as this process saw it.
+// Sighting is what this process has seen of one entry of Authority.Unfenced.
 type Sighting struct {
 	Epoch int64 `json:"epoch"`
 	// Seen is when the entry was first seen in the Lease.
 	Seen time.Duration `json:"seen"`
-	// From is the latest moment at which that holder can have had proof by a Lease renewal.
+	// From is the latest time at which that grant's holder can have renewed the Lease.
 	From time.Duration `json:"from"`
-	// Sealed are the managers that refuse that holder, each with the time at which this was first seen.
+	// Sealed are the instance managers that refuse to confirm that holder (see [Seal]).
 	Sealed []SealSighting `json:"sealed,omitempty"`
 }
 
-// SealSighting is one manager that was seen sealed.
+// SealSighting is a replica whose instance manager has accepted a seal, and when that was first seen.
 type SealSighting struct {
 	Replica string        `json:"replica"`
 	Seen    time.Duration `json:"seen"`
 }
 
-// Reads are readings of the Lease that succeeded and found one and the same renewal
-// text, without a long pause between two of them: in all that time the Lease could have
-// been seen renewed, and was not. An outage of the API server, which keeps the holder
-// from renewing as well, ends the row.
+// Reads is a series of successful reads of the Lease that have all found the same renewal, without a long pause between
+// two of them. So a renewal would have been noticed at any time in the series. An outage of the API server ends the
+// series, because it keeps the holder from renewing too.
 type Reads struct {
-	// From is the first of the row, Last the newest.
+	// From is the time of the first read, and Last that of the newest.
 	From time.Duration `json:"from,omitempty"`
 	Last time.Duration `json:"last,omitempty"`
-	// Counted are those that lie two renew intervals apart, the first included; CountedAt is
-	// the newest of them.
+	// Counted is the number of reads that lie at least two renewal intervals apart, including the first. CountedAt is
+	// the time of the newest of those.
 	Counted   int32         `json:"counted,omitempty"`
 	CountedAt time.Duration `json:"countedAt,omitempty"`
 }

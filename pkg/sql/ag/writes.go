@@ -6,44 +6,47 @@ import (
 	"time"
 )
 
-// WriteState tells whether an application can commit through the write Service.
+// WriteState says whether an application can commit through the write Service.
 type WriteState string
 
 const (
 	WritesOK WriteState = "OK"
-	// WritesUnknown: the primary could not be asked. WritesSlow: commits are waiting, and may still succeed.
+	// WritesUnknown means that the primary could not be asked.
 	WritesUnknown WriteState = "Unknown"
-	WritesSlow    WriteState = "Slow"
-	// WritesNoPrimary, WritesBlocked and WritesNotRouted are outages: no primary has its databases online, the primary
-	// acknowledges no commits, or the Service does not lead to it.
+	// WritesSlow means that commits are waiting, and may still succeed.
+	WritesSlow WriteState = "Slow"
+	// WritesNoPrimary means that no primary has its databases online.
 	WritesNoPrimary WriteState = "NoPrimary"
-	WritesBlocked   WriteState = "Blocked"
+	// WritesBlocked means that the primary's commits are blocked.
+	WritesBlocked WriteState = "Blocked"
+	// WritesNotRouted means that the Service does not route to the primary.
 	WritesNotRouted WriteState = "NotRouted"
 )
 
-// Writes is the verdict on a group.
+// Writes says whether a group accepts writes, and why not.
 type Writes struct {
 	State WriteState
-	// Why is for people. It holds no ages, so that it stays the same while nothing happens.
+	// Why is a text for people. It contains no ages, so that it stays the same while nothing happens.
 	Why string
 	// Since is the earliest sign of trouble that this pass knows of.
 	Since time.Time
 }
 
-// Down tells whether commits are known to fail.
+// Down reports whether commits are known to fail.
 func (w Writes) Down() bool {
 	return w.State == WritesNoPrimary || w.State == WritesBlocked || w.State == WritesNotRouted
 }
 
-// PrimaryUp tells whether the primary answered, with its databases online.
+// PrimaryUp reports whether the primary has responded, with its databases online.
 func (w Writes) PrimaryUp() bool { return w.State != WritesUnknown && w.State != WritesNoPrimary }
 
-// BlocksCommits tells whether the block is about a primary that runs and acknowledges nothing.
+// BlocksCommits reports whether the block is about a running primary whose commits are blocked.
 func (b Block) BlocksCommits() bool {
 	return b.Reason == ReasonCommitPending || b.Reason == ReasonCommitsWait
 }
 
-// EndpointPort is the port on which the replicas talk to each other.
+// EndpointPort returns the port of the mirroring endpoints. It is the port in the first replica's URL, TCP://host:port,
+// or else the default.
 func (p Policy) EndpointPort() string {
 	if len(p.Replicas) == 0 || strings.Count(p.Replicas[0].URL, ":") < 2 {
 		return "5022"
@@ -54,16 +57,17 @@ func (p Policy) EndpointPort() string {
 	return url[strings.LastIndex(url, ":")+1:]
 }
 
-// CommitFacts is what a primary says of itself that decides whether it acknowledges commits.
+// CommitFacts are the facts about a primary that decide whether it acknowledges commits.
 type CommitFacts struct {
-	// Databases is the number of those in the group.
+	// Databases is the number of databases in the group.
 	Databases    int
 	LeaseExpired bool
-	// Required synchronized secondaries, and those of the database that has the fewest.
+	// Required is the number of required secondaries. Synchronized is the number of synchronized secondaries of the
+	// database that has the fewest.
 	Required, Synchronized int
 }
 
-// Refusal is why the primary acknowledges no commits; empty if these facts give no reason.
+// Refusal returns why the primary's commits are blocked, or "" if these facts give no reason.
 func (f CommitFacts) Refusal() string {
 	switch {
 	case f.Databases == 0:
