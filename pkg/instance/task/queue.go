@@ -20,11 +20,11 @@ import (
 const (
 	// IdleTimeout is the time without a request after which a task is canceled.
 	IdleTimeout = 10 * time.Minute
-	// databasesAtOnce is how many tasks work on databases at the same time.
-	databasesAtOnce = 2
-	// agreedAtOnce is how many additional tasks can run for databases that a user has explicitly requested. They wait
+	// maxDatabaseTasks is how many tasks work on databases at the same time.
+	maxDatabaseTasks = 2
+	// maxUserRequestedTasks is how many additional tasks can run for databases that a user has explicitly requested. They wait
 	// for seeding however long it takes, so they have their own limit and do not block the others.
-	agreedAtOnce = 8
+	maxUserRequestedTasks = 8
 )
 
 // Queue holds the running tasks: several for databases, or one of another kind. Their progress is stored
@@ -32,34 +32,34 @@ const (
 type Queue struct {
 	clock clock.PassiveClock
 
-	mu  sync.Mutex
-	now []*entry
-	// ended holds the final answers that were not fetched yet, by task ID.
-	ended map[string]ended
-	// begun passes new tasks to Serve.
-	begun chan *entry
+	mu      sync.Mutex
+	running []*runningTask
+	// finished holds the final answers that were not fetched yet, by task ID.
+	finished map[string]finalAnswer
+	// started passes new tasks to Serve.
+	started chan *runningTask
 }
 
-type ended struct {
-	answer ag.TaskAnswer
-	at     time.Time
+type finalAnswer struct {
+	answer     ag.TaskAnswer
+	finishedAt time.Time
 }
 
-type entry struct {
-	doc    ag.Task
-	answer ag.TaskAnswer
+type runningTask struct {
+	request ag.Task
+	answer  ag.TaskAnswer
 	// ctx is canceled after IdleTimeout without a request.
-	ctx    context.Context
-	cancel context.CancelFunc
-	forget *time.Timer
+	ctx       context.Context
+	cancel    context.CancelFunc
+	idleTimer *time.Timer
 }
 
 // NewQueue returns an empty queue. Tasks make progress only while Serve runs.
 func NewQueue() *Queue {
 	return &Queue{
-		clock: clock.RealClock{},
-		begun: make(chan *entry, databasesAtOnce+agreedAtOnce),
-		ended: map[string]ended{},
+		clock:    clock.RealClock{},
+		started:  make(chan *runningTask, maxDatabaseTasks+maxUserRequestedTasks),
+		finished: map[string]finalAnswer{},
 	}
 }
 
@@ -68,26 +68,26 @@ func NewQueue() *Queue {
 func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	maps.DeleteFunc(ts.ended, func(_ string, e ended) bool { return ts.clock.Since(e.at) > IdleTimeout })
+	maps.DeleteFunc(ts.finished, func(_ string, e finalAnswer) bool { return ts.clock.Since(e.finishedAt) > IdleTimeout })
 
-	if e, ok := ts.ended[t.ID]; ok {
-		delete(ts.ended, t.ID)
+	if e, ok := ts.finished[t.ID]; ok {
+		delete(ts.finished, t.ID)
 		return e.answer
 	}
 
-	if i := slices.IndexFunc(ts.now, func(x *entry) bool { return x.doc.ID == t.ID }); i >= 0 {
-		ts.now[i].forget.Reset(IdleTimeout)
-		return ts.now[i].answer
+	if i := slices.IndexFunc(ts.running, func(x *runningTask) bool { return x.request.ID == t.ID }); i >= 0 {
+		ts.running[i].idleTimer.Reset(IdleTimeout)
+		return ts.running[i].answer
 	}
 
-	for _, x := range ts.now {
+	for _, x := range ts.running {
 		// A database task can take hours, and a later grant makes it obsolete.
-		if x.doc.Kind == ag.TaskDatabase && t.Epoch > x.doc.Epoch {
+		if x.request.Kind == ag.TaskDatabase && t.Epoch > x.request.Epoch {
 			x.cancel()
 		}
 	}
 
-	if first := ts.before(t); first != nil {
+	if first := ts.findBlocker(t); first != nil {
 		step := "waiting for an earlier task"
 		if first.answer.Step != ag.StepBeginning {
 			step += ": " + first.answer.Step
@@ -97,35 +97,35 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	}
 
 	ctx, cancel := context.WithCancel(context.Background())
-	next := &entry{
-		doc:    t,
-		answer: ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
-		ctx:    ctx,
-		cancel: cancel,
-		forget: time.AfterFunc(IdleTimeout, cancel),
+	next := &runningTask{
+		request:   t,
+		answer:    ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
+		ctx:       ctx,
+		cancel:    cancel,
+		idleTimer: time.AfterFunc(IdleTimeout, cancel),
 	}
-	ts.now = append(ts.now, next)
-	ts.begun <- next // never blocks: the buffer has room for the maximum number of tasks
+	ts.running = append(ts.running, next)
+	ts.started <- next // never blocks: the buffer has room for the maximum number of tasks
 
 	return next.answer
 }
 
-// before returns a running task that must finish before t can begin, or nil.
-func (ts *Queue) before(t ag.Task) *entry {
-	for _, x := range ts.now {
-		if t.Database == nil || x.doc.Database == nil || strings.EqualFold(x.doc.Database.Name, t.Database.Name) {
+// findBlocker returns a running task that must finish before t can begin, or nil.
+func (ts *Queue) findBlocker(t ag.Task) *runningTask {
+	for _, x := range ts.running {
+		if t.Database == nil || x.request.Database == nil || strings.EqualFold(x.request.Database.Name, t.Database.Name) {
 			return x
 		}
 	}
 
-	most := databasesAtOnce
-	if agreed(t) {
-		most = agreedAtOnce
+	most := maxDatabaseTasks
+	if isUserRequested(t) {
+		most = maxUserRequestedTasks
 	}
 
-	var first *entry
-	for _, x := range ts.now {
-		if agreed(x.doc) != agreed(t) {
+	var first *runningTask
+	for _, x := range ts.running {
+		if isUserRequested(x.request) != isUserRequested(t) {
 			continue
 		}
 
@@ -143,7 +143,7 @@ func (ts *Queue) before(t ag.Task) *entry {
 	return nil
 }
 
-func agreed(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
+func isUserRequested(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
 
 // Databases returns the names of the databases that have a running task.
 func (ts *Queue) Databases() []string {
@@ -151,16 +151,16 @@ func (ts *Queue) Databases() []string {
 	defer ts.mu.Unlock()
 
 	var names []string
-	for _, x := range ts.now {
-		if x.doc.Database != nil {
-			names = append(names, x.doc.Database.Name)
+	for _, x := range ts.running {
+		if x.request.Database != nil {
+			names = append(names, x.request.Database.Name)
 		}
 	}
 
 	return names
 }
 
-func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
+func (ts *Queue) recordAnswer(t *runningTask, answer ag.TaskAnswer) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 
@@ -169,10 +169,10 @@ func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
 		return
 	}
 
-	t.forget.Stop()
+	t.idleTimer.Stop()
 	t.cancel()
-	ts.ended[t.doc.ID] = ended{answer: answer, at: ts.clock.Now()}
-	ts.now = slices.DeleteFunc(ts.now, func(x *entry) bool { return x == t })
+	ts.finished[t.request.ID] = finalAnswer{answer: answer, finishedAt: ts.clock.Now()}
+	ts.running = slices.DeleteFunc(ts.running, func(x *runningTask) bool { return x == t })
 }
 
 // Refused returns the answer for a task that is not carried out.
@@ -196,17 +196,17 @@ func (ts *Queue) Serve(ctx context.Context, work Work) {
 		select {
 		case <-ctx.Done():
 			return
-		case t := <-ts.begun:
-			working.Go(func() { ts.run(ctx, t, work) })
+		case t := <-ts.started:
+			working.Go(func() { ts.runTask(ctx, t, work) })
 		}
 	}
 }
 
-func (ts *Queue) run(ctx context.Context, t *entry, work Work) {
+func (ts *Queue) runTask(ctx context.Context, t *runningTask, work Work) {
 	stop := context.AfterFunc(ctx, t.cancel)
 	defer stop()
-	ts.tell(t, work(t.ctx, t.doc, func(step string, percent int) {
-		ts.tell(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
+	ts.recordAnswer(t, work(t.ctx, t.request, func(step string, percent int) {
+		ts.recordAnswer(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
 	}))
 }
 
