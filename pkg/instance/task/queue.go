@@ -22,8 +22,8 @@ const (
 	IdleTimeout = 10 * time.Minute
 	// maxDatabaseTasks is how many tasks work on databases at the same time.
 	maxDatabaseTasks = 2
-	// maxUserRequestedTasks is how many additional tasks can run for databases that a user has explicitly requested. They wait
-	// for seeding however long it takes, so they have their own limit and do not block the others.
+	// maxUserRequestedTasks is how many additional tasks can run for databases that a user has explicitly requested.
+	// They wait for seeding however long it takes, so they have their own limit and do not block the others.
 	maxUserRequestedTasks = 8
 )
 
@@ -40,15 +40,17 @@ type Queue struct {
 	started chan *runningTask
 }
 
+// finalAnswer is the result of a task that has ended. It is kept until it is fetched, or for IdleTimeout.
 type finalAnswer struct {
 	answer     ag.TaskAnswer
 	finishedAt time.Time
 }
 
+// runningTask is a task that has started, with its newest answer.
 type runningTask struct {
 	request ag.Task
 	answer  ag.TaskAnswer
-	// ctx is canceled after IdleTimeout without a request.
+	// ctx is canceled by idleTimer after IdleTimeout without a request.
 	ctx       context.Context
 	cancel    context.CancelFunc
 	idleTimer *time.Timer
@@ -63,116 +65,127 @@ func NewQueue() *Queue {
 	}
 }
 
-// Ask begins a task, or reports its progress. A final answer is returned once; asking again after that begins the task
-// again.
-func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
-	maps.DeleteFunc(ts.finished, func(_ string, e finalAnswer) bool { return ts.clock.Since(e.finishedAt) > IdleTimeout })
+// Ask starts a task, or returns its progress if it is running. A final answer is returned only once, and the next
+// request starts the task again. A task that must wait is not queued: a later request starts it.
+func (q *Queue) Ask(request ag.Task) ag.TaskAnswer {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
-	if e, ok := ts.finished[t.ID]; ok {
-		delete(ts.finished, t.ID)
-		return e.answer
+	maps.DeleteFunc(q.finished, func(_ string, final finalAnswer) bool {
+		return q.clock.Since(final.finishedAt) > IdleTimeout
+	})
+
+	if final, ok := q.finished[request.ID]; ok {
+		delete(q.finished, request.ID)
+		return final.answer
 	}
 
-	if i := slices.IndexFunc(ts.running, func(x *runningTask) bool { return x.request.ID == t.ID }); i >= 0 {
-		ts.running[i].idleTimer.Reset(IdleTimeout)
-		return ts.running[i].answer
-	}
-
-	for _, x := range ts.running {
-		// A database task can take hours, and a later grant makes it obsolete.
-		if x.request.Kind == ag.TaskDatabase && t.Epoch > x.request.Epoch {
-			x.cancel()
+	for _, task := range q.running {
+		if task.request.ID == request.ID {
+			task.idleTimer.Reset(IdleTimeout)
+			return task.answer
 		}
 	}
 
-	if first := ts.findBlocker(t); first != nil {
+	// A database task can take hours, and a later grant of the Lease makes it obsolete.
+	for _, task := range q.running {
+		if task.request.Kind == ag.TaskDatabase && request.Epoch > task.request.Epoch {
+			task.cancel()
+		}
+	}
+
+	if blocker := q.findBlocker(request); blocker != nil {
 		step := "waiting for an earlier task"
-		if first.answer.Step != ag.StepBeginning {
-			step += ": " + first.answer.Step
+		if blocker.answer.Step != ag.StepBeginning {
+			step += ": " + blocker.answer.Step
 		}
 
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: step}
 	}
 
+	return q.startTask(request)
+}
+
+// startTask passes a new task to Serve, and returns its first answer. The caller holds q.mu.
+func (q *Queue) startTask(request ag.Task) ag.TaskAnswer {
 	ctx, cancel := context.WithCancel(context.Background())
-	next := &runningTask{
-		request:   t,
+	task := &runningTask{
+		request:   request,
 		answer:    ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
 		ctx:       ctx,
 		cancel:    cancel,
 		idleTimer: time.AfterFunc(IdleTimeout, cancel),
 	}
-	ts.running = append(ts.running, next)
-	ts.started <- next // never blocks: the buffer has room for the maximum number of tasks
 
-	return next.answer
+	q.running = append(q.running, task)
+	q.started <- task // This never blocks, because the buffer has room for the maximum number of tasks.
+
+	return task.answer
 }
 
-// findBlocker returns a running task that must finish before t can begin, or nil.
-func (ts *Queue) findBlocker(t ag.Task) *runningTask {
-	for _, x := range ts.running {
-		if t.Database == nil || x.request.Database == nil || strings.EqualFold(x.request.Database.Name, t.Database.Name) {
-			return x
+// findBlocker returns a running task that must finish before the requested one can start, or nil. The caller holds
+// q.mu.
+func (q *Queue) findBlocker(request ag.Task) *runningTask {
+	// Only tasks for different databases can run at the same time.
+	for _, task := range q.running {
+		areBothForDatabases := request.Database != nil && task.request.Database != nil
+		if !areBothForDatabases || strings.EqualFold(task.request.Database.Name, request.Database.Name) {
+			return task
 		}
 	}
 
-	most := maxDatabaseTasks
-	if isUserRequested(t) {
-		most = maxUserRequestedTasks
+	// The databases that a user has requested have their own limit.
+	limit := maxDatabaseTasks
+	if isUserRequested(request) {
+		limit = maxUserRequestedTasks
 	}
 
-	var first *runningTask
-	for _, x := range ts.running {
-		if isUserRequested(x.request) != isUserRequested(t) {
-			continue
+	var underSameLimit []*runningTask
+	for _, task := range q.running {
+		if isUserRequested(task.request) == isUserRequested(request) {
+			underSameLimit = append(underSameLimit, task)
 		}
-
-		if first == nil {
-			first = x
-		}
-
-		most--
 	}
 
-	if most <= 0 {
-		return first
+	if len(underSameLimit) >= limit {
+		return underSameLimit[0]
 	}
 
 	return nil
 }
 
-func isUserRequested(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
+// isUserRequested reports whether the task is for a database that a user has requested by name.
+func isUserRequested(request ag.Task) bool { return request.Database != nil && request.Database.Agreed }
 
 // Databases returns the names of the databases that have a running task.
-func (ts *Queue) Databases() []string {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
+func (q *Queue) Databases() []string {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
 	var names []string
-	for _, x := range ts.running {
-		if x.request.Database != nil {
-			names = append(names, x.request.Database.Name)
+	for _, task := range q.running {
+		if task.request.Database != nil {
+			names = append(names, task.request.Database.Name)
 		}
 	}
 
 	return names
 }
 
-func (ts *Queue) recordAnswer(t *runningTask, answer ag.TaskAnswer) {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
+// recordAnswer stores the answer for the next request. A final answer also ends the task.
+func (q *Queue) recordAnswer(task *runningTask, answer ag.TaskAnswer) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
-	t.answer = answer
+	task.answer = answer
 	if answer.State == ag.TaskRunning {
 		return
 	}
 
-	t.idleTimer.Stop()
-	t.cancel()
-	ts.finished[t.request.ID] = finalAnswer{answer: answer, finishedAt: ts.clock.Now()}
-	ts.running = slices.DeleteFunc(ts.running, func(x *runningTask) bool { return x == t })
+	task.idleTimer.Stop()
+	task.cancel()
+	q.finished[task.request.ID] = finalAnswer{answer: answer, finishedAt: q.clock.Now()}
+	q.running = slices.DeleteFunc(q.running, func(other *runningTask) bool { return other == task })
 }
 
 // Refused returns the answer for a task that is not carried out.
@@ -186,9 +199,9 @@ func Refused(format string, args ...any) ag.TaskAnswer {
 // Work carries out one task and returns its final answer. It may report progress on the way.
 type Work func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
 
-// Serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the
-// tasks and waits for them.
-func (ts *Queue) Serve(ctx context.Context, work Work) {
+// Serve runs work for each task that starts, in a goroutine of its own. When ctx ends, it cancels the tasks and waits
+// for them.
+func (q *Queue) Serve(ctx context.Context, work Work) {
 	var working sync.WaitGroup
 	defer working.Wait()
 
@@ -196,25 +209,31 @@ func (ts *Queue) Serve(ctx context.Context, work Work) {
 		select {
 		case <-ctx.Done():
 			return
-		case t := <-ts.started:
-			working.Go(func() { ts.runTask(ctx, t, work) })
+		case task := <-q.started:
+			working.Go(func() { q.runTask(ctx, task, work) })
 		}
 	}
 }
 
-func (ts *Queue) runTask(ctx context.Context, t *runningTask, work Work) {
-	stop := context.AfterFunc(ctx, t.cancel)
+// runTask carries out one task, and records its progress and its final answer. The end of ctx cancels the task.
+func (q *Queue) runTask(ctx context.Context, task *runningTask, work Work) {
+	stop := context.AfterFunc(ctx, task.cancel)
 	defer stop()
-	ts.recordAnswer(t, work(t.ctx, t.request, func(step string, percent int) {
-		ts.recordAnswer(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
-	}))
+
+	reportProgress := func(step string, percent int) {
+		q.recordAnswer(task, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
+	}
+
+	answer := work(task.ctx, task.request, reportProgress)
+	q.recordAnswer(task, answer)
 }
 
 // Finished marks an answer as done, or as failed with err. What the task has found stays in the answer.
 func Finished(answer ag.TaskAnswer, err error) ag.TaskAnswer {
 	answer.State = ag.TaskDone
 	if err != nil {
-		answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
+		answer.State = ag.TaskFailed
+		answer.Error = mssql.AsError(err)
 	}
 
 	return answer
