@@ -5,21 +5,31 @@ import (
 	"fmt"
 )
 
-// Exit codes of `instance run`. A server that ends by itself passes its own code
-// on (128 + n when signal n ended it), so these keep clear of the usual ones.
+// The exit codes of `instance run`. If SQL Server exits by itself, the instance manager exits with the same code, or
+// with 128 + n after signal n. These codes therefore avoid the usual ones.
 const (
-	Clean      = 0  // stopped cleanly on SIGTERM
-	Config     = 70 // the configuration or the environment cannot be used
-	Volume     = 71 // the data volume cannot be used
-	Locked     = 72 // another run holds the lock on the data volume
-	LeaseKill  = 73 // sqlservr was killed: its write lease must have ended, or the clock jumped (R6, R7)
-	HealthKill = 74 // sqlservr was killed: a primary beyond saving (R7)
-	StopKill   = 75 // sqlservr was killed: it did not stop in time
-	Start      = 76 // sqlservr could not be started
-	Downgrade  = 77 // sqlservr is an older major version than has opened the volume
+	// Clean means that the server has stopped cleanly after SIGTERM.
+	Clean = 0
+	// Config means that the configuration or the environment cannot be used.
+	Config = 70
+	// Volume means that the data volume cannot be used.
+	Volume = 71
+	// Locked means that another run holds the lock on the data volume.
+	Locked = 72
+	// LeaseKill means that sqlservr was killed because its write lease must have expired, or the clock has jumped (R6,
+	// R7).
+	LeaseKill = 73
+	// HealthKill means that sqlservr was killed because it was an unhealthy primary that could not recover (R7).
+	HealthKill = 74
+	// StopKill means that sqlservr was killed because it did not stop in time.
+	StopKill = 75
+	// Start means that sqlservr could not be started.
+	Start = 76
+	// Downgrade means that sqlservr has an older major version than one that has already opened the volume.
+	Downgrade = 77
 )
 
-// Error carries the code that the process shall end with.
+// Error is an error with the code with which the process must exit.
 type Error struct {
 	Code int
 	Err  error
@@ -31,7 +41,7 @@ func (e *Error) Error() string { return e.Err.Error() }
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// ExitCode is the code for the process.
+// ExitCode returns the code with which the process must exit.
 func (e *Error) ExitCode() int { return e.Code }
 
 // Errorf returns an error with an exit code and a formatted message.
@@ -39,14 +49,14 @@ func Errorf(code int, format string, args ...any) *Error {
 	return &Error{Code: code, Err: fmt.Errorf(format, args...)}
 }
 
-// CodeOf is the exit code of an error of the command: 0 without one, 1 when it carries none.
+// CodeOf returns the exit code for the command's error. It is 0 for nil, and 1 for an error that carries no code.
 func CodeOf(err error) int {
-	var e *Error
+	var withCode *Error
 	switch {
 	case err == nil:
 		return Clean
-	case errors.As(err, &e):
-		return e.Code
+	case errors.As(err, &withCode):
+		return withCode.Code
 	}
 
 	return 1
