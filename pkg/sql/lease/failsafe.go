@@ -84,13 +84,13 @@ func (s State) whyNotConfirm(question Question, ownServer Follows) string {
 	case question.Epoch < known.Epoch:
 		return fmt.Sprintf("epoch %d was seen already, the question is of %d", known.Epoch, question.Epoch)
 	case question.Epoch == known.Epoch && s.knowsOtherHolder(question.Holder):
-		return "the Lease was last seen held by " + known.Holder.Replica
+		return fmt.Sprintf("the Lease was last seen held by %s", known.Holder.Replica)
 	case question.Holder.Zero():
 		return "the question names no holder"
 	case ownServer.Role == ag.RolePrimary:
 		return "the server here is PRIMARY itself"
 	case ownServer.Primary != "" && !strings.EqualFold(ownServer.Primary, question.Holder.Replica):
-		return "the server here follows " + ownServer.Primary
+		return fmt.Sprintf("the server here follows %s", ownServer.Primary)
 	}
 
 	return ""
