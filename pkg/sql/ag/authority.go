@@ -171,8 +171,8 @@ type Operation struct {
 	StartedAt time.Time `json:"startedAt"`
 	Deadline  time.Time `json:"deadline"`
 	Steps     []Step    `json:"steps,omitempty"`
-	// Aborted is set if a switchover did not reach its target. The promotion that follows only gives the group a
-	// primary again.
+	// Aborted says why a switchover did not reach its target. The promotion that follows only gives the group a primary
+	// again.
 	Aborted string `json:"aborted,omitempty"`
 	// Before is the target's sequence number before its promotion, from [PhasePromoting] on. While the target still has
 	// that number, it has not been promoted.

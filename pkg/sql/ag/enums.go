@@ -82,7 +82,7 @@ const (
 	OperationSwitchover OperationKind = "switchover"
 	OperationFailover   OperationKind = "failover"
 	OperationForced     OperationKind = "forced"
-	// OperationHandover is the switchover that the primary's own instance manager begins after SIGTERM.
+	// OperationHandover is a switchover that the primary's state causes, such as SIGTERM to its instance manager.
 	OperationHandover OperationKind = "handover"
 )
 

@@ -34,8 +34,8 @@ type LoginTask struct {
 	//
 	// For a Windows login it is true until a task has succeeded, so the login with the SID may not exist.
 	Unused bool `json:"unused,omitempty"`
-	// Apply gives the users the roles that they lack. If it is false, a person has removed those roles, and they are
-	// only reported.
+	// Apply gives the users the roles that they lack. If it is false, missing roles count as removed by a person, and
+	// are only reported.
 	Apply     bool            `json:"apply,omitempty"`
 	Databases []LoginDatabase `json:"databases,omitempty"`
 	// Object is the UID of the login's Kubernetes object. The task does not revoke what the operator has granted for an
