@@ -20,11 +20,11 @@ import (
 const (
 	// IdleTimeout is the time without a request after which a task is canceled.
 	IdleTimeout = 10 * time.Minute
-	// databasesAtOnce is how many tasks work on databases at the same time.
-	databasesAtOnce = 2
-	// agreedAtOnce is how many additional tasks can run for databases that a user has explicitly requested. They wait
-	// for seeding however long it takes, so they have their own limit and do not block the others.
-	agreedAtOnce = 8
+	// maxDatabaseTasks is how many tasks work on databases at the same time.
+	maxDatabaseTasks = 2
+	// maxUserRequestedTasks is how many additional tasks can run for databases that a user has explicitly requested.
+	// They wait for seeding however long it takes, so they have their own limit and do not block the others.
+	maxUserRequestedTasks = 8
 )
 
 // Queue holds the running tasks: several for databases, or one of another kind. Their progress is stored
@@ -32,147 +32,160 @@ const (
 type Queue struct {
 	clock clock.PassiveClock
 
-	mu  sync.Mutex
-	now []*entry
-	// ended holds the final answers that were not fetched yet, by task ID.
-	ended map[string]ended
-	// begun passes new tasks to Serve.
-	begun chan *entry
+	mu      sync.Mutex
+	running []*runningTask
+	// finished holds the final answers that were not fetched yet, by task ID.
+	finished map[string]finalAnswer
+	// started passes new tasks to Serve.
+	started chan *runningTask
 }
 
-type ended struct {
-	answer ag.TaskAnswer
-	at     time.Time
+// finalAnswer is the result of a task that has ended. It is kept until it is fetched, or for IdleTimeout.
+type finalAnswer struct {
+	answer     ag.TaskAnswer
+	finishedAt time.Time
 }
 
-type entry struct {
-	doc    ag.Task
-	answer ag.TaskAnswer
-	// ctx is canceled after IdleTimeout without a request.
-	ctx    context.Context
-	cancel context.CancelFunc
-	forget *time.Timer
+// runningTask is a task that has started, with its newest answer.
+type runningTask struct {
+	request ag.Task
+	answer  ag.TaskAnswer
+	// ctx is canceled by idleTimer after IdleTimeout without a request.
+	ctx       context.Context
+	cancel    context.CancelFunc
+	idleTimer *time.Timer
 }
 
 // NewQueue returns an empty queue. Tasks make progress only while Serve runs.
 func NewQueue() *Queue {
 	return &Queue{
-		clock: clock.RealClock{},
-		begun: make(chan *entry, databasesAtOnce+agreedAtOnce),
-		ended: map[string]ended{},
+		clock:    clock.RealClock{},
+		started:  make(chan *runningTask, maxDatabaseTasks+maxUserRequestedTasks),
+		finished: map[string]finalAnswer{},
 	}
 }
 
-// Ask begins a task, or reports its progress. A final answer is returned once; asking again after that begins the task
-// again.
-func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
-	maps.DeleteFunc(ts.ended, func(_ string, e ended) bool { return ts.clock.Since(e.at) > IdleTimeout })
+// Ask starts a task, or returns its progress if it is running. A final answer is returned only once, and the next
+// request starts the task again. A task that must wait is not queued: a later request starts it.
+func (q *Queue) Ask(request ag.Task) ag.TaskAnswer {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
-	if e, ok := ts.ended[t.ID]; ok {
-		delete(ts.ended, t.ID)
-		return e.answer
+	maps.DeleteFunc(q.finished, func(_ string, final finalAnswer) bool {
+		return q.clock.Since(final.finishedAt) > IdleTimeout
+	})
+
+	if final, ok := q.finished[request.ID]; ok {
+		delete(q.finished, request.ID)
+		return final.answer
 	}
 
-	if i := slices.IndexFunc(ts.now, func(x *entry) bool { return x.doc.ID == t.ID }); i >= 0 {
-		ts.now[i].forget.Reset(IdleTimeout)
-		return ts.now[i].answer
-	}
-
-	for _, x := range ts.now {
-		// A database task can take hours, and a later grant makes it obsolete.
-		if x.doc.Kind == ag.TaskDatabase && t.Epoch > x.doc.Epoch {
-			x.cancel()
+	for _, task := range q.running {
+		if task.request.ID == request.ID {
+			task.idleTimer.Reset(IdleTimeout)
+			return task.answer
 		}
 	}
 
-	if first := ts.before(t); first != nil {
+	// A database task can take hours, and a later grant of the Lease makes it obsolete.
+	for _, task := range q.running {
+		if task.request.Kind == ag.TaskDatabase && request.Epoch > task.request.Epoch {
+			task.cancel()
+		}
+	}
+
+	if blocker := q.findBlocker(request); blocker != nil {
 		step := "waiting for an earlier task"
-		if first.answer.Step != ag.StepBeginning {
-			step += ": " + first.answer.Step
+		if blocker.answer.Step != ag.StepBeginning {
+			step += ": " + blocker.answer.Step
 		}
 
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: step}
 	}
 
-	ctx, cancel := context.WithCancel(context.Background())
-	next := &entry{
-		doc:    t,
-		answer: ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
-		ctx:    ctx,
-		cancel: cancel,
-		forget: time.AfterFunc(IdleTimeout, cancel),
-	}
-	ts.now = append(ts.now, next)
-	ts.begun <- next // never blocks: the buffer has room for the maximum number of tasks
-
-	return next.answer
+	return q.startTask(request)
 }
 
-// before returns a running task that must finish before t can begin, or nil.
-func (ts *Queue) before(t ag.Task) *entry {
-	for _, x := range ts.now {
-		if t.Database == nil || x.doc.Database == nil || strings.EqualFold(x.doc.Database.Name, t.Database.Name) {
-			return x
+// startTask passes a new task to Serve, and returns its first answer. The caller holds q.mu.
+func (q *Queue) startTask(request ag.Task) ag.TaskAnswer {
+	ctx, cancel := context.WithCancel(context.Background())
+	task := &runningTask{
+		request:   request,
+		answer:    ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
+		ctx:       ctx,
+		cancel:    cancel,
+		idleTimer: time.AfterFunc(IdleTimeout, cancel),
+	}
+
+	q.running = append(q.running, task)
+	q.started <- task // This never blocks, because the buffer has room for the maximum number of tasks.
+
+	return task.answer
+}
+
+// findBlocker returns a running task that must finish before the requested one can start, or nil. The caller holds
+// q.mu.
+func (q *Queue) findBlocker(request ag.Task) *runningTask {
+	// Only tasks for different databases can run at the same time.
+	for _, task := range q.running {
+		areBothForDatabases := request.Database != nil && task.request.Database != nil
+		if !areBothForDatabases || strings.EqualFold(task.request.Database.Name, request.Database.Name) {
+			return task
 		}
 	}
 
-	most := databasesAtOnce
-	if agreed(t) {
-		most = agreedAtOnce
+	// The databases that a user has requested have their own limit.
+	limit := maxDatabaseTasks
+	if isUserRequested(request) {
+		limit = maxUserRequestedTasks
 	}
 
-	var first *entry
-	for _, x := range ts.now {
-		if agreed(x.doc) != agreed(t) {
-			continue
+	var underSameLimit []*runningTask
+	for _, task := range q.running {
+		if isUserRequested(task.request) == isUserRequested(request) {
+			underSameLimit = append(underSameLimit, task)
 		}
-
-		if first == nil {
-			first = x
-		}
-
-		most--
 	}
 
-	if most <= 0 {
-		return first
+	if len(underSameLimit) >= limit {
+		return underSameLimit[0]
 	}
 
 	return nil
 }
 
-func agreed(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
+// isUserRequested reports whether the task is for a database that a user has requested by name.
+func isUserRequested(request ag.Task) bool { return request.Database != nil && request.Database.Agreed }
 
 // Databases returns the names of the databases that have a running task.
-func (ts *Queue) Databases() []string {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
+func (q *Queue) Databases() []string {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
 	var names []string
-	for _, x := range ts.now {
-		if x.doc.Database != nil {
-			names = append(names, x.doc.Database.Name)
+	for _, task := range q.running {
+		if task.request.Database != nil {
+			names = append(names, task.request.Database.Name)
 		}
 	}
 
 	return names
 }
 
-func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
+// recordAnswer stores the answer for the next request. A final answer also ends the task.
+func (q *Queue) recordAnswer(task *runningTask, answer ag.TaskAnswer) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 
-	t.answer = answer
+	task.answer = answer
 	if answer.State == ag.TaskRunning {
 		return
 	}
 
-	t.forget.Stop()
-	t.cancel()
-	ts.ended[t.doc.ID] = ended{answer: answer, at: ts.clock.Now()}
-	ts.now = slices.DeleteFunc(ts.now, func(x *entry) bool { return x == t })
+	task.idleTimer.Stop()
+	task.cancel()
+	q.finished[task.request.ID] = finalAnswer{answer: answer, finishedAt: q.clock.Now()}
+	q.running = slices.DeleteFunc(q.running, func(other *runningTask) bool { return other == task })
 }
 
 // Refused returns the answer for a task that is not carried out.
@@ -186,9 +199,9 @@ func Refused(format string, args ...any) ag.TaskAnswer {
 // Work carries out one task and returns its final answer. It may report progress on the way.
 type Work func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
 
-// Serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the
-// tasks and waits for them.
-func (ts *Queue) Serve(ctx context.Context, work Work) {
+// Serve runs work for each task that starts, in a goroutine of its own. When ctx ends, it cancels the tasks and waits
+// for them.
+func (q *Queue) Serve(ctx context.Context, work Work) {
 	var working sync.WaitGroup
 	defer working.Wait()
 
@@ -196,25 +209,31 @@ func (ts *Queue) Serve(ctx context.Context, work Work) {
 		select {
 		case <-ctx.Done():
 			return
-		case t := <-ts.begun:
-			working.Go(func() { ts.run(ctx, t, work) })
+		case task := <-q.started:
+			working.Go(func() { q.runTask(ctx, task, work) })
 		}
 	}
 }
 
-func (ts *Queue) run(ctx context.Context, t *entry, work Work) {
-	stop := context.AfterFunc(ctx, t.cancel)
+// runTask carries out one task, and records its progress and its final answer. The end of ctx cancels the task.
+func (q *Queue) runTask(ctx context.Context, task *runningTask, work Work) {
+	stop := context.AfterFunc(ctx, task.cancel)
 	defer stop()
-	ts.tell(t, work(t.ctx, t.doc, func(step string, percent int) {
-		ts.tell(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
-	}))
+
+	reportProgress := func(step string, percent int) {
+		q.recordAnswer(task, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
+	}
+
+	answer := work(task.ctx, task.request, reportProgress)
+	q.recordAnswer(task, answer)
 }
 
 // Finished marks an answer as done, or as failed with err. What the task has found stays in the answer.
 func Finished(answer ag.TaskAnswer, err error) ag.TaskAnswer {
 	answer.State = ag.TaskDone
 	if err != nil {
-		answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
+		answer.State = ag.TaskFailed
+		answer.Error = mssql.AsError(err)
 	}
 
 	return answer
