@@ -20,7 +20,7 @@ func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 			r.Manager = ag.ManagerStatus{Reach: ag.ReachOK, StartedAgo: startedAgo}
 		})
 
-		g.Memory = ill(ag.SymptomResolving, rejoinStep+2, 0)
+		g.Memory = ill(ag.SymptomResolving, rejoinStepIndex+2, 0)
 		g.Policy.AllowReseed = false
 		if got := text(Next(g)); !strings.HasPrefix(got, want) {
 			t.Errorf("started %s ago: got %q, want %q", startedAgo, got, want)
@@ -34,7 +34,7 @@ func TestResumeIsRepeatedAfterItsAttemptsAreUsedUp(t *testing.T) {
 	g := group(func(r *Replica) {
 		r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, "SUSPEND_FROM_REDO"
 	})
-	g.Memory = ill(ag.SymptomSuspended, 0, resumeRounds)
+	g.Memory = ill(ag.SymptomSuspended, 0, maxQuickResumes)
 
 	g.Policy.AllowReseed = false
 	sent := 0

@@ -7,59 +7,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// helpOne helps the first replica whose turn it is.
-func (p *pass) helpOne() {
+// repairOneReplica helps the first replica whose turn it is.
+func (p *pass) repairOneReplica() {
 	for i := range p.Replicas {
-		if r := &p.Replicas[i]; p.seeded(r) {
-			p.find(r.Name, ag.SymptomSeeding,
+		if r := &p.Replicas[i]; p.isBeingSeeded(r) {
+			p.addFinding(r.Name, ag.SymptomSeeding,
 				"a database is being seeded: its role and endpoint, and the primary's, are not touched")
-			p.wait(10*time.Second, "the next check of the seeding of %s", r.Name)
+			p.addWait(10*time.Second, "the next check of the seeding of %s", r.Name)
 		}
 	}
 
 	for i := range p.Recoveries {
-		if p.help(&p.Recoveries[i]) {
+		if p.repairReplica(&p.Recoveries[i]) {
 			return
 		}
 	}
 }
 
-// help takes the next step of one replica if it is due.
-func (p *pass) help(rec *ag.Recovery) bool {
-	r := p.replica(rec.Replica)
-	if s, known := p.symptom(r); !known || s == ag.SymptomNone || r.Contested || p.seeded(r) || p.older(r) {
+// repairReplica takes the next step of one replica if it is due.
+func (p *pass) repairReplica(rec *ag.Recovery) bool {
+	r := p.findReplica(rec.Replica)
+	if s, known := p.findSymptom(r); !known || s == ag.SymptomNone || r.Contested || p.isBeingSeeded(r) || p.hasOlderVersion(r) {
 		return false
 	}
 
 	if r.Foreign != "" {
 		// Whose copies these are is not known: they may be what a forced failover has lost.
-		return p.usedUp(rec,
+		return p.blockRepair(rec,
 			r.Foreign+": it is not helped before its own volume is back. "+
 				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(r.Name))
 	}
 
 	if rec.Symptom == ag.SymptomSuspended {
-		p.resume(r, rec)
+		p.resumeCopies(r, rec)
 		return false
 	}
 
 	if r.Overwritten {
-		return p.usedUp(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s "+
+		return p.blockRepair(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s "+
 			"alone: following %s would undo it. "+
 			"To keep it, force %s to primary; when nothing on it is needed: %s",
 			r.Name, p.Primary.Name, r.Name, p.Policy.Commands().Reinit(r.Name)))
 	}
 
 	if rec.Symptom == ag.SymptomRecovering || r.Reverting() {
-		p.awaitRecovery(r)
+		p.reportStalledRevert(r)
 		return false
 	}
 
-	if p.leftToPerson(r) {
+	if p.needsManualReseed(r) {
 		return false
 	}
 
-	if p.outdated(r) {
+	if p.hasOutdatedVolume(r) {
 		return p.reseedOutdated(r, rec)
 	}
 
@@ -68,54 +68,54 @@ func (p *pass) help(rec *ag.Recovery) bool {
 		return false
 	}
 
-	if left := p.mayStart(r, rec); left > 0 {
-		p.wait(left, "recovery of %s to start", r.Name)
+	if left := p.remainingWaitBeforeFirstStep(r, rec); left > 0 {
+		p.addWait(left, "recovery of %s to start", r.Name)
 		return false
 	}
 
-	if s, ok := p.again(rec); ok {
-		if left := latchPause - p.since(rec.LastAttemptAt); left > 0 {
-			p.wait(left, "the next re-seat of %s", r.Name)
+	if s, ok := p.stepAfterRefusedReseat(rec); ok {
+		if left := refusedReseatPause - p.timeSince(rec.LastAttemptAt); left > 0 {
+			p.addWait(left, "the next re-seat of %s", r.Name)
 			return false
 		}
 
-		return p.climb(r, rec, s)
+		return p.takeStep(r, rec, s)
 	}
 
-	steps, n := p.way(r, rec)
+	steps, n := p.chooseSteps(r, rec)
 	if p.Omit.Has("caps") {
 		rec.Attempts++
-		return p.climb(r, rec, steps[int(n)%len(steps)]) // at once, and forever
+		return p.takeStep(r, rec, steps[int(n)%len(steps)]) // at once, and forever
 	}
 
 	if done := int(rec.Attempts); done > 0 && done <= len(steps) {
-		if left := steps[done-1].pause - min(p.since(rec.LastAttemptAt), p.since(rec.Since)); left > 0 {
-			p.wait(left, "%s to rejoin as a secondary", r.Name)
+		if left := steps[done-1].pause - min(p.timeSince(rec.LastAttemptAt), p.timeSince(rec.Since)); left > 0 {
+			p.addWait(left, "%s to rejoin as a secondary", r.Name)
 			return false
 		}
 	}
 
 	if int(n) >= len(steps) {
-		return p.usedUp(rec, "reseed it manually, or fence it")
+		return p.blockRepair(rec, "reseed it manually, or fence it")
 	}
 
 	if steps[n].rung == ag.RungRejoin || steps[n].rung == ag.RungReseed {
-		why := p.notRejoined(r)
+		why := p.whyNotRejoin(r)
 		if steps[n].rung == ag.RungReseed {
-			why = p.notReseeded(r)
+			why = p.whyNotReseed(r)
 		}
 
 		if why != "" {
-			return p.usedUp(rec, why)
+			return p.blockRepair(rec, why)
 		}
 
-		if other := p.rejoining(r.Name); other != "" {
-			p.wait(settleTime, "%s to be back before %s is rejoined", other, r.Name)
+		if other := p.otherRejoiningReplica(r.Name); other != "" {
+			p.addWait(settleTime, "%s to be back before %s is rejoined", other, r.Name)
 			return false
 		}
 	}
 
-	if !p.climb(r, rec, steps[n]) {
+	if !p.takeStep(r, rec, steps[n]) {
 		return false
 	}
 
@@ -125,15 +125,15 @@ func (p *pass) help(rec *ag.Recovery) bool {
 
 	rec.Attempts = n + 1
 	if rec.Attempts > 1 {
-		p.event(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
+		p.addEvent(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
 			r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
 	}
 
 	return true
 }
 
-// usedUp: the ladder ends here, and only a person can go on.
-func (p *pass) usedUp(rec *ag.Recovery, what string) bool {
+// blockRepair: the ladder ends here, and only a person can go on.
+func (p *pass) blockRepair(rec *ag.Recovery, what string) bool {
 	rec.Rung = ag.RungBlocked
 	after := ""
 	if rec.Attempts > 0 {
@@ -144,15 +144,15 @@ func (p *pass) usedUp(rec *ag.Recovery, what string) bool {
 		after += fmt.Sprintf(" (last Msg %d)", rec.LastMsg)
 	}
 
-	p.block(ag.ReasonAttemptsUsedUp, rec.Replica, "%s%s: %s", symptomText(rec.Symptom), after, what)
+	p.addBlock(ag.ReasonAttemptsUsedUp, rec.Replica, "%s%s: %s", symptomText(rec.Symptom), after, what)
 
 	return false
 }
 
-// mayStart is how long the first step is still to wait: a former primary gives the new
+// remainingWaitBeforeFirstStep is how long the first step is still to wait: a former primary gives the new
 // one time to open its endpoint, a replica that is merely disconnected time to connect. A
 // bystander of a promotion waits for nothing: it does not follow the new primary by itself.
-func (p *pass) mayStart(r *Replica, rec *ag.Recovery) time.Duration {
+func (p *pass) remainingWaitBeforeFirstStep(r *Replica, rec *ag.Recovery) time.Duration {
 	if rec.Attempts > 0 {
 		return 0
 	}
@@ -160,23 +160,23 @@ func (p *pass) mayStart(r *Replica, rec *ag.Recovery) time.Duration {
 	changed := p.Memory.LastRoleChangeAt
 
 	wait := formerPrimaryWait
-	calls := rec.Symptom == ag.SymptomNotSynchronizing && p.since(changed) < bystanderTime
+	calls := rec.Symptom == ag.SymptomNotSynchronizing && p.timeSince(changed) < oldPrimaryRetryWindow
 	if (rec.Symptom == ag.SymptomResolving || calls) && !r.Stale {
 		wait = 0
 	}
 
-	left := wait - p.since(rec.Since)
+	left := wait - p.timeSince(rec.Since)
 	if wait > 0 && !changed.IsZero() {
-		left = max(left, wait-p.since(changed))
+		left = max(left, wait-p.timeSince(changed))
 	}
 
 	return left
 }
 
-// climb takes the step.
-func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
-	if r.Rival != "" && s.follows() {
-		return p.holdBack(r, rec)
+// takeStep takes the step.
+func (p *pass) takeStep(r *Replica, rec *ag.Recovery, s step) bool {
+	if r.Rival != "" && s.makesReplicaFollow() {
+		return p.keepOfflineFromRival(r, rec)
 	}
 
 	guard := ag.Guard{Role: r.Local.Role}
@@ -190,7 +190,7 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 		a = ag.RestartEndpoints{Replicas: []string{r.Name}}
 	case ag.RungBoth:
 		both := []string{r.Name, p.Primary.Name}
-		if !p.mayInterrupt() {
+		if !p.mayRestartPrimaryEndpoint() {
 			both = both[:1]
 		}
 
@@ -208,43 +208,43 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 		return false
 	}
 
-	if !p.do(a) {
+	if !p.addAction(a) {
 		return false
 	}
 
 	rec.Rung = s.rung
 	rec.LastAttemptAt = p.Now
-	p.wait(s.pause, "%s to rejoin as a secondary", r.Name)
+	p.addWait(s.pause, "%s to rejoin as a secondary", r.Name)
 
 	return true
 }
 
-// holdBack leaves a replica offline that might follow its rival. It keeps its place on the ladder.
-func (p *pass) holdBack(r *Replica, rec *ag.Recovery) bool {
+// keepOfflineFromRival leaves a replica offline that might follow its rival. It keeps its place on the ladder.
+func (p *pass) keepOfflineFromRival(r *Replica, rec *ag.Recovery) bool {
 	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not "+
 		"follow %s instead. "+
 		"Check the network and DNS between %s and %s; recovery then continues automatically",
 		p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
-	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+	p.addWait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 
-	return p.usedUp(rec, why)
+	return p.blockRepair(rec, why)
 }
 
-// mayInterrupt: the primary's endpoint may be restarted. All its secondaries lose it for
+// mayRestartPrimaryEndpoint: the primary's endpoint may be restarted. All its secondaries lose it for
 // seconds, the healthy ones too: where as many are synchronized as commits wait for, that would
 // close the databases. Where fewer are, they are closed as it is. A seeding or a revert would begin again.
-func (p *pass) mayInterrupt() bool {
+func (p *pass) mayRestartPrimaryEndpoint() bool {
 	for i := range p.Replicas {
-		if r := &p.Replicas[i]; p.seeded(r) || r.Reverting() {
+		if r := &p.Replicas[i]; p.isBeingSeeded(r) || r.Reverting() {
 			return false
 		}
 	}
 
-	return p.Primary.Local.RequiredToCommit == 0 || p.closed()
+	return p.Primary.Local.RequiredToCommit == 0 || p.areCommitsBlocked()
 }
 
-// closed: fewer secondaries are synchronized than commits wait for. Every pause of the ladder is an outage then.
-func (p *pass) closed() bool {
+// areCommitsBlocked: fewer secondaries are synchronized than commits wait for. Every pause of the ladder is an outage then.
+func (p *pass) areCommitsBlocked() bool {
 	synchronized := int32(0)
 	for i := range p.Replicas {
 		if r := &p.Replicas[i]; r.Name != p.Primary.Name && r.Mode == ag.ModeSynchronous && r.Synchronized {

@@ -26,7 +26,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 	}
 
 	want = append(want, ag.RungRejoin, ag.RungReseat, ag.RungReseed, ag.RungReseat)
-	if got := rungs(ladder()); !slices.Equal(got, want) {
+	if got := rungs(standardSteps()); !slices.Equal(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 
@@ -34,7 +34,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 		ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat,
 		ag.RungRejoin, ag.RungReseat,
 	}
-	if got := rungs(aheadLadder()); !slices.Equal(got, ahead) {
+	if got := rungs(stepsForReplicaAhead()); !slices.Equal(got, ahead) {
 		t.Errorf("of a replica that is ahead: got %v\nwant %v", got, ahead)
 	}
 }
@@ -68,7 +68,7 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 
 			g.Primary.Local.RequiredToCommit = tt.k
 			g.Replicas[2].Synchronized = tt.other
-			if got := (&pass{Group: g}).mayInterrupt(); got != tt.want {
+			if got := (&pass{Group: g}).mayRestartPrimaryEndpoint(); got != tt.want {
 				t.Errorf("got %v", got)
 			}
 		})

@@ -9,8 +9,8 @@ import (
 const (
 	// networkTimeout is how long a replica may be cut off before a person is asked to look at the network.
 	networkTimeout = 30 * time.Second
-	// cutReseatPause is the time between two re-seats of a replica that is cut off and offline.
-	cutReseatPause = time.Minute
+	// cutOffReseatPause is the time between two re-seats of a replica that is cut off and offline.
+	cutOffReseatPause = time.Minute
 )
 
 // CutOff tells whether r's instance manager cannot connect to the primary's endpoint, and the servers have no
@@ -24,14 +24,14 @@ func CutOff(r, primary *ag.Replica) bool {
 // growing pauses between steps would delay the replica when the network is back. An offline replica is still
 // re-seated now and then, because the primary may be able to connect in the other direction.
 func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
-	if r.Local.Role == ag.RoleResolving && p.since(rec.LastAttemptAt) >= cutReseatPause {
-		p.climb(r, rec, step{rung: ag.RungReseat, pause: cutReseatPause})
+	if r.Local.Role == ag.RoleResolving && p.timeSince(rec.LastAttemptAt) >= cutOffReseatPause {
+		p.takeStep(r, rec, step{rung: ag.RungReseat, pause: cutOffReseatPause})
 	}
 
-	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+	p.addWait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 
-	if p.since(rec.Since) >= networkTimeout {
-		p.block(ag.ReasonAttemptsUsedUp, r.Name,
+	if p.timeSince(rec.Since) >= networkTimeout {
+		p.addBlock(ag.ReasonAttemptsUsedUp, r.Name,
 			"%s: it cannot connect to port %s of %s. Check the network and DNS between "+
 				"the two pods; recovery then continues automatically",
 			symptomText(rec.Symptom), p.Policy.EndpointPort(), p.Primary.Name)

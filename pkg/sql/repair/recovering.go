@@ -12,22 +12,22 @@ import (
 // helped all the same. Each step of the ladder would begin the recovery again.
 const recoveryTimeout = time.Hour
 
-// recovers: SQL Server is busy with copies of this replica, and is not to be interrupted. One that is not connected
+// isBusyRecovering: SQL Server is busy with copies of this replica, and is not to be interrupted. One that is not connected
 // needs measured progress, and gets its first re-seat all the same: that interrupts nothing.
-func (p *pass) recovers(r *Replica) bool {
-	if recovering(r.Replica) != "" {
-		return r.Reverting() || !p.standsStill(r)
+func (p *pass) isBusyRecovering(r *Replica) bool {
+	if describeRecoveringCopies(r.Replica) != "" {
+		return r.Reverting() || !p.isRecoveryStalled(r)
 	}
 
 	rec := p.Memory.Recovery(r.Name)
 
-	return r.Manager.Backlog.Advancing() && (keptBack(r) || (rec != nil && rec.Attempts > 0))
+	return r.Manager.Backlog.Advancing() && (hasStuckCopy(r) || (rec != nil && rec.Attempts > 0))
 }
 
-// awaitRecovery asks for a person if a revert stands still.
-func (p *pass) awaitRecovery(r *Replica) {
-	if r.Reverting() && p.standsStill(r) {
-		p.block(ag.ReasonAttemptsUsedUp, r.Name,
+// reportStalledRevert asks for a person if a revert stands still.
+func (p *pass) reportStalledRevert(r *Replica) {
+	if r.Reverting() && p.isRecoveryStalled(r) {
+		p.addBlock(ag.ReasonAttemptsUsedUp, r.Name,
 			"a database is REVERTING, and no progress was seen for an hour. It is not interrupted, "+
 				"because that can damage the copy. "+
 				"Wait while the counter \"Log remaining for undo\" falls on %s; otherwise rebuild it: %s",
@@ -35,8 +35,8 @@ func (p *pass) awaitRecovery(r *Replica) {
 	}
 }
 
-func (p *pass) standsStill(r *Replica) bool {
-	copies := recovering(r.Replica)
+func (p *pass) isRecoveryStalled(r *Replica) bool {
+	copies := describeRecoveringCopies(r.Replica)
 	for _, s := range p.Recovering {
 		if s.Replica == r.Name && s.Copies == copies && max(p.Clock.Began-s.Seen, 0) >= recoveryTimeout {
 			return true
@@ -46,9 +46,9 @@ func (p *pass) standsStill(r *Replica) bool {
 	return false
 }
 
-// recovering names the copies that a connected secondary recovers after a restart, or from which
+// describeRecoveringCopies names the copies that a connected secondary recovers after a restart, or from which
 // it undoes what the primary lacks. One that is not connected cannot end that by itself.
-func recovering(r *ag.Replica) string {
+func describeRecoveringCopies(r *ag.Replica) string {
 	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
 		return ""
 	}
@@ -69,11 +69,11 @@ func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
 	var out []ag.RecoverySighting
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
-		x := ag.RecoverySighting{Replica: r.Name, Copies: recovering(r), Seen: c.Ended}
+		x := ag.RecoverySighting{Replica: r.Name, Copies: describeRecoveringCopies(r), Seen: c.Ended}
 		for _, old := range w.Recoveries {
 			if old.Replica == x.Replica &&
 				old.Seen <= x.Seen &&
-				(old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !follows(r))) {
+				(old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !isReceivingAllCopies(r))) {
 				x = old
 			}
 		}
@@ -90,8 +90,8 @@ func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
 	return out
 }
 
-// follows: the primary sees every copy of the replica move.
-func follows(r *ag.Replica) bool {
+// isReceivingAllCopies: the primary sees every copy of the replica move.
+func isReceivingAllCopies(r *ag.Replica) bool {
 	if r.Remote == nil || !r.Remote.Connected {
 		return false
 	}

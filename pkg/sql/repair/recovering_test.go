@@ -53,7 +53,7 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 			snap.Replicas[0].Local.Role = ag.RoleSecondary
 
 			if got := text(at(recoveryTimeout + formerPrimaryWait +
-				endpointOneAfter)); got != "restart endpoints [mssql-1]\n" {
+				firstReseatPause)); got != "restart endpoints [mssql-1]\n" {
 				t.Errorf("the step has not helped: %q", got)
 			}
 		})
@@ -67,7 +67,7 @@ func TestAReplicaThatHasRecoveredGetsTimeToFollow(t *testing.T) {
 	g.Memory = ill(ag.SymptomRecovering, 1, 0)
 
 	p := Next(g)
-	if got := text(p); got != "" || len(p.Waits) != 1 || p.Waits[0].Left != endpointOneAfter {
+	if got := text(p); got != "" || len(p.Waits) != 1 || p.Waits[0].Left != firstReseatPause {
 		t.Errorf("at once: %q, and it waits %+v", got, p.Waits)
 	}
 }

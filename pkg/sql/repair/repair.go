@@ -81,10 +81,10 @@ type Wait struct {
 // sick one gets one, and one of them is helped one step.
 func Next(g Group) Plan {
 	p := &pass{Group: g}
-	p.diagnose()
+	p.diagnoseReplicas()
 
 	if g.Helping && g.Primary != nil {
-		p.helpOne()
+		p.repairOneReplica()
 	}
 
 	return p.Plan
@@ -96,8 +96,8 @@ type pass struct {
 	Plan
 }
 
-// do adds an action; a second disruptive one is refused.
-func (p *pass) do(a ag.Action) bool {
+// addAction adds an action; a second disruptive one is refused.
+func (p *pass) addAction(a ag.Action) bool {
 	for _, b := range p.Actions {
 		if a.Disruptive() && b.Disruptive() {
 			return false
@@ -109,26 +109,26 @@ func (p *pass) do(a ag.Action) bool {
 	return true
 }
 
-func (p *pass) wait(left time.Duration, format string, args ...any) {
+func (p *pass) addWait(left time.Duration, format string, args ...any) {
 	p.Waits = append(p.Waits, Wait{Left: left, For: fmt.Sprintf(format, args...)})
 }
 
-func (p *pass) block(reason, replica, format string, args ...any) {
+func (p *pass) addBlock(reason, replica, format string, args ...any) {
 	p.Blocks = append(p.Blocks, ag.Block{Reason: reason, Replica: replica, Message: fmt.Sprintf(format, args...)})
 }
 
-func (p *pass) find(replica string, s ag.Symptom, message string) {
+func (p *pass) addFinding(replica string, s ag.Symptom, message string) {
 	p.Findings = append(p.Findings, ag.Finding{Replica: replica, Symptom: s, Message: message})
 }
 
-func (p *pass) event(reason, format string, args ...any) {
+func (p *pass) addEvent(reason, format string, args ...any) {
 	p.Events = append(p.Events, ag.Event{Type: ag.EventNormal, Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
 
-// since is how long ago that was; never negative, as clocks step.
-func (p *pass) since(t time.Time) time.Duration { return max(p.Now.Sub(t), 0) }
+// timeSince is how long ago that was; never negative, as clocks step.
+func (p *pass) timeSince(t time.Time) time.Duration { return max(p.Now.Sub(t), 0) }
 
-func (p *pass) replica(name string) *Replica {
+func (p *pass) findReplica(name string) *Replica {
 	for i := range p.Replicas {
 		if p.Replicas[i].Name == name {
 			return &p.Replicas[i]

@@ -101,7 +101,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 	}{
 		"rejoin": {
 			sick:     connected,
-			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep, 0),
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStepIndex, 0),
 			fact:     func(r *Replica) { r.Needed = "it is needed" },
 			without:  "rejoin mssql-1",
 			with:     "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed",
@@ -109,7 +109,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		},
 		"new copies": {
 			sick:     connected,
-			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0),
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStepIndex+2, 0),
 			fact:     func(r *Replica) { r.Needed = "it is needed" },
 			without:  "re-seed mssql-1 [app]",
 			with:     "it is needed",
@@ -117,7 +117,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		},
 		"new copies that nobody has allowed": {
 			sick:     connected,
-			memory:   ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0),
+			memory:   ill(ag.SymptomNotSynchronizing, rejoinStepIndex+2, 0),
 			fact:     func(*Replica) {},
 			without:  "spec.automaticReseed",
 			with:     "spec.automaticReseed",
@@ -125,7 +125,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		},
 		"new copies after RESUME": {
 			sick:     broken,
-			memory:   ill(ag.SymptomSuspended, 0, resumeRounds),
+			memory:   ill(ag.SymptomSuspended, 0, maxQuickResumes),
 			fact:     func(r *Replica) { r.Needed = "it is needed" },
 			without:  "re-seed mssql-1 [app]",
 			with:     "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped",
@@ -221,10 +221,10 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	t.Parallel()
 
 	for attempts, action := range map[int32]string{
-		0:              "re-seat",
-		2:              "re-seat",
-		rejoinStep:     "rejoin",
-		rejoinStep + 2: "re-seed",
+		0:                   "re-seat",
+		2:                   "re-seat",
+		rejoinStepIndex:     "rejoin",
+		rejoinStepIndex + 2: "re-seed",
 	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving

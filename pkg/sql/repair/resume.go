@@ -9,16 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// resumeRounds bounds the tries to resume a copy; resumePause, doubling, is their distance. After them a person is
-// told, and RESUME is repeated every resumeLater, because no view shows that a cause such as a full disk has gone.
+// maxQuickResumes bounds the tries to resume a copy; resumePause, doubling, is their distance. After them a person is
+// told, and RESUME is repeated every slowResumeInterval, because no view shows that a cause such as a full disk has gone.
 const (
-	resumeRounds = 5
-	resumePause  = 15 * time.Second
-	resumeLater  = 10 * time.Minute
+	maxQuickResumes    = 5
+	resumePause        = 15 * time.Second
+	slowResumeInterval = 10 * time.Minute
 )
 
-// heldBack: the primary has suspended this copy, as after FORCE, and the copy does not know.
-func heldBack(r *Replica, db ag.Database) bool {
+// isSuspendedOnlyOnPrimary: the primary has suspended this copy, as after FORCE, and the copy does not know.
+func isSuspendedOnlyOnPrimary(r *Replica, db ag.Database) bool {
 	return !db.Suspended &&
 		r.Remote != nil &&
 		r.Remote.Connected &&
@@ -27,11 +27,11 @@ func heldBack(r *Replica, db ag.Database) bool {
 		})
 }
 
-// resume lets the copies of a replica go on that are suspended, where RESUME discards
+// resumeCopies lets the copies of a replica go on that are suspended, where RESUME discards
 // nothing that anybody may need. A copy that a person has suspended stays so.
-func (p *pass) resume(r *Replica, rec *ag.Recovery) {
-	due := rec.Resumes == 0 || p.since(rec.LastAttemptAt) >= resumePause<<(min(rec.Resumes, resumeRounds)-1)
-	later := r.Needed == "" && p.since(rec.LastAttemptAt) >= resumeLater
+func (p *pass) resumeCopies(r *Replica, rec *ag.Recovery) {
+	due := rec.Resumes == 0 || p.timeSince(rec.LastAttemptAt) >= resumePause<<(min(rec.Resumes, maxQuickResumes)-1)
+	later := r.Needed == "" && p.timeSince(rec.LastAttemptAt) >= slowResumeInterval
 
 	sent := false
 	why := ""
@@ -40,7 +40,7 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 			db.SuspendReason = ag.SuspendedByPartner // no person did it, and it is no error of the copy
 		}
 
-		held := heldBack(r, db)
+		held := isSuspendedOnlyOnPrimary(r, db)
 		if held {
 			db.SuspendReason = ag.SuspendedByPartner
 		}
@@ -49,19 +49,19 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 			continue
 		}
 
-		x := p.notResumed(r, db)
-		if x == "" && rec.Resumes >= resumeRounds {
+		x := p.whyNotResume(r, db)
+		if x == "" && rec.Resumes >= maxQuickResumes {
 			if db.SuspendReason != ag.SuspendedByPartner &&
 				due &&
 				rec.Rung != ag.RungReseed &&
-				p.notReseeded(r) == "" &&
-				p.rejoining(r.Name) == "" {
-				p.climb(r, rec, step{rung: ag.RungReseed, pause: settleTime})
+				p.whyNotReseed(r) == "" &&
+				p.otherRejoiningReplica(r.Name) == "" {
+				p.takeStep(r, rec, step{rung: ag.RungReseed, pause: settleTime})
 				return
 			}
 
 			if later {
-				p.do(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
+				p.addAction(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
 				rec.LastAttemptAt = p.Now
 			}
 
@@ -80,7 +80,7 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 		}
 
 		if due {
-			p.do(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
+			p.addAction(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
 			sent = true
 		}
 	}
@@ -89,7 +89,7 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 		rec.Resumes++
 		rec.Rung = ag.RungResume
 		rec.LastAttemptAt = p.Now
-		p.wait(resumePause, "data movement of %s to resume", r.Name)
+		p.addWait(resumePause, "data movement of %s to resume", r.Name)
 	}
 
 	if !sent && p.Memory.Certificates.Unfit(r.Replica) != "" {
@@ -97,13 +97,13 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 	}
 
 	if why != "" {
-		p.block(ag.ReasonCopySuspended, r.Name, "%s", why)
+		p.addBlock(ag.ReasonCopySuspended, r.Name, "%s", why)
 	}
 }
 
-// notResumed is why this copy is not resumed, or nothing. RESUME discards what the primary
+// whyNotResume is why this copy is not resumed, or nothing. RESUME discards what the primary
 // does not have: after FORCE that may be what people miss, whatever reason the copy shows.
-func (p *pass) notResumed(r *Replica, db ag.Database) string {
+func (p *pass) whyNotResume(r *Replica, db ag.Database) string {
 	for _, own := range p.Primary.Local.Databases {
 		if own.Name == db.Name && own.NotOnline() {
 			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there", own.State)

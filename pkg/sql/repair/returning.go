@@ -7,13 +7,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// outdatedAfter is how long a copy on a retained volume may stand still after its replica has joined.
-const outdatedAfter = 45 * time.Second
+// retainedCopyTimeout is how long a copy on a retained volume may stand still after its replica has joined.
+const retainedCopyTimeout = 45 * time.Second
 
-// outdated reports whether a replica is back on a volume from before its removal, and a copy there does
+// hasOutdatedVolume reports whether a replica is back on a volume from before its removal, and a copy there does
 // not follow although the replica is connected. The primary's transaction log then no longer reaches back
 // to it (Msg 1412), which no view tells.
-func (p *pass) outdated(r *Replica) bool {
+func (p *pass) hasOutdatedVolume(r *Replica) bool {
 	if !p.Memory.Returning(r.Name) ||
 		r.Local.Role != ag.RoleSecondary ||
 		r.Remote == nil ||
@@ -22,7 +22,7 @@ func (p *pass) outdated(r *Replica) bool {
 		return false
 	}
 
-	return keptBack(r) || slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
+	return hasStuckCopy(r) || slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
 		return !there.Joined && slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool {
 			return d.Name == there.Name && d.Grouped && d.State == ag.DatabaseRestoring
 		})
@@ -32,23 +32,23 @@ func (p *pass) outdated(r *Replica) bool {
 // reseedOutdated replaces such copies, as a new replica would be seeded. It needs no automaticReseed, and skips the
 // steps that interrupt the primary. If it does not help, the ladder is at its end.
 func (p *pass) reseedOutdated(r *Replica, rec *ag.Recovery) bool {
-	const reseedStep = rejoinStep + 2
-	left := outdatedAfter - min(p.since(rec.Since), p.since(rec.LastAttemptAt))
+	const reseedStep = rejoinStepIndex + 2
+	left := retainedCopyTimeout - min(p.timeSince(rec.Since), p.timeSince(rec.LastAttemptAt))
 	switch {
 	case r.Needed != "":
-		return p.usedUp(rec, r.Needed)
+		return p.blockRepair(rec, r.Needed)
 	case left > 0:
-		p.wait(left, "the copies on the retained volume of %s to follow", r.Name)
+		p.addWait(left, "the copies on the retained volume of %s to follow", r.Name)
 		return false
 	case rec.Attempts > reseedStep:
-		return p.usedUp(rec,
+		return p.blockRepair(rec,
 			"its volume is from before its removal. If you need nothing on it: "+p.Policy.Commands().Reinit(r.Name))
-	case !p.climb(r, rec, ladder()[reseedStep]):
+	case !p.takeStep(r, rec, standardSteps()[reseedStep]):
 		return false
 	}
 
 	rec.Attempts = reseedStep + 1
-	p.event(ag.EventRecoveryStep,
+	p.addEvent(ag.EventRecoveryStep,
 		"%s: the copies on its retained volume are too old to follow the primary, and are reseeded", r.Name)
 
 	return true

@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// startTimeout is how long a seeding may take to start while the primary sends no other. One that was under way
+	// seedingStartTimeout is how long a seeding may take to start while the primary sends no other. One that was under way
 	// when the primary changed may never start again by itself.
-	startTimeout = time.Minute
+	seedingStartTimeout = time.Minute
 	// seedingTimeout is how long a copy that should come may show nothing at all.
 	seedingTimeout = 5 * time.Minute
 	// streamTimeout is added to the time in which the files of a database are made on a slow disk, at
-	// slowDisk bytes a second: no data flows before the log file has been written in its whole size.
-	streamTimeout = 30 * time.Minute
-	slowDisk      = 20e6
+	// slowDiskBytesPerSecond bytes a second: no data flows before the log file has been written in its whole size.
+	streamTimeout          = 30 * time.Minute
+	slowDiskBytesPerSecond = 20e6
 )
 
 // SeedingTimeout is how long a seeding may make no progress before it is begun again. streams: the
@@ -27,12 +27,12 @@ func SeedingTimeout(streams bool, size int64) time.Duration {
 		return seedingTimeout
 	}
 
-	return streamTimeout + time.Duration(float64(size)/slowDisk)*time.Second
+	return streamTimeout + time.Duration(float64(size)/slowDiskBytesPerSecond)*time.Second
 }
 
-// seeded: a database is being copied to the replica. SET ROLE there, or a restart of an endpoint on
+// isBeingSeeded: a database is being copied to the replica. SET ROLE there, or a restart of an endpoint on
 // the way, cancels that (FG 4.7). Nothing is copied to one that is RESOLVING.
-func (p *pass) seeded(r *Replica) bool {
+func (p *pass) isBeingSeeded(r *Replica) bool {
 	return r.Remote != nil && r.Remote.Seeding && r.Local.Role != ag.RoleResolving && !p.Omit.Has("seeding") &&
 		slices.ContainsFunc(p.Seedings, func(s ag.SeedingSighting) bool {
 			return s.Replica == r.Name && max(p.Clock.Began-s.Seen, 0) < s.Patience
@@ -45,14 +45,14 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 	var out []ag.SeedingSighting
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
-		if r.Remote == nil || (!r.Remote.Seeding && (!lacks(r) || r.Rebuilding())) {
+		if r.Remote == nil || (!r.Remote.Seeding && (!lacksCopy(r) || r.Rebuilding())) {
 			continue
 		}
 
 		x := ag.SeedingSighting{
 			Replica:  r.Name,
 			Bytes:    r.Remote.SeededBytes,
-			Copies:   arriving(r),
+			Copies:   describeJoinProgress(r),
 			Seen:     c.Ended,
 			Patience: SeedingTimeout(r.Remote.Seeding, r.Remote.SeedingSize),
 		}
@@ -61,9 +61,9 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 			old = w.Seedings[i]
 		}
 
-		if !r.Remote.Seeding && (old.Patience <= startTimeout || (old.Patience >= streamTimeout && hasNothing(r))) {
+		if !r.Remote.Seeding && (old.Patience <= seedingStartTimeout || (old.Patience >= streamTimeout && hasNoPartialCopy(r))) {
 			// it has neither started nor been restarted; a stream that has ended was another one
-			x.Patience = startTimeout
+			x.Patience = seedingStartTimeout
 		}
 
 		if old.Bytes == x.Bytes &&
@@ -79,8 +79,8 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 	return out
 }
 
-// arriving changes with the progress that no stream shows: a copy joins, or one that does not follow yet receives log.
-func arriving(r *ag.Replica) string {
+// describeJoinProgress changes with the progress that no stream shows: a copy joins, or one that does not follow yet receives log.
+func describeJoinProgress(r *ag.Replica) string {
 	var ends []string
 	for _, db := range r.Remote.Databases {
 		if !db.Joined || db.Sync == ag.SyncNotSynchronizing {
@@ -91,20 +91,20 @@ func arriving(r *ag.Replica) string {
 	return fmt.Sprint(len(ends), ends)
 }
 
-// lacks: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
+// lacksCopy: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
 // An asynchronous copy that has everything waits for new log, however long.
-func lacks(r *ag.Replica) bool {
+func lacksCopy(r *ag.Replica) bool {
 	if r.Mode == ag.ModeConfigurationOnly ||
 		!r.Remote.Connected ||
 		(r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
 		return false
 	}
 
-	return dropped(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
+	return hasDroppedCopy(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
 }
 
-// hasNothing reports whether the replica responds, and has no part of any copy that it lacks.
-func hasNothing(r *ag.Replica) bool {
+// hasNoPartialCopy reports whether the replica responds, and has no part of any copy that it lacks.
+func hasNoPartialCopy(r *ag.Replica) bool {
 	return r.Local.Reach == ag.ReachOK && !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
 		return !x.Joined &&
 			slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == x.Name })

@@ -142,11 +142,11 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
 		w := ag.Watch{Seedings: Seedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
 
-		if early := Stalled(w, startTimeout-time.Second); len(early) > 0 {
+		if early := Stalled(w, seedingStartTimeout-time.Second); len(early) > 0 {
 			t.Errorf("%s: %v stalled before the seeding could start", x.name, early)
 		}
 
-		if got := slices.Contains(Stalled(w, startTimeout), r.Name); got != x.stalled {
+		if got := slices.Contains(Stalled(w, seedingStartTimeout), r.Name); got != x.stalled {
 			t.Errorf("%s: stalled %t, want %t", x.name, got, x.stalled)
 		}
 	}

@@ -6,21 +6,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// diagnose keeps the entries of the memory: one for every sick replica, by ordinal.
-func (p *pass) diagnose() {
+// diagnoseReplicas keeps the entries of the memory: one for every sick replica, by ordinal.
+func (p *pass) diagnoseReplicas() {
 	for i := range p.Replicas {
 		r := &p.Replicas[i]
 		old := p.Memory.Recovery(r.Name)
-		if p.awaitsUpgrade(r, old) {
+		if p.recordPendingUpgrade(r, old) {
 			continue
 		}
 
-		s, known := p.symptom(r)
+		s, known := p.findSymptom(r)
 		switch {
 		case !known && old != nil:
 			p.Recoveries = append(p.Recoveries, *old)
 		case s == ag.SymptomNone && old != nil:
-			p.event(ag.EventRecovered, "%s is back", r.Name)
+			p.addEvent(ag.EventRecovered, "%s is back", r.Name)
 		case s == ag.SymptomNone || !known:
 		case old != nil:
 			if s == ag.SymptomAhead && old.Symptom != s {
@@ -32,7 +32,7 @@ func (p *pass) diagnose() {
 
 			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 &&
 				old.LastAttemptAt.Before(at) &&
-				!p.ontoItself() {
+				!p.wasLastPromotionOntoItself() {
 				// another primary, too
 				old.Attempts = 0
 				old.Resumes = 0
@@ -40,7 +40,7 @@ func (p *pass) diagnose() {
 				old.Since = p.Now
 			}
 
-			if up := r.Manager.StartedAgo; old.Attempts > 0 && up > 0 && up < p.since(old.LastAttemptAt) {
+			if up := r.Manager.StartedAgo; old.Attempts > 0 && up > 0 && up < p.timeSince(old.LastAttemptAt) {
 				// a restart undoes the steps, and may end what made them fail
 				old.Attempts = 0
 				old.Rung = ag.RungWait
@@ -53,7 +53,7 @@ func (p *pass) diagnose() {
 
 			old.Symptom = s
 			p.Recoveries = append(p.Recoveries, *old)
-			p.find(r.Name, s, symptomText(s))
+			p.addFinding(r.Name, s, symptomText(s))
 		default:
 			p.Recoveries = append(p.Recoveries, ag.Recovery{
 				Replica: r.Name,
@@ -61,21 +61,21 @@ func (p *pass) diagnose() {
 				Since:   p.Now,
 				Rung:    ag.RungWait,
 			})
-			p.find(r.Name, s, symptomText(s))
+			p.addFinding(r.Name, s, symptomText(s))
 		}
 	}
 }
 
-// ontoItself: the newest role change was a primary's promotion onto itself, by the operator or by an order.
+// wasLastPromotionOntoItself: the newest role change was a primary's promotion onto itself, by the operator or by an order.
 // Who did not follow it before is as sick as it was.
-func (p *pass) ontoItself() bool {
+func (p *pass) wasLastPromotionOntoItself() bool {
 	h := p.Memory.History
 	return len(h) > 0 && (h[0].Kind == ag.ChangePlanned || h[0].Kind == ag.ChangeForced) && h[0].From == h[0].To
 }
 
-// symptom of one replica; not known when it does not respond, or there is no primary to
+// findSymptom of one replica; not known when it does not respond, or there is no primary to
 // compare with. A replica that a person has fenced is left alone.
-func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
+func (p *pass) findSymptom(r *Replica) (ag.Symptom, bool) {
 	switch {
 	case p.Primary == nil:
 		return ag.SymptomNone, false
@@ -93,7 +93,7 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 		return ag.SymptomNone, false // a second primary is no replica on its way back
 	case Ahead(r.Replica, p.Primary):
 		return ag.SymptomAhead, true
-	case r.Local.Role == ag.RoleResolving && p.recovers(r):
+	case r.Local.Role == ag.RoleResolving && p.isBusyRecovering(r):
 		return ag.SymptomRecovering, true
 	case r.Local.Role == ag.RoleResolving:
 		return ag.SymptomResolving, true
@@ -109,7 +109,7 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 		return ag.SymptomNone, false
 	}
 
-	if !r.Remote.Connected && p.recovers(r) {
+	if !r.Remote.Connected && p.isBusyRecovering(r) {
 		return ag.SymptomRecovering, true
 	}
 
@@ -118,7 +118,7 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 	}
 
 	for _, db := range r.Local.Databases {
-		if heldBack(r, db) {
+		if isSuspendedOnlyOnPrimary(r, db) {
 			return ag.SymptomSuspended, true
 		}
 	}
@@ -128,7 +128,7 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 	}
 
 	for _, db := range r.Remote.Databases {
-		if db.Sync == ag.SyncNotSynchronizing && p.recovers(r) {
+		if db.Sync == ag.SyncNotSynchronizing && p.isBusyRecovering(r) {
 			return ag.SymptomRecovering, true
 		}
 
@@ -137,7 +137,7 @@ func (p *pass) symptom(r *Replica) (ag.Symptom, bool) {
 		}
 	}
 
-	if p.outdated(r) {
+	if p.hasOutdatedVolume(r) {
 		return ag.SymptomNotSynchronizing, true
 	}
 
@@ -169,7 +169,7 @@ func Ahead(r, primary *ag.Replica) bool {
 func Describe(rec ag.Recovery) string {
 	switch {
 	case rec.LastMsg == MsgOlderVersion && rec.Attempts+rec.Resumes == 0:
-		return olderText
+		return olderVersionText
 	case rec.Symptom == ag.SymptomSuspended && rec.Rung == ag.RungWait:
 		return symptomText(rec.Symptom)
 	case rec.Attempts == 0 || rec.Rung == ag.RungBlocked:

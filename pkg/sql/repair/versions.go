@@ -11,18 +11,18 @@ import (
 // upgrade hides that reason.
 const MsgOlderVersion = 41191
 
-const olderText = "it cannot follow a primary with a newer major version until its upgrade is complete"
+const olderVersionText = "it cannot follow a primary with a newer major version until its upgrade is complete"
 
-// older reports whether the replica has copies, and an older major version than the primary. No step can help it, and
+// hasOlderVersion reports whether the replica has copies, and an older major version than the primary. No step can help it, and
 // some would disturb the primary or discard the copies. The rollout upgrades it.
-func (p *pass) older(r *Replica) bool {
+func (p *pass) hasOlderVersion(r *Replica) bool {
 	return r.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(r.Replica)
 }
 
-// awaitsUpgrade keeps the entry of a replica that is older than the primary, or is stopping for that reason.
-func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
+// recordPendingUpgrade keeps the entry of a replica that is older than the primary, or is stopping for that reason.
+func (p *pass) recordPendingUpgrade(r *Replica, old *ag.Recovery) bool {
 	marked := old != nil && old.LastMsg == MsgOlderVersion
-	if !p.older(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
+	if !p.hasOlderVersion(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
 		return false
 	}
 
@@ -46,7 +46,7 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	}
 
 	p.Recoveries = append(p.Recoveries, rec)
-	p.find(r.Name, rec.Symptom, olderText)
+	p.addFinding(r.Name, rec.Symptom, olderVersionText)
 
 	return true
 }
