@@ -27,16 +27,16 @@ func (g Group) Gone(replica string) bool {
 		g.Snapshot.Find(replica) == nil
 }
 
-// connected reports whether the primary has a connection to the replica.
-func connected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
+// isConnected reports whether the primary has a connection to the replica.
+func isConnected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
 
-// up reports whether the replica can be counted on for a vote. The primary shows a dead replica as
+// isUp reports whether the replica can be counted on for a vote. The primary shows a dead replica as
 // connected for some seconds.
-func up(r *ag.Replica) bool { return connected(r) && r.Local.Answered() && !r.Pod.Terminating }
+func isUp(r *ag.Replica) bool { return isConnected(r) && r.Local.Answered() && !r.Pod.Terminating }
 
-// copiesAre reports whether the replica is connected, and each database of the primary is in one of these states there.
-func (g Group) copiesAre(r *ag.Replica, states ...ag.SyncState) bool {
-	if !connected(r) {
+// areAllCopiesIn reports whether the replica is connected, and each database of the primary is in one of these states there.
+func (g Group) areAllCopiesIn(r *ag.Replica, states ...ag.SyncState) bool {
+	if !isConnected(r) {
 		return false
 	}
 
@@ -48,9 +48,9 @@ func (g Group) copiesAre(r *ag.Replica, states ...ag.SyncState) bool {
 		})
 }
 
-// follows reports whether the replica is a secondary that receives the changes of every database.
-func (g Group) follows(r *ag.Replica) bool {
-	return r.Local.Role == ag.RoleSecondary && g.copiesAre(r, ag.SyncSynchronizing, ag.SyncSynchronized)
+// isFollowingPrimary reports whether the replica is a secondary that receives the changes of every database.
+func (g Group) isFollowingPrimary(r *ag.Replica) bool {
+	return r.Local.Role == ag.RoleSecondary && g.areAllCopiesIn(r, ag.SyncSynchronizing, ag.SyncSynchronized)
 }
 
 // HasGroup reports whether the server responds and has a configuration of the group, whatever its role.

@@ -16,20 +16,20 @@ func (g Group) Known() []ag.KnownReplica {
 	}
 
 	for i := range known {
-		known[i].Returning = g.returning(known[i], i)
+		known[i].Returning = g.isReturning(known[i], i)
 	}
 
-	return append(known, g.forgotten(len(known))...)
+	return append(known, g.findUnrecordedReplicas(len(known))...)
 }
 
-// returning reports whether the replica's volume may be from before a removal and has not caught up since.
-func (g Group) returning(k ag.KnownReplica, ordinal int) bool {
+// isReturning reports whether the replica's volume may be from before a removal and has not caught up since.
+func (g Group) isReturning(k ag.KnownReplica, ordinal int) bool {
 	r := g.Snapshot.Find(k.Name)
 	switch {
 	case k.Mode == ag.ModeConfigurationOnly && g.Policy.Leaves(k.Name):
 		return true // a witness is not in the commit rule, so nothing else ends its vote before it is removed
 	case g.Primary == nil || r == nil:
-	case r == g.Primary || g.follows(r):
+	case r == g.Primary || g.isFollowingPrimary(r):
 		return false
 	case g.Primary.Omits(k.Name) && r.Local.Reach == ag.ReachOK:
 		return HasGroup(r) ||
@@ -43,9 +43,9 @@ func (g Group) returning(k ag.KnownReplica, ordinal int) bool {
 	return k.Returning || (g.Memory.Initialized && recorded > 0 && ordinal >= recorded)
 }
 
-// forgotten returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they
+// findUnrecordedReplicas returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they
 // are not promoted automatically. Only a confirmation for the current spec removes them.
-func (g Group) forgotten(from int) []ag.KnownReplica {
+func (g Group) findUnrecordedReplicas(from int) []ag.KnownReplica {
 	source := g.Primary
 	if source == nil && !g.Authority.Exists {
 		source = Newest(g.Snapshot)
@@ -98,7 +98,7 @@ func (g Group) Before(r *ag.Replica) string {
 			continue
 		}
 
-		lacks := connected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
+		lacks := isConnected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
 		if o.Local.Role == ag.RoleNone ||
 			lacks ||
 			g.Memory.Returning(o.Name) ||

@@ -49,21 +49,21 @@ type Removal struct {
 
 // Next returns the next step of the removal of replicas.
 func (g Group) Next() Removal {
-	r := g.next()
+	r := g.nextReplicaToRemove()
 	if r == nil {
 		return Removal{}
 	}
 
-	x := g.step(r)
+	x := g.nextStepFor(r)
 	x.Replica = r.Name
 
 	return x
 }
 
-// next returns the replica whose turn it is. The primary is first, while the group has the most targets. One that is
+// nextReplicaToRemove returns the replica whose turn it is. The primary is first, while the group has the most targets. One that is
 // down is next, because the others are needed for the quorum. Then comes the witness, whose removal needs two
 // synchronous replicas. Otherwise it is the highest.
-func (g Group) next() *ag.Replica {
+func (g Group) nextReplicaToRemove() *ag.Replica {
 	var highest, down, witness *ag.Replica
 	for i := range g.Snapshot.Replicas {
 		r := &g.Snapshot.Replicas[i]
@@ -72,7 +72,7 @@ func (g Group) next() *ag.Replica {
 			continue
 		case r.Name == g.Authority.Holder.Replica:
 			return r
-		case g.Primary != nil && !up(r) && (!g.Primary.Omits(r.Name) || g.Authority.Rule.Has(r.Name)):
+		case g.Primary != nil && !isUp(r) && (!g.Primary.Omits(r.Name) || g.Authority.Rule.Has(r.Name)):
 			down = r
 		case g.Primary != nil && r.Mode == ag.ModeConfigurationOnly && !g.Primary.Omits(r.Name):
 			witness = r
@@ -84,23 +84,23 @@ func (g Group) next() *ag.Replica {
 	return cmp.Or(down, witness, highest)
 }
 
-func (g Group) step(r *ag.Replica) Removal {
+func (g Group) nextStepFor(r *ag.Replica) Removal {
 	switch {
 	case g.Policy.Paused:
-		return blocked("the group is paused. To continue: %s", g.Policy.Commands().Resume())
+		return blockedRemoval("the group is paused. To continue: %s", g.Policy.Commands().Resume())
 	case g.Authority.Operation != nil:
 		return Removal{Text: "waiting for " + g.Authority.Operation.Target + " to become the primary"}
 	case g.Primary == nil:
 		return Removal{Text: "waiting for the group to have a primary"}
 	}
 
-	if x := g.hold(r); x.Text != "" {
+	if x := g.whyReplicaMustStay(r); x.Text != "" {
 		return x
 	}
 
 	c := g.Primary.Lists(r.Name)
 	if c != nil || g.Primary.Local.CommitPendingFor > 0 { // the pending change can be its removal
-		if x := g.unsettled(); x.Text != "" {
+		if x := g.whyNotChangeConfiguration(); x.Text != "" {
 			return x
 		}
 	}
@@ -111,11 +111,11 @@ func (g Group) step(r *ag.Replica) Removal {
 	case r.Pod.Exists && r.Pod.RoleLabel != ag.RoleUnknown:
 		return Removal{Step: Unlabel, Text: "taking it out of the Services"}
 	case c != nil && c.Mode == ag.ModeSynchronous:
-		return g.leaveCommits(r)
+		return g.stepForSynchronousReplica(r)
 	case g.Authority.Rule.Has(r.Name):
 		return Removal{Step: LeaveRule, Text: "recording that commits do not wait for it"}
-	case c != nil && c.Mode == ag.ModeConfigurationOnly && g.synchronous() < 2:
-		return blocked("%s. To continue, %s", LoneWitness, AddVoter)
+	case c != nil && c.Mode == ag.ModeConfigurationOnly && g.countSynchronousReplicas() < 2:
+		return blockedRemoval("%s. To continue, %s", LoneWitness, AddVoter)
 	case c != nil:
 		return Removal{Step: Remove, Text: "taking it out of the group"}
 	case HasGroup(r):
@@ -125,16 +125,16 @@ func (g Group) step(r *ag.Replica) Removal {
 	return Removal{Step: Release, Text: "revoking its certificate"}
 }
 
-// leaveCommits returns the step for a synchronous replica. SQL Server refuses to have fewer synchronous secondaries
+// stepForSynchronousReplica returns the step for a synchronous replica. SQL Server refuses to have fewer synchronous secondaries
 // than commits need, so that number falls first.
-func (g Group) leaveCommits(r *ag.Replica) Removal {
-	remaining := g.synchronous() - 2 // without the primary and this replica
+func (g Group) stepForSynchronousReplica(r *ag.Replica) Removal {
+	remaining := g.countSynchronousReplicas() - 2 // without the primary and this replica
 	witness := slices.ContainsFunc(g.Primary.Local.Configured, func(c ag.ConfiguredReplica) bool {
 		return c.Mode == ag.ModeConfigurationOnly
 	})
-	if witness && remaining == 0 && !up(r) {
+	if witness && remaining == 0 && !isUp(r) {
 		// The removal of a witness from the primary alone can wait forever for the witness's own vote.
-		return blocked("it is down, and the witness must be removed first, which needs its vote. "+
+		return blockedRemoval("it is down, and the witness must be removed first, which needs its vote. "+
 			"Bring it back, or rebuild it: %s",
 			g.Policy.Commands().Reinit(r.Name))
 	}
@@ -149,15 +149,15 @@ func (g Group) leaveCommits(r *ag.Replica) Removal {
 		}
 
 		if why, command := ag.OlderManager(g.Primary, ag.LevelTasks, g.Policy.Commands()); why != "" {
-			return blocked("%s, which cannot lower the number of required secondaries. To update it: %s", why, command)
+			return blockedRemoval("%s, which cannot lower the number of required secondaries. To update it: %s", why, command)
 		}
 	}
 
 	return Removal{Step: MakeAsynchronous, Text: "making it asynchronous"}
 }
 
-// synchronous counts the synchronous replicas in the primary's configuration, the primary among them.
-func (g Group) synchronous() (n int32) {
+// countSynchronousReplicas counts the synchronous replicas in the primary's configuration, the primary among them.
+func (g Group) countSynchronousReplicas() (n int32) {
 	for _, c := range g.Primary.Local.Configured {
 		if c.Mode == ag.ModeSynchronous {
 			n++
@@ -167,12 +167,12 @@ func (g Group) synchronous() (n int32) {
 	return n
 }
 
-func blocked(format string, args ...any) Removal {
+func blockedRemoval(format string, args ...any) Removal {
 	return Removal{Blocked: true, Text: fmt.Sprintf(format, args...)}
 }
 
-// hold returns why this replica must stay for now: it may still write, or it has data that no other replica has.
-func (g Group) hold(r *ag.Replica) Removal {
+// whyReplicaMustStay returns why this replica must stay for now: it may still write, or it has data that no other replica has.
+func (g Group) whyReplicaMustStay(r *ag.Replica) Removal {
 	a := g.Authority
 	switch {
 	case r == g.Primary:
@@ -180,14 +180,14 @@ func (g Group) hold(r *ag.Replica) Removal {
 		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
 	case a.Notes != nil && slices.Contains(a.Notes.MayHoldMore, r.Name), slices.Contains(a.MaybePrimary, r.Name),
 		slices.ContainsFunc(a.Manual, func(x ag.ManualPromotion) bool { return x.Replica == r.Name }):
-		return blocked("it may have commits that the primary lacks. Save what you need from it, then run: %s",
+		return blockedRemoval("it may have commits that the primary lacks. Save what you need from it, then run: %s",
 			g.Policy.Commands().Reinit(r.Name))
 	case !a.Noted():
 		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
 	}
 
-	if database := g.outside(r); database != "" {
-		return blocked("it has database %s, which is not in the group. Add that database to the group, drop it, "+
+	if database := g.findDatabaseOutsideGroup(r); database != "" {
+		return blockedRemoval("it has database %s, which is not in the group. Add that database to the group, drop it, "+
 			"or list it in spec.ignoredDatabases "+
 			"to leave it on the volume: %s", database, g.Policy.Commands().Status())
 	}
@@ -196,7 +196,7 @@ func (g Group) hold(r *ag.Replica) Removal {
 		return g.awaitConsentForFiles(r)
 	}
 
-	if database := g.newerThanStrayFiles(r); database != "" {
+	if database := g.findUnsurveyedDatabase(r); database != "" {
 		return Removal{Text: "waiting for its instance manager to check where database " + database + " has its files"}
 	}
 
@@ -219,8 +219,8 @@ func (g Group) hold(r *ag.Replica) Removal {
 	return Removal{}
 }
 
-// outside returns a database that only this replica has and that is not ignored, or "".
-func (g Group) outside(r *ag.Replica) string {
+// findDatabaseOutsideGroup returns a database that only this replica has and that is not ignored, or "".
+func (g Group) findDatabaseOutsideGroup(r *ag.Replica) string {
 	for _, d := range r.Local.UserDatabases {
 		if g.isOnlyCopy(d) && !objectsync.Ignored(g.Policy.IgnoredDatabases, d.Name) {
 			return d.Name
@@ -237,15 +237,15 @@ func (g Group) isOnlyCopy(d ag.UserDatabase) bool {
 	return !d.Grouped && d.State != ag.DatabaseRestoring && !ofGroup
 }
 
-// unsettled returns why the configuration must not change now. Every synchronous replica that stays must be
+// whyNotChangeConfiguration returns why the configuration must not change now. Every synchronous replica that stays must be
 // synchronized, and a change needs its quorum: without one it would block commits.
-func (g Group) unsettled() Removal {
+func (g Group) whyNotChangeConfiguration() Removal {
 	p := g.Primary
 	if p.Pod.Terminating || p.Fenced || p.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0 {
 		return Removal{Text: "waiting for a change on primary " + p.Name + " to complete"}
 	}
 
-	return cmp.Or(g.awaited(), g.noQuorum())
+	return cmp.Or(g.waitForStayingReplicas(), g.whyNoQuorum())
 }
 
 // StandsIn reports whether a replica that leaves, and is asynchronous already, is to be synchronous again: its removal
@@ -257,19 +257,19 @@ func (g Group) StandsIn(r *ag.Replica) bool {
 		r.Mode == ag.ModeSynchronous &&
 		c != nil &&
 		c.Mode == ag.ModeAsynchronous &&
-		up(r) &&
+		isUp(r) &&
 		!r.Fenced &&
-		g.follows(r) &&
+		g.isFollowingPrimary(r) &&
 		g.Primary.Local.CommitPendingFor == 0 &&
-		g.awaited().Text != "" &&
-		g.noQuorum().Text == "" &&
-		!g.lacksPartner()
+		g.waitForStayingReplicas().Text != "" &&
+		g.whyNoQuorum().Text == "" &&
+		!g.lacksSecondVoter()
 }
 
-// lacksPartner reports whether no other voter responds while commits need one. Then even a pair cannot
+// lacksSecondVoter reports whether no other voter responds while commits need one. Then even a pair cannot
 // change its configuration (FG 11 no. 34). A replica that is about to stop still votes: the primary's
 // instance manager holds it up for that.
-func (g Group) lacksPartner() bool {
+func (g Group) lacksSecondVoter() bool {
 	return g.Policy.External &&
 		g.Primary.Local.RequiredToCommit > 0 &&
 		!slices.ContainsFunc(g.Snapshot.Replicas, func(r ag.Replica) bool {
@@ -278,23 +278,23 @@ func (g Group) lacksPartner() bool {
 			return r.Name != g.Primary.Name &&
 				c != nil &&
 				c.Mode != ag.ModeAsynchronous &&
-				connected(&r) &&
+				isConnected(&r) &&
 				r.Local.Answered()
 		})
 }
 
-// awaited returns the wait for the first synchronous replica that stays and is not synchronized.
-func (g Group) awaited() (x Removal) {
+// waitForStayingReplicas returns the wait for the first synchronous replica that stays and is not synchronized.
+func (g Group) waitForStayingReplicas() (x Removal) {
 	for i := range g.Snapshot.Replicas {
 		if r := &g.Snapshot.Replicas[i]; r != g.Primary && !g.Policy.Leaves(r.Name) && r.Mode == ag.ModeSynchronous {
-			x = cmp.Or(x, g.behind(r, g.Primary.Lists(r.Name)))
+			x = cmp.Or(x, g.whyNotSynchronized(r, g.Primary.Lists(r.Name)))
 		}
 	}
 
 	return x
 }
 
-func (g Group) noQuorum() Removal {
+func (g Group) whyNoQuorum() Removal {
 	p := g.Primary
 
 	voters := 0
@@ -304,30 +304,30 @@ func (g Group) noQuorum() Removal {
 		if c := p.Lists(r.Name); c != nil && c.Mode != ag.ModeAsynchronous {
 			voters++
 
-			if r == p || up(r) {
+			if r == p || isUp(r) {
 				votes++
 			}
 		}
 	}
 
 	if g.Policy.External && voters > 2 && votes <= voters/2 {
-		return blocked("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
+		return blockedRemoval("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
 			voters/2+1, voters, votes, g.Policy.Commands().Status())
 	}
 
 	return Removal{}
 }
 
-// behind returns why a synchronous replica that stays cannot be relied on yet. c is its entry in the
+// whyNotSynchronized returns why a synchronous replica that stays cannot be relied on yet. c is its entry in the
 // primary's configuration.
-func (g Group) behind(r *ag.Replica, c *ag.ConfiguredReplica) Removal {
+func (g Group) whyNotSynchronized(r *ag.Replica, c *ag.ConfiguredReplica) Removal {
 	switch {
 	case r.Fenced:
-		return blocked("%s stays in the group and is fenced. To continue: %s",
+		return blockedRemoval("%s stays in the group and is fenced. To continue: %s",
 			r.Name, g.Policy.Commands().Unfence(r.Name))
-	case !up(r):
-		return blocked("waiting for %s, which stays in the group, to respond and to connect to the primary", r.Name)
-	case c == nil || c.Mode != ag.ModeSynchronous || !g.copiesAre(r, ag.SyncSynchronized):
+	case !isUp(r):
+		return blockedRemoval("waiting for %s, which stays in the group, to respond and to connect to the primary", r.Name)
+	case c == nil || c.Mode != ag.ModeSynchronous || !g.areAllCopiesIn(r, ag.SyncSynchronized):
 		return Removal{Text: "waiting for " + r.Name + " to catch up"}
 	}
 

@@ -28,9 +28,9 @@ func (g Group) losesFilesWithoutConsent(r *ag.Replica) bool {
 	return mayHaveOnlyCopy && !g.mayLoseFiles(r)
 }
 
-// newerThanStrayFiles returns a database that only this replica has, and that its list of stray files can predate, or
+// findUnsurveyedDatabase returns a database that only this replica has, and that its list of stray files can predate, or
 // "". An instance manager of 0.4.0 or before cannot be asked for a new list, so its next survey is awaited.
-func (g Group) newerThanStrayFiles(r *ag.Replica) string {
+func (g Group) findUnsurveyedDatabase(r *ag.Replica) string {
 	if !r.FilesNotRead || g.mayLoseFiles(r) {
 		return ""
 	}
@@ -60,7 +60,7 @@ func (g Group) awaitConsentForFiles(r *ag.Replica) Removal {
 		}
 	}
 
-	return blocked("it may have a database outside the group, and these files are on no persistent volume, "+
+	return blockedRemoval("it may have a database outside the group, and these files are on no persistent volume, "+
 		"so they are lost with its pod: %s. Move them to /var/opt/mssql/data. "+
 		"To give them up, confirm this with a plugin newer than 0.4.0: %s",
 		humanize.Some(r.Manager.StrayFiles, maxShownFiles), g.Policy.Commands().Scale(staying))
