@@ -27,15 +27,15 @@ func Servers(s ag.Snapshot) string {
 	return strings.Join(runs, " ")
 }
 
-func connected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
+func isConnected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
 
-func synchronized(r *ag.Replica) bool {
-	return connected(r) &&
+func isSynchronized(r *ag.Replica) bool {
+	return isConnected(r) &&
 		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized })
 }
 
-// primary returns the only primary, or nil during a role change or a suspicion.
-func (in Input) primary() *ag.Replica {
+// stablePrimary returns the only primary, or nil during a role change or a suspicion.
+func (in Input) stablePrimary() *ag.Replica {
 	names := in.Snapshot.Primaries()
 	if len(names) != 1 ||
 		in.Authority.Operation != nil ||
@@ -47,8 +47,8 @@ func (in Input) primary() *ag.Replica {
 	return in.Snapshot.Find(names[0])
 }
 
-// secondaries returns the replicas that respond, without the primary, the highest ordinal first.
-func (in Input) secondaries() []*ag.Replica {
+// respondingSecondaries returns the replicas that respond, without the primary, the highest ordinal first.
+func (in Input) respondingSecondaries() []*ag.Replica {
 	var all []*ag.Replica
 	for i := range slices.Backward(in.Snapshot.Replicas) {
 		if r := &in.Snapshot.Replicas[i]; Responds(r) && r.Local.Role != ag.RolePrimary {
@@ -59,9 +59,9 @@ func (in Input) secondaries() []*ag.Replica {
 	return all
 }
 
-// pending returns the replicas whose certificates are due, the primary last.
-func (in Input) pending() []*ag.Replica {
-	all := in.secondaries()
+// replicasDueForRenewal returns the replicas whose certificates are due, the primary last.
+func (in Input) replicasDueForRenewal() []*ag.Replica {
+	all := in.respondingSecondaries()
 	for _, name := range in.Snapshot.Primaries() {
 		all = append(all, in.Snapshot.Find(name))
 	}
@@ -71,17 +71,17 @@ func (in Input) pending() []*ag.Replica {
 	})
 }
 
-func (in Input) urgent(r *ag.Replica) bool {
-	return !r.Local.EndpointCertExpiry.IsZero() && r.Local.EndpointCertExpiry.Sub(in.Now) < urgentAhead
+func (in Input) isRenewalUrgent(r *ag.Replica) bool {
+	return !r.Local.EndpointCertExpiry.IsZero() && r.Local.EndpointCertExpiry.Sub(in.Now) < urgentBeforeExpiry
 }
 
-func (in Input) expired(r *ag.Replica) bool {
+func (in Input) isCertificateExpired(r *ag.Replica) bool {
 	return !r.Local.EndpointCertExpiry.IsZero() && !r.Local.EndpointCertExpiry.After(in.Now)
 }
 
-// unready returns what the group lacks for planned work, or "".
-func (in Input) unready() string {
-	if in.primary() == nil {
+// whyGroupNotReady returns what the group lacks for planned work, or "".
+func (in Input) whyGroupNotReady() string {
+	if in.stablePrimary() == nil {
 		return "waiting for a primary"
 	}
 
@@ -95,10 +95,10 @@ func (in Input) unready() string {
 		case r.Pod.Terminating || r.Manager.Server == ag.ServerStopping:
 			return "waiting for " + r.Name + " to restart"
 		case r.Local.Role == ag.RolePrimary:
-		case !connected(r) || in.Memory.Recovery(r.Name) != nil:
+		case !isConnected(r) || in.Memory.Recovery(r.Name) != nil:
 			return "waiting for " + r.Name + " to follow the primary"
 		case r.Remote.Seeding ||
-			(r.Mode == ag.ModeSynchronous && (!synchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
+			(r.Mode == ag.ModeSynchronous && (!isSynchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
 			return "waiting for " + r.Name + " to catch up"
 		}
 	}
@@ -110,8 +110,8 @@ func (in Input) unready() string {
 	return ""
 }
 
-// olderManager names an instance manager that keeps a secondary from stepping aside, with the remedy, or returns "".
-func (in Input) olderManager() string {
+// whyManagerTooOld names an instance manager that keeps a secondary from stepping aside, with the remedy, or returns "".
+func (in Input) whyManagerTooOld() string {
 	for i := range in.Snapshot.Replicas {
 		if message, hint := ag.OlderManager(
 			&in.Snapshot.Replicas[i], ag.LevelDayTwo, in.Policy.Commands(),
@@ -123,11 +123,11 @@ func (in Input) olderManager() string {
 	return ""
 }
 
-// spare returns the number of synchronized secondaries, without one, beyond those that commits need.
-func (in Input) spare(primary *ag.Replica, without string) int32 {
+// countSpareSecondaries returns the number of synchronized secondaries, without one, beyond those that commits need.
+func (in Input) countSpareSecondaries(primary *ag.Replica, without string) int32 {
 	n := -primary.Local.RequiredToCommit
-	for _, r := range in.secondaries() {
-		if r.Name != without && r.Mode == ag.ModeSynchronous && synchronized(r) {
+	for _, r := range in.respondingSecondaries() {
+		if r.Name != without && r.Mode == ag.ModeSynchronous && isSynchronized(r) {
 			n++
 		}
 	}
@@ -138,15 +138,15 @@ func (in Input) spare(primary *ag.Replica, without string) int32 {
 // canStepAside reports whether commits wait for the secondary, and the primary can continue without it. A group without
 // a Lease has no keeper that could allow it.
 func (in Input) canStepAside(primary, r *ag.Replica) bool {
-	return in.Policy.External && r.Mode == ag.ModeSynchronous && (!in.Policy.Required || in.spare(primary, r.Name) >= 0)
+	return in.Policy.External && r.Mode == ag.ModeSynchronous && (!in.Policy.Required || in.countSpareSecondaries(primary, r.Name) >= 0)
 }
 
-// tester returns the secondary whose reconnect tests the certificate of r: r itself, or for the primary one that no
+// chooseTestSecondary returns the secondary whose reconnect tests the certificate of r: r itself, or for the primary one that no
 // commit waits for, if there is one. It returns nil if none is connected.
-func (in Input) tester(primary, r *ag.Replica) *ag.Replica {
+func (in Input) chooseTestSecondary(primary, r *ag.Replica) *ag.Replica {
 	var best *ag.Replica
-	for _, x := range in.secondaries() {
-		if connected(x) &&
+	for _, x := range in.respondingSecondaries() {
+		if isConnected(x) &&
 			(r == primary || r == x) &&
 			(best == nil || (best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous)) {
 			best = x

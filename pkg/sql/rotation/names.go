@@ -17,8 +17,8 @@ const (
 	day = 24 * time.Hour
 	// RenewAhead is how long before its expiry a certificate is replaced.
 	RenewAhead = 90 * day
-	// urgentAhead is how long before its expiry a certificate no longer waits for replicas that are down or behind.
-	urgentAhead = 7 * day
+	// urgentBeforeExpiry is how long before its expiry a certificate no longer waits for replicas that are down or behind.
+	urgentBeforeExpiry = 7 * day
 )
 
 // Name returns the name of a certificate that a server creates at that time.

@@ -54,149 +54,149 @@ type Progress struct {
 // planner builds one plan.
 type planner struct {
 	Input
-	out Plan
+	plan Plan
 }
 
 // Next returns the plan of one pass. At rest it has no step and changes nothing.
 func Next(in Input) Plan {
-	p := &planner{Input: in, out: Plan{Rotation: in.Memory.Rotation, Seen: in.Seen}}
+	p := &planner{Input: in, plan: Plan{Rotation: in.Memory.Rotation, Seen: in.Seen}}
 	if in.Ended != nil {
-		p.record(*in.Ended)
+		p.recordOutcome(*in.Ended)
 	}
 
 	switch {
 	case in.Running != nil:
-		p.say("%s", in.Running)
+		p.setProgress("%s", in.Running)
 	case in.Policy.Paused:
-		p.say("the group is paused: %s", in.Policy.Commands().Resume())
-	case in.Now.Before(p.out.Seen.retryAt):
-		p.say("%s", p.out.Seen.lastError)
-	case !p.trial():
-		p.renew()
+		p.setProgress("the group is paused: %s", in.Policy.Commands().Resume())
+	case in.Now.Before(p.plan.Seen.retryAt):
+		p.setProgress("%s", p.plan.Seen.lastError)
+	case !p.continueTrial():
+		p.renewNextCertificate()
 	}
 
 	p.listPending()
 
-	return p.out
+	return p.plan
 }
 
-func (p *planner) say(format string, args ...any) {
-	p.out.Progress.Doing = fmt.Sprintf(format, args...)
+func (p *planner) setProgress(format string, args ...any) {
+	p.plan.Progress.Doing = fmt.Sprintf(format, args...)
 }
 
-func (p *planner) do(s Step) {
-	p.out.Step = &s
-	p.say("%s", s)
+func (p *planner) takeStep(s Step) {
+	p.plan.Step = &s
+	p.setProgress("%s", s)
 }
 
 func (p *planner) listPending() {
-	p.out.Progress.Known = true
-	due := p.pending()
+	p.plan.Progress.Known = true
+	due := p.replicasDueForRenewal()
 	for i := range p.Snapshot.Replicas {
 		r := &p.Snapshot.Replicas[i]
-		if !Responds(r) || r.Name == p.out.Rotation.Trial.Replica || slices.Contains(due, r) {
-			p.out.Progress.Pending = append(p.out.Progress.Pending, r.Name)
+		if !Responds(r) || r.Name == p.plan.Rotation.Trial.Replica || slices.Contains(due, r) {
+			p.plan.Progress.Pending = append(p.plan.Progress.Pending, r.Name)
 		}
 	}
 }
 
-// pausing reports whether the last failure is too recent for another attempt. A later request ends the pause.
-func (p *planner) pausing() bool {
-	failed := p.out.Rotation.FailedAt
+// isPausedAfterFailure reports whether the last failure is too recent for another attempt. A later request ends the pause.
+func (p *planner) isPausedAfterFailure() bool {
+	failed := p.plan.Rotation.FailedAt
 	return !failed.IsZero() && !failed.Before(p.Policy.RotateBefore) && p.Now.Sub(failed) < RetryAfter
 }
 
-// renew takes the next step for the first certificate that is due, or finishes the rotation.
-func (p *planner) renew() {
-	due := p.pending()
-	if p.pausing() {
-		p.say("the next attempt is at %s", humanize.RFC3339(p.out.Rotation.FailedAt.Add(RetryAfter)))
+// renewNextCertificate takes the next step for the first certificate that is due, or finishes the rotation.
+func (p *planner) renewNextCertificate() {
+	due := p.replicasDueForRenewal()
+	if p.isPausedAfterFailure() {
+		p.setProgress("the next attempt is at %s", humanize.RFC3339(p.plan.Rotation.FailedAt.Add(RetryAfter)))
 		return
 	}
 
 	if len(due) == 0 {
-		p.finish()
+		p.finishRotation()
 		return
 	}
 
-	p.out.Rotation.Leftovers = true
+	p.plan.Rotation.Leftovers = true
 
-	p.out.Rotation.ConnectedAt = time.Time{}
+	p.plan.Rotation.ConnectedAt = time.Time{}
 	r := due[0]
-	if i := slices.IndexFunc(due, p.expired); i >= 0 {
+	if i := slices.IndexFunc(due, p.isCertificateExpired); i >= 0 {
 		r = due[i]
-	} else if i := slices.IndexFunc(due, p.urgent); i >= 0 {
+	} else if i := slices.IndexFunc(due, p.isRenewalUrgent); i >= 0 {
 		r = due[i]
 	}
 
-	if why := p.waits(r); why != "" {
-		p.say("%s", why)
+	if why := p.whyNotRenewNow(r); why != "" {
+		p.setProgress("%s", why)
 		return
 	}
 
-	if ready := p.out.Seen.prepared; ready.replica != r.Name ||
+	if ready := p.plan.Seen.prepared; ready.replica != r.Name ||
 		ready.servers != Servers(p.Snapshot) ||
-		!ready.request.Equal(p.Policy.RotateBefore) {
-		p.do(Step{Kind: Prepare, Replica: r.Name, servers: Servers(p.Snapshot), request: p.Policy.RotateBefore})
+		!ready.rotateBefore.Equal(p.Policy.RotateBefore) {
+		p.takeStep(Step{Kind: Prepare, Replica: r.Name, servers: Servers(p.Snapshot), rotateBefore: p.Policy.RotateBefore})
 		return
 	}
 
-	p.change(r, p.out.Seen.prepared.certificate)
+	p.changeCertificate(r, p.plan.Seen.prepared.certificate)
 }
 
-// waits returns why the certificate of r is not changed now, or "".
-func (p *planner) waits(r *ag.Replica) string {
+// whyNotRenewNow returns why the certificate of r is not changed now, or "".
+func (p *planner) whyNotRenewNow(r *ag.Replica) string {
 	switch {
-	case p.expired(r): // no handshake succeeds, and a failover may be waiting for one
+	case p.isCertificateExpired(r): // no handshake succeeds, and a failover may be waiting for one
 		return ""
-	case p.urgent(r) && (p.Authority.Operation != nil || p.Memory.PrimaryFailure != nil):
+	case p.isRenewalUrgent(r) && (p.Authority.Operation != nil || p.Memory.PrimaryFailure != nil):
 		return "waiting for a primary"
-	case p.urgent(r):
+	case p.isRenewalUrgent(r):
 		return ""
 	}
 
-	why := p.unready()
+	why := p.whyGroupNotReady()
 	if why == "" &&
-		slices.ContainsFunc(p.secondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.primary(), x) }) {
-		why = p.olderManager()
+		slices.ContainsFunc(p.respondingSecondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.stablePrimary(), x) }) {
+		why = p.whyManagerTooOld()
 	}
 
 	return why
 }
 
-// change makes the endpoint of r offer a certificate that all others trust.
-func (p *planner) change(r *ag.Replica, certificate string) {
-	p.out.Seen = Seen{errors: p.out.Seen.errors}
+// changeCertificate makes the endpoint of r offer a certificate that all others trust.
+func (p *planner) changeCertificate(r *ag.Replica, certificate string) {
+	p.plan.Seen = Seen{consecutiveErrors: p.plan.Seen.consecutiveErrors}
 
-	p.out.Rotation.Trial = ag.Trial{}
-	primary := p.primary()
-	if primary == nil || p.expired(r) || p.tester(primary, r) == nil {
+	p.plan.Rotation.Trial = ag.Trial{}
+	primary := p.stablePrimary()
+	if primary == nil || p.isCertificateExpired(r) || p.chooseTestSecondary(primary, r) == nil {
 		// No connection can test the certificate, or there is none to return to.
-		p.do(Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
+		p.takeStep(Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
 		return
 	}
 
-	p.out.Rotation.FailedAt = time.Time{}
+	p.plan.Rotation.FailedAt = time.Time{}
 
-	p.out.Rotation.Error = ""
-	p.out.Rotation.Trial = ag.Trial{Replica: r.Name, Certificate: certificate, Previous: r.Local.EndpointCertificate}
+	p.plan.Rotation.Error = ""
+	p.plan.Rotation.Trial = ag.Trial{Replica: r.Name, Certificate: certificate, Previous: r.Local.EndpointCertificate}
 	if r == primary {
-		p.interrupt("", Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
+		p.takeDisruptiveStep("", Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
 		return
 	}
 
-	p.reconnect(primary, r, certificate)
+	p.reconnectSecondary(primary, r, certificate)
 }
 
-// finish drops the certificates that no endpoint has used for a day.
-func (p *planner) finish() {
-	rotation := &p.out.Rotation
+// finishRotation drops the certificates that no endpoint has used for a day.
+func (p *planner) finishRotation() {
+	rotation := &p.plan.Rotation
 	if *rotation == (ag.Rotation{}) {
 		return
 	}
 
-	if why := p.unready(); why != "" {
-		p.say("%s", why)
+	if why := p.whyGroupNotReady(); why != "" {
+		p.setProgress("%s", why)
 		return
 	}
 
@@ -204,6 +204,6 @@ func (p *planner) finish() {
 	case rotation.ConnectedAt.IsZero():
 		*rotation = ag.Rotation{Leftovers: true, ConnectedAt: p.Now}
 	case p.Now.Sub(rotation.ConnectedAt) >= DropAfter:
-		p.do(Step{Kind: Drop, UpTo: rotation.ConnectedAt})
+		p.takeStep(Step{Kind: Drop, UpTo: rotation.ConnectedAt})
 	}
 }

@@ -230,7 +230,7 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 	t.Parallel()
 
-	for replicas, want := range map[int]time.Duration{2: blockedTimeout, 3: patience} {
+	for replicas, want := range map[int]time.Duration{2: reconnectTimeoutWhileBlocked, 3: reconnectTimeout} {
 		in := healthy(replicas)
 		in.Policy.RotateBefore = in.Now
 		r := &in.Snapshot.Replicas[replicas-1]

@@ -34,8 +34,8 @@ type Step struct {
 	UpTo time.Time
 
 	// servers and request are what a certificate is prepared for.
-	servers string
-	request time.Time
+	servers      string
+	rotateBefore time.Time
 }
 
 // String says what happens during the step.
@@ -66,19 +66,19 @@ type Outcome struct {
 
 // Seen is what one process knows besides the stored state. Without it, a step is repeated or a wait begins again.
 type Seen struct {
-	prepared prepared
+	prepared preparedCertificate
 	// reconnectedAt is when the trial's reconnect was done, and downSince since when its connection is down.
 	reconnectedAt, downSince time.Time
-	// errors counts consecutive steps that have failed. None begins before retryAt.
-	errors    int
-	retryAt   time.Time
-	lastError string
+	// consecutiveErrors counts consecutive steps that have failed. None begins before retryAt.
+	consecutiveErrors int
+	retryAt           time.Time
+	lastError         string
 }
 
-// prepared is a certificate that these servers trust.
-type prepared struct {
+// preparedCertificate is a certificate that these servers trust.
+type preparedCertificate struct {
 	replica, certificate, servers string
-	request                       time.Time
+	rotateBefore                  time.Time
 }
 
 const (
@@ -87,9 +87,9 @@ const (
 	errorPause = 5 * time.Second
 )
 
-// record takes in the result of a step.
-func (p *planner) record(o Outcome) {
-	seen := &p.out.Seen
+// recordOutcome takes in the result of a step.
+func (p *planner) recordOutcome(o Outcome) {
+	seen := &p.plan.Seen
 	if o.Err != nil {
 		p.recordError(o)
 		return
@@ -97,36 +97,36 @@ func (p *planner) record(o Outcome) {
 
 	if o.Step.Kind == Prepare {
 		// This does not reset the errors: the step after it may be the one that keeps failing.
-		seen.prepared = prepared{
-			replica:     o.Step.Replica,
-			certificate: o.Certificate,
-			servers:     o.Step.servers,
-			request:     o.Step.request,
+		seen.prepared = preparedCertificate{
+			replica:      o.Step.Replica,
+			certificate:  o.Certificate,
+			servers:      o.Step.servers,
+			rotateBefore: o.Step.rotateBefore,
 		}
 
 		return
 	}
 
-	seen.errors = 0
+	seen.consecutiveErrors = 0
 	switch o.Step.Kind {
 	case Reconnect:
 		seen.reconnectedAt = p.Now
 	case Drop:
-		p.out.Rotation, *seen = ag.Rotation{}, Seen{}
+		p.plan.Rotation, *seen = ag.Rotation{}, Seen{}
 	case Prepare, Offer, FallBack:
 	}
 }
 
 func (p *planner) recordError(o Outcome) {
-	seen := &p.out.Seen
+	seen := &p.plan.Seen
 
-	seen.errors++
+	seen.consecutiveErrors++
 	seen.retryAt, seen.lastError = p.Now.Add(errorPause), fmt.Sprintf("%s has failed: %s", o.Step, o.Err.Error())
-	if seen.errors < maxErrors || o.Step.Kind == FallBack {
+	if seen.consecutiveErrors < maxErrors || o.Step.Kind == FallBack {
 		return
 	}
 
-	p.out.Rotation.FailedAt = p.Now
-	p.out.Rotation.Error = seen.lastError
+	p.plan.Rotation.FailedAt = p.Now
+	p.plan.Rotation.Error = seen.lastError
 	*seen = Seen{}
 }

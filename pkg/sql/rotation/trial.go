@@ -14,15 +14,15 @@ const (
 	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the
 	// session timeout of 10 s, for which the primary may report the old one.
 	proofTime = 12 * time.Second
-	// patience is how long a connection may stay down before the old certificate returns, and blockedTimeout the same
+	// reconnectTimeout is how long a connection may stay down before the old certificate returns, and reconnectTimeoutWhileBlocked the same
 	// while commits are blocked.
-	patience       = 60 * time.Second
-	blockedTimeout = 15 * time.Second
+	reconnectTimeout             = 60 * time.Second
+	reconnectTimeoutWhileBlocked = 15 * time.Second
 )
 
-// trial continues the test of a new certificate. It reports false if there is none, so that the next one can begin.
-func (p *planner) trial() bool {
-	t := p.out.Rotation.Trial
+// continueTrial continues the test of a new certificate. It reports false if there is none, so that the next one can begin.
+func (p *planner) continueTrial() bool {
+	t := p.plan.Rotation.Trial
 	r := p.Snapshot.Find(t.Replica)
 	switch {
 	case r == nil:
@@ -30,80 +30,80 @@ func (p *planner) trial() bool {
 	case Responds(r) && !strings.EqualFold(r.Local.EndpointCertificate, t.Certificate):
 		// The old certificate is back, or the change has not happened. In the second case an instance
 		// manager may still be at it.
-		if p.out.Rotation.FailedAt.IsZero() &&
+		if p.plan.Rotation.FailedAt.IsZero() &&
 			t.Running(p.Authority.Epoch, p.Now) &&
 			p.Now.Sub(t.StartedAt) < proofTime {
-			p.say("waiting for %s to change its certificate", r.Name)
+			p.setProgress("waiting for %s to change its certificate", r.Name)
 			return true
 		}
 
 		return p.endTrial()
-	case !Responds(r) || p.primary() == nil:
-		p.out.Seen.downSince = time.Time{}
-		p.say("%s", p.unready())
+	case !Responds(r) || p.stablePrimary() == nil:
+		p.plan.Seen.downSince = time.Time{}
+		p.setProgress("%s", p.whyGroupNotReady())
 
 		return p.holdUnlessUrgent()
-	case !p.out.Rotation.FailedAt.IsZero():
-		p.fallBack(r)
+	case !p.plan.Rotation.FailedAt.IsZero():
+		p.restoreOldCertificate(r)
 		return true
 	}
 
-	return p.judge(p.primary(), r)
+	return p.evaluateTrial(p.stablePrimary(), r)
 }
 
 func (p *planner) endTrial() bool {
-	p.out.Rotation.Trial = ag.Trial{}
-	p.out.Seen.reconnectedAt = time.Time{}
-	p.out.Seen.downSince = time.Time{}
+	p.plan.Rotation.Trial = ag.Trial{}
+	p.plan.Seen.reconnectedAt = time.Time{}
+	p.plan.Seen.downSince = time.Time{}
 
 	return false
 }
 
 // holdUnlessUrgent keeps a trial that cannot continue, unless another certificate cannot wait for it.
 func (p *planner) holdUnlessUrgent() bool {
-	return !slices.ContainsFunc(p.pending(), p.urgent) || p.endTrial()
+	return !slices.ContainsFunc(p.replicasDueForRenewal(), p.isRenewalUrgent) || p.endTrial()
 }
 
-// judge decides on the certificate that the endpoint of r now offers.
-func (p *planner) judge(primary, r *ag.Replica) bool {
-	seen := &p.out.Seen
-	if p.out.Rotation.Trial.Epoch != p.Authority.Epoch {
+// evaluateTrial decides on the certificate that the endpoint of r now offers.
+func (p *planner) evaluateTrial(primary, r *ag.Replica) bool {
+	seen := &p.plan.Seen
+	if p.plan.Rotation.Trial.Epoch != p.Authority.Epoch {
 		seen.reconnectedAt = time.Time{} // that was a handshake with another primary
 	}
 
-	if down := p.disconnected(primary, r); down != nil {
+	if down := p.findDisconnectedSecondary(primary, r); down != nil {
 		p.awaitConnection(primary, r, down)
 		return true
 	}
 
 	seen.downSince = time.Time{}
-	via := p.tester(primary, r)
+	via := p.chooseTestSecondary(primary, r)
 	switch {
 	case !seen.reconnectedAt.IsZero() && p.Now.Sub(seen.reconnectedAt) < proofTime:
-		p.say("testing the new certificate of %s", r.Name)
+		p.setProgress("testing the new certificate of %s", r.Name)
 	case !seen.reconnectedAt.IsZero() || via == nil:
 		return p.endTrial()
-	case p.unready() != "":
-		p.say("%s", p.unready())
+	case p.whyGroupNotReady() != "":
+		p.setProgress("%s", p.whyGroupNotReady())
 		return p.holdUnlessUrgent()
 	default:
-		p.reconnect(primary, via, "")
+		p.reconnectSecondary(primary, via, "")
 	}
 
 	return true
 }
 
-// disconnected returns a secondary that should be connected by the certificate of r and is not, or nil.
-func (p *planner) disconnected(primary, r *ag.Replica) *ag.Replica {
-	others := p.secondaries()
-	t := p.out.Rotation.Trial
+// findDisconnectedSecondary returns a secondary that should be connected by the certificate of r and is not, or nil.
+func (p *planner) findDisconnectedSecondary(primary, r *ag.Replica) *ag.Replica {
+	others := p.respondingSecondaries()
+	t := p.plan.Rotation.Trial
 	for _, x := range others {
-		if !connected(x) && (x == r || (r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch)) {
+		if !isConnected(x) && (x == r || (r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch)) {
 			return x
 		}
 	}
 
-	if r == primary && len(others) > 0 && !slices.ContainsFunc(others, connected) {
+	if r == primary && len(others) > 0 && !slices.ContainsFunc(others, isConnected) {
 		return others[0]
 	}
 
@@ -112,48 +112,48 @@ func (p *planner) disconnected(primary, r *ag.Replica) *ag.Replica {
 
 // awaitConnection gives a secondary time to connect, and then returns to the old certificate.
 func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
-	seen := &p.out.Seen
+	seen := &p.plan.Seen
 	if seen.downSince.IsZero() {
 		seen.downSince = p.Now
 	}
 
-	limit := patience
-	if p.spare(primary, "") < 0 {
-		limit = blockedTimeout
+	limit := reconnectTimeout
+	if p.countSpareSecondaries(primary, "") < 0 {
+		limit = reconnectTimeoutWhileBlocked
 	}
 
 	if p.Now.Sub(seen.downSince) < limit {
-		p.say("waiting for %s to reconnect", down.Name)
+		p.setProgress("waiting for %s to reconnect", down.Name)
 		return
 	}
 
-	p.out.Rotation.FailedAt = p.Now
-	p.out.Rotation.Error = fmt.Sprintf(
+	p.plan.Rotation.FailedAt = p.Now
+	p.plan.Rotation.Error = fmt.Sprintf(
 		"%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",
 		down.Name, humanize.Age(limit), r.Name, connectError(down),
 	)
-	p.fallBack(r)
+	p.restoreOldCertificate(r)
 }
 
-func (p *planner) fallBack(r *ag.Replica) {
-	p.do(Step{Kind: FallBack, Replica: r.Name, Certificate: p.out.Rotation.Trial.Previous})
+func (p *planner) restoreOldCertificate(r *ag.Replica) {
+	p.takeStep(Step{Kind: FallBack, Replica: r.Name, Certificate: p.plan.Rotation.Trial.Previous})
 }
 
-// reconnect forces a handshake of a secondary, with another certificate unless that is "".
-func (p *planner) reconnect(primary, r *ag.Replica, certificate string) {
-	p.interrupt(r.Name, Step{
+// reconnectSecondary forces a handshake of a secondary, with another certificate unless that is "".
+func (p *planner) reconnectSecondary(primary, r *ag.Replica, certificate string) {
+	p.takeDisruptiveStep(r.Name, Step{
 		Kind:        Reconnect,
 		Replica:     r.Name,
 		Certificate: certificate,
-		Aside:       p.canStepAside(primary, r) && p.olderManager() == "",
+		Aside:       p.canStepAside(primary, r) && p.whyManagerTooOld() == "",
 	})
 }
 
-// interrupt takes a step that can cut connections, and records that, so that no repair begins.
-func (p *planner) interrupt(via string, s Step) {
-	t := &p.out.Rotation.Trial
+// takeDisruptiveStep takes a step that can cut connections, and records that, so that no repair begins.
+func (p *planner) takeDisruptiveStep(via string, s Step) {
+	t := &p.plan.Rotation.Trial
 	t.Via = via
 	t.Epoch = p.Authority.Epoch
 	t.StartedAt = p.Now
-	p.do(s)
+	p.takeStep(s)
 }
