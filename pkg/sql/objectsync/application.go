@@ -154,7 +154,7 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 		has = f.RolesOf(user)
 	}
 
-	if i := slices.IndexFunc(has, func(role string) bool { return rules(f.Members, role) }); i >= 0 &&
+	if i := slices.IndexFunc(has, func(role string) bool { return hasOwnerPowers(f.Members, role) }); i >= 0 &&
 		c.Adopt &&
 		f.Trusted {
 		return UserChange{Refused: has[i]}
@@ -165,7 +165,7 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 		case containsFold(has, role):
 		case !apply && f.User != "":
 			c.Differences = append(c.Differences, "user "+user+" is not in role "+role+" of database "+want.Name)
-		case f.Trusted && rules(f.Members, role):
+		case f.Trusted && hasOwnerPowers(f.Members, role):
 			c.Refused = role
 		default:
 			c.Roles = append(c.Roles, role)
@@ -185,11 +185,11 @@ func containsFold(list []string, s string) bool {
 	return slices.ContainsFunc(list, func(x string) bool { return strings.EqualFold(x, s) })
 }
 
-// rules tells whether members of a role can do what the owner of the database can. Roles can be members of roles.
-func rules(members []RoleMember, role string) bool {
+// hasOwnerPowers tells whether members of a role can do what the owner of the database can. Roles can be members of roles.
+func hasOwnerPowers(members []RoleMember, role string) bool {
 	seen := []string{role}
 	for i := 0; i < len(seen); i++ {
-		if containsFold(rulingRoles, seen[i]) {
+		if containsFold(ownerEquivalentRoles, seen[i]) {
 			return true
 		}
 

@@ -6,9 +6,9 @@ import (
 	"unicode"
 )
 
-// loosely is a name without what the usual collations ignore: case, the width of letters, invisible characters and
+// normalizeName is a name without what the usual collations ignore: case, the width of letters, invisible characters and
 // blanks at the end. Only the server knows for certain whether two names are one; this is for refusing early.
-func loosely(name string) string {
+func normalizeName(name string) string {
 	return strings.TrimRight(strings.Map(func(r rune) rune {
 		switch {
 		case r >= '！' && r <= '～':
@@ -25,18 +25,18 @@ func loosely(name string) string {
 
 // ReservedLogin tells whether the name of a login belongs to SQL Server or to the operator, however it is spelled.
 func ReservedLogin(name string) bool {
-	name = loosely(name)
+	name = normalizeName(name)
 	return name == "sa" || !Copied(name)
 }
 
-// rulingRoles can do what the owner of their database can: db_securityadmin gives itself every right, and db_ddladmin
+// ownerEquivalentRoles can do what the owner of their database can: db_securityadmin gives itself every right, and db_ddladmin
 // changes code that runs as the owner.
-var rulingRoles = []string{"db_owner", "db_securityadmin", "db_ddladmin"}
+var ownerEquivalentRoles = []string{"db_owner", "db_securityadmin", "db_ddladmin"}
 
 // PlainRole is the usual spelling of a role that rules its database, and any other role as it is. Instance managers of
 // release 0.2.0 recognize these roles by their usual spelling only.
 func PlainRole(role string) string {
-	if plain := loosely(role); slices.Contains(rulingRoles, plain) {
+	if plain := normalizeName(role); slices.Contains(ownerEquivalentRoles, plain) {
 		return plain
 	}
 

@@ -6,9 +6,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxPending bounds the logins with pending grants. An entry stays behind only if its object is deleted
+// maxPendingLogins bounds the logins with pending grants. An entry stays behind only if its object is deleted
 // in that moment.
-const maxPending = 200
+const maxPendingLogins = 200
 
 // PendingGrants are the operator's grants that the status of their object does not show yet.
 type PendingGrants []PendingGrant
@@ -38,7 +38,7 @@ func (p PendingGrants) With(object, sid string, granted []ag.LoginGrant) Pending
 		p = append(p, PendingGrant{Object: object, SID: sid, Granted: granted})
 	}
 
-	return p[max(0, len(p)-maxPending):]
+	return p[max(0, len(p)-maxPendingLogins):]
 }
 
 // Unreported is what of the grants is not among the reported ones.

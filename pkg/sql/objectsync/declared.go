@@ -67,7 +67,7 @@ func Declared(w Wish, f Found) Step {
 		return StepNothing
 	case f.Joined:
 		return StepRemoved
-	case f.Replaces && f.AgeMinutes < settledAfter:
+	case f.Replaces && f.AgeMinutes < settledAfterMinutes:
 		return StepSettle
 	}
 

@@ -73,7 +73,7 @@ type TDEPlan struct {
 
 // PlanTDE returns a plan for each database that the policy names. ignored is spec.ignoredDatabases of a group.
 func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []string) (plans []TDEPlan) {
-	changing := slices.ContainsFunc(databases, TDE.changing)
+	changing := slices.ContainsFunc(databases, TDE.isChanging)
 	for _, d := range databases {
 		outside := d.Apart || (group && !d.Grouped && Ignored(ignored, d.Name))
 		if !Ignored(p.Databases, d.Name) ||
@@ -85,15 +85,15 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 		plan := TDEPlan{
 			PendingDatabase: ag.PendingDatabase{
 				Name:     d.Name,
-				Rotating: d.State == Encrypted && d.step(p.Certificate) == ChangeCertificate,
+				Rotating: d.State == Encrypted && d.nextStep(p.Certificate) == ChangeCertificate,
 			},
 		}
 		plan.WithoutKey = d.Online && d.State == NoEncryptionKey
-		switch step := d.step(p.Certificate); {
+		switch step := d.nextStep(p.Certificate); {
 		case outside && !d.Busy:
 			plan.Why = "is a restored copy or is outside the group, so the operator leaves it alone"
 			plan.Blocked = true
-		case d.changing():
+		case d.isChanging():
 			plan.Why = fmt.Sprintf("is being encrypted (%d%%)", d.Percent/10*10)
 		case step == NoTDEStep:
 		case !d.Online:
@@ -150,12 +150,12 @@ func matchesAny(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return Ignored([]string{nameOrPattern}, d.Name) })
 }
 
-func (d TDE) changing() bool {
+func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }
 
-// step leaves a key under an asymmetric key as it is, because that is kept in a key vault.
-func (d TDE) step(certificate string) TDEStep {
+// nextStep leaves a key under an asymmetric key as it is, because that is kept in a key vault.
+func (d TDE) nextStep(certificate string) TDEStep {
 	switch {
 	case d.State == NoEncryptionKey:
 		return CreateEncryptionKey

@@ -35,7 +35,7 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 		return slices.ContainsFunc(told, func(o string) bool { return name == InMaster(o) })
 	})
 	if len(lacks) > 0 {
-		out = append(out, "lacks "+Some(lacks)+", which nothing copies: set it up there too"+inSpec(lacks))
+		out = append(out, "lacks "+Some(lacks)+", which nothing copies: set it up there too"+serverSettingsHint(lacks))
 	}
 
 	if !primary.Known {
@@ -46,7 +46,7 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 		out = append(out,
 			"has "+Some(more)+", which the primary lacks and nothing copies: "+
 				"set it up on the primary too, or remove it"+
-				inSpec(more))
+				serverSettingsHint(more))
 	}
 
 	if here.MaxDOP != primary.MaxDOP {
@@ -58,8 +58,8 @@ func (here Uncopied) Differences(primary Uncopied, told []string) []string {
 	return out
 }
 
-// inSpec returns the advice for names among which is an option, or "".
-func inSpec(names []string) string {
+// serverSettingsHint returns the advice for names among which is an option, or "".
+func serverSettingsHint(names []string) string {
 	if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "sp_configure ") }) {
 		return " (spec.serverSettings sets an option on all replicas)"
 	}

@@ -70,13 +70,13 @@ func CopiedJob(name string) bool {
 // Rest tells which jobs are to be disabled here because another server is the primary, and remembers which of them run
 // there. What the primary has is nil while it does not answer: then those that were enabled here run again.
 func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []string) {
-	known := ids(r.Known)
-	there := byRef(primary, Jobs.ref)
+	known := identitySet(r.Known)
+	there := indexByIdentity(primary, Jobs.newRef)
 
 	next = r
 	next.Waiting = nil
 	for _, j := range here {
-		id := Jobs.ref(j, 0).id()
+		id := Jobs.newRef(j, 0).identity()
 		if !known[id] {
 			continue // it belongs to this server
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxUsed bounds what a primary tells of its master.
-const maxUsed = 100
+// maxUsedObjects bounds what a primary tells of its master.
+const maxUsedObjects = 100
 
 // Used gives those of the objects in master (schema.name) whose name is in a step of a job: maintenance solutions are
 // installed there, and each server needs its own.
@@ -31,7 +31,7 @@ func Used(jobs []ag.Job, master []string) []string {
 
 	var used []string
 	for _, o := range master {
-		if _, name, _ := strings.Cut(o, "."); words[strings.ToLower(name)] && len(used) < maxUsed {
+		if _, name, _ := strings.Cut(o, "."); words[strings.ToLower(name)] && len(used) < maxUsedObjects {
 			used = append(used, o)
 		}
 	}

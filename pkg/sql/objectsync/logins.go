@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// droppedFor is how long a dropped login is remembered: a replica that was away for longer keeps it.
-const droppedFor = 90 * 24 * time.Hour
+// droppedRetention is how long a dropped login is remembered: a replica that was away for longer keeps it.
+const droppedRetention = 90 * 24 * time.Hour
 
 // Ref names a login, or another object that the group has in common.
 type Ref struct {
@@ -29,7 +29,7 @@ type Ref struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-func newRef(l ag.Login, epoch int64) Ref {
+func newLoginRef(l ag.Login, epoch int64) Ref {
 	r := Ref{Name: l.Name, SID: l.SID, Epoch: epoch}
 	if l.Kind == ag.LoginRole {
 		r.SID = ""
@@ -39,10 +39,10 @@ func newRef(l ag.Login, epoch int64) Ref {
 	return r
 }
 
-// id tells logins apart on all servers.
-func (r Ref) id() string { return r.SID + "/" + r.Role }
+// identity tells logins apart on all servers.
+func (r Ref) identity() string { return r.SID + "/" + r.Role }
 
-func idOf(l ag.Login) string { return newRef(l, 0).id() }
+func loginIdentity(l ag.Login) string { return newLoginRef(l, 0).identity() }
 
 // Record is what a replica knows of the group's logins, whatever becomes of its server.
 type Record struct {
@@ -72,40 +72,40 @@ type Record struct {
 	Follows bool `json:"follows,omitempty"`
 }
 
-func has(refs []Ref, id string) bool {
-	return slices.ContainsFunc(refs, func(r Ref) bool { return r.id() == id })
+func containsRef(refs []Ref, id string) bool {
+	return slices.ContainsFunc(refs, func(r Ref) bool { return r.identity() == id })
 }
 
-// ids finds references among many.
-func ids(refs []Ref) map[string]bool {
+// identitySet finds references among many.
+func identitySet(refs []Ref) map[string]bool {
 	m := make(map[string]bool, len(refs))
 	for _, r := range refs {
-		m[r.id()] = true
+		m[r.identity()] = true
 	}
 
 	return m
 }
 
-func without(refs, gone []Ref) []Ref {
+func withoutRefs(refs, gone []Ref) []Ref {
 	if len(gone) == 0 {
 		return slices.Clone(refs)
 	}
 
-	index := ids(gone)
+	index := identitySet(gone)
 
-	return slices.DeleteFunc(slices.Clone(refs), func(r Ref) bool { return index[r.id()] })
+	return slices.DeleteFunc(slices.Clone(refs), func(r Ref) bool { return index[r.identity()] })
 }
 
-func byRef[T any](l []T, ref func(T, int64) Ref) map[string]T {
+func indexByIdentity[T any](l []T, ref func(T, int64) Ref) map[string]T {
 	m := make(map[string]T, len(l))
 	for _, x := range l {
-		m[ref(x, 0).id()] = x
+		m[ref(x, 0).identity()] = x
 	}
 
 	return m
 }
 
-func byID(logins []ag.Login) map[string]ag.Login { return byRef(logins, newRef) }
+func indexLogins(logins []ag.Login) map[string]ag.Login { return indexByIdentity(logins, newLoginRef) }
 
 // Copied tells whether the group does with a login as the primary has it: not with those of the system and
 // of this project, which belong to one server.
@@ -136,13 +136,13 @@ type Watched struct {
 // the others' copies come back. held are logins that disappeared in so great a number, or without proof of
 // authority, that no other server drops them.
 func (r Record) Watch(w Watched) (next Record, held []string) {
-	next, held = watch(r, w, w.Before, w.Now, newRef, func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 })
-	next.Homes = stillAway(r.Homes, w.Now)
+	next, held = recordReading(r, w, w.Before, w.Now, newLoginRef, func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 })
+	next.Homes = keepUnappliedHomes(r.Homes, w.Now)
 
 	return next, held
 }
 
-func watch[T any](
+func recordReading[T any](
 	r Record,
 	w Watched,
 	then, present []T,
@@ -150,12 +150,12 @@ func watch[T any](
 	equal func(a, b T) bool,
 ) (next Record, held []string) {
 	next = r
-	now := byRef(present, ref)
+	now := indexByIdentity(present, ref)
 
-	before := byRef(then, ref)
+	before := indexByIdentity(then, ref)
 	missing := func(id string) bool { _, ok := now[id]; return !ok }
 	if w.FirstSinceStart {
-		next.Complete = r.Complete && !slices.ContainsFunc(r.Known, func(k Ref) bool { return missing(k.id()) })
+		next.Complete = r.Complete && !slices.ContainsFunc(r.Known, func(k Ref) bool { return missing(k.identity()) })
 	} else {
 		var gone, changed, altered []Ref
 		for id, x := range before {
@@ -168,9 +168,9 @@ func watch[T any](
 
 		slices.SortFunc(gone, func(a, b Ref) int { return strings.Compare(a.Name, b.Name) })
 
-		next.Known = without(next.Known, gone)
+		next.Known = withoutRefs(next.Known, gone)
 		if w.Proven && len(gone) <= max(10, len(before)/5) {
-			next.Dropped = append(without(next.Dropped, gone), gone...)
+			next.Dropped = append(withoutRefs(next.Dropped, gone), gone...)
 		} else {
 			for _, g := range gone {
 				held = append(held, g.Name)
@@ -180,7 +180,7 @@ func watch[T any](
 		changed = gone
 		for _, x := range present {
 			one := ref(x, w.Epoch)
-			old, ok := before[one.id()]
+			old, ok := before[one.identity()]
 			if ok && equal(old, x) {
 				continue
 			}
@@ -191,29 +191,29 @@ func watch[T any](
 			}
 		}
 
-		next.Changed = append(without(next.Changed, altered), altered...)
-		next.Unsent = append(without(next.Unsent, changed), changed...)
+		next.Changed = append(withoutRefs(next.Changed, altered), altered...)
+		next.Unsent = append(withoutRefs(next.Unsent, changed), changed...)
 	}
 
 	next.Begun = true
 	next.Epoch = max(r.Epoch, w.Epoch)
-	next.Known = know(next.Known, present, w.Epoch, ref)
+	next.Known = addKnown(next.Known, present, w.Epoch, ref)
 	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(d Ref) bool {
-		return !missing(d.id()) || w.At.Sub(d.At) > droppedFor
+		return !missing(d.identity()) || w.At.Sub(d.At) > droppedRetention
 	})
-	next.Left = slices.DeleteFunc(slices.Clone(next.Left), func(l Ref) bool { return missing(l.id()) })
-	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), func(c Ref) bool { return missing(c.id()) })
+	next.Left = slices.DeleteFunc(slices.Clone(next.Left), func(l Ref) bool { return missing(l.identity()) })
+	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), func(c Ref) bool { return missing(c.identity()) })
 
 	return next, held
 }
 
-// know adds objects, and leaves those that it has as they are.
-func know[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref {
-	index := ids(known)
+// addKnown adds objects, and leaves those that it has as they are.
+func addKnown[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref {
+	index := identitySet(known)
 	known = slices.Clone(known)
 	for _, x := range l {
-		if one := ref(x, epoch); !index[one.id()] {
-			index[one.id()] = true
+		if one := ref(x, epoch); !index[one.identity()] {
+			index[one.identity()] = true
 			known = append(known, one)
 		}
 	}
@@ -227,7 +227,7 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b List) int { return int(b.Epoch - a.Epoch) })
 
-	have := byID(own)
+	have := indexLogins(own)
 	names := map[string]bool{}
 	for _, l := range own {
 		names[strings.ToLower(l.Name)] = true
@@ -240,9 +240,9 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 		}
 
 		for _, l := range o.Logins {
-			id := idOf(l)
+			id := loginIdentity(l)
 			name := strings.ToLower(l.Name)
-			if _, ok := have[id]; ok || names[name] || has(r.Dropped, id) || has(o.Dropped, id) {
+			if _, ok := have[id]; ok || names[name] || containsRef(r.Dropped, id) || containsRef(o.Dropped, id) {
 				continue
 			}
 
@@ -256,7 +256,7 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 
 // Recovered enters that the others were asked: what no server has is not waited for.
 func (r Record) Recovered(now []ag.Login) Record {
-	r.Known = know(nil, now, r.Epoch, newRef)
+	r.Known = addKnown(nil, now, r.Epoch, newLoginRef)
 	r.Complete = true
 
 	return r

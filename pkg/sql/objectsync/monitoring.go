@@ -35,4 +35,4 @@ func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) 
 }
 
 // SameName reports whether the usual collations take two names for one.
-func SameName(a, b string) bool { return loosely(a) == loosely(b) }
+func SameName(a, b string) bool { return normalizeName(a) == normalizeName(b) }

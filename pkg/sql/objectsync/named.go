@@ -29,14 +29,14 @@ func (n Named[T]) IsZero() bool {
 	return !n.Complete && len(n.Objects) == 0 && len(n.Dropped) == 0 && len(n.Left) == 0
 }
 
-func (s Sort[T]) ref(x T, epoch int64) Ref {
+func (s Sort[T]) newRef(x T, epoch int64) Ref {
 	name := s.Name(x)
 	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
 }
 
 // Watch enters a reading of the primary, as [Record.Watch] does.
 func (s Sort[T]) Watch(r Record, w Watched, before, now []T) (next Record, held []string) {
-	next, held = watch(r, w, before, now, s.ref, func(a, b T) bool { return len(s.Differences(a, b)) == 0 })
+	next, held = recordReading(r, w, before, now, s.newRef, func(a, b T) bool { return len(s.Differences(a, b)) == 0 })
 	next.Unsent = nil
 
 	return next, held
@@ -49,15 +49,15 @@ func (s Sort[T]) Tell(r Record, now []T) Named[T] {
 
 // Recover finds what a primary lacks after a start, and others have. Then the record is complete.
 func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next Record) {
-	have := byRef(own, s.ref)
+	have := indexByIdentity(own, s.newRef)
 	for _, o := range others {
 		if !o.Complete {
 			continue
 		}
 
-		dropped := ids(slices.Concat(r.Dropped, o.Dropped))
+		dropped := identitySet(slices.Concat(r.Dropped, o.Dropped))
 		for _, x := range o.Objects {
-			id := s.ref(x, 0).id()
+			id := s.newRef(x, 0).identity()
 			if _, ok := have[id]; !ok && !dropped[id] {
 				have[id] = x
 				lost = append(lost, x)
@@ -66,7 +66,7 @@ func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next R
 	}
 
 	r.Complete = true
-	r.Known = know(nil, slices.Concat(own, lost), r.Epoch, s.ref)
+	r.Known = addKnown(nil, slices.Concat(own, lost), r.Epoch, s.newRef)
 
 	return lost, r
 }
@@ -82,13 +82,13 @@ func (s Sort[T]) Plan(
 	r Record,
 	mode Mode,
 ) (changes []Change[T], differences []ag.LoginDifference, next Record) {
-	have := byRef(here, s.ref)
-	wanted := byRef(source.Objects, s.ref)
-	left := ids(slices.Concat(r.Left, source.Left))
-	known := ids(r.Known)
+	have := indexByIdentity(here, s.newRef)
+	wanted := indexByIdentity(source.Objects, s.newRef)
+	left := identitySet(slices.Concat(r.Left, source.Left))
+	known := identitySet(r.Known)
 
-	dropped := ids(source.Dropped)
-	changed := ids(source.Changed)
+	dropped := identitySet(source.Dropped)
+	changed := identitySet(source.Changed)
 	if mode != Report && source.IsZero() {
 		return nil, nil, r // the primary has not read them yet
 	}
@@ -101,9 +101,9 @@ func (s Sort[T]) Plan(
 	next.Left = nil
 	var followed []T
 	for _, want := range source.Objects {
-		one := s.ref(want, epoch)
+		one := s.newRef(want, epoch)
 
-		old, ok := have[one.id()]
+		old, ok := have[one.identity()]
 		var what []string
 		if ok {
 			what = s.Differences(old, want)
@@ -112,7 +112,7 @@ func (s Sort[T]) Plan(
 		switch {
 		case ok &&
 			len(what) > 0 &&
-			(mode == Report || (mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()]))):
+			(mode == Report || (mode == Sync && !changed[one.identity()] && (!r.Begun || left[one.identity()]))):
 			next.Left = append(next.Left, one)
 			differs(one.Name, "has other "+strings.Join(what, ", "))
 
@@ -129,12 +129,12 @@ func (s Sort[T]) Plan(
 	}
 
 	for _, x := range here {
-		one := s.ref(x, 0)
-		if _, ok := wanted[one.id()]; ok {
+		one := s.newRef(x, 0)
+		if _, ok := wanted[one.identity()]; ok {
 			continue
 		}
 
-		if mode != Report && source.Complete && dropped[one.id()] && known[one.id()] {
+		if mode != Report && source.Complete && dropped[one.identity()] && known[one.identity()] {
 			changes = append(changes, Change[T]{Old: &x})
 			continue
 		}
@@ -149,12 +149,12 @@ func (s Sort[T]) Plan(
 	next.Begun = true
 	next.Epoch = max(r.Epoch, epoch)
 	next.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
-		_, ok := have[k.id()]
-		_, there := wanted[k.id()]
+		_, ok := have[k.identity()]
+		_, there := wanted[k.identity()]
 
 		return !ok && !there
 	})
-	next.Known = know(next.Known, followed, epoch, s.ref)
+	next.Known = addKnown(next.Known, followed, epoch, s.newRef)
 	next.Dropped = slices.Clone(source.Dropped)
 	next.Changed = slices.Clone(source.Changed)
 

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	// toldFor is how long a notice is repeated: the operator may be away for a while.
-	toldFor = 10 * time.Minute
-	// maxNotices and maxNamed bound what a record holds of them.
-	maxNotices = 20
-	maxNamed   = 20
+	// noticeRetention is how long a notice is repeated: the operator may be away for a while.
+	noticeRetention = 10 * time.Minute
+	// maxNotices and maxNamesPerNotice bound what a record holds of them.
+	maxNotices        = 20
+	maxNamesPerNotice = 20
 )
 
 // Some lists names for people: the first ones, and how many there are beside them.
@@ -33,7 +33,7 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 		return r
 	}
 
-	names = humanize.First(names, maxNamed)
+	names = humanize.First(names, maxNamesPerNotice)
 	r.Notices = append(r.Notices, ag.LoginNotice{Reason: reason, Names: names, At: now.UTC().Truncate(time.Second)})
 	r.Notices = r.Notices[max(0, len(r.Notices)-maxNotices):]
 
@@ -44,7 +44,7 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 func (r Record) Told(now time.Time) []ag.LoginNotice {
 	var l []ag.LoginNotice
 	for _, n := range r.Notices {
-		if now.Sub(n.At).Abs() < toldFor {
+		if now.Sub(n.At).Abs() < noticeRetention {
 			l = append(l, n)
 		}
 	}

@@ -57,7 +57,7 @@ type Server struct {
 	CaseSensitive bool
 }
 
-func (s Server) fold(name string) string {
+func (s Server) foldName(name string) string {
 	if s.CaseSensitive {
 		return name
 	}
@@ -101,16 +101,16 @@ type Result struct {
 // Plan makes the logins of a server like those of the primary.
 func Plan(source List, here Server, r Record, mode Mode) Result {
 	p := planner{
-		source: source,
-		here:   here,
-		old:    r,
-		mode:   mode,
-		names:  map[string]ag.Login{},
-		local:  byID(here.Logins),
-		wanted: byID(source.Logins),
+		source:      source,
+		here:        here,
+		oldRecord:   r,
+		mode:        mode,
+		localByName: map[string]ag.Login{},
+		localByID:   indexLogins(here.Logins),
+		wantedByID:  indexLogins(source.Logins),
 	}
 	for _, l := range here.Logins {
-		p.names[here.fold(l.Name)] = l
+		p.localByName[here.foldName(l.Name)] = l
 	}
 
 	p.coming = here.Coming(source.Logins)
@@ -118,30 +118,30 @@ func Plan(source List, here Server, r Record, mode Mode) Result {
 	// Roles first: others become their members.
 	slices.SortStableFunc(logins, func(a, b ag.Login) int {
 		return cmp.Or(
-			-cmp.Compare(boolean(a.Kind == ag.LoginRole), boolean(b.Kind == ag.LoginRole)),
+			-cmp.Compare(boolToInt(a.Kind == ag.LoginRole), boolToInt(b.Kind == ag.LoginRole)),
 			strings.Compare(a.Name, b.Name),
 		)
 	})
 
 	for _, l := range logins {
-		p.plan(l)
+		p.planLogin(l)
 	}
 
 	for _, l := range here.Logins {
-		if _, ok := p.wanted[idOf(l)]; !ok && !p.moved[idOf(l)] {
-			p.surplus(l)
+		if _, ok := p.wantedByID[loginIdentity(l)]; !ok && !p.renamedAside[loginIdentity(l)] {
+			p.planSurplusLogin(l)
 		}
 	}
 
 	// A directory that does not respond must not delay the rest.
-	waits := func(a Action) int { return boolean(a.Do == Create && a.Login.InDirectory()) }
-	slices.SortStableFunc(p.out.Actions, func(a, b Action) int { return waits(a) - waits(b) })
-	p.out.Record = p.record()
+	waits := func(a Action) int { return boolToInt(a.Do == Create && a.Login.InDirectory()) }
+	slices.SortStableFunc(p.result.Actions, func(a, b Action) int { return waits(a) - waits(b) })
+	p.result.Record = p.nextRecord()
 
-	return p.out
+	return p.result
 }
 
-func boolean(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
@@ -150,45 +150,45 @@ func boolean(b bool) int {
 }
 
 type planner struct {
-	source List
-	here   Server
-	old    Record
-	mode   Mode
-	// names and local find the logins that are here.
-	names, local, wanted map[string]ag.Login
-	moved, coming        map[string]bool
-	left                 []Ref
-	homes                []Home
-	out                  Result
+	source    List
+	here      Server
+	oldRecord Record
+	mode      Mode
+	// localByName and local find the logins that are here.
+	localByName, localByID, wantedByID map[string]ag.Login
+	renamedAside, coming               map[string]bool
+	left                               []Ref
+	homes                              []Home
+	result                             Result
 }
 
-func (p *planner) differs(l ag.Login, what string) {
-	p.out.Differences = append(p.out.Differences, ag.LoginDifference{Login: l.Name, What: what})
+func (p *planner) addDifference(l ag.Login, what string) {
+	p.result.Differences = append(p.result.Differences, ag.LoginDifference{Login: l.Name, What: what})
 }
 
-// leave tells whether a login that is here and differs stays as it is.
-func (p *planner) leave(l ag.Login) bool {
+// leaveAsItIs tells whether a login that is here and differs stays as it is.
+func (p *planner) leaveAsItIs(l ag.Login) bool {
 	if p.mode == Report {
 		return true
 	}
 
 	if p.mode == Sync &&
-		!has(p.source.Changed, idOf(l)) &&
-		(!p.old.Begun || has(p.old.Left, idOf(l)) || has(p.source.Left, idOf(l))) {
-		p.left = append(p.left, newRef(l, 0))
+		!containsRef(p.source.Changed, loginIdentity(l)) &&
+		(!p.oldRecord.Begun || containsRef(p.oldRecord.Left, loginIdentity(l)) || containsRef(p.source.Left, loginIdentity(l))) {
+		p.left = append(p.left, newLoginRef(l, 0))
 		return true
 	}
 
 	return false
 }
 
-func (p *planner) plan(want ag.Login) {
-	id := idOf(want)
-	local, same := p.local[id]
-	other, taken := p.names[p.here.fold(want.Name)]
-	taken = taken && idOf(other) != id
+func (p *planner) planLogin(want ag.Login) {
+	id := loginIdentity(want)
+	local, same := p.localByID[id]
+	other, taken := p.localByName[p.here.foldName(want.Name)]
+	taken = taken && loginIdentity(other) != id
 
-	fitting := p.fit(want, local)
+	fitting := p.fitToServer(want, local)
 	if fitting.Database != want.Database && want.SID != ag.SIDOfSA {
 		p.homes = append(p.homes, Home{SID: want.SID, Database: want.Database})
 	}
@@ -198,55 +198,55 @@ func (p *planner) plan(want ag.Login) {
 	switch {
 	case same && len(changes) == 0:
 		return
-	case same && p.leave(local):
-		p.lost(id, want.Name)
-		p.differs(want, "differs in "+strings.Join(changes, ", "))
+	case same && p.leaveAsItIs(local):
+		p.noteLostChange(id, want.Name)
+		p.addDifference(want, "differs in "+strings.Join(changes, ", "))
 
 		return
-	case taken && p.leave(other):
-		p.differs(want, "has another SID, so that databases do not know it")
+	case taken && p.leaveAsItIs(other):
+		p.addDifference(want, "has another SID, so that databases do not know it")
 		return
 	case !same && p.mode == Report:
-		p.differs(want, "is missing")
+		p.addDifference(want, "is missing")
 		return
 	}
 
-	p.lost(id, want.Name)
+	p.noteLostChange(id, want.Name)
 
 	if taken {
-		p.aside(other, want)
+		p.freeName(other, want)
 	}
 
 	if same {
-		p.out.Actions = append(p.out.Actions, Action{Do: Alter, Login: want, Local: local})
+		p.result.Actions = append(p.result.Actions, Action{Do: Alter, Login: want, Local: local})
 		return
 	}
 
-	p.out.Actions = append(p.out.Actions, Action{Do: Create, Login: want})
+	p.result.Actions = append(p.result.Actions, Action{Do: Create, Login: want})
 }
 
-func (p *planner) lost(id, name string) {
-	if p.source.Epoch > p.old.Epoch && has(p.old.Unsent, id) {
-		p.out.Lost = append(p.out.Lost, name)
+func (p *planner) noteLostChange(id, name string) {
+	if p.source.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unsent, id) {
+		p.result.Lost = append(p.result.Lost, name)
 	}
 }
 
-// aside frees the name of want. The login that has it may itself be one of the primary's, under another name
+// freeName frees the name of want. The login that has it may itself be one of the primary's, under another name
 // there: it gets that one in the next pass.
-func (p *planner) aside(other, want ag.Login) {
-	id := idOf(other)
+func (p *planner) freeName(other, want ag.Login) {
+	id := loginIdentity(other)
 
-	_, stays := p.wanted[id]
-	if p.moved == nil {
-		p.moved = map[string]bool{}
+	_, stays := p.wantedByID[id]
+	if p.renamedAside == nil {
+		p.renamedAside = map[string]bool{}
 	}
 
-	p.moved[id] = true
-	known := has(p.old.Known, id)
-	dropped := known && p.source.Complete && has(p.source.Dropped, id)
+	p.renamedAside[id] = true
+	known := containsRef(p.oldRecord.Known, id)
+	dropped := known && p.source.Complete && containsRef(p.source.Dropped, id)
 	// One that came from a primary may be what a restored master has forgotten.
-	less := !known && subset(other.Roles, want.Roles) && subset(other.Permissions, want.Permissions)
-	p.out.Actions = append(p.out.Actions, Action{
+	less := !known && isSubset(other.Roles, want.Roles) && isSubset(other.Permissions, want.Permissions)
+	p.result.Actions = append(p.result.Actions, Action{
 		Do:      Aside,
 		Local:   other,
 		MayDrop: !stays && (dropped || less),
@@ -254,31 +254,31 @@ func (p *planner) aside(other, want ag.Login) {
 	})
 }
 
-func subset[T comparable](a, b []T) bool {
+func isSubset[T comparable](a, b []T) bool {
 	return !slices.ContainsFunc(a, func(x T) bool { return !slices.Contains(b, x) })
 }
 
 // OnlyHere is the difference of a login that the primary lacks.
 const OnlyHere = "is only here"
 
-// surplus is a login that the primary lacks. It is dropped only if a person has dropped it there, and if it
+// planSurplusLogin is a login that the primary lacks. It is dropped only if a person has dropped it there, and if it
 // came from a primary: absence deletes nothing.
-func (p *planner) surplus(l ag.Login) {
-	id := idOf(l)
+func (p *planner) planSurplusLogin(l ag.Login) {
+	id := loginIdentity(l)
 	if p.mode != Report &&
 		p.source.Complete &&
 		l.SID != ag.SIDOfSA &&
-		has(p.source.Dropped, id) &&
-		has(p.old.Known, id) {
-		p.out.Actions = append(p.out.Actions, Action{Do: Drop, Local: l})
+		containsRef(p.source.Dropped, id) &&
+		containsRef(p.oldRecord.Known, id) {
+		p.result.Actions = append(p.result.Actions, Action{Do: Drop, Local: l})
 		return
 	}
 
-	p.differs(l, OnlyHere)
+	p.addDifference(l, OnlyHere)
 }
 
-// fit is what a login of the primary has to be on this server.
-func (p *planner) fit(want, local ag.Login) ag.Login {
+// fitToServer is what a login of the primary has to be on this server.
+func (p *planner) fitToServer(want, local ag.Login) ag.Login {
 	if want.SID == ag.SIDOfSA {
 		// What sa may do is the same everywhere.
 		local.Name = want.Name
@@ -291,8 +291,8 @@ func (p *planner) fit(want, local ag.Login) ag.Login {
 	return p.here.Fit(want, p.coming)
 }
 
-func (p *planner) record() Record {
-	r := p.old
+func (p *planner) nextRecord() Record {
+	r := p.oldRecord
 
 	r.Epoch = max(r.Epoch, p.source.Epoch)
 	r.Unsent = nil
@@ -302,14 +302,14 @@ func (p *planner) record() Record {
 
 	r.Begun = true
 	r.Left = p.left
-	left := func(l ag.Login) bool { return has(p.left, idOf(l)) }
+	left := func(l ag.Login) bool { return containsRef(p.left, loginIdentity(l)) }
 	r.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
-		_, here := p.local[k.id()]
-		_, wanted := p.wanted[k.id()]
+		_, here := p.localByID[k.identity()]
+		_, wanted := p.wantedByID[k.identity()]
 
 		return !here && !wanted
 	})
-	r.Known = know(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newRef)
+	r.Known = addKnown(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newLoginRef)
 	r.Dropped = slices.Clone(p.source.Dropped)
 	r.Changed = slices.Clone(p.source.Changed)
 	r.Homes = p.homes

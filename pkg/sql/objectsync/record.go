@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxGone bounds the entries of databases that no longer exist.
-const maxGone = 1000
+// maxGoneDatabases bounds the entries of databases that no longer exist.
+const maxGoneDatabases = 1000
 
 // Lookup finds what the record knows of a name, or of the database that the server has under it now: another one
 // under an old name is a new one. A server does not tell the family of a database that it cannot open.
@@ -33,7 +33,7 @@ func Lookup(r ag.DatabaseRecord, name, family string) Found {
 // Enter remembers a database that was created, or has joined. Without an epoch nothing is said of its settings.
 func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
 	r.Databases = slices.Clone(r.Databases)
-	if i := indexOf(r, d.Name, d.Family); i >= 0 {
+	if i := indexOfDatabase(r, d.Name, d.Family); i >= 0 {
 		was := r.Databases[i]
 		d.Joined = d.Joined || was.Joined
 		if d.Epoch == 0 {
@@ -48,14 +48,14 @@ func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
 
 	r.Databases = append(r.Databases, d)
 
-	return forget(r, func(d ag.RecordedDatabase) bool { return d.Deleted })
+	return forgetOldestGone(r, func(d ag.RecordedDatabase) bool { return d.Deleted })
 }
 
-// forget removes the oldest entries of databases that are gone.
-func forget(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
-	for i, n := len(r.Databases)-1, 0; i >= 0 && len(r.Databases) > maxGone; i-- {
+// forgetOldestGone removes the oldest entries of databases that are gone.
+func forgetOldestGone(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
+	for i, n := len(r.Databases)-1, 0; i >= 0 && len(r.Databases) > maxGoneDatabases; i-- {
 		if gone(r.Databases[i]) {
-			if n++; n > maxGone {
+			if n++; n > maxGoneDatabases {
 				r.Databases = slices.Concat(r.Databases[:i], r.Databases[i+1:])
 			}
 		}
@@ -77,7 +77,7 @@ func Restored(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 // Leave remembers that the operator itself takes a database out of the group, to add it again later.
 func Leave(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	r.Databases = slices.Clone(r.Databases)
-	if i := indexOf(r, name, family); i >= 0 {
+	if i := indexOfDatabase(r, name, family); i >= 0 {
 		r.Databases[i].Joined = false
 	}
 
@@ -88,7 +88,7 @@ func Leave(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 // dropped earlier ones of that name.
 func Delete(r ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
 	r.Databases = slices.Clone(r.Databases)
-	i := indexOf(r, name, family)
+	i := indexOfDatabase(r, name, family)
 	if i < 0 {
 		return r
 	}
@@ -119,7 +119,7 @@ func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []strin
 			continue
 		}
 
-		i := indexOf(r, d.Name, d.Family)
+		i := indexOfDatabase(r, d.Name, d.Family)
 		if i >= 0 &&
 			r.Databases[i].Epoch != 0 &&
 			r.Databases[i].Epoch != epoch &&
@@ -148,7 +148,7 @@ func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []strin
 
 	r.Epoch = epoch
 
-	return forget(r, func(d ag.RecordedDatabase) bool {
+	return forgetOldestGone(r, func(d ag.RecordedDatabase) bool {
 		return !slices.ContainsFunc(seen, func(s ag.SeenDatabase) bool {
 			return (s.Family == "" || s.Family == d.Family) && strings.EqualFold(s.Name, d.Name)
 		})
@@ -180,7 +180,7 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	}
 
 	for _, d := range other.Databases {
-		i := indexOf(own, d.Name, d.Family)
+		i := indexOfDatabase(own, d.Name, d.Family)
 		if i < 0 || own.Databases[i].Epoch < d.Epoch {
 			own = Enter(own, d)
 		}
@@ -191,9 +191,9 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	return own
 }
 
-// indexOf finds a database by both: one that is restored under another name has the same family, and one that is
+// indexOfDatabase finds a database by both: one that is restored under another name has the same family, and one that is
 // created under an old name another.
-func indexOf(r ag.DatabaseRecord, name, family string) int {
+func indexOfDatabase(r ag.DatabaseRecord, name, family string) int {
 	return slices.IndexFunc(r.Databases, func(d ag.RecordedDatabase) bool {
 		return d.Family == family && strings.EqualFold(d.Name, name)
 	})

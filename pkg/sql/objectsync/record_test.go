@@ -177,7 +177,7 @@ func TestFollowAndMerge(t *testing.T) {
 func TestRecord_ForgetsOnlyDatabasesThatAreGone(t *testing.T) {
 	t.Parallel()
 
-	seen := make([]ag.SeenDatabase, maxGone+3)
+	seen := make([]ag.SeenDatabase, maxGoneDatabases+3)
 	for i := range seen {
 		seen[i] = ag.SeenDatabase{Name: fmt.Sprint(i), Family: fmt.Sprint(i), Grouped: true}
 	}
@@ -194,7 +194,7 @@ func TestRecord_ForgetsOnlyDatabasesThatAreGone(t *testing.T) {
 
 	for _, r := range []ag.DatabaseRecord{dropped, all} {
 		r = Enter(r, ag.RecordedDatabase{Name: "new"})
-		if len(r.Databases) != maxGone+2 || r.Databases[0].Name != "0" || r.Databases[1].Name != "3" {
+		if len(r.Databases) != maxGoneDatabases+2 || r.Databases[0].Name != "0" || r.Databases[1].Name != "3" {
 			t.Errorf("%d databases, the first are %v", len(r.Databases), r.Databases[:2])
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// settledAfter is how old a database must be, in minutes, before it joins undeclared: installers create, drop and
+// settledAfterMinutes is how old a database must be, in minutes, before it joins undeclared: installers create, drop and
 // restore databases before that.
-const settledAfter = 10
+const settledAfterMinutes = 10
 
 // Undeclared lists the databases on the primary that are in no group, are not declared, are not to be ignored, and do
 // not belong to a restore. Declared names are spelled as the primary spells them.
@@ -89,5 +89,5 @@ func JoinsUndeclared(p ag.Policy, d ag.UserDatabase) bool {
 		d.State == ag.DatabaseOnline &&
 		d.MultiUser &&
 		d.Full &&
-		d.AgeMinutes >= settledAfter
+		d.AgeMinutes >= settledAfterMinutes
 }
