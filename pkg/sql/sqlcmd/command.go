@@ -27,14 +27,14 @@ func isExit(line string) bool {
 	return rest == "" || rest[0] == '('
 }
 
-// withoutRemark removes the comments behind a command. Any other line is returned as it is.
-func withoutRemark(line string) string {
+// stripCommandComment removes the comments behind a command. Any other line is returned as it is.
+func stripCommandComment(line string) string {
 	text := strings.TrimSpace(line)
 	if !isCommand(text) && (len(text) < 4 || !strings.EqualFold(text[:4], "exit")) {
 		return line
 	}
 
-	word, _ := cut(text)
+	word, _ := cutFirstWord(text)
 	// The value of a variable and the name of a file may look like a comment.
 	words := map[string]int{":setvar": 2, ":r": 1}[strings.ToLower(word)]
 	quoted := false
@@ -49,7 +49,7 @@ func withoutRemark(line string) string {
 			quoted = text[i] == '"'
 		case text[i] == '"':
 			quoted = true
-		case words == 0 && !blank && (wasBlank || text[i-1] == '"') && onlyComments(text[i:]):
+		case words == 0 && !blank && (wasBlank || text[i-1] == '"') && hasOnlyComments(text[i:]):
 			if command := strings.TrimSpace(text[:i]); isCommand(command) {
 				return command
 			}
@@ -61,42 +61,42 @@ func withoutRemark(line string) string {
 	return line
 }
 
-func onlyComments(text string) bool {
+func hasOnlyComments(text string) bool {
 	rest, end := withoutComments(text)
-	return strings.TrimSpace(rest) == "" && end.kind != comment
+	return strings.TrimSpace(rest) == "" && end.kind != kindBlockComment
 }
 
-// command runs a sqlcmd command, which is not sent to the server.
-func (r *Reader) command(line string, within []string) error {
+// runCommand runs a sqlcmd command, which is not sent to the server.
+func (r *Reader) runCommand(line string, within []string) error {
 	bare := strings.TrimPrefix(line, ":")
 	switch {
 	case strings.HasPrefix(bare, "!!"):
 		return errors.New("!! is not supported: run the program outside the script")
 	case isExit(bare):
-		return r.exit(strings.TrimSpace(bare[len("exit"):]))
+		return r.exitScript(strings.TrimSpace(bare[len("exit"):]))
 	case strings.EqualFold(bare, "quit"):
-		return r.exit("")
+		return r.exitScript("")
 	}
 
-	word, rest := cut(line)
+	word, rest := cutFirstWord(line)
 	switch strings.ToLower(word) {
 	case ":setvar":
 		return r.Variables.Define(rest)
 	case ":r":
-		return r.include(rest, within)
+		return r.includeFile(rest, within)
 	case ":on":
 		switch strings.ToLower(strings.Join(strings.Fields(rest), " ")) {
 		case "error exit":
-			r.goOn = false
+			r.ignoreErrors = false
 		case "error ignore":
-			r.goOn = true
+			r.ignoreErrors = true
 		default:
 			return fmt.Errorf("expected :on error exit or :on error ignore, got %s", line)
 		}
 
 		return nil
 	case ":reset":
-		r.reset()
+		r.discardBatch()
 		return nil
 	case ":exit", ":quit":
 		return fmt.Errorf("expected nothing behind %s", word)
@@ -105,9 +105,9 @@ func (r *Reader) command(line string, within []string) error {
 	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", word)
 }
 
-// exit ends the script. Without parentheses it drops the open batch. With them it sends that batch with
+// exitScript ends the script. Without parentheses it drops the open batch. With them it sends that batch with
 // the query at its end.
-func (r *Reader) exit(parentheses string) error {
+func (r *Reader) exitScript(parentheses string) error {
 	if parentheses != "" {
 		query, closed := strings.CutSuffix(parentheses[1:], ")")
 		switch {
@@ -117,20 +117,20 @@ func (r *Reader) exit(parentheses string) error {
 			return errors.New("expected :exit(query) on one line")
 		}
 
-		if err := r.add(query); err != nil {
+		if err := r.appendToBatch(query); err != nil {
 			return err
 		}
 
-		r.end(Batch{Count: 1, Exit: strings.TrimSpace(query) != ""})
+		r.endBatch(Batch{Count: 1, Exit: strings.TrimSpace(query) != ""})
 	}
 
-	r.reset()
+	r.discardBatch()
 	r.ended = true
 
 	return nil
 }
 
-func (r *Reader) include(rest string, within []string) error {
+func (r *Reader) includeFile(rest string, within []string) error {
 	// The name is the rest of the line. Quotes can enclose any part of it, as in :r $(Path)"\a file.sql".
 	if strings.Count(rest, `"`)%2 != 0 {
 		return errors.New("expected a closing double quote in the name of the file")
@@ -146,5 +146,5 @@ func (r *Reader) include(rest string, within []string) error {
 		return err
 	}
 
-	return r.file(s, within)
+	return r.readFile(s, within)
 }

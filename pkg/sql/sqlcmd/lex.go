@@ -23,7 +23,7 @@ func GoLine(line string) (count int, err error) {
 		return 0, nil
 	}
 
-	if end.kind == comment {
+	if end.kind == kindBlockComment {
 		return 0, errors.New("end the comment behind GO on the same line")
 	}
 
@@ -42,9 +42,9 @@ func GoLine(line string) (count int, err error) {
 // Go is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO; they are
 // returned, and belong to the batch that it ends.
 func (s State) Go(line string) (comments string, count int, err error) {
-	for i := 0; i < len(line) && (s.InCode() || s.kind == comment); {
-		next, n := s.step(line[i:])
-		if s.InCode() && next.kind != comment && line[i] != ' ' && line[i] != '\t' {
+	for i := 0; i < len(line) && (s.InCode() || s.kind == kindBlockComment); {
+		next, n := s.consumeToken(line[i:])
+		if s.InCode() && next.kind != kindBlockComment && line[i] != ' ' && line[i] != '\t' {
 			count, err = GoLine(line[i:])
 			return strings.TrimRight(line[:i], " \t"), count, err
 		}
@@ -61,7 +61,7 @@ func withoutComments(text string) (string, State) {
 	var b strings.Builder
 	var s State
 	for i := 0; i < len(text); {
-		next, n := s.step(text[i:])
+		next, n := s.consumeToken(text[i:])
 		switch {
 		case !s.inComment() && !next.inComment():
 			b.WriteString(text[i : i+n])
@@ -76,88 +76,88 @@ func withoutComments(text string) (string, State) {
 	return b.String(), s
 }
 
-type kind int
+type stateKind int
 
 const (
-	code kind = iota
-	single
-	double
-	bracket
-	comment
-	lineComment
+	kindCode stateKind = iota
+	kindString
+	kindQuotedName
+	kindBracketedName
+	kindBlockComment
+	kindLineComment
 )
 
-// ends holds the closing byte of each kind of quotation.
-const ends = "\x00'\"]"
+// closingBytes holds the closing byte of each kind of quotation.
+const closingBytes = "\x00'\"]"
 
 // State is the lexer's state at the end of a text: in code, or inside a string, a quoted name or a
 // comment. The zero value is code.
 type State struct {
-	kind  kind
+	kind  stateKind
 	depth int // of nested comments
 }
 
 // InCode is false inside a string, a quoted name or a comment, where commands and GO are text.
-func (s State) InCode() bool { return s.kind == code }
+func (s State) InCode() bool { return s.kind == kindCode }
 
-func (s State) inComment() bool { return s.kind == comment || s.kind == lineComment }
+func (s State) inComment() bool { return s.kind == kindBlockComment || s.kind == kindLineComment }
 
 // After returns the state at the end of a text that begins in state s.
 func (s State) After(text string) State {
 	for i := 0; i < len(text); {
-		if !significant[text[i]] {
+		if !canChangeState[text[i]] {
 			i++
 			continue
 		}
 
 		var n int
-		s, n = s.step(text[i:])
+		s, n = s.consumeToken(text[i:])
 		i += n
 	}
 
 	return s
 }
 
-// significant has the bytes at which a state can change.
-var significant = [256]bool{'-': true, '/': true, '*': true, '\'': true, '"': true, '[': true, ']': true, '\n': true}
+// canChangeState has the bytes at which a state can change.
+var canChangeState = [256]bool{'-': true, '/': true, '*': true, '\'': true, '"': true, '[': true, ']': true, '\n': true}
 
-// step consumes one token, and returns the new state and the token's length in bytes.
-func (s State) step(text string) (State, int) {
+// consumeToken consumes one token, and returns the new state and the token's length in bytes.
+func (s State) consumeToken(text string) (State, int) {
 	two := text[:min(2, len(text))]
 	switch s.kind {
-	case code:
+	case kindCode:
 		switch {
 		case two == "--":
-			return State{kind: lineComment}, 2
+			return State{kind: kindLineComment}, 2
 		case two == "/*":
-			return State{kind: comment, depth: 1}, 2
+			return State{kind: kindBlockComment, depth: 1}, 2
 		case text[0] == '\'':
-			return State{kind: single}, 1
+			return State{kind: kindString}, 1
 		case text[0] == '"':
-			return State{kind: double}, 1
+			return State{kind: kindQuotedName}, 1
 		case text[0] == '[':
-			return State{kind: bracket}, 1
+			return State{kind: kindBracketedName}, 1
 		}
-	case single, double, bracket:
-		switch end := ends[s.kind]; {
+	case kindString, kindQuotedName, kindBracketedName:
+		switch end := closingBytes[s.kind]; {
 		case text[0] != end:
 		case len(two) == 2 && two[1] == end: // a doubled closing character is an escape
 			return s, 2
 		default:
 			return State{}, 1
 		}
-	case lineComment:
+	case kindLineComment:
 		if text[0] == '\n' {
 			return State{}, 1
 		}
-	case comment:
+	case kindBlockComment:
 		switch {
 		case two == "/*":
-			return State{kind: comment, depth: s.depth + 1}, 2
+			return State{kind: kindBlockComment, depth: s.depth + 1}, 2
 		case two == "*/" && s.depth == 1:
 			return State{}, 2
 		case two == "*/":
-			return State{kind: comment, depth: s.depth - 1}, 2
+			return State{kind: kindBlockComment, depth: s.depth - 1}, 2
 		}
 	}
 

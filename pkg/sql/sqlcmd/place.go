@@ -16,26 +16,28 @@ func (p Place) String() string { return fmt.Sprintf("%s, line %d", p.File, p.Lin
 // Places says where each line of a batch stands. The server counts the lines of the batch, which lacks the script's
 // commands and can have parts of several files.
 type Places struct {
-	runs  []run
+	runs  []lineRun
 	lines int
 	// first is the first line that is not blank.
 	first Place
 }
 
-// run is a sequence of lines that follow each other in a file.
-type run struct {
-	from  int // line of the batch
-	place Place
+// lineRun is a sequence of lines that follow each other in a file.
+type lineRun struct {
+	firstBatchLine int // line of the batch
+	place          Place
 }
 
-func (p *Places) add(place Place) {
+func (p *Places) addLine(place Place) {
 	p.lines++
-	if n := len(p.runs); n == 0 || p.runs[n-1].at(p.lines) != place {
-		p.runs = append(p.runs, run{from: p.lines, place: place})
+	if n := len(p.runs); n == 0 || p.runs[n-1].placeOf(p.lines) != place {
+		p.runs = append(p.runs, lineRun{firstBatchLine: p.lines, place: place})
 	}
 }
 
-func (r run) at(line int) Place { return Place{File: r.place.File, Line: r.place.Line + line - r.from} }
+func (r lineRun) placeOf(line int) Place {
+	return Place{File: r.place.File, Line: r.place.Line + line - r.firstBatchLine}
+}
 
 // First returns the first line of the batch that is not blank.
 func (p Places) First() Place { return p.first }
@@ -50,5 +52,5 @@ func (p Places) Of(line int) Place {
 		return p.first
 	}
 
-	return p.runs[sort.Search(len(p.runs), func(i int) bool { return p.runs[i].from > line })-1].at(line)
+	return p.runs[sort.Search(len(p.runs), func(i int) bool { return p.runs[i].firstBatchLine > line })-1].placeOf(line)
 }

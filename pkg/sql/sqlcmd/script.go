@@ -69,51 +69,51 @@ type Reader struct {
 	// ExitQueries allows :exit(query).
 	ExitQueries bool
 
-	take    func(Batch, Places) error
-	stopped error // of take
-	// read has the places of the batches that Read has returned.
-	read []Places
+	handleBatch func(Batch, Places) error
+	handlerErr  error // of take
+	// collectedPlaces has the places of the batches that Read has returned.
+	collectedPlaces []Places
 
-	batch  strings.Builder
-	places Places
-	size   int
-	state  State
-	goOn   bool
-	ended  bool
-	files  int
-	at     Place
-	// unknown is the first undefined variable, and where it stands.
-	unknown   string
-	unknownAt Place
+	batch        strings.Builder
+	places       Places
+	batchSize    int
+	state        State
+	ignoreErrors bool
+	ended        bool
+	fileCount    int
+	position     Place
+	// firstUndefined is the first undefined variable, and where it stands.
+	firstUndefined   string
+	firstUndefinedAt Place
 }
 
 // Each hands the batches of some scripts to take while it reads them. The end of a script ends a batch. An error of
 // take stops the reading, and is returned as it is. Without take, Each only checks the scripts and keeps no text. A
 // script is valid only if Each has reached its end without an error.
 func (r *Reader) Each(take func(Batch, Places) error, scripts ...Source) error {
-	r.take = take
+	r.handleBatch = take
 	for _, s := range scripts {
 		if r.ended {
 			break
 		}
 
-		if err := r.file(s, nil); err != nil {
+		if err := r.readFile(s, nil); err != nil {
 			return err
 		}
 
-		r.end(Batch{Count: 1})
+		r.endBatch(Batch{Count: 1})
 		r.state = State{}
 	}
 
-	return cmp.Or(r.stopped, r.undefined())
+	return cmp.Or(r.handlerErr, r.undefinedVariableError())
 }
 
 // At returns the line that is being read.
-func (r *Reader) At() Place { return r.at }
+func (r *Reader) At() Place { return r.position }
 
 // Read returns the batches of a script. The name is for errors.
 func (r *Reader) Read(name, script string) (batches []Batch, err error) {
-	if err := r.Each(r.collect(&batches), Text(name, script)); err != nil {
+	if err := r.Each(r.collectInto(&batches), Text(name, script)); err != nil {
 		return nil, err
 	}
 
@@ -122,8 +122,8 @@ func (r *Reader) Read(name, script string) (batches []Batch, err error) {
 
 // Part returns the batches that end with GO, and the text after the last one.
 func (r *Reader) Part(name, script string) (batches []Batch, rest string, err error) {
-	r.take = r.collect(&batches)
-	if err := cmp.Or(r.file(Text(name, script), nil), r.undefined()); err != nil {
+	r.handleBatch = r.collectInto(&batches)
+	if err := cmp.Or(r.readFile(Text(name, script), nil), r.undefinedVariableError()); err != nil {
 		return nil, "", err
 	}
 
@@ -131,29 +131,29 @@ func (r *Reader) Part(name, script string) (batches []Batch, rest string, err er
 }
 
 // Places returns the places of a batch that Read or Part has returned.
-func (r *Reader) Places(batch int) Places { return r.read[batch] }
+func (r *Reader) Places(batch int) Places { return r.collectedPlaces[batch] }
 
-func (r *Reader) collect(batches *[]Batch) func(Batch, Places) error {
+func (r *Reader) collectInto(batches *[]Batch) func(Batch, Places) error {
 	return func(b Batch, p Places) error {
-		*batches, r.read = append(*batches, b), append(r.read, p)
+		*batches, r.collectedPlaces = append(*batches, b), append(r.collectedPlaces, p)
 		return nil
 	}
 }
 
-func (r *Reader) undefined() error {
-	if err := r.Variables.Undefined(r.unknown); err != nil {
-		return &Error{Place: r.unknownAt, Err: err}
+func (r *Reader) undefinedVariableError() error {
+	if err := r.Variables.Undefined(r.firstUndefined); err != nil {
+		return &Error{Place: r.firstUndefinedAt, Err: err}
 	}
 
 	return nil
 }
 
-func (r *Reader) file(s Source, within []string) error {
+func (r *Reader) readFile(s Source, within []string) error {
 	if slices.Contains(within, s.Path) {
 		return fmt.Errorf("%s includes itself", s.Path)
 	}
 
-	if r.files++; r.files > maxFiles {
+	if r.fileCount++; r.fileCount > maxFiles {
 		return fmt.Errorf("the script includes more than %d files", maxFiles)
 	}
 
@@ -165,13 +165,13 @@ func (r *Reader) file(s Source, within []string) error {
 		}
 
 		at.Line++
-		r.at = at
+		r.position = at
 
 		if !strings.HasSuffix(line, "\n") { // what follows the file is another line
 			line += "\n"
 		}
 
-		if err := r.line(line, within); err != nil {
+		if err := r.readLine(line, within); err != nil {
 			if _, placed := errors.AsType[*Error](err); placed {
 				return err
 			}
@@ -187,35 +187,35 @@ func (r *Reader) file(s Source, within []string) error {
 	return nil
 }
 
-func (r *Reader) line(line string, within []string) error {
+func (r *Reader) readLine(line string, within []string) error {
 	if r.state.InCode() {
 		// Files that were joined, as by cat, keep their byte order marks.
-		line = withoutRemark(strings.TrimPrefix(line, "\ufeff"))
+		line = stripCommandComment(strings.TrimPrefix(line, "\ufeff"))
 	}
 
 	expanded, unknown := r.Variables.Expand(line, r.state)
-	if r.Variables.exceeded() {
+	if r.Variables.isLimitExceeded() {
 		return ErrTooLarge
 	}
 
-	if unknown != "" && r.unknown == "" {
-		r.unknown = unknown
-		r.unknownAt = r.at
+	if unknown != "" && r.firstUndefined == "" {
+		r.firstUndefined = unknown
+		r.firstUndefinedAt = r.position
 	}
 
 	switch comments, count, err := r.state.Go(expanded); {
 	case err != nil:
 		return cmp.Or(r.Variables.Undefined(unknown), err)
 	case count > 0:
-		err := r.add(comments)
-		r.end(Batch{Count: count})
+		err := r.appendToBatch(comments)
+		r.endBatch(Batch{Count: count})
 		r.state = State{}
 
 		return err
 	}
 
 	if text := strings.TrimSpace(expanded); r.state.InCode() && isCommand(text) {
-		if err := r.command(text, within); err != nil {
+		if err := r.runCommand(text, within); err != nil {
 			return cmp.Or(r.Variables.Undefined(unknown), err)
 		}
 
@@ -225,39 +225,39 @@ func (r *Reader) line(line string, within []string) error {
 	// The state follows the unexpanded line, so that a quote in a variable's value does not open a string.
 	r.state = r.state.After(line)
 
-	return r.add(expanded)
+	return r.appendToBatch(expanded)
 }
 
-// add appends text of the present line to the batch. A variable's value can bring more lines.
-func (r *Reader) add(text string) error {
+// appendToBatch appends text of the present line to the batch. A variable's value can bring more lines.
+func (r *Reader) appendToBatch(text string) error {
 	if r.places.first.Line == 0 && strings.TrimSpace(text) != "" {
-		r.places.first = r.at
+		r.places.first = r.position
 	}
 
 	if r.MaxBatch > 0 {
-		r.size += wideSize(text)
-		if r.size > r.MaxBatch {
+		r.batchSize += utf16Size(text)
+		if r.batchSize > r.MaxBatch {
 			return &Error{
-				Place: cmp.Or(r.places.first, r.at),
+				Place: cmp.Or(r.places.first, r.position),
 				Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, "+
-					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MaxBatch)), r.at),
+					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MaxBatch)), r.position),
 			}
 		}
 	}
 
-	if r.take != nil {
+	if r.handleBatch != nil {
 		r.batch.WriteString(text)
 
 		for range strings.Lines(text) {
-			r.places.add(r.at)
+			r.places.addLine(r.position)
 		}
 	}
 
 	return nil
 }
 
-// wideSize returns the bytes of a text in UTF-16.
-func wideSize(text string) (size int) {
+// utf16Size returns the bytes of a text in UTF-16.
+func utf16Size(text string) (size int) {
 	for _, c := range text {
 		size += 2
 		if c > 0xffff {
@@ -268,22 +268,22 @@ func wideSize(text string) (size int) {
 	return size
 }
 
-// end closes a batch.
-func (r *Reader) end(b Batch) {
+// endBatch closes a batch.
+func (r *Reader) endBatch(b Batch) {
 	b.Text = strings.TrimRight(r.batch.String(), "\r\n")
-	b.GoOn = r.goOn
-	if r.stopped == nil && strings.TrimSpace(b.Text) != "" {
-		r.stopped = r.take(b, r.places)
-		if r.stopped != nil {
+	b.GoOn = r.ignoreErrors
+	if r.handlerErr == nil && strings.TrimSpace(b.Text) != "" {
+		r.handlerErr = r.handleBatch(b, r.places)
+		if r.handlerErr != nil {
 			r.ended = true
 		}
 	}
 
-	r.reset()
+	r.discardBatch()
 }
 
-func (r *Reader) reset() {
+func (r *Reader) discardBatch() {
 	r.batch.Reset()
 	r.places = Places{}
-	r.size = 0
+	r.batchSize = 0
 }

@@ -350,11 +350,11 @@ func FuzzRead_NeverLosesText(f *testing.F) {
 			total += len(b.Text)
 		}
 
-		if !r.Variables.used && total > len(script) {
+		if !r.Variables.hasDefinitions && total > len(script) {
 			t.Errorf("%d bytes out of %d", total, len(script))
 		}
 
-		if line := firstLostLine(script, batches); line != "" && !r.Variables.used {
+		if line := firstLostLine(script, batches); line != "" && !r.Variables.hasDefinitions {
 			t.Errorf("line %q of %q is in no batch", line, script)
 		}
 

@@ -10,7 +10,7 @@ import (
 // or in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following
 // lines would run outside their condition or procedure.
 func Incomplete(text string) bool {
-	w := words(text)
+	w := upperCaseWords(text)
 	if len(w) > 3 && w[0] == "CREATE" && w[1] == "OR" && w[2] == "ALTER" {
 		w = w[2:]
 	}
@@ -41,12 +41,12 @@ func Incomplete(text string) bool {
 	return open > 0
 }
 
-// words returns the words of a text in upper case, without strings, quoted names and comments.
-func words(text string) []string {
+// upperCaseWords returns the words of a text in upper case, without strings, quoted names and comments.
+func upperCaseWords(text string) []string {
 	var b strings.Builder
 	var s State
 	for i := 0; i < len(text); {
-		next, n := s.step(text[i:])
+		next, n := s.consumeToken(text[i:])
 		if s.InCode() && next.InCode() {
 			b.WriteString(text[i : i+n])
 		} else {

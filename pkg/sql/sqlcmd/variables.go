@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	reference = regexp.MustCompile(`^\$\(([A-Za-z_][A-Za-z0-9_-]*)\)`)
-	name      = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]*$`)
+	referencePattern = regexp.MustCompile(`^\$\(([A-Za-z_][A-Za-z0-9_-]*)\)`)
+	namePattern      = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]*$`)
 )
 
 // Variables holds the scripting variables of sqlcmd. Their names are case-insensitive.
@@ -28,8 +28,8 @@ type Variables struct {
 	Kept func(name string)
 
 	values map[string]string
-	// used becomes true with the first definition. Until then, $( is plain text.
-	used bool
+	// hasDefinitions becomes true with the first definition. Until then, $( is plain text.
+	hasDefinitions bool
 }
 
 // Clone returns a copy that a script can change without effect on v.
@@ -40,11 +40,11 @@ func (v *Variables) Clone() *Variables {
 	return &c
 }
 
-func (v *Variables) exceeded() bool { return v.Most > 0 && v.inserted > v.Most }
+func (v *Variables) isLimitExceeded() bool { return v.Most > 0 && v.inserted > v.Most }
 
 // Set defines a variable.
 func (v *Variables) Set(n, value string) error {
-	if !name.MatchString(n) {
+	if !namePattern.MatchString(n) {
 		return fmt.Errorf("%q is no name of a variable: use letters, digits, _ and -", n)
 	}
 
@@ -53,7 +53,7 @@ func (v *Variables) Set(n, value string) error {
 	}
 
 	v.values[strings.ToLower(n)] = value
-	v.used = true
+	v.hasDefinitions = true
 
 	return nil
 }
@@ -61,15 +61,15 @@ func (v *Variables) Set(n, value string) error {
 // Define handles the arguments of :setvar: a name and a value, which needs double quotes if it contains spaces. Without
 // a value it removes the variable.
 func (v *Variables) Define(text string) error {
-	n, value := cut(text)
+	n, value := cutFirstWord(text)
 	if value == "" {
 		delete(v.values, strings.ToLower(n))
-		v.used = true
+		v.hasDefinitions = true
 
 		return nil
 	}
 
-	value, err := unquote(value)
+	value, err := unquoteValue(value)
 	if err != nil {
 		return err
 	}
@@ -77,8 +77,8 @@ func (v *Variables) Define(text string) error {
 	return v.Set(n, value)
 }
 
-// cut separates the first word of a line.
-func cut(line string) (word, rest string) {
+// cutFirstWord separates the first word of a line.
+func cutFirstWord(line string) (word, rest string) {
 	line = strings.TrimSpace(line)
 	if i := strings.IndexAny(line, " \t"); i >= 0 {
 		return line[:i], strings.TrimSpace(line[i:])
@@ -87,9 +87,9 @@ func cut(line string) (word, rest string) {
 	return line, ""
 }
 
-// unquote reads a value: one word, or anything in double quotes. Its errors do not show the value, which may
+// unquoteValue reads a value: one word, or anything in double quotes. Its errors do not show the value, which may
 // be a password.
-func unquote(s string) (string, error) {
+func unquoteValue(s string) (string, error) {
 	if !strings.HasPrefix(s, `"`) {
 		if strings.ContainsAny(s, " \t\"") {
 			return "", errors.New("expected one word, or a text in double quotes")
@@ -125,14 +125,14 @@ func (e *UndefinedError) Error() string {
 
 // Undefined is the error for a name that Expand returned.
 func (v *Variables) Undefined(n string) error {
-	if n == "" || (!v.used && v.Environment == nil) {
+	if n == "" || (!v.hasDefinitions && v.Environment == nil) {
 		return nil
 	}
 
 	return &UndefinedError{n}
 }
 
-func (v *Variables) value(n string) (string, bool) {
+func (v *Variables) lookUp(n string) (string, bool) {
 	value, ok := v.values[strings.ToLower(n)]
 	if !ok && v.Environment != nil {
 		return v.Environment(n)
@@ -147,7 +147,7 @@ func referenceAt(text string) []string {
 		return nil
 	}
 
-	return reference.FindStringSubmatch(text)
+	return referencePattern.FindStringSubmatch(text)
 }
 
 // Expand replaces the variable references in a text that begins in state s. It keeps references to undefined variables,
@@ -160,7 +160,7 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 	var b strings.Builder
 	for i := 0; i < len(text); {
 		if m := referenceAt(text[i:]); m != nil {
-			value, ok := v.value(m[1])
+			value, ok := v.lookUp(m[1])
 			if !ok {
 				value = m[0]
 			}
@@ -173,7 +173,7 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 			}
 
 			v.inserted += len(value)
-			if v.exceeded() {
+			if v.isLimitExceeded() {
 				break
 			}
 
@@ -183,7 +183,7 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 			continue
 		}
 
-		next, n := s.step(text[i:])
+		next, n := s.consumeToken(text[i:])
 		b.WriteString(text[i : i+n])
 		s = next
 		i = i + n

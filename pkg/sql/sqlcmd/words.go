@@ -22,7 +22,7 @@ func Words(text string) iter.Seq[Word] {
 	return func(yield func(Word) bool) {
 		var s State
 		for i, line := 0, 1; i < len(text); {
-			next, n := s.step(text[i:])
+			next, n := s.consumeToken(text[i:])
 			if s.InCode() {
 				if w, size := wordAt(text[i:], next); size > 0 {
 					w.Line = line
@@ -45,8 +45,8 @@ func Words(text string) iter.Seq[Word] {
 // wordAt returns the word with which a text begins, and its size in the text; 0 if there is none. The
 // first byte leads to next.
 func wordAt(text string, next State) (w Word, size int) {
-	if next.kind == bracket || next.kind == double {
-		end := string(ends[next.kind])
+	if next.kind == kindBracketedName || next.kind == kindQuotedName {
+		end := string(closingBytes[next.kind])
 		for size = 1; size < len(text); size++ {
 			if strings.HasPrefix(text[size:], end+end) {
 				size++
@@ -58,13 +58,13 @@ func wordAt(text string, next State) (w Word, size int) {
 		return Word{}, 0
 	}
 
-	for size < len(text) && inWord(text[size]) {
+	for size < len(text) && isWordByte(text[size]) {
 		size++
 	}
 
 	return Word{Text: text[:size]}, size
 }
 
-func inWord(c byte) bool {
+func isWordByte(c byte) bool {
 	return c >= 0x80 || ('a' <= c|0x20 && c|0x20 <= 'z') || ('0' <= c && c <= '9') || strings.IndexByte("_@#$", c) >= 0
 }
