@@ -20,15 +20,15 @@ type Record struct {
 	Triggers []string `json:"triggers,omitempty"`
 }
 
-// longestRun bounds what reaches the status.
-const longestRun = 253
+// maxRunLength bounds what reaches the status.
+const maxRunLength = 253
 
 // Parse returns nil for a text that is not a record.
 func Parse(text string) *Record {
 	var r Record
 	if json.Unmarshal([]byte(text), &r) != nil ||
 		r.Run == "" ||
-		len(r.Run) > longestRun ||
+		len(r.Run) > maxRunLength ||
 		len(r.Digests) > MaxScripts ||
 		r.Ended < 0 ||
 		r.Started < r.Ended ||

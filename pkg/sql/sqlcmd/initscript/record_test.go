@@ -18,7 +18,7 @@ func FuzzParse_AcceptsExactlyTheRecordsThatARunCanWrite(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var written Record
 		isJSON := json.Unmarshal([]byte(text), &written) == nil
-		named := written.Run != "" && len(written.Run) <= longestRun
+		named := written.Run != "" && len(written.Run) <= maxRunLength
 		inOrder := slices.IsSorted([]int{0, written.Ended, written.Started, len(written.Digests), MaxScripts})
 
 		record := Parse(text)

@@ -67,7 +67,7 @@ func Read(database string, content []byte) (Script, error) {
 
 	batches, err := reader.Read("the script", text)
 	if err != nil {
-		return Script{}, unreadable(err)
+		return Script{}, refusalForReadError(err)
 	}
 
 	sum := sha256.Sum256([]byte(strings.ReplaceAll(text, "\r\n", "\n")))
@@ -83,7 +83,7 @@ func Read(database string, content []byte) (Script, error) {
 	return s, nil
 }
 
-func unreadable(err error) *Refusal {
+func refusalForReadError(err error) *Refusal {
 	r := &Refusal{
 		Line:   1,
 		Detail: err,
