@@ -6,44 +6,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// whyNotRejoin is why DROP and JOIN are not done on this replica, or nothing. They discard
-// its knowledge of the group, and where the log chain does not allow to go on from it, its
-// copy (FG 1.7): another one must be proven complete (I4).
-func (p *pass) whyNotRejoin(r *Replica) string {
-	if !p.canRejoinHelp(r) {
+// whyNotRejoin returns why the group must not be dropped and joined again on the replica, or "". A rejoin discards the
+// replica's configuration of the group, and also its copies if the log chain does not let them continue (FG 1.7). So
+// another replica must be proven to have all that they hold (I4).
+func (p *pass) whyNotRejoin(replica *Replica) string {
+	if !p.canRejoinHelp(replica) {
 		return fmt.Sprintf("the network between it and %s: port %s must be open both ways",
 			p.Primary.Name, p.Policy.EndpointPort())
 	}
 
-	return r.Needed
+	return replica.Needed
 }
 
-// whyNotReseed is why the copies of this replica are not dropped and reseeded, or nothing.
-func (p *pass) whyNotReseed(r *Replica) string {
+// whyNotReseed returns why the replica's copies must not be dropped and reseeded, or "".
+func (p *pass) whyNotReseed(replica *Replica) string {
 	switch {
-	case r.Mode == ag.ModeConfigurationOnly:
+	case replica.Mode == ag.ModeConfigurationOnly:
 		return "it has no copies to reseed: replace it, or fence it"
 	case !p.Policy.AllowReseed:
 		return "set spec.automaticReseed to have its copies dropped and reseeded, or reseed them manually, or fence it"
 	}
 
-	return p.whyNotRejoin(r)
+	return p.whyNotRejoin(replica)
 }
 
-// canRejoinHelp: the replica's knowledge of the group may be what is wrong. Where merely the
-// network between the two is, JOIN would fail as well, and leave a replica that no longer
-// counts as an answer.
-func (p *pass) canRejoinHelp(r *Replica) bool {
-	return r.Local.Role == ag.RoleResolving || Ahead(r.Replica, p.Primary) || (r.Remote != nil && r.Remote.Connected)
+// canRejoinHelp reports whether the replica's configuration of the group may be the cause of its symptom. If the cause
+// is only the network to the primary, JOIN would fail too, and the replica would no longer count toward the quorum.
+func (p *pass) canRejoinHelp(replica *Replica) bool {
+	return replica.Local.Role == ag.RoleResolving || Ahead(replica.Replica, p.Primary) || isConnected(replica.Replica)
 }
 
-// otherRejoiningReplica names another replica that was rejoined a moment ago and is not back: one at a time.
-func (p *pass) otherRejoiningReplica(but string) string {
-	for _, rec := range p.Recoveries {
-		if rec.Replica != but &&
-			(rec.Rung == ag.RungRejoin || rec.Rung == ag.RungReseed) &&
-			p.timeSince(rec.LastAttemptAt) < rejoinTimeout {
-			return rec.Replica
+// otherRejoiningReplica returns the name of another replica that was rejoined recently and has not recovered yet, or
+// "". Only one replica is rejoined at a time.
+func (p *pass) otherRejoiningReplica(except string) string {
+	for _, recovery := range p.Recoveries {
+		wasRejoined := recovery.Rung == ag.RungRejoin || recovery.Rung == ag.RungReseed
+		if recovery.Replica != except && wasRejoined && p.timeSince(recovery.LastAttemptAt) < rejoinTimeout {
+			return recovery.Replica
 		}
 	}
 

@@ -7,13 +7,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// repairOneReplica helps the first replica whose turn it is.
+// seedingCheckInterval is how soon a replica that is being seeded is checked again.
+const seedingCheckInterval = 10 * time.Second
+
+// repairOneReplica reports the replicas that are being seeded, and takes one repair step for the first unhealthy
+// replica whose step is due.
 func (p *pass) repairOneReplica() {
 	for i := range p.Replicas {
-		if r := &p.Replicas[i]; p.isBeingSeeded(r) {
-			p.addFinding(r.Name, ag.SymptomSeeding,
+		replica := &p.Replicas[i]
+		if p.isBeingSeeded(replica) {
+			p.addFinding(replica.Name, ag.SymptomSeeding,
 				"a database is being seeded: its role and endpoint, and the primary's, are not touched")
-			p.addWait(10*time.Second, "the next check of the seeding of %s", r.Name)
+			p.addWait(seedingCheckInterval, "the next check of the seeding of %s", replica.Name)
 		}
 	}
 
@@ -24,230 +29,277 @@ func (p *pass) repairOneReplica() {
 	}
 }
 
-// repairReplica takes the next step of one replica if it is due.
-func (p *pass) repairReplica(rec *ag.Recovery) bool {
-	r := p.findReplica(rec.Replica)
-	if s, known := p.findSymptom(r); !known || s == ag.SymptomNone || r.Contested || p.isBeingSeeded(r) || p.hasOlderVersion(r) {
+// repairReplica handles one unhealthy replica: first the cases that the usual repair steps do not fit, then those
+// steps. It reports whether it has taken a step after which no other replica is handled in this pass.
+func (p *pass) repairReplica(recovery *ag.Recovery) bool {
+	replica := p.findReplica(recovery.Replica)
+
+	symptom, known := p.findSymptom(replica)
+	if !known || symptom == ag.SymptomNone {
 		return false
 	}
 
-	if r.Foreign != "" {
-		// Whose copies these are is not known: they may be what a forced failover has lost.
-		return p.blockRepair(rec,
-			r.Foreign+": it is not helped before its own volume is back. "+
-				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(r.Name))
-	}
-
-	if rec.Symptom == ag.SymptomSuspended {
-		p.resumeCopies(r, rec)
+	if replica.Contested || p.isBeingSeeded(replica) || p.hasOlderVersion(replica) {
 		return false
 	}
 
-	if r.Overwritten {
-		return p.blockRepair(rec, fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s "+
-			"alone: following %s would undo it. "+
-			"To keep it, force %s to primary; when nothing on it is needed: %s",
-			r.Name, p.Primary.Name, r.Name, p.Policy.Commands().Reinit(r.Name)))
-	}
+	if replica.Foreign != "" {
+		// The origin of these copies is unknown. They may hold commits that a forced failover has lost.
+		p.blockRepair(recovery,
+			replica.Foreign+": it is not helped before its own volume is back. "+
+				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(replica.Name))
 
-	if rec.Symptom == ag.SymptomRecovering || r.Reverting() {
-		p.reportStalledRevert(r)
 		return false
 	}
 
-	if p.needsManualReseed(r) {
+	if recovery.Symptom == ag.SymptomSuspended {
+		p.resumeCopies(replica, recovery)
 		return false
 	}
 
-	if p.hasOutdatedVolume(r) {
-		return p.reseedOutdated(r, rec)
-	}
+	if replica.Overwritten {
+		p.blockRepair(recovery, fmt.Sprintf(
+			"another replica was forced to primary, and what that has lost may be on %s "+
+				"alone: following %s would undo it. "+
+				"To keep it, force %s to primary; when nothing on it is needed: %s",
+			replica.Name, p.Primary.Name, replica.Name, p.Policy.Commands().Reinit(replica.Name)))
 
-	if rec.Attempts > 0 && r.Rival == "" && CutOff(r.Replica, p.Primary) && !p.Omit.Has("caps") {
-		p.awaitNetwork(r, rec)
 		return false
 	}
 
-	if left := p.remainingWaitBeforeFirstStep(r, rec); left > 0 {
-		p.addWait(left, "recovery of %s to start", r.Name)
+	if recovery.Symptom == ag.SymptomRecovering || replica.Reverting() {
+		p.reportStalledRevert(replica)
 		return false
 	}
 
-	if s, ok := p.stepAfterRefusedReseat(rec); ok {
-		if left := refusedReseatPause - p.timeSince(rec.LastAttemptAt); left > 0 {
-			p.addWait(left, "the next re-seat of %s", r.Name)
+	if p.needsManualReseed(replica) {
+		return false
+	}
+
+	if p.hasOutdatedVolume(replica) {
+		return p.reseedOutdated(replica, recovery)
+	}
+
+	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && CutOff(replica.Replica, p.Primary)
+	if needsNetwork && !p.Omit.Has("caps") {
+		p.awaitNetwork(replica, recovery)
+		return false
+	}
+
+	return p.takeNextStepIfDue(replica, recovery)
+}
+
+// takeNextStepIfDue takes the replica's next repair step, unless a pause is still running or no permitted step is left.
+// It reports whether it has taken a step.
+func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
+	if left := p.remainingWaitBeforeFirstStep(replica, recovery); left > 0 {
+		p.addWait(left, "recovery of %s to start", replica.Name)
+		return false
+	}
+
+	if retry, ok := p.stepAfterRefusedReseat(recovery); ok {
+		if left := refusedReseatPause - p.timeSince(recovery.LastAttemptAt); left > 0 {
+			p.addWait(left, "the next re-seat of %s", replica.Name)
 			return false
 		}
 
-		return p.takeStep(r, rec, s)
+		return p.takeStep(replica, recovery, retry)
 	}
 
-	steps, n := p.chooseSteps(r, rec)
+	steps, next := p.chooseSteps(replica, recovery)
 	if p.Omit.Has("caps") {
-		rec.Attempts++
-		return p.takeStep(r, rec, steps[int(n)%len(steps)]) // at once, and forever
+		// Only tests turn the limits off. The steps then repeat forever, without pauses.
+		recovery.Attempts++
+		return p.takeStep(replica, recovery, steps[int(next)%len(steps)])
 	}
 
-	if done := int(rec.Attempts); done > 0 && done <= len(steps) {
-		if left := steps[done-1].pause - min(p.timeSince(rec.LastAttemptAt), p.timeSince(rec.Since)); left > 0 {
-			p.addWait(left, "%s to rejoin as a secondary", r.Name)
+	if taken := int(recovery.Attempts); taken > 0 && taken <= len(steps) {
+		waited := min(p.timeSince(recovery.LastAttemptAt), p.timeSince(recovery.Since))
+		if left := steps[taken-1].pause - waited; left > 0 {
+			p.addWait(left, "%s to rejoin as a secondary", replica.Name)
 			return false
 		}
 	}
 
-	if int(n) >= len(steps) {
-		return p.blockRepair(rec, "reseed it manually, or fence it")
-	}
-
-	if steps[n].rung == ag.RungRejoin || steps[n].rung == ag.RungReseed {
-		why := p.whyNotRejoin(r)
-		if steps[n].rung == ag.RungReseed {
-			why = p.whyNotReseed(r)
-		}
-
-		if why != "" {
-			return p.blockRepair(rec, why)
-		}
-
-		if other := p.otherRejoiningReplica(r.Name); other != "" {
-			p.addWait(settleTime, "%s to be back before %s is rejoined", other, r.Name)
-			return false
-		}
-	}
-
-	if !p.takeStep(r, rec, steps[n]) {
+	if int(next) >= len(steps) {
+		p.blockRepair(recovery, "reseed it manually, or fence it")
 		return false
 	}
 
-	if rec.Attempts == 0 {
-		rec.Since = p.Now // from now on its ladder counts
+	nextStep := steps[next]
+	mayDiscardCopies := nextStep.rung == ag.RungRejoin || nextStep.rung == ag.RungReseed
+	if mayDiscardCopies && !p.checkRejoinAllowed(replica, recovery, nextStep.rung) {
+		return false
 	}
 
-	rec.Attempts = n + 1
-	if rec.Attempts > 1 {
-		p.addEvent(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
-			r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
+	if !p.takeStep(replica, recovery, nextStep) {
+		return false
+	}
+
+	p.recordAttempt(recovery, next+1)
+
+	return true
+}
+
+// checkRejoinAllowed reports whether the replica may be rejoined or reseeded now, as rung says. If not, it adds the
+// block or the wait that explains why.
+func (p *pass) checkRejoinAllowed(replica *Replica, recovery *ag.Recovery, rung ag.Rung) bool {
+	why := p.whyNotRejoin(replica)
+	if rung == ag.RungReseed {
+		why = p.whyNotReseed(replica)
+	}
+
+	if why != "" {
+		p.blockRepair(recovery, why)
+		return false
+	}
+
+	if other := p.otherRejoiningReplica(replica.Name); other != "" {
+		p.addWait(settleTime, "%s to be back before %s is rejoined", other, replica.Name)
+		return false
 	}
 
 	return true
 }
 
-// blockRepair: the ladder ends here, and only a person can go on.
-func (p *pass) blockRepair(rec *ag.Recovery, what string) bool {
-	rec.Rung = ag.RungBlocked
-	after := ""
-	if rec.Attempts > 0 {
-		after = fmt.Sprintf(" after %d steps of the ladder", rec.Attempts)
+// recordAttempt stores the number of the step that was just taken, counted from 1. Every step after the first is also
+// reported as an event.
+func (p *pass) recordAttempt(recovery *ag.Recovery, attempt int32) {
+	if recovery.Attempts == 0 {
+		recovery.Since = p.Now // The timeouts of the repair count from its first step.
 	}
 
-	if rec.LastMsg != 0 {
-		after += fmt.Sprintf(" (last Msg %d)", rec.LastMsg)
+	recovery.Attempts = attempt
+	if recovery.Attempts > 1 {
+		p.addEvent(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s",
+			recovery.Replica, symptomText(recovery.Symptom), recovery.Attempts, recovery.Rung.Text())
 	}
-
-	p.addBlock(ag.ReasonAttemptsUsedUp, rec.Replica, "%s%s: %s", symptomText(rec.Symptom), after, what)
-
-	return false
 }
 
-// remainingWaitBeforeFirstStep is how long the first step is still to wait: a former primary gives the new
-// one time to open its endpoint, a replica that is merely disconnected time to connect. A
-// bystander of a promotion waits for nothing: it does not follow the new primary by itself.
-func (p *pass) remainingWaitBeforeFirstStep(r *Replica, rec *ag.Recovery) time.Duration {
-	if rec.Attempts > 0 {
+// blockRepair marks the repair of a replica as blocked, and adds a block that tells a person what to do.
+func (p *pass) blockRepair(recovery *ag.Recovery, remedy string) {
+	recovery.Rung = ag.RungBlocked
+
+	history := ""
+	if recovery.Attempts > 0 {
+		history = fmt.Sprintf(" after %d steps of the ladder", recovery.Attempts)
+	}
+
+	if recovery.LastMsg != 0 {
+		history += fmt.Sprintf(" (last Msg %d)", recovery.LastMsg)
+	}
+
+	p.addBlock(ag.ReasonAttemptsUsedUp, recovery.Replica, "%s%s: %s", symptomText(recovery.Symptom), history, remedy)
+}
+
+// remainingWaitBeforeFirstStep returns how long the first repair step must still wait. Zero or less means no wait. A
+// former primary gives the new primary time to open its endpoint, and a replica that is merely disconnected gets time
+// to connect.
+func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recovery) time.Duration {
+	if recovery.Attempts > 0 {
 		return 0
 	}
 
-	changed := p.Memory.LastRoleChangeAt
+	roleChangedAt := p.Memory.LastRoleChangeAt
+	triesOldPrimary := recovery.Symptom == ag.SymptomNotSynchronizing &&
+		p.timeSince(roleChangedAt) < oldPrimaryRetryWindow
 
 	wait := formerPrimaryWait
-	calls := rec.Symptom == ag.SymptomNotSynchronizing && p.timeSince(changed) < oldPrimaryRetryWindow
-	if (rec.Symptom == ag.SymptomResolving || calls) && !r.Stale {
+	if (recovery.Symptom == ag.SymptomResolving || triesOldPrimary) && !replica.Stale {
+		// A replica that had no part in a promotion does not follow the new primary by itself, so waiting is useless.
 		wait = 0
 	}
 
-	left := wait - p.timeSince(rec.Since)
-	if wait > 0 && !changed.IsZero() {
-		left = max(left, wait-p.timeSince(changed))
+	left := wait - p.timeSince(recovery.Since)
+	if wait > 0 && !roleChangedAt.IsZero() {
+		left = max(left, wait-p.timeSince(roleChangedAt))
 	}
 
 	return left
 }
 
-// takeStep takes the step.
-func (p *pass) takeStep(r *Replica, rec *ag.Recovery, s step) bool {
-	if r.Rival != "" && s.makesReplicaFollow() {
-		return p.keepOfflineFromRival(r, rec)
+// takeStep adds the action of a repair step to the plan, and notes the step in the replica's recovery. It reports false
+// if the step cannot be taken in this pass.
+func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, next step) bool {
+	if replica.Rival != "" && next.makesReplicaFollow() {
+		p.keepOfflineFromRival(replica, recovery)
+		return false
 	}
 
-	guard := ag.Guard{Role: r.Local.Role}
-	var a ag.Action
-	switch s.rung {
+	guard := ag.Guard{Role: replica.Local.Role}
+
+	var action ag.Action
+	switch next.rung {
 	case ag.RungReseat, ag.RungReseatAgain:
-		a = ag.Reseat{Replica: r.Name, Guard: guard}
+		action = ag.Reseat{Replica: replica.Name, Guard: guard}
 	case ag.RungOffline:
-		a = ag.TakeOffline{Replica: r.Name, Why: symptomText(rec.Symptom), Guard: guard}
+		action = ag.TakeOffline{Replica: replica.Name, Why: symptomText(recovery.Symptom), Guard: guard}
 	case ag.RungEndpointOne:
-		a = ag.RestartEndpoints{Replicas: []string{r.Name}}
+		action = ag.RestartEndpoints{Replicas: []string{replica.Name}}
 	case ag.RungBoth:
-		both := []string{r.Name, p.Primary.Name}
-		if !p.mayRestartPrimaryEndpoint() {
-			both = both[:1]
+		servers := []string{replica.Name}
+		if p.mayRestartPrimaryEndpoint() {
+			servers = append(servers, p.Primary.Name)
 		}
 
-		a = ag.RestartEndpoints{Replicas: both}
+		action = ag.RestartEndpoints{Replicas: servers}
 	case ag.RungRejoin:
-		a = ag.Rejoin{Replica: r.Name, Guard: guard}
+		action = ag.Rejoin{Replica: replica.Name, Guard: guard}
 	case ag.RungReseed:
 		var databases []string
 		for _, db := range p.Primary.Local.Databases {
 			databases = append(databases, db.Name)
 		}
 
-		a = ag.Reseed{Replica: r.Name, Databases: databases, Guard: guard}
+		action = ag.Reseed{Replica: replica.Name, Databases: databases, Guard: guard}
 	case ag.RungWait, ag.RungResume, ag.RungBlocked:
 		return false
 	}
 
-	if !p.addAction(a) {
+	if !p.addAction(action) {
 		return false
 	}
 
-	rec.Rung = s.rung
-	rec.LastAttemptAt = p.Now
-	p.addWait(s.pause, "%s to rejoin as a secondary", r.Name)
+	recovery.Rung = next.rung
+	recovery.LastAttemptAt = p.Now
+	p.addWait(next.pause, "%s to rejoin as a secondary", replica.Name)
 
 	return true
 }
 
-// keepOfflineFromRival leaves a replica offline that might follow its rival. It keeps its place on the ladder.
-func (p *pass) keepOfflineFromRival(r *Replica, rec *ag.Recovery) bool {
+// keepOfflineFromRival blocks the repair of a replica that might follow an earlier primary (its rival) instead of the
+// present one. The count of attempts stays, so that the repair later continues with the same step.
+func (p *pass) keepOfflineFromRival(replica *Replica, recovery *ag.Recovery) {
 	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not "+
 		"follow %s instead. "+
 		"Check the network and DNS between %s and %s; recovery then continues automatically",
-		p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
-	p.addWait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+		p.Primary.Name, replica.Rival, replica.Name, p.Primary.Name)
 
-	return p.blockRepair(rec, why)
+	p.addWait(time.Second, "%s to reach %s", replica.Name, p.Primary.Name)
+	p.blockRepair(recovery, why)
 }
 
-// mayRestartPrimaryEndpoint: the primary's endpoint may be restarted. All its secondaries lose it for
-// seconds, the healthy ones too: where as many are synchronized as commits wait for, that would
-// close the databases. Where fewer are, they are closed as it is. A seeding or a revert would begin again.
+// mayRestartPrimaryEndpoint reports whether a restart of the primary's endpoint does no harm. The restart disconnects
+// all secondaries for seconds, the healthy ones too.
 func (p *pass) mayRestartPrimaryEndpoint() bool {
 	for i := range p.Replicas {
-		if r := &p.Replicas[i]; p.isBeingSeeded(r) || r.Reverting() {
-			return false
+		replica := &p.Replicas[i]
+		if p.isBeingSeeded(replica) || replica.Reverting() {
+			return false // The seeding or the revert would start over.
 		}
 	}
 
+	// The restart would block commits, unless they need no secondary or are blocked already.
 	return p.Primary.Local.RequiredToCommit == 0 || p.areCommitsBlocked()
 }
 
-// areCommitsBlocked: fewer secondaries are synchronized than commits wait for. Every pause of the ladder is an outage then.
+// areCommitsBlocked reports whether fewer secondaries are synchronized than commits need. The databases are then
+// unavailable, so every pause between repair steps prolongs an outage.
 func (p *pass) areCommitsBlocked() bool {
 	synchronized := int32(0)
 	for i := range p.Replicas {
-		if r := &p.Replicas[i]; r.Name != p.Primary.Name && r.Mode == ag.ModeSynchronous && r.Synchronized {
+		replica := &p.Replicas[i]
+		if replica.Name != p.Primary.Name && replica.Mode == ag.ModeSynchronous && replica.Synchronized {
 			synchronized++
 		}
 	}

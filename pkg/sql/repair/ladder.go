@@ -7,154 +7,198 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// step of the way back: what is done, and how long its effect is awaited.
+// step is one repair step: what is done, and how long its effect is awaited before the next step.
 type step struct {
 	rung  ag.Rung
 	pause time.Duration
 }
 
-// makesReplicaFollow: after this step the replica follows whichever primary it finds.
+// makesReplicaFollow reports whether, after this step, the replica follows whichever primary it finds.
 func (s step) makesReplicaFollow() bool {
-	return s.rung == ag.RungReseat || s.rung == ag.RungReseatAgain || s.rung == ag.RungRejoin || s.rung == ag.RungReseed
+	switch s.rung {
+	case ag.RungReseat, ag.RungReseatAgain, ag.RungRejoin, ag.RungReseed:
+		return true
+	case ag.RungWait, ag.RungOffline, ag.RungEndpointOne, ag.RungBoth, ag.RungResume, ag.RungBlocked:
+	}
+
+	return false
 }
 
+// The standard repair has three opening steps, then several rounds of three steps each, and then the rejoin. The steps
+// and their pauses come from field reports (FG 4.7). See standardSteps.
 const (
-	// firstReseatPause and bothAfter: FG 4.7, the ladder of the field reports.
+	// firstReseatPause is the time between the first re-seat and the restart of the replica's endpoint.
 	firstReseatPause = 15 * time.Second
-	settleTime       = 5 * time.Second
-	// firstRoundPause, doubling up to maxRoundPause, for offlineRounds rounds.
+	// settleTime is the pause after a step that only prepares the next re-seat.
+	settleTime = 5 * time.Second
+
+	// offlineRounds is the number of rounds of OFFLINE, a restart of both endpoints, and a re-seat.
+	offlineRounds = 5
+	// firstRoundPause follows the first round. The pause doubles with each round, up to maxRoundPause.
 	firstRoundPause = 30 * time.Second
 	maxRoundPause   = 10 * time.Minute
-	offlineRounds   = 5
-	// OneRound of the ladder is a re-seat, the endpoint, and OFFLINE with both endpoints once; the
-	// rejoin comes after offlineRounds of that last part.
-	OneRound                = 6
-	stepsThroughSecondRound = OneRound + 3
-	rejoinStepIndex         = 3 + 3*offlineRounds
-	// aheadRounds, the pause doubling from firstReseatPause, of the ladder of a replica whose
-	// configuration is of a later promotion.
+
+	openingSteps  = 3
+	stepsPerRound = 3
+	// OneRound is the number of steps up to the end of the first round, including the opening steps.
+	OneRound                = openingSteps + stepsPerRound
+	stepsThroughSecondRound = OneRound + stepsPerRound
+	// rejoinStepIndex and reseedStepIndex are positions in standardSteps. A re-seat lies between them.
+	rejoinStepIndex = openingSteps + stepsPerRound*offlineRounds
+	reseedStepIndex = rejoinStepIndex + 2
+)
+
+const (
+	// aheadRounds is how often a replica whose configuration is of a later promotion is rejoined.
 	aheadRounds = 4
 	// rejoinTimeout is how long one rejoined replica keeps the next from being rejoined.
 	rejoinTimeout = time.Minute
-	// formerPrimaryWait: a former primary that is told SET (ROLE = SECONDARY) while the new
-	// primary is only seconds old latches Msg 41104 (FG 4.7).
+	// formerPrimaryWait delays the first re-seat. If a former primary gets SET (ROLE = SECONDARY) while the new
+	// primary is only seconds old, it fails with Msg 41104, and keeps failing so (FG 4.7).
 	formerPrimaryWait = 10 * time.Second
-	// oldPrimaryRetryWindow is how long after a role change a disconnected secondary is assumed to still call
-	// the old primary, which a re-seat ends. Later the network is the likely cause.
+	// oldPrimaryRetryWindow is how long after a role change a disconnected secondary is assumed to be still trying to
+	// connect to the old primary, which a re-seat corrects. Later, the network is the likely cause.
 	oldPrimaryRetryWindow = time.Minute
-	// refusedReseatPause and refusedReseatTimeout: Msg 41104 ends by OFFLINE and mere repetition on most servers,
-	// on others not before both endpoints were restarted.
+)
+
+// On most servers, Msg 41104 goes away after OFFLINE and repeated re-seats. On others it stays until both endpoints
+// have been restarted, so the repetition has a time limit.
+const (
 	refusedReseatPause   = 3 * time.Second
 	refusedReseatTimeout = 90 * time.Second
-	// refusedReseatTimeoutWhileBlocked takes its place while the databases are closed: there is no healthy primary to spare.
+	// refusedReseatTimeoutWhileBlocked applies while commits are blocked, when there is no healthy primary to spare.
 	refusedReseatTimeoutWhileBlocked = refusedReseatTimeout / 2
 )
 
-// stepAfterRefusedReseat is what ends Msg 41104 after the first re-seat: OFFLINE, then the re-seat once more and
-// once more. It counts as that first step, so that what a step of the ladder is called by number
-// stays what it was.
-func (p *pass) stepAfterRefusedReseat(rec *ag.Recovery) (step, bool) {
-	refused := rec.LastMsg == ag.MsgResourcePreviousError
+// stepAfterRefusedReseat returns the extra step for a replica that has refused its first re-seat with Msg 41104:
+// OFFLINE once, and then the re-seat for as long as it is refused. It reports false if no extra step applies. These
+// steps count as part of the first attempt, so that the stored numbers of the later steps keep their meaning.
+func (p *pass) stepAfterRefusedReseat(recovery *ag.Recovery) (step, bool) {
+	elapsed := p.timeSince(recovery.Since)
+	if recovery.Attempts != 1 || elapsed >= refusedReseatTimeout || p.Omit.Has("caps") {
+		return step{}, false
+	}
+
+	if elapsed >= refusedReseatTimeoutWhileBlocked && p.areCommitsBlocked() {
+		return step{}, false
+	}
+
+	refused := recovery.LastMsg == ag.MsgResourcePreviousError
 	switch {
-	case rec.Attempts != 1 || p.timeSince(rec.Since) >= refusedReseatTimeout || p.Omit.Has("caps"):
-	case p.timeSince(rec.Since) >= refusedReseatTimeoutWhileBlocked && p.areCommitsBlocked():
-	case rec.Rung == ag.RungReseat && refused:
+	case recovery.Rung == ag.RungReseat && refused:
 		return step{rung: ag.RungOffline, pause: refusedReseatPause}, true
-	case rec.Rung == ag.RungOffline, rec.Rung == ag.RungReseatAgain && refused:
+	case recovery.Rung == ag.RungOffline, recovery.Rung == ag.RungReseatAgain && refused:
 		return step{rung: ag.RungReseatAgain, pause: refusedReseatPause}, true
 	}
 
 	return step{}, false
 }
 
-// chooseSteps is the ladder of one replica, and its next step there. These cases leave out what cannot help:
-//   - Ahead by a whole promotion: a re-seat only tells the primary of the later one, after which
-//     it may not believe in its own any more. It is rejoined at once, or not touched.
-//   - Ahead in the same promotion, or where numbers do not tell, and not to be rejoined: the usual
-//     ladder, which discards nothing before its last rungs.
-//   - Connected, and not synchronising after two rounds, or one while commits need it: neither the network nor a
-//     latched error keeps this copy back. Most likely the primary's log does not reach back to its end any more (Msg
-//     1412, FG 4.9), which the views do not tell.
-//   - Connected, and a copy that had joined was dropped: the server seeds another one only after a rejoin.
-//   - Refused with Msg 41104 after one round, and the primary's endpoint has to stay: only the rejoin
-//     is left that ends this error (FG 4.7). If the replica may have commits that a forced failover lost, only a person
-//     can allow that, and is asked at once.
-func (p *pass) chooseSteps(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
-	n := max(rec.Attempts, 0)
-	switch {
-	case rec.Symptom == ag.SymptomAhead && r.Local.Sequence>>32 > p.Primary.Local.Sequence>>32:
-		return stepsForReplicaAhead(), max(n, 1)
-	case rec.Symptom == ag.SymptomAhead && p.whyNotRejoin(r) == "":
-		return stepsForReplicaAhead(), n
-	}
+// chooseSteps returns the list of repair steps for a replica, and the index of its next step in that list.
+func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []step, next int32) {
+	taken := max(recovery.Attempts, 0)
 
-	steps = standardSteps()
-	latched := r.Local.Role == ag.RoleResolving && rec.LastMsg == ag.MsgResourcePreviousError && !p.mayRestartPrimaryEndpoint()
+	if recovery.Symptom == ag.SymptomAhead {
+		// The upper half of a configuration sequence number counts the promotions.
+		const promotionShift = 32
+		if replica.Local.Sequence>>promotionShift > p.Primary.Local.Sequence>>promotionShift {
+			// The first step, a re-seat, is skipped. It would only tell the primary of the later promotion, after
+			// which the primary may give up its role. The replica is rejoined at once, or not touched.
+			return stepsForReplicaAhead(), max(taken, 1)
+		}
 
-	lacksLog := hasStuckCopy(r) && (n >= stepsThroughSecondRound || (n >= OneRound && r.Mode == ag.ModeSynchronous && p.areCommitsBlocked()))
-	lacksCopy := hasDroppedCopy(r.Replica) && n >= 1
-	if ((latched && n >= OneRound) || lacksLog || lacksCopy) && n < rejoinStepIndex && p.whyNotRejoin(r) == "" {
-		n = rejoinStepIndex
-	}
-
-	if latched && r.MayHoldMore && n >= OneRound {
-		n = max(n, rejoinStepIndex)
-	}
-
-	return steps, n
-}
-
-// hasDroppedCopy: the server has no database any more of which a copy had joined there.
-func hasDroppedCopy(r *ag.Replica) bool {
-	return r.Remote != nil &&
-		slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return CopyDropped(r, d.Name) })
-}
-
-// CopyDropped reports whether the primary still lists a joined copy of a database that the secondary no longer has.
-func CopyDropped(r *ag.Replica, database string) bool {
-	if r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
-		return false
-	}
-
-	listed := slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
-		return d.Name == database && d.Joined
-	})
-	inGroup := slices.ContainsFunc(r.Local.Databases, func(d ag.Database) bool {
-		return d.Name == database && d.State != ag.DatabaseUnknown
-	})
-	onServer := slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == database })
-
-	return listed && !inGroup && !onServer
-}
-
-// hasStuckCopy: it follows the primary, and a copy of it does not, though it is not suspended.
-func hasStuckCopy(r *Replica) bool {
-	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
-		return false
-	}
-
-	for _, db := range r.Remote.Databases {
-		if db.Sync == ag.SyncNotSynchronizing && !db.Suspended {
-			return true
+		// The replica is ahead within the same promotion, or the numbers do not tell. If it must not be rejoined, it
+		// gets the standard steps, of which only the last ones discard anything.
+		if p.whyNotRejoin(replica) == "" {
+			return stepsForReplicaAhead(), taken
 		}
 	}
 
-	return false
+	return standardSteps(), p.nextStandardStep(replica, recovery, taken)
 }
 
-// standardSteps is the way back of one replica, step by step (FG 4.7): re-seat,
-// its endpoint, then OFFLINE and both endpoints at most five times, then rejoin, and
-// where the policy allows it and nothing is lost by it, reseeding.
+// nextStandardStep returns the index of the replica's next step in standardSteps, when taken steps are done. It skips
+// ahead to the rejoin if the steps before the rejoin cannot help.
+func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken int32) int32 {
+	if taken >= rejoinStepIndex {
+		return taken
+	}
+
+	// If the primary's endpoint must not be restarted, only a rejoin is left to clear Msg 41104 (FG 4.7).
+	refusesReseat := replica.Local.Role == ag.RoleResolving && recovery.LastMsg == ag.MsgResourcePreviousError
+	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && taken >= OneRound
+
+	// A connected copy that is still stuck after two rounds, or after one while commits need it, suffers neither from
+	// the network nor from Msg 41104. Most likely the primary's transaction log no longer reaches back to the end of
+	// the copy (Msg 1412, FG 4.9), which no view shows.
+	isNeededAfterOneRound := taken >= OneRound && replica.Mode == ag.ModeSynchronous && p.areCommitsBlocked()
+	lacksLog := hasStuckCopy(replica) && (taken >= stepsThroughSecondRound || isNeededAfterOneRound)
+
+	// If a joined copy was dropped, SQL Server seeds a new one only after a rejoin.
+	needsNewCopy := hasDroppedCopy(replica.Replica) && taken >= 1
+
+	onlyRejoinHelps := staysRefused || lacksLog || needsNewCopy
+	if onlyRejoinHelps && p.whyNotRejoin(replica) == "" {
+		return rejoinStepIndex
+	}
+
+	// If the replica may have commits that a forced failover has lost, only a person can allow the rejoin. Skipping to
+	// that step blocks the repair, so that a person is asked at once.
+	if staysRefused && replica.MayHoldMore {
+		return rejoinStepIndex
+	}
+
+	return taken
+}
+
+// hasDroppedCopy reports whether the replica no longer has a copy that the primary still lists as joined.
+func hasDroppedCopy(replica *ag.Replica) bool {
+	return replica.Remote != nil &&
+		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+			return CopyDropped(replica, db.Name)
+		})
+}
+
+// CopyDropped reports whether the primary still lists a joined copy of a database that the secondary no longer has.
+func CopyDropped(replica *ag.Replica, database string) bool {
+	if replica.Local.Reach != ag.ReachOK || !isConnectedSecondary(replica) {
+		return false
+	}
+
+	listedByPrimary := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		return db.Name == database && db.Joined
+	})
+	inGroup := slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
+		return db.Name == database && db.State != ag.DatabaseUnknown
+	})
+
+	return listedByPrimary && !inGroup && !hasUserDatabase(replica, database)
+}
+
+// hasStuckCopy reports whether a connected secondary has a copy that is neither synchronizing nor suspended.
+func hasStuckCopy(replica *Replica) bool {
+	if !isConnectedSecondary(replica.Replica) {
+		return false
+	}
+
+	return slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		return db.Sync == ag.SyncNotSynchronizing && !db.Suspended
+	})
+}
+
+// standardSteps returns the repair steps of a replica, from the mildest to the most drastic (FG 4.7).
 func standardSteps() []step {
+	// The opening steps touch only the replica itself.
 	steps := []step{
 		{rung: ag.RungReseat, pause: firstReseatPause},
 		{rung: ag.RungEndpointOne, pause: settleTime},
 		{rung: ag.RungReseat, pause: firstReseatPause - settleTime},
 	}
+
+	// Each round takes the replica offline, and restarts the primary's endpoint too.
 	pause := firstRoundPause
 	for range offlineRounds {
-		steps = append(
-			steps,
+		steps = append(steps,
 			step{rung: ag.RungOffline, pause: settleTime},
 			step{rung: ag.RungBoth, pause: settleTime},
 			step{rung: ag.RungReseat, pause: pause},
@@ -162,15 +206,21 @@ func standardSteps() []step {
 		pause = min(2*pause, maxRoundPause)
 	}
 
+	// The last steps are taken only if no data is lost by them. The reseed also needs the policy's permission.
 	return append(steps,
-		step{rung: ag.RungRejoin, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute},
-		step{rung: ag.RungReseed, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute})
+		step{rung: ag.RungRejoin, pause: settleTime},
+		step{rung: ag.RungReseat, pause: time.Minute},
+		step{rung: ag.RungReseed, pause: settleTime},
+		step{rung: ag.RungReseat, pause: time.Minute},
+	)
 }
 
-// stepsForReplicaAhead is that of a replica that is ahead: it is rejoined as soon as a re-seat has not
-// helped, as its configuration keeps it from following, and nothing but a new one can change that.
+// stepsForReplicaAhead returns the repair steps of a replica whose configuration is newer than the primary's. Such a
+// replica is rejoined as soon as a re-seat has not helped, because its configuration keeps it from following, and only
+// a rejoin replaces that configuration.
 func stepsForReplicaAhead() []step {
 	var steps []step
+
 	pause := firstReseatPause
 	for range aheadRounds {
 		steps = append(steps, step{rung: ag.RungReseat, pause: pause}, step{rung: ag.RungRejoin, pause: settleTime})

@@ -8,37 +8,41 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// recoveryTimeout is how long copies may recover without any progress before their replica is
-// helped all the same. Each step of the ladder would begin the recovery again.
+// recoveryTimeout is how long SQL Server may recover copies without any progress before their replica is repaired
+// anyway. It is long because every repair step makes that recovery start over.
 const recoveryTimeout = time.Hour
 
-// isBusyRecovering: SQL Server is busy with copies of this replica, and is not to be interrupted. One that is not connected
-// needs measured progress, and gets its first re-seat all the same: that interrupts nothing.
-func (p *pass) isBusyRecovering(r *Replica) bool {
-	if describeRecoveringCopies(r.Replica) != "" {
-		return r.Reverting() || !p.isRecoveryStalled(r)
+// isBusyRecovering reports whether SQL Server is recovering copies on the replica, and must not be interrupted.
+func (p *pass) isBusyRecovering(replica *Replica) bool {
+	if describeRecoveringCopies(replica.Replica) != "" {
+		return replica.Reverting() || !p.isRecoveryStalled(replica)
 	}
 
-	rec := p.Memory.Recovery(r.Name)
+	// Otherwise only progress that the instance manager has measured counts. A disconnected replica still gets its
+	// first re-seat, which interrupts nothing.
+	recovery := p.Memory.Recovery(replica.Name)
+	hadFirstReseat := recovery != nil && recovery.Attempts > 0
 
-	return r.Manager.Backlog.Advancing() && (hasStuckCopy(r) || (rec != nil && rec.Attempts > 0))
+	return replica.Manager.Backlog.Advancing() && (hasStuckCopy(replica) || hadFirstReseat)
 }
 
-// reportStalledRevert asks for a person if a revert stands still.
-func (p *pass) reportStalledRevert(r *Replica) {
-	if r.Reverting() && p.isRecoveryStalled(r) {
-		p.addBlock(ag.ReasonAttemptsUsedUp, r.Name,
+// reportStalledRevert adds a block that asks a person to look at a REVERTING copy which makes no progress.
+func (p *pass) reportStalledRevert(replica *Replica) {
+	if replica.Reverting() && p.isRecoveryStalled(replica) {
+		p.addBlock(ag.ReasonAttemptsUsedUp, replica.Name,
 			"a database is REVERTING, and no progress was seen for an hour. It is not interrupted, "+
 				"because that can damage the copy. "+
 				"Wait while the counter \"Log remaining for undo\" falls on %s; otherwise rebuild it: %s",
-			r.Name, p.Policy.Commands().Reinit(r.Name))
+			replica.Name, p.Policy.Commands().Reinit(replica.Name))
 	}
 }
 
-func (p *pass) isRecoveryStalled(r *Replica) bool {
-	copies := describeRecoveringCopies(r.Replica)
-	for _, s := range p.Recovering {
-		if s.Replica == r.Name && s.Copies == copies && max(p.Clock.Began-s.Seen, 0) >= recoveryTimeout {
+// isRecoveryStalled reports whether the replica's recovering copies have not changed for recoveryTimeout.
+func (p *pass) isRecoveryStalled(replica *Replica) bool {
+	copies := describeRecoveringCopies(replica.Replica)
+	for _, sighting := range p.Recovering {
+		unchanged := sighting.Replica == replica.Name && sighting.Copies == copies
+		if unchanged && max(p.Clock.Began-sighting.Seen, 0) >= recoveryTimeout {
 			return true
 		}
 	}
@@ -46,15 +50,16 @@ func (p *pass) isRecoveryStalled(r *Replica) bool {
 	return false
 }
 
-// describeRecoveringCopies names the copies that a connected secondary recovers after a restart, or from which
-// it undoes what the primary lacks. One that is not connected cannot end that by itself.
-func describeRecoveringCopies(r *ag.Replica) string {
-	if r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
+// describeRecoveringCopies lists the copies that a secondary recovers after a restart, or in which it undoes changes
+// that the primary lacks. The text changes when they make progress. It is "" if there are none, and for a disconnected
+// replica, which cannot finish that work by itself.
+func describeRecoveringCopies(replica *ag.Replica) string {
+	if !isConnectedSecondary(replica) {
 		return ""
 	}
 
 	var copies []string
-	for _, db := range r.Local.Databases {
+	for _, db := range replica.Local.Databases {
 		if db.State == ag.DatabaseRecovering || db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing {
 			copies = append(copies, fmt.Sprintf("%s %s %s %d", db.Name, db.State, db.Sync, db.RedoQueueKB))
 		}
@@ -63,40 +68,51 @@ func describeRecoveringCopies(r *ag.Replica) string {
 	return strings.Join(copies, ", ")
 }
 
-// Recovering are the recoveries of copies, each with the time at which it last went on. One that is
-// interrupted by a step of the ladder gets no new patience; that of a server that was away does.
-func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
-	var out []ag.RecoverySighting
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		x := ag.RecoverySighting{Replica: r.Name, Copies: describeRecoveringCopies(r), Seen: c.Ended}
-		for _, old := range w.Recoveries {
-			if old.Replica == x.Replica &&
-				old.Seen <= x.Seen &&
-				(old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !isReceivingAllCopies(r))) {
-				x = old
+// Recovering returns an entry for each replica on which SQL Server recovers copies, with the time of the last progress.
+// watch has the entries of the previous pass.
+func Recovering(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.RecoverySighting {
+	var sightings []ag.RecoverySighting
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		sighting := ag.RecoverySighting{
+			Replica: replica.Name,
+			Copies:  describeRecoveringCopies(replica),
+			Seen:    clock.Ended,
+		}
+
+		for _, previous := range watch.Recoveries {
+			if previous.Replica != sighting.Replica || previous.Seen > sighting.Seen {
+				continue
+			}
+
+			// A recovery that a repair step has interrupted keeps its time, so that its timeout does not start over.
+			// The timeout does start over for a server that was down.
+			wasInterrupted := sighting.Copies == "" && replica.Local.Answered() && !isReceivingAllCopies(replica)
+			if previous.Copies == sighting.Copies || wasInterrupted {
+				sighting = previous
 			}
 		}
 
-		if r.Manager.Backlog.Advancing() {
-			x.Seen = c.Ended
+		if replica.Manager.Backlog.Advancing() {
+			sighting.Seen = clock.Ended
 		}
 
-		if x.Copies != "" {
-			out = append(out, x)
+		if sighting.Copies != "" {
+			sightings = append(sightings, sighting)
 		}
 	}
 
-	return out
+	return sightings
 }
 
-// isReceivingAllCopies: the primary sees every copy of the replica move.
-func isReceivingAllCopies(r *ag.Replica) bool {
-	if r.Remote == nil || !r.Remote.Connected {
+// isReceivingAllCopies reports whether the primary is connected to the replica, and shows none of its copies as NOT
+// SYNCHRONIZING.
+func isReceivingAllCopies(replica *ag.Replica) bool {
+	if !isConnected(replica) {
 		return false
 	}
 
-	for _, db := range r.Remote.Databases {
+	for _, db := range replica.Remote.Databases {
 		if db.Sync == ag.SyncNotSynchronizing {
 			return false
 		}

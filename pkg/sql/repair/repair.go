@@ -1,17 +1,19 @@
-// Package repair is the way back of replicas that do not follow the primary: what is wrong with
-// each of them, and the next step that may help. Like pkg/sql/decide, which calls it in every
-// pass, it is a pure function: no clock, no I/O.
+// Package repair decides how to bring back replicas that do not follow the primary: what is wrong with each of them,
+// and which repair step is next. Like pkg/sql/decide, which calls it in every pass, it is pure: no clock, no I/O.
 //
-// Who may write is not decided here: this package can neither grant the Lease nor fence nor
-// promote (tests/repo/arch). Whether a copy may hold commits that no other has is told to it, too.
+// It does not decide which replica may write: it cannot grant the Lease, fence or promote (tests/repo/arch). The caller
+// also tells it whether a copy may hold commits that no other replica has.
 //
-// The files in reading order: repair.go, symptom.go, ladder.go (the steps), help.go (which one is
-// next), discard.go (the last steps, which cost a copy), network.go, resume.go, seeding.go, recovering.go,
-// returning.go.
+// An [ag.Recovery] is the stored state of one replica's repair, and a rung ([ag.Rung]) is a kind of repair step. Of an
+// [ag.Replica], Local is what its own server reports, and Remote is what the primary reports about it.
+//
+// Begin with [Next] in repair.go. Then read symptom.go (what is wrong), ladder.go (the steps), help.go (which step is
+// next) and discard.go (the last steps, which can discard a copy). The other files handle one special case each.
 package repair
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -23,47 +25,49 @@ type Group struct {
 	Clock  ag.Clock
 	Policy ag.Policy
 	Memory ag.Memory
-	// Epoch is that of the Lease's record.
+	// Epoch is the epoch in the Lease.
 	Epoch int64
-	// Replicas by ordinal.
+	// Replicas are sorted by ordinal.
 	Replicas []Replica
-	// Primary writes, and no operation runs; nil otherwise: then no replica can be found to be ill.
+	// Primary is the primary, if it accepts writes and no operation is in progress. Otherwise it is nil, and no
+	// symptom can be determined.
 	Primary *ag.Replica
-	// Helping: replicas may be helped in this pass, and not only looked at.
+	// Helping is true if replicas may be repaired in this pass. Otherwise they are only diagnosed.
 	Helping bool
-	// Seedings are those of this pass.
+	// Seedings is the result of [Seedings] for this pass.
 	Seedings []ag.SeedingSighting
-	// Recovering are the recoveries of copies that this pass has seen.
+	// Recovering is the result of [Recovering] for this pass.
 	Recovering []ag.RecoverySighting
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit turns rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit
 }
 
-// Replica is one replica with what the record tells of it. That is filled in where replicas are helped.
+// Replica is one replica with the caller's conclusions about it, which are filled in only if [Group.Helping] is true.
 type Replica struct {
 	*ag.Replica
-	// Foreign is why the server that answers is not this replica; empty when it is.
+	// Foreign says why the server that responds is not this replica, for example on another volume. Usually it is "".
 	Foreign string
-	// Stale: it was, or may have been, primary, and has not caught up since.
+	// Stale is true if the replica was, or may have been, the primary, and has not caught up since.
 	Stale bool
-	// Synchronized: the primary says so of all its copies.
+	// Synchronized is true if the primary reports all of the replica's copies as synchronized.
 	Synchronized bool
-	// Contested: a person has chosen it as primary, and only a person can say what it holds.
+	// Contested is true if a person has chosen the replica as primary. Only a person can then judge its data.
 	Contested bool
-	// MayHoldMore: what a forced failover has lost may be on it, and nowhere else.
+	// MayHoldMore is true if the replica may be the only one with commits that a forced failover has lost.
 	MayHoldMore bool
-	// Overwritten: the same, and following the primary now would undo it.
+	// Overwritten is true if it may hold such commits, and following the primary now would undo them.
 	Overwritten bool
-	// Rival is an earlier primary that it might follow instead of the present one, if it were told to follow now.
+	// Rival names an earlier primary that the replica might follow instead of the present one after a re-seat.
 	Rival string
-	// Needed is why its copies must not be given up (I4); empty when the primary has all that they hold.
+	// Needed says why the replica's copies must not be discarded (I4). It is "" if the primary has all their data.
 	Needed string
 }
 
-// Plan is what is to be done for the replicas now, and told of them.
+// Plan is what to do for the replicas now, and what to report about them.
 type Plan struct {
+	// Recoveries has one entry for each unhealthy replica, to be stored for the next pass.
 	Recoveries []ag.Recovery
-	// Actions in order; one of them at most is disruptive.
+	// Actions run in this order. At most one of them is disruptive.
 	Actions  []ag.Action
 	Waits    []Wait
 	Blocks   []ag.Block
@@ -71,40 +75,39 @@ type Plan struct {
 	Events   []ag.Event
 }
 
-// Wait is a wish to be called again after that long at the latest.
+// Wait asks for another pass after Left at the latest. For says what is awaited.
 type Wait struct {
 	Left time.Duration
 	For  string
 }
 
-// Next looks at every replica but the primary: a healthy one loses its entry in the memory, a
-// sick one gets one, and one of them is helped one step.
-func Next(g Group) Plan {
-	p := &pass{Group: g}
+// Next diagnoses every replica except the primary, and plans a repair step for one of the unhealthy ones.
+func Next(group Group) Plan {
+	p := &pass{Group: group}
 	p.diagnoseReplicas()
 
-	if g.Helping && g.Primary != nil {
+	if group.Helping && group.Primary != nil {
 		p.repairOneReplica()
 	}
 
 	return p.Plan
 }
 
-// pass is a plan in the making.
+// pass holds the input of one call of [Next], and the plan that is being built.
 type pass struct {
 	Group
 	Plan
 }
 
-// addAction adds an action; a second disruptive one is refused.
-func (p *pass) addAction(a ag.Action) bool {
-	for _, b := range p.Actions {
-		if a.Disruptive() && b.Disruptive() {
+// addAction adds an action to the plan. It refuses a second disruptive action, and then reports false.
+func (p *pass) addAction(action ag.Action) bool {
+	for _, planned := range p.Actions {
+		if action.Disruptive() && planned.Disruptive() {
 			return false
 		}
 	}
 
-	p.Actions = append(p.Actions, a)
+	p.Actions = append(p.Actions, action)
 
 	return true
 }
@@ -117,17 +120,18 @@ func (p *pass) addBlock(reason, replica, format string, args ...any) {
 	p.Blocks = append(p.Blocks, ag.Block{Reason: reason, Replica: replica, Message: fmt.Sprintf(format, args...)})
 }
 
-func (p *pass) addFinding(replica string, s ag.Symptom, message string) {
-	p.Findings = append(p.Findings, ag.Finding{Replica: replica, Symptom: s, Message: message})
+func (p *pass) addFinding(replica string, symptom ag.Symptom, message string) {
+	p.Findings = append(p.Findings, ag.Finding{Replica: replica, Symptom: symptom, Message: message})
 }
 
 func (p *pass) addEvent(reason, format string, args ...any) {
 	p.Events = append(p.Events, ag.Event{Type: ag.EventNormal, Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
 
-// timeSince is how long ago that was; never negative, as clocks step.
+// timeSince returns how long ago t was. The result is never negative, even if the clock was set back.
 func (p *pass) timeSince(t time.Time) time.Duration { return max(p.Now.Sub(t), 0) }
 
+// findReplica returns the replica of this name, or nil.
 func (p *pass) findReplica(name string) *Replica {
 	for i := range p.Replicas {
 		if p.Replicas[i].Name == name {
@@ -136,4 +140,22 @@ func (p *pass) findReplica(name string) *Replica {
 	}
 
 	return nil
+}
+
+// isConnected reports whether the primary has a connection to the replica.
+func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
+
+// isConnectedSecondary reports whether the replica is SECONDARY, and the primary has a connection to it.
+func isConnectedSecondary(replica *ag.Replica) bool {
+	return replica.Local.Role == ag.RoleSecondary && isConnected(replica)
+}
+
+// isStopping reports whether the replica's pod or its SQL Server is shutting down.
+func isStopping(replica *ag.Replica) bool {
+	return replica.Pod.Terminating || replica.Manager.Server == ag.ServerStopping
+}
+
+// hasUserDatabase reports whether the replica's server has a database of this name, in the group or outside it.
+func hasUserDatabase(replica *ag.Replica, name string) bool {
+	return slices.ContainsFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.Name == name })
 }

@@ -9,124 +9,151 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxQuickResumes bounds the tries to resume a copy; resumePause, doubling, is their distance. After them a person is
-// told, and RESUME is repeated every slowResumeInterval, because no view shows that a cause such as a full disk has gone.
 const (
-	maxQuickResumes    = 5
-	resumePause        = 15 * time.Second
+	// maxQuickResumes is how often RESUME is tried before a person is told.
+	maxQuickResumes = 5
+	// resumePause follows the first RESUME, and doubles after each further one.
+	resumePause = 15 * time.Second
+	// slowResumeInterval is how often RESUME is repeated after the quick attempts. It is repeated because no view shows
+	// that a cause such as a full disk has gone.
 	slowResumeInterval = 10 * time.Minute
 )
 
-// isSuspendedOnlyOnPrimary: the primary has suspended this copy, as after FORCE, and the copy does not know.
-func isSuspendedOnlyOnPrimary(r *Replica, db ag.Database) bool {
-	return !db.Suspended &&
-		r.Remote != nil &&
-		r.Remote.Connected &&
-		slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
-			return there.Name == db.Name && there.Suspended && there.SuspendReason == ag.SuspendedByPartner
-		})
+// isSuspendedOnlyOnPrimary reports whether the primary shows a copy as suspended by its partner, while the replica
+// itself shows the copy as not suspended. That happens after a forced failover.
+func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
+	if db.Suspended || !isConnected(replica.Replica) {
+		return false
+	}
+
+	return slices.ContainsFunc(replica.Remote.Databases, func(onPrimary ag.Database) bool {
+		return onPrimary.Name == db.Name && onPrimary.Suspended && onPrimary.SuspendReason == ag.SuspendedByPartner
+	})
 }
 
-// resumeCopies lets the copies of a replica go on that are suspended, where RESUME discards
-// nothing that anybody may need. A copy that a person has suspended stays so.
-func (p *pass) resumeCopies(r *Replica, rec *ag.Recovery) {
-	due := rec.Resumes == 0 || p.timeSince(rec.LastAttemptAt) >= resumePause<<(min(rec.Resumes, maxQuickResumes)-1)
-	later := r.Needed == "" && p.timeSince(rec.LastAttemptAt) >= slowResumeInterval
+// resumeCopies resumes the suspended copies of a replica, if RESUME discards no data that may be needed. A copy that a
+// person has suspended stays suspended. When the quick attempts have not helped, it reseeds the replica if that is
+// allowed, and otherwise reports a block and retries slowly.
+func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
+	retryDue := p.isResumeDue(recovery)
+	slowRetryDue := replica.Needed == "" && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
-	sent := false
-	why := ""
-	for _, db := range r.Local.Databases {
-		if r.SuspendedForStop(db) || (rec.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart) {
-			db.SuspendReason = ag.SuspendedByPartner // no person did it, and it is no error of the copy
+	resumed := false
+	blockMessage := ""
+	for _, db := range replica.Local.Databases {
+		onlyOnPrimary := isSuspendedOnlyOnPrimary(replica, db)
+		if !db.Suspended && !onlyOnPrimary {
+			continue
 		}
 
-		held := isSuspendedOnlyOnPrimary(r, db)
-		if held {
+		// In these cases no person has suspended the copy, and the copy itself has no error.
+		suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
+		if replica.SuspendedForStop(db) || suspendedForUpgrade || onlyOnPrimary {
 			db.SuspendReason = ag.SuspendedByPartner
 		}
 
-		if !db.Suspended && !held {
-			continue
-		}
+		resume := ag.ResumeDatabase{Replica: replica.Name, Database: db.Name, Held: onlyOnPrimary}
 
-		x := p.whyNotResume(r, db)
-		if x == "" && rec.Resumes >= maxQuickResumes {
-			if db.SuspendReason != ag.SuspendedByPartner &&
-				due &&
-				rec.Rung != ag.RungReseed &&
-				p.whyNotReseed(r) == "" &&
-				p.otherRejoiningReplica(r.Name) == "" {
-				p.takeStep(r, rec, step{rung: ag.RungReseed, pause: settleTime})
+		obstacle := p.whyNotResume(replica, db)
+		if obstacle == "" && recovery.Resumes >= maxQuickResumes {
+			mayBeDamaged := db.SuspendReason != ag.SuspendedByPartner
+			if mayBeDamaged && retryDue && p.mayReseedNow(replica, recovery) {
+				p.takeStep(replica, recovery, step{rung: ag.RungReseed, pause: settleTime})
 				return
 			}
 
-			if later {
-				p.addAction(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
-				rec.LastAttemptAt = p.Now
+			if slowRetryDue {
+				p.addAction(resume)
+				recovery.LastAttemptAt = p.Now
 			}
 
-			x = fmt.Sprintf("%d RESUME have not helped; the server's log tells why", rec.Resumes)
+			obstacle = fmt.Sprintf("%d RESUME have not helped; the server's log tells why", recovery.Resumes)
 		}
 
-		if x != "" && held {
-			x += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
-		}
+		if obstacle != "" {
+			if onlyOnPrimary {
+				obstacle += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
+			}
 
-		if x != "" {
-			why = fmt.Sprintf("database %s is suspended (%s): %s",
-				db.Name, cmp.Or(db.SuspendReason, "no reason given"), x)
+			blockMessage = fmt.Sprintf("database %s is suspended (%s): %s",
+				db.Name, cmp.Or(db.SuspendReason, "no reason given"), obstacle)
 
 			continue
 		}
 
-		if due {
-			p.addAction(ag.ResumeDatabase{Replica: r.Name, Database: db.Name, Held: held})
-			sent = true
+		if retryDue {
+			p.addAction(resume)
+			resumed = true
 		}
 	}
 
-	if sent {
-		rec.Resumes++
-		rec.Rung = ag.RungResume
-		rec.LastAttemptAt = p.Now
-		p.addWait(resumePause, "data movement of %s to resume", r.Name)
+	if resumed {
+		recovery.Resumes++
+		recovery.Rung = ag.RungResume
+		recovery.LastAttemptAt = p.Now
+		p.addWait(resumePause, "data movement of %s to resume", replica.Name)
 	}
 
-	if !sent && p.Memory.Certificates.Unfit(r.Replica) != "" {
-		rec.Resumes = 0 // attempts before the certificate was missed do not delay the one after it has come
+	if !resumed && p.Memory.Certificates.Unfit(replica.Replica) != "" {
+		// The replica lacks a certificate. Earlier attempts must not delay the attempt after the certificate arrives.
+		recovery.Resumes = 0
 	}
 
-	if why != "" {
-		p.addBlock(ag.ReasonCopySuspended, r.Name, "%s", why)
+	if blockMessage != "" {
+		p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s", blockMessage)
 	}
 }
 
-// whyNotResume is why this copy is not resumed, or nothing. RESUME discards what the primary
-// does not have: after FORCE that may be what people miss, whatever reason the copy shows.
-func (p *pass) whyNotResume(r *Replica, db ag.Database) string {
-	for _, own := range p.Primary.Local.Databases {
-		if own.Name == db.Name && own.NotOnline() {
-			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there", own.State)
+// isResumeDue reports whether the pause after the last RESUME is over. The pause doubles with each quick attempt.
+func (p *pass) isResumeDue(recovery *ag.Recovery) bool {
+	if recovery.Resumes == 0 {
+		return true
+	}
+
+	doublings := min(recovery.Resumes, maxQuickResumes) - 1
+
+	return p.timeSince(recovery.LastAttemptAt) >= resumePause<<doublings
+}
+
+// mayReseedNow reports whether the replica may be reseeded, was not just reseeded, and need not wait for the rejoin of
+// another replica.
+func (p *pass) mayReseedNow(replica *Replica, recovery *ag.Recovery) bool {
+	return recovery.Rung != ag.RungReseed &&
+		p.whyNotReseed(replica) == "" &&
+		p.otherRejoiningReplica(replica.Name) == ""
+}
+
+// whyNotResume returns why a suspended copy must not be resumed, or "".
+func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
+	for _, onPrimary := range p.Primary.Local.Databases {
+		if onPrimary.Name != db.Name {
+			continue
 		}
 
-		if own.Name == db.Name && own.Suspended { // FORCE leaves so what was suspended there before
+		if onPrimary.NotOnline() {
+			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there", onPrimary.State)
+		}
+
+		// A copy that was suspended before a forced failover stays suspended on the new primary.
+		if onPrimary.Suspended {
 			return fmt.Sprintf("it is suspended on the primary too (%s), which sends nothing: resume it on %s first",
-				cmp.Or(own.SuspendReason, "no reason given"), p.Primary.Name)
+				cmp.Or(onPrimary.SuspendReason, "no reason given"), p.Primary.Name)
 		}
 	}
 
 	switch {
-	case r.MayHoldMore:
+	case replica.MayHoldMore:
+		// After a forced failover, RESUME may discard the lost commits, whatever reason the copy shows.
 		return "resume it when nothing on it is needed any more, RESUME discards what the primary does not have. " +
-			"If it does not follow then: " + p.Policy.Commands().Reinit(r.Name)
+			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
 	case db.SuspendReason == ag.SuspendedByUser:
 		return "a person has suspended it: resume it when that is no longer wanted"
-	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.Unfit(r.Replica) != "":
-		return p.Memory.Certificates.Unfit(r.Replica)
+	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.Unfit(replica.Replica) != "":
+		return p.Memory.Certificates.Unfit(replica.Replica)
 	case db.SuspendReason == ag.SuspendedBeforeRestart:
 		return fmt.Sprintf("it was suspended before its server restarted, perhaps by a person, "+
 			"and SQL Server no longer shows why. "+
-			"If it need not stay suspended, run ALTER DATABASE … SET HADR RESUME on %s", r.Name)
+			"If it need not stay suspended, run ALTER DATABASE … SET HADR RESUME on %s", replica.Name)
 	}
 
 	return ""

@@ -9,127 +9,151 @@ import (
 )
 
 const (
-	// seedingStartTimeout is how long a seeding may take to start while the primary sends no other. One that was under way
-	// when the primary changed may never start again by itself.
+	// seedingStartTimeout is how long a seeding may take to start while the primary runs no other. A seeding that was
+	// in progress when the primary changed may never start again by itself.
 	seedingStartTimeout = time.Minute
-	// seedingTimeout is how long a copy that should come may show nothing at all.
+	// seedingTimeout is how long an expected copy may show no progress while no seeding stream is running.
 	seedingTimeout = 5 * time.Minute
-	// streamTimeout is added to the time in which the files of a database are made on a slow disk, at
-	// slowDiskBytesPerSecond bytes a second: no data flows before the log file has been written in its whole size.
+	// streamTimeout is how long a running seeding stream may show no progress, on top of the time that a slow disk
+	// needs to create the database's files. No data flows before the whole log file has been written.
 	streamTimeout          = 30 * time.Minute
 	slowDiskBytesPerSecond = 20e6
 )
 
-// SeedingTimeout is how long a seeding may make no progress before it is begun again. streams: the
-// server shows that it runs, with so many bytes to copy.
-func SeedingTimeout(streams bool, size int64) time.Duration {
-	if !streams {
+// SeedingTimeout returns how long a seeding may make no progress before it is restarted. streaming is true if the
+// server shows a running seeding stream, and size is the number of bytes that the stream has to copy.
+func SeedingTimeout(streaming bool, size int64) time.Duration {
+	if !streaming {
 		return seedingTimeout
 	}
 
 	return streamTimeout + time.Duration(float64(size)/slowDiskBytesPerSecond)*time.Second
 }
 
-// isBeingSeeded: a database is being copied to the replica. SET ROLE there, or a restart of an endpoint on
-// the way, cancels that (FG 4.7). Nothing is copied to one that is RESOLVING.
-func (p *pass) isBeingSeeded(r *Replica) bool {
-	return r.Remote != nil && r.Remote.Seeding && r.Local.Role != ag.RoleResolving && !p.Omit.Has("seeding") &&
-		slices.ContainsFunc(p.Seedings, func(s ag.SeedingSighting) bool {
-			return s.Replica == r.Name && max(p.Clock.Began-s.Seen, 0) < s.Patience
-		})
-}
-
-// Seedings are those that the primary tells of, or that should be there, each with the time at
-// which it last went on. The watch is that of the same process' previous pass.
-func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
-	var out []ag.SeedingSighting
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if r.Remote == nil || (!r.Remote.Seeding && (!lacksCopy(r) || r.Rebuilding())) {
-			continue
-		}
-
-		x := ag.SeedingSighting{
-			Replica:  r.Name,
-			Bytes:    r.Remote.SeededBytes,
-			Copies:   describeJoinProgress(r),
-			Seen:     c.Ended,
-			Patience: SeedingTimeout(r.Remote.Seeding, r.Remote.SeedingSize),
-		}
-		var old ag.SeedingSighting
-		if i := slices.IndexFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Replica == r.Name }); i >= 0 {
-			old = w.Seedings[i]
-		}
-
-		if !r.Remote.Seeding && (old.Patience <= seedingStartTimeout || (old.Patience >= streamTimeout && hasNoPartialCopy(r))) {
-			// it has neither started nor been restarted; a stream that has ended was another one
-			x.Patience = seedingStartTimeout
-		}
-
-		if old.Bytes == x.Bytes &&
-			(old.Copies == x.Copies || old.Copies == "") &&
-			old.Patience == x.Patience &&
-			old.Seen <= x.Seen {
-			x.Seen = old.Seen
-		}
-
-		out = append(out, x)
-	}
-
-	return out
-}
-
-// describeJoinProgress changes with the progress that no stream shows: a copy joins, or one that does not follow yet receives log.
-func describeJoinProgress(r *ag.Replica) string {
-	var ends []string
-	for _, db := range r.Remote.Databases {
-		if !db.Joined || db.Sync == ag.SyncNotSynchronizing {
-			ends = append(ends, db.HardenedLSN)
-		}
-	}
-
-	return fmt.Sprint(len(ends), ends)
-}
-
-// lacksCopy: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
-// An asynchronous copy that has everything waits for new log, however long.
-func lacksCopy(r *ag.Replica) bool {
-	if r.Mode == ag.ModeConfigurationOnly ||
-		!r.Remote.Connected ||
-		(r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
+// isBeingSeeded reports whether a database is being seeded to the replica, and the seeding has not timed out. A re-seat
+// of the replica, or a restart of either endpoint, would cancel the seeding (FG 4.7).
+func (p *pass) isBeingSeeded(replica *Replica) bool {
+	// Nothing is seeded to a replica that is RESOLVING, whatever the primary shows.
+	streaming := replica.Remote != nil && replica.Remote.Seeding && replica.Local.Role != ag.RoleResolving
+	if !streaming || p.Omit.Has("seeding") {
 		return false
 	}
 
-	return hasDroppedCopy(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
-}
-
-// hasNoPartialCopy reports whether the replica responds, and has no part of any copy that it lacks.
-func hasNoPartialCopy(r *ag.Replica) bool {
-	return r.Local.Reach == ag.ReachOK && !slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
-		return !x.Joined &&
-			slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == x.Name })
+	return slices.ContainsFunc(p.Seedings, func(sighting ag.SeedingSighting) bool {
+		return sighting.Replica == replica.Name && max(p.Clock.Began-sighting.Seen, 0) < sighting.Patience
 	})
 }
 
-// Stalled names the replicas that lack a copy and have received nothing for so long that their
-// seeding has to be begun again; now is the clock of the watch.
-func Stalled(w ag.Watch, now time.Duration) []string {
-	// SQL Server runs a limited number of seedings, and the others show nothing while they wait.
-	queued := slices.ContainsFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Patience >= streamTimeout })
-	var out []string
-	for _, s := range w.Seedings {
-		if still := now - s.Seen; still >= s.Patience && (!queued || still >= seedingTimeout) {
-			out = append(out, s.Replica)
+// Seedings returns an entry for each replica that is being seeded or should be, with the time of the last progress
+// (Seen) and the timeout (Patience). watch has the entries of this process's previous pass.
+func Seedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.SeedingSighting {
+	var sightings []ag.SeedingSighting
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Remote == nil {
+			continue
+		}
+
+		if replica.Remote.Seeding || (lacksCopy(replica) && !replica.Rebuilding()) {
+			sightings = append(sightings, observeSeeding(replica, watch, clock))
 		}
 	}
 
-	return out
+	return sightings
 }
 
-// Restarted returns the seedings after that of this replica was started again.
-func Restarted(w ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
-	others := slices.DeleteFunc(slices.Clone(w.Seedings), func(s ag.SeedingSighting) bool {
-		return s.Replica == replica
+// observeSeeding returns the entry of one replica for [Seedings].
+func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.SeedingSighting {
+	current := ag.SeedingSighting{
+		Replica:  replica.Name,
+		Bytes:    replica.Remote.SeededBytes,
+		Copies:   describeJoinProgress(replica),
+		Seen:     clock.Ended,
+		Patience: SeedingTimeout(replica.Remote.Seeding, replica.Remote.SeedingSize),
+	}
+
+	var previous ag.SeedingSighting
+	isOfReplica := func(sighting ag.SeedingSighting) bool { return sighting.Replica == replica.Name }
+	if i := slices.IndexFunc(watch.Seedings, isOfReplica); i >= 0 {
+		previous = watch.Seedings[i]
+	}
+
+	// The previous timeout tells which phase the seeding was in. If a stream has ended and left no part of a missing
+	// copy, it was the stream of another database.
+	neverStarted := previous.Patience <= seedingStartTimeout
+	otherStreamEnded := previous.Patience >= streamTimeout && hasNoPartialCopy(replica)
+	if !replica.Remote.Seeding && (neverStarted || otherStreamEnded) {
+		current.Patience = seedingStartTimeout
+	}
+
+	sameCopies := previous.Copies == current.Copies || previous.Copies == ""
+	noProgress := previous.Bytes == current.Bytes && sameCopies && previous.Patience == current.Patience
+	if noProgress && previous.Seen <= current.Seen {
+		current.Seen = previous.Seen
+	}
+
+	return current
+}
+
+// describeJoinProgress returns a text that changes with the progress that no seeding stream shows: a copy joins, or a
+// copy that is not synchronizing yet receives transaction log.
+func describeJoinProgress(replica *ag.Replica) string {
+	var hardenedLSNs []string
+	for _, db := range replica.Remote.Databases {
+		if !db.Joined || db.Sync == ag.SyncNotSynchronizing {
+			hardenedLSNs = append(hardenedLSNs, db.HardenedLSN)
+		}
+	}
+
+	return fmt.Sprint(len(hardenedLSNs), hardenedLSNs)
+}
+
+// lacksCopy reports whether the primary is connected to the replica, and a copy there has not joined or was dropped.
+func lacksCopy(replica *ag.Replica) bool {
+	if replica.Mode == ag.ModeConfigurationOnly || !replica.Remote.Connected {
+		return false
+	}
+
+	// An asynchronous copy that has received everything waits for new transaction log, however long that takes.
+	if replica.Mode == ag.ModeAsynchronous && replica.Remote.Seeding && replica.Remote.SeededBytes == 0 {
+		return false
+	}
+
+	return hasDroppedCopy(replica) ||
+		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool { return !db.Joined })
+}
+
+// hasNoPartialCopy reports whether the replica responds, and has no database yet for any copy that has not joined.
+func hasNoPartialCopy(replica *ag.Replica) bool {
+	isPartial := func(db ag.Database) bool { return !db.Joined && hasUserDatabase(replica, db.Name) }
+
+	return replica.Local.Reach == ag.ReachOK && !slices.ContainsFunc(replica.Remote.Databases, isPartial)
+}
+
+// Stalled returns the replicas that lack a copy and have received nothing for so long that their seeding must be
+// restarted. now is the time on the clock of the watch.
+func Stalled(watch ag.Watch, now time.Duration) []string {
+	// SQL Server runs a limited number of seedings, and the others show nothing while they wait. So they get more time
+	// while any stream is running.
+	anyStreamRuns := slices.ContainsFunc(watch.Seedings, func(sighting ag.SeedingSighting) bool {
+		return sighting.Patience >= streamTimeout
+	})
+
+	var stalled []string
+	for _, sighting := range watch.Seedings {
+		idleFor := now - sighting.Seen
+		if idleFor >= sighting.Patience && (!anyStreamRuns || idleFor >= seedingTimeout) {
+			stalled = append(stalled, sighting.Replica)
+		}
+	}
+
+	return stalled
+}
+
+// Restarted returns the seedings of the watch with a fresh entry for a replica whose seeding was just restarted.
+func Restarted(watch ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
+	others := slices.DeleteFunc(slices.Clone(watch.Seedings), func(sighting ag.SeedingSighting) bool {
+		return sighting.Replica == replica
 	})
 
 	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingTimeout})

@@ -6,181 +6,200 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// diagnoseReplicas keeps the entries of the memory: one for every sick replica, by ordinal.
+// diagnoseReplicas fills p.Recoveries with one entry for each unhealthy replica, by ordinal. An entry continues the one
+// from the previous pass, if there is one.
 func (p *pass) diagnoseReplicas() {
 	for i := range p.Replicas {
-		r := &p.Replicas[i]
-		old := p.Memory.Recovery(r.Name)
-		if p.recordPendingUpgrade(r, old) {
+		replica := &p.Replicas[i]
+
+		previous := p.Memory.Recovery(replica.Name)
+		if p.recordPendingUpgrade(replica, previous) {
 			continue
 		}
 
-		s, known := p.findSymptom(r)
+		symptom, known := p.findSymptom(replica)
 		switch {
-		case !known && old != nil:
-			p.Recoveries = append(p.Recoveries, *old)
-		case s == ag.SymptomNone && old != nil:
-			p.addEvent(ag.EventRecovered, "%s is back", r.Name)
-		case s == ag.SymptomNone || !known:
-		case old != nil:
-			if s == ag.SymptomAhead && old.Symptom != s {
-				// another illness, another ladder
-				old.Attempts = 0
-				old.Resumes = 0
-				old.Rung = ag.RungWait
+		case !known:
+			if previous != nil {
+				p.Recoveries = append(p.Recoveries, *previous)
 			}
-
-			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 &&
-				old.LastAttemptAt.Before(at) &&
-				!p.wasLastPromotionOntoItself() {
-				// another primary, too
-				old.Attempts = 0
-				old.Resumes = 0
-				old.Rung = ag.RungWait
-				old.Since = p.Now
+		case symptom == ag.SymptomNone:
+			if previous != nil {
+				p.addEvent(ag.EventRecovered, "%s is back", replica.Name)
 			}
-
-			if up := r.Manager.StartedAgo; old.Attempts > 0 && up > 0 && up < p.timeSince(old.LastAttemptAt) {
-				// a restart undoes the steps, and may end what made them fail
-				old.Attempts = 0
-				old.Rung = ag.RungWait
-				old.Since = p.Now
-			}
-
-			if old.Symptom == ag.SymptomRecovering && s != old.Symptom {
-				old.Since = p.Now // it gets the time to follow by itself
-			}
-
-			old.Symptom = s
-			p.Recoveries = append(p.Recoveries, *old)
-			p.addFinding(r.Name, s, symptomText(s))
+		case previous != nil:
+			p.updateRecovery(replica, previous, symptom)
+			p.Recoveries = append(p.Recoveries, *previous)
+			p.addFinding(replica.Name, symptom, symptomText(symptom))
 		default:
 			p.Recoveries = append(p.Recoveries, ag.Recovery{
-				Replica: r.Name,
-				Symptom: s,
+				Replica: replica.Name,
+				Symptom: symptom,
 				Since:   p.Now,
 				Rung:    ag.RungWait,
 			})
-			p.addFinding(r.Name, s, symptomText(s))
+			p.addFinding(replica.Name, symptom, symptomText(symptom))
 		}
 	}
 }
 
-// wasLastPromotionOntoItself: the newest role change was a primary's promotion onto itself, by the operator or by an order.
-// Who did not follow it before is as sick as it was.
-func (p *pass) wasLastPromotionOntoItself() bool {
-	h := p.Memory.History
-	return len(h) > 0 && (h[0].Kind == ag.ChangePlanned || h[0].Kind == ag.ChangeForced) && h[0].From == h[0].To
+// updateRecovery stores the present symptom in the recovery of a replica that is still unhealthy. It starts the repair
+// over if the steps taken so far no longer count.
+func (p *pass) updateRecovery(replica *Replica, recovery *ag.Recovery, symptom ag.Symptom) {
+	// A replica that is ahead has a different list of steps.
+	if symptom == ag.SymptomAhead && recovery.Symptom != symptom {
+		recovery.Attempts = 0
+		recovery.Resumes = 0
+		recovery.Rung = ag.RungWait
+	}
+
+	// Steps that were taken under another primary do not count.
+	hasTried := recovery.Attempts+recovery.Resumes > 0
+	if hasTried && recovery.LastAttemptAt.Before(p.Memory.LastRoleChangeAt) && !p.wasLastPromotionOntoItself() {
+		recovery.Attempts = 0
+		recovery.Resumes = 0
+		recovery.Rung = ag.RungWait
+		recovery.Since = p.Now
+	}
+
+	// A restart undoes the steps, and may remove the cause of their failure.
+	uptime := replica.Manager.StartedAgo
+
+	restartedSinceLastStep := uptime > 0 && uptime < p.timeSince(recovery.LastAttemptAt)
+	if recovery.Attempts > 0 && restartedSinceLastStep {
+		recovery.Attempts = 0
+		recovery.Rung = ag.RungWait
+		recovery.Since = p.Now
+	}
+
+	// When SQL Server has finished recovering the copies, the replica gets time to follow the primary by itself.
+	if recovery.Symptom == ag.SymptomRecovering && symptom != recovery.Symptom {
+		recovery.Since = p.Now
+	}
+
+	recovery.Symptom = symptom
 }
 
-// findSymptom of one replica; not known when it does not respond, or there is no primary to
-// compare with. A replica that a person has fenced is left alone.
-func (p *pass) findSymptom(r *Replica) (ag.Symptom, bool) {
+// wasLastPromotionOntoItself reports whether the newest role change promoted the replica that was the primary already,
+// on the operator's initiative or on request. A replica that did not follow that primary before is no better off now.
+func (p *pass) wasLastPromotionOntoItself() bool {
+	if len(p.Memory.History) == 0 {
+		return false
+	}
+
+	newest := p.Memory.History[0]
+
+	return (newest.Kind == ag.ChangePlanned || newest.Kind == ag.ChangeForced) && newest.From == newest.To
+}
+
+// findSymptom returns what is wrong with a replica. It returns SymptomNone for a replica that is healthy or must be
+// left alone. known is false if this pass cannot tell, for example because the replica does not respond.
+func (p *pass) findSymptom(replica *Replica) (symptom ag.Symptom, known bool) {
+	role := replica.Local.Role
 	switch {
 	case p.Primary == nil:
 		return ag.SymptomNone, false
-	case r.Name == p.Primary.Name || r.Fenced || r.Pod.Terminating || r.Manager.Server == ag.ServerStopping:
+	case replica.Name == p.Primary.Name || replica.Fenced || isStopping(replica.Replica):
 		return ag.SymptomNone, true
-	case p.Primary.Omits(r.Name):
-		return ag.SymptomNone, true // it was removed, or has yet to be added
-	case !r.Local.Answered():
+	case p.Primary.Omits(replica.Name):
+		// The replica was removed from the group, or has yet to be added.
+		return ag.SymptomNone, true
+	case !replica.Local.Answered():
 		return ag.SymptomNone, false
-	case r.Local.Role == ag.RoleSecondary && p.Memory.Rotation.Trial.Interrupts(r.Name, p.Epoch, p.Now):
-		return ag.SymptomNone, false // the rotation reconnects it, or gives it the old certificate back
-	case r.Local.Role == ag.RoleNone:
-		return ag.SymptomNone, false // to be joined: the bootstrap's; whether it follows then is not known yet
-	case r.Local.Role == ag.RolePrimary:
-		return ag.SymptomNone, false // a second primary is no replica on its way back
-	case Ahead(r.Replica, p.Primary):
+	case role == ag.RoleSecondary && p.Memory.Rotation.Trial.Interrupts(replica.Name, p.Epoch, p.Now):
+		// The certificate rotation reconnects the replica, or restores the old certificate.
+		return ag.SymptomNone, false
+	case role == ag.RoleNone:
+		// The setup of the group has yet to join the replica. Only then will it show whether it follows.
+		return ag.SymptomNone, false
+	case role == ag.RolePrimary:
+		// A second primary is not a case for repair steps.
+		return ag.SymptomNone, false
+	case Ahead(replica.Replica, p.Primary):
 		return ag.SymptomAhead, true
-	case r.Local.Role == ag.RoleResolving && p.isBusyRecovering(r):
+	case role == ag.RoleResolving && p.isBusyRecovering(replica):
 		return ag.SymptomRecovering, true
-	case r.Local.Role == ag.RoleResolving:
+	case role == ag.RoleResolving:
 		return ag.SymptomResolving, true
 	}
 
-	for _, db := range r.Local.Databases {
+	return p.findSymptomOfSecondary(replica)
+}
+
+// findSymptomOfSecondary is the part of findSymptom that checks the connection and the copies of a secondary.
+func (p *pass) findSymptomOfSecondary(replica *Replica) (symptom ag.Symptom, known bool) {
+	for _, db := range replica.Local.Databases {
 		if db.Suspended {
 			return ag.SymptomSuspended, true
 		}
 	}
 
-	if r.Remote == nil {
+	if replica.Remote == nil {
 		return ag.SymptomNone, false
 	}
 
-	if !r.Remote.Connected && p.isBusyRecovering(r) {
-		return ag.SymptomRecovering, true
+	if !replica.Remote.Connected {
+		return p.symptomOfNotSynchronizing(replica), true
 	}
 
-	if !r.Remote.Connected {
-		return ag.SymptomNotSynchronizing, true
-	}
-
-	for _, db := range r.Local.Databases {
-		if isSuspendedOnlyOnPrimary(r, db) {
+	for _, db := range replica.Local.Databases {
+		if isSuspendedOnlyOnPrimary(replica, db) {
 			return ag.SymptomSuspended, true
 		}
 	}
 
-	if r.Rebuilding() {
+	// The instance manager is restoring copies from the object store, and watches the progress itself.
+	if replica.Rebuilding() {
 		return ag.SymptomNone, true
 	}
 
-	for _, db := range r.Remote.Databases {
-		if db.Sync == ag.SyncNotSynchronizing && p.isBusyRecovering(r) {
-			return ag.SymptomRecovering, true
-		}
-
-		if db.Sync == ag.SyncNotSynchronizing {
-			return ag.SymptomNotSynchronizing, true
-		}
+	if !isReceivingAllCopies(replica.Replica) {
+		return p.symptomOfNotSynchronizing(replica), true
 	}
 
-	if p.hasOutdatedVolume(r) {
+	if p.hasOutdatedVolume(replica) {
 		return ag.SymptomNotSynchronizing, true
 	}
 
 	return ag.SymptomNone, true
 }
 
-// Ahead: the replica's configuration is of a later promotion than the primary's, and it
-// does not follow the primary. An asynchronous one misses changes, and is ahead only where it
-// was primary itself, or has followed a later one.
-func Ahead(r, primary *ag.Replica) bool {
-	if primary.Local.Sequence <= 0 || r.Local.Sequence <= primary.Local.Sequence || r.Remote == nil {
-		return false
+// symptomOfNotSynchronizing tells apart the two kinds of secondary that is not synchronizing: one that SQL Server is
+// still recovering, and one that needs repair.
+func (p *pass) symptomOfNotSynchronizing(replica *Replica) ag.Symptom {
+	if p.isBusyRecovering(replica) {
+		return ag.SymptomRecovering
 	}
 
-	if !r.Remote.Connected {
-		return true
-	}
+	return ag.SymptomNotSynchronizing
+}
 
-	for _, db := range r.Remote.Databases {
-		if db.Sync == ag.SyncNotSynchronizing {
-			return true
-		}
-	}
+// Ahead reports whether the replica has a newer configuration than the primary, as after a later promotion, and does
+// not follow the primary. An asynchronous replica misses configuration changes, so it is ahead only if it was the
+// primary itself, or has followed a later primary.
+func Ahead(replica, primary *ag.Replica) bool {
+	hasNewerConfiguration := primary.Local.Sequence > 0 && replica.Local.Sequence > primary.Local.Sequence
 
-	return false
+	return hasNewerConfiguration && replica.Remote != nil && !isReceivingAllCopies(replica)
 }
 
 // Describe says what is wrong with a replica and what the operator does about it.
-func Describe(rec ag.Recovery) string {
+func Describe(recovery ag.Recovery) string {
 	switch {
-	case rec.LastMsg == MsgOlderVersion && rec.Attempts+rec.Resumes == 0:
+	case recovery.LastMsg == MsgOlderVersion && recovery.Attempts+recovery.Resumes == 0:
 		return olderVersionText
-	case rec.Symptom == ag.SymptomSuspended && rec.Rung == ag.RungWait:
-		return symptomText(rec.Symptom)
-	case rec.Attempts == 0 || rec.Rung == ag.RungBlocked:
-		return symptomText(rec.Symptom) + "; " + rec.Rung.Text()
+	case recovery.Symptom == ag.SymptomSuspended && recovery.Rung == ag.RungWait:
+		return symptomText(recovery.Symptom)
+	case recovery.Attempts == 0 || recovery.Rung == ag.RungBlocked:
+		return symptomText(recovery.Symptom) + "; " + recovery.Rung.Text()
 	}
 
-	return fmt.Sprintf("%s; repair attempt %d: %s", symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
+	return fmt.Sprintf("%s; repair attempt %d: %s",
+		symptomText(recovery.Symptom), recovery.Attempts, recovery.Rung.Text())
 }
 
-func symptomText(s ag.Symptom) string {
-	switch s {
+func symptomText(symptom ag.Symptom) string {
+	switch symptom {
 	case ag.SymptomResolving:
 		return "its role is RESOLVING"
 	case ag.SymptomNotSynchronizing:
@@ -194,5 +213,5 @@ func symptomText(s ag.Symptom) string {
 	case ag.SymptomNone, ag.SymptomStalePrimary, ag.SymptomNotJoined, ag.SymptomUnreachable, ag.SymptomSeeding:
 	}
 
-	return string(s)
+	return string(symptom)
 }

@@ -6,47 +6,54 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// MsgOlderVersion is SQL Server's refusal of a replica with an older major version than the primary's. As LastMsg of a
-// recovery it marks a replica whose copies the newer primary may have suspended. The restart of its
-// upgrade hides that reason.
+// MsgOlderVersion is the error with which SQL Server refuses a replica that has an older major version than the
+// primary. As the LastMsg of a recovery, it marks a replica whose copies the newer primary may have suspended. The mark
+// is needed because SQL Server forgets the reason of a suspension when the upgrade restarts it.
 const MsgOlderVersion = 41191
 
 const olderVersionText = "it cannot follow a primary with a newer major version until its upgrade is complete"
 
-// hasOlderVersion reports whether the replica has copies, and an older major version than the primary. No step can help it, and
-// some would disturb the primary or discard the copies. The rollout upgrades it.
-func (p *pass) hasOlderVersion(r *Replica) bool {
-	return r.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(r.Replica)
+// hasOlderVersion reports whether the replica has copies, and an older major version than the primary. No repair step
+// can help it, and some would disturb the primary or discard the copies. The rollout upgrades it.
+func (p *pass) hasOlderVersion(replica *Replica) bool {
+	return replica.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(replica.Replica)
 }
 
-// recordPendingUpgrade keeps the entry of a replica that is older than the primary, or is stopping for that reason.
-func (p *pass) recordPendingUpgrade(r *Replica, old *ag.Recovery) bool {
-	marked := old != nil && old.LastMsg == MsgOlderVersion
-	if !p.hasOlderVersion(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
+// recordPendingUpgrade adds the recovery entry of a replica that has an older major version than the primary, or is
+// stopping for its upgrade. It reports whether the replica is such a one. previous is its entry so far, or nil.
+func (p *pass) recordPendingUpgrade(replica *Replica, previous *ag.Recovery) bool {
+	wasMarkedOlder := previous != nil && previous.LastMsg == MsgOlderVersion
+
+	stopsForUpgrade := wasMarkedOlder && isStopping(replica.Replica)
+	if !p.hasOlderVersion(replica) && !stopsForUpgrade {
 		return false
 	}
 
-	rec := ag.Recovery{
-		Replica: r.Name,
+	recovery := ag.Recovery{
+		Replica: replica.Name,
 		Symptom: ag.SymptomNotSynchronizing,
 		Since:   p.Now,
 		Rung:    ag.RungWait,
 		LastMsg: MsgOlderVersion,
 	}
-	if old != nil {
-		rec.Since = old.Since
+	if previous != nil {
+		recovery.Since = previous.Since
 	}
 
-	if slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		return db.Suspended &&
-			!r.SuspendedForStop(db) &&
-			(db.SuspendReason == ag.SuspendedByUser || (db.SuspendReason == ag.SuspendedBeforeRestart && !marked))
-	}) {
-		rec.LastMsg = 0 // what a person may have suspended stays so
+	mayBeSuspendedByPerson := func(db ag.Database) bool {
+		if !db.Suspended || replica.SuspendedForStop(db) {
+			return false
+		}
+
+		return db.SuspendReason == ag.SuspendedByUser ||
+			(db.SuspendReason == ag.SuspendedBeforeRestart && !wasMarkedOlder)
+	}
+	if slices.ContainsFunc(replica.Local.Databases, mayBeSuspendedByPerson) {
+		recovery.LastMsg = 0 // Without the mark, the copies are not resumed after the upgrade.
 	}
 
-	p.Recoveries = append(p.Recoveries, rec)
-	p.addFinding(r.Name, rec.Symptom, olderVersionText)
+	p.Recoveries = append(p.Recoveries, recovery)
+	p.addFinding(replica.Name, recovery.Symptom, olderVersionText)
 
 	return true
 }
