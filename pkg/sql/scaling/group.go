@@ -19,7 +19,8 @@ type Group struct {
 	Primary *ag.Replica
 }
 
-// Gone reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted.
+// Gone reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted: neither
+// the primary's configuration, nor the commit rule in the Lease, nor the snapshot has it.
 func (g Group) Gone(replica string) bool {
 	return g.Primary != nil &&
 		g.Primary.Omits(replica) &&
@@ -28,44 +29,60 @@ func (g Group) Gone(replica string) bool {
 }
 
 // isConnected reports whether the primary has a connection to the replica.
-func isConnected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
+func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
 
-// isUp reports whether the replica can be counted on for a vote. The primary shows a dead replica as
-// connected for some seconds.
-func isUp(r *ag.Replica) bool { return isConnected(r) && r.Local.Answered() && !r.Pod.Terminating }
+// isUp reports whether the replica can be counted on for a vote. A connection alone does not prove that, because the
+// primary shows a dead replica as connected for some seconds.
+func isUp(replica *ag.Replica) bool {
+	return isConnected(replica) && replica.Local.Answered() && !replica.Pod.Terminating
+}
 
-// areAllCopiesIn reports whether the replica is connected, and each database of the primary is in one of these states there.
-func (g Group) areAllCopiesIn(r *ag.Replica, states ...ag.SyncState) bool {
-	if !isConnected(r) {
+// areAllCopiesIn reports whether the replica is connected, and has a copy of each of the primary's databases that is in
+// one of these states and not suspended. A witness needs no copies.
+func (g Group) areAllCopiesIn(replica *ag.Replica, states ...ag.SyncState) bool {
+	if !isConnected(replica) {
 		return false
 	}
 
-	return r.Mode == ag.ModeConfigurationOnly ||
-		!slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool {
-			return !slices.ContainsFunc(r.Remote.Databases, func(c ag.Database) bool {
-				return c.Name == own.Name && !c.Suspended && slices.Contains(states, c.Sync)
-			})
+	if replica.Mode == ag.ModeConfigurationOnly {
+		return true
+	}
+
+	for _, onPrimary := range g.Primary.Local.Databases {
+		hasCopyInState := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+			return db.Name == onPrimary.Name && !db.Suspended && slices.Contains(states, db.Sync)
 		})
+		if !hasCopyInState {
+			return false
+		}
+	}
+
+	return true
 }
 
 // isFollowingPrimary reports whether the replica is a secondary that receives the changes of every database.
-func (g Group) isFollowingPrimary(r *ag.Replica) bool {
-	return r.Local.Role == ag.RoleSecondary && g.areAllCopiesIn(r, ag.SyncSynchronizing, ag.SyncSynchronized)
+func (g Group) isFollowingPrimary(replica *ag.Replica) bool {
+	return replica.Local.Role == ag.RoleSecondary &&
+		g.areAllCopiesIn(replica, ag.SyncSynchronizing, ag.SyncSynchronized)
 }
 
 // HasGroup reports whether the server responds and has a configuration of the group, whatever its role.
-func HasGroup(r *ag.Replica) bool { return r.Local.Reach == ag.ReachOK && r.Local.Role != ag.RoleNone }
+func HasGroup(replica *ag.Replica) bool {
+	return replica.Local.Reach == ag.ReachOK && replica.Local.Role != ag.RoleNone
+}
 
 // Newest returns the replica with the newest configuration of the group. It returns nil unless every replica that can
-// have been the primary responds: a volume from before a removal has a configuration too.
-func Newest(s ag.Snapshot) *ag.Replica {
+// have been the primary responds, because a volume from before a removal has a configuration too, and could win.
+func Newest(snapshot ag.Snapshot) *ag.Replica {
 	var newest *ag.Replica
-	for i := range s.Replicas {
-		switch r := &s.Replicas[i]; {
-		case r.Mode == ag.ModeSynchronous && !r.Local.Answered():
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if replica.Mode == ag.ModeSynchronous && !replica.Local.Answered() {
 			return nil
-		case HasGroup(r) && (newest == nil || ag.Newer(r, newest) > 0):
-			newest = r
+		}
+
+		if HasGroup(replica) && (newest == nil || ag.Newer(replica, newest) > 0) {
+			newest = replica
 		}
 	}
 

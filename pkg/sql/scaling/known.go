@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Known returns the replicas that the memory must keep: those of the policy, and higher ones that only the servers or
-// the Lease know, as after the loss of the status.
+// Known returns the replicas that the group's stored state (ag.Memory) must list: those of the policy, and those with
+// higher ordinals that only the servers or the Lease know, as after the loss of the status.
 func (g Group) Known() []ag.KnownReplica {
 	known := slices.Clone(g.Policy.Known)
 	if len(known) == 0 {
@@ -22,99 +22,120 @@ func (g Group) Known() []ag.KnownReplica {
 	return append(known, g.findUnrecordedReplicas(len(known))...)
 }
 
-// isReturning reports whether the replica's volume may be from before a removal and has not caught up since.
-func (g Group) isReturning(k ag.KnownReplica, ordinal int) bool {
-	r := g.Snapshot.Find(k.Name)
-	switch {
-	case k.Mode == ag.ModeConfigurationOnly && g.Policy.Leaves(k.Name):
-		return true // a witness is not in the commit rule, so nothing else ends its vote before it is removed
-	case g.Primary == nil || r == nil:
-	case r == g.Primary || g.isFollowingPrimary(r):
-		return false
-	case g.Primary.Omits(k.Name) && r.Local.Reach == ag.ReachOK:
-		return HasGroup(r) ||
-			slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool {
-				return d.State == ag.DatabaseRestoring
-			})
+// isReturning reports whether the replica's volume may be from before a removal and has not caught up since. Package
+// decide does not trust the data or the vote of such a replica.
+func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
+	// A witness is not in the commit rule, so only this mark ends its vote before it is removed.
+	if known.Mode == ag.ModeConfigurationOnly && g.Policy.Leaves(known.Name) {
+		return true
 	}
 
-	recorded := len(g.Memory.Replicas)
+	replica := g.Snapshot.Find(known.Name)
+	if g.Primary != nil && replica != nil {
+		if replica == g.Primary || g.isFollowingPrimary(replica) {
+			return false
+		}
 
-	return k.Returning || (g.Memory.Initialized && recorded > 0 && ordinal >= recorded)
+		// A server that has yet to be added shows whether its volume has remains of the group.
+		if g.Primary.Omits(known.Name) && replica.Local.Reach == ag.ReachOK {
+			isRestoring := func(db ag.UserDatabase) bool { return db.State == ag.DatabaseRestoring }
+			return HasGroup(replica) || slices.ContainsFunc(replica.Local.UserDatabases, isRestoring)
+		}
+	}
+
+	// Without such evidence the mark stays, and a replica that is new to an existing group gets it.
+	recorded := len(g.Memory.Replicas)
+	isNewToGroup := g.Memory.Initialized && recorded > 0 && ordinal >= recorded
+
+	return known.Returning || isNewToGroup
 }
 
-// findUnrecordedReplicas returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they
-// are not promoted automatically. Only a confirmation for the current spec removes them.
-func (g Group) findUnrecordedReplicas(from int) []ag.KnownReplica {
+// findUnrecordedReplicas returns the replicas from firstOrdinal up to the highest one that a server's configuration or
+// the Lease still has in the group. Their failoverMode is not known, so they are not promoted automatically.
+func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 	source := g.Primary
 	if source == nil && !g.Authority.Exists {
 		source = Newest(g.Snapshot)
 	}
 
-	var list []ag.KnownReplica
-	found := 0
-	for ordinal := from; ordinal < MaxReplicas; ordinal++ {
-		k := ag.KnownReplica{
-			Name:       fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
-			Mode:       ag.ModeAsynchronous,
+	var candidates []ag.KnownReplica
+
+	throughLastFound := 0
+	for ordinal := firstOrdinal; ordinal < MaxReplicas; ordinal++ {
+		candidate := ag.KnownReplica{
+			Name: fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
+			Mode: ag.ModeAsynchronous,
+			// With this generation, only a confirmation for the current spec removes the replica.
 			Generation: g.Policy.Generation - 1,
 		}
+
 		switch {
-		case source != nil && source.Lists(k.Name) != nil:
-			k.Mode, k.Readable, found = source.Lists(k.Name).Mode, source.Lists(k.Name).Readable, len(list)+1
-		case source == nil && g.Authority.Rule.Has(k.Name):
-			k.Mode = ag.ModeSynchronous
-			found = len(list) + 1
+		case source != nil && source.Lists(candidate.Name) != nil:
+			configured := source.Lists(candidate.Name)
+			candidate.Mode = configured.Mode
+			candidate.Readable = configured.Readable
+			throughLastFound = len(candidates) + 1
+		case source == nil && g.Authority.Rule.Has(candidate.Name):
+			candidate.Mode = ag.ModeSynchronous
+			throughLastFound = len(candidates) + 1
 		}
 
-		list = append(list, k)
+		candidates = append(candidates, candidate)
 	}
 
-	return list[:found]
+	return candidates[:throughLastFound]
 }
 
-// Before returns the replica that must catch up before r is added, or "". Replicas are seeded one at a time, because
-// each seeding reads every database on the primary.
-func (g Group) Before(r *ag.Replica) string {
+// Before returns the replica that must catch up before newcomer is added, or "". Replicas are seeded one at a time,
+// because each seeding reads every database on the primary.
+func (g Group) Before(newcomer *ag.Replica) string {
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
 	}
 
 	for i := range g.Snapshot.Replicas {
-		o := &g.Snapshot.Replicas[i]
-		c := g.Primary.Lists(o.Name)
-		if r.Mode == ag.ModeConfigurationOnly &&
-			o.Ordinal < r.Ordinal &&
-			o.Mode == ag.ModeSynchronous &&
-			(c == nil || c.Mode != o.Mode) {
-			return o.Name // beside the primary alone, the witness would have to vote for its own addition
-		}
-
-		if o.Ordinal >= r.Ordinal ||
-			o == g.Primary ||
-			c == nil ||
-			c.Mode == ag.ModeConfigurationOnly ||
-			o.Local.Reach != ag.ReachOK {
+		other := &g.Snapshot.Replicas[i]
+		if other.Ordinal >= newcomer.Ordinal {
 			continue
 		}
 
-		lacks := isConnected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
-		if o.Local.Role == ag.RoleNone ||
-			lacks ||
-			g.Memory.Returning(o.Name) ||
-			(c.Mode == ag.ModeAsynchronous && o.Mode == ag.ModeSynchronous) {
-			return o.Name
+		// A witness waits for the synchronous replicas. Beside the primary alone, it would have to vote for its own
+		// addition.
+		configured := g.Primary.Lists(other.Name)
+		notYetSynchronous := other.Mode == ag.ModeSynchronous && (configured == nil || configured.Mode != other.Mode)
+		if newcomer.Mode == ag.ModeConfigurationOnly && notYetSynchronous {
+			return other.Name
+		}
+
+		isSecondaryWithData := other != g.Primary && configured != nil && configured.Mode != ag.ModeConfigurationOnly
+		if isSecondaryWithData && other.Local.Reach == ag.ReachOK && g.isCatchingUp(other, configured) {
+			return other.Name
 		}
 	}
 
 	return ""
 }
 
+// isCatchingUp reports whether the addition of a replica is still in progress. configured is its entry in the primary's
+// configuration.
+func (g Group) isCatchingUp(replica *ag.Replica, configured *ag.ConfiguredReplica) bool {
+	lacksCopy := isConnected(replica) &&
+		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool { return !db.Joined })
+	hasNotJoined := replica.Local.Role == ag.RoleNone || lacksCopy
+	isStillAsynchronous := configured.Mode == ag.ModeAsynchronous && replica.Mode == ag.ModeSynchronous
+
+	return hasNotJoined || g.Memory.Returning(replica.Name) || isStillAsynchronous
+}
+
 // Adding returns the lowest replica that the primary has yet to add to a group with databases, or "".
 func (g Group) Adding() string {
+	if g.Primary == nil || len(g.Primary.Local.Databases) == 0 {
+		return ""
+	}
+
 	for i := range g.Snapshot.Replicas {
 		name := g.Snapshot.Replicas[i].Name
-		if g.Primary != nil && len(g.Primary.Local.Databases) > 0 && g.Primary.Omits(name) && !g.Policy.Leaves(name) {
+		if g.Primary.Omits(name) && !g.Policy.Leaves(name) {
 			return name
 		}
 	}

@@ -25,17 +25,18 @@ const (
 	LowerRequired
 	// MakeAsynchronous lets commits proceed without the replica.
 	MakeAsynchronous
-	// LeaveRule takes it out of the recorded set (R17).
+	// LeaveRule takes the replica out of the commit rule that is recorded in the Lease (R17).
 	LeaveRule
-	// Remove takes it out of the primary's configuration.
+	// Remove takes the replica out of the primary's configuration.
 	Remove
-	// DropGroup drops the configuration on its own server.
+	// DropGroup drops the group on the replica's own server.
 	DropGroup
-	// Release ends the trust in its certificate and forgets it, after which its pod is deleted.
+	// Release revokes the replica's certificate and forgets the replica, after which its pod is deleted.
 	Release
 )
 
-// Removal is the next step for a replica that leaves. It is zero if none leaves.
+// Removal is the next step for a replica that leaves. It is zero if none leaves. The checks in this file return a
+// Removal with the step Wait and a Text if they find an obstacle, and the zero Removal otherwise.
 type Removal struct {
 	Replica string
 	Step    Step
@@ -49,42 +50,54 @@ type Removal struct {
 
 // Next returns the next step of the removal of replicas.
 func (g Group) Next() Removal {
-	r := g.nextReplicaToRemove()
-	if r == nil {
+	leaving := g.nextReplicaToRemove()
+	if leaving == nil {
 		return Removal{}
 	}
 
-	x := g.nextStepFor(r)
-	x.Replica = r.Name
+	removal := g.nextStepFor(leaving)
+	removal.Replica = leaving.Name
 
-	return x
+	return removal
 }
 
-// nextReplicaToRemove returns the replica whose turn it is. The primary is first, while the group has the most targets. One that is
-// down is next, because the others are needed for the quorum. Then comes the witness, whose removal needs two
-// synchronous replicas. Otherwise it is the highest.
+// nextReplicaToRemove returns the one of the leaving replicas whose turn it is, or nil. The order is:
+//  1. the primary, while the group still has the most targets for a switchover;
+//  2. a replica that is down, because the others are needed for the quorum;
+//  3. the witness, whose removal needs two synchronous replicas;
+//  4. the replica with the highest ordinal.
 func (g Group) nextReplicaToRemove() *ag.Replica {
 	var highest, down, witness *ag.Replica
 	for i := range g.Snapshot.Replicas {
-		r := &g.Snapshot.Replicas[i]
-		switch {
-		case !g.Policy.Leaves(r.Name):
+		replica := &g.Snapshot.Replicas[i]
+		if !g.Policy.Leaves(replica.Name) {
 			continue
-		case r.Name == g.Authority.Holder.Replica:
-			return r
-		case g.Primary != nil && !isUp(r) && (!g.Primary.Omits(r.Name) || g.Authority.Rule.Has(r.Name)):
-			down = r
-		case g.Primary != nil && r.Mode == ag.ModeConfigurationOnly && !g.Primary.Omits(r.Name):
-			witness = r
 		}
 
-		highest = r
+		if replica.Name == g.Authority.Holder.Replica {
+			return replica
+		}
+
+		highest = replica
+
+		if g.Primary == nil {
+			continue
+		}
+
+		inConfiguration := !g.Primary.Omits(replica.Name)
+		switch {
+		case !isUp(replica) && (inConfiguration || g.Authority.Rule.Has(replica.Name)):
+			down = replica
+		case replica.Mode == ag.ModeConfigurationOnly && inConfiguration:
+			witness = replica
+		}
 	}
 
 	return cmp.Or(down, witness, highest)
 }
 
-func (g Group) nextStepFor(r *ag.Replica) Removal {
+// nextStepFor returns what the removal of a replica waits for, or else its first step that is not done yet.
+func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 	switch {
 	case g.Policy.Paused:
 		return blockedRemoval("the group is paused. To continue: %s", g.Policy.Commands().Resume())
@@ -94,241 +107,305 @@ func (g Group) nextStepFor(r *ag.Replica) Removal {
 		return Removal{Text: "waiting for the group to have a primary"}
 	}
 
-	if x := g.whyReplicaMustStay(r); x.Text != "" {
-		return x
+	if obstacle := g.whyReplicaMustStay(leaving); obstacle.Text != "" {
+		return obstacle
 	}
 
-	c := g.Primary.Lists(r.Name)
-	if c != nil || g.Primary.Local.CommitPendingFor > 0 { // the pending change can be its removal
-		if x := g.whyNotChangeConfiguration(); x.Text != "" {
-			return x
+	// A replica that is no longer in the configuration still waits for a pending change, which can be its own removal.
+	configured := g.Primary.Lists(leaving.Name)
+	if configured != nil || g.Primary.Local.CommitPendingFor > 0 {
+		if obstacle := g.whyNotChangeConfiguration(); obstacle.Text != "" {
+			return obstacle
 		}
 	}
 
 	switch {
-	case r == g.Primary:
+	case leaving == g.Primary:
 		return Removal{Step: SwitchOver, Text: "switching over to a replica that stays"}
-	case r.Pod.Exists && r.Pod.RoleLabel != ag.RoleUnknown:
+	case leaving.Pod.Exists && leaving.Pod.RoleLabel != ag.RoleUnknown:
 		return Removal{Step: Unlabel, Text: "taking it out of the Services"}
-	case c != nil && c.Mode == ag.ModeSynchronous:
-		return g.stepForSynchronousReplica(r)
-	case g.Authority.Rule.Has(r.Name):
+	case configured != nil && configured.Mode == ag.ModeSynchronous:
+		return g.stepForSynchronousReplica(leaving)
+	case g.Authority.Rule.Has(leaving.Name):
 		return Removal{Step: LeaveRule, Text: "recording that commits do not wait for it"}
-	case c != nil && c.Mode == ag.ModeConfigurationOnly && g.countSynchronousReplicas() < 2:
+	case configured != nil && configured.Mode == ag.ModeConfigurationOnly && g.countSynchronousReplicas() < 2:
 		return blockedRemoval("%s. To continue, %s", LoneWitness, AddVoter)
-	case c != nil:
+	case configured != nil:
 		return Removal{Step: Remove, Text: "taking it out of the group"}
-	case HasGroup(r):
+	case HasGroup(leaving):
 		return Removal{Step: DropGroup, Text: "dropping the group on its server"}
 	}
 
 	return Removal{Step: Release, Text: "revoking its certificate"}
 }
 
-// stepForSynchronousReplica returns the step for a synchronous replica. SQL Server refuses to have fewer synchronous secondaries
-// than commits need, so that number falls first.
-func (g Group) stepForSynchronousReplica(r *ag.Replica) Removal {
-	remaining := g.countSynchronousReplicas() - 2 // without the primary and this replica
-	witness := slices.ContainsFunc(g.Primary.Local.Configured, func(c ag.ConfiguredReplica) bool {
-		return c.Mode == ag.ModeConfigurationOnly
+// stepForSynchronousReplica returns the next step in making a leaving replica asynchronous. SQL Server refuses to have
+// fewer synchronous secondaries than commits need, so the number of required secondaries is lowered first.
+func (g Group) stepForSynchronousReplica(leaving *ag.Replica) Removal {
+	remainingSecondaries := g.countSynchronousReplicas() - 2 // The primary and the leaving replica do not count.
+	hasWitness := slices.ContainsFunc(g.Primary.Local.Configured, func(configured ag.ConfiguredReplica) bool {
+		return configured.Mode == ag.ModeConfigurationOnly
 	})
-	if witness && remaining == 0 && !isUp(r) {
+
+	if hasWitness && remainingSecondaries == 0 && !isUp(leaving) {
 		// The removal of a witness from the primary alone can wait forever for the witness's own vote.
 		return blockedRemoval("it is down, and the witness must be removed first, which needs its vote. "+
 			"Bring it back, or rebuild it: %s",
-			g.Policy.Commands().Reinit(r.Name))
+			g.Policy.Commands().Reinit(leaving.Name))
 	}
 
-	if g.Primary.Local.RequiredToCommit > remaining {
+	if g.Primary.Local.RequiredToCommit > remainingSecondaries {
 		if !g.Policy.External {
 			return Removal{
 				Step:     LowerRequired,
-				Required: remaining,
+				Required: remainingSecondaries,
 				Text:     "lowering the number of required secondaries",
 			}
 		}
 
+		// In a group with a Lease, the primary's instance manager lowers the number, if it is new enough.
 		if why, command := ag.OlderManager(g.Primary, ag.LevelTasks, g.Policy.Commands()); why != "" {
-			return blockedRemoval("%s, which cannot lower the number of required secondaries. To update it: %s", why, command)
+			return blockedRemoval("%s, which cannot lower the number of required secondaries. To update it: %s",
+				why, command)
 		}
 	}
 
 	return Removal{Step: MakeAsynchronous, Text: "making it asynchronous"}
 }
 
-// countSynchronousReplicas counts the synchronous replicas in the primary's configuration, the primary among them.
-func (g Group) countSynchronousReplicas() (n int32) {
-	for _, c := range g.Primary.Local.Configured {
-		if c.Mode == ag.ModeSynchronous {
-			n++
+// countSynchronousReplicas counts the synchronous replicas in the primary's configuration, including the primary.
+func (g Group) countSynchronousReplicas() int32 {
+	var count int32
+	for _, configured := range g.Primary.Local.Configured {
+		if configured.Mode == ag.ModeSynchronous {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
 func blockedRemoval(format string, args ...any) Removal {
 	return Removal{Blocked: true, Text: fmt.Sprintf(format, args...)}
 }
 
-// whyReplicaMustStay returns why this replica must stay for now: it may still write, or it has data that no other replica has.
-func (g Group) whyReplicaMustStay(r *ag.Replica) Removal {
-	a := g.Authority
-	switch {
-	case r == g.Primary:
-	case slices.ContainsFunc(a.Unfenced, func(x ag.Grant) bool { return x.Run.Replica == r.Name }):
-		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
-	case a.Notes != nil && slices.Contains(a.Notes.MayHoldMore, r.Name), slices.Contains(a.MaybePrimary, r.Name),
-		slices.ContainsFunc(a.Manual, func(x ag.ManualPromotion) bool { return x.Replica == r.Name }):
-		return blockedRemoval("it may have commits that the primary lacks. Save what you need from it, then run: %s",
-			g.Policy.Commands().Reinit(r.Name))
-	case !a.Noted():
-		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
+// whyReplicaMustStay returns why a leaving replica must stay for now: it may still write, or it has data that no other
+// replica has.
+func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
+	if leaving != g.Primary {
+		if obstacle := g.whyMayHaveOwnCommits(leaving); obstacle.Text != "" {
+			return obstacle
+		}
 	}
 
-	if database := g.findDatabaseOutsideGroup(r); database != "" {
-		return blockedRemoval("it has database %s, which is not in the group. Add that database to the group, drop it, "+
+	if database := g.findDatabaseOutsideGroup(leaving); database != "" {
+		return blockedRemoval("it has database %s, which is not in the group. "+
+			"Add that database to the group, drop it, "+
 			"or list it in spec.ignoredDatabases "+
 			"to leave it on the volume: %s", database, g.Policy.Commands().Status())
 	}
 
-	if g.losesFilesWithoutConsent(r) {
-		return g.awaitConsentForFiles(r)
+	if g.losesFilesWithoutConsent(leaving) {
+		return g.awaitConsentForFiles(leaving)
 	}
 
-	if database := g.findUnsurveyedDatabase(r); database != "" {
+	if database := g.findUnsurveyedDatabase(leaving); database != "" {
 		return Removal{Text: "waiting for its instance manager to check where database " + database + " has its files"}
 	}
 
-	if why, stuck := g.Memory.Certificates.LastCopy(r.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
+	if why, stuck := g.Memory.Certificates.LastCopy(leaving.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
 		return Removal{
 			Blocked: stuck,
 			Text: why + ". If you do not need that certificate, drop it there. If the replica is down, run: " +
-				g.Policy.Commands().Reinit(r.Name),
+				g.Policy.Commands().Reinit(leaving.Name),
 		}
 	}
 
-	if s := r.Manager.Archive; r != g.Primary && !r.Fenced && s != nil && s.SpoolFiles > 0 {
+	archive := leaving.Manager.Archive
+	hasSpooledBackups := archive != nil && archive.SpoolFiles > 0
+	if leaving != g.Primary && !leaving.Fenced && hasSpooledBackups {
 		return Removal{
-			Blocked: !s.NextTry.IsZero(),
+			Blocked: !archive.NextTry.IsZero(), // A retry is scheduled only after an upload has failed.
 			Text: "waiting for it to upload the backups on its volume. " +
-				"To remove it without them, which leaves a gap in the backups: " + g.Policy.Commands().Fence(r.Name),
+				"To remove it without them, which leaves a gap in the backups: " +
+				g.Policy.Commands().Fence(leaving.Name),
 		}
+	}
+
+	return Removal{}
+}
+
+// whyMayHaveOwnCommits returns why the Lease does not rule out that a secondary has commits that the primary lacks, or
+// still accepts some.
+func (g Group) whyMayHaveOwnCommits(leaving *ag.Replica) Removal {
+	authority := g.Authority
+
+	isUnfenced := slices.ContainsFunc(authority.Unfenced, func(grant ag.Grant) bool {
+		return grant.Run.Replica == leaving.Name
+	})
+	if isUnfenced {
+		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
+	}
+
+	mayHaveLostCommits := authority.Notes != nil && slices.Contains(authority.Notes.MayHoldMore, leaving.Name)
+	mayHaveBeenPrimary := slices.Contains(authority.MaybePrimary, leaving.Name)
+	wasPromotedManually := slices.ContainsFunc(authority.Manual, func(promotion ag.ManualPromotion) bool {
+		return promotion.Replica == leaving.Name
+	})
+
+	if mayHaveLostCommits || mayHaveBeenPrimary || wasPromotedManually {
+		return blockedRemoval("it may have commits that the primary lacks. Save what you need from it, then run: %s",
+			g.Policy.Commands().Reinit(leaving.Name))
+	}
+
+	// Notes from an earlier epoch do not prove that the replica has no such commits.
+	if !authority.Noted() {
+		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
 	}
 
 	return Removal{}
 }
 
 // findDatabaseOutsideGroup returns a database that only this replica has and that is not ignored, or "".
-func (g Group) findDatabaseOutsideGroup(r *ag.Replica) string {
-	for _, d := range r.Local.UserDatabases {
-		if g.isOnlyCopy(d) && !objectsync.Ignored(g.Policy.IgnoredDatabases, d.Name) {
-			return d.Name
+func (g Group) findDatabaseOutsideGroup(replica *ag.Replica) string {
+	for _, db := range replica.Local.UserDatabases {
+		if g.isOnlyCopy(db) && !objectsync.Ignored(g.Policy.IgnoredDatabases, db.Name) {
+			return db.Name
 		}
 	}
 
 	return ""
 }
 
-// isOnlyCopy reports whether the group lacks a replica's database. A copy that is RESTORING has no data of its own.
-func (g Group) isOnlyCopy(d ag.UserDatabase) bool {
-	ofGroup := slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool { return own.Name == d.Name })
+// isOnlyCopy reports whether a replica's database is not one of the group, and so exists nowhere else. A copy that is
+// RESTORING does not count, because it has no data of its own.
+func (g Group) isOnlyCopy(db ag.UserDatabase) bool {
+	groupHasName := slices.ContainsFunc(g.Primary.Local.Databases, func(onPrimary ag.Database) bool {
+		return onPrimary.Name == db.Name
+	})
 
-	return !d.Grouped && d.State != ag.DatabaseRestoring && !ofGroup
+	return !db.Grouped && db.State != ag.DatabaseRestoring && !groupHasName
 }
 
-// whyNotChangeConfiguration returns why the configuration must not change now. Every synchronous replica that stays must be
-// synchronized, and a change needs its quorum: without one it would block commits.
+// whyNotChangeConfiguration returns why the group's configuration must not change now. Every synchronous replica that
+// stays must be synchronized, and the change needs a quorum: without one it would block commits.
 func (g Group) whyNotChangeConfiguration() Removal {
-	p := g.Primary
-	if p.Pod.Terminating || p.Fenced || p.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0 {
-		return Removal{Text: "waiting for a change on primary " + p.Name + " to complete"}
+	primary := g.Primary
+
+	isPrimaryStopping := primary.Pod.Terminating || primary.Fenced
+	isChangeInProgress := primary.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0
+	if isPrimaryStopping || isChangeInProgress {
+		return Removal{Text: "waiting for a change on primary " + primary.Name + " to complete"}
 	}
 
-	return cmp.Or(g.waitForStayingReplicas(), g.whyNoQuorum())
+	if obstacle := g.waitForStayingReplicas(); obstacle.Text != "" {
+		return obstacle
+	}
+
+	return g.whyNoQuorum()
 }
 
-// StandsIn reports whether a replica that leaves, and is asynchronous already, is to be synchronous again: its removal
-// waits for a replica that stays, and commits and failovers need another one meanwhile.
-func (g Group) StandsIn(r *ag.Replica) bool {
-	c := g.Primary.Lists(r.Name)
+// StandsIn reports whether a leaving replica that was already made asynchronous is to be synchronous again. That is so
+// while its removal waits for a replica that stays, because commits and failovers need a substitute meanwhile.
+func (g Group) StandsIn(replica *ag.Replica) bool {
+	configured := g.Primary.Lists(replica.Name)
 
-	return g.Policy.Leaves(r.Name) &&
-		r.Mode == ag.ModeSynchronous &&
-		c != nil &&
-		c.Mode == ag.ModeAsynchronous &&
-		isUp(r) &&
-		!r.Fenced &&
-		g.isFollowingPrimary(r) &&
-		g.Primary.Local.CommitPendingFor == 0 &&
-		g.waitForStayingReplicas().Text != "" &&
-		g.whyNoQuorum().Text == "" &&
-		!g.lacksSecondVoter()
+	wasMadeAsynchronous := replica.Mode == ag.ModeSynchronous &&
+		configured != nil &&
+		configured.Mode == ag.ModeAsynchronous
+	if !g.Policy.Leaves(replica.Name) || !wasMadeAsynchronous {
+		return false
+	}
+
+	isHealthy := isUp(replica) && !replica.Fenced && g.isFollowingPrimary(replica)
+	if !isHealthy || g.Primary.Local.CommitPendingFor != 0 {
+		return false
+	}
+
+	isNeeded := g.waitForStayingReplicas().Text != ""
+
+	// Making it synchronous is itself a change of the configuration, which must be able to commit.
+	return isNeeded && g.whyNoQuorum().Text == "" && !g.lacksSecondVoter()
 }
 
-// lacksSecondVoter reports whether no other voter responds while commits need one. Then even a pair cannot
-// change its configuration (FG 11 no. 34). A replica that is about to stop still votes: the primary's
-// instance manager holds it up for that.
+// lacksSecondVoter reports whether commits need a secondary, and no voter except the primary responds. Then even a
+// group of two cannot change its configuration (FG 11 no. 34).
 func (g Group) lacksSecondVoter() bool {
+	// A replica that is about to stop still votes, because the primary's instance manager delays the stop for that.
+	isRespondingVoter := func(replica ag.Replica) bool {
+		return replica.Name != g.Primary.Name &&
+			g.isVoter(&replica) &&
+			isConnected(&replica) &&
+			replica.Local.Answered()
+	}
+
 	return g.Policy.External &&
 		g.Primary.Local.RequiredToCommit > 0 &&
-		!slices.ContainsFunc(g.Snapshot.Replicas, func(r ag.Replica) bool {
-			c := g.Primary.Lists(r.Name)
-
-			return r.Name != g.Primary.Name &&
-				c != nil &&
-				c.Mode != ag.ModeAsynchronous &&
-				isConnected(&r) &&
-				r.Local.Answered()
-		})
+		!slices.ContainsFunc(g.Snapshot.Replicas, isRespondingVoter)
 }
 
-// waitForStayingReplicas returns the wait for the first synchronous replica that stays and is not synchronized.
-func (g Group) waitForStayingReplicas() (x Removal) {
-	for i := range g.Snapshot.Replicas {
-		if r := &g.Snapshot.Replicas[i]; r != g.Primary && !g.Policy.Leaves(r.Name) && r.Mode == ag.ModeSynchronous {
-			x = cmp.Or(x, g.whyNotSynchronized(r, g.Primary.Lists(r.Name)))
-		}
-	}
-
-	return x
+// isVoter reports whether the primary's configuration has the replica as a synchronous replica or a witness. Only those
+// vote on a change of the configuration.
+func (g Group) isVoter(replica *ag.Replica) bool {
+	configured := g.Primary.Lists(replica.Name)
+	return configured != nil && configured.Mode != ag.ModeAsynchronous
 }
 
-func (g Group) whyNoQuorum() Removal {
-	p := g.Primary
-
-	voters := 0
-	votes := 0
+// waitForStayingReplicas returns the wait for the first synchronous secondary that stays and is not synchronized.
+func (g Group) waitForStayingReplicas() Removal {
 	for i := range g.Snapshot.Replicas {
-		r := &g.Snapshot.Replicas[i]
-		if c := p.Lists(r.Name); c != nil && c.Mode != ag.ModeAsynchronous {
-			voters++
-
-			if r == p || isUp(r) {
-				votes++
-			}
+		replica := &g.Snapshot.Replicas[i]
+		if replica == g.Primary || g.Policy.Leaves(replica.Name) || replica.Mode != ag.ModeSynchronous {
+			continue
 		}
-	}
 
-	if g.Policy.External && voters > 2 && votes <= voters/2 {
-		return blockedRemoval("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
-			voters/2+1, voters, votes, g.Policy.Commands().Status())
+		if obstacle := g.whyNotSynchronized(replica, g.Primary.Lists(replica.Name)); obstacle.Text != "" {
+			return obstacle
+		}
 	}
 
 	return Removal{}
 }
 
-// whyNotSynchronized returns why a synchronous replica that stays cannot be relied on yet. c is its entry in the
-// primary's configuration.
-func (g Group) whyNotSynchronized(r *ag.Replica, c *ag.ConfiguredReplica) Removal {
+// whyNoQuorum returns a block if a group with a Lease and more than two voters has no majority of them up. A change of
+// the configuration needs that majority.
+func (g Group) whyNoQuorum() Removal {
+	voters := 0
+	votersUp := 0
+	for i := range g.Snapshot.Replicas {
+		replica := &g.Snapshot.Replicas[i]
+		if !g.isVoter(replica) {
+			continue
+		}
+
+		voters++
+
+		if replica == g.Primary || isUp(replica) {
+			votersUp++
+		}
+	}
+
+	majority := voters/2 + 1
+	if g.Policy.External && voters > 2 && votersUp < majority {
+		return blockedRemoval("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
+			majority, voters, votersUp, g.Policy.Commands().Status())
+	}
+
+	return Removal{}
+}
+
+// whyNotSynchronized returns why a synchronous replica that stays cannot be relied on yet. configured is its entry in
+// the primary's configuration, or nil.
+func (g Group) whyNotSynchronized(replica *ag.Replica, configured *ag.ConfiguredReplica) Removal {
 	switch {
-	case r.Fenced:
+	case replica.Fenced:
 		return blockedRemoval("%s stays in the group and is fenced. To continue: %s",
-			r.Name, g.Policy.Commands().Unfence(r.Name))
-	case !isUp(r):
-		return blockedRemoval("waiting for %s, which stays in the group, to respond and to connect to the primary", r.Name)
-	case c == nil || c.Mode != ag.ModeSynchronous || !g.areAllCopiesIn(r, ag.SyncSynchronized):
-		return Removal{Text: "waiting for " + r.Name + " to catch up"}
+			replica.Name, g.Policy.Commands().Unfence(replica.Name))
+	case !isUp(replica):
+		return blockedRemoval("waiting for %s, which stays in the group, to respond and to connect to the primary",
+			replica.Name)
+	case configured == nil || configured.Mode != ag.ModeSynchronous || !g.areAllCopiesIn(replica, ag.SyncSynchronized):
+		return Removal{Text: "waiting for " + replica.Name + " to catch up"}
 	}
 
 	return Removal{}
