@@ -9,54 +9,63 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Responds reports whether the server can be asked about its certificates, and told of others.
-func Responds(r *ag.Replica) bool {
-	return r.Local.Reach == ag.ReachOK && r.Local.EndpointCertificate != ""
+// Responds reports whether the server responds and has an endpoint certificate, so that it can take part in a rotation.
+func Responds(replica *ag.Replica) bool {
+	return replica.Local.Reach == ag.ReachOK && replica.Local.EndpointCertificate != ""
 }
 
-// Servers identifies the runs of the servers that respond. A certificate that was prepared for other runs
-// is prepared again.
-func Servers(s ag.Snapshot) string {
+// Servers returns a text that identifies the present runs of the servers that respond. If the text changes after a
+// certificate was prepared, a server may not trust that certificate, so it is prepared again.
+func Servers(snapshot ag.Snapshot) string {
 	var runs []string
-	for i := range s.Replicas {
-		if r := &s.Replicas[i]; Responds(r) {
-			runs = append(runs, r.Name+"/"+r.Manager.Nonce)
+	for i := range snapshot.Replicas {
+		if replica := &snapshot.Replicas[i]; Responds(replica) {
+			runs = append(runs, replica.Name+"/"+replica.Manager.Nonce)
 		}
 	}
 
 	return strings.Join(runs, " ")
 }
 
-func isConnected(r *ag.Replica) bool { return r.Remote != nil && r.Remote.Connected }
+func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
 
-func isSynchronized(r *ag.Replica) bool {
-	return isConnected(r) &&
-		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Sync != ag.SyncSynchronized })
+// isSynchronized reports whether the primary is connected to the replica, and shows all its copies as synchronized.
+func isSynchronized(replica *ag.Replica) bool {
+	isBehind := func(db ag.Database) bool { return db.Sync != ag.SyncSynchronized }
+	return isConnected(replica) && !slices.ContainsFunc(replica.Remote.Databases, isBehind)
 }
 
-// stablePrimary returns the only primary, or nil during a role change or a suspicion.
+// stablePrimary returns the only primary. It returns nil during a role change, while the primary is suspected of having
+// failed, and if the primary does not hold the Lease of a group that has one.
 func (in Input) stablePrimary() *ag.Replica {
-	names := in.Snapshot.Primaries()
-	if len(names) != 1 ||
-		in.Authority.Operation != nil ||
-		in.Memory.PrimaryFailure != nil ||
-		(in.Policy.External && names[0] != in.Authority.Holder.Replica) {
+	primaries := in.Snapshot.Primaries()
+	if len(primaries) != 1 || in.isRoleChangePending() {
 		return nil
 	}
 
-	return in.Snapshot.Find(names[0])
+	if in.Policy.External && primaries[0] != in.Authority.Holder.Replica {
+		return nil
+	}
+
+	return in.Snapshot.Find(primaries[0])
 }
 
-// respondingSecondaries returns the replicas that respond, without the primary, the highest ordinal first.
+// isRoleChangePending reports whether an operation is in progress, or the primary is suspected of having failed.
+func (in Input) isRoleChangePending() bool {
+	return in.Authority.Operation != nil || in.Memory.PrimaryFailure != nil
+}
+
+// respondingSecondaries returns the replicas that respond and are not PRIMARY, the highest ordinal first.
 func (in Input) respondingSecondaries() []*ag.Replica {
-	var all []*ag.Replica
+	var secondaries []*ag.Replica
 	for i := range slices.Backward(in.Snapshot.Replicas) {
-		if r := &in.Snapshot.Replicas[i]; Responds(r) && r.Local.Role != ag.RolePrimary {
-			all = append(all, r)
+		replica := &in.Snapshot.Replicas[i]
+		if Responds(replica) && replica.Local.Role != ag.RolePrimary {
+			secondaries = append(secondaries, replica)
 		}
 	}
 
-	return all
+	return secondaries
 }
 
 // replicasDueForRenewal returns the replicas whose certificates are due, the primary last.
@@ -66,40 +75,34 @@ func (in Input) replicasDueForRenewal() []*ag.Replica {
 		all = append(all, in.Snapshot.Find(name))
 	}
 
-	return slices.DeleteFunc(all, func(r *ag.Replica) bool {
-		return !Due(r.Local.EndpointCertificate, r.Name, r.Local.EndpointCertExpiry, in.Policy, in.Now)
+	return slices.DeleteFunc(all, func(replica *ag.Replica) bool {
+		return !Due(
+			replica.Local.EndpointCertificate, replica.Name, replica.Local.EndpointCertExpiry, in.Policy, in.Now,
+		)
 	})
 }
 
-func (in Input) isRenewalUrgent(r *ag.Replica) bool {
-	return !r.Local.EndpointCertExpiry.IsZero() && r.Local.EndpointCertExpiry.Sub(in.Now) < urgentBeforeExpiry
+// isRenewalUrgent reports whether the replica's certificate expires so soon that its renewal no longer waits for a
+// healthy group.
+func (in Input) isRenewalUrgent(replica *ag.Replica) bool {
+	expiry := replica.Local.EndpointCertExpiry
+	return !expiry.IsZero() && expiry.Sub(in.Now) < urgentBeforeExpiry
 }
 
-func (in Input) isCertificateExpired(r *ag.Replica) bool {
-	return !r.Local.EndpointCertExpiry.IsZero() && !r.Local.EndpointCertExpiry.After(in.Now)
+func (in Input) isCertificateExpired(replica *ag.Replica) bool {
+	expiry := replica.Local.EndpointCertExpiry
+	return !expiry.IsZero() && !expiry.After(in.Now)
 }
 
-// whyGroupNotReady returns what the group lacks for planned work, or "".
+// whyGroupNotReady returns why the group is not healthy and idle enough for planned work, or "".
 func (in Input) whyGroupNotReady() string {
 	if in.stablePrimary() == nil {
 		return "waiting for a primary"
 	}
 
 	for i := range in.Snapshot.Replicas {
-		r := &in.Snapshot.Replicas[i]
-		switch {
-		case r.Fenced:
-			return fmt.Sprintf("waiting for %s, which is fenced: %s", r.Name, in.Policy.Commands().Unfence(r.Name))
-		case !Responds(r) || r.Manager.Reach != ag.ReachOK:
-			return "waiting for " + r.Name + " to respond"
-		case r.Pod.Terminating || r.Manager.Server == ag.ServerStopping:
-			return "waiting for " + r.Name + " to restart"
-		case r.Local.Role == ag.RolePrimary:
-		case !isConnected(r) || in.Memory.Recovery(r.Name) != nil:
-			return "waiting for " + r.Name + " to follow the primary"
-		case r.Remote.Seeding ||
-			(r.Mode == ag.ModeSynchronous && (!isSynchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
-			return "waiting for " + r.Name + " to catch up"
+		if why := in.whyReplicaNotReady(&in.Snapshot.Replicas[i]); why != "" {
+			return why
 		}
 	}
 
@@ -110,12 +113,36 @@ func (in Input) whyGroupNotReady() string {
 	return ""
 }
 
-// whyManagerTooOld names an instance manager that keeps a secondary from stepping aside, with the remedy, or returns "".
+// whyReplicaNotReady returns why planned work on the group must wait for this replica, or "".
+func (in Input) whyReplicaNotReady(replica *ag.Replica) string {
+	switch {
+	case replica.Fenced:
+		return fmt.Sprintf("waiting for %s, which is fenced: %s",
+			replica.Name, in.Policy.Commands().Unfence(replica.Name))
+	case !Responds(replica) || replica.Manager.Reach != ag.ReachOK:
+		return "waiting for " + replica.Name + " to respond"
+	case replica.Pod.Terminating || replica.Manager.Server == ag.ServerStopping:
+		return "waiting for " + replica.Name + " to restart"
+	case replica.Local.Role == ag.RolePrimary:
+		return ""
+	case !isConnected(replica) || in.Memory.Recovery(replica.Name) != nil:
+		return "waiting for " + replica.Name + " to follow the primary"
+	}
+
+	isBehind := !isSynchronized(replica) || slices.Contains(in.Authority.Stale, replica.Name)
+	if replica.Remote.Seeding || (replica.Mode == ag.ModeSynchronous && isBehind) {
+		return "waiting for " + replica.Name + " to catch up"
+	}
+
+	return ""
+}
+
+// whyManagerTooOld returns a message, with the remedy, if an instance manager is too old to let a secondary step aside
+// for a reconnect. Otherwise it returns "".
 func (in Input) whyManagerTooOld() string {
 	for i := range in.Snapshot.Replicas {
-		if message, hint := ag.OlderManager(
-			&in.Snapshot.Replicas[i], ag.LevelDayTwo, in.Policy.Commands(),
-		); message != "" {
+		message, hint := ag.OlderManager(&in.Snapshot.Replicas[i], ag.LevelDayTwo, in.Policy.Commands())
+		if message != "" {
 			return message + ", so commits must wait during a reconnect. To continue: " + hint
 		}
 	}
@@ -123,33 +150,42 @@ func (in Input) whyManagerTooOld() string {
 	return ""
 }
 
-// countSpareSecondaries returns the number of synchronized secondaries, without one, beyond those that commits need.
-func (in Input) countSpareSecondaries(primary *ag.Replica, without string) int32 {
-	n := -primary.Local.RequiredToCommit
-	for _, r := range in.respondingSecondaries() {
-		if r.Name != without && r.Mode == ag.ModeSynchronous && isSynchronized(r) {
-			n++
+// countSpareSecondaries returns how many more secondaries are synchronized than commits need, without counting the one
+// named except. A negative result means that commits are blocked.
+func (in Input) countSpareSecondaries(primary *ag.Replica, except string) int32 {
+	var synchronized int32
+	for _, secondary := range in.respondingSecondaries() {
+		if secondary.Name != except && secondary.Mode == ag.ModeSynchronous && isSynchronized(secondary) {
+			synchronized++
 		}
 	}
 
-	return n
+	return synchronized - primary.Local.RequiredToCommit
 }
 
-// canStepAside reports whether commits wait for the secondary, and the primary can continue without it. A group without
-// a Lease has no keeper that could allow it.
-func (in Input) canStepAside(primary, r *ag.Replica) bool {
-	return in.Policy.External && r.Mode == ag.ModeSynchronous && (!in.Policy.Required || in.countSpareSecondaries(primary, r.Name) >= 0)
+// canStepAside reports whether commits wait for the secondary, and the primary may continue without it for a while. In
+// a group without a Lease, no instance manager maintains the commit rule, so none can allow that.
+func (in Input) canStepAside(primary, secondary *ag.Replica) bool {
+	if !in.Policy.External || secondary.Mode != ag.ModeSynchronous {
+		return false
+	}
+
+	// If the policy insists on the required secondaries, the other secondaries must be enough.
+	return !in.Policy.Required || in.countSpareSecondaries(primary, secondary.Name) >= 0
 }
 
-// chooseTestSecondary returns the secondary whose reconnect tests the certificate of r: r itself, or for the primary one that no
-// commit waits for, if there is one. It returns nil if none is connected.
-func (in Input) chooseTestSecondary(primary, r *ag.Replica) *ag.Replica {
+// chooseTestSecondary returns the connected secondary whose reconnect tests the certificate of the replica renewing, or
+// nil. A secondary tests its own certificate. For the primary's, a secondary that no commit waits for is preferred.
+func (in Input) chooseTestSecondary(primary, renewing *ag.Replica) *ag.Replica {
 	var best *ag.Replica
-	for _, x := range in.respondingSecondaries() {
-		if isConnected(x) &&
-			(r == primary || r == x) &&
-			(best == nil || (best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous)) {
-			best = x
+	for _, secondary := range in.respondingSecondaries() {
+		usesCertificate := renewing == primary || renewing == secondary
+		if !isConnected(secondary) || !usesCertificate {
+			continue
+		}
+
+		if best == nil || (best.Mode == ag.ModeSynchronous && secondary.Mode != ag.ModeSynchronous) {
+			best = secondary
 		}
 	}
 
@@ -157,11 +193,11 @@ func (in Input) chooseTestSecondary(primary, r *ag.Replica) *ag.Replica {
 }
 
 // connectError returns the primary's reason why a secondary is not connected.
-func connectError(r *ag.Replica) string {
-	if r.Remote == nil || r.Remote.LastConnectError == 0 {
+func connectError(replica *ag.Replica) string {
+	if replica.Remote == nil || replica.Remote.LastConnectError == 0 {
 		return "SQL Server reports no error"
 	}
 
-	return fmt.Sprintf("error %d, %s", r.Remote.LastConnectError,
-		cmp.Or(strings.TrimRight(r.Remote.LastConnectText, ". "), "no text"))
+	return fmt.Sprintf("error %d, %s", replica.Remote.LastConnectError,
+		cmp.Or(strings.TrimRight(replica.Remote.LastConnectText, ". "), "no text"))
 }

@@ -17,7 +17,8 @@ const (
 	day = 24 * time.Hour
 	// RenewAhead is how long before its expiry a certificate is replaced.
 	RenewAhead = 90 * day
-	// urgentBeforeExpiry is how long before its expiry a certificate no longer waits for replicas that are down or behind.
+	// urgentBeforeExpiry is how long before its expiry a certificate no longer waits for replicas that
+	// are down or behind.
 	urgentBeforeExpiry = 7 * day
 )
 
@@ -26,21 +27,26 @@ func Name(server string, created time.Time) string {
 	return fmt.Sprintf("%s%s_%d", Prefix, server, created.Unix())
 }
 
-// Created returns when the server created the certificate of this name. It reports false for any other name.
+// Created returns when the server created the certificate of this name. It reports false if the name is not one that
+// [Name] returns for that server.
 func Created(name, server string) (time.Time, bool) {
-	digits, ok := strings.CutPrefix(strings.ToLower(name), strings.ToLower(Prefix+server+"_"))
+	digits, hasPrefix := strings.CutPrefix(strings.ToLower(name), strings.ToLower(Prefix+server+"_"))
+
 	seconds, err := strconv.ParseUint(digits, 10, 40)
-	if !ok || err != nil {
+	if !hasPrefix || err != nil {
 		return time.Time{}, false
 	}
 
 	return time.Unix(int64(seconds), 0).UTC(), true //nolint:gosec // 40 bits
 }
 
-// Due reports whether a certificate of the server must be replaced. One that the operator has not created never is.
-func Due(name, server string, expiry time.Time, p ag.Policy, now time.Time) bool {
-	created, ours := Created(name, server)
-	return ours && (created.Before(p.RotateBefore) || (!expiry.IsZero() && expiry.Sub(now) < RenewAhead))
+// Due reports whether a certificate of the server must be replaced, on request or because it expires soon. A
+// certificate that the operator has not created is never due.
+func Due(name, server string, expiry time.Time, policy ag.Policy, now time.Time) bool {
+	created, isOurs := Created(name, server)
+	expiresSoon := !expiry.IsZero() && expiry.Sub(now) < RenewAhead
+
+	return isOurs && (created.Before(policy.RotateBefore) || expiresSoon)
 }
 
 // Stored is a certificate with its private key on a server.
@@ -49,38 +55,44 @@ type Stored struct {
 	Expiry time.Time
 }
 
-// Successor returns the name of the certificate that replaces the one in use. That is one which an earlier attempt has
-// left, if it is fit. A new name is later than the request and the present name, even if the clock is behind.
-func Successor(r *ag.Replica, stored []Stored, p ag.Policy, now time.Time) string {
-	present, _ := Created(r.Local.EndpointCertificate, r.Name)
-	at := now
-	for _, c := range stored {
-		created, ours := Created(c.Name, r.Name)
-		if ours && created.After(present) && !Due(c.Name, r.Name, c.Expiry, p, now) {
-			return c.Name
+// Successor returns the name of the certificate that replaces the one in use on a replica. It reuses a stored
+// certificate that an earlier attempt has left, unless that one is due itself. The time in a new name is after that of
+// every stored certificate, and not before the request for the rotation, even if the clock is behind.
+func Successor(replica *ag.Replica, stored []Stored, policy ag.Policy, now time.Time) string {
+	inUseCreated, _ := Created(replica.Local.EndpointCertificate, replica.Name)
+
+	timeInName := now
+	for _, certificate := range stored {
+		created, isOurs := Created(certificate.Name, replica.Name)
+		if !isOurs {
+			continue
 		}
 
-		if ours && created.Unix() >= at.Unix() {
-			at = created.Add(time.Second)
+		if created.After(inUseCreated) && !Due(certificate.Name, replica.Name, certificate.Expiry, policy, now) {
+			return certificate.Name
+		}
+
+		if created.Unix() >= timeInName.Unix() {
+			timeInName = created.Add(time.Second)
 		}
 	}
 
-	if at.Before(p.RotateBefore) {
-		at = p.RotateBefore
+	if timeInName.Before(policy.RotateBefore) {
+		timeInName = policy.RotateBefore
 	}
 
-	return Name(r.Name, at)
+	return Name(replica.Name, timeInName)
 }
 
-// Obsolete reports whether a replica created the certificate up to a time, and offers another one now. The time
-// protects the certificate of a replica that was rebuilt after the snapshot.
-func Obsolete(name string, s ag.Snapshot, upTo time.Time) bool {
-	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if created, ok := Created(name, r.Name); ok {
+// Obsolete reports whether a replica created the named certificate no later than upTo, and offers another one now. The
+// time limit protects the certificate of a replica that was rebuilt after the snapshot.
+func Obsolete(name string, snapshot ag.Snapshot, upTo time.Time) bool {
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
+		if created, ok := Created(name, replica.Name); ok {
 			return !created.After(upTo) &&
-				r.Local.EndpointCertificate != "" &&
-				!strings.EqualFold(name, r.Local.EndpointCertificate)
+				replica.Local.EndpointCertificate != "" &&
+				!strings.EqualFold(name, replica.Local.EndpointCertificate)
 		}
 	}
 

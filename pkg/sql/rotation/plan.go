@@ -57,7 +57,7 @@ type planner struct {
 	plan Plan
 }
 
-// Next returns the plan of one pass. At rest it has no step and changes nothing.
+// Next returns the plan of one pass. If no rotation is due or in progress, the plan has no step and changes nothing.
 func Next(in Input) Plan {
 	p := &planner{Input: in, plan: Plan{Rotation: in.Memory.Rotation, Seen: in.Seen}}
 	if in.Ended != nil {
@@ -71,8 +71,11 @@ func Next(in Input) Plan {
 		p.setProgress("the group is paused: %s", in.Policy.Commands().Resume())
 	case in.Now.Before(p.plan.Seen.retryAt):
 		p.setProgress("%s", p.plan.Seen.lastError)
-	case !p.continueTrial():
-		p.renewNextCertificate()
+	default:
+		trialInProgress := p.continueTrial()
+		if !trialInProgress {
+			p.renewNextCertificate()
+		}
 	}
 
 	p.listPending()
@@ -84,29 +87,33 @@ func (p *planner) setProgress(format string, args ...any) {
 	p.plan.Progress.Doing = fmt.Sprintf(format, args...)
 }
 
-func (p *planner) takeStep(s Step) {
-	p.plan.Step = &s
-	p.setProgress("%s", s)
+// takeStep makes step the step of the plan, and reports it as the progress.
+func (p *planner) takeStep(step Step) {
+	p.plan.Step = &step
+	p.setProgress("%s", step)
 }
 
+// listPending adds the replicas to the progress whose certificates are unknown, being tested, or due.
 func (p *planner) listPending() {
 	p.plan.Progress.Known = true
+
 	due := p.replicasDueForRenewal()
 	for i := range p.Snapshot.Replicas {
-		r := &p.Snapshot.Replicas[i]
-		if !Responds(r) || r.Name == p.plan.Rotation.Trial.Replica || slices.Contains(due, r) {
-			p.plan.Progress.Pending = append(p.plan.Progress.Pending, r.Name)
+		replica := &p.Snapshot.Replicas[i]
+		if !Responds(replica) || replica.Name == p.plan.Rotation.Trial.Replica || slices.Contains(due, replica) {
+			p.plan.Progress.Pending = append(p.plan.Progress.Pending, replica.Name)
 		}
 	}
 }
 
-// isPausedAfterFailure reports whether the last failure is too recent for another attempt. A later request ends the pause.
+// isPausedAfterFailure reports whether the last failure is too recent for another attempt. A request for a rotation
+// that is later than the failure ends the pause.
 func (p *planner) isPausedAfterFailure() bool {
-	failed := p.plan.Rotation.FailedAt
-	return !failed.IsZero() && !failed.Before(p.Policy.RotateBefore) && p.Now.Sub(failed) < RetryAfter
+	failedAt := p.plan.Rotation.FailedAt
+	return !failedAt.IsZero() && !failedAt.Before(p.Policy.RotateBefore) && p.Now.Sub(failedAt) < RetryAfter
 }
 
-// renewNextCertificate takes the next step for the first certificate that is due, or finishes the rotation.
+// renewNextCertificate takes the next step for the most pressing certificate that is due, or finishes the rotation.
 func (p *planner) renewNextCertificate() {
 	due := p.replicasDueForRenewal()
 	if p.isPausedAfterFailure() {
@@ -119,76 +126,103 @@ func (p *planner) renewNextCertificate() {
 		return
 	}
 
+	// There will be old certificates to drop, and the wait before that starts over.
 	p.plan.Rotation.Leftovers = true
-
 	p.plan.Rotation.ConnectedAt = time.Time{}
-	r := due[0]
-	if i := slices.IndexFunc(due, p.isCertificateExpired); i >= 0 {
-		r = due[i]
-	} else if i := slices.IndexFunc(due, p.isRenewalUrgent); i >= 0 {
-		r = due[i]
-	}
 
-	if why := p.whyNotRenewNow(r); why != "" {
+	replica := p.chooseMostPressing(due)
+	if why := p.whyNotRenewNow(replica); why != "" {
 		p.setProgress("%s", why)
 		return
 	}
 
-	if ready := p.plan.Seen.prepared; ready.replica != r.Name ||
-		ready.servers != Servers(p.Snapshot) ||
-		!ready.rotateBefore.Equal(p.Policy.RotateBefore) {
-		p.takeStep(Step{Kind: Prepare, Replica: r.Name, servers: Servers(p.Snapshot), rotateBefore: p.Policy.RotateBefore})
+	prepared := p.plan.Seen.prepared
+	servers := Servers(p.Snapshot)
+
+	isPrepared := prepared.replica == replica.Name &&
+		prepared.servers == servers &&
+		prepared.rotateBefore.Equal(p.Policy.RotateBefore)
+	if !isPrepared {
+		p.takeStep(Step{Kind: Prepare, Replica: replica.Name, servers: servers, rotateBefore: p.Policy.RotateBefore})
 		return
 	}
 
-	p.changeCertificate(r, p.plan.Seen.prepared.certificate)
+	p.changeCertificate(replica, prepared.certificate)
 }
 
-// whyNotRenewNow returns why the certificate of r is not changed now, or "".
-func (p *planner) whyNotRenewNow(r *ag.Replica) string {
+// chooseMostPressing returns the first replica whose certificate has expired, or else the first urgent one, or else the
+// first of all. due must not be empty.
+func (p *planner) chooseMostPressing(due []*ag.Replica) *ag.Replica {
+	if i := slices.IndexFunc(due, p.isCertificateExpired); i >= 0 {
+		return due[i]
+	}
+
+	if i := slices.IndexFunc(due, p.isRenewalUrgent); i >= 0 {
+		return due[i]
+	}
+
+	return due[0]
+}
+
+// whyNotRenewNow returns why the replica's certificate must not be changed now, or "". The closer the expiry, the less
+// the renewal waits for.
+func (p *planner) whyNotRenewNow(replica *ag.Replica) string {
 	switch {
-	case p.isCertificateExpired(r): // no handshake succeeds, and a failover may be waiting for one
-		return ""
-	case p.isRenewalUrgent(r) && (p.Authority.Operation != nil || p.Memory.PrimaryFailure != nil):
+	case p.isCertificateExpired(replica):
+		return "" // No handshake succeeds any more, and a failover may be waiting for one.
+	case p.isRenewalUrgent(replica) && p.isRoleChangePending():
 		return "waiting for a primary"
-	case p.isRenewalUrgent(r):
+	case p.isRenewalUrgent(replica):
 		return ""
 	}
 
-	why := p.whyGroupNotReady()
-	if why == "" &&
-		slices.ContainsFunc(p.respondingSecondaries(), func(x *ag.Replica) bool { return p.canStepAside(p.stablePrimary(), x) }) {
-		why = p.whyManagerTooOld()
+	if why := p.whyGroupNotReady(); why != "" {
+		return why
 	}
 
-	return why
+	// If stepping aside would keep commits flowing, the renewal waits for instance managers that support it.
+	couldStepAside := func(secondary *ag.Replica) bool { return p.canStepAside(p.stablePrimary(), secondary) }
+	if slices.ContainsFunc(p.respondingSecondaries(), couldStepAside) {
+		return p.whyManagerTooOld()
+	}
+
+	return ""
 }
 
-// changeCertificate makes the endpoint of r offer a certificate that all others trust.
-func (p *planner) changeCertificate(r *ag.Replica, certificate string) {
+// changeCertificate makes the replica's endpoint offer a certificate that all other servers trust. If a connection can
+// test the certificate, this begins a trial.
+func (p *planner) changeCertificate(replica *ag.Replica, certificate string) {
 	p.plan.Seen = Seen{consecutiveErrors: p.plan.Seen.consecutiveErrors}
-
 	p.plan.Rotation.Trial = ag.Trial{}
+
+	offer := Step{Kind: Offer, Replica: replica.Name, Certificate: certificate}
+
 	primary := p.stablePrimary()
-	if primary == nil || p.isCertificateExpired(r) || p.chooseTestSecondary(primary, r) == nil {
-		// No connection can test the certificate, or there is none to return to.
-		p.takeStep(Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
+	if primary == nil || p.isCertificateExpired(replica) || p.chooseTestSecondary(primary, replica) == nil {
+		// No connection can test the new certificate, or there is no valid certificate to return to.
+		p.takeStep(offer)
 		return
 	}
 
 	p.plan.Rotation.FailedAt = time.Time{}
-
 	p.plan.Rotation.Error = ""
-	p.plan.Rotation.Trial = ag.Trial{Replica: r.Name, Certificate: certificate, Previous: r.Local.EndpointCertificate}
-	if r == primary {
-		p.takeDisruptiveStep("", Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
+	p.plan.Rotation.Trial = ag.Trial{
+		Replica:     replica.Name,
+		Certificate: certificate,
+		Previous:    replica.Local.EndpointCertificate,
+	}
+
+	if replica == primary {
+		// The primary's endpoint is not restarted. A secondary reconnects in a later pass.
+		p.takeDisruptiveStep("", offer)
 		return
 	}
 
-	p.reconnectSecondary(primary, r, certificate)
+	p.reconnectSecondary(primary, replica, certificate)
 }
 
-// finishRotation drops the certificates that no endpoint has used for a day.
+// finishRotation notes when the whole group was first healthy with its new certificates, and drops the old certificates
+// a day later. It does nothing if no rotation is in progress.
 func (p *planner) finishRotation() {
 	rotation := &p.plan.Rotation
 	if *rotation == (ag.Rotation{}) {

@@ -28,12 +28,13 @@ type Step struct {
 	Kind        Kind
 	Replica     string
 	Certificate string
-	// Aside is true if the instance manager reconnects, after it has stepped aside.
+	// Aside is true if the secondary's instance manager does the reconnect, after it has asked the primary to stop
+	// waiting for this secondary.
 	Aside bool
-	// UpTo is the time for [Obsolete].
+	// UpTo is the latest creation time of a certificate that Drop removes. See [Obsolete].
 	UpTo time.Time
 
-	// servers and request are what a certificate is prepared for.
+	// servers and rotateBefore are the servers' runs and the request for which Prepare prepares a certificate.
 	servers      string
 	rotateBefore time.Time
 }
@@ -64,69 +65,81 @@ type Outcome struct {
 	Err         *ag.Error
 }
 
-// Seen is what one process knows besides the stored state. Without it, a step is repeated or a wait begins again.
+// Seen is what one process remembers between passes, besides the stored state. If it is lost, a step is repeated or a
+// wait starts over.
 type Seen struct {
 	prepared preparedCertificate
-	// reconnectedAt is when the trial's reconnect was done, and downSince since when its connection is down.
-	reconnectedAt, downSince time.Time
-	// consecutiveErrors counts consecutive steps that have failed. None begins before retryAt.
+	// reconnectedAt is when the trial's reconnect was done.
+	reconnectedAt time.Time
+	// downSince is when the trial's connection was first seen to be down.
+	downSince time.Time
+	// consecutiveErrors counts the steps that have failed in a row. No step begins before retryAt.
 	consecutiveErrors int
 	retryAt           time.Time
 	lastError         string
 }
 
-// preparedCertificate is a certificate that these servers trust.
+// preparedCertificate is a new certificate of a replica that the other servers trust already.
 type preparedCertificate struct {
-	replica, certificate, servers string
-	rotateBefore                  time.Time
+	replica, certificate string
+	// servers is the result of [Servers], and rotateBefore the policy's request, at the time of the preparation.
+	servers      string
+	rotateBefore time.Time
 }
 
 const (
-	// maxErrors is how many steps can fail before the attempt counts as failed, and errorPause the pause after each.
-	maxErrors  = 5
+	// maxErrors is the number of consecutive failed steps at which the attempt counts as failed.
+	maxErrors = 5
+	// errorPause follows each failed step.
 	errorPause = 5 * time.Second
 )
 
-// recordOutcome takes in the result of a step.
-func (p *planner) recordOutcome(o Outcome) {
-	seen := &p.plan.Seen
-	if o.Err != nil {
-		p.recordError(o)
+// recordOutcome updates the plan's state with the result of the step that has ended.
+func (p *planner) recordOutcome(outcome Outcome) {
+	if outcome.Err != nil {
+		p.recordError(outcome)
 		return
 	}
 
-	if o.Step.Kind == Prepare {
+	seen := &p.plan.Seen
+	if outcome.Step.Kind == Prepare {
 		// This does not reset the errors: the step after it may be the one that keeps failing.
 		seen.prepared = preparedCertificate{
-			replica:      o.Step.Replica,
-			certificate:  o.Certificate,
-			servers:      o.Step.servers,
-			rotateBefore: o.Step.rotateBefore,
+			replica:      outcome.Step.Replica,
+			certificate:  outcome.Certificate,
+			servers:      outcome.Step.servers,
+			rotateBefore: outcome.Step.rotateBefore,
 		}
 
 		return
 	}
 
 	seen.consecutiveErrors = 0
-	switch o.Step.Kind {
+
+	switch outcome.Step.Kind {
 	case Reconnect:
 		seen.reconnectedAt = p.Now
 	case Drop:
-		p.plan.Rotation, *seen = ag.Rotation{}, Seen{}
+		// The rotation is complete.
+		p.plan.Rotation = ag.Rotation{}
+		p.plan.Seen = Seen{}
 	case Prepare, Offer, FallBack:
 	}
 }
 
-func (p *planner) recordError(o Outcome) {
+// recordError schedules a retry after a failed step. After maxErrors failures in a row, it marks the whole attempt as
+// failed. The return to the old certificate is retried without a limit.
+func (p *planner) recordError(outcome Outcome) {
 	seen := &p.plan.Seen
-
 	seen.consecutiveErrors++
-	seen.retryAt, seen.lastError = p.Now.Add(errorPause), fmt.Sprintf("%s has failed: %s", o.Step, o.Err.Error())
-	if seen.consecutiveErrors < maxErrors || o.Step.Kind == FallBack {
+	seen.retryAt = p.Now.Add(errorPause)
+	seen.lastError = fmt.Sprintf("%s has failed: %s", outcome.Step, outcome.Err.Error())
+
+	if seen.consecutiveErrors < maxErrors || outcome.Step.Kind == FallBack {
 		return
 	}
 
 	p.plan.Rotation.FailedAt = p.Now
 	p.plan.Rotation.Error = seen.lastError
-	*seen = Seen{}
+	p.plan.Seen = Seen{}
 }

@@ -14,115 +14,134 @@ const (
 	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the
 	// session timeout of 10 s, for which the primary may report the old one.
 	proofTime = 12 * time.Second
-	// reconnectTimeout is how long a connection may stay down before the old certificate returns, and reconnectTimeoutWhileBlocked the same
-	// while commits are blocked.
-	reconnectTimeout             = 60 * time.Second
+	// reconnectTimeout is how long a connection may stay down before the old certificate is restored.
+	reconnectTimeout = 60 * time.Second
+	// reconnectTimeoutWhileBlocked applies instead while commits are blocked.
 	reconnectTimeoutWhileBlocked = 15 * time.Second
 )
 
-// continueTrial continues the test of a new certificate. It reports false if there is none, so that the next one can begin.
+// continueTrial continues the test of a new certificate, and reports whether that test is still in progress. If it is
+// not, the renewal of the next certificate can begin.
 func (p *planner) continueTrial() bool {
-	t := p.plan.Rotation.Trial
-	r := p.Snapshot.Find(t.Replica)
+	trial := p.plan.Rotation.Trial
+	hasFailed := !p.plan.Rotation.FailedAt.IsZero()
+
+	renewing := p.Snapshot.Find(trial.Replica)
 	switch {
-	case r == nil:
-		return p.endTrial()
-	case Responds(r) && !strings.EqualFold(r.Local.EndpointCertificate, t.Certificate):
-		// The old certificate is back, or the change has not happened. In the second case an instance
-		// manager may still be at it.
-		if p.plan.Rotation.FailedAt.IsZero() &&
-			t.Running(p.Authority.Epoch, p.Now) &&
-			p.Now.Sub(t.StartedAt) < proofTime {
-			p.setProgress("waiting for %s to change its certificate", r.Name)
+	case renewing == nil:
+		p.endTrial()
+		return false
+	case Responds(renewing) && !strings.EqualFold(renewing.Local.EndpointCertificate, trial.Certificate):
+		// Either the old certificate was restored, or the change has not happened. Shortly after the start of the
+		// trial, an instance manager may still be making the change.
+		hasJustStarted := trial.Running(p.Authority.Epoch, p.Now) && p.Now.Sub(trial.StartedAt) < proofTime
+		if !hasFailed && hasJustStarted {
+			p.setProgress("waiting for %s to change its certificate", renewing.Name)
 			return true
 		}
 
-		return p.endTrial()
-	case !Responds(r) || p.stablePrimary() == nil:
+		p.endTrial()
+
+		return false
+	case !Responds(renewing) || p.stablePrimary() == nil:
 		p.plan.Seen.downSince = time.Time{}
 		p.setProgress("%s", p.whyGroupNotReady())
 
 		return p.holdUnlessUrgent()
-	case !p.plan.Rotation.FailedAt.IsZero():
-		p.restoreOldCertificate(r)
+	case hasFailed:
+		p.restoreOldCertificate(renewing)
 		return true
 	}
 
-	return p.evaluateTrial(p.stablePrimary(), r)
+	return p.evaluateTrial(p.stablePrimary(), renewing)
 }
 
-func (p *planner) endTrial() bool {
+func (p *planner) endTrial() {
 	p.plan.Rotation.Trial = ag.Trial{}
 	p.plan.Seen.reconnectedAt = time.Time{}
 	p.plan.Seen.downSince = time.Time{}
-
-	return false
 }
 
-// holdUnlessUrgent keeps a trial that cannot continue, unless another certificate cannot wait for it.
+// holdUnlessUrgent keeps a trial that cannot continue now, or ends it if the renewal of another certificate is urgent.
+// It reports whether the trial is still in progress.
 func (p *planner) holdUnlessUrgent() bool {
-	return !slices.ContainsFunc(p.replicasDueForRenewal(), p.isRenewalUrgent) || p.endTrial()
-}
-
-// evaluateTrial decides on the certificate that the endpoint of r now offers.
-func (p *planner) evaluateTrial(primary, r *ag.Replica) bool {
-	seen := &p.plan.Seen
-	if p.plan.Rotation.Trial.Epoch != p.Authority.Epoch {
-		seen.reconnectedAt = time.Time{} // that was a handshake with another primary
-	}
-
-	if down := p.findDisconnectedSecondary(primary, r); down != nil {
-		p.awaitConnection(primary, r, down)
-		return true
-	}
-
-	seen.downSince = time.Time{}
-	via := p.chooseTestSecondary(primary, r)
-	switch {
-	case !seen.reconnectedAt.IsZero() && p.Now.Sub(seen.reconnectedAt) < proofTime:
-		p.setProgress("testing the new certificate of %s", r.Name)
-	case !seen.reconnectedAt.IsZero() || via == nil:
-		return p.endTrial()
-	case p.whyGroupNotReady() != "":
-		p.setProgress("%s", p.whyGroupNotReady())
-		return p.holdUnlessUrgent()
-	default:
-		p.reconnectSecondary(primary, via, "")
+	if slices.ContainsFunc(p.replicasDueForRenewal(), p.isRenewalUrgent) {
+		p.endTrial()
+		return false
 	}
 
 	return true
 }
 
-// findDisconnectedSecondary returns a secondary that should be connected by the certificate of r and is not, or nil.
-func (p *planner) findDisconnectedSecondary(primary, r *ag.Replica) *ag.Replica {
-	others := p.respondingSecondaries()
-	t := p.plan.Rotation.Trial
-	for _, x := range others {
-		if !isConnected(x) && (x == r || (r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch)) {
-			return x
+// evaluateTrial tests the new certificate that the endpoint of the replica renewing now offers. The test has passed
+// when the connection is still up proofTime after a reconnect. It reports whether the trial is still in progress.
+func (p *planner) evaluateTrial(primary, renewing *ag.Replica) bool {
+	seen := &p.plan.Seen
+	if p.plan.Rotation.Trial.Epoch != p.Authority.Epoch {
+		seen.reconnectedAt = time.Time{} // A handshake with an earlier primary proves nothing.
+	}
+
+	if down := p.findDisconnectedSecondary(primary, renewing); down != nil {
+		p.awaitConnection(primary, renewing, down)
+		return true
+	}
+
+	seen.downSince = time.Time{}
+
+	hasReconnected := !seen.reconnectedAt.IsZero()
+	testSecondary := p.chooseTestSecondary(primary, renewing)
+	switch {
+	case hasReconnected && p.Now.Sub(seen.reconnectedAt) < proofTime:
+		p.setProgress("testing the new certificate of %s", renewing.Name)
+	case hasReconnected || testSecondary == nil:
+		// The test has passed, or no secondary can run it.
+		p.endTrial()
+		return false
+	case p.whyGroupNotReady() != "":
+		p.setProgress("%s", p.whyGroupNotReady())
+		return p.holdUnlessUrgent()
+	default:
+		p.reconnectSecondary(primary, testSecondary, "")
+	}
+
+	return true
+}
+
+// findDisconnectedSecondary returns a secondary whose missing connection may be due to the new certificate of the
+// replica renewing, or nil.
+func (p *planner) findDisconnectedSecondary(primary, renewing *ag.Replica) *ag.Replica {
+	secondaries := p.respondingSecondaries()
+	trial := p.plan.Rotation.Trial
+
+	for _, secondary := range secondaries {
+		testsPrimary := renewing == primary && secondary.Name == trial.Via && trial.Epoch == p.Authority.Epoch
+		if !isConnected(secondary) && (secondary == renewing || testsPrimary) {
+			return secondary
 		}
 	}
 
-	if r == primary && len(others) > 0 && !slices.ContainsFunc(others, isConnected) {
-		return others[0]
+	// The primary's certificate is also suspect if no secondary at all is connected.
+	if renewing == primary && len(secondaries) > 0 && !slices.ContainsFunc(secondaries, isConnected) {
+		return secondaries[0]
 	}
 
 	return nil
 }
 
-// awaitConnection gives a secondary time to connect, and then returns to the old certificate.
-func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
+// awaitConnection gives the secondary down time to connect. When that time is over, it marks the attempt as failed, and
+// restores the old certificate of the replica renewing.
+func (p *planner) awaitConnection(primary, renewing, down *ag.Replica) {
 	seen := &p.plan.Seen
 	if seen.downSince.IsZero() {
 		seen.downSince = p.Now
 	}
 
-	limit := reconnectTimeout
+	timeout := reconnectTimeout
 	if p.countSpareSecondaries(primary, "") < 0 {
-		limit = reconnectTimeoutWhileBlocked
+		timeout = reconnectTimeoutWhileBlocked
 	}
 
-	if p.Now.Sub(seen.downSince) < limit {
+	if p.Now.Sub(seen.downSince) < timeout {
 		p.setProgress("waiting for %s to reconnect", down.Name)
 		return
 	}
@@ -130,30 +149,33 @@ func (p *planner) awaitConnection(primary, r, down *ag.Replica) {
 	p.plan.Rotation.FailedAt = p.Now
 	p.plan.Rotation.Error = fmt.Sprintf(
 		"%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",
-		down.Name, humanize.Age(limit), r.Name, connectError(down),
+		down.Name, humanize.Age(timeout), renewing.Name, connectError(down),
 	)
-	p.restoreOldCertificate(r)
+	p.restoreOldCertificate(renewing)
 }
 
-func (p *planner) restoreOldCertificate(r *ag.Replica) {
-	p.takeStep(Step{Kind: FallBack, Replica: r.Name, Certificate: p.plan.Rotation.Trial.Previous})
+func (p *planner) restoreOldCertificate(replica *ag.Replica) {
+	p.takeStep(Step{Kind: FallBack, Replica: replica.Name, Certificate: p.plan.Rotation.Trial.Previous})
 }
 
-// reconnectSecondary forces a handshake of a secondary, with another certificate unless that is "".
-func (p *planner) reconnectSecondary(primary, r *ag.Replica, certificate string) {
-	p.takeDisruptiveStep(r.Name, Step{
+// reconnectSecondary restarts the endpoint of a secondary to force a handshake. The endpoint changes to certificate,
+// unless that is "".
+func (p *planner) reconnectSecondary(primary, secondary *ag.Replica, certificate string) {
+	p.takeDisruptiveStep(secondary.Name, Step{
 		Kind:        Reconnect,
-		Replica:     r.Name,
+		Replica:     secondary.Name,
 		Certificate: certificate,
-		Aside:       p.canStepAside(primary, r) && p.whyManagerTooOld() == "",
+		Aside:       p.canStepAside(primary, secondary) && p.whyManagerTooOld() == "",
 	})
 }
 
-// takeDisruptiveStep takes a step that can cut connections, and records that, so that no repair begins.
-func (p *planner) takeDisruptiveStep(via string, s Step) {
-	t := &p.plan.Rotation.Trial
-	t.Via = via
-	t.Epoch = p.Authority.Epoch
-	t.StartedAt = p.Now
-	p.takeStep(s)
+// takeDisruptiveStep takes a step that can cut connections, and records it in the trial, so that no repair of a replica
+// begins meanwhile. reconnecting names the secondary that reconnects, or is "" for a change on the primary.
+func (p *planner) takeDisruptiveStep(reconnecting string, step Step) {
+	trial := &p.plan.Rotation.Trial
+	trial.Via = reconnecting
+	trial.Epoch = p.Authority.Epoch
+	trial.StartedAt = p.Now
+
+	p.takeStep(step)
 }
