@@ -70,15 +70,14 @@ func (in Input) respondingSecondaries() []*ag.Replica {
 
 // replicasDueForRenewal returns the replicas whose certificates are due, the primary last.
 func (in Input) replicasDueForRenewal() []*ag.Replica {
-	all := in.respondingSecondaries()
+	candidates := in.respondingSecondaries()
 	for _, name := range in.Snapshot.Primaries() {
-		all = append(all, in.Snapshot.Find(name))
+		candidates = append(candidates, in.Snapshot.Find(name))
 	}
 
-	return slices.DeleteFunc(all, func(replica *ag.Replica) bool {
-		return !Due(
-			replica.Local.EndpointCertificate, replica.Name, replica.Local.EndpointCertExpiry, in.Policy, in.Now,
-		)
+	return slices.DeleteFunc(candidates, func(replica *ag.Replica) bool {
+		local := &replica.Local
+		return !Due(local.EndpointCertificate, replica.Name, local.EndpointCertExpiry, in.Policy, in.Now)
 	})
 }
 
