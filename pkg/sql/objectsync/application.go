@@ -7,100 +7,109 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// FoundLogin is what the primary says of the login that an application is to have.
+// FoundLogin is what the primary reports about the login that an application declares.
 type FoundLogin struct {
 	Exists bool
-	// Name as the server spells it.
+	// Name is spelled as the server spells it.
 	Name, SID string
-	// Powerful: it has rights on the server beyond CONNECT SQL.
+	// Powerful is true if the login has rights on the server beyond CONNECT SQL.
 	Powerful bool
-	// SQL: it has a password. A role, for example, does not.
+	// SQL is true for a login with a password, and false for a server role, for example.
 	SQL bool
-	// Works: it has the wanted password. Earlier: it has one of those before.
+	// Works is true if the login has the wanted password, and Earlier if it has one of the earlier passwords.
 	Works, Earlier bool
-	// Dropped: a person has dropped it, or it would still be there.
+	// Dropped is true if the login is missing because a person has dropped it.
 	Dropped bool
 }
 
-// LoginStep is what becomes of it.
+// LoginStep says what to do about an application's login, or why nothing can be done.
 type LoginStep string
 
 const (
+	// LoginNothing means that the login is as declared.
 	LoginNothing LoginStep = "nothing"
-	// LoginCreate: with its SID where it had one, so that its users in databases are still its own.
+	// LoginCreate creates the login, with its earlier SID if it had one, so that its database users still map to it.
 	LoginCreate LoginStep = "create"
-	// LoginPassword: it gets the wanted password.
+	// LoginPassword gives the login the wanted password.
 	LoginPassword LoginStep = "password"
-	// LoginDropped: it stays so until a person asks for it.
+	// LoginDropped means that a person has dropped the login. It stays dropped until a person requests it again.
 	LoginDropped LoginStep = "dropped"
-	// LoginForeign: nothing proves that it is the application's.
+	// LoginForeign means that nothing proves that the existing login is the application's.
 	LoginForeign LoginStep = "foreign"
-	// LoginNoLogin: something else has its name.
+	// LoginNoLogin means that something other than a SQL login has the name.
 	LoginNoLogin LoginStep = "no login"
-	// LoginReserved: it belongs to the server or to the operator.
+	// LoginReserved means that the login belongs to the server or to the operator.
 	LoginReserved LoginStep = "reserved"
-	// LoginPowerful: it is not the application's yet, and has rights on the server.
+	// LoginPowerful means that the login is not the application's yet, and has rights on the server.
 	LoginPowerful LoginStep = "powerful"
-	// LoginOtherName: it is not the application's yet, and only the server's collation takes its name for
-	// the wanted one.
+	// LoginOtherName means that the login is not the application's yet, and that its name equals the wanted one only
+	// under the server's collation.
 	LoginOtherName LoginStep = "other name"
 )
 
-// Reserved tells whether the login belongs to the server or to the operator: no object may have it.
+// Reserved reports whether the login belongs to SQL Server or to the operator, so that no application may have it.
 func (f FoundLogin) Reserved() bool {
 	return f.Exists && (f.SID == ag.SIDOfSA || f.SID == ag.SIDOfMonitoring || ReservedLogin(f.Name))
 }
 
-// Refusal is the step for a login that the application does not get whatever its password is, or empty.
-func (f FoundLogin) Refusal(t ag.LoginTask) LoginStep {
+// Refusal returns why the application must not have this login, whatever its password is, or "".
+func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	switch {
-	case f.Reserved(), ReservedLogin(t.Name):
+	case f.Reserved(), ReservedLogin(task.Name):
 		return LoginReserved
-	case !f.SQL, f.SID == t.SID, f.SID == t.EarlierSID:
+	case !f.SQL, f.SID == task.SID, f.SID == task.EarlierSID:
+		// The checks below are only for a SQL login that the application would newly adopt.
 		return ""
 	case f.Powerful:
 		return LoginPowerful
-	case !strings.EqualFold(f.Name, t.Name):
+	case !strings.EqualFold(f.Name, task.Name):
 		return LoginOtherName
 	}
 
 	return ""
 }
 
-// ApplicationLogin decides about the login of an application.
-func ApplicationLogin(t ag.LoginTask, f FoundLogin) LoginStep {
-	switch refusal := f.Refusal(t); {
-	case refusal != "":
+// ApplicationLogin returns what to do so that an application has the login that the task describes.
+func ApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
+	if refusal := found.Refusal(task); refusal != "" {
 		return refusal
-	case !f.Exists && f.Dropped && !t.Asked:
+	}
+
+	// An unknown password is overwritten only on the application's own login, and only if a person has supplied the
+	// new password.
+	isOwnLogin := task.SID != "" && task.SID == found.SID
+	mayOverwritePassword := isOwnLogin && (task.Asked || task.Unused)
+
+	switch {
+	case !found.Exists && found.Dropped && !task.Asked:
 		return LoginDropped
-	case !f.Exists:
+	case !found.Exists:
 		return LoginCreate
-	case !f.SQL:
+	case !found.SQL:
 		return LoginNoLogin
-	case f.Works:
+	case found.Works:
 		return LoginNothing
-	case f.Earlier, (t.Asked || t.Unused) && t.SID != "" && t.SID == f.SID:
+	case found.Earlier, mayOverwritePassword:
 		return LoginPassword
 	}
 
 	return LoginForeign
 }
 
-// FoundUser is what a database says of the login.
+// FoundUser is what a database reports about an application's login.
 type FoundUser struct {
-	// Owner of the database: it may do everything there, and has no user.
+	// Owner is true if the login owns the database. It may then do everything there, and has no user.
 	Owner bool
-	// User of the login, whatever it is called; empty when there is none.
+	// User is the name of the login's user, which can differ from the login's. It is "" if there is none.
 	User string
-	// Orphan: the user with the login's name belongs to no login, as after a restore. Taken: it belongs to another one,
-	// or is something else.
+	// Orphan is true if the user with the login's name belongs to no login, as after a restore. Taken is true if that
+	// name belongs to another login's user, or to something that is no user.
 	Orphan, Taken bool
-	// Permitted: User has permissions of its own.
+	// Permitted is true if User has permissions of its own, apart from its roles.
 	Permitted bool
 	// Members are all roles of the database with their direct members.
 	Members []RoleMember
-	// Trusted: who owns the database can take over the server.
+	// Trusted is true if the owner of the database can take over the server.
 	Trusted bool
 }
 
@@ -121,81 +130,89 @@ func (f FoundUser) RolesOf(user string) []string {
 // RoleMember is one row of sys.database_role_members.
 type RoleMember struct{ Role, Member string }
 
-// UserChange is what the login lacks in a database.
+// UserChange is what must be done so that a login has its declared rights in a database.
 type UserChange struct {
-	// Create a user, or give the orphan to the login.
+	// Create is true if a user must be created, and Adopt if an orphaned user must be mapped to the login.
 	Create, Adopt bool
-	// Roles that the user gets.
+	// Roles are the roles to which the user must be added.
 	Roles []string
-	// Differences that stay.
+	// Differences describe deviations from the declaration that are reported, but not corrected.
 	Differences []string
 	// Refused is a role that would let the login take over the server.
 	Refused string
 }
 
-// ApplicationUser decides about the user of an application's login in one database. A user that is not there, or that a
-// restore has left without its login, gets what is declared; of one that is there a person may have taken roles away.
-func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUser) UserChange {
-	var c UserChange
-	if f.Owner || f.Taken {
-		return c
+// ApplicationUser returns what must change for the user of an application's login in one database. A user that is
+// missing, or that a restore has orphaned, gets the declared roles. An existing user gets missing roles only if
+// addMissingRoles is true, because a person may have removed them on purpose.
+func ApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
+	if found.Owner || found.Taken {
+		return UserChange{}
 	}
 
-	user := f.User
+	hasUser := found.User != ""
+	change := UserChange{Create: !hasUser && !found.Orphan, Adopt: !hasUser && found.Orphan}
 
-	c.Create = user == "" && !f.Orphan
-	c.Adopt = user == "" && f.Orphan
-	if user == "" {
+	user := found.User
+	if !hasUser {
 		user = login
 	}
 
-	var has []string
-	if !c.Create {
-		has = f.RolesOf(user)
+	var currentRoles []string
+	if !change.Create {
+		currentRoles = found.RolesOf(user)
 	}
 
-	if i := slices.IndexFunc(has, func(role string) bool { return hasOwnerPowers(f.Members, role) }); i >= 0 &&
-		c.Adopt &&
-		f.Trusted {
-		return UserChange{Refused: has[i]}
+	allowsTakeover := func(role string) bool { return found.Trusted && hasOwnerPowers(found.Members, role) }
+
+	// Adopting an orphan gives the login all roles that the orphan has.
+	if change.Adopt {
+		if i := slices.IndexFunc(currentRoles, allowsTakeover); i >= 0 {
+			return UserChange{Refused: currentRoles[i]}
+		}
 	}
 
 	for _, role := range want.Roles {
 		switch {
-		case containsFold(has, role):
-		case !apply && f.User != "":
-			c.Differences = append(c.Differences, "user "+user+" is not in role "+role+" of database "+want.Name)
-		case f.Trusted && hasOwnerPowers(f.Members, role):
-			c.Refused = role
+		case containsFold(currentRoles, role):
+			continue
+		case hasUser && !addMissingRoles:
+			change.Differences = append(change.Differences,
+				"user "+user+" is not in role "+role+" of database "+want.Name)
+		case allowsTakeover(role):
+			change.Refused = role
 		default:
-			c.Roles = append(c.Roles, role)
+			change.Roles = append(change.Roles, role)
 		}
 	}
 
-	for _, role := range has {
+	for _, role := range currentRoles {
 		if !containsFold(want.Roles, role) {
-			c.Differences = append(c.Differences, "user "+user+" is also in role "+role+" of database "+want.Name)
+			change.Differences = append(change.Differences,
+				"user "+user+" is also in role "+role+" of database "+want.Name)
 		}
 	}
 
-	return c
+	return change
 }
 
-func containsFold(list []string, s string) bool {
-	return slices.ContainsFunc(list, func(x string) bool { return strings.EqualFold(x, s) })
+// containsFold reports whether the list has the name, ignoring case.
+func containsFold(list []string, name string) bool {
+	return slices.ContainsFunc(list, func(entry string) bool { return strings.EqualFold(entry, name) })
 }
 
-// hasOwnerPowers tells whether members of a role can do what the owner of the database can. Roles can be members of roles.
-func hasOwnerPowers(members []RoleMember, role string) bool {
-	seen := []string{role}
-	for i := 0; i < len(seen); i++ {
-		if containsFold(ownerEquivalentRoles, seen[i]) {
+// hasOwnerPowers reports whether the members of a role can do what the owner of the database can. Roles can be members
+// of roles, so it also checks every role to which this one belongs, directly or indirectly.
+func hasOwnerPowers(memberships []RoleMember, role string) bool {
+	roles := []string{role}
+	for i := 0; i < len(roles); i++ { // The list grows during the loop.
+		if containsFold(ownerEquivalentRoles, roles[i]) {
 			return true
 		}
 
-		for _, m := range members {
-			if strings.EqualFold(m.Member, seen[i]) && !containsFold(seen, m.Role) {
-				seen = append(seen, m.Role)
+		for _, membership := range memberships {
+			if strings.EqualFold(membership.Member, roles[i]) && !containsFold(roles, membership.Role) {
+				roles = append(roles, membership.Role)
 			}
 		}
 	}

@@ -7,60 +7,63 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Revoked is what a login with exact rights loses in one database: what the operator has granted and is no longer
-// declared. declared is nil for a database that the spec does not name. The user goes only if the operator has created
-// it, and no person has given it anything.
-func Revoked(declared *ag.LoginDatabase, granted ag.LoginGrant, f FoundUser) (roles []string, user bool) {
-	if f.User == "" {
+// Revoked returns what a login with "rights: Exact" loses in one database: the roles that the operator has granted and
+// that are no longer declared. declared is nil for a database that the spec does not name. The user there is then
+// dropped too, but only if the operator has created it, and no person has granted it anything.
+func Revoked(declared *ag.LoginDatabase, granted ag.LoginGrant, found FoundUser) (roles []string, dropUser bool) {
+	if found.User == "" {
 		return nil, false
 	}
 
-	has := f.RolesOf(f.User)
-	for _, role := range has {
-		if containsFold(granted.Roles, role) && (declared == nil || !containsFold(declared.Roles, role)) {
+	currentRoles := found.RolesOf(found.User)
+	for _, role := range currentRoles {
+		isDeclared := declared != nil && containsFold(declared.Roles, role)
+		if containsFold(granted.Roles, role) && !isDeclared {
 			roles = append(roles, role)
 		}
 	}
 
-	return roles, declared == nil && granted.User && len(roles) == len(has) && !f.Permitted
+	hasOtherRights := len(roles) != len(currentRoles) || found.Permitted
+
+	return roles, declared == nil && granted.User && !hasOtherRights
 }
 
-// StillGranted is what the login has left of the operator's grants. What a person takes away and gives again later is
-// the person's grant.
-func StillGranted(granted ag.LoginGrant, f FoundUser) ag.LoginGrant {
-	left := ag.LoginGrant{Database: granted.Database}
-	if f.User != "" {
-		left.User = granted.User
-		left.Roles = slices.DeleteFunc(f.RolesOf(f.User), func(role string) bool {
+// StillGranted returns the part of the operator's grants that the login still has. If a person removes a role and later
+// grants it again, it thus counts as the person's grant.
+func StillGranted(granted ag.LoginGrant, found FoundUser) ag.LoginGrant {
+	remaining := ag.LoginGrant{Database: granted.Database}
+	if found.User != "" {
+		remaining.User = granted.User
+		remaining.Roles = slices.DeleteFunc(found.RolesOf(found.User), func(role string) bool {
 			return !containsFold(granted.Roles, role)
 		})
 	}
 
-	return left
+	return remaining
 }
 
-// JoinGrants has each database of the lists once, with all that they name there. Databases without a
-// grant are left out.
+// JoinGrants merges lists of grants into one entry for each database. Entries that grant nothing are left out.
 func JoinGrants(lists ...[]ag.LoginGrant) []ag.LoginGrant {
-	var all []ag.LoginGrant
-	for _, g := range slices.Concat(lists...) {
-		if !g.User && len(g.Roles) == 0 {
+	var merged []ag.LoginGrant
+	for _, grant := range slices.Concat(lists...) {
+		if !grant.User && len(grant.Roles) == 0 {
 			continue
 		}
 
-		i := slices.IndexFunc(all, func(x ag.LoginGrant) bool { return x.Database == g.Database })
+		i := slices.IndexFunc(merged, func(entry ag.LoginGrant) bool { return entry.Database == grant.Database })
 		if i < 0 {
-			all, i = append(all, ag.LoginGrant{Database: g.Database}), len(all)
+			i = len(merged)
+			merged = append(merged, ag.LoginGrant{Database: grant.Database})
 		}
 
-		all[i].User = all[i].User || g.User
-		all[i].Roles = JoinRoles(all[i].Roles, g.Roles)
+		merged[i].User = merged[i].User || grant.User
+		merged[i].Roles = JoinRoles(merged[i].Roles, grant.Roles)
 	}
 
-	return all
+	return merged
 }
 
-// JoinRoles has each role of the lists once.
+// JoinRoles merges lists of roles, without duplicates and ignoring case.
 func JoinRoles(lists ...[]string) []string {
 	var all []string
 	for _, role := range slices.Concat(lists...) {
@@ -72,16 +75,22 @@ func JoinRoles(lists ...[]string) []string {
 	return all
 }
 
-// AnyUndeclared tells whether one of the granted roles is not declared.
+// AnyUndeclared reports whether any of the granted roles is not declared for its database.
 func AnyUndeclared(granted []ag.LoginGrant, declared []ag.LoginDatabase) bool {
-	return slices.ContainsFunc(granted, func(g ag.LoginGrant) bool {
-		var roles []string
-		for _, d := range declared {
-			if strings.EqualFold(d.Name, g.Database) {
-				roles = JoinRoles(roles, d.Roles)
+	for _, grant := range granted {
+		var declaredRoles []string
+		for _, database := range declared {
+			if strings.EqualFold(database.Name, grant.Database) {
+				declaredRoles = JoinRoles(declaredRoles, database.Roles)
 			}
 		}
 
-		return len(JoinRoles(roles, g.Roles)) > len(roles)
-	})
+		for _, role := range grant.Roles {
+			if !containsFold(declaredRoles, role) {
+				return true
+			}
+		}
+	}
+
+	return false
 }

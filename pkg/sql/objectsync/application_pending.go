@@ -6,52 +6,58 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxPendingLogins bounds the logins with pending grants. An entry stays behind only if its object is deleted
-// in that moment.
+// maxPendingLogins limits the entries of [PendingGrants]. An entry stays behind only if its SQLServerLogin is deleted
+// before its status shows the grants.
 const maxPendingLogins = 200
 
-// PendingGrants are the operator's grants that the status of their object does not show yet.
+// PendingGrants are the operator's grants that the status of their SQLServerLogin does not show yet.
 type PendingGrants []PendingGrant
 
-// PendingGrant is that for one login, by its SID, under one object.
+// PendingGrant has the pending grants of one login. Object is the UID of its SQLServerLogin.
 type PendingGrant struct {
 	Object  string          `json:"object" keep:"id"`
 	SID     string          `json:"sid" keep:"id"`
 	Granted []ag.LoginGrant `json:"granted"`
 }
 
-// Of gives those of one login.
+// Of returns the pending grants of one login, or nil.
 func (p PendingGrants) Of(object, sid string) []ag.LoginGrant {
-	for _, x := range p {
-		if x.Object == object && x.SID == sid {
-			return x.Granted
+	for _, entry := range p {
+		if entry.Object == object && entry.SID == sid {
+			return entry.Granted
 		}
 	}
 
 	return nil
 }
 
-// With replaces those of one login.
+// With returns a copy in which the pending grants of one login are replaced. Beyond the limit, the oldest entries are
+// dropped.
 func (p PendingGrants) With(object, sid string, granted []ag.LoginGrant) PendingGrants {
-	p = slices.DeleteFunc(slices.Clone(p), func(x PendingGrant) bool { return x.Object == object && x.SID == sid })
+	updated := slices.DeleteFunc(slices.Clone(p), func(entry PendingGrant) bool {
+		return entry.Object == object && entry.SID == sid
+	})
 	if len(granted) > 0 {
-		p = append(p, PendingGrant{Object: object, SID: sid, Granted: granted})
+		updated = append(updated, PendingGrant{Object: object, SID: sid, Granted: granted})
 	}
 
-	return p[max(0, len(p)-maxPendingLogins):]
+	return updated[max(0, len(updated)-maxPendingLogins):]
 }
 
-// Unreported is what of the grants is not among the reported ones.
+// Unreported returns the part of granted that is not in reported.
 func Unreported(granted, reported []ag.LoginGrant) []ag.LoginGrant {
-	left := JoinGrants(granted)
-	for i := range left {
-		for _, r := range reported {
-			if g := &left[i]; g.Database == r.Database {
-				g.User = g.User && !r.User
-				g.Roles = slices.DeleteFunc(g.Roles, func(role string) bool { return containsFold(r.Roles, role) })
+	remaining := JoinGrants(granted)
+	for i := range remaining {
+		grant := &remaining[i]
+		for _, report := range reported {
+			if grant.Database == report.Database {
+				grant.User = grant.User && !report.User
+				grant.Roles = slices.DeleteFunc(grant.Roles, func(role string) bool {
+					return containsFold(report.Roles, role)
+				})
 			}
 		}
 	}
 
-	return JoinGrants(left)
+	return JoinGrants(remaining) // This drops the entries that have become empty.
 }

@@ -6,43 +6,56 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Admitted returns the logins of a server that its contained group lacks, and that have one of the SIDs
-// of a database's users. The server roles of people come with their members, so that a login has the same
-// rights and the same denials inside.
-func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
-	lacks := func(l ag.Login) bool {
-		same := func(x ag.Login) bool {
-			return x.Kind == l.Kind &&
-				((l.Kind == ag.LoginRole && x.Name == l.Name) || (l.Kind != ag.LoginRole && x.SID == l.SID))
-		}
+// Admitted returns the logins that must be copied from a server (outside) into its contained group (inside): those that
+// the group lacks, and whose SID is among userSIDs, the SIDs of a database's users. User-defined server roles are
+// copied with their members, so that a login has the same rights and the same denials inside.
+func Admitted(outside, inside []ag.Login, userSIDs []string) []ag.Login {
+	var needed []ag.Login
 
-		return !slices.ContainsFunc(inside, same) && !slices.ContainsFunc(needed, same)
-	}
-	for _, l := range outside {
-		if l.Kind != ag.LoginRole && l.SID != ag.SIDOfSA && slices.Contains(sids, l.SID) && lacks(l) {
-			needed = append(needed, l)
-		}
+	isMissingInside := func(login ag.Login) bool {
+		isSame := func(other ag.Login) bool { return isSamePrincipal(login, other) }
+		return !slices.ContainsFunc(inside, isSame) && !slices.ContainsFunc(needed, isSame)
 	}
 
-	for i := 0; i < len(needed); i++ { // the list grows
-		for _, r := range outside {
-			if r.Kind == ag.LoginRole && slices.Contains(needed[i].Roles, r.Name) && lacks(r) {
-				needed = append(needed, r)
+	for _, login := range outside {
+		isOrdinaryLogin := login.Kind != ag.LoginRole && login.SID != ag.SIDOfSA
+		if isOrdinaryLogin && slices.Contains(userSIDs, login.SID) && isMissingInside(login) {
+			needed = append(needed, login)
+		}
+	}
+
+	// The list grows during the loop, because roles can be members of roles.
+	for i := 0; i < len(needed); i++ {
+		for _, role := range outside {
+			if role.Kind == ag.LoginRole && slices.Contains(needed[i].Roles, role.Name) && isMissingInside(role) {
+				needed = append(needed, role)
 			}
 		}
 	}
 
+	// A permission on a login that stays outside is left out. Inside, that name could mean a different login.
+	isOnMissingLogin := func(permission ag.ServerPermission) bool {
+		target := slices.IndexFunc(outside, func(login ag.Login) bool { return login.Name == permission.On })
+		return permission.On != "" && (target < 0 || isMissingInside(outside[target]))
+	}
 	for i := range needed {
-		needed[i].Permissions = slices.DeleteFunc(slices.Clone(needed[i].Permissions),
-			func(p ag.ServerPermission) bool {
-				named := func(x ag.Login) bool { return x.Name == p.On }
-				there := slices.IndexFunc(outside, named)
-				// A permission on a login must not come to name another one.
-				return p.On != "" && (there < 0 || lacks(outside[there]))
-			})
+		needed[i].Permissions = slices.DeleteFunc(slices.Clone(needed[i].Permissions), isOnMissingLogin)
 	}
 
 	return needed
+}
+
+// isSamePrincipal reports whether a and b are the same server role, by name, or the same login, by SID.
+func isSamePrincipal(a, b ag.Login) bool {
+	if a.Kind != b.Kind {
+		return false
+	}
+
+	if a.Kind == ag.LoginRole {
+		return a.Name == b.Name
+	}
+
+	return a.SID == b.SID
 }
 
 // InsideSA returns what the sa of a contained group becomes: it has the password of the server's sa, and is disabled or

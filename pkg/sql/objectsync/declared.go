@@ -1,73 +1,77 @@
 package objectsync
 
-// Wish is what the declaration of a database says.
+// Wish is what the declaration of a database asks for.
 type Wish struct {
-	// Outside: it stays outside the group until a person adds it.
+	// Outside is true if the database is to stay outside the group until a person adds it.
 	Outside bool
-	// Agreed: a person has asked for it by name, and accepts what that costs.
+	// Agreed is true if a person has requested this database by name, and accepts the consequences.
 	Agreed bool
 }
 
-// Found is what the primary and the record say of a declared database.
+// Found is what the primary and the record (ag.DatabaseRecord) say about a declared database.
 type Found struct {
-	// Exists on the primary, Grouped in the group.
+	// Exists is true if the primary has the database, and Grouped if it is in the group now.
 	Exists, Grouped bool
-	// Known: the record has it. Joined: it was in the group.
+	// Known is true if the record has the database, and Joined if it has ever been in the group.
 	Known, Joined bool
-	// Restored: the operator has restored it, and it has not been in the group since.
+	// Restored is true if the operator has restored the database, and it has not been in the group since.
 	Restored bool
-	// Seen: its object has seen it on a server before.
+	// Seen is true if the Kubernetes object that declares the database has seen it on a server before.
 	Seen bool
-	// Complete: the record lacks nothing.
+	// Complete is true if the record lacks no database.
 	Complete bool
-	// Replaces: another database of that name was in the group. AgeMinutes of the one that exists.
-	Replaces   bool
+	// Replaces is true if another database of that name was in the group.
+	Replaces bool
+	// AgeMinutes is the age of the database that exists now.
 	AgeMinutes int64
 }
 
-// Step is what becomes of a declared database.
+// Step says what to do about a declared database, or why nothing is done.
 type Step string
 
 const (
-	// StepNothing: it is where it belongs.
+	// StepNothing means that the database is where it belongs.
 	StepNothing Step = "nothing"
-	// StepCreate: it is created, and then joins unless it belongs outside.
+	// StepCreate creates the database, which then joins the group unless it is to stay outside.
 	StepCreate Step = "create"
-	// StepJoin: it joins as it is.
+	// StepJoin adds the existing database to the group.
 	StepJoin Step = "join"
-	// StepRemoved and StepDropped: a person took it out of the group, or dropped it. It stays so until a person asks.
+	// StepRemoved and StepDropped mean that a person has taken the database out of the group, or has dropped it. That
+	// is not undone until a person requests it.
 	StepRemoved Step = "removed"
 	StepDropped Step = "dropped"
-	// StepLost: it existed, and the record does not have it: the server is new. It stays missing until a person asks.
+	// StepLost means that the database existed, but the record does not have it, so the server is new. The database
+	// stays missing until a person requests it.
 	StepLost Step = "lost"
-	// StepWait: it may be one that was dropped before the record began.
+	// StepWait means that the record is incomplete, so the database may have been dropped before the record began.
 	StepWait Step = "wait"
-	// StepSettle: a person has just restored it in the place of another one, and may not be done.
+	// StepSettle means that a person has just restored the database in place of another one, and may not be done.
 	StepSettle Step = "settle"
 )
 
-// Declared decides about one declared database.
-func Declared(w Wish, f Found) Step {
+// Declared returns what to do about one declared database. It never undoes what a person has done, such as dropping the
+// database or removing it from the group, unless a person requests that.
+func Declared(wish Wish, found Found) Step {
 	switch {
-	case f.Grouped:
+	case found.Grouped:
 		return StepNothing
-	case w.Agreed && f.Exists:
+	case wish.Agreed && found.Exists:
 		return StepJoin
-	case w.Agreed:
+	case wish.Agreed:
 		return StepCreate
-	case !f.Exists && f.Known:
+	case !found.Exists && found.Known:
 		return StepDropped
-	case !f.Exists && f.Seen:
+	case !found.Exists && found.Seen:
 		return StepLost
-	case !f.Exists && !f.Complete:
+	case !found.Exists && !found.Complete:
 		return StepWait
-	case !f.Exists:
+	case !found.Exists:
 		return StepCreate
-	case w.Outside:
+	case wish.Outside:
 		return StepNothing
-	case f.Joined:
+	case found.Joined:
 		return StepRemoved
-	case f.Replaces && f.AgeMinutes < settledAfterMinutes:
+	case found.Replaces && found.AgeMinutes < settledAfterMinutes:
 		return StepSettle
 	}
 

@@ -6,35 +6,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Elsewhere is what another replica says of the name of a database.
+// Elsewhere is what another replica reports about a database name.
 type Elsewhere struct {
 	Replica string
-	// Silent says why it is not known what the replica has; empty when it has answered.
+	// Silent says why it is unknown what the replica has. It is "" if the replica has responded.
 	Silent string
 	ag.PeerDatabase
 }
 
-// Taken finds a replica with a database that keeps the primary from getting a new one of that name, and says of which
-// replicas that is not known. One that the operator has made, and that holds nothing, makes way by itself.
-func Taken(others []Elsewhere) (taken *Elsewhere, silent []string) {
+// Taken returns the first replica with a database that keeps the primary from creating one of that name, or nil. It
+// also lists the replicas for which that is unknown, each with the reason. An empty database that the operator has
+// created is no obstacle, because it is replaced automatically.
+func Taken(others []Elsewhere) (taken *Elsewhere, unknown []string) {
 	for i := range others {
-		switch x := &others[i]; {
-		case x.Silent != "":
-			silent = append(silent, x.Replica+" "+x.Silent)
-		case x.Name != "" && !x.Empty && taken == nil:
-			taken = x
+		other := &others[i]
+		switch {
+		case other.Silent != "":
+			unknown = append(unknown, other.Replica+" "+other.Silent)
+		case other.Name != "" && !other.Empty && taken == nil:
+			taken = other
 		}
 	}
 
-	return taken, silent
+	return taken, unknown
 }
 
-// WasDeleted tells whether a database on another replica is what is left of one that the operator has deleted: it is
-// dropped there too. One that opens was restored by a person. A server does not tell the family of a database that it
-// cannot open.
-func WasDeleted(r ag.DatabaseRecord, d ag.PeerDatabase) bool {
-	for _, x := range r.Databases {
-		if x.Deleted && !d.Opens && strings.EqualFold(x.Name, d.Name) && (d.Family == "" || x.Family == d.Family) {
+// WasDeleted reports whether a database on another replica is a leftover copy of one that the operator has deleted, and
+// so is to be dropped there too.
+func WasDeleted(record ag.DatabaseRecord, database ag.PeerDatabase) bool {
+	// A leftover copy cannot be opened. A database that can be opened was restored by a person.
+	if database.Opens {
+		return false
+	}
+
+	for _, entry := range record.Databases {
+		// A server may not report the family of a database that it cannot open.
+		sameFamily := database.Family == "" || entry.Family == database.Family
+		if entry.Deleted && strings.EqualFold(entry.Name, database.Name) && sameFamily {
 			return true
 		}
 	}
@@ -42,12 +50,12 @@ func WasDeleted(r ag.DatabaseRecord, d ag.PeerDatabase) bool {
 	return false
 }
 
-// LastLogBackup is the newest one of all replicas, with the replica on which it was taken.
+// LastLogBackup returns the newest log backup of all these replicas, and the replica on which it was taken.
 func LastLogBackup(others []Elsewhere) (replica string, last ag.LogBackup) {
-	for _, x := range others {
-		if b := x.LogBackup; b != nil && b.At.After(last.At) {
-			replica = x.Replica
-			last = *b
+	for _, other := range others {
+		if backup := other.LogBackup; backup != nil && backup.At.After(last.At) {
+			replica = other.Replica
+			last = *backup
 		}
 	}
 

@@ -11,8 +11,8 @@ import (
 // certificatePrefix must not begin with kubectl_mssql, because the archive leaves out such certificates.
 const certificatePrefix = "encryption_"
 
-// CertificateName returns the name of the successor of a certificate, which can be "". The random part keeps apart the
-// certificates that two primaries create before either knows of the other's.
+// CertificateName returns the name of the certificate after newest, which is "" if there is none yet. The random part
+// keeps apart the certificates that two primaries create before either knows of the other's.
 func CertificateName(newest, random string) string {
 	var generation int
 	_, _ = fmt.Sscanf(newest, certificatePrefix+"%d", &generation) // 0 if there is none
@@ -20,20 +20,32 @@ func CertificateName(newest, random string) string {
 	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(random))
 }
 
-// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "". names has its
-// certificates by thumbprint. Servers with the same certificates agree.
-func NewestCertificate(p ag.EncryptionPolicy, names map[string]string) (newest string) {
+// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "": the one from the
+// user's Secret if the policy has one, and otherwise the newest that the operator has created. names maps the
+// thumbprints of the server's certificates to their names. Servers with the same certificates get the same result.
+func NewestCertificate(policy ag.EncryptionPolicy, names map[string]string) string {
+	newest := ""
 	for thumbprint, name := range names {
-		generation, _, _ := strings.Cut(strings.TrimPrefix(name, certificatePrefix), "_")
-		own := strings.HasPrefix(name, certificatePrefix) &&
-			len(generation) == 6 &&
-			strings.Trim(generation, "0123456789") == ""
-		if (p.FromSecret && thumbprint == p.Brought) || (!p.FromSecret && own && name > names[newest]) {
+		isFromSecret := policy.FromSecret && thumbprint == policy.Brought
+		isNewerOwn := !policy.FromSecret && isOwnCertificateName(name) && name > names[newest]
+
+		if isFromSecret || isNewerOwn {
 			newest = thumbprint
 		}
 	}
 
 	return newest
+}
+
+// isOwnCertificateName reports whether a name has the form that [CertificateName] returns. Such names sort by
+// generation.
+func isOwnCertificateName(name string) bool {
+	const generationDigits = 6
+
+	rest, hasPrefix := strings.CutPrefix(name, certificatePrefix)
+	generation, _, _ := strings.Cut(rest, "_")
+
+	return hasPrefix && len(generation) == generationDigits && strings.Trim(generation, "0123456789") == ""
 }
 
 // Values of encryption_state in sys.dm_database_encryption_keys. The others mean that a change is running.
@@ -71,43 +83,49 @@ type TDEPlan struct {
 	Step TDEStep
 }
 
-// PlanTDE returns a plan for each database that the policy names. ignored is spec.ignoredDatabases of a group.
-func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []string) (plans []TDEPlan) {
-	changing := slices.ContainsFunc(databases, TDE.isChanging)
-	for _, d := range databases {
-		outside := d.Apart || (group && !d.Grouped && Ignored(ignored, d.Name))
-		if !Ignored(p.Databases, d.Name) ||
-			(outside &&
-				!slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) })) {
+// PlanTDE returns a plan for each database that the policy wants encrypted. inGroup is true on a replica of a group,
+// and ignored is then the group's spec.ignoredDatabases.
+func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored []string) []TDEPlan {
+	var plans []TDEPlan
+
+	anyIsChanging := slices.ContainsFunc(databases, TDE.isChanging)
+	for _, db := range databases {
+		// A database that the operator leaves alone is reported only if the policy names it exactly, not by a pattern.
+		missingFromGroup := inGroup && !db.Grouped
+		leftAlone := db.Apart || (missingFromGroup && Ignored(ignored, db.Name))
+		matchesPolicy := Ignored(policy.Databases, db.Name)
+
+		if !matchesPolicy || (leftAlone && !containsFold(policy.Databases, db.Name)) {
 			continue
 		}
 
-		plan := TDEPlan{
-			PendingDatabase: ag.PendingDatabase{
-				Name:     d.Name,
-				Rotating: d.State == Encrypted && d.nextStep(p.Certificate) == ChangeCertificate,
-			},
-		}
-		plan.WithoutKey = d.Online && d.State == NoEncryptionKey
-		switch step := d.nextStep(p.Certificate); {
-		case outside && !d.Busy:
+		step := db.nextStep(policy.Certificate)
+		plan := TDEPlan{PendingDatabase: ag.PendingDatabase{
+			Name:       db.Name,
+			Rotating:   db.State == Encrypted && step == ChangeCertificate,
+			WithoutKey: db.Online && db.State == NoEncryptionKey,
+		}}
+
+		switch {
+		case leftAlone && !db.Busy:
 			plan.Why = "is a restored copy or is outside the group, so the operator leaves it alone"
 			plan.Blocked = true
-		case d.isChanging():
-			plan.Why = fmt.Sprintf("is being encrypted (%d%%)", d.Percent/10*10)
+		case db.isChanging():
+			plan.Why = fmt.Sprintf("is being encrypted (%d%%)", db.Percent/10*10)
 		case step == NoTDEStep:
-		case !d.Online:
+			// The database is encrypted as declared.
+		case !db.Online:
 			plan.Why = "is not online"
 			plan.Blocked = true
-		case d.ReadOnly:
+		case db.ReadOnly:
 			plan.Why = "is read-only, and can be encrypted only while it is not"
 			plan.Blocked = true
-		case d.Busy:
+		case db.Busy:
 			plan.Why = "waits for other work on it: init scripts, a restore, or joining the group"
-		case group && !d.Grouped:
+		case missingFromGroup:
 			plan.Why = "is not in the group: add it, or list it in spec.ignoredDatabases"
 			plan.Blocked = true
-		case changing || p.Certificate == "":
+		case anyIsChanging || policy.Certificate == "":
 			plan.Why = "waits for its turn"
 		default:
 			plan.Why = "waits for its turn"
@@ -117,7 +135,13 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 		plans = append(plans, plan)
 	}
 
-	for _, name := range p.Databases {
+	return append(plans, planMissingDatabases(policy, databases)...)
+}
+
+// planMissingDatabases returns a blocked plan for each exact name in the policy that no database has.
+func planMissingDatabases(policy ag.EncryptionPolicy, databases []TDE) []TDEPlan {
+	var plans []TDEPlan
+	for _, name := range policy.Databases {
 		if !isPattern(name) && !matchesAny(name, databases) {
 			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{
 				Name: name,
@@ -134,8 +158,8 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 
 // UnmatchedPatterns returns the declared patterns that match no database. They block nothing, because a pattern also
 // stands for databases that are created later.
-func UnmatchedPatterns(p ag.EncryptionPolicy, databases []TDE) (patterns []string) {
-	for _, name := range p.Databases {
+func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []string) {
+	for _, name := range policy.Databases {
 		if name != "*" && isPattern(name) && !matchesAny(name, databases) {
 			patterns = append(patterns, name)
 		}
@@ -150,11 +174,13 @@ func matchesAny(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return Ignored([]string{nameOrPattern}, d.Name) })
 }
 
+// isChanging reports whether SQL Server is encrypting or decrypting the database, or changing its key.
 func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }
 
-// nextStep leaves a key under an asymmetric key as it is, because that is kept in a key vault.
+// nextStep returns the next statement that the database needs to be encrypted under this certificate. An encryption key
+// that an asymmetric key protects is left as it is, because that asymmetric key is kept in a key vault.
 func (d TDE) nextStep(certificate string) TDEStep {
 	switch {
 	case d.State == NoEncryptionKey:

@@ -8,19 +8,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxNameLength is how many UTF-16 units SQL Server takes.
+// maxNameLength is the longest name that SQL Server accepts, in UTF-16 code units.
 const maxNameLength = 128
 
-// Coming are the names of logins and roles that this server is about to get.
-func (s Server) Coming(l []ag.Login) map[string]bool {
-	here := make(map[string]bool, len(s.Logins))
-	for _, x := range s.Logins {
-		here[s.foldName(x.Name)] = true
+// Coming returns the names of the wanted logins and roles that this server does not have yet, in lower case unless the
+// server is case-sensitive.
+func (s Server) Coming(wanted []ag.Login) map[string]bool {
+	existing := make(map[string]bool, len(s.Logins))
+	for _, login := range s.Logins {
+		existing[s.foldName(login.Name)] = true
 	}
 
 	coming := map[string]bool{}
-	for _, x := range l {
-		if name := s.foldName(x.Name); !here[name] {
+	for _, login := range wanted {
+		if name := s.foldName(login.Name); !existing[name] {
 			coming[name] = true
 		}
 	}
@@ -28,62 +29,74 @@ func (s Server) Coming(l []ag.Login) map[string]bool {
 	return coming
 }
 
-// Fit is what a login can be on this server now. Its database is master until its own one is here: without it no login
-// succeeds. What it has by or on a login that is still coming it gets afterwards: two may have rights on each other.
-func (s Server) Fit(l ag.Login, coming map[string]bool) ag.Login {
-	there := func(name string) bool { return s.foldName(name) == s.foldName(l.Database) }
-	if l.Kind != ag.LoginRole && !slices.ContainsFunc(s.Databases, there) {
-		l.Database = "master"
+// Fit returns the login without the parts that this server cannot give it yet. coming is the result of [Server.Coming].
+func (s Server) Fit(login ag.Login, coming map[string]bool) ag.Login {
+	// A login whose default database is missing cannot log in, so it gets master until that database is here.
+	isDefaultDatabase := func(name string) bool { return s.foldName(name) == s.foldName(login.Database) }
+	if login.Kind != ag.LoginRole && !slices.ContainsFunc(s.Databases, isDefaultDatabase) {
+		login.Database = "master"
 	}
 
+	// Roles and permissions that refer to a login or role that is still to be created are added in a later pass. No
+	// order of creation could avoid that, because two logins may have rights on each other.
 	if len(coming) > 0 {
-		l.Roles = slices.DeleteFunc(slices.Clone(l.Roles), func(r string) bool { return coming[s.foldName(r)] })
-		l.Permissions = slices.DeleteFunc(slices.Clone(l.Permissions), func(p ag.ServerPermission) bool {
-			return p.On != "" && coming[s.foldName(p.On)]
+		login.Roles = slices.DeleteFunc(slices.Clone(login.Roles), func(role string) bool {
+			return coming[s.foldName(role)]
 		})
+		login.Permissions = slices.DeleteFunc(slices.Clone(login.Permissions),
+			func(permission ag.ServerPermission) bool {
+				return permission.On != "" && coming[s.foldName(permission.On)]
+			})
 	}
 
-	return l
+	return login
 }
 
-// Home is the default database of a login for which this server has none, so that the login has master here.
+// Home is the intended default database of a login. It is recorded while this server lacks that database, and the login
+// has master instead.
 type Home struct {
 	SID      string `json:"sid" keep:"id"`
 	Database string `json:"database"`
 }
 
-// AtHome gives logins with the default databases that they have where these are.
-func (r Record) AtHome(l []ag.Login) []ag.Login {
-	homes := make(map[string]string, len(r.Homes))
-	for _, h := range r.Homes {
-		homes[h.SID] = h.Database
+// AtHome returns the logins with their intended default databases in place of the substitute, master.
+func (r Record) AtHome(logins []ag.Login) []ag.Login {
+	homeBySID := make(map[string]string, len(r.Homes))
+	for _, home := range r.Homes {
+		homeBySID[home.SID] = home.Database
 	}
 
-	if len(homes) == 0 {
-		return l
+	if len(homeBySID) == 0 {
+		return logins
 	}
 
-	l = slices.Clone(l)
-	for i := range l {
-		if home := homes[l[i].SID]; home != "" && l[i].Database == "master" {
-			l[i].Database = home
+	logins = slices.Clone(logins)
+	for i := range logins {
+		if home := homeBySID[logins[i].SID]; home != "" && logins[i].Database == "master" {
+			logins[i].Database = home
 		}
 	}
 
-	return l
+	return logins
 }
 
-// keepUnappliedHomes leaves out whom a person has given another database, or dropped.
-func keepUnappliedHomes(homes []Home, l []ag.Login) []Home {
-	return slices.DeleteFunc(slices.Clone(homes), func(h Home) bool {
-		return !slices.ContainsFunc(l, func(x ag.Login) bool { return x.SID == h.SID && x.Database == "master" })
+// keepUnappliedHomes returns the entries whose login still has master as its default database. The other logins were
+// dropped, or given another default database, by a person.
+func keepUnappliedHomes(homes []Home, logins []ag.Login) []Home {
+	return slices.DeleteFunc(slices.Clone(homes), func(home Home) bool {
+		stillHasMaster := func(login ag.Login) bool { return login.SID == home.SID && login.Database == "master" }
+		return !slices.ContainsFunc(logins, stillHasMaster)
 	})
 }
 
-// AsideName is what a login is called that had the name of another one.
-func AsideName(l ag.Login) string {
-	end := " (replaced " + strings.ToLower(l.SID[:min(len(l.SID), 8)]) + ")"
-	units := utf16.Encode([]rune(l.Name))
+// AsideName returns the new name of a login that must give up its name to a login with another SID. The old name is cut
+// short if the suffix would not fit otherwise.
+func AsideName(login ag.Login) string {
+	const sidDigits = 8
 
-	return string(utf16.Decode(units[:min(len(units), maxNameLength-len(end))])) + end
+	suffix := " (replaced " + strings.ToLower(login.SID[:min(len(login.SID), sidDigits)]) + ")"
+	units := utf16.Encode([]rune(login.Name))
+	units = units[:min(len(units), maxNameLength-len(suffix))]
+
+	return string(utf16.Decode(units)) + suffix
 }

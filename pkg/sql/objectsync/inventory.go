@@ -5,60 +5,67 @@ import (
 	"strings"
 )
 
-// Inventory is what nothing copies beside [List.Uncopied]. Releases before 0.3.0 send none, and cannot compare it.
+// Inventory lists more of what the operator does not copy between servers, in addition to [List.Uncopied]. Releases
+// before 0.3.0 send none.
 type Inventory struct {
+	// Known is false if the server has sent no inventory, so that none can be compared.
 	Known bool `json:"known,omitempty"`
-	// Names are users in master and msdb, and what people have made in master, each after its kind.
+	// Names are the users in master and msdb, and the objects that people have created in master. Each name begins
+	// with its kind.
 	Names []string `json:"names,omitempty"`
 	// MaxDOP is the option "max degree of parallelism".
 	MaxDOP string `json:"maxDOP,omitempty"`
 }
 
-// Uncopied is all that a server has and nothing copies.
+// Uncopied is everything on a server that applications may need, and that the operator does not copy.
 type Uncopied struct {
 	Names []string
 	Inventory
 }
 
-// Differences says how a secondary differs from the primary. It looks both ways: what a replica lacked before it was
-// promoted is afterwards what only the former primary has. told are objects in master that are named elsewhere.
-func (here Uncopied) Differences(primary Uncopied, told []string) []string {
-	ours := here.Names
-	theirs := primary.Names
+// Differences returns messages about how a secondary (u) differs from the primary. It compares in both directions,
+// because what a replica lacked before its promotion is afterwards only on the former primary. alreadyReported are
+// objects in master that another message names.
+func (u Uncopied) Differences(primary Uncopied, alreadyReported []string) []string {
+	onSecondary := u.Names
+	onPrimary := primary.Names
+
 	if primary.Known {
-		ours = slices.Concat(ours, here.Inventory.Names)
-		theirs = slices.Concat(theirs, primary.Inventory.Names)
+		onSecondary = slices.Concat(onSecondary, u.Inventory.Names)
+		onPrimary = slices.Concat(onPrimary, primary.Inventory.Names)
 	}
 
-	var out []string
-	lacks := slices.DeleteFunc(Lacking(theirs, ours), func(name string) bool {
-		return slices.ContainsFunc(told, func(o string) bool { return name == InMaster(o) })
+	var differences []string
+
+	missing := slices.DeleteFunc(Lacking(onPrimary, onSecondary), func(name string) bool {
+		return slices.ContainsFunc(alreadyReported, func(object string) bool { return name == InMaster(object) })
 	})
-	if len(lacks) > 0 {
-		out = append(out, "lacks "+Some(lacks)+", which nothing copies: set it up there too"+serverSettingsHint(lacks))
+	if len(missing) > 0 {
+		differences = append(differences,
+			"lacks "+Some(missing)+", which nothing copies: set it up there too"+serverSettingsHint(missing))
 	}
 
 	if !primary.Known {
-		return out
+		return differences
 	}
 
-	if more := Lacking(ours, theirs); len(more) > 0 {
-		out = append(out,
-			"has "+Some(more)+", which the primary lacks and nothing copies: "+
+	if extra := Lacking(onSecondary, onPrimary); len(extra) > 0 {
+		differences = append(differences,
+			"has "+Some(extra)+", which the primary lacks and nothing copies: "+
 				"set it up on the primary too, or remove it"+
-				serverSettingsHint(more))
+				serverSettingsHint(extra))
 	}
 
-	if here.MaxDOP != primary.MaxDOP {
-		out = append(out,
-			"has max degree of parallelism "+here.MaxDOP+", and the primary has "+primary.MaxDOP+
+	if u.MaxDOP != primary.MaxDOP {
+		differences = append(differences,
+			"has max degree of parallelism "+u.MaxDOP+", and the primary has "+primary.MaxDOP+
 				": set one value for all replicas in spec.serverSettings")
 	}
 
-	return out
+	return differences
 }
 
-// serverSettingsHint returns the advice for names among which is an option, or "".
+// serverSettingsHint returns a hint at spec.serverSettings if one of the names is an option of sp_configure, or "".
 func serverSettingsHint(names []string) string {
 	if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "sp_configure ") }) {
 		return " (spec.serverSettings sets an option on all replicas)"
@@ -67,5 +74,5 @@ func serverSettingsHint(names []string) string {
 	return ""
 }
 
-// InMaster is the name of an object of master (schema.name) in an inventory.
+// InMaster returns the name under which an inventory lists an object of master (schema.name).
 func InMaster(object string) string { return "object in master " + object }

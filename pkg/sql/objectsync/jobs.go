@@ -9,37 +9,40 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Jobs of SQL Server Agent. Whether one is enabled does not count: it is to run on the primary only.
+// Jobs describes how SQL Server Agent jobs are named and compared. The comparison ignores whether a job is enabled,
+// because a job is to run on the primary only.
 var Jobs = Sort[ag.Job]{
-	Name: func(j ag.Job) string { return j.Name },
-	Differences: func(a, b ag.Job) []string {
-		var l []string
-		add := func(differs bool, what string) {
-			if differs {
-				l = append(l, what)
-			}
-		}
-		add(!slices.Equal(a.Steps, b.Steps), "steps")
-		add(!slices.Equal(a.Schedules, b.Schedules), "schedules")
-		add(a.Owner != b.Owner, "owner")
-		add(a.Category != b.Category, "category")
-		add(
-			a.Operator != b.Operator || a.NotifyEmail != b.NotifyEmail || a.NotifyEventLog != b.NotifyEventLog,
-			"notifications",
-		)
-		add(
-			a.Description != b.Description ||
-				a.StartStep != b.StartStep ||
-				a.DeleteLevel != b.DeleteLevel ||
-				a.Local != b.Local,
-			"options",
-		)
-
-		return l
-	},
+	Name:        func(job ag.Job) string { return job.Name },
+	Differences: jobDifferences,
 }
 
-// Messages of sp_addmessage. Without them RAISERROR fails with 18054.
+// jobDifferences names the parts in which two jobs differ.
+func jobDifferences(a, b ag.Job) []string {
+	var parts []string
+
+	addIf := func(differs bool, part string) {
+		if differs {
+			parts = append(parts, part)
+		}
+	}
+
+	notificationsDiffer := a.Operator != b.Operator ||
+		a.NotifyEmail != b.NotifyEmail ||
+		a.NotifyEventLog != b.NotifyEventLog
+	executionDiffers := a.StartStep != b.StartStep || a.DeleteLevel != b.DeleteLevel || a.Local != b.Local
+
+	addIf(!slices.Equal(a.Steps, b.Steps), "steps")
+	addIf(!slices.Equal(a.Schedules, b.Schedules), "schedules")
+	addIf(a.Owner != b.Owner, "owner")
+	addIf(a.Category != b.Category, "category")
+	addIf(notificationsDiffer, "notifications")
+	addIf(a.Description != b.Description || executionDiffers, "options")
+
+	return parts
+}
+
+// Messages describes how the user-defined messages of sp_addmessage are named and compared. On a server that lacks one,
+// RAISERROR fails with Msg 18054.
 var Messages = Sort[ag.UserMessage]{
 	Name: func(m ag.UserMessage) string { return fmt.Sprintf("message %d (%s)", m.Number, m.Language) },
 	Differences: func(a, b ag.UserMessage) []string {
@@ -54,65 +57,71 @@ var Messages = Sort[ag.UserMessage]{
 // atAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.
 const atAgentStart = 64
 
-// StartsWithAgent tells whether a job runs whenever SQL Server Agent starts.
-func StartsWithAgent(j ag.Job) bool {
-	return j.Local &&
-		len(j.Steps) > 0 &&
-		slices.ContainsFunc(j.Schedules, func(s ag.JobSchedule) bool { return s.Enabled && s.Type == atAgentStart })
+// StartsWithAgent reports whether a job runs whenever SQL Server Agent starts.
+func StartsWithAgent(job ag.Job) bool {
+	isAtAgentStart := func(schedule ag.JobSchedule) bool { return schedule.Enabled && schedule.Type == atAgentStart }
+	return job.Local && len(job.Steps) > 0 && slices.ContainsFunc(job.Schedules, isAtAgentStart)
 }
 
-// CopiedJob tells whether a job is the same on every server.
+// CopiedJob reports whether a job of this name is copied between servers. The jobs that each server creates for itself
+// are not.
 func CopiedJob(name string) bool {
 	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
 		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
-// Rest tells which jobs are to be disabled here because another server is the primary, and remembers which of them run
-// there. What the primary has is nil while it does not answer: then those that were enabled here run again.
-func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []string) {
-	known := identitySet(r.Known)
-	there := indexByIdentity(primary, Jobs.newRef)
+// Rest returns the jobs to disable on a secondary, and its record with the jobs to enable if it becomes the primary
+// (Waiting). primaryJobs is nil while the primary does not respond.
+func Rest(localJobs []ag.Job, record Record, primaryJobs []ag.Job) (next Record, disable []string) {
+	known := identitySet(record.Known)
+	primaryByID := indexByIdentity(primaryJobs, Jobs.newRef)
 
-	next = r
+	next = record
 	next.Waiting = nil
-	for _, j := range here {
-		id := Jobs.newRef(j, 0).identity()
+
+	for _, job := range localJobs {
+		id := Jobs.newRef(job, 0).identity()
 		if !known[id] {
-			continue // it belongs to this server
+			continue // The job belongs to this server, not to the group.
 		}
 
-		p, ok := there[id]
-		if (ok && p.Enabled) || (!ok && (j.Enabled || slices.Contains(r.Waiting, j.Name))) {
-			next.Waiting = append(next.Waiting, j.Name)
+		// The primary's state of the job decides. Without that, a job runs again if it was enabled here.
+		runsOnPrimary := job.Enabled || slices.Contains(record.Waiting, job.Name)
+		if primaryJob, ok := primaryByID[id]; ok {
+			runsOnPrimary = primaryJob.Enabled
 		}
 
-		if j.Enabled {
-			disable = append(disable, j.Name)
+		if runsOnPrimary {
+			next.Waiting = append(next.Waiting, job.Name)
+		}
+
+		if job.Enabled {
+			disable = append(disable, job.Name)
 		}
 	}
 
 	return next, disable
 }
 
-// Due gives the jobs of a primary as the next one is to run them. One that waits here to be enabled is
-// not one that a person has disabled.
-func Due(here []ag.Job, r Record) []ag.Job {
-	here = slices.Clone(here)
-	for i := range here {
-		here[i].Enabled = here[i].Enabled || slices.Contains(r.Waiting, here[i].Name)
+// Due returns the jobs of a primary as the next primary is to run them. A job that is still waiting to be enabled after
+// a promotion counts as enabled, because no person has disabled it.
+func Due(jobs []ag.Job, record Record) []ag.Job {
+	jobs = slices.Clone(jobs)
+	for i := range jobs {
+		jobs[i].Enabled = jobs[i].Enabled || slices.Contains(record.Waiting, jobs[i].Name)
 	}
 
-	return here
+	return jobs
 }
 
-// Running gives the copies of a secondary as they would be if it were the primary.
-func Running(here []ag.Job, r Record) []ag.Job {
-	here = slices.Clone(here)
-	for i := range here {
-		here[i].Enabled = slices.Contains(r.Waiting, here[i].Name)
+// Running returns the jobs of a secondary, enabled as they would be if it were the primary.
+func Running(jobs []ag.Job, record Record) []ag.Job {
+	jobs = slices.Clone(jobs)
+	for i := range jobs {
+		jobs[i].Enabled = slices.Contains(record.Waiting, jobs[i].Name)
 	}
 
-	return here
+	return jobs
 }
 
 // Ola Hallengren's DatabaseBackup asks for the preferred replica by itself, unless it is told not to.
@@ -121,14 +130,17 @@ var (
 	asksForNone      = regexp.MustCompile(`(?i)@OverrideBackupPreference\s*=\s*N?'Y'`)
 )
 
-// AskForBackups names enabled jobs that back up only on the replica that the group prefers for backups.
+// AskForBackups returns the names of the enabled jobs that back up only on the replica that the group prefers for
+// backups.
 func AskForBackups(jobs []ag.Job) []string {
+	followsPreference := func(step ag.JobStep) bool {
+		return asksForPreferred.MatchString(step.Command) && !asksForNone.MatchString(step.Command)
+	}
+
 	var names []string
-	for _, j := range jobs {
-		if j.Enabled && slices.ContainsFunc(j.Steps, func(s ag.JobStep) bool {
-			return asksForPreferred.MatchString(s.Command) && !asksForNone.MatchString(s.Command)
-		}) {
-			names = append(names, j.Name)
+	for _, job := range jobs {
+		if job.Enabled && slices.ContainsFunc(job.Steps, followsPreference) {
+			names = append(names, job.Name)
 		}
 	}
 

@@ -6,20 +6,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// capturePrefix begins the names of the jobs of change data capture, which each server makes for itself.
+// capturePrefix begins the names of the jobs of change data capture, which each server creates for itself.
 const capturePrefix = "cdc."
 
-// Capture is what a primary has told of its jobs of change data capture. Where it is not Known, no primary has.
+// Capture is what a primary has reported about its jobs of change data capture. Known is false if no primary has
+// reported yet.
 type Capture struct {
 	Known bool            `json:"known,omitempty"`
 	Jobs  []ag.CaptureJob `json:"jobs,omitempty"`
 }
 
-// Job finds the job of a database by its kind. Where there is none, the settings are those of SQL Server.
-func (c Capture) Job(database, kind string) (j ag.CaptureJob, found bool) {
-	for _, j := range c.Jobs {
-		if strings.EqualFold(j.Database, database) && j.Kind == kind {
-			return j, true
+// Job returns a database's job of this kind, "capture" or "cleanup". If there is none, it returns a job with SQL
+// Server's default settings, and false.
+func (c Capture) Job(database, kind string) (ag.CaptureJob, bool) {
+	for _, job := range c.Jobs {
+		if strings.EqualFold(job.Database, database) && job.Kind == kind {
+			return job, true
 		}
 	}
 
@@ -30,48 +32,53 @@ func (c Capture) Job(database, kind string) (j ag.CaptureJob, found bool) {
 type CleanupStep int
 
 const (
-	// CleanupStays as it is here.
+	// CleanupStays changes nothing.
 	CleanupStays CleanupStep = iota
-	// CleanupUnknown: there is none, and for how long the last primary kept changes is not known.
+	// CleanupUnknown means that the job is missing, and that it is unknown how long the last primary kept changes.
 	CleanupUnknown
+	// CleanupAdd creates the job with the settings of the last primary.
 	CleanupAdd
-	// CleanupRuns with the settings of the last primary.
+	// CleanupRuns lets the existing job run with the settings of the last primary.
 	CleanupRuns
-	// CleanupRests because none was running on the last primary.
+	// CleanupRests keeps the existing job from running, because none was running on the last primary.
 	CleanupRests
 )
 
-// Cleanup decides it so that nothing is deleted that the last primary would have kept.
-func (c Capture) Cleanup(database string, here bool) (CleanupStep, ag.CaptureJob) {
-	want, told := c.Job(database, "cleanup")
-	runs := told && !want.Disabled
+// Cleanup returns what a new primary does about a database's cleanup job, and the settings for that job. No changes may
+// be deleted that the last primary would have kept. existsHere is true if the new primary has such a job.
+func (c Capture) Cleanup(database string, existsHere bool) (CleanupStep, ag.CaptureJob) {
+	want, existedOnLastPrimary := c.Job(database, "cleanup")
+	ranOnLastPrimary := existedOnLastPrimary && !want.Disabled
+
 	switch {
-	case !c.Known && !here:
+	case !c.Known && !existsHere:
 		return CleanupUnknown, want
-	case !c.Known, !here && !runs:
+	case !c.Known, !existsHere && !ranOnLastPrimary:
 		return CleanupStays, want
-	case !here:
+	case !existsHere:
 		return CleanupAdd, want
-	case runs:
+	case ranOnLastPrimary:
 		return CleanupRuns, want
 	}
 
 	return CleanupRests, want
 }
 
-// CaptureJobs finds those of a database among the jobs of a server, by kind.
+// CaptureJobs returns the names of a database's capture and cleanup jobs among the jobs of a server. A name is "" if
+// that job is missing.
 func CaptureJobs(jobs []string, database string) (capture, cleanup string) {
-	find := func(kind string) string {
+	findJob := func(kind string) string {
 		name := capturePrefix + database + "_" + kind
-		for _, j := range jobs {
-			// A period and an identifier follow where the name was taken.
-			if strings.EqualFold(j, name) || (len(j) > len(name) && strings.EqualFold(j[:len(name)+1], name+".")) {
-				return j
+		for _, job := range jobs {
+			// If the name was taken, SQL Server has appended a period and an identifier.
+			hasSuffix := len(job) > len(name) && strings.EqualFold(job[:len(name)+1], name+".")
+			if strings.EqualFold(job, name) || hasSuffix {
+				return job
 			}
 		}
 
 		return ""
 	}
 
-	return find("capture"), find("cleanup")
+	return findJob("capture"), findJob("cleanup")
 }

@@ -8,40 +8,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxUsedObjects bounds what a primary tells of its master.
+// maxUsedObjects limits how many objects of its master a primary reports.
 const maxUsedObjects = 100
 
-// Used gives those of the objects in master (schema.name) whose name is in a step of a job: maintenance solutions are
-// installed there, and each server needs its own.
-func Used(jobs []ag.Job, master []string) []string {
-	if len(master) == 0 {
+// Used returns the objects in master (schema.name) whose name occurs in a step of a job. Maintenance solutions are
+// installed in master, which is not copied, so each server needs its own.
+func Used(jobs []ag.Job, masterObjects []string) []string {
+	if len(masterObjects) == 0 {
 		return nil
 	}
 
-	words := map[string]bool{}
-	for _, j := range jobs {
-		for _, s := range j.Steps {
-			for word := range strings.FieldsFuncSeq(strings.ToLower(s.Command), func(r rune) bool {
-				return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
-			}) {
-				words[word] = true
+	isSeparator := func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+	wordsInSteps := map[string]bool{}
+	for _, job := range jobs {
+		for _, step := range job.Steps {
+			for word := range strings.FieldsFuncSeq(strings.ToLower(step.Command), isSeparator) {
+				wordsInSteps[word] = true
 			}
 		}
 	}
 
 	var used []string
-	for _, o := range master {
-		if _, name, _ := strings.Cut(o, "."); words[strings.ToLower(name)] && len(used) < maxUsedObjects {
-			used = append(used, o)
+	for _, object := range masterObjects {
+		_, name, _ := strings.Cut(object, ".")
+		if wordsInSteps[strings.ToLower(name)] && len(used) < maxUsedObjects {
+			used = append(used, object)
 		}
 	}
 
 	return used
 }
 
-// Lacking gives what the primary's jobs use and a server does not have.
-func Lacking(used, here []string) []string {
-	return slices.DeleteFunc(slices.Clone(used), func(o string) bool {
-		return slices.ContainsFunc(here, func(h string) bool { return strings.EqualFold(h, o) })
-	})
+// Lacking returns the wanted names that are not among the present ones, ignoring case.
+func Lacking(wanted, present []string) []string {
+	return slices.DeleteFunc(slices.Clone(wanted), func(name string) bool { return containsFold(present, name) })
 }

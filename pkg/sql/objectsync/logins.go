@@ -1,9 +1,14 @@
-// Package objectsync decides what becomes of logins on the replicas of a group. SQL Server keeps them on each
-// server by itself, so that after a failover an application would meet a server that does not know it.
+// Package objectsync decides how the logins, SQL Server Agent jobs, user-defined messages and databases of a group are
+// kept the same on its replicas. It is pure: the instance managers read the servers, and carry out the decisions.
 //
-// The manager of the primary watches its logins ([Record.Watch]); those of the others ask for the list and
-// make theirs equal ([Plan]). Nothing is ever dropped for want of a login elsewhere: only what has disappeared
-// from a running primary is.
+// SQL Server keeps logins and jobs on each server separately, so after a failover an application would meet a server
+// that does not know it. Therefore the primary's instance manager records changes of its logins ([Record.Watch] in
+// logins.go), and the other instance managers fetch its list and make their logins equal ([Plan] in plan.go). A login
+// is never dropped just because another server lacks it, only because it has disappeared from a running primary. Jobs
+// and messages follow the same rules (named.go).
+//
+// For databases, it decides which join the group, which stay outside, and which are reported to a person: begin with
+// [Declared] in declared.go, and record.go. For the logins that applications declare, begin with application.go.
 package objectsync
 
 import (
@@ -14,101 +19,107 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// droppedRetention is how long a dropped login is remembered: a replica that was away for longer keeps it.
+// droppedRetention is how long a dropped login is remembered. A replica that was down for longer keeps that login.
 const droppedRetention = 90 * 24 * time.Hour
 
-// Ref names a login, or another object that the group has in common.
+// Ref identifies a login, a server role, a job or a message on all servers of the group.
 type Ref struct {
 	Name string `json:"name"`
-	SID  string `json:"sid,omitempty" keep:"id"`
-	// Role is the name in small letters of what its name identifies: a role, a job or a message.
+	// SID identifies a login.
+	SID string `json:"sid,omitempty" keep:"id"`
+	// Role is the name in lower case of an object that has no SID: a server role, a job or a message.
 	Role string `json:"role,omitempty" keep:"id"`
-	// Epoch of the primary from which it is known.
+	// Epoch is the epoch of the primary from which the object is known.
 	Epoch int64 `json:"epoch,omitempty"`
-	// At is when it was dropped.
+	// At is when the object was dropped.
 	At time.Time `json:"at,omitzero"`
 }
 
-func newLoginRef(l ag.Login, epoch int64) Ref {
-	r := Ref{Name: l.Name, SID: l.SID, Epoch: epoch}
-	if l.Kind == ag.LoginRole {
-		r.SID = ""
-		r.Role = strings.ToLower(l.Name)
+// newLoginRef returns the reference to a login or a server role.
+func newLoginRef(login ag.Login, epoch int64) Ref {
+	ref := Ref{Name: login.Name, SID: login.SID, Epoch: epoch}
+	if login.Kind == ag.LoginRole {
+		ref.SID = ""
+		ref.Role = strings.ToLower(login.Name)
 	}
 
-	return r
+	return ref
 }
 
-// identity tells logins apart on all servers.
+// identity returns a key that is the same for the same object on all servers.
 func (r Ref) identity() string { return r.SID + "/" + r.Role }
 
-func loginIdentity(l ag.Login) string { return newLoginRef(l, 0).identity() }
+func loginIdentity(login ag.Login) string { return newLoginRef(login, 0).identity() }
 
-// Record is what a replica knows of the group's logins, whatever becomes of its server.
+// Record is what an instance manager stores about the group's logins, or about its jobs or messages. It is kept outside
+// SQL Server, so it survives a restore of master.
 type Record struct {
-	// Epoch is the highest one of a primary whose list was taken over, or of this server as primary.
+	// Epoch is the highest epoch of a primary whose list was applied here, or of this server as the primary.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Begun: the first list was compared. Complete: nothing that the group had was missing afterwards.
-	Begun    bool `json:"begun,omitempty"`
+	// Begun is true once the first list has been compared.
+	Begun bool `json:"begun,omitempty"`
+	// Complete is true if this server lacks nothing that the group had.
 	Complete bool `json:"complete,omitempty"`
-	// Known are the logins that this server has with the group.
+	// Known are the logins that this server shares with the group.
 	Known []Ref `json:"known,omitempty"`
-	// Dropped are those that a person has dropped on a primary.
+	// Dropped are the logins that a person has dropped on a primary.
 	Dropped []Ref `json:"dropped,omitempty"`
-	// Left were here before the record, and differ from those of other replicas: they are only shown, also
-	// when this one becomes the primary.
+	// Left are the logins that are left alone: they were here before the record began, and differ from those of other
+	// replicas. They are only reported, also when this replica becomes the primary.
 	Left []Ref `json:"left,omitempty"`
-	// Changed are those that a person has changed on a primary since: copied also where they were left.
+	// Changed are the logins that a person has changed on a primary since. They are copied even if they are in Left.
 	Changed []Ref `json:"changed,omitempty"`
-	// Unsent were changed here as primary, and not every replica has confirmed it yet.
+	// Unsent are the logins that were changed here as the primary, and that not every replica has confirmed yet.
 	Unsent []Ref `json:"unsent,omitempty"`
-	// Homes are default databases that are not here.
+	// Homes are the default databases of logins that this server lacks.
 	Homes []Home `json:"homes,omitempty"`
-	// Notices are for people: a restart does not keep them from being heard of.
+	// Notices are messages for people. They are stored so that a restart does not lose them.
 	Notices []ag.LoginNotice `json:"notices,omitempty"`
-	// Waiting are jobs that are disabled here and run once this server is the primary.
+	// Waiting are the jobs that are disabled here, and are enabled once this server is the primary.
 	Waiting []string `json:"waiting,omitempty"`
-	// Follows: the server was a secondary, and what a new primary has to do is not done yet.
+	// Follows is true if the server was a secondary, and has not done the work of a new primary yet.
 	Follows bool `json:"follows,omitempty"`
 }
 
-func containsRef(refs []Ref, id string) bool {
-	return slices.ContainsFunc(refs, func(r Ref) bool { return r.identity() == id })
+func containsRef(refs []Ref, identity string) bool {
+	return slices.ContainsFunc(refs, func(ref Ref) bool { return ref.identity() == identity })
 }
 
-// identitySet finds references among many.
+// identitySet returns the identities of the references, for fast lookups.
 func identitySet(refs []Ref) map[string]bool {
-	m := make(map[string]bool, len(refs))
-	for _, r := range refs {
-		m[r.identity()] = true
+	set := make(map[string]bool, len(refs))
+	for _, ref := range refs {
+		set[ref.identity()] = true
 	}
 
-	return m
+	return set
 }
 
-func withoutRefs(refs, gone []Ref) []Ref {
-	if len(gone) == 0 {
+// withoutRefs returns a copy of refs without the objects that remove refers to.
+func withoutRefs(refs, remove []Ref) []Ref {
+	if len(remove) == 0 {
 		return slices.Clone(refs)
 	}
 
-	index := identitySet(gone)
+	isRemoved := identitySet(remove)
 
-	return slices.DeleteFunc(slices.Clone(refs), func(r Ref) bool { return index[r.identity()] })
+	return slices.DeleteFunc(slices.Clone(refs), func(ref Ref) bool { return isRemoved[ref.identity()] })
 }
 
-func indexByIdentity[T any](l []T, ref func(T, int64) Ref) map[string]T {
-	m := make(map[string]T, len(l))
-	for _, x := range l {
-		m[ref(x, 0).identity()] = x
+// indexByIdentity maps each object's identity to the object.
+func indexByIdentity[T any](objects []T, newRef func(T, int64) Ref) map[string]T {
+	index := make(map[string]T, len(objects))
+	for _, object := range objects {
+		index[newRef(object, 0).identity()] = object
 	}
 
-	return m
+	return index
 }
 
 func indexLogins(logins []ag.Login) map[string]ag.Login { return indexByIdentity(logins, newLoginRef) }
 
-// Copied tells whether the group does with a login as the primary has it: not with those of the system and
-// of this project, which belong to one server.
+// Copied reports whether a login of this name is copied from the primary to the other replicas. The logins of the
+// system and of this operator are not, because they belong to one server.
 func Copied(name string) bool {
 	for _, prefix := range []string{"##", `nt authority\`, `nt service\`, `builtin\`, "kubectl_mssql"} {
 		if strings.HasPrefix(strings.ToLower(name), prefix) {
@@ -121,140 +132,189 @@ func Copied(name string) bool {
 
 // Watched is one reading of the logins of a primary.
 type Watched struct {
-	// Before is the reading before this one; FirstSinceStart: there was none since the server has started.
-	Before          []ag.Login
+	// Before is the previous reading.
+	Before []ag.Login
+	// FirstSinceStart is true if there was no previous reading since the server has started.
 	FirstSinceStart bool
 	Now             []ag.Login
 	Epoch           int64
 	At              time.Time
-	// Proven: the authority of this primary was proven just now.
+	// Proven is true if this server has just proven that it is the rightful primary.
 	Proven bool
 }
 
-// Watch enters a reading of the primary. What disappears from a running server was dropped by a person; what
-// is missing after a start was not, because master may have been restored: then the record is incomplete, and
-// the others' copies come back. held are logins that disappeared in so great a number, or without proof of
-// authority, that no other server drops them.
-func (r Record) Watch(w Watched) (next Record, held []string) {
-	next, held = recordReading(r, w, w.Before, w.Now, newLoginRef, func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 })
-	next.Homes = keepUnappliedHomes(r.Homes, w.Now)
+// Watch returns the primary's record, updated with a reading of its logins.
+//
+// A login that disappears from a running server was dropped by a person, and the other servers drop it too. A login
+// that is missing after a start was not, because master may have been restored: the record is then incomplete, and the
+// login is recovered from the other servers. notPropagated names logins that no other server drops, because too many
+// have disappeared at once, or because this server is not proven to be the rightful primary.
+func (r Record) Watch(reading Watched) (next Record, notPropagated []string) {
+	areEqual := func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 }
 
-	return next, held
+	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
+	next.Homes = keepUnappliedHomes(r.Homes, reading.Now)
+
+	return next, notPropagated
 }
 
+// recordReading implements [Record.Watch] for any kind of object. before and now are the objects of the previous and
+// the present reading.
 func recordReading[T any](
-	r Record,
-	w Watched,
-	then, present []T,
-	ref func(T, int64) Ref,
-	equal func(a, b T) bool,
-) (next Record, held []string) {
-	next = r
-	now := indexByIdentity(present, ref)
+	record Record,
+	reading Watched,
+	before, now []T,
+	newRef func(T, int64) Ref,
+	areEqual func(a, b T) bool,
+) (next Record, notPropagated []string) {
+	next = record
 
-	before := indexByIdentity(then, ref)
-	missing := func(id string) bool { _, ok := now[id]; return !ok }
-	if w.FirstSinceStart {
-		next.Complete = r.Complete && !slices.ContainsFunc(r.Known, func(k Ref) bool { return missing(k.identity()) })
+	nowByID := indexByIdentity(now, newRef)
+	isMissing := func(ref Ref) bool {
+		_, exists := nowByID[ref.identity()]
+		return !exists
+	}
+
+	if reading.FirstSinceStart {
+		next.Complete = record.Complete && !slices.ContainsFunc(record.Known, isMissing)
 	} else {
-		var gone, changed, altered []Ref
-		for id, x := range before {
-			if missing(id) {
-				one := ref(x, w.Epoch)
-				one.At = w.At.UTC().Truncate(time.Second)
-				gone = append(gone, one)
-			}
-		}
+		beforeByID := indexByIdentity(before, newRef)
 
-		slices.SortFunc(gone, func(a, b Ref) int { return strings.Compare(a.Name, b.Name) })
-
+		gone := findDisappeared(beforeByID, nowByID, reading, newRef)
 		next.Known = withoutRefs(next.Known, gone)
-		if w.Proven && len(gone) <= max(10, len(before)/5) {
+
+		if reading.Proven && len(gone) <= maxPropagatedDrops(len(beforeByID)) {
 			next.Dropped = append(withoutRefs(next.Dropped, gone), gone...)
 		} else {
-			for _, g := range gone {
-				held = append(held, g.Name)
+			for _, ref := range gone {
+				notPropagated = append(notPropagated, ref.Name)
 			}
 		}
 
-		changed = gone
-		for _, x := range present {
-			one := ref(x, w.Epoch)
-			old, ok := before[one.identity()]
-			if ok && equal(old, x) {
-				continue
-			}
-
-			changed = append(changed, one)
-			if ok {
-				altered = append(altered, one)
-			}
-		}
-
+		createdOrAltered, altered := findChanged(beforeByID, now, reading.Epoch, newRef, areEqual)
+		unsent := slices.Concat(gone, createdOrAltered)
 		next.Changed = append(withoutRefs(next.Changed, altered), altered...)
-		next.Unsent = append(withoutRefs(next.Unsent, changed), changed...)
+		next.Unsent = append(withoutRefs(next.Unsent, unsent), unsent...)
 	}
 
 	next.Begun = true
-	next.Epoch = max(r.Epoch, w.Epoch)
-	next.Known = addKnown(next.Known, present, w.Epoch, ref)
-	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(d Ref) bool {
-		return !missing(d.identity()) || w.At.Sub(d.At) > droppedRetention
-	})
-	next.Left = slices.DeleteFunc(slices.Clone(next.Left), func(l Ref) bool { return missing(l.identity()) })
-	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), func(c Ref) bool { return missing(c.identity()) })
+	next.Epoch = max(record.Epoch, reading.Epoch)
+	next.Known = addKnown(next.Known, now, reading.Epoch, newRef)
 
-	return next, held
+	// A drop is forgotten when the object is back or the drop is old, and the other marks when the object is gone.
+	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(dropped Ref) bool {
+		return !isMissing(dropped) || reading.At.Sub(dropped.At) > droppedRetention
+	})
+	next.Left = slices.DeleteFunc(slices.Clone(next.Left), isMissing)
+	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), isMissing)
+
+	return next, notPropagated
 }
 
-// addKnown adds objects, and leaves those that it has as they are.
-func addKnown[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref {
-	index := identitySet(known)
+// maxPropagatedDrops returns how many of total objects may disappear between two readings and still be dropped on the
+// other servers: ten, or a fifth if that is more. A greater loss looks like an accident.
+func maxPropagatedDrops(total int) int { return max(10, total/5) }
+
+// findDisappeared returns references, sorted by name, to the objects of the previous reading that the present one
+// lacks. Each has the time of the present reading.
+func findDisappeared[T any](beforeByID, nowByID map[string]T, reading Watched, newRef func(T, int64) Ref) []Ref {
+	var gone []Ref
+	for id, object := range beforeByID {
+		if _, exists := nowByID[id]; !exists {
+			ref := newRef(object, reading.Epoch)
+			ref.At = reading.At.UTC().Truncate(time.Second)
+			gone = append(gone, ref)
+		}
+	}
+
+	slices.SortFunc(gone, func(a, b Ref) int { return strings.Compare(a.Name, b.Name) })
+
+	return gone
+}
+
+// findChanged returns references to the objects that were created or altered since the previous reading, and separately
+// to only the altered ones.
+func findChanged[T any](
+	beforeByID map[string]T,
+	now []T,
+	epoch int64,
+	newRef func(T, int64) Ref,
+	areEqual func(a, b T) bool,
+) (createdOrAltered, altered []Ref) {
+	for _, object := range now {
+		ref := newRef(object, epoch)
+
+		previous, existed := beforeByID[ref.identity()]
+		if existed && areEqual(previous, object) {
+			continue
+		}
+
+		createdOrAltered = append(createdOrAltered, ref)
+		if existed {
+			altered = append(altered, ref)
+		}
+	}
+
+	return createdOrAltered, altered
+}
+
+// addKnown returns a copy of known with a reference to each object that it lacks. Existing references keep their epoch.
+func addKnown[T any](known []Ref, objects []T, epoch int64, newRef func(T, int64) Ref) []Ref {
+	isKnown := identitySet(known)
+
 	known = slices.Clone(known)
-	for _, x := range l {
-		if one := ref(x, epoch); !index[one.identity()] {
-			index[one.identity()] = true
-			known = append(known, one)
+	for _, object := range objects {
+		if ref := newRef(object, epoch); !isKnown[ref.identity()] {
+			isKnown[ref.identity()] = true
+			known = append(known, ref)
 		}
 	}
 
 	return known
 }
 
-// Recover finds the logins that a primary whose record is incomplete lacks and others have: of each, the copy
-// of the highest epoch.
+// Recover returns the logins that a primary with an incomplete record lacks, that other replicas have, and that no
+// person has dropped. Of each login, it takes the copy from the replica with the highest epoch.
 func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b List) int { return int(b.Epoch - a.Epoch) })
 
-	have := indexLogins(own)
-	names := map[string]bool{}
-	for _, l := range own {
-		names[strings.ToLower(l.Name)] = true
+	present := indexLogins(own)
+
+	takenNames := map[string]bool{}
+	for _, login := range own {
+		takenNames[strings.ToLower(login.Name)] = true
 	}
 
 	var lost []ag.Login
-	for _, o := range others {
-		if !o.Complete {
+	for _, other := range others {
+		if !other.Complete {
 			continue
 		}
 
-		for _, l := range o.Logins {
-			id := loginIdentity(l)
-			name := strings.ToLower(l.Name)
-			if _, ok := have[id]; ok || names[name] || containsRef(r.Dropped, id) || containsRef(o.Dropped, id) {
+		for _, login := range other.Logins {
+			id := loginIdentity(login)
+			name := strings.ToLower(login.Name)
+
+			if _, exists := present[id]; exists || takenNames[name] {
 				continue
 			}
 
-			have[id], names[name] = l, true
-			lost = append(lost, l)
+			if containsRef(r.Dropped, id) || containsRef(other.Dropped, id) {
+				continue
+			}
+
+			present[id] = login
+			takenNames[name] = true
+			lost = append(lost, login)
 		}
 	}
 
 	return lost
 }
 
-// Recovered enters that the others were asked: what no server has is not waited for.
+// Recovered returns the record after [Record.Recover], given the logins that the primary has now. The record is
+// complete again, and forgets the logins that no server had.
 func (r Record) Recovered(now []ag.Login) Record {
 	r.Known = addKnown(nil, now, r.Epoch, newLoginRef)
 	r.Complete = true

@@ -3,27 +3,35 @@ package objectsync
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 const (
-	// minReportedLogPercent is the percentage of the volume from which a log without a backup is named. Between backups each log
-	// waits for the next one.
+	// minReportedLogPercent is the percentage of the volume from which a log without a backup is named. Between backups
+	// each log waits for the next one.
 	minReportedLogPercent = 10
-	// logPercentStep: percentages are rounded, so that a log that grows does not change the status all the time.
+	// logPercentStep is the step to which percentages are rounded down, so that a log that grows does not
+	// change the status all the time.
 	logPercentStep = 10
-	// maxReportedLogs bounds the names.
+	// maxReportedLogs limits how many logs are reported.
 	maxReportedLogs = 20
 )
 
-// UnsavedLogs gives the logs that fill much of a volume. Sizes are in bytes, by database.
-func UnsavedLogs(names []string, sizes []int64, volume int64) []ag.UnsavedLog {
-	var out []ag.UnsavedLog
+// UnsavedLogs returns the transaction logs that fill much of a volume because they wait for a log backup. sizes[i] is
+// the size of the log of the database names[i]. All sizes are in bytes.
+func UnsavedLogs(names []string, sizes []int64, volumeSize int64) []ag.UnsavedLog {
+	if volumeSize <= 0 {
+		return nil
+	}
+
+	onePercent := max(volumeSize/100, 1)
+
+	var logs []ag.UnsavedLog
 	for i, name := range names {
-		if volume <= 0 || len(out) == maxReportedLogs {
+		if len(logs) == maxReportedLogs {
 			break
 		}
 
-		if percent := min(sizes[i]/max(volume/100, 1), 100); percent >= minReportedLogPercent {
-			out = append(out, ag.UnsavedLog{Database: name, Percent: int(percent / logPercentStep * logPercentStep)})
+		if percent := min(sizes[i]/onePercent, 100); percent >= minReportedLogPercent {
+			logs = append(logs, ag.UnsavedLog{Database: name, Percent: int(percent / logPercentStep * logPercentStep)})
 		}
 	}
 
-	return out
+	return logs
 }

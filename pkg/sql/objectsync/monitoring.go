@@ -9,20 +9,23 @@ import (
 // monitoringRights lacks CONNECT ANY DATABASE, which would open whatever a database grants to its role public.
 var monitoringRights = []string{"CONNECT SQL", "VIEW ANY DEFINITION", "VIEW SERVER STATE"}
 
-// Monitoring returns what the login for monitoring tools becomes: it has exactly its rights on the server, or none if
-// it is to be deleted. What a person has denied stays so, and denied lists those of its rights.
-func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) {
-	want, want.Roles = have, nil
-	want.Permissions = slices.DeleteFunc(slices.Clone(have.Permissions), func(p ag.ServerPermission) bool {
-		return p.State != "DENY"
+// Monitoring returns what the login for monitoring tools must become: it has exactly the monitoringRights and no server
+// role, or no rights if it is to be deleted. What a person has denied stays denied, and denied lists the
+// monitoringRights among that.
+func Monitoring(current ag.Login, task ag.LoginTask) (want ag.Login, denied []string) {
+	want = current
+	want.Roles = nil
+	want.Permissions = slices.DeleteFunc(slices.Clone(current.Permissions), func(permission ag.ServerPermission) bool {
+		return permission.State != "DENY"
 	})
-	if t.Delete {
+
+	if task.Delete {
 		return want, nil
 	}
 
-	want.Name = t.Name
+	want.Name = task.Name
 	for _, right := range monitoringRights {
-		if slices.Contains(have.Permissions, ag.ServerPermission{State: "DENY", Name: right}) {
+		if slices.Contains(current.Permissions, ag.ServerPermission{State: "DENY", Name: right}) {
 			denied = append(denied, right)
 		} else {
 			want.Permissions = append(want.Permissions, ag.ServerPermission{State: "GRANT", Name: right})
@@ -34,5 +37,5 @@ func Monitoring(have ag.Login, t ag.LoginTask) (want ag.Login, denied []string) 
 	return want, denied
 }
 
-// SameName reports whether the usual collations take two names for one.
+// SameName reports whether the usual collations treat two names as equal.
 func SameName(a, b string) bool { return normalizeName(a) == normalizeName(b) }

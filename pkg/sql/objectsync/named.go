@@ -7,15 +7,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Sort is a sort of objects that their name identifies on every server: jobs, or messages of users. The rules are those
-// of logins: nothing is dropped for want of it elsewhere, and what differed before there was a record stays.
+// Sort describes a kind of object that is identified by its name on every server: jobs, or user-defined messages. The
+// rules are those of logins: nothing is dropped just because another server lacks it, and an object that differed
+// before the record began is left alone.
 type Sort[T any] struct {
 	Name func(T) string
-	// Differences names what tells two of one name apart.
+	// Differences names the parts in which two objects of the same name differ.
 	Differences func(a, b T) []string
 }
 
-// Named is what a manager tells the others of a sort.
+// Named is what an instance manager sends to the others about its objects of one kind. The fields other than Objects
+// are those of its [Record].
 type Named[T any] struct {
 	Complete bool  `json:"complete,omitempty"`
 	Objects  []T   `json:"objects,omitempty"`
@@ -24,139 +26,164 @@ type Named[T any] struct {
 	Changed  []Ref `json:"changed,omitempty"`
 }
 
-// IsZero leaves it out of the list when there is none.
+// IsZero reports whether there is nothing to send, so that the JSON of a [List] omits it.
 func (n Named[T]) IsZero() bool {
 	return !n.Complete && len(n.Objects) == 0 && len(n.Dropped) == 0 && len(n.Left) == 0
 }
 
-func (s Sort[T]) newRef(x T, epoch int64) Ref {
-	name := s.Name(x)
+// newRef returns the reference to an object, which is identified by its name in lower case.
+func (s Sort[T]) newRef(object T, epoch int64) Ref {
+	name := s.Name(object)
 	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
 }
 
-// Watch enters a reading of the primary, as [Record.Watch] does.
-func (s Sort[T]) Watch(r Record, w Watched, before, now []T) (next Record, held []string) {
-	next, held = recordReading(r, w, before, now, s.newRef, func(a, b T) bool { return len(s.Differences(a, b)) == 0 })
-	next.Unsent = nil
+// Watch returns the primary's record, updated with a reading of its objects, as [Record.Watch] does for logins.
+func (s Sort[T]) Watch(record Record, reading Watched, before, now []T) (next Record, notPropagated []string) {
+	areEqual := func(a, b T) bool { return len(s.Differences(a, b)) == 0 }
 
-	return next, held
+	next, notPropagated = recordReading(record, reading, before, now, s.newRef, areEqual)
+	next.Unsent = nil // Only changes of logins are confirmed by the other replicas.
+
+	return next, notPropagated
 }
 
-// Tell is what the others get.
-func (s Sort[T]) Tell(r Record, now []T) Named[T] {
-	return Named[T]{Complete: r.Complete, Objects: now, Dropped: r.Dropped, Left: r.Left, Changed: r.Changed}
+// Tell returns what this instance manager sends to the others about its objects.
+func (s Sort[T]) Tell(record Record, objects []T) Named[T] {
+	return Named[T]{
+		Complete: record.Complete,
+		Objects:  objects,
+		Dropped:  record.Dropped,
+		Left:     record.Left,
+		Changed:  record.Changed,
+	}
 }
 
-// Recover finds what a primary lacks after a start, and others have. Then the record is complete.
-func (s Sort[T]) Recover(r Record, own []T, others []Named[T]) (lost []T, next Record) {
-	have := indexByIdentity(own, s.newRef)
-	for _, o := range others {
-		if !o.Complete {
+// Recover returns the objects that a primary lacks after a start, that other replicas have, and that no person has
+// dropped. It also returns the record for the time after they are recreated, which is complete.
+func (s Sort[T]) Recover(record Record, own []T, others []Named[T]) (lost []T, next Record) {
+	present := indexByIdentity(own, s.newRef)
+	for _, other := range others {
+		if !other.Complete {
 			continue
 		}
 
-		dropped := identitySet(slices.Concat(r.Dropped, o.Dropped))
-		for _, x := range o.Objects {
-			id := s.newRef(x, 0).identity()
-			if _, ok := have[id]; !ok && !dropped[id] {
-				have[id] = x
-				lost = append(lost, x)
+		wasDropped := identitySet(slices.Concat(record.Dropped, other.Dropped))
+		for _, object := range other.Objects {
+			id := s.newRef(object, 0).identity()
+			if _, exists := present[id]; !exists && !wasDropped[id] {
+				present[id] = object
+				lost = append(lost, object)
 			}
 		}
 	}
 
-	r.Complete = true
-	r.Known = addKnown(nil, slices.Concat(own, lost), r.Epoch, s.newRef)
+	record.Complete = true
+	record.Known = addKnown(nil, slices.Concat(own, lost), record.Epoch, s.newRef)
 
-	return lost, r
+	return lost, record
 }
 
-// Change is one step: to create New, to make Old like New, or to drop Old.
+// Change is one step: create New if Old is nil, drop Old if New is nil, and otherwise make Old like New.
 type Change[T any] struct{ Old, New *T }
 
-// Plan makes what is here like what the primary has. Differences are for people.
+// Plan returns the changes that make a secondary's objects (local) like the primary's (source), the differences that
+// remain and are reported to people, and the secondary's next record. epoch is the primary's.
 func (s Sort[T]) Plan(
 	source Named[T],
 	epoch int64,
-	here []T,
-	r Record,
+	local []T,
+	record Record,
 	mode Mode,
 ) (changes []Change[T], differences []ag.LoginDifference, next Record) {
-	have := indexByIdentity(here, s.newRef)
-	wanted := indexByIdentity(source.Objects, s.newRef)
-	left := identitySet(slices.Concat(r.Left, source.Left))
-	known := identitySet(r.Known)
-
-	dropped := identitySet(source.Dropped)
-	changed := identitySet(source.Changed)
 	if mode != Report && source.IsZero() {
-		return nil, nil, r // the primary has not read them yet
+		return nil, nil, record // The primary has not read its objects yet.
 	}
 
-	differs := func(name, what string) {
+	localByID := indexByIdentity(local, s.newRef)
+	wantedByID := indexByIdentity(source.Objects, s.newRef)
+	wasLeftAlone := identitySet(slices.Concat(record.Left, source.Left))
+	isKnown := identitySet(record.Known)
+	wasDropped := identitySet(source.Dropped)
+	wasChanged := identitySet(source.Changed)
+
+	addDifference := func(name, what string) {
 		differences = append(differences, ag.LoginDifference{Login: name, What: what})
 	}
-	next = r
 
+	// Sync leaves an object alone that differed before the record began, until a person changes it on a primary.
+	mustLeaveAlone := func(id string) bool {
+		differedBeforeRecord := !record.Begun || wasLeftAlone[id]
+		return mode == Report || (mode == Sync && differedBeforeRecord && !wasChanged[id])
+	}
+
+	next = record
 	next.Left = nil
-	var followed []T
-	for _, want := range source.Objects {
-		one := s.newRef(want, epoch)
 
-		old, ok := have[one.identity()]
-		var what []string
-		if ok {
-			what = s.Differences(old, want)
+	// Create or alter the objects that the primary has.
+	var shared []T
+	for _, want := range source.Objects {
+		ref := s.newRef(want, epoch)
+		existing, exists := localByID[ref.identity()]
+
+		var differingParts []string
+		if exists {
+			differingParts = s.Differences(existing, want)
 		}
 
 		switch {
-		case ok &&
-			len(what) > 0 &&
-			(mode == Report || (mode == Sync && !changed[one.identity()] && (!r.Begun || left[one.identity()]))):
-			next.Left = append(next.Left, one)
-			differs(one.Name, "has other "+strings.Join(what, ", "))
+		case len(differingParts) > 0 && mustLeaveAlone(ref.identity()):
+			next.Left = append(next.Left, ref)
+			addDifference(ref.Name, "has other "+strings.Join(differingParts, ", "))
 
 			continue
-		case !ok && mode == Report:
-			differs(one.Name, "is missing")
-		case !ok:
+		case !exists && mode == Report:
+			addDifference(ref.Name, "is missing")
+		case !exists:
 			changes = append(changes, Change[T]{New: &want})
-		case len(what) > 0:
-			changes = append(changes, Change[T]{Old: &old, New: &want})
+		case len(differingParts) > 0:
+			changes = append(changes, Change[T]{Old: &existing, New: &want})
 		}
 
-		followed = append(followed, want)
+		shared = append(shared, want)
 	}
 
-	for _, x := range here {
-		one := s.newRef(x, 0)
-		if _, ok := wanted[one.identity()]; ok {
+	// An object that the primary lacks is dropped only if it came from a primary, and a person has dropped it there.
+	mayDrop := mode != Report && source.Complete
+	for _, object := range local {
+		ref := s.newRef(object, 0)
+		if _, isWanted := wantedByID[ref.identity()]; isWanted {
 			continue
 		}
 
-		if mode != Report && source.Complete && dropped[one.identity()] && known[one.identity()] {
-			changes = append(changes, Change[T]{Old: &x})
+		if mayDrop && wasDropped[ref.identity()] && isKnown[ref.identity()] {
+			changes = append(changes, Change[T]{Old: &object})
 			continue
 		}
 
-		differs(one.Name, "is only here")
+		addDifference(ref.Name, "is only here")
 	}
 
-	if mode == Report { // the record begins when something is copied
-		return nil, differences, Record{Waiting: r.Waiting, Follows: r.Follows}
+	if mode == Report {
+		// The record begins only when something is copied.
+		return nil, differences, Record{Waiting: record.Waiting, Follows: record.Follows}
 	}
 
 	next.Begun = true
-	next.Epoch = max(r.Epoch, epoch)
-	next.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
-		_, ok := have[k.identity()]
-		_, there := wanted[k.identity()]
-
-		return !ok && !there
-	})
-	next.Known = addKnown(next.Known, followed, epoch, s.newRef)
+	next.Epoch = max(record.Epoch, epoch)
+	next.Known = keepExistingRefs(record.Known, localByID, wantedByID)
+	next.Known = addKnown(next.Known, shared, epoch, s.newRef)
 	next.Dropped = slices.Clone(source.Dropped)
 	next.Changed = slices.Clone(source.Changed)
 
 	return changes, differences, next
+}
+
+// keepExistingRefs returns a copy of refs without the objects that exist neither on this server nor on the primary.
+func keepExistingRefs[T any](refs []Ref, localByID, wantedByID map[string]T) []Ref {
+	return slices.DeleteFunc(slices.Clone(refs), func(ref Ref) bool {
+		_, isLocal := localByID[ref.identity()]
+		_, isWanted := wantedByID[ref.identity()]
+
+		return !isLocal && !isWanted
+	})
 }

@@ -9,24 +9,25 @@ import (
 )
 
 const (
-	// noticeRetention is how long a notice is repeated: the operator may be away for a while.
+	// noticeRetention is how long a notice is repeated, because the operator may be down for a while.
 	noticeRetention = 10 * time.Minute
-	// maxNotices and maxNamesPerNotice bound what a record holds of them.
+	// maxNotices and maxNamesPerNotice limit the size of a record.
 	maxNotices        = 20
 	maxNamesPerNotice = 20
 )
 
-// Some lists names for people: the first ones, and how many there are beside them.
+// Some joins names for a message. Of a long list it shows the first ones, and the number of the rest. A single further
+// name is shown rather than counted.
 func Some(names []string) string {
-	const most = 5
-	if len(names) > most+1 {
-		return humanize.Some(names, most)
+	const maxShown = 5
+	if len(names) > maxShown+1 {
+		return humanize.Some(names, maxShown)
 	}
 
 	return strings.Join(names, ", ")
 }
 
-// Tell enters what has happened to some logins, and forgets what is old.
+// Tell returns the record with a new notice about these logins, if there are any, and without the expired notices.
 func (r Record) Tell(now time.Time, reason string, names []string) Record {
 	r.Notices = r.Told(now)
 	if len(names) == 0 {
@@ -40,14 +41,15 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 	return r
 }
 
-// Told are the notices that people have to hear of. One from the future is of a clock that was set back.
+// Told returns the notices that have not expired. A notice can be from the future if the clock was set back, and the
+// same limit applies in that direction.
 func (r Record) Told(now time.Time) []ag.LoginNotice {
-	var l []ag.LoginNotice
-	for _, n := range r.Notices {
-		if now.Sub(n.At).Abs() < noticeRetention {
-			l = append(l, n)
+	var current []ag.LoginNotice
+	for _, notice := range r.Notices {
+		if now.Sub(notice.At).Abs() < noticeRetention {
+			current = append(current, notice)
 		}
 	}
 
-	return l
+	return current
 }

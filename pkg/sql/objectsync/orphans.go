@@ -9,15 +9,16 @@ import (
 // maxOrphansNamed bounds the users that a manager names for one database.
 const maxOrphansNamed = 5
 
-// Orphans is what a manager reports of the users without a login in one database.
+// Orphans returns an instance manager's report about the users without a login in one database.
 func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
-	// A login of the same name is locked out now. The others are mostly leftovers.
-	locked := slices.DeleteFunc(slices.Clone(users), func(u ag.Orphan) bool { return u.Login == "" })
-	rest := slices.DeleteFunc(slices.Clone(users), func(u ag.Orphan) bool { return u.Login != "" })
+	// Users for which a login of the same name exists come first, because that login is locked out of the database.
+	// The others are mostly leftovers.
+	lockedOut := slices.DeleteFunc(slices.Clone(users), func(user ag.Orphan) bool { return user.Login == "" })
+	leftovers := slices.DeleteFunc(slices.Clone(users), func(user ag.Orphan) bool { return user.Login != "" })
 
 	return ag.DatabaseOrphans{
 		Database: database,
-		Users:    slices.Concat(locked, rest)[:min(len(users), maxOrphansNamed)],
+		Users:    slices.Concat(lockedOut, leftovers)[:min(len(users), maxOrphansNamed)],
 		Count:    len(users),
 	}
 }

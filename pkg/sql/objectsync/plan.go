@@ -14,24 +14,24 @@ type Mode string
 const (
 	// Report only shows them.
 	Report Mode = "Report"
-	// Sync makes the logins like the primary's, but for those that differed before there was a record.
+	// Sync makes the logins like the primary's, except for those that differed before the record began.
 	Sync Mode = "Sync"
-	// Overwrite makes those like the primary's as well.
+	// Overwrite makes all logins like the primary's, including those that Sync leaves alone.
 	Overwrite Mode = "Overwrite"
 )
 
-// List is what a manager tells the others of its server's logins.
+// List is what an instance manager sends to the others about its server's logins, jobs and messages.
 type List struct {
 	AGUID string `json:"agUID"`
-	// Epoch of the Lease's record under which the server is, or was last seen to follow, a primary.
+	// Epoch is the epoch in which the server is the primary, or was last seen to follow one.
 	Epoch int64 `json:"epoch"`
-	// Primary: the server says that it is PRIMARY, and its manager holds the Lease.
+	// Primary is true if the server is PRIMARY, and its instance manager holds the Lease.
 	Primary bool `json:"primary,omitempty"`
 	// Complete is false while the server may lack what others have: no server drops anything then.
 	Complete bool       `json:"complete,omitempty"`
 	Logins   []ag.Login `json:"logins,omitempty"`
 	Dropped  []Ref      `json:"dropped,omitempty"`
-	// Jobs and Messages have dropped ones of their own.
+	// Jobs and Messages each have their own list of dropped objects.
 	Jobs     Named[ag.Job]         `json:"jobs,omitzero"`
 	Messages Named[ag.UserMessage] `json:"messages,omitzero"`
 	// Capture are the jobs of change data capture of a primary, which no other server runs.
@@ -40,23 +40,24 @@ type List struct {
 	Master []string `json:"master,omitempty"`
 	// Uncopied is what applications may need on a primary, and nothing copies either.
 	Uncopied []string `json:"uncopied,omitempty"`
-	// Inventory is more of that.
+	// Inventory lists further things that are not copied.
 	Inventory Inventory `json:"inventory,omitzero"`
 	// Left are logins that the others keep as they are, unless they are Changed (see [Record]).
 	Left    []Ref `json:"left,omitempty"`
 	Changed []Ref `json:"changed,omitempty"`
-	// Revision changes with the rest.
+	// Revision changes whenever another field does.
 	Revision string `json:"revision,omitempty"`
 }
 
-// Server is what a replica has itself.
+// Server is what a replica's own server has.
 type Server struct {
 	Logins    []ag.Login
 	Databases []string
-	// CaseSensitive: the server takes names in capitals for other ones.
+	// CaseSensitive is true if the server's collation distinguishes upper and lower case in names.
 	CaseSensitive bool
 }
 
+// foldName returns a key that is the same for names that this server treats as equal.
 func (s Server) foldName(name string) string {
 	if s.CaseSensitive {
 		return name
@@ -71,71 +72,76 @@ type Verb string
 const (
 	Create Verb = "create"
 	Alter  Verb = "alter"
-	// Drop a login that a person has dropped on the primary; disable it as long as that is refused.
+	// Drop drops a login that a person has dropped on the primary, and disables it for as long as the drop is refused.
 	Drop Verb = "drop"
 	// Aside frees the name of a login that has another SID than the primary's.
 	Aside Verb = "aside"
 )
 
-// Action is one step. They are carried out in their order; one that fails keeps none of the others back.
+// Action is one change of a login. Actions are carried out in their order, and one that fails does not stop the others.
 type Action struct {
 	Do Verb
-	// Login as it is to be; Local as it is here.
+	// Login is the login as it is to be, and Local the login as it is on this server now.
 	Login, Local ag.Login
-	// MayDrop: the login that is in the way owns no right that the primary's lacks. Disable it where it stays:
-	// no client may log in with it any more.
+	// MayDrop and Disable belong to the verb Aside. MayDrop is true if the login that is in the way may be dropped, for
+	// example because it has no right that the primary's login lacks. Disable is true if no client may log in with it
+	// any more, in case it stays.
 	MayDrop, Disable bool
 }
 
-// Result of [Plan].
+// Result is the result of [Plan].
 type Result struct {
 	Actions     []Action
 	Differences []ag.LoginDifference
-	// Record is to be written before the actions are carried out: a login that is made and not known would
-	// be taken for one of other origin.
+	// Record must be stored before the actions are carried out. A login that is created without being in the record
+	// would later be mistaken for one that did not come from a primary.
 	Record Record
-	// Lost are logins that were changed here, as the last primary, too late for the others.
+	// Lost are the logins that were changed here while this server was the primary, too late to reach the others.
 	Lost []string
 }
 
-// Plan makes the logins of a server like those of the primary.
-func Plan(source List, here Server, r Record, mode Mode) Result {
+// Plan returns the actions that make the logins of a secondary (server) like those of the primary (source).
+func Plan(source List, server Server, record Record, mode Mode) Result {
 	p := planner{
-		source:      source,
-		here:        here,
-		oldRecord:   r,
-		mode:        mode,
-		localByName: map[string]ag.Login{},
-		localByID:   indexLogins(here.Logins),
-		wantedByID:  indexLogins(source.Logins),
+		source:       source,
+		server:       server,
+		oldRecord:    record,
+		mode:         mode,
+		localByName:  map[string]ag.Login{},
+		localByID:    indexLogins(server.Logins),
+		wantedByID:   indexLogins(source.Logins),
+		renamedAside: map[string]bool{},
+		coming:       server.Coming(source.Logins),
 	}
-	for _, l := range here.Logins {
-		p.localByName[here.foldName(l.Name)] = l
+	for _, login := range server.Logins {
+		p.localByName[server.foldName(login.Name)] = login
 	}
 
-	p.coming = here.Coming(source.Logins)
-	logins := slices.Clone(source.Logins)
-	// Roles first: others become their members.
-	slices.SortStableFunc(logins, func(a, b ag.Login) int {
-		return cmp.Or(
-			-cmp.Compare(boolToInt(a.Kind == ag.LoginRole), boolToInt(b.Kind == ag.LoginRole)),
-			strings.Compare(a.Name, b.Name),
-		)
+	// Roles come first, because logins become their members.
+	wanted := slices.Clone(source.Logins)
+	slices.SortStableFunc(wanted, func(a, b ag.Login) int {
+		rolesFirst := boolToInt(b.Kind == ag.LoginRole) - boolToInt(a.Kind == ag.LoginRole)
+		return cmp.Or(rolesFirst, strings.Compare(a.Name, b.Name))
 	})
 
-	for _, l := range logins {
-		p.planLogin(l)
+	for _, login := range wanted {
+		p.planLogin(login)
 	}
 
-	for _, l := range here.Logins {
-		if _, ok := p.wantedByID[loginIdentity(l)]; !ok && !p.renamedAside[loginIdentity(l)] {
-			p.planSurplusLogin(l)
+	for _, login := range server.Logins {
+		id := loginIdentity(login)
+		if _, isWanted := p.wantedByID[id]; !isWanted && !p.renamedAside[id] {
+			p.planSurplusLogin(login)
 		}
 	}
 
-	// A directory that does not respond must not delay the rest.
-	waits := func(a Action) int { return boolToInt(a.Do == Create && a.Login.InDirectory()) }
-	slices.SortStableFunc(p.result.Actions, func(a, b Action) int { return waits(a) - waits(b) })
+	// Logins from a directory such as Active Directory are created last, so that a directory that does not respond does
+	// not delay the rest.
+	needsDirectory := func(action Action) bool { return action.Do == Create && action.Login.InDirectory() }
+	slices.SortStableFunc(p.result.Actions, func(a, b Action) int {
+		return boolToInt(needsDirectory(a)) - boolToInt(needsDirectory(b))
+	})
+
 	p.result.Record = p.nextRecord()
 
 	return p.result
@@ -149,75 +155,89 @@ func boolToInt(b bool) int {
 	return 0
 }
 
+// planner holds the input of one call of [Plan], and the result that is being built.
 type planner struct {
 	source    List
-	here      Server
+	server    Server
 	oldRecord Record
 	mode      Mode
-	// localByName and local find the logins that are here.
+
+	// localByName and localByID index the logins of this server, and wantedByID those of the primary.
 	localByName, localByID, wantedByID map[string]ag.Login
-	renamedAside, coming               map[string]bool
-	left                               []Ref
-	homes                              []Home
-	result                             Result
+	// coming is the result of [Server.Coming].
+	coming map[string]bool
+
+	// renamedAside has the identities of the logins that give up their names.
+	renamedAside map[string]bool
+	// left and homes become the fields Left and Homes of the next record.
+	left   []Ref
+	homes  []Home
+	result Result
 }
 
-func (p *planner) addDifference(l ag.Login, what string) {
-	p.result.Differences = append(p.result.Differences, ag.LoginDifference{Login: l.Name, What: what})
+func (p *planner) addDifference(login ag.Login, what string) {
+	p.result.Differences = append(p.result.Differences, ag.LoginDifference{Login: login.Name, What: what})
 }
 
-// leaveAsItIs tells whether a login that is here and differs stays as it is.
-func (p *planner) leaveAsItIs(l ag.Login) bool {
+// leaveAsItIs reports whether a local login that differs from the primary's must stay as it is. In the mode Sync that
+// is so if it differed before the record began, until a person changes it on a primary. Such a login is noted for the
+// next record.
+func (p *planner) leaveAsItIs(login ag.Login) bool {
 	if p.mode == Report {
 		return true
 	}
 
-	if p.mode == Sync &&
-		!containsRef(p.source.Changed, loginIdentity(l)) &&
-		(!p.oldRecord.Begun || containsRef(p.oldRecord.Left, loginIdentity(l)) || containsRef(p.source.Left, loginIdentity(l))) {
-		p.left = append(p.left, newLoginRef(l, 0))
-		return true
+	id := loginIdentity(login)
+	if p.mode != Sync || containsRef(p.source.Changed, id) {
+		return false
 	}
 
-	return false
+	differedBeforeRecord := !p.oldRecord.Begun || containsRef(p.oldRecord.Left, id) || containsRef(p.source.Left, id)
+	if differedBeforeRecord {
+		p.left = append(p.left, newLoginRef(login, 0))
+	}
+
+	return differedBeforeRecord
 }
 
-func (p *planner) planLogin(want ag.Login) {
-	id := loginIdentity(want)
-	local, same := p.localByID[id]
-	other, taken := p.localByName[p.here.foldName(want.Name)]
-	taken = taken && loginIdentity(other) != id
+// planLogin adds the actions that give this server one login of the primary, or reports the difference if the login
+// must stay as it is.
+func (p *planner) planLogin(onPrimary ag.Login) {
+	id := loginIdentity(onPrimary)
+	local, exists := p.localByID[id]
 
-	fitting := p.fitToServer(want, local)
-	if fitting.Database != want.Database && want.SID != ag.SIDOfSA {
-		p.homes = append(p.homes, Home{SID: want.SID, Database: want.Database})
+	nameHolder, nameExists := p.localByName[p.server.foldName(onPrimary.Name)]
+	nameIsTaken := nameExists && loginIdentity(nameHolder) != id
+
+	want := p.fitToServer(onPrimary, local)
+	if want.Database != onPrimary.Database && onPrimary.SID != ag.SIDOfSA {
+		p.homes = append(p.homes, Home{SID: onPrimary.SID, Database: onPrimary.Database})
 	}
 
-	want = fitting
-	changes := Differences(local, want)
+	differingParts := Differences(local, want)
 	switch {
-	case same && len(changes) == 0:
+	case exists && len(differingParts) == 0:
 		return
-	case same && p.leaveAsItIs(local):
+	case exists && p.leaveAsItIs(local):
 		p.noteLostChange(id, want.Name)
-		p.addDifference(want, "differs in "+strings.Join(changes, ", "))
+		p.addDifference(want, "differs in "+strings.Join(differingParts, ", "))
 
 		return
-	case taken && p.leaveAsItIs(other):
+	case nameIsTaken && p.leaveAsItIs(nameHolder):
 		p.addDifference(want, "has another SID, so that databases do not know it")
 		return
-	case !same && p.mode == Report:
+	case !exists && p.mode == Report:
 		p.addDifference(want, "is missing")
 		return
 	}
 
 	p.noteLostChange(id, want.Name)
 
-	if taken {
-		p.freeName(other, want)
+	if nameIsTaken {
+		p.freeName(nameHolder, want)
 	}
 
-	if same {
+	if exists {
 		p.result.Actions = append(p.result.Actions, Action{Do: Alter, Login: want, Local: local})
 		return
 	}
@@ -225,114 +245,115 @@ func (p *planner) planLogin(want ag.Login) {
 	p.result.Actions = append(p.result.Actions, Action{Do: Create, Login: want})
 }
 
+// noteLostChange reports a differing login as lost if it was changed here under an earlier epoch, and the change did
+// not reach the other replicas before the failover.
 func (p *planner) noteLostChange(id, name string) {
 	if p.source.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unsent, id) {
 		p.result.Lost = append(p.result.Lost, name)
 	}
 }
 
-// freeName frees the name of want. The login that has it may itself be one of the primary's, under another name
-// there: it gets that one in the next pass.
-func (p *planner) freeName(other, want ag.Login) {
-	id := loginIdentity(other)
-
-	_, stays := p.wantedByID[id]
-	if p.renamedAside == nil {
-		p.renamedAside = map[string]bool{}
-	}
-
+// freeName adds the action that takes the name of want away from nameHolder, a local login with another SID. The
+// primary may have nameHolder too, under another name, which nameHolder then gets in the next pass.
+func (p *planner) freeName(nameHolder, want ag.Login) {
+	id := loginIdentity(nameHolder)
 	p.renamedAside[id] = true
-	known := containsRef(p.oldRecord.Known, id)
-	dropped := known && p.source.Complete && containsRef(p.source.Dropped, id)
-	// One that came from a primary may be what a restored master has forgotten.
-	less := !known && isSubset(other.Roles, want.Roles) && isSubset(other.Permissions, want.Permissions)
+
+	_, primaryHasIt := p.wantedByID[id]
+	cameFromPrimary := containsRef(p.oldRecord.Known, id)
+	wasDropped := cameFromPrimary && p.source.Complete && containsRef(p.source.Dropped, id)
+
+	// A login that came from a primary is never redundant, because a restored master may merely have forgotten it.
+	isRedundant := !cameFromPrimary &&
+		isSubset(nameHolder.Roles, want.Roles) &&
+		isSubset(nameHolder.Permissions, want.Permissions)
+
 	p.result.Actions = append(p.result.Actions, Action{
 		Do:      Aside,
-		Local:   other,
-		MayDrop: !stays && (dropped || less),
-		Disable: !stays,
+		Local:   nameHolder,
+		MayDrop: !primaryHasIt && (wasDropped || isRedundant),
+		Disable: !primaryHasIt,
 	})
 }
 
-func isSubset[T comparable](a, b []T) bool {
-	return !slices.ContainsFunc(a, func(x T) bool { return !slices.Contains(b, x) })
+// isSubset reports whether every element of part is in whole.
+func isSubset[T comparable](part, whole []T) bool {
+	return !slices.ContainsFunc(part, func(element T) bool { return !slices.Contains(whole, element) })
 }
 
 // OnlyHere is the difference of a login that the primary lacks.
 const OnlyHere = "is only here"
 
-// planSurplusLogin is a login that the primary lacks. It is dropped only if a person has dropped it there, and if it
-// came from a primary: absence deletes nothing.
-func (p *planner) planSurplusLogin(l ag.Login) {
-	id := loginIdentity(l)
-	if p.mode != Report &&
-		p.source.Complete &&
-		l.SID != ag.SIDOfSA &&
-		containsRef(p.source.Dropped, id) &&
-		containsRef(p.oldRecord.Known, id) {
-		p.result.Actions = append(p.result.Actions, Action{Do: Drop, Local: l})
+// planSurplusLogin handles a local login that the primary lacks. The login is dropped only if it came from a primary,
+// and a person has dropped it there. Mere absence deletes nothing, and is only reported.
+func (p *planner) planSurplusLogin(login ag.Login) {
+	id := loginIdentity(login)
+
+	mayDrop := p.mode != Report && p.source.Complete && login.SID != ag.SIDOfSA
+	if mayDrop && containsRef(p.source.Dropped, id) && containsRef(p.oldRecord.Known, id) {
+		p.result.Actions = append(p.result.Actions, Action{Do: Drop, Local: login})
 		return
 	}
 
-	p.addDifference(l, OnlyHere)
+	p.addDifference(login, OnlyHere)
 }
 
-// fitToServer is what a login of the primary has to be on this server.
-func (p *planner) fitToServer(want, local ag.Login) ag.Login {
-	if want.SID == ag.SIDOfSA {
-		// What sa may do is the same everywhere.
-		local.Name = want.Name
-		local.Disabled = want.Disabled
-		local.Hash = want.Hash
+// fitToServer returns what a login of the primary must be on this server. local is that login as it is here now.
+func (p *planner) fitToServer(onPrimary, local ag.Login) ag.Login {
+	if onPrimary.SID == ag.SIDOfSA {
+		// sa has the same rights everywhere, so only its name, state and password are copied.
+		local.Name = onPrimary.Name
+		local.Disabled = onPrimary.Disabled
+		local.Hash = onPrimary.Hash
 
 		return local
 	}
 
-	return p.here.Fit(want, p.coming)
+	return p.server.Fit(onPrimary, p.coming)
 }
 
+// nextRecord returns this server's record for the time after the planned actions.
 func (p *planner) nextRecord() Record {
-	r := p.oldRecord
+	record := p.oldRecord
+	record.Epoch = max(record.Epoch, p.source.Epoch)
+	record.Unsent = nil
 
-	r.Epoch = max(r.Epoch, p.source.Epoch)
-	r.Unsent = nil
 	if p.mode == Report {
-		return r // it begins when something is copied
+		return record // The record begins only when something is copied.
 	}
 
-	r.Begun = true
-	r.Left = p.left
-	left := func(l ag.Login) bool { return containsRef(p.left, loginIdentity(l)) }
-	r.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
-		_, here := p.localByID[k.identity()]
-		_, wanted := p.wantedByID[k.identity()]
+	isLeftAlone := func(login ag.Login) bool { return containsRef(p.left, loginIdentity(login)) }
+	shared := slices.DeleteFunc(slices.Clone(p.source.Logins), isLeftAlone)
 
-		return !here && !wanted
-	})
-	r.Known = addKnown(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newLoginRef)
-	r.Dropped = slices.Clone(p.source.Dropped)
-	r.Changed = slices.Clone(p.source.Changed)
-	r.Homes = p.homes
+	record.Begun = true
+	record.Left = p.left
+	record.Known = keepExistingRefs(record.Known, p.localByID, p.wantedByID)
+	record.Known = addKnown(record.Known, shared, p.source.Epoch, newLoginRef)
+	record.Dropped = slices.Clone(p.source.Dropped)
+	record.Changed = slices.Clone(p.source.Changed)
+	record.Homes = p.homes
 
-	return r
+	return record
 }
 
-// Differences names what tells two logins apart; none: they are equal.
+// Differences names the parts in which two logins differ. It returns nil if they are equal.
 func Differences(a, b ag.Login) []string {
-	var l []string
-	add := func(differs bool, what string) {
+	var parts []string
+
+	addIf := func(differs bool, part string) {
 		if differs {
-			l = append(l, what)
+			parts = append(parts, part)
 		}
 	}
-	add(a.Name != b.Name, "name")
-	add(!slices.Equal(a.Hash, b.Hash), "password")
-	add(a.Disabled != b.Disabled, "enabled or disabled")
-	add(a.CheckPolicy != b.CheckPolicy || a.CheckExpiration != b.CheckExpiration, "password policy")
-	add(a.Database != b.Database, "default database")
-	add(a.Language != b.Language, "default language")
-	add(!slices.Equal(a.Roles, b.Roles), "server roles")
-	add(!slices.Equal(a.Permissions, b.Permissions), "permissions")
 
-	return l
+	addIf(a.Name != b.Name, "name")
+	addIf(!slices.Equal(a.Hash, b.Hash), "password")
+	addIf(a.Disabled != b.Disabled, "enabled or disabled")
+	addIf(a.CheckPolicy != b.CheckPolicy || a.CheckExpiration != b.CheckExpiration, "password policy")
+	addIf(a.Database != b.Database, "default database")
+	addIf(a.Language != b.Language, "default language")
+	addIf(!slices.Equal(a.Roles, b.Roles), "server roles")
+	addIf(!slices.Equal(a.Permissions, b.Permissions), "permissions")
+
+	return parts
 }

@@ -8,155 +8,173 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxGoneDatabases bounds the entries of databases that no longer exist.
+// maxGoneDatabases limits the record's entries for databases that no longer exist.
 const maxGoneDatabases = 1000
 
-// Lookup finds what the record knows of a name, or of the database that the server has under it now: another one
-// under an old name is a new one. A server does not tell the family of a database that it cannot open.
-func Lookup(r ag.DatabaseRecord, name, family string) Found {
-	f := Found{Complete: r.Complete}
-	for _, d := range r.Databases {
+// Lookup returns what the record knows about the database of this name and family (family_guid). A database with an old
+// name and another family is a new database. family is "" if the server lacks the database or cannot open it, and then
+// every entry of that name counts.
+func Lookup(record ag.DatabaseRecord, name, family string) Found {
+	found := Found{Complete: record.Complete}
+	for _, entry := range record.Databases {
+		if !strings.EqualFold(entry.Name, name) || entry.Deleted {
+			continue
+		}
+
 		switch {
-		case !strings.EqualFold(d.Name, name) || d.Deleted:
-		case family == "" || d.Family == family:
-			f.Known = true
-			f.Joined = f.Joined || d.Joined
-			f.Restored = f.Restored || d.Restored
-		case d.Joined:
-			f.Replaces = true
+		case family == "" || entry.Family == family:
+			found.Known = true
+			found.Joined = found.Joined || entry.Joined
+			found.Restored = found.Restored || entry.Restored
+		case entry.Joined:
+			found.Replaces = true
 		}
 	}
 
-	return f
+	return found
 }
 
-// Enter remembers a database that was created, or has joined. Without an epoch nothing is said of its settings.
-func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
-	r.Databases = slices.Clone(r.Databases)
-	if i := indexOfDatabase(r, d.Name, d.Family); i >= 0 {
-		was := r.Databases[i]
-		d.Joined = d.Joined || was.Joined
-		if d.Epoch == 0 {
-			d.Epoch = was.Epoch
-			d.DatabaseSettings = was.DatabaseSettings
+// Enter returns the record with a new or updated entry for a database that was created or has joined the group. An
+// entry without an epoch says nothing about the database's settings, so the recorded ones stay.
+func Enter(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.DatabaseRecord {
+	record.Databases = slices.Clone(record.Databases)
+
+	if i := indexOfDatabase(record, entry.Name, entry.Family); i >= 0 {
+		previous := record.Databases[i]
+
+		entry.Joined = entry.Joined || previous.Joined
+		if entry.Epoch == 0 {
+			entry.Epoch = previous.Epoch
+			entry.DatabaseSettings = previous.DatabaseSettings
 		}
 
-		r.Databases[i] = d
+		record.Databases[i] = entry
 
-		return r
+		return record
 	}
 
-	r.Databases = append(r.Databases, d)
+	record.Databases = append(record.Databases, entry)
 
-	return forgetOldestGone(r, func(d ag.RecordedDatabase) bool { return d.Deleted })
+	return forgetOldestGone(record, func(db ag.RecordedDatabase) bool { return db.Deleted })
 }
 
-// forgetOldestGone removes the oldest entries of databases that are gone.
-func forgetOldestGone(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
-	for i, n := len(r.Databases)-1, 0; i >= 0 && len(r.Databases) > maxGoneDatabases; i-- {
-		if gone(r.Databases[i]) {
-			if n++; n > maxGoneDatabases {
-				r.Databases = slices.Concat(r.Databases[:i], r.Databases[i+1:])
-			}
+// forgetOldestGone returns the record with only the newest maxGoneDatabases of the entries for which isGone is true.
+func forgetOldestGone(record ag.DatabaseRecord, isGone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
+	goneCount := 0
+	for i := len(record.Databases) - 1; i >= 0 && len(record.Databases) > maxGoneDatabases; i-- {
+		if !isGone(record.Databases[i]) {
+			continue
+		}
+
+		goneCount++
+		if goneCount > maxGoneDatabases {
+			record.Databases = slices.Concat(record.Databases[:i], record.Databases[i+1:])
 		}
 	}
 
-	return r
+	return record
 }
 
-// Restored remembers a database that the operator has just restored. What was known under its name belongs to the past:
-// the new one was not taken out of the group by a person, and must not get the owner and the settings of the old one.
-func Restored(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
-	r.Databases = slices.DeleteFunc(slices.Clone(r.Databases), func(d ag.RecordedDatabase) bool {
-		return d.Name == name || (d.Family == family && strings.EqualFold(d.Name, name))
+// Restored returns the record with a fresh entry for a database that the operator has just restored. Earlier entries of
+// that name are removed: no person has taken the new database out of the group, and it must not get the owner and the
+// settings of the old one.
+func Restored(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
+	record.Databases = slices.DeleteFunc(slices.Clone(record.Databases), func(entry ag.RecordedDatabase) bool {
+		return entry.Name == name || (entry.Family == family && strings.EqualFold(entry.Name, name))
 	})
 
-	return Enter(r, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
+	return Enter(record, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
 }
 
-// Leave remembers that the operator itself takes a database out of the group, to add it again later.
-func Leave(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
-	r.Databases = slices.Clone(r.Databases)
-	if i := indexOfDatabase(r, name, family); i >= 0 {
-		r.Databases[i].Joined = false
+// Leave returns the record after the operator itself has taken a database out of the group, to add it again later. The
+// entry loses its mark Joined, so that this does not look like a removal by a person.
+func Leave(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
+	record.Databases = slices.Clone(record.Databases)
+	if i := indexOfDatabase(record, name, family); i >= 0 {
+		record.Databases[i].Joined = false
 	}
 
-	return r
+	return record
 }
 
-// Delete remembers that the operator itself drops a database now. Its name is free again, also where a person has
-// dropped earlier ones of that name.
-func Delete(r ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
-	r.Databases = slices.Clone(r.Databases)
-	i := indexOfDatabase(r, name, family)
+// Delete returns the record with a database marked as dropped by the operator itself. Its name is then free again, even
+// if a person has dropped earlier databases of that name, whose entries are removed.
+func Delete(record ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
+	record.Databases = slices.Clone(record.Databases)
+
+	i := indexOfDatabase(record, name, family)
 	if i < 0 {
-		return r
+		return record
 	}
 
-	r.Databases[i].Deleted, r.Databases[i].DeletedAt = true, now.UTC()
-	r.Databases = slices.DeleteFunc(r.Databases, func(d ag.RecordedDatabase) bool {
-		return d.Family != family && strings.EqualFold(d.Name, name)
+	record.Databases[i].Deleted = true
+	record.Databases[i].DeletedAt = now.UTC()
+	record.Databases = slices.DeleteFunc(record.Databases, func(entry ag.RecordedDatabase) bool {
+		return entry.Family != family && strings.EqualFold(entry.Name, name)
 	})
 
-	return r
+	return record
 }
 
-// Restore is a database whose settings are not those that it had on the last primary.
+// Restore names a database whose settings (Now) must be set back to those that it had on the last primary (Was).
 type Restore struct {
 	Name     string
 	Was, Now ag.DatabaseSettings
 	Family   string
 }
 
-// Look is one look of the primary's manager at its server: what is in the group is recorded with its settings. After a
-// promotion those of the last primary are put in force first. Databases on which tasks work are left out.
-func Look(r ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []string) (ag.DatabaseRecord, []Restore) {
-	var restore []Restore
-	for _, d := range seen {
-		if !d.Grouped ||
-			d.Family == "" ||
-			slices.ContainsFunc(busy, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
+// Look returns the primary's record, updated with the group's databases and their settings as the server shows them
+// now. If a database's settings differ from those under the last primary, its entry stays, and the database is returned
+// so that the old settings are applied first. busy names databases on which tasks are running, which are skipped.
+func Look(record ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []string) (ag.DatabaseRecord, []Restore) {
+	var toRestore []Restore
+	for _, db := range seen {
+		if !db.Grouped || db.Family == "" || containsFold(busy, db.Name) {
 			continue
 		}
 
-		i := indexOfDatabase(r, d.Name, d.Family)
-		if i >= 0 &&
-			r.Databases[i].Epoch != 0 &&
-			r.Databases[i].Epoch != epoch &&
-			r.Databases[i].DatabaseSettings != d.DatabaseSettings {
-			restore = append(restore, Restore{
-				Name:   d.Name,
-				Family: d.Family,
-				Was:    r.Databases[i].DatabaseSettings,
-				Now:    d.DatabaseSettings,
-			})
+		i := indexOfDatabase(record, db.Name, db.Family)
+		if i >= 0 {
+			entry := record.Databases[i]
 
-			continue
+			isFromOtherPrimary := entry.Epoch != 0 && entry.Epoch != epoch
+			if isFromOtherPrimary && entry.DatabaseSettings != db.DatabaseSettings {
+				toRestore = append(toRestore, Restore{
+					Name:   db.Name,
+					Family: db.Family,
+					Was:    entry.DatabaseSettings,
+					Now:    db.DatabaseSettings,
+				})
+
+				continue
+			}
 		}
 
-		next := ag.RecordedDatabase{
-			Name:             d.Name,
-			Family:           d.Family,
+		current := ag.RecordedDatabase{
+			Name:             db.Name,
+			Family:           db.Family,
 			Joined:           true,
 			Epoch:            epoch,
-			DatabaseSettings: d.DatabaseSettings,
+			DatabaseSettings: db.DatabaseSettings,
 		}
-		if i < 0 || r.Databases[i] != next {
-			r = Enter(r, next)
+		if i < 0 || record.Databases[i] != current {
+			record = Enter(record, current)
 		}
 	}
 
-	r.Epoch = epoch
+	record.Epoch = epoch
 
-	return forgetOldestGone(r, func(d ag.RecordedDatabase) bool {
-		return !slices.ContainsFunc(seen, func(s ag.SeenDatabase) bool {
-			return (s.Family == "" || s.Family == d.Family) && strings.EqualFold(s.Name, d.Name)
+	isGone := func(entry ag.RecordedDatabase) bool {
+		return !slices.ContainsFunc(seen, func(db ag.SeenDatabase) bool {
+			return (db.Family == "" || db.Family == entry.Family) && strings.EqualFold(db.Name, entry.Name)
 		})
-	}), restore
+	}
+
+	return forgetOldestGone(record, isGone), toRestore
 }
 
-// Follow is what the manager of a secondary remembers once the primary's has told its record. One that is not complete
-// adds to what is known.
+// Follow returns a secondary's record after it has received the primary's. A complete record replaces the secondary's
+// own, and an incomplete one only adds to it. A record of another group or of an earlier epoch is ignored.
 func Follow(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
 	if primary.AGUID != own.AGUID || primary.Epoch < own.Epoch {
 		return own
@@ -173,16 +191,17 @@ func Follow(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
 	return own
 }
 
-// Merge adds what another manager knows. The settings of the later primary count.
+// Merge returns own with the entries of another instance manager's record added. If both have a database, the entry of
+// the later epoch wins.
 func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	if other.AGUID != own.AGUID {
 		return own
 	}
 
-	for _, d := range other.Databases {
-		i := indexOfDatabase(own, d.Name, d.Family)
-		if i < 0 || own.Databases[i].Epoch < d.Epoch {
-			own = Enter(own, d)
+	for _, entry := range other.Databases {
+		i := indexOfDatabase(own, entry.Name, entry.Family)
+		if i < 0 || own.Databases[i].Epoch < entry.Epoch {
+			own = Enter(own, entry)
 		}
 	}
 
@@ -191,25 +210,25 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	return own
 }
 
-// indexOfDatabase finds a database by both: one that is restored under another name has the same family, and one that is
-// created under an old name another.
-func indexOfDatabase(r ag.DatabaseRecord, name, family string) int {
-	return slices.IndexFunc(r.Databases, func(d ag.RecordedDatabase) bool {
-		return d.Family == family && strings.EqualFold(d.Name, name)
+// indexOfDatabase returns the index of a database's entry, or -1. Both name and family must match: a database that is
+// restored under another name keeps its family, and one that is created under an old name gets a new family.
+func indexOfDatabase(record ag.DatabaseRecord, name, family string) int {
+	return slices.IndexFunc(record.Databases, func(entry ag.RecordedDatabase) bool {
+		return entry.Family == family && strings.EqualFold(entry.Name, name)
 	})
 }
 
-// maxRemoved bounds the names that a manager tells in its status.
+// maxRemoved limits how many removed databases an instance manager names in its status.
 const maxRemoved = 50
 
-// Removed names the databases on a server that were in the group and are not any more.
-func Removed(r ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
-	var out []string
-	for _, d := range seen {
-		if !d.Grouped && Lookup(r, d.Name, d.Family).Joined && len(out) < maxRemoved {
-			out = append(out, d.Name)
+// Removed returns the names of the databases on a server that were in the group and are not any more.
+func Removed(record ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
+	var names []string
+	for _, db := range seen {
+		if !db.Grouped && Lookup(record, db.Name, db.Family).Joined && len(names) < maxRemoved {
+			names = append(names, db.Name)
 		}
 	}
 
-	return out
+	return names
 }

@@ -1,5 +1,3 @@
-// Package objectsync decides what becomes of the databases of a group: which of them join, which stay outside,
-// and which are named to a person. It is pure.
 package objectsync
 
 import (
@@ -9,85 +7,93 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// settledAfterMinutes is how old a database must be, in minutes, before it joins undeclared: installers create, drop and
-// restore databases before that.
+// settledAfterMinutes is how old a database must be before it joins the group without a declaration. The delay is for
+// installers, which create, drop and restore databases in their first minutes.
 const settledAfterMinutes = 10
 
-// Undeclared lists the databases on the primary that are in no group, are not declared, are not to be ignored, and do
-// not belong to a restore. Declared names are spelled as the primary spells them.
-func Undeclared(p ag.Policy, primary *ag.Replica) []ag.UserDatabase {
-	var out []ag.UserDatabase
-	for _, d := range primary.Local.UserDatabases {
-		if !d.Grouped &&
-			!slices.Contains(p.Databases, d.Name) &&
-			!Ignored(p.IgnoredDatabases, d.Name) &&
-			!primary.Manager.Restores.Has(d.Name) &&
-			!p.Containment().System(d.Name) {
-			out = append(out, d)
+// Undeclared returns the databases on the primary that are in no group, and that nothing accounts for: they are not
+// declared, not ignored, not being restored, and no system databases of a contained group. The declared names in the
+// policy are spelled as the primary spells them.
+func Undeclared(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
+	var undeclared []ag.UserDatabase
+	for _, db := range primary.Local.UserDatabases {
+		if db.Grouped || slices.Contains(policy.Databases, db.Name) || Ignored(policy.IgnoredDatabases, db.Name) {
+			continue
 		}
+
+		if primary.Manager.Restores.Has(db.Name) || policy.Containment().System(db.Name) {
+			continue
+		}
+
+		undeclared = append(undeclared, db)
 	}
 
-	return out
+	return undeclared
 }
 
-// NotJoined counts the databases on the primary that a failover would leave behind, without those to be ignored.
+// NotJoined counts the databases on the primary that a failover would leave behind, except for the ignored ones.
 func NotJoined(seen []ag.SeenDatabase, ignored []string) int {
-	n := 0
-	for _, d := range seen {
-		if !d.Grouped && !Ignored(ignored, d.Name) {
-			n++
+	count := 0
+	for _, db := range seen {
+		if !db.Grouped && !Ignored(ignored, db.Name) {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// NotDeclared lists the databases of the group that nothing declares. They stay in the group.
-func NotDeclared(p ag.Policy, primary *ag.Replica) []string {
-	var out []string
-	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped &&
-			!p.JoinUndeclared &&
-			!p.Containment().System(d.Name) &&
-			!HasObject(p, d.Name) &&
-			!slices.ContainsFunc(p.Databases, func(x string) bool { return strings.EqualFold(x, d.Name) }) {
-			out = append(out, d.Name)
+// NotDeclared returns the databases in the group that nothing declares. They stay in the group. If the policy lets
+// undeclared databases join, it returns none.
+func NotDeclared(policy ag.Policy, primary *ag.Replica) []string {
+	var names []string
+	for _, db := range primary.Local.UserDatabases {
+		if !db.Grouped || policy.JoinUndeclared || policy.Containment().System(db.Name) {
+			continue
+		}
+
+		if !HasObject(policy, db.Name) && !containsFold(policy.Databases, db.Name) {
+			names = append(names, db.Name)
 		}
 	}
 
-	return out
+	return names
 }
 
-// Ignored tells whether a name is in a list of names and beginnings of names followed by *.
-func Ignored(list []string, name string) bool {
-	return slices.ContainsFunc(list, func(x string) bool {
-		if begin, ok := strings.CutSuffix(x, "*"); ok {
-			return strings.HasPrefix(strings.ToLower(name), strings.ToLower(begin))
+// Ignored reports whether a name matches an entry of a list such as spec.ignoredDatabases. An entry is a name, or a
+// prefix followed by *. Case does not matter.
+func Ignored(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		if prefix, ok := strings.CutSuffix(pattern, "*"); ok {
+			return strings.HasPrefix(strings.ToLower(name), strings.ToLower(prefix))
 		}
 
-		return strings.EqualFold(x, name)
+		return strings.EqualFold(pattern, name)
 	})
 }
 
-// LeaveToObjects takes the databases that have an object of their own out of the short form.
-func LeaveToObjects(p ag.Policy, names []string) ag.Policy {
-	p.OwnObjects = names
-	p.Databases = slices.DeleteFunc(slices.Clone(p.Databases), func(x string) bool { return HasObject(p, x) })
+// LeaveToObjects returns the policy with the named databases marked as having a SQLServerDatabase of their own. Such an
+// object takes precedence, so they are removed from the list that comes from spec.databases.
+func LeaveToObjects(policy ag.Policy, names []string) ag.Policy {
+	policy.OwnObjects = names
+	policy.Databases = slices.DeleteFunc(slices.Clone(policy.Databases), func(name string) bool {
+		return HasObject(policy, name)
+	})
 
-	return p
+	return policy
 }
 
-// HasObject tells whether a database has an object of its own.
-func HasObject(p ag.Policy, name string) bool {
-	return slices.ContainsFunc(p.OwnObjects, func(x string) bool { return strings.EqualFold(x, name) })
-}
+// HasObject reports whether a database has a SQLServerDatabase of its own.
+func HasObject(policy ag.Policy, name string) bool { return containsFold(policy.OwnObjects, name) }
 
-// JoinsUndeclared tells whether a database that is not declared joins the group by itself.
-func JoinsUndeclared(p ag.Policy, d ag.UserDatabase) bool {
-	return p.JoinUndeclared &&
-		!HasObject(p, d.Name) &&
-		d.State == ag.DatabaseOnline &&
-		d.MultiUser &&
-		d.Full &&
-		d.AgeMinutes >= settledAfterMinutes
+// JoinsUndeclared reports whether a database that is not declared joins the group automatically now.
+func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
+	if !policy.JoinUndeclared || HasObject(policy, db.Name) {
+		return false
+	}
+
+	// SQL Server adds only a database that is online, in multi-user mode, and in the full recovery model.
+	canJoin := db.State == ag.DatabaseOnline && db.MultiUser && db.Full
+
+	return canJoin && db.AgeMinutes >= settledAfterMinutes
 }
