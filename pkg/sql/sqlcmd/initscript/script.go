@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
@@ -34,10 +35,11 @@ type Batch struct {
 	places sqlcmd.Places
 }
 
-// Line returns the script's line for one of the batch. For a line that the batch does not have, it returns its first.
+// Line returns the line number in the script for a line number in the batch. For a line that the batch does not have,
+// it returns the number of the batch's first line.
 func (b Batch) Line(line int) int { return b.places.Of(line).Line }
 
-// Refusal is why a script cannot run. Its message never quotes the script; Detail may.
+// Refusal is why a script cannot run. Its message never quotes the script, but Detail may.
 type Refusal struct {
 	Line   int
 	Why    string
@@ -48,16 +50,20 @@ func (r *Refusal) Error() string { return fmt.Sprintf("line %d %s", r.Line, r.Wh
 
 var errInclude = errors.New(":r is not supported")
 
-// Read reads a script for a database. Its error is a *Refusal. Files and the environment are never read.
+// Read decodes a script for a database, splits it into batches, and checks them. Its error is a *Refusal. Files and the
+// environment are never read.
 func Read(database string, content []byte) (Script, error) {
 	text, err := textfile.Decode("the script", content, "")
 	if err != nil {
-		r := &Refusal{Line: 1, Why: "is neither UTF-8 nor UTF-16 with a byte order mark; save the script as UTF-8"}
-		if e, ok := errors.AsType[*textfile.Error](err); ok {
-			r.Line = e.Line
+		refusal := &Refusal{
+			Line: 1,
+			Why:  "is neither UTF-8 nor UTF-16 with a byte order mark; save the script as UTF-8",
+		}
+		if decodeErr, ok := errors.AsType[*textfile.Error](err); ok {
+			refusal.Line = decodeErr.Line
 		}
 
-		return Script{}, r
+		return Script{}, refusal
 	}
 
 	reader := &sqlcmd.Reader{
@@ -70,70 +76,75 @@ func Read(database string, content []byte) (Script, error) {
 		return Script{}, refusalForReadError(err)
 	}
 
-	sum := sha256.Sum256([]byte(strings.ReplaceAll(text, "\r\n", "\n")))
+	const digestBytes = 8
 
-	s := Script{Digest: hex.EncodeToString(sum[:8])}
-	for i, b := range batches {
-		s.Batches = append(s.Batches, Batch{Batch: b, places: reader.Places(i)})
-		if err := staysInside(database, s.Batches[i]); err != nil {
+	sum := sha256.Sum256([]byte(strings.ReplaceAll(text, "\r\n", "\n")))
+	script := Script{Digest: hex.EncodeToString(sum[:digestBytes])}
+
+	for i, batch := range batches {
+		script.Batches = append(script.Batches, Batch{Batch: batch, places: reader.Places(i)})
+		if err := staysInside(database, script.Batches[i]); err != nil {
 			return Script{}, err
 		}
 	}
 
-	return s, nil
+	return script, nil
 }
 
+// refusalForReadError turns an error of the sqlcmd reader into a refusal whose message does not quote the script.
 func refusalForReadError(err error) *Refusal {
-	r := &Refusal{
+	refusal := &Refusal{
 		Line:   1,
 		Detail: err,
 		Why: "has a sqlcmd command that cannot run, or a variable that is not defined; init scripts can use GO, " +
 			":setvar, :on error, :reset and :quit",
 	}
-	if e, ok := errors.AsType[*sqlcmd.Error](err); ok {
-		r.Line = e.Line
-		r.Detail = e.Err
+	if lineErr, ok := errors.AsType[*sqlcmd.Error](err); ok {
+		refusal.Line = lineErr.Line
+		refusal.Detail = lineErr.Err
 	}
 
 	switch {
 	case errors.Is(err, errInclude):
-		r.Why = "includes a file with :r; list that file as a script of its own"
-		r.Detail = nil
+		refusal.Why = "includes a file with :r; list that file as a script of its own"
+		refusal.Detail = nil
 	case errors.Is(err, sqlcmd.ErrTooLarge):
-		r.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MaxBytes))
-		r.Detail = nil
+		refusal.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MaxBytes))
+		refusal.Detail = nil
 	}
 
-	return r
+	return refusal
 }
 
-// staysInside refuses what scripts for a whole server begin with. It explains; the rights of the session
-// are what confines.
-func staysInside(database string, b Batch) error {
-	const head = "; the operator creates the database and runs the script in it. In a script from Management Studio, " +
+// staysInside returns a refusal if a batch changes to another database, or creates or drops one, as scripts for a whole
+// server do at their start. The check only gives a clear message. What confines a script is its session's rights.
+func staysInside(database string, batch Batch) error {
+	const advice = "; the operator creates the database and runs the script in it. " +
+		"In a script from Management Studio, " +
 		"remove everything above the last USE before the first object"
-	var before [2]sqlcmd.Word
-	for w := range sqlcmd.Words(b.Text) {
-		last := before[1]
-		switch {
-		case last.Is("USE") && !w.Is("HINT") && !w.Is("PLAN") && !strings.EqualFold(w.Text, database):
+
+	// After CREATE DATABASE or DROP DATABASE, these words show that something else is meant: a SCOPED CREDENTIAL, an
+	// AUDIT SPECIFICATION, an ENCRYPTION KEY, or a permission, as in GRANT CREATE DATABASE TO.
+	otherMeanings := []string{"SCOPED", "AUDIT", "ENCRYPTION", "DDL", "TO"}
+
+	var beforePrevious, previous sqlcmd.Word
+	for word := range sqlcmd.Words(batch.Text) {
+		// USE HINT and USE PLAN are query hints.
+		changesDatabase := previous.Is("USE") && !word.Is("HINT") && !word.Is("PLAN")
+		if changesDatabase && !strings.EqualFold(word.Text, database) {
 			return &Refusal{
-				Line: b.Line(last.Line),
-				Why:  "changes to another database than " + database + " with USE" + head,
+				Line: batch.Line(previous.Line),
+				Why:  "changes to another database than " + database + " with USE" + advice,
 			}
-		// GRANT CREATE DATABASE and CREATE DATABASE SCOPED CREDENTIAL, AUDIT SPECIFICATION and ENCRYPTION
-		// KEY are others.
-		case (before[0].Is("CREATE") || before[0].Is("DROP")) &&
-			last.Is("DATABASE") &&
-			!w.Is("SCOPED") &&
-			!w.Is("AUDIT") &&
-			!w.Is("ENCRYPTION") &&
-			!w.Is("DDL") &&
-			!w.Is("TO"):
-			return &Refusal{Line: b.Line(last.Line), Why: "creates or drops a database" + head}
 		}
 
-		before = [2]sqlcmd.Word{last, w}
+		followsCreateOrDrop := (beforePrevious.Is("CREATE") || beforePrevious.Is("DROP")) && previous.Is("DATABASE")
+		if followsCreateOrDrop && !slices.ContainsFunc(otherMeanings, word.Is) {
+			return &Refusal{Line: batch.Line(previous.Line), Why: "creates or drops a database" + advice}
+		}
+
+		beforePrevious = previous
+		previous = word
 	}
 
 	return nil
