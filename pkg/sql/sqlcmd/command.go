@@ -18,74 +18,106 @@ func isCommand(line string) bool {
 
 // isExit reports whether a line is EXIT, alone or with parentheses.
 func isExit(line string) bool {
-	if len(line) < 4 || !strings.EqualFold(line[:4], "exit") {
+	if !startsWithExit(line) {
 		return false
 	}
 
-	rest := strings.TrimSpace(line[4:])
+	rest := strings.TrimSpace(line[len("exit"):])
 
 	return rest == "" || rest[0] == '('
 }
 
-// stripCommandComment removes the comments behind a command. Any other line is returned as it is.
+func startsWithExit(line string) bool {
+	return len(line) >= len("exit") && strings.EqualFold(line[:len("exit")], "exit")
+}
+
+// stripCommandComment removes the comments that follow a sqlcmd command. Any other line is returned as it is.
 func stripCommandComment(line string) string {
+	// EXIT followed by a comment is recognized as a command only after the comment is removed.
 	text := strings.TrimSpace(line)
-	if !isCommand(text) && (len(text) < 4 || !strings.EqualFold(text[:4], "exit")) {
+	if !isCommand(text) && !startsWithExit(text) {
 		return line
 	}
 
-	word, _ := cutFirstWord(text)
-	// The value of a variable and the name of a file may look like a comment.
-	words := map[string]int{":setvar": 2, ":r": 1}[strings.ToLower(word)]
-	quoted := false
-	for i := 1; i < len(text); i++ {
-		blank := text[i] == ' ' || text[i] == '\t'
-		wasBlank := text[i-1] == ' ' || text[i-1] == '\t'
-		switch {
-		case quoted:
-			quoted = text[i] != '"'
-		case wasBlank && !blank && words > 0:
-			words = words - 1
-			quoted = text[i] == '"'
-		case text[i] == '"':
-			quoted = true
-		case words == 0 && !blank && (wasBlank || text[i-1] == '"') && hasOnlyComments(text[i:]):
-			if command := strings.TrimSpace(text[:i]); isCommand(command) {
-				return command
-			}
+	start := findTrailingComment(text)
+	if start < 0 {
+		return line
+	}
 
-			return line
-		}
+	if command := strings.TrimSpace(text[:start]); isCommand(command) {
+		return command
 	}
 
 	return line
 }
 
-func hasOnlyComments(text string) bool {
-	rest, end := withoutComments(text)
-	return strings.TrimSpace(rest) == "" && end.kind != kindBlockComment
+// findTrailingComment returns the index from which a command line has only comments, or -1. Such comments begin after a
+// space, a tab or a closing double quote.
+func findTrailingComment(text string) int {
+	// The value of a variable and the name of a file may look like a comment, so those arguments are skipped.
+	argumentsToSkip := 0
+
+	command, _ := cutFirstWord(text)
+	switch strings.ToLower(command) {
+	case ":setvar":
+		argumentsToSkip = 2
+	case ":r":
+		argumentsToSkip = 1
+	}
+
+	inQuotes := false
+	for i := 1; i < len(text); i++ {
+		startsWord := isBlank(text[i-1]) && !isBlank(text[i])
+		followsQuote := text[i-1] == '"' && !isBlank(text[i])
+
+		switch {
+		case inQuotes:
+			inQuotes = text[i] != '"'
+		case startsWord && argumentsToSkip > 0:
+			argumentsToSkip--
+			inQuotes = text[i] == '"'
+		case text[i] == '"':
+			inQuotes = true
+		case argumentsToSkip == 0 && (startsWord || followsQuote):
+			if hasOnlyComments(text[i:]) {
+				return i
+			}
+		}
+	}
+
+	return -1
 }
 
-// runCommand runs a sqlcmd command, which is not sent to the server.
-func (r *Reader) runCommand(line string, within []string) error {
-	bare := strings.TrimPrefix(line, ":")
+func isBlank(char byte) bool { return char == ' ' || char == '\t' }
+
+// hasOnlyComments reports whether a text has nothing but white space and comments, and leaves no block comment open.
+func hasOnlyComments(text string) bool {
+	rest, endState := withoutComments(text)
+	return strings.TrimSpace(rest) == "" && endState.kind != kindBlockComment
+}
+
+// runCommand runs a sqlcmd command, which is not sent to the server. includeStack has the paths of the files that are
+// being read, the present one last.
+func (r *Reader) runCommand(line string, includeStack []string) error {
+	// These three commands work with and without a colon.
+	withoutColon := strings.TrimPrefix(line, ":")
 	switch {
-	case strings.HasPrefix(bare, "!!"):
+	case strings.HasPrefix(withoutColon, "!!"):
 		return errors.New("!! is not supported: run the program outside the script")
-	case isExit(bare):
-		return r.exitScript(strings.TrimSpace(bare[len("exit"):]))
-	case strings.EqualFold(bare, "quit"):
+	case isExit(withoutColon):
+		return r.exitScript(strings.TrimSpace(withoutColon[len("exit"):]))
+	case strings.EqualFold(withoutColon, "quit"):
 		return r.exitScript("")
 	}
 
-	word, rest := cutFirstWord(line)
-	switch strings.ToLower(word) {
+	command, arguments := cutFirstWord(line)
+	switch strings.ToLower(command) {
 	case ":setvar":
-		return r.Variables.Define(rest)
+		return r.Variables.Define(arguments)
 	case ":r":
-		return r.includeFile(rest, within)
+		return r.includeFile(arguments, includeStack)
 	case ":on":
-		switch strings.ToLower(strings.Join(strings.Fields(rest), " ")) {
+		switch strings.ToLower(strings.Join(strings.Fields(arguments), " ")) {
 		case "error exit":
 			r.ignoreErrors = false
 		case "error ignore":
@@ -99,14 +131,14 @@ func (r *Reader) runCommand(line string, within []string) error {
 		r.discardBatch()
 		return nil
 	case ":exit", ":quit":
-		return fmt.Errorf("expected nothing behind %s", word)
+		return fmt.Errorf("expected nothing behind %s", command)
 	}
 
-	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", word)
+	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", command)
 }
 
-// exitScript ends the script. Without parentheses it drops the open batch. With them it sends that batch with
-// the query at its end.
+// exitScript ends the script. parentheses is the text after EXIT: "", "()" or "(query)". Without parentheses, the
+// unfinished batch is discarded. With them it is sent, with the query at its end.
 func (r *Reader) exitScript(parentheses string) error {
 	if parentheses != "" {
 		query, closed := strings.CutSuffix(parentheses[1:], ")")
@@ -130,21 +162,22 @@ func (r *Reader) exitScript(parentheses string) error {
 	return nil
 }
 
-func (r *Reader) includeFile(rest string, within []string) error {
+// includeFile runs the command :r, which reads another file in place of the command's line.
+func (r *Reader) includeFile(argument string, includeStack []string) error {
 	// The name is the rest of the line. Quotes can enclose any part of it, as in :r $(Path)"\a file.sql".
-	if strings.Count(rest, `"`)%2 != 0 {
+	if strings.Count(argument, `"`)%2 != 0 {
 		return errors.New("expected a closing double quote in the name of the file")
 	}
 
-	file := strings.ReplaceAll(rest, `"`, "")
+	file := strings.ReplaceAll(argument, `"`, "")
 	if file == "" {
 		return errors.New("expected :r FILE")
 	}
 
-	s, err := r.Open(file, within[len(within)-1])
+	source, err := r.Open(file, includeStack[len(includeStack)-1])
 	if err != nil {
 		return err
 	}
 
-	return r.readFile(s, within)
+	return r.readFile(source, includeStack)
 }

@@ -12,28 +12,31 @@ const maxRepeat = 100000
 
 // GoLine returns how many times a GO line runs the preceding batch, or 0 if the line is not a GO line. Only a count and
 // comments may follow GO. GO is not T-SQL, and must not be sent to the server.
-func GoLine(line string) (count int, err error) {
+func GoLine(line string) (int, error) {
 	line = strings.TrimSpace(line)
 	if len(line) < 2 || !strings.EqualFold(line[:2], "GO") {
 		return 0, nil
 	}
 
-	rest, end := withoutComments(line[2:])
+	rest, endState := withoutComments(line[2:])
 	if rest != "" && !strings.ContainsAny(rest[:1], " \t;") {
-		return 0, nil
+		return 0, nil // The line begins with a longer word, such as GOTO.
 	}
 
-	if end.kind == kindBlockComment {
+	if endState.kind == kindBlockComment {
 		return 0, errors.New("end the comment behind GO on the same line")
 	}
 
-	f := strings.Fields(rest)
-	if len(f) == 0 {
+	arguments := strings.Fields(rest)
+	if len(arguments) == 0 {
 		return 1, nil
 	}
 
-	if n, err := strconv.Atoi(f[0]); err == nil && len(f) == 1 && n > 0 && n <= maxRepeat {
-		return n, nil
+	count, err := strconv.Atoi(arguments[0])
+	isValidCount := err == nil && count > 0 && count <= maxRepeat
+
+	if isValidCount && len(arguments) == 1 {
+		return count, nil
 	}
 
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
@@ -42,15 +45,16 @@ func GoLine(line string) (count int, err error) {
 // Go is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO; they are
 // returned, and belong to the batch that it ends.
 func (s State) Go(line string) (comments string, count int, err error) {
+	// Skip blanks and block comments up to the first other character. A line that begins in a string is no GO line.
 	for i := 0; i < len(line) && (s.InCode() || s.kind == kindBlockComment); {
-		next, n := s.consumeToken(line[i:])
-		if s.InCode() && next.kind != kindBlockComment && line[i] != ' ' && line[i] != '\t' {
+		next, size := s.consumeToken(line[i:])
+		if s.InCode() && next.kind != kindBlockComment && !isBlank(line[i]) {
 			count, err = GoLine(line[i:])
 			return strings.TrimRight(line[:i], " \t"), count, err
 		}
 
 		s = next
-		i = i + n
+		i += size
 	}
 
 	return "", 0, nil
@@ -58,24 +62,25 @@ func (s State) Go(line string) (comments string, count int, err error) {
 
 // withoutComments replaces each comment with a space, and also returns the state at the end of the text.
 func withoutComments(text string) (string, State) {
-	var b strings.Builder
-	var s State
+	var result strings.Builder
+	var state State
 	for i := 0; i < len(text); {
-		next, n := s.consumeToken(text[i:])
+		next, size := state.consumeToken(text[i:])
 		switch {
-		case !s.inComment() && !next.inComment():
-			b.WriteString(text[i : i+n])
-		case !s.inComment():
-			b.WriteByte(' ')
+		case !state.inComment() && !next.inComment():
+			result.WriteString(text[i : i+size])
+		case !state.inComment():
+			result.WriteByte(' ') // A comment begins here.
 		}
 
-		s = next
-		i = i + n
+		state = next
+		i += size
 	}
 
-	return b.String(), s
+	return result.String(), state
 }
 
+// stateKind says what the lexer is reading: code, a 'string', a "quoted name", a [bracketed name], or a comment.
 type stateKind int
 
 const (
@@ -87,7 +92,7 @@ const (
 	kindLineComment
 )
 
-// closingBytes holds the closing byte of each kind of quotation.
+// closingBytes has the byte that closes a string or a name, at the index of its stateKind.
 const closingBytes = "\x00'\"]"
 
 // State is the lexer's state at the end of a text: in code, or inside a string, a quoted name or a
@@ -121,15 +126,17 @@ func (s State) After(text string) State {
 // canChangeState has the bytes at which a state can change.
 var canChangeState = [256]bool{'-': true, '/': true, '*': true, '\'': true, '"': true, '[': true, ']': true, '\n': true}
 
-// consumeToken consumes one token, and returns the new state and the token's length in bytes.
+// consumeToken reads one token from the start of a text that is not empty, and returns the state after it and its size
+// in bytes. A token is a comment delimiter, an escaped closing character, or else a single byte.
 func (s State) consumeToken(text string) (State, int) {
-	two := text[:min(2, len(text))]
+	firstTwo := text[:min(2, len(text))]
+
 	switch s.kind {
 	case kindCode:
 		switch {
-		case two == "--":
+		case firstTwo == "--":
 			return State{kind: kindLineComment}, 2
-		case two == "/*":
+		case firstTwo == "/*":
 			return State{kind: kindBlockComment, depth: 1}, 2
 		case text[0] == '\'':
 			return State{kind: kindString}, 1
@@ -139,24 +146,29 @@ func (s State) consumeToken(text string) (State, int) {
 			return State{kind: kindBracketedName}, 1
 		}
 	case kindString, kindQuotedName, kindBracketedName:
-		switch end := closingBytes[s.kind]; {
-		case text[0] != end:
-		case len(two) == 2 && two[1] == end: // a doubled closing character is an escape
-			return s, 2
-		default:
-			return State{}, 1
+		closing := closingBytes[s.kind]
+		if text[0] != closing {
+			return s, 1
 		}
+
+		// A doubled closing character is an escape.
+		if len(firstTwo) == 2 && firstTwo[1] == closing {
+			return s, 2
+		}
+
+		return State{}, 1
 	case kindLineComment:
 		if text[0] == '\n' {
 			return State{}, 1
 		}
 	case kindBlockComment:
+		// In T-SQL, block comments nest.
 		switch {
-		case two == "/*":
+		case firstTwo == "/*":
 			return State{kind: kindBlockComment, depth: s.depth + 1}, 2
-		case two == "*/" && s.depth == 1:
+		case firstTwo == "*/" && s.depth == 1:
 			return State{}, 2
-		case two == "*/":
+		case firstTwo == "*/":
 			return State{kind: kindBlockComment, depth: s.depth - 1}, 2
 		}
 	}

@@ -59,45 +59,50 @@ func Text(path, text string) Source {
 	}
 }
 
-// Reader reads the scripts of one session, once.
+// Reader splits the scripts of one session into batches. It keeps its state between them, and cannot be used again.
 type Reader struct {
 	Variables *Variables
-	// Open returns a file that :r names in another one.
+	// Open returns the file that a command :r names. from is the path of the file with that command.
 	Open func(file, from string) (Source, error)
 	// MaxBatch limits a batch, in bytes of UTF-16 as it is sent; 0 is no limit.
 	MaxBatch int
 	// ExitQueries allows :exit(query).
 	ExitQueries bool
 
+	// handleBatch gets each complete batch, and handlerErr is its first error. It is nil if scripts are only checked.
 	handleBatch func(Batch, Places) error
-	handlerErr  error // of take
-	// collectedPlaces has the places of the batches that Read has returned.
+	handlerErr  error
+	// collectedPlaces has the places of the batches that Read or Part has returned.
 	collectedPlaces []Places
 
-	batch        strings.Builder
-	places       Places
-	batchSize    int
-	state        State
+	// batch, places and batchSize describe the batch that is being read.
+	batch     strings.Builder
+	places    Places
+	batchSize int
+
+	state State
+	// ignoreErrors is true after ":on error ignore".
 	ignoreErrors bool
-	ended        bool
-	fileCount    int
-	position     Place
-	// firstUndefined is the first undefined variable, and where it stands.
+	// ended is true after :exit, :quit or an error of handleBatch.
+	ended     bool
+	fileCount int
+	position  Place
+	// firstUndefined is the first variable without a value, and firstUndefinedAt is where it is used.
 	firstUndefined   string
 	firstUndefinedAt Place
 }
 
-// Each hands the batches of some scripts to take while it reads them. The end of a script ends a batch. An error of
-// take stops the reading, and is returned as it is. Without take, Each only checks the scripts and keeps no text. A
-// script is valid only if Each has reached its end without an error.
-func (r *Reader) Each(take func(Batch, Places) error, scripts ...Source) error {
-	r.handleBatch = take
-	for _, s := range scripts {
+// Each passes each batch of the scripts to handleBatch while it reads them. The end of a script ends a batch. An error
+// of handleBatch stops the reading, and is returned as it is. If handleBatch is nil, Each only checks the scripts and
+// keeps no text. A script is valid only if Each has reached its end without an error.
+func (r *Reader) Each(handleBatch func(Batch, Places) error, scripts ...Source) error {
+	r.handleBatch = handleBatch
+	for _, script := range scripts {
 		if r.ended {
 			break
 		}
 
-		if err := r.readFile(s, nil); err != nil {
+		if err := r.readFile(script, nil); err != nil {
 			return err
 		}
 
@@ -105,7 +110,11 @@ func (r *Reader) Each(take func(Batch, Places) error, scripts ...Source) error {
 		r.state = State{}
 	}
 
-	return cmp.Or(r.handlerErr, r.undefinedVariableError())
+	if r.handlerErr != nil {
+		return r.handlerErr
+	}
+
+	return r.undefinedVariableError()
 }
 
 // At returns the line that is being read.
@@ -120,10 +129,14 @@ func (r *Reader) Read(name, script string) (batches []Batch, err error) {
 	return batches, nil
 }
 
-// Part returns the batches that end with GO, and the text after the last one.
+// Part reads a script that is not complete yet. It returns the batches that end with GO, and the text after the last.
 func (r *Reader) Part(name, script string) (batches []Batch, rest string, err error) {
 	r.handleBatch = r.collectInto(&batches)
-	if err := cmp.Or(r.readFile(Text(name, script), nil), r.undefinedVariableError()); err != nil {
+	if err := r.readFile(Text(name, script), nil); err != nil {
+		return nil, "", err
+	}
+
+	if err := r.undefinedVariableError(); err != nil {
 		return nil, "", err
 	}
 
@@ -133,13 +146,18 @@ func (r *Reader) Part(name, script string) (batches []Batch, rest string, err er
 // Places returns the places of a batch that Read or Part has returned.
 func (r *Reader) Places(batch int) Places { return r.collectedPlaces[batch] }
 
+// collectInto returns a handler that appends each batch to batches, and keeps its places for [Reader.Places].
 func (r *Reader) collectInto(batches *[]Batch) func(Batch, Places) error {
-	return func(b Batch, p Places) error {
-		*batches, r.collectedPlaces = append(*batches, b), append(r.collectedPlaces, p)
+	return func(batch Batch, places Places) error {
+		*batches = append(*batches, batch)
+		r.collectedPlaces = append(r.collectedPlaces, places)
+
 		return nil
 	}
 }
 
+// undefinedVariableError returns the error for the first reference to a variable without a value, or nil. It is checked
+// after the reading, because such a reference is plain text unless the script uses variables somewhere.
 func (r *Reader) undefinedVariableError() error {
 	if err := r.Variables.Undefined(r.firstUndefined); err != nil {
 		return &Error{Place: r.firstUndefinedAt, Err: err}
@@ -148,35 +166,40 @@ func (r *Reader) undefinedVariableError() error {
 	return nil
 }
 
-func (r *Reader) readFile(s Source, within []string) error {
-	if slices.Contains(within, s.Path) {
-		return fmt.Errorf("%s includes itself", s.Path)
+// readFile reads a script or an included file, line by line. includeStack has the paths of the files that include it.
+func (r *Reader) readFile(source Source, includeStack []string) error {
+	if slices.Contains(includeStack, source.Path) {
+		return fmt.Errorf("%s includes itself", source.Path)
 	}
 
-	if r.fileCount++; r.fileCount > maxFiles {
+	r.fileCount++
+	if r.fileCount > maxFiles {
 		return fmt.Errorf("the script includes more than %d files", maxFiles)
 	}
 
-	within = append(slices.Clip(within), s.Path)
-	at := Place{File: s.Path}
-	for line, err := range s.Lines {
+	includeStack = append(slices.Clip(includeStack), source.Path)
+
+	position := Place{File: source.Path}
+	for line, err := range source.Lines {
 		if err != nil {
 			return err
 		}
 
-		at.Line++
-		r.position = at
+		position.Line++
+		r.position = position
 
-		if !strings.HasSuffix(line, "\n") { // what follows the file is another line
+		// The last line of a file must not run into the line that follows the file.
+		if !strings.HasSuffix(line, "\n") {
 			line += "\n"
 		}
 
-		if err := r.readLine(line, within); err != nil {
-			if _, placed := errors.AsType[*Error](err); placed {
+		if err := r.readLine(line, includeStack); err != nil {
+			// An error from an included file has its place already.
+			if _, hasPlace := errors.AsType[*Error](err); hasPlace {
 				return err
 			}
 
-			return &Error{Place: at, Err: err}
+			return &Error{Place: position, Err: err}
 		}
 
 		if r.ended {
@@ -187,26 +210,30 @@ func (r *Reader) readFile(s Source, within []string) error {
 	return nil
 }
 
-func (r *Reader) readLine(line string, within []string) error {
+// readLine expands the variables in one line, and then handles it as a GO line, a sqlcmd command, or text of the batch.
+func (r *Reader) readLine(line string, includeStack []string) error {
 	if r.state.InCode() {
 		// Files that were joined, as by cat, keep their byte order marks.
 		line = stripCommandComment(strings.TrimPrefix(line, "\ufeff"))
 	}
 
-	expanded, unknown := r.Variables.Expand(line, r.state)
+	expanded, undefinedName := r.Variables.Expand(line, r.state)
 	if r.Variables.isLimitExceeded() {
 		return ErrTooLarge
 	}
 
-	if unknown != "" && r.firstUndefined == "" {
-		r.firstUndefined = unknown
+	if undefinedName != "" && r.firstUndefined == "" {
+		r.firstUndefined = undefinedName
 		r.firstUndefinedAt = r.position
 	}
 
-	switch comments, count, err := r.state.Go(expanded); {
-	case err != nil:
-		return cmp.Or(r.Variables.Undefined(unknown), err)
-	case count > 0:
+	// If a GO line or a command is invalid, an undefined variable in it is the likely cause, and is reported instead.
+	comments, count, err := r.state.Go(expanded)
+	if err != nil {
+		return cmp.Or(r.Variables.Undefined(undefinedName), err)
+	}
+
+	if count > 0 {
 		err := r.appendToBatch(comments)
 		r.endBatch(Batch{Count: count})
 		r.state = State{}
@@ -215,8 +242,8 @@ func (r *Reader) readLine(line string, within []string) error {
 	}
 
 	if text := strings.TrimSpace(expanded); r.state.InCode() && isCommand(text) {
-		if err := r.runCommand(text, within); err != nil {
-			return cmp.Or(r.Variables.Undefined(unknown), err)
+		if err := r.runCommand(text, includeStack); err != nil {
+			return cmp.Or(r.Variables.Undefined(undefinedName), err)
 		}
 
 		return nil
@@ -228,7 +255,8 @@ func (r *Reader) readLine(line string, within []string) error {
 	return r.appendToBatch(expanded)
 }
 
-// appendToBatch appends text of the present line to the batch. A variable's value can bring more lines.
+// appendToBatch appends text of the present line to the batch, and fails if the batch becomes too large. The text can
+// have several lines, because a variable's value can. They all get the place of the present line.
 func (r *Reader) appendToBatch(text string) error {
 	if r.places.first.Line == 0 && strings.TrimSpace(text) != "" {
 		r.places.first = r.position
@@ -256,24 +284,27 @@ func (r *Reader) appendToBatch(text string) error {
 	return nil
 }
 
-// utf16Size returns the bytes of a text in UTF-16.
-func utf16Size(text string) (size int) {
-	for _, c := range text {
+// utf16Size returns the size of a text in UTF-16, in bytes.
+func utf16Size(text string) int {
+	size := 0
+	for _, char := range text {
 		size += 2
-		if c > 0xffff {
-			size += 2
+		if char > 0xffff {
+			size += 2 // This character needs a surrogate pair.
 		}
 	}
 
 	return size
 }
 
-// endBatch closes a batch.
-func (r *Reader) endBatch(b Batch) {
-	b.Text = strings.TrimRight(r.batch.String(), "\r\n")
-	b.GoOn = r.ignoreErrors
-	if r.handlerErr == nil && strings.TrimSpace(b.Text) != "" {
-		r.handlerErr = r.handleBatch(b, r.places)
+// endBatch fills batch with the text that was read, passes it to the handler unless it is blank, and begins a new one.
+// While scripts are only checked, no text is kept, so the missing handler is never called.
+func (r *Reader) endBatch(batch Batch) {
+	batch.Text = strings.TrimRight(r.batch.String(), "\r\n")
+	batch.GoOn = r.ignoreErrors
+
+	if r.handlerErr == nil && strings.TrimSpace(batch.Text) != "" {
+		r.handlerErr = r.handleBatch(batch, r.places)
 		if r.handlerErr != nil {
 			r.ended = true
 		}

@@ -10,54 +10,66 @@ import (
 // or in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following
 // lines would run outside their condition or procedure.
 func Incomplete(text string) bool {
-	w := upperCaseWords(text)
-	if len(w) > 3 && w[0] == "CREATE" && w[1] == "OR" && w[2] == "ALTER" {
-		w = w[2:]
+	words := upperCaseWords(text)
+
+	// CREATE OR ALTER is treated like ALTER.
+	if len(words) > 3 && slices.Equal(words[:3], []string{"CREATE", "OR", "ALTER"}) {
+		words = words[2:]
 	}
 
-	if len(w) > 1 &&
-		(w[0] == "CREATE" || w[0] == "ALTER") &&
-		slices.Contains([]string{"PROC", "PROCEDURE", "FUNCTION", "TRIGGER"}, w[1]) {
-		return true
+	return definesRoutine(words) || hasOpenBlock(words)
+}
+
+// definesRoutine reports whether the words begin the definition of a procedure, a function or a trigger.
+func definesRoutine(words []string) bool {
+	if len(words) < 2 {
+		return false
 	}
 
-	open := 0
-	for i, word := range w {
+	return (words[0] == "CREATE" || words[0] == "ALTER") &&
+		slices.Contains([]string{"PROC", "PROCEDURE", "FUNCTION", "TRIGGER"}, words[1])
+}
+
+// hasOpenBlock reports whether a BEGIN or a CASE among the words lacks its END.
+func hasOpenBlock(words []string) bool {
+	// Before these words, BEGIN is a statement of its own and opens no block. The same holds for END CONVERSATION.
+	beginStatements := []string{"TRAN", "TRANSACTION", "DISTRIBUTED", "DIALOG", "CONVERSATION"}
+
+	depth := 0
+	for i, word := range words {
 		next := ""
-		if i+1 < len(w) {
-			next = w[i+1]
+		if i+1 < len(words) {
+			next = words[i+1]
 		}
 
 		switch {
-		case word == "CASE",
-			word == "BEGIN" &&
-				!slices.Contains([]string{"TRAN", "TRANSACTION", "DISTRIBUTED", "DIALOG", "CONVERSATION"}, next):
-			open++
-		case word == "END" && next != "CONVERSATION" && open > 0:
-			open--
+		case word == "CASE", word == "BEGIN" && !slices.Contains(beginStatements, next):
+			depth++
+		case word == "END" && next != "CONVERSATION" && depth > 0:
+			depth--
 		}
 	}
 
-	return open > 0
+	return depth > 0
 }
 
 // upperCaseWords returns the words of a text in upper case, without strings, quoted names and comments.
 func upperCaseWords(text string) []string {
-	var b strings.Builder
-	var s State
+	var code strings.Builder
+	var state State
 	for i := 0; i < len(text); {
-		next, n := s.consumeToken(text[i:])
-		if s.InCode() && next.InCode() {
-			b.WriteString(text[i : i+n])
+		next, size := state.consumeToken(text[i:])
+		if state.InCode() && next.InCode() {
+			code.WriteString(text[i : i+size])
 		} else {
-			b.WriteByte(' ')
+			code.WriteByte(' ')
 		}
 
-		s = next
-		i = i + n
+		state = next
+		i += size
 	}
 
-	return strings.FieldsFunc(strings.ToUpper(b.String()), func(r rune) bool {
+	return strings.FieldsFunc(strings.ToUpper(code.String()), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_@#$", r)
 	})
 }

@@ -43,16 +43,16 @@ func (v *Variables) Clone() *Variables {
 func (v *Variables) isLimitExceeded() bool { return v.Most > 0 && v.inserted > v.Most }
 
 // Set defines a variable.
-func (v *Variables) Set(n, value string) error {
-	if !namePattern.MatchString(n) {
-		return fmt.Errorf("%q is no name of a variable: use letters, digits, _ and -", n)
+func (v *Variables) Set(name, value string) error {
+	if !namePattern.MatchString(name) {
+		return fmt.Errorf("%q is no name of a variable: use letters, digits, _ and -", name)
 	}
 
 	if v.values == nil {
 		v.values = map[string]string{}
 	}
 
-	v.values[strings.ToLower(n)] = value
+	v.values[strings.ToLower(name)] = value
 	v.hasDefinitions = true
 
 	return nil
@@ -61,9 +61,9 @@ func (v *Variables) Set(n, value string) error {
 // Define handles the arguments of :setvar: a name and a value, which needs double quotes if it contains spaces. Without
 // a value it removes the variable.
 func (v *Variables) Define(text string) error {
-	n, value := cutFirstWord(text)
+	name, value := cutFirstWord(text)
 	if value == "" {
-		delete(v.values, strings.ToLower(n))
+		delete(v.values, strings.ToLower(name))
 		v.hasDefinitions = true
 
 		return nil
@@ -74,7 +74,7 @@ func (v *Variables) Define(text string) error {
 		return err
 	}
 
-	return v.Set(n, value)
+	return v.Set(name, value)
 }
 
 // cutFirstWord separates the first word of a line.
@@ -87,33 +87,35 @@ func cutFirstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// unquoteValue reads a value: one word, or anything in double quotes. Its errors do not show the value, which may
-// be a password.
-func unquoteValue(s string) (string, error) {
-	if !strings.HasPrefix(s, `"`) {
-		if strings.ContainsAny(s, " \t\"") {
+// unquoteValue returns the value of :setvar, which is one word, or any text in double quotes. Its errors do not show
+// the value, which may be a password.
+func unquoteValue(text string) (string, error) {
+	if !strings.HasPrefix(text, `"`) {
+		if strings.ContainsAny(text, " \t\"") {
 			return "", errors.New("expected one word, or a text in double quotes")
 		}
 
-		return s, nil
+		return text, nil
 	}
 
-	inner, ok := strings.CutSuffix(s[1:], `"`)
-	if !ok || strings.Contains(strings.ReplaceAll(inner, `""`, ""), `"`) {
+	inner, isClosed := strings.CutSuffix(text[1:], `"`)
+	hasLoneQuote := strings.Contains(strings.ReplaceAll(inner, `""`, ""), `"`)
+
+	if !isClosed || hasLoneQuote {
 		return "", errors.New("expected one text in double quotes, with each double quote in it doubled")
 	}
 
 	return strings.ReplaceAll(inner, `""`, `"`), nil
 }
 
-// Parse defines the variable of NAME=value.
-func (v *Variables) Parse(s string) error {
-	n, value, ok := strings.Cut(s, "=")
+// Parse defines a variable from an assignment of the form NAME=value.
+func (v *Variables) Parse(assignment string) error {
+	name, value, ok := strings.Cut(assignment, "=")
 	if !ok {
-		return fmt.Errorf("expected NAME=value, got %q", n)
+		return fmt.Errorf("expected NAME=value, got %q", name)
 	}
 
-	return v.Set(n, value)
+	return v.Set(name, value)
 }
 
 // UndefinedError is a reference to a variable without a value.
@@ -123,71 +125,79 @@ func (e *UndefinedError) Error() string {
 	return fmt.Sprintf("variable %[1]s is not defined: add :setvar %[1]s \"value\" above, or -v %[1]s=value", e.Name)
 }
 
-// Undefined is the error for a name that Expand returned.
-func (v *Variables) Undefined(n string) error {
-	if n == "" || (!v.hasDefinitions && v.Environment == nil) {
+// Undefined returns the error for an undefined name that [Variables.Expand] has returned. It returns nil for "", and
+// also if no variables are in use at all, because $( is then plain text.
+func (v *Variables) Undefined(name string) error {
+	if name == "" || (!v.hasDefinitions && v.Environment == nil) {
 		return nil
 	}
 
-	return &UndefinedError{n}
+	return &UndefinedError{name}
 }
 
-func (v *Variables) lookUp(n string) (string, bool) {
-	value, ok := v.values[strings.ToLower(n)]
+// lookUp returns the value of a variable, from the definitions or else from the environment.
+func (v *Variables) lookUp(name string) (string, bool) {
+	value, ok := v.values[strings.ToLower(name)]
 	if !ok && v.Environment != nil {
-		return v.Environment(n)
+		return v.Environment(name)
 	}
 
 	return value, ok
 }
 
-// referenceAt returns the reference with which a text begins, and its name; nil if there is none.
-func referenceAt(text string) []string {
+// referenceAt returns the reference $(name) with which a text begins, and the name in it. Both are "" if there is none.
+func referenceAt(text string) (reference, name string) {
 	if text[0] != '$' {
-		return nil
+		return "", ""
 	}
 
-	return referencePattern.FindStringSubmatch(text)
+	match := referencePattern.FindStringSubmatch(text)
+	if match == nil {
+		return "", ""
+	}
+
+	return match[0], match[1]
 }
 
-// Expand replaces the variable references in a text that begins in state s. It keeps references to undefined variables,
-// and returns the first such name outside comments.
-func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
+// Expand replaces the variable references in a text that begins in the given state. It keeps references to undefined
+// variables, and returns the first such name outside comments. It stops early if the limit Most is exceeded.
+func (v *Variables) Expand(text string, state State) (expanded, firstUndefined string) {
 	if v.Off || !strings.Contains(text, "$(") {
 		return text, ""
 	}
 
-	var b strings.Builder
+	var result strings.Builder
 	for i := 0; i < len(text); {
-		if m := referenceAt(text[i:]); m != nil {
-			value, ok := v.lookUp(m[1])
-			if !ok {
-				value = m[0]
-			}
-
-			if !ok && !s.inComment() {
-				unknown = cmp.Or(unknown, m[1])
-				if v.Kept != nil {
-					v.Kept(m[1])
-				}
-			}
-
-			v.inserted += len(value)
-			if v.isLimitExceeded() {
-				break
-			}
-
-			b.WriteString(value)
-			i += len(m[0])
+		reference, name := referenceAt(text[i:])
+		if reference == "" {
+			next, size := state.consumeToken(text[i:])
+			result.WriteString(text[i : i+size])
+			state = next
+			i += size
 
 			continue
 		}
 
-		next, n := s.consumeToken(text[i:])
-		b.WriteString(text[i : i+n])
-		s = next
-		i = i + n
+		value, isDefined := v.lookUp(name)
+		if !isDefined {
+			value = reference
+		}
+
+		if !isDefined && !state.inComment() {
+			firstUndefined = cmp.Or(firstUndefined, name)
+			if v.Kept != nil {
+				v.Kept(name)
+			}
+		}
+
+		v.inserted += len(value)
+		if v.isLimitExceeded() {
+			break
+		}
+
+		result.WriteString(value)
+		i += len(reference)
 	}
 
-	return b.String(), unknown
+	return result.String(), firstUndefined
 }

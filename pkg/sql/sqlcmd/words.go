@@ -3,61 +3,57 @@ package sqlcmd
 import (
 	"iter"
 	"strings"
+	"unicode/utf8"
 )
 
 // Word is a keyword or a name of a batch.
 type Word struct {
 	Text string
-	// Quoted: the word stands in brackets or double quotes, and so is no keyword.
+	// Quoted is true if the word stands in brackets or double quotes, and so is no keyword.
 	Quoted bool
-	// Line of the batch, from 1.
+	// Line is the word's line in the batch, counted from 1.
 	Line int
 }
 
-// Is reports whether the word is a keyword.
+// Is reports whether the word is this keyword, ignoring case.
 func (w Word) Is(keyword string) bool { return !w.Quoted && strings.EqualFold(w.Text, keyword) }
 
 // Words returns the keywords and names of a batch, without its strings and comments.
 func Words(text string) iter.Seq[Word] {
 	return func(yield func(Word) bool) {
-		var s State
-		for i, line := 0, 1; i < len(text); {
-			next, n := s.consumeToken(text[i:])
-			if s.InCode() {
-				if w, size := wordAt(text[i:], next); size > 0 {
-					w.Line = line
-					if !yield(w) {
+		var state State
+
+		line := 1
+		for i := 0; i < len(text); {
+			next, size := state.consumeToken(text[i:])
+			if state.InCode() {
+				if word, wordSize := wordAt(text[i:], next); wordSize > 0 {
+					word.Line = line
+					if !yield(word) {
 						return
 					}
 
-					next = s
-					n = size
+					// Skip the whole word with its quotes, after which the lexer is in code again.
+					next = state
+					size = wordSize
 				}
 			}
 
-			line += strings.Count(text[i:i+n], "\n")
-			s = next
-			i = i + n
+			line += strings.Count(text[i:i+size], "\n")
+			state = next
+			i += size
 		}
 	}
 }
 
-// wordAt returns the word with which a text begins, and its size in the text; 0 if there is none. The
-// first byte leads to next.
-func wordAt(text string, next State) (w Word, size int) {
+// wordAt returns the word with which a text begins, and its size in the text. The size is 0 if there is none. next is
+// the lexer's state after the text's first token, which shows whether a quoted name begins.
+func wordAt(text string, next State) (Word, int) {
 	if next.kind == kindBracketedName || next.kind == kindQuotedName {
-		end := string(closingBytes[next.kind])
-		for size = 1; size < len(text); size++ {
-			if strings.HasPrefix(text[size:], end+end) {
-				size++
-			} else if text[size] == end[0] {
-				return Word{Text: strings.ReplaceAll(text[1:size], end+end, end), Quoted: true}, size + 1
-			}
-		}
-
-		return Word{}, 0
+		return quotedNameAt(text, closingBytes[next.kind])
 	}
 
+	size := 0
 	for size < len(text) && isWordByte(text[size]) {
 		size++
 	}
@@ -65,6 +61,27 @@ func wordAt(text string, next State) (w Word, size int) {
 	return Word{Text: text[:size]}, size
 }
 
-func isWordByte(c byte) bool {
-	return c >= 0x80 || ('a' <= c|0x20 && c|0x20 <= 'z') || ('0' <= c && c <= '9') || strings.IndexByte("_@#$", c) >= 0
+// quotedNameAt returns the quoted name with which a text begins, and its size including the quotes. The size is 0 if
+// the name is not closed.
+func quotedNameAt(text string, closing byte) (Word, int) {
+	quote := string(closing)
+	escapedQuote := quote + quote
+
+	for i := 1; i < len(text); i++ {
+		if strings.HasPrefix(text[i:], escapedQuote) {
+			i++
+		} else if text[i] == closing {
+			return Word{Text: strings.ReplaceAll(text[1:i], escapedQuote, quote), Quoted: true}, i + 1
+		}
+	}
+
+	return Word{}, 0
+}
+
+// isWordByte reports whether a byte can be part of a keyword or an unquoted name. Every character outside ASCII can.
+func isWordByte(char byte) bool {
+	isLetter := ('a' <= char && char <= 'z') || ('A' <= char && char <= 'Z')
+	isDigit := '0' <= char && char <= '9'
+
+	return char >= utf8.RuneSelf || isLetter || isDigit || strings.IndexByte("_@#$", char) >= 0
 }
