@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func certificatesOf(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
+func certificatesFromStatus(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
 	for _, c := range in {
 		need := ag.CertificateNeed{
 			Thumbprint: c.Thumbprint,

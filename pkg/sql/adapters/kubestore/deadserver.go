@@ -10,8 +10,8 @@ import (
 // several API servers the loss of the one that a process talks to would cost it all the
 // time in which it has to renew a Lease.
 const (
-	idleSeconds = "3"
-	pingSeconds = "2"
+	readIdleTimeoutSeconds = "3"
+	pingTimeoutSeconds     = "2"
 )
 
 // NoticeDeadAPIServer makes every client of this process give up a connection to an API
@@ -19,8 +19,8 @@ const (
 // the first client is made. What the environment says already stands.
 func NoticeDeadAPIServer() error {
 	for name, value := range map[string]string{
-		"HTTP2_READ_IDLE_TIMEOUT_SECONDS": idleSeconds,
-		"HTTP2_PING_TIMEOUT_SECONDS":      pingSeconds,
+		"HTTP2_READ_IDLE_TIMEOUT_SECONDS": readIdleTimeoutSeconds,
+		"HTTP2_PING_TIMEOUT_SECONDS":      pingTimeoutSeconds,
 	} {
 		if os.Getenv(name) != "" {
 			continue

@@ -16,7 +16,7 @@ func TestDraining(t *testing.T) {
 		corev1.TaintNodeNotReady:               false,
 		"dedicated":                            false,
 	} {
-		if got := nodeOf(&corev1.Node{
+		if got := convertNode(&corev1.Node{
 			Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key}}},
 		}).Draining; got != want {
 			t.Errorf("taint %s: draining is %t", key, got)

@@ -32,8 +32,8 @@ func ReportLag(l *coordinationv1.Lease, r *ag.LagReport) error {
 	return nil
 }
 
-// lagOf returns nil if the Lease has no report that can be read.
-func lagOf(l *coordinationv1.Lease) *ag.LagReport {
+// readLagReport returns nil if the Lease has no report that can be read.
+func readLagReport(l *coordinationv1.Lease) *ag.LagReport {
 	var r ag.LagReport
 	if text := l.Annotations[AnnotationLag]; text == "" || json.Unmarshal([]byte(text), &r) != nil {
 		return nil

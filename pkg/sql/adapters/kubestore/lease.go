@@ -26,8 +26,8 @@ const AnnotationNotes = v1alpha1.Group + "/notes"
 // phaseAborting is another name of phase fencing, which release 0.1.0 knows.
 const phaseAborting = "aborting"
 
-// renewLayout is the text of a renewTime: compared for change only.
-const renewLayout = "2006-01-02T15:04:05.000000Z"
+// renewTimeLayout is the text of a renewTime: compared for change only.
+const renewTimeLayout = "2006-01-02T15:04:05.000000Z"
 
 // Decode reads the authority from its Lease. A nil Lease, one of another custom
 // resource (agUID), and one whose record is missing, unreadable or contradicts the
@@ -45,8 +45,8 @@ func Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 // changes, is parsed only when its text is another one. Everything else is read and
 // compared each time. It is not for use by several goroutines at once.
 type Decoder struct {
-	text   string
-	record ag.Authority
+	recordText string
+	record     ag.Authority
 }
 
 // Decode reads the authority from its Lease.
@@ -61,13 +61,13 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 		return none, fmt.Sprintf("Lease %s has no annotation %s", l.Name, AnnotationAuthority)
 	}
 
-	if text != d.text {
+	if text != d.recordText {
 		var record ag.Authority
 		if err := json.Unmarshal([]byte(text), &record); err != nil {
 			return none, fmt.Sprintf("Lease %s: annotation %s is unreadable: %v", l.Name, AnnotationAuthority, err)
 		}
 
-		d.text = text
+		d.recordText = text
 		d.record = record
 	}
 
@@ -76,12 +76,12 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 		return none, fmt.Sprintf("Lease %s belongs to another availability group resource (UID %s)", l.Name, a.AGUID)
 	}
 
-	if got := deref(l.Spec.HolderIdentity); got != a.Holder.Identity() {
+	if got := valueOrZero(l.Spec.HolderIdentity); got != a.Holder.Identity() {
 		return none, fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)",
 			l.Name, got, a.Holder.Identity())
 	}
 
-	if got := deref(l.Spec.LeaseTransitions); got != transitions(a.Epoch) {
+	if got := valueOrZero(l.Spec.LeaseTransitions); got != leaseTransitionsFor(a.Epoch) {
 		return none, fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)",
 			l.Name, got, a.Epoch)
 	}
@@ -103,9 +103,9 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 		}
 	}
 
-	a.Renewals, a.Lag = "", lagOf(l)
+	a.Renewals, a.Lag = "", readLagReport(l)
 	if l.Spec.RenewTime != nil {
-		a.Renewals = l.Spec.RenewTime.UTC().Format(renewLayout)
+		a.Renewals = l.Spec.RenewTime.UTC().Format(renewTimeLayout)
 	}
 
 	return a, ""
@@ -114,15 +114,15 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 // Records keeps a [Decoder] for each availability group whose Lease is read. It is for
 // use by several goroutines.
 type Records struct {
-	mu sync.Mutex
-	by map[ag.Key]*Decoder
+	mu       sync.Mutex
+	decoders map[ag.Key]*Decoder
 }
 
 // maxRecords bounds the groups that are remembered; when there are more, all are
 // forgotten, which costs a parse each.
 const maxRecords = 8192
 
-func (r *Records) decode(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
+func (r *Records) decodeLease(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	if r == nil {
 		return Decode(l, agUID)
 	}
@@ -130,14 +130,14 @@ func (r *Records) decode(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	d := r.by[key]
+	d := r.decoders[key]
 	if d == nil {
-		if r.by == nil || len(r.by) >= maxRecords {
-			r.by = map[ag.Key]*Decoder{}
+		if r.decoders == nil || len(r.decoders) >= maxRecords {
+			r.decoders = map[ag.Key]*Decoder{}
 		}
 
 		d = &Decoder{}
-		r.by[key] = d
+		r.decoders[key] = d
 	}
 
 	return d.Decode(l, agUID)
@@ -159,8 +159,8 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 		return fmt.Errorf("encode the authority: %w", err)
 	}
 
-	sameGrant := deref(l.Spec.HolderIdentity) == a.Holder.Identity() &&
-		deref(l.Spec.LeaseTransitions) == transitions(a.Epoch)
+	sameGrant := valueOrZero(l.Spec.HolderIdentity) == a.Holder.Identity() &&
+		valueOrZero(l.Spec.LeaseTransitions) == leaseTransitionsFor(a.Epoch)
 	if l.Annotations == nil {
 		l.Annotations = map[string]string{}
 	}
@@ -176,7 +176,7 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 	}
 
 	identity := a.Holder.Identity()
-	epoch := transitions(a.Epoch)
+	epoch := leaseTransitionsFor(a.Epoch)
 	seconds := int32(max(1, duration/time.Second))
 	l.Spec.HolderIdentity = &identity
 
@@ -194,7 +194,7 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 // The caller updates the object with the resourceVersion of its last read; a
 // conflict means that the record has changed, and is no renewal.
 func Renew(l *coordinationv1.Lease, run ag.Run, now time.Time) error {
-	if got := deref(l.Spec.HolderIdentity); got != run.Identity() || run.Zero() {
+	if got := valueOrZero(l.Spec.HolderIdentity); got != run.Identity() || run.Zero() {
 		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", l.Name, got, run.Identity())
 	}
 
@@ -214,7 +214,7 @@ func SameButRenewed(a, b ag.Authority) bool {
 	return a.Stored != "" && a.Stored == b.Stored
 }
 
-func transitions(epoch int64) int32 {
+func leaseTransitionsFor(epoch int64) int32 {
 	if epoch > math.MaxInt32 {
 		return math.MaxInt32
 	}
@@ -222,7 +222,7 @@ func transitions(epoch int64) int32 {
 	return int32(max(epoch, 0))
 }
 
-func deref[T any](p *T) T {
+func valueOrZero[T any](p *T) T {
 	var zero T
 	if p == nil {
 		return zero

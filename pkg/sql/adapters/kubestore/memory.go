@@ -21,10 +21,10 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Cause:       c.Cause,
 			RequestID:   c.RequestID,
 			Epoch:       c.Epoch,
-			StartedAt:   utc(c.StartedAt),
-			CompletedAt: utc(c.CompletedAt),
+			StartedAt:   toUTC(c.StartedAt),
+			CompletedAt: toUTC(c.CompletedAt),
 			Result:      c.Result,
-			Timeline:    steps(c.Timeline),
+			Timeline:    timelineFromStatus(c.Timeline),
 		})
 	}
 
@@ -36,7 +36,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Result:      r.Result,
 			Reason:      r.Reason,
 			Message:     r.Message,
-			CompletedAt: fromPtr(r.CompletedAt),
+			CompletedAt: fromOptionalTime(r.CompletedAt),
 		}
 	}
 
@@ -47,8 +47,8 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 	x := s.Memory
 	if f := x.PrimaryFailure; f != nil {
 		m.PrimaryFailure = &ag.Failure{
-			Since:        utc(f.Since),
-			LastStrikeAt: utc(f.LastStrikeAt),
+			Since:        toUTC(f.Since),
+			LastStrikeAt: toUTC(f.LastStrikeAt),
 			Strikes:      f.Strikes,
 			Evidence:     f.Evidence,
 			Renewals:     f.Renewals,
@@ -59,8 +59,8 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 		m.Recoveries = append(m.Recoveries, ag.Recovery{
 			Replica:       r.Replica,
 			Symptom:       ag.Symptom(r.Symptom),
-			Since:         utc(r.Since),
-			LastAttemptAt: fromPtr(r.LastAttemptAt),
+			Since:         toUTC(r.Since),
+			LastAttemptAt: fromOptionalTime(r.LastAttemptAt),
 			Rung:          ag.Rung(r.Rung),
 			Attempts:      r.Attempts,
 			Resumes:       r.Resumes,
@@ -68,8 +68,9 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 		})
 	}
 
-	m.HeadlessSince, m.BlockedSince, m.LastRoleChangeAt = fromPtr(x.HeadlessSince), fromPtr(x.BlockedSince),
-		fromPtr(x.LastRoleChangeAt)
+	m.HeadlessSince, m.BlockedSince, m.LastRoleChangeAt = fromOptionalTime(x.HeadlessSince),
+		fromOptionalTime(x.BlockedSince),
+		fromOptionalTime(x.LastRoleChangeAt)
 	for _, b := range x.Blocks {
 		m.Blocks = append(m.Blocks, ag.Block{
 			Reason:  b.Reason,
@@ -79,12 +80,12 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 		})
 	}
 
-	m.HandledRequest, m.Swaps, m.IsolatedAt = x.HandledRequest, x.Swaps, fromPtr(x.IsolatedAt)
+	m.HandledRequest, m.Swaps, m.IsolatedAt = x.HandledRequest, x.Swaps, fromOptionalTime(x.IsolatedAt)
 	if p := x.Promotion; p != nil {
 		m.Promotion = &ag.Promotion{
 			Replica:  p.Replica,
 			Epoch:    p.Epoch,
-			At:       utc(p.At),
+			At:       toUTC(p.At),
 			Accepted: p.Accepted,
 			Kind:     ag.ErrorKind(p.Kind),
 			Msg:      p.Msg,
@@ -97,7 +98,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 			Replica:  r.Replica,
 			Epoch:    r.Epoch,
 			Sequence: r.Sequence,
-			At:       utc(r.At),
+			At:       toUTC(r.At),
 		})
 	}
 
@@ -105,15 +106,15 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 		m.Setup = append(m.Setup, ag.SetupStep{
 			Step:          u.Step,
 			Attempts:      u.Attempts,
-			LastAttemptAt: utc(u.LastAttemptAt),
+			LastAttemptAt: toUTC(u.LastAttemptAt),
 			LastError:     u.LastError,
 		})
 	}
 
-	m.Timings = runTimings(x.Timings)
-	m.Rotation = rotationOf(x.Rotation)
-	m.Replicas = knownReplicas(x.Replicas)
-	m.Certificates = certificatesOf(x.Certificates)
+	m.Timings = timingsFromStatus(x.Timings)
+	m.Rotation = rotationFromStatus(x.Rotation)
+	m.Replicas = knownReplicasFromStatus(x.Replicas)
+	m.Certificates = certificatesFromStatus(x.Certificates)
 
 	return m
 }
@@ -135,7 +136,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			StartedAt:   metav1.NewTime(c.StartedAt),
 			CompletedAt: metav1.NewTime(c.CompletedAt),
 			Result:      c.Result,
-			Timeline:    timeline(c.Timeline),
+			Timeline:    timelineToStatus(c.Timeline),
 		})
 	}
 
@@ -148,15 +149,15 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Result:      r.Result,
 			Reason:      r.Reason,
 			Message:     r.Message,
-			CompletedAt: toPtr(r.CompletedAt),
+			CompletedAt: toOptionalTime(r.CompletedAt),
 		}
 	}
 
 	x := &v1alpha1.MemoryStatus{
-		HeadlessSince:    toPtr(m.HeadlessSince),
-		BlockedSince:     toPtr(m.BlockedSince),
-		IsolatedAt:       toPtr(m.IsolatedAt),
-		LastRoleChangeAt: toPtr(m.LastRoleChangeAt),
+		HeadlessSince:    toOptionalTime(m.HeadlessSince),
+		BlockedSince:     toOptionalTime(m.BlockedSince),
+		IsolatedAt:       toOptionalTime(m.IsolatedAt),
+		LastRoleChangeAt: toOptionalTime(m.LastRoleChangeAt),
 		HandledRequest:   m.HandledRequest,
 		Swaps:            m.Swaps,
 	}
@@ -175,7 +176,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Replica:       r.Replica,
 			Symptom:       string(r.Symptom),
 			Since:         metav1.NewTime(r.Since),
-			LastAttemptAt: toPtr(r.LastAttemptAt),
+			LastAttemptAt: toOptionalTime(r.LastAttemptAt),
 			Rung:          string(r.Rung),
 			Attempts:      r.Attempts,
 			Resumes:       r.Resumes,
@@ -229,23 +230,23 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 		s.BootstrapAttempts = max(s.BootstrapAttempts, u.Attempts)
 	}
 
-	x.Timings = runTimingStatuses(m.Timings)
-	x.Rotation = rotationStatus(m.Rotation)
-	x.Replicas = knownStatuses(m.Replicas)
+	x.Timings = timingsToStatus(m.Timings)
+	x.Rotation = rotationToStatus(m.Rotation)
+	x.Replicas = knownReplicasToStatus(m.Replicas)
 	x.Certificates = CertificateStatuses(m.Certificates)
 	s.Memory = x
 }
 
-func steps(in []v1alpha1.TimelineEntry) []ag.Step {
+func timelineFromStatus(in []v1alpha1.TimelineEntry) []ag.Step {
 	var out []ag.Step
 	for _, e := range in {
-		out = append(out, ag.Step{At: utc(e.At), What: e.What})
+		out = append(out, ag.Step{At: toUTC(e.At), What: e.What})
 	}
 
 	return out
 }
 
-func timeline(in []ag.Step) []v1alpha1.TimelineEntry {
+func timelineToStatus(in []ag.Step) []v1alpha1.TimelineEntry {
 	var out []v1alpha1.TimelineEntry
 	for _, e := range in {
 		out = append(out, v1alpha1.TimelineEntry{At: metav1.NewTime(e.At), What: e.What})
@@ -254,7 +255,7 @@ func timeline(in []ag.Step) []v1alpha1.TimelineEntry {
 	return out
 }
 
-func utc(t metav1.Time) time.Time {
+func toUTC(t metav1.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}
 	}
@@ -262,15 +263,15 @@ func utc(t metav1.Time) time.Time {
 	return t.UTC()
 }
 
-func fromPtr(t *metav1.Time) time.Time {
+func fromOptionalTime(t *metav1.Time) time.Time {
 	if t == nil {
 		return time.Time{}
 	}
 
-	return utc(*t)
+	return toUTC(*t)
 }
 
-func toPtr(t time.Time) *metav1.Time {
+func toOptionalTime(t time.Time) *metav1.Time {
 	if t.IsZero() {
 		return nil
 	}

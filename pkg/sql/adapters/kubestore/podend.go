@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// disruptions explains the reasons of a pod's condition DisruptionTarget.
-var disruptions = map[string]string{
+// disruptionExplanations explains the reasons of a pod's condition DisruptionTarget.
+var disruptionExplanations = map[string]string{
 	"EvictionByEvictionAPI":               "a drain, an autoscaler or a descheduler evicted it",
 	"DeletionByTaintManager":              "its node has a taint that it does not tolerate",
 	"DeletionByPodGC":                     "its node was removed",
@@ -18,16 +18,16 @@ var disruptions = map[string]string{
 	corev1.PodReasonTerminationByKubelet:  "its node is short of resources or shuts down",
 }
 
-// endedBy says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the user who
-// deletes a pod only in its audit log.
-func endedBy(p *corev1.Pod) string {
+// explainTermination says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the
+// user who deletes a pod only in its audit log.
+func explainTermination(p *corev1.Pod) string {
 	if p.DeletionTimestamp == nil {
 		return ""
 	}
 
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
-			return cmp.Or(disruptions[c.Reason], "Kubernetes gives the reason "+c.Reason)
+			return cmp.Or(disruptionExplanations[c.Reason], "Kubernetes gives the reason "+c.Reason)
 		}
 	}
 

@@ -40,12 +40,12 @@ func TestPodOf_SaysWhoEndedThePod(t *testing.T) {
 			},
 		}
 		p.Annotations = map[string]string{v1alpha1.AnnotationReplaced: c.note}
-		if got := podOf(p).EndedBy; got != "" {
+		if got := convertPod(p).EndedBy; got != "" {
 			t.Errorf("%+v: a pod that stays has %q", c, got)
 		}
 
 		p.DeletionTimestamp = new(metav1.Unix(1, 0))
-		if got := podOf(p).EndedBy; !strings.Contains(got, c.says) {
+		if got := convertPod(p).EndedBy; !strings.Contains(got, c.says) {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

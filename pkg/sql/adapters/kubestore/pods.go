@@ -32,10 +32,10 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 		case apierrors.IsNotFound(err):
 		case err != nil:
 			return nil, nil, fmt.Errorf("read pod %s/%s: %w", key.Namespace, name, err)
-		case !ofGroup(&pod, key.Name):
+		case !belongsToGroup(&pod, key.Name):
 			// A pod of that name that is not ours is no replica of this group.
 		default:
-			pods[i] = podOf(&pod)
+			pods[i] = convertPod(&pod)
 		}
 
 		var claim corev1.PersistentVolumeClaim
@@ -49,11 +49,11 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 		case err != nil:
 			return nil, nil, fmt.Errorf("read claim of %s/%s: %w", key.Namespace, name, err)
 		default:
-			pods[i].PVCUID, pods[i].VolumeLoss = string(claim.UID), volumeLoss(&claim)
+			pods[i].PVCUID, pods[i].VolumeLoss = string(claim.UID), dataVolumeLoss(&claim)
 		}
 	}
 
-	nodes, err := a.nodes(ctx)
+	nodes, err := a.listNodes(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -70,17 +70,17 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 	return pods, nodes, nil
 }
 
-// ofGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
-func ofGroup(pod *corev1.Pod, group string) bool {
+// belongsToGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
+func belongsToGroup(pod *corev1.Pod, group string) bool {
 	owner := metav1.GetControllerOf(pod)
 
 	return pod.Labels[v1alpha1.LabelAG] == group ||
 		(owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
 }
 
-// nodes reads all nodes: those of recorded holders outlive their pods. A namespaced
+// listNodes reads all nodes: those of recorded holders outlive their pods. A namespaced
 // installation may not read nodes: then nothing is known of them.
-func (a Cluster) nodes(ctx context.Context) ([]ag.Node, error) {
+func (a Cluster) listNodes(ctx context.Context) ([]ag.Node, error) {
 	var list corev1.NodeList
 
 	err := a.Reader.List(ctx, &list, client.UnsafeDisableDeepCopy)
@@ -94,7 +94,7 @@ func (a Cluster) nodes(ctx context.Context) ([]ag.Node, error) {
 
 	nodes := make([]ag.Node, 0, len(list.Items))
 	for i := range list.Items {
-		nodes = append(nodes, nodeOf(&list.Items[i]))
+		nodes = append(nodes, convertNode(&list.Items[i]))
 	}
 
 	slices.SortFunc(nodes, func(a, b ag.Node) int { return strings.Compare(a.Name, b.Name) })
@@ -112,10 +112,10 @@ func (a Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
 		return ag.Node{}, fmt.Errorf("read node %s: %w", name, err)
 	}
 
-	return nodeOf(&n), nil
+	return convertNode(&n), nil
 }
 
-func nodeOf(n *corev1.Node) ag.Node {
+func convertNode(n *corev1.Node) ag.Node {
 	out := ag.Node{Name: n.Name, BootID: n.Status.NodeInfo.BootID, Draining: Draining(n)}
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady {
@@ -135,7 +135,7 @@ func nodeOf(n *corev1.Node) ag.Node {
 // portNameTDS names the container port of the TDS listener.
 const portNameTDS = "tds"
 
-func podOf(p *corev1.Pod) ag.Pod {
+func convertPod(p *corev1.Pod) ag.Pod {
 	out := ag.Pod{
 		Exists:      true,
 		UID:         string(p.UID),
@@ -143,7 +143,7 @@ func podOf(p *corev1.Pod) ag.Pod {
 		Node:        p.Spec.NodeName,
 		Phase:       string(p.Status.Phase),
 		Terminating: p.DeletionTimestamp != nil,
-		EndedBy:     endedBy(p),
+		EndedBy:     explainTermination(p),
 	}
 	switch p.Labels[v1alpha1.LabelRole] {
 	case v1alpha1.RolePrimary:
@@ -171,14 +171,14 @@ func podOf(p *corev1.Pod) ag.Pod {
 
 	for i := range p.Status.ContainerStatuses {
 		if s := &p.Status.ContainerStatuses[i]; s.Name == v1alpha1.ContainerName {
-			out.Container = containerOf(s)
+			out.Container = convertContainer(s)
 		}
 	}
 
 	return out
 }
 
-func containerOf(s *corev1.ContainerStatus) ag.Container {
+func convertContainer(s *corev1.ContainerStatus) ag.Container {
 	c := ag.Container{ID: s.ContainerID, Restarts: s.RestartCount}
 	if s.State.Running != nil {
 		c.Running = true

@@ -23,7 +23,7 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	isFenced := map[string]bool{}
 	why := map[string]string{}
 	for _, f := range fenced {
-		isFenced[f.Replica], why[f.Replica] = true, fencedWhy(f)
+		isFenced[f.Replica], why[f.Replica] = true, describeFence(f)
 	}
 
 	f := g.Spec.AutomaticFailover
@@ -35,27 +35,27 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 		UID:           string(g.UID),
 		External:      g.Spec.ClusterType != v1alpha1.ClusterTypeNone,
 		AutoFailover:  g.AutomaticFailoverEnabled(),
-		Threshold:     seconds(f.FailoverThresholdSeconds),
-		FailsafeHold:  seconds(f.FailsafeHoldOffSeconds),
-		MinBetween:    seconds(f.MinTimeBetweenFailoversSeconds),
-		Stability:     seconds(f.PrimaryStabilityWindowSeconds),
+		Threshold:     secondsToDuration(f.FailoverThresholdSeconds),
+		FailsafeHold:  secondsToDuration(f.FailsafeHoldOffSeconds),
+		MinBetween:    secondsToDuration(f.MinTimeBetweenFailoversSeconds),
+		Stability:     secondsToDuration(f.PrimaryStabilityWindowSeconds),
 		AllowDataLoss: f.AllowDataLoss,
-		ForceAfter:    seconds(f.ForceFailoverGracePeriodSeconds),
-		SwitchoverMax: seconds(g.Spec.MaxSwitchoverDelaySeconds),
+		ForceAfter:    secondsToDuration(f.ForceFailoverGracePeriodSeconds),
+		SwitchoverMax: secondsToDuration(g.Spec.MaxSwitchoverDelaySeconds),
 		Timing:        ag.Timing{Renew: t.Renew, Call: t.Call, A: t.A, Q: t.Q, L: t.L, M: t.M},
 		Required:      g.Spec.Durability == v1alpha1.DurabilityRequired,
 		K:             -1,
-		RelaxAfter:    seconds(g.Spec.RelaxAfterSeconds),
+		RelaxAfter:    secondsToDuration(g.Spec.RelaxAfterSeconds),
 		AllowReseed:   g.Spec.AutomaticReseed,
 		Paused:        running.Paused(server.Of(g)),
 		Handover:      g.Spec.PreStopFailover.Enabled == nil || *g.Spec.PreStopFailover.Enabled,
-		HandoverMax:   seconds(g.Spec.PreStopFailover.TimeoutSeconds),
+		HandoverMax:   secondsToDuration(g.Spec.PreStopFailover.TimeoutSeconds),
 		Initialized:   g.Status.InitializationComplete,
 		Restoring:     g.Restoring(),
 		RotateBefore:  g.Status.Certificates.Since(),
 	}
 	p.PrimaryVersion = g.Status.Version
-	p.CrashLoopDelay = seconds(f.CrashLoopDelaySeconds)
+	p.CrashLoopDelay = secondsToDuration(f.CrashLoopDelaySeconds)
 
 	p.Contained = g.Spec.Contained
 	p.IntentOnly = g.Spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent
@@ -65,7 +65,7 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	}
 
 	if n := f.MaxReplicationLagSeconds; n != nil {
-		p.MaxLag = seconds(*n)
+		p.MaxLag = secondsToDuration(*n)
 	}
 
 	for i, r := range g.Replicas() {
@@ -84,7 +84,7 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 		})
 	}
 
-	p.Known = known(g)
+	p.Known = replicasToRemember(g)
 
 	p.Generation = g.Generation
 	preferred, _ := g.Spec.Preference()
@@ -106,7 +106,7 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	return p, nil
 }
 
-func fencedWhy(f v1alpha1.FencedReplica) string {
+func describeFence(f v1alpha1.FencedReplica) string {
 	var parts []string
 	if f.By != "" {
 		parts = append(parts, "by "+f.By)
@@ -168,4 +168,4 @@ func Request(g *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
 	return out, nil
 }
 
-func seconds(n int32) time.Duration { return time.Duration(n) * time.Second }
+func secondsToDuration(n int32) time.Duration { return time.Duration(n) * time.Second }

@@ -5,9 +5,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// known returns what the memory must keep of the group's replicas. A replica that the spec lists takes the spec's
-// generation only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
-func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
+// replicasToRemember returns what the memory must keep of the group's replicas. A replica that the spec lists takes the
+// spec's generation only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
+func replicasToRemember(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 	recorded := g.KnownReplicas()
 
 	consent := g.ScaleDownConsent()
@@ -34,7 +34,7 @@ func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 	return list
 }
 
-func knownReplicas(in []v1alpha1.KnownReplica) []ag.KnownReplica {
+func knownReplicasFromStatus(in []v1alpha1.KnownReplica) []ag.KnownReplica {
 	var out []ag.KnownReplica
 	for _, k := range in {
 		out = append(out, ag.KnownReplica{
@@ -51,13 +51,13 @@ func knownReplicas(in []v1alpha1.KnownReplica) []ag.KnownReplica {
 	return out
 }
 
-func knownStatuses(in []ag.KnownReplica) []v1alpha1.KnownReplica {
+func knownReplicasToStatus(in []ag.KnownReplica) []v1alpha1.KnownReplica {
 	var out []v1alpha1.KnownReplica
 	for _, k := range in {
 		s := v1alpha1.KnownReplica{
 			Replica:           k.Name,
 			DisplayName:       k.DisplayName,
-			AvailabilityMode:  availabilityMode(k.Mode),
+			AvailabilityMode:  toAvailabilityMode(k.Mode),
 			FailoverMode:      v1alpha1.FailoverManual,
 			ReadableSecondary: k.Readable,
 			Generation:        k.Generation,
@@ -73,8 +73,8 @@ func knownStatuses(in []ag.KnownReplica) []v1alpha1.KnownReplica {
 	return out
 }
 
-// availabilityMode is the inverse of Mode.
-func availabilityMode(m ag.Mode) v1alpha1.AvailabilityMode {
+// toAvailabilityMode is the inverse of Mode.
+func toAvailabilityMode(m ag.Mode) v1alpha1.AvailabilityMode {
 	switch m {
 	case ag.ModeAsynchronous:
 		return v1alpha1.AsynchronousCommit

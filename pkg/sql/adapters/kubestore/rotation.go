@@ -5,7 +5,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func rotationOf(s *v1alpha1.RotationStatus) ag.Rotation {
+func rotationFromStatus(s *v1alpha1.RotationStatus) ag.Rotation {
 	if s == nil {
 		return ag.Rotation{}
 	}
@@ -17,16 +17,16 @@ func rotationOf(s *v1alpha1.RotationStatus) ag.Rotation {
 			Previous:    s.Previous,
 			Via:         s.Via,
 			Epoch:       s.Epoch,
-			StartedAt:   fromPtr(s.StartedAt),
+			StartedAt:   fromOptionalTime(s.StartedAt),
 		},
-		FailedAt:    fromPtr(s.FailedAt),
+		FailedAt:    fromOptionalTime(s.FailedAt),
 		Error:       s.Error,
 		Leftovers:   s.Leftovers,
-		ConnectedAt: fromPtr(s.ConnectedAt),
+		ConnectedAt: fromOptionalTime(s.ConnectedAt),
 	}
 }
 
-func rotationStatus(r ag.Rotation) *v1alpha1.RotationStatus {
+func rotationToStatus(r ag.Rotation) *v1alpha1.RotationStatus {
 	if r == (ag.Rotation{}) {
 		return nil
 	}
@@ -39,10 +39,10 @@ func rotationStatus(r ag.Rotation) *v1alpha1.RotationStatus {
 		Previous:    t.Previous,
 		Via:         t.Via,
 		Epoch:       t.Epoch,
-		StartedAt:   toPtr(t.StartedAt),
-		FailedAt:    toPtr(r.FailedAt),
+		StartedAt:   toOptionalTime(t.StartedAt),
+		FailedAt:    toOptionalTime(r.FailedAt),
 		Error:       r.Error,
 		Leftovers:   r.Leftovers,
-		ConnectedAt: toPtr(r.ConnectedAt),
+		ConnectedAt: toOptionalTime(r.ConnectedAt),
 	}
 }

@@ -36,18 +36,20 @@ var _ agops.Store = Store{}
 // ErrGone says that the resource is not there any more.
 var ErrGone = errors.New("the availability group resource does not exist")
 
-func (s Store) leases() Leases { return Leases{Reader: s.Reader, Writer: s.Client, Records: s.Records} }
+func (s Store) leaseClient() Leases {
+	return Leases{Reader: s.Reader, Writer: s.Client, Records: s.Records}
+}
 
-func (s Store) get(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAvailabilityGroup, error) {
+func (s Store) getGroup(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAvailabilityGroup, error) {
 	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := s.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: key.Name}, &g); err != nil {
-		return nil, readError(key, err)
+		return nil, wrapReadError(key, err)
 	}
 
 	return &g, nil
 }
 
-func readError(key ag.Key, err error) error {
+func wrapReadError(key ag.Key, err error) error {
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, ErrGone)
 	}
@@ -58,7 +60,7 @@ func readError(key ag.Key, err error) error {
 // Load implements agops.Store. An unreadable request is no request: the controller
 // tells of it; an unreadable list of fenced replicas is an error.
 func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
-	g, err := s.get(ctx, key)
+	g, err := s.getGroup(ctx, key)
 	if err != nil {
 		return agops.Loaded{}, err
 	}
@@ -73,12 +75,12 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 		l.Request = r
 	}
 
-	l.Authority, l.NoProof, err = s.leases().Read(ctx, owner(key, p))
+	l.Authority, l.NoProof, err = s.leaseClient().Read(ctx, leaseOwnerOf(key, p))
 
 	return l, err
 }
 
-func owner(key ag.Key, p ag.Policy) Owner {
+func leaseOwnerOf(key ag.Key, p ag.Policy) Owner {
 	return Owner{Key: key, UID: p.UID, Lease: p.Timing.L}
 }
 
@@ -86,9 +88,9 @@ func owner(key ag.Key, p ag.Policy) Owner {
 // compared, so that no other writer's memory is lost. A merge patch replaces lists whole, so
 // both sides of it are made of the stored text, with what later releases keep in it.
 func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) error {
-	stored := groupObject(key)
+	stored := newUnstructuredGroup(key)
 	if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(stored), stored); err != nil {
-		return readError(key, err)
+		return wrapReadError(key, err)
 	}
 
 	text, err := json.Marshal(stored.Object["status"])
@@ -108,18 +110,18 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
 
-	base := groupObject(key)
-	next := groupObject(key)
+	base := newUnstructuredGroup(key)
+	next := newUnstructuredGroup(key)
 	base.SetResourceVersion(stored.GetResourceVersion())
 	next.SetResourceVersion(stored.GetResourceVersion())
 
-	if err := setStatus(base, text, status); err != nil {
+	if err := setMergedStatus(base, text, status); err != nil {
 		return err
 	}
 
 	SetMemory(&status, after)
 
-	if err := setStatus(next, text, status); err != nil {
+	if err := setMergedStatus(next, text, status); err != nil {
 		return err
 	}
 
@@ -135,8 +137,8 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 	return nil
 }
 
-// groupObject is the resource as the API server has it, with members that only later releases know.
-func groupObject(key ag.Key) *unstructured.Unstructured {
+// newUnstructuredGroup is the resource as the API server has it, with members that only later releases know.
+func newUnstructuredGroup(key ag.Key) *unstructured.Unstructured {
 	o := &unstructured.Unstructured{}
 	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	o.SetNamespace(key.Namespace)
@@ -145,8 +147,8 @@ func groupObject(key ag.Key) *unstructured.Unstructured {
 	return o
 }
 
-// setStatus gives the object the status that replaces the stored one.
-func setStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServerAvailabilityGroupStatus) error {
+// setMergedStatus gives the object the status that replaces the stored one.
+func setMergedStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServerAvailabilityGroupStatus) error {
 	text, err := jsonmerge.Marshal(stored, s)
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
@@ -164,7 +166,7 @@ func setStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServer
 
 // Swap implements agops.Store.
 func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
-	g, err := s.get(ctx, key)
+	g, err := s.getGroup(ctx, key)
 	if err != nil {
 		return ag.Authority{}, err
 	}
@@ -180,7 +182,7 @@ func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap a
 		return ag.Authority{}, fmt.Errorf("%w (spec.automaticFailover.timing has changed)", agops.ErrChanged)
 	}
 
-	a, err := s.leases().Swap(ctx, owner(key, p), before, swap.Next, swap.RenewalsMatter)
+	a, err := s.leaseClient().Swap(ctx, leaseOwnerOf(key, p), before, swap.Next, swap.RenewalsMatter)
 	if errors.Is(err, ErrSwapLost) {
 		return a, fmt.Errorf("%w (%w)", agops.ErrChanged, err)
 	}
@@ -202,7 +204,7 @@ var _ agops.Kube = Kube{}
 // label to take away, and is no pod to publish.
 func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, role ag.Role, readable bool) error {
 	var pod corev1.Pod
-	err := k.reader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
+	err := k.podReader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
 	if apierrors.IsNotFound(err) || (err == nil && podUID != "" && string(pod.UID) != podUID) {
 		if role == ag.RoleUnknown {
 			return nil
@@ -228,7 +230,7 @@ func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, r
 
 		pod.Labels[label] = value
 	}
-	set(v1alpha1.LabelRole, roleLabel(role))
+	set(v1alpha1.LabelRole, roleLabelValue(role))
 	set(v1alpha1.LabelReadable, map[bool]string{true: "true"}[readable])
 	// The version in the patch makes the API server refuse it for a pod that took the name meanwhile.
 	patch := client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})
@@ -239,7 +241,7 @@ func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, r
 	return nil
 }
 
-func (k Kube) reader() client.Reader {
+func (k Kube) podReader() client.Reader {
 	if k.Reader == nil {
 		return k.Client
 	}
@@ -250,7 +252,7 @@ func (k Kube) reader() client.Reader {
 // Unpublish implements agops.Kube.
 func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 	var pod corev1.Pod
-	err := k.reader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
+	err := k.podReader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil
@@ -263,7 +265,7 @@ func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 	return k.SetRole(ctx, key, replica, string(pod.UID), ag.RoleUnknown, false)
 }
 
-func roleLabel(r ag.Role) string {
+func roleLabelValue(r ag.Role) string {
 	switch r {
 	case ag.RolePrimary:
 		return v1alpha1.RolePrimary

@@ -41,17 +41,17 @@ var ErrSwapLost = errors.New("the record has changed since it was read")
 // Read reads the authority from the API server, never from a cache. Why it is no
 // proof, if it is none, comes with it.
 func (s Leases) Read(ctx context.Context, o Owner) (ag.Authority, string, error) {
-	l, err := s.get(ctx, o)
+	l, err := s.getLease(ctx, o)
 	if err != nil {
 		return ag.Authority{}, "", err
 	}
 
-	a, why := s.Records.decode(o.Key, l, o.UID)
+	a, why := s.Records.decodeLease(o.Key, l, o.UID)
 
 	return a, why, nil
 }
 
-func (s Leases) get(ctx context.Context, o Owner) (*coordinationv1.Lease, error) {
+func (s Leases) getLease(ctx context.Context, o Owner) (*coordinationv1.Lease, error) {
 	var l coordinationv1.Lease
 
 	err := s.Reader.Get(ctx, types.NamespacedName{Namespace: o.Key.Namespace, Name: v1alpha1.LeaseName(o.Key.Name)}, &l)
@@ -66,9 +66,9 @@ func (s Leases) get(ctx context.Context, o Owner) (*coordinationv1.Lease, error)
 	return &l, nil
 }
 
-// swapAttempts bounds the repetitions of a swap that loses to renewals alone: a
+// maxSwapAttempts bounds the repetitions of a swap that loses to renewals alone: a
 // holder renews every two seconds, so two in a row are already rare.
-const swapAttempts = 5
+const maxSwapAttempts = 5
 
 // Swap replaces the record by next, if the record is still before (R1). Where there
 // is no object, it is created, bound to the owner; the error of kind ErrSwapLost says
@@ -88,8 +88,8 @@ func (s Leases) Swap(
 
 	next.AGUID = o.UID
 	op := fmt.Sprintf("swap Lease %s/%s", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name))
-	for range swapAttempts {
-		l, err := s.get(ctx, o)
+	for range maxSwapAttempts {
+		l, err := s.getLease(ctx, o)
 		if err != nil {
 			return ag.Authority{}, err
 		}
@@ -110,7 +110,7 @@ func (s Leases) Swap(
 			}
 
 			if !now.Exists {
-				bind(l, o)
+				bindToOwner(l, o)
 			}
 
 			next.Swaps = max(next.Swaps, now.Swaps)
@@ -145,7 +145,7 @@ func (s Leases) Swap(
 		}
 	}
 
-	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", op, ErrSwapLost, swapAttempts)
+	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", op, ErrSwapLost, maxSwapAttempts)
 }
 
 func newLease(o Owner) *coordinationv1.Lease {
@@ -153,14 +153,14 @@ func newLease(o Owner) *coordinationv1.Lease {
 		Namespace: o.Key.Namespace,
 		Name:      v1alpha1.LeaseName(o.Key.Name),
 	}}
-	bind(l, o)
+	bindToOwner(l, o)
 
 	return l
 }
 
-// bind makes the Lease the owner's: a re-created resource takes over the old one's
+// bindToOwner makes the Lease the owner's: a re-created resource takes over the old one's
 // Lease, which would otherwise be collected with its dead owner.
-func bind(l *coordinationv1.Lease, o Owner) {
+func bindToOwner(l *coordinationv1.Lease, o Owner) {
 	delete(l.Annotations, AnnotationLag) // it is of a record that proves nothing
 	yes := true
 

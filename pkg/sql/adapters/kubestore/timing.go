@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func runTimings(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
+func timingsFromStatus(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	var out []ag.RunTiming
 	for _, t := range in {
 		out = append(out, ag.RunTiming{
@@ -25,7 +25,7 @@ func runTimings(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	return out
 }
 
-func runTimingStatuses(in []ag.RunTiming) []v1alpha1.RunTimingStatus {
+func timingsToStatus(in []ag.RunTiming) []v1alpha1.RunTimingStatus {
 	var out []v1alpha1.RunTimingStatus
 	for _, t := range in {
 		out = append(out, v1alpha1.RunTimingStatus{

@@ -21,8 +21,9 @@ func ClaimLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	return ag.VolumePresent
 }
 
-// volumeLoss returns the loss that the PVC of a data volume shows, or else the one that the operator has noted on it.
-func volumeLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
+// dataVolumeLoss returns the loss that the PVC of a data volume shows, or else the one that the operator
+// has noted on it.
+func dataVolumeLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	if loss := ClaimLoss(claim); loss != ag.VolumePresent {
 		return loss
 	}
