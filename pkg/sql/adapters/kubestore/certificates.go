@@ -7,32 +7,38 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func certificatesFromStatus(in []v1alpha1.EncryptionCertificate) (out ag.Certificates) {
-	for _, c := range in {
+func certificatesFromStatus(statuses []v1alpha1.EncryptionCertificate) ag.Certificates {
+	var out ag.Certificates
+	for _, certificate := range statuses {
 		need := ag.CertificateNeed{
-			Thumbprint: c.Thumbprint,
-			Database:   c.Database,
-			Others:     slices.Clone(c.Others),
-			Grouped:    c.Grouped,
-			Unused:     c.Unused,
+			Thumbprint: certificate.Thumbprint,
+			Database:   certificate.Database,
+			Others:     slices.Clone(certificate.Others),
+			Grouped:    certificate.Grouped,
+			Unused:     certificate.Unused,
 		}
-		out = append(out, ag.Certificate{CertificateNeed: need, Holders: slices.Clone(c.Holders), Error: c.Error})
+		out = append(out, ag.Certificate{
+			CertificateNeed: need,
+			Holders:         slices.Clone(certificate.Holders),
+			Error:           certificate.Error,
+		})
 	}
 
 	return out
 }
 
-// CertificateStatuses returns the certificates as the status has them.
-func CertificateStatuses(in ag.Certificates) (out []v1alpha1.EncryptionCertificate) {
-	for _, c := range in {
+// CertificateStatuses converts the certificates to their form in the status.
+func CertificateStatuses(certificates ag.Certificates) []v1alpha1.EncryptionCertificate {
+	var out []v1alpha1.EncryptionCertificate
+	for _, certificate := range certificates {
 		out = append(out, v1alpha1.EncryptionCertificate{
-			Thumbprint: c.Thumbprint,
-			Database:   c.Database,
-			Others:     slices.Clone(c.Others),
-			Grouped:    c.Grouped,
-			Unused:     c.Unused,
-			Holders:    slices.Clone(c.Holders),
-			Error:      c.Error,
+			Thumbprint: certificate.Thumbprint,
+			Database:   certificate.Database,
+			Others:     slices.Clone(certificate.Others),
+			Grouped:    certificate.Grouped,
+			Unused:     certificate.Unused,
+			Holders:    slices.Clone(certificate.Holders),
+			Error:      certificate.Error,
 		})
 	}
 

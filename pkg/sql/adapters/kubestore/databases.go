@@ -12,18 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// DatabaseObjects are the objects of the kind SQLServerDatabase; Reader may be a cache.
+// DatabaseObjects lists the resources of the kind SQLServerDatabase. Reader may be a cache.
 type DatabaseObjects struct {
 	Reader client.Reader
 }
 
 var _ agops.DatabaseObjects = DatabaseObjects{}
 
-// DatabaseObjects implements agops.DatabaseObjects. One that is being deleted still rules.
+// DatabaseObjects implements agops.DatabaseObjects. It returns the names of the group's databases that have a
+// SQLServerDatabase resource. A resource that is being deleted still manages its database, and is included.
 func (o DatabaseObjects) DatabaseObjects(ctx context.Context, key ag.Key) ([]string, error) {
 	var all v1alpha1.SQLServerDatabaseList
 	if err := o.Reader.List(ctx, &all, client.InNamespace(key.Namespace), client.UnsafeDisableDeepCopy); err != nil {
-		if meta.IsNoMatchError(err) { // the definitions of an older release
+		if meta.IsNoMatchError(err) { // The installed CRDs are from an older release, which lacks this kind.
 			return nil, nil
 		}
 

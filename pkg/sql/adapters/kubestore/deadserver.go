@@ -5,18 +5,16 @@ import (
 	"os"
 )
 
-// Seconds without a frame after which a connection to the API server is asked whether it
-// is alive, and how long it has for an answer. client-go waits 30 and 15 s otherwise: of
-// several API servers the loss of the one that a process talks to would cost it all the
-// time in which it has to renew a Lease.
+// An HTTP/2 connection to the API server is pinged after readIdleTimeoutSeconds without a frame, and closed after
+// pingTimeoutSeconds without a response. The defaults of client-go are 30 and 15 seconds. With those, a process whose
+// API server dies would miss the time to renew its Lease, although other API servers are up.
 const (
 	readIdleTimeoutSeconds = "3"
 	pingTimeoutSeconds     = "2"
 )
 
-// NoticeDeadAPIServer makes every client of this process give up a connection to an API
-// server that went silent after five seconds, and connect again. It is to be called before
-// the first client is made. What the environment says already stands.
+// NoticeDeadAPIServer makes every Kubernetes client of this process reconnect when its API server has not responded for
+// five seconds. It must be called before the first client is created. Environment variables that are already set win.
 func NoticeDeadAPIServer() error {
 	for name, value := range map[string]string{
 		"HTTP2_READ_IDLE_TIMEOUT_SECONDS": readIdleTimeoutSeconds,

@@ -13,8 +13,8 @@ const (
 )
 
 // Draining reports whether a node is cordoned, or marked for removal by an autoscaler.
-func Draining(n *corev1.Node) bool {
-	return n.Spec.Unschedulable || slices.ContainsFunc(n.Spec.Taints, func(t corev1.Taint) bool {
-		return t.Key == taintClusterAutoscaler || t.Key == taintKarpenter
+func Draining(node *corev1.Node) bool {
+	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
+		return taint.Key == taintClusterAutoscaler || taint.Key == taintKarpenter
 	})
 }

@@ -12,42 +12,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// AnnotationLag on the Lease holds an [ag.LagReport] as JSON. It changes with each renewal by a primary, and is no part
-// of the record (R1).
+// AnnotationLag is the annotation of the Lease that holds an [ag.LagReport] as JSON. It changes with each renewal by a
+// primary, so it is not part of the record that a compare-and-swap compares (R1).
 const AnnotationLag = v1alpha1.Group + "/lag"
 
-// ReportLag puts the report into a Lease that is about to be renewed. Without one, the Lease keeps what it has.
-func ReportLag(l *coordinationv1.Lease, r *ag.LagReport) error {
-	if r == nil {
+// ReportLag puts the report into a Lease that is about to be renewed. With a nil report, the Lease keeps its last one.
+func ReportLag(lease *coordinationv1.Lease, report *ag.LagReport) error {
+	if report == nil {
 		return nil
 	}
 
-	text, err := json.Marshal(r)
+	text, err := json.Marshal(report)
 	if err != nil {
 		return fmt.Errorf("encode the lag: %w", err)
 	}
 
-	metav1.SetMetaDataAnnotation(&l.ObjectMeta, AnnotationLag, string(text))
+	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, AnnotationLag, string(text))
 
 	return nil
 }
 
-// readLagReport returns nil if the Lease has no report that can be read.
-func readLagReport(l *coordinationv1.Lease) *ag.LagReport {
-	var r ag.LagReport
-	if text := l.Annotations[AnnotationLag]; text == "" || json.Unmarshal([]byte(text), &r) != nil {
+// readLagReport returns the Lease's lag report, or nil if it is missing or unreadable.
+func readLagReport(lease *coordinationv1.Lease) *ag.LagReport {
+	text := lease.Annotations[AnnotationLag]
+	if text == "" {
 		return nil
 	}
 
-	return &r
+	var report ag.LagReport
+	if err := json.Unmarshal([]byte(text), &report); err != nil {
+		return nil
+	}
+
+	return &report
 }
 
-// SameAnnotations tells whether two Leases have the same annotations, apart from the one that a renewal changes.
+// SameAnnotations reports whether two Leases have the same annotations, apart from the lag report, which each renewal
+// changes.
 func SameAnnotations(a, b *coordinationv1.Lease) bool {
-	x := maps.Clone(a.Annotations)
-	y := maps.Clone(b.Annotations)
-	delete(x, AnnotationLag)
-	delete(y, AnnotationLag)
+	annotationsA := maps.Clone(a.Annotations)
+	annotationsB := maps.Clone(b.Annotations)
+	delete(annotationsA, AnnotationLag)
+	delete(annotationsB, AnnotationLag)
 
-	return maps.Equal(x, y)
+	return maps.Equal(annotationsA, annotationsB)
 }

@@ -15,205 +15,222 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
-// AnnotationAuthority on the Lease holds the record as JSON: all of ag.Authority but
-// what the Lease's own fields and the object's version say.
+// AnnotationAuthority is the annotation of the Lease that holds the record as JSON. The record is all of ag.Authority,
+// except what follows from the Lease's own fields and its resource version.
 const AnnotationAuthority = v1alpha1.Group + "/authority"
 
-// AnnotationNotes on the Lease holds [ag.Notes] as JSON: newer facts about authority. Processes
-// that do not know them leave them alone.
+// AnnotationNotes is the annotation of the Lease that holds [ag.Notes] as JSON. The notes are facts about the
+// authority that newer releases have added. A process that does not know them leaves them unchanged.
 const AnnotationNotes = v1alpha1.Group + "/notes"
 
-// phaseAborting is another name of phase fencing, which release 0.1.0 knows.
+// phaseAborting is the name that release 0.1.0 also uses for the fencing phase.
 const phaseAborting = "aborting"
 
-// renewTimeLayout is the text of a renewTime: compared for change only.
+// renewTimeLayout formats the Lease's renewTime. The text is only compared, to detect a renewal.
 const renewTimeLayout = "2006-01-02T15:04:05.000000Z"
 
-// Decode reads the authority from its Lease. A nil Lease, one of another custom
-// resource (agUID), and one whose record is missing, unreadable or contradicts the
-// Lease's own fields are no proof for anyone (R4): Exists is false, with the reason.
-// Version is set whenever there is an object, so that it can be replaced by a swap.
+// Decode reads the authority from the Lease of the group whose resource has the UID agUID.
 //
-// holderIdentity and leaseTransitions repeat the record for people; a difference
-// means that a person edited one of them.
-func Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
-	var d Decoder
-	return d.Decode(l, agUID)
+// A Lease proves nothing (R4) if it is nil, belongs to another resource, or has a record that is missing, unreadable
+// or in contradiction with the Lease's own fields. Exists is then false, and the second result is the reason.
+// Version is set whenever there is a Lease object, so that a swap can replace it.
+func Decode(lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
+	var decoder Decoder
+	return decoder.Decode(lease, agUID)
 }
 
-// Decoder is [Decode] for who reads one Lease again and again: the record, which seldom
-// changes, is parsed only when its text is another one. Everything else is read and
-// compared each time. It is not for use by several goroutines at once.
+// Decoder is a faster [Decode] for a caller that reads the same Lease repeatedly. The record seldom changes, so it is
+// parsed only when its text differs from the last one. Everything else is read and compared each time.
+// A Decoder is not safe for concurrent use.
 type Decoder struct {
 	recordText string
 	record     ag.Authority
 }
 
-// Decode reads the authority from its Lease.
-func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
-	if l == nil {
+// Decode reads the authority from its Lease, with the same results as the function [Decode].
+func (d *Decoder) Decode(lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
+	if lease == nil {
 		return ag.Authority{}, "there is no Lease"
 	}
 
-	none := ag.Authority{Version: l.ResourceVersion}
-	text := l.Annotations[AnnotationAuthority]
-	if text == "" {
-		return none, fmt.Sprintf("Lease %s has no annotation %s", l.Name, AnnotationAuthority)
+	invalid := ag.Authority{Version: lease.ResourceVersion}
+
+	recordText := lease.Annotations[AnnotationAuthority]
+	if recordText == "" {
+		return invalid, fmt.Sprintf("Lease %s has no annotation %s", lease.Name, AnnotationAuthority)
 	}
 
-	if text != d.recordText {
+	if recordText != d.recordText {
 		var record ag.Authority
-		if err := json.Unmarshal([]byte(text), &record); err != nil {
-			return none, fmt.Sprintf("Lease %s: annotation %s is unreadable: %v", l.Name, AnnotationAuthority, err)
+		if err := json.Unmarshal([]byte(recordText), &record); err != nil {
+			return invalid, fmt.Sprintf("Lease %s: annotation %s is unreadable: %v",
+				lease.Name, AnnotationAuthority, err)
 		}
 
-		d.recordText = text
+		d.recordText = recordText
 		d.record = record
 	}
 
-	a := d.record.Clone()
-	if agUID != "" && a.AGUID != agUID {
-		return none, fmt.Sprintf("Lease %s belongs to another availability group resource (UID %s)", l.Name, a.AGUID)
+	authority := d.record.Clone()
+	if why := whyRecordDoesNotFit(lease, &authority, agUID); why != "" {
+		return invalid, why
 	}
 
-	if got := valueOrZero(l.Spec.HolderIdentity); got != a.Holder.Identity() {
-		return none, fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)",
-			l.Name, got, a.Holder.Identity())
+	if operation := authority.Operation; operation != nil && operation.Phase == phaseAborting {
+		operation.Phase = ag.PhaseFencing
 	}
 
-	if got := valueOrZero(l.Spec.LeaseTransitions); got != leaseTransitionsFor(a.Epoch) {
-		return none, fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)",
-			l.Name, got, a.Epoch)
-	}
+	authority.Exists = true
+	authority.Version = lease.ResourceVersion
+	authority.Stored = recordText
+	authority.Lag = readLagReport(lease)
 
-	if op := a.Operation; op != nil && op.Phase == phaseAborting {
-		op.Phase = ag.PhaseFencing
-	}
+	authority.Notes = nil
+	if notesText := lease.Annotations[AnnotationNotes]; notesText != "" {
+		authority.Stored += "\n" + notesText
 
-	a.Exists = true
-	a.Version = l.ResourceVersion
-
-	a.Stored = text
-	a.Notes = nil
-	if text := l.Annotations[AnnotationNotes]; text != "" {
-		a.Stored += "\n" + text
 		var notes ag.Notes
-		if json.Unmarshal([]byte(text), &notes) == nil { // unreadable ones are as good as none
-			a.Notes = &notes
+		if json.Unmarshal([]byte(notesText), &notes) == nil { // Unreadable notes count as missing.
+			authority.Notes = &notes
 		}
 	}
 
-	a.Renewals, a.Lag = "", readLagReport(l)
-	if l.Spec.RenewTime != nil {
-		a.Renewals = l.Spec.RenewTime.UTC().Format(renewTimeLayout)
+	authority.Renewals = ""
+	if lease.Spec.RenewTime != nil {
+		authority.Renewals = lease.Spec.RenewTime.UTC().Format(renewTimeLayout)
 	}
 
-	return a, ""
+	return authority, ""
 }
 
-// Records keeps a [Decoder] for each availability group whose Lease is read. It is for
-// use by several goroutines.
+// whyRecordDoesNotFit returns why a record does not belong to this group or to its Lease, or "" if it does.
+// The fields holderIdentity and leaseTransitions repeat the record for people, so a difference means that a person
+// has edited one side.
+func whyRecordDoesNotFit(lease *coordinationv1.Lease, record *ag.Authority, agUID string) string {
+	if agUID != "" && record.AGUID != agUID {
+		return fmt.Sprintf("Lease %s belongs to another availability group resource (UID %s)", lease.Name, record.AGUID)
+	}
+
+	if holder := valueOrZero(lease.Spec.HolderIdentity); holder != record.Holder.Identity() {
+		return fmt.Sprintf("Lease %s: holderIdentity %q contradicts the record (%q)",
+			lease.Name, holder, record.Holder.Identity())
+	}
+
+	if transitions := valueOrZero(lease.Spec.LeaseTransitions); transitions != leaseTransitionsFor(record.Epoch) {
+		return fmt.Sprintf("Lease %s: leaseTransitions %d contradicts the record (epoch %d)",
+			lease.Name, transitions, record.Epoch)
+	}
+
+	return ""
+}
+
+// Records keeps a [Decoder] for each availability group whose Lease is read. It is safe for concurrent use.
 type Records struct {
 	mu       sync.Mutex
 	decoders map[ag.Key]*Decoder
 }
 
-// maxRecords bounds the groups that are remembered; when there are more, all are
-// forgotten, which costs a parse each.
+// maxRecords limits the number of groups in [Records]. At the limit all are dropped, which only costs one more parse
+// for each group.
 const maxRecords = 8192
 
-func (r *Records) decodeLease(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.Authority, string) {
+// decodeLease decodes a Lease with the group's own Decoder. A nil Records decodes without a cache.
+func (r *Records) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	if r == nil {
-		return Decode(l, agUID)
+		return Decode(lease, agUID)
 	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	d := r.decoders[key]
-	if d == nil {
+	decoder := r.decoders[key]
+	if decoder == nil {
 		if r.decoders == nil || len(r.decoders) >= maxRecords {
 			r.decoders = map[ag.Key]*Decoder{}
 		}
 
-		d = &Decoder{}
-		r.decoders[key] = d
+		decoder = &Decoder{}
+		r.decoders[key] = decoder
 	}
 
-	return d.Decode(l, agUID)
+	return decoder.Decode(lease, agUID)
 }
 
-// Encode writes the authority into a Lease: holder, epoch and record. Members of the record
-// that this release does not know stay, and so do all other annotations. The renewTime
-// is kept when the grant is the same and taken away when a new one is made: only
-// its holder may renew it. duration is for people: the write lease's length.
-func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) error {
-	record := a.Clone()
+// Encode writes the authority into a Lease object: the record, the notes, the holder and the epoch. It preserves the
+// fields of the record that this release does not know, and all other annotations. duration is the length of the
+// write lease, which the Lease shows only for people.
+func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.Duration) error {
+	// These fields are stored outside the record.
+	record := authority.Clone()
 	record.Exists = false
 	record.Version = ""
 	record.Renewals = ""
 	record.Notes = nil
 
-	text, err := jsonmerge.Marshal(l.Annotations[AnnotationAuthority], record)
+	recordJSON, err := jsonmerge.Marshal(lease.Annotations[AnnotationAuthority], record)
 	if err != nil {
 		return fmt.Errorf("encode the authority: %w", err)
 	}
 
-	sameGrant := valueOrZero(l.Spec.HolderIdentity) == a.Holder.Identity() &&
-		valueOrZero(l.Spec.LeaseTransitions) == leaseTransitionsFor(a.Epoch)
-	if l.Annotations == nil {
-		l.Annotations = map[string]string{}
+	if lease.Annotations == nil {
+		lease.Annotations = map[string]string{}
 	}
 
-	l.Annotations[AnnotationAuthority] = string(text)
-	if a.Notes != nil {
-		notes, err := jsonmerge.Marshal(l.Annotations[AnnotationNotes], a.Notes)
+	lease.Annotations[AnnotationAuthority] = string(recordJSON)
+
+	if authority.Notes != nil {
+		notesJSON, err := jsonmerge.Marshal(lease.Annotations[AnnotationNotes], authority.Notes)
 		if err != nil {
 			return fmt.Errorf("encode the notes: %w", err)
 		}
 
-		l.Annotations[AnnotationNotes] = string(notes)
+		lease.Annotations[AnnotationNotes] = string(notesJSON)
 	}
 
-	identity := a.Holder.Identity()
-	epoch := leaseTransitionsFor(a.Epoch)
-	seconds := int32(max(1, duration/time.Second))
-	l.Spec.HolderIdentity = &identity
+	holder := authority.Holder.Identity()
+	transitions := leaseTransitionsFor(authority.Epoch)
+	durationSeconds := int32(max(1, duration/time.Second))
 
-	l.Spec.LeaseTransitions = &epoch
-	l.Spec.LeaseDurationSeconds = &seconds
-	if !sameGrant {
-		l.Spec.RenewTime = nil
-		l.Spec.AcquireTime = nil
+	// A new grant starts without a renewal, because only its holder may renew it.
+	isSameGrant := valueOrZero(lease.Spec.HolderIdentity) == holder &&
+		valueOrZero(lease.Spec.LeaseTransitions) == transitions
+	if !isSameGrant {
+		lease.Spec.RenewTime = nil
+		lease.Spec.AcquireTime = nil
 	}
+
+	lease.Spec.HolderIdentity = &holder
+	lease.Spec.LeaseTransitions = &transitions
+	lease.Spec.LeaseDurationSeconds = &durationSeconds
 
 	return nil
 }
 
-// Renew marks the Lease as renewed now by run, which must be its holder.
-// The caller updates the object with the resourceVersion of its last read; a
-// conflict means that the record has changed, and is no renewal.
-func Renew(l *coordinationv1.Lease, run ag.Run, now time.Time) error {
-	if got := valueOrZero(l.Spec.HolderIdentity); got != run.Identity() || run.Zero() {
-		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", l.Name, got, run.Identity())
+// Renew marks the Lease object as renewed now by run, which must be its holder. The caller then updates the object
+// with the resourceVersion of its last read. A conflict means that the record has changed, and is not a renewal.
+func Renew(lease *coordinationv1.Lease, run ag.Run, now time.Time) error {
+	if holder := valueOrZero(lease.Spec.HolderIdentity); holder != run.Identity() || run.Zero() {
+		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", lease.Name, holder, run.Identity())
 	}
 
-	t := metav1.NewMicroTime(now)
-	if l.Spec.AcquireTime == nil {
-		l.Spec.AcquireTime = &t
+	renewedAt := metav1.NewMicroTime(now)
+	if lease.Spec.AcquireTime == nil {
+		lease.Spec.AcquireTime = &renewedAt
 	}
 
-	l.Spec.RenewTime = &t
+	lease.Spec.RenewTime = &renewedAt
 
 	return nil
 }
 
-// SameButRenewed tells whether two records that were read differ by renewals alone (R1):
-// every byte of record and notes is equal, those that only a later release understands too.
+// SameButRenewed reports whether two readings of a Lease differ at most by renewals, which a compare-and-swap may
+// ignore (R1). It compares the stored text of the record and the notes, so a change in a field that only a later
+// release understands counts too.
 func SameButRenewed(a, b ag.Authority) bool {
 	return a.Stored != "" && a.Stored == b.Stored
 }
 
+// leaseTransitionsFor returns the epoch, limited to the range of the Lease's field leaseTransitions.
 func leaseTransitionsFor(epoch int64) int32 {
 	if epoch > math.MaxInt32 {
 		return math.MaxInt32

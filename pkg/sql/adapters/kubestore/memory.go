@@ -10,231 +10,253 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Memory reads the memory from the status. Instants have whole seconds there.
-func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
-	m := ag.Memory{Initialized: s.InitializationComplete}
-	for _, c := range s.History {
-		m.History = append(m.History, ag.RoleChange{
-			Kind:        c.Kind,
-			From:        c.From,
-			To:          c.To,
-			Cause:       c.Cause,
-			RequestID:   c.RequestID,
-			Epoch:       c.Epoch,
-			StartedAt:   toUTC(c.StartedAt),
-			CompletedAt: toUTC(c.CompletedAt),
-			Result:      c.Result,
-			Timeline:    timelineFromStatus(c.Timeline),
+// Memory reads from the status what earlier passes have left for the next one. The status stores times in
+// whole seconds.
+func Memory(status *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
+	memory := ag.Memory{Initialized: status.InitializationComplete}
+	for _, change := range status.History {
+		memory.History = append(memory.History, ag.RoleChange{
+			Kind:        change.Kind,
+			From:        change.From,
+			To:          change.To,
+			Cause:       change.Cause,
+			RequestID:   change.RequestID,
+			Epoch:       change.Epoch,
+			StartedAt:   toUTC(change.StartedAt),
+			CompletedAt: toUTC(change.CompletedAt),
+			Result:      change.Result,
+			Timeline:    timelineFromStatus(change.Timeline),
 		})
 	}
 
-	if r := s.LastRequest; r != nil {
-		m.LastResult = &ag.Result{
-			ID:          r.ID,
-			Kind:        r.Kind,
-			Target:      r.Target,
-			Result:      r.Result,
-			Reason:      r.Reason,
-			Message:     r.Message,
-			CompletedAt: fromOptionalTime(r.CompletedAt),
+	if request := status.LastRequest; request != nil {
+		memory.LastResult = &ag.Result{
+			ID:          request.ID,
+			Kind:        request.Kind,
+			Target:      request.Target,
+			Result:      request.Result,
+			Reason:      request.Reason,
+			Message:     request.Message,
+			CompletedAt: fromOptionalTime(request.CompletedAt),
 		}
 	}
 
-	if s.Memory == nil {
-		return m
+	if status.Memory != nil {
+		readMemoryStatus(status.Memory, &memory)
 	}
 
-	x := s.Memory
-	if f := x.PrimaryFailure; f != nil {
-		m.PrimaryFailure = &ag.Failure{
-			Since:        toUTC(f.Since),
-			LastStrikeAt: toUTC(f.LastStrikeAt),
-			Strikes:      f.Strikes,
-			Evidence:     f.Evidence,
-			Renewals:     f.Renewals,
-		}
-	}
-
-	for _, r := range x.Recoveries {
-		m.Recoveries = append(m.Recoveries, ag.Recovery{
-			Replica:       r.Replica,
-			Symptom:       ag.Symptom(r.Symptom),
-			Since:         toUTC(r.Since),
-			LastAttemptAt: fromOptionalTime(r.LastAttemptAt),
-			Rung:          ag.Rung(r.Rung),
-			Attempts:      r.Attempts,
-			Resumes:       r.Resumes,
-			LastMsg:       r.LastMsg,
-		})
-	}
-
-	m.HeadlessSince, m.BlockedSince, m.LastRoleChangeAt = fromOptionalTime(x.HeadlessSince),
-		fromOptionalTime(x.BlockedSince),
-		fromOptionalTime(x.LastRoleChangeAt)
-	for _, b := range x.Blocks {
-		m.Blocks = append(m.Blocks, ag.Block{
-			Reason:  b.Reason,
-			Rule:    ag.Rule(b.Rule),
-			Replica: b.Replica,
-			Message: b.Message,
-		})
-	}
-
-	m.HandledRequest, m.Swaps, m.IsolatedAt = x.HandledRequest, x.Swaps, fromOptionalTime(x.IsolatedAt)
-	if p := x.Promotion; p != nil {
-		m.Promotion = &ag.Promotion{
-			Replica:  p.Replica,
-			Epoch:    p.Epoch,
-			At:       toUTC(p.At),
-			Accepted: p.Accepted,
-			Kind:     ag.ErrorKind(p.Kind),
-			Msg:      p.Msg,
-			Message:  p.Message,
-		}
-	}
-
-	for _, r := range x.Refusals {
-		m.Refusals = append(m.Refusals, ag.Refusal{
-			Replica:  r.Replica,
-			Epoch:    r.Epoch,
-			Sequence: r.Sequence,
-			At:       toUTC(r.At),
-		})
-	}
-
-	for _, u := range x.Setup {
-		m.Setup = append(m.Setup, ag.SetupStep{
-			Step:          u.Step,
-			Attempts:      u.Attempts,
-			LastAttemptAt: toUTC(u.LastAttemptAt),
-			LastError:     u.LastError,
-		})
-	}
-
-	m.Timings = timingsFromStatus(x.Timings)
-	m.Rotation = rotationFromStatus(x.Rotation)
-	m.Replicas = knownReplicasFromStatus(x.Replicas)
-	m.Certificates = certificatesFromStatus(x.Certificates)
-
-	return m
+	return memory
 }
 
-// SetMemory writes the memory into the status; every field that it does not hold stays.
-func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
-	s.InitializationComplete = m.Initialized
+// readMemoryStatus copies the fields of status.memory into memory.
+func readMemoryStatus(stored *v1alpha1.MemoryStatus, memory *ag.Memory) {
+	memory.HeadlessSince = fromOptionalTime(stored.HeadlessSince)
+	memory.BlockedSince = fromOptionalTime(stored.BlockedSince)
+	memory.IsolatedAt = fromOptionalTime(stored.IsolatedAt)
+	memory.LastRoleChangeAt = fromOptionalTime(stored.LastRoleChangeAt)
+	memory.HandledRequest = stored.HandledRequest
+	memory.Swaps = stored.Swaps
 
-	s.BootstrapAttempts = 0
-	s.History = nil
-	for _, c := range m.History {
-		s.History = append(s.History, v1alpha1.RoleChange{
-			Kind:        c.Kind,
-			From:        c.From,
-			To:          c.To,
-			Cause:       c.Cause,
-			RequestID:   c.RequestID,
-			Epoch:       c.Epoch,
-			StartedAt:   metav1.NewTime(c.StartedAt),
-			CompletedAt: metav1.NewTime(c.CompletedAt),
-			Result:      c.Result,
-			Timeline:    timelineToStatus(c.Timeline),
-		})
-	}
-
-	s.LastRequest = nil
-	if r := m.LastResult; r != nil {
-		s.LastRequest = &v1alpha1.LastRequestStatus{
-			ID:          r.ID,
-			Kind:        r.Kind,
-			Target:      r.Target,
-			Result:      r.Result,
-			Reason:      r.Reason,
-			Message:     r.Message,
-			CompletedAt: toOptionalTime(r.CompletedAt),
+	if failure := stored.PrimaryFailure; failure != nil {
+		memory.PrimaryFailure = &ag.Failure{
+			Since:        toUTC(failure.Since),
+			LastStrikeAt: toUTC(failure.LastStrikeAt),
+			Strikes:      failure.Strikes,
+			Evidence:     failure.Evidence,
+			Renewals:     failure.Renewals,
 		}
 	}
 
-	x := &v1alpha1.MemoryStatus{
-		HeadlessSince:    toOptionalTime(m.HeadlessSince),
-		BlockedSince:     toOptionalTime(m.BlockedSince),
-		IsolatedAt:       toOptionalTime(m.IsolatedAt),
-		LastRoleChangeAt: toOptionalTime(m.LastRoleChangeAt),
-		HandledRequest:   m.HandledRequest,
-		Swaps:            m.Swaps,
+	for _, recovery := range stored.Recoveries {
+		memory.Recoveries = append(memory.Recoveries, ag.Recovery{
+			Replica:       recovery.Replica,
+			Symptom:       ag.Symptom(recovery.Symptom),
+			Since:         toUTC(recovery.Since),
+			LastAttemptAt: fromOptionalTime(recovery.LastAttemptAt),
+			Rung:          ag.Rung(recovery.Rung),
+			Attempts:      recovery.Attempts,
+			Resumes:       recovery.Resumes,
+			LastMsg:       recovery.LastMsg,
+		})
 	}
-	if f := m.PrimaryFailure; f != nil {
-		x.PrimaryFailure = &v1alpha1.FailureStatus{
-			Since:        metav1.NewTime(f.Since),
-			LastStrikeAt: metav1.NewTime(f.LastStrikeAt),
-			Strikes:      f.Strikes,
-			Evidence:     f.Evidence,
-			Renewals:     f.Renewals,
+
+	for _, block := range stored.Blocks {
+		memory.Blocks = append(memory.Blocks, ag.Block{
+			Reason:  block.Reason,
+			Rule:    ag.Rule(block.Rule),
+			Replica: block.Replica,
+			Message: block.Message,
+		})
+	}
+
+	if promotion := stored.Promotion; promotion != nil {
+		memory.Promotion = &ag.Promotion{
+			Replica:  promotion.Replica,
+			Epoch:    promotion.Epoch,
+			At:       toUTC(promotion.At),
+			Accepted: promotion.Accepted,
+			Kind:     ag.ErrorKind(promotion.Kind),
+			Msg:      promotion.Msg,
+			Message:  promotion.Message,
 		}
 	}
 
-	for _, r := range m.Recoveries {
-		x.Recoveries = append(x.Recoveries, v1alpha1.RecoveryStatus{
-			Replica:       r.Replica,
-			Symptom:       string(r.Symptom),
-			Since:         metav1.NewTime(r.Since),
-			LastAttemptAt: toOptionalTime(r.LastAttemptAt),
-			Rung:          string(r.Rung),
-			Attempts:      r.Attempts,
-			Resumes:       r.Resumes,
-			LastMsg:       r.LastMsg,
+	for _, refusal := range stored.Refusals {
+		memory.Refusals = append(memory.Refusals, ag.Refusal{
+			Replica:  refusal.Replica,
+			Epoch:    refusal.Epoch,
+			Sequence: refusal.Sequence,
+			At:       toUTC(refusal.At),
 		})
 	}
 
-	for _, b := range m.Blocks {
-		x.Blocks = append(x.Blocks, v1alpha1.BlockStatus{
-			Reason:  b.Reason,
-			Rule:    string(b.Rule),
-			Replica: b.Replica,
-			Message: b.Message,
+	for _, step := range stored.Setup {
+		memory.Setup = append(memory.Setup, ag.SetupStep{
+			Step:          step.Step,
+			Attempts:      step.Attempts,
+			LastAttemptAt: toUTC(step.LastAttemptAt),
+			LastError:     step.LastError,
 		})
 	}
 
-	if p := m.Promotion; p != nil {
-		x.Promotion = &v1alpha1.PromotionStatus{
-			Replica:  p.Replica,
-			Epoch:    p.Epoch,
-			At:       metav1.NewTime(p.At),
-			Accepted: p.Accepted,
-			Kind:     string(p.Kind),
-			Msg:      p.Msg,
-			Message:  p.Message,
+	memory.Timings = timingsFromStatus(stored.Timings)
+	memory.Rotation = rotationFromStatus(stored.Rotation)
+	memory.Replicas = knownReplicasFromStatus(stored.Replicas)
+	memory.Certificates = certificatesFromStatus(stored.Certificates)
+}
+
+// SetMemory writes the memory into the status, and leaves all other fields of the status unchanged.
+func SetMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory ag.Memory) {
+	status.InitializationComplete = memory.Initialized
+	status.BootstrapAttempts = countBootstrapAttempts(memory)
+	status.Memory = newMemoryStatus(memory)
+
+	status.History = nil
+	for _, change := range memory.History {
+		status.History = append(status.History, v1alpha1.RoleChange{
+			Kind:        change.Kind,
+			From:        change.From,
+			To:          change.To,
+			Cause:       change.Cause,
+			RequestID:   change.RequestID,
+			Epoch:       change.Epoch,
+			StartedAt:   metav1.NewTime(change.StartedAt),
+			CompletedAt: metav1.NewTime(change.CompletedAt),
+			Result:      change.Result,
+			Timeline:    timelineToStatus(change.Timeline),
+		})
+	}
+
+	status.LastRequest = nil
+	if result := memory.LastResult; result != nil {
+		status.LastRequest = &v1alpha1.LastRequestStatus{
+			ID:          result.ID,
+			Kind:        result.Kind,
+			Target:      result.Target,
+			Result:      result.Result,
+			Reason:      result.Reason,
+			Message:     result.Message,
+			CompletedAt: toOptionalTime(result.CompletedAt),
+		}
+	}
+}
+
+// countBootstrapAttempts returns the highest number of attempts among the unfinished setup steps. Once the group is
+// initialized, only the steps in which a replica has refused to join count.
+func countBootstrapAttempts(memory ag.Memory) int32 {
+	var attempts int32
+
+	if !memory.Initialized {
+		for _, step := range memory.Setup {
+			attempts = max(attempts, step.Attempts)
 		}
 	}
 
-	for _, r := range m.Refusals {
-		x.Refusals = append(x.Refusals, v1alpha1.RefusalStatus{
-			Replica:  r.Replica,
-			Epoch:    r.Epoch,
-			Sequence: r.Sequence,
-			At:       metav1.NewTime(r.At),
-		})
+	for _, step := range agops.JoinRefusals(memory) {
+		attempts = max(attempts, step.Attempts)
 	}
 
-	for _, u := range m.Setup {
-		x.Setup = append(x.Setup, v1alpha1.SetupStatus{
-			Step:          u.Step,
-			Attempts:      u.Attempts,
-			LastAttemptAt: metav1.NewTime(u.LastAttemptAt),
-			LastError:     u.LastError,
-		})
-		if !m.Initialized {
-			s.BootstrapAttempts = max(s.BootstrapAttempts, u.Attempts)
+	return attempts
+}
+
+// newMemoryStatus returns the part of the memory that is stored in status.memory.
+func newMemoryStatus(memory ag.Memory) *v1alpha1.MemoryStatus {
+	stored := &v1alpha1.MemoryStatus{
+		HeadlessSince:    toOptionalTime(memory.HeadlessSince),
+		BlockedSince:     toOptionalTime(memory.BlockedSince),
+		IsolatedAt:       toOptionalTime(memory.IsolatedAt),
+		LastRoleChangeAt: toOptionalTime(memory.LastRoleChangeAt),
+		HandledRequest:   memory.HandledRequest,
+		Swaps:            memory.Swaps,
+	}
+	if failure := memory.PrimaryFailure; failure != nil {
+		stored.PrimaryFailure = &v1alpha1.FailureStatus{
+			Since:        metav1.NewTime(failure.Since),
+			LastStrikeAt: metav1.NewTime(failure.LastStrikeAt),
+			Strikes:      failure.Strikes,
+			Evidence:     failure.Evidence,
+			Renewals:     failure.Renewals,
 		}
 	}
 
-	for _, u := range agops.JoinRefusals(m) {
-		s.BootstrapAttempts = max(s.BootstrapAttempts, u.Attempts)
+	for _, recovery := range memory.Recoveries {
+		stored.Recoveries = append(stored.Recoveries, v1alpha1.RecoveryStatus{
+			Replica:       recovery.Replica,
+			Symptom:       string(recovery.Symptom),
+			Since:         metav1.NewTime(recovery.Since),
+			LastAttemptAt: toOptionalTime(recovery.LastAttemptAt),
+			Rung:          string(recovery.Rung),
+			Attempts:      recovery.Attempts,
+			Resumes:       recovery.Resumes,
+			LastMsg:       recovery.LastMsg,
+		})
 	}
 
-	x.Timings = timingsToStatus(m.Timings)
-	x.Rotation = rotationToStatus(m.Rotation)
-	x.Replicas = knownReplicasToStatus(m.Replicas)
-	x.Certificates = CertificateStatuses(m.Certificates)
-	s.Memory = x
+	for _, block := range memory.Blocks {
+		stored.Blocks = append(stored.Blocks, v1alpha1.BlockStatus{
+			Reason:  block.Reason,
+			Rule:    string(block.Rule),
+			Replica: block.Replica,
+			Message: block.Message,
+		})
+	}
+
+	if promotion := memory.Promotion; promotion != nil {
+		stored.Promotion = &v1alpha1.PromotionStatus{
+			Replica:  promotion.Replica,
+			Epoch:    promotion.Epoch,
+			At:       metav1.NewTime(promotion.At),
+			Accepted: promotion.Accepted,
+			Kind:     string(promotion.Kind),
+			Msg:      promotion.Msg,
+			Message:  promotion.Message,
+		}
+	}
+
+	for _, refusal := range memory.Refusals {
+		stored.Refusals = append(stored.Refusals, v1alpha1.RefusalStatus{
+			Replica:  refusal.Replica,
+			Epoch:    refusal.Epoch,
+			Sequence: refusal.Sequence,
+			At:       metav1.NewTime(refusal.At),
+		})
+	}
+
+	for _, step := range memory.Setup {
+		stored.Setup = append(stored.Setup, v1alpha1.SetupStatus{
+			Step:          step.Step,
+			Attempts:      step.Attempts,
+			LastAttemptAt: metav1.NewTime(step.LastAttemptAt),
+			LastError:     step.LastError,
+		})
+	}
+
+	stored.Timings = timingsToStatus(memory.Timings)
+	stored.Rotation = rotationToStatus(memory.Rotation)
+	stored.Replicas = knownReplicasToStatus(memory.Replicas)
+	stored.Certificates = CertificateStatuses(memory.Certificates)
+
+	return stored
 }
 
 func timelineFromStatus(in []v1alpha1.TimelineEntry) []ag.Step {
@@ -276,7 +298,7 @@ func toOptionalTime(t time.Time) *metav1.Time {
 		return nil
 	}
 
-	x := metav1.NewTime(t)
+	converted := metav1.NewTime(t)
 
-	return &x
+	return &converted
 }

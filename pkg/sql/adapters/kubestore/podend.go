@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// disruptionExplanations explains the reasons of a pod's condition DisruptionTarget.
+// disruptionExplanations maps the reasons of a pod's condition DisruptionTarget to texts for people.
 var disruptionExplanations = map[string]string{
 	"EvictionByEvictionAPI":               "a drain, an autoscaler or a descheduler evicted it",
 	"DeletionByTaintManager":              "its node has a taint that it does not tolerate",
@@ -20,18 +20,18 @@ var disruptionExplanations = map[string]string{
 
 // explainTermination says who has asked a pod to stop, or returns "" if it is not terminating. Kubernetes records the
 // user who deletes a pod only in its audit log.
-func explainTermination(p *corev1.Pod) string {
-	if p.DeletionTimestamp == nil {
+func explainTermination(pod *corev1.Pod) string {
+	if pod.DeletionTimestamp == nil {
 		return ""
 	}
 
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
-			return cmp.Or(disruptionExplanations[c.Reason], "Kubernetes gives the reason "+c.Reason)
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.DisruptionTarget && condition.Status == corev1.ConditionTrue {
+			return cmp.Or(disruptionExplanations[condition.Reason], "Kubernetes gives the reason "+condition.Reason)
 		}
 	}
 
-	if why := p.Annotations[v1alpha1.AnnotationReplaced]; why != "" {
+	if why := pod.Annotations[v1alpha1.AnnotationReplaced]; why != "" {
 		return advice.EndedByOperator + ", because " + why
 	}
 

@@ -16,76 +16,99 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Cluster shows pods and nodes as the API server does. The reader may be a cache: the end of a
-// container does not change back. What a node proves does, and is read again with [Nodes].
+// Cluster reads the pods, PVCs and nodes of a group. Reader may be a cache, because a container that has exited never
+// runs again. The state of a node can change back, so a decision that relies on it reads it again with [Nodes].
 type Cluster struct {
 	Reader client.Reader
 }
 
-// Pods implements observe.Cluster.
-func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error) {
+// Pods implements observe.Cluster. It returns one pod for each replica, in the same order, and all nodes.
+func (c Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error) {
 	pods := make([]ag.Pod, len(replicas))
-	for i, name := range replicas {
-		var pod corev1.Pod
-		err := a.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: name}, &pod)
-		switch {
-		case apierrors.IsNotFound(err):
-		case err != nil:
-			return nil, nil, fmt.Errorf("read pod %s/%s: %w", key.Namespace, name, err)
-		case !belongsToGroup(&pod, key.Name):
-			// A pod of that name that is not ours is no replica of this group.
-		default:
-			pods[i] = convertPod(&pod)
+	for i, replica := range replicas {
+		pod, err := c.readPodAndVolume(ctx, key, replica)
+		if err != nil {
+			return nil, nil, err
 		}
 
-		var claim corev1.PersistentVolumeClaim
-		err = a.Reader.Get(ctx, types.NamespacedName{
-			Namespace: key.Namespace,
-			Name:      v1alpha1.VolumeData + "-" + name,
-		}, &claim)
-		switch {
-		case apierrors.IsNotFound(err):
-			pods[i].VolumeLoss = ag.VolumeDeleted
-		case err != nil:
-			return nil, nil, fmt.Errorf("read claim of %s/%s: %w", key.Namespace, name, err)
-		default:
-			pods[i].PVCUID, pods[i].VolumeLoss = string(claim.UID), dataVolumeLoss(&claim)
-		}
+		pods[i] = pod
 	}
 
-	nodes, err := a.listNodes(ctx)
+	nodes, err := c.listNodes(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	for i := range pods {
-		for _, n := range nodes {
-			if n.Name == pods[i].Node && n.Name != "" {
-				pods[i].NodeReady, pods[i].BootID, pods[i].OutOfService = n.Ready, n.BootID, n.OutOfService
-				pods[i].NodeDraining = n.Draining
-			}
-		}
+		addNodeState(&pods[i], nodes)
 	}
 
 	return pods, nodes, nil
 }
 
-// belongsToGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
-func belongsToGroup(pod *corev1.Pod, group string) bool {
-	owner := metav1.GetControllerOf(pod)
+// readPodAndVolume reads a replica's pod and the PVC of its data volume. If the replica has no pod, only the fields
+// of the volume are set.
+func (c Cluster) readPodAndVolume(ctx context.Context, key ag.Key, replica string) (ag.Pod, error) {
+	var result ag.Pod
 
-	return pod.Labels[v1alpha1.LabelAG] == group ||
-		(owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
+	var pod corev1.Pod
+	err := c.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
+	switch {
+	case apierrors.IsNotFound(err):
+	case err != nil:
+		return ag.Pod{}, fmt.Errorf("read pod %s/%s: %w", key.Namespace, replica, err)
+	case !belongsToGroup(&pod, key.Name):
+		// An unrelated pod that has the replica's name counts as no pod.
+	default:
+		result = convertPod(&pod)
+	}
+
+	var claim corev1.PersistentVolumeClaim
+
+	claimName := v1alpha1.VolumeData + "-" + replica
+	err = c.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: claimName}, &claim)
+	switch {
+	case apierrors.IsNotFound(err):
+		result.VolumeLoss = ag.VolumeDeleted
+	case err != nil:
+		return ag.Pod{}, fmt.Errorf("read claim of %s/%s: %w", key.Namespace, replica, err)
+	default:
+		result.PVCUID = string(claim.UID)
+		result.VolumeLoss = dataVolumeLoss(&claim)
+	}
+
+	return result, nil
 }
 
-// listNodes reads all nodes: those of recorded holders outlive their pods. A namespaced
-// installation may not read nodes: then nothing is known of them.
-func (a Cluster) listNodes(ctx context.Context) ([]ag.Node, error) {
+// addNodeState copies the state of the pod's node into the pod.
+func addNodeState(pod *ag.Pod, nodes []ag.Node) {
+	for _, node := range nodes {
+		if node.Name == pod.Node && node.Name != "" {
+			pod.NodeReady = node.Ready
+			pod.BootID = node.BootID
+			pod.OutOfService = node.OutOfService
+			pod.NodeDraining = node.Draining
+		}
+	}
+}
+
+// belongsToGroup reports whether the pod's label or its owner reference names the group. Either is enough, so that a
+// primary does not count as lost when only its label was removed.
+func belongsToGroup(pod *corev1.Pod, group string) bool {
+	owner := metav1.GetControllerOf(pod)
+	isOwnedByGroup := owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group
+
+	return pod.Labels[v1alpha1.LabelAG] == group || isOwnedByGroup
+}
+
+// listNodes returns all nodes, sorted by name. The nodes of today's pods are not enough, because the node of a holder
+// in the Lease still matters after its pod is gone.
+func (c Cluster) listNodes(ctx context.Context) ([]ag.Node, error) {
 	var list corev1.NodeList
 
-	err := a.Reader.List(ctx, &list, client.UnsafeDisableDeepCopy)
+	err := c.Reader.List(ctx, &list, client.UnsafeDisableDeepCopy)
 	if apierrors.IsForbidden(err) {
-		return nil, nil
+		return nil, nil // A namespaced installation has no right to read nodes, and works without them.
 	}
 
 	if err != nil {
@@ -102,29 +125,29 @@ func (a Cluster) listNodes(ctx context.Context) ([]ag.Node, error) {
 	return nodes, nil
 }
 
-// Nodes reads single nodes; the reader must not be a cache.
+// Nodes reads the current state of single nodes. Reader must not be a cache.
 type Nodes struct{ Reader client.Reader }
 
 // Node implements agops.Nodes.
-func (a Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
-	var n corev1.Node
-	if err := a.Reader.Get(ctx, types.NamespacedName{Name: name}, &n); err != nil {
+func (n Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
+	var node corev1.Node
+	if err := n.Reader.Get(ctx, types.NamespacedName{Name: name}, &node); err != nil {
 		return ag.Node{}, fmt.Errorf("read node %s: %w", name, err)
 	}
 
-	return convertNode(&n), nil
+	return convertNode(&node), nil
 }
 
-func convertNode(n *corev1.Node) ag.Node {
-	out := ag.Node{Name: n.Name, BootID: n.Status.NodeInfo.BootID, Draining: Draining(n)}
-	for _, c := range n.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			out.Ready = c.Status == corev1.ConditionTrue
+func convertNode(node *corev1.Node) ag.Node {
+	out := ag.Node{Name: node.Name, BootID: node.Status.NodeInfo.BootID, Draining: Draining(node)}
+	for _, condition := range node.Status.Conditions {
+		if condition.Type == corev1.NodeReady {
+			out.Ready = condition.Status == corev1.ConditionTrue
 		}
 	}
 
-	for _, t := range n.Spec.Taints {
-		if t.Key == corev1.TaintNodeOutOfService {
+	for _, taint := range node.Spec.Taints {
+		if taint.Key == corev1.TaintNodeOutOfService {
 			out.OutOfService = true
 		}
 	}
@@ -135,71 +158,74 @@ func convertNode(n *corev1.Node) ag.Node {
 // portNameTDS names the container port of the TDS listener.
 const portNameTDS = "tds"
 
-func convertPod(p *corev1.Pod) ag.Pod {
+// convertPod returns what decisions need to know of a pod and of its SQL Server container.
+func convertPod(pod *corev1.Pod) ag.Pod {
 	out := ag.Pod{
 		Exists:      true,
-		UID:         string(p.UID),
-		IP:          p.Status.PodIP,
-		Node:        p.Spec.NodeName,
-		Phase:       string(p.Status.Phase),
-		Terminating: p.DeletionTimestamp != nil,
-		EndedBy:     explainTermination(p),
+		UID:         string(pod.UID),
+		IP:          pod.Status.PodIP,
+		Node:        pod.Spec.NodeName,
+		Phase:       string(pod.Status.Phase),
+		Terminating: pod.DeletionTimestamp != nil,
+		EndedBy:     explainTermination(pod),
 	}
-	switch p.Labels[v1alpha1.LabelRole] {
+
+	switch pod.Labels[v1alpha1.LabelRole] {
 	case v1alpha1.RolePrimary:
 		out.RoleLabel = ag.RolePrimary
 	case v1alpha1.RoleSecondary:
 		out.RoleLabel = ag.RoleSecondary
 	}
 
-	for _, c := range p.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			out.Ready = c.Status == corev1.ConditionTrue
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodReady {
+			out.Ready = condition.Status == corev1.ConditionTrue
 			if out.Ready {
-				out.ReadySince = c.LastTransitionTime.UTC()
+				out.ReadySince = condition.LastTransitionTime.UTC()
 			}
 		}
 	}
 
-	for _, c := range p.Spec.Containers {
-		for _, port := range c.Ports {
-			if c.Name == v1alpha1.ContainerName && port.Name == portNameTDS {
+	for _, container := range pod.Spec.Containers {
+		for _, port := range container.Ports {
+			if container.Name == v1alpha1.ContainerName && port.Name == portNameTDS {
 				out.Port = port.ContainerPort
 			}
 		}
 	}
 
-	for i := range p.Status.ContainerStatuses {
-		if s := &p.Status.ContainerStatuses[i]; s.Name == v1alpha1.ContainerName {
-			out.Container = convertContainer(s)
+	for i := range pod.Status.ContainerStatuses {
+		if status := &pod.Status.ContainerStatuses[i]; status.Name == v1alpha1.ContainerName {
+			out.Container = convertContainer(status)
 		}
 	}
 
 	return out
 }
 
-func convertContainer(s *corev1.ContainerStatus) ag.Container {
-	c := ag.Container{ID: s.ContainerID, Restarts: s.RestartCount}
-	if s.State.Running != nil {
-		c.Running = true
-		c.StartedAt = s.State.Running.StartedAt.UTC()
+// convertContainer returns the current state of a container, and how its most recent terminated run exited.
+func convertContainer(status *corev1.ContainerStatus) ag.Container {
+	out := ag.Container{ID: status.ContainerID, Restarts: status.RestartCount}
+	if status.State.Running != nil {
+		out.Running = true
+		out.StartedAt = status.State.Running.StartedAt.UTC()
 	}
 
-	if s.State.Waiting != nil {
-		c.WaitingReason = s.State.Waiting.Reason
-		c.WaitingMessage = s.State.Waiting.Message
+	if status.State.Waiting != nil {
+		out.WaitingReason = status.State.Waiting.Reason
+		out.WaitingMessage = status.State.Waiting.Message
 	}
 
-	ended := s.State.Terminated
-	if ended == nil {
-		ended = s.LastTerminationState.Terminated
+	terminated := status.State.Terminated
+	if terminated == nil {
+		terminated = status.LastTerminationState.Terminated
 	}
 
-	if ended != nil {
-		c.TerminatedID = ended.ContainerID
-		c.TerminatedReason = ended.Reason
-		c.ExitCode = ended.ExitCode
+	if terminated != nil {
+		out.TerminatedID = terminated.ContainerID
+		out.TerminatedReason = terminated.Reason
+		out.ExitCode = terminated.ExitCode
 	}
 
-	return c
+	return out
 }

@@ -11,128 +11,144 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Policy is the resource's spec, and the standing orders in its annotations, as the
-// decision needs them. An unreadable annotation of fenced replicas is an error: to
-// take it for an empty list could promote a replica that a person keeps out.
-func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
-	fenced, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
+// Policy converts the group's spec, and the annotations that fence replicas or pause the group, to the form that
+// decisions use. An unreadable list of fenced replicas is an error, because treating it as empty could promote a
+// replica that a person has fenced.
+func Policy(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
+	fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return ag.Policy{}, err
 	}
 
-	isFenced := map[string]bool{}
-	why := map[string]string{}
-	for _, f := range fenced {
-		isFenced[f.Replica], why[f.Replica] = true, describeFence(f)
+	spec := &group.Spec
+	failover := spec.AutomaticFailover
+	timing := failover.Timing.Effective()
+
+	policy := ag.Policy{
+		Group:         group.TSQLName(),
+		Namespace:     group.Namespace,
+		Name:          group.Name,
+		UID:           string(group.UID),
+		External:      spec.ClusterType != v1alpha1.ClusterTypeNone,
+		AutoFailover:  group.AutomaticFailoverEnabled(),
+		Threshold:     secondsToDuration(failover.FailoverThresholdSeconds),
+		FailsafeHold:  secondsToDuration(failover.FailsafeHoldOffSeconds),
+		MinBetween:    secondsToDuration(failover.MinTimeBetweenFailoversSeconds),
+		Stability:     secondsToDuration(failover.PrimaryStabilityWindowSeconds),
+		AllowDataLoss: failover.AllowDataLoss,
+		ForceAfter:    secondsToDuration(failover.ForceFailoverGracePeriodSeconds),
+		SwitchoverMax: secondsToDuration(spec.MaxSwitchoverDelaySeconds),
+		Timing: ag.Timing{
+			Renew: timing.Renew,
+			Call:  timing.Call,
+			A:     timing.A,
+			Q:     timing.Q,
+			L:     timing.L,
+			M:     timing.M,
+		},
+		Required:         spec.Durability == v1alpha1.DurabilityRequired,
+		K:                -1, // The spec sets no number of required secondaries, unless one is found below.
+		RelaxAfter:       secondsToDuration(spec.RelaxAfterSeconds),
+		AllowReseed:      spec.AutomaticReseed,
+		Paused:           running.Paused(server.Of(group)),
+		Handover:         spec.PreStopFailover.Enabled == nil || *spec.PreStopFailover.Enabled,
+		HandoverMax:      secondsToDuration(spec.PreStopFailover.TimeoutSeconds),
+		Initialized:      group.Status.InitializationComplete,
+		Restoring:        group.Restoring(),
+		RotateBefore:     group.Status.Certificates.Since(),
+		PrimaryVersion:   group.Status.Version,
+		CrashLoopDelay:   secondsToDuration(failover.CrashLoopDelaySeconds),
+		Contained:        spec.Contained,
+		IntentOnly:       spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent,
+		Replicas:         replicaPolicies(group, fences),
+		Known:            replicasToRemember(group),
+		Generation:       group.Generation,
+		JoinUndeclared:   spec.UndeclaredDatabases == v1alpha1.UndeclaredJoin,
+		IgnoredDatabases: spec.IgnoredDatabases,
 	}
 
-	f := g.Spec.AutomaticFailover
-	t := f.Timing.Effective()
-	p := ag.Policy{
-		Group:         g.TSQLName(),
-		Namespace:     g.Namespace,
-		Name:          g.Name,
-		UID:           string(g.UID),
-		External:      g.Spec.ClusterType != v1alpha1.ClusterTypeNone,
-		AutoFailover:  g.AutomaticFailoverEnabled(),
-		Threshold:     secondsToDuration(f.FailoverThresholdSeconds),
-		FailsafeHold:  secondsToDuration(f.FailsafeHoldOffSeconds),
-		MinBetween:    secondsToDuration(f.MinTimeBetweenFailoversSeconds),
-		Stability:     secondsToDuration(f.PrimaryStabilityWindowSeconds),
-		AllowDataLoss: f.AllowDataLoss,
-		ForceAfter:    secondsToDuration(f.ForceFailoverGracePeriodSeconds),
-		SwitchoverMax: secondsToDuration(g.Spec.MaxSwitchoverDelaySeconds),
-		Timing:        ag.Timing{Renew: t.Renew, Call: t.Call, A: t.A, Q: t.Q, L: t.L, M: t.M},
-		Required:      g.Spec.Durability == v1alpha1.DurabilityRequired,
-		K:             -1,
-		RelaxAfter:    secondsToDuration(g.Spec.RelaxAfterSeconds),
-		AllowReseed:   g.Spec.AutomaticReseed,
-		Paused:        running.Paused(server.Of(g)),
-		Handover:      g.Spec.PreStopFailover.Enabled == nil || *g.Spec.PreStopFailover.Enabled,
-		HandoverMax:   secondsToDuration(g.Spec.PreStopFailover.TimeoutSeconds),
-		Initialized:   g.Status.InitializationComplete,
-		Restoring:     g.Restoring(),
-		RotateBefore:  g.Status.Certificates.Since(),
-	}
-	p.PrimaryVersion = g.Status.Version
-	p.CrashLoopDelay = secondsToDuration(f.CrashLoopDelaySeconds)
-
-	p.Contained = g.Spec.Contained
-	p.IntentOnly = g.Spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent
-	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
-		p.K = *k
-		p.Required = true
+	if required := spec.RequiredSynchronizedSecondariesToCommit; required != nil {
+		policy.K = *required
+		policy.Required = true
 	}
 
-	if n := f.MaxReplicationLagSeconds; n != nil {
-		p.MaxLag = secondsToDuration(*n)
+	if maxLag := failover.MaxReplicationLagSeconds; maxLag != nil {
+		policy.MaxLag = secondsToDuration(*maxLag)
 	}
 
-	for i, r := range g.Replicas() {
-		name := g.ReplicaName(i)
-		p.Replicas = append(p.Replicas, ag.ReplicaPolicy{
+	preferred, _ := spec.Preference()
+	for _, replica := range preferred {
+		if !policy.Leaves(replica) {
+			policy.Preferred = append(policy.Preferred, replica)
+		}
+	}
+
+	for _, database := range spec.Databases {
+		if !policy.Containment().System(database.Name) {
+			policy.Databases = append(policy.Databases, database.Name)
+		}
+	}
+
+	return policy, nil
+}
+
+// replicaPolicies returns the policy of each replica, in the order of their ordinals.
+func replicaPolicies(group *v1alpha1.SQLServerAvailabilityGroup, fences []v1alpha1.FencedReplica) []ag.ReplicaPolicy {
+	fenceDescriptions := map[string]string{}
+	for _, fence := range fences {
+		fenceDescriptions[fence.Replica] = describeFence(fence)
+	}
+
+	var policies []ag.ReplicaPolicy
+	for ordinal, replica := range group.Replicas() {
+		name := group.ReplicaName(ordinal)
+		whyFenced, isFenced := fenceDescriptions[name]
+
+		policies = append(policies, ag.ReplicaPolicy{
 			Name:         name,
-			Ordinal:      i,
-			Mode:         Mode(r.AvailabilityMode),
-			Auto:         r.FailoverMode != v1alpha1.FailoverManual,
-			Readable:     r.ReadableSecondary,
-			Fenced:       isFenced[name],
-			FencedWhy:    why[name],
-			URL:          EndpointURL(g, name),
-			Leaves:       g.Leaves(i),
-			MayLoseFiles: g.MayLoseFiles(i),
+			Ordinal:      ordinal,
+			Mode:         Mode(replica.AvailabilityMode),
+			Auto:         replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:     replica.ReadableSecondary,
+			Fenced:       isFenced,
+			FencedWhy:    whyFenced,
+			URL:          EndpointURL(group, name),
+			Leaves:       group.Leaves(ordinal),
+			MayLoseFiles: group.MayLoseFiles(ordinal),
 		})
 	}
 
-	p.Known = replicasToRemember(g)
-
-	p.Generation = g.Generation
-	preferred, _ := g.Spec.Preference()
-	for _, name := range preferred {
-		if !p.Leaves(name) {
-			p.Preferred = append(p.Preferred, name)
-		}
-	}
-
-	for _, d := range g.Spec.Databases {
-		if !p.Containment().System(d.Name) {
-			p.Databases = append(p.Databases, d.Name)
-		}
-	}
-
-	p.JoinUndeclared = g.Spec.UndeclaredDatabases == v1alpha1.UndeclaredJoin
-	p.IgnoredDatabases = g.Spec.IgnoredDatabases
-
-	return p, nil
+	return policies
 }
 
-func describeFence(f v1alpha1.FencedReplica) string {
+// describeFence returns who fenced a replica and why, in the form "by USER: REASON". Either part may be missing.
+func describeFence(fence v1alpha1.FencedReplica) string {
 	var parts []string
-	if f.By != "" {
-		parts = append(parts, "by "+f.By)
+	if fence.By != "" {
+		parts = append(parts, "by "+fence.By)
 	}
 
-	if f.Reason != "" {
-		parts = append(parts, f.Reason)
+	if fence.Reason != "" {
+		parts = append(parts, fence.Reason)
 	}
 
 	return strings.Join(parts, ": ")
 }
 
-// EndpointURL is the address of a replica's mirroring endpoint: its pod's name in
-// the group's headless Service, which resolves before the pod is ready.
-func EndpointURL(g *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
-	return fmt.Sprintf("TCP://%s:%d", HostName(g.Namespace, g.Name, replica), g.Spec.EndpointPort)
+// EndpointURL returns the address of a replica's mirroring endpoint. The host is the pod's name in the group's headless
+// Service, which resolves before the pod is ready.
+func EndpointURL(group *v1alpha1.SQLServerAvailabilityGroup, replica string) string {
+	return fmt.Sprintf("TCP://%s:%d", HostName(group.Namespace, group.Name, replica), group.Spec.EndpointPort)
 }
 
-// HostName is the DNS name of a replica's pod, and the name that its TDS certificate carries.
+// HostName returns the DNS name of a replica's pod, which is also the name in its TDS certificate.
 func HostName(namespace, group, replica string) string {
 	return replica + "." + group + "." + namespace + ".svc"
 }
 
-// Mode is the availability mode in SQL Server's words; an unset one is synchronous, the default of the API.
-func Mode(m v1alpha1.AvailabilityMode) ag.Mode {
-	switch m {
+// Mode converts an availability mode of the API to that of SQL Server. An unset mode is synchronous, the API's default.
+func Mode(mode v1alpha1.AvailabilityMode) ag.Mode {
+	switch mode {
 	case v1alpha1.AsynchronousCommit:
 		return ag.ModeAsynchronous
 	case v1alpha1.ConfigurationOnly:
@@ -143,26 +159,26 @@ func Mode(m v1alpha1.AvailabilityMode) ag.Mode {
 	return ag.ModeSynchronous
 }
 
-// Request is the order in the resource's annotation, or nil. Handled tells whether it was answered already.
-func Request(g *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
-	r, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
-	if r == nil || err != nil {
+// Request returns the request in the group's annotation, or nil if there is none. It may have been handled already.
+func Request(group *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
+	request, err := v1alpha1.ParseRequest(group.Annotations[v1alpha1.AnnotationRequest])
+	if request == nil || err != nil {
 		return nil, err
 	}
 
 	out := &ag.Request{
-		ID:               r.ID,
-		Kind:             string(r.Kind),
-		Target:           r.Target,
-		ExpectedPrimary:  r.ExpectedPrimary,
-		ExpectedSequence: r.ExpectedSequence,
-		AllowDataLoss:    r.AllowDataLoss,
-		MaxLossSeconds:   r.MaxLossSeconds,
-		By:               r.By,
-		Reason:           r.Reason,
+		ID:               request.ID,
+		Kind:             string(request.Kind),
+		Target:           request.Target,
+		ExpectedPrimary:  request.ExpectedPrimary,
+		ExpectedSequence: request.ExpectedSequence,
+		AllowDataLoss:    request.AllowDataLoss,
+		MaxLossSeconds:   request.MaxLossSeconds,
+		By:               request.By,
+		Reason:           request.Reason,
 	}
-	if r.At != nil {
-		out.At = r.At.Time
+	if request.At != nil {
+		out.At = request.At.Time
 	}
 
 	return out, nil

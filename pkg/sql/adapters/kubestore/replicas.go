@@ -5,77 +5,85 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// replicasToRemember returns what the memory must keep of the group's replicas. A replica that the spec lists takes the
-// spec's generation only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
-func replicasToRemember(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
-	recorded := g.KnownReplicas()
+// replicasToRemember returns what the memory must keep of the group's replicas, including those that the spec no
+// longer lists.
+//
+// Each replica has the generation of a spec that listed it, and only a scale-down confirmation for a later generation
+// can remove it. A listed replica takes the current generation only when it is new or a confirmation is newer than its
+// recorded generation, so that other changes of the spec cause no write of the status.
+func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
+	recorded := group.KnownReplicas()
+	confirmation := group.ScaleDownConsent()
 
-	consent := g.ScaleDownConsent()
-	var list []ag.KnownReplica
-	for i, r := range g.Replicas() {
-		k := ag.KnownReplica{
-			Name:        g.ReplicaName(i),
-			DisplayName: r.Name,
-			Mode:        Mode(r.AvailabilityMode),
-			Auto:        r.FailoverMode != v1alpha1.FailoverManual,
-			Readable:    r.ReadableSecondary,
-			Generation:  g.Generation,
+	var replicas []ag.KnownReplica
+	for i, replica := range group.Replicas() {
+		known := ag.KnownReplica{
+			Name:        group.ReplicaName(i),
+			DisplayName: replica.Name,
+			Mode:        Mode(replica.AvailabilityMode),
+			Auto:        replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:    replica.ReadableSecondary,
+			Generation:  group.Generation,
 		}
+
 		if i < len(recorded) {
-			k.Returning = recorded[i].Returning
-			if i >= len(g.Spec.Replicas) || consent.Generation <= recorded[i].Generation {
-				k.Generation = recorded[i].Generation
+			known.Returning = recorded[i].Returning
+
+			isInSpec := i < len(group.Spec.Replicas)
+			isConfirmationNewer := confirmation.Generation > recorded[i].Generation
+			if !isInSpec || !isConfirmationNewer {
+				known.Generation = recorded[i].Generation
 			}
 		}
 
-		list = append(list, k)
+		replicas = append(replicas, known)
 	}
 
-	return list
+	return replicas
 }
 
-func knownReplicasFromStatus(in []v1alpha1.KnownReplica) []ag.KnownReplica {
+func knownReplicasFromStatus(statuses []v1alpha1.KnownReplica) []ag.KnownReplica {
 	var out []ag.KnownReplica
-	for _, k := range in {
+	for _, replica := range statuses {
 		out = append(out, ag.KnownReplica{
-			Name:        k.Replica,
-			DisplayName: k.DisplayName,
-			Mode:        Mode(k.AvailabilityMode),
-			Auto:        k.FailoverMode != v1alpha1.FailoverManual,
-			Readable:    k.ReadableSecondary,
-			Generation:  k.Generation,
-			Returning:   k.Returning,
+			Name:        replica.Replica,
+			DisplayName: replica.DisplayName,
+			Mode:        Mode(replica.AvailabilityMode),
+			Auto:        replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:    replica.ReadableSecondary,
+			Generation:  replica.Generation,
+			Returning:   replica.Returning,
 		})
 	}
 
 	return out
 }
 
-func knownReplicasToStatus(in []ag.KnownReplica) []v1alpha1.KnownReplica {
+func knownReplicasToStatus(replicas []ag.KnownReplica) []v1alpha1.KnownReplica {
 	var out []v1alpha1.KnownReplica
-	for _, k := range in {
-		s := v1alpha1.KnownReplica{
-			Replica:           k.Name,
-			DisplayName:       k.DisplayName,
-			AvailabilityMode:  toAvailabilityMode(k.Mode),
+	for _, replica := range replicas {
+		status := v1alpha1.KnownReplica{
+			Replica:           replica.Name,
+			DisplayName:       replica.DisplayName,
+			AvailabilityMode:  toAvailabilityMode(replica.Mode),
 			FailoverMode:      v1alpha1.FailoverManual,
-			ReadableSecondary: k.Readable,
-			Generation:        k.Generation,
-			Returning:         k.Returning,
+			ReadableSecondary: replica.Readable,
+			Generation:        replica.Generation,
+			Returning:         replica.Returning,
 		}
-		if k.Auto {
-			s.FailoverMode = v1alpha1.FailoverAutomatic
+		if replica.Auto {
+			status.FailoverMode = v1alpha1.FailoverAutomatic
 		}
 
-		out = append(out, s)
+		out = append(out, status)
 	}
 
 	return out
 }
 
 // toAvailabilityMode is the inverse of Mode.
-func toAvailabilityMode(m ag.Mode) v1alpha1.AvailabilityMode {
-	switch m {
+func toAvailabilityMode(mode ag.Mode) v1alpha1.AvailabilityMode {
+	switch mode {
 	case ag.ModeAsynchronous:
 		return v1alpha1.AsynchronousCommit
 	case ag.ModeConfigurationOnly:

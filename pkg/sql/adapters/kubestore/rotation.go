@@ -5,44 +5,44 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func rotationFromStatus(s *v1alpha1.RotationStatus) ag.Rotation {
-	if s == nil {
+func rotationFromStatus(status *v1alpha1.RotationStatus) ag.Rotation {
+	if status == nil {
 		return ag.Rotation{}
 	}
 
 	return ag.Rotation{
 		Trial: ag.Trial{
-			Replica:     s.Replica,
-			Certificate: s.Certificate,
-			Previous:    s.Previous,
-			Via:         s.Via,
-			Epoch:       s.Epoch,
-			StartedAt:   fromOptionalTime(s.StartedAt),
+			Replica:     status.Replica,
+			Certificate: status.Certificate,
+			Previous:    status.Previous,
+			Via:         status.Via,
+			Epoch:       status.Epoch,
+			StartedAt:   fromOptionalTime(status.StartedAt),
 		},
-		FailedAt:    fromOptionalTime(s.FailedAt),
-		Error:       s.Error,
-		Leftovers:   s.Leftovers,
-		ConnectedAt: fromOptionalTime(s.ConnectedAt),
+		FailedAt:    fromOptionalTime(status.FailedAt),
+		Error:       status.Error,
+		Leftovers:   status.Leftovers,
+		ConnectedAt: fromOptionalTime(status.ConnectedAt),
 	}
 }
 
-func rotationToStatus(r ag.Rotation) *v1alpha1.RotationStatus {
-	if r == (ag.Rotation{}) {
+func rotationToStatus(rotation ag.Rotation) *v1alpha1.RotationStatus {
+	if rotation == (ag.Rotation{}) {
 		return nil
 	}
 
-	t := r.Trial
+	trial := rotation.Trial
 
 	return &v1alpha1.RotationStatus{
-		Replica:     t.Replica,
-		Certificate: t.Certificate,
-		Previous:    t.Previous,
-		Via:         t.Via,
-		Epoch:       t.Epoch,
-		StartedAt:   toOptionalTime(t.StartedAt),
-		FailedAt:    toOptionalTime(r.FailedAt),
-		Error:       r.Error,
-		Leftovers:   r.Leftovers,
-		ConnectedAt: toOptionalTime(r.ConnectedAt),
+		Replica:     trial.Replica,
+		Certificate: trial.Certificate,
+		Previous:    trial.Previous,
+		Via:         trial.Via,
+		Epoch:       trial.Epoch,
+		StartedAt:   toOptionalTime(trial.StartedAt),
+		FailedAt:    toOptionalTime(rotation.FailedAt),
+		Error:       rotation.Error,
+		Leftovers:   rotation.Leftovers,
+		ConnectedAt: toOptionalTime(rotation.ConnectedAt),
 	}
 }

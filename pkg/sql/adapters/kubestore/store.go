@@ -20,20 +20,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
-// Store is agops.Store on the API server: policy and memory in the resource, the
-// record in its Lease.
+// Store implements agops.Store on the API server. The policy and the memory are in the group's resource, and the
+// authority record is in its Lease.
 type Store struct {
-	// Reader must not be a cache: a memory that is older than the last pass would
-	// count an attempt twice, and a record that is old is none (R1).
+	// Reader must not be a cache. A memory that is older than the last pass would count an attempt twice, and the
+	// compare-and-swap of the Lease must start from the current record (R1).
 	Reader client.Reader
 	Client client.Client
-	// Records keeps what was parsed; nil parses every time.
+	// Records caches the parsed records. With nil, every read parses the record again.
 	Records *Records
 }
 
 var _ agops.Store = Store{}
 
-// ErrGone says that the resource is not there any more.
+// ErrGone means that the group's resource no longer exists.
 var ErrGone = errors.New("the availability group resource does not exist")
 
 func (s Store) leaseClient() Leases {
@@ -41,12 +41,12 @@ func (s Store) leaseClient() Leases {
 }
 
 func (s Store) getGroup(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAvailabilityGroup, error) {
-	var g v1alpha1.SQLServerAvailabilityGroup
-	if err := s.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: key.Name}, &g); err != nil {
+	var group v1alpha1.SQLServerAvailabilityGroup
+	if err := s.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: key.Name}, &group); err != nil {
 		return nil, wrapReadError(key, err)
 	}
 
-	return &g, nil
+	return &group, nil
 }
 
 func wrapReadError(key ag.Key, err error) error {
@@ -57,71 +57,72 @@ func wrapReadError(key ag.Key, err error) error {
 	return fmt.Errorf("read availability group %s/%s: %w", key.Namespace, key.Name, err)
 }
 
-// Load implements agops.Store. An unreadable request is no request: the controller
-// tells of it; an unreadable list of fenced replicas is an error.
+// Load implements agops.Store. It reads the group's policy, memory and pending request, and then its Lease.
+// An unreadable list of fenced replicas is an error.
 func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
-	g, err := s.getGroup(ctx, key)
+	group, err := s.getGroup(ctx, key)
 	if err != nil {
 		return agops.Loaded{}, err
 	}
 
-	p, err := Policy(g)
+	policy, err := Policy(group)
 	if err != nil {
 		return agops.Loaded{}, fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, err)
 	}
 
-	l := agops.Loaded{Policy: p, Memory: Memory(&g.Status)}
-	if r, err := Request(g); err == nil {
-		l.Request = r
+	loaded := agops.Loaded{Policy: policy, Memory: Memory(&group.Status)}
+
+	// An unreadable request is ignored here. The controller reports it to the user.
+	if request, err := Request(group); err == nil {
+		loaded.Request = request
 	}
 
-	l.Authority, l.NoProof, err = s.leaseClient().Read(ctx, leaseOwnerOf(key, p))
+	loaded.Authority, loaded.NoProof, err = s.leaseClient().Read(ctx, leaseOwnerOf(key, policy))
 
-	return l, err
+	return loaded, err
 }
 
-func leaseOwnerOf(key ag.Key, p ag.Policy) Owner {
-	return Owner{Key: key, UID: p.UID, Lease: p.Timing.L}
+func leaseOwnerOf(key ag.Key, policy ag.Policy) Owner {
+	return Owner{Key: key, UID: policy.UID, Lease: policy.Timing.L}
 }
 
-// Save implements agops.Store: a patch of the status with the version that was just
-// compared, so that no other writer's memory is lost. A merge patch replaces lists whole, so
-// both sides of it are made of the stored text, with what later releases keep in it.
+// Save implements agops.Store. It replaces the memory in the status with after, provided that the stored memory still
+// equals before. Otherwise it returns agops.ErrChanged.
 func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) error {
 	stored := newUnstructuredGroup(key)
 	if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(stored), stored); err != nil {
 		return wrapReadError(key, err)
 	}
 
-	text, err := json.Marshal(stored.Object["status"])
+	storedJSON, err := json.Marshal(stored.Object["status"])
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
 
-	var status, expected, present v1alpha1.SQLServerAvailabilityGroupStatus
-	if err := json.Unmarshal(text, &status); err != nil {
+	var status v1alpha1.SQLServerAvailabilityGroupStatus
+	if err := json.Unmarshal(storedJSON, &status); err != nil {
 		return fmt.Errorf("save the memory: read the status: %w", err)
 	}
 
-	SetMemory(&expected, before)
-	SetMemory(&present, Memory(&status))
-
-	if !equality.Semantic.DeepEqual(expected, present) {
+	if !statusHasMemory(&status, before) {
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
 
+	// The patch carries the version that was just compared, so that it cannot overwrite another writer's memory.
 	base := newUnstructuredGroup(key)
 	next := newUnstructuredGroup(key)
 	base.SetResourceVersion(stored.GetResourceVersion())
 	next.SetResourceVersion(stored.GetResourceVersion())
 
-	if err := setMergedStatus(base, text, status); err != nil {
+	// A merge patch replaces whole lists. Both of its sides are therefore built on the stored JSON, which preserves
+	// the fields that only later releases know.
+	if err := setMergedStatus(base, storedJSON, status); err != nil {
 		return err
 	}
 
 	SetMemory(&status, after)
 
-	if err := setMergedStatus(next, text, status); err != nil {
+	if err := setMergedStatus(next, storedJSON, status); err != nil {
 		return err
 	}
 
@@ -137,76 +138,98 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 	return nil
 }
 
-// newUnstructuredGroup is the resource as the API server has it, with members that only later releases know.
-func newUnstructuredGroup(key ag.Key) *unstructured.Unstructured {
-	o := &unstructured.Unstructured{}
-	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
-	o.SetNamespace(key.Namespace)
-	o.SetName(key.Name)
+// statusHasMemory reports whether status holds the given memory. Both sides are written into an empty status first,
+// so that only the fields of the memory are compared, and in their stored form.
+func statusHasMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory ag.Memory) bool {
+	var expected, present v1alpha1.SQLServerAvailabilityGroupStatus
 
-	return o
+	SetMemory(&expected, memory)
+	SetMemory(&present, Memory(status))
+
+	return equality.Semantic.DeepEqual(expected, present)
 }
 
-// setMergedStatus gives the object the status that replaces the stored one.
-func setMergedStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServerAvailabilityGroupStatus) error {
-	text, err := jsonmerge.Marshal(stored, s)
+// newUnstructuredGroup returns an empty object with the group's kind and name. Unlike the Go type of the resource,
+// it can hold fields that only later releases know.
+func newUnstructuredGroup(key ag.Key) *unstructured.Unstructured {
+	object := &unstructured.Unstructured{}
+	object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+	object.SetNamespace(key.Namespace)
+	object.SetName(key.Name)
+
+	return object
+}
+
+// setMergedStatus sets the object's status to status, plus the fields of storedJSON that this release does not know.
+func setMergedStatus(
+	object *unstructured.Unstructured,
+	storedJSON []byte,
+	status v1alpha1.SQLServerAvailabilityGroupStatus,
+) error {
+	mergedJSON, err := jsonmerge.Marshal(storedJSON, status)
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
 
-	var status map[string]any
-	if err := utiljson.Unmarshal(text, &status); err != nil {
+	var merged map[string]any
+	if err := utiljson.Unmarshal(mergedJSON, &merged); err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}
 
-	o.Object["status"] = status
+	object.Object["status"] = merged
 
 	return nil
 }
 
-// Swap implements agops.Store.
+// Swap implements agops.Store. It replaces the record in the Lease with swap.Next, provided that the record still is
+// before and the spec still has the timing that the swap assumes. Otherwise it returns agops.ErrChanged.
 func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
-	g, err := s.getGroup(ctx, key)
+	group, err := s.getGroup(ctx, key)
 	if err != nil {
 		return ag.Authority{}, err
 	}
 
-	p, err := Policy(g)
+	policy, err := Policy(group)
 	if err != nil {
 		return ag.Authority{}, err
 	}
 
-	// Load reads the spec before the Lease, so the record may name a manager that started with a later spec. This
-	// reading comes after it: no manager in that record has a longer timing.
-	if swap.Timing != (ag.Timing{}) && swap.Timing != p.Timing {
+	// Load reads the spec before the Lease, so the record may name an instance manager that started with a later spec.
+	// The spec has now been read after the Lease. If its timing is the same, no manager in the record has a longer one.
+	dependsOnTiming := swap.Timing != (ag.Timing{})
+	if dependsOnTiming && swap.Timing != policy.Timing {
 		return ag.Authority{}, fmt.Errorf("%w (spec.automaticFailover.timing has changed)", agops.ErrChanged)
 	}
 
-	a, err := s.leaseClient().Swap(ctx, leaseOwnerOf(key, p), before, swap.Next, swap.RenewalsMatter)
+	written, err := s.leaseClient().Swap(ctx, leaseOwnerOf(key, policy), before, swap.Next, swap.RenewalsMatter)
 	if errors.Is(err, ErrSwapLost) {
-		return a, fmt.Errorf("%w (%w)", agops.ErrChanged, err)
+		return written, fmt.Errorf("%w (%w)", agops.ErrChanged, err)
 	}
 
-	return a, err
+	return written, err
 }
 
-// Kube is agops.Kube on the API server.
+// Kube implements agops.Kube on the API server. It sets the pod labels by which Services route to the replicas.
 type Kube struct {
 	Client client.Client
-	// Reader reads the API server itself; nil reads as Client does. A cache may be a minute
-	// old after an outage of the API server, and a label that rests on it is refused.
+	// Reader reads from the API server without a cache. With nil, Client is used. A cache may be a minute old after
+	// an outage of the API server, and a patch that is based on an outdated pod is refused.
 	Reader client.Reader
 }
 
 var _ agops.Kube = Kube{}
 
-// SetRole implements agops.Kube. A pod that is gone, or another one by now, has no
-// label to take away, and is no pod to publish.
+// SetRole implements agops.Kube. It sets the role and readable labels of a replica's pod; ag.RoleUnknown removes the
+// role label. If the pod is gone or has been replaced, removing the role succeeds and setting one fails.
 func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, role ag.Role, readable bool) error {
+	removesRole := role == ag.RoleUnknown
+
 	var pod corev1.Pod
 	err := k.podReader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
-	if apierrors.IsNotFound(err) || (err == nil && podUID != "" && string(pod.UID) != podUID) {
-		if role == ag.RoleUnknown {
+
+	isReplaced := err == nil && podUID != "" && string(pod.UID) != podUID
+	if apierrors.IsNotFound(err) || isReplaced {
+		if removesRole {
 			return nil
 		}
 
@@ -218,27 +241,38 @@ func (k Kube) SetRole(ctx context.Context, key ag.Key, replica, podUID string, r
 	}
 
 	base := pod.DeepCopy()
-	if pod.Labels == nil {
-		pod.Labels = map[string]string{}
+	setRoleLabels(&pod, role, readable)
+
+	// The version in the patch makes the API server refuse it if a new pod has taken the name meanwhile.
+	err = k.Client.Patch(ctx, &pod, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
+	if removesRole && apierrors.IsNotFound(err) {
+		return nil
 	}
 
-	set := func(label, value string) {
-		if value == "" {
-			delete(pod.Labels, label)
-			return
-		}
-
-		pod.Labels[label] = value
-	}
-	set(v1alpha1.LabelRole, roleLabelValue(role))
-	set(v1alpha1.LabelReadable, map[bool]string{true: "true"}[readable])
-	// The version in the patch makes the API server refuse it for a pod that took the name meanwhile.
-	patch := client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})
-	if err := k.Client.Patch(ctx, &pod, patch); err != nil && !(role == ag.RoleUnknown && apierrors.IsNotFound(err)) {
+	if err != nil {
 		return fmt.Errorf("label pod %s/%s: %w", key.Namespace, replica, err)
 	}
 
 	return nil
+}
+
+// setRoleLabels sets or removes the role label and the readable label in the pod object.
+func setRoleLabels(pod *corev1.Pod, role ag.Role, readable bool) {
+	if pod.Labels == nil {
+		pod.Labels = map[string]string{}
+	}
+
+	if value := roleLabelValue(role); value != "" {
+		pod.Labels[v1alpha1.LabelRole] = value
+	} else {
+		delete(pod.Labels, v1alpha1.LabelRole)
+	}
+
+	if readable {
+		pod.Labels[v1alpha1.LabelReadable] = "true"
+	} else {
+		delete(pod.Labels, v1alpha1.LabelReadable)
+	}
 }
 
 func (k Kube) podReader() client.Reader {
@@ -249,7 +283,8 @@ func (k Kube) podReader() client.Reader {
 	return k.Reader
 }
 
-// Unpublish implements agops.Kube.
+// Unpublish implements agops.Kube. If the replica's pod is labeled as the primary, it removes the role labels, so
+// that the primary's Service no longer routes to the pod.
 func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 	var pod corev1.Pod
 	err := k.podReader().Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
@@ -265,8 +300,9 @@ func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 	return k.SetRole(ctx, key, replica, string(pod.UID), ag.RoleUnknown, false)
 }
 
-func roleLabelValue(r ag.Role) string {
-	switch r {
+// roleLabelValue returns the value of the role label, or "" for a role that has no label.
+func roleLabelValue(role ag.Role) string {
+	switch role {
 	case ag.RolePrimary:
 		return v1alpha1.RolePrimary
 	case ag.RoleSecondary:

@@ -19,167 +19,186 @@ import (
 
 // Leases reads and swaps the authority of availability groups.
 type Leases struct {
-	// Reader must not be a cache: a GET with resourceVersion unset is a quorum read
-	// (R1). In a manager it is the APIReader.
+	// Reader must not be a cache, because a compare-and-swap must start from the current record (R1). A GET without a
+	// resourceVersion is a quorum read. In a controller-runtime manager, use the APIReader.
 	Reader client.Reader
 	Writer client.Writer
-	// Records keeps what was parsed; nil parses every time.
+	// Records caches the parsed records. With nil, every read parses the record again.
 	Records *Records
 }
 
-// Owner is whose Lease it is.
+// Owner identifies the availability group that a Lease belongs to.
 type Owner struct {
 	Key ag.Key
 	UID string
-	// Lease is L, for people.
+	// Lease is the length of the write lease (L). The Lease object shows it only for people.
 	Lease time.Duration
 }
 
-// ErrSwapLost says that the record has changed since it was read: observe again (R1).
+// ErrSwapLost means that a compare-and-swap failed because the record has changed since it was read (R1). The caller
+// must observe the group again.
 var ErrSwapLost = errors.New("the record has changed since it was read")
 
-// Read reads the authority from the API server, never from a cache. Why it is no
-// proof, if it is none, comes with it.
-func (s Leases) Read(ctx context.Context, o Owner) (ag.Authority, string, error) {
-	l, err := s.getLease(ctx, o)
+// Read reads the authority from the API server, never from a cache. If the Lease proves nothing (see [Decode]), the
+// second result is the reason.
+func (s Leases) Read(ctx context.Context, owner Owner) (ag.Authority, string, error) {
+	lease, err := s.getLease(ctx, owner)
 	if err != nil {
 		return ag.Authority{}, "", err
 	}
 
-	a, why := s.Records.decodeLease(o.Key, l, o.UID)
+	authority, whyInvalid := s.Records.decodeLease(owner.Key, lease, owner.UID)
 
-	return a, why, nil
+	return authority, whyInvalid, nil
 }
 
-func (s Leases) getLease(ctx context.Context, o Owner) (*coordinationv1.Lease, error) {
-	var l coordinationv1.Lease
+// getLease returns the owner's Lease, or nil if it does not exist.
+func (s Leases) getLease(ctx context.Context, owner Owner) (*coordinationv1.Lease, error) {
+	name := types.NamespacedName{Namespace: owner.Key.Namespace, Name: v1alpha1.LeaseName(owner.Key.Name)}
 
-	err := s.Reader.Get(ctx, types.NamespacedName{Namespace: o.Key.Namespace, Name: v1alpha1.LeaseName(o.Key.Name)}, &l)
+	var lease coordinationv1.Lease
+
+	err := s.Reader.Get(ctx, name, &lease)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
 
 	if err != nil {
-		return nil, fmt.Errorf("read Lease %s/%s: %w", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name), err)
+		return nil, fmt.Errorf("read Lease %s/%s: %w", name.Namespace, name.Name, err)
 	}
 
-	return &l, nil
+	return &lease, nil
 }
 
-// maxSwapAttempts bounds the repetitions of a swap that loses to renewals alone: a
-// holder renews every two seconds, so two in a row are already rare.
+// maxSwapAttempts limits the attempts of a swap that conflicts only with renewals. A holder renews every two seconds,
+// so two conflicts in a row are already rare.
 const maxSwapAttempts = 5
 
-// Swap replaces the record by next, if the record is still before (R1). Where there
-// is no object, it is created, bound to the owner; the error of kind ErrSwapLost says
-// that another process was faster. A swap that loses to renewals alone is repeated at
-// once, unless renewalsMatter. An unclear end (time-out) is an error that is not
-// ErrSwapLost: it may or may not have been made; read again.
+// Swap is the compare-and-swap by which the record changes (R1). It replaces the record with next, provided that the
+// record still is before, and returns the new record with its version. A missing Lease is created for the owner.
+// A swap that conflicts only with renewals is repeated at once, unless renewalsMatter.
 //
-// The authority that is returned is the new record with its version. Its count of swaps is
-// above those of before and next: a caller that has seen a higher one puts that into next (R4).
+// ErrSwapLost means that another process was faster. After any other error, such as a timeout, the swap may or may not
+// have been made, and the caller must read again.
+//
+// The new record's count of swaps is above those of before and next. A Lease with a lower count than one seen earlier
+// proves nothing (R4), so a caller that has seen a higher count must put it into next.
 func (s Leases) Swap(
 	ctx context.Context,
-	o Owner,
+	owner Owner,
 	before, next ag.Authority,
 	renewalsMatter bool,
 ) (ag.Authority, error) {
 	next = next.Clone()
+	next.AGUID = owner.UID
 
-	next.AGUID = o.UID
-	op := fmt.Sprintf("swap Lease %s/%s", o.Key.Namespace, v1alpha1.LeaseName(o.Key.Name))
+	errorPrefix := fmt.Sprintf("swap Lease %s/%s", owner.Key.Namespace, v1alpha1.LeaseName(owner.Key.Name))
+
 	for range maxSwapAttempts {
-		l, err := s.getLease(ctx, o)
+		lease, err := s.getLease(ctx, owner)
 		if err != nil {
 			return ag.Authority{}, err
 		}
 
-		if l == nil {
+		if lease == nil {
 			if before.Exists || before.Version != "" {
-				return ag.Authority{}, fmt.Errorf("%s: %w: the Lease is gone", op, ErrSwapLost)
+				return ag.Authority{}, fmt.Errorf("%s: %w: the Lease is gone", errorPrefix, ErrSwapLost)
 			}
 
-			l = newLease(o)
+			lease = newLease(owner)
 		} else {
-			now, _ := Decode(l, o.UID)
-			switch {
-			case now.Version == before.Version:
-			case before.Exists && now.Exists && SameButRenewed(before, now) && !renewalsMatter:
-			default:
-				return ag.Authority{}, fmt.Errorf("%s: %w", op, ErrSwapLost)
+			current, _ := Decode(lease, owner.UID)
+			if !isRecordUnchanged(before, current, renewalsMatter) {
+				return ag.Authority{}, fmt.Errorf("%s: %w", errorPrefix, ErrSwapLost)
 			}
 
-			if !now.Exists {
-				bindToOwner(l, o)
+			if !current.Exists {
+				bindToOwner(lease, owner)
 			}
 
-			next.Swaps = max(next.Swaps, now.Swaps)
+			next.Swaps = max(next.Swaps, current.Swaps)
 		}
 
-		// Each swap is another text, so that it is written even where it changes nothing else:
-		// R18 wants the answer to a write of this step.
-		made := next
-		made.Swaps = max(next.Swaps, before.Swaps) + 1
-		if err := Encode(l, made, o.Lease); err != nil {
+		// The higher count gives each swap a new text, so the API server writes it even if nothing else changes.
+		// A step that must be confirmed by a write of its own relies on that (R18).
+		counted := next
+		counted.Swaps = max(next.Swaps, before.Swaps) + 1
+		if err := Encode(lease, counted, owner.Lease); err != nil {
 			return ag.Authority{}, err
 		}
 
-		if l.ResourceVersion == "" {
-			err = s.Writer.Create(ctx, l)
-		} else {
-			err = s.Writer.Update(ctx, l)
+		err = s.createOrUpdate(ctx, lease)
+		if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
+			continue // The next read shows whether the other write was only a renewal.
 		}
 
-		switch {
-		case err == nil:
-			a, why := Decode(l, o.UID)
-			if !a.Exists {
-				return ag.Authority{}, fmt.Errorf("%s: the answer is no record: %s", op, why)
-			}
-
-			return a, nil
-		case apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err):
-			continue // who was faster? the next read tells
-		default:
-			return ag.Authority{}, fmt.Errorf("%s: %w", op, err)
+		if err != nil {
+			return ag.Authority{}, fmt.Errorf("%s: %w", errorPrefix, err)
 		}
+
+		written, whyInvalid := Decode(lease, owner.UID)
+		if !written.Exists {
+			return ag.Authority{}, fmt.Errorf("%s: the answer is no record: %s", errorPrefix, whyInvalid)
+		}
+
+		return written, nil
 	}
 
-	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", op, ErrSwapLost, maxSwapAttempts)
+	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", errorPrefix, ErrSwapLost, maxSwapAttempts)
 }
 
-func newLease(o Owner) *coordinationv1.Lease {
-	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: o.Key.Namespace,
-		Name:      v1alpha1.LeaseName(o.Key.Name),
+// isRecordUnchanged is the comparison of the compare-and-swap. It reports whether the Lease has not been written since
+// before was read, or has only been renewed while renewals do not matter.
+func isRecordUnchanged(before, current ag.Authority, renewalsMatter bool) bool {
+	if current.Version == before.Version {
+		return true
+	}
+
+	wasOnlyRenewed := before.Exists && current.Exists && SameButRenewed(before, current)
+
+	return wasOnlyRenewed && !renewalsMatter
+}
+
+func (s Leases) createOrUpdate(ctx context.Context, lease *coordinationv1.Lease) error {
+	if lease.ResourceVersion == "" {
+		return s.Writer.Create(ctx, lease)
+	}
+
+	return s.Writer.Update(ctx, lease)
+}
+
+func newLease(owner Owner) *coordinationv1.Lease {
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		Namespace: owner.Key.Namespace,
+		Name:      v1alpha1.LeaseName(owner.Key.Name),
 	}}
-	bindToOwner(l, o)
+	bindToOwner(lease, owner)
 
-	return l
+	return lease
 }
 
-// bindToOwner makes the Lease the owner's: a re-created resource takes over the old one's
-// Lease, which would otherwise be collected with its dead owner.
-func bindToOwner(l *coordinationv1.Lease, o Owner) {
-	delete(l.Annotations, AnnotationLag) // it is of a record that proves nothing
-	yes := true
+// bindToOwner gives a Lease without a valid record the owner's labels and owner reference. A recreated resource thus
+// takes over the Lease of its predecessor, which the garbage collector would otherwise delete.
+func bindToOwner(lease *coordinationv1.Lease, owner Owner) {
+	delete(lease.Annotations, AnnotationLag) // The lag report belongs to the invalid record.
 
-	if l.Labels == nil {
-		l.Labels = map[string]string{}
+	if lease.Labels == nil {
+		lease.Labels = map[string]string{}
 	}
 
-	maps.Copy(l.Labels, map[string]string{
+	maps.Copy(lease.Labels, map[string]string{
 		v1alpha1.LabelName:      v1alpha1.AppName,
-		v1alpha1.LabelInstance:  o.Key.Name,
+		v1alpha1.LabelInstance:  owner.Key.Name,
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
-		v1alpha1.LabelAG:        o.Key.Name,
+		v1alpha1.LabelAG:        owner.Key.Name,
 	})
-	l.OwnerReferences = []metav1.OwnerReference{{
+
+	lease.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion:         v1alpha1.GroupVersion.String(),
 		Kind:               "SQLServerAvailabilityGroup",
-		Name:               o.Key.Name,
-		UID:                types.UID(o.UID),
-		Controller:         &yes,
-		BlockOwnerDeletion: &yes,
+		Name:               owner.Key.Name,
+		UID:                types.UID(owner.UID),
+		Controller:         new(true),
+		BlockOwnerDeletion: new(true),
 	}}
 }

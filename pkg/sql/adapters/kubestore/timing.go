@@ -7,17 +7,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func timingsFromStatus(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
+func timingsFromStatus(statuses []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	var out []ag.RunTiming
-	for _, t := range in {
+	for _, run := range statuses {
 		out = append(out, ag.RunTiming{
-			PodUID: t.PodUID,
-			Nonce:  t.Nonce,
+			PodUID: run.PodUID,
+			Nonce:  run.Nonce,
 			Timing: ag.Timing{
-				A: time.Duration(t.AuthorityMilliseconds) * time.Millisecond,
-				Q: time.Duration(t.StatementMilliseconds) * time.Millisecond,
-				L: time.Duration(t.LeaseMilliseconds) * time.Millisecond,
-				M: time.Duration(t.MarginMilliseconds) * time.Millisecond,
+				A: time.Duration(run.AuthorityMilliseconds) * time.Millisecond,
+				Q: time.Duration(run.StatementMilliseconds) * time.Millisecond,
+				L: time.Duration(run.LeaseMilliseconds) * time.Millisecond,
+				M: time.Duration(run.MarginMilliseconds) * time.Millisecond,
 			},
 		})
 	}
@@ -25,16 +25,16 @@ func timingsFromStatus(in []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	return out
 }
 
-func timingsToStatus(in []ag.RunTiming) []v1alpha1.RunTimingStatus {
+func timingsToStatus(timings []ag.RunTiming) []v1alpha1.RunTimingStatus {
 	var out []v1alpha1.RunTimingStatus
-	for _, t := range in {
+	for _, run := range timings {
 		out = append(out, v1alpha1.RunTimingStatus{
-			PodUID:                t.PodUID,
-			Nonce:                 t.Nonce,
-			AuthorityMilliseconds: t.Timing.A.Milliseconds(),
-			StatementMilliseconds: t.Timing.Q.Milliseconds(),
-			LeaseMilliseconds:     t.Timing.L.Milliseconds(),
-			MarginMilliseconds:    t.Timing.M.Milliseconds(),
+			PodUID:                run.PodUID,
+			Nonce:                 run.Nonce,
+			AuthorityMilliseconds: run.Timing.A.Milliseconds(),
+			StatementMilliseconds: run.Timing.Q.Milliseconds(),
+			LeaseMilliseconds:     run.Timing.L.Milliseconds(),
+			MarginMilliseconds:    run.Timing.M.Milliseconds(),
 		})
 	}
 

@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ClaimLoss returns the loss that a PVC shows by itself. A nil claim does not exist.
+// ClaimLoss returns whether and how a volume is lost, judging by its PVC alone. A nil claim means that the PVC does
+// not exist.
 func ClaimLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	switch {
 	case claim == nil:
@@ -21,8 +22,8 @@ func ClaimLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	return ag.VolumePresent
 }
 
-// dataVolumeLoss returns the loss that the PVC of a data volume shows, or else the one that the operator
-// has noted on it.
+// dataVolumeLoss returns whether and how a data volume is lost. If the PVC itself looks healthy, a loss that the
+// operator has recorded in its annotations counts.
 func dataVolumeLoss(claim *corev1.PersistentVolumeClaim) ag.VolumeLoss {
 	if loss := ClaimLoss(claim); loss != ag.VolumePresent {
 		return loss
